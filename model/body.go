@@ -64,17 +64,17 @@ type CheckList struct {
 }
 
 // Canon implements sim.Canonical. It writes each check's terminator and verdict to a state fingerprint or trace.
-// Markers only grow, so they are written only where the fingerprint has to be exact.
+// Markers only grow, so they go into the run's digest and the trace (c.Same), but not into the fingerprint.
 func (l *CheckList) Canon(c *sim.Canon) {
 	c.Int("checks", int64(len(l.Checks)))
 	for i := range l.Checks {
-		k := &l.Checks[i]
-		c.Ref("", ClassTerm, uint64(k.Term))
-		c.Flag("valid", k.Valid)
-		if k.Reason != None || !c.Rendering() {
-			c.Kind(uint64(k.Reason), k.Reason.String())
+		check := &l.Checks[i]
+		c.Ref("", ClassTerm, uint64(check.Term))
+		c.Flag("valid", check.Valid)
+		if check.Reason != None || !c.Rendering() {
+			c.Kind(uint64(check.Reason), check.Reason.String())
 		}
-		c.Same(func(c *sim.Canon) { c.Opt("marker", int64(k.Marker)) })
+		c.Same(func(c *sim.Canon) { c.Opt("marker", int64(check.Marker)) })
 	}
 }
 

@@ -158,9 +158,9 @@ func (s Bugs) String() string {
 // ParseBugs parses a comma-separated list of ids of modelled OpenZiti bugs, as in B24,B26, in upper or lower case.
 // An empty text is the empty set. For an unknown id, the error lists the valid ones.
 func ParseBugs(text string) (Bugs, error) {
-	var s Bugs
+	var bugs Bugs
 	if text == "" {
-		return s, nil
+		return bugs, nil
 	}
 	// Only bugs that some release can switch on are accepted.
 	rows := slices.DeleteFunc(baseCatalogue(), func(i BugInfo) bool { return i.Releases == nil })
@@ -173,7 +173,7 @@ func ParseBugs(text string) (Bugs, error) {
 			}
 			return 0, fmt.Errorf("unknown bug %q (have %s)", word, strings.Join(have, ", "))
 		}
-		s = s.With(rows[at].Bug)
+		bugs = bugs.With(rows[at].Bug)
 	}
-	return s, nil
+	return bugs, nil
 }

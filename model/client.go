@@ -78,38 +78,41 @@ func (c clientName) defaultMaxRouters(version string) int {
 // with the known bugs and defaults of that version. Without a version it is the newest stable one.
 func ParseClient(text string) (Client, error) {
 	var names []string
-	for _, c := range clientNames() {
-		names = append(names, c.name)
-		rest, ok := strings.CutPrefix(text, c.name)
-		written, hasVersion := strings.CutPrefix(rest, "-")
-		if namesClient := ok && (rest == "" || hasVersion); !namesClient {
-			continue
+	for _, known := range clientNames() {
+		names = append(names, known.name)
+		rest, hasName := strings.CutPrefix(text, known.name)
+		versionText, hasVersion := strings.CutPrefix(rest, "-")
+		if !hasName || rest != "" && !hasVersion {
+			continue // The text is neither "name" nor "name-version".
 		}
-		found := Client{Name: text, Kind: c.kind, Tunneler: c.tunneler, Program: c.program()}
+
+		found := Client{Name: text, Kind: known.kind, Tunneler: known.tunneler, Program: known.program()}
 		version := facts.Read(found.Program).Stable // the default: the program's latest stable version
 		if hasVersion {
-			version = strings.TrimPrefix(written, "v")
+			version = strings.TrimPrefix(versionText, "v")
 			if facts.Numbers(version) == nil {
-				return found, fmt.Errorf("%s: %q is no version (write %s-1.2.7)", text, written, c.name)
+				return found, fmt.Errorf("%s: %q is no version (write %s-1.2.7)", text, versionText, known.name)
 			}
 		}
 		found.Version = version
 		found.Faults = faultsOf(found.Program, version)
-		found.Max = c.defaultMaxRouters(version)
+		found.Max = known.defaultMaxRouters(version)
 		return found, nil
 	}
 	return Client{}, fmt.Errorf("unknown client %q (have %s, each with or without a version, as in sdk-golang-1.2.7)",
 		text, strings.Join(names, ", "))
 }
 
-// faultsOf returns the known faults of a version of a client: its own, and those of the SDK that it is built with.
+// faultsOf returns the set of known bugs of a version of a client program: its own, and those of the SDK that it is
+// built with.
 func faultsOf(name, version string) ClientFaults {
 	var faults ClientFaults
 	all := facts.All()
+	// Package facts says which versions have a bug, under the same ID as the catalogue.
 	for _, row := range baseClientCatalogue() {
 		for i := range all {
 			if all[i].ID == row.ID && all[i].HasProgram(name, version) {
-				faults |= 1 << row.Fault
+				faults |= 1 << row.Fault // The set has one bit for each fault.
 			}
 		}
 	}

@@ -71,6 +71,7 @@ func ClientCatalogue() []ClientFaultInfo {
 			}
 			// A bug without an issue was found by reading the code, and is only predicted.
 			row.Issue, row.Predicted, row.Versions = fact.Issue, fact.Issue == "none", fact.Versions()
+			// Pair each range of affected versions with the version that ends it, if there is one.
 			for k, span := range fact.Ranges {
 				versions := ClientVersions{Client: fact.In, From: cmp.Or(span.First, "v0.0.0")}
 				if k < len(fact.Fixed) {

@@ -116,8 +116,8 @@ func MendNames() []string {
 // Mended reports whether a controller or router has a fix. Only nodes that run ziti-gossip have any.
 func (c *Config) Mended(m Mends) bool { return c.Release == ZitiGossip && c.Params.Design.Mends.Has(m) }
 
-// Program returns the configuration of the i-th application that hosts with an SDK, and the proposed fixes (Mends)
-// that apply to it. The fixes apply only in a run with ziti-gossip. Two of them change the configuration:
+// Program returns the configuration of the i-th application that hosts with an SDK, and the set of optional fixes that
+// apply to it. Such fixes exist only in a run of the gossip-based design. Two of them change the configuration:
 // MendClients removes the SDK's known bugs, and MendSigned gives it sessions that every controller can verify.
 func (c *Config) Program(i int) (SDKHost, Mends) {
 	host, mends := c.Hosted[i], c.Params.Design.Mends
@@ -128,7 +128,7 @@ func (c *Config) Program(i int) (SDKHost, Mends) {
 		host.Client.Faults = 0
 	}
 	if mends.Has(MendSigned) {
-		host.Issuer = 0
+		host.Issuer = 0 // A signed session does not depend on the controller that issued it.
 	}
 	return host, mends
 }
@@ -157,7 +157,8 @@ func (s *Mends) Set(text string) error {
 	var base, named Mends
 	words := strings.Split(text, "+")
 	if rest := strings.Split(text, "-"); rest[0] == "all" {
-		base, words = 1<<len(names)-1, rest[1:]
+		allFixes := Mends(1)<<len(names) - 1 // Bit i stands for names[i].
+		base, words = allFixes, rest[1:]
 	} else if text == "none" {
 		words = nil
 	}
@@ -235,8 +236,9 @@ func (d *Design) knobs() []Knob {
 	for _, q := range append(d.Questions(), instances, canaries) {
 		list = append(list, Knob{Name: q.Name, What: prefix + q.What + " (" + q.choiceList() + ")", words: q})
 	}
+	everyFix := ^Mends(0)
 	return append(list,
-		Knob{Name: "mends", What: prefix + "our changes (all, all-reap, or some of " + (^Mends(0)).String() + ")",
+		Knob{Name: "mends", What: prefix + "our changes (all, all-reap, or some of " + everyFix.String() + ")",
 			words: &d.Mends},
 		Knob{Name: "gossip-cost", What: prefix + "a controller's worker needs up to this long for a message",
 			duration: &d.Cost},

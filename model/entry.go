@@ -73,24 +73,25 @@ const (
 // Canon writes a raft log entry to the simulator's state fingerprint, or renders it for a readable trace
 // (c.Rendering). A trace omits the fields that are zero.
 func (e *Entry) Canon(c *sim.Canon) {
+	includeZeros := !c.Rendering()
 	c.Kind(uint64(e.Verb), e.Verb.String())
-	if e.Term != 0 || !c.Rendering() {
+	if e.Term != 0 || includeZeros {
 		c.Ref("", ClassTerm, uint64(e.Term))
 	}
 	for _, t := range e.Terms {
 		c.Ref("", ClassTerm, uint64(t))
 	}
-	if e.Service != 0 || !c.Rendering() {
+	if e.Service != 0 || includeZeros {
 		c.Ref("", ClassService, uint64(e.Service))
 	}
 	c.Opt("n", int64(e.N))
-	if e.Router != 0 || !c.Rendering() {
+	if e.Router != 0 || includeZeros {
 		c.Node("on", e.Router)
 	}
-	if e.Source != 0 || !c.Rendering() {
+	if e.Source != 0 || includeZeros {
 		c.Node("via", e.Source)
 	}
-	if e.Origin != 0 || !c.Rendering() {
+	if e.Origin != 0 || includeZeros {
 		c.Kind(uint64(e.Origin), e.Origin.String())
 	}
 	canonGens(c, e.Gen, e.Gens)

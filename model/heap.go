@@ -17,7 +17,7 @@ func (h *Heap[T]) Pop() T {
 	s := *h
 	first, n := s[0], len(s)-1
 	s[0] = s[n]
-	clear(s[n:])
+	clear(s[n:]) // Drop the vacated element's pointers, for the garbage collector.
 	s = s[:n]
 	for i := 0; ; {
 		child := 2*i + 1

@@ -109,14 +109,15 @@ const RaftSnapshots = 8192
 // releases differ from DefaultParams only in their raft settings.
 func (r Release) Params() Params {
 	p := DefaultParams()
-	if r < Ziti140Pre { // those of the raft library; controllers have their own since 32eddd61c (v1.2.1)
+	// Before v1.2.1 (commit 32eddd61c), controllers used the default timeouts of their raft library.
+	if r < Ziti140Pre {
 		p.RaftHeartbeat, p.RaftElection, p.RaftLease = sim.Second, sim.Second, 500*sim.Millisecond
 	}
 	if r <= Ziti140 {
 		p.SnapshotEvery = RaftSnapshots
 	}
 	if r == Ziti100 {
-		p.PreVote = 0
+		p.PreVote = 0 // Its raft library has no pre-vote.
 	}
 	return p
 }
@@ -249,12 +250,12 @@ func (k Knob) minDuration() sim.Duration {
 	}
 }
 
-// maxCount returns the maximum of a count.
+// maxCount returns the largest value that a user may give this integer parameter.
 func (k Knob) maxCount() int64 {
 	switch k.Name {
 	case "send-queue":
 		return sim.QueueMax
-	case "bearer-tokens", "ha", "pre-vote", "leader-confirms":
+	case "bearer-tokens", "ha", "pre-vote", "leader-confirms": // on/off switches
 		return 1
 	default:
 		return countMax

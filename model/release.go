@@ -113,7 +113,7 @@ func Algorithms() []Algorithm {
 }
 
 // LookupAlgorithm finds a simulated algorithm, or a variant of one, by name. A variant's name is the algorithm's
-// name followed by modifiers: +B24 switches a modelled bug on, -sync switches a safeguard (Cure) off, and -S11
+// name followed by modifiers: +B24 switches a modelled bug on, -sync switches a safeguard off, and -S11
 // fixes a suspected weakness. Only the canonical spelling and order are accepted.
 func LookupAlgorithm(name string) (Algorithm, bool) {
 	base, found := Algorithm{}, false
@@ -128,6 +128,8 @@ func LookupAlgorithm(name string) (Algorithm, bool) {
 	if !found || base.Name == name {
 		return base, found
 	}
+
+	// Rewrite the modifiers, as in +B24+B26-S11, into the comma-separated lists that the parsers take.
 	bugs, without, _ := strings.Cut(name[len(base.Name):], "-")
 	bugSet, err := ParseBugs(strings.ReplaceAll(strings.TrimPrefix(bugs, "+"), "+", ","))
 	if err != nil {
@@ -158,9 +160,9 @@ func (a Algorithm) Variant(bugs Bugs, disabled Cures, fixed Suspects) (Algorithm
 		return a, fmt.Errorf("%s has no suspects to be without (ziti-2.1.0 has)", a.Name)
 	}
 	// Go back to the plain name of the release, and append all differences to it below.
-	for _, x := range Algorithms() {
-		if x.Release == a.Release {
-			a.Name = x.Name
+	for _, plain := range Algorithms() {
+		if plain.Release == a.Release {
+			a.Name = plain.Name
 		}
 	}
 	a.Bugs |= bugs

@@ -32,12 +32,12 @@ func AllVersions() []Versions {
 
 // mapToRelease finds the release of the model that stands for a range of OpenZiti versions, and computes how those
 // versions differ from it: in the bugs that they have, and in their settings.
-func mapToRelease(r facts.Release, catalogue []BugInfo) Versions {
-	versions := Versions{First: r.First, Last: r.Last, Release: Ziti100}
-	// r.Facts lists what is true of these versions: ids of bugs, names of features, and names of the model's releases
-	// that they have reached. The newest of those releases is the match.
+func mapToRelease(upstream facts.Release, catalogue []BugInfo) Versions {
+	versions := Versions{First: upstream.First, Last: upstream.Last, Release: Ziti100}
+	// upstream.Facts lists what is true of these versions: ids of bugs, names of features, and names of the model's
+	// releases that they have reached. The newest of those releases is the match.
 	has := map[string]bool{}
-	for id := range strings.FieldsSeq(r.Facts) {
+	for id := range strings.FieldsSeq(upstream.Facts) {
 		has[id] = true
 	}
 	for _, a := range Algorithms() {
@@ -62,6 +62,8 @@ func mapToRelease(r facts.Release, catalogue []BugInfo) Versions {
 			versions.Fixed = versions.Fixed.With(bug)
 		}
 	}
+
+	// The remaining differences are expressed as values of parameters, in the form of the flag --set.
 	versions.HA = has["ha.enabled"]
 	if versions.Release == Ziti118 && !versions.HA {
 		versions.Set = append(versions.Set, "ha=1")
@@ -139,6 +141,8 @@ func ForVersion(name string, userSettings ...string) (a Algorithm, note string, 
 	// Suggest the setting ha only if the user has not chosen it.
 	versions.HA = versions.HA && !hasSetting(userSettings, "ha")
 	a = versions.Algorithm()
+
+	// Begin the note with how well the version is known.
 	nearest, known := facts.Known("ziti", name)
 	switch {
 	case slices.Compare(wanted, facts.Numbers(versions.First)) < 0:
@@ -151,6 +155,7 @@ func ForVersion(name string, userSettings ...string) (a Algorithm, note string, 
 	default:
 		note = fmt.Sprintf("%s is in no release. It is run as %s: %s", name, nearest, a.Name)
 	}
+
 	// Leave bugs that cannot be simulated out of the note. They are reported later, where they matter.
 	versions.Extra = versions.switchableBugs()
 	if d := versions.Differences(SettingsOf(name, userSettings...)); d != "" {
@@ -208,8 +213,8 @@ func versionsContaining(version []uint64) Versions {
 // Older reports whether a version of OpenZiti is older than another, both written as in 1.6.8 or 2.0.0-pre4.
 func Older(a, b string) bool { return facts.Older(a, b) }
 
-// RunAs resolves a name that a scenario gives as a node's release: the name of an algorithm, or a version of
-// OpenZiti. version is a number that orders OpenZiti's versions, and is 0 for an algorithm. ok is false if the
+// RunAs resolves a name that a scenario gives as a node's release: the name of an algorithm, or a version of OpenZiti.
+// In the latter case, version is a number that orders OpenZiti's versions, and otherwise it is 0. ok is false if the
 // name is neither.
 func RunAs(name string) (a Algorithm, version uint64, ok bool) {
 	a, ok = LookupAlgorithm(name)

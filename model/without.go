@@ -50,22 +50,22 @@ func (s Cures) List() []Cure {
 // ParseCures parses names of the reference's safeguards separated by commas, as in sync,order. An empty text is
 // the empty set. The error names the unknown word.
 func ParseCures(text string) (Cures, error) {
-	var s Cures
+	var set Cures
 	if text == "" {
-		return s, nil
+		return set, nil
 	}
 	for word := range strings.SplitSeq(text, ",") {
 		known := false
-		for c := range cures {
-			if strings.TrimSpace(word) == c.String() {
-				s, known = s.With(c), true
+		for cure := range cures {
+			if strings.TrimSpace(word) == cure.String() {
+				set, known = set.With(cure), true
 			}
 		}
 		if !known {
 			return 0, fmt.Errorf("unknown cure %q (have %s)", word, strings.Join(cureNames[:], ", "))
 		}
 	}
-	return s, nil
+	return set, nil
 }
 
 // Suspect is the number of a suspected weakness of ziti-2.1.0: 11 is S11. Each has a small fix (its "cure"), which
@@ -163,7 +163,8 @@ func ParseWithout(text string) (Cures, Suspects, error) {
 // fix for that weakness.
 func parseSuspect(word string) (Suspect, bool) {
 	digits, ok := strings.CutPrefix(strings.ToUpper(word), "S")
-	n, err := strconv.ParseUint(digits, 10, 6)
+	const bitSize = 6 // The set Suspects holds the numbers up to 63.
+	n, err := strconv.ParseUint(digits, 10, bitSize)
 	if !ok || err != nil {
 		return 0, false
 	}

@@ -22,20 +22,21 @@ type pendingCall struct {
 // OpenZiti takes the cheapest. Without a match, the dial fails. excludedID is a terminator that has already failed
 // for this dial, or noTerminator.
 func (c *controller) selectTerminator(call pendingCall, excludedID model.TermID) {
-	code := cmp.Or(call.firstFailure, model.NotFound) // service has no terminators
+	failure := cmp.Or(call.firstFailure, model.NotFound) // service has no terminators
 	for i := range c.channels {
 		ch := &c.channels[i]
 		for r := range c.db.rowsOf(&c.db.byRouter[i]) {
 			switch {
-			case r.service != call.service || r.term == excludedID:
+			case r.service != call.service || r.term == excludedID: // not a candidate
 			case !ch.connected():
-				code = model.NoChannel // service has no online terminators
+				failure = model.NoChannel // service has no online terminators
 			default:
 				c.sendRoute(call, ch, r.term)
 				return
 			}
 		}
 	}
+
 	for _, e := range c.gossipOnlyTerminators(call.service, anyRouter) {
 		if e.Term == excludedID {
 			continue
@@ -44,12 +45,12 @@ func (c *controller) selectTerminator(call pendingCall, excludedID model.TermID)
 			c.sendRoute(call, ch, e.Term)
 			return
 		}
-		code = model.NoChannel
+		failure = model.NoChannel
 		if c.gossip.Present(e.Owner) {
 			break // this router is known by gossip, so it is chosen, but the dial fails without a connection to it
 		}
 	}
-	c.replyToOperator(call.op, model.Msg{Kind: model.OpDone, Code: code})
+	c.replyToOperator(call.op, model.Msg{Kind: model.OpDone, Code: failure})
 }
 
 // sendRoute asks a router to lead a call to a terminator.

@@ -8,18 +8,21 @@ import (
 // Canon implements sim.Node. It writes the controller's state to a fingerprint, by which the simulator detects
 // that a state recurs. Ages that are too high to affect behaviour are omitted, so a state that has only grown
 // older counts as the same.
+//
+// The strings only label the values. Count writes a counter relative to a base, so that its growth alone does not make
+// a new state.
 func (c *controller) Canon(v *sim.Canon) {
 	v.Kind(uint64(c.release), "controller")
 	v.Flag("read-only", c.forcedReadOnly)
 	v.Flag("leads", c.isLeader)
 	v.Node("follows", c.knownLeader)
 	v.Count("conf", c.confIndex, c.confIndex)
-	if c.profile.listIndex == byCommand {
+	if c.profile.listIndex == byCommand { // Only these releases send the index of the newest command to routers.
 		v.Count("commands", c.lastCommandIndex, c.db.applied)
 	}
 	c.members.Canon(v)
 	c.db.canon(v, c)
-	if c.db.ideal {
+	if c.db.ideal { // Only the baseline algorithm compares terminators with policies.
 		v.Flag("audit", c.audit.armed)
 		v.Int("open", int64(c.audit.pendingWrites))
 	}
@@ -76,25 +79,25 @@ func (d *db) canon(v *sim.Canon, c *controller) {
 // forwarded, to the state fingerprint by which the simulator detects a recurring state.
 func (c *controller) canonOps(v *sim.Canon) {
 	for _, id := range c.findOps(func(*writeOp) bool { return true }) {
-		o := c.findOp(id)
-		v.Int("op", int64(o.stage))
-		v.Int("for", int64(o.requester.purpose))
-		v.Flag("slot", o.holdsSlot)
-		v.Node("at", o.peer)
-		o.entry.Canon(v)
-		v.Count("index", o.index, o.index)
-		c.canonAge(v, "since", o.submittedAt, c.params.RaftSlotAge)
-		if o.stage != stageLog {
-			v.When("until", o.deadline)
+		op := c.findOp(id)
+		v.Int("op", int64(op.stage))
+		v.Int("for", int64(op.requester.purpose))
+		v.Flag("slot", op.holdsSlot)
+		v.Node("at", op.peer)
+		op.entry.Canon(v)
+		v.Count("index", op.index, op.index)
+		c.canonAge(v, "since", op.submittedAt, c.params.RaftSlotAge)
+		if op.stage != stageLog { // A write that waits for the local raft log has no deadline.
+			v.When("until", op.deadline)
 		}
-		o.requester.msg.Canon(v)
+		op.requester.msg.Canon(v)
 	}
 	v.Int("waiters", int64(len(c.waiters)))
 	v.Int("working", c.forwards.busyWorkers)
 	for i := c.forwards.head; i < len(c.forwards.queue); i++ {
-		f := &c.forwards.queue[i]
-		v.Node("from", f.from)
-		f.body.Canon(v)
+		forwarded := &c.forwards.queue[i]
+		v.Node("from", forwarded.from)
+		forwarded.body.Canon(v)
 	}
 }
 
@@ -113,7 +116,8 @@ func (l *limiter) canon(v *sim.Canon) {
 	}
 }
 
-// canonRecent writes the ring buffer of recent results, oldest first, packed into 64-bit words.
+// canonRecent writes the rate limiter's ring buffer of recent results to the state fingerprint v, oldest first and one
+// bit each, packed into 64-bit words.
 func (l *limiter) canonRecent(v *sim.Canon) {
 	var bits uint64
 	for i := range l.recent {
@@ -127,7 +131,9 @@ func (l *limiter) canonRecent(v *sim.Canon) {
 	}
 }
 
-// canonMesh writes the state of the connections to the other controllers to the state fingerprint.
+// canonMesh writes the state of the connections to the other controllers (the mesh) to v, a fingerprint by which the
+// simulator detects a recurring state. The strings only label the values. A peer's times are included only while they
+// can trigger something: a timeout for silence, or the next dial.
 func (c *controller) canonMesh(v *sim.Canon) {
 	v.When("tick", c.meshTick)
 	for i := range c.peers {
@@ -154,6 +160,7 @@ func (c *controller) canonMesh(v *sim.Canon) {
 func (c *controller) canonRouters(v *sim.Canon) {
 	for i := range c.channels {
 		ch := &c.channels[i]
+		// Only the modelled bug B42 leaves a connection untracked.
 		if ch.untrackedConn != 0 {
 			v.Int("unlisted", 1)
 		}
@@ -165,7 +172,7 @@ func (c *controller) canonRouters(v *sim.Canon) {
 		if !ch.connected() {
 			continue
 		}
-		if ch.release != 0 {
+		if ch.release != 0 { // The router has announced its release.
 			v.Int("speaks", int64(ch.release))
 		}
 		c.canonAge(v, "since", ch.connectedAt, max(c.params.ChurnLimit, 2*c.params.CloseSilent))
@@ -177,7 +184,7 @@ func (c *controller) canonRouters(v *sim.Canon) {
 			v.When("at", ch.backlog[k].at)
 			ch.backlog[k].msg.Canon(v)
 		}
-		if history.sub.conn != 0 {
+		if history.sub.conn != 0 { // The router has subscribed.
 			v.Count("held", history.sub.routerIndex, history.index)
 			c.canonDeadline(v, "lease", history.sub.expiresAt)
 		}
@@ -219,7 +226,7 @@ func (c *controller) canonValidator(v *sim.Canon) {
 		for k := range pending.list {
 			if !pending.list[k].isGap() {
 				c.canonUnvalidated(v, &pending.list[k])
-				// Whether applySourceOrLeaderRule has seen this row.
+				// Whether the controller has decided already that it is responsible for validating this row.
 				v.Flag("ruled", k < pending.filtered)
 			}
 		}
@@ -234,7 +241,7 @@ func (c *controller) canonValidator(v *sim.Canon) {
 		c.canonAge(v, "since", loop.deletingSince, c.params.DeleteGuard)
 	}
 	for _, term := range loop.deletes.list {
-		if term != 0 {
+		if term != noTerminator { // Removed items leave gaps.
 			v.Ref("queued", model.ClassTerm, uint64(term))
 		}
 	}
@@ -246,11 +253,12 @@ func (c *controller) canonUnvalidated(v *sim.Canon, s *unvalidated) {
 	c.canonAge(v, "created", s.createdAt, c.params.ValidateAge)
 }
 
-// canon writes the routers' sessions and their expiry times to the state fingerprint.
+// canon writes the routers' sessions, and the expiry times of the idle ones, to v, a fingerprint by which the simulator
+// detects a recurring state.
 func (s *sessions) canon(v *sim.Canon) {
-	for _, i := range s.expiring {
-		v.Node("idle", i.router)
-		v.When("", i.at)
+	for _, idle := range s.expiring {
+		v.Node("idle", idle.router)
+		v.When("", idle.at)
 	}
 	for _, list := range [...][]session{s.api, s.edge} {
 		for i := range list {

@@ -58,7 +58,7 @@ func (c *controller) upgradedToSignedSessions() bool {
 
 // dropPreUpgradeSession reports whether a saved session was deleted by the upgrade to signed session tokens in
 // v1.7.0. At the first start after the upgrade, it marks the record as deleted on disk. Applications still hold
-// the token of such a session, and no controller can parse it, so the token is added to c.malformed.
+// the token of such a session, and no controller can parse it, so the token is added to c.preUpgradeTokens.
 func (c *controller) dropPreUpgradeSession(slot uint64, record model.Msg) bool {
 	// A record without flags is neither signed nor deleted yet, so it dates from before the upgrade.
 	if c.upgradedToSignedSessions() && record.Flags == 0 {
@@ -111,8 +111,9 @@ func (c *controller) handleClientMessage(in *sim.Input[model.Msg]) {
 // answerClient fills in the answer to a management API request of an application (host) that hosts a service with
 // an SDK. A login creates an API session, which every other request needs.
 func (c *controller) answerClient(host sim.NodeID, request, answer *model.Msg) {
+	// Only a controller that stores this host's sessions can miss its login. Signed logins need no record.
 	loginUnknown := c.storesSessionsOf(host) && c.findClientSession(host, loginSession) < 0
-	lastUsed := sim.Time(request.Index)
+	lastUsed := sim.Time(request.Index) // when the host last logged in or renewed its login
 	switch {
 	case request.Code == model.AskLogin:
 		if loginUnknown {
@@ -143,7 +144,7 @@ func (c *controller) answerSessionRequest(host sim.NodeID, request, answer *mode
 	}
 	answer.Token = request.Token
 	if c.storesSessionsOf(host) {
-		if isCreate := request.Flags&model.On != 0; isCreate {
+		if isCreate := request.Flags&model.On != 0; isCreate { // Otherwise it is a refresh.
 			answer.Token = c.ensureClientSession(clientSession{host, request.Service, request.Token})
 		} else if c.refusesRefresh(request.Token) {
 			answer.Code = model.NotFound
@@ -161,6 +162,7 @@ func (c *controller) ensureClientSession(s clientSession) model.Token {
 		c.addClientSession(s)
 		return s.token
 	}
+	// With this modelled bug, the host gets the new token although only the old one is stored.
 	if c.has(bugReturnsUnstoredToken) {
 		return s.token
 	}
@@ -178,9 +180,10 @@ const bootTime = 10 * sim.Second
 
 // usableRouters returns the routers that this controller offers to an application for hosting its service: those
 // of the application's configured routers (Via) that are connected. Disconnected routers are listed too at the
-// start of a run (bootTime), and with the fixes MendList and S40.
+// start of a run (bootTime), and if one of two optional fixes is on.
 func (c *controller) usableRouters(host sim.NodeID) []sim.NodeID {
-	candidates, list := c.cfg.Hosted[slices.Index(c.cfg.SDKs, host)].Via, []sim.NodeID(nil)
+	var list []sim.NodeID
+	candidates := c.cfg.Hosted[slices.Index(c.cfg.SDKs, host)].Via
 	if c.has(bugListsFirstTenRouters) {
 		candidates = candidates[:min(len(candidates), maxListedRoutersOld)]
 	}

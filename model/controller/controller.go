@@ -243,8 +243,8 @@ func (c *controller) handleTimer(timer sim.TimerID) {
 			c.expireGossip(uint32(timer - timerGossip))
 			return
 		}
-		own := c.log.Expire(c.now, timer, c.out)
-		sim.Assert(own, "controller %d has no timer %d", c.self, timer)
+		isLogTimer := c.log.Expire(c.now, timer, c.out)
+		sim.Assert(isLogTimer, "controller %d has no timer %d", c.self, timer)
 	}
 }
 
@@ -266,7 +266,7 @@ func (c *controller) runTask(lane sim.LaneID, m model.Msg) {
 }
 
 // handleRequest runs the handler for a router's request, or drops the request if this release has none. m.Router
-// is the sender and m.Index the connection on which it came; see handleRouterMessage.
+// is the sender and m.Index the connection on which the request came.
 func (c *controller) handleRequest(m model.Msg) {
 	if !c.hasHandler(&m) {
 		return

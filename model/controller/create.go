@@ -23,12 +23,13 @@ func (c *controller) handleCreate(m model.Msg) {
 		c.createForSDK(m)
 	case c.wantsSession(&m):
 		c.createWithSession(m)
+	// The remaining releases differ in which errors they report to the router: none, all but refusals by policy, or all.
 	case !c.profile.answersFailures:
 		c.createSilently(m)
 	case !c.profile.answersRefusals:
 		c.createReportingFailures(m)
 	default:
-		c.createAtHead(m)
+		c.createCurrent(m)
 	}
 }
 
@@ -67,9 +68,9 @@ func (c *controller) checkPoliciesSilently(m *model.Msg) bool {
 	return false
 }
 
-// createOrFind submits a create unless this controller has the row already. In that case it answers success, even
-// if its database is stale. If the row belongs to another service or router, the request ends without an answer
-// that the router would understand.
+// createOrFind handles a router's request m to create a terminator. It schedules the raft write unless this
+// controller's database has the terminator already. In that case it answers success, even if the database is stale. If
+// the id belongs to another service or router, the request gets no answer.
 func (c *controller) createOrFind(m model.Msg) {
 	r := c.db.find(m.Term)
 	switch {
@@ -110,11 +111,11 @@ func (c *controller) answerFromRow(m *model.Msg, existing *row) {
 	}
 }
 
-// createAtHead handles a request to create a terminator as the newest modelled OpenZiti ("head") does. It checks
+// createCurrent handles a request to create a terminator as the newest modelled OpenZiti does. It checks
 // the session and the policies, and refuses the request if either check fails. If the terminator is in the
 // database already, and this controller may rely on that (mayAnswerFromRow), it answers at once. Otherwise it
 // schedules the raft write.
-func (c *controller) createAtHead(m model.Msg) {
+func (c *controller) createCurrent(m model.Msg) {
 	if hostedBySDK(&m) && !c.acceptsSession(&m) {
 		// Bug B55: a token from before an upgrade is reported as unreadable, and not as unknown.
 		if c.has(bugOldTokenMalformed) && slices.Contains(c.preUpgradeTokens, m.Token) {
@@ -208,11 +209,13 @@ func (c *controller) finishCreate(from requester, code model.Code) {
 		c.sendCreateReply(request, model.OK)
 		return
 	}
+
 	existing := c.db.find(request.Term)
 	// Unless the log has said that the row exists, this controller's copy of it may be out of date.
 	if existing != nil && code != model.Duplicate && c.applies(fixFailedWriteFails) {
 		existing = nil
 	}
+	// With this modelled bug, an existing terminator never turns the failure into a success.
 	if c.has(bugDuplicateCreateFails) {
 		existing = nil
 	}

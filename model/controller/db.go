@@ -204,17 +204,18 @@ func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 		d.serviceEdits[e.Service].advance(index)
 	case model.TouchIdentity, model.DropIdentity, model.MakeIdentity:
 		d.router(e.Router).identity.advance(index)
-	case model.Drain:
+	case model.Drain: // Clients are to choose these terminators last.
 		d.drained.add(e.Terms)
-	case model.Nothing:
+	case model.Nothing: // It only advances the index.
 	default:
 		sim.Assert(false, "entry %d has verb %d", index, e.Verb)
 	}
 	return model.OK
 }
 
-// create applies the create of a terminator. It fails if the id exists, except in Gyre's own algorithms, where a
-// repeated create succeeds.
+// create applies a raft entry that creates a terminator. It fails with Duplicate if the id exists, except in Gyre's own
+// algorithms, where a repeated create succeeds: in the baseline (d.ideal), and in the one whose entries carry a fencing
+// token (e.Gen).
 func (d *db) create(now sim.Time, index uint64, e *model.Entry) model.Code {
 	if d.ideal && d.find(e.Term) != nil {
 		return model.OK
@@ -244,7 +245,8 @@ func (d *db) bind(e *model.Entry, n uint16, index uint64) {
 // advance sets a stamp. Its next record overwrites the older of the two.
 func (s *stamp) advance(index uint64) { s.index, s.side = index, s.side^1 }
 
-// Apply implements raftlog.Host. It applies an entry to the database and saves the result.
+// Apply is called by the raft log for each committed entry. It applies the entry to the database, saves the result to
+// disk, and notifies the components that the entry concerns.
 func (c *controller) Apply(index, term uint64, e *model.Entry) {
 	if index <= c.db.applied {
 		return // applied before the last restart
@@ -258,7 +260,7 @@ func (c *controller) Apply(index, term uint64, e *model.Entry) {
 	c.lastCommandIndex = index
 	code := c.db.apply(c.now, index, e)
 	c.noteDeletedRows()
-	*c.resultSlot(index) = result{index: index, code: code}
+	*c.resultSlot(index) = result{index: index, code: code} // kept until the proposer is told the outcome
 	c.out.Note(model.Msg{Kind: model.NoteApplied, Index: index, Aux: term, Code: code, Body: e})
 	c.persist(index, e, code)
 	if code == model.OK {
@@ -280,7 +282,7 @@ func (c *controller) notifyApplied(index uint64, e *model.Entry) {
 	switch e.Verb {
 	case model.CreateTerm:
 		if c.release == model.Reference {
-			return // in the reference controllers do not validate: a router audits its own rows
+			return // In Gyre's reference algorithm, routers check their terminators themselves.
 		}
 		c.postValidatorEvent(validatorEvent{kind: eventCreated, router: e.Router,
 			check: unvalidated{term: e.Term, source: e.Source, createdAt: c.now}})

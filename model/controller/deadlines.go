@@ -31,18 +31,18 @@ func (c *controller) isCurrentDeadline(d deadline) bool {
 // leader.
 func (c *controller) timeOutOps() {
 	for len(c.deadlines) > 0 && c.deadlines[0].at <= c.now {
-		d := c.deadlines.Pop()
-		if !c.isCurrentDeadline(d) {
-			continue
+		due := c.deadlines.Pop()
+		if !c.isCurrentDeadline(due) {
+			continue // The write has ended, or has moved on to another stage.
 		}
-		o := c.findOp(d.id)
+		op := c.findOp(due.id)
 		switch {
-		case o.stage == stageIndex:
-			c.complete(o, model.WaitIndexTimeout, o.index)
-		case o.stage == stageParked:
-			c.complete(o, model.RateLimited, noIndex)
+		case op.stage == stageIndex:
+			c.complete(op, model.WaitIndexTimeout, op.index)
+		case op.stage == stageParked:
+			c.complete(op, model.RateLimited, noIndex)
 		default:
-			c.complete(o, c.leaderUnreachableCode(&o.requester), noIndex)
+			c.complete(op, c.leaderUnreachableCode(&op.requester), noIndex)
 		}
 	}
 }

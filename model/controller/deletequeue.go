@@ -11,16 +11,16 @@ type deleteQueue struct {
 	maybeGone []model.TermID // those that may have no row
 }
 
-// add adds a terminator. It returns false if it was there.
-func (x *deleteQueue) add(term model.TermID) bool {
-	if _, ok := x.position[term]; ok {
+// add appends a terminator to the queue. It returns false, and does nothing, if the terminator is queued already.
+func (q *deleteQueue) add(term model.TermID) bool {
+	if _, ok := q.position[term]; ok {
 		return false
 	}
-	if worthCompacting(len(x.list), len(x.position)) {
-		x.compact()
+	if worthCompacting(len(q.list), len(q.position)) {
+		q.compact()
 	}
-	x.position[term] = int32(len(x.list))
-	x.list = append(x.list, term)
+	q.position[term] = int32(len(q.list))
+	q.list = append(q.list, term)
 	return true
 }
 
@@ -28,33 +28,33 @@ func (x *deleteQueue) add(term model.TermID) bool {
 func worthCompacting(length, items int) bool { return length > 64 && length > 2*items }
 
 // drop removes a terminator, if it is there.
-func (x *deleteQueue) drop(term model.TermID) {
-	if i, ok := x.position[term]; ok {
-		x.list[i] = 0
-		delete(x.position, term)
+func (q *deleteQueue) drop(term model.TermID) {
+	if i, ok := q.position[term]; ok {
+		q.list[i] = 0
+		delete(q.position, term)
 	}
 }
 
-func (x *deleteQueue) compact() {
+func (q *deleteQueue) compact() {
 	n := 0
-	for _, term := range x.list {
+	for _, term := range q.list {
 		if term != 0 {
-			x.list[n], x.position[term] = term, int32(n)
+			q.list[n], q.position[term] = term, int32(n)
 			n++
 		}
 	}
-	x.list, x.head = x.list[:n], 0
+	q.list, q.head = q.list[:n], 0
 }
 
 // peek returns up to limit terminators from the front of the queue, without removing them.
-func (x *deleteQueue) peek(limit int64) []model.TermID {
+func (q *deleteQueue) peek(limit int64) []model.TermID {
 	// Removed terminators leave zeros in the list. Skip those at the front for good.
-	for x.head < len(x.list) && x.list[x.head] == 0 {
-		x.head++
+	for q.head < len(q.list) && q.list[q.head] == 0 {
+		q.head++
 	}
 	var terms []model.TermID
-	for _, term := range x.list[x.head:] {
-		if int64(len(terms)) == limit || len(terms) == len(x.position) {
+	for _, term := range q.list[q.head:] {
+		if int64(len(terms)) == limit || len(terms) == len(q.position) {
 			break
 		}
 		if term != 0 {
@@ -67,13 +67,13 @@ func (x *deleteQueue) peek(limit int64) []model.TermID {
 // noteDeletedRows marks the queued deletes whose rows the newest entry has removed, so that the validation loop
 // can drop them.
 func (c *controller) noteDeletedRows() {
-	x := &c.validator.deletes
-	if len(x.position) == 0 {
+	queue := &c.validator.deletes
+	if len(queue.position) == 0 {
 		return
 	}
 	for i := range c.db.justDeleted {
-		if _, ok := x.position[c.db.justDeleted[i].term]; ok {
-			x.maybeGone = append(x.maybeGone, c.db.justDeleted[i].term)
+		if _, ok := queue.position[c.db.justDeleted[i].term]; ok {
+			queue.maybeGone = append(queue.maybeGone, c.db.justDeleted[i].term)
 		}
 	}
 }

@@ -154,15 +154,15 @@ func (c *controller) dispatch(entry *model.Entry, replyTo requester) {
 		c.complete(op, model.ReadOnly, noIndex)
 	case c.log.IsLeader():
 		c.propose(op)
-	case leader == noLeader || leader == c.self:
+	case leader == noLeader || leader == c.self: // There is nobody to forward to.
 		c.refuseOrPark(op, model.Leaderless)
 	default:
 		c.forwardToLeader(op, leader)
 	}
 }
 
-// propose takes a slot of the rate limiter and proposes the operation's entry to this controller's log
-// (ApplyTwoPhase). The outcome arrives later, through Outcome.
+// propose appends the entry of a write to the local raft log (ApplyTwoPhase in OpenZiti), if the rate limiter has a
+// free slot for it. The log returns a ticket, an id under which it later reports the result to Outcome.
 func (c *controller) propose(op *writeOp) {
 	if !c.acquireSlot() {
 		c.refuseOrPark(op, model.RateLimited)
@@ -208,34 +208,34 @@ func (c *controller) forwardToLeader(op *writeOp, leader sim.NodeID) {
 // handleForwardReply handles the leader's reply to a forwarded write. On success the operation still has to wait
 // until this controller has applied the entry.
 func (c *controller) handleForwardReply(conn sim.ConnID, m model.Msg) {
-	o := c.findOp(m.Req)
-	if awaitsThisReply := o != nil && o.stage == stageReply && o.conn == conn; !awaitsThisReply {
+	op := c.findOp(m.Req)
+	if awaitsThisReply := op != nil && op.stage == stageReply && op.conn == conn; !awaitsThisReply {
 		return // The write has ended meanwhile, or was forwarded again.
 	}
 	millisInWaitPool := sim.Duration(m.N)
-	o.requester.waited = millisInWaitPool * sim.Millisecond
+	op.requester.waited = millisInWaitPool * sim.Millisecond
 	if m.Code != model.OK {
-		c.complete(o, m.Code, m.Index)
+		c.complete(op, m.Code, m.Index)
 		return
 	}
-	c.waitForIndex(o, m.Index)
+	c.waitForIndex(op, m.Index)
 }
 
 // waitForIndex completes an operation as soon as this controller has applied the given log index, so that the
 // requester can read its own write (WaitForIndex in OpenZiti). The waiters are kept sorted by index.
-func (c *controller) waitForIndex(o *writeOp, index uint64) {
-	o.index = index
+func (c *controller) waitForIndex(op *writeOp, index uint64) {
+	op.index = index
 	if index <= c.db.applied {
-		c.complete(o, model.OK, index)
+		c.complete(op, model.OK, index)
 		return
 	}
-	o.stage = stageIndex
-	c.setDeadline(o, c.params.WaitForIndex)
+	op.stage = stageIndex
+	c.setDeadline(op, c.params.WaitForIndex)
 	i := len(c.waiters)
 	for i > 0 && c.waiters[i-1].index > index {
 		i--
 	}
-	c.waiters = slices.Insert(c.waiters, i, waiter{index: index, id: o.id})
+	c.waiters = slices.Insert(c.waiters, i, waiter{index: index, id: op.id})
 }
 
 // wakeIndexWaiters completes the operations whose index has been applied.

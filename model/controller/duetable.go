@@ -22,28 +22,28 @@ func newDueTable(n int) dueTable {
 }
 
 // markDue makes item i due immediately.
-func (a *dueTable) markDue(i int32) { a.due[i], a.groups[i/dueGroupSize] = immediately, immediately }
+func (t *dueTable) markDue(i int32) { t.due[i], t.groups[i/dueGroupSize] = immediately, immediately }
 
-func (a *dueTable) markAllDue() {
-	for i := range a.due {
-		a.markDue(int32(i))
+func (t *dueTable) markAllDue() {
+	for i := range t.due {
+		t.markDue(int32(i))
 	}
 }
 
-// forEachDue calls process for each item that is due at now, in index order. process returns when the item is next
-// due.
-func (a *dueTable) forEachDue(now sim.Time, process func(i int) sim.Time) {
-	for g, earliest := range a.groups {
+// forEachDue calls process for each item that is due at now, in index order. process returns when the item is next due.
+// The items are divided into groups, and t.groups has the earliest time of each, so that whole groups can be skipped.
+func (t *dueTable) forEachDue(now sim.Time, process func(i int) sim.Time) {
+	for group, earliest := range t.groups {
 		if earliest > now {
 			continue
 		}
 		earliest = sim.Never
-		for i := g * dueGroupSize; i < min((g+1)*dueGroupSize, len(a.due)); i++ {
-			if a.due[i] <= now {
-				a.due[i] = process(i)
+		for i := group * dueGroupSize; i < min((group+1)*dueGroupSize, len(t.due)); i++ {
+			if t.due[i] <= now {
+				t.due[i] = process(i)
 			}
-			earliest = min(earliest, a.due[i])
+			earliest = min(earliest, t.due[i])
 		}
-		a.groups[g] = earliest
+		t.groups[group] = earliest
 	}
 }

@@ -10,17 +10,21 @@ import (
 // This file has the controller's part of the fixes for suspects of ziti-2.1.0. They are Gyre's, not OpenZiti's. Each
 // is as narrow as possible, because campaigns treat whatever a fix removes as a known bug.
 
-// trackOperatorDeletes fixes S03: it tells routers of the terminators that the applied entry e has deleted for an
-// operator. The controller remembers each of them until its router creates or removes it.
+// trackOperatorDeletes tells each router which of its terminators an operator has deleted with the log entry e, so that
+// the router can create them again. OpenZiti does not do this: it is an optional fix (S03). The controller remembers
+// the ids in ch.deleted, to repeat the notices after a reconnect.
 func (c *controller) trackOperatorDeletes(e *model.Entry) {
 	if !c.cfg.Cured.Has(fixTellOfDeletes) {
 		return
 	}
+
+	// A router that creates or removes a terminator itself needs no more notices about it.
 	if ch := c.channel(e.Router); e.Origin == model.ByRouter && ch != nil {
 		ch.deleted = slices.DeleteFunc(ch.deleted, func(id model.TermID) bool {
 			return id == e.Term || slices.Contains(e.Terms, id)
 		})
 	}
+
 	for _, r := range c.db.justDeleted {
 		if ch := c.channel(r.router); e.Origin == model.ByOperator && c.applies(fixTellOfDeletes) {
 			ch.deleted = append(ch.deleted, r.term)
@@ -39,8 +43,9 @@ func (c *controller) repeatDeleteNotices(ch *channel) {
 // retryPause is how long a router waits before it repeats a create whose refusal may not last.
 const retryPause = 10 * sim.Second
 
-// retryAfter returns how soon a router should repeat a create that was refused for the given reason. It returns 0,
-// as in the release, if the router is to wait for its periodic scan.
+// retryAfter returns how soon a router should repeat a create that was refused for the given reason. OpenZiti gives no
+// such hint, so the result is 0, which leaves the retry to the router's periodic scan, unless the optional fix for this
+// reason is switched on.
 func (c *controller) retryAfter(why model.Code) sim.Duration {
 	var fix model.Suspect
 	switch why {

@@ -51,6 +51,7 @@ func (q *forwardQueue) push(f forwardedCommand) {
 	if int64(q.waiting()) >= q.capacity {
 		return
 	}
+	// Reuse the room of the commands that were popped, instead of growing the slice.
 	if q.head > 0 && len(q.queue) == cap(q.queue) {
 		n := copy(q.queue, q.queue[q.head:])
 		q.queue, q.head = q.queue[:n], 0

@@ -86,6 +86,7 @@ func (c *controller) interceptGossip(ch *channel, m model.Msg) bool {
 			epoch := m.Index
 			c.gossip.RouterUp(ch.router, epoch)
 		} else {
+			// This router cannot gossip, so ask it about the entries that controllers have written on its behalf.
 			c.validateTranslated(ch)
 		}
 	case m.Kind.Gossip():
@@ -129,8 +130,8 @@ func (c *controller) gossipOnlyTerminators(service model.ServiceID, router sim.N
 	})
 }
 
-// deleteUnknownTerminator deletes the terminator of a dial that its router did not know: from the gossip store, and
-// from the database unless it was only gossiped.
+// deleteUnknownTerminator deletes a terminator after a client's dial has shown that its router does not know it. It
+// deletes it from the gossip store if only that has it, and otherwise submits a delete to the raft log.
 func (c *controller) deleteUnknownTerminator(call pendingCall) {
 	for _, e := range c.gossipOnlyTerminators(call.service, anyRouter) {
 		if e.Term == call.term {

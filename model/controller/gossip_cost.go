@@ -14,8 +14,9 @@ import (
 // gossip the change (CostOwner), or writes the change to the raft log.
 func (c *controller) drainTerminators(id sim.OpID, e *model.Entry) {
 	code := model.NotFound
-	switch list := c.gossipOnlyTerminators(e.Service, e.Router); {
-	case len(list) == 0:
+	list := c.gossipOnlyTerminators(e.Service, e.Router)
+	switch {
+	case len(list) == 0: // There is nothing to drain.
 	case c.params.Design.Precedence == model.CostOwner:
 		code = c.gossip.AskToDrain(list)
 	default:
@@ -23,7 +24,7 @@ func (c *controller) drainTerminators(id sim.OpID, e *model.Entry) {
 			e.Terms = append(e.Terms, shown.Term)
 		}
 		c.dispatch(e, requester{purpose: forOperator, op: id})
-		return
+		return // The operator is answered when the write has finished.
 	}
 	c.replyToOperator(id, model.Msg{Kind: model.OpDone, Code: code})
 }

@@ -50,6 +50,7 @@ func (d *db) desiredCount(p *policy) uint16 {
 func (c *controller) afterIdealApply(index uint64, e *model.Entry) {
 	switch e.Verb {
 	case model.Allow, model.Deny:
+		// Send the policy only if this entry has really changed it.
 		if p := c.db.lookupPolicy(e.Router, e.Service); p.allowStamp.index == index {
 			c.streamChange(e.Router, modelChange{index: index, wanted: c.desiredService(&p)})
 		}

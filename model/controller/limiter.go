@@ -38,6 +38,7 @@ func (l *limiter) init(p *model.Params, c waitPool) {
 // record adds a result to the ring buffer of recent results, and keeps the count of good ones up to date.
 func (l *limiter) record(good bool) {
 	if l.recentLen == len(l.recent) {
+		// The buffer is full, so the oldest result is about to be overwritten.
 		if l.recent[l.next] {
 			l.recentSuccesses--
 		}
@@ -56,7 +57,7 @@ func (l *limiter) record(good bool) {
 // Every tenth backoff (a write that was too slow) shrinks it if fewer than 90% were.
 func (l *limiter) release(result slotResult) bool {
 	l.inFlight--
-	was := l.window
+	oldWindow := l.window
 	// The window grows by 2% and shrinks by 10%, in either case by at least one.
 	switch result {
 	case slotSuccess:
@@ -72,7 +73,7 @@ func (l *limiter) release(result slotResult) bool {
 			l.window = max(l.low, min(l.window-1, l.window*9/10))
 		}
 	}
-	return l.window != was
+	return l.window != oldWindow
 }
 
 const (
@@ -119,7 +120,8 @@ func (c *controller) releaseSlot(o *writeOp, how slotResult) {
 	}
 }
 
-// sweepExpiredSlots frees slots that are too old, as after a backoff. It repeats itself until no slot is taken.
+// sweepExpiredSlots frees the slots of the rate limiter that writes have held for longer than Params.RaftSlotAge, and
+// counts each as a sign of overload (backoff). It arms its timer again as long as any slot is taken.
 func (c *controller) sweepExpiredSlots() {
 	for i := range c.ops {
 		if o := &c.ops[i]; o.holdsSlot && c.now.Sub(o.submittedAt) > c.params.RaftSlotAge {

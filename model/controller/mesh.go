@@ -137,12 +137,12 @@ func (c *controller) tickMesh() {
 // heartbeatPeer sends a heartbeat to a peer, or closes the connection if the peer was silent for too long.
 func (c *controller) heartbeatPeer(p *peer) {
 	switch {
-	case !p.connected():
+	case !p.connected(): // There is nothing to do.
 	case c.now.Sub(p.lastHeard) > c.params.CloseSilent:
 		conn := p.conn
 		c.out.Close(conn)
 		c.peerDown(p.node, conn)
-	case p.outbound && p.member:
+	case p.outbound && p.member: // Only the side that has dialled sends heartbeats.
 		c.out.Send(p.conn, model.Msg{Kind: model.Heartbeat})
 	}
 }
@@ -166,6 +166,7 @@ func (c *controller) peerUp(node sim.NodeID, conn sim.ConnID, dialedByPeer bool)
 		c.out.Close(p.conn)
 		c.peerDown(node, p.conn)
 	}
+
 	p.conn, p.outbound = conn, !dialedByPeer
 	p.backoff, p.lastHeard = 0, c.now
 	c.out.Send(conn, model.Msg{Kind: model.PeerHello, Aux: c.version()})
@@ -231,11 +232,12 @@ func (c *controller) handlePeerMessage(from sim.NodeID, conn sim.ConnID, m model
 			c.gossip.PeerUp(from)
 		}
 	case model.GossipChange, model.GossipRepair, model.GossipRound, model.Canary:
+		// Gossip is queued for a simulated worker pool.
 		m.Peer = from
 		c.out.Defer(lanePeers, m)
 	case model.Heartbeat:
 		c.out.Send(conn, model.Msg{Kind: model.HeartbeatReply, Req: m.Req})
-	case model.HeartbeatReply:
+	case model.HeartbeatReply: // Updating lastHeard was all there is to do.
 	default:
 		sim.Assert(false, "controller %d got %v from a controller", c.self, m.Kind)
 	}
@@ -271,6 +273,7 @@ func (c *controller) LeaderChanged(leader sim.NodeID, _ uint64) {
 		ch := &c.channels[i]
 		c.send(ch, model.Msg{Kind: model.LeaderIs, Peer: c.self})
 		canValidate := ch.connected() && c.db.router(ch.router).count > 0
+		// With an optional fix, a new leader asks each router whether it still hosts its terminators.
 		if canValidate && c.applies(fixValidateOnElection) {
 			c.scheduleRowValidation(ch)
 		}

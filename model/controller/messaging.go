@@ -78,8 +78,9 @@ func (c *controller) bootValidator() {
 	if c.release == model.Reference {
 		return // in Gyre's reference algorithm, routers check their terminators themselves
 	}
-	phase := c.cfg.Seed.Stream("validate/" + c.cfg.Names.Name(sim.Nodes, uint64(c.self)))
-	c.out.Arm(timerValidate, sim.Duration(phase.At(uint64(c.bootCount))%uint64(c.params.ValidateTick)))
+	rng := c.cfg.Seed.Stream("validate/" + c.cfg.Names.Name(sim.Nodes, uint64(c.self)))
+	offset := rng.At(uint64(c.bootCount)) % uint64(c.params.ValidateTick)
+	c.out.Arm(timerValidate, sim.Duration(offset))
 }
 
 // postValidatorEvent queues an event for the validation loop and wakes it.
@@ -142,7 +143,7 @@ func (c *controller) runValidator() {
 func (c *controller) validateRouter(ch *channel, pending *validationList) sim.Time {
 	if len(pending.position) > 0 || pending.awaitingReply {
 		if c.profile.queuesDeletes { // true in newer OpenZiti releases
-			c.validateAtHead(ch, pending)
+			c.validateCurrent(ch, pending)
 		} else {
 			c.validateOld(ch, pending)
 		}
@@ -154,7 +155,8 @@ func (c *controller) validateRouter(ch *channel, pending *validationList) sim.Ti
 	case len(pending.position) == 0:
 		return sim.Never
 	}
-	return pending.list[pending.head].createdAt.Add(c.params.ValidateAge) + 1
+	oldest := &pending.list[pending.head]
+	return oldest.createdAt.Add(c.params.ValidateAge) + 1 // the first instant at which it is old enough
 }
 
 func (c *controller) leaderless() bool { return !c.log.IsLeader() && c.log.Leader() == 0 }
@@ -177,7 +179,7 @@ func (c *controller) handleValidatorEvent(ev *validatorEvent) {
 	case eventReply:
 		body, ok := ev.body.(*model.CheckList)
 		sim.Assert(ok, "a validation reply without a list")
-		if c.profile.queuesDeletes {
+		if c.profile.queuesDeletes { // true in newer OpenZiti releases
 			c.handleValidationReply(ev.router, pending, body)
 		} else {
 			c.handleOldValidationReply(pending, body, ev.deniedRowsDeleted)
@@ -209,19 +211,19 @@ func (c *controller) addUnvalidated(pending *validationList, item unvalidated) {
 }
 
 // drop removes a terminator from the list.
-func (r *validationList) drop(term model.TermID) {
-	i, ok := r.position[term]
+func (l *validationList) drop(term model.TermID) {
+	i, ok := l.position[term]
 	if !ok {
 		return
 	}
-	r.list[i].term = 0
-	delete(r.position, term)
+	l.list[i].term = 0
+	delete(l.position, term)
 }
 
 // reset clears the list: delete(validations, id).
-func (r *validationList) reset() {
-	clear(r.position)
-	*r = validationList{list: r.list[:0], position: r.position}
+func (l *validationList) reset() {
+	clear(l.position)
+	*l = validationList{list: l.list[:0], position: l.position}
 }
 
 // isGap reports whether the item was removed from its list, and only keeps the positions of the others.
@@ -229,26 +231,26 @@ func (u *unvalidated) isGap() bool { return u.term == noTerminator }
 
 // compact removes the gaps (items with the id 0) that removed terminators have left in the list. It updates the
 // index by id (position), and notes whether the remaining items are out of creation order (unsorted).
-func (r *validationList) compact() {
+func (l *validationList) compact() {
 	kept, keptFiltered := 0, 0
-	r.head, r.unsorted = 0, false
-	for i := range r.list {
-		item := r.list[i]
+	l.head, l.unsorted = 0, false
+	for i := range l.list {
+		item := l.list[i]
 		if item.isGap() {
 			continue
 		}
-		if kept > 0 && r.list[kept-1].createdAt > item.createdAt {
-			r.unsorted = true
+		if kept > 0 && l.list[kept-1].createdAt > item.createdAt {
+			l.unsorted = true
 		}
-		r.list[kept] = item
-		r.position[item.term] = int32(kept)
+		l.list[kept] = item
+		l.position[item.term] = int32(kept)
 		kept++
-		// filtered is the length of the prefix that applySourceOrLeaderRule has seen. It shrinks with the gaps.
-		if i < r.filtered {
+		// l.filtered counts the leading items that applySourceOrLeaderRule has checked, and must shrink by their gaps.
+		if i < l.filtered {
 			keptFiltered = kept
 		}
 	}
-	r.list, r.filtered = r.list[:kept], keptFiltered
+	l.list, l.filtered = l.list[:kept], keptFiltered
 }
 
 // agedRows returns the unconfirmed terminators that are old enough to ask their router about, or nil if there are
@@ -307,7 +309,7 @@ func (c *controller) runPoolJob(job model.Msg) {
 	ch := c.channel(job.Router)
 	pending := &c.validator.pendingByRouter[c.routerIndex(job.Router)]
 	connLost := !ch.connected() || ch.conn != arrivalConn(&job)
-	if c.profile.queuesDeletes {
+	if c.profile.queuesDeletes { // true in newer OpenZiti releases
 		c.runValidationJob(ch, pending, connLost, job)
 	} else {
 		c.runOldValidationJob(ch, connLost, job)

@@ -60,11 +60,11 @@ func (c *controller) submitOperatorWrite(id sim.OpID, m model.Msg) {
 	sim.Assert(ok, "an operator's write without an entry")
 	entry := *original
 	entry.Source = c.self
-	// ByCopy marks a change that simulates replacing the database with an old file, and is kept.
+	// Keep the origin ByCopy, which marks a change that simulates replacing the database with an old file.
 	if entry.Origin != model.ByCopy {
 		entry.Origin = model.ByOperator
 	}
-	// Drain gives terminators the precedence "failed".
+	// A drain makes clients choose the terminators last.
 	if entry.Verb == model.Drain {
 		c.drainTerminators(id, &entry)
 		return

@@ -7,14 +7,14 @@ import (
 	"gyre/sim"
 )
 
-// policy is what a router may do with a service. The service policy and the host configuration decide n. The
-// edge-router and service-edge-router policies decide allowed, which routers do not see.
+// policy is what a router may do with a service. The service policy and the host configuration decide maxTerminators.
+// The edge-router and service-edge-router policies decide allowed, which routers do not see.
 type policy struct {
 	service            model.ServiceID
 	maxTerminators     uint16 // terminators the router may host; 0 if it may not bind
-	lastMaxTerminators uint16 // the last n that was not 0
-	contentIndex       uint64 // index at which last got its value
-	bindStamp          stamp  // index at which n last changed
+	lastMaxTerminators uint16 // the last maxTerminators that was not 0
+	contentIndex       uint64 // index at which lastMaxTerminators got its value
+	bindStamp          stamp  // index at which maxTerminators last changed
 	allowed            bool
 	allowStamp         stamp // index at which allowed last changed
 }
@@ -82,7 +82,7 @@ func (d *db) modelIndex(router sim.NodeID) uint64 {
 	for i := range stored.policies {
 		p := &stored.policies[i]
 		index = max(index, p.bindStamp.index)
-		if d.ideal {
+		if d.ideal { // Only in the baseline algorithm do routers see the edge-router policies.
 			index = max(index, p.allowStamp.index)
 		}
 		if p.mayHost() {

@@ -70,18 +70,19 @@ func profileOf(r model.Release) profile {
 	}
 }
 
-// withBugs returns the profile as modified by the bugs that are switched on.
-func (f profile) withBugs(bugs model.Bugs) profile {
+// withBugs returns a copy of a release's feature flags in which each bug that is switched on has turned off the feature
+// that fixed it.
+func (p profile) withBugs(bugs model.Bugs) profile {
 	if bugs.Has(bugSerialForwards) {
-		f.silentLeaderFails, f.parallelForwards = true, false
+		p.silentLeaderFails, p.parallelForwards = true, false
 	}
 	if bugs.Has(bugLeaderlessFails) {
-		f.leaderlessIsBusy = false
+		p.leaderlessIsBusy = false
 	}
 	if bugs.Has(bugKeepsSilentChannel) {
-		f.closesSilent = false
+		p.closesSilent = false
 	}
-	return f
+	return p
 }
 
 // A controller understands a router of another release if it has a handler for the request. Otherwise it drops the

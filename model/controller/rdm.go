@@ -69,14 +69,14 @@ func (c *controller) publishModelChange(index uint64, e *model.Entry) {
 			return
 		}
 		// Send the policy only if this entry has really changed it.
-		if p := c.db.lookupPolicy(e.Router, e.Service); p.bindStamp.index == index {
-			c.streamChange(e.Router, modelChange{index: index, wanted: c.desiredService(&p)})
+		if policy := c.db.lookupPolicy(e.Router, e.Service); policy.bindStamp.index == index {
+			c.streamChange(e.Router, modelChange{index: index, wanted: c.desiredService(&policy)})
 		}
 	// A service was edited: tell each router that may host it.
 	case model.Touch:
 		for _, router := range c.cfg.Routers {
-			if p := c.db.lookupPolicy(router, e.Service); p.mayHost() {
-				c.streamChange(router, modelChange{index: index, wanted: c.desiredService(&p)})
+			if policy := c.db.lookupPolicy(router, e.Service); policy.mayHost() {
+				c.streamChange(router, modelChange{index: index, wanted: c.desiredService(&policy)})
 			}
 		}
 	case model.TouchIdentity, model.DropIdentity, model.MakeIdentity:
@@ -102,9 +102,11 @@ func (c *controller) streamChange(router sim.NodeID, change modelChange) {
 		history.changes = append(history.changes[:0], history.changes[1:]...)
 	}
 	history.changes = append(history.changes, change)
-	switch lease := &history.sub; {
+
+	lease := &history.sub
+	switch {
 	case c.profile.needsSession: // v1.0.0: nothing is sent
-	case c.profile.pushesModel:
+	case c.profile.pushesModel: // v1.1.8
 		change.wanted.Index = change.index
 		c.sendChange(ch, noSubscription, &change)
 	case lease.activeOn(ch, c.now) && change.index > lease.routerIndex:
@@ -173,20 +175,23 @@ func (c *controller) handleSubscribe(m model.Msg) {
 	if ch.conn != arrivalConn(&m) {
 		return
 	}
-	routerIndex, history := m.Aux, &c.models[c.routerIndex(m.Router)]
+	// routerLogIndex is the log index of the last change that the router has.
+	routerLogIndex, history := m.Aux, &c.models[c.routerIndex(m.Router)]
 	if c.profile.pushesModel {
-		c.syncPushedModel(ch, history, routerIndex)
+		c.syncPushedModel(ch, history, routerLogIndex)
 		return
 	}
+	// An optional fix ignores a request that a newer one has overtaken.
 	overtaken := history.sub.conn == ch.conn && m.Req < history.sub.id
 	if overtaken && c.cfg.Mended(model.MendOrder) {
 		return
 	}
 	defer c.sendSDKAccess(ch)
 	history.sub = subscription{conn: ch.conn, id: m.Req, expiresAt: c.now.Add(c.params.LeaseTime),
-		routerIndex: routerIndex}
-	hasModel := routerIndex > 0
-	historyTooShort := routerIndex < history.historyStart
+		routerIndex: routerLogIndex}
+
+	hasModel := routerLogIndex > 0
+	historyTooShort := routerLogIndex < history.historyStart
 	switch {
 	case !hasModel || c.has(bugRenewalSendsFullState):
 		c.sendFullState(ch)
@@ -194,12 +199,12 @@ func (c *controller) handleSubscribe(m model.Msg) {
 		if !c.has(bugNoReplayOfOldChanges) {
 			c.sendFullState(ch)
 		}
-	case routerIndex > history.index && c.resetsRouterThatIsAhead():
+	case routerLogIndex > history.index && c.resetsRouterThatIsAhead():
 		history.sub.routerIndex = 0
 		c.sendFullState(ch)
 	default:
 		for i := range history.changes {
-			if change := &history.changes[i]; change.index > routerIndex {
+			if change := &history.changes[i]; change.index > routerLogIndex {
 				c.sendChange(ch, history.sub.id, change)
 			}
 		}
@@ -214,13 +219,13 @@ func (c *controller) resetsRouterThatIsAhead() bool {
 }
 
 // syncPushedModel sends a newly connected router the changes to its data model (the services that it may host), as
-// OpenZiti v1.1.8 does. routerIndex is the log index of the last change that the router has, or 0 if it needs the
+// OpenZiti v1.1.8 does. routerLogIndex is the log index of the last change that the router has, or 0 if it needs the
 // full model.
 //
 // Two flaws of that release are modelled on purpose (ReplayFrom in common/event_cache.go). The controller's newest
 // change is never replayed, and a router whose index is not in the history gets nothing.
-func (c *controller) syncPushedModel(ch *channel, history *routerModel, routerIndex uint64) {
-	if routerIndex == 0 {
+func (c *controller) syncPushedModel(ch *channel, history *routerModel, routerLogIndex uint64) {
+	if routerLogIndex == 0 {
 		c.sendFullState(ch)
 		return
 	}
@@ -228,7 +233,7 @@ func (c *controller) syncPushedModel(ch *channel, history *routerModel, routerIn
 	for i := range c.models {
 		newest = max(newest, c.models[i].index)
 	}
-	lastKnown := slices.IndexFunc(history.changes, func(change modelChange) bool { return change.index == routerIndex })
+	lastKnown := slices.IndexFunc(history.changes, func(change modelChange) bool { return change.index == routerLogIndex })
 	if lastKnown < 0 {
 		return
 	}
@@ -274,20 +279,20 @@ func (c *controller) sendSDKAccess(ch *channel) {
 	if !c.routersCheckSDKAccess() {
 		return
 	}
-	list := &model.NodeList{}
-	used := false
+	permitted := &model.NodeList{}
+	usedByAny := false
 	for i, host := range c.cfg.SDKs {
-		h := &c.cfg.Hosted[i]
+		app := &c.cfg.Hosted[i]
 		// Via lists the routers that the host uses.
-		if !slices.Contains(h.Via, ch.router) {
+		if !slices.Contains(app.Via, ch.router) {
 			continue
 		}
-		used = true
-		if p := c.db.lookupPolicy(host, h.Service); p.mayHost() {
-			list.Nodes = append(list.Nodes, host)
+		usedByAny = true
+		if p := c.db.lookupPolicy(host, app.Service); p.mayHost() {
+			permitted.Nodes = append(permitted.Nodes, host)
 		}
 	}
-	if used {
-		c.send(ch, model.Msg{Kind: model.SDKAccess, Body: list})
+	if usedByAny {
+		c.send(ch, model.Msg{Kind: model.SDKAccess, Body: permitted})
 	}
 }

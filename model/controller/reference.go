@@ -128,6 +128,7 @@ func (f fences) list() []fenced {
 func (f fences) canon(v *sim.Canon) {
 	list := f.list()
 	for i := 0; i < len(list); {
+		// list[i:end] is the group of one router.
 		end, newest := i, uint64(0)
 		for end < len(list) && list[end].term.Router() == list[i].term.Router() {
 			newest = max(newest, list[end].gen)
@@ -211,17 +212,17 @@ func (c *controller) finishReferenceWrite(from requester, code model.Code, index
 // checksum of the router's terminators. If the database gives another checksum, the answer lists them all, so that
 // the router can repair the difference.
 func (c *controller) answerAudit(request model.Msg) {
-	routerSum, modelIndex := request.Aux, c.db.modelIndex(request.Router)
+	routerChecksum, modelIndex := request.Aux, c.db.modelIndex(request.Router)
 	answer := model.Msg{Kind: model.AuditReply, Code: model.OK, Req: request.Req, Index: c.db.applied,
 		Aux: modelIndex}
-	stored, sum := c.db.router(request.Router), uint64(0)
+	stored, ownChecksum := c.db.router(request.Router), uint64(0)
 	rows := make([]model.Row, 0, stored.count)
 	for r := range c.db.rowsOf(stored) {
 		gen := c.db.fences[r.term].gen
-		sum += model.Mark(r.term, gen)
+		ownChecksum += model.Mark(r.term, gen)
 		rows = append(rows, model.Row{Term: r.term, Service: r.service, N: r.ordinal, Gen: gen})
 	}
-	if sum%model.MarkSum != routerSum {
+	if ownChecksum%model.MarkSum != routerChecksum {
 		slices.SortFunc(rows, func(a, b model.Row) int { return cmp.Compare(a.Term, b.Term) })
 		answer.Body = &model.RowList{Rows: rows}
 	}

@@ -12,16 +12,17 @@ func (c *controller) handleRemove(m model.Msg) {
 	switch {
 	case c.removePanics(&m): // a modelled bug crashes the process
 		c.out.Exit(c.params.RestartDown)
-	case c.db.ideal:
+	case c.db.ideal: // the baseline algorithm
 		c.submitRemove(m)
 	case c.release == model.Reference:
 		c.removeReference(m)
+	// OpenZiti's own handlers follow, oldest first.
 	case c.isSingleRemove(&m):
 		c.removeOne(m)
 	case c.profile.dropsUnapplied || c.profile.removesSingly:
 		c.removePresent(m)
 	default:
-		c.removeAtHead(m)
+		c.removeCurrent(m)
 	}
 }
 
@@ -52,10 +53,11 @@ func (c *controller) removePresent(m model.Msg) {
 	c.submitDeletes(m, terms)
 }
 
-// removeAtHead handles a router's request to remove terminators as the newest modelled OpenZiti ("head") does. It
+// removeCurrent handles a router's request to remove terminators as the newest modelled OpenZiti does. It
 // skips ids that belong to another router. It normally submits a delete even for an unknown id, because the create
 // may be in the raft log but not yet applied.
-func (c *controller) removeAtHead(m model.Msg) {
+func (c *controller) removeCurrent(m model.Msg) {
+	// The request names one terminator, or has a list.
 	list := model.TermList{Terms: []model.TermID{m.Term}}
 	if several, ok := m.Body.(*model.TermList); ok {
 		list = *several
@@ -68,7 +70,7 @@ func (c *controller) removeAtHead(m model.Msg) {
 		// If the router has seen the create confirmed, a leader without the row knows that it was deleted.
 		assumeDeleted := allConfirmed || thisConfirmed || c.has(bugSkipsUnappliedRemove)
 		if existing == nil && c.log.IsLeader() && assumeDeleted {
-			continue // ziti#4156
+			continue // Skipping it saves a raft write; see OpenZiti's issue 4156.
 		}
 		ownedByOther := existing != nil && existing.router != m.Router
 		if id != noTerminator && (!ownedByOther || c.has(bugNoOwnerCheck)) {
@@ -95,12 +97,12 @@ func (c *controller) submitDeletes(m model.Msg, terms []model.TermID) {
 // code. The old request for a single terminator may be answered with NotFound. A batch request is answered with
 // Busy if the router should retry. Every other error becomes Failed.
 func (c *controller) finishRemove(origin requester, code model.Code) {
+	isSingle := c.isSingleRemove(&origin.msg)
 	switch {
-	case c.db.ideal:
+	case c.db.ideal: // the baseline algorithm, which is not an OpenZiti release
 		code = idealReplyCode(code)
-	case code == model.OK:
-	case c.isSingleRemove(&origin.msg) && code == model.NotFound:
-	case !c.isSingleRemove(&origin.msg) && c.isRetryable(code):
+	case code == model.OK, isSingle && code == model.NotFound: // The router gets the code unchanged.
+	case !isSingle && c.isRetryable(code):
 		c.traceRefusal(&origin.msg, code)
 		code = model.Busy
 	default:
@@ -126,7 +128,7 @@ func (c *controller) removePanics(m *model.Msg) bool {
 		if r == nil || !id.SDK() || r.router != m.Router {
 			return false
 		}
-		// For an SDK's terminator, the row's n encodes which host it belongs to.
+		// For an SDK's terminator, the row's ordinal encodes which host it belongs to.
 		host := c.cfg.SDKs[r.ordinal-model.SDKIndex]
 		access := c.db.lookupPolicy(host, r.service)
 		return !access.mayHost()

@@ -40,6 +40,7 @@ func (c *controller) routerUp(ch *channel, conn sim.ConnID) {
 	case c.keepsConnection(ch):
 		c.out.Close(conn)
 	default:
+		// The old connection is dropped. Newer releases refuse the new one as well, so the router has to dial again.
 		c.out.Close(ch.conn)
 		c.clearChannel(ch)
 		if c.profile.refusesSecond {
@@ -117,7 +118,7 @@ func (c *controller) clearChannel(ch *channel) {
 // simulated goroutine pool (laneHandlers), where they may overtake each other.
 func (c *controller) handleRouterMessage(ch *channel, conn sim.ConnID, m model.Msg) {
 	if ch.conn != conn {
-		c.handleUnlistedMessage(ch, conn, &m)
+		c.handleUntrackedMessage(ch, conn, &m)
 		return
 	}
 	ch.lastHeard = c.now
@@ -129,8 +130,9 @@ func (c *controller) handleRouterMessage(ch *channel, conn sim.ConnID, m model.M
 		ch.release = helloRelease(&m)
 	case model.Heartbeat:
 		c.out.Send(conn, model.Msg{Kind: model.HeartbeatReply, Req: m.Req})
-	case model.HeartbeatReply:
+	case model.HeartbeatReply: // Updating lastHeard was all there is to do.
 	case model.ValidateReply:
+		// Newer releases give the reply to the validation loop, and older ones to a handler that deletes at once.
 		if c.profile.queuesDeletes {
 			c.postValidatorEvent(validatorEvent{kind: eventReply, router: ch.router, body: m.Body})
 			return
@@ -152,7 +154,8 @@ func (c *controller) reply(m *model.Msg, answer model.Msg) {
 	}
 }
 
-// send sends a message to a router. If the send queue is full, the message waits, as the goroutine does upstream.
+// send sends a message to a router, or drops it if the router is not connected. If the send queue is full, the message
+// waits in the channel's backlog, as a blocked goroutine does in OpenZiti.
 func (c *controller) send(ch *channel, m model.Msg) {
 	if !ch.connected() {
 		return
@@ -162,7 +165,7 @@ func (c *controller) send(ch *channel, m model.Msg) {
 	}
 	ch.backlog = append(ch.backlog, backlogMsg{at: c.now, msg: m})
 	c.backlogLen++
-	if c.backlogLen == 1 {
+	if c.backlogLen == 1 { // One timer retries the backlogs of all routers.
 		c.out.Arm(timerBacklog, backlogRetry)
 	}
 }
@@ -177,6 +180,7 @@ func (c *controller) flushBacklogs() {
 		done := 0
 		for done < len(ch.backlog) {
 			next := &ch.backlog[done]
+			// keepsWaiting exempts changes of the data model, if an optional fix is on.
 			expired := !neverDrop && c.now.Sub(next.at) > c.params.RequestTimeout && !c.keepsWaiting(&next.msg)
 			if !expired && !c.out.Send(ch.conn, next.msg) {
 				break
@@ -269,10 +273,10 @@ func (c *controller) mishandleSecondConnection(ch *channel, conn sim.ConnID) {
 	c.clearChannel(ch)
 }
 
-// handleUnlistedMessage answers a message on a connection that is still open, but that the controller has wrongly
+// handleUntrackedMessage answers a message on a connection that is still open, but that the controller has wrongly
 // removed from its table of routers (bug B42). Heartbeats are answered. Every create or remove fails, because the
 // controller does not find the router (loadRouter).
-func (c *controller) handleUnlistedMessage(ch *channel, conn sim.ConnID, m *model.Msg) {
+func (c *controller) handleUntrackedMessage(ch *channel, conn sim.ConnID, m *model.Msg) {
 	if ch.untrackedConn != conn || conn == 0 {
 		return
 	}

@@ -102,8 +102,8 @@ func (c *controller) authenticate(m model.Msg) {
 	c.reply(&m, model.Msg{Kind: model.AuthenticateReply, Req: m.Req, Token: token})
 }
 
-// validateSessions tells a router of v1.0.0 which of its own sessions this controller does not know. The router
-// treats them as ended.
+// validateSessions answers a router of OpenZiti v1.0.0 that has sent the tokens of its sessions. The answer lists those
+// that this controller does not know, and is omitted if there are none. The router treats them as ended.
 func (c *controller) validateSessions(m model.Msg) {
 	list, ok := m.Body.(*model.TokenList)
 	sim.Assert(ok, "a validation of sessions without tokens")
@@ -155,12 +155,12 @@ func (c *controller) expireSessions() {
 // drop removes all sessions of a router and returns their tokens.
 func (s *sessions) drop(router sim.NodeID) []model.Token {
 	var gone []model.Token
-	removeIfOwned := func(n session) bool {
-		if n.router == router {
-			gone = append(gone, n.token)
-			delete(s.tokens, n.token)
+	removeIfOwned := func(candidate session) bool {
+		if candidate.router == router {
+			gone = append(gone, candidate.token)
+			delete(s.tokens, candidate.token)
 		}
-		return n.router == router
+		return candidate.router == router
 	}
 	s.api = slices.DeleteFunc(s.api, removeIfOwned)
 	s.edge = slices.DeleteFunc(s.edge, removeIfOwned)

@@ -28,17 +28,17 @@ func (s *snapshot) Canon(c *sim.Canon) {
 		return
 	}
 	for i := range s.rows {
-		r := &s.rows[i]
-		c.Ref("", model.ClassTerm, uint64(r.term))
-		c.Ref("", model.ClassService, uint64(r.service))
-		c.Node("", r.router)
+		row := &s.rows[i]
+		c.Ref("", model.ClassTerm, uint64(row.term))
+		c.Ref("", model.ClassService, uint64(row.service))
+		c.Node("", row.router)
 	}
 	for i := range s.routers {
 		for k := range s.routers[i].policies {
-			p := &s.routers[i].policies[k]
-			c.Ref("", model.ClassService, uint64(p.service))
-			c.Int("", int64(p.maxTerminators))
-			c.Flag("", p.allowed)
+			policy := &s.routers[i].policies[k]
+			c.Ref("", model.ClassService, uint64(policy.service))
+			c.Int("", int64(policy.maxTerminators))
+			c.Flag("", policy.allowed)
 		}
 	}
 }
@@ -65,16 +65,17 @@ func (c *controller) Snapshot() raftlog.Snapshot {
 // from the database. From ziti-1.1.8 on the process then restarts (controller/raft/fsm.go Restore with
 // restartSelf; HEAD).
 func (c *controller) Restore(index uint64, from raftlog.Snapshot) {
-	s, ok := from.(*snapshot)
+	snap, ok := from.(*snapshot)
 	sim.Assert(ok, "restore of a foreign snapshot")
-	sim.Assert(s.applied <= index, "snapshot at %d holds %d", index, s.applied)
-	rows, policies := c.rowKeys(), c.policyKeys()
-	if s.applied != index {
-		later := *s
+	sim.Assert(snap.applied <= index, "snapshot at %d holds %d", index, snap.applied)
+	oldRowKeys, oldPolicyKeys := c.rowKeys(), c.policyKeys()
+	if snap.applied != index { // Snapshots are shared and immutable, so adjust the index in a copy.
+		later := *snap
 		later.applied = index
-		s = &later
+		snap = &later
 	}
-	c.installSnapshot(s, rows, policies)
+	c.installSnapshot(snap, oldRowKeys, oldPolicyKeys)
+
 	// The snapshot may lack any row that is queued for deletion, so all of them must be checked again.
 	c.validator.deletes.maybeGone = append(c.validator.deletes.maybeGone[:0], c.validator.deletes.peek(math.MaxInt64)...)
 	c.lastCommandIndex = index
@@ -136,6 +137,8 @@ func (c *controller) installSnapshot(snap *snapshot, oldRowKeys, oldPolicyKeys [
 	for _, slot := range oldPolicyKeys {
 		c.out.Erase(filePolicies, slot)
 	}
+
+	// Rebuild the database from the snapshot, and save each part as records.
 	database.init(c.cfg.Identities(), c.nodeIndex)
 	// From now on the records on disk are the whole state, and no longer add to the initial entries.
 	database.replacesGenesis = true
@@ -161,6 +164,8 @@ func (c *controller) installSnapshot(snap *snapshot, oldRowKeys, oldPolicyKeys [
 	c.installFences(snap.fences)
 	database.drained = snap.drained
 	c.saveDrained(database.drained)
+
+	// Saving the applied index commits the records.
 	c.saveApplied()
 	c.out.Note(model.Msg{Kind: model.NoteRestore, Index: snap.applied, Body: c.db.contents(c)})
 	c.out.Erase(fileMeta, slotBase)

@@ -94,21 +94,21 @@ func (p *policy) readBinding(m model.Msg, side uint8) {
 // persist saves the records that an applied entry has changed, and then the applied index, which commits them.
 // Deleted rows are first only marked, and are erased after the commit, so that a crash in between can be undone.
 func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
-	d := &c.db
-	if len(d.fences) > 0 {
+	database := &c.db
+	if len(database.fences) > 0 {
 		c.saveFences(index, e)
 	}
-	// A delete with generations may have removed some rows even if it failed for others.
+	// A delete with fencing tokens (e.Gens) may have removed some rows even if it failed for others.
 	if code == model.OK || len(e.Gens) > 0 {
 		switch e.Verb {
 		case model.CreateTerm:
-			c.saveRow(d.find(e.Term), notDeleted)
+			c.saveRow(database.find(e.Term), notDeleted)
 		case model.DeleteTerms, model.DeleteTerm:
-			for i := range d.justDeleted {
-				c.saveRow(&d.justDeleted[i], index)
+			for i := range database.justDeleted {
+				c.saveRow(&database.justDeleted[i], index)
 			}
 		case model.Bind, model.Unbind, model.Allow, model.Deny:
-			p := d.lookupPolicy(e.Router, e.Service)
+			p := database.lookupPolicy(e.Router, e.Service)
 			c.savePolicy(e.Router, &p, index)
 			// A policy has two records (sides), and the newer one wins on restart. A policy from a restored
 			// backup counts as old, so it must overwrite both.
@@ -120,16 +120,17 @@ func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
 		case model.Drain:
 			c.saveDrained(e.Terms)
 		case model.Touch:
-			c.saveStamp(recordTouch, 0, e.Service, d.serviceEdits[e.Service])
+			c.saveStamp(recordTouch, 0, e.Service, database.serviceEdits[e.Service])
 		case model.TouchIdentity, model.DropIdentity, model.MakeIdentity:
-			c.saveStamp(recordIdentity, e.Router, 0, d.router(e.Router).identity)
+			c.saveStamp(recordIdentity, e.Router, 0, database.router(e.Router).identity)
 		}
 	}
+
 	c.saveApplied()
-	for i := range d.justDeleted {
+	for i := range database.justDeleted {
 		// A restart creates the run's initial rows again, so their deletion marks must stay.
-		if !d.fromGenesis(d.justDeleted[i].term) {
-			c.out.Erase(fileRows, uint64(d.justDeleted[i].term))
+		if !database.fromGenesis(database.justDeleted[i].term) {
+			c.out.Erase(fileRows, uint64(database.justDeleted[i].term))
 		}
 	}
 }
@@ -166,28 +167,29 @@ func (c *controller) saveStamp(kind uint64, router sim.NodeID, service model.Ser
 // interrupted. The records on disk are changes on top of the run's initial entries (cfg.Genesis), unless a
 // snapshot has replaced the whole state.
 func (c *controller) loadDB(disk *sim.Disk[model.Msg]) {
-	d := &c.db
+	database := &c.db
 	if base, ok := disk.Get(fileMeta, slotBase); ok {
-		s, ok := base.Body.(*snapshot)
+		snap, ok := base.Body.(*snapshot)
 		sim.Assert(ok, "the base record holds no snapshot")
-		c.installSnapshot(s, disk.Slots(fileRows), disk.Slots(filePolicies))
+		c.installSnapshot(snap, disk.Slots(fileRows), disk.Slots(filePolicies))
 		return
 	}
-	applied, ok := disk.Get(fileMeta, slotApplied)
+
+	applied, hasCommit := disk.Get(fileMeta, slotApplied)
 	// See saveApplied: Full means that the records are the whole state, and On that the database is an old copy.
-	d.replacesGenesis, d.restoredFromOldCopy = applied.Flags&model.Full != 0, applied.Flags&model.On != 0
-	if !d.replacesGenesis {
-		d.applyGenesis(c.cfg.Genesis)
+	database.replacesGenesis, database.restoredFromOldCopy = applied.Flags&model.Full != 0, applied.Flags&model.On != 0
+	if !database.replacesGenesis {
+		database.applyGenesis(c.cfg.Genesis)
 	}
-	if !ok {
-		return
+	if !hasCommit {
+		return // This is the first start.
 	}
-	sim.Assert(applied.Index >= d.applied, "saved index %d is before the genesis", applied.Index)
-	d.applied = applied.Index
-	d.loadPolicies(disk)
-	d.loadRows(disk, c.out)
-	d.loadFences(disk)
-	d.drained.load(disk)
+	sim.Assert(applied.Index >= database.applied, "saved index %d is before the genesis", applied.Index)
+	database.applied = applied.Index
+	database.loadPolicies(disk)
+	database.loadRows(disk, c.out)
+	database.loadFences(disk)
+	database.drained.load(disk)
 }
 
 // applyGenesis applies the genesis entries as indexes 1, 2, ... at time 0.
@@ -222,8 +224,10 @@ func (d *db) loadRows(disk *sim.Disk[model.Msg], out *sim.Outbox[model.Msg]) {
 			out.Erase(fileRows, slot)
 		}
 	}
+
+	// Add the initial terminators that have no record. Slot 0 of d.rows is unused, and free slots have no id.
 	for i := 1; i < len(d.rows); i++ {
-		if d.rows[i].term != 0 {
+		if d.rows[i].term != noTerminator {
 			live = append(live, d.rows[i])
 		}
 	}
@@ -242,29 +246,29 @@ func (d *db) loadRows(disk *sim.Disk[model.Msg], out *sim.Outbox[model.Msg]) {
 // newer one wins, unless its index was not committed before the crash.
 func (d *db) loadPolicies(disk *sim.Disk[model.Msg]) {
 	for _, slot := range disk.Slots(filePolicies) {
-		m, _ := disk.Get(filePolicies, slot)
-		if m.Index > d.applied {
+		record, _ := disk.Get(filePolicies, slot)
+		if record.Index > d.applied {
 			continue
 		}
 		kind, side := parseSlot(slot)
-		s := stamp{index: m.Index, side: side}
+		saved := stamp{index: record.Index, side: side}
 		switch kind {
-		case recordBind:
-			if p := d.ensurePolicy(m.Router, m.Service); m.Index >= p.bindStamp.index {
-				p.readBinding(m, s.side)
+		case recordBind: // how many terminators a router may host
+			if p := d.ensurePolicy(record.Router, record.Service); record.Index >= p.bindStamp.index {
+				p.readBinding(record, saved.side)
 			}
-		case recordRule:
-			if p := d.ensurePolicy(m.Router, m.Service); m.Index >= p.allowStamp.index {
-				p.allowed, p.allowStamp = m.Flags&model.On != 0, s
+		case recordRule: // whether the edge-router policies allow them
+			if p := d.ensurePolicy(record.Router, record.Service); record.Index >= p.allowStamp.index {
+				p.allowed, p.allowStamp = record.Flags&model.On != 0, saved
 			}
-		case recordTouch:
-			d.ensureService(m.Service)
-			if t := &d.serviceEdits[m.Service]; m.Index >= t.index {
-				*t = s
+		case recordTouch: // the last edit of a service
+			d.ensureService(record.Service)
+			if current := &d.serviceEdits[record.Service]; record.Index >= current.index {
+				*current = saved
 			}
-		case recordIdentity:
-			if t := &d.router(m.Router).identity; m.Index >= t.index {
-				*t = s
+		case recordIdentity: // the last edit of a router's identity
+			if current := &d.router(record.Router).identity; record.Index >= current.index {
+				*current = saved
 			}
 		}
 	}

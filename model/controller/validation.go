@@ -5,9 +5,9 @@ import (
 	"gyre/sim"
 )
 
-// validateAtHead asks a router whether it still hosts its unconfirmed terminators that are old enough, unless such
-// a request is in progress. This is the variant of OpenZiti from v1.4.0-pre to the newest revision ("head").
-func (c *controller) validateAtHead(ch *channel, pending *validationList) {
+// validateCurrent asks a router whether it still hosts its unconfirmed terminators that are old enough, unless such
+// a request is in progress. This is the variant of OpenZiti from v1.4.0-pre to the newest revision.
+func (c *controller) validateCurrent(ch *channel, pending *validationList) {
 	if !ch.connected() {
 		pending.reset() // the rows are added again when the router connects
 		return
@@ -39,7 +39,7 @@ func (c *controller) applySourceOrLeaderRule(pending *validationList) {
 		}
 	}
 	pending.filtered = len(pending.list)
-	// Only gaps are left, so empty the list.
+	// Dropped items leave gaps in the list. If nothing else is left, empty it.
 	if len(pending.position) == 0 {
 		pending.list = pending.list[:0]
 		pending.filtered, pending.head, pending.unsorted = 0, 0, false
@@ -127,15 +127,15 @@ func (c *controller) deleteBatch(list *model.TermList) {
 
 // finishDeleteBatch tells the validation loop the outcome of a raft write that deletes terminators which their
 // routers no longer host. After an error the ids stay queued for the loop's next iteration.
-func (c *controller) finishDeleteBatch(a requester, code model.Code) {
+func (c *controller) finishDeleteBatch(from requester, code model.Code) {
 	// Old releases have no queue: they delete first, and then pass the router's reply on to the loop.
 	if !c.profile.queuesDeletes {
-		c.postValidatorEvent(validatorEvent{kind: eventReply, router: a.msg.Router, body: a.msg.Body,
+		c.postValidatorEvent(validatorEvent{kind: eventReply, router: from.msg.Router, body: from.msg.Body,
 			deniedRowsDeleted: code == model.OK})
 		return
 	}
 	if code == model.OK {
-		c.postValidatorEvent(validatorEvent{kind: eventDeleted, body: a.msg.Body})
+		c.postValidatorEvent(validatorEvent{kind: eventDeleted, body: from.msg.Body})
 		return
 	}
 	c.validator.deleting = false

@@ -29,34 +29,35 @@ func (c *controller) newWaitPool() waitPool {
 // refuseOrPark handles a raft write that cannot be submitted now, for the given reason. Normally the write fails.
 // In a very large cluster, simulating every retry would be too slow. So there, a create that the router would
 // retry at once waits in a pool (is parked) instead.
-func (c *controller) refuseOrPark(o *writeOp, reason model.Code) {
-	e := o.entry
+func (c *controller) refuseOrPark(op *writeOp, reason model.Code) {
+	e := op.entry
 	createsRoutersOwn := e.Verb == model.CreateTerm && !e.Term.SDK()
 	routerRetries := createsRoutersOwn && c.profile.answersFailures && c.isRetryable(reason)
 	if !c.limiter.pool.enabled || !routerRetries {
-		c.complete(o, reason, noIndex)
+		c.complete(op, reason, noIndex)
 		return
 	}
 	// While a write is parked, its index field holds its position in the pool.
-	o.stage, o.index = stageParked, uint64(len(c.limiter.pool.ops))
-	c.limiter.pool.ops = append(c.limiter.pool.ops, o.id)
-	c.setDeadline(o, maxPoolWait)
-	if o.requester.purpose == forForward {
+	op.stage, op.index = stageParked, uint64(len(c.limiter.pool.ops))
+	c.limiter.pool.ops = append(c.limiter.pool.ops, op.id)
+	c.setDeadline(op, maxPoolWait)
+	if op.requester.purpose == forForward {
 		c.forwards.busyWorkers-- // free the worker of a forwarded write, as the real refusal would
 	}
 }
 
 // unpark removes a raft write from the pool in which it has waited for the rate limiter, and records how long it
 // has waited.
-func (c *controller) unpark(o *writeOp) {
+func (c *controller) unpark(op *writeOp) {
 	list := c.limiter.pool.ops
 	// Move the last operation into the freed position. The index field of a parked operation is its position.
-	last := list[len(list)-1]
-	list[o.index], c.findOp(last).index = last, o.index
+	lastID := list[len(list)-1]
+	list[op.index] = lastID
+	c.findOp(lastID).index = op.index
 	c.limiter.pool.ops = list[:len(list)-1]
-	o.requester.waited = c.now.Sub(o.submittedAt)
-	o.stage, o.index = stageFree, 0
-	if o.requester.purpose == forForward {
+	op.requester.waited = c.now.Sub(op.submittedAt)
+	op.stage, op.index = stageFree, 0
+	if op.requester.purpose == forForward {
 		c.forwards.busyWorkers++ // a follower's write gave up its worker while it waited, and now takes one again
 	}
 }

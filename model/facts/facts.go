@@ -71,10 +71,12 @@ func (f *Fact) Had(v []uint64) bool {
 // Span describes the versions that have the bug, such as "v1.4.0 to v1.6.9 and v1.7.0 to v1.8.0-pre2".
 func (f *Fact) Span() string { return HistoryOf(f.In).Span(f) }
 
-// Span is like [Fact.Span], for a program with this history.
+// Span describes in words which versions of the program have the bug f, as in "v1.4.0 to v1.6.9 and since v1.7.0". The
+// history h tells which release lines are still maintained.
 func (h History) Span(f *Fact) string {
 	var parts []string
 	for i, r := range f.Ranges {
+		// The last range of an unfixed bug has no end. A range without a first version begins with the oldest.
 		open := f.Open && i == len(f.Ranges)-1
 		switch {
 		case open && r.First == "":
@@ -117,7 +119,8 @@ func releaseLine(version string) string { return version[:strings.LastIndexByte(
 // Versions says in sentences which versions have the bug and which fix it, or that it is still unfixed.
 func (f *Fact) Versions() string { return HistoryOf(f.In).Versions(f) }
 
-// Versions is like [Fact.Versions], for a program with this history.
+// Versions says in sentences which versions of the program have the bug f, and which versions fix it, or that it was
+// still unfixed on the day when the history h was read.
 func (h History) Versions(f *Fact) string {
 	text := h.Span(f) + ". "
 	switch {
@@ -151,9 +154,12 @@ func joinWithAnd(parts []string) string {
 func (f *Fact) Pair() (has, fixed string) {
 	stable := func(version string) bool { return !strings.Contains(version, "-") }
 	for tag := range strings.FieldsSeq(Tags(f.In)) {
+		// Tags come oldest first. A newer affected version replaces the earlier one, but a prerelease never replaces a stable
+		// version.
 		switch {
 		case f.Has(tag) && (stable(tag) || has == "" || !stable(has)):
 			has, fixed = tag, ""
+		// The first fixed version after it stays, unless that is a prerelease and a stable one follows.
 		case has != "" && !f.Has(tag) && f.fixedBy(tag) && (fixed == "" || !stable(fixed) && stable(tag)):
 			fixed = tag
 		}
@@ -233,29 +239,30 @@ const (
 // Known classifies a version of a program as released, too new to be known, or nonexistent. It also returns the
 // nearest known version at or before it. An unknown version counts as too new if it follows the newest stable
 // release or extends a release line that is still maintained.
-func Known(program, version string) (nearest string, is Knowledge) {
-	v := Numbers(version)
-	is = Newer
-	if v == nil { // no version at all
-		return "", is
+func Known(program, version string) (nearest string, status Knowledge) {
+	wanted := Numbers(version)
+	status = Newer
+	if wanted == nil { // no version at all
+		return "", status
 	}
 	for tag := range strings.FieldsSeq(Tags(program)) {
-		n := Numbers(tag)
-		switch slices.Compare(n, v) {
+		tagNumbers := Numbers(tag)
+		switch slices.Compare(tagNumbers, wanted) {
 		case 0:
 			return tag, Released
-		case -1:
+		case -1: // The tag is older. Tags come oldest first, so the last such tag is the nearest.
 			nearest = tag
-		default:
-			read, line := Read(program), fmt.Sprintf("v%d.%d", v[0], v[1])
-			mayAppear := slices.Compare(Numbers(read.Stable), v) < 0 || slices.Contains(strings.Fields(read.Lines), line)
-			if slices.Equal(n[:2], v[:2]) || !mayAppear {
-				is = Missing // its line goes on without it, has ended, or never was
+		default: // The tag is newer, so the version is not among the tags.
+			read, line := Read(program), fmt.Sprintf("v%d.%d", wanted[0], wanted[1])
+			mayAppear := slices.Compare(Numbers(read.Stable), wanted) < 0 || slices.Contains(strings.Fields(read.Lines), line)
+			skippedInItsLine := slices.Equal(tagNumbers[:2], wanted[:2]) // same major and minor version
+			if skippedInItsLine || !mayAppear {
+				status = Missing
 			}
-			return nearest, is
+			return nearest, status
 		}
 	}
-	return nearest, is
+	return nearest, status
 }
 
 // SDKOf returns the SDK that a version of a program is built with, and its version; "" if it is not known.
@@ -274,13 +281,14 @@ func Older(a, b string) bool { return slices.Compare(Numbers(a), Numbers(b)) < 0
 // Numbers parses a version such as v1.6.8 or v2.0.0-pre4 into numbers that slices.Compare orders like the
 // versions; a prerelease comes before its release. It returns nil if the text is not a version.
 func Numbers(version string) []uint64 {
+	// The fourth number is that of the prerelease (4 for "pre4"), or final, which is larger than any of those.
 	const final = 1 << 32
-	core, suffix, early := strings.Cut(strings.TrimPrefix(version, "v"), "-")
+	core, suffix, isPrerelease := strings.Cut(strings.TrimPrefix(version, "v"), "-")
 	parts := strings.Split(core, ".")
 	if len(parts) != 3 {
 		return nil
 	}
-	if early {
+	if isPrerelease {
 		parts = append(parts, strings.TrimLeft(suffix, "abcdefghijklmnopqrstuvwxyz"))
 	}
 	var list []uint64
@@ -291,7 +299,7 @@ func Numbers(version string) []uint64 {
 		}
 		list = append(list, n)
 	}
-	if !early {
+	if !isPrerelease {
 		list = append(list, final)
 	}
 	return list

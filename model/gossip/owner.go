@@ -188,6 +188,7 @@ func (o *Owner) sendChanges() {
 	if len(changes) == 0 {
 		return
 	}
+
 	to, m := o.gossipTarget(), entriesMsg(model.GossipChange, changes)
 	if noTarget := to == 0; noTarget || o.host.Send(to, m) != model.OK {
 		o.arm(versionTimer, retryAfter)
@@ -200,6 +201,8 @@ func (o *Owner) sendChanges() {
 			o.send(ctrl.node, m)
 		}
 	}
+
+	// Record that the changes are published.
 	o.terms = slices.DeleteFunc(o.terms, func(term *ownedTerm) bool { return !term.hosted })
 	for _, term := range o.terms {
 		if term.nextVersion != 0 {
@@ -221,16 +224,16 @@ func (o *Owner) afterSend(sent []Entry) {
 	o.ackCreates()
 }
 
-// Take handles a gossip message from a controller.
+// Take handles a gossip message that a controller has sent to this router.
 func (o *Owner) Take(from sim.NodeID, m *model.Msg) {
 	switch m.Kind {
-	case model.Digest:
+	case model.Digest: // the controller's list of this router's terminators
 		o.answerDigest(from, body[*Entries](m).List)
-	case model.CanaryReport:
+	case model.CanaryReport: // which of this router's heartbeats the controller has seen
 		o.handleCanaryReport(from, m)
-	case model.GossipStored:
+	case model.GossipStored: // a confirmation that entries have arrived
 		o.handleStored(from, body[*Entries](m).List)
-	case model.GossipDrain:
+	case model.GossipDrain: // an operator wants clients to choose these terminators last
 		o.drain(body[*Entries](m).List)
 	}
 }
@@ -244,23 +247,27 @@ func (o *Owner) answerDigest(to sim.NodeID, digest []Entry) {
 		theirs[e.Term] = e
 		o.maxVersion = max(o.maxVersion, e.Version)
 	}
+
+	// Send the hosted terminators that the controller lacks, or has in an older version.
 	var repairs []Entry
 	for _, own := range o.terms {
 		if !own.hosted {
 			continue
 		}
-		e := theirs[own.Term]
-		superseded := e.Version > own.Version || e.Version == own.Version && e.Dead
+		remote := theirs[own.Term]
+		superseded := remote.Version > own.Version || remote.Version == own.Version && remote.Dead
 		neverSent := own.Version == 0
 		// With the optional fix MendOutbid, the router overrules a newer entry with a still newer one.
 		outbids := superseded && o.design.Mends.Has(model.MendOutbid)
 		if neverSent || outbids {
 			own.Version = o.nextVersion()
 		}
-		if e.Version < own.Version {
+		if remote.Version < own.Version {
 			repairs = append(repairs, own.Entry)
 		}
 	}
+
+	// Send a tombstone for each live entry of the digest that is not hosted.
 	for _, e := range digest {
 		i, found := o.find(e.Term)
 		if hosted := found && o.terms[i].hosted; hosted || e.Dead {
@@ -297,8 +304,8 @@ func (o *Owner) Canon(c *sim.Canon) {
 		c.Int("stamp", int64(t.nextVersion))
 		c.Int("stored", int64(len(t.storedBy)))
 	}
-	for _, k := range o.ctrls {
-		c.Int("reported", int64(k.newestCanary))
-		c.Flag("stale", k.stale)
+	for _, ctrl := range o.ctrls {
+		c.Int("reported", int64(ctrl.newestCanary))
+		c.Flag("stale", ctrl.stale)
 	}
 }

@@ -23,6 +23,7 @@ func (o *Owner) Noted(m *model.Msg) {
 		o.terms = slices.Insert(o.terms, i, &ownedTerm{Entry: e})
 	}
 	t := o.terms[i]
+	// Forget the confirmations of the previous state. The timer gives the change a version, and has it sent.
 	*t = ownedTerm{Entry: t.Entry, hosted: hosted, dirty: true}
 	o.arm(versionTimer, handOver)
 }
@@ -42,6 +43,8 @@ func (o *Owner) Request(m *model.Msg) bool {
 		o.queueReply(model.Msg{Kind: model.RemoveReply, Req: m.Req, Term: m.Term, Body: m.Body})
 		return true
 	}
+
+	// The request is a create.
 	someCtrlCannotGossip := o.host.Mixed()
 	if someCtrlCannotGossip {
 		o.createdViaLog[m.Term] = true
@@ -103,9 +106,8 @@ func (o *Owner) mayAck(t *ownedTerm) bool {
 	case model.ToldStored:
 		return len(t.storedBy) > 0
 	default:
-		return len(t.storedBy) > 0 && !slices.ContainsFunc(o.ctrls, func(c ctrlState) bool {
-			return o.host.Usable(c.node) && !slices.Contains(t.storedBy, c.node)
-		})
+		stillAwaited := func(c ctrlState) bool { return o.host.Usable(c.node) && !slices.Contains(t.storedBy, c.node) }
+		return len(t.storedBy) > 0 && !slices.ContainsFunc(o.ctrls, stillAwaited)
 	}
 }
 

@@ -64,9 +64,8 @@ func (o *Owner) sendCanary() {
 	}
 }
 
-// handleCanaryReport records the number of the newest canary, or heartbeat, that a controller has of
-// this router.  With the fix MendRecount, a router whose clock was set back
-// continues from the reported number.
+// handleCanaryReport handles a controller's report of the number of the newest heartbeat (canary) that it has of this
+// router. With the optional fix MendRecount, a router whose clock was set back continues from the reported number.
 func (o *Owner) handleCanaryReport(from sim.NodeID, m *model.Msg) {
 	number, wantsMore := m.Index, m.Flags&model.On != 0
 	o.ctrl(from).newestCanary = number

@@ -224,11 +224,12 @@ func (s *Store) reapTombstones() {
 		}
 		owner.entries = kept
 	}
-	s.noteSize(0)
+	s.noteSize(0) // Report the store's new size to observers.
 }
 
-// Canon implements sim.Canonical. It writes the clock and each router's canary, staleness check and entries to the
-// state fingerprint.
+// Canon writes the store to a fingerprint, by which the simulator detects a recurring state: its logical clock, and for
+// each router the latest heartbeat (canary), the check for missed changes, and the entries. The strings only label the
+// values.
 func (s *Store) Canon(c *sim.Canon) {
 	c.Int("clock", int64(s.clock))
 	c.Int("drawn", int64(s.rng.Drawn()))

@@ -57,7 +57,7 @@ func (s *Store) updatePrecedence(stored *storedEntry) {
 	note := model.Msg{Kind: model.NoteDrained, Term: stored.Term}
 	stored.drained = failed
 	if failed {
-		// On means that it is drained now, and no flag that it no longer is.
+		// The flag On means that the terminator is drained. Without it, the event says that it no longer is.
 		note.Flags = model.On
 	}
 	s.host.Note(note)
@@ -108,7 +108,7 @@ func (s *Store) Shown(service model.ServiceID, router sim.NodeID) (list []Entry)
 		for _, stored := range s.owners[i].entries {
 			matchesService := service == matchAll || stored.Service == service
 			switch {
-			case !stored.visible || !matchesService:
+			case !stored.visible || !matchesService: // Leave it out.
 			case stored.drained:
 				failed = append(failed, stored.Entry)
 			default:

@@ -17,20 +17,20 @@ func (s *Store) broadcast(m model.Msg) {
 // (heartbeat) of each router. The two messages go in random order (controller/gossip/lifecycle.go).
 func (s *Store) PeerUp(peer sim.NodeID) {
 	var entries []Entry
-	var known []canary
+	var heartbeats []canary
 	for i := range s.owners {
-		o := &s.owners[i]
-		entries = o.appendTo(entries)
-		if o.canary.arrived() {
-			known = append(known, o.canary)
+		owner := &s.owners[i]
+		entries = owner.appendTo(entries)
+		if owner.canary.arrived() {
+			heartbeats = append(heartbeats, owner.canary)
 		}
 	}
 	var snapshot []model.Msg
 	if len(entries) > 0 {
 		snapshot = append(snapshot, entriesMsg(model.GossipRepair, entries))
 	}
-	if len(known) > 0 {
-		snapshot = append(snapshot, model.Msg{Kind: model.Canary, Body: &canaries{known}})
+	if len(heartbeats) > 0 {
+		snapshot = append(snapshot, model.Msg{Kind: model.Canary, Body: &canaries{heartbeats}})
 	}
 	first := int(s.rng.Below(2))
 	for i := range snapshot {

@@ -25,14 +25,14 @@ func (l *replica) enqueueCommitted(entries []*raftpb.Entry) {
 // lag after it reached the front of the queue (l.frontSince). If no entry is waiting, the timer is cancelled.
 func (l *replica) setApplyTimer() {
 	if len(l.applyQueue) == 0 {
-		if l.applyDue > l.now && l.applyDue != sim.Never {
+		if timerArmed := l.applyDue > l.now && l.applyDue != sim.Never; timerArmed {
 			l.out.Disarm(timerApply)
 		}
 		l.applyDue = sim.Never
 		return
 	}
 	l.applyDue = max(l.now, l.frontSince.Add(l.cfg.Params.ApplyCost+l.applyLag))
-	if l.applyDue > l.now {
+	if l.applyDue > l.now { // An entry that is due already needs no timer.
 		l.out.Arm(timerApply, l.applyDue.Sub(l.now))
 	}
 }
@@ -80,7 +80,10 @@ func (l *replica) applyEntry(e *raftpb.Entry) {
 	if index != l.disk.applied+1 {
 		sim.Fail("raft: entry %d applied after %d", index, l.disk.applied)
 	}
-	confChanged := e.GetType() != raftpb.EntryNormal && l.applyConfChange(e)
+	confChanged := false
+	if e.GetType() != raftpb.EntryNormal {
+		confChanged = l.applyConfChange(e)
+	}
 	var proposer proposal
 	var command *model.Entry
 	if e.GetType() == raftpb.EntryNormal && len(e.GetData()) > 0 {

@@ -11,6 +11,8 @@ import (
 // recurs. Indexes are relative to the end of the log, and terms to the current term. The start of the log is
 // omitted: it only decides whether a slow member gets entries or a snapshot, and with it a livelock that appends
 // entries would never return to the same state.
+//
+// The strings only label the values. What is inside c.Same goes only into the digest and the trace of a run.
 func (l *replica) Canon(c *sim.Canon) {
 	last := l.disk.last()
 	c.Kind(uint64(l.role), roleNames[l.role])

@@ -23,7 +23,7 @@ const withGens = 1 << 32
 // encodeCommand serializes a command and its proposer as the data of a log entry. Generations are optional, and
 // come first, after the marker withGens.
 func encodeCommand(p proposal, e *model.Entry) []byte {
-	b := make([]byte, 0, 32+8*len(e.Terms)+6*len(e.Gens))
+	b := make([]byte, 0, 32+8*len(e.Terms)+6*len(e.Gens)) // The capacity is only an estimate.
 	// Generations are the fencing tokens that only the reference algorithm uses.
 	if e.Gen != 0 || len(e.Gens) > 0 {
 		b = binary.AppendUvarint(b, withGens)
@@ -97,7 +97,7 @@ func (r *decoder) readGenerations(e *model.Entry) {
 	r.ok = r.ok && (e.Gen != 0 || n > 0)
 }
 
-// decoder consumes values from the front of b. After the first invalid value ok is false, and all reads return 0.
+// decoder consumes values from the front of rest. After the first invalid value ok is false, and all reads return 0.
 type decoder struct {
 	rest []byte
 	ok   bool

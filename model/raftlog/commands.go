@@ -9,7 +9,7 @@ import (
 	"gyre/sim"
 )
 
-// Propose appends a command to the leader's log, and returns a ticket under which Host.Outcome later reports the
+// Propose appends a command to the leader's log, and returns an id (ticket) under which Host.Outcome later reports the
 // result. It refuses if this member does not lead, or is transferring leadership.
 func (l *replica) Propose(now sim.Time, e *model.Entry, out *sim.Outbox[model.Msg]) (Ticket, model.Code) {
 	l.now, l.out = now, out
@@ -19,17 +19,17 @@ func (l *replica) Propose(now sim.Time, e *model.Entry, out *sim.Outbox[model.Ms
 	// An idle leader bypasses the raft engine, which has to catch up first.
 	l.leaveIdle()
 	l.lastTicket++
-	t := l.lastTicket
-	err := l.engine.Propose(encodeCommand(proposal{node: l.self, bootCount: l.bootCount, ticket: t}, e))
+	ticket := l.lastTicket
+	err := l.engine.Propose(encodeCommand(proposal{node: l.self, bootCount: l.bootCount, ticket: ticket}, e))
 	sim.Assert(err == nil, "raft: proposal refused: %v", err)
-	l.pendingProposals = append(l.pendingProposals, t)
-	l.drainReady()
+	l.pendingProposals = append(l.pendingProposals, ticket)
+	l.drainReady() // Save the entry and send it.
 	if l.applyDue <= now {
 		// A single voter commits at once. But the caller must know the ticket before it gets the outcome, so wait for a
 		// timer.
 		out.Arm(timerApply, 0)
 	}
-	return t, model.OK
+	return ticket, model.OK
 }
 
 // checkLeadership returns OK if this member leads and is not handing over leadership.
@@ -70,12 +70,12 @@ func (l *replica) Transfer(now sim.Time, preferred sim.NodeID, out *sim.Outbox[m
 		return code
 	}
 	l.leaveIdle() // an idle leader bypasses the raft engine, which has to catch up first
-	target, match := raft.None, uint64(0)
+	target, targetMatch := raft.None, uint64(0)
 	l.engine.WithProgress(func(id uint64, typ raft.ProgressType, p tracker.Progress) {
 		isOtherVoter := id != uint64(l.self) && typ != raft.ProgressTypeLearner
 		eligible := isOtherVoter && (preferred == 0 || id == uint64(preferred))
-		if eligible && (target == raft.None || p.Match > match) {
-			target, match = id, p.Match
+		if eligible && (target == raft.None || p.Match > targetMatch) {
+			target, targetMatch = id, p.Match
 		}
 	})
 	if target == raft.None {
@@ -117,18 +117,18 @@ func (l *replica) removesLastVoter(c confChange) bool {
 func (l *replica) maybeProposeConfChange() bool {
 	previousApplied := l.disk.applied >= l.pendingConfIndex
 	for len(l.queuedConfChanges) > 0 && previousApplied && l.checkLeadership() == model.OK {
-		c := l.queuedConfChanges[0]
+		change := l.queuedConfChanges[0]
 		l.queuedConfChanges = append(l.queuedConfChanges[:0], l.queuedConfChanges[1:]...)
-		if l.removesLastVoter(c) {
+		if l.removesLastVoter(change) {
 			continue
 		}
 		kind := raftpb.ConfChangeRemoveNode
-		if c.join && c.learner {
+		if change.join && change.learner {
 			kind = raftpb.ConfChangeAddLearnerNode
-		} else if c.join {
+		} else if change.join {
 			kind = raftpb.ConfChangeAddNode
 		}
-		id := uint64(c.node)
+		id := uint64(change.node)
 		err := l.engine.ProposeConfChange(&raftpb.ConfChangeV2{
 			Changes: []*raftpb.ConfChangeSingle{{Type: kind.Enum(), NodeId: &id}},
 		})

@@ -19,22 +19,23 @@ func (l *replica) deferCommitNotice(m *raftpb.Message) bool {
 	if timeout == 0 || m.GetType() != raftpb.MsgApp {
 		return false
 	}
-	to := l.peer(m.GetTo())
-	if to == nil {
+	follower := l.peer(m.GetTo())
+	if follower == nil {
 		return false
 	}
 	if len(m.GetEntries()) > 0 {
-		to.commitNotice, to.lastSent = nil, l.now
+		follower.commitNotice, follower.lastSent = nil, l.now
 		return false
 	}
-	if to.commitNotice == nil {
+	if follower.commitNotice == nil {
 		delay := timeout + sim.Duration(l.commitNoticeRNG.Below(uint64(timeout)))
-		to.commitNoticeAt = to.lastSent.Add(delay)
-		if to.commitNoticeAt <= l.now { // the first timeout after the last entry has passed: pick a point in a later one
-			to.commitNoticeAt = l.now.Add(1 + sim.Duration(l.commitNoticeRNG.Below(uint64(delay))))
+		follower.commitNoticeAt = follower.lastSent.Add(delay)
+		// If that time has passed, hashicorp/raft's timer has fired and restarted, so pick a random point of its period.
+		if follower.commitNoticeAt <= l.now {
+			follower.commitNoticeAt = l.now.Add(1 + sim.Duration(l.commitNoticeRNG.Below(uint64(delay))))
 		}
 	}
-	to.commitNotice = m
+	follower.commitNotice = m
 	l.armCommitNoticeTimer()
 	return true
 }

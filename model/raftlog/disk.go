@@ -155,9 +155,11 @@ func (l *replica) loadFromDisk(disk *sim.Disk[model.Msg]) (snapshot, bool) {
 	store.reset(snap)
 	store.applied, store.firstOnDisk = 0, snap.index+1
 	store.term = max(store.term, snap.term)
+	// A membership change after the snapshot has a record of its own.
 	if m, ok := disk.Get(fileState, slotConf); ok && m.Index > snap.index {
 		store.conf = *m.Body.(*membership)
 	}
+
 	indexes := disk.Slots(fileEntries)
 	// Entries that reach back to the snapshot must agree with its last entry. Otherwise they belong to the old log.
 	if len(indexes) > 0 && indexes[0] <= snap.index {

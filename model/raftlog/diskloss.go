@@ -26,7 +26,8 @@ func (l *replica) filterMessage(m *raftpb.Message) *raftpb.Message {
 			return nil
 		}
 	case raftpb.MsgHeartbeat:
-		// The leader believes that this member still has everything it once confirmed.
+		// The leader believes that this member still has everything it once confirmed. Lower the commit index to the end of
+		// the log.
 		if last := l.disk.last(); m.GetCommit() > last {
 			return &raftpb.Message{
 				Type: m.Type, To: m.To, From: m.From, Term: m.Term, Commit: new(last), Context: m.Context,
@@ -55,16 +56,17 @@ func (l *replica) maybeResumeVoting(m *raftpb.Message) {
 // raft engine resets that only for a joining member, so the member is removed and added again, in this leader's
 // view only. If the smaller quorum in between could wrongly commit an entry, the leader steps down instead.
 func (l *replica) resetProgress(id uint64) {
+	// With an even number of voters, removing one lowers the quorum.
 	shrinksQuorum := l.isVoter(id) && len(l.disk.conf.voters)%2 == 0
 	if hasUncommitted := l.committed < l.disk.last(); shrinksQuorum && hasUncommitted {
 		l.forceStepDown()
 		return // the next leader knows nothing of any member's log
 	}
-	kind := raftpb.ConfChangeAddNode
+	addAgain := raftpb.ConfChangeAddNode
 	if !l.isVoter(id) {
-		kind = raftpb.ConfChangeAddLearnerNode
+		addAgain = raftpb.ConfChangeAddLearnerNode
 	}
-	for _, k := range [...]raftpb.ConfChangeType{raftpb.ConfChangeRemoveNode, kind} {
+	for _, k := range [...]raftpb.ConfChangeType{raftpb.ConfChangeRemoveNode, addAgain} {
 		l.engine.ApplyConfChange(&raftpb.ConfChangeV2{
 			Changes: []*raftpb.ConfChangeSingle{{Type: k.Enum(), NodeId: &id}},
 		})

@@ -89,18 +89,18 @@ func (l *replica) leaveIdle() {
 		return
 	}
 	l.idle.active = false
-	counted := l.idle.startTicks
+	engineTicks := l.idle.startTicks
 	// A quorum check has passed meanwhile: take the engine through one, by ticking to the end of the lease.
 	if l.idle.quorumChecked {
 		l.replayHeartbeatResponses(func(*peer) bool { return true }) // or the check would end the leadership
-		for ; counted < l.leaseTicks()-1; counted++ {
+		for ; engineTicks < l.leaseTicks()-1; engineTicks++ {
 			l.engine.TickQuiesced()
 		}
 		l.engine.Tick()
 		l.engine.Ready() // discard the heartbeats: idleTick has sent them
-		counted = 0
+		engineTicks = 0
 	}
-	for ; counted < l.ticks; counted++ {
+	for ; engineTicks < l.ticks; engineTicks++ {
 		l.engine.TickQuiesced()
 	}
 	l.replayHeartbeatResponses(func(p *peer) bool { return p.active })

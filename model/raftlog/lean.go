@@ -78,12 +78,12 @@ func (n *leanRaft) isVoter(id uint64) bool {
 }
 
 // hasQuorum reports whether pred holds for more than half of the voters. Learners do not count.
-func (n *leanRaft) hasQuorum(pred func(s *leanMember) bool) bool {
+func (n *leanRaft) hasQuorum(pred func(member *leanMember) bool) bool {
 	yesMinusNo := 0
 	for i := range n.members {
-		switch s := &n.members[i]; {
-		case s.IsLearner:
-		case pred(s):
+		switch member := &n.members[i]; {
+		case member.IsLearner: // Skip it.
+		case pred(member):
 			yesMinusNo++
 		default:
 			yesMinusNo--
@@ -168,8 +168,8 @@ func (n *leanRaft) Step(m *raftpb.Message) error {
 	case raftpb.MsgCheckQuorum:
 		n.checkQuorum()
 	case raftpb.MsgAppResp, raftpb.MsgHeartbeatResp, raftpb.MsgVoteResp, raftpb.MsgPreVoteResp:
-		if s := n.findMember(m.GetFrom()); s != nil && n.checkTerm(m) {
-			n.stepResponse(s, m)
+		if sender := n.findMember(m.GetFrom()); sender != nil && n.checkTerm(m) {
+			n.stepResponse(sender, m)
 		}
 	default:
 		if n.checkTerm(m) {
@@ -187,7 +187,7 @@ func (n *leanRaft) checkTerm(m *raftpb.Message) bool {
 	isLocal := term == 0 // The replica's messages to itself have no term.
 	requestsVote := kind == raftpb.MsgVote || kind == raftpb.MsgPreVote
 	switch {
-	case term == n.term || isLocal:
+	case term == n.term || isLocal: // The term stays as it is.
 	case term < n.term:
 		// The answer tells a deposed leader, or a candidate that is behind, of the newer term.
 		if kind == raftpb.MsgApp || kind == raftpb.MsgHeartbeat {

@@ -26,10 +26,11 @@ const (
 // transferContext is the context by which etcd's raft marks the vote requests of a campaignTransfer.
 const transferContext = "CampaignTransfer"
 
-// Campaign implements engine.
+// Campaign starts an election, or a pre-election if pre-vote is on. It does nothing on a leader, or on a member that
+// may not campaign.
 func (n *leanRaft) Campaign() error {
 	switch {
-	case n.role == raft.StateLeader || !n.promotable():
+	case n.role == raft.StateLeader || !n.promotable(): // There is nothing to do.
 	case n.preVote:
 		n.campaign(campaignPreElection)
 	default:
@@ -72,7 +73,7 @@ func (n *leanRaft) campaign(kind campaignType) {
 		member := &n.members[i]
 		member.vote = votePending
 		switch {
-		case member.IsLearner:
+		case member.IsLearner: // Learners do not vote.
 		case member.id == n.self:
 			n.send(response, member.id).term = term
 		default:
@@ -125,13 +126,14 @@ func (n *leanRaft) poll(voter *leanMember, granted bool) {
 			voter.vote = voteGranted
 		}
 	}
-	// The election is lost once the members that have not rejected this candidate are no longer a quorum.
-	switch won := n.hasQuorum(func(voter *leanMember) bool { return voter.vote == voteGranted }); {
+	won := n.hasQuorum(func(m *leanMember) bool { return m.vote == voteGranted })
+	notRejected := func(m *leanMember) bool { return m.vote != voteRejected }
+	switch {
 	case won && n.role == raft.StatePreCandidate:
 		n.campaign(campaignElection)
 	case won:
 		n.becomeLeader()
-	case !n.hasQuorum(func(voter *leanMember) bool { return voter.vote != voteRejected }):
+	case !n.hasQuorum(notRejected): // The election is lost.
 		n.becomeRole(raft.StateFollower, n.term, raft.None)
 	}
 }

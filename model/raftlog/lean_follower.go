@@ -55,7 +55,7 @@ func (n *leanRaft) restore(s *raftpb.Snapshot) {
 	index, voters, learners := meta.GetIndex(), meta.GetConfState().GetVoters(), meta.GetConfState().GetLearners()
 	isMember := slices.Contains(voters, n.self) || slices.Contains(learners, n.self)
 	switch {
-	case index <= n.committed || !isMember:
+	case index <= n.committed || !isMember: // Ignore it.
 	case n.matchTerm(index, meta.GetTerm()):
 		n.commitTo(index)
 	default:

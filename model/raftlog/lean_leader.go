@@ -92,7 +92,7 @@ func (n *leanRaft) maybeSendAppend(member *leanMember, sendIfEmpty bool) bool {
 	msg := n.send(raftpb.MsgApp, member.id)
 	msg.index, msg.logTerm = member.Next-1, logTerm // These identify the entry that precedes the new ones.
 	msg.commit, msg.Entries = n.committed, entries
-	member.SentEntries(len(entries), 0)
+	member.SentEntries(len(entries), 0) // The size in bytes is 0, because flow control counts only messages.
 	member.SentCommit(n.committed)
 	return true
 }
@@ -199,7 +199,8 @@ func (n *leanRaft) handleHeartbeatResponse(s *leanMember) {
 func (n *leanRaft) maybeCommit() bool {
 	upTo := n.committed
 	for i := range n.members {
-		if index := n.members[i].Match; index > upTo && n.hasQuorum(func(s *leanMember) bool { return s.Match >= index }) {
+		index := n.members[i].Match
+		if index > upTo && n.hasQuorum(func(m *leanMember) bool { return m.Match >= index }) {
 			upTo = index
 		}
 	}

@@ -50,8 +50,8 @@ func NewMonitor() *Monitor {
 func (v *Monitor) DiskLost(sim.NodeID) { v.diskLost = true }
 
 // Observe checks one event (note) that a member has emitted against raft's safety invariants. It handles appended
-// entries, applied entries and elections, and ignores everything else. It panics with a sim.Fault if an invariant
-// is broken.
+// entries, applied entries and elections, and ignores everything else. It panics with a sim.Fault if an invariant is
+// broken. After a member has lost its disk, raft guarantees nothing, and nothing is checked.
 func (v *Monitor) Observe(node sim.NodeID, m *model.Msg) {
 	if v.diskLost {
 		return
@@ -88,12 +88,12 @@ func (v *Monitor) checkLogMatching(node sim.NodeID, index uint64, appended entry
 	record.versions = append(record.versions, appended)
 }
 
-// checkAgreement records that a node has applied an entry, and checks state machine safety: all members apply the
-// same entry at an index, with the same result.
+// checkAgreement records that a node has applied the entry in the event m, and checks state machine safety: all members
+// apply the same entry at an index, with the same result.
 func (v *Monitor) checkAgreement(node sim.NodeID, m *model.Msg) {
 	record := v.slots.recordAt(m.Index)
 	if record == nil {
-		return
+		return // too old to be remembered
 	}
 	term, command := m.Aux, v.hashApplied(m)
 	if record.applied {

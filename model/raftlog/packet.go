@@ -43,6 +43,8 @@ func messageName(t raftpb.MessageType) string {
 // Canon implements sim.Canonical. It writes all fields of the message, in a fixed order, to a state fingerprint or
 // a trace. In a fingerprint, indexes and terms are relative to each other, so that the same exchange later in the
 // log looks the same.
+//
+// Count takes a value and the base that is subtracted from it. The empty strings are labels, which only traces need.
 func (p *Packet) Canon(c *sim.Canon) {
 	m := p.m
 	t := m.GetType()
@@ -102,14 +104,15 @@ func (p *Packet) render(c *sim.Canon) {
 	c.Flag("forced", len(m.GetContext()) > 0)
 }
 
-// canonEntry writes a log entry to a state fingerprint, relative to the given index and term. It includes the
-// command but not who proposed it, unless the fingerprint has to be exact.
+// canonEntry writes a log entry to a state fingerprint, relative to the given index and term. A fingerprint gets the
+// command but not who proposed it, so that a repeated command looks the same. Digests and traces get the raw bytes, as
+// does any entry that changes the membership.
 func canonEntry(c *sim.Canon, e *raftpb.Entry, index, term uint64) {
 	c.Count("", e.GetIndex(), index)
 	c.Count("", e.GetTerm(), term)
 	c.Int("", int64(e.GetType()))
 	exact := e.GetType() != raftpb.EntryNormal
-	c.Same(func(*sim.Canon) { exact = true }) // runs only if the fingerprint has to be exact
+	c.Same(func(*sim.Canon) { exact = true }) // Same runs its argument only for digests and traces.
 	if exact {
 		canonBytes(c, e.GetData())
 		return

@@ -42,7 +42,7 @@ func (l *replica) drainReady() {
 // snapshot and entries before it sends messages. It then notifies the state machine (the host), acknowledges the
 // writes to the engine, and queues the committed entries to be applied.
 func (l *replica) handleReady(rd *raft.Ready) {
-	term, vote := l.disk.term, l.disk.vote
+	prevTerm, prevVote := l.disk.term, l.disk.vote
 	if !raft.IsEmptyHardState(rd.HardState) {
 		l.handleHardState(rd.HardState)
 	}
@@ -53,6 +53,7 @@ func (l *replica) handleReady(rd *raft.Ready) {
 	if len(rd.Entries) > 0 {
 		l.saveEntries(rd.Entries)
 	}
+
 	// The engine addresses storage work to two local pseudo-nodes. The append request carries the responses that
 	// may be delivered only after the write.
 	var appended, committed *raftpb.Message
@@ -71,18 +72,21 @@ func (l *replica) handleReady(rd *raft.Ready) {
 			l.send(m)
 		}
 	}
+
 	if restored {
 		l.restoreHost()
 	}
 	if rd.SoftState != nil {
 		l.handleSoftState(rd.SoftState)
 	}
-	newTerm, newVote := l.term != term, l.disk.vote != vote && l.disk.vote != raft.None
+	newTerm, newVote := l.term != prevTerm, l.disk.vote != prevVote && l.disk.vote != raft.None
 	if l.role == raft.StateFollower && (newTerm || newVote) {
-		// A new term, or a vote for a candidate, restarts the wait like a message of the leader. So the candidate gets time.
+		// A new term or a granted vote restarts the election timeout, so that the candidate has time to win.
 		l.randomizeJitter()
 		l.resetHeartbeatTimeout()
 	}
+
+	// The writes are done, so the engine can have its responses to itself.
 	for _, m := range appended.GetResponses() {
 		if m.GetTo() == uint64(l.self) {
 			_ = l.engine.Step(m)
@@ -120,9 +124,9 @@ func (l *replica) handleSoftState(s *raft.SoftState) {
 		l.startLeading()
 	case wasLeader && !l.IsLeader():
 		l.stopLeading(prevLeadTerm)
-	case prevRole == raft.StateFollower && s.RaftState != raft.StateFollower:
+	case prevRole == raft.StateFollower && s.RaftState != raft.StateFollower: // It has become a candidate.
 		l.resetElectionTimeout()
-	case leader != 0 && leaderChanged:
+	case leader != 0 && leaderChanged: // It follows a new leader.
 		l.randomizeJitter()
 		l.resetHeartbeatTimeout()
 	}

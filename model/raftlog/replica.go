@@ -89,8 +89,10 @@ func (l *replica) Boot(now sim.Time, disk *sim.Disk[model.Msg], bootCount uint32
 	l.now, l.out, l.bootCount = now, out, bootCount
 	l.disk = &storage{host: l.host, digest: sim.NewDigest()}
 	l.applyDue = sim.Never
+	// Each start of each node has random streams of its own.
 	stream := "raft/" + l.cfg.Names.Name(sim.Nodes, uint64(l.self)) + "/" + strconv.FormatUint(uint64(bootCount), 10)
 	l.electionClock.rng, l.commitNoticeRNG = l.cfg.Seed.Stream(stream), l.cfg.Seed.Stream(stream+"/news")
+
 	snap, hasLog := l.loadFromDisk(disk)
 	if !hasLog && l.isInitialMember() {
 		snap, hasLog = l.bootstrap(), true
@@ -103,6 +105,7 @@ func (l *replica) Boot(now sim.Time, disk *sim.Disk[model.Msg], bootCount uint32
 		l.syncHost(snap)
 		l.noteAppended(l.disk.last())
 	}
+
 	l.engine = l.newEngine()
 	l.term, l.committed = l.disk.term, max(l.disk.base, l.disk.applied)
 	l.tickedUntil = now
@@ -182,11 +185,12 @@ func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Out
 	}
 	answersOwnHeartbeat := m.GetType() == raftpb.MsgHeartbeatResp && m.GetTerm() == l.leadTerm
 	if l.idle.active && answersOwnHeartbeat {
-		if p := l.peer(m.GetFrom()); p != nil {
-			p.lastContact, p.active = now, true
+		if sender := l.peer(m.GetFrom()); sender != nil {
+			sender.lastContact, sender.active = now, true
 		}
 		return
 	}
+
 	// Bring the engine up to date with the heartbeats and ticks that have bypassed it.
 	l.leaveIdle()
 	l.replayTicks()
@@ -198,7 +202,7 @@ func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Out
 	case raftpb.MsgAppResp, raftpb.MsgHeartbeatResp:
 		l.recordContact(m.GetFrom(), m.GetTerm())
 	}
-	m = l.filterMessage(m)
+	m = l.filterMessage(m) // It may correct or drop the message if a member has lost its disk.
 	if m != nil {
 		// Errors come from messages of nodes that are no longer members. Ignore them.
 		_ = l.engine.Step(m)

@@ -73,7 +73,8 @@ func (s *storage) Entries(lo, hi, maxSize uint64) ([]*raftpb.Entry, error) {
 	if hi > s.last()+1 {
 		return nil, raft.ErrUnavailable
 	}
-	if maxSize <= maxMsgSize && hi-lo > maxAppendEntries {
+	fillsMessage := maxSize <= maxMsgSize
+	if fillsMessage && hi-lo > maxAppendEntries {
 		hi = lo + maxAppendEntries
 	}
 	return s.slice(lo, hi), nil

@@ -61,9 +61,10 @@ func (l *replica) replayTicks() {
 	if l.IsLeader() {
 		return
 	}
-	n := l.now.Sub(l.tickedUntil) / Tick
-	l.tickedUntil = l.tickedUntil.Add(n * Tick)
-	for i := min(n, sim.Duration(l.leaseTicks())); i > 0; i-- {
+	elapsedTicks := l.now.Sub(l.tickedUntil) / Tick
+	l.tickedUntil = l.tickedUntil.Add(elapsedTicks * Tick)
+	// Ticks beyond the length of the lease make no difference.
+	for i := min(elapsedTicks, sim.Duration(l.leaseTicks())); i > 0; i-- {
 		l.engine.TickQuiesced()
 		l.tickedSinceContact = true
 	}
@@ -83,8 +84,8 @@ func (l *replica) armElectionTimer() {
 func (l *replica) maybeCampaign() bool {
 	l.timerAt = 0
 	longestTimeout := 2 * max(l.cfg.Params.RaftHeartbeat, l.cfg.Params.RaftElection)
-	if clockWasSetBack := l.electionDeadline != sim.Never &&
-		l.electionDeadline.Sub(l.now) > longestTimeout; clockWasSetBack {
+	clockWasSetBack := l.electionDeadline != sim.Never && l.electionDeadline.Sub(l.now) > longestTimeout
+	if clockWasSetBack {
 		l.resetHeartbeatTimeout()
 	}
 	if l.IsLeader() || l.now < l.electionDeadline {
@@ -107,8 +108,8 @@ func (l *replica) maybeCampaign() bool {
 }
 
 // tickLeader is the periodic work of a leader: it steps down if no quorum has answered within the lease, sends
-// heartbeats, and repeats lost snapshots.  An idle leader resends
-// cached heartbeats without calling the raft engine.
+// heartbeats, and repeats lost snapshots. As an optimization, a leader with nothing to replicate is "idle": it resends
+// cached heartbeats without calling the raft engine, and must call leaveIdle before it uses the engine again.
 func (l *replica) tickLeader() {
 	if !l.IsLeader() {
 		return
@@ -187,7 +188,7 @@ func (l *replica) peer(id uint64) *peer {
 // retrySnapshots runs on each tick of a leader. It reports a snapshot as failed to the engine if the member has
 // not responded within the election timeout. The engine would otherwise wait forever for a snapshot that was lost.
 func (l *replica) retrySnapshots() {
-	wait := max(1, int(l.cfg.Params.RaftElection/Tick))
+	timeoutTicks := max(1, int(l.cfg.Params.RaftElection/Tick))
 	for i := range l.peers {
 		p := &l.peers[i]
 		if !p.snapshotInFlight {
@@ -198,7 +199,7 @@ func (l *replica) retrySnapshots() {
 			continue
 		}
 		p.snapshotTicks++
-		if p.snapshotTicks > wait {
+		if p.snapshotTicks > timeoutTicks {
 			p.snapshotTicks = 0
 			l.engine.ReportSnapshot(p.id, raft.SnapshotFailure)
 		}

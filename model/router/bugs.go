@@ -68,7 +68,7 @@ func (r *Router) runDelayedActions() {
 		case actionValidateSessions:
 			r.edge.validateSessions(r.channelTo(action.ctrl))
 		case actionDialTimeout:
-			r.edge.finishDials(model.Timeout, func(k pendingDial) bool { return k.until <= r.now })
+			r.edge.finishDials(model.Timeout, func(dial pendingDial) bool { return dial.until <= r.now })
 		// Bug B46: the router exits if it has no controller at the end of its startup timeout.
 		case actionStartupCheck:
 			if r.connections() == 0 {
@@ -85,13 +85,14 @@ func (r *Router) runDelayedActions() {
 // 804f55abb).
 func (r *Router) maybeStartTunneler() {
 	switch {
-	case r.tunnelerStarted || r.tunnelerStarting:
+	case r.tunnelerStarted || r.tunnelerStarting: // This is a later call.
 	case r.has(bugDeniesWhileStarting):
 		r.tunnelerStarting = true
 		r.schedule(tunnelerStart, actionStartTunneler, noController)
 	case r.params.StartLook > 0:
 		r.tunnelerStarting = true
-		r.schedule(tickAfter(r.bootTime, r.params.StartLook, r.now).Sub(r.now), actionStartTunneler, noController)
+		nextPoll := tickAfter(r.bootTime, r.params.StartLook, r.now)
+		r.schedule(nextPoll.Sub(r.now), actionStartTunneler, noController)
 	default:
 		r.startTunneler()
 	}
@@ -125,12 +126,13 @@ type unread struct {
 	msg  model.Msg
 }
 
-// canonBugs writes the delayed actions, and the state that only injected bugs use, to the state fingerprint.
+// canonBugs writes the delayed actions, and the state that only injected bugs use, to the fingerprint by which the
+// simulator detects a recurring state. The strings only label the values.
 func (r *Router) canonBugs(c *sim.Canon) {
-	for _, w := range r.delayed {
-		c.Int("chore", int64(w.kind))
-		c.When("", w.at)
-		c.Node("", w.ctrl)
+	for _, action := range r.delayed {
+		c.Int("chore", int64(action.kind))
+		c.When("", action.at)
+		c.Node("", action.ctrl)
 	}
 	if r.tunnelerStarting {
 		c.Flag("starting", r.tunnelerStarting)

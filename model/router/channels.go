@@ -146,7 +146,7 @@ func (r *Router) handleHello(ch *channel) {
 		r.flushBacklog(ch)
 		r.scheduleHeartbeatCheck(ch)
 		if r.has(bugNoReconnectEvent) {
-			r.model.scheduleSubscriptionCheck() // nobody is told; the subscription looks by itself
+			r.model.scheduleSubscriptionCheck() // With the bug there is no event, and only this periodic check notices.
 		} else {
 			r.notifyChannelEvent(hosting.Reconnected, ch.ctrl)
 		}
@@ -178,7 +178,9 @@ func (r *Router) handleHello(ch *channel) {
 // common/ctrlchan/channel.go, 804f55abb.
 func (r *Router) notifyChannelAdded(ch *channel) {
 	canRace := r.profile.backgroundEvents && ch.ctrl == r.leader
-	if canRace && r.raceRNG.Below(7) < 2 && !r.applies(fixNotifyWhenConnected) { // 4 of 14
+	listenerRunsEarly := canRace && r.raceRNG.Below(7) < 2 // 2 of 7, as in the recordings
+	if listenerRunsEarly && !r.applies(fixNotifyWhenConnected) {
+		// Deliver the event while the channel looks as if it were not connected yet.
 		ch.phase = phaseHandshake
 		r.registry.CtrlEvent(hosting.Added, ch.ctrl)
 		ch.phase = phaseReady
@@ -309,8 +311,8 @@ func (r *Router) noteChannel(ch *channel, on bool) {
 	r.out.Note(m)
 }
 
-// canon writes the channel to the state fingerprint. Counters that only grow are written only where the
-// fingerprint has to be exact (Canon.Same).
+// canon writes the channel to a fingerprint, by which the simulator detects that a state recurs. The strings only label
+// the values. Counters that only grow are inside c.Same, which leaves them out of the fingerprint.
 func (ch *channel) canon(c *sim.Canon, r *Router) {
 	c.Node("ctrl", ch.ctrl)
 	c.Int("phase", int64(ch.phase))
@@ -337,9 +339,9 @@ func (ch *channel) canon(c *sim.Canon, r *Router) {
 		}
 	}
 	c.Int("backlog", int64(len(ch.backlog)))
-	for _, h := range ch.backlog {
-		h.m.Canon(c)
-		hosting.CanonTime(c, "until", h.until)
+	for _, queued := range ch.backlog {
+		queued.m.Canon(c)
+		hosting.CanonTime(c, "until", queued.until)
 	}
 }
 

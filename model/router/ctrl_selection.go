@@ -10,7 +10,7 @@ import (
 // connected (ziti-2.1.0), then responsive before unresponsive, then the lower latency. A latency that was never
 // measured is 0, so it is the best.
 func (r *Router) isMoreResponsive(a, b *channel) bool {
-	if r.profile.prefersConnected && (a.connected()) != (b.connected()) {
+	if r.profile.prefersConnected && a.connected() != b.connected() {
 		return a.connected()
 	}
 	if a.heartbeat.unresponsive != b.heartbeat.unresponsive {
@@ -106,6 +106,7 @@ func (r *Router) modelUpdateChannel() *channel {
 	if leader == nil {
 		return r.anyChannel()
 	}
+	// An optional fix gives an unreachable leader no preference.
 	unreachable := leader.heartbeat.unresponsive || !leader.connected()
 	if unreachable && r.applies(fixAvoidUnreachableLeader) {
 		return r.anyChannel()

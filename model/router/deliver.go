@@ -105,6 +105,7 @@ func (r *Router) dispatchReply(from sim.NodeID, m *model.Msg) {
 		}
 		r.limiter.createReply = nil
 	case model.RemoveReply:
+		// The registry of the SDKs reports whether the reply was for it.
 		if r.edge.registry == nil || !r.edge.registry.RemoveReply(m) {
 			r.registry.RemoveReply(from, m)
 		}

@@ -56,10 +56,13 @@ func (d *redialPolicy) reconnectDelay(r *Router, ch *channel) sim.Duration {
 	if !r.profile.groupsChannels {
 		return 0
 	}
-	wait := min(max(0, d.lastDialAt.Add(r.params.GroupRedialMin).Sub(r.now)), r.params.GroupRedialMin)
+	minGap := r.params.GroupRedialMin
+	untilGapEnds := d.lastDialAt.Add(minGap).Sub(r.now)
+	wait := min(max(0, untilGapEnds), minGap)
 	d.lastDialAt = r.now.Add(wait)
 	if d.failures > 0 {
-		wait += min(r.params.GroupRedialMin<<min(d.failures, 20), r.params.GroupRedialMax)
+		const maxDoublings = 20 // keeps the shift from overflowing
+		wait += min(minGap<<min(d.failures, maxDoublings), r.params.GroupRedialMax)
 	}
 	return wait
 }

@@ -47,10 +47,10 @@ const (
 )
 
 // pingSDKs sends a heartbeat to each connected SDK, and closes the connections of those that have missed more than
-// pingsMax.
+// pingsMax in a row. It runs every pingEvery.
 func (e *edge) pingSDKs() {
 	e.r.out.Arm(e.r.pingTimer(), pingEvery)
-	for _, c := range slices.Clone(e.conns) {
+	for _, c := range slices.Clone(e.conns) { // handleClose changes e.conns.
 		e.unansweredPings[c.conn]++
 		if e.unansweredPings[c.conn] > pingsMax {
 			e.r.out.Close(c.conn)
@@ -115,13 +115,15 @@ func (g gossipHost) Arm(timer uint32, after sim.Duration) {
 // Answer implements gossip.Router.
 func (g gossipHost) Answer(m model.Msg) { g.r.dispatchReply(0, &m) }
 
-// StableID implements core.Namer.
+// StableID returns the id of the terminator for key, derived from the router, service and index, so that it is the same
+// after a restart. It returns 0 if the router makes random ids, as OpenZiti's releases do. Ids are stable only by a
+// setting of the gossip-based design, or with an optional fix (S36).
 func (e env) StableID(key hosting.Key) model.TermID {
 	byDesign := e.r.gossip != nil && e.r.params.Design.IDs == model.IDsStable
 	if !byDesign && !e.r.cfg.Cured.Has(fixComputeIDs) {
 		return 0
 	}
-	// The fix for S36 makes a difference only to a router that has started before.
+	// If the fix is on, record that it has had an effect, which it has only after a restart.
 	if e.r.bootCount > 1 {
 		e.r.applies(fixComputeIDs)
 	}

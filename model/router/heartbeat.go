@@ -61,11 +61,11 @@ func (r *Router) sendHeartbeat(ch *channel) bool {
 // unresponsiveAt reports whether a heartbeat check at time t would find the controller unresponsive: its last
 // reply was too slow, a reply is overdue, or it is disconnected. Bug B21 (ignoresSilence) overlooks the last case.
 func (r *Router) unresponsiveAt(ch *channel, t sim.Time) bool {
-	b := &ch.heartbeat
-	if b.latency > r.params.Unresponsive {
+	state := &ch.heartbeat
+	if state.latency > r.params.Unresponsive {
 		return true
 	}
-	if b.awaitsReply() && t.Sub(b.lastSent) > r.params.Unresponsive {
+	if state.awaitsReply() && t.Sub(state.lastSent) > r.params.Unresponsive {
 		return true
 	}
 	return !ch.connected() && !r.profile.ignoresSilence
@@ -100,7 +100,7 @@ func (r *Router) scheduleHeartbeatCheck(ch *channel) {
 		}
 	}
 	if next == sim.Never {
-		state.nextCheck = longAgo
+		state.nextCheck = longAgo // No check is scheduled.
 		r.out.Disarm(ch.heartbeatTimer())
 		return
 	}
@@ -115,7 +115,7 @@ func (r *Router) runHeartbeatCheck(ch *channel) {
 		return
 	}
 	state := &ch.heartbeat
-	state.nextCheck = longAgo
+	state.nextCheck = longAgo // No check is scheduled.
 	if unresponsive := r.unresponsiveAt(ch, r.now); unresponsive != state.unresponsive {
 		state.unresponsive = unresponsive
 		r.noteResponsive(ch, !unresponsive)

@@ -70,7 +70,7 @@ func (r *Router) loadEndpoints(disk *sim.Disk[model.Msg]) {
 	if disk == nil {
 		return
 	}
-	// The record's mere presence means that the list was empty. A refused channel is never dialed.
+	// The record's mere presence means that the list was empty.
 	if _, empty := disk.Get(fileModel, slotNoEndpoints); empty && r.acceptsEmptyList() {
 		for i := range r.channels {
 			r.channels[i].neverRedial = true

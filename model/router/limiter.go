@@ -10,8 +10,9 @@ import (
 	"gyre/sim"
 )
 
-// Every so many successes and backoffs the window is looked at (controller/command/rate_limiter.go, HEAD).
-const windowCheck = 10
+// adjustEvery is the number of successes, or of backoffs, between adjustments of the window
+// (controller/command/rate_limiter.go, HEAD).
+const adjustEvery = 10
 
 // limiter is the adaptive control limiter: a window on the operations under way. Every tenth success grows it by
 // 2 % (at least 1) if more than 9 of 10 recent outcomes were successes; every tenth backoff shrinks it by 10 %
@@ -99,23 +100,24 @@ func (l *limiter) Success(slot hosting.Slot) {
 		return
 	}
 	// In large clusters the simulation skips some refusals that precede a reply. Count those first.
-	const refused, succeeded = false, true
-	l.replaySkippedRefusals(held, refused)
+	const wasRefused, succeeded = false, true
+	l.replaySkippedRefusals(held, wasRefused)
 	l.recordOutcome(succeeded)
 	if l.window >= l.max {
 		return
 	}
+	// An optional fix opens the window fully if it has held back successful requests for a while.
 	if l.reopenIfSaturated(held) {
 		return
 	}
 	l.successes++
 	if l.r.profile.backsOffByPosition {
-		if l.successes%windowCheck == 0 {
+		if l.successes%adjustEvery == 0 {
 			l.resize(l.window + 1)
 		}
 		return
 	}
-	if l.successes%windowCheck == 0 && l.recent.compareToThreshold() > 0 {
+	if l.successes%adjustEvery == 0 && l.recent.compareToThreshold() > 0 {
 		l.resize(min(max(l.window*102/100, l.window+1), l.max))
 	}
 }
@@ -136,18 +138,19 @@ func (l *limiter) Backoff(s hosting.Slot) {
 // recent success rate is below 90%.
 func (l *limiter) recordBackoff(position int64) {
 	l.recordOutcome(false)
-	l.saturation = saturation{}
+	l.saturation = saturation{} // This ends any series of successes.
 	if l.window <= l.min {
 		return
 	}
 	if l.r.profile.backsOffByPosition {
-		if to := max(position-windowCheck, l.min); to < l.window {
-			l.resize(to)
+		const margin = 10
+		if smaller := max(position-margin, l.min); smaller < l.window {
+			l.resize(smaller)
 		}
 		return
 	}
 	l.backoffs++
-	if l.backoffs%windowCheck == 0 && l.recent.compareToThreshold() < 0 {
+	if l.backoffs%adjustEvery == 0 && l.recent.compareToThreshold() < 0 {
 		l.resize(max(min(l.window*9/10, l.window-1), l.min))
 	}
 }
@@ -198,11 +201,11 @@ func (l *limiter) sweep() {
 }
 
 // Canon writes the rate limiter to the state fingerprint, by which the simulator detects that a state recurs. The
-// window is adjusted once per windowCheck successes or backoffs, so only the remainders of these counters matter.
+// window is adjusted once per adjustEvery successes or backoffs, so only the remainders of these counters matter.
 func (l *limiter) Canon(c *sim.Canon) {
 	c.Int("window", l.window)
-	c.Int("successes", int64(l.successes%windowCheck))
-	c.Int("backoffs", int64(l.backoffs%windowCheck))
+	c.Int("successes", int64(l.successes%adjustEvery))
+	c.Int("backoffs", int64(l.backoffs%adjustEvery))
 	l.recent.Canon(c)
 	c.Flag("sweeping", l.sweepArmed)
 	if len(l.waiters) > 0 {
@@ -248,19 +251,19 @@ func (o outcome) Before(p outcome) bool {
 // add adds the outcome of a request (good or not) to the sample of recent outcomes. Each gets a random lifetime,
 // and a full sample evicts the one whose lifetime ends first, so that old outcomes decay exponentially.
 func (s *reservoir) add(now sim.Time, good bool) {
-	o := outcome{now.Add(exponential(&s.rng, sampleLife)), uint8(len(s.outcomes)), good}
+	added := outcome{expiresAt: now.Add(exponential(&s.rng, sampleLife)), place: uint8(len(s.outcomes)), success: good}
 	if good {
 		s.successes++
 	}
 	if len(s.outcomes) == sampleMax {
-		first := s.outcomes.Pop()
+		evicted := s.outcomes.Pop()
 		// place is the outcome's position in the sample, and only breaks ties between equal lifetimes.
-		o.place = first.place
-		if first.success {
+		added.place = evicted.place
+		if evicted.success {
 			s.successes--
 		}
 	}
-	s.outcomes.Push(o)
+	s.outcomes.Push(added)
 }
 
 // compareToThreshold returns a number with the sign of (mean - 9/10), where 9/10 is the threshold of success.

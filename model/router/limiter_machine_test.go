@@ -194,12 +194,12 @@ func (m *limitMachine) learn(good bool, rate float64) {
 	switch {
 	case good && m.window < m.top:
 		m.good++
-		if m.good%windowCheck == 0 && enough {
+		if m.good%adjustEvery == 0 && enough {
 			m.window = min(m.top, grown)
 		}
 	case !good && m.window > m.low:
 		m.bad++
-		if m.bad%windowCheck == 0 && bad {
+		if m.bad%adjustEvery == 0 && bad {
 			m.window = max(low, shrunk)
 		}
 	}

@@ -18,23 +18,26 @@ type saturation struct {
 	first, last sim.Time // of the successes
 }
 
-// reopenIfSaturated notes the success of the request that held a slot. It opens the window fully, and returns true, if
-// the window has been the bottleneck for reopenAfter and no request has been refused meanwhile.
+// reopenIfSaturated is called when a request has succeeded, with the slot that it held. It tracks for how long the
+// window (the limit on concurrent requests) has been the bottleneck without a single refusal. After reopenAfter it
+// opens the window fully and returns true, but only in Gyre's reference algorithm or with an optional fix.
 func (l *limiter) reopenIfSaturated(held heldSlot) bool {
 	const promptly = 1 * sim.Second
-	cfg, now, s := l.r.cfg, l.r.now, &l.saturation
+	cfg, now, series := l.r.cfg, l.r.now, &l.saturation
 	wasFull := held.position >= l.window-1
-	if continues := wasFull && s.ongoing && held.at.Sub(s.last) <= promptly; !continues {
-		*s = saturation{ongoing: wasFull, first: now}
+	// The series goes on if this request took one of the last slots, soon after the previous success.
+	continues := wasFull && series.ongoing && held.at.Sub(series.last) <= promptly
+	if !continues {
+		*series = saturation{ongoing: wasFull, first: now}
 	}
-	s.last = now
-	if now.Sub(s.first) < reopenAfter {
+	series.last = now
+	if now.Sub(series.first) < reopenAfter {
 		return false
 	}
 	if cfg.Release != model.Reference && !l.r.applies(fixReopenWindow) {
 		return false // Without the fix, OpenZiti does not reopen the window.
 	}
-	*s = saturation{}
+	*series = saturation{}
 	l.resize(l.max)
 	return true
 }

@@ -31,8 +31,9 @@ type profile struct {
 	windowMin          int64 // the smallest window
 }
 
-// profileOf returns how the routers of a release behave. maxBacklog is 4, the default queue size of openziti/channel,
-// until control channels have a queue of their own.
+// profileOf returns the feature flags that make the simulated router behave like a release of OpenZiti. Each case
+// covers a range of releases: Ziti118 is v1.1.8, and so on. The flags are explained in the type profile. A maxBacklog
+// of 4 is the default queue size of OpenZiti's channel library.
 func profileOf(r model.Release) profile {
 	switch {
 	case r < model.Ziti118:
@@ -52,25 +53,26 @@ func profileOf(r model.Release) profile {
 	}
 }
 
-// withBugs returns the profile as modified by the bugs that are switched on.
-func (f profile) withBugs(bugs model.Bugs) profile {
+// withBugs returns a copy of a release's feature flags in which each bug that is switched on has restored the older,
+// faulty behaviour.
+func (p profile) withBugs(bugs model.Bugs) profile {
 	if bugs.Has(bugFullStateLooksChanged) {
-		f.comparesIndex = true
+		p.comparesIndex = true
 	}
 	if bugs.Has(bugPrefersDeadController) {
-		f.prefersConnected, f.ignoresSilence = false, true
+		p.prefersConnected, p.ignoresSilence = false, true
 	}
 	if bugs.Has(bugAcceptsOldLease) {
-		f.checksLease = false
+		p.checksLease = false
 	}
 	if bugs.Has(bugMissesLostChanges) {
-		f.noticesGaps = false
+		p.noticesGaps = false
 	}
 	if bugs.Has(bugKeepsSilentChannel) {
-		f.closesSilent = false
+		p.closesSilent = false
 	}
 	if bugs.Has(bugOneRefusalShrinks) {
-		f.backsOffByPosition = true
+		p.backsOffByPosition = true
 	}
-	return f
+	return p
 }

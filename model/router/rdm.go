@@ -42,22 +42,23 @@ func (d *dataModel) applyFullState(from sim.NodeID, m *model.Msg) {
 		identityVersion = max(identityVersion, modelVersion) // a full state gives every entity its own index
 	}
 	if d.loaded && r.has(bugModelSwapDeadlocks) {
-		d.deadlocked = true // the swap and a reader of the model wait for each other
+		d.deadlocked = true // With this bug, the replacement and a reader of the model wait for each other forever.
 		return
 	}
 	// After a step back, accept the next list of controllers and leader announcement whatever their versions.
 	if modelVersion < d.index && r.profile.tracksLeader {
 		r.listVersion, r.leaderVersion = 0, 0
 	}
-	old, first := d.services, !d.loaded
+
+	oldServices, isFirstModel := d.services, !d.loaded
 	identityChanged := identityVersion > d.identityIndex
 	d.loaded = true
 	d.index, d.identityIndex = modelVersion, identityVersion
 	d.services = sortedServices(list.Wanted)
-	if d.ignoresServices {
+	if d.ignoresServices { // only with the modelled bug B35
 		d.services = nil
 	}
-	d.syncTunneler(old, first, identityChanged)
+	d.syncTunneler(oldServices, isFirstModel, identityChanged)
 	d.scheduleSave()
 }
 
@@ -146,13 +147,15 @@ func (d *dataModel) syncTunneler(oldServices []model.Wanted, isFirstModel, ident
 	if isFirstModel {
 		return
 	}
+
+	// Both lists are sorted, so a cursor finds each service without searching from the start.
 	lookup := cursor{list: d.services}
-	for _, was := range oldServices {
-		svc, ok := lookup.find(was.Service)
+	for _, oldSvc := range oldServices {
+		svc, ok := lookup.find(oldSvc.Service)
 		if !ok {
-			r.removeService(was.Service)
-		} else if d.serviceChanged(was, svc) {
-			r.removeService(was.Service)
+			r.removeService(oldSvc.Service)
+		} else if d.serviceChanged(oldSvc, svc) {
+			r.removeService(oldSvc.Service)
 			r.addService(svc)
 		}
 	}

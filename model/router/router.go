@@ -124,12 +124,13 @@ func NewWithSDK(cfg *model.Config, self sim.NodeID, maker Maker, sdkMaker SDKMak
 // and wakes those who wait for the limiter.
 func (r *Router) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[model.Msg]) {
 	r.now, r.out = now, out
-	switch {
-	case in.Kind == sim.Boot:
+	if in.Kind == sim.Boot {
 		r.boot(in)
-	// r.edge takes the inputs that come from SDKs.
-	case !r.edge.handleInput(in):
-		r.handleInput(in)
+	} else {
+		cameFromSDK := r.edge.handleInput(in)
+		if !cameFromSDK {
+			r.handleInput(in)
+		}
 	}
 	for i := 0; i < len(r.runnable); i++ {
 		r.runJob(r.runnable[i]) // A job that finishes appends its worker's next job to r.runnable.
@@ -182,7 +183,8 @@ func (r *Router) boot(in *sim.Input[model.Msg]) {
 	r.model.r = r
 	r.bootGossip()
 	r.registry = r.maker(r.cfg.Release, env{r})
-	r.registry.Boot(r.model.load(in.Disk))
+	savedIDs := r.model.load(in.Disk)
+	r.registry.Boot(savedIDs)
 	r.edge.boot(r)
 	r.loadEndpoints(in.Disk)
 	if r.has(bugExitsAtStartupCheck) {
@@ -294,6 +296,7 @@ func TimerWord(timer sim.TimerID, controllers int) string {
 		return "authentication"
 	case timer < timerChannels:
 		return ""
+	// Each controller has two timers, for heartbeats and for dialing. Those of the hosting follow.
 	case timer >= timerChannels+2*sim.TimerID(controllers):
 		return "hosting"
 	case (timer-timerChannels)%2 == 0:
@@ -303,7 +306,8 @@ func TimerWord(timer sim.TimerID, controllers int) string {
 }
 
 // Canon implements sim.Node: it writes the router's state fingerprint, by which the simulator detects that a state
-// recurs.
+// recurs. The strings only label the values. The two versions only grow, so Count writes them relative to the higher
+// one.
 func (r *Router) Canon(c *sim.Canon) {
 	if r.registry == nil {
 		return // not booted

@@ -50,30 +50,30 @@ func (d *dataModel) load(disk *sim.Disk[model.Msg]) map[hosting.Key]model.TermID
 	if disk == nil || d.r.profile.pollsServices { // A release that polls for its services has no data model to save.
 		return nil
 	}
-	m, ok := disk.Get(fileModel, slotModel)
+	record, ok := disk.Get(fileModel, slotModel)
 	if !ok {
 		return nil
 	}
-	s, ok := m.Body.(*savedModel)
+	saved, ok := record.Body.(*savedModel)
 	sim.Assert(ok, "router %d: the record of the data model has no body", d.r.self)
-	if s.owner == d.r.cfg.Identity(d.r.self) { // otherwise the disk is a clone, and only the ids are used
-		modelVersion, identityVersion := m.Index, m.Aux
+	if saved.owner == d.r.cfg.Identity(d.r.self) { // otherwise the disk is a clone, and only the ids are used
+		modelVersion, identityVersion := record.Index, record.Aux
 		d.loaded = true
 		d.index, d.savedIndex = modelVersion, modelVersion
 		d.identityIndex = identityVersion
-		d.services = slices.Clone(s.services)
+		d.services = slices.Clone(saved.services)
 	}
-	if s.lacksTimeline && d.r.profile.subscribes {
+	if saved.lacksTimeline && d.r.profile.subscribes {
 		// A subscription names the history (OpenZiti's timeline) in which its index counts. A file of an older release has
 		// none, so the controllers send the full model.
 		d.index, d.savedIndex = 0, 0
 	}
-	if len(s.cache) == 0 {
+	if len(saved.cache) == 0 {
 		return nil
 	}
-	cache := make(map[hosting.Key]model.TermID, len(s.cache))
-	for _, e := range s.cache {
-		cache[e.key] = e.term
+	cache := make(map[hosting.Key]model.TermID, len(saved.cache))
+	for _, cached := range saved.cache {
+		cache[cached.key] = cached.term
 	}
 	return cache
 }
@@ -96,7 +96,7 @@ func (d *dataModel) save() {
 	}
 	d.savedIndex = d.index
 	ids := d.r.registry.IDCache()
-	// Releases that compare indexes have no timeline id in their model, which makes it "untimed"; see load.
+	// The model of a release that compares indexes does not name its history (timeline). See load for the effect.
 	body := &savedModel{
 		services: slices.Clone(d.services), owner: d.r.cfg.Identity(d.r.self), lacksTimeline: d.r.profile.comparesIndex,
 	}

@@ -189,8 +189,8 @@ func (e *edge) updateAccess(m *model.Msg) {
 }
 
 // startValidation starts answering a controller's question which of some terminators this router hosts, if some
-// belong to SDKs. The registry may have to ask the SDKs first, so each check gets a consecutive ticket number, by
-// which recordVerdict collects the results.
+// belong to SDKs. The registry may have to ask the SDKs first, so each check gets a consecutive serial number (ticket),
+// by which recordVerdict collects the results.
 func (e *edge) startValidation(task *model.Msg, asked []model.Check) {
 	v := validation{firstTicket: e.lastTicket + 1, task: *task, answer: slices.Clone(asked), undecided: len(asked)}
 	v.decided = make([]bool, len(asked))
@@ -237,7 +237,9 @@ func (e *edge) recordVerdict(ticket uint64, valid, decided bool) {
 	e.validations = slices.Delete(e.validations, at, at+1)
 }
 
-// Canon writes the SDK connections, access list, open validations and SDK registry to the state fingerprint.
+// Canon writes the router's state for SDKs to a fingerprint, by which the simulator detects that a state recurs: their
+// connections, the list of those that may bind, open validations and dials, removed sessions, and the registry of their
+// terminators. The strings only label the values.
 func (e *edge) Canon(c *sim.Canon) {
 	if e.registry == nil {
 		return
@@ -260,12 +262,12 @@ func (e *edge) Canon(c *sim.Canon) {
 			c.Flag("decided", v.decided[i])
 		}
 	}
-	for _, k := range e.dials {
-		c.Ref("call", model.ClassTerm, uint64(k.answer.Term))
+	for _, dial := range e.dials {
+		c.Ref("call", model.ClassTerm, uint64(dial.answer.Term))
 	}
-	for _, s := range e.removedSessions {
-		c.Ref("removed", model.ClassToken, uint64(s.token))
-		c.When("until", s.until)
+	for _, removed := range e.removedSessions {
+		c.Ref("removed", model.ClassToken, uint64(removed.token))
+		c.When("until", removed.until)
 	}
 	c.Int("drawn", int64(e.rng.Drawn()))
 	e.registry.Canon(c)

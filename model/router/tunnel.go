@@ -144,7 +144,8 @@ func (r *Router) noteDesired(s model.ServiceID, n uint16) {
 	r.out.Note(model.Msg{Kind: model.NoteDesired, Service: s, N: n})
 }
 
-// Canon writes the hosted services, and the desired ones as last noted, to the state fingerprint.
+// Canon writes the hosted services, and the desired ones as last reported to the checker, to a fingerprint by which the
+// simulator detects a recurring state. N is a service's number of terminators.
 func (t *tunnel) Canon(c *sim.Canon) {
 	c.Int("hosted", int64(len(t.hosted)))
 	for _, w := range t.hosted {

@@ -13,6 +13,7 @@ func (r *Router) handleValidation(task *model.Msg) {
 	if !ok {
 		return
 	}
+	// The terminators of SDKs need a slower path, which may ask the SDKs.
 	if r.edge.registry != nil && hasSDK(asked.Checks) {
 		r.edge.startValidation(task, asked.Checks)
 		return
@@ -23,7 +24,7 @@ func (r *Router) handleValidation(task *model.Msg) {
 		r.deferredValidations = append(r.deferredValidations, *task)
 		return
 	}
-	// With the fix for S36 a router that does not know yet what it hosts stays silent, and is asked again later.
+	// With an optional fix, a router that does not know yet what it hosts stays silent, and is asked again later.
 	if !r.model.loaded && r.applies(fixComputeIDs) {
 		return
 	}

@@ -70,33 +70,33 @@ func (a *api) isController(node sim.NodeID) bool { return node != 0 && slices.Co
 // whichever comes first; l is that listener. The time is Never if no listener was ever opened, or a bug has made
 // the SDK hang.
 func (h *Host) nextRequest() (kind model.Code, l *listener, dueAt sim.Time) {
-	a := &h.api
-	if a.hung {
+	state := &h.api
+	if state.hung {
 		return model.None, nil, sim.Never
 	}
-	if !a.loggedIn {
+	if !state.loggedIn {
 		if h.listenersOpened == 0 {
 			return model.None, nil, sim.Never
 		}
-		return model.AskLogin, nil, a.retryAt
+		return model.AskLogin, nil, state.retryAt
 	}
-	kind, dueAt = model.AskRenewal, a.renewAt
+	kind, dueAt = model.AskRenewal, state.renewAt
 	for i := range h.listeners {
-		// A listener that the SDK has given up (ended) counts only if the application would listen again.
+		// A listener that the SDK has given up counts only if the application would listen again.
 		other := &h.listeners[i]
 		wantsSession := other.open && (!other.endedBySDK || h.relistens())
 		if wantsSession && other.refreshAt < dueAt {
 			kind, l, dueAt = model.AskSession, other, other.refreshAt
 		}
 	}
-	return kind, l, max(dueAt, a.retryAt)
+	return kind, l, max(dueAt, state.retryAt)
 }
 
 // maybeStartRequest starts the next request to a controller if it is due, dialing first if necessary, or else arms
 // the timer for it. Only one request is in flight at a time.
 func (h *Host) maybeStartRequest() {
-	a := &h.api
-	if a.inflight {
+	state := &h.api
+	if state.inflight {
 		return
 	}
 	kind, l, dueAt := h.nextRequest()
@@ -104,21 +104,21 @@ func (h *Host) maybeStartRequest() {
 		if end := h.loginEnd(); end > h.now {
 			dueAt = min(dueAt, end) // the timer also ends the channels of a login that was not renewed
 		}
-		if dueAt < a.requestTimerAt {
-			a.requestTimerAt = dueAt
+		if dueAt < state.requestTimerAt {
+			state.requestTimerAt = dueAt
 			h.out.Arm(timerRequest, dueAt.Sub(h.now))
 		}
 		return
 	}
-	a.inflight = true
-	a.requestKind, a.requestSentAt = kind, h.now
-	a.listenerID = 0 // Only the refresh of a session belongs to a listener.
+	state.inflight = true
+	state.requestKind, state.requestSentAt = kind, h.now
+	state.listenerID = 0 // Only the refresh of a session belongs to a listener.
 	if l != nil {
-		a.listenerID = l.id
+		state.listenerID = l.id
 	}
 	h.out.Arm(timerRequestTimeout, answerWait)
-	if a.conn == 0 {
-		h.out.Dial(a.ctrls[a.ctrlIndex], model.Msg{Kind: model.SDKAsk})
+	if state.conn == 0 {
+		h.out.Dial(state.ctrls[state.ctrlIndex], model.Msg{Kind: model.SDKAsk})
 		return
 	}
 	h.sendRequest()
@@ -127,11 +127,11 @@ func (h *Host) maybeStartRequest() {
 // sendRequest sends the current request over the connection to the controller. For a listener without a session it
 // asks for a new one.
 func (h *Host) sendRequest() {
-	a := &h.api
-	a.req++
+	state := &h.api
+	state.req++
 	// Code says what is asked, and Index when the API session was made or last renewed.
-	m := model.Msg{Kind: model.SDKAsk, Req: a.req, Code: a.requestKind, Index: uint64(a.renewedAt)}
-	if l := h.listenerOf(a.listenerID); l != nil {
+	m := model.Msg{Kind: model.SDKAsk, Req: state.req, Code: state.requestKind, Index: uint64(state.renewedAt)}
+	if l := h.listenerOf(state.listenerID); l != nil {
 		m.Service, m.Token = l.service, l.session
 		if !l.hasSession() {
 			h.lastSession++
@@ -139,7 +139,7 @@ func (h *Host) sendRequest() {
 			m.Flags, m.Token = model.On, h.newSessionToken()
 		}
 	}
-	h.out.Send(a.conn, m)
+	h.out.Send(state.conn, m)
 }
 
 // newSessionToken returns a new session. If every controller can check it, it is the program's own.
@@ -162,29 +162,31 @@ func (h *Host) listenerOf(id uint64) *listener {
 // handleControllerInput handles an event on the connection to a controller. A new connection sends the waiting
 // request, a failed dial or lost connection fails it, and a matching reply completes it. Stale events are ignored.
 func (h *Host) handleControllerInput(in *sim.Input[model.Msg]) {
-	a := &h.api
-	answersCurrentDial := func() bool { return a.inflight && a.conn == 0 && in.From == a.ctrls[a.ctrlIndex] }
+	state := &h.api
+	answersCurrentDial := func() bool {
+		return state.inflight && state.conn == 0 && in.From == state.ctrls[state.ctrlIndex]
+	}
 	switch in.Kind {
 	case sim.Up:
 		if !answersCurrentDial() {
 			h.out.Close(in.Conn)
 			return
 		}
-		a.conn = in.Conn
+		state.conn = in.Conn
 		h.sendRequest()
 	case sim.DialFailed:
 		if answersCurrentDial() {
 			h.failRequest()
 		}
 	case sim.Down:
-		if a.conn == in.Conn {
-			a.conn = 0
-			if a.inflight {
+		if state.conn == in.Conn {
+			state.conn = 0
+			if state.inflight {
 				h.failRequest()
 			}
 		}
 	case sim.Deliver:
-		if a.conn == in.Conn && a.inflight && in.Msg.Req == a.req {
+		if state.conn == in.Conn && state.inflight && in.Msg.Req == state.req {
 			h.handleReply(&in.Msg)
 		}
 	}
@@ -193,22 +195,22 @@ func (h *Host) handleControllerInput(in *sim.Input[model.Msg]) {
 // failRequest handles a request that got no reply. It drops the connection and schedules a retry with backoff at
 // the next controller.
 func (h *Host) failRequest() {
-	a := &h.api
-	if !a.inflight {
+	state := &h.api
+	if !state.inflight {
 		return
 	}
-	a.inflight = false
+	state.inflight = false
 	h.out.Disarm(timerRequestTimeout)
-	if a.conn != 0 {
-		h.out.Close(a.conn)
-		a.conn = 0
+	if state.conn != 0 {
+		h.out.Close(state.conn)
+		state.conn = 0
 	}
-	a.ctrlIndex = (a.ctrlIndex + 1) % len(a.ctrls)
-	a.retryAt = h.now.Add(h.capBackoff(h.requestBackoff(a.requestKind, a.failures)))
-	a.failures++
-	l := h.listenerOf(a.listenerID)
+	state.ctrlIndex = (state.ctrlIndex + 1) % len(state.ctrls)
+	state.retryAt = h.now.Add(h.capBackoff(h.requestBackoff(state.requestKind, state.failures)))
+	state.failures++
+	l := h.listenerOf(state.listenerID)
 	if l != nil {
-		l.refreshAt = a.retryAt
+		l.refreshAt = state.retryAt
 	}
 	h.applyRequestFailureBugs(l)
 }
@@ -216,12 +218,13 @@ func (h *Host) failRequest() {
 // applyRequestFailureBugs does what clients with certain bugs do after a request without a reply. requester is the
 // listener that the request was for, or nil.
 func (h *Host) applyRequestFailureBugs(requester *listener) {
-	a := &h.api
-	if a.requestKind != model.AskSession {
-		renewalLost := a.requestKind == model.AskRenewal && h.now.Sub(a.requestSentAt) >= lostAfter
-		a.hung = renewalLost && h.hasBug(model.LoginHangs)
+	state := &h.api
+	if state.requestKind != model.AskSession {
+		// A request that fails sooner than lostAfter was refused, and not lost.
+		renewalLost := state.requestKind == model.AskRenewal && h.now.Sub(state.requestSentAt) >= lostAfter
+		state.hung = renewalLost && h.hasBug(model.LoginHangs)
 	} else if requester != nil && h.hasBug(model.AsksOnce) {
-		requester.refreshAt, requester.session = sim.Never, 0
+		requester.refreshAt, requester.session = sim.Never, 0 // It never asks for a session again.
 	}
 	for i := range h.listeners {
 		l := &h.listeners[i]
@@ -230,7 +233,7 @@ func (h *Host) applyRequestFailureBugs(requester *listener) {
 			h.endListener(l, model.Timeout)
 		}
 	}
-	if a.loggedIn && h.hasBug(model.LogsInAfterErrors) {
+	if state.loggedIn && h.hasBug(model.LogsInAfterErrors) {
 		h.logOut()
 	}
 }
@@ -270,7 +273,7 @@ func (h *Host) handleReply(m *model.Msg) {
 func (h *Host) handleServiceGone(l *listener) {
 	l.lastRefresh, l.refreshAt = h.now, h.now.Add(h.nextRefreshDelay(l))
 	if h.hasRelistenFix() {
-		l.refreshAt = h.now.Add(refreshTunnelC)
+		l.refreshAt = h.now.Add(cServicePoll)
 	}
 	if h.hasBug(model.MissesServices) {
 		l.refreshAt = sim.Never
@@ -289,14 +292,15 @@ func (h *Host) handleServiceGone(l *listener) {
 func (h *Host) applyRouterList(l *listener, m *model.Msg) {
 	list, ok := m.Body.(*model.NodeList)
 	sim.Assert(ok, "a session without routers")
-	// The bug LosesRouters drops the list when a signed session  is refreshed: see GetSessionFromJwt in
+	// The bug LosesRouters drops the list when a signed session is refreshed: see GetSessionFromJwt in
 	// ziti/client.go.
 	signed := h.config.Issuer == 0
 	losesList := l.hasSession() && signed && h.hasBug(model.LosesRouters)
 	l.session, l.lastRefresh = m.Token, h.now
 	for i := range h.routers {
 		r := &h.routers[i]
-		switch listed := slices.Contains(list.Nodes, r.node); {
+		listed := slices.Contains(list.Nodes, r.node)
+		switch {
 		case listed && !losesList:
 			r.listed = true
 		case h.isGoSDK():
@@ -328,7 +332,8 @@ func (h *Host) maybeReopenListener(l *listener, version uint64) {
 	l.version = version
 	resumes := l.endedBySDK && h.relistens()
 	isFirst := l == &h.listeners[0] // the others are leftovers of the bug HostsTwice
-	if !isFirst || !changed && !resumes {
+	needsReopen := changed || resumes
+	if !isFirst || !needsReopen {
 		return
 	}
 	old := *l
@@ -349,7 +354,8 @@ func (a *api) canon(c *sim.Canon, now sim.Time) {
 	c.Flag("asking", a.inflight)
 	c.Flag("hung", a.hung)
 	c.Int("what", int64(a.requestKind))
-	c.Int("failures", int64(min(a.failures, 20)))
+	const maxCounted = 20 // The backoff has stopped growing by then.
+	c.Int("failures", int64(min(a.failures, maxCounted)))
 	for _, at := range []sim.Time{a.renewAt, a.retryAt} {
 		if at > now {
 			c.When("at", at)

@@ -43,9 +43,9 @@ type bind struct {
 	established bool
 }
 
-// makeMoreListeners sends a bind request for each listener to every chosen router at which it is not bound yet. If
-// the router is not connected, it dials first. The name
-// is that of sdk-golang's function.
+// makeMoreListeners sends a bind request for each listener to every chosen router at which it is not bound yet, unless
+// a backoff is still running. If the router is not connected, it dials first. The name is that of sdk-golang's
+// function.
 func (h *Host) makeMoreListeners() {
 	h.replaceUnreachableRouters()
 	h.updateNoUsableRouter()
@@ -68,13 +68,13 @@ func (h *Host) replaceUnreachableRouters() {
 		if h.bindsEverywhere() || !r.chosen || r.reachable() {
 			continue
 		}
-		next := slices.IndexFunc(h.routers, func(o router) bool { return !o.chosen && o.reachable() })
-		if next < 0 {
+		replacement := slices.IndexFunc(h.routers, func(o router) bool { return !o.chosen && o.reachable() })
+		if replacement < 0 {
 			return
 		}
-		r.chosen, h.routers[next].chosen = false, true
+		r.chosen, h.routers[replacement].chosen = false, true
 		for k := range h.listeners {
-			h.noteWanted(&h.listeners[k])
+			h.noteWanted(&h.listeners[k]) // Tell the checker where terminators are expected now.
 		}
 	}
 }
@@ -150,11 +150,12 @@ func (r *router) reachable() bool { return r.listed && r.failedDials == 0 }
 // bind if it was sent.
 func (h *Host) sendBind(l *listener, r *router) {
 	h.lastBind++
-	// Inspectable says that the router may ask whether the SDK still listens.
 	listenerID, loginTime := l.id, uint64(h.api.renewedAt)
 	if h.hasBug(model.KeepsFirstLogin) {
 		loginTime = uint64(h.api.firstLoginAt)
 	}
+
+	// The flag Inspectable says that the router may ask whether the SDK still listens.
 	m := model.Msg{
 		Kind: model.SDKBind, Req: h.lastBind, Service: l.service, N: l.index, Aux: listenerID, Flags: model.Inspectable,
 		Token: l.session, Index: loginTime,
@@ -303,7 +304,9 @@ func (h *Host) startOver() {
 	}
 }
 
-// canon writes the state fingerprint of the connection to a router, without past times and with capped counters.
+// canon writes the SDK's connection to a router to a fingerprint, by which the simulator detects that a state recurs.
+// Past times are omitted and the counts of failures are capped, so that an endless retry loop shows as a recurring
+// state. The strings only label the values.
 func (r *router) canon(c *sim.Canon, now sim.Time) {
 	c.Node("router", r.node)
 	c.Flag("up", r.connected())
@@ -318,7 +321,8 @@ func (r *router) canon(c *sim.Canon, now sim.Time) {
 			c.When("wait", at)
 		}
 	}
-	c.Int("losses", int64(min(r.failedDials, 8)))
-	c.Int("refusals", int64(min(r.refusals, 8)))
+	const maxCounted = 8 // The backoffs have stopped growing by then.
+	c.Int("losses", int64(min(r.failedDials, maxCounted)))
+	c.Int("refusals", int64(min(r.refusals, maxCounted)))
 	c.Same(func(c *sim.Canon) { c.Int("conn", int64(r.conn)) })
 }

@@ -80,7 +80,8 @@ type listener struct {
 	sessionRefresh             // at its session
 }
 
-// New returns the process of an SDK host, to be booted once.
+// New returns the simulated process of an application that hosts a service with an SDK, as node self. It must be booted
+// once. Of the routers that the application may use (Via), it chooses the first Max, or all if there is no limit.
 func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 	i := slices.Index(cfg.SDKs, self)
 	sim.Assert(i >= 0 && i < len(cfg.Hosted), "node %d is no SDK host", self)
@@ -109,6 +110,7 @@ func (h *Host) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[mode
 		h.handleCommand(in)
 	case h.api.isController(in.From):
 		h.handleControllerInput(in)
+	// All other inputs come from routers.
 	case in.Kind == sim.Up:
 		h.handleRouterUp(in)
 	case in.Kind == sim.DialFailed:
@@ -131,7 +133,7 @@ func (h *Host) boot(bootCount uint32) {
 	h.lastSession = (bootCount - 1) << 8 // keeps session numbers unique across restarts
 	h.listeners = append(h.listeners, listener{service: h.config.Service, index: h.config.Index})
 	h.sendProbes()
-	// At the start of a run, a named client waits until the cluster is up.
+	// If the scenario names the client's SDK, the client waits at the start of a run until the cluster is up.
 	if h.now == 0 && h.config.Client.Name != "" {
 		h.out.Arm(timerStart, firstLogin)
 		return
@@ -203,7 +205,7 @@ func (h *Host) unlisten() {
 func (h *Host) endListener(l *listener, why model.Code) {
 	l.endedBySDK = true
 	if h.hasRelistenFix() {
-		l.refreshAt = h.now.Add(refreshTunnelC)
+		l.refreshAt = h.now.Add(cServicePoll)
 	}
 	h.out.Note(model.Msg{Kind: model.NoteListener, Flags: model.On, Service: l.service, N: l.index, Code: why,
 		Peer: h.routers[0].node})
@@ -229,16 +231,13 @@ func (h *Host) noteWanted(l *listener) {
 // makes the SDK close its channels.
 func (h *Host) handleTimer(timer sim.TimerID) {
 	switch timer {
-	// Retry the missing binds.
 	case timerRetryBinds:
 		h.retryBindsAt = sim.Never
 		h.makeMoreListeners()
-		// Replace the sessions, which a router has reported as ended.
-	case timerStartOver:
+	case timerStartOver: // Replace the sessions, which a router has reported as ended.
 		h.startOverAt = sim.Never
 		h.startOver()
-		// A request to a controller is due. armTimers starts it at the end of this step.
-	case timerRequest:
+	case timerRequest: // A request to a controller is due. armTimers starts it at the end of this step.
 		if h.now.Sub(h.api.requestTimerAt) > suspendThreshold {
 			h.closeAllChannels()
 		}
@@ -249,8 +248,7 @@ func (h *Host) handleTimer(timer sim.TimerID) {
 		h.closeSilent()
 	case timerStart:
 		h.listen()
-		// The controller has not answered in time.
-	case timerRequestTimeout:
+	case timerRequestTimeout: // The controller has not answered in time.
 		h.failRequest()
 	case timerBindCheck:
 		h.bindCheckAt = sim.Never
@@ -291,7 +289,9 @@ func (h *Host) armTimers() {
 	}
 	for _, b := range h.binds {
 		if !b.established {
-			h.bindCheckAt = nextTickAfter(b.sentAt, bindCheckEvery, max(h.now, b.sentAt.Add(bindTimeout)))
+			// The oldest unconfirmed bind is given up at the first periodic check after its timeout.
+			timeoutAt := max(h.now, b.sentAt.Add(bindTimeout))
+			h.bindCheckAt = nextTickAfter(b.sentAt, bindCheckEvery, timeoutAt)
 			h.out.Arm(timerBindCheck, h.bindCheckAt.Sub(h.now))
 			return
 		}
@@ -309,6 +309,9 @@ func nextTickAfter(start sim.Time, period sim.Duration, t sim.Time) sim.Time {
 
 // Canon implements sim.Node. It writes the process's state fingerprint: listeners, routers, the API session,
 // binds, timers and the position of its random stream.
+//
+// The simulator uses the fingerprint to detect that a state recurs. The strings only label the values, and c.Same
+// leaves ever-growing numbers out of the fingerprint.
 func (h *Host) Canon(c *sim.Canon) {
 	for i := range h.listeners {
 		l := &h.listeners[i]

@@ -25,7 +25,9 @@ func (h *Host) handleBindClosed(r *router, b *bind, m *model.Msg) {
 	}
 }
 
-// rebindLikeC is the reaction of ziti-sdk-c to the end of a bind: it backs off, and asks for a new session.
+// rebindLikeC reacts as ziti-sdk-c does when router r has ended the bind b of listener l: it delays the next bind by a
+// random, exponentially growing time, and asks for a new session. Versions with bugs give the router up, or keep the
+// session.
 func (h *Host) rebindLikeC(l *listener, r *router, b *bind) {
 	refusedOutright := !b.connected
 	if refusedOutright && h.hasBug(model.ForgetsRefused) {
@@ -98,27 +100,27 @@ func (h *Host) redialWait(r *router) sim.Duration {
 // request.
 func (h *Host) requestBackoff(requestKind model.Code, failures uint32) sim.Duration {
 	if h.config.Client.Kind == model.CClient {
-		return min(5*sim.Second<<min(failures, 5), 160*sim.Second)
+		return min(5*sim.Second<<min(failures, 5), 160*sim.Second) // 5, 10, 20, ... 160 seconds
 	}
 	wait, limit := sim.Second, 10*sim.Second
-	if requestKind != model.AskSession {
+	if requestKind != model.AskSession { // a login, or its renewal
 		wait, limit = 5*sim.Second, sim.Minute
 		if h.hasBug(model.WaitsLong) {
 			limit = 5 * sim.Minute
 		}
 	}
-	for range min(failures, 16) {
+	for range min(failures, 16) { // The limit is reached within 16 steps.
 		wait = min(wait*3/2, limit)
 	}
 	return wait
 }
 
-// Looks of an SDK at its session.
+// Intervals at which an SDK refreshes its session.
 const (
-	refreshMinGap   = 30 * sim.Second // sdk-golang looks no more often
-	refreshIdle     = 30 * sim.Minute // when it has all that it wants
-	refreshTunnelC  = 15 * sim.Second // ziti-edge-tunnel, at its services
-	refreshTunnelGo = 5 * sim.Minute  // ziti tunnel
+	refreshMinGap = 30 * sim.Second // sdk-golang refreshes no more often
+	refreshIdle   = 30 * sim.Minute // when it has all that it wants
+	cServicePoll  = 15 * sim.Second // ziti-edge-tunnel polls its services this often
+	goServicePoll = 5 * sim.Minute  // ziti tunnel
 )
 
 // nextRefreshDelay returns how long the SDK waits before it next refreshes a listener's session, which tells it
@@ -140,16 +142,18 @@ func (h *Host) nextRefreshDelay(l *listener) sim.Duration {
 	switch {
 	// The first two cases are fixed intervals for the C and JVM SDKs. All others are sdk-golang.
 	case client.Kind == model.CClient && pollsOften:
-		return refreshTunnelC
+		return cServicePoll
 	case client.Kind != model.GoClient:
-		return refreshTunnelGo
+		return goServicePoll
 	case known == 0:
 		return h.rng.Between(32*sim.Second, 56*sim.Second)
 	case tooFew && keepsLooking:
+		// Linear backoff: about 30 seconds more for each refresh in a row that has found too few routers.
 		l.shortRefreshes = min(l.shortRefreshes+1, 10)
-		return h.rng.Between(15*sim.Second*sim.Duration(l.shortRefreshes), 45*sim.Second*sim.Duration(l.shortRefreshes))
+		steps := sim.Duration(l.shortRefreshes)
+		return h.rng.Between(15*sim.Second*steps, 45*sim.Second*steps)
 	case client.Tunneler:
-		return refreshTunnelGo
+		return goServicePoll
 	}
 	l.shortRefreshes = 0
 	return refreshIdle

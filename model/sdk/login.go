@@ -16,22 +16,23 @@ func (h *Host) loginEnd() sim.Time {
 
 func (h *Host) loginEnded() bool { return h.now >= h.loginEnd() }
 
-// handleUnauthorized reacts to an expired API session by logging in again at once. Buggy clients keep retrying
-// with the old session, forever or for a day.
+// handleUnauthorized reacts to a controller's answer that the API session has expired, by logging in again at once.
+// Buggy clients keep retrying with the old session, forever or for a day. l is the listener that the refused request
+// was for, or nil.
 func (h *Host) handleUnauthorized(l *listener) {
-	a := &h.api
-	if a.refusedSince == sim.Never {
-		a.refusedSince = h.now
+	state := &h.api
+	if state.refusedSince == sim.Never {
+		state.refusedSince = h.now
 	}
 	switch {
-	case h.hasBug(model.NoLogin), h.hasBug(model.WaitsADay) && h.now.Sub(a.refusedSince) < daylong:
-		a.retryAt = h.now.Add(refreshTunnelGo)
+	case h.hasBug(model.NoLogin), h.hasBug(model.WaitsADay) && h.now.Sub(state.refusedSince) < daylong:
+		state.retryAt = h.now.Add(goServicePoll)
 		if l != nil {
-			l.refreshAt = a.retryAt
+			l.refreshAt = state.retryAt
 		}
 	default:
 		h.logOut()
-		a.retryAt = h.now
+		state.retryAt = h.now
 	}
 }
 

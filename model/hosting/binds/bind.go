@@ -22,28 +22,29 @@ type closeNotice struct {
 // yet.
 //
 // It models OpenZiti's processBindV2 and findMatchingEvent.
-func (r *registry) Bind(b core.Bind) {
-	// Finish and Turn run the registry's event loop: Finish only if events are waiting, and Turn always.
+func (r *registry) Bind(bind core.Bind) {
+	// Post hands an event to the registry's event loop. Turn runs one iteration of that loop, and Finish does so only if
+	// events are waiting.
 	r.Finish()
-	t := &terminator{Bind: b, state: model.Establishing, boundAt: r.env.Now()}
+	t := &terminator{Bind: bind, state: model.Establishing, boundAt: r.env.Now()}
 	tookOver, stale := r.insertOrTakeOver(t)
 	r.Turn() // In OpenZiti the lookup above is an event, so it wakes the loop.
 	if stale {
 		return
 	}
-	r.env.Tell(b.Conn, model.Msg{Kind: model.SDKConnected, Req: b.Serial})
+	r.env.Tell(bind.Conn, model.Msg{Kind: model.SDKConnected, Req: bind.Serial})
 	if tookOver {
 		r.notifyEstablished(t)
 	} else {
 		r.Post(core.QueueEstablish, t, model.None)
 	}
 	// If the SDK supports it, ask it later whether it still listens.
-	if b.Inspect && r.inspectsAfterCreate {
+	if bind.Inspect && r.inspectsAfterCreate {
 		r.Post(core.QueueProbe, t, model.None)
 	}
 	r.Finish()
 	// Old SDKs send no listener id, so their earlier binds are found by session instead.
-	if b.Listener == noListenerID {
+	if bind.Listener == noListenerID {
 		r.closeDuplicates(t)
 	}
 }
@@ -68,12 +69,16 @@ func (r *registry) insertOrTakeOver(t *terminator) (tookOver, stale bool) {
 			sameListener = append(sameListener, old)
 		}
 	}
+
+	// A repetition of a bind that is still in effect changes nothing.
 	for _, old := range sameListener {
 		sameBind := old.Conn == t.Conn && old.Serial == t.Serial
 		if sameBind && old.state != model.Deleting {
 			return true, false
 		}
 	}
+
+	// Otherwise the first terminator of this listener that is not being deleted decides.
 	for _, old := range sameListener {
 		if old.state == model.Deleting {
 			continue
@@ -124,8 +129,8 @@ func (r *registry) Unbind(conn sim.ConnID, serial uint64) {
 	r.Hold()
 }
 
-// Closed handles the end of an SDK's connection: it queues every terminator of that connection for deletion, and
-// runs the event loop (channelClosedEvent).
+// Closed handles the end of an SDK's connection: it queues every terminator of that connection for deletion, and runs
+// one iteration (Turn) of the event loop. It models OpenZiti's channelClosedEvent.
 func (r *registry) Closed(conn sim.ConnID) {
 	r.channelClosed = true
 	if r.env.Bug(bugAssumesNoRaces) {

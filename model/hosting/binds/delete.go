@@ -64,7 +64,7 @@ func (r *registry) queueDelete(list []*terminator) bool {
 			t.requestInFlight, ids[i] = true, t.id
 		}
 		if r.QueueDelete(list, ids, 0) {
-			r.queueSecondRemove(list)
+			r.queueSecondRemove(list) // does nothing unless the modelled bug B11 is on
 			return true
 		}
 	}
@@ -87,16 +87,17 @@ func (r *registry) RemoveReply(m *model.Msg) bool {
 	return r.handleRemoveReply(m) || r.Reply(m) || r.acceptLateRemoval(m)
 }
 
-// onDeleteResult handles the result of a delete job. Every failure is retried at once, without backoff.
-func (r *registry) onDeleteResult(j *core.DeleteJob[*terminator], code model.Code) {
+// onDeleteResult handles the result of a job that has asked a controller to remove terminators. OpenZiti retries every
+// failure at once, without backoff. With an optional fix, a refused removal waits for the periodic scan.
+func (r *registry) onDeleteResult(job *core.DeleteJob[*terminator], code model.Code) {
 	switch {
 	case code == model.OK:
-		r.finishRemove(j.Terms)
-		r.End(j)
+		r.finishRemove(job.Terms)
+		r.End(job)
 	case code != model.Busy && core.Applies(r.env, fixRefusedRemoveWaits):
-		r.leaveToScan(j)
+		r.leaveToScan(job)
 	default:
-		r.Retry(j)
+		r.Retry(job)
 	}
 }
 

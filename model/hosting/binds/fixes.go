@@ -9,14 +9,15 @@ import (
 // This file has the fixes for suspects of ziti-2.1.0, as far as they concern the terminators of SDKs. They are Gyre's,
 // not OpenZiti's, and do what their namesakes in package loop do.
 
-// Recreate implements core.Recreator (S03).
+// Recreate creates a terminator again after a controller has reported that an operator deleted it. Only controllers
+// with an optional fix (S03) report that.
 func (r *registry) Recreate(id model.TermID) {
 	t := r.current(id)
 	if t == nil || t.state == model.Deleting {
 		return
 	}
-	r.env.Limiter().Failed(t.takeSlot())
-	t.firstValidReq = r.env.NextReq()
+	r.env.Limiter().Failed(t.takeSlot()) // Free the slot of a create that is in flight,
+	t.firstValidReq = r.env.NextReq()    // and ignore its reply.
 	r.setState(t, model.Establishing, model.WhyReestablish)
 	r.Post(core.QueueEstablish, t, model.None)
 	r.Turn()
@@ -28,7 +29,8 @@ func (r *registry) retryIn(t *terminator, pause sim.Duration) {
 	r.pollBy(t.repeatAt)
 }
 
-// queueDueRetries queues the creates whose pause is over, and has the loop wake for the next one.
+// queueDueRetries queues the create of each terminator whose retry time (repeatAt) has come, and arms the timer for the
+// others. Only optional fixes set such times; without them, a failed create waits for the periodic scan.
 func (r *registry) queueDueRetries() {
 	if !r.someAwaitRepeat {
 		return
@@ -38,9 +40,10 @@ func (r *registry) queueDueRetries() {
 		waiting := t.awaitsRepeat && t.state == model.Establishing
 		t.awaitsRepeat = false
 		switch {
-		case !waiting:
+		case !waiting: // No retry was planned, or none is needed any more.
 		case t.repeatAt > r.env.Now():
 			r.retryIn(t, t.repeatAt.Sub(r.env.Now()))
+		// With the fix that makes creates time out, even an unanswered request is repeated.
 		case !t.requestInFlight || core.Applies(r.env, fixCreateTimesOut):
 			r.env.Limiter().Failed(t.takeSlot())
 			r.queueEstablish(t)
@@ -57,8 +60,8 @@ func (r *registry) leaveToScan(j *core.DeleteJob[*terminator]) {
 	r.armTimers()
 }
 
-// acceptLateRemoval fixes S37: the success of a remove counts even if it comes after the request has timed out. It
-// reports whether the reply was about a terminator of this registry.
+// acceptLateRemoval handles a successful reply to a remove request that has already timed out. OpenZiti ignores such a
+// reply. With an optional fix (S37), the terminators leave the registry. It reports whether any did.
 func (r *registry) acceptLateRemoval(reply *model.Msg) (accepted bool) {
 	if reply.Code != model.OK || !r.env.Cured(fixAcceptLateRemoval) {
 		return false

@@ -9,14 +9,14 @@ import (
 )
 
 // Inspects (hosted.go): a terminator that took longer than slowBind is asked about once more when it is
-// established; a question is sent again after inspectEvery, when the loop wakes; after inspectsMin of them and
-// inspectMax without a valid answer the terminator is deleted. A validation waits inspectWait for the SDK's word.
+// established; a question is sent again after probeEvery, when the loop wakes; after minUnansweredProbes of them and
+// probeGiveUpAfter without a valid answer the terminator is deleted. A validation waits inspectWait for the SDK's word.
 const (
-	slowBind     = 30 * sim.Second
-	inspectEvery = 10 * sim.Second
-	inspectMax   = 10 * sim.Minute
-	inspectsMin  = 3
-	inspectWait  = 10 * sim.Second
+	slowBind            = 30 * sim.Second
+	probeEvery          = 10 * sim.Second
+	probeGiveUpAfter    = 10 * sim.Minute
+	minUnansweredProbes = 3
+	inspectWait         = 10 * sim.Second
 )
 
 // probe is a question to an SDK after a create, whether it listens (pendingPostCreateInspect).
@@ -49,8 +49,9 @@ func (r *registry) addProbe(t *terminator) {
 	r.probes = slices.Insert(r.probes, i, p)
 }
 
-// evaluateProbes advances the probes, which ask SDKs whether they still listen for a terminator
-// (evaluatePostCreateInspects).
+// evaluateProbes advances the probes, which ask SDKs whether they still listen for a terminator, and drops those that
+// have ended. It returns at once if nothing has changed and no probe is due. It models OpenZiti's
+// evaluatePostCreateInspects.
 func (r *registry) evaluateProbes() {
 	now := r.env.Now()
 	if nothingDue := !r.probesDirty && !r.channelClosed && now <= r.nextProbeAt; nothingDue {
@@ -80,11 +81,11 @@ func (r *registry) advanceProbe(p *probe, someChannelClosed bool) bool {
 		r.queueRemove(p.term, model.WhyChannel)
 		return false
 	}
-	if len(p.questions) >= inspectsMin && now.Sub(p.firstAskedAt) > inspectMax {
+	if len(p.questions) >= minUnansweredProbes && now.Sub(p.firstAskedAt) > probeGiveUpAfter {
 		r.queueRemove(p.term, model.WhyNoAnswer)
 		return false
 	}
-	if isNew || now.Sub(p.lastAskedAt) > inspectEvery {
+	if isNew || now.Sub(p.lastAskedAt) > probeEvery {
 		r.sendProbe(p)
 	}
 	return true
@@ -95,10 +96,10 @@ func (p *probe) idleUntil() sim.Time {
 	switch {
 	case len(p.questions) == 0:
 		return 0
-	case len(p.questions) < inspectsMin:
-		return p.lastAskedAt.Add(inspectEvery)
+	case len(p.questions) < minUnansweredProbes:
+		return p.lastAskedAt.Add(probeEvery)
 	}
-	return min(p.lastAskedAt.Add(inspectEvery), p.firstAskedAt.Add(inspectMax))
+	return min(p.lastAskedAt.Add(probeEvery), p.firstAskedAt.Add(probeGiveUpAfter))
 }
 
 func (r *registry) sendProbe(p *probe) {
@@ -126,7 +127,7 @@ func (r *registry) Inspected(conn sim.ConnID, _, sequence uint64, listens bool) 
 			continue
 		}
 		if r.env.Bug(bugMissesOldAnswerType) && !p.term.Typed {
-			break // The probe stays open. The validations below accept either type.
+			break // The modelled bug ignores an answer of the old message type, so the probe stays open.
 		}
 		r.probes = slices.Delete(r.probes, i, i+1)
 		if !listens {
@@ -141,12 +142,13 @@ func (r *registry) Inspected(conn sim.ConnID, _, sequence uint64, listens bool) 
 			break
 		}
 	}
-	r.Turn()
+	r.Turn() // Run the event loop, which sends any remove request.
 }
 
-// Validate answers a controller's question whether a terminator is still hosted. The answer may come later. Right
-// after a create (postCreate), releases since ziti#3609 only check that the registry has the terminator. In all
-// other cases the SDK is asked whether it listens, if it supports that question (t.Inspect).
+// Validate answers a controller's question whether a terminator is still hosted. The answer may come later, and ticket
+// identifies the question in it. Right after a create (postCreate), releases since ziti#3609 only check that the
+// registry has the terminator. In all other cases the SDK is asked whether it listens, if it supports that question
+// (t.Inspect).
 //
 // It models OpenZiti's dialer.InspectTerminator.
 func (r *registry) Validate(id model.TermID, postCreate bool, ticket uint64) {
@@ -163,6 +165,8 @@ func (r *registry) Validate(id model.TermID, postCreate bool, ticket uint64) {
 		r.answerValidation(ticket, true)
 		return
 	}
+
+	// Ask the SDK. Inspected, or else a timeout, finishes the validation.
 	v := pendingValidation{ticket: ticket, term: t, deadline: r.env.Now().Add(inspectWait)}
 	if !r.env.Open(t.Conn) {
 		r.finishValidation(v, false)
@@ -235,9 +239,9 @@ func (r *registry) Canon(c *sim.Canon) {
 		}
 	}
 	c.Int("closes", int64(len(r.unsentNotices)))
-	for _, n := range r.unsentNotices {
-		c.Same(func(c *sim.Canon) { c.Int("conn", int64(n.conn)) })
-		c.Int("", int64(n.why))
+	for _, notice := range r.unsentNotices {
+		c.Same(func(c *sim.Canon) { c.Int("conn", int64(notice.conn)) })
+		c.Int("", int64(notice.why))
 	}
 	c.Int("probes", int64(len(r.probes)))
 	for _, p := range r.probes {
@@ -249,9 +253,9 @@ func (r *registry) Canon(c *sim.Canon) {
 		}
 	}
 	c.Int("polls", int64(len(r.validations)))
-	for _, v := range r.validations {
-		v.term.canon(c, now, r.env.Params())
-		c.When("end", v.deadline)
+	for _, validation := range r.validations {
+		validation.term.canon(c, now, r.env.Params())
+		c.When("end", validation.deadline)
 	}
 	c.Int("passes", int64(len(r.reestablishPasses)))
 	for _, p := range r.reestablishPasses {
@@ -268,13 +272,14 @@ func (r *registry) Canon(c *sim.Canon) {
 
 // canon writes the terminator's state fingerprint. Times are included only while they can still affect behavior,
 // so that an idle state equals itself later.
-func (t *terminator) canon(c *sim.Canon, now sim.Time, p *model.Params) {
+func (t *terminator) canon(c *sim.Canon, now sim.Time, params *model.Params) {
 	c.Ref("", model.ClassTerm, uint64(t.id))
 	c.Ref("", model.ClassService, uint64(t.Service))
 	c.Node("", t.Host)
 	c.Int("", int64(t.Index))
 	c.Ref("", model.ClassToken, uint64(t.Session))
 	c.Kind(uint64(t.state), t.state.String())
+	// Same leaves these ever-growing numbers out of the fingerprint, and writes them only to digests and traces.
 	c.Same(func(c *sim.Canon) { c.Int("conn", int64(t.Conn)); c.Int("serial", int64(t.Serial)) })
 	c.Flag("listener", t.Listener != 0)
 	c.Flag("inspect", t.Inspect)
@@ -296,7 +301,7 @@ func (t *terminator) canon(c *sim.Canon, now sim.Time, p *model.Params) {
 		c.Span("pause", t.backoff)
 		c.When("resume", max(t.retryAt, now))
 	}
-	if !t.lastAttemptOlderThan(now, max(p.RetryAge, p.OperationGuard)) {
+	if !t.lastAttemptOlderThan(now, max(params.RetryAge, params.OperationGuard)) {
 		c.When("last", t.lastAttempt)
 	}
 }

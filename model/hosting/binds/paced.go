@@ -59,7 +59,9 @@ func (r *registry) sendRemove(list []*terminator) bool {
 		// Made tells the leader that the create was confirmed, so that it may skip the delete if the row is gone.
 		body.Terms, body.Made = append(body.Terms, t.id), append(body.Made, t.createConfirmed)
 	}
-	request := pendingRemove{list, r.env.Limiter().Acquire(), r.env.NextReq(), r.env.Now().Add(forgetAfter)}
+	request := pendingRemove{
+		terms: list, slot: r.env.Limiter().Acquire(), req: r.env.NextReq(), forgetAt: r.env.Now().Add(forgetAfter),
+	}
 	m := model.Msg{Kind: model.RemoveRequest, Req: request.req, Router: r.env.Self(), Body: body}
 	if r.env.Send(ctrl, m) != model.OK {
 		r.env.Limiter().Failed(request.slot)

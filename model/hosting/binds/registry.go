@@ -59,7 +59,7 @@ type terminator struct {
 	id              model.TermID
 	state           model.State
 	requestInFlight bool // operationActive
-	attempted       bool // last is set
+	attempted       bool // lastAttempt is set
 	unregistered    bool // from the registry
 	createAnswered  bool // B10: a create of it was answered
 	removeTwice     bool // B11: it is to be removed once more
@@ -115,6 +115,7 @@ func (r *registry) Boot() { r.bootTime = r.env.Now() }
 // Success establishes the terminator and notifies its SDK. Busy shrinks the rate limiter's window and queues the
 // create again. Any other code goes to handleRefusal. Every reply runs the event loop.
 func (r *registry) CreateReply(m *model.Msg) {
+	// Replies to requests from before an operator's delete (firstValidReq) are ignored.
 	if i, found := r.find(m.Term); found && m.Req >= r.terms[i].firstValidReq {
 		t := r.terms[i]
 		t.awaitsRepeat = false
@@ -133,6 +134,7 @@ func (r *registry) CreateReply(m *model.Msg) {
 			// A refusal is no sign of overload, so the limiter counts it as a success.
 			r.env.Limiter().Success(t.takeSlot())
 			t.requestInFlight = false
+			// With some optional fixes, the controller says how soon to retry.
 			if pause := sim.Duration(m.Aux); pause > 0 {
 				r.retryIn(t, pause)
 			}
@@ -142,8 +144,8 @@ func (r *registry) CreateReply(m *model.Msg) {
 	r.Turn()
 }
 
-// failuresMax is at how many refusals in a row without a retry hint a bind ends.
-const failuresMax = 3
+// maxRefusals is the number of refusals in a row, without a retry hint, after which a bind ends.
+const maxRefusals = 3
 
 // handleRefusal handles a controller's refusal m to create terminator t. If the reply has the flag StartOver (the
 // SDK needs a new session), or this is the third refusal in a row, it drops t and tells the SDK. Otherwise the
@@ -153,11 +155,12 @@ func (r *registry) handleRefusal(t *terminator, m *model.Msg) {
 	needsNewSession := m.Flags&model.StartOver != 0
 	if !needsNewSession && !r.env.Bug(bugFirstRefusalEndsBind) {
 		t.refusals++
-		if t.refusals != failuresMax {
+		if t.refusals != maxRefusals {
 			return
 		}
 	}
 	why := model.WhyRefused
+	// With a modelled bug, the SDK is told that its session has ended. A signed session names its host as the issuer.
 	issuedByController := t.Session.Issuer() != t.Host
 	if needsNewSession && issuedByController && r.env.Bug(bugRefusalEndsSession) {
 		why = model.WhySession
@@ -209,7 +212,8 @@ func (r *registry) resumePasses() {
 	r.Finish()
 }
 
-// Expire dispatches an expired timer to its handler.  Timers without a case here belong to delete jobs.
+// Expire dispatches an expired timer to its handler. Timers without a case here belong to delete jobs. Turn runs one
+// iteration of the registry's event loop.
 func (r *registry) Expire(timer uint32) {
 	switch timer {
 	case core.FlushTimer:

@@ -65,7 +65,7 @@ func (r *registry) markEstablished(t *terminator, why model.Code) {
 		}
 	}
 	t.requestInFlight = false
-	t.createAnswered = r.env.Bug(bugLeaksInflightCreates) // nothing else reads it
+	t.createAnswered = r.env.Bug(bugLeaksInflightCreates) // Only that modelled bug needs the flag.
 }
 
 func (r *registry) queueEstablish(t *terminator) {
@@ -106,6 +106,7 @@ func (r *registry) evaluateEstablish() {
 	order := slices.Clone(r.establishSet)
 	shuffle := int64(len(order)) > r.env.Params().SendQueue
 	for i := range order {
+		// One step of a Fisher-Yates shuffle, so that an early return uses no further random numbers.
 		if n := len(order) - i; shuffle && n > 1 {
 			j := i + int(r.env.Draw().Below(uint64(n)))
 			order[i], order[j] = order[j], order[i]
@@ -140,6 +141,7 @@ func (r *registry) sendCreate(t *terminator) bool {
 		r.env.Limiter().Failed(slot) // returns the unused slot
 		return true
 	}
+
 	r.dequeue(t)
 	t.requestInFlight, t.attempted, t.lastAttempt = true, true, r.env.Now()
 	// In ziti-next, an earlier attempt that is still unanswered counts as a sign of overload.
@@ -148,7 +150,7 @@ func (r *registry) sendCreate(t *terminator) bool {
 	}
 	t.slot, t.createConfirmed = slot, false // The limiter frees an earlier slot when that times out.
 	if r.sendCreateRequest(t) {
-		r.releaseOrphanSlot(t)
+		r.releaseOrphanSlot(t) // does nothing unless the modelled bug B16 is on
 		return true
 	}
 	r.queueEstablish(t)

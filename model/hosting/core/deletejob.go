@@ -120,7 +120,7 @@ func (l *RunLoop[T]) sendRequest(job *DeleteJob[T]) {
 	switch l.env.Send(job.ctrl, request) {
 	case model.OK:
 		job.phase, job.req = waiting, request.Req
-		// With the fix "asyncremove" the worker does not wait for the reply, and the timeout is OperationGuard instead.
+		// With an optional fix, the pool's worker does not wait for the reply, and the timeout is OperationGuard instead.
 		if l.FreesWorkers {
 			l.releaseWorker(job)
 			timeLeft = l.env.Params().OperationGuard
@@ -143,17 +143,17 @@ func (l *RunLoop[T]) armJobTimer(j *DeleteJob[T], span sim.Duration) {
 // JobExpired handles the timer of a delete job. A job that was backing off, sleeping or waiting for room in the
 // channel tries again; one whose deadline has passed fails.
 func (l *RunLoop[T]) JobExpired(timer uint32) {
-	j := l.timers.Owner(timer)
-	j.timerAt = sim.Never
+	job := l.timers.Owner(timer)
+	job.timerAt = sim.Never
 	switch {
-	case j.phase == backingOff:
-		l.Retry(j)
-	case j.phase == sleeping:
-		l.chooseController(j)
-	case j.phase == sendBlocked && l.env.Now() < j.deadline:
-		l.sendRequest(j)
+	case job.phase == backingOff:
+		l.Retry(job)
+	case job.phase == sleeping:
+		l.chooseController(job)
+	case job.phase == sendBlocked && l.env.Now() < job.deadline:
+		l.sendRequest(job)
 	default:
-		l.failJob(j)
+		l.failJob(job)
 	}
 }
 
@@ -189,16 +189,16 @@ func (l *RunLoop[T]) failJob(j *DeleteJob[T]) {
 // controller or waiting for its reply, without waiting for the timeout.
 func (l *RunLoop[T]) ChannelClosed(ctrl sim.NodeID) {
 	var lost []*DeleteJob[T]
-	for _, j := range l.jobs {
-		usesChannel := j.phase == waiting || j.phase == sendBlocked
-		if usesChannel && j.ctrl == ctrl {
-			l.env.Disarm(j.timer)
-			j.deadline = l.env.Now() // all fail at the same instant
-			lost = append(lost, j)
+	for _, job := range l.jobs {
+		usesChannel := job.phase == waiting || job.phase == sendBlocked
+		if usesChannel && job.ctrl == ctrl {
+			l.env.Disarm(job.timer)
+			job.deadline = l.env.Now() // Equal deadlines make Retry batch these jobs.
+			lost = append(lost, job)
 		}
 	}
-	for _, j := range lost {
-		l.failJob(j)
+	for _, job := range lost {
+		l.failJob(job)
 	}
 }
 
@@ -251,7 +251,8 @@ func (l *RunLoop[T]) releaseWorker(j *DeleteJob[T]) bool {
 	return l.env.Done(j.task())
 }
 
-// canon writes the job's state fingerprint: its phase, limiter slot, deadlines and controller.
+// canon writes the job to a state fingerprint, by which the simulator detects that a state recurs: its phase, limiter
+// slot, deadlines and controller. The request number only grows, so c.Same leaves it out of the fingerprint.
 func (j *DeleteJob[T]) canon(c *sim.Canon) {
 	c.Int("phase", int64(j.phase))
 	c.Flag("slot", j.slot != 0)

@@ -138,7 +138,7 @@ func (l *RunLoop[T]) Turn() {
 // with a next job keeps running, so the loop later takes the terminators of several workers together.
 func (l *RunLoop[T]) requeueFailedJobs() {
 	jobs := l.justFailed
-	l.justFailed, l.spareJobList = l.spareJobList, nil
+	l.justFailed, l.spareJobList = l.spareJobList, nil // Two lists alternate, to avoid allocations.
 	for _, job := range jobs {
 		hasNextJob := false
 		for i, t := range job.Terms {
@@ -146,7 +146,7 @@ func (l *RunLoop[T]) requeueFailedJobs() {
 			if i == len(job.Terms)-1 {
 				hasNextJob = l.End(job)
 			}
-			l.Post(RequeueRemove, t, 0)
+			l.Post(RequeueRemove, t, model.None)
 		}
 		if !hasNextJob {
 			l.Finish()
@@ -156,10 +156,10 @@ func (l *RunLoop[T]) requeueFailedJobs() {
 	l.freeJobs, l.spareJobList = append(l.freeJobs, jobs...), jobs[:0]
 }
 
-// CanonFlush visits the time of the next flush.
+// CanonFlush writes the time of the next flush to a state fingerprint.
 func (l *RunLoop[T]) CanonFlush(c *sim.Canon) { CanonTime(c, "", l.flushAt) }
 
-// CanonEvents visits the events that wait; term visits a terminator.
+// CanonEvents writes the waiting events to a state fingerprint. It calls term to write each event's terminator.
 func (l *RunLoop[T]) CanonEvents(c *sim.Canon, term func(t T)) {
 	c.Int("events", int64(len(l.events)))
 	for _, e := range l.events {
@@ -168,7 +168,7 @@ func (l *RunLoop[T]) CanonEvents(c *sim.Canon, term func(t T)) {
 	}
 }
 
-// CanonJobs visits the delete jobs.
+// CanonJobs writes the delete jobs to a state fingerprint. It calls term to write each terminator of a job.
 func (l *RunLoop[T]) CanonJobs(c *sim.Canon, term func(t T)) {
 	c.Int("jobs", int64(len(l.jobs)))
 	for _, j := range l.jobs {

@@ -23,8 +23,8 @@ func Capped(n int) uint16 { return uint16(min(n, 1<<16-1)) }
 // Unsettled reports whether a terminator in this state still waits for a controller's answer.
 func Unsettled(state model.State) bool { return state == model.Establishing || state == model.Deleting }
 
-// Timers lends timer numbers to owners that need a timer for a while. It lends the lowest free number, so that the
-// kernel's table stays small. Numbers below Base are the registry's own.
+// Timers lends timer numbers to owners that need a timer for a while. It reuses the numbers that were given back, so
+// that the kernel's table stays small. Numbers below Base are the registry's own.
 type Timers[T any] struct {
 	Base   uint32
 	owners []*T
@@ -99,14 +99,14 @@ func (in Intake) Enough(events int) bool {
 	if !in.singleSender {
 		return !in.rng.Chance(in.tenths, 10)
 	}
-	if events == 3 {
+	if events == 3 { // A single sender's batches are never larger.
 		return true
 	}
 	deviatesFromPairs := in.rng.Chance(in.tenths, 10)
 	if events == 2 {
 		return !deviatesFromPairs
 	}
-	return deviatesFromPairs
+	return deviatesFromPairs // It stops after the first event.
 }
 
 // SortedKeys returns the keys of an id cache by service and index.

@@ -128,7 +128,7 @@ func (r *registry) dropDeleted() {
 // sendDueRequests sends a create or remove request for each terminator that needs one now, keeping at most maxInFlight
 // requests in flight. It arms the timer for the earliest retry.
 func (r *registry) sendDueRequests() {
-	now, next, inflight := r.env.Now(), sim.Never, 0
+	now, wakeAt, inflight := r.env.Now(), sim.Never, 0
 	for _, t := range r.terms {
 		if unanswered, timedOut := t.req != 0, t.retryAt <= now; unanswered && !timedOut {
 			inflight++
@@ -136,21 +136,21 @@ func (r *registry) sendDueRequests() {
 	}
 	for _, t := range r.terms {
 		if t.state == model.Established || t.state == model.Absent {
-			continue
+			continue // Nothing has to change.
 		}
 		if t.retryAt <= now && inflight < maxInFlight {
 			if !r.sendRequest(t) {
-				next = min(next, now.Add(sendRetryDelay))
+				wakeAt = min(wakeAt, now.Add(sendRetryDelay))
 				break
 			}
 			inflight++
 		}
 		if t.retryAt > now {
-			next = min(next, t.retryAt)
+			wakeAt = min(wakeAt, t.retryAt)
 		}
 	}
-	if next != sim.Never {
-		r.wakeWithin(next.Sub(now))
+	if wakeAt != sim.Never {
+		r.wakeWithin(wakeAt.Sub(now))
 	}
 }
 
@@ -209,8 +209,8 @@ func (r *registry) setState(t *term, state model.State, why model.Code) {
 	t.state = state
 }
 
-// Canon implements sim.Canonical. It writes the state fingerprint, with a retry time only while that can still
-// matter.
+// Canon writes the registry to a fingerprint, by which the simulator detects that a state recurs. A retry time is
+// included only while it can still matter. Request numbers only grow, so c.Same leaves them out of the fingerprint.
 func (r *registry) Canon(c *sim.Canon) {
 	core.CanonTime(c, "", r.timerAt)
 	c.Int("terms", int64(len(r.terms)))

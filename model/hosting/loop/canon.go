@@ -14,11 +14,12 @@ func (r *registry) Canon(c *sim.Canon) {
 	r.CanonFlush(c)
 	r.canonClocks(c)
 	c.Flag("connected", r.leaderConnected)
+	// Old and new releases re-create terminators in different ways after a reconnect.
 	if r.blocksOnReconnect {
 		r.blockingPasses.canon(c)
 	} else {
 		r.reestablisher.canon(c)
-		r.canonClosing(c)
+		r.canonDelayedWork(c)
 	}
 	c.Int("terms", int64(len(r.terms)))
 	for _, t := range r.terms {
@@ -31,7 +32,7 @@ func (r *registry) Canon(c *sim.Canon) {
 			r.canonTermRef(c, t)
 		}
 	}
-	r.canonCures(c)
+	r.canonRemoveFixes(c)
 	r.CanonEvents(c, func(t *term) { r.canonTerm(c, t) })
 	c.Int("in-delete-set", int64(len(r.deleteSet)))
 	for _, t := range r.deleteSet {
@@ -48,12 +49,13 @@ func (r *registry) Canon(c *sim.Canon) {
 	}
 }
 
-// canonClocks writes the deadlines of the registry's timers, except those that are written with their owners.
+// canonClocks writes the deadlines of the registry's timers (clocks) to the state fingerprint. It skips the timers of
+// optional fixes and of blocking reconnects, which are written with the state that they belong to.
 func (r *registry) canonClocks(c *sim.Canon) {
 	for _, clock := range r.clocks {
 		writtenByOwner := clock > leaderClock || clock == leaderClock && r.blocksOnReconnect
 		switch {
-		case writtenByOwner:
+		case writtenByOwner: // Skip it.
 		case r.timerAt[clock] == whenLimiterHasRoom: // there is no fixed time
 			c.Int("", -1)
 		default:
@@ -106,8 +108,8 @@ func (r *registry) canonTermRef(c *sim.Canon, t *term) {
 	c.Ref("", model.ClassTerm, uint64(t.id))
 }
 
-// canonClosing visits the state of the cures that have timers.
-func (r *registry) canonClosing(c *sim.Canon) {
+// canonDelayedWork writes the timers of the optional fixes, and the delayed removals, to the state fingerprint.
+func (r *registry) canonDelayedWork(c *sim.Canon) {
 	core.CanonTime(c, "", r.timerAt[retryClock])
 	core.CanonTime(c, "", r.timerAt[closeClock])
 	c.Int("closing", int64(len(r.delayedRemoves)))

@@ -12,7 +12,7 @@ import (
 // without the suspect, as in ziti-2.1.0-S11. Each is as small as possible, to show how little it takes.
 
 // leaveToScan cures S11: terminators that could not be removed wait for the scan, as refused creates do.
-func (r *registry) leaveToScan(j *job) {
+func (r *registry) leaveToScan(j *deleteJob) {
 	for _, t := range j.Terms {
 		t.requestInFlight, t.attempted, t.lastAttempt = false, true, r.env.Now()
 	}
@@ -20,15 +20,16 @@ func (r *registry) leaveToScan(j *job) {
 	r.armTimers()
 }
 
-// Recreate implements core.Recreator (S03).
+// Recreate creates a terminator again after a controller has reported that an operator deleted it. Only controllers
+// with an optional fix (S03) report that.
 func (r *registry) Recreate(id model.TermID) {
 	i, found := r.find(id)
 	if !found || r.terms[i].state == model.Deleting {
 		return
 	}
 	t := r.terms[i]
-	r.env.Limiter().Failed(t.takeSlot())
-	t.firstValidReq = r.env.NextReq()
+	r.env.Limiter().Failed(t.takeSlot()) // Free the slot of a create that is in flight,
+	t.firstValidReq = r.env.NextReq()    // and ignore its reply.
 	r.setState(t, model.Establishing, model.WhyReestablish)
 	r.Post(core.QueueEstablish, t, model.None)
 	r.Turn()
@@ -44,15 +45,17 @@ func (r *registry) retryIn(t *term, pause sim.Duration) {
 	}
 }
 
-// queueDueRetries queues the creates whose pause is over, and arms the timer for the next one.
+// queueDueRetries queues the create of each terminator whose retry time has come, and arms the timer for the others.
+// Only optional fixes set such times; without them, a failed create waits for the periodic scan.
 func (r *registry) queueDueRetries() {
 	for _, t := range r.terms {
 		waiting := t.awaitsRetry && t.state == model.Establishing
 		t.awaitsRetry = false
 		switch {
-		case !waiting:
+		case !waiting: // No retry was planned, or none is needed any more.
 		case t.retryAt > r.env.Now():
 			r.retryIn(t, t.retryAt.Sub(r.env.Now()))
+		// With the fix that makes creates time out, even an unanswered request is repeated.
 		case !t.requestInFlight || core.Applies(r.env, fixCreateTimesOut):
 			r.env.Limiter().Failed(t.takeSlot())
 			r.queueEstablish(t)
@@ -108,7 +111,7 @@ func (r *registry) removeExpiredCloses() {
 		r.Post(core.QueueRemove, t, model.WhyClose)
 	}
 	r.armClose()
-	r.Hold()
+	r.Hold() // The event loop handles the removals at the end of this instant.
 }
 
 // reopen cancels the delayed removal of the terminator for key, because its service is hosted again. It reports
@@ -125,8 +128,8 @@ func (r *registry) reopen(key core.Key) bool {
 	return true
 }
 
-// canonCures visits what only the cures of ziti#4156 use.
-func (r *registry) canonCures(c *sim.Canon) {
+// canonRemoveFixes writes the state that only the fixes for repeated removes (ziti#4156) use to the state fingerprint.
+func (r *registry) canonRemoveFixes(c *sim.Canon) {
 	if !r.env.Bug(model.SkipAbsent) && !r.env.Bug(model.Backoff) {
 		return
 	}
@@ -144,7 +147,7 @@ const (
 )
 
 // backOffJob makes a delete job wait before it is tried again.
-func (r *registry) backOffJob(j *job) {
+func (r *registry) backOffJob(j *deleteJob) {
 	for _, t := range j.Terms {
 		t.failedRemoves++
 		j.Fails = max(j.Fails, t.failedRemoves)

@@ -8,8 +8,8 @@ import (
 	"gyre/sim"
 )
 
-// job is a delete job.
-type job = core.DeleteJob[*term]
+// deleteJob is a job of the worker pool that asks a controller to remove terminators.
+type deleteJob = core.DeleteJob[*term]
 
 // evaluateDelete hands the terminators that wait for deletion to delete jobs, in batches of at most RemoveBatch,
 // in order of id. It stops early, leaving the rest in the delete set, only when the worker pool's queue is full.
@@ -21,7 +21,7 @@ func (r *registry) evaluateDelete() {
 	// Start an empty set, in the memory of the previous one.
 	r.deleteSet, r.spareDeleteSet = r.spareDeleteSet[:0], waiting
 	batchSize := int(r.env.Params().RemoveBatch)
-	batch := r.sendOrder[:0]
+	batch := r.sendOrder[:0] // r.sendOrder is only a scratch buffer here.
 	for i, t := range waiting {
 		t.inDeleteSet = false
 		if !r.prepareDelete(t) {
@@ -106,20 +106,20 @@ func (r *registry) RemoveReply(_ sim.NodeID, m *model.Msg) {
 
 // onDeleteResult handles the result of a delete job. On success the job's terminators leave the registry. OpenZiti
 // retries a failure at once and without limit (suspected bug S11); two optional fixes delay the retry.
-func (r *registry) onDeleteResult(j *job, code model.Code) {
+func (r *registry) onDeleteResult(job *deleteJob, code model.Code) {
 	switch {
 	case code == model.OK:
-		for _, t := range j.Terms {
+		for _, t := range job.Terms {
 			t.requestInFlight = false
 			r.remove(t)
 		}
-		r.End(j)
+		r.End(job)
 	case code != model.Busy && core.Applies(r.env, fixRefusedRemoveWaits):
-		r.leaveToScan(j)
+		r.leaveToScan(job)
 	case r.env.Bug(model.Backoff):
-		r.backOffJob(j)
+		r.backOffJob(job)
 	default:
-		r.Retry(j)
+		r.Retry(job)
 	}
 }
 

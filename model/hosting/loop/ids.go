@@ -19,7 +19,7 @@ func (r *registry) Boot(idCache map[core.Key]model.TermID) {
 	if r.ids == newIDs {
 		return
 	}
-	// The fix for S06 saves ids all along, but makes a difference only now.
+	// If the optional fix that saves ids is on, record that it has had an effect, which it has only after a restart.
 	if len(idCache) > 0 {
 		core.Applies(r.env, fixSaveIDs)
 	}

@@ -45,7 +45,10 @@ func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
 	if connected && r.env.Cured(fixWakeRemovesOnConnect) {
 		r.WakeJobs()
 	}
-	switch leaderConnected := r.env.LeaderConnected(); {
+
+	// leaderConnected is the present state, and r.leaderConnected is what the registry has last recorded.
+	leaderConnected := r.env.LeaderConnected()
+	switch {
 	case ev == core.Disconnected && !leaderConnected:
 		r.leaderConnected = false
 	case leaderConnected:
@@ -100,6 +103,8 @@ func (r *registry) resumePass() {
 		r.armTimers()
 		return
 	}
+
+	// The second sleep is over.
 	list := r.toReestablish
 	r.toReestablish = nil
 	r.establishAgain(list)
@@ -137,7 +142,8 @@ func (r *registry) establishAgain(list []*term) {
 	r.Finish()
 }
 
-// endPass ends the goroutine. Between its last look at required and the moment when running is cleared, others may run.
+// endPass ends the goroutine. Between its last look at passRequested and the moment when passRunning is cleared, others
+// may run.
 func (r *registry) endPass() {
 	r.phase = ending
 	r.env.Go(model.Msg{Kind: model.Task, Aux: passEnded})

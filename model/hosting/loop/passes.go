@@ -25,7 +25,7 @@ type sleepingPass struct {
 // (OpenZiti's NotifyOfCtrlChange). If a controller reconnects while the leader counts as disconnected, it starts
 // re-creating all terminators, which blocks the caller for a while. A mere change of leader re-creates nothing.
 func (r *registry) handleCtrlEventBlocking(ev core.Event) {
-	r.blockedUntil = sim.Never
+	r.blockedUntil = sim.Never // Never means that this call does not block.
 	switch {
 	case ev == core.Disconnected && !r.env.LeaderConnected():
 		r.leaderConnected = false

@@ -53,8 +53,9 @@ const (
 	idPerTerminator
 )
 
-// profileOf returns how a release of this generation behaves. A release without a case of its own behaves like the
-// one before it.
+// profileOf returns how the registry of an OpenZiti release behaves: how it caches terminator ids, whether a reconnect
+// blocks, whether it delays creates, and which timers (clocks) it has. Each case covers a range of releases: Ziti140 is
+// v1.4.0, and so on. The comments name OpenZiti's sources.
 func profileOf(r model.Release) profile {
 	withCache := []clock{scanClock, pollClock, pruneClock, leaderClock}
 	switch {

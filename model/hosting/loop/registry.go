@@ -19,12 +19,12 @@ type registry struct {
 	terms            []*term                   // the registry, ascending by id
 	hosted           map[core.Key]*term        // the host control each key was given
 	idCache          map[core.Key]model.TermID // terminator id cache
-	numAwaitingReply int                       // unsettled counts the terms that are Establishing or Deleting.
+	numAwaitingReply int                       // counts the terms that are Establishing or Deleting.
 
-	// The establish set has two parts. Its members that still settle are in fresh, among all terminators that were hosted
-	// less than the settle time ago, in the order of hosting. The others are in establishSet.
+	// The establish set has two parts. Its members that still settle are in recentlyHosted, among all terminators that
+	// were hosted less than the settle time ago, in the order of hosting. The others are in establishSet.
 	recentlyHosted []*term
-	numSettling    int     // how many of fresh are in the establish set
+	numSettling    int     // how many of recentlyHosted are in the establish set
 	establishSet   []*term // ascending by id
 	stateChanged   []*term // members of the establish set whose state has changed since the last walk
 	deleteSet      []*term // ascending by id
@@ -51,7 +51,7 @@ type term struct {
 	state              model.State
 	closed             bool
 	requestInFlight    bool // operationActive
-	attempted          bool // last is set
+	attempted          bool // lastAttempt is set
 	beingReestablished bool // by the re-establish pass in progress
 	hasSettled         bool // its settle time is over, even if the clock is set back: Go's clock is monotonic
 	inDeleteSet        bool
@@ -76,7 +76,7 @@ type establishQueueState uint8
 
 const (
 	notQueued establishQueueState = iota // not in the set
-	settling                             // in fresh
+	settling                             // in recentlyHosted
 	settled                              // in establishSet
 )
 
@@ -106,7 +106,8 @@ func New(release model.Release, env core.Env) core.Registry {
 	if env.Bug(bugOneIDPerService) {
 		r.ids = idPerService
 	}
-	r.RunLoop = core.NewRunLoop(env, 1+uint32(len(r.clocks)), r.handleEvent, r.evaluateSets, r.onDeleteResult)
+	firstJobTimer := 1 + uint32(len(r.clocks)) // after the event loop's timer and the registry's own
+	r.RunLoop = core.NewRunLoop(env, firstJobTimer, r.handleEvent, r.evaluateSets, r.onDeleteResult)
 	// AsyncRemove is a fix that is switched on like a bug: workers do not wait for the replies to removes.
 	r.FreesWorkers = env.Bug(model.AsyncRemove)
 	return r
@@ -123,8 +124,9 @@ func (r *registry) armClock(c clock, after sim.Duration) {
 // armLimiterPoll makes sure that the registry wakes up when the full rate limiter has room again. If the router
 // offers a notification (doorman), it uses that. Otherwise it arms a timer for the next polling tick.
 func (r *registry) armLimiterPoll() {
-	switch every := r.env.Params().LimiterPoll; {
-	case r.timerAt[pollClock] != sim.Never:
+	every := r.env.Params().LimiterPoll
+	switch {
+	case r.timerAt[pollClock] != sim.Never: // It is armed already.
 	case r.doorman != nil:
 		// whenLimiterHasRoom marks the timer as armed, without a fixed time.
 		r.timerAt[pollClock] = whenLimiterHasRoom
@@ -190,6 +192,7 @@ func (r *registry) Close(key core.Key) {
 // other failure is left to the periodic retry scan. Every reply runs the event loop.
 func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
 	i, found := r.find(m.Term)
+	// Replies to requests from before an operator's delete (firstValidReq) are ignored.
 	if found && m.Req >= r.terms[i].firstValidReq {
 		t := r.terms[i]
 		t.awaitsRetry = false
@@ -203,6 +206,7 @@ func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
 			// A refusal is no sign of overload, so the limiter counts it as a success.
 			r.env.Limiter().Success(t.takeSlot())
 			t.requestInFlight = false
+			// With some optional fixes, the controller says how soon to retry.
 			if pause := sim.Duration(m.Aux); pause > 0 && slices.Contains(r.clocks, retryClock) {
 				r.retryIn(t, pause)
 			}
@@ -222,7 +226,7 @@ func (r *registry) Valid(id model.TermID) bool {
 	}
 	if r.terms[i].state != model.Establishing || !core.Applies(r.env, fixValidationOnlyAsks) {
 		r.Post(core.MarkEstablished, r.terms[i], model.WhyValidated)
-		r.Turn()
+		r.Turn() // Run the event loop, so that the event is handled at once.
 	}
 	return true
 }

@@ -108,8 +108,8 @@ func (r *registry) removeFromEstablishSet(t *term) {
 	t.queueState = notQueued
 }
 
-// inSettleWindow reports whether a terminator was hosted less than the settle time ago. It is in fresh as long as
-// this is so.
+// inSettleWindow reports whether a terminator was hosted less than the settle time ago. It is in recentlyHosted as long
+// as this is so.
 func (r *registry) inSettleWindow(t *term) bool {
 	delays := r.delaysCreates && !r.env.Bug(bugNoSettleDelay)
 	return delays && !t.hasSettled && t.hostedAt.Add(r.env.Params().Settle) > r.env.Now()
@@ -146,13 +146,14 @@ func (r *registry) evaluateEstablish() {
 	r.sendOrder = append(r.sendOrder[:0], r.establishSet...)
 	shuffle := !r.reserveSlots()
 	for i := range r.sendOrder {
+		// One step of a Fisher-Yates shuffle, so that an early return uses no further random numbers.
 		if n := len(r.sendOrder) - i; shuffle && n > 1 {
 			j := i + int(r.env.Draw().Below(uint64(n)))
 			r.sendOrder[i], r.sendOrder[j] = r.sendOrder[j], r.sendOrder[i]
 		}
 		slot := r.nextSlot()
 		if limiterFull := slot == 0; limiterFull {
-			// New terminators that are still in their initial delay need a timer, if the iteration has come across one.
+			// New terminators wait for some seconds (they "settle") before they are created, and need a timer to end that.
 			r.maybeArmSettleClock(i + 1)
 			return
 		}

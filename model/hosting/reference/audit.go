@@ -8,33 +8,34 @@ import (
 
 // startAudit starts an audit, which compares the router's terminators with a controller's database. It sends a
 // checksum of the established terminators, and the controller answers with its list if the checksum differs. It
-// also schedules the next audit, which with the option r.reliable doubles as this audit's timeout.
+// also schedules the next audit, which doubles as this audit's timeout if the registry retries lost requests
+// (r.reliable).
 func (r *registry) startAudit() {
-	p := r.env.Params()
-	sum, unsettled := uint64(0), false
+	params := r.env.Params()
+	checksum, somePending := uint64(0), false
 	for _, t := range r.terms {
 		if t.state == model.Established {
-			sum += model.Mark(t.id, t.gen)
+			checksum += model.Mark(t.id, t.gen)
 		} else {
-			unsettled = true
+			somePending = true
 		}
 	}
-	if unsettled && !r.reliable {
-		sum = ^sum // Force a mismatch: without retries, only the list shows what became of pending requests.
+	if somePending && !r.reliable {
+		checksum = ^checksum // Force a mismatch: without retries, only the list shows what became of pending requests.
 	}
 	r.auditReq = noRequest
-	m := model.Msg{Kind: model.Audit, Req: r.env.NextReq(), Router: r.env.Self(), Index: sum % model.MarkSum}
+	m := model.Msg{Kind: model.Audit, Req: r.env.NextReq(), Router: r.env.Self(), Index: checksum % model.MarkSum}
 	ctrl := r.chooseController(r.missedAudits)
 	if ctrl != 0 && r.env.Send(ctrl, m) == model.OK {
 		r.auditReq = m.Req
 	}
 	if !r.reliable {
-		r.scheduleAudit(p.ServicePoll)
+		r.scheduleAudit(params.ServicePoll)
 		return
 	}
 	// Count the audit as missed in advance. AuditReply resets the count and the timer.
 	r.missedAudits++
-	r.scheduleAudit(p.RequestTimeout + r.jitter(p.RequestTimeout))
+	r.scheduleAudit(params.RequestTimeout + r.jitter(params.RequestTimeout))
 }
 
 // noRequest is the request id of what has no request in flight.
@@ -46,35 +47,36 @@ func (r *registry) scheduleAudit(span sim.Duration) {
 	r.env.Arm(auditTimer, span)
 }
 
-// AuditReply handles a controller's answer to an audit, the periodic comparison of terminators. If it lists rows,
-// the registry repairs the differences and audits again soon. Otherwise, only the cure "reliability" schedules the next
-// audit here. With the cure "sync" (rejectsStale), an answer from a controller that lags behind what the router has
-// already seen is ignored.
+// AuditReply handles a controller's answer to an audit, the periodic comparison of the router's terminators with the
+// database. If the answer lists rows, the registry repairs the differences and audits again soon.
+//
+// Two safeguards can be switched off. With r.rejectsStale, an answer from a controller that lags behind what the router
+// has already seen is ignored. With r.reliable, the next audit is scheduled here; without it, startAudit has done that.
 func (r *registry) AuditReply(_ sim.NodeID, m *model.Msg) {
 	if !r.rejectsStale && r.auditReq != m.Req {
 		return // The answer is to an earlier audit. With r.rejectsStale, the index decides instead.
 	}
 	r.auditReq = noRequest
-	p := r.env.Params()
+	params := r.env.Params()
 	ctrlIndex, ctrlModelIndex := m.Index, m.Aux
 	if r.rejectsStale && ctrlIndex < r.seenIndex {
 		if r.reliable {
-			backoff := p.SettleCheck << min(r.missedAudits, 4)
-			r.scheduleAudit(backoff + r.jitter(p.SettleCheck))
+			backoff := params.SettleCheck << min(r.missedAudits, 4)
+			r.scheduleAudit(backoff + r.jitter(params.SettleCheck))
 		}
 		return
 	}
 	r.missedAudits = 0
 	r.seenIndex = max(r.seenIndex, ctrlIndex)
-	acted := false
+	repairing := false
 	if list, ok := m.Body.(*model.RowList); ok {
-		acted = r.reconcile(list.Rows, ctrlModelIndex)
+		repairing = r.reconcile(list.Rows, ctrlModelIndex)
 	}
 	switch {
-	case acted:
-		r.scheduleAudit(p.SettleCheck)
+	case repairing:
+		r.scheduleAudit(params.SettleCheck)
 	case r.reliable:
-		r.scheduleAudit(p.ServicePoll/2 + r.jitter(p.ServicePoll))
+		r.scheduleAudit(params.ServicePoll/2 + r.jitter(params.ServicePoll))
 	}
 	r.sendQueued()
 }
@@ -85,9 +87,11 @@ func (r *registry) AuditReply(_ sim.NodeID, m *model.Msg) {
 // A row that the router does not know is deleted only if the router has its list of services. With the option
 // r.rejectsStale, that list must also be at least as new as the controller's, whose version is modelIndex.
 func (r *registry) reconcile(rows []model.Row, modelIndex uint64) bool {
-	index, known := r.desired.Desired()
-	mayDeleteUnknown := known && (!r.rejectsStale || index >= modelIndex)
+	ownIndex, hasServiceList := r.desired.Desired()
+	mayDeleteUnknown := hasServiceList && (!r.rejectsStale || ownIndex >= modelIndex)
 	acted := false
+
+	// Walk both sorted lists in step. The repairs change r.terms, so walk a copy.
 	terms := append([]*entry(nil), r.terms...)
 	i := 0
 	for k := range rows {
@@ -210,7 +214,9 @@ func (r *registry) Canon(c *sim.Canon) {
 	}
 }
 
-// canon writes the entry's state fingerprint, with its generation relative to the newest.
+// canon writes one terminator to the state fingerprint, by which the simulator detects that a state recurs. Its
+// generation (the version number of the router's latest decision about it) is written relative to newest, so that
+// growth alone does not make a new state. The strings only label the values.
 func (t *entry) canon(c *sim.Canon, newest uint64) {
 	c.Ref("", model.ClassTerm, uint64(t.id))
 	c.Ref("", model.ClassService, uint64(t.key.Service))

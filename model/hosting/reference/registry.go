@@ -198,8 +198,8 @@ func (r *registry) Valid(id model.TermID) bool {
 func (r *registry) SessionsRemoved(sim.NodeID, []model.Token) {}
 
 // CtrlEvent reacts when a controller connects, reconnects or becomes the leader: it starts the periodic audits
-// that compare the router's terminators with the database. With the option reliable, pending retries and the next
-// audit also move forward, with jitter so that a thousand routers do not act at once.
+// that compare the router's terminators with the database. If the registry retries lost requests (r.reliable), pending
+// retries and the next audit also move forward, with jitter so that a thousand routers do not act at once.
 func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
 	if ev == core.Disconnected {
 		return

@@ -67,8 +67,8 @@ func (r *registry) raiseGeneration(gen uint64) {
 }
 
 // matchReply returns the entry for id if the reply m confirms the entry's pending create or delete, and otherwise
-// nil. The entry must be in wantState. With the option r.ordered, replies about an earlier decision to host or close
-// are ignored. As a side effect, a refusal of the newest request is passed to handleRefusal.
+// nil. The entry must be in wantState. If the safeguard r.ordered is on, replies about an earlier decision to host or
+// close are ignored. As a side effect, a refusal of the newest request is passed to handleRefusal.
 func (r *registry) matchReply(m *model.Msg, id model.TermID, wantState model.State) *entry {
 	i, found := r.find(id)
 	if !found {
@@ -90,9 +90,11 @@ func (r *registry) matchReply(m *model.Msg, id model.TermID, wantState model.Sta
 	return nil
 }
 
-// handleRefusal handles a refusal. Without reliability only the next audit notices.
+// handleRefusal handles a controller's reply m that does not confirm the newest request about t. If the request was
+// rejected as stale, t gets a new generation (version number). If the registry retries requests (r.reliable), it
+// schedules a retry with backoff. Otherwise only the next periodic audit notices the failure.
 func (r *registry) handleRefusal(t *entry, m *model.Msg) {
-	t.req = 0
+	t.req = noRequest
 	if m.Code == model.Stale {
 		r.startGeneration(t)
 	}

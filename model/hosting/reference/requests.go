@@ -64,7 +64,7 @@ func (r *registry) popInState(q *fifo, state model.State) *entry {
 		t := q.pop()
 		t.queued = false
 		switch {
-		case t.unregistered:
+		case t.unregistered: // It has left the registry.
 		case t.state == state:
 			return t
 		case t.state == model.Deleting || t.state == model.Establishing:
@@ -112,7 +112,7 @@ func (r *registry) sendCreate() bool {
 	}
 	m := model.Msg{
 		Kind: model.CreateRequest, Req: r.env.NextReq(), Term: t.id, Service: t.key.Service, N: t.key.Index,
-		Router: r.env.Self(), Index: t.gen,
+		Router: r.env.Self(), Index: t.gen, // The generation lets the log reject an outdated request.
 	}
 	if r.send([]*entry{t}, m, slot) {
 		t.createSent = true
@@ -225,11 +225,13 @@ func (r *registry) jitter(span sim.Duration) sim.Duration {
 // that is earlier.
 func (r *registry) shortenBackoffs() {
 	for _, t := range r.terms {
-		t.failures = 0 // also of those that wait for a slot or an answer, whose next pause would be long otherwise
+		// Reset the count even if no retry is pending, or the pause after the next failure would still be long.
+		t.failures = 0
 		if t.retryAt == sim.Never {
 			continue
 		}
-		if at := max(t.notBefore, r.env.Now().Add(r.jitter(r.env.Params().ReestablishWait))); at < t.retryAt {
+		soon := r.env.Now().Add(r.jitter(r.env.Params().ReestablishWait))
+		if at := max(t.notBefore, soon); at < t.retryAt {
 			t.retryAt = at
 			r.retries.Push(retry{at, t})
 		}
@@ -247,7 +249,7 @@ func (r *registry) handleDue() {
 		r.inflight = r.inflight[1:]
 		r.env.Limiter().Backoff(expired.slot)
 		for _, t := range expired.terms {
-			if t.req == expired.req {
+			if t.req == expired.req { // Otherwise a newer request or decision has replaced this one.
 				r.backOff(t)
 			}
 		}

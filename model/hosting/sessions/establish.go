@@ -19,7 +19,7 @@ func (r *registry) establishWithRetry(f *fiber) {
 	r.attemptCreate(f)
 }
 
-// attemptCreate makes one attempt to create the terminator f.t on any controller, unless it is created already. f
+// attemptCreate makes one attempt to create the terminator f.term on any controller, unless it is created already. f
 // is the simulated goroutine that retries the create. OpenZiti checks whether the terminator was closed only after
 // an attempt has failed, so it may ask for a closed one once more (bug B09).
 func (r *registry) attemptCreate(f *fiber) {
@@ -48,7 +48,8 @@ func (r *registry) sendCreate(f *fiber) {
 	case model.OK:
 		r.waitForCreated(f)
 	case model.TooBusy:
-		r.block(f, sendBlocked, min(core.SendPoll, f.deadline.Sub(r.env.Now())))
+		timeLeft := f.deadline.Sub(r.env.Now())
+		r.block(f, sendBlocked, min(core.SendPoll, timeLeft))
 	default:
 		r.retryOrGiveUp(f)
 	}
@@ -103,17 +104,17 @@ func (r *registry) retryOrGiveUp(f *fiber) {
 		r.endFiber(f)
 		return
 	}
-	p := r.env.Params()
-	span := r.jittered(f.retryInterval)
-	f.retryInterval = min(f.retryInterval*3/2, p.RetryMax)
-	if r.env.Now().Sub(f.firstAttemptAt)+span > p.RetryTotal {
+	params := r.env.Params()
+	wait := r.jittered(f.retryInterval)
+	f.retryInterval = min(f.retryInterval*3/2, params.RetryMax)
+	if r.env.Now().Sub(f.firstAttemptAt)+wait > params.RetryTotal {
 		r.env.Note(model.Msg{
 			Kind: model.NoteGaveUp, Term: f.term.id, Service: f.term.key.Service, N: f.term.key.Index,
 		})
 		r.endFiber(f)
 		return
 	}
-	r.block(f, backingOff, span)
+	r.block(f, backingOff, wait)
 }
 
 // jittered draws a span around the given one.

@@ -100,10 +100,12 @@ func (r *registry) fiberExpired(timer uint32) {
 		r.attemptCreate(f)
 	case f.stage == awaitingCreated:
 		r.endCreatedWait(f)
+	// A create that waits for room in the send queue tries again until its deadline.
 	case f.kind == establish && r.env.Now() < f.deadline:
 		r.sendCreate(f)
 	case f.kind == establish:
 		r.retryOrGiveUp(f)
+	// So does a remove.
 	case f.stage == sendBlocked && r.env.Now() < f.deadline:
 		r.sendRemove(f)
 	default:

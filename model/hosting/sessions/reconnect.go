@@ -62,7 +62,7 @@ func (r *registry) runnerWait(span sim.Duration) {
 // was another reconnect.
 func (r *registry) runnerExpired() {
 	r.resumeAt = sim.Never
-	if r.unqueuedJob == nil {
+	if r.unqueuedJob == nil { // The round begins, rather than resumes after a full queue.
 		r.toReestablish = slices.DeleteFunc(r.toReestablish, func(t *term) bool { return t.created || t.closed })
 		r.shuffle()
 	}
@@ -74,7 +74,7 @@ func (r *registry) runnerExpired() {
 				continue
 			}
 			r.unqueuedJob = r.newFiber(establish, t)
-			if r.startWithoutPool(r.unqueuedJob) {
+			if r.startWithoutPool(r.unqueuedJob) { // only with the modelled bug B14
 				r.unqueuedJob = nil
 				continue
 			}

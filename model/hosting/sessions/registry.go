@@ -90,7 +90,7 @@ func (r *registry) enqueueCall(c call) {
 	r.runQueuedCalls()
 }
 
-// runQueuedCalls runs queued calls in order until one blocks.
+// runQueuedCalls runs the queued calls to host or close a terminator, in order, until one of them blocks.
 func (r *registry) runQueuedCalls() {
 	for r.blockedCall == nil && len(r.calls) > 0 {
 		c := r.calls[0]
@@ -113,7 +113,7 @@ func (r *registry) host(key core.Key) {
 	r.hosted[key] = t
 	r.noteState(t, model.WhyHost)
 	f := r.newFiber(establish, t)
-	if r.startWithoutPool(f) {
+	if r.startWithoutPool(f) { // only with the modelled bug B14
 		return
 	}
 	r.makePoolJob(f)
@@ -129,6 +129,7 @@ func (r *registry) callLater() {
 	r.env.Arm(callTimer, core.SendPoll)
 }
 
+// callExpired tries again to queue the job of the blocked call. If that succeeds, the later calls can run.
 func (r *registry) callExpired() {
 	r.callAt = sim.Never
 	if !r.env.Queue(r.blockedCall.job) {

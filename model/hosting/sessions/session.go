@@ -90,9 +90,9 @@ func (r *registry) addSessionListener(token model.Token, t *term) onClose {
 		r.sessions = slices.Insert(r.sessions, i, session{token: token})
 	}
 	r.lastListener++
-	s := &r.sessions[i]
-	s.uses++
-	s.listeners = append(s.listeners, listener{r.lastListener, t})
+	live := &r.sessions[i]
+	live.uses++
+	live.listeners = append(live.listeners, listener{r.lastListener, t})
 	return onClose{kind: forgetSession, token: token, serial: r.lastListener}
 }
 
