@@ -126,24 +126,25 @@ var gyreNet = struct {
 	dials: map[uint32]*gyreSocket{}, port: gyrePortFirst - 1,
 }
 
-// init registers the receiver of the simulator's records and reads the list of hosts and this host's name from the
-// environment. It does nothing unless the process is a whole program.
+// init sets up the simulated network if the whole process runs in virtual time. It registers the function that receives
+// the simulator's messages, and reads this host's name and the space-separated names of all hosts from the environment.
 func init() {
 	if !gyreWholeProgram() {
 		return
 	}
 	gyreReceive = gyreDispatch
-	defer gyreEnter().Unlock()
-	name := os.Getenv("GYRE_HOST")
+	defer gyreEnter().Unlock() // no preemption until init returns
+	ownName := os.Getenv("GYRE_HOST")
+	// Package net cannot import package strings, so the list is split by hand.
 	for names := os.Getenv("GYRE_HOSTS"); names != ""; {
-		n := 0
-		for n < len(names) && names[n] != ' ' {
-			n++
+		end := 0
+		for end < len(names) && names[end] != ' ' {
+			end++
 		}
-		gyreNet.hosts = append(gyreNet.hosts, names[:n])
-		names = names[min(n+1, len(names)):]
+		gyreNet.hosts = append(gyreNet.hosts, names[:end])
+		names = names[min(end+1, len(names)):]
 	}
-	gyreNet.self = uint32(slices.Index(gyreNet.hosts, name) + 1)
+	gyreNet.self = uint32(slices.Index(gyreNet.hosts, ownName) + 1)
 	gyreNet.port = gyrePortStart()
 }
 
@@ -216,21 +217,21 @@ func gyreOpenSocket(ctx context.Context, fd *netFD, laddr, raddr sockaddr,
 	control func(context.Context, string, string, syscall.RawConn) error) (*netFD, error) {
 	// gyreEnter turns preemption off until this function returns.
 	defer gyreEnter().Unlock()
-	to := raddr
+	controlAddr := raddr
 	if raddr == nil {
-		to = laddr
+		controlAddr = laddr
 	}
 	err := fd.pfd.Init(fd.net, false)
 	if control != nil && err == nil {
-		err = control(ctx, fd.ctrlNetwork(), to.String(), newRawConn(fd))
+		err = control(ctx, fd.ctrlNetwork(), controlAddr.String(), newRawConn(fd))
 	}
 	s := gyreNewSocket()
 	switch {
-	case err != nil:
+	case err != nil: // handled below
 	case fd.sotype == syscall.SOCK_DGRAM:
 		err = s.bindDatagram(fd, laddr, raddr)
 	case fd.sotype != syscall.SOCK_STREAM:
-		err = gyreRefuse(fd.net + " (" + to.String() + ")")
+		err = gyreRefuse(fd.net + " (" + controlAddr.String() + ")")
 	case raddr == nil:
 		err = s.listen(fd, laddr)
 	case fd.family == syscall.AF_UNIX:
@@ -259,13 +260,13 @@ func gyreAccept(fd *netFD) (*netFD, error) {
 	if err != nil {
 		return nil, err
 	}
-	d, err := sysSocket(fd.family, fd.sotype, 0)
+	sysfd, err := sysSocket(fd.family, fd.sotype, 0)
 	if err != nil { // too many files are open
 		fd.gyre.backlog = append([]*gyreSocket{s}, fd.gyre.backlog...)
 		return nil, err
 	}
 	nfd := &netFD{
-		pfd:  poll.FD{Sysfd: d, IsStream: true, ZeroReadIsEOF: true},
+		pfd:  poll.FD{Sysfd: sysfd, IsStream: true, ZeroReadIsEOF: true},
 		gyre: s, family: fd.family, sotype: fd.sotype, net: fd.net, laddr: s.local, raddr: s.remote, isConnected: true,
 	}
 	return nfd, nfd.pfd.Init(nfd.net, false)
@@ -289,14 +290,14 @@ func gyreWriteBuffers(s *gyreSocket, v *Buffers) (int64, error) {
 
 // gyreDispatch decodes the records that the simulator has delivered and passes each to its listener, pending dial
 // or connection. The bubble's root calls it while no other goroutine runs.
-func gyreDispatch(b []byte) {
+func gyreDispatch(records []byte) {
 	defer gyreEnter().Unlock()
-	for len(b) > 0 {
+	for len(records) > 0 {
 		// A record has a 16-byte header: its kind, the length of its body, and the connection's ID.
-		kind, conn := byteorder.LEUint32(b), byteorder.LEUint64(b[8:])
-		end := 16 + byteorder.LEUint32(b[4:])
-		body := b[16:end]
-		b = b[end:]
+		kind, conn := byteorder.LEUint32(records), byteorder.LEUint64(records[8:])
+		end := 16 + byteorder.LEUint32(records[4:])
+		body := records[16:end]
+		records = records[end:]
 		switch kind {
 		case gyreAccepted:
 			gyreHandleIncoming(conn, gyreParseTag(body))
@@ -337,30 +338,34 @@ func gyreHandleIncoming(conn uint64, tag gyreTag) {
 	if tag.localhost {
 		localIP, remoteIP = IPv4(127, 0, 0, 1), IPv4(127, 0, 0, 1)
 	}
-	l := gyreNet.listeners.find(localIP, int(tag.port), int(tag.source))
-	if l == nil && tag.localhost {
-		l = gyreNet.listeners.find(IPv6loopback, int(tag.port), int(tag.source))
+	listener := gyreNet.listeners.find(localIP, int(tag.port), int(tag.source))
+	if listener == nil && tag.localhost {
+		listener = gyreNet.listeners.find(IPv6loopback, int(tag.port), int(tag.source))
 	}
 	// For a Unix socket, the port field identifies the listener.
-	if tag.source == 0 {
-		l = gyreUnixByID(tag.port)
+	isUnix := tag.source == 0
+	if isUnix {
+		listener = gyreUnixByID(tag.port)
 	}
-	if l == nil || l.backlogFull() {
-		if l != nil {
+	if listener == nil || listener.backlogFull() {
+		if listener != nil {
+			// With a body, this record makes the dial time out, so that the dialler tries again.
 			gyreSend(gyreBroken, conn, []byte("full"))
 		}
 		gyreSend(gyreHangUp, conn, nil)
 		return
 	}
+
+	// Create this end of the connection, and queue it for Accept.
 	s := gyreNewSocket()
 	s.conn, s.open = conn, true
 	s.local = &TCPAddr{IP: localIP, Port: int(tag.port)}
 	s.remote = &TCPAddr{IP: remoteIP, Port: int(tag.source)}
-	if tag.source == 0 {
-		s.local, s.remote = l.local, &UnixAddr{Net: "unix", Name: "@"}
+	if isUnix {
+		s.local, s.remote = listener.local, &UnixAddr{Net: "unix", Name: "@"}
 	}
 	gyreNet.conns[conn] = s
 	s.sendToPeer(gyreOpen, nil)
-	l.backlog = append(l.backlog, s)
-	l.change.Broadcast()
+	listener.backlog = append(listener.backlog, s)
+	listener.change.Broadcast()
 }

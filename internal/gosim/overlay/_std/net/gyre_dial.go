@@ -9,9 +9,9 @@ import (
 )
 
 // listen binds s to a TCP or Unix address and announces the listener to the simulator.
-func (s *gyreSocket) listen(fd *netFD, at sockaddr) error {
-	if a, ok := at.(*TCPAddr); ok {
-		err := gyreNet.listeners.bind(s, fd, gyreBindIP(a.IP, fd.family), a.Port)
+func (s *gyreSocket) listen(fd *netFD, addr sockaddr) error {
+	if tcp, ok := addr.(*TCPAddr); ok {
+		err := gyreNet.listeners.bind(s, fd, gyreBindIP(tcp.IP, fd.family), tcp.Port)
 		if err == nil {
 			// Remember the port for good, so that a later dial to it is not mistaken for one to an external service.
 			gyreNet.listened = append(gyreNet.listened, s.local.(*TCPAddr).Port)
@@ -19,15 +19,16 @@ func (s *gyreSocket) listen(fd *netFD, at sockaddr) error {
 		}
 		return err
 	}
-	err := s.bindUnixName(fd, at.(*UnixAddr))
+	err := s.bindUnixName(fd, addr.(*UnixAddr))
 	if err == nil {
 		s.registerUnix()
 	}
 	return err
 }
 
-// announce tells the simulator that the process has started or, with gyreUnlisten, stopped listening on s's
-// port. The latter is not sent while another socket still has that port.
+// announce tells the simulator that the process has started (kind gyreListen) or stopped (gyreUnlisten) listening on
+// s's TCP or UDP port. The latter is not sent while another socket still has that port. Only a process that runs
+// entirely in virtual time, a whole program, announces its ports.
 func (s *gyreSocket) announce(kind uint32) {
 	ports, port := gyreNet.listeners, uint64(0)
 	switch a := s.local.(type) {
@@ -36,7 +37,8 @@ func (s *gyreSocket) announce(kind uint32) {
 	case *UDPAddr:
 		ports, port = gyreNet.packets, gyreUDPBit|uint64(a.Port)
 	}
-	if !gyreWholeProgram() || port == 0 || kind == gyreUnlisten && ports.has(int(port&(1<<16-1))) {
+	const portMask = 1<<16 - 1 // removes gyreUDPBit
+	if !gyreWholeProgram() || port == 0 || kind == gyreUnlisten && ports.has(int(port&portMask)) {
 		return
 	}
 	gyreSend(kind, port, nil)
@@ -52,24 +54,26 @@ const gyreDialTries = 25
 // directly, and one in another process through the simulator. A loopback port on which this process does not
 // listen is looked for in the other processes. Addresses outside the simulation are refused.
 func (s *gyreSocket) dialTCP(ctx context.Context, fd *netFD, from, to sockaddr) error {
-	a := to.(*TCPAddr)
-	ip := a.IP
+	dest := to.(*TCPAddr)
+	ip := dest.IP
 	if len(ip) == 0 || ip.IsUnspecified() {
 		ip = IPv4(127, 0, 0, 1)
 	}
-	self := gyreHostIP(gyreNet.self)
+	ownIP := gyreHostIP(gyreNet.self)
+
+	// Bind the local end, to the address that the caller wants if there is one.
 	local := &TCPAddr{IP: gyreSourceIP(ip)}
-	if f, ok := from.(*TCPAddr); ok && f != nil {
-		local.Port = f.Port
-		if len(f.IP) > 0 && !f.IP.IsUnspecified() {
-			local.IP = f.IP
+	if wanted, ok := from.(*TCPAddr); ok && wanted != nil {
+		local.Port = wanted.Port
+		if len(wanted.IP) > 0 && !wanted.IP.IsUnspecified() {
+			local.IP = wanted.IP
 		}
 	}
 	if !gyreIsLocalIP(local.IP) {
 		return os.NewSyscallError("bind", syscall.EADDRNOTAVAIL)
 	}
 	// A local port that is in use can be taken only with SO_REUSEPORT.
-	if share, _ := syscall.GetsockoptInt(fd.pfd.Sysfd, syscall.SOL_SOCKET, gyreReusePort); share == 0 &&
+	if reusePort, _ := syscall.GetsockoptInt(fd.pfd.Sysfd, syscall.SOL_SOCKET, gyreReusePort); reusePort == 0 &&
 		local.Port != 0 && gyrePortUsers[s.protocol()][local.Port] != 0 {
 		return os.NewSyscallError("bind", syscall.EADDRINUSE)
 	}
@@ -77,46 +81,51 @@ func (s *gyreSocket) dialTCP(ctx context.Context, fd *netFD, from, to sockaddr) 
 	if local.Port == 0 {
 		return os.NewSyscallError("connect", syscall.EADDRNOTAVAIL)
 	}
-	s.local, s.remote = local, &TCPAddr{IP: ip, Port: a.Port}
-	if ip.IsLoopback() || ip.Equal(self) {
-		l := gyreNet.listeners.find(ip, a.Port, local.Port)
+	s.local, s.remote = local, &TCPAddr{IP: ip, Port: dest.Port}
+
+	// The destination is this host.
+	if ip.IsLoopback() || ip.Equal(ownIP) {
+		listener := gyreNet.listeners.find(ip, dest.Port, local.Port)
 		// Siblings are other simulated processes on this host.
-		if l == nil && ip.IsLoopback() && (len(gyreNet.hosts) > 1 || gyreHasSiblings()) {
-			return s.connectRemote(ctx, gyreTag{port: uint16(a.Port), source: uint16(local.Port), localhost: true})
+		if listener == nil && ip.IsLoopback() && (len(gyreNet.hosts) > 1 || gyreHasSiblings()) {
+			return s.connectRemote(ctx, gyreTag{port: uint16(dest.Port), source: uint16(local.Port), localhost: true})
 		}
-		if l == nil && gyreHasSiblings() { // another program on this host may listen
-			return s.connectRemote(ctx, gyreTag{host: gyreNet.self, port: uint16(a.Port), source: uint16(local.Port)})
+		if listener == nil && gyreHasSiblings() { // another program on this host may listen
+			return s.connectRemote(ctx, gyreTag{host: gyreNet.self, port: uint16(dest.Port), source: uint16(local.Port)})
 		}
-		if l == nil && gyreStandalone() && !slices.Contains(gyreNet.listened, a.Port) { // the test needs an external service
+		// A test without a simulator that dials a port on which it has never listened needs an external service.
+		if listener == nil && gyreStandalone() && !slices.Contains(gyreNet.listened, dest.Port) {
 			gyreSend(gyreUnsupported, 0, []byte("the service "+to.String()))
 		}
-		return s.connectLocal(ctx, l)
+		return s.connectLocal(ctx, listener)
 	}
-	// Hosts are numbered from 1.
+
+	// The destination may be another simulated host. Hosts are numbered from 1.
 	for host := range gyreNet.hosts {
 		if n := uint32(host + 1); ip.Equal(gyreHostIP(n)) {
-			return s.connectRemote(ctx, gyreTag{host: n, port: uint16(a.Port), source: uint16(local.Port)})
+			return s.connectRemote(ctx, gyreTag{host: n, port: uint16(dest.Port), source: uint16(local.Port)})
 		}
 	}
 	return gyreRefuse("the address " + to.String())
 }
 
-// connectLocal connects s to the listener l in the same process, without the simulator. It retries while the
-// backlog is full, and fails with ECONNREFUSED if l is nil or closed.
-func (s *gyreSocket) connectLocal(ctx context.Context, l *gyreSocket) error {
-	for try := 0; l != nil && l.backlogFull(); try++ {
+// connectLocal connects s to a listener in the same process, without the simulator. It retries while the backlog is
+// full, and fails with ECONNREFUSED if the listener is nil or closed.
+func (s *gyreSocket) connectLocal(ctx context.Context, listener *gyreSocket) error {
+	for try := 0; listener != nil && listener.backlogFull(); try++ {
 		if err := s.awaitRetry(ctx, try); err != nil {
 			return err
 		}
 	}
-	if l == nil || l.closed {
+	if listener == nil || listener.closed {
 		return os.NewSyscallError("connect", syscall.ECONNREFUSED)
 	}
 	// Create the listener's end of the connection, with the addresses swapped.
 	s.peer, s.open = gyreNewSocket(), true
-	s.peer.peer, s.peer.open, s.peer.local, s.peer.remote = s, true, s.remote, s.local
-	l.backlog = append(l.backlog, s.peer)
-	l.change.Broadcast()
+	s.peer.peer, s.peer.open = s, true
+	s.peer.local, s.peer.remote = s.remote, s.local
+	listener.backlog = append(listener.backlog, s.peer)
+	listener.change.Broadcast()
 	return nil
 }
 

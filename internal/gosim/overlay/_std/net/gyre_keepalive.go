@@ -17,28 +17,29 @@ var gyreDefaultKeepAlive = gyreKeepAlive{1, 15, 15, 9, 0}
 // probes, if they have changed. established is true for the call that completes the connection's setup; earlier
 // calls are ignored.
 func (s *gyreSocket) syncKeepAlive(fd *netFD, established bool) {
+	stillConnecting := !established && s.keepAlive == (gyreKeepAlive{})
 	// conn is 0 unless the connection goes through the simulator.
-	if s.conn == 0 || !established && s.keepAlive == (gyreKeepAlive{}) {
+	if s.conn == 0 || stillConnecting {
 		return
 	}
 	var current gyreKeepAlive
-	const userTimeout = 18
+	const tcpUserTimeout = 18 // TCP_USER_TIMEOUT, which package syscall lacks
 	for i, option := range [...][2]int{
 		{syscall.SOL_SOCKET, syscall.SO_KEEPALIVE}, {syscall.IPPROTO_TCP, syscall.TCP_KEEPIDLE},
 		{syscall.IPPROTO_TCP, syscall.TCP_KEEPINTVL}, {syscall.IPPROTO_TCP, syscall.TCP_KEEPCNT},
-		{syscall.IPPROTO_TCP, userTimeout},
+		{syscall.IPPROTO_TCP, tcpUserTimeout},
 	} {
 		value, _ := syscall.GetsockoptInt(fd.pfd.Sysfd, option[0], option[1])
 		current[i] = uint32(value)
 	}
 	// A new connection with the default options need not be reported.
 	if current != s.keepAlive && (!established || current != gyreDefaultKeepAlive) && gyreWholeProgram() {
-		const keeps = 27 // overlay.SetKeepAlive
-		b := make([]byte, 4*len(current))
+		const setKeepAlive = 27 // overlay.SetKeepAlive
+		body := make([]byte, 4*len(current))
 		for i, value := range current {
-			byteorder.LEPutUint32(b[4*i:], value)
+			byteorder.LEPutUint32(body[4*i:], value)
 		}
-		gyreSend(keeps, s.conn, b)
+		gyreSend(setKeepAlive, s.conn, body)
 	}
 	s.keepAlive = current
 }

@@ -34,9 +34,10 @@ func (s *gyreSocket) protocol() int {
 	return 0
 }
 
-// reservePort marks port as used by s and returns it. For port 0 it takes the next free ephemeral port, and
-// returns 0 if there is none.
+// reservePort marks port as used by s and returns it. For port 0 it takes the next free ephemeral port, and returns 0
+// if there is none. gyrePortUsers counts the sockets that use each port.
 func (s *gyreSocket) reservePort(port int) int {
+	// Try each ephemeral port at most once, beginning after gyreNet.port, the one that was assigned last.
 	for range gyrePortLast - gyrePortFirst + 1 {
 		if port != 0 {
 			break
@@ -75,46 +76,55 @@ func gyrePortStart() int {
 // wildcard. If several sockets share the address, the peer's source port selects one.
 func (p gyrePorts) find(ip IP, port, source int) *gyreSocket {
 	isIPv4 := ip.To4() != nil
-	for _, at := range []IP{ip, IPv4zero, IPv6unspecified} {
-		all := p[gyreAddrKey(at, port)]
+	for _, boundIP := range []IP{ip, IPv4zero, IPv6unspecified} {
+		sockets := p[gyreAddrKey(boundIP, port)]
 		// IPv6 traffic cannot reach an IPv4 socket, but IPv4 traffic reaches an IPv6 socket unless that is IPv6-only.
-		if len(all) == 0 || !isIPv4 && at.To4() != nil {
+		if len(sockets) == 0 || !isIPv4 && boundIP.To4() != nil {
 			continue
 		}
-		if s := all[source%len(all)]; !isIPv4 || !s.only6 {
+		if s := sockets[source%len(sockets)]; !isIPv4 || !s.only6 {
 			return s
 		}
 	}
 	return nil
 }
 
-// bind binds s to a local address, with an ephemeral port if port is 0. It fails as Linux does if the address is
-// not this host's or overlaps with another socket's, unless both allow reuse.
+// bind implements bind(2) for the simulated TCP or UDP socket s, and adds s to p, the table of bound sockets. Port 0
+// stands for any free ephemeral port. As on Linux, it fails with EADDRNOTAVAIL if ip is not an address of this host,
+// and with EADDRINUSE if another socket has an overlapping address, unless both allow the port to be shared.
+//
+// fd is a real descriptor that is never bound. It only stores the socket options that the program has set.
 func (p gyrePorts) bind(s *gyreSocket, fd *netFD, ip IP, port int) error {
-	// The networks "tcp6" and "udp6" accept no IPv4 traffic.
-	s.only6 = ip.To4() == nil && fd.net[len(fd.net)-1] == '6'
-	share, _ := syscall.GetsockoptInt(fd.pfd.Sysfd, syscall.SOL_SOCKET, gyreReusePort)
-	// For UDP, SO_REUSEADDR allows sharing a port too.
-	if s.datagrams && share == 0 {
-		share, _ = syscall.GetsockoptInt(fd.pfd.Sysfd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR)
+	isIPv6Network := fd.net[len(fd.net)-1] == '6' // "tcp6" and "udp6" accept no IPv4 traffic
+	s.only6 = ip.To4() == nil && isIPv6Network
+
+	// SO_REUSEPORT allows sharing a port. For UDP, SO_REUSEADDR does so too.
+	reuseOption, _ := syscall.GetsockoptInt(fd.pfd.Sysfd, syscall.SOL_SOCKET, gyreReusePort)
+	if s.datagrams && reuseOption == 0 {
+		reuseOption, _ = syscall.GetsockoptInt(fd.pfd.Sysfd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR)
 	}
-	s.reusePort = share != 0
+	s.reusePort = reuseOption != 0
+
+	// Check that the address is available.
 	if !gyreIsLocalIP(ip) {
 		return os.NewSyscallError("bind", syscall.EADDRNOTAVAIL)
 	}
-	for _, all := range p {
-		for _, other := range all {
-			if at, taken := other.address(); port != 0 && taken == port && !(s.reusePort && other.reusePort) &&
-				s.overlaps(ip, other, at) {
+	for _, sockets := range p {
+		for _, other := range sockets {
+			otherIP, otherPort := other.address()
+			samePort := port != 0 && otherPort == port
+			mayShare := s.reusePort && other.reusePort
+			if samePort && !mayShare && s.overlaps(ip, other, otherIP) {
 				return os.NewSyscallError("bind", syscall.EADDRINUSE)
 			}
 		}
 	}
+
 	port = s.reservePort(port)
-	if port == 0 {
+	if port == 0 { // no ephemeral port is free
 		return os.NewSyscallError("bind", syscall.EADDRINUSE)
 	}
-	s.local = (&TCPAddr{IP: ip, Port: port})
+	s.local = &TCPAddr{IP: ip, Port: port}
 	if s.datagrams {
 		s.local = &UDPAddr{IP: ip, Port: port}
 	}
@@ -130,15 +140,15 @@ func gyreIsLocalIP(ip IP) bool {
 // overlaps reports whether s, bound to ip, and other, bound to otherIP, could both match the same packet if their
 // ports were equal.
 func (s *gyreSocket) overlaps(ip IP, other *gyreSocket, otherIP IP) bool {
-	four, otherFour := ip.To4() != nil, otherIP.To4() != nil
+	isIPv4, otherIsIPv4 := ip.To4() != nil, otherIP.To4() != nil
 	switch {
-	case four && other.only6, otherFour && s.only6:
+	case isIPv4 && other.only6, otherIsIPv4 && s.only6:
 		return false
 	case !ip.IsUnspecified() && !otherIP.IsUnspecified():
 		return ip.Equal(otherIP)
 	}
-	// An address of IPv4 does not cover one of IPv6.
-	return four == otherFour || !four && ip.IsUnspecified() || !otherFour && otherIP.IsUnspecified()
+	// At least one address is a wildcard. That covers its own family, and the wildcard of IPv6 covers IPv4 too.
+	return isIPv4 == otherIsIPv4 || !isIPv4 && ip.IsUnspecified() || !otherIsIPv4 && otherIP.IsUnspecified()
 }
 
 // has reports whether a socket has a port, at any address.

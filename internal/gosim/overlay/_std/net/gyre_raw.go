@@ -21,10 +21,12 @@ func gyreRawIO(s *gyreSocket, write bool, f func(fd uintptr) bool) error {
 		if s.closed {
 			return errClosed
 		}
-		// Deadline 1 is for writing and 0 for reading. Replays of failures that an earlier release saved ignore both.
-		if (write && s.expired(1) || !write && s.expired(0)) && !gyreLegacyHost() {
+		expired := write && s.expired(gyreWriteDeadline) || !write && s.expired(gyreReadDeadline)
+		// Replays of failures that an earlier release saved ignore deadlines here.
+		if expired && !gyreLegacyHost() {
 			return os.ErrDeadlineExceeded
 		}
+		// A reader gets a pending error once it has read all data, unless the peer closed in order, which means EOF.
 		if !write && s.err != nil && !s.peerClosed && len(s.in) == 0 {
 			return s.takeError()
 		}
@@ -83,6 +85,8 @@ func (s *gyreSocket) rawStreamIO(write bool, f func(fd uintptr) bool) (done bool
 	empty := false // f may panic
 	defer func() { raw.release(reuse && empty) }()
 	pair, buffer := raw.pair, raw.buffer
+
+	// f gets pair[0], and pair[1] plays the peer.
 	// offered counts the bytes that f can read. gyreBufferRaw offers them from memory, without a real write.
 	offered := 0
 	if reuse && gyreBufferRaw(pair, s.in) {
@@ -100,18 +104,22 @@ func (s *gyreSocket) rawStreamIO(write bool, f func(fd uintptr) bool) (done bool
 			syscall.Shutdown(pair[1], syscall.SHUT_WR)
 		}
 	}
+
 	done = f(uintptr(pair[0]))
+
 	if !write {
-		left := 0
-		for n := 1; n > 0 && (!reuse || left < offered); left += max(n, 0) {
+		// Drain what f has not read. It stays in s.in, the socket's receive buffer.
+		unread := 0
+		for n := 1; n > 0 && (!reuse || unread < offered); unread += max(n, 0) {
 			n, _ = syscall.Read(pair[0], buffer)
 		}
 		empty = true
-		s.setBuffer(s.in[offered-left:])
+		s.setBuffer(s.in[offered-unread:])
 		// Let the peer send as many more bytes as f consumed.
-		s.credit(offered - left)
+		s.credit(offered - unread)
 		return done, nil
 	}
+	// Forward what f has written to the simulated connection.
 	for {
 		n, _ := syscall.Read(pair[1], buffer)
 		if n <= 0 {

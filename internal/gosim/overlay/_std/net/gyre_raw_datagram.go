@@ -41,25 +41,27 @@ func (s *gyreSocket) rawDatagramIO(write bool, f func(fd uintptr) bool) (done bo
 		}
 		gyreDummyFD = uintptr(ends[0])
 	}
-	m := &gyreMailbox
-	m.done, m.ready = false, !write && len(s.packets) > 0
-	if m.ready {
-		p := s.packets[0]
-		m.address, m.port, m.size = p.from.Addr().Unmap().As4(), p.from.Port(), copy(m.data[:], p.data)
+	mailbox := &gyreMailbox
+	mailbox.done = false                         // the runtime sets it when f receives or sends a datagram
+	mailbox.ready = !write && len(s.packets) > 0 // there is a datagram for f to receive
+	if mailbox.ready {
+		oldest := s.packets[0]
+		mailbox.address, mailbox.port = oldest.from.Addr().Unmap().As4(), oldest.from.Port()
+		mailbox.size = copy(mailbox.data[:], oldest.data)
 	}
 	done = f(gyreDummyFD)
 	switch {
-	case !m.done:
+	case !mailbox.done:
 		// f neither received nor sent a datagram.
-	case m.ready:
+	case mailbox.ready:
 		s.queuedBytes -= gyreTrueSize(s.packets[0].data)
 		s.packets = s.packets[1:]
 	case write:
 		to := netip.AddrPort{}
-		if m.named {
-			to = netip.AddrPortFrom(netip.AddrFrom4(m.address), m.port)
+		if mailbox.named { // f has given a destination; otherwise the datagram goes to the connected peer
+			to = netip.AddrPortFrom(netip.AddrFrom4(mailbox.address), mailbox.port)
 		}
-		_, _, err = s.sendMsg(m.data[:m.size], m.control[:], to)
+		_, _, err = s.sendMsg(mailbox.data[:mailbox.size], mailbox.control[:], to)
 	}
 	return done, err
 }

@@ -52,10 +52,16 @@ const (
 	gyreRecordCost = 512       // what a record takes of the window beyond its length
 )
 
+// The indexes of gyreSocket.deadlines and gyreSocket.alarms.
+const (
+	gyreReadDeadline = iota
+	gyreWriteDeadline
+)
+
 // sendToPeer sends a record to the other end, directly if that is in this process.
 func (s *gyreSocket) sendToPeer(kind uint32, body []byte) {
 	switch {
-	case s.gone:
+	case s.gone: // there is nobody to send to
 	case s.peer != nil:
 		s.peer.handleRecord(kind, body)
 	default:
@@ -171,15 +177,15 @@ func (s *gyreSocket) credit(n int) {
 	}
 }
 
-// expired reports whether a deadline has passed: dir is 0 for reading and 1 for writing.
+// expired reports whether a deadline has passed. dir is gyreReadDeadline or gyreWriteDeadline.
 func (s *gyreSocket) expired(dir int) bool {
 	return s.deadlines[dir] != 0 && gyreNanotime() >= s.deadlines[dir]
 }
 
-// setDeadline sets the deadline of each direction in dirs (0 for reading, 1 for writing), or clears it if t is
-// zero. A timer wakes blocked goroutines when it passes.
+// setDeadline sets the deadline of each direction in dirs (gyreReadDeadline, gyreWriteDeadline), or clears it if t is
+// zero. A timer, s.alarms[dir], wakes blocked goroutines when it passes.
 func (s *gyreSocket) setDeadline(t time.Time, dirs ...int) error {
-	after := time.Until(t) // before the critical section, because it may yield
+	timeout := time.Until(t) // before the critical section, because it may yield
 	defer gyreEnter().Unlock()
 	if s.closed {
 		return errClosed
@@ -187,19 +193,20 @@ func (s *gyreSocket) setDeadline(t time.Time, dirs ...int) error {
 	for _, dir := range dirs {
 		s.deadlines[dir] = 0
 		if !t.IsZero() {
-			s.deadlines[dir] = gyreNanotime() + int64(after)
-			if after > 0 && s.deadlines[dir] < 0 { // overflow: treat it as no deadline
+			s.deadlines[dir] = gyreNanotime() + int64(timeout)
+			if timeout > 0 && s.deadlines[dir] < 0 { // overflow: treat it as no deadline
 				s.deadlines[dir] = 0
 			}
 		}
+		needsAlarm := !t.IsZero() && timeout > 0
 		switch {
-		case s.alarms[dir] != nil && (t.IsZero() || after <= 0):
+		case !needsAlarm && s.alarms[dir] != nil:
 			s.alarms[dir].Stop()
-		case t.IsZero() || after <= 0:
+		case !needsAlarm: // and there is none to stop
 		case s.alarms[dir] == nil:
-			s.alarms[dir] = time.AfterFunc(after, s.change.Broadcast)
+			s.alarms[dir] = time.AfterFunc(timeout, s.change.Broadcast)
 		default:
-			s.alarms[dir].Reset(after)
+			s.alarms[dir].Reset(timeout)
 		}
 	}
 	s.change.Broadcast()
@@ -220,8 +227,7 @@ func (s *gyreSocket) read(p []byte) (int, error) {
 			return 0, errClosed
 		case len(p) == 0:
 			return 0, nil
-		case s.expired(0):
-			// The read deadline has passed.
+		case s.expired(gyreReadDeadline):
 			return 0, os.ErrDeadlineExceeded
 		case len(s.in) > 0:
 			n := copy(p, s.in)
@@ -258,10 +264,9 @@ func (s *gyreSocket) write(p []byte) (int, error) {
 			return len(p), nil
 		case s.gone, s.finSent:
 			return done, syscall.EPIPE
-		case s.expired(1):
-			// The write deadline has passed.
+		case s.expired(gyreWriteDeadline):
 			return done, os.ErrDeadlineExceeded
-		case done == len(p):
+		case done == len(p): // p is empty
 			return done, nil
 		case s.inFlight < gyreWindow:
 			n := min(gyreWindow-s.inFlight, len(p)-done)
@@ -350,8 +355,7 @@ func (s *gyreSocket) accept() (*gyreSocket, error) {
 		switch {
 		case s.closed:
 			return nil, errClosed
-		case s.expired(0):
-			// Accepting obeys the read deadline.
+		case s.expired(gyreReadDeadline):
 			return nil, os.ErrDeadlineExceeded
 		case len(s.backlog) > 0:
 			c := s.backlog[0]

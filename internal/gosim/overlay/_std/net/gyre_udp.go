@@ -20,26 +20,27 @@ func (s *gyreSocket) bindDatagram(fd *netFD, local, remote sockaddr) error {
 	if fd.family == syscall.AF_UNIX {
 		return s.bindUnixgram(fd, local, remote)
 	}
-	a, ok := local.(*UDPAddr)
-	if local != nil && !ok || a != nil && a.IP.IsMulticast() {
+	wanted, ok := local.(*UDPAddr)
+	// Refuse other kinds of addresses than UDP, and multicast.
+	if local != nil && !ok || wanted != nil && wanted.IP.IsMulticast() {
 		return gyreRefuse(fd.net + " (" + local.String() + ")")
 	}
-	at := &UDPAddr{IP: gyreBindIP(nil, fd.family)}
-	if a != nil {
-		at.Port, at.IP = a.Port, gyreBindIP(a.IP, fd.family)
+	bindAddr := &UDPAddr{IP: gyreBindIP(nil, fd.family)}
+	if wanted != nil {
+		bindAddr.Port, bindAddr.IP = wanted.Port, gyreBindIP(wanted.IP, fd.family)
 	}
 	s.datagrams, s.ipv6 = true, fd.family == syscall.AF_INET6
-	if r, ok := remote.(*UDPAddr); ok && r != nil {
-		if len(r.IP) == 0 || r.IP.IsUnspecified() {
-			r = &UDPAddr{IP: IPv4(127, 0, 0, 1), Port: r.Port}
+	if peer, ok := remote.(*UDPAddr); ok && peer != nil {
+		if len(peer.IP) == 0 || peer.IP.IsUnspecified() {
+			peer = &UDPAddr{IP: IPv4(127, 0, 0, 1), Port: peer.Port}
 		}
-		s.remote = r
+		s.remote = peer
 		// Connecting fixes the local address of a wildcard socket.
-		if at.IP.IsUnspecified() {
-			at.IP = gyreSourceIP(r.IP)
+		if bindAddr.IP.IsUnspecified() {
+			bindAddr.IP = gyreSourceIP(peer.IP)
 		}
 	}
-	err := gyreNet.packets.bind(s, fd, at.IP, at.Port)
+	err := gyreNet.packets.bind(s, fd, bindAddr.IP, bindAddr.Port)
 	if err == nil {
 		s.announce(gyreListen)
 	}
@@ -70,7 +71,7 @@ func (s *gyreSocket) awaitPacket() (p gyrePacket, err error) {
 			return p, errClosed
 		case s.err != nil:
 			return p, s.takeError()
-		case s.expired(0):
+		case s.expired(gyreReadDeadline):
 			return p, os.ErrDeadlineExceeded
 		case len(s.packets) > 0:
 			p = s.packets[0]
@@ -100,7 +101,7 @@ func (s *gyreSocket) sendTo(b []byte, to netip.AddrPort) (int, error) {
 		return s.sendToUnix("write", b, nil)
 	}
 	defer gyreEnter().Unlock()
-	call := "sendto"
+	call := "sendto" // the system call that errors name
 	remote, connected := s.remote.(*UDPAddr)
 	if !to.IsValid() {
 		call = "write"
@@ -118,7 +119,7 @@ func (s *gyreSocket) sendTo(b []byte, to netip.AddrPort) (int, error) {
 	case len(b) > gyreDatagramMax:
 		return 0, os.NewSyscallError(call, syscall.EMSGSIZE)
 	}
-	source := s.local.(*UDPAddr).Port
+	sourcePort := s.local.(*UDPAddr).Port
 	if !s.ipv6 && !to.Addr().Unmap().Is4() {
 		return 0, &AddrError{Err: "non-IPv4 address", Addr: to.Addr().String()}
 	}
@@ -126,18 +127,20 @@ func (s *gyreSocket) sendTo(b []byte, to netip.AddrPort) (int, error) {
 	if ip.IsUnspecified() {
 		ip = IPv4(127, 0, 0, 1)
 	}
-	if self := gyreHostIP(gyreNet.self); ip.IsLoopback() || ip.Equal(self) {
+
+	// The destination is this host.
+	if ownIP := gyreHostIP(gyreNet.self); ip.IsLoopback() || ip.Equal(ownIP) {
 		localIP := s.local.(*UDPAddr).IP
 		if localIP.IsUnspecified() {
 			localIP = gyreSourceIP(ip)
 		}
 		from, _ := netip.AddrFromSlice(localIP)
-		switch other := gyreNet.packets.find(ip, int(to.Port()), source); {
-		case other != nil && other.acceptsFrom(localIP, source):
-			other.enqueueOrDrop(netip.AddrPortFrom(from.Unmap(), uint16(source)), b)
-		case other == nil && gyreSiblingListens(gyreUDPBit|uint64(to.Port())):
+		switch receiver := gyreNet.packets.find(ip, int(to.Port()), sourcePort); {
+		case receiver != nil && receiver.acceptsFrom(localIP, sourcePort):
+			receiver.enqueueOrDrop(netip.AddrPortFrom(from.Unmap(), uint16(sourcePort)), b)
+		case receiver == nil && gyreSiblingListens(gyreUDPBit|uint64(to.Port())):
 			// Another simulated process on this host has the port.
-			tag := gyreTag{host: gyreNet.self, port: to.Port(), source: uint16(source)}
+			tag := gyreTag{host: gyreNet.self, port: to.Port(), source: uint16(sourcePort)}
 			if ip.IsLoopback() {
 				tag.number = gyreLoopback
 			}
@@ -147,9 +150,11 @@ func (s *gyreSocket) sendTo(b []byte, to netip.AddrPort) (int, error) {
 		}
 		return len(b), nil
 	}
+
+	// The destination may be another simulated host. Hosts are numbered from 1.
 	for i := range gyreNet.hosts {
 		if n := uint32(i + 1); ip.Equal(gyreHostIP(n)) {
-			tag := gyreTag{host: n, port: to.Port(), source: uint16(source)}
+			tag := gyreTag{host: n, port: to.Port(), source: uint16(sourcePort)}
 			gyreSend(gyreDatagram, 0, append(tag.bytes(), b...))
 			return len(b), nil
 		}
@@ -159,23 +164,24 @@ func (s *gyreSocket) sendTo(b []byte, to netip.AddrPort) (int, error) {
 
 // sendMsg sends b as one datagram, or as several if the control message has a UDP_SEGMENT size (segmentation
 // offload). Other control messages are ignored.
-func (s *gyreSocket) sendMsg(b, control []byte, to netip.AddrPort) (n, controls int, err error) {
-	size := max(1, len(b))
-	const header, udp, segment = 16, 17, 103 // struct cmsghdr, SOL_UDP, UDP_SEGMENT
-	for c := control; len(c) >= header; {
-		length := int(byteorder.LEUint64(c))
-		if length < header || length > len(c) {
+func (s *gyreSocket) sendMsg(b, control []byte, to netip.AddrPort) (n, controlBytes int, err error) {
+	segmentSize := max(1, len(b))
+	// A control message begins with a struct cmsghdr: 8 bytes of length, 4 of level and 4 of type.
+	const headerSize, solUDP, udpSegment = 16, 17, 103
+	for rest := control; len(rest) >= headerSize; {
+		length := int(byteorder.LEUint64(rest))
+		if length < headerSize || length > len(rest) {
 			break
 		}
-		if byteorder.LEUint32(c[8:]) == udp && byteorder.LEUint32(c[12:]) == segment {
-			size = int(byteorder.LEUint16(c[header:]))
+		if byteorder.LEUint32(rest[8:]) == solUDP && byteorder.LEUint32(rest[12:]) == udpSegment {
+			segmentSize = int(byteorder.LEUint16(rest[headerSize:]))
 		}
 		// Control messages are aligned to 8 bytes.
-		c = c[min(len(c), (length+7)&^7):]
+		rest = rest[min(len(rest), (length+7)&^7):]
 	}
 	// The loop runs at least once, because an empty datagram is sent too.
 	for first := true; first || n < len(b); first = false {
-		sent, err := s.sendTo(b[n:min(len(b), n+size)], to)
+		sent, err := s.sendTo(b[n:min(len(b), n+segmentSize)], to)
 		n += sent
 		if err != nil {
 			return n, 0, err
@@ -208,15 +214,16 @@ func gyreHandleDatagram(body []byte) {
 	}
 	s := gyreNet.packets.find(localIP, int(tag.port), int(tag.source))
 	// In a datagram record, tag.localhost marks the answer "port unreachable".
+	isUnreachableReply := tag.localhost
 	switch {
-	case s != nil && tag.localhost:
+	case s != nil && isUnreachableReply:
 		s.portUnreachable(remoteIP, int(tag.source))
 	case s != nil && s.acceptsFrom(remoteIP, int(tag.source)):
 		from, _ := netip.AddrFromSlice(remoteIP.To4())
 		s.enqueueOrDrop(netip.AddrPortFrom(from, tag.source), body[gyreTagSize:])
-	case !tag.localhost:
-		back := gyreTag{host: tag.host, port: tag.source, source: tag.port, localhost: true}
-		gyreSend(gyreDatagram, 0, back.bytes())
+	case !isUnreachableReply:
+		reply := gyreTag{host: tag.host, port: tag.source, source: tag.port, localhost: true}
+		gyreSend(gyreDatagram, 0, reply.bytes())
 	}
 }
 
@@ -253,7 +260,7 @@ func (s *gyreSocket) enqueueOrDrop(from netip.AddrPort, data []byte) {
 // gyreTrueSize returns how much of the receive buffer a datagram occupies. Like Linux's skb truesize, it includes
 // headers, the rounding of the allocation and bookkeeping.
 func gyreTrueSize(data []byte) int {
-	const headers, smallest, more = 364, 576, 256
+	const headers, smallest, bookkeeping = 364, 576, 256
 	size := smallest
 	if n := len(data) + headers; n > smallest {
 		size = 1024
@@ -261,5 +268,5 @@ func gyreTrueSize(data []byte) int {
 			size *= 2
 		}
 	}
-	return size + more
+	return size + bookkeeping
 }

@@ -42,24 +42,23 @@ func (s *gyreSocket) sendToUnix(call string, b []byte, to *UnixAddr) (int, error
 			return 0, errClosed
 		case to == nil:
 			return 0, os.NewSyscallError(call, syscall.ENOTCONN)
-		case s.expired(1):
-			// The write deadline has passed.
+		case s.expired(gyreWriteDeadline):
 			return 0, os.ErrDeadlineExceeded
 		}
-		other, file, err := gyreResolveUnix(to.Name, true)
+		receiver, inode, err := gyreResolveUnix(to.Name, true)
 		switch {
 		case err != nil:
 			return 0, os.NewSyscallError(call, err)
-		case other == nil:
+		case receiver == nil:
 			// The receiver is in another process. The low bits of its inode serve as the port.
-			tag := gyreTag{host: gyreNet.self, port: uint16(file)}
+			tag := gyreTag{host: gyreNet.self, port: uint16(inode)}
 			gyreSend(gyreDatagram, 0, append(tag.bytes(), b...))
 			return len(b), nil
-		case len(other.packets) < gyreUnixQueueMax:
-			other.enqueue(gyrePacket{name: s.local.String(), data: append([]byte(nil), b...)})
+		case len(receiver.packets) < gyreUnixQueueMax:
+			receiver.enqueue(gyrePacket{name: s.local.String(), data: append([]byte(nil), b...)})
 			return len(b), nil
 		}
-		other.change.Wait()
+		receiver.change.Wait()
 	}
 }
 
@@ -87,7 +86,7 @@ func (s *gyreSocket) receiveUnix(b []byte) (n int, from *UnixAddr, err error) {
 
 // sendMsgUnix implements WriteMsgUnix. Control messages, which pass descriptors, are not simulated and are
 // refused.
-func (s *gyreSocket) sendMsgUnix(b, control []byte, to *UnixAddr) (n, controls int, err error) {
+func (s *gyreSocket) sendMsgUnix(b, control []byte, to *UnixAddr) (n, controlBytes int, err error) {
 	switch {
 	case len(control) > 0:
 		return 0, 0, gyreRefuse("files sent over a socket")

@@ -13,9 +13,11 @@ import (
 // its file, or a hash of an abstract name.
 func gyreUnixInode(name string) (uint64, error) {
 	if gyreIsAbstract(name) {
-		hash := uint64(len(name)) // of FNV-1a
+		// Hash the name as FNV-1a does, without its first byte, which may be @ or NUL.
+		const fnvPrime = 0x100000001b3
+		hash := uint64(len(name))
 		for i := 1; i < len(name); i++ {
-			hash = (hash ^ uint64(name[i])) * 0x100000001b3
+			hash = (hash ^ uint64(name[i])) * fnvPrime
 		}
 		// The top bit sets hashes apart from real inodes.
 		return hash | 1<<63, nil
@@ -32,7 +34,7 @@ func gyreUnixPort(file uint64) uint64 { return file&(1<<16-1) | 1<<16 }
 func (s *gyreSocket) bindUnixName(fd *netFD, at *UnixAddr) error {
 	s.local = at
 	if gyreIsAbstract(at.Name) {
-		if file, _ := gyreUnixInode(at.Name); gyreUnixByInode(file, s.datagrams) != nil {
+		if inode, _ := gyreUnixInode(at.Name); gyreUnixByInode(inode, s.datagrams) != nil {
 			return os.NewSyscallError("bind", syscall.EADDRINUSE)
 		}
 	} else if err := syscall.Bind(fd.pfd.Sysfd, &syscall.SockaddrUnix{Name: at.Name}); err != nil { // it makes the file
@@ -53,9 +55,9 @@ func (s *gyreSocket) registerUnix() {
 }
 
 // gyreUnixByInode returns this process's Unix socket of the given inode and type, or nil.
-func gyreUnixByInode(file uint64, datagrams bool) *gyreSocket {
+func gyreUnixByInode(inode uint64, datagrams bool) *gyreSocket {
 	for i := len(gyreNet.files) - 1; i >= 0; i-- { // newest first, because inodes are reused
-		if s := gyreNet.files[i]; s.inode == file && s.datagrams == datagrams {
+		if s := gyreNet.files[i]; s.inode == inode && s.datagrams == datagrams {
 			return s
 		}
 	}
@@ -64,20 +66,20 @@ func gyreUnixByInode(file uint64, datagrams bool) *gyreSocket {
 
 // gyreResolveUnix finds the Unix socket that is bound to name. It returns the socket if it belongs to this
 // process, its inode if another process of the host has it, and otherwise the error that connect would return.
-func gyreResolveUnix(name string, datagrams bool) (s *gyreSocket, file uint64, err error) {
-	file, err = gyreUnixInode(name)
+func gyreResolveUnix(name string, datagrams bool) (s *gyreSocket, inode uint64, err error) {
+	inode, err = gyreUnixInode(name)
 	if err != nil {
 		return nil, 0, err
 	}
-	s = gyreUnixByInode(file, datagrams)
+	s = gyreUnixByInode(inode, datagrams)
 	switch {
 	case s != nil:
 		return s, 0, nil
-	case gyreUnixByInode(file, !datagrams) != nil && !gyreIsAbstract(name):
+	case gyreUnixByInode(inode, !datagrams) != nil && !gyreIsAbstract(name):
 		// The name is bound to a socket of the other type.
 		return nil, 0, syscall.EPROTOTYPE
-	case gyreSiblingListens(gyreUnixPort(file)):
-		return nil, file, nil
+	case gyreSiblingListens(gyreUnixPort(inode)):
+		return nil, inode, nil
 	case name[0] == '/' && !gyreInWorkDir(name): // a service of the real machine
 		return nil, 0, syscall.ENOENT
 	}
@@ -92,8 +94,8 @@ func gyreInWorkDir(name string) bool {
 
 // gyreSiblingListens asks the simulator whether another process of this host listens on a port.
 func gyreSiblingListens(port uint64) bool {
-	const finds = 28 // overlay.FindListener
-	return gyreHasSiblings() && gyreQuery(finds, port, nil) != 0
+	const findListener = 28 // overlay.FindListener
+	return gyreHasSiblings() && gyreQuery(findListener, port, nil) != 0
 }
 
 // dialUnix connects s to a Unix stream socket: directly if this process listens on it, and otherwise through the
@@ -106,16 +108,16 @@ func (s *gyreSocket) dialUnix(ctx context.Context, fd *netFD, from, to *UnixAddr
 			return err
 		}
 	}
-	l, file, err := gyreResolveUnix(to.Name, false)
+	listener, inode, err := gyreResolveUnix(to.Name, false)
 	switch {
 	case err != nil:
 		return os.NewSyscallError("connect", err)
-	case l != nil && l.backlogFull():
+	case listener != nil && listener.backlogFull():
 		return os.NewSyscallError("connect", syscall.EAGAIN)
-	case l != nil:
-		s.remote = l.local
-		return s.connectLocal(ctx, l)
+	case listener != nil:
+		s.remote = listener.local
+		return s.connectLocal(ctx, listener)
 	}
 	// The listener is in another process. The low bits of its inode serve as the port.
-	return s.connectRemote(ctx, gyreTag{host: gyreNet.self, port: uint16(file), localhost: true})
+	return s.connectRemote(ctx, gyreTag{host: gyreNet.self, port: uint16(inode), localhost: true})
 }

@@ -17,16 +17,16 @@ func (s *gyreSocket) setBuffer(data []byte) {
 	s.markUnread(len(data) > 0 && s.conn != 0 && !s.gone)
 }
 
-// markUnread adds s to the shared list of connections with unread data, or removes it by moving the last entry
-// into its slot.
-func (s *gyreSocket) markUnread(on bool) {
+// markUnread adds s to the list of connections with unread data, or removes it by moving the last entry into its slot.
+// When the process ends, the simulator resets the connections in that list, as Linux would.
+func (s *gyreSocket) markUnread(hasUnread bool) {
 	// unreadSlot is 1 plus the index of s in the list, or 0. gyreSetUnread mirrors an entry in the memory that the
 	// simulator reads.
 	switch n := len(gyreUnreadSockets); {
-	case on && s.unreadSlot == 0:
+	case hasUnread && s.unreadSlot == 0:
 		gyreUnreadSockets, s.unreadSlot = append(gyreUnreadSockets, s), n+1
 		gyreSetUnread(n, s.conn)
-	case !on && s.unreadSlot != 0:
+	case !hasUnread && s.unreadSlot != 0:
 		last := gyreUnreadSockets[n-1]
 		gyreUnreadSockets[s.unreadSlot-1], last.unreadSlot = last, s.unreadSlot
 		gyreSetUnread(s.unreadSlot-1, last.conn)

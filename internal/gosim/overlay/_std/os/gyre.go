@@ -24,18 +24,20 @@ func gyreSignalSibling(pid int, signal syscall.Signal) bool
 
 // gyreAwaitChild waits through the network poller until the child process with the given pidfd has exited. Unlike
 // waitid this blocks only the goroutine, so the others in its bubble can run.
-func gyreAwaitChild(handle uintptr) {
+func gyreAwaitChild(pidfd uintptr) {
 	if !gyreSimulated() {
 		return
 	}
-	d, err := unix.Fcntl(int(handle), syscall.F_DUPFD_CLOEXEC, 0)
+	duplicate, err := unix.Fcntl(int(pidfd), syscall.F_DUPFD_CLOEXEC, 0)
 	if err != nil {
 		return
 	}
-	fd, ended := poll.FD{Sysfd: d}, false
+	fd, ended := poll.FD{Sysfd: duplicate}, false
 	if fd.Init("file", true) == nil {
+		// The callback returns false the first time, so RawRead waits until the pidfd is readable, which means that the
+		// process has ended. The second call returns true.
 		_ = fd.RawRead(func(uintptr) bool {
-			defer func() { ended = true }() // it is called again when the process has ended
+			defer func() { ended = true }()
 			return ended
 		})
 	}
@@ -89,22 +91,22 @@ func gyreMtimeSlot(seen []gyreMtime, inode uint64, mtime int64) *gyreMtime {
 //
 //go:norace
 func gyreStoreMtime(inode uint64, mtime, offset int64) {
-	// t.seen is a hash table with open addressing, in which inode 0 marks a free slot.
-	t := &gyreMtimes
-	if 2*t.n >= len(t.seen) {
-		grown := make([]gyreMtime, max(64, 2*len(t.seen)))
-		for i := range t.seen {
-			if f := &t.seen[i]; f.inode != 0 {
-				*gyreMtimeSlot(grown, f.inode, f.real) = *f
+	// table.seen is a hash table with open addressing and table.n entries, in which inode 0 marks a free slot.
+	table := &gyreMtimes
+	if 2*table.n >= len(table.seen) {
+		grown := make([]gyreMtime, max(64, 2*len(table.seen)))
+		for i := range table.seen {
+			if slot := &table.seen[i]; slot.inode != 0 {
+				*gyreMtimeSlot(grown, slot.inode, slot.real) = *slot
 			}
 		}
-		t.seen = grown
+		table.seen = grown
 	}
-	f := gyreMtimeSlot(t.seen, inode, mtime)
-	if f.inode == 0 {
-		t.n++
+	slot := gyreMtimeSlot(table.seen, inode, mtime)
+	if slot.inode == 0 {
+		table.n++
 	}
-	*f = gyreMtime{inode, mtime, offset}
+	*slot = gyreMtime{inode, mtime, offset}
 }
 
 // gyreRealTime returns the real time, bypassing the virtual clock. The first call also notes the program's start.
@@ -141,19 +143,21 @@ func gyreVirtualMtime(mtime time.Time, inode uint64) time.Time {
 	if inode == 0 {
 		return mtime
 	}
-	now, nanos, t := gyreRealTime(), mtime.UnixNano(), &gyreMtimes
-	if gyreVirtualMtimes() && (nanos < t.began-1e9 || nanos > now) {
+	realNow, realMtime, table := gyreRealTime(), mtime.UnixNano(), &gyreMtimes
+	// table.began is the real time at which the program started.
+	if gyreVirtualMtimes() && (realMtime < table.began-1e9 || realMtime > realNow) {
 		return mtime // it predates the program, or already has a virtual timestamp
 	}
-	if len(t.seen) == 0 || gyreMtimeSlot(t.seen, inode, nanos).inode == 0 {
+	// If this version of the file is not in the table yet, give it a virtual time, as an offset from the run's start.
+	if len(table.seen) == 0 || gyreMtimeSlot(table.seen, inode, realMtime).inode == 0 {
 		offset := time.Now().UnixNano() - gyreRunStart()
 		// A file from more than a second before the program began keeps its age.
-		if age := t.began - nanos; age > 1e9 {
+		if age := table.began - realMtime; age > 1e9 {
 			offset = -age
 		}
-		gyreStoreMtime(inode, nanos, offset)
+		gyreStoreMtime(inode, realMtime, offset)
 	}
-	return time.Unix(0, gyreRunStart()+gyreMtimeSlot(t.seen, inode, nanos).offset)
+	return time.Unix(0, gyreRunStart()+gyreMtimeSlot(table.seen, inode, realMtime).offset)
 }
 
 // gyreNoteChtimes records a modification time that a standalone program has set, so that it reads the same time

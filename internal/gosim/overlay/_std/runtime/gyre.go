@@ -29,10 +29,10 @@ type gyreSharedMem struct {
 	bubbles     uint64 // out: the number of bubbles opened
 	hash        uint64 // out: a running hash of the interleaving
 	recordLen   uint64 // out: the number of switches made, which may exceed len(record)
-	logLen      uint64 // out: the number of bytes used at the start of words
+	logLen      uint64 // out: the number of bytes used at the start of log
 	startTime   int64  // in: the virtual start time of a standalone program, or 0 if the process is none
 	progress    uint64 // out: a counter that grows while the program makes progress
-	notesLen    uint64 // out: the length of the notes at the end of words, see gyreNote
+	notesLen    uint64 // out: the length of the notes at the end of log, see gyreNote
 	modes       uint64 // in: the mode bits, gyreModeAllSync and following
 	runs        uint64 // in: how often to run the test in this process; 0 means once
 	runsDone    uint64 // out: how many of these runs have finished
@@ -122,16 +122,16 @@ func gyreInit() {
 	// negative if unset: the scheduler's shared memory (BOARD), the messages to and from the simulator (WIRE), and
 	// the socket for passing control (TURNS).
 	gyreEnv.join = gyreTakeEnv("GYRE_JOIN") // child processes must not inherit these variables
-	fd := gyreAtoi(gyreTakeEnv("GYRE_BOARD"))
+	sharedFD := gyreAtoi(gyreTakeEnv("GYRE_BOARD"))
 	gyreEnv.wire, gyreEnv.handoff = gyreAtoi(gyreTakeEnv("GYRE_WIRE")), gyreAtoi(gyreTakeEnv("GYRE_TURNS"))
-	if fd < 0 && gyreEnv.join != "" {
-		fd = gyreJoin()
+	if sharedFD < 0 && gyreEnv.join != "" {
+		sharedFD = gyreJoin()
 	}
-	if fd < 0 {
+	if sharedFD < 0 { // GYRE_JOSTLE is the seed of the real-time delays, if there are to be any
 		gyreInitRealDelays(gyreAtoi(gyreTakeEnv("GYRE_JOSTLE")))
 		return
 	}
-	mem := gyreMapShared(fd, unsafe.Sizeof(gyreSharedMem{}))
+	mem := gyreMapShared(sharedFD, unsafe.Sizeof(gyreSharedMem{}))
 	if mem == nil {
 		throw("gyre: cannot map the shared memory")
 	}
@@ -158,12 +158,12 @@ func gyreOpenBubble(b *synctestBubble) {
 	}
 	gyre.shared.bubbles++
 	gyre.active++
-	d := &b.gyre
-	d.random = gyreStream(getg().gyreRandom.next())
-	d.running.set(getg())
-	d.testStart = b.now
-	debug.gcstoptheworld = 2
-	d.on = true
+	scheduler := &b.gyre
+	scheduler.random = gyreStream(getg().gyreRandom.next())
+	scheduler.running.set(getg())
+	scheduler.testStart = b.now
+	debug.gcstoptheworld = 2 // both mark and sweep with the world stopped
+	scheduler.on = true
 }
 
 // gyreCloseBubble turns off the scheduler of a bubble in which only the root still runs. After the last bubble the
@@ -219,22 +219,22 @@ func gyreEnqueue(gp *g) bool {
 	if b == nil || !b.gyre.on {
 		return false
 	}
-	d := &b.gyre
-	lock(&d.mu)
+	scheduler := &b.gyre
+	lock(&scheduler.mu)
 	// gp no longer counts as blocked. Reset its kind of wait to the default.
-	d.blocked[gp.gyreWaitKind]--
+	scheduler.blocked[gp.gyreWaitKind]--
 	gp.gyreWaitKind = gyreWaitBubble
-	if gyreExhaustive() && gp != b.root && d.running.ptr() != gp {
+	if gyreExhaustive() && gp != b.root && scheduler.running.ptr() != gp {
 		gyreLogWake(gyreOpWake, gp)
 	}
-	free := d.running == 0 || d.running.ptr() == gp
-	if free {
-		d.running.set(gp)
+	getsToken := scheduler.running == 0 || scheduler.running.ptr() == gp
+	if getsToken {
+		scheduler.running.set(gp)
 	} else {
-		d.push(gp)
+		scheduler.push(gp)
 	}
-	unlock(&d.mu)
-	return !free
+	unlock(&scheduler.mu)
+	return !getsToken
 }
 
 // gyreYield moves gp, which stays runnable, to the end of its bubble's run queue and passes the run token on. It
@@ -247,15 +247,15 @@ func gyreYield(gp *g) bool {
 	if b == nil || !b.gyre.on {
 		return false
 	}
-	d := &b.gyre
-	lock(&d.mu)
-	if d.running.ptr() != gp {
+	scheduler := &b.gyre
+	lock(&scheduler.mu)
+	if scheduler.running.ptr() != gp {
 		throw("gyre: a goroutine without the turn yields")
 	}
-	d.push(gp)
+	scheduler.push(gp)
 	// preemptTo is 0 unless a preemption is pending.
-	d.preempted.voluntary = d.preemptTo == 0
-	unlock(&d.mu)
+	scheduler.preempted.voluntary = scheduler.preemptTo == 0
+	unlock(&scheduler.mu)
 	b.gyrePassToken(gp)
 	return true
 }
@@ -269,12 +269,12 @@ func gyreReleaseToken(b *synctestBubble, gp *g, why waitReason) {
 	if b == nil || !b.gyre.on || b.gyre.running.ptr() != gp {
 		return
 	}
-	waits := gyreWaitBubble
+	waitKind := gyreWaitBubble
 	switch {
 	case why == waitReasonIOWait:
-		waits = gyreWaitIO
+		waitKind = gyreWaitIO
 	case why.isMutexWait():
-		waits = gyreWaitLock
+		waitKind = gyreWaitLock
 	case why == waitReasonZero, why.isIdleInSynctest(), why.isChanWait(), why.isSyncWait(), why == waitReasonSemacquire:
 		// gp has exited, or waits for another goroutine or a timer.
 	default:
@@ -284,8 +284,8 @@ func gyreReleaseToken(b *synctestBubble, gp *g, why waitReason) {
 	if gyreTracing() {
 		gyreTraceStep("waits", gp, 0, 0, why.String())
 	}
-	gp.gyrePolls, gp.gyreWaitKind, gp.gyreBlockedAt = 0, waits, b.now
-	b.gyre.blocked[waits]++
+	gp.gyrePolls, gp.gyreWaitKind, gp.gyreBlockedAt = 0, waitKind, b.now
+	b.gyre.blocked[waitKind]++
 	b.gyrePassToken(gp)
 }
 
@@ -296,58 +296,62 @@ func gyreReleaseToken(b *synctestBubble, gp *g, why waitReason) {
 // Only the goroutine that holds the run token may run. The root is the goroutine that advances the bubble's virtual
 // clock and fires its timers.
 func (b *synctestBubble) gyrePassToken(gp *g) {
-	d := &b.gyre
+	scheduler := &b.gyre
 	gyre.shared.progress++
-	if d.n == 0 {
+	if scheduler.n == 0 { // the run queue is empty
 		gyreLogStop(gp)
 	}
-	if b.gyreChargeSwitch(gp) {
+	if b.gyreChargeSwitch(gp) { // a timer has become due, so the root runs next
 		return
 	}
-	lock(&d.mu)
+
+	// Choose the next goroutine.
+	lock(&scheduler.mu)
 	var next *g
-	if d.externalWake { // not part of the schedule: how often a pipe wakes its reader depends on the kernel
-		next = d.take(0)
+	if scheduler.externalWake { // not part of the schedule: how often a pipe wakes its reader depends on the kernel
+		next = scheduler.take(0)
 	} else if gyreExhaustive() {
-		next = d.takeNextEnabled(gp)
-	} else if d.n > 0 {
+		next = scheduler.takeNextEnabled(gp)
+	} else if scheduler.n > 0 {
 		// i is the queue index that a preemption has chosen, or -1 if gp stopped by itself.
-		i := d.preemptTo - 1
+		i := scheduler.preemptTo - 1
 		if i < 0 {
 			gp.gyreOps++
-			i = d.pickNext(gp, 0)
+			i = scheduler.pickNext(gp, 0)
 		}
-		instead := gp // without the preemption, gp would have continued
-		if d.preemptTo == 0 {
-			instead = d.at(0)
+		byDefault := gp // without the preemption, gp would have continued
+		if scheduler.preemptTo == 0 {
+			byDefault = scheduler.at(0)
 		}
-		next = d.take(i)
+		next = scheduler.take(i)
 		gyre.shared.hash = gyreMix(gyre.shared.hash ^ uint64(next.gyreID))
-		if i > 0 || d.preemptTo > 0 {
-			gyreRecordSwitch(gp, next, instead)
+		if i > 0 || scheduler.preemptTo > 0 { // by default there is no preemption, and the head of the queue runs
+			gyreRecordSwitch(gp, next, byDefault)
 		}
 	}
-	d.preemptTo, d.externalWake, d.preempted.voluntary = 0, false, false
-	d.running.set(next)
-	unlock(&d.mu)
+	scheduler.preemptTo, scheduler.externalWake, scheduler.preempted.voluntary = 0, false, false
+	scheduler.running.set(next)
+	unlock(&scheduler.mu)
 	if next != nil {
 		runqput(getg().m.p.ptr(), next, false)
 		return
 	}
+
+	// The bubble is idle.
 	lock(&b.mu)
 	b.active++
 	// Timers that are already due must fire before synctest.Wait returns.
 	wake := b.root
-	if w := b.timers.wakeTime(); b.waiter != nil && !(w > 0 && w <= b.now) {
+	if due := b.timers.wakeTime(); b.waiter != nil && !(due > 0 && due <= b.now) {
 		wake = b.waiter
 	}
 	unlock(&b.mu)
 	goready(wake, 0)
 }
 
-// pickNext returns the queue index of the goroutine that runs after gp. With a seed the choice is random. In a
-// replay it is the goroutine listed for gp's current operation, or fallback if none is listed or that one is not
-// runnable.
+// pickNext returns the index in the run queue, which has d.n entries, of the goroutine that runs after gp. With a seed
+// the choice is random. In a replay it is the goroutine that the schedule lists for gp's current operation, or fallback
+// if none is listed or that one is not runnable. fallback is the default choice, which is -1 if gp continues.
 func (d *gyreSched) pickNext(gp *g, fallback int) int {
 	shared := gyre.shared
 	if shared.replay == 0 {
@@ -360,9 +364,9 @@ func (d *gyreSched) pickNext(gp *g, fallback int) int {
 		}
 		return d.random.below(d.n)
 	}
-	next := gyreLookupSwitch(shared, gp)
-	for i := 0; next > 0 && i < d.n; i++ {
-		if d.at(i).gyreID == next {
+	listedID := gyreLookupSwitch(shared, gp)
+	for i := 0; listedID > 0 && i < d.n; i++ {
+		if d.at(i).gyreID == listedID {
 			return i
 		}
 	}

@@ -53,7 +53,7 @@ func gyreBeginRun() {
 	if b := gyreHost.bubble; b != nil {
 		b.gyre.totalLag, b.gyre.testStart = 0, b.now
 	}
-	if shared.runs == 0 || shared.runsDone == shared.runs {
+	if shared.runs == 0 || shared.runsDone == shared.runs { // the process has only one run, or has made all of them
 		return
 	}
 	// In an exhaustive search the parent process sends each schedule over this socket.
@@ -69,18 +69,25 @@ func gyreBeginRun() {
 			base.scheduler = b.gyre.random - gyreSchedStream(shared.seed)
 			base.passed = b.now - shared.startTime
 		}
-		base.born, base.operation, base.schedule, base.bubbles = gyre.lastID, gp.gyreOps, shared.hash, shared.bubbles
+		base.born, base.operation = gyre.lastID, gp.gyreOps
+		base.schedule, base.bubbles = shared.hash, shared.bubbles
 	}
-	r := &gyreRun{seed: shared.seed, preemptProb: shared.preemptProb, modes: shared.modes, startTime: shared.startTime}
+
+	// Load the configuration of this run. All runs of an exhaustive search have the same.
+	run := &gyreRun{seed: shared.seed, preemptProb: shared.preemptProb, modes: shared.modes, startTime: shared.startTime}
 	if shared.driverFD == 0 { // in an exhaustive search the list holds switches
-		r = shared.run(shared.runsDone)
+		run = shared.run(shared.runsDone)
 	}
-	shared.seed, shared.preemptProb, shared.modes, shared.recordLen = r.seed, r.preemptProb, r.modes, 0
-	gyre.lastID, gp.gyreOps, shared.hash, shared.bubbles = base.born, base.operation, base.schedule, base.bubbles
+	shared.seed, shared.preemptProb, shared.modes, shared.recordLen = run.seed, run.preemptProb, run.modes, 0
+
+	// Restore the baseline, with the new seed and start time.
+	gyre.lastID, gp.gyreOps = base.born, base.operation
+	shared.hash, shared.bubbles = base.schedule, base.bubbles
 	gp.gyreRandom = gyreStream(gyreMix(shared.seed)) + base.random
 	if b != nil {
-		b.gyre.random, b.gyre.delays, b.gyre.preempted = gyreSchedStream(shared.seed)+base.scheduler, 0, gyrePreempted{}
-		gyreHost.wire.skew = r.startTime + base.passed - b.now
+		b.gyre.random = gyreSchedStream(shared.seed) + base.scheduler
+		b.gyre.delays, b.gyre.preempted = 0, gyrePreempted{}
+		gyreHost.wire.skew = run.startTime + base.passed - b.now
 		b.gyre.enableAll, b.root.gyreOps = false, 0
 	}
 }
@@ -105,12 +112,12 @@ func gyreSchedStream(seed uint64) gyreStream {
 // the test must fail because of a leak.
 //
 //go:linkname gyreEndRun
-func gyreEndRun(failed uint32) bool {
+func gyreEndRun(failures uint32) bool {
 	shared := gyre.shared
 	if shared == nil {
 		return false
 	}
-	hash := shared.hash
+	hash := shared.hash // of the interleaving
 	shared.finalHash = hash
 	// Let the remaining goroutines finish: no process exit ends them, and all runs of a search must end alike.
 	if b := gyreHost.bubble; b != nil && (shared.runs > 0 && b.gyre.n > 0 || gyreExhaustive()) {
@@ -119,27 +126,29 @@ func gyreEndRun(failed uint32) bool {
 	if gyreExhaustive() {
 		gyreStopLog()
 	}
-	leaks := gyreStandalone() && shared.modes&gyreModeLeaks != 0 && failed == gyreBaseline.failed && gyreCheckLeaks()
-	// shared.failed is 1 for a failed run, and 2 if the process cannot be reused either.
-	if failed > gyreBaseline.failed {
-		shared.failed = 1
+
+	// Look for leaks only if the run has passed. gyreBaseline.failed is the number of failures before it.
+	leaks := gyreStandalone() && shared.modes&gyreModeLeaks != 0 && failures == gyreBaseline.failed && gyreCheckLeaks()
+	const runFailed, processUnusable = 1, 2 // the values of shared.failed
+	if failures > gyreBaseline.failed {
+		shared.failed = runFailed
 	}
 	if leaks {
-		shared.failed = 2
+		shared.failed = processUnusable
 	}
 	// A batch of seeds stores a result for each run. An exhaustive search (driverFD != 0) only counts the run.
 	if shared.driverFD == 0 && shared.runs > 0 && shared.runsDone < shared.runs {
-		r := shared.run(shared.runsDone)
-		r.hash = hash
-		if leaks || failed > gyreBaseline.failed {
-			r.failed = 1
+		run := shared.run(shared.runsDone)
+		run.hash = hash
+		if leaks || failures > gyreBaseline.failed {
+			run.failed = 1
 		}
 		shared.runsDone++
 	} else if shared.driverFD != 0 {
 		shared.runsDone++
 	}
 	// Remember the failures so far, including the one that the caller will add for a leak.
-	gyreBaseline.failed = failed
+	gyreBaseline.failed = failures
 	if leaks {
 		gyreBaseline.failed++
 	}

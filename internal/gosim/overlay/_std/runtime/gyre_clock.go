@@ -33,15 +33,16 @@ func gyreTick() {
 	b := getg().bubble
 	switch {
 	case b == nil || b != gyreHost.bubble || gyreClockFrozen():
+		// Reading the clock takes no time outside the program's own bubble, or on a host that replays an old failure.
 	case gyreExhaustive(): // as little as possible, because it makes the time depend on the interleaving
 		b.now++
 	case gyreStandalone():
-		b.now += 20 + gyreJitter(200)
+		b.now += 20 + gyreJitter(200) // 20 to 219 ns, as the seed decides
 	default:
-		const part = 16
-		most := 1000 + int64(gyre.shared.seed>>32%1000) // nanoseconds; programs use the last digits as random numbers
-		// Each reading adds 1 or 2 ns, plus a sixteenth of what the lead still lacks of most.
-		tick := 1 + gyreJitter(2) + max(0, most-gyreHost.lead)/part
+		// The target depends on the seed, because programs use the last digits of the time as random numbers.
+		targetLead := 1000 + int64(gyre.shared.seed>>32%1000) // nanoseconds
+		// Each reading adds 1 or 2 ns, plus a sixteenth of the distance to the target.
+		tick := 1 + gyreJitter(2) + max(0, targetLead-gyreHost.lead)/16
 		gyreHost.lead += tick
 		b.now += tick
 	}
@@ -84,15 +85,16 @@ func gyreChargeSyscall(ns int64) {
 //go:linkname gyreChargeTime
 func gyreChargeTime(ns int64) {
 	const minSleep = 100_000 // nanoseconds
-	switch h, gp := &gyreHost, getg(); {
+	switch host, gp := &gyreHost, getg(); {
 	case !gyreWholeProgram() || gyreClockFrozen():
+		// Work takes no time in a bubble that a test has opened, or on a host that replays an old failure.
 	case gyreStandalone():
-		h.bubble.now += ns
+		host.bubble.now += ns
 	default:
-		h.owed += ns
+		host.owed += ns
 		// Sleep only where the goroutine may be descheduled, and outside critical sections.
-		if h.owed >= minSleep && gyreCanPreempt(gp) && gp.gyreCritical == 0 {
-			ns, h.owed = h.owed, 0
+		if host.owed >= minSleep && gyreCanPreempt(gp) && gp.gyreCritical == 0 {
+			ns, host.owed = host.owed, 0
 			timeSleep(ns)
 		}
 	}
@@ -116,24 +118,24 @@ func gyreWakeLatency() int64 {
 // token may run. The root is the goroutine that advances the bubble's virtual clock and fires its timers.
 func (b *synctestBubble) gyreChargeSwitch(gp *g) bool {
 	const switchCost = 1000 // nanoseconds
-	d := &b.gyre
+	scheduler := &b.gyre
 	if !gyreStandalone() || b != gyreHost.bubble || gp == b.root || gyreExhaustive() {
 		return false
 	}
 	b.now += switchCost
-	// d.n counts the runnable goroutines, and due is 0 if there is no timer.
-	if due := b.timers.wakeTime(); d.n == 0 || due == 0 || due > b.now {
+	// scheduler.n counts the runnable goroutines, and due is 0 if there is no timer.
+	if due := b.timers.wakeTime(); scheduler.n == 0 || due == 0 || due > b.now {
 		return false
 	}
-	lock(&d.mu)
+	lock(&scheduler.mu)
 	// The root chooses the next goroutine. But a replay must preempt gp here too, so the preemption is recorded.
-	if d.preemptTo > 0 {
-		gyreRecordSwitch(gp, d.at(d.preemptTo-1), gp)
+	if scheduler.preemptTo > 0 {
+		gyreRecordSwitch(gp, scheduler.at(scheduler.preemptTo-1), gp)
 	} else {
 		gyreLogStop(gp)
 	}
-	d.preemptTo, d.externalWake, d.running = 0, false, 0
-	unlock(&d.mu)
+	scheduler.preemptTo, scheduler.externalWake, scheduler.running = 0, false, 0
+	unlock(&scheduler.mu)
 	lock(&b.mu)
 	b.active++
 	unlock(&b.mu)

@@ -76,94 +76,98 @@ func gyreRawSyscall(trap, p, size, name, nameSize uintptr) (result, errno uintpt
 	return result, errno
 }
 
-// emulate performs one of the read, write, recv and send system calls on m, after converting the arguments to a
-// msghdr. Only one datagram is transferred per use of the mailbox; further calls fail with EAGAIN.
+// emulate performs a read, write, recv or send system call on m, a buffer for one datagram that is shared with a
+// simulated socket. Only one datagram is transferred per use of the buffer; further calls fail with EAGAIN.
 //
-// m is the mailbox: a buffer for one datagram, shared with the simulated socket. trap is the number of the system
-// call.
+// trap is the number of the system call. p is its data buffer, of the given size, or its msghdr. name and nameSize are
+// the address arguments of sendto and recvfrom. As in the kernel's interface, a failed call returns -1.
 func (m *gyreRawDatagram) emulate(trap, p, size, name, nameSize uintptr) (result, errno uintptr) {
 	const eagain, einval = 11, 22
-	part := gyreIovec{unsafe.Pointer(p), uint64(size)}
-	h := &gyreMsghdr{parts: &part, count: 1, name: (*gyreSockaddr)(unsafe.Pointer(name))}
+
+	// Convert the arguments of each kind of call to a msghdr.
+	buffer := gyreIovec{unsafe.Pointer(p), uint64(size)}
+	msg := &gyreMsghdr{parts: &buffer, count: 1, name: (*gyreSockaddr)(unsafe.Pointer(name))}
 	switch trap {
 	case gyreCallRecvmsg, gyreCallSendmsg, gyreCallRecvmmsg, gyreCallSendmmsg:
-		h = (*gyreMsghdr)(unsafe.Pointer(p))
+		msg = (*gyreMsghdr)(unsafe.Pointer(p))
 	case gyreCallRecvfrom:
 		if name != 0 {
-			h.nameSize = *(*uint32)(unsafe.Pointer(nameSize))
+			msg.nameSize = *(*uint32)(unsafe.Pointer(nameSize))
 		}
 	case gyreCallSendto:
-		h.nameSize = uint32(nameSize)
+		msg.nameSize = uint32(nameSize)
 	case gyreCallRead, gyreCallWrite:
-		h.name = nil
+		msg.name = nil
 	default:
 		return ^uintptr(0), einval
 	}
+
+	// Transfer the datagram.
 	switch trap {
 	case gyreCallRecvmsg, gyreCallRecvmmsg, gyreCallRecvfrom, gyreCallRead:
 		if !m.ready || m.done {
 			return ^uintptr(0), eagain
 		}
-		result = m.receive(h)
+		result = m.receive(msg)
 		if trap == gyreCallRecvfrom && name != 0 {
-			*(*uint32)(unsafe.Pointer(nameSize)) = h.nameSize
+			*(*uint32)(unsafe.Pointer(nameSize)) = msg.nameSize
 		}
 	default:
 		if m.done {
 			return ^uintptr(0), eagain
 		}
-		result = m.send(h)
+		result = m.send(msg)
 	}
 	m.done = true
 	// These calls return the number of messages, and store each one's length in its header.
 	if trap == gyreCallRecvmmsg || trap == gyreCallSendmmsg {
-		h.size = uint32(result)
+		msg.size = uint32(result)
 		return 1, 0
 	}
 	return result, 0
 }
 
-// receive copies the datagram and its sender's address to the buffers that h describes and returns the number of
+// receive copies the datagram and its sender's address to the buffers that msg describes and returns the number of
 // bytes copied.
-func (m *gyreRawDatagram) receive(h *gyreMsghdr) (size uintptr) {
-	// These are AF_INET and the size of a sockaddr_in.
-	const inet, length = 2, 16
-	for _, part := range unsafe.Slice(h.parts, h.count) {
+func (m *gyreRawDatagram) receive(msg *gyreMsghdr) (size uintptr) {
+	const afInet, sockaddrSize = 2, 16 // AF_INET, and the size of a sockaddr_in
+	for _, part := range unsafe.Slice(msg.parts, msg.count) {
 		n := min(uintptr(part.size), uintptr(m.size)-size)
 		memmove(part.data, add(unsafe.Pointer(&m.data), size), n)
 		size += n
 	}
-	if h.name != nil && h.nameSize >= length {
-		*(*[length]byte)(unsafe.Pointer(h.name)) = [length]byte{}
-		h.name.family, h.name.port, h.name.v4 = inet, [2]byte{byte(m.port >> 8), byte(m.port)}, m.address
-		h.nameSize = length
+	if msg.name != nil && msg.nameSize >= sockaddrSize {
+		*(*[sockaddrSize]byte)(unsafe.Pointer(msg.name)) = [sockaddrSize]byte{}
+		msg.name.family, msg.name.v4 = afInet, m.address
+		msg.name.port = [2]byte{byte(m.port >> 8), byte(m.port)} // in network byte order
+		msg.nameSize = sockaddrSize
 	}
-	h.controlSize, h.flags = 0, 0
+	msg.controlSize, msg.flags = 0, 0
 	return size
 }
 
-// send copies the data, destination and control message that h describes into m and returns the number of data
+// send copies the data, destination and control message that msg describes into m and returns the number of data
 // bytes.
-func (m *gyreRawDatagram) send(h *gyreMsghdr) (size uintptr) {
-	const inet = 2
-	for _, part := range unsafe.Slice(h.parts, h.count) {
+func (m *gyreRawDatagram) send(msg *gyreMsghdr) (size uintptr) {
+	const afInet = 2
+	for _, part := range unsafe.Slice(msg.parts, msg.count) {
 		n := min(uintptr(part.size), uintptr(len(m.data))-size)
 		memmove(add(unsafe.Pointer(&m.data), size), part.data, n)
 		size += n
 	}
 	m.size = int(size)
 	// The name of a msghdr is the destination address. A connected socket may omit it.
-	m.named = h.name != nil && h.nameSize > 0
+	m.named = msg.name != nil && msg.nameSize > 0
 	if m.named {
-		m.port = uint16(h.name.port[0])<<8 | uint16(h.name.port[1])
-		m.address = h.name.v6
-		if h.name.family == inet {
-			m.address = h.name.v4
+		m.port = uint16(msg.name.port[0])<<8 | uint16(msg.name.port[1])
+		m.address = msg.name.v6 // the IPv4 address at the end of a mapped IPv6 address
+		if msg.name.family == afInet {
+			m.address = msg.name.v4
 		}
 	}
 	m.control = [len(m.control)]byte{}
-	if h.controlSize > 0 {
-		memmove(unsafe.Pointer(&m.control), h.control, min(uintptr(h.controlSize), uintptr(len(m.control))))
+	if msg.controlSize > 0 {
+		memmove(unsafe.Pointer(&m.control), msg.control, min(uintptr(msg.controlSize), uintptr(len(m.control))))
 	}
 	return size
 }

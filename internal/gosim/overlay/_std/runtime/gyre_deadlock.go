@@ -10,16 +10,17 @@ package runtime
 // A bubble is a group of goroutines with a virtual clock, as in testing/synctest. The root is the goroutine that
 // advances the bubble's virtual clock and fires its timers. A standalone test is one whose whole process is a bubble.
 func gyreCheckStuck(b *synctestBubble) {
-	const often, minute = 1 << 20, 60_000_000_000
-	d := &b.gyre
-	d.idleCount++
-	switch elapsed := b.now - max(gyre.shared.startTime, d.testStart); {
-	case b == gyreHost.bubble && (elapsed > 60*minute || elapsed > 10*minute && d.idleCount > often):
+	const manyIdles, minute = 1 << 20, 60_000_000_000
+	scheduler := &b.gyre
+	scheduler.idleCount++
+	// b is gyreHost.bubble if it spans the whole process.
+	switch elapsed := b.now - max(gyre.shared.startTime, scheduler.testStart); {
+	case b == gyreHost.bubble && (elapsed > 60*minute || elapsed > 10*minute && scheduler.idleCount > manyIdles):
 		gyreCheckLockWaits(b, b.now-minute)
 		fatal("the test has not ended after " + gyreMinutes(elapsed) + " of its time")
-	case d.idleCount%often == 0:
-		gyreCheckLockWaits(b, d.lastLockCheck)
-		d.lastLockCheck = b.now
+	case scheduler.idleCount%manyIdles == 0:
+		gyreCheckLockWaits(b, scheduler.lastLockCheck)
+		scheduler.lastLockCheck = b.now
 	}
 }
 

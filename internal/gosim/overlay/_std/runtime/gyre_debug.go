@@ -47,12 +47,14 @@ var gyreReplayState struct {
 // binary is not; package testing sets the variable for it.
 func gyreWillReplay() bool { return gyreReplay != nil && gogetenv("GYRE_REPLAYING") == "" }
 
-// gyreInitReplay configures the run as gyreReplay says, if there is one. It runs right after gyreInit.
+// gyreInitReplay configures the run from gyreReplay, the recorded schedule that is compiled into the test binary, if
+// there is one. It runs right after gyreInit. Under go test or a debugger no gyre command has passed the process its
+// shared memory, so it allocates a private substitute.
 func gyreInitReplay() {
 	if !gyreWillReplay() {
 		return
 	}
-	r := gyreReplay
+	replay := gyreReplay
 	gyreReplayState.active, gyreReplayState.driverless = true, gyre.shared == nil
 	shared := gyre.shared
 	if shared == nil {
@@ -60,22 +62,25 @@ func gyreInitReplay() {
 		if shared == nil {
 			throw("gyre: no memory")
 		}
-		if r.StartTime != 0 { // as in SharedMem.Attach
+		if replay.StartTime != 0 { // as in SharedMem.Attach
 			envs = append(envs, "GYRE_HOST=gyre", "GYRE_HOSTS=gyre")
 		}
 	}
-	shared.seed, shared.modes, shared.preemptProb, shared.startTime = r.Seed, r.Modes, r.PreemptProb, r.StartTime
-	shared.pointLog, shared.countDraws, shared.replay, shared.listLen = r.PointLog, 1, 1, 0
-	if r.PreemptProb != 0 {
+
+	shared.seed, shared.modes = replay.Seed, replay.Modes
+	shared.preemptProb, shared.startTime = replay.PreemptProb, replay.StartTime
+	shared.pointLog, shared.listLen = replay.PointLog, 0
+	shared.countDraws, shared.replay = 1, 1 // these two are booleans
+	if replay.PreemptProb != 0 {            // the seed generates the schedule, instead of a list of switches
 		shared.replay = 0
 	}
-	for _, s := range r.Switches {
+	for _, s := range replay.Switches {
 		shared.insertSwitch(gyreSwitch{s[0], s[1], s[2], s[3]})
 	}
 	gyreUseSharedMem(shared)
 }
 
-// insertSwitch adds a switch to the replayed schedule, which stays sorted.
+// insertSwitch adds a scheduling choice to the replayed schedule, which stays sorted by goroutine and operation.
 func (shared *gyreSharedMem) insertSwitch(s gyreSwitch) {
 	i := shared.listLen
 	for ; i > 0; i-- {
@@ -125,18 +130,18 @@ func gyreCheckReplay(passed bool) {
 		return
 	}
 	steps := gyreReplay.Steps
-	missed := 0
-	for missed < len(steps) && steps[missed].made {
-		missed++
+	firstMissed := 0
+	for firstMissed < len(steps) && steps[firstMissed].made {
+		firstMissed++
 	}
-	if missed == len(steps) && !passed {
+	if firstMissed == len(steps) && !passed {
 		return
 	}
 	gyreReplayState.complained = true
 	print("gyre: the replay does not reproduce ", gyreReplay.File, "\n")
 	switch {
-	case missed < len(steps):
-		print("gyre: it could not follow the schedule, since this did not happen: ", steps[missed].Text, "\n")
+	case firstMissed < len(steps):
+		print("gyre: it could not follow the schedule, since this did not happen: ", steps[firstMissed].Text, "\n")
 	case len(steps) > 0:
 		print("gyre: it followed the schedule, but the test passed\n")
 	default:
@@ -161,30 +166,31 @@ var gyreHidden struct {
 //
 //go:linkname gyreHideFromReplay
 func gyreHideFromReplay() bool {
-	gp, h := getg(), &gyreHidden
-	if !gyreReplayState.active || h.goroutine != 0 {
+	gp, saved := getg(), &gyreHidden
+	if !gyreReplayState.active || saved.goroutine != 0 {
 		return false
 	}
-	h.goroutine.set(gp)
-	h.operations, h.points, h.draws, h.random = gp.gyreOps, gp.gyrePoints, gp.gyreDraws, gp.gyreRandom
-	h.progress = gyre.shared.progress
+	saved.goroutine.set(gp)
+	saved.operations, saved.points, saved.draws, saved.random = gp.gyreOps, gp.gyrePoints, gp.gyreDraws, gp.gyreRandom
+	saved.progress = gyre.shared.progress
 	if b := gp.bubble; b != nil {
-		h.now, h.schedulerRandom = b.now, b.gyre.random
+		saved.now, saved.schedulerRandom = b.now, b.gyre.random
 	}
-	gp.gyreCritical++
+	gp.gyreCritical++ // turn preemption off
 	return true
 }
 
-// gyreShowToReplay ends what a successful gyreHideFromReplay began.
+// gyreShowToReplay ends the stretch of code that a successful gyreHideFromReplay began. It restores the goroutine's
+// counters, the random streams and the clock, so that the replayed schedule continues as if that code had not run.
 //
 //go:linkname gyreShowToReplay
 func gyreShowToReplay() {
-	gp, h := getg(), &gyreHidden
+	gp, saved := getg(), &gyreHidden
 	gp.gyreCritical--
-	gp.gyreOps, gp.gyrePoints, gp.gyreDraws, gp.gyreRandom = h.operations, h.points, h.draws, h.random
+	gp.gyreOps, gp.gyrePoints, gp.gyreDraws, gp.gyreRandom = saved.operations, saved.points, saved.draws, saved.random
 	// If the goroutine has blocked meanwhile, others have seen the time, which must not go back.
-	if b := gp.bubble; b != nil && gyre.shared.progress == h.progress {
-		b.now, b.gyre.random = h.now, h.schedulerRandom
+	if b := gp.bubble; b != nil && gyre.shared.progress == saved.progress {
+		b.now, b.gyre.random = saved.now, saved.schedulerRandom
 	}
-	h.goroutine = 0
+	saved.goroutine = 0
 }

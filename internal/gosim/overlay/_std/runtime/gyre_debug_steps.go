@@ -39,31 +39,38 @@ type GyreStep struct {
 	made bool
 }
 
-// gyreMatchPoint takes the place of the log in a GyreReplay: it notes that a goroutine has started, or makes the steps
-// that are due at a point. The arguments are those of gyreLogPoint.
+// gyreMatchPoint is called at each point at which a schedule could act, in a test binary that replays a schedule by
+// itself. That schedule, gyreReplay, identifies its goroutines and steps by their stacks. The function carries out the
+// steps that are due at the current stack of gp.
+//
+// kind is "start" if gp has created the goroutine with the given ID, "draw" if that goroutine takes a random number,
+// and "choice" if the scheduler decides about its operation. runnable has bit ID%64 set for each runnable goroutine.
 func gyreMatchPoint(kind string, goroutine, operation uint32, gp *g, runnable uint64) {
-	r := gyreReplay
+	replay := gyreReplay
+	// A new goroutine may be one that steps refer to. If so, note its ID.
 	if kind == "start" {
-		for i := range r.Goroutines {
-			if named := &r.Goroutines[i]; !named.Started && named.Origin.isReached(kind, gp) {
-				named.Started, named.ID = true, goroutine
+		for i := range replay.Goroutines {
+			if known := &replay.Goroutines[i]; !known.Started && known.Origin.isReached(kind, gp) {
+				known.Started, known.ID = true, goroutine
 			}
 		}
 		return
 	}
-	if gyreHidden.goroutine.ptr() == gp {
+	if gyreHidden.goroutine.ptr() == gp { // it runs code that did not run when the schedule was recorded
 		return
 	}
-	for i := range r.Steps {
-		s := &r.Steps[i]
-		if named := &r.Goroutines[s.Goroutine]; !named.Started || named.ID != goroutine || !s.At.isReached(kind, gp) {
+	for i := range replay.Steps {
+		step := &replay.Steps[i]
+		known := &replay.Goroutines[step.Goroutine]
+		if !known.Started || known.ID != goroutine || !step.At.isReached(kind, gp) {
 			continue
 		}
 		if kind == "draw" {
-			gp.gyreRandom, s.made = gyreStream(s.Random), true
-		} else if next := s.next(runnable); next != 0 && operation != 0 {
+			gp.gyreRandom, step.made = gyreStream(step.Random), true
+		} else if next := step.next(runnable); next != 0 && operation != 0 {
+			// The scheduler looks this operation up next, and will find the switch.
 			gyre.shared.insertSwitch(gyreSwitch{goroutine: goroutine, operation: operation, next: next})
-			s.made = true
+			step.made = true
 			gyreAnnounceStep(i, gp)
 		}
 	}
@@ -90,7 +97,8 @@ func (p *GyrePlace) isReached(kind string, gp *g) bool {
 	return p.passed == p.Occurrence
 }
 
-// matches reports whether the stack of gp begins with the frames of p. A place without frames is a goroutine's exit.
+// matches reports whether the stack of gp begins with the frames of p: the functions p.Callees, innermost first, and
+// then one of p.Lines in p.File, if there is a file. A place without frames stands for a goroutine's exit.
 func (p *GyrePlace) matches(gp *g) bool {
 	exited := readgstatus(gp)&^_Gscan == _Gdead && p.Kind != "start" // a new goroutine counts as dead too
 	if isExit := len(p.Callees) == 0 && p.File == ""; isExit || exited {
@@ -129,10 +137,11 @@ var gyreLastStep struct {
 	returnPC  uintptr // of its StopFrame
 }
 
-// gyreAnnounceStep tells the user and the debugger that gp is about to make a step.
+// gyreAnnounceStep tells the user and the debugger that gp is about to make a step of the replayed schedule. The
+// debugger has a breakpoint in gyreAtStep, and reads gyreLastStep when it stops there.
 func gyreAnnounceStep(index int, gp *g) {
 	step := &gyreReplay.Steps[index]
-	if gyreReplayState.driverless {
+	if gyreReplayState.driverless { // the user has started the process, not the gyre command
 		print("gyre: ", step.Text, " (goroutine ", gp.goid, ")\n")
 	}
 	gyreLastStep.index, gyreLastStep.goroutine, gyreLastStep.returnPC = index, gp.gyreID, 0

@@ -23,6 +23,8 @@ func gyreMaybeDelay(gp *g) bool {
 	if delay&gyreDelayBit == 0 {
 		return false
 	}
+
+	// Record the delay in the schedule.
 	if shared.recordLen < gyreListMax {
 		shared.record[shared.recordLen] = gyreSwitch{gp.gyreID, gp.gyreOps, delay, 0}
 	}
@@ -31,6 +33,7 @@ func gyreMaybeDelay(gp *g) bool {
 		systemstack(func() { gyreDescribeSwitch(gp, gp) })
 	}
 	shared.hash = gyreMix(shared.hash ^ uint64(delay))
+
 	if ns := int64(delay&gyreDelayMask) * 1000; delay&gyrePauseBit == 0 {
 		gyreHost.sleep(ns)
 	} else {
@@ -45,10 +48,10 @@ func gyreMaybeDelay(gp *g) bool {
 // delayed.
 func gyrePickDelay(gp *g) uint32 {
 	const (
-		maxDelays = 3  // per run, because tests have timeouts
-		longest   = 14 // up to 16 ms
+		maxDelays  = 3  // per run, because tests have timeouts
+		magnitudes = 14 // a delay is shorter than 1<<14 microseconds, or 16 ms
 	)
-	shared, d := gyre.shared, &gp.bubble.gyre
+	shared, scheduler := gyre.shared, &gp.bubble.gyre
 	// The seed selects how rare delays are: one in 4, 32 or 512 operations.
 	oneIn := [...]uint64{4, 32, 512}[shared.seed/5%3]
 	if gp.gyreOps == 1 { // many tests assume that a new goroutine has already started
@@ -59,13 +62,15 @@ func gyrePickDelay(gp *g) uint32 {
 	if shared.modes&gyreModeDelay != 0 && shared.seed%3 != 2 {
 		return gyrePickLag(gp, hash)
 	}
-	if hash%oneIn != 0 || d.delays == maxDelays || gp.gyreID == 1 {
+	if hash%oneIn != 0 || scheduler.delays == maxDelays || gp.gyreID == 1 {
 		return 0
 	}
-	d.delays++
-	// The length in microseconds is random on a logarithmic scale.
-	span := uint32(1) << (hash >> 32 % longest)
-	delay := gyreDelayBit | span + uint32(hash>>48)%span
+	scheduler.delays++
+	// The length in microseconds is random on a logarithmic scale: some bits of the hash choose a power of two, and
+	// others a length between that and the next.
+	lowest := uint32(1) << (hash >> 32 % magnitudes)
+	micros := lowest + uint32(hash>>48)%lowest
+	delay := gyreDelayBit | micros
 	// Pause the whole process if only pauses are enabled, and half of the time if both kinds are.
 	if shared.modes&gyreModeDelay == 0 || shared.modes&gyreModePause != 0 && hash>>16&1 == 0 {
 		delay |= gyrePauseBit
@@ -78,26 +83,29 @@ func gyrePickDelay(gp *g) uint32 {
 // many tests are flaky because either the checking goroutine or a worker is late.
 func gyrePickLag(gp *g, hash uint64) uint32 {
 	const (
-		budget = 32_000_000 // the total lag may reach this many nanoseconds
-		share  = 4          // plus this fraction of the test's virtual time
-		least  = 4          // from 16 microseconds
-		spans  = 9          // up to 8 ms
+		budget      = 32_000_000 // the total lag may reach this many nanoseconds
+		share       = 4          // plus this fraction of the test's virtual time
+		minExponent = 4          // from 16 microseconds
+		magnitudes  = 9          // up to 8 ms
 	)
 	seed, b := gyre.shared.seed, gp.bubble
 	// The seed selects how rare delays are. Goroutine 1 starts the test and is never delayed.
-	d, oneIn := &b.gyre, [...]uint64{2, 8, 32}[seed/5%3]
-	if gp.gyreID == 1 || hash%oneIn != 0 || d.totalLag > budget+(b.now-d.testStart)/share {
+	scheduler, oneIn := &b.gyre, [...]uint64{2, 8, 32}[seed/5%3]
+	if gp.gyreID == 1 || hash%oneIn != 0 || scheduler.totalLag > budget+(b.now-scheduler.testStart)/share {
 		return 0
 	}
 	const prefix = "testing."
 	entry := funcname(findfunc(gp.startpc))
-	if isTest := len(entry) > len(prefix) && entry[:len(prefix)] == prefix; isTest != (seed%2 == 0) ||
-		!isTest && gyreMix(seed^uint64(gp.gyreID))&1 != 0 {
+	isTest := len(entry) > len(prefix) && entry[:len(prefix)] == prefix
+	starvesTests := seed%2 == 0
+	isSparedWorker := !isTest && gyreMix(seed^uint64(gp.gyreID))&1 != 0
+	if isTest != starvesTests || isSparedWorker {
 		return 0
 	}
-	// The length is random on a logarithmic scale.
-	span := uint32(1) << (least + hash>>32%spans)
-	micros := span + uint32(hash>>48)%span
-	d.totalLag += int64(micros) * 1000
+	// The length is random on a logarithmic scale: some bits of the hash choose a power of two, and others a length
+	// between that and the next.
+	lowest := uint32(1) << (minExponent + hash>>32%magnitudes)
+	micros := lowest + uint32(hash>>48)%lowest
+	scheduler.totalLag += int64(micros) * 1000
 	return gyreDelayBit | micros
 }

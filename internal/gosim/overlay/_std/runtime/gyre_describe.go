@@ -15,9 +15,9 @@ func gyreDescribeSwitch(stopped, next *g) {
 // traces, the position of its go statement, the functions on its stack and the positions in them, innermost first.
 // The last two are empty if gp has exited or not yet started.
 func gyreDescribeGoroutine(gp *g) {
-	n, frames := 0, &gyre.frames
+	depth, frames := 0, &gyre.frames
 	if readgstatus(gp)&^_Gscan != _Gdead && gp.sched.pc != gp.startpc { // started and not yet exited
-		n = gyreUserFrames(gp, gyreFramesMax)
+		depth = gyreUserFrames(gp, gyreFramesMax)
 	}
 	gyreWriteUint(uint64(gp.gyreID))
 	gyreWrite("\t")
@@ -25,13 +25,13 @@ func gyreDescribeGoroutine(gp *g) {
 	gyreWrite("\t")
 	gyreWritePos(gp.gyreCreatedAt)
 	gyreWrite("\t")
-	for i := range n {
+	for i := range depth {
 		// The separator is empty before the first frame.
 		gyreWrite(gyreFrameSep[:min(i, 1)])
 		gyreWrite(frames[i].function.text())
 	}
 	gyreWrite("\t")
-	for i := range n {
+	for i := range depth {
 		gyreWrite(gyreFrameSep[:min(i, 1)])
 		gyreWritePos(frames[i])
 	}
@@ -79,10 +79,10 @@ func (n gyreStaticString) text() string {
 func gyreUserFrames(gp *g, limit int) (n int) {
 	var u unwinder
 	for u.init(gp, unwindSilentErrors); u.valid(); u.next() {
-		iu, frame := newInlineUnwinder(u.frame.fn, u.symPC())
-		for ; frame.valid(); frame = iu.next(frame) {
-			if name := iu.srcFunc(frame).name(); !gyreIsInternalFunc(name) {
-				file, line := iu.fileLine(frame)
+		inlined, frame := newInlineUnwinder(u.frame.fn, u.symPC())
+		for ; frame.valid(); frame = inlined.next(frame) {
+			if name := inlined.srcFunc(frame).name(); !gyreIsInternalFunc(name) {
+				file, line := inlined.fileLine(frame)
 				gyre.frames[n] = gyreFrame{gyreStatic(name), gyreStatic(file), line}
 				n++
 				if n == limit {
@@ -115,11 +115,11 @@ func gyreWriteUint(n uint64) {
 // gyreWrite appends s to the log, or to the trace while a trace line is being written. What does not fit is
 // dropped.
 func gyreWrite(s string) {
-	b := gyre.shared
+	shared := gyre.shared
 	if gyre.tracing {
-		b.traceLen += uint64(copy(b.trace[b.traceLen:], s))
+		shared.traceLen += uint64(copy(shared.trace[shared.traceLen:], s))
 		return
 	}
-	n := copy(b.log[b.logLen:len(b.log)-gyreNotesMax], s)
-	b.logLen += uint64(n)
+	n := copy(shared.log[shared.logLen:len(shared.log)-gyreNotesMax], s)
+	shared.logLen += uint64(n)
 }

@@ -32,14 +32,18 @@ func gyreJournaling() bool { return gyreHost.wire != nil && gyreHost.wire.journa
 //go:linkname gyreJournalWrite
 //go:nosplit
 func gyreJournalWrite(inode uint64, offset int64, p, n uintptr) {
-	const wrote, maxChunk = 20, 1 << 20 // overlay.Wrote
+	const (
+		kindWrote  = 20 // overlay.Wrote
+		maxChunk   = 1 << 20
+		offsetSize = 8 // the body of a record is the offset, followed by the data
+	)
 	systemstack(func() {
 		for n > 0 {
 			chunk := min(n, maxChunk)
-			body := gyreReserveRecord(wrote, inode, 8+uint64(chunk))
+			body := gyreReserveRecord(kindWrote, inode, offsetSize+uint64(chunk))
 			byteorder.LEPutUint64(body, uint64(offset))
-			memmove(unsafe.Pointer(&body[8]), unsafe.Pointer(p), chunk)
-			gyreHost.wire.outLen += gyreHeaderSize + 8 + uint64(chunk)
+			memmove(unsafe.Pointer(&body[offsetSize]), unsafe.Pointer(p), chunk)
+			gyreHost.wire.outLen += gyreHeaderSize + offsetSize + uint64(chunk) // this publishes the record
 			p, n, offset = p+chunk, n-chunk, offset+int64(chunk)
 		}
 		gyreCountDiskOp()
@@ -52,7 +56,7 @@ func gyreJournalWrite(inode uint64, offset int64, p, n uintptr) {
 //go:linkname gyreCountDiskOp
 func gyreCountDiskOp() {
 	const powerLost = 2 // a value of gyreWire.full
-	w := gyreHost.wire
+	w := gyreHost.wire  // the memory shared with the simulator
 	// powerLossIn is the number of operations until the power fails, or 0 if no failure is pending.
 	if w.powerLossIn == 0 {
 		return

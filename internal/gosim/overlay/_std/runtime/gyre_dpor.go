@@ -61,40 +61,49 @@ func gyreAccess(object unsafe.Pointer, op uint32, n int) {
 	}
 }
 
-// gyreAnnounce implements gyreAccess, and reports whether it has logged the access for a goroutine of a bubble.
+// gyreAnnounce is the scheduling point before the running goroutine performs op on a shared object, in a search of all
+// interleavings. It lets the schedule preempt the goroutine, waits until op would not block, and logs the access. n is
+// the object's class or, for a WaitGroup, the delta. It reports whether it has logged the access for a goroutine of a
+// bubble.
 //
-// With bookkeeping set it ignores calls by package testing. That package has no scheduling point while it holds a lock,
-// and the order of its bookkeeping makes no difference to a test.
-func gyreAnnounce(object uintptr, op, n uint32, bookkeeping bool) bool {
+// With ignoreTesting set it ignores calls by package testing. That package has no scheduling point while it holds a
+// lock, and the order of its bookkeeping makes no difference to a test.
+func gyreAnnounce(object uintptr, op, n uint32, ignoreTesting bool) bool {
 	gp := getg()
-	if gyreDPOR.skipNext.ptr() == gp {
+	if gyreDPOR.skipNext.ptr() == gp { // gyreSkipAccess has excluded this access
 		gyreDPOR.skipNext = 0
 		return false
 	}
-	unscheduled := gyreIsUnscheduled(gp)
-	if !unscheduled && !gyreIsScheduled(gp) {
+	outsideBubble := gyreIsUnscheduled(gp)
+	if !outsideBubble && !gyreIsScheduled(gp) {
 		return false
 	}
-	caller, isAtomic := gyreFindCaller(), op <= gyreOpWrite && n == gyreAtomic
+
+	// Some accesses are no scheduling points, depending on who makes them.
+	caller := gyreFindCaller()
+	isAtomic := op <= gyreOpWrite && n == gyreAtomic
 	if isAtomic && object >= gp.stack.lo && object < gp.stack.hi { // it is not shared, and the address will be reused
 		object = 0
 	}
 	switch {
 	case isAtomic && caller.class == gyreCodeMapOrPool: // an operation of these types counts as a single access
 		return false
-	case bookkeeping && caller.class == gyreCodeTesting && gyreUniformSteps():
+	case ignoreTesting && caller.class == gyreCodeTesting && gyreUniformSteps():
 		return false
 	case isAtomic && caller.callsAtomic && caller.class == gyreCodeLibrary && gyreLogsLibraries():
+		// The normal build has an instruction here, and so no scheduling point. Log it among the plain accesses.
 		gyreLogPlainAs(object, 1, op+gyreOpReadPlain|gyreLibraryAtomic)
 		return false
-	case unscheduled:
+	case outsideBubble:
 		gyreLogAccess(op|gyreUnscheduled, n, object, caller.pc)
 		return false
 	}
+
 	if gyreExternal.children > 0 {
 		systemstack(func() { gyreNoteIncomplete(gyreExternalReason) })
 	}
 	flags := uint32(0)
+	// If no other goroutine could have run, gyreAwaitEnabled logs no step, so a flag on the access marks its beginning.
 	if gyreCanPreempt(gp) && !gp.gyreAwaitEnabled(object, op) {
 		gyreDPOR.steps++
 		flags = gyreBeginsStep
@@ -128,36 +137,39 @@ func gyreRefine(object uintptr, op, n uint32) (uint32, uint32) {
 	return op, n
 }
 
-// gyreAwaitEnabled returns when gp is scheduled to perform op on object, and reports whether it has logged the step. If
-// op would block, gp yields until it is enabled. Otherwise, if another goroutine is enabled, this is a choice point at
-// which gp may be preempted. It also detects spin loops, which have infinitely many interleavings.
+// gyreAwaitEnabled returns when gp is scheduled to perform op on object, and reports whether it has logged the step. A
+// goroutine is enabled if its next operation would not block. If gp is not, it yields until it is. Otherwise, if
+// another goroutine is enabled, this is a choice point at which gp may be preempted.
 func (gp *g) gyreAwaitEnabled(object uintptr, op uint32) (logged bool) {
 	const spinLimit, nap = 4_999, 1_000_000 // a prime, so that a loop yields at each of its operations in turn
-	d, e := &gp.bubble.gyre, &gyreDPOR
-	e.sinceProgress++
-	if e.sinceProgress == spinLimit && !e.overflow && d.anyOtherEnabled(gp) {
+	scheduler, run := &gp.bubble.gyre, &gyreDPOR
+
+	// Detect spin loops, which have infinitely many interleavings.
+	run.sinceProgress++
+	if run.sinceProgress == spinLimit && !run.overflow && scheduler.anyOtherEnabled(gp) {
 		gyreNoteSpin()
 	}
-	e.accesses++
-	e.overflow = e.overflow || e.accesses > gyreAccessesMax
-	if e.accesses > gyreAccessesMax && e.accesses%spinLimit == 0 {
+	run.accesses++
+	run.overflow = run.overflow || run.accesses > gyreAccessesMax
+	if run.accesses > gyreAccessesMax && run.accesses%spinLimit == 0 {
 		gyreBackOff(nap) // it may be spinning until a timer fires
 	}
+
 	gp.gyrePendingObj, gp.gyrePendingOp = object, op
 	switch {
-	case !d.enabled(gp):
+	case !scheduler.enabled(gp):
 		gyreLogAccess(op|gyrePending, 0, object, 0)
 		mcall(gosched_m)
 		logged = true
-	case d.anyOtherEnabled(gp):
+	case scheduler.anyOtherEnabled(gp):
 		gp.gyreOps++
-		if i := d.pickEnabled(gp, -1); i >= 0 {
+		if i := scheduler.pickEnabled(gp, -1); i >= 0 {
 			gyreLogAccess(op|gyrePending, 0, object, 0) // it may become disabled and never resume
-			d.logStep(gp, d.at(i), true)
-			d.preemptTo = i + 1
+			scheduler.logStep(gp, scheduler.at(i), true)
+			scheduler.preemptTo = i + 1 // 0 would mean no preemption
 			mcall(gosched_m)
 		} else {
-			d.logStep(gp, gp, true)
+			scheduler.logStep(gp, gp, true)
 		}
 		logged = true
 	}
@@ -171,16 +183,16 @@ func (d *gyreSched) enabled(gp *g) bool {
 	const excluded = -1 << 30 // what a writer adds to readerCount
 	object := unsafe.Pointer(gp.gyrePendingObj)
 	switch op := gp.gyrePendingOp; {
-	case object == nil || d.enableAll:
+	case object == nil || d.enableAll: // no operation is pending, or all are allowed to block
 	case op == gyreOpLock:
 		return !gyreIsLocked(gp.gyrePendingObj)
 	case op == gyreOpWait: // the counter is the upper half of the first word
 		return *(*uint64)(object)>>32 == 0
-	case op == gyreOpReadLock:
+	case op == gyreOpReadLock: // a negative count means that there is a writer; old schedules did not wait for it here
 		return *(*int32)(object) >= 0 || !gyreUniformSteps()
-	case op == gyreOpAwaitReaders:
+	case op == gyreOpAwaitReaders: // a writer waits until no reader is left
 		return *(*int32)(object) == excluded
-	case op == gyreOpAwait && gp.gyrePendingObj&gyrePartBit == 0:
+	case op == gyreOpAwait && gp.gyrePendingObj&gyrePartBit == 0: // a receive from a channel
 		return (*hchan)(object).qcount > 0 || (*hchan)(object).closed != 0
 	}
 	return true
@@ -216,29 +228,32 @@ func gyrePlanned(step, what uint32) uint32 {
 	return 0
 }
 
-// pickEnabled returns the queue index of the goroutine that the schedule prescribes after gp, or else fallback. The
-// driver's schedules count steps. A schedule that is replayed without a driver has ordinary switches.
+// pickEnabled returns the index in the run queue of the goroutine that the schedule prescribes after gp, or fallback if
+// it prescribes none or that one would block. While a search is driving the process, through driverFD, the schedule
+// names a goroutine for each step. A saved schedule that is replayed has ordinary switches, which pickNext looks up.
 func (d *gyreSched) pickEnabled(gp *g, fallback int) int {
 	if gyre.shared.driverFD == 0 {
 		return d.pickNext(gp, fallback)
 	}
-	next := gyrePlanned(gyreDPOR.steps, gyrePlansGoroutine)
-	for i := 0; next != 0 && i < d.n; i++ {
-		if o := d.at(i); o.gyreID == next && d.enabled(o) {
+	plannedID := gyrePlanned(gyreDPOR.steps, gyrePlansGoroutine)
+	for i := 0; plannedID != 0 && i < d.n; i++ {
+		if candidate := d.at(i); candidate.gyreID == plannedID && d.enabled(candidate) {
 			return i
 		}
 	}
 	return fallback
 }
 
-// takeNextEnabled dequeues the goroutine that runs after gp in an exhaustive search, or returns nil if none is
-// enabled. Unless a preemption has already chosen it, this is a choice point. A goroutine that yields is waiting
-// for something, so by default it continues only if no other can.
+// takeNextEnabled dequeues the goroutine that runs after gp in a search of all interleavings. It considers only enabled
+// goroutines, whose next operation would not block, and returns nil if there is none. Unless a preemption has already
+// chosen the goroutine, this is a choice point. A goroutine that yields is waiting for something, so by default it
+// continues only if no other can.
 func (d *gyreSched) takeNextEnabled(gp *g) (next *g) {
 	// i is the queue index that a preemption has chosen, or -1.
 	i, byDefault := d.preemptTo-1, gp
 	if i < 0 {
 		gp.gyreOps++
+		// If gp has yielded rather than blocked, it is the last of the d.n goroutines in the run queue.
 		yields := d.n > 0 && d.at(d.n-1) == gp && d.enabled(gp)
 		i = d.firstEnabled(gp)
 		switch {

@@ -32,24 +32,33 @@ type gyreCaller struct {
 	pc          uintptr // the position in the user's code or, if none is near, in that function
 }
 
-// gyreFindCaller describes the code that has called into the runtime.
+// gyreFindCaller walks up the running goroutine's stack to find out whose code is accessing a shared object: the
+// user's, that of package testing or that of another part of the standard library. The search of all interleavings
+// needs this to decide whether the access counts, and to report a position that the user recognises.
+//
+// The result has the class of the innermost function that acts on its own behalf. Its pc is that of the innermost frame
+// of user code or, if there is none within maxDepth frames, a position in that function.
 //
 //go:noinline
-func gyreFindCaller() (c gyreCaller) {
-	var pcs [24]uintptr
-	previous := uintptr(gyreCodeRuntime)
-	for _, pc := range pcs[:fpTracebackPCs(unsafe.Pointer(getfp()), pcs[:])] {
+func gyreFindCaller() (caller gyreCaller) {
+	const maxDepth = 24
+	var pcs [maxDepth]uintptr
+	depth := fpTracebackPCs(unsafe.Pointer(getfp()), pcs[:])
+	calleeClass := uintptr(gyreCodeRuntime) // of the function that the current frame has called
+	for _, pc := range pcs[:depth] {
 		class := gyreClassifyPC(pc)
-		if c.pc == 0 && class >= gyreCodeMapOrPool {
-			c = gyreCaller{class, previous == gyreCodeAtomic, pc}
+		// The runtime, package sync/atomic and helpers such as package slices only act on behalf of their callers.
+		actsForCaller := class <= gyreCodeHelper
+		if caller.pc == 0 && !actsForCaller {
+			caller = gyreCaller{class: class, callsAtomic: calleeClass == gyreCodeAtomic, pc: pc}
 		}
 		if class == gyreCodeUser {
-			c.pc = gyreSkipInlined(pc)
+			caller.pc = gyreSkipInlined(pc) // in case a function of the standard library is inlined at pc
 			break
 		}
-		previous = class
+		calleeClass = class
 	}
-	return c
+	return caller
 }
 
 // gyreInlinedCache caches the results of gyreSkipInlined.
@@ -63,6 +72,7 @@ func gyreSkipInlined(pc uintptr) uintptr {
 		return cached.own
 	}
 	cached.pc, cached.own = pc, pc
+	// A return address is just past its call, hence the -1 here and the +1 below.
 	for u, frame := newInlineUnwinder(findfunc(pc), pc-1); frame.valid(); frame = u.next(frame) {
 		if file, _ := u.fileLine(frame); !gyreIsInGoroot(file) {
 			cached.own = frame.pc + 1
@@ -107,16 +117,17 @@ func gyreClassifyPC(pc uintptr) uintptr {
 		return class
 	}
 	file, _ := funcline1(f, f.entry(), false)
-	switch name, has := funcname(f), stringslite.HasPrefix; {
-	case has(name, "sync/atomic.") && stringslite.HasSuffix(file, "gyre_atomic.go"):
+	switch name, hasPrefix := funcname(f), stringslite.HasPrefix; {
+	case hasPrefix(name, "sync/atomic.") && stringslite.HasSuffix(file, "gyre_atomic.go"):
 		class = gyreCodeAtomic
-	case has(name, "testing."):
+	case hasPrefix(name, "testing."):
 		class = gyreCodeTesting
-	case has(name, "runtime."), has(name, "internal/runtime/"), stringslite.HasSuffix(file, "runtime/atomic_pointer.go"):
+	case hasPrefix(name, "runtime."), hasPrefix(name, "internal/runtime/"),
+		stringslite.HasSuffix(file, "runtime/atomic_pointer.go"):
 		class = gyreCodeRuntime
-	case has(name, "sync.(*Pool).pin"), has(name, "sync.(*pool"), has(name, "internal/sync."):
+	case hasPrefix(name, "sync.(*Pool).pin"), hasPrefix(name, "sync.(*pool"), hasPrefix(name, "internal/sync."):
 		class = gyreCodeMapOrPool
-	case has(name, "sync."), has(name, "sync/atomic."), has(name, "slices."), has(name, "maps."):
+	case hasPrefix(name, "sync."), hasPrefix(name, "sync/atomic."), hasPrefix(name, "slices."), hasPrefix(name, "maps."):
 		class = gyreCodeHelper
 	case !gyreIsInternalFunc(name) && !gyreIsInGoroot(file):
 		class = gyreCodeUser

@@ -88,19 +88,22 @@ func gyreLogAbandoned(gp *g) {
 	}
 }
 
-// gyreChooseCase makes a select a choice point of an exhaustive search. It moves the case that the schedule lists, by
-// default the first ready one, to the front of selectgo's poll order, and logs the accesses. The first nsends cases are
-// sends, and the rest are receives.
+// gyreChooseCase makes a select statement a choice point in a search of all interleavings. It moves the case that the
+// schedule lists, by default the first ready one, to the front of order, in which selectgo polls the cases. It also
+// logs the accesses to the channels. The first nsends cases are sends, and the rest are receives.
 func gyreChooseCase(scases []scase, order []uint16, nsends int) {
 	gp := getg()
 	if !gyreExhaustive() || gp.bubble == nil || gp.bubble.gyre.running.ptr() != gp || gp.gyreCritical > 0 {
 		return
 	}
+
+	// Choose among the cases that are ready. They are numbered from 1.
 	var buffer [64]uint32 // any more ready cases make the log incomplete
 	ready := buffer[:0]
 	for i, s := range scases {
 		switch {
 		case s.c == nil || i < nsends && !s.c.gyreCanSend() || i >= nsends && !s.c.gyreCanReceive():
+			// The case would block.
 		case len(ready) == len(buffer):
 			gyreDPOR.overflow = true
 		default:
@@ -108,6 +111,8 @@ func gyreChooseCase(scases []scase, order []uint16, nsends int) {
 		}
 	}
 	chosen := gyrePickCase(gp, ready)
+
+	// Log the accesses. The partner of a case is the goroutine that waits at the other end of its channel.
 	for i, s := range scases {
 		if s.c == nil {
 			continue
@@ -122,8 +127,9 @@ func gyreChooseCase(scases []scase, order []uint16, nsends int) {
 			gyreLogAbandoned(partner)
 		}
 	}
-	for i, o := range order {
-		if uint32(o)+1 == chosen {
+
+	for i, index := range order {
+		if uint32(index)+1 == chosen {
 			order[0], order[i] = order[i], order[0]
 		}
 	}
@@ -140,8 +146,9 @@ func gyrePickCase(gp *g, ready []uint32) (chosen uint32) {
 	}
 	gyreDPOR.hadChoice = true
 	gp.gyreOps++
+	// listed is the case that the schedule prescribes, if any, marked with gyreCaseBit.
 	var listed uint32
-	if gyre.shared.driverFD != 0 {
+	if gyre.shared.driverFD != 0 { // a search is driving the process; otherwise a saved schedule is replayed
 		listed = gyrePlanned(gyreDPOR.steps-1, gyrePlansCase) | gyreCaseBit
 	} else {
 		listed = gyreLookupSwitch(gyre.shared, gp)
@@ -153,6 +160,7 @@ func gyrePickCase(gp *g, ready []uint32) (chosen uint32) {
 			gyreRecordCase(gp, listed)
 		}
 	}
+	// The event has the chosen case and then the ready ones, terminated by 0.
 	gyreLogWords(gyreEventCase, chosen)
 	gyreLogWords(ready...)
 	gyreLogWords(0)

@@ -76,30 +76,35 @@ const (
 //
 //go:nosplit
 func gyreLogWords(words ...uint32) {
-	shared, e := gyre.shared, &gyreDPOR
+	shared, run := gyre.shared, &gyreDPOR
 	if shared.logState != gyreLogRecording {
 		return
 	}
-	if e.overflow || shared.logLen+4*uint64(len(words)) > uint64(len(shared.trace)) {
-		e.overflow = true
-		if e.hadChoice {
+	// The log is kept in the byte array shared.trace, of which logLen bytes are used.
+	const wordSize = 4
+	if run.overflow || shared.logLen+wordSize*uint64(len(words)) > uint64(len(shared.trace)) {
+		run.overflow = true
+		if run.hadChoice {
 			shared.logState = gyreLogOverflowed
 		}
 		return
 	}
 	for _, w := range words {
-		(*[len(shared.trace) / 4]uint32)(unsafe.Pointer(&shared.trace))[shared.logLen/4] = w
-		shared.logLen += 4
+		(*[len(shared.trace) / wordSize]uint32)(unsafe.Pointer(&shared.trace))[shared.logLen/wordSize] = w
+		shared.logLen += wordSize
 	}
 }
 
-// gyreLogAccess appends an access to the log. Unlike gyreAccess it is no scheduling point. op may have flags, and n is
-// a detail that depends on op, such as a size or a class.
+// gyreLogAccess appends an access to an object to the event log, from which the search of all interleavings derives the
+// schedules to try next. Unlike gyreAccess it is no scheduling point. op is the kind of the access, possibly with
+// flags, and n is a detail that depends on op, such as a size or a class.
 func gyreLogAccess(op, n uint32, object, pc uintptr) {
-	shape := uint32(0)
-	switch op & 0xff {
+	const kindMask = 0xff // the flags are in the higher bits
+	shape := uint32(0)    // identifies the object across runs, in which its address differs
+	switch op & kindMask {
 	case gyreOpReadPlain, gyreOpWritePlain:
-	case gyreOpStart, gyreOpWake, gyreOpIdle, gyreOpResume:
+		// Only plain memory accesses do not begin a new epoch, within which repetitions need not be logged.
+	case gyreOpStart, gyreOpWake, gyreOpIdle, gyreOpResume: // these show that the test is not spinning
 		gyreDPOR.sinceProgress = 0
 		gyreDPOR.epoch++
 	default:
@@ -143,8 +148,8 @@ func gyreLogForcedStep(goroutine uint32) {
 	gyreLogWords(gyreEventStep, goroutine, 0)
 }
 
-// logStep logs that next takes a step after gp, and all goroutines that could have, the default first. These include gp
-// only if it can continue.
+// logStep logs a scheduling choice for the search of all interleavings: next runs after gp. The event also lists all
+// goroutines that could have run, the default first, terminated by 0. These include gp only if it can continue.
 func (d *gyreSched) logStep(gp, next *g, canContinue bool) {
 	gyreDPOR.epoch++
 	gyreDPOR.steps++
@@ -155,8 +160,8 @@ func (d *gyreSched) logStep(gp, next *g, canContinue bool) {
 		choices++
 	}
 	for i := range d.n {
-		if o := d.at(i); o != gp && d.enabled(o) {
-			gyreLogWords(o.gyreID)
+		if other := d.at(i); other != gp && d.enabled(other) {
+			gyreLogWords(other.gyreID)
 			choices++
 		}
 	}

@@ -26,15 +26,17 @@ func gyreLogsLibraries() bool { return gyre.shared.modes&gyreModeLogLibraries !=
 // gyreLogPlain logs a plain read or write for data race detection.
 func gyreLogPlain(p unsafe.Pointer, size uintptr, op uint32) { gyreLogPlainAs(uintptr(p), size, op) }
 
-// gyreLogPlainAs implements gyreLogPlain; op may have flags. It skips the goroutine's own stack, and accesses that were
-// already logged since the last synchronisation event. A very large access marks the log as incomplete.
+// gyreLogPlainAs logs an unsynchronised read or write of size bytes at object, so that the search of all interleavings
+// can detect data races. op may have flags. It skips the goroutine's own stack, and accesses that were already logged
+// since the last synchronisation event. A very large access marks the log as incomplete.
 func gyreLogPlainAs(object, size uintptr, op uint32) {
 	const largest = 1 << 20
 	gp := getg()
-	if object >= gp.stack.lo && object < gp.stack.hi || object == 0 || size == 0 || gyreDPOR.overflow {
+	onOwnStack := object >= gp.stack.lo && object < gp.stack.hi
+	if onOwnStack || object == 0 || size == 0 || gyreDPOR.overflow {
 		return
 	}
-	if gyreIsUnscheduled(gp) {
+	if gyreIsUnscheduled(gp) { // it runs outside any bubble
 		op |= gyreUnscheduled
 	} else if !gyreCanPreempt(gp) {
 		return
@@ -49,6 +51,7 @@ func gyreLogPlainAs(object, size uintptr, op uint32) {
 	if caller.class == gyreCodeUser && op == gyreOpWritePlain { // the test is not in a spin loop
 		gyreDPOR.sinceProgress = 0
 	}
+	// The accesses of the standard library count only in a build that instruments it, and outside critical sections.
 	if caller.class == gyreCodeUser || caller.class == gyreCodeLibrary && gyreLogsLibraries() && gp.gyreCritical == 0 {
 		*seen, gyreDPOR.overflow = access, size > largest
 		gyreLogAccess(op, uint32(size), object, caller.pc)

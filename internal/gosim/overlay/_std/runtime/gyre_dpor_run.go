@@ -17,7 +17,8 @@ func gyreStartLog() {
 		shared.logLen, shared.logState, gyreLogging = 0, gyreLogRecording, true
 		id := getg().gyreID
 		if id == 0 { // it is in no bubble, and will open one
-			id = 1 << 28
+			const placeholderID = 1 << 28 // far above the IDs that bubbles assign
+			id = placeholderID
 		}
 		gyreLogForcedStep(id)
 	}
@@ -28,14 +29,14 @@ func gyreStartLog() {
 //go:linkname gyreAtSearchEnd
 var gyreAtSearchEnd func()
 
-// gyreAwaitSchedule tells the driver that the process is ready for a run and blocks until the next schedule is in
-// the shared memory. It exits when the driver closes the socket.
+// gyreAwaitSchedule tells the driver, the parent process that runs the search, that this process is ready for a run. It
+// blocks until the next schedule is in the shared memory, and exits when the driver closes the socket.
 func gyreAwaitSchedule() {
-	var one [1]byte
+	var ready [1]byte
 	shared := gyre.shared
 	// The word holds two descriptors, which are the same if the connection is a socket.
 	toDriver, fromDriver := uintptr(shared.driverFD>>32), int32(shared.driverFD)
-	write1(toDriver, noescape(unsafe.Pointer(&one)), 1)
+	write1(toDriver, noescape(unsafe.Pointer(&ready)), 1)
 	if !gyreAwaitByte(fromDriver) {
 		gyreAtSearchEnd()
 		exit(0)
@@ -49,6 +50,7 @@ func gyreAwaitSchedule() {
 // A goroutine is enabled if its next operation would not block.
 func gyreStopLog() {
 	const maxRounds = 8
+	// Sleeping for a nanosecond of virtual time lets the other goroutines run.
 	if gyreUniformSteps() && gyreHost.bubble != nil { // the usual last step must not depend on who else is enabled
 		timeSleep(1)
 	}

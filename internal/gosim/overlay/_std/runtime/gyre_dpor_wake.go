@@ -8,20 +8,20 @@ import _ "unsafe" // for go:linkname
 // gyreLogWake logs the happens-before edge by which gp was started or woken, as op says. The cause is the holder
 // of the run token: an ordinary goroutine, the root if a timer fired, or nobody if synctest.Wait returns.
 func gyreLogWake(op uint32, gp *g) {
-	// The token's holder is the one goroutine that may run. The argument 1 below marks a wake-up by a timer or by
-	// idleness.
-	switch by := gp.bubble.gyre.running.ptr(); by {
+	const byGoroutine, byTimerOrIdleness = 0, 1
+	// The token's holder is the one goroutine that may run.
+	switch holder := gp.bubble.gyre.running.ptr(); holder {
 	case nil: // synctest.Wait returns
 		gyreLogAccess(gyreOpIdle, 0, 0, 0)
 		if gp.gyreID != 0 {
-			gyreLogAccess(gyreOpWake, 1, uintptr(gp.gyreID), 0)
+			gyreLogAccess(gyreOpWake, byTimerOrIdleness, uintptr(gp.gyreID), 0)
 			gyreLogForcedStep(gp.gyreID)
 		}
 	case gp.bubble.root:
-		gyreLogAccess(op, 1, uintptr(gp.gyreID), 0)
+		gyreLogAccess(op, byTimerOrIdleness, uintptr(gp.gyreID), 0)
 	default:
-		gyreLogAbandoned(gp)
-		gyreLogAccess(op, 0, uintptr(gp.gyreID), 0)
+		gyreLogAbandoned(gp) // if gp waits in a select, it leaves the queues of all its channels
+		gyreLogAccess(op, byGoroutine, uintptr(gp.gyreID), 0)
 	}
 }
 
@@ -108,13 +108,15 @@ func gyreNoteIncomplete(why string) {
 // An exhaustive search runs a test under all its interleavings. The root is the goroutine that advances the bubble's
 // virtual clock and fires its timers. A goroutine is enabled if its next operation would not block.
 func (b *synctestBubble) gyreExhaustiveIdle(due int64) bool {
-	d := &b.gyre
-	if d.blocked[gyreWaitIO] > 0 {
+	scheduler := &b.gyre
+	if scheduler.blocked[gyreWaitIO] > 0 {
 		gyreNoteIncomplete(gyreExternalReason)
 	}
 	gyreDPOR.accesses++
-	if d.n > 0 && !d.enableAll && (due == 0 || b.done || gyreDPOR.accesses > gyreAccessesMax) {
-		d.enableAll = true
+	hasDisabled := scheduler.n > 0 && !scheduler.enableAll // whatever is still in the run queue is disabled
+	noTimerCanHelp := due == 0 || b.done || gyreDPOR.accesses > gyreAccessesMax
+	if hasDisabled && noTimerCanHelp {
+		scheduler.enableAll = true
 		return true
 	}
 	gyreLogAccess(gyreOpIdle, 0, 0, 0)

@@ -40,24 +40,26 @@ func gyreSeesAllSyscalls() bool { return !iscgo && !raceenabled && !gyreHasSibli
 // advances the bubble's virtual clock and fires its timers.
 func gyreAwaitExternal(b *synctestBubble) bool {
 	const pause, maxPauses = 50_000, 40_000 // nanoseconds; the limit is for locks, whose owner may be in the bubble
-	d := &b.gyre
-	if d.on && gyreExhaustive() && b.gyreExhaustiveIdle(b.timers.wakeTime()) {
+	scheduler := &b.gyre
+	if scheduler.on && gyreExhaustive() && b.gyreExhaustiveIdle(b.timers.wakeTime()) {
 		return true
 	}
-	if !d.on || d.blocked[gyreWaitIO]+d.blocked[gyreWaitLock] == 0 {
+	if !scheduler.on || scheduler.blocked[gyreWaitIO]+scheduler.blocked[gyreWaitLock] == 0 {
 		return false
 	}
 	unlock(&b.mu)
 	gyreCheckStuck(b)
-	// d.n counts the runnable goroutines.
-	for i := 0; d.n == 0 && (d.blocked[gyreWaitIO] > 0 || i < maxPauses && gyreOutsidersActive()); i++ {
+	// Poll until the run queue is not empty. Wait for I/O without a limit, but for a lock only while a goroutine outside
+	// the bubble is active.
+	for pauses := 0; scheduler.n == 0 &&
+		(scheduler.blocked[gyreWaitIO] > 0 || pauses < maxPauses && gyreOutsidersActive()); pauses++ {
 		if !gyreWakeOneIO() {
 			notetsleepg(&gyreExternal.rest, pause)
 		}
 	}
 	lock(&b.mu)
-	d.externalWake = d.n > 0
-	return d.externalWake
+	scheduler.externalWake = scheduler.n > 0
+	return scheduler.externalWake
 }
 
 // gyreOutsidersActive reports whether any user goroutine outside all bubbles is runnable, running or in a system
@@ -82,28 +84,29 @@ func gyreOutsidersActive() bool {
 // a time, in the order in which they became ready, makes it irrelevant whether two became ready at once, as when a
 // child process exits and its output ends.
 func gyreWakeOneIO() bool {
-	o := &gyreExternal
-	if o.ready.empty() && netpollinited() && netpollWaiters.Load() > 0 {
-		o.polling.set(getg().m)
+	external := &gyreExternal
+	if external.ready.empty() && netpollinited() && netpollWaiters.Load() > 0 {
+		external.polling.set(getg().m)
 		list, delta := netpoll(0) // in reverse order of readiness
-		o.polling = 0
+		external.polling = 0
 		netpollAdjustWaiters(delta)
+		// With several processes on the host, the kernel's order is not deterministic. Old replays keep it anyway.
 		if gyreHasSiblings() && !gyreLegacy() {
 			list = gyreSortReady(list)
 		}
 		for !list.empty() {
 			// Goroutines outside the simulation need no order and are woken at once.
 			if gp := list.pop(); gp.bubble != nil {
-				o.ready.push(gp)
+				external.ready.push(gp)
 			} else {
 				goready(gp, 0)
 			}
 		}
 	}
-	if o.ready.empty() {
+	if external.ready.empty() {
 		return false
 	}
-	goready(o.ready.pop(), 0)
+	goready(external.ready.pop(), 0)
 	return true
 }
 

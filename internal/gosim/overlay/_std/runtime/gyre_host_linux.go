@@ -23,37 +23,43 @@ const (
 // whose paths it receives. It returns the descriptor of the gyreSharedMem. If the simulator is gone it exits, because
 // the program must not run unsimulated.
 func gyreJoin() int32 {
-	const unix, packets, fdcwd, readWrite = 1, 5, -100, 2
+	const afUnix, sockSeqpacket, atFDCWD, readWrite = 1, 5, -100, 2 // Linux's constants; the last is O_RDWR
+
 	for fd := range uintptr(3) { // inherited pipes must block only a goroutine, not the process
 		flags, _, err := linux.Syscall6(gyreCallFcntl, fd, gyreGetStatus, 0, 0, 0, 0)
 		if err == 0 && !gyreIsSeekable(int32(fd)) {
 			linux.Syscall6(gyreCallFcntl, fd, gyreSetStatus, flags|gyreNonblock, 0, 0, 0)
 		}
 	}
+
+	// Connect to the simulator's socket. The address is a struct sockaddr_un.
 	var address struct {
 		family uint16
 		path   [108]byte
 	}
-	address.family = unix
+	address.family = afUnix
 	copy(address.path[:len(address.path)-1], gyreEnv.join)
-	s, _, err := linux.Syscall6(gyreCallSocket, unix, packets, 0, 0, 0, 0)
+	conn, _, err := linux.Syscall6(gyreCallSocket, afUnix, sockSeqpacket, 0, 0, 0, 0)
 	if err == 0 {
-		_, _, err = linux.Syscall6(gyreCallConnect, s, uintptr(unsafe.Pointer(&address)), unsafe.Sizeof(address), 0, 0, 0)
+		_, _, err = linux.Syscall6(gyreCallConnect, conn, uintptr(unsafe.Pointer(&address)), unsafe.Sizeof(address),
+			0, 0, 0)
 	}
+
+	// Receive the two paths and open them.
 	var paths [2][64]byte // of the gyreSharedMem and the gyreWire
 	const size = int32(unsafe.Sizeof(paths))
-	if err != 0 || read(int32(s), noescape(unsafe.Pointer(&paths)), size) != size {
+	if err != 0 || read(int32(conn), noescape(unsafe.Pointer(&paths)), size) != size {
 		exit(3) // the simulator is gone
 	}
 	var fds [2]uintptr
 	for i := range paths {
-		at := fdcwd
-		fds[i], _, err = linux.Syscall6(gyreCallOpenat, uintptr(at), uintptr(unsafe.Pointer(&paths[i])), readWrite, 0, 0, 0)
+		cwd := atFDCWD // a negative constant cannot be converted to uintptr
+		fds[i], _, err = linux.Syscall6(gyreCallOpenat, uintptr(cwd), uintptr(unsafe.Pointer(&paths[i])), readWrite, 0, 0, 0)
 		if err != 0 {
 			exit(3)
 		}
 	}
-	gyreEnv.handoff, gyreEnv.wire, gyreEnv.joined = int32(s), int32(fds[1]), true
+	gyreEnv.handoff, gyreEnv.wire, gyreEnv.joined = int32(conn), int32(fds[1]), true
 	return int32(fds[0])
 }
 
@@ -79,8 +85,8 @@ func gyreMapWire(fd int32) *gyreWire {
 // gyreHandOff lets the simulator run and blocks until it resumes this process. It uses raw system calls that Go's
 // scheduler does not see, because no other goroutine may run meanwhile. It exits if the simulator is gone.
 func gyreHandOff() {
-	var turn byte
-	p := noescape(unsafe.Pointer(&turn))
+	var signal byte
+	p := noescape(unsafe.Pointer(&signal))
 	write1(uintptr(gyreHost.handoff), p, 1)
 	n := read(gyreHost.handoff, p, 1)
 	for n == -_EINTR {

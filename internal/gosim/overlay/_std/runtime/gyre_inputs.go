@@ -15,8 +15,9 @@ var gyreInputs struct {
 
 func gyreInitInputs() { gyreInputs.enabled = gyreTakeEnv("GYRE_INPUTS") != "" && gyre.shared != nil }
 
-// gyreNoteInput writes a record to standard error, which InputFilter in package overlay removes from the output. It
-// neither allocates nor passes a scheduling point, so a run is the same with and without the report.
+// gyreNoteInput reports that the test has read a file or an environment variable, so that gyre test knows when a cached
+// result is out of date. It writes a record to standard error, which InputFilter in package overlay removes from the
+// output. It neither allocates nor passes a scheduling point, so a run is the same with and without the report.
 //
 //go:linkname gyreNoteInput
 func gyreNoteInput(kind, name string) {
@@ -25,7 +26,7 @@ func gyreNoteInput(kind, name string) {
 	if !state.enabled {
 		return
 	}
-	if len(prefix)+len(kind)+len(name)+2 > len(state.record) {
+	if len(prefix)+len(kind)+len(name)+2 > len(state.record) { // with the space and the final NUL, it would not fit
 		kind, name = "unknown", ""
 	}
 	printlock()
@@ -33,6 +34,7 @@ func gyreNoteInput(kind, name string) {
 	for _, part := range [...]string{prefix, kind, " ", name, "\x00"} {
 		n += copy(state.record[n:], part)
 	}
+	// Write the record unless its hash is in the cache of those that were written recently.
 	hash := uint64(fnvOffset)
 	for _, b := range state.record[:n] {
 		hash = (hash ^ uint64(b)) * fnvPrime

@@ -90,6 +90,7 @@ func gyreAwaitNativeChildren() {
 // process of several threads has exited: whether its pidfd or its pipes are ready first depends on which thread ends
 // last.
 func gyreSortReady(list gList) (sorted gList) {
+	// This is a selection sort: each pass pushes the oldest remaining goroutine onto the front of the result.
 	for !list.empty() {
 		oldest, rest := list.pop(), gList{}
 		for !list.empty() {
@@ -120,12 +121,13 @@ func gyreMaybeActAsSleep() {
 	if name := argslice[0]; name != "sleep" && name != "/bin/sleep" && name != "/usr/bin/sleep" {
 		return
 	}
-	seconds, nanos, scale, dot := int64(0), int64(0), int64(1_000_000_000), false
+	// Parse the duration: a decimal number of seconds with an optional unit, such as 0.5 or 2m, or "infinity".
+	seconds, nanos, scale, inFraction := int64(0), int64(0), int64(1_000_000_000), false
 	for _, c := range []byte(argslice[1]) {
 		switch {
 		case c == '.':
-			dot = true
-		case c >= '0' && c <= '9' && dot:
+			inFraction = true
+		case c >= '0' && c <= '9' && inFraction:
 			scale /= 10
 			nanos += int64(c-'0') * scale
 		case c >= '0' && c <= '9':

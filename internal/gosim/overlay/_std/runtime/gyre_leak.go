@@ -5,20 +5,20 @@ package runtime
 // nothing runnable can reach what it waits for, or if it has waited very long for a lock.
 func gyreCheckLeaks() bool {
 	const settle = 10_000_000_000 // nanoseconds, for goroutines that only need time to finish
-	waits, runs := gyreAnyLeftBehind(_Gwaiting), gyreAnyLeftBehind(_Grunnable)
+	anyWaiting, anyRunnable := gyreAnyLeftBehind(_Gwaiting), gyreAnyLeftBehind(_Grunnable)
 	if gyreOnlyLockLeaks() {
-		waits = gyreHost.bubble.gyre.blocked[gyreWaitLock] > 0
+		anyWaiting = gyreHost.bubble.gyre.blocked[gyreWaitLock] > 0
 	}
-	if !waits && !runs {
+	if !anyWaiting && !anyRunnable {
 		return false
 	}
-	ended := gyreHost.bubble.now
+	testEnded := gyreHost.bubble.now
 	timeSleep(settle)
 	if !gyreAnyLeftBehind(_Gwaiting) {
 		return false
 	}
 	// A goroutine that last blocked in the second half of the wait is still working, as in a loop on a ticker.
-	isActive := func(gp *g) bool { return gyreLeftBehind(gp, _Gwaiting) && gp.gyreBlockedAt > ended+settle/2 }
+	isActive := func(gp *g) bool { return gyreLeftBehind(gp, _Gwaiting) && gp.gyreBlockedAt > testEnded+settle/2 }
 	if gyre.shared.modes&gyreModeActiveLeaks != 0 && gyreAnyGoroutine(isActive) {
 		gyrePrintLeaks("these goroutines still work", isActive)
 		return true
@@ -26,6 +26,7 @@ func gyreCheckLeaks() bool {
 	if gyreHost.bubble.gyre.blocked[gyreWaitLock] > 0 { // the lock may merely be held for a long time
 		timeSleep(5 * settle)
 	}
+
 	// The collector's leak detection ignores synctest's wait reasons, so show it the ordinary ones for now.
 	gyreSwapWaitReasons(true)
 	goroutineLeakGC()
@@ -68,16 +69,18 @@ func gyreSwapWaitReasons(ordinary bool) {
 		if gp.bubble == nil || gp.bubble != gyreHost.bubble || gp.waiting == nil || gp.waiting.c.get() == nil {
 			return
 		}
+		// Skip a goroutine that also waits for a channel from outside the bubble.
 		for sg := gp.waiting; sg != nil; sg = sg.waitlink {
 			if sg.c.get().bubble == nil {
 				return
 			}
 		}
-		for _, r := range reasons {
-			if ordinary && gp.waitreason == r[0] {
-				gp.waitreason = r[1]
-			} else if !ordinary && gp.waitreason == r[1] {
-				gp.waitreason = r[0]
+		for _, pair := range reasons {
+			synctestReason, ordinaryReason := pair[0], pair[1]
+			if ordinary && gp.waitreason == synctestReason {
+				gp.waitreason = ordinaryReason
+			} else if !ordinary && gp.waitreason == ordinaryReason {
+				gp.waitreason = synctestReason
 			}
 		}
 	})

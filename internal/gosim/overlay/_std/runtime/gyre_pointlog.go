@@ -30,8 +30,9 @@ var gyreDescribedStacks [1 << 12]uint64
 // gyreLastChoice is the last choice that was logged. The scheduler may consult the schedule twice about one operation.
 var gyreLastChoice gyreSwitch
 
-// gyreLogChoicePoint logs that the schedule is consulted about gp's current operation. The value has bit ID%64 set for
-// each goroutine that could run instead.
+// gyreLogChoicePoint logs that the scheduler is about to look up gp's current operation in a replayed schedule, if such
+// points are logged and this one was not logged last. The entry has a mask with bit ID%64 set for each goroutine that
+// could run instead. With more than 64 runnable goroutines, all bits are set.
 func gyreLogChoicePoint(gp *g) {
 	choice := gyreSwitch{goroutine: gp.gyreID, operation: gp.gyreOps}
 	if gyre.shared.pointLog == gyreLogsNoPoints || choice == gyreLastChoice {
@@ -39,10 +40,10 @@ func gyreLogChoicePoint(gp *g) {
 	}
 	gyreLastChoice = choice
 	runnable := ^uint64(0)
-	if d := &gp.bubble.gyre; d.n <= 64 {
+	if queue := &gp.bubble.gyre; queue.n <= 64 {
 		runnable = 0
-		for i := range d.n {
-			runnable |= 1 << (d.at(i).gyreID % 64)
+		for i := range queue.n {
+			runnable |= 1 << (queue.at(i).gyreID % 64)
 		}
 	}
 	gyreLogPoint("choice", gp.gyreID, gp.gyreOps, gp, runnable)
@@ -90,9 +91,11 @@ func gyreCountDraw(gp *g) {
 	}
 }
 
-// gyreLogPoint appends a point to the log, with the stack of gp, which must be stopped or the caller. When the log is
-// full it drops this point and all later ones. A process that replays a schedule by itself keeps no log, and looks for
-// its steps among the points instead.
+// gyreLogPoint logs a point at which a schedule could act, as a line of tab-separated columns: its kind ("start",
+// "choice" or "draw"), the goroutine, the operation, the ID of gp's stack and a value. gp must be stopped or the
+// caller. When the log is full it drops this point and all later ones.
+//
+// A process that replays a schedule by itself keeps no log, and looks for its steps among the points instead.
 func gyreLogPoint(kind string, goroutine, operation uint32, gp *g, value uint64) {
 	if gyreReplayState.active {
 		systemstack(func() { gyreMatchPoint(kind, goroutine, operation, gp, value) })
@@ -102,7 +105,7 @@ func gyreLogPoint(kind string, goroutine, operation uint32, gp *g, value uint64)
 		return
 	}
 	systemstack(func() {
-		gyre.tracing = true
+		gyre.tracing = true // directs gyreWrite to the trace buffer, which holds this log
 		stack := gyreLogStack(gp, kind == "start")
 		gyreWrite(kind)
 		for _, n := range [...]uint64{uint64(goroutine), uint64(operation), stack, value} {
@@ -127,7 +130,9 @@ func gyreLogStack(gp *g, isNew bool) (id uint64) {
 		id = gyreMix(id ^ uint64(u.frame.pc))
 		u.next()
 	}
-	id = id>>24 + 1
+	id = id>>24 + 1 // shorten the hash, and avoid 0
+
+	// Describe the stack, unless it is in the cache of those that the log already has.
 	described := &gyreDescribedStacks[id%uint64(len(gyreDescribedStacks))]
 	if *described == id {
 		return id

@@ -113,25 +113,26 @@ func gyreMaybePreempt(prob uint64) {
 	if gyreTracing() {
 		gyreTraceSelf("does", 0, 0)
 	}
-	d, shared := &gp.bubble.gyre, gyre.shared
+	scheduler, shared := &gp.bubble.gyre, gyre.shared
 	if shared.modes != 0 && gp.gyreCritical == 0 && gyreMaybeDelay(gp) {
 		return
 	}
-	// d.n counts the other runnable goroutines.
-	if d.n == 0 || shared.replay == 0 && d.random.next()>>32 >= prob {
+	// Continue if no other goroutine is runnable, or if the seed decides against a preemption.
+	if scheduler.n == 0 || shared.replay == 0 && scheduler.random.next()>>32 >= prob {
 		return
 	}
 	// gp was resumed because it may hold a spin lock, so let it go on this once.
-	if d.preempted.spared.ptr() == gp {
-		d.preempted.spared = 0
+	if scheduler.preempted.spared.ptr() == gp {
+		scheduler.preempted.spared = 0
 		return
 	}
 	// i is the queue index of the goroutine to run instead, or -1 if gp continues.
-	if i := d.pickNext(gp, -1); i >= 0 && gp.gyreCritical == 0 {
+	if i := scheduler.pickNext(gp, -1); i >= 0 && gp.gyreCritical == 0 {
 		if gyreStandalone() && shared.replay == 0 {
-			d.preempted.push(gp)
+			// Remember gp, in case it holds a spin lock.
+			scheduler.preempted.push(gp)
 		}
-		d.preemptTo = i + 1
+		scheduler.preemptTo = i + 1 // 0 would mean no preemption
 		mcall(gosched_m)
 	}
 }

@@ -29,7 +29,7 @@ func gyreMemoryPoint(gp *g) {
 	if gyre.shared == nil {
 		return
 	}
-	gyrePickMemoryPoint(gp)
+	gyrePickMemoryPoint(gp) // the next one
 	if !gyreCanPreempt(gp) || gp.gyreCritical > 0 {
 		return
 	}
@@ -38,15 +38,15 @@ func gyreMemoryPoint(gp *g) {
 		gyreBackOff(gyreYieldAccesses)
 		return
 	}
-	d, savedOp := &gp.bubble.gyre, gp.gyreOps
-	if d.n == 0 {
+	scheduler, savedOp := &gp.bubble.gyre, gp.gyreOps
+	if scheduler.n == 0 { // no other goroutine is runnable
 		gyreLogStop(gp)
 		return
 	}
 	// Schedules identify this point by the count of plain accesses, so that replaces the operation count for now.
 	gp.gyreOps = gyrePlainBit | gp.gyreAccesses
-	if i := d.pickNext(gp, -1); i >= 0 {
-		d.preemptTo = i + 1
+	if i := scheduler.pickNext(gp, -1); i >= 0 {
+		scheduler.preemptTo = i + 1 // the target's index in the run queue, counted from 1
 		mcall(gosched_m)
 	}
 	gp.gyreOps = savedOp
@@ -58,23 +58,24 @@ func gyreMemoryPoint(gp *g) {
 //
 // A plain access is a read or write of memory without synchronisation. Each goroutine counts its own.
 func gyrePickMemoryPoint(gp *g) {
-	shared, n := gyre.shared, gp.gyreAccesses
-	stop := uint32(0)
-	if shared.pointLog == gyreLogsAllPoints {
-		stop = n + 1
+	shared, count := gyre.shared, gp.gyreAccesses
+	next := uint32(0)                         // none
+	if shared.pointLog == gyreLogsAllPoints { // each access is to be logged
+		next = count + 1
 	} else if shared.replay != 0 {
-		stop = gyreListedMemoryPoint(shared, gp)
+		next = gyreListedMemoryPoint(shared, gp)
 	} else if shared.modes&gyreModeMemory != 0 {
-		hash := gyreMix(shared.seed ^ uint64(gp.gyreID)<<32 ^ uint64(n))
-		longest := [...]uint64{3, 6, 12}[shared.seed/4%3] // up to 8, 64 or 4096 accesses
-		span := uint32(1) << (hash >> 32 % longest)
-		stop = n + span + uint32(hash>>48)%span
+		hash := gyreMix(shared.seed ^ uint64(gp.gyreID)<<32 ^ uint64(count))
+		magnitudes := [...]uint64{3, 6, 12}[shared.seed/4%3] // up to 8, 64 or 4096 accesses
+		// Some bits of the hash choose a power of two, and others a distance between that and the next.
+		lowest := uint32(1) << (hash >> 32 % magnitudes)
+		next = count + lowest + uint32(hash>>48)%lowest
 	}
-	nextYield := (n/gyreYieldAccesses + 1) * gyreYieldAccesses
-	if stop == 0 || stop > nextYield {
-		stop = nextYield
+	nextYield := (count/gyreYieldAccesses + 1) * gyreYieldAccesses
+	if next == 0 || next > nextYield {
+		next = nextYield
 	}
-	gp.gyreNextPoint = stop
+	gp.gyreNextPoint = next
 }
 
 // gyreListedMemoryPoint returns the number of gp's next plain access at which the replayed schedule lists a

@@ -102,11 +102,11 @@ func gyreSimulated() bool {
 // without a simulator.
 func gyreOpenProgramBubble() {
 	// The wire is the memory shared with the simulator. A standalone program gets a private one.
-	var w *gyreWire
+	var wire *gyreWire
 	if fd := gyreEnv.wire; fd >= 0 {
-		w = gyreMapWire(fd)
+		wire = gyreMapWire(fd)
 	} else if gyreStandalone() {
-		w = gyrePrivateWire()
+		wire = gyrePrivateWire()
 	} else {
 		return
 	}
@@ -114,8 +114,9 @@ func gyreOpenProgramBubble() {
 	b := &synctestBubble{id: bubbleGen.Add(1), total: 2, running: 2, main: getg()}
 	lockInit(&b.mu, lockRankSynctest)
 	lockInit(&b.timers.mu, lockRankTimers)
-	b.now = w.now
+	b.now = wire.now
 	go gyreRoot(b)
+	// Wait until the new goroutine has registered itself as the root.
 	for b.root == nil {
 		Gosched()
 	}
@@ -125,7 +126,7 @@ func gyreOpenProgramBubble() {
 		gyre.lastID++
 		getg().gyreID = gyre.lastID
 	}
-	gyreHost.wire, gyreHost.bubble = w, b
+	gyreHost.wire, gyreHost.bubble = wire, b
 	gyreResetMetrics()
 	gyreMaybeActAsSleep()
 }
@@ -193,6 +194,8 @@ func gyreRoot(b *synctestBubble) {
 		if gyreIdleHook != nil {
 			gyreIdleHook()
 		}
+		// A standalone program has no simulator. Any other needs it only if no timer is due yet and gyreRunAhead cannot
+		// advance the clock by itself. due is 0 if there is no timer.
 		if gyreStandalone() {
 			gyreAdvanceTime(b)
 		} else if due := b.timers.wakeTime(); (due == 0 || due > b.now) && !gyreRunAhead(due) {
@@ -211,7 +214,7 @@ func gyreRoot(b *synctestBubble) {
 // gyreSyncWithSimulator tells the simulator when the next timer is due and blocks until it is resumed. It then
 // adopts the new virtual time and delivers the signal and messages that have arrived.
 func gyreSyncWithSimulator(b *synctestBubble, due int64) {
-	w := gyreHost.wire
+	w := gyreHost.wire // the memory shared with the simulator
 	w.due = gyreWakeTime(due)
 	// Without a system call the program cannot have printed anything, so the simulator need not look for output.
 	if !gyreMadeSyscall && gyreSeesAllSyscalls() {
@@ -219,7 +222,8 @@ func gyreSyncWithSimulator(b *synctestBubble, due int64) {
 	}
 	gyreHandOff()
 	// The simulator has consumed the outgoing messages. The program's clock stays ahead of the simulator's by lead.
-	w.outLen, b.now, gyreHost.soonRead, gyreMadeSyscall = 0, max(b.now, w.now+gyreHost.lead), 0, false
+	w.outLen, gyreHost.soonRead, gyreMadeSyscall = 0, 0, false
+	b.now = max(b.now, w.now+gyreHost.lead)
 	if w.signal != 0 {
 		gyreDeliverSignal(uint32(w.signal))
 	}
@@ -239,31 +243,36 @@ func gyreSyncWithSimulator(b *synctestBubble, due int64) {
 func gyreRunAhead(due int64) bool {
 	const ranAhead = 19     // overlay.RanAhead
 	const maxSent = 1 << 11 // bytes sent; if the program ran ahead for longer, it would seem stuck
-	w, b := gyreHost.wire, gyreHost.bubble
+	wire, b := gyreHost.wire, gyreHost.bubble
 	// The program has sent something since the last jump. lead is how far its clock is ahead of the simulator's.
-	if w.outLen > gyreHost.sentBefore {
-		w.horizon = min(w.horizon, b.now-gyreHost.lead+w.minRoundTrip)
+	if wire.outLen > gyreHost.sentBefore {
+		wire.horizon = min(wire.horizon, b.now-gyreHost.lead+wire.minRoundTrip)
 	}
+
+	// Find the time to jump to: that of the timer or of the next announced message, whichever is first, or 0 for none.
 	due = gyreWakeTime(due)
-	at := (due + 999) / 1000 * 1000 // the simulator counts microseconds
+	target := (due + 999) / 1000 * 1000 // rounded up, because the simulator counts microseconds
 	var message []byte
-	if gyreHost.soonRead < w.soonLen {
-		next := w.soon[gyreHost.soonRead:w.soonLen]
+	if gyreHost.soonRead < wire.soonLen {
+		// The header of a record has the length of the message at offset 4, and its arrival time at offset 8.
+		next := wire.soon[gyreHost.soonRead:wire.soonLen]
 		switch arrives := int64(byteorder.LEUint64(next[8:])); {
-		case due == 0 || arrives < at:
-			at, message = arrives, next[gyreHeaderSize:][:byteorder.LEUint32(next[4:])]
-		case arrives == at: // the simulator decides which is first
-			at = 0
+		case due == 0 || arrives < target:
+			target, message = arrives, next[gyreHeaderSize:][:byteorder.LEUint32(next[4:])]
+		case arrives == target: // the simulator decides which is first
+			target = 0
 		}
 	}
-	if at == 0 || at >= w.horizon || w.outLen > maxSent {
+	if target == 0 || target >= wire.horizon || wire.outLen > maxSent {
 		gyreHost.sentBefore = 0
 		return false
 	}
-	var schedule [8]byte
-	byteorder.LEPutUint64(schedule[:], gyre.shared.hash)
-	gyreSend(ranAhead, uint64(due), schedule[:])
-	gyreHost.sentBefore, b.now = w.outLen, max(b.now, at+gyreHost.lead)
+
+	// Tell the simulator of the jump, make it, and deliver the message.
+	var scheduleHash [8]byte
+	byteorder.LEPutUint64(scheduleHash[:], gyre.shared.hash)
+	gyreSend(ranAhead, uint64(due), scheduleHash[:])
+	gyreHost.sentBefore, b.now = wire.outLen, max(b.now, target+gyreHost.lead)
 	if message != nil {
 		gyreHost.soonRead += gyreHeaderSize + uint64(len(message))
 		gyreReceive(message)
@@ -313,9 +322,10 @@ func gyreSend(kind uint32, conn uint64, body []byte) {
 		}
 		return
 	}
-	w := gyreHost.wire
-	// A horizon of 0 keeps the program from advancing its clock without asking the simulator.
-	if kind == hangUp { // the messages in soon may no longer arrive
+	w := gyreHost.wire // the memory shared with the simulator
+	// After a hang-up, messages that the simulator has announced in advance may not arrive. A horizon of 0 keeps the
+	// program from advancing its clock to them without asking.
+	if kind == hangUp {
 		w.horizon = 0
 	}
 	copy(gyreReserveRecord(kind, conn, uint64(len(body))), body)

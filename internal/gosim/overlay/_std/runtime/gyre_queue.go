@@ -23,16 +23,17 @@ func (q *gyreQueue) at(i int) *g { return q.memory.g[q.first+i].ptr() }
 // push appends gp. At the end of the array it moves the elements to the front, into an array of twice the size if
 // this one is at least half full. Old arrays are never freed.
 func (q *gyreQueue) push(gp *g) {
+	const ptrSize = 8
 	if q.first+q.n == q.cap {
-		to := q.memory
+		array := q.memory
 		if q.n >= q.cap/2 { // moving them would soon be necessary again
 			q.cap = max(1024, 2*q.cap)
-			to = (*gyreGoroutines)(unsafe.Pointer(persistentalloc(uintptr(q.cap)*8, 8, &memstats.other_sys)))
+			array = (*gyreGoroutines)(unsafe.Pointer(persistentalloc(uintptr(q.cap)*ptrSize, ptrSize, &memstats.other_sys)))
 		}
 		if q.n > 0 {
-			copy(to.g[:q.n], q.memory.g[q.first:q.first+q.n])
+			copy(array.g[:q.n], q.memory.g[q.first:q.first+q.n])
 		}
-		q.memory, q.first = to, 0
+		q.memory, q.first = array, 0
 	}
 	q.memory.g[q.first+q.n].set(gp)
 	q.n++

@@ -29,12 +29,12 @@ func gyreFindSwitch(shared *gyreSharedMem, goroutine, operation uint32) *gyreSwi
 	return nil
 }
 
-// gyreRecordSwitch records that next runs after gp, where the default schedule would have run instead. A replay
-// also describes both goroutines for the failure report.
-func gyreRecordSwitch(gp, next, instead *g) {
+// gyreRecordSwitch records a deviation from the default schedule: next runs after gp, where byDefault would have. A
+// replay that is no part of a search also describes gp and next for the failure report.
+func gyreRecordSwitch(gp, next, byDefault *g) {
 	shared := gyre.shared
 	if shared.recordLen < gyreListMax {
-		shared.record[shared.recordLen] = gyreSwitch{gp.gyreID, gp.gyreOps, next.gyreID, instead.gyreID}
+		shared.record[shared.recordLen] = gyreSwitch{gp.gyreID, gp.gyreOps, next.gyreID, byDefault.gyreID}
 	}
 	shared.recordLen++
 	if shared.replay != 0 && shared.driverFD == 0 {

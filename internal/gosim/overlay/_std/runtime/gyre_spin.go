@@ -27,16 +27,16 @@ func (s *gyrePreempted) push(gp *g) {
 // that the yielding one wants, and spares it its next preemption. It does so for half of all voluntary yields and
 // otherwise returns -1.
 func (d *gyreSched) likelyLockHolder() int {
-	const near = 64 // it is near the end of the queue unless it has run since
-	// s is a stack of the s.n goroutines that were preempted last.
-	s := &d.preempted
-	if !s.voluntary || s.n == 0 || d.random.below(2) == 0 {
+	const searchDepth = 64 // it is near the end of the queue unless it has run since
+	// preempted.g is a stack of the preempted.n goroutines that were preempted last. The run queue has d.n entries.
+	preempted := &d.preempted
+	if !preempted.voluntary || preempted.n == 0 || d.random.below(2) == 0 {
 		return -1
 	}
-	s.n--
-	for i := d.n - 1; i >= max(0, d.n-near); i-- {
-		if d.at(i) == s.g[s.n].ptr() {
-			s.spared = s.g[s.n]
+	preempted.n--
+	for i := d.n - 1; i >= max(0, d.n-searchDepth); i-- {
+		if d.at(i) == preempted.g[preempted.n].ptr() {
+			preempted.spared = preempted.g[preempted.n]
 			return i
 		}
 	}
@@ -46,23 +46,31 @@ func (d *gyreSched) likelyLockHolder() int {
 // gyreSpinCount counts the calls of gyreCountSpin since the run token last moved.
 var gyreSpinCount struct{ turn, calls uint64 }
 
-// gyreCountSpin is called at operations that are no scheduling points in this run, but that a test may repeat
-// until another goroutine acts, such as ctx.Err. After 65,536 calls without a context switch the goroutine backs
-// off, so that the loop can end.
+// gyreCountSpin keeps a busy-wait loop from running forever. Only one simulated goroutine runs at a time, so a loop
+// such as "for ctx.Err() == nil {}" would never let the goroutine run that ends it. Operations that such a loop may
+// repeat call this function if they cannot preempt in this run. After spinLimit calls without a context switch, the
+// caller lets the other goroutines run.
 //
 //go:linkname gyreCountSpin
 func gyreCountSpin() {
-	const spinLimit, nap = 1 << 16, 1_000_000
-	gp, s := getg(), &gyreSpinCount
-	if !gyreCanPreempt(gp) || gp.gyreCritical > 0 || gyreWholeProgram() && !gyreStandalone() {
+	const (
+		spinLimit = 1 << 16
+		backOff   = 1_000_000 // nanoseconds of virtual time
+	)
+	gp, counter := getg(), &gyreSpinCount
+	if !gyreCanPreempt(gp) || gp.gyreCritical > 0 { // gp must not be descheduled here
 		return
 	}
-	// progress changes at every context switch, which restarts the count.
-	if s.turn != gyre.shared.progress {
-		s.turn, s.calls = gyre.shared.progress, 0
+	if onSimulatedHost := gyreWholeProgram() && !gyreStandalone(); onSimulatedHost { // only tests back off here
+		return
 	}
-	s.calls++
-	if s.calls == spinLimit {
-		gyreBackOff(nap)
+	// shared.progress grows at every context switch, and counter.turn is its value when the count began. If they differ,
+	// there has been a switch since, so the count starts again.
+	if counter.turn != gyre.shared.progress {
+		counter.turn, counter.calls = gyre.shared.progress, 0
+	}
+	counter.calls++
+	if counter.calls == spinLimit {
+		gyreBackOff(backOff)
 	}
 }

@@ -41,7 +41,7 @@ func gyreAdvanceTime(b *synctestBubble) {
 	case due > 0:
 		// A timer is already due, and the caller fires it.
 	case b.gyre.blocked[gyreWaitIO] > 0:
-		notetsleepg(&gyreExternal.rest, pause)
+		notetsleepg(&gyreExternal.rest, pause) // sleeps in real time: nobody signals this note
 	default:
 		fatal("all goroutines are asleep - deadlock!")
 	}
@@ -75,8 +75,8 @@ func gyreAwaitChildren(b *synctestBubble, timeout int64) bool {
 			}
 			return true
 		}
-		notetsleepg(&gyreExternal.rest, pause)
-		gyre.shared.progress++
+		notetsleepg(&gyreExternal.rest, pause) // sleeps in real time: nobody signals this note
+		gyre.shared.progress++                 // the process must not seem stuck
 	}
 	return false
 }
@@ -89,14 +89,14 @@ func gyreGOMAXPROCS(n int) int {
 	if !gyreStandalone() {
 		return 1
 	}
-	before := gyre.processors
-	if before == 0 {
-		before = gyreCPUs
+	previous := gyre.processors
+	if previous == 0 {
+		previous = gyreCPUs
 	}
 	if n > 0 {
 		gyre.processors = n
 	}
-	return before
+	return previous
 }
 
 // gyreCPUs is the number of CPUs that a standalone program sees.

@@ -26,9 +26,9 @@ func gyreTraceSelf(what string, object uint64, detail int64) {
 	}
 }
 
-// gyreTraceStep appends a line to the trace, if that is enabled. It unwinds gp's stack, so gp must be stopped or
-// the caller on the system stack; gp is nil for a timer. The detail column shows the wait reason why, if there is
-// one.
+// gyreTraceStep appends a line to the trace, if that is enabled. Its tab-separated columns are the event, gp's IDs in
+// the schedule and in stack traces, the object concerned, the wait reason why or else the detail, and gp's positions in
+// user code. It unwinds gp's stack, so gp must be stopped or the caller on the system stack; gp is nil for a timer.
 func gyreTraceStep(event string, gp *g, object uint64, detail int64, why string) {
 	if !gyreTracing() {
 		return
@@ -37,13 +37,13 @@ func gyreTraceStep(event string, gp *g, object uint64, detail int64, why string)
 	gyre.tracing = true
 	gyreWrite(event)
 	gyreWrite("\t")
-	n := 0
+	depth := 0
 	if gp != nil {
 		gyreWriteUint(uint64(gp.gyreID))
 		gyreWrite("\t")
 		gyreWriteUint(gp.goid)
 		if readgstatus(gp)&^_Gscan != _Gdead {
-			n = gyreUserFrames(gp, gyreTraceFrames)
+			depth = gyreUserFrames(gp, gyreTraceFrames)
 		}
 	} else {
 		gyreWrite("0\t0")
@@ -57,7 +57,7 @@ func gyreTraceStep(event string, gp *g, object uint64, detail int64, why string)
 		gyreWriteUint(uint64(max(detail, 0)))
 	}
 	gyreWrite("\t")
-	for i := range n {
+	for i := range depth {
 		// The separator is empty before the first frame.
 		gyreWrite(gyreFrameSep[:min(i, 1)])
 		gyreWritePos(gyre.frames[i])
@@ -110,19 +110,20 @@ func gyreTraceTimerFire(t *timer, b *synctestBubble) {
 func gyreBeginTest() {
 	const granule = 100_000_000 // nanoseconds: more than the seed can delay what comes before
 	shared, gp := gyre.shared, getg()
-	// A legacy replay lacks gyreModeClock.
+	// Only a legacy replay lacks gyreModeClock.
 	if shared == nil || shared.modes&gyreModeClock == 0 {
 		return
 	}
-	first := gyreStream(gyreMix(shared.seed))
-	gp.gyreRandom, shared.hash = gyreStream(first.next()), 0
+	seeds := gyreStream(gyreMix(shared.seed))
+	gp.gyreRandom, shared.hash = gyreStream(seeds.next()), 0
 	gyreResetCounters(gp)
 	if b := gyreHost.bubble; b != nil {
-		passed := b.now + gyreHost.wire.skew - gyreRunStart()
-		b.now += (passed+granule-1)/granule*granule - passed
-		d := &b.gyre
-		d.random, d.delays, d.preempted, d.totalLag, d.testStart = gyreStream(first.next()), 0, gyrePreempted{}, 0, b.now
-		d.idleCount = 0
+		elapsed := b.now + gyreHost.wire.skew - gyreRunStart()
+		b.now += (elapsed+granule-1)/granule*granule - elapsed
+		scheduler := &b.gyre
+		scheduler.random, scheduler.testStart = gyreStream(seeds.next()), b.now
+		scheduler.delays, scheduler.totalLag, scheduler.idleCount = 0, 0, 0
+		scheduler.preempted = gyrePreempted{}
 	}
 }
 

@@ -26,10 +26,12 @@ func gyreAwaitByte(fd int32) bool {
 //
 //go:linkname gyreDeliverSignal
 func gyreDeliverSignal(s uint32) {
-	bit := uint32(1) << (s & 31)
+	bit := uint32(1) << (s & 31) // the runtime's sets of signals are arrays of 32-bit words
 	switch {
 	case sig.ignored[s/32]&bit != 0:
+		// The program has called signal.Ignore.
 	case sig.wanted[s/32]&bit != 0:
+		// Mark the signal as pending, and wake the goroutine of package os/signal if it is waiting.
 		sig.mask[s/32] |= bit
 		if gp := gyreHost.signals.ptr(); gp != nil {
 			gyreHost.signals = 0

@@ -41,9 +41,10 @@ func gyreGetppid() int {
 // simulated process or group through the simulator, and one for an unsimulated child by the kernel. On a simulated
 // host no other process exists.
 func gyreKill(pid int, signal Signal) error {
+	// SIGKILL cannot be handled, so the process really kills itself.
 	if pid == gyreGetpid() && signal == SIGKILL {
-		real, _, _ := RawSyscall(SYS_GETPID, 0, 0, 0)
-		RawSyscall(SYS_KILL, real, uintptr(signal), 0)
+		realPid, _, _ := RawSyscall(SYS_GETPID, 0, 0, 0)
+		RawSyscall(SYS_KILL, realPid, uintptr(signal), 0)
 	}
 	// 0 and -self address this process's group, so the other members get the signal too. Signal 0 only tests that the
 	// target exists.
@@ -56,12 +57,12 @@ func gyreKill(pid int, signal Signal) error {
 		}
 		return nil
 	}
-	switch real := gyreRealPid(pid); {
+	switch realPid := gyreRealPid(pid); {
 	case gyreSignalSibling(pid, signal):
 		return nil
-	case real != pid:
+	case realPid != pid:
 		// The target is an unsimulated child, which the kernel knows by its real PID.
-		pid = real
+		pid = realPid
 	case !gyreStandalone():
 		return ESRCH
 	}
@@ -119,6 +120,8 @@ func gyreAfterSyscall(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
 	if err != 0 && (err != EIO || trap != SYS_FSYNC && trap != SYS_FDATASYNC) {
 		return
 	}
+
+	// Journal changes to the disk, so that the simulator can undo them at a power loss.
 	if gyreJournaling() {
 		// The descriptor is mmap's fifth argument.
 		if trap == SYS_MMAP {
@@ -126,6 +129,8 @@ func gyreAfterSyscall(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
 		}
 		gyreJournalSyscall(trap, a1, a2, a3, a4, r1)
 	}
+
+	// The call may have unblocked another process of this host. Native ones are those that are not simulated.
 	switch trap {
 	case SYS_READ, SYS_WRITE, SYS_CLOSE, SYS_READV, SYS_WRITEV:
 		gyreNotePipeIO()
@@ -133,9 +138,12 @@ func gyreAfterSyscall(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
 	if gyreHasNativeChildren() && gyreMayWakeOthers(trap, a1) {
 		gyreAwaitNativeChildren()
 	}
+
 	switch trap {
-	case SYS_MKDIRAT, SYS_RENAMEAT: // programs name files by the time, and expect that the next has another name
-		if trap == SYS_RENAMEAT || gyreStandalone() { // a server must create its directories before its first client arrives
+	case SYS_MKDIRAT, SYS_RENAMEAT:
+		// Programs name files by the time and expect the next to get another name, so these calls take a millisecond.
+		// But on a simulated host mkdir does not: a server must create its directories before its first client arrives.
+		if trap == SYS_RENAMEAT || gyreStandalone() {
 			gyreChargeTime(1_000_000)
 		}
 	case SYS_FSYNC, SYS_FDATASYNC:
@@ -171,26 +179,28 @@ func gyreMappedInode(address uint64) uint64 {
 		return 0
 	}
 	defer Close(fd)
-	const from, to, inode = 0, 1, 5
-	var fields [inode + 1]uint64
-	field := from
-	for part := make([]byte, 1<<16); ; {
-		n, _ := Read(fd, part)
+	// The lines are parsed a byte at a time. The addresses are hexadecimal, and the inode is decimal. The fields between
+	// them are parsed too, but not used.
+	const startField, endField, inodeField = 0, 1, 5
+	var fields [inodeField + 1]uint64
+	field := startField
+	for buffer := make([]byte, 1<<16); ; {
+		n, _ := Read(fd, buffer)
 		if n <= 0 {
 			return 0
 		}
-		for _, c := range part[:n] {
+		for _, c := range buffer[:n] {
 			base := uint64(16)
-			if field == inode {
+			if field == inodeField {
 				base = 10
 			}
 			switch {
 			case c == '\n':
-				field, fields = from, [inode + 1]uint64{}
-			case field > inode:
-			case c == ' ' || c == '-' && field == from:
-				if field == inode && fields[from] <= address && address < fields[to] {
-					return fields[inode]
+				field, fields = startField, [inodeField + 1]uint64{}
+			case field > inodeField: // skip the path
+			case c == ' ' || c == '-' && field == startField: // the field ends
+				if field == inodeField && fields[startField] <= address && address < fields[endField] {
+					return fields[inodeField]
 				}
 				field++
 			case '0' <= c && c <= '9':

@@ -78,12 +78,15 @@ func gyreChildAttr(attr *ProcAttr) *ProcAttr {
 	child := *attr
 	child.Env = nil
 	// Drop all GYRE_ variables. Those that the child needs are added below.
+	const prefixLen = len("GYRE_") // and of "PATH="
 	for _, e := range attr.Env {
-		if len(e) < 5 || e[:5] != "GYRE_" && e[:5] != "PATH=" {
+		isGyre := len(e) >= prefixLen && e[:prefixLen] == "GYRE_"
+		isPath := len(e) >= prefixLen && e[:prefixLen] == "PATH="
+		if !isGyre && !isPath {
 			child.Env = append(child.Env, e)
 		}
-		if len(e) >= 5 && e[:5] == "PATH=" {
-			child.Env = append(child.Env, "PATH="+gyreJoinPath()+".tools:"+e[5:])
+		if isPath {
+			child.Env = append(child.Env, "PATH="+gyreJoinPath()+".tools:"+e[prefixLen:])
 		}
 	}
 	for _, name := range []string{"GYRE_HOST", "GYRE_HOSTS"} {
@@ -102,7 +105,7 @@ func gyrePrepareExec(program string, env []string) ([]string, error) {
 	if gyreStandalone() {
 		return nil, gyreRefuseChild(program)
 	}
-	const executable = 1
+	const executable = 1 // X_OK
 	fd, err := Open(program, O_RDONLY|O_CLOEXEC, 0)
 	if err != nil {
 		return nil, err
@@ -164,16 +167,16 @@ func gyreRealPid(pid int) int {
 //
 //go:linkname gyreSignalSibling
 func gyreSignalSibling(pid int, signal Signal) bool {
-	const signals, group = 26, 1 << 32 // overlay.SendSignal, overlay.GroupBit
-	to := max(pid, -pid)
-	if real := gyrePids[to]; real != 0 {
-		to = real
+	const sendSignal, groupBit = 26, 1 << 32 // overlay.SendSignal, overlay.GroupBit
+	target := max(pid, -pid)
+	if realPid := gyrePids[target]; realPid != 0 { // it is a child of this process
+		target = realPid
 	}
 	if pid < 0 {
-		to |= group
+		target |= groupBit
 	}
-	found := gyreHasSiblings() && gyreQuery(signals, uint64(to), gyreAppendUint64(nil, uint64(signal))) != 0
-	gyreAwaitNativeChildren() // a group may have native members
+	found := gyreHasSiblings() && gyreQuery(sendSignal, uint64(target), gyreAppendUint64(nil, uint64(signal))) != 0
+	gyreAwaitNativeChildren() // a group may have members that are not simulated
 	return found
 }
 
@@ -193,22 +196,22 @@ func gyreSleep(ns int64)
 // polls in virtual time until the child has exited, without reaping it, because blocking in the kernel would stop
 // the simulation.
 func gyreAwaitExit(pid, options int) int {
-	// These are P_PID, WEXITED and WNOWAIT; kind 0 is P_ALL.
-	const process, exited, keep = 1, 4, 0x01000000
-	kind, real := process, gyreRealPid(pid)
-	if pid == -1 { // any child
-		kind = 0
+	// These are P_ALL, P_PID, WEXITED and WNOWAIT of waitid(2).
+	const anyChild, oneChild, exited, noReap = 0, 1, 4, 0x01000000
+	idType, realPid := oneChild, gyreRealPid(pid)
+	if pid == -1 {
+		idType = anyChild
 	}
 	// Poll only for children on a simulated host, whose virtual PIDs differ from their real ones.
-	for (real != pid || pid == -1 && gyreWholeProgram() && !gyreStandalone()) && options&WNOHANG == 0 {
+	for (realPid != pid || pid == -1 && gyreWholeProgram() && !gyreStandalone()) && options&WNOHANG == 0 {
 		var info [16]uint64
-		_, _, err := RawSyscall6(SYS_WAITID, uintptr(kind), uintptr(real), uintptr(unsafe.Pointer(&info)),
-			exited|keep|WNOHANG, 0, 0)
+		_, _, err := RawSyscall6(SYS_WAITID, uintptr(idType), uintptr(realPid), uintptr(unsafe.Pointer(&info)),
+			exited|noReap|WNOHANG, 0, 0)
 		// The kernel fills in info only once a child has exited.
 		if err != 0 || info[0] != 0 {
 			break
 		}
 		gyreSleep(1_000_000)
 	}
-	return real
+	return realPid
 }

@@ -71,8 +71,9 @@ func gyreStatAt(dirfd uintptr, name *byte, flags uintptr) bool {
 	return err == 0
 }
 
-// gyreIsDiskFile reports whether fd is a regular file on the simulated disk, and leaves its status in gyreStatBuf.
-// A file of the machine is one as soon as the host has changed it.
+// gyreIsDiskFile reports whether fd is a regular file on the simulated disk, and leaves its status in gyreStatBuf. That
+// disk is the device gyreDevice. A simulated host also sees the real machine's files through an overlay mount. Such a
+// file is on the simulated disk once the host has changed it, because the overlay has then copied it there.
 //
 //go:nosplit
 //go:norace
@@ -87,6 +88,7 @@ func gyreIsDiskFile(fd uintptr) bool {
 	if gyreStatBuf.Dev == gyreDevice || !gyreOnHost {
 		return gyreStatBuf.Dev == gyreDevice
 	}
+	// Look for the host's own copy, whose path gyreLocate leaves in gyreOwn.
 	return gyreLocate(fd) && gyreStatAt(gyreCwd, &gyreOwn.path[0], 0)
 }
 
@@ -103,6 +105,8 @@ func gyreOffset(fd uintptr) int64 {
 // gyreInjectError runs before a system call and returns the error with which that must fail, or 0. The error comes
 // from an injected disk fault, or is EPERM if the call would use the real network. Before a file is closed or
 // examined, it also applies pending virtual timestamps.
+//
+// trap is the number of the call, and a1 to a5 are its arguments.
 //
 //go:nosplit
 //go:norace
@@ -135,7 +139,7 @@ func gyreInjectError(trap, a1, a2, a3, a4, a5 uintptr) Errno {
 		}
 	case SYS_WRITE, SYS_PWRITE64, SYS_WRITEV, SYS_PWRITEV, SYS_FTRUNCATE, SYS_FALLOCATE:
 		switch {
-		case !gyreIsDiskFile(a1):
+		case !gyreIsDiskFile(a1): // faults affect only the simulated disk
 		case faults&gyreReadOnly != 0:
 			return EROFS
 		case faults&gyreNoWrites != 0:
@@ -183,8 +187,8 @@ func gyreWouldGrow(trap, fd, a2, a3, a4 uintptr) bool {
 	case SYS_PWRITE64, SYS_PWRITEV:
 		return int64(a4+a3) > size
 	}
-	const flags = F_GETFL
-	if f, _, _ := RawSyscall6(SYS_FCNTL, fd, flags, 0, 0, 0, 0); f&O_APPEND != 0 {
+	// The call writes at the file's offset or, with O_APPEND, at its end.
+	if flags, _, _ := RawSyscall6(SYS_FCNTL, fd, F_GETFL, 0, 0, 0, 0); flags&O_APPEND != 0 {
 		return a3 > 0
 	}
 	return gyreOffset(fd)+int64(a3) > size
@@ -192,13 +196,13 @@ func gyreWouldGrow(trap, fd, a2, a3, a4 uintptr) bool {
 
 // gyreSparseFallocate replaces a large fallocate(2) that extends a file with ftruncate(2), and reports whether it
 // did. The simulated disk is in memory, and databases reserve far more than a run writes.
-func gyreSparseFallocate(fd, mode uintptr, at, size int64) bool {
-	const much = 1 << 20
-	if !gyreWholeProgram() || gyreStandalone() || gyreLegacyHost() || mode != 0 || at < 0 || size < much ||
-		!gyreIsDiskFile(fd) || at+size <= gyreStatBuf.Size {
+func gyreSparseFallocate(fd, mode uintptr, offset, size int64) bool {
+	const minSize = 1 << 20
+	if !gyreWholeProgram() || gyreStandalone() || gyreLegacyHost() || mode != 0 || offset < 0 || size < minSize ||
+		!gyreIsDiskFile(fd) || offset+size <= gyreStatBuf.Size {
 		return false
 	}
-	_, _, err := RawSyscall6(SYS_FTRUNCATE, fd, uintptr(at+size), 0, 0, 0, 0)
+	_, _, err := RawSyscall6(SYS_FTRUNCATE, fd, uintptr(offset+size), 0, 0, 0, 0)
 	return err == 0
 }
 
@@ -242,20 +246,24 @@ func gyreAfterSuccess(trap, a1, a2, a3, a4, r1 uintptr) {
 	case gyreFstatat:
 		gyreHideRealTimes(a3)
 	}
+
+	// A read has put r1 bytes at a2. Replace those of /dev/random, and corrupt those of a disk with bit rot.
 	if trap == SYS_READ || trap == SYS_PREAD64 {
 		if r1 > 0 && gyreSimulated() && gyreIsRandom(a1) {
 			gyreFillRandom(a2, r1)
 		}
 		if gyreDiskFaults()&gyreBitRot != 0 && r1 > 0 && gyreIsDiskFile(a1) {
 			// pread has the offset as an argument; read has already moved the file's offset past the data.
-			at := int64(a4)
+			offset := int64(a4)
 			if trap == SYS_READ {
-				at = gyreOffset(a1) - int64(r1)
+				offset = gyreOffset(a1) - int64(r1)
 			}
-			gyreFlipBits(at, a2, r1)
+			gyreFlipBits(offset, a2, r1)
 		}
 		return
 	}
+
+	// A file that was written or created needs a virtual timestamp.
 	switch trap {
 	case SYS_WRITE, SYS_PWRITE64, SYS_WRITEV, SYS_PWRITEV, SYS_FTRUNCATE, SYS_FALLOCATE:
 		gyreMarkModified(a1, true)
@@ -264,17 +272,18 @@ func gyreAfterSuccess(trap, a1, a2, a3, a4, r1 uintptr) {
 			gyreMarkModified(r1, false)
 		}
 	}
+
 	if !gyreJournaling() {
 		return
 	}
 	switch trap {
 	case SYS_WRITE, SYS_PWRITE64:
 		if r1 > 0 && gyreIsDiskFile(a1) {
-			at := int64(a4)
+			offset := int64(a4)
 			if trap == SYS_WRITE {
-				at = gyreOffset(a1) - int64(r1)
+				offset = gyreOffset(a1) - int64(r1)
 			}
-			gyreJournalWrite(gyreStatBuf.Ino, at, a2, r1)
+			gyreJournalWrite(gyreStatBuf.Ino, offset, a2, r1)
 		}
 	case SYS_OPENAT:
 		if a3&(O_CREAT|O_TRUNC) != 0 {

@@ -39,16 +39,16 @@ func gyreSyscallPoint(trap uintptr, a1, a2, a3, a4, a5, a6 *uintptr) {
 // An exhaustive search runs a test under all its interleavings. It treats the whole file system as one shared object,
 // gyreFiles. a1 is the call's first argument.
 func gyreAccessFiles(trap, a1 uintptr) {
-	const stderr, reads, writes, files = 2, 0, 1, 2
+	const opRead, opWrite, classFiles = 0, 1, 2 // as in package runtime
 	switch trap {
 	case SYS_PREAD64, SYS_FSTAT, gyreFstatat:
-		gyreAccess(unsafe.Pointer(&gyreFiles), reads, files)
+		gyreAccess(unsafe.Pointer(&gyreFiles), opRead, classFiles)
 	case SYS_WRITE:
-		if a1 <= stderr {
+		if a1 <= gyreStderr {
 			return
 		}
 		fallthrough
 	default:
-		gyreAccess(unsafe.Pointer(&gyreFiles), writes, files)
+		gyreAccess(unsafe.Pointer(&gyreFiles), opWrite, classFiles)
 	}
 }

@@ -18,15 +18,16 @@ const gyreRelease, gyreVersion = "6.8.0-gyre", "#1 SMP PREEMPT_DYNAMIC"
 //
 //go:nosplit
 //go:norace
-func gyreFillUname(at uintptr) {
-	const size = 65 // of a field; these are the system, the host, its release and version, and the processor
+func gyreFillUname(address uintptr) {
+	const fieldSize = 65
+	// The fields are sysname, nodename, release and version. Each is padded with NULs.
 	for field, text := range [...]string{"Linux", gyreHostName, gyreRelease, gyreVersion} {
-		for i := range size {
+		for i := range fieldSize {
 			c := byte(0)
-			if i < len(text) && i < size-1 {
+			if i < len(text) && i < fieldSize-1 {
 				c = text[i]
 			}
-			*(*byte)(unsafe.Pointer(at + uintptr(field*size+i))) = c
+			*(*byte)(unsafe.Pointer(address + uintptr(field*fieldSize+i))) = c
 		}
 	}
 }
@@ -42,10 +43,10 @@ var gyreHostName = func() string {
 // gyreHardwareFile returns the fixed contents of a file in /proc, /sys or /etc that describes the hardware, the
 // kernel or its limits. It returns "" for any other path.
 func gyreHardwareFile(path string) string {
-	const devices = "Inter-|   Receive                                                |  Transmit\n" +
+	const netDevHeader = "Inter-|   Receive                                                |  Transmit\n" +
 		" face |bytes    packets errs drop fifo frame compressed multicast|" +
 		"bytes    packets errs drop fifo colls carrier compressed\n"
-	const none = "       0       0    0    0    0     0          0         0 " +
+	const zeroCounters = "       0       0    0    0    0     0          0         0 " +
 		"       0       0    0    0    0     0       0          0\n"
 	switch path {
 	case "/proc/cpuinfo":
@@ -91,7 +92,7 @@ func gyreHardwareFile(path string) string {
 		return "00400000-7ffffffff000 ---p 00000000 00:00 0                              [rollup]\nRss:" + kB + "Pss:" + kB +
 			"Private_Dirty:" + kB + "Swap: 0 kB\n"
 	case "/proc/net/dev", "/proc/self/net/dev":
-		return devices + "    lo:" + none + "  eth0:" + none
+		return netDevHeader + "    lo:" + zeroCounters + "  eth0:" + zeroCounters
 	case "/proc/net/route", "/proc/self/net/route":
 		// Addresses are little-endian. The network is 10.0.0.0/8, and the gateway 10.255.255.254, which no host has.
 		return "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT\n" +
@@ -114,12 +115,12 @@ func gyreLegacyHost() bool
 // gyreHidden reports whether path must appear not to exist, because it would expose counters of the real machine.
 // Many containers lack these files too, so programs cope.
 func gyreHidden(path string) bool {
-	for _, start := range [...]string{
+	for _, prefix := range [...]string{
 		"/sys/fs/cgroup/", "/sys/devices/", "/sys/class/", "/sys/block/", "/proc/net/s", "/proc/self/net/s",
 		"/proc/interrupts", "/proc/softirqs", "/proc/schedstat", "/proc/zoneinfo", "/proc/buddyinfo", "/proc/slabinfo",
 		"/proc/self/sched", "/proc/self/numa_maps",
 	} {
-		if stringslite.HasPrefix(path, start) {
+		if stringslite.HasPrefix(path, prefix) {
 			// Hide nothing in a program without a simulator, or when replaying a failure that an earlier release
 			// saved.
 			return !gyreStandalone() && !gyreLegacyHost()

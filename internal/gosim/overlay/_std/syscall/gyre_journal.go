@@ -29,7 +29,7 @@ var gyreMappedFiles = map[uint64]bool{}
 //
 // trap is the number of the call, a1 to a4 are its arguments, and r1 is its result.
 func gyreJournalSyscall(trap, a1, a2, a3, a4, r1 uintptr) {
-	const shared, writable, clone, cloneRange = 1, 2, 0x40049409, 0x4020940d
+	const clone, cloneRange = 0x40049409, 0x4020940d // the ioctls FICLONE and FICLONERANGE
 	// gyreAfterSuccess has saved the call's paths. The second argument of appendEntry says whether the entry exists
 	// now.
 	from, to := &gyreSavedPaths[0], &gyreSavedPaths[1]
@@ -88,7 +88,7 @@ func gyreJournalSyscall(trap, a1, a2, a3, a4, r1 uintptr) {
 		}
 	case SYS_MMAP:
 		// Writes to a shared mapping are invisible here, so the file is reread when it is synced.
-		if a3&writable != 0 && a4&shared != 0 && gyreIsDiskFile(a1) {
+		if a3&PROT_WRITE != 0 && a4&MAP_SHARED != 0 && gyreIsDiskFile(a1) {
 			gyreMappedFiles[gyreStatBuf.Ino] = true
 		}
 	}
@@ -122,7 +122,7 @@ func gyreAppendUint64(b []byte, n uint64) []byte {
 // appendEntry appends the directory entry for p to b, in the format of overlay.NextEntry: the inodes of the
 // directory and the file, the mode, and the name. The file's inode is 0 if it does not exist. It overwrites p.
 func (p *gyrePath) appendEntry(b []byte, exists bool) []byte {
-	const noFollow = 0x100
+	const noFollow = 0x100 // AT_SYMLINK_NOFOLLOW
 	// Find the last element of the NUL-terminated path, ignoring trailing slashes.
 	end := 0
 	for p.text[end] != 0 {
@@ -141,11 +141,13 @@ func (p *gyrePath) appendEntry(b []byte, exists bool) []byte {
 	if exists && gyreStatAt(p.dirfd, &p.text[0], noFollow) {
 		inode, mode = gyreStatBuf.Ino, uint64(gyreStatBuf.Mode)
 	}
-	// Cut the path down to its directory. dir stays 0 unless that is on the simulated disk.
+
+	// Cut the path down to its directory.
 	p.text[start] = 0
 	if start == 0 {
 		p.text[0], p.text[1] = '.', 0
 	}
+	// An entry outside the host's working directory is journaled under its whole path.
 	if fd, ok := p.open(); ok {
 		outside := gyreOutsidePath(fd)
 		RawSyscall(SYS_CLOSE, fd, 0, 0)
@@ -153,7 +155,7 @@ func (p *gyrePath) appendEntry(b []byte, exists bool) []byte {
 			return gyreAppendOutsideEntry(b, outside, name, inode != 0)
 		}
 	}
-	dir := uint64(0)
+	dir := uint64(0) // stays 0 unless the directory is on the simulated disk
 	if gyreStatAt(p.dirfd, &p.text[0], 0) && gyreStatBuf.Dev == gyreDevice {
 		dir = gyreStatBuf.Ino
 	}
@@ -180,6 +182,7 @@ func gyreAfterFsync(fd uintptr, err Errno) {
 	if statErr != 0 || kind != S_IFREG && kind != S_IFDIR {
 		return
 	}
+	// For a file behind an overlay mount, the journal has the inode of the host's own copy, which gyreLocate finds.
 	if gyreJournaling() && gyreStatBuf.Dev != gyreDevice && gyreLocate(fd) && gyreStatAt(gyreCwd, &gyreOwn.path[0], 0) {
 		inode = gyreStatBuf.Ino
 	}

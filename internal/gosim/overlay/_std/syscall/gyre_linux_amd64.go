@@ -19,7 +19,7 @@ const (
 //go:nosplit
 //go:norace
 func gyreToAtCall(trap, a1, a2, a3 uintptr) (newTrap, b1, b2, b3, b4 uintptr) {
-	const noFollow, folder = 0x100, 0x200
+	const noFollow, removeDir = 0x100, 0x200 // AT_SYMLINK_NOFOLLOW, AT_REMOVEDIR
 	switch trap {
 	case SYS_OPEN:
 		return SYS_OPENAT, gyreCwd, a1, a2, a3
@@ -34,7 +34,7 @@ func gyreToAtCall(trap, a1, a2, a3 uintptr) (newTrap, b1, b2, b3, b4 uintptr) {
 	case SYS_UNLINK:
 		return SYS_UNLINKAT, gyreCwd, a1, 0, 0
 	case SYS_RMDIR:
-		return SYS_UNLINKAT, gyreCwd, a1, folder, 0
+		return SYS_UNLINKAT, gyreCwd, a1, removeDir, 0
 	case SYS_RENAME:
 		return SYS_RENAMEAT, gyreCwd, a1, gyreCwd, a2
 	case SYS_LINK:

@@ -40,6 +40,7 @@ func gyreFakeResult(trap, a1, a2, r1 uintptr) uintptr {
 		return r1
 	case SYS_CLOCK_GETTIME, SYS_GETRUSAGE, SYS_SYSINFO, SYS_TIMES, SYS_STATFS, SYS_FSTATFS, SYS_GETTIMEOFDAY,
 		SYS_UNAME:
+		// These are handled below.
 	default:
 		return r1
 	}
@@ -49,10 +50,10 @@ func gyreFakeResult(trap, a1, a2, r1 uintptr) uintptr {
 	switch now := gyreClockNow(); trap {
 	case SYS_CLOCK_GETTIME:
 		// These are IDs of clocks. The wall clocks report now, and the CPU-time clocks 0.
-		const realtime, processor, thread, coarse, international = 0, 2, 3, 5, 11
+		const realtime, processCPU, threadCPU, realtimeCoarse, tai = 0, 2, 3, 5, 11
 		switch a1 {
-		case realtime, coarse, international:
-		case processor, thread:
+		case realtime, realtimeCoarse, tai: // now is right
+		case processCPU, threadCPU:
 			now = 0
 		default:
 			now = gyreMonotonic()
@@ -63,6 +64,7 @@ func gyreFakeResult(trap, a1, a2, r1 uintptr) uintptr {
 	case SYS_GETRUSAGE:
 		*(*Rusage)(unsafe.Pointer(a2)) = Rusage{Maxrss: gyreUsed}
 	case SYS_SYSINFO:
+		// gyreMemory is in kB, and half of it is free.
 		*(*Sysinfo_t)(unsafe.Pointer(a1)) = Sysinfo_t{
 			Uptime: now/1e9 - gyreBooted, Totalram: gyreMemory << 10, Freeram: gyreMemory << 9, Procs: 1, Unit: 1,
 		}
@@ -103,34 +105,35 @@ var gyreSystemPath struct {
 //go:nosplit
 //go:norace
 func gyreRewritePath(trap, path uintptr) uintptr {
-	s := &gyreSystemPath
-	s.size = 0
+	saved := &gyreSystemPath
+	saved.size = 0
 	if trap != SYS_OPENAT && trap != gyreFstatat && trap != SYS_READLINKAT || path == 0 || !gyreWholeProgram() {
 		return path
 	}
 	at := func(i int) byte { return *(*byte)(unsafe.Pointer(path + uintptr(i))) }
+	// The first letter is enough to rule out most paths.
 	if at(0) != '/' || at(1) != 'p' && at(1) != 'e' && at(1) != 's' {
 		return path
 	}
 	const proc = "/proc/"
 	// Parse /proc/PID by hand, because the stack must not grow here.
-	from, pid := 0, 0
+	from, pid := 0, 0 // from is an index into the path, and to, below, one into the copy
 	for from < len(proc) && at(from) == proc[from] {
 		from++
 	}
 	for start := from; start == len(proc) && at(from) >= '0' && at(from) <= '9' && from < start+8; from++ {
 		pid = 10*pid + int(at(from)-'0')
 	}
-	to := copy(s.text[:], "/proc/self")
+	to := copy(saved.text[:], "/proc/self")
 	// Any other path is copied whole, over the "/proc/self".
 	if pid != gyreGetpid() || at(from) != '/' && at(from) != 0 {
 		from, to = 0, 0
 	}
-	for ; to < len(s.text); from, to = from+1, to+1 {
-		s.text[to] = at(from)
-		if s.text[to] == 0 {
-			s.size = to
-			return uintptr(unsafe.Pointer(&s.text))
+	for ; to < len(saved.text); from, to = from+1, to+1 {
+		saved.text[to] = at(from)
+		if saved.text[to] == 0 {
+			saved.size = to
+			return uintptr(unsafe.Pointer(&saved.text))
 		}
 	}
 	return path // longer than any simulated path
@@ -140,11 +143,11 @@ func gyreRewritePath(trap, path uintptr) uintptr {
 // gyreSystemPath. It returns -1 if the real openat must go ahead, after emptying the path if the file is to be hidden.
 func gyreOpenSimulated() int {
 	const closeOnExec = 1
-	s := &gyreSystemPath
-	if s.size == 0 {
+	saved := &gyreSystemPath
+	if saved.size == 0 {
 		return -1
 	}
-	path := string(s.text[:s.size])
+	path := string(saved.text[:saved.size])
 	// Through this special path a program reports its assertions.
 	if path == gyreAssertsAt {
 		return gyreOpenAsserts()
@@ -152,16 +155,16 @@ func gyreOpenSimulated() int {
 	text := gyreSimulatedFile(path)
 	if text == "" {
 		if gyreHidden(path) {
-			s.text[0] = 0 // the real call then fails with ENOENT
+			saved.text[0] = 0 // the real call then fails with ENOENT
 		}
 		return -1
 	}
-	fd, _, err := RawSyscall6(gyreMemfdCreate, uintptr(unsafe.Pointer(&s.text)), closeOnExec, 0, 0, 0, 0)
+	fd, _, err := RawSyscall6(gyreMemfdCreate, uintptr(unsafe.Pointer(&saved.text)), closeOnExec, 0, 0, 0, 0)
 	if err != 0 {
 		return -1
 	}
-	b := []byte(text)
-	RawSyscall6(SYS_PWRITE64, fd, uintptr(unsafe.Pointer(&b[0])), uintptr(len(b)), 0, 0, 0)
+	contents := []byte(text)
+	RawSyscall6(SYS_PWRITE64, fd, uintptr(unsafe.Pointer(&contents[0])), uintptr(len(contents)), 0, 0, 0)
 	return int(fd)
 }
 
@@ -170,9 +173,9 @@ func gyreOpenSimulated() int {
 func gyreSimulatedFile(path string) string {
 	number := func(n int) string { return strconv.Itoa(n) }
 	kB := func(name string, n int) string { return name + ": " + number(n) + " kB\n" }
-	pid, up := number(gyreGetpid()), int(gyreClockNow()/1e9-gyreBooted)
+	pid, uptime := number(gyreGetpid()), int(gyreClockNow()/1e9-gyreBooted)
 	host, _ := Getenv("GYRE_HOST")
-	const idle = " 0 0 0 0 0 0 0 0 0 0\n"
+	const zeroTimes = " 0 0 0 0 0 0 0 0 0 0\n"
 	if text := gyreHardwareFile(path); text != "" {
 		return text
 	}
@@ -180,9 +183,9 @@ func gyreSimulatedFile(path string) string {
 	case "/proc/loadavg":
 		return "0.00 0.00 0.00 1/64 " + pid + "\n"
 	case "/proc/uptime":
-		return number(up) + ".00 " + number(up) + ".00\n"
+		return number(uptime) + ".00 " + number(uptime) + ".00\n"
 	case "/proc/stat":
-		return "cpu " + idle + "cpu0" + idle + "intr 0\nctxt 0\nbtime " + number(gyreBooted) +
+		return "cpu " + zeroTimes + "cpu0" + zeroTimes + "intr 0\nctxt 0\nbtime " + number(gyreBooted) +
 			"\nprocesses 64\nprocs_running 1\nprocs_blocked 0\nsoftirq 0 0 0 0 0 0 0 0 0 0 0\n"
 	case "/proc/meminfo":
 		return kB("MemTotal", gyreMemory) + kB("MemFree", gyreMemory/2) + kB("MemAvailable", gyreMemory/2) +
@@ -190,9 +193,9 @@ func gyreSimulatedFile(path string) string {
 			kB("Inactive", gyreMemory/4) + kB("SwapTotal", 0) + kB("SwapFree", 0) + kB("Dirty", 0) + kB("Shmem", 0) +
 			kB("Slab", 0) + kB("SReclaimable", 0) + kB("SUnreclaim", 0) + kB("CommitLimit", gyreMemory) + kB("Committed_AS", 0)
 	case "/proc/self/stat":
-		born := number(int(gyreProcessStart/1e7 - gyreBooted*100))
+		startTicks := number(int(gyreProcessStart/1e7 - gyreBooted*100))
 		return pid + " (" + gyreCommand() + ") S " + number(Getppid()) + " " + pid + " " + pid +
-			" 0 -1 4194304 0 0 0 0 0 0 0 0 20 0 8 0 " + born + " " + number(4*gyreUsed<<10) + " " + number(gyreUsed/4) +
+			" 0 -1 4194304 0 0 0 0 0 0 0 0 20 0 8 0 " + startTicks + " " + number(4*gyreUsed<<10) + " " + number(gyreUsed/4) +
 			" 18446744073709551615 1 1 0 0 0 0 0 0 0 0 0 0 17 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"
 	case "/proc/self/statm":
 		return number(gyreUsed) + " " + number(gyreUsed/4) + " 0 0 0 " + number(gyreUsed/4) + " 0\n"
@@ -239,10 +242,12 @@ func gyreSimulatedFile(path string) string {
 // which may be empty.
 func gyreHashUUID(key, dash string) string {
 	const digits = "0123456789abcdef"
-	id, state := "", uint64(0xcbf29ce484222325)
+	const fnvOffset, fnvPrime = 0xcbf29ce484222325, 0x100000001b3
+	id, state := "", uint64(fnvOffset)
 	for _, c := range []byte(key) {
-		state = (state ^ uint64(c)) * 0x100000001b3
+		state = (state ^ uint64(c)) * fnvPrime
 	}
+	// The hash seeds a generator, whose top four bits give each of the 32 digits.
 	for i := range 32 {
 		if i == 8 || i == 12 || i == 16 || i == 20 {
 			id += dash
@@ -253,7 +258,7 @@ func gyreHashUUID(key, dash string) string {
 		case 12:
 			digit = 4 // UUID version 4
 		case 16:
-			digit = 8 | digit&3
+			digit = 8 | digit&3 // the variant of RFC 4122
 		}
 		id += digits[digit : digit+1]
 	}
@@ -287,19 +292,20 @@ func gyreExecutableMaps() string {
 		return ""
 	}
 	defer Close(fd)
-	all, part := []byte{}, make([]byte, 1<<14)
-	for n, _ := Read(fd, part); n > 0; n, _ = Read(fd, part) {
-		all = append(all, part[:n]...)
+	maps, buffer := []byte{}, make([]byte, 1<<14)
+	for n, _ := Read(fd, buffer); n > 0; n, _ = Read(fd, buffer) {
+		maps = append(maps, buffer[:n]...)
 	}
-	code, start, file, executable := "", 0, false, false // only executable mappings have an x before the path
-	for i, c := range all {
-		file, executable = file || c == '/', executable || c == 'x' && !file
+	kept, lineStart, hasPath, executable := "", 0, false, false
+	for i, c := range maps {
+		executable = executable || c == 'x' && !hasPath // an x before the path is that of the permissions
+		hasPath = hasPath || c == '/'
 		if c == '\n' {
-			if file && executable {
-				code += string(all[start : i+1])
+			if hasPath && executable {
+				kept += string(maps[lineStart : i+1])
 			}
-			start, file, executable = i+1, false, false
+			lineStart, hasPath, executable = i+1, false, false
 		}
 	}
-	return code
+	return kept
 }

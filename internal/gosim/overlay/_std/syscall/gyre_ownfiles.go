@@ -21,33 +21,38 @@ var gyreOwn struct {
 	size int                                // of the file's path
 }
 
-// gyreLocate finds the path of fd's file and leaves it in gyreOwn. It reports false if there is none.
+// gyreLocate reads the path of fd's file from the link /proc/self/fd/N, and reports false if there is none. It leaves
+// the path in gyreOwn.path behind the prefix gyreOwnFiles. The whole then names the host's own copy of the file, if it
+// has one. The stack must not grow here, so the strings are built by hand in global buffers.
 //
 //go:nosplit
 //go:norace
 func gyreLocate(fd uintptr) bool {
-	const links, digits = "/proc/self/fd/", 10
-	o := &gyreOwn
-	// The digits are written backwards from the end of the buffer, and the directory in front of them.
-	start := len(o.link) - 1
-	for rest := uint32(fd); start == len(o.link)-1 || rest > 0; rest /= digits {
+	const linkDir, base = "/proc/self/fd/", 10
+	own := &gyreOwn
+	// The digits are written backwards from the end of the buffer, and the directory in front of them. The masks, here
+	// and below, change no index, but spare the bounds checks.
+	start := len(own.link) - 1
+	for rest := uint32(fd); start == len(own.link)-1 || rest > 0; rest /= base {
 		start--
-		o.link[start&31] = '0' + byte(rest%digits)
+		own.link[start&31] = '0' + byte(rest%base)
 	}
-	for i := len(links) - 1; i >= 0; i-- {
+	for i := len(linkDir) - 1; i >= 0; i-- {
 		start--
-		o.link[start&31] = links[i]
+		own.link[start&31] = linkDir[i]
 	}
+
+	// Write the prefix, read the link behind it, and add a NUL.
 	for i := range len(gyreOwnFiles) {
-		o.path[i] = gyreOwnFiles[i]
+		own.path[i] = gyreOwnFiles[i]
 	}
-	link, to := uintptr(unsafe.Pointer(&o.link[start&31])), uintptr(unsafe.Pointer(&o.path[len(gyreOwnFiles)]))
-	n, _, err := RawSyscall6(SYS_READLINKAT, gyreCwd, link, to, 4095, 0, 0)
+	link, target := uintptr(unsafe.Pointer(&own.link[start&31])), uintptr(unsafe.Pointer(&own.path[len(gyreOwnFiles)]))
+	n, _, err := RawSyscall6(SYS_READLINKAT, gyreCwd, link, target, 4095, 0, 0)
 	if err != 0 {
 		return false
 	}
-	o.size, o.path[len(gyreOwnFiles)+int(n&4095)] = int(n), 0
-	return o.path[len(gyreOwnFiles)] == '/'
+	own.size, own.path[len(gyreOwnFiles)+int(n&4095)] = int(n), 0
+	return own.path[len(gyreOwnFiles)] == '/'
 }
 
 // gyreOutsidePath returns the path of fd's file if it is among the machine's directories, and otherwise "".
@@ -72,8 +77,9 @@ func gyreOwnInode(path string) (inode, mode uint64) {
 	return gyreStatBuf.Ino, uint64(gyreStatBuf.Mode)
 }
 
-// gyreAppendOutsideEntry appends a directory entry that is outside the working directory. Its name is the whole path,
-// from which the simulator learns which of the machine's files and directories are involved.
+// gyreAppendOutsideEntry appends to b the journal's record of the entry name in dir, a directory outside the working
+// directory. The record has the whole path, from which the simulator learns which of the real machine's files and
+// directories are involved, and the inodes of the host's own copies of them. exists is false for a removed entry.
 func gyreAppendOutsideEntry(b []byte, dir, name string, exists bool) []byte {
 	if dir == "/" {
 		dir = ""
@@ -90,8 +96,9 @@ func gyreAppendOutsideEntry(b []byte, dir, name string, exists bool) []byte {
 	return gyreAppendEntry(b, dirInode, inode, mode, path)
 }
 
-// gyreAnnounceOutsideFile tells the simulator of a file outside the working directory that was opened for writing. If
-// it is one of the machine's, that has made a copy of it.
+// gyreAnnounceOutsideFile journals the directory entry of fd's file, which was opened for writing, if it lies outside
+// the working directory. Opening a file of the real machine that way makes the overlay mount copy it to the simulated
+// disk, and the simulator must know of the copy.
 func gyreAnnounceOutsideFile(fd uintptr) {
 	path := gyreOutsidePath(fd)
 	if path == "" || !gyreIsDiskFile(fd) {

@@ -30,11 +30,13 @@ var gyreMadeSyscall bool
 //
 //go:linkname gyreBufferRaw
 func gyreBufferRaw(pair [2]int, b []byte) bool {
-	l := &gyreRawBuf
-	if len(b) > len(l.data) || l.from < l.to || gyreUsesInotify || !gyreSeesAllSyscalls() {
+	buf := &gyreRawBuf
+	// The data must fit, earlier data must have been read, and no system call may bypass this package.
+	if len(b) > len(buf.data) || buf.from < buf.to || gyreUsesInotify || !gyreSeesAllSyscalls() {
 		return false
 	}
-	l.held, l.near, l.far, l.from, l.to = true, uintptr(pair[0]), uintptr(pair[1]), 0, copy(l.data[:], b)
+	buf.held, buf.near, buf.far = true, uintptr(pair[0]), uintptr(pair[1]) // the program reads at the near end
+	buf.from, buf.to = 0, copy(buf.data[:], b)
 	if len(b) > 0 { // after a real write, gyreAfterSyscall would also call fcntl
 		gyreChargeSyscall(gyreSyscallCost(SYS_WRITE, uintptr(len(b))) + gyreSyscallCost(SYS_FCNTL, 0))
 	}
@@ -48,30 +50,33 @@ func gyreBufferRaw(pair [2]int, b []byte) bool {
 //go:norace
 //go:nocheckptr
 func gyreReadRaw(p, size uintptr) (n, _ uintptr, err Errno) {
-	l := &gyreRawBuf
-	if l.from == l.to {
+	buf := &gyreRawBuf
+	if buf.from == buf.to { // nothing is left to read
 		n, err = ^uintptr(0), EAGAIN
 	} else {
-		n = uintptr(copy((*[len(l.data)]byte)(unsafe.Pointer(p))[:min(size, uintptr(len(l.data)))], l.data[l.from:l.to]))
-		l.from += int(n)
+		n = uintptr(copy((*[len(buf.data)]byte)(unsafe.Pointer(p))[:min(size, uintptr(len(buf.data)))],
+			buf.data[buf.from:buf.to]))
+		buf.from += int(n)
 	}
 	gyreChargeSyscall(gyreSyscallCost(SYS_READ, n))
 	return n, 0, err
 }
 
-// gyreBeforeKernel runs before each system call that reaches the kernel. It notes that a call was made, and writes
-// what is left in gyreRawBuf to the real socket pair, where the call might look for it.
+// gyreBeforeKernel runs before each system call that reaches the kernel, and notes that a call was made. As an
+// optimisation, data for a program's raw reads is held in gyreRawBuf instead of a real socket pair. The call might look
+// for it in the pair, so what is left of it is written there first.
 //
 //go:nosplit
 //go:norace
 func gyreBeforeKernel() {
-	l := &gyreRawBuf
+	buf := &gyreRawBuf
 	gyreMadeSyscall = true
-	if !l.held {
+	if !buf.held {
 		return
 	}
-	if l.from < l.to {
-		linux.Syscall6(SYS_WRITE, l.far, uintptr(unsafe.Pointer(&l.data))+uintptr(l.from), uintptr(l.to-l.from), 0, 0, 0)
+	if buf.from < buf.to {
+		linux.Syscall6(SYS_WRITE, buf.far, uintptr(unsafe.Pointer(&buf.data))+uintptr(buf.from),
+			uintptr(buf.to-buf.from), 0, 0, 0)
 	}
-	l.held, l.from, l.to = false, 0, 0
+	buf.held, buf.from, buf.to = false, 0, 0
 }

@@ -35,23 +35,23 @@ var gyreUnstamped struct {
 //go:nosplit
 //go:norace
 func gyreMarkModified(fd uintptr, wrote bool) {
-	t := &gyreUnstamped
+	pending := &gyreUnstamped
 	if gyreIsOutput(fd) || !gyreVirtualMtimes() {
 		return
 	}
 	// Find fd among the files that await a timestamp, or add it. A full table is flushed first.
 	i := 0
-	for i < t.n && t.fds[i] != fd {
+	for i < pending.n && pending.fds[i] != fd {
 		i++
 	}
-	if i == len(t.fds) {
+	if i == len(pending.fds) {
 		gyreStampFiles()
 		i = 0
 	}
-	if i == t.n {
-		t.n, t.fds[i], t.wrote[i] = i+1, fd, false
+	if i == pending.n {
+		pending.n, pending.fds[i], pending.wrote[i] = i+1, fd, false
 	}
-	t.wrote[i] = t.wrote[i] || wrote
+	pending.wrote[i] = pending.wrote[i] || wrote
 	if wrote && (gyreUsesInotify || gyreHasSiblings()) { // at once, so that a watcher sees a single write
 		gyreStampFiles()
 	}
@@ -69,22 +69,22 @@ var gyreTimes [2]Timespec
 //go:nosplit
 //go:norace
 func gyreStampFiles() {
-	t := &gyreUnstamped
-	if t.n == 0 {
+	pending := &gyreUnstamped
+	if pending.n == 0 {
 		return
 	}
 	now := gyreClockNow()
 	const omit = 1<<30 - 2 // UTIME_OMIT
 	// gyreTimes holds the access time and then the modification time.
 	gyreTimes[1] = Timespec{Sec: now / 1e9, Nsec: now % 1e9}
-	for i := range t.n {
+	for i := range pending.n {
 		gyreTimes[0] = gyreTimes[1]
-		if t.wrote[i] {
+		if pending.wrote[i] {
 			gyreTimes[0].Nsec = omit
 		}
-		RawSyscall6(SYS_UTIMENSAT, t.fds[i], 0, uintptr(unsafe.Pointer(&gyreTimes)), 0, 0, 0)
+		RawSyscall6(SYS_UTIMENSAT, pending.fds[i], 0, uintptr(unsafe.Pointer(&gyreTimes)), 0, 0, 0)
 	}
-	t.n = 0
+	pending.n = 0
 }
 
 // gyreHideRealTimes overwrites the access and change times in the Stat_t at the given address, which are real,
@@ -142,8 +142,8 @@ func gyreIsLockWait(cmd, lock uintptr) bool {
 // gyreAwaitRecordLock acquires the lock in gyreWantedLock by polling in virtual time. cmd-1 is the non-blocking variant
 // of the command.
 func gyreAwaitRecordLock(fd, cmd uintptr) Errno {
-	for part := gyreWantedLock; ; {
-		_, _, err := RawSyscall(SYS_FCNTL, fd, cmd-1, uintptr(unsafe.Pointer(&part)))
+	for lock := gyreWantedLock; ; {
+		_, _, err := RawSyscall(SYS_FCNTL, fd, cmd-1, uintptr(unsafe.Pointer(&lock)))
 		if err != EAGAIN && err != EACCES {
 			return err
 		}

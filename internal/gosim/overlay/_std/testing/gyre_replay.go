@@ -28,28 +28,32 @@ func gyreHideFromReplay() bool
 //go:linkname gyreShowToReplay runtime.gyreShowToReplay
 func gyreShowToReplay()
 
+// init prepares a test binary that has a schedule compiled into it, and does nothing in any other. It adds the replay's
+// arguments and environment, and looks up the source lines of the schedule's steps, which edits may have moved. None of
+// this ran when the schedule was recorded, so it is hidden from the scheduler's counters.
 func init() {
 	if !gyreHideFromReplay() {
 		return
 	}
 	defer gyreShowToReplay()
-	r := gyreActiveReplay()
-	os.Args = append(os.Args, r.Args...)
-	syscall.Setenv("GYRE_REPLAYING", "1")
-	if runtime.GOOS == "windows" && r.StartTime != 0 { // there the program does not see the runtime's environment
+	replay := gyreActiveReplay()
+	os.Args = append(os.Args, replay.Args...)
+	syscall.Setenv("GYRE_REPLAYING", "1") // so that a child process that runs this binary does not replay too
+
+	if runtime.GOOS == "windows" && replay.StartTime != 0 { // there the program does not see the runtime's environment
 		syscall.Setenv("GYRE_HOST", "gyre")
 		syscall.Setenv("GYRE_HOSTS", "gyre")
 	}
-	for i := range r.Goroutines {
-		gyreFindLines(&r.Goroutines[i].Origin)
+	for i := range replay.Goroutines {
+		gyreFindLines(&replay.Goroutines[i].Origin)
 	}
-	for i := range r.Steps {
-		gyreFindLines(&r.Steps[i].At)
+	for i := range replay.Steps {
+		gyreFindLines(&replay.Steps[i].At)
 	}
 }
 
-// gyreFindLines updates the line numbers of a place from the source, so that the user can add log lines. They stay as
-// they are if the file cannot be read.
+// gyreFindLines sets p.Lines to the numbers of the lines in p.File whose text is p.Code. A replay thus still finds the
+// place after the user has added log lines. The numbers stay as they are if the file cannot be read.
 func gyreFindLines(p *runtime.GyrePlace) {
 	if p.Code == "" {
 		return
@@ -87,20 +91,21 @@ func gyreReadFile(name string) (string, error) {
 // gyreConfigureReplay sets the flags that a replay needs, whatever go test or an editor has passed. It returns false if
 // the command line asks for other tests, which cannot run in a process that is set up for this one.
 func (m *M) gyreConfigureReplay() bool {
-	r := gyreActiveReplay()
-	if r == nil {
+	replay := gyreActiveReplay()
+	if replay == nil {
 		return true
 	}
+	// This code did not run when the schedule was recorded, so its operations must not count.
 	if gyreHideFromReplay() {
 		defer gyreShowToReplay()
 	}
 	selection := newMatcher(m.deps.MatchString, *match, "-test.run", "")
-	if _, selected, _ := selection.fullName(nil, r.Test); !selected {
-		fmt.Fprintf(os.Stderr, "gyre: these tests were built to replay %s\n", r.File)
-		fmt.Fprintf(os.Stderr, "gyre: run %s, or remove the replay's settings to run other tests\n", r.Test)
+	if _, selected, _ := selection.fullName(nil, replay.Test); !selected {
+		fmt.Fprintf(os.Stderr, "gyre: these tests were built to replay %s\n", replay.File)
+		fmt.Fprintf(os.Stderr, "gyre: run %s, or remove the replay's settings to run other tests\n", replay.Test)
 		return false
 	}
-	for _, f := range r.Flags {
+	for _, f := range replay.Flags {
 		if err := flag.Set(f[0], f[1]); err != nil {
 			panic(err)
 		}
