@@ -29,6 +29,13 @@ var (
 	counters = []string{"runtime.curg.gyreID", "runtime.curg.gyreOps", "runtime.curg.gyreAccesses"}
 )
 
+// The indexes of stepValues, and of their values at a hit.
+const (
+	valueStep = iota
+	valueGoroutine
+	valueReturnPC
+)
+
 // maxArrivals limits how often a breakpoint may be hit on the way to a stop. Delve takes milliseconds for each hit,
 // even if the condition is false.
 const maxArrivals = 1000
@@ -78,8 +85,12 @@ type lookahead struct {
 	beforeFailure *stop
 }
 
-// Breakpoints returns the breakpoints that stop the program at each of the stops. inUserCode is false if one of them
-// had to be set in the standard library, because the program passes its line too often.
+// Breakpoints returns the breakpoints that stop the program at each of the stops: at steps of the replayed schedule,
+// and at the failure. To find them it runs the program under a Delve that the user does not see. One pass finds the
+// call in the user's code that leads to each step, and a second finds which execution of that call it is.
+//
+// inUserCode is false if a breakpoint had to be set in the standard library, because the program passes its line too
+// often.
 func (p *Program) Breakpoints(ctx context.Context, stops Stops) (list []Breakpoint, inUserCode bool, err error) {
 	if len(stops.Steps) == 0 && stops.FailsAt == "" {
 		return []Breakpoint{{Name: "start", Location: stops.BeginsAt}}, true, nil
@@ -110,7 +121,8 @@ func (l *lookahead) lineAt(position string) sourceLine {
 
 var errDiverged = errors.New("the test does not follow the schedule under the debugger")
 
-// findCalls runs the program up to the last of the steps, fills in l.calls, and restarts it.
+// findCalls finds, for each of the given steps of the replayed schedule, the call in the user's code that leads to it,
+// and stores that in l.calls. It runs the program up to the last of the steps, and then restarts it.
 func (l *lookahead) findCalls(steps []int) error {
 	if len(steps) == 0 {
 		return nil
@@ -120,35 +132,43 @@ func (l *lookahead) findCalls(steps []int) error {
 		return err
 	}
 	for len(l.calls) < len(steps) {
-		h, err := l.resume()
-		if h == nil {
+		stopped, err := l.resume()
+		if stopped == nil { // the program has ended
 			return cmp.Or(err, errDiverged)
 		}
-		if step, returnPC := int(h.values[0]), h.values[2]; slices.Contains(steps, step) {
-			at, err := l.callBefore(returnPC)
+		step, returnPC := int(stopped.values[valueStep]), stopped.values[valueReturnPC]
+		if slices.Contains(steps, step) {
+			callSite, err := l.callBefore(returnPC)
 			if err != nil {
 				return err
 			}
-			l.calls[step] = call{at.PC, l.lineAt(fmt.Sprintf("%s:%d", at.File, at.Line))}
+			l.calls[step] = call{callSite.PC, l.lineAt(fmt.Sprintf("%s:%d", callSite.File, callSite.Line))}
 		}
 	}
 	return errors.Join(l.clearBreakpoint(id), l.restart())
 }
 
-// findArrivals runs the program until it has filled in l.beforeStep and l.beforeFailure, or the program ends.
+// findArrivals runs the program with breakpoints at the calls in l.calls, at their lines and at the line of the
+// failure, and records each hit of these as an arrival. Whenever the program makes a step or fails, the last suitable
+// arrival is where the debugger should stop, and goes into l.beforeStep or l.beforeFailure. It returns when it has all
+// of them or the program ends.
 func (l *lookahead) findArrivals() error {
 	addresses := slices.Clone(l.failureLine.addresses)
 	for _, c := range l.calls {
-		addresses = append(append(addresses, c.address), c.line.addresses...)
+		addresses = append(addresses, c.address)
+		addresses = append(addresses, c.line.addresses...)
 	}
 	atStep, stepErr := l.setBreakpoint(Breakpoint{Location: stepFunction}, stepValues...)
 	atFail, failErr := l.setBreakpoint(Breakpoint{Location: failFunction})
 	watched, err := l.watch(addresses)
 	err = errors.Join(stepErr, failErr, err)
+
 	for err == nil && (l.beforeFailure == nil || len(l.beforeStep) < len(l.calls)) {
 		var h *hit
 		h, err = l.resume()
-		if (h == nil || h.breakpoint == atFail) && l.beforeFailure == nil {
+		// A crash or a deadlock ends the program without a call of Fail.
+		failedOrEnded := h == nil || h.breakpoint == atFail
+		if failedOrEnded && l.beforeFailure == nil {
 			if a := l.lastArrival(l.arrivals, l.failureLine.addresses); a != nil {
 				l.beforeFailure = &stop{a, l.failureLine.position}
 			}
@@ -159,11 +179,11 @@ func (l *lookahead) findArrivals() error {
 		if address, isArrival := watched[h.breakpoint]; isArrival {
 			l.arrivals = append(l.arrivals, &arrival{address, h.values, len(l.arrivals)})
 			l.hits[address]++
-			if l.hits[address] == maxArrivals {
+			if l.hits[address] == maxArrivals { // watching this address any longer would be too slow
 				err = l.clearBreakpoint(h.breakpoint)
 			}
 		} else if h.breakpoint == atStep {
-			step, goroutine := int(h.values[0]), h.values[1]
+			step, goroutine := int(h.values[valueStep]), h.values[valueGoroutine]
 			if c, isStop := l.calls[step]; isStop {
 				l.beforeStep[step] = l.stopBefore(c, goroutine)
 			}
@@ -186,7 +206,8 @@ func (l *lookahead) lastArrival(among []*arrival, addresses []uint64) *arrival {
 	return nil
 }
 
-// stopBefore returns the stop before the call that a goroutine is now in, or nil if that is not known.
+// stopBefore returns where the debugger should stop before the call c that a goroutine is now in, or nil if that is not
+// known. It chooses among the goroutine's arrivals, which are its hits of the watched breakpoints so far.
 //
 // It prefers the start of the call's line, because Delve forgets a breakpoint at an address when the user restarts the
 // program. That will not do if the line has made the call before, as the condition of a loop does.
@@ -196,9 +217,9 @@ func (l *lookahead) stopBefore(c call, goroutine uint64) *stop {
 	if atCall == nil {
 		return nil
 	}
-	before := slices.Index(own, atCall)
-	atLine := l.lastArrival(own[:before+1], c.line.addresses)
-	previousCall := l.lastArrival(own[:before], []uint64{c.address})
+	callIndex := slices.Index(own, atCall)
+	atLine := l.lastArrival(own[:callIndex+1], c.line.addresses)
+	previousCall := l.lastArrival(own[:callIndex], []uint64{c.address})
 	if atLine != nil && (previousCall == nil || previousCall.sequence < atLine.sequence) {
 		return &stop{atLine, c.line.position}
 	}
@@ -221,7 +242,9 @@ func (l *lookahead) watch(addresses []uint64) (map[int]uint64, error) {
 
 func locationOf(address uint64) string { return fmt.Sprintf("*%#x", address) }
 
-// breakpoints turns the arrivals into breakpoints.
+// breakpoints returns a conditional breakpoint for each of the stops, from what the look-ahead runs have found. Where
+// they found no place in the user's code, the breakpoint is in the runtime or in package testing, and inUserCode is
+// false.
 func (l *lookahead) breakpoints(stops Stops) (list []Breakpoint, inUserCode bool) {
 	// Delve allows one breakpoint at an address, so stops at the same one share it.
 	add := func(b Breakpoint) {
@@ -231,25 +254,28 @@ func (l *lookahead) breakpoints(stops Stops) (list []Breakpoint, inUserCode bool
 			list = append(list, b)
 		}
 	}
-	inUserCode, lastSequence := true, 0
+
+	inUserCode = true
+	lastSequence := 0 // the position of the latest of these stops in the run
 	for n, step := range stops.Steps {
 		name := fmt.Sprintf("step%d", n+1)
-		if a := l.beforeStep[step]; a != nil {
-			add(Breakpoint{name, a.location, a.condition()})
-			lastSequence = max(lastSequence, a.sequence)
+		if at := l.beforeStep[step]; at != nil {
+			add(Breakpoint{name, at.location, at.condition()})
+			lastSequence = max(lastSequence, at.sequence)
 		} else {
-			add(Breakpoint{name, stepFunction, fmt.Sprintf("%s == %d", stepValues[0], step)})
+			add(Breakpoint{name, stepFunction, fmt.Sprintf("%s == %d", stepValues[valueStep], step)})
 			inUserCode = false
 		}
 	}
-	switch a := l.beforeFailure; {
-	case stops.FailsAt == "":
-	case a == nil:
+
+	switch at := l.beforeFailure; {
+	case stops.FailsAt == "": // there is no failure to stop at
+	case at == nil:
 		add(Breakpoint{Name: "failure", Location: failFunction})
 		inUserCode = false
 	// In a deadlock, a goroutine may block at its line before the steps are made. That stop would only confuse.
-	case a.sequence > lastSequence || len(stops.Steps) == 0:
-		add(Breakpoint{"failure", a.location, a.condition()})
+	case at.sequence > lastSequence || len(stops.Steps) == 0:
+		add(Breakpoint{"failure", at.location, at.condition()})
 	}
 	return list, inUserCode
 }

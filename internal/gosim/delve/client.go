@@ -31,35 +31,40 @@ type server struct {
 // ends them.
 func (p *Program) serve(ctx context.Context, out io.Writer, flags ...string) (*server, error) {
 	const banner = "API server listening at: "
-	c := exec.CommandContext(ctx, p.Delve, p.execArgs(append([]string{"--headless", "--api-version=2"}, flags...))...)
-	c.Cancel = func() error { return c.Process.Signal(os.Interrupt) } // Delve then kills the program
-	c.WaitDelay = 5 * time.Second
-	output, err := c.StdoutPipe()
+	cmd := exec.CommandContext(ctx, p.Delve, p.execArgs(append([]string{"--headless", "--api-version=2"}, flags...))...)
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // Delve then kills the program
+	cmd.WaitDelay = 5 * time.Second
+	output, err := cmd.StdoutPipe()
 	if err != nil {
 		return nil, err
 	}
-	c.Stderr = c.Stdout
-	if err := c.Start(); err != nil {
+	cmd.Stderr = cmd.Stdout
+	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
-	s, lines := &server{process: c, copied: make(chan struct{})}, bufio.NewReader(output)
-	var said bytes.Buffer // what Delve prints before it accepts a client, which explains why it does not
+
+	// Read Delve's output up to the line that has its address.
+	s, lines := &server{process: cmd, copied: make(chan struct{})}, bufio.NewReader(output)
+	var diagnostics bytes.Buffer // what Delve prints before it accepts a client, which explains why it does not
 	for s.address == "" && err == nil {
 		var line string
 		line, err = lines.ReadString('\n')
 		if address, isBanner := strings.CutPrefix(line, banner); isBanner {
 			s.address = strings.TrimSpace(address)
 		} else {
-			said.WriteString(line)
+			diagnostics.WriteString(line)
 		}
 	}
-	first := make(chan []byte, 1)
+
+	// Copy the rest to out, and keep its beginning for an error message.
+	laterOutput := make(chan []byte, 1)
 	go func() {
 		defer close(s.copied)
-		start := &prefixRecorder{}
-		_, _ = io.Copy(io.MultiWriter(start, out), lines) // the end of the process shows any error
-		first <- start.text
+		prefix := &prefixRecorder{}
+		_, _ = io.Copy(io.MultiWriter(prefix, out), lines) // the end of the process shows any error
+		laterOutput <- prefix.text
 	}()
+
 	if err == nil {
 		s.Client, err = jsonrpc.Dial("tcp", s.address)
 	}
@@ -67,10 +72,10 @@ func (p *Program) serve(ctx context.Context, out io.Writer, flags ...string) (*s
 		err = s.Call("RPCServer.ProcessPid", struct{}{}, new(any))
 	}
 	if err != nil {
-		_ = c.Cancel() // it has usually exited
-		said.Write(<-first)
-		return nil, fmt.Errorf("dlv could not start the test: %s", cmp.Or(strings.TrimSpace(said.String()),
-			errors.Join(err, c.Wait()).Error()))
+		_ = cmd.Cancel() // it has usually exited
+		diagnostics.Write(<-laterOutput)
+		return nil, fmt.Errorf("dlv could not start the test: %s", cmp.Or(strings.TrimSpace(diagnostics.String()),
+			errors.Join(err, cmd.Wait()).Error()))
 	}
 	return s, nil
 }
@@ -189,7 +194,8 @@ func (s *server) resume() (*hit, error) {
 			return nil, err
 		}
 		thread := reply.State.CurrentThread
-		if reply.State.Exited || thread.BreakPoint != nil && thread.BreakPoint.ID < 0 { // Delve's own, at crashes
+		crashed := thread.BreakPoint != nil && thread.BreakPoint.ID < 0 // Delve's own breakpoints have negative IDs
+		if reply.State.Exited || crashed {
 			return nil, nil
 		}
 		if thread.BreakPoint == nil { // the test calls runtime.Breakpoint

@@ -35,9 +35,11 @@ func (b *boundedSearch) completedDepth() int {
 // complete implements strategy.
 func (b *boundedSearch) complete() bool { return !b.truncated }
 
-// runNext implements strategy. It runs the next schedule of the current level, and queues its extensions.
+// runNext implements strategy for the breadth-first search. It runs the next schedule of the current level, whose
+// schedules all have the same number of switches (choices other than the default), and queues for the next level those
+// that add one more. It returns nil if no schedule is left.
 func (b *boundedSearch) runNext(run analyzer) (*happensBefore, error) {
-	if b.done == len(b.current) {
+	if b.done == len(b.current) { // the level is finished
 		if len(b.next) == 0 || b.truncated {
 			return nil, nil
 		}
@@ -50,6 +52,7 @@ func (b *boundedSearch) runNext(run analyzer) (*happensBefore, error) {
 	if err != nil {
 		return nil, err
 	}
+	// The run must have made exactly the switches that were asked for.
 	if !slices.Equal(hb.run.switchesBefore(len(hb.steps)), schedule) {
 		return hb, ErrNondeterministic
 	}
@@ -61,27 +64,30 @@ func (b *boundedSearch) runNext(run analyzer) (*happensBefore, error) {
 // generated twice. It stops at the first state that it has seen before. A state consists of the partial order of the
 // steps so far and of the run queue, so runs that reach the same one have the same continuations.
 func (b *boundedSearch) expand(hb *happensBefore, schedule []Switch) {
-	last := Switch{Step: -1}
+	lastSwitch := Switch{Step: -1}
 	if len(schedule) > 0 {
-		last = schedule[len(schedule)-1]
+		lastSwitch = schedule[len(schedule)-1]
 	}
-	past := uint64(0)
-	for i, s := range hb.run.Steps {
-		if i > last.Step && len(s.Enabled) > 1 {
-			state := past
-			for _, g := range s.Enabled {
+	history := uint64(0) // a fingerprint of the partial order of the steps before i
+	for i, recorded := range hb.run.Steps {
+		// Another goroutine could have taken this step. The first enabled one is the default.
+		if i > lastSwitch.Step && len(recorded.Enabled) > 1 {
+			state := history
+			for _, g := range recorded.Enabled {
 				state = mix(state ^ hb.thread(g).name)
 			}
 			if b.seen[state] && !b.noPruning {
 				return
 			}
 			b.seen[state] = true
-			b.queue(schedule, Switch{Step: i}, s.Enabled[1:])
+			b.queue(schedule, Switch{Step: i}, recorded.Enabled[1:])
 		}
-		if len(s.Cases) > 1 && (i > last.Step || i == last.Step && !last.Case) {
-			b.queue(schedule, Switch{Step: i, Case: true}, s.Cases[1:])
+		// A select could have taken another case. Within a step, that choice comes after the choice of the goroutine.
+		afterLastSwitch := i > lastSwitch.Step || i == lastSwitch.Step && !lastSwitch.Case
+		if len(recorded.Cases) > 1 && afterLastSwitch {
+			b.queue(schedule, Switch{Step: i, Case: true}, recorded.Cases[1:])
 		}
-		past += hb.steps[i].hash
+		history += hb.steps[i].hash
 	}
 }
 

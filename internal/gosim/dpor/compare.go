@@ -18,7 +18,8 @@ var ErrMissed = errors.New("an interleaving was missed")
 // It returns ErrMissed if the two disagree, which means that this package has a bug or that the runs do not record
 // every access. It is meant for tests.
 func CrossCheck(run Runner, maxRuns int) (distinct int, finished bool, err error) {
-	// No channel is taken for a signal, so that both searches have the same equivalence from the start.
+	// Search learns over time which channels are only ever closed, and lets their receivers commute. That is off here
+	// (nil), so that both searches have the same equivalence from the start.
 	analyzed := func(schedule []Switch) (*happensBefore, error) {
 		r, err := run(schedule)
 		if err != nil {

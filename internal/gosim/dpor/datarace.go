@@ -49,28 +49,30 @@ func (a *Access) words(yield func(address uint64, bytes uint8) bool) {
 	}
 }
 
-// checkDataRace records that th uses a variable in step s, and compares that with the earlier uses of the same bytes.
-// Only the first data race of a run is reported.
+// checkDataRace records that thread th reads or writes a variable in step s, and compares that with the earlier uses of
+// the same bytes. Two uses are a data race if they conflict and neither happens before the other. Only the first data
+// race of a run is kept, in hb.DataRace.
 func (hb *happensBefore) checkDataRace(th *thread, s *step, a *Access) {
-	u := memoryUse{access: a, thread: th.index, until: s.begin}
-	// A plain access follows the step's operation, so only the thread's next tick makes it visible.
+	use := memoryUse{access: a, thread: th.index, until: s.begin}
+	// use.until is the logical time from which other threads can be ordered after the use. A plain access follows the
+	// step's synchronizing operation, so only the next tick of the clock covers it.
 	if a.isPlain() {
-		u.until = tick(len(hb.stepOfTick))
+		use.until = tick(len(hb.stepOfTick))
 	}
 	for word, bytes := range a.words {
-		u.bytes = bytes
+		use.bytes = bytes
 		uses, replaced := hb.uses[word], false
 		for i, earlier := range uses {
 			ordered := earlier.thread == th.index || th.clock.get(earlier.thread) >= earlier.until
 			switch {
-			case u.supersedes(earlier):
-				uses[i], replaced = u, true
-			case !ordered && hb.DataRace == nil && u.conflictsWith(earlier):
+			case use.supersedes(earlier):
+				uses[i], replaced = use, true
+			case !ordered && hb.DataRace == nil && use.conflictsWith(earlier):
 				hb.DataRace = &DataRace{*earlier.access, *a}
 			}
 		}
 		if !replaced {
-			hb.uses[word] = append(uses, u)
+			hb.uses[word] = append(uses, use)
 		}
 	}
 }

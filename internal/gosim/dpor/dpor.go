@@ -41,13 +41,15 @@ type branch struct {
 // ErrNondeterministic means that a run did not take the steps that earlier runs predict for its schedule.
 var ErrNondeterministic = errors.New("the same schedule did not reproduce the same run")
 
-// runNext implements strategy. It runs the first sequence of the deepest wakeup tree, and lets the test finish with
-// default choices. Then it inserts the reversal of each race of that run into the wakeup tree before the race.
+// runNext implements strategy for Optimal-DPOR. Each state on the current path has a wakeup tree, which holds the
+// sequences of steps that remain to be explored from there. runNext runs the first sequence of the deepest tree, and
+// lets the test finish with default choices. For each race of that run it then adds a sequence that reverses the race
+// to the tree of the state before it. It returns nil if all trees are empty.
 func (d *optimalSearch) runNext(run analyzer) (*happensBefore, error) {
 	var schedule []Switch
 	var planned []*event
 	depth := 0
-	if d.last != nil {
+	if d.last != nil { // the first run has the default schedule
 		depth, planned = d.backtrack()
 		if planned == nil {
 			return nil, nil
@@ -61,6 +63,7 @@ func (d *optimalSearch) runNext(run analyzer) (*happensBefore, error) {
 	if d.last != nil && !hb.follows(d.last.steps[:depth], planned) {
 		return hb, ErrNondeterministic
 	}
+
 	d.last = hb
 	if len(hb.starts) > 0 {
 		d.firstStarted = hb.starts[0].number
@@ -76,9 +79,10 @@ func (d *optimalSearch) runNext(run analyzer) (*happensBefore, error) {
 // complete implements strategy.
 func (d *optimalSearch) complete() bool { return !d.dropped }
 
-// backtrack returns to the deepest node that has a wakeup tree, and puts the step that was taken there to sleep. It
-// removes the tree's first sequence and returns it, together with the node's depth. The subtrees along that sequence
-// become the wakeup trees of the following nodes. The sequence is nil if no tree is left.
+// backtrack returns to the deepest node of the path that has unexplored sequences of steps (a wakeup tree). The step
+// that was taken there joins the node's sleep set, so that it is not explored again. It removes the tree's first
+// sequence and returns it, together with the node's depth. The subtrees along that sequence become the wakeup trees of
+// the following nodes. The sequence is nil if no tree is left.
 func (d *optimalSearch) backtrack() (depth int, sequence []*event) {
 	for len(d.path) > 0 && d.path[len(d.path)-1].wakeup == nil {
 		d.path = d.path[:len(d.path)-1]
@@ -87,18 +91,19 @@ func (d *optimalSearch) backtrack() (depth int, sequence []*event) {
 		return 0, nil
 	}
 	depth = len(d.path) - 1
-	n := d.path[depth]
+	resumed := d.path[depth]
 	d.path = d.path[:depth]
-	for b := n.wakeup; b != nil; b = b.firstChild {
+	for b := resumed.wakeup; b != nil; b = b.firstChild {
 		sequence = append(sequence, b.event)
 		d.path = append(d.path, node{wakeup: b.sibling, wakesAll: b.inDoubt || b.firstChild == nil})
 	}
-	d.path[depth].sleep = append(slices.Clip(n.sleep), d.last.steps[depth].store())
+	d.path[depth].sleep = append(slices.Clip(resumed.sleep), d.last.steps[depth].store())
 	d.branches -= len(sequence)
 	return depth, sequence
 }
 
-// follows reports whether the run begins with the steps of prefix, and continues with the planned events.
+// follows reports whether the analyzed run begins with the steps of prefix, and continues with the planned events.
+// Steps of different runs are compared by their fingerprints. A planned event may leave the case of its select open.
 func (hb *happensBefore) follows(prefix []*step, planned []*event) bool {
 	if len(hb.steps) < len(prefix)+len(planned) {
 		return false
@@ -109,58 +114,70 @@ func (hb *happensBefore) follows(prefix []*step, planned []*event) bool {
 		}
 	}
 	for i, e := range planned {
-		if s := hb.steps[len(prefix)+i]; s.origin != e.origin || e.selectCase != 0 && s.selectCase != e.selectCase {
+		s := hb.steps[len(prefix)+i]
+		tookOtherCase := e.selectCase != 0 && s.selectCase != e.selectCase
+		if s.origin != e.origin || tookOtherCase {
 			return false
 		}
 	}
 	return true
 }
 
-// extendPath makes the path as long as the last run, and computes the sleep sets of the nodes below the given depth.
-// An event stays asleep as long as the steps are independent of it.
+// extendPath makes the path as long as the last run, and computes the sleep sets of the nodes below the given depth. A
+// sleep set holds the events that need not be tried next, because that has been explored. Each node inherits those of
+// its parent that belong to another goroutine than the step between the two, and are independent of it.
 func (d *optimalSearch) extendPath(depth int) {
 	steps := d.last.steps
 	d.path = append(d.path, make([]node, len(steps)-len(d.path))...)
 	for i := depth; i+1 < len(steps); i++ {
 		wakes := func(e *event) bool {
-			return d.path[i].wakesAll || e.name == steps[i].name || d.last.independent(e, steps[i:i+1], depth) != yes
+			sameGoroutine := e.name == steps[i].name
+			return d.path[i].wakesAll || sameGoroutine || d.last.independent(e, steps[i:i+1], depth) != yes
 		}
 		sleep := d.path[i].sleep
-		if slices.ContainsFunc(sleep, wakes) {
+		if slices.ContainsFunc(sleep, wakes) { // otherwise the two nodes share the slice
 			sleep = slices.DeleteFunc(slices.Clone(sleep), wakes)
 		}
 		d.path[i+1].sleep = sleep
 	}
 }
 
-// insert adds a reversal to the wakeup tree of the node where it begins, unless an equivalent sequence has been
-// explored or will be. It descends through the first branches that are weak initials of what remains of v, and adds
-// the rest as the last branch there. If it reaches a leaf, the search below that leaf will cover v.
+// insert schedules v, a sequence of steps that reverses a race, for exploration, unless an equivalent sequence has been
+// explored or will be. It adds v to the wakeup tree of the node where v begins, which holds the sequences that remain
+// to be explored from there.
+//
+// An event is a weak initial of v if running it first can still lead to an interleaving that is equivalent to one that
+// begins with v.
 func (d *optimalSearch) insert(v reversal) {
-	n := &d.path[v.depth]
-	for _, e := range n.sleep {
-		if _, is := v.weakInitial(e); is == yes {
+	first := &d.path[v.depth]
+	// All that begins with an event of the sleep set has been explored.
+	for _, e := range first.sleep {
+		if _, isInitial := v.weakInitial(e); isInitial == yes {
 			return
 		}
 	}
 	if v.isUnfair() {
 		return
 	}
-	link := &n.wakeup
+
+	// Descend through the first branches that are weak initials of what remains of v.
+	link := &first.wakeup
 	for *link != nil {
 		b := *link
-		position, is := v.weakInitial(b.event)
-		if is != yes {
-			b.inDoubt = b.inDoubt || is == maybe
+		position, isInitial := v.weakInitial(b.event)
+		if isInitial != yes {
+			b.inDoubt = b.inDoubt || isInitial == maybe
 			link = &b.sibling
 			continue
 		}
 		v.remove(position)
-		if b.firstChild == nil || len(v.steps) == 0 {
+		if b.firstChild == nil || len(v.steps) == 0 { // the search below b will cover v
 			return
 		}
 		link = &b.firstChild
 	}
+
+	// Add the rest of v as the last branch here.
 	if d.branches+len(v.steps) > maxBranches {
 		d.dropped = true
 		return

@@ -95,7 +95,8 @@ type pastAccess struct {
 	step *step
 }
 
-// analyze computes the happens-before relation of a run in one pass over its steps.
+// analyze computes the happens-before relation of a run, and its races, in one pass over its steps. signals has the
+// addresses of the channels that are assumed to be only ever closed, and may be nil.
 func analyze(r *Run, signals map[uint64]bool) *happensBefore {
 	hb := &happensBefore{
 		run: r, signals: signals, threads: map[uint32]*thread{}, objects: map[uint64]*object{},
@@ -157,21 +158,28 @@ func (hb *happensBefore) fingerprint(c vectorClock) (sum uint64) {
 	return mix(sum)
 }
 
-// addStep orders a step of th after the steps that its synchronizing accesses depend on, and records its races.
+// addStep places s, a step of thread th, in the happens-before relation: after the steps that its synchronizing
+// accesses depend on. It sets the step's vector clocks and fingerprints, and records its races.
 func (hb *happensBefore) addStep(s *step, th *thread, accesses []Access) {
-	s.thread, s.name, s.yields, th.pending = th, th.name, th.yields, nil
+	s.thread, s.name, s.yields = th, th.name, th.yields
+	th.pending = nil
 	// A step that awaits a write is the same event as that of a goroutine which blocked and was woken by the write.
 	if len(accesses) > 0 && accesses[0].Op == Awaits && !accesses[0].Pending {
 		for _, write := range hb.objects[accesses[0].Object].conflicting(Awaits, th.clock, nil) {
 			th.clock.join(write.step.clock)
 		}
 	}
+
+	// Note what happens before the goroutine arrives at the operation.
 	s.before, s.origin = slices.Clone(th.clock), mix(th.name^hb.fingerprint(th.clock))
+
+	// findRaces adds the conflicting steps to th.clock, which then gives the step's own fingerprint and clock.
 	hb.addAccesses(s, accesses)
 	hb.findRaces(s)
 	s.hash = mix(s.origin ^ hb.fingerprint(th.clock) + uint64(s.selectCase))
 	s.begin = hb.advance(th, s)
 	s.clock = slices.Clone(th.clock)
+
 	// A step that was only pending has not happened, so nothing depends on it.
 	if s.index < len(hb.run.Steps) {
 		for i, o := range s.objects {
@@ -180,7 +188,9 @@ func (hb *happensBefore) addStep(s *step, th *thread, accesses []Access) {
 	}
 }
 
-// addAccesses fills in the synchronizing accesses of a step and their objects.
+// addAccesses fills in s.accesses and s.objects from the recorded accesses that synchronize. Addresses differ between
+// runs, so each access gets a fingerprint, its use, by which other runs can recognize its object. Uses are derived from
+// s.origin, the fingerprint of all that happens before the step.
 func (hb *happensBefore) addAccesses(s *step, accesses []Access) {
 	use := s.origin
 	for i := range accesses {
@@ -192,24 +202,28 @@ func (hb *happensBefore) addAccesses(s *step, accesses []Access) {
 		if !matters {
 			continue
 		}
-		// An atomic.Value makes its first store within the step that finds it empty.
+		// An access is incidental if it depends on an object's state whether the step makes it at all. That is so for the
+		// first store of an atomic.Value, which is made within the step that finds it empty.
 		a.incidental = a.incidental || recorded.hasClass(Atomic) && len(s.accesses) > 0
-		o := hb.objects[recorded.Object]
-		// Which channels are abandoned depends on other goroutines, so event.origin does not identify them.
-		if o != nil && recorded.hasClass(AbandonedCase) {
-			a.use = o.firstUse
+
+		obj := hb.objects[recorded.Object]
+		// Which channels a woken select abandons depends on other goroutines, so s.origin does not identify them.
+		if obj != nil && recorded.hasClass(AbandonedCase) {
+			a.use = obj.firstUse
 		} else {
 			use = mix(use)
 			a.use = use
 		}
-		if o == nil {
-			o = &object{firstUse: a.use, firstStep: s.index}
-			hb.objects[recorded.Object] = o
+		if obj == nil {
+			obj = &object{firstUse: a.use, firstStep: s.index}
+			hb.objects[recorded.Object] = obj
 		}
-		a.atLeast, a.firstUse, hb.objectByUse[a.use] = a.op, o.firstUse, o
-		s.accesses, s.objects = append(s.accesses, a), append(s.objects, o)
-		if a.op == Adds || a.op == Dones || a.op == Waits {
-			o.counting = append(o.counting, counterOp{a.op, s, int(recorded.N)})
+		a.atLeast, a.firstUse = a.op, obj.firstUse
+		hb.objectByUse[a.use] = obj
+
+		s.accesses, s.objects = append(s.accesses, a), append(s.objects, obj)
+		if a.op == Adds || a.op == Dones || a.op == Waits { // the object is a WaitGroup
+			obj.counting = append(obj.counting, counterOp{a.op, s, int(recorded.N)})
 		}
 	}
 }
@@ -228,22 +242,29 @@ func (hb *happensBefore) reduce(recorded *Access) (a access, matters bool) {
 	return a, true
 }
 
-// findRaces joins into the clock of the step's thread the earlier steps that conflict with it, and records its races.
-// An operation that cannot block races with each of these steps that no other one happens after.
+// findRaces orders s after the earlier steps that conflict with it, by joining their clocks into that of its thread,
+// and records its races: the pairs of steps that could have run in the opposite order.
 func (hb *happensBefore) findRaces(s *step) {
+	// Collect the conflicting accesses that are not ordered before s yet, latest first.
 	var earlier []pastAccess
 	blocking := false
 	for i, o := range s.objects {
 		op := s.accesses[i].op
-		earlier, blocking = o.conflicting(op, s.before, earlier), blocking || blockingOps.has(op)
+		earlier = o.conflicting(op, s.before, earlier)
+		blocking = blocking || blockingOps.has(op)
 	}
 	slices.SortFunc(earlier, func(a, b pastAccess) int { return cmp.Compare(b.step.index, a.step.index) })
+
+	// An operation that can block, such as Lock, cannot overtake the Unlock that enabled it. It races with the latest
+	// operation that could have disabled it, such as the previous Lock.
 	if blocking {
 		disables := func(a pastAccess) bool { return disabledBy[s.accesses[0].op].has(a.op) }
 		if i := slices.IndexFunc(earlier, disables); i >= 0 {
 			hb.races = append(hb.races, race{earlier[i].step, s})
 		}
 	}
+
+	// Any other operation races with each of the steps that no other one of them happens after.
 	for _, a := range earlier {
 		if s.thread.clock.includes(a.step) {
 			continue
@@ -295,8 +316,8 @@ func (hb *happensBefore) addEffects(s *step, accesses []Access) {
 		hb.Sockets = hb.Sockets || a.hasClass(Socket)
 		hb.Parallel = hb.Parallel || a.hasClass(ParallelTest)
 		switch {
-		case a.Unscheduled:
-		case a.Pending:
+		case a.Unscheduled: // no other goroutine could run, so there is nothing to order
+		case a.Pending: // the goroutine stopped in front of the operation
 			th.pending = a
 		case a.isVariable():
 			hb.checkDataRace(th, s, a)
@@ -304,7 +325,7 @@ func (hb *happensBefore) addEffects(s *step, accesses []Access) {
 			th.yields++
 		case a.Op == Starts || a.Op == Wakes:
 			hb.addEdge(th, s, a)
-		case a.Op == Resumes:
+		case a.Op == Resumes: // the resumed coroutine makes the remaining accesses of the step
 			hb.addEdge(th, s, a)
 			th = hb.thread(uint32(a.Object))
 			hb.markBusy(th, s)
@@ -319,14 +340,16 @@ func (hb *happensBefore) markBusy(th *thread, s *step) {
 	th.lastStep = s
 }
 
-// addEdge orders the goroutine that a starts, wakes or resumes after its cause. That is th in step s or, for a timer,
-// everything so far, because time advances only when no goroutine is enabled.
+// addEdge adds the happens-before edge for a, an access that starts, wakes or resumes another goroutine. The cause is
+// thread th in step s or, for a timer, everything so far, because time advances only when no goroutine can run. A
+// goroutine that is started also gets its name, a hash that identifies it in all equivalent runs.
 func (hb *happensBefore) addEdge(th *thread, s *step, a *Access) {
 	other := hb.thread(uint32(a.Object))
 	if a.Op == Starts {
 		hb.starts = append(hb.starts, start{s.index, other.number})
 	}
 	if a.N == ByTimer {
+		// Bring hb.idleClock up to date with the threads that have run since the last timer.
 		for _, busy := range hb.busy {
 			hb.advance(busy, busy.lastStep)
 			hb.idleClock.join(busy.clock)
@@ -340,6 +363,7 @@ func (hb *happensBefore) addEdge(th *thread, s *step, a *Access) {
 		}
 		return
 	}
+
 	hb.advance(th, s)
 	other.clock.join(th.clock)
 	if a.Op == Starts {

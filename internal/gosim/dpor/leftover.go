@@ -18,9 +18,10 @@ func (a *Access) holdsState() bool {
 // overwriting it first. If it did not, the run was the same as it would have been in a new process.
 func (m WrittenMemory) Add(r *Run) (readsOld bool) { return m.add(r, (*Access).holdsState) }
 
-// add is Add for the accesses of which counts reports true.
+// add adds to m the bytes that r wrote, considering only the accesses for which counts is true. It reports whether r
+// may have read a byte that was in m already, and so was written by an earlier run, without overwriting it first.
 func (m WrittenMemory) add(r *Run, counts func(*Access) bool) (readsOld bool) {
-	own := WrittenMemory{}
+	writtenNow := WrittenMemory{}
 	for i := range r.Steps {
 		for k := range r.Steps[i].Accesses {
 			a := &r.Steps[i].Accesses[k]
@@ -30,15 +31,17 @@ func (m WrittenMemory) add(r *Run, counts func(*Access) bool) (readsOld bool) {
 			// An atomic write can be a swap or an addition.
 			mayRead := a.Op != WritesPlain || a.LibraryAtomic
 			for word, bytes := range a.words {
-				old := m[word] & bytes
-				readsOld = readsOld || mayRead && old != 0 && old&^own[word] != 0
+				writtenEarlier := m[word] & bytes // a bit for each byte of the word
+				if mayRead && writtenEarlier != 0 && writtenEarlier&^writtenNow[word] != 0 {
+					readsOld = true
+				}
 				if a.isWrite() || a.hasClass(MapUpdate) {
-					own[word] |= bytes
+					writtenNow[word] |= bytes
 				}
 			}
 		}
 	}
-	for word, bytes := range own {
+	for word, bytes := range writtenNow {
 		m[word] |= bytes
 	}
 	return readsOld
@@ -58,13 +61,15 @@ func MayHideRace(first *Run, next func() (*Run, error)) (bool, error) {
 	}
 	signals, _ := new(signalSites).learn(first)
 	hb := analyze(first, signals)
-	if len(hb.races) == 0 && hb.DataRace == nil {
+	if len(hb.races) == 0 && hb.DataRace == nil { // there is only one interleaving
 		return false, nil
 	}
 	second, err := next()
 	if err != nil {
 		return false, err
 	}
+
+	// Does the second run use an object that the goroutines of the first raced for?
 	contested := hb.contestedObjects()
 	for i := range second.Steps {
 		for _, a := range second.Steps[i].Accesses {
@@ -73,6 +78,8 @@ func MayHideRace(first *Run, next func() (*Run, error)) (bool, error) {
 			}
 		}
 	}
+
+	// Does it read what the first has written?
 	isVariableOrChannel := func(a *Access) bool {
 		return a.holdsState() && (a.isVariable() || a.hasClass(Send) || a.hasClass(Receive) || a.hasClass(BlockingReceive))
 	}

@@ -26,22 +26,24 @@ func (hb *happensBefore) reverse(r race, buffer []*step) reversal {
 	return v
 }
 
-// reversedStep returns the later step of a race with every access that it may make if it runs first. It then finds its
-// objects in another state: an attempt may have the other result, and it may wake the select that the earlier step
-// woke.
+// reversedStep predicts the later step of a race as it would be if it ran before the earlier one. It would then find
+// its objects in another state: an attempt such as TryLock may have the other result, and it may wake the select that
+// the earlier step woke. So each access of the result has an upper bound, op, and a lower bound, atLeast.
 func (r race) reversedStep() *step {
 	s := &step{
 		event:  event{name: r.later.name, origin: r.later.origin, accesses: slices.Clone(r.later.accesses)},
 		thread: r.later.thread, before: r.later.before, yields: r.later.yields, objects: slices.Clone(r.later.objects),
 	}
-	if r.later.index == r.earlier.index { // see allRaces
+	if r.later.index == r.earlier.index { // the race is between two cases of one select
 		s.selectCase = r.later.selectCase
 	}
+	// An incidental access is one that a step makes only in some states. This step may make those of the earlier one.
 	for i, a := range r.earlier.accesses {
 		if a.incidental {
 			s.accesses, s.objects = append(s.accesses, a), append(s.objects, r.earlier.objects[i])
 		}
 	}
+	// Widen the bounds: a conditional access may read or write, and an incidental one may not happen at all.
 	for i := range s.accesses {
 		a := &s.accesses[i]
 		if a.conditional {
@@ -79,8 +81,9 @@ func (hb *happensBefore) allRaces(yield func(race) bool) {
 	}
 }
 
-// isUnfair reports whether the goroutine of the last step would have yielded more often than all others have taken
-// steps. Then no order of these steps lets another goroutine run after each yield.
+// isUnfair reports whether the sequence of steps v can be skipped because a goroutine that yields is assumed to let
+// another one run. That is so if the goroutine of its last step would have yielded more often than all others have
+// taken steps. Then no order of these steps lets another goroutine run after each yield.
 func (v *reversal) isUnfair() bool {
 	if !v.hb.run.Fair {
 		return false
@@ -103,10 +106,14 @@ const (
 	yes
 )
 
-// weakInitial reports whether e, an event that is enabled where v begins, is in WI(v): whether some continuation of v
-// is equivalent to a sequence that begins with e. That is so if e is a step of v that no other step of v happens
-// before, or if it is independent of them all. position is its index in v.steps, or len(v.steps) in the second case.
-func (v *reversal) weakInitial(e *event) (position int, is answer) {
+// weakInitial reports whether running the event e first can still lead to an interleaving that is equivalent to one
+// that begins with the sequence v. The paper on Optimal-DPOR writes this as e ∈ WI(v). e must be able to run where v
+// begins.
+//
+// That is so if e is a step of v that no other step of v happens before, or if it is independent of them all. position
+// is its index in v.steps, or len(v.steps) in the second case.
+func (v *reversal) weakInitial(e *event) (position int, isInitial answer) {
+	// The first step of e's goroutine in v, if there is one, is e.
 	position = slices.IndexFunc(v.steps, func(s *step) bool { return s.name == e.name })
 	if position < 0 {
 		return len(v.steps), v.hb.independent(e, v.steps, v.depth)
@@ -116,7 +123,7 @@ func (v *reversal) weakInitial(e *event) (position int, is answer) {
 	switch {
 	case otherCase || slices.ContainsFunc(earlier, s.before.includes):
 		return position, no
-	case s == v.last:
+	case s == v.last: // the last step is only a prediction, and has no clock to compare
 		return position, v.hb.independent(&s.event, earlier, v.depth)
 	case slices.ContainsFunc(earlier, s.clock.includes):
 		return position, no
@@ -132,24 +139,25 @@ func (v *reversal) remove(position int) {
 	}
 }
 
-// independent reports whether e commutes with all the given steps of this run. e may be from another run, whose first
-// depth steps were the same.
+// independent reports whether the event e commutes with all the given steps of this run. e may be from another run,
+// whose first depth steps were the same. Addresses differ between runs, so its objects are recognized by fingerprints
+// of their uses.
 //
-// The answer is maybe if it depends on a prediction, or on an object that cannot be identified. If this run has neither
-// e's use of an object nor the first use in e's run, the object may be any of its shape that the common steps do not
-// use.
+// The answer is maybe if it depends on a predicted access, which is known only to lie between atLeast and op, or on an
+// object that is not recognized. Such an object may be any of the same shape (a hash of its allocation's size and its
+// offset there) that the common steps do not use.
 func (hb *happensBefore) independent(e *event, steps []*step, depth int) answer {
 	result := yes
 	for _, a := range e.accesses {
-		known := cmp.Or(hb.objectByUse[a.firstUse], hb.objectByUse[a.use])
+		recognized := cmp.Or(hb.objectByUse[a.firstUse], hb.objectByUse[a.use])
 		for _, s := range steps {
-			for i, o := range s.objects {
-				b := &s.accesses[i]
-				mayBeSame := o == known || known == nil && o.firstStep >= depth && a.shape == b.shape
+			for i, obj := range s.objects {
+				other := &s.accesses[i]
+				mayBeSame := obj == recognized || recognized == nil && obj.firstStep >= depth && a.shape == other.shape
 				switch {
-				case o == known && conflicts[a.atLeast].has(b.atLeast):
+				case obj == recognized && conflicts[a.atLeast].has(other.atLeast):
 					return no
-				case mayBeSame && conflicts[a.op].has(b.op):
+				case mayBeSame && conflicts[a.op].has(other.op):
 					result = maybe
 				}
 			}
@@ -167,27 +175,29 @@ func (s *step) store() *event {
 	return s.stored
 }
 
-// schedule returns the schedule that repeats the first depth steps of the run and continues with the given events. It
-// predicts the numbers of the goroutines that these start, from the number of the first one that any run starts.
+// schedule returns the schedule that repeats the first depth steps of the run and continues with the given events.
+// Events know a goroutine by its name, a hash that is the same in all runs, but a schedule needs its number, which
+// counts the goroutines in the order of their start. So it predicts the numbers of those that the events start.
+// firstStarted is the number of the first goroutine that any run starts.
 func (hb *happensBefore) schedule(depth int, events []*event, firstStarted uint32) []Switch {
-	numbers, next := map[uint64]uint32{}, firstStarted
+	numberByName, nextNumber := map[uint64]uint32{}, firstStarted
 	for _, th := range hb.threads {
-		numbers[th.name] = th.number
+		numberByName[th.name] = th.number
 	}
 	for _, s := range hb.starts {
 		if s.step < depth {
-			next = s.number + 1
+			nextNumber = s.number + 1
 		}
 	}
 	schedule := hb.run.switchesBefore(depth)
 	for i, e := range events {
-		schedule = append(schedule, Switch{Step: depth + i, Next: numbers[e.name]})
+		schedule = append(schedule, Switch{Step: depth + i, Next: numberByName[e.name]})
 		if e.selectCase != 0 {
 			schedule = append(schedule, Switch{Step: depth + i, Next: e.selectCase, Case: true})
 		}
 		for _, child := range e.children {
-			numbers[child] = next
-			next++
+			numberByName[child] = nextNumber
+			nextNumber++
 		}
 	}
 	return schedule

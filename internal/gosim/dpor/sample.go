@@ -13,15 +13,15 @@ func Sample(run Runner, outOfTime func() bool) (*Result, error) {
 	s := &searcher{Result: Result{Bound: -1}, run: run, outOfTime: outOfTime, classes: map[uint64]bool{}}
 	pool := &racePool{byLines: map[[2]uint64]*raceKind{}, planned: map[uint64]bool{}}
 	for schedule, ok := []Switch(nil), true; ok; schedule, ok = pool.next() {
-		known := s.Distinct
+		distinctBefore := s.Distinct
 		hb, err := s.analyze(schedule)
 		switch {
 		case errors.Is(err, errStop):
 			return &s.Result, nil
-		case errors.Is(err, errNewChannel):
+		case errors.Is(err, errSignalSentOn): // the run was not analyzed; go on with the next race
 		case err != nil:
 			return &s.Result, err
-		case s.Distinct > known:
+		case s.Distinct > distinctBefore: // the interleaving is new
 			pool.add(hb)
 		}
 	}
@@ -49,13 +49,16 @@ type recordedRace struct {
 // maxWaiting limits the races of one kind, each of which keeps its run in memory.
 const maxWaiting = 64
 
+// add queues the races of an analyzed run for reversal, grouped by the pair of code positions that they are between. A
+// group that is full drops further races.
 func (p *racePool) add(hb *happensBefore) {
 	for r := range hb.allRaces {
 		lines := [2]uint64{hb.position(r.earlier), hb.position(r.later)}
 		kind := p.byLines[lines]
 		if kind == nil {
 			kind = &raceKind{}
-			p.kinds, p.byLines[lines] = append(p.kinds, kind), kind
+			p.kinds = append(p.kinds, kind)
+			p.byLines[lines] = kind
 		}
 		if len(kind.waiting) < maxWaiting {
 			kind.waiting = append(kind.waiting, recordedRace{r, hb})
@@ -71,8 +74,9 @@ func (hb *happensBefore) position(s *step) uint64 {
 	return hb.run.Steps[s.index].Accesses[0].PC
 }
 
-// next removes a race of the kind that has been reversed least often, and returns the schedule that reverses it. It
-// reports false if no race is left.
+// next removes a race from the pool and returns the schedule that reverses it. Races between the same two lines of code
+// are of one kind, and it takes the kind that has been reversed least often. It skips a race if an equivalent schedule
+// has been returned before, and reports false if no race is left.
 func (p *racePool) next() ([]Switch, bool) {
 	for {
 		var rarest *raceKind
@@ -99,20 +103,21 @@ func (p *racePool) next() ([]Switch, bool) {
 // by the steps that it needs. Few switches make a failure quick to shrink. Equivalent schedules have the same
 // fingerprint.
 func (r recordedRace) shortestReversal() (schedule []Switch, fingerprint uint64) {
-	v := r.hb.reverse(r.race, nil)
+	reversed := r.hb.reverse(r.race, nil)
+	// Of the steps that could come first, keep those that happen before the later step, and that step itself.
 	var events []*event
-	for _, s := range v.steps {
-		if s == v.last || v.last.before.includes(s) {
+	for _, s := range reversed.steps {
+		if s == reversed.last || reversed.last.before.includes(s) {
 			events = append(events, &s.event)
 		}
 	}
-	fingerprint = mix(v.last.origin + uint64(v.last.selectCase))
-	for _, s := range r.hb.steps[:v.depth] {
+	fingerprint = mix(reversed.last.origin + uint64(reversed.last.selectCase))
+	for _, s := range r.hb.steps[:reversed.depth] {
 		fingerprint += s.hash
 	}
 	var firstStarted uint32
 	if len(r.hb.starts) > 0 {
 		firstStarted = r.hb.starts[0].number
 	}
-	return r.hb.schedule(v.depth, events, firstStarted), fingerprint
+	return r.hb.schedule(reversed.depth, events, firstStarted), fingerprint
 }

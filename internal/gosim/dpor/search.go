@@ -43,8 +43,8 @@ type analyzer func([]Switch) (*happensBefore, error)
 
 // These errors end a strategy, and are not returned to the caller.
 var (
-	errStop       = errors.New("a run has failed, or no time is left")
-	errNewChannel = errors.New("a channel that was taken for a signal is sent on")
+	errStop         = errors.New("a run has failed, or no time is left")
+	errSignalSentOn = errors.New("a channel that was taken for a signal is sent on")
 )
 
 // ErrTooLarge means that the vector clocks of a run would need too much memory.
@@ -76,8 +76,10 @@ func (r *Run) Cost() int {
 // some schedules that have few switches, without any reduction.
 func Search(run Runner, outOfTime func() bool) (*Result, error) {
 	s := &searcher{run: run, outOfTime: outOfTime}
-	err := errNewChannel
-	for errors.Is(err, errNewChannel) {
+	// The search assumes that unbuffered channels are only ever closed. It starts over whenever a run refutes that for
+	// a channel.
+	err := errSignalSentOn
+	for errors.Is(err, errSignalSentOn) {
 		s.classes, s.Bound, s.NextPercent = map[uint64]bool{}, -1, 0
 		err = s.reduce()
 	}
@@ -99,26 +101,31 @@ type searcher struct {
 	classes   map[uint64]bool // the fingerprints of the interleavings so far
 }
 
-// reduce runs DPOR and the bounded search until one of them is complete, both have ended, or there is a data race.
+// reduce lets two searches take turns, DPOR and the breadth-first search with a preemption bound, until one of them has
+// covered every interleaving, both have ended, or there is a data race. It keeps the coverage in s.Result up to date.
 func (s *searcher) reduce() error {
 	optimal, bounded := &optimalSearch{}, newBoundedSearch(preemptionBound)
 	ended := map[strategy]bool{}
 	for turn := 0; !s.Complete && s.DataRace == nil && !(ended[optimal] && ended[bounded]); turn++ {
 		var next strategy = optimal
-		if ended[optimal] || !ended[bounded] && turn >= smallTestRuns && turn%boundedShare == 0 {
+		isBoundedTurn := turn >= smallTestRuns && turn%boundedShare == 0
+		if ended[optimal] || !ended[bounded] && isBoundedTurn {
 			next = bounded
 		}
 		hb, err := next.runNext(s.analyze)
 		if err != nil {
 			return err
 		}
-		if hb == nil {
+		if hb == nil { // it has no schedule left
 			ended[next], s.Complete = true, next.complete()
 		}
-		// The first run of DPOR is the schedule without switches.
+
+		// s.Bound is the number of switches up to which all schedules have been run. It is at least 0, because the
+		// first run of DPOR is the schedule without switches.
 		s.Bound = max(s.Bound, 0)
 		if bounded.completedDepth() >= s.Bound {
-			s.Bound, s.NextPercent = bounded.completedDepth(), 100*bounded.done/len(bounded.current)%100
+			s.Bound = bounded.completedDepth()
+			s.NextPercent = 100 * bounded.done / len(bounded.current) % 100 // a finished level is 0% of the next
 		}
 	}
 	return nil
@@ -130,15 +137,16 @@ func (s *searcher) enumerate() error {
 	unpruned.noPruning = true
 	for range unprunedRuns {
 		hb, err := unpruned.runNext(s.analyze)
-		if hb == nil && !errors.Is(err, errNewChannel) {
+		if hb == nil && !errors.Is(err, errSignalSentOn) {
 			return err
 		}
 	}
 	return nil
 }
 
-// analyze is the analyzer of a search. It counts the run and its equivalence class, and merges its gaps into the
-// result.
+// analyze runs the test under a schedule and returns the happens-before relation of the run. It counts the run and its
+// equivalence class in the result, and notes there what makes the search incomplete. It returns errStop if the run
+// fails or no time is left.
 func (s *searcher) analyze(schedule []Switch) (*happensBefore, error) {
 	if s.outOfTime() {
 		return nil, errStop
@@ -155,9 +163,11 @@ func (s *searcher) analyze(schedule []Switch) (*happensBefore, error) {
 	if run.Cost() > maxCost {
 		return nil, ErrTooLarge
 	}
+
+	// Signals are channels that are assumed to be only ever closed. A send on one invalidates the classes so far.
 	signals, refuted := s.sites.learn(run)
 	if refuted && len(s.classes) > 0 {
-		return nil, errNewChannel
+		return nil, errSignalSentOn
 	}
 	hb := analyze(run, signals)
 	s.classes[hb.class] = true

@@ -9,13 +9,14 @@ type signalSites struct {
 	sentOn map[uint64]bool // the program counters of the calls of make whose channels are no signals
 }
 
-// learn notes the sends of a run, and returns the addresses of its signals. It reports whether the run refutes the
-// assumption for some channel.
+// learn returns the addresses of the run's signals: the unbuffered channels that are assumed to be only ever closed,
+// because no run has sent on a channel that was made by the same line. It first notes the sends of this run, and
+// reports whether one of them refutes that assumption for a line.
 func (s *signalSites) learn(r *Run) (signals map[uint64]bool, refuted bool) {
 	if s.sentOn == nil {
 		s.sentOn = map[uint64]bool{}
 	}
-	madeAt := map[uint64]uint64{}
+	madeAt := map[uint64]uint64{} // the program counter of each channel's make
 	for i := range r.Steps {
 		for _, a := range r.Steps[i].Accesses {
 			if a.Op == MakesChannel {

@@ -19,9 +19,10 @@ type task struct {
 	count int
 }
 
-// isUsedInRounds reports whether the operations on a WaitGroup have the same results in every order that
-// happens-before allows. That is so if each Done has its own Add before it, each Add comes after the earlier Waits,
-// and each Add that a Wait could overtake is made while some task keeps the counter positive.
+// isUsedInRounds reports whether the operations on a WaitGroup, which are in the order of the run, have the same
+// results in every order that happens-before allows. That is so if each Done has its own Add before it, each Add comes
+// after the earlier Waits, and each Add that a Wait could overtake is made while some task keeps the counter positive.
+// A task lasts from an Add to its Done.
 func isUsedInRounds(ops []counterOp) bool {
 	tasks, ok := matchTasks(ops)
 	if !ok {
@@ -32,11 +33,12 @@ func isUsedInRounds(ops []counterOp) bool {
 			continue
 		}
 		for k, add := range ops {
-			switch {
-			case add.op != Adds:
-			case k > i && !add.step.before.includes(wait.step) && wait.step.index < add.step.index:
-				return false
-			case k < i && !wait.step.before.includes(add.step) && !slices.ContainsFunc(tasks, spans(add.step)):
+			if add.op != Adds {
+				continue
+			}
+			addCouldOvertake := k > i && !add.step.before.includes(wait.step) && wait.step.index < add.step.index
+			waitCouldOvertake := k < i && !wait.step.before.includes(add.step)
+			if addCouldOvertake || waitCouldOvertake && !slices.ContainsFunc(tasks, spans(add.step)) {
 				return false
 			}
 		}
@@ -49,14 +51,17 @@ func spans(s *step) func(task) bool {
 	return func(t task) bool { return s.before.includes(t.add) && (t.done == nil || t.done.clock.includes(s)) }
 }
 
-// matchTasks pairs each Done with an Add that happens before it, and reports whether it found one for each. Any such
-// pairing is a valid proof. It prefers the latest Add of another goroutine, which usually is the one that was meant.
+// matchTasks pairs each Done of a WaitGroup with an Add that happens before it, and reports whether it found one for
+// each. The result has a task for each pair, and one without an end for each Add that is left over. Any such pairing
+// proves that the counter cannot become negative. It prefers the latest Add of another goroutine, which usually is the
+// one that was meant.
 func matchTasks(ops []counterOp) (tasks []task, ok bool) {
 	var open []task
 	for _, o := range ops {
 		if o.op == Adds {
 			open = append(open, task{add: o.step, count: o.delta})
 		}
+		// A decrement by more than one may use up several Adds.
 		for missing := o.delta; o.op == Dones && missing > 0; {
 			i := bestAdd(open, o.step)
 			if i < 0 {
@@ -73,7 +78,9 @@ func matchTasks(ops []counterOp) (tasks []task, ok bool) {
 	return append(tasks, open...), true
 }
 
-// bestAdd returns the index of the open task that a Done should end, or -1 if none happens before it.
+// bestAdd returns the index in open of the WaitGroup's Add to which the Done in the given step should be attributed, or
+// -1 if none happens before it. It prefers the latest such Add of another goroutine, and otherwise takes the earliest
+// of the same goroutine.
 func bestAdd(open []task, done *step) int {
 	own := -1
 	for i, t := range slices.Backward(open) {

@@ -72,7 +72,8 @@ func Open(version string, writable []string) (*Root, error) {
 	return r, nil
 }
 
-// takeIdle returns an idle root of the given version, or nil. It destroys those of other versions.
+// takeIdle returns a file system of the given version that an earlier run has left unchanged, or nil. It destroys those
+// of other versions that it comes across.
 func takeIdle(version string) *Root {
 	idle.Lock()
 	defer idle.Unlock()
@@ -112,7 +113,8 @@ func (r *Root) destroy() {
 // Changed reports whether the host has written anything outside Private.
 func (r *Root) Changed() bool { return r.describe() != r.pristine }
 
-// Revert discards all that the host has written outside Private.
+// Revert discards all that the host has written, except the simulator's files and the working directory below Private.
+// The overlays must not be mounted while their upper layer, r.Own, is emptied.
 func (r *Root) Revert() error {
 	if !r.Changed() {
 		return nil
@@ -128,7 +130,9 @@ func (r *Root) Revert() error {
 
 func (r *Root) workDir() string { return filepath.Join(r.dir, "work") }
 
-// describe lists the files in Own, with the attributes that any change would alter.
+// describe lists the files that the host has written, which are in the directory r.Own, with the attributes that any
+// change would alter. It leaves out the simulator's files, below Private. Comparing two lists shows whether the host
+// has changed anything.
 func (r *Root) describe() string {
 	var b strings.Builder
 	_ = filepath.WalkDir(r.Own, func(path string, e fs.DirEntry, err error) error {

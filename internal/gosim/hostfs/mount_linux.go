@@ -62,16 +62,17 @@ var serverDirs = []string{"/var/lib", "/var/log", "/var/tmp", "/var/cache", "/va
 // prepareWritable creates a layer of empty directories that lies between the machine and the host's own files. A merged
 // directory has the owner of its topmost layer, so these belong to the user. That also spares the kernel copying them
 // up, which it refuses if their real owner is not mapped into the sandbox's user namespace.
-func (r *Root) prepareWritable(more []string) (err error) {
-	for _, dir := range slices.Concat(serverDirs, more) {
-		dir, missing := filepath.Abs(dir)
-		if missing == nil {
-			dir, missing = filepath.EvalSymlinks(dir)
+func (r *Root) prepareWritable(moreDirs []string) (err error) {
+	for _, dir := range slices.Concat(serverDirs, moreDirs) {
+		dir, lookupErr := filepath.Abs(dir)
+		if lookupErr == nil {
+			dir, lookupErr = filepath.EvalSymlinks(dir)
 		}
-		if missing != nil {
+		if lookupErr != nil { // the machine does not have it
 			continue
 		}
 		err = errors.Join(err, os.MkdirAll(r.writableLayer()+dir, 0o755))
+		// Give the directory and its parents the machine's permissions, and a time that is the same in each run.
 		for ; dir != "/"; dir = filepath.Dir(dir) {
 			layer := r.writableLayer() + dir
 			err = errors.Join(err, copyMode(layer, dir), os.Chtimes(layer, fixedTime, fixedTime))
@@ -99,7 +100,8 @@ type mounter struct {
 	overlays int
 }
 
-// mount builds the host's tree. Own itself is its root directory, and the other mounts are stacked on that.
+// mount builds the host's directory tree at r.Path. Its root directory is a bind mount of r.Own, which receives all
+// that the host writes. The machine's files and directories are mirrored on top of that.
 func (r *Root) mount() error {
 	mounts, err := machineMounts()
 	if err != nil {
@@ -113,6 +115,8 @@ func (r *Root) mount() error {
 	if err := errors.Join(bind(r.Own, r.Path+OwnFiles, 0), m.mirrorEntries("/")); err != nil {
 		return err
 	}
+
+	// Give all that was created a fixed time and remember that state, so that any change by the host shows.
 	err = filepath.WalkDir(r.Own, func(path string, e fs.DirEntry, err error) error {
 		if path == r.Own+Private {
 			return fs.SkipDir
@@ -148,8 +152,9 @@ func (m *mounter) mirrorEntries(dir string) error {
 	return nil
 }
 
-// mirror gives the host one of the machine's files or directories. Sockets, pipes and devices lead out of the host, so
-// it does not get these.
+// mirror makes one of the machine's files or directories appear in the host's tree, m.Path. Links and small files are
+// copied to m.Own, the tree's root directory, and directories are mounted, if possible as copy-on-write overlays.
+// Sockets, pipes and devices lead out of the host, so it does not get these.
 func (m *mounter) mirror(path string, kind fs.FileMode) error {
 	switch {
 	case path == Private || m.mounts[path] == "autofs": // looking into that would mount it
@@ -165,6 +170,8 @@ func (m *mounter) mirror(path string, kind fs.FileMode) error {
 	case !kind.IsDir():
 		return nil
 	}
+
+	// It is a directory. Create the mount point, and fill it.
 	if err := errors.Join(os.Mkdir(m.Own+path, 0o755), copyMode(m.Own+path, path)); err != nil {
 		return err
 	}
@@ -178,9 +185,14 @@ func (m *mounter) mirror(path string, kind fs.FileMode) error {
 	// An overlay does not show the mounts below its lower layer, and in a user namespace it may not even hide them.
 	case m.hasMountBelow(path):
 		return m.mirrorEntries(path)
-	case isEmpty(path) || m.overlay(path) == nil:
+	case isEmpty(path):
 		return nil
 	}
+	if err := m.overlay(path); err == nil {
+		return nil
+	}
+
+	// The directory cannot be overlaid, so the host may only read it.
 	m.Shared = append(m.Shared, path)
 	_ = m.bindReadOnly(path) // if that fails too, the host has an empty directory
 	return nil
@@ -205,7 +217,8 @@ func (m *mounter) hasMountBelow(dir string) bool {
 	return false
 }
 
-// overlay mounts a copy-on-write view of a directory, whose upper layer is the same path in Own.
+// overlay mounts a copy-on-write view of one of the machine's directories in the host's tree. The host's changes go to
+// the same path below m.Own.
 func (m *mounter) overlay(dir string) error {
 	m.overlays++
 	work := filepath.Join(m.workDir(), strconv.Itoa(m.overlays))
@@ -214,6 +227,7 @@ func (m *mounter) overlay(dir string) error {
 	}
 	escape := strings.NewReplacer(`\`, `\\`, `,`, `\,`, `:`, `\:`).Replace
 	lower := escape(dir)
+	// A layer of empty directories on top of the machine's lets the host write where only root could.
 	if _, err := os.Stat(m.writableLayer() + dir); err == nil {
 		lower = escape(m.writableLayer()+dir) + ":" + lower
 	}
@@ -226,6 +240,8 @@ func (m *mounter) overlay(dir string) error {
 // read-only.
 const maxCopied = 64 << 10
 
+// mirrorFile makes one of the machine's regular files appear in the host's tree. A small file is copied, so that the
+// host can change it, or left out if it cannot be read. A large one is mounted read-only, on an empty file.
 func (m *mounter) mirrorFile(path string) error {
 	info, err := os.Stat(path)
 	if err != nil {
@@ -243,7 +259,7 @@ func (m *mounter) mirrorFile(path string) error {
 // mirrorDevices gives the host the harmless devices that a container has, and none of the machine's disks.
 func (m *mounter) mirrorDevices() (err error) {
 	for _, name := range []string{"null", "zero", "full", "random", "urandom", "tty"} {
-		if _, missing := os.Stat("/dev/" + name); missing == nil {
+		if _, statErr := os.Stat("/dev/" + name); statErr == nil {
 			err = errors.Join(err, os.WriteFile(m.Own+"/dev/"+name, nil, 0o666), bind("/dev/"+name, m.Path+"/dev/"+name, 0))
 		}
 	}
@@ -273,6 +289,7 @@ func (m *mounter) bindReadOnly(path string) error {
 	if err := bind(path, m.Path+path, syscall.MS_REC); err != nil {
 		return err
 	}
+
 	attributes := struct{ set, clear, propagation, userNamespace uint64 }{set: readOnly}
 	_, _, errno := syscall.Syscall6(mountSetattr, 0, uintptr(unsafe.Pointer(to)), recursive,
 		uintptr(unsafe.Pointer(&attributes)), unsafe.Sizeof(attributes), 0)

@@ -1,16 +1,22 @@
 package overlay
 
-import (
-	"encoding/binary"
-	"os/exec"
-)
+import "os/exec"
 
 // One process may run a test with a batch of seeds, which is much faster than starting a process for each.
 
 // RunsMax is the maximum number of runs in a batch.
 const RunsMax = 1 << 14
 
-const runSize = 48 // the size of gyreRun in _std/runtime/gyre_batch.go
+// The byte offsets of the fields of gyreRun in _std/runtime/gyre_batch.go, and its size.
+const (
+	runSeed = 8 * iota
+	runPreemptProb
+	runModes
+	runStartTime
+	runHash
+	runFailed
+	runSize
+)
 
 // A Run is the outcome of one run of a batch.
 type Run struct {
@@ -23,19 +29,18 @@ type Run struct {
 func (b *SharedMem) AttachBatch(c *exec.Cmd, configs []RunConfig) {
 	b.Attach(c, configs[0])
 	b.set(offRuns, uint64(len(configs)))
-	// Each run has six 64-bit words: seed, preemption probability (scaled by 2^32), modes, start time, and two
-	// results.
-	for i, o := range configs {
-		at := offList + runSize*i
-		b.set(at, o.Seed)
-		b.set(at+8, uint64(o.PreemptProb*(1<<32)))
-		b.set(at+16, uint64(o.Modes))
-		b.set(at+24, 0)
-		if !o.StandaloneStart.IsZero() {
-			b.set(at+24, uint64(o.StandaloneStart.UnixNano()))
+	for i, config := range configs {
+		run := offList + runSize*i
+		b.set(run+runSeed, config.Seed)
+		b.set(run+runPreemptProb, uint64(config.PreemptProb*(1<<32))) // as a fraction of 2^32
+		b.set(run+runModes, uint64(config.Modes))
+		b.set(run+runStartTime, 0)
+		if !config.StandaloneStart.IsZero() {
+			b.set(run+runStartTime, uint64(config.StandaloneStart.UnixNano()))
 		}
-		b.set(at+32, 0) // clear the results: an earlier replay may have left switches here
-		b.set(at+40, 0)
+		// Clear the results: an earlier replay may have left its schedule here.
+		b.set(run+runHash, 0)
+		b.set(run+runFailed, 0)
 	}
 }
 
@@ -44,8 +49,8 @@ func (b *SharedMem) AttachBatch(c *exec.Cmd, configs []RunConfig) {
 func (b *SharedMem) Runs() []Run {
 	runs := make([]Run, b.word(offRunsDone))
 	for i := range runs {
-		at := offList + runSize*i
-		runs[i] = Run{b.word(at + 32), binary.NativeEndian.Uint64(b.mem[at+40:]) != 0}
+		run := offList + runSize*i
+		runs[i] = Run{Hash: b.word(run + runHash), Failed: b.word(run+runFailed) != 0}
 	}
 	return runs
 }

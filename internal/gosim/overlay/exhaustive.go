@@ -85,19 +85,28 @@ func (r *Runner) Close() { r.handoff.close() }
 // Run executes the test once with the given schedule and returns its event log. A process that exits during the
 // run counts as a failure; one that exceeds the timeout does not.
 func (r *Runner) Run(schedule []dpor.Switch, timeout time.Duration) *RunResult {
-	const overflowed, unusable = 2, 2 // values of logState and failed in gyreSharedMem
-	b := r.shared
-	b.writeSchedule(encodePlan(schedule))
-	r.handoff.handOff()
+	const (
+		logOverflowed   = 2 // a value of gyreSharedMem.logState
+		processUnusable = 2 // a value of gyreSharedMem.failed
+	)
+	shared := r.shared
+	shared.writeSchedule(encodePlan(schedule))
+	r.handoff.handOff() // the process begins the run
 	start := time.Now()
 	lost := !r.awaitReady(timeout)
-	result := &RunResult{ProcessLost: lost || b.word(offFailed) == unusable, Whole: b.word(offLogState) != overflowed}
-	log := b.mem[offTrace:]
-	result.Steps = parseEventLog(log[:min(b.word(offLogLen), uint64(len(log)))])
-	result.Failed = lost && time.Since(start) < timeout || b.word(offFailed) != 0
-	result.Fair = Modes(b.word(offModes))&FairYield != 0
-	// To Record, this word is the length of the descriptions of switches, of which such a run has none.
-	b.set(offLogLen, 0)
+
+	result := &RunResult{
+		ProcessLost: lost || shared.word(offFailed) == processUnusable,
+		Whole:       shared.word(offLogState) != logOverflowed,
+	}
+	log := shared.mem[offTrace:]
+	result.Steps = parseEventLog(log[:min(shared.word(offLogLen), uint64(len(log)))])
+	exited := lost && time.Since(start) < timeout
+	result.Failed = exited || shared.word(offFailed) != 0
+	result.Fair = Modes(shared.word(offModes))&FairYield != 0
+
+	// SharedMem.Record would take this word for the length of another log, which such a run does not write.
+	shared.set(offLogLen, 0)
 	return result
 }
 
@@ -125,9 +134,14 @@ const (
 	accessLibraryAtomic = 1 << 19
 )
 
-// parseEventLog decodes the event log that _std/runtime/gyre_dpor_log.go writes. A truncated last event is dropped.
+// parseEventLog decodes the steps of a run from the event log that _std/runtime/gyre_dpor_log.go writes. A truncated
+// last event is dropped. The log consists of 32-bit words, and has three kinds of events:
+//
+//	eventStep, the goroutine that takes the step, the goroutines that could have, 0
+//	eventCase, the case that a select takes, the cases that were ready, 0
+//	eventAccess with the operation and flags in its higher bits, six more words
 func parseEventLog(log []byte) (steps []dpor.Step) {
-	const accessWords = 7
+	const accessWords, eventTypeMask = 7, 0xff
 	words := make([]uint32, len(log)/4)
 	for i := range words {
 		words[i] = binary.NativeEndian.Uint32(log[4*i:])
@@ -144,20 +158,23 @@ func parseEventLog(log []byte) (steps []dpor.Step) {
 		switch {
 		case head == eventStep && end >= 2:
 			running, first = words[1], len(accesses)
-			steps, words = append(steps, dpor.Step{Goroutine: running, Enabled: words[2:end:end]}), words[end+1:]
+			steps = append(steps, dpor.Step{Goroutine: running, Enabled: words[2:end:end]})
+			words = words[end+1:]
 		case head == eventCase && end >= 2 && len(steps) > 0:
 			last := &steps[len(steps)-1]
-			last.Case, last.Cases, words = words[1], words[2:end:end], words[end+1:]
-		case head&0xff == eventAccess && len(words) >= accessWords && len(steps) > 0:
-			if head&accessBeginsStep != 0 {
+			last.Case, last.Cases = words[1], words[2:end:end]
+			words = words[end+1:]
+		case head&eventTypeMask == eventAccess && len(words) >= accessWords && len(steps) > 0:
+			if head&accessBeginsStep != 0 { // a step without a choice has no event of its own
 				steps, first = append(steps, dpor.Step{Goroutine: running}), len(accesses)
 			}
 			a := parseAccess(words)
-			if a.Op == dpor.Resumes {
+			if a.Op == dpor.Resumes { // control passes to a coroutine
 				running = uint32(a.Object)
 			}
-			accesses, words = append(accesses, a), words[accessWords:]
+			accesses = append(accesses, a)
 			steps[len(steps)-1].Accesses = accesses[first:]
+			words = words[accessWords:]
 		default:
 			return steps
 		}

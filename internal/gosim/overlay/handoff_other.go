@@ -16,8 +16,9 @@ type handoffSocket struct {
 	timeout time.Duration
 }
 
-// connectRunner sets up c to inherit the other end of a new handoff socket. The caller must close childFiles once c has
-// started. childFDs is the value for gyreSharedMem.driverFD.
+// connectRunner creates the two pipes over which this process and the test process c hand control back and forth, and
+// sets up c to inherit its ends. The caller must close childFiles once c has started. childFDs encodes their
+// descriptors in the child, for gyreSharedMem.driverFD.
 func connectRunner(c *exec.Cmd) (handoff handoffSocket, childFDs uint64, childFiles []*os.File, err error) {
 	childReads, toChild, err := os.Pipe()
 	if err != nil {
@@ -34,10 +35,12 @@ func connectRunner(c *exec.Cmd) (handoff handoffSocket, childFDs uint64, childFi
 	go func() {
 		defer close(handed)
 		defer fromChild.Close()
-		for one := make([]byte, 1); ; handed <- struct{}{} {
+		one := make([]byte, 1)
+		for {
 			if _, err := fromChild.Read(one); err != nil {
 				return
 			}
+			handed <- struct{}{}
 		}
 	}()
 	childFDs = packDriverFDs(inherit(c, childReads), inherit(c, childWrites))

@@ -59,14 +59,17 @@ type InputFilter struct {
 	pending []byte // what may be the beginning of a record
 }
 
+// Write passes the ordinary output in p on to f.Output, and calls f.Found for each record in it that reports an input
+// of the test. A record is inputPrefix, a kind, a space, a name and a zero byte. An incomplete one at the end is held
+// back until the next call.
 func (f *InputFilter) Write(p []byte) (int, error) {
 	rest := append(f.pending, p...)
 	for len(rest) > 0 {
-		ordinary := indexOfRecord(rest)
-		if _, err := f.Output.Write(rest[:ordinary]); err != nil {
+		ordinaryLen := indexOfRecord(rest)
+		if _, err := f.Output.Write(rest[:ordinaryLen]); err != nil {
 			return 0, err
 		}
-		rest = rest[ordinary:]
+		rest = rest[ordinaryLen:]
 		record, after, complete := bytes.Cut(rest[min(len(rest), len(inputPrefix)):], []byte{0})
 		if !complete && len(rest) < inputRecordMax {
 			break

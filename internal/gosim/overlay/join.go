@@ -54,11 +54,10 @@ func (d *JoinListener) Claim(pid int) {
 	d.unclaimed = slices.DeleteFunc(d.unclaimed, func(other int) bool { return other == pid })
 }
 
-// Admit creates the Wire for a waiting process and configures its run, starting at the virtual time now with a
-// wall clock that is off by skew. The process stays blocked until Wire.Enter sends it the paths of the two shared
-// memory files.
-//
-// A Wire is the shared memory and socket through which the simulator talks to one process.
+// Admit connects a child process, which waits to join the simulation, to the simulator. It creates the process's Wire,
+// the shared memory and socket through which the two talk, and writes the configuration of its run to b. Virtual time
+// starts at now, with a wall clock that is off by skew. The process stays blocked until Wire.Enter sends it the paths
+// of the two shared memory files.
 func (d *JoinListener) Admit(
 	pid int, b *SharedMem, config RunConfig, now time.Time, skew time.Duration,
 ) (*Wire, error) {

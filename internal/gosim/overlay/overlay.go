@@ -130,6 +130,8 @@ func Write(dir string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("the standard library of %s is not as expected: %w", version, err)
 	}
+
+	// Name the directory by a hash of the contents. If its overlay file exists, it is complete.
 	sum := sha256.New()
 	fmt.Fprintln(sum, goroot, atomicFiles) // the overlay files depend on both
 	for _, f := range files {
@@ -269,8 +271,8 @@ func editedFiles(all []edit) []string {
 // applyEdits returns text, the source of the named standard library file, with its edits inserted. Edits at the
 // same position keep the order of the table. An edit that does not match exactly once is an error.
 func applyEdits(all []edit, name, text string) (string, error) {
-	set := token.NewFileSet()
-	tree, err := parser.ParseFile(set, path.Base(name), text, parser.SkipObjectResolution)
+	fileSet := token.NewFileSet()
+	tree, err := parser.ParseFile(fileSet, path.Base(name), text, parser.SkipObjectResolution)
 	if err != nil {
 		return "", err
 	}
@@ -280,7 +282,7 @@ func applyEdits(all []edit, name, text string) (string, error) {
 		if e.file != name {
 			continue
 		}
-		if offsets := e.findOffsets(set, tree, text); len(offsets) == 1 {
+		if offsets := e.findOffsets(fileSet, tree, text); len(offsets) == 1 {
 			insertions[offsets[0]] += e.insert + " "
 		} else {
 			errs = append(errs, fmt.Errorf("%s: %s has %d places that begin with %q, not one",
@@ -333,17 +335,17 @@ func (e edit) findOffsets(set *token.FileSet, tree *ast.File, text string) []int
 func declaredBody(d ast.Decl, name string) ast.Node {
 	switch d := d.(type) {
 	case *ast.FuncDecl:
-		own := d.Name.Name
-		if d.Recv != nil {
+		declaredName := d.Name.Name
+		if d.Recv != nil { // a method: put the name of the receiver's type in front
 			t := d.Recv.List[0].Type
 			if p, ok := t.(*ast.StarExpr); ok {
 				t = p.X
 			}
 			if id, ok := t.(*ast.Ident); ok {
-				own = id.Name + "." + own
+				declaredName = id.Name + "." + declaredName
 			}
 		}
-		if own == name && d.Body != nil {
+		if declaredName == name && d.Body != nil {
 			return d.Body
 		}
 	case *ast.GenDecl:

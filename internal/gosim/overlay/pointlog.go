@@ -68,18 +68,22 @@ func (r Reseed) asSwitch() Switch {
 	return Switch{r.Goroutine, drawBit | r.Draw, uint32(r.State >> 32), uint32(r.State)}
 }
 
-// PointLog parses the points that the last process logged, in chronological order. The log holds about 250,000, and
-// later ones are missing.
+// PointLog parses the points at which a schedule could have acted, as the last process logged them, in chronological
+// order. The log holds about 250,000, and later ones are missing. It has two kinds of lines, with tab-separated
+// columns:
+//
+//	"stack", the ID of a stack, and a function and a position for each frame
+//	the kind of a point, the goroutine, the operation, the ID of its stack, a value
 func (b *SharedMem) PointLog() (points []Point) {
 	if b.word(offPointLog) == uint64(LogNoPoints) {
 		return nil
 	}
-	stacks := map[string]*Stack{"0": {}}
-	for line := range strings.Lines(string(b.mem[offTrace+1:][:b.word(offTraceLen)-1])) {
+	stacks := map[string]*Stack{"0": {}} // by ID; 0 is that of a goroutine that has exited
+	for line := range strings.Lines(b.traceText()) {
 		line, complete := strings.CutSuffix(line, "\n")
 		columns := strings.Split(line, "\t")
 		switch {
-		case !complete:
+		case !complete: // the last line is cut off
 		case columns[0] == "stack":
 			stack := &Stack{}
 			for i := 2; i+1 < len(columns); i += 2 {

@@ -287,20 +287,22 @@ func (b *SharedMem) Hash() uint64 { return b.word(offHash) }
 // A switch is a scheduling choice other than the default. The notes name what the process needed that is not
 // simulated.
 func (b *SharedMem) Record() Record {
-	made := b.word(offRecordLen)
+	switchCount := b.word(offRecordLen)
 	r := Record{
 		Bubbles: b.word(offBubbles), Hash: cmp.Or(b.word(offFinalHash), b.word(offHash)), Uses: b.Uses(),
 	}
-	for i := range int(min(made, listMax)) {
+	// A switch is four 32-bit words. Only the first listMax are recorded.
+	for i := range int(min(switchCount, listMax)) {
 		word := func(k int) uint32 { return binary.NativeEndian.Uint32(b.mem[offRecord+switchSize*i+4*k:]) }
 		r.Switches = append(r.Switches, Switch{word(0), word(1), word(2), word(3)})
 	}
 	for line := range strings.Lines(string(b.mem[offLog:][:min(b.word(offLogLen), 1<<20)])) {
 		// A line describes the two goroutines of a switch, in five columns each.
-		if f := strings.Split(strings.TrimSuffix(line, "\n"), "\t"); len(f) == 10 {
-			r.Stops = append(r.Stops, Stop{parseGoroutine(f[:5]), parseGoroutine(f[5:])})
+		if columns := strings.Split(strings.TrimSuffix(line, "\n"), "\t"); len(columns) == 10 {
+			r.Stops = append(r.Stops, Stop{parseGoroutine(columns[:5]), parseGoroutine(columns[5:])})
 		}
 	}
+	// The notes are at the end of the log's buffer, one on each line.
 	for line := range strings.Lines(string(b.mem[offTrace-notesMax:][:b.word(offNotesLen)])) {
 		if what := strings.TrimSuffix(line, "\n"); !slices.Contains(r.Unsupported, what) {
 			r.Unsupported = append(r.Unsupported, what)

@@ -40,6 +40,7 @@ func Symbols(program string) (*gosym.Table, error) {
 	return gosym.NewTable(nil, lines)
 }
 
+// elfLineTable reads Go's table of program counters and lines from an ELF executable.
 func elfLineTable(r io.ReaderAt) (*gosym.LineTable, error) {
 	f, err := elf.NewFile(r)
 	if err != nil {
@@ -53,6 +54,8 @@ func elfLineTable(r io.ReaderAt) (*gosym.LineTable, error) {
 	return gosym.NewLineTable(data, text.Addr), err
 }
 
+// machoLineTable reads Go's table of program counters and lines from a Mach-O executable. macOS loads a program at a
+// random address, so the runtime reports program counters as if the code began at textStart, and so does the table.
 func machoLineTable(r io.ReaderAt) (*gosym.LineTable, error) {
 	f, err := macho.NewFile(r)
 	if err != nil {
@@ -66,7 +69,9 @@ func machoLineTable(r io.ReaderAt) (*gosym.LineTable, error) {
 	return gosym.NewLineTable(data, textStart), err
 }
 
-// peLineTable finds the table by its symbol, because it has no section of its own in this format.
+// peLineTable reads Go's table of program counters and lines from a Windows executable. It finds the table by its
+// symbol, because it has no section of its own in this format. As in the runtime's reports, the code begins at
+// textStart.
 func peLineTable(r io.ReaderAt) (*gosym.LineTable, error) {
 	f, err := pe.NewFile(r)
 	if err != nil {

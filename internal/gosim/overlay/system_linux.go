@@ -74,8 +74,8 @@ func (g handoffSocket) send(b []byte) bool {
 // AwaitExit blocks until a process can be reaped or the timeout has passed. It polls a pidfd, because the state in
 // /proc shows the exit slightly before wait4 does.
 func AwaitExit(pid int, timeout time.Duration) {
-	const open, readable = 434, 1 // pidfd_open(2) is not in package syscall
-	fd, _, err := syscall.Syscall(open, uintptr(pid), 0, 0)
+	const sysPidfdOpen, pollIn = 434, 1 // pidfd_open(2) is not in package syscall
+	fd, _, err := syscall.Syscall(sysPidfdOpen, uintptr(pid), 0, 0)
 	if err != 0 {
 		return // somebody has waited for it already
 	}
@@ -83,12 +83,13 @@ func AwaitExit(pid int, timeout time.Duration) {
 	pollfd := struct {
 		fd            int32
 		events, found int16
-	}{int32(fd), readable, 0}
+	}{int32(fd), pollIn, 0}
+	// Poll again after an interruption. The system call updates limit to the time that is left.
 	for limit := syscall.NsecToTimespec(int64(timeout)); err == 0 || err == syscall.EINTR; {
 		var n uintptr
 		n, _, err = syscall.Syscall6(syscall.SYS_PPOLL, uintptr(unsafe.Pointer(&pollfd)), 1,
 			uintptr(unsafe.Pointer(&limit)), 0, 0, 0)
-		if err == 0 && n <= 1 {
+		if err == 0 && n <= 1 { // the process has exited (1), or the time is up (0)
 			return
 		}
 	}
@@ -151,25 +152,25 @@ var pinned atomic.Uint32
 // Processes that run in lockstep are twice as fast on one CPU. Successive callers get different CPUs.
 func Pin() (unpin func()) {
 	runtime.LockOSThread()
-	var all, one [16]uint64                           // a bit for each processor
-	affinity := func(call uintptr, set *[16]uint64) { // if it fails, all stays empty and nothing is pinned
+	var allowed, chosen [16]uint64                    // a bit for each processor
+	affinity := func(call uintptr, set *[16]uint64) { // if it fails, allowed stays empty and nothing is pinned
 		_, _, _ = syscall.RawSyscall(call, 0, unsafe.Sizeof(*set), uintptr(unsafe.Pointer(set)))
 	}
-	affinity(syscall.SYS_SCHED_GETAFFINITY, &all)
+	affinity(syscall.SYS_SCHED_GETAFFINITY, &allowed)
 	var cpus []int
-	for i := range 64 * len(all) {
-		if all[i/64]>>(i%64)&1 == 1 {
+	for i := range 64 * len(allowed) {
+		if allowed[i/64]>>(i%64)&1 == 1 {
 			cpus = append(cpus, i)
 		}
 	}
 	if len(cpus) == 0 {
 		return runtime.UnlockOSThread
 	}
-	i := cpus[int(pinned.Add(1))%len(cpus)]
-	one[i/64] = 1 << (i % 64)
-	affinity(syscall.SYS_SCHED_SETAFFINITY, &one)
+	cpu := cpus[int(pinned.Add(1))%len(cpus)]
+	chosen[cpu/64] = 1 << (cpu % 64)
+	affinity(syscall.SYS_SCHED_SETAFFINITY, &chosen)
 	return func() {
-		affinity(syscall.SYS_SCHED_SETAFFINITY, &all)
+		affinity(syscall.SYS_SCHED_SETAFFINITY, &allowed)
 		runtime.UnlockOSThread()
 	}
 }

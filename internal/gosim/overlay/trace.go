@@ -33,29 +33,32 @@ const (
 	EventTimerFire Event = "fires"  // a timer fires
 )
 
+// traceText returns the text of the trace or of the log of points, which share a buffer. One of them must be enabled.
+// The text begins at the buffer's second byte, so that an end offset of 0 can mean that both are off.
+func (b *SharedMem) traceText() string { return string(b.mem[offTrace+1:][:b.word(offTraceLen)-1]) }
+
 // Trace parses what the goroutines of the last process did, or returns nil if its configuration did not ask for a
 // trace. A trace that outgrows the shared memory is cut off.
 func (b *SharedMem) Trace() (steps []Step) {
-	// This word is 1 plus the length of the trace, or 0 if tracing is off.
-	if b.word(offTraceLen) == 0 {
+	if b.word(offTraceLen) == 0 { // tracing is off
 		return nil
 	}
-	for line := range strings.Lines(string(b.mem[offTrace+1:][:b.word(offTraceLen)-1])) {
-		f := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
-		if len(f) != 6 {
+	for line := range strings.Lines(b.traceText()) {
+		columns := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+		if len(columns) != 6 {
 			continue
 		}
-		s := Step{Event: Event(f[0]), Number: f[1], ID: f[2]}
-		s.Object, _ = strconv.ParseUint(f[3], 10, 64)
+		s := Step{Event: Event(columns[0]), Number: columns[1], ID: columns[2]}
+		s.Object, _ = strconv.ParseUint(columns[3], 10, 64)
 		// The fifth column is either a duration or the reason for a wait.
-		if n, err := strconv.ParseInt(f[4], 10, 64); err == nil {
+		if n, err := strconv.ParseInt(columns[4], 10, 64); err == nil {
 			s.After = time.Duration(n)
 		} else {
-			s.Why = f[4]
+			s.Why = columns[4]
 		}
 		// The last column lists the source positions on the goroutine's stack.
-		if f[5] != "" {
-			s.At = strings.Split(f[5], "\v")
+		if columns[5] != "" {
+			s.At = strings.Split(columns[5], "\v")
 		}
 		steps = append(steps, s)
 	}

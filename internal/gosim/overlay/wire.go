@@ -127,19 +127,21 @@ type Entry struct {
 // NextEntry decodes the first directory entry of b, which must not be empty, and returns the rest. An entry is
 // four 64-bit words (the directory's inode, the file's inode, its mode and the length of its name) and the name.
 func NextEntry(b []byte) (Entry, []byte) {
-	const head = 4 * 8
+	const headerSize = 4 * 8
+	const typeMask, typeDir, typeSymlink, typeSocket = 0o170000, 0o040000, 0o120000, 0o140000 // see inode(7)
 	word := func(i int) uint64 { return binary.LittleEndian.Uint64(b[8*i:]) }
-	mode := fs.FileMode(word(2) & 0o777)
-	switch word(2) & 0o170000 { // see inode(7)
-	case 0o040000:
+	dir, inode, linuxMode, nameLen := word(0), word(1), word(2), word(3)
+	mode := fs.FileMode(linuxMode & 0o777)
+	switch linuxMode & typeMask {
+	case typeDir:
 		mode |= fs.ModeDir
-	case 0o120000:
+	case typeSymlink:
 		mode |= fs.ModeSymlink
-	case 0o140000:
+	case typeSocket:
 		mode |= fs.ModeSocket
 	}
-	end := head + int(word(3))
-	return Entry{word(0), word(1), mode, string(b[head:end])}, b[end:]
+	end := headerSize + int(nameLen)
+	return Entry{Dir: dir, Inode: inode, Mode: mode, Name: string(b[headerSize:end])}, b[end:]
 }
 
 // ParseKeepAlive decodes a connection's keep-alive options: whether probes are on, the idle time and the interval
@@ -213,13 +215,13 @@ func NewWire() (*Wire, error) {
 	if err != nil {
 		return nil, err
 	}
-	near, far, err := newHandoffPair()
+	ownEnd, otherEnd, err := newHandoffPair()
 	if err != nil {
 		file.Close()
 		unmap(mem)
 		return nil, err
 	}
-	return &Wire{file: file, mem: mem, handoff: near, childEnd: far}, nil
+	return &Wire{file: file, mem: mem, handoff: ownEnd, childEnd: otherEnd}, nil
 }
 
 // Start starts c as a simulated program that inherits the wire. Its virtual time begins at now, and its wall clock
@@ -285,12 +287,12 @@ var (
 // timeout it watches the process's CPU time, and returns ErrAsleep if that stands still for a whole timeout or
 // ErrStuck if it grows by as much. It then also returns the error of ctx once that has ended.
 func (w *Wire) Wait(ctx context.Context) (bool, error) {
-	var first, last time.Duration // the program's CPU time at the first and at the latest timeout
+	var firstCPU, lastCPU time.Duration // the program's CPU time at the first and at the latest timeout
 	for since := time.Now(); ; {
-		// ours means that the program handed control back; again, that the wait timed out or was interrupted.
-		ours, again := w.handoff.wait()
-		if !again {
-			return ours, nil
+		// retry means that the wait on the socket timed out or was interrupted.
+		handedBack, retry := w.handoff.wait()
+		if !retry {
+			return handedBack, nil
 		}
 		if err := ctx.Err(); err != nil {
 			return true, err
@@ -300,14 +302,14 @@ func (w *Wire) Wait(ctx context.Context) (bool, error) {
 		}
 		used := CPUTime(w.pid)
 		switch {
-		case first == 0:
-			first = used
-		case used == last:
+		case firstCPU == 0:
+			firstCPU = used
+		case used == lastCPU:
 			return true, ErrAsleep
-		case used-first >= w.timeout: // compare CPU time, because a busy machine merely takes longer
+		case used-firstCPU >= w.timeout: // compare CPU time, because a busy machine merely takes longer
 			return true, ErrStuck
 		}
-		since, last = time.Now(), used
+		since, lastCPU = time.Now(), used
 	}
 }
 

@@ -24,7 +24,7 @@ const noIntrinsics = "=-d=ssa/intrinsics/off"
 //
 // In the packages below the relative directories memoryDirs, plain memory accesses are scheduling points too. They
 // are compiled with a flag that inserts a call before each access.
-func Instrumented(list string, memoryDirs ...string) (functions string, flags []string) {
+func Instrumented(list string, memoryDirs ...string) (overlayFile string, flags []string) {
 	flags = []string{"-gcflags=all" + noIntrinsics}
 	for _, dir := range memoryDirs {
 		flags = append(flags, "-gcflags="+dir+"/..."+noIntrinsics+" "+memoryFlag())
@@ -65,8 +65,8 @@ func writeOverlay(dir, goroot string, files []file) error {
 		replace[filepath.Join(goroot, "src", f.name)] = to
 	}
 	list := filepath.Join(dir, "overlay.json")
-	functions, _ := Instrumented(list)
-	if err := writeList(functions, replace); err != nil {
+	instrumentedList, _ := Instrumented(list)
+	if err := writeList(instrumentedList, replace); err != nil {
 		return err
 	}
 	for _, name := range atomicFiles {

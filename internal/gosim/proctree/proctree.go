@@ -58,7 +58,8 @@ func readStat(pid int, path string) (Process, bool) {
 // are in the order in which it started them. Unlike the order of PIDs, that does not depend on who won a race.
 func List(pid int) []Process { return appendTree(nil, pid, nil) }
 
-// appendTree appends to tree what List returns. earlier is an earlier result, which saves work.
+// appendTree appends to tree the process pid and its descendants, each before its children. earlier is the result of an
+// earlier pass, or nil. It saves reading the children of processes that cannot have any.
 func appendTree(tree []Process, pid int, earlier []Process) []Process {
 	cpuTime := overlay.CPUTime(pid)
 	p, ok := Find(pid)
@@ -66,7 +67,7 @@ func appendTree(tree []Process, pid int, earlier []Process) []Process {
 		return tree
 	}
 	p.cpuTime = cpuTime
-	// A process without descendants gets children only by running.
+	// A process that was blocked and had no children in the earlier pass can have some only if it has run since.
 	mayHaveChildren := !slices.ContainsFunc(earlier, func(e Process) bool {
 		return e.PID == pid && e.cpuTime == cpuTime && !e.busy && !e.hasChildren
 	})

@@ -26,7 +26,8 @@ type Build struct {
 	Package []string // what names the package on a command line
 }
 
-// Shell returns the command line for a POSIX shell.
+// Shell returns the go test command that builds and runs the replay, quoted for a POSIX shell, with each build flag on
+// a line of its own.
 func (b Build) Shell() string {
 	quoted := func(words ...string) string {
 		words = slices.Clone(words)
@@ -52,8 +53,9 @@ func (b Build) Shell() string {
 	return strings.Join(lines, " \\\n  ") + "\n"
 }
 
-// EditorEnv returns environment variables with which any go test builds the replay, whatever -gcflags it is given. gyre
-// is the path of this program, and goflags the user's GOFLAGS. It writes a file for Toolexec next to the overlay.
+// EditorEnv returns environment variables with which any go test builds the replay, whatever -gcflags an editor gives
+// it. They make the go command run the compiler through Toolexec, which applies the replay's -gcflags. For that it
+// writes these to a file next to the overlay. gyre is the path of this program, and goflags the user's GOFLAGS.
 func (b Build) EditorEnv(gyre, goflags string) ([]string, error) {
 	var rules []string
 	flags := []string{"-vet=off", "-overlay=" + b.Overlay}

@@ -30,8 +30,9 @@ func Toolexec(rulesFile, tool string, args []string, stdout, stderr io.Writer) e
 		c.Args = append([]string{tool}, compilerArgs(string(rules), os.Getenv("TOOLEXEC_IMPORTPATH"), args)...)
 		return c.Run()
 	}
-	// The go command keys its cache with the compiler's version. What is compiled with these flags must not be taken for
-	// the result of the flags that the go command knows of.
+
+	// The go command asks for the compiler's version, with which it keys its cache. Add a hash of the rules, so that what
+	// is compiled with them is not taken for the result of the flags that the go command knows of.
 	c.Stdout = nil
 	version, err := c.Output()
 	if err != nil {
@@ -42,8 +43,10 @@ func Toolexec(rulesFile, tool string, args []string, stdout, stderr io.Writer) e
 	return err
 }
 
-// compilerArgs returns the arguments with which the compiler is to compile a package. description is as in
-// TOOLEXEC_IMPORTPATH. As with -gcflags, the last rule whose pattern matches the package counts.
+// compilerArgs returns the compiler's arguments args with the flags that rules has for a package in front, and without
+// a debugger's -N and -l. Each line of rules is a value of -gcflags, pattern=flags, and the last one whose pattern
+// matches the package counts. description is the value of TOOLEXEC_IMPORTPATH: an import path, which for a test may be
+// followed by the test binary's in brackets.
 func compilerArgs(rules, description string, args []string) []string {
 	// The tests of a package and their main function are compiled with the flags of that package.
 	path, _, _ := strings.Cut(description, " [")
@@ -53,7 +56,8 @@ func compilerArgs(rules, description string, args []string) []string {
 		pattern, value, _ := strings.Cut(rule, "=")
 		tree, isTree := strings.CutSuffix(pattern, "/...")
 		inTree := isTree && (path == tree || strings.HasPrefix(path, tree+"/"))
-		if pattern == "all" || pattern == "std" && slices.Contains(args, "-std") || pattern == path || inTree {
+		inStd := pattern == "std" && slices.Contains(args, "-std")
+		if pattern == "all" || pattern == path || inTree || inStd {
 			flags = strings.Fields(value)
 		}
 	}

@@ -31,23 +31,28 @@ var mounter struct {
 	socket *os.File // nil if this process mounts overlays itself
 }
 
+// init plays the part that mounterEnv gives this process, if any. Only the mounter, a helper process that is a copy of
+// this program, keeps the capability that mounting an overlay needs. This process starts the mounter, is the mounter,
+// or has inherited the socket to it. In the first two cases init does not return.
 func init() {
 	role := os.Getenv(mounterEnv)
 	_ = os.Unsetenv(mounterEnv)
 	switch fd, err := strconv.Atoi(role); {
 	case role == startMounter:
-		panic(fmt.Errorf("setting up the sandbox: %w", splitOffMounter()))
+		err := splitOffMounter() // it returns only on an error
+		panic(fmt.Errorf("setting up the sandbox: %w", err))
 	case role == beMounter:
 		serveMounts(os.Stdin)
 		syscall.Exit(0) // the sandbox has ended, and this copy must not run the command
-	case err == nil:
+	case err == nil: // role is the descriptor of the socket
 		syscall.CloseOnExec(fd)
 		mounter.socket = os.NewFile(uintptr(fd), "mounter")
 	}
 }
 
-// splitOffMounter starts the mounter and executes this program again without CAP_DAC_OVERRIDE. It returns only on an
-// error.
+// splitOffMounter starts the mounter, a copy of this program that keeps CAP_DAC_OVERRIDE and only mounts overlays on
+// request. It then executes this program again without that capability, and with a socket to the mounter. It returns
+// only on an error.
 func splitOffMounter() error {
 	ends, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {
@@ -77,6 +82,8 @@ func (r mountRequest) do() error {
 	return syscall.Mount("gyre", string(r.Target), "overlay", 0, string(r.Options))
 }
 
+// serveMounts is the main loop of the helper process that mounts overlays. It performs each request that arrives on the
+// socket and answers with an errno, which is 0 for success. It returns when the socket is closed.
 func serveMounts(socket *os.File) {
 	requests, answers := json.NewDecoder(socket), json.NewEncoder(socket)
 	for {
@@ -85,14 +92,15 @@ func serveMounts(socket *os.File) {
 			return
 		}
 		var errno syscall.Errno
-		errors.As(r.do(), &errno)
+		errors.As(r.do(), &errno) // mount(2) fails only with an Errno
 		if answers.Encode(errno) != nil {
 			return
 		}
 	}
 }
 
-// MountOverlay mounts an overlay file system in the sandbox.
+// MountOverlay mounts an overlay file system at target in the sandbox, with the given mount options. If this process
+// has given up the capability for that, it asks the helper process that has kept it.
 func MountOverlay(target, options string) error {
 	if mounter.socket == nil {
 		return mountRequest{[]byte(target), []byte(options)}.do()

@@ -148,20 +148,20 @@ const (
 // becomes TMPDIR, so that temporary paths are the same in each run. If /dev/shm is missing, or the mount would
 // hide the working or scratch directory, it only sets TMPDIR.
 func mountPrivateTemp() error {
-	const memory, temporary = "/dev/shm", "/dev/shm/tmp"
-	dir := cmp.Or(os.Getenv(scratchEnv), os.TempDir())
-	here, _ := os.Getwd()
-	_, err := os.Stat(memory)
-	if err != nil || strings.HasPrefix(here, memory) || strings.HasPrefix(dir, memory) {
-		return os.Setenv("TMPDIR", dir)
+	const shm, shmTemp = "/dev/shm", "/dev/shm/tmp"
+	scratch := cmp.Or(os.Getenv(scratchEnv), os.TempDir())
+	workDir, _ := os.Getwd()
+	_, err := os.Stat(shm)
+	if err != nil || strings.HasPrefix(workDir, shm) || strings.HasPrefix(scratch, shm) {
+		return os.Setenv("TMPDIR", scratch)
 	}
-	if err := syscall.Mount("gyre", memory, "tmpfs", 0, "mode=1777"); err != nil {
+	if err := syscall.Mount("gyre", shm, "tmpfs", 0, "mode=1777"); err != nil {
 		return os.NewSyscallError("mount", err)
 	}
-	if err := errors.Join(os.Mkdir(temporary, 0o700), os.Setenv("TMPDIR", temporary)); err != nil {
+	if err := errors.Join(os.Mkdir(shmTemp, 0o700), os.Setenv("TMPDIR", shmTemp)); err != nil {
 		return err
 	}
-	return os.NewSyscallError("mount", syscall.Mount(dir, temporary, "", syscall.MS_BIND, ""))
+	return os.NewSyscallError("mount", syscall.Mount(scratch, shmTemp, "", syscall.MS_BIND, ""))
 }
 
 // mountPrivateProc keeps later mounts from propagating out of the sandbox and mounts a /proc for the new PID

@@ -59,7 +59,8 @@ var postgres = Kind{
 	},
 }
 
-// preparePostgres gives a host that has no database cluster an empty one.
+// preparePostgres readies the data directory in home for a start of Postgres. A host that has no database cluster gets
+// an empty one.
 func preparePostgres(ctx context.Context, executable, home string) error {
 	data := filepath.Join(home, postgresData)
 	if exists(data) {

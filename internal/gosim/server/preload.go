@@ -53,7 +53,9 @@ func WhyRealClock() error {
 	return err
 }
 
-// preload makes cmd load the library, if there is one. dir is the real path of runDir.
+// preload makes cmd load the library that gives the server its host's virtual clock and a random seed, unless that
+// could not be compiled. It writes the library, and the file from which that reads the time and the seed, to dir, which
+// the server sees as runDir.
 func (s *Server) preload(cmd *exec.Cmd, dir string, seed uint64) (err error) {
 	if WhyRealClock() != nil {
 		return nil

@@ -32,7 +32,8 @@ func (s *Server) send(kind overlay.Kind, conn uint64, body []byte) {
 	s.sent = overlay.AppendRecord(s.sent, kind, conn, string(body))
 }
 
-// receive applies a record that has arrived from the simulator.
+// receive applies a record that has arrived from the simulator to the simulated TCP connection with the given ID. It
+// only queues data; relay passes it on to the server.
 func (s *Server) receive(kind overlay.Kind, id uint64, body []byte) {
 	if kind == overlay.Accepted {
 		s.accept(id, overlay.DialPort(body))
@@ -44,10 +45,10 @@ func (s *Server) receive(kind overlay.Kind, id uint64, body []byte) {
 	switch c := s.conns[i]; kind {
 	case overlay.Data:
 		c.toServer, c.awaitsAnswer = append(c.toServer, body...), true
-		c.owed += recordCost
+		c.owed += recordCost // the record's fixed share of the flow-control window can be returned at once
 	case overlay.Fin:
 		c.finPending = true
-	case overlay.Credit:
+	case overlay.Credit: // the client has read so many bytes
 		c.inFlight -= int(binary.LittleEndian.Uint32(body))
 	case overlay.Reset, overlay.Down, overlay.Broken:
 		s.drop(c)
@@ -105,7 +106,9 @@ func forward(conns []*conn, move func(*conn) bool) (moved bool) {
 	return moved
 }
 
-// forwardRequests writes to the server what its socket has room for, and reports whether there was anything.
+// forwardRequests writes as much of the client's data to the server as its socket has room for, and reports whether it
+// passed anything on. What the socket takes goes back to the client as flow-control credit, in batches of half a
+// window. After the last data it passes on that the client has closed its side.
 func (s *Server) forwardRequests(c *conn) bool {
 	n := c.socket.write(c.toServer)
 	c.toServer, c.owed = c.toServer[n:], c.owed+n

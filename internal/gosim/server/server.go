@@ -35,6 +35,8 @@ func (k *Kind) Start(
 	ctx context.Context, cmd *exec.Cmd, root *hostfs.Root, now time.Time, seed uint64,
 ) (s *Server, err error) {
 	s = &Server{kind: k, home: root.Own + hostfs.Home}
+
+	// Prepare the server's files. dir is the real path of the directory for its socket and its clock.
 	dir := root.Own + runDir
 	err = errors.Join(proctree.Available(), os.RemoveAll(dir), os.Mkdir(dir, 0o755))
 	if err == nil && k.prepare != nil {
@@ -43,10 +45,13 @@ func (k *Kind) Start(
 	if err != nil {
 		return nil, err
 	}
+
+	// Start it in namespaces of its own, with the virtual clock.
 	cmd.Args = append([]string{cmd.Path}, k.arguments(cmd.Args[1:])...)
 	cmd.SysProcAttr = isolate(cmd.SysProcAttr)
 	s.runDir, err = os.Open(dir)
-	if err = errors.Join(err, s.preload(cmd, dir, seed), s.setClock(now)); err == nil {
+	err = errors.Join(err, s.preload(cmd, dir, seed), s.setClock(now))
+	if err == nil {
 		err = cmd.Start()
 	}
 	if err != nil {
@@ -101,6 +106,7 @@ func (s *Server) Step(ctx context.Context, in Input) (Output, error) {
 		s.started = true
 		s.send(overlay.Listen, uint64(s.kind.Port), nil)
 	}
+	// A server with the virtual clock does not notice by itself that time has passed.
 	if in.Tick && s.clock != nil {
 		s.kind.checkTimeouts(s)
 	}
