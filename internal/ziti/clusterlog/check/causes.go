@@ -19,7 +19,7 @@ type explainer struct {
 	versions  message.Versions
 	clues     []oscillation.Clue // the earliest first
 	mentioned map[string]bool    // causes, by their text
-	joined    map[string]bool    // clues that are part of another's explanation, by their text
+	explained map[string]bool    // clues that have a paragraph or are part of another's, by their text
 }
 
 func newExplainer(detector *oscillation.Detector) *explainer {
@@ -28,8 +28,9 @@ func newExplainer(detector *oscillation.Detector) *explainer {
 	return &explainer{detector.Versions(), clues, map[string]bool{}, map[string]bool{}}
 }
 
-// knownBugsText names, for each oscillating finding, the most similar known OpenZiti bug, with advice. Each bug is
-// mentioned once, and so is the lack of a match.
+// knownBugsText returns a paragraph for each finding in which a terminator is created and deleted over and over. It
+// names the most similar known OpenZiti bug and gives advice. Each bug is mentioned only once, and so is the lack of a
+// match.
 func (e *explainer) knownBugsText(findings []oscillation.Finding) string {
 	var b strings.Builder
 	named, saidUnknown := map[string]bool{}, false
@@ -37,7 +38,8 @@ func (e *explainer) knownBugsText(findings []oscillation.Finding) string {
 		if !findings[i].Oscillates() {
 			continue
 		}
-		switch bug, similarity := known.Nearest(&findings[i]); {
+		bug, similarity := known.Nearest(&findings[i])
+		switch {
 		case bug == nil && !saidUnknown:
 			saidUnknown = true
 			fmt.Fprintf(&b, "\n%s looks like no known bug.\n", findings[i].Names)
@@ -51,8 +53,9 @@ func (e *explainer) knownBugsText(findings []oscillation.Finding) string {
 	return b.String()
 }
 
-// likelyCausesText gives the likely cause of each missing or orphaned terminator, with advice. A message in the log
-// that can explain a finding takes the place of a general cause.
+// likelyCausesText returns a paragraph with the likely cause of each missing or orphaned terminator, and advice. If a
+// diagnostic message in the log (a clue) can explain a finding, it is preferred to a cause that is only a general
+// guess. No cause is given twice.
 func (e *explainer) likelyCausesText(findings []oscillation.Finding) string {
 	var b strings.Builder
 	for i := range findings {
@@ -80,12 +83,15 @@ func (e *explainer) likelyCausesText(findings []oscillation.Finding) string {
 	return b.String()
 }
 
-// clueBehind returns the earliest message that can explain why a service has no usable terminator, or nil. It prefers
-// one that gives a cause to one that reports a consequence.
+// clueBehind returns the earliest diagnostic message of the log (a clue) that can explain the finding f, or nil. It
+// applies only if a service still has no usable terminator when the log ends. A message that gives a cause is preferred
+// to one that reports a consequence.
 func (e *explainer) clueBehind(f *oscillation.Finding) *oscillation.Clue {
-	if f.Verdict.Property != oscillation.NoMissing || !f.Going {
+	stillMissing := f.Verdict.Property == oscillation.NoMissing && f.Going
+	if !stillMissing {
 		return nil
 	}
+	// Each entry lists what a message must be able to affect. The entries are tried in order.
 	preferences := [][]message.Impact{{message.OnHosting, message.OnRouter}, {message.Consequence}}
 	if f.Offline() { // The terminator exists, so only a problem of its router explains the finding.
 		preferences = [][]message.Impact{{message.OnRouter}}
@@ -120,13 +126,15 @@ func (e *explainer) cluesText() string {
 func (e *explainer) writeClue(b *strings.Builder, c *oscillation.Clue, lead string) {
 	isMentioned := func(cause message.Cause) bool { return c.Basis != message.Excluded && e.mentioned[cause.Why] }
 	causes := slices.DeleteFunc(slices.Clone(c.Causes), isMentioned)
-	if e.joined[c.Text] || len(causes) == 0 {
+	if e.explained[c.Text] || len(causes) == 0 {
 		return
 	}
-	e.joined[c.Text] = true
+	e.explained[c.Text] = true
 	for _, cause := range causes {
 		e.mentioned[cause.Why] = true
 	}
+
+	// Quote the message and its possible consequences, and name the causes that the log excludes.
 	says := strings.TrimSpace(fmt.Sprintf("%s The log says %s.", c.Sure, quoteClue(c)))
 	for _, consequence := range e.takeConsequences(c) {
 		says += " That may be why it also says " + quoteClue(consequence) + "."
@@ -134,6 +142,7 @@ func (e *explainer) writeClue(b *strings.Builder, c *oscillation.Clue, lead stri
 	if c.RuledOut != nil {
 		says += " It is not " + strings.Join(c.RuledOut, ", nor ") + "."
 	}
+
 	switch {
 	case c.Basis == message.Certain:
 		writeParagraph(b, lead+causes[0].Why+" "+says, 0)
@@ -146,6 +155,8 @@ func (e *explainer) writeClue(b *strings.Builder, c *oscillation.Clue, lead stri
 	default:
 		writeParagraph(b, lead+says+" One known cause fits, and there may be others: "+causes[0].Why, 0)
 	}
+
+	// Give advice for each cause. Several causes are written as a list.
 	for _, cause := range causes {
 		if len(c.Causes) > 1 {
 			writeParagraph(b, "- "+cause.Why, 2)
@@ -157,15 +168,17 @@ func (e *explainer) writeClue(b *strings.Builder, c *oscillation.Clue, lead stri
 	}
 }
 
-// takeConsequences returns the messages that may follow from c and that nothing else has explained.
+// takeConsequences returns the log's diagnostic messages that may be consequences of the message c and have not been
+// explained yet. It marks them as explained, so that they get no paragraph of their own. Only a problem with hosting or
+// with a router has consequences.
 func (e *explainer) takeConsequences(c *oscillation.Clue) (taken []*oscillation.Clue) {
 	if !c.MayHave(message.OnHosting, message.OnRouter) {
 		return nil
 	}
 	for i := range e.clues {
 		other := &e.clues[i]
-		if other.MayFollow(c.Text) && !e.joined[other.Text] && c.Precedes(other.From) {
-			e.joined[other.Text] = true
+		if other.MayFollow(c.Text) && !e.explained[other.Text] && c.Precedes(other.From) {
+			e.explained[other.Text] = true
 			taken = append(taken, other)
 		}
 	}
@@ -216,8 +229,8 @@ func writeAdvice(b *strings.Builder, bug *known.Bug, versions message.Versions) 
 // unknownLinesMax limits the quoted lines of all files together, unless --all is given.
 const unknownLinesMax = 10
 
-// unknownLines returns excerpts of the first lines that Gyre cannot explain. Anonymous output has none, because they
-// may have any name.
+// unknownLines returns excerpts of the first log lines that Gyre cannot explain, without duplicates, and up to
+// unknownLinesMax unless --all is given. With --anonymous it returns none, because a line may contain any name.
 func (c *command) unknownLines(log *eventlog.Log) (lines []string) {
 	if c.Anonymous {
 		return nil

@@ -103,6 +103,7 @@ func (c *command) checkOnce(w, errs io.Writer, stdin io.Reader, args []string, d
 		return cli.Usage("there is no event of a controller in %s, and no message that Gyre knows (gyre check "+
 			"--print-config shows how to get events)", strings.Join(args, " "))
 	}
+
 	findings := detector.Findings()
 	if c.Reproduce != "" {
 		if err = c.makeScenario(errs, log.Again(), findings); err != nil {
@@ -119,7 +120,9 @@ func (c *command) checkOnce(w, errs io.Writer, stdin io.Reader, args []string, d
 	} else {
 		_, err = io.WriteString(w, eventlog.Clean(c.textReport(detector, findings, log)))
 	}
-	switch status := overallStatus(detector, log); {
+
+	status := overallStatus(detector, log)
+	switch {
 	case err != nil:
 		return err
 	case status == verdict.Violated:
@@ -133,8 +136,8 @@ func (c *command) checkOnce(w, errs io.Writer, stdin io.Reader, args []string, d
 // analyse feeds all events of the log to the detector, anonymized if requested. It fails if a file is out of order
 // and cannot be sorted.
 func (c *command) analyse(log *eventlog.Log, detector *oscillation.Detector) error {
-	usual := debug.SetGCPercent(100) // a smaller heap does not slow down reading
-	defer debug.SetGCPercent(usual)
+	previousGCPercent := debug.SetGCPercent(100) // a smaller heap does not slow down reading
+	defer debug.SetGCPercent(previousGCPercent)
 	for e := range log.Events() {
 		c.aliases.Hide(e)
 		detector.Add(e)

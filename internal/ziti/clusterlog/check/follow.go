@@ -22,7 +22,7 @@ const readEvery = time.Second
 func (c *command) follow(w, errs io.Writer, stdin io.Reader, args []string, detector *oscillation.Detector) error {
 	outbox := monitor.NewOutbox(w, errs, c.State)
 	m := monitor.New(detector, func(n monitor.Notice) { outbox.Add(c.formatNotice(n)) })
-	read, err := outbox.Load(m)
+	offsets, err := outbox.Load(m)
 	if err != nil {
 		return cli.Usage("cannot read %s: %w (delete it to start over)", c.State, err)
 	}
@@ -36,13 +36,14 @@ func (c *command) follow(w, errs io.Writer, stdin io.Reader, args []string, dete
 	if len(args) == 1 && args[0] == "-" {
 		followStdin(errs, stdin, m, outbox, stop)
 	} else {
-		followFiles(errs, eventlog.Follow(args, read), m, outbox, stop)
+		followFiles(errs, eventlog.Follow(args, offsets), m, outbox, stop)
 	}
 	return nil
 }
 
-// followFiles polls the files for new events and feeds them to the monitor until stop is closed. It saves the
-// state before it returns.
+// followFiles polls growing log files and feeds their new events to the monitor until stop is closed. The outbox prints
+// the monitor's alarms and saves its state, along with the read offsets in files.Read. The state is saved once more
+// before followFiles returns.
 func followFiles(
 	errs io.Writer, files *eventlog.Follower, m *monitor.Monitor, outbox *monitor.Outbox, stop <-chan struct{},
 ) {
@@ -59,6 +60,8 @@ func followFiles(
 			default:
 			}
 		}
+
+		// Warn of each read error only once. A file that disappears after the first poll is probably being rotated.
 		for _, f := range log.Files {
 			if f.Err != nil {
 				isBeingRotated := !first && errors.Is(f.Err, fs.ErrNotExist)
@@ -69,8 +72,9 @@ func followFiles(
 			}
 			printFileWarnings(errs, f)
 		}
-		m.Count(log)
-		m.Tick()
+
+		m.Count(log) // for the metrics
+		m.Tick()     // evaluates the alarms even if no event came
 		outbox.FlushIfDue(m, files.Read)
 		select {
 		case <-stop:

@@ -126,7 +126,7 @@ type missingJSON struct {
 
 // toFindingJSON converts a finding to its JSON form and adds the matching known bug, if any.
 func toFindingJSON(f *oscillation.Finding) findingJSON {
-	o := findingJSON{
+	out := findingJSON{
 		Schema: checkSchema, Property: f.Verdict.Property, Status: f.Verdict.Status.String(),
 		Service: entityJSON{f.Service, f.Names.Service}, Router: entityJSON{f.Router, f.Names.Router},
 		Host: entityJSON{f.Host, f.Names.Host}, From: f.From, To: f.To, Going: f.Going, Creates: f.Creates,
@@ -136,22 +136,22 @@ func toFindingJSON(f *oscillation.Finding) findingJSON {
 	}
 	if f.Verdict.Status == verdict.Violated {
 		// The rung is the strength of the evidence for the violation.
-		o.Rung = f.Verdict.Rung.String()
-		if bug, near := known.Nearest(f); bug != nil {
-			o.Bug, o.Near = bug.Name, near
+		out.Rung = f.Verdict.Rung.String()
+		if bug, similarity := known.Nearest(f); bug != nil {
+			out.Bug, out.Near = bug.Name, similarity
 		}
 	}
 	// Nearest matches oscillations; Explain gives the likely cause of a missing or orphaned terminator.
 	if bug := known.Explain(f); bug != nil {
-		o.Bug = bug.Name
+		out.Bug = bug.Name
 	}
 	for by, n := range f.Deletes {
-		o.Deletes[by.String()] = n
+		out.Deletes[by.String()] = n
 	}
 	for cause, n := range f.Causes {
-		o.Causes[cause.String()] = n
+		out.Causes[cause.String()] = n
 	}
-	return o
+	return out
 }
 
 // printJSON writes a JSON line for each finding, then one with the summary of the log.
@@ -180,7 +180,7 @@ func (c *command) printJSON(
 			summary.Unread = append(summary.Unread, unreadJSON{File: f.Title(), Reason: safefile.Reason(f.Err).Error()})
 		}
 	}
-	// Missing lists the intervals for which the leading controller's log was not supplied.
+	// Only the leading controller logs changes, so list the intervals for which its log was not supplied.
 	for _, m := range detector.MissingLeaderLogs() {
 		summary.Missing = append(summary.Missing, missingJSON{m.Leader, m.From, m.To})
 	}

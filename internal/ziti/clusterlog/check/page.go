@@ -20,11 +20,11 @@ import (
 // placesShown is how many places a page about a log has pictures of.
 const placesShown = 100
 
-// writePage writes the HTML report for --html. It shows a timeline for up to placesShown places (a place is one
-// service at one router and host): first those with findings, then those with the most creates. Only now is it
-// known which those are, so it reads the log a second time to record their history.
+// writePage writes the HTML report for --html. It shows a timeline for up to placesShown places (a place is one service
+// at one router and host): first those with findings, then those with the most creates. Which these are is known only
+// after a first pass over the log, so it reads the log a second time to record their history.
 func (c *command) writePage(
-	args []string, detector *oscillation.Detector, findings []oscillation.Finding, read *eventlog.Log,
+	args []string, detector *oscillation.Detector, findings []oscillation.Finding, log *eventlog.Log,
 ) error {
 	// places maps the ids of each place to show to its display names.
 	places := map[oscillation.Place]oscillation.Place{}
@@ -47,24 +47,28 @@ func (c *command) writePage(
 		run.Verdicts = append(run.Verdicts, v)
 	}
 	if len(run.Verdicts) == 0 {
-		run.Verdicts = []page.Verdict{{Status: overallStatus(detector, read).String(),
-			Text: strings.TrimSuffix(noOscillationText(detector, read), ".")}}
+		run.Verdicts = []page.Verdict{{Status: overallStatus(detector, log).String(),
+			Text: strings.TrimSuffix(noOscillationText(detector, log), ".")}}
 	}
-	others := slices.SortedFunc(maps.Keys(detector.Places), func(a, b oscillation.Place) int {
+
+	// Fill the remaining room with the busiest places.
+	byCreates := slices.SortedFunc(maps.Keys(detector.Places), func(a, b oscillation.Place) int {
 		return cmp.Or(cmp.Compare(detector.Places[b].Creates, detector.Places[a].Creates),
 			cmp.Compare(a.String(), b.String()))
 	})
-	for _, p := range others {
+	for _, p := range byCreates {
 		if len(places) < placesShown {
 			places[p] = detector.Places[p].Names
 		}
 	}
-	log := clusterrecording.RecordLog(detector, places)
-	for e := range read.Again().Events() {
+
+	recorder := clusterrecording.RecordLog(detector, places)
+	for e := range log.Again().Events() {
 		c.aliases.Hide(e)
-		log.Add(e)
+		recorder.Add(e)
 	}
-	run.Playback = log.Run()
+	run.Playback = recorder.Run()
+
 	var files []string
 	for _, name := range args {
 		files = append(files, c.displayName(name))

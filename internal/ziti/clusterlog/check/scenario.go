@@ -13,33 +13,34 @@ import (
 	"gyre/internal/ziti/clusterlog/reproduce"
 )
 
-// makeScenario writes the scenario for --reproduce, based on the worst violation that has a router. It reads the
-// log a second time, because only now is it known which part matters.
+// makeScenario implements --reproduce. It builds a scenario that imitates the worst violation at a known router, saves
+// it, and prints whether the model violates the same property in it. findings must be sorted worst first. log is a
+// second pass over the event log, from which the events around the violation are taken.
 func (c *command) makeScenario(w io.Writer, log *eventlog.Log, findings []oscillation.Finding) error {
-	i := slices.IndexFunc(findings, func(f oscillation.Finding) bool {
+	worst := slices.IndexFunc(findings, func(f oscillation.Finding) bool {
 		return f.Verdict.Status == verdict.Violated && f.Router != ""
 	})
-	if i < 0 {
+	if worst < 0 {
 		_, err := fmt.Fprintf(w, "no scenario: the log shows no terminator that is wrong\n")
 		return err
 	}
-	l := reproduce.NewLog(&findings[i])
+	collector := reproduce.NewLog(&findings[worst])
 	for e := range log.Events() {
 		c.aliases.Hide(e)
-		l.Add(e)
+		collector.Add(e)
 	}
-	r, err := l.Scenario()
+	scenario, err := collector.Scenario()
 	if err != nil {
 		return err
 	}
-	if err := safefile.Replace(c.Reproduce, eventlog.Clean(r.Text)); err != nil {
+	if err := safefile.Replace(c.Reproduce, eventlog.Clean(scenario.Text)); err != nil {
 		return cli.Usage("--reproduce: %w", err)
 	}
-	does := "does not violate"
-	if r.Violated() {
-		does = "violates"
+	verb := "does not violate"
+	if scenario.Violated() {
+		verb = "violates"
 	}
-	_, err = fmt.Fprintf(w, "scenario in %s: the model %s %s in it (%s)\n", c.Reproduce, does, r.Property,
-		r.Outcome.Algorithm.Name)
+	_, err = fmt.Fprintf(w, "scenario in %s: the model %s %s in it (%s)\n", c.Reproduce, verb, scenario.Property,
+		scenario.Outcome.Algorithm.Name)
 	return err
 }

@@ -38,12 +38,15 @@ func (c *command) textReport(detector *oscillation.Detector, findings []oscillat
 		}
 	}
 	stillWrong := slices.ContainsFunc(nonSpins, func(f oscillation.Finding) bool { return f.StillMissingOrOrphaned() })
+
 	explainer := newExplainer(detector)
 	likelyCauses := explainer.likelyCausesText(nonSpins) // first, because it takes the messages that explain a finding
 	explanations := explainer.cluesText()
 	if explanations != "" && slices.ContainsFunc(log.Files, func(f *eventlog.File) bool { return f.Unnamed }) {
 		explanations = "\nThe text does not name OpenZiti. If one of its programs wrote it:\n" + explanations
 	}
+
+	// Write the headline.
 	hasChanges := detector.Seen.Creates+detector.Seen.Deletes > 0
 	onlyMessages := explanations != "" && len(findings) == 0 && !hasChanges && !log.Lost()
 	switch {
@@ -56,6 +59,8 @@ func (c *command) textReport(detector *oscillation.Detector, findings []oscillat
 	default:
 		b.WriteString(noOscillationText(detector, log) + "\n")
 	}
+
+	// Write the three groups of findings.
 	c.writeFindings(&b, spins)
 	if len(spins) > 0 {
 		b.WriteString("\n" + drawTimelines(detector, spins[:min(len(spins), findingsShown)],
@@ -73,6 +78,8 @@ func (c *command) textReport(detector *oscillation.Detector, findings []oscillat
 		b.WriteString("\nReplaced for a reason, or only a few times:\n")
 		c.writeFindings(&b, explained)
 	}
+
+	// End with remarks on the log as a whole.
 	if text := unreadText(log); text != "" {
 		b.WriteString("\n" + cli.Hang(text, cli.Width(endless), 0))
 	}
@@ -81,6 +88,7 @@ func (c *command) textReport(detector *oscillation.Detector, findings []oscillat
 		b.WriteString("\n" + text)
 	}
 	b.WriteString(flappingText(detector))
+	// Advice on getting better logs is left out if a log without terminator changes has shown a problem anyway.
 	for _, text := range []string{missingLogsText(detector), omissionsText(detector)} {
 		if text != "" && (!stillWrong || detector.ShowsTerminators()) {
 			b.WriteString("\n" + cli.Hang(text, min(cli.Width(cli.PageWidth), cli.PageWidth), 0))
@@ -91,8 +99,8 @@ func (c *command) textReport(detector *oscillation.Detector, findings []oscillat
 }
 
 // flappingText names the routers that disconnected repeatedly, or returns "".
-func flappingText(j *oscillation.Detector) string {
-	lines := j.Flapping()
+func flappingText(detector *oscillation.Detector) string {
+	lines := detector.Flapping()
 	if lines == nil {
 		return ""
 	}
@@ -178,12 +186,12 @@ func missingLogsText(detector *oscillation.Detector) string {
 }
 
 // omissionsText says which kinds of events the controllers are not configured to log, or returns "".
-func omissionsText(j *oscillation.Detector) string {
-	hidden := j.Omissions()
-	if hidden == nil || j.OnlyTextLogs() {
+func omissionsText(detector *oscillation.Detector) string {
+	omitted := detector.Omissions()
+	if omitted == nil || detector.OnlyTextLogs() {
 		return ""
 	}
-	return "The log does not show " + strings.Join(hidden, " and ") + ". gyre check --print-config prints what the " +
+	return "The log does not show " + strings.Join(omitted, " and ") + ". gyre check --print-config prints what the " +
 		"controllers' configuration needs for that."
 }
 
@@ -195,23 +203,23 @@ func (c *command) writeFindings(b *strings.Builder, findings []oscillation.Findi
 	services := map[groupKey][]string{}
 	for i := range findings {
 		f := &findings[i]
-		s := groupKey{f.Names.Router, f.Names.Host, f.Text()}
-		if services[s] == nil {
-			groups = append(groups, s)
+		group := groupKey{f.Names.Router, f.Names.Host, f.Text()}
+		if services[group] == nil {
+			groups = append(groups, group)
 		}
-		services[s] = append(services[s], f.Names.Service)
+		services[group] = append(services[group], f.Names.Service)
 	}
-	for i, s := range groups {
+	for i, group := range groups {
 		if i == findingsShown && !c.All {
 			fmt.Fprintf(b, "and %d more (--all shows them)\n", len(groups)-i)
 			return
 		}
-		names := services[s]
+		names := services[group]
 		if more := len(names) - servicesShown; more > 0 && !c.All {
 			names = append(names[:servicesShown:servicesShown], fmt.Sprintf("%d more", more))
 		}
-		place := oscillation.Place{Service: strings.Join(names, ", "), Router: s.router, Host: s.host}
-		b.WriteString(cli.Hang(place.String()+": "+s.text, cli.Width(endless), 2))
+		place := oscillation.Place{Service: strings.Join(names, ", "), Router: group.router, Host: group.host}
+		b.WriteString(cli.Hang(place.String()+": "+group.text, cli.Width(endless), 2))
 	}
 }
 
@@ -254,19 +262,21 @@ func drawTimelines(detector *oscillation.Detector, findings []oscillation.Findin
 		}
 		histograms[f.Names] = append(histograms[f.Names], f.Comb)
 	}
-	columns := max(width-nameWidth-2, 20)
+
+	const gap, columnsMin = 2, 20 // the gap is between a name and its row
+	columns := max(width-nameWidth-gap, columnsMin)
 	from, to := detector.From.Format(detector.TimeLayout()), detector.To.Format(detector.TimeLayout())
 	var b strings.Builder
 	fmt.Fprintf(&b, "%-*s  %s%*s\n", nameWidth, "", from, columns-len(from), to)
-	step := detector.To.Sub(detector.From) / time.Duration(columns)
+	slotLength := detector.To.Sub(detector.From) / time.Duration(columns)
 	for _, p := range places {
 		fmt.Fprintf(&b, "%-*s  ", nameWidth, p)
 		for i := range columns {
-			at, outage := detector.From.Add(time.Duration(i)*step), time.Duration(0)
-			for _, c := range histograms[p] {
-				outage += c.DarkBetween(at, at.Add(step))
+			at, outage := detector.From.Add(time.Duration(i)*slotLength), time.Duration(0)
+			for _, histogram := range histograms[p] {
+				outage += histogram.DarkBetween(at, at.Add(slotLength))
 			}
-			b.WriteRune(shade(outage, step))
+			b.WriteRune(shade(outage, slotLength))
 		}
 		b.WriteByte('\n')
 	}

@@ -38,15 +38,15 @@ const programsMax = 100
 // clockFor returns the clock of the process with this line prefix. To bound memory, it forgets all clocks when
 // there are programsMax.
 func (c *timeParser) clockFor(prefix string) *processClock {
-	p := c.programs[prefix]
-	if p == nil {
+	clock := c.programs[prefix]
+	if clock == nil {
 		if len(c.programs)%programsMax == 0 {
 			c.programs = map[string]*processClock{}
 		}
-		p = &processClock{last: math.MaxInt64}
-		c.programs[prefix] = p
+		clock = &processClock{last: math.MaxInt64}
+		c.programs[prefix] = clock
 	}
-	return p
+	return clock
 }
 
 // Undated reports whether a time comes from a log without dates, and so counts from the start of a program.
@@ -65,8 +65,9 @@ func (c *timeParser) lineTime(line []byte) time.Time {
 	return at
 }
 
-// parseLine returns the time in a line's time field or prefix. Some programs log only seconds since their start.
-// For those it estimates the start from the dates nearby, and takes a falling uptime as a restart.
+// parseLine returns the time at which a line of a text log was written, from its time field or its prefix, or the zero
+// time. Some programs log only their uptime, the seconds since their start. For those it estimates the start from the
+// dates nearby, and takes a falling uptime as a restart.
 func (c *timeParser) parseLine(line []byte) time.Time {
 	if m := timeField.FindSubmatch(line); m != nil {
 		// The expression has two alternatives, so one of the two groups is empty.
@@ -74,6 +75,8 @@ func (c *timeParser) parseLine(line []byte) time.Time {
 			return at.UTC()
 		}
 	}
+
+	// Look for a date and an uptime in the prefix, the text before the message.
 	head := line
 	if i := messageStart.FindIndex(line); i != nil {
 		head = line[:i[0]]
@@ -83,19 +86,22 @@ func (c *timeParser) parseLine(line []byte) time.Time {
 	if m == nil {
 		return at
 	}
+
 	// Without a date, the text before the uptime tells which program wrote the line. Each program has its own clock.
 	clock := c.clockFor("")
 	if at.IsZero() {
 		clock = c.clockFor(string(head[:bytes.Index(head, m[0])]))
 	}
-	s, _ := strconv.ParseFloat(string(append(m[1], m[2]...)), 64)
-	uptimeNow := time.Duration(s * float64(time.Second))
+	seconds, _ := strconv.ParseFloat(string(append(m[1], m[2]...)), 64)
+	uptimeNow := time.Duration(seconds * float64(time.Second))
 	if m := startedAt.FindSubmatch(line); m != nil && at.IsZero() {
 		at = parsePrefixTime(m[1])
 	}
+
 	// Update the estimate of when the program started.
 	hasDate, restarted := !at.IsZero(), uptimeNow < clock.last-time.Second // A new program counts as restarted.
 	switch start := at.Add(-uptimeNow); {
+	// Without any date, assume that the new process goes on from the time of the previous line.
 	case !hasDate && restarted && !c.lastUndated.IsZero():
 		clock.start = c.lastUndated.Add(-uptimeNow)
 	// Small differences are ignored, because journald's prefix has only whole seconds.

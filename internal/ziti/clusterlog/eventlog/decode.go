@@ -110,8 +110,9 @@ func (d *decoder) readTimestamp() string {
 	return d.readString()
 }
 
-// readField reads the value of a top-level field. For speed, it sets d.skip as soon as the timestamp is known and
-// the event has proved irrelevant.
+// readField reads the value of the top-level field with the given name of a JSON event. For speed, it sets d.skip,
+// which ends the parsing of the line, as soon as the timestamp is known and the event has proved irrelevant to
+// terminators.
 func (d *decoder) readField(name string) {
 	switch name {
 	case "namespace":
@@ -152,7 +153,8 @@ func (d *decoder) readField(name string) {
 // hasHeader reports whether the fields that every event needs have been read.
 func (d *decoder) hasHeader() bool { return d.timestamp != "" && d.namespace != "" }
 
-// readEventField reads a top-level field of an event other than an entity change, and skips unknown fields.
+// readEventField reads the value of a top-level field of a JSON event, for all events other than entity changes. No
+// field name has two meanings, so it need not know the kind of the event. It skips unknown fields.
 func (d *decoder) readEventField(name string) {
 	switch name {
 	case "peers":
@@ -245,7 +247,8 @@ func (d *decoder) readSourceField(name string) {
 	}
 }
 
-// readStateField reads one field of an entity's initialState or finalState object.
+// readStateField reads the value of one field of initialState or finalState, the JSON objects that describe an entity
+// before and after a change. It skips the fields that Event does not keep.
 func (d *decoder) readStateField(name string) {
 	switch name {
 	case "id":
@@ -293,7 +296,7 @@ func (d *decoder) finish() (Event, error) {
 	e.Kind = kindOf(d.namespace, d.event)
 	at, err := parseTime(d.timestamp)
 	e.Time = at.UTC()
-	if e.Time.Year() < 2000 || e.Time.Year() >= 2100 { // a clock that is not set
+	if clockNotSet := e.Time.Year() < 2000 || e.Time.Year() >= 2100; clockNotSet {
 		e.Time, err = time.Time{}, ErrInvalid
 	}
 	switch {
@@ -308,6 +311,8 @@ func (d *decoder) finish() (Event, error) {
 	case d.skip:
 		return Event{Kind: e.Kind, Time: e.Time, Controller: e.Controller, Entity: e.Entity}, nil
 	}
+
+	// Set Entity and ID to the type and id of what the event is about.
 	switch e.Kind {
 	case Created, Updated, Deleted, Connected:
 		if e.Entity == "" {
@@ -326,6 +331,7 @@ func (d *decoder) finish() (Event, error) {
 	case LeadershipGained:
 		e.ID = "" // it lists all members
 	}
+
 	t := &e.Terminator
 	lacksID := e.Entity != "" && e.ID == ""
 	lacksPlace := e.Entity == Terminators && (t.Service == "" || t.Router == "")
@@ -348,7 +354,7 @@ const bindSession = "Bind"
 var namespaces = func() map[string]bool {
 	all := map[string]bool{}
 	for _, f := range forms[1:] {
-		all[f.namespace], all[f.before] = true, true
+		all[f.namespace], all[f.legacyNamespace] = true, true
 	}
 	return all
 }()
@@ -360,7 +366,7 @@ func isRelevantNamespace(namespace string) bool { return namespaces[namespace] }
 func kindOf(namespace, event string) Kind {
 	for i := range forms {
 		f := &forms[i]
-		inNamespace := f.namespace == namespace || f.before == namespace
+		inNamespace := f.namespace == namespace || f.legacyNamespace == namespace
 		if Kind(i) != Ignored && inNamespace && f.event == event {
 			return Kind(i)
 		}

@@ -12,36 +12,36 @@ func (e *Event) Append(b []byte, legacy bool) []byte {
 	if e.Kind == Ignored || int(e.Kind) >= len(forms) {
 		return b
 	}
-	// forms has the namespace, legacy namespace (before) and event type that OpenZiti writes for each kind.
-	f := forms[e.Kind]
+	// forms has the namespace, legacy namespace and event type that OpenZiti writes for each kind.
+	form := forms[e.Kind]
 	if legacy {
-		f.namespace = f.before
+		form.namespace = form.legacyNamespace
 	}
-	head := head{f.namespace, e.Controller, e.Time.Format(time.RFC3339Nano)}
+	head := head{form.namespace, e.Controller, e.Time.Format(time.RFC3339Nano)}
 	var line any
 	switch e.Kind {
 	case Created, Updated, Deleted:
-		line = e.toChangeLine(head, f.event)
+		line = e.toChangeLine(head, form.event)
 	case Committed:
-		line = commitLine{head, e.Change, f.event}
+		line = commitLine{head, e.Change, form.event}
 	case RouterOnline, RouterOffline:
-		line = routerLine{head, f.event, e.ID, e.Kind == RouterOnline}
+		line = routerLine{head, form.event, e.ID, e.Kind == RouterOnline}
 	case Connected:
 		line = connectLine{head, e.Entity, "ctrl", e.ID, e.Address, e.Controller}
 	case LoggedIn, HostOnline, HostOffline:
-		line = loginLine{head, f.event, e.ID}
+		line = loginLine{head, form.event, e.ID}
 	case CircuitCreated, CircuitFailed:
-		line = circuitLine{head, f.event, e.ID, e.Terminator.Service, e.Terminator.Instance, e.Cause}
+		line = circuitLine{head, form.event, e.ID, e.Terminator.Service, e.Terminator.Instance, e.Cause}
 	case BindAsked:
-		line = sessionLine{head, f.event, bindSession, e.ID, e.Terminator.Service}
+		line = sessionLine{head, form.event, bindSession, e.ID, e.Terminator.Service}
 	case TerminatorCreated, TerminatorUpdated, TerminatorDeleted, TerminatorOnline, TerminatorOffline:
 		t := &e.Terminator
-		line = terminatorLine{head, f.event, t.Service, e.ID, t.Router, t.Host, t.Instance,
+		line = terminatorLine{head, form.event, t.Service, e.ID, t.Router, t.Host, t.Instance,
 			e.Kind != TerminatorOffline, t.Precedence, t.Cost}
 	case PeerConnected, PeerDisconnected:
-		line = peerLine{head, f.event, []peer{{e.ID}}}
+		line = peerLine{head, form.event, []peer{{e.ID}}}
 	default:
-		line = clusterLine{head, f.event, e.ID}
+		line = clusterLine{head, form.event, e.ID}
 	}
 	text, err := json.Marshal(line)
 	if err != nil {

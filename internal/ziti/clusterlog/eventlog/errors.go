@@ -59,29 +59,30 @@ type unknownLines struct {
 	seen   int // unknown lines in all
 }
 
-// add keeps an excerpt of a line. After the beginning of a file it keeps only errors, because looking at all lines
-// would slow down long logs.
+// add counts a log line that Gyre cannot explain, and keeps an excerpt of it with its severity, to quote in the report.
+// After the first pasteMax such lines it keeps only errors, because looking at all lines would slow down long logs.
+// held means that the line has a known message, which will explain it if the log later proves to come from OpenZiti.
 func (u *unknownLines) add(line []byte, held bool) {
 	u.seen++
 	isError := u.errors < quotedMax && errorSigns.In(line, 0) >= 0
 	if worthKeeping := isError || u.seen <= pasteMax; !worthKeeping || !utf8.Valid(line) {
 		return
 	}
-	l := unknownLine{text: excerpt(line), severity: unmarked, held: held}
-	isRepeated := slices.ContainsFunc(u.lines, func(other unknownLine) bool { return other.text == l.text })
-	if isRepeated || !strings.ContainsFunc(l.text, unicode.IsLetter) {
+	entry := unknownLine{text: excerpt(line), severity: unmarked, held: held}
+	isRepeated := slices.ContainsFunc(u.lines, func(other unknownLine) bool { return other.text == entry.text })
+	if isRepeated || !strings.ContainsFunc(entry.text, unicode.IsLetter) {
 		return
 	}
 	switch {
 	case isError:
-		l.severity = markedError
+		entry.severity = markedError
 		u.errors++
 	case routineLevel.Match(line):
-		l.severity = routine
+		entry.severity = routine
 	case failureWords.Match(line):
-		l.severity = mentionsFailure
+		entry.severity = mentionsFailure
 	}
-	u.lines = append(u.lines, l)
+	u.lines = append(u.lines, entry)
 }
 
 // settleHeld is called when messages are no longer held back. If they were explained, their lines are not unknown.
@@ -113,9 +114,13 @@ func excerpt(line []byte) string {
 	}
 	// The message starts after the preamble, at a panic's prefix, or after a field list ending in "]} ", whichever is
 	// last.
-	text = text[max(len(preamble.FindString(text)), strings.Index(text, message.Panic), strings.LastIndex(text, "]} ")+1):]
-	text, _, _ = strings.Cut(strings.TrimPrefix(text, "} "), `\n"`) // in docker's files
+	afterPreamble, afterFields := len(preamble.FindString(text)), strings.LastIndex(text, "]} ")+1
+	text = text[max(afterPreamble, strings.Index(text, message.Panic), afterFields):]
+	// In docker's JSON files the message ends with an escaped newline and a quote.
+	text, _, _ = strings.Cut(strings.TrimPrefix(text, "} "), `\n"`)
+
 	if m := errorField.FindSubmatch(line); m != nil {
+		// The expression has a group for each log format, and only one of them has matched.
 		if why := string(bytes.Join(m[1:], nil)); !strings.Contains(text, why) {
 			text += ": " + why
 		}

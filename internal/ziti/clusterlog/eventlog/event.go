@@ -112,7 +112,7 @@ const (
 )
 
 // forms says how each kind is written: the namespace, its name before ziti 1.4, and the type.
-var forms = [...]struct{ namespace, before, event string }{
+var forms = [...]struct{ namespace, legacyNamespace, event string }{
 	Created:           {"entityChange", "entityChange", "created"},
 	Updated:           {"entityChange", "entityChange", "updated"},
 	Deleted:           {"entityChange", "entityChange", "deleted"},

@@ -38,16 +38,16 @@ type File struct {
 	sorted   []Event // that are still to come, if the file had to be sorted
 	isSorted bool
 
-	table   *csvFormat // nil unless the file is CSV
+	csv     *csvFormat // nil unless the file is CSV
 	scanner *scanner   // finds embedded events; nil until a line needs it
 	text    textParser // parses the lines of text logs
 	pending []Event    // events from a text line that have not been returned yet
 	line    lineInfo   // describes the last line read
 
-	follow       *Follower // nil if the file has ended
-	first        uint64    // hash of the first line
-	offset       int64     // up to which the file has been read
-	resumeOffset int64     // like offset, but before any incomplete event
+	follow        *Follower // nil if the file has ended
+	firstLineHash uint64    // identifies a followed file
+	offset        int64     // up to which the file has been read
+	resumeOffset  int64     // like offset, but before any incomplete event
 }
 
 // A lineInfo describes a line, or one chunk of a line that exceeds the buffer.
@@ -83,6 +83,17 @@ const (
 	backMax = time.Minute // lines of different namespaces may change places
 )
 
+// The first bytes of compressed files, up to four.
+const (
+	gzipMagic     = "\x1f\x8b"
+	bzip2Magic    = "BZh"
+	zstdMagic     = "\x28\xb5\x2f\xfd"
+	zipMagic      = "PK\x03\x04"
+	xzMagic       = "\xfd7zX"
+	sevenZipMagic = "7z\xbc\xaf"
+	lz4Magic      = "\x04\x22\x4d\x18"
+)
+
 // open opens the file, or stdin if its name is "-". It detects compression and UTF-16, and undoes line wrapping
 // unless the file is followed. A followed file is positioned after what was read before.
 func (f *File) open(stdin io.Reader) error {
@@ -100,20 +111,18 @@ func (f *File) open(stdin io.Reader) error {
 	f.lines = bufio.NewReaderSize(raw, lineMax)
 	magic, _ := f.lines.Peek(4)
 	switch {
-	case bytes.HasPrefix(magic, []byte{0x1f, 0x8b}): // gzip
+	case bytes.HasPrefix(magic, []byte(gzipMagic)):
 		z, err := gzip.NewReader(f.lines)
 		if err != nil {
 			return err
 		}
 		f.lines, file = bufio.NewReaderSize(z, lineMax), nil
-	case bytes.HasPrefix(magic, []byte("BZh")):
+	case bytes.HasPrefix(magic, []byte(bzip2Magic)):
 		f.lines, file = bufio.NewReaderSize(bzip2.NewReader(f.lines), lineMax), nil
-	case bytes.HasPrefix(magic, []byte("PK\x03\x04")), bytes.Equal(magic, []byte{0xfd, '7', 'z', 'X'}),
-		bytes.Equal(magic, []byte{'7', 'z', 0xbc, 0xaf}), bytes.Equal(magic, []byte{0x04, 0x22, 0x4d, 0x18}):
-		// zip, xz, 7z and lz4 are not supported.
+	case slices.Contains([]string{zipMagic, xzMagic, sevenZipMagic, lz4Magic}, string(magic)): // not supported
 		f.close()
 		return ErrPacked
-	case bytes.Equal(magic, []byte{0x28, 0xb5, 0x2f, 0xfd}): // zstd
+	case string(magic) == zstdMagic:
 		z, err := zstd.NewReader(f.lines, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true))
 		if err != nil {
 			return err
@@ -122,8 +131,9 @@ func (f *File) open(stdin io.Reader) error {
 		f.close = func() { z.Close(); closeFile() }
 		f.lines, file = bufio.NewReaderSize(z, lineMax), nil
 	}
+
 	first, _ := f.lines.Peek(4)
-	if decoder := textfile.Wide(first); decoder != nil {
+	if decoder := textfile.Wide(first); decoder != nil { // the text is UTF-16
 		f.lines, file = bufio.NewReaderSize(decoder.Reader(f.lines), lineMax), nil
 	}
 	if f.follow == nil {
@@ -162,18 +172,20 @@ func (f *File) readLine() (event, more bool) {
 		f.updateResumeOffset()
 		return true, true
 	}
+
 	line, err := f.lines.ReadSlice('\n')
 	stillBeingWritten := f.follow != nil && errors.Is(err, io.EOF)
 	if len(line) == 0 || stillBeingWritten {
 		if !errors.Is(err, io.EOF) {
 			f.Err = err
 		}
-		if f.acceptPaste() {
+		if queuedMore := f.acceptPaste(); queuedMore {
 			return false, true
 		}
 		f.finish()
 		return false, false
 	}
+
 	// A line that is longer than the buffer arrives in chunks; f.line says where in the line this chunk is.
 	f.line = lineInfo{
 		continuation: f.line.hasMore,
@@ -185,7 +197,8 @@ func (f *File) readLine() (event, more bool) {
 		f.Lines++
 	}
 	f.offset += int64(len(line))
-	if !f.line.continuation && !f.line.hasMore {
+
+	if wholeLine := !f.line.continuation && !f.line.hasMore; wholeLine {
 		if len(bytes.TrimSpace(line)) == 0 {
 			return false, true
 		}
@@ -203,8 +216,9 @@ func (f *File) readLine() (event, more bool) {
 	return false, true
 }
 
-// acceptPaste queues the messages of a short text that has ended without naming OpenZiti, and reports whether there are
-// any.
+// acceptPaste is called at the end of a file. People paste bare error messages into a short text that never names
+// OpenZiti, so the parser has held them back. acceptPaste queues them as events after all, and reports whether there
+// are any. It does so only for a complete file that the user named.
 func (f *File) acceptPaste() bool {
 	if f.fromDir || f.follow != nil || f.Err != nil {
 		return false
@@ -244,19 +258,20 @@ func (f *File) updateResumeOffset() {
 // and as a text log, and queues the events that it finds. A line without any is counted as bad.
 func (f *File) scanLine(line []byte) {
 	switch {
-	// f.table is the CSV format, known once a header line has been seen.
-	case f.table == nil:
-		f.table = parseCSVHeader(line)
-		if f.table != nil {
+	case f.csv == nil: // no CSV header has been seen yet
+		f.csv = parseCSVHeader(line)
+		if f.csv != nil {
 			return
 		}
 	case !f.line.continuation:
-		if text := f.table.rowToJSON(line); text != nil {
+		if text := f.csv.rowToJSON(line); text != nil {
 			line = text
 		}
 	}
-	suspect := mayHoldEvent(line)
-	if suspect || f.scanner.inProgress() {
+
+	// Look for embedded events. An object that an earlier line left open may continue here.
+	worthScanning := mayHoldEvent(line)
+	if worthScanning || f.scanner.inProgress() {
 		if f.scanner == nil {
 			f.scanner = &scanner{}
 		}
@@ -266,6 +281,8 @@ func (f *File) scanLine(line []byte) {
 		f.line.hadEvent = f.line.hadEvent || len(f.scanner.found)+len(f.scanner.lost) > 0
 		f.countLost()
 	}
+
+	// If there are none, try the line as part of a text log.
 	isZiti := false
 	if wholeLine := !f.line.continuation && !f.line.hasMore; wholeLine && !f.line.hadEvent {
 		f.pending, isZiti = f.text.parseLine(line)
@@ -274,31 +291,31 @@ func (f *File) scanLine(line []byte) {
 	if f.line.hadEvent || f.line.hasMore || len(f.pending) > 0 {
 		return
 	}
-	if reason, lost := f.line.classify(line, suspect, isZiti, f.scanner); reason != nil {
+	if reason, lost := f.line.classify(line, worthScanning, isZiti, f.scanner); reason != nil {
 		f.countBad(reason, f.Lines, lost)
 	}
 }
 
-// classify explains why a line yielded no event, and reports whether one may have been lost. It returns nil if the
-// line is harmless or an event may still be completed. suspect is the result of mayHoldEvent, and isZiti means
-// that an OpenZiti program wrote the line.
-func (p *lineInfo) classify(line []byte, suspect, isZiti bool, s *scanner) (reason error, lost bool) {
+// classify returns the reason why a log line yielded no event, and reports whether an event may have been lost. The
+// reason is nil if the line is harmless, or if later input may still complete an event that scan has begun.
+// mayHaveEvent is the result of mayHoldEvent, and isZiti means that an OpenZiti program wrote the line.
+func (p *lineInfo) classify(line []byte, mayHaveEvent, isZiti bool, scan *scanner) (reason error, lost bool) {
 	switch {
 	case p.unterminated && bytes.HasPrefix(bytes.TrimSpace(line), []byte("{")): // the rest had not been written yet
 		return nil, false
-	case suspect && !s.inEvent() && eventRemnant.Match(line):
+	case mayHaveEvent && !scan.inEvent() && eventRemnant.Match(line):
 		return ErrForm, true
-	case s.inProgress():
+	case scan.inProgress(): // an object or string continues on the next line
 		return nil, false
-	case p.continuation:
+	case p.continuation: // the line came in several chunks
 		return ErrLong, false
-	case suspect && journalOmitted.Match(line):
+	case mayHaveEvent && journalOmitted.Match(line):
 		return ErrHushed, true
 	case isZiti:
 		return ErrSilent, false
-	case bytes.Contains(line, []byte("BINDING")) && bytes.Contains(line, []byte("ROUTER")):
+	case bytes.Contains(line, []byte("BINDING")) && bytes.Contains(line, []byte("ROUTER")): // a table's header
 		return ErrList, false
-	case len(bytes.Trim(line, "[], \t\r\n")) > 0: // what is left around the events of an array
+	case len(bytes.Trim(line, "[], \t\r\n")) > 0: // more than the punctuation around the events of a JSON array
 		return ErrForeign, false
 	}
 	return nil, false
@@ -340,7 +357,8 @@ func (f *File) setNext(next *Event) {
 		next.Time = last
 	}
 	if last.Sub(next.Time) > backMax {
-		f.countBad(ErrBackwards, f.Lines, f.Name == "-") // only stdin cannot be sorted; see Jumbled
+		cannotBeSorted := f.Name == "-" // standard input can be read only once
+		f.countBad(ErrBackwards, f.Lines, cannotBeSorted)
 	}
 	f.order.add(next)
 	next.File = f.Name

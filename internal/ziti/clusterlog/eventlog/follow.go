@@ -45,8 +45,9 @@ func (f *Follower) More() *Log {
 	return l
 }
 
-// addRotated finds the file that had this name before a rotation, so that its last lines are read. That file has a
-// similar name and a known first line. Directories need no such search, since all their files are read.
+// addRotated adds to a followed log the file that had this name before a log rotation, so that its last lines are read.
+// That file has a similar name, and a first line that the follower has seen before. Directories need no such search,
+// since all their files are read.
 func (l *Log) addRotated(name string) {
 	info, err := os.Stat(name)
 	if err != nil || info.IsDir() {
@@ -60,11 +61,12 @@ func (l *Log) addRotated(name string) {
 			continue
 		}
 		f := &File{Name: other, follow: l.follow}
+		// Opening the file sets f.firstLineHash.
 		if err := f.open(nil); err != nil {
 			continue
 		}
 		f.close()
-		if _, known := l.follow.Read[f.first]; known {
+		if _, known := l.follow.Read[f.firstLineHash]; known {
 			// The call of unchanged above recorded the file's state. Forget that, or addFile would skip the file.
 			delete(l.follow.states, other)
 			l.addFile(other, true)
@@ -90,17 +92,18 @@ func (f *Follower) unchanged(name string) bool {
 
 // saveOffset tells the Follower, if there is one, how far the file has been read.
 func (f *File) saveOffset() {
-	if f.follow != nil && f.first != 0 {
-		f.follow.Read[f.first] = f.resumeOffset
+	if f.follow != nil && f.firstLineHash != 0 {
+		f.follow.Read[f.firstLineHash] = f.resumeOffset
 	}
 }
 
 // firstMax is how many bytes of the first line identify a file. They include a time and often an id.
 const firstMax = 512
 
-// seekToResume identifies a followed file by its first line and skips what was read before. plain is the file if
-// it can seek, and nil if it is compressed. A file that has shrunk is read from the start.
-func (f *File) seekToResume(plain *os.File) error {
+// seekToResume skips the part of a followed (growing) file that was read before. The file is identified by a hash of
+// its first line, because a log rotation changes its name. seekable is the open file, or nil if it cannot seek, as when
+// it is compressed. A file that has shrunk is read from the start.
+func (f *File) seekToResume(seekable *os.File) error {
 	if f.follow == nil {
 		return nil
 	}
@@ -112,17 +115,18 @@ func (f *File) seekToResume(plain *os.File) error {
 	}
 	hash := fnv.New64a()
 	hash.Write(first)
-	f.first = hash.Sum64()
-	f.offset = f.follow.Read[f.first]
+	f.firstLineHash = hash.Sum64()
+	f.offset = f.follow.Read[f.firstLineHash]
 	defer func() { f.resumeOffset = f.offset }()
-	if plain == nil {
+
+	if seekable == nil {
 		_, err := io.CopyN(io.Discard, f.lines, f.offset)
 		return err
 	}
-	if info, err := plain.Stat(); err != nil || info.Size() < f.offset {
+	if info, err := seekable.Stat(); err != nil || info.Size() < f.offset {
 		f.offset = 0
 	}
-	_, err := plain.Seek(f.offset, io.SeekStart)
-	f.lines.Reset(plain)
+	_, err := seekable.Seek(f.offset, io.SeekStart)
+	f.lines.Reset(seekable)
 	return err
 }

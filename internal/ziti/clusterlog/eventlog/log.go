@@ -77,7 +77,10 @@ func (l *Log) addPaths(names []string) {
 			l.addFile(name, false)
 		}
 	}
-	if slices.ContainsFunc(l.mergeHeap, func(f *File) bool { return !Undated(f.next.Time) }) {
+
+	// l.mergeHeap holds the files that have events, and f.next is a file's first event.
+	hasDates := func(f *File) bool { return !Undated(f.next.Time) }
+	if slices.ContainsFunc(l.mergeHeap, hasDates) {
 		l.mergeHeap = slices.DeleteFunc(l.mergeHeap, func(f *File) bool {
 			if Undated(f.next.Time) {
 				f.countBad(ErrUndated, 1, false)
@@ -155,7 +158,7 @@ func (l *Log) Events() iter.Seq[*Event] {
 	return func(yield func(*Event) bool) {
 		heap.Init(&l.mergeHeap)
 		for len(l.mergeHeap) > 0 {
-			f := l.mergeHeap[0]
+			f := l.mergeHeap[0] // the file whose next event, f.next, is the earliest
 			switch {
 			case f.lines == nil && !f.isSorted: // addFile closed the file; reopen it now that it is next
 				f.Err = f.open(nil)
@@ -165,7 +168,9 @@ func (l *Log) Events() iter.Seq[*Event] {
 				f.saveOffset()
 				return
 			}
-			f.saveOffset()
+			f.saveOffset() // If the log is followed, the next poll resumes from here.
+
+			// Advance to the file's next event, or drop the file from the merge if it has none.
 			if f.Err == nil && f.read() {
 				heap.Fix(&l.mergeHeap, 0)
 			} else {
@@ -220,7 +225,7 @@ func (r *dedupSet) isDuplicate(e *Event) bool {
 	if e.Index == 0 {
 		id = e.Change
 	}
-	// To save memory, only a hash of id, index and kind is stored.
+	// To save memory, only a hash of id, index and kind is stored. The three kinds of changes fit in two bits.
 	change := maphash.String(r.seed, id) + maphash.Comparable(r.seed, e.Index<<2|uint64(e.Kind))
 	if _, known := r.current[change]; known {
 		return true

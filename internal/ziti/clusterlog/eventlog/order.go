@@ -13,7 +13,8 @@ type orderStats struct {
 	time               time.Time
 }
 
-// add counts a change. It compares raft indexes if both changes have one, and times otherwise.
+// add counts e if it is a change of the cluster's database, and also counts it in o.backwards if it is older than the
+// previous change. It compares raft indexes if both changes have one, and times otherwise.
 func (o *orderStats) add(e *Event) {
 	if !e.Replicated() {
 		return

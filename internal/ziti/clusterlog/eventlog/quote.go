@@ -90,7 +90,8 @@ func decodeByteArray(list []byte) []byte {
 	if len(list) < shortest {
 		return nil
 	}
-	if isDigit := '0' <= list[0] && list[0] <= '9'; !isDigit && list[0] != ' ' {
+	startsWithDigit := '0' <= list[0] && list[0] <= '9'
+	if !startsWithDigit && list[0] != ' ' {
 		return nil
 	}
 	var text []byte
@@ -114,9 +115,10 @@ func fromBase64(text []byte) []byte {
 	return decoded[:n]
 }
 
-// stripLinePrefix removes a log collector's prefix from the continuation line of a multi-line event. The line is
-// taken to have a prefix if its first words share a word, or their total length, with the prefix of the event's
-// first line.
+// stripLinePrefix removes the prefix that a log collector has put before each line of a multi-line JSON event. f.prefix
+// is the text that stood before the event's first line. It may include a time, so the comparison is loose: line counts
+// as prefixed if its first words share a word, or their total length, with f.prefix. Any other line is returned
+// unchanged.
 func (f *scanner) stripLinePrefix(line []byte) []byte {
 	prefixWords := bytes.Fields(f.prefix)
 	endsInSpace := bytes.HasSuffix(f.prefix, []byte(" ")) || bytes.HasSuffix(f.prefix, []byte("\t"))
@@ -133,7 +135,9 @@ func (f *scanner) stripLinePrefix(line []byte) []byte {
 		sharesWord = sharesWord || bytes.Equal(rest[:end], word)
 		rest = rest[end:]
 	}
-	if sameLength := len(line)-len(rest)+1 == len(f.prefix); !sharesWord && !sameLength {
+	// rest begins with the space that ends the prefix.
+	sameLength := len(line)-len(rest)+1 == len(f.prefix)
+	if !sharesWord && !sameLength {
 		return line
 	}
 	return rest[1:]

@@ -73,6 +73,8 @@ func (f *scanner) feed(line []byte, begins, ends bool) {
 		line = ansiEscape.ReplaceAll(line, nil)
 	}
 	line = undoWebEscapes(line)
+
+	// At the start of a line, deal with whatever the previous line left open.
 	if begins && f.quote == backslash { // such a string never spans lines
 		f.endString(len(f.buf))
 	}
@@ -85,11 +87,12 @@ func (f *scanner) feed(line []byte, begins, ends bool) {
 			f.reset() // the line before this one was cut off
 		}
 	}
+
 	f.buf = append(f.buf, line...)
 	for f.pos < len(f.buf) {
 		switch {
 		case f.quote != unquoted:
-			if !f.scanString() {
+			if needsMoreInput := !f.scanString(); needsMoreInput {
 				f.compact()
 				return
 			}
@@ -115,8 +118,9 @@ func (f *scanner) inEvent() bool {
 	return f != nil && (f.quote != unquoted || f.openEvents > 0 || f.inner.inEvent())
 }
 
-// scanOutside advances to the next opening brace. What follows the brace shows whether it starts a plain object or
-// a quoted one, as in msg="{\"namespace\":...".
+// scanOutside scans text outside any JSON object, and advances past the next opening brace. What follows the brace
+// shows whether it starts a plain object, which is pushed on f.open, or an object within a quoted string, as in
+// msg="{\"namespace\":...". In that case f.quote is set to the style of quoting.
 func (f *scanner) scanOutside() {
 	i := bytes.IndexByte(f.buf[f.pos:], '{')
 	if i < 0 {
@@ -142,8 +146,9 @@ func (f *scanner) scanOutside() {
 	}
 }
 
-// scanObject advances to the next structural character of an object and handles it. When an object with a
-// namespace closes, it is decoded as an event.
+// scanObject scans within a JSON object: it advances past the next structural character and handles it. f.open is the
+// stack of open objects. When one closes that has the field "namespace", as every OpenZiti event does, it is decoded as
+// an event.
 func (f *scanner) scanObject() {
 	i := bytes.IndexAny(f.buf[f.pos:], `"{}[]:,`)
 	if i < 0 {
@@ -157,15 +162,16 @@ func (f *scanner) scanObject() {
 	case '{':
 		f.open = append(f.open, object{begin: f.pos - 1, line: f.line})
 	case '}':
-		o := f.open[len(f.open)-1]
+		closed := f.open[len(f.open)-1]
 		f.open = f.open[:len(f.open)-1]
-		if o.event {
+		if closed.event {
 			f.openEvents--
-			f.decodeObject(o, f.buf[o.begin:f.pos])
+			f.decodeObject(closed, f.buf[closed.begin:f.pos])
 		}
 	case '[':
 		f.arrayStart = f.pos
 	case ']':
+		// journalctl writes some messages as arrays of byte values. Such a message may hold events.
 		if text := decodeByteArray(f.buf[f.arrayStart : f.pos-1]); text != nil {
 			f.scanNested(text)
 		}
@@ -207,6 +213,7 @@ func (f *scanner) endString(end int) {
 	text, quote := f.buf[f.begin:end], f.quote
 	f.quote = unquoted
 	if quote != jsonString {
+		// The text was quoted outside any object. It is complete, so nothing in it can continue later.
 		f.key = ""
 		f.scanNested(unescape(text, quote))
 		f.inner.reset()
@@ -214,7 +221,8 @@ func (f *scanner) endString(end int) {
 		return
 	}
 	// A short string may turn out to be a key, when a colon follows.
-	mayBeKey := len(text) < 64
+	const keyMax = 64
+	mayBeKey := len(text) < keyMax
 	if mayBeKey {
 		f.lastString = string(text)
 	}
@@ -257,14 +265,15 @@ func (f *scanner) collectInner() {
 	}
 }
 
-// decodeObject decodes an object that has a namespace, unflattening it if necessary. It ignores objects of other
-// programs, and records a relevant event that cannot be decoded as lost.
+// decodeObject decodes text, the JSON of the object o, and appends the event to f.found. If that fails, it tries again
+// with dotted keys expanded into nested objects, because log stores flatten events. It ignores objects of other
+// programs, and records a relevant event that cannot be decoded in f.lost.
 func (f *scanner) decodeObject(o object, text []byte) {
 	e, isZiti, err := decode(text)
 	if err != nil {
-		if whole := unflattenJSON(text); whole != nil {
-			text = whole
-			e, isZiti, err = decode(whole)
+		if nested := unflattenJSON(text); nested != nil {
+			text = nested
+			e, isZiti, err = decode(nested)
 		}
 	}
 	switch {
@@ -282,14 +291,14 @@ func (f *scanner) reset() {
 	}
 	f.inner.reset()
 	f.collectInner()
-	before := len(f.lost)
+	lostBefore := len(f.lost)
 	for _, o := range f.open {
 		if o.event && mayBeRelevant(f.buf[o.begin:]) {
 			f.lost = append(f.lost, lostEvent{ErrBroken, o.line})
 		}
 	}
 	// No open object was an event, but the text may still hold a fragment of one.
-	if len(f.lost) == before && eventRemnant.Match(f.buf) {
+	if len(f.lost) == lostBefore && eventRemnant.Match(f.buf) {
 		f.lost = append(f.lost, lostEvent{ErrBroken, f.line})
 	}
 	f.open, f.openEvents = f.open[:0], 0
@@ -297,11 +306,12 @@ func (f *scanner) reset() {
 	f.pos, f.begin, f.arrayStart = 0, 0, 0
 }
 
-// compact drops the input that is no longer needed. To bound memory, it stops tracking objects longer than
-// lineMax, which can only be containers of events, and passes an overlong string to the inner scanner in pieces.
+// compact drops the scanned input that is no longer needed from the front of f.buf, and adjusts all offsets into it. To
+// bound memory, it stops tracking open objects longer than lineMax, which can only be containers of events, and passes
+// an overlong string to the inner scanner in pieces.
 func (f *scanner) compact() {
-	long := len(f.open) > 0 && len(f.buf)-f.open[0].begin > lineMax
-	for long && len(f.open) > 0 && len(f.buf)-f.open[0].begin > lineMax/2 { // halve it, to amortize the copying
+	tooLong := len(f.open) > 0 && len(f.buf)-f.open[0].begin > lineMax
+	for tooLong && len(f.open) > 0 && len(f.buf)-f.open[0].begin > lineMax/2 { // halve it, to amortize the copying
 		if o := f.open[0]; o.event && mayBeRelevant(f.buf[o.begin:]) {
 			f.lost = append(f.lost, lostEvent{ErrLong, o.line})
 		}
@@ -310,6 +320,7 @@ func (f *scanner) compact() {
 		}
 		f.open = f.open[1:]
 	}
+
 	// keep is the offset of the first byte that is still needed.
 	keep := f.pos
 	if f.quote != unquoted {
@@ -322,6 +333,7 @@ func (f *scanner) compact() {
 		f.scanNested(unescape(f.buf[f.begin:f.pos], f.quote))
 		f.midLine, keep = true, f.pos
 	}
+
 	if keep == 0 {
 		return
 	}

@@ -71,8 +71,11 @@ var zitiWords = message.NewSearch([]string{
 	"tunnel-cbs", "tunnel-sdk",
 })
 
-// parseLine returns the timestamped events in a line of a text log, and reports whether the line comes from
-// OpenZiti. A line without events is kept to be quoted.
+// parseLine returns the timestamped events in a line of a text log, and reports whether the line comes from OpenZiti. A
+// line without events is kept to be quoted in the report.
+//
+// Some known messages are written by other programs too. They wait in s.held until a line mentions OpenZiti, and are
+// then returned with that line's events. If that takes more than pasteMax lines, they are dropped.
 func (s *textParser) parseLine(line []byte) (events []Event, fromZiti bool) {
 	line = s.joinPretty(normalizeLine(line))
 	fromZiti = zitiWords.In(line, 0) >= 0
@@ -107,8 +110,9 @@ func (s *textParser) stamp(events []Event, line []byte) []Event {
 	return events
 }
 
-// noteUnexplained handles a line without events. It holds back a message that would count in a log of OpenZiti, and
-// keeps other lines to be quoted.
+// noteUnexplained handles a line of a text log that yielded no event, and keeps it to be quoted in the report. If the
+// log has not mentioned OpenZiti yet, but the line has a known message that would count if it had, that message waits
+// in s.held.
 func (s *textParser) noteUnexplained(line []byte) {
 	// This line gives the program's start time. Parsing it sets the clock for later lines, which may have only an uptime.
 	if bytes.Contains(line, []byte("starting at (")) {
@@ -116,7 +120,8 @@ func (s *textParser) noteUnexplained(line []byte) {
 	}
 	var clue []Event
 	if !s.isZiti {
-		clue = s.stamp(s.findClue(line, true), line)
+		const assumeZiti = true
+		clue = s.stamp(s.findClue(line, assumeZiti), line)
 	}
 	if s.held == nil {
 		s.heldSince = s.lines
@@ -202,14 +207,14 @@ func (s *textParser) extractEvents(line []byte) []Event {
 	}
 	if m := matchIfContains(line, "terminators", noTerminators); m != nil {
 		cause := "NO_TERMINATORS"
-		if len(m[2]) > 0 {
+		if saysOnline := len(m[2]) > 0; saysOnline {
 			cause = "NO_ONLINE_TERMINATORS"
 		}
 		return []Event{{Kind: CircuitFailed, Cause: cause, Terminator: Terminator{Service: string(m[1])}}}
 	}
 	if m := matchIfContains(line, "detected ", routerConnection); m != nil {
 		kind := RouterOnline
-		if len(m[2]) > 0 {
+		if disconnecting := len(m[2]) > 0; disconnecting {
 			kind = RouterOffline
 		}
 		return []Event{{Kind: kind, Entity: "routers", ID: string(m[1])}}
@@ -234,26 +239,28 @@ func (s *textParser) terminatorEvents(line []byte) (events []Event) {
 	}
 	id := fieldValue(line, "terminatorId", "terminator")
 	t := Terminator{Service: fieldValue(line, "serviceId", "service"), Router: fieldValue(line, "routerId")}
-	t.Called = fieldValue(line, "service")
-	e, known := messageEvents[messageText(line)]
+	t.Called = fieldValue(line, "service") // the service's name
+	e, reportsChange := messageEvents[messageText(line)]
 	switch {
 	case id != "" && t.Service == "":
 		t.Service = s.services[id]
-	case id != "" && !known && len(s.services) < servicesMax:
+	case id != "" && !reportsChange && len(s.services) < servicesMax:
 		if s.services == nil {
 			s.services = map[string]string{}
 		}
 		s.services[id] = t.Service
 	}
-	if !known {
+	if !reportsChange {
 		return nil
 	}
+
 	e.Entity = Terminators
 	inLine := func(part []byte) bool { return bytes.Contains(line, part) }
 	// Unless the router's built-in tunneler wrote the line, it does not say which program hosts the service.
 	if e.Kind == TerminatorCreated && !slices.ContainsFunc(tunnelerMarkers, inLine) {
 		t.Host = AnyProgram
 	}
+	// The message for a batch has a list of ids instead of one.
 	ids := []string{id}
 	if m := matchIfContains(line, "terminatorIds", terminatorIDs); m != nil {
 		ids = strings.FieldsFunc(string(m[1]), func(r rune) bool { return strings.ContainsRune(`", `, r) })
@@ -267,8 +274,9 @@ func (s *textParser) terminatorEvents(line []byte) (events []Event) {
 	return events
 }
 
-// fieldValue returns the value of the first of the named fields that the line has, or "". It avoids regular
-// expressions, which take ten times as long.
+// fieldValue returns the value of the first of the named fields that a log line has, or "". It knows the forms
+// name=[value], "name":"value", name="value" and name=value. It avoids regular expressions, which take ten times as
+// long.
 func fieldValue(line []byte, names ...string) string {
 	for _, name := range names {
 		for rest := line; ; {
@@ -301,6 +309,8 @@ func messageText(line []byte) string {
 			return string(text)
 		}
 	}
+	// In the console format the message follows the fields: {a=[1] b=[2]} message. If the line is itself quoted in JSON,
+	// it ends with an escaped newline and a quote.
 	text := line[bytes.LastIndex(line, []byte("]} "))+1:]
 	text, _, _ = bytes.Cut(text, []byte(`"`))
 	return strings.TrimSpace(strings.TrimSuffix(strings.TrimPrefix(string(text), "} "), `\n`))

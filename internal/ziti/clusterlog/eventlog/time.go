@@ -22,12 +22,14 @@ func parseTime(text string) (time.Time, error) {
 		return at, nil
 	}
 	if m := looseTime.FindStringSubmatch(strings.TrimSpace(text)); m != nil {
-		// The groups are: 1-3 date, 4 time, 5 fraction, 6 zone name, 7 and 8 hours and minutes of the offset.
+		// Rewrite the time in RFC 3339. Group 6 is a name for UTC, which is the default anyway.
+		date, clock, fraction := strings.Join(m[1:4], "-"), m[4], m[5]+"0" // the 0 keeps the fraction from being empty
+		offsetHours, offsetMinutes := m[7], (m[8] + "00")[:2]
 		zone := "Z"
-		if m[7] != "" {
-			zone = m[7] + ":" + (m[8] + "00")[:2]
+		if offsetHours != "" {
+			zone = offsetHours + ":" + offsetMinutes
 		}
-		return time.Parse(time.RFC3339, m[1]+"-"+m[2]+"-"+m[3]+"T"+m[4]+"."+(m[5]+"0")+zone)
+		return time.Parse(time.RFC3339, date+"T"+clock+"."+fraction+zone)
 	}
 	if m := unixTime.FindStringSubmatch(text); m != nil {
 		const digits = 19 // A time in nanoseconds has this many, so padding converts from any unit.

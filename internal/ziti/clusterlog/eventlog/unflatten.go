@@ -23,9 +23,9 @@ func unflattenJSON(object []byte) []byte {
 	return unflatten(parts)
 }
 
-// unflatten builds nested JSON from values keyed by dotted paths. The key of the namespace field reveals any
-// prefix that the log store added; keys without that prefix are dropped. It returns nil if there is no namespace
-// of OpenZiti.
+// unflatten rebuilds a JSON event that a log store has flattened into values keyed by dotted paths, such as
+// metadata.author.type. The key of the event's namespace field reveals any prefix that the store added; keys without
+// that prefix are dropped. It returns nil if no field holds one of OpenZiti's event namespaces.
 func unflatten(parts map[string]any) []byte {
 	prefix, found := "", false
 	for name, value := range parts {
@@ -40,18 +40,18 @@ func unflatten(parts map[string]any) []byte {
 	if !found {
 		return nil
 	}
-	whole := map[string]any{}
+	nested := map[string]any{}
 	for name, value := range parts {
-		name, ok := strings.CutPrefix(name, prefix)
+		name, hasPrefix := strings.CutPrefix(name, prefix)
 		// Some log stores wrap every value in a list. Only peers really is one.
 		if list, isList := value.([]any); isList && len(list) == 1 && name != "peers" {
 			value = list[0]
 		}
-		if ok && value != nil {
-			setPath(whole, strings.Split(name, "."), value)
+		if hasPrefix && value != nil {
+			setPath(nested, strings.Split(name, "."), value)
 		}
 	}
-	text, err := json.Marshal(whole)
+	text, err := json.Marshal(nested)
 	if err != nil {
 		return nil
 	}
@@ -84,12 +84,12 @@ func parseCSVHeader(line []byte) *csvFormat {
 		return nil
 	}
 	for _, comma := range ",;\t|" {
-		t := &csvFormat{comma: comma}
-		t.columns = t.split(line)
-		if slices.ContainsFunc(t.columns, func(name string) bool {
+		format := &csvFormat{comma: comma}
+		format.columns = format.split(line)
+		if slices.ContainsFunc(format.columns, func(name string) bool {
 			return name == "namespace" || strings.HasSuffix(name, ".namespace")
 		}) {
-			return t
+			return format
 		}
 	}
 	return nil
@@ -115,7 +115,7 @@ func (t *csvFormat) rowToJSON(line []byte) []byte {
 		isNumber := strings.HasSuffix(name, "raft_index") || strings.HasSuffix(name, "cost")
 		mayBeJSON := isNumber || strings.HasPrefix(value, "{")
 		switch {
-		case value == "" || value == "-" || value == "null":
+		case value == "" || value == "-" || value == "null": // the event does not have this field
 		case mayBeJSON && json.Valid([]byte(value)):
 			parts[name] = json.RawMessage(value)
 		default:

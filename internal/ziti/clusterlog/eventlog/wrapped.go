@@ -39,9 +39,9 @@ type wrapping struct {
 	hard       bool   // within words
 }
 
-// detectWrapping infers from the beginning of a text log how its lines were wrapped. It returns nil unless
-// continuation lines outnumber unexplained lines by more than ten to one. It also returns nil for event logs,
-// which the scanner reassembles.
+// detectWrapping infers from the beginning of a text log whether and how a terminal or mail program wrapped its long
+// lines. It returns nil unless the lines that continue an entry outnumber those that neither begin nor continue one by
+// more than ten to one. It also returns nil for JSON event logs, which the scanner reassembles.
 func detectWrapping(text []byte) *wrapping {
 	text = text[:min(len(text), sampleMax)]
 	if bytes.Contains(text, namespace) {
@@ -56,6 +56,8 @@ func detectWrapping(text []byte) *wrapping {
 	if slices.ContainsFunc(lines, func(line []byte) bool { return !bytes.HasPrefix(line, w.mark) }) {
 		w.mark = nil
 	}
+
+	// Find the width, and the pattern with which this log's entries begin.
 	for i, line := range lines {
 		lines[i] = w.stripMarks(line)
 		w.width = max(w.width, utf8.RuneCount(lines[i]))
@@ -71,6 +73,7 @@ func detectWrapping(text []byte) *wrapping {
 	if w.entryStart == nil || w.width < widthMin {
 		return nil
 	}
+
 	wrapped, full, others := w.classifyLines(lines)
 	// Wrapping is hard (at a fixed column, even within words) if most wrapped lines fill the width.
 	w.hard = full*2 > wrapped
@@ -81,17 +84,18 @@ func detectWrapping(text []byte) *wrapping {
 	return w
 }
 
-// classifyLines counts the continuation lines, those of them whose predecessor fills the whole width, and the
-// lines that neither continue nor begin an entry.
+// classifyLines gathers the evidence that a text log was wrapped at w.width. wrapped counts the lines that continue the
+// previous one, full those of them whose predecessor fills the whole width, and others the lines that neither continue
+// nor begin a log entry.
 func (w *wrapping) classifyLines(lines [][]byte) (wrapped, full, others int) {
-	begun := false
+	inLog := false
 	for i, line := range lines {
 		switch {
 		case w.entryStart.Match(line):
-			begun = true
-		case bytes.HasPrefix(line, []byte("```")): // the end of the log
-			begun = false
-		case !begun || len(line) == 0 || len(lines[i-1]) == 0:
+			inLog = true
+		case bytes.HasPrefix(line, []byte("```")): // a Markdown fence ends a pasted log
+			inLog = false
+		case !inLog || len(line) == 0 || len(lines[i-1]) == 0: // such a line is no evidence either way
 		case w.isContinuation(lines[i-1], line):
 			wrapped++
 			if utf8.RuneCount(lines[i-1]) == w.width {

@@ -56,7 +56,8 @@ func (s *Span) UnmarshalText(text []byte) error {
 	return err
 }
 
-// PatternOf extracts the pattern of a finding. Deleter is whoever deleted the terminator most often.
+// PatternOf extracts from a finding the features by which an oscillation (a terminator that is created and deleted over
+// and over) is compared with known bugs. Deleter is whoever deleted the terminator most often.
 func PatternOf(f *oscillation.Finding) Pattern {
 	p := Pattern{
 		Period: Span(f.Period), Length: Span(f.To.Sub(f.From)), Going: f.Going, IDs: "new", Before: f.Before.String(),
@@ -124,12 +125,12 @@ const similarityMin = 85
 // Nearest returns the bug most similar to a finding, and the similarity in percent. It skips bugs that the
 // cluster's version does not have, and returns nil if none is similar enough.
 func Nearest(f *oscillation.Finding) (*Bug, int) {
-	p := PatternOf(f)
+	pattern := PatternOf(f)
 	var best *Bug
 	bestScore := similarityMin - 1
 	for _, b := range Bugs() {
-		if near := b.Pattern.Near(p); near > bestScore && !b.absentIn(f.Version) {
-			best, bestScore = &b, near
+		if similarity := b.Pattern.Near(pattern); similarity > bestScore && !b.absentIn(f.Version) {
+			best, bestScore = &b, similarity
 		}
 	}
 	if best == nil {

@@ -116,27 +116,27 @@ var unknownCause = Cause{
 // Explain returns the causes of the message that the rest of the log leaves. It first drops those that the date or a
 // version rules out. If the log confirms some of the others, it returns only these.
 func (m *Message) Explain(log Evidence) Explanation {
-	var e Explanation
+	var result Explanation
 	var confirmed []Cause
-	for _, c := range m.Causes {
-		if reason := c.whyRuledOut(log); reason != "" {
-			e.RuledOut = append(e.RuledOut, reason)
+	for _, cause := range m.Causes {
+		if reason := cause.whyRuledOut(log); reason != "" {
+			result.RuledOut = append(result.RuledOut, reason)
 			continue
 		}
-		e.Causes = append(e.Causes, c)
-		if c.confirmed(m.Text, log) {
-			confirmed = append(confirmed, c)
+		result.Causes = append(result.Causes, cause)
+		if cause.confirmed(m.Text, log) {
+			confirmed = append(confirmed, cause)
 		}
 	}
 	switch {
-	case len(e.Causes) == 0:
-		e.Causes, e.Basis = []Cause{unknownCause}, Excluded
+	case len(result.Causes) == 0:
+		result.Causes, result.Basis = []Cause{unknownCause}, Excluded
 	case len(m.Causes) == 1 && m.Causes[0].Certain:
-		e.Basis = Certain
+		result.Basis = Certain
 	case len(confirmed) > 0:
-		e.Causes, e.Basis = confirmed, Indicated
+		result.Causes, result.Basis = confirmed, Indicated
 	}
-	return e
+	return result
 }
 
 // confirmed reports whether the log has another message that points to the cause, or repeats the message with this
@@ -185,8 +185,8 @@ func whyAbsent(f *facts.Fact, in Program, log Evidence) string {
 	return ""
 }
 
-// Versions describes which versions are affected and which have the fix. It returns "" if the cause does not
-// depend on the version.
+// Versions describes which versions have the bugs behind the cause (c.Facts), and which have the fix. It returns "" if
+// the cause does not depend on the version.
 func (c *Cause) Versions() string {
 	var all []string
 	for _, id := range c.Facts {

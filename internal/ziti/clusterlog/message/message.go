@@ -75,6 +75,7 @@ var allTexts = NewSearch(texts)
 // Find returns the known diagnostic message that a log line contains and the key that identifies it, or nil. If
 // several match, the first in the table wins. isZiti says whether the log is known to come from OpenZiti.
 func Find(line []byte, isZiti bool) (m *Message, key string) {
+	// Visit each text that the line contains. rows[i] lists the messages that share text i.
 	for i := allTexts.In(line, 0); i >= 0; i = allTexts.In(line, i+1) {
 		for _, m := range rows[i] {
 			// A message that other programs write too counts only if the log or the line points to OpenZiti.
@@ -83,6 +84,7 @@ func Find(line []byte, isZiti bool) (m *Message, key string) {
 			if inForeignLog || aboutOtherUnit {
 				continue
 			}
+			// If With is not empty, the line must also contain one of its strings.
 			if len(m.With) == 0 {
 				return m, m.Text
 			}

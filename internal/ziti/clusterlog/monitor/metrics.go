@@ -15,7 +15,7 @@ var (
 		"Services without a terminator that should have one.", nil, nil)
 	leftOver = prometheus.NewDesc("gyre_terminators_left_over",
 		"Services with an old terminator beside the new one.", nil, nil)
-	turns = prometheus.NewDesc("gyre_terminator_oscillation_creates",
+	oscillationCreates = prometheus.NewDesc("gyre_terminator_oscillation_creates",
 		"How often the terminator was created since it began to oscillate.", []string{"service", "router", "host"}, nil)
 	alarms = prometheus.NewDesc("gyre_oscillations_total",
 		"Oscillations that have begun.", nil, nil)
@@ -31,7 +31,7 @@ var (
 // Describe implements prometheus.Collector.
 func (m *Monitor) Describe(descriptions chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
-		oscillating, missing, leftOver, turns, alarms, creates, deletes, existing, lines, badLines, newest,
+		oscillating, missing, leftOver, oscillationCreates, alarms, creates, deletes, existing, lines, badLines, newest,
 	} {
 		descriptions <- d
 	}
@@ -62,7 +62,7 @@ func (m *Monitor) Collect(metrics chan<- prometheus.Metric) {
 		}
 	}
 	for p, n := range perName {
-		gauge(turns, float64(n), p.Service, p.Router, p.Host)
+		gauge(oscillationCreates, float64(n), p.Service, p.Router, p.Host)
 	}
 	counter(alarms, m.counts.alarms)
 	counter(creates, m.detector.Seen.Creates)

@@ -104,6 +104,7 @@ func (m *Monitor) evaluate(now time.Time) {
 		}
 		m.alarms[a] = f
 	}
+
 	for f := range m.detector.Oscillating(since) {
 		if !hasEnded(&f, now) {
 			raise(f)
@@ -121,6 +122,7 @@ func (m *Monitor) evaluate(now time.Time) {
 			notices = append(notices, Notice{At: now, Cleared: true, Finding: f})
 		}
 	}
+
 	slices.SortFunc(notices, func(a, b Notice) int {
 		return strings.Compare(a.Finding.Names.String(), b.Finding.Names.String())
 	})

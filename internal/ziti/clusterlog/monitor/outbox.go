@@ -77,8 +77,9 @@ func (t *Outbox) FlushIfDue(m *Monitor, read map[uint64]int64) {
 	}
 }
 
-// Save saves the state, then prints the pending lines and marks each in the state file. After a write error, such
-// as a full disk, it warns and retries on the next call. It exits if the output pipe is closed.
+// Save saves the state of the monitor m and the read offsets of its logs, then prints the pending alarm lines. For each
+// printed line it appends a mark to the state file, so that a restart does not print the line again. After a write
+// error, such as a full disk, it warns and retries on the next call. It exits if the output pipe is closed.
 func (t *Outbox) Save(m *Monitor, read map[uint64]int64) {
 	lines, marks := t.pending(), io.Discard
 	var err error
@@ -91,6 +92,7 @@ func (t *Outbox) Save(m *Monitor, read map[uint64]int64) {
 	}
 	t.flushed = time.Now()
 	t.saved = t.flushed
+
 	for _, line := range lines {
 		n, writeErr := io.WriteString(t.out, line)
 		if errors.Is(writeErr, syscall.EPIPE) {

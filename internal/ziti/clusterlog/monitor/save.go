@@ -45,36 +45,40 @@ func (m *Monitor) Save(read map[uint64]int64, pending func() []string) (string, 
 	return all.String(), err
 }
 
-// Load restores a state that Save encoded, followed by any printedMarks. It returns the read offsets and the lines
-// that have not been printed. Active alarms are restored without new notices.
+// Load restores the monitor from the text of a state file: what Save encoded, followed by one mark for each notice that
+// was printed since. It returns the read offsets of the logs, and the notices that have not been printed. Active alarms
+// are restored without new notices.
 func (m *Monitor) Load(text []byte) (read map[uint64]int64, pending []string, err error) {
 	m.lock.Lock()
 	defer m.lock.Unlock()
-	var s savedState
-	state := bytes.NewReader(text)
-	if err := gob.NewDecoder(state).Decode(&s); err != nil {
+	var saved savedState
+	reader := bytes.NewReader(text)
+	if err := gob.NewDecoder(reader).Decode(&saved); err != nil {
 		return nil, nil, fmt.Errorf("not a state file of gyre check --follow: %w", err)
 	}
-	if s.Version != version {
-		return nil, nil, fmt.Errorf("the state has version %d, this program wants %d", s.Version, version)
+	if saved.Version != version {
+		return nil, nil, fmt.Errorf("the state has version %d, this program wants %d", saved.Version, version)
 	}
-	if err := m.detector.Load(bytes.NewReader(s.Judge)); err != nil {
+
+	detectorState := bytes.NewReader(saved.Judge)
+	if err := m.detector.Load(detectorState); err != nil {
 		return nil, nil, err
 	}
 	m.newest, m.newestReadAt = m.detector.To, time.Now()
-	for i := range s.Findings {
-		m.alarms[s.Alarms[i]] = m.detector.WithLayout(s.Findings[i])
+	for i := range saved.Findings {
+		m.alarms[saved.Alarms[i]] = m.detector.WithLayout(saved.Findings[i])
 	}
 	// Where the detector still has the finding of a restored alarm, prefer that up-to-date version.
 	current := []iter.Seq[oscillation.Finding]{m.detector.Oscillating(time.Time{}),
 		m.detector.MissingOrOrphaned(m.detector.To)}
 	for _, findings := range current {
 		for f := range findings {
-			if a := (alarm{f.Place, f.Verdict.Property}); slices.Contains(s.Alarms, a) {
+			if a := (alarm{f.Place, f.Verdict.Property}); slices.Contains(saved.Alarms, a) {
 				m.alarms[a] = f
 			}
 		}
 	}
 	// Each byte left after the encoded state is a mark for one line that has been printed.
-	return s.Read, s.Untold[min(state.Len(), len(s.Untold)):], nil
+	printed := min(reader.Len(), len(saved.Untold))
+	return saved.Read, saved.Untold[printed:], nil
 }

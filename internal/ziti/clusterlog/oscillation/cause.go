@@ -21,11 +21,11 @@ const (
 	ByUnknown            // the log does not say
 )
 
-// deleterOf infers from a delete event's author and source who caused it. An identity that acts through the
-// control channel is an SDK host; any other identity is an operator.
+// deleterOf infers who caused the deletion of a terminator from the event's author and source. An identity that acts
+// through a router's control channel is the application that hosts the service; any other identity is an operator.
 func deleterOf(e *eventlog.Event) Deleter {
 	switch {
-	case e.Kind != eventlog.Deleted && e.Author.Type == "":
+	case e.Kind != eventlog.Deleted && e.Author.Type == "": // only an entity change is sure to record its author
 		return ByUnknown
 	case e.Author.Type == "router":
 		return ByRouter
@@ -109,25 +109,25 @@ func (o *externalEvents) watch(p Place) {
 // replaced later. Edits of configs and of policies, except Dial policies, may affect any terminator. Edits of a
 // service, router or identity count only for that entity, and only if it is being tracked.
 func (o *externalEvents) recordEdit(e *eventlog.Event) {
-	c := Cause{At: e.Time, What: e.Name, Who: e.Author.Name}
+	edit := Cause{At: e.Time, What: e.Name, Who: e.Author.Name}
 	switch e.Entity {
 	case "services":
-		c.Kind = ServiceEdit
+		edit.Kind = ServiceEdit
 	case "identities", "routers", "edgeRouters", "transitRouters":
-		c.Kind = IdentityEdit
+		edit.Kind = IdentityEdit
 	case "configs":
-		c.Kind = ConfigEdit
-		o.Config = c
+		edit.Kind = ConfigEdit
+		o.Config = edit
 		return
 	case "servicePolicies", "edgeRouterPolicies", "serviceEdgeRouterPolicies":
 		if e.Type != "Dial" {
-			c.Kind = PolicyEdit
-			o.Policy = c
+			edit.Kind = PolicyEdit
+			o.Policy = edit
 		}
 		return
 	}
-	if a := o.About[e.ID]; a != nil && c.Kind != Nothing {
-		a.Edit = c
+	if tracked := o.About[e.ID]; tracked != nil && edit.Kind != Nothing {
+		tracked.Edit = edit
 	}
 }
 

@@ -26,25 +26,28 @@ type Clue struct {
 // Clues returns the known diagnostic messages in the text logs, the most frequent first. Each comes with the causes
 // that fit the versions in the log and the other messages around it.
 func (d *Detector) Clues() (all []Clue) {
-	for text, a := range d.Hosts.Clues {
-		if m := message.Of(text); m != nil {
-			near := func(text string) message.Said {
-				return d.occurrences(text, a.From.Add(-hostRecoveryMax), a.To.Add(hostRecoveryMax))
+	for text, seen := range d.Hosts.Clues {
+		if known := message.Of(text); known != nil {
+			occurrencesNearby := func(text string) message.Said {
+				return d.occurrences(text, seen.From.Add(-hostRecoveryMax), seen.To.Add(hostRecoveryMax))
 			}
-			evidence := message.Evidence{Versions: d.Versions(), Occurrences: near}
-			if a.Writer.Version != "" {
-				evidence.Versions[a.Writer.Program] = a.Writer.Version
+			evidence := message.Evidence{Versions: d.Versions(), Occurrences: occurrencesNearby}
+			if seen.Writer.Version != "" {
+				evidence.Versions[seen.Writer.Program] = seen.Writer.Version
 			}
-			if !eventlog.Undated(a.To) {
-				evidence.Last = a.To
+			// The date rules out the bugs that were introduced after the log was written.
+			if !eventlog.Undated(seen.To) {
+				evidence.Last = seen.To
 			}
 			all = append(all, Clue{
-				Text: text, Quote: a.Quote, Times: a.Times, From: a.From, To: a.To, Layout: d.TimeLayout(), Sure: m.Sure,
-				Versions: evidence.Versions, Explanation: m.Explain(evidence),
+				Text: text, Quote: seen.Quote, Times: seen.Times, From: seen.From, To: seen.To, Layout: d.TimeLayout(),
+				Sure: known.Sure, Versions: evidence.Versions, Explanation: known.Explain(evidence),
 			})
 		}
 	}
-	slices.SortFunc(all, func(a, b Clue) int { return cmp.Or(cmp.Compare(b.Times, a.Times), cmp.Compare(a.Text, b.Text)) })
+	slices.SortFunc(all, func(seen, b Clue) int {
+		return cmp.Or(cmp.Compare(b.Times, seen.Times), cmp.Compare(seen.Text, b.Text))
+	})
 	return all
 }
 

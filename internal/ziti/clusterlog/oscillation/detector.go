@@ -84,11 +84,14 @@ func New() *Detector {
 // are kept because they may explain a later replacement of a terminator.
 func (d *Detector) Add(e *eventlog.Event) {
 	fromTextLog := e.Spoken
-	if firstInEventLog := e.Entity == eventlog.Terminators && !fromTextLog && !d.Seen.Events; firstInEventLog {
+	// An event log is a better source than text logs, and takes over with its first event about a terminator.
+	firstInEventLog := e.Entity == eventlog.Terminators && !fromTextLog && !d.Seen.Events
+	if firstInEventLog {
 		d.Seen.Events = true
 		d.dropTextLogState()
 	}
-	if firstWithDate := eventlog.Undated(d.From) && !eventlog.Undated(e.Time); d.From.IsZero() || firstWithDate {
+	firstWithDate := eventlog.Undated(d.From) && !eventlog.Undated(e.Time)
+	if d.From.IsZero() || firstWithDate {
 		d.From = e.Time
 	}
 	if e.Time.After(d.To) {
@@ -99,6 +102,7 @@ func (d *Detector) Add(e *eventlog.Event) {
 	// d.Seen records which kinds of events the log has, which limits what can be concluded from it.
 	d.Seen.Changes = d.Seen.Changes || e.Replicated()
 	d.Seen.Spoken = d.Seen.Spoken || fromTextLog
+
 	switch e.Kind {
 	case eventlog.Created, eventlog.Updated, eventlog.Deleted:
 		d.updateNames(e)
@@ -152,78 +156,81 @@ func (d *Detector) applySecondary(e *eventlog.Event, kind eventlog.Kind) {
 	if hasBetterSource := d.Seen.Terminators || fromTextLog && d.Seen.Events; hasBetterSource {
 		return
 	}
-	if r := d.Rows[e.ID]; r != nil && fromTextLog { // other programs use the service's name, or omit it
-		t := &e.Terminator
-		t.Service, t.Router, t.Host = r.Place.Service, r.Place.Router, r.Place.Host
+	t := &e.Terminator
+	// Some text logs give the service's name instead of its id, or omit it. Prefer what is known of the terminator.
+	if existing := d.Rows[e.ID]; existing != nil && fromTextLog {
+		t.Service, t.Router, t.Host = existing.Place.Service, existing.Place.Router, existing.Place.Host
 	}
-	if t := &e.Terminator; t.Service != "" && t.Router != "" {
-		if t.Called != "" {
-			d.Names[t.Service] = t.Called
+	if t.Service != "" && t.Router != "" {
+		if serviceName := t.Called; serviceName != "" {
+			d.Names[t.Service] = serviceName
 		}
 		d.applyChange(e, kind)
 	}
 }
 
-// routerEvent records that a router connected to a controller or disconnected. Either can explain a later cycle.
+// routerEvent records that a router connected to a controller or disconnected. Either can explain why one of its
+// terminators is later deleted and created again.
 func (d *Detector) routerEvent(router string, e *eventlog.Event) {
 	d.Seen.Routers = true
 	// About holds, for each entity, the latest events that may explain a change of its terminators.
-	a := d.Outside.About[router]
-	if a == nil { // it has no terminators yet
-		a = &entityEvents{}
-		d.Outside.About[router] = a
+	events := d.Outside.About[router]
+	if events == nil { // it has no terminators yet
+		events = &entityEvents{}
+		d.Outside.About[router] = events
 	}
 	if e.Kind == eventlog.RouterOffline {
-		a.recordDisconnect(e.Time)
+		events.recordDisconnect(e.Time)
 	}
-	d.updateConnection(router, a, e)
-	a.Connect = Cause{Kind: RouterConnect, At: e.Time}
-	a.addMachine(e.Address)
+	d.updateConnection(router, events, e)
+	events.Connect = Cause{Kind: RouterConnect, At: e.Time}
+	events.addMachine(e.Address)
 }
 
 // applyChange applies a create, update or delete of a terminator to the detector's table of existing terminators
 // (Rows). A change that arrives after a newer one is only counted, and a create that another controller already
 // reported is ignored.
 func (d *Detector) applyChange(e *eventlog.Event, kind eventlog.Kind) {
-	p := d.placeOf(e)
-	stale := p.isStale(e)
+	place := d.placeOf(e)
+	stale := place.isStale(e)
 	switch {
 	case stale && kind == eventlog.Created:
 		d.Seen.Creates++
 	case stale && kind == eventlog.Deleted:
 		d.Seen.Deletes++
 	case kind == eventlog.Created:
-		r := d.Rows[e.ID]
-		if r != nil && !r.Created.IsZero() {
+		existing := d.Rows[e.ID]
+		if existing != nil && !existing.Created.IsZero() {
 			return // another controller said so already
 		}
-		if r != nil { // it was taken for preexisting, because a controller with a skewed clock mentioned it first
-			p.Rows--
+		if existing != nil { // it was taken for preexisting, because a controller with a skewed clock mentioned it first
+			place.Rows--
 		}
-		d.onCreate(p, e)
+		d.onCreate(place, e)
 	case kind == eventlog.Updated:
-		d.addPreexisting(p, e)
+		d.addPreexisting(place, e)
 	case kind == eventlog.Deleted:
-		d.onDelete(p, e)
+		d.onDelete(place, e)
 	}
 }
 
-// placeOf returns the state kept for the place of e's terminator, that is, its combination of service, router and
-// host. It creates the state if necessary, and marks it as recently seen.
+// placeOf returns the state kept for the place of e's terminator, that is, its combination of service, router and host.
+// It creates the state if necessary, and marks it as recently seen. A terminator without a host is hosted by its
+// router.
 func (d *Detector) placeOf(e *eventlog.Event) *placeState {
 	t := &e.Terminator
-	at := Place{t.Service, t.Router, t.Host}
-	if at.Host == "" {
-		at.Host = at.Router
+	key := Place{t.Service, t.Router, t.Host}
+	if key.Host == "" {
+		key.Host = key.Router
 	}
-	p := d.Places[at]
+	p := d.Places[key]
 	if p == nil {
 		if len(d.Places) >= d.evictAt {
 			d.evictIdlePlaces()
 		}
-		p = &placeState{Place: at}
-		d.Places[at] = p
-		d.Outside.watch(at)
+		p = &placeState{Place: key}
+		d.Places[key] = p
+		d.Outside.watch(key)
 		d.refreshNames(p)
 	}
 	p.LastSeen = e.Time
@@ -234,7 +241,8 @@ func (d *Detector) placeOf(e *eventlog.Event) *placeState {
 // terminator and were not mentioned for forgetAfter, along with the events that only they needed. The next
 // eviction happens when the number of places has doubled.
 func (d *Detector) evictIdlePlaces() {
-	before := d.Outside.About
+	// Rebuild the map of events by entity, with only the entities of the remaining places.
+	oldEvents := d.Outside.About
 	d.Outside.About = map[string]*entityEvents{}
 	for at, p := range d.Places {
 		if idle := d.To.Sub(p.LastSeen) > forgetAfter; idle && p.empty() {
@@ -243,7 +251,7 @@ func (d *Detector) evictIdlePlaces() {
 			continue
 		}
 		for _, id := range []string{at.Service, at.Router, at.Host} {
-			d.Outside.About[id] = before[id]
+			d.Outside.About[id] = oldEvents[id]
 		}
 	}
 	d.evictAt = max(minEvictAt, 2*len(d.Places))
@@ -255,12 +263,13 @@ func (d *Detector) addPreexisting(p *placeState, e *eventlog.Event) {
 	if d.Rows[e.ID] == nil && !p.knowsID(e.ID) {
 		d.Rows[e.ID] = &terminator{Place: p.Place, Instance: e.Terminator.Instance}
 		p.Rows++
-		p.recordUse(e, 0)
+		p.recordUse(e, notDeleted)
 	}
 }
 
-// onCreate records the creation of a terminator at p. If it replaces a deleted one, that completes a
-// delete-and-create cycle, which joins p's current series.
+// onCreate records the creation of a terminator at p, a combination of service, router and host, and adds it to the
+// table of existing terminators (d.Rows). If it replaces a deleted one, that completes a delete-and-create cycle, which
+// joins p's current series of cycles.
 func (d *Detector) onCreate(p *placeState, e *eventlog.Event) {
 	d.Seen.Creates++
 	p.Creates++
@@ -268,20 +277,24 @@ func (d *Detector) onCreate(p *placeState, e *eventlog.Event) {
 	d.markSuperseded(p, e)
 	d.Hosts.clearBindRequests(p.Place)
 	delete(d.Hosts.Refused, p.Service) // Clients can reach the service again.
+
 	created := &terminator{Place: p.Place, Created: e.Time, Since: e.Time, Instance: e.Terminator.Instance}
-	if deleted, ok := p.takeGap(e.ID); ok {
+	if deleted, isReplacement := p.takeGap(e.ID); isReplacement {
 		d.addFindingIf(d.checkOperatorDelete(p, &deleted, e.Time, resolved))
 		cyc := d.explainCycle(p, &deleted, e)
 		p.Denied = p.Denied || cyc.Denied
+		// The new terminator inherits the count of unexplained cycles (Unasked).
 		created.Since, created.Unasked = deleted.At, cyc.Unasked
 		d.addCycle(p, cyc)
 	}
 	d.Rows[e.ID] = created
 	p.Rows++
-	p.recordUse(e, 0)
+	p.recordUse(e, notDeleted)
 }
 
-// explainCycle returns the cycle from a delete to the create e, with the external event that explains it, if any.
+// explainCycle describes one delete-and-create cycle at p, in which the create e replaces the terminator deleted. It
+// looks for an external event, such as an edit or a reconnect, that explains the cycle, and stores it in the result's
+// Why.
 func (d *Detector) explainCycle(p *placeState, deleted *gap, e *eventlog.Event) cycle {
 	cyc := cycle{Gap: *deleted, Back: e.Time, ID: e.ID, Nth: p.Creates}
 	// An id that comes back after its router denied knowing it points to two processes with one identity.
@@ -294,13 +307,15 @@ func (d *Detector) explainCycle(p *placeState, deleted *gap, e *eventlog.Event) 
 	if !p.oscillating() { // Record what may be the trigger of a new oscillation.
 		cyc.Before = d.Outside.latestAfter(p, deleted.At.Add(-triggerWindow)).Kind
 	}
+
+	// Unasked counts the terminator's unexplained cycles minus its explained ones. A high count proves an oscillation.
 	unexplainedSoFar := deleted.Row.Unasked
 	if cyc.explained() {
 		cyc.Unasked = max(0, unexplainedSoFar-1)
 	} else {
 		cyc.Unasked = unexplainedSoFar + 1
 	}
-	if p.empty() {
+	if p.empty() { // Dark is how long p had no terminator at all.
 		cyc.Dark = e.Time.Sub(p.Emptied)
 	}
 	return cyc

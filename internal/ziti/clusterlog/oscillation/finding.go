@@ -89,10 +89,12 @@ func (d *Detector) addFinding(f Finding) {
 	}
 }
 
-// Oscillating yields the oscillations in progress whose latest create is not before since.
+// Oscillating yields a finding for each terminator that is being deleted and created over and over without a cause, and
+// whose latest create is not before since.
 func (d *Detector) Oscillating(since time.Time) iter.Seq[Finding] {
 	return func(yield func(Finding) bool) {
 		for _, p := range d.Places {
+			// p.Spin is the place's current series of unexplained cycles, and To the time of its latest create.
 			if !p.oscillating() || p.Spin.To.Before(since) {
 				continue
 			}
@@ -103,24 +105,27 @@ func (d *Detector) Oscillating(since time.Time) iter.Seq[Finding] {
 	}
 }
 
-// findingFor summarizes r, a series of delete-and-create cycles of the terminators at p, as a finding about the
-// property no-spin (no endless oscillation). Its verdict is Holds unless the series has enough unexplained cycles
-// to count as an oscillation (r.Proven).
-func (d *Detector) findingFor(p *placeState, r *series) Finding {
+// findingFor summarizes a series of delete-and-create cycles of the terminators at p as a finding about the property
+// no-spin (no endless oscillation). Its verdict is Holds unless the series has enough unexplained cycles to count as an
+// oscillation (cycles.Proven).
+func (d *Detector) findingFor(p *placeState, cycles *series) Finding {
 	f := Finding{
-		layout: d.TimeLayout(), Place: p.Place, Names: p.Names, From: r.From, To: r.To, Turns: r.Turns, Creates: r.Creates,
-		Period: cmp.Or(r.Periods.median(), r.mean()), Dark: r.Dark, // a log may have whole seconds
+		layout: d.TimeLayout(), Place: p.Place, Names: p.Names, From: cycles.From, To: cycles.To,
+		Turns: cycles.Turns, Creates: cycles.Creates,
+		Period: cmp.Or(cycles.Periods.median(), cycles.mean()), Dark: cycles.Dark, // a log may have whole seconds
 		// The series is still going on if the log ends within two mean periods of its last cycle.
-		Going: d.To.Sub(r.To) <= 2*r.mean(), IDs: len(r.IDs), Twins: r.showsTwins(),
-		Deletes: map[Deleter]uint64{}, Causes: map[CauseKind]uint64{}, Before: r.Before, Who: r.Who, Comb: r.Comb,
-		Version: d.Hosts.Version,
+		Going: d.To.Sub(cycles.To) <= 2*cycles.mean(), IDs: len(cycles.IDs), Twins: cycles.showsTwins(),
+		Deletes: map[Deleter]uint64{}, Causes: map[CauseKind]uint64{}, Before: cycles.Before,
+		Who: cycles.Who, Comb: cycles.Comb, Version: d.Hosts.Version,
 	}
-	for by, n := range r.By {
+
+	// Copy the nonzero counts of who deleted the terminators, and of what caused it.
+	for by, n := range cycles.By {
 		if n > 0 {
 			f.Deletes[Deleter(by)] = n
 		}
 	}
-	for kind, n := range r.Causes {
+	for kind, n := range cycles.Causes {
 		if n > 0 {
 			f.Causes[CauseKind(kind)] = n
 		}
@@ -129,9 +134,11 @@ func (d *Detector) findingFor(p *placeState, r *series) Finding {
 	if machines := d.Outside.About[p.Router].Machines; f.Twins && len(machines) > 1 {
 		f.Machines = slices.Sorted(slices.Values(machines))
 	}
+
 	f.Verdict = d.baseVerdict(NoSpin, &f)
-	if r.Proven {
-		f.Verdict.Status, f.Verdict.Rung = d.classifySpin(&f, r.Last.Gap.Spoken)
+	if cycles.Proven {
+		fromTextLog := cycles.Last.Gap.Spoken
+		f.Verdict.Status, f.Verdict.Rung = d.classifySpin(&f, fromTextLog)
 	}
 	return f
 }

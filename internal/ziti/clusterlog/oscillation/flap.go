@@ -32,22 +32,22 @@ func (a *entityEvents) recordDisconnect(at time.Time) {
 // frequent first.
 func (d *Detector) Flapping() (lines []string) {
 	type router struct {
-		name string
-		lost attempts
+		name        string
+		disconnects attempts
 	}
-	var all []router
+	var flapping []router
 	for id, a := range d.Outside.About {
 		if a.Lost.Times >= flapsMin {
-			all = append(all, router{cmp.Or(d.Names[id], id), a.Lost})
+			flapping = append(flapping, router{cmp.Or(d.Names[id], id), a.Lost})
 		}
 	}
-	slices.SortFunc(all, func(a, b router) int {
-		return cmp.Or(cmp.Compare(b.lost.Times, a.lost.Times), cmp.Compare(a.name, b.name))
+	slices.SortFunc(flapping, func(a, b router) int {
+		return cmp.Or(cmp.Compare(b.disconnects.Times, a.disconnects.Times), cmp.Compare(a.name, b.name))
 	})
-	for _, r := range all {
-		from, to := r.lost.From.Format(d.TimeLayout()), r.lost.To.Format(d.TimeLayout())
+	for _, r := range flapping {
+		from, to := r.disconnects.From.Format(d.TimeLayout()), r.disconnects.To.Format(d.TimeLayout())
 		lines = append(lines, fmt.Sprintf("%s lost its connection to controllers %d times from %s to %s", r.name,
-			r.lost.Times, from, to))
+			r.disconnects.Times, from, to))
 	}
 	return lines
 }

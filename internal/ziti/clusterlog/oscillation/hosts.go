@@ -51,7 +51,7 @@ func (h *hostState) observe(e *eventlog.Event) {
 	switch e.Kind {
 	case eventlog.HostOnline:
 		h.Seen = true
-		if _, was := h.Offline[e.ID]; was {
+		if _, wasOffline := h.Offline[e.ID]; wasOffline {
 			setBounded(h.Back, e.ID, e.Time)
 		}
 		delete(h.Offline, e.ID)
@@ -97,22 +97,24 @@ func setBounded[K comparable, V any](m map[K]V, key K, value V) {
 // Messages within echoMax of each other are one failure that several programs logged.
 const echoMax = 100 * time.Millisecond
 
-// countAttempt adds e to the series under key. It ignores a text log line that echoes the previous one.
+// countAttempt counts the event e, such as a failed dial or a diagnostic message, in the series m[key], which it
+// creates if necessary. The series keeps the details of its latest event. A line of a text log (e.Spoken) that follows
+// the previous one within echoMax is not counted, because several programs log the same failure.
 func countAttempt[K comparable](m map[K]*attempts, key K, e *eventlog.Event) {
-	a := m[key]
-	if a == nil {
-		a = &attempts{From: e.Time, Writer: e.Writer}
-		setBounded(m, key, a)
+	tally := m[key]
+	if tally == nil {
+		tally = &attempts{From: e.Time, Writer: e.Writer}
+		setBounded(m, key, tally)
 	}
-	if a.Writer != e.Writer {
-		a.Writer = eventlog.Writer{}
+	if tally.Writer != e.Writer { // The writing program is kept only if it is the same for all events.
+		tally.Writer = eventlog.Writer{}
 	}
-	if isEcho := e.Spoken && a.Times > 0 && e.Time.Sub(a.To) < echoMax; isEcho {
+	if isEcho := e.Spoken && tally.Times > 0 && e.Time.Sub(tally.To) < echoMax; isEcho {
 		return
 	}
-	a.To, a.Controller = e.Time, e.Controller
-	a.Cause, a.Quote, a.Spoken = e.Cause, e.Quote, e.Spoken
-	a.Times++
+	tally.To, tally.Controller = e.Time, e.Controller
+	tally.Cause, tally.Quote, tally.Spoken = e.Cause, e.Quote, e.Spoken
+	tally.Times++
 }
 
 // Why a client gets no connection, in OpenZiti's words.
@@ -167,40 +169,46 @@ func slotOf(p *placeState, g *gap) deleteSlot {
 	return deleteSlot{p.Router, g.At.Unix() / int64(burstWindow/time.Second)}
 }
 
-// viewAt counts the existing terminators by service and host, and the unreplaced deletes by router and time slot.
+// viewAt takes the counts over the whole cluster that are needed to decide whether a terminator is missing: the
+// existing terminators by service and host, and the places that lost their last terminator, by router and time slot.
 func (d *Detector) viewAt(now time.Time) *clusterView {
-	s := &clusterView{now, map[Place]int{}, map[deleteSlot]int{}}
-	for _, r := range d.Rows {
-		s.hosted[Place{Service: r.Place.Service, Host: r.Place.Host}]++
+	view := &clusterView{now, map[Place]int{}, map[deleteSlot]int{}}
+	for _, existing := range d.Rows {
+		view.hosted[Place{Service: existing.Place.Service, Host: existing.Place.Host}]++
 	}
 	for _, p := range d.Places {
+		// p.Gaps lists the deleted terminators that have not been replaced, oldest first.
 		if n := len(p.Gaps); n > 0 && p.empty() {
-			s.deletes[slotOf(p, &p.Gaps[n-1])]++
+			view.deletes[slotOf(p, &p.Gaps[n-1])]++
 		}
 	}
-	return s
+	return view
 }
 
-// checkVanished returns a no-missing finding if the deleted terminator g was not re-created, and no edit, stopped
-// host or move to another router explains that. p is the state of its service, router and host. If the log cannot
-// settle the matter, the verdict is unknown and Hidden says what the log lacks.
-func (d *Detector) checkVanished(p *placeState, g *gap, view *clusterView) (f Finding, found bool) {
-	sdk, recent := p.hostedBySDK(), view.now.Sub(g.At) <= hostRecoveryMax
+// checkVanished returns a no-missing finding if a deleted terminator was not re-created, and no edit, stopped host or
+// move to another router explains that. p is the state of its service, router and host. If the log cannot settle the
+// matter, the verdict is unknown and the finding's Hidden says what the log lacks.
+func (d *Detector) checkVanished(p *placeState, deleted *gap, view *clusterView) (f Finding, found bool) {
+	bySDK, recent := p.hostedBySDK(), view.now.Sub(deleted.At) <= hostRecoveryMax
 	// When the log has ended, a recent delete at an SDK is reported below as not known.
-	mayComeBack := recent && !(d.ended && sdk)
-	if !p.empty() || mayComeBack || d.absenceExplained(p, g, view) {
+	mayComeBack := recent && !(d.ended && bySDK)
+	if !p.empty() || mayComeBack || d.absenceExplained(p, deleted, view) {
 		return f, false
 	}
-	f = d.newViolation(p, NoMissing, g.At, view.now, ongoing, g.Who)
-	f.Deletes, f.Before = map[Deleter]uint64{g.By: 1}, d.Outside.latestAfter(p, g.At.Add(-triggerWindow)).Kind
-	if !g.Row.Created.IsZero() {
-		f.Age = g.At.Sub(g.Row.Created)
+
+	f = d.newViolation(p, NoMissing, deleted.At, view.now, ongoing, deleted.Who)
+	f.Deletes = map[Deleter]uint64{deleted.By: 1}
+	f.Before = d.Outside.latestAfter(p, deleted.At.Add(-triggerWindow)).Kind // what may have triggered the delete
+	if !deleted.Row.Created.IsZero() {
+		f.Age = deleted.At.Sub(deleted.Row.Created)
 	}
-	if r := d.Hosts.Refused[p.Service]; r != nil && r.To.After(g.At) {
-		f.Refused, f.Failure = r.Times, r.Cause
+	if refusals := d.Hosts.Refused[p.Service]; refusals != nil && refusals.To.After(deleted.At) {
+		f.Refused, f.Failure = refusals.Times, refusals.Cause
 	}
+
+	// A text log does not show whether the service itself was deleted, so it needs further evidence.
 	corroborated := f.Refused > 0 || f.FitsFailedInspection()
-	if fromTextLog := g.Spoken; fromTextLog && !corroborated { // A text log does not show whether the service was deleted.
+	if fromTextLog := deleted.Spoken; fromTextLog && !corroborated {
 		return f, false
 	}
 	switch {
@@ -210,9 +218,9 @@ func (d *Detector) checkVanished(p *placeState, g *gap, view *clusterView) (f Fi
 		f.Hidden = []string{"what happened afterwards"}
 	case !d.Seen.Edits:
 		f.Hidden = []string{"who edits services and policies"}
-	case !sdk && d.Outside.editedSince(p, d.From): // it may have gone for an edit that is older than the terminator
+	case !bySDK && d.Outside.editedSince(p, d.From): // it may have gone for an edit that is older than the terminator
 		f.Hidden = []string{"whether the router shall host the service"}
-	case !sdk || f.FitsFailedInspection() || view.inBurst(p, g):
+	case !bySDK || f.FitsFailedInspection() || view.inBurst(p, deleted):
 		// Only a program that stops listening could still explain the delete, and these cases rule that out.
 		return f, true
 	case d.Hosts.Seen:
@@ -224,14 +232,15 @@ func (d *Detector) checkVanished(p *placeState, g *gap, view *clusterView) (f Fi
 	return f, true
 }
 
-// absenceExplained reports whether there is a reason why the deleted terminator g has not come back.
-func (d *Detector) absenceExplained(p *placeState, g *gap, view *clusterView) bool {
-	since := g.At.Add(-missingMax)
+// absenceExplained reports whether there is a good reason why a terminator that was deleted at p has not come back: an
+// operator deleted it, its host moved to another router or stopped, or something that concerns p was edited.
+func (d *Detector) absenceExplained(p *placeState, deleted *gap, view *clusterView) bool {
+	since := deleted.At.Add(-missingMax)
 	if !p.hostedBySDK() { // a router may learn late of an edit
-		since = latest(g.Row.Created, d.From)
+		since = latest(deleted.Row.Created, d.From)
 	}
 	_, hostOffline := d.Hosts.Offline[p.Host]
-	byOperator := g.By == ByOperator && g.Tunnel // checkOperatorDelete covers this
+	byOperator := deleted.By == ByOperator && deleted.Tunnel // checkOperatorDelete covers this
 	movedToOtherRouter := view.hosted[Place{Service: p.Service, Host: p.Host}] > 0
 	programStopped := p.hostedBySDK() && hostOffline
 	return byOperator || movedToOtherRouter || programStopped || d.Outside.editedSince(p, since)
@@ -247,41 +256,45 @@ func (v *clusterView) inBurst(p *placeState, g *gap) bool {
 // yieldUnserved yields a no-missing finding wherever somebody asked for a terminator in vain: for each service
 // that clients failed to dial, except those in reported, and for each host whose request to host a service has
 // gone unanswered for hostRecoveryMax. It returns false if yield did.
-func (d *Detector) yieldUnserved(s *clusterView, reported map[string]bool, yield func(Finding) bool) bool {
-	newFinding := func(p Place, a *attempts, cause string) Finding {
-		known := &placeState{Place: p}
-		d.refreshNames(known)
-		f := d.newViolation(known, NoMissing, a.From, s.now, ongoing, "")
-		f.Refused, f.Failure = a.Times, cause
+func (d *Detector) yieldUnserved(view *clusterView, reported map[string]bool, yield func(Finding) bool) bool {
+	newFinding := func(p Place, tries *attempts, cause string) Finding {
+		place := &placeState{Place: p}
+		d.refreshNames(place)
+		f := d.newViolation(place, NoMissing, tries.From, view.now, ongoing, "")
+		f.Refused, f.Failure = tries.Times, cause
 		if cause == noneOnline {
-			d.addOfflineRouters(&f, a.Controller)
+			d.addOfflineRouters(&f, tries.Controller)
 		}
 		// The attempts come from a text log and are old, so the service may have recovered unseen.
-		if a.Spoken && s.now.Sub(a.To) > hostRecoveryMax {
+		if fromTextLog := tries.Spoken; fromTextLog && view.now.Sub(tries.To) > hostRecoveryMax {
 			f.Hidden = []string{"whether it has got one since then"}
 			f.markUnknown()
 		}
 		return f
 	}
+
+	// Services that clients failed to dial.
 	served := map[string]bool{}
-	for p := range s.hosted {
+	for p := range view.hosted {
 		served[p.Service] = true
 	}
-	for service, a := range d.Hosts.Refused {
+	for service, tries := range d.Hosts.Refused {
 		// The client may have asked for another instance, or a text log may be in another time zone.
-		otherInstance, otherTimeZone := a.Cause == noTerminators, a.Spoken && d.Seen.Events
+		otherInstance, otherTimeZone := tries.Cause == noTerminators, tries.Spoken && d.Seen.Events
 		hasTerminator := served[service] && (otherInstance || otherTimeZone)
 		if reported[service] || hasTerminator {
 			continue
 		}
-		if !yield(newFinding(Place{Service: service}, a, a.Cause)) {
+		if !yield(newFinding(Place{Service: service}, tries, tries.Cause)) {
 			return false
 		}
 	}
-	for p, a := range d.Hosts.Asked {
+
+	// Requests to host a service that have led to no terminator.
+	for p, tries := range d.Hosts.Asked {
 		_, hostOffline := d.Hosts.Offline[p.Host]
-		waitsInVain := s.hosted[p] == 0 && !hostOffline && s.now.Sub(a.From) > hostRecoveryMax
-		if waitsInVain && !yield(newFinding(p, a, BindRefused)) {
+		waitsInVain := view.hosted[p] == 0 && !hostOffline && view.now.Sub(tries.From) > hostRecoveryMax
+		if waitsInVain && !yield(newFinding(p, tries, BindRefused)) {
 			return false
 		}
 	}

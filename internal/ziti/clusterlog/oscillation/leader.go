@@ -56,7 +56,7 @@ func (l *leaderTracker) observe(e *eventlog.Event) {
 	if e.Controller == l.Now {
 		l.updateQuiet(e.Time)
 	} else {
-		l.Others = e.Time
+		l.Others = e.Time // the latest line of a follower
 	}
 	if e.Controller != "" {
 		l.Heard[e.Controller] = e.Time
@@ -64,7 +64,7 @@ func (l *leaderTracker) observe(e *eventlog.Event) {
 	// The leader's own log is not needed if the lines do not name their controller, or if followers log changes too.
 	followersSuffice := e.Controller == "" || e.Time.Sub(l.Silent) > clockSkewMax
 	switch {
-	case l.Silent.IsZero():
+	case l.Silent.IsZero(): // the leader's log is not missing
 	case e.Controller == l.Now:
 		l.endSilence(e.Time)
 	case e.Replicated() && followersSuffice:
@@ -113,18 +113,20 @@ func (d *Detector) LongestLeaderSilence() Blind {
 	return last.Quiet
 }
 
-// MissingLeaderLogs returns an interval for each controller that led while its log is missing, oldest first.
+// MissingLeaderLogs returns an interval for each controller that led the cluster while its log is missing, oldest
+// first. Only the leader logs changes, so nothing is known about terminators in these intervals.
 func (d *Detector) MissingLeaderLogs() []Blind {
-	last := d.Leaders
-	last.Blind = map[string]Blind{} // a copy, so that closing the open interval does not change the detector
-	maps.Copy(last.Blind, d.Leaders.Blind)
-	last.endSilence(d.To)
-	var all []Blind
-	for _, b := range last.Blind {
-		all = append(all, b)
+	// Work on a copy, so that closing the interval that is still open does not change the detector.
+	tracker := d.Leaders
+	tracker.Blind = map[string]Blind{}
+	maps.Copy(tracker.Blind, d.Leaders.Blind)
+	tracker.endSilence(d.To)
+	var intervals []Blind
+	for _, b := range tracker.Blind {
+		intervals = append(intervals, b)
 	}
-	slices.SortFunc(all, func(a, b Blind) int {
+	slices.SortFunc(intervals, func(a, b Blind) int {
 		return cmp.Or(a.From.Compare(b.From), cmp.Compare(a.Leader, b.Leader))
 	})
-	return all
+	return intervals
 }

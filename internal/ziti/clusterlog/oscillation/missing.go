@@ -35,25 +35,27 @@ const tunnel = "tunnel"
 // from before the router reconnected or, for an SDK host, from any time. It does nothing if the id is reused or an
 // edit may explain an additional terminator.
 func (d *Detector) markSuperseded(p *placeState, e *eventlog.Event) {
-	routerConnectedAt, sdk := d.Outside.About[p.Router].Connect.At, p.hostedBySDK()
-	since := routerConnectedAt
-	if sdk {
-		since = e.Time.Add(-missingMax)
+	routerConnectedAt, bySDK := d.Outside.About[p.Router].Connect.At, p.hostedBySDK()
+	editsSince := routerConnectedAt
+	if bySDK {
+		editsSince = e.Time.Add(-missingMax)
 	}
-	hosted, fromTextLog := sdk || e.Terminator.Binding == tunnel, e.Spoken
-	mayBeAdditional := p.knowsID(e.ID) || d.Outside.editedSince(p, since)
+	hosted, fromTextLog := bySDK || e.Terminator.Binding == tunnel, e.Spoken
+	mayBeAdditional := p.knowsID(e.ID) || d.Outside.editedSince(p, editsSince)
 	if !hosted || fromTextLog || mayBeAdditional {
 		return
 	}
-	for _, u := range p.Used {
-		old := d.Rows[u.ID]
+
+	for _, used := range p.Used { // the terminator ids that were recently seen at p
+		old := d.Rows[used.ID]
 		if old == nil || !old.Orphaned.IsZero() || old.Instance != e.Terminator.Instance {
 			continue
 		}
-		if routerConnectedAt.After(old.Created) || sdk {
+		if routerConnectedAt.After(old.Created) || bySDK {
 			// An SDK host may run several listeners on purpose, so it is doubtful unless the host has come back online
 			// since.
-			old.Orphaned, old.Doubtful = e.Time, sdk && !d.Hosts.Back[p.Host].After(old.Created)
+			hostCameBack := d.Hosts.Back[p.Host].After(old.Created)
+			old.Orphaned, old.Doubtful = e.Time, bySDK && !hostCameBack
 		}
 	}
 }
@@ -126,16 +128,16 @@ func (d *Detector) addFindingIf(f Finding, found bool) {
 // service that clients or hosts asked for in vain.
 func (d *Detector) MissingOrOrphaned(now time.Time) iter.Seq[Finding] {
 	return func(yield func(Finding) bool) {
-		s, reported := d.viewAt(now), map[string]bool{}
+		view, reported := d.viewAt(now), map[string]bool{}
 		for _, p := range d.Places {
 			// Each gap is a deleted terminator that has not been replaced.
 			for i := range p.Gaps {
-				g := &p.Gaps[i]
+				deleted := &p.Gaps[i]
 				// After an edit the router may no longer host the service, and the operator deleted what was left.
-				f, found := d.checkOperatorDelete(p, g, now, ongoing)
-				found = found && !d.Outside.editedSince(p, g.At.Add(-missingMax))
-				if !found && i == len(p.Gaps)-1 {
-					f, found = d.checkVanished(p, g, s)
+				f, found := d.checkOperatorDelete(p, deleted, now, ongoing)
+				found = found && !d.Outside.editedSince(p, deleted.At.Add(-missingMax))
+				if isLatest := i == len(p.Gaps)-1; !found && isLatest {
+					f, found = d.checkVanished(p, deleted, view)
 				}
 				if found && !yield(f) {
 					return
@@ -143,11 +145,11 @@ func (d *Detector) MissingOrOrphaned(now time.Time) iter.Seq[Finding] {
 				reported[p.Service] = reported[p.Service] || found
 			}
 		}
-		if !d.yieldUnserved(s, reported, yield) {
+		if !d.yieldUnserved(view, reported, yield) {
 			return
 		}
-		for _, r := range d.Rows {
-			if f, found := d.checkOrphan(d.Places[r.Place], r, now, ongoing); found && !yield(f) {
+		for _, existing := range d.Rows {
+			if f, found := d.checkOrphan(d.Places[existing.Place], existing, now, ongoing); found && !yield(f) {
 				return
 			}
 		}

@@ -23,16 +23,18 @@ func (d *Detector) LoadNames(list []byte) error {
 	if d.loadTableNames(string(list)) {
 		return nil
 	}
-	lists := json.NewDecoder(bytes.NewReader(list))
-	for n := 0; ; n++ {
-		var all any
-		switch err := lists.Decode(&all); {
-		case n > 0 && errors.Is(err, io.EOF):
+	decoder := json.NewDecoder(bytes.NewReader(list))
+	// The text may be several JSON values in a row, and must have at least one.
+	for decoded := 0; ; decoded++ {
+		var value any
+		err := decoder.Decode(&value)
+		switch {
+		case decoded > 0 && errors.Is(err, io.EOF):
 			return nil
 		case err != nil:
 			return fmt.Errorf("it is neither what ziti edge list services prints nor JSON: %w", err)
 		}
-		d.loadJSONNames(all)
+		d.loadJSONNames(value)
 	}
 }
 
@@ -87,15 +89,14 @@ func (d *Detector) updateNames(e *eventlog.Event) {
 // refreshNames copies the current names into p, falling back to ids. p keeps them because the service may be
 // deleted before there is a finding.
 func (d *Detector) refreshNames(p *placeState) {
-	at := p.Place
-	for _, n := range []struct {
-		name *string
-		id   string
-	}{{&p.Names.Service, at.Service}, {&p.Names.Router, at.Router}, {&p.Names.Host, at.Host}} {
-		if name, known := d.Names[n.id]; known {
-			*n.name = name
-		} else if *n.name == "" {
-			*n.name = n.id
+	refresh := func(name *string, id string) {
+		if current, known := d.Names[id]; known {
+			*name = current
+		} else if *name == "" {
+			*name = id
 		}
 	}
+	refresh(&p.Names.Service, p.Service)
+	refresh(&p.Names.Router, p.Router)
+	refresh(&p.Names.Host, p.Host)
 }

@@ -21,7 +21,7 @@ type connection struct {
 // failures to reach the router's services no longer count.
 func (d *Detector) updateConnection(router string, events *entityEvents, e *eventlog.Event) {
 	up := e.Kind != eventlog.RouterOffline && e.Kind != eventlog.TerminatorOffline
-	if l, known := events.Links[e.Controller]; !known || l.Up != up {
+	if link, known := events.Links[e.Controller]; !known || link.Up != up {
 		if events.Links == nil {
 			events.Links = map[string]connection{}
 		}
@@ -53,24 +53,24 @@ func (a *entityEvents) disconnectedFrom(controller string) (since time.Time, dow
 	return since, !elsewhere && !since.IsZero(), false
 }
 
-// addOfflineRouters lists in f the routers that have terminators of its service but no connection to the
-// controller that clients asked. It moves the start of f to the latest disconnect.
+// addOfflineRouters lists in f.Away the routers that have terminators of the finding's service, but no connection to
+// the controller that clients asked. If there are any, it moves the start of the finding to the latest disconnect.
 func (d *Detector) addOfflineRouters(f *Finding, asked string) {
-	var last time.Time
+	var lastDisconnect time.Time
 	for _, p := range d.Places {
 		name := cmp.Or(d.Names[p.Router], p.Router)
-		a := d.Outside.About[p.Router]
+		events := d.Outside.About[p.Router]
 		hasTerminator := p.Service == f.Service && !p.empty()
-		if !hasTerminator || a == nil || slices.Contains(f.Away, name) {
+		if !hasTerminator || events == nil || slices.Contains(f.Away, name) {
 			continue
 		}
-		since, away, elsewhere := a.disconnectedFrom(asked)
-		if !away {
+		since, disconnected, elsewhere := events.disconnectedFrom(asked)
+		if !disconnected {
 			continue
 		}
 		f.Away = append(f.Away, name)
-		if since.After(last) {
-			last = since
+		if since.After(lastDisconnect) {
+			lastDisconnect = since
 		}
 		// The router is connected to another controller, so the report must name the one that clients asked.
 		if elsewhere {
@@ -79,6 +79,6 @@ func (d *Detector) addOfflineRouters(f *Finding, asked string) {
 	}
 	slices.Sort(f.Away)
 	if f.Away != nil {
-		f.From = last
+		f.From = lastDisconnect
 	}
 }

@@ -70,7 +70,10 @@ func (p *placeState) takeGap(id string) (gap, bool) {
 	return g, true
 }
 
-// recordUse records the latest change of a terminator id. by is 0 unless the change is a delete.
+// notDeleted is the Deleter of a change other than a delete.
+const notDeleted Deleter = 0
+
+// recordUse records the latest change of a terminator id. by is notDeleted unless the change is a delete.
 func (p *placeState) recordUse(e *eventlog.Event, by Deleter) {
 	if i := p.indexOfID(e.ID); i >= 0 {
 		p.Used = slices.Delete(p.Used, i, i+1)

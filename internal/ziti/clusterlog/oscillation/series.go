@@ -115,11 +115,13 @@ func (r *series) add(cyc cycle) *series {
 	if r.Turns > 0 {
 		r.Periods.add(cyc.Back.Sub(r.To))
 	}
+
 	r.Turns++ // the number of cycles
+	// Nth numbers all creates at this service and router, and First of them came before the series.
 	r.Creates = cyc.Nth - r.First
 	r.To, r.Last = cyc.Back, cyc
-	r.By[cyc.Gap.By]++
-	r.Causes[cyc.Why.Kind]++
+	r.By[cyc.Gap.By]++       // who deleted the terminator
+	r.Causes[cyc.Why.Kind]++ // which external event explains it, if any
 	// Dark is the time without any terminator, and Comb (below) is its histogram over time.
 	r.Dark += cyc.Dark
 	// The router denied knowing the terminator and yet created it again: a sign of two processes with one identity.
@@ -127,6 +129,7 @@ func (r *series) add(cyc cycle) *series {
 		r.Denied++
 	}
 	r.Comb.add(cyc.Back.Add(-cyc.Dark), cyc.Back)
+
 	enoughUnexplained := r.Turns >= cyclesToProve && cyc.Unasked >= cyclesToProve
 	r.Proven = r.Proven || enoughUnexplained || r.showsTwins()
 	if cyc.explained() {
@@ -172,7 +175,8 @@ type sample struct {
 	Stride, Skip uint64
 }
 
-// add offers the next duration to the sample, which keeps one in every Stride+1.
+// add offers the next duration of a sequence to the sample, which keeps at most sampleSize of them, evenly spread.
+// After each duration that it keeps, it skips the next s.Stride.
 func (s *sample) add(d time.Duration) {
 	if s.Skip > 0 {
 		s.Skip--

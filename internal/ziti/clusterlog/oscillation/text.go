@@ -25,19 +25,21 @@ func (p Place) String() string {
 	return p.Service + " at " + p.Router
 }
 
-// Text says what happened, how often, since when and why. Times are in UTC.
+// Text describes the finding in one sentence for the report: what happened to the terminator, how often, since when and
+// why. Times are in UTC.
 func (f *Finding) Text() string {
 	if f.Verdict.Property != NoSpin {
 		return f.nonSpinText()
 	}
 	when := "until " + f.To.Format(f.layout)
-	if f.Going {
+	if f.Going { // it had not stopped when the log ended
 		when = "since " + f.From.Format(f.layout)
 	}
 	text := fmt.Sprintf("created and deleted %d times in %s %s", f.Creates, formatDuration(f.To.Sub(f.From)), when)
 	if f.Verdict.Status != verdict.Holds { // explained cycles have no period of their own
 		text += ", " + formatPeriod(f.Period)
 	}
+
 	hasUnexplainedCycles := f.Causes[Nothing] > 0
 	switch {
 	case f.Twins && len(f.Machines) > 0:
@@ -83,7 +85,7 @@ func (f *Finding) deleterText() string {
 }
 
 // causeWords names one cause of each kind, and several.
-var causeWords = [...][2]string{
+var causeWords = [...]struct{ singular, plural string }{
 	Nothing:       {"time without a cause", "times without a cause"},
 	Removal:       {"delete by an operator", "deletes by an operator"},
 	ServiceEdit:   {"edit of the service", "edits of the service"},
@@ -107,9 +109,11 @@ func (f *Finding) causesText() string {
 	})
 	var list []string
 	for _, kind := range kinds {
-		n, words := f.Causes[kind], causeWords[kind]
-		// words holds the singular and the plural.
-		list = append(list, fmt.Sprintf("%d %s", n, words[min(n, 2)-1]))
+		n, noun := f.Causes[kind], causeWords[kind].plural
+		if n == 1 {
+			noun = causeWords[kind].singular
+		}
+		list = append(list, fmt.Sprintf("%d %s", n, noun))
 	}
 	text := "after " + strings.Join(list, ", ")
 	if f.Who != "" {

@@ -32,22 +32,26 @@ func (f *Finding) nonSpinText() string {
 	}
 }
 
-// missingText describes a terminator that is still missing: who deleted it and when, and whether clients were
-// affected.
-func (f *Finding) missingText(from, who string) string {
-	by, back := who, "the program that hosts the service has not created it again"
+// deleterNames says who deleted a missing terminator, unless that was an operator.
+var deleterNames = [...]string{
+	ByRouter: "its router", ByHost: "its program or its router", ByController: "a controller", ByUnknown: "somebody",
+}
+
+// missingText describes a terminator that is still missing: who deleted it and when, and whether clients were affected.
+// from is the formatted time of the delete. operator is the name to use if an operator deleted it.
+func (f *Finding) missingText(from, operator string) string {
+	deleter, notRecreated := operator, "the program that hosts the service has not created it again"
 	if f.Deletes != nil && f.mainDeleter() != ByOperator {
-		by = [...]string{ByRouter: "its router", ByHost: "its program or its router", ByController: "a controller",
-			ByUnknown: "somebody"}[f.mainDeleter()]
+		deleter = deleterNames[f.mainDeleter()]
 	}
 	if !f.hostedBySDK() {
-		back = "the router has not created it again"
+		notRecreated = "the router has not created it again"
 	}
-	text := fmt.Sprintf("no terminator since %s, when %s deleted it", from, by)
+	text := fmt.Sprintf("no terminator since %s, when %s deleted it", from, deleter)
 	if f.Age > 0 {
 		text += " " + formatDuration(f.Age) + " after it had been created"
 	}
-	text += "; " + back
+	text += "; " + notRecreated
 	if f.Refused > 0 {
 		text += "; " + f.refusedText()
 	}
@@ -57,18 +61,18 @@ func (f *Finding) missingText(from, who string) string {
 // offlineText describes a service whose terminators exist but whose routers have been disconnected since the given
 // time.
 func (f *Finding) offlineText(since string) string {
-	routers, is := "their routers", "are"
+	routers, verb := "their routers", "are"
 	if len(f.Away) > 0 {
 		routers = joinAnd(f.Away)
 	}
 	if len(f.Away) == 1 {
-		is = "is"
+		verb = "is"
 	}
 	// Asked names the controller that clients used. It is set only if a router is still connected to another one.
 	if f.Asked != "" {
-		return fmt.Sprintf("its terminators exist, but %s %s not connected to %s since %s", routers, is, f.Asked, since)
+		return fmt.Sprintf("its terminators exist, but %s %s not connected to %s since %s", routers, verb, f.Asked, since)
 	}
-	return fmt.Sprintf("its terminators exist, but %s %s offline since %s", routers, is, since)
+	return fmt.Sprintf("its terminators exist, but %s %s offline since %s", routers, verb, since)
 }
 
 // refusedText quotes the error that clients got, as it appears in their logs.

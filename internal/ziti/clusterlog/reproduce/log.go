@@ -182,13 +182,14 @@ func (l *Log) endOutage(h incident, at time.Time) {
 	}
 }
 
-// resolveNames replaces file names with controller names, sorts the nodes and determines the initial leader. Lines
-// before ziti 1.4 do not name their controller, but the file's name may contain it.
+// resolveNames prepares the collected log for building a scenario. Lines from before ziti 1.4 do not name their
+// controller, so Add has used the name of their file instead. resolveNames replaces that with a controller's name if
+// the file name contains one. It also sorts the nodes and determines the initial leader.
 func (l *Log) resolveNames() {
-	known := slices.Clone(l.controllers)
+	namedInLog := slices.Clone(l.controllers)
 	for _, file := range l.files {
 		name := file
-		for _, c := range known {
+		for _, c := range namedInLog {
 			if strings.Contains(file, c) {
 				name = c
 			}

@@ -42,29 +42,30 @@ func (l *Log) Scenario() (*Result, error) {
 // a restart of the router. It repeats this with the release of the most similar known bug. If no scenario violates
 // the property, it returns the first.
 func (l *Log) search() (*Result, error) {
-	d := &draft{log: l}
+	candidate := &draft{log: l}
 	// The finding is a fast create-and-delete loop, whose period depends on the latency to the leader. Start with a
 	// short latency, which tuneLatency refines.
-	if d.spins() && l.finding.Period < time.Second {
-		d.leaderLatency = latencyFar / timesFarther
+	if candidate.spins() && l.finding.Period < time.Second {
+		candidate.leaderLatency = latencyFar / timesFarther
 	}
 	var first *Result
-	for _, a := range l.releases() {
+	for _, release := range l.releases() {
 		// This is the second release, the known bug's. Name that bug in the scenario's comment.
 		if first != nil {
 			bug, _ := known.Nearest(l.finding)
-			d.bug = bug.Name
+			candidate.bug = bug.Name
 		}
-		for _, d.trigger = range d.triggers() {
-			r, err := d.run(a)
+		for _, trigger := range candidate.triggers() {
+			candidate.trigger = trigger
+			result, err := candidate.run(release)
 			if err != nil {
 				return nil, err
 			}
-			if r.Violated() {
-				return d.tuneLatency(a, r)
+			if result.Violated() {
+				return candidate.tuneLatency(release, result)
 			}
 			if first == nil {
-				first = r
+				first = result
 			}
 		}
 	}
@@ -81,19 +82,20 @@ func (d *draft) triggers() []string {
 	return append(triggers, "restart "+router)
 }
 
-// releases returns the releases to try: the cluster's own, then that of the most similar known bug. ziti-2.1.0
-// stands in for an unknown version, and for one whose model lacks the SDKs that the finding needs.
+// releases returns the releases of the model in which to try to reproduce the finding: the cluster's own, then that of
+// the most similar known bug. ziti-2.1.0 stands in for an unknown version, and for one whose model lacks the SDKs that
+// the finding needs.
 func (l *Log) releases() []model.Algorithm {
-	a, _, ok := model.ForVersion(l.version)
-	lacksSDKs := l.finding.Host != l.finding.Router && a.Release < model.Ziti210
+	own, _, ok := model.ForVersion(l.version)
+	lacksSDKs := l.finding.Host != l.finding.Router && own.Release < model.Ziti210
 	if !ok || lacksSDKs {
-		a, _ = model.LookupAlgorithm("ziti-2.1.0")
+		own, _ = model.LookupAlgorithm("ziti-2.1.0")
 	}
-	list := []model.Algorithm{a}
-	if bug, _ := known.Nearest(l.finding); bug != nil && bug.Release != a.Name {
-		b, ok := model.LookupAlgorithm(bug.Release)
+	list := []model.Algorithm{own}
+	if bug, _ := known.Nearest(l.finding); bug != nil && bug.Release != own.Name {
+		withBug, ok := model.LookupAlgorithm(bug.Release)
 		sim.Assert(ok, "known bug %s: no release %s", bug.Name, bug.Release)
-		list = append(list, b)
+		list = append(list, withBug)
 	}
 	return list
 }
@@ -117,7 +119,7 @@ func (d *draft) run(a model.Algorithm) (*Result, error) {
 // violates the property, starting from best. One cycle takes two round trips, so each step corrects the latency by
 // a quarter of the error.
 func (d *draft) tuneLatency(a model.Algorithm, best *Result) (*Result, error) {
-	const tries, trips = 3, 4
+	const tries, oneWayTripsPerCycle = 3, 4
 	periodError := func(r *Result) sim.Duration {
 		return sim.Duration(d.log.finding.Period.Microseconds()) - r.verdict().Period
 	}
@@ -126,8 +128,9 @@ func (d *draft) tuneLatency(a model.Algorithm, best *Result) (*Result, error) {
 		if d.leaderLatency == 0 {
 			break
 		}
-		// Round down to 100 µs, to keep the scenario readable.
-		d.leaderLatency = max(d.leaderLatency+periodError(best)/trips, sim.Millisecond) / 100 * 100
+		const unit = 100 * sim.Microsecond // Round down to this, to keep the scenario readable.
+		corrected := max(d.leaderLatency+periodError(best)/oneWayTripsPerCycle, sim.Millisecond)
+		d.leaderLatency = corrected / unit * unit
 		r, err := d.run(a)
 		if err != nil {
 			return nil, err

@@ -72,8 +72,8 @@ func (d *draft) serviceLines(service string) string {
 	var hostingRouters, sdkRouters, sdkProcesses []string
 	for _, h := range d.log.hosts {
 		switch {
-		case h.service != service:
-		case h.host == h.router:
+		case h.service != service: // another service
+		case h.host == h.router: // the router hosts the service itself
 			addUnique(&hostingRouters, d.nodeName(h.router))
 		default:
 			addUnique(&sdkRouters, d.nodeName(h.router))
@@ -116,26 +116,26 @@ type step struct {
 	text string
 }
 
-// timeline returns the scenario's directives in time order: the initial election, the incidents of the log, and
-// the added trigger, if any.
+// timeline returns the scenario's directives in time order: the initial election, the incidents of the real cluster's
+// log, and d.trigger, if any. The trigger is a fault that the log does not show, added to set off the failure.
 func (d *draft) timeline() []step {
 	l := d.log
 	begin := l.from.Add(-warmUp)
 	if l.first.After(begin) {
 		begin = l.first
 	}
-	// since converts a time of the log to scenario time. Nothing may come before the election at 1 s.
-	since := func(t time.Time) sim.Duration {
+	// scenarioTime converts a time of the log to scenario time. Nothing may come before the election at 1 s.
+	scenarioTime := func(t time.Time) sim.Duration {
 		return max(sim.Duration(t.Sub(begin).Milliseconds())*sim.Millisecond, 2*sim.Second)
 	}
 	steps := []step{{sim.Second, "elect " + d.nodeName(l.leader)}}
 	for i := range l.incidents {
 		if text := d.directiveFor(&l.incidents[i]); text != "" {
-			steps = append(steps, step{since(l.incidents[i].when), text})
+			steps = append(steps, step{scenarioTime(l.incidents[i].when), text})
 		}
 	}
 	if d.trigger != "" {
-		steps = append(steps, step{max(since(l.finding.From), sim.Minute), d.trigger})
+		steps = append(steps, step{max(scenarioTime(l.finding.From), sim.Minute), d.trigger})
 	}
 	slices.SortStableFunc(steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
 	return steps
