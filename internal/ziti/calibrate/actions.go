@@ -25,6 +25,8 @@ func (p *replayer) performAction(e *Event) string {
 	if e.notUnderstood != "" {
 		return e.notUnderstood
 	}
+
+	// Offer the action to each helper in turn. The SDK's actions exist only in recordings of SDK hosting.
 	performed := p.suite.sdk && p.sdk.performAction(e)
 	if !performed {
 		performed = p.performControlAction(e.What, e.controllerOrFirst(), e)
@@ -74,8 +76,8 @@ func (p *replayer) performControlAction(actionName string, ctrl sim.NodeID, e *E
 	return true
 }
 
-// performHostingAction performs an action of the tunneler: hosting or closing services, or ending a session. It
-// returns false if e is not such an action.
+// performHostingAction carries out a scripted action of the router's tunneler, the part that hosts services: hosting or
+// closing services, or ending a session. It returns false if e is not such an action.
 func (p *replayer) performHostingAction(e *Event) bool {
 	switch e.What {
 	case "host":
@@ -87,7 +89,8 @@ func (p *replayer) performHostingAction(e *Event) bool {
 	case "close", "close-each":
 		p.performClose(e)
 	case "end-session", "forget-session":
-		p.endSession(e.Service, e.What == "end-session")
+		reallyEnded := e.What == "end-session"
+		p.endSession(e.Service, reallyEnded)
 	default:
 		return false
 	}
@@ -145,9 +148,9 @@ func (p *replayer) hostMany(n int, interval sim.Duration) {
 	})
 }
 
-// performClose closes the service that e names, or the first e.Count open ones. Several are closed as in the
-// recording: at intervals, from one goroutine each, or in a row from one goroutine, because that affects how the
-// run loop batches them.
+// performClose replays the recorded action e, which stops the hosting of one named service or of the first e.Count open
+// ones. Several are closed in the same way as in the recording: at intervals, from one goroutine each, or in a row from
+// one goroutine. That affects how the router batches its requests to remove their terminators.
 func (p *replayer) performClose(e *Event) {
 	if e.Count == 0 {
 		p.closeHandle(p.findHandle(e))
@@ -160,7 +163,7 @@ func (p *replayer) performClose(e *Event) {
 			keys = append(keys, h.key)
 		}
 	}
-	recorded, canBatch := p.registry.Registry.(hosting.Recorded)
+	batcher, canBatch := p.registry.Registry.(hosting.Recorded)
 	switch {
 	case e.IntervalMs > 0:
 		for i, key := range keys {
@@ -168,9 +171,9 @@ func (p *replayer) performClose(e *Event) {
 			p.runAt(when, func() { p.callInRouter(func() { p.registry.Close(key) }) })
 		}
 	case canBatch && e.What == "close-each":
-		p.callInRouter(func() { recorded.CloseEach(keys) })
+		p.callInRouter(func() { batcher.CloseEach(keys) })
 	case canBatch && p.timeline.Determinism == varies:
-		p.callInRouter(func() { recorded.CloseRow(keys) })
+		p.callInRouter(func() { batcher.CloseRow(keys) })
 	default:
 		p.callInRouter(func() {
 			for _, key := range keys {
@@ -180,8 +183,9 @@ func (p *replayer) performClose(e *Event) {
 	}
 }
 
-// findHandle returns the handle that an action refers to, or nil. An action with a number means the n-th handle.
-// Otherwise it is the newest open handle of the service, preferring one with the terminator that the action names.
+// findHandle returns the handle (the record of one call that hosted a service) that the recorded close action e refers
+// to, or nil. If e.Request is set, it is the number of the handle, from 1. Otherwise the result is the newest open
+// handle of e's service, preferring one with the terminator that e names.
 func (p *replayer) findHandle(e *Event) (found *handle) {
 	if e.Request > 0 && e.Request <= len(p.handles) {
 		return p.handles[e.Request-1]
@@ -197,7 +201,8 @@ func (p *replayer) findHandle(e *Event) (found *handle) {
 	return found
 }
 
-// closeHandle closes a hosted service in the registry, unless h is nil or closed already.
+// closeHandle makes the model's router stop hosting the service of h, the handle that hostService recorded. It does
+// nothing if h is nil or closed already.
 func (p *replayer) closeHandle(h *handle) {
 	if h == nil || h.closed {
 		return
@@ -209,7 +214,7 @@ func (p *replayer) closeHandle(h *handle) {
 			r.CloseReplaced(h.key)
 			return
 		}
-		p.closing = h
+		p.closing = h // If the close finds no controller, the failure is logged for this handle.
 		p.registry.Close(h.key)
 		p.closing = nil
 	})

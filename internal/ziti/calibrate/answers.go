@@ -86,6 +86,7 @@ func (p *replayer) answerByRules(kind string, reply func(with string)) {
 		p.runAt(p.now, func() { p.answerByRules(kind, reply) })
 		return
 	}
+
 	p.requestCount[kind]++
 	var rule *Answer
 	for i := range p.answers {
@@ -96,6 +97,7 @@ func (p *replayer) answerByRules(kind string, reply func(with string)) {
 	if rule == nil || rule.With == withNothing {
 		return
 	}
+
 	when := p.now.Add(msToDuration(rule.RoundTrip))
 	if rule.Queue { // the controller serves one request at a time, so this one waits for its turn
 		when = max(p.now, p.controllerFreeAt).Add(msToDuration(rule.RoundTrip))
@@ -104,7 +106,8 @@ func (p *replayer) answerByRules(kind string, reply func(with string)) {
 		p.runAt(when, func() { p.waiting-- })
 	}
 	p.runAt(when, func() {
-		if nondeterministic := p.writer != nil; nondeterministic && p.writer.chance.Chance(1, 2) {
+		// At random, reply after the other events of that instant. Only nondeterministic timelines have a writer.
+		if p.writer != nil && p.writer.chance.Chance(1, 2) {
 			p.runAt(p.now, func() { reply(rule.With) })
 			return
 		}

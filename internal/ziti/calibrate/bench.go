@@ -64,8 +64,8 @@ func (e *events) Pop() any {
 	return last
 }
 
-// routerConfig returns the model's configuration for a replay: nine controllers, one router with the suite's
-// release, and one SDK host if the suite has one.
+// routerConfig returns the model's configuration for replaying a recording: nine controllers, one router of the release
+// that was recorded, and one SDK host if the recording has one. s describes the recorded code.
 func routerConfig(s suite, params model.Params, seed sim.Seed) *model.Config {
 	cfg := &model.Config{Release: s.release, Params: params, Seed: seed, Routers: []sim.NodeID{routerID}, Voters: ctrlMax}
 	if s.sdk {
@@ -82,8 +82,9 @@ func routerConfig(s suite, params model.Params, seed sim.Seed) *model.Config {
 	return cfg
 }
 
-// newBench creates the router under test, with its hosting registry wrapped so that the script can observe and
-// call it. The caller sets the hooks and then calls boot.
+// newBench creates a bench, the small event loop that drives one router of the model during the replay of a recording.
+// The router's registry of hosted terminators is wrapped, so that the replay can observe and call it. The caller sets
+// the hooks and then calls boot.
 func newBench(cfg *model.Config, sdk router.SDKMaker) *bench {
 	b := &bench{
 		timers:        map[sim.TimerID]int{},
@@ -181,13 +182,14 @@ func (b *bench) runAtEndOfInstant(do func()) {
 	do()
 }
 
-// step feeds one input to the router and applies its effects, calling the hooks before and after.
+// step feeds one input to the model's router and applies its effects. Around that it calls the hooks beforeStep and
+// afterStep. If the speed of the send queue is simulated (b.writer), the queue gets a chance to drain first.
 func (b *bench) step(in sim.Input[model.Msg]) {
 	b.out.Reset()
 	if b.writer != nil {
 		b.writer.step(b.now)
 	}
-	b.registry.stepping()
+	b.registry.beginStep()
 	if b.beforeStep != nil {
 		b.beforeStep()
 	}
@@ -218,6 +220,7 @@ func (b *bench) applyEffects() {
 			}
 		case sim.Dial:
 			b.dials[e.Peer] = e.Msg
+			// A dial that is neither accepted nor refused stays pending.
 			switch {
 			case b.acceptsDials[e.Peer]:
 				b.runAt(b.now, func() { b.answerDial(e.Peer) })
@@ -241,10 +244,10 @@ func (b *bench) applyEffects() {
 // armTimer sets one of the router's timers. An earlier setting of the same timer no longer fires.
 func (b *bench) armTimer(timer sim.TimerID, after sim.Duration) {
 	b.scheduled++
-	mine := b.scheduled
-	b.timers[timer] = mine
+	setting := b.scheduled
+	b.timers[timer] = setting
 	b.runAt(b.now.Add(max(after, 0)), func() {
-		if b.timers[timer] == mine {
+		if b.timers[timer] == setting {
 			delete(b.timers, timer)
 			b.step(sim.Input[model.Msg]{Kind: sim.Expire, Timer: timer})
 		}

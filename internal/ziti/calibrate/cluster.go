@@ -41,8 +41,8 @@ type Fate struct {
 	Verdict  Verdict `json:"verdict"`
 }
 
-// storySeeds is how many seeds the story of a cluster is run with.
-const storySeeds = 20
+// scenarioSeeds is how many seeds the scenario that describes a recorded cluster is run with.
+const scenarioSeeds = 20
 
 // Compare checks the model against the terminator lifetimes recorded in a real cluster. It simulates the scenario,
 // which describes the incident, with several seeds. Each service at each router is summarized as Counts
@@ -50,7 +50,7 @@ const storySeeds = 20
 // the closest Counts that the corresponding simulated router had in any run, and whether the two agree.
 func Compare(recorded []Life, scenario *plan.Plan, a model.Algorithm) ([]Fate, error) {
 	var simulated []Life
-	for n := range storySeeds {
+	for n := range scenarioSeeds {
 		lives, err := simulateLives(scenario, a, sim.Seed(n+1))
 		if err != nil {
 			return nil, err
@@ -64,9 +64,9 @@ func Compare(recorded []Life, scenario *plan.Plan, a model.Algorithm) ([]Fate, e
 		for _, counts := range slices.SortedFunc(maps.Keys(recordedCounts[name]), compareCounts) {
 			fate := Fate{Router: name, Services: recordedCounts[name][counts], Recorded: counts, Verdict: Differed}
 			minDistance := math.MaxInt
-			for _, model := range slices.SortedFunc(maps.Keys(modelCounts[router]), compareCounts) {
-				if distance := counts.distance(model); distance < minDistance {
-					fate.Model, minDistance = model, distance
+			for _, candidate := range slices.SortedFunc(maps.Keys(modelCounts[router]), compareCounts) {
+				if distance := counts.distance(candidate); distance < minDistance {
+					fate.Model, minDistance = candidate, distance
 				}
 			}
 			if withinTolerance := minDistance == 0; withinTolerance {
@@ -134,7 +134,7 @@ func summarizeService(lives []Life) Counts {
 		}
 		coveredUntil = max(coveredUntil, l.Deleted)
 		switch {
-		case l.Deleted == sim.Never:
+		case l.Deleted == sim.Never: // it still existed at the end
 		case l.ByController:
 			c.ByController++
 		default:
@@ -146,12 +146,12 @@ func summarizeService(lives []Life) Counts {
 
 // simulateLives runs the scenario once and reads the terminators' lifetimes from the event log that the model's
 // controllers write. The seed is appended to service names, so that the services of each run count separately.
-func simulateLives(story *plan.Plan, a model.Algorithm, seed sim.Seed) ([]Life, error) {
+func simulateLives(scenario *plan.Plan, a model.Algorithm, seed sim.Seed) ([]Life, error) {
 	var log bytes.Buffer
 	write := func(_ sim.NodeID, line []byte) { log.Write(line) }
-	out, err := play.Run(story, play.Options{
+	out, err := play.Run(scenario, play.Options{
 		Algorithm: a, Seed: &seed, NoChecks: true, NoDigest: true,
-		Observers: []sim.Observer[model.Msg]{export.Events(story, a.Release, write)},
+		Observers: []sim.Observer[model.Msg]{export.Events(scenario, a.Release, write)},
 	})
 	switch {
 	case err != nil:

@@ -81,8 +81,10 @@ func (t *Timeline) omitsKind(kind string) bool {
 	return false
 }
 
-// compareAllKinds compares the model with the recording for each kind of event that was recorded, and for each
-// that only the model produced although the recording would have shown it.
+// compareAllKinds compares the model's events with the recorded ones, and returns a tally for each kind of event,
+// sorted by name. It covers each kind that was recorded, and each that only the model produced although the recording
+// would have shown it. runs has the ranges of the model's results over many seeds, if the recording is
+// nondeterministic.
 func (p *replayer) compareAllKinds(runs *modelRanges) (all []Kind) {
 	recorded := p.timeline.kinds()
 	kinds := slices.Clone(recorded)
@@ -187,77 +189,82 @@ func matches(want, have *Event) bool {
 		number(want.Controller, have.Controller) && number(want.Count, have.Count)
 }
 
-// compareExact pairs each recorded event of kind k with an equal event of the model in the same millisecond, in
-// any order. What is left on either side is a difference, except for events of the model in the last millisecond,
-// which the recording may have cut off. Events from a failed action on are unchecked.
+// compareExact compares a deterministic recording with the model for the events of kind k.Event, and stores the tally
+// in k. It pairs each recorded event with an equal event of the model in the same millisecond, in any order. What is
+// left on either side is a difference, except for events of the model in the last millisecond, which the recording may
+// have cut off. If an action of the script could not be replayed, the events from then on count as unchecked.
 func (p *replayer) compareExact(k *Kind) {
 	stopMs := int64(math.MaxInt64)
 	if p.scriptFailed() {
 		stopMs = int64(p.timeline.Events[p.failedAction].Ms)
 	}
-	var want, have []*Event
+	var recorded, modeled []*Event
 	for i := range p.timeline.Events {
 		switch e := &p.timeline.Events[i]; {
-		case e.Event != k.Event:
+		case e.Event != k.Event: // another kind
 		case int64(e.Ms) >= stopMs:
 			k.addUnchecked(1, p.afterFailureReason())
 		case e.notUnderstood != "":
 			k.addUnchecked(1, e.notUnderstood)
 		default:
-			want = append(want, e)
+			recorded = append(recorded, e)
 		}
 	}
 	for i := range p.modelEvents {
 		if e := &p.modelEvents[i]; e.Event == k.Event && int64(e.Ms) < stopMs {
-			have = append(have, e)
+			modeled = append(modeled, e)
 		}
 	}
+
 	// Remove the matching pairs from both lists.
-	want = slices.DeleteFunc(want, func(w *Event) bool {
-		i := slices.IndexFunc(have, func(h *Event) bool { return int64(h.Ms) == int64(w.Ms) && matches(w, h) })
+	recorded = slices.DeleteFunc(recorded, func(want *Event) bool {
+		isCounterpart := func(have *Event) bool { return int64(have.Ms) == int64(want.Ms) && matches(want, have) }
+		i := slices.IndexFunc(modeled, isCounterpart)
 		if i >= 0 {
-			have = slices.Delete(have, i, i+1)
+			modeled = slices.Delete(modeled, i, i+1)
 			k.Agreed++
 		}
 		return i >= 0
 	})
-	have = slices.DeleteFunc(have, func(e *Event) bool { return int64(e.Ms) == p.timeline.end() })
-	for i := range max(len(want), len(have)) {
+	modeled = slices.DeleteFunc(modeled, func(e *Event) bool { return int64(e.Ms) == p.timeline.end() })
+
+	// Report the rest side by side.
+	for i := range max(len(recorded), len(modeled)) {
 		d := Difference{Recorded: "nothing", Model: "nothing"}
-		if i < len(have) {
-			d.Ms, d.Model = have[i].Ms, have[i].String()
+		if i < len(modeled) {
+			d.Ms, d.Model = modeled[i].Ms, modeled[i].String()
 		}
-		if i < len(want) {
-			d.Ms, d.Recorded, d.Line = want[i].Ms, want[i].String(), want[i].Line
+		if i < len(recorded) {
+			d.Ms, d.Recorded, d.Line = recorded[i].Ms, recorded[i].String(), recorded[i].Line
 		}
 		k.addDifference(d)
 	}
 }
 
-// compareCountsPerMs checks that the model has as many events of kind k as the recording in every millisecond,
-// whatever their fields. Extra events of the model in the last millisecond are ignored.
+// compareCountsPerMs checks that the model has as many events of kind k.Event as the recording in every millisecond,
+// whatever their fields, and stores the tally in k. Extra events of the model in the last millisecond are ignored.
 func (p *replayer) compareCountsPerMs(k *Kind) {
 	k.How = "as many in every millisecond"
-	counts := map[int64]int{}
+	unmatched := map[int64]int{}
 	for i := range p.modelEvents {
 		if p.modelEvents[i].Event == k.Event {
-			counts[int64(p.modelEvents[i].Ms)]++
+			unmatched[int64(p.modelEvents[i].Ms)]++
 		}
 	}
 	for i := range p.timeline.Events {
 		e := &p.timeline.Events[i]
 		switch ms := int64(e.Ms); {
-		case e.Event != k.Event:
-		case counts[ms] == 0:
+		case e.Event != k.Event: // another kind
+		case unmatched[ms] == 0:
 			k.addDifference(Difference{e.Ms, e.String(), "fewer in this millisecond", e.Line})
 		default:
-			counts[ms]--
+			unmatched[ms]--
 			k.Agreed++
 		}
 	}
-	// What remains in counts are events that only the model has. The recording may end within its last millisecond.
-	delete(counts, p.timeline.end())
-	for ms, n := range counts {
+	// What remains in unmatched are events that only the model has. The recording may end within its last millisecond.
+	delete(unmatched, p.timeline.end())
+	for ms, n := range unmatched {
 		for range n {
 			k.addDifference(Difference{float64(ms), "fewer in this millisecond", "more", 0})
 		}

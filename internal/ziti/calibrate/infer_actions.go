@@ -11,19 +11,22 @@ import (
 // This file adds the actions that a script omits but its events imply. For example, if a terminator changed its state
 // because a service was hosted, the script must have hosted that service.
 
-// normalize prepares a parsed timeline for replay. It parses the free text of version 0 into fields, and inserts
-// the actions that the script omits but its events imply.
+// normalize prepares a parsed timeline (a recording of OpenZiti's router) for replay. In format version 0 events are
+// free text, which it parses into fields. It then inserts the actions that the recorded script omits but its events
+// imply, such as the loss of a connection before a disconnect event.
 func (t *Timeline) normalize(version int) {
 	for i := range t.Events {
 		if version == 0 {
 			t.Events[i].parseDetail()
 		}
 	}
-	inferrer := actionInferrer{timeline: t, scriptHosts: t.has(action, "host"),
-		scriptCloses:     t.has(action, "close", "close-each"),
+
+	inferrer := actionInferrer{
+		timeline: t, scriptHosts: t.has(action, "host"), scriptCloses: t.has(action, "close", "close-each"),
 		unmatchedActions: map[string]int{}, liveTerminators: map[string]bool{}, unreachable: map[int]bool{},
-		closed:        map[int]bool{},
-		lastHeartbeat: map[int]float64{}}
+		closed: map[int]bool{}, lastHeartbeat: map[int]float64{},
+	}
+	// Count the actions that the script does have, so that they are not added again.
 	for i := range t.Events {
 		e := &t.Events[i]
 		if e.Event == action {
@@ -35,6 +38,8 @@ func (t *Timeline) normalize(version int) {
 	}
 	inferrer.inferSilence()
 	inferrer.inferInitialState()
+
+	// The sort is stable, so an added action comes before the recorded events of its instant.
 	t.Events = append(inferrer.added, t.Events...)
 	slices.SortStableFunc(t.Events, func(a, b Event) int { return cmp.Compare(a.Ms, b.Ms) })
 }
@@ -80,20 +85,21 @@ func (u *actionInferrer) add(e Event) {
 // that must have caused it if the script lacks that. For example, a disconnect event implies that the connection
 // was lost.
 func (u *actionInferrer) inferFromEvent(e *Event) {
-	c := e.Controller
+	ctrl := e.Controller
 	switch e.Event {
 	case action:
 		switch e.What {
 		case "disconnect":
-			delete(u.lastHeartbeat, c)
+			delete(u.lastHeartbeat, ctrl)
 		case "lose", "silence", "ignore-heartbeats":
-			u.unreachable[c] = true
+			u.unreachable[ctrl] = true
 		case "regain", "answer-again", "connect":
-			u.unreachable[c] = false
+			u.unreachable[ctrl] = false
 		}
 	case "create-reply":
+		// If the router closed the SDK's bind after only one or two failures, the reply must have been "start over".
 		closedBindEarly := u.failuresInRow < 2 && u.timeline.hasAt(e.Ms, "to-sdk", "StateClosed")
-		if e.What == withFailed && closedBindEarly { // only "start over" makes the router do that
+		if e.What == withFailed && closedBindEarly {
 			e.What = withStartOver
 		}
 		u.failuresInRow++
@@ -108,39 +114,40 @@ func (u *actionInferrer) inferFromEvent(e *Event) {
 				u.requireAction(Event{Ms: e.Ms, Term: e.Term, Service: e.Term}, "host")
 			}
 		}
-		if e.Event == createSent && u.unreachable[c] {
+		if e.Event == createSent && u.unreachable[ctrl] {
 			u.timeline.logsSendsToSilent = true
 		}
 	case removeSent:
+		// Likewise, it sends a remove as soon as the service is closed.
 		if u.timeline.legacy() && !u.scriptCloses && u.liveTerminators[e.Term] {
 			u.liveTerminators[e.Term] = false
 			u.requireAction(Event{Ms: e.Ms, Term: e.Term, Service: e.Term}, "close")
 		}
-		if u.unreachable[c] {
+		if u.unreachable[ctrl] {
 			u.timeline.logsSendsToSilent = true
 		}
 	case "heartbeat":
-		u.lastHeartbeat[c] = e.Ms
+		u.lastHeartbeat[ctrl] = e.Ms
 	case state:
 		u.inferFromStateChange(e)
 	case "reestablish-begin":
 		u.inferLeaderChange(e)
 	case "heartbeat-close": // the controller fell silent just after its last answer, e.IntervalMs ms ago
-		if !u.unreachable[c] && e.IntervalMs > 0 {
-			u.add(Event{Ms: max(0, e.Ms-e.IntervalMs+1), What: "silence", Controller: c})
+		if !u.unreachable[ctrl] && e.IntervalMs > 0 {
+			u.add(Event{Ms: max(0, e.Ms-e.IntervalMs+1), What: "silence", Controller: ctrl})
 		}
-		u.unreachable[c] = true
+		u.unreachable[ctrl] = true
 	case "ctrl-event":
-		u.closed[c] = e.What == "closed"
+		u.closed[ctrl] = e.What == "closed"
 		switch {
-		case e.What == "disconnected" && !u.unreachable[c]:
-			u.add(Event{Ms: e.Ms, What: "lose", Controller: c})
-			u.unreachable[c] = true
-		case e.What == "reconnected" && u.unreachable[c]:
-			u.add(Event{Ms: e.Ms, What: "regain", Controller: c})
-			u.unreachable[c] = false
-		case e.What == "closed" && !u.unreachable[c]:
-			u.requireAction(Event{Ms: e.Ms, Controller: c}, "disconnect")
+		case e.What == "disconnected" && !u.unreachable[ctrl]:
+			u.add(Event{Ms: e.Ms, What: "lose", Controller: ctrl})
+			u.unreachable[ctrl] = true
+		case e.What == "reconnected" && u.unreachable[ctrl]:
+			u.add(Event{Ms: e.Ms, What: "regain", Controller: ctrl})
+			u.unreachable[ctrl] = false
+		case e.What == "closed" && !u.unreachable[ctrl]:
+			u.requireAction(Event{Ms: e.Ms, Controller: ctrl}, "disconnect")
 		}
 	}
 	u.inferLatencies(e)
@@ -190,17 +197,18 @@ func (u *actionInferrer) inferLeaderChange(e *Event) {
 // heartbeatIntervalMs is how far apart two heartbeats to a controller are, in milliseconds.
 const heartbeatIntervalMs = 11_000
 
-// inferSilence adds a silence action for each controller whose heartbeats stopped while others still got theirs.
+// inferSilence adds to the script an action that silences a controller, for each one whose recorded heartbeats stopped
+// while others still got theirs. The action is placed halfway between its last heartbeat and the next one that was due.
 func (u *actionInferrer) inferSilence() {
 	latest := 0.0
-	for _, ms := range u.lastHeartbeat {
-		latest = max(latest, ms)
+	for _, lastMs := range u.lastHeartbeat {
+		latest = max(latest, lastMs)
 	}
-	for c := range ctrlMax + 1 {
-		ms, hadHeartbeats := u.lastHeartbeat[c]
-		stoppedEarly := hadHeartbeats && latest-ms >= heartbeatIntervalMs
-		if stoppedEarly && !u.unreachable[c] {
-			u.add(Event{Ms: ms + heartbeatIntervalMs/2, What: "silence", Controller: c})
+	for ctrl := range ctrlMax + 1 {
+		lastMs, hadHeartbeats := u.lastHeartbeat[ctrl]
+		stoppedEarly := hadHeartbeats && latest-lastMs >= heartbeatIntervalMs
+		if stoppedEarly && !u.unreachable[ctrl] {
+			u.add(Event{Ms: lastMs + heartbeatIntervalMs/2, What: "silence", Controller: ctrl})
 		}
 	}
 }
@@ -246,12 +254,12 @@ const hostedAt = 10_000
 func (u *actionInferrer) inferInitialState() {
 	t := u.timeline
 	var connected []int
-	known := map[int]bool{}
-	hosted, closed := false, 0
+	mentioned := map[int]bool{}
+	hosted, closedServices := false, 0
 	for i := range t.Events {
 		e := &t.Events[i]
-		if c := e.Controller; c > 0 && !known[c] {
-			known[c] = true
+		if c := e.Controller; c > 0 && !mentioned[c] {
+			mentioned[c] = true
 			if connects := e.Event == action && e.What == "connect"; !connects {
 				connected = append(connected, c)
 			}
@@ -261,10 +269,11 @@ func (u *actionInferrer) inferInitialState() {
 		}
 		hosted = hosted || e.What == "host" || e.What == "bind"
 		if strings.HasPrefix(e.What, "close") {
-			closed += e.Count
+			closedServices += e.Count
 		}
 	}
-	if len(known) == 0 {
+
+	if len(mentioned) == 0 {
 		connected = []int{1}
 	}
 	var start []Event
@@ -275,8 +284,8 @@ func (u *actionInferrer) inferInitialState() {
 	if len(connected) > 0 && !t.legacy() && !t.has(action, "lead") {
 		start = append(start, Event{Event: action, What: "lead", Controller: connected[0], inferred: true})
 	}
-	if !hosted && closed > 0 {
-		start = append(start, Event{Ms: hostedAt, Event: action, What: "host", Count: closed, inferred: true})
+	if !hosted && closedServices > 0 {
+		start = append(start, Event{Ms: hostedAt, Event: action, What: "host", Count: closedServices, inferred: true})
 	}
 	u.added = append(start, u.added...)
 }

@@ -21,21 +21,21 @@ import (
 // the result of the starting interpretation.
 func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, error),
 	bestGuess interpretation) (Result, error) {
-	base, p, err := run(bestGuess)
-	if err != nil || p.scriptFailed() {
-		return base, err
+	initial, replay, err := run(bestGuess)
+	if err != nil || replay.scriptFailed() {
+		return initial, err
 	}
-	result := base
+	bestResult := initial
 	// Creates are tried twice, because the first difference may have been due to an earlier remove.
 	for _, kind := range []string{toInspect, toCreate, toRemove, toCreate} {
 		repliesKnown := t.has(kind+"-reply") || t.hasRules(kind)
-		noneSent := kind != toInspect && len(p.requests[kind]) == 0
+		noneSent := kind != toInspect && len(replay.requests[kind]) == 0
 		if repliesKnown || noneSent {
 			continue
 		}
 		start, candidates := bestGuess, t.inspectCandidates()
 		if kind != toInspect {
-			candidates = t.replyCandidates(kind, p.requests[kind][0].at)
+			candidates = t.replyCandidates(kind, replay.requests[kind][0].at)
 			if t.Determinism == varies { // each costs many seeds, so try only a few plain successes
 				candidates = slices.DeleteFunc(candidates, func(c candidate) bool { return len(c) > 1 || c[0].With != withOK })
 				candidates = candidates[:min(len(candidates), variesCandidatesMax)]
@@ -48,12 +48,12 @@ func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, e
 			if err != nil || r.Verdict == Agreed {
 				return r, err
 			}
-			if r.firstDifferenceMs() > result.firstDifferenceMs() {
-				result, bestGuess = r, guess
+			if r.firstDifferenceMs() > bestResult.firstDifferenceMs() {
+				bestResult, bestGuess = r, guess
 			}
 		}
 	}
-	return base, nil
+	return initial, nil
 }
 
 // variesCandidatesMax is how many answers are tried if a recording depends on chance.
@@ -93,6 +93,7 @@ func (c candidate) applyTo(r *interpretation, kind string) {
 // whether the SDK still listens. Either it never answered, or it said yes at the time of one of the next three
 // recorded events. The list is empty if no such request was recorded.
 func (t *Timeline) inspectCandidates() (list []candidate) {
+	const candidatesMax = 4 // no answer, and three times for a yes
 	firstRequestMs := math.Inf(1)
 	for i := range t.Events {
 		e := &t.Events[i]
@@ -100,7 +101,7 @@ func (t *Timeline) inspectCandidates() (list []candidate) {
 		case e.isInspectRequest() && len(list) == 0:
 			firstRequestMs = e.Ms
 			list = append(list, candidate{{To: toInspect, With: withNothing}})
-		case e.Ms > firstRequestMs && e.Event != action && len(list) < 4:
+		case e.Ms > firstRequestMs && e.Event != action && len(list) < candidatesMax:
 			list = append(list, candidate{{To: toInspect, With: withOK, RoundTrip: e.Ms - firstRequestMs}})
 		}
 	}

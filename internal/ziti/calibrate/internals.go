@@ -32,6 +32,7 @@ func (p *replayer) handleNote(m model.Msg) {
 			p.logEvent(m.Term, stateEvent(m))
 		}
 	case model.NoteObject: // a terminator that is not the registry's entry for its id changed state; m.Code says why
+		// Remember that an SDK's bind has replaced an existing terminator, to compare that with the recording.
 		p.sdk.tookOver = p.sdk.tookOver || m.Code == model.WhyReplacing || m.Code == model.WhyNewer
 		term := m.Term
 		if m.Code == model.WhyStaleBind { // OpenZiti logs the id that it has made for the new bind
@@ -64,28 +65,29 @@ func (p *replayer) prepareStep() {
 // began a pass to re-create its terminators, or slots of its rate limiter expired.
 func (p *replayer) observeStep() {
 	// Passing reports whether such a pass is under way; not every registry has the method.
-	r, ok := p.registry.Registry.(interface{ Passing() bool })
-	passing := ok && r.Passing()
+	registry, ok := p.registry.Registry.(interface{ Passing() bool })
+	passing := ok && registry.Passing()
 	if passing && !p.reestablishing {
 		p.logEvent(noTerminator, Event{Event: "reestablish-begin"})
 	}
 	p.reestablishing = passing
-	taken, _ := p.router.Limits()
+
+	slotsTaken, _ := p.router.Limits()
 	limiterUsed := p.registry.env.limiterUsed || p.sdk.env != nil && p.sdk.env.limiterUsed
 	if !limiterUsed { // so any slot that became free has expired
-		for range p.slotsBefore - taken {
+		for range p.slotsBefore - slotsTaken {
 			p.logEvent(noTerminator, Event{Event: "limiter-expired"})
 		}
 	}
-	p.slotsBefore = taken
+	p.slotsBefore = slotsTaken
 }
 
 // snapshot returns the router's counters and the state of its control channels, under the names that recordings
 // use.
 func (p *replayer) snapshot() map[string]any {
-	taken, window := p.router.Limits()
+	slotsTaken, window := p.router.Limits()
 	values := map[string]any{
-		"entries": len(p.states), "establishing": 0, "established": 0, "in-flight": taken, "window": window,
+		"entries": len(p.states), "establishing": 0, "established": 0, "in-flight": slotsTaken, "window": window,
 		"sent": len(p.requests[toCreate]), "creates": len(p.requests[toCreate]), "removes": len(p.requests[toRemove]),
 	}
 	for _, s := range p.states {
@@ -94,10 +96,10 @@ func (p *replayer) snapshot() map[string]any {
 			values[stateNames[s]] = n + 1
 		}
 	}
-	for c := sim.NodeID(ctrlMax); c > 0; c-- {
-		s := p.router.Control(c)
+	for ctrl := sim.NodeID(ctrlMax); ctrl > 0; ctrl-- {
+		s := p.router.Control(ctrl)
 		// A name without a prefix refers to c1, which this loop visits last.
-		for _, prefix := range []string{fmt.Sprintf("c%d.", c), ""} {
+		for _, prefix := range []string{fmt.Sprintf("c%d.", ctrl), ""} {
 			values[prefix+"unresponsive"] = s.Unresponsive
 			values[prefix+"connected"] = s.Connected
 			values[prefix+"registered"] = s.Registered
@@ -131,8 +133,8 @@ func (p *replayer) compareInternals(i int) outcome {
 		}
 		have, known := values[name]
 		switch {
-		case known:
-		// From here on, the model has no value of that name, as when it does not have the terminator.
+		case known: // it is compared below
+		// In the other cases the model has no value of that name, as when it does not have the terminator.
 		case field == "created" || field == "closed":
 			if fmt.Sprint(recorded[term+".closed"]) == "true" {
 				return unchecked("the model keeps nothing of a terminator that was closed and swept")

@@ -67,8 +67,9 @@ func (t *Timeline) interpretations(s suite) []interpretation {
 	return list
 }
 
-// inferReplyPolicy decides how the scripted controllers answer requests of a kind (create or remove) during the
-// replay, and stores the decision in the interpretation r.
+// inferReplyPolicy decides how the simulated controllers answer requests of a kind (create or remove) when the
+// recording t is replayed, based on how much it shows of the real answers. It stores the decision in r, the set of
+// guesses about what the recording leaves open. s describes the release that was recorded.
 func (t *Timeline) inferReplyPolicy(kind string, s suite, r *interpretation) {
 	succeeded := slices.ContainsFunc(t.Events, func(e Event) bool { return e.succeededRequest() == kind })
 	requestsRecorded := t.has(kind+"-sent") || t.has(kind+"-reply")

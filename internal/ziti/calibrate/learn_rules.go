@@ -15,9 +15,9 @@ type exchange struct {
 	reply               string
 }
 
-// exchanges pairs the recorded requests of a kind with their replies, in order. If replies were not recorded, a
-// change of state implies success and a repeated request implies that the earlier one was refused as busy.
-// Requests at the end whose reply may have come after the recording are dropped.
+// exchanges pairs the recorded requests of a kind (create or remove) with their replies, in order. If replies were not
+// recorded, a terminator's change of state implies success, and a repeated request implies that the earlier one was
+// refused as busy. Requests at the end whose reply may have come after the recording are dropped.
 func (t *Timeline) exchanges(kind string) []exchange {
 	var list []exchange
 	indexByRequest, longestTrip, repliesRecorded := map[int]int{}, 0.0, t.hasReplies()
@@ -26,7 +26,7 @@ func (t *Timeline) exchanges(kind string) []exchange {
 		at, known := indexByRequest[e.Request]
 		switch {
 		case e.Event == kind+"-sent" && !known:
-			if !repliesRecorded { // it was sent again as soon as it was refused
+			if !repliesRecorded { // An earlier request about this terminator was refused, and is being sent again.
 				longestTrip = max(longestTrip, inferReply(list, e, withBusy))
 			}
 			indexByRequest[e.Request] = len(list)
@@ -38,6 +38,7 @@ func (t *Timeline) exchanges(kind string) []exchange {
 			longestTrip = max(longestTrip, inferReply(list, e, withOK))
 		}
 	}
+
 	end := t.Events[len(t.Events)-1].Ms
 	mayBeCutOff := func(x exchange) bool { return x.reply == withNothing && x.sentMs+longestTrip >= end }
 	for len(list) > 0 && mayBeCutOff(list[len(list)-1]) {

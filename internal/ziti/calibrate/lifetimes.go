@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/safefile"
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/clusterlog/eventlog"
@@ -26,10 +27,11 @@ func ReadLives(path string) ([]Life, error) {
 	if path == textfile.StandardInput {
 		return livesFromLog(eventlog.Open([]string{path}, os.Stdin))
 	}
-	begin, _ := textfile.Begin(path) // the log says what is wrong with the path
+	beginning, _ := textfile.Begin(path) // If the path cannot be read, one of the readers below reports that.
 	name := strings.TrimSuffix(strings.ToLower(path), ".gz")
-	_, headerErr := textfile.ReadTable(begin, columns...)
-	if isTable := headerErr == nil || strings.HasSuffix(name, ".tsv") || strings.HasSuffix(name, ".csv"); isTable {
+	_, headerErr := textfile.ReadTable(beginning, columns...)
+	isTable := headerErr == nil || strings.HasSuffix(name, ".tsv") || strings.HasSuffix(name, ".csv")
+	if isTable {
 		text, err := textfile.Read(path, tableMax)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", path, safefile.Bare(err))
@@ -47,7 +49,7 @@ func livesFromLog(log *eventlog.Log) ([]Life, error) {
 	for e := range log.Events() {
 		at, known := indexByID[e.ID]
 		switch {
-		case e.Entity != "terminators":
+		case e.Entity != "terminators": // irrelevant
 		case e.Kind == eventlog.Created:
 			indexByID[e.ID] = len(lives)
 			lives = append(lives, Life{Router: e.Terminator.Router, Service: e.Terminator.Service,
@@ -56,6 +58,7 @@ func livesFromLog(log *eventlog.Log) ([]Life, error) {
 				names[e.Terminator.Router] = e.Author.Name
 			}
 		case e.Kind == eventlog.Deleted && known:
+			// A router that deletes on behalf of an SDK logs the SDK's identity as the author.
 			forSDK := e.Author.Type == "identity" && e.Source == "ctrl.channel"
 			byRouter := e.Author.Type == "router" || forSDK
 			lives[at].Deleted, lives[at].ByController = sim.Time(e.Time.UnixMicro()), !byRouter
@@ -75,10 +78,10 @@ func livesFromLog(log *eventlog.Log) ([]Life, error) {
 	return lives, nil
 }
 
-// ParseTruth reads the lives of terminators from a table. It has the columns service, router, created, deleted and by;
-// others are ignored. By comes after deleted, and says who deleted the terminator. A time is written
-// 2026-12-17T06:32:29.269Z or 07:09:51.942Z. Terminators that were created before the recording are left out, as
-// ReadLives leaves them out of a log.
+// ParseTruth reads the recorded lifetimes of a cluster's terminators from text, a table whose file name is name. The
+// columns are service, router, created, deleted and, optionally, by; others are ignored. The column by comes after
+// deleted, and says who deleted the terminator. A time is written 2026-12-17T06:32:29.269Z or 07:09:51.942Z.
+// Terminators that were created "before" the recording are left out, as ReadLives leaves them out of a log.
 func ParseTruth(name, text string) ([]Life, error) {
 	table, err := textfile.ReadTable(text, columns...)
 	if err != nil {
@@ -93,7 +96,8 @@ func ParseTruth(name, text string) ([]Life, error) {
 	for _, row := range table.Rows {
 		// Given is the number of cells that the line really has.
 		if row.Given <= max(service, router, created) {
-			return nil, fmt.Errorf("%s:%d: %d columns, the first line has %d", name, row.Line, row.Given, len(table.Head))
+			return nil, fmt.Errorf("%s:%d: %s, the first line has %d", name, row.Line, cli.Plural(row.Given, "column"),
+				len(table.Head))
 		}
 		if row.Cells[created] == "before" {
 			continue

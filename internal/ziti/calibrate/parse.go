@@ -20,13 +20,14 @@ type parser struct {
 	counted, lines int // a cache for the method line: text[:counted] has this many lines
 }
 
-// Parse reads a file of timelines. An error says file:line, what is wrong and what to write instead.
+// Parse reads a JSON file of timelines, which are recordings of OpenZiti's router (see FORMAT.md), and prepares them
+// for replay. An error gives file:line, what is wrong and what to write instead.
 func Parse(name string, text []byte) (*File, error) {
 	// Drop a UTF-8 byte order mark.
 	text = bytes.TrimPrefix(text, []byte("\xef\xbb\xbf"))
 	p := &parser{name: name, text: text, decoder: json.NewDecoder(bytes.NewReader(text))}
 	if len(bytes.TrimSpace(text)) == 0 {
-		return nil, fmt.Errorf("%s is empty: write %s", name, shape)
+		return nil, fmt.Errorf("%s is empty: write %s", name, fileShape)
 	}
 	// Check the syntax of the whole file first, so that the code below meets only valid JSON.
 	var whole json.RawMessage
@@ -35,6 +36,7 @@ func Parse(name string, text []byte) (*File, error) {
 		errors.As(err, &bad)
 		return nil, p.errorf(int(bad.Offset), "not JSON: %v (a file of timelines is one JSON object)", err)
 	}
+
 	f := &File{Name: name}
 	sawScripts := false
 	p.decoder.DisallowUnknownFields()
@@ -68,17 +70,18 @@ func Parse(name string, text []byte) (*File, error) {
 	case err != nil:
 		return nil, err
 	case !sawScripts:
-		return nil, p.errorf(0, `no "scripts": write %s`, shape)
+		return nil, p.errorf(0, `no "scripts": write %s`, fileShape)
 	case len(f.Timelines) == 0:
 		return nil, p.errorf(0, `"scripts" is empty: there is nothing to compare`)
 	}
+
 	for i := range f.Timelines {
 		f.Timelines[i].normalize(f.Version)
 	}
 	return f, nil
 }
 
-const shape = `{"version": 1, "scripts": [timelines]}`
+const fileShape = `{"version": 1, "scripts": [timelines]}`
 
 // offset is where the next value starts, or the last one has ended.
 func (p *parser) offset() int {
@@ -205,13 +208,14 @@ func (p *parser) readTimeline() (Timeline, error) {
 // readEvent reads and validates the next event of t, which must not be earlier than the previous one. An unknown
 // field makes an action impossible to replay; in any other event it is only listed as ignored.
 func (p *parser) readEvent(t *Timeline) (Event, error) {
-	at := p.offset()
+	offset := p.offset()
 	// Ms stays NaN if the event has no "ms" field, which validate rejects.
-	e := Event{Ms: math.NaN(), Line: p.line(at)}
+	e := Event{Ms: math.NaN(), Line: p.line(offset)}
 	var err error
 	if e.notUnderstood, err = p.readLenient(&e, "event of "+t.Name); err != nil {
 		return e, err
 	}
+	// readLenient has stored the first unknown field, if any, as the reason why the event is not understood.
 	if field, unknown := strings.CutPrefix(e.notUnderstood, unknownField); unknown && e.Event != action {
 		e.notUnderstood = ""
 		field = strings.Trim(field, `"`)
@@ -219,16 +223,17 @@ func (p *parser) readEvent(t *Timeline) (Event, error) {
 			t.unknown = append(t.unknown, field)
 		}
 	}
+
 	p.events++
 	if p.events > EventsMax {
-		return e, p.errorf(at, "more than %d events: split the file", EventsMax)
+		return e, p.errorf(offset, "more than %d events: split the file", EventsMax)
 	}
-	wrong := e.validate()
-	if n := len(t.Events); wrong == "" && n > 0 && e.Ms < t.Events[n-1].Ms {
-		wrong = fmt.Sprintf("%v ms comes after %v ms: put the events in order of time", e.Ms, t.Events[n-1].Ms)
+	problem := e.validate()
+	if n := len(t.Events); problem == "" && n > 0 && e.Ms < t.Events[n-1].Ms {
+		problem = fmt.Sprintf("%v ms comes after %v ms: put the events in order of time", e.Ms, t.Events[n-1].Ms)
 	}
-	if wrong != "" {
-		return e, p.errorf(at, "event of %s: %s", t.Name, wrong)
+	if problem != "" {
+		return e, p.errorf(offset, "event of %s: %s", t.Name, problem)
 	}
 	return e, nil
 }

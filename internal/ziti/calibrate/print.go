@@ -45,23 +45,25 @@ func (c *Printer) Timelines(w io.Writer, file *File, results []Result) (same boo
 // writeJSON writes one line of JSON for each timeline, unless Brief is set, and one for the summary.
 func (c *Printer) writeJSON(w io.Writer, file *File, results []Result,
 	sum Summary) error {
-	e := json.NewEncoder(w)
-	e.SetEscapeHTML(false)
+	encoder := json.NewEncoder(w)
+	encoder.SetEscapeHTML(false)
 	var errs []error
 	if !c.Brief {
 		for _, r := range results {
-			errs = append(errs, e.Encode(struct {
+			errs = append(errs, encoder.Encode(struct {
 				Schema string `json:"schema"`
 				Result
 			}{"gyre.calibrate/1", r}))
 		}
 	}
-	return errors.Join(append(errs, e.Encode(struct {
+	summary := struct {
 		Schema string `json:"schema"`
 		File   string `json:"file"`
 		Head   string `json:"recorded_from"`
 		Summary
-	}{"gyre.calibrate.sum/1", file.Name, file.Meta.Head, sum}))...)
+	}{"gyre.calibrate.sum/1", file.Name, file.Meta.Head, sum}
+	errs = append(errs, encoder.Encode(summary))
+	return errors.Join(errs...)
 }
 
 // formatText renders a table of timelines (unless Brief is set), a table of event kinds, and the totals.
@@ -104,9 +106,9 @@ func (c *Printer) timelineRows(r *Result) [][]string {
 	if r.Assumptions != nil && r.Verdict == Agreed {
 		add("supposed: %s", strings.Join(r.Assumptions, "; "))
 	}
-	differ := 0
+	differences := 0
 	for _, k := range r.Kinds {
-		differ += k.Differed
+		differences += k.Differed
 		if c.Verbose {
 			how := k.How
 			if how != "" {
@@ -121,22 +123,23 @@ func (c *Printer) timelineRows(r *Result) [][]string {
 		if first.Line > 0 {
 			line = fmt.Sprintf(" (line %d)", first.Line)
 		}
-		add("differences: %d, the first in %s at %v ms%s:", differ, event, first.Ms, line)
+		add("differences: %d, the first in %s at %v ms%s:", differences, event, first.Ms, line)
 		add("- recorded: %s", first.Recorded)
 		add("- model: %s", first.Model)
 	}
 	return rows
 }
 
-// Fates prints the result of Compare, with a row for each group of services that fared alike at a router, and the
-// model's closest counts where they differ. It reports whether all groups agree with the model.
+// Fates prints the result of Compare, which checks the model against a recorded cluster. Each row is a group of
+// services whose terminators were created and deleted equally often at a router. Where the model differs, its closest
+// counts follow in a second row. Fates reports whether all groups agree with the model.
 func (c *Printer) Fates(w io.Writer, fates []Fate) (same bool, err error) {
 	rows := [][]string{{"router", "services", "verdict", "", "created", "by router", "by controller", "absent"}}
 	services, agreed := 0, 0
 	for _, f := range fates {
 		services += f.Services
-		row := func(of string, c Counts) []string {
-			return []string{"", "", "", of, strconv.Itoa(c.Created), strconv.Itoa(c.ByRouter), strconv.Itoa(c.ByController),
+		row := func(label string, c Counts) []string {
+			return []string{"", "", "", label, strconv.Itoa(c.Created), strconv.Itoa(c.ByRouter), strconv.Itoa(c.ByController),
 				fmt.Sprintf("%ds", c.Absent)}
 		}
 		first := row("recorded", f.Recorded)
@@ -160,7 +163,8 @@ func (c *Printer) Fates(w io.Writer, fates []Fate) (same bool, err error) {
 		if !c.Brief {
 			fmt.Fprintln(w, cli.LayOut(rows, cli.Width(cli.Unlimited), nil))
 		}
-		fmt.Fprintf(w, "what happened to %d of %d services at a router happens in the model, too\n", agreed, services)
+		fmt.Fprintf(w, "what happened to %d of %s at a router happens in the model, too\n", agreed,
+			cli.Plural(services, "service"))
 	}
 	return agreed == services, nil
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/cli"
 	"gyre/sim"
 )
 
@@ -74,29 +75,29 @@ type modelRanges struct {
 	observations map[int]map[string][]any // what was seen inside, by index of the event and name
 }
 
-// sampleSeeds replays a nondeterministic timeline with many seeds and collects the ranges of the results. Since
-// the end of a recording is imprecise, each run is measured without and with the last millisecond and, if the
-// timeline is open-ended, again a minute later.
+// sampleSeeds replays a nondeterministic recording with many seeds, and collects the range of each statistic of the
+// model's events, and the internal values that were observed. The end of a recording is imprecise, so each run is
+// measured without and with the last millisecond and, if the recording has no clear end, again a minute later.
 func sampleSeeds(t *Timeline, newReplay func(seed sim.Seed) *replayer) *modelRanges {
 	runs := &modelRanges{kinds: map[string]map[string]*valueRange{}, observations: map[int]map[string][]any{}}
-	work := 0
-	withinBudget := func() bool { return runs.seeds < rangeSeedsMax && work < rangeEventBudget }
+	simulatedEvents := 0
+	withinBudget := func() bool { return runs.seeds < rangeSeedsMax && simulatedEvents < rangeEventBudget }
 	for ; runs.seeds < rangeSeedsMin || withinBudget(); runs.seeds++ {
 		p := newReplay(sim.Seed(runs.seeds))
 		p.replayToEnd()
-		runs.addRun(p, t.end())
-		runs.addRun(p, math.MaxInt64)
+		runs.addRun(p, t.end())       // without the last millisecond
+		runs.addRun(p, math.MaxInt64) // all events
 		if t.openEnded() {
 			p.runUntil(p.now.Add(openEnd))
 			runs.addRun(p, math.MaxInt64)
 		}
-		work += p.scheduled
+		simulatedEvents += p.scheduled
 		for i, observations := range p.observations {
 			if runs.observations[i] == nil {
 				runs.observations[i] = map[string][]any{}
 			}
-			for _, l := range observations {
-				runs.observations[i][l.name] = append(runs.observations[i][l.name], l.value)
+			for _, seen := range observations {
+				runs.observations[i][seen.name] = append(runs.observations[i][seen.name], seen.value)
 			}
 		}
 	}
@@ -116,11 +117,11 @@ func (runs *modelRanges) addRun(p *replayer, before int64) {
 		if runs.kinds[kind] == nil {
 			runs.kinds[kind] = map[string]*valueRange{}
 		}
-		for name, x := range measureEvents(p.modelEvents, kind, before) {
-			if s := runs.kinds[kind][name]; s != nil {
-				s.include(x)
+		for name, value := range measureEvents(p.modelEvents, kind, before) {
+			if span := runs.kinds[kind][name]; span != nil {
+				span.include(value)
 			} else {
-				runs.kinds[kind][name] = &valueRange{x, x}
+				runs.kinds[kind][name] = &valueRange{value, value}
 			}
 		}
 	}
@@ -133,10 +134,10 @@ func (p *replayer) compareWithRanges(k *Kind, runs *modelRanges) {
 	recorded, ranges := measureEvents(p.timeline.Events, k.Event, math.MaxInt64), runs.kinds[k.Event]
 	manyServices := p.timeline.hostsMany()
 	// The margin is a tenth of the maximum for counts, and a tenth of the whole duration for first and last time.
-	margin := func(name string, s *valueRange) float64 {
+	margin := func(name string, span *valueRange) float64 {
 		switch {
 		case name == statCount || name == statPeak:
-			return s.high / 10
+			return span.high / 10
 		case name != statFirstMs && name != statLastMs:
 			return 0
 		}
@@ -148,32 +149,34 @@ func (p *replayer) compareWithRanges(k *Kind, runs *modelRanges) {
 		}
 		return margin
 	}
-	var outOfRange, all []string
+
+	var outOfRange, descriptions []string
 	for _, name := range []string{statCount, statPeak, statFirstMs, statLastMs} {
-		s := ranges[name]
-		if x, some := recorded[name]; some && s != nil {
-			all = append(all, fmt.Sprintf("%s %v (model %v..%v)", name, x, s.low, s.high))
-			if !s.allows(x, margin(name, s)) {
-				outOfRange = append(outOfRange, fmt.Sprintf("%s %v..%v", name, s.low, s.high))
+		span := ranges[name]
+		if value, measured := recorded[name]; measured && span != nil {
+			descriptions = append(descriptions, fmt.Sprintf("%s %v (model %v..%v)", name, value, span.low, span.high))
+			if !span.allows(value, margin(name, span)) {
+				outOfRange = append(outOfRange, fmt.Sprintf("%s %v..%v", name, span.low, span.high))
 			}
 		}
 	}
 	// With few services, the first gaps between events must also be in range, without a margin.
 	for n := 1; n <= pausesMax && !manyServices; n++ {
 		name := fmt.Sprint("pause ", n)
-		if s := ranges[name]; s != nil && recorded[name] > 0 && !s.allows(recorded[name], 0) {
-			outOfRange = append(outOfRange, fmt.Sprintf("%s %v..%v ms, not %v", name, s.low, s.high, recorded[name]))
+		if span := ranges[name]; span != nil && recorded[name] > 0 && !span.allows(recorded[name], 0) {
+			outOfRange = append(outOfRange, fmt.Sprintf("%s %v..%v ms, not %v", name, span.low, span.high, recorded[name]))
 		}
 	}
-	k.How = strings.Join(all, ", ")
+
+	k.How = strings.Join(descriptions, ", ")
 	if len(outOfRange) == 0 {
 		k.Agreed = k.Recorded
 		return
 	}
 	k.Differed = max(1, k.Recorded)
 	k.First = &Difference{Ms: recorded[statFirstMs],
-		Recorded: fmt.Sprintf("%v events, most in one ms %v, from %v to %v ms",
-			recorded[statCount], recorded[statPeak], recorded[statFirstMs], recorded[statLastMs]),
+		Recorded: fmt.Sprintf("%s, most in one ms %v, from %v to %v ms",
+			cli.Plural(int(recorded[statCount]), "event"), recorded[statPeak], recorded[statFirstMs], recorded[statLastMs]),
 		Model: strings.Join(outOfRange, ", ") + fmt.Sprintf(" in %d runs", runs.seeds)}
 }
 
@@ -191,7 +194,7 @@ func (runs *modelRanges) compareInternals(i int, e *Event) outcome {
 			}
 		}
 		switch {
-		case same || span.allows(number(want), span.high/10):
+		case same || span.allows(number(want), span.high/10): // it agrees, with a margin of a tenth
 		case span.low > span.high: // the range is empty: the values are not numbers
 			mismatches = append(mismatches, fmt.Sprintf("%s=%v", name, runs.observations[i][name][0]))
 		case span.low == span.high:

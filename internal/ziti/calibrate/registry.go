@@ -35,8 +35,8 @@ func newRegistry(b *bench, release model.Release, env hosting.Env) *registrySpy 
 	return g
 }
 
-// stepping starts a step of the router.
-func (g *registrySpy) stepping() {
+// beginStep resets what is observed during one step of the router. g may be nil.
+func (g *registrySpy) beginStep() {
 	if g != nil {
 		g.env.limiterUsed = false
 	}
@@ -183,8 +183,9 @@ type limiterSpy struct {
 	env *envSpy
 }
 
-// Acquire implements hosting.Limiter. It remembers which terminators a delete job's slot is for, and logs their
-// removal as failed if there is no slot.
+// Acquire implements hosting.Limiter: it takes a slot of the router's rate limiter, or returns 0 if none is free. If
+// the running job deletes terminators, it remembers which ones the slot is for, so that their removal can be logged as
+// failed if the request fails or gets no slot.
 func (l limiterSpy) Acquire() hosting.Slot {
 	l.env.limiterUsed = true
 	slot := l.Limiter.Acquire()

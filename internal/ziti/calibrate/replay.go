@@ -33,13 +33,13 @@ func replayWithParams(t *Timeline, params model.Params) (Result, error) {
 		return first.markUnchecked(t, fmt.Sprintf("unknown determinism %q", t.Determinism)), nil
 	}
 	interpretations := t.interpretations(s)
-	seeds, work := sim.Seed(exactSeeds), 0
+	seeds, simulatedEvents := sim.Seed(exactSeeds), 0
 	if t.Determinism == varies {
-		seeds = 1 // each run tries many
+		seeds = 1 // replayOnce itself tries many seeds for such a timeline
 	}
-	for seed := sim.Seed(0); seed < seeds && work < exactEventBudget; seed++ {
+	for seed := sim.Seed(0); seed < seeds && simulatedEvents < exactEventBudget; seed++ {
 		for n, interp := range interpretations {
-			r, p, err := replayOnce(t, s, params, seed, interp)
+			r, replay, err := replayOnce(t, s, params, seed, interp)
 			if err != nil || r.Verdict != Differed {
 				r.noteAssumptions(interp, interpretations[0], seed)
 				return r, err
@@ -47,13 +47,14 @@ func replayWithParams(t *Timeline, params model.Params) (Result, error) {
 			if n == 0 && seed == 0 {
 				first = r
 			}
-			work += p.scheduled
+			simulatedEvents += replay.scheduled
 		}
+		// Replies are guessed only once, after the first seed.
 		if seed > 0 {
 			continue
 		}
-		again := func(how interpretation) (Result, *replayer, error) { return replayOnce(t, s, params, 0, how) }
-		r, err := searchReplies(t, again, interpretations[0])
+		replayWith := func(how interpretation) (Result, *replayer, error) { return replayOnce(t, s, params, 0, how) }
+		r, err := searchReplies(t, replayWith, interpretations[0])
 		if err != nil || r.Verdict == Agreed {
 			r.Assumptions = append(r.Assumptions, "how requests without a recorded reply were answered")
 			return r, err
@@ -83,9 +84,9 @@ func (r *Result) noteAssumptions(used, likeliest interpretation, seed sim.Seed) 
 	}
 }
 
-// replayOnce replays a timeline under one interpretation and seed, and compares the events. A nondeterministic
-// timeline is also run with many seeds, to find the model's range. A failed assertion of the model is returned as
-// an error.
+// replayOnce replays a recorded timeline on the model with one seed and one interpretation (a set of guesses about what
+// the recording leaves open), and compares the events. A nondeterministic timeline is also run with many seeds, to find
+// the model's range. A failed assertion of the model is returned as an error.
 func replayOnce(t *Timeline, s suite, params model.Params, seed sim.Seed,
 	interp interpretation) (r Result, p *replayer, err error) {
 	r = Result{Suite: t.Suite, Name: t.Name, Title: t.Title, Determinism: t.Determinism}

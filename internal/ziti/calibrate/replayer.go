@@ -60,8 +60,9 @@ const (
 // controllerLatency is the round trip of heartbeats unless the script says another.
 const controllerLatency = 2 * sim.Millisecond
 
-// newReplayer boots a router for replaying t under one interpretation and seed. It matches the router's parameters
-// to the recording (heartbeats, limiter window, send queue) and installs the hooks that observe it.
+// newReplayer boots a router of the model for replaying the recording t with one seed. interp is a set of guesses about
+// what the recording leaves open, and s describes the recorded release. It matches the router's parameters to the
+// recording (heartbeats, limiter window, send queue) and installs the hooks that observe the router.
 func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, interp interpretation) *replayer {
 	if !t.usesHeartbeats() {
 		params.HeartbeatEvery = 0
@@ -78,10 +79,12 @@ func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, inter
 		answers: slices.Clone(interp.answers), replyRecorded: map[string]map[int]bool{},
 		matchedRequests: map[string]map[int]bool{},
 	}
+
 	// deferRequest and isLate randomize the order of events within an instant. Seed 0 makes no random choice in them.
 	order := seed.Stream("order")
 	p.deferRequest = func() bool { return t.Determinism != exact && seed != 0 && order.Chance(1, 2) }
 	p.isLate = func() bool { return interp.lateActions && (seed == 0 || order.Chance(1, 2)) }
+
 	p.bench = newBench(routerConfig(s, params, seed), p.sdkMaker())
 	p.onSend, p.onNote = p.handleSend, p.handleNote
 	p.beforeStep, p.afterStep = p.prepareStep, p.observeStep
@@ -95,11 +98,12 @@ func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, inter
 		p.queueCapacity = 1 << 30
 	}
 	p.refusesDials = interp.dialsRefused
-	p.boot()
+
+	p.boot() // This creates p.registry, so its hooks come afterwards.
 	p.registry.logEvent, p.registry.onCtrlEvent = p.logEvent, p.logCtrlEvent
 	p.registry.lateWorker = func() bool { return interp.lateWorker && (t.Determinism != varies || order.Chance(1, 2)) }
 	if s.legacy {
-		p.registry.onJobEnd, p.registry.onNoController = p.attemptsEnded, p.unreachable
+		p.registry.onJobEnd, p.registry.onNoController = p.logGiveUpIfClosed, p.logRemoveWithoutController
 	}
 	return p
 }
@@ -158,6 +162,7 @@ func (p *replayer) scheduleEvent(i int, e *Event) {
 		})))
 	case "create-reply", "remove-reply":
 		kind, _, _ := strings.Cut(e.Event, "-")
+		// A reply can be delivered at its recorded time only if the requests are sent at repeatable times.
 		if e.notUnderstood == "" && p.timeline.Determinism == exact {
 			if p.replyRecorded[kind] == nil {
 				p.replyRecorded[kind] = map[int]bool{}
@@ -166,6 +171,7 @@ func (p *replayer) scheduleEvent(i int, e *Event) {
 			p.runAt(when, recordOutcome(func() outcome { return p.recordedReply(kind, e) }))
 		}
 	case state:
+		// If replies were not recorded, a terminator's change of state shows when its request succeeded.
 		if p.interp.successImplied[e.succeededRequest()] {
 			p.runAt(when, func() { p.runAtEndOfInstant(func() { p.deliverImpliedSuccess(e.succeededRequest(), e.Term) }) })
 		}
@@ -260,14 +266,15 @@ func (p *replayer) handleSend(to sim.NodeID, m model.Msg) {
 	}
 }
 
-// logCtrlEvent logs a change of a control channel in the recording's words. A channel that closed without the
-// script closing it was closed for missing heartbeats, so its controller counts as unreachable from then on.
+// logCtrlEvent adds a change of the router's connection to a controller to the model's events, in the words that
+// recordings use: disconnected, closed or reconnected. A channel that closed without the script closing it was closed
+// for missing heartbeats, so its controller counts as unreachable from then on.
 func (p *replayer) logCtrlEvent(ev hosting.Event, ctrl sim.NodeID) {
 	what := "reconnected"
 	switch {
 	case ev == hosting.Disconnected && p.router.Control(ctrl).Registered:
 		what = "disconnected"
-	case ev == hosting.Disconnected:
+	case ev == hosting.Disconnected: // and no longer registered, so the router will not dial again
 		what = "closed"
 		if !p.closedByScript[ctrl] {
 			p.logEvent(noTerminator, Event{Event: "heartbeat-close", Controller: int(ctrl)})
@@ -280,9 +287,9 @@ func (p *replayer) logCtrlEvent(ev hosting.Event, ctrl sim.NodeID) {
 	p.logEvent(noTerminator, Event{Event: "ctrl-event", Controller: int(ctrl), What: what})
 }
 
-// attemptsEnded notes that ziti-1.1.8 stops its attempts to create a terminator that was closed meanwhile. It logs that
-// in the words with which it gives up.
-func (p *replayer) attemptsEnded(job model.Msg) {
+// logGiveUpIfClosed is called when a job ends. ziti-1.1.8 stops its attempts to create a terminator that was closed
+// meanwhile, and logs that in the words with which it gives up.
+func (p *replayer) logGiveUpIfClosed(job model.Msg) {
 	term, found := p.inspectTerminator(job.Term)
 	closedBeforeCreated := found && term.Closed && !term.Created
 	if closedBeforeCreated && p.registry.jobSoughtController[job.Req] {
@@ -290,8 +297,8 @@ func (p *replayer) attemptsEnded(job model.Msg) {
 	}
 }
 
-// unreachable notes that ziti-1.1.8 could not remove a terminator because there was no controller.
-func (p *replayer) unreachable() {
+// logRemoveWithoutController logs that ziti-1.1.8 could not remove a terminator because there was no controller.
+func (p *replayer) logRemoveWithoutController() {
 	if p.closing != nil {
 		p.logEvent(p.closing.terminator, Event{Event: "remove-failed"})
 	}

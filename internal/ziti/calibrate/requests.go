@@ -26,8 +26,9 @@ func (r *request) causedByValidation() bool {
 	return stale
 }
 
-// handleRequest logs a create or remove that the router has sent, and arranges its reply: a recorded reply is
-// already scheduled, and otherwise the interpretation or the script's rules decide.
+// handleRequest stands in for a controller when the model's router sends a create or remove request m. It logs the
+// request as a recording would, and arranges the reply. A recorded reply is already scheduled. Otherwise the reply is
+// one that was assumed for this replay, or follows from the script's reply rules.
 func (p *replayer) handleRequest(kind string, to sim.NodeID, m model.Msg) {
 	r := &request{at: p.now, ctrl: to, conn: p.conn(to), msg: m}
 	e := Event{Event: kind + "-sent", Controller: int(to)}
@@ -44,6 +45,8 @@ func (p *replayer) handleRequest(kind string, to sim.NodeID, m model.Msg) {
 	e.Request = r.number
 	p.logEvent(noTerminator, e)
 	p.requests[kind] = append(p.requests[kind], r)
+
+	// Legacy releases log a remove that gets no answer in time.
 	if kind == toRemove && p.suite.legacy && !r.causedByValidation() {
 		p.logIfTimedOut(r)
 	}
@@ -79,13 +82,14 @@ func (p *replayer) replyUnlessSuccessRecorded(kind string, r *request, terms str
 	}
 }
 
-// matchRequestNumber returns the number that the recording gives to the model's request e. In an exact timeline
-// that is an unused recorded request with the same content in the same millisecond, where order is arbitrary.
-// Otherwise it is the next free number.
+// matchRequestNumber returns the number that the recording gives to e, a create or remove request of the model, so that
+// it gets the right recorded reply. Requests of one millisecond may come in any order. In a deterministic (exact)
+// timeline the result is therefore the number of an unused recorded request with the same content in the same
+// millisecond. Failing that, it is the next free number.
 func (p *replayer) matchRequestNumber(kind string, e *Event) int {
-	n := len(p.requests[kind]) + 1
+	next := len(p.requests[kind]) + 1
 	if p.timeline.Determinism != exact {
-		return n
+		return next
 	}
 	taken := p.matchedRequests[kind]
 	if taken == nil {
@@ -93,18 +97,18 @@ func (p *replayer) matchRequestNumber(kind string, e *Event) int {
 		p.matchedRequests[kind] = taken
 	}
 	for i := range p.timeline.Events {
-		want := &p.timeline.Events[i]
-		sameKindAndTime := want.Event == e.Event && int64(want.Ms) == p.now.Milliseconds()
-		if sameKindAndTime && matches(want, e) && !taken[want.Request] {
-			taken[want.Request] = true
-			return want.Request
+		recorded := &p.timeline.Events[i]
+		sameKindAndTime := recorded.Event == e.Event && int64(recorded.Ms) == p.now.Milliseconds()
+		if sameKindAndTime && matches(recorded, e) && !taken[recorded.Request] {
+			taken[recorded.Request] = true
+			return recorded.Request
 		}
 	}
-	for taken[n] {
-		n++
+	for taken[next] {
+		next++
 	}
-	taken[n] = true
-	return n
+	taken[next] = true
+	return next
 }
 
 // recordedReply gives a reply that was recorded.

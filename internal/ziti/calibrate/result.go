@@ -79,8 +79,9 @@ type Result struct {
 	Assumptions []string `json:"supposed,omitempty"` // what the recording leaves open, and was chosen so that it agrees
 }
 
-// setVerdict derives the timeline's verdict from its kinds: it differs if any event differs, and agrees if at
-// least one event other than an action agrees.
+// setVerdict derives the verdict on a whole recording from the tallies for each kind of event. It is Differed if any
+// event differs from the model, and Agreed if at least one agrees. Actions do not count as agreement, because they are
+// the replay's input. Otherwise it is NotJudged.
 func (r *Result) setVerdict() {
 	r.Verdict = NotJudged
 	for _, k := range r.Kinds {
@@ -130,7 +131,9 @@ type Summary struct {
 	Kinds     []Kind `json:"kinds"` // over all timelines
 }
 
-// Sum counts the timelines by verdict, and adds up their events by kind.
+// Sum summarizes the comparisons of recordings with the model. It counts them by verdict, and adds up their events by
+// kind. Of those that agree, it also counts the deterministic ones (Exact) and those that needed an assumption
+// (Supposed).
 func Sum(results []Result) Summary {
 	s := Summary{Timelines: len(results), Kinds: []Kind{}}
 	for _, r := range results {
@@ -194,8 +197,8 @@ var eventPhrases = map[string]string{
 // String describes in English what the router did in the event and when, for the report of a difference.
 func (e *Event) String() string {
 	var parts []string
-	add := func(some bool, format string, arg any) {
-		if some {
+	add := func(applies bool, format string, arg any) {
+		if applies {
 			parts = append(parts, fmt.Sprintf(format, arg))
 		}
 	}
@@ -206,10 +209,10 @@ func (e *Event) String() string {
 	add(e.Controller > 0 && e.Request == 0, "c%d", e.Controller)
 	add(e.Event == "limiter-window", "%d", e.Count)
 	// For a change of state, What has the form "old->new".
-	from, to, both := strings.Cut(e.What, "->")
-	add(both, "from %s", from)
-	add(both, "to %s", to)
-	add(!both && e.What != "", "%s", from)
+	from, to, isStateChange := strings.Cut(e.What, "->")
+	add(isStateChange, "from %s", from)
+	add(isStateChange, "to %s", to)
+	add(!isStateChange && e.What != "", "%s", from)
 	add(e.Why != "", "(%s)", e.Why)
 	return fmt.Sprintf(eventPhrases[e.Event], strings.Join(parts, " ")) + fmt.Sprintf(" at %v ms", e.Ms)
 }

@@ -6,15 +6,17 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"gyre/internal/cli"
 )
 
 // actionsShown is how many actions a summary names.
 const actionsShown = 3
 
-// describeScript summarizes in one line how the timeline was understood: its first actions, how requests were
-// answered, and which fields were ignored.
+// describeScript summarizes in one line, for the report, how a recording was replayed: its first actions after the
+// setup, how create and remove requests were answered, and which unknown fields were ignored.
 func (p *replayer) describeScript() string {
-	var done, parts []string
+	var actions, parts []string
 	for i := range p.timeline.Events {
 		e := &p.timeline.Events[i]
 		isSetup, onlyChangesReplies := e.Ms == 0, e.What == ""
@@ -25,25 +27,27 @@ func (p *replayer) describeScript() string {
 		if e.inferred {
 			text += " (not in the file)"
 		}
-		done = append(done, text)
+		actions = append(actions, text)
 	}
-	if n := len(done) - actionsShown; n > 0 {
-		done = append(done[:actionsShown], fmt.Sprintf("%d more", n))
+	if n := len(actions) - actionsShown; n > 0 {
+		actions = append(actions[:actionsShown], fmt.Sprintf("%d more", n))
 	}
-	if done != nil {
-		parts = append(parts, strings.Join(done, ", "))
+	if actions != nil {
+		parts = append(parts, strings.Join(actions, ", "))
 	}
+
 	create, remove := p.describeReplies(toCreate), p.describeReplies(toRemove)
-	switch {
-	case create == remove && create != "":
+	if create == remove && create != "" {
 		parts = append(parts, "creates and removes "+create)
-	default:
-		for _, one := range []struct{ kind, how string }{{"creates ", create}, {"removes ", remove}} {
-			if one.how != "" {
-				parts = append(parts, one.kind+one.how)
-			}
+	} else {
+		if create != "" {
+			parts = append(parts, "creates "+create)
+		}
+		if remove != "" {
+			parts = append(parts, "removes "+remove)
 		}
 	}
+
 	if len(p.timeline.unknown) > 0 {
 		parts = append(parts, "ignored: "+strings.Join(p.timeline.unknown, ", "))
 	}
@@ -92,19 +96,17 @@ func (a *Answer) String() string {
 	} else {
 		text += fmt.Sprintf(" after %v ms", math.Round(a.RoundTrip*1000)/1000)
 	}
-	for _, part := range []struct {
-		some   bool
-		format string
-		n      any
-	}{
-		{a.Queue, "%s, one at a time", ""}, {a.From > 0, " from %v ms on", a.From}, {a.Until > 0, " until %v ms", a.Until},
-		{a.First > 0, " for the first %d", a.First}, {a.Every > 0, " for each %d.", a.Every},
-		{a.MinWaiting > 0, " while %d wait", a.MinWaiting},
-	} {
-		if part.some {
-			text += fmt.Sprintf(part.format, part.n)
+	addIf := func(applies bool, format string, args ...any) {
+		if applies {
+			text += fmt.Sprintf(format, args...)
 		}
 	}
+	addIf(a.Queue, ", one at a time")
+	addIf(a.From > 0, " from %v ms on", a.From)
+	addIf(a.Until > 0, " until %v ms", a.Until)
+	addIf(a.First > 0, " for the first %d", a.First)
+	addIf(a.Every > 0, " for each %d.", a.Every)
+	addIf(a.MinWaiting > 0, " while %d wait", a.MinWaiting)
 	return text
 }
 
@@ -115,7 +117,7 @@ func (e *Event) describeAction() string {
 	case e.Controller > 0:
 		who = fmt.Sprint("c", e.Controller)
 	case e.Count > 0:
-		who = fmt.Sprint(e.Count, " services")
+		who = cli.Plural(e.Count, "service")
 	}
 	return strings.TrimSpace(e.What + " " + who)
 }

@@ -108,20 +108,23 @@ func (e sdkEnvironment) Tell(conn sim.ConnID, m model.Msg) model.Code {
 	return model.OK
 }
 
-// performAction performs an action of the scripted SDK: bind, unbind, closing its channel, or a reconnect notice.
-// It returns false if e is not such an action. A bind that replaces another in only one of model and recording
-// fails the replay.
+// performAction carries out a recorded action of the scripted SDK: a bind (a request to host a service), an unbind, the
+// closing of its channel to the router, or a notice that the router has reconnected. It returns false if e is not such
+// an action. If a bind replaces an existing terminator in only one of model and recording, the replay is marked as
+// failed.
 func (s *sdkSide) performAction(e *Event) bool {
 	switch e.What {
 	case "bind":
 		if e.Service == "" {
-			for i := range e.Count { // over one channel, each with a listener of its own
+			// Bind e.Count numbered services over one channel, each with a listener of its own.
+			for i := range e.Count {
 				name := strconv.Itoa(i)
 				s.replayer.runAt(s.replayer.now.Add(msToDuration(e.IntervalMs)*sim.Duration(i)),
 					func() { s.bind(name, "L"+name, false) })
 			}
 			break
 		}
+		// The bind arrived after a newer one if the router logged it as stale.
 		stale := slices.ContainsFunc(s.replayer.timeline.Events, func(other Event) bool {
 			return other.Ms == e.Ms && other.hasReason(model.WhyStaleBind)
 		})
@@ -130,7 +133,7 @@ func (s *sdkSide) performAction(e *Event) bool {
 			s.replayer.failure = fmt.Sprintf("the model's bind replaces another: %v; what follows cannot be compared",
 				s.tookOver)
 		}
-	case "unbind":
+	case "unbind": // the newest open bind of the service, or of any service if none is named
 		for i := len(s.binds) - 1; i >= 0; i-- {
 			b := &s.binds[i]
 			if matches := e.Service == "" || b.service == e.Service; b.open && matches {
@@ -168,16 +171,16 @@ func (s *sdkSide) bind(service, listener string, stale bool) {
 	s.binds = append(s.binds, scriptedBind{s.conn, service, serial, true})
 	// tookOver is set again, during Bind below, if this bind replaces an existing terminator.
 	s.tookOver = false
-	id := uint64(0)
+	listenerID := uint64(0)
 	for _, c := range listener { // any number will do that is the same for the same name
-		id = id*31 + uint64(c)
+		listenerID = listenerID*31 + uint64(c)
 	}
 	// The service's id is the position of its first bind, counted from 1.
-	number := slices.IndexFunc(s.binds, func(b scriptedBind) bool { return b.service == service }) + 1
+	serviceID := slices.IndexFunc(s.binds, func(b scriptedBind) bool { return b.service == service }) + 1
 	s.replayer.callInRouter(func() {
 		s.Bind(hosting.Bind{
-			Host: host, Conn: s.conn, Serial: serial, Service: model.ServiceID(number), Index: model.SDKIndex,
-			Session: 1, Listener: id,
+			Host: host, Conn: s.conn, Serial: serial, Service: model.ServiceID(serviceID), Index: model.SDKIndex,
+			Session: 1, Listener: listenerID,
 			Inspect: s.replayer.timeline.has("to-sdk", "ConnInspectRequest"),
 		})
 	})

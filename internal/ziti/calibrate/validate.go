@@ -12,9 +12,10 @@ import (
 // still valid. The ids to ask about are taken from the recorded replies that follow. A request without replies is
 // in the protocol from before 2024, which has none, and is replayed as such.
 func (p *replayer) sendValidation(i int) outcome {
-	asked := &p.timeline.Events[i]
+	request := &p.timeline.Events[i]
 	var list model.CheckList
-	for k := i + 1; k < len(p.timeline.Events) && p.timeline.Events[k].Event != asked.Event; k++ {
+	// Look at the events up to the next validation request.
+	for k := i + 1; k < len(p.timeline.Events) && p.timeline.Events[k].Event != request.Event; k++ {
 		e := &p.timeline.Events[k]
 		if e.Event != "validate-reply" {
 			continue
@@ -29,39 +30,42 @@ func (p *replayer) sendValidation(i int) outcome {
 		}
 	}
 	if len(list.Checks) == 0 {
-		return p.replayLegacyValidation(asked)
+		return p.replayLegacyValidation(request)
 	}
 	m := model.Msg{Kind: model.ValidateRequest, Req: uint64(i), Body: &list}
-	if !p.deliver(asked.controllerOrFirst(), m) {
+	if !p.deliver(request.controllerOrFirst(), m) {
 		return differed("no channel to ask over")
 	}
 	return agreed
 }
 
-// compareValidationReply checks that the model's reply to the preceding validation has the same answer as recorded
-// event i, for as many terminators.
+// compareValidationReply checks recorded event i, the router's reply when a controller asked whether terminators are
+// still valid. The model's reply to the same request must give the same answer for the terminator, for at least as many
+// entries as the event counts.
 func (p *replayer) compareValidationReply(i int) outcome {
-	e, asked := &p.timeline.Events[i], i
-	for asked > 0 && p.timeline.Events[asked].Event != "validate-sent" {
-		asked--
+	// Find the request that the reply belongs to. The model's replies are stored under the request's index.
+	e, requestIndex := &p.timeline.Events[i], i
+	for requestIndex > 0 && p.timeline.Events[requestIndex].Event != "validate-sent" {
+		requestIndex--
 	}
-	list := p.validationReplies[uint64(asked)]
+	reply := p.validationReplies[uint64(requestIndex)]
 	switch {
 	case e.notUnderstood != "":
 		return unchecked(e.notUnderstood)
-	case list == nil:
+	case reply == nil:
 		return differed("no reply")
 	}
+
 	missing := max(1, e.Count)
-	for _, c := range list.Checks {
-		name := p.names[c.Term]
+	for _, check := range reply.Checks {
+		name := p.names[check.Term]
 		bothUnknown := name == "" && !strings.HasPrefix(e.Term, "T") // only real terminators are named T1, T2, ...
 		if name != e.Term && !bothUnknown {
 			continue
 		}
 		missing--
-		if c.Valid != (e.What == "valid") {
-			return differed(fmt.Sprintf("%s valid=%v", e.Term, c.Valid))
+		if check.Valid != (e.What == "valid") {
+			return differed(fmt.Sprintf("%s valid=%v", e.Term, check.Valid))
 		}
 	}
 	if missing > 0 {
@@ -101,23 +105,23 @@ const (
 	firstRetryDelay = 10 * sim.Millisecond
 )
 
-// removeUnknown removes ids in batches of legacyBatchSize, bypassing the limiter. Each batch is sent when the previous
-// one is answered or has timed out. If a request cannot be sent, it is retried after sleep, which doubles up to a
-// minute.
-func (p *replayer) removeUnknown(ids []model.TermID, sleep sim.Duration) {
+// removeUnknown makes the model's router ask a controller to remove terminators that the router does not know, in
+// batches of legacyBatchSize and bypassing the rate limiter. Each batch is sent when the previous one is answered or
+// has timed out. If a request cannot be sent, it is retried after retryDelay, which doubles up to a minute.
+func (p *replayer) removeUnknown(ids []model.TermID, retryDelay sim.Duration) {
 	if len(ids) == 0 {
 		return
 	}
-	n, sentBefore := min(legacyBatchSize, len(ids)), len(p.requests[toRemove])
+	batchSize, sentBefore := min(legacyBatchSize, len(ids)), len(p.requests[toRemove])
 	p.callInRouter(func() {
 		env := p.registry.env.Env
 		env.Send(env.AnyController(), model.Msg{
-			Kind: model.RemoveRequest, Req: env.NextReq(), Router: env.Self(), Body: &model.TermList{Terms: ids[:n]},
+			Kind: model.RemoveRequest, Req: env.NextReq(), Router: env.Self(), Body: &model.TermList{Terms: ids[:batchSize]},
 		})
 	})
 	// No new request was observed, so the send failed.
 	if len(p.requests[toRemove]) == sentBefore {
-		p.runAt(p.now.Add(sleep), func() { p.removeUnknown(ids, min(2*sleep, sim.Minute)) })
+		p.runAt(p.now.Add(retryDelay), func() { p.removeUnknown(ids, min(2*retryDelay, sim.Minute)) })
 		return
 	}
 	// Go on to the next batch only once, on the reply or on the timeout, whichever comes first.
@@ -125,7 +129,7 @@ func (p *replayer) removeUnknown(ids []model.TermID, sleep sim.Duration) {
 	nextBatch := func() {
 		if !continued {
 			continued = true
-			p.removeUnknown(ids[n:], firstRetryDelay)
+			p.removeUnknown(ids[batchSize:], firstRetryDelay)
 		}
 	}
 	p.requests[toRemove][sentBefore].onReply = nextBatch

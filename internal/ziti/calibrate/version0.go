@@ -57,8 +57,9 @@ var observationPhrases = map[string]map[string]string{
 		"TN: no controller available, cannot create terminator": "no controller"},
 }
 
-// extractArguments stores the arguments in text, such as c2 or T1, in e's fields, and returns the text with
-// placeholders (cN, TN) in their place, for lookup in the phrase tables.
+// extractArguments handles the free text of a recorded event. It stores the arguments in text, such as c2 (a
+// controller) or T1 (a terminator), in e's fields. It returns the text with placeholders (cN, TN) in their place, for
+// lookup in the tables of known phrases.
 func (e *Event) extractArguments(text string) (phrase string) {
 	words := strings.Fields(text)
 	for i, word := range words {
@@ -66,19 +67,22 @@ func (e *Event) extractArguments(text string) (phrase string) {
 		if at := strings.Index(bare, ":c"); at >= 0 { // an address, as in tls:c1:6262
 			bare, _, _ = strings.Cut(bare[at+1:], ":")
 		}
-		if name := e.parseArgument(bare); name != "" {
-			words[i] = strings.Replace(word, bare, name, 1)
+		if placeholder := e.parseArgument(bare); placeholder != "" {
+			words[i] = strings.Replace(word, bare, placeholder, 1)
 		}
 	}
 	return strings.Join(words, " ")
 }
 
-// parseArgument stores word in the matching field of e if it is an argument, and returns its placeholder. It
-// returns an empty string if the word should stay as it is.
+// parseArgument parses one word of a recorded event's free text. If the word is an argument, such as c2 or count=5, it
+// stores the value in the matching field of e and returns a placeholder, such as cN or count=N. It returns an empty
+// string if the word should stay as it is.
 func (e *Event) parseArgument(word string) string {
 	key, value, _ := strings.Cut(word, "=")
 	// n is the number in a word such as c2 (a controller), T1 (a terminator), #3 (a request) or 5 (a count).
-	switch n, err := strconv.Atoi(strings.TrimLeft(word, "cT#")); {
+	n, err := strconv.Atoi(strings.TrimLeft(word, "cT#"))
+	isTerminatorList := strings.HasPrefix(word, "T") && strings.Contains(word, ",")
+	switch {
 	case key == "count":
 		e.Count, _ = strconv.Atoi(value)
 		return "count=N"
@@ -92,10 +96,10 @@ func (e *Event) parseArgument(word string) string {
 		since, _ := time.ParseDuration(value)
 		e.IntervalMs = float64(since.Microseconds()) / 1000
 		return "timeSinceLastResponse=N"
-	case strings.HasPrefix(word, "svc") && len(word) > 3:
-		e.Service = word[3:]
+	case strings.HasPrefix(word, "svc") && word != "svc":
+		e.Service = strings.TrimPrefix(word, "svc")
 		return "svcX"
-	case strings.HasPrefix(word, "T") && strings.Contains(word, ","), err == nil && word == fmt.Sprint("T", n):
+	case isTerminatorList, err == nil && word == fmt.Sprint("T", n):
 		e.Term = word
 		return "TN"
 	case err != nil || n < 0:
@@ -113,8 +117,8 @@ func (e *Event) parseArgument(word string) string {
 	return ""
 }
 
-// parseDetail fills in the fields of a version 0 event from its free-text Detail, unless it has fields already.
-// Text outside the known phrases marks the event as not understood.
+// parseDetail fills in the fields of a recorded event from its Detail, which in format version 0 is free text. It does
+// nothing if the event has fields already. Text outside the known phrases marks the event as not understood.
 func (e *Event) parseDetail() {
 	if e.What != "" || e.Term != "" || e.Internals != nil { // it has fields already, and the detail is a remark
 		return
@@ -142,24 +146,24 @@ func (e *Event) parseDetail() {
 	case "ctrl-event", "create-not-sent":
 		e.What, e.Controller = observationPhrases[e.Event][phrase], args.Controller
 		e.requireUnderstood(e.What != "")
-	case state:
+	case state: // as in "T1 new->establishing (host called)"
 		term, change, _ := strings.Cut(e.Detail, " ")
 		e.Term = term
 		e.What, e.Why, _ = strings.Cut(strings.TrimSuffix(strings.TrimSpace(change), ")"), " ")
 		e.Why = strings.TrimPrefix(e.Why, "(")
 		e.requireUnderstood(strings.Contains(e.What, "->") || e.What == "created" || e.What == "removed")
-	case "create-reply", "remove-reply":
-		_, with, _ := strings.Cut(e.Detail, "#")
-		_, with, _ = strings.Cut(with, " ")
-		e.Request, e.What = args.Request, parseReply(with)
+	case "create-reply", "remove-reply": // the result follows the request's number, as in "#3 busy"
+		_, result, _ := strings.Cut(e.Detail, "#")
+		_, result, _ = strings.Cut(result, " ")
+		e.Request, e.What = args.Request, parseReply(result)
 		e.requireUnderstood(e.Request > 0 && e.What != "")
 	case "validate-sent", "validate-reply":
 		e.parseValidation(phrase, &args)
 	case "inspect", "sample", "summary":
 		e.Internals = parseInternals(e.Detail)
-	case "note": // a line of a log; only those about terminators tell what the model has, too
-		if seen := parseInternals(e.Detail); seen["err"] == nil {
-			e.Internals = seen
+	case "note": // a line of OpenZiti's log; one that reports an error has no counterpart in the model
+		if values := parseInternals(e.Detail); values["err"] == nil {
+			e.Internals = values
 		}
 	}
 }
@@ -238,27 +242,32 @@ func parseInternals(text string) map[string]any {
 	prefix := ""
 	for _, word := range strings.Fields(text) {
 		word = strings.Trim(word, ":,;")
-		key, value, pair := strings.Cut(word, "=")
-		kind := new(Event).parseArgument(key)
+		key, value, isPair := strings.Cut(word, "=")
+		placeholder := new(Event).parseArgument(key) // cN for a controller, TN for a terminator
 		switch {
-		case pair && kind == "cN":
+		case isPair && placeholder == "cN":
 			values[key+".latency"] = value
-		case pair:
+		case isPair:
 			values[prefix+key] = value
-		case kind == "cN" || kind == "TN":
+		case placeholder == "cN" || placeholder == "TN":
 			prefix = word + "."
 		}
 	}
+
 	// The fixed phrases have forms such as "all creates: 3" and "after close: registry empty".
-	before, last, _ := strings.Cut(text, ": ")
+	label, rest, _ := strings.Cut(text, ": ")
 	for _, empty := range []string{"registry empty", "map empty"} {
-		if last == empty || text == empty {
+		if rest == empty || text == empty {
 			values["entries"] = "0"
 		}
 	}
-	if key := map[string]string{"registry entries left": "entries", "all creates": "creates",
-		"all removes": "removes"}[before]; key != "" {
-		values[key] = last
+	switch label {
+	case "registry entries left":
+		values["entries"] = rest
+	case "all creates":
+		values["creates"] = rest
+	case "all removes":
+		values["removes"] = rest
 	}
 	if len(values) == 0 {
 		return nil
