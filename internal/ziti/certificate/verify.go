@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"gyre/internal/cli"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -19,14 +20,14 @@ var ErrLimit = errors.New("the run hit a limit before the last period was over")
 // Make fills in the Actions of an otherwise complete certificate by replaying one period. It does not verify the
 // certificate.
 func Make(c *Certificate) error {
-	w, err := c.replay(1)
+	recording, err := c.replay(1)
 	if err != nil {
 		return err
 	}
-	if len(w.periods) == 0 {
+	if len(recording.periods) == 0 {
 		return errors.New("the run ended within the period")
 	}
-	c.Actions = w.periods[0].actions
+	c.Actions = recording.periods[0].actions
 	return nil
 }
 
@@ -48,11 +49,11 @@ type Result struct {
 // Verify runs the run again and checks the claim. ErrLimit means that it could not be decided. Any other error says
 // what is different from the certificate.
 func Verify(c *Certificate) (Result, error) {
-	w, err := c.replay(1 + furtherPeriods)
+	recording, err := c.replay(1 + furtherPeriods)
 	if err != nil {
 		return Result{}, err
 	}
-	return c.check(w)
+	return c.check(recording)
 }
 
 // check verifies the certificate's claim, that the run repeats forever, against the recording of a replay. The
@@ -77,8 +78,8 @@ func (c *Certificate) check(recording *recorder) (Result, error) {
 	if len(recording.periods) < 1+furtherPeriods {
 		return r, ErrLimit
 	}
-	for _, a := range recording.periods[0].verbs {
-		if a == model.CreateTerm {
+	for _, verb := range recording.periods[0].verbs {
+		if verb == model.CreateTerm {
 			r.Creates++
 		} else {
 			r.Deletes++
@@ -90,8 +91,9 @@ func (c *Certificate) check(recording *recorder) (Result, error) {
 	return r, nil
 }
 
-// checkPeriod verifies that the period p, which began at from, has the claimed length, end state and actions, and
-// used no randomness or external input.
+// checkPeriod verifies one iteration p of the endless loop that the certificate claims. from is the state in which the
+// iteration began. It must have the claimed length, end state and actions (creates and deletes of terminators), and
+// must have used no randomness or external input.
 func (c *Certificate) checkPeriod(from boundaryState, p *period) error {
 	switch {
 	case p.end.at.Sub(from.at) != c.Period:
@@ -169,7 +171,7 @@ func (c *Certificate) replay(periods int) (*recorder, error) {
 		return nil, &FaultError{o.Events, o.Fault.Text}
 	}
 	if !recording.started {
-		return nil, fmt.Errorf("the run ended after %d events, before event %d", o.Events, c.Event)
+		return nil, fmt.Errorf("the run ended after %s, before event %d", cli.Plural(int(o.Events), "event"), c.Event)
 	}
 	return recording, nil
 }
@@ -200,7 +202,9 @@ func (w *recorder) afterEvent(world play.World) {
 	if !atBoundary || len(w.periods) == w.periodsWanted {
 		return
 	}
-	snapshot := boundaryState{world.Now(), world.State(), world.Draws(), world.Roots()}
+	snapshot := boundaryState{
+		at: world.Now(), state: world.State(), randomNumbers: world.Draws(), externalEvents: world.Roots(),
+	}
 	if !w.started {
 		w.started, w.start, w.current = true, snapshot, period{}
 		return

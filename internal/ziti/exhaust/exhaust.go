@@ -122,7 +122,7 @@ func Search(c *Config) (*Result, error) {
 	return new(s.Result), err
 }
 
-// noLevel is the value of Result.Switches until the default schedule has run to its end.
+// noLevel is the value of Result.CompleteLevel until the default schedule has run to its end.
 const noLevel = -1
 
 func (s *search) outOfBudget() bool {
@@ -157,12 +157,14 @@ func (s *search) runSchedule(b *branch) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	s.Window = out.Window
-	if r.aborted {
+
+	s.Window = out.Window // the span of time in which schedules are explored
+	if r.aborted {        // the budget is used up
 		return false, nil
 	}
 	s.Runs++
-	failed, undecided := len(failedProperties(out)) > 0, !r.pruned && unknownReason(out) != ""
+	failed := len(failedProperties(out)) > 0
+	undecided := !r.pruned && unknownReason(out) != "" // a run that stopped at a visited state needs no verdict
 	if failed || undecided {
 		err := s.confirm(b.order())
 		if confirmed := s.Order != nil; err != nil || confirmed {

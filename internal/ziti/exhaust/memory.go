@@ -70,13 +70,14 @@ func (r *memoryHasher) hashValue(v reflect.Value) {
 			r.hashValue(v.Index(i))
 		}
 	case reflect.Map:
-		before, entries := r.sum, uint64(0)
-		for it := v.MapRange(); it.Next(); r.sum = before {
+		before, sumOfEntries := r.sum, uint64(0)
+		for it := v.MapRange(); it.Next(); {
 			r.hashValue(it.Key())
 			r.hashValue(it.Value())
-			entries += r.sum
+			sumOfEntries += r.sum
+			r.sum = before // Each entry starts from the same hash.
 		}
-		r.mix(entries)
+		r.mix(sumOfEntries)
 	default:
 		r.hashOptional(v)
 	}

@@ -57,23 +57,23 @@ func (c Command) Run(releases []play.Options) error {
 	}
 	var last *Result
 	var refused error
-	occurred, compared := map[cli.Outcome]bool{}, 0
-	for _, o := range releases {
+	occurred, comparisons := map[cli.Outcome]bool{}, 0
+	for _, release := range releases {
 		// Skip a release that cannot run this scenario. That is an error only if no release can.
-		if err := c.Plan.Plays(o.Algorithm); err != nil {
+		if err := c.Plan.Plays(release.Algorithm); err != nil {
 			refused = err
 			continue
 		}
-		r, err := c.search(o)
+		result, err := c.search(release)
 		if err != nil {
 			return cli.Usage("--all: %w", err)
 		}
-		if err := c.printResult(o, r); err != nil {
+		if err := c.printResult(release, result); err != nil {
 			return err
 		}
-		_, _, outcome := r.status()
-		last, occurred[outcome] = r, true
-		compared += r.Compared
+		_, _, outcome := result.status()
+		last, occurred[outcome] = result, true
+		comparisons += result.Compared
 	}
 	if last == nil {
 		return cli.Exit(cli.BadUsage, refused)
@@ -82,9 +82,10 @@ func (c Command) Run(releases []play.Options) error {
 		fmt.Fprintf(c.Out, "\nExplored message orders from %s to %s, and crashes until %s.\n", sim.Duration(last.From),
 			sim.Duration(last.Until), sim.Duration(last.Crashes))
 	}
-	if !c.JSON && compared > 0 {
-		fmt.Fprintf(c.Out, "Equal states had equal futures in %s.\n", cli.Plural(compared, "comparison"))
+	if !c.JSON && comparisons > 0 {
+		fmt.Fprintf(c.Out, "Equal states had equal futures in %s.\n", cli.Plural(comparisons, "comparison"))
 	}
+	// Exit with the worst outcome that occurred.
 	for _, worst := range []cli.Outcome{cli.InternalError, cli.Violated, cli.Inconclusive} {
 		if occurred[worst] {
 			return cli.Exit(worst, nil)
@@ -104,8 +105,9 @@ func (c Command) search(o play.Options) (*Result, error) {
 	}})
 }
 
-// printResult prints the result for one release as text or JSON. If a schedule ended the search, it adds the
-// command that reproduces it.
+// printResult prints the result of model-checking one release, as text or JSON. If the search ended at a schedule that
+// failed, had no verdict or exposed a flaw in state hashing (r.Diverged), it adds the command that reproduces that
+// schedule.
 func (c Command) printResult(o play.Options, r *Result) error {
 	const indent = 6
 	mark, status, _ := r.status()
@@ -116,7 +118,8 @@ func (c Command) printResult(o play.Options, r *Result) error {
 	}
 	text := fmt.Sprintf("%-*s%s", indent, mark,
 		cli.Hang(report.Algorithm+": "+report.Text, cli.Width(cli.PageWidth), indent))
-	if endedBySchedule := r.Failure != nil || r.Diverged || r.UnknownReason != ""; endedBySchedule {
+	endedBySchedule := r.Failure != nil || r.Diverged || r.UnknownReason != ""
+	if endedBySchedule {
 		report.Replay = c.CommandLine(o)
 		if r.Order != nil {
 			report.Replay += " --order " + r.Order.String()

@@ -84,23 +84,24 @@ func (r *run) atChoicePoint(p play.Point) {
 // go on to validate the hashing.
 func (r *run) visitState(p play.Point) bool {
 	// The state's hash is the sum of the simulator's state, the history so far and each process's memory.
-	v := stateVisit{p.State() + r.historyHash, r.checksum}
+	visit := stateVisit{p.State() + r.historyHash, r.checksum}
 	r.pastLastSwitch, r.Window = true, p.Window
 	for i := range r.processes {
-		if p := &r.processes[i]; p.node != nil && !r.canonOnly {
-			if cached := p.memoryHash != 0; !cached {
-				p.memoryHash = r.hasher.hash(p.node)
+		if proc := &r.processes[i]; proc.node != nil && !r.canonOnly {
+			if cached := proc.memoryHash != 0; !cached {
+				proc.memoryHash = r.hasher.hash(proc.node)
 			}
-			v.state += p.memoryHash
+			visit.state += proc.memoryHash
 		}
 	}
-	if _, seen := r.futures[v.state]; seen {
-		r.revisited, r.pruned = &v, !r.sampleRevisit()
+
+	if _, seen := r.futures[visit.state]; seen {
+		r.revisited, r.pruned = &visit, !r.sampleRevisit()
 		return false
 	}
 	r.States++
-	r.newStates = append(r.newStates, v)
-	for move := 1; move < len(p.Moves); move++ {
+	r.newStates = append(r.newStates, visit)
+	for move := 1; move < len(p.Moves); move++ { // This run itself takes move 0, the default.
 		r.enqueue(p.Number, play.OtherMove, move)
 	}
 	for _, id := range p.Victims {
@@ -171,7 +172,7 @@ func (r *run) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		if e.Msg.Kind == model.NoteState || e.Msg.Kind == model.NoteApplied {
 			r.historyHash += r.hashEffect(s, e)
 		}
-	default:
+	default: // Other effects go only into the checksum.
 	}
 	// To save time, only notes are hashed once the explored window has been over for a while.
 	nearWindow := s.At.Sub(r.Until) < checksumSpan

@@ -16,21 +16,25 @@ func normalizeSubject(subject string) string {
 	return strings.TrimSpace(issueSuffix.ReplaceAllString(subject, ""))
 }
 
-// findBackports looks for backports that facts.table is missing: released commits with the same subject as a known
-// fix that change one of the row's functions. It returns a note about each for the maintainer. Subjects of up to 20
-// characters are too generic to compare.
+// genericSubjectMax is the length up to which a commit subject is too generic to identify a backport.
+const genericSubjectMax = 20
+
+// findBackports looks for backports that facts.table is missing. Each row of that table describes a bug, with the
+// commits that fix it and the functions concerned. A backport is a released commit that has the same subject as a
+// listed fix and changes one of these functions. findBackports returns a note about each for the maintainer.
 func (c Clone) findBackports(rows []Row, r *Repository) (notes []string, err error) {
 	out, err := c.git("log", "--tags", "--no-merges", "--format=%h %s")
 	if err != nil {
 		return nil, err
 	}
-	byTitle := map[string][]string{} // title to commits
+	commitsBySubject := map[string][]string{}
 	for line := range strings.Lines(out) {
 		commit, subject, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if t := normalizeSubject(subject); len(t) > 20 {
-			byTitle[t] = append(byTitle[t], commit)
+		if normalized := normalizeSubject(subject); len(normalized) > genericSubjectMax {
+			commitsBySubject[normalized] = append(commitsBySubject[normalized], commit)
 		}
 	}
+
 	for i := range rows {
 		row := &rows[i]
 		if repositoryOf(row.In) != c.Name {
@@ -41,12 +45,15 @@ func (c Clone) findBackports(rows []Row, r *Repository) (notes []string, err err
 			if err != nil {
 				return nil, err
 			}
-			for _, commit := range byTitle[normalizeSubject(subject)] {
-				known := func(k string) bool { return strings.HasPrefix(commit, k) || strings.HasPrefix(k, commit) }
-				if slices.ContainsFunc(row.Fixed, known) {
+			for _, commit := range commitsBySubject[normalizeSubject(subject)] {
+				// Either hash may be abbreviated.
+				isSameCommit := func(listed string) bool {
+					return strings.HasPrefix(commit, listed) || strings.HasPrefix(listed, commit)
+				}
+				if slices.ContainsFunc(row.Fixed, isSameCommit) {
 					continue
 				}
-				set, err := c.tagsContaining(r, commit)
+				containing, err := c.tagsContaining(r, commit)
 				if err != nil {
 					return nil, err
 				}
@@ -54,9 +61,9 @@ func (c Clone) findBackports(rows []Row, r *Repository) (notes []string, err err
 				if err != nil {
 					return nil, err
 				}
-				if related && slices.Contains(set, true) {
+				if related && slices.Contains(containing, true) {
 					notes = append(notes, fmt.Sprintf("%s: %s (%s) may be a backport of %s: add it to facts.table", row.ID, commit,
-						firstTag(r, set), fix))
+						firstTag(r, containing), fix))
 				}
 			}
 		}

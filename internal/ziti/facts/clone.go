@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/model/facts"
 )
 
@@ -39,38 +40,41 @@ func (c Clone) Read(commits []string) (*Repository, error) {
 	if err != nil {
 		return nil, err
 	}
-	r, days := &Repository{Commits: map[string]Tags{}, Days: map[string]string{}}, map[string]string{}
+	r := &Repository{Commits: map[string]Tags{}, Days: map[string]string{}}
+	tagDates := map[string]string{}
 	for line := range strings.Lines(out) {
 		tag, day, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if version.MatchString(tag) {
-			r.Tags, r.Day, days[tag] = append(r.Tags, tag), max(r.Day, day), day
+			r.Tags = append(r.Tags, tag)
+			r.Day, tagDates[tag] = max(r.Day, day), day
 		}
 	}
-	head, err := c.git("log", "-1", "--format=%cs")
+	headDate, err := c.git("log", "-1", "--format=%cs")
 	if err != nil {
 		return nil, err
 	}
 	// r.Day is how recent the clone is: the date of its newest tag or of HEAD. ISO dates compare as strings.
-	r.Day = max(r.Day, strings.TrimSpace(head))
+	r.Day = max(r.Day, strings.TrimSpace(headDate))
 	if r.Tags == nil {
 		return nil, fmt.Errorf("%s: %s has no tags of versions", c.Name, c.Dir)
 	}
 	slices.SortFunc(r.Tags, func(a, b string) int {
 		return cmp.Or(slices.Compare(facts.Numbers(a), facts.Numbers(b)), cmp.Compare(a, b))
 	})
-	if r.Lines, err = r.activeLines(days); err != nil {
+	if r.Lines, err = r.activeLines(tagDates); err != nil {
 		return nil, err
 	}
+
 	for _, commit := range commits {
 		if r.Commits[commit], err = c.tagsContaining(r, commit); err != nil {
 			return nil, err
 		}
 		// A rebase changes the committer's date. The author's is the earlier one.
-		written, err := c.git("log", "-1", "--format=%as", commit)
+		authorDate, err := c.git("log", "-1", "--format=%as", commit)
 		if err != nil {
 			return nil, err
 		}
-		r.Days[commit] = strings.TrimSpace(written)
+		r.Days[commit] = strings.TrimSpace(authorDate)
 	}
 	return r, nil
 }
@@ -126,22 +130,27 @@ var goSDK = regexp.MustCompile(`/openziti/sdk-golang(?:/v\d+)? (v[\w.-]+)`)
 // file at every tag. It returns only the releases in which that version changes.
 func (c Clone) Builds(tags []string) ([]facts.Build, error) {
 	var list []facts.Build
-	for _, recipe := range sdkPins {
-		if repositoryOf(recipe.program) != c.Name {
+	for _, pin := range sdkPins {
+		if repositoryOf(pin.program) != c.Name {
 			continue
 		}
-		texts, err := c.fileAtTags(tags, recipe.file)
+		texts, err := c.fileAtTags(tags, pin.file)
 		if err != nil {
 			return nil, err
 		}
-		last := ""
+		previous := ""
 		for i, tag := range tags {
-			m := recipe.line.FindStringSubmatch(texts[i])
-			if m == nil || facts.Numbers(baseRelease(m[1])) == nil || baseRelease(m[1]) == last {
+			m := pin.line.FindStringSubmatch(texts[i])
+			if m == nil {
 				continue
 			}
-			last = baseRelease(m[1])
-			list = append(list, facts.Build{Program: recipe.program, Since: tag, SDK: recipe.sdk, Version: last})
+			sdkVersion := baseRelease(m[1])
+			isVersion := facts.Numbers(sdkVersion) != nil // the file may name a branch instead
+			if !isVersion || sdkVersion == previous {
+				continue
+			}
+			previous = sdkVersion
+			list = append(list, facts.Build{Program: pin.program, Since: tag, SDK: pin.sdk, Version: sdkVersion})
 		}
 	}
 	return list, nil
@@ -157,20 +166,21 @@ func (c Clone) fileAtTags(tags []string, name string) ([]string, error) {
 		return nil, fmt.Errorf("%s: git cat-file: %w", c.Name, err)
 	}
 	var texts []string
+	// For each file the output has the line "ID blob SIZE", the content and a newline, or only the line "NAME missing".
 	for rest := string(out); rest != ""; {
 		head, after, _ := strings.Cut(rest, "\n")
 		text := ""
-		if f := strings.Fields(head); len(f) == 3 && f[1] == "blob" { // ID blob SIZE, or NAME missing
-			n, err := strconv.Atoi(f[2])
-			if err != nil || n >= len(after) {
+		if fields := strings.Fields(head); len(fields) == 3 && fields[1] == "blob" {
+			size, err := strconv.Atoi(fields[2])
+			if err != nil || size >= len(after) {
 				return nil, fmt.Errorf("%s: git cat-file: cannot read %q", c.Name, head)
 			}
-			text, after = after[:n], after[n+1:]
+			text, after = after[:size], after[size+1:]
 		}
 		texts, rest = append(texts, text), after
 	}
 	if len(texts) != len(tags) {
-		return nil, fmt.Errorf("%s: git cat-file: %d files, want %d", c.Name, len(texts), len(tags))
+		return nil, fmt.Errorf("%s: git cat-file: %s, want %d", c.Name, cli.Plural(len(texts), "file"), len(tags))
 	}
 	return texts, nil
 }

@@ -22,31 +22,35 @@ func (r *Row) codeKeys() []string {
 	return nil
 }
 
-// checkCode returns an error unless each commit of a row changes one of the row's functions, and each function is
-// changed by one of the commits. It needs no clone, so tests notice a row that was edited without an update.
+// checkCode checks a row of facts.table, which names a bug's commits and the functions concerned (row.Code). It returns
+// an error unless each commit changes one of the functions, and each function is changed by one of the commits. If the
+// row has no commits, the functions must exist in the newest version. It needs no clone, so tests notice a row that was
+// edited without an update.
 func (r *Repository) checkCode(row *Row) error {
-	var wrong []error
+	var errs []error
 	var found []string
 	for _, key := range row.codeKeys() {
 		found = append(found, r.Code[key]...)
-		inRow := func(place string) bool { return slices.Contains(row.Code, place) }
+		inRow := func(function string) bool { return slices.Contains(row.Code, function) }
 		if key != newestVersion && !slices.ContainsFunc(r.Code[key], inRow) {
-			wrong = append(wrong, fmt.Errorf("%s: %s changes none of %s", row.ID, key, strings.Join(row.Code, ", ")))
+			errs = append(errs, fmt.Errorf("%s: %s changes none of %s", row.ID, key, strings.Join(row.Code, ", ")))
 		}
 	}
-	for _, place := range row.Code {
+	for _, function := range row.Code {
 		switch {
-		case slices.Contains(found, place):
+		case slices.Contains(found, function): // as it should be
 		case len(row.Commits()) == 0:
-			wrong = append(wrong, fmt.Errorf("%s: the newest version has no %s", row.ID, place))
+			errs = append(errs, fmt.Errorf("%s: the newest version has no %s", row.ID, function))
 		default:
-			wrong = append(wrong, fmt.Errorf("%s: none of its commits changes %s", row.ID, place))
+			errs = append(errs, fmt.Errorf("%s: none of its commits changes %s", row.ID, function))
 		}
 	}
-	return errors.Join(wrong...)
+	return errors.Join(errs...)
 }
 
-// findCode returns Repository.Code for the rows that belong to this clone. newestTag is its newest version.
+// findCode looks up in this clone the functions that the rows of facts.table name, each as FILE:FUNCTION. The result
+// maps each commit of a row to those of its functions that the commit changes. For rows without commits, the key
+// newestVersion lists the functions that exist at newestTag.
 func (c Clone) findCode(rows []Row, newestTag string) (map[string][]string, error) {
 	code := map[string][]string{}
 	for i := range rows {
@@ -54,17 +58,17 @@ func (c Clone) findCode(rows []Row, newestTag string) (map[string][]string, erro
 			continue
 		}
 		for _, key := range rows[i].codeKeys() {
-			for _, place := range rows[i].Code {
-				revision, look := key, c.changes
+			for _, function := range rows[i].Code {
+				revision, test := key, c.changes
 				if key == newestVersion {
-					revision, look = newestTag, c.declares
+					revision, test = newestTag, c.declares
 				}
-				found, err := look(revision, place)
+				found, err := test(revision, function)
 				if err != nil {
 					return nil, err
 				}
-				if found && !slices.Contains(code[key], place) {
-					code[key] = append(code[key], place)
+				if found && !slices.Contains(code[key], function) {
+					code[key] = append(code[key], function)
 				}
 			}
 		}
@@ -72,7 +76,8 @@ func (c Clone) findCode(rows []Row, newestTag string) (map[string][]string, erro
 	return code, nil
 }
 
-// changes reports whether a commit adds, removes or edits the function at place, compared with its first parent.
+// changes reports whether a commit adds, removes or edits a function, compared with its first parent. place has the
+// form FILE:FUNCTION, where FILE is the end of a path.
 func (c Clone) changes(commit, place string) (bool, error) {
 	suffix, name, _ := strings.Cut(place, ":")
 	files, err := c.git("diff", "--name-only", "--no-renames", commit+"^", commit)
@@ -101,7 +106,8 @@ func (c Clone) changesAny(commit string, places []string) (bool, error) {
 	return false, nil
 }
 
-// declares reports whether a version has the function at place.
+// declares reports whether the source code at a tag has a function. place has the form FILE:FUNCTION, where FILE is the
+// end of a path.
 func (c Clone) declares(tag, place string) (bool, error) {
 	suffix, name, _ := strings.Cut(place, ":")
 	files, err := c.git("ls-tree", "-r", "--name-only", tag)
@@ -144,8 +150,9 @@ func declaration(source, name string) string {
 		case inFunction:
 			inFunction = !strings.HasPrefix(line, closingBrace)
 		case strings.Contains(text, "(") && startsFunction.MatchString(line):
-			inFunction, closingBrace = !strings.HasSuffix(text, "}"), strings.TrimSuffix(line, text)+"}"
-		case len(fields) < 2 || fields[0] != name:
+			indent, isOneLiner := strings.TrimSuffix(line, text), strings.HasSuffix(text, "}")
+			inFunction, closingBrace = !isOneLiner, indent+"}"
+		case len(fields) < 2 || fields[0] != name: // nor does it define the constant or require the module
 			continue
 		}
 		words = append(words, fields...)

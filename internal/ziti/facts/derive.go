@@ -43,8 +43,8 @@ func Derive() (*Derived, error) {
 func deriveFrom(rows []Row, up *Upstream) (*Derived, error) {
 	d := deriver{rows, up}
 	// Leave out ziti's own entries: they only serve to map versions of its edge module.
-	programsOnly := func(b facts.Build) bool { return b.Program == "ziti" }
-	all := &Derived{Builds: slices.DeleteFunc(slices.Clone(up.Builds), programsOnly), Read: map[string]facts.Reading{},
+	isOfZiti := func(b facts.Build) bool { return b.Program == "ziti" }
+	derived := &Derived{Builds: slices.DeleteFunc(slices.Clone(up.Builds), isOfZiti), Read: map[string]facts.Reading{},
 		Tags: map[string][]string{}}
 	var wrongCode []error
 	for i := range rows {
@@ -55,34 +55,37 @@ func deriveFrom(rows []Row, up *Upstream) (*Derived, error) {
 		wrongCode = append(wrongCode, up.Repositories[repositoryOf(rows[i].In)].checkCode(&rows[i]))
 		// Entries marked "model" are differences between versions other than bugs, and are not published as facts.
 		if rows[i].In != "model" {
-			all.Facts = append(all.Facts, f)
+			derived.Facts = append(derived.Facts, f)
 		}
 	}
 	if err := errors.Join(wrongCode...); err != nil {
 		return nil, err
 	}
+
 	names, err := Names()
 	if err != nil {
 		return nil, err
 	}
-	all.Facts = append(all.Facts, d.nameFacts(names)...)
-	all.Releases = d.releases()
+	derived.Facts = append(derived.Facts, d.nameFacts(names)...)
+	derived.Releases = d.releases()
+
+	// Record each program's versions, and how recent they are.
 	for _, program := range programs {
 		r := up.Repositories[repositoryOf(program)]
 		if r == nil {
 			continue
 		}
-		read := facts.Reading{Newest: r.Tags[len(r.Tags)-1], Day: day(r.Day), Lines: strings.Join(r.Lines, " ")}
+		reading := facts.Reading{Newest: r.Tags[len(r.Tags)-1], Day: day(r.Day), Lines: strings.Join(r.Lines, " ")}
 		for _, tag := range r.Tags {
 			// A tag with a hyphen is a pre-release.
 			if !strings.Contains(tag, "-") {
-				read.Stable = tag
+				reading.Stable = tag
 			}
 		}
-		all.Read[program], all.Tags[program] = read, r.Tags
+		derived.Read[program], derived.Tags[program] = reading, r.Tags
 	}
-	all.resolveReferences()
-	return all, nil
+	derived.resolveReferences()
+	return derived, nil
 }
 
 // resolveReferences replaces each @ID in the notes by the versions that have that fact.
@@ -151,9 +154,10 @@ func (d *deriver) repository(r *Row) *Repository {
 	return d.up.Repositories[repositoryOf(r.In)]
 }
 
-// affectedVersions returns the versions that have the bug of a row, and those that contain a fix for it. A version
-// is affected if it contains a commit that introduced the bug and none that fixed it. If the bug was there from
-// the start, the introducing commits are regressions and override the fixes.
+// affectedVersions returns the versions that have the bug that a row of facts.table describes, and those that contain a
+// fix for it. Each result has one bool per release tag. A version is affected if it contains a commit that introduced
+// the bug and none that fixed it. If the bug was there from the start (r.Always), the introducing commits are
+// regressions and override the fixes.
 func (d *deriver) affectedVersions(r *Row) (affected, fixed Tags, err error) {
 	repository := d.repository(r)
 	if repository == nil {
@@ -163,7 +167,7 @@ func (d *deriver) affectedVersions(r *Row) (affected, fixed Tags, err error) {
 	if r.Unknown {
 		return affected, fixed, nil
 	}
-	add := func(to Tags, commits []string) error {
+	markContaining := func(to Tags, commits []string) error {
 		for _, commit := range commits {
 			set, err := d.versionsWith(r.In, commit)
 			if err != nil {
@@ -175,14 +179,14 @@ func (d *deriver) affectedVersions(r *Row) (affected, fixed Tags, err error) {
 		}
 		return nil
 	}
-	if err := add(affected, r.Introduced); err != nil {
+	if err := markContaining(affected, r.Introduced); err != nil {
 		return nil, nil, err
 	}
-	if err := add(fixed, r.Fixed); err != nil {
+	if err := markContaining(fixed, r.Fixed); err != nil {
 		return nil, nil, err
 	}
 	for i := range affected {
-		if r.Always { // the commits in brought bring it back
+		if r.Always {
 			affected[i] = affected[i] || !fixed[i]
 		} else {
 			affected[i] = affected[i] && !fixed[i]
@@ -254,7 +258,7 @@ func firstTag(r *Repository, set Tags) string {
 // describeSource describes the commits that introduced and fixed the bug of a row, each with the first version
 // that contains it, followed by the row's functions and notes.
 func (d *deriver) describeSource(r *Row) (string, error) {
-	named := func(commits []string) (string, error) {
+	listWithVersions := func(commits []string) (string, error) {
 		var parts []string
 		for _, commit := range commits {
 			set, err := d.versionsWith(r.In, commit)
@@ -265,11 +269,11 @@ func (d *deriver) describeSource(r *Row) (string, error) {
 		}
 		return strings.Join(parts, ", "), nil
 	}
-	introduced, err := named(r.Introduced)
+	introduced, err := listWithVersions(r.Introduced)
 	if err != nil {
 		return "", err
 	}
-	fixed, err := named(r.Fixed)
+	fixed, err := listWithVersions(r.Fixed)
 	if err != nil {
 		return "", err
 	}
@@ -309,31 +313,33 @@ func (d *deriver) releases() []facts.Release {
 	bugsByTag := make([][]string, len(repository.Tags))
 	for i := range d.rows {
 		r := &d.rows[i]
-		// Keep only entries of the table that concern ziti or edge, and that have a bug's id or are marked "model".
-		if repositoryOf(r.In) != "ziti" && r.In != "edge" || r.In != "model" && !bug.MatchString(r.ID) {
+		concernsZiti := repositoryOf(r.In) == "ziti" || r.In == "edge"
+		isModeled := r.In == "model" || bug.MatchString(r.ID) // "model" marks a difference that is no bug
+		if !concernsZiti || !isModeled {
 			continue
 		}
-		has, _, err := d.affectedVersions(r)
+		affected, _, err := d.affectedVersions(r)
 		if err != nil {
-			continue // fact has reported it
+			continue // buildFact has reported it
 		}
-		for _, p := range r.Partly { // the model has a release that differs, or a setting
-			set, _ := d.versionsWith(r.In, p.Commit)
-			for k := range has {
-				has[k] = has[k] && !set[k]
+		for _, p := range r.Partly {
+			partlyFixed, _ := d.versionsWith(r.In, p.Commit)
+			for k := range affected {
+				affected[k] = affected[k] && !partlyFixed[k]
 			}
 		}
-		for k := range has {
-			if has[k] {
+		for k := range affected {
+			if affected[k] {
 				bugsByTag[k] = append(bugsByTag[k], r.ID)
 			}
 		}
 	}
+
 	var list []facts.Release
 	for i, tag := range repository.Tags {
 		ids := strings.Join(bugsByTag[i], " ")
 		switch {
-		case facts.Older(tag, oldest):
+		case facts.Older(tag, oldest): // the model does not cover it
 		case list != nil && list[len(list)-1].Facts == ids:
 			list[len(list)-1].Last = tag
 		default:

@@ -90,10 +90,10 @@ func (s *source) writeFact(f *facts.Fact) {
 // wrappedLiteral formats text as a Go string literal. A long text is split at spaces into concatenated literals,
 // one per line.
 func wrappedLiteral(text string) string {
-	const room = 60
+	const widthMax = 60
 	var lines []string
-	for len(text) > room {
-		at := strings.LastIndexByte(text[:room], ' ') + 1
+	for len(text) > widthMax {
+		at := strings.LastIndexByte(text[:widthMax], ' ') + 1
 		if at == 0 {
 			break
 		}

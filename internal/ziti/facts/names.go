@@ -30,21 +30,23 @@ func (n Name) key() string { return strings.ReplaceAll(n.Name, " ", "_") }
 // sources, or, in parentheses, exempts it from the search.
 func Names() ([]Name, error) {
 	var list []Name
-	instead := map[string]string{}
+	sourceTexts := map[string]string{}
 	for i, line := range strings.Split(namesTable, "\n") {
-		switch f := strings.Split(strings.TrimSpace(line), " | "); {
-		case f[0] == "" || f[0][0] == '#':
-		case len(f) == 3:
-			list = append(list, Name{f[0], strings.Fields(f[1]), f[2]})
-		case len(f) == 2:
-			instead[f[0]] = f[1]
+		columns := strings.Split(strings.TrimSpace(line), " | ")
+		switch {
+		case columns[0] == "" || columns[0][0] == '#': // a blank line or a comment
+		case len(columns) == 3:
+			list = append(list, Name{Name: columns[0], Files: strings.Fields(columns[1]), Text: columns[2]})
+		case len(columns) == 2:
+			sourceTexts[columns[0]] = columns[1]
 		default:
-			return nil, fmt.Errorf("names.table, line %d: %d columns, want 2 or 3", i+1, len(f))
+			return nil, fmt.Errorf("names.table, line %d: %d columns, want 2 or 3", i+1, len(columns))
 		}
 	}
 	for _, text := range message.Texts() {
-		switch source, ok := instead[strings.TrimSpace(text)]; {
-		case !ok:
+		source, listed := sourceTexts[strings.TrimSpace(text)]
+		switch {
+		case !listed:
 			list = append(list, Name{Name: text, Text: text})
 		case source[0] != '(':
 			list = append(list, Name{Name: text, Text: source})
@@ -68,7 +70,7 @@ func inCode(source, text string) bool {
 // is searched, newest first, until the message is found.
 func (c Clone) Find(names []Name, tags []string) (map[string]Tags, error) {
 	found := map[string]Tags{}
-	look := func(n Name, tag int, source string) {
+	markIfIn := func(n Name, tag int, source string) {
 		if inCode(source, n.Text) {
 			if found[n.key()] == nil {
 				found[n.key()] = make(Tags, len(tags))
@@ -90,18 +92,20 @@ func (c Clone) Find(names []Name, tags []string) (map[string]Tags, error) {
 				return nil, err
 			}
 			for tag, source := range sources {
-				look(n, tag, source)
+				markIfIn(n, tag, source)
 			}
 		}
 	}
-	parts := 2 // of a version that make a line
+
+	// A release line is a minor version or, in the two large repositories, a major version.
+	lineParts := 2
 	if c.Name == "ziti" || c.Name == "edge" {
-		parts = 1 // they are large
+		lineParts = 1
 	}
 	for i, tag := range slices.Backward(tags) {
 		messages = slices.DeleteFunc(messages, func(n Name) bool { return found[n.key()] != nil })
-		last := i+1 == len(tags) || !slices.Equal(facts.Numbers(tags[i+1])[:parts], facts.Numbers(tag)[:parts])
-		if len(messages) == 0 || !last {
+		endsLine := i+1 == len(tags) || !slices.Equal(facts.Numbers(tags[i+1])[:lineParts], facts.Numbers(tag)[:lineParts])
+		if len(messages) == 0 || !endsLine {
 			continue
 		}
 		lines, err := c.grep(messages, tag)
@@ -109,7 +113,7 @@ func (c Clone) Find(names []Name, tags []string) (map[string]Tags, error) {
 			return nil, err
 		}
 		for _, n := range messages {
-			look(n, i, lines)
+			markIfIn(n, i, lines)
 		}
 	}
 	return found, nil
@@ -144,19 +148,20 @@ func (u *Upstream) Unfound(names []Name) error {
 	return errors.Join(all...)
 }
 
-// nameFacts returns a fact for each command and setting that is missing from at least one version that the model
-// covers, with the versions that have it.
+// nameFacts returns a fact for each OpenZiti command and setting that Gyre mentions and that is missing from at least
+// one version that the model covers. The fact lists the versions that have it.
 func (d *deriver) nameFacts(names []Name) (list []facts.Fact) {
 	r := d.up.Repositories["ziti"]
-	from := slices.Index(r.Tags, oldest)
+	firstCovered := slices.Index(r.Tags, oldest)
 	for _, n := range names {
-		has := slices.Clone(r.Names[n.key()])
-		if n.Files == nil || has == nil || !slices.Contains(has[from:], false) {
+		present := slices.Clone(r.Names[n.key()])
+		isMessage := n.Files == nil
+		if isMessage || present == nil || !slices.Contains(present[firstCovered:], false) {
 			continue
 		}
-		clear(has[:from]) // the files were elsewhere
+		clear(present[:firstCovered]) // In older versions the files had other paths.
 		list = append(list, facts.Fact{
-			ID: n.Name, In: "ziti", Issue: "none", Evidence: "text", Ranges: r.ranges(has), Open: has[len(has)-1],
+			ID: n.Name, In: "ziti", Issue: "none", Evidence: "text", Ranges: r.ranges(present), Open: present[len(present)-1],
 			Source: n.Files[0],
 		})
 	}

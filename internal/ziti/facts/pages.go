@@ -59,7 +59,8 @@ func (d *Derived) versionStatement(labelBefore, marker string) (string, error) {
 			return "", fmt.Errorf("facts.table has no %s", id)
 		}
 		text := d.history(f).Versions(f)
-		if strings.HasPrefix(labelBefore, "*") { // a page about what is not fixed
+		// The bold label, **Versions**, is used on the page about open bugs, which gives only the affected range.
+		if strings.HasPrefix(labelBefore, "*") {
 			text = d.history(f).Span(f) + "."
 		}
 		if f.In != "ziti" {

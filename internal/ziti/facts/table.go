@@ -12,6 +12,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"gyre/internal/cli"
 )
 
 //go:embed facts.table
@@ -43,47 +45,49 @@ func parseRows(text string) ([]Row, error) {
 	const columns = 9
 	var rows []Row
 	seen := map[string]bool{}
-	number := 0
+	lineNumber := 0
 	for line := range strings.Lines(text) {
-		number++
+		lineNumber++
 		line = strings.TrimSpace(line)
 		if line == "" || line[0] == '#' {
 			continue
 		}
-		f := strings.Split(line+" ", "|")
-		for i := range f {
-			f[i] = strings.TrimSpace(f[i])
+		cells := strings.Split(line+" ", "|")
+		for i := range cells {
+			cells[i] = strings.TrimSpace(cells[i])
 		}
-		if len(f) != columns {
-			return nil, fmt.Errorf("facts.table, line %d: %d columns, want %d", number, len(f), columns)
+		if len(cells) != columns {
+			return nil, fmt.Errorf("facts.table, line %d: %s, want %d", lineNumber, cli.Plural(len(cells), "column"), columns)
 		}
-		r := Row{ID: f[0], In: f[1], Issue: f[2], Code: words(f[6]), Evidence: f[7], Notes: f[8]}
-		r.Introduced, r.Fixed = words(f[3]), words(f[4])
-		// Columns 3 and 4 list the introducing and the fixing commits. "?" means not known, and a leading "-" that the
-		// bug was always there.
-		r.Unknown = f[3] == "?" || f[4] == "?"
-		r.Always = strings.HasPrefix(f[3], "-")
-		for _, part := range words(f[5]) {
+
+		r := Row{ID: cells[0], In: cells[1], Issue: cells[2], Code: words(cells[6]), Evidence: cells[7], Notes: cells[8]}
+		// These cells list commits. "?" means not known, and a leading "-" that the bug was always there.
+		introduced, fixed, partlyFixed := cells[3], cells[4], cells[5]
+		r.Introduced, r.Fixed = words(introduced), words(fixed)
+		r.Unknown = introduced == "?" || fixed == "?"
+		r.Always = strings.HasPrefix(introduced, "-")
+		for _, part := range words(partlyFixed) {
 			what, commit, ok := strings.Cut(part, "=")
 			if !ok {
-				return nil, fmt.Errorf("facts.table, line %d: %q is not WHERE=COMMIT", number, part)
+				return nil, fmt.Errorf("facts.table, line %d: %q is not WHERE=COMMIT", lineNumber, part)
 			}
 			r.Partly = append(r.Partly, Part{strings.ReplaceAll(what, "_", " "), commit})
 		}
+
 		switch {
 		case seen[r.ID]:
-			return nil, fmt.Errorf("facts.table, line %d: there is another %s", number, r.ID)
+			return nil, fmt.Errorf("facts.table, line %d: there is another %s", lineNumber, r.ID)
 		case repositoryOf(r.In) == "":
-			return nil, fmt.Errorf("facts.table, line %d: unknown program %q", number, r.In)
+			return nil, fmt.Errorf("facts.table, line %d: unknown program %q", lineNumber, r.In)
 		case !slices.Contains(evidence, r.Evidence):
-			return nil, fmt.Errorf("facts.table, line %d: %q is no evidence (have %s)", number, r.Evidence,
+			return nil, fmt.Errorf("facts.table, line %d: %q is no evidence (have %s)", lineNumber, r.Evidence,
 				strings.Join(evidence, ", "))
 		case len(r.Code) == 0 && r.Evidence != "reported":
-			return nil, fmt.Errorf("facts.table, line %d: name the function that %s is about", number, r.ID)
+			return nil, fmt.Errorf("facts.table, line %d: name the function that %s is about", lineNumber, r.ID)
 		}
 		for _, place := range r.Code {
 			if file, name, _ := strings.Cut(place, ":"); file == "" || name == "" {
-				return nil, fmt.Errorf("facts.table, line %d: %q is not FILE:FUNCTION", number, place)
+				return nil, fmt.Errorf("facts.table, line %d: %q is not FILE:FUNCTION", lineNumber, place)
 			}
 		}
 		seen[r.ID] = true

@@ -12,9 +12,10 @@ import (
 	"gyre/model/facts"
 )
 
-// Update rereads the given clones and regenerates upstream.table, Table and the pages. Repositories without a
-// clone keep their data. It must run in the root of the tree. The notes list what a maintainer should review, such
-// as backports that facts.table lacks.
+// Update rereads the given git clones of OpenZiti's repositories, to learn which versions have which bugs. It rewrites
+// upstream.table, the generated Go file Table, and the version statements in the documentation. Repositories without a
+// clone keep their data. It must run in the root of the tree. The notes list what a maintainer should review, such as
+// backports that facts.table lacks.
 func Update(clones []Clone) (notes []string, err error) {
 	rows, err := Rows()
 	if err != nil {
@@ -31,6 +32,8 @@ func Update(clones []Clone) (notes []string, err error) {
 	} else if err != nil {
 		up = &Upstream{Repositories: map[string]*Repository{}}
 	}
+
+	// Replace what is known of each repository that has a clone.
 	for _, c := range clones {
 		if !slices.Contains(Repositories(), c.Name) {
 			return nil, fmt.Errorf("unknown repository %q (have %s)", c.Name, strings.Join(Repositories(), ", "))
@@ -54,6 +57,7 @@ func Update(clones []Clone) (notes []string, err error) {
 		up.Builds = append(up.Builds, builds...)
 	}
 	slices.SortStableFunc(up.Builds, func(a, b facts.Build) int { return strings.Compare(a.Program, b.Program) })
+
 	d, err := deriveFrom(rows, up)
 	if err != nil {
 		return nil, err
@@ -65,6 +69,7 @@ func Update(clones []Clone) (notes []string, err error) {
 		}
 		notes = append(notes, found...)
 	}
+
 	if _, err := os.Stat("internal/ziti/facts/facts.table"); err != nil {
 		return nil, fmt.Errorf("run it from the root of Gyre: %w", err)
 	}
@@ -84,6 +89,7 @@ func (d *Derived) Write(root string, write bool) (stale []string, err error) {
 		if err != nil {
 			return nil, err
 		}
+		// Table is generated as a whole. In a page of the documentation only the version statements are.
 		want, err := d.Go()
 		if name != Table {
 			var page string

@@ -45,56 +45,58 @@ func Read() (*Upstream, error) { return parseUpstream(upstreamTable) }
 // the second names a repository or program.
 func parseUpstream(text string) (*Upstream, error) {
 	u := &Upstream{Repositories: map[string]*Repository{}}
-	number := 0
+	lineNumber := 0
 	for line := range strings.Lines(text) {
-		number++
-		f := strings.Fields(line)
-		if len(f) == 0 || f[0] == "#" {
+		lineNumber++
+		fields := strings.Fields(line)
+		if len(fields) == 0 || fields[0] == "#" {
 			continue
 		}
-		wrong := fmt.Errorf("upstream.table, line %d: cannot be read: write it anew (go run ./internal/ziti/facts/update)",
-			number)
-		if len(f) < 3 {
-			return nil, wrong
+		malformed := fmt.Errorf(
+			"upstream.table, line %d: cannot be read: write it anew (go run ./internal/ziti/facts/update)", lineNumber)
+		if len(fields) < 3 {
+			return nil, malformed
 		}
-		r := u.Repositories[f[1]]
-		switch f[0] {
-		case "read":
-			u.Repositories[f[1]] = &Repository{
-				Day: f[2], Commits: map[string]Tags{}, Names: map[string]Tags{}, Code: map[string][]string{},
+
+		kind, name := fields[0], fields[1]
+		r := u.Repositories[name]
+		switch kind {
+		case "read": // read REPOSITORY DATE, which precedes the other lines about that repository
+			u.Repositories[name] = &Repository{
+				Day: fields[2], Commits: map[string]Tags{}, Names: map[string]Tags{}, Code: map[string][]string{},
 				Days: map[string]string{},
 			}
 			continue
-		case "built":
-			for _, pair := range f[3:] {
+		case "built": // built PROGRAM SDK TAG=VERSION...
+			for _, pair := range fields[3:] {
 				since, version, _ := strings.Cut(pair, "=")
-				u.Builds = append(u.Builds, facts.Build{Program: f[1], Since: since, SDK: f[2], Version: version})
+				u.Builds = append(u.Builds, facts.Build{Program: name, Since: since, SDK: fields[2], Version: version})
 			}
 			continue
 		}
 		switch {
 		case r == nil:
-			return nil, wrong
-		case f[0] == "tags":
-			r.Tags = append(r.Tags, f[2:]...)
-		case f[0] == "lines":
-			r.Lines = f[2:]
-		case f[0] == "days":
-			for _, pair := range f[2:] {
+			return nil, malformed
+		case kind == "tags":
+			r.Tags = append(r.Tags, fields[2:]...)
+		case kind == "lines":
+			r.Lines = fields[2:]
+		case kind == "days":
+			for _, pair := range fields[2:] {
 				commit, day, _ := strings.Cut(pair, "=")
 				r.Days[commit] = day
 			}
-		case f[0] == "code":
-			r.Code[f[2]] = f[3:]
-		// The line lists the versions that contain a commit or a name, which f[2] identifies.
-		case r.sets()[f[0]] != nil:
-			set, err := r.parseRanges(f[3:])
+		case kind == "code": // code REPOSITORY COMMIT FUNCTION...
+			r.Code[fields[2]] = fields[3:]
+		// The line lists the versions that contain a commit or a name, which fields[2] identifies.
+		case r.sets()[kind] != nil:
+			set, err := r.parseRanges(fields[3:])
 			if err != nil {
-				return nil, fmt.Errorf("upstream.table, line %d: %w", number, err)
+				return nil, fmt.Errorf("upstream.table, line %d: %w", lineNumber, err)
 			}
-			r.sets()[f[0]][f[2]] = set
+			r.sets()[kind][fields[2]] = set
 		default:
-			return nil, wrong
+			return nil, malformed
 		}
 	}
 	return u, nil
@@ -129,7 +131,7 @@ func (r *Repository) ranges(set Tags) []facts.Range {
 	var list []facts.Range
 	for i, in := range set {
 		switch {
-		case !in:
+		case !in: // between two ranges
 		case i > 0 && set[i-1]:
 			list[len(list)-1].Last = r.Tags[i]
 		default:
@@ -160,6 +162,8 @@ func (u *Upstream) String() string {
 			}
 			b.WriteString("\n")
 		}
+
+		// Write the versions that contain each commit and name, and the functions that each commit changes.
 		var lines []string
 		for kind, sets := range r.sets() {
 			for key, set := range sets {
@@ -179,6 +183,7 @@ func (u *Upstream) String() string {
 		slices.Sort(lines)
 		b.WriteString(strings.Join(lines, ""))
 	}
+
 	b.WriteString("\n")
 	for i, build := range u.Builds {
 		// Start a new line for each program, and at every eighth entry to keep lines short.

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 
+	"gyre/internal/cli"
 	"gyre/internal/ziti/certificate"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/oscillation"
@@ -97,7 +98,8 @@ func fuzzEventLog(data []byte) error {
 	}
 	// Every event in the file must have been either delivered or dropped as a duplicate.
 	if f := log.Files[0]; events+log.Doubles != f.Events {
-		return fmt.Errorf("%d events and %d doubles, but the file had %d", events, log.Doubles, f.Events)
+		return fmt.Errorf("%s and %s, but the file had %d", cli.Plural(int(events), "event"),
+			cli.Plural(int(log.Doubles), "double"), f.Events)
 	}
 	return nil
 }

@@ -69,8 +69,7 @@ func New(newRegistry func(core.Env) core.Registry, seed sim.Seed, params model.P
 	r.Workers = Pool{r: r, Running: map[uint64]bool{}}
 	r.Reg = newRegistry(r)
 	r.Reg.Boot(nil)
-	// At takes milliseconds.
-	r.At(30*1000, r.Limit.sweep)
+	r.When(sim.Time(30*sim.Second), r.Limit.sweep) // Each sweep for expired slots schedules the next.
 	return r
 }
 
@@ -234,17 +233,17 @@ func (r *Router) recordRequest(request Request) {
 	switch request.Msg.Kind {
 	case model.CreateRequest:
 		r.Creates = append(r.Creates, request)
-		k := len(r.Creates)
-		r.Say("create-sent", "%s #%d c%d", r.name(request.Msg.Term), k, request.Ctrl)
+		number := len(r.Creates)
+		r.Say("create-sent", "%s #%d c%d", r.name(request.Msg.Term), number, request.Ctrl)
 		if r.Replies {
-			r.When(replyAt, func() { r.CreateReply(k, model.OK) })
+			r.When(replyAt, func() { r.CreateReply(number, model.OK) })
 		}
 	case model.RemoveRequest:
 		r.Removes = append(r.Removes, request)
-		k := len(r.Removes)
-		r.Say("remove-sent", "#%d c%d %s", k, request.Ctrl, r.removeNames(request.Msg))
+		number := len(r.Removes)
+		r.Say("remove-sent", "#%d c%d %s", number, request.Ctrl, r.removeNames(request.Msg))
 		if r.Replies {
-			r.When(replyAt, func() { r.RemoveReply(k, model.OK) })
+			r.When(replyAt, func() { r.RemoveReply(number, model.OK) })
 		}
 	default:
 		r.Say("sent", "%s c%d", request.Msg.Kind, request.Ctrl)

@@ -14,38 +14,40 @@ func (r *Router) Soak(seed sim.Seed, everyMinute func()) {
 	r.Limit.Window = 1 + int(rng.Below(8))
 	healthy := false
 	r.Answer = func(request Request) {
-		after := rng.Between(sim.Millisecond, sim.Second)
+		delay := rng.Between(sim.Millisecond, sim.Second)
 		const noAnswer = 0
 		code := []model.Code{model.OK, model.OK, model.OK, model.Busy, model.Failed, noAnswer}[rng.Below(6)]
 		if healthy {
 			code = model.OK
 		}
-		creates, removes := len(r.Creates), len(r.Removes)
-		r.When(r.now.Add(after), func() {
+		// Requests are numbered from 1, and this one is the newest of its kind.
+		createNumber, removeNumber := len(r.Creates), len(r.Removes)
+		r.When(r.now.Add(delay), func() {
 			switch {
 			case code == noAnswer:
 			case request.Msg.Kind == model.CreateRequest:
-				r.CreateReply(creates, code)
+				r.CreateReply(createNumber, code)
 			case request.Msg.Kind == model.RemoveRequest:
-				r.RemoveReply(removes, code)
+				r.RemoveReply(removeNumber, code)
 			}
 		})
 	}
+
 	r.Leader = 1
 	hosted := map[core.Key]bool{}
-	// One action in every 15 seconds for half an hour. At takes milliseconds.
-	const actions = 120
+	// One action at a random time in each slot of 15 seconds, for half an hour.
+	const actions, slotMs, minuteMs = 120, 15_000, 60_000
 	for i := range actions {
-		r.At(float64(i)*15000+float64(rng.Below(15000)), func() { r.randomAction(&rng, hosted) })
+		r.At(float64(i)*slotMs+float64(rng.Below(slotMs)), func() { r.randomAction(&rng, hosted) })
 	}
-	r.At(actions*15000, func() {
+	r.At(actions*slotMs, func() {
 		healthy = true
 		r.Leader = 1
 		r.Join(1)
 	})
 	if everyMinute != nil {
 		for i := 1; i <= 60; i++ {
-			r.At(float64(i)*60000, everyMinute)
+			r.At(float64(i)*minuteMs, everyMinute)
 		}
 	}
 	r.Run(sim.Time(sim.Hour))
@@ -57,7 +59,7 @@ func (r *Router) randomAction(rng *sim.Stream, hosted map[core.Key]bool) {
 	key := core.Key{Service: model.ServiceID(1 + rng.Below(6)), Index: uint16(rng.Below(2))}
 	ctrl := sim.NodeID(1 + rng.Below(3))
 	switch rng.Below(9) {
-	case 0, 1:
+	case 0, 1: // Hosting and connecting (5, 6) are twice as likely as the other actions.
 		if !hosted[key] {
 			r.Reg.Host(key)
 			hosted[key] = true
@@ -68,17 +70,17 @@ func (r *Router) randomAction(rng *sim.Stream, hosted map[core.Key]bool) {
 	case 3:
 		r.Leader = ctrl
 		r.Reg.CtrlEvent(core.LeaderChanged, ctrl)
-	case 4:
+	case 4: // Close a controller's channel for good.
 		if r.Ctrls[ctrl].Registered {
 			r.Shut(ctrl)
 			r.Reg.CtrlEvent(core.Disconnected, ctrl)
 		}
 	case 5, 6:
 		r.Join(ctrl)
-	case 7:
+	case 7: // Lose the connection, but keep the controller registered.
 		r.Lose(ctrl)
 		r.Reg.CtrlEvent(core.Disconnected, ctrl)
-	case 8:
+	case 8: // Validate every terminator, and report that a session has ended.
 		r.Reg.Entries(func(id model.TermID, _ core.Key, _ model.State) { defer r.Reg.Valid(id) })
 		r.Reg.SessionsRemoved(ctrl, []model.Token{0})
 	}

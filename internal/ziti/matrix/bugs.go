@@ -11,7 +11,8 @@ import (
 	"gyre/model"
 )
 
-// Bugs runs the scenario of every bug in the catalogue and prints a table of the properties that each violates.
+// Bugs runs the scenario of every known OpenZiti bug in the model's catalogue, and prints a table of the properties
+// that each violates. The column widths are computed first, so that rows can be printed as they finish.
 func Bugs(w io.Writer, color bool) error {
 	widths := []int{len("bug"), len("algorithm"), len("scenario")}
 	for _, bug := range model.Catalogue() {
@@ -22,11 +23,11 @@ func Bugs(w io.Writer, color bool) error {
 	pageWidth := cli.Width(cli.PageWidth)
 	head := cli.TableRow(widths, pageWidth, "bug", "algorithm", "scenario", "property@event at which it fails")
 	io.WriteString(w, cli.Paint(color, cli.Dim, head))
-	for r := range parallel.Each(len(model.Catalogue()), runBug) {
-		if r.err != nil {
-			return cli.Exit(cli.InternalError, r.err)
+	for row := range parallel.Each(len(model.Catalogue()), runBug) {
+		if row.err != nil {
+			return cli.Exit(cli.InternalError, row.err)
 		}
-		io.WriteString(w, cli.TableRow(widths, pageWidth, append(r.head, r.text)...))
+		io.WriteString(w, cli.TableRow(widths, pageWidth, append(row.head, row.text)...))
 	}
 	return nil
 }

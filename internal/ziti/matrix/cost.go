@@ -50,6 +50,7 @@ func (c *cost) countMessage(m *model.Msg) {
 	case model.ValidateRequest, model.Audit:
 		c.checks++
 	case model.CreateReply, model.RemoveReply, model.ValidateReply, model.AuditReply:
+		// Of a reply, only the terminators count.
 	default:
 		return
 	}
@@ -75,8 +76,8 @@ func countTerminators(m *model.Msg) uint64 {
 // Cost runs the built-in scenarios with ziti-2.1.0 and the reference algorithm, and prints the messages and raft
 // log entries that each needs. It skips scenarios that the reference algorithm cannot run.
 func Cost(w io.Writer) error {
-	const form = "%-21s  %-10s  %8s  %6s  %6s  %7s  %10s\n"
-	fmt.Fprintf(w, form, "scenario", "algorithm", "requests", "checks", "named", "entries", "rows moved")
+	const rowFormat = "%-21s  %-10s  %8s  %6s  %6s  %7s  %10s\n"
+	fmt.Fprintf(w, rowFormat, "scenario", "algorithm", "requests", "checks", "named", "entries", "rows moved")
 	for _, file := range scenarios.Builtin() {
 		plan, err := plan.Parse(file.Name+".txt", file.Text)
 		if err != nil {
@@ -85,7 +86,8 @@ func Cost(w io.Writer) error {
 		name := file.Name
 		for _, algorithm := range []string{"ziti-2.1.0", "reference"} {
 			a, _ := model.LookupAlgorithm(algorithm)
-			if reference, _ := model.LookupAlgorithm("reference"); plan.Plays(reference) != nil {
+			reference, _ := model.LookupAlgorithm("reference")
+			if unsupported := plan.Plays(reference) != nil; unsupported {
 				continue // there is nothing to compare with
 			}
 			c := &cost{}
@@ -96,9 +98,9 @@ func Cost(w io.Writer) error {
 			if o.Fault != nil {
 				return cli.Exit(cli.InternalError, fmt.Errorf("fault in Gyre itself: %s, %s: %s", name, algorithm, o.Fault.Text))
 			}
-			fmt.Fprintf(w, form, name, algorithm, fmt.Sprint(c.requests), fmt.Sprint(c.checks), fmt.Sprint(c.terminatorsNamed),
-				fmt.Sprint(c.entries), fmt.Sprint(o.Report.Creates+o.Report.Deletes))
-			name = ""
+			fmt.Fprintf(w, rowFormat, name, algorithm, fmt.Sprint(c.requests), fmt.Sprint(c.checks),
+				fmt.Sprint(c.terminatorsNamed), fmt.Sprint(c.entries), fmt.Sprint(o.Report.Creates+o.Report.Deletes))
+			name = "" // Only the first row of a scenario shows its name.
 		}
 	}
 	return nil

@@ -16,14 +16,12 @@ import (
 	"gyre/sim"
 )
 
-// cells are the conditions under which users reported the spin, as three bits.
+// These bits are the conditions under which users reported the spin.
 const (
 	severalControllers = 1 << iota
 	frequentChanges
 	highLatency
-	// The bits are the conditions under which users reported the spin. numConditions is the number of their
-	// combinations.
-	numConditions
+	numConditions // the number of their combinations
 )
 
 // numVariants is the number of subsets of cures. A variant is the reference algorithm without one such subset.
@@ -87,14 +85,16 @@ func runAblation(samples int, live *cli.Live) (*ablation, error) {
 	return a, nil
 }
 
-// runVariants runs one scenario with every variant in parallel, and adds the outcomes to the totals.
+// runVariants runs one scenario in parallel with every variant of the reference algorithm, each of which lacks some of
+// its fixes. It adds the outcomes to the totals for conditions, the set of conditions that the scenario was generated
+// with. An internal fault or a run that hits a limit is an error.
 func (a *ablation) runVariants(p *plan.Plan, variants []play.Options, conditions int) error {
 	run := func(i int) sample {
 		outcome, err := play.Run(p, variants[i])
 		return sample{outcome, err}
 	}
 	variant := 0
-	for s := range parallel.Each(len(variants), run) {
+	for s := range parallel.Each(len(variants), run) { // The results come in the order of the variants.
 		switch {
 		case s.err != nil:
 			return cli.Exit(cli.InternalError, s.err)
@@ -133,8 +133,9 @@ func (a *ablation) addOutcome(variant, conditions int, o *play.Outcome) {
 	}
 }
 
-// generateScenario generates a scenario with the given conditions. Every scenario breaks a connection, deletes a
-// terminator and restarts a router, at times that the seed chooses.
+// generateScenario generates a scenario for the study of which fixes are needed. conditions is a bit set of
+// severalControllers, frequentChanges and highLatency. Every scenario breaks a connection, deletes a terminator and
+// restarts a router, at times that the seed chooses.
 func generateScenario(conditions int, seed sim.Seed) (*plan.Plan, error) {
 	name := "cures-" + conditionsName(conditions) + "-" + seed.String()
 	rng := seed.Stream("cures")
@@ -146,9 +147,12 @@ func generateScenario(conditions int, seed sim.Seed) (*plan.Plan, error) {
 	if conditions&highLatency != 0 {
 		latency, jitter = 400, 100
 	}
+
+	// All values are drawn whatever the conditions, even those that go unused.
 	laggingController, lagMs := between(1, controllers), between(5, 30)*100
 	toggleMs, brokenController := []int{200, 500, 1000, 2000}[between(0, 3)], between(1, controllers)
 	breakMs, deleteMs, restartMs := between(60000, 120000), between(120000, 150000), between(150000, 180000)
+
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
 	line("# %s: sample %s of the ablation.\n", name, seed)
@@ -159,6 +163,7 @@ func generateScenario(conditions int, seed sim.Seed) (*plan.Plan, error) {
 		line("30s lag ctl%d by=%dms", laggingController, lagMs)
 	}
 	if conditions&frequentChanges != 0 {
+		// Toggle an even number of times during the second minute, so that the service ends up hosted.
 		const minuteMs = 60000
 		togglePairs := minuteMs / (2 * toggleMs)
 		lastToggleMs := minuteMs + (2*togglePairs-1)*toggleMs
@@ -176,7 +181,7 @@ func generateScenario(conditions int, seed sim.Seed) (*plan.Plan, error) {
 func conditionsName(conditions int) string {
 	name := ""
 	for i, letter := range []string{"c", "f", "l"} {
-		if conditions>>i&1 == 1 {
+		if conditions&(1<<i) != 0 {
 			name += letter
 		}
 	}
@@ -199,7 +204,8 @@ func (a *ablation) print(w io.Writer) {
 	}
 	rows[0] = append(rows[0], "rows moved", "writes")
 	for _, removed := range a.sortedVariants() {
-		row := []string{cureNames(^removed), cureNames(removed)}
+		kept := ^removed // a set of cures is a bit mask
+		row := []string{cureNames(kept), cureNames(removed)}
 		for conditions := range numConditions {
 			row = append(row, formatCounts(a.spins[removed][conditions], a.otherFailures[removed][conditions]))
 		}
@@ -207,12 +213,14 @@ func (a *ablation) print(w io.Writer) {
 		rows = append(rows, row)
 	}
 	io.WriteString(w, cli.Align(rows, nil))
+
 	fmt.Fprintf(w, "\nviolated, over all %d samples of a row:\n", numConditions*a.samples)
 	rows = nil
 	for _, removed := range a.sortedVariants() {
 		rows = append(rows, []string{"without " + cureNames(removed), a.properties(removed)})
 	}
 	io.WriteString(w, cli.Align(rows, nil))
+
 	fmt.Fprintln(w)
 	a.printConclusion(w, "spin", func(removed model.Cures) bool { return sum(a.spins[removed]) > 0 })
 	a.printConclusion(w, "violate anything", func(removed model.Cures) bool {
@@ -289,12 +297,12 @@ func cureNames(set model.Cures) string {
 func (a *ablation) printConclusion(w io.Writer, outcome string, occursWithout func(without model.Cures) bool) {
 	needed := model.AllCures
 	var sufficient []model.Cures
-	for with := range model.AllCures + 1 {
-		if occursWithout(^with & model.AllCures) {
+	for kept := range model.AllCures + 1 {
+		if occursWithout(model.AllCures &^ kept) {
 			continue
 		}
-		needed &= with
-		sufficient = append(sufficient, with)
+		needed &= kept // A cure is necessary if every sufficient set has it.
+		sufficient = append(sufficient, kept)
 	}
 	if len(sufficient) == 0 {
 		fmt.Fprintf(w, "Not to %s: no combination of cures achieved that.\n", outcome)

@@ -26,11 +26,13 @@ type Row struct {
 // Measure runs each row (a scenario with a release) with the seeds 1 to seeds, and prints a table of the median
 // and worst measurements. live shows the progress meanwhile.
 func Measure(w io.Writer, live *cli.Live, rows []Row, seeds int) error {
-	done := 0
-	for s := range parallel.Each(len(rows)*seeds, func(i int) sample {
+	// Runs are numbered by row, then seed, and their results come in that order.
+	run := func(i int) sample {
 		row, seed := &rows[i/seeds], sim.Seed(i%seeds+1)
 		return runSample(row.Plan, play.Options{Algorithm: row.Algorithm, Seed: &seed, NoDigest: true, Measure: true})
-	}) {
+	}
+	done := 0
+	for s := range parallel.Each(len(rows)*seeds, run) {
 		if s.err != nil {
 			live.Clear()
 			return cli.Exit(cli.InternalError, s.err)
@@ -44,6 +46,7 @@ func Measure(w io.Writer, live *cli.Live, rows []Row, seeds int) error {
 		})
 	}
 	live.Clear()
+
 	table := [][]string{{"scenario", "release", "violated", "removes", "missing", "dark", "orphan"}}
 	for i := range rows {
 		sameScenario := i > 0 && rows[i].Plan == rows[i-1].Plan
@@ -64,19 +67,21 @@ func (m *Row) cells(sameScenario bool) []string {
 	if sameScenario {
 		name = ""
 	}
-	if p := m.votes.MostViolated(); p != "" {
-		violated = fmt.Sprintf("%s %d/%d", p, m.votes.Violated[p], m.votes.runs)
+	if property := m.votes.MostViolated(); property != "" {
+		violated = fmt.Sprintf("%s %d/%d", property, m.votes.Violated[property], m.votes.runs)
 	}
-	formatSpan := func(of func(r *gauge.Reading) gauge.Span) string {
-		var list []sim.Duration
+
+	// formatSpan formats one of the durations, followed by the number of seeds in which it exceeded a minute.
+	formatSpan := func(spanOf func(r *gauge.Reading) gauge.Span) string {
+		var lengths []sim.Duration
 		overAMinute := 0
 		for _, r := range m.readings {
-			list = append(list, of(r).Length)
-			if of(r).Length > sim.Minute {
+			lengths = append(lengths, spanOf(r).Length)
+			if spanOf(r).Length > sim.Minute {
 				overAMinute++
 			}
 		}
-		text := medianAndWorst(list, rounded)
+		text := medianAndWorst(lengths, rounded)
 		if overAMinute > 0 {
 			text += fmt.Sprintf(" (%d)", overAMinute)
 		}
@@ -88,9 +93,9 @@ func (m *Row) cells(sameScenario bool) []string {
 	}
 	return []string{
 		name, m.Algorithm.Name, violated, medianAndWorst(removes, func(n uint64) string { return fmt.Sprint(n) }),
-		formatSpan(func(r *gauge.Reading) gauge.Span { return r.Missing }),
-		formatSpan(func(r *gauge.Reading) gauge.Span { return r.Dark }),
-		formatSpan(func(r *gauge.Reading) gauge.Span { return r.Orphan }),
+		formatSpan(func(r *gauge.Reading) gauge.Span { return r.Missing }), // a wanted terminator did not exist
+		formatSpan(func(r *gauge.Reading) gauge.Span { return r.Dark }),    // no client could reach a service
+		formatSpan(func(r *gauge.Reading) gauge.Span { return r.Orphan }),  // a terminator was not hosted by its router
 	}
 }
 

@@ -17,17 +17,19 @@ import (
 
 // ModelVersusCode runs each scenario and seed both in the model and on real controllers and routers, and prints a
 // Markdown table of the results.
-func ModelVersusCode(out io.Writer, plans []*plan.Plan, ziti realcode.Program, seeds int, set []string) error {
-	a, _, ok := model.ForVersion(ziti.Version)
+func ModelVersusCode(out io.Writer, plans []*plan.Plan, ziti realcode.Program, seeds int, settings []string) error {
+	release, _, ok := model.ForVersion(ziti.Version)
 	if !ok {
 		return cli.Usage("%s has no version stamp", ziti.File)
 	}
 	fmt.Fprintf(out, "\n## %s\n\n| scenario, seed | model: %s | code | first difference |\n|---|---|---|---|\n",
-		strings.TrimSpace(ziti.Version+" "+strings.Join(set, " ")), a.Name)
-	for line := range parallel.Each(len(plans)*seeds, func(i int) string {
+		strings.TrimSpace(ziti.Version+" "+strings.Join(settings, " ")), release.Name)
+	// Runs are numbered by scenario, then seed.
+	compare := func(i int) string {
 		seed := sim.Seed(i%seeds + 1)
-		return comparisonRow(plans[i/seeds], play.Options{Algorithm: a, Seed: &seed, Set: set}, ziti)
-	}) {
+		return comparisonRow(plans[i/seeds], play.Options{Algorithm: release, Seed: &seed, Set: settings}, ziti)
+	}
+	for line := range parallel.Each(len(plans)*seeds, compare) {
 		fmt.Fprintln(out, line)
 	}
 	return nil

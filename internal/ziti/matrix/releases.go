@@ -36,28 +36,30 @@ func (m *Releases) Print(plans []*plan.Plan) error {
 	if m.Algorithms != nil {
 		algorithms = m.Algorithms
 	}
-	runs := len(algorithms) * m.Seeds
+	runsPerScenario := len(algorithms) * m.Seeds
 	m.printHeader(algorithms)
-	row, done := make([]Votes, len(algorithms)), 0
-	for s := range parallel.Each(len(plans)*runs, func(i int) sample {
-		// Runs are numbered by scenario, then algorithm, then seed.
-		a, seed := algorithms[i%runs/m.Seeds], sim.Seed(i%m.Seeds+1)
+
+	// Runs are numbered by scenario, then algorithm, then seed, and their results come in that order.
+	run := func(i int) sample {
+		scenario, a, seed := plans[i/runsPerScenario], algorithms[i%runsPerScenario/m.Seeds], sim.Seed(i%m.Seeds+1)
 		set := slices.Concat(model.SettingsOf(a.Version), m.Set)
-		return runSample(plans[i/runs], play.Options{Algorithm: a, Seed: &seed, Set: set, NoDigest: true, UntilRest: true})
-	}) {
+		return runSample(scenario, play.Options{Algorithm: a, Seed: &seed, Set: set, NoDigest: true, UntilRest: true})
+	}
+	row, done := make([]Votes, len(algorithms)), 0 // row counts the current scenario's violations, by algorithm
+	for s := range parallel.Each(len(plans)*runsPerScenario, run) {
 		if s.err != nil {
 			m.Live.Clear()
 			return cli.Exit(cli.InternalError, s.err)
 		}
-		row[done%runs/m.Seeds].Add(s.outcome)
+		row[done%runsPerScenario/m.Seeds].Add(s.outcome)
 		done++
 		m.Live.Show(func() string {
-			share := float64(done) / float64(len(plans)*runs)
-			return fmt.Sprintf("%s  %s", cli.Bar(share), plans[(done-1)/runs].Name)
+			share := float64(done) / float64(len(plans)*runsPerScenario)
+			return fmt.Sprintf("%s  %s", cli.Bar(share), plans[(done-1)/runsPerScenario].Name)
 		})
-		if done%runs == 0 {
+		if done%runsPerScenario == 0 {
 			m.Live.Clear()
-			m.printRows(plans[done/runs-1].Name, algorithms, row)
+			m.printRows(plans[done/runsPerScenario-1].Name, algorithms, row)
 			clear(row)
 		}
 	}
@@ -106,24 +108,24 @@ func (m *Releases) printRows(name string, algorithms []model.Algorithm, row []Vo
 	}
 	properties := []string{}
 	for i := range row {
-		if p := row[i].MostViolated(); p != "" && !slices.Contains(properties, p) {
-			properties = append(properties, p)
+		if property := row[i].MostViolated(); property != "" && !slices.Contains(properties, property) {
+			properties = append(properties, property)
 		}
 	}
-	if len(properties) == 0 {
+	if len(properties) == 0 { // Nothing is violated, but the scenario still gets a row.
 		properties = append(properties, "")
 	}
-	for _, p := range properties {
+	for _, property := range properties {
 		label := name
-		if p != "" {
-			label += ": " + strings.TrimPrefix(strings.TrimPrefix(p, "no-"), "never-")
+		if property != "" {
+			label += ": " + strings.TrimPrefix(strings.TrimPrefix(property, "no-"), "never-")
 		}
 		line := fmt.Sprintf("%-*s", nameWidth, label)
 		for i, a := range algorithms {
-			// The cell shows how many of the release's seeds violate p.
-			cell, color := row[i].cell(p)
-			wide := max(cellWidth, len(releaseHead(a)))
-			line += " " + strings.Repeat(" ", max(0, wide-len(cell))) + cli.Paint(m.Color && color != "", color, cell)
+			// The cell shows how many of the release's seeds violate the property.
+			cell, color := row[i].cell(property)
+			width := max(cellWidth, len(releaseHead(a)))
+			line += " " + strings.Repeat(" ", max(0, width-len(cell))) + cli.Paint(m.Color && color != "", color, cell)
 		}
 		fmt.Fprintln(m.Out, line)
 	}
@@ -148,6 +150,7 @@ func (m *Releases) printLongRows(name string, algorithms []model.Algorithm, resu
 	fmt.Fprintln(m.Out, cli.Paint(m.Color, cli.Bold, name))
 	for i, a := range algorithms {
 		votes, parts := &results[i], []string{}
+		// A label is a property's name, followed by the kind of evidence in parentheses if there is one.
 		for _, p := range checker.AllProperties() {
 			for _, label := range slices.Sorted(maps.Keys(votes.byEvidence)) {
 				if label == p.Name || strings.HasPrefix(label, p.Name+" (") {

@@ -53,7 +53,7 @@ func (t *Votes) Add(o *play.Outcome) {
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
 		switch {
-		case v.Advisory:
+		case v.Advisory: // not counted
 		case v.Status == verdict.Unknown:
 			unknown = true
 		case v.Status == verdict.Violated:

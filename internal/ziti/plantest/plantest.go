@@ -152,6 +152,8 @@ func Plan(t *rapid.T) *plan.Plan {
 	if rapid.Bool().Draw(t, "more") {
 		p.Story = append(p.Story, "", "  and more")
 	}
+
+	// Services, hosted by routers or by SDKs.
 	routers := func() []string { return drawNodes(t, p, "rtr") }
 	for i := range drawInt(0, 3, "services") {
 		p.Services = append(p.Services, plan.Service{Name: fmt.Sprint("s-", i), On: routers(),
@@ -163,6 +165,8 @@ func Plan(t *rapid.T) *plan.Plan {
 	for i := range drawInt(0, 2, "sdks") {
 		p.SDKs = append(p.SDKs, plan.SDKs{Service: fmt.Sprint("e-", i), Via: routers(), Count: drawInt(0, 3, "x")})
 	}
+
+	// Settings (each with a chance of one in ten), links and versions.
 	params := model.DefaultParams()
 	for _, k := range params.Knobs() {
 		if drawInt(0, 9, "set") == 0 {
@@ -179,6 +183,8 @@ func Plan(t *rapid.T) *plan.Plan {
 		p.Versions = []plan.Version{{Nodes: []string{"ctl1"}, Release: "ziti-1.4.0"},
 			{Nodes: []string{"routers"}, Release: "ziti-2.1.0"}}
 	}
+
+	// The timeline, and expectations for about a quarter of the properties.
 	at := sim.Time(0)
 	for range drawInt(0, 12, "steps") {
 		at += sim.Time(drawInt(0, int(sim.Minute), "gap"))
@@ -212,12 +218,16 @@ func drawNodes(t *rapid.T, p *plan.Plan, prefix string) []string {
 	if len(names) > 0 {
 		return names
 	}
-	return map[string][]string{"rtr": {"routers"}, "ctl": {"leader"}, "sdk": {"sdks"}, "": {"all"}}[prefix]
+	return []string{groupByPrefix[prefix]}
 }
+
+// groupByPrefix names a group of nodes for each prefix that drawNodes accepts.
+var groupByPrefix = map[string]string{"rtr": "routers", "ctl": "leader", "sdk": "sdks", "": "all"}
 
 // Step generates a random directive at time at that is valid in p. It fills in the placeholders of a directive's
 // usage text and parses the result, so that the usage is tested too.
 func Step(t *rapid.T, p *plan.Plan, at sim.Time) plan.Directive {
+	// Collect the usage texts of the timed directives for which p has the necessary nodes and services.
 	var usages []string
 	for _, d := range plan.Directives() {
 		_, usage, timed := strings.Cut(d.Usage, "TIME ")
@@ -229,6 +239,8 @@ func Step(t *rapid.T, p *plan.Plan, at sim.Time) plan.Directive {
 			usages = append(usages, strings.Split(usage, " or ")...)
 		}
 	}
+
+	// Pick one, keep or drop each optional [word] at random, and replace each placeholder by a value.
 	draw := func(high int, label string) int { return rapid.IntRange(1, high).Draw(t, label) }
 	span := func() string { return (sim.Second + sim.Duration(draw(int(sim.Hour), "span"))).String() }
 	line := ""
@@ -239,13 +251,13 @@ func Step(t *rapid.T, p *plan.Plan, at sim.Time) plan.Directive {
 				continue
 			}
 		}
-		key, value, option := strings.Cut(word, "=")
+		key, value, isOption := strings.Cut(word, "=")
 		switch {
-		case option && value == "N":
+		case isOption && value == "N":
 			word = key + "=" + strconv.Itoa(draw(99, key))
-		case option && strings.HasSuffix(value, "SPAN"):
+		case isOption && strings.HasSuffix(value, "SPAN"):
 			word = key + "=" + span()
-		case option && value == "TIME":
+		case isOption && value == "TIME":
 			word = key + "=" + sim.Duration(at.Add(sim.Duration(draw(int(sim.Minute), key)))).String()
 		case word == "SERVICE":
 			word = p.Services[0].Name
@@ -269,13 +281,14 @@ func Step(t *rapid.T, p *plan.Plan, at sim.Time) plan.Directive {
 		}
 		line += " " + word
 	}
+
 	// Parse the directive as part of a scenario that has p's header and no other step.
 	head := *p
 	head.Steps, head.SettleAt, head.Expect = nil, 0, nil
 	text, _, _ := strings.Cut(head.String(), "\nsettle ")
-	q, err := plan.Parse("drawn", text+"\n"+sim.Duration(at).String()+line+"\nsettle 1m\n")
+	parsed, err := plan.Parse("drawn", text+"\n"+sim.Duration(at).String()+line+"\nsettle 1m\n")
 	if err != nil {
 		t.Fatalf("written as its usage says, it is not read: %v", err)
 	}
-	return q.Steps[0]
+	return parsed.Steps[0]
 }

@@ -27,8 +27,9 @@ type Program struct {
 	Others map[string]Program
 }
 
-// BuildAll builds several checkouts. Exactly one is a plain path and gives the default program. The rest have the
-// form NAME=CHECKOUT, where NAME is a host or a release, and go into Others.
+// BuildAll builds the ziti binaries of several OpenZiti checkouts for simulation. Exactly one argument is a plain path
+// and gives the default program. The rest have the form NAME=CHECKOUT, where NAME is a host or a release, and go into
+// the result's Others.
 func BuildAll(checkouts []string) (Program, error) {
 	base, others := Program{}, map[string]Program{}
 	for _, path := range checkouts {
@@ -100,6 +101,7 @@ func buildCheckout(path string) (string, error) {
 	if _, err := os.Stat(filepath.Join(path, "ziti", "main.go")); err != nil {
 		return "", fmt.Errorf("%s is not a checkout of OpenZiti: it has no ziti/main.go", path)
 	}
+	// Each checkout has its own directory, named after a hash of its path.
 	dir, err := cacheDir("bin", fmt.Sprintf("%x", sha256.Sum256([]byte(path)))[:16])
 	if err != nil {
 		return "", err
@@ -108,9 +110,11 @@ func buildCheckout(path string) (string, error) {
 	if sandbox.Inside() { // it was built before the command re-executed itself in the sandbox
 		return file, nil
 	}
-	c := exec.Command("go", "list", "./common/version")
-	c.Dir = path
-	name, err := c.Output()
+
+	// Ask for the import path of the package that holds the version, in order to set that with -X.
+	list := exec.Command("go", "list", "./common/version")
+	list.Dir = path
+	versionPackage, err := list.Output()
 	var exit *exec.ExitError
 	if errors.As(err, &exit) { // such as: go.mod requires go >= 1.28
 		err = errors.New(strings.TrimSpace(string(exit.Stderr)))
@@ -118,8 +122,8 @@ func buildCheckout(path string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("%s: go list ./common/version: %w", path, err)
 	}
-	version := fmt.Sprintf("-X %s.Version=%s", strings.TrimSpace(string(name)), latestTag(path))
-	return file, program.Go(path, "build", "-ldflags", version, "-o", file, "./ziti")
+	ldflags := fmt.Sprintf("-X %s.Version=%s", strings.TrimSpace(string(versionPackage)), latestTag(path))
+	return file, program.Go(path, "build", "-ldflags", ldflags, "-o", file, "./ziti")
 }
 
 // unknownVersion is the version of a binary that has no version stamp.
@@ -162,11 +166,11 @@ var operatorSource []byte
 // before the sandbox was entered.
 func buildOperator() (string, error) {
 	// The overlay's cache directory is specific to this version of Gyre, so the operator goes there too.
-	list, err := overlay.Cached()
+	overlayFile, err := overlay.Cached()
 	if err != nil {
 		return "", err
 	}
-	dir := filepath.Join(filepath.Dir(list), "operator")
+	dir := filepath.Join(filepath.Dir(overlayFile), "operator")
 	file, source := filepath.Join(dir, "operator"), filepath.Join(dir, "main.go")
 	if sandbox.Inside() {
 		return file, nil

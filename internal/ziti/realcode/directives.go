@@ -75,7 +75,7 @@ func (s *translator) restart(d *plan.Directive) {
 // names expanded to hosts.
 func (s *translator) addFault(d *plan.Directive) {
 	step := *d
-	step.Count = 0 // programs are killed at once
+	step.Count = 0 // A crash cannot wait for a number of effects: real programs are killed at once.
 	step.Nodes, step.Pairs, step.Groups = s.resolve(d.Nodes), nil, nil
 	for _, pair := range d.Pairs {
 		for _, a := range s.resolve([]string{pair.From}) {
@@ -206,9 +206,13 @@ func (s *translator) setTunneler(d *plan.Directive, on bool) {
 	}
 }
 
-// setControlChannel makes routers close or reopen their connections to controllers.
+// setControlChannel translates the directives "connect" and "disconnect" into agent commands that make routers reopen
+// or close their connections to controllers.
 func (s *translator) setControlChannel(d *plan.Directive) {
-	verb := map[string]string{"connect": "reconnect", "disconnect": "disconnect"}[d.Verb]
+	verb := "disconnect"
+	if d.Verb == "connect" {
+		verb = "reconnect"
+	}
 	for _, pair := range d.Pairs {
 		for _, router := range s.resolve([]string{pair.From}) {
 			for _, controller := range s.resolve([]string{pair.To}) {
@@ -218,15 +222,16 @@ func (s *translator) setControlChannel(d *plan.Directive) {
 	}
 }
 
-// changeMembership adds a controller to the raft cluster or removes it, by sending the command to another
-// controller.
+// changeMembership translates the directives "join" and "leave", which add a controller to the raft cluster or remove
+// it. The agent command goes to another controller.
 func (s *translator) changeMembership(d *plan.Directive) {
+	// s.names is indexed by node id, so 1 and 2 are the first two controllers.
 	controller, other := d.Nodes[0], s.names[1]
 	if controller == other {
 		other = s.names[2]
 	}
 	if d.Verb == "join" {
-		voter := d.Word == ""
+		voter := d.Word == "" // The directive's optional word makes it join without a vote.
 		s.addAgentCommand(d, other, fmt.Sprintf("cluster add tls:%s:%d --voter=%t", controller, portControl, voter))
 	} else {
 		s.addAgentCommand(d, other, "cluster remove "+controller)

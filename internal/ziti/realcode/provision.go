@@ -74,22 +74,22 @@ func (p *provisioner) provision() (string, error) {
 
 // cacheKey hashes everything that a provisioned cluster depends on: the binaries and the configuration.
 func (p *provisioner) cacheKey() (string, error) {
-	sum := sha256.New()
+	hash := sha256.New()
 	for _, file := range []string{p.ziti, p.operator} {
 		f, err := os.Open(file)
 		if err != nil {
 			return "", err
 		}
-		_, err = io.Copy(sum, f)
+		_, err = io.Copy(hash, f)
 		f.Close()
 		if err != nil {
 			return "", err
 		}
 	}
-	fmt.Fprintln(sum, p.enrollCommand())
-	fmt.Fprintln(sum, p.controllers, p.spares, p.routers, p.setup, withLogCompaction(controllerConfig("", true)),
+	fmt.Fprintln(hash, p.enrollCommand())
+	fmt.Fprintln(hash, p.controllers, p.spares, p.routers, p.setup, withLogCompaction(controllerConfig("", true)),
 		routerConfig("", nil, p.ha))
-	return fmt.Sprintf("%x", sum.Sum(nil)[:8]), nil
+	return fmt.Sprintf("%x", hash.Sum(nil)[:8]), nil
 }
 
 // clustersMax is the number of clusters that are cached. Each takes about 4 MB.
@@ -114,21 +114,22 @@ func pruneClusters(dir string) {
 	}
 }
 
-// simulate runs commands in the simulator on the day of the current step. Hosts keep their files from one step to
-// the next. If a program fails, the error includes its last output.
+// simulate runs the commands in groups in the simulator, as one step of provisioning a cluster, and lets length of
+// virtual time pass. Each step has a simulated date of its own before scenarios begin. Hosts keep their files from one
+// step to the next. If a program fails, the error includes its last output.
 func (p *provisioner) simulate(length sim.Duration, groups ...program.Group) error {
 	plan := program.Plan{
 		Name: "prepare", Dir: p.dir, Groups: groups, Files: p.dir, Keep: p.dir, Seed: 1,
 		Date: startTime.AddDate(0, 0, -p.daysBefore), Settle: length,
 	}
 	output := outputTail{plan: &plan, lines: map[sim.NodeID][]string{}}
-	o, err := program.Run(&plan, &output)
+	outcome, err := program.Run(&plan, &output)
 	if err != nil {
 		return err
 	}
-	if o.Violation != nil {
-		return fmt.Errorf("%s\n%s\n%s", o.Violation, strings.Join(output.last(o.Violation.Host), "\n"),
-			strings.Join(o.Missing, "\n"))
+	if outcome.Violation != nil {
+		return fmt.Errorf("%s\n%s\n%s", outcome.Violation, strings.Join(output.last(outcome.Violation.Host), "\n"),
+			strings.Join(outcome.Missing, "\n"))
 	}
 	return nil
 }
@@ -179,7 +180,7 @@ func (p *provisioner) formCluster() error {
 	groups, nextJoinAt := p.controllerGroups(), sim.Time(joinAt)
 	agent := fmt.Sprintf(" --tcp-addr %s:%d", p.controllers[0], portAgent)
 	// Run both spellings of the init command, since each release knows only one.
-	for i, command := range []string{"controller", "cluster"} { // its name in older releases, and in newer ones
+	for i, command := range []string{"controller", "cluster"} { // in older releases, and in newer ones
 		groups = append(groups, program.Group{
 			Names: []string{fmt.Sprint("init", i)}, Client: true, At: sim.Time(initAt),
 			Command: p.ziti + " agent " + command + " init admin admin admin" + agent,
@@ -192,6 +193,7 @@ func (p *provisioner) formCluster() error {
 		})
 		nextJoinAt = nextJoinAt.Add(joinAt)
 	}
+
 	for i, c := range p.allControllers() {
 		if err := p.writeFile(c, "controller.yml", controllerConfig(c, i == 0)); err != nil {
 			return err
@@ -203,8 +205,10 @@ func (p *provisioner) formCluster() error {
 	groups = append(groups, program.Group{
 		Names: []string{"operator"}, At: nextJoinAt.Add(operatorDelay), Command: p.operatorCommand(p.controllers[:1]),
 	})
+
 	const timePerRequest = 200 * sim.Millisecond
-	return p.simulate(nextJoinAt.Sub(0)+2*operatorDelay+sim.Duration(len(p.setup))*timePerRequest, groups...)
+	length := nextJoinAt.Sub(0) + 2*operatorDelay + sim.Duration(len(p.setup))*timePerRequest
+	return p.simulate(length, groups...)
 }
 
 // operatorCommand returns the command line of an operator that talks to the given controllers.

@@ -39,24 +39,25 @@ type Stage struct {
 // another hour of logs would not change the verdict.
 const settleMax = 10 * sim.Minute
 
-// setUpStage translates a scenario, provisions its cluster and writes all that the run needs to dir: the hosts'
-// files, the operator's requests and the program scenario.
+// setUpStage prepares a run of the model's scenario p on real OpenZiti programs. It translates the scenario, provisions
+// its cluster and writes all that the run needs to dir: the hosts' files, the API requests of the simulated operator,
+// and the translated scenario.
 func setUpStage(p *plan.Plan, seed sim.Seed, ziti Program, dir string) (*Stage, error) {
 	if err := CheckSupported(p); err != nil {
 		return nil, err
 	}
-	s := translatePlan(p, ziti)
-	prep := s.newProvisioner()
-	cluster, err := prep.provision()
+	translation := translatePlan(p, ziti)
+	provisioning := translation.newProvisioner()
+	clusterDir, err := provisioning.provision()
 	if err != nil {
 		return nil, err
 	}
-	scenario := s.programPlan(seed, prep)
+	scenario := translation.programPlan(seed, provisioning)
 	scenario.Dir, scenario.Keep = dir, filepath.Join(dir, "end")
 	files := filepath.Join(dir, scenario.Files)
-	return &Stage{scenario, dir, s.skipped}, errors.Join(
-		os.CopyFS(files, os.DirFS(cluster)),
-		os.WriteFile(filepath.Join(files, "operator", "orders"), []byte(encodeRequests(s.requests)), 0o666),
+	return &Stage{scenario, dir, translation.skipped}, errors.Join(
+		os.CopyFS(files, os.DirFS(clusterDir)),
+		os.WriteFile(filepath.Join(files, "operator", "orders"), []byte(encodeRequests(translation.requests)), 0o666),
 		os.WriteFile(filepath.Join(dir, p.Name+".txt"), []byte(scenario.String()), 0o666),
 	)
 }
@@ -77,6 +78,8 @@ func (s *translator) newProvisioner() *provisioner {
 	}
 	params, _ := s.params()
 	p.ha = params.HA != 0
+
+	// Ids start at 1, so the first name is unused.
 	p.setup = append(setupRequests(p.routers, s.source.Names().Services[1:], s.sharedConfigSize), s.configs...)
 	if !s.usesAccessPolicies() {
 		p.setup = append(p.setup, allowAll())
@@ -176,8 +179,8 @@ func (s *Stage) run(observers []sim.Observer[program.Message]) (*Outcome, error)
 	if err != nil {
 		return nil, err
 	}
-	w, err := readWorld(logs, result.Virtual, names)
-	return &Outcome{result, w, s.skipped}, err
+	world, err := readWorld(logs, result.Virtual, names)
+	return &Outcome{result, world, s.skipped}, err
 }
 
 // A Pair holds the results of one scenario in the model and on real code.
@@ -212,6 +215,8 @@ func RunBoth(
 	if pair.Stage, err = setUpStage(withSettings(p, o.Set), pair.Seed, ziti, dir); err != nil {
 		return nil, err
 	}
+
+	// Give the model the settings with which it imitates the version of the real code.
 	o.Set = slices.Concat(model.SettingsOf(ziti.Version), o.Set)
 	modelPlan := *p
 	modelPlan.Settings = slices.DeleteFunc(slices.Clone(p.Settings), func(s plan.Setting) bool {

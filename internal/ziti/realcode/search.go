@@ -81,6 +81,7 @@ func kindOf(v *program.Violation) string {
 	text := v.Text
 	if v.Exit != nil {
 		reason := *v.Exit
+		// Without a panic, the innermost function is only where the program happened to be. Use the outer one.
 		if reason.Panic == "" {
 			reason.InnerFunc = reason.OuterFunc
 		}
@@ -119,23 +120,23 @@ const stableFor = sim.Minute
 // It ignores terminators that changed recently on either side.
 func (p *Pair) finalMismatch() *Remark {
 	end := startTime.Add(time.Duration(p.Code.Virtual) * time.Microsecond)
-	for _, s := range Differences(p.Model, p.Code.World) {
-		inModel, modelStable := countAt(p.Model.changes[s.Place], end)
-		inCode, codeStable := countAt(p.Code.changes[s.Place], end)
+	for _, remark := range Differences(p.Model, p.Code.World) {
+		inModel, modelStable := countAt(p.Model.changes[remark.Place], end)
+		inCode, codeStable := countAt(p.Code.changes[remark.Place], end)
 		onOneSideOnly := (inModel > 0) != (inCode > 0)
 		if modelStable && codeStable && onOneSideOnly {
-			s.Property = "only the model has the terminator"
+			remark.Property = "only the model has the terminator"
 			if inCode > 0 {
-				s.Property = "only the code has the terminator"
+				remark.Property = "only the code has the terminator"
 			}
-			return &s
+			return &remark
 		}
 	}
 	return nil
 }
 
-// countAt returns how many terminators exist at end. stable is false, and the count incomplete, if one changed
-// within stableFor before end.
+// countAt replays the creates and deletes in changes, and returns how many terminators exist at end. stable is false,
+// and the count incomplete, if one was created or deleted within stableFor before end.
 func countAt(changes []change, end time.Time) (n int, stable bool) {
 	for _, c := range changes {
 		switch {
@@ -162,8 +163,8 @@ const seedsPerCluster = 20
 // generatePlan generates the scenario of a seed, without the directives and settings that only the model supports.
 func (s *Search) generatePlan(seed sim.Seed) *plan.Plan {
 	config := generatorConfig
-	for verb, act := range directiveHandlers() {
-		if act.unsupported != "" {
+	for verb, handler := range directiveHandlers() {
+		if handler.unsupported != "" {
 			config.Without = append(config.Without, verb)
 		}
 	}
@@ -175,8 +176,8 @@ func (s *Search) generatePlan(seed sim.Seed) *plan.Plan {
 	return p
 }
 
-// Run runs generated scenarios until the seeds or the time run out, or Found ends the search. The first scenario
-// with each new kind of failure is shrunk and reported; later ones are only counted.
+// Run runs generated scenarios on the model and on real code until the seeds or the time run out, or OnFinding ends the
+// search. The first scenario with each new kind of failure is shrunk and reported; later ones are only counted.
 func (s *Search) Run(ctx context.Context) error {
 	if s.runPlan == nil { // Tests replace it.
 		s.runPlan = s.runInTempDir
@@ -184,16 +185,16 @@ func (s *Search) Run(ctx context.Context) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	// The time limit ends the search for new failures, but not the shrinking of one that was found.
-	timed, cancel := ctx, context.CancelFunc(func() {})
+	searchCtx, cancel := ctx, context.CancelFunc(func() {})
 	if s.TimeLimit > 0 {
-		timed, cancel = context.WithTimeout(ctx, s.TimeLimit)
+		searchCtx, cancel = context.WithTimeout(ctx, s.TimeLimit)
 	}
 	defer cancel()
-	known := slices.Clone(s.KnownKinds)
+	knownKinds := slices.Clone(s.KnownKinds)
 	s.tally = Tally{}
 	// The hunt calls Play on the workers, and Take with each result in seed order.
-	h := harness.Hunt[seedResult]{Count: s.Count, Play: s.runSeed}
-	h.Take = func(_ uint64, r seedResult) (more bool) {
+	hunt := harness.Hunt[seedResult]{Count: s.Count, Play: s.runSeed}
+	hunt.Take = func(_ uint64, r seedResult) (more bool) {
 		var limit sim.Limit
 		unsupported := r.Pair == nil && r.err == nil
 		switch {
@@ -204,7 +205,7 @@ func (s *Search) Run(ctx context.Context) error {
 			return false
 		}
 		failure := r.Failure()
-		seenBefore := slices.Contains(known, failure.Kind)
+		seenBefore := slices.Contains(knownKinds, failure.Kind)
 		s.updateTally(func(t *Tally) {
 			t.Scenarios++
 			t.Virtual += r.Code.Virtual
@@ -213,16 +214,17 @@ func (s *Search) Run(ctx context.Context) error {
 			}
 		})
 		if failed := failure.Kind != ""; failed && !seenBefore {
-			known = append(known, failure.Kind)
-			h.After(func() { s.shrinkAndReport(ctx, stop, r.scenario, failure) }, func() {
+			knownKinds = append(knownKinds, failure.Kind)
+			// Shrink as a job of the hunt, then stop the hunt if the report has ended the search.
+			hunt.After(func() { s.shrinkAndReport(ctx, stop, r.scenario, failure) }, func() {
 				if ctx.Err() != nil {
-					h.Stop()
+					hunt.Stop()
 				}
 			})
 		}
 		return true
 	}
-	parallel.Run(timed, &h, s.Workers)
+	parallel.Run(searchCtx, &hunt, s.Workers)
 	if err := context.Cause(ctx); !errors.Is(err, context.Canceled) {
 		return err
 	}
@@ -254,7 +256,7 @@ func (s *Search) updateTally(change func(t *Tally)) {
 	s.OnProgress(s.tally)
 }
 
-// shrinkAndReport shrinks a scenario that fails in a new way and passes it to Found, which may end the search.
+// shrinkAndReport shrinks a scenario that fails in a new way and passes it to OnFinding, which may end the search.
 func (s *Search) shrinkAndReport(ctx context.Context, end context.CancelCauseFunc, p *plan.Plan, fails Failure) {
 	f := s.shrink(ctx, p, fails)
 	s.mutex.Lock()
@@ -273,37 +275,37 @@ func (s *Search) runInTempDir(p *plan.Plan) (*Pair, error) {
 	return RunBoth(p, s.Model, s.Ziti, dir)
 }
 
-// shrink minimizes a scenario while it keeps failing with the same Kind, until the Shrink time limit. It drops
+// shrink minimizes a scenario while it keeps failing with the same Kind, for at most s.ShrinkLimit. It drops
 // directives, links and services, then rounds numbers.
-func (s *Search) shrink(ctx context.Context, p *plan.Plan, fails Failure) *Finding {
-	found, deadline := &Finding{Failure: fails, OriginalSteps: len(p.Steps)}, time.Now().Add(s.ShrinkLimit)
-	search := harness.Search[*plan.Plan]{
+func (s *Search) shrink(ctx context.Context, p *plan.Plan, failure Failure) *Finding {
+	found, deadline := &Finding{Failure: failure, OriginalSteps: len(p.Steps)}, time.Now().Add(s.ShrinkLimit)
+	shrinker := harness.Search[*plan.Plan]{
 		Best: p, Clone: (*plan.Plan).Clone, Steps: func(p *plan.Plan) *[]harness.Directive { return &p.Steps },
 		Over: func() bool { return time.Now().After(deadline) || ctx.Err() != nil },
 		Fails: func(p *plan.Plan) (*plan.Plan, bool) {
 			s.updateTally(func(t *Tally) { t.ShrinkRuns++ })
 			found.ShrinkRuns++
 			both, err := s.runPlan(p)
-			if err != nil || both.Failure().Kind != fails.Kind {
+			if err != nil || both.Failure().Kind != failure.Kind {
 				return nil, false
 			}
 			found.Failure = both.Failure()
 			return p, true
 		},
 	}
-	search.DropSteps()
-	search.Drop(func(p *plan.Plan) int { return len(p.Links) }, func(p *plan.Plan, from, to int) {
+	shrinker.DropSteps()
+	shrinker.Drop(func(p *plan.Plan) int { return len(p.Links) }, func(p *plan.Plan, from, to int) {
 		p.Links = slices.Delete(p.Links, from, to)
 	})
 	// The last service is never dropped, so that one remains.
-	search.Drop(func(p *plan.Plan) int { return len(p.Services) - 1 }, func(p *plan.Plan, from, to int) {
+	shrinker.Drop(func(p *plan.Plan) int { return len(p.Services) - 1 }, func(p *plan.Plan, from, to int) {
 		p.Services = slices.Delete(p.Services, from, to)
 	})
-	search.Numbers(harness.Roundings)
-	found.Scenario = search.Best
-	// Replace the scenario's description by the failure and its kind, which Kinds reads back.
+	shrinker.Numbers(harness.Roundings)
+	found.Scenario = shrinker.Best
+	// Replace the scenario's description by the failure and its kind, which SavedKinds reads back.
 	found.Scenario.Story = []string{cmp.Or(found.Scenario.Name, "found") + ": " + found.Failure.Text,
-		kindPrefix + fails.Kind}
+		kindPrefix + failure.Kind}
 	return found
 }
 

@@ -58,24 +58,26 @@ func translatePlan(p *plan.Plan, ziti Program) *translator {
 		sharedConfigSize: map[string]int{}, ownConfigSize: map[string]int{},
 	}
 	s.assignConfigs()
-	if _, others := s.params(); len(others) > 0 {
-		s.skip("set "+strings.Join(others, " "), "only the model has these settings, so it also runs without them")
+	if _, modelOnly := s.params(); len(modelOnly) > 0 {
+		s.skip("set "+strings.Join(modelOnly, " "), "only the model has these settings, so it also runs without them")
 	}
 	for _, v := range p.Versions {
 		if ziti.Others[v.Release].File == "" {
 			s.skip("version "+v.Release, "there is no --code "+v.Release+"=CHECKOUT")
 		}
 	}
+
+	// What the routers host at the start is set up when the cluster is provisioned.
 	p.EachHosted(func(service string, router sim.NodeID, _ int) {
 		s.hosted[policyName(service, s.names[router])] = true
 		s.allowed[policyName(service, s.names[router])] = true
 	})
-	all := directiveHandlers()
+	handlers := directiveHandlers()
 	for _, d := range expandToggles(p.Steps) {
-		if act := all[d.Verb]; act.unsupported != "" {
-			s.skip(fmt.Sprintf("%s %s", d.At, plan.Text(d)), act.unsupported)
+		if handler := handlers[d.Verb]; handler.unsupported != "" {
+			s.skip(fmt.Sprintf("%s %s", d.At, plan.Text(d)), handler.unsupported)
 		} else {
-			act.translate(s, d)
+			handler.translate(s, d)
 		}
 	}
 	slices.SortStableFunc(s.requests, func(a, b Request) int { return cmp.Compare(a.At, b.At) })
@@ -83,13 +85,13 @@ func translatePlan(p *plan.Plan, ziti Program) *translator {
 }
 
 // expandToggles returns the directives in time order, with each repetition of a toggle as a directive of its own,
-// because others may fall between them. As in the model, a repetition comes after everything else at the same
-// instant.
+// because others may fall between them. A toggle switches the hosting of a service on or off every Span, up to the time
+// Until. As in the model, a repetition comes after everything else at the same instant.
 func expandToggles(steps []plan.Directive) (all []*plan.Directive) {
 	for i := range steps {
 		all = append(all, &steps[i])
 	}
-	for i := 0; i < len(all); i++ {
+	for i := 0; i < len(all); i++ { // all grows, and each repetition inserts the next one
 		repetition := *all[i]
 		repetition.At = repetition.At.Add(repetition.Span)
 		if repetition.Verb == "toggle" && repetition.At <= repetition.Until {

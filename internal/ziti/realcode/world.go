@@ -52,9 +52,9 @@ func readWorld(logs []string, length sim.Duration, names []byte) (*World, error)
 			continue
 		}
 		name := func(id string) string { return cmp.Or(w.Detector.Names[id], id) }
-		at := oscillation.Place{Service: name(e.Terminator.Service), Router: name(e.Terminator.Router)}
-		at.Host = cmp.Or(name(e.Terminator.Host), at.Router)
-		w.changes[at] = append(w.changes[at], change{e.Time, e.Kind, e.Author.Type, e.Method})
+		place := oscillation.Place{Service: name(e.Terminator.Service), Router: name(e.Terminator.Router)}
+		place.Host = cmp.Or(name(e.Terminator.Host), place.Router)
+		w.changes[place] = append(w.changes[place], change{e.Time, e.Kind, e.Author.Type, e.Method})
 	}
 	w.Detector.Add(&eventlog.Event{Time: startTime.Add(time.Duration(length) * time.Microsecond)}) // marks the log's end
 	w.Findings = w.Detector.Findings()
@@ -161,16 +161,16 @@ func Differences(model, code *World) (remarks []Remark) {
 	slices.SortFunc(places, func(a, b oscillation.Place) int { return cmp.Compare(a.String(), b.String()) })
 	divergences := map[oscillation.Place]divergence{}
 	for _, place := range places {
-		p, differs := firstDivergence(model.changes[place], code.changes[place])
+		first, differs := firstDivergence(model.changes[place], code.changes[place])
 		if !differs {
 			continue
 		}
 		if model.oscillates(place) && code.oscillates(place) {
 			continue
 		}
-		divergences[place] = p.kind()
-		alike := func(t *Remark) bool { return divergences[t.Place] == divergences[place] }
-		remarks = addOrMerge(remarks, alike, Remark{Place: place, Text: p.String()})
+		divergences[place] = first.kind()
+		alike := func(other *Remark) bool { return divergences[other.Place] == divergences[place] }
+		remarks = addOrMerge(remarks, alike, Remark{Place: place, Text: first.String()})
 	}
 	return remarks
 }
@@ -185,20 +185,20 @@ type divergence struct{ model, code change }
 
 // firstDivergence compares two histories of a terminator by the kind and author of each change, ignoring times,
 // and returns the first difference.
-func firstDivergence(model, code []change) (p divergence, found bool) {
+func firstDivergence(model, code []change) (d divergence, found bool) {
 	for i := range max(len(model), len(code)) {
-		p = divergence{}
+		d = divergence{}
 		if i < len(model) {
-			p.model = model[i]
+			d.model = model[i]
 		}
 		if i < len(code) {
-			p.code = code[i]
+			d.code = code[i]
 		}
-		if k := p.kind(); k.model != k.code {
-			return p, true
+		if withoutTimes := d.kind(); withoutTimes.model != withoutTimes.code {
+			return d, true
 		}
 	}
-	return p, false
+	return d, false
 }
 
 // kind strips p down to what was done and by whom, for comparison.

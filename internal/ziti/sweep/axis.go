@@ -47,6 +47,8 @@ func ParseAxis(text string, maxValues int) (Axis, error) {
 	if from < 1 || to < from {
 		return a, fmt.Errorf("%s=%s: the range must start above zero and increase", name, span)
 	}
+
+	// Rounding can make neighbouring values equal. Each is kept only once.
 	for i := range maxValues {
 		value := format(logInterpolate(from, to, float64(i)/float64(max(1, maxValues-1))))
 		if n := len(a.Values); n == 0 || a.Values[n-1] != value {

@@ -48,7 +48,8 @@ func readMap(path string) (*Map, error) {
 		case complete:
 			var p PointResult
 			if err := json.Unmarshal([]byte(line), &p); err != nil {
-				return nil, cli.Usage("%s, line %d: %w", path, len(s.Points)+2, err)
+				lineNumber := len(s.Points) + 2 // after the header and the points so far
+				return nil, cli.Usage("%s, line %d: %w", path, lineNumber, err)
 			}
 			s.Points = append(s.Points, p)
 		}
@@ -76,6 +77,7 @@ func (s *Map) Resume(path string) error {
 	if path == "" {
 		return nil
 	}
+	// Rewrite the file first, because it may be new or end in an incomplete line.
 	if err := s.Save(path); err != nil {
 		return err
 	}
@@ -117,6 +119,7 @@ func (s *Map) WriteCSV(path string) error {
 		return nil
 	}
 	head := []string{"algorithm", s.X.Name, s.Y.Name, "seeds", "unknown"}
+	// The gossip algorithm has further properties, which get columns only if it was run.
 	properties := checker.Properties()
 	for _, p := range s.Points {
 		if p.Algorithm == model.GossipAlgorithm().Name {

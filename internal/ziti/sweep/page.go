@@ -35,10 +35,10 @@ func (s *Map) WriteHTML(path string, marks map[Point]byte, command string) error
 	if path == "" {
 		return nil
 	}
-	m := page.Map{Scenario: s.Scenario, Command: command, X: s.X.Name, Y: s.Y.Name, Columns: s.X.Values, Rows: s.Y.Values,
-		Seeds: s.Seeds}
-	known := s.resultsByKey()
-	used := map[string]bool{}
+	content := page.Map{Scenario: s.Scenario, Command: command, X: s.X.Name, Y: s.Y.Name,
+		Columns: s.X.Values, Rows: s.Y.Values, Seeds: s.Seeds}
+	results := s.resultsByKey()
+	usedKinds := map[string]bool{}
 	var failing []string
 	for i, name := range s.Algorithms {
 		release := page.MapRelease{Name: name}
@@ -53,24 +53,26 @@ func (s *Map) WriteHTML(path string, marks map[Point]byte, command string) error
 				if s.Y.Name != "" {
 					cell.Text += " " + s.Y.Name + "=" + row
 				}
-				cell.Text += ": " + known[pointKey{name, column, row}].describe(s.Seeds)
-				used[cell.Kind] = true
+				cell.Text += ": " + results[pointKey{name, column, row}].describe(s.Seeds)
+				usedKinds[cell.Kind] = true
 				if fails := cell.Kind != ""; fails && !slices.Contains(failing, name) {
 					failing = append(failing, name)
 				}
 				release.Cells = append(release.Cells, cell)
 			}
 		}
-		m.Releases = append(m.Releases, release)
+		content.Releases = append(content.Releases, release)
 	}
+
+	// The legend explains only the kinds of failure that occur.
 	for _, k := range legendEntries() {
-		if used[k.class] {
-			m.Kinds = append(m.Kinds, [2]string{k.class, k.text})
+		if usedKinds[k.class] {
+			content.Kinds = append(content.Kinds, [2]string{k.class, k.text})
 		}
 	}
-	m.Title = pageTitle(failing, len(s.Algorithms))
+	content.Title = pageTitle(failing, len(s.Algorithms))
 	var b bytes.Buffer
-	if err := page.WriteMap(&b, &m); err != nil {
+	if err := page.WriteMap(&b, &content); err != nil {
 		return err
 	}
 	return safefile.Replace(path, b.String())

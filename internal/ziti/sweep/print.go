@@ -18,35 +18,42 @@ func (s *Map) Print(w io.Writer, marks map[Point]byte, width int, color bool) {
 	for _, v := range s.Y.Values {
 		labelWidth = max(labelWidth, utf8.RuneCountInString(v))
 	}
-	mapWidth := max(len(s.X.Values), 16)
-	mapsPerRow := max(1, (width-labelWidth)/(mapWidth+2))
+	const mapWidthMin, gap = 16, 2 // the gap is between two grids
+	mapWidth := max(len(s.X.Values), mapWidthMin)
+	mapsPerRow := max(1, (width-labelWidth)/(mapWidth+gap))
 	used := map[byte]bool{}
 	for first := 0; first < len(s.options); first += mapsPerRow {
-		last := min(first+mapsPerRow, len(s.options))
+		end := min(first+mapsPerRow, len(s.options))
+
+		// The heading has the name of each release.
 		fmt.Fprintf(w, "%*s", labelWidth, s.Y.Name)
-		for m, name := range s.Algorithms[first:last] {
+		for m, name := range s.Algorithms[first:end] {
 			fmt.Fprint(w, "  "+cli.Paint(color, cli.Bold, name))
-			if first+m < last-1 {
+			if first+m < end-1 {
 				fmt.Fprint(w, strings.Repeat(" ", max(0, mapWidth-len(name))))
 			}
 		}
+
+		// The rows of the grids follow, the highest value of y first.
 		for y, label := range slices.Backward(s.Y.Values) {
 			fmt.Fprintf(w, "\n%*s", labelWidth, label)
-			for m := first; m < last; m++ {
+			for m := first; m < end; m++ {
 				fmt.Fprint(w, "  ")
 				for x := range s.X.Values {
 					mark := cmp.Or(marks[Point{Map: m, X: x, Y: y}], ' ')
 					used[mark] = true
 					fmt.Fprint(w, cli.Paint(color, legendEntryFor(mark).color, string(mark)))
 				}
-				if m < last-1 {
+				if m < end-1 {
 					fmt.Fprint(w, strings.Repeat(" ", mapWidth-len(s.X.Values)))
 				}
 			}
 		}
+
+		// The x axis shows only its two ends.
 		lowest, highest := s.X.Values[0], s.X.Values[len(s.X.Values)-1]
 		axis := lowest + strings.Repeat(" ", max(1, mapWidth-utf8.RuneCountInString(lowest+highest))) + highest
-		fmt.Fprintf(w, "\n%*s%s\n\n", labelWidth, "", strings.Repeat("  "+axis, last-first))
+		fmt.Fprintf(w, "\n%*s%s\n\n", labelWidth, "", strings.Repeat("  "+axis, end-first))
 	}
 	s.printLegend(w, used, color)
 }

@@ -55,8 +55,9 @@ type PointResult struct {
 	err error
 }
 
-// New prepares a sweep of p over the releases in all that support it, without running anything. settings lists the
-// names of all settings, to validate the axes.
+// New prepares a sweep, which maps where the scenario p fails as a function of two parameters, without running
+// anything. head has the axes and the number of seeds. all has the options for each release; releases that cannot run p
+// are left out. settings lists the names of all settings, to validate the axes.
 func New(p *plan.Plan, head Head, all []play.Options, settings []string) (*Map, error) {
 	s := &Map{Head: head, plans: map[[2]string]*plan.Plan{}, firstSeed: 1}
 	s.Schema, s.Gyre, s.Scenario = Schema, cli.Version(), p.Name
@@ -80,8 +81,8 @@ func New(p *plan.Plan, head Head, all []play.Options, settings []string) (*Map, 
 // Close closes the output file.
 func (s *Map) Close() { _ = s.file.Close() } // each point was written at once
 
-// buildPlans checks that each axis names a setting or an option of the scenario, and builds the scenario for every
-// point.
+// buildPlans checks that each of the sweep's two axes names a setting or an option of the scenario p. It then stores in
+// s.plans a copy of p for every pair of values. The y axis is optional.
 func (s *Map) buildPlans(p *plan.Plan, settings []string) error {
 	if s.X.Name == s.Y.Name {
 		return cli.Usage("--x and --y both vary %s: name two different parameters", s.X.Name)
@@ -114,8 +115,8 @@ func (s *Map) buildPlans(p *plan.Plan, settings []string) error {
 // of the nearest evaluated grid point. If ctx is canceled, it returns the results so far.
 func (s *Map) Run(ctx context.Context, progress *cli.Live) (map[Point]byte, error) {
 	saved := s.resultsByKey()
-	var failed error
-	evaluateBatch := func(points []Point, got func(Point, byte)) bool {
+	var firstErr error
+	evaluateBatch := func(points []Point, record func(Point, byte)) bool {
 		evaluate := func(i int) *PointResult {
 			if result := saved[s.keyOf(points[i])]; result != nil || ctx.Err() != nil {
 				return result
@@ -128,13 +129,13 @@ func (s *Map) Run(ctx context.Context, progress *cli.Live) (map[Point]byte, erro
 				return false
 			}
 			if result.err != nil {
-				failed = result.err
+				firstErr = result.err
 				return false
 			}
-			if saved[result.key()] == nil {
+			if isNew := saved[result.key()] == nil; isNew {
 				s.Points = append(s.Points, *result)
 			}
-			got(points[done], result.mark(s.Seeds))
+			record(points[done], result.mark(s.Seeds))
 			done++
 			progress.Show(func() string {
 				return fmt.Sprintf("%s  %s run  %s  %s=%s %s=%s", cli.Bar(float64(done)/float64(len(points))),
@@ -145,7 +146,7 @@ func (s *Map) Run(ctx context.Context, progress *cli.Live) (map[Point]byte, erro
 	}
 	marks := Explore(len(s.Algorithms), len(s.X.Values), len(s.Y.Values), evaluateBatch)
 	progress.Clear()
-	return marks, failed
+	return marks, firstErr
 }
 
 // A pointKey identifies a point by its algorithm and parameter values, as the file does.
@@ -174,29 +175,29 @@ func (s *Map) runAndSavePoint(at Point) *PointResult {
 	return result
 }
 
-// runPoint runs one point of the map with every seed and counts the violations. An error is returned in the
-// result.
+// runPoint runs the scenario at one point of the sweep (a release and a value on each axis) with every seed, and counts
+// the violations by property. An error is returned in the result.
 func (s *Map) runPoint(at Point) *PointResult {
-	o := s.options[at.Map]
-	p := &PointResult{Algorithm: o.Algorithm.Name, X: s.X.Values[at.X], Y: s.Y.Values[at.Y]}
-	var all matrix.Votes
+	options := s.options[at.Map]
+	result := &PointResult{Algorithm: options.Algorithm.Name, X: s.X.Values[at.X], Y: s.Y.Values[at.Y]}
+	var tally matrix.Votes
 	for i := range s.Seeds {
 		seed := s.firstSeed + sim.Seed(i)
-		o.Seed = &seed
-		out, err := play.Run(s.plans[[2]string{p.X, p.Y}], o)
+		options.Seed = &seed
+		out, err := play.Run(s.plans[[2]string{result.X, result.Y}], options)
 		switch {
 		case err != nil:
-			p.err = cli.Exit(cli.BadUsage, err)
-			return p
+			result.err = cli.Exit(cli.BadUsage, err)
+			return result
 		case out.Fault != nil:
-			p.err = cli.Exit(cli.InternalError, fmt.Errorf("fault in Gyre itself: %s, %s=%s %s=%s, seed %s: %s", p.Algorithm,
-				s.X.Name, p.X, s.Y.Name, p.Y, seed, out.Fault.Text))
-			return p
+			result.err = cli.Exit(cli.InternalError, fmt.Errorf("fault in Gyre itself: %s, %s=%s %s=%s, seed %s: %s",
+				result.Algorithm, s.X.Name, result.X, s.Y.Name, result.Y, seed, out.Fault.Text))
+			return result
 		}
-		all.Add(out)
+		tally.Add(out)
 	}
-	p.Violated, p.Unknown = all.Violated, all.Unknown
-	return p
+	result.Violated, result.Unknown = tally.Violated, tally.Unknown
+	return result
 }
 
 // A legendEntry describes one letter of the map.
@@ -221,7 +222,8 @@ func legendEntries() []legendEntry {
 // lower case if only some do. It is '.' if everything holds and '?' if a verdict is unknown.
 func (p *PointResult) mark(seeds int) byte {
 	worst := (&matrix.Votes{Violated: p.Violated}).MostViolated()
-	switch mark := byte(verdict.About(worst).Mark); {
+	mark := byte(verdict.About(worst).Mark)
+	switch {
 	case worst == "" && p.Unknown > 0:
 		return markUnknown
 	case worst == "":

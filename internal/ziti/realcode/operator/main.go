@@ -130,13 +130,13 @@ func (o *operator) execute(controller string, order *Order) error {
 		}
 		return err
 	}
-	all, err := o.find(controller, order.Path)
+	entities, err := o.find(controller, order.Path)
 	if err != nil {
 		return err
 	}
 	// The path is TYPE/NAME or TYPE?FILTER, and kind is its TYPE.
 	kind, _, _ := strings.Cut(strings.Replace(order.Path, "?", "/", 1), "/")
-	for _, entity := range all {
+	for _, entity := range entities {
 		if order.SaveField != "" {
 			err = saveField(entity, order.SaveField)
 		} else {
