@@ -58,6 +58,18 @@ func TestSocketsAsOnLinux(t *testing.T) {
 	}
 }
 
+// A datagram arrives whole if its segment size is 0, and a raw system call can read one whose sender is not IPv4.
+func TestUnusualDatagramsArrive(t *testing.T) {
+	for _, way := range []string{"unsegmented", "udp6", "unixgram"} {
+		t.Run(way, func(t *testing.T) {
+			_, lines := runScenario(t, toy(t), "client c runs ./toy datagram "+way+"\nsettle 1s")
+			if all := strings.Join(lines, "\n"); !strings.Contains(all, `read "0123456789", <nil>`) {
+				t.Errorf("the datagram did not arrive:\n%s", all)
+			}
+		})
+	}
+}
+
 // A host that has lost its power, or a network that is cut, says nothing. How long Linux waits then is known from its
 // documentation, and from runs by hand: there is no quick way to cut the power of a real one here.
 func TestUnreachablePeerTimesOutAsOnLinux(t *testing.T) {

@@ -126,6 +126,19 @@ func TestFailingDisks(t *testing.T) {
 	}
 }
 
+// On a full disk, a vectored write fails exactly if its buffers together reach past the end of the file.
+func TestFullDiskRefusesVectoredWrites(t *testing.T) {
+	_, lines := runScenario(t, toy(t), "client c runs ./toy disk 1 write:a:1234 wait:600ms "+
+		"writev:a:xx writev:a:yyy pwritev:a:xx pwritev:a:yyy pwritev2:a:xx pwritev2:a:yyy\n"+
+		"500ms full-disk c for=1s\nsettle 1s")
+	all := strings.Join(lines, "\n")
+	for _, call := range []string{"writev", "pwritev", "pwritev2"} {
+		if !strings.Contains(all, " "+call+":a:yyy no space left on device") || strings.Contains(all, ":xx") {
+			t.Errorf("want only the longer %s to fail, have\n%s", call, all)
+		}
+	}
+}
+
 // What a failed sync should have written never gets to the disk, even if the next sync does not fail.
 func TestFailedSyncLosesItsData(t *testing.T) {
 	_, lines := runScenario(t, toy(t), "client c runs ./toy disk {n} write:a:1 sync:a write:a:2 wait:1s sync:a wait:1s write:a:3 sync:a\n"+

@@ -46,7 +46,7 @@ func (s *gyreSocket) rawDatagramIO(write bool, f func(fd uintptr) bool) (done bo
 	mailbox.ready = !write && len(s.packets) > 0 // there is a datagram for f to receive
 	if mailbox.ready {
 		oldest := s.packets[0]
-		mailbox.address, mailbox.port = oldest.from.Addr().Unmap().As4(), oldest.from.Port()
+		mailbox.address, mailbox.port = gyreMailboxAddress(oldest.from.Addr()), oldest.from.Port()
 		mailbox.size = copy(mailbox.data[:], oldest.data)
 	}
 	done = f(gyreDummyFD)
@@ -56,6 +56,9 @@ func (s *gyreSocket) rawDatagramIO(write bool, f func(fd uintptr) bool) (done bo
 	case mailbox.ready:
 		s.queuedBytes -= gyreTrueSize(s.packets[0].data)
 		s.packets = s.packets[1:]
+		if _, ok := s.local.(*UnixAddr); ok {
+			s.change.Broadcast() // senders may wait for room in the queue
+		}
 	case write:
 		to := netip.AddrPort{}
 		if mailbox.named { // f has given a destination; otherwise the datagram goes to the connected peer
@@ -64,4 +67,17 @@ func (s *gyreSocket) rawDatagramIO(write bool, f func(fd uintptr) bool) (done bo
 		_, _, err = s.sendMsg(mailbox.data[:mailbox.size], mailbox.control[:], to)
 	}
 	return done, err
+}
+
+// gyreMailboxAddress returns the address that a raw system call reports for a sender. The mailbox holds only IPv4
+// addresses, so ::1 appears as 127.0.0.1, and any other sender, such as a Unix socket, as 0.0.0.0.
+func gyreMailboxAddress(sender netip.Addr) [4]byte {
+	sender = sender.Unmap()
+	switch {
+	case sender.Is4():
+		return sender.As4()
+	case sender.IsLoopback():
+		return [4]byte{127, 0, 0, 1}
+	}
+	return [4]byte{}
 }

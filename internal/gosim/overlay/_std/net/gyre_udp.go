@@ -163,7 +163,7 @@ func (s *gyreSocket) sendTo(b []byte, to netip.AddrPort) (int, error) {
 }
 
 // sendMsg sends b as one datagram, or as several if the control message has a UDP_SEGMENT size (segmentation
-// offload). Other control messages are ignored.
+// offload) other than 0. Other control messages are ignored.
 func (s *gyreSocket) sendMsg(b, control []byte, to netip.AddrPort) (n, controlBytes int, err error) {
 	segmentSize := max(1, len(b))
 	// A control message begins with a struct cmsghdr: 8 bytes of length, 4 of level and 4 of type.
@@ -174,7 +174,12 @@ func (s *gyreSocket) sendMsg(b, control []byte, to netip.AddrPort) (n, controlBy
 			break
 		}
 		if byteorder.LEUint32(rest[8:]) == solUDP && byteorder.LEUint32(rest[12:]) == udpSegment {
-			segmentSize = int(byteorder.LEUint16(rest[headerSize:]))
+			if length < headerSize+2 {
+				return 0, 0, os.NewSyscallError("sendmsg", syscall.EINVAL)
+			}
+			if size := byteorder.LEUint16(rest[headerSize:]); size > 0 {
+				segmentSize = int(size)
+			}
 		}
 		// Control messages are aligned to 8 bytes.
 		rest = rest[min(len(rest), (length+7)&^7):]

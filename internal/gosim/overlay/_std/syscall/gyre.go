@@ -150,7 +150,7 @@ func gyreAfterSyscall(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
 		gyreAfterFsync(a1, err)
 	case SYS_SYNC, gyreSyncfs:
 		gyreAfterSyncAll()
-	case SYS_WRITE, SYS_PWRITE64, SYS_WRITEV, SYS_PWRITEV:
+	case SYS_WRITE, SYS_PWRITE64, SYS_WRITEV, SYS_PWRITEV, gyrePwritev2:
 		if gyreIsOutput(a1) {
 			gyreNoteOutput()
 			return

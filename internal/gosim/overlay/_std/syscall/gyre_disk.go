@@ -137,7 +137,7 @@ func gyreInjectError(trap, a1, a2, a3, a4, a5 uintptr) Errno {
 		if faults&gyreNoSyncs != 0 && gyreIsDiskFile(a1) {
 			return EIO
 		}
-	case SYS_WRITE, SYS_PWRITE64, SYS_WRITEV, SYS_PWRITEV, SYS_FTRUNCATE, SYS_FALLOCATE:
+	case SYS_WRITE, SYS_PWRITE64, SYS_WRITEV, SYS_PWRITEV, gyrePwritev2, SYS_FTRUNCATE, SYS_FALLOCATE:
 		switch {
 		case !gyreIsDiskFile(a1): // faults affect only the simulated disk
 		case faults&gyreReadOnly != 0:
@@ -174,24 +174,48 @@ func gyreInjectError(trap, a1, a2, a3, a4, a5 uintptr) Errno {
 // caller must just have called gyreIsDiskFile on fd.
 //
 // a2 to a4 are the call's arguments: a3 and a4 are offset and length for fallocate, and length and offset for pwrite.
+// For a vectored write, a2 and a3 are the address and the length of an array of Iovec.
 //
 //go:nosplit
 //go:norace
 func gyreWouldGrow(trap, fd, a2, a3, a4 uintptr) bool {
-	size := gyreStatBuf.Size
+	size, length := gyreStatBuf.Size, int64(a3)
+	if trap == SYS_WRITEV || trap == SYS_PWRITEV || trap == gyrePwritev2 {
+		length = gyreVectorLength(a2, a3)
+	}
 	switch trap {
 	case SYS_FTRUNCATE:
 		return false // a hole takes no space
 	case SYS_FALLOCATE:
 		return int64(a3+a4) > size
 	case SYS_PWRITE64, SYS_PWRITEV:
-		return int64(a4+a3) > size
+		return int64(a4)+length > size
+	case gyrePwritev2:
+		if int64(a4) != -1 { // -1 stands for the file's offset
+			return int64(a4)+length > size
+		}
 	}
 	// The call writes at the file's offset or, with O_APPEND, at its end.
 	if flags, _, _ := RawSyscall6(SYS_FCNTL, fd, F_GETFL, 0, 0, 0, 0); flags&O_APPEND != 0 {
-		return a3 > 0
+		return length > 0
 	}
-	return gyreOffset(fd)+int64(a3) > size
+	return gyreOffset(fd)+length > size
+}
+
+// gyreVectorLength returns the total length of the count buffers that the Iovec array at list describes. It returns
+// 0 for a nil or overlong array, which the kernel refuses.
+//
+//go:nosplit
+//go:norace
+func gyreVectorLength(list, count uintptr) (length int64) {
+	const maxCount = 1024 // IOV_MAX
+	if list == 0 || count > maxCount {
+		return 0
+	}
+	for i := range count {
+		length += int64((*Iovec)(unsafe.Pointer(list + i*unsafe.Sizeof(Iovec{}))).Len)
+	}
+	return length
 }
 
 // gyreSparseFallocate replaces a large fallocate(2) that extends a file with ftruncate(2), and reports whether it
@@ -265,7 +289,7 @@ func gyreAfterSuccess(trap, a1, a2, a3, a4, r1 uintptr) {
 
 	// A file that was written or created needs a virtual timestamp.
 	switch trap {
-	case SYS_WRITE, SYS_PWRITE64, SYS_WRITEV, SYS_PWRITEV, SYS_FTRUNCATE, SYS_FALLOCATE:
+	case SYS_WRITE, SYS_PWRITE64, SYS_WRITEV, SYS_PWRITEV, gyrePwritev2, SYS_FTRUNCATE, SYS_FALLOCATE:
 		gyreMarkModified(a1, true)
 	case SYS_OPENAT:
 		if a3&(O_CREAT|O_TRUNC) != 0 {

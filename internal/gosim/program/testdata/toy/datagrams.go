@@ -134,6 +134,11 @@ func rawReceives(say calls, _ string) {
 
 // segments lets the kernel cut a buffer into datagrams, as implementations of QUIC do.
 func segments(say calls, _ string) {
+	sendSegments(say, 4, 3)
+}
+
+// sendSegments sends ten bytes with the given segment size, and reads count datagrams.
+func sendSegments(say calls, size uint16, count int) {
 	const udpSegment = 103 // UDP_SEGMENT
 	receiver, at := loopbackUDP()
 	defer receiver.Close()
@@ -143,10 +148,41 @@ func segments(say calls, _ string) {
 	header := (*syscall.Cmsghdr)(unsafe.Pointer(&control[0]))
 	header.Level, header.Type = syscall.IPPROTO_UDP, udpSegment
 	header.SetLen(syscall.CmsgLen(2))
-	binary.NativeEndian.PutUint16(control[syscall.CmsgLen(0):], 4)
+	binary.NativeEndian.PutUint16(control[syscall.CmsgLen(0):], size)
 	n, _, err := sender.WriteMsgUDP([]byte("0123456789"), control, at)
 	say.says("wrote", n, err)
-	for range 3 {
+	for range count {
 		say.read(receiver)
 	}
+}
+
+// datagram sends one datagram in the way that its argument names, and prints what arrives.
+func datagram(args []string) {
+	say := calls{args[0]}
+	switch args[0] {
+	case "unsegmented":
+		sendSegments(say, 0, 1)
+	case "udp6":
+		receiveRaw(say, "udp6", "[::1]:7000")
+	case "unixgram":
+		receiveRaw(say, "unixgram", "socket")
+	}
+}
+
+// receiveRaw sends a datagram to a new socket at address, and receives it with read(2).
+func receiveRaw(say calls, network, address string) {
+	receiver := try(net.ListenPacket(network, address))
+	defer receiver.Close()
+	sender := try(net.Dial(network, address))
+	defer sender.Close()
+	try(sender.Write([]byte("0123456789")))
+	try(receiver.(syscall.Conn).SyscallConn()).Read(func(fd uintptr) bool {
+		b := make([]byte, 100)
+		n, err := syscall.Read(int(fd), b)
+		if err == syscall.EAGAIN {
+			return false
+		}
+		say.says("read", fmt.Sprintf("%q", b[:max(n, 0)]), err)
+		return true
+	})
 }

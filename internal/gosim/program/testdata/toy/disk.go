@@ -71,6 +71,8 @@ func change(verb, name, arg string) error {
 		return err
 	case "old", "oldmove":
 		return oldChange(verb, name, arg)
+	case "writev", "pwritev", "pwritev2":
+		return writeVector(verb, name, arg)
 	case "sync":
 		f := try(os.Open(name))
 		defer f.Close()
@@ -115,4 +117,17 @@ func oldChange(verb, name, arg string) error {
 	defer syscall.Close(int(fd))
 	_, wrong := syscall.Write(int(fd), []byte(arg))
 	return wrong
+}
+
+// writeVector writes text twice at the start of a file, with the named system call.
+func writeVector(call, name, text string) error {
+	f := try(os.OpenFile(name, os.O_WRONLY, 0))
+	defer f.Close()
+	pwritev2 := map[string]uintptr{"amd64": 328, "arm64": 287}[runtime.GOARCH]
+	trap := map[string]uintptr{"writev": syscall.SYS_WRITEV, "pwritev": syscall.SYS_PWRITEV, "pwritev2": pwritev2}[call]
+	first, count := iovecs([]byte(text), []byte(text))
+	if _, _, err := syscall.Syscall6(trap, f.Fd(), uintptr(unsafe.Pointer(first)), uintptr(count), 0, 0, 0); err != 0 {
+		return err
+	}
+	return nil
 }
