@@ -323,6 +323,9 @@ func (h *Host) Canon(c *sim.Canon) {
 	}
 	for i := range h.routers {
 		h.routers[i].canon(c, h.now)
+		if chosenAtStart := h.bindsEverywhere() || i < h.config.Max; h.routers[i].chosen != chosenAtStart {
+			c.Flag("swapped", true)
+		}
 	}
 	h.api.canon(c, h.now)
 	if h.startOverAt != sim.Never {

@@ -292,6 +292,9 @@ func (t *terminator) canon(c *sim.Canon, now sim.Time, params *model.Params) {
 		c.Flag("blank", t.idCleared)
 	}
 	c.Flag("slot", t.slot != 0)
+	if t.awaitsRepeat { // only optional fixes set this
+		c.When("repeat", t.repeatAt)
+	}
 	c.Int("failures", int64(t.refusals))
 	if slow := t.boundAt.Add(slowBind); slow > now {
 		c.When("slow", slow)
