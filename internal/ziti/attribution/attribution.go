@@ -149,8 +149,11 @@ func (e *experiment) fixesThatRemove(property string) model.Suspects {
 		if !e.holdsForAllSeeds(property, start) {
 			continue
 		}
-		if fixes := e.neededFixes(property, start.fixes) & candidates; fixes != 0 {
-			return fixes
+		// The quick reduction can end at an unrelated fix that merely shifts the timing of the one seed.
+		for _, holds := range []func(string, trialKey) bool{e.holds, e.holdsForAllSeeds} {
+			if fixes := e.neededFixes(property, start.fixes, holds) & candidates; fixes != 0 {
+				return fixes
+			}
 		}
 	}
 	// Another fix may have made things worse in all of these sets.
@@ -178,9 +181,12 @@ func (e *experiment) singleFix(property string, candidates model.Suspects) (fix 
 	return 0, false
 }
 
-// neededFixes returns those of the fixes that act and without which the property no longer holds. It must hold with
-// all of them. A fix that has not acted stays on, because it may take over when another one is dropped.
-func (e *experiment) neededFixes(property string, fixes model.Suspects) model.Suspects {
+// neededFixes returns those of the fixes that act and without which the property no longer holds, as the function holds
+// decides. It must hold with all of them. A fix that has not acted stays on, because it may take over when another one
+// is dropped.
+func (e *experiment) neededFixes(
+	property string, fixes model.Suspects, holds func(property string, key trialKey) bool,
+) model.Suspects {
 	var needed model.Suspects
 	for {
 		acted := e.trial(trialKey{fixes: fixes}).FixesRan & fixes
@@ -189,7 +195,7 @@ func (e *experiment) neededFixes(property string, fixes model.Suspects) model.Su
 			return acted
 		}
 		next := leastPreferred(untried, property)
-		if e.holds(property, trialKey{fixes: fixes &^ next}) {
+		if holds(property, trialKey{fixes: fixes &^ next}) {
 			fixes &^= next
 		} else {
 			needed |= next

@@ -224,3 +224,19 @@ func TestGuardsAgainstShiftedTiming(t *testing.T) {
 		}
 	}
 }
+
+// Long campaigns have generated these scenarios.
+func TestRareViolationsBelongToKnownBugs(t *testing.T) {
+	for name, want := range map[string]string{
+		"slot-of-closed-terminator":   "reachable=S15",
+		"narrow-window-after-restart": "reachable=S38",
+	} {
+		text, err := os.ReadFile(filepath.Join("testdata", name+".txt"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := attribute(t, "ziti-2.1.0", string(text)); !slices.Contains(strings.Fields(got), want) {
+			t.Errorf("%s: got %q, want %s among them", name, got, want)
+		}
+	}
+}

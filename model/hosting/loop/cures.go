@@ -64,12 +64,15 @@ func (r *registry) queueDueRetries() {
 }
 
 // resendInflightCreates cures S15: when a channel is lost, the creates that were under way are sent again, for nobody
-// will answer them.
+// will answer them. The create of a terminator that has been closed meanwhile only gives its slot of the limiter back.
 func (r *registry) resendInflightCreates() {
 	for _, t := range r.terms {
-		if t.state == model.Establishing && t.requestInFlight && core.Applies(r.env, fixResendLostCreates) {
+		switch {
+		case t.state == model.Establishing && t.requestInFlight && core.Applies(r.env, fixResendLostCreates):
 			r.env.Limiter().Backoff(t.takeSlot())
 			r.Post(core.QueueEstablish, t, model.None)
+		case t.state == model.Deleting && t.slot != 0 && core.Applies(r.env, fixResendLostCreates):
+			r.env.Limiter().Failed(t.takeSlot())
 		}
 	}
 	r.Hold()
