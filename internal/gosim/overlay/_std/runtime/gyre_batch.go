@@ -56,9 +56,6 @@ func gyreBeginRun() {
 	if shared.runs == 0 || shared.runsDone == shared.runs { // the process has only one run, or has made all of them
 		return
 	}
-	if shared.driverFD == 0 && gyreBaseline.failed > 0 { // a batch ends at a failure, and keeps the record of that run
-		return
-	}
 	// In an exhaustive search the parent process sends each schedule over this socket.
 	if shared.driverFD != 0 {
 		gyreAwaitSchedule()
