@@ -52,6 +52,8 @@ type Package struct {
 	dirLock sync.RWMutex // held by each running test, see lockDir
 	serial  atomic.Bool  // its tests use the same files, so only one may run at a time
 
+	dirEntered, dirLeft atomic.Uint64 // how often dirLock has been acquired and released as a shared lock
+
 	sources      sync.Map     // the *sourceText of each file that has been read, by its absolute path
 	cpu          atomic.Int64 // the CPU time that its test processes have used, in nanoseconds
 	firstRunsCPU atomic.Int64 // the part of that which one run of each test under the default schedule took

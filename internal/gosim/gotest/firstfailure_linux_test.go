@@ -125,6 +125,7 @@ func searchUntilFailure(b *testing.B, c *Config, test Test) (a attempt) {
 	ctx, cancel := context.WithCancel(b.Context())
 	defer cancel()
 	s := &search{Config: c, idle: make(chan *worker, c.Workers), tests: []*testState{{Test: test}}}
+	wasBuilt := test.Package.native.file != ""
 	startCPU, start := cpuTime(), time.Now()
 	s.divertFailure = func(o *Outcome) {
 		if !a.failed {
@@ -140,8 +141,10 @@ func searchUntilFailure(b *testing.B, c *Config, test Test) (a attempt) {
 		b.Fatal(err)
 	}
 	a = attempt{cpu: cpuTime() - startCPU, elapsed: time.Since(start)}
-	if len(r.Skipped) > 0 && r.Skipped[0].Fails() {
-		// The test fails under every schedule. Gyre has built it for go test to make sure, and that time is included.
+	if !wasBuilt && test.Package.native.file != "" { // Gyre has built the test for go test, and builds do not count
+		return searchUntilFailure(b, c, test)
+	}
+	if len(r.Skipped) > 0 && r.Skipped[0].Fails() { // the test fails under every schedule, and under go test
 		a.failed, a.message = true, r.Skipped[0].Detail
 	}
 	return a

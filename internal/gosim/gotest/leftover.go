@@ -9,8 +9,9 @@ import (
 // in a global variable can hide a bug from all later ones, without changing their interleavings. This file decides
 // which seeds get a process of their own.
 //
-// Before its seeds share a process, a test is probed for such state. If it may have some, a seed counts only once it
-// has had its own process. The probe sees only the default schedule, so the other tests get some fresh processes too.
+// Before seeds that have shared a process count, the test is probed for such state. If it may have some, a seed counts
+// only once it has had its own process. The probe sees only a few schedules, so the other tests get some fresh
+// processes too.
 
 // A leftoverVerdict says whether the runs of a test leave state behind that could hide a bug.
 type leftoverVerdict int
@@ -42,6 +43,9 @@ func (s *search) nextJobKind(t *testState) jobKind {
 		return previewSeeds
 	case t.leftovers == leftoverPossible || s.isDueFreshProcess(t):
 		return freshSeeds
+	case t.leftovers == leftoverUnknown && s.Budget > 0 && t.previewed == 0:
+		// Many flaky tests fail with one of the first seeds, and need not wait for the probe.
+		return previewSeeds
 	case t.leftovers == leftoverUnknown:
 		return probeState
 	}
@@ -87,27 +91,22 @@ func (s *search) isDueFreshProcess(t *testState) bool {
 	return t.freshSeeds < quota || 3*spent < t.sharedSteps
 }
 
-// probeLeftovers records two runs of a test in one process, and compares them. If that cannot be done, the test is
+// probeLeftovers records a few runs of a test in one process, and compares them. If that cannot be done, the test is
 // assumed to leave state behind.
 func (w *worker) probeLeftovers(t *testState) *jobResult {
+	const maxReversals, reversalSteps = 8, 400_000
 	r := &jobResult{test: t.current(), leftovers: leftoverPossible, steps: t.Package.processSteps()}
 	runner := w.newScheduleRunner(r.test, overlay.FairYield)
 	// An address that the collector has freed and reused would look like an object that has survived.
 	runner.env = []string{"GOGC=off", "GOMEMLIMIT=512MiB"}
 	defer runner.stopProcess()
-	record := func() (*dpor.Run, error) {
-		r.steps += 2 * t.firstSteps
-		run, err := runner.runOnce(nil)
-		if err == nil && run.Failed {
-			return nil, dpor.ErrNondeterministic // it has passed the default schedule before
-		}
-		return run, err
+	stepsPerRun := max(2*t.firstSteps, 1) // recording doubles the cost
+	record := func(schedule []dpor.Switch) (*dpor.Run, error) {
+		r.steps += stepsPerRun
+		return runner.runOnce(schedule)
 	}
-	first, err := record()
-	if err != nil {
-		return r
-	}
-	if mayHide, err := dpor.MayHideRace(first, record); err == nil && !mayHide {
+	reversals := min(maxReversals, reversalSteps/(2*stepsPerRun)) // each is run twice
+	if mayLeave, err := dpor.MayLeaveState(record, int(reversals)); err == nil && !mayLeave {
 		r.leftovers = leftoverNone
 	}
 	return r

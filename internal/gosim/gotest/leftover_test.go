@@ -69,6 +69,41 @@ func TestHiddenByFile(t *testing.T) {
 	announceEarly(t, func() { os.WriteFile(name, nil, 0o666) }, func() bool { _, err := os.Stat(name); return err == nil })
 }
 
+// ifOvertaken calls slowPath only under schedules in which its second goroutine comes first.
+func ifOvertaken(slowPath func()) {
+	var wg sync.WaitGroup
+	var ready atomic.Bool
+	wg.Go(func() { ready.Store(true) })
+	wg.Go(func() {
+		if !ready.Load() {
+			slowPath()
+		}
+	})
+	wg.Wait()
+}
+
+var (
+	retries  int
+	warnings = map[string]int{}
+	spare    = make(chan bool, 1)
+)
+
+func TestHiddenByVariableOfOtherSchedule(t *testing.T) { ifOvertaken(func() { retries++ }) }
+func TestHiddenByMapOfOtherSchedule(t *testing.T)      { ifOvertaken(func() { warnings["late"]++ }) }
+func TestHiddenByChannelOfOtherSchedule(t *testing.T) {
+	ifOvertaken(func() {
+		select {
+		case <-spare:
+		default:
+			spare <- true
+		}
+	})
+}
+
+func TestCleanSlowPath(t *testing.T) {
+	local := 0
+	ifOvertaken(func() { local++ })
+}
 func TestCleanLocalState(t *testing.T) { withLock(t, new(sync.Mutex), map[string]bool{}) }
 func TestCleanCache(t *testing.T) {
 	json.Marshal(struct{ A int }{})
@@ -145,5 +180,41 @@ func TestEarlierRunsDoNotHideABug(t *testing.T) {
 	}
 	if r, err := s.runTests(t.Context()); err != nil || r.Failed != 1 {
 		t.Errorf("seed %d fails alone, but not among those from %d on: %v", seed, first, err)
+	}
+}
+
+// The test fails in the fortieth run of a process, which no seed does in a process of its own.
+const wornOutTest = `package worn
+
+import "testing"
+
+var runs int
+
+func TestWearsOut(t *testing.T) {
+	if runs++; runs == 40 {
+		t.Error("worn out")
+	}
+}
+`
+
+func TestUnconfirmedFailureTurnsSeedsIntoAPreview(t *testing.T) {
+	endToEnd(t)
+	enterModule(t, "example.com/worn", map[string]string{"worn_test.go": wornOutTest})
+	tests, _ := buildPackage(t, Config{})
+	const seeds = 150
+	state := &testState{Test: tests[0]}
+	s := &search{
+		Config: &Config{First: 1, Count: seeds, Budget: DefaultBudget, Workers: 1, Timeout: time.Minute},
+		idle:   make(chan *worker, 1), tests: []*testState{state},
+	}
+	s.Found = func(f *Failure) { t.Errorf("a failure that no seed reproduces was reported:\n%s", f.Output) }
+	if _, err := s.runTests(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	const beforeProbe = 25 // these had passed before the test showed any state
+	if state.isolated.Load() || state.previewed != seeds || state.completed != seeds ||
+		state.freshSeeds != seeds-beforeProbe {
+		t.Errorf("isolated: %v, previewed: %d, completed: %d, fresh: %d; want all seeds previewed and %d of them fresh",
+			state.isolated.Load(), state.previewed, state.completed, state.freshSeeds, seeds-beforeProbe)
 	}
 }

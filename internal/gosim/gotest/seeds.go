@@ -19,6 +19,7 @@ type jobResult struct {
 	seeds            uint64          // the number of seeds that were completed
 	steps            uint64          // their cost; see budget.go
 	shared           bool            // they shared processes
+	becamePreview    bool            // they were meant to count, but a batchUnconfirmed has made them a preview
 	took             time.Duration   // the duration of the job
 	cpu              time.Duration   // the CPU time of its seeds, or of its run under the default schedule
 	skipped          *SkippedTest    // set if the test must be skipped; it takes precedence over failures
@@ -81,31 +82,39 @@ func (w *worker) runJob(ctx context.Context, job seedJob) (r *jobResult) {
 	switch job.kind {
 	case applyHints:
 		r = w.tryHints(job.test, job.hints)
+		r.kind = applyHints
 	case probeState:
 		r = w.probeLeftovers(job.test)
+		r.kind = probeState
 	default:
 		r = w.runSeeds(ctx, job)
 		r.cpu = w.cpu - before
 		if len(r.seedFailures) > 0 && r.seeds < job.n && !r.hangs {
-			r.rest = &seedJob{test: job.test, kind: job.kind, from: job.from + r.seeds, n: job.n - r.seeds}
+			rest := job
+			rest.from, rest.n = job.from+r.seeds, job.n-r.seeds
+			r.rest = &rest
 		}
 	}
-	r.state, r.kind = job.test, job.kind
+	r.state = job.test
 	return r
 }
 
 // runSeeds runs the seeds of a job until one fails in a new way. If the job allows it, they share processes. If runs
-// then turn out to influence each other, all seeds are run again in separate processes.
+// then turn out to influence each other, all seeds are run again in separate processes, now or in later jobs.
 func (w *worker) runSeeds(ctx context.Context, job seedJob) *jobResult {
 	t := job.test
-	r := &jobResult{test: t.current()}
+	r := &jobResult{test: t.current(), kind: job.kind}
 	if job.kind == previewSeeds || job.kind == sharedSeeds && job.n >= minBatch && t.canBatch() {
-		batch := w.runBatched(ctx, job, r)
-		if batch == batchFirstDiffers {
+		switch batch := w.runBatched(ctx, job, r); {
+		case batch == batchFirstDiffers:
 			t.firstRunDiffers.Store(true)
-		}
-		if batch != batchDiffers {
+			fallthrough
+		case batch == batchMatches:
 			r.shared = true
+			return r
+		case batch == batchUnconfirmed && job.mayBecomePreview:
+			r.kind, r.shared, r.becamePreview = previewSeeds, true, true
+			r.seeds++ // the seed that has failed
 			return r
 		}
 		t.isolated.Store(true)
@@ -157,13 +166,19 @@ const (
 	batchDiffers      batchResult = iota // a run depends on the runs before it
 	batchMatches                         // the runs are the same as in separate processes
 	batchFirstDiffers                    // the runs depend only on whether they are the first in their process
+	batchUnconfirmed                     // a seed has failed in the shared process, and passed in its own
 )
 
 // runBatched runs the seeds of a job in as few processes as possible, and adds what it learns to r. It returns whether
-// sharing a process changed the runs. A seed that fails in a new way counts as such a change unless it also fails in a
-// process of its own.
+// sharing a process changed the runs.
+//
+// A seed that fails in a new way is repeated in a process of its own. It may pass there even if the bug is real,
+// because the first run of a process fills caches and pools, and these operations shift the later choices of the seed.
+// A preview goes on after such an unconfirmed failure: seeds that fail in a shared process are still far more likely
+// than others to fail in their own.
 func (w *worker) runBatched(ctx context.Context, job seedJob, r *jobResult) batchResult {
-	test := r.test
+	const seedsPerUnconfirmed = 10 // with fewer, shared processes save too little
+	test, unconfirmed := r.test, uint64(0)
 	for r.seeds < job.n && !r.hasNews() && ctx.Err() == nil && !w.outOfTime() {
 		before, wanted := w.steps, job.n-r.seeds
 		// A failure ends the process. Preparing thousands of runs for each would then cost more than running them.
@@ -185,14 +200,18 @@ func (w *worker) runBatched(ctx context.Context, job seedJob, r *jobResult) batc
 		}
 		schedule := test.seededSchedule(job.from + r.seeds)
 		if !last.Failed || !job.test.hasSeen(schedule, &last) {
-			o := w.confirmAlone(test, schedule, w.run(test, schedule))
-			switch {
+			switch o := w.confirmAlone(test, schedule, w.run(test, schedule)); {
 			case o.outOfTime:
 				return batchMatches
-			case !o.Failed:
+			case o.Failed:
+				job.test.addFailure(r, schedule, o)
+			case job.kind != previewSeeds:
+				return batchUnconfirmed
+			case unconfirmed > r.seeds/seedsPerUnconfirmed+1: // the test probably cannot be repeated at all
 				return batchDiffers
+			default:
+				unconfirmed++
 			}
-			job.test.addFailure(r, schedule, o)
 		}
 		r.seeds++
 	}

@@ -39,6 +39,9 @@ type seedJob struct {
 	kind    jobKind
 	from, n uint64
 	hints   []hint
+
+	// mayBecomePreview is set if the test has no other job meanwhile, so that the seeds can be assigned again.
+	mayBecomePreview bool
 }
 
 // runAllSeeds runs seeds until no test wants more. The caller has allotted the budget. What the small tests leave of it
@@ -114,7 +117,7 @@ func (s *search) assignJob(t *testState) seedJob {
 		t.resumable = t.resumable[1:]
 		return job
 	}
-	job := seedJob{test: t, kind: s.nextJobKind(t)}
+	job := seedJob{test: t, kind: s.nextJobKind(t), mayBecomePreview: s.Budget > 0}
 	// take gives the job up to n of the seeds that follow those which a counter has counted.
 	take := func(counter *uint64, n uint64) {
 		if s.Count > 0 {
@@ -245,6 +248,12 @@ func (s *search) recordUsage(r *jobResult) {
 	t.running--
 	if r.kind == probeState {
 		t.leftovers = r.leftovers
+		if r.leftovers == leftoverNone && t.previewed > t.assigned { // the seeds that were run before the probe count
+			t.assigned, t.completed, t.previewed = t.previewed, t.previewed, 0
+		}
+	}
+	if r.becamePreview {
+		t.leftovers, t.previewed, t.assigned = leftoverPossible, t.completed+r.seeds, t.completed
 	}
 	if r.test.RealTime == t.current().RealTime {
 		if r.kind != previewSeeds {

@@ -127,10 +127,10 @@ func (w *worker) run(t Test, o overlay.RunConfig, args ...string) Outcome {
 	if t.RealTime {
 		return w.runInRealTime(t, o.Seed, w.timeout)
 	}
-	alone, unlock := t.Package.lockDir(false)
+	wasAlone, unlock := t.Package.lockDir(false)
 	defer unlock()
 	out := w.runProcess(t, o, args...)
-	out.alone = alone
+	out.alone = wasAlone()
 	return out
 }
 
@@ -152,15 +152,23 @@ func (w *worker) confirmAlone(t Test, o overlay.RunConfig, out Outcome, args ...
 	return out
 }
 
-// lockDir waits until a test may run in the package's directory: exclusively if alone is set or the package is
-// serial, and otherwise shared. It returns whether the lock is exclusive, and the function that releases it.
-func (p *Package) lockDir(alone bool) (bool, func()) {
-	if alone || p.serial.Load() {
+// lockDir waits until a test may run in the package's directory: exclusively if exclusive is set or the package is
+// serial, and otherwise shared. wasAlone reports whether no other test has held the lock since then, and unlock
+// releases it.
+func (p *Package) lockDir(exclusive bool) (wasAlone func() bool, unlock func()) {
+	if exclusive || p.serial.Load() {
 		p.dirLock.Lock()
-		return true, p.dirLock.Unlock
+		return func() bool { return true }, p.dirLock.Unlock
 	}
 	p.dirLock.RLock()
-	return false, p.dirLock.RUnlock
+	// dirLeft is read first, so that a test which leaves in between counts as present.
+	left := p.dirLeft.Load()
+	p.dirEntered.Add(1)
+	wasAlone = func() bool { return p.dirEntered.Load() == left+1 }
+	return wasAlone, func() {
+		p.dirLeft.Add(1)
+		p.dirLock.RUnlock()
+	}
 }
 
 // runProcess starts the test binary under a schedule, waits for it and classifies the result. The caller must hold the
