@@ -6,7 +6,7 @@
 //
 //   - its bug is documented to break that property,
 //   - its code has acted in the run, and
-//   - with the fix, the property also holds for the neighbouring seeds.
+//   - with the fix, and if necessary those of other known bugs, the property also holds for the neighbouring seeds.
 //
 // If no fix suffices alone, a set of fixes that does is reduced, one fix at a time, to those that are needed.
 //
@@ -149,11 +149,15 @@ func (e *experiment) fixesThatRemove(property string) model.Suspects {
 		if !e.holdsForAllSeeds(property, start) {
 			continue
 		}
-		// The quick reduction can end at an unrelated fix that merely shifts the timing of the one seed.
-		for _, holds := range []func(string, trialKey) bool{e.holds, e.holdsForAllSeeds} {
-			if fixes := e.neededFixes(property, start.fixes, holds) & candidates; fixes != 0 {
-				return fixes
-			}
+		if fixes := e.neededFixes(property, start.fixes, e.holds) & candidates; fixes != 0 {
+			return fixes
+		}
+		// That reduction has ended at a fix that merely shifts the timing of the one seed.
+		if fix, ok := e.fixForThisSeed(property, candidates); ok {
+			return fix
+		}
+		if fixes := e.neededFixes(property, start.fixes, e.holdsForAllSeeds) & candidates; fixes != 0 {
+			return fixes
 		}
 	}
 	// Another fix may have made things worse in all of these sets.
@@ -174,11 +178,27 @@ func (e *experiment) fixSets(property string) []trialKey {
 func (e *experiment) singleFix(property string, candidates model.Suspects) (fix model.Suspects, ok bool) {
 	for _, s := range inOrderOfPreference(candidates) {
 		key := trialKey{fixes: fix.With(s)}
-		if e.holds(property, key) && e.trial(key).FixesRan.Has(s) && e.holdsForAllSeeds(property, key) {
+		if e.actsAndHolds(property, key, s) && e.holdsForAllSeeds(property, key) {
 			return key.fixes, true
 		}
 	}
 	return 0, false
+}
+
+// fixForThisSeed is like singleFix, but lets the neighbouring seeds fail. The caller has seen that more fixes make them
+// hold, so they fail for other known bugs.
+func (e *experiment) fixForThisSeed(property string, candidates model.Suspects) (fix model.Suspects, ok bool) {
+	for _, s := range inOrderOfPreference(candidates) {
+		if key := (trialKey{fixes: fix.With(s)}); e.actsAndHolds(property, key, s) {
+			return key.fixes, true
+		}
+	}
+	return 0, false
+}
+
+// actsAndHolds reports whether the property holds in a trial in which the fix for s has acted.
+func (e *experiment) actsAndHolds(property string, key trialKey, s model.Suspect) bool {
+	return e.holds(property, key) && e.trial(key).FixesRan.Has(s)
 }
 
 // neededFixes returns those of the fixes that act and without which the property no longer holds, as the function holds

@@ -230,6 +230,7 @@ func TestRareViolationsBelongToKnownBugs(t *testing.T) {
 	for name, want := range map[string]string{
 		"slot-of-closed-terminator":   "reachable=S15",
 		"narrow-window-after-restart": "reachable=S38",
+		"neighbour-fails-otherwise":   "reachable=S19",
 	} {
 		text, err := os.ReadFile(filepath.Join("testdata", name+".txt"))
 		if err != nil {
