@@ -31,6 +31,8 @@ func main() {
 	s.WaitForShutdown()
 }
 
+// client creates a stream with three replicas and a durable consumer, and then publishes three times a second. It
+// ignores errors, because the servers are being killed meanwhile.
 func client() {
 	c, err := nats.Connect("n1,n2,n3", nats.RetryOnFailedConnect(true), nats.MaxReconnects(-1))
 	if err != nil {

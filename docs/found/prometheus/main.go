@@ -39,6 +39,7 @@ func main() {
 	}
 }
 
+// check exits if a series has a sample that belongs to another one. Each sample has the value of its label "life".
 func check(db *tsdb.DB) {
 	q, err := db.Querier(math.MinInt64, math.MaxInt64)
 	if err != nil {

@@ -30,6 +30,7 @@ func main() {
 	}
 }
 
+// run sets up the manager with the controllers and the webhook, and runs it until the process is stopped.
 func run(bug controller.Bug, leaderElect bool) error {
 	scheme := runtime.NewScheme()
 	utilruntime.Must(clientgoscheme.AddToScheme(scheme))

@@ -168,6 +168,8 @@ func (s *search) restoreCached(ctx context.Context) {
 	}
 }
 
+// restoreTest gives a test the result that the cache has for it, as if the search had just run it. It is the inverse of
+// toCached.
 func (s *search) restoreTest(t *testState, saved cachedTest) {
 	saved.Package, saved.log, saved.failOnLeak = t.Package, saved.RawLog, t.failOnLeak
 	for i, reason := range saved.LeakReasons {
@@ -244,6 +246,8 @@ func (s *search) isCacheable(p *Package) bool {
 		!slices.ContainsFunc(s.Separations, func(x Separation) bool { return x.Package == p })
 }
 
+// toCached returns the result of a test in the form that the cache stores. It copies the unexported fields that are
+// needed later into exported ones, which are the only ones that get encoded.
 func (s *search) toCached(t *testState) cachedTest {
 	saved := cachedTest{Test: t.Test, RawLog: t.log, Quick: t.quick}
 	saved.Package = nil

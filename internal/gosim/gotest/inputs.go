@@ -136,6 +136,8 @@ type inputState struct {
 	lastChange time.Time // the latest time at which one of the files may have changed
 }
 
+// readInputState returns a digest of the present values of the environment variables and files that the tests have
+// read, and the time at which one of these files last changed. A cached result is valid while the digest is the same.
 func readInputState(inputs []overlay.Input) (state inputState) {
 	h := sha256.New()
 	for _, in := range inputs {

@@ -22,6 +22,8 @@ type follower struct {
 	points int                     // the number of points in all runs
 }
 
+// newFollower returns a follower that replays the saved schedule s on t. Its runs log plain memory accesses only if a
+// step of s is at one, because there are very many.
 func (w *worker) newFollower(t Test, s savedSchedule) *follower {
 	f := &follower{
 		worker: w, test: t, origins: map[string]anchor{}, logging: overlay.LogSyncPoints,

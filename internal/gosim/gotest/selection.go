@@ -31,6 +31,8 @@ func parsePattern(pattern string) (all []alternative, err error) {
 	return all, nil
 }
 
+// splitOutsideGroups splits a regular expression at each separator that is neither escaped nor inside brackets or
+// parentheses, as package testing splits the pattern of -run.
 func splitOutsideGroups(pattern string, separator byte) (parts []string) {
 	start, brackets, parentheses := 0, 0, 0
 	for i := 0; i < len(pattern); i++ {
@@ -41,7 +43,7 @@ func splitOutsideGroups(pattern string, separator byte) (parts []string) {
 			brackets++
 		case c == ']':
 			brackets = max(brackets-1, 0)
-		case brackets > 0:
+		case brackets > 0: // a character class has no special characters
 		case c == '(':
 			parentheses++
 		case c == ')':

@@ -37,6 +37,8 @@ func (p *Package) source(file string) *sourceText {
 	return cached.(*sourceText)
 }
 
+// readSource returns the lines of a Go file without their comments, its syntax tree, and the lines that each function
+// spans. A file that cannot be read gives an empty result, and one that cannot be parsed only its lines.
 func readSource(file string) *sourceText {
 	s := &sourceText{}
 	text, err := os.ReadFile(file)

@@ -303,36 +303,42 @@ func (w *worker) supervise(c *exec.Cmd) error {
 func (w *worker) watch(pid int, start time.Time, exited chan bool) error {
 	tick := time.NewTicker(stallLimit / 16)
 	defer tick.Stop()
-	lastTurns, cpuAtLastTurn, lastTurnAt := uint64(0), time.Duration(0), start
-	var spent, cpuAtLastTick time.Duration // spent is the time that counts against the timeout
-	for lastTick := start; ; {
+	// A reading is the state of the process at one tick. While its count of steps grows, the test makes progress.
+	type reading struct {
+		at    time.Time
+		cpu   time.Duration
+		steps uint64
+	}
+	previous, lastProgress := reading{at: start}, reading{at: start}
+	var spent time.Duration // the time that counts against the timeout
+	for {
 		select {
 		case <-exited:
 			return nil
 		case <-tick.C:
 		}
-		// turns counts the scheduling steps of the process so far. While it grows, the test makes progress.
-		turns, cpu := w.board.Progress(), overlay.CPUTime(pid)
-		took := cpu - cpuAtLastTick
-		if wall := time.Since(lastTick); took < wall/20 { // the process is idle, not merely short of CPU
+		now := reading{time.Now(), overlay.CPUTime(pid), w.board.Progress()}
+		took := now.cpu - previous.cpu
+		if wall := now.at.Sub(previous.at); took < wall/20 { // the process is idle, not merely short of CPU
 			took = wall
 		}
-		spent, cpuAtLastTick, lastTick = spent+took, cpu, time.Now()
+		spent, previous = spent+took, now
+		progressed, cpuSinceProgress := now.steps != lastProgress.steps, now.cpu-lastProgress.cpu
 		switch {
-		case w.outOfTime() || w.overBudget != nil && w.overBudget(cpu):
+		case w.outOfTime() || w.overBudget != nil && w.overBudget(now.cpu):
 			return errOutOfTime
 		// A probing run is stopped early if the test appears to need real time.
 		case w.probing && spent > stallLimit/4 && w.board.Uses().Has(overlay.UsesChild|overlay.UsedPort):
 			return errChildSockets
 		case spent > w.timeout:
 			return timeoutError(w.timeout)
-		case w.probing && cpu > stallLimit && turns != lastTurns:
+		case w.probing && now.cpu > stallLimit && progressed:
 			return errSlow
-		case turns != lastTurns:
-			lastTurns, cpuAtLastTurn, lastTurnAt = turns, cpu, time.Now()
-		case cpu-cpuAtLastTurn > stallLimit:
+		case progressed:
+			lastProgress = now
+		case cpuSinceProgress > stallLimit:
 			return errSpins
-		case turns > 0 && time.Since(lastTurnAt) > 2*stallLimit && cpu-cpuAtLastTurn < stallLimit/8:
+		case now.steps > 0 && now.at.Sub(lastProgress.at) > 2*stallLimit && cpuSinceProgress < stallLimit/8:
 			return errIdle
 		}
 	}

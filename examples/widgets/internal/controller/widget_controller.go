@@ -91,6 +91,8 @@ func (r *WidgetReconciler) reconcileInventory(ctx context.Context, w *widgetsv1.
 	return err
 }
 
+// reconcileService creates the Service of a Widget if it is missing. With the bug Default it also deletes one whose
+// ports differ from those that it has asked for, although the server fills in their defaults.
 func (r *WidgetReconciler) reconcileService(ctx context.Context, w *widgetsv1.Widget) error {
 	want := &corev1.Service{ObjectMeta: childOf(w)}
 	want.Spec.Selector, want.Spec.Ports = want.Labels, []corev1.ServicePort{{Port: 80}}
@@ -147,6 +149,8 @@ func (r *WidgetReconciler) reconcilePods(ctx context.Context, w *widgetsv1.Widge
 	return nil
 }
 
+// reconcileStatus writes the number of running pods into the status, if that has changed. With the bug Timestamp it
+// writes every time, and with the bug Status it does not retry after a conflict.
 func (r *WidgetReconciler) reconcileStatus(ctx context.Context, w *widgetsv1.Widget) error {
 	pods, err := r.podsOf(ctx, w)
 	if err != nil {
