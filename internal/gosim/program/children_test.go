@@ -91,3 +91,16 @@ func TestTellDoesNotWaitForAProgramThatNeverReads(t *testing.T) {
 		t.Error(o.Violation)
 	}
 }
+
+// A program that has started a child asks the simulator to connect it to its own machine. A native child is no node of
+// the simulation, so there may be no other program to refuse the dial.
+func TestDialToOwnMachineIsRefusedAfterANativeChild(t *testing.T) {
+	for _, address := range []string{"c:7000", "localhost:7000"} {
+		t.Run(address, func(t *testing.T) {
+			o, lines := runScenario(t, toy(t), "client c runs ./toy knock "+address+"\nsettle 1s")
+			if all := strings.Join(lines, "\n"); o.Violation != nil || !strings.Contains(all, "connection refused") {
+				t.Errorf("violation %v, output:\n%s", o.Violation, all)
+			}
+		})
+	}
+}

@@ -89,6 +89,12 @@ func (p *process) dial(tag []byte, out *sim.Outbox[Message]) {
 	if to == 0 || p.world.hosts[to-1].children > 0 {
 		_, to = p.world.findListener(p, to, port)
 	}
+	// There is no other program that could accept or refuse the dial, as when all children are native.
+	if to == 0 || to == p.id() {
+		refusal := string(overlay.AppendRecord(nil, overlay.Refused, 0, string(tag)))
+		p.runAt(p.world.Now().Add(2*localLatency), func() { p.deliverRecords(refusal) })
+		return
+	}
 	p.translateSocketID(tag, port, to)
 	if p.tryDial(to, tag) {
 		out.Dial(to, Message{Text: string(tag)})

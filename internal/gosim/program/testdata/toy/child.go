@@ -75,3 +75,10 @@ func child(args []string) {
 		os.Exit(4)
 	}
 }
+
+// knock runs a program that Gyre has not built, and then dials an address on which nobody listens.
+func knock(args []string) {
+	try(exec.Command("true").Output())
+	_, err := net.DialTimeout("tcp", args[0], 500*time.Millisecond)
+	fmt.Println(err)
+}
