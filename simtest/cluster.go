@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"gyre/harness/evidence"
 	"gyre/sim"
@@ -22,7 +23,12 @@ type Cluster struct {
 }
 
 // Op adds a user operation, such as "put". The plan decides when do is called, and with which n in [0, below).
+// Op panics unless name is one word other than "settle" and below is positive.
 func (k *Cluster) Op(name string, below int, do func(n int)) {
+	oneWord := name != "" && !strings.ContainsFunc(name, unicode.IsSpace)
+	sim.Assert(oneWord, "operation %q: a name must be one non-empty word", name)
+	sim.Assert(name != "settle", "operation settle: that name is reserved for the end of the faults")
+	sim.Assert(below > 0, "operation %s: below must be positive, not %d", name, below)
 	k.ops = append(k.ops, op{name, below, do})
 	fmt.Println("op", name, below)
 }

@@ -31,19 +31,31 @@ func (p *Plan) Build(flags ...string) error {
 			return err
 		}
 
-		// List the program's source files and stat each, so that go test knows of them.
-		const files = `{{if not .Standard}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}`
-		list := exec.Command("go", slices.Concat([]string{"list", "-deps", "-f", files}, flags)...)
-		list.Dir = dir
-		out, err := list.Output()
+		// Stat each source file, so that go test knows of it.
+		files, err := listSourceFiles(dir, flags)
 		if err != nil {
-			return fmt.Errorf("go list in %s: %w", dir, err)
+			return err
 		}
-		for file := range strings.FieldsSeq(string(out)) {
+		for _, file := range files {
 			_, _ = os.Stat(file)
 		}
 	}
 	return nil
+}
+
+// listSourceFiles returns the paths of the Go files and embedded files of the package in dir and of its
+// dependencies outside the standard library. flags are passed to go list.
+func listSourceFiles(dir string, flags []string) ([]string, error) {
+	const path = `{{$.Dir}}/{{.}}{{"\n"}}`
+	const files = `{{if not .Standard}}{{range .GoFiles}}` + path + `{{end}}{{range .CgoFiles}}` + path + `{{end}}` +
+		`{{range .EmbedFiles}}` + path + `{{end}}{{end}}`
+	list := exec.Command("go", slices.Concat([]string{"list", "-deps", "-f", files}, flags)...)
+	list.Dir = dir
+	out, err := list.Output()
+	if err != nil {
+		return nil, fmt.Errorf("go list in %s: %w", dir, err)
+	}
+	return strings.FieldsFunc(string(out), func(r rune) bool { return r == '\n' }), nil
 }
 
 // Go runs a go command in dir with Gyre's standard library overlay, so that the result can be simulated. The first

@@ -357,7 +357,9 @@ func (d *disk) journalDiff(f *file) error {
 		liveLen, err := io.ReadFull(live, livePage[:])
 		durableLen, _ := io.ReadFull(durable, durablePage[:])
 		if liveLen > 0 && !bytes.Equal(livePage[:liveLen], durablePage[:durableLen]) {
-			err = errors.Join(err, d.journalChange(change{file: f, offset: offset, data: slices.Clone(livePage[:liveLen])}))
+			if err := d.journalChange(change{file: f, offset: offset, data: slices.Clone(livePage[:liveLen])}); err != nil {
+				return err
+			}
 		}
 		switch {
 		case errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF):

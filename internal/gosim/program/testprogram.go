@@ -59,10 +59,16 @@ func (w *world) handleTestLine(h *host, line string) {
 			w.outcome.Violation.Rung = strings.TrimSpace(rung)
 		}
 	case verb == "op":
-		if name, n, ok := strings.Cut(rest, " "); ok {
-			below, _ := strconv.Atoi(n)
-			w.outcome.Ops = append(w.outcome.Ops, Op{h.name, name, below})
+		words := strings.Fields(rest)
+		if len(words) != 2 {
+			return // ordinary output that happens to begin with "op"
 		}
+		below, err := strconv.Atoi(words[1])
+		if err != nil || below < 1 {
+			w.violate(testPasses, h.name, line+": write op NAME N, where N is a number from 1")
+			return
+		}
+		w.outcome.Ops = append(w.outcome.Ops, Op{h.name, words[0], below})
 	}
 }
 

@@ -2,6 +2,7 @@ package program
 
 import (
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -10,5 +11,16 @@ func TestOutcomeListsTheOperationsThatATestDeclares(t *testing.T) {
 	o, _ := runScenario(t, toy(t), "host n1 runs ./toy serve\ntest t runs ./toy judge crash n1 for=2s\nsettle 10s")
 	if want := []Op{{Host: "t", Name: "put", Below: 3}}; !slices.Equal(o.Ops, want) {
 		t.Errorf("operations %v, want %v", o.Ops, want)
+	}
+}
+
+// An operation without a positive bound fails the test. Other lines that begin with "op" are ordinary output.
+func TestOperationNeedsAPositiveBound(t *testing.T) {
+	for line, refused := range map[string]bool{"op put 0": true, "op put many": true, "op took 3 tries": false} {
+		o, _ := runScenario(t, toy(t), "test t runs ./toy says '"+line+"'\nsettle 1s")
+		reported := o.Violation != nil && strings.HasPrefix(o.Violation.Text, line+": ")
+		if len(o.Ops) > 0 || reported != refused {
+			t.Errorf("%s: operations %v, violation %+v", line, o.Ops, o.Violation)
+		}
 	}
 }
