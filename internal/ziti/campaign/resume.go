@@ -214,7 +214,7 @@ func (r *runner) recheck(ctx context.Context, f *Finding, a model.Algorithm) err
 		return nil
 	}
 	if !slices.Contains(out.Violated(), f.Property) {
-		out, f.replay = corpus.SearchAround(f.Entry, out)
+		out, f.replay, _ = corpus.SearchAround(f.Entry, out)
 	}
 	// A violation with another causal class is another finding. It leaves this one stale.
 	f.Gone = out == nil || !play.Reproduces(out, f.Bucket)

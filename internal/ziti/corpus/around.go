@@ -16,22 +16,33 @@ const seedsAround = 8
 // runs the scenario with a few neighbouring seeds. If one of them still fails, it returns that run.
 //
 // The result is finding.Passed only if the replay skipped no directive and differs from the recorded run, and if the
-// property holds in every run. An unchanged run without the violation means that the checker has changed, and not the
-// model. In all other cases the result is finding.Diverged.
-func SearchAround(e *corpusfile.Entry, replay *play.Outcome) (failing *play.Outcome, result finding.Replay) {
-	passed := attribution.Holds(replay, e.Property) && len(replay.Skipped) == 0 && replay.Digest != e.Digest
+// property holds in every run. In all other cases it is finding.Diverged. If no run fails, doubt then says what keeps
+// the runs from proving a fix.
+func SearchAround(e *corpusfile.Entry, replay *play.Outcome) (
+	failing *play.Outcome, result finding.Replay, doubt string,
+) {
+	switch {
+	case !attribution.Holds(replay, e.Property):
+		doubt = "the run does not decide " + e.Property
+	case len(replay.Skipped) > 0:
+		doubt = "a directive was not carried out, so the run may have missed the bug"
+	case replay.Digest == e.Digest:
+		doubt = "the run has not changed, so the checker has, and not the model"
+	}
 	for n := range sim.Seed(seedsAround) {
 		seed := replay.Seed + 1 + n
 		o, err := play.Run(e.Plan, play.Options{Algorithm: replay.Algorithm, Seed: &seed, NoDigest: true, Lean: true})
 		if err == nil && o.Breaks(e.Property) {
-			return o, finding.Diverged
+			return o, finding.Diverged, ""
 		}
-		passed = passed && err == nil && attribution.Holds(o, e.Property)
+		if doubt == "" && (err != nil || !attribution.Holds(o, e.Property)) {
+			doubt = "the run with seed " + seed.String() + " does not decide " + e.Property
+		}
 	}
-	if passed {
-		return nil, finding.Passed
+	if doubt == "" {
+		return nil, finding.Passed, ""
 	}
-	return nil, finding.Diverged
+	return nil, finding.Diverged, doubt
 }
 
 // isAttributable reports whether the violation in an entry can be attributed to a bug.

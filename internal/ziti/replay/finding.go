@@ -49,9 +49,12 @@ func LoadKnown(dirs []string) (*corpus.Known, error) {
 func (r *File) examine(replayed *corpusfile.Replayed, o Options) {
 	failing := replayed.Outcome
 	if r.Status == Lost {
-		failing, r.searchResult = corpus.SearchAround(r.entry, replayed.Outcome)
+		var doubt string
+		failing, r.searchResult, doubt = corpus.SearchAround(r.entry, replayed.Outcome)
 		if failing != nil {
 			r.addText("it is not fixed: seed %s still violates %s", failing.Seed, r.Property)
+		} else if doubt != "" {
+			r.addText("its finding is stale, not fixed: %s", doubt)
 		}
 	} else if !replayed.Violated {
 		failing = nil

@@ -61,6 +61,10 @@ func (s *Summary) Print(w io.Writer, color bool) {
 		for _, line := range r.Text {
 			fmt.Fprintf(w, "  %s\n", line)
 		}
+		// r.State is what this file shows by itself. The closing list combines all files that have its cause.
+		if f, _ := s.ledger.Lookup(r.Cause); r.State == finding.Fixed && f.State != finding.Fixed {
+			fmt.Fprintf(w, "  its finding is %s, not fixed, because of another file with the same cause\n", f.State)
+		}
 		fmt.Fprintln(w)
 	}
 	total, parts := 0, []string{}
