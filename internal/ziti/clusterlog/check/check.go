@@ -49,7 +49,7 @@ func Run(o Options, paths []string, stdin io.Reader, w, errs io.Writer) error {
 	}
 	detector, err := c.newDetector()
 	readsTwice := c.Reproduce != "" || c.HTML != ""
-	isStream := c.Follow || slices.Contains(paths, "-")
+	isStream := c.Follow || slices.ContainsFunc(paths, eventlog.IsStream)
 	switch {
 	case err != nil:
 		return err
@@ -57,6 +57,8 @@ func Run(o Options, paths []string, stdin io.Reader, w, errs io.Writer) error {
 		return cli.Usage("--reproduce and --html read the log twice: they need complete files")
 	case c.Anonymous && c.Follow:
 		return cli.Usage("--anonymous cannot be combined with --follow")
+	case c.Follow && len(paths) > 1 && slices.Contains(paths, "-"):
+		return cli.Usage("--follow reads either standard input or files, not both")
 	case c.Follow:
 		return c.follow(w, errs, stdin, paths, detector)
 	case c.Listen != "" || c.State != "":
@@ -148,7 +150,8 @@ func (c *command) analyse(log *eventlog.Log, detector *oscillation.Detector) err
 		if f.Disordered() && !f.Jumbled() { // out of order, and not sortable
 			return cli.Exit(cli.Inconclusive,
 				fmt.Errorf("%s cannot be checked: its lines are not in the order in which they were "+
-					"written (Gyre sorts files of up to a million events, but not standard input)", eventlog.Clean(f.Title())))
+					"written (Gyre sorts files of up to a million events, unless it also reads standard input or a pipe)",
+					eventlog.Clean(f.Title())))
 		}
 	}
 	return nil

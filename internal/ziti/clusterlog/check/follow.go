@@ -93,7 +93,9 @@ func followStdin(errs io.Writer, stdin io.Reader, m *monitor.Monitor, outbox *mo
 		log := eventlog.Open([]string{"-"}, stdin)
 		for e := range log.Events() {
 			m.Add(e)
+			m.Recount(log)
 		}
+		m.Recount(log) // for the lines after the last event
 		ended <- log
 	}()
 	for {

@@ -28,7 +28,8 @@ type File struct {
 	Ordinary bool // it has lines from the text log of an OpenZiti program
 	Unnamed  bool // it has messages that OpenZiti writes, but other programs do too, and it does not name OpenZiti
 
-	fromDir bool // it was found in a directory, so nobody has said that it is a log
+	fromDir  bool // it was found in a directory, so nobody has said that it is a log
+	readOnce bool // its log includes a stream, and so cannot be opened again
 
 	lines *bufio.Reader
 	close func()

@@ -27,7 +27,7 @@ type fileState struct {
 }
 
 // Follow returns a Follower of the named files and directories. read is the Read field of an earlier Follower, or
-// nil.
+// nil. A Follower cannot read stdin, so no name may be "-".
 func Follow(names []string, read map[uint64]int64) *Follower {
 	if read == nil {
 		read = map[uint64]int64{}

@@ -31,11 +31,22 @@ type Log struct {
 func Open(names []string, stdin io.Reader) *Log {
 	l := &Log{names: names, stdin: stdin, recent: newDedupSet()}
 	l.addPaths(names)
+	if slices.ContainsFunc(names, IsStream) {
+		for _, f := range l.Files {
+			f.readOnce = true
+		}
+	}
 	return l
 }
 
+// IsStream reports whether name is "-" for stdin, a pipe, or something else that cannot be read twice.
+func IsStream(name string) bool {
+	info, err := os.Stat(name)
+	return name == "-" || err == nil && !info.Mode().IsRegular() && !info.IsDir()
+}
+
 // Again reopens the same files after all events have been read. Files that proved to be out of time order are
-// sorted this time.
+// sorted this time. The log must not include a stream; see IsStream.
 func (l *Log) Again() *Log {
 	again := &Log{names: l.names, needsSort: map[string]bool{}, recent: newDedupSet()}
 	for _, f := range l.Files {
@@ -136,7 +147,7 @@ func (l *Log) addFile(name string, fromDir bool) {
 	if !hasEvent {
 		return
 	}
-	if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() { // a pipe cannot be read twice
+	if !IsStream(name) {
 		f.close()
 		// Keep only the first event's time, which positions the file in the merge.
 		*f = File{Name: name, fromDir: fromDir, follow: l.follow, next: Event{Time: f.next.Time}}

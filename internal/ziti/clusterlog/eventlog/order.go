@@ -43,7 +43,7 @@ const sortMax = 1_000_000
 // people concatenate the logs of several controllers.
 func (f *File) Jumbled() bool {
 	back := f.Disordered() || slices.ContainsFunc(f.Bad, func(b Bad) bool { return errors.Is(b.Reason, ErrBackwards) })
-	return back && f.Name != "-" && f.Events <= sortMax
+	return back && !f.readOnce && f.Events <= sortMax
 }
 
 // sort reads the rest of the file, whose first event is in f.next, sorts all events by time, and makes the

@@ -34,7 +34,7 @@ func TestFileIsSortedIfOverAQuarterOfItGoesBackwards(t *testing.T) {
 		{&File{order: orderStats{changes: 8, backwards: 2}}, false, false},
 		{&File{order: reversed, Events: sortMax}, true, true},
 		{&File{order: reversed, Events: sortMax + 1}, true, false},
-		{&File{order: reversed, Name: "-"}, true, false},
+		{&File{order: reversed, Name: "-", readOnce: true}, true, false},
 		{&File{Bad: []Bad{{Reason: ErrBackwards}}}, false, true},
 		{&File{Bad: []Bad{{Reason: ErrForeign}}}, false, false},
 	} {

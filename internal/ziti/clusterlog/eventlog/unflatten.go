@@ -2,9 +2,11 @@ package eventlog
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -27,21 +29,17 @@ func unflattenJSON(object []byte) []byte {
 // metadata.author.type. The key of the event's namespace field reveals any prefix that the store added; keys without
 // that prefix are dropped. It returns nil if no field holds one of OpenZiti's event namespaces.
 func unflatten(parts map[string]any) []byte {
-	prefix, found := "", false
-	for name, value := range parts {
-		before, isNamespace := strings.CutSuffix(name, "namespace")
-		text := strings.Trim(fmt.Sprint(value), "[]")
-		isNamespace = isNamespace && (before == "" || strings.HasSuffix(before, "."))
-		belongsToZiti := isRelevantNamespace(text) || ignoredNamespaces[text]
-		if isNamespace && belongsToZiti {
-			prefix, found = before, true
-		}
-	}
+	// The order decides between keys that conflict, such as a and a.b. The shortest keys come first.
+	names := slices.SortedFunc(maps.Keys(parts), func(a, b string) int {
+		return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b))
+	})
+	prefix, found := findPrefix(names, parts)
 	if !found {
 		return nil
 	}
 	nested := map[string]any{}
-	for name, value := range parts {
+	for _, name := range names {
+		value := parts[name]
 		name, hasPrefix := strings.CutPrefix(name, prefix)
 		// Some log stores wrap every value in a list. Only peers really is one.
 		if list, isList := value.([]any); isList && len(list) == 1 && name != "peers" {
@@ -56,6 +54,25 @@ func unflatten(parts map[string]any) []byte {
 		return nil
 	}
 	return text
+}
+
+// findPrefix returns what precedes "namespace" in the key of the event's namespace field. names are the keys of parts.
+// If several hold a namespace of OpenZiti, it takes the first that Gyre reads, or else the first that Gyre ignores.
+func findPrefix(names []string, parts map[string]any) (prefix string, found bool) {
+	for _, name := range names {
+		before, isNamespace := strings.CutSuffix(name, "namespace")
+		if !isNamespace || before != "" && !strings.HasSuffix(before, ".") {
+			continue
+		}
+		text := strings.Trim(fmt.Sprint(parts[name]), "[]")
+		if isRelevantNamespace(text) {
+			return before, true
+		}
+		if ignoredNamespaces[text] && !found {
+			prefix, found = before, true
+		}
+	}
+	return prefix, found
 }
 
 // setPath sets the field at path in a nested object, creating intermediate objects.

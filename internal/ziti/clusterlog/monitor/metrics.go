@@ -81,6 +81,21 @@ func (m *Monitor) Collect(metrics chan<- prometheus.Metric) {
 func (m *Monitor) Count(log *eventlog.Log) {
 	m.lock.Lock()
 	defer m.lock.Unlock()
+	m.addLineCounts(log)
+}
+
+// Recount sets the metrics of lines to what has been read of log so far. It takes the place of Count if the whole log
+// is one stream.
+func (m *Monitor) Recount(log *eventlog.Log) {
+	m.lock.Lock()
+	defer m.lock.Unlock()
+	m.counts.lines = 0
+	clear(m.counts.bad)
+	m.addLineCounts(log)
+}
+
+// addLineCounts adds the lines of log to m.counts. The caller holds m.lock.
+func (m *Monitor) addLineCounts(log *eventlog.Log) {
 	for _, f := range log.Files {
 		m.counts.lines += f.Lines
 		for _, b := range f.Bad {
