@@ -8,7 +8,7 @@ import (
 )
 
 // readVersion parses the arguments of "version NODES RELEASE", which pins nodes to a release. Each node may be
-// pinned once.
+// pinned once. Naming an SDK is accepted and has no effect, of which a run warns.
 func (p *parser) readVersion(args []string) {
 	if len(args) != 2 {
 		p.errorf("version", "expected nodes and a release (write version ctl1,rtr1 ziti-1.8.0)")

@@ -146,6 +146,7 @@ func (r *runner) buildWorld() {
 	r.cluster.World = w
 	r.timeline = harness.New(r.cluster, cluster.Directives(), newResolver(r.plan, r.cluster, r.config.Names))
 	r.cluster.Timeline = r.timeline
+	r.timeline.Idle = append(r.timeline.Idle, idleVersions(r.plan)...)
 	for id := sim.NodeID(1); int(id) < len(r.config.Names.Nodes); id++ {
 		lanes, boot := r.hostOf(id)
 		added := w.AddHost(r.config.Names.Nodes[id], lanes, r.wrapBoot(id, boot))
@@ -153,6 +154,20 @@ func (r *runner) buildWorld() {
 	}
 	r.setLinks(link)
 	r.addObservers(w)
+}
+
+// idleVersions returns a warning for each SDK, or group of SDKs, that a version line names. The parser accepts such a
+// line, but only controllers and routers run a release.
+func idleVersions(p *plan.Plan) (warnings []string) {
+	for _, v := range p.Versions {
+		for _, name := range v.Nodes {
+			if len(p.Members([]string{name})) == 0 {
+				warnings = append(warnings, fmt.Sprintf("version %s %s: an SDK runs no release (choose its version "+
+					"with client= in its sdk line)", name, v.Release))
+			}
+		}
+	}
+	return warnings
 }
 
 // hostOf returns the work queues (lanes) of a node's host, and the function that starts a process on it.

@@ -56,6 +56,16 @@ func TestListenTwice(t *testing.T) {
 	}
 }
 
+// TestVersionOfAnSDKIsReportedAsIdle: a version line pins only controllers and routers.
+func TestVersionOfAnSDKIsReportedAsIdle(t *testing.T) {
+	for nodes, idle := range map[string]int{"sdk1": 1, "rtr1,sdks": 1, "rtr1": 0, "all": 0} {
+		p := planOf(t, "sdk web via rtr1\nversion "+nodes+" ziti-2.1.0\nseed 1\n\nsettle 1s")
+		if o := plantest.Play(t, p, "ziti-2.1.0", play.Options{}); len(o.Idle) != idle {
+			t.Errorf("version %s: idle %v", nodes, o.Idle)
+		}
+	}
+}
+
 // TestCallDeletesUnknownTerminator: a call to a terminator that its router does not know deletes it, and the next
 // terminator takes the call. A call to a service without terminators is reported in OpenZiti's words.
 func TestCallDeletesUnknownTerminator(t *testing.T) {

@@ -65,6 +65,15 @@ func TestEditCheckFindsPlantedBugs(t *testing.T) {
 	}
 }
 
+func TestRenamedServiceKeepsItsSDKs(t *testing.T) {
+	p := plantest.Parse(t, "# a\ncluster controllers=1 routers=1\nservice edge on rtr1\nsdk edge via rtr1\n"+
+		"seed 1\nsettle 1s\n")
+	renameService(p, "edge", "web")
+	if have := p.Names().Services[1:]; !slices.Equal(have, []string{"web"}) {
+		t.Errorf("the services are %q:\n%s", have, p)
+	}
+}
+
 // editor has the functions under test.
 type editor struct {
 	clone  func(p *plan.Plan) *plan.Plan

@@ -98,7 +98,7 @@ var plainNames = [...]string{"web", "db", "api", "mail", "files"} //tidy:ok cons
 // simplifyNames gives simple names to services if the failure does not depend on their names.
 func (s *shrinker) simplifyNames() {
 	for i, old := range namedServices(s.Best) {
-		if i < len(plainNames) && old != plainNames[i] && !slices.Contains(namedServices(s.Best), plainNames[i]) {
+		if i < len(plainNames) && old != plainNames[i] && !slices.Contains(s.Best.Names().Services, plainNames[i]) {
 			s.Try(func(p *plan.Plan) { renameService(p, old, plainNames[i]) })
 		}
 	}
@@ -109,6 +109,11 @@ func renameService(p *plan.Plan, old, name string) {
 	for i := range p.Services {
 		if p.Services[i].Name == old {
 			p.Services[i].Name = name
+		}
+	}
+	for i := range p.SDKs {
+		if p.SDKs[i].Service == old {
+			p.SDKs[i].Service = name
 		}
 	}
 	for i := range p.Steps {

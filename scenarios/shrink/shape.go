@@ -96,7 +96,8 @@ func namedServices(p *plan.Plan) []string {
 	return list
 }
 
-// dropService removes a service and the directives about it.
+// dropService removes a service's service lines and the directives about it. Its sdk lines stay, because they declare
+// the service by themselves and the failure may need only them; shrinkSDKs tries to remove those.
 func dropService(p *plan.Plan, name string) {
 	p.Services = slices.DeleteFunc(p.Services, func(s plan.Service) bool { return s.Name == name })
 	p.Steps = slices.DeleteFunc(p.Steps, func(d plan.Directive) bool { return d.Service == name })
