@@ -54,7 +54,7 @@ func TestCalibrateFile(t *testing.T) {
 		code                         int
 	}{
 		{"agrees", hosted + `{"ms": 9000, "event": "create-sent", "detail": "T1 #1 to c1"}`,
-			"1 of 1 timelines agree, 1 of them to the millisecond", "", exitOK},
+			"1 of 1 timeline agrees, 1 of them to the millisecond", "", exitOK},
 		{"differs", hosted + `{"ms": 9001, "event": "create-sent", "detail": "T1 #1 to c1"}`,
 			"differences: 1, the first in create-sent at 9001 ms (line 5)", "", exitViolated},
 		{"unknown", hosted + `{"ms": 9000, "event": "create-sent", "detail": "T1 #1 to c1"},

@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -80,7 +81,8 @@ func (f *fuzzFlags) campaignConfig(cmd *cobra.Command) (campaign.Config, error) 
 	if len(config.Algorithms) == 1 && config.Algorithms[0].Release == model.Ideal {
 		config.Generate.Settle = model.Ideal
 	}
-	return config, f.parseSeedFlags(&config)
+	err = f.parseSeedFlags(&config)
+	return config, err
 }
 
 // loadScenarioAndAlgorithms loads the scenario of --scenario into c. A resumed campaign takes its scenario and
@@ -199,8 +201,8 @@ func parseSeedRange(text string) (first sim.Seed, count uint64, err error) {
 	if last < first {
 		return 0, 0, cli.Usage("--seeds %q: the last seed is less than the first (write %s..%s)", text, lastText, firstText)
 	}
-	// The count overflows to 0 for the range of all seeds, and 0 would mean no limit.
-	return first, max(1, uint64(last-first)+1), nil
+	// The range of all seeds has one more than a uint64 can count. No search gets to its last seed.
+	return first, min(uint64(last-first), math.MaxUint64-1) + 1, nil
 }
 
 // parseShard parses the value i/n of --shard, where i counts from 1.
@@ -218,7 +220,7 @@ func parseShard(text string) (i, n int, err error) {
 // unjournaledFlags lists the flags that the journal omits, because they do not affect which scenarios a campaign
 // runs.
 var unjournaledFlags = []string{"resume", "corpus", "json", "verbose", "color", "workers", "junit", "sarif", "sarif-at",
-	"summary", "accept"}
+	"summary", "html", "accept"}
 
 // journaledFlags returns the given flags in command-line form, so that the journal can save them for --resume.
 func journaledFlags(cmd *cobra.Command) []string {

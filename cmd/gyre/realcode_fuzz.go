@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"math"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -69,6 +70,9 @@ func (realCodeSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 func describeBudget(s *realcode.Search) string {
 	if s.TimeLimit > 0 {
 		return "for " + s.TimeLimit.String()
+	}
+	if s.Count > math.MaxInt {
+		return fmt.Sprint(s.Count, " seeds")
 	}
 	return cli.Plural(int(s.Count), "seed")
 }

@@ -135,6 +135,7 @@ func (f *replayFlags) run(cmd *cobra.Command, args []string) error {
 		}
 		if f.json {
 			if err := result.JSON(out); err != nil {
+				live.Clear()
 				return err
 			}
 		}

@@ -245,7 +245,7 @@ func (f *runFlags) executeRuns(cmd *cobra.Command, r *runreport.Report, all []pl
 // mistake shows before the runs.
 func (f *runFlags) checkOutputFlags() error {
 	if f.forks > forksMax {
-		return cli.Usage("--forks %d: is over the limit of %d", f.forks, forksMax)
+		return cli.Usage("--forks %d is over the limit of %d", f.forks, forksMax)
 	}
 	return reportfile.Writable([][2]string{{"--certificate", f.certificate}, {"--linear-html", f.linearHTML},
 		{"--svg", f.svg}, {"--html", f.html}})

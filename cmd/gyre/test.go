@@ -178,9 +178,9 @@ func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, e
 	if err := f.selectSeeds(c); err != nil {
 		return nil, err
 	}
-	for flag, text := range map[string]string{"run": f.run, "skip": f.skip} {
-		if _, err := regexp.Compile(text); err != nil {
-			return nil, cli.Usage("--%s %s: %w", flag, text, err)
+	for _, flag := range []struct{ name, pattern string }{{"run", f.run}, {"skip", f.skip}} {
+		if _, err := regexp.Compile(flag.pattern); err != nil {
+			return nil, cli.Usage("--%s %s: %w", flag.name, flag.pattern, err)
 		}
 	}
 	if err := f.setBuildFlags(cmd, c); err != nil {

@@ -159,3 +159,14 @@ func TestGoTestPageListsEveryFlag(t *testing.T) {
 	}
 	golden(t, page, before+"<!-- flags -->\n"+works+"\n"+refusals+"<!-- end of flags -->\n"+after)
 }
+
+func TestBadRunPatternIsReportedBeforeBadSkipPattern(t *testing.T) {
+	f := &testFlags{}
+	cmd := f.command()
+	f.run, f.skip = "(", "["
+	for range 100 {
+		if _, err := f.config(cmd, nil); err == nil || !strings.HasPrefix(err.Error(), "--run (") {
+			t.Fatalf("the error is %v", err)
+		}
+	}
+}

@@ -64,9 +64,10 @@ func verifyCertificate(w io.Writer, path string) error {
 	case err != nil:
 		return cli.Exit(cli.Violated, fmt.Errorf("%s: not as certified: %w", path, err))
 	}
-	fmt.Fprintf(w, "%s: as certified: from %s on, %s, seed %s, repeats every %s: %d creates and %d deletes in %d events; "+
+	fmt.Fprintf(w, "%s: as certified: from %s on, %s, seed %s, repeats every %s: %s and %s in %s; "+
 		"state %016x recurred %d times, with no randomness or external input in between\n", c.Name, c.At,
-		c.Algorithm, c.Seed, c.Period, r.Creates, r.Deletes, c.Events, c.State, r.Periods+1)
+		c.Algorithm, c.Seed, c.Period, cli.Plural(int(r.Creates), "create"), cli.Plural(int(r.Deletes), "delete"),
+		cli.Plural(int(c.Events), "event"), c.State, r.Periods+1)
 	return nil
 }
 

@@ -68,7 +68,7 @@ func TestVerifyAcceptsOnlyUntamperedCertificates(t *testing.T) {
 	for want, args := range map[string][]string{
 		"takes one certificate, not 0":          {"verify"},
 		"no such file or directory (gyre run -": {"verify", "/nonexistent"},
-		"--forks 10001: is over the limit":      {"run", "--forks", "10001"},
+		"--forks 10001 is over the limit":       {"run", "--forks", "10001"},
 	} {
 		if _, errs, code := gyreRun(t, args...); code != exitBadUsage || !strings.Contains(errs, want) {
 			t.Errorf("%v: exit code %d: %s", args, code, errs)

@@ -2,6 +2,7 @@ package ci
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
@@ -34,6 +35,14 @@ func TestEverySARIFResultHasOneLocation(t *testing.T) {
 			if len(result.Locations) != 1 || !slices.Equal(have, c.want) {
 				t.Errorf("%s: %d locations, %q; want %q", status, len(result.Locations), have, c.want)
 			}
+		}
+	}
+}
+
+func TestOnlyFilesBelowTheWorkingDirectoryHaveRelativeURIs(t *testing.T) {
+	for file, relative := range map[string]bool{"a/x": true, "..x": true, "..": false, "../x": false, "../../x": false} {
+		if uri := fileURI(file); strings.HasPrefix(uri, "file:") == relative {
+			t.Errorf("%s has the URI %s", file, uri)
 		}
 	}
 }

@@ -50,10 +50,10 @@ func sanitize(text string) string {
 }
 
 // fileURI returns the URI reference of a file for SARIF. A relative path stays relative, so that it means the same on
-// every machine. An absolute path, the path "..", or one that climbs two or more levels becomes a file: URI.
+// every machine. An absolute path, or one that leaves the working directory, becomes a file: URI.
 func fileURI(file string) string {
 	path := filepath.ToSlash(filepath.Clean(file))
-	if filepath.IsAbs(file) || path == ".." || strings.HasPrefix(path, "../../") {
+	if filepath.IsAbs(file) || path == ".." || strings.HasPrefix(path, "../") {
 		if abs, err := filepath.Abs(file); err == nil {
 			path = filepath.ToSlash(abs)
 			if !strings.HasPrefix(path, "/") { // Windows: it begins with a drive

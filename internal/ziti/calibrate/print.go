@@ -88,11 +88,21 @@ func (c *Printer) formatText(file *File, results []Result, sum Summary) string {
 	}
 	b.WriteString(cli.LayOut(rows, cli.Width(cli.Unlimited), nil))
 	// Supposed counts the timelines that agree only under an assumption about something unrecorded.
-	fmt.Fprintf(&b, "\n%d agree without any supposition, %d only with one about what the recording leaves open\n",
-		sum.Agreed-sum.Supposed, sum.Supposed)
-	fmt.Fprintf(&b, "%d of %d timelines agree, %d of them to the millisecond; %d differ, %d could not be judged\n",
-		sum.Agreed, sum.Timelines, sum.Exact, sum.Differed, sum.NotJudged)
+	outright := sum.Agreed - sum.Supposed
+	fmt.Fprintf(&b, "\n%d %s without any supposition, %d only with one about what the recording leaves open\n",
+		outright, conjugate("agree", outright), sum.Supposed)
+	fmt.Fprintf(&b, "%d of %s %s, %d of them to the millisecond; %d %s, %d could not be judged\n",
+		sum.Agreed, cli.Plural(sum.Timelines, "timeline"), conjugate("agree", sum.Agreed), sum.Exact,
+		sum.Differed, conjugate("differ", sum.Differed), sum.NotJudged)
 	return b.String()
+}
+
+// conjugate returns the form of a regular verb whose subject is n things.
+func conjugate(verb string, n int) string {
+	if n == 1 {
+		return verb + "s"
+	}
+	return verb
 }
 
 // timelineRows returns the table rows for one timeline: its verdict, any assumptions, the counts by kind if

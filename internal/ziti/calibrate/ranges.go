@@ -177,7 +177,7 @@ func (p *replayer) compareWithRanges(k *Kind, runs *modelRanges) {
 	k.First = &Difference{Ms: recorded[statFirstMs],
 		Recorded: fmt.Sprintf("%s, most in one ms %v, from %v to %v ms",
 			cli.Plural(int(recorded[statCount]), "event"), recorded[statPeak], recorded[statFirstMs], recorded[statLastMs]),
-		Model: strings.Join(outOfRange, ", ") + fmt.Sprintf(" in %d runs", runs.seeds)}
+		Model: strings.Join(outOfRange, ", ") + " in " + cli.Plural(runs.seeds, "run")}
 }
 
 // compareInternals checks the values of the real router's internal state that event e, number i of the timeline,
@@ -207,5 +207,5 @@ func (runs *modelRanges) compareInternals(i int, e *Event) outcome {
 		return agreed
 	}
 	slices.Sort(mismatches)
-	return differed(strings.Join(mismatches, " ") + fmt.Sprintf(" in %d runs", runs.seeds))
+	return differed(strings.Join(mismatches, " ") + " in " + cli.Plural(runs.seeds, "run"))
 }

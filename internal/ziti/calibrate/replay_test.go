@@ -217,7 +217,7 @@ func TestAggregateComparesCountsPerMillisecond(t *testing.T) {
 func TestMissingValidationReplyDiffers(t *testing.T) {
 	tl := Timeline{Events: []Event{{Event: "validate-sent"}, {Event: "validate-reply", Count: 2, What: "invalid"}}}
 	p := &replayer{timeline: &tl, validationReplies: map[uint64]*model.CheckList{0: {Checks: make([]model.Check, 1)}}}
-	if o := p.compareValidationReply(1); o != differed("1 states fewer") {
+	if o := p.compareValidationReply(1); o != differed("1 state fewer") {
 		t.Errorf("one of two: %+v", o)
 	}
 	p.validationReplies[0].Checks = make([]model.Check, 2)

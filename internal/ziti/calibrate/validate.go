@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"gyre/internal/cli"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -69,7 +70,7 @@ func (p *replayer) compareValidationReply(i int) outcome {
 		}
 	}
 	if missing > 0 {
-		return differed(fmt.Sprintf("%d states fewer", missing))
+		return differed(cli.Plural(missing, "state") + " fewer")
 	}
 	return agreed
 }

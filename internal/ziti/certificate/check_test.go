@@ -33,16 +33,16 @@ func TestCheckNeedsEveryCondition(t *testing.T) {
 		"is at":                   func(_ *Certificate, w *recorder, _ *period) { w.start.at++ },
 		"the state after":         func(_ *Certificate, w *recorder, _ *period) { w.start.state++ },
 		"period 4: 9 events take": func(_ *Certificate, _ *recorder, last *period) { last.end.at++ },
-		"period 4: 1 events come from outside": func(_ *Certificate, _ *recorder,
+		"period 4: it has 1 event from outside": func(_ *Certificate, _ *recorder,
 			last *period) {
 			last.end.externalEvents++
 		},
-		"period 4: 1 random numbers are generated": func(_ *Certificate, _ *recorder,
+		"period 4: it generates 1 random number": func(_ *Certificate, _ *recorder,
 			last *period) {
 			last.end.randomNumbers++
 		},
 		"period 4: it ends in state": func(_ *Certificate, _ *recorder, last *period) { last.end.state++ },
-		"period 4: there are 1 actions, not 2": func(_ *Certificate, _ *recorder,
+		"period 4: it has 1 action, not 2": func(_ *Certificate, _ *recorder,
 			last *period) {
 			last.actions = last.actions[:1]
 		},

@@ -99,9 +99,9 @@ func (c *Certificate) checkPeriod(from boundaryState, p *period) error {
 	case p.end.at.Sub(from.at) != c.Period:
 		return fmt.Errorf("%d events take %v, not %v", c.Events, p.end.at.Sub(from.at), c.Period)
 	case p.end.externalEvents != from.externalEvents:
-		return fmt.Errorf("%d events come from outside", p.end.externalEvents-from.externalEvents)
+		return fmt.Errorf("it has %s from outside", cli.Plural(int(p.end.externalEvents-from.externalEvents), "event"))
 	case p.end.randomNumbers != from.randomNumbers:
-		return fmt.Errorf("%d random numbers are generated", p.end.randomNumbers-from.randomNumbers)
+		return fmt.Errorf("it generates %s", cli.Plural(int(p.end.randomNumbers-from.randomNumbers), "random number"))
 	case p.end.state != c.State:
 		return fmt.Errorf("it ends in state %016x, not %016x", p.end.state, c.State)
 	}
@@ -113,7 +113,7 @@ func (c *Certificate) checkPeriod(from boundaryState, p *period) error {
 			return fmt.Errorf("action %d is %q, not %q", i+1, p.actions[i], c.Actions[i])
 		}
 	}
-	return fmt.Errorf("there are %d actions, not %d", len(p.actions), len(c.Actions))
+	return fmt.Errorf("it has %s, not %d", cli.Plural(len(p.actions), "action"), len(c.Actions))
 }
 
 // A boundaryState describes the system at a period boundary: its state hash, and the counts of random numbers and

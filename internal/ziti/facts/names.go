@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/cli"
 	"gyre/internal/ziti/clusterlog/message"
 	"gyre/model/facts"
 )
@@ -40,7 +41,7 @@ func Names() ([]Name, error) {
 		case len(columns) == 2:
 			sourceTexts[columns[0]] = columns[1]
 		default:
-			return nil, fmt.Errorf("names.table, line %d: %d columns, want 2 or 3", i+1, len(columns))
+			return nil, fmt.Errorf("names.table, line %d: %s, want 2 or 3", i+1, cli.Plural(len(columns), "column"))
 		}
 	}
 	for _, text := range message.Texts() {

@@ -166,7 +166,7 @@ func TestUpdateRefusesWhatItCannotRead(t *testing.T) {
 		rows, names, upstream, want string
 	}{
 		{tagged, "a | b\n", "", "", "facts.table, line 1: 2 columns, want 9"},
-		{tagged, "", "\na\n", "", "names.table, line 2: 1 columns, want 2 or 3"},
+		{tagged, "", "\na\n", "", "names.table, line 2: 1 column, want 2 or 3"},
 		{tagged, "", "", "nonsense\n", "upstream.table, line 1: cannot be read"},
 		{Clone{"other", ""}, "", "", "", `unknown repository "other" (have ziti, edge,`},
 		{Clone{"ziti", "missing"}, "", "", "", "ziti: git for-each-ref refs/tags: exit status 128 fatal"},

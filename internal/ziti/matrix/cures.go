@@ -54,6 +54,7 @@ func Cures(w io.Writer, live *cli.Live, samples int) error {
 // combination of conditions (several controllers, frequent changes, high latency). An internal fault or a run that
 // hits a limit is an error.
 func runAblation(samples int, live *cli.Live) (*ablation, error) {
+	defer live.Clear()
 	a := &ablation{samples: samples}
 	var variants []play.Options
 	for i := range numVariants {
@@ -81,7 +82,6 @@ func runAblation(samples int, live *cli.Live) (*ablation, error) {
 			}
 		}
 	}
-	live.Clear()
 	return a, nil
 }
 
@@ -195,9 +195,9 @@ func conditionsName(conditions int) string {
 // cures (fixes): a table of failures per variant and conditions, the properties that each variant violates, and
 // which cures are necessary and sufficient.
 func (a *ablation) print(w io.Writer) {
-	fmt.Fprintf(w, "%d samples in each cell: spins, + violates something else only; rows moved (came or went) and\n"+
-		"writes (creates and deletes of terminators in the log) are means of all %d samples of a row\n\n", a.samples,
-		numConditions*a.samples)
+	fmt.Fprintf(w, "%s in each cell: spins, + violates something else only; rows moved (came or went) and\n"+
+		"writes (creates and deletes of terminators in the log) are means of all %d samples of a row\n\n",
+		cli.Plural(a.samples, "sample"), numConditions*a.samples)
 	rows := [][]string{{"with", "without"}}
 	for conditions := range numConditions {
 		rows[0] = append(rows[0], conditionsName(conditions))

@@ -151,8 +151,10 @@ func toFile(write func(io.Writer, *recording.Run) error) func(string, *plan.Plan
 					runPath = strings.TrimSuffix(path, extension) + "-" + runOptions[i].Algorithm.Label() + extension
 				}
 				var b strings.Builder
-				writeErr := write(&b, r.Run(sim.Time(runs[i].Virtual)))
-				if err := errors.Join(writeErr, safefile.Replace(runPath, b.String())); err != nil {
+				if err := write(&b, r.Run(sim.Time(runs[i].Virtual))); err != nil {
+					return err
+				}
+				if err := safefile.Replace(runPath, b.String()); err != nil {
 					return err
 				}
 			}

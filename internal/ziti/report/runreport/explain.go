@@ -108,9 +108,9 @@ const continuationIndent = 11
 func wrapText(line string, room int) []string {
 	var lines []string
 	for len([]rune(line)) > room {
-		cut := strings.LastIndex(line[:room], " ")
+		cut := strings.LastIndex(string([]rune(line)[:room]), " ") // in bytes
 		// Give up if there is no space to break at, or only one near the start.
-		if cut <= 12 {
+		if cut < 0 || len([]rune(line[:cut])) <= 12 {
 			break
 		}
 		lines = append(lines, line[:cut])

@@ -117,6 +117,8 @@ func TestWrapText(t *testing.T) {
 		// The lines after the first have 11 columns less, for their indentation.
 		{words[:69], 40, []string{words[:39], words[40:69]}},
 		{words[:74], 40, []string{words[:39], words[40:64], words[65:74]}},
+		// A character takes one column, however many bytes it has.
+		{strings.Repeat("µ", 30) + " and " + words[:9], 40, []string{strings.Repeat("µ", 30) + " and " + words[:4], words[5:9]}},
 		{"see " + strings.Repeat("x", 50), 40, []string{"see " + strings.Repeat("x", 50)}},
 	} {
 		if have := wrapText(c.line, c.room); !slices.Equal(have, c.want) {
