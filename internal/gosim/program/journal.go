@@ -357,7 +357,8 @@ func (d *disk) journalDiff(f *file) error {
 		liveLen, err := io.ReadFull(live, livePage[:])
 		durableLen, _ := io.ReadFull(durable, durablePage[:])
 		if liveLen > 0 && !bytes.Equal(livePage[:liveLen], durablePage[:durableLen]) {
-			if err := d.journalChange(change{file: f, offset: offset, data: slices.Clone(livePage[:liveLen])}); err != nil {
+			write := change{file: f, offset: offset, data: slices.Clone(livePage[:liveLen])}
+			if err := d.journalChange(write); err != nil {
 				return err
 			}
 		}

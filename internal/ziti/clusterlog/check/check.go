@@ -150,8 +150,8 @@ func (c *command) analyse(log *eventlog.Log, detector *oscillation.Detector) err
 		if f.Disordered() && !f.Jumbled() { // out of order, and not sortable
 			return cli.Exit(cli.Inconclusive,
 				fmt.Errorf("%s cannot be checked: its lines are not in the order in which they were "+
-					"written (Gyre sorts files of up to a million events, unless it also reads standard input or a pipe)",
-					eventlog.Clean(f.Title())))
+					"written (Gyre sorts files of up to a million events, unless it reads standard input "+
+					"or a pipe)", eventlog.Clean(f.Title())))
 		}
 	}
 	return nil

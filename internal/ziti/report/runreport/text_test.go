@@ -108,6 +108,7 @@ func TestCycleLeavesOutAsidesAndIsBounded(t *testing.T) {
 
 func TestWrapText(t *testing.T) {
 	const words = "aaaa bbbb cccc dddd eeee ffff gggg hhhh iiii jjjj kkkk llll mmmm nnnn oooo pppp"
+	wide := strings.Repeat("µ", 30) + " and "
 	for _, c := range []struct {
 		line string
 		room int
@@ -118,7 +119,7 @@ func TestWrapText(t *testing.T) {
 		{words[:69], 40, []string{words[:39], words[40:69]}},
 		{words[:74], 40, []string{words[:39], words[40:64], words[65:74]}},
 		// A character takes one column, however many bytes it has.
-		{strings.Repeat("µ", 30) + " and " + words[:9], 40, []string{strings.Repeat("µ", 30) + " and " + words[:4], words[5:9]}},
+		{wide + words[:9], 40, []string{wide + words[:4], words[5:9]}},
 		{"see " + strings.Repeat("x", 50), 40, []string{"see " + strings.Repeat("x", 50)}},
 	} {
 		if have := wrapText(c.line, c.room); !slices.Equal(have, c.want) {
