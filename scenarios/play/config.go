@@ -2,6 +2,7 @@ package play
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -155,4 +156,18 @@ func (o *Outcome) Supposing(s Supposed) (*Outcome, error) {
 	return Run(o.Plan, Options{
 		Algorithm: o.Algorithm, Seed: &o.Seed, Set: o.options.Set, Events: o.options.Events, Supposed: s, NoDigest: true,
 	})
+}
+
+// idleVersions returns a warning for each SDK, or group of SDKs, that a version line names. The parser accepts such a
+// line, but only controllers and routers run a release.
+func idleVersions(p *plan.Plan) (warnings []string) {
+	for _, v := range p.Versions {
+		for _, name := range v.Nodes {
+			if len(p.Members([]string{name})) == 0 {
+				warnings = append(warnings, fmt.Sprintf("version %s %s: an SDK runs no release (choose its version "+
+					"with client= in its sdk line)", name, v.Release))
+			}
+		}
+	}
+	return warnings
 }

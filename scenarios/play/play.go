@@ -156,20 +156,6 @@ func (r *runner) buildWorld() {
 	r.addObservers(w)
 }
 
-// idleVersions returns a warning for each SDK, or group of SDKs, that a version line names. The parser accepts such a
-// line, but only controllers and routers run a release.
-func idleVersions(p *plan.Plan) (warnings []string) {
-	for _, v := range p.Versions {
-		for _, name := range v.Nodes {
-			if len(p.Members([]string{name})) == 0 {
-				warnings = append(warnings, fmt.Sprintf("version %s %s: an SDK runs no release (choose its version "+
-					"with client= in its sdk line)", name, v.Release))
-			}
-		}
-	}
-	return warnings
-}
-
 // hostOf returns the work queues (lanes) of a node's host, and the function that starts a process on it.
 func (r *runner) hostOf(self sim.NodeID) ([]sim.Lane, func(uint32) sim.Node[model.Msg]) {
 	newProcess, lanes := router.New, router.Lanes(&r.config.Params)
