@@ -64,8 +64,8 @@ var leanFlags = []string{
 	"--runtime-config=resource.k8s.io/v1=false",
 }
 
-// startAPIServer starts kube-apiserver and waits until it is ready. The handler serves requests that have come through
-// the proxy, without a socket.
+// startAPIServer starts kube-apiserver and waits until it is ready and has created the default namespace. It returns a
+// handler through which the proxy calls the server directly, without a socket.
 func startAPIServer(ctx context.Context, setup *protocol.Setup) (http.Handler, error) {
 	config, err := serverConfig(ctx, setup)
 	if err != nil {
@@ -84,6 +84,8 @@ func startAPIServer(ctx context.Context, setup *protocol.Setup) (http.Handler, e
 		return nil, err
 	}
 	go func() { log.Fatal("control plane: the API server has ended: ", prepared.Run(ctx)) }()
+	// Each request carries the server's own token, which allows everything. The operator's requests then impersonate its
+	// user, if there is one, so that RBAC applies to them.
 	api := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		r.Header.Set("Authorization", "Bearer "+server.GenericAPIServer.LoopbackClientConfig.BearerToken)
 		if origin, _ := proxy.OriginOf(r.Context()); origin.Writer.Role == protocol.Operator && setup.OperatorUser != "" {
@@ -105,7 +107,9 @@ func responds(api http.Handler, path string) bool {
 	return reply.Code == http.StatusOK
 }
 
-// serverConfig returns the configuration of an API server whose storage reports each write.
+// serverConfig returns the configuration of an API server whose storage reports each write to the simulator. It builds
+// the configuration from command-line flags, as kube-apiserver does. Unless setup.Full is set, it turns off features
+// that a simulation rarely needs, such as the watch cache and OpenAPI.
 func serverConfig(ctx context.Context, setup *protocol.Setup) (*app.Config, error) {
 	if err := writeSigningKey(); err != nil {
 		return nil, err
@@ -117,6 +121,8 @@ func serverConfig(ctx context.Context, setup *protocol.Setup) (*app.Config, erro
 	if setup.Full || setup.OperatorUser != "" {
 		flags = append(flags, "--authorization-mode=RBAC")
 	}
+
+	// Turn the flags into a configuration.
 	runOptions, flagSet := options.NewServerRunOptions(), pflag.NewFlagSet("", pflag.ContinueOnError)
 	for _, set := range runOptions.Flags().FlagSets {
 		flagSet.AddFlagSet(set)
@@ -138,6 +144,8 @@ func serverConfig(ctx context.Context, setup *protocol.Setup) (*app.Config, erro
 	if err != nil {
 		return nil, err
 	}
+
+	// Wrap the storage of both built-in and custom resources.
 	builtIn, custom := c.KubeAPIs.ControlPlane.Generic, &c.ApiExtensions.ExtraConfig
 	builtIn.RESTOptionsGetter = reportingOptions{builtIn.RESTOptionsGetter}
 	custom.CRDRESTOptionsGetter = reportingOptions{custom.CRDRESTOptionsGetter}

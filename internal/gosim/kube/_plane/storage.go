@@ -117,7 +117,8 @@ func (s *reportingStorage) reportPut(ctx context.Context, key string, object run
 	report(protocol.Record{Stored: stored})
 }
 
-// describe returns the object and the writer of a write, and whether that is a client.
+// describe begins the report of a write to object, with the object's identity and with who wrote it, which it finds in
+// ctx. byClient is true if the request came through the proxy, and false if the API server made the write by itself.
 func (s *reportingStorage) describe(ctx context.Context, object runtime.Object) (_ *protocol.Stored, byClient bool) {
 	origin, byClient := proxy.OriginOf(ctx)
 	if !byClient {
@@ -131,16 +132,17 @@ func (s *reportingStorage) describe(ctx context.Context, object runtime.Object) 
 	return stored, byClient
 }
 
-// toJSON returns an object in the version in which it is stored. Built-in objects are of internal types here, which
-// only their codec can convert.
+// toJSON encodes an object as JSON, in the API version in which it is stored. Built-in objects are of internal types
+// here, which only the storage's codec can convert to that version.
 func (s *reportingStorage) toJSON(object runtime.Object) ([]byte, error) {
 	data, err := runtime.Encode(s.codec, object)
 	if _, isCustom := object.(runtime.Unstructured); isCustom && err != nil {
-		return json.Marshal(object) // the conversion webhook is down
+		return json.Marshal(object) // the conversion webhook is down, so keep the version that the object has
 	}
 	if err != nil || json.Valid(data) {
 		return data, err
 	}
+	// The codec has produced protobuf. Decode that into the versioned type, and restore the kind and API version.
 	external, kind, err := scheme.Codecs.UniversalDeserializer().Decode(data, nil, nil)
 	if err != nil {
 		return nil, fmt.Errorf("decoding protobuf: %w", err)

@@ -112,7 +112,8 @@ func fieldOf(err error) string {
 	return ""
 }
 
-// attempt finds the resource and the namespace of a manifest, and does an action on it once.
+// attempt makes one attempt to apply or delete the object of a manifest. It decodes the object, finds the client for
+// its resource and namespace, and calls do with both.
 func (u *user) attempt(ctx context.Context, m protocol.Manifest, do action) error {
 	object := &unstructured.Unstructured{}
 	if err := object.UnmarshalJSON(m.Object); err != nil {
@@ -121,12 +122,13 @@ func (u *user) attempt(ctx context.Context, m protocol.Manifest, do action) erro
 	kind := object.GroupVersionKind()
 	mapping, err := u.mapper.RESTMapping(kind.GroupKind(), kind.Version)
 	if meta.IsNoMatchError(err) {
-		u.mapper.Reset()
+		u.mapper.Reset() // the kind may have been defined since the mapper filled its cache
 		mapping, err = u.mapper.RESTMapping(kind.GroupKind(), kind.Version)
 	}
 	if err != nil {
 		return err
 	}
+	// If the object configures webhooks, point them at the address that stands in for their Service.
 	if err := redirectWebhooks(object); err != nil {
 		return err
 	}

@@ -64,7 +64,8 @@ func withOrigin(r *http.Request, o Origin) *http.Request {
 	return r.WithContext(context.WithValue(r.Context(), originKey{}, o))
 }
 
-// Serve handles a request of the given writer. Only the operator's requests are subject to faults.
+// Serve passes a request on to the API server. writer is the client that sent it. Only the operator's requests for
+// resources are subject to faults: its watches may be delayed or silenced, and its writes may fail.
 func (p *Proxy) Serve(w http.ResponseWriter, r *http.Request, writer protocol.Writer) {
 	request, isResource := parseRequest(r)
 	request.Writer = writer.Name
@@ -72,17 +73,18 @@ func (p *Proxy) Serve(w http.ResponseWriter, r *http.Request, writer protocol.Wr
 		p.api.ServeHTTP(w, withOrigin(r, Origin{Writer: writer}))
 		return
 	}
-	v := viewer{writer.Name, request.Resource}
-	r = withOrigin(r, Origin{writer, p.behind(v)})
+	// The storage reports each write together with how stale the sender's view of the resource is.
+	v := viewer{writer: writer.Name, resource: request.Resource}
+	r = withOrigin(r, Origin{Writer: writer, Behind: p.behind(v)})
 	switch {
 	case request.Verb == "watch":
 		p.serveWatch(w, r, request)
-	case r.Method == http.MethodGet:
+	case r.Method == http.MethodGet: // a direct read brings the sender's view up to date
 		p.mu.Lock()
 		p.lastRead[v] = time.Now()
 		p.mu.Unlock()
 		p.serveQuietly(w, r, request)
-	case protocol.IsBookkeeping(request.Resource):
+	case protocol.IsBookkeeping(request.Resource): // writes of events and leases are spared faults
 		p.serveQuietly(w, r, request)
 	default:
 		p.serveWrite(w, r, request)

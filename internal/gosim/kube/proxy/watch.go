@@ -32,8 +32,9 @@ type chunk struct {
 	written, due time.Time
 }
 
-// SetWatchFault replaces the fault of the watches of a resource. Watches that have missed events are closed once they
-// are no longer silent.
+// SetWatchFault replaces the fault that applies to the watches of a resource. A silent fault drops all their events.
+// When such a fault ends, the watches that it affected are closed and cannot be resumed, so that their clients list the
+// resource again.
 func (p *Proxy) SetWatchFault(f protocol.WatchFault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -41,7 +42,7 @@ func (p *Proxy) SetWatchFault(f protocol.WatchFault) {
 	p.watchFaults[f.Resource] = f
 	for _, w := range wasSilent {
 		if !p.faultOf(w.resource).Silent {
-			p.expired[w.viewer]++
+			p.expired[w.viewer]++ // register refuses the next attempt to resume
 			w.end()
 		}
 	}
@@ -88,19 +89,22 @@ func (p *Proxy) serveWatch(client http.ResponseWriter, r *http.Request, request 
 		return
 	}
 	defer p.unregister(w)
+	// The API server writes to w in a goroutine of its own, while this one delivers the queued events.
 	served := make(chan struct{})
 	go func() {
 		defer close(served)
 		p.api.ServeHTTP(w, r.WithContext(w.ctx))
+		// If RBAC has denied the watch, the error is in what the server has written without flushing.
 		p.reportDenial(request, w.code, w.unflushed)
 		w.Flush()
 	}()
-	for ended := false; !ended; w.deliver() {
+	for ended := false; !ended; {
 		select {
-		case <-w.wake:
+		case <-w.wake: // the queue has grown
 		case <-served:
 			ended = true
 		}
+		w.deliver() // also after the end, for what is still queued
 	}
 }
 

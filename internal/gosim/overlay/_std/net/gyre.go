@@ -288,23 +288,24 @@ func gyreWriteBuffers(s *gyreSocket, v *Buffers) (int64, error) {
 	return done, nil
 }
 
-// gyreDispatch decodes the records that the simulator has delivered and passes each to its listener, pending dial
-// or connection. The bubble's root calls it while no other goroutine runs.
+// gyreDispatch decodes the records that the simulator has delivered and passes each to its listener, pending dial or
+// connection. The runtime calls it while all goroutines of the program are blocked.
 func gyreDispatch(records []byte) {
+	const headerSize = 16
 	defer gyreEnter().Unlock()
 	for len(records) > 0 {
-		// A record has a 16-byte header: its kind, the length of its body, and the connection's ID.
+		// A record's header has 4 bytes for its kind, 4 for the length of its body, and 8 for the connection's ID.
 		kind, conn := byteorder.LEUint32(records), byteorder.LEUint64(records[8:])
-		end := 16 + byteorder.LEUint32(records[4:])
-		body := records[16:end]
+		end := headerSize + byteorder.LEUint32(records[4:])
+		body := records[headerSize:end]
 		records = records[end:]
 		switch kind {
-		case gyreAccepted:
+		case gyreAccepted: // another process has dialled this one
 			gyreHandleIncoming(conn, gyreParseTag(body))
 		case gyreDatagram:
 			gyreHandleDatagram(body)
 		case gyreUp, gyreRefused, gyreNoAnswer:
-			// These answer a dial, which the tag's number identifies.
+			// These answer a dial, which the tag's number identifies. gyreUp means that it has reached the other side.
 			tag := gyreParseTag(body)
 			s := gyreNet.dials[tag.number]
 			delete(gyreNet.dials, tag.number)
@@ -317,7 +318,7 @@ func gyreDispatch(records []byte) {
 			if kind == gyreUp {
 				s.conn = conn
 				gyreNet.conns[conn] = s
-				continue // gyreOpen or gyreDown follows
+				continue // the dialler keeps waiting, until gyreOpen or gyreDown tells whether anybody listens
 			}
 			s.handleRecord(kind, nil)
 		default:

@@ -78,7 +78,7 @@ func (s *gyreSocket) dialTCP(ctx context.Context, fd *netFD, from, to sockaddr) 
 		return os.NewSyscallError("bind", syscall.EADDRINUSE)
 	}
 	local.Port = s.reservePort(local.Port)
-	if local.Port == 0 {
+	if local.Port == 0 { // no ephemeral port is free
 		return os.NewSyscallError("connect", syscall.EADDRNOTAVAIL)
 	}
 	s.local, s.remote = local, &TCPAddr{IP: ip, Port: dest.Port}
@@ -86,7 +86,8 @@ func (s *gyreSocket) dialTCP(ctx context.Context, fd *netFD, from, to sockaddr) 
 	// The destination is this host.
 	if ip.IsLoopback() || ip.Equal(ownIP) {
 		listener := gyreNet.listeners.find(ip, dest.Port, local.Port)
-		// Siblings are other simulated processes on this host.
+		// If this process has no listener, the simulator may find one. A loopback port is looked for on all hosts, which is
+		// what a tag without a host asks for. Siblings are other simulated processes on this host.
 		if listener == nil && ip.IsLoopback() && (len(gyreNet.hosts) > 1 || gyreHasSiblings()) {
 			return s.connectRemote(ctx, gyreTag{port: uint16(dest.Port), source: uint16(local.Port), localhost: true})
 		}
@@ -97,7 +98,7 @@ func (s *gyreSocket) dialTCP(ctx context.Context, fd *netFD, from, to sockaddr) 
 		if listener == nil && gyreStandalone() && !slices.Contains(gyreNet.listened, dest.Port) {
 			gyreSend(gyreUnsupported, 0, []byte("the service "+to.String()))
 		}
-		return s.connectLocal(ctx, listener)
+		return s.connectLocal(ctx, listener) // refused if listener is nil
 	}
 
 	// The destination may be another simulated host. Hosts are numbered from 1.

@@ -13,11 +13,12 @@ type gyreKeepAlive [5]uint32
 // gyreDefaultKeepAlive is what package net sets by default, and what the simulator assumes.
 var gyreDefaultKeepAlive = gyreKeepAlive{1, 15, 15, 9, 0}
 
-// syncKeepAlive reads the keep-alive options from the real descriptor and tells the simulator, which simulates the
-// probes, if they have changed. established is true for the call that completes the connection's setup; earlier
-// calls are ignored.
+// syncKeepAlive tells the simulator, which simulates keep-alive probes, when a connection's keep-alive options have
+// changed. It reads them from the real descriptor, which stores them. It is called with established set when the
+// connection's setup is complete, and without it whenever an option is set. Calls before the setup is complete are
+// ignored.
 func (s *gyreSocket) syncKeepAlive(fd *netFD, established bool) {
-	stillConnecting := !established && s.keepAlive == (gyreKeepAlive{})
+	stillConnecting := !established && s.keepAlive == (gyreKeepAlive{}) // the options have never been read
 	// conn is 0 unless the connection goes through the simulator.
 	if s.conn == 0 || stillConnecting {
 		return
@@ -32,7 +33,7 @@ func (s *gyreSocket) syncKeepAlive(fd *netFD, established bool) {
 		value, _ := syscall.GetsockoptInt(fd.pfd.Sysfd, option[0], option[1])
 		current[i] = uint32(value)
 	}
-	// A new connection with the default options need not be reported.
+	// Report a change, except that the simulator assumes the default options for a new connection.
 	if current != s.keepAlive && (!established || current != gyreDefaultKeepAlive) && gyreWholeProgram() {
 		const setKeepAlive = 27 // overlay.SetKeepAlive
 		body := make([]byte, 4*len(current))

@@ -72,9 +72,10 @@ func (l *gyreRawPair) release(reuse bool) {
 	syscall.Close(l.pair[0])
 }
 
-// rawStreamIO calls f, the callback of a RawConn's Read or Write, once with one end of a real socket pair. For a
-// read it first fills the pair with the received data, and afterwards drains it to learn how much f consumed. For
-// a write it sends what f wrote.
+// rawStreamIO calls f, the callback of a RawConn's Read or Write, once, and returns its result as done. f makes its own
+// system calls, which a simulated connection cannot serve, so it gets one end of a real socket pair. For a read the
+// pair is first filled with the received data, and afterwards drained to learn how much f consumed. For a write, what f
+// has written to the pair is sent over the simulated connection.
 func (s *gyreSocket) rawStreamIO(write bool, f func(fd uintptr) bool) (done bool, err error) {
 	// As an optimisation, reads on a simulated host reuse a socket pair, provided that it is left empty.
 	reuse := !write && !s.eof && gyreWholeProgram() && !gyreStandalone() && !gyreLegacyHost()
@@ -82,7 +83,7 @@ func (s *gyreSocket) rawStreamIO(write bool, f func(fd uintptr) bool) (done bool
 	if err != nil {
 		return false, err
 	}
-	empty := false // f may panic
+	empty := false // set once the pair is drained; if f panics before, the pair is not reused
 	defer func() { raw.release(reuse && empty) }()
 	pair, buffer := raw.pair, raw.buffer
 
@@ -101,7 +102,7 @@ func (s *gyreSocket) rawStreamIO(write bool, f func(fd uintptr) bool) (done bool
 			offered += n
 		}
 		if s.eof && offered == len(s.in) {
-			syscall.Shutdown(pair[1], syscall.SHUT_WR)
+			syscall.Shutdown(pair[1], syscall.SHUT_WR) // f sees EOF after the data
 		}
 	}
 
@@ -110,6 +111,7 @@ func (s *gyreSocket) rawStreamIO(write bool, f func(fd uintptr) bool) (done bool
 	if !write {
 		// Drain what f has not read. It stays in s.in, the socket's receive buffer.
 		unread := 0
+		// Read until the pair has no more data. With reuse, save the last call by stopping once all that was offered is back.
 		for n := 1; n > 0 && (!reuse || unread < offered); unread += max(n, 0) {
 			n, _ = syscall.Read(pair[0], buffer)
 		}

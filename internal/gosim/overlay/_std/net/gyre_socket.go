@@ -83,7 +83,7 @@ func (s *gyreSocket) handleRecord(kind uint32, body []byte) {
 		s.setBuffer(append(s.in, body...))
 		// Each record takes a fixed share of the peer's flow-control window besides its data. Return that share now.
 		s.credit(gyreRecordCost)
-	case gyreFin:
+	case gyreFin: // no more data follows; if this end is closed too, the connection ends
 		s.eof, s.peerClosed = true, true
 		if s.closed {
 			s.hangUp()
@@ -93,7 +93,7 @@ func (s *gyreSocket) handleRecord(kind uint32, body []byte) {
 		s.inFlight -= int(byteorder.LEUint32(body))
 	case gyreReset:
 		s.handleReset()
-	case gyreBroken:
+	case gyreBroken: // the network broke the connection; a body marks a timeout
 		if len(body) == 0 {
 			s.handleReset()
 		} else { // the peer did not answer in time
@@ -105,10 +105,11 @@ func (s *gyreSocket) handleRecord(kind uint32, body []byte) {
 		s.markGone(syscall.ETIMEDOUT)
 	case gyreDown:
 		// The peer program is gone. As with TCP, the next write still appears to succeed.
-		if !s.gone && s.inFlight >= gyreWindow { // the peer left data unread
+		if !s.gone && s.inFlight >= gyreWindow { // a full window shows that the peer left data unread
 			s.handleReset()
 		}
 		if !s.gone {
+			// There was no reset, so this counts as an orderly close, after which reads return EOF.
 			s.peerClosed, s.dropNextWrite = true, s.isTCP()
 		}
 		s.markGone(nil)

@@ -127,32 +127,33 @@ func init() {
 	}
 }
 
-// gyreVirtualMtime translates a file's real modification time to virtual time in a whole program. A file that was
-// written during the run without getting a virtual timestamp, for example by a child process, appears modified at
+// gyreVirtualMtime translates the modification time that the kernel reports for a file to virtual time, in a process
+// that runs entirely in virtual time. Files that the program writes itself normally have a virtual timestamp already.
+// One that has a real timestamp from during the run, for example because a child process wrote it, appears modified at
 // the moment when the program first sees that version.
-//
-// A whole program is a process that runs entirely in virtual time.
 //
 //go:norace
 func gyreVirtualMtime(mtime time.Time, inode uint64) time.Time {
+	const slack = 1e9 // nanoseconds; a file counts as older than the program only if it is so by more than this
 	if !gyreWholeProgram() {
 		return mtime
 	}
 	// Earlier releases consumed a random number here, so replays of their failures must too.
 	gyreLegacyStat()
-	if inode == 0 {
+	if inode == 0 { // the file cannot be identified
 		return mtime
 	}
 	realNow, realMtime, table := gyreRealTime(), mtime.UnixNano(), &gyreMtimes
 	// table.began is the real time at which the program started.
-	if gyreVirtualMtimes() && (realMtime < table.began-1e9 || realMtime > realNow) {
+	if gyreVirtualMtimes() && (realMtime < table.began-slack || realMtime > realNow) {
 		return mtime // it predates the program, or already has a virtual timestamp
 	}
-	// If this version of the file is not in the table yet, give it a virtual time, as an offset from the run's start.
+	// If this version of the file is not in the hash table yet (a free slot has inode 0), give it a virtual time, as an
+	// offset from the start of the run.
 	if len(table.seen) == 0 || gyreMtimeSlot(table.seen, inode, realMtime).inode == 0 {
 		offset := time.Now().UnixNano() - gyreRunStart()
-		// A file from more than a second before the program began keeps its age.
-		if age := table.began - realMtime; age > 1e9 {
+		// An older file keeps its age. It gets here only if gyreVirtualMtimes is false.
+		if age := table.began - realMtime; age > slack {
 			offset = -age
 		}
 		gyreStoreMtime(inode, realMtime, offset)

@@ -178,21 +178,22 @@ func gyreCloseBubble(b *synctestBubble) {
 	}
 }
 
-// gyreInitGoroutine initialises the scheduler's fields of the new goroutine gp. Its random stream is seeded from
-// its creator's, so it does not depend on the interleaving. In a bubble it also gets the ID by which schedules
-// refer to it.
+// gyreInitGoroutine prepares the new goroutine gp for the deterministic scheduler. Its random stream is seeded from its
+// creator's, so it does not depend on the interleaving. If gp is in a bubble that this scheduler runs, it also gets the
+// ID by which schedules refer to it, and its creation is written to whichever logs the run keeps.
 func gyreInitGoroutine(gp, creator *g) {
 	b := gp.bubble
 	if b != nil && creator == creator.m.g0 { // started by a timer, on an arbitrary thread
 		creator = b.root
 	}
 	gp.gyreRandom = gyreStream(creator.gyreRandom.next())
-	gp.gyreID, gp.gyreOps, gp.gyreAccesses = 0, 0, 0 // the g may be recycled
+	// The runtime recycles a g, so clear what an earlier goroutine has left in it.
+	gp.gyreID, gp.gyreOps, gp.gyreAccesses = 0, 0, 0
 	gp.gyrePoints, gp.gyreCritical, gp.gyreDraws = 0, 0, 0
 	if b != nil && b.gyre.on {
 		gyre.lastID++
 		gp.gyreID = gyre.lastID
-		gyrePickMemoryPoint(gp)
+		gyrePickMemoryPoint(gp) // choose the first memory access at which gp is preempted or yields
 		if gyreExhaustive() {
 			gyreLogWake(gyreOpStart, gp)
 		}
@@ -203,6 +204,7 @@ func gyreInitGoroutine(gp, creator *g) {
 				gp.gyreCreatedAt = gyre.frames[0]
 			}
 		}
+		// The trace is a history of the run. The log of gyreLogStart serves to identify gp by where it was created.
 		gyreTraceStep("starts", creator, uint64(gp.gyreID), 0, "")
 		gyreLogStart(gp, creator)
 	}
@@ -253,7 +255,8 @@ func gyreYield(gp *g) bool {
 		throw("gyre: a goroutine without the turn yields")
 	}
 	scheduler.push(gp)
-	// preemptTo is 0 unless a preemption is pending.
+	// Note for likelyLockHolder whether gp yields of its own accord, as it would while it waits for a spin lock. preemptTo
+	// is 0 unless gp is being preempted.
 	scheduler.preempted.voluntary = scheduler.preemptTo == 0
 	unlock(&scheduler.mu)
 	b.gyrePassToken(gp)
@@ -289,17 +292,18 @@ func gyreReleaseToken(b *synctestBubble, gp *g, why waitReason) {
 	b.gyrePassToken(gp)
 }
 
-// gyrePassToken passes the run token from gp to the next goroutine, adds the choice to the schedule's hash, and
-// records it if it is not the default. If no goroutine is runnable, the bubble is idle: it then wakes the caller
-// of synctest.Wait or else the root, which advances virtual time.
+// gyrePassToken performs a context switch: gp has blocked, yielded or exited, and the next goroutine gets the run
+// token, which is the exclusive right to run. The choice is added to the hash of the interleaving and, unless it is the
+// default, recorded for replay.
 //
-// Only the goroutine that holds the run token may run. The root is the goroutine that advances the bubble's virtual
-// clock and fires its timers.
+// If no goroutine is runnable, it wakes the caller of synctest.Wait or else the root, the goroutine that advances the
+// bubble's virtual clock and fires its timers.
 func (b *synctestBubble) gyrePassToken(gp *g) {
+	const queueHead = 0 // the index in the run queue of the goroutine that runs next by default
 	scheduler := &b.gyre
-	gyre.shared.progress++
-	if scheduler.n == 0 { // the run queue is empty
-		gyreLogStop(gp)
+	gyre.shared.progress++ // the process is not stuck
+	if scheduler.n == 0 {  // the run queue is empty
+		gyreLogStop(gp) // log the stop here, since no choice follows that would log it
 	}
 	if b.gyreChargeSwitch(gp) { // a timer has become due, so the root runs next
 		return
@@ -308,24 +312,26 @@ func (b *synctestBubble) gyrePassToken(gp *g) {
 	// Choose the next goroutine.
 	lock(&scheduler.mu)
 	var next *g
-	if scheduler.externalWake { // not part of the schedule: how often a pipe wakes its reader depends on the kernel
-		next = scheduler.take(0)
+	if scheduler.externalWake {
+		// An event outside the bubble has woken this goroutine. That is not recorded, because it is not deterministic: how
+		// often a pipe wakes its reader depends on the kernel.
+		next = scheduler.take(queueHead)
 	} else if gyreExhaustive() {
 		next = scheduler.takeNextEnabled(gp)
 	} else if scheduler.n > 0 {
 		// i is the queue index that a preemption has chosen, or -1 if gp stopped by itself.
 		i := scheduler.preemptTo - 1
 		if i < 0 {
-			gp.gyreOps++
-			i = scheduler.pickNext(gp, 0)
+			gp.gyreOps++ // schedules identify this choice by gp and its count of operations
+			i = scheduler.pickNext(gp, queueHead)
 		}
 		byDefault := gp // without the preemption, gp would have continued
 		if scheduler.preemptTo == 0 {
-			byDefault = scheduler.at(0)
+			byDefault = scheduler.at(queueHead)
 		}
 		next = scheduler.take(i)
 		gyre.shared.hash = gyreMix(gyre.shared.hash ^ uint64(next.gyreID))
-		if i > 0 || scheduler.preemptTo > 0 { // by default there is no preemption, and the head of the queue runs
+		if i > queueHead || scheduler.preemptTo > 0 { // by default there is no preemption, and the head of the queue runs
 			gyreRecordSwitch(gp, next, byDefault)
 		}
 	}
@@ -339,7 +345,7 @@ func (b *synctestBubble) gyrePassToken(gp *g) {
 
 	// The bubble is idle.
 	lock(&b.mu)
-	b.active++
+	b.active++ // as in maybeWakeLocked, the goroutine that is woken decrements this
 	// Timers that are already due must fire before synctest.Wait returns.
 	wake := b.root
 	if due := b.timers.wakeTime(); b.waiter != nil && !(due > 0 && due <= b.now) {

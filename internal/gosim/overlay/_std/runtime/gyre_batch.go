@@ -37,11 +37,12 @@ func (b *gyreSharedMem) run(i uint64) *gyreRun {
 	return &(*[1 << 14]gyreRun)(unsafe.Pointer(&b.list))[i]
 }
 
-// gyreBeginRun is called by package testing before each iteration of -test.count. In a batch or an exhaustive
-// search it loads the next run's seed and modes, and resets the random streams, goroutine IDs, hash and wall clock
-// to the baseline that it saved before the first run.
+// gyreBeginRun makes each run of a test start as it would in a new process, so that it can be reproduced on its own.
+// Package testing calls it before each iteration of -test.count. Before the first run it saves a baseline: the random
+// streams, the last goroutine ID, the hash of the interleaving and the clock. Before every run it loads that run's
+// configuration and restores the baseline.
 //
-// A batch runs a test with many seeds in one process. An exhaustive search runs a test under all its interleavings.
+// A process makes several runs either for a batch of seeds or for an exhaustive search of all interleavings.
 //
 //go:linkname gyreBeginRun
 func gyreBeginRun() {
@@ -49,8 +50,9 @@ func gyreBeginRun() {
 	if shared == nil {
 		return
 	}
-	defer gyreResetCounters(gp)
+	defer gyreResetCounters(gp) // last, because it depends on the new seed
 	if b := gyreHost.bubble; b != nil {
+		// The budget for injected delays starts afresh.
 		b.gyre.totalLag, b.gyre.testStart = 0, b.now
 	}
 	if shared.runs == 0 || shared.runsDone == shared.runs { // the process has only one run, or has made all of them
@@ -75,7 +77,7 @@ func gyreBeginRun() {
 
 	// Load the configuration of this run. All runs of an exhaustive search have the same.
 	run := &gyreRun{seed: shared.seed, preemptProb: shared.preemptProb, modes: shared.modes, startTime: shared.startTime}
-	if shared.driverFD == 0 { // in an exhaustive search the list holds switches
+	if shared.driverFD == 0 { // a batch has an entry for each run
 		run = shared.run(shared.runsDone)
 	}
 	shared.seed, shared.preemptProb, shared.modes, shared.recordLen = run.seed, run.preemptProb, run.modes, 0
@@ -87,7 +89,9 @@ func gyreBeginRun() {
 	if b != nil {
 		b.gyre.random = gyreSchedStream(shared.seed) + base.scheduler
 		b.gyre.delays, b.gyre.preempted = 0, gyrePreempted{}
+		// The virtual clock keeps running, so the wall clock is set through its offset from that.
 		gyreHost.wire.skew = run.startTime + base.passed - b.now
+		// The previous run may have set enableAll in gyreStopLog, and has counted operations of the root.
 		b.gyre.enableAll, b.root.gyreOps = false, 0
 	}
 }
@@ -107,21 +111,24 @@ func gyreSchedStream(seed uint64) gyreStream {
 	return gyreStream(first.next())
 }
 
-// gyreEndRun is called by package testing after each iteration of -test.count, with the number of tests that have
-// failed in this process. It checks for goroutine leaks, publishes the run's hash and verdict, and reports whether
-// the test must fail because of a leak.
+// gyreEndRun finishes one run of a test. Package testing calls it after each iteration of -test.count, with the number
+// of tests that have failed in this process so far. It lets the remaining goroutines finish, checks for goroutine
+// leaks, and stores the run's hash and verdict in the memory shared with the parent process. It reports whether the
+// test must fail because of a leak.
 //
 //go:linkname gyreEndRun
 func gyreEndRun(failures uint32) bool {
+	const timeToFinish = 1_000_000 // nanoseconds of virtual time
 	shared := gyre.shared
 	if shared == nil {
 		return false
 	}
 	hash := shared.hash // of the interleaving
 	shared.finalHash = hash
-	// Let the remaining goroutines finish: no process exit ends them, and all runs of a search must end alike.
+	// If the process makes several runs (shared.runs > 0), no exit ends the b.gyre.n goroutines that are still runnable,
+	// so let them finish. A search of all interleavings always sleeps here, so that its runs end alike.
 	if b := gyreHost.bubble; b != nil && (shared.runs > 0 && b.gyre.n > 0 || gyreExhaustive()) {
-		timeSleep(1_000_000)
+		timeSleep(timeToFinish)
 	}
 	if gyreExhaustive() {
 		gyreStopLog()
@@ -129,7 +136,7 @@ func gyreEndRun(failures uint32) bool {
 
 	// Look for leaks only if the run has passed. gyreBaseline.failed is the number of failures before it.
 	leaks := gyreStandalone() && shared.modes&gyreModeLeaks != 0 && failures == gyreBaseline.failed && gyreCheckLeaks()
-	const runFailed, processUnusable = 1, 2 // the values of shared.failed
+	const runFailed, processUnusable = 1, 2 // the values of shared.failed; leaked goroutines would disturb later runs
 	if failures > gyreBaseline.failed {
 		shared.failed = runFailed
 	}

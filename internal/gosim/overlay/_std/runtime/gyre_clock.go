@@ -23,12 +23,8 @@ func gyreJitter(span uint64) int64 {
 	return int64(gyreMix(gyre.shared.seed^uint64(moment)) % span)
 }
 
-// gyreTick advances virtual time by some nanoseconds whenever a whole program reads the clock. The simulator is
-// not told, so a simulated host's program gets ahead of it by gyreHost.lead. That lead never shrinks, or a second
-// would seem short to the program, and it grows ever more slowly, or the hosts' clocks would drift apart.
-//
-// A whole program is a process that runs entirely in virtual time. A standalone program runs in virtual time on its
-// own, without a simulator.
+// gyreTick makes each reading of the clock take a few nanoseconds of virtual time, because programs assume that time
+// never stands still. It applies only to a process that runs entirely in virtual time.
 func gyreTick() {
 	b := getg().bubble
 	switch {
@@ -36,10 +32,13 @@ func gyreTick() {
 		// Reading the clock takes no time outside the program's own bubble, or on a host that replays an old failure.
 	case gyreExhaustive(): // as little as possible, because it makes the time depend on the interleaving
 		b.now++
-	case gyreStandalone():
+	case gyreStandalone(): // there is no simulator to stay in step with
 		b.now += 20 + gyreJitter(200) // 20 to 219 ns, as the seed decides
 	default:
-		// The target depends on the seed, because programs use the last digits of the time as random numbers.
+		// The simulator is not told, so the program's clock gets ahead of the simulator's by gyreHost.lead. That lead never
+		// shrinks, or a second would seem short to the program. It hardly grows beyond targetLead, or the clocks of the hosts
+		// would drift apart. The target depends on the seed, because programs use the last digits of the time as random
+		// numbers.
 		targetLead := 1000 + int64(gyre.shared.seed>>32%1000) // nanoseconds
 		// Each reading adds 1 or 2 ns, plus a sixteenth of the distance to the target.
 		tick := 1 + gyreJitter(2) + max(0, targetLead-gyreHost.lead)/16
@@ -110,12 +109,12 @@ func gyreWakeLatency() int64 {
 	return least + gyreJitter(span)
 }
 
-// gyreChargeSwitch advances a standalone program's virtual time by a microsecond at each context switch. If a
-// timer is then due while goroutines are runnable, it hands the run token to the root, which fires the timer, and
-// returns true. Otherwise a test that keeps working until a deadline would never end, since it is never idle.
+// gyreChargeSwitch makes a context switch away from gp take a microsecond of virtual time, in a program that runs
+// without a simulator. If time advanced only when all goroutines are blocked, a test that keeps working until a
+// deadline would never end.
 //
-// A standalone program runs in virtual time on its own, without a simulator. Only the goroutine that holds the run
-// token may run. The root is the goroutine that advances the bubble's virtual clock and fires its timers.
+// If a timer is then due while goroutines are runnable, it wakes b.root, the goroutine that fires timers, and returns
+// true. The caller must then not choose a goroutine to run.
 func (b *synctestBubble) gyreChargeSwitch(gp *g) bool {
 	const switchCost = 1000 // nanoseconds
 	scheduler := &b.gyre
@@ -128,12 +127,14 @@ func (b *synctestBubble) gyreChargeSwitch(gp *g) bool {
 		return false
 	}
 	lock(&scheduler.mu)
-	// The root chooses the next goroutine. But a replay must preempt gp here too, so the preemption is recorded.
+	// The next goroutine is chosen after the timer has fired. A pending preemption is recorded all the same, because a
+	// replay must stop gp here too.
 	if scheduler.preemptTo > 0 {
 		gyreRecordSwitch(gp, scheduler.at(scheduler.preemptTo-1), gp)
 	} else {
 		gyreLogStop(gp)
 	}
+	// Leave the scheduler without a running goroutine, and wake the root as if the bubble were idle.
 	scheduler.preemptTo, scheduler.externalWake, scheduler.running = 0, false, 0
 	unlock(&scheduler.mu)
 	lock(&b.mu)

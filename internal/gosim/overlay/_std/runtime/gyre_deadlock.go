@@ -3,19 +3,21 @@ package runtime
 // A deadlocked test may never become idle for good: a ticker in the background keeps virtual time advancing while a
 // goroutine waits for a lock that is never released. This file detects that.
 
-// gyreCheckStuck is called by the root whenever the bubble is idle. It aborts a standalone test after an hour of
-// virtual time, or after ten minutes if it was idle very often. In any bubble it also checks periodically for a
-// goroutine that has been waiting for a lock since the previous check.
-//
-// A bubble is a group of goroutines with a virtual clock, as in testing/synctest. The root is the goroutine that
-// advances the bubble's virtual clock and fires its timers. A standalone test is one whose whole process is a bubble.
+// gyreCheckStuck aborts a test that would otherwise let virtual time advance for ever. It is called when no goroutine
+// of b is runnable. If b spans the whole process, the test may take an hour of virtual time, or ten minutes if it was
+// idle very often. In any bubble, a goroutine that waits for one lock from one periodic check to the next is reported
+// as a deadlock.
 func gyreCheckStuck(b *synctestBubble) {
-	const manyIdles, minute = 1 << 20, 60_000_000_000
+	const (
+		manyIdles = 1 << 20        // a number of calls, and also the period of the check for deadlocks
+		minute    = 60_000_000_000 // nanoseconds
+	)
 	scheduler := &b.gyre
 	scheduler.idleCount++
 	// b is gyreHost.bubble if it spans the whole process.
 	switch elapsed := b.now - max(gyre.shared.startTime, scheduler.testStart); {
 	case b == gyreHost.bubble && (elapsed > 60*minute || elapsed > 10*minute && scheduler.idleCount > manyIdles):
+		// If a goroutine has waited over a minute for a lock, abort with that more specific report.
 		gyreCheckLockWaits(b, b.now-minute)
 		fatal("the test has not ended after " + gyreMinutes(elapsed) + " of its time")
 	case scheduler.idleCount%manyIdles == 0:

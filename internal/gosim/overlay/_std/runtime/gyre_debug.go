@@ -55,14 +55,16 @@ func gyreInitReplay() {
 		return
 	}
 	replay := gyreReplay
-	gyreReplayState.active, gyreReplayState.driverless = true, gyre.shared == nil
+	gyreReplayState.active = true
+	gyreReplayState.driverless = gyre.shared == nil // no gyre command has started this process
 	shared := gyre.shared
 	if shared == nil {
 		shared = (*gyreSharedMem)(sysAlloc(unsafe.Sizeof(gyreSharedMem{}), &memstats.other_sys, "gyre"))
 		if shared == nil {
 			throw("gyre: no memory")
 		}
-		if replay.StartTime != 0 { // as in SharedMem.Attach
+		if replay.StartTime != 0 {
+			// The whole process runs in virtual time, so it needs the host name that SharedMem.Attach would give it.
 			envs = append(envs, "GYRE_HOST=gyre", "GYRE_HOSTS=gyre")
 		}
 	}
@@ -70,12 +72,14 @@ func gyreInitReplay() {
 	shared.seed, shared.modes = replay.Seed, replay.Modes
 	shared.preemptProb, shared.startTime = replay.PreemptProb, replay.StartTime
 	shared.pointLog, shared.listLen = replay.PointLog, 0
-	shared.countDraws, shared.replay = 1, 1 // these two are booleans
-	if replay.PreemptProb != 0 {            // the seed generates the schedule, instead of a list of switches
-		shared.replay = 0
+	const off, on = 0, 1
+	shared.countDraws = on       // count the random numbers of each goroutine
+	shared.replay = on           // follow a list of scheduling choices
+	if replay.PreemptProb != 0 { // there is no such list: the seed generates the schedule again
+		shared.replay = off
 	}
 	for _, s := range replay.Switches {
-		shared.insertSwitch(gyreSwitch{s[0], s[1], s[2], s[3]})
+		shared.insertSwitch(gyreSwitch{goroutine: s[0], operation: s[1], next: s[2], instead: s[3]})
 	}
 	gyreUseSharedMem(shared)
 }

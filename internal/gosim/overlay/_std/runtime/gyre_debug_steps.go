@@ -39,12 +39,13 @@ type GyreStep struct {
 	made bool
 }
 
-// gyreMatchPoint is called at each point at which a schedule could act, in a test binary that replays a schedule by
-// itself. That schedule, gyreReplay, identifies its goroutines and steps by their stacks. The function carries out the
-// steps that are due at the current stack of gp.
+// gyreMatchPoint applies gyreReplay, the recorded schedule that is compiled into the test binary, as the test runs.
+// That schedule is a list of steps, each of which forces a scheduling choice or a random number when a certain
+// goroutine reaches a certain call stack. gyreMatchPoint carries out the steps that match the current stack of gp.
 //
-// kind is "start" if gp has created the goroutine with the given ID, "draw" if that goroutine takes a random number,
-// and "choice" if the scheduler decides about its operation. runnable has bit ID%64 set for each runnable goroutine.
+// kind says what is happening to the goroutine with the given ID: "start" if gp has just created it, "draw" if it takes
+// a random number, and "choice" if the scheduler decides what follows its operation with the given number. That number
+// is 0 if there is nothing to decide. runnable has bit ID%64 set for each runnable goroutine.
 func gyreMatchPoint(kind string, goroutine, operation uint32, gp *g, runnable uint64) {
 	replay := gyreReplay
 	// A new goroutine may be one that steps refer to. If so, note its ID.
@@ -66,9 +67,11 @@ func gyreMatchPoint(kind string, goroutine, operation uint32, gp *g, runnable ui
 			continue
 		}
 		if kind == "draw" {
+			// Set the random stream to its recorded state, so that it yields the same number.
 			gp.gyreRandom, step.made = gyreStream(step.Random), true
 		} else if next := step.next(runnable); next != 0 && operation != 0 {
-			// The scheduler looks this operation up next, and will find the switch.
+			// next encodes the choice, such as the goroutine to run. Add it to the list that the scheduler is about to consult
+			// for this operation.
 			gyre.shared.insertSwitch(gyreSwitch{goroutine: goroutine, operation: operation, next: next})
 			step.made = true
 			gyreAnnounceStep(i, gp)

@@ -8,9 +8,9 @@ const (
 	gyreDelayMask = 1<<30 - 1 // the duration, in microseconds
 )
 
-// gyreMaybeDelay injects a scheduling delay at gp's current operation if the replayed schedule or the seed calls
-// for one, and reports whether it did. The delay is recorded and hashed like a switch. Either gp sleeps, or
-// virtual time jumps as if the whole process had been paused.
+// gyreMaybeDelay delays gp at its current operation if the replayed schedule or the seed calls for it, and reports
+// whether it did. Either gp alone sleeps, or virtual time jumps as if the whole process had been paused. Like any other
+// scheduling choice, the delay is recorded for replay and added to the hash of the interleaving.
 func gyreMaybeDelay(gp *g) bool {
 	shared := gyre.shared
 	delay := uint32(0)
@@ -26,10 +26,11 @@ func gyreMaybeDelay(gp *g) bool {
 
 	// Record the delay in the schedule.
 	if shared.recordLen < gyreListMax {
-		shared.record[shared.recordLen] = gyreSwitch{gp.gyreID, gp.gyreOps, delay, 0}
+		shared.record[shared.recordLen] = gyreSwitch{goroutine: gp.gyreID, operation: gp.gyreOps, next: delay}
 	}
-	shared.recordLen++
+	shared.recordLen++ // it also counts the entries that did not fit
 	if shared.replay != 0 {
+		// For the report of the replay, describe where gp is delayed. No other goroutine is chosen, so it is passed twice.
 		systemstack(func() { gyreDescribeSwitch(gp, gp) })
 	}
 	shared.hash = gyreMix(shared.hash ^ uint64(delay))
@@ -43,22 +44,24 @@ func gyreMaybeDelay(gp *g) bool {
 	return true
 }
 
-// gyrePickDelay returns the encoded delay for gp's current operation, or 0 for none. It hashes the seed, the
-// goroutine and the operation, so it consumes no random stream. Goroutine 1, which starts the test, is never
-// delayed.
+// gyrePickDelay decides whether gp is delayed at its current operation, as it might be on a busy machine. It returns 0
+// for no delay, or else gyreDelayBit plus a number of microseconds, with gyrePauseBit if the whole process pauses and
+// not just gp. The decision is a hash of the seed, the goroutine and the operation, so it consumes no random numbers.
+// Goroutine 1, which starts the test, is never delayed.
 func gyrePickDelay(gp *g) uint32 {
 	const (
 		maxDelays  = 3  // per run, because tests have timeouts
 		magnitudes = 14 // a delay is shorter than 1<<14 microseconds, or 16 ms
 	)
 	shared, scheduler := gyre.shared, &gp.bubble.gyre
-	// The seed selects how rare delays are: one in 4, 32 or 512 operations.
+	// The seed selects how rare delays are: one in 4, 32 or 512 operations. The division by 5 keeps this choice apart from
+	// the one by seed%3 below.
 	oneIn := [...]uint64{4, 32, 512}[shared.seed/5%3]
-	if gp.gyreOps == 1 { // many tests assume that a new goroutine has already started
+	if gp.gyreOps == 1 { // often delay a first operation: many tests assume that a new goroutine has already started
 		oneIn = 4
 	}
 	hash := gyreMix(shared.seed ^ uint64(gp.gyreID)<<32 ^ uint64(gp.gyreOps))
-	// Two seeds in three delay some goroutines repeatedly instead.
+	// Two seeds in three use another strategy, which slows some goroutines down throughout the run.
 	if shared.modes&gyreModeDelay != 0 && shared.seed%3 != 2 {
 		return gyrePickLag(gp, hash)
 	}
@@ -71,7 +74,8 @@ func gyrePickDelay(gp *g) uint32 {
 	lowest := uint32(1) << (hash >> 32 % magnitudes)
 	micros := lowest + uint32(hash>>48)%lowest
 	delay := gyreDelayBit | micros
-	// Pause the whole process if only pauses are enabled, and half of the time if both kinds are.
+	// gyreModeDelay allows delays of one goroutine, and gyreModePause pauses of the whole process. If both are set, a bit
+	// of the hash chooses.
 	if shared.modes&gyreModeDelay == 0 || shared.modes&gyreModePause != 0 && hash>>16&1 == 0 {
 		delay |= gyrePauseBit
 	}

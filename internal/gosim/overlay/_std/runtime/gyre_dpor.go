@@ -61,13 +61,13 @@ func gyreAccess(object unsafe.Pointer, op uint32, n int) {
 	}
 }
 
-// gyreAnnounce is the scheduling point before the running goroutine performs op on a shared object, in a search of all
-// interleavings. It lets the schedule preempt the goroutine, waits until op would not block, and logs the access. n is
-// the object's class or, for a WaitGroup, the delta. It reports whether it has logged the access for a goroutine of a
-// bubble.
+// gyreAnnounce is called before the running goroutine performs op on a shared object, in a search of all interleavings.
+// It lets the schedule preempt the goroutine, waits until op would not block, logs the access for the search, and
+// returns true. n is the kind of object, such as gyreAtomic, or the delta for a WaitGroup. For an access whose order
+// the search does not vary, it returns false without preempting or waiting.
 //
-// With ignoreTesting set it ignores calls by package testing. That package has no scheduling point while it holds a
-// lock, and the order of its bookkeeping makes no difference to a test.
+// With ignoreTesting set it ignores calls by package testing. That package is never preempted while it holds a lock,
+// and the order of its bookkeeping makes no difference to a test.
 func gyreAnnounce(object uintptr, op, n uint32, ignoreTesting bool) bool {
 	gp := getg()
 	if gyreDPOR.skipNext.ptr() == gp { // gyreSkipAccess has excluded this access
@@ -76,39 +76,42 @@ func gyreAnnounce(object uintptr, op, n uint32, ignoreTesting bool) bool {
 	}
 	outsideBubble := gyreIsUnscheduled(gp)
 	if !outsideBubble && !gyreIsScheduled(gp) {
-		return false
+		return false // runtime code, or a critical section
 	}
 
 	// Some accesses are no scheduling points, depending on who makes them.
 	caller := gyreFindCaller()
 	isAtomic := op <= gyreOpWrite && n == gyreAtomic
-	if isAtomic && object >= gp.stack.lo && object < gp.stack.hi { // it is not shared, and the address will be reused
-		object = 0
+	if isAtomic && object >= gp.stack.lo && object < gp.stack.hi {
+		object = 0 // a variable on the stack is not shared, and its address will be reused
 	}
 	switch {
-	case isAtomic && caller.class == gyreCodeMapOrPool: // an operation of these types counts as a single access
+	case isAtomic && caller.class == gyreCodeMapOrPool: // a whole sync.Map or sync.Pool call is one access
 		return false
 	case ignoreTesting && caller.class == gyreCodeTesting && gyreUniformSteps():
 		return false
 	case isAtomic && caller.callsAtomic && caller.class == gyreCodeLibrary && gyreLogsLibraries():
-		// The normal build has an instruction here, and so no scheduling point. Log it among the plain accesses.
+		// The standard library's atomics are calls only in this instrumented build, so they must not preempt. Log a one-byte
+		// memory access instead: adding gyreOpReadPlain turns a read or write into its plain counterpart.
 		gyreLogPlainAs(object, 1, op+gyreOpReadPlain|gyreLibraryAtomic)
 		return false
 	case outsideBubble:
+		// The test runs this part outside its bubbles. The access is logged only to find state that survives the run.
 		gyreLogAccess(op|gyreUnscheduled, n, object, caller.pc)
 		return false
 	}
 
-	if gyreExternal.children > 0 {
+	if gyreExternal.children > 0 { // the search cannot control a child process
 		systemstack(func() { gyreNoteIncomplete(gyreExternalReason) })
 	}
 	flags := uint32(0)
-	// If no other goroutine could have run, gyreAwaitEnabled logs no step, so a flag on the access marks its beginning.
+	// Wait to be scheduled. That begins a new step, the stretch that a goroutine runs without interruption. If no other
+	// goroutine could have run, gyreAwaitEnabled does not log the step, so a flag on the access marks it.
 	if gyreCanPreempt(gp) && !gp.gyreAwaitEnabled(object, op) {
 		gyreDPOR.steps++
 		flags = gyreBeginsStep
 	}
-	op, n = gyreRefine(object, op, n)
+	op, n = gyreRefine(object, op, n) // an attempt that will change nothing counts as a read
 	gyreLogAccess(op|flags, n, object, caller.pc)
 	return true
 }
@@ -137,11 +140,17 @@ func gyreRefine(object uintptr, op, n uint32) (uint32, uint32) {
 	return op, n
 }
 
-// gyreAwaitEnabled returns when gp is scheduled to perform op on object, and reports whether it has logged the step. A
-// goroutine is enabled if its next operation would not block. If gp is not, it yields until it is. Otherwise, if
-// another goroutine is enabled, this is a choice point at which gp may be preempted.
+// gyreAwaitEnabled returns when a search of all interleavings lets gp perform op on object. If op would block, gp
+// yields until it would not, that is, until gp is enabled. Otherwise, if another goroutine is enabled too, the schedule
+// may preempt gp. In both cases the scheduling choice is logged. The result is false if gp simply continues because
+// there was no choice.
 func (gp *g) gyreAwaitEnabled(object uintptr, op uint32) (logged bool) {
-	const spinLimit, nap = 4_999, 1_000_000 // a prime, so that a loop yields at each of its operations in turn
+	const (
+		spinLimit   = 4_999     // a prime, so that a loop yields at each of its operations in turn
+		nap         = 1_000_000 // nanoseconds of virtual time
+		keepRunning = -1        // in the place of an index in the run queue
+		canContinue = true      // for logStep: gp itself is among the choices
+	)
 	scheduler, run := &gp.bubble.gyre, &gyreDPOR
 
 	// Detect spin loops, which have infinitely many interleavings.
@@ -149,12 +158,14 @@ func (gp *g) gyreAwaitEnabled(object uintptr, op uint32) (logged bool) {
 	if run.sinceProgress == spinLimit && !run.overflow && scheduler.anyOtherEnabled(gp) {
 		gyreNoteSpin()
 	}
+	// A run that is too long is not logged any further, and only has to terminate.
 	run.accesses++
 	run.overflow = run.overflow || run.accesses > gyreAccessesMax
 	if run.accesses > gyreAccessesMax && run.accesses%spinLimit == 0 {
 		gyreBackOff(nap) // it may be spinning until a timer fires
 	}
 
+	// Publish the operation, so that the scheduler can tell whether gp is enabled.
 	gp.gyrePendingObj, gp.gyrePendingOp = object, op
 	switch {
 	case !scheduler.enabled(gp):
@@ -163,13 +174,13 @@ func (gp *g) gyreAwaitEnabled(object uintptr, op uint32) (logged bool) {
 		logged = true
 	case scheduler.anyOtherEnabled(gp):
 		gp.gyreOps++
-		if i := scheduler.pickEnabled(gp, -1); i >= 0 {
-			gyreLogAccess(op|gyrePending, 0, object, 0) // it may become disabled and never resume
-			scheduler.logStep(gp, scheduler.at(i), true)
-			scheduler.preemptTo = i + 1 // 0 would mean no preemption
+		if i := scheduler.pickEnabled(gp, keepRunning); i >= 0 {
+			gyreLogAccess(op|gyrePending, 0, object, 0) // log the attempt, in case gp never resumes
+			scheduler.logStep(gp, scheduler.at(i), canContinue)
+			scheduler.preemptTo = i + 1 // tells takeNextEnabled whom to run, counted from 1
 			mcall(gosched_m)
 		} else {
-			scheduler.logStep(gp, gp, true)
+			scheduler.logStep(gp, gp, canContinue)
 		}
 		logged = true
 	}
@@ -246,18 +257,19 @@ func (d *gyreSched) pickEnabled(gp *g, fallback int) int {
 
 // takeNextEnabled dequeues the goroutine that runs after gp in a search of all interleavings. It considers only enabled
 // goroutines, whose next operation would not block, and returns nil if there is none. Unless a preemption has already
-// chosen the goroutine, this is a choice point. A goroutine that yields is waiting for something, so by default it
-// continues only if no other can.
+// chosen the goroutine, it asks the schedule and logs the choice. A goroutine that yields is waiting for something, so
+// by default it continues only if no other can.
 func (d *gyreSched) takeNextEnabled(gp *g) (next *g) {
+	const cannotContinue = false // for logStep: gp itself is not among the choices
 	// i is the queue index that a preemption has chosen, or -1.
 	i, byDefault := d.preemptTo-1, gp
 	if i < 0 {
-		gp.gyreOps++
+		gp.gyreOps++ // schedules identify this choice by gp and its count of operations
 		// If gp has yielded rather than blocked, it is the last of the d.n goroutines in the run queue.
 		yields := d.n > 0 && d.at(d.n-1) == gp && d.enabled(gp)
-		i = d.firstEnabled(gp)
+		i = d.firstEnabled(gp) // the first other than gp, or -1
 		switch {
-		case i < 0 && yields:
+		case i < 0 && yields: // only gp can run
 			gyreLogForcedStep(gp.gyreID)
 			return d.take(d.n - 1)
 		case i < 0:
@@ -267,9 +279,10 @@ func (d *gyreSched) takeNextEnabled(gp *g) (next *g) {
 		}
 		byDefault = d.at(i)
 		i = d.pickEnabled(gp, i)
-		d.logStep(gp, d.at(i), false)
+		d.logStep(gp, d.at(i), cannotContinue)
 	}
 	next = d.take(i)
+	// Add the choice to the hash of the interleaving. A replay needs only the choices that differ from the default.
 	gyre.shared.hash = gyreMix(gyre.shared.hash ^ uint64(next.gyreID))
 	if next != byDefault {
 		gyreRecordSwitch(gp, next, byDefault)

@@ -135,8 +135,10 @@ func gyreChooseCase(scases []scase, order []uint16, nsends int) {
 	}
 }
 
-// gyrePickCase returns which of the ready cases of its select gp takes, or 0 if none is ready. It logs the choice if
-// there is one, and records it unless it is the default.
+// gyrePickCase chooses the case that gp's select statement takes in a search of all interleavings. ready has the
+// numbers, counted from 1, of the cases that would not block; the result is 0 if there are none. Among several it takes
+// the one that the schedule prescribes, by default the first. It logs the alternatives, so that the search can try
+// them, and records a choice other than the default for replay.
 func gyrePickCase(gp *g, ready []uint32) (chosen uint32) {
 	switch len(ready) {
 	case 0:
@@ -146,9 +148,10 @@ func gyrePickCase(gp *g, ready []uint32) (chosen uint32) {
 	}
 	gyreDPOR.hadChoice = true
 	gp.gyreOps++
-	// listed is the case that the schedule prescribes, if any, marked with gyreCaseBit.
+	// listed is the case that the schedule prescribes, if any. gyreCaseBit sets it apart from the ID of a goroutine.
 	var listed uint32
 	if gyre.shared.driverFD != 0 { // a search is driving the process; otherwise a saved schedule is replayed
+		// The search numbers its plans by step, and the select belongs to the step that began last.
 		listed = gyrePlanned(gyreDPOR.steps-1, gyrePlansCase) | gyreCaseBit
 	} else {
 		listed = gyreLookupSwitch(gyre.shared, gp)

@@ -101,9 +101,10 @@ func gyreLogWords(words ...uint32) {
 func gyreLogAccess(op, n uint32, object, pc uintptr) {
 	const kindMask = 0xff // the flags are in the higher bits
 	shape := uint32(0)    // identifies the object across runs, in which its address differs
+	// The epoch advances with each synchronisation event. Within one epoch gyreLogPlainAs skips repeated accesses.
 	switch op & kindMask {
 	case gyreOpReadPlain, gyreOpWritePlain:
-		// Only plain memory accesses do not begin a new epoch, within which repetitions need not be logged.
+		// An ordinary read or write of memory does not synchronise.
 	case gyreOpStart, gyreOpWake, gyreOpIdle, gyreOpResume: // these show that the test is not spinning
 		gyreDPOR.sinceProgress = 0
 		gyreDPOR.epoch++
@@ -112,6 +113,7 @@ func gyreLogAccess(op, n uint32, object, pc uintptr) {
 		gyreDPOR.epoch++
 	}
 	pc = gyrePortablePC(pc)
+	// The log consists of 32-bit words, so addresses take two. The low byte of the first is the type of the event.
 	gyreLogWords(gyreEventAccess|op<<8, n, uint32(object), uint32(object>>32), uint32(pc), uint32(pc>>32), shape)
 }
 

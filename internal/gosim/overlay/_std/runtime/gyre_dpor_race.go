@@ -27,8 +27,9 @@ func gyreLogsLibraries() bool { return gyre.shared.modes&gyreModeLogLibraries !=
 func gyreLogPlain(p unsafe.Pointer, size uintptr, op uint32) { gyreLogPlainAs(uintptr(p), size, op) }
 
 // gyreLogPlainAs logs an unsynchronised read or write of size bytes at object, so that the search of all interleavings
-// can detect data races. op may have flags. It skips the goroutine's own stack, and accesses that were already logged
-// since the last synchronisation event. A very large access marks the log as incomplete.
+// can detect data races. op is gyreOpReadPlain or gyreOpWritePlain, possibly with flags. It skips the goroutine's own
+// stack, and accesses that were already logged since the last synchronisation event. An access of more than a megabyte
+// marks the log as incomplete (gyreDPOR.overflow), after which nothing is logged.
 func gyreLogPlainAs(object, size uintptr, op uint32) {
 	const largest = 1 << 20
 	gp := getg()
@@ -38,7 +39,7 @@ func gyreLogPlainAs(object, size uintptr, op uint32) {
 	}
 	if gyreIsUnscheduled(gp) { // it runs outside any bubble
 		op |= gyreUnscheduled
-	} else if !gyreCanPreempt(gp) {
+	} else if !gyreCanPreempt(gp) { // the runtime is at work, or gp is not under the control of the search
 		return
 	}
 	access := gyrePlainAccess{object, size, op, gyreDPOR.epoch}
@@ -48,12 +49,13 @@ func gyreLogPlainAs(object, size uintptr, op uint32) {
 		return
 	}
 	caller := gyreFindCaller()
-	if caller.class == gyreCodeUser && op == gyreOpWritePlain { // the test is not in a spin loop
+	if caller.class == gyreCodeUser && op == gyreOpWritePlain { // a write shows that the test is not busy-waiting
 		gyreDPOR.sinceProgress = 0
 	}
 	// The accesses of the standard library count only in a build that instruments it, and outside critical sections.
 	if caller.class == gyreCodeUser || caller.class == gyreCodeLibrary && gyreLogsLibraries() && gp.gyreCritical == 0 {
-		*seen, gyreDPOR.overflow = access, size > largest
+		*seen = access
+		gyreDPOR.overflow = size > largest
 		gyreLogAccess(op, uint32(size), object, caller.pc)
 	}
 }

@@ -4,12 +4,14 @@ import "unsafe"
 
 // In an exhaustive search one process runs the test repeatedly, and gets the schedule of each run from the driver.
 
-// gyreStartLog starts the event log of an exhaustive search when the test function is called. The goroutines of
-// package testing that ran earlier are left out, because they would only multiply the interleavings.
+// gyreStartLog is called when the test function starts. In a search of all interleavings it begins the event log, from
+// which the search derives the schedules to try next. The goroutines of package testing that ran earlier are left out,
+// because they would only multiply the interleavings.
 //
 //go:linkname gyreStartLog
 func gyreStartLog() {
 	if !gyreLogging {
+		// Reset the state of the run. A new epoch invalidates the cache of accesses that were already logged.
 		gyreDPOR = gyreDPORState{epoch: gyreDPOR.epoch + 1}
 	}
 	// driverFD is the socket to the process that runs the search.
@@ -20,7 +22,7 @@ func gyreStartLog() {
 			const placeholderID = 1 << 28 // far above the IDs that bubbles assign
 			id = placeholderID
 		}
-		gyreLogForcedStep(id)
+		gyreLogForcedStep(id) // the log begins with this goroutine running
 	}
 }
 
@@ -44,27 +46,30 @@ func gyreAwaitSchedule() {
 	shared.logLen, shared.failed, shared.logState = 0, 0, gyreLogNotStarted
 }
 
-// gyreStopLog ends the event log of a run, after giving goroutines that are still enabled a few chances to run.
-// Disabled goroutines then attempt their operations and block, so that the leak check sees them.
-//
-// A goroutine is enabled if its next operation would not block.
+// gyreStopLog ends the event log of a run in a search of all interleavings. It first gives the goroutines that can
+// still proceed a few chances to run, so that their accesses are logged. Afterwards it lets go of those that the search
+// has held back because their next operation would block. They then really block, and the leak check sees them.
 func gyreStopLog() {
-	const maxRounds = 8
-	// Sleeping for a nanosecond of virtual time lets the other goroutines run.
-	if gyreUniformSteps() && gyreHost.bubble != nil { // the usual last step must not depend on who else is enabled
-		timeSleep(1)
+	const (
+		maxRounds = 8
+		instant   = 1 // nanoseconds; even so short a sleep lets the other goroutines run
+	)
+	// Always sleep once, so that how the test ends does not depend on which other goroutines can run. Only schedules that
+	// an earlier release saved lack this sleep.
+	if gyreUniformSteps() && gyreHost.bubble != nil {
+		timeSleep(instant)
 	}
 	for i, b := 0, gyreHost.bubble; i < maxRounds && b != nil && b.gyre.anyOtherEnabled(getg()); i++ {
-		timeSleep(1) // let goroutines run that have just woken
+		timeSleep(instant) // let goroutines run that have just woken
 	}
 	gyreLogging = false
 	if gyre.shared.logState == gyreLogRecording { // an overflow stays visible
 		gyre.shared.logState = gyreLogFinished
 	}
 	if b := gyreHost.bubble; b != nil {
-		b.gyre.enableAll = true
-		if b.gyre.n > 0 {
-			timeSleep(1)
+		b.gyre.enableAll = true // hold no goroutine back
+		if b.gyre.n > 0 {       // the run queue is not empty
+			timeSleep(instant)
 		}
 	}
 }

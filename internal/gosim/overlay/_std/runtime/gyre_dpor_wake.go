@@ -5,19 +5,19 @@ import _ "unsafe" // for go:linkname
 // This file logs the happens-before edges of an exhaustive search that are not accesses to shared objects: starting a
 // goroutine, waking one, and the bubble becoming idle. It also notes why a search is incomplete.
 
-// gyreLogWake logs the happens-before edge by which gp was started or woken, as op says. The cause is the holder
-// of the run token: an ordinary goroutine, the root if a timer fired, or nobody if synctest.Wait returns.
+// gyreLogWake tells a search of all interleavings what has started gp (op is gyreOpStart) or woken it (gyreOpWake),
+// since the cause happens before all that gp does next. The cause is the running goroutine, a timer, or the bubble
+// becoming idle while gp is in synctest.Wait.
 func gyreLogWake(op uint32, gp *g) {
 	const byGoroutine, byTimerOrIdleness = 0, 1
-	// The token's holder is the one goroutine that may run.
-	switch holder := gp.bubble.gyre.running.ptr(); holder {
-	case nil: // synctest.Wait returns
+	switch cause := gp.bubble.gyre.running.ptr(); cause {
+	case nil: // the bubble is idle, so synctest.Wait returns
 		gyreLogAccess(gyreOpIdle, 0, 0, 0)
-		if gp.gyreID != 0 {
+		if gp.gyreID != 0 { // schedules do not refer to a goroutine without an ID
 			gyreLogAccess(gyreOpWake, byTimerOrIdleness, uintptr(gp.gyreID), 0)
-			gyreLogForcedStep(gp.gyreID)
+			gyreLogForcedStep(gp.gyreID) // gp runs next, as no other goroutine can
 		}
-	case gp.bubble.root:
+	case gp.bubble.root: // the goroutine that fires timers
 		gyreLogAccess(op, byTimerOrIdleness, uintptr(gp.gyreID), 0)
 	default:
 		gyreLogAbandoned(gp) // if gp waits in a select, it leaves the queues of all its channels
@@ -100,18 +100,19 @@ func gyreNoteIncomplete(why string) {
 	})
 }
 
-// gyreExhaustiveIdle is called by the root when no goroutine of an exhaustive search is enabled; due is the next
-// timer's deadline, or 0. If goroutines are disabled and no timer can help them, it lets them attempt their
-// operations, so that they block and a deadlock is reported as usual. Otherwise it logs the idle moment and
-// detaches timers that are due together. It returns true if the caller must not advance time itself.
+// gyreExhaustiveIdle handles the moment in a search of all interleavings at which no goroutine of b can proceed. due is
+// the next timer's deadline, or 0. It returns true if it has arranged for the run to go on, and false if the caller
+// must advance virtual time as usual.
 //
-// An exhaustive search runs a test under all its interleavings. The root is the goroutine that advances the bubble's
-// virtual clock and fires its timers. A goroutine is enabled if its next operation would not block.
+// The search holds back a goroutine whose next operation would block, and calls it disabled. If no timer can help such
+// goroutines, they are let go, so that they really block and a deadlock is reported as usual. Otherwise, if several
+// timers are due together, gyreDetachTied lets the search vary the order in which they fire.
 func (b *synctestBubble) gyreExhaustiveIdle(due int64) bool {
 	scheduler := &b.gyre
-	if scheduler.blocked[gyreWaitIO] > 0 {
+	if scheduler.blocked[gyreWaitIO] > 0 { // the search cannot control real I/O
 		gyreNoteIncomplete(gyreExternalReason)
 	}
+	// An idle moment counts towards the limit on the length of a run.
 	gyreDPOR.accesses++
 	hasDisabled := scheduler.n > 0 && !scheduler.enableAll // whatever is still in the run queue is disabled
 	noTimerCanHelp := due == 0 || b.done || gyreDPOR.accesses > gyreAccessesMax
@@ -121,14 +122,14 @@ func (b *synctestBubble) gyreExhaustiveIdle(due int64) bool {
 	}
 	gyreLogAccess(gyreOpIdle, 0, 0, 0)
 	switch {
-	case due == 0 || b.done || gyreExternal.children > 0:
+	case due == 0 || b.done || gyreExternal.children > 0: // no timer is to fire, or child processes need real time first
 		return false
 	case b != gyreHost.bubble:
 		// In a bubble that the test opened itself, the caller holds b.mu.
 		unlock(&b.mu)
 		defer lock(&b.mu)
 	case due > b.now:
-		due += gyreWakeLatency()
+		due += gyreWakeLatency() // as in gyreAdvanceTime, an idle process wakes a little late
 	}
 	return b.gyreDetachTied(max(due, b.now))
 }

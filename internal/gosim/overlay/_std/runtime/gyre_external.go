@@ -32,15 +32,17 @@ var gyreMadeSyscall = true
 //go:linkname gyreSeesAllSyscalls
 func gyreSeesAllSyscalls() bool { return !iscgo && !raceenabled && !gyreHasSiblings() }
 
-// gyreAwaitExternal waits in real time while goroutines of a test's idle bubble are blocked on real I/O, or on a
-// lock that a goroutine outside may release. It reports whether one became runnable; if not, the caller advances
-// virtual time. The caller is the bubble's root and holds b.mu.
-//
-// A bubble is a group of goroutines with a virtual clock, as in testing/synctest. The root is the goroutine that
-// advances the bubble's virtual clock and fires its timers.
+// gyreAwaitExternal keeps the virtual clock of a test's synctest bubble from jumping while something outside may still
+// wake one of its goroutines: real I/O, or an outside goroutine that releases a lock. It waits for that in real time.
+// It returns true if there is work to do again, and false if the caller must advance virtual time. The caller is the
+// goroutine that drives the bubble's clock, and holds b.mu.
 func gyreAwaitExternal(b *synctestBubble) bool {
-	const pause, maxPauses = 50_000, 40_000 // nanoseconds; the limit is for locks, whose owner may be in the bubble
+	const (
+		pause     = 50_000 // nanoseconds between polls
+		maxPauses = 40_000 // two seconds; a lock is not awaited for longer, since its owner may be in the bubble
+	)
 	scheduler := &b.gyre
+	// A search of all interleavings may have goroutines or timers of its own to release first.
 	if scheduler.on && gyreExhaustive() && b.gyreExhaustiveIdle(b.timers.wakeTime()) {
 		return true
 	}
@@ -48,7 +50,7 @@ func gyreAwaitExternal(b *synctestBubble) bool {
 		return false
 	}
 	unlock(&b.mu)
-	gyreCheckStuck(b)
+	gyreCheckStuck(b) // aborts the process on a deadlock
 	// Poll until the run queue is not empty. Wait for I/O without a limit, but for a lock only while a goroutine outside
 	// the bubble is active.
 	for pauses := 0; scheduler.n == 0 &&
@@ -58,6 +60,7 @@ func gyreAwaitExternal(b *synctestBubble) bool {
 		}
 	}
 	lock(&b.mu)
+	// Tell gyrePassToken that this wake-up came from outside, and so is not part of the schedule.
 	scheduler.externalWake = scheduler.n > 0
 	return scheduler.externalWake
 }
@@ -131,7 +134,10 @@ func gyreSuppressNetpoll(delay int64) bool {
 //
 //go:linkname gyreCountPoll
 func gyreCountPoll() {
-	const spinLimit = 10_000
+	const (
+		spinLimit    = 10_000
+		nanosPerPoll = 10 // the sleep lasts this long for each check so far
+	)
 	gp := getg()
 	if !gyreCanPreempt(gp) || gp.gyreCritical > 0 {
 		return
@@ -141,9 +147,9 @@ func gyreCountPoll() {
 	if polls%spinLimit != 0 {
 		return
 	}
-	gyreNoteSpin()
+	gyreNoteSpin() // a search of all interleavings cannot cover such a loop
 	if gyreWholeProgram() {
-		gyreHost.sleep(int64(polls) * 10)
+		gyreHost.sleep(int64(polls) * nanosPerPoll)
 		// Sleeping has reset the count. Restore it, so that the next sleep is longer.
 		gp.gyrePolls = polls
 	} else {

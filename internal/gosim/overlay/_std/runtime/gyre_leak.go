@@ -1,12 +1,14 @@
 package runtime
 
-// gyreCheckLeaks prints the stacks of the goroutines that a finished test has leaked and reports whether there are
-// any. It first lets virtual time pass so that they can finish. A goroutine is leaked if the collector finds that
-// nothing runnable can reach what it waits for, or if it has waited very long for a lock.
+// gyreCheckLeaks prints the stacks of the goroutines that a finished test has leaked and reports whether there are any.
+// It first lets virtual time pass so that they can finish. A goroutine is leaked if the garbage collector finds that
+// nothing runnable can reach what it waits for, or if it has waited very long for a lock. With gyreModeActiveLeaks, one
+// that keeps working is leaked too.
 func gyreCheckLeaks() bool {
-	const settle = 10_000_000_000 // nanoseconds, for goroutines that only need time to finish
+	const showOrdinary, restoreSynctest = true, false // the arguments of gyreSwapWaitReasons
+	const settle = 10_000_000_000                     // nanoseconds, for goroutines that only need time to finish
 	anyWaiting, anyRunnable := gyreAnyLeftBehind(_Gwaiting), gyreAnyLeftBehind(_Grunnable)
-	if gyreOnlyLockLeaks() {
+	if gyreOnlyLockLeaks() { // the test always leaves workers behind, so other waits do not count
 		anyWaiting = gyreHost.bubble.gyre.blocked[gyreWaitLock] > 0
 	}
 	if !anyWaiting && !anyRunnable {
@@ -24,12 +26,12 @@ func gyreCheckLeaks() bool {
 		return true
 	}
 	if gyreHost.bubble.gyre.blocked[gyreWaitLock] > 0 { // the lock may merely be held for a long time
-		timeSleep(5 * settle)
+		timeSleep(5 * settle) // as long as gyreStuckOnLock requires
 	}
 
 	// The collector's leak detection ignores synctest's wait reasons, so show it the ordinary ones for now.
-	gyreSwapWaitReasons(true)
-	goroutineLeakGC()
+	gyreSwapWaitReasons(showOrdinary)
+	goroutineLeakGC() // gives the status _Gleaked to the goroutines that nothing can wake
 	isLeaked := func(gp *g) bool {
 		return gyreLeftBehind(gp, _Gleaked) || gyreLeftBehind(gp, _Gwaiting) && gyreStuckOnLock(gp)
 	}
@@ -37,7 +39,7 @@ func gyreCheckLeaks() bool {
 	if leaks {
 		gyrePrintLeaks("nothing can wake these goroutines any more", isLeaked)
 	}
-	gyreSwapWaitReasons(false)
+	gyreSwapWaitReasons(restoreSynctest)
 	return leaks
 }
 

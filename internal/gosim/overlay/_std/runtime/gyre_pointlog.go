@@ -30,15 +30,16 @@ var gyreDescribedStacks [1 << 12]uint64
 // gyreLastChoice is the last choice that was logged. The scheduler may consult the schedule twice about one operation.
 var gyreLastChoice gyreSwitch
 
-// gyreLogChoicePoint logs that the scheduler is about to look up gp's current operation in a replayed schedule, if such
-// points are logged and this one was not logged last. The entry has a mask with bit ID%64 set for each goroutine that
-// could run instead. With more than 64 runnable goroutines, all bits are set.
+// gyreLogChoicePoint logs that a replay is about to decide what runs after gp's current operation, and which goroutines
+// could run instead of gp. It does nothing unless the run keeps such a log (see gyreLogPoint). The scheduler may ask
+// twice about one operation, which is logged only once.
 func gyreLogChoicePoint(gp *g) {
 	choice := gyreSwitch{goroutine: gp.gyreID, operation: gp.gyreOps}
 	if gyre.shared.pointLog == gyreLogsNoPoints || choice == gyreLastChoice {
 		return
 	}
 	gyreLastChoice = choice
+	// runnable has bit ID%64 set for each goroutine in the run queue, or all bits if that has more than 64.
 	runnable := ^uint64(0)
 	if queue := &gp.bubble.gyre; queue.n <= 64 {
 		runnable = 0
@@ -91,12 +92,15 @@ func gyreCountDraw(gp *g) {
 	}
 }
 
-// gyreLogPoint logs a point at which a schedule could act, as a line of tab-separated columns: its kind ("start",
-// "choice" or "draw"), the goroutine, the operation, the ID of gp's stack and a value. gp must be stopped or the
-// caller. When the log is full it drops this point and all later ones.
+// gyreLogPoint logs an event that a schedule can refer to, with the call stack of gp. From this log the parent process
+// translates between the runtime's operation numbers and positions in the source. gp must be stopped or the caller.
+// When the log is full, this event and all later ones are dropped.
 //
-// A process that replays a schedule by itself keeps no log, and looks for its steps among the points instead.
+// kind is "start" for the creation of the goroutine with the given ID, "choice" for a scheduling decision at its
+// numbered operation, and "draw" for a random number that it takes. value is the mask of runnable goroutines for a
+// choice, and the state of the random stream for a draw. The event becomes a line of tab-separated columns.
 func gyreLogPoint(kind string, goroutine, operation uint32, gp *g, value uint64) {
+	// A binary with a schedule compiled into it keeps no log, and matches the event against that schedule instead.
 	if gyreReplayState.active {
 		systemstack(func() { gyreMatchPoint(kind, goroutine, operation, gp, value) })
 		return

@@ -2,9 +2,9 @@ package runtime
 
 import "unsafe"
 
-// gyreFinePoint is a secondary scheduling point, at operations such as atomics, close and Unlock. It can preempt
-// only with gyreModeAllSync; without that mode it merely detects spinning. In a process that is not simulated it may
-// inject a real-time delay.
+// gyreFinePoint is called at minor synchronisation operations, such as atomics, close and Unlock. Only in runs with
+// gyreModeAllSync may the running goroutine be preempted here; other runs merely detect busy-wait loops. A process that
+// is not simulated may get a real-time delay.
 //
 //go:linkname gyreFinePoint
 func gyreFinePoint() {
@@ -16,7 +16,8 @@ func gyreFinePoint() {
 	case gyre.shared.modes&gyreModeAllSync == 0:
 		gyreCountSpin()
 	case gyreLegacy():
-		// A failure that an earlier release saved is replayed without the back-off of gyreSchedPoint.
+		// The run replays a failure that an earlier release saved. Unlike gyreSchedPoint, that release did not
+		// make a goroutine sleep or yield at regular intervals here.
 		gyreMaybePreempt(gyre.shared.preemptProb)
 	default:
 		gyreSchedPoint()
@@ -56,25 +57,29 @@ func gyreBackOff(ns int64) {
 	}
 }
 
-// gyreSchedPoint is a primary scheduling point, called before a lock, channel or select operation. The running
-// goroutine may be preempted here, and backs off every 10,000 points in case it is spinning. An exhaustive search
-// uses gyreAccess instead, and a process that is not simulated may get a real-time delay.
+// gyreSchedPoint gives the scheduler a chance to preempt the running goroutine before a lock, channel or select
+// operation. At every spinLimit-th call the goroutine also lets the others run, in case it is in a busy-wait loop. A
+// process that is not simulated may get a real-time delay instead.
 //
 //go:linkname gyreSchedPoint
 func gyreSchedPoint() {
-	const spinLimit = 10_000
+	const (
+		spinLimit = 10_000
+		backOff   = 1_000_000 // nanoseconds of virtual time
+	)
 	if gyre.shared == nil {
 		gyreMaybeRealDelay()
 		return
 	}
-	if gyreExhaustive() {
+	if gyreExhaustive() { // a search of all interleavings preempts in gyreAccess instead
 		return
 	}
 	gyreMaybePreempt(gyre.shared.preemptProb)
+	// A run without any modes never backs off, and neither does a goroutine in a critical section.
 	if gp := getg(); gyre.shared.modes != 0 && gyreCanPreempt(gp) && gp.gyreCritical == 0 {
 		gp.gyrePoints++
 		if gp.gyrePoints%spinLimit == 0 { // it may be spinning
-			gyreBackOff(100 * spinLimit)
+			gyreBackOff(backOff)
 		}
 	}
 }
@@ -100,20 +105,26 @@ func gyreNoPreempt(delta int32) {
 	getg().gyreCritical += delta
 }
 
-// gyreMaybePreempt counts an operation of the running goroutine and may delay or preempt it: with probability
-// prob/2^32, or in a replay if the schedule lists a switch here. Operations inside gyreNoPreempt sections are
-// counted although they never preempt, because saved schedules depend on that numbering.
+// gyreMaybePreempt counts an operation of the running goroutine and decides whether the goroutine is delayed there, is
+// preempted, or continues. A run that is driven by a seed preempts with probability prob/2^32. A replay does what its
+// schedule lists for this goroutine and this count.
+//
+// In a critical section (gp.gyreCritical > 0) the goroutine always continues. Its operations are still counted, because
+// saved schedules depend on that numbering.
 func gyreMaybePreempt(prob uint64) {
+	const keepRunning = -1 // in the place of an index in the run queue
 	gp := getg()
 	if !gyreCanPreempt(gp) || gyreExhaustive() {
 		return
 	}
 	gp.gyreOps++
-	gyre.shared.points++
+	gyre.shared.points++ // the total of all goroutines
 	if gyreTracing() {
-		gyreTraceSelf("does", 0, 0)
+		const noObject, noDetail = 0, 0
+		gyreTraceSelf("does", noObject, noDetail)
 	}
 	scheduler, shared := &gp.bubble.gyre, gyre.shared
+	// A delay takes the place of a preemption. A run without any modes has no delays.
 	if shared.modes != 0 && gp.gyreCritical == 0 && gyreMaybeDelay(gp) {
 		return
 	}
@@ -126,13 +137,13 @@ func gyreMaybePreempt(prob uint64) {
 		scheduler.preempted.spared = 0
 		return
 	}
-	// i is the queue index of the goroutine to run instead, or -1 if gp continues.
-	if i := scheduler.pickNext(gp, -1); i >= 0 && gp.gyreCritical == 0 {
+	// i is the queue index of the goroutine to run instead, or keepRunning.
+	if i := scheduler.pickNext(gp, keepRunning); i >= 0 && gp.gyreCritical == 0 {
 		if gyreStandalone() && shared.replay == 0 {
 			// Remember gp, in case it holds a spin lock.
 			scheduler.preempted.push(gp)
 		}
-		scheduler.preemptTo = i + 1 // 0 would mean no preemption
+		scheduler.preemptTo = i + 1 // tells gyrePassToken whom to run, counted from 1
 		mcall(gosched_m)
 	}
 }

@@ -20,12 +20,14 @@ func gyreCountAccess(gp *g) bool {
 // instrumentation does not renumber the other operations.
 const gyrePlainBit = 1 << 31
 
-// gyreMemoryPoint is the scheduling point at a plain access that gyrePickMemoryPoint selected: it preempts gp if
-// another goroutine is runnable. After very many accesses gp yields instead, because it may be spinning on a plain
-// variable.
-//
-// A plain access is a read or write of memory without synchronisation.
+// gyreMemoryPoint preempts gp at an unsynchronised memory access, if another goroutine is runnable. It is called only
+// at the accesses that gyrePickMemoryPoint has selected, and selects the next one. Every gyreYieldAccesses accesses gp
+// pauses instead, because it may be busy-waiting for another goroutine to set a variable.
 func gyreMemoryPoint(gp *g) {
+	const (
+		keepRunning = -1                // in the place of an index in the run queue
+		backOff     = gyreYieldAccesses // nanoseconds of virtual time, one for each access
+	)
 	if gyre.shared == nil {
 		return
 	}
@@ -34,18 +36,21 @@ func gyreMemoryPoint(gp *g) {
 		return
 	}
 	if gp.gyreAccesses%gyreYieldAccesses == 0 {
-		gyreDPOR.overflow = true // an exhaustive search would take the pause for an order that the program enforces
-		gyreBackOff(gyreYieldAccesses)
+		// A search of all interleavings would mistake the pause for an order that the program enforces, so mark its log as
+		// incomplete.
+		gyreDPOR.overflow = true
+		gyreBackOff(backOff)
 		return
 	}
 	scheduler, savedOp := &gp.bubble.gyre, gp.gyreOps
 	if scheduler.n == 0 { // no other goroutine is runnable
-		gyreLogStop(gp)
+		gyreLogStop(gp) // the access is logged even though there is nothing to choose
 		return
 	}
-	// Schedules identify this point by the count of plain accesses, so that replaces the operation count for now.
+	// A schedule identifies a preemption by gp.gyreOps. While this one is chosen and recorded, that field holds the count
+	// of memory accesses instead, marked with gyrePlainBit.
 	gp.gyreOps = gyrePlainBit | gp.gyreAccesses
-	if i := scheduler.pickNext(gp, -1); i >= 0 {
+	if i := scheduler.pickNext(gp, keepRunning); i >= 0 {
 		scheduler.preemptTo = i + 1 // the target's index in the run queue, counted from 1
 		mcall(gosched_m)
 	}

@@ -127,8 +127,8 @@ func gyreOpenProgramBubble() {
 		getg().gyreID = gyre.lastID
 	}
 	gyreHost.wire, gyreHost.bubble = wire, b
-	gyreResetMetrics()
-	gyreMaybeActAsSleep()
+	gyreResetMetrics()    // discard what the runtime has measured in real time so far
+	gyreMaybeActAsSleep() // does not return if this process stands in for sleep(1)
 }
 
 // gyreHandOffThread wakes next, the thread of a locked goroutine, and parks the current one. Unlike startlockedm
@@ -233,24 +233,24 @@ func gyreSyncWithSimulator(b *synctestBubble, due int64) {
 	}
 }
 
-// gyreRunAhead advances virtual time to the next timer or announced message without a handoff to the simulator,
-// and reports whether it could. That is safe before wire.horizon, up to which the simulator guarantees that
-// nothing else wakes the program; sending a message lowers the horizon to its earliest answer. A record marks the
-// jump, so that the simulator can later tell when each message was sent.
+// gyreRunAhead is an optimisation: it advances the virtual time of an idle program without the cost of handing control
+// to the simulator, and reports whether it could. It jumps to the next timer, whose deadline is due (0 for none), or to
+// the arrival of the next message that the simulator has announced in advance, in wire.soon.
 //
-// due is the next timer's deadline, or 0. An announced message is one that the simulator has put into wire.soon in
-// advance, with its arrival time.
+// The jump is safe only before wire.horizon, up to which the simulator guarantees that nothing else wakes the program.
+// It is reported to the simulator, so that this can later tell when each message was sent.
 func gyreRunAhead(due int64) bool {
-	const ranAhead = 19     // overlay.RanAhead
+	const ranAhead = 19     // the kind of record that reports a jump, overlay.RanAhead
 	const maxSent = 1 << 11 // bytes sent; if the program ran ahead for longer, it would seem stuck
 	wire, b := gyreHost.wire, gyreHost.bubble
-	// The program has sent something since the last jump. lead is how far its clock is ahead of the simulator's.
+	// If the program has sent something since the last jump, it must not jump past the earliest possible answer. lead is
+	// how far its clock is ahead of the simulator's.
 	if wire.outLen > gyreHost.sentBefore {
 		wire.horizon = min(wire.horizon, b.now-gyreHost.lead+wire.minRoundTrip)
 	}
 
 	// Find the time to jump to: that of the timer or of the next announced message, whichever is first, or 0 for none.
-	due = gyreWakeTime(due)
+	due = gyreWakeTime(due)             // on the simulator's clock
 	target := (due + 999) / 1000 * 1000 // rounded up, because the simulator counts microseconds
 	var message []byte
 	if gyreHost.soonRead < wire.soonLen {
@@ -264,7 +264,7 @@ func gyreRunAhead(due int64) bool {
 		}
 	}
 	if target == 0 || target >= wire.horizon || wire.outLen > maxSent {
-		gyreHost.sentBefore = 0
+		gyreHost.sentBefore = 0 // the caller hands control to the simulator, which empties wire.out
 		return false
 	}
 
@@ -272,7 +272,8 @@ func gyreRunAhead(due int64) bool {
 	var scheduleHash [8]byte
 	byteorder.LEPutUint64(scheduleHash[:], gyre.shared.hash)
 	gyreSend(ranAhead, uint64(due), scheduleHash[:])
-	gyreHost.sentBefore, b.now = wire.outLen, max(b.now, target+gyreHost.lead)
+	gyreHost.sentBefore = wire.outLen
+	b.now = max(b.now, target+gyreHost.lead)
 	if message != nil {
 		gyreHost.soonRead += gyreHeaderSize + uint64(len(message))
 		gyreReceive(message)

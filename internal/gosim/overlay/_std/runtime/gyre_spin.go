@@ -23,9 +23,10 @@ func (s *gyrePreempted) push(gp *g) {
 	s.n++
 }
 
-// likelyLockHolder returns the queue index of the most recently preempted goroutine, which may hold the spin lock
-// that the yielding one wants, and spares it its next preemption. It does so for half of all voluntary yields and
-// otherwise returns -1.
+// likelyLockHolder helps a program with spin locks to make progress. A goroutine that yields voluntarily may be waiting
+// for such a lock, and the likeliest holder is the goroutine that was preempted last. For a random half of these
+// yields, likelyLockHolder returns that goroutine's index in the run queue, and exempts it from its next preemption so
+// that it can release the lock. Otherwise, or if it does not find that goroutine, it returns -1.
 func (d *gyreSched) likelyLockHolder() int {
 	const searchDepth = 64 // it is near the end of the queue unless it has run since
 	// preempted.g is a stack of the preempted.n goroutines that were preempted last. The run queue has d.n entries.
@@ -33,7 +34,7 @@ func (d *gyreSched) likelyLockHolder() int {
 	if !preempted.voluntary || preempted.n == 0 || d.random.below(2) == 0 {
 		return -1
 	}
-	preempted.n--
+	preempted.n-- // pop: the candidate is then preempted.g[preempted.n]
 	for i := d.n - 1; i >= max(0, d.n-searchDepth); i-- {
 		if d.at(i) == preempted.g[preempted.n].ptr() {
 			preempted.spared = preempted.g[preempted.n]

@@ -58,12 +58,14 @@ func gyreCountChildren(delta int) {
 	}
 }
 
-// gyreAwaitChildren waits in real time, for at most timeout nanoseconds, while child processes exist. They run on
-// the real clock, so jumping to the next timer would make the test time out on them. It reports whether a child's
-// exit or output made a goroutine runnable, and then advances virtual time by about the time waited.
+// gyreAwaitChildren gives a test's child processes real time to work before virtual time jumps to the next timer, which
+// is due in timeout nanoseconds. Children run on the real clock, so an immediate jump would make the test time out on
+// them. If a child's exit or output wakes a goroutine within timeout, it advances virtual time by about the time waited
+// and returns true. It returns false at once if there are no children.
 func gyreAwaitChildren(b *synctestBubble, timeout int64) bool {
-	const pause, step = 50_000, 50_000_000 // nanoseconds
-	// gyreLegacy is true when replaying a failure that an earlier release saved, whose behaviour must be kept.
+	const pollInterval, step = 50_000, 50_000_000 // nanoseconds
+	// gyreLegacy is true when replaying a failure that an earlier release saved. Those releases waited only if a goroutine
+	// was blocked on I/O, and did not advance virtual time.
 	if gyreExternal.children <= 0 || gyreLegacy() && b.gyre.blocked[gyreWaitIO] == 0 {
 		return false
 	}
@@ -75,8 +77,8 @@ func gyreAwaitChildren(b *synctestBubble, timeout int64) bool {
 			}
 			return true
 		}
-		notetsleepg(&gyreExternal.rest, pause) // sleeps in real time: nobody signals this note
-		gyre.shared.progress++                 // the process must not seem stuck
+		notetsleepg(&gyreExternal.rest, pollInterval) // sleeps in real time: nobody signals this note
+		gyre.shared.progress++                        // the process must not seem stuck
 	}
 	return false
 }

@@ -99,18 +99,15 @@ func gyreTraceTimerFire(t *timer, b *synctestBubble) {
 	}
 }
 
-// gyreBeginTest is called when a top-level test starts. It reseeds the random streams, clears the hash and rounds
-// virtual time up, so that the test behaves the same whatever ran before it in this process. A legacy replay skips
-// this.
-//
-// The hash is that of the scheduling choices so far. A legacy replay reproduces a failure that an earlier release
-// saved.
+// gyreBeginTest makes a top-level test behave the same whatever ran before it in this process. It is called when the
+// test starts. It reseeds the random streams, clears the hash of the scheduling choices and the scheduler's counters,
+// and advances virtual time to a round value.
 //
 //go:linkname gyreBeginTest
 func gyreBeginTest() {
 	const granule = 100_000_000 // nanoseconds: more than the seed can delay what comes before
 	shared, gp := gyre.shared, getg()
-	// Only a legacy replay lacks gyreModeClock.
+	// A run without gyreModeClock replays a failure that an earlier release saved, and those did not reset anything.
 	if shared == nil || shared.modes&gyreModeClock == 0 {
 		return
 	}
@@ -118,6 +115,7 @@ func gyreBeginTest() {
 	gp.gyreRandom, shared.hash = gyreStream(seeds.next()), 0
 	gyreResetCounters(gp)
 	if b := gyreHost.bubble; b != nil {
+		// Round the time since the start of the run up to a multiple of granule. b.now plus skew is the wall clock.
 		elapsed := b.now + gyreHost.wire.skew - gyreRunStart()
 		b.now += (elapsed+granule-1)/granule*granule - elapsed
 		scheduler := &b.gyre

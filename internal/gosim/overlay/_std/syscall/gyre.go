@@ -96,14 +96,15 @@ func gyreSyscallCost(trap, r1 uintptr) int64 {
 	return call
 }
 
-// gyreAfterSyscall runs after every Syscall and Syscall6, once the stack may grow again. Calls on the file system
-// are scheduling points. In a whole program it also journals changes to the disk, reports syncs and output to the
-// simulator, and charges the call's virtual time.
+// gyreAfterSyscall runs after every Syscall and Syscall6, once the stack may grow again. It lets the scheduler preempt
+// the goroutine after a call on the file system. In a process that runs entirely in virtual time it also tells the
+// simulator about changes to the disk, syncs and output, lets the host's other processes react to the call, and charges
+// the call's virtual time.
 //
-// A whole program is a process that runs entirely in virtual time. trap is the number of the call, a1 to a5 are its
-// arguments, and r1 is its result.
+// trap is the number of the call, a1 to a5 are its arguments, and r1 and err are its results.
 func gyreAfterSyscall(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
-	switch trap { // other goroutines may use the same files
+	const millisecond = 1_000_000 // nanoseconds
+	switch trap {                 // other goroutines may use the same files
 	case SYS_OPENAT, SYS_MKDIRAT, SYS_UNLINKAT, SYS_LINKAT, SYS_SYMLINKAT, SYS_RENAMEAT, gyreFstatat, SYS_FTRUNCATE:
 		gyreFinePoint()
 	}
@@ -130,21 +131,24 @@ func gyreAfterSyscall(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
 		gyreJournalSyscall(trap, a1, a2, a3, a4, r1)
 	}
 
-	// The call may have unblocked another process of this host. Native ones are those that are not simulated.
+	// The call may have unblocked another process of this host.
 	switch trap {
 	case SYS_READ, SYS_WRITE, SYS_CLOSE, SYS_READV, SYS_WRITEV:
+		// The descriptor may be a pipe, whose other end the simulator must then wake.
 		gyreNotePipeIO()
 	}
 	if gyreHasNativeChildren() && gyreMayWakeOthers(trap, a1) {
+		// Children that are not simulated run in real time, so wait until they are blocked again.
 		gyreAwaitNativeChildren()
 	}
 
+	// Some calls take extra time, and the simulator must hear of output and of all that makes data durable.
 	switch trap {
 	case SYS_MKDIRAT, SYS_RENAMEAT:
 		// Programs name files by the time and expect the next to get another name, so these calls take a millisecond.
 		// But on a simulated host mkdir does not: a server must create its directories before its first client arrives.
 		if trap == SYS_RENAMEAT || gyreStandalone() {
-			gyreChargeTime(1_000_000)
+			gyreChargeTime(millisecond)
 		}
 	case SYS_FSYNC, SYS_FDATASYNC:
 		gyreAfterFsync(a1, err)
@@ -160,6 +164,7 @@ func gyreAfterSyscall(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
 			gyreAfterFsync(a1, 0)
 		}
 	case SYS_MSYNC:
+		// Writes to mapped memory are not journaled, so the simulator rereads the file before it counts as synced.
 		if inode := gyreMappedInode(uint64(a1)); inode != 0 {
 			if gyreJournaling() {
 				gyreJournalRescan(inode)

@@ -48,17 +48,19 @@ func gyreMayWakeOthers(trap, fd uintptr) bool {
 	return false
 }
 
-// gyrePrepareChild returns the executable to start in place of path. On a simulated host that is the simulator's
-// replacement for sleep(1), since the real one would end at a different virtual time in each run. It also makes the
-// host's main program adopt orphans, as the first process of a container does, so that the simulator finds them.
+// gyrePrepareChild is called before a child process is started, and returns the executable to start. That is path,
+// except that a simulated host replaces sleep(1) with the simulator's version, since the real one would end at a
+// different virtual time in each run. It also makes the host's main program adopt orphans, as the first process of a
+// container does, so that the simulator finds them.
 func gyrePrepareChild(path string) string {
-	const setChildSubreaper = 36
-	if !gyreWholeProgram() || gyreStandalone() {
+	const setChildSubreaper = 36                 // PR_SET_CHILD_SUBREAPER
+	if !gyreWholeProgram() || gyreStandalone() { // this is no simulated host
 		return path
 	}
-	if gyreProcIndex() == 0 {
+	if gyreProcIndex() == 0 { // this is the host's main program
 		RawSyscall6(SYS_PRCTL, setChildSubreaper, 1, 0, 0, 0, 0)
 	}
+	// The replay of a failure that an earlier release saved keeps the real command.
 	if (path == "/bin/sleep" || path == "/usr/bin/sleep") && !gyreLegacyHost() {
 		return gyreJoinPath() + ".tools/sleep"
 	}
@@ -167,16 +169,19 @@ func gyreRealPid(pid int) int {
 //
 //go:linkname gyreSignalSibling
 func gyreSignalSibling(pid int, signal Signal) bool {
-	const sendSignal, groupBit = 26, 1 << 32 // overlay.SendSignal, overlay.GroupBit
-	target := max(pid, -pid)
+	const sendSignal, groupBit = 26, 1 << 32       // overlay.SendSignal, overlay.GroupBit
+	target := max(pid, -pid)                       // the absolute value
 	if realPid := gyrePids[target]; realPid != 0 { // it is a child of this process
 		target = realPid
 	}
 	if pid < 0 {
 		target |= groupBit
 	}
+	// gyreHasSiblings reports whether the host has other simulated processes. The simulator answers 0 if the target is not
+	// among them.
 	found := gyreHasSiblings() && gyreQuery(sendSignal, uint64(target), gyreAppendUint64(nil, uint64(signal))) != 0
-	gyreAwaitNativeChildren() // a group may have members that are not simulated
+	// A group may have members that are not simulated. Wait until they have reacted and are blocked again.
+	gyreAwaitNativeChildren()
 	return found
 }
 
@@ -198,20 +203,22 @@ func gyreSleep(ns int64)
 func gyreAwaitExit(pid, options int) int {
 	// These are P_ALL, P_PID, WEXITED and WNOWAIT of waitid(2).
 	const anyChild, oneChild, exited, noReap = 0, 1, 4, 0x01000000
+	const pollInterval = 1_000_000 // nanoseconds of virtual time
 	idType, realPid := oneChild, gyreRealPid(pid)
 	if pid == -1 {
 		idType = anyChild
 	}
-	// Poll only for children on a simulated host, whose virtual PIDs differ from their real ones.
+	// Poll only on a simulated host. A single child there has a virtual PID that differs from its real one. For pid -1,
+	// which means any child, the test is that the process runs in virtual time under a simulator.
 	for (realPid != pid || pid == -1 && gyreWholeProgram() && !gyreStandalone()) && options&WNOHANG == 0 {
-		var info [16]uint64
+		var info [16]uint64 // a siginfo_t
 		_, _, err := RawSyscall6(SYS_WAITID, uintptr(idType), uintptr(realPid), uintptr(unsafe.Pointer(&info)),
 			exited|noReap|WNOHANG, 0, 0)
 		// The kernel fills in info only once a child has exited.
 		if err != 0 || info[0] != 0 {
 			break
 		}
-		gyreSleep(1_000_000)
+		gyreSleep(pollInterval)
 	}
 	return realPid
 }

@@ -263,6 +263,8 @@ func (p *gyrePath) save(dirfd, text uintptr) {
 //go:nosplit
 //go:norace
 func gyreAfterSuccess(trap, a1, a2, a3, a4, r1 uintptr) {
+	const written, onlyOpened = true, false // the last argument of gyreMarkModified
+	// Replace what the call has reported about the real machine and the real time.
 	gyreFakeResult(trap, a1, a2, r1)
 	switch trap {
 	case SYS_FSTAT:
@@ -290,13 +292,15 @@ func gyreAfterSuccess(trap, a1, a2, a3, a4, r1 uintptr) {
 	// A file that was written or created needs a virtual timestamp.
 	switch trap {
 	case SYS_WRITE, SYS_PWRITE64, SYS_WRITEV, SYS_PWRITEV, gyrePwritev2, SYS_FTRUNCATE, SYS_FALLOCATE:
-		gyreMarkModified(a1, true)
+		gyreMarkModified(a1, written)
 	case SYS_OPENAT:
 		if a3&(O_CREAT|O_TRUNC) != 0 {
-			gyreMarkModified(r1, false)
+			gyreMarkModified(r1, onlyOpened)
 		}
 	}
 
+	// Journal written data at once, since the caller may reuse its buffer. For a call that changes a directory, only save
+	// its paths, each given as the descriptor of a directory and a name relative to that.
 	if !gyreJournaling() {
 		return
 	}
@@ -307,7 +311,7 @@ func gyreAfterSuccess(trap, a1, a2, a3, a4, r1 uintptr) {
 			if trap == SYS_WRITE {
 				offset = gyreOffset(a1) - int64(r1)
 			}
-			gyreJournalWrite(gyreStatBuf.Ino, offset, a2, r1)
+			gyreJournalWrite(gyreStatBuf.Ino, offset, a2, r1) // gyreIsDiskFile has filled gyreStatBuf
 		}
 	case SYS_OPENAT:
 		if a3&(O_CREAT|O_TRUNC) != 0 {

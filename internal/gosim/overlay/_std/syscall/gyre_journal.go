@@ -23,42 +23,46 @@ const gyreClosing = 1<<64 - 1
 // gyreMappedFiles has the inodes of the files that were mapped shared and writable.
 var gyreMappedFiles = map[uint64]bool{}
 
-// gyreJournalSyscall tells the simulator how a successful system call changed directory entries or file sizes.
-// Plain writes were already journaled by gyreAfterSuccess. For changes that it cannot describe, it has the simulator
-// reread the file.
+// gyreJournalSyscall tells the simulator how a successful system call changed directory entries or file sizes, so that
+// it can undo the change at a simulated power loss. Plain writes were already reported by gyreAfterSuccess. For a
+// change that it cannot describe, it has the simulator reread the file (gyreJournalOpaque).
 //
-// trap is the number of the call, a1 to a4 are its arguments, and r1 is its result.
+// trap is the number of the call, a1 to a4 are its arguments, and r1 is its result. For mmap, a1 is the descriptor.
 func gyreJournalSyscall(trap, a1, a2, a3, a4, r1 uintptr) {
+	const exists, removed = true, false              // the state of a directory entry after the call
+	const keepSize = 1                               // FALLOC_FL_KEEP_SIZE
 	const clone, cloneRange = 0x40049409, 0x4020940d // the ioctls FICLONE and FICLONERANGE
-	// gyreAfterSuccess has saved the call's paths. The second argument of appendEntry says whether the entry exists
-	// now.
+	// gyreAfterSuccess has saved the call's paths. Only a link or a rename has a second one.
 	from, to := &gyreSavedPaths[0], &gyreSavedPaths[1]
 	switch trap {
 	case SYS_OPENAT:
 		if a3&O_CREAT != 0 {
-			gyreJournalEntries(from.appendEntry(nil, true))
+			gyreJournalEntries(from.appendEntry(nil, exists))
 		}
 		if a3&(O_WRONLY|O_RDWR|O_TRUNC) != 0 {
+			// Opening a file of the real machine for writing copies it to the simulated disk.
 			gyreAnnounceOutsideFile(r1)
 		}
 		if a3&O_TRUNC != 0 && gyreIsDiskFile(r1) {
 			gyreJournalSize(0)
 		}
 	case SYS_CLOSE:
+		// Linux soon flushes a file that was truncated to zero and then closed. gyreInjectError has saved the inode if that
+		// may be the case, and the special size gyreClosing reports the close.
 		if gyreClosingInode != 0 {
 			gyreSend(gyreRecordSize, gyreClosingInode, gyreAppendUint64(nil, gyreClosing))
 			gyreClosingInode = 0
 		}
 	case SYS_MKDIRAT, SYS_SYMLINKAT:
-		gyreJournalEntries(from.appendEntry(nil, true))
+		gyreJournalEntries(from.appendEntry(nil, exists))
 	case SYS_UNLINKAT:
-		gyreJournalEntries(from.appendEntry(nil, false))
+		gyreJournalEntries(from.appendEntry(nil, removed))
 	case SYS_LINKAT:
-		gyreJournalEntries(to.appendEntry(nil, true))
+		gyreJournalEntries(to.appendEntry(nil, exists))
 	case SYS_RENAMEAT:
-		gyreJournalEntries(to.appendEntry(from.appendEntry(nil, false), true))
+		gyreJournalEntries(to.appendEntry(from.appendEntry(nil, removed), exists))
 	case gyreRenameat2:
-		gyreJournalEntries(to.appendEntry(from.appendEntry(nil, true), true)) // they may have been exchanged
+		gyreJournalEntries(to.appendEntry(from.appendEntry(nil, exists), exists)) // they may have been exchanged
 	case SYS_TRUNCATE:
 		if fd, ok := from.open(); ok {
 			gyreAnnounceOutsideFile(fd)
@@ -73,7 +77,7 @@ func gyreJournalSyscall(trap, a1, a2, a3, a4, r1 uintptr) {
 			return
 		}
 		// Modes beyond FALLOC_FL_KEEP_SIZE, such as punching a hole, can change the contents.
-		if trap == SYS_FALLOCATE && a2 > 1 {
+		if trap == SYS_FALLOCATE && a2 > keepSize {
 			gyreJournalRescan(gyreStatBuf.Ino)
 			return
 		}

@@ -98,9 +98,10 @@ var gyreSystemPath struct {
 	size int
 }
 
-// gyreRewritePath returns the path that an openat, fstatat or readlinkat call must use. A path that may be in
-// /proc, /sys or /etc is copied to gyreSystemPath for gyreOpenSimulated, with /proc/PID replaced by /proc/self if PID
-// is this process's virtual one.
+// gyreRewritePath prepares the path argument of an openat, fstatat or readlinkat call, and returns the address of the
+// path that the call must use. A path that may be in /proc, /sys or /etc is copied to gyreSystemPath, where
+// gyreOpenSimulated looks for it. The kernel does not know this process by its virtual PID, so in the copy /proc/PID
+// becomes /proc/self. Other calls and other paths are left alone.
 //
 //go:nosplit
 //go:norace
@@ -115,17 +116,19 @@ func gyreRewritePath(trap, path uintptr) uintptr {
 	if at(0) != '/' || at(1) != 'p' && at(1) != 'e' && at(1) != 's' {
 		return path
 	}
-	const proc = "/proc/"
+	const proc, maxDigits = "/proc/", 8
 	// Parse /proc/PID by hand, because the stack must not grow here.
 	from, pid := 0, 0 // from is an index into the path, and to, below, one into the copy
 	for from < len(proc) && at(from) == proc[from] {
 		from++
 	}
-	for start := from; start == len(proc) && at(from) >= '0' && at(from) <= '9' && from < start+8; from++ {
+	// Read the digits, but only if the whole prefix has matched. Otherwise pid stays 0.
+	for start := from; start == len(proc) && at(from) >= '0' && at(from) <= '9' && from < start+maxDigits; from++ {
 		pid = 10*pid + int(at(from)-'0')
 	}
+	// If the path is /proc/PID or lies below it, with the PID of this process, the rest is copied behind "/proc/self". Any
+	// other path is copied whole, from its beginning.
 	to := copy(saved.text[:], "/proc/self")
-	// Any other path is copied whole, over the "/proc/self".
 	if pid != gyreGetpid() || at(from) != '/' && at(from) != 0 {
 		from, to = 0, 0
 	}
@@ -168,8 +171,11 @@ func gyreOpenSimulated() int {
 	return int(fd)
 }
 
-// gyreSimulatedFile returns the deterministic contents of a file in /proc, /sys or /etc that describes the machine
-// or this process, or "" if path is not simulated.
+// gyreSimulatedFile returns the deterministic contents of a file in /proc, /sys or /etc that describes the machine or
+// this process, or "" if path is not simulated. The formats are those of proc(5).
+//
+// The machine has gyreMemory kB of memory. The process has gyreUsed kB resident, and four times as much mapped. Where a
+// file counts pages of 4 kB, these amounts are divided by 4.
 func gyreSimulatedFile(path string) string {
 	number := func(n int) string { return strconv.Itoa(n) }
 	kB := func(name string, n int) string { return name + ": " + number(n) + " kB\n" }
@@ -193,6 +199,7 @@ func gyreSimulatedFile(path string) string {
 			kB("Inactive", gyreMemory/4) + kB("SwapTotal", 0) + kB("SwapFree", 0) + kB("Dirty", 0) + kB("Shmem", 0) +
 			kB("Slab", 0) + kB("SReclaimable", 0) + kB("SUnreclaim", 0) + kB("CommitLimit", gyreMemory) + kB("Committed_AS", 0)
 	case "/proc/self/stat":
+		// The start time is in ticks of 10 ms since boot. It is followed by the mapped bytes and the resident pages.
 		startTicks := number(int(gyreProcessStart/1e7 - gyreBooted*100))
 		return pid + " (" + gyreCommand() + ") S " + number(Getppid()) + " " + pid + " " + pid +
 			" 0 -1 4194304 0 0 0 0 0 0 0 0 20 0 8 0 " + startTicks + " " + number(4*gyreUsed<<10) + " " + number(gyreUsed/4) +

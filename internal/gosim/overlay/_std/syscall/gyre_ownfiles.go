@@ -21,37 +21,43 @@ var gyreOwn struct {
 	size int                                // of the file's path
 }
 
-// gyreLocate reads the path of fd's file from the link /proc/self/fd/N, and reports false if there is none. It leaves
-// the path in gyreOwn.path behind the prefix gyreOwnFiles. The whole then names the host's own copy of the file, if it
-// has one. The stack must not grow here, so the strings are built by hand in global buffers.
+// gyreLocate finds the path at which a simulated host would keep its private copy of fd's file, and leaves it in
+// gyreOwn.path. That is the directory gyreOwnFiles followed by the file's absolute path, which it reads from the link
+// /proc/self/fd/N. It reports false if fd has no such path, as for a pipe. The stack must not grow here, so the strings
+// are built by hand in global buffers.
 //
 //go:nosplit
 //go:norace
 func gyreLocate(fd uintptr) bool {
+	const (
+		linkMask = 31   // the last index of gyreOwn.link
+		maxPath  = 4095 // the longest path, without its NUL; also used as a mask
+	)
 	const linkDir, base = "/proc/self/fd/", 10
 	own := &gyreOwn
-	// The digits are written backwards from the end of the buffer, and the directory in front of them. The masks, here
-	// and below, change no index, but spare the bounds checks.
+	// Build "/proc/self/fd/N" backwards from the NUL that ends the buffer, with at least one digit. The masks, here and
+	// below, change no index, but spare the bounds checks.
 	start := len(own.link) - 1
 	for rest := uint32(fd); start == len(own.link)-1 || rest > 0; rest /= base {
 		start--
-		own.link[start&31] = '0' + byte(rest%base)
+		own.link[start&linkMask] = '0' + byte(rest%base)
 	}
 	for i := len(linkDir) - 1; i >= 0; i-- {
 		start--
-		own.link[start&31] = linkDir[i]
+		own.link[start&linkMask] = linkDir[i]
 	}
 
 	// Write the prefix, read the link behind it, and add a NUL.
 	for i := range len(gyreOwnFiles) {
 		own.path[i] = gyreOwnFiles[i]
 	}
-	link, target := uintptr(unsafe.Pointer(&own.link[start&31])), uintptr(unsafe.Pointer(&own.path[len(gyreOwnFiles)]))
-	n, _, err := RawSyscall6(SYS_READLINKAT, gyreCwd, link, target, 4095, 0, 0)
+	link := uintptr(unsafe.Pointer(&own.link[start&linkMask]))
+	target := uintptr(unsafe.Pointer(&own.path[len(gyreOwnFiles)]))
+	n, _, err := RawSyscall6(SYS_READLINKAT, gyreCwd, link, target, maxPath, 0, 0)
 	if err != 0 {
 		return false
 	}
-	own.size, own.path[len(gyreOwnFiles)+int(n&4095)] = int(n), 0
+	own.size, own.path[len(gyreOwnFiles)+int(n&maxPath)] = int(n), 0
 	return own.path[len(gyreOwnFiles)] == '/'
 }
 
@@ -77,9 +83,10 @@ func gyreOwnInode(path string) (inode, mode uint64) {
 	return gyreStatBuf.Ino, uint64(gyreStatBuf.Mode)
 }
 
-// gyreAppendOutsideEntry appends to b the journal's record of the entry name in dir, a directory outside the working
-// directory. The record has the whole path, from which the simulator learns which of the real machine's files and
-// directories are involved, and the inodes of the host's own copies of them. exists is false for a removed entry.
+// gyreAppendOutsideEntry appends to b a record that tells the simulator that the entry name in dir was changed, or
+// removed if exists is false. dir lies outside the working directory, where a simulated host sees the files of the real
+// machine and gets private copies of those that it changes. The record has the entry's whole path, and the inodes of
+// the private copies of the directory and the file.
 func gyreAppendOutsideEntry(b []byte, dir, name string, exists bool) []byte {
 	if dir == "/" {
 		dir = ""
@@ -89,7 +96,7 @@ func gyreAppendOutsideEntry(b []byte, dir, name string, exists bool) []byte {
 	inode, mode := uint64(0), uint64(0)
 	if exists {
 		inode, mode = gyreOwnInode(path)
-		if inode == 0 { // it is a file of the machine, and nothing has changed
+		if inode == 0 { // there is no private copy, so the host has not changed the file
 			return b
 		}
 	}

@@ -25,13 +25,16 @@ func gyreSeesAllSyscalls() bool
 //go:linkname gyreMadeSyscall runtime.gyreMadeSyscall
 var gyreMadeSyscall bool
 
-// gyreBufferRaw keeps b in memory instead of writing it to the empty socket pair, and reports whether it could. It
-// charges the same virtual time as the write, so the optimisation does not change a run.
+// gyreBufferRaw is an optimisation for programs that read a simulated connection with their own system calls, for which
+// package net gives them one end of a real, empty socket pair. Instead of writing the received data b to the pair, it
+// keeps b in gyreRawBuf, from which gyreReadRaw serves the reads. It reports whether it could. It charges the same
+// virtual time as the write, so the optimisation does not change a run.
 //
 //go:linkname gyreBufferRaw
 func gyreBufferRaw(pair [2]int, b []byte) bool {
 	buf := &gyreRawBuf
-	// The data must fit, earlier data must have been read, and no system call may bypass this package.
+	// The data must fit, and earlier data must have been read. The program must not use inotify(7), and all its system
+	// calls must go through this package, which moves the data to the pair before the kernel could look.
 	if len(b) > len(buf.data) || buf.from < buf.to || gyreUsesInotify || !gyreSeesAllSyscalls() {
 		return false
 	}
@@ -43,8 +46,9 @@ func gyreBufferRaw(pair [2]int, b []byte) bool {
 	return true
 }
 
-// gyreReadRaw emulates read(2) on the near end of the pair from gyreRawBuf. The stack must not grow before the bytes
-// are copied to p.
+// gyreReadRaw emulates a non-blocking read(2) of up to size bytes to the address p, from the data that gyreBufferRaw
+// holds in memory in place of a socket pair. Its results are those of Syscall. p may point into the stack, so that must
+// not grow before the bytes are copied.
 //
 //go:nosplit
 //go:norace
@@ -54,6 +58,7 @@ func gyreReadRaw(p, size uintptr) (n, _ uintptr, err Errno) {
 	if buf.from == buf.to { // nothing is left to read
 		n, err = ^uintptr(0), EAGAIN
 	} else {
+		// View p as a slice of at most size bytes, and copy the unread data there.
 		n = uintptr(copy((*[len(buf.data)]byte)(unsafe.Pointer(p))[:min(size, uintptr(len(buf.data)))],
 			buf.data[buf.from:buf.to]))
 		buf.from += int(n)

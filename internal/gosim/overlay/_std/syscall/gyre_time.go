@@ -29,8 +29,9 @@ var gyreUnstamped struct {
 	wrote [16]bool // the file was written, not only created
 }
 
-// gyreMarkModified notes that fd's file was created or written. To save system calls its timestamp is set later by
-// gyreStampFiles, unless inotify(7) or another process could observe the file before then.
+// gyreMarkModified notes that fd's file needs a virtual timestamp, because it was written (wrote is true) or only
+// created or truncated when it was opened. To save system calls, gyreStampFiles sets the timestamps later, unless
+// inotify(7) or another process could observe a written file before then.
 //
 //go:nosplit
 //go:norace
@@ -49,7 +50,8 @@ func gyreMarkModified(fd uintptr, wrote bool) {
 		i = 0
 	}
 	if i == pending.n {
-		pending.n, pending.fds[i], pending.wrote[i] = i+1, fd, false
+		pending.fds[i], pending.wrote[i] = fd, false
+		pending.n = i + 1
 	}
 	pending.wrote[i] = pending.wrote[i] || wrote
 	if wrote && (gyreUsesInotify || gyreHasSiblings()) { // at once, so that a watcher sees a single write
