@@ -42,10 +42,10 @@ func (c *Checker) Converged() bool { return c.view.Wrong == 0 }
 // quietFor returns the time since the last outside event.
 func (c *Checker) quietFor() sim.Duration { return c.now.Sub(c.quietSince) }
 
-// longestSingleWait returns how long the system must be idle before no timer is left that could wake it: the
-// longest of the timeouts that Reaction adds up. With SDKs, or with individual bugs switched on, that is
-// at least the lifetime of an API session. Up to OpenZiti v1.2.0 the result is infinite, because the raft timeouts
-// are so short that a leader can be lost by chance at any time.
+// longestSingleWait returns how long the system must be idle before no timer is left that could wake it. That is the
+// longest timeout in reactionTimeouts for any release in the run; lastEvent is the time of the last fault or command.
+// With SDKs, or with individual bugs switched on, the result is at least the lifetime of an API session. Up to OpenZiti
+// v1.2.0 it is infinite, because the raft timeouts are so short that a leader can be lost by chance at any time.
 func longestSingleWait(cfg *model.Config, lastEvent sim.Time) sim.Duration {
 	if upToV120 := cfg.Params.RaftHeartbeat < 2*sim.Second; upToV120 {
 		return sim.Duration(sim.Never)
@@ -90,6 +90,8 @@ func maxOverReleases(cfg *model.Config, parts func(model.Release) []boundTerm) B
 // event, which limits how far a backoff can have grown.
 func reactionTimeouts(cfg *model.Config, release model.Release, lastEvent sim.Time) []boundTerm {
 	p := &cfg.Params
+	// A router first has to notice that a connection is dead. It then dials with a backoff, which at worst has been
+	// growing since the start of the run.
 	silenceNoticed := p.HeartbeatEvery + p.HeartbeatCheck + p.CloseSilent
 	dialingFor := sim.Duration(lastEvent) + silenceNoticed
 	const dialJitterPercent, noJitter = 50, 0
@@ -97,6 +99,7 @@ func reactionTimeouts(cfg *model.Config, release model.Release, lastEvent sim.Ti
 	if groupsChannels := release >= model.Ziti210; groupsChannels {
 		redial = max(redial, dialTimeout+maxBackoff(p.GroupRedialMin, p.GroupRedialMax, noJitter, dialingFor))
 	}
+	// These timeouts apply to every release. The rest of the function adds those of the mechanisms that a release has.
 	parts := []boundTerm{
 		{"silence noticed", silenceNoticed},
 		{"redial", redial},

@@ -66,19 +66,22 @@ func (l *lasso) requestState(place int32) {
 	l.wantsState, l.probedPlace = true, place
 }
 
-// observe looks for a livelock. If a hash of the world's state was requested, it compares hash with the earlier
-// ones and records a loop if the state has recurred. A recurrence with random draws in between is kept as weaker
-// evidence. event and draws count the events and random numbers so far.
+// observe looks for a livelock, if a check of the world's state has been requested (l.wantsState). hash is the hash of
+// that state, and event and draws count the events and random numbers so far. A state that recurs with no random number
+// in between proves a livelock. The first one that recurs despite random numbers is kept in l.randomLoop, as weaker
+// evidence.
 func (l *lasso) observe(now sim.Time, event, hash, draws uint64) {
 	if !l.wantsState {
 		return
 	}
 	l.wantsState = false
 	l.probes++
-	// Hashing is expensive, so double the distance between probes after every probesPerDoubling of them.
+	// Hashing is expensive, so the next l.skip occasions for a check (a probe) are passed over. The distance between
+	// probes doubles after every probesPerDoubling of them.
 	l.skip = 1<<min(l.probes/probesPerDoubling, maxDoublings) - 1
 	recurrence := l.loop.See(hash, harness.Mark{At: now, Events: event, Draws: draws})
 	recurred, recurredBefore := recurrence.Times > 0, l.randomLoop.Times > 0
+	// With either kind of loop, remember which terminator's create led to this probe, for the report.
 	if l.found() {
 		l.loopPlace = l.probedPlace
 	} else if recurred && !recurredBefore {

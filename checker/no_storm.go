@@ -179,7 +179,9 @@ func (x *noStorm) verdict(c *Checker, e *endState) verdict.Verdict {
 // above what the rate limiter allows, and requests after the deadline for convergence. It also adds the number of
 // requests to the report.
 func (x *noStorm) requestVerdict(c *Checker, e *endState) verdict.Verdict {
-	busiest, lastRequest := -1, sim.Time(0) // the meter with the highest peak, if any, and the time of the last request
+	// Each router has a meter for each kind of request. Add up their totals, and find the time of the last request and the
+	// meter with the highest rate per second (peak) since the last outside event, or -1.
+	busiest, lastRequest := -1, sim.Time(0)
 	for i := range x.meters {
 		m := &x.meters[i]
 		e.Requests += m.total
@@ -217,12 +219,14 @@ func (x *noStorm) requestVerdict(c *Checker, e *endState) verdict.Verdict {
 }
 
 // lateVerdict checks that routers stopped sending requests within the time allowed (report.Bound) after the last
-// outside event, such as a fault. busiestMeter is an index into x.meters, or -1. The verdict is unknown if the run
-// ended before that deadline and lastRequest falls in the second half of the time since the event.
+// outside event, such as a fault. If the run ended before that deadline while they were still sending, the verdict is
+// unknown. lastRequest is the time of the last request. busiestMeter, which is only for the text, is the index in
+// x.meters of the highest rate since that event, or -1.
 func (x *noStorm) lateVerdict(c *Checker, report *Report, lastRequest sim.Time, busiestMeter int) verdict.Verdict {
 	if !c.faultsOver {
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
 	}
+	// Each router has one meter for each kind of request. Report the first that has counted a late request.
 	for i := range x.meters {
 		m := &x.meters[i]
 		if !m.afterDeadline.found {
@@ -233,14 +237,15 @@ func (x *noStorm) lateVerdict(c *Checker, report *Report, lastRequest sim.Time, 
 		if m.afterDeadline.place == noPlace {
 			v.Subject = c.sender(i)
 		}
+		kind := request(i % int(routerRequestKinds))
 		v.Text = fmt.Sprintf("%s sent %d %s requests more than %s after the last outside event, the first at %s and the "+
-			"newest at %s", c.nodeName(m.afterDeadline.node), m.afterDeadline.count, request(i%int(routerRequestKinds)),
-			formatSpan(report.Bound.Length),
-			formatTime(m.afterDeadline.at), formatTime(m.lastAt))
+			"newest at %s", c.nodeName(m.afterDeadline.node), m.afterDeadline.count, kind,
+			formatSpan(report.Bound.Length), formatTime(m.afterDeadline.at), formatTime(m.lastAt))
 		return withBound(&report.Bound, v)
 	}
 	quietFor := c.quietFor()
-	if quietFor < report.Bound.Length && lastRequest > c.quietSince.Add(quietFor/2) {
+	stillSending := lastRequest > c.quietSince.Add(quietFor/2) // in the second half of the time since the event
+	if quietFor < report.Bound.Length && stillSending {
 		return c.tooShortVerdict(report, "requests were still being sent at "+formatTime(lastRequest))
 	}
 	text := "no request after the last outside event"

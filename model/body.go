@@ -63,17 +63,20 @@ type CheckList struct {
 	Checks []Check
 }
 
-// Canon implements sim.Canonical. It writes each check's terminator and verdict to a state fingerprint or trace.
-// Markers only grow, so they go into the run's digest and the trace (c.Same), but not into the fingerprint.
+// Canon implements sim.Canonical. It writes each check's terminator and verdict to c, which builds a fingerprint of the
+// state, the hash of the run, or the text of a trace.
 func (l *CheckList) Canon(c *sim.Canon) {
 	c.Int("checks", int64(len(l.Checks)))
 	for i := range l.Checks {
 		check := &l.Checks[i]
 		c.Ref("", ClassTerm, uint64(check.Term))
 		c.Flag("valid", check.Valid)
+		// A trace leaves out an empty reason.
 		if check.Reason != None || !c.Rendering() {
 			c.Kind(uint64(check.Reason), check.Reason.String())
 		}
+		// The marker is a number that the controller sends with the check. It only grows, so it would keep any state from
+		// recurring. c.Same leaves it out of the fingerprint.
 		c.Same(func(c *sim.Canon) { c.Opt("marker", int64(check.Marker)) })
 	}
 }

@@ -94,9 +94,11 @@ func (w *World[M]) AddHost(name string, lanes []Lane, boot func(life uint32) Nod
 // order. This forks a run, which from here on differs only by chance. Nodes keep the streams that they derived from the
 // original seed.
 func (w *World[M]) Reseed(seed Seed) {
+	// A random stream is determined by its key. Derive each key from the new seed in the same way as from the first: for
+	// links yet to be made, for the order of simultaneous events, and for each host's links and worker pools.
 	w.linkKeyRoot = mix(uint64(seed), HashString("net"))
 	w.shuffleRNG.key = seed.Stream("order").key
-	for _, h := range w.hosts[1:] {
+	for _, h := range w.hosts[1:] { // host IDs count from 1
 		for to, l := range h.links {
 			if l != nil {
 				l.stream.key = w.linkKey(h, w.hosts[to])
@@ -107,7 +109,7 @@ func (w *World[M]) Reseed(seed Seed) {
 			l.stream.key = seed.Stream("lane/" + h.name + "/" + l.Name).key
 		}
 	}
-	w.digest.fold(uint64(seed))
+	w.digest.fold(uint64(seed)) // so that different forks have different hashes
 }
 
 // Now returns the virtual time.
@@ -187,7 +189,8 @@ func (w *World[M]) Step(limit Time) (bool, error) {
 	if len(h.backlog) > BacklogMax {
 		return false, Limit{Name: "inputs of a paused host", Max: BacklogMax}
 	}
-	// From time to time, add the state of the nodes to the run's hash.
+	// From time to time, add the state of the nodes to the run's hash. That costs more with more hosts, so the number of
+	// events between two such checkpoints grows with them.
 	if w.events >= w.nextCheckpoint && !w.cfg.NoDigest {
 		w.nextCheckpoint = w.events + max(checkpointEvery, checkpointHost*uint64(len(w.hosts)))
 		w.checkpoint()

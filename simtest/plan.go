@@ -33,6 +33,8 @@ func (p *Plan) String() string {
 	}
 	for i := range p.Steps {
 		d := &p.Steps[i]
+		// A step is a fault or one of the test's own operations. A test may name an operation "lose", like the fault that
+		// loses a datagram.
 		usage := opUsage(d.Verb)
 		isOpNamedLose := d.Verb == loseVerb && !isLoss(d)
 		if k, ok := findFault(d.Verb); ok && !isOpNamedLose {
@@ -135,14 +137,16 @@ func (p *Plan) parseLine(words []string, findOp opLookup, nouns harness.Nouns) (
 	return nil
 }
 
-// parseDirective parses a fault or an operation into d.
+// parseDirective parses a fault, or one of the test's own operations, into d. findOp returns the exclusive upper bound
+// of an operation's argument, or 0 if it has none. nouns validates the names of hosts.
 func parseDirective(d *harness.Directive, verb string, operands []string, findOp opLookup, nouns harness.Nouns) error {
 	fault, isFault := findFault(harness.CanonicalVerb(verb))
 	// A test may have an operation named "lose", or named like the synonym of a fault ("partition"). The operand tells
 	// them apart: that of an operation is a number.
 	if isSynonym := verb != harness.CanonicalVerb(verb); verb == loseVerb || isSynonym {
 		_, err := strconv.Atoi(strings.Join(operands, " "))
-		isFault = err != nil
+		hasNumber := err == nil
+		isFault = !hasNumber
 	}
 	if isFault {
 		d.Verb = fault.Usage.Verb()

@@ -30,6 +30,7 @@ func (p savedPlan[M]) Vary(rng *sim.Stream) failfile.Scenario {
 	variant.Steps = failfile.VarySteps(rng, variant.Steps, p.subject.config.Longest)
 	for i := range variant.Steps {
 		if d := &variant.Steps[i]; isLoss(d) && rng.Chance(1, 2) {
+			// Count is the number of datagrams that pass before one is lost. Choose any from 0 to two more than before.
 			d.Count, d.For = int(rng.Below(uint64(d.Count)+3)), lossWindow
 		}
 	}
@@ -104,11 +105,12 @@ func explanation(f *Finding, v *violation) failfile.Explanation {
 }
 
 // doubt says why this outcome of a saved plan does not prove that the finding with the given cause is fixed, or returns
-// "" if it does. The cause is empty for a plan that was written by hand.
+// "" if it does. A cause begins with the name of the check that failed, unless it is a panic. It is empty for a plan
+// that was written by hand.
 func (o *outcome) doubt(cause string) string {
 	isCause := func(property string) bool { return cause == property || causeBegins(cause, property+":") }
 	namesCheck := cause != "" && !causeBegins(cause, Panic+" in ")
-	properties := slices.Concat(o.checks, []string{Determinism, Incomplete, Stuck, Limit})
+	properties := slices.Concat(o.checks, []string{Determinism, Incomplete, Stuck, Limit}) // the test's, and built-in
 	switch {
 	case o.stopped:
 		return "the run ended early: " + o.last().symptom

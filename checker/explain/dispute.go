@@ -36,7 +36,8 @@ func (r *Recording) cycleOf(undo *verdict.Undo) *cycle {
 		if s == nil {
 			return c
 		}
-		// Go past the previous decision only if the walk has hit it, and only on the node that made it.
+		// Steps before the previous decision belong to the cycle only if the walk has passed through that decision, and only
+		// while they are on the node that made it.
 		pastPrevious := stepNumber < undo.Before
 		onOtherNode := len(c.steps) > 0 && s.node != c.steps[len(c.steps)-1].node
 		mayGoPast := c.reachesPrevious && !onOtherNode
@@ -59,6 +60,7 @@ func (r *Recording) cycleOf(undo *verdict.Undo) *cycle {
 			if a.term == undo.Term || a.term == undo.Row || a.term == 0 {
 				visited.acts = append(visited.acts, a)
 			}
+			// Jump from the apply of an entry to its request, unless that would skip the previous decision.
 			if a.kind == model.NoteApplied && a.term == followed {
 				requestedAt := r.requestArrival(followed, a.entry.Verb, stepNumber, anyController)
 				if requestedAt != 0 && requestedAt >= undo.Before {
@@ -67,11 +69,13 @@ func (r *Recording) cycleOf(undo *verdict.Undo) *cycle {
 			}
 		}
 
+		// Keep the two decisions, and every step that does more than pass something on.
 		isEndpoint := stepNumber == undo.Before || len(c.steps) == 0
 		isRelay := r.onlyRelays(s, undo.Term) && r.onlyRelays(s, undo.Row)
 		if isEndpoint || len(visited.acts) > 0 || !isRelay {
 			c.steps = append(c.steps, visited)
 		}
+		// This is the message that prompted the previous decision, so the cycle is complete.
 		if c.reachesPrevious && pastPrevious && s.input == sim.Deliver {
 			return c
 		}
@@ -172,9 +176,9 @@ func (r *Recording) deeds(t *cycle, s *cycleStep) (list []verdict.Deed) {
 	return list
 }
 
-// describeAct puts into words something that a node did to a terminator during a create-and-delete cycle. It
-// returns the zero Deed for actions that the explanation omits. Deed.Aside marks minor actions that another action
-// implies.
+// describeAct puts into words something that a node did to a terminator during a create-and-delete cycle. A Deed reads
+// as What, the terminator's name (Term), and Rest, as in "asked whether", NAME, " is hosted". Aside marks a minor
+// action that another one implies. The result is the zero Deed for actions that the explanation omits.
 func (r *Recording) describeAct(spinCycle *cycle, a *act) verdict.Deed {
 	id := r.term(cmp.Or(a.term, spinCycle.Term))
 	switch a.kind {
@@ -196,7 +200,7 @@ func (r *Recording) describeAct(spinCycle *cycle, a *act) verdict.Deed {
 		return verdict.Deed{What: "found", Term: id, Rest: " not hosted and queued its delete"}
 	case model.NoteState:
 		state := fmt.Sprintf(" %s (%s)", a.state, a.code)
-		// The previous cycle used the same terminator id, so there is no need to name it.
+		// Row is the terminator of the previous cycle. If it has the same id, there is no need to name it.
 		if spinCycle.Row == spinCycle.Term {
 			return verdict.Deed{What: "made it" + state, Aside: true}
 		}

@@ -61,6 +61,7 @@ func (r *Recording) pathTo(a *act) chain {
 	for r.step(next) != nil {
 		n := next
 		oldest = r.step(n)
+		// A message about a terminator makes the walk follow that one.
 		if oldest.input == sim.Deliver && oldest.term != 0 {
 			followed = oldest.term
 		}
@@ -68,6 +69,7 @@ func (r *Recording) pathTo(a *act) chain {
 		if action != actNone || !r.onlyRelays(oldest, a.term) {
 			c.add(r, n, action, a.term)
 		}
+		// A periodic timer ends the chain. Mark its link, if the step was not left out.
 		if r.isTicker(oldest) {
 			if tail := &c[len(c)-1]; tail.stepNumber == n {
 				tail.isTicker = true
@@ -91,9 +93,9 @@ func (r *Recording) pathTo(a *act) chain {
 	return c
 }
 
-// requestStep returns the step that asked for the log entry whose apply a records: the delivery of a router's
-// request, the validation that queued the delete, or the operator's command. It returns 0 if the apply changed
-// nothing or no request is recorded.
+// requestStep returns the step that asked for a log entry. a is the record of a controller applying that entry. The
+// result is the step in which the operator's command arrived, a validation queued the delete, or a router's request was
+// delivered. It is 0 if the apply changed nothing or no request is recorded.
 func (r *Recording) requestStep(a *act) uint64 {
 	if !a.firstApply {
 		return 0
@@ -108,6 +110,7 @@ func (r *Recording) requestStep(a *act) uint64 {
 	case actValidationDeleted:
 		return r.latestStep(a.term, uint64(a.step), func(other *act) bool { return other.action == actQueued })
 	case actCreated, actDeleted:
+		// Prefer the request that reached the controller which submitted the entry.
 		if n := r.requestArrival(a.term, a.entry.Verb, uint64(a.step), a.entry.Source); n != 0 {
 			return n
 		}
@@ -205,12 +208,14 @@ func (r *Recording) onlyRelays(s *step, id model.TermID) bool {
 	return false
 }
 
-// actionInStep returns what step n did to terminator id, for a walk backwards along causes. followedID is the
-// terminator that the walk is currently following, which may differ from id. If the step applied a log entry about
-// followedID, requestedAt is the step in which the request for that entry arrived.
+// actionInStep returns what the node did to terminator id in step n, or actNone.
+//
+// It also helps the caller to walk backwards from effects to causes. followedID is the terminator whose messages that
+// walk is following, which may differ from id. If the step applied a log entry about followedID, requestedAt is the
+// step in which a controller got the request for that entry, and otherwise it is 0.
 func (r *Recording) actionInStep(n uint64, id, followedID model.TermID) (what actKind, requestedAt uint64) {
 	for a := range r.actsOf(n) {
-		if a.term == 0 {
+		if a.term == 0 { // it concerns no terminator
 			continue
 		}
 		if a.kind == model.NoteApplied && a.term == followedID {

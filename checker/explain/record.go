@@ -128,7 +128,8 @@ func (r *Recording) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		if list, ok := m.Body.(*model.TermList); ok && m.Term == 0 && len(list.Terms) == 1 {
 			recorded.term = list.Terms[0]
 		}
-		r.recordMessage(s, m, true)
+		const received = true
+		r.recordMessage(s, m, received)
 	}
 }
 
@@ -148,7 +149,8 @@ func (r *Recording) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		switch m.Kind {
 		case model.CreateRequest, model.RemoveRequest, model.CreateReply, model.RemoveReply, model.ValidateRequest,
 			model.ValidateReply, model.SessionRemoved, model.ValidateSessions:
-			r.recordMessage(s, m, false)
+			const received = false
+			r.recordMessage(s, m, received)
 		}
 	case sim.Note:
 		r.recordNote(s, e)
@@ -171,15 +173,19 @@ func (r *Recording) Event(at sim.Time, e sim.Outside) {
 // make the change.
 func (r *Recording) recordNote(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m, indexBefore := &e.Msg, r.view.Log.Index()
+	// Ask the view before it applies the note: does it accept this report of a router's change of state, and does the
+	// terminator have a database row?
 	tracked := m.Kind == model.NoteState && r.view.Noted(s.Node, m) >= 0
 	hadRow := r.hasRow(m.Term)
 	r.view.Effect(s, e)
 	switch m.Kind {
 	case model.NoteShown, model.NoteHidden:
-		r.recordVisibility(s, m, hadRow != r.hasRow(m.Term))
+		isFirstToChange := hadRow != r.hasRow(m.Term)
+		r.recordVisibility(s, m, isFirstToChange)
 	case model.NoteApplied:
 		r.appliedIndexes.add(version{uint32(s.Step), uint32(m.Index), s.Node})
-		r.recordApply(s, m, r.view.Log.Index() > indexBefore)
+		isFirstApply := r.view.Log.Index() > indexBefore
+		r.recordApply(s, m, isFirstApply)
 	case model.NoteRestore:
 		r.appliedIndexes.add(version{uint32(s.Step), uint32(m.Index), s.Node})
 	case model.NoteState:
@@ -187,7 +193,8 @@ func (r *Recording) recordNote(s sim.Stamp, e *sim.Effect[model.Msg]) {
 			r.recordEntryState(s, m)
 		}
 	case model.NoteWhy, model.NoteGaveUp, model.NoteValidation, model.NoteSession:
-		r.recordMessage(s, m, false)
+		const received = false
+		r.recordMessage(s, m, received)
 	}
 }
 
@@ -268,6 +275,8 @@ func (r *Recording) recordApply(s sim.Stamp, m *model.Msg, isFirstApply bool) {
 // applied. A delete is attributed to the operator, or to a controller's validation of a router's terminators, if
 // one of them asked for it.
 func (r *Recording) recordChanges(s sim.Stamp, e *model.Entry, code model.Code) {
+	// The facts are the effects of e, which the view has just applied. Each act starts out as a delete that changed
+	// nothing. The first switch sets firstApply if something did change, and the second corrects the action.
 	for _, f := range r.view.Log.Facts() {
 		a := act{kind: model.NoteApplied, code: code, term: f.Row.Term, place: f.Row.Place, index: uint32(r.view.Log.Index()),
 			entry: e, action: actDeleted}
@@ -277,7 +286,8 @@ func (r *Recording) recordChanges(s sim.Stamp, e *model.Entry, code model.Code) 
 			a.firstApply = true
 		case ledger.Deleted:
 			a.firstApply = true
-		// A policy was set. The act's index then refers to r.policies instead of the log.
+		// A policy was set. Such an act has no kind of message, and its index is a position in r.policies, which keeps the
+		// rule before and after.
 		case ledger.Ruled:
 			a.kind, a.action, a.firstApply, a.index = 0, actPolicy, true, uint32(len(r.policies))
 			r.policies = append(r.policies, [2]ledger.Rule{f.Was, f.Now})

@@ -87,13 +87,14 @@ func (h *hosting) service(s model.ServiceID) *register {
 	return r
 }
 
-// currentPosition returns the record of the state of service id after the log entry at index, creating the record if
-// needed. Lookups are checked against these records. Each service keeps only a window of them; when the window is
-// full, its older half is checked and dropped.
+// currentPosition records the state of service id after the log entry at index, which is being applied, and returns
+// that record. Clients' lookups are checked against these records. Several calls for one entry update the same record.
 func (h *hosting) currentPosition(j *Judge, id model.ServiceID, index uint64) *change {
 	service := h.service(id)
 	state := &service.window[len(service.window)-1]
 	if state.index != index {
+		// Only recent records are kept (the window). When it is full, check its older half and drop it. service.first numbers
+		// the oldest record that remains.
 		if len(service.window) >= 2*windowMax {
 			for i := range windowMax {
 				h.checkPosition(j, id, service, &service.window[i])
@@ -104,6 +105,7 @@ func (h *hosting) currentPosition(j *Judge, id model.ServiceID, index uint64) *c
 		service.window = append(service.window, change{})
 		state = &service.window[len(service.window)-1]
 	}
+	// Store when the state began, the number of terminators, and how often that number was allowed to change so far.
 	state.index, state.logStep = index, j.step
 	state.at, state.seq = j.at, j.seq
 	state.count, state.credit = service.count, service.credit
@@ -147,9 +149,10 @@ func (h *hosting) applyPolicy(j *Judge, change *ledger.Fact) {
 	}
 }
 
-// changeWant handles a change of what the policies want of one terminator. It updates the service's counts of
-// wanted terminators (which must exist) and tolerated ones (which nobody may create, but which may stay). It also
-// adds to r.credit the increment or decrement of the number of terminators that lookups may see as a result.
+// changeWant updates a service after the policies have changed their mind about one of its terminators. A terminator is
+// wanted (it must exist), tolerated (nobody may create it, but it may stay) or unwanted. Besides counting these,
+// changeWant adds to r.credit, the number of times that the service's count of terminators may legally rise (ups) and
+// fall (downs).
 func (r *register) changeWant(from, to ledger.Want) {
 	if from == to {
 		return
@@ -166,6 +169,7 @@ func (r *register) changeWant(from, to ledger.Want) {
 	case ledger.Tolerated:
 		r.tolerated++
 	}
+	// A terminator may be created once it is wanted. It may be deleted once it is unwanted or merely tolerated.
 	if to == ledger.Wanted {
 		r.credit.ups++
 	}
@@ -180,8 +184,9 @@ func (h *hosting) call(at sim.Time, seq int64) {
 	h.calls[h.invoked%callsMax] = call{op: h.invoked, at: at, seq: seq}
 }
 
-// startClientOp records that a controller begins to handle a client's lookup or write, with the newest state of the
-// service that any client had seen by then (floor).
+// startClientOp records that a controller begins to handle a client's lookup or write. It also notes the newest state
+// of the service that any client has seen by then (floor), since a strictly linearizable lookup must not see an older
+// one.
 func (j *Judge) startClientOp(at sim.Time, in *sim.Input[model.Msg]) {
 	h := &j.hosting
 	op := &h.calls[in.Op%callsMax]
@@ -194,7 +199,8 @@ func (j *Judge) startClientOp(at sim.Time, in *sim.Input[model.Msg]) {
 		op.service = e.Service
 	}
 	service := h.service(op.service)
-	// floor is as of the call only if the controller handles the call without delay, which prompt records.
+	// If the call was delayed on its way, clients may have seen newer states since it was made. So floor is a valid bound
+	// only if the call is handled at once (prompt).
 	op.prompt, op.floor = op.at == at, service.floor
 	if isWrite := op.kind == model.OpEntry; isWrite {
 		service.writes++
@@ -218,9 +224,10 @@ func (j *Judge) finishClientOp(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	*op = call{}
 }
 
-// checkLookup checks a controller's answer to a lookup: reply.N, the number of terminators of the service, must be what
-// the log says at reply.Index, the index that the controller had applied. It records the read with that state of the
-// service, for checkPosition. A read from a state that is no longer remembered is only counted.
+// checkLookup checks a controller's answer to a client's lookup. reply.N, the number of terminators of the service,
+// must be what the log says at reply.Index, the index that the controller had applied. A correct answer is recorded
+// with that state of the service, so that checkPosition can later check whether the operator's changes justify the
+// number. An answer from a state that is no longer remembered is only counted.
 func (h *hosting) checkLookup(j *Judge, lookup *call, controllerID sim.NodeID, reply *model.Msg) {
 	service := h.service(lookup.service)
 	// Find the newest state of the service that the controller had applied.
@@ -232,7 +239,7 @@ func (h *hosting) checkLookup(j *Judge, lookup *call, controllerID sim.NodeID, r
 		h.tooOld++
 		return
 	}
-	j.tick()
+	j.tick() // the reply gets a time of its own on the logical clock
 	h.reads++
 	state := &service.window[slot]
 	// h.relaxed collects the answers that are wrong even if stale reads are allowed.
@@ -243,6 +250,7 @@ func (h *hosting) checkLookup(j *Judge, lookup *call, controllerID sim.NodeID, r
 		})
 		return
 	}
+	// Record the read with the state: how many there were, the first of them, and the time of the latest call.
 	if state.reads == 0 {
 		// Keep the first read as the example for a violation.
 		state.by, state.from = controllerID, reply.Index
@@ -250,14 +258,17 @@ func (h *hosting) checkLookup(j *Judge, lookup *call, controllerID sim.NodeID, r
 	}
 	state.reads++
 	state.last = max(state.last, lookup.at)
-	h.checkStrict(j, lookup, service, state, controllerID, service.first+uint64(slot))
+
+	stateNumber := service.first + uint64(slot)
+	h.checkStrict(j, lookup, service, state, controllerID, stateNumber)
+	// Add the lookup to the history for porcupine, if one is kept.
 	if j.record != nil {
 		// A stale read is allowed, so date its call back to when the state that it saw ended.
 		callTime := lookup.seq
 		if slot+1 < len(service.window) {
 			callTime = min(callTime, service.window[slot+1].seq)
 		}
-		j.record.lookup(j, lookup.service, controllerID, reply, callTime, service.first+uint64(slot))
+		j.record.lookup(j, lookup.service, controllerID, reply, callTime, stateNumber)
 	}
 }
 
@@ -267,7 +278,8 @@ func (h *hosting) checkLookup(j *Judge, lookup *call, controllerID sim.NodeID, r
 // history.
 func (h *hosting) checkStrict(j *Judge, lookup *call, service *register, state *change, controllerID sim.NodeID,
 	stateNumber uint64) {
-	// lookup.floor is the newest state that any client had seen. It is as of the call only if lookup.prompt is set.
+	// lookup.floor is the newest state that any client had seen when the controller began to handle the lookup. That was
+	// also the time of the call only if lookup.prompt is set.
 	stale := lookup.prompt && stateNumber < lookup.floor
 	// With no write under way and no optional terminator, the count must be exactly the wanted one.
 	unlikeWrite := !stale && service.writes == 0 && service.tolerated == 0 && state.count != service.wanted
@@ -278,6 +290,7 @@ func (h *hosting) checkStrict(j *Judge, lookup *call, service *register, state *
 		// The answer differs from what the operator's completed writes ask for.
 		h.unlikeWrite++
 	}
+	// Describe the failure for the report.
 	if stale || unlikeWrite {
 		h.strict.add(j.step, state.logStep, j.at, About{Service: lookup.service}, func() string {
 			if stale {
@@ -289,5 +302,6 @@ func (h *hosting) checkStrict(j *Judge, lookup *call, service *register, state *
 				service.wanted)
 		})
 	}
+	// Later lookups must not see an older state than this one did.
 	service.floor = max(service.floor, stateNumber)
 }

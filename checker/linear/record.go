@@ -207,8 +207,9 @@ func (r *Recorder) addInternalWrite(j *Judge, term *key, e *model.Entry, v verb)
 	h.Ops = append(h.Ops, op)
 }
 
-// returned marks as returned the pending write, by a controller or the operator, that produced the current version of a
-// terminator id. Older pending writes never return.
+// returned completes, in the recorded history, the pending write that produced the current version (x.now) of
+// terminator x: it gets the present logical time as its return time, and the result OK. Pending writes are those of a
+// controller or the operator; see addInternalWrite. The older ones are given up, and so never return.
 func (r *Recorder) returned(j *Judge, x *key) {
 	i, ok := r.terms[x.id]
 	if !ok {
@@ -223,11 +224,13 @@ func (r *Recorder) returned(j *Judge, x *key) {
 	h.pending = h.pending[:0]
 }
 
-// write records one operation for each increment (up) and decrement (down) of a service's number of terminators that an
-// operator's write allows. These operations never return, because nobody is told when they have happened.
+// write adds an operator's write, the log entry at index, to the history of service s. The write allows the service's
+// number of terminators to rise allowed.ups times and to fall allowed.downs times, and each of these becomes an
+// operation. The operations never return, because nobody is told when they have happened.
 func (r *Recorder) write(j *Judge, s model.ServiceID, index uint64, allowed credit) {
 	reg := j.hosting.service(s)
-	// at is the number of the service's state after the log entry at index, which may be recorded already.
+	// The states of a service are numbered consecutively. at is the number of the state after this entry, which is the
+	// next one unless it has been recorded already.
 	at := reg.first + uint64(len(reg.window))
 	if reg.window[len(reg.window)-1].index == index {
 		at--
@@ -269,9 +272,10 @@ func (r *Recorder) lookup(j *Judge, s model.ServiceID, controllerID sim.NodeID, 
 		Call: callTime, Return: j.seq, CallAt: j.at})
 }
 
-// overdueLookup adds a lookup to the history of service s that reads its newest state after the deadline for
-// convergence. The lookup comes after all other operations, and is legal only if it sees all wanted terminators, and no
-// others except those that the policies tolerate.
+// overdueLookup records a failure to converge in a form that a linearizability checker can judge. It adds to the
+// history of service s, whose states reg holds, a lookup that comes after all other operations and reads the newest
+// state. That lookup is legal only if it sees all wanted terminators, and no others except those that the policies
+// tolerate.
 func (r *Recorder) overdueLookup(j *Judge, s model.ServiceID, reg *register) {
 	h := r.service(s)
 	if h == nil {
@@ -279,6 +283,7 @@ func (r *Recorder) overdueLookup(j *Judge, s model.ServiceID, reg *register) {
 	}
 	newest := len(reg.window) - 1
 	state := &reg.window[newest]
+	// The client and the time of the call are borrowed from real reads of that state. j.seq is the logical clock.
 	h.Ops = append(h.Ops, Op{
 		Client: state.by, Act: Lookup, Known: true, At: reg.first + uint64(newest), Count: state.count,
 		Call: j.seq + 1, Return: j.seq + 1, CallAt: state.last,

@@ -123,6 +123,7 @@ func (v *View) reviveLink(a, b sim.NodeID) {
 func (v *View) Outside(at sim.Time, e sim.Outside) {
 	v.Now = at
 	net, staysInForce := &v.net, false
+	// f is the key under which the fault is recorded. A repair takes the kind of its fault, so that it clears that record.
 	f := fault{kind: e.Kind(), node: e.Node, peer: e.Peer}
 	switch e.Kind() {
 	case sim.Restarted, sim.Commanded, sim.Invoked: // the system's own doing; commands count when they arrive
@@ -150,7 +151,8 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 	case sim.Crashed:
 		net.ctlCrashed = net.ctlCrashed || net.bitOf(e.Node) != 0
 	case sim.Overloaded:
-		staysInForce = e.Count > 1
+		slowdown := e.Count
+		staysInForce = slowdown > 1
 	default:
 	}
 
@@ -160,8 +162,9 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 	}
 }
 
-// Told handles an operator's command when it arrives at a node: connecting a router, changing the membership, or
-// switching lag or read-only mode. Every command except a lookup or a call counts as a disturbance.
+// Told updates the view when an operator's command arrives at a node. The command may connect or disconnect a router,
+// change the raft membership, or switch lag or read-only mode. Every command except a lookup or a call restarts the
+// time since the last disturbance. Lag and read-only mode also count as faults for as long as they are on.
 func (v *View) Told(node sim.NodeID, m *model.Msg) {
 	net, staysInForce := &v.net, false
 	switch m.Kind {
@@ -177,6 +180,7 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 		net.members.put(net.bitOf(m.Peer), joins)
 		v.updateServingControllers()
 		if joins {
+			// A router's channel to a controller outside the cluster counts as a fault, which ends when that joins.
 			v.endNonMemberChannels(m.Peer)
 		}
 	case model.OpLag:
@@ -256,15 +260,16 @@ func (v *View) linkChanged(a, b sim.NodeID) {
 }
 
 // updateRoutableFrom recomputes which controllers can route a call to a router: those with a control channel over a
-// working link, unless the router is paused.
+// working link, unless the router is paused. router is an index into v.Routers.
 func (v *View) updateRoutableFrom(router int32) {
 	r := &v.Routers[router]
-	r.routableFrom = 0
+	r.routableFrom = 0 // a set with one bit for each controller
 	for _, c := range r.channels {
 		if !v.net.paused[r.Node] && v.net.passesMessages(r.Node, c.peer) {
 			r.routableFrom |= v.net.bitOf(c.peer)
 		}
 	}
+	// Whether clients can reach the router's terminators (its places) depends on that set.
 	for _, i := range r.places {
 		v.placeChanged(i)
 	}
@@ -283,10 +288,13 @@ func (v *View) programAnswers(p *Place) bool {
 // controller. Such a controller is connected to no router that should host the service, although one of those
 // routers knows the controller and could connect to it.
 func (v *View) Estranged(s model.ServiceID) (list []Outage) {
+	// The service's Lamp tracks its reachability, with one route for each controller k.
 	for k, route := range v.Lamps[s].routes() {
 		ctl := v.net.ctls[k]
 		couldConnect := func(p Place) bool {
 			r := &v.Routers[p.Owner]
+			// A Place is a router's slot for one terminator. If the policies want it, it is expected at every controller that
+			// the router has ever known.
 			shouldHost := p.Service == s && p.routes.expected != 0
 			return shouldHost && r.known.has(k) && !v.net.paused[r.Node] && v.net.canConnect(r.Node, ctl)
 		}

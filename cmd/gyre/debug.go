@@ -69,7 +69,8 @@ Keys: ` + debugger.Help + `.`,
 
 // debugScenario opens the run of a scenario in the terminal debugger.
 func debugScenario(cmd *cobra.Command, name string, f *overrides) error {
-	s, err := openSubject(name, f, false)
+	const withCode = false // this command has no flag --code
+	s, err := openSubject(name, f, withCode)
 	// A path under testdata/gyre was meant as a test's schedule, so an error about scenarios would mislead.
 	if err != nil && strings.Contains(filepath.ToSlash(name), "testdata/gyre/") {
 		return cli.Usage("%s is no saved schedule: gyre test prints the file of each failure", name)

@@ -210,7 +210,8 @@ func (f *replayFlags) replayPrograms(cmd *cobra.Command, files []string) error {
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	exitErr := programsExit(ctx, result, nil, false)
+	const inconclusive = false // only a search can end without a verdict
+	exitErr := programsExit(ctx, result, nil, inconclusive)
 	if f.json {
 		outcome, _ := cli.OutcomeOf(exitErr)
 		err = programreport.JSON(cmd.OutOrStdout(), result, outcome, time.Since(start))
@@ -220,5 +221,6 @@ func (f *replayFlags) replayPrograms(cmd *cobra.Command, files []string) error {
 	if err != nil {
 		return err
 	}
+	// Write the requested CI reports, and end with the exit code.
 	return f.ci.Finish(programreport.CI(replayReport(start, len(files)), nil, result), exitErr)
 }

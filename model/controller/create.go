@@ -200,8 +200,8 @@ func (c *controller) submitCreate(m model.Msg) {
 // answered with Busy, refused or only logged, depending on the error and the simulated OpenZiti release.
 func (c *controller) finishCreate(from requester, code model.Code) {
 	request := &from.msg
-	setPoolWait(request, from.waited)
-	if c.db.ideal { // the baseline algorithm, which is not an OpenZiti release
+	setPoolWait(request, from.waited) // tells sendCreateReply how long the write had to wait
+	if c.db.ideal {                   // the baseline algorithm, which is not an OpenZiti release
 		c.sendCreateReply(request, idealReplyCode(code))
 		return
 	}
@@ -211,7 +211,8 @@ func (c *controller) finishCreate(from requester, code model.Code) {
 	}
 
 	existing := c.db.find(request.Term)
-	// Unless the log has said that the row exists, this controller's copy of it may be out of date.
+	// With this optional fix, the controller distrusts its own copy of the row, which may be out of date, unless the write
+	// failed because the row exists.
 	if existing != nil && code != model.Duplicate && c.applies(fixFailedWriteFails) {
 		existing = nil
 	}
@@ -229,6 +230,7 @@ func (c *controller) finishCreate(from requester, code model.Code) {
 		c.traceRefusal(request, code)
 	case existing != nil:
 		c.refuse(request, model.Mismatch)
+	// Busy makes the router try again soon. An optional fix extends that to all transient errors.
 	case c.isRetryable(code), isTransient(code) && c.applies(fixRetryTransientErrors):
 		c.traceRefusal(request, code)
 		c.sendCreateReply(request, model.Busy)

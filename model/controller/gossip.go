@@ -80,7 +80,7 @@ func (c *controller) interceptGossip(ch *channel, m model.Msg) bool {
 	switch {
 	case m.Kind == model.PeerHello:
 		ch.release = helloRelease(&m)
-		c.validateRows(ch)
+		c.validateRows(ch) // will ask the router whether it still hosts its terminators in the database
 		if ch.release == model.ZitiGossip {
 			c.send(ch, model.Msg{Kind: model.PeerHello})
 			epoch := m.Index
@@ -139,7 +139,7 @@ func (c *controller) deleteUnknownTerminator(call pendingCall) {
 		}
 	}
 	if c.gossip != nil && c.db.find(call.term) == nil {
-		return
+		return // the database does not have it, so there is nothing to write to the log
 	}
 	c.dispatch(&model.Entry{Verb: model.DeleteTerms, Origin: model.ByValidation, Terms: []model.TermID{call.term},
 		Source: c.self}, requester{purpose: forNobody})

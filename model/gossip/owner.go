@@ -87,10 +87,12 @@ func NewOwner(cfg *model.Config, self sim.NodeID, now sim.Time, rng sim.Stream, 
 	o := &Owner{host: host, self: cfg.Identity(self), design: &cfg.Params.Design, rng: rng,
 		canaryNumber: uint64(wallClock + now.Sub(0)/sim.Millisecond), createdViaLog: map[model.TermID]bool{},
 		canariesLeft: canariesAfterEvent}
+	// The epoch is the start time in milliseconds since 1970, like the first canary's number, followed by random bits.
 	o.epoch = o.canaryNumber<<epochBits | o.rng.Below(1<<epochBits)
 	for _, id := range slices.Concat(cfg.Controllers, cfg.Spares) {
 		o.ctrls = append(o.ctrls, ctrlState{node: id})
 	}
+	// A random offset keeps routers that start together from ticking together.
 	o.arm(canaryTimer, canaryEvery+o.rng.Between(0, sim.Second))
 	o.arm(refreshTimer, refreshEvery+o.rng.Between(0, sim.Second))
 	return o
@@ -242,6 +244,7 @@ func (o *Owner) Take(from sim.NodeID, m *model.Msg) {
 // the controller has. The router sends the entries that are missing or outdated there, and a tombstone for each
 // listed id that it does not host.
 func (o *Owner) answerDigest(to sim.NodeID, digest []Entry) {
+	// Index the digest, and make sure that new versions will be higher than any in it.
 	theirs := make(map[model.TermID]Entry, len(digest))
 	for _, e := range digest {
 		theirs[e.Term] = e
@@ -255,6 +258,7 @@ func (o *Owner) answerDigest(to sim.NodeID, digest []Entry) {
 			continue
 		}
 		remote := theirs[own.Term]
+		// At equal versions a tombstone (Dead) wins.
 		superseded := remote.Version > own.Version || remote.Version == own.Version && remote.Dead
 		neverSent := own.Version == 0
 		// With the optional fix MendOutbid, the router overrules a newer entry with a still newer one.
@@ -281,6 +285,7 @@ func (o *Owner) answerDigest(to sim.NodeID, digest []Entry) {
 	if len(repairs) > 0 {
 		o.send(to, entriesMsg(model.GossipChange, repairs))
 	}
+	// Resume the heartbeats and acknowledge waiting creates, even if nothing needed repair.
 	o.afterSend(repairs)
 }
 

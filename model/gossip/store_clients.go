@@ -21,12 +21,14 @@ func (s *Store) updateVisibility(stored *storedEntry) {
 		permitted := allowed || s.design.Allowed == model.AllowedRouter
 		shown = known && permitted && !s.instanceTaken(stored)
 	}
+	// The precedence may change even if the visibility does not, and its event must come after the one below.
 	defer s.updatePrecedence(stored)
 	if shown == stored.visible {
 		return
 	}
 	stored.visible, stored.drained = shown, false
 	note := model.Msg{Kind: model.NoteShown, Term: stored.Term, Service: stored.Service, N: stored.N, Router: stored.Owner}
+	// To the checker, hiding is a delete, so say who caused it.
 	if !shown {
 		note.Kind, note.Body = model.NoteHidden, &model.Entry{
 			Verb: model.DeleteTerms, Origin: stored.By, Source: stored.Maker,
@@ -73,9 +75,10 @@ func (s *Store) AskToDrain(list []Entry) model.Code {
 	return model.OK
 }
 
-// Review re-evaluates the gossiped terminators of a service, or of all services if service is 0, after the raft
-// log has changed policies or drained terminators. Each terminator's precedence is updated. Whether its visibility
-// to clients is updated too depends on the settings Design.Unknown and Design.Allowed.
+// Review re-evaluates the gossiped terminators of a service, or of all services if service is 0, after the raft log has
+// changed policies or drained terminators. It updates each terminator's precedence. Two choices of the design say
+// whether it also decides anew if clients can see the terminator: one for terminators that arrived before their service
+// was known, and one for the others, whose policies may have changed.
 func (s *Store) Review(service model.ServiceID) {
 	retryUnknown, recheckPolicy := s.design.Unknown == model.UnknownKeep, s.design.Allowed == model.AllowedRead
 	for i := range s.owners {
@@ -89,7 +92,7 @@ func (s *Store) Review(service model.ServiceID) {
 				recheck = retryUnknown
 			}
 			if recheck {
-				s.updateVisibility(stored)
+				s.updateVisibility(stored) // includes the precedence
 			} else {
 				s.updatePrecedence(stored)
 			}

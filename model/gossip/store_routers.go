@@ -128,20 +128,20 @@ func (s *Store) sendDigest(o *routerState) {
 	s.host.Send(o.router, entriesMsg(model.Digest, list))
 }
 
-// checkStaleness checks periodically whether this store has missed changes of a connected router
-// (checkGossipStaleness). It compares the summary in the router's latest canary (heartbeat) with the stored
-// entries. If a mismatch lasts for Suspicion checks in a row, it sends the router a digest, which makes the router
-// resend what is missing. It also tells the router which canary has arrived.
+// checkStaleness checks periodically whether this store has missed changes of a connected router (checkGossipStaleness
+// in OpenZiti). The router's latest heartbeat (canary) carries its highest version and a hash of its entries, and both
+// are compared with the stored entries. If a mismatch lasts for several checks in a row, the store sends the router a
+// list of what it has (a digest), and the router resends what is missing.
 func (s *Store) checkStaleness(owner *routerState) {
 	check := &owner.staleness
 	if !check.connected {
 		return
 	}
-	s.reportCanary(owner)
+	s.reportCanary(owner) // tells the router which of its heartbeats has arrived
 	if !owner.canary.arrived() {
 		return
 	}
-	check.cooldown = max(0, check.cooldown-1)
+	check.cooldown = max(0, check.cooldown-1) // the number of checks until another digest may be sent
 	s.checkVersion(owner)
 	s.checkHash(owner)
 }
@@ -186,11 +186,12 @@ func (s *Store) maybeSendDigest(o *routerState, checks int) bool {
 // detects controllers that fall behind. To save simulation time, a report that says nothing new is left out.
 func (s *Store) reportCanary(owner *routerState) {
 	check, report := &owner.staleness, model.Msg{Kind: model.CanaryReport, Index: owner.canary.number}
-	// The flag On asks the router to resume its canaries.
+	// A simulated router stops sending canaries when nothing happens. The flag On asks it to resume them.
 	if check.resumeCanaries {
 		report.Flags = model.On
 	}
-	hasNews := check.resumeCanaries || check.reportedCanary != report.Index || check.checksDiffering > 0
+	entriesDiffer := check.checksDiffering > 0 // between the router and this store
+	hasNews := check.resumeCanaries || check.reportedCanary != report.Index || entriesDiffer
 	if hasNews || s.design.Canaries == model.CanariesAll {
 		s.host.Send(owner.router, report)
 	}

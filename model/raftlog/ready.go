@@ -151,8 +151,9 @@ func (l *replica) startLeading() {
 // outcome is unknown: the next leader may still commit them.
 func (l *replica) stopLeading(term uint64) {
 	l.out.Disarm(timerTick)
+	// Tell observers. Without the flag On, this note means that the leadership has ended.
 	l.out.Note(model.Msg{Kind: model.NoteLeader, Index: term})
-	l.tickedUntil = l.now
+	l.tickedUntil = l.now // the engine counts its ticks as a follower from here
 	l.randomizeJitter()
 	l.resetHeartbeatTimeout()
 	l.queuedConfChanges = l.queuedConfChanges[:0]

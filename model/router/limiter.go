@@ -91,15 +91,16 @@ func (r *Router) Load(report func(what string, n int64)) {
 	report("policies as of log index", int64(r.model.index))
 }
 
-// Success frees the slot of a request that has succeeded. Every tenth success may grow the window of concurrent
-// requests: by 1 in the old limiter (backsOffByPosition), and otherwise by 2% if more than 90% of recent requests
-// succeeded.
+// Success frees the slot of a request that has succeeded. Every tenth success may grow the window, the number of
+// requests allowed in flight. The limiter of older releases (backsOffByPosition) grows it by 1. The current one grows
+// it by 2%, if more than 90% of recent requests succeeded.
 func (l *limiter) Success(slot hosting.Slot) {
 	held, ok := l.release(slot)
 	if !ok {
 		return
 	}
-	// In large clusters the simulation skips some refusals that precede a reply. Count those first.
+	// In a large cluster, one slow reply stands for a series of refusals and retries that are not simulated. Count those
+	// first.
 	const wasRefused, succeeded = false, true
 	l.replaySkippedRefusals(held, wasRefused)
 	l.recordOutcome(succeeded)

@@ -22,9 +22,9 @@ func allEpisodes() []episode {
 }
 
 // chooseEpisodes returns the episodes (groups of related directives, such as a crash and its restart) to add to this
-// scenario. Omitting features finds more bugs (swarm testing), so it enables each kind with a probability that is
-// itself random (toggle is always enabled), shuffles as many copies of each as its weight says, and keeps at most
-// Config.Cards.
+// scenario, at most Config.Cards of them. It enables only a random subset of the kinds, because scenarios that omit
+// features find more bugs (swarm testing). It then draws from a shuffled deck in which each enabled kind has as many
+// copies as its weight.
 func (g *generator) chooseEpisodes() []episode {
 	var chosen []episode
 	oneIn := 2 + g.swarm.Below(4) // each kind is enabled with a probability of 1/2 to 1/5
@@ -34,6 +34,7 @@ func (g *generator) chooseEpisodes() []episode {
 	}
 	for _, kind := range all {
 		copies := kind.weight
+		// Toggling, in which the operator repeatedly removes and restores a service, is always enabled and weighs more.
 		if kind.name == "toggle" {
 			copies += 2
 		} else if !g.swarm.Chance(1, oneIn) {

@@ -54,9 +54,9 @@ func (o *Outcome) Explain(properties ...string) Explained {
 	return result
 }
 
-// replayAndExplain replays the run up to the last step that the verdicts depend on, and fills in their causes. If the
-// run has no hash (digest) yet, Options.LateDigest is set, and over three quarters of the run are needed anyway, it
-// replays all of it and returns the hash. Otherwise it returns 0.
+// replayAndExplain fills in the causes of the verdicts, by replaying the run with a recorder up to the last step that
+// they depend on. If that is most of the run anyway, it may go on to the end to compute the run's hash (digest),
+// provided that Options.LateDigest asks for this and the run has none yet. It returns that hash, or 0.
 func (o *Outcome) replayAndExplain(verdicts []verdict.Verdict) (digest uint64) {
 	var recording prefixRecording
 	recording.through = max(1, explain.Through(verdicts))
@@ -67,7 +67,7 @@ func (o *Outcome) replayAndExplain(verdicts []verdict.Verdict) (digest uint64) {
 		return &recording
 	}
 	enough := func() bool { return !wantDigest && recording.complete() }
-	digest = o.replay(record, enough, wantDigest, nil)
+	digest = o.replay(record, enough, wantDigest, nil /* remedy */)
 	recording.Explain(verdicts)
 	return digest
 }
@@ -152,11 +152,12 @@ func Watch(o *Outcome, observer func(cfg *model.Config) sim.Observer[model.Msg],
 // replay that diverges is an assertion failure.
 func (o *Outcome) replay(observer func(cfg *model.Config) sim.Observer[model.Msg], enough func() bool, digest bool,
 	remedy *plan.Directive) uint64 {
+	// Repeat the run with its own seed, but without the checks, callbacks and extra work of the first time.
 	options := o.options
 	options.Seed, options.NoDigest = &o.Seed, !digest
 	options.NoChecks = true
 	options.After, options.Enough = nil, enough
-	// The simplified raft model (Lean) would give another hash.
+	// A replay that computes the hash takes no shortcuts, so it uses the real raft library and not the lightweight one.
 	options.Lean = options.Lean && !digest
 	options.Measure, options.Record, options.Reconfirm = false, false, false
 	r := newRunner(o.Plan, options, o.params)

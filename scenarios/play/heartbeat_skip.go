@@ -32,8 +32,9 @@ type heartbeatSkip struct {
 	invalidated bool
 }
 
-// newHeartbeatSkip returns a heartbeatSkip, or nil if the network is so slow that a heartbeat could miss a
-// timeout, in which case heartbeats do matter. delay is the longest one-way delay of a message.
+// newHeartbeatSkip returns the observer that decides when an idle cluster's heartbeats can be turned off to save
+// simulation time. It returns nil if there are no heartbeats, or if the network is so slow that one could miss a
+// timeout, in which case they do matter. delay is the longest one-way delay of a message.
 func newHeartbeatSkip(p *model.Params, now sim.Time, delay sim.Duration) *heartbeatSkip {
 	roundTrip := 2 * delay
 	raftMayTimeOut := raftlog.Tick+roundTrip >= min(p.RaftHeartbeat, p.RaftLease)
@@ -42,7 +43,8 @@ func newHeartbeatSkip(p *model.Params, now sim.Time, delay sim.Duration) *heartb
 	if p.HeartbeatEvery == 0 || raftMayTimeOut || mayLookUnresponsive || mayLookSilent {
 		return nil
 	}
-	// A controller gives a new channel twice the time, and a candidate asks again after twice its own.
+	// The cluster must be idle until every timeout that heartbeats could prevent has had time to expire. The factor is 2
+	// because a controller gives a new channel twice CloseSilent, and a raft candidate may wait twice its timeout.
 	idleNeeded := 2*max(p.CloseSilent, p.RaftHeartbeat+p.RaftElection) + roundTrip + p.HeartbeatCheck
 	return &heartbeatSkip{idleNeeded: idleNeeded, lastActivity: now}
 }

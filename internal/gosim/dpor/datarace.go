@@ -34,8 +34,9 @@ func (a *Access) isVariable() bool { return a.Object != 0 && (a.isPlain() || a.h
 func (a *Access) isPlain() bool { return a.Op == ReadsPlain || a.Op == WritesPlain }
 func (a *Access) isWrite() bool { return a.Op == Writes || a.Op == WritesPlain }
 
-// words yields the address of each word that the access covers, and a mask of the bytes that it covers there. The
-// first byte of an object stands for all of it, unless the access is plain.
+// words yields the address of each aligned word of memory that the access covers, and a mask with one bit for each byte
+// that it covers there. A plain access, one without synchronization, covers a.N bytes from the address a.Object. Any
+// other counts as covering only the first byte.
 func (a *Access) words(yield func(address uint64, bytes uint8) bool) {
 	end := a.Object + 1
 	if a.isPlain() {
@@ -43,7 +44,8 @@ func (a *Access) words(yield func(address uint64, bytes uint8) bool) {
 	}
 	for word := a.Object &^ (wordSize - 1); word < end; word += wordSize {
 		from, to := max(a.Object, word)-word, min(end-word, wordSize)
-		if !yield(word, uint8(1<<to-1<<from)) {
+		mask := uint8(1<<to - 1<<from) // the bits from, ..., to-1
+		if !yield(word, mask) {
 			return
 		}
 	}
@@ -54,8 +56,9 @@ func (a *Access) words(yield func(address uint64, bytes uint8) bool) {
 // race of a run is kept, in hb.DataRace.
 func (hb *happensBefore) checkDataRace(th *thread, s *step, a *Access) {
 	use := memoryUse{access: a, thread: th.index, until: s.begin}
-	// use.until is the logical time from which other threads can be ordered after the use. A plain access follows the
-	// step's synchronizing operation, so only the next tick of the clock covers it.
+	// Ticks are the logical times of the vector clocks. The use happens before tick use.until of its thread, so a thread
+	// that has seen that tick is ordered after it. A plain access, one without synchronization, comes after the
+	// synchronizing operation that begins the step, so only the next tick covers it.
 	if a.isPlain() {
 		use.until = tick(len(hb.stepOfTick))
 	}
@@ -65,6 +68,7 @@ func (hb *happensBefore) checkDataRace(th *thread, s *step, a *Access) {
 		for i, earlier := range uses {
 			ordered := earlier.thread == th.index || th.clock.get(earlier.thread) >= earlier.until
 			switch {
+			// Only a thread's latest use of each kind needs to be kept.
 			case use.supersedes(earlier):
 				uses[i], replaced = use, true
 			case !ordered && hb.DataRace == nil && use.conflictsWith(earlier):

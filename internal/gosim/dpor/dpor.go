@@ -60,16 +60,18 @@ func (d *optimalSearch) runNext(run analyzer) (*happensBefore, error) {
 	if err != nil {
 		return nil, err
 	}
+	// hb has the steps of the new run and their happens-before order. They must begin as planned.
 	if d.last != nil && !hb.follows(d.last.steps[:depth], planned) {
 		return hb, ErrNondeterministic
 	}
 
 	d.last = hb
+	// Later schedules predict the numbers of goroutines from that of the first one that the test starts.
 	if len(hb.starts) > 0 {
 		d.firstStarted = hb.starts[0].number
 	}
 	d.extendPath(depth)
-	buffer := make([]*step, 0, len(hb.steps)+1)
+	buffer := make([]*step, 0, len(hb.steps)+1) // reused for the steps of each reversal
 	for r := range hb.allRaces {
 		d.insert(hb.reverse(r, buffer))
 	}
@@ -79,10 +81,10 @@ func (d *optimalSearch) runNext(run analyzer) (*happensBefore, error) {
 // complete implements strategy.
 func (d *optimalSearch) complete() bool { return !d.dropped }
 
-// backtrack returns to the deepest node of the path that has unexplored sequences of steps (a wakeup tree). The step
-// that was taken there joins the node's sleep set, so that it is not explored again. It removes the tree's first
-// sequence and returns it, together with the node's depth. The subtrees along that sequence become the wakeup trees of
-// the following nodes. The sequence is nil if no tree is left.
+// backtrack chooses what the next run explores. d.path has a node for the state before each step of the last run, and
+// each node has a tree of the sequences of steps that remain to be explored from there (its wakeup tree). backtrack
+// takes the first sequence out of the deepest tree, and makes the path follow it. It returns the sequence and the depth
+// at which it begins, or a nil sequence if all trees are empty.
 func (d *optimalSearch) backtrack() (depth int, sequence []*event) {
 	for len(d.path) > 0 && d.path[len(d.path)-1].wakeup == nil {
 		d.path = d.path[:len(d.path)-1]
@@ -93,10 +95,13 @@ func (d *optimalSearch) backtrack() (depth int, sequence []*event) {
 	depth = len(d.path) - 1
 	resumed := d.path[depth]
 	d.path = d.path[:depth]
+	// Descend along the first children. At each level, the other branches stay behind as the tree of that node. Below a
+	// leaf, or a branch that may be incomplete (inDoubt), no step may be skipped as already explored.
 	for b := resumed.wakeup; b != nil; b = b.firstChild {
 		sequence = append(sequence, b.event)
 		d.path = append(d.path, node{wakeup: b.sibling, wakesAll: b.inDoubt || b.firstChild == nil})
 	}
+	// The step that the last run took here is fully explored. It joins the sleep set, so that it is not taken again.
 	d.path[depth].sleep = append(slices.Clip(resumed.sleep), d.last.steps[depth].store())
 	d.branches -= len(sequence)
 	return depth, sequence
@@ -123,9 +128,10 @@ func (hb *happensBefore) follows(prefix []*step, planned []*event) bool {
 	return true
 }
 
-// extendPath makes the path as long as the last run, and computes the sleep sets of the nodes below the given depth. A
-// sleep set holds the events that need not be tried next, because that has been explored. Each node inherits those of
-// its parent that belong to another goroutine than the step between the two, and are independent of it.
+// extendPath gives d.path a node for the state before each step of the last run, and computes the sleep sets of the
+// nodes below the given depth. A sleep set holds the events that need not be tried from a node, because all that
+// follows them has been explored. A node inherits the sleep set of its parent, except for the events that the step
+// between the two wakes: those of the same goroutine, and those that may not commute with it.
 func (d *optimalSearch) extendPath(depth int) {
 	steps := d.last.steps
 	d.path = append(d.path, make([]node, len(steps)-len(d.path))...)
@@ -147,15 +153,16 @@ func (d *optimalSearch) extendPath(depth int) {
 // to be explored from there.
 //
 // An event is a weak initial of v if running it first can still lead to an interleaving that is equivalent to one that
-// begins with v.
+// begins with v. Whether it is one may be uncertain, so the answer is yes, no or maybe.
 func (d *optimalSearch) insert(v reversal) {
 	first := &d.path[v.depth]
-	// All that begins with an event of the sleep set has been explored.
+	// The sleep set holds the events after which everything has been explored. If v can begin with one, so has v.
 	for _, e := range first.sleep {
 		if _, isInitial := v.weakInitial(e); isInitial == yes {
 			return
 		}
 	}
+	// Skip a sequence in which a goroutine keeps yielding without letting another one run.
 	if v.isUnfair() {
 		return
 	}
@@ -166,6 +173,7 @@ func (d *optimalSearch) insert(v reversal) {
 		b := *link
 		position, isInitial := v.weakInitial(b.event)
 		if isInitial != yes {
+			// If v might have belonged below b, the search there cannot rely on the tree being complete.
 			b.inDoubt = b.inDoubt || isInitial == maybe
 			link = &b.sibling
 			continue
@@ -179,7 +187,7 @@ func (d *optimalSearch) insert(v reversal) {
 
 	// Add the rest of v as the last branch here.
 	if d.branches+len(v.steps) > maxBranches {
-		d.dropped = true
+		d.dropped = true // the trees are full, so the search cannot become complete
 		return
 	}
 	d.branches += len(v.steps)

@@ -17,13 +17,16 @@ type hint struct {
 	delay time.Duration // 0 if a preemption was enough
 }
 
-// addHints records the places of the preemptions and delays that a failure needs.
+// addHints records the source lines at which the schedule of f preempts or delays a goroutine. The search later tries
+// the same at these lines (the hints) in other tests.
 func (s *search) addHints(f *Failure) {
 	const maxSteps = 4 // a schedule with more does not say which of them matters
 	schedule, err := parseSchedule(f.scheduleText)
+	// A failure that is saved already has no text, so take the schedule from its file.
 	if f.scheduleText == "" && f.file != nil {
 		schedule, err = f.file.schedule, nil
 	}
+	// Keep the steps that interrupt a running goroutine outside the standard library, where the line's text is known.
 	steps := slices.DeleteFunc(slices.Clone(schedule.steps), func(st step) bool {
 		return st.kind.role() != roleRunning || st.at.code == ""
 	})
@@ -50,13 +53,15 @@ func (s *search) untriedHints(t *testState) []hint {
 	return slices.Clip(s.hints[t.hintsTried:])
 }
 
-// tryHints runs a test under the default schedule, to see where it passes the places of the hints. Then it runs it with
-// one switch at each such point, within a limit on steps.
+// tryHints tries to make a test fail by preempting or delaying it at the lines where that made other tests fail (the
+// hints). A first run under the default schedule logs when the test passes those lines. Each further run then makes one
+// preemption or delay at one such moment. A hint is done once the test fails.
 func (w *worker) tryHints(t *testState, hints []hint) *jobResult {
-	const maxSteps = 3_000_000
+	const maxSteps = 3_000_000 // the budget of each hint, in the unit of w.steps
 	r := &jobResult{test: t.current()}
 	logging := overlay.LogSyncPoints
 	base := Schedule{Modes: r.test.defaultSchedule().Modes}
+	// A read or write without synchronization can be preempted only in a mode of its own.
 	if slices.ContainsFunc(hints, func(h hint) bool { return h.isPlainAccess() }) {
 		logging = overlay.LogAllPoints
 		base.Modes |= overlay.PreemptMemory
@@ -70,6 +75,7 @@ func (w *worker) tryHints(t *testState, hints []hint) *jobResult {
 			}
 			schedule := base.withSwitches([]overlay.Switch{s}).runConfig()
 			o := w.run(r.test, schedule)
+			// A new failure may be due to another test that used the same files at the same time.
 			if o.Failed && !t.hasSeen(schedule, &o) {
 				o = w.confirmAlone(r.test, schedule, o)
 			}
@@ -85,13 +91,17 @@ func (w *worker) tryHints(t *testState, hints []hint) *jobResult {
 	return r
 }
 
-// switchesIn returns the switches that apply the hint to a run, at the points of its site whose occurrence is nearest
-// to its own. A preemption lets only one other goroutine go first, and a short delay all of them, so both are tried.
+// switchesIn returns the scheduling decisions (switches) that may make a test fail in the way that another test did.
+// The hint says at which line the other test was preempted or delayed, and on which visit to that line. Of the visits
+// in run, switchesIn takes the few whose number is closest, and proposes for each a preemption, a delay, or both. A
+// preemption lets only one other goroutine go first, and a short delay all of them.
 func (h hint) switchesIn(run *anchoredRun, mayDelay bool) (switches []overlay.Switch) {
 	const maxPoints, shortDelay = 6, time.Millisecond
 	var points []anchoredPoint
 	for _, p := range run.points {
-		if p.site == h.site && p.role == roleRunning && p.Operation != 0 {
+		// Operation is 0 where the runtime does not consult the schedule.
+		canInterrupt := p.role == roleRunning && p.Operation != 0
+		if p.site == h.site && canInterrupt {
 			points = append(points, p)
 		}
 	}
@@ -102,11 +112,13 @@ func (h hint) switchesIn(run *anchoredRun, mayDelay bool) (switches []overlay.Sw
 		add := func(next uint32) {
 			switches = append(switches, overlay.Switch{Goroutine: p.Goroutine, Operation: p.Operation, Next: next})
 		}
+		// If the other test needed no delay, preempt in favor of the first goroutine that may be runnable.
 		if i := slices.IndexFunc(run.goroutines, p.MayRun); i >= 0 && h.delay == 0 {
 			add(run.goroutines[i])
 		}
 		if mayDelay {
-			add(overlay.EncodeDelay(max(h.delay, shortDelay), false))
+			const wholeProcess = false // delay only this goroutine
+			add(overlay.EncodeDelay(max(h.delay, shortDelay), wholeProcess))
 		}
 	}
 	return switches

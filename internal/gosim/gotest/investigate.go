@@ -82,17 +82,20 @@ func (f *Failure) Summary() string {
 	return message
 }
 
-// investigate shrinks a failed run and formats its schedule for saving. Unless the finding is accepted or ignored, it
-// also traces the failure and measures its rate.
+// investigate turns the failed run r of a test into a Failure for the report. It shrinks the run's schedule, and
+// formats the result for saving unless a file has it already. Unless the user has accepted or ignores the finding, it
+// also records traces of the failure and measures how many seeds show it.
 func (s *search) investigate(ctx context.Context, w *worker, t Test, r *failedRun) *Failure {
 	const minSampleTime = 2 * time.Second
 	end := s.shrinkDeadline()
 	outOfTime := func() bool { return time.Now().After(end) || ctx.Err() != nil || s.exceedsShrinkBudget(t.Package) }
-	// A saved schedule is small already. If it is known and needs no delay, shrinking could tell nothing new.
+	// A saved schedule is small already. If its failure is accepted and needs no delay, shrinking could tell nothing new,
+	// so it gets no time.
 	isSettled := r.file != nil && !r.outdated && s.isAccepted(r.outcome.symptom) && totalDelay(r.outcome.Switches) == 0
 	if isSettled && !s.ExplainKnown {
 		outOfTime = func() bool { return true }
 	}
+	// If several tests ran together, first drop those that the failure does not need.
 	if t.isGroup() && r.file == nil {
 		t, r = w.shrinkGroup(t, r, outOfTime)
 		t = s.asMember(t)
@@ -101,7 +104,8 @@ func (s *search) investigate(ctx context.Context, w *worker, t Test, r *failedRu
 	f.file, f.outdated, f.Hinted, f.Starved = r.file, r.outdated, r.hinted, r.starved
 	// A fixed schedule that came neither from a file nor from the exhaustive search is the default one.
 	f.ByDefault = r.schedule.Replay && len(r.schedule.Switches) == 0 && r.file == nil && !f.FoundExhaustively()
-	if alreadySaved := r.file != nil && !r.outdated && finding.ID(r.file.Cause) == finding.ID(f.Cause()); !alreadySaved {
+	alreadySaved := r.file != nil && !r.outdated && finding.ID(r.file.Cause) == finding.ID(f.Cause())
+	if !alreadySaved {
 		f.scheduleText = w.formatSchedule(w.withMargin(t, f))
 	}
 	ignored := f.Rank() == finding.Timing && s.Timing == finding.TimingOff
@@ -109,7 +113,10 @@ func (s *search) investigate(ctx context.Context, w *worker, t Test, r *failedRu
 		return f
 	}
 	w.recordTraces(t, f)
-	if !f.Hinted { // one hint can break dozens of tests, whose rates would cost more than the search
+	// A hinted failure was found by preempting or delaying the test where another one fails. One such place can break
+	// dozens of tests, whose rates would cost more than the search.
+	if !f.Hinted {
+		// outOfTime reads end, so this leaves at least minSampleTime for the measurement.
 		end = time.Now().Add(max(time.Until(end), minSampleTime))
 		f.Sampled, f.Failing = w.failureRate(t, outOfTime)
 	}

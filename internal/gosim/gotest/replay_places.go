@@ -32,12 +32,15 @@ type placer struct {
 	preparing []ReplayStop
 }
 
-// placeSteps returns a copy of the numbered replay that has steps in the place of its switches and reseeds, and the
-// steps to stop at. It returns false if the log does not reach the last switch.
+// placeSteps translates a replay that counts scheduling points (numbered) into one that names source lines. It runs the
+// test once with a log of the points, and turns each scheduling decision (switch) and each fixed random number (reseed)
+// into a step at its line. It also returns the last few steps at which a debugger should stop. It reports false if
+// there are too many switches, or if the log does not reach the last one.
 func (w *worker) placeSteps(t Test, numbered overlay.Replay) (*overlay.Replay, []ReplayStop, bool) {
 	const maxStops = 10
 	config := numbered.Config
 	config.PointLog = overlay.LogSyncPoints
+	// A switch at a memory access without synchronization needs the larger log.
 	if slices.ContainsFunc(config.Switches, overlay.Switch.IsPlain) {
 		config.PointLog = overlay.LogAllPoints
 	}
@@ -62,6 +65,7 @@ func (w *worker) placeSteps(t Test, numbered overlay.Replay) (*overlay.Replay, [
 			placed.Steps = append(placed.Steps, step)
 		}
 	}
+	// Stop at the delays and preemptions, or if there are none, at the steps that usually only set the stage.
 	stops := p.decisive
 	if len(stops) == 0 {
 		stops = p.preparing
@@ -69,7 +73,9 @@ func (w *worker) placeSteps(t Test, numbered overlay.Replay) (*overlay.Replay, [
 	return &placed, stops[max(0, len(stops)-maxStops):], len(switches) == 0
 }
 
-// addSwitch adds the step for a switch that was made at point i of the log.
+// addSwitch adds a step to the replay for the scheduling decision s, which was made at entry i of the log. If the step
+// has a source line, it also becomes a candidate for a stop in the debugger: in p.decisive if it is likely to cause the
+// failure, and in p.preparing if it probably only sets the stage.
 func (p *placer) addSwitch(i int, s overlay.Switch) {
 	delay, wholeProcess := s.Delay()
 	what, stops := "reordering", &p.preparing
@@ -82,11 +88,14 @@ func (p *placer) addSwitch(i int, s overlay.Switch) {
 		what = fmt.Sprintf("select case %d", s.Case())
 	case p.log[i].Stack.IsRunning():
 		what = "preemption"
-		if !strings.HasPrefix(p.pkg.siteOf(p.log[i].Stack.Frames, false).operation, "testing.") {
+		const wholeCall = false
+		operation := p.pkg.siteOf(p.log[i].Stack.Frames, wholeCall).operation
+		if !strings.HasPrefix(operation, "testing.") { // not in t.Parallel or the like
 			stops = &p.decisive
 		}
 	}
 	step, shownAt := p.newStep(i, what)
+	// s.Next is either an encoded delay or select case, or the ID of the goroutine that runs next.
 	if delay > 0 || s.Selects() {
 		step.Choice = s.Next
 	} else {
@@ -98,31 +107,36 @@ func (p *placer) addSwitch(i int, s overlay.Switch) {
 	p.replay.Steps = append(p.replay.Steps, step)
 }
 
-// newStep returns a step without an effect at point i of the log, and the line at which to show it. That is the
-// innermost one in the module under test, or else outside the standard library. It is unknown if there is none.
+// newStep returns a step of the replay for entry i of the log, described as what, such as "preemption". The caller
+// fills in what the step does. shownAt is the line at which a debugger should show it: the innermost one in the module
+// under test, or else the innermost one outside the standard library. It is zero if there is neither.
 func (p *placer) newStep(i int, what string) (step overlay.ReplayStep, shownAt Location) {
 	frames := p.log[i].Stack.Frames
 	step = overlay.ReplayStep{Goroutine: p.goroutineIndex(p.log[i].Goroutine), At: p.placeOf(i)}
 	switch {
 	case len(frames) == 0:
 		step.Text = what + " at the exit of a goroutine"
-	case step.At.File == "":
-		step.Text = what + " in " + p.pkg.siteOf(frames, false).function
+	case step.At.File == "": // the whole stack is in the standard library
+		const wholeCall = false
+		step.Text = what + " in " + p.pkg.siteOf(frames, wholeCall).function
 	default:
 		inModule := slices.IndexFunc(frames, func(f overlay.Frame) bool { return p.pkg.inModule(f.At) })
-		step.StopFrame = max(inModule, len(step.At.Callees))
+		outsideStandard := len(step.At.Callees) // the callees are the frames before that one
+		step.StopFrame = max(inModule, outsideStandard)
 		shownAt = p.pkg.locate(frames[step.StopFrame].At)
 		step.Text = fmt.Sprintf("%s at %s: %s", what, shownAt.Position, shownAt.Code)
 	}
 	return step, shownAt
 }
 
-// goroutineIndex returns the index of a goroutine in the replay, and adds it if necessary.
+// goroutineIndex returns the index in p.replay.Goroutines of the goroutine with the given ID, and adds it if necessary.
+// The replay recognizes a goroutine by the place that starts it (Origin). The main goroutine and the clock have no
+// start in the log, so they are recognized by their IDs.
 func (p *placer) goroutineIndex(id uint32) int {
 	if index, known := p.indexes[id]; known {
 		return index
 	}
-	g := overlay.ReplayGoroutine{Started: true, ID: id} // the main goroutine and the clock have no origin
+	g := overlay.ReplayGoroutine{Started: true, ID: id}
 	isStart := func(point overlay.Point) bool { return point.Kind == overlay.PointStart && point.Goroutine == id }
 	if start := slices.IndexFunc(p.log, isStart); start >= 0 {
 		g = overlay.ReplayGoroutine{Origin: p.placeOf(start)}
@@ -132,8 +146,9 @@ func (p *placer) goroutineIndex(id uint32) int {
 	return p.indexes[id]
 }
 
-// placeOf describes point i of the log by its innermost line outside the standard library, and the functions that this
-// line has called. If there is no such line, all functions of the stack describe it.
+// placeOf describes entry i of the log so that a replay can recognize the same moment: by the innermost line of its
+// stack outside the standard library, the functions that this line has called, and how often the run has been there. If
+// there is no such line, all functions of the stack describe it.
 func (p *placer) placeOf(i int) overlay.Place {
 	point := p.log[i]
 	place, callees := overlay.Place{Kind: point.Kind}, point.Stack.Frames
@@ -146,9 +161,13 @@ func (p *placer) placeOf(i int) overlay.Place {
 	for _, f := range callees {
 		place.Callees = append(place.Callees, f.Function)
 	}
+
+	// Count the visits to the place, up to and including this one. Starts of goroutines are counted over all goroutines,
+	// and other points within their own. Many points share a stack, so the comparisons are cached.
 	matches := map[*overlay.Stack]bool{}
 	for _, earlier := range p.log[:i+1] {
-		if earlier.Kind != point.Kind || point.Kind != overlay.PointStart && earlier.Goroutine != point.Goroutine {
+		countedTogether := point.Kind == overlay.PointStart || earlier.Goroutine == point.Goroutine
+		if earlier.Kind != point.Kind || !countedTogether {
 			continue
 		}
 		if _, known := matches[earlier.Stack]; !known {

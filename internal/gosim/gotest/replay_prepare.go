@@ -94,11 +94,12 @@ func PrepareReplay(ctx context.Context, c *ReplayConfig) (*Replay, error) {
 		board: board, timeout: time.Minute, args: c.Args, repeat: 1, runs: new(atomic.Uint64),
 		overBudget: func(time.Duration) bool { return ctx.Err() != nil },
 	}
-	// A debugger shows variables reliably only without optimizations. But that changes the plain memory accesses, by
-	// whose number some schedules know their switches.
-	r, err := p.prepare(ctx, false)
+	// A debugger shows variables reliably only without optimizations, so try that first. But it changes the number of
+	// memory accesses, which some schedules count to find their preemptions.
+	const unoptimized, optimized = false, true
+	r, err := p.prepare(ctx, unoptimized)
 	if _, notReproduced := errors.AsType[*NotReproducedError](err); notReproduced && ctx.Err() == nil {
-		r, err = p.prepare(ctx, true)
+		r, err = p.prepare(ctx, optimized)
 	}
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
@@ -134,7 +135,9 @@ func (p *preparer) locate(ctx context.Context) error {
 	return err
 }
 
-// prepare is PrepareReplay for one way of compiling the module.
+// prepare builds a test binary that reproduces the saved failure by itself, with or without compiler optimizations. It
+// first replays the schedule file as a search would. It then compiles that schedule into the binary, trying each way to
+// describe it until the binary fails with the same symptom.
 func (p *preparer) prepare(ctx context.Context, optimized bool) (*Replay, error) {
 	overlayFile, err := overlay.Cached()
 	if err != nil {
@@ -146,7 +149,9 @@ func (p *preparer) prepare(ctx context.Context, optimized bool) (*Replay, error)
 	if err != nil {
 		return nil, err
 	}
-	defer (&progressReporter{show: p.Show}).startActivity("following the schedule")()
+	progress := &progressReporter{show: p.Show}
+	endActivity := progress.startActivity("following the schedule")
+	defer endActivity()
 	t, failure, err := p.follow(t)
 	if err != nil {
 		return nil, err
@@ -159,6 +164,9 @@ func (p *preparer) prepare(ctx context.Context, optimized bool) (*Replay, error)
 	if at != "" {
 		r.FailsAt, r.Failure = pkg.absPath(at), pkg.locate(at)
 	}
+
+	// A replay that names source lines (placed) gives the debugger lines to stop at, so it is preferred. The fallback only
+	// counts scheduling points (numbered).
 	numbered := p.numberedReplay(t, failure.schedule)
 	candidates := []*overlay.Replay{&numbered}
 	if failure.schedule.Replay {
@@ -201,8 +209,9 @@ func (p *preparer) build(ctx context.Context, flags []string) (Test, error) {
 	return s.tests[0].Test, nil
 }
 
-// follow replays the schedule as a search does. It returns the run that shows the saved failure, and the test as it had
-// to be run for that.
+// follow replays the schedule file as a search does. It returns the run that shows the saved failure, and the test as
+// it had to be run for that, possibly after other tests. If the failure does not recur, the error is a
+// NotReproducedError that says why.
 func (p *preparer) follow(t Test) (Test, *failedRun, error) {
 	r := p.worker.replayFile(t, p.file)
 	// The file does not say whether the test needs those before it. If so, it fails differently without them.
@@ -216,6 +225,7 @@ func (p *preparer) follow(t Test) (Test, *failedRun, error) {
 	reason := "the schedule is stale: " + r.detail + refresh
 	switch {
 	case r.stillFails():
+		// Later runs are compared by this symptom.
 		r.test.focus = r.failure.outcome.symptom
 		return r.test, r.failure, nil
 	case r.failure != nil && r.failure.outcome.refused != "":
@@ -224,7 +234,7 @@ func (p *preparer) follow(t Test) (Test, *failedRun, error) {
 		reason = "the test fails in another way: " + r.failure.outcome.symptom + refresh
 	case r.verdict == replayPasses:
 		reason = "the failure is fixed: the schedule " + strings.TrimPrefix(r.detail, "it ")
-	case r.detail == "":
+	case r.detail == "": // the replay has neither failed nor explained why not
 		reason = "the test cannot be simulated. Debug it with dlv test"
 	}
 	return t, nil, &NotReproducedError{p.File, reason}
@@ -237,21 +247,23 @@ func (r replay) stillFails() bool {
 	return r.verdict == replayReproduced && (cause == "" || finding.ID(r.failure.outcome.symptom) == finding.ID(cause))
 }
 
-// numberedReplay returns the replay that lists the switches of a schedule by number.
+// numberedReplay returns a replay that identifies each scheduling decision by its goroutine's count of scheduling
+// points, and not by a source line. Its flags make the binary run the test once, as testCommand does in a search.
 func (p *preparer) numberedReplay(t Test, schedule overlay.RunConfig) overlay.Replay {
-	parallel := "1" // as in testCommand
+	parallel := "1" // the value of -test.parallel
 	if t.WholeProcess {
 		schedule.StandaloneStart, parallel = startTime(schedule), "8"
 	}
 	r := overlay.Replay{File: p.absFile, Test: t.Name, Args: p.Args, Config: schedule, Flags: [][2]string{
-		{"test.run", t.runPattern()}, {"test.benchtime", "100x"},
-		{"test.timeout", "0"}, // it would fire in virtual time, or at a breakpoint
+		{"test.run", t.runPattern()},
+		{"test.benchtime", "100x"}, // otherwise testing.Benchmark would run for a second of virtual time
+		{"test.timeout", "0"},      // it would fire in virtual time, or at a breakpoint
 		{"test.count", "1"}, {"test.cpu", ""},
 	}}
 	if !slices.ContainsFunc(p.Args, func(arg string) bool { return strings.Contains(arg, "-test.shuffle") }) {
 		r.Flags = append(r.Flags, [2]string{"test.shuffle", "off"})
 	}
-	if !t.Package.ginkgo {
+	if !t.Package.ginkgo { // Ginkgo refuses this flag
 		r.Flags = append(r.Flags, [2]string{"test.parallel", parallel})
 	}
 	return r

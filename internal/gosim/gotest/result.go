@@ -47,9 +47,11 @@ func (p *Package) result() PackageResult {
 	return r
 }
 
-// summarize fills in s.Result at the end of the search.
+// summarize fills in s.Result at the end of the search. It completes the findings, sorts each test into failed,
+// tolerated, skipped, passed or not reached, and adds the totals.
 func (s *search) summarize() {
 	for _, t := range s.tests {
+		// Copy what the search has learned about the test into the fields that reports read.
 		t.Test = t.current()
 		t.Nondeterministic, t.Seeds, t.Took = t.nondeterministic.Load(), t.completed, t.took
 	}
@@ -58,7 +60,7 @@ func (s *search) summarize() {
 		switch {
 		case slices.ContainsFunc(s.Findings, func(f Finding) bool { return f.Fails && slices.Contains(t.causes, f.ID) }):
 			s.Failed++
-		case len(t.causes) > 0:
+		case len(t.causes) > 0: // it has findings, but none that counts as a failure
 			s.Tolerated++
 		case t.closed.Load(): // it is among s.Skipped
 		case t.ready:

@@ -76,7 +76,8 @@ func (t *testState) addFailure(r *jobResult, schedule overlay.RunConfig, o Outco
 	r.hangs = r.hangs || o.stopped()
 }
 
-// runJob does a job of any kind.
+// runJob does one job of the search for a test: it tries the preemptions that made other tests fail, checks whether
+// runs leave state behind in their process, or runs a range of seeds.
 func (w *worker) runJob(ctx context.Context, job seedJob) (r *jobResult) {
 	before := w.cpu
 	switch job.kind {
@@ -89,6 +90,7 @@ func (w *worker) runJob(ctx context.Context, job seedJob) (r *jobResult) {
 	default:
 		r = w.runSeeds(ctx, job)
 		r.cpu = w.cpu - before
+		// The job stopped early so that its failure is reported at once. Hand back the remaining seeds as a new job.
 		if len(r.seedFailures) > 0 && r.seeds < job.n && !r.hangs {
 			rest := job
 			rest.from, rest.n = job.from+r.seeds, job.n-r.seeds
@@ -99,24 +101,31 @@ func (w *worker) runJob(ctx context.Context, job seedJob) (r *jobResult) {
 	return r
 }
 
-// runSeeds runs the seeds of a job until one fails in a new way. If the job allows it, they share processes. If runs
-// then turn out to influence each other, all seeds are run again in separate processes, now or in later jobs.
+// runSeeds runs the seeds of a job until one fails in a new way. If the job allows it, many seeds share a process,
+// which is faster. If those runs turn out to influence each other, the test is marked as needing a process for each
+// seed, and the seeds are run again in that way.
+//
+// A preview is a job whose seeds share processes only to find failures early. Its passing seeds do not count, because
+// later jobs repeat them in processes of their own.
 func (w *worker) runSeeds(ctx context.Context, job seedJob) *jobResult {
 	t := job.test
 	r := &jobResult{test: t.current(), kind: job.kind}
-	if job.kind == previewSeeds || job.kind == sharedSeeds && job.n >= minBatch && t.canBatch() {
+	sharesProcesses := job.kind == previewSeeds || job.kind == sharedSeeds && job.n >= minBatch && t.canBatch()
+	if sharesProcesses {
 		switch batch := w.runBatched(ctx, job, r); {
-		case batch == batchFirstDiffers:
+		case batch == batchFirstDiffers: // only the first run of a process is special, so the seeds count
 			t.firstRunDiffers.Store(true)
 			fallthrough
 		case batch == batchMatches:
 			r.shared = true
 			return r
+		// A seed failed in the shared process but passed in its own, so the seeds so far are only a preview.
 		case batch == batchUnconfirmed && job.mayBecomePreview:
 			r.kind, r.shared, r.becamePreview = previewSeeds, true, true
 			r.seeds++ // the seed that has failed
 			return r
 		}
+		// The runs influence each other. Discard them.
 		t.isolated.Store(true)
 		r.seeds = 0
 		if job.kind == previewSeeds { // these seeds will get their own processes anyway
@@ -131,14 +140,15 @@ func (w *worker) runSeeds(ctx context.Context, job seedJob) *jobResult {
 	return r
 }
 
-// runFresh runs a seed w.repeat times, each in a new process, and adds what it learns to r. It reports false if time
-// ran out first. Repetitions with different hashes show nondeterminism.
+// runFresh runs a seed w.repeat times, each in a new process, and adds the cost and any new failure to r. If the hashes
+// of the runs differ, it marks the test as nondeterministic in r. It reports false if time ran out first.
 func (w *worker) runFresh(t *testState, seed uint64, r *jobResult) bool {
-	schedule, hash := r.test.seededSchedule(seed), uint64(0)
+	schedule, previousHash := r.test.seededSchedule(seed), uint64(0)
 	for i := range w.repeat {
 		before := w.steps
 		o := w.run(r.test, schedule)
 		r.steps += w.steps - before
+		// A new failure may be due to another test that used the same files at the same time.
 		if o.Failed && !t.hasSeen(schedule, &o) {
 			o = w.confirmAlone(r.test, schedule, o)
 		}
@@ -146,8 +156,10 @@ func (w *worker) runFresh(t *testState, seed uint64, r *jobResult) bool {
 			return false
 		}
 		t.addFailure(r, schedule, o)
-		r.nondeterministic = r.nondeterministic || i > 0 && o.Hash != hash
-		hash = o.Hash
+		if i > 0 && o.Hash != previousHash {
+			r.nondeterministic = true
+		}
+		previousHash = o.Hash
 	}
 	return true
 }
@@ -169,13 +181,14 @@ const (
 	batchUnconfirmed                     // a seed has failed in the shared process, and passed in its own
 )
 
-// runBatched runs the seeds of a job in as few processes as possible, and adds what it learns to r. It returns whether
-// sharing a process changed the runs.
+// runBatched runs the seeds of a job in as few processes as possible, and adds what it learns to r. The result says
+// whether sharing a process changed the runs. It is batchMatches if nothing showed that, also when time ran out.
 //
 // A seed that fails in a new way is repeated in a process of its own. It may pass there even if the bug is real,
 // because the first run of a process fills caches and pools, and these operations shift the later choices of the seed.
-// A preview goes on after such an unconfirmed failure: seeds that fail in a shared process are still far more likely
-// than others to fail in their own.
+// Such a failure is called unconfirmed, and ends the job unless that is a preview, which only looks for failures and
+// whose passing seeds do not count. Seeds that fail in a shared process are still far more likely than others to fail
+// in their own.
 func (w *worker) runBatched(ctx context.Context, job seedJob, r *jobResult) batchResult {
 	const seedsPerUnconfirmed = 10 // with fewer, shared processes save too little
 	test, unconfirmed := r.test, uint64(0)
@@ -190,6 +203,7 @@ func (w *worker) runBatched(ctx context.Context, job seedJob, r *jobResult) batc
 		switch {
 		case last.outOfTime:
 			return batchMatches
+		// All seeds are done. Repeat the last one to check that the runs before it did not influence it.
 		case r.seeds == job.n && passed > 1 && job.kind != previewSeeds:
 			before = w.steps
 			result := w.checkBatch(test, job.from+job.n-1, last.Hash)
@@ -198,6 +212,7 @@ func (w *worker) runBatched(ctx context.Context, job seedJob, r *jobResult) batc
 		case passed == wanted:
 			continue
 		}
+		// The next seed did not pass. Unless its failure is a known one, repeat it in a process of its own.
 		schedule := test.seededSchedule(job.from + r.seeds)
 		if !last.Failed || !job.test.hasSeen(schedule, &last) {
 			switch o := w.confirmAlone(test, schedule, w.run(test, schedule)); {
@@ -230,8 +245,9 @@ func (w *worker) checkBatch(t Test, seed, hash uint64) batchResult {
 	return batchDiffers
 }
 
-// runInOneProcess runs up to n seeds in a single process, which exits at the first failure. It returns how many
-// passed, and the outcome of the last run. That has the output of all of them, and of the record only the hash.
+// runInOneProcess runs the test with up to n seeds, starting at from, in a single process that exits at the first
+// failure. It returns how many seeds passed, and the outcome of the last run. If all passed, that has only the hash of
+// the last schedule. After a failure it has the output of the whole process.
 func (w *worker) runInOneProcess(t Test, from, n uint64) (passed uint64, last Outcome) {
 	var schedules []overlay.RunConfig
 	for seed := from; seed < from+n; seed++ {
@@ -243,14 +259,16 @@ func (w *worker) runInOneProcess(t Test, from, n uint64) (passed uint64, last Ou
 	}
 	c, output := w.testCommand(t, "-test.failfast", "-test.count", fmt.Sprint(len(schedules)))
 	w.board.AttachBatch(c, schedules)
-	// A shared lock on the package's directory suffices.
-	_, unlock := t.Package.lockDir(false)
+	const exclusive = false // other tests may use the package's directory meanwhile
+	_, unlock := t.Package.lockDir(exclusive)
 	defer unlock()
 	err := w.supervise(c)
+	// The process has written the result of each run to the shared memory.
 	runs := w.board.Runs()
 	for passed < uint64(len(runs)) && !runs[passed].Failed {
 		passed++
 	}
+	// Charge the runs, including one that did not pass, to the budgets of the search.
 	started := min(passed+1, n)
 	w.runs.Add(started)
 	w.chargeCPU(t.Package, c)

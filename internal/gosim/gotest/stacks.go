@@ -46,6 +46,7 @@ func splitStacks(output string) (text string, stacks []stack) {
 		// Each frame has two lines: the function, and its position after a tab.
 		for ; i+2 < len(lines) && framePosition.MatchString(lines[i+2]); i += 2 {
 			s.addFrame(lines[i+1], lines[i+2])
+			// Skip the line that stands for the omitted frames of a deep stack.
 			if i+3 < len(lines) && elidedFrames.MatchString(lines[i+3]) {
 				i++
 			}
@@ -55,6 +56,7 @@ func splitStacks(output string) (text string, stacks []stack) {
 			i++
 		}
 		s.reason = parseWaitReason(s.state)
+		// A goroutine that blocks inside the simulated network waits for the network, whatever it blocks on there.
 		if s.reason != waitOther && slices.ContainsFunc(s.frames, frame.inSimulatedNet) {
 			s.reason = waitNetwork
 		}

@@ -103,13 +103,15 @@ func prefixSums(increments []counterOp) (up, down []int64) {
 func checkBounds(c *Checker, called, reads []counterOp) (v *Violation, tested bool) {
 	acknowledged := slices.DeleteFunc(slices.Clone(called), func(o counterOp) bool { return o.Status != Completed })
 	slices.SortFunc(acknowledged, func(a, b counterOp) int { return byReturn(a.Op, b.Op) })
+	// Up[i] and Down[i] are the sums of the positive and of the negative deltas among the first i increments.
 	calledUp, calledDown := prefixSums(called)
 	certainUp, certainDown := prefixSums(acknowledged)
 	for _, r := range reads {
 		// The read must include acknowledged[:certain], and may include called[:possible].
 		certain := c.countVisible(len(acknowledged), func(i int) Moment { return acknowledged[i].Return }, r.Op)
 		possible := sort.Search(len(called), func(i int) bool { return called[i].Call.Line > r.Return.Line })
-		// An increment that returns the new value is certain to include itself.
+		// The value is least if it has only the additions that are certain, but every subtraction that is possible, and
+		// greatest the other way round. An increment that returns the new value is certain to include its own delta.
 		least := certainUp[certain] + calledDown[possible] + max(r.delta, 0)
 		most := certainDown[certain] + calledUp[possible] + min(r.delta, 0)
 		tested = tested || certain > 0

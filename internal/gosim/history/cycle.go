@@ -39,9 +39,10 @@ const maxCycleStarts = 32
 // starting points, so the cycle need not be the shortest.
 func shortCycle(g txnGraph, txns int, rule cycleRule) (shortest []edge) {
 	s := &cycleSearch{cycleRule: rule, graph: g}
-	sizes := s.findComponents()
-	starts := 0
-	// The search has two vertices for each node. No cycle is shorter than two edges.
+	sizes := s.findComponents() // of the strongly connected components
+	starts := 0                 // the number of starting points tried
+	// The search has two vertices for each node, so those of transactions are below 2*txns. It can stop at a cycle of two
+	// edges, since none is shorter.
 	for vertex := 0; vertex < 2*txns && starts < maxCycleStarts && len(shortest) != 2; vertex++ {
 		if sizes[s.component[vertex]] == 1 { // it is on no cycle
 			continue
@@ -108,17 +109,19 @@ func (s *cycleSearch) findComponents() (sizes []int) {
 }
 
 // shortestThrough returns the cycle through vertex start that has the fewest transactions. The vertex must lie on a
-// cycle. Vertex v belongs to node v/2 of the graph, which is a transaction or a junction. A junction only bundles edges
-// between transactions, and does not appear in the result.
+// cycle. Each node of the graph has two vertices, so that a path can remember the kind of its last edge: vertex v
+// belongs to node v/2. A node is a transaction or a junction. A junction only bundles edges between transactions, and
+// does not appear in the result. The edges out of it have the kind onward.
 func (s *cycleSearch) shortestThrough(start int) (cycle []edge) {
 	type arrival struct {
 		from int
 		by   edge
 	}
-	reached := map[int]arrival{}
+	reached := map[int]arrival{} // how the search first got to each vertex
 	queue := []int{start}
 	// The search is breadth-first, except that it leaves a junction at once, because a junction adds no transaction.
 	for len(queue) > 0 {
+		// pending holds the next transaction of the queue, and the junctions that it leads to.
 		pending := []int{queue[0]}
 		queue = queue[1:]
 		for len(pending) > 0 {
@@ -146,6 +149,7 @@ func (s *cycleSearch) shortestThrough(start int) (cycle []edge) {
 	for v := start; v != start || cycle == nil; {
 		step := reached[v]
 		target := step.by.to
+		// The edge into the first junction has the kind of the dependency.
 		for step.by.kind == onward {
 			step = reached[step.from]
 		}

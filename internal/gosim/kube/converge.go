@@ -94,9 +94,10 @@ func (c *Checker) noteActivity(w *Write, changesState bool) *Violation {
 		current.operatorWrites++
 		current.objectWrites[w.Object]++
 	}
-	// The operator's memory is opaque, so each write is assumed to follow a random choice. A recurring state is therefore
-	// no proof that the loop goes on for ever.
-	current.states.Act(w.At, 0, true)
+	// current.states detects recurring states. The operator's memory is opaque, so each write is reported to it as if it
+	// followed a random choice (Draws). A recurring state is therefore no proof that the loop goes on for ever.
+	const noLabel, isWork = 0, true
+	current.states.Act(w.At, noLabel, isWork)
 	var recurrence harness.Return
 	if changesState { // a state that was never left has not recurred
 		recurrence = current.states.See(current.state, harness.Mark{At: w.At, Draws: uint64(len(c.Writes))})
@@ -105,11 +106,13 @@ func (c *Checker) noteActivity(w *Write, changesState bool) *Violation {
 	case recurrence.Times >= maxRecurrences:
 		v := c.describeBurst()
 		v.Evidence, v.Runaway = evidence.AdversarialLasso, true
+		// recurrence.Actions is the number of writes since the state was last seen.
 		cycle := current.burst[len(current.burst)-int(recurrence.Actions):]
 		v.Writes = cycle[:min(len(cycle), maxShownWrites)]
 		v.Notes = []string{fmt.Sprintf("livelock, unless chance ends it: all objects returned to the same state %d times, "+
 			"last after %s", recurrence.Times, roughly(recurrence.Period))}
 		return v
+	// Too many writes: judge the burst now, as if the time to converge were over.
 	case current.operatorWrites >= maxOperatorWrites || current.objectWrites[w.Object] >= maxObjectWrites:
 		v := c.CheckConverged(w.At)
 		v.Runaway = true
@@ -182,8 +185,8 @@ func writersOf(writes []*Write, effect Effect) string {
 }
 
 // describeUpdates explains a series of updates of one object by the field that changes most often, and says whether
-// that flips between a few values or is always new. Of equally busy fields it prefers the one with fewer values, since
-// a timestamp usually changes only because another field flips. class is text without the values.
+// that field flips between a few values or is always new. text is the explanation, and class is a short form without
+// values and writers.
 func (c *Checker) describeUpdates(writes []*Write) (class, text string) {
 	// If the operator changes any fields, consider only those. The status of a Deployment may change more often than
 	// the field with which the operator keeps it busy.
@@ -207,6 +210,8 @@ func (c *Checker) describeUpdates(writes []*Write) (class, text string) {
 		return "is rewritten", "is rewritten with the same content by " + cmp.Or(writersOf(writes, Updates), "nobody")
 	}
 
+	// Choose the field with the most changes. Of equally busy fields prefer the one with fewer values, since a timestamp
+	// usually changes only because another field flips.
 	distinct := func(path string) []string { return slices.Compact(slices.Sorted(slices.Values(values[path]))) }
 	path := slices.MaxFunc(slices.Sorted(maps.Keys(values)), func(a, b string) int {
 		return cmp.Or(cmp.Compare(len(values[a]), len(values[b])), cmp.Compare(len(distinct(b)), len(distinct(a))))
@@ -215,16 +220,18 @@ func (c *Checker) describeUpdates(writes []*Write) (class, text string) {
 	if seen := distinct(path); len(seen) <= maxValues && len(seen) < len(values[path]) {
 		return path + " flips", fmt.Sprintf("%s flips: %s", path, strings.Join(seen, " <-> "))
 	}
-	latest := values[path][max(0, len(values[path])-2):]
-	return path + " is always new", fmt.Sprintf("%s is always new: %s, ...", path, strings.Join(latest, ", "))
+	lastTwo := values[path][max(0, len(values[path])-2):]
+	return path + " is always new", fmt.Sprintf("%s is always new: %s, ...", path, strings.Join(lastTwo, ", "))
 }
 
-// lastCycle returns one cycle of a loop: the writes up to last, from just after the previous write that made the same
-// changes to the same object. It returns at least two writes if there are so many, and at most maxShownWrites.
+// lastCycle returns one cycle of a loop of writes, for a report. The cycle ends with last, and begins just after the
+// previous write that made the same changes to the same object, or to one of the same generated name (family). It has
+// at least two writes if there are so many. Only its first maxShownWrites are returned.
 func lastCycle(writes []*Write, last *Write) []*Write {
 	end := slices.Index(writes, last)
 	sameChange := func(a, b Change) bool { return a.Path == b.Path && maskTimes(a.To) == maskTimes(b.To) }
-	begin := max(0, end-1) // two writes show a value that is always new
+	// If no earlier write is the same, the value is always new, and the last two writes suffice to show that.
+	begin := max(0, end-1)
 	for i := end - 1; i >= 0; i-- {
 		w := writes[i]
 		sameTarget := w.family == last.family && w.Effect == last.Effect

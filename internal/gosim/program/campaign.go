@@ -85,6 +85,7 @@ func (c *Campaign) Run(ctx context.Context) (*Result, error) {
 	if err := c.Base.checkPrograms(); err != nil {
 		return nil, err
 	}
+	// Work on a copy of the scenario whose runs continue past every violation, so that one cannot hide another.
 	c.Base = c.Base.withTargetSymptom("")
 	c.Base.collectAll = true
 	if err := c.loadFindings(); err != nil {
@@ -96,7 +97,8 @@ func (c *Campaign) Run(ctx context.Context) (*Result, error) {
 		return nil, err
 	}
 
-	// The search ends after c.For. Shrinking may take a little longer, or any time if the user has set no limit.
+	// The search ends after c.For. Shrinking may take up to a fifth longer, or any time if the user has set no limit
+	// (c.Casual). A limit of 0 is none.
 	searchCtx, endSearch := withLimit(ctx, c.For)
 	defer endSearch()
 	shrinkLimit := c.For + min(c.For/5, maxShrinkGrace)
@@ -115,6 +117,7 @@ func (c *Campaign) Run(ctx context.Context) (*Result, error) {
 	if errors.Is(err, errCanceled) {
 		err = nil
 	}
+	// Starved means that there were seeds to run, but time ran out before any had finished.
 	c.result.Starved = c.result.Seeds == 0 && c.Shard.Size(c.Count) > 0
 	if err == nil && ctx.Err() == nil {
 		err = c.journal.append(progress{Ended: true})
@@ -177,6 +180,7 @@ func (t trial) violations() []*Violation {
 func (c *Campaign) noteOccurrence(cause Cause, r *Reproducer) {
 	r.Cause = cause.String()
 	id := finding.ID(r.Cause)
+	// A reproducer with an outcome means that the finding has occurred before.
 	if earlier := c.result.Reproducers[id]; earlier != nil && earlier.Outcome != nil {
 		return
 	}
@@ -189,6 +193,7 @@ func (c *Campaign) noteOccurrence(cause Cause, r *Reproducer) {
 	case len(c.occurred) == maxCauses:
 		c.notef("the search stopped at %d findings; if they are one bug, make its message less variable", maxCauses)
 		c.endSearch()
+	// A finding that was saved before the campaign was resumed does not stop it again.
 	case c.StopAtFirst && f.State == finding.New && !slices.Contains(c.journal.resumedFiles(), r.File):
 		c.endSearch()
 	// The user is waiting for an answer, so look for other findings only a little longer.

@@ -80,13 +80,14 @@ func (t trial) shows(symptom string) bool { return t.err == nil && t.violationWi
 func (c *Campaign) shrinkAndSave(t trial, v *Violation) (cause Cause, complete bool) {
 	outcome := *t.Outcome
 	outcome.Violation = v
+	// Stopped stays set until shrinking has finished.
 	f := &Finding{Outcome: &outcome, Plan: t.plan.withTargetSymptom(v.symptom), From: len(t.plan.Steps), Stopped: true}
-	if c.Corpus != "" {
+	if c.Corpus != "" { // a file in the corpus names the scenario that it comes from
 		f.Plan.origin = cmp.Or(f.Plan.origin, f.Plan.file)
 	}
 
-	// A symptom that no finding has is new however shrinking ends. Such a failure is saved at once, in case the process
-	// is killed.
+	// If no finding has this symptom, the failure is new, whatever cause shrinking arrives at. It is then saved at once as
+	// a draft, in case the process is killed.
 	isNew := !c.symptoms[v.symptom]
 	draftPath := ""
 	if isNew {
@@ -100,9 +101,10 @@ func (c *Campaign) shrinkAndSave(t trial, v *Violation) (cause Cause, complete b
 		return cause, false
 	}
 	if earlier, _ := c.ledger.Lookup(cause.String()); earlier.State != "" && earlier.State.Occurred() {
-		return cause, true
+		return cause, true // this campaign has reported it already
 	}
 
+	// This is the first occurrence. Once the ledger has it, it can tell whether the user has accepted the finding.
 	reproducer := &Reproducer{Finding: f}
 	c.ledger.Observe(occurrenceOf(reproducer, cause))
 	if state, _ := c.ledger.Lookup(cause.String()); state.State == finding.Known {
@@ -110,6 +112,7 @@ func (c *Campaign) shrinkAndSave(t trial, v *Violation) (cause Cause, complete b
 		return cause, true
 	}
 
+	// Save the finding, note its file in the journal for a resumed campaign, and report it.
 	var err error
 	reproducer.File, err = c.saveFinal(f, draftPath)
 	c.noteFileError(err)

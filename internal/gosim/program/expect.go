@@ -180,9 +180,9 @@ func (w *world) matchOutput(h *host, line string) {
 
 func (e Expectation) String() string { return strings.TrimSpace("expect " + e.Kind + " " + e.Text) }
 
-// parseStackLine scans a goroutine dump, line by line, for the innermost and outermost of the program's own
-// functions in the running goroutine. Standard library frames are recognized by having no dot in their import
-// path.
+// parseStackLine takes one line of a host's output. If the line belongs to the running goroutine's stack in a goroutine
+// dump, it updates h.innerFunc and h.outerFunc, the innermost and outermost of the program's own functions there. It
+// recognizes these by package main or by a dot in the first element of the import path, as in example.com/pkg.
 func (h *host) parseStackLine(line string) {
 	if strings.HasPrefix(line, "goroutine ") {
 		h.inRunningStack = strings.Contains(line, "[running")
@@ -190,12 +190,13 @@ func (h *host) parseStackLine(line string) {
 	if !h.inRunningStack || strings.HasPrefix(line, "created by ") {
 		return
 	}
-	path, rest, _ := strings.Cut(line, ".")
+	beforeDot, afterDot, _ := strings.Cut(line, ".")
 	// A function line looks like example.com/pkg.Func(args). A line that begins with a tab is a source position.
 	end := strings.LastIndex(line, "(")
 	isFunction := end > 0 && line[0] != '\t'
-	isOwnCode := path == "main" || strings.Contains(rest, "/")
+	isOwnCode := beforeDot == "main" || strings.Contains(afterDot, "/")
 	if isFunction && isOwnCode {
+		// Keep pkg.Func. Frames come innermost first, so the first function stays in innerFunc and the last in outerFunc.
 		function := line[strings.LastIndex(line[:end], "/")+1 : end]
 		h.outerFunc, _, _ = strings.Cut(function, ".gowrap") // the compiler's wrapper for a go statement
 		h.innerFunc = cmp.Or(h.innerFunc, h.outerFunc)
@@ -213,6 +214,8 @@ func (w *world) checkExit(h *host, exitStatus string) {
 	if h.group.Test {
 		w.runningTests--
 	}
+	// h.fatal is the program's latest panic, if any.
+	exitedWithError, isRestarted := h.fatal == "" && exit == exitError, h.group.Every > 0
 	switch {
 	case h.group.Test && success: // the test has passed
 	case h.group.Test:
@@ -224,9 +227,9 @@ func (w *world) checkExit(h *host, exitStatus string) {
 		}
 	case h.group.Client || success: // no server has failed
 	case h.stopRequests > 0 && exit == exitTerminated: // it was asked to stop
-	case h.stopRequests > 1 && h.fatal == "" && exit == exitError: // many servers exit at once on a second signal
+	case h.stopRequests > 1 && exitedWithError: // many servers exit at once on a second signal
 	// The server will be restarted. The failure counts only if it is still down at the end of the run.
-	case h.group.Every > 0 && h.fatal == "" && exit == exitError:
+	case isRestarted && exitedWithError:
 		h.lastFailure = h.exitReason(exitStatus)
 	default:
 		w.violateByExit(Failed, h, h.exitReason(exitStatus))
@@ -257,12 +260,14 @@ func (w *world) runFinalChecks() error {
 	if err := w.stopClients(); err != nil {
 		return err
 	}
+	// The remaining expectations are checked after the clients have stopped, until a violation ends the run.
 	for i, e := range w.plan.Expect {
 		if !w.running() {
 			return nil
 		}
 		switch {
 		case e.Kind == kindSays && !w.satisfied[e]:
+			// Note whether the only thing wrong so far is that the line came before the faults had ended.
 			w.outcome.matchedTooEarly = len(w.lastMatch[e]) > 0 && len(w.outcome.Violations) == 0
 			w.violate(e.String(), "", "no program printed a matching line after the last fault"+w.earlyMatchHint(e))
 		case e.namesHosts():

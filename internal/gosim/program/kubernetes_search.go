@@ -37,13 +37,17 @@ func (p *Plan) clusterReference(ctx context.Context) (*kube.Reference, error) {
 	return kube.NewReference(summaries), nil
 }
 
-// runWithoutFaults runs the plan's applies and deletes without any fault, with several seeds, and returns a summary of
-// each run. Runs with faults are compared with these. The result is cached per workload. It is nil if one of the runs
-// yields no summary.
+// runWithoutFaults returns the reference with which runs with faults are compared: a summary of each of several runs,
+// with different seeds, of only the plan's applies and deletes. The result is cached per workload. It is nil if one of
+// the runs exceeds a limit or yields no summary.
 func (p *Plan) runWithoutFaults(ctx context.Context) ([]*kube.Summary, error) {
 	cluster, faultless := p.cluster(), p.withTargetSymptom("")
-	faultless.Seed, faultless.Steps, faultless.Without, faultless.Expect, faultless.Keep = 0, p.workload(), nil, nil, ""
+	faultless.Seed, faultless.Steps = 0, p.workload()
+	// No host stays down, nothing is expected, and no files are kept.
+	faultless.Without, faultless.Expect, faultless.Keep = nil, nil, ""
 	faultless.isReferenceRun, faultless.collectAll = true, true
+
+	// Find the cache entry of this workload.
 	cluster.mu.Lock()
 	runs := cluster.references[faultless.Timeline()]
 	if runs == nil {
@@ -57,8 +61,10 @@ func (p *Plan) runWithoutFaults(ctx context.Context) ([]*kube.Summary, error) {
 	for !runs.finished {
 		// Each run has another date and time of day, so that times in any format are seen to vary.
 		n := len(runs.summaries)
-		faultless.Seed, faultless.Date = sim.Seed(n+1), p.Date.Add(time.Duration(n)*(25*time.Hour+61*time.Second))
-		// The first run has shown when the writes end, and idle time is most of the cost of a run.
+		const dateStep = 24*time.Hour + time.Hour + time.Minute + time.Second
+		faultless.Seed, faultless.Date = sim.Seed(n+1), p.Date.Add(time.Duration(n)*dateStep)
+		// Idle time is most of the cost of a run. The first run has shown how long writes go on after the last step, so later
+		// runs wait only twice that long, plus the quiet period.
 		if n > 0 && len(faultless.Steps) > 0 {
 			busy := max(0, runs.summaries[0].LastWrite().Sub(faultless.Steps[len(faultless.Steps)-1].At))
 			faultless.Settle = min(p.Settle, 2*busy+kube.QuietPeriod)
@@ -84,6 +90,7 @@ func (s *Search) runClusterBaseline(ctx context.Context) trial {
 	p := s.Base.clone()
 	p.Seed, p.Steps, p.Without = s.First, s.Base.workload(), nil
 	t := s.try(ctx, p)
+	// A run that cannot be judged even without faults counts as an error.
 	if t.err == nil && t.Violation == nil && t.Undecided != "" {
 		t.err = errors.New(t.Undecided)
 	}
@@ -91,6 +98,7 @@ func (s *Search) runClusterBaseline(ctx context.Context) trial {
 		return t
 	}
 
+	// Get the traffic of seed 1: from this run, or else from the first reference run, which has that seed.
 	summary := t.summary
 	if p.Seed != 1 {
 		var summaries []*kube.Summary
@@ -105,8 +113,8 @@ func (s *Search) runClusterBaseline(ctx context.Context) trial {
 		s.Unjudged = append(s.Unjudged, "the workload fails without faults, so no fault was placed by its traffic")
 	}
 	// Keep only the faults that the scenario allows.
-	s.sweep = slices.DeleteFunc(kube.Sweep(p.Steps, summary), func(t kube.Trial) bool {
-		return slices.ContainsFunc(t.Faults, func(d harness.Directive) bool { return !s.Base.allows(d) })
+	s.sweep = slices.DeleteFunc(kube.Sweep(p.Steps, summary), func(candidate kube.Trial) bool {
+		return slices.ContainsFunc(candidate.Faults, func(d harness.Directive) bool { return !s.Base.allows(d) })
 	})
 	return t
 }

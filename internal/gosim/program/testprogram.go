@@ -58,7 +58,7 @@ func (w *world) handleTestLine(h *host, line string) {
 			w.violate(name, h.name, text)
 			w.outcome.Violation.Rung = strings.TrimSpace(rung)
 		}
-	case verb == "op":
+	case verb == "op": // op NAME N: the program offers an operation whose argument is below N
 		words := strings.Fields(rest)
 		if len(words) != 2 {
 			return // ordinary output that happens to begin with "op"

@@ -53,9 +53,9 @@ func WhyRealClock() error {
 	return err
 }
 
-// preload makes cmd load the library that gives the server its host's virtual clock and a random seed, unless that
-// could not be compiled. It writes the library, and the file from which that reads the time and the seed, to dir, which
-// the server sees as runDir.
+// preload makes the server that cmd starts use its host's virtual clock and a fixed random seed, by means of a library
+// in LD_PRELOAD. It does nothing if that library could not be compiled. It writes two files to dir, which the server
+// sees as runDir: the library, and the file s.clock, from which the library reads the time and the seed.
 func (s *Server) preload(cmd *exec.Cmd, dir string, seed uint64) (err error) {
 	if WhyRealClock() != nil {
 		return nil
@@ -64,7 +64,7 @@ func (s *Server) preload(cmd *exec.Cmd, dir string, seed uint64) (err error) {
 		return err
 	}
 	cmd.Env = append(cmd.Env, "LD_PRELOAD="+runDir+"/"+preloadFile, "GYRE_CLOCK="+runDir+"/"+clockFile)
-	library, _ := preloadLibrary()
+	library, _ := preloadLibrary() // WhyRealClock has ruled out an error
 	return errors.Join(binary.Write(s.clock, binary.NativeEndian, struct{ now, seed uint64 }{seed: seed}),
 		os.WriteFile(filepath.Join(dir, preloadFile), library, 0o755))
 }

@@ -12,13 +12,13 @@ import (
 // This file infers how requests were answered if a recording shows only the effects of the replies. A guess is accepted
 // only if it explains every recorded event to the millisecond.
 
-// searchReplies guesses how requests were answered when a recording shows only the effects of the replies. An
-// interpretation is a set of such guesses; bestGuess is the one to start from, and run replays the timeline under
-// a given one.
+// searchReplies looks for the replies that make the model agree with a recording that shows only their effects. An
+// interpretation is a set of guesses about what the recording leaves open; bestGuess is the one to start from, and run
+// replays the timeline under a given one.
 //
-// For each kind of request, the search tries all candidate reply rules and greedily keeps the rule whose first
-// difference from the recording comes latest. It returns the first result that agrees with the recording, or else
-// the result of the starting interpretation.
+// The search is greedy. For one kind of request after another, it tries each plausible way of answering, and keeps the
+// one with which the replay follows the recording longest. It returns the first result that agrees with the recording,
+// or else the result of the starting interpretation.
 func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, error),
 	bestGuess interpretation) (Result, error) {
 	initial, replay, err := run(bestGuess)
@@ -36,7 +36,9 @@ func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, e
 		start, candidates := bestGuess, t.inspectCandidates()
 		if kind != toInspect {
 			candidates = t.replyCandidates(kind, replay.requests[kind][0].at)
-			if t.Determinism == varies { // each costs many seeds, so try only a few plain successes
+			// If the real code's behavior varies, each candidate costs many seeds. Try only a few that consist of a single rule
+			// and answer with success.
+			if t.Determinism == varies {
 				candidates = slices.DeleteFunc(candidates, func(c candidate) bool { return len(c) > 1 || c[0].With != withOK })
 				candidates = candidates[:min(len(candidates), variesCandidatesMax)]
 			}
@@ -70,16 +72,16 @@ func (r *Result) firstDifferenceMs() float64 {
 // candidate is one way in which all requests of a kind may have been answered.
 type candidate []Answer
 
-// applyTo changes the interpretation r so that requests of a kind are answered by the rules in c. If r infers
-// successes from recorded state changes and c is a single rule, that rule answers only the remaining requests.
-// Otherwise c replaces all that r said about the kind. Maps and slices are copied before a change, because
-// interpretations share them.
+// applyTo changes the guesses in r so that the simulated controllers answer requests of a kind by the rules in c. Maps
+// and slices are copied before a change, because interpretations share them.
 func (c candidate) applyTo(r *interpretation, kind string) {
+	// If r lets a request succeed whenever the recording shows its effect, a single rule answers only the other requests.
 	if r.successImplied[kind] && len(c) == 1 {
 		r.fallbackReply = maps.Clone(r.fallbackReply)
 		r.fallbackReply[kind] = c[0]
 		return
 	}
+	// Otherwise c replaces all that r said about this kind of request.
 	if r.successImplied[kind] {
 		r.successImplied, r.fallbackReply = maps.Clone(r.successImplied), maps.Clone(r.fallbackReply)
 		delete(r.successImplied, kind)
@@ -185,6 +187,7 @@ func (t *Timeline) shortestResend(kind string) (shortest float64) {
 // traces that failures leave in the recording: a failed remove is logged, an unanswered create makes a slot of the
 // router's rate limiter expire, and every windowStep busy replies shrink the limiter's window.
 func (t *Timeline) initialFailureRules(kind string, roundTripMs float64) (list []Answer) {
+	// add proposes, for each of the answers, that the first n requests get it.
 	add := func(n int, answers ...string) {
 		for _, with := range answers {
 			if n > 0 {
@@ -202,6 +205,7 @@ func (t *Timeline) initialFailureRules(kind string, roundTripMs float64) (list [
 	}
 	add(t.count("limiter-expired"), withNothing)
 	if shrinks := t.count("limiter-window"); shrinks > 0 {
+		// Up to windowStep-1 further busy replies would not have shrunk the window again.
 		for n := range windowStep {
 			add(shrinks*windowStep+n, withBusy)
 		}
@@ -209,24 +213,26 @@ func (t *Timeline) initialFailureRules(kind string, roundTripMs float64) (list [
 	return list
 }
 
-// guessRoundTrips returns plausible round-trip times, in milliseconds, for requests whose replies were not
-// recorded. Visible effects of replies tend to come at multiples of the round trip after firstSentAt. So the
-// guesses are: the greatest common divisor of the effects' delays, the delay of the first effect, the shortest
-// time to a resend, and fractions of the divisor, since not every reply has a visible effect.
+// guessRoundTrips returns plausible round-trip times, in milliseconds, for requests of a kind whose replies were not
+// recorded. The visible effects of replies tend to come at multiples of the round trip after the first request
+// (firstSentAt). So the guesses are the greatest common divisor of the effects' delays, the delay of the first effect,
+// and the shortest time until a request was sent again.
 func (t *Timeline) guessRoundTrips(kind string, firstSentAt sim.Time) (trips []float64) {
-	gcd, first := int64(0), int64(0)
+	gcd, firstDelay := int64(0), int64(0)
 	for i := range t.Events {
 		e := &t.Events[i]
 		if ms := int64(e.Ms) - firstSentAt.Milliseconds(); t.showsReply(e, kind) && ms > 0 {
-			if first == 0 {
-				first = ms
+			if firstDelay == 0 {
+				firstDelay = ms
 			}
 			for ms > 0 { // Euclid's algorithm
 				gcd, ms = ms, gcd%ms
 			}
 		}
 	}
-	trips = []float64{float64(gcd), float64(first), t.shortestResend(kind)}
+	trips = []float64{float64(gcd), float64(firstDelay), t.shortestResend(kind)}
+	// Perhaps only every nth reply has a visible effect. For example, it takes windowStep refusals to shrink the rate
+	// limiter's window.
 	for n := int64(2); n <= windowStep; n++ {
 		if gcd%n == 0 {
 			trips = append(trips, float64(gcd/n))

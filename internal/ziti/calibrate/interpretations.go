@@ -50,7 +50,7 @@ func (t *Timeline) interpretations(s suite) []interpretation {
 			list = append(list, r)
 		}
 	}
-	// Did dials to an unreachable controller fail at once?
+	// Did dials to an unreachable controller fail at once? That matters if the script makes one reachable again.
 	addVariants(!first.dialsRefused && t.has(action, "regain", "answer-again"),
 		func(r *interpretation) { r.dialsRefused = true })
 	// Did the first worker start only after all jobs of its instant were queued?
@@ -59,10 +59,12 @@ func (t *Timeline) interpretations(s suite) []interpretation {
 	// Did an action come last in its millisecond?
 	addVariants(true, func(r *interpretation) { r.lateActions = true })
 	// Did controllers connect in the order of their numbers, rather than in the file's order?
-	addVariants(!slices.Equal(t.eventOrder(false), t.eventOrder(true)),
+	const inFileOrder, connectsFirst = false, true
+	addVariants(!slices.Equal(t.eventOrder(inFileOrder), t.eventOrder(connectsFirst)),
 		func(r *interpretation) { r.connectInOrder = true })
 	// Were there terminators that the recording does not name?
-	addVariants(len(t.terminatorNames(true)) > len(t.terminatorNames(false)),
+	const onlyNamed, fillGaps = false, true
+	addVariants(len(t.terminatorNames(fillGaps)) > len(t.terminatorNames(onlyNamed)),
 		func(r *interpretation) { r.unnamedTerminators = true })
 	return list
 }
@@ -71,6 +73,8 @@ func (t *Timeline) interpretations(s suite) []interpretation {
 // recording t is replayed, based on how much it shows of the real answers. It stores the decision in r, the set of
 // guesses about what the recording leaves open. s describes the release that was recorded.
 func (t *Timeline) inferReplyPolicy(kind string, s suite, r *interpretation) {
+	// t.Determinism says how alike repeated runs of the real code are: the same (exact), the same only in the counts per
+	// millisecond (aggregate), or different. Cases that do not return get the default rule at the end.
 	succeeded := slices.ContainsFunc(t.Events, func(e Event) bool { return e.succeededRequest() == kind })
 	requestsRecorded := t.has(kind+"-sent") || t.has(kind+"-reply")
 	switch {

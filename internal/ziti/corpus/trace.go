@@ -62,10 +62,10 @@ func anchorFor(o *play.Outcome, property string) traceAnchor {
 // the run itself.
 const leadEvents = 3000
 
-// traceAround reruns the scenario of o with tracing from the time from, and returns the trace lines around the
-// anchor's time and the run's digest (hash of all events). If o has a digest, the rerun stops as soon as it has
-// enough lines. If not, o may come from the fast mode of a search, so it is rerun in full and must violate the
-// same properties.
+// traceAround reruns the scenario of o with tracing from the time from, and returns the trace lines around the anchor's
+// time and the run's digest (hash of all events). If o has a digest, the rerun needs neither checks nor a hash, and
+// stops as soon as it has enough lines. If not, o may come from the fast mode of a search, so it is rerun in full and
+// must violate the same properties.
 func traceAround(o *play.Outcome, anchor traceAnchor, from sim.Time, options play.Options) ([]string, uint64, error) {
 	// The collector keeps the last lines up to the anchor's time, and the first ones after it.
 	collector := &excerpt{at: max(1, anchor.at), past: window{limit: anchor.before},
@@ -73,10 +73,11 @@ func traceAround(o *play.Outcome, anchor traceAnchor, from sim.Time, options pla
 	collector.Text = clustertrace.New(collector, trace.Options{Names: o.Plan.Names(), From: from})
 	seed := o.Seed
 	options.Algorithm, options.Seed = o.Algorithm, &seed
-	options.NoChecks = o.Fault == nil && o.Digest != 0 // a fault may come from a check
+	hasDigest := o.Digest != 0
+	options.NoChecks = o.Fault == nil && hasDigest // a failed assertion (Fault) may come from a check
 	options.Observers = []sim.Observer[model.Msg]{collector}
-	options.NoDigest = o.Digest != 0
-	if options.NoDigest {
+	options.NoDigest = hasDigest
+	if hasDigest {
 		options.Enough = collector.full
 	}
 

@@ -192,8 +192,9 @@ func (s *Job) addNotes(notes []string) {
 	}
 }
 
-// save writes p to the output file, with the notes and the origin line that resume looks for. For a path that ends in
-// .trace it runs p once more and writes a corpus file, and otherwise it writes a scenario.
+// save writes the scenario p to the output file, together with the user's notes and the line by which resume recognizes
+// the file (s.origin). If the path ends in .trace, it runs p once more and writes a corpus file, which also records the
+// violation. Otherwise it writes a plain scenario.
 func (s *Job) save(p *plan.Plan) error {
 	p = p.Clone()
 	// Story is the scenario's description. Keep only its title.
@@ -209,6 +210,7 @@ func (s *Job) save(p *plan.Plan) error {
 	if err != nil {
 		return err
 	}
+	// s.Entry is the corpus file that is being shrunk, if any. Its provenance and its list of bugs carry over.
 	provenance := fmt.Sprintf("the scenario %s, shrunk from %s to %d",
 		p.Name, cli.Plural(s.from, "directive"), len(p.Steps))
 	if s.Entry != nil {
@@ -222,7 +224,8 @@ func (s *Job) save(p *plan.Plan) error {
 		e.Bugs = s.Entry.Bugs
 	}
 	e.Notes = s.Notes
-	if s.Entry != nil && s.Entry.Bucket() != s.Bucket { // The record belongs to another finding.
+	// If the input was saved for another violation, drop the notes that describe that finding.
+	if s.Entry != nil && s.Entry.Bucket() != s.Bucket {
 		e.Notes = slices.DeleteFunc(slices.Clone(s.Notes), corpus.IsRecordLine)
 	}
 	return safefile.Replace(s.To, e.String())

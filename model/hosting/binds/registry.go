@@ -115,15 +115,15 @@ func (r *registry) Boot() { r.bootTime = r.env.Now() }
 // Success establishes the terminator and notifies its SDK. Busy shrinks the rate limiter's window and queues the
 // create again. Any other code goes to handleRefusal. Every reply runs the event loop.
 func (r *registry) CreateReply(m *model.Msg) {
-	// Replies to requests from before an operator's delete (firstValidReq) are ignored.
+	// Ignore replies about unknown terminators, and replies to requests from before an operator's delete.
 	if i, found := r.find(m.Term); found && m.Req >= r.terms[i].firstValidReq {
 		t := r.terms[i]
-		t.awaitsRepeat = false
+		t.awaitsRepeat = false // cancel any scheduled repeat of the request
 		switch {
 		case m.Code == model.OK:
 			t.refusals = 0
-			// Only ziti-next remembers that a create was confirmed.
-			t.createConfirmed, t.backoff, t.retryAt = r.isZitiNext, 0, 0
+			t.backoff, t.retryAt = 0, 0
+			t.createConfirmed = r.isZitiNext // only that release remembers a confirmation
 			r.Post(core.MarkEstablished, t, model.WhyCreated)
 			r.notifyEstablished(t)
 		case m.Code == model.Busy:
@@ -153,14 +153,16 @@ const maxRefusals = 3
 // validation will find that.
 func (r *registry) handleRefusal(t *terminator, m *model.Msg) {
 	needsNewSession := m.Flags&model.StartOver != 0
-	if !needsNewSession && !r.env.Bug(bugFirstRefusalEndsBind) {
+	mayRetry := !needsNewSession && !r.env.Bug(bugFirstRefusalEndsBind)
+	if mayRetry {
 		t.refusals++
 		if t.refusals != maxRefusals {
 			return
 		}
 	}
 	why := model.WhyRefused
-	// With a modelled bug, the SDK is told that its session has ended. A signed session names its host as the issuer.
+	// With a modelled bug, the SDK is told that its session has ended, if a controller has issued that session. In the
+	// model, the other kind, a signed session, names its own host as the issuer.
 	issuedByController := t.Session.Issuer() != t.Host
 	if needsNewSession && issuedByController && r.env.Bug(bugRefusalEndsSession) {
 		why = model.WhySession
@@ -197,8 +199,9 @@ func (r *registry) armPass() {
 	}
 }
 
-// resumePasses finishes the re-creation of terminators that Reconnected has started, for each reconnect (pass)
-// whose delay is over. The terminators that no controller has validated meanwhile are queued for creation.
+// resumePasses creates terminators again after a reconnect. Reconnected has marked them as Establishing, and listed
+// them as a pass that is due after a delay. For each pass that is due, resumePasses queues the creates of those that
+// are still Establishing, because no controller has validated them meanwhile.
 func (r *registry) resumePasses() {
 	for len(r.reestablishPasses) > 0 && r.reestablishPasses[0].at <= r.env.Now() {
 		for _, t := range r.reestablishPasses[0].list {
@@ -208,8 +211,8 @@ func (r *registry) resumePasses() {
 		}
 		r.reestablishPasses = r.reestablishPasses[1:]
 	}
-	r.armPass()
-	r.Finish()
+	r.armPass() // sets the timer for the next pass, if any
+	r.Finish()  // handles the events that were just posted
 }
 
 // Expire dispatches an expired timer to its handler. Timers without a case here belong to delete jobs. Turn runs one
@@ -291,6 +294,7 @@ func (r *registry) put(t *terminator) {
 	}
 	r.addHostCount(t.Host, 1)
 	if old := r.current(t.id); old != nil {
+		// Pending questions to SDKs (probes) may be about the old terminator, so they must be looked at again.
 		old.unregistered, r.probesDirty = true, true
 		r.addHostCount(old.Host, -1)
 		r.terms = insertByID(r.terms, t)

@@ -43,10 +43,12 @@ func (r *registry) handleEvent(e core.LoopEvent[*terminator]) {
 	}
 }
 
-// markEstablished records that a controller has t, and frees its slot of the rate limiter. After a slow create it
-// schedules a check that the SDK still listens.
+// markEstablished records that a controller has stored terminator t, and frees the slot that its create held in the
+// rate limiter. why is the reason that the change of state reports. After a slow create the SDK may have stopped
+// listening, so the router queues a question to it (a probe), if the simulated release does that.
 func (r *registry) markEstablished(t *terminator, why model.Code) {
-	// ziti-next measures from the last attempt, and treats a slow create as a sign of overload.
+	// Most releases time the create from the SDK's bind. The upcoming one, ziti-next, times it from the last attempt, and
+	// treats a slow create as a sign of overload.
 	start := t.boundAt
 	if r.isZitiNext {
 		start = t.lastAttempt
@@ -59,6 +61,7 @@ func (r *registry) markEstablished(t *terminator, why model.Code) {
 	}
 	if t.state == model.Establishing {
 		r.setState(t, model.Established, why)
+		// t.Inspect says that the SDK answers such questions. A modelled bug leaves the question out.
 		canProbe := t.Inspect && r.inspectsAfterCreate && !r.env.Bug(bugAssumesNoRaces)
 		if slow && canProbe {
 			r.addProbe(t)
@@ -146,13 +149,15 @@ func (r *registry) sendCreate(t *terminator) bool {
 	t.requestInFlight, t.attempted, t.lastAttempt = true, true, r.env.Now()
 	// In ziti-next, an earlier attempt that is still unanswered counts as a sign of overload.
 	if r.isZitiNext {
-		r.env.Limiter().Backoff(t.slot)
+		r.env.Limiter().Backoff(t.slot) // does nothing unless that attempt still holds its slot
 	}
-	t.slot, t.createConfirmed = slot, false // The limiter frees an earlier slot when that times out.
+	// In other releases, the slot of an earlier attempt stays taken until it times out.
+	t.slot, t.createConfirmed = slot, false
 	if r.sendCreateRequest(t) {
-		r.releaseOrphanSlot(t) // does nothing unless the modelled bug B16 is on
+		r.releaseOrphanSlot(t) // only if a modelled bug has cleared t's id, so that no reply can free the slot
 		return true
 	}
+	// The request could not be sent. Try again later, and return the slot.
 	r.queueEstablish(t)
 	r.env.Limiter().Failed(slot)
 	return false
@@ -176,6 +181,7 @@ func (r *registry) sendCreateRequest(t *terminator) (sent bool) {
 	if ctrl == 0 {
 		return false
 	}
+	// With this optional fix, a create that gets no answer is repeated after a timeout.
 	if r.env.Cured(fixCreateTimesOut) {
 		r.retryIn(t, core.CreateTimeout)
 	}

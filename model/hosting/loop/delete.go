@@ -32,6 +32,7 @@ func (r *registry) evaluateDelete() {
 			continue
 		}
 		if !r.queueDelete(batch) {
+			// queueDelete has put the batch back. The flags of the rest still refer to the old set, so clear them first.
 			for _, rest := range waiting[i+1:] {
 				rest.inDeleteSet = false
 				r.putBackInDeleteSet(rest)
@@ -40,7 +41,7 @@ func (r *registry) evaluateDelete() {
 		}
 		batch = batch[:0]
 	}
-	r.sendOrder = batch
+	r.sendOrder = batch // keep the buffer, which may have grown
 	if len(batch) > 0 {
 		r.queueDelete(batch)
 	}

@@ -36,6 +36,7 @@ func decode(line []byte) (e Event, isZiti bool, err error) {
 	}
 	d := decoder{Lexer: jlexer.Lexer{Data: line}}
 	d.readObject(d.readField)
+	// Check that nothing follows the object, unless parsing stopped early because the event is irrelevant.
 	if !d.skip {
 		d.Consumed()
 	}
@@ -46,7 +47,9 @@ func decode(line []byte) (e Event, isZiti bool, err error) {
 		return Event{}, false, ErrForeign
 	}
 	e, err = d.finish()
-	return e, !d.otherNamespace || ignoredNamespaces[d.namespace], err
+	// OpenZiti's namespaces are the relevant ones and those that are known to be irrelevant.
+	isZiti = !d.otherNamespace || ignoredNamespaces[d.namespace]
+	return e, isZiti, err
 }
 
 // A decoder parses a line field by field. No field name has two meanings, so it need not know the namespace first.

@@ -23,8 +23,9 @@ type Clue struct {
 	message.Explanation
 }
 
-// Clues returns the known diagnostic messages in the text logs, the most frequent first. Each comes with the causes
-// that fit the versions in the log and the other messages around it.
+// Clues returns the diagnostic messages in the text logs that package message knows, the most frequent first. Each
+// comes with the possible causes that fit the evidence: the versions in the log, its date, and the other messages
+// around that time.
 func (d *Detector) Clues() (all []Clue) {
 	for text, seen := range d.Hosts.Clues {
 		if known := message.Of(text); known != nil {
@@ -45,8 +46,8 @@ func (d *Detector) Clues() (all []Clue) {
 			})
 		}
 	}
-	slices.SortFunc(all, func(seen, b Clue) int {
-		return cmp.Or(cmp.Compare(b.Times, seen.Times), cmp.Compare(seen.Text, b.Text))
+	slices.SortFunc(all, func(a, b Clue) int {
+		return cmp.Or(cmp.Compare(b.Times, a.Times), cmp.Compare(a.Text, b.Text))
 	})
 	return all
 }

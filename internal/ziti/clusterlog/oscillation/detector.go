@@ -183,7 +183,9 @@ func (d *Detector) routerEvent(router string, e *eventlog.Event) {
 		events.recordDisconnect(e.Time)
 	}
 	d.updateConnection(router, events, e)
+	// Despite its name, Connect is the latest event of either kind.
 	events.Connect = Cause{Kind: RouterConnect, At: e.Time}
+	// Different addresses can reveal that two machines share the router's identity.
 	events.addMachine(e.Address)
 }
 
@@ -274,12 +276,15 @@ func (d *Detector) onCreate(p *placeState, e *eventlog.Event) {
 	d.Seen.Creates++
 	p.Creates++
 	d.refreshNames(p)
+	// Older terminators that this one should have replaced are orphans from now on.
 	d.markSuperseded(p, e)
 	d.Hosts.clearBindRequests(p.Place)
 	delete(d.Hosts.Refused, p.Service) // Clients can reach the service again.
 
 	created := &terminator{Place: p.Place, Created: e.Time, Since: e.Time, Instance: e.Terminator.Instance}
+	// A gap is a deleted terminator that has not been replaced yet.
 	if deleted, isReplacement := p.takeGap(e.ID); isReplacement {
+		// If an operator deleted it, the replacement may have taken too long.
 		d.addFindingIf(d.checkOperatorDelete(p, &deleted, e.Time, resolved))
 		cyc := d.explainCycle(p, &deleted, e)
 		p.Denied = p.Denied || cyc.Denied
@@ -289,15 +294,16 @@ func (d *Detector) onCreate(p *placeState, e *eventlog.Event) {
 	}
 	d.Rows[e.ID] = created
 	p.Rows++
-	p.recordUse(e, notDeleted)
+	p.recordUse(e, notDeleted) // remember the id, to recognize it when it comes back
 }
 
-// explainCycle describes one delete-and-create cycle at p, in which the create e replaces the terminator deleted. It
-// looks for an external event, such as an edit or a reconnect, that explains the cycle, and stores it in the result's
-// Why.
+// explainCycle describes one delete-and-create cycle at p, a combination of service, router and host. The create e
+// replaces the terminator deleted. If an external event, such as an edit or a reconnect, explains the cycle, the
+// result's Why names it.
 func (d *Detector) explainCycle(p *placeState, deleted *gap, e *eventlog.Event) cycle {
 	cyc := cycle{Gap: *deleted, Back: e.Time, ID: e.ID, Nth: p.Creates}
-	// An id that comes back after its router denied knowing it points to two processes with one identity.
+	// A controller deletes a terminator whose router denies knowing it. If that happens to a young terminator and the same
+	// id then comes back, two processes probably share the router's identity. No external event explains that.
 	i := p.indexOfID(e.ID)
 	deletedAsUnknown := i >= 0 && p.Used[i].By == ByController
 	cyc.Denied = deletedAsUnknown && deleted.At.Sub(deleted.Row.Created) < twinLifetimeMax
@@ -308,7 +314,8 @@ func (d *Detector) explainCycle(p *placeState, deleted *gap, e *eventlog.Event) 
 		cyc.Before = d.Outside.latestAfter(p, deleted.At.Add(-triggerWindow)).Kind
 	}
 
-	// Unasked counts the terminator's unexplained cycles minus its explained ones. A high count proves an oscillation.
+	// Unasked is a running score that each replacement inherits: an unexplained cycle adds one, and an explained cycle
+	// takes one away. A high score proves an oscillation.
 	unexplainedSoFar := deleted.Row.Unasked
 	if cyc.explained() {
 		cyc.Unasked = max(0, unexplainedSoFar-1)

@@ -157,24 +157,26 @@ func (d *Detector) baseVerdict(property string, f *Finding) verdict.Verdict {
 // hosts a service.
 const manualCycleMin = 2 * time.Second
 
-// classifySpin returns the status and kind of evidence for a finding whose delete-and-create cycles have no cause
-// in the log. It sets f.Hidden to the possible causes that the log would not show. If there are any, the status is
-// unknown, unless the cycles are too fast for an external cause or come from two routers with one identity
-// (f.Twins). Text logs never show edits.
+// classifySpin judges a series of delete-and-create cycles for which the log shows no cause, and returns the status and
+// the kind of evidence. It sets f.Hidden to the possible causes that this log would not show. If there are any, the
+// status is unknown, unless the cycles are too fast for an external cause or come from two routers with one identity
+// (f.Twins).
 func (d *Detector) classifySpin(f *Finding, fromTextLog bool) (verdict.Status, verdict.Rung) {
-	f.Hidden = omittedKinds(d.Seen.Edits && !fromTextLog, d.Seen.Routers)
+	showsEdits := d.Seen.Edits && !fromTextLog // text logs never do
+	f.Hidden = omittedKinds(showsEdits, d.Seen.Routers)
 	by := f.mainDeleter()
 	if mayBeUnbind := by == ByRouter || by == ByHost; f.hostedBySDK() && mayBeUnbind {
 		f.Hidden = append(f.Hidden, "when the application stops and starts to listen")
 	}
-	if f.Host == eventlog.AnyProgram && !f.Twins { // several may have started again, one after the other
+	// If the log does not say which program hosts the service, several may have restarted, one after the other.
+	if f.Host == eventlog.AnyProgram && !f.Twins {
 		f.Hidden = append(f.Hidden, "which programs host it")
 		return unknownVerdict()
 	}
 	if f.Hidden == nil || f.Twins || f.Period < manualCycleMin {
 		return verdict.Violated, verdict.Closure
 	}
-	return verdict.Unknown, verdict.None
+	return unknownVerdict()
 }
 
 // Omissions says what the log does not show, although the controllers could write it.

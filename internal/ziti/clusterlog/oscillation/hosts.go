@@ -185,12 +185,13 @@ func (d *Detector) viewAt(now time.Time) *clusterView {
 	return view
 }
 
-// checkVanished returns a no-missing finding if a deleted terminator was not re-created, and no edit, stopped host or
-// move to another router explains that. p is the state of its service, router and host. If the log cannot settle the
-// matter, the verdict is unknown and the finding's Hidden says what the log lacks.
+// checkVanished returns a finding about the property no-missing if a deleted terminator was not re-created, and no
+// edit, stopped host or move to another router explains that. p is the state of its service, router and host. If the
+// log cannot settle the matter, the verdict is unknown and the finding's Hidden says what the log does not show.
 func (d *Detector) checkVanished(p *placeState, deleted *gap, view *clusterView) (f Finding, found bool) {
 	bySDK, recent := p.hostedBySDK(), view.now.Sub(deleted.At) <= hostRecoveryMax
-	// When the log has ended, a recent delete at an SDK is reported below as not known.
+	// A recently deleted terminator may still come back. But if the log has ended and a program with an SDK hosts it, it
+	// is reported below, as unknown unless there is further evidence.
 	mayComeBack := recent && !(d.ended && bySDK)
 	if !p.empty() || mayComeBack || d.absenceExplained(p, deleted, view) {
 		return f, false
@@ -206,11 +207,15 @@ func (d *Detector) checkVanished(p *placeState, deleted *gap, view *clusterView)
 		f.Refused, f.Failure = refusals.Times, refusals.Cause
 	}
 
-	// A text log does not show whether the service itself was deleted, so it needs further evidence.
+	// A text log does not show whether the service itself was deleted, so it needs further evidence: clients have failed
+	// to dial, or the terminator went at the age that is typical when the router's question whether the SDK still listens
+	// (an inspection) fails.
 	corroborated := f.Refused > 0 || f.FitsFailedInspection()
 	if fromTextLog := deleted.Spoken; fromTextLog && !corroborated {
 		return f, false
 	}
+
+	// The finding is certain only if the log rules out every harmless explanation.
 	switch {
 	case f.Refused > 0: // certain: clients have failed to dial since
 		return f, true
@@ -279,7 +284,8 @@ func (d *Detector) yieldUnserved(view *clusterView, reported map[string]bool, yi
 		served[p.Service] = true
 	}
 	for service, tries := range d.Hosts.Refused {
-		// The client may have asked for another instance, or a text log may be in another time zone.
+		// A failed dial proves nothing against a service that has a terminator if the client may have asked for another
+		// instance of it, or if the failure is from a text log, whose time zone may differ from that of the event log.
 		otherInstance, otherTimeZone := tries.Cause == noTerminators, tries.Spoken && d.Seen.Events
 		hasTerminator := served[service] && (otherInstance || otherTimeZone)
 		if reported[service] || hasTerminator {

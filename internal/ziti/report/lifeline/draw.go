@@ -52,7 +52,7 @@ type picture struct {
 func Draw(title string, names *model.Names, runs []Run) string {
 	p := &picture{}
 	p.from, p.until = visibleRange(runs)
-	y := firstBarY
+	y := firstBarY // the top of the next bar; this and all offsets below are in pixels
 	for _, r := range runs {
 		for i, place := range r.Lives.busiest(rowsMax) {
 			if i == 0 {
@@ -63,10 +63,11 @@ func Draw(title string, names *model.Names, runs []Run) string {
 			y += rowHeight
 		}
 	}
+	lastBarBottom := y - rowHeight + barHeight
 	if len(runs) > 0 {
-		p.drawFaults(y-rowHeight+barHeight, names, runs[0].Lives.events)
+		p.drawFaults(lastBarBottom, names, runs[0].Lives.events)
 	}
-	p.drawAxis(y - rowHeight + barHeight + 8)
+	p.drawAxis(lastBarBottom + 8)
 	p.drawLegend(y + 24)
 	return fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" role="img">
 %s<title>%s</title>

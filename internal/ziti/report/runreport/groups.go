@@ -40,6 +40,7 @@ func (r *Report) WithVersions(all []play.Options) (more []play.Options) {
 // endless loop, it also prints one cycle of the loop.
 func (r *Report) printSummary() {
 	groups := r.groupByOutcome()
+	// If the only run passes except for one doubt, the last lines of the report say so, and the list is left out.
 	if r.soleDoubt() == "" {
 		r.printOutcomes(groups)
 		r.printDoubts(groups)
@@ -48,10 +49,12 @@ func (r *Report) printSummary() {
 		return
 	}
 	for _, g := range groups {
-		if g.Fails || !groups[0].Fails {
+		nothingFails := !groups[0].Fails // failures come first
+		if g.Fails || nothingFails {
 			r.printGroup(g)
 		}
 	}
+	// A Dispute is the explanation of such a loop.
 	if i := slices.IndexFunc(groups, func(g *runGroup) bool { return g.Main.Dispute != nil }); i >= 0 {
 		r.printCycle(groups[i])
 	}
@@ -82,8 +85,9 @@ func (r *Report) printOutcomes(groups []*runGroup) {
 	io.WriteString(r.W, "\n")
 }
 
-// groupByOutcome groups the runs by their summary phrase, such as "converges", failures first. A passing run that
-// there is reason to doubt goes into the group "not known". Each group is represented by its newest run.
+// groupByOutcome groups the runs by their summary phrase, such as "converges", failures first. A passing run that ends
+// in an outage, or that there is reason to doubt, gets a phrase that says so. Each group is represented by its newest
+// run.
 func (r *Report) groupByOutcome() []*runGroup {
 	property := r.mainProperty()
 	var failing, passing []*runGroup
@@ -106,8 +110,10 @@ func (r *Report) groupByOutcome() []*runGroup {
 			*groups = append(*groups, &runGroup{})
 		}
 		g := (*groups)[i]
+		// The run that is added last represents the group.
 		g.Result, g.run, g.name, g.runs = summary, run, name, append(g.runs, run)
 	}
+	// A report on versions lists an algorithm by its own name only if no version has it and it fails.
 	for i, o := range r.Runs {
 		if r.Versions == nil || r.unreleased(i) && Summarize(o.Outcome, property).Fails {
 			add(i, o.Algorithm.Label())
@@ -155,7 +161,9 @@ func (r *Report) unreleased(run int) bool {
 func (r *Report) describeVersions(g *runGroup) string {
 	var names []string
 	inGroup := func(run int) bool { return slices.Contains(g.runs, run) }
-	if where := Where(r.Versions, inGroup, g.Fails || g.Words == notKnown); where != "" {
+	// A version has a run with ha.enabled and one without. For bad or doubtful news, one of them is enough to name it.
+	oneRunSuffices := g.Fails || g.Words == notKnown
+	if where := Where(r.Versions, inGroup, oneRunSuffices); where != "" {
 		names = append(names, where)
 	}
 	for i, o := range r.Runs {
@@ -172,6 +180,7 @@ func (r *Report) printGroup(g *runGroup) {
 	o, width := r.all()[g.run], cli.Width(cli.PageWidth)
 	printWrapped := func(text string) { io.WriteString(r.W, cli.Hang(text, width, 2)) }
 	verdicts := append([]verdict.Verdict{g.Main}, g.Also...)
+	// brief returns a short text for a verdict.
 	brief := func(v verdict.Verdict) string {
 		if r.Forks { // the result of reruns with other random numbers ends the text, so keep all of it
 			return v.Text
@@ -185,6 +194,7 @@ func (r *Report) printGroup(g *runGroup) {
 		return s.Brief()
 	}
 	switch {
+	// First say why the run was cut short, if it was: by an internal error or by a limit.
 	case o.Fault != nil:
 		printWrapped(g.name + ": " + o.Fault.Text)
 		return
@@ -195,8 +205,12 @@ func (r *Report) printGroup(g *runGroup) {
 		}
 		printWrapped(g.name + ": " + text)
 	}
+
+	limitSaysAll := g.Main.Status != verdict.Violated && o.Limit != nil
+	if limitSaysAll || g.Main.Text == "" {
+		return
+	}
 	switch {
-	case g.Main.Status != verdict.Violated && o.Limit != nil, g.Main.Text == "": // there is nothing to add
 	case len(r.all()) == 1:
 		for _, v := range verdicts {
 			printWrapped(v.Property + ": " + brief(v))
@@ -220,6 +234,7 @@ func (r *Report) printFixed() {
 	for _, v := range r.Versions {
 		var bugs []string
 		for _, b := range v.Fixed.List() {
+			// v.Off is the version's run without the setting ha.enabled.
 			mayShowBug := func(g *runGroup) bool { return slices.Contains(g.runs, v.Off) && g.violates(b.Info().Property) }
 			if slices.ContainsFunc(groups, mayShowBug) {
 				bugs = append(bugs, b.String())
@@ -232,10 +247,12 @@ func (r *Report) printFixed() {
 			versionsByBugs[key] = append(versionsByBugs[key], v.Span())
 		}
 	}
+
+	const indent = len("note     ")
 	for _, bugs := range order {
 		versions := strings.Join(versionsByBugs[bugs], ", ")
 		text := fmt.Sprintf("%s may do better: they have no %s, the model has", versions, bugs)
-		fmt.Fprintf(r.W, "note     %s", cli.Hang(text, cli.Width(cli.PageWidth), 9))
+		fmt.Fprintf(r.W, "note     %s", cli.Hang(text, cli.Width(cli.PageWidth), indent))
 	}
 }
 
