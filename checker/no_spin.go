@@ -89,10 +89,12 @@ func (x *noSpin) follow(c *Checker, e *event) {
 	}
 }
 
-// countCycle looks for a spin: a terminator that is created and deleted over and over. It handles the delete of a
-// database row that should exist. The delete completes a cycle if the row's own create caused it, or if it comes
-// too late to be a reaction to an outside event, such as a fault. Any other delete ends the episode, the current
-// series of cycles. Enough consecutive cycles prove a spin.
+// countCycle handles the delete of t, a database row that should exist, and decides whether it is part of a spin: a
+// terminator that is created and deleted over and over.
+//
+// The delete completes a cycle if the row's own create caused it, or if it comes too late to be a reaction to an
+// outside event, such as a fault. Enough consecutive cycles prove a spin. Any other delete ends the episode, the
+// current series of cycles.
 func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
 	tooLateForReaction := c.faultsOver && s.At > c.reactionsEnd
 	state := x.stateOf(t.Place)
@@ -106,6 +108,7 @@ func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
 
 	state = x.ensureState(t.Place)
 	state.recordDelete(c, s, t)
+	// A row that was created before the previous cycle ended belongs to that cycle.
 	if secondRowOfSameCycle := history.createStep <= state.lastCycleEnd; secondRowOfSameCycle {
 		return
 	}
@@ -134,6 +137,7 @@ func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
 	if state.proves(cyclesToProveBusy) || c.faultsOver && state.proves(cyclesToProveQuiet) {
 		state.current.proven = true
 	}
+	// Remember the terminator with the most cycles, for the livelock detector.
 	if state.cycles > x.busiestCycles {
 		x.busiestPlace, x.busiestCycles = t.Place, state.cycles
 	}
@@ -149,19 +153,20 @@ func (x *noSpin) ensureState(place int32) *spinState {
 	return x.spins[place]
 }
 
-// recordDelete adds the delete of row t to the current series of create-and-delete cycles, and counts its cause.
+// recordDelete adds the delete of row t to the current series of create-and-delete cycles. For the report, it counts
+// separately the deletes that were not caused by the answer to the row's create.
 func (p *spinState) recordDelete(c *Checker, s sim.Stamp, t *view.Term) {
 	current := &p.current
 	if current.deletes == 0 {
 		current.firstDelete = s.At
-		current.undo = c.undoEvidence(s, t, verdict.RowDeleted)
+		current.undo = c.undoEvidence(s, t, verdict.RowDeleted) // the steps that created and deleted the row
 	}
 	current.deletes++
 	current.lastChange, current.outsideEventsSeen = s.At, c.outsideEvents
 	switch cause := c.history(t).causality; {
-	case !cause.byCreate:
+	case !cause.byCreate: // It counts only because it is too late to be a reaction to an outside event.
 		current.lateDeletes++
-	case !cause.byAnswer:
+	case !cause.byAnswer: // The create caused it, but in another way than by its answer.
 		current.indirectDeletes++
 	}
 }
@@ -226,16 +231,16 @@ func (p *spinState) worstEpisode(settled bool, outsides uint64) *episode {
 	return &p.worstEnded
 }
 
-// verdict reports the worst proven spin (a terminator that is created and deleted over and over): the one with a
-// repeating state of the world if there is one, else the one with the most deletes. The strength of the evidence (Rung)
-// is Closure if each create causes the next delete, or Lasso if the state repeats, which means that the spin never
-// ends.
+// verdict reports the worst proven spin, a terminator that is created and deleted over and over. The verdict's Rung
+// says how strong the evidence is. Closure means that each create causes the next delete. Lasso means that the state of
+// the whole world repeats, so that the spin never ends.
 func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 	if len(end.sortedPlaces) == 0 {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no terminator was ever wanted or created"}
 	}
 	worst, worstPlace, spinning := x.worstSpin(c, end.sortedPlaces)
 	if worst == nil {
+		// No spin is proven, but a terminator may be deleted so often that the property cannot be said to hold.
 		if v, undecided := x.churn.verdict(c, end.sortedPlaces); undecided {
 			return v
 		}

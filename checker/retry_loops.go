@@ -72,7 +72,8 @@ func (l *retryLoops) handleReply(s sim.Stamp, m *model.Msg) {
 		case model.OK:
 			l.end(id) // The next request for this terminator is not a retry.
 		case model.Failed:
-			l.recordRefusal(s, key, 0)
+			const noRouter = 0 // Only the refusal of a bind names a router.
+			l.recordRefusal(s, key, noRouter)
 		default:
 			delete(l.streaks, key)
 		}

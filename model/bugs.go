@@ -59,19 +59,20 @@ type BugInfo struct {
 	Reason   string    // if Scenario does not show all of it: why
 }
 
-// ShownIn returns the name of the simulated algorithm in which the bug's built-in scenario reproduces the bug, or
-// "" if there is no scenario. It is the first OpenZiti release in which the bug can be switched on, as a variant
-// with this bug and its prerequisites (i.With) enabled. If no release has such a switch, it is the first release
-// that always has the bug.
+// ShownIn returns the name of the simulated algorithm in which the bug's built-in scenario reproduces the bug, or "" if
+// there is no scenario.
 func (i BugInfo) ShownIn() string {
 	switch {
 	case i.Scenario == "":
 		return ""
 	case len(i.Releases) > 0:
-		v, err := algorithmOf(i.Releases[0]).Variant(i.With.With(i.Bug), 0, 0)
+		// Take the first release in which the bug can be switched on. Switch it on, with the bugs that it needs (i.With).
+		const noneDisabled, noneFixed = 0, 0
+		bugs := i.With.With(i.Bug)
+		v, err := algorithmOf(i.Releases[0]).Variant(bugs, noneDisabled, noneFixed)
 		sim.Assert(err == nil, "catalogue: %v", err)
 		return v.Name
-	default:
+	default: // Take the first release that always has the bug.
 		return algorithmOf(i.Inherent[0]).Name
 	}
 }

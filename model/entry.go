@@ -70,8 +70,9 @@ const (
 	ByCopy              // a policy in an old database file that was put in place: routers are not told
 )
 
-// Canon writes a raft log entry to the simulator's state fingerprint, or renders it for a readable trace
-// (c.Rendering). A trace omits the fields that are zero.
+// Canon writes a raft log entry to c, which builds either a hash of the simulator's state or, if c.Rendering, text for
+// a trace. The text omits the fields that are zero. The strings only label the values, and Term means a terminator
+// here, not a raft term.
 func (e *Entry) Canon(c *sim.Canon) {
 	includeZeros := !c.Rendering()
 	c.Kind(uint64(e.Verb), e.Verb.String())
@@ -94,7 +95,7 @@ func (e *Entry) Canon(c *sim.Canon) {
 	if e.Origin != 0 || includeZeros {
 		c.Kind(uint64(e.Origin), e.Origin.String())
 	}
-	canonGens(c, e.Gen, e.Gens)
+	canonGens(c, e.Gen, e.Gens) // the fencing tokens of the reference algorithm
 }
 
 // Keeps reports whether a delete leaves the row of its i-th terminator, because the row's generation is newer than that

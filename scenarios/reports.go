@@ -64,7 +64,8 @@ func (r *Report) resolveVersions() {
 		return
 	}
 	buggy, fixed := fact.Pair()
-	// Unless the scenario's text names the buggy version, the version in the table is the one with the bug.
+	// The table's version column (r.Played) has two uses. If the scenario's text names the buggy version itself, the
+	// column is the version to simulate, and stays. Otherwise it replaces the buggy version from package facts.
 	if tableVersion := r.Played; tableVersion != "" && !strings.Contains(string(text), buggy[len("v"):]) {
 		buggy, fixed, r.Played = tableVersion, fact.MendedFor("ziti", tableVersion), ""
 	}

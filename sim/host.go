@@ -107,8 +107,8 @@ func (w *World[M]) applyEffects(h *host[M]) {
 		if !w.cfg.NoDigest {
 			w.digestEffect(e)
 		}
-		// Refused is the last kind. An invalid kind beyond it is reported by applyEffect.
-		for _, o := range w.observers.effects[min(e.Kind, Refused)] {
+		const lastKind = Refused // An invalid kind must not overrun the table: applyEffect reports it.
+		for _, o := range w.observers.effects[min(e.Kind, lastKind)] {
 			o.Effect(w.stamp, e)
 		}
 		if e.Kind == Exit {
@@ -128,9 +128,11 @@ func (w *World[M]) applyEffects(h *host[M]) {
 			return
 		}
 		h.selfRestarts = true
-		w.schedule(w.now.Add(downtime), evRestart, h.id, w.storePayload(Input[M]{}, h.life), outerSource(h.id))
+		// The event has no input. Its payload only says which life of the process has ended.
+		payload := w.storePayload(Input[M]{}, h.life)
+		w.schedule(w.now.Add(downtime), evRestart, h.id, payload, outerSource(h.id))
 	default:
-		w.scheduleWakeup(h)
+		w.scheduleWakeup(h) // The effects may have armed a timer.
 	}
 }
 

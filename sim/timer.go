@@ -120,8 +120,8 @@ func (w *World[M]) Mute(host NodeID, ids ...TimerID) {
 	}
 }
 
-// scheduleWakeup ensures that the queue has a wake-up event no later than the host's earliest timer. Superseded
-// wake-ups stay in the queue and are recognized by their number.
+// scheduleWakeup ensures that the event queue has a wake-up for the host no later than its earliest timer. An event
+// cannot be removed from the queue, so wake-ups are numbered, and all but the latest are ignored when they fire.
 func (w *World[M]) scheduleWakeup(h *host[M]) {
 	t := &h.timers
 	if len(t.heap) == 0 {
@@ -134,7 +134,8 @@ func (w *World[M]) scheduleWakeup(h *host[M]) {
 	t.wakeAt = max(due, 1) // 0 would mean that none is scheduled.
 	t.lastWakeup++
 	e := event{at: max(due, w.now), host: h.id, payload: noPayload, wakeup: t.lastWakeup, kind: evWake}
-	w.enqueue(&e, sourceTimers|uint64(h.id))
+	source := sourceTimers | uint64(h.id) // Simultaneous events of one source keep their order.
+	w.enqueue(&e, source)
 }
 
 // handleWakeup fires the host's earliest timer if it is due, and otherwise schedules a new wake-up. Superseded

@@ -57,20 +57,19 @@ func TestPrograms(t testing.TB, c Config, hosts string, body func(*Cluster)) {
 	}
 	c = c.withDefaults()
 	c.Faults = faults
-	// The test runs in several processes. The one that go test starts has no role. It starts the process that searches,
-	// whose role is a directory, and that runs the test as a simulated host for each plan.
+	// The test function runs in several processes, each of which learns its role from the environment.
 	switch role := os.Getenv(roleVariable); role {
-	case roleHost:
+	case roleHost: // a simulated host, which the search starts for each plan
 		cluster := &Cluster{}
 		body(cluster)
 		cluster.run(c.Settle)
-	case roleInventory:
+	case roleInventory: // a simulated host that only lists the operations and checks of the test
 		cluster := &Cluster{}
 		body(cluster)
 		cluster.listChecks()
-	case "":
+	case "": // the process that go test has started
 		buildAndSearch(t, &c, hosts)
-	default:
+	default: // the process that searches; role is the directory with the built programs
 		searchAndExit(t.Name(), &c, hosts, role)
 	}
 }
@@ -125,12 +124,14 @@ func buildAndSearch(t testing.TB, c *Config, hosts string) {
 	if err := program.Go(".", compileTest...); err != nil {
 		t.Fatal(err)
 	}
+	// Copy the saved findings into dir, where the search replays them. copies maps each original's path to its copy.
 	session := failfile.Open(t, options)
 	copies, err := stageFindings(session.ToReplay, hostLines(t.Name(), hosts, dir, roleHost), settleLine(c), dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	report := searchInSandbox(t, dir)
+	// Enter the findings into the session, which reports them to t.
 	report.record(session, copies)
 	t.Log(report.summary(copies))
 	if report.Error != "" {
@@ -139,11 +140,13 @@ func buildAndSearch(t testing.TB, c *Config, hosts string) {
 	session.Close()
 }
 
-// searchInSandbox runs this test binary again. The environment variable makes it perform the search.
+// searchInSandbox runs the current test again in a sandboxed process, where it performs the search with the programs in
+// dir, and returns the report that the process leaves there. It skips the test if no sandbox can be started.
 func searchInSandbox(t testing.TB, dir string) *searchReport {
 	t.Helper()
 	cmd := sandbox.Command("/proc/self/exe", testArgs(t.Name())...)
 	cmd.Env = append(cmd.Env, roleVariable+"="+dir)
+	// The process is killed when the thread that started it ends, so keep this thread.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	out, err := cmd.CombinedOutput()

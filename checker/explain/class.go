@@ -69,17 +69,20 @@ func (s *cycleStep) refusal() (throttled, failed bool) {
 // and gives the reason in a sentence. It looks at one cycle, and returns the first class whose symptoms the cycle
 // shows, or the class "unfollowed" (cause not found).
 func (r *Recording) classify(spinCycle *cycle) (class, why string) {
+	// The steps are newest first, so the first one is the decision to delete the terminator.
 	decision, signs := &spinCycle.steps[0], spinCycle.symptoms()
-	who, owner := r.node(decision.node), spinCycle.Owner
+	who, owner := r.node(decision.node), spinCycle.Owner // the node that decided, and the router of the terminator
 	appliedIndex := r.appliedIndex(decision.stepNumber, decision.node)
 	switch {
 	// A controller queued the delete before it had applied the create, whose log index is spinCycle.Index.
 	case spinCycle.By == verdict.QueuedDelete && appliedIndex < spinCycle.Index:
 		return staleRevert, fmt.Sprintf("%s undoes index %d as of index %d", who, spinCycle.Index, appliedIndex)
+	// The delete follows from the news that a session has ended.
 	case signs.sessionGone:
 		return staleRevert, fmt.Sprintf("%s undoes index %d because of news that is older than it", who, spinCycle.Index)
 	case decision.node != owner:
 		return twoWriters, fmt.Sprintf("%s undoes what %s writes", who, r.node(owner))
+	// A full queue or a rate limiter refused a request.
 	case signs.throttled:
 		return starvation, fmt.Sprintf("%s is refused for want of room, and undoes what it has", who)
 	// The router began to delete the terminator before its create was applied.

@@ -106,9 +106,11 @@ func (v *View) applyFact(f ledger.Fact) {
 	}
 }
 
-// Create adds a terminator's database row and returns its index in Terms. It returns -1 if the row's router is not
-// part of the cluster, or if gossip has delivered the row already. wentWrong reports whether the row took its
-// place (router, service and index) out of the desired state, as a duplicate does.
+// Create records that a terminator's row has been added to the database, and returns the terminator's index in v.Terms.
+// It returns -1 if the row's router is not part of the cluster, or if gossip has delivered the row already.
+//
+// The row belongs to a place, a router's slot for one terminator of a service. wentWrong reports whether the place was
+// in its desired state before and is not now, as when the row is a duplicate.
 func (v *View) Create(row *ledger.Row) (term int32, wentWrong bool) {
 	router := v.Router(row.Router)
 	if router < 0 {
@@ -120,8 +122,8 @@ func (v *View) Create(row *ledger.Row) (term int32, wentWrong bool) {
 		term = v.newTerm(row.Term)
 	}
 	t, place := &v.Terms[term], &v.Places[placeIndex]
-	// The row is known already, but more controllers may list it now.
-	if t.Row {
+	if hasRow := t.Row; hasRow {
+		// More controllers may list the row now, which affects who can reach it.
 		v.placeChanged(t.Place)
 		return -1, false
 	}
@@ -130,7 +132,7 @@ func (v *View) Create(row *ledger.Row) (term int32, wentWrong bool) {
 	if v.Hosts(t) {
 		place.Hosted++
 	}
-	// A new row means that the router has no longer given up.
+	// If the router had given up on this place, the new row shows that it is trying again.
 	place.Newest, place.GaveUp = t.ID, false
 	place.Creates++
 	wasRight := !place.Wrong
@@ -163,9 +165,9 @@ func (v *View) Delete(term int32) (wentWrong bool) {
 	return wasRight && place.Wrong
 }
 
-// Rule applies a change of policy (a fact of kind Ruled) to the places, a router's slots for terminators, that it
-// affects. change.Row.Router names the router or the program with an SDK that the policy is about. Rule reports whether
-// that node is part of the cluster.
+// Rule handles a change of the policy that says how many terminators a node may host for a service. The node,
+// change.Row.Router, is a router or a program with an SDK. Rule recomputes which of its terminators are wanted, and
+// reports whether the node is part of the cluster.
 func (v *View) Rule(change *ledger.Fact) (known bool) {
 	if change.Was != change.Now {
 		v.restartCalm() // The change is a disturbance, which excuses outages for a while.
@@ -184,9 +186,9 @@ func (v *View) Rule(change *ledger.Fact) (known bool) {
 	return true
 }
 
-// Noted returns the index in Terms of the terminator that a router's report on its registry is about, adding the
-// terminator if it is new, or -1 if the report should be ignored. If two routers use the same id by mistake, the router
-// that owns the database row counts.
+// Noted returns the index in v.Terms of the terminator that m is about, and adds the terminator if it is new. m is a
+// router's report of a change in its registry, its own table of what it hosts. Noted returns -1 if the report should be
+// ignored.
 func (v *View) Noted(node sim.NodeID, m *model.Msg) int32 {
 	host := v.host(node, m)
 	if host < 0 {
@@ -200,7 +202,8 @@ func (v *View) Noted(node sim.NodeID, m *model.Msg) int32 {
 		}
 		return v.newTerm(m.Term)
 	}
-	// If another router has the id in its registry, this one takes over only if it owns the row and keeps the id.
+	// Two routers may use the same id by mistake, and only one is tracked. This router replaces the other only if it keeps
+	// the id and the terminator's database row is its own.
 	t := &v.Terms[i]
 	heldByOther := t.Entry && t.Host != host
 	takesOver := m.State != model.Absent && t.Row && v.Places[t.Place].Owner == host
@@ -218,20 +221,21 @@ func (v *View) host(node sim.NodeID, m *model.Msg) int32 {
 	return v.Router(node)
 }
 
-// Enter records the new state of a terminator in a router's registry, as reported in m. term is the terminator's
-// index in Terms (see Noted). Enter reports whether the change took the terminator out of the desired state, for
-// example by leaving its database row unhosted.
+// Enter records that a terminator has entered a new state in a router's registry, the router's own table of what it
+// hosts. m is the router's report, and term is the terminator's index in v.Terms. Enter reports whether the change took
+// the terminator out of the desired state, for example by leaving its database row unhosted.
 func (v *View) Enter(term int32, s sim.Stamp, m *model.Msg) (wentWrong bool) {
 	host, t := v.host(s.Node, m), &v.Terms[term]
 	t.State, t.Since = m.State, s.At
 	if m.State == model.Deleting {
-		t.Deleting = s.Step
+		t.Deleting = s.Step // when the router began to delete it
 	}
+	// Not every report says which service the terminator is for. m.N is its number among the router's terminators for it.
 	if m.Service != 0 {
 		t.EntryPlace = v.Place(host, m.Service, m.N)
 	}
 	wentWrong = v.setEntry(t, host, m.State)
-	v.freeIfUnused(term)
+	v.freeIfUnused(term) // forget it if it has neither a row nor an entry left
 	return wentWrong
 }
 
@@ -269,16 +273,18 @@ func (v *View) GiveUp(node sim.NodeID, m *model.Msg) int32 {
 	return p
 }
 
-// Listen opens or closes a listener of an SDK host at a router and reports whether that changes what is wanted.
+// Listen handles the note m that a program with an SDK (host) has opened or closed a listener at a router. A listener
+// asks for a terminator there, so Listen reports whether the set of wanted terminators has changed.
 func (v *View) Listen(host sim.NodeID, m *model.Msg) (changed bool) {
 	r := v.Router(m.Peer)
-	if r < 0 || m.N < model.SDKIndex {
+	isProgramsTerminator := m.N >= model.SDKIndex // lower indexes are for services that the router hosts itself
+	if r < 0 || !isProgramsTerminator {
 		return false
 	}
 	p := v.SDKs.Listen(host, m)
 	changed = v.updateWant(v.Place(r, p.Service, p.Index))
 	if changed {
-		v.restartCalm()
+		v.restartCalm() // The change is a disturbance, which excuses outages for a while.
 	}
 	return changed
 }
@@ -300,6 +306,8 @@ func (v *View) Channel(node sim.NodeID, m *model.Msg) {
 	} else {
 		r.closeChannel(m.Peer, epoch)
 	}
+	// Update what depends on the channels: whether one leads to a controller outside the cluster, which counts as a fault,
+	// which controllers can route calls to the router, and the totals of connected routers.
 	v.trackNonMemberChannel(node, m.Peer, r.To(m.Peer))
 	v.updateRoutableFrom(i)
 	v.updateConnected(r, wasConnected)

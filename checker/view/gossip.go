@@ -141,12 +141,13 @@ func (v *View) markJoined(node, peer sim.NodeID) {
 	}
 }
 
-// updateStores recomputes which database rows exist and on which of them the controllers disagree, after a controller
-// has started, stopped, paused, joined or left. running is the set of controllers that have a gossip store; the copies
-// of all others are dropped.
+// updateStores is called after a controller has started, stopped, paused, joined or left. With gossip, each controller
+// has its own store of terminators, so this may change which terminators exist and on which of them the controllers
+// disagree. updateStores recomputes both. running is the set of controllers that still have a store.
 func (v *View) updateStores(running controllers) {
 	g := v.Gossip
-	g.joined &= v.net.members
+	// All sets of controllers are bit sets.
+	g.joined &= v.net.members                 // a controller that has left must join again
 	serving := running & v.serving & g.joined // the stores that answer clients
 	// Only the serving controllers count for rows or, if none serves, all members.
 	members := cmp.Or(v.serving, v.net.members)
@@ -154,10 +155,10 @@ func (v *View) updateStores(running controllers) {
 		return
 	}
 	g.running, g.serving, g.members = running, serving, members
-	g.disputed = 0
+	g.disputed = 0 // counts the terminators that only some of the serving stores list
 	for _, id := range slices.Sorted(maps.Keys(g.copies)) {
 		term := g.copies[id]
-		term.listedAt &= running
+		term.listedAt &= running // drop the copies in stores that are gone
 		g.disputed += g.disagreement(term.listedAt)
 		v.applyFact(v.setCopies(id, term))
 	}

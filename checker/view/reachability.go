@@ -91,15 +91,17 @@ func (v *View) reachabilityOf(s model.ServiceID) *Lamp {
 	return &v.Lamps[s]
 }
 
-// updateReachability recomputes through which controllers place i (a router's slot for one terminator) is expected,
-// connected and reachable. For each controller where that changed, it adjusts the service's counters and outage timers.
+// updateReachability updates the reachability of a service after a change of place i, a router's slot for one
+// terminator of that service. Clients of different controllers may fare differently, so the service counts for each
+// controller how many of its places are expected (wanted, on a running router that has known the controller), connected
+// (that router has a working channel to it) and reachable (a client's call would succeed).
 func (v *View) updateReachability(i int32) {
 	p := &v.Places[i]
 	r := &v.Routers[p.Owner]
 	// Keep the deprecated fields of Lamp (a service's reachability state) up to date.
 	v.updateDeprecated(p, r)
 
-	// now, was and changed hold bit sets of controllers.
+	// now and was hold the bit sets of the controllers for which this place counts.
 	var now placeRoutes
 	if p.Want == ledger.Wanted && r.Up {
 		now.expected, now.connected = r.everKnown, r.routableFrom
@@ -107,7 +109,7 @@ func (v *View) updateReachability(i int32) {
 	if p.Hosted > 0 && r.Up && v.programAnswers(p) {
 		now.reachable = r.routableFrom
 		if v.Gossip != nil {
-			now.reachable &= v.listingHosted(p)
+			now.reachable &= v.listingHosted(p) // the controller must have heard of the terminator
 		}
 	}
 	was := p.routes
@@ -137,22 +139,23 @@ func bitDelta(was, is controllers, k int) int32 { return int32(is>>k&1) - int32(
 // that, so a service that nobody has reached yet since then is not late.
 const bootTime = 10 * sim.Second
 
-// updateOutageTimers starts or stops the two outage timers of a service for the k-th controller. There is an
-// outage while clients use that controller and reach nothing although a router should host the service. It is
-// avoidable while such a router is connected, except during the initial start of the cluster.
+// updateOutageTimers starts or stops the two timers that measure how long the clients of the k-th controller cannot
+// reach a service. One times every outage: clients reach nothing, although a router should host the service. The other
+// times only avoidable outages, in which such a router is connected and the cluster is past its initial start.
 func (v *View) updateOutageTimers(state *route, k int) {
 	outage := v.serving.has(k) && state.expected > 0 && state.reachable == 0
 	if wasOutage := state.outageSince != sim.Never; wasOutage != outage {
 		state.longestOutage.keepLonger(state.outageSince, v.Now)
 		state.outageSince = nowOrNever(outage, v.Now)
 	}
+	// An outage that began while the cluster was starting is excused until the service is reached for the first time.
 	state.wasReachable = state.wasReachable || state.reachable > 0
 	// The initial outage lasts until the service is reached for the first time.
 	beganAtBoot := state.booting || v.Now < sim.Time(bootTime)
 	state.booting = outage && beganAtBoot && !state.wasReachable
 	avoidable := outage && state.connected > 0 && !state.booting
 	if wasAvoidable := state.avoidableSince != sim.Never; wasAvoidable != avoidable {
-		// Count only the time since calmSince, from when there was a leader and no fault or outside event.
+		// Count only the time since calmSince. Since then there has been a leader, and no fault or outside event.
 		state.longestAvoidable.keepLonger(max(state.avoidableSince, v.net.calmSince), v.Now)
 		state.avoidableSince = nowOrNever(avoidable, v.Now)
 	}

@@ -57,8 +57,9 @@ func openSubject(name string, o *overrides, withCode bool) (subject, error) {
 	return loadSubject(name, o, withCode)
 }
 
-// loadSubject reads a scenario and decides from its text whether it describes real programs or OpenZiti. It applies
-// the values of --set that are options of the scenario.
+// loadSubject reads the named scenario and returns what a command is to run. The scenario's text decides whether that
+// is real programs or the model of OpenZiti. For the model, o has the values of --set to apply to the scenario, and
+// withCode (--code) asks for OpenZiti's real code to run beside it.
 func loadSubject(name string, o *overrides, withCode bool) (subject, error) {
 	file, err := findScenario(name)
 	if err != nil {
@@ -67,7 +68,7 @@ func loadSubject(name string, o *overrides, withCode bool) (subject, error) {
 	if program.Real(file.Text) {
 		p, err := program.Parse(file.Name, file.Text)
 		if err == nil {
-			err = buildControlPlane(p)
+			err = buildControlPlane(p) // only if the scenario uses Kubernetes
 		}
 		if err != nil {
 			return nil, cli.Exit(cli.BadUsage, err)

@@ -48,8 +48,9 @@ func (c *controller) canonAge(v *sim.Canon, label string, t sim.Time, age sim.Du
 	v.When(label, t)
 }
 
-// canon writes the database to the state fingerprint: for each router its terminators and policies. Log indexes
-// are written as counters, so that their growth alone does not make a new state.
+// canon writes the database to v, a fingerprint by which the simulator detects a recurring state: for each router its
+// terminators and policies. The strings only label the values. Log indexes only grow, and would keep a state from ever
+// recurring. So each is passed to Count as its own base, which shows it in a trace but hashes it as 0.
 func (d *db) canon(v *sim.Canon, c *controller) {
 	v.Count("applied", d.applied, d.applied)
 	for i := range d.byRouter {
@@ -71,6 +72,7 @@ func (d *db) canon(v *sim.Canon, c *controller) {
 		}
 		v.Count("identity", stored.identity.index, stored.identity.index)
 	}
+	// The fencing tokens of the reference algorithm, and the terminators that clients are to choose last.
 	d.fences.canon(v)
 	d.drained.canon(v)
 }
@@ -101,17 +103,18 @@ func (c *controller) canonOps(v *sim.Canon) {
 	}
 }
 
-// canon writes the adaptive rate limiter to the state fingerprint by which the simulator detects a recurring
-// state. The counters matter only modulo 10, because the limit (window) is adjusted at every tenth result.
+// canon writes the adaptive rate limiter to v, a fingerprint by which the simulator detects a recurring state. The
+// strings only label the values.
 func (l *limiter) canon(v *sim.Canon) {
 	v.Int("window", l.window)
 	v.Int("taken", l.inFlight)
+	// The window is adjusted after every adjustEvery successes or backoffs, so only the remainders matter.
 	v.Int("successes", l.successes%adjustEvery)
 	v.Int("backoffs", l.backoffs%adjustEvery)
 	v.Int("sampled", int64(l.recentLen))
 	v.Flag("swept", l.sweepArmed)
 	l.pool.canon(v)
-	if !v.Rendering() {
+	if !v.Rendering() { // The bits would be unreadable as text.
 		l.canonRecent(v)
 	}
 }
@@ -120,6 +123,7 @@ func (l *limiter) canon(v *sim.Canon) {
 // bit each, packed into 64-bit words.
 func (l *limiter) canonRecent(v *sim.Canon) {
 	var bits uint64
+	// The length of the buffer is a multiple of 64, so no bits are left over. The shifts push out the previous word.
 	for i := range l.recent {
 		bits <<= 1
 		if l.recent[(l.next+i)%len(l.recent)] {
@@ -154,9 +158,9 @@ func (c *controller) canonMesh(v *sim.Canon) {
 	}
 }
 
-// canonRouters writes the controller's view of each router to the state fingerprint, by which the simulator
-// detects a recurring state: the history of the router's configuration (its data model) and, if the router is
-// connected, its connection, unsent messages and subscription.
+// canonRouters writes the controller's view of each router to v, a fingerprint by which the simulator detects a
+// recurring state. That is the history of the router's configuration and, if the router is connected, its connection,
+// unsent messages and subscription to changes. The strings only label the values.
 func (c *controller) canonRouters(v *sim.Canon) {
 	for i := range c.channels {
 		ch := &c.channels[i]
@@ -166,7 +170,8 @@ func (c *controller) canonRouters(v *sim.Canon) {
 		}
 		history := &c.models[i]
 		v.Node("router", ch.router)
-		v.Count("model", history.index, history.index) // its own base: the index only grows, and is not hashed
+		// Count hashes a number relative to a base. The index only grows, so it is made its own base and hashes as 0.
+		v.Count("model", history.index, history.index)
 		v.Int("replay", int64(len(history.changes)))
 		v.Flag("connected", ch.connected())
 		if !ch.connected() {
@@ -175,8 +180,9 @@ func (c *controller) canonRouters(v *sim.Canon) {
 		if ch.release != 0 { // The router has announced its release.
 			v.Int("speaks", int64(ch.release))
 		}
+		// Beyond these limits, the age of the connection makes no difference.
 		c.canonAge(v, "since", ch.connectedAt, max(c.params.ChurnLimit, 2*c.params.CloseSilent))
-		if c.profile.closesSilent {
+		if c.profile.closesSilent { // Only these releases close a connection that has been silent.
 			v.When("heard", ch.lastHeard)
 		}
 		v.Int("late", int64(len(ch.backlog)))
@@ -200,12 +206,12 @@ func (c *controller) canonDeadline(v *sim.Canon, label string, t sim.Time) {
 	v.When(label, t)
 }
 
-// canonValidator writes the state of the validation loop, which asks routers whether they still host their
-// terminators, to the simulator's state fingerprint: the queued events, each router's unconfirmed terminators, and
-// the queued deletes.
+// canonValidator writes the state of the validation loop, which asks routers whether they still host their terminators,
+// to v, a fingerprint by which the simulator detects a recurring state. The strings only label the values.
 func (c *controller) canonValidator(v *sim.Canon) {
 	loop := &c.validator
 	v.Flag("awake", loop.taskQueued)
+	// The events that the loop has yet to handle.
 	v.Int("events", int64(len(loop.events)))
 	for i := range loop.events {
 		event := &loop.events[i]
@@ -220,6 +226,7 @@ func (c *controller) canonValidator(v *sim.Canon) {
 			event.body.Canon(v)
 		}
 	}
+	// Each router's unconfirmed terminators, and the request that it has yet to answer.
 	for i := range loop.pendingByRouter {
 		pending := &loop.pendingByRouter[i]
 		v.Int("unvalidated rows", int64(len(pending.position)))
@@ -236,6 +243,7 @@ func (c *controller) canonValidator(v *sim.Canon) {
 			c.canonAge(v, "sent", pending.sentAt, c.params.ValidateGuard)
 		}
 	}
+	// The delete in progress, and the queued ones.
 	v.Flag("deleting", loop.deleting)
 	if loop.deleting {
 		c.canonAge(v, "since", loop.deletingSince, c.params.DeleteGuard)

@@ -213,14 +213,15 @@ func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 	return model.OK
 }
 
-// create applies a raft entry that creates a terminator. It fails with Duplicate if the id exists, except in Gyre's own
-// algorithms, where a repeated create succeeds: in the baseline (d.ideal), and in the one whose entries carry a fencing
-// token (e.Gen).
+// create applies a raft entry that creates a terminator. In OpenZiti it fails with Duplicate if the id exists. In
+// Gyre's own algorithms a repeated create succeeds: the baseline (d.ideal) ignores it, and the reference algorithm
+// orders the creates of one id by a fencing token (e.Gen).
 func (d *db) create(now sim.Time, index uint64, e *model.Entry) model.Code {
 	if d.ideal && d.find(e.Term) != nil {
 		return model.OK
 	}
 	if hasFencingToken := e.Gen != 0; hasFencingToken {
+		// upsert rejects an outdated create and accepts an identical one. Otherwise it makes way for the new row.
 		if done, code := d.upsert(index, e); done {
 			return code
 		}

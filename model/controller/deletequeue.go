@@ -54,7 +54,8 @@ func (q *deleteQueue) peek(limit int64) []model.TermID {
 	}
 	var terms []model.TermID
 	for _, term := range q.list[q.head:] {
-		if int64(len(terms)) == limit || len(terms) == len(q.position) {
+		foundAll := len(terms) == len(q.position) // Only zeros follow.
+		if int64(len(terms)) == limit || foundAll {
 			break
 		}
 		if term != 0 {

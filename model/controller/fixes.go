@@ -25,6 +25,7 @@ func (c *controller) trackOperatorDeletes(e *model.Entry) {
 		})
 	}
 
+	// c.applies records that the fix has acted, so it is called only when a notice is about to be sent.
 	for _, r := range c.db.justDeleted {
 		if ch := c.channel(r.router); e.Origin == model.ByOperator && c.applies(fixTellOfDeletes) {
 			ch.deleted = append(ch.deleted, r.term)

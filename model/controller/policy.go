@@ -92,9 +92,10 @@ func (d *db) modelIndex(router sim.NodeID) uint64 {
 	return index
 }
 
-// desiredServices returns the services that a router may host, each with its number of terminators and its
-// version. An item's Index normally equals its Version. A nonzero indexOverride replaces it, which models old
-// controllers that send every service with the newest log index.
+// desiredServices returns the list with which a controller tells a router what to host. For each service it has the
+// number of terminators, and as Version the log index at which the service last changed. The Index that is sent along
+// is normally the same. If indexOverride is not 0, all services are sent with that index instead, as old controllers
+// do.
 func (d *db) desiredServices(router sim.NodeID, indexOverride uint64) *model.DesiredList {
 	stored := d.router(router)
 	list := &model.DesiredList{Wanted: make([]model.Wanted, 0, len(stored.policies))}

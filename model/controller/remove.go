@@ -65,9 +65,10 @@ func (c *controller) removeCurrent(m model.Msg) {
 	terms := make([]model.TermID, 0, len(list.Terms))
 	for i, id := range list.Terms {
 		existing := c.db.find(id)
+		// If the router has seen the create confirmed, a leader without the row knows that it was deleted. The router says
+		// so with a flag for the whole request or, in some releases, for each id. A modelled bug assumes it in any case.
 		allConfirmed := m.Flags&model.On != 0
 		thisConfirmed := c.profile.skipsGone && i < len(list.Made) && list.Made[i]
-		// If the router has seen the create confirmed, a leader without the row knows that it was deleted.
 		assumeDeleted := allConfirmed || thisConfirmed || c.has(bugSkipsUnappliedRemove)
 		if existing == nil && c.log.IsLeader() && assumeDeleted {
 			continue // Skipping it saves a raft write; see OpenZiti's issue 4156.

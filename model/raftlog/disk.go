@@ -174,9 +174,8 @@ func (l *replica) loadFromDisk(disk *sim.Disk[model.Msg]) (snapshot, bool) {
 	return snap, true
 }
 
-// loadEntries appends the saved entries at the given indexes to the in-memory log, and verifies their chain
-// hashes. A first entry that does not directly follow the snapshot was left by a compaction, and becomes the base
-// of the log.
+// loadEntries appends the saved entries at the given indexes to the in-memory log. Each is saved with a chain hash, a
+// hash of the log up to and including it, which is checked to make sure that the entries belong together.
 func (l *replica) loadEntries(disk *sim.Disk[model.Msg], indexes []uint64) {
 	store := l.disk
 	for n, index := range indexes {
@@ -184,6 +183,8 @@ func (l *replica) loadEntries(disk *sim.Disk[model.Msg], indexes []uint64) {
 		id := entryIDOf(&record)
 		if n == 0 {
 			store.firstOnDisk = index // no entry below this index is on disk
+			// Compaction keeps some entries that the snapshot covers. The oldest of them then becomes the base of the log: the
+			// position before its first entry, of which only the term and the hash are kept.
 			if index != store.base+1 {
 				store.base, store.baseTerm, store.baseHash = index, id.term, id.chain
 				continue

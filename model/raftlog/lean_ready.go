@@ -96,17 +96,20 @@ func (n *leanRaft) Ready() (rd raft.Ready) {
 	}
 	if n.hardStateChanged() {
 		n.prevTerm, n.prevVote, n.prevCommit = n.term, n.vote, n.committed
-		rd.HardState = &n.hard
+		rd.HardState = &n.hard // its fields point to those three
 	}
 	rd.Snapshot, n.snapshot = n.snapshot, nil
+	// Hand out the new entries to be saved. The response tells the engine when they are.
 	if n.unsaved {
 		rd.Entries, n.unsaved = n.unstable, false
 		n.msgsAfterAppend = append(n.msgsAfterAppend, &n.storageAppendResp.Message)
 	}
+	// Messages that must wait for the disk travel inside the request to save, and are delivered after it.
 	if len(n.msgsAfterAppend) > 0 {
 		n.storageAppend.Responses = n.msgsAfterAppend
 		n.msgs = append(n.msgs, &n.storageAppend.Message)
 	}
+	// Ask for the committed entries to be applied. n.applying is the last index that has been handed out for that.
 	if upTo := n.maxAppliableIndex(); n.applying < upTo {
 		n.storageApply.Entries, n.applying = n.disk.slice(n.applying+1, upTo+1), upTo
 		n.msgs = append(n.msgs, &n.storageApply.Message)

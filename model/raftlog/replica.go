@@ -93,6 +93,7 @@ func (l *replica) Boot(now sim.Time, disk *sim.Disk[model.Msg], bootCount uint32
 	stream := "raft/" + l.cfg.Names.Name(sim.Nodes, uint64(l.self)) + "/" + strconv.FormatUint(uint64(bootCount), 10)
 	l.electionClock.rng, l.commitNoticeRNG = l.cfg.Seed.Stream(stream), l.cfg.Seed.Stream(stream+"/news")
 
+	// Load or create the log, and bring the state machine (the host) in line with it.
 	snap, hasLog := l.loadFromDisk(disk)
 	if !hasLog && l.isInitialMember() {
 		snap, hasLog = l.bootstrap(), true
@@ -103,9 +104,10 @@ func (l *replica) Boot(now sim.Time, disk *sim.Disk[model.Msg], bootCount uint32
 	}
 	if hasLog {
 		l.syncHost(snap)
-		l.noteAppended(l.disk.last())
+		l.noteAppended(l.disk.last()) // tells observers where the log ends
 	}
 
+	// Start the raft engine as a follower, with a random election timeout. What has been applied is known to be committed.
 	l.engine = l.newEngine()
 	l.term, l.committed = l.disk.term, max(l.disk.base, l.disk.applied)
 	l.tickedUntil = now
@@ -114,7 +116,7 @@ func (l *replica) Boot(now sim.Time, disk *sim.Disk[model.Msg], bootCount uint32
 	if hasLog {
 		l.notifyMembersChanged()
 	}
-	l.processAll()
+	l.processAll() // handles the first output of the engine, and arms the election timer
 }
 
 // isInitialMember reports whether this node is a member at the start of the run.
@@ -133,6 +135,7 @@ func (l *replica) bootstrap() snapshot {
 	}
 	snap := snapshot{index: conf.index, term: 1, conf: conf}
 	l.disk.reset(snap)
+	// reset has marked the snapshot as applied, but the state machine has yet to catch up with it.
 	l.disk.applied, l.disk.firstOnDisk, l.disk.term = 0, snap.index+1, 1
 	l.saveSnapshot(snap)
 	return snap
@@ -173,8 +176,9 @@ func toNodeIDs(ids []uint64) []sim.NodeID {
 	return list
 }
 
-// Receive implements Log. It steps the engine with a peer's message, and restarts the election timeout if the
-// message is from a leader. Heartbeats and their responses bypass the engine if they would change nothing in it.
+// Receive implements Log. It passes a peer's message to the raft engine, and restarts the election timeout if the
+// message is from a leader. To save time, heartbeats and their responses bypass the engine if they would change nothing
+// in it.
 func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Outbox[model.Msg]) {
 	l.now, l.out = now, out
 	m := p.m
@@ -183,6 +187,7 @@ func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Out
 		l.answerHeartbeat(m)
 		return
 	}
+	// An idle leader, which has nothing to replicate, only notes that the peer is alive.
 	answersOwnHeartbeat := m.GetType() == raftpb.MsgHeartbeatResp && m.GetTerm() == l.leadTerm
 	if l.idle.active && answersOwnHeartbeat {
 		if sender := l.peer(m.GetFrom()); sender != nil {
@@ -194,7 +199,7 @@ func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Out
 	// Bring the engine up to date with the heartbeats and ticks that have bypassed it.
 	l.leaveIdle()
 	l.replayTicks()
-	l.incoming = snapshot{state: p.state}
+	l.incoming = snapshot{state: p.state} // the content of a snapshot travels beside the message
 	fromLeader := false
 	switch m.GetType() {
 	case raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgSnap:
@@ -209,9 +214,10 @@ func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Out
 	}
 	if fromLeader {
 		l.drainReady()
-		l.tickedUntil, l.tickedSinceContact = now, false // the lease during which it refuses votes starts now
+		// A follower refuses votes for a while after it has heard from its leader. Count the ticks for that from now.
+		l.tickedUntil, l.tickedSinceContact = now, false
 		l.resetHeartbeatTimeout()
-		l.maybeResumeVoting(p.m)
+		l.maybeResumeVoting(p.m) // a member that has lost its disk may have caught up
 	}
 	l.processAll()
 }
@@ -255,6 +261,7 @@ func (l *replica) Expire(now sim.Time, timer sim.TimerID, out *sim.Outbox[model.
 		}
 	case timerElection:
 		if !l.maybeCampaign() {
+			// No election is due, so the engine has not been called and has no output.
 			l.finishFastStep()
 			return true
 		}

@@ -18,14 +18,14 @@ func (g *generator) maybeAddUpgrade(s sim.Stream) {
 	}
 }
 
-// upgradeEpisode returns directives that upgrade the controllers one by one, then all routers: OpenZiti asks for that
-// order. Nothing can be written in between. A spare controller would join with the old release and stop all writes
-// again, so scenarios with spares are not upgraded.
+// upgradeEpisode returns directives that upgrade the controllers one by one, and then all routers at once, in the order
+// that OpenZiti asks for. Controllers of mixed releases refuse all writes. A spare controller would join later with the
+// old release and cause that again, so the result is nil for a scenario with spares.
 func upgradeEpisode(g *generator) *draft {
 	if g.plan.Spares > 0 {
 		return nil
 	}
-	gap := g.pickMillis(2000, 5000, 20_000, 60_000)
+	gap := g.pickMillis(2000, 5000, 20_000, 60_000) // between two upgrades; one of these at random
 	length := gap * sim.Duration(g.plan.Controllers+1)
 	at := g.pickTime(length)
 	d := &draft{}
@@ -33,6 +33,7 @@ func upgradeEpisode(g *generator) *draft {
 		d.add(at, "upgrade", func(s *plan.Directive) { s.Nodes, s.Word = names, upgradeTo })
 		d.markDown(g, ids, at, at.Add(harness.RestartDown))
 	}
+	// Node ids count from 1, with the controllers before the routers.
 	for i := range g.plan.Controllers {
 		upgrade(at.Add(gap*sim.Duration(i)), []string{controllerName(i)}, []sim.NodeID{sim.NodeID(i + 1)})
 	}
@@ -41,7 +42,7 @@ func upgradeEpisode(g *generator) *draft {
 		routers = append(routers, sim.NodeID(1+g.plan.Controllers+i))
 	}
 	upgrade(at.Add(length), []string{plan.GroupRouters}, routers)
-	// Keep the writes of other episodes out of the upgrade.
+	// Keep other generated directives from writing during the upgrade and the election after it.
 	d.noWrites = append(d.noWrites, span{wholeCluster, at, at.Add(length + electionMax)})
 	return d
 }

@@ -32,9 +32,14 @@ var (
 	siteClock = site{operation: "clock"} // the goroutine that fires timers, and its choice among those that they wake
 )
 
-// distance says how unlike two sites are: 0 if they are equal, and about 10 if they have nothing in common.
+// distance says how unlike two sites (places in the source) are: 0 if they are equal, and about 10 if they have nothing
+// in common. It adds a penalty for each of the operation, the function and the line of code that differs.
 func (s site) distance(other site) float64 {
-	const perName, perCode, leastForCode = 3, 4, 0.1
+	const (
+		perName      = 3   // for another operation, and for another function
+		perCode      = 4   // for a line with no word in common; a similar line costs less
+		leastForCode = 0.1 // for a line that differs, but has the same words
+	)
 	d := 0.0
 	if s.operation != other.operation {
 		d += perName
@@ -79,14 +84,18 @@ func similarity(a, b string) float64 {
 	return float64(2*common) / float64(total)
 }
 
-// siteOf returns the site of a stack: its innermost frame outside the standard library. So the site does not depend on
-// how a version of Go implements the operation. With wholeCall, the code is that of the whole call or go statement
-// instead of its first line, which tells apart the goroutines that begin with "go func() {".
+// siteOf describes where in the source a goroutine with the given stack is, without line numbers, so that the
+// description (site) survives edits. It uses the innermost frame outside the standard library, and so does not depend
+// on how a version of Go implements the operation.
+//
+// With wholeCall, the site has the code of the whole call or go statement instead of its first line. That tells apart
+// the goroutines that begin with "go func() {".
 func (p *Package) siteOf(frames []overlay.Frame, wholeCall bool) site {
 	if len(frames) == 0 {
 		return siteExit
 	}
 	owner, isStandard := p.ownerFrame(frames)
+	// The operation is what the frame calls. If it calls nothing, the goroutine is at its start.
 	s := site{operation: "start", function: shortFunctionName(frames[owner].Function)}
 	if owner > 0 {
 		s.operation = operationName(frames[owner-1].Function)
@@ -110,13 +119,14 @@ func (p *Package) siteOf(frames []overlay.Frame, wholeCall bool) site {
 	return s
 }
 
-// ownerFrame returns the index of the innermost frame outside the standard library. If there is none, it returns the
-// frame that says most about what the standard library is doing.
+// ownerFrame returns the index of the innermost frame outside the standard library. If there is none, isStandard is
+// true, and the index is that of the frame that says most about what the standard library is doing.
 func (p *Package) ownerFrame(frames []overlay.Frame) (index int, isStandard bool) {
 	inPackage := func(f overlay.Frame, prefixes ...string) bool {
 		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(f.Function, prefix) })
 	}
-	goroot := "" // its src directory, which -trimpath removes
+	// Find the standard library's src directory in a frame of the runtime. A build with -trimpath has none.
+	goroot := ""
 	for _, f := range frames {
 		if i := strings.LastIndex(f.At, "/runtime/"); i >= 0 && inPackage(f, "runtime.") {
 			goroot = f.At[:i+1]
@@ -127,12 +137,15 @@ func (p *Package) ownerFrame(frames []overlay.Frame) (index int, isStandard bool
 		if goroot != "" {
 			return !strings.HasPrefix(f.At, goroot) && strings.Contains(f.At, "/") // _testmain.go has no directory
 		}
+		// The file name begins with an import path, whose first element has no dot in the standard library.
 		firstElement, _, hasDir := strings.Cut(f.At, "/")
 		return p.inModule(f.At) || hasDir && strings.Contains(firstElement, ".")
 	}
 	if i := slices.IndexFunc(frames, isOutside); i >= 0 {
 		return i, false
 	}
+	// All frames are in the standard library. Take the innermost one above the runtime, internal packages and sync, or
+	// else the outermost one in sync.
 	for i, f := range frames {
 		if !inPackage(f, "runtime.", "internal/") {
 			index = i

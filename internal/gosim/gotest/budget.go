@@ -85,23 +85,26 @@ func (t *testState) hasAllowance() bool {
 
 func (t *testState) hasHadPlenty() bool { return t.completed >= ampleSeeds && t.steps >= ampleSteps }
 
-// allot divides the steps that each package has left among its group and its tests that can use more. It is called when
-// no test runs: before the first seed, and again to pass on what the small tests have not needed.
+// allot divides what is left of each package's budget, which is counted in scheduling steps, among the tests that can
+// use more. The package's group (its tests run together) gets 1/groupShare, and the single tests share the rest
+// equally. allot is called when no test runs: before the first seed, and again to pass on what the small tests have not
+// needed.
 func (s *search) allot() {
 	packages := s.packages()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, p := range packages {
 		left := uint64(s.Budget.Seconds() * stepsPerSecond)
-		var open []*testState
+		var open []*testState // the single tests that can use more steps
 		var group *testState
 		for _, t := range slices.Concat(s.tests, s.groups) {
 			if t.Package != p {
 				continue
 			}
-			left -= min(left, t.steps)
+			left -= min(left, t.steps) // what t has used so far
 			switch {
 			case !t.ready || t.closed.Load() || t.current().RealTime || t.assigned >= s.seedLimit(t) || t.hasHadPlenty():
+				// t cannot run, runs in real time and so takes no steps, or has had enough seeds.
 			case t.isGroup():
 				group = t
 			default:

@@ -61,8 +61,9 @@ type passedReplay struct {
 // too, they depend on the speed of the machine.
 func (c *Config) usesCache() bool { return c.CacheDir != "" && c.For == 0 && !c.All }
 
-// loadCache looks up each package. It closes the tests of those that it finds, so that the stages pass over them, and
-// makes the others log their inputs. Without a usable cache, all tests just run.
+// loadCache looks up the results of each package in the cache. The tests of a package that it finds are marked as
+// closed, so that the search does not run them. The other packages get a log of the inputs that their tests read, which
+// is needed to cache them later. Without a usable cache, all tests just run.
 func (s *search) loadCache(ctx context.Context) {
 	if !s.usesCache() {
 		return
@@ -87,7 +88,9 @@ func (s *search) loadCache(ctx context.Context) {
 	}
 }
 
-// describeSearch returns a text that changes with everything that decides results and is the same for all packages.
+// describeSearch returns the part of the cache key that all packages share. It is a hash of what decides their results:
+// Gyre's own executable, the time of the last go clean -testcache, today's date, the state of the sandbox, and the
+// configuration.
 func (s *search) describeSearch(ctx context.Context) (string, error) {
 	gyre, err := os.Executable()
 	if err != nil {
@@ -103,7 +106,8 @@ func (s *search) describeSearch(ctx context.Context) (string, error) {
 	// Tests start at a time that depends on today's date.
 	fmt.Fprintln(h, cleaned, overlay.Modes(0).WithDay(today()), sandbox.Inside(), sandbox.Offline())
 
-	// All fields count, including those that are added later, except for these and the callbacks.
+	// Hash the configuration by reflection, so that a new field cannot be forgotten. Leave out the callbacks, and the two
+	// fields that do not affect the result of a package.
 	config := *s.Config
 	config.Patterns, config.Workers = nil, 0
 	for field, value := range reflect.ValueOf(config).Fields() {
@@ -150,8 +154,9 @@ func readCacheEntry(file string) *cacheEntry {
 	return &entry
 }
 
-// restoreCached gives the tests of the cached packages their results. It is called after the stages, because the
-// failures of other packages may have left hints, which these tests must try like all others.
+// restoreCached gives the tests of the cached packages their results and their coverage. It is called after the other
+// tests have run, because a failure of those may have left a hint: a place in the code at which a scheduling decision
+// has made a test fail. Cached tests must try the hints like all others.
 func (s *search) restoreCached(ctx context.Context) {
 	for _, t := range s.tests {
 		if t.Package.cached != nil {
@@ -163,6 +168,7 @@ func (s *search) restoreCached(ctx context.Context) {
 			p.coverage.merge(p.cached.Coverage)
 		}
 	}
+	// Run the work that is left, such as those hints.
 	for ctx.Err() == nil && !s.stopEarly() && s.seedsRemain() {
 		parallel.Run(ctx, s.seedJobs(ctx), s.Workers)
 	}
@@ -171,6 +177,7 @@ func (s *search) restoreCached(ctx context.Context) {
 // restoreTest gives a test the result that the cache has for it, as if the search had just run it. It is the inverse of
 // toCached.
 func (s *search) restoreTest(t *testState, saved cachedTest) {
+	// Fill in the fields of Test that the cache does not store, or stores under other names.
 	saved.Package, saved.log, saved.failOnLeak = t.Package, saved.RawLog, t.failOnLeak
 	for i, reason := range saved.LeakReasons {
 		saved.Leaked[i].reason = reason
@@ -179,10 +186,11 @@ func (s *search) restoreTest(t *testState, saved cachedTest) {
 	t.Test, t.quick, t.ready = saved.Test, saved.Quick, true
 	t.completed, t.assigned = saved.Seeds, s.Count // it wants no more seeds
 	s.mu.Unlock()
-	t.closed.Store(saved.Skipped)
+	t.closed.Store(saved.Skipped) // a skipped test gets no more jobs of any kind
 	if saved.Skipped {
 		s.Skipped = append(s.Skipped, SkippedTest{Test: t.Test, Reason: saved.SkipReason, Detail: saved.SkipDetail})
 	}
+	// Report the replays of its saved schedules again.
 	for _, r := range saved.Replays {
 		for _, file := range t.files {
 			if file.Path == r.File {
@@ -230,7 +238,8 @@ func (s *search) storeCache() {
 	}
 }
 
-// isCacheable reports whether no run has failed in a package, and another search would make the same runs.
+// isCacheable reports whether the results of package p may be cached: no run of it has failed, and another search would
+// make the same runs.
 func (s *search) isCacheable(p *Package) bool {
 	inPackage := func(t *testState) bool { return t.Package == p }
 	for _, symptom := range s.symptoms {
@@ -241,9 +250,11 @@ func (s *search) isCacheable(p *Package) bool {
 	mayDiffer := func(t *testState) bool {
 		return inPackage(t) && (t.nondeterministic.Load() || !t.ready || s.wasCutByTime(t))
 	}
+	skipCountsAsFailure := func(t SkippedTest) bool { return t.Package == p && t.Fails() }
+	couldNotRunTogether := func(x Separation) bool { return x.Package == p }
 	return !slices.ContainsFunc(slices.Concat(s.tests, s.groups), mayDiffer) &&
-		!slices.ContainsFunc(s.Skipped, func(t SkippedTest) bool { return t.Package == p && t.Fails() }) &&
-		!slices.ContainsFunc(s.Separations, func(x Separation) bool { return x.Package == p })
+		!slices.ContainsFunc(s.Skipped, skipCountsAsFailure) &&
+		!slices.ContainsFunc(s.Separations, couldNotRunTogether)
 }
 
 // toCached returns the result of a test in the form that the cache stores. It copies the unexported fields that are

@@ -14,15 +14,16 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
-// describeDataRace says where a data race is and, if the source makes it clear, on which variable. A race of two atomic
-// operations is no mistake of the program, but the search cannot preempt at those in the standard library.
+// describeDataRace returns a phrase for the report that says where a data race is and, if the source makes it clear, on
+// which variable.
 func (p *Package) describeDataRace(race *dpor.DataRace) string {
 	table, err := overlay.Symbols(cmp.Or(p.fullBinary, p.binary))
 	if err != nil {
 		return "it has a data race"
 	}
-	var positions, written []string
-	var names [][]string
+	var positions []string // file:line of each of the two accesses
+	var written []string   // the expressions that either line assigns to
+	var names [][]string   // the identifiers on each line
 	for _, access := range race {
 		file, line, _ := table.PCToLine(access.PC - 1) // the address is that of the next instruction
 		w, n := namesOnLine(file, line)
@@ -33,11 +34,13 @@ func (p *Package) describeDataRace(race *dpor.DataRace) string {
 	written = slices.DeleteFunc(written, func(v string) bool {
 		return slices.ContainsFunc(names, func(n []string) bool { return !slices.Contains(n, lastName(v)) })
 	})
-	what := "data race"
 	written = slices.CompactFunc(written, func(a, b string) bool { return lastName(a) == lastName(b) })
-	if len(written) == 1 { // a line assigns to it, and both lines mention it
+
+	what := "data race"
+	if unambiguous := len(written) == 1; unambiguous {
 		what += " on " + written[0]
 	}
+	// Two atomic operations that race are no bug of the program, but a limit of the search.
 	if isAtomic(race[0]) && isAtomic(race[1]) {
 		what = "the search cannot reorder atomic operations inside the standard library: they race"
 	}

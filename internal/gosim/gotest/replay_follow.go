@@ -22,8 +22,9 @@ type follower struct {
 	points int                     // the number of points in all runs
 }
 
-// newFollower returns a follower that replays the saved schedule s on t. Its runs log plain memory accesses only if a
-// step of s is at one, because there are very many.
+// newFollower returns a follower, which replays the saved schedule s on t even if the code has been edited since. The
+// replay needs a log of the points at which goroutines can be preempted. Plain reads and writes of memory are very
+// many, so they are logged only if s has a step at one.
 func (w *worker) newFollower(t Test, s savedSchedule) *follower {
 	f := &follower{
 		worker: w, test: t, origins: map[string]anchor{}, logging: overlay.LogSyncPoints,
@@ -62,7 +63,9 @@ type followedRun struct {
 	lost  *step // the first step for which the code has no place, or nil
 }
 
-// follow runs the test under base with the steps added, each at the place that is most like its anchor.
+// follow replays a saved schedule on code that may have been edited since. It starts with a run under base, and adds
+// the steps (preemptions, delays and other decisions) one at a time. Each goes to the point of the latest run that most
+// resembles the one where it was recorded, and the test then runs again. d can divert one step to a worse match.
 func (f *follower) follow(base Schedule, steps []step, d detour) followedRun {
 	result := followedRun{anchoredRun: f.run(base), exact: true}
 	state := placementState{goroutines: map[string]uint32{}}
@@ -71,10 +74,13 @@ func (f *follower) follow(base Schedule, steps []step, d detour) followedRun {
 			break
 		}
 		places := f.placements(st, result.anchoredRun, state)
-		if d.step == i && d.rank > 0 && len(places) > 0 {
+		if diverted := d.step == i && d.rank > 0; diverted && len(places) > 0 {
+			// Skip the best place, and begin with the d.rank-th of the others at which the step has an effect.
 			others := slices.DeleteFunc(places[1:], func(p placement) bool { return !p.possible })
 			places = others[min(d.rank-1, len(others)):]
 		}
+		// Record how well the schedule still fits the code: the first step without a plausible place, and whether all steps
+		// have matched exactly.
 		if result.lost == nil && (len(places) == 0 || !places[0].plausible) {
 			result.lost = &steps[i]
 		}
@@ -84,6 +90,7 @@ func (f *follower) follow(base Schedule, steps []step, d detour) followedRun {
 		}
 		place, point := places[0], result.points[places[0].point]
 		state.record(st, point.Goroutine, place)
+		// A step that sets a random stream is needless if the stream has that state already.
 		if place.possible && (st.kind != stepRandom || point.State() != st.state) {
 			result.anchoredRun = f.run(st.addTo(result.schedule, point, place.next))
 		}
@@ -91,13 +98,15 @@ func (f *follower) follow(base Schedule, steps []step, d detour) followedRun {
 	return result
 }
 
-// addTo returns s with the step made at a point. next is the number of the goroutine that st.next names.
+// addTo returns a copy of schedule s that also makes the decision st at point p of a run. If the decision is to run
+// another goroutine, next is the number of that goroutine.
 func (st step) addTo(s Schedule, p anchoredPoint, next uint32) Schedule {
 	switch st.kind {
 	case stepRandom:
 		added := overlay.Reseed{Goroutine: p.Goroutine, Draw: p.Operation, State: st.state}
 		s.Reseeds = append(slices.Clip(s.Reseeds), added)
 		return s
+	// A delay or the choice of a select case is encoded in the field for the next goroutine.
 	case stepDelay, stepPause:
 		next = overlay.EncodeDelay(st.delay, st.kind == stepPause)
 	case stepSelect:
@@ -147,14 +156,18 @@ type placement struct {
 	possible bool   // the step has an effect: the goroutine to run is runnable there
 }
 
-// placements returns the ways to make a step in a run, the best first.
+// placements returns the points of a run at which st, a step of a saved schedule, could be made, the best match first.
+// A match is the better, the more its goroutine, its place in the source (site) and its count of visits there
+// (occurrence) resemble the saved ones. state holds what the earlier steps have settled.
 func (f *follower) placements(st step, run *anchoredRun, state placementState) (places []placement) {
 	const maxPoints = 100
+	// A scheduling decision must follow the earlier ones, or it would move them. A step that sets a random stream may be
+	// anywhere.
 	from := state.firstFree
 	if st.kind == stepRandom {
 		from = 0
 	}
-	sites := map[site]match{}
+	sites := map[site]match{} // caches matchSite
 	for _, g := range f.candidates(st.goroutine, run, state) {
 		for i := from; i < len(run.points); i++ {
 			p := &run.points[i]
@@ -167,7 +180,8 @@ func (f *follower) placements(st step, run *anchoredRun, state placementState) (
 				sites[p.site] = m
 			}
 			m.distance += occurrenceDistance(st.at.occurrence, p.occurrence)
-			places = append(places, placement{match: m.and(g.match), point: i, possible: p.Operation != 0})
+			consultsSchedule := p.Operation != 0 // elsewhere the runtime would ignore the step
+			places = append(places, placement{match: m.and(g.match), point: i, possible: consultsSchedule})
 		}
 	}
 	byDistance := func(a, b placement) int { return cmp.Compare(a.distance, b.distance) }
@@ -176,6 +190,7 @@ func (f *follower) placements(st step, run *anchoredRun, state placementState) (
 	if st.next == "" {
 		return places
 	}
+	// The step also names the goroutine to run next. Pair each point with each candidate for that.
 	var withNext []placement
 	for _, next := range f.candidates(st.next, run, state) {
 		for _, place := range places {
@@ -194,7 +209,9 @@ type candidate struct {
 	number uint32
 }
 
-// candidates returns the goroutines that are most like the named one, among those that no other name stands for.
+// candidates returns the goroutines of a run that a name in a saved schedule may stand for, the best match first. It
+// compares their origins: where in the source they were started (site), and how many were started there before
+// (occurrence). A name that an earlier step has settled keeps its goroutine, which no other name can have.
 func (f *follower) candidates(name string, run *anchoredRun, state placementState) (list []candidate) {
 	const maxCandidates = 5
 	if number, settled := state.goroutines[name]; settled {
@@ -204,9 +221,11 @@ func (f *follower) candidates(name string, run *anchoredRun, state placementStat
 	for _, number := range state.goroutines {
 		taken[number] = true
 	}
-	saved, sites := f.origins[name], map[site]match{}
+	saved := f.origins[name]
+	sites := map[site]match{} // caches matchSite
 	for _, number := range run.goroutines {
 		origin := run.origins[number]
+		// The goroutine that fires timers matches only itself.
 		if taken[number] || (origin.site == siteClock) != (saved.site == siteClock) {
 			continue
 		}

@@ -55,14 +55,15 @@ func splitOutsideGroups(pattern string, separator byte) (parts []string) {
 	return append(parts, pattern[start:])
 }
 
-// matchTest reports whether some alternative matches a top-level test. If they match only some of its subtests, it
-// also returns what must follow "^name$/" in a pattern that selects the same ones.
+// matchTest reports whether a -run or -skip pattern, split at its "|" into alternatives, matches the top-level test
+// with the given name. If it matches only some subtests, subtests is the text to put after "^name$/" to select the same
+// ones. For example, "A/x|A/y" gives "x|^TestA$/y" for TestA.
 func matchTest(alternatives []alternative, name string) (matches bool, subtests string) {
 	var patterns []string
 	for _, a := range alternatives {
 		switch {
-		case !a.test.MatchString(name):
-		case a.subtests == "":
+		case !a.test.MatchString(name): // it is about other tests
+		case a.subtests == "": // it matches the whole test
 			return true, ""
 		default:
 			patterns = append(patterns, a.subtests)

@@ -32,7 +32,8 @@ func (t *testState) canJoinGroup() bool {
 		t.After == "" && t.Sub == "" && t.firstSteps <= maxSteps && t.cpu <= maxTime
 }
 
-// formGroups creates a group for each package in which at least two tests can run together.
+// formGroups creates a group for each package in which at least two tests can run together. A group runs its members in
+// one process, as go test does, and is searched like one more test.
 func (s *search) formGroups() {
 	var groups []*testState
 	for _, p := range s.packages() {
@@ -40,7 +41,7 @@ func (s *search) formGroups() {
 		for _, t := range s.tests {
 			if t.Package == p && t.canJoinGroup() {
 				group.Together = append(group.Together, t.Name)
-				group.firstSteps += t.firstSteps
+				group.firstSteps += t.firstSteps // the estimated cost of one run
 			}
 		}
 		if len(group.Together) > 1 {
@@ -64,11 +65,13 @@ func (s *search) seedLimit(t *testState) uint64 {
 	return s.Count
 }
 
-// groupJobs returns one job for each group, which runs it under the default schedule.
+// groupJobs returns the jobs that give each group (the tests of a package, run together in one process) its first run,
+// under the default schedule. Play runs job n, possibly beside others, and Take merges its result into the search.
 func (s *search) groupJobs(ctx context.Context) *harness.Hunt[*jobResult] {
 	h := &harness.Hunt[*jobResult]{Count: uint64(len(s.groups))}
 	h.Play = func(n uint64) *jobResult {
 		group := s.groups[n]
+		// A group is entitled to 1/groupShare of the time of its package.
 		w, release := s.acquireWorker(group, s.shareDeadline(len(s.groups)*groupShare))
 		defer release()
 		w.overBudget = func(running time.Duration) bool { return s.exceedsBudget(group.Package, running) }
@@ -76,6 +79,7 @@ func (s *search) groupJobs(ctx context.Context) *harness.Hunt[*jobResult] {
 		before := w.cpu
 		o := w.run(group.Test, schedule)
 		r.cpu = w.cpu - before
+		// Count a failure only if it recurs while nothing else runs in the package, and Gyre itself is not to blame.
 		o = w.confirmAlone(group.Test, schedule, o)
 		r.outOfTime = o.outOfTime
 		group.addFailure(r, schedule, o)
@@ -84,6 +88,7 @@ func (s *search) groupJobs(ctx context.Context) *harness.Hunt[*jobResult] {
 	}
 	h.Take = func(n uint64, r *jobResult) bool {
 		s.mu.Lock()
+		// A group that has completed this run is ready for random schedules.
 		s.groups[n].ready, s.groups[n].cpu = !r.outOfTime, r.cpu
 		s.mu.Unlock()
 		return s.collect(ctx, h, s.groups[n], r)
@@ -105,34 +110,38 @@ func (s *search) vetGroupFailures(w *worker, group *testState, r *jobResult) {
 	})
 }
 
-// doubtAbout returns why a failure of a group may not be the fault of its tests, or "" if it is. A group lacks the
-// tests that cannot be simulated, and so may lack one that the others rely on. A failure that occurs under every
-// schedule therefore counts only if go test has it too, with all selected tests.
+// doubtAbout returns a reason to ignore the failure of a group (tests that run together in one process), or "" if the
+// failure counts. One reason is that the simulation itself may have caused it. The other is that a group lacks the
+// tests that cannot be simulated, and its members may rely on one of those. A failure that occurs under every schedule
+// therefore counts only if plain go test has it too.
 func (s *search) doubtAbout(w *worker, group Test, failure *failedRun) string {
 	o := &failure.outcome
 	if o.stopped() || w.mayBeArtifact(group, failure) {
 		return o.simulationProblem(group)
 	}
+	// The failure counts if it depends on the schedule, which shows when one of a few seeds avoids it.
 	const seeds = 10
-	group.focus = o.symptom
+	group.focus = o.symptom // look for this symptom, if a run has several
 	for seed := range uint64(seeds) {
 		schedule := group.seededSchedule(1 + seed)
-		schedule.Modes &^= delayModes
+		schedule.Modes &^= delayModes // inject no delays
 		if again := w.run(group, schedule); again.symptom != o.symptom {
 			return ""
 		}
 	}
+	// It seems to fail under every schedule. Some symptoms, such as a data race, are bugs even so.
 	if o.isDefiniteBug(group) {
 		return ""
 	}
-	victim := group.asVictim(o.Output)
+	victim := group.asVictim(o.Output) // the member that has failed
 	if w.failsAmongAll(victim) {
 		return ""
 	}
 	return fmt.Sprintf("%s then fails under every schedule, but not under go test", victim.Name)
 }
 
-// failsAmongAll reports whether t fails under plain go test when all selected tests of its package run.
+// failsAmongAll reports whether t fails under plain go test when all selected tests of its package run. It returns
+// false if that cannot be determined.
 func (w *worker) failsAmongAll(t Test) bool {
 	done := w.reporter.startActivity("compiling for go test, to see whether " + t.Name + " fails there")
 	binary, err := t.Package.buildNative()
@@ -140,13 +149,15 @@ func (w *worker) failsAmongAll(t Test) bool {
 	if err != nil {
 		return false
 	}
-	_, unlock := t.Package.lockDir(true)
+	const exclusive = true
+	_, unlock := t.Package.lockDir(exclusive)
 	defer unlock()
-	t.Together = t.Package.selected
+	t.Together = t.Package.selected // makes the binary run them all
 	output, err := w.runBinary(t, binary, w.timeout)
 	if _, refused := overlay.CutRefusal(output); refused != "" { // it may have failed only because it ran offline
 		return false
 	}
+	// The process must have failed by itself, with either a failure of t or a crash.
 	return err != nil && exitedByItself(err) && (t.reportedFailure(output) || diagnose(output).crash != noCrash)
 }
 
@@ -180,8 +191,9 @@ type memberList struct{ names []string }
 
 func (m *memberList) String() string { return strings.Join(m.names, " ") }
 
-// shrinkGroup removes the members of a group that its failure does not need. It returns the test that fails, with the
-// remaining members if there are several, and a failed run of that.
+// shrinkGroup finds out which members of a group (tests that run together in one process) are needed for its failed run
+// r. It returns the member that fails and a failed run of it. If that member needs others in order to fail, its field
+// Together lists them all.
 func (w *worker) shrinkGroup(group Test, r *failedRun, outOfTime func() bool) (Test, *failedRun) {
 	search := harness.Search[*memberList]{
 		Best:  &memberList{group.Together},
@@ -191,13 +203,14 @@ func (w *worker) shrinkGroup(group Test, r *failedRun, outOfTime func() bool) (T
 			fewer.Together = m.names
 			found := w.findSameFailure(fewer, r, outOfTime)
 			if found != nil {
-				r = found
+				r = found // keep the run of the smallest group that fails
 			}
 			return m, found != nil
 		},
 		Over: outOfTime,
 	}
-	// Often the test would also fail alone, and the group has only been the first to show it.
+	// Try the failing member by itself first, since it often needs no others. Otherwise remove members in ever smaller
+	// chunks.
 	victim := group.asVictim(r.outcome.Output).Name
 	if !search.Try(func(m *memberList) { m.names = []string{victim} }) {
 		search.Drop(func(m *memberList) int { return len(m.names) }, func(m *memberList, from, to int) {
@@ -206,20 +219,21 @@ func (w *worker) shrinkGroup(group Test, r *failedRun, outOfTime func() bool) (T
 	}
 	group.Together = search.Best.names
 	t := group.asVictim(r.outcome.Output)
-	if len(t.Together) == 1 {
+	if failsAlone := len(t.Together) == 1; failsAlone {
 		t.Together = nil
 	}
 	return t, r
 }
 
-// findSameFailure returns a run of a group that shows the same symptom as r, which had other members, or nil. Without
-// those members the schedule of r may mean something else, so it also tries other seeds. Small groups get more of them,
-// because they are cheap, and because their verdict is the one that is reported.
+// findSameFailure looks for a run of a group of tests that fails with the same symptom as r, a run of a larger group.
+// It returns nil if it finds none. With fewer tests the schedule of r may mean something else, so it also tries other
+// seeds. Small groups get more of them, because they are cheap, and because their verdict is the one that is reported.
 func (w *worker) findSameFailure(group Test, r *failedRun, outOfTime func() bool) *failedRun {
 	const processes, testsPerProcess = 8, 100
 	if len(group.Together) == 0 {
 		return nil
 	}
+	// try returns the run under a schedule if it shows the symptom, and otherwise nil.
 	try := func(schedule overlay.RunConfig) *failedRun {
 		if !injectsDelays(r.schedule) { // a race condition must not turn into a timing assumption
 			schedule.Modes &^= delayModes
@@ -230,6 +244,7 @@ func (w *worker) findSameFailure(group Test, r *failedRun, outOfTime func() bool
 		return nil
 	}
 	found := try(r.schedule)
+	// Run batches of n seeds, each in one process, which stops at the first failure. Then try that seed by itself.
 	seed, n := r.schedule.Seed+1, uint64(max(1, testsPerProcess/len(group.Together)))
 	for i := 0; i < processes && found == nil && !outOfTime(); i++ {
 		passed, last := w.runInOneProcess(group, seed, n)

@@ -71,6 +71,7 @@ func (o *Outcome) stopped() bool { return o.stopReason != nil }
 // newOutcome classifies a run of t that printed output and ended with err. err is nil for success, an *exec.ExitError
 // if the process failed by itself, and otherwise the reason why it was stopped.
 func (t Test) newOutcome(output string, err error) Outcome {
+	// Separate what Gyre's runtime has printed from the output of the test.
 	output, failureStacks := overlay.CutFailureStacks(output)
 	output, refused := overlay.CutRefusal(output)
 	o := Outcome{Output: verboseLines.ReplaceAllString(output, ""), verbose: output, refused: refused}
@@ -78,6 +79,7 @@ func (t Test) newOutcome(output string, err error) Outcome {
 		return o
 	}
 	o.Failed, o.diagnosis = true, diagnose(o.Output)
+	// If t is a group of tests, continue with the member that has failed.
 	t = t.asVictim(o.Output)
 	if !exitedByItself(err) {
 		o.stopReason = err
@@ -85,6 +87,7 @@ func (t Test) newOutcome(output string, err error) Outcome {
 		o.exitErr = err
 	}
 	o.symptoms = t.symptomsOf(&o, failureStacks)
+	// Runs are compared by one symptom: the one under investigation (t.focus) if it is present, or else the first.
 	o.symptom = o.symptoms[0].name
 	if slices.ContainsFunc(o.symptoms, func(s symptom) bool { return s.name == t.focus }) {
 		o.symptom = t.focus
@@ -134,16 +137,19 @@ func (w *worker) run(t Test, o overlay.RunConfig, args ...string) Outcome {
 	return out
 }
 
-// confirmAlone repeats a failed run, whose outcome is out, while no other test of the package runs, because concurrent
-// tests may have used the same files. If the test passes then, the package's tests run one at a time from now on. Any
-// other outcome is returned unchanged.
+// confirmAlone rules out that a run has failed only because concurrent tests used the same files. out is the outcome of
+// that run, under schedule o. If it is a failure, confirmAlone repeats the run while no other test of the package runs,
+// and returns the new outcome. If that passes, the package's tests run one at a time from then on.
 func (w *worker) confirmAlone(t Test, o overlay.RunConfig, out Outcome, args ...string) Outcome {
-	// Do not repeat a run that was alone already, or was stopped because the test appears to need real time.
 	// A leak is reported only if the test has passed, so shared files have not disturbed it.
-	if !out.Failed || out.alone || out.onlyLeaked() || out.stopped() && out.mayTalkToChild() || out.stoppedAsSlow() {
+	if !out.Failed || out.alone || out.onlyLeaked() {
 		return out
 	}
-	_, unlock := t.Package.lockDir(true)
+	if needsRealTime := out.stopped() && out.mayTalkToChild() || out.stoppedAsSlow(); needsRealTime {
+		return out
+	}
+	const exclusive = true
+	_, unlock := t.Package.lockDir(exclusive)
 	defer unlock()
 	out = w.runProcess(t, o, args...)
 	if !out.Failed {
@@ -152,16 +158,18 @@ func (w *worker) confirmAlone(t Test, o overlay.RunConfig, out Outcome, args ...
 	return out
 }
 
-// lockDir waits until a test may run in the package's directory: exclusively if exclusive is set or the package is
-// serial, and otherwise shared. wasAlone reports whether no other test has held the lock since then, and unlock
-// releases it.
+// lockDir waits until a test may run in the package's directory. Tests share the directory, unless exclusive is set or
+// the package's tests must run one at a time (p.serial). It returns two functions: wasAlone reports whether the caller
+// has had the directory to itself so far, and unlock releases it.
 func (p *Package) lockDir(exclusive bool) (wasAlone func() bool, unlock func()) {
 	if exclusive || p.serial.Load() {
 		p.dirLock.Lock()
 		return func() bool { return true }, p.dirLock.Unlock
 	}
 	p.dirLock.RLock()
-	// dirLeft is read first, so that a test which leaves in between counts as present.
+	// The counters say how many tests have ever entered and left. The caller is alone as long as it is the only one to
+	// have entered, apart from those that had left before it came. dirLeft is read first, so that a test which leaves in
+	// between counts as present.
 	left := p.dirLeft.Load()
 	p.dirEntered.Add(1)
 	wasAlone = func() bool { return p.dirEntered.Load() == left+1 }
@@ -178,11 +186,12 @@ func (w *worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) 
 		schedule.StandaloneStart = startTime(schedule)
 	}
 	c, output := w.testCommand(t, args...)
-	w.board.Attach(c, schedule)
+	w.board.Attach(c, schedule) // the board is the memory that the worker shares with the process
 	w.runs.Add(1)
 	err := w.supervise(c)
 	w.chargeCPU(t.Package, c)
-	w.chargeSteps(t.Package, 1)
+	const runsInProcess = 1
+	w.chargeSteps(t.Package, runsInProcess)
 	if errors.Is(err, errOutOfTime) {
 		return Outcome{outOfTime: true}
 	}
@@ -193,6 +202,7 @@ func (w *worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) 
 		schedule.Modes &^= overlay.CheckLeaks
 		return w.runProcess(t, schedule, args...)
 	}
+	// Add what the runtime has recorded about the run, and classify the features that it could not simulate.
 	o.Record = w.board.Record()
 	for _, line := range o.Unsupported {
 		o.notes = append(o.notes, parseNote(line))
@@ -200,11 +210,10 @@ func (w *worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) 
 	return o
 }
 
-// testCommand returns the command that runs a test with extraArgs, and the buffer that receives its output. For a test
-// that uses testing/synctest, subtests run one at a time under the timeout of package testing. A test whose whole
-// process is simulated gets no such timeout, which would fire in virtual time; the worker's watchdog enforces it
-// instead.
+// testCommand returns the command that runs a test with extraArgs, and the buffer that receives its output.
 func (w *worker) testCommand(t Test, extraArgs ...string) (*exec.Cmd, *limitedBuffer) {
+	// A test that uses testing/synctest runs its subtests one at a time, under the timeout of package testing. If the
+	// whole process is simulated, that timeout would fire in virtual time, so the worker's watchdog enforces it instead.
 	parallel, timeout := "1", w.timeout.String()
 	if t.WholeProcess {
 		parallel, timeout = "8", "0"
@@ -213,13 +222,14 @@ func (w *worker) testCommand(t Test, extraArgs ...string) (*exec.Cmd, *limitedBu
 		"-test.run", t.runPattern(), "-test.paniconexit0", "-test.timeout", timeout,
 		"-test.benchtime", "100x", // otherwise testing.Benchmark would run for a second of virtual time
 	}
-	if !t.Package.ginkgo {
+	if !t.Package.ginkgo { // Ginkgo rejects this flag
 		args = append(args, "-test.parallel", parallel)
 	}
 	c := exec.Command(t.Package.binary, slices.Concat(args, extraArgs, w.args)...)
 	c.Dir = t.Package.Dir
 	c.Env = append(os.Environ(), "PWD="+c.Dir, gorace+os.Getenv("GORACE"), "GOTRACEBACK=all", "GINKGO_NO_COLOR=1")
 	if t.WholeProcess {
+		// Give the process an empty temporary directory, and make it use Go's own DNS resolver instead of the C library's.
 		c.Env = append(c.Env, sandbox.TempEnv+"="+w.resetTempDir(),
 			"GODEBUG="+strings.TrimPrefix(os.Getenv("GODEBUG")+",netdns=go", ","))
 	}
@@ -227,6 +237,7 @@ func (w *worker) testCommand(t Test, extraArgs ...string) (*exec.Cmd, *limitedBu
 	c.WaitDelay = time.Second // a child of the test may hold its output open
 	out := &limitedBuffer{}
 	c.Stdout, c.Stderr = out, out
+	// Make the process record its coverage and, for the result cache, the inputs that it reads, if these are wanted.
 	w.coverage.attach(c, t.Package, w.number)
 	t.Package.inputs.attach(c)
 	return c, out
@@ -297,13 +308,14 @@ func (w *worker) supervise(c *exec.Cmd) error {
 	return err
 }
 
-// watch is the watchdog of a test process. It returns nil once exited is closed, or the reason why the process
-// must be stopped. While the process computes, only its CPU time counts against the timeout, so that a busy
-// machine does not make tests fail.
+// watch is the watchdog of a test process. It returns nil once exited is closed, or else the reason why the process
+// must be stopped: it is out of time, appears to need real time, or has stalled. While the process computes, only its
+// CPU time counts against the timeout, so that a busy machine does not make tests fail.
 func (w *worker) watch(pid int, start time.Time, exited chan bool) error {
 	tick := time.NewTicker(stallLimit / 16)
 	defer tick.Stop()
-	// A reading is the state of the process at one tick. While its count of steps grows, the test makes progress.
+	// A reading is the state of the process at one tick. The test makes progress while its count of scheduling steps
+	// grows.
 	type reading struct {
 		at    time.Time
 		cpu   time.Duration
@@ -319,15 +331,17 @@ func (w *worker) watch(pid int, start time.Time, exited chan bool) error {
 		}
 		now := reading{time.Now(), overlay.CPUTime(pid), w.board.Progress()}
 		took := now.cpu - previous.cpu
-		if wall := now.at.Sub(previous.at); took < wall/20 { // the process is idle, not merely short of CPU
+		if wall := now.at.Sub(previous.at); took < wall/20 { // below 5% it is idle, not merely short of CPU
 			took = wall
 		}
-		spent, previous = spent+took, now
+		spent += took
+		previous = now
 		progressed, cpuSinceProgress := now.steps != lastProgress.steps, now.cpu-lastProgress.cpu
 		switch {
 		case w.outOfTime() || w.overBudget != nil && w.overBudget(now.cpu):
 			return errOutOfTime
-		// A probing run is stopped early if the test appears to need real time.
+		// A probing run finds out whether the test can be simulated. It ends early if the test has both a child process and a
+		// port, since a child cannot reach simulated sockets, or if it advances but computes for long.
 		case w.probing && spent > stallLimit/4 && w.board.Uses().Has(overlay.UsesChild|overlay.UsedPort):
 			return errChildSockets
 		case spent > w.timeout:
@@ -336,8 +350,9 @@ func (w *worker) watch(pid int, start time.Time, exited chan bool) error {
 			return errSlow
 		case progressed:
 			lastProgress = now
-		case cpuSinceProgress > stallLimit:
+		case cpuSinceProgress > stallLimit: // it computes without ever reaching a scheduling step
 			return errSpins
+		// The test has begun, but for a long time it has neither taken a step nor used much CPU.
 		case now.steps > 0 && now.at.Sub(lastProgress.at) > 2*stallLimit && cpuSinceProgress < stallLimit/8:
 			return errIdle
 		}

@@ -68,7 +68,8 @@ type History struct {
 	tooLong bool
 }
 
-// Record interprets a line that a client printed. It ignores lines that begin with neither "call" nor "return".
+// Record adds a line that client c printed to the history. "call VERB ARGS" begins an operation, and "return RESULT"
+// completes the client's latest one. Other lines are ignored.
 func (h *History) Record(c Client, at sim.Time, line string) {
 	if h.tooLong || !IsEvent(line) {
 		return
@@ -89,11 +90,11 @@ func (h *History) Record(c Client, at sim.Time, line string) {
 		}
 		h.Ops, h.last[c.ID] = append(h.Ops, o), o
 	case last == nil: // a program that has never printed a call is no client
-	case last.Status != Unanswered:
+	case last.Status != Unanswered: // a second return for one call; remember the first client that does this
 		h.StrayReturn = cmp.Or(h.StrayReturn, c.Name)
 	default:
 		last.Status, last.Return, last.Result = Completed, now, strings.Join(words[1:], " ")
-		// A register may hold any word, and a get that fails need not say so.
+		// The result "aborted" means that the operation had no effect, except for a get, where it may be the value read.
 		if last.Result == string(Aborted) && last.Verb != verbGet {
 			last.Status, last.Result = Aborted, ""
 		}

@@ -194,14 +194,14 @@ func (w *window) relevantOps() []*registerOp {
 
 // linearize searches for a linearization of a window, which is a part of a register's history.
 //
-// A write is optional if it may not have taken effect within the window. Each such write doubles the search, and most
-// are never observed, so they can explain nothing but a refused cas. The search therefore first does without them, and
-// then without them and the refusals that they could explain. Only if the first search fails and the second succeeds
-// does it need all operations.
+// A write is optional if it may not have taken effect within the window. Each such write doubles the search. Most are
+// never observed, and then all that they can explain is why a compare-and-swap (cas) was refused. So linearize tries
+// two cheaper searches before it uses all operations.
 func (r *register) linearize(w window) ([]step, porcupine.CheckResult) {
 	all := w.relevantOps()
 	observed := observationsOf(all, r.observed.appends)
-	firstUnseen := never.Line // the earliest call of an optional write that nobody observed
+	// First leave out the optional writes that nobody observed. If the rest can be linearized, so can the whole.
+	firstUnseen := never.Line // the line of the earliest call among them
 	withoutUnseen := slices.DeleteFunc(slices.Clone(all), func(o *registerOp) bool {
 		unseen := w.isOptional(o) && !observed.mayShow(o)
 		if unseen {
@@ -211,6 +211,7 @@ func (r *register) linearize(w window) ([]step, porcupine.CheckResult) {
 	})
 	order, result := r.search(w, withoutUnseen)
 
+	// If that fails, also leave out the refusals that those writes could explain. If it still fails, the whole does too.
 	withoutRefusals := slices.DeleteFunc(slices.Clone(withoutUnseen), func(o *registerOp) bool {
 		return o.refused && o.Return.Line > firstUnseen
 	})
@@ -249,8 +250,11 @@ func (r *register) search(w window, ops []*registerOp) ([]step, porcupine.CheckR
 		previous *searchState
 	}
 	var latest *searchState
-	// Porcupine copies a bit for each operation at each step, so a step of a long search costs more.
-	cost, limit := 1+len(ops)/512, r.steps+min(maxSearchSteps, r.maxSteps-r.steps)
+	// r.steps counts the work of all searches. This one may add maxSearchSteps to it, up to a total of r.maxSteps.
+	// Porcupine copies a bit for each operation at each step, so a step of a long search counts as several.
+	const opsPerExtraStep = 512
+	cost := 1 + len(ops)/opsPerExtraStep
+	limit := r.steps + min(maxSearchSteps, r.maxSteps-r.steps)
 	legal := porcupine.CheckOperations(porcupine.Model{
 		Init:  func() any { return &searchState{registerState: w.initial} },
 		Equal: func(a, b any) bool { return a.(*searchState).registerState == b.(*searchState).registerState },
@@ -259,7 +263,7 @@ func (r *register) search(w window, ops []*registerOp) ([]step, porcupine.CheckR
 			before, o := state.(*searchState), input.(*step)
 			r.steps += cost
 			after, possible := r.apply(before.registerState, *o)
-			if !possible || r.steps > limit {
+			if !possible || r.steps > limit { // refusing every step makes Porcupine give up
 				return false, before
 			}
 			latest = &searchState{after, o, before}

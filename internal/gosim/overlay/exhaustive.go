@@ -34,20 +34,19 @@ const caseBit = 1 << 29
 // Selects reports whether s, which must not be a delay, chooses the case of a select.
 func (s Switch) Selects() bool { return s.Next&caseBit != 0 }
 
-// StartRunner starts c, which must run a test any number of times, and waits until it asks for its first schedule.
-// config has the seed and the modes of all runs.
-//
-// The Runner lets a search run the test under one schedule after another, all in one process.
+// StartRunner starts the test binary c and returns a Runner, with which a search runs the test under one schedule after
+// another, all in that process. c must be set up to repeat the test without end. config has the seed and the modes of
+// all runs. StartRunner waits until the process asks for its first schedule.
 func (b *SharedMem) StartRunner(c *exec.Cmd, config RunConfig) (*Runner, error) {
 	handoff, childFDs, childFiles, err := connectRunner(c)
 	if err != nil {
 		return nil, err
 	}
-	config.Replay = true
+	config.Replay = true // each run follows the schedule that it is given
 	b.Attach(c, config)
-	b.set(offDriverFD, childFDs)
-	// The number of runs is unlimited in practice.
-	b.set(offRuns, 1<<40)
+	b.set(offDriverFD, childFDs) // tells the process through which descriptors it takes turns with this one
+	const unlimitedRuns = 1 << 40
+	b.set(offRuns, unlimitedRuns)
 	err = c.Start()
 	for _, f := range childFiles { // otherwise the exit of the process would go unnoticed
 		f.Close()
@@ -93,8 +92,9 @@ func (r *Runner) Run(schedule []dpor.Switch, timeout time.Duration) *RunResult {
 	shared.writeSchedule(encodePlan(schedule))
 	r.handoff.handOff() // the process begins the run
 	start := time.Now()
-	lost := !r.awaitReady(timeout)
+	lost := !r.awaitReady(timeout) // the process has exited or timed out
 
+	// Read the results from the shared memory. The constants named off... are offsets into it.
 	result := &RunResult{
 		ProcessLost: lost || shared.word(offFailed) == processUnusable,
 		Whole:       shared.word(offLogState) != logOverflowed,
@@ -103,9 +103,10 @@ func (r *Runner) Run(schedule []dpor.Switch, timeout time.Duration) *RunResult {
 	result.Steps = parseEventLog(log[:min(shared.word(offLogLen), uint64(len(log)))])
 	exited := lost && time.Since(start) < timeout
 	result.Failed = exited || shared.word(offFailed) != 0
+	// The process may have run with fair scheduling, which the search has to know.
 	result.Fair = Modes(shared.word(offModes))&FairYield != 0
 
-	// SharedMem.Record would take this word for the length of another log, which such a run does not write.
+	// Clear the length of the log, or SharedMem.Record would try to read it as a log of another format.
 	shared.set(offLogLen, 0)
 	return result
 }
@@ -148,19 +149,20 @@ func parseEventLog(log []byte) (steps []dpor.Step) {
 	}
 	// The steps share one array of accesses, of which the current step has those from first on.
 	accesses, first := make([]dpor.Access, 0, len(words)/accessWords), 0
-	var running uint32
+	var running uint32 // the goroutine that takes the current step
 	for len(words) > 2 {
-		// The list of a step or a case ends at the index end, which is less than 2 if the list is cut off.
+		// A step or a case has a list that begins at words[2] and ends with the 0 at words[end].
 		head, end := words[0], 0
 		if head == eventStep || head == eventCase {
 			end = 2 + slices.Index(words[2:], 0)
 		}
+		listIsComplete := end >= 2
 		switch {
-		case head == eventStep && end >= 2:
+		case head == eventStep && listIsComplete:
 			running, first = words[1], len(accesses)
 			steps = append(steps, dpor.Step{Goroutine: running, Enabled: words[2:end:end]})
 			words = words[end+1:]
-		case head == eventCase && end >= 2 && len(steps) > 0:
+		case head == eventCase && listIsComplete && len(steps) > 0:
 			last := &steps[len(steps)-1]
 			last.Case, last.Cases = words[1], words[2:end:end]
 			words = words[end+1:]
@@ -175,7 +177,7 @@ func parseEventLog(log []byte) (steps []dpor.Step) {
 			accesses = append(accesses, a)
 			steps[len(steps)-1].Accesses = accesses[first:]
 			words = words[accessWords:]
-		default:
+		default: // the event is truncated
 			return steps
 		}
 	}

@@ -36,12 +36,12 @@ func (p *Plan) runConfig(seed uint64) overlay.RunConfig {
 	return o
 }
 
-// assignClockOffset gives a host whose program is starting a small pseudo-random clock offset that no other host
-// has, so that hosts started together do not read identical times. Offsets stay below the lowest link latency, so
-// no message appears to arrive before it was sent, provided there are fewer hosts than that latency has
-// microseconds. The old offset is kept if the new one would move the host's clock backwards.
+// assignClockOffset gives a host whose program is starting a small pseudo-random clock offset that no other host has,
+// so that hosts started together do not read identical times. The host keeps its old offset if the new one would move
+// its clock backwards.
 func (w *world) assignClockOffset(h *host, seed uint64) {
-	// slots is the number of possible offsets, one per microsecond of the lowest latency.
+	// slots is the number of possible offsets, one per microsecond. They stay below the lowest link latency, so that no
+	// message appears to arrive before it was sent. That limit is exceeded only if the hosts would not all get one.
 	slots := defaultLink.Latency
 	for _, l := range w.plan.Links {
 		slots = min(slots, l.Latency)
@@ -50,7 +50,8 @@ func (w *world) assignClockOffset(h *host, seed uint64) {
 	slots = max(slots-lead, sim.Duration(len(w.plan.Cast())))
 	// Starting at an offset that the seed selects, take the first one that is free.
 	for i := range uint64(slots) {
-		offset := time.Duration(1+(seed>>1+i)%uint64(slots)) * time.Microsecond
+		slot := (seed>>1 + i) % uint64(slots)
+		offset := time.Duration(1+slot) * time.Microsecond
 		taken := slices.ContainsFunc(w.hosts, func(other *host) bool { return other != h && other.clockOffset == offset })
 		if !taken {
 			lastReading := h.stopped.Add(lead * time.Microsecond) // by the host's previous program

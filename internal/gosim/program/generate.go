@@ -115,30 +115,34 @@ func (s *Search) faultTargets() (names []string) {
 // faults begin near a hotspot: an event such as a file sync or an election, seen in a run without faults. Most of the
 // rest begin soon after another fault starts or ends, because programs usually survive isolated faults.
 func (s *Search) pickStartTime(rng *sim.Stream, others []harness.Directive) sim.Time {
-	const maxGap = 10 * sim.Millisecond << 9 // all orders of magnitude up to here are equally likely
+	const doublings = 9
+	const maxGap = 10 * sim.Millisecond << doublings // about 5s
 	// Faults begin between s.ready, when the programs have finished their setup, and span.
 	span := s.span()
 	if len(s.hotspots) > 0 && rng.Chance(1, 3) {
 		return min(max(s.hotspots.pickNear(rng, maxGap), s.ready), sim.Time(span))
 	}
-	if len(others) == 0 || rng.Chance(1, 4) {
+	if len(others) == 0 || rng.Chance(1, 4) { // any time
 		return max(sim.Time(harness.RoundDown(rng.Between(0, span))), s.ready)
 	}
 	other := others[rng.Below(uint64(len(others)))]
-	if rng.Chance(1, 2) {
+	if rng.Chance(1, 2) { // follow its end instead of its start
 		other.At = other.At.Add(other.For)
 	}
-	return min(other.At.Add(harness.RoundDown(rng.Between(0, maxGap>>rng.Below(10)))), sim.Time(span))
+	// Halve the limit a random number of times, so that gaps of all orders of magnitude are likely.
+	gapLimit := maxGap >> rng.Below(doublings+1)
+	gap := harness.RoundDown(rng.Between(0, gapLimit))
+	return min(other.At.Add(gap), sim.Time(span))
 }
 
-// generateFault fills in d with a random fault whose syntax is u. victims are the hosts that faults may hit. One end of
-// a faulty link is always a victim, and half of the time the other end is too: clients can be numerous and do not talk
-// to each other, so uniformly chosen links would mostly be unused.
+// generateFault fills in d with a random fault of the kind whose syntax is u. hosts are all hosts of the scenario, and
+// victims are those that faults may hit.
 func (s *Search) generateFault(rng *sim.Stream, d *harness.Directive, u harness.Usage, hosts, victims []string) {
 	longest := cmp.Or(s.Longest, s.span()/4)
 	harness.DrawFault(rng, d, u, hosts, victims, longest)
+	// Most of the durations that DrawFault picks are too short for programs to notice.
 	maybeLengthen(rng, &d.For, longest)
-	if u.Has("by=SPAN") { // Span is a delay here, and a clock's offset otherwise
+	if isDelay := u.Has("by=SPAN"); isDelay { // otherwise d.Span is the offset of a clock
 		maybeLengthen(rng, &d.Span, longest/2)
 	} else {
 		maybeLengthen(rng, &d.Span, longest)
@@ -151,6 +155,8 @@ func (s *Search) generateFault(rng *sim.Stream, d *harness.Directive, u harness.
 	if len(d.Pairs) == 0 || len(victims) == 0 {
 		return
 	}
+	// Choose the link anew. One end is always a victim, and half of the time the other end is too. Clients can be numerous
+	// and do not talk to each other, so uniformly chosen links would mostly be unused.
 	from := victims[rng.Below(uint64(len(victims)))]
 	others := hosts
 	if len(victims) > 1 && rng.Chance(1, 2) {

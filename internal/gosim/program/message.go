@@ -60,8 +60,8 @@ func (m Message) format(limit int) string {
 	case Signal:
 		return "signal " + m.Text
 	case Packet:
-		dataSize := m.Text[overlay.TagSize:]
-		return fmt.Sprintf("datagram of %d bytes%s", len(dataSize), excerpt([]byte(dataSize), limit))
+		payload := m.Text[overlay.TagSize:]
+		return fmt.Sprintf("datagram of %d bytes%s", len(payload), excerpt([]byte(payload), limit))
 	}
 	// The remaining kind is traffic on a connection: list its control records, and sum up its data.
 	dataSize := 0

@@ -91,6 +91,7 @@ func (p *Plan) parseLine(n int, line string) error {
 	}
 	for _, decl := range declarations() {
 		if verb == decl.verb() {
+			// Strip a trailing comment and extra blanks, unless the line has a command, a path or a regular expression.
 			if !decl.hasVerbatimText() {
 				p.keepTrailingComment(line)
 				rest = strings.Join(harness.Words(rest), " ")
@@ -103,7 +104,7 @@ func (p *Plan) parseLine(n int, line string) error {
 		return nil
 	case verb[0] != '#':
 		return p.parseTimedLine(n, line)
-	case len(p.Groups) == 0:
+	case len(p.Groups) == 0: // a comment before the first host
 		p.Story = append(p.Story, strings.TrimSpace(line[1:]))
 	default:
 		p.laterComments = append(p.laterComments, strings.TrimSpace(line[1:]))
@@ -227,7 +228,8 @@ func (p *Plan) parseLink(rest string) error {
 	return nil
 }
 
-// parseExpect parses and validates the rest of an expect line, and adds the expectation to p.
+// parseExpect parses the rest of an expect line, a kind followed by its arguments, and adds the expectation to p. The
+// arguments are stored as text. They are parsed here only to report mistakes, so the results are discarded.
 func (p *Plan) parseExpect(rest string) error {
 	kind, text, _ := strings.Cut(rest, " ")
 	var err error

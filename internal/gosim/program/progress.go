@@ -166,10 +166,11 @@ func (w *world) healthyQuorum(q Quorum, since sim.Time) []string {
 	return nil
 }
 
-// connectedSince returns the names of the candidates whose bit in subset is set, if all their links to each other and
-// to the other hosts have been free of faults since a time. Otherwise it returns nil.
+// connectedSince checks whether some of the candidates have been fully connected since the given time: no link among
+// them, or from one of them to a host in others, has had a fault. subset selects them, with bit i standing for
+// candidates[i]. It returns their names if so, and otherwise nil.
 func (w *world) connectedSince(candidates []*host, subset uint, others []*host, since sim.Time) (names []string) {
-	reached := slices.Clone(others)
+	reached := slices.Clone(others) // the hosts to which the next candidate must be connected
 	for i, h := range candidates {
 		if subset>>i&1 == 0 {
 			continue

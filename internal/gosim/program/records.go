@@ -8,10 +8,14 @@ import (
 	"gyre/sim"
 )
 
-// applyRecords converts the records that the program sent into kernel effects, disk journal entries and answers to
-// its queries. Consecutive records for one connection become one message. If the program ran ahead, applyRecords
-// stops at the end of the current step and returns ahead true and the time of its next timer.
+// applyRecords carries out what the program has asked of the simulator. sent is a sequence of records, each a request
+// such as to dial, to send or to note a disk write. Network requests become effects in out, and queries are answered
+// through p.control.
+//
+// A program may advance virtual time by itself, and then sent covers several steps of the simulation. In that case
+// applyRecords stops after the first step, and returns the time of the program's next timer and true.
 func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.Time, ahead bool) {
+	const no, yes = 0, 1 // the answers to a query
 	total := len(sent)
 	for len(sent) > 0 {
 		// Depending on kind, arg is a connection, port, inode, PID or time.
@@ -27,8 +31,9 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 		case overlay.Datagram:
 			p.sendDatagram(body, out)
 		case overlay.Synced, overlay.Wrote, overlay.EntriesChanged, overlay.Resized, overlay.Changed, overlay.SyncFailed:
-			if r := p.world.plan.baseline; r != nil && kind == overlay.Synced {
-				r.syncs = appendHotspot(r.syncs, p.world.Now())
+			// A run without faults notes the times of syncs, near which later runs inject faults.
+			if baseline := p.world.plan.baseline; baseline != nil && kind == overlay.Synced {
+				baseline.syncs = appendHotspot(baseline.syncs, p.world.Now())
 			}
 			if err := p.disk.applyRecord(kind, arg, body); err != nil {
 				abortRun("updating the disk journal", err)
@@ -36,18 +41,18 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 		case overlay.Child:
 			p.control.Answer(p.registerChild(int(arg)))
 		case overlay.FindListener:
-			p.control.Answer(0)
+			p.control.Answer(no)
 			if found, _ := p.world.findListener(p, p.host.machine.id, arg); found != 0 {
-				p.control.Answer(1)
+				p.control.Answer(yes)
 			}
 		case overlay.Exec:
-			p.control.Answer(0)
+			p.control.Answer(no)
 			if p.prepareExec(int(arg)) {
-				p.control.Answer(1)
+				p.control.Answer(yes)
 			}
 		case overlay.SendSignal:
 			if p.sendSignal(int(arg), int(binary.LittleEndian.Uint64(body))) {
-				p.control.Answer(1)
+				p.control.Answer(yes)
 			}
 		case overlay.SetKeepAlive:
 			if peer := p.peer(arg); peer != nil {
@@ -59,27 +64,35 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 			p.removePeer(arg)
 			out.Close(sim.ConnID(arg))
 		case overlay.RanAhead:
-			p.schedule = binary.LittleEndian.Uint64(body)
-			p.applied += total - len(rest)
+			p.schedule = binary.LittleEndian.Uint64(body) // a hash of its scheduling decisions
+			p.applied += total - len(rest)                // where the next step resumes
 			return overlay.TimerDeadline(arg), true
 		case overlay.Unsupported:
 			out.Note(Message{Missing, string(body)})
 		default:
-			// This record is traffic on a connection. Take along the following ones for the same connection.
-			for len(rest) > 0 {
-				kind, other, _, after := overlay.NextRecord(rest)
-				if other != arg || kind < overlay.Open || kind > overlay.Reset {
-					break
-				}
-				rest = after
-			}
+			// This record is traffic on a connection. Join it with the next records for the same connection.
+			rest = skipTrafficOf(arg, rest)
 			p.noteSend(arg)
 			text := string(sent[:len(sent)-len(rest)])
-			out.Send(sim.ConnID(arg), Message{Text: text}) // refused if it is closed; windows are smaller than queues
+			// Send fails only if the connection is closed: flow control keeps its queue from filling up.
+			out.Send(sim.ConnID(arg), Message{Text: text})
 		}
 		sent = rest
 	}
 	return time.Time{}, false
+}
+
+// skipTrafficOf returns records without the leading ones that are traffic on the connection conn.
+func skipTrafficOf(conn uint64, records []byte) []byte {
+	for len(records) > 0 {
+		kind, arg, _, rest := overlay.NextRecord(records)
+		isTraffic := overlay.Open <= kind && kind <= overlay.Reset
+		if !isTraffic || arg != conn {
+			break
+		}
+		records = rest
+	}
+	return records
 }
 
 // dial opens a connection to the address in tag. For localhost, or a machine with child processes, it first looks
@@ -114,14 +127,14 @@ func (p *process) translateSocketID(tag []byte, file uint64, to sim.NodeID) {
 func (p *process) sendDatagram(body []byte, out *sim.Outbox[Message]) {
 	w, to, port := p.world, sim.NodeID(overlay.Target(body)), overlay.DatagramPort(body)
 	// On a machine with child processes, any of them may own the port.
-	if w.hosts[to-1].children > 0 {
+	if w.hosts[to-1].children > 0 { // IDs count from 1
 		if found, _ := w.findListener(p, to, port); found != 0 {
 			to = found
 		}
 	}
-	p.translateSocketID(body, port, to)
+	p.translateSocketID(body, port, to) // changes body only for a Unix socket
 	if !w.Up(to) && !w.separated(p.id(), to) {
-		// Of the simulator's lookahead, only the round-trip time is needed.
+		// Horizon gives the shortest time in which any answer can arrive.
 		_, roundTrip, _ := w.Horizon()
 		unreachable := overlay.PortUnreachable(body)
 		p.runAt(w.Now().Add(roundTrip), func() { p.deliverRecords(unreachable) })

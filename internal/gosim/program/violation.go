@@ -26,14 +26,16 @@ func (w *world) violateByExit(property string, h *host, reason *ExitReason, beca
 	w.recordViolation(&Violation{Property: property, Host: h.name, Text: reason.String(), Because: because, Exit: reason})
 }
 
-// recordViolation adds v, which happens now, to the run's violations and decides whether the run stops. It ignores a
-// violation that comes too late, repeats a symptom or follows from an earlier one.
+// recordViolation adds v, which happens now, to the run's violations and decides whether the run stops. It ignores v if
+// the run has stopped already, or if an earlier violation has the same symptom or explains v.
 func (w *world) recordViolation(v *Violation) {
 	outcome := &w.outcome
-	outcome.Violation = v // even if it is ignored, since callers complete it there
+	// Callers add details to v through this field, so it is set even if v is ignored.
+	outcome.Violation = v
 	if !w.running() {
 		return
 	}
+	// The texts may quote a program's output, so make them safe to print.
 	v.At, v.Text, v.Because = w.Now(), cli.Printable(v.Text), slices.Clone(v.Because)
 	for i, line := range v.Because {
 		v.Because[i] = cli.Printable(line)

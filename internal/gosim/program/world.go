@@ -90,6 +90,8 @@ func RunContext(ctx context.Context, p *Plan, observers ...sim.Observer[Message]
 	if err != nil || !p.hasRealServers() {
 		return o, err
 	}
+	// Real servers make a run nondeterministic. Tell the user so, and keep only the violations that a second run shows
+	// too.
 	o.Unjudged = append(o.Unjudged, describeRealServers())
 	if o.Violation != nil {
 		if err := o.confirm(ctx, p); err != nil {
@@ -105,11 +107,12 @@ func runOnce(ctx context.Context, p *Plan, observers []sim.Observer[Message]) (o
 	if err := p.checkPrograms(); err != nil {
 		return nil, err
 	}
+	// A Kubernetes scenario with faults is compared with its runs without them. Other plans have no reference.
 	reference, err := p.clusterReference(ctx)
 	if err != nil {
 		return nil, err
 	}
-	// Keep this run and its processes on one CPU until Run returns. They work in lockstep, which is faster there.
+	// Keep this run and its processes on one CPU until it ends. They work in lockstep, which is faster there.
 	defer overlay.Pin()()
 
 	storage, err := hostfs.Storage()
@@ -132,8 +135,9 @@ func runOnce(ctx context.Context, p *Plan, observers []sim.Observer[Message]) (o
 	defer w.joinListener.Close()
 
 	err = w.runUntilAborted()
-	keepErr := w.shutDown()
-	// What prevents a run from reaching its end does not undo the violations before that.
+	keepErr := w.shutDown() // it can fail only to copy the files to p.Keep
+	// A run that was aborted still has a verdict if it had found a violation by then, unless an assertion of the simulator
+	// itself has failed (sim.Fault).
 	if err != nil && (len(w.outcome.Violations) == 0 || errors.As(err, new(sim.Fault))) {
 		return nil, err
 	}
@@ -218,12 +222,14 @@ func (p *Plan) path(name string) string {
 	return filepath.Join(p.Dir, name)
 }
 
-// run starts the hosts, executes the timeline, ends all faults and restarts servers that are down. It then lets
-// the programs settle, or waits for the test programs to exit, and runs the final checks.
+// run executes the plan. It schedules the starts of the hosts, the directives, and after them the end of all faults. It
+// then advances virtual time until the programs have had their time to settle, or the test programs have exited, and
+// runs the final checks.
 func (w *world) run() error {
 	p, hostNames := w.plan, w.plan.Hosts()
-	for _, r := range p.Roles {
-		w.roles[r.Name] = 0
+	const nobody = 0
+	for _, r := range p.Roles { // a role, such as leader, has no holder at first
+		w.roles[r.Name] = nobody
 	}
 	w.timeline = harness.New(w, w.watchFaults(allDirectives()), resolver{hostNames, w.roles})
 	for _, g := range p.Groups {
@@ -256,17 +262,18 @@ func (w *world) run() error {
 		}
 	}
 
+	// Everything is scheduled. Let it happen.
 	keepRunning := w.running
 	if w.runningTests > 0 {
 		keepRunning = func() bool { return w.running() && w.runningTests > 0 }
 	}
 	var err error
-	if w.cluster != nil {
+	if w.cluster != nil { // a Kubernetes scenario ends as soon as its cluster has recovered
 		err = w.cluster.finish(end)
 	} else {
 		_, err = w.timeline.Advance(end.Add(p.Settle), keepRunning)
 	}
-	// Report the directives that had no effect.
+	// Report the directives that had no effect, and the assertions that a build has compiled out.
 	w.outcome.Idle = append(w.timeline.Idle, w.timeline.Skipped...)
 	w.outcome.Unjudged = append(w.outcome.Unjudged, p.disabledAsserts...)
 	if err != nil {
@@ -306,14 +313,15 @@ func (w *world) date(t sim.Time) time.Time {
 	return w.plan.Date.Add(time.Duration(t) * time.Microsecond)
 }
 
-// addMachine registers a host with the simulator and creates its file system. It gets a model of unsynced data only if
-// the run may need one. Each time the host boots, a new process is prepared, which is seeded by the host's name and
-// boot count.
+// addMachine creates the file system of a host and registers the host with the simulator, together with the function
+// that prepares its process at each boot. It returns the host's ID.
 func (w *world) addMachine(h *host) sim.NodeID {
-	h.machine, h.number = h, sim.NodeID(slices.Index(w.plan.Cast(), h.name)+1)
+	h.machine = h // only a child process has another host as its machine
+	h.number = sim.NodeID(slices.Index(w.plan.Cast(), h.name) + 1)
 	w.hosts = append(w.hosts, h)
 	w.openFileSystem(h)
 	h.serverKind = w.plan.groupServer(h.group)
+	// Track unsynced data only if the power may be cut, or in the run without faults that records the times of syncs.
 	if !h.hasRealDisk() && (w.plan.mayUse("unplug", "") || w.plan.baseline != nil) {
 		h.disk = &disk{
 			liveDir: h.home(), durableDir: filepath.Join(w.dir, h.name+"+synced"), fs: h.fs,
@@ -341,28 +349,36 @@ func (w *world) addMachine(h *host) sim.NodeID {
 			env = append(env, placeholders.Replace(vars[i]))
 		}
 
-		// After an exec, the new program continues in the old process.
+		// The seed depends on the host's name and boot count.
 		seed := stream.At(uint64(life))
+		// After an exec, the new program continues in the old process.
 		if h.adoptExecProcess(w.plan.runConfig(seed)) {
 			return h.proc
 		}
+		// Make hosts differ in their clocks and ephemeral ports. Findings from before this was done must replay without it.
 		if !w.plan.isFromEarlierRelease() {
 			w.assignClockOffset(h, seed)
 			h.portOffset = uint32(seed >> 16)
 		}
 
-		// Forget what was known about the previous process.
-		h.stopRequests, h.finished, h.fatal, h.lastLine, h.state = 0, false, "", "", ""
-		h.inRunningStack, h.innerFunc, h.outerFunc, h.lastFailure, h.pendingPowerLoss = false, "", "", nil, nil
+		h.forgetPreviousProcess()
 		env = append(env, "GYRE_JOIN="+joinSocket)
 		cmd := &exec.Cmd{Path: w.plan.executable(argv[0]), Args: argv, Dir: hostfs.Home, Env: env}
 		cmd.SysProcAttr = h.fs.Confine()
 		h.proc = w.newProcess(h, cmd, w.plan.runConfig(seed))
-		h.proc.restartPeriod, h.proc.needsStdin, h.children = h.group.Every, h.group.Test || w.plan.mayUse("tell", h.name), 0
-		if kind := w.plan.serverKind(argv[0]); kind != nil {
+		h.proc.restartPeriod = h.group.Every
+		h.proc.needsStdin = h.group.Test || w.plan.mayUse("tell", h.name) // tell types a line into the program
+		h.children = 0
+		if kind := w.plan.serverKind(argv[0]); kind != nil { // the program is a real server
 			return serverNode{h.proc, kind}
 		}
 		return h.proc
 	})
 	return h.id
+}
+
+// forgetPreviousProcess clears what was known about the host's previous process, before a new one starts.
+func (h *host) forgetPreviousProcess() {
+	h.stopRequests, h.finished, h.fatal, h.lastLine, h.state = 0, false, "", "", ""
+	h.inRunningStack, h.innerFunc, h.outerFunc, h.lastFailure, h.pendingPowerLoss = false, "", "", nil, nil
 }

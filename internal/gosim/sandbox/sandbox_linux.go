@@ -89,7 +89,9 @@ func Command(name string, args ...string) *exec.Cmd {
 		attr.UidMappings = []syscall.SysProcIDMap{{ContainerID: uid, HostID: uid, Size: 1}}
 		attr.GidMappings = []syscall.SysProcIDMap{{ContainerID: gid, HostID: gid, Size: 1}}
 		attr.AmbientCaps = []uintptr{capNetAdmin, capSysAdmin, capSysChroot}
-		if name == "/proc/self/exe" { // no other program would give up this capability
+		// Mounting overlays takes one more capability. Only this program gets it, because it passes it to a helper process
+		// (the mounter) and then gives it up.
+		if name == "/proc/self/exe" {
 			attr.AmbientCaps = append(attr.AmbientCaps, capDACOverride)
 			cmd.Env = append(cmd.Env, mounterEnv+"="+startMounter)
 		}

@@ -57,14 +57,14 @@ func headerAndMessages(f *gotest.Failure, color bool) string {
 	return strings.TrimSuffix(header+f.Messages(), "\n")
 }
 
-// scheduleOrigin says where the failing schedule came from.
+// scheduleOrigin says in a few words how the search came upon the failing schedule.
 func scheduleOrigin(f *gotest.Failure) string {
 	switch {
 	case f.ByDefault:
 		return "default schedule"
 	case f.Replayed:
 		return "saved schedule"
-	case f.Hinted:
+	case f.Hinted: // by repeating a scheduling decision that has made another test fail
 		return "tried where another test fails"
 	case f.Starved:
 		return "found by starting a goroutine late"
@@ -124,11 +124,11 @@ func explainCause(f *gotest.Failure, verbose bool) paragraph {
 			"It fails in virtual time: " + f.RealTimeReason}
 	case f.ByDefault:
 		return paragraph{text: "It fails under the default schedule, which has no preemptions."}
-	case f.FromSeed:
+	case f.FromSeed: // only the seed reproduces it, and not its list of decisions
 		return paragraph{text: "The schedule could not be shrunk."}
 	case len(triggers) > 0:
 		return listTriggers(triggers, verbose)
-	case f.Failing == f.Sampled || f.DataRace:
+	case f.Failing == f.Sampled || f.DataRace: // it fails with every seed, or the race detector reports it
 		return paragraph{text: noPreemption + "."}
 	case f.FoundExhaustively():
 		return paragraph{text: noPreemption + " if each select takes a particular ready case, runtime.Gosched lets " +
@@ -253,6 +253,7 @@ func (c *Command) reproduceCommand(f *gotest.Failure) string {
 		words = append(words, "--seeds", fmt.Sprintf("%d..%d", f.Seed, f.Seed))
 	}
 	run := "^" + f.Name + "$"
+	// A failure that needs other tests in the same process must select them too, unless its saved schedule names them.
 	if len(f.Together) > 0 && f.SavedTo == "" {
 		run = "^(" + strings.Join(f.Together, "|") + ")$"
 	}

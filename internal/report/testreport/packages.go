@@ -44,7 +44,8 @@ func (c *Command) verdicts(r *gotest.Result) (all []packageVerdict) {
 	_, statementsOfAll := r.Coverage().Statements()
 	for _, p := range r.Packages {
 		v := packageVerdict{PackageResult: p, statements: statementsOfAll}
-		// With -coverpkg, the coverage of a tested package refers to all measured statements, and otherwise to its own.
+		// v.statements is the total of which the coverage is a percentage. It is the package's own number of statements,
+		// except that with -coverpkg a package with tests is measured against all covered packages.
 		if p.Coverage != nil && (c.CoverPackages == "" || !p.HasTestFiles) {
 			_, v.statements = p.Coverage.Statements()
 		}
@@ -212,11 +213,12 @@ func (c *Command) printPackages(w io.Writer, r *gotest.Result) {
 	}
 }
 
-// printTest prints a test as go test -v does, where the verdicts of subtests follow that of the test.
+// printTest prints a test as go test -v does: first the output of the test and its subtests, then the test's verdict
+// line, and then those of the subtests.
 func (c *Command) printTest(w io.Writer, t *testVerdict) {
-	verdicts := t.line(c.Color)
+	verdicts := t.line(c.Color) // collected, to be printed last
 	fmt.Fprint(w, runLine(t.Name))
-	current := t.Name
+	current := t.Name // the test or subtest that printed the previous line
 	for _, line := range t.body() {
 		switch {
 		case line.Action.IsVerdict():

@@ -67,9 +67,12 @@ func (r *Result) Violated(algorithm, property string) bool {
 	return r.violated[[2]string{algorithm, property}]
 }
 
-// settleStates enters all findings into the result's ledger when the campaign ends. The ledger gives each its state,
-// such as new, known or fixed. With Config.Accept, the new findings are accepted, and so are those that the campaign's
-// own corpus has without a reason for accepting them.
+// settleStates enters all findings into the result's ledger when the campaign ends. The ledger derives the state of
+// each, such as new, known or fixed, from what it is told: Register says that a finding was saved earlier, and Observe
+// that it has occurred in this campaign.
+//
+// If Config.Accept gives a reason, settleStates then accepts the new findings with it, and also those in the campaign's
+// own corpus that have no reason yet.
 func (r *runner) settleStates() error {
 	ledger := &r.result.Ledger
 	for _, k := range r.result.Known {
@@ -84,7 +87,8 @@ func (r *runner) settleStates() error {
 	for _, f := range r.result.Findings {
 		saved := finding.Saved{Path: f.File, Record: finding.Record{Cause: f.Cause(), Accepted: f.Accepted}}
 		if f.Gone { // It was found before the campaign was resumed, and does not occur any more.
-			ledger.NotReproduced(saved, "", f.replay)
+			const noSubject = "" // no test or scenario to name
+			ledger.NotReproduced(saved, noSubject, f.replay)
 			continue
 		}
 		if f.Accepted != "" {

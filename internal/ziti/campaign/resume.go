@@ -100,9 +100,8 @@ func (r *runner) warnf(format string, args ...any) {
 	}
 }
 
-// restore resumes a campaign: it applies the records of journal j to the runner as if those seeds had just run. It
-// regenerates each seed's scenario, so that the pool of scenarios to mutate is the same as in an uninterrupted
-// campaign. files are the findings saved in the corpus.
+// restore brings a resumed campaign back to where it stopped, by applying the records of journal j as if their seeds
+// had just run. files are the findings saved in the corpus.
 func (r *runner) restore(j *Journal, files []corpus.File) {
 	r.journaled = j.findings
 	for _, f := range files {
@@ -110,16 +109,20 @@ func (r *runner) restore(j *Journal, files []corpus.File) {
 	}
 	for i := range j.seeds {
 		record := &j.seeds[i]
-		// hunt.Taken counts the seeds done so far, and each epoch (fixed-size group of seeds) has its own pool.
+		// Generate the seed's scenario again, since later seeds may mutate it. It may itself be a mutation of one from a pool
+		// of earlier scenarios. That pool is renewed every harness.Epoch seeds, and hunt.Taken counts the seeds done.
 		p := r.config.planFor(record.Seed, r.pools[r.hunt.Taken/harness.Epoch])
-		for _, t := range record.New { // each encodes an algorithm's index and a transition that it covered
-			if a := t / generate.Transitions; a < len(r.coverage) {
-				r.coverage[a].Add(t % generate.Transitions)
+		// Restore the coverage that the seed added. Each number encodes an algorithm and a state transition.
+		for _, covered := range record.New {
+			algorithm, transition := covered/generate.Transitions, covered%generate.Transitions
+			if algorithm < len(r.coverage) {
+				r.coverage[algorithm].Add(transition)
 			}
 		}
 		if record.isWorthMutating() {
 			r.pool = append(r.pool, p)
 		}
+		// Restore the findings that this seed was the first to make.
 		for _, v := range record.Violations {
 			if s, ok := r.journaled[v.Cause()]; ok && s.Seed == record.Seed {
 				r.restoreFinding(s, p)
@@ -147,25 +150,23 @@ func (r *runner) restoreFinding(record findingRecord, generated *plan.Plan) {
 	r.result.Findings = append(r.result.Findings, f)
 }
 
-// reclaimFinding repairs the effect of a campaign being killed after it saved a finding but before it journaled
-// the seed. On resuming, the file at path wrongly makes the violation v look known from earlier campaigns. If result
-// comes from the seed that saved the file, the finding is credited to this campaign again.
-//
-// If the journal lacks the finding's record too, the record is rebuilt from the saved file. That file still has
-// the scenario's original seed, because shrinking had not begun.
+// reclaimFinding handles a campaign that was killed after it had saved a finding, but before it had recorded the seed
+// in its journal. When the seed runs again, the file at path makes its violation v look known from an earlier campaign.
+// If result is from the seed that saved the file, reclaimFinding counts the finding as this campaign's again.
 func (r *runner) reclaimFinding(result seedResult, v attribution.Violation, path string) error {
 	if !r.config.Resume {
 		return nil
 	}
 	record, journaled := r.journaled[v.Cause()]
-
 	if !journaled {
+		// The journal lacks the finding too. Rebuild its record from the file, if this very run saved it. Shrinking had not
+		// begun, so such a file still has the scenario's original seed.
 		file, ok := r.files[filepath.Base(path)]
 		if !ok || file.Path != path || file.Entry.Bucket() != v.Bucket || file.Entry.Seed != result.plan.Seed.String() {
 			return nil
 		}
 		record = recordFromFile(file, v, result.seed)
-		record.Drawn = len(result.plan.Steps)
+		record.Drawn = len(result.plan.Steps) // the number of directives before shrinking
 	}
 	if record.Seed != result.seed {
 		return nil
@@ -209,14 +210,15 @@ func (r *runner) recheck(ctx context.Context, f *Finding, a model.Algorithm) err
 		return nil
 	}
 	out, err := r.config.runPlan(f.Plan, play.Options{Algorithm: a, Events: r.config.Events})
-	if err != nil {
+	if err != nil { // The scenario cannot be run any more.
 		f.Gone = true
 		return nil
 	}
+	// Try the neighbouring seeds. out becomes a run that fails, or nil.
 	if !slices.Contains(out.Violated(), f.Property) {
 		out, f.replay, _ = corpus.SearchAround(f.Entry, out)
 	}
-	// A violation with another causal class is another finding. It leaves this one stale.
+	// A violation of the same property with another class of cause is another finding, so this one is gone then too.
 	f.Gone = out == nil || !play.Reproduces(out, f.Bucket)
 	if f.Gone {
 		return nil
@@ -229,7 +231,7 @@ func (r *runner) recheck(ctx context.Context, f *Finding, a model.Algorithm) err
 		f.Accepted = cmp.Or(f.Accepted, "it belongs to "+bug.Name+": "+bug.Known)
 		return nil
 	}
-	if f.Shrunk || r.config.Shrink < 0 {
+	if shrinkingOff := r.config.Shrink < 0; f.Shrunk || shrinkingOff {
 		return nil
 	}
 	return r.shrink(ctx, f, a)

@@ -30,6 +30,7 @@ func (w *Witness) Finding(b verdict.Bucket, provenance string) (*corpusfile.Entr
 			return nil, *fault
 		}
 	}
+	// The anchor says which part of the trace to show. Properties with the same anchor share an excerpt.
 	anchor := anchorFor(w.Outcome, b.Property)
 	if w.traces[anchor] == nil {
 		if w.traces[anchor], w.Digest, err = Trace(w.Outcome, b.Property, play.Options{}); err != nil {

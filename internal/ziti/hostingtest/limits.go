@@ -16,8 +16,8 @@ type Pool struct {
 	r *Router
 }
 
-// submit queues a job and hands it to an idle worker, or starts the first worker. It returns false if the queue is
-// full.
+// submit queues a job and hands it to an idle worker, or starts the first worker. If all workers are busy, the job
+// waits. submit returns false if the queue is full.
 func (p *Pool) submit(job model.Msg) bool {
 	if int64(len(p.Waiting)) >= p.r.params.PoolQueue {
 		return false
@@ -26,7 +26,7 @@ func (p *Pool) submit(job model.Msg) bool {
 	switch {
 	case p.Idle > 0:
 		p.Idle--
-		p.takeJob()
+		p.takeJob() // may also start another worker
 	case p.Total == 0:
 		p.Total++
 		p.startNextJob()

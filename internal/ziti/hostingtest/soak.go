@@ -56,8 +56,9 @@ func (r *Router) Soak(seed sim.Seed, everyMinute func()) {
 // randomAction hosts or closes a random service, changes the leader, connects or disconnects a controller, or
 // validates all terminators. hosted tracks what is hosted.
 func (r *Router) randomAction(rng *sim.Stream, hosted map[core.Key]bool) {
-	key := core.Key{Service: model.ServiceID(1 + rng.Below(6)), Index: uint16(rng.Below(2))}
-	ctrl := sim.NodeID(1 + rng.Below(3))
+	const services, terminatorsEach, controllers = 6, 2, 3
+	key := core.Key{Service: model.ServiceID(1 + rng.Below(services)), Index: uint16(rng.Below(terminatorsEach))}
+	ctrl := sim.NodeID(1 + rng.Below(controllers))
 	switch rng.Below(9) {
 	case 0, 1: // Hosting and connecting (5, 6) are twice as likely as the other actions.
 		if !hosted[key] {
@@ -81,7 +82,7 @@ func (r *Router) randomAction(rng *sim.Stream, hosted map[core.Key]bool) {
 		r.Lose(ctrl)
 		r.Reg.CtrlEvent(core.Disconnected, ctrl)
 	case 8: // Validate every terminator, and report that a session has ended.
-		r.Reg.Entries(func(id model.TermID, _ core.Key, _ model.State) { defer r.Reg.Valid(id) })
+		r.Reg.Entries(func(id model.TermID, _ core.Key, _ model.State) { r.Reg.Valid(id) })
 		r.Reg.SessionsRemoved(ctrl, []model.Token{0})
 	}
 }

@@ -66,7 +66,7 @@ func setUpStage(p *plan.Plan, seed sim.Seed, ziti Program, dir string) (*Stage, 
 // and routers, and lists the requests that create the initial services and policies.
 func (s *translator) newProvisioner() *provisioner {
 	p := &provisioner{ziti: s.ziti.File, operator: s.ziti.operator}
-	for id := 1; id < len(s.names); id++ {
+	for id := 1; id < len(s.names); id++ { // ids start at 1
 		switch {
 		case id <= s.source.Controllers:
 			p.controllers = append(p.controllers, s.names[id])
@@ -77,18 +77,19 @@ func (s *translator) newProvisioner() *provisioner {
 		}
 	}
 	params, _ := s.params()
-	p.ha = params.HA != 0
+	p.ha = params.HA != 0 // whether the routers' configuration has ha.enabled
 
 	// Ids start at 1, so the first name is unused.
 	p.setup = append(setupRequests(p.routers, s.source.Names().Services[1:], s.sharedConfigSize), s.configs...)
 	if !s.usesAccessPolicies() {
 		p.setup = append(p.setup, allowAll())
 	}
+	const atStart, allow = 0, true
 	s.source.EachHosted(func(service string, router sim.NodeID, _ int) {
 		if s.usesAccessPolicies() {
-			p.setup = append(p.setup, allowRequest(0, service, s.names[router], true))
+			p.setup = append(p.setup, allowRequest(atStart, service, s.names[router], allow))
 		}
-		p.setup = append(p.setup, bindRequest(0, service, s.names[router]))
+		p.setup = append(p.setup, bindRequest(atStart, service, s.names[router]))
 	})
 	return p
 }

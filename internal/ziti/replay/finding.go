@@ -44,8 +44,9 @@ func LoadKnown(dirs []string) (*corpus.Known, error) {
 	return known, nil
 }
 
-// examine determines whether the file's finding still occurs, and why. If the replay has lost its violation, it first
-// searches similar runs for one. It stores the violation, with the known bug that causes it, in r.violation.
+// examine determines whether the failure that the file records still occurs. If so, it sets r.violation, which also
+// names the known bug that causes it, where that can be found out. If the replay itself has passed, a failure with a
+// neighbouring seed counts too.
 func (r *File) examine(replayed *corpusfile.Replayed, o Options) {
 	failing := replayed.Outcome
 	if r.Status == Lost {
@@ -63,7 +64,8 @@ func (r *File) examine(replayed *corpusfile.Replayed, o Options) {
 		return
 	}
 	r.violation = &attribution.Violation{Bucket: r.bucket()}
-	// Attribution takes several runs. A file of a switched-on bug needs it only to be compared with other files.
+	// Finding the cause (attribution) takes several runs. If the file has switched a bug on, that is worthwhile only for a
+	// comparison with the known files.
 	needsAttribution := o.Known != nil || failing.Algorithm.Bugs == 0
 	if attribution.Covers(failing.Algorithm) && needsAttribution {
 		_, violations := attribution.Violations(failing, []string{r.Property}, play.Run)
@@ -71,8 +73,9 @@ func (r *File) examine(replayed *corpusfile.Replayed, o Options) {
 	}
 }
 
-// Classify gives the file's finding its state, and accepts it if o asks for that. With o.Known, a file that still
-// violates its property gets the status New or Known. Calls must not be concurrent.
+// Classify determines the state of the file's finding, such as new, known or fixed, and sets r.State, r.Cause and
+// r.Reason. If o.Accept gives a reason, it accepts the finding, which writes the reason into the file. Calls must not
+// be concurrent.
 func (r *File) Classify(o Options) error {
 	if unreadable := r.entry == nil; unreadable {
 		return nil
@@ -82,6 +85,7 @@ func (r *File) Classify(o Options) error {
 	if r.violation != nil {
 		r.findReason(o)
 	}
+	// A ledger derives the state from what was saved and what has occurred. This one holds only this file.
 	var ledger finding.Ledger
 	r.record(&ledger)
 	var err error
@@ -91,37 +95,41 @@ func (r *File) Classify(o Options) error {
 	r.finding, _ = ledger.Lookup(r.saved.Cause)
 	r.State, r.Cause, r.Reason = r.finding.State, r.finding.Cause, r.finding.Reason
 	r.saved.Accepted = r.Reason
+	// When files are compared with known ones, a file that still fails has the status New or Known.
 	if stillViolated := r.Status == AsRecorded || r.Status == Drifted; o.Known != nil && stillViolated {
 		r.Status = string(r.State)
 	}
 	return err
 }
 
-// findReason looks for a reason for which the file's violation is known, and takes over the cause that goes with it.
+// findReason decides whether the file's violation counts as known. If so, it stores the reason in r.saved.Accepted,
+// unless the file has its own. It also updates r.saved.Cause, by which findings are told apart.
 func (r *File) findReason(o Options) {
 	match, known := cmp.Or(o.Known, &corpus.Known{}).Lookup(*r.violation)
 	switch {
-	case known:
+	case known: // It belongs to a documented bug, or a file of o.Known has it.
 		r.saved.Cause, r.saved.Accepted = match.Cause, cmp.Or(r.saved.Accepted, match.Accepted, corpus.InCorpus)
 		if match.File != "" {
 			r.addText("%s has it", match.File)
 		}
-	case o.Known != nil:
+	case o.Known != nil: // It is not among the known files.
 		r.saved.Cause = r.violation.Cause()
-	case o.Accept == "": // Without Known, the files are themselves the corpus.
+	case o.Accept == "": // There is nothing to compare with and no reason to write, so having a file is reason enough.
 		r.saved.Accepted = cmp.Or(r.saved.Accepted, corpus.InCorpus)
 	}
 }
 
-// record tells a ledger of the file's replay.
+// record tells the ledger l, which derives the states of findings, whether the file's finding has occurred in the
+// replay.
 func (r *File) record(l *finding.Ledger) {
 	switch v := r.violation; {
-	case r.entry == nil:
+	case r.entry == nil: // The file is unreadable.
 	case v == nil:
-		l.NotReproduced(r.saved, "", r.searchResult)
+		const noSubject = "" // no test or scenario to name
+		l.NotReproduced(r.saved, noSubject, r.searchResult)
 	default:
 		if r.saved.Accepted != "" {
-			l.Register(r.saved)
+			l.Register(r.saved) // This makes the finding known instead of new.
 		}
 		cause := r.saved.Cause
 		l.Observe(finding.Occurrence{Cause: cause, Summary: v.Title(cause), Rank: v.Rank(), File: r.File, Command: r.Replay})
@@ -134,6 +142,7 @@ func (r *File) bucket() verdict.Bucket {
 
 // Case converts the result to a case for the CI reports.
 func (r *File) Case() ci.Case {
+	// First is the line at which the scenario begins. FillCase corrects it if the file could be read.
 	c := ci.Case{File: r.File, First: 1, More: r.Text, Repeat: r.Replay, Wall: r.wall}
 	if r.entry != nil && r.entry.Plan != nil {
 		fuzzreport.FillCase(&c, r.entry, r.diagram)
@@ -147,7 +156,7 @@ func (r *File) Case() ci.Case {
 	}
 	// Whether the case fails depends on the comparison with the recording, as the exit code does.
 	switch r.Status {
-	case New, Known:
+	case New, Known: // SetFinding has set the status.
 	case AsRecorded, Updated:
 		c.Status, c.Detail = ci.Recorded, r.Status
 	case Faulty, Unreadable, Unwritten, Unknown:
@@ -155,7 +164,7 @@ func (r *File) Case() ci.Case {
 	default:
 		c.Status, c.Detail = ci.Changed, r.Status
 	}
-	if c.Detail == string(r.State) {
+	if c.Detail == string(r.State) { // Do not say it twice.
 		c.Detail = ""
 	}
 	return c

@@ -155,6 +155,7 @@ func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
 	if !t.created {
 		t.created = true
 		r.noteState(t, model.WhyCreated)
+		// When the session ends, the terminator is created anew. The result says how to clean up if it is closed first.
 		t.onClose = r.addSessionListener(m.Token, t)
 	}
 	r.notifyCreated(t)

@@ -64,9 +64,8 @@ const (
 
 var namespace = []byte("namespace")
 
-// feed scans a line, or a chunk of one, for embedded JSON events and appends them to f.found. begins and ends say
-// whether the chunk starts and ends the line. Objects may span lines, but a string that is still open when a line
-// brings a new event is abandoned as truncated.
+// feed scans a line of a log for embedded JSON events and appends them to f.found. A long line may come in chunks:
+// begins and ends say whether this one is its first and its last. An object may continue over several lines.
 func (f *scanner) feed(line []byte, begins, ends bool) {
 	line = bytes.TrimRight(line, "\r\n")
 	if bytes.IndexByte(line, '\x1b') >= 0 {
@@ -75,19 +74,21 @@ func (f *scanner) feed(line []byte, begins, ends bool) {
 	line = undoWebEscapes(line)
 
 	// At the start of a line, deal with whatever the previous line left open.
-	if begins && f.quote == backslash { // such a string never spans lines
+	if begins && f.quote == backslash { // a string whose quotes are escaped as \" never spans lines
 		f.endString(len(f.buf))
 	}
 	if begins && f.inProgress() {
 		line = f.stripLinePrefix(line)
-		// A CSV field may span lines, so one that holds no event yet is not taken as truncated.
+		// A string that is still open when a line brings a new event (the word "namespace") has been cut off. The exception
+		// is a CSV field, with doubled quotes, that holds no event yet: it may span lines.
 		inMultilineField := f.quote == doubled && !bytes.Contains(f.buf, namespace)
 		stringLeftOpen := f.quote != unquoted && !inMultilineField
 		if stringLeftOpen && bytes.Contains(line, namespace) {
-			f.reset() // the line before this one was cut off
+			f.reset()
 		}
 	}
 
+	// Scan the new input according to where it is: in a string, outside all objects, or in an object.
 	f.buf = append(f.buf, line...)
 	for f.pos < len(f.buf) {
 		switch {
@@ -206,9 +207,9 @@ func (f *scanner) scanString() bool {
 	return true
 }
 
-// endString handles a quoted string whose text ends at offset end of the buffer. The key "namespace", which every
-// OpenZiti event has, marks the enclosing object as an event. A string that may itself hold events, or continues
-// one from an earlier record, is unescaped and scanned in turn.
+// endString handles a quoted string whose text ends at offset end of the buffer. If it is the key "namespace", which
+// every OpenZiti event has, the enclosing object is marked as an event. If the string may itself hold events, it is
+// decoded and passed to the inner scanner.
 func (f *scanner) endString(end int) {
 	text, quote := f.buf[f.begin:end], f.quote
 	f.quote = unquoted
@@ -226,6 +227,7 @@ func (f *scanner) endString(end int) {
 	if mayBeKey {
 		f.lastString = string(text)
 	}
+	// A log collector may split an event over several of its own records, each with a part of it under the same key.
 	continuesEarlierRecord := f.key != "" && f.innerKey == f.key && f.inner.inProgress()
 	switch {
 	case mayBeKey && bytes.HasSuffix(text, namespace) && len(f.open) > 0:
@@ -235,13 +237,14 @@ func (f *scanner) endString(end int) {
 		}
 	case bytes.Contains(text, namespace), continuesEarlierRecord:
 		f.scanNested(unescape(text, quote))
-	case bytes.HasPrefix(text, base64Event):
+	case bytes.HasPrefix(text, base64Event): // an event encoded in base64
 		f.scanNested(fromBase64(text))
 	}
 }
 
-// scanNested feeds the decoded contents of a string to the inner scanner and collects its results. Nesting is
-// limited to depthMax.
+// scanNested looks for events in text, the decoded contents of a string, as when a log collector has wrapped an event
+// in a field of its own JSON. It uses an inner scanner and takes over its results. Strings that are nested more than
+// depthMax deep are ignored.
 func (f *scanner) scanNested(text []byte) {
 	if f.depth == depthMax {
 		return
@@ -251,7 +254,9 @@ func (f *scanner) scanNested(text []byte) {
 	}
 	f.innerKey, f.inner.line = f.key, f.line
 	for line := range bytes.Lines(text) {
-		f.inner.feed(line, !f.midLine, true)
+		// The text continues a line if it is a later piece of a very long string.
+		beginsLine, endsLine := !f.midLine, true
+		f.inner.feed(line, beginsLine, endsLine)
 		f.midLine = false
 	}
 	f.collectInner()
@@ -306,12 +311,13 @@ func (f *scanner) reset() {
 	f.pos, f.begin, f.arrayStart = 0, 0, 0
 }
 
-// compact drops the scanned input that is no longer needed from the front of f.buf, and adjusts all offsets into it. To
-// bound memory, it stops tracking open objects longer than lineMax, which can only be containers of events, and passes
-// an overlong string to the inner scanner in pieces.
+// compact bounds the scanner's memory. It drops the input that is no longer needed from the front of f.buf, and adjusts
+// all offsets into it.
 func (f *scanner) compact() {
+	// An open object that is longer than lineMax can only be a container of events, so stop tracking it. Drop outer
+	// objects until the rest takes half of the limit, so that the buffer is not copied too often.
 	tooLong := len(f.open) > 0 && len(f.buf)-f.open[0].begin > lineMax
-	for tooLong && len(f.open) > 0 && len(f.buf)-f.open[0].begin > lineMax/2 { // halve it, to amortize the copying
+	for tooLong && len(f.open) > 0 && len(f.buf)-f.open[0].begin > lineMax/2 {
 		if o := f.open[0]; o.event && mayBeRelevant(f.buf[o.begin:]) {
 			f.lost = append(f.lost, lostEvent{ErrLong, o.line})
 		}
@@ -329,7 +335,8 @@ func (f *scanner) compact() {
 	if len(f.open) > 0 {
 		keep = f.open[0].begin
 	}
-	if f.quote != unquoted && f.pos-f.begin > lineMax { // a long text, perhaps a whole log
+	// A very long string, perhaps a whole log, goes to the inner scanner in pieces.
+	if f.quote != unquoted && f.pos-f.begin > lineMax {
 		f.scanNested(unescape(f.buf[f.begin:f.pos], f.quote))
 		f.midLine, keep = true, f.pos
 	}

@@ -78,15 +78,16 @@ var zitiWords = message.NewSearch([]string{
 // then returned with that line's events. If that takes more than pasteMax lines, they are dropped.
 func (s *textParser) parseLine(line []byte) (events []Event, fromZiti bool) {
 	line = s.joinPretty(normalizeLine(line))
-	fromZiti = zitiWords.In(line, 0) >= 0
-	s.isZiti = s.isZiti || fromZiti
+	fromZiti = zitiWords.In(line, 0) >= 0 // the line has a word that is typical of OpenZiti
+	s.isZiti = s.isZiti || fromZiti       // some line so far has had one
 	s.lines++
 	if s.held != nil && s.lines-s.heldSince > pasteMax {
 		s.held = nil
-		s.unknown.settleHeld(false)
+		const explained = false // so their lines stay among those that the report quotes
+		s.unknown.settleHeld(explained)
 	}
 	if fromZiti {
-		s.noteWriter(line)
+		s.noteWriter(line) // it may announce which program writes the log
 	}
 	events = s.stamp(s.extractEvents(line), line)
 	if len(events) == 0 {
@@ -110,14 +111,14 @@ func (s *textParser) stamp(events []Event, line []byte) []Event {
 	return events
 }
 
-// noteUnexplained handles a line of a text log that yielded no event, and keeps it to be quoted in the report. If the
-// log has not mentioned OpenZiti yet, but the line has a known message that would count if it had, that message waits
-// in s.held.
+// noteUnexplained handles a line of a text log that yielded no event, and keeps it to be quoted in the report.
 func (s *textParser) noteUnexplained(line []byte) {
 	// This line gives the program's start time. Parsing it sets the clock for later lines, which may have only an uptime.
 	if bytes.Contains(line, []byte("starting at (")) {
 		s.clock.lineTime(line)
 	}
+	// The line may have a known diagnostic message (a clue) that was passed over because other programs write it too. Hold
+	// that back in s.held, in case a later line shows that the log is from OpenZiti.
 	var clue []Event
 	if !s.isZiti {
 		const assumeZiti = true
@@ -127,7 +128,8 @@ func (s *textParser) noteUnexplained(line []byte) {
 		s.heldSince = s.lines
 	}
 	s.held = append(s.held, clue...)
-	s.unknown.add(line, clue != nil)
+	isHeld := clue != nil
+	s.unknown.add(line, isHeld)
 }
 
 // releaseHeld returns the messages that were held back. Their lines no longer count as unknown.
@@ -240,11 +242,12 @@ func (s *textParser) terminatorEvents(line []byte) (events []Event) {
 	id := fieldValue(line, "terminatorId", "terminator")
 	t := Terminator{Service: fieldValue(line, "serviceId", "service"), Router: fieldValue(line, "routerId")}
 	t.Called = fieldValue(line, "service") // the service's name
+	// messageEvents has a template event for each message that reports a create or a delete.
 	e, reportsChange := messageEvents[messageText(line)]
 	switch {
-	case id != "" && t.Service == "":
+	case id != "" && t.Service == "": // recall the service
 		t.Service = s.services[id]
-	case id != "" && !reportsChange && len(s.services) < servicesMax:
+	case id != "" && !reportsChange && len(s.services) < servicesMax: // remember it for a later message
 		if s.services == nil {
 			s.services = map[string]string{}
 		}
@@ -309,9 +312,10 @@ func messageText(line []byte) string {
 			return string(text)
 		}
 	}
-	// In the console format the message follows the fields: {a=[1] b=[2]} message. If the line is itself quoted in JSON,
-	// it ends with an escaped newline and a quote.
+	// In the console format the message follows the fields: {a=[1] b=[2]} message. Keep what follows the last "]" of the
+	// fields, or the whole line if it has none, for which LastIndex returns -1.
 	text := line[bytes.LastIndex(line, []byte("]} "))+1:]
+	// If the line is itself quoted in JSON, it ends with an escaped newline and a quote.
 	text, _, _ = bytes.Cut(text, []byte(`"`))
 	return strings.TrimSpace(strings.TrimSuffix(strings.TrimPrefix(string(text), "} "), `\n`))
 }

@@ -33,9 +33,10 @@ const quietMin = 10 * time.Minute
 // clockSkewMax is the largest difference between the clocks of two controllers.
 const clockSkewMax = time.Minute
 
-// observe updates from any event which controller leads (l.Now) and when each controller last logged a line. Only
-// the leader logs changes, so it also tracks intervals in which the leader's log seems to be missing: since it
-// took over (l.Silent), or for a long time in between (l.Quiet).
+// observe updates from event e which controller leads (l.Now), and whether its log seems to be missing from the input.
+// That matters because normally only the leader logs changes of the database. There are two signs of a missing log: the
+// leader has written nothing since it took over (l.Silent is the time at which it did), or nothing for a long time
+// while others have (l.Quiet).
 func (l *leaderTracker) observe(e *eventlog.Event) {
 	leader := l.Now
 	switch e.Kind {
@@ -45,6 +46,7 @@ func (l *leaderTracker) observe(e *eventlog.Event) {
 		leader = cmp.Or(e.Controller, l.Now)
 	}
 	if leader != l.Now {
+		// Close the intervals of the old leader.
 		l.updateQuiet(e.Time)
 		l.endSilence(e.Time)
 		l.Now, l.Since = leader, e.Time
@@ -61,7 +63,8 @@ func (l *leaderTracker) observe(e *eventlog.Event) {
 	if e.Controller != "" {
 		l.Heard[e.Controller] = e.Time
 	}
-	// The leader's own log is not needed if the lines do not name their controller, or if followers log changes too.
+	// A silence ends when the leader writes a line. It is also forgotten when a change is logged without the leader: by a
+	// line that names no controller, or by a follower, too late for clock skew to explain it.
 	followersSuffice := e.Controller == "" || e.Time.Sub(l.Silent) > clockSkewMax
 	switch {
 	case l.Silent.IsZero(): // the leader's log is not missing

@@ -84,14 +84,15 @@ func (r *series) mean() time.Duration { return r.To.Sub(r.From) / time.Duration(
 // expired reports whether the series has ended by now. r may be nil.
 func (r *series) expired(now time.Time) bool { return r != nil && now.Sub(r.To) > r.idleLimit() }
 
-// addCycle adds a delete-and-create cycle to one of the two running series of p: p.Spin for cycles without a known
-// cause, p.Forced for those that an external event explains. Once p.Spin is proven to be an oscillation, it
-// absorbs explained cycles too.
+// addCycle records that a terminator at place p (one service on one router) was deleted and created again. p has two
+// running series of such cycles: p.Forced for those that an external event explains, and p.Spin for those without a
+// known cause. Once p.Spin is proven to be an oscillation, it takes the explained cycles too.
 func (d *Detector) addCycle(p *placeState, cyc cycle) {
-	d.closeExpired(p, cyc.Back)
+	d.closeExpired(p, cyc.Back) // cyc.Back is the time of the create
 	switch {
 	case !cyc.explained():
-		if p.Spin == nil && p.Forced != nil { // include the explained cycle that triggered it
+		// A new series begins with the explained cycle that set it off. Calling add on nil creates a series.
+		if p.Spin == nil && p.Forced != nil {
 			p.Spin = p.Spin.add(p.Forced.Last)
 		}
 		p.Spin = p.Spin.add(cyc)
@@ -102,10 +103,11 @@ func (d *Detector) addCycle(p *placeState, cyc cycle) {
 	}
 }
 
-// add adds a delete-and-create cycle to the series and returns the series, which is a new one if r is nil or the
-// pace has jumped. It updates the statistics, and sets Proven (this is an oscillation) once enough cycles are
-// unexplained or show two processes with one identity.
+// add adds cyc, one delete of a terminator and the create that replaces it, to the series r. It returns r, or a new
+// series if r is nil or the cycles have suddenly become much faster. It marks the series as a proven oscillation once
+// enough cycles have no explanation, or show two processes with one identity.
 func (r *series) add(cyc cycle) *series {
+	// cyc.Gap.At is the time of the delete, and cyc.Back that of the create.
 	switch {
 	case r == nil:
 		r = &series{From: cyc.Gap.At, First: cyc.Nth - 1, Before: cyc.Before}
@@ -113,7 +115,7 @@ func (r *series) add(cyc cycle) *series {
 		r = (*series)(nil).add(r.Last)
 	}
 	if r.Turns > 0 {
-		r.Periods.add(cyc.Back.Sub(r.To))
+		r.Periods.add(cyc.Back.Sub(r.To)) // the time since the previous create
 	}
 
 	r.Turns++ // the number of cycles
@@ -132,6 +134,7 @@ func (r *series) add(cyc cycle) *series {
 
 	enoughUnexplained := r.Turns >= cyclesToProve && cyc.Unasked >= cyclesToProve
 	r.Proven = r.Proven || enoughUnexplained || r.showsTwins()
+	// For the report, keep who made the latest edit, and the first few terminator ids.
 	if cyc.explained() {
 		r.Who = cmp.Or(cyc.Why.Who, r.Who)
 	}

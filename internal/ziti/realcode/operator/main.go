@@ -111,9 +111,10 @@ func (o *operator) sendWithRetry(order *Order) error {
 	}
 }
 
-// execute executes an order at one controller. A POST or an absolute path is sent directly, falling back to the
-// next alternative path on 404. Any other order applies to each entity that its path selects.
+// execute carries out an order at one controller. A POST, or an order with an absolute path, is sent as it is. Any
+// other order selects entities by its path and is applied to each of them.
 func (o *operator) execute(controller string, order *Order) error {
+	// resolve replaces each {TYPE/NAME} with the id of that entity.
 	body, err := o.resolve(controller, order.Body)
 	if err != nil {
 		return err
@@ -123,6 +124,7 @@ func (o *operator) execute(controller string, order *Order) error {
 		if err != nil {
 			return err
 		}
+		// The order may list several paths, separated by blanks. Try the next one if the controller answers 404.
 		for _, path := range strings.Fields(string(paths)) {
 			if _, err = o.sendAuthenticated(controller, order.Method, path, body); !errors.As(err, &notFoundError{}) {
 				break
@@ -137,7 +139,7 @@ func (o *operator) execute(controller string, order *Order) error {
 	// The path is TYPE/NAME or TYPE?FILTER, and kind is its TYPE.
 	kind, _, _ := strings.Cut(strings.Replace(order.Path, "?", "/", 1), "/")
 	for _, entity := range entities {
-		if order.SaveField != "" {
+		if order.SaveField != "" { // the order only asks for a field to be written to a file
 			err = saveField(entity, order.SaveField)
 		} else {
 			_, err = o.sendAuthenticated(controller, order.Method, kind+"/"+entity["id"].(string), body)

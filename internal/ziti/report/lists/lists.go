@@ -162,11 +162,12 @@ func Properties() []Item {
 	return items
 }
 
-// listDirectives lists the directives of scenarios: those for real programs, and then those that only the model of
-// OpenZiti has. What is in both languages, with the same form and meaning, has no label.
+// listDirectives lists the directives of the two scenario languages: first those for real programs, and then those that
+// only the model of OpenZiti has. The text of each begins with its language, unless both have the directive with the
+// same form and meaning.
 func listDirectives() []Item {
 	var items []Item
-	modelOnly := plan.Directives()
+	modelOnly := plan.Directives() // the loop removes those that real programs have too
 	for _, d := range program.Directives() {
 		usage, text := d[0], d[1]
 		if i := slices.IndexFunc(modelOnly, func(h plan.Help) bool { return h.Usage == usage && h.Text == text }); i >= 0 {
@@ -174,7 +175,8 @@ func listDirectives() []Item {
 		} else {
 			text = "Real programs. " + text
 		}
-		items = append(items, Item{Name: strings.Fields(strings.TrimPrefix(usage, "TIME "))[0], Form: usage, Text: text})
+		verb := strings.Fields(strings.TrimPrefix(usage, "TIME "))[0]
+		items = append(items, Item{Name: verb, Form: usage, Text: text})
 	}
 	for _, d := range modelOnly {
 		items = append(items, Item{Name: d.Verb, Form: d.Usage, Text: "OpenZiti. " + d.Text})
@@ -215,10 +217,11 @@ func listBugs() []Item {
 			form = "-"
 		}
 		text := bug.Belief + " (" + bug.Issue + ")"
+		// Package facts knows the real versions that have the bug. f.In is the program that they are versions of.
 		if f := facts.Of(bug.Bug.String()); f.In != "" {
 			text += "; versions of " + f.In + ": " + strings.TrimSuffix(f.Versions(), ".")
 		}
-		if len(bug.Releases) > 0 {
+		if canBeSwitchedOn := len(bug.Releases) > 0; canBeSwitchedOn {
 			text += "; a switch in " + bug.SwitchedIn()
 		}
 		if has := bug.AlwaysIn(); has != "" {
@@ -234,6 +237,7 @@ func listBugs() []Item {
 		default:
 			text += fmt.Sprintf("; %s: %s (%s)", bug.Scenario, bug.Property, bug.Rung)
 		}
+		// Form and Text are the columns of the table, and bugItem has the further fields of the JSON output.
 		items = append(items, Item{Name: bug.Bug.String(), Form: form, Text: text, bugItem: &bugItem{
 			Belief: bug.Belief, Issue: bug.Issue, Source: bug.Source, Releases: namesIn(bug.Releases),
 			Inherent: namesIn(bug.Inherent),

@@ -9,12 +9,14 @@ import (
 	"gyre/model"
 )
 
-// notes returns caveats about a run of a specific version: bugs that the model has but the version does not.
+// notes warns of violations in run o that the real OpenZiti may not have. One model stands for several versions, so it
+// may have bugs that a simulated version has fixed. There is a note for each version with such a bug, if the run
+// violates the property that the bug breaks.
 func (r *Report) notes(o Run) []string {
 	var list []string
 	for _, version := range versionsIn(r.Plan, o.Algorithm.Version) {
 		var bugs model.Bugs
-		// Surplus lists the bugs that only the model has. Those that show as a mere score violate no property.
+		// Surplus lists the bugs that only the model has. One whose evidence is a "score" just makes a measurement worse.
 		for _, b := range model.Surplus(version).List() {
 			if i := b.Info(); i.Rung != "score" && o.Report.Verdict(i.Property).Status == verdict.Violated {
 				bugs = bugs.With(b)
