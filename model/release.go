@@ -144,9 +144,10 @@ func LookupAlgorithm(name string) (Algorithm, bool) {
 	return variant, err == nil && variant.Name == name
 }
 
-// Variant returns a modified copy of the algorithm, with the modifications appended to its name. It switches on
-// the given bugs, disables safeguards (only the algorithm "reference" has those), and fixes suspected weaknesses
-// (only ziti-2.1.0 has those). It fails if the algorithm does not support a modification.
+// Variant returns a modified copy of the algorithm, with the modifications appended to its name: +NAME for each bug
+// that is switched on, and -NAME for each safeguard (cure) that is disabled and each suspected weakness that is fixed.
+// Only the algorithm "reference" has safeguards, and only ziti-2.1.0 has suspected weaknesses. Variant fails if the
+// algorithm does not support a modification.
 func (a Algorithm) Variant(bugs Bugs, disabled Cures, fixed Suspects) (Algorithm, error) {
 	for _, b := range bugs.List() {
 		if !b.baseInfo().HasSwitch(a.Release) {

@@ -116,12 +116,13 @@ func (s *subject[M]) dropNeedlessClasses(p *Plan, v *violation) *Plan {
 // retimeAttempts is the number of variants of a plan that are tried in place of one class of faults.
 const retimeAttempts = 24
 
-// retimeWithoutAClass looks for a plan that still has violation v, but lacks one of p's classes of faults (all crashes,
-// all delays and so on) and has the others at different times. A crash or a pause often does nothing but shift a timer,
-// so that the decisive fault hits the right moment.
+// retimeWithoutAClass checks whether one of p's classes of faults (all crashes, all delays and so on) is needed only
+// for its timing. A crash or a pause often does nothing but shift a timer, so that the decisive fault hits the right
+// moment. So it looks for a plan that lacks one class, has the other faults at different times, and still has the
+// violation v.
 //
-// It never drops the only class, and loses only datagrams like those that p loses. A wider search would find other
-// bugs with the same symptom, and take this one for them.
+// It never drops the only class, and loses only datagrams like those that p loses. A wider search would find other bugs
+// with the same symptom, and take this one for them.
 func (s *subject[M]) retimeWithoutAClass(p *Plan, v *violation) (retimed *Plan, ok bool) {
 	classes := p.faultClasses()
 	if len(classes) < 2 || !v.dependsOnFaults() {
@@ -137,18 +138,20 @@ func (s *subject[M]) retimeWithoutAClass(p *Plan, v *violation) (retimed *Plan, 
 		}
 	}
 	// Otherwise move the remaining faults to random times.
-	lost := s.runOnce(p, s.runUntil(v)).lost
+	lost := s.runOnce(p, s.runUntil(v)).lost // the kinds of datagrams that p loses
 	rng := p.Seed.Stream("retime")
 	for attempt := range retimeAttempts {
 		for _, class := range classes {
 			variant := p.without(class)
-			// Datagrams are lost only within Config.Span, so a late plan has to begin earlier.
+			// Datagrams are lost only within Config.Span, so every other attempt moves the plan to the start of the run. The
+			// first two attempts, one of each sort, do not vary the times otherwise.
 			if attempt%2 == 1 {
 				variant = variant.beginningAt(p.Steps[0].At)
 			}
 			if keepTimes := attempt < 2; !keepTimes {
 				variant.Steps = failfile.VarySteps(&rng, variant.Steps, s.config.Longest)
 			}
+			// At other times the lose directives would hit other datagrams, so aim them at the same kinds again.
 			if class != classNetwork && len(lost) > 0 {
 				s.aimLosses(variant, lost, &rng)
 			}
@@ -160,15 +163,15 @@ func (s *subject[M]) retimeWithoutAClass(p *Plan, v *violation) (retimed *Plan, 
 	return nil, false
 }
 
-// occurrence identifies the violation v by its symptom and the classes of faults that it needs, which must be exactly
-// those of p. Failures with the same identity are one finding. It also ranks crashes, and failures that need only
-// delays.
+// occurrence describes the violation v of plan p for the list of findings. Its Cause, by which failures are grouped
+// into one finding, is the symptom of v and the classes of faults in p. So p must have no class that v does not need.
+// Its Rank marks a panic or a stuck node as a crash, and a failure that needs only delays as a matter of timing.
 func occurrence(p *Plan, v *violation) finding.Occurrence {
 	o := finding.Occurrence{Cause: v.symptom}
 	if v.property == Panic || v.property == Stuck {
 		o.Rank = finding.Crash
 	}
-	if !v.dependsOnFaults() {
+	if !v.dependsOnFaults() { // It is a mistake in the test's own code, which any plan may reveal.
 		firstLine, _, _ := strings.Cut(v.text, "\n")
 		o.Summary = v.property + ": " + strings.TrimSuffix(firstLine, ":")
 		return o

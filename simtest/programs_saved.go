@@ -45,6 +45,7 @@ func (r *searchReport) record(session *failfile.Session, copies map[string]strin
 	for _, path := range copies {
 		isCopy[path] = true
 	}
+	// First record the failures that the search found itself, each with the command that reproduces it, if there is one.
 	for _, f := range r.Findings {
 		wasSaved := slices.ContainsFunc(f.Files, func(path string) bool { return isCopy[path] })
 		switch {
@@ -58,14 +59,16 @@ func (r *searchReport) record(session *failfile.Session, copies map[string]strin
 		}
 	}
 
-	const variants = 0 // The campaign has tried variants of each saved scenario already.
+	// Then let the session replay each saved file. Nothing runs again: the result is looked up in the report. The search
+	// has tried variants of each saved scenario already, so the session tries none.
+	const variants = 0
 	session.Replay(func(file finding.Saved) (failfile.Scenario, error) {
 		i := slices.IndexFunc(r.Findings, func(f reportedFinding) bool { return slices.Contains(f.Files, copies[file.Path]) })
 		if i < 0 {
 			return nil, errors.New("it could not be replayed")
 		}
 		f := r.Findings[i]
-		if f.ShownBy == copies[file.Path] {
+		if f.ShownBy == copies[file.Path] { // The copy of this file still fails.
 			return finishedReplay(f.result()), nil
 		}
 		whyStale := f.Doubt

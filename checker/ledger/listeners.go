@@ -21,9 +21,10 @@ type listener struct {
 	open []sim.NodeID // routers at which it is open
 }
 
-// Listen handles a process's note that it has opened or closed a listener at a router (model.NoteListener). It returns
-// the place (a router's slot for one terminator) that the listener is for.
+// Listen records that the SDK process on host has opened or closed a listener at a router, as its note m of kind
+// model.NoteListener says. It returns the place (a router's slot for one terminator) that the listener is for.
 func (l *Listeners) Listen(host sim.NodeID, m *model.Msg) Place {
+	// m.N is the listener's number. These count from model.SDKIndex, and are unique in the scenario.
 	sdk, router, opened := int(m.N-model.SDKIndex), m.Peer, m.Flags&model.On != 0
 	for sdk >= len(l.byIndex) {
 		l.byIndex = append(l.byIndex, listener{})

@@ -91,8 +91,10 @@ func (j *Judge) handleRequest(r *client, e *sim.Effect[model.Msg]) {
 	j.openOperation(r, e, remove, m.Term, 0)
 }
 
-// openOperation starts an operation on one terminator id, with what was known of the id at that moment, and links
-// it to the id and the router. Operations that are too old or too many are first given up as lost.
+// openOperation records that router r has sent, in effect e, a request to create or remove (v) the terminator id. gen
+// is the version of the router's decision about that id. The operation keeps what was known of the id at this moment,
+// against which its answer is checked later. To bound the memory, the router's oldest operations are first given up as
+// lost if they are too old or too many.
 func (j *Judge) openOperation(r *client, e *sim.Effect[model.Msg], v verb, id model.TermID, gen uint64) {
 	k := &j.keys
 	for len(r.open) > 0 && (len(r.open) >= openMax || j.at.Sub(k.ops[r.open[0]].call) > openAge) {
@@ -100,7 +102,7 @@ func (j *Judge) openOperation(r *client, e *sim.Effect[model.Msg], v verb, id mo
 	}
 
 	keyIndex := k.findOrAdd(id)
-	var slot int32
+	var slot int32 // the index in k.ops, which is reused if one is free
 	if n := len(k.spare); n > 0 {
 		slot, k.spare = k.spare[n-1], k.spare[:n-1]
 	} else {
@@ -108,7 +110,7 @@ func (j *Judge) openOperation(r *client, e *sim.Effect[model.Msg], v verb, id mo
 		k.ops = append(k.ops, operation{})
 	}
 	term := &k.list[keyIndex]
-	term.asked = max(term.asked, gen)
+	term.asked = max(term.asked, gen) // the newest version that the router has asked for
 	if v == create {
 		term.service, term.n = e.Msg.Service, e.Msg.N
 	}
@@ -187,8 +189,9 @@ func (j *Judge) countUnknown(node sim.NodeID, o *operation) {
 	}
 }
 
-// handleReply ends every operation of the request that a reply answers. A definite answer is checked for
-// linearizability and the session guarantees; any other leaves the outcome unknown.
+// handleReply ends the open operations of router r that reply answers, of which a batch of removes has several. A
+// definite answer, which is OK or, for a remove, NotFound, is checked for linearizability and for being older than what
+// the router already knew. Any other answer leaves the outcome unknown.
 func (j *Judge) handleReply(r *client, reply *answer) {
 	v := create
 	if reply.m.Kind == model.RemoveReply {
@@ -208,16 +211,18 @@ func (j *Judge) handleReply(r *client, reply *answer) {
 			n-- // The operation was removed from r.open.
 			continue
 		}
-		j.tick()
+		j.tick() // The return gets a time of its own on the logical clock.
 		j.outcomes.judged++
 		// admit reports whether the answer fits the order of the log.
 		if !term.admit(op.verb, op.written, op.floor) {
 			about := About{term.router, term.service, term.n, term.id}
-			j.registryViolation.add(j.step, 0, reply.at, about,
+			const unknownLogStep = 0
+			j.registryViolation.add(j.step, unknownLogStep, reply.at, about,
 				func() string { return j.describeNonlinearizable(r, op, term, reply) })
 		}
 		if j.record != nil {
-			j.record.addRouterOp(j, r.node, op, true, code)
+			const outcomeKnown = true
+			j.record.addRouterOp(j, r.node, op, outcomeKnown, code)
 		}
 		j.checkRowRead(r, op, term, reply)
 		j.closeOperation(r, n)
@@ -280,14 +285,19 @@ func (j *Judge) rowDeleted(e *model.Entry, f *ledger.Fact) {
 	j.hosting.countRow(j, e, &j.keys.list[i], -1)
 }
 
-// advancePosition counts a create or delete of the terminator id j.keys.list[i] in the log, and finds the open
-// operation that wrote it: the one of the same kind that waits at the controller which submitted the entry. If several
-// wait there, the write is assigned to none. Their answers are then checked as reads, which is never stricter.
+// advancePosition records that the log entry e has created or deleted (v) the terminator id j.keys.list[i]. The changes
+// of an id are numbered, and such a number is called a position.
+//
+// It also finds the open operation that wrote the entry: the one of the same kind that waits at the controller which
+// submitted it. If several wait there, the write is assigned to none. Their answers are then checked as reads, which is
+// never stricter.
 func (j *Judge) advancePosition(i int32, e *model.Entry, v verb) {
 	k := &j.keys
 	term := &k.list[i]
+	// Advance the id's position, and keep the log indexes of its last two changes.
 	term.now++
-	term.before, term.index, term.changed = term.index, j.index, j.at
+	term.before, term.index = term.index, j.index
+	term.changed = j.at
 	// writer and the links of the list are slot numbers plus one, so 0 means none.
 	writer := int32(0)
 	if e.Origin == model.ByRouter {
@@ -305,6 +315,7 @@ func (j *Judge) advancePosition(i int32, e *model.Entry, v verb) {
 			k.ops[writer-1].written, k.ops[writer-1].effect = term.now, j.seq
 		}
 	}
+	// In the optional history for an external checker, a write without an operation needs one of its own.
 	if j.record != nil && writer == 0 {
 		j.record.addInternalWrite(j, term, e, v)
 	}
@@ -314,9 +325,9 @@ func (j *Judge) advancePosition(i int32, e *model.Entry, v verb) {
 	}
 }
 
-// finishInternalDelete ends a delete that a controller or the operator, and not a router, has asked for. No reply is
-// sent for such a delete, so it counts as returned when the controller that submitted log entry e applies it, at the
-// given index.
+// finishInternalDelete ends a delete of terminators that a controller or the operator, and not a router, has asked for.
+// Linearizability needs the time at which each operation returned, but no reply is sent for such a delete. So it counts
+// as returned now, when the controller that submitted the log entry e applies it at the given index.
 func (j *Judge) finishInternalDelete(index uint64, e *model.Entry) {
 	markReturned := func(id model.TermID) {
 		i, ok := j.keys.at[id]
@@ -325,12 +336,12 @@ func (j *Judge) finishInternalDelete(index uint64, e *model.Entry) {
 		}
 		// If this entry made the id's latest change, operations that start from now on must see that change (floor).
 		if term := &j.keys.list[i]; term.index == index {
-			j.tick()
+			j.tick() // The return gets a time of its own on the logical clock.
 			term.floor = max(term.floor, term.now)
 			if j.record != nil {
 				j.record.returned(j, term)
 			}
-			j.keys.retire(i)
+			j.keys.retire(i) // The id may be forgotten if no operation needs it.
 		}
 	}
 	switch e.Verb {

@@ -8,12 +8,15 @@ import (
 	"gyre/sim"
 )
 
-// Finish returns the results for linearizability and for the session guarantees. Operations that are still open
-// count as having an unknown outcome. By deadline every write of the operator must have taken effect; sim.Never
-// means no deadline. Finish may be called again after the run has continued, but the history for porcupine ends
-// with the first call.
+// Finish returns the results of two checks of the controllers' answers: linearizability, and the session guarantees, by
+// which a router never reads a state older than one that it knows. Operations that are still open count as having an
+// unknown outcome. By deadline every write of the operator must have taken effect; sim.Never means no deadline.
+//
+// Finish may be called again after the run has continued. But j.record, the optional history for the external checker
+// porcupine, ends with the first call.
 func (j *Judge) Finish(deadline sim.Time) (linearizable, sessions Finding) {
-	// Restore the counters afterwards, so that the run can continue.
+	// Counting the open operations and checking the last lookups changes these totals. Restore them afterwards, so that
+	// the run can continue.
 	savedOutcomes, savedViolations := j.outcomes, j.hosting.relaxed
 	defer func() { j.outcomes, j.hosting.relaxed = savedOutcomes, savedViolations }()
 	for i := range j.routers {
@@ -51,8 +54,9 @@ func (j *Judge) Finish(deadline sim.Time) (linearizable, sessions Finding) {
 	return answers, reads
 }
 
-// summarize describes the result of the linearizability check of terminators and service lookups: the first
-// violation or, if there is none, how many answers were checked and how many could not be.
+// summarize words the result of the linearizability check, which covers the controllers' answers about terminators and
+// to service lookups. If result counts violations, it quotes first, the earliest of them. Otherwise it says how many
+// answers were checked, and remarks on those that could not be.
 func (j *Judge) summarize(result *Finding, first *violation) verdict.Sentence {
 	h := &j.hosting
 	if result.Judged == 0 {
@@ -72,7 +76,8 @@ func (j *Judge) summarize(result *Finding, first *violation) verdict.Sentence {
 	if h.tooOld > 0 {
 		summary.Remark("%d lookups came from an index too old to judge", h.tooOld)
 	}
-	// h.strict collects lookups that only strict linearizability forbids. They are no violation.
+	// A change of a service takes time to show, so these lookups are no violation, although strict linearizability forbids
+	// them: they saw an older state than an earlier lookup did (stale), or not yet what was written (unlikeWrite).
 	if h.strict.count > 0 {
 		summary.Remark("%d lookups fit only because changes take time, the first: %s",
 			h.stale+h.unlikeWrite, h.strict.text)

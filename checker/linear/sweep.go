@@ -15,10 +15,12 @@ type sweep struct {
 	any    bool
 }
 
-// admit reports whether count, the number of terminators that a lookup saw, can be explained by at most limit.ups
-// increments and limit.downs decrements since the start. w.spent keeps the fewest of each that explain the lookups
-// so far. The fewest leave the most room for later lookups, so no search is needed. After a violation, w.base is
-// shifted to match count, so that only a further unexplained change is reported again.
+// admit reports whether the operator's changes to a service can explain count, the number of its terminators that a
+// lookup saw. These changes allow the number to have gone up limit.ups times and down limit.downs times since it was
+// w.base.
+//
+// w.spent keeps the fewest ups and downs that explain the lookups so far. The fewest leave the most room for later
+// lookups, so no search is needed.
 func (w *sweep) admit(count int64, limit credit) bool {
 	netChange := count - w.base
 	// Find the smallest pair, not below w.spent, whose difference is netChange.
@@ -28,13 +30,14 @@ func (w *sweep) admit(count int64, limit credit) bool {
 		w.spent = credit{ups, downs}
 		return true
 	}
+	// Shift the base to match count, so that only a further unexplained change is reported again.
 	w.base += netChange - (w.spent.ups - w.spent.downs)
 	return false
 }
 
-// checkPosition checks the number of terminators that lookups saw in one state of a service. The increments and
-// decrements that the operator's changes allowed until then (state.credit) must explain it. States that nobody read are
-// skipped.
+// checkPosition checks the lookups that read one state of the service id, and records a violation in h.relaxed if the
+// operator's changes cannot explain the number of terminators that they saw. state.credit says how often these changes
+// allowed the number to rise and fall until then. A state that nobody read is skipped.
 func (h *hosting) checkPosition(j *Judge, id model.ServiceID, service *register, state *change) {
 	if state.reads == 0 {
 		return
@@ -50,6 +53,7 @@ func (h *hosting) checkPosition(j *Judge, id model.ServiceID, service *register,
 		h.relaxed.add(state.step, state.logStep, state.when, about,
 			func() string { return j.describeContradiction(id, &service.sweep, state) })
 	}
+	// Remember this state as the last one that was read, for the description of a later violation.
 	service.sweep.before, service.sweep.any = *state, true
 }
 
@@ -74,13 +78,13 @@ func (j *Judge) describeContradiction(s model.ServiceID, earlier *sweep, state *
 	return text
 }
 
-// finish checks the lookups in the remembered states of each service at the end of a run. It leaves the states as
-// they are, so it can be called again. A lookup at or after deadline must see every terminator that the policies
-// ask for.
+// finish checks, at the end of a run, the lookups in the recent states of each service (its window), which have not
+// been checked yet. It leaves the states as they are, so it can be called again. It also checks convergence: a lookup
+// at or after deadline must see as many terminators as the operator's policies ask for. Violations go to h.relaxed.
 func (h *hosting) finish(j *Judge, deadline sim.Time) {
 	for s := range h.services {
 		service := &h.services[s]
-		saved := service.sweep
+		saved := service.sweep // checkPosition advances it
 		for i := range service.window {
 			h.checkPosition(j, model.ServiceID(s), service, &service.window[i])
 		}

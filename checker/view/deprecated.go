@@ -5,11 +5,13 @@ import (
 	"gyre/sim"
 )
 
-// updateDeprecated maintains Place.Able and the deprecated fields of Lamp after a change of a place or of its router.
-// They count a service as reachable while any router with a control channel hosts it, whatever faults are in force.
+// updateDeprecated keeps the deprecated outage statistics of a service (Able, Since and Worst in Lamp) up to date,
+// after a change of p, one router's slot for the service, or of that router r. It also sets p.Able. For these
+// statistics a service has an outage while a running router should host it, but no router that is connected to a
+// controller does. They ignore injected faults.
 func (v *View) updateDeprecated(p *Place, r *Router) {
 	served := p.Hosted > 0 && r.Up && len(r.channels) > 0
-	able := p.Want == ledger.Wanted && r.Up // The router could host it.
+	able := p.Want == ledger.Wanted && r.Up // The router is running and should host it.
 	if served == p.served && able == p.Able {
 		return
 	}
@@ -17,9 +19,9 @@ func (v *View) updateDeprecated(p *Place, r *Router) {
 	service.hosted += oneIf(served) - oneIf(p.served)
 	service.Able += oneIf(able) - oneIf(p.Able)
 	p.served, p.Able = served, able
-	service.Worst = service.Outage(v.Now)
+	service.Worst = service.Outage(v.Now) // includes the current outage, before Since is reset below
 	if inOutage := service.hosted == 0 && service.Able > 0; inOutage {
-		service.Since = min(service.Since, v.Now)
+		service.Since = min(service.Since, v.Now) // An outage that has begun already keeps its start.
 	} else {
 		service.Since = sim.Never
 	}

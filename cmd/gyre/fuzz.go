@@ -85,10 +85,11 @@ simulated), 4 internal error, 5 nondeterminism, 130 interrupted.`,
   gyre fuzz --resume --corpus found`,
 		Args: atMostArgs(1, "one scenario of real programs"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
+			if len(args) == 0 { // Fuzz the model of OpenZiti, and with --code its real code too.
 				return zitiSubject(&modelSubject{}, f.code != nil).fuzz(cmd, &f)
 			}
-			s, err := openSubject(args[0], &overrides{}, false)
+			const withCode = false // --code does not apply to a scenario of real programs.
+			s, err := openSubject(args[0], &overrides{}, withCode)
 			if err != nil {
 				return err
 			}
@@ -168,7 +169,7 @@ func (s *modelSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	if err != nil {
 		return err
 	}
-	config.Flags = journaledFlags(cmd)
+	config.Flags = journaledFlags(cmd) // saved for --resume
 	color, err := cli.Colorful(f.color)
 	if err != nil {
 		return err
@@ -199,6 +200,7 @@ func (s *modelSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 		return cli.Exit(cli.BadUsage, err)
 	}
 
+	// The findings decide the exit code, unless an error has ended the campaign. A sim.Fault is a bug in Gyre.
 	exitErr := fuzzreport.Exit(result)
 	if errors.As(err, new(sim.Fault)) {
 		exitErr = cli.Exit(cli.InternalError, err)

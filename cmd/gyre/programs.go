@@ -206,6 +206,7 @@ func (s *programsSubject) trace(cmd *cobra.Command, f *traceFlags) error {
 		return err
 	}
 	hosts := p.Cast()
+	// hosts serves both to name the nodes in the trace and as the list of nodes that the flags may select.
 	options, err := f.traceOptions(cmd, hosts, hosts)
 	if err != nil {
 		return err

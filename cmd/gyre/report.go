@@ -52,7 +52,8 @@ how the campaign's coverage grew. Given a second directory, it compares the two 
 			if sweep.IsMap(args[0]) {
 				return sweep.Report(args[0], f.output)
 			}
-			s, err := openSubject(args[0], &f.overrides, false)
+			const withCode = false // This command has no flag --code.
+			s, err := openSubject(args[0], &f.overrides, withCode)
 			if err != nil {
 				return err
 			}
@@ -77,7 +78,8 @@ func (s *modelSubject) report(cmd *cobra.Command, f *reportFlags) error {
 		return err
 	}
 	var outcomes []runreport.Run
-	for run := range runreport.PlayAll(s.plan, options, false) {
+	const checkDeterminism = false
+	for run := range runreport.PlayAll(s.plan, options, checkDeterminism) {
 		if run.Err != nil {
 			return cli.Exit(cli.BadUsage, run.Err)
 		}

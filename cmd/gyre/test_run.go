@@ -22,6 +22,8 @@ import (
 // runTests carries out gyre test. It downloads dependencies before it enters the sandbox, which has no network.
 func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 	start := time.Now()
+	// env has the working directory and the GOFLAGS for the tests. env.during applies them only for one call, because
+	// entering the sandbox starts this command again, which must then find the original ones.
 	env, err := f.readEnvironment(cmd)
 	if err != nil {
 		return err

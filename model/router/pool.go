@@ -33,6 +33,7 @@ func (p *pool) waiting() int64 { return int64(len(p.queue) - p.head) }
 // false if the queue is full.
 func (p *pool) submit(job model.Msg) bool {
 	p.retireIdle()
+	// Start a first worker. It is idle, so it gets the job below.
 	if p.workers == 0 {
 		p.workers = 1
 		p.idleSince = append(p.idleSince, p.r.now)

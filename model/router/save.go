@@ -87,8 +87,9 @@ func (d *dataModel) scheduleSave() {
 	d.r.armAt(timerSave, tickAfter(d.r.bootTime, d.r.params.ModelSaveEvery, d.r.now))
 }
 
-// save writes the data model to disk, together with the registry's cached terminator ids, if the model's index has
-// changed since the last save. A change of the ids alone does not cause a save.
+// save writes the router's data model, its copy of the controllers' list of services, to disk together with the
+// registry's cached terminator ids. It does so only if the model's version (d.index) has changed since the last save. A
+// change of the ids alone does not cause a save.
 func (d *dataModel) save() {
 	d.saveScheduled = false
 	if d.index == d.savedIndex {
@@ -96,7 +97,8 @@ func (d *dataModel) save() {
 	}
 	d.savedIndex = d.index
 	ids := d.r.registry.IDCache()
-	// The model of a release that compares indexes does not name its history (timeline). See load for the effect.
+	// A version number counts within one history of the cluster, which OpenZiti calls a timeline. The releases with
+	// comparesIndex do not save its name, so after an upgrade load has to ask for the full model.
 	body := &savedModel{
 		services: slices.Clone(d.services), owner: d.r.cfg.Identity(d.r.self), lacksTimeline: d.r.profile.comparesIndex,
 	}

@@ -79,9 +79,9 @@ func (h *Host) replaceUnreachableRouters() {
 	}
 }
 
-// updateNoUsableRouter tracks whether a program that binds at only some routers can reach none at all.
-// While that is so, the checker is told to expect a terminator at every router. Otherwise the checker would miss a
-// program whose chosen routers are down and that fails to find the others.
+// updateNoUsableRouter maintains h.noUsableRouter, which is set while a program that binds at only a limited number of
+// routers (config.Max) can reach none at all. While that is so, the checker is told to expect a terminator at every
+// router. Otherwise the checker would miss a program whose chosen routers are down and that fails to find the others.
 func (h *Host) updateNoUsableRouter() {
 	if h.bindsEverywhere() || h.config.Max >= len(h.routers) || !h.listeners[0].hasSession() {
 		return
@@ -90,7 +90,7 @@ func (h *Host) updateNoUsableRouter() {
 	if none != h.noUsableRouter {
 		h.noUsableRouter = none
 		for k := range h.listeners {
-			h.noteWanted(&h.listeners[k])
+			h.noteWanted(&h.listeners[k]) // Tell the checker where terminators are expected now.
 		}
 	}
 }
@@ -150,6 +150,8 @@ func (r *router) reachable() bool { return r.listed && r.failedDials == 0 }
 // bind if it was sent.
 func (h *Host) sendBind(l *listener, r *router) {
 	h.lastBind++
+	// The bind says when the SDK's login was last renewed, so that the router can refuse one that has expired. With the
+	// bug KeepsFirstLogin, the SDK keeps showing its first login.
 	listenerID, loginTime := l.id, uint64(h.api.renewedAt)
 	if h.hasBug(model.KeepsFirstLogin) {
 		loginTime = uint64(h.api.firstLoginAt)

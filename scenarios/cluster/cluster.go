@@ -148,17 +148,18 @@ func (c *Cluster) SettleWithout(broken []sim.NodeID) {
 }
 
 // dropNonMembers makes a router forget controllers that are outside the raft cluster, as an operator would. Such a
-// controller gets no updates, so a router that relies on it could never converge. The router forgets each non-member
-// that it was told of while that was no member. A router that has forgotten every member also forgets the controllers
-// that have left, since no member can tell it about them.
+// controller gets no updates, so a router that relies on it could never converge.
 func (c *Cluster) dropNonMembers(router sim.NodeID) {
+	// A router learns from the members which controllers have left. If it has forgotten every member, none can tell it.
 	if c.forgotAllMembers(router) {
 		for ctl := sim.NodeID(1); c.isController(ctl); ctl++ {
 			if c.left[ctl] {
-				c.setEndpoint(router, ctl, false)
+				const add = false
+				c.setEndpoint(router, ctl, add)
 			}
 		}
 	}
+	// These controllers were no members when the router was told of them. Drop those that have not joined since.
 	for _, ctl := range c.nonMemberEndpoints[router] {
 		if slices.Contains(c.endpoints[router], ctl) && !c.isMember(ctl) {
 			c.endpoints[router] = without(c.endpoints[router], ctl)

@@ -64,8 +64,9 @@ func partitionEpisode(g *generator) *draft {
 		}
 		sides[side] = append(sides[side], controllerName(i))
 	}
-	for i := range min(p.Routers, 12) {
-		if side := g.rng.Below(3); side < 2 { // some see both sides
+	const maxRouters = 12 // Any further routers reach both sides.
+	for i := range min(p.Routers, maxRouters) {
+		if side := g.rng.Below(3); side < 2 { // One router in three is on neither side, and so reaches both.
 			sides[side] = append(sides[side], routerName(i))
 		}
 	}
@@ -81,7 +82,8 @@ func partitionEpisode(g *generator) *draft {
 			s.Groups = [][]string{slices.Clone(sides[0]), slices.Clone(sides[1])}
 		}
 	})
-	// Tell later episodes that an isolated controller may have been the leader.
+	// An isolated controller may have been the leader. Record for the choice of later faults that the leader may change at
+	// the cut and at the heal, that there may be none until an election after the heal, and who is cut off.
 	if len(isolated) > 0 {
 		d.leaderMayChange(at, at)
 		d.leaderMayChange(at.Add(length), at.Add(length))

@@ -56,6 +56,7 @@ func (p *parser) parseCount(verb, key, value string, b bounds) int {
 // readCluster parses "cluster controllers=N routers=N [voters=N] [spares=N]". An error here aborts parsing,
 // because node names in later lines cannot be checked without the counts.
 func (p *parser) readCluster(args []string) {
+	// The line may appear only once.
 	p.checkUnique("cluster", "cluster", "cluster")
 	p.sawCluster = true
 	errorsBefore := len(p.errs)
@@ -71,6 +72,7 @@ func (p *parser) readCluster(args []string) {
 	scenario.Controllers = p.parseCount("cluster", "controllers", options["controllers"], bounds{1, ControllersMax})
 	scenario.Routers = p.parseCount("cluster", "routers", options["routers"], bounds{1, RoutersMax})
 	scenario.Spares = p.parseCount("cluster", "spares", options["spares"], bounds{0, ControllersMax})
+	// Spares are controllers that may join later. Their sum with the others is checked only if all counts were valid.
 	if n := scenario.Controllers + scenario.Spares; n > ControllersMax && len(p.errs) == errorsBefore {
 		p.errorf("cluster", "%d controllers are too many (at most %d, spares included)", n, ControllersMax)
 	}
@@ -105,6 +107,7 @@ func (p *parser) readServices(args []string) {
 		p.errorf("services", "expected a number and routers (write services 500 on rtr1)")
 		return
 	}
+	// The line may appear only once.
 	p.checkUnique("services", "services", "services")
 	errorsBefore := len(p.errs)
 	line := Service{Count: p.parseCount("services", "number", args[0], bounds{1, ServicesMax})}
@@ -258,6 +261,7 @@ func (p *parser) readTwin(args []string) {
 		if p.parseNodes("twin", name, "ROUTER") == nil {
 			return
 		}
+		// Neither router may be a twin already, and the new twin may not be the original of another.
 		for _, pair := range p.plan.Twins {
 			earlierTwin, earlierOriginal := pair[0], pair[1]
 			if earlierTwin == name || earlierOriginal == twin {

@@ -181,7 +181,8 @@ func (s *shrinker) stillFails(p *plan.Plan) (*plan.Plan, bool) {
 		return nil, false
 	}
 	runOptions := s.runOptions
-	// Limit the candidate's events, unless the original run already ended at a limit.
+	// A smaller scenario that runs much longer is not simpler. So allow it a quarter more events than the best one, and
+	// some slack, unless the original run already ended at a limit. Events == 0 sets no limit of its own.
 	limit := s.bestEvents + s.bestEvents/4 + eventSlack
 	tighter := runOptions.Events == 0 || limit < runOptions.Events
 	if tighter && !s.originalHitLimit {
@@ -197,9 +198,11 @@ func (s *shrinker) stillFails(p *plan.Plan) (*plan.Plan, bool) {
 	if hitNewLimit || skipsMore || !play.Reproduces(outcome, s.options.Bucket) {
 		return nil, false
 	}
+	// keeps applies the caller's own condition, Options.Keep.
 	if !s.passesWithBaseline(parsed, runOptions) || !s.keeps(outcome) {
 		return nil, false
 	}
+	// The candidate is accepted, and later ones are measured against it.
 	s.bestEvents, s.bestSkipped = outcome.Events, len(outcome.Skipped)
 	s.stats.Kept++
 	s.stats.To = len(parsed.Steps)

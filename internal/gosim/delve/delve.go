@@ -81,9 +81,10 @@ func (p *Program) Interact(ctx context.Context, breakpoints []Breakpoint) error 
 	return nil
 }
 
-// Serve runs the program in a headless Delve that listens at an address, for clients of JSON-RPC or of the Debug
-// Adapter Protocol. Editors resume a program when they attach, so it waits at its start, with the breakpoints set.
-// Serve then calls ready with the actual address, and returns when a client ends Delve or ctx is canceled.
+// Serve runs the program in a headless Delve that listens at address, for clients of JSON-RPC or of the Debug Adapter
+// Protocol. It sets the breakpoints and leaves the program stopped at its start, since editors resume a program when
+// they attach. It then calls ready with the actual address, and returns when a client ends Delve or ctx is canceled.
+// The output of Delve and the program goes to out.
 func (p *Program) Serve(
 	ctx context.Context, address string, breakpoints []Breakpoint, out io.Writer, ready func(address string),
 ) error {
@@ -97,6 +98,7 @@ func (p *Program) Serve(
 			return fmt.Errorf("setting the breakpoint %s: %w", b.Name, err)
 		}
 	}
+	// Close only this connection. Delve keeps running for the next client.
 	if err := s.Close(); err != nil {
 		return err
 	}

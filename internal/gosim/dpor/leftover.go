@@ -18,8 +18,9 @@ func (a *Access) holdsState() bool {
 // overwriting it first. If it did not, the run was the same as it would have been in a new process.
 func (m WrittenMemory) Add(r *Run) (readsOld bool) { return m.add(r, (*Access).holdsState) }
 
-// add adds to m the bytes that r wrote, considering only the accesses for which counts is true. It reports whether r
-// may have read a byte that was in m already, and so was written by an earlier run, without overwriting it first.
+// add detects a run that depends on state which earlier runs in its process have left behind. m is the set of bytes
+// that those runs wrote. add reports whether the run r may have read one of them without overwriting it first, and then
+// adds the bytes that r wrote to m. It considers only the accesses for which counts is true.
 func (m WrittenMemory) add(r *Run, counts func(*Access) bool) (readsOld bool) {
 	writtenNow := WrittenMemory{}
 	for i := range r.Steps {
@@ -28,14 +29,15 @@ func (m WrittenMemory) add(r *Run, counts func(*Access) bool) (readsOld bool) {
 			if !counts(a) {
 				continue
 			}
-			// An atomic write can be a swap or an addition.
+			// Only a plain write is sure not to read. An atomic write can be a swap or an addition.
 			mayRead := a.Op != WritesPlain || a.LibraryAtomic
 			for word, bytes := range a.words {
-				writtenEarlier := m[word] & bytes // a bit for each byte of the word
+				// The masks have a bit for each byte of the word. Old bytes that this run has overwritten do not count.
+				writtenEarlier := m[word] & bytes
 				if mayRead && writtenEarlier != 0 && writtenEarlier&^writtenNow[word] != 0 {
 					readsOld = true
 				}
-				if a.isWrite() || a.hasClass(MapUpdate) {
+				if a.isWrite() || a.hasClass(MapUpdate) { // Writing a key of a sync.Map changes the map.
 					writtenNow[word] |= bytes
 				}
 			}

@@ -28,7 +28,8 @@ func (hb *happensBefore) reverse(r race, buffer []*step) reversal {
 
 // reversedStep predicts the later step of a race as it would be if it ran before the earlier one. It would then find
 // its objects in another state: an attempt such as TryLock may have the other result, and it may wake the select that
-// the earlier step woke. So each access of the result has an upper bound, op, and a lower bound, atLeast.
+// the earlier step woke. So the kind of each access (none, read or write) is uncertain, and the result gives a range
+// for it: atLeast is the weakest possible kind, and op the strongest.
 func (r race) reversedStep() *step {
 	s := &step{
 		event:  event{name: r.later.name, origin: r.later.origin, accesses: slices.Clone(r.later.accesses)},
@@ -81,14 +82,14 @@ func (hb *happensBefore) allRaces(yield func(race) bool) {
 	}
 }
 
-// isUnfair reports whether the sequence of steps v can be skipped because a goroutine that yields is assumed to let
-// another one run. That is so if the goroutine of its last step would have yielded more often than all others have
-// taken steps. Then no order of these steps lets another goroutine run after each yield.
+// isUnfair reports whether the sequence of steps v can be skipped because it starves other goroutines. A fair search
+// assumes that a goroutine which yields lets another one run. That is impossible, in any order of these steps, if the
+// goroutine of v's last step has yielded more often than all others together have taken steps.
 func (v *reversal) isUnfair() bool {
 	if !v.hb.run.Fair {
 		return false
 	}
-	others := 0
+	others := 0 // the steps of other goroutines, from the start of the run to the end of v
 	for _, s := range slices.Concat(v.hb.steps[:v.depth], v.steps) {
 		if s.thread != v.last.thread {
 			others++
@@ -106,9 +107,9 @@ const (
 	yes
 )
 
-// weakInitial reports whether running the event e first can still lead to an interleaving that is equivalent to one
-// that begins with the sequence v. The paper on Optimal-DPOR writes this as e ∈ WI(v). e must be able to run where v
-// begins.
+// weakInitial reports whether the event e, the next operation of some goroutine, can run before the sequence of steps v
+// without changing what v explores. If so, a search that begins with e covers v. The paper on Optimal-DPOR writes this
+// as e ∈ WI(v). e must be able to run where v begins.
 //
 // That is so if e is a step of v that no other step of v happens before, or if it is independent of them all. position
 // is its index in v.steps, or len(v.steps) in the second case.
@@ -119,6 +120,8 @@ func (v *reversal) weakInitial(e *event) (position int, isInitial answer) {
 		return len(v.steps), v.hb.independent(e, v.steps, v.depth)
 	}
 	s, earlier := v.steps[position], v.steps[:position]
+	// If the two take different cases of a select, they are different events after all. s.before has the steps that happen
+	// before the goroutine arrives at s, and s.clock also those on which the accesses of s depend.
 	otherCase := s.selectCase != e.selectCase && s.selectCase != 0 && e.selectCase != 0
 	switch {
 	case otherCase || slices.ContainsFunc(earlier, s.before.includes):
@@ -139,13 +142,12 @@ func (v *reversal) remove(position int) {
 	}
 }
 
-// independent reports whether the event e commutes with all the given steps of this run. e may be from another run,
-// whose first depth steps were the same. Addresses differ between runs, so its objects are recognized by fingerprints
-// of their uses.
+// independent reports whether the event e commutes with all the given steps of this run, that is, whether none of them
+// accesses one of e's objects in a conflicting way. The answer is yes, no or maybe.
 //
-// The answer is maybe if it depends on a predicted access, which is known only to lie between atLeast and op, or on an
-// object that is not recognized. Such an object may be any of the same shape (a hash of its allocation's size and its
-// offset there) that the common steps do not use.
+// e may be from another run, whose first depth steps were the same. Addresses differ between runs, so its objects are
+// recognized by fingerprints of their uses. An object that is not recognized may be any that the common steps do not
+// use and that has the same shape (a hash of its allocation's size and its offset there).
 func (hb *happensBefore) independent(e *event, steps []*step, depth int) answer {
 	result := yes
 	for _, a := range e.accesses {
@@ -155,6 +157,8 @@ func (hb *happensBefore) independent(e *event, steps []*step, depth int) answer 
 				other := &s.accesses[i]
 				mayBeSame := obj == recognized || recognized == nil && obj.firstStep >= depth && a.shape == other.shape
 				switch {
+				// The kind of a predicted access is known only to lie between atLeast and op. A conflict is certain if the object
+				// is the same and the weakest kinds conflict. It is possible if the strongest do.
 				case obj == recognized && conflicts[a.atLeast].has(other.atLeast):
 					return no
 				case mayBeSame && conflicts[a.op].has(other.op):

@@ -19,10 +19,12 @@ type task struct {
 	count int
 }
 
-// isUsedInRounds reports whether the operations on a WaitGroup, which are in the order of the run, have the same
-// results in every order that happens-before allows. That is so if each Done has its own Add before it, each Add comes
-// after the earlier Waits, and each Add that a Wait could overtake is made while some task keeps the counter positive.
-// A task lasts from an Add to its Done.
+// isUsedInRounds reports whether a WaitGroup is used in the usual way, in rounds of Adds, Dones and a Wait, so that its
+// operations have the same results in every order that happens-before allows. ops is in the order of the run. There are
+// three conditions:
+//
+// Each Done has its own Add before it; the time between the two is a task. Each Add happens after the earlier Waits.
+// And each Add that a later Wait could overtake is made during some task, which keeps the counter positive.
 func isUsedInRounds(ops []counterOp) bool {
 	tasks, ok := matchTasks(ops)
 	if !ok {

@@ -129,7 +129,8 @@ func Run(ctx context.Context, c *Config) (*Result, error) {
 	return s.runTests(ctx)
 }
 
-// runTests is the part of Run after the build.
+// runTests is the part of Run that follows the build. It creates the workers, searches the tests that have no cached
+// result, and returns the summarized result. The cache is updated only if the search ran to its end.
 func (s *search) runTests(ctx context.Context) (*Result, error) {
 	c := s.Config
 	for i := range c.Workers {
@@ -158,7 +159,7 @@ func (s *search) runTests(ctx context.Context) (*Result, error) {
 			s.reportProgress()
 		})
 		s.runStages(ctx)
-		s.restoreCached(ctx)
+		s.restoreCached(ctx) // last, since cached tests must still try the places at which others have failed
 		stop()
 	}
 	s.Searched = time.Since(s.started)
@@ -178,16 +179,21 @@ func (s *search) runStages(ctx context.Context) {
 	if s.All && !s.stopEarly() {
 		parallel.Run(ctx, s.exhaustiveJobs(ctx), s.Workers)
 	}
-	s.formGroups()
+	s.formGroups() // A group is the tests of a package that can run together.
 	if len(s.groups) > 0 && !s.stopEarly() {
 		parallel.Run(ctx, s.groupJobs(ctx), s.Workers)
 	}
-	s.allot()
+	s.allot() // Divide each package's budget among its tests.
 	s.runOpeningSeeds(ctx)
+	// The first seeds have found the easy bugs. Next, run racing operations in the opposite order. Those failures are
+	// recorded after the remaining seeds, because a failure that a seed finds as well has a better trace.
 	recordReversals := s.reverseRaces(ctx)
 	s.runAllSeeds(ctx)
 	recordReversals()
-	if !s.stopEarly() && s.startTests(ctx) > 0 {
+	if s.stopEarly() {
+		return
+	}
+	if retried := s.startTests(ctx); retried > 0 {
 		s.allot()
 		s.runAllSeeds(ctx)
 	}
@@ -228,9 +234,9 @@ func (s *search) acquireWorker(t *testState, deadline time.Time) (*worker, func(
 	}
 }
 
-// initialJobs returns one job for each test, which runs the default schedule and the test's saved schedules. Play runs
-// a job, and Take merges its result. Each job gets only a share of the remaining time, so that one slow test cannot
-// starve the others.
+// initialJobs returns a job queue with one job for each test, which runs the default schedule and the test's saved
+// schedules. The queue calls Play on a worker to run a job, and Take to merge its result. Each job gets only a share of
+// the remaining time, so that one slow test cannot starve the others.
 func (s *search) initialJobs(ctx context.Context, tests []*testState) *harness.Hunt[*jobResult] {
 	h := &harness.Hunt[*jobResult]{Count: uint64(len(tests))}
 	h.Play = func(n uint64) *jobResult {
@@ -248,6 +254,7 @@ func (s *search) initialJobs(ctx context.Context, tests []*testState) *harness.H
 		}
 		s.announce(t.Test)
 		r := w.runInitial(t.Test, t.files)
+		// Drop the test's output unless it was asked for, or shows that -run matched no subtest, which is checked later.
 		if !s.KeepLogs && !r.test.MatchedNothing() {
 			r.test.log = ""
 		}
@@ -258,7 +265,8 @@ func (s *search) initialJobs(ctx context.Context, tests []*testState) *harness.H
 		t := tests[n]
 		t.Package.firstRunsCPU.Add(int64(r.cpu))
 		s.mu.Lock()
-		// A test that finished its first runs in time is ready to be run with seeds.
+		// Keep what the first runs have shown about the test and its cost, for planning its seeds. It is ready for seeds if
+		// these runs finished in time.
 		t.Test, t.quick, t.ready, t.took = r.test, r.quick, !r.outOfTime, r.took
 		t.firstSteps, t.cpu, t.assigned, t.completed = r.firstSteps, r.cpu, r.seeds, r.seeds
 		t.replays = r.replays
@@ -269,8 +277,10 @@ func (s *search) initialJobs(ctx context.Context, tests []*testState) *harness.H
 	return h
 }
 
-// seedJobs returns jobs that each run one test or group with some seeds or hints, until these or the time are used up.
-// Play runs a job, and Take merges its result.
+// seedJobs returns the job queue for the random search, which runs until the seeds or the time are used up. Each job
+// runs one test, or a group of tests that share a process, with its next seeds or with hints. A hint is a place in the
+// code at which a preemption or a delay has made another test fail. The queue calls Play on a worker to run a job, and
+// Take to merge its result.
 func (s *search) seedJobs(ctx context.Context) *harness.Hunt[*jobResult] {
 	h := &harness.Hunt[*jobResult]{}
 	h.Play = func(uint64) *jobResult {
@@ -282,7 +292,8 @@ func (s *search) seedJobs(ctx context.Context) *harness.Hunt[*jobResult] {
 		w, release := s.acquireWorker(t, s.deadline())
 		defer release()
 		start := time.Now()
-		if job.kind != applyHints { // hints may also use the CPU time that is reserved for investigations
+		// Seeds must leave some CPU time for investigating failures. Hints fail far more often, and may use that too.
+		if job.kind != applyHints {
 			w.overBudget = func(running time.Duration) bool { return s.exceedsBudget(t.Package, running) }
 		}
 		r := w.runJob(ctx, job)
@@ -301,15 +312,16 @@ func (s *search) seedJobs(ctx context.Context) *harness.Hunt[*jobResult] {
 	return h
 }
 
-// vetFailures drops the failures of a job if one turns out to be an artifact of the simulation. The test then runs with
-// the real clock and scheduler.
+// vetFailures checks that the failures in r, the result of a job of test t, are not artifacts of the simulation. If one
+// is, it drops them all, and the test is either skipped or continues with the real clock and scheduler.
 func (s *search) vetFailures(w *worker, t *testState, r *jobResult) {
 	if t.isGroup() {
 		s.vetGroupFailures(w, t, r)
 		return
 	}
 	for _, failure := range r.seedFailures {
-		if confirmed := w.confirmFailure(r.test, failure); confirmed.failure == nil {
+		confirmed := w.confirmFailure(r.test, failure) // may run the test again, in real time
+		if isArtifact := confirmed.failure == nil; isArtifact {
 			r.seedFailures, r.skipped = nil, confirmed.skipped
 			if confirmed.test.RealTime {
 				s.moveToRealTime(t, confirmed.test)
@@ -319,8 +331,9 @@ func (s *search) vetFailures(w *worker, t *testState, r *jobResult) {
 	}
 }
 
-// collect merges the result r of a job into the state t of its test, and reports whether the search should continue.
-// The job queue h never calls it concurrently.
+// collect merges r, the result of one job, into the state t of its test, and reports whether the search should
+// continue. A result that skips the test closes it, so that it gets no more jobs. Otherwise the job's replays of saved
+// schedules and its failures are recorded. The job queue h never calls collect concurrently.
 func (s *search) collect(ctx context.Context, h *harness.Hunt[*jobResult], t *testState, r *jobResult) bool {
 	if r.nondeterministic {
 		t.nondeterministic.Store(true)
@@ -335,6 +348,7 @@ func (s *search) collect(ctx context.Context, h *harness.Hunt[*jobResult], t *te
 		for _, replay := range r.replays {
 			s.recordReplay(ctx, h, t, replay)
 		}
+		// Besides the seeds that failed in a new way, there may be a failed run that ended the job.
 		for _, failure := range append(r.seedFailures, r.failure) {
 			if failure != nil {
 				s.recordFailure(ctx, h, t, r.test, *failure)

@@ -33,7 +33,8 @@ func (w *worker) replaySaved(t Test, s savedSchedule, sameCause func(*Outcome) b
 	if s.Sub != "" {
 		t.Sub = s.Sub
 	}
-	// The source can suggest that a test opens a bubble although it does not.
+	// Gyre simulates either the synctest bubble of a test or, if it opens none, its whole process. The source can suggest
+	// a bubble where there is none, so unless the schedule was saved for a bubble, run the test once to see.
 	if !t.WholeProcess && s.process != processBubble {
 		o := w.run(t, t.defaultSchedule())
 		t.WholeProcess = o.Bubbles == 0 && !o.outOfTime
@@ -43,7 +44,8 @@ func (w *worker) replaySaved(t Test, s savedSchedule, sameCause func(*Outcome) b
 	case w.outOfTime():
 		result.verdict = replayOutOfTime
 	case s.process != processUnknown && s.process != processOf(t):
-		// Its delays could break a test that relies on the exact clock of a bubble.
+		// The schedule was saved for the other kind of simulation. Its delays could break a test that relies on the exact
+		// clock of a bubble.
 		result.verdict, result.detail = replayNotFollowed, "the test has begun or ceased to use testing/synctest"
 	default:
 		result = w.newFollower(t, s).replay(s, sameCause)
@@ -51,18 +53,23 @@ func (w *worker) replaySaved(t Test, s savedSchedule, sameCause func(*Outcome) b
 	return result
 }
 
-// replay follows a saved schedule, searches near it, and gives the verdict.
+// replay finds out whether the failure of the saved schedule s still occurs. The code may have changed since, so it
+// makes each step of s where the present code best matches the step's anchor, its saved source location. If that run
+// does not reproduce the failure, it tries similar schedules, whose failures count only if sameCause accepts them. If
+// none fails, the result says whether the pass can be trusted.
 func (f *follower) replay(s savedSchedule, sameCause func(*Outcome) bool) replayResult {
 	reproduced := func(r *anchoredRun, outdated bool) replayResult {
 		failure := &failedRun{schedule: r.schedule.runConfig(), outcome: r.outcome}
 		return replayResult{verdict: replayReproduced, test: f.test, failure: failure, outdated: outdated}
 	}
 	closest := f.follow(s.Schedule, s.steps, detour{})
-	if closest.outcome.Failed && closest.lost == nil {
-		return reproduced(closest.anchoredRun, !closest.exact || s.version < currentVersion)
+	if madeAllSteps := closest.lost == nil; closest.outcome.Failed && madeAllSteps {
+		outdated := !closest.exact || s.version < currentVersion // a step has moved, or the file's format is old
+		return reproduced(closest.anchoredRun, outdated)
 	}
 	if found := f.searchNear(s, closest.anchoredRun, sameCause); found != nil {
-		result := reproduced(found, true)
+		const outdated = true // It took another schedule than the saved one.
+		result := reproduced(found, outdated)
 		result.searched = true
 		return result
 	}

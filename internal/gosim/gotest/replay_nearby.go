@@ -17,15 +17,17 @@ const (
 	maxNearbyTime   = 30 * time.Second
 )
 
-// searchNear runs the schedules near a saved one, the nearest first, and returns the first run that fails and that
-// sameCause accepts. It returns nil if there is none within the limits. closest is the result of following s.
+// searchNear looks for a saved failure that an edit of the code has moved. It runs variants of the saved schedule s,
+// the most similar first, and returns the first run that fails and that sameCause accepts. It returns nil if there is
+// none within the limits on runs, scheduling points and time. closest is the run that followed s as closely as
+// possible.
 func (f *follower) searchNear(s savedSchedule, closest *anchoredRun, sameCause func(*Outcome) bool) *anchoredRun {
 	runsBefore, pointsBefore, start := len(f.runs), f.points, time.Now()
 	variants := f.anchoredVariants(s, closest)
-	if !s.anchored {
+	if !s.anchored { // It has only the numbers of goroutines and operations, and no source locations.
 		variants = f.numberedVariants(s.Schedule)
 	}
-	checked := 0
+	checked := 0 // the runs in f.runs before this index are known not to match
 	findFailure := func() *anchoredRun {
 		// The runs that led to a variant count too, since a prefix of the steps may suffice.
 		for ; checked < len(f.runs); checked++ {
@@ -46,10 +48,12 @@ func (f *follower) searchNear(s savedSchedule, closest *anchoredRun, sameCause f
 	return findFailure()
 }
 
-// anchoredVariants yields functions that each run a variant of an anchored schedule. Round n places each step at its
-// nth best place, and tries another seed and one more preemption. The first rounds also lengthen the delays.
+// anchoredVariants yields functions that each run a variant of the saved schedule s, whose steps are tied to source
+// locations. closest is the run that followed s as closely as possible. Each round tries four kinds of variants: longer
+// delays, one step moved to the next best match for its location, another seed, and one more context switch.
 func (f *follower) anchoredVariants(s savedSchedule, closest *anchoredRun) iter.Seq[func()] {
 	const rounds = 40
+	// Steps of kind stepRandom restore the random numbers of the saved run. Every other new seed is tried without them.
 	withoutDraws := slices.DeleteFunc(slices.Clone(s.steps), func(st step) bool { return st.kind == stepRandom })
 	return func(yield func(func()) bool) {
 		for round := 1; round <= rounds; round++ {
@@ -59,10 +63,14 @@ func (f *follower) anchoredVariants(s savedSchedule, closest *anchoredRun) iter.
 				func() { f.follow(s.Schedule, lengthenDelays(s.steps, round), detour{}) },
 			}
 			for i := range s.steps {
-				variants = append(variants, func() { f.follow(s.Schedule, s.steps, detour{i, round}) })
+				variants = append(variants, func() { f.follow(s.Schedule, s.steps, detour{step: i, rank: round}) })
+			}
+			reseededSteps := s.steps
+			if round%2 == 1 {
+				reseededSteps = withoutDraws
 			}
 			variants = append(variants,
-				func() { f.follow(reseeded, [][]step{s.steps, withoutDraws}[round%2], detour{}) },
+				func() { f.follow(reseeded, reseededSteps, detour{}) },
 				func() { f.run(withOneMoreSwitch(closest, s.steps, round)) })
 			for _, runVariant := range variants {
 				if !yield(runVariant) {
@@ -85,8 +93,9 @@ func lengthenDelays(steps []step, round int) []step {
 	return steps
 }
 
-// withOneMoreSwitch returns the schedule of a run with a switch added at a random point, which the round determines.
-// Even rounds choose among the points in the functions that the steps name.
+// withOneMoreSwitch returns the schedule of run with one context switch added, at a random scheduling point and to a
+// random runnable goroutine. round seeds these choices. In even rounds the point must be in a function in which one of
+// steps, the steps of the saved schedule, lies. If no point qualifies, the schedule is unchanged.
 func withOneMoreSwitch(run *anchoredRun, steps []step, round int) Schedule {
 	functions := map[string]bool{}
 	for _, st := range steps {
@@ -97,8 +106,9 @@ func withOneMoreSwitch(run *anchoredRun, steps []step, round int) Schedule {
 	for _, i := range random.Perm(len(run.points)) {
 		p := run.points[i]
 		isSwitch := func(w overlay.Switch) bool { return w.Goroutine == p.Goroutine && w.Operation == p.Operation }
-		if p.role != roleRunning && p.role != roleStopped || round%2 == 0 && !functions[p.function] ||
-			slices.ContainsFunc(s.Switches, isSwitch) {
+		canSwitch := p.role == roleRunning || p.role == roleStopped // the goroutine may be preempted, or stops anyway
+		inOtherFunction := round%2 == 0 && !functions[p.function]
+		if !canSwitch || inOtherFunction || slices.ContainsFunc(s.Switches, isSwitch) {
 			continue
 		}
 		runnable := slices.DeleteFunc(slices.Clone(run.goroutines), func(g uint32) bool { return !p.MayRun(g) })
@@ -112,9 +122,11 @@ func withOneMoreSwitch(run *anchoredRun, steps []step, round int) Schedule {
 	return s
 }
 
-// numberedVariants yields functions that each run a variant of a schedule without anchors. An edit, or another release
-// of Go or Gyre, adds or removes some goroutines and operations, so the variants shift these numbers by ever more.
+// numberedVariants yields functions that each run a variant of the schedule s, which locates its context switches only
+// by goroutine ID and operation count. An edit, or another release of Go or Gyre, adds or removes some goroutines and
+// operations, so the variants shift these numbers by a growing distance. Each distance also tries another seed.
 func (f *follower) numberedVariants(s Schedule) iter.Seq[func()] {
+	// Distances are in operations. A shift by one goroutine counts as perGoroutine of them.
 	const maxDistance, perGoroutine = 40, 6
 	return func(yield func(func()) bool) {
 		for distance := 1; distance <= maxDistance; distance++ {
@@ -134,8 +146,9 @@ func (f *follower) numberedVariants(s Schedule) iter.Seq[func()] {
 	}
 }
 
-// shifted returns s with the numbers of its goroutines and operations changed by the given amounts. A number that would
-// not be positive stays.
+// shifted returns s with the goroutine IDs and the operation counts in all its context switches moved by the given
+// amounts, as an edit of the code may have moved them. It leaves alone the ID of the goroutine that fires timers, and
+// any number that would fall below 1.
 func shifted(s Schedule, goroutines, operations int) Schedule {
 	shift := func(n uint32, by int) uint32 {
 		if n == clockGoroutine || int64(n)+int64(by) < 1 {
@@ -146,6 +159,7 @@ func shifted(s Schedule, goroutines, operations int) Schedule {
 	s.Switches = slices.Clone(s.Switches)
 	for i, w := range s.Switches {
 		s.Switches[i].Goroutine, s.Switches[i].Operation = shift(w.Goroutine, goroutines), shift(w.Operation, operations)
+		// Next is a goroutine ID only if it encodes neither a delay nor the case of a select.
 		if delay, _ := w.Delay(); delay == 0 && !w.Selects() {
 			s.Switches[i].Next = shift(w.Next, goroutines)
 		}

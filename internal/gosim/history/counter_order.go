@@ -40,17 +40,20 @@ type counterSearch struct {
 // no order of them explains. ops is in the order of the calls, and has no aborted operation. If the search runs out of
 // steps, gaveUpAt is the operation that it had reached.
 func checkOrder(ops []counterOp) (v *Violation, gaveUpAt *Op) {
+	// A configuration is the value of the counter and the set of pending operations that have taken effect. The search
+	// keeps all that are possible, starting from the empty one. search.pending is in the order of the returns.
 	search := counterSearch{possible: []configuration{{}}, stepsLeft: counterSteps + counterStepsPerOp*len(ops)}
-	var recent []*Op // the last read that has returned, and the increments since
+	var recent []*Op // context for a violation: the last read that has returned, and the increments since
 	// Handle the calls and returns in the order in which they happened. Unanswered operations stay pending for ever.
 	for len(ops) > 0 || len(search.pending) > 0 && search.pending[0].Status == Completed {
-		if len(ops) > 0 && (len(search.pending) == 0 || ops[0].Call.Line < search.pending[0].Return.Line) {
+		callIsNext := len(ops) > 0 && (len(search.pending) == 0 || ops[0].Call.Line < search.pending[0].Return.Line)
+		if callIsNext {
 			search.call(ops[0])
 			ops = ops[1:]
 			continue
 		}
 		o := search.pending[0]
-		search.completeFirst()
+		search.completeFirst() // o returns, so only configurations in which it has taken effect remain
 		switch {
 		case search.stepsLeft < 0:
 			return nil, o.Op
@@ -105,9 +108,12 @@ type visit struct {
 	justified bool
 }
 
-// explore applies pending operations of a counter to configuration c in all orders that matter, until the first pending
-// one has taken effect, and keeps the resulting configurations. justified means that each increment applied so far was
-// needed to explain some read. An increment that is not needed can as well take effect later.
+// explore searches for the ways in which e.pending[0], the counter operation that returns next, can take effect. It
+// starts from c, a value of the counter with the set of pending operations that have taken effect, and may apply other
+// pending operations first. Each configuration in which the operation has taken effect goes to e.keep.
+//
+// justified means that each increment applied so far was needed to explain some read. An increment that is not needed
+// can as well take effect later.
 func (e *expansion) explore(c configuration, justified bool) {
 	if e.visited[visit{c, justified}] || e.stepsLeft < 0 {
 		return
@@ -120,13 +126,15 @@ func (e *expansion) explore(c configuration, justified bool) {
 			c, justified = c.with(i, o), true
 		}
 	}
-	if !c.lacks(0) {
+	if !c.lacks(0) { // The first operation has taken effect.
 		e.keep(c)
 		return
 	}
+	// An increment that returns no value can take effect at any time, so it may do so here.
 	if first := e.pending[0]; !first.isRead && justified {
 		e.keep(c.with(0, first))
 	}
+	// Applying other operations first is useful only if that can explain a read.
 	if !e.mayReachRead(c) {
 		return
 	}
@@ -136,11 +144,11 @@ func (e *expansion) explore(c configuration, justified bool) {
 		switch {
 		case !c.lacks(i): // it has taken effect already
 		case o.isRead && o.value == c.value+o.delta:
-			e.explore(c.with(i, o), true)
+			e.explore(c.with(i, o), true) // this read justifies the increments before it
 		case !o.isRead && !slices.Contains(tried, o.delta):
 			tried = append(tried, o.delta)
 			if i > 0 { // the first one was applied above
-				e.explore(c.with(i, o), false)
+				e.explore(c.with(i, o), false) // no read has needed this increment yet
 			}
 		}
 	}

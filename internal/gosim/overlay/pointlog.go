@@ -68,14 +68,14 @@ func (r Reseed) asSwitch() Switch {
 	return Switch{r.Goroutine, drawBit | r.Draw, uint32(r.State >> 32), uint32(r.State)}
 }
 
-// PointLog parses the points at which a schedule could have acted, as the last process logged them, in chronological
-// order. The log holds about 250,000, and later ones are missing. It has two kinds of lines, with tab-separated
-// columns:
+// PointLog returns the moments of the last run at which a schedule could have acted, such as by preempting a goroutine,
+// in chronological order. It parses them from the log that the process wrote to the shared memory. The log holds about
+// 250,000 points, and later ones are missing. It has two kinds of lines, with tab-separated columns:
 //
 //	"stack", the ID of a stack, and a function and a position for each frame
 //	the kind of a point, the goroutine, the operation, the ID of its stack, a value
 func (b *SharedMem) PointLog() (points []Point) {
-	if b.word(offPointLog) == uint64(LogNoPoints) {
+	if b.word(offPointLog) == uint64(LogNoPoints) { // Logging was off.
 		return nil
 	}
 	stacks := map[string]*Stack{"0": {}} // by ID; 0 is that of a goroutine that has exited

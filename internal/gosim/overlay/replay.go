@@ -35,9 +35,10 @@ type Place struct {
 	Occurrence int
 }
 
-// Matches reports whether a logged point of a run counts as an occurrence of p. It must be of p's kind, and its stack
-// must begin with the functions p.Callees, followed by one of p.Lines in p.File if there is a file. The result must
-// agree with that of GyrePlace.matches in the runtime.
+// Matches reports whether point, a logged moment at which a run could have been rescheduled, is at the location in the
+// code that p describes. The two must be of the same kind, and the point's stack must begin with the functions
+// p.Callees. If p.File is set, the next frame must be at one of p.Lines in that file. The result must agree with that
+// of GyrePlace.matches in the runtime.
 func (p Place) Matches(point Point) bool {
 	frames, depth := point.Stack.Frames, len(p.Callees)
 	switch {
@@ -78,11 +79,13 @@ var runtimeTypes = strings.NewReplacer(
 	"overlay.Place{", "runtime.GyrePlace{",
 )
 
-// literal returns Go source for a value of this file's types, in which these have the names of their counterparts in
-// the patched runtime. It leaves quoted strings alone, which hold users' code.
+// literal returns value as a Go literal for the generated replay file. That is its %#v form, with the names of this
+// package's types replaced by those of the matching types in the patched runtime. Nothing is replaced inside quoted
+// strings, since they hold the user's code.
 func literal(value any) string {
 	var b strings.Builder
 	for text := fmt.Sprintf("%#v", value); text != ""; {
+		// Each iteration copies the text up to the next quoted string, and then that string.
 		quote := strings.IndexByte(text, '"')
 		if quote < 0 {
 			quote = len(text)
@@ -116,8 +119,8 @@ var gyreReplay = &runtime.GyreReplay{
 	fmt.Fprintf(&b, "\tFile: %q, Test: %q, FailsInTest: %t,\n", r.File, r.Test, r.FailsInTest)
 	fmt.Fprintf(&b, "\tArgs: %#v,\n\tFlags: %#v,\n", r.Args, r.Flags)
 	fmt.Fprintf(&b, "\tSeed: %d, Modes: %d, PointLog: %d,\n", config.Seed, config.Modes, config.PointLog)
-	if !config.Replay {
-		fmt.Fprintf(&b, "\tPreemptProb: %d,\n", uint64(config.PreemptProb*(1<<32)))
+	if !config.Replay { // The seed chooses the preemptions, rather than a list.
+		fmt.Fprintf(&b, "\tPreemptProb: %d,\n", uint64(config.PreemptProb*(1<<32))) // as a fraction of 2^32
 	}
 	if !config.StandaloneStart.IsZero() {
 		fmt.Fprintf(&b, "\tStartTime: %d,\n", config.StandaloneStart.UnixNano())
@@ -131,6 +134,7 @@ var gyreReplay = &runtime.GyreReplay{
 		fmt.Fprintf(&b, "\t\t%s,\n", literal(step))
 	}
 	b.WriteString("\t},\n\tSwitches: [][4]uint32{\n")
+	// The runtime takes the context switches and the changes of random state in one list, of at most listMax entries.
 	switches := slices.Clip(config.Switches)
 	for _, reseed := range config.Reseeds {
 		switches = append(switches, reseed.asSwitch())
@@ -165,12 +169,13 @@ func ReplayDiverged(output string) bool {
 	return strings.Contains(output, "gyre: the replay does not reproduce ")
 }
 
-// ForDebugging returns the overlay file and the go build flags with which a schedule can be replayed in the module with
-// the given path. As with Instrumented, atomic operations and the module's plain memory accesses are scheduling points.
-// list is the result of Write. The flags are valid in any directory.
+// ForDebugging returns the overlay file and the go build flags with which a debugger can replay a schedule in the
+// module with the given path. list is the overlay file that Write returned. The flags are valid in any directory.
+// Goroutines can be preempted at atomic operations and, unless race says that the race detector is on, at the module's
+// plain memory accesses.
 //
-// Unless optimized is set, they compile the module as a debugger wants it. The standard library stays optimized:
-// otherwise the patched system calls would need more stack than the linker allows.
+// Unless optimized is set, the module is compiled without optimizations and inlining. The standard library stays
+// optimized: otherwise the patched system calls would need more stack than the linker allows.
 func ForDebugging(list, modulePath string, race, optimized bool) (overlayFile string, flags []string) {
 	overlayFile, flags = Instrumented(list, modulePath)
 	isForModule := func(flag string) bool { return strings.HasPrefix(flag, "-gcflags="+modulePath+"/...=") }
@@ -184,16 +189,17 @@ func ForDebugging(list, modulePath string, race, optimized bool) (overlayFile st
 	return overlayFile, flags
 }
 
-// BuildSettings returns the environment variables that a go command with these flags needs to build with the overlay,
-// if the user runs it rather than this package: the setting of cgo, and the toolchain if Gyre has selected one.
+// BuildSettings returns the environment variables that the user must set to run a go command with these flags and
+// Gyre's overlay by hand. These are the setting of cgo and, if Gyre has selected a toolchain, the variables that select
+// it.
 func BuildSettings(flags []string) (env []string) {
 	for _, setting := range buildEnv(flags) {
 		if strings.HasPrefix(setting, cgo+"=") {
 			env = []string{setting} // the last one counts
 		}
 	}
-	// If GOROOT is a link, linkToolchain has made it, because an overlay cannot replace files in the module cache. The go
-	// command behind the link is the same program as the one that the user's go command selects.
+	// An overlay cannot replace files in the module cache, so linkToolchain points GOROOT at a symbolic link to a
+	// toolchain that lies there. The user's go command must go through the same link.
 	if info, err := os.Lstat(os.Getenv("GOROOT")); err == nil && info.Mode()&os.ModeSymlink != 0 {
 		env = append(env, "GOROOT="+os.Getenv("GOROOT"), "GOTOOLCHAIN=local", "PATH="+os.Getenv("PATH"))
 	}

@@ -283,9 +283,10 @@ var (
 	ErrAsleep = errors.New("the program waits in a system call that is not simulated, or for a lock that nobody releases")
 )
 
-// Wait blocks until the program is idle and hands control back. It returns false if the process has exited. With a
-// timeout it watches the process's CPU time, and returns ErrAsleep if that stands still for a whole timeout or
-// ErrStuck if it grows by as much. It then also returns the error of ctx once that has ended.
+// Wait blocks until the program is idle and hands control back, and reports whether its process is still alive.
+//
+// After SetTimeout, Wait also gives up with an error in three cases: ctx has ended, the process has used no CPU time
+// for a whole timeout (ErrAsleep), or it has computed for a whole timeout of CPU time (ErrStuck).
 func (w *Wire) Wait(ctx context.Context) (bool, error) {
 	var firstCPU, lastCPU time.Duration // the program's CPU time at the first and at the latest timeout
 	for since := time.Now(); ; {
@@ -302,7 +303,7 @@ func (w *Wire) Wait(ctx context.Context) (bool, error) {
 		}
 		used := CPUTime(w.pid)
 		switch {
-		case firstCPU == 0:
+		case firstCPU == 0: // The first timeout only starts the measurement.
 			firstCPU = used
 		case used == lastCPU:
 			return true, ErrAsleep

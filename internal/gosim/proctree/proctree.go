@@ -46,10 +46,12 @@ func readStat(pid int, path string) (Process, bool) {
 	if len(fields) <= startTime {
 		return Process{}, false
 	}
+	// The states are R for running, D for waiting for a device, Z for a zombie and X for dead.
 	p := Process{PID: pid, startTime: fields[startTime], busy: fields[state] == "R" || fields[state] == "D"}
 	p.Parent, _ = strconv.Atoi(fields[parent])
 	p.Group, _ = strconv.Atoi(fields[group])
 	p.threads, _ = strconv.Atoi(fields[threads])
+	// The main thread may be a zombie while other threads still run.
 	p.Exited = (fields[state] == "Z" || fields[state] == "X") && p.threads <= 1
 	return p, true
 }
@@ -58,8 +60,9 @@ func readStat(pid int, path string) (Process, bool) {
 // are in the order in which it started them. Unlike the order of PIDs, that does not depend on who won a race.
 func List(pid int) []Process { return appendTree(nil, pid, nil) }
 
-// appendTree appends to tree the process pid and its descendants, each before its children. earlier is the result of an
-// earlier pass, or nil. It saves reading the children of processes that cannot have any.
+// appendTree appends to tree the process pid and its descendants, each before its children, as /proc shows them. A
+// process counts as busy if any of its threads is. earlier is the result of an earlier call, or nil. It only saves
+// work: the children of a process need not be read if it had none then and has not run since.
 func appendTree(tree []Process, pid int, earlier []Process) []Process {
 	cpuTime := overlay.CPUTime(pid)
 	p, ok := Find(pid)

@@ -115,6 +115,7 @@ func (p *Plan) checkPrograms() error {
 			continue
 		}
 		errs = append(errs, checkProgram(p.executable(name)))
+		// remedy is set if the SDK's assertions are disabled in this program, and says how to enable them.
 		linked, remedy := usesSDK(p.executable(name))
 		p.hasSDK = p.hasSDK || linked
 		if remedy != "" {
@@ -122,7 +123,8 @@ func (p *Plan) checkPrograms() error {
 		}
 	}
 	err := errors.Join(errs...)
-	p.checked, p.programsVersion = err == nil, p.describePrograms()
+	p.checked = err == nil
+	p.programsVersion = p.describePrograms() // identifies the executables that were checked
 	return err
 }
 

@@ -97,10 +97,11 @@ func readSaved(path, dir string) (*savedFinding, error) {
 	return &savedFinding{Saved: saved, plan: p, runnable: true}, err
 }
 
-// loadFindings reads the saved findings of the campaign's scenario into c.saved. They come from c.Known, which is only
-// read, and from the corpus or the scenario's own directory. A file that cannot be read is noted in the result.
+// loadFindings reads the failures that earlier campaigns have saved for this scenario into c.saved. They come from the
+// paths in c.Known, whose findings count as accepted and are never written to, and from the corpus or the scenario's
+// own directory. A file that cannot be read is noted in the result.
 func (c *Campaign) loadFindings() error {
-	c.begin()
+	c.begin() // creates the maps in which the campaign collects its results
 	known, err := FindSaved(c.Known)
 	if err != nil {
 		return fmt.Errorf("--known %w", err)
@@ -112,6 +113,7 @@ func (c *Campaign) loadFindings() error {
 	own = slices.DeleteFunc(own, func(path string) bool { return slices.Contains(known, path) })
 	for _, path := range slices.Concat(known, own) {
 		saved, err := readSaved(path, c.Base.Dir)
+		// A file with mistakes is parsed as far as possible. If it belongs to another scenario, its error does not matter.
 		if saved != nil && !c.isOwnFinding(saved.plan) {
 			continue
 		}
@@ -163,13 +165,13 @@ func (c *Campaign) isOwnFinding(p *Plan) bool {
 	switch {
 	case p.file == c.Base.file: // p is the scenario itself
 		return false
-	// A finding may name the file in which it was found. Failing that, compare names, and finally contents.
+	// p.origin is the scenario file in which p was found, if p names one. If that file exists, it decides.
 	case p.origin != "" && exists(p.origin):
 		return sameFile(p.origin, scenario)
-	case p.origin != "" || p.HasFoundName():
+	case p.origin != "" || p.HasFoundName(): // The name of that file, or of p's own, has the scenario's name.
 		return p.ScenarioName() == c.Base.Name
 	}
-	return p.Like(c.Base)
+	return p.Like(c.Base) // Compare the hosts and expectations.
 }
 
 func sameFile(a, b string) bool {
@@ -183,10 +185,13 @@ func sameFile(a, b string) bool {
 // the finding is fixed, s.misfit says why.
 func (c *Campaign) adaptToScenario(s *savedFinding) {
 	old, p := s.plan, c.Base.clone()
+	// From the finding, take what defines its run, why it failed, and what is needed to write its file again.
 	p.Seed, p.Steps, p.Without, p.Clock = old.Seed, old.Steps, old.Without, old.Clock
-	p.Cause, p.Accepted, p.collectAll = old.Cause, old.Accepted, false
+	p.Cause, p.Accepted = old.Cause, old.Accepted
+	p.collectAll = false // The run need not continue past all violations.
 	p.Story, p.laterComments, p.hasSeedLine, p.origin = old.Story, old.laterComments, old.hasSeedLine, old.origin
-	p.checked = p.checked && !p.hasDirective("upgrade") // that directive names a further program
+	// An upgrade names a further program, so the executables must be checked again.
+	p.checked = p.checked && !p.hasDirective("upgrade")
 	s.plan = p
 
 	// Parsing the plan's own text validates the host names in its faults.
@@ -202,6 +207,7 @@ func (c *Campaign) adaptToScenario(s *savedFinding) {
 		ownKinds = append(ownKinds, simplerKinds[kind])
 	}
 	forbidden := func(d harness.Directive) bool { return !p.allows(d) && !slices.Contains(ownKinds, d.Verb) }
+	// p.Without lists the hosts that stay down at the end of the run.
 	if slices.ContainsFunc(p.Steps, forbidden) || !c.Base.mayLeaveDown(p.Without) {
 		s.misfit, s.runnable = "the scenario no longer allows its faults", false
 		return

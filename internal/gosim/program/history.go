@@ -122,19 +122,20 @@ func (w *world) checkHistory(e Expectation) {
 	case v == nil && result.Note != "": // the model holds, with a caveat
 		outcome.Unjudged = append(outcome.Unjudged, e.String()+": "+result.Note)
 	case v == nil: // the model holds
-	// The history may be wrong and not the system. Scenarios saved by an earlier release keep their violation,
-	// so that they still reproduce.
+	// The model is violated, but a client printed a return without a call, so the history may be wrong and not the system.
+	// Scenarios saved by an earlier release keep their violation, so that they still reproduce.
 	case recorded.StrayReturn != "" && !w.plan.isFromEarlierRelease():
 		outcome.Tangled = recorded.StrayReturn +
 			" printed a return with no call pending\nA client must run one operation at a time."
 	default:
+		// Report the violation with the calls and returns of the operations that it involves.
 		violation := &Violation{Property: e.String(), Host: v.Op.Client.Name, Text: v.Text, Because: v.Lines, Class: v.Class}
 		for _, op := range v.Ops {
 			violation.Involved = append(violation.Involved, Moment{op.Client.Name, op.Call.At},
 				Moment{op.Client.Name, op.Return.At})
 		}
 		w.recordViolation(violation)
-		violation.At = v.Op.Return.At
+		violation.At = v.Op.Return.At // recordViolation has set the present time, which is the end of the run
 	}
 }
 
@@ -146,8 +147,9 @@ func (w *world) summarizeHistory() {
 	}
 }
 
-// provideHistory writes the clients' recorded operations as JSON into the directory of h, if its command has the
-// placeholder for that file. If the history is malformed or has no completed operation, the run gets no verdict.
+// provideHistory prepares the input for a history checker of the user's, which runs on host h. If h's command has the
+// placeholder for the history file, it writes the clients' recorded operations as JSON into h's directory. If the
+// history is malformed or has no completed operation, it also records in the outcome why the run has no verdict.
 func (w *world) provideHistory(h *host) error {
 	if !strings.Contains(h.group.Command, historyPlaceholder) {
 		return nil
@@ -162,7 +164,7 @@ func (w *world) provideHistory(h *host) error {
 	if err := w.history.WriteJSON(&text); err != nil {
 		return err
 	}
-	defer w.normalizeModTimes(h)
+	defer w.normalizeModTimes(h) // The real time of the write must not reach the program.
 	return os.WriteFile(filepath.Join(h.home(), historyFile), text.Bytes(), 0o666)
 }
 

@@ -29,7 +29,7 @@ const (
 func (c *clusterRun) finish(end sim.Time) error {
 	w := c.world
 	defer func() { w.outcome.Writes = c.checker.Writes }()
-	// Cancel the write faults that are still waiting for their request some time after the end.
+	// A write fault waits for a matching request of the operator. Cancel those that still wait armedTime after the end.
 	w.timeline.Add(end.Add(armedTime), func() { c.send(protocol.Command{Disarm: true}) })
 	err := c.advanceUntil(func() bool {
 		isOverdue := w.Now() >= max(end, c.lastFault).Add(w.plan.Settle)
@@ -39,7 +39,7 @@ func (c *clusterRun) finish(end sim.Time) error {
 		return err
 	}
 
-	// Report the write faults that never struck.
+	// Report the write faults that never struck. The entries of the others are nil.
 	for _, d := range c.armed {
 		if d != nil {
 			w.timeline.Skip(formatDirective(d), "the operator made no such write")
@@ -108,14 +108,15 @@ func (c *clusterRun) awaitConvergence(circumstance string) (bool, error) {
 func (c *clusterRun) checkEnd() error {
 	w, outcome := c.world, &c.world.outcome
 	v := c.checker.CheckEndState(w.Now())
-	// The workload is stuck if an apply or a delete is still pending. c.obstacle is the API server's last refusal of
-	// it.
+	// The workload, the objects that the scenario applies and deletes, is stuck if one of these requests is still pending.
+	// c.obstacle is the API server's last refusal of it.
 	switch isStuck := len(c.queue) > 0; {
-	// An apply waits for the deletion of its predecessor, so that may be why the workload is stuck.
+	// A stuck workload makes violations meaningless, except for a deletion that never finishes: an apply waits for the
+	// deletion of its predecessor, so that may be why it is stuck.
 	case v != nil && (!isStuck || v.Property == kube.DeletionsFinish):
 		c.violate(v)
 		return nil
-	case isStuck && c.obstacle != nil && !w.plan.hasFaults():
+	case isStuck && c.obstacle != nil && !w.plan.hasFaults(): // No fault is to blame, so this is an error.
 		return kube.Explain(c.obstacle, c.allManifests)
 	case isStuck && c.obstacle != nil:
 		outcome.Undecided = "the workload is stuck: " + kube.Explain(c.obstacle, c.allManifests).Error()
@@ -138,9 +139,10 @@ func (c *clusterRun) checkEnd() error {
 	}
 
 	outcome.summary = c.checker.Summary()
-	if w.plan.isReferenceRun {
+	if w.plan.isReferenceRun { // It only provides the summary with which runs with faults are compared.
 		return nil
 	}
+	// Slow periodic writes in the last half of the settle time are no violation, but the user is told of them.
 	if write := c.checker.PeriodicWrite(w.Now().Add(-w.plan.Settle / 2)); write != nil {
 		outcome.Unjudged = append(outcome.Unjudged, fmt.Sprintf(
 			"writes with pauses of %s or more are not taken for a loop: %s  %s", kube.QuietPeriod, write.At.Clock(), write))

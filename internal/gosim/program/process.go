@@ -80,9 +80,11 @@ const (
 	resumeTimer                         // all inputs held back during a pause have been collected
 )
 
-// Step implements sim.Node. It passes the input to the OS process, lets that run until all its goroutines are
-// blocked, and converts what it did into effects. If the process has run ahead of the kernel, Step instead applies
-// the next portion of the records that it has already produced.
+// Step implements sim.Node. It passes the input to the OS process, lets that run until all its goroutines are blocked,
+// and converts the records of what it did into effects.
+//
+// To save context switches, the process may have computed several steps in advance (p.ahead; see grantLookahead). Then
+// Step does not resume it, and only applies the records that belong to this step.
 func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[Message]) {
 	now, skew := p.host.clock(p.world), time.Duration(local.Sub(p.world.Now()))*time.Microsecond
 	switch {
@@ -128,8 +130,9 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 		}
 		switch {
 		case p.control.PowerLost():
+			const late = false // The power failed during the disk operation that the fault was waiting for.
 			p.poweredOff = true
-			p.runAt(p.world.Now(), func() { p.world.losePower(p.id(), p.host.pendingPowerLoss, false) })
+			p.runAt(p.world.Now(), func() { p.world.losePower(p.id(), p.host.pendingPowerLoss, late) })
 			return
 		case p.err != nil:
 			// The process prints its goroutine stacks. SIGQUIT would not do, because programs may catch it.
@@ -187,8 +190,8 @@ func (p *process) isRunning() bool { return p != nil && (p.control != nil || p.s
 
 // grantLookahead lets the program run ahead of the simulator for as long as nothing unforeseen can reach it, which
 // saves context switches. It passes on the messages that will arrive until then. No lookahead is granted while a test
-// program runs, a power loss is pending or the machine has child processes, because each can affect the program at any
-// time.
+// program runs, in a Kubernetes scenario, while a power loss is pending, or while the machine has child processes,
+// because each can affect the program at any time.
 func (p *process) grantLookahead() {
 	w := p.world
 	injectsFaults := w.runningTests > 0 || w.cluster != nil
@@ -206,6 +209,7 @@ func (p *process) grantLookahead() {
 			until = m.At
 			break
 		}
+		// Each message goes into a RanAhead record, with its time of arrival on the machine's clock.
 		p.earlyInput = overlay.AppendRecord(p.earlyInput, overlay.RanAhead,
 			uint64(w.date(m.At).Add(offset).UnixNano()), m.Msg.Text)
 	}
@@ -223,20 +227,20 @@ func (p *process) queueInput(in *sim.Input[Message]) bool {
 		number, _ := strconv.Atoi(in.Msg.Text)
 		p.signal = syscall.Signal(number)
 	case in.Kind == sim.Expire && in.Timer == programTimer:
-		p.timerDue = time.Time{}
+		p.timerDue = time.Time{} // The timer has fired, so none is armed.
 	// The only other timer, resumeTimer, fires when all held-back inputs have been collected.
 	case in.Kind == sim.Expire:
 		p.paused = false
 		for _, peer := range p.peers {
-			peer.hasUnread = false
+			peer.hasUnread = false // The program is about to read what arrived during the pause.
 		}
 	}
 	// The peer exited with unread data, for which Linux sends a reset.
 	if in.Kind == sim.Down && p.world.unread[uint64(in.Conn)] {
 		p.input = overlay.AppendRecord(p.input, overlay.Reset, uint64(in.Conn), "")
 	}
-	if p.trackConnection(in) {
-		from := uint32(0)
+	if reachesProgram := p.trackConnection(in); reachesProgram {
+		from := uint32(0) // the number of the sending machine, if there is one
 		if in.From != 0 {
 			from = uint32(p.world.hosts[in.From-1].machine.number)
 		}

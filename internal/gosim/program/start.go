@@ -15,8 +15,9 @@ import (
 // through it, so that the path is valid from any directory and identical on every machine.
 const programDirFD = 30
 
-// start launches the OS process with its shared memory, its channel to the simulator and in-memory files for
-// output and assertions. A process that already exists is attached instead.
+// start launches the program's OS process, whose virtual time begins at now and whose wall clock is off by skew. It
+// gives the process its shared memory, its channel to the simulator, and in-memory files for its output and assertions.
+// A process that already exists is attached instead.
 func (p *process) start(now time.Time, skew time.Duration) error {
 	var err error
 	if p.sharedMem, err = overlay.NewSharedMem(); err != nil {
@@ -46,7 +47,8 @@ func (p *process) start(now time.Time, skew time.Duration) error {
 	}
 	p.sharedMem.Attach(p.cmd, p.config)
 
-	// Make os.Args[0] the same on every machine, except in scenarios saved by an earlier release.
+	// The program can read os.Args[0], so that must not depend on where Gyre runs. Name the executable through an
+	// inherited descriptor of its directory. Scenarios saved by an earlier release keep the name that they ran with.
 	if !p.world.plan.isFromEarlierRelease() {
 		dir, err := p.host.openProgramDir(p.cmd.Path)
 		if err != nil {
@@ -56,7 +58,7 @@ func (p *process) start(now time.Time, skew time.Duration) error {
 		p.inheritFile(dir, programDirFD)
 		p.cmd.Args[0] = fmt.Sprintf("/proc/self/fd/%d/%s", programDirFD, filepath.Base(p.cmd.Path))
 	}
-	if p.world.plan.hasSDK {
+	if p.world.plan.hasSDK { // Some program uses the Antithesis SDK, which writes its assertions to a file.
 		if p.asserts.file, err = overlay.AnonymousFile("gyre-assertions"); err != nil {
 			return err
 		}

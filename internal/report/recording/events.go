@@ -123,8 +123,10 @@ var faultValues = map[sim.OutsideKind]string{
 // Event implements sim.Observer. It records an external event, such as an injected fault, and updates the track of
 // the affected process or link.
 func (r *Events[M]) Event(at sim.Time, e sim.Outside) {
+	// The tracer leaves the text of the event in r.line, unless it hides the event.
 	r.line = nil
 	r.tracer.Event(at, e)
+	// e.Root numbers the external event. Keep its index in the recording, so that Input can name it as a cause.
 	for len(r.externalEvents) <= int(e.Root) {
 		r.externalEvents = append(r.externalEvents, NoEvent)
 	}

@@ -136,6 +136,7 @@ func summary(r *gotest.Result) string {
 // is below 5% for p = 3/n. Consecutive seeds cover the scheduling strategies evenly, which only lowers that
 // probability.
 func missedBugs(r *gotest.Result) string {
+	// A test is an exception with fewer than minSeeds seeds, or if another test had over maxRatio times as many.
 	const minSeeds, maxRatio = 10, 10
 	var exceptions []string
 	fewestSeeds := uint64(math.MaxUint64) // among the other tests

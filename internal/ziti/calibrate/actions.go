@@ -46,19 +46,19 @@ func (p *replayer) performAction(e *Event) string {
 func (p *replayer) performControlAction(actionName string, ctrl sim.NodeID, e *Event) bool {
 	switch actionName {
 	case "connect":
-		p.silent[ctrl] = false
+		p.silent[ctrl] = false // The link to a silent controller drops everything.
 		p.establish(ctrl)
 	case "lead":
 		p.callInRouter(func() { p.router.Lead(ctrl) })
-	case "lose":
+	case "lose": // break the connection
 		p.lose(ctrl)
-	case "regain", "answer-again":
+	case "regain", "answer-again": // let the router connect again
 		p.silent[ctrl] = false
 		if actionName == "answer-again" {
 			p.ignoresHeartbeats[ctrl] = false
 		}
 		p.regain(ctrl)
-	case "disconnect":
+	case "disconnect": // the router drops the controller for good
 		p.unregister(ctrl)
 	case "silence":
 		p.silent[ctrl], p.acceptsDials[ctrl] = true, false
@@ -110,12 +110,13 @@ type handle struct {
 // Hosting a service twice gives a second handle. In the current release it reuses the first one's terminator id
 // and replaces it; in legacy releases each handle has its own terminator.
 func (p *replayer) hostService(service string) {
+	// The key identifies the terminator. A new service gets a fresh number, and one that was hosted before keeps its own.
 	h := &handle{service: service, key: hosting.Key{Service: model.ServiceID(len(p.handles) + 1)}}
 	for _, old := range p.handles {
 		if old.service == service {
 			h.key.Service = old.key.Service
 			if p.suite.legacy {
-				h.key.Index++
+				h.key.Index++ // Each earlier handle has taken one index.
 			}
 			old.replaced = !p.suite.legacy
 		}
@@ -163,6 +164,7 @@ func (p *replayer) performClose(e *Event) {
 			keys = append(keys, h.key)
 		}
 	}
+	// Some registries can imitate the goroutines of the recording. The others get one Close after another.
 	batcher, canBatch := p.registry.Registry.(hosting.Recorded)
 	switch {
 	case e.IntervalMs > 0:
@@ -170,9 +172,9 @@ func (p *replayer) performClose(e *Event) {
 			when := p.now.Add(msToDuration(e.IntervalMs) * sim.Duration(i))
 			p.runAt(when, func() { p.callInRouter(func() { p.registry.Close(key) }) })
 		}
-	case canBatch && e.What == "close-each":
+	case canBatch && e.What == "close-each": // one goroutine each
 		p.callInRouter(func() { batcher.CloseEach(keys) })
-	case canBatch && p.timeline.Determinism == varies:
+	case canBatch && p.timeline.Determinism == varies: // one goroutine, with batches of random size
 		p.callInRouter(func() { batcher.CloseRow(keys) })
 	default:
 		p.callInRouter(func() {
@@ -191,6 +193,7 @@ func (p *replayer) findHandle(e *Event) (found *handle) {
 		return p.handles[e.Request-1]
 	}
 	for _, h := range p.handles {
+		// A recorded action names the service, the terminator or both. The handles are in order, oldest first.
 		hasNamedTerm := p.names[h.terminator] == e.Term
 		selected := h.service == e.Service || e.Service == "" && hasNamedTerm
 		earlierIsBetter := found != nil && p.names[found.terminator] == e.Term && !hasNamedTerm

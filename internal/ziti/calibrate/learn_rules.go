@@ -20,14 +20,16 @@ type exchange struct {
 // refused as busy. Requests at the end whose reply may have come after the recording are dropped.
 func (t *Timeline) exchanges(kind string) []exchange {
 	var list []exchange
+	// indexByRequest maps a request's number to its index in list. longestTrip is the longest round trip, in milliseconds.
 	indexByRequest, longestTrip, repliesRecorded := map[int]int{}, 0.0, t.hasReplies()
 	for i := range t.Events {
 		e := &t.Events[i]
 		at, known := indexByRequest[e.Request]
 		switch {
 		case e.Event == kind+"-sent" && !known:
-			if !repliesRecorded { // An earlier request about this terminator was refused, and is being sent again.
-				longestTrip = max(longestTrip, inferReply(list, e, withBusy))
+			if !repliesRecorded { // If an earlier request about this terminator is open, mark it as refused.
+				trip := inferReply(list, e, withBusy)
+				longestTrip = max(longestTrip, trip)
 			}
 			indexByRequest[e.Request] = len(list)
 			list = append(list, exchange{term: e.Term, sentMs: e.Ms, reply: withNothing})
@@ -35,7 +37,8 @@ func (t *Timeline) exchanges(kind string) []exchange {
 			list[at].roundTripMs, list[at].reply = e.Ms-list[at].sentMs, e.What
 			longestTrip = max(longestTrip, list[at].roundTripMs)
 		case !repliesRecorded && e.succeededRequest() == kind:
-			longestTrip = max(longestTrip, inferReply(list, e, withOK))
+			trip := inferReply(list, e, withOK) // marks the request in list as successful
+			longestTrip = max(longestTrip, trip)
 		}
 	}
 

@@ -83,8 +83,9 @@ func (e sdkEnvironment) Tell(conn sim.ConnID, m model.Msg) model.Code {
 	p := e.side.replayer
 	logSent := func(what string) { p.logEvent(noTerminator, Event{Event: "to-sdk", What: what}) }
 	if !e.Open(conn) {
+		// The recording may list a message that was sent on a closed channel. If it does, log the model's too.
 		if m.Kind == model.SDKBindSuccess && p.timeline.hasAt(p.nowMs(), "to-sdk", "BindSuccess") {
-			logSent("BindSuccess") // a scripted channel may note what was sent after it was closed
+			logSent("BindSuccess")
 		}
 		return model.NoChannel
 	}
@@ -116,11 +117,12 @@ func (s *sdkSide) performAction(e *Event) bool {
 	switch e.What {
 	case "bind":
 		if e.Service == "" {
+			const stale = false
 			// Bind e.Count numbered services over one channel, each with a listener of its own.
 			for i := range e.Count {
 				name := strconv.Itoa(i)
 				s.replayer.runAt(s.replayer.now.Add(msToDuration(e.IntervalMs)*sim.Duration(i)),
-					func() { s.bind(name, "L"+name, false) })
+					func() { s.bind(name, "L"+name, stale) })
 			}
 			break
 		}
@@ -129,7 +131,7 @@ func (s *sdkSide) performAction(e *Event) bool {
 			return other.Ms == e.Ms && other.hasReason(model.WhyStaleBind)
 		})
 		s.bind(e.Service, e.Listener, stale)
-		if s.tookOver != e.Replaces {
+		if s.tookOver != e.Replaces { // The bind replaced a terminator in only one of model and recording.
 			s.replayer.failure = fmt.Sprintf("the model's bind replaces another: %v; what follows cannot be compared",
 				s.tookOver)
 		}
@@ -144,7 +146,7 @@ func (s *sdkSide) performAction(e *Event) bool {
 		}
 	case "close-sdk":
 		closed := s.conn
-		s.open[closed], s.conn = false, 0
+		s.open[closed], s.conn = false, 0 // The next bind opens a new channel.
 		s.replayer.callInRouter(func() { s.Closed(closed) })
 	case "notify":
 		s.replayer.callInRouter(func() { s.SDK.Reconnected() })
@@ -166,9 +168,9 @@ func (s *sdkSide) bind(service, listener string, stale bool) {
 	s.serial += 2 // even, which leaves the odd numbers for stale binds
 	serial := s.serial
 	if stale {
-		serial -= 3
+		serial -= 3 // one less than the number of the previous bind
 	}
-	s.binds = append(s.binds, scriptedBind{s.conn, service, serial, true})
+	s.binds = append(s.binds, scriptedBind{conn: s.conn, service: service, serial: serial, open: true})
 	// tookOver is set again, during Bind below, if this bind replaces an existing terminator.
 	s.tookOver = false
 	listenerID := uint64(0)
@@ -181,6 +183,7 @@ func (s *sdkSide) bind(service, listener string, stale bool) {
 		s.Bind(hosting.Bind{
 			Host: host, Conn: s.conn, Serial: serial, Service: model.ServiceID(serviceID), Index: model.SDKIndex,
 			Session: 1, Listener: listenerID,
+			// The SDK lets the router ask whether it still listens only if the recording has such a question.
 			Inspect: s.replayer.timeline.has("to-sdk", "ConnInspectRequest"),
 		})
 	})

@@ -90,7 +90,8 @@ func (r *runner) save(f *Finding, run *corpus.Witness) error {
 		return fmt.Errorf("seed %s: %w", f.Seed, err)
 	}
 	corpus.SetCause(e, f.Cause())
-	if f.File, _, err = corpus.Save(r.corpus.dir, e, cmp.Or(f.Labelled().Class, f.Rung)); err != nil {
+	nameHint := cmp.Or(f.Labelled().Class, f.Rung) // the class of its cause, or else its kind of evidence
+	if f.File, _, err = corpus.Save(r.corpus.dir, e, nameHint); err != nil {
 		return err
 	}
 	f.Entry = e

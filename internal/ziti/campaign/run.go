@@ -143,6 +143,7 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 		err = r.corpus.markEnded()
 	}
 	r.result.Wall = time.Since(r.start)
+	// Even after an error, mark each finding so far as new, known or fixed.
 	err = errors.Join(err, r.settleStates())
 	return r.result, err
 }
@@ -178,7 +179,7 @@ func (r *runner) run(ctx context.Context) error {
 	if r.hunt.Count == 0 { // there are more shards than seeds
 		r.hunt.Stop()
 	}
-	r.recheckFindings(shrinkCtx)
+	r.recheckFindings(shrinkCtx) // A resumed campaign first checks and shrinks its earlier findings.
 	parallel.Run(ctx, &r.hunt, r.config.Workers)
 	if ctx.Err() != nil && !errors.Is(context.Cause(ctx), errTimeLimit) {
 		r.result.Interrupted = true
@@ -215,6 +216,8 @@ func (r *runner) runSeed(n uint64) seedResult {
 // violations with their causes. For speed it uses the lightweight raft (Lean) and skips idle heartbeats
 // (Hush). With Config.Twice, a sample of runs chosen by the seed is repeated to check determinism.
 func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*algorithmRun, error) {
+	// A digest is a hash of a run's events. It takes time, so it is computed only to compare a run with its repetition or
+	// to save a failure.
 	rng := seed.Stream("twice/" + a.Name)
 	run := &algorithmRun{repeated: c.Twice && rng.Chance(1, recheckEvery)}
 	options := play.Options{Algorithm: a, Events: c.Events, Lean: true, Hush: true, NoDigest: !run.repeated}

@@ -38,15 +38,17 @@ func Derive() (*Derived, error) {
 	return deriveFrom(rows, up)
 }
 
-// deriveFrom combines the rows of facts.table with the upstream tags into the facts, releases and SDK builds that
-// the model uses. References of the form @ID in notes are replaced by the affected versions of that fact.
+// deriveFrom computes what the model knows about OpenZiti's versions: which bugs each has (the facts), which have the
+// same bugs (the releases), and with which SDK each program is built. rows lists each bug with its commits, and up says
+// which release tags contain these commits. A reference @ID in a row's notes is replaced by the versions that have the
+// bug ID.
 func deriveFrom(rows []Row, up *Upstream) (*Derived, error) {
 	d := deriver{rows, up}
 	// Leave out ziti's own entries: they only serve to map versions of its edge module.
 	isOfZiti := func(b facts.Build) bool { return b.Program == "ziti" }
 	derived := &Derived{Builds: slices.DeleteFunc(slices.Clone(up.Builds), isOfZiti), Read: map[string]facts.Reading{},
 		Tags: map[string][]string{}}
-	var wrongCode []error
+	var wrongCode []error // for rows whose commits do not match the functions that they name
 	for i := range rows {
 		f, err := d.buildFact(&rows[i])
 		if err != nil {
@@ -62,6 +64,7 @@ func deriveFrom(rows []Row, up *Upstream) (*Derived, error) {
 		return nil, err
 	}
 
+	// Add a fact for each command and setting of OpenZiti that only some versions have.
 	names, err := Names()
 	if err != nil {
 		return nil, err
@@ -213,9 +216,10 @@ func (d *deriver) buildFact(r *Row) (facts.Fact, error) {
 	if len(f.Ranges) > 0 && affected[0] {
 		f.Ranges[0].First = ""
 	}
-	f.Introduced = repository.firstDay(r)
+	f.Introduced = repository.firstDay(r) // the date of the earliest commit that introduced the bug
 	// The bug is open if the newest version has it.
 	f.Open = affected[len(affected)-1]
+	// A release fixes the bug if it contains a fix and is the first without the bug after one that has it.
 	for i := 1; i < len(affected); i++ {
 		if affected[i-1] && !affected[i] && fixed[i] {
 			f.Fixed = append(f.Fixed, repository.Tags[i])

@@ -65,9 +65,10 @@ func New(newRegistry func(core.Env) core.Registry, seed sim.Seed, params model.P
 		params: params, draw: seed.Stream("hosting"), Armed: map[uint32]uint64{},
 		Ctrls: map[sim.NodeID]*Controller{1: {}, 2: {}, 3: {}}, names: map[model.TermID]string{},
 	}
-	r.Limit = Limiter{r: r, Window: 250}
+	r.Limit = Limiter{r: r, Window: 250} // The window is the number of slots for requests in flight.
 	r.Workers = Pool{r: r, Running: map[uint64]bool{}}
 	r.Reg = newRegistry(r)
+	// A new router has no saved terminator ids.
 	r.Reg.Boot(nil)
 	r.When(sim.Time(30*sim.Second), r.Limit.sweep) // Each sweep for expired slots schedules the next.
 	return r

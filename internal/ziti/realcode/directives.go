@@ -101,15 +101,17 @@ func (s *translator) forEachPair(d *plan.Directive, visit func(service, router s
 	}
 }
 
-// startHosting translates the directives "host" and "bind" into API requests that make routers host a service. For
-// each pair it adds a bind policy, after updating the router's own config if the number of terminators changes. If
-// the scenario uses access policies, "host" also grants access.
+// startHosting translates the directives "host" and "bind" into API requests that make routers host a service. For each
+// service and router that d names, it adds a bind policy, which makes the router host the service. If the scenario uses
+// access policies, "host" also grants access.
 func (s *translator) startHosting(d *plan.Directive) {
 	if s.usesAccessPolicies() && d.Verb == "host" {
 		s.setAllowed(d, true)
 	}
 	s.forEachPair(d, func(service, router string) {
 		key, servers := policyName(service, router), max(1, d.Count)
+		// A router creates one terminator for each server in the service's config. If it has a config of its own, set the
+		// number of servers there first.
 		if current, hasOwnConfig := s.ownConfigSize[key]; hasOwnConfig && current != servers {
 			s.ownConfigSize[key] = servers
 			s.touchConfig(d, key, servers)

@@ -95,7 +95,7 @@ func kindOf(v *program.Violation) string {
 // exists on only one side at the end. The result's Kind is empty if none applies.
 func (p *Pair) Failure() Failure {
 	if v := p.Code.Violation; v != nil {
-		return Failure{kindOf(v), v.Property, v.String()}
+		return Failure{Kind: kindOf(v), Property: v.Property, Text: v.String()}
 	}
 	modelViolates := func(property string) bool {
 		return slices.ContainsFunc(p.Model.Findings, func(f oscillation.Finding) bool {
@@ -104,11 +104,11 @@ func (p *Pair) Failure() Failure {
 	}
 	for _, s := range p.Code.Problems() {
 		if s.Status == verdict.Violated && !modelViolates(s.Property) {
-			return Failure{s.Property, s.Property, s.String()}
+			return Failure{Kind: s.Property, Property: s.Property, Text: s.String()}
 		}
 	}
 	if s := p.finalMismatch(); s != nil {
-		return Failure{s.Property, "same-terminators", s.String()}
+		return Failure{Kind: s.Property, Property: "same-terminators", Text: s.String()}
 	}
 	return Failure{}
 }
@@ -169,7 +169,8 @@ func (s *Search) generatePlan(seed sim.Seed) *plan.Plan {
 		}
 	}
 	slices.Sort(config.Without)
-	// Consecutive seeds share one cluster layout, so that the provisioned cluster can be reused.
+	// Consecutive seeds share one cluster layout, so that the provisioned cluster can be reused. Cluster is the seed of
+	// that layout, and 0 would leave it unset.
 	config.Cluster = max(1, seed-seed%seedsPerCluster)
 	p := generate.Plan(seed, config)
 	p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool { return !appliesToRealCode(s) })
@@ -192,13 +193,15 @@ func (s *Search) Run(ctx context.Context) error {
 	defer cancel()
 	knownKinds := slices.Clone(s.KnownKinds)
 	s.tally = Tally{}
-	// The hunt calls Play on the workers, and Take with each result in seed order.
+	// A Hunt is a parallel search loop. It calls Play for each seed on the workers, and Take with each result in seed
+	// order.
 	hunt := harness.Hunt[seedResult]{Count: s.Count, Play: s.runSeed}
 	hunt.Take = func(_ uint64, r seedResult) (more bool) {
 		var limit sim.Limit
-		unsupported := r.Pair == nil && r.err == nil
+		unsupported := r.Pair == nil && r.err == nil // real code cannot run this scenario
+		hitLimit := errors.As(r.err, &limit)
 		switch {
-		case unsupported || errors.As(r.err, &limit): // no verdict
+		case unsupported || hitLimit: // The seed has no verdict, so go on to the next.
 			return true
 		case r.err != nil:
 			stop(fmt.Errorf("seed %s: %w", r.scenario.Seed, r.err))
@@ -215,7 +218,7 @@ func (s *Search) Run(ctx context.Context) error {
 		})
 		if failed := failure.Kind != ""; failed && !seenBefore {
 			knownKinds = append(knownKinds, failure.Kind)
-			// Shrink as a job of the hunt, then stop the hunt if the report has ended the search.
+			// Shrinking is slow, so it runs as a job of its own. OnFinding may cancel ctx, and then no more seeds start.
 			hunt.After(func() { s.shrinkAndReport(ctx, stop, r.scenario, failure) }, func() {
 				if ctx.Err() != nil {
 					hunt.Stop()
@@ -225,6 +228,7 @@ func (s *Search) Run(ctx context.Context) error {
 		return true
 	}
 	parallel.Run(searchCtx, &hunt, s.Workers)
+	// A plain cancellation is no error. Any other cause for which ctx has ended is returned.
 	if err := context.Cause(ctx); !errors.Is(err, context.Canceled) {
 		return err
 	}

@@ -55,9 +55,10 @@ type PointResult struct {
 	err error
 }
 
-// New prepares a sweep, which maps where the scenario p fails as a function of two parameters, without running
-// anything. head has the axes and the number of seeds. all has the options for each release; releases that cannot run p
-// are left out. settings lists the names of all settings, to validate the axes.
+// New prepares a sweep without running anything. A sweep runs the scenario p on a grid of values of two parameters, to
+// show where it fails. head gives these parameters (the axes) and the number of seeds per point. all has the run
+// options for each modeled release, and must not be empty; releases that cannot run p are skipped. settings lists the
+// names of all settings, which are valid axes.
 func New(p *plan.Plan, head Head, all []play.Options, settings []string) (*Map, error) {
 	s := &Map{Head: head, plans: map[[2]string]*plan.Plan{}, firstSeed: 1}
 	s.Schema, s.Gyre, s.Scenario = Schema, cli.Version(), p.Name
@@ -66,13 +67,14 @@ func New(p *plan.Plan, head Head, all []play.Options, settings []string) (*Map, 
 	}
 	s.First = s.firstSeed.String()
 	for _, o := range all {
-		if p.Plays(o.Algorithm) == nil { // this release can run the scenario
+		if canRun := p.Plays(o.Algorithm) == nil; canRun {
 			o.Set, o.NoDigest = nil, true
 			s.options = append(s.options, o)
 			s.Algorithms = append(s.Algorithms, o.Algorithm.Name)
 		}
 	}
 	if len(s.options) == 0 {
+		// No release can run the scenario. Report why the first one cannot.
 		return nil, cli.Usage("%w", p.Plays(all[0].Algorithm))
 	}
 	return s, s.buildPlans(p, settings)

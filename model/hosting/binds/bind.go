@@ -23,13 +23,13 @@ type closeNotice struct {
 //
 // It models OpenZiti's processBindV2 and findMatchingEvent.
 func (r *registry) Bind(bind core.Bind) {
-	// Post hands an event to the registry's event loop. Turn runs one iteration of that loop, and Finish does so only if
-	// events are waiting.
+	// The registry has an event loop, as in OpenZiti. Post hands it an event, Turn runs one iteration, and Finish runs one
+	// only if events are waiting. Earlier events are handled before this bind.
 	r.Finish()
 	t := &terminator{Bind: bind, state: model.Establishing, boundAt: r.env.Now()}
 	tookOver, stale := r.insertOrTakeOver(t)
-	r.Turn() // In OpenZiti the lookup above is an event, so it wakes the loop.
-	if stale {
+	r.Turn()   // In OpenZiti the lookup above is an event, so it wakes the loop.
+	if stale { // A newer bind of this listener has overtaken this one.
 		return
 	}
 	r.env.Tell(bind.Conn, model.Msg{Kind: model.SDKConnected, Req: bind.Serial})
@@ -59,7 +59,7 @@ const noListenerID = 0
 // OpenZiti's timeout of 100 ms for this lookup cannot expire, and is not modeled (checkForExistingListenerId in
 // router/xgress_edge/hosted.go, 804f55abb).
 func (r *registry) insertOrTakeOver(t *terminator) (tookOver, stale bool) {
-	if r.env.Bug(bugIgnoresListenerID) {
+	if r.env.Bug(bugIgnoresListenerID) { // With this modeled bug, every bind gets a terminator of its own.
 		r.put(t)
 		return false, false
 	}
@@ -83,6 +83,7 @@ func (r *registry) insertOrTakeOver(t *terminator) (tookOver, stale bool) {
 		if old.state == model.Deleting {
 			continue
 		}
+		// The binds of a connection are numbered in order. A release that assumes no races does not check that.
 		outdated := old.Conn == t.Conn && t.Serial < old.Serial
 		if outdated && !r.env.Bug(bugAssumesNoRaces) {
 			t.id = old.id
@@ -130,9 +131,10 @@ func (r *registry) Unbind(conn sim.ConnID, serial uint64) {
 }
 
 // Closed handles the end of an SDK's connection: it queues every terminator of that connection for deletion, and runs
-// one iteration (Turn) of the event loop. It models OpenZiti's channelClosedEvent.
+// one iteration (Turn) of the event loop. Each check of r.env.Bug reproduces a bug that some releases have. It models
+// OpenZiti's channelClosedEvent.
 func (r *registry) Closed(conn sim.ConnID) {
-	r.channelClosed = true
+	r.channelClosed = true // Pending inspections of SDKs must check their connections again.
 	if r.env.Bug(bugAssumesNoRaces) {
 		r.Turn() // With bug B31 the loop runs first, and forgets pending creates without removing them.
 	}
@@ -148,12 +150,13 @@ func (r *registry) Closed(conn sim.ConnID) {
 	r.Turn()
 }
 
-// Denied deletes the terminators of an application that has lost its permission to bind, and notifies its SDK of
-// each (CloseForBindAccessLoss). The deletes are events, which Hold has the event loop handle at the end of this
-// instant.
+// Denied handles the loss of an application's permission to bind. It tells the application's SDK, on the given host,
+// that each of its binds is closed, and queues the terminators for deletion.
+//
+// It models OpenZiti's CloseForBindAccessLoss.
 func (r *registry) Denied(host sim.NodeID) {
 	if hasNone := int(host) >= len(r.countByHost) || r.countByHost[host] == 0; hasNone { // saves the scan
-		r.Hold()
+		r.Hold() // Events that were posted earlier are handled at the end of this instant.
 		return
 	}
 	for _, t := range slices.Clone(r.terms) {
@@ -162,7 +165,7 @@ func (r *registry) Denied(host sim.NodeID) {
 			r.Post(core.QueueRemove, t, model.WhyDenied)
 		}
 	}
-	r.Hold()
+	r.Hold() // The event loop handles the posted deletes at the end of this instant.
 }
 
 // Sessions implements SDK (ValidateSessions of router/state).
@@ -176,9 +179,10 @@ func (r *registry) Sessions(is func(host sim.NodeID, session model.Token) bool) 
 	return list
 }
 
-// Ended deletes the terminators of a session that a controller has removed, notifies their SDKs, and reports
-// whether there were any (the listener of AddLegacyServiceSessionRemovedListener). The deletes are events, which
-// Hold has the event loop handle at the end of this instant.
+// Ended handles a controller's notice that a session has been removed. It tells the SDK of each terminator of that
+// session that its bind is closed, and queues the terminator for deletion. It reports whether there were any.
+//
+// It models the listener that OpenZiti registers with AddLegacyServiceSessionRemovedListener.
 func (r *registry) Ended(session model.Token) bool {
 	found := false
 	for _, t := range slices.Clone(r.terms) {
@@ -188,7 +192,7 @@ func (r *registry) Ended(session model.Token) bool {
 			r.Post(core.QueueRemove, t, model.WhySession)
 		}
 	}
-	r.Hold()
+	r.Hold() // The event loop handles the posted deletes at the end of this instant.
 	return found
 }
 

@@ -15,7 +15,7 @@ func (r *registry) startAudit() {
 	checksum, somePending := uint64(0), false
 	for _, t := range r.terms {
 		if t.state == model.Established {
-			checksum += model.Mark(t.id, t.gen)
+			checksum += model.Mark(t.id, t.gen) // a hash of its id and version
 		} else {
 			somePending = true
 		}
@@ -25,9 +25,10 @@ func (r *registry) startAudit() {
 	}
 	r.auditReq = noRequest
 	m := model.Msg{Kind: model.Audit, Req: r.env.NextReq(), Router: r.env.Self(), Index: checksum % model.MarkSum}
-	ctrl := r.chooseController(r.missedAudits)
-	if ctrl != 0 && r.env.Send(ctrl, m) == model.OK {
-		r.auditReq = m.Req
+	if ctrl := r.chooseController(r.missedAudits); ctrl != 0 { // 0 means that there is none
+		if code := r.env.Send(ctrl, m); code == model.OK {
+			r.auditReq = m.Req
+		}
 	}
 	if !r.reliable {
 		r.scheduleAudit(params.ServicePoll)
@@ -58,10 +59,11 @@ func (r *registry) AuditReply(_ sim.NodeID, m *model.Msg) {
 	}
 	r.auditReq = noRequest
 	params := r.env.Params()
-	ctrlIndex, ctrlModelIndex := m.Index, m.Aux
+	ctrlIndex, ctrlModelIndex := m.Index, m.Aux // its log index, and the version of its list of services
 	if r.rejectsStale && ctrlIndex < r.seenIndex {
 		if r.reliable {
-			backoff := params.SettleCheck << min(r.missedAudits, 4)
+			const maxDoublings = 4
+			backoff := params.SettleCheck << min(r.missedAudits, maxDoublings)
 			r.scheduleAudit(backoff + r.jitter(params.SettleCheck))
 		}
 		return
@@ -76,9 +78,9 @@ func (r *registry) AuditReply(_ sim.NodeID, m *model.Msg) {
 	case repairing:
 		r.scheduleAudit(params.SettleCheck)
 	case r.reliable:
-		r.scheduleAudit(params.ServicePoll/2 + r.jitter(params.ServicePoll))
+		r.scheduleAudit(params.ServicePoll/2 + r.jitter(params.ServicePoll)) // after ServicePoll on average
 	}
-	r.sendQueued()
+	r.sendQueued() // Send the requests of the repairs.
 }
 
 // reconcile compares the router's terminators with those in a controller's database (rows), both sorted by id. It
@@ -182,7 +184,7 @@ func (r *registry) Canon(c *sim.Canon) {
 		core.CanonTime(c, "", at)
 	}
 	newest := r.generationOffset + model.NewGeneration(r.env.Life(), r.generationCount)
-	c.Count("seen", r.seenIndex, r.seenIndex)
+	c.Count("seen", r.seenIndex, r.seenIndex) // relative to itself, so that its growth makes no new state
 	c.Flag("audit", r.auditReq != 0)
 	c.Int("misses", int64(r.missedAudits))
 	c.Int("terms", int64(len(r.terms)))

@@ -56,15 +56,15 @@ func (r *registry) runnerWait(span sim.Duration) {
 	r.env.Arm(runnerTimer, span)
 }
 
-// runnerExpired continues the goroutine that re-creates terminators after a reconnect, when its delay is over. It
-// gives the worker pool a create job for each terminator of this round that is neither created nor closed. If the
-// pool's queue is full, it keeps that job and tries again shortly. At the end it starts over if there
-// was another reconnect.
+// runnerExpired resumes, after a delay, the simulated goroutine that re-creates the router's terminators after a
+// reconnect. One pass over them is a round. For each terminator that is neither created nor closed, it gives the worker
+// pool a create job. If the pool's queue is full, it keeps that job in r.unqueuedJob and tries again shortly. At the
+// end it starts a new round if there was another reconnect.
 func (r *registry) runnerExpired() {
 	r.resumeAt = sim.Never
 	if r.unqueuedJob == nil { // The round begins, rather than resumes after a full queue.
 		r.toReestablish = slices.DeleteFunc(r.toReestablish, func(t *term) bool { return t.created || t.closed })
-		r.shuffle()
+		r.shuffle() // OpenZiti takes them from a map, in random order.
 	}
 	for r.unqueuedJob != nil || len(r.toReestablish) > 0 {
 		if r.unqueuedJob == nil {
@@ -74,7 +74,7 @@ func (r *registry) runnerExpired() {
 				continue
 			}
 			r.unqueuedJob = r.newFiber(establish, t)
-			if r.startWithoutPool(r.unqueuedJob) { // only with the modelled bug B14
+			if r.startWithoutPool(r.unqueuedJob) { // With the modeled bug B14, the create does not wait for a worker.
 				r.unqueuedJob = nil
 				continue
 			}
@@ -170,8 +170,8 @@ func (r *registry) Canon(c *sim.Canon) {
 	}
 }
 
-// canonTerm writes the identity and flags of one terminator to the state fingerprint, by which the simulator
-// detects that a state recurs.
+// canonTerm writes the identity and flags of one terminator to the state fingerprint, by which the simulator detects
+// that a state recurs. The strings only label the values, and may be empty.
 func (r *registry) canonTerm(c *sim.Canon, t *term) {
 	c.Ref("", model.ClassTerm, uint64(t.id))
 	c.Ref("", model.ClassService, uint64(t.key.Service))
@@ -191,14 +191,15 @@ func (r *registry) canonTerm(c *sim.Canon, t *term) {
 	c.Int("removing", int64(t.removesInFlight))
 }
 
-// canonFiber writes the state fingerprint of the simulated goroutine f. It includes only the times that matter at
-// the point where f is blocked (its stage), so that stale times do not hide a recurring state.
+// canonFiber writes the simulated goroutine f to the state fingerprint c, by which the simulator detects that a state
+// recurs. It includes only the times that matter at the point where f is blocked (its stage), so that stale times do
+// not hide a recurring state. The strings only label the values.
 func (r *registry) canonFiber(c *sim.Canon, f *fiber) {
 	r.canonTerm(c, f.term)
 	c.Int("what", int64(f.kind))
 	c.Int("stage", int64(f.stage))
 	c.Flag("pool", f.inPool())
-	c.Int("turn", int64(slices.Index(f.term.createdWaiters, f)))
+	c.Int("turn", int64(slices.Index(f.term.createdWaiters, f))) // its position among those that wait for the create
 	core.CanonTime(c, "at", f.timerAt)
 	if f.stage == sendBlocked {
 		core.CanonTime(c, "end", f.deadline)
@@ -208,5 +209,6 @@ func (r *registry) canonFiber(c *sim.Canon, f *fiber) {
 		core.CanonTime(c, "start", f.firstAttemptAt)
 		c.Span("interval", f.retryInterval)
 	}
+	// The id of the request influences no later step, so Same keeps it out of the comparison of states.
 	c.Same(func(c *sim.Canon) { c.Count("req", f.req, f.req) })
 }

@@ -19,7 +19,8 @@ type Names struct {
 // New returns an empty mapping.
 func New() *Names { return &Names{map[string]string{}, map[string]int{}} }
 
-// Word returns the alias of name. The first time it sees a name, it assigns the next number of the given kind.
+// Word returns the alias that hides name, such as "router-3" for the third name of the kind "router". A name keeps the
+// alias that it got first. If n is nil or name is empty, Word returns name.
 func (n *Names) Word(kind, name string) string {
 	if n == nil || name == "" {
 		return name

@@ -64,6 +64,7 @@ type unknownLines struct {
 // held means that the line has a known message, which will explain it if the log later proves to come from OpenZiti.
 func (u *unknownLines) add(line []byte, held bool) {
 	u.seen++
+	// The report quotes at most quotedMax errors, so there is no need to search for more.
 	isError := u.errors < quotedMax && errorSigns.In(line, 0) >= 0
 	if worthKeeping := isError || u.seen <= pasteMax; !worthKeeping || !utf8.Valid(line) {
 		return
@@ -112,8 +113,8 @@ func excerpt(line []byte) string {
 	if bytes.Contains(line, []byte(`msg="`)) || bytes.Contains(line, []byte(`"msg":`)) {
 		text = messageText(line)
 	}
-	// The message starts after the preamble, at a panic's prefix, or after a field list ending in "]} ", whichever is
-	// last.
+	// The message starts after the preamble (time, level and source), at a panic's prefix, or after a field list ending in
+	// "]} ", whichever is last. The "} " of that ending is trimmed below.
 	afterPreamble, afterFields := len(preamble.FindString(text)), strings.LastIndex(text, "]} ")+1
 	text = text[max(afterPreamble, strings.Index(text, message.Panic), afterFields):]
 	// In docker's JSON files the message ends with an escaped newline and a quote.

@@ -69,7 +69,8 @@ func (l *Log) addRotated(name string) {
 		if _, known := l.follow.Read[f.firstLineHash]; known {
 			// The call of unchanged above recorded the file's state. Forget that, or addFile would skip the file.
 			delete(l.follow.states, other)
-			l.addFile(other, true)
+			const fromDir = true // The user did not name it, so it may have no events.
+			l.addFile(other, fromDir)
 		}
 	}
 }

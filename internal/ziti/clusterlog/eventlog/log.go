@@ -72,20 +72,21 @@ func (f *File) Title() string { return cmp.Or(f.Shown, f.Name) }
 // Jumbled reports whether any file needs sorting; see Again.
 func (l *Log) Jumbled() bool { return slices.ContainsFunc(l.Files, (*File).Jumbled) }
 
-// addPaths adds the named files and directories. If any file has dates, those without are dropped, because they
-// cannot be merged by time.
+// addPaths adds the named files and directories to the log; "-" is standard input. If any file has timestamps with
+// dates, the files whose timestamps have none are dropped, because they cannot be merged by time.
 func (l *Log) addPaths(names []string) {
+	const fromDir = false // These files were named, rather than found in a directory.
 	for _, name := range names {
 		info, err := os.Stat(name)
 		switch {
 		case name == "-":
-			l.addFile(name, false)
+			l.addFile(name, fromDir)
 		case err != nil:
 			l.Files = append(l.Files, &File{Name: name, Err: err})
 		case info.IsDir():
 			l.addDir(name)
 		default:
-			l.addFile(name, false)
+			l.addFile(name, fromDir)
 		}
 	}
 
@@ -94,7 +95,8 @@ func (l *Log) addPaths(names []string) {
 	if slices.ContainsFunc(l.mergeHeap, hasDates) {
 		l.mergeHeap = slices.DeleteFunc(l.mergeHeap, func(f *File) bool {
 			if Undated(f.next.Time) {
-				f.countBad(ErrUndated, 1, false)
+				const line, mayHaveLostEvents = 1, false
+				f.countBad(ErrUndated, line, mayHaveLostEvents)
 			}
 			return Undated(f.next.Time)
 		})
@@ -131,23 +133,22 @@ func (l *Log) addFile(name string, fromDir bool) {
 		return
 	}
 	hasEvent := f.read()
-	if hasEvent && l.needsSort[name] {
-		f.sort()
+	if !hasEvent {
+		f.saveOffset()            // If the log is followed, the next poll resumes from here.
+		if fromDir && !f.Lost() { // A file whose events could not be read must be reported.
+			l.Passed = append(l.Passed, name)
+		} else {
+			l.Files = append(l.Files, f)
+		}
+		return
+	}
+	if l.needsSort[name] {
+		f.sort() // This reads all its events into memory.
 		l.Files, l.mergeHeap = append(l.Files, f), append(l.mergeHeap, f)
 		return
 	}
-	if !hasEvent {
-		f.saveOffset()
-	}
-	if !hasEvent && fromDir && !f.Lost() {
-		l.Passed = append(l.Passed, name)
-		return
-	}
 	l.Files = append(l.Files, f)
-	if !hasEvent {
-		return
-	}
-	if !IsStream(name) {
+	if !IsStream(name) { // a pipe cannot be read twice
 		f.close()
 		// Keep only the first event's time, which positions the file in the merge.
 		*f = File{Name: name, fromDir: fromDir, follow: l.follow, next: Event{Time: f.next.Time}}
@@ -225,8 +226,9 @@ func newDedupSet() *dedupSet { return &dedupSet{seed: maphash.MakeSeed()} }
 // 130 per second.
 const recentMax = 1 << 16
 
-// isDuplicate records a change and reports whether it was seen before. Changes are identified by their raft index,
-// on which all controllers agree. Without an index it uses the change's id, which matches only between copies of
+// isDuplicate reports whether e is a change of the controllers' shared database that was seen recently, as happens when
+// several files log the same change. Otherwise it remembers the change. Changes are identified by their entity and raft
+// index, on which all controllers agree. Without an index it uses the change's id, which matches only between copies of
 // one file.
 func (r *dedupSet) isDuplicate(e *Event) bool {
 	if !e.Replicated() {

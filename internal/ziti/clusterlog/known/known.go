@@ -63,7 +63,8 @@ func PatternOf(f *oscillation.Finding) Pattern {
 		Period: Span(f.Period), Length: Span(f.To.Sub(f.From)), Going: f.Going, IDs: "new", Before: f.Before.String(),
 	}
 	switch {
-	// Twins are two processes with one identity. Otherwise IDs says whether the terminator's id is reused.
+	// p.IDs says how the terminator ids behaved: two processes with one identity (twins) competed, the same id was used
+	// throughout, or there were new ones. f.IDs is the number of ids.
 	case f.Twins:
 		p.IDs = "twins"
 	case f.IDs == 1:

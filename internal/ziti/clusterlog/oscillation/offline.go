@@ -17,10 +17,12 @@ type connection struct {
 	Since time.Time
 }
 
-// updateConnection records that a router connected to a controller or disconnected. On a connect, clients' earlier
-// failures to reach the router's services no longer count.
+// updateConnection records the event e, in which a router connected to a controller or disconnected from it, in events,
+// the history of that router. A connect makes the router's services reachable again, so clients' earlier failures to
+// reach them are forgotten.
 func (d *Detector) updateConnection(router string, events *entityEvents, e *eventlog.Event) {
 	up := e.Kind != eventlog.RouterOffline && e.Kind != eventlog.TerminatorOffline
+	// Keep the time of the last change, which an event that repeats the known state must not move.
 	if link, known := events.Links[e.Controller]; !known || link.Up != up {
 		if events.Links == nil {
 			events.Links = map[string]connection{}
@@ -31,15 +33,16 @@ func (d *Detector) updateConnection(router string, events *entityEvents, e *even
 		return
 	}
 	for _, p := range d.Places {
+		// p holds the terminators of one service on one router.
 		if p.Router == router && !p.empty() {
 			d.Hosts.clearRefusals(p.Service, e.Controller)
 		}
 	}
 }
 
-// disconnectedFrom reports whether the router is disconnected from controller, since when, and whether it has a
-// connection to any other. If nothing is known about that controller, the router counts as disconnected only if it
-// has no connection at all.
+// disconnectedFrom reports whether the router with these events is disconnected from controller (down), since when, and
+// whether it has a connection to any controller (elsewhere). If the log says nothing about that controller, the router
+// counts as down only if it has lost a connection and has none left. since is then its latest disconnect.
 func (a *entityEvents) disconnectedFrom(controller string) (since time.Time, down, elsewhere bool) {
 	for _, l := range a.Links {
 		elsewhere = elsewhere || l.Up

@@ -5,8 +5,9 @@ import (
 	"fmt"
 )
 
-// nonSpinText describes a finding that is not an oscillation: a foreign delete, an unanswered bind, offline
-// routers, or a missing or orphaned terminator.
+// nonSpinText describes in one phrase a finding other than a spin, in which a terminator is created and deleted over
+// and over. It covers a delete by the wrong router, an unanswered request to host a service, routers that are offline,
+// a missing terminator, and an old one that is left beside its replacement.
 func (f *Finding) nonSpinText() string {
 	from, to, length := f.From.Format(f.layout), f.To.Format(f.layout), formatDuration(f.To.Sub(f.From))
 	who := cmp.Or(f.Who, "an operator")
@@ -18,13 +19,15 @@ func (f *Finding) nonSpinText() string {
 		return fmt.Sprintf("asks to host the service since %s, %s, and has no terminator", from, formatCount(f.Refused))
 	case f.Offline():
 		return f.offlineText(from) + "; " + f.refusedText() + f.omissionsText()
-	case f.Router == "":
+	case f.Router == "": // The finding is about the whole service.
 		return fmt.Sprintf("no terminator since %s; %s", from, f.refusedText()) + f.omissionsText()
+	// NoMissing is the property that a deleted terminator comes back. Going means that the problem lasts until the end of
+	// the log.
 	case f.Verdict.Property == NoMissing && f.Going:
 		return f.missingText(from, who)
 	case f.Verdict.Property == NoMissing:
 		return fmt.Sprintf("no terminator for %s until %s, because %s had deleted it", length, to, who)
-	// What remains are orphaned terminators. Going means that the problem lasts until the end of the log.
+	// What remains are old terminators that were not deleted.
 	case f.Going:
 		return fmt.Sprintf("an old terminator is left beside the new one of %s", from) + f.omissionsText()
 	default:

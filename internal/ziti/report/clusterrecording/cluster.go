@@ -93,13 +93,14 @@ func (r *Cluster) updateView(change func(v *view.View)) {
 	}
 }
 
-// Input implements sim.Observer. It records the input and remembers create and remove requests as causes of later
-// events. It skips clients' lookups: there may be thousands, and they change nothing.
+// Input implements sim.Observer. It records the input with which a node's step begins. It counts the create and remove
+// requests that arrive, and remembers them as the causes of later events. It skips clients' lookups: there may be
+// thousands, and they change nothing.
 func (r *Cluster) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
-	r.sampleLoad()
+	r.sampleLoad() // The previous step is complete, so record the queue lengths of its node.
 	r.lastStep = s
 	if in.Kind == sim.Command && in.Msg.Kind == model.OpLookup {
-		r.lookupStep = s.Step
+		r.lookupStep = s.Step // Effect skips this step, too.
 		return
 	}
 	r.Events.Input(s, in)
@@ -150,9 +151,10 @@ func (r *Cluster) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 }
 
-// logicalCause returns the event that led to a note or a message, which is usually the input of the step. But raft
-// ships entries in batches, so the packet that made a controller apply an entry may have been sent for another
-// one. The cause of an apply is therefore the request for the entry, and the cause of a reply is the apply.
+// logicalCause returns the index of the recorded event that led to m, a note or a message of step s. That is usually
+// the input of the step. But raft ships entries in batches, so the packet that made a controller apply an entry may
+// have been sent for another one. The cause of an apply is therefore the request for the entry, and the cause of a
+// reply is the apply. For that purpose logicalCause also remembers each apply in r.applyEvents.
 func (r *Cluster) logicalCause(s sim.Stamp, m *model.Msg) int {
 	cause := r.CauseOfStep[s.Step]
 	ids := termIDs(m)
@@ -162,7 +164,8 @@ func (r *Cluster) logicalCause(s sim.Stamp, m *model.Msg) int {
 	switch m.Kind {
 	case model.NoteApplied:
 		e, ok := m.Body.(*model.Entry)
-		if aboutOneTerminator := ok && e.Verb <= model.DeleteTerm; !aboutOneTerminator {
+		// The verbs up to DeleteTerm are CreateTerm, DeleteTerms and DeleteTerm.
+		if createsOrDeletes := ok && e.Verb <= model.DeleteTerm; !createsOrDeletes {
 			return cause
 		}
 		if asked, ok := r.requestEvents[request{e.Verb == model.CreateTerm, ids[0]}]; ok {
@@ -209,8 +212,9 @@ func textIf(on bool, text string) string {
 	return ""
 }
 
-// setState records the current value of one part of a host's state, creating its track on first use. An empty
-// value clears it.
+// setState records that one part of a host's state has the given value from time at on. about names the part, such as
+// "leader" or "log index". Each part has a track, the history of its values, which is created on first use. An empty
+// value clears the part.
 func (r *Cluster) setState(at sim.Time, host sim.NodeID, about, value string) {
 	t := r.beliefs[topic{host, about}]
 	if t == nil {
@@ -291,11 +295,13 @@ func (r *Cluster) recordRestore(s sim.Stamp, m *model.Msg) {
 // recordExit records that a process ended, by clearing the recorded state that it kept in memory. A controller's
 // database and log index are on disk and stay.
 func (r *Cluster) recordExit(at sim.Time, node sim.NodeID) {
+	// The process is gone, so sampleLoad must not ask it for its queue lengths.
 	delete(r.processes, node)
 	if r.lastStep.Node == node {
 		r.lastStep = sim.Stamp{}
 	}
 	for key, held := range r.places {
+		// A router loses its own list of its terminators.
 		if key.host == node && key.isOwnView() {
 			held.terms = held.terms[:0]
 			held.track.Set(at, "")

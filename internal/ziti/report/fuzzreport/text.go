@@ -93,7 +93,7 @@ func (p *Printer) Found(f *campaign.Finding) {
 		_ = json.NewEncoder(p.Out).Encode(findingOf(f))
 		return
 	}
-	if f.Gone || f.Accepted != "" { // The closing list has its state.
+	if f.Gone || f.Accepted != "" { // It no longer fails, or is known. The list at the end says so.
 		return
 	}
 	text := fmt.Sprintf("%s, seed %s, %s %s", f.Labelled(), f.Seed, cli.Plural(len(f.Plan.Steps), "directive"),
@@ -129,11 +129,13 @@ func (p *Printer) progressLine(r *campaign.Result) string {
 	if all > 0 {
 		count += "/" + fmt.Sprint(all)
 	}
+	// r.Coverage has the number of state transitions that were reached in each algorithm.
 	transitions := 0
 	for _, n := range r.Coverage {
 		transitions += n
 	}
-	seconds := max(r.Wall.Seconds(), 0.001)
+	// p.plays and p.events are the runs and events from before the campaign was resumed, which the rates exclude.
+	seconds := max(r.Wall.Seconds(), 0.001) // never divide by zero
 	return fmt.Sprintf("%s  %s seeds  %.1f runs/s  %s events/s  %s virtual  %d transitions  %d new, %d known",
 		cli.Bar(share), count, float64(r.Plays-p.plays)/seconds, abbreviate(float64(r.Events-p.events)/seconds),
 		hours(r.Virtual), transitions, len(r.Findings), len(r.Known))
@@ -162,6 +164,7 @@ func (p *Printer) Summary(r *campaign.Result) {
 		before = fmt.Sprintf(", %d of them done before", r.Resumed)
 	}
 	p.printField("seeds", "%d%s", r.Seeds, before)
+	// p.plays and p.events are the runs and events from before the campaign was resumed, which the rates exclude.
 	p.printField("runs", "%d, %.1f/s, %s events/s, %s virtual in %s", r.Plays, float64(r.Plays-p.plays)/seconds,
 		abbreviate(float64(r.Events-p.events)/seconds), hours(r.Virtual), cli.Wall(r.Wall))
 	p.printField("replayed", "%d to check determinism", r.Twice)

@@ -104,14 +104,16 @@ func selectVerdicts(o *play.Outcome, property string) []page.Verdict {
 	slices.SortStableFunc(list, func(a, b page.Verdict) int { return rank(a) - rank(b) })
 	firstPassing := slices.IndexFunc(list, func(v page.Verdict) bool { return v.Status == "holds" })
 	switch {
-	case o.Fault != nil:
+	case o.Fault != nil: // an internal error
 		return []page.Verdict{{Status: "fault", Text: o.Fault.Text}}
-	case o.Limit != nil && firstPassing <= 0: // none passes, or all do
+	case o.Limit != nil && firstPassing <= 0: // The run was cut short, and no verdict passes (-1) or all do (0).
 		return []page.Verdict{{Status: "unknown", Text: o.Limit.Error()}}
 	case len(list) == 0:
 		return []page.Verdict{{Status: verdict.NotJudged.String(), Text: "nothing happens that a property speaks of"}}
-	case firstPassing >= 0:
-		return list[:max(1, firstPassing)] // those that do not pass, or else the first one
+	case firstPassing == 0: // All pass, so the first one stands for them.
+		return list[:1]
+	case firstPassing > 0:
+		return list[:firstPassing]
 	}
 	return list
 }

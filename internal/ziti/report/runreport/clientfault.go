@@ -17,13 +17,13 @@ import (
 func (r *Report) printClientFault() {
 	runs := slices.Clone(r.Runs)
 	for _, v := range r.Versions {
-		// Off is the index of the version's run without ha.enabled.
+		// When versions are compared, also consider the run of each without the setting ha.enabled, whose index is v.Off.
 		runs = append(runs, r.all()[v.Off])
 	}
 	for _, o := range slices.Backward(runs) {
 		if Summarize(o.Outcome, r.mainProperty()).Main.Status == verdict.Violated {
 			for _, text := range r.diagnoseClients(o) {
-				fmt.Fprintf(r.W, "client   %s", cli.Hang(text, cli.Width(cli.PageWidth), 9))
+				fmt.Fprintf(r.W, "client   %s", cli.Hang(text, cli.Width(cli.PageWidth), len("client   ")))
 			}
 			return
 		}
@@ -38,7 +38,8 @@ func (r *Report) diagnoseClients(o Run) []string {
 	if main.Status != verdict.Violated {
 		return nil
 	}
-	// Rerun with the client called name replaced by instead, and with the bugs in without fixed.
+	// holdsWith reports whether the violated property holds in a rerun in which the client called name is replaced by the
+	// one called instead, and the set of bugs in without is fixed.
 	holdsWith := func(name, instead string, without model.ClientFaults) bool {
 		p := r.Plan.Clone()
 		for k := range p.SDKs {
@@ -52,9 +53,11 @@ func (r *Report) diagnoseClients(o Run) []string {
 	}
 	var list []string
 	for _, c := range clientsIn(r.Plan) {
+		// A set of bugs has one bit for each.
 		fixingSuffices := func(f model.ClientFaultInfo) bool { return holdsWith(c.Name, c.Name, 1<<f.Fault) }
+		upgradeSuffices := func(n newerClient) bool { return holdsWith(c.Name, n.name, 0) }
 		newer := newerClients(c)
-		if i := slices.IndexFunc(newer, func(n newerClient) bool { return holdsWith(c.Name, n.name, 0) }); i >= 0 {
+		if i := slices.IndexFunc(newer, upgradeSuffices); i >= 0 {
 			what := describeCulprits(newer[i].faults, fixingSuffices)
 			list = append(list, fmt.Sprintf("with %s %s holds. %s %s", newer[i].name, main.Property, c.Name, what))
 			continue

@@ -21,9 +21,10 @@ type latentBug struct {
 	says string
 }
 
-// latentBugs returns the bugs of the scenario's OpenZiti versions and clients that a normal run leaves switched
-// off, because they strike only by chance or in circumstances that a scenario does not specify. It returns nil if
-// no specific version is tested.
+// latentBugs returns the bugs of the scenario's OpenZiti versions and clients that a normal run leaves switched off,
+// because they strike only by chance or in circumstances that a scenario does not specify. Each has the option that
+// switches it on, and a sentence for the report. tested is the version under test. If the scenario involves no specific
+// version, the result is nil.
 func latentBugs(p *plan.Plan, tested string) []latentBug {
 	var list []latentBug
 	var seen model.Bugs
@@ -51,6 +52,7 @@ func latentBugs(p *plan.Plan, tested string) []latentBug {
 		if b52.HasProgram(c.Program, c.Version) {
 			addRace(c.Name, model.B52)
 		}
+		// A login hangs only if the controller has no OIDC, which a scenario does not specify.
 		for _, f := range model.ClientCatalogue() {
 			if f.Fault == model.LegacyLoginHangs && c.Faults.Has(f.Fault) {
 				list = append(list, latentBug{play.Supposed{LegacyLogin: true},
@@ -67,8 +69,9 @@ func latentBugs(p *plan.Plan, tested string) []latentBug {
 // one rerun.
 func latentBugDoubts(p *plan.Plan, o *play.Outcome, version string) []Doubt {
 	bugs := latentBugs(p, version)
-	if bugs == nil || o.Fault != nil || o.Limit != nil || len(p.Steps)+len(p.Twins) == 0 {
-		return nil // every latent bug needs some fault or action to trigger it
+	nothingHappens := len(p.Steps)+len(p.Twins) == 0 // Every latent bug needs some fault or action to trigger it.
+	if bugs == nil || o.Fault != nil || o.Limit != nil || nothingHappens {
+		return nil
 	}
 	newlyViolated := func(assumed play.Supposed) []string {
 		assumed.Version = version
@@ -96,7 +99,7 @@ func latentBugDoubts(p *plan.Plan, o *play.Outcome, version string) []Doubt {
 	for _, assumed := range bugs {
 		if properties := newlyViolated(assumed.Supposed); len(properties) > 0 {
 			why := assumed.says + ". That breaks " + strings.Join(properties, ", ")
-			return []Doubt{{"without bad luck", why, properties}}
+			return []Doubt{{Played: "without bad luck", Why: why, Breaks: properties}}
 		}
 	}
 	return nil
