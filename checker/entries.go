@@ -44,21 +44,24 @@ func (c *Checker) findEntryProblems(check func(t *view.Term) (text string, since
 	return list
 }
 
-// newTransient describes a problem of terminator t that began at since and must not last. Time before the last outside
-// event does not count. The terminator is named after its place (router, service and index) according to its router's
-// registry. If that is not known, it is named after the router, or after the place of its database row.
+// newTransient returns the record of a problem of terminator t that is acceptable only for a limited time. It began at
+// since, but time before the last outside event, such as a fault, does not count. text says what is wrong.
+//
+// The record also says where the terminator is. Its place (router, service and index) can be known from its router's
+// registry, which is preferred, or from its database row.
 func (c *Checker) newTransient(t *view.Term, since sim.Time, text string) transient {
 	problem := transient{since: max(since, c.quietSince), text: text, problem: text, term: t.ID, place: noPlace}
 	switch {
 	case t.EntryPlace != noPlace:
 		problem.place = t.EntryPlace
-	case t.Row:
+	case t.Row: // it has a database row
 		problem.place = t.Place
 	}
 	switch {
 	// No router has the terminator in its registry.
 	case t.Host < 0:
 		problem.name = c.placeName(t.Place)
+	// The router is known, but not the place on it.
 	case t.EntryPlace == noPlace:
 		problem.name = c.nodeName(c.view.Routers[t.Host].Node)
 	default:
@@ -73,6 +76,7 @@ func (c *Checker) newTransient(t *view.Term, since sim.Time, text string) transi
 // if some remain and less than that time has passed since the last outside event. holdsText is the verdict's text
 // if there are no problems.
 func (c *Checker) transientVerdict(e *endState, problems []transient, holdsText string) verdict.Verdict {
+	// Nothing can be checked if, for example, the run has no terminators or its faults never stopped.
 	if v, done := c.trivialVerdict(e); done {
 		return v
 	}
@@ -102,6 +106,8 @@ func (c *Checker) transientVerdict(e *endState, problems []transient, holdsText 
 			Status: verdict.Violated, Rung: verdict.Deadline, At: since.Add(bound.Length), Problem: firstOverdue.problem,
 			Text: fmt.Sprintf("%d for the last %s: %s", len(overdueTexts), formatSpan(c.now.Sub(since)),
 				joinFirstFew(overdueTexts))})
+		// Say where the explanation of the violation should start: at a request that a router has not answered, or else at
+		// the final state of the terminator.
 		if isUnansweredValidation := firstOverdue.term == noTerm; isUnansweredValidation {
 			v.Step, v.Evidence = firstOverdue.step, verdict.Evidence{Kind: verdict.OfAnswer, Step: firstOverdue.step}
 			return v

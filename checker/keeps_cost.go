@@ -38,8 +38,9 @@ func (x *keepsCost) follow(_ *Checker, e *event) {
 	}
 }
 
-// verdict reports hosted terminators that an operator once drained (gave the precedence "failed") and that some
-// controller now lists without that precedence.
+// verdict checks that terminators stay drained. An operator drains one by giving it the precedence "failed", so that
+// clients choose it last. The property is violated if such a terminator is still hosted at the end of the run, and some
+// controller lists it without that precedence.
 func (x *keepsCost) verdict(c *Checker, e *endState) verdict.Verdict {
 	checked, findings := 0, []finding(nil)
 	controllers, _ := c.view.Stores()
@@ -47,7 +48,7 @@ func (x *keepsCost) verdict(c *Checker, e *endState) verdict.Verdict {
 		place := &c.view.Places[i]
 		for _, row := range place.Rows {
 			term := &c.view.Terms[row]
-			drainedAt, wasDrained := x.drained[term.ID]
+			listedAsDrainedBy, wasDrained := x.drained[term.ID]
 			if !wasDrained {
 				continue
 			}
@@ -55,7 +56,9 @@ func (x *keepsCost) verdict(c *Checker, e *endState) verdict.Verdict {
 				continue
 			}
 			checked++
-			lostPrecedence := func(n sim.NodeID) bool { return c.view.Shows(n, term.ID) && !slices.Contains(drainedAt, n) }
+			lostPrecedence := func(n sim.NodeID) bool {
+				return c.view.Shows(n, term.ID) && !slices.Contains(listedAsDrainedBy, n)
+			}
 			if slices.ContainsFunc(controllers, lostPrecedence) {
 				findings = append(findings, finding{i, term.ID, c.placeName(i) + " " + c.termName(term.ID), "lost-cost"})
 			}

@@ -98,9 +98,11 @@ func (c *Checker) queuedDeletes() []transient {
 	var list []transient
 	for i := range c.view.Terms {
 		t := &c.view.Terms[i]
-		if t.Row && c.history(t).queuedDelete.step != 0 && c.cfg.Release >= model.Ziti210 {
+		hasQueuedDelete := t.Row && c.history(t).queuedDelete.step != 0
+		if hasQueuedDelete && c.cfg.Release >= model.Ziti210 {
 			queued := &c.history(t).queuedDelete
-			// A controller that has left the cluster has no work to finish. If the row is wrong, no-orphan says so.
+			// A controller that has left the cluster has no work to finish. If the row should be gone, the property no-orphan
+			// reports it.
 			if controller := c.members.member(queued.node); controller != nil && controller.left {
 				continue
 			}

@@ -64,8 +64,9 @@ func (*replicated) about() verdict.Property {
 		Why: "every live controller applies the same entries with the same results, and catches up"}
 }
 
-// follow compares each entry that a controller applies, and each snapshot that it restores, with the log. Entries
-// that precede the run (genesis) only update the checksum that snapshots are compared with.
+// follow checks that controllers replicate the same log. It compares each entry that one applies with what the first to
+// apply it saw, and each snapshot that one restores with x.sum, a running checksum of the database. Entries that
+// precede the run (genesis) only go into that checksum.
 func (x *replicated) follow(c *Checker, e *event) {
 	switch e.kind {
 	case applied:
@@ -88,6 +89,7 @@ func (x *replicated) checkApply(c *Checker, s sim.Stamp, note *model.Msg, entry 
 	if isNewEntry {
 		x.add(logRecord{index: note.Index, prev: newest, at: s.At, code: note.Code, entry: entry}, c.view.Log.Facts())
 	}
+	// ctl tracks how far this controller has come. Applying an entry also shows that it has joined the cluster.
 	ctl := c.members.member(s.Node)
 	if ctl == nil {
 		return
@@ -98,7 +100,7 @@ func (x *replicated) checkApply(c *Checker, s sim.Stamp, note *model.Msg, entry 
 	switch {
 	case firstApply == nil:
 		ctl.applied, ctl.joined = max(ctl.applied, note.Index), true
-		return // too old to compare
+		return // the record of the first apply is gone, so there is nothing to compare with
 	case firstApply.code != note.Code:
 		x.recordDivergence(s, differentResult, entry)
 	case !equalEntries(firstApply.entry, entry):

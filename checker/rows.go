@@ -23,7 +23,8 @@ type queuedDelete struct {
 func (c *Checker) handleApply(s sim.Stamp, note *model.Msg) {
 	prevIndex := c.view.Log.Index()
 	c.gossip.lastApplyStep = s.Step
-	// Apply returns nil if another controller has applied the entry before.
+	// Apply returns nil if another controller has applied the entry before. The linearizability checker (c.linear) and the
+	// properties hear of every apply, but only the first one has changes (facts).
 	if newEntry := c.view.Log.Apply(note); newEntry != nil {
 		c.linear.Applied(s, note, c.view.Log.Facts())
 		c.dispatch(event{kind: applied, stamp: s, msg: note, index: prevIndex})
@@ -77,14 +78,17 @@ func (c *Checker) handleCreate(s sim.Stamp, f *ledger.Fact) {
 	c.dispatch(event{kind: rowCreated, stamp: s, term: t, place: t.Place})
 }
 
-// handleDelete removes a database row from the view and notifies the properties before and after. A row that a gossip
-// store still lists stays. An operator's delete counts as an outside event.
+// handleDelete handles the deletion of a terminator's database row by a log entry. It removes the row from the
+// checker's view of the cluster, and notifies the properties before and after. A terminator that is also spread by
+// gossip stays for as long as some controller lists it. An operator's delete counts as an outside event, like a fault,
+// so the time allowed for converging starts again.
 func (c *Checker) handleDelete(s sim.Stamp, entry *model.Entry, fact *ledger.Fact) {
 	t := c.row(fact.Row.Term)
 	if t == nil {
 		return // the row's router is not part of this cluster
 	}
 	if c.view.Gossiped(t.ID) {
+		// t.At is the index of t in the view.
 		c.view.Delete(t.At) // This keeps the row, and only updates through which controllers it is reachable.
 		return
 	}
@@ -94,21 +98,22 @@ func (c *Checker) handleDelete(s sim.Stamp, entry *model.Entry, fact *ledger.Fac
 	c.dispatch(event{kind: rowDeleting, stamp: s, term: t, place: t.Place, entry: entry})
 	wentWrong := c.view.Delete(t.At)
 	c.deletes++
-	if wentWrong {
+	if wentWrong { // the router's slot for this terminator has left the desired state
 		c.dispatch(event{kind: placeWentWrong, stamp: s, term: t, place: t.Place, how: verdict.RowDeleted})
 	}
 	c.dispatch(event{kind: rowDeleted, stamp: s, term: t, place: t.Place, entry: entry})
 }
 
-// handleEntryState handles a router's report that a terminator in its registry changed state. If the router stops
-// hosting a terminator that has a database row, that step is recorded as the decision to delete the row. The
-// record is used to detect terminators that are created and deleted over and over.
+// handleEntryState handles a router's report that a terminator in its registry changed state. It updates the checker's
+// view of the cluster and notifies the properties. If the router stops hosting a terminator that has a database row, it
+// records this step as the decision to delete the row, which helps to detect terminators that are created and deleted
+// over and over.
 func (c *Checker) handleEntryState(s sim.Stamp, m *model.Msg) {
 	c.gossip.lastRegistryChange = s.At
 	c.dispatch(event{kind: entryNoted, stamp: s, msg: m})
 	// Noted looks the terminator up; Enter, below, stores its new state.
 	i := c.view.Noted(s.Node, m)
-	if i < 0 {
+	if i < 0 { // the report is to be ignored
 		return
 	}
 	t := &c.view.Terms[i]
@@ -119,7 +124,8 @@ func (c *Checker) handleEntryState(s sim.Stamp, m *model.Msg) {
 	if m.State == model.Establishing && t.State != model.Establishing {
 		c.establishAttempts++
 	}
-	if wentWrong := c.view.Enter(i, s, m); wentWrong {
+	wentWrong := c.view.Enter(i, s, m)
+	if wentWrong { // the router's slot for this terminator has left the desired state
 		c.dispatch(event{kind: placeWentWrong, stamp: s, term: t, place: t.Place, how: verdict.EntryLeft})
 	}
 }

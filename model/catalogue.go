@@ -21,10 +21,13 @@ func Catalogue() []BugInfo {
 	return rows
 }
 
-// baseCatalogue returns the table of known OpenZiti bugs, without the issues and commits that Catalogue adds. Each
-// item gives the wrong assumption behind the bug (Belief), the releases in which it can be switched on (Releases)
-// or is always present (Inherent), and a scenario that reproduces it. See BugInfo for the other fields.
+// baseCatalogue returns the table of known OpenZiti bugs, without the issues and commits that Catalogue adds. Each item
+// gives the wrong assumption behind the bug (Belief), and the releases in which it can be switched on (Releases) or is
+// always present (Inherent). Scenario reproduces it, if need be together with the bugs in With, and violates Property
+// with the kind of evidence in Rung. Contrast is a variant of the model in which that scenario passes. See BugInfo for
+// the other fields.
 func baseCatalogue() []BugInfo {
+	// Groups of releases that many items share.
 	var (
 		today    = []Release{Ziti210}
 		sessions = []Release{Ziti100, Ziti110, Ziti118}

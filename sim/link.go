@@ -83,7 +83,8 @@ func (w *World[M]) sendDatagram(h *host[M], peer NodeID, msg M) {
 	}
 	// The caller may choose datagrams to lose; see LoseDatagrams.
 	if w.loses != nil && w.loses(h.id, peer, msg) {
-		// The step's remaining effects still descend from the step's own root cause.
+		// Recording the loss makes it the root cause (w.root) of all that follows. Undo that, because the sender's remaining
+		// effects are not caused by the loss.
 		root := w.root
 		w.recordExternal(DatagramLost, h.id, peer)
 		w.root = root
@@ -93,7 +94,7 @@ func (w *World[M]) sendDatagram(h *host[M], peer NodeID, msg M) {
 	// Loss and Copies are rates per thousand.
 	if l.Loss > 0 || l.Copies > 0 {
 		roll := l.stream.below(1000)
-		w.draws++
+		w.draws++ // counts the uses of randomness
 		if roll < l.Loss {
 			return
 		}
@@ -102,8 +103,10 @@ func (w *World[M]) sendDatagram(h *host[M], peer NodeID, msg M) {
 		}
 	}
 	for range copies {
+		// The datagram is for whichever process runs on peer when it arrives (anyLife).
 		slot := w.storePayload(Input[M]{Kind: Deliver, From: h.id, Msg: msg}, anyLife)
-		// Events of one source keep their order. Each copy gets its own source, so that shuffling may reorder them.
+		// Simultaneous events with the same source keep their order. The sequence number gives each copy a source of its own,
+		// so that they may be reordered.
 		source := sourceOuter | w.seq<<16
 		w.schedule(w.now.Add(w.delay(l)), evInput, peer, slot, source)
 	}

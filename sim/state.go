@@ -72,6 +72,7 @@ func (w *World[M]) visitHost(c *Canon, h *host[M]) {
 	c.Span("skew", h.skew)
 	c.Span("factor", h.slowdown)
 	if h.up && h.booted {
+		// Canon writes the node's own state.
 		h.node.Canon(c)
 	}
 	if h.selfRestarts {
@@ -86,7 +87,7 @@ func (w *World[M]) visitHost(c *Canon, h *host[M]) {
 		}
 	}
 	for to, l := range h.links {
-		if modified := l != nil && l.linkState != w.linkStates[0]; modified {
+		if modified := l != nil && l.linkState != w.linkStates[0]; modified { // unmodified links share state 0
 			c.Int("to", int64(to))
 			c.Flag("cut", l.cut)
 			c.Span("slow", l.extraDelay)

@@ -127,9 +127,10 @@ func describeProgramFailure(found *program.Finding, tailLines int) string {
 	return f.format(found.Plan.Timeline(), len(found.Plan.Steps))
 }
 
-// missingFromTest says which operation or check of a saved finding the test no longer has, or returns "". It runs the
-// test once in a mode that only lists them. A replay cannot tell, because the test host ignores an unknown operation,
-// and mentions a check only when it fails.
+// missingFromTest tells a fixed finding from one that passes only because the test has changed. It says which operation
+// or check of the saved finding the test no longer has, or returns "" if it has them all. To find out, it runs the test
+// once in a mode that only lists them. A replay cannot tell, because the test ignores an unknown operation, and
+// mentions a check only when it fails.
 func missingFromTest(c *Config, test, hosts, dir string, saved *program.Reproducer) string {
 	p, err := baseScenario(c, test, hosts, dir, roleInventory)
 	if err != nil {
@@ -140,6 +141,7 @@ func missingFromTest(c *Config, test, hosts, dir string, saved *program.Reproduc
 		return err.Error()
 	}
 	for _, d := range saved.Plan.Steps {
+		// A step "tell test NAME N" runs an operation of the test, whose argument N must be less than op.Below.
 		offers := func(op program.Op) bool { return op.Name == d.Word && d.Count < op.Below }
 		if d.Verb == "tell" && slices.Contains(d.Nodes, "test") && !slices.ContainsFunc(inventory.Ops, offers) {
 			return fmt.Sprintf("the test no longer has the operation %s %d", d.Word, d.Count)
@@ -149,8 +151,9 @@ func missingFromTest(c *Config, test, hosts, dir string, saved *program.Reproduc
 	// Collect the names of all that can fail: built-in properties, the test's checks, and the programs' assertions.
 	var properties []string
 	for _, property := range p.Properties() {
-		properties = append(properties, property[0])
+		properties = append(properties, property[0]) // the name, without the description
 	}
+	// The test lists each check as an operation whose name is checkPrefix and the check's name in hexadecimal.
 	for _, op := range inventory.Ops {
 		if encoded, ok := strings.CutPrefix(op.Name, checkPrefix); ok {
 			name, _ := hex.DecodeString(encoded)

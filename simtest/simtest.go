@@ -27,21 +27,23 @@ func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 		t.Fatal(err)
 	}
 	c = c.withDefaults()
-	if *loseFlag {
+	if *loseFlag { // -gyre.lose adds the loss of datagrams to the faults
 		c.Faults = append(slices.Clone(c.Faults), loseVerb)
 	}
 	s := &subject[M]{config: &c, build: build, continuesAfterFailure: true, t: t}
 	// A world that cannot be built is a mistake in the test, and there is no scenario worth saving.
 	if _, v := s.buildWorld(c.First); v != nil {
-		f := s.explain(&Plan{Seed: c.First}, v, 0)
+		const noShrinking = 0
+		f := s.explain(&Plan{Seed: c.First}, v, noShrinking)
 		f.Repeat = seedflag.Command(t.Name(), c.First)
 		t.Error(f)
 		return
 	}
+	// The session replays the saved findings, records new ones, and says whether to go on searching.
 	session := failfile.Open(t, options)
 	session.Replay(s.parseSaved, variantsPerFinding)
 	if session.Searching() {
-		t.Log(s.search(func(p *Plan, o *outcome) bool {
+		report := s.search(func(p *Plan, o *outcome) (more bool) {
 			t.Helper()
 			command := seedflag.Command(t.Name(), p.Seed)
 			if slices.ContainsFunc(p.Steps, func(d directive) bool { return isLoss(&d) }) {
@@ -49,7 +51,8 @@ func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 			}
 			session.Record(s.result(p, o), command)
 			return session.Searching()
-		}))
+		})
+		t.Log(report)
 	}
 	session.Close()
 }

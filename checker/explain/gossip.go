@@ -11,15 +11,16 @@ func (r *Recording) hasRow(id model.TermID) bool {
 	return i >= 0 && r.view.Terms[i].Row
 }
 
-// recordVisibility records that a controller's gossip store lists or hides a terminator, as if the controller had
-// applied a create or a delete. firstOrLast is set if it was the first store to list the terminator, or the last
-// to hide it.
+// recordVisibility records the note m, in which a controller says that it has begun to list a terminator learned by
+// gossip, or has hidden one. It is recorded as if the controller had applied a create or a delete from the raft log, so
+// that both can be explained in the same way. firstOrLast is set if the controller was the first to list the
+// terminator, or the last to hide it.
 func (r *Recording) recordVisibility(s sim.Stamp, m *model.Msg, firstOrLast bool) {
 	a := act{kind: model.NoteApplied, code: model.OK, term: m.Term, firstApply: firstOrLast, action: actDeleted,
 		place: ledger.Place{Router: m.Router, Service: m.Service, Index: m.N}}
 	a.entry, _ = m.Body.(*model.Entry)
 	switch {
-	// Only a note that hides a terminator has a body, which says who made the tombstone.
+	// A note that hides a terminator has a body, which says who deleted it. This one has none, so it lists one.
 	case a.entry == nil:
 		a.action, a.entry = actCreated, &model.Entry{Verb: model.CreateTerm, Origin: model.ByRouter, Term: m.Term}
 		r.beginLifetime(m.Term)

@@ -43,20 +43,26 @@ func (r *Recording) rowHistory(id model.TermID, want ledger.Want) history {
 		if want == ledger.Unwanted {
 			acts.add(r.latestDecision(row.Place))
 		}
+		// Other ids may have used the same slot on the router (the place), so take its latest activity only if it is this
+		// id's.
 		if activity := r.latestActivity(row.Place); activity != nil && activity.term == id {
 			acts.add(activity)
 		}
 	}
 	acts.add(r.latestAct(id, isEntryChange), r.latestAct(id, isRequestOrReply))
+	// The row is gone. If its place is known, add the delete or policy change that last affected that place.
 	if p := r.placeOf(id); !exists && p != (ledger.Place{}) {
 		acts.add(r.latestDecision(p))
 	}
 	return acts.sorted()
 }
 
-// placeHistory collects the acts that explain the final state of a place (a router's slot for one terminator): those
-// about each of its database rows and, if a row is missing or unwanted or the router hosts none of them, the latest
-// decision and the latest message about the place.
+// placeHistory collects the recorded actions that explain the final state of p, a router's slot for one terminator.
+// want says whether the policies ask for a terminator there.
+//
+// For each database row in the slot, these are its create and, if the router does not host it, the last registry change
+// and message about it. If the slot has no row, should be empty, or lacks a wanted terminator that is hosted, the
+// latest delete or policy change and the latest activity in the slot are added.
 func (r *Recording) placeHistory(p ledger.Place, want ledger.Want) history {
 	var acts history
 	rows := r.view.Log.Rows(p)
@@ -184,8 +190,8 @@ func (s history) class() string {
 	return strings.Join(list, ">")
 }
 
-// mergeChains merges the causal paths to all actions in acts into one chain, newest first. A step on several paths
-// appears once, with its most informative description.
+// mergeChains returns the steps that led to any of the recorded actions in acts, as one chain of causes, newest first.
+// A step that led to several of them appears once, with its most informative description.
 func (r *Recording) mergeChains(acts history) []verdict.Link {
 	var merged []verdict.Link
 	for _, a := range acts {
@@ -198,7 +204,7 @@ func (r *Recording) mergeChains(acts history) []verdict.Link {
 				merged = append(merged, next)
 			case isMoreInformative(next, merged[i]):
 				merged[i].What, merged[i].Action = next.What, next.Action
-			case merged[i].Cause == 0:
+			case merged[i].Cause == 0: // it has no previous step so far, but this path may give it one
 				merged[i].Cause = next.Cause
 			}
 		}

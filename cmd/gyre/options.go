@@ -51,6 +51,7 @@ func (v *algorithmFlags) algorithms(cmd *cobra.Command) ([]model.Algorithm, erro
 	if err != nil {
 		return nil, cli.Usage("--bug: %w; see: gyre list bugs", err)
 	}
+	// --without names safeguards to switch off (without), and suspected weaknesses to fix (cured).
 	without, cured, err := model.ParseWithout(strings.Join(v.without, ","))
 	if err != nil {
 		return nil, cli.Usage("--without: %w", err)

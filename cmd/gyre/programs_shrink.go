@@ -17,6 +17,7 @@ import (
 // its notes. Any other scenario gets a new file beside it, from which the same command resumes.
 func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 	path, p := ps.name, ps.plan
+	// These are the only flags that apply to real programs.
 	if err := applyProgramFlags(cmd, p, "seed", "output", "budget"); err != nil {
 		return err
 	}
@@ -29,7 +30,8 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 	} else if outPath == "" {
 		outPath = strings.TrimSuffix(path, ".txt") + ".shrunk.txt"
 	}
-	w, progress := cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true)
+	const alsoWithoutTerminal = true
+	w, progress := cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), alsoWithoutTerminal)
 	originalSteps := len(p.Steps)
 	// Resume from the output of an earlier invocation, but never overwrite an unrelated file.
 	if text, err := os.ReadFile(outPath); err == nil && outPath != path {
@@ -56,6 +58,7 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 	}
 
 	fmt.Fprintf(w, "shrinking %s for %s\n", p.Name, outcome.Violation.Proven())
+	// Shrink found in place. Each smaller scenario is saved at once, so neither a first nor a second Ctrl-C loses it.
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "the best so far is saved", "the best so far is saved")
 	defer stop()
 	var saveErr error
@@ -67,7 +70,7 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 		saveErr = safefile.Replace(outPath, found.TextAt(outPath))
 	}
 	if saveErr != nil {
-		programreport.Shrunk(w, found, "")
+		programreport.Shrunk(w, found, "") // without a file name, since it was not saved
 		return cli.Exit(cli.BadUsage, saveErr)
 	}
 	programreport.Shrunk(w, found, outPath)

@@ -117,8 +117,9 @@ func (c *controller) answerClient(host sim.NodeID, request, answer *model.Msg) {
 	switch {
 	case request.Code == model.AskLogin:
 		if loginUnknown {
-			c.addClientSession(clientSession{host: host})
+			c.addClientSession(clientSession{host: host}) // a session without a service stands for the login
 		}
+		// In the model of bug B54, a new login also ends the host's sessions for services.
 		if c.has(bugReturnsUnstoredToken) {
 			c.dropServiceSessions(host)
 		}

@@ -265,14 +265,14 @@ func (c *controller) LeaderChanged(leader sim.NodeID, _ uint64) {
 		return
 	}
 	c.isLeader = true
-	c.scheduleAudit()
+	c.scheduleAudit() // only the baseline algorithm "ideal" has an audit
 	if c.booted {
 		c.dialMembers()
 	}
 	for i := range c.channels {
 		ch := &c.channels[i]
 		c.send(ch, model.Msg{Kind: model.LeaderIs, Peer: c.self})
-		canValidate := ch.connected() && c.db.router(ch.router).count > 0
+		canValidate := ch.connected() && c.db.router(ch.router).count > 0 // it has terminators
 		// With an optional fix, a new leader asks each router whether it still hosts its terminators.
 		if canValidate && c.applies(fixValidateOnElection) {
 			c.scheduleRowValidation(ch)

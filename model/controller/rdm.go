@@ -61,6 +61,7 @@ func (c *controller) unsubscribe(ch *channel) {
 func (c *controller) publishModelChange(index uint64, e *model.Entry) {
 	switch e.Verb {
 	case model.Bind, model.Unbind:
+		// e.Router is the node that the policy is for. If that has no channel, it is not a router.
 		if isSDKHost := c.channel(e.Router) == nil; isSDKHost {
 			if e.Verb == model.Unbind {
 				c.endSessions(e.Router, e.Service)
@@ -96,21 +97,21 @@ func (c *controller) desiredService(p *policy) model.Wanted {
 func (c *controller) streamChange(router sim.NodeID, change modelChange) {
 	ch := c.channel(router)
 	history := &c.models[c.routerIndex(router)]
-	change.previous, history.index = history.index, change.index
-	if len(history.changes) == changesMax {
+	change.previous, history.index = history.index, change.index // each change names the one before it
+	if len(history.changes) == changesMax {                      // forget the oldest
 		history.historyStart = history.changes[0].index
 		history.changes = append(history.changes[:0], history.changes[1:]...)
 	}
 	history.changes = append(history.changes, change)
 
-	lease := &history.sub
+	sub := &history.sub
 	switch {
 	case c.profile.needsSession: // v1.0.0: nothing is sent
 	case c.profile.pushesModel: // v1.1.8
 		change.wanted.Index = change.index
 		c.sendChange(ch, noSubscription, &change)
-	case lease.activeOn(ch, c.now) && change.index > lease.routerIndex:
-		c.sendChange(ch, lease.id, &change)
+	case sub.activeOn(ch, c.now) && change.index > sub.routerIndex: // subscribed, and lacks this change
+		c.sendChange(ch, sub.id, &change)
 	}
 }
 
@@ -172,12 +173,12 @@ func (c *controller) sendFullState(ch *channel) {
 // (controller/handler_edge_ctrl, sync strategy; HEAD).
 func (c *controller) handleSubscribe(m model.Msg) {
 	ch := c.channel(m.Router)
-	if ch.conn != arrivalConn(&m) {
+	if ch.conn != arrivalConn(&m) { // the connection on which the request came is gone
 		return
 	}
 	// routerLogIndex is the log index of the last change that the router has.
 	routerLogIndex, history := m.Aux, &c.models[c.routerIndex(m.Router)]
-	if c.profile.pushesModel {
+	if c.profile.pushesModel { // v1.1.8 has no subscriptions
 		c.syncPushedModel(ch, history, routerLogIndex)
 		return
 	}
@@ -186,7 +187,7 @@ func (c *controller) handleSubscribe(m model.Msg) {
 	if overtaken && c.cfg.Mended(model.MendOrder) {
 		return
 	}
-	defer c.sendSDKAccess(ch)
+	defer c.sendSDKAccess(ch) // after the model, say which SDK applications may host
 	history.sub = subscription{conn: ch.conn, id: m.Req, expiresAt: c.now.Add(c.params.LeaseTime),
 		routerIndex: routerLogIndex}
 
@@ -199,6 +200,7 @@ func (c *controller) handleSubscribe(m model.Msg) {
 		if !c.has(bugNoReplayOfOldChanges) {
 			c.sendFullState(ch)
 		}
+	// The router has a newer model than this controller, which may overrule it if it is the leader.
 	case routerLogIndex > history.index && c.resetsRouterThatIsAhead():
 		history.sub.routerIndex = 0
 		c.sendFullState(ch)

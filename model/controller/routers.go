@@ -103,7 +103,7 @@ func (ch *channel) connected() bool { return ch.conn != 0 }
 // gossip store and the validation loop.
 func (c *controller) clearChannel(ch *channel) {
 	ch.conn = 0
-	c.validator.due.markDue(c.routerIndex(ch.router))
+	c.validator.due.markDue(c.routerIndex(ch.router)) // the validation loop must look at this router again
 	c.backlogLen -= len(ch.backlog)
 	clear(ch.backlog)
 	ch.backlog = ch.backlog[:0]
@@ -111,13 +111,14 @@ func (c *controller) clearChannel(ch *channel) {
 	if c.gossip != nil {
 		c.gossip.RouterDown(ch.router)
 	}
-	c.wakeValidator() // routerChanged: the loop forgets a router that has gone, unless it is back by then
+	// As after OpenZiti's routerChanged, the loop will forget this router, unless it has reconnected by then.
+	c.wakeValidator()
 }
 
 // handleRouterMessage receives a message from a router. It answers heartbeats at once. Requests are queued for a
 // simulated goroutine pool (laneHandlers), where they may overtake each other.
 func (c *controller) handleRouterMessage(ch *channel, conn sim.ConnID, m model.Msg) {
-	if ch.conn != conn {
+	if ch.conn != conn { // not the connection that the controller has on record for this router
 		c.handleUntrackedMessage(ch, conn, &m)
 		return
 	}
@@ -140,7 +141,8 @@ func (c *controller) handleRouterMessage(ch *channel, conn sim.ConnID, m model.M
 		m.Router = ch.router
 		c.out.Defer(laneHandlers, m)
 	default:
-		// The handler needs the connection for its reply. That goes into Index, whose value moves to Aux.
+		// The handler needs the connection for its reply, and Msg has no field for it. So it travels in Index (see
+		// arrivalConn), and the request's own Index moves to Aux.
 		m.Router, m.Aux, m.Index = ch.router, m.Index, uint64(conn)
 		c.out.Defer(laneHandlers, m)
 	}
@@ -195,15 +197,17 @@ func (c *controller) flushBacklogs() {
 	}
 }
 
-// sendInitialAddresses sends a newly connected router the list of controllers. The list's version (Index) depends
-// on the OpenZiti release: it is the log index of the newest command (byCommand), or of the last membership change
-// (byMembers). With withLead, the message also says whether this controller is the leader.
+// sendInitialAddresses sends a newly connected router the list of controllers. The OpenZiti release decides what the
+// list's version (Index) is: the log index of the newest command (byCommand), or of the last membership change
+// (byMembers). Releases with the mode withLead send the same message as after a membership change, which also says
+// whether this controller is the leader.
 func (c *controller) sendInitialAddresses(ch *channel) {
 	switch c.profile.listIndex {
 	case byCommand:
 		m := model.Msg{Kind: model.CtrlAddresses, Index: c.lastCommandIndex, Body: c.members}
-		upgraded := c.cfg.From != 0
-		if upgraded && c.cfg.Has("ziti-2692") { // bug ziti#2692: the old database has no members
+		upgraded := c.cfg.From != 0 // From is the release that this node ran before
+		// With bug ziti#2692, the database of the old release has no members, so an empty list is sent as the full one.
+		if upgraded && c.cfg.Has("ziti-2692") {
 			m.Body, m.Flags = &model.NodeList{}, model.Full
 		}
 		c.send(ch, m)

@@ -5,8 +5,9 @@ import (
 	"gyre/sim"
 )
 
-// validateCurrent asks a router whether it still hosts its unconfirmed terminators that are old enough, unless such
-// a request is in progress. This is the variant of OpenZiti from v1.4.0-pre to the newest revision.
+// validateCurrent asks the router on ch whether it still hosts the terminators in pending, so that the controller can
+// delete those that it does not. Only terminators that are old enough are included, and only one request is in progress
+// at a time. This is how OpenZiti validates from v1.4.0-pre on; validateOld models earlier releases.
 func (c *controller) validateCurrent(ch *channel, pending *validationList) {
 	if !ch.connected() {
 		pending.reset() // the rows are added again when the router connects
@@ -15,15 +16,16 @@ func (c *controller) validateCurrent(ch *channel, pending *validationList) {
 	if c.validationInProgress(pending) || c.has(bugNoValidation) {
 		return
 	}
-	c.applySourceOrLeaderRule(pending)
+	c.applySourceOrLeaderRule(pending) // drop those that are another controller's job
 	if body := c.agedRows(pending); body != nil {
 		c.queueValidationJob(ch, pending, body)
 	}
 }
 
-// applySourceOrLeaderRule drops the terminators that this controller need not ask their router about. Two
-// controllers validate a terminator: the one that submitted its create (its source), and the leader. The first
-// pending.filtered items were checked earlier, and are checked again only after a change of leadership.
+// applySourceOrLeaderRule removes from pending the terminators that this controller need not ask their router about.
+// The leader validates all terminators, and a follower only those whose create it submitted (it is their source). The
+// first pending.filtered items have passed this filter before, and go through it again only after a change of
+// leadership.
 func (c *controller) applySourceOrLeaderRule(pending *validationList) {
 	leads := c.log.IsLeader()
 	if leads != pending.asLeader {
@@ -138,7 +140,7 @@ func (c *controller) finishDeleteBatch(from requester, code model.Code) {
 		c.postValidatorEvent(validatorEvent{kind: eventDeleted, body: from.msg.Body})
 		return
 	}
-	c.validator.deleting = false
+	c.validator.deleting = false // the write failed, so the loop may start another
 }
 
 // dequeueDeleted removes a deleted batch from the queue.

@@ -78,12 +78,14 @@ func (o *Owner) handleCanaryReport(from sim.NodeID, m *model.Msg) {
 	}
 }
 
-// refresh is the router's periodic gossip repair. It retries the changes that were not sent or not confirmed, and
-// asks controllers for a digest: the list of this router's terminators that they have. A controller is asked if
-// the router has just switched to it, or if it has just fallen behind. For a while after a change, all controllers
-// are asked.
+// refresh is the router's periodic repair of lost gossip. It asks controllers for a digest, the list of this router's
+// terminators that they have, so that differences can be corrected. A controller is asked if the router has just
+// switched to it, or if it has just fallen behind in receiving the router's canaries (numbered heartbeats). For a while
+// after a change, all controllers are asked. Finally, refresh retries the changes that were not confirmed or not yet
+// sent.
 func (o *Owner) refresh() {
-	// Ask all controllers at every refreshesPerDigestRequest-th refresh, as long as the last change is recent.
+	// o.refreshes counts in a cycle, and o.digestRefreshes counts down after a change. Ask all controllers once per cycle
+	// until it reaches 0.
 	askAll := o.refreshes == 0 && o.digestRefreshes > 0
 	o.refreshes = (o.refreshes + 1) % refreshesPerDigestRequest
 	o.digestRefreshes = max(0, o.digestRefreshes-1)
@@ -111,7 +113,7 @@ func (o *Owner) refresh() {
 		}
 	}
 	o.resendUnconfirmed()
-	o.assignVersions()
+	o.assignVersions() // schedules the send of the changes that have not been gossiped yet
 }
 
 // blockedMsg is a message that waits for room in a send queue.

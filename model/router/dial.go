@@ -49,9 +49,10 @@ func (d *redialPolicy) delayAfterFailure(r *Router, ch *channel) sim.Duration {
 	return wait
 }
 
-// reconnectDelay returns how long to wait before redialing a controller after its connection was lost. Old
-// releases redial at once. Releases with grouped channels (several connections per channel) keep GroupRedialMin
-// between dials, and add an exponential backoff after failures.
+// reconnectDelay returns how long to wait before redialing a controller after its connection was lost. Old releases
+// redial at once. Releases with grouped channels (several connections per channel) keep GroupRedialMin between dials,
+// and add an exponential backoff after failures. For those, it also notes in d.lastDialAt when the gap lets this dial
+// go.
 func (d *redialPolicy) reconnectDelay(r *Router, ch *channel) sim.Duration {
 	if !r.profile.groupsChannels {
 		return 0

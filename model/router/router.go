@@ -186,7 +186,8 @@ func (r *Router) boot(in *sim.Input[model.Msg]) {
 	savedIDs := r.model.load(in.Disk)
 	r.registry.Boot(savedIDs)
 	r.edge.boot(r)
-	r.loadEndpoints(in.Disk)
+	r.loadEndpoints(in.Disk) // the saved list of controllers
+	// With bug B46, the router exits if it happens to have no connection to a controller at this later check.
 	if r.has(bugExitsAtStartupCheck) {
 		r.schedule(startupCheck, actionStartupCheck, noController)
 	}
@@ -233,10 +234,10 @@ func (r *Router) handleTimer(timer sim.TimerID) {
 func (r *Router) runTask(in *sim.Input[model.Msg]) {
 	switch in.Lane {
 	case laneEvents:
-		// Code is the kind of channel event. reconnectNotice is for the registry of SDK terminators, and all others are
-		// for the tunneler's.
+		// The task is an event about a connection to a controller, whose kind is in Code. reconnectNotice is for the registry
+		// of terminators that SDKs host, and all other kinds are for that of the router's own.
 		if in.Msg.Code == reconnectNotice {
-			if !r.onlyGossips() {
+			if !r.onlyGossips() { // with gossip alone, nothing has to be created again
 				r.edge.registry.Reconnected()
 			}
 			return
@@ -259,11 +260,12 @@ func (r *Router) handleOperatorCommand(in *sim.Input[model.Msg]) {
 		r.connect(in.Msg.Peer)
 	case model.OpDisconnect:
 		r.channelTo(in.Msg.Peer).removedByOperator = true
-		r.removeController(in.Msg.Peer, true)
+		const notifyRegistry = true
+		r.removeController(in.Msg.Peer, notifyRegistry)
 	default:
 		code = model.Other
 	}
-	if in.Op != 0 {
+	if in.Op != 0 { // the sender awaits a reply
 		r.out.Reply(in.Op, model.Msg{Kind: model.OpDone, Code: code})
 	}
 }
@@ -306,8 +308,7 @@ func TimerWord(timer sim.TimerID, controllers int) string {
 }
 
 // Canon implements sim.Node: it writes the router's state fingerprint, by which the simulator detects that a state
-// recurs. The strings only label the values. The two versions only grow, so Count writes them relative to the higher
-// one.
+// recurs. The strings only label the values.
 func (r *Router) Canon(c *sim.Canon) {
 	if r.registry == nil {
 		return // not booted
@@ -317,6 +318,7 @@ func (r *Router) Canon(c *sim.Canon) {
 		r.channels[i].canon(c, r)
 	}
 	c.Node("leader", r.leader)
+	// These two versions only grow, so they are written relative to the higher one. Otherwise no state would recur.
 	base := max(r.listVersion, r.leaderVersion)
 	c.Flag("list", r.listVersion != 0)
 	c.Count("version", r.listVersion, base)
@@ -331,6 +333,7 @@ func (r *Router) Canon(c *sim.Canon) {
 	// The number of random values used is part of the state: a cycle that involved randomness does not prove a livelock.
 	c.Int("drawn", int64(r.mapOrderRNG.Drawn()+r.raceRNG.Drawn()))
 	c.Int("drawn", int64(r.hostingRNG.Drawn()))
+	// The request number only grows and decides nothing. Same keeps it out of the fingerprint, but in the hash of the run.
 	c.Same(func(c *sim.Canon) { c.Int("req", int64(r.lastReq)) })
 	r.canonBugs(c)
 	r.registry.Canon(c)

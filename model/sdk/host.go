@@ -81,12 +81,15 @@ type listener struct {
 }
 
 // New returns the simulated process of an application that hosts a service with an SDK, as node self. It must be booted
-// once. Of the routers that the application may use (Via), it chooses the first Max, or all if there is no limit.
+// once. The application's configuration lists the routers that it may use (Via). It starts with the first Max of them,
+// or with all if it has no limit.
 func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 	i := slices.Index(cfg.SDKs, self)
 	sim.Assert(i >= 0 && i < len(cfg.Hosted), "node %d is no SDK host", self)
 	h := &Host{self: self, bugs: cfg.Bugs, names: cfg.Names, retryBindsAt: sim.Never, bindCheckAt: sim.Never,
 		startOverAt: sim.Never}
+	// Look up how this application behaves: its configuration, its SDK's fixes, and whether an expired login closes its
+	// channels.
 	h.config, h.fixes = cfg.Program(i)
 	h.applies, h.closesExpiredLogin = cfg.Applies, cfg.ClosesExpiredLogins(h.config)
 	h.api.init(cfg, i, h.config.Issuer)
@@ -97,8 +100,8 @@ func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 	return h
 }
 
-// Step implements sim.Node. It dispatches one input to its handler, and then starts any request that is due and
-// arms the timers.
+// Step implements sim.Node. It dispatches one input to its handler. Then it closes the channels to the routers if the
+// login has ended, starts any request that is due, and arms the timers.
 func (h *Host) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[model.Msg]) {
 	h.now, h.out = now, out
 	switch {
@@ -130,9 +133,10 @@ func (h *Host) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[mode
 // boot starts the process with one listener. bootCount is how often the process has been started.
 func (h *Host) boot(bootCount uint32) {
 	h.bootTime, h.bootCount = h.now, bootCount
-	h.lastSession = (bootCount - 1) << 8 // keeps session numbers unique across restarts
+	// Each start has its own range of 256 session numbers, so that they stay unique across restarts.
+	h.lastSession = (bootCount - 1) << 8
 	h.listeners = append(h.listeners, listener{service: h.config.Service, index: h.config.Index})
-	h.sendProbes()
+	h.sendProbes() // starts the periodic latency probes
 	// If the scenario names the client's SDK, the client waits at the start of a run until the cluster is up.
 	if h.now == 0 && h.config.Client.Name != "" {
 		h.out.Arm(timerStart, firstLogin)
@@ -324,7 +328,7 @@ func (h *Host) Canon(c *sim.Canon) {
 	for i := range h.routers {
 		h.routers[i].canon(c, h.now)
 		if chosenAtStart := h.bindsEverywhere() || i < h.config.Max; h.routers[i].chosen != chosenAtStart {
-			c.Flag("swapped", true)
+			c.Flag("swapped", true) // the choice of routers has changed since the start
 		}
 	}
 	h.api.canon(c, h.now)
@@ -341,6 +345,7 @@ func (h *Host) Canon(c *sim.Canon) {
 		}
 		c.Same(func(c *sim.Canon) { c.Int("serial", int64(b.serial)) })
 	}
+	// The timers: the next periodic tick, the retry of missing binds, and the check for unconfirmed ones.
 	c.When("tick", nextTickAfter(h.bootTime, tick, h.now))
 	c.Flag("ticking", h.retryBindsAt != sim.Never)
 	c.Flag("looking", h.bindCheckAt != sim.Never)

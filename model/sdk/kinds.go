@@ -7,13 +7,14 @@ import (
 
 // The kinds of SDKs differ in what they do when something closes, and in how long they wait.
 
-// handleBindClosed handles a router's message m that it has ended bind b. The reaction depends on the SDK.
+// handleBindClosed handles the message m, in which router r says that it has ended b, the application's request to host
+// a service there (a bind). The JVM SDK stops hosting, while the C and Go SDKs bind again, each in its own way.
 func (h *Host) handleBindClosed(r *router, b *bind, m *model.Msg) {
 	l := h.listenerOf(b.listener)
 	if l == nil {
 		return
 	}
-	r.refusals++
+	r.refusals++ // in a row, for the backoff
 	switch h.config.Client.Kind {
 	case model.JVMClient:
 		h.endListener(l, m.Code)
@@ -21,7 +22,8 @@ func (h *Host) handleBindClosed(r *router, b *bind, m *model.Msg) {
 		h.rebindLikeC(l, r, b)
 	default:
 		sessionEnded := m.Code == model.WhySession || m.Flags&model.StartOver != 0
-		h.rebindLikeGo(r, sessionEnded && b.session == l.session)
+		isCurrentSession := b.session == l.session
+		h.rebindLikeGo(r, sessionEnded && isCurrentSession)
 	}
 }
 
@@ -29,7 +31,7 @@ func (h *Host) handleBindClosed(r *router, b *bind, m *model.Msg) {
 // random, exponentially growing time, and asks for a new session. Versions with bugs give the router up, or keep the
 // session.
 func (h *Host) rebindLikeC(l *listener, r *router, b *bind) {
-	refusedOutright := !b.connected
+	refusedOutright := !b.connected // the router never accepted this bind
 	if refusedOutright && h.hasBug(model.ForgetsRefused) {
 		r.givenUp = true
 		return
@@ -38,7 +40,7 @@ func (h *Host) rebindLikeC(l *listener, r *router, b *bind) {
 	r.bindAt = h.now.Add(h.capBackoff(h.rng.Between(0, maxWait)))
 	alreadyReplaced, keepsSession := b.session != l.session, refusedOutright && h.hasBug(model.KeepsToken)
 	if !alreadyReplaced && !keepsSession {
-		l.session, l.refreshAt = 0, h.now
+		l.session, l.refreshAt = 0, h.now // forget the session, and ask for a new one at once
 	}
 }
 
@@ -123,10 +125,12 @@ const (
 	goServicePoll = 5 * sim.Minute  // ziti tunnel
 )
 
-// nextRefreshDelay returns how long the SDK waits before it next refreshes a listener's session, which tells it
-// the usable routers. The wait is short if it knows no router, grows while it knows too few, and is long if it has
-// all. Since v1.5.0 sdk-golang uses the long wait as soon as it knows two routers and their number has not
-// changed, so it finds a returned router late (sessionRefreshed in ziti/ziti.go, f02693a).
+// nextRefreshDelay returns how long the SDK waits before it next refreshes a listener's session, which tells it the
+// usable routers. It updates the listener's count of known routers and its backoff.
+//
+// The C and JVM SDKs use fixed intervals. In sdk-golang the wait is short if it knows no router, grows while it knows
+// too few, and is long if it has all. Since v1.5.0 it uses the long wait as soon as it knows two routers and their
+// number has not changed, so it finds a returned router late (sessionRefreshed in ziti/ziti.go, f02693a).
 func (h *Host) nextRefreshDelay(l *listener) sim.Duration {
 	known := 0
 	for i := range h.routers {
@@ -136,9 +140,10 @@ func (h *Host) nextRefreshDelay(l *listener) sim.Duration {
 	}
 	client, knownBefore := h.config.Client, l.knownRouters
 	l.knownRouters = known
+	// The SDK wants all of its routers, or at least Max of them.
 	tooFew := known < len(h.routers) && (h.bindsEverywhere() || known < h.config.Max)
-	keepsLooking := known < 2 || known != knownBefore || h.hasBug(model.CountsChannels)
-	pollsOften := client.Tunneler || h.hasBug(model.DropsUnlisted) || tooFew
+	keepsLooking := known < 2 || known != knownBefore || h.hasBug(model.CountsChannels) // for sdk-golang
+	pollsOften := client.Tunneler || h.hasBug(model.DropsUnlisted) || tooFew            // for the C SDK
 	switch {
 	// The first two cases are fixed intervals for the C and JVM SDKs. All others are sdk-golang.
 	case client.Kind == model.CClient && pollsOften:

@@ -24,6 +24,7 @@ func (c *Cluster) Running(id sim.NodeID) *model.Config {
 func (c *Cluster) Run(id sim.NodeID, release string) {
 	algorithm, version, ok := model.RunAs(release)
 	sim.Assert(ok, "there is no release %s", release)
+	// Start from the scenario's configuration, with the settings in which this version differs from its release.
 	config := *c.config
 	for _, setting := range model.SettingsOf(algorithm.Version) {
 		name, value, _ := strings.Cut(setting, "=")
@@ -31,6 +32,7 @@ func (c *Cluster) Run(id sim.NodeID, release string) {
 		sim.Assert(err == nil, "%s: %v", release, err)
 	}
 
+	// Take over the bugs of the release, its disabled safeguards (Without) and its optional fixes (Cured).
 	config.Version, config.From = version, c.nextConfig[id].Release
 	config.Release, config.Bugs = algorithm.Release, algorithm.Bugs
 	config.Without, config.Cured = algorithm.Without, algorithm.Cured
@@ -39,7 +41,7 @@ func (c *Cluster) Run(id sim.NodeID, release string) {
 		config.Cured |= c.config.Cured
 	}
 	config.FromSigned = c.nextConfig[id].SignsSessions() // whether the previous release issued signed sessions
-	// Switch on the bugs of this version that the run assumes to trigger.
+	// A run may assume that certain bugs strike. Switch on those of them that this version has.
 	config.Suppose(algorithm.Version)
 	c.nextConfig[id] = &config
 }

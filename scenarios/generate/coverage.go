@@ -303,7 +303,9 @@ func (s *Scout) abstractState(r *routerState, term *terminatorState) int {
 	return n*leaderStates + s.leaderState(r)
 }
 
-// rowState classifies a terminator's rows in the database, as a number below rowStates.
+// rowState classifies the database rows that exist for a terminator: none, one with the id that the router has in its
+// registry (t.entry), one with another id, or several. The result is below rowStates, and is one part of the abstract
+// state by which coverage is measured.
 func (t *terminatorState) rowState() int {
 	const none, own, otherID, several = 0, 1, 2, 3
 	switch {

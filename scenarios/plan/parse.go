@@ -130,6 +130,7 @@ func (p *parser) parseLine(line string) {
 	// The fence is the "----" line between an expect line and its verdicts.
 	case isFence(line) && p.section != inFence:
 		p.errorf("expect", "%s comes once, directly below expect", fence)
+	// The line follows an expect line, so it should be the fence.
 	case p.section == inFence && continuesBlock:
 		p.parseFence(line)
 	case p.section == inVerdicts && continuesBlock && line[0] != '#':
@@ -254,7 +255,7 @@ func (p *parser) checkComplete() {
 // parseSettle parses "[TIME] settle SPAN [without=NODES]", which ends the timeline with a fault-free phase. Nodes
 // listed in without= stay broken. at is 0 if the line has no time.
 func (p *parser) parseSettle(at sim.Time, args []string) {
-	p.checkUnique("settle", "settle", "settle")
+	p.checkUnique("settle", "settle", "settle") // a scenario has only one such line
 	p.sawSettle, p.section = true, afterSettle
 	if len(args) == 2 {
 		nodes, ok := strings.CutPrefix(args[1], "without=")

@@ -32,6 +32,7 @@ func (r *runner) reconfirm() {
 // network's delays after the last external event while nodes keep their random streams, and records in each
 // violated verdict how many reruns violate it too. Reruns that hit an assertion or a limit do not count.
 func runForks(o *Outcome, options Options, n uint64) error {
+	// The reruns need only verdicts: no reruns of their own, no observers and no digest.
 	options.Reconfirm, options.Forks, options.Observers = false, 0, nil
 	options.NoDigest, options.UntilRest = true, true
 	violated := make([]uint64, len(o.Report.Verdicts))

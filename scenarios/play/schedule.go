@@ -91,7 +91,7 @@ func ParseOrder(text string) (*Order, error) {
 		return nil, fmt.Errorf("an order has at most %d switches", switchesMax)
 	}
 	for word := range strings.SplitSeq(text, ",") {
-		// Without a letter i is 0, so the point is empty and fails to parse.
+		// i is the position of the letter. If there is none, i is 0, so the number before it is empty and fails to parse.
 		i := max(0, strings.IndexAny(word, string([]SwitchKind{OtherMove, CrashHost, CrashWithin})))
 		point, pointErr := strconv.ParseUint(word[:i], 10, 30)
 		n, numberErr := strconv.ParseUint(word[min(i+1, len(word)):], 10, 30)
@@ -139,18 +139,19 @@ func scheduleWindow(p *plan.Plan, last sim.Time) Window {
 // is, because timing changes once the window ends.
 func (h *scheduler) active() bool { return h != nil && h.cluster.Now() <= h.Until }
 
-// chooseMove picks the next event at a scheduling point, given the host of each event that may happen next (a move). It
-// returns the index of the move, 0 by default, or noMove if it crashed a host instead. A schedule may crash one
-// process. A requested deviation that is impossible stays in h.remaining with all later ones, for mismatchError to
-// report.
+// chooseMove makes the decision at one scheduling point, where several events (moves) may happen next. moves has the
+// host of each. It returns the index of the move to take, which is 0 unless the schedule has a deviation (a switch) for
+// this point, or noMove if that deviation crashes a host instead. At most one process crashes in a run. A deviation
+// that is impossible stays in h.remaining with all later ones, for mismatchError to report.
 func (h *scheduler) chooseMove(moves []sim.NodeID) (move int) {
 	c, point := h.cluster, &h.point
-	if c.Now() < h.From || c.Now() >= h.Until {
+	if c.Now() < h.From || c.Now() >= h.Until { // the schedule controls only this period
 		return 0
 	}
 	point.Number, point.Moves, point.Victims = point.Number+1, moves, point.Victims[:0]
 	// List the processes that may be crashed at this point.
-	if hasCrashed := h.crashHash != 0; !hasCrashed && c.Now() < h.Crashes {
+	hasCrashed, inCrashPeriod := h.crashHash != 0, c.Now() < h.Crashes
+	if !hasCrashed && inCrashPeriod {
 		for id := sim.NodeID(1); int(id) <= c.Hosts(); id++ {
 			if c.Up(id) {
 				point.Victims = append(point.Victims, id)
@@ -168,10 +169,12 @@ func (h *scheduler) chooseMove(moves []sim.NodeID) (move int) {
 		case s.Kind == OtherMove && s.N < len(moves):
 			move = s.N
 		case s.Kind == CrashHost && slices.Contains(point.Victims, sim.NodeID(s.N)):
-			c.Crash(h.scheduleRestart(sim.NodeID(s.N)))
+			victim := h.scheduleRestart(sim.NodeID(s.N))
+			c.Crash(victim)
 			move = noMove
 		case s.Kind == CrashWithin && slices.Contains(point.Victims, moves[move]):
-			c.CrashAfter(h.scheduleRestart(moves[move]), s.N)
+			victim := h.scheduleRestart(moves[move])
+			c.CrashAfter(victim, s.N) // in the middle of the chosen move, after s.N of its effects
 		default:
 			return move
 		}

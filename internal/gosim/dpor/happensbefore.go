@@ -163,14 +163,16 @@ func (hb *happensBefore) fingerprint(c vectorClock) (sum uint64) {
 func (hb *happensBefore) addStep(s *step, th *thread, accesses []Access) {
 	s.thread, s.name, s.yields = th, th.name, th.yields
 	th.pending = nil
-	// A step that awaits a write is the same event as that of a goroutine which blocked and was woken by the write.
+	// Awaits means that the goroutine could go on only because of the last write to the object. Order it after that write,
+	// exactly as if it had blocked and the write had woken it.
 	if len(accesses) > 0 && accesses[0].Op == Awaits && !accesses[0].Pending {
 		for _, write := range hb.objects[accesses[0].Object].conflicting(Awaits, th.clock, nil) {
 			th.clock.join(write.step.clock)
 		}
 	}
 
-	// Note what happens before the goroutine arrives at the operation.
+	// Save what happens before the goroutine arrives at the operation, as a vector clock and as a hash (a fingerprint)
+	// that is the same in all equivalent runs.
 	s.before, s.origin = slices.Clone(th.clock), mix(th.name^hb.fingerprint(th.clock))
 
 	// findRaces adds the conflicting steps to th.clock, which then gives the step's own fingerprint and clock.
@@ -180,7 +182,8 @@ func (hb *happensBefore) addStep(s *step, th *thread, accesses []Access) {
 	s.begin = hb.advance(th, s)
 	s.clock = slices.Clone(th.clock)
 
-	// A step that was only pending has not happened, so nothing depends on it.
+	// Record the accesses, so that later steps can conflict with them. An index beyond the run marks an operation that was
+	// still blocked at the end: it has not happened, so nothing depends on it.
 	if s.index < len(hb.run.Steps) {
 		for i, o := range s.objects {
 			o.record(pastAccess{s.accesses[i].op, s})
@@ -188,9 +191,10 @@ func (hb *happensBefore) addStep(s *step, th *thread, accesses []Access) {
 	}
 }
 
-// addAccesses fills in s.accesses and s.objects from the recorded accesses that synchronize. Addresses differ between
-// runs, so each access gets a fingerprint, its use, by which other runs can recognize its object. Uses are derived from
-// s.origin, the fingerprint of all that happens before the step.
+// addAccesses fills in s.accesses and s.objects with the synchronizing accesses of step s and the objects, such as
+// mutexes, that they are to. Addresses differ between runs, so each access gets a hash, access.use, by which other runs
+// can recognize its object. These hashes form a chain that starts at s.origin, the hash of all that happens before the
+// step.
 func (hb *happensBefore) addAccesses(s *step, accesses []Access) {
 	use := s.origin
 	for i := range accesses {
@@ -198,6 +202,7 @@ func (hb *happensBefore) addAccesses(s *step, accesses []Access) {
 		if !recorded.synchronizes() || recorded.Pending || recorded.Op == Awaits {
 			continue
 		}
+		// Some receives from a channel that is only ever closed need no access at all.
 		a, matters := hb.reduce(recorded)
 		if !matters {
 			continue
@@ -218,7 +223,8 @@ func (hb *happensBefore) addAccesses(s *step, accesses []Access) {
 			obj = &object{firstUse: a.use, firstStep: s.index}
 			hb.objects[recorded.Object] = obj
 		}
-		a.atLeast, a.firstUse = a.op, obj.firstUse
+		a.atLeast = a.op // the operation was observed, not predicted, so its lower bound is exact
+		a.firstUse = obj.firstUse
 		hb.objectByUse[a.use] = obj
 
 		s.accesses, s.objects = append(s.accesses, a), append(s.objects, obj)
@@ -264,7 +270,8 @@ func (hb *happensBefore) findRaces(s *step) {
 		}
 	}
 
-	// Any other operation races with each of the steps that no other one of them happens after.
+	// Any other operation races with each conflicting step that no later one of them happens after. Since the latest come
+	// first, the clock already includes the steps that do not qualify.
 	for _, a := range earlier {
 		if s.thread.clock.includes(a.step) {
 			continue
@@ -272,6 +279,7 @@ func (hb *happensBefore) findRaces(s *step) {
 		s.thread.clock.join(a.step.clock)
 		if !blocking {
 			hb.races = append(hb.races, race{a.step, s})
+			// Note concurrent use of files, which makes the search incomplete.
 			hb.Files = hb.Files || hb.usesFiles(s) && hb.usesFiles(a.step)
 		}
 	}
@@ -306,11 +314,12 @@ func (o *object) record(a pastAccess) {
 	o.latest = append(o.latest, a)
 }
 
-// addEffects handles what a step does besides synchronizing on objects: its edges to other goroutines, its use of
-// variables, and what makes the search incomplete.
+// addEffects handles what step s does besides synchronizing on objects. It orders the goroutines that s starts or wakes
+// after it, checks its uses of variables for data races, and notes the use of sockets or of t.Parallel, whose
+// interleavings the search cannot cover.
 func (hb *happensBefore) addEffects(s *step, accesses []Access) {
 	th := s.thread
-	hb.markBusy(th, s)
+	hb.markBusy(th, s) // the next timer that fires happens after this step
 	for i := range accesses {
 		a := &accesses[i]
 		hb.Sockets = hb.Sockets || a.hasClass(Socket)
@@ -340,16 +349,19 @@ func (hb *happensBefore) markBusy(th *thread, s *step) {
 	th.lastStep = s
 }
 
-// addEdge adds the happens-before edge for a, an access that starts, wakes or resumes another goroutine. The cause is
-// thread th in step s or, for a timer, everything so far, because time advances only when no goroutine can run. A
-// goroutine that is started also gets its name, a hash that identifies it in all equivalent runs.
+// addEdge orders another goroutine after whatever has started, woken or resumed it. a is that access, and a.Object the
+// other goroutine's number. Normally the cause is thread th in step s. If it is a timer, the goroutine is ordered after
+// everything so far, because time advances only when no goroutine can run.
+//
+// A goroutine that is started also gets its name, a hash that identifies it in all equivalent runs: of its parent's
+// name and its birth order, or of the number of goroutines that timers have started.
 func (hb *happensBefore) addEdge(th *thread, s *step, a *Access) {
 	other := hb.thread(uint32(a.Object))
 	if a.Op == Starts {
 		hb.starts = append(hb.starts, start{s.index, other.number})
 	}
 	if a.N == ByTimer {
-		// Bring hb.idleClock up to date with the threads that have run since the last timer.
+		// hb.idleClock stands for everything so far. Add to it the threads that have run since the last timer.
 		for _, busy := range hb.busy {
 			hb.advance(busy, busy.lastStep)
 			hb.idleClock.join(busy.clock)

@@ -78,8 +78,9 @@ func Search(run Runner, outOfTime func() bool) (*Result, error) {
 	s := &searcher{run: run, outOfTime: outOfTime}
 	// The search assumes that unbuffered channels are only ever closed. It starts over whenever a run refutes that for
 	// a channel.
-	err := errSignalSentOn
+	err := errSignalSentOn // so that the loop runs at least once
 	for errors.Is(err, errSignalSentOn) {
+		// Forget the interleavings seen so far. A Bound of -1 means that not even the default schedule has been run.
 		s.classes, s.Bound, s.NextPercent = map[uint64]bool{}, -1, 0
 		err = s.reduce()
 	}
@@ -101,13 +102,16 @@ type searcher struct {
 	classes   map[uint64]bool // the fingerprints of the interleavings so far
 }
 
-// reduce lets two searches take turns, DPOR and the breadth-first search with a preemption bound, until one of them has
-// covered every interleaving, both have ended, or there is a data race. It keeps the coverage in s.Result up to date.
+// reduce explores the schedules of the test with two searches that take turns: DPOR (optimal), and a breadth-first
+// search (bounded) over the number of switches, which are departures from the default schedule. It stops when one of
+// them has covered every interleaving, both have ended, or there is a data race. It keeps the coverage in s.Result up
+// to date.
 func (s *searcher) reduce() error {
 	optimal, bounded := &optimalSearch{}, newBoundedSearch(preemptionBound)
 	ended := map[strategy]bool{}
 	for turn := 0; !s.Complete && s.DataRace == nil && !(ended[optimal] && ended[bounded]); turn++ {
 		var next strategy = optimal
+		// DPOR gets all of the first runs, which are enough for a small test, and most of the later ones.
 		isBoundedTurn := turn >= smallTestRuns && turn%boundedShare == 0
 		if ended[optimal] || !ended[bounded] && isBoundedTurn {
 			next = bounded
@@ -125,7 +129,8 @@ func (s *searcher) reduce() error {
 		s.Bound = max(s.Bound, 0)
 		if bounded.completedDepth() >= s.Bound {
 			s.Bound = bounded.completedDepth()
-			s.NextPercent = 100 * bounded.done / len(bounded.current) % 100 // a finished level is 0% of the next
+			percentOfLevel := 100 * bounded.done / len(bounded.current)
+			s.NextPercent = percentOfLevel % 100 // 100% of one level is 0% of the next
 		}
 	}
 	return nil
@@ -164,7 +169,8 @@ func (s *searcher) analyze(schedule []Switch) (*happensBefore, error) {
 		return nil, ErrTooLarge
 	}
 
-	// Signals are channels that are assumed to be only ever closed. A send on one invalidates the classes so far.
+	// The analysis assumes that some channels (signals) are only ever closed. If this run sends on one, the equivalence
+	// classes found so far are wrong, and Search must start over.
 	signals, refuted := s.sites.learn(run)
 	if refuted && len(s.classes) > 0 {
 		return nil, errSignalSentOn

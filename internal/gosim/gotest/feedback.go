@@ -23,8 +23,10 @@ const (
 	feedbackTimeout  = 10 * time.Second // for each default budget; it ends the stage for a test that hangs or computes
 )
 
-// reverseRaces runs the stage for all tests, unless the user has asked for particular seeds or for the exhaustive
-// search. It returns the function that records the failures. The caller runs the seeds first, because a failure that a
+// reverseRaces looks for failures in all tests by reversing the order of operations that race, and then by starving
+// goroutines. It does nothing if the search is exhaustive, or has neither a CPU budget nor a time limit.
+//
+// The failures are not recorded until the caller calls record. It should run the seeds first, because a failure that a
 // seed finds as well has a better trace.
 func (s *search) reverseRaces(ctx context.Context) (record func()) {
 	budget := max(s.Budget, s.For)
@@ -36,9 +38,11 @@ func (s *search) reverseRaces(ctx context.Context) (record func()) {
 		testsOf[t.Package]++
 	}
 	var failed []*jobResult
+	// A Hunt calls Play for each index on a worker, and Take with each result. Take returns whether to go on.
 	h := &harness.Hunt[*jobResult]{Count: uint64(len(s.tests))}
 	h.Play = func(n uint64) *jobResult {
 		t := s.tests[n]
+		// This search gets a fixed fraction of the budget, in steps, which the tests split evenly.
 		sharers := testsOf[t.Package]
 		if s.For > 0 { // a time limit is for all packages together
 			sharers = uint64(len(s.tests))
@@ -63,7 +67,12 @@ func (s *search) reverseRaces(ctx context.Context) (record func()) {
 		}
 		h := &harness.Hunt[*jobResult]{Count: uint64(len(failed))}
 		h.Play = func(n uint64) *jobResult { return failed[n] }
-		h.Take = func(_ uint64, r *jobResult) bool { return r.state.current().RealTime || s.collect(ctx, h, r.state, r) }
+		h.Take = func(_ uint64, r *jobResult) bool {
+			if r.state.current().RealTime { // the test has since moved to real time, so its simulated runs do not count
+				return true
+			}
+			return s.collect(ctx, h, r.state, r)
+		}
 		parallel.Run(ctx, h, s.Workers)
 	}
 	if s.FailFast { // the user wants the first failure, not the best trace
@@ -73,7 +82,10 @@ func (s *search) reverseRaces(ctx context.Context) (record func()) {
 	return record
 }
 
-// reverseRacesOf samples the races of one test, for at most allowance steps.
+// reverseRacesOf looks for a failure of one test by running schedules in which two racing operations are swapped. It
+// spends about allowance steps at most, and skips a test that is unsuitable or cannot afford a few runs. budget is that
+// of the whole search; a larger one raises the limits on runs and on time. The result has a failure only if a replay
+// confirms it.
 func (s *search) reverseRacesOf(ctx context.Context, t *testState, budget time.Duration, allowance uint64) *jobResult {
 	r := &jobResult{state: t, test: t.Test}
 	canRecord := t.ready && t.quick && !t.closed.Load() && t.isRepeatable() && !t.RealTime && t.After == ""
@@ -90,25 +102,30 @@ func (s *search) reverseRacesOf(ctx context.Context, t *testState, budget time.D
 	// As under a seed, runtime.Gosched really yields.
 	runner := w.newScheduleRunner(t.Test, overlay.FairYield)
 	runs, spent := 0, uint64(0)
-	found, _ := dpor.Sample(func(schedule []dpor.Switch) (*dpor.Run, error) {
+	runAndCharge := func(schedule []dpor.Switch) (*dpor.Run, error) {
 		if runner.process == nil {
 			spent += t.Package.processSteps()
 		}
 		run, err := runner.run(schedule)
-		if err == nil { // an error only ends the stage, which claims nothing
-			runs, spent = runs+1, spent+t.firstSteps+uint64(recordedStepCost*len(run.Steps)+run.Cost()/4)
+		if err == nil {
+			analysisSteps := uint64(recordedStepCost*len(run.Steps) + run.Cost()/4) // an estimate
+			runs++
+			spent += t.firstSteps + analysisSteps
 		}
 		return run, err
-	}, func() bool {
+	}
+	mustStop := func() bool {
 		usedUp := runs >= scale*feedbackMaxRuns || spent > allowance || s.exceedsBudget(t.Package, 0)
 		return usedUp || w.outOfTime() || ctx.Err() != nil
-	})
+	}
+	found, _ := dpor.Sample(runAndCharge, mustStop) // an error only ends this search, which claims no coverage
 	runner.stopProcess()
-	// The test has passed the default schedule. If that fails here, the cause is the clock of these runs, which stands
-	// nearly still. They also let goroutines go on after the test, which may then use its testing.T.
+	// Ignore a failure of the first run. It has the default schedule, which the test has passed before, so the cause is
+	// the clock of recorded runs, which stands nearly still.
 	if found.Failed && found.Runs > 1 {
 		w.deadline = s.deadline()
 		failure, _ := runner.confirm()
+		// Recorded runs let goroutines go on after the test has ended, so a late use of its testing.T is no finding.
 		if failure != nil && !failure.outcome.usedAfterEnd && !w.mayBeArtifact(t.Test, failure) {
 			r.failure = failure
 		}

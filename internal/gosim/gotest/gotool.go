@@ -27,8 +27,10 @@ type nativeBinary struct {
 	interrupted <-chan struct{} // closing it stops the build
 }
 
-// buildNative builds the package's tests without the overlay, once, and returns the path of the binary. Offline, only
-// the overlay keeps a test from the network. So the usual binary stands in, which behaves as go test's in real time.
+// buildNative returns the path of a test binary that behaves as under plain go test. It builds one on first use,
+// without Gyre's patches to the standard library (the overlay). If tests must stay offline without a sandbox, only
+// those patches keep them from the network. It then returns the patched binary, which behaves the same when it runs in
+// real time.
 func (p *Package) buildNative() (string, error) {
 	if sandbox.Offline() {
 		if dependency := p.cgoDependency(); dependency != "" {
@@ -148,7 +150,7 @@ func (w *worker) runBinary(t Test, binary string, timeout time.Duration, env ...
 	out := &limitedBuffer{}
 	c.Stdout, c.Stderr = out, out
 	w.coverage.attach(c, t.Package, w.number)
-	t.Package.inputs.addUnknown()
+	t.Package.inputs.addUnknown() // this process does not report which files and variables it reads
 	if err := c.Start(); err != nil {
 		return "", err
 	}
@@ -158,7 +160,7 @@ func (w *worker) runBinary(t Test, binary string, timeout time.Duration, env ...
 	dumpStacks := time.AfterFunc(limit, func() { _ = c.Process.Signal(overlay.StackDumpSignal) })
 	err = c.Wait()
 	w.chargeCPU(t.Package, c)
-	inTime := dumpStacks.Stop()
+	inTime := dumpStacks.Stop() // the timer has not fired
 	switch {
 	case err == nil || errors.Is(err, exec.ErrWaitDelay):
 		return out.String(), nil

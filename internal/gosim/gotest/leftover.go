@@ -34,7 +34,10 @@ const (
 	applyHints
 )
 
-// nextJobKind returns how the next seeds of a test should run, or that it must be probed first. The caller holds s.mu.
+// nextJobKind decides whether the next seeds of a test share a process (sharedSeeds), which is fast, or get one each
+// (freshSeeds). Sharing can hide a bug if a run leaves state behind, so a job must first check for such leftovers
+// (probeState). Unless it has found none, seeds share a process only as a preview, in which a pass does not count. The
+// caller holds s.mu.
 func (s *search) nextJobKind(t *testState) jobKind {
 	switch {
 	case !t.canBatch() || s.Repeat > 1 || t.leftovers == leftoverProbing:
@@ -73,28 +76,32 @@ func (s *search) wantsPreview(t *testState) bool {
 	return s.For > 0 && t.sharedSteps < t.steps/2
 }
 
-// isDueFreshProcess reports whether the next seed of a test should get a process of its own, although it is not known
-// to need one. Some of the first seeds do, and after them a quarter of the effort goes there.
+// isDueFreshProcess reports whether the next seed of a test should get a process of its own as a precaution, in case
+// its runs leave state behind that has not been detected. A quota of the first seeds get one. After those, such
+// processes get a quarter of the effort, which is measured in steps.
 func (s *search) isDueFreshProcess(t *testState) bool {
-	quota := uint64(30)
+	quota := uint64(30)           // seeds
 	if t.firstRunDiffers.Load() { // it runs one-time initialization, which needs its share of schedules too
 		quota = 100
 	}
-	spent := t.freshSeeds * t.Package.processSteps()
+	freshSteps := t.freshSeeds * t.Package.processSteps()
 	if s.Budget > 0 {
-		// A budget may be too small for many processes, and shared ones get further with it. So those go first.
+		// A CPU budget allows the test only t.allowance steps, which go further in shared processes. So share until the test
+		// has had enough seeds or used half of its steps, and let the quota cost at most a quarter of them.
 		if t.completed < ampleSeeds && t.sharedSteps < t.allowance/2 {
 			return false
 		}
 		quota = min(quota, t.allowance/4/t.Package.processSteps())
 	}
-	return t.freshSeeds < quota || 3*spent < t.sharedSteps
+	belowQuarter := 3*freshSteps < t.sharedSteps
+	return t.freshSeeds < quota || belowQuarter
 }
 
-// probeLeftovers records a few runs of a test in one process, and compares them. If that cannot be done, the test is
-// assumed to leave state behind.
+// probeLeftovers finds out whether a run of a test leaves state behind that could hide a bug from later runs in the
+// same process. It records and compares a few runs in one process: the default schedule, and some in which two racing
+// operations are swapped (reversals). If that cannot be done, the test is assumed to leave state behind.
 func (w *worker) probeLeftovers(t *testState) *jobResult {
-	const maxReversals, reversalSteps = 8, 400_000
+	const maxReversals, reversalSteps = 8, 400_000 // the limits on their number, and on their total cost in steps
 	r := &jobResult{test: t.current(), leftovers: leftoverPossible, steps: t.Package.processSteps()}
 	runner := w.newScheduleRunner(r.test, overlay.FairYield)
 	// An address that the collector has freed and reused would look like an object that has survived.

@@ -64,14 +64,15 @@ type lockWait struct{ waiter, holder lockRequest }
 // lockWaits replays the lock operations of a trace, and returns the goroutines that are blocked on a held lock at its
 // end, by their ID in tracebacks. A goroutine that has requested a lock holds it, unless it is still blocked on it.
 func lockWaits(steps []overlay.Step) map[string]lockWait {
-	// All are keyed by s.Number, the goroutine. A goroutine's next step ends its wait.
+	// By goroutine (s.Number): the locks that it has requested, its latest request, and the request that it is blocked on.
 	locks, latest, waits := lockTable{}, map[string]lockRequest{}, map[string]lockRequest{}
 	heldAlready := map[string]bool{} // the latest request is for a lock that the goroutine holds
 	for _, s := range steps {
-		if request, isNew := locks.apply(s); s.Event == overlay.EventLock || s.Event == overlay.EventRLock {
+		request, isNew := locks.apply(s)
+		if s.Event == overlay.EventLock || s.Event == overlay.EventRLock {
 			latest[s.Number], heldAlready[s.Number] = request, !isNew
 		}
-		delete(waits, s.Number)
+		delete(waits, s.Number) // any step of a goroutine ends its wait
 		if s.Event == overlay.EventBlock && parseWaitReason(s.Why) == waitLock && len(locks[s.Number]) > 0 {
 			waits[s.Number] = latest[s.Number]
 		}
@@ -80,9 +81,11 @@ func lockWaits(steps []overlay.Step) map[string]lockWait {
 	for waiter, request := range waits {
 		// The holder is a goroutine that has requested the same lock, and is not still waiting with that request.
 		for _, g := range goroutines {
-			if i := locks.find(g, request.lock); i >= 0 && (waits[g].lock != request.lock || heldAlready[g]) {
+			i := locks.find(g, request.lock)
+			onlyWaits := waits[g].lock == request.lock && !heldAlready[g]
+			if i >= 0 && !onlyWaits {
 				blocked[request.goroutine] = lockWait{waiter: request, holder: locks[g][i]}
-				if g == waiter {
+				if g == waiter { // it waits for itself, so other holders do not matter
 					break
 				}
 			}
@@ -170,6 +173,7 @@ func (p *Package) lockInversions(steps []overlay.Step) (inversions []LockInversi
 func handedOffLocks(steps []overlay.Step) map[uint64]bool {
 	locks, handedOff := lockTable{}, map[uint64]bool{}
 	for _, s := range steps {
+		// Goroutine s.Number unlocks s.Object without holding it. That is a handoff if another goroutine holds it.
 		if s.Event == overlay.EventUnlock && locks.find(s.Number, s.Object) < 0 {
 			for g := range locks {
 				handedOff[s.Object] = handedOff[s.Object] || locks.find(g, s.Object) >= 0

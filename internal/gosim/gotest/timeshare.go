@@ -63,8 +63,9 @@ func (s *search) runAllottedSeeds(ctx context.Context) {
 	}
 }
 
-// runOpeningSeeds runs the first seeds of each test, which find most bugs for less than reversing races costs. It
-// changes only when a seed is run, and not which ones are.
+// runOpeningSeeds runs the first few seeds of each test ahead of the more expensive search that reverses races, because
+// they find most bugs. This changes when a seed is run, but not which seeds are. It does nothing unless the search has
+// a CPU budget.
 func (s *search) runOpeningSeeds(ctx context.Context) {
 	setOpening := func(on bool) {
 		s.mu.Lock()
@@ -72,6 +73,7 @@ func (s *search) runOpeningSeeds(ctx context.Context) {
 		s.opening = on
 	}
 	if s.Budget > 0 {
+		// While s.opening is set, a test stops getting seeds after its first few; see hasHadOpening.
 		setOpening(true)
 		s.runAllottedSeeds(ctx)
 		setOpening(false)
@@ -91,8 +93,10 @@ func (s *search) nextSeeds() (job seedJob, ok bool) {
 	defer s.mu.Unlock()
 	var t *testState
 	for _, candidate := range slices.Concat(s.tests, s.groups) {
-		// With a budget, each job of a test depends on the cost of the previous one, and on nothing else.
-		if !s.hasWork(candidate) || s.Budget > 0 && candidate.running > 0 {
+		// With a CPU budget, a test has one job at a time. Each job then depends on the cost of the previous one, and not on
+		// the timing of the workers.
+		awaitsOwnJob := s.Budget > 0 && candidate.running > 0
+		if !s.hasWork(candidate) || awaitsOwnJob {
 			continue
 		}
 		if t == nil || compareTurns(candidate, t) < 0 {
@@ -106,7 +110,9 @@ func (s *search) nextSeeds() (job seedJob, ok bool) {
 	return s.assignJob(t), true
 }
 
-// assignJob returns the next job of a test that has work. The caller holds s.mu.
+// assignJob returns the next job of a test that has work, and counts that work as handed out. In order of preference,
+// the job tries the places where a preemption or delay has made some test fail (hints), finishes an interrupted job, or
+// does what nextJobKind says. The caller holds s.mu.
 func (s *search) assignJob(t *testState) seedJob {
 	if hints := s.untriedHints(t); len(hints) > 0 {
 		t.hintsTried += len(hints)
@@ -118,13 +124,14 @@ func (s *search) assignJob(t *testState) seedJob {
 		return job
 	}
 	job := seedJob{test: t, kind: s.nextJobKind(t), mayBecomePreview: s.Budget > 0}
-	// take gives the job up to n of the seeds that follow those which a counter has counted.
-	take := func(counter *uint64, n uint64) {
+	// take gives the job the next n seeds, or as many as the limit allows, and adds them to *handedOut. Previews have a
+	// counter of their own, because their seeds may have to be run again.
+	take := func(handedOut *uint64, n uint64) {
 		if s.Count > 0 {
-			n = min(n, s.seedLimit(t)-*counter)
+			n = min(n, s.seedLimit(t)-*handedOut)
 		}
-		job.from, job.n = s.First+*counter, n
-		*counter += n
+		job.from, job.n = s.First+*handedOut, n
+		*handedOut += n
 	}
 	switch job.kind {
 	case probeState:
@@ -194,19 +201,23 @@ func (s *search) freshJobSize(t *testState) uint64 {
 	return t.limitByTime(min(max(steps/(t.Package.processSteps()+t.stepsPerSeed()), 1), maxSeeds))
 }
 
-// batchSize returns the number of seeds that the next process of a test should run. A batch should take about half a
-// second, and grows at most eightfold over the number of seeds so far.
+// batchSize returns the number of seeds that the next process of a test should run: enough for about half a second, but
+// at most eight times soFar, the number of seeds that the test has had. With a CPU budget the size is computed from
+// steps, which unlike times are reproducible, and must fit into the steps that the test has left.
 func (s *search) batchSize(t *testState, soFar uint64) uint64 {
 	const batchSteps, firstBatch, maxGrowth = 2_000_000, 25, 8
-	n := min(max(firstBatch, maxGrowth*soFar), overlay.RunsMax)
+	limit := min(max(firstBatch, maxGrowth*soFar), overlay.RunsMax)
 	if s.Budget == 0 {
-		return min(n, max(uint64(batchTime/t.timePerSeed()), 1))
+		fitInTime := max(uint64(batchTime/t.timePerSeed()), 1)
+		return min(limit, fitInTime)
 	}
-	left := t.allowance - t.steps
-	if t.leftovers == leftoverPossible { // the other half is for the seeds that count
-		left /= 2
+	stepsLeft := t.allowance - t.steps
+	// If runs may leave state behind, a seed counts only once it has had its own process. Save half for that.
+	if t.leftovers == leftoverPossible {
+		stepsLeft /= 2
 	}
-	return t.limitByTime(min(n, max(min(batchSteps, left)/t.stepsPerSeed(), 1)))
+	fitInSteps := max(min(batchSteps, stepsLeft)/t.stepsPerSeed(), 1)
+	return t.limitByTime(min(limit, fitInSteps))
 }
 
 // limitByTime reduces a number of seeds that would take far longer than batchTime. Steps say nothing about a test that
@@ -239,8 +250,9 @@ func (s *search) moveToRealTime(t *testState, realTimeTest Test) {
 	}
 }
 
-// recordUsage adds the seeds, the steps and the time of a finished job to its test. Seeds from before a move to real
-// time do not count.
+// recordUsage adds the seeds, the steps and the time of a finished job to the totals of its test. Seeds that ran as a
+// preview, in a shared process, count as completed only once a probe has shown that the test's runs leave no state
+// behind.
 func (s *search) recordUsage(r *jobResult) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -248,13 +260,16 @@ func (s *search) recordUsage(r *jobResult) {
 	t.running--
 	if r.kind == probeState {
 		t.leftovers = r.leftovers
-		if r.leftovers == leftoverNone && t.previewed > t.assigned { // the seeds that were run before the probe count
+		if r.leftovers == leftoverNone && t.previewed > t.assigned { // the previews count after all
 			t.assigned, t.completed, t.previewed = t.previewed, t.previewed, 0
 		}
 	}
+	// A seed has failed in the shared process but passed in its own, so runs do affect each other. The seeds of this job
+	// are demoted to previews, and will be assigned again.
 	if r.becamePreview {
 		t.leftovers, t.previewed, t.assigned = leftoverPossible, t.completed+r.seeds, t.completed
 	}
+	// A test that has meanwhile moved to real time starts over, so its simulated seeds do not count.
 	if r.test.RealTime == t.current().RealTime {
 		if r.kind != previewSeeds {
 			t.completed += r.seeds
@@ -280,7 +295,8 @@ func (s *search) recordUsage(r *jobResult) {
 func (s *search) seedRange() (least, most uint64) {
 	var simulated, all []uint64
 	for _, t := range s.tests {
-		if t.ready && !t.closed.Load() && len(t.causes) == 0 {
+		skippedOrHung, failed := t.closed.Load(), len(t.causes) > 0
+		if t.ready && !skippedOrHung && !failed {
 			all = append(all, t.completed)
 			if !t.current().RealTime {
 				simulated = append(simulated, t.completed)

@@ -44,18 +44,22 @@ func (r *register) lineBefore(i int) int {
 	return r.ops[i].Call.Line - 1
 }
 
-// check checks that the register's history is linearizable, and returns the first violation. To bound memory it adds
-// size operations at a time, and continues from a checkpoint: the state after a linearization of the earlier ones. A
-// checkpoint is only a guess, so after a failure check goes back to ever earlier ones. decided is false if it has found
-// no violation because a search ran out of steps.
+// check checks that the register's history is linearizable, and returns the first violation. decided is false if it has
+// found none only because a search ran out of steps.
+//
+// To bound memory it adds size operations at a time, and continues from a checkpoint: the state after one linearization
+// of the earlier operations. Later results may call for another linearization, so after a failure it retries from ever
+// earlier checkpoints.
 func (r *register) check(size int) (v *Violation, decided bool) {
 	checkpoints := []checkpoint{{}}
 	for end := 0; end < len(r.ops); {
 		end = min(end+size, len(r.ops))
+		// Time is measured in lines of the history. The search sees only what was known at the line until.
 		until := r.lineBefore(end)
-		for back := 1; ; back *= 2 {
+		for back := 1; ; back *= 2 { // how many checkpoints to go back
 			i := max(0, len(checkpoints)-back)
 			from := checkpoints[i]
+			// Search the operations that the checkpoint has left open, and all that follow it.
 			w := window{ops: slices.Concat(from.left, r.ops[from.next:end]), until: until, initial: from.state}
 			order, result := r.linearize(w)
 			if result == porcupine.Ok {
@@ -75,15 +79,17 @@ func (r *register) check(size int) (v *Violation, decided bool) {
 	return nil, true
 }
 
-// advance returns the checkpoint from which the search continues after window w, whose linearization is order and which
-// has the operations before index end. The checkpoint commits to a prefix of order. That prefix has no operation that
-// returned after the line horizon, since later results may yet call for another order of those.
+// advance returns a checkpoint from which the search for a linearization can continue: the state of the register after
+// a prefix of order, and the operations that this prefix leaves open. order is a linearization of the window w, which
+// has the operations before index end. The prefix stops at the first operation that returned after horizon, a line of
+// the history, since later results may yet call for another order from there on.
 func (r *register) advance(w window, order []step, end, horizon int) checkpoint {
 	keep := slices.IndexFunc(order, func(o step) bool { return o.Status == Completed && o.Return.Line > horizon })
 	if keep < 0 {
 		keep = len(order)
 	}
-	// An unanswered operation is not used up unless a completed one follows it.
+	// An optional operation, such as one without an answer, may also take effect later. So leave those at the end of the
+	// prefix open.
 	for keep > 0 && order[keep-1].optional {
 		keep--
 	}
@@ -118,7 +124,7 @@ func (r *register) isIllegal(w window) bool {
 // them as a violation. It returns nil if it cannot prove that any part of the window has none. Each of its two phases
 // gets a new budget of search steps.
 func (r *register) explain(w window) *Violation {
-	r.maxSteps = r.steps + 4*maxSearchSteps
+	r.maxSteps = r.steps + 4*maxSearchSteps // the binary search below makes several searches
 	completed := slices.DeleteFunc(w.relevantOps(), w.isOptional)
 	slices.SortFunc(completed, func(a, b *registerOp) int { return byReturn(a.Op, b.Op) })
 	// Find the shortest prefix that is not known to have a linearization. It ends with the return of completed[n].
@@ -128,7 +134,7 @@ func (r *register) explain(w window) *Violation {
 		_, results[n] = r.linearize(w)
 		return results[n] != porcupine.Ok
 	})
-	if results[n] != porcupine.Illegal {
+	if results[n] != porcupine.Illegal { // every prefix is linearizable, or the steps ran out
 		return nil
 	}
 
@@ -137,11 +143,13 @@ func (r *register) explain(w window) *Violation {
 	w.until = culprit.Return.Line
 	r.maxSteps = r.steps + maxSearchSteps
 	w = r.dropNeedless(r.shortestSuffix(w, culprit), culprit)
+	// For the reader, add the earlier writes whose values these operations have seen.
 	var ops []*Op
 	for _, o := range slices.Concat(w.ops, r.earlierWriters(w)) {
 		ops = append(ops, o.Op)
 	}
-	return newViolation("", culprit.notLinearizable(), culprit.Op, ops...)
+	const noClass = ""
+	return newViolation(noClass, culprit.notLinearizable(), culprit.Op, ops...)
 }
 
 // shortestSuffix returns a short end of w that has no linearization either. It tries ever longer ones.
@@ -160,6 +168,7 @@ func (r *register) shortestSuffix(w window, bad *registerOp) window {
 // violation, and any write that may explain the result of an operation that is kept.
 func (r *register) dropNeedless(w window, bad *registerOp) window {
 	w.ops = w.relevantOps()
+	// Repeat until a whole pass removes nothing.
 	for before := len(w.ops) + 1; len(w.ops) < before; {
 		before = len(w.ops)
 		for size := len(w.ops) / 2; size >= 1; size /= 2 {
@@ -187,10 +196,12 @@ func (r *register) mayExplain(dropped, kept []*registerOp) bool {
 	})
 }
 
-// earlierWriters returns, for each value that the window observes, the last operation before it that wrote the value.
-// The contradiction does not depend on them, but a reader wants to know where a stale value came from.
+// earlierWriters returns the writes that a report shows as context for the window w, a part of the history that has no
+// linearization. For each value that is observed in w but not written there, it is the last write of that value before
+// w. The contradiction does not depend on them, but a reader wants to know where a stale value came from.
 func (r *register) earlierWriters(w window) (writers []*registerOp) {
-	for _, value := range observationsOf(w.ops, false).sorted {
+	const withAppends = false // irrelevant here, since only the list of values is used
+	for _, value := range observationsOf(w.ops, withAppends).sorted {
 		wrote := func(o *registerOp) bool { return o.writes() && o.Verb != verbAppend && o.written == value }
 		if slices.ContainsFunc(w.ops, wrote) {
 			continue

@@ -43,6 +43,7 @@ func checkSets(c *Checker, ops []*Op) (Result, error) {
 // added, and every element that an earlier operation has shown to be in the set. tested reports whether some read had
 // to contain an element.
 func checkSet(c *Checker, ops []*Op) (v *Violation, tested bool) {
+	// Find the add of each element; its arguments are the key and the element. An aborted add may be retried.
 	elements := map[string]*setElement{}
 	var completed []*Op
 	for _, o := range ops {
@@ -76,10 +77,11 @@ func checkSet(c *Checker, ops []*Op) (v *Violation, tested bool) {
 			if v := checkMember(o, name, e); v != nil {
 				return v, true
 			}
-			e.lastRead = o
+			e.lastRead = o // marks e as contained in this read
 			learn(e, o)
 		}
-		// The loop ends at the first element that the read lacks, so it takes no longer than parsing the read did.
+		// The read must have the first elements of known: those that were known early enough before its call. The loop ends
+		// at the first one that it lacks, so it takes no longer than parsing the read did.
 		required := c.countVisible(len(known), func(i int) Moment { return known[i].witness.Return }, o)
 		for _, e := range known[:required] {
 			tested = true

@@ -139,6 +139,7 @@ func (t *txn) addAppend(l *list, name string) error {
 	if !isElement(name) {
 		return t.errorf("%v", errBadElement)
 	}
+	// previous and next link this transaction's appends to the same list.
 	e := &listElement{name: name, writer: t, previous: t.lastAppend(l, len(t.steps))}
 	if e.previous != nil {
 		e.previous.next = e
@@ -175,6 +176,7 @@ func (t *txn) parseResult() error {
 			reads = append(reads, &t.steps[i])
 		}
 	}
+	// A transaction without reads returns an empty list, or only an acknowledgment.
 	if len(reads) == 0 && t.Result != "[]" {
 		return t.checkAcknowledgment()
 	}
@@ -185,7 +187,7 @@ func (t *txn) parseResult() error {
 	for i, s := range reads {
 		for _, name := range listElements(results[i]) {
 			e := s.list.elements[name]
-			if e == nil {
+			if e == nil { // nobody appended it, which checkReads reports
 				e = &listElement{name: name}
 			}
 			s.read = append(s.read, e)
@@ -210,12 +212,14 @@ func (h *txnHistory) eachRead(visit func(t *txn, step int) *Violation) *Violatio
 	return nil
 }
 
-// checkReads looks for the anomalies that no isolation level allows and that need no dependency graph. All reads of a
-// list must be prefixes of one sequence. If there is no anomaly, each list's order is that sequence afterwards.
+// checkReads looks for the anomalies that no isolation level allows and that show without a dependency graph. All reads
+// of a list must be prefixes of one sequence, which has no element twice, and has the appends of each transaction in
+// their order. As a side effect, it stores that sequence, the longest read, in list.order.
 func (h *txnHistory) checkReads() *Violation {
 	return h.eachRead(func(t *txn, step int) *Violation {
 		readStep := t.steps[step]
 		l, common := readStep.list, min(len(readStep.read), len(readStep.list.order))
+		// Each element must have a valid writer, and agree with the longest read so far.
 		for i, e := range readStep.read {
 			if v := checkOrigin(t, l, e); v != nil {
 				return v
@@ -229,12 +233,12 @@ func (h *txnHistory) checkReads() *Violation {
 		// The rest of the read extends the known order.
 		for _, e := range readStep.read[common:] {
 			switch {
-			case e.ordered:
+			case e.ordered: // it is in the sequence already
 				return newViolation(classDuplicate, readHas(l, e)+" twice", t.Op, e.writer.Op)
-			case e.previous != nil && !e.previous.ordered:
+			case e.previous != nil && !e.previous.ordered: // its writer's previous append is not
 				return newViolation("partial write", readHas(l, e)+" without "+e.previous.name+" before it", t.Op, e.writer.Op)
 			}
-			e.ordered, e.writer.committed = true, true
+			e.ordered, e.writer.committed = true, true // a write that was read has committed
 		}
 		if l.readBy == nil || len(readStep.read) > len(l.order) {
 			l.order, l.readBy = readStep.read, t
@@ -291,9 +295,10 @@ func (t *txn) checkOwnWrites(step int) *Violation {
 	return nil
 }
 
-// findLostUpdate looks for two transactions that read the same version of a list and both append to it. The graph
-// cannot show this if nobody has read their appends.
+// findLostUpdate looks for two transactions that read the same version of a list and both append to it. The search for
+// cycles of dependencies would miss this if nobody has read their appends.
 func (h *txnHistory) findLostUpdate() *Violation {
+	// Lists only grow, so a length identifies a version.
 	type version struct {
 		list   *list
 		length int
@@ -301,10 +306,10 @@ func (h *txnHistory) findLostUpdate() *Violation {
 	updater := map[version]*txn{}
 	return h.eachRead(func(t *txn, step int) *Violation {
 		l := t.steps[step].list
-		if t.lastAppend(l, len(t.steps)) == nil {
+		if t.lastAppend(l, len(t.steps)) == nil { // t does not append to l
 			return nil
 		}
-		read := version{l, len(t.othersPart(step))}
+		read := version{l, len(t.othersPart(step))} // without t's own appends
 		if other := updater[read]; other != nil && other != t {
 			text := fmt.Sprintf("lost update: two transactions read the same version of %s, and both appended to it", l.key)
 			return newViolation(classLostUpdate, text, t.Op, other.Op)

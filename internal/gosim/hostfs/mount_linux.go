@@ -59,9 +59,10 @@ var machineMounts = sync.OnceValues(func() (map[string]string, error) {
 // user.
 var serverDirs = []string{"/var/lib", "/var/log", "/var/tmp", "/var/cache", "/var/spool", "/usr/local", "/run/lock"}
 
-// prepareWritable creates a layer of empty directories that lies between the machine and the host's own files. A merged
-// directory has the owner of its topmost layer, so these belong to the user. That also spares the kernel copying them
-// up, which it refuses if their real owner is not mapped into the sandbox's user namespace.
+// prepareWritable lets the simulated host write in serverDirs and moreDirs, which on the real machine may belong to
+// root. It creates empty directories of the same names in an overlayfs layer between the machine's files and the host's
+// own. A merged directory has the owner of its topmost layer, so these belong to the user. That also spares the kernel
+// copying them up, which it refuses if their real owner is not mapped into the sandbox's user namespace.
 func (r *Root) prepareWritable(moreDirs []string) (err error) {
 	for _, dir := range slices.Concat(serverDirs, moreDirs) {
 		dir, lookupErr := filepath.Abs(dir)
@@ -112,13 +113,14 @@ func (r *Root) mount() error {
 	if err := errors.Join(os.MkdirAll(r.Own+OwnFiles, 0o755), bind(r.Own, r.Path, 0)); err != nil {
 		return err
 	}
+	// Let the host see r.Own under the path OwnFiles as well, and then mirror the machine's root.
 	if err := errors.Join(bind(r.Own, r.Path+OwnFiles, 0), m.mirrorEntries("/")); err != nil {
 		return err
 	}
 
 	// Give all that was created a fixed time and remember that state, so that any change by the host shows.
 	err = filepath.WalkDir(r.Own, func(path string, e fs.DirEntry, err error) error {
-		if path == r.Own+Private {
+		if path == r.Own+Private { // the simulator's own files never count as a change
 			return fs.SkipDir
 		}
 		if err != nil || e.Type() == fs.ModeSymlink {
@@ -157,7 +159,9 @@ func (m *mounter) mirrorEntries(dir string) error {
 // Sockets, pipes and devices lead out of the host, so it does not get these.
 func (m *mounter) mirror(path string, kind fs.FileMode) error {
 	switch {
-	case path == Private || m.mounts[path] == "autofs": // looking into that would mount it
+	case path == Private: // reserved for the simulator's files
+		return nil
+	case m.mounts[path] == "autofs": // looking into it would trigger a mount
 		return nil
 	case kind == fs.ModeSymlink:
 		target, err := os.Readlink(path)
@@ -256,10 +260,13 @@ func (m *mounter) mirrorFile(path string) error {
 	return errors.Join(os.WriteFile(m.Own+path, nil, 0o444), m.bindReadOnly(path))
 }
 
-// mirrorDevices gives the host the harmless devices that a container has, and none of the machine's disks.
+// mirrorDevices fills the simulated host's /dev with the harmless devices that a container has, and none of the
+// machine's disks. Files are created in m.Own, the directory that backs the host's root, and mounted on in m.Path, the
+// tree that the host sees.
 func (m *mounter) mirrorDevices() (err error) {
 	for _, name := range []string{"null", "zero", "full", "random", "urandom", "tty"} {
 		if _, statErr := os.Stat("/dev/" + name); statErr == nil {
+			// Create an empty file, and mount the real device on it.
 			err = errors.Join(err, os.WriteFile(m.Own+"/dev/"+name, nil, 0o666), bind("/dev/"+name, m.Path+"/dev/"+name, 0))
 		}
 	}
@@ -270,7 +277,8 @@ func (m *mounter) mirrorDevices() (err error) {
 		err = errors.Join(err, os.Symlink(target, m.Own+"/dev/"+name))
 	}
 	err = errors.Join(err, os.Mkdir(m.Own+"/dev/pts", 0o755), m.mirror("/dev/shm", fs.ModeDir))
-	_ = syscall.Mount("gyre", m.Path+"/dev/pts", "devpts", 0, "newinstance,ptmxmode=0666") // few programs need terminals
+	// Ignore a failure, since few programs need terminals.
+	_ = syscall.Mount("gyre", m.Path+"/dev/pts", "devpts", 0, "newinstance,ptmxmode=0666")
 	return err
 }
 

@@ -81,9 +81,10 @@ func (c *Checker) siblingGroupOf(o *object) (b siblingGroup, ownerUID string, ok
 	return b, ownerUID, b.parent != "" && o.creation.Writer.Role == protocol.Operator && o.deletion == nil
 }
 
-// checkChildren returns a violation if write w creates an object whose parent then has more children of that resource
-// than it ever has in runs without faults. o is the object after w. It also records the highest number of such children
-// in this run.
+// checkChildren detects an operator that creates too many objects for one parent, such as a second pod in place of one.
+// It returns a violation if the write w creates o, and the owner of o then has more children of that resource than it
+// ever has in runs without faults (c.reference). It also records the highest such number of this run, since the run may
+// itself become a reference.
 func (c *Checker) checkChildren(w *Write, o *object) *Violation {
 	if w.Effect != Creates || c.isIgnored(w.Object.Resource, "") {
 		return nil
@@ -211,6 +212,8 @@ func (c *Checker) compareEndState() *Violation {
 		return nil
 	}
 	v := &Violation{Property: SameEndState, Evidence: evidence.Deadline, Class: found[0].class, Text: found[0].text}
+	// As evidence, show the write behind the first difference, the later writes to the same objects, and the operator's
+	// last failed request since then.
 	since := sim.Time(0)
 	if w := found[0].write; w != nil {
 		v.Writes = c.lastWritesSince(w, func(later *Write) bool { return later.family == w.family })
@@ -228,10 +231,11 @@ func (c *Checker) compareEndState() *Violation {
 }
 
 // compareObjects returns the objects that are missing from now, or left over in it, compared with the end of runs
-// without faults (the reference). Where names differ even between those runs, as when the operator makes them up, it
-// compares only the number of objects of that resource.
+// without faults (the reference). Objects are compared by family: one object, or all whose names were generated from
+// one prefix. If the families of a resource differ even between the reference runs, as when the operator makes names
+// up, only its total number of objects is compared.
 func (c *Checker) compareObjects(now snapshot) (found []difference) {
-	known := snapshot{}
+	known := snapshot{} // the families of all reference runs
 	for _, end := range c.reference.ends {
 		maps.Copy(known, end)
 	}

@@ -15,17 +15,22 @@ type transition struct {
 	Change
 }
 
-// checkUndo returns a violation if the operator's write w reverts a write that it has not seen, because a fault has
-// delayed or dropped the watch event. old is the object before w, and s.Behind is the age of the oldest such event. An
-// operator that enforces a value reverts changes whether it has seen them or not, so a change that it also makes in
-// runs without faults is no violation. checkUndo records the changes of this run for that comparison.
+// checkUndo detects an operator that acts on a stale cache. It returns a violation if the operator's write w reverts an
+// earlier write whose watch event a fault has delayed or dropped. old is the object before w, and s.Behind is the age
+// of the oldest event that the operator has not received.
+//
+// An operator that enforces a value reverts changes whether it has seen them or not. So a change (transition) that it
+// also makes in the runs without faults, c.reference, is no violation. checkUndo records the changes of this run for
+// that comparison.
 func (c *Checker) checkUndo(w *Write, old *object, s *protocol.Stored) *Violation {
 	if w.Writer.Role != protocol.Operator || old == nil || w.Effect == Creates || c.isIgnored(w.Object.Resource, "") {
 		return nil
 	}
-	// The event of a write is queued for the watches within microseconds of its report.
+	// The operator has missed the writes from this time on. The extra millisecond covers the short delay between the
+	// report of a write and the queuing of its event.
 	unseenFrom := w.At.Add(-sim.Duration(s.Behind.Microseconds()) - sim.Millisecond)
 	isUnseen := func(newer *Write) bool {
+		// After an injected write error, the operator has reasons to take back its own write.
 		isOwn := newer.Writer.Role == protocol.Operator
 		return c.reference != nil && s.Behind > 0 && newer.At >= unseenFrom && !(isOwn && c.errorsInjected)
 	}
@@ -40,7 +45,7 @@ func (c *Checker) checkUndo(w *Write, old *object, s *protocol.Stored) *Violatio
 
 	// The operator may delete a new object, taking it for an earlier one of the same name.
 	isDeletion := w.Effect == Deletes && old.deletion == nil || w.marksForDeletion()
-	if isDeletion && old.replaces {
+	if isDeletion && old.replaces { // an earlier object had the same name
 		made := transition{resource: w.Object.Resource}
 		c.summary.transitions[made] = true
 		if isUnseen(old.creation) && !c.reference.transitions[made] {

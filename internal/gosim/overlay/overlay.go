@@ -309,7 +309,7 @@ func (e edit) findOffsets(set *token.FileSet, tree *ast.File, text string) []int
 			continue
 		}
 		if e.before == "" {
-			found = append(found, set.Position(body.Pos()).Offset+1)
+			found = append(found, set.Position(body.Pos()).Offset+1) // after the opening brace
 			continue
 		}
 		ast.Inspect(body, func(n ast.Node) bool {

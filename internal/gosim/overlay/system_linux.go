@@ -85,7 +85,8 @@ func AwaitExit(pid int, timeout time.Duration) {
 		events, found int16
 	}{int32(fd), pollIn, 0}
 	// Poll again after an interruption. The system call updates limit to the time that is left.
-	for limit := syscall.NsecToTimespec(int64(timeout)); err == 0 || err == syscall.EINTR; {
+	limit := syscall.NsecToTimespec(int64(timeout))
+	for err == 0 || err == syscall.EINTR {
 		var n uintptr
 		n, _, err = syscall.Syscall6(syscall.SYS_PPOLL, uintptr(unsafe.Pointer(&pollfd)), 1,
 			uintptr(unsafe.Pointer(&limit)), 0, 0, 0)

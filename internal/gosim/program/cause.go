@@ -65,7 +65,8 @@ func (f *Finding) Cause() Cause {
 	return c
 }
 
-// faultKinds returns the sorted verbs of the plan's directives, except its workload and those that end a fault.
+// faultKinds returns the kinds of faults in the plan, sorted and without duplicates. They are the verbs of its steps,
+// except those that end a fault or give the programs input, and stayDownKind if some hosts stay down at the end.
 func (p *Plan) faultKinds() (kinds []string) {
 	for _, d := range p.Steps {
 		if !endsFault(d.Verb) && !p.isWorkload(d) {
@@ -110,13 +111,14 @@ func simplerFault(d harness.Directive) (harness.Directive, bool) {
 	return simpler, ok
 }
 
-// restrictedTo returns a copy of the plan that has only the given kinds of faults. Other faults are replaced by their
-// simpler kind if that is among them, and are dropped otherwise.
+// restrictedTo returns a copy of the plan that has only the given kinds of faults. Any other fault is replaced by its
+// simpler form (see simplerFault) if that is of one of these kinds, and is dropped otherwise. Steps that are no faults
+// stay: those that end one, and the programs' input.
 func (p *Plan) restrictedTo(kinds []string) *Plan {
 	restricted := p.clone()
 	restricted.Steps = nil
 	if !slices.Contains(kinds, stayDownKind) {
-		restricted.Without = nil
+		restricted.Without = nil // no host stays down at the end
 	}
 	for _, d := range p.Steps {
 		if slices.Contains(kinds, d.Verb) || endsFault(d.Verb) || p.isWorkload(d) {
@@ -163,14 +165,15 @@ func (p *Plan) hasSiblings(name string) bool {
 // property can fail in only one way, so that the text merely quotes the values involved. That is so for all
 // expectations except "never" and "succeeds".
 func (p *Plan) identifyingMessage(v *Violation) string {
-	if v.Class != "" {
+	if v.Class != "" { // the check has classified the violation itself
 		return v.Class
 	}
 	i := slices.IndexFunc(p.Expect, func(e Expectation) bool { return e.String() == v.Property })
 	if i >= 0 && p.Expect[i].Kind != kindNever && p.Expect[i].Kind != kindSucceeds {
 		return ""
 	}
-	// The function in which a stuck program was stopped varies, but the one that called it does not.
+	// A program that ended without a panic may have been stopped because it was stuck. Its innermost function then varies
+	// between runs, so name the outermost.
 	if exit := v.Exit; exit != nil && exit.Panic == "" && exit.OuterFunc != "" {
 		return exit.Status + ", in " + exit.OuterFunc
 	}

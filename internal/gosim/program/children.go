@@ -48,6 +48,7 @@ func (p *process) registerChild(pid int) int {
 	if machine.children > maxChildren {
 		abortRun("starting programs", fmt.Errorf("%s has started more than %d", machine.name, maxChildren))
 	}
+	// Tell the parent that it is not alone on its machine, and which number it has there.
 	p.control.SetProcessIndex(p.number(), p.host.parent)
 	if err := proctree.Available(); err != nil {
 		abortRun("starting a program", err)
@@ -95,6 +96,7 @@ func (w *world) addChildHost(p *process, pid int) {
 	name := fmt.Sprint(machine.name, "/", machine.children)
 	exe, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid))
 	group := Group{Command: filepath.Base(exe), Client: true}
+	// For a child, the field children holds its own number on the machine.
 	child := &host{name: machine.name, machine: machine, children: machine.children, group: group}
 	// The field parent is offset by one, because 0 means no parent.
 	child.parent, child.pid = 1+p.number(), pid
@@ -104,6 +106,8 @@ func (w *world) addChildHost(p *process, pid int) {
 	// The simulator calls this function each time the node boots; life counts the boots.
 	child.id = w.AddHost(name, nil, func(life uint32) sim.Node[Message] {
 		config := w.plan.runConfig(stream.At(uint64(life)))
+		// A child that has called exec boots again in the process that it has. At the first boot, wrap the OS process, which
+		// is running already.
 		if !child.adoptExecProcess(config) {
 			osProcess, _ := os.FindProcess(pid)
 			child.proc = w.newProcess(child, &exec.Cmd{Path: exe, Args: []string{exe}, Process: osProcess}, config)
@@ -114,7 +118,7 @@ func (w *world) addChildHost(p *process, pid int) {
 
 	// Link the child to every other host.
 	for _, other := range w.hosts {
-		if other == child {
+		if other == child { // it is the last in the list
 			break
 		}
 		link := defaultLink
@@ -141,6 +145,7 @@ func (w *world) wakeColocated(h *host) {
 	if h.machine.children == 0 {
 		return
 	}
+	// Do it at the same virtual time, but after the current step.
 	w.timeline.Add(w.Now(), func() {
 		others := w.colocated(h)
 		if h.hasNativeChildren() { // a shell may have started its next command when h ended
@@ -148,7 +153,7 @@ func (w *world) wakeColocated(h *host) {
 		}
 		for _, id := range others {
 			if id != h.id && w.Up(id) {
-				w.Command(id, Message{Kind: Records})
+				w.Command(id, Message{Kind: Records}) // no records: the input only wakes the program
 			}
 		}
 	})
@@ -166,16 +171,18 @@ func (w *world) killChildren(h *host) {
 	}
 }
 
-// findListener looks for a running program other than caller that listens on port. It searches the given machine or, if
-// machineID is 0, the caller's machine and then all others. On success both results are the listener. Otherwise found
-// is 0 and fallback is some other program, to which a dial can be sent in order to be refused.
+// findListener finds the target of a dial: a running program other than caller that listens on port. It searches the
+// given machine or, if machineID is 0, the caller's machine and then all others. On success both results are the
+// listener. Otherwise found is 0, and fallback is a program to which the dial can be sent in order to be refused: the
+// given machine, or the first candidate that is not the caller.
 func (w *world) findListener(caller *process, machineID sim.NodeID, port uint64) (found, fallback sim.NodeID) {
 	fallback = machineID
 	// The first pass covers the caller's machine, and the second (nil) covers every machine.
 	for _, scope := range []*host{caller.host.machine, nil} {
 		for _, h := range w.hosts {
-			outOfScope := scope != nil && h.machine != scope || machineID != 0 && h.machine.id != machineID
-			if h.proc == caller || outOfScope {
+			outOfScope := scope != nil && h.machine != scope
+			wrongMachine := machineID != 0 && h.machine.id != machineID
+			if h.proc == caller || outOfScope || wrongMachine {
 				continue
 			}
 			switch {

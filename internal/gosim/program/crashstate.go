@@ -62,8 +62,9 @@ func (d *disk) crashStates() [][]persisted {
 
 	more := add(prefix(0, persistedNone))
 	for _, dirty := range d.dirtyFiles() {
-		more = more && add(func(i int) persisted { return d.journal[i].persistedIf(d.journal[i].file == dirty) }) &&
-			add(func(i int) persisted { return d.journal[i].persistedIf(d.journal[i].file != dirty) })
+		onlyThisFile := func(i int) persisted { return d.journal[i].persistedIf(d.journal[i].file == dirty) }
+		allOtherFiles := func(i int) persisted { return d.journal[i].persistedIf(d.journal[i].file != dirty) }
+		more = more && add(onlyThisFile) && add(allOtherFiles)
 	}
 
 	for omitted := 0; omitted < n && more; omitted++ {
@@ -79,7 +80,7 @@ func (d *disk) crashStates() [][]persisted {
 		more = add(prefix(count, persistedAll)) && add(prefix(count, persistedHead)) && add(prefix(count, persistedTail))
 	}
 
-	// Bit i of subset says whether entry i persisted.
+	// Bit i of subset says whether entry i persisted: 0 is persistedNone, and 1 is persistedAll.
 	const maxSubsetBits = 20
 	for subset := 0; subset < 1<<min(n, maxSubsetBits) && more; subset++ {
 		more = add(func(i int) persisted { return persisted(subset >> i & 1) })
@@ -107,20 +108,23 @@ func (c *change) persistedIf(data bool) persisted {
 	return persistedNone
 }
 
-// normalizeCrashState adjusts a candidate crash state in place so that the file system could have produced it, and
-// so that equivalent states compare equal. Changes lost to a failed sync never persist, and only writes that span
-// sectors can be torn. On ext4, metadata persists in order, and a file's data persists before a rename replaces
-// another file with it. Changes to files without a durable name are dropped, since nobody can observe them.
+// normalizeCrashState adjusts a candidate state of the disk after a power loss so that the file system could have
+// produced it, and so that equivalent states compare equal. parts[i] says how much of entry i of the journal of
+// unsynced changes has persisted, and is changed in place.
+//
+// Changes lost to a failed sync never persist, and only writes that span sectors can be torn. On ext4, metadata
+// persists in order, and a file's data persists before a rename replaces another file with it. Changes to files without
+// a durable name are dropped, since nobody can observe them.
 func (d *disk) normalizeCrashState(parts []persisted) {
 	// First, drop what cannot have persisted. A strict disk, unlike ext4, guarantees no order.
 	metadataIntact, resizeLost := true, map[*file]bool{} // after a lost resize, the file's later data is lost too
 	for i := range d.journal {
 		c := &d.journal[i]
-		isMetadata, isTorn := c.data == nil, parts[i] > persistedAll
+		isMetadata, isTorn := c.data == nil, parts[i] == persistedHead || parts[i] == persistedTail
 		switch {
 		case c.lost, isMetadata && !metadataIntact, !isMetadata && resizeLost[c.file]:
 			parts[i] = persistedNone
-		case isTorn && c.tearOffset() == 0:
+		case isTorn && c.tearOffset() == 0: // the write cannot be torn
 			parts[i] = persistedAll
 		}
 		if isMetadata && parts[i] == persistedNone && !d.strict {
@@ -174,15 +178,15 @@ func (c *change) tearOffset() int {
 	return 0
 }
 
-// applyPowerLoss simulates a power loss. It persists parts[i] of entry i of the journal of unsynced changes, discards
-// the rest, and rebuilds the host's directory from the durable state. It returns descriptions of what was lost, for the
-// trace.
+// applyPowerLoss simulates a power loss. parts[i] says how much of entry i of the journal of unsynced changes reaches
+// the disk: all, nothing, or the head or tail of a torn write. The rest is discarded, and the host's directory is
+// rebuilt from what is durable. It returns descriptions of what was lost, for the trace.
 func (d *disk) applyPowerLoss(parts []persisted) (lost []string, err error) {
 	lostBytes := map[*file]int{}
 	var damaged []*file // the keys of lostBytes, in order
 	for i, part := range parts {
 		c := &d.journal[i]
-		from, to := 0, len(c.data)
+		from, to := 0, len(c.data) // the range of c.data that persists
 		switch part {
 		case persistedNone:
 			to = 0
@@ -196,6 +200,7 @@ func (d *disk) applyPowerLoss(parts []persisted) (lost []string, err error) {
 		} else if c.data == nil { // a change of metadata
 			lost = append(lost, c.String())
 		}
+		// Lost data is worth reporting only if its file has a name that survives.
 		if missing := len(c.data) - (to - from); missing > 0 && c.file.durableLinks > 0 {
 			if lostBytes[c.file] == 0 {
 				damaged = append(damaged, c.file)
@@ -215,7 +220,7 @@ func (d *disk) applyPowerLoss(parts []persisted) (lost []string, err error) {
 		}
 	}
 	for _, f := range d.inodes {
-		f.links = 0
+		f.links = 0 // restore counts the names again
 	}
 	d.inodes = map[uint64]*file{}
 	entries, removeErr := os.ReadDir(d.liveDir)
@@ -243,11 +248,12 @@ func (c *change) String() string {
 	}
 }
 
-// restore recreates f, and everything below it, at path from the durable state, and registers the new inodes. A
-// file that was already restored under another name becomes a hard link.
+// restore recreates the file or directory f at path after a power loss, with the contents, entries, mode and time that
+// were durable. It registers the new inodes in d.inodes. A file that was already restored under another name becomes a
+// hard link.
 func (d *disk) restore(f *file, path string) (err error) {
 	switch {
-	case f.links > 0: // it has another name
+	case f.links > 0: // it has been restored under another name
 		return os.Link(d.realPath(f.path()), path)
 	case f.mode.IsDir():
 		if f != d.root {
@@ -260,12 +266,12 @@ func (d *disk) restore(f *file, path string) (err error) {
 			f.link(name, child)
 		}
 	case f.mode&fs.ModeSymlink != 0:
-		err = os.Symlink(f.data, path)
+		err = os.Symlink(f.data, path) // for a link, f.data is the target
 	case !f.mode.IsRegular(): // a socket, on which nobody listens any more
 		return nil
 	case f.data == "": // nothing of its contents is durable
 		err = os.WriteFile(path, nil, 0o600)
-	default:
+	default: // f.data names the copy of its durable contents
 		err = copyFile(path, filepath.Join(d.durableDir, f.data))
 	}
 
@@ -275,6 +281,7 @@ func (d *disk) restore(f *file, path string) (err error) {
 	}
 	f.size = info.Size()
 	d.inodes[overlay.Inode(info)] = f
+	// The root was not recreated. For a link, Chmod and Chtimes would change its target.
 	if f == d.root || f.mode&fs.ModeSymlink != 0 {
 		return nil
 	}

@@ -50,12 +50,13 @@ func (p *Plan) Recover(limit int, progress func()) ([]Recovery, error) {
 // survive). For a batch of crash points it first runs state 0, which reveals how many states each point has, and then
 // the other states. It stops when the program performs no further disk operation.
 func (p *Plan) exploreCrashStates(step, limit int, progress func(), result *Recovery) error {
-	const batchSize = 8 // crash points that are run in parallel
-	batchStart := p.Steps[step].Count
+	const batchSize = 8               // crash points that are run in parallel
+	firstPoint := p.Steps[step].Count // the directive's after=N, a number of disk operations
+	batchStart := firstPoint
 	for result.Tried < limit {
 		result.All = false
 		var pending []Failure // the variants of this batch that remain to be run
-		after := batchStart
+		after := batchStart   // the crash point of the next result
 		runPoint := func(k int) runResult { return p.runCrashState(step, batchStart+k, 0) }
 		for run := range parallel.Each(min(batchSize, limit-result.Tried), runPoint) {
 			progress()
@@ -64,7 +65,7 @@ func (p *Plan) exploreCrashStates(step, limit int, progress func(), result *Reco
 			}
 			stateCount, late := run.crashStateCount(step)
 			// late means that the program never reached this disk operation, so all crash points are covered.
-			pastLastOperation := late && after > p.Steps[step].Count
+			pastLastOperation := late && after > firstPoint
 			if pastLastOperation || stateCount == 0 {
 				result.All = true
 				break
@@ -76,6 +77,7 @@ func (p *Plan) exploreCrashStates(step, limit int, progress func(), result *Reco
 			after++
 		}
 
+		// Run the other states, as far as the limit allows. result.All says that no variant is left untried.
 		total := len(pending)
 		pending = pending[:min(total, limit-result.Tried)]
 		result.All = result.All && len(pending) == total
@@ -89,7 +91,7 @@ func (p *Plan) exploreCrashStates(step, limit int, progress func(), result *Reco
 			result.add(run, pending[k].After, pending[k].State)
 			k++
 		}
-		if result.All || after == batchStart {
+		if emptyBatch := after == batchStart; result.All || emptyBatch {
 			break
 		}
 		batchStart = after

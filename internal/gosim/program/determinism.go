@@ -72,9 +72,9 @@ func (*RunLog) Event(sim.Time, sim.Outside) {}
 // same position in the first, and keeps only the earliest that differs.
 func (l *RunLog) add(e loggedEvent) {
 	switch {
-	case l.differ != nil || l.size > maxLogSize:
+	case l.differ != nil || l.size > maxLogSize: // a difference is known, or the log is full
 		return
-	case l.first == nil:
+	case l.first == nil: // this is the log of the first run
 		l.events = append(l.events, e)
 	case l.count == len(l.first.events) || l.first.events[l.count] != e:
 		l.differ = &e
@@ -113,8 +113,9 @@ func (l *RunLog) Again(p *Plan, first *Outcome) (string, error) {
 	return fmt.Sprintf("%s\n  The %d events before are the same.", &d, secondLog.count), nil
 }
 
-// Again is like RunLog.Again for a first run that was not logged. If a second run differs from it, Again compares that
-// with a third.
+// Again checks determinism by running the plan a second time, with the given observers. first is the outcome of the
+// first run. It returns "" if the digests of the two runs match, and otherwise a description of the difference. The
+// events of the first run were not logged, so it locates the difference by comparing the second run with a third.
 func Again(p *Plan, first *Outcome, observers ...sim.Observer[Message]) (string, error) {
 	log := NewRunLog(p)
 	second, err := Run(p, append(observers, log)...)

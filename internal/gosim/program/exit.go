@@ -36,9 +36,11 @@ func classifyExit(state *os.ProcessState) exitReason {
 	return exitOther
 }
 
-// handleExit reaps the OS process, emits its remaining output and exit status, and schedules a restart if the host
-// has one. A non-empty why replaces the exit status when Gyre itself had to stop the program.
+// handleExit cleans up after a program that has ended. It reaps the OS process, emits its remaining output and exit
+// status, and schedules a restart if the host has one. A non-empty why replaces the exit status when Gyre itself had to
+// stop the program.
 func (p *process) handleExit(out *sim.Outbox[Message], why string) {
+	// Do not wait for ever for a process that fails to exit.
 	killTimer := time.AfterFunc(stepTimeout, func() { _ = p.cmd.Process.Kill() })
 	_ = p.cmd.Wait() // its state says how it ended
 	killTimer.Stop()
@@ -62,8 +64,8 @@ func (p *process) handleExit(out *sim.Outbox[Message], why string) {
 		out.Exit(-1)
 	}
 	p.release()
-	p.world.killChildren(p.host)
-	p.world.wakeColocated(p.host)
+	p.world.killChildren(p.host)  // if it was the main program, as in a container
+	p.world.wakeColocated(p.host) // another program on the machine may be waiting for this exit
 }
 
 // kill ends the process with SIGKILL and releases its resources. It does nothing if p is nil or has already ended.
@@ -85,8 +87,9 @@ func (p *process) kill() {
 // connections with unread data, the host's clock and file times.
 func (p *process) release() {
 	p.recordUnreadConns()
+	// Remember the reading of the machine's clock at this exit.
 	p.host.machine.stopped = p.host.clock(p.world)
-	if p.server != nil {
+	if p.server != nil { // a real Postgres or Redis, and not a simulated program
 		p.server.Close()
 	} else {
 		p.control.Close()
@@ -103,5 +106,6 @@ func (p *process) release() {
 	} else {
 		p.world.awaitIdle(p.host.machine) // let a parent that is not simulated react to its SIGCHLD
 	}
+	// Real timestamps on the files that it has written would make later steps nondeterministic.
 	p.world.normalizeModTimes(p.host.machine)
 }

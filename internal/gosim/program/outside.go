@@ -28,9 +28,10 @@ func newDir() *file {
 	return &file{mode: os.ModeDir | 0o755, names: map[string]*file{}, durableNames: map[string]*file{}}
 }
 
-// resolveOutside prepares the disk model for a changed directory entry outside the host's working directory, whose name
-// is an absolute path. It returns the entry's directory, and the entry with only its base name. previous is the file
-// that the same change has just unlinked, if any.
+// resolveOutside finds the modelled directory for a change that a program has made outside its working directory, where
+// the host sees the files of the real machine. e is the changed directory entry, whose name is an absolute path. It
+// returns the directory, and e with only its base name. As a side effect the model learns the directory's inode, and
+// the machine's file of that name. previous is the file that the same change has just unlinked, as in a rename, or nil.
 func (d *disk) resolveOutside(e overlay.Entry, previous *file) (*file, overlay.Entry) {
 	dir := d.outsideDir(path.Dir(e.Name))
 	if e.Dir != 0 {
@@ -44,7 +45,8 @@ func (d *disk) resolveOutside(e overlay.Entry, previous *file) (*file, overlay.E
 	if copied == nil {
 		copied = dir.names[e.Name]
 	}
-	if e.Inode != 0 && d.inodes[e.Inode] == nil && copied != nil && copied.untouched {
+	isNewInode := e.Inode != 0 && d.inodes[e.Inode] == nil
+	if isNewInode && copied != nil && copied.untouched {
 		d.inodes[e.Inode], copied.untouched = copied, false
 	}
 	return dir, e
@@ -64,13 +66,14 @@ func (d *disk) outsideDir(name string) *file {
 	return parent.names[base]
 }
 
-// adopt looks up name in dir on the real machine and, if such a file exists, adds it to the disk model as durable. It
-// does nothing if the name was looked up before, or if dir is not a directory of the real machine.
+// adopt makes the disk model aware of a file that the host has inherited from the real machine, so that a power loss
+// can bring it back. It looks up name in dir on the machine and, if the file exists, adds it to the model as durable.
+// It does nothing if the name was looked up before, or if dir does not exist on the machine (dir.original is nil).
 func (d *disk) adopt(dir *file, name string) {
 	if _, seen := dir.original[name]; seen || dir.original == nil {
 		return
 	}
-	dir.original[name] = nil
+	dir.original[name] = nil // looked up, and not found so far
 	onMachine := path.Join(dir.path(), name)
 	info, err := os.Lstat(onMachine)
 	if err != nil {
@@ -83,7 +86,8 @@ func (d *disk) adopt(dir *file, name string) {
 	case info.Mode()&os.ModeSymlink != 0:
 		f.data, _ = os.Readlink(onMachine)
 	case info.Mode().IsRegular():
-		_ = copyFile(d.durablePath(f), onMachine) // what cannot be read can only be removed, and then stays untouched
+		// Keep a copy of the contents. If they cannot be read, the host can only remove the file, and no copy is needed.
+		_ = copyFile(d.durablePath(f), onMachine)
 	}
 	dir.original[name], d.adopted = f, append(d.adopted, f)
 	dir.linkDurably(name, f)
@@ -92,11 +96,11 @@ func (d *disk) adopt(dir *file, name string) {
 // restoreOutside rebuilds the host's files outside its working directory after a power loss. It reverts them to those
 // of the real machine, and then repeats the changes that were durable.
 func (d *disk) restoreOutside() error {
-	if d.fs == nil {
+	if d.fs == nil { // the host has no file system of its own
 		return nil
 	}
 	for _, f := range d.adopted {
-		f.links = 0
+		f.links = 0 // the names of files from the real machine are counted again below
 	}
 	if err := d.fs.Revert(); err != nil {
 		return err

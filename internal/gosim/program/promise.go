@@ -51,12 +51,13 @@ func isFault(verb string) bool {
 // that a search may inject. It adds the rule to p.
 func (p *Plan) parseFaults(rest string) error {
 	words := strings.Fields(strings.ReplaceAll(rest, ", ", ","))
-	if len(words)%2 != 1 {
+	if len(words)%2 != 1 { // KINDS, and then pairs of a keyword and a value
 		return errors.New("faults: write " + faultsUsage + ", as in faults network,crash on n1..n3")
 	}
 	rule := FaultRule{Kinds: strings.Split(words[0], ",")}
 	for _, kind := range rule.Kinds {
 		if _, known := faultFamily(kind); !known {
+			// List the default faults in the error, without those of Kubernetes if the scenario has no cluster.
 			usual, _ := faultFamily("default")
 			usual = slices.DeleteFunc(usual, func(verb string) bool { return isClusterVerb(verb) && !p.HasCluster() })
 			return fmt.Errorf("faults: unknown kind %q (have network, default, none, %s, and the disk faults of: "+
@@ -81,10 +82,11 @@ func (r *FaultRule) parseClause(p *Plan, keyword, value string) (err error) {
 		r.Hosts, err = harness.Names("NODES", value, nouns{p.Hosts(), p.roles()})
 		return err
 	}
+	if keyword != "from" && keyword != "until" {
+		return errors.New("write " + faultsUsage)
+	}
 	at, err := harness.Span(keyword, value)
 	switch {
-	case keyword != "from" && keyword != "until":
-		return errors.New("write " + faultsUsage)
 	case keyword == "from":
 		r.From = sim.Time(at)
 	case err == nil && at == 0:
@@ -209,7 +211,8 @@ func (p *Plan) mayLeaveDown(hosts []string) bool {
 	})
 }
 
-// parseSettle parses the rest of a settle line, "SPAN [without=NODES]".
+// parseSettle parses the rest of a settle line, "SPAN [without=NODES]": how long the programs get to recover after the
+// last fault, and which hosts stay down meanwhile.
 func (p *Plan) parseSettle(rest string) (err error) {
 	const longest = 366 * 24 * sim.Hour
 	span, hosts, hasHosts := strings.Cut(rest, " without=")

@@ -90,18 +90,22 @@ func (w *world) recordState(h *host, state string) {
 	}
 }
 
-// checkQuiescence evaluates "expect rests": lines that match e must stop within the settle period after the last fault.
-// The expectation holds if no matching line appears during a second such period. Otherwise it is violated, and the run
-// continues for up to 16 periods to find out whether this is a livelock, or the lines stop late, or they never stop.
+// checkQuiescence evaluates "expect rests", which says that the programs must stop printing lines that match e within
+// the settle period after the last fault. It runs the simulation for a second such period, and the expectation holds if
+// no matching line appears. Otherwise it is violated, and the run continues for up to 16 periods to find out whether
+// this is a livelock, or the lines stop late, or they never stop.
 func (w *world) checkQuiescence(e Expectation) error {
 	check := w.quiescence[e]
 	late := false // a matching line has come after the settle period
 	for _, periods := range []sim.Duration{2, 4, 16} {
 		linesBefore := check.lines
-		_, err := w.timeline.Advance(w.faultsEnd.Add(periods*w.plan.Settle), func() bool {
+		// While the simulation advances, check counts the matching lines and sets check.loop if a state recurs.
+		keepGoing := func() bool {
 			late = late || check.lines > linesBefore
-			return w.running() && (!late || check.loop == nil)
-		})
+			provenLivelock := late && check.loop != nil
+			return w.running() && !provenLivelock
+		}
+		_, err := w.timeline.Advance(w.faultsEnd.Add(periods*w.plan.Settle), keepGoing)
 		switch {
 		case err != nil:
 			return err

@@ -20,10 +20,11 @@ import (
 func (f *Finding) Text() string { return f.TextAt(filepath.Join(f.Plan.Dir, f.Plan.Name)) }
 
 // TextAt formats the finding as a scenario file that is to be saved at path. The file begins with people's notes and a
-// description of the violation. If it is not in the directory of its programs, it names the original scenario, beside
-// which they are found.
+// description of the violation. Programs are looked up beside the scenario, so a file that is saved in another
+// directory also records the relative path of the original scenario (its origin).
 func (f *Finding) TextAt(path string) string {
 	p := f.Plan.clone()
+	// State the clock mode even if it is the default, since findings of earlier releases need another one.
 	p.Clock = cmp.Or(p.Clock, clockMoves)
 	p.Story = slices.Concat(f.Notes, []string{fmt.Sprintf("%s: %s", p.Name, f.Violation)}, f.Violation.Because)
 	dir, _ := filepath.Abs(filepath.Dir(path))
@@ -40,13 +41,15 @@ func (f *Finding) TextAt(path string) string {
 // have written into the file: their comments, and the reason for accepting it if it still shows the same bug.
 func NewFinding(p *Plan, o *Outcome) *Finding {
 	f := &Finding{Outcome: o, Plan: p.withTargetSymptom(o.Violation.symptom), From: len(p.Steps)}
+	// The symptom identifies a bug. The file has one if it is a saved finding, and none if it is a plain scenario.
 	if p.Cause.Symptom == "" || p.Cause.Symptom == o.Violation.symptom {
-		f.Accepted, f.shrunkBefore = p.Accepted, p.Cause.Symptom != "" && !p.Cause.Unshrunk
+		f.Accepted = p.Accepted
+		f.shrunkBefore = p.Cause.Symptom != "" && !p.Cause.Unshrunk
 	}
 	// Keep the comments that Gyre did not generate from the violation.
 	for _, comment := range slices.Concat(p.Story, p.laterComments) {
-		isComment := func(line string) bool { return strings.TrimSpace(line) == comment }
-		if !p.isGeneratedHeader(comment) && !slices.ContainsFunc(o.Violation.Because, isComment) {
+		equalsComment := func(line string) bool { return strings.TrimSpace(line) == comment }
+		if !p.isGeneratedHeader(comment) && !slices.ContainsFunc(o.Violation.Because, equalsComment) {
 			f.Notes = append(f.Notes, comment)
 		}
 	}

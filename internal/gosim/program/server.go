@@ -116,6 +116,7 @@ type serverNode struct {
 // what the server then sends and prints into effects of the simulation.
 func (n serverNode) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[Message]) {
 	p, w := n.process, n.world
+	// local is the simulator's time for this host, with its skew, in microseconds. Convert it to a date.
 	now := p.host.clock(w).Add(time.Duration(local.Sub(w.Now())) * time.Microsecond)
 	ctx, cancel := context.WithTimeout(w.ctx, nativeTimeout)
 	defer cancel()
@@ -128,10 +129,12 @@ func (n serverNode) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox
 			w.abortIfCanceled()
 			abortRun("starting "+n.kind.Name+" on "+p.host.name, err)
 		}
-	// The server is resuming from a pause, and first collects all inputs that were held back.
-	case !p.queueInput(in):
-		out.Arm(resumeTimer, 0)
-		return
+	default:
+		// After a pause, the server first collects all inputs that were held back, and then runs on resumeTimer.
+		if mayRun := p.queueInput(in); !mayRun {
+			out.Arm(resumeTimer, 0)
+			return
+		}
 	}
 
 	result, err := p.server.Step(ctx, server.Input{

@@ -38,8 +38,9 @@ const (
 	synTimeout = 5 * sim.Second
 )
 
-// nextRetry returns the first time after now at which the system retransmits data or sends a keep-alive probe, and
-// whether it gives up at that time instead. It returns sim.Never for an idle connection without keep-alive.
+// nextRetry returns the first time after now at which the operating system retransmits data to the unreachable peer f
+// or sends it a keep-alive probe. If last is set, the system gives up on the connection at that time instead. The time
+// is sim.Never for an idle connection without keep-alive.
 func (f *tcpPeer) nextRetry(now sim.Time) (at sim.Time, last bool) {
 	// Assume keep-alive probes. If data is unacknowledged (firstUnacked is set), retransmissions apply instead.
 	at, interval, maxInterval, attempts := f.since.Add(f.idle), f.interval, f.interval, f.probes
@@ -48,23 +49,26 @@ func (f *tcpPeer) nextRetry(now sim.Time) (at sim.Time, last bool) {
 		at, interval, maxInterval, attempts = f.firstUnacked, minRTO, maxRTO, maxTransmissions
 	case f.noKeepAlive:
 		return sim.Never, false
-	case at > now:
+	case at > now: // the first probe is still to come
 		return at, false
 	}
+	// Step through the attempts until one lies in the future. The interval doubles up to maxInterval, which for probes
+	// means that it stays the same.
 	for i := 0; ; i++ {
 		at = at.Add(interval)
 		last := i == attempts-1
 		// With TCP_USER_TIMEOUT, a deadline replaces the limit on attempts.
-		if end := max(f.since, f.firstUnacked).Add(f.userTimeout); f.userTimeout > 0 {
-			last = at >= end
-			if f.firstUnacked != 0 {
-				at = min(at, end)
+		if f.userTimeout > 0 {
+			deadline := max(f.since, f.firstUnacked).Add(f.userTimeout)
+			last = at >= deadline
+			if f.firstUnacked != 0 { // retransmission ends right at the deadline, and probing at the next probe
+				at = min(at, deadline)
 			}
 		}
 		switch {
 		case at > now:
 			return at, last
-		case last:
+		case last: // the time to give up has passed already
 			return now, true
 		}
 		interval = min(2*interval, maxInterval)
@@ -235,9 +239,11 @@ func (w *world) setUnreachable(a, b sim.NodeID, unreachable bool) {
 			}
 			peer.unreachable = unreachable
 			if unreachable {
+				// The outage begins now, and no data has been sent into it yet.
 				peer.since, peer.firstUnacked = w.Now(), 0
 				p.scheduleRetry(peer)
 			} else if !peer.forgotten {
+				// The outstanding data gets through. A peer that has forgotten the connection never acknowledges it.
 				peer.firstUnacked = 0
 			}
 		}
@@ -254,6 +260,7 @@ func (w *world) powerOff(id sim.NodeID) {
 			continue
 		}
 		w.setUnreachable(id, other, true)
+		// The host will not remember its connections when it comes back.
 		for _, peer := range h.proc.peers {
 			peer.forgotten = peer.forgotten || peer.host == id
 		}
@@ -294,16 +301,18 @@ func (p *process) tryDial(to sim.NodeID, tag []byte) bool {
 // recordUnreadConns records which connections of an exiting program have unread data. Linux resets those instead
 // of closing them in order.
 func (p *process) recordUnreadConns() {
+	// A machine without power sends no reset. A finding saved by an earlier release of Gyre was made without these resets,
+	// and must replay in the same way.
 	if p.world.plan.isFromEarlierRelease() || p.poweredOff || p.host.machine.poweredOff {
 		return
 	}
-	if p.control != nil { // a real server reads all that it gets
+	if p.control != nil { // nil for a real server such as Postgres, which reads all that it gets
 		for _, conn := range p.control.Unread() {
 			p.world.unread[conn] = true
 		}
 	}
 	for _, peer := range p.peers {
-		if peer.hasUnread {
+		if peer.hasUnread { // data arrived while the program was paused
 			p.world.unread[peer.conn] = true
 		}
 	}

@@ -124,8 +124,8 @@ func (s *Server) forwardRequests(c *conn) bool {
 	return n > 0
 }
 
-// forwardAnswers sends to the client what the server has written, as far as the window allows, and reports whether
-// there was anything.
+// forwardAnswers sends the client what the server has written, as far as the flow-control window allows, and reports
+// whether there was any data. If the server has closed the connection, it tells the client and drops the connection.
 func (s *Server) forwardAnswers(c *conn) bool {
 	if c.inFlight >= window {
 		return false
@@ -133,7 +133,7 @@ func (s *Server) forwardAnswers(c *conn) bool {
 	data, closed := c.socket.read(window - c.inFlight)
 	if len(data) > 0 {
 		s.send(overlay.Data, c.id, data)
-		c.inFlight += len(data) + recordCost
+		c.inFlight += len(data) + recordCost // each record also takes a fixed part of the window
 		c.awaitsAnswer = false
 	}
 	if closed {

@@ -275,9 +275,10 @@ func sarifLocations(r *Report, c *Case) (all []sarifLocation) {
 // describeFinding adds to a SARIF result the state of its finding, such as new or known. It derives the result's
 // fingerprints from the finding's cause, and marks a known finding as suppressed.
 func (s *sarifResult) describeFinding(f *finding.Finding) {
+	// Bag is SARIF's property bag, for data that the standard has no field for.
 	s.Bag["state"], s.Bag["cause"], s.Bag["rank"] = f.State, f.Cause, f.Rank
 	s.Fingerprints["gyreCause/v1"] = f.ID
-	s.Partial["primaryLocationLineHash"] = f.ID + ":1"
+	s.Partial["primaryLocationLineHash"] = f.ID + ":1" // the key by which code scanning matches alerts across uploads
 	if f.State != finding.New {
 		s.Baseline = "unchanged"
 	}
@@ -304,6 +305,7 @@ func sarifAt(file string, first, last int) sarifLocation {
 // sarifMessage returns the message of a result. Its first sentence stands alone as a summary, and the explanation,
 // the evidence and the command to reproduce follow.
 func sarifMessage(r *Report, c *Case) sarifText {
+	// The summary is the most specific one available: that of the finding, else the detail, else the property.
 	text := fmt.Sprintf("%s violates %s.", c.Bucket.Algorithm, c.Bucket.Property)
 	if c.Detail != "" {
 		text = fmt.Sprintf("%s: %s.", cmp.Or(c.File, c.Bucket.Class), c.Detail)
@@ -316,8 +318,10 @@ func sarifMessage(r *Report, c *Case) sarifText {
 		parts = append(parts, c.Text)
 	}
 	parts = slices.Concat(parts, c.Remarks(), c.More)
-	// Rung is the kind of evidence for the violation, and Class its kind of cause. For a Go test, Class is its name.
-	if proof := strings.TrimSpace(c.Bucket.Rung + " " + c.Bucket.Class); proof != "" && c.Detail == "" && !r.Tests {
+	// Rung is the kind of evidence for the violation, and Class its kind of cause. They are left out for Go tests, where
+	// Class is only the test's name.
+	proof := strings.TrimSpace(c.Bucket.Rung + " " + c.Bucket.Class)
+	if proof != "" && c.Detail == "" && !r.Tests {
 		parts = append(parts, "Evidence: "+proof+".")
 	}
 	if c.Repeat != "" {

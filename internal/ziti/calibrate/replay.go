@@ -19,10 +19,12 @@ const (
 	exactEventBudget = 200_000
 )
 
-// replayWithParams replays a recorded timeline on the model and returns the comparison. A recording leaves details
-// open, so it tries until one attempt does not differ, and notes what that attempt assumed: first every
-// interpretation (way to fill in the details) with seed 0, then guesses at unrecorded replies, then further seeds
-// within a budget of simulated events. If all attempts differ, it returns the result of the first.
+// replayWithParams replays a recording of the real code on the model, and returns how the two compare. A recording
+// leaves details open, so it makes several attempts, and returns the first that does not differ, with a note of what it
+// had to assume. If all differ, it returns the result of the first.
+//
+// With seed 0 it tries every way to fill in the details (interpretation), and then guesses at the replies that were not
+// recorded. After that it tries the interpretations with further seeds, within a budget of simulated events.
 func replayWithParams(t *Timeline, params model.Params) (Result, error) {
 	first := Result{Suite: t.Suite, Name: t.Name, Title: t.Title, Determinism: t.Determinism}
 	s, known := suiteOf(t.Suite)
@@ -101,11 +103,12 @@ func replayOnce(t *Timeline, s suite, params model.Params, seed sim.Seed,
 	newReplay := func(seed sim.Seed) *replayer { return newReplayer(t, s, params, seed, interp) }
 	p = newReplay(seed)
 	p.replayToEnd()
-	runs := &modelRanges{}
+	runs := &modelRanges{} // what the model does with other seeds; empty for a deterministic timeline
 	if t.Determinism == varies {
 		runs = sampleSeeds(t, newReplay)
 	}
 	r.Kinds, r.Script = p.compareAllKinds(runs), p.describeScript()
+	// Say so if the result rests on the guess that requests succeed.
 	for _, kind := range []string{toCreate, toRemove} {
 		if interp.successAssumed[kind] && len(p.requests[kind]) > 0 && r.Assumptions == nil {
 			r.Assumptions = []string{"that requests succeed, for nothing says how they were answered"}

@@ -60,19 +60,20 @@ func (p *replayer) handleRequest(kind string, to sim.NodeID, m model.Msg) {
 	}
 }
 
-// replyUnlessSuccessRecorded schedules the assumed reply to request r, which is about the comma-separated
-// terminators in terms. It does nothing if a recorded state change shows that r succeeded, because that success is
-// delivered separately. A success belongs to a later request if r was repeated before it or, where sends were not
-// recorded, if it comes after the assumed round trip.
+// replyUnlessSuccessRecorded answers a create or remove request r for which the recording has no reply, by scheduling
+// the assumed one. terms lists the request's terminators, separated by commas. It does nothing if a later state change
+// of one of them shows that r succeeded, because that success is delivered separately.
 func (p *replayer) replyUnlessSuccessRecorded(kind string, r *request, terms string, assumed Answer) {
 	replyAt, sendsRecorded := p.now.Add(msToDuration(assumed.RoundTrip)), p.timeline.has(kind+"-sent")
 	for i := range p.timeline.Events {
 		e := &p.timeline.Events[i]
 		sameTerminator := e.Term != "" && msToTime(e.Ms) >= p.now && strings.Contains(terms+",", e.Term+",")
+		// A success may also be that of a retry. If retries are not recorded, accept one only within the assumed round trip.
 		mayAnswerThisRequest := sendsRecorded || msToTime(e.Ms) <= replyAt
 		if sameTerminator && e.succeededRequest() == kind && mayAnswerThisRequest {
 			return
 		}
+		// The request was repeated, so any success after this belongs to the repetition.
 		if sameTerminator && e.Event == kind+"-sent" && msToTime(e.Ms) > p.now {
 			break
 		}
@@ -137,7 +138,7 @@ func (p *replayer) deliverImpliedSuccess(kind, term string) {
 // always logged, but does not reach the router if the connection has changed since the request or the controller
 // is silent.
 func (p *replayer) deliverReply(kind string, r *request, result string) {
-	timedOut := r.answered
+	timedOut := r.answered // a request that was given up counts as answered
 	r.answered = true
 	p.logEvent(noTerminator, Event{Event: kind + "-reply", Request: r.number, What: result})
 	if p.conn(r.ctrl) != r.conn || p.silent[r.ctrl] {

@@ -117,13 +117,15 @@ func (e *Event) parseArgument(word string) string {
 	return ""
 }
 
-// parseDetail fills in the fields of a recorded event from its Detail, which in format version 0 is free text. It does
-// nothing if the event has fields already. Text outside the known phrases marks the event as not understood.
+// parseDetail upgrades a recorded event of format version 0, whose Detail is free text, by filling in the event's
+// fields from that text. It does nothing if the event has fields already. If the text lacks what this kind of event
+// needs, requireUnderstood marks the event as not understood.
 func (e *Event) parseDetail() {
 	if e.What != "" || e.Term != "" || e.Internals != nil { // it has fields already, and the detail is a remark
 		return
 	}
 	e.Detail = strings.Join(strings.Fields(e.Detail), " ")
+	// Split the text into its arguments, such as c2 for a controller, and the phrase with placeholders for them.
 	args := Event{}
 	phrase := args.extractArguments(e.Detail)
 	switch e.Event {
@@ -185,10 +187,11 @@ func (e *Event) parseAction(phrase string, args *Event) {
 	if e.Count == 0 && e.What != "" {
 		e.Count = min(args.Count, servicesMax)
 	}
-	// In a close action, Request is the number of the hosted service's handle.
+	// A close action uses Request for the number of the handle that it closes, from 1.
 	if phrase == "close called" || phrase == "close the first handle" {
 		e.Request = 1
 	}
+	// This phrase names no controller, and stands for the first.
 	if phrase == "controller available" {
 		e.Controller = 1
 	}
@@ -217,10 +220,11 @@ func (e *Event) parseValidation(phrase string, args *Event) {
 	e.Term, e.Count, e.Controller = args.Term, args.Count, args.Controller
 	if e.Event == "validate-sent" {
 		if !slices.Contains([]string{"N unknown ids", "validate known id TN"}, phrase) {
-			e.Term, e.Count = "", 0 // the replies name them
+			e.Term, e.Count = "", 0 // the replies name the terminators
 		}
 		return
 	}
+	// A reply is either a count of invalid terminators, or about one, as in "T1 valid=true".
 	name, answer, _ := strings.Cut(e.Detail, " ")
 	switch {
 	case phrase == "N states":
@@ -230,7 +234,7 @@ func (e *Event) parseValidation(phrase string, args *Event) {
 	case strings.HasPrefix(answer, "valid=false"):
 		e.Term, e.What, e.Count = name, "invalid", 0
 	default:
-		e.requireUnderstood(false)
+		e.requireUnderstood(false) // marks the event as not understood
 	}
 }
 

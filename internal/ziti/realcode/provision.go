@@ -87,6 +87,7 @@ func (p *provisioner) cacheKey() (string, error) {
 		}
 	}
 	fmt.Fprintln(hash, p.enrollCommand())
+	// The configurations are generated without names, so that a change of their templates changes the key.
 	fmt.Fprintln(hash, p.controllers, p.spares, p.routers, p.setup, withLogCompaction(controllerConfig("", true)),
 		routerConfig("", nil, p.ha))
 	return fmt.Sprintf("%x", hash.Sum(nil)[:8]), nil
@@ -191,7 +192,7 @@ func (p *provisioner) formCluster() error {
 			Names: []string{"join-" + c}, At: nextJoinAt,
 			Command: fmt.Sprintf("%s agent cluster add tls:%s:%d%s", p.ziti, c, portControl, agent),
 		})
-		nextJoinAt = nextJoinAt.Add(joinAt)
+		nextJoinAt = nextJoinAt.Add(joinAt) // joinAt is also the interval between joins
 	}
 
 	for i, c := range p.allControllers() {
@@ -199,6 +200,7 @@ func (p *provisioner) formCluster() error {
 			return err
 		}
 	}
+	// The operator is a program that sends the requests in its file "orders" to the first controller.
 	if err := p.writeFile("operator", "orders", encodeRequests(p.setup)); err != nil {
 		return err
 	}

@@ -38,6 +38,7 @@ func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
 		r.handleCtrlEventBlocking(ev)
 		return
 	}
+	// These are two optional fixes, which OpenZiti does not have.
 	if ev == core.Disconnected && r.env.Cured(fixResendLostCreates) {
 		r.resendInflightCreates()
 	}
@@ -60,6 +61,7 @@ func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
 			r.settingConnected = true
 			r.env.Go(model.Msg{Kind: model.Task, Aux: leaderStored})
 		}
+	// A controller is back, but the leader is not.
 	case ev == core.Reconnected:
 		if !r.leaderConnected {
 			r.tryReestablish()

@@ -62,7 +62,7 @@ func (e *explainer) likelyCausesText(findings []oscillation.Finding) string {
 		f := &findings[i]
 		bug := known.Explain(f)
 		if clue := e.clueBehind(f); clue != nil && (bug == nil || bug.General) {
-			// A text log does not say which program should host a service.
+			// The wording is cautious, because a text log does not say which program should host a service.
 			e.writeClue(&b, clue, fmt.Sprintf("%s, likely cause, if this concerns its host: ", f.Names))
 			continue
 		}
@@ -120,9 +120,12 @@ func (e *explainer) cluesText() string {
 	return b.String()
 }
 
-// writeClue explains a diagnostic message of the log (a clue), in a paragraph that begins with lead. It writes nothing
-// if the message or all of its causes have been explained already. The wording follows c.Basis, the strength of the
-// evidence: a cause is stated as a fact only if OpenZiti's sources show no other.
+// writeClue explains a diagnostic message of the log (a clue), in a paragraph that begins with lead, followed by
+// advice. It writes nothing if the message or all of its causes have been explained already.
+//
+// The wording follows c.Basis, the strength of the evidence. The cause is Certain if OpenZiti's sources show no other,
+// Indicated if the rest of the log points to it, and otherwise only Possible. Excluded means that the log rules out all
+// known causes.
 func (e *explainer) writeClue(b *strings.Builder, c *oscillation.Clue, lead string) {
 	isMentioned := func(cause message.Cause) bool { return c.Basis != message.Excluded && e.mentioned[cause.Why] }
 	causes := slices.DeleteFunc(slices.Clone(c.Causes), isMentioned)
@@ -134,7 +137,8 @@ func (e *explainer) writeClue(b *strings.Builder, c *oscillation.Clue, lead stri
 		e.mentioned[cause.Why] = true
 	}
 
-	// Quote the message and its possible consequences, and name the causes that the log excludes.
+	// Say what the message means in any case (c.Sure), quote it and its possible consequences, and name the causes that
+	// the log excludes.
 	says := strings.TrimSpace(fmt.Sprintf("%s The log says %s.", c.Sure, quoteClue(c)))
 	for _, consequence := range e.takeConsequences(c) {
 		says += " That may be why it also says " + quoteClue(consequence) + "."
@@ -161,7 +165,7 @@ func (e *explainer) writeClue(b *strings.Builder, c *oscillation.Clue, lead stri
 		if len(c.Causes) > 1 {
 			writeParagraph(b, "- "+cause.Why, 2)
 		} else if c.Basis != message.Possible {
-			cause.If = "" // there is nothing to distinguish it from
+			cause.If = "" // omit how to tell it from other causes, since there are none
 		}
 		advice := known.Bug{Scenario: cause.Scenario, Versions: cause.Versions(), Until: cause.Until, If: cause.If}
 		writeAdvice(b, &advice, c.Versions)

@@ -28,6 +28,7 @@ func (p Place) String() string {
 // Text describes the finding in one sentence for the report: what happened to the terminator, how often, since when and
 // why. Times are in UTC.
 func (f *Finding) Text() string {
+	// NoSpin is about a terminator that is created and deleted over and over. Each such round is a cycle.
 	if f.Verdict.Property != NoSpin {
 		return f.nonSpinText()
 	}
@@ -36,11 +37,11 @@ func (f *Finding) Text() string {
 		when = "since " + f.From.Format(f.layout)
 	}
 	text := fmt.Sprintf("created and deleted %d times in %s %s", f.Creates, formatDuration(f.To.Sub(f.From)), when)
-	if f.Verdict.Status != verdict.Holds { // explained cycles have no period of their own
+	if f.Verdict.Status != verdict.Holds { // cycles that outside events explain have no period of their own
 		text += ", " + formatPeriod(f.Period)
 	}
 
-	hasUnexplainedCycles := f.Causes[Nothing] > 0
+	hasUnexplainedCycles := f.Causes[Nothing] > 0 // Causes counts the cycles by the event that explains them
 	switch {
 	case f.Twins && len(f.Machines) > 0:
 		return text + ", by two processes with one identity, which connect from " + strings.Join(f.Machines, " and ")

@@ -60,10 +60,12 @@ func NewLog(f *oscillation.Finding) *Log {
 	return &Log{finding: f, from: f.From.Add(-windowBefore), to: f.From.Add(windowAfter), open: map[incident]int{}}
 }
 
-// Add processes the next event of a real cluster's log. It learns the cluster's controllers, routers and hosted
-// services, and records as incidents the outages, elections and edits in the time window around the finding (the
-// failure to reproduce).
+// Add processes the next event of a real cluster's log, to collect what a scenario needs in order to reproduce a
+// failure in it. It learns the cluster's controllers, routers and hosted services. Within the time window l.from to
+// l.to around the failure, it also records the outages, elections and edits, as incidents that the scenario will
+// repeat.
 func (l *Log) Add(e *eventlog.Event) {
+	// Old releases do not name the controller that writes an event. Its file stands in for it until resolveNames.
 	controller := cmp.Or(e.Controller, e.File)
 	if e.Controller != "" {
 		addUnique(&l.controllers, controller)
@@ -85,6 +87,7 @@ func (l *Log) Add(e *eventlog.Event) {
 		if e.Entity == eventlog.Terminators {
 			l.addHost(hostedService{e.Terminator.Service, e.Terminator.Router, cmp.Or(e.Terminator.Host, e.Terminator.Router)})
 		}
+	// "lost" is the connection of a router to this controller, and "gone" is another controller.
 	case eventlog.RouterOffline:
 		l.beginOutage(incident{verb: "lost", subject: e.ID, at: controller}, e.Time)
 	case eventlog.RouterOnline:
@@ -94,7 +97,7 @@ func (l *Log) Add(e *eventlog.Event) {
 	case eventlog.PeerConnected:
 		l.endOutage(incident{verb: "gone", subject: e.ID}, e.Time)
 	case eventlog.LeadershipGained:
-		if e.Time.Before(l.from) {
+		if e.Time.Before(l.from) { // the last leader before the window is the one to start with
 			l.leader = controller
 		}
 		l.record(incident{verb: "elect", subject: controller, when: e.Time})

@@ -37,10 +37,10 @@ func (l *Log) Scenario() (*Result, error) {
 	return r, err
 }
 
-// search looks for a scenario in which the model violates the same property as the real cluster. It tries first
-// only what the log shows, then adds one fault as a trigger: a broken connection to each controller in turn, then
-// a restart of the router. It repeats this with the release of the most similar known bug. If no scenario violates
-// the property, it returns the first.
+// search looks for a scenario in which the model violates the same property as the real cluster. It first tries only
+// what the log shows. Then it adds one fault as a trigger: a broken connection to each controller in turn, and then a
+// restart of the router. It does all this with the cluster's own release, and then with that of the most similar known
+// bug. If no scenario violates the property, it returns the first that it tried.
 func (l *Log) search() (*Result, error) {
 	candidate := &draft{log: l}
 	// The finding is a fast create-and-delete loop, whose period depends on the latency to the leader. Start with a
@@ -50,7 +50,7 @@ func (l *Log) search() (*Result, error) {
 	}
 	var first *Result
 	for _, release := range l.releases() {
-		// This is the second release, the known bug's. Name that bug in the scenario's comment.
+		// Only the known bug's release comes after a first attempt. Name that bug in the scenario's comment.
 		if first != nil {
 			bug, _ := known.Nearest(l.finding)
 			candidate.bug = bug.Name

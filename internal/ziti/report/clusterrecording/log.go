@@ -131,10 +131,12 @@ func (l *Log) terminatorsAt(place oscillation.Place) string {
 // addEvent appends an event that happened on host. If receiver is not empty, the event is drawn as a message to
 // that host. Once the recording has logEventsMax events, further ones are only counted.
 func (l *Log) addEvent(at sim.Time, host, receiver, text string) {
+	// The mark '~' is that of a note in a trace.
 	e := recording.Event{At: at, Node: l.host(host), Cause: recording.NoEvent, Mark: '~', Text: text}
 	if receiver != "" {
 		e.To = l.host(receiver)
 	}
+	// Count the event in the host's histogram of activity over time.
 	l.run.Activity[e.Node][recording.Slot(at, l.run.End)]++
 	if len(l.run.Events) == logEventsMax {
 		l.run.Dropped++
@@ -157,6 +159,7 @@ func (l *Log) host(name string) sim.NodeID {
 // Run completes and returns the recording. Its events are sorted by time, and its tracks are the leader, the state
 // of each controller, and the terminators by name.
 func (l *Log) Run() *recording.Run {
+	// Hosts are numbered from 1. The unused host 0 gets a row of activity too, in which all counts are zero.
 	l.run.Activity[0] = make([]uint32, recording.Slots)
 	l.run.Tracks = append(l.run.Tracks, &l.leader)
 	for _, name := range l.run.Hosts {

@@ -44,23 +44,29 @@ func (r *Report) Exit() error {
 }
 
 // conclude returns the outcome of gyre run, apart from internal errors and nondeterminism, and the reason if it is
-// inconclusive. Both the exit code and the last line of the output come from it. If the scenario's expectations apply,
-// they decide, so an expected violation is a success. Otherwise the verdicts decide, except for advisory ones. A pass
-// is inconclusive if there is a doubt about it, such as a version that the model does not represent.
+// inconclusive. Both the exit code and the last line of the output come from it.
+//
+// If the scenario's expectations apply, they decide, so an expected violation is a success. Otherwise any violation
+// that is not merely advisory is a failure. A pass is inconclusive if there is a reason to distrust it (a doubt), such
+// as a version that the model does not represent.
 func (r *Report) conclude() (outcome cli.Outcome, why string) {
 	byExpectations := r.checksExpectations()
 	hasViolation := func(o Run) bool { return firstVerdict(o, verdict.Violated) != nil }
-	if byExpectations && len(r.mismatches()) > 0 || !byExpectations && slices.ContainsFunc(r.all(), hasViolation) {
-		return cli.Violated, ""
+	var runs []Run
+	var failed bool
+	if byExpectations { // They cover only r.Runs, and not the runs of further versions that r.all adds.
+		runs, failed = r.Runs, len(r.mismatches()) > 0
+	} else {
+		runs = r.all()
+		failed = slices.ContainsFunc(runs, hasViolation)
 	}
-	runs := r.all()
-	if byExpectations {
-		runs = r.Runs
+	if failed {
+		return cli.Violated, ""
 	}
 	for run, o := range runs {
 		var doubts []Doubt
 		// Expectations are about the model's releases, so doubts about versions count only if the user chose them.
-		if !byExpectations || r.Versions == nil {
+		if userChoseVersions := r.Versions == nil; !byExpectations || userChoseVersions {
 			doubts = r.doubts(run)
 		}
 		doubts = slices.Concat(unknownVersionDoubts(r.Plan, ""), r.outageDoubts(run), doubts)

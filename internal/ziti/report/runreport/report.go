@@ -129,7 +129,9 @@ func (r *Report) printTable() {
 	rows := [][]string{{"algorithm", "property", "verdict", "evidence", "when", "churn", "what happened"}}
 	for run, o := range r.Runs {
 		doubts := r.doubts(run)
-		if r.Versions != nil { // the table is about the releases of the model
+		// Doubts are reasons to distrust a pass. When all versions are compared, a row stands for a release of the model and
+		// not for one version, so only doubts about the versions that the scenario names apply.
+		if r.Versions != nil {
 			doubts = unknownVersionDoubts(r.Plan, "")
 		}
 		rows = append(rows, r.verdictRows(o, doubts)...)
@@ -149,11 +151,11 @@ func (r *Report) printCaveats() {
 	r.printPerRun("skipped", func(o Run) []string { return o.Skipped })
 	r.printPerRun("idle", func(o Run) []string { return o.Idle })
 	r.printPerRun("unjudged", r.uncheckedWarning)
-	r.printPerRun("checked", r.secondOpinion)
-	r.printFixed()
+	r.printPerRun("checked", r.secondOpinion) // what a second checker makes of a violation of linearizability
+	r.printFixed()                            // versions that have fixed a bug which the model still has
 	r.printClientFault()
 	r.printPerRun("note", r.notes)
-	if own := r.Plan.OwnVersion(); own != "" && r.Chosen != "all" && r.Chosen != own {
+	if own := r.Plan.OwnVersion(); own != "" && r.Chosen != "all" && r.Chosen != own { // Chosen is the value of -a
 		fmt.Fprintln(r.W, "note     the scenario names the version of every node, so -a changes nothing")
 	}
 	if r.skippedRuns != "" {
@@ -182,8 +184,8 @@ func (r *Report) Playable(all []play.Options) []play.Options {
 	return all
 }
 
-// printPerRun prints each distinct text that texts returns for any run once, under the label head and with the
-// runs that it applies to.
+// printPerRun prints remarks about the runs, each under the label head. texts returns the remarks about one run. A
+// remark that several runs share is printed once, after the names of their algorithms.
 func (r *Report) printPerRun(head string, texts func(o Run) []string) {
 	var order []string
 	algorithmsByText := map[string][]string{}
@@ -196,12 +198,15 @@ func (r *Report) printPerRun(head string, texts func(o Run) []string) {
 		}
 	}
 	for _, text := range order {
-		fmt.Fprintf(r.W, "%-9s%s", head, cli.Hang(cli.Few(algorithmsByText[text])+": "+text, cli.Width(cli.PageWidth), 9))
+		const labelWidth = 9
+		remark := cli.Few(algorithmsByText[text]) + ": " + text
+		fmt.Fprintf(r.W, "%-*s%s", labelWidth, head, cli.Hang(remark, cli.Width(cli.PageWidth), labelWidth))
 	}
 }
 
-// uncheckedWarning returns a warning if a run ended with no terminators to check. Such a run would look healthy
-// although most properties were not checked.
+// uncheckedWarning returns a warning if most properties of a run could not be checked, as when it has no terminators.
+// Such a run would otherwise look healthy. The sign of that is that convergence was not checked, and the warning counts
+// the properties that were skipped for the same reason. A verbose report shows them anyway, and gets no warning.
 func (r *Report) uncheckedWarning(o Run) []string {
 	convergence := o.Report.Verdict("converges")
 	if r.Verbose || o.Fault != nil || convergence.Status != verdict.NotJudged {
@@ -280,16 +285,16 @@ const (
 	churnColumn
 )
 
-// verdictRows returns the table rows for one run: every verdict if the report is verbose, and otherwise the
-// violated and unknown ones, or the scenario's main property if all hold. A limit or an internal error gets a row
-// of its own.
+// verdictRows returns the table rows for one run: every verdict if the report is verbose, and otherwise the violated
+// and unknown ones, or the scenario's main property if all hold. A limit or an internal error gets a row of its own.
+// doubts are the reasons to distrust a pass of this run.
 func (r *Report) verdictRows(o Run, doubts []Doubt) [][]string {
 	name := o.Algorithm.Label()
 	if o.Fault != nil {
 		return [][]string{{name, "", "fault", "", "", "", o.Fault.Text}}
 	}
 	var rows [][]string
-	var headline []string
+	var headline []string // the row of the scenario's main property, or else the first
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
 		// The columns are: algorithm, property, verdict, evidence, when, churn, what happened.
@@ -304,7 +309,8 @@ func (r *Report) verdictRows(o Run, doubts []Doubt) [][]string {
 		if isMainProperty || headline == nil {
 			headline = row
 		}
-		if r.Verbose || !v.Advisory && (v.Status == verdict.Violated || v.Status == verdict.Unknown) {
+		isProblem := !v.Advisory && (v.Status == verdict.Violated || v.Status == verdict.Unknown)
+		if r.Verbose || isProblem {
 			rows = append(rows, row)
 		}
 	}
