@@ -65,7 +65,7 @@ func (s *sample) add(d sim.Duration) {
 			s.spans[i] = s.spans[2*i]
 		}
 		s.n = sampleSize / 2
-		s.stride = 2*s.stride + 1
+		s.stride = 2*s.stride + 1 // This doubles stride+1, the distance between two kept durations.
 	}
 	s.spans[s.n] = d
 	s.n++

@@ -49,7 +49,8 @@ func (x *outages) add(s model.ServiceID, list []view.Outage) {
 // reachable-within, every outage is compared with that limit. Otherwise only two kinds of outage count: those that
 // no fault explains, and those of a controller that never reconnected to the routers.
 func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
-	// Find the worst outage of each kind. Lamps has the reachability state of each service.
+	// Find the worst outage of each kind: of any kind, while no fault was in force, and while a controller had no
+	// connection to the routers. Lamps has the reachability state of each service.
 	var all, avoidable, disconnected outages
 	for i := range c.view.Lamps {
 		service := model.ServiceID(i)
@@ -64,6 +65,8 @@ func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 
 	limit := c.cfg.Params.ReachableWithin
 	hasLimit := limit > 0
+	// A controller counts as never reconnecting once the time allowed for convergence (e.Bound) has passed, since both the
+	// last outside event and the start of the outage.
 	neverReconnected := disconnected.found && c.now.Sub(max(c.quietSince, disconnected.worst.From)) >= e.Bound.Length
 	switch {
 	case !all.found:

@@ -24,9 +24,9 @@ func (*staysConverged) about() verdict.Property {
 		Why: "a terminator that is right does not go wrong without a cause from outside"}
 }
 
-// follow records the first terminator of a connected router that leaves the desired state with no fault or command to
-// blame. That is the case if its own create set off the change, or if the last outside event is so long ago that all
-// reactions to it must be over. A new outside event discards the record.
+// follow watches for the first terminator of a connected router that leaves the desired state by itself, and records it
+// in x. A change is spontaneous if the terminator's own create set it off, or if the last outside event (a fault or a
+// command) is so long ago that all reactions to it must be over. A new outside event discards the record.
 func (x *staysConverged) follow(c *Checker, e *event) {
 	if e.kind == outsideEvent {
 		x.found = false
@@ -38,6 +38,7 @@ func (x *staysConverged) follow(c *Checker, e *event) {
 
 	history := c.history(e.term)
 	undisturbed := history.outsideEventsAtCreate == c.outsideEvents // no outside event since the create
+	// byCreate says that the create caused its own undoing. A database row that appears is no undoing.
 	byCreate := e.how != verdict.RowAppeared && history.causality.byCreate && undisturbed
 	// A periodic timer may have been armed by an unrelated step. So a chain of causes through one counts only if this
 	// terminator's create has led to its delete before.

@@ -161,6 +161,7 @@ func ForVersion(name string, userSettings ...string) (a Algorithm, note string, 
 	if d := versions.Differences(SettingsOf(name, userSettings...)); d != "" {
 		note += " (" + d + ")"
 	}
+	// Switch on the additional bugs. The zeros say that nothing is switched off.
 	if on := versions.switchableBugs(); on != 0 {
 		var err error
 		a, err = a.Variant(on, 0, 0)

@@ -38,11 +38,13 @@ func (w *World[M]) handleSyn(h *host[M], e *event) {
 		if !timesOut {
 			failsAt = w.now.Add(w.delay(w.link(h.id, dialer.id)))
 		}
+		// Network blames the network, and not the other process. Only the process that dialed gets the failure.
 		failure := Input[M]{Kind: DialFailed, Network: timesOut, From: h.id, Msg: request.in.Msg}
 		w.schedule(max(failsAt, w.now), evInput, dialer.id, w.storePayload(failure, dialer.life), outerSource(dialer.id))
 		return
 	}
 
+	// Accept: send an Up from h's end back to the dialer, and give h its own Up at once.
 	c := w.connect(dialer.id, h.id, request.in.Msg)
 	id := c.id
 	w.notify(c, acceptorEnd, Up, request.in.Msg)

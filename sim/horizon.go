@@ -13,7 +13,8 @@ type Arrival[M Canonical] struct {
 // messages on that connection are not delivered.
 func (w *World[M]) Horizon() (until Time, minRoundTrip Duration, coming []Arrival[M]) {
 	self := w.stamp.Node
-	// Find the lowest latency of the links to and from this host. A failed dial is an input too, hence the upper bound.
+	// Find the lowest latency of the links to and from this host. Neither may exceed dialTimeout, because a dial that
+	// fails reaches the host after that time without crossing a link.
 	minIn, minOut := dialTimeout, dialTimeout
 	for id := NodeID(1); int(id) < len(w.hosts); id++ {
 		if id != self {
@@ -30,7 +31,8 @@ func (w *World[M]) Horizon() (until Time, minRoundTrip Duration, coming []Arriva
 		case e.host == self && e.kind == evWake:
 		case e.host == self && w.delivers(e):
 			w.horizonEvents = append(w.horizonEvents, *e)
-			// A dial, even to another host, may take so long that its failure is reported as soon as it arrives.
+		// Any other event of this host is an input that it cannot foresee. So may be a connection request (evSyn), even
+		// to another host: it may have taken so long that its failure is reported as soon as it arrives.
 		case e.host == self, e.kind == evSyn:
 			until = min(until, at)
 		// An event elsewhere can affect this host only through a message.

@@ -65,6 +65,8 @@ func (k *Cluster) run(settle sim.Duration) {
 			commands <- lines.Text()
 		}
 	}()
+	// Check the invariants after each command, and once a second. A command is "settle", or the name of an operation and
+	// its numeric argument.
 	ticker := time.NewTicker(time.Second)
 	for settling := false; !settling; k.checkInvariants() {
 		select {
@@ -90,7 +92,7 @@ func (k *Cluster) run(settle sim.Duration) {
 				continue
 			}
 			for _, liveness := range k.eventually {
-				_ = liveness.holds() // there is still time
+				_ = liveness.holds() // The check runs, but it need not pass before the period ends.
 			}
 		}
 		k.requireConverged(failureKind, settle.String()+" after the last fault had ended")

@@ -43,8 +43,9 @@ func Through(verdicts []verdict.Verdict) uint64 {
 // Steps returns how many steps the recording has seen.
 func (r *Recording) Steps() uint64 { return r.steps.count - 1 }
 
-// explainVerdict builds the causal chain of one violation, starting from the kind of evidence that the checker left: a
-// forbidden step, a wrong answer, an undone database row, or a wrong final state.
+// explainVerdict fills in v.Chain, the steps that led to a violation, newest first. Where the chain starts depends on
+// the kind of evidence that the checker left: a forbidden step (AtStep), a wrong answer (OfAnswer), a database row that
+// was created and then undone (OfUndo), or a wrong final state (AtEnd).
 func (r *Recording) explainVerdict(v *verdict.Verdict) {
 	switch evidence := &v.Evidence; evidence.Kind {
 	case verdict.AtStep:
@@ -56,6 +57,7 @@ func (r *Recording) explainVerdict(v *verdict.Verdict) {
 		}
 	case verdict.OfUndo:
 		v.Chain = r.links(r.undoChain(&evidence.Undo))
+		// If the row is created and undone over and over, also describe one cycle of that loop.
 		if evidence.Cycle.Decided != 0 {
 			v.Dispute = r.buildDispute(&evidence.Cycle)
 		}
@@ -109,7 +111,9 @@ var decisions = [...]actKind{ //tidy:ok constant table
 // it, the decision to do so, and the steps that led to the decision from the create, or from another beginning.
 func (r *Recording) undoChain(undo *verdict.Undo) chain {
 	var c chain
+	// stepNumber is the next step to add, and action its label. The walk starts at the decision to undo the create.
 	stepNumber, action := undo.Decided, decisions[undo.By]
+	// If a database row changed, the chain begins with the step that applied that change.
 	switch undo.How {
 	case verdict.RowDeleted:
 		c.add(r, undo.Applied, actDeleted, undo.Term)
@@ -149,7 +153,8 @@ func (r *Recording) undoChain(undo *verdict.Undo) chain {
 func (r *Recording) firstAnswerStep(u *verdict.Undo) uint64 {
 	first := uint64(0)
 	for _, a := range r.actsBefore(u.Term, r.acts.count) {
-		// The actions come newest first, so stop at the create. Step 0 marks a crash, which is not a step.
+		// The acts come newest first, so the last match before reaching the create is the earliest in time.
+		// Step 0 marks a crash, which is not a step.
 		if uint64(a.step) <= u.Created && a.step != 0 {
 			break
 		}

@@ -156,18 +156,21 @@ func (g *Gauge) countRate(s sim.Stamp, n uint64) {
 // an orphan (a terminator in the database that its router does not host), the orphan's timer is stopped.
 func (g *Gauge) countEntry(e *model.Entry) {
 	changed := false
+	// The facts are what the entry did: it created or deleted a terminator, or set a policy (Ruled).
 	for _, fact := range g.view.Log.Facts() {
 		changed = changed || fact.Kind == ledger.Created || fact.Kind == ledger.Deleted || fact.Kind == ledger.Ruled
 		since, wasOrphan := g.orphans[fact.Row.Term]
+		// A deleted terminator remains an orphan for as long as some controller's gossip store lists it.
 		if wasOrphan && fact.Kind == ledger.Deleted && !g.view.Gossiped(fact.Row.Term) {
 			g.keepLongest(&g.reading.Orphan, since, fact.Row.Router, fact.Row.Service)
 			delete(g.orphans, fact.Row.Term)
 		}
 	}
+	// The verbs that create and delete terminators come first, up to DeleteTerm.
 	if aboutTerminators := e.Verb <= model.DeleteTerm; aboutTerminators {
 		g.reading.Log++
 		if !changed {
-			g.reading.Idle++
+			g.reading.Idle++ // an entry that changed nothing
 		}
 	}
 }
@@ -199,7 +202,9 @@ func (g *Gauge) updateTimers(place int32) {
 	g.updateOutageTimer(svc)
 }
 
-// updateOutageTimer times how long a service that was reachable on a router is not, although it is wanted there.
+// updateOutageTimer starts or stops the timer for an outage of a service on one router, and keeps the longest outage in
+// g.reading.Dark. An outage is a time in which the service is wanted there and clients cannot reach it, although they
+// could before.
 func (g *Gauge) updateOutageTimer(svc *service) {
 	reachable, wanted, hostedBySDK := false, false, false
 	for _, i := range svc.places {
@@ -207,7 +212,8 @@ func (g *Gauge) updateOutageTimer(svc *service) {
 		reachable, wanted = reachable || p.Reached(), wanted || p.Want == ledger.Wanted
 		hostedBySDK = hostedBySDK || p.Index >= model.SDKIndex
 	}
-	// A program that restarts wants nothing for a moment, which must not reset wasReachable.
+	// Forget that the service was reachable once it is no longer wanted. Services of SDK programs are exempt, because a
+	// program that restarts wants nothing for a moment.
 	svc.wasReachable = (svc.wasReachable || reachable) && (wanted || hostedBySDK)
 	inOutage := svc.wasReachable && !reachable && wanted
 	g.setTimer(&g.reading.Dark, &svc.unreachableSince, inOutage, svc)

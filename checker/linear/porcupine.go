@@ -105,8 +105,9 @@ func spec(register Register, reading Reading, names *model.Names, b *budget) por
 // state s, and returns the next state. A successful operation that wrote something creates or deletes the terminator;
 // one that wrote nothing reads it. An operation with an unknown outcome may take effect at any point.
 func registryStep(s state, o *Op, reading Reading) (bool, state) {
-	// Creates and deletes alternate, so the terminator exists at odd versions. o.Position is the version that o wrote,
-	// or 0.
+	// Creates and deletes alternate, so the terminator exists at odd versions. o.Position is the version that o wrote, or
+	// 0. If the order of the log is given (Ordered), s.version counts the writes. Otherwise only its lowest bit is used,
+	// and a write flips that.
 	present := s.version&1 == 1
 	isCreate := o.Act == Create
 	switch {
@@ -185,11 +186,12 @@ func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.Node
 	list := slices.Clone(h.Ops)
 	slices.SortStableFunc(list, func(a, b Op) int { return cmp.Compare(a.Call, b.Call) })
 	clients := []sim.NodeID{}
-	lastReturn := []int64{}
+	lastReturn := []int64{} // for each of porcupine's clients, when its latest operation returns
 	var out []porcupine.Operation
 	for _, o := range list {
-		// If the order of the log is given, also skip lost creates and removes that are not in the log.
-		isRead, isWrite := o.Act == Get || o.Act == Lookup, o.Act < Get
+		// With the reading Ordered, o.Position is the place of o's write in the log, or 0. A lost create or remove that is
+		// not in the log had no effect, and is skipped too.
+		isRead, isWrite := o.Act == Get || o.Act == Lookup, o.Act < Get // Create and Remove precede Get.
 		neverApplied := reading == Ordered && isWrite && o.Position == 0
 		if !o.Known && (isRead || neverApplied) {
 			continue

@@ -43,6 +43,8 @@ func (w *Watch) Explain(services []model.ServiceID) []Service {
 		service := Service{Service: s, Says: "has no terminators"}
 		failingCtls := w.view.Blind(s) // the controllers whose clients cannot reach the service
 		var down []Obstacle            // These come last, because a router that is up and hosts nothing is more surprising.
+		// A place is a router's slot for one terminator. Rows are its database records, and Hosted counts those that the
+		// router really hosts.
 		for i := range w.view.Places {
 			target := &w.view.Places[i]
 			// With gossip, a controller may not list a terminator although it is hosted.
@@ -72,12 +74,13 @@ func (w *Watch) Explain(services []model.ServiceID) []Service {
 	return list
 }
 
-// diagnosePath explains why clients cannot reach target, a terminator that exists and is hosted. failingCtls lists
-// the controllers whose clients fail. Such a controller may lack a control channel to the router or may not list
-// the terminator. Otherwise a link is broken or a process is paused.
+// diagnosePath explains why clients cannot reach target, a terminator that exists and is hosted. failingCtls lists the
+// controllers whose clients fail. Such a controller may lack a control channel to the router, or may not list the
+// terminator. If several do, the last one is described. If none does, a link is broken or a process is paused.
 func (w *Watch) diagnosePath(target *view.Place, failingCtls []sim.NodeID) Obstacle {
 	routerName := w.node(target.Router)
-	who := routerName
+	who := routerName // the process that hosts the service
+	// The obstacle dates from the start of the outage or, if that is not known, from the router's last connection change.
 	o := Obstacle{Host: routerName, Since: w.connectedChanged[target.Owner]}
 	if since := w.view.DarkSince(target.Service); since != sim.Never {
 		o.Since = since
@@ -101,7 +104,7 @@ func (w *Watch) diagnosePath(target *view.Place, failingCtls []sim.NodeID) Obsta
 			o.Since = max(o.Since, w.place(w.view.Place(target.Owner, target.Service, target.Index)).since)
 		}
 	}
-	o.Cause = o.Why
+	o.Cause = o.Why // Cause is Why without times and counts, and this Why has none.
 	return o
 }
 
@@ -173,6 +176,7 @@ func (l listing) offeredNoRouters() bool { return l.by != 0 && !l.nonEmpty }
 // router.
 func (w *Watch) diagnoseUnrefused(target *view.Place, sdk bool, hostName string, o *Obstacle) {
 	hasRow, routerName := len(target.Rows) > 0, w.node(target.Router)
+	// Find the terminator that the router's registry has for target, if any.
 	term := slices.IndexFunc(w.view.Terms, func(t view.Term) bool {
 		return t.Live && t.EntryPlace >= 0 && &w.view.Places[t.EntryPlace] == target
 	})

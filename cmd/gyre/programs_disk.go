@@ -14,7 +14,8 @@ func checkCrashRecovery(cmd *cobra.Command, p *program.Plan, maxStates int) erro
 	if maxStates < 1 || maxStates > program.StatesMax {
 		return cli.Usage("--disk-states %d: write a number from 1 to %d", maxStates, program.StatesMax)
 	}
-	progress := cli.NewLive(cmd.ErrOrStderr(), true)
+	const logWithoutTerminal = true
+	progress := cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal)
 	runs := 0
 	recoveries, err := p.Recover(maxStates, func() {
 		runs++

@@ -129,7 +129,8 @@ func (f *codeFlags) workDir() (dir string, remove func(), err error) {
 // and reports nondeterminism if the two runs differ.
 func (f *runFlags) runModelAndCode(cmd *cobra.Command, p *plan.Plan, o play.Options, ziti realcode.Program,
 	dir string) (*realcode.Pair, error) {
-	progress := cli.NewLive(cmd.ErrOrStderr(), false)
+	const logWithoutTerminal = false
+	progress := cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal)
 	defer progress.Clear()
 	both, err := realcode.RunBoth(p, o, ziti, dir, &programProgress{live: progress})
 	if err != nil {

@@ -48,7 +48,8 @@ Exit codes: 0 shrunk, or already minimal; 2 bad usage or input, or nothing is vi
 			if len(args) != 1 {
 				return cli.Usage("gyre shrink needs one file: a scenario or a corpus file")
 			}
-			s, err := openSubject(args[0], &f.overrides, false)
+			const withCode = false // This command has no --code flag.
+			s, err := openSubject(args[0], &f.overrides, withCode)
 			if err != nil {
 				return err
 			}
@@ -56,7 +57,7 @@ Exit codes: 0 shrunk, or already minimal; 2 bad usage or input, or nothing is vi
 		},
 		ValidArgsFunction: completeScenario,
 	}
-	f.register(cmd, "")
+	f.register(cmd, "") // --algorithm has no fixed default.
 	flags := cmd.Flags()
 	flags.Lookup("algorithm").Usage = "release to shrink for (default: the oldest that violates something, or the file's)"
 	flags.StringVarP(&f.property, "property", "p", "",
@@ -109,6 +110,7 @@ func (f *shrinkFlags) runJob(cmd *cobra.Command, file string, job *shrinkfile.Jo
 	if err := f.findViolation(cmd, job); err != nil {
 		return err
 	}
+	// holds is an algorithm in which the property must keep holding, so that the smaller scenario shows the same bug.
 	holds, err := f.baseline(job.Options.Algorithm)
 	if err != nil {
 		return err

@@ -60,11 +60,13 @@ func (env *goEnvironment) applyGoFlags(cmd *cobra.Command, text string) {
 			continue
 		}
 		name, value, hasValue := splitFlag(arg)
+		// row says how Gyre treats this flag of go test, and flag is its counterpart on cmd, if there is one.
 		row, known := lookupGoFlag(name, value)
 		flag := lookupFlag(cmd, name)
 		switch {
 		case known && row.use == refused:
 			env.warnings = append(env.warnings, fmt.Sprintf("-%s in GOFLAGS is ignored: %s", name, row.note))
+		// Leave the flag to the go command. That includes -C, which Gyre takes only from the command line.
 		case !known || row.use != implemented || flag == nil || name == "C":
 			env.goFlags = append(env.goFlags, word)
 			continue

@@ -53,14 +53,15 @@ Hidden without --all: ` + clustertrace.Noise + `.`,
 			if len(args) != 1 {
 				return cli.Usage("gyre trace needs one scenario: a file, - for standard input, or a name from: gyre list scenarios")
 			}
-			s, err := openSubject(args[0], &f.overrides, false)
+			const withCode = false // This command has no --code flag.
+			s, err := openSubject(args[0], &f.overrides, withCode)
 			if err != nil {
 				return err
 			}
 			return s.trace(cmd, &f)
 		},
 	}
-	f.register(cmd, "")
+	f.register(cmd, "") // --algorithm has no fixed default.
 	f.registerOrder(cmd)
 	flags := cmd.Flags()
 	flags.Lookup("algorithm").Usage = "release to run (default: the oldest)"

@@ -212,14 +212,16 @@ func (c *controller) finishReferenceWrite(from requester, code model.Code, index
 // checksum of the router's terminators. If the database gives another checksum, the answer lists them all, so that
 // the router can repair the difference.
 func (c *controller) answerAudit(request model.Msg) {
+	// The answer says how recent this controller's view is. Index is the last log entry that it has applied, and Aux the
+	// last one that changed what this router should host.
 	routerChecksum, modelIndex := request.Aux, c.db.modelIndex(request.Router)
 	answer := model.Msg{Kind: model.AuditReply, Code: model.OK, Req: request.Req, Index: c.db.applied,
 		Aux: modelIndex}
 	stored, ownChecksum := c.db.router(request.Router), uint64(0)
 	rows := make([]model.Row, 0, stored.count)
 	for r := range c.db.rowsOf(stored) {
-		gen := c.db.fences[r.term].gen
-		ownChecksum += model.Mark(r.term, gen)
+		gen := c.db.fences[r.term].gen         // the terminator's newest generation (fencing token)
+		ownChecksum += model.Mark(r.term, gen) // The checksum is a sum of hashes, modulo MarkSum.
 		rows = append(rows, model.Row{Term: r.term, Service: r.service, N: r.ordinal, Gen: gen})
 	}
 	if ownChecksum%model.MarkSum != routerChecksum {

@@ -110,8 +110,8 @@ func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
 		case model.Bind, model.Unbind, model.Allow, model.Deny:
 			p := database.lookupPolicy(e.Router, e.Service)
 			c.savePolicy(e.Router, &p, index)
-			// A policy has two records (sides), and the newer one wins on restart. A policy from a restored
-			// backup counts as old, so it must overwrite both.
+			// A policy is saved in two records (sides) in turn, and on restart the one with the higher log index wins. A policy
+			// from a restored backup (ByCopy) counts as old and would lose, so write it to both sides.
 			if e.Origin == model.ByCopy {
 				c.saveBinding(e.Router, &p)
 				p.bindStamp.side ^= 1
@@ -239,7 +239,7 @@ func (d *db) loadRows(disk *sim.Disk[model.Msg], out *sim.Outbox[model.Msg]) {
 	for i := range live {
 		d.insert(live[i])
 	}
-	d.justDeleted = d.justDeleted[:0]
+	d.justDeleted = d.justDeleted[:0] // remove has listed the rows above, but no log entry has deleted them.
 }
 
 // loadPolicies restores policies and edit stamps from disk. Each has two records that are written in turn. The

@@ -156,11 +156,13 @@ func (f *Fact) Pair() (has, fixed string) {
 	for tag := range strings.FieldsSeq(Tags(f.In)) {
 		// Tags come oldest first. A newer affected version replaces the earlier one, but a prerelease never replaces a stable
 		// version.
-		switch {
-		case f.Has(tag) && (stable(tag) || has == "" || !stable(has)):
-			has, fixed = tag, ""
+		betterAffected := stable(tag) || has == "" || !stable(has)
 		// The first fixed version after it stays, unless that is a prerelease and a stable one follows.
-		case has != "" && !f.Has(tag) && f.fixedBy(tag) && (fixed == "" || !stable(fixed) && stable(tag)):
+		betterFixed := fixed == "" || !stable(fixed) && stable(tag)
+		switch {
+		case f.Has(tag) && betterAffected:
+			has, fixed = tag, ""
+		case has != "" && !f.Has(tag) && f.fixedBy(tag) && betterFixed:
 			fixed = tag
 		}
 	}

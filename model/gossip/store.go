@@ -76,7 +76,7 @@ func NewStore(cfg *model.Config, self sim.NodeID, bootCount uint32, rng sim.Stre
 	host.Arm(CheckTimer, s.rng.Between(0, CheckEvery))
 	host.Arm(roundTimer, RoundEvery-age%RoundEvery)
 	host.Arm(reapTimer, ReapEvery-age%ReapEvery)
-	s.noteSize(0)
+	s.noteSize(0) // Report the empty store to observers.
 	return s
 }
 
@@ -114,9 +114,9 @@ func (o *routerState) appendTo(list []Entry) []Entry {
 	return list
 }
 
-// merge adds gossiped entries to the store and returns those that it accepted. Of two entries for one terminator,
-// the higher version wins. With the optional fix MendReap, a repair does not reinsert a tombstone that this store
-// no longer has.
+// merge adds gossiped entries to the store and returns those that it accepted. Of two entries for one terminator, the
+// higher version wins. isRepair says that the entries come from a repair between controllers. With the optional fix
+// MendReap, a repair does not bring back a tombstone (the entry of a deleted terminator) that this store does not have.
 func (s *Store) merge(list []Entry, isRepair bool) (accepted []Entry) {
 	for _, e := range list {
 		s.clock = max(s.clock, e.Version)
@@ -144,7 +144,7 @@ func (s *Store) merge(list []Entry, isRepair bool) (accepted []Entry) {
 		accepted = append(accepted, e)
 	}
 	if len(accepted) > 0 {
-		s.noteSize(len(accepted))
+		s.noteSize(len(accepted)) // Report the change to observers.
 	}
 	return accepted
 }
@@ -153,7 +153,8 @@ func (s *Store) merge(list []Entry, isRepair bool) (accepted []Entry) {
 func (s *Store) updateSummary(owner *routerState, e *Entry, sign int) {
 	// Unsigned arithmetic wraps, so adding uint64(-1) times a value subtracts it.
 	delta := uint64(sign)
-	s.hashes = nil
+	s.hashes = nil // The cached hashes of all routers are out of date.
+	// fullHash covers tombstones (Dead entries) too. count and hash cover only live entries.
 	owner.fullHash += delta * e.hashValue()
 	if e.Dead {
 		s.tombstones += delta

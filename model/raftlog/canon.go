@@ -28,6 +28,7 @@ func (l *replica) Canon(c *sim.Canon) {
 		c.Count("chain", l.disk.chainAt(last), 0)
 		c.Count("drawn", l.rng.Drawn(), 0)
 	})
+	// The membership and the unapplied entries are hashed, but left out of the text form.
 	if !c.Rendering() {
 		l.disk.conf.Canon(c)
 		firstUnapplied := max(l.disk.applied, l.disk.base) - l.disk.base
@@ -67,15 +68,15 @@ func (l *replica) canonFollower(c *sim.Canon) {
 // recurring state: pending proposals, membership changes, and each member's replication progress. The strings only
 // label the values.
 func (l *replica) canonLeader(c *sim.Canon) {
-	l.leaveIdle()
+	l.leaveIdle() // An idle leader bypasses the raft engine, which has to catch up before its state is read.
 	last := l.disk.last()
 	c.Int("ticks", int64(l.ticks))
 	c.Int("pending", int64(len(l.pendingProposals)))
 	for _, t := range l.pendingProposals {
 		c.Count("", uint64(t), uint64(l.lastTicket))
 	}
-	// The number of random values used is part of the state: a cycle that involved randomness does not prove a livelock.
-	// Every write uses one if followers learn of it late, so the fingerprint does not need peer.lastSent.
+	// Include how many random delays of commit notices were drawn, because a cycle that involved randomness does not prove
+	// a livelock. If notices are delayed, every write draws one, so peer.lastSent need not be included as well.
 	c.Int("delays", int64(l.commitNoticeRNG.Drawn()))
 	c.Int("changes", int64(len(l.queuedConfChanges)))
 	for _, ch := range l.queuedConfChanges {

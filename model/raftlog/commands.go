@@ -83,7 +83,7 @@ func (l *replica) Transfer(now sim.Time, preferred sim.NodeID, out *sim.Outbox[m
 	}
 	l.engine.TransferLeader(target)
 	l.transferring = true
-	l.ticks = 0
+	l.ticks = 0 // The engine restarts its own count of ticks when a transfer begins.
 	l.processAll()
 	return model.OK
 }

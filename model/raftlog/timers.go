@@ -82,7 +82,8 @@ func (l *replica) armElectionTimer() {
 // maybeCampaign handles the election timer, and reports whether it tried to start an election. Messages from the
 // leader move the deadline without re-arming the timer, so the timer may fire before the deadline has passed.
 func (l *replica) maybeCampaign() bool {
-	l.timerAt = 0
+	l.timerAt = 0 // The timer has fired, so it is no longer set.
+	// No deadline is ever set further ahead than this, so one that is means that the clock has jumped back.
 	longestTimeout := 2 * max(l.cfg.Params.RaftHeartbeat, l.cfg.Params.RaftElection)
 	clockWasSetBack := l.electionDeadline != sim.Never && l.electionDeadline.Sub(l.now) > longestTimeout
 	if clockWasSetBack {
@@ -123,11 +124,11 @@ func (l *replica) tickLeader() {
 	if !l.IsLeader() {
 		return // do not call Tick: for a follower it reads the library's global random timeout
 	}
-	if l.idleTick() {
+	if handledWhileIdle := l.idleTick(); handledWhileIdle {
 		return
 	}
 	l.leaveIdle()
-	l.idle.heartbeats = l.idle.heartbeats[:0]
+	l.idle.heartbeats = l.idle.heartbeats[:0] // The heartbeats of this tick replace the cached ones.
 	l.ticks = (l.ticks + 1) % l.leaseTicks()
 	l.retrySnapshots()
 	l.engine.Tick()
@@ -226,7 +227,8 @@ func (l *replica) updatePeers() {
 			if id == uint64(l.self) {
 				continue
 			}
-			// A new peer counts as just heard from, and may be sent a snapshot.
+			// A new peer counts as just heard from. snapshotInFlight only says that a snapshot may be on its way, and makes
+			// retrySnapshots ask the engine.
 			p := peer{id: id, lastContact: l.now, snapshotInFlight: true}
 			for _, o := range old {
 				if o.id == id {
@@ -237,6 +239,7 @@ func (l *replica) updatePeers() {
 			l.peers = append(l.peers, p)
 		}
 	}
-	add(l.disk.conf.voters, true)
-	add(l.disk.conf.learners, false)
+	const asVoter, asLearner = true, false
+	add(l.disk.conf.voters, asVoter)
+	add(l.disk.conf.learners, asLearner)
 }

@@ -201,8 +201,10 @@ func (r *Router) handleDisconnect(conn sim.ConnID, from sim.NodeID) {
 	}
 	ch.conn = 0
 	if ch.phase == phaseHandshake {
+		// With this injected bug the router gives up on the controller for good. In OpenZiti that takes a race between two
+		// dials; see B43 in model.Catalogue.
 		if r.has(bugNeverRedials) {
-			ch.phase, ch.neverRedial = phaseUnwanted, true // OpenZiti gets here by a race; see model.Catalogue.
+			ch.phase, ch.neverRedial = phaseUnwanted, true
 			return
 		}
 		r.dialFailed(ch)
@@ -210,7 +212,7 @@ func (r *Router) handleDisconnect(conn sim.ConnID, from sim.NodeID) {
 	}
 	ch.lostAt = r.now
 	ch.redial.lost(r.params)
-	r.noteChannel(ch, false)
+	r.noteChannel(ch, false) // Tell observers that the channel is down.
 	r.redialAfter(ch, ch.redial.reconnectDelay(r, ch))
 	r.scheduleHeartbeatCheck(ch)
 	r.notifyChannelEvent(hosting.Disconnected, ch.ctrl)

@@ -15,7 +15,7 @@ func (l *limiter) replaySkippedRefusals(held heldSlot, refused bool) {
 	if reply == nil || !l.r.cfg.Crowded() {
 		return
 	}
-	millisAtLeader := sim.Duration(reply.N)
+	millisAtLeader := sim.Duration(reply.N) // The reply says how long the create waited.
 	if millisAtLeader == 0 {
 		return
 	}
@@ -35,5 +35,6 @@ func (l *limiter) replaySkippedRefusals(held heldSlot, refused bool) {
 		}
 		l.recordBackoff(held.position)
 	}
+	// Let observers count the refusals too.
 	l.r.out.Note(model.Msg{Kind: model.NoteRefused, Term: reply.Term, N: uint16(skipped)})
 }

@@ -107,6 +107,7 @@ type entryReader struct {
 // ends, trailing white space, and a common prefix of spaces or > on every line.
 func (r *entryReader) splitLines(text string) {
 	r.lines = strings.Split(strings.TrimRight(text, prefixChars+"\r\n"), "\n")
+	// The entry begins at the line "gyre corpus N". Other text may precede it.
 	r.firstLine = slices.IndexFunc(r.lines, isMagicLine)
 	if r.firstLine < 0 { // readMagic reports the error at the first line that is not empty.
 		r.firstLine = max(0, slices.IndexFunc(r.lines, func(line string) bool { return strings.TrimSpace(line) != "" }))
@@ -119,7 +120,7 @@ func (r *entryReader) splitLines(text string) {
 	}
 	for i, line := range r.lines {
 		line = strings.TrimRight(line, " \t\r")
-		if line == strings.TrimRight(prefix, " \t") {
+		if line == strings.TrimRight(prefix, " \t") { // an empty line, of which only the prefix is left
 			line = ""
 		}
 		r.lines[i] = strings.TrimPrefix(line, prefix)
@@ -144,6 +145,7 @@ func (r *entryReader) readMagic() error {
 			version, Version)
 	}
 	r.entry.Version, r.next = version, r.firstLine+1
+	// Keep any text that precedes the entry as its notes.
 	r.addNotes(r.lines[:r.firstLine]...)
 	return nil
 }

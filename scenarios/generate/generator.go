@@ -88,6 +88,8 @@ func (g *generator) commit(d *draft) bool {
 	if disturbedTwice || disturbedWhileNeeded {
 		return false
 	}
+	// Directives that need a leader must still have one. The earlier ones are checked against everything. Those of the
+	// draft are checked only against the earlier episodes, because an episode may take the leader down itself.
 	noWritesBefore := slices.Concat(g.constraints.noWrites, g.leaderlessSpans(g.constraints.controllersAway))
 	noWrites := slices.Concat(all.noWrites, g.leaderlessSpans(all.controllersAway))
 	earlierKeepLeader := leaderPresent(g.constraints.needLeaderAt, all.maybeLeaderless, noWrites)
@@ -300,6 +302,7 @@ func (g *generator) pickService() (string, []string) {
 	name := names[g.rng.Below(uint64(min(len(names), 4)))] // few, so that the same service changes often
 	on := s.On
 	onManyRouters := len(on) == 1 && on[0] == plan.GroupRouters && g.plan.Routers > 8
+	// Half of the time, and always in a large cluster, narrow the choice to one of the first four routers.
 	if g.chance(1, 2) || onManyRouters {
 		ids := g.plan.Resolve(on, noLeader)
 		on = []string{g.name(ids[g.rng.Below(uint64(min(len(ids), 4)))])}

@@ -95,8 +95,9 @@ func (s *Survey) Input(stamp sim.Stamp, in *sim.Input[model.Msg]) {
 	}
 }
 
-// Effect implements sim.Observer. It notes each effect that outlives the process, a relevant message or a disk
-// write, as a possible crash point, and when each controller last applied a log entry.
+// Effect looks for the points within a step at which a crash is worth injecting (see sim.Observer). Those are after
+// each effect that outlives the process: a disk write, or sending a message that matters to terminators. It also notes
+// when each controller last applied a log entry, from which Input finds possible stale reads.
 func (s *Survey) Effect(_ sim.Stamp, e *sim.Effect[model.Msg]) {
 	s.effects++
 	switch e.Kind {

@@ -13,7 +13,7 @@ import (
 func (p *parser) checkWorkLimits(d *Directive, usage harness.Usage) {
 	repetitions := int64(1)
 	if usage.Has("every=") {
-		repetitions += int64(d.Until.Sub(d.At) / d.Span)
+		repetitions += int64(d.Until.Sub(d.At) / d.Span) // Span is the value of every=.
 	}
 	if repetitions > TurnsMax {
 		p.errorf(d.Verb, "%d repetitions are too many (at most %d): write a longer every= or an earlier until=",
@@ -27,7 +27,7 @@ func (p *parser) checkWorkLimits(d *Directive, usage harness.Usage) {
 		requests *= p.plan.serviceCount(d.Service)
 	case strings.HasPrefix(d.Verb, "tunneler"): // it affects every service of the router
 		requests *= 1 + p.services
-	// Other directives write no policies.
+	// A touch directive that names no service writes once for each node. All other directives write no policies.
 	case !strings.HasPrefix(d.Verb, "touch"):
 		return
 	}

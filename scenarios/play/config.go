@@ -26,7 +26,8 @@ func buildConfig(p *plan.Plan, algorithm model.Algorithm, params model.Params, s
 		FixesRan: new(model.Suspects), Genesis: initialPolicies(p, services),
 		Hosted: sdkHosts(p, services, algorithm.Release),
 	}
-	// The exact version of OpenZiti is set only if the scenario names versions for some of its nodes.
+	// If the scenario names OpenZiti versions for some nodes, the others get the algorithm's version, as a number that can
+	// be compared with theirs.
 	if algorithm.Version != "" && p.NamesVersions() {
 		_, c.Version, _ = model.RunAs(algorithm.Version)
 	}
@@ -72,15 +73,15 @@ func initialPolicies(p *plan.Plan, services map[string]model.ServiceID) []model.
 	return entries
 }
 
-// sdkHosts returns the configuration of each process that hosts a service through an SDK, in node order. Before
-// OpenZiti 2.1.0, a lone controller stores the processes' sessions itself, and is recorded as their Issuer. Otherwise
-// sessions are signed and any controller can verify them, so Issuer is 0 unless the scenario names one (Legacy).
+// sdkHosts returns the configuration of each process that hosts a service through an SDK, in node order.
 func sdkHosts(p *plan.Plan, services map[string]model.ServiceID, release model.Release) []model.SDKHost {
 	var hosts []model.SDKHost
 	silentAWhile, silentForever := findSilentFaults(p)
+	// A host's Issuer is the only controller that knows its sessions, or 0 if sessions are signed and any controller can
+	// verify them. A scenario can name one (s.Legacy). Before OpenZiti 2.1.0, a lone controller always is the issuer.
 	loneIssuer := sim.NodeID(0)
 	if p.Controllers+p.Spares == 1 && release < model.Ziti210 {
-		loneIssuer = 1
+		loneIssuer = 1 // the id of the first controller
 	}
 	p.EachSDK(func(s *plan.SDKs, _ sim.NodeID) {
 		client := model.Client{Max: model.MaxTerminators}

@@ -60,11 +60,13 @@ func (b *boundedSearch) runNext(run analyzer) (*happensBefore, error) {
 	return hb, nil
 }
 
-// expand queues one extension of a schedule for every alternative after its last switch, so that no schedule is
-// generated twice. It stops at the first state that it has seen before. A state consists of the partial order of the
-// steps so far and of the run queue, so runs that reach the same one have the same continuations.
+// expand queues the schedules that add one more switch (a choice other than the default) to schedule, whose run is hb.
+// It only adds switches after the last existing one, so that no schedule is generated twice.
+//
+// It stops at the first state that it has seen before. A state consists of the partial order of the steps so far and of
+// the run queue, so runs that reach the same one have the same continuations.
 func (b *boundedSearch) expand(hb *happensBefore, schedule []Switch) {
-	lastSwitch := Switch{Step: -1}
+	lastSwitch := Switch{Step: -1} // before every step
 	if len(schedule) > 0 {
 		lastSwitch = schedule[len(schedule)-1]
 	}

@@ -34,15 +34,16 @@ type stateProbe struct {
 	sawRace   bool
 }
 
-// explore makes the runs of MayLeaveState. It returns errLeftover if it finds state. It ends at a reversal that fails,
-// because the process may be unusable after that.
+// explore looks for state that one run of a test leaves behind for the next, and returns errLeftover if it finds any.
+// It runs the default schedule, then up to reversals schedules that each reverse a race, and then all of these once
+// more. It stops without an error if a reversal fails, because the process may be unusable after that.
 func (p *stateProbe) explore(reversals int) error {
 	switch first, err := p.observe(nil); {
 	case err != nil:
 		return err
 	case first.Failed: // the caller has seen the default schedule pass
 		return ErrNondeterministic
-	case !p.sawRace:
+	case !p.sawRace: // there is no race that leftover state could hide
 		return nil
 	}
 	p.passed = nil // Sample begins with the default schedule, too
@@ -50,11 +51,12 @@ func (p *stateProbe) explore(reversals int) error {
 	switch {
 	case err != nil:
 		return err
-	case result.Failed && len(p.passed) == 0:
+	case result.Failed && len(p.passed) == 0: // the default schedule has failed this time
 		return ErrNondeterministic
-	case result.Failed || len(p.passed) == 1:
+	case result.Failed || len(p.passed) == 1: // a reversal has failed, or there was none to run
 		return nil
 	}
+	// Repeat the schedules. Each has passed before, so a failure must come from what the runs in between left behind.
 	for _, schedule := range p.passed {
 		again, err := p.observe(schedule)
 		if err != nil {
@@ -67,7 +69,8 @@ func (p *stateProbe) explore(reversals int) error {
 	return nil
 }
 
-// observe is a Runner that returns errLeftover in place of a run that shares state with an earlier one.
+// observe runs one schedule and, if it passes, compares it with the earlier runs and adds it to p.passed. It returns
+// errLeftover if the run shares state with one of them that could hide a race. It is a Runner.
 func (p *stateProbe) observe(schedule []Switch) (*Run, error) {
 	r, err := p.run(schedule)
 	switch {
@@ -75,7 +78,8 @@ func (p *stateProbe) observe(schedule []Switch) (*Run, error) {
 		return r, err
 	case r.Cost() > maxCost:
 		return nil, ErrTooLarge
-	case p.add(r):
+	}
+	if sharesState := p.add(r); sharesState {
 		return nil, errLeftover
 	}
 	p.passed = append(p.passed, schedule)
@@ -87,6 +91,8 @@ func (p *stateProbe) add(r *Run) bool {
 	signals, _ := new(signalSites).learn(r)
 	hb := analyze(r, signals)
 	p.sawRace = p.sawRace || len(hb.races) > 0 || hb.DataRace != nil
+	// used holds the objects, such as mutexes, on which this run synchronizes. contested holds those for which its
+	// goroutines race.
 	contested, used := hb.contestedObjects(), map[uint64]bool{}
 	for i := range r.Steps {
 		for _, a := range r.Steps[i].Accesses {
@@ -95,13 +101,16 @@ func (p *stateProbe) add(r *Run) bool {
 			}
 		}
 	}
+	// An object is shared state if two runs use it and goroutines race for it in at least one of them.
 	for object := range used {
 		if p.contested[object] || contested[object] && p.used[object] {
 			return true
 		}
 		p.used[object], p.contested[object] = true, contested[object]
 	}
-	return p.written.add(r, (*Access).isVariableOrChannel) && p.sawRace
+	// So is a variable or channel that an earlier run wrote and this one reads, provided that there is a race to hide.
+	readsEarlierWrite := p.written.add(r, (*Access).isVariableOrChannel)
+	return readsEarlierWrite && p.sawRace
 }
 
 // isVariableOrChannel reports whether the access reads or changes a variable or the content of a channel.

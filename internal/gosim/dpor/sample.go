@@ -16,9 +16,10 @@ func Sample(run Runner, outOfTime func() bool) (*Result, error) {
 		distinctBefore := s.Distinct
 		hb, err := s.analyze(schedule)
 		switch {
-		case errors.Is(err, errStop):
+		case errors.Is(err, errStop): // a run has failed, or no time is left
 			return &s.Result, nil
-		case errors.Is(err, errSignalSentOn): // the run was not analyzed; go on with the next race
+		// The run sent on a channel that was assumed to be only ever closed, so it was not analyzed. Try the next race.
+		case errors.Is(err, errSignalSentOn):
 		case err != nil:
 			return &s.Result, err
 		case s.Distinct > distinctBefore: // the interleaving is new
@@ -99,9 +100,9 @@ func (p *racePool) next() ([]Switch, bool) {
 	}
 }
 
-// shortestReversal returns a schedule that runs the later step of the race in place of the earlier one, preceded only
-// by the steps that it needs. Few switches make a failure quick to shrink. Equivalent schedules have the same
-// fingerprint.
+// shortestReversal returns a schedule that makes the two steps of a race happen in the other order. It repeats the
+// recorded run up to the earlier step, then runs only the steps that the later one depends on, and then the later one.
+// Such a short schedule makes a failure quick to shrink. Equivalent schedules have the same fingerprint.
 func (r recordedRace) shortestReversal() (schedule []Switch, fingerprint uint64) {
 	reversed := r.hb.reverse(r.race, nil)
 	// Of the steps that could come first, keep those that happen before the later step, and that step itself.
@@ -111,10 +112,13 @@ func (r recordedRace) shortestReversal() (schedule []Switch, fingerprint uint64)
 			events = append(events, &s.event)
 		}
 	}
+	// The fingerprint covers the later step, by what it depends on and which select case it takes, and the repeated
+	// prefix. It is a sum, so the order of independent steps in the prefix does not matter.
 	fingerprint = mix(reversed.last.origin + uint64(reversed.last.selectCase))
 	for _, s := range r.hb.steps[:reversed.depth] {
 		fingerprint += s.hash
 	}
+	// Goroutines are numbered as they start. The schedule needs the first number to predict the others.
 	var firstStarted uint32
 	if len(r.hb.starts) > 0 {
 		firstStarted = r.hb.starts[0].number

@@ -47,15 +47,18 @@ func (w *worker) runAnchored(t Test, s Schedule, logging overlay.PointLogging) *
 	return r
 }
 
-// describe fills in the points and goroutines of the run from the runtime's log.
+// describe translates the runtime's log of scheduling points into terms of the source, so that a saved schedule
+// survives edits. Each point in r.points gets an anchor: its place in the source (site), and how often its goroutine
+// has been there. Each goroutine gets one in r.origins: the site that started it, and how many that site has started.
 func (r *anchoredRun) describe(log []overlay.Point, pkg *Package) {
 	type series struct { // the points that are counted together
 		goroutine uint32
 		role      pointRole
 		site
 	}
-	described := map[*overlay.Stack]series{}
-	passed, started := map[series]int{}, map[site]int{}
+	described := map[*overlay.Stack]series{} // a cache, since many points share a stack
+	passed := map[series]int{}               // the number of points so far in each series
+	started := map[site]int{}                // the number of goroutines that each site has started
 	r.origins[clockGoroutine] = anchor{siteClock, 1}
 	for _, p := range log {
 		s, known := described[p.Stack]
@@ -75,6 +78,7 @@ func (r *anchoredRun) describe(log []overlay.Point, pkg *Package) {
 			}
 			s.site = siteClock
 		}
+		// A goroutine whose start is not in the log is the main one.
 		if _, known := r.origins[p.Goroutine]; !known {
 			r.origins[p.Goroutine] = anchor{siteMain, 1}
 		}

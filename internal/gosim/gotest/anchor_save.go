@@ -16,15 +16,16 @@ const maxSavedSwitches = 300
 // maxSavedDraws is the most random streams whose state a schedule file records.
 const maxSavedDraws = 100
 
-// formatSchedule returns the text of the file that reproduces f, without the lines of package finding. It runs the
-// test, to find where in the source the switches are. The text has no comments.
+// formatSchedule returns the text of the schedule file that reproduces f, without comments and without the lines that
+// package finding adds.
 //
-// If the anchors do not reproduce the failure, as in a run that is too long for the runtime's log, the file lists the
-// switches by number.
+// So that the file survives edits, it describes each switch (a departure from the default schedule) by its place in the
+// source, its anchor. Finding those takes further runs of the test. If the anchors do not reproduce the failure, as in
+// a run that is too long for the runtime's log, the file lists the switches by number.
 func (w *worker) formatSchedule(f *Failure) string {
 	saved := savedSchedule{Schedule: f.Schedule, version: currentVersion, process: processOf(f.Test)}
 	if len(saved.Switches) > maxSavedSwitches {
-		saved.Schedule = f.original
+		saved.Schedule = f.original // Save the seed that generates the schedule instead.
 	}
 	saved.Sub, saved.together = f.Test.Sub, f.Test.Together
 	if f.WholeProcess {
@@ -38,8 +39,11 @@ func (w *worker) formatSchedule(f *Failure) string {
 	return saved.format()
 }
 
-// anchorSchedule replaces the numbered switches of s with steps, and reports whether following these reproduces f.
+// anchorSchedule rewrites s so that it survives edits of the source. s identifies each switch (a departure from the
+// default schedule) by goroutine and operation numbers. The result has steps instead, which name a place in the source.
+// It also reports whether following those steps reproduces f.
 func (w *worker) anchorSchedule(f *Failure, s savedSchedule) (savedSchedule, bool) {
+	// Rerun the schedule, and log where each scheduling point is. Log plain memory accesses only if a switch is at one.
 	logging := overlay.LogSyncPoints
 	if slices.ContainsFunc(s.Switches, overlay.Switch.IsPlain) {
 		logging = overlay.LogAllPoints
@@ -49,12 +53,14 @@ func (w *worker) anchorSchedule(f *Failure, s savedSchedule) (savedSchedule, boo
 	if !failsAlike(&run.outcome) {
 		return s, false
 	}
+	// Find the random numbers that the failure needs. Another version of Go may derive another map order from them.
 	draws := w.neededDraws(f.Test, run, failsAlike)
 	if len(draws) > 0 {
 		s.goVersion = f.Package.goVersion()
 	}
 	s.fragile = w.needsItsSeed(f.Test, run.schedule, draws, failsAlike)
-	// The outcome lists the switches that were really made, in the order of the points.
+	// Walk through the points, and add a step for each needed random number and each switch. The outcome lists the
+	// switches that were really made, in the same order. name labels a goroutine, and declares it in s on first use.
 	switches := run.outcome.Switches
 	names := map[uint32]string{}
 	name := func(g uint32) string {
@@ -76,7 +82,7 @@ func (w *worker) anchorSchedule(f *Failure, s savedSchedule) (savedSchedule, boo
 			switches = switches[1:]
 		}
 	}
-	if len(switches) > 0 {
+	if len(switches) > 0 { // some switch is at a point that the log lacks
 		return s, false
 	}
 	followed := w.newFollower(f.Test, s).follow(s.Schedule, s.steps, detour{})
@@ -137,11 +143,12 @@ func (w *worker) needsItsSeed(t Test, s Schedule, draws []overlay.Reseed, failsA
 	return true
 }
 
-// neededDraws returns the states of random streams that the failure of run depends on. The seed alone does not preserve
-// them, because one more goroutine, map or timer shifts the numbers that follow it.
+// neededDraws finds the random numbers (draws) that the failure of run depends on, and returns the generator states
+// that reproduce them. The seed alone does not preserve them across edits, because one more goroutine, map or timer
+// shifts the numbers that follow it.
 //
-// The candidates are the first draw of each goroutine at each site. The draws of a site are needed unless the test
-// still fails without them under other seeds.
+// The candidates are the first draw of each goroutine at each site, which is a line of the module under test. The draws
+// of a site are dropped if the test still fails without them under other seeds.
 func (w *worker) neededDraws(t Test, run *anchoredRun, failsAlike func(*Outcome) bool) []overlay.Reseed {
 	const otherSeeds = 6
 	var sites []site
@@ -162,6 +169,7 @@ func (w *worker) neededDraws(t Test, run *anchoredRun, failsAlike func(*Outcome)
 		}
 		return list
 	}
+	// suffice reports whether the test fails under several other seeds if only the draws at these sites are preserved.
 	suffice := func(sites []site) bool {
 		s := run.schedule
 		s.Reseeds = reseeds(sites)

@@ -63,6 +63,8 @@ func (w *worker) trySwitches(t Test, f *Failure, switches []overlay.Switch) bool
 // That ends when the test fails, or when the goroutine that should run cannot, because it waits for time to pass.
 func (w *worker) replaceDelays(t Test, f *Failure, outOfTime func() bool) bool {
 	const maxSwitches = 40
+	// Rerun the failure, and log which goroutine runs at each scheduling point. Plain memory accesses are logged only if
+	// the schedule switches at one. The log is in the worker's shared memory (w.board).
 	config := f.runConfig()
 	config.PointLog = overlay.LogSyncPoints
 	if slices.ContainsFunc(f.Switches, overlay.Switch.IsPlain) {
@@ -84,10 +86,11 @@ func (w *worker) replaceDelays(t Test, f *Failure, outOfTime func() bool) bool {
 	return false
 }
 
-// orderWithoutDelays returns the goroutine of each scheduling point of a run with the given switches. It leaves out the
-// clock, and the first point of a goroutine after each of its delays, which exists only because of the delay.
+// orderWithoutDelays returns the interleaving of a run as the goroutine of each scheduling point in log, as if the
+// delays among its switches had taken no points of their own. A delayed goroutine passes an extra point when it wakes,
+// which is left out. So are the points of the goroutine that fires timers.
 func orderWithoutDelays(log []overlay.Point, switches []overlay.Switch) (order []uint32) {
-	delayed := map[uint32]bool{}
+	delayed := map[uint32]bool{} // the goroutines that were delayed at their latest point
 	for _, p := range log {
 		switch {
 		case p.Kind != overlay.PointChoice || p.Goroutine == clockGoroutine:
@@ -103,8 +106,9 @@ func orderWithoutDelays(log []overlay.Point, switches []overlay.Switch) (order [
 	return order
 }
 
-// correctingSwitch returns the switch that makes a run follow an order of goroutines for one more point. There is none
-// if the run follows all of it, or if the wanted goroutine is not runnable there.
+// correctingSwitch steers a run towards a wanted interleaving. log has the scheduling points of the run, and want the
+// goroutine that should be at each. It finds the first point at which they differ, and returns the switch that runs the
+// wanted goroutine after the point before. ok is false if they do not differ, or if no such switch is possible.
 func correctingSwitch(log []overlay.Point, want []uint32) (s overlay.Switch, ok bool) {
 	var previous overlay.Point
 	for _, p := range log {
@@ -113,11 +117,12 @@ func correctingSwitch(log []overlay.Point, want []uint32) (s overlay.Switch, ok 
 			continue
 		case len(want) == 0:
 			return s, false
-		case p.Goroutine == clockGoroutine:
+		case p.Goroutine == clockGoroutine: // want omits the goroutine that fires timers, but a switch can follow it.
 		case p.Goroutine == want[0]:
 			want = want[1:]
 		default:
 			s = overlay.Switch{Goroutine: previous.Goroutine, Operation: previous.Operation, Next: want[0]}
+			// Operation is 0 if there is no previous point, or if the runtime does not consult the schedule there.
 			return s, previous.Operation != 0 && previous.MayRun(want[0])
 		}
 		previous = p
@@ -133,7 +138,8 @@ func (w *worker) mergeDelays(t Test, f *Failure, outOfTime func() bool) bool {
 	if len(delays) < 2 {
 		return false
 	}
-	// The last delays are the closest to the failure.
+	// Try keeping each of the last delays, which are the closest to the failure. The one that is kept is stretched to
+	// twice the total of all, and the others are dropped.
 	for _, kept := range slices.Backward(delays[max(0, len(delays)-maxTries):]) {
 		var merged []overlay.Switch
 		for i, s := range original {

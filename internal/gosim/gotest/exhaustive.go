@@ -128,6 +128,7 @@ func (w *worker) explore(t Test, modes overlay.Modes, outOfTime func() bool) (*E
 		r.stopProcess()
 		e := &Exhaustive{Result: *found, Obstacle: t.Package.obstacle(found), Isolated: r.isolated}
 		var failed *failedRun
+		// A failure counts only if it also occurs in a new process.
 		if found.Failed {
 			failed, err = r.confirm()
 		}
@@ -156,6 +157,7 @@ func (p *Package) obstacle(found *dpor.Result) error {
 		return errWaitGroup
 	case p.fullBuildErr != nil:
 		return p.fullBuildErr
+	// The test calls t.Parallel and was searched alone, so its interleavings with other tests were not explored.
 	case found.Parallel && found.Complete && len(p.testNames) > 1:
 		return fmt.Errorf("%w; alone, %s", errParallel, allPass(found.Distinct))
 	}
@@ -188,6 +190,7 @@ func (p *Package) buildFully(ctx context.Context, overlayFile string) {
 func (s *search) exhaustiveJobs(ctx context.Context) *harness.Hunt[*jobResult] {
 	perTest := 10 * time.Second
 	if s.For > 0 {
+		// Several tests are searched at once, one on each worker.
 		perTest = s.For / 2 * time.Duration(min(s.Workers, len(s.tests))) / time.Duration(len(s.tests))
 	}
 	h := &harness.Hunt[*jobResult]{Count: uint64(len(s.tests))}
@@ -209,7 +212,8 @@ func (s *search) exhaustiveJobs(ctx context.Context) *harness.Hunt[*jobResult] {
 		end := time.Now().Add(perTest)
 		outOfTime := func() bool { return time.Now().After(end) || w.outOfTime() || ctx.Err() != nil }
 		r.test.Exhaustive, r.failure = w.exploreAll(t.Test, outOfTime)
-		if r.failure != nil && w.mayBeArtifact(r.test, r.failure) { // the seeds will find out
+		// Do not report a failure that the simulation itself may have caused. The search with seeds looks into that.
+		if r.failure != nil && w.mayBeArtifact(r.test, r.failure) {
 			r.test.Exhaustive, r.failure = &Exhaustive{Obstacle: errMaybeArtifact}, nil
 		}
 		return r

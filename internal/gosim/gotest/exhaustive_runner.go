@@ -34,9 +34,12 @@ func (w *worker) newScheduleRunner(t Test, modes overlay.Modes) *scheduleRunner 
 	return &scheduleRunner{worker: w, test: t, config: schedule}
 }
 
-// run is a dpor.Runner. A run that reads what an earlier one in its process has written does not count, and is repeated
-// in a new process. If that happens in a second run, it is likely to happen in all, and they get a process each. It
-// also happens now and then because the collector has freed an address.
+// run runs one schedule, and makes sure that earlier runs have not influenced it. It is a dpor.Runner.
+//
+// Runs share a process to save time. A run that is not the first in its process is repeated in a new one if it ends
+// with an error, or reads memory that an earlier run has written. The latter happens now and then just because the
+// collector has freed an address. But if the second run of a process has to be repeated, probably all would, so from
+// then on each run gets its own process (r.isolated).
 func (r *scheduleRunner) run(schedule []dpor.Switch) (*dpor.Run, error) {
 	const maxWords = 1 << 20 // limits the memory of r.written
 	for {
@@ -44,7 +47,12 @@ func (r *scheduleRunner) run(schedule []dpor.Switch) (*dpor.Run, error) {
 		if r.isolated || err != nil && r.runsEarlier == 0 {
 			return run, err
 		}
-		if err == nil && !r.written.Add(run) {
+		usable := false
+		if err == nil {
+			readsEarlierWrite := r.written.Add(run)
+			usable = !readsEarlierWrite
+		}
+		if usable {
 			r.runsEarlier++
 			if len(r.written) > maxWords {
 				r.stopProcess()
@@ -60,6 +68,8 @@ func (r *scheduleRunner) run(schedule []dpor.Switch) (*dpor.Run, error) {
 // that fails too.
 func (r *scheduleRunner) confirm() (*failedRun, error) {
 	w, schedule := r.worker, r.config
+	// Only the search's own binary can log the variables of libraries. The failed run has left its scheduling choices in
+	// the worker's shared memory (w.board).
 	schedule.Modes &^= overlay.LogLibraries
 	schedule.Switches = w.board.Record().Switches
 	switch o := w.confirmAlone(r.test, schedule, w.run(r.test, schedule)); {
@@ -110,13 +120,16 @@ func (r *scheduleRunner) runOnce(schedule []dpor.Switch) (*dpor.Run, error) {
 // It holds a lock on the package's directory, usually a shared one, until stopProcess is called.
 func (r *scheduleRunner) startProcess() error {
 	const times, grace = "1000000000", 2 * time.Second
-	_, unlock := r.test.Package.lockDir(false)
+	const exclusive = false
+	_, unlock := r.test.Package.lockDir(exclusive)
 	c, _ := r.worker.testCommand(r.test, "-test.count", times)
 	c.Env = append(c.Env, r.env...)
 	if r.config.Modes&overlay.LogLibraries != 0 {
-		c.Path = r.test.Package.fullBinary
+		c.Path = r.test.Package.fullBinary // the binary in which libraries are instrumented too
 	}
+	// A new process has no state from earlier runs.
 	r.written, r.runsEarlier = dpor.WrittenMemory{}, 0
+	// r.wait waits for the process to exit, kills it after a grace period, and releases the lock.
 	r.wait = func() {
 		if c.Process != nil {
 			kill := time.AfterFunc(grace, func() { _ = c.Process.Kill() })

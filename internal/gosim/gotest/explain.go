@@ -19,10 +19,12 @@ var ginkgoProgress = regexp.MustCompile(`(?m)^[•S-]+\n+`)
 func (f *Failure) Messages() string {
 	text, _ := splitStacks(f.Output)
 	text = printable(text)
+	// Ginkgo begins the report of a failed spec with "• [", and ends its output with a summary.
 	if _, specs, ok := strings.Cut(text, "• ["); ok && f.Package.ginkgo {
 		specs, _, _ = strings.Cut(specs, "\nSummarizing ")
 		text = "• [" + ginkgoProgress.ReplaceAllString(specs, "")
 	}
+	// Remove the test's "--- FAIL" line and the final "FAIL". The added newlines let these match at the ends of the text.
 	header := regexp.MustCompile(`(?m)^--- FAIL: ` + regexp.QuoteMeta(f.Name) + `( \(.*\))?\n`)
 	text = strings.TrimSuffix("\n"+header.ReplaceAllString(text+"\n", ""), "\nFAIL\n")
 	text = strings.TrimRight(f.Package.rewritePaths(text), " \n")
@@ -144,6 +146,7 @@ func (f *Failure) describeSwitch(s overlay.Switch, stop overlay.Stop) Trigger {
 func (f *Failure) newTrigger(kind TriggerKind, g overlay.Goroutine, note string) Trigger {
 	p := f.Package
 	t := Trigger{Kind: kind, Row: Row{Who: goroutineName(g.ID), Note: note}}
+	// Origin is the go statement that started g, unless that is in the generated main package of the test.
 	if g.Started != "" && !strings.Contains(g.Started, "_testmain.go") {
 		t.Origin = p.locate(g.Started)
 	}
@@ -172,10 +175,12 @@ type delaySum struct {
 	longestAt      overlay.Goroutine
 }
 
-// repeatedDelays returns, by goroutine ID, the sums for the goroutines that are delayed too often to list every delay.
+// repeatedDelays finds the goroutines that the failing schedule delays too often for the report to list every delay. It
+// returns the number, total and longest of their delays, by goroutine ID.
 func (f *Failure) repeatedDelays() map[string]*delaySum {
 	const maxListed = 3
-	// f.Stops[i] says which goroutine switch i stopped, and where.
+	// A switch is a departure from the default schedule, such as a delay. f.Stops[i] says which goroutine switch i
+	// stopped, and where.
 	sums := map[string]*delaySum{}
 	for i, stop := range f.Stops[:min(len(f.Stops), len(f.Switches))] {
 		delay, wholeProcess := f.Switches[i].Delay()

@@ -18,8 +18,8 @@ import (
 // runInRealTime runs a test once with the real clock, sockets and scheduler. The seed only injects short delays.
 // No other test of the package runs meanwhile, because they may use the same ports.
 func (w *worker) runInRealTime(t Test, seed uint64, timeout time.Duration) Outcome {
-	// Lock the package's directory exclusively.
-	_, unlock := t.Package.lockDir(true)
+	const exclusive = true
+	_, unlock := t.Package.lockDir(exclusive)
 	defer unlock()
 	w.runs.Add(1)
 	output, err := w.runBinary(t, t.Package.binary, timeout, overlay.RealDelayEnv(seed), gorace+os.Getenv("GORACE"),
@@ -134,11 +134,12 @@ func (w *worker) mayBeArtifact(t Test, r *failedRun) bool {
 	switch o := &r.outcome; {
 	case t.RealTime:
 		return false
-	case o.refused != "":
+	case o.refused != "": // the test was denied something because it ran offline
 		return true
 	case o.longSocketPath: // the temporary directory has a longer name under Gyre
 		return true
-	case o.stopped(): // Go's own scheduler would have preempted the loop
+	// A goroutine that spins while others could run is an artifact, since Go's own scheduler would have preempted it.
+	case o.stopped():
 		return errors.Is(o.stopReason, errSpins) && o.othersRunnable
 	case o.Uses.Has(overlay.UsedChild): // a child runs in real time, so the switches must decide the result every time
 		// The same seed without any switches must pass, and the failing schedule must fail, three times in a row.

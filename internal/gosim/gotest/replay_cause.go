@@ -13,11 +13,15 @@ import (
 // A cause names a function and quotes a line, so renaming the one or editing the other changes it. This file recognizes
 // a saved finding after such an edit, so that it keeps its state and its acceptance.
 
-// replayFile replays a saved schedule. If it shows the saved failure under another name, the result has the new cause.
+// replayFile replays a saved schedule, and returns whether its failure still occurs. A failure is named after its
+// symptom and its line of source (its site), so an edit can rename it. If the replay shows the saved failure under
+// another name, the result has that name in newCause.
 func (w *worker) replayFile(t Test, file *scheduleFile) replay {
+	// saved is the name of the symptom: the cause without the suffix which says that the failure needs a delay.
 	saved := strings.TrimSuffix(file.Cause, needsDelay)
 	t.focus, t.Together = saved, file.schedule.together
 	r := replay{file: file, replayResult: replayResult{verdict: replayNotFollowed, test: t}}
+	// The schedule cannot be followed if a test that shared its process is gone.
 	for _, name := range t.Together {
 		if !slices.Contains(t.Package.testNames, name) {
 			r.detail = "the package has no test " + printable(name)
@@ -36,17 +40,21 @@ func (w *worker) replayFile(t Test, file *scheduleFile) replay {
 	if r.failure == nil || isSaved(&r.failure.outcome) {
 		return r
 	}
-	// A search can come upon another bug, which must not inherit an acceptance unless its site resembles the saved one.
+	// The run failed under another name. If it followed the saved schedule, take it for the saved failure. If it came from
+	// a search near that schedule, it may be another bug, which must not inherit the user's acceptance of the saved one.
+	// So then the sites must also resemble each other.
 	o := &r.failure.outcome
 	if t.Package.mayHaveReplaced(o, saved) && (!r.searched || resembles(o.symptom, saved)) {
 		r.newCause, r.outdated = o.symptom+strings.TrimPrefix(file.Cause, saved), true
 	} else if !t.RealTime && w.mayBeArtifact(r.test, r.failure) {
-		r.replayResult = replayResult{verdict: replayNotFollowed, test: t} // the seeds will find out what it means
+		r.replayResult = replayResult{verdict: replayNotFollowed, test: t} // leave it to the search with seeds
 	}
 	return r
 }
 
-// mayHaveReplaced reports whether the symptom of o is of the same kind as a saved one whose site no longer exists.
+// mayHaveReplaced reports whether the failure o may be a saved failure whose line of source has been edited. That is so
+// if both are of the same kind, and the saved line no longer exists. saved has the form "KIND in SITE", where a site is
+// written "importpath.Function: code".
 func (p *Package) mayHaveReplaced(o *Outcome, saved string) bool {
 	kind, site, _ := strings.Cut(saved, " in ")
 	if kind == kindRace || !strings.HasPrefix(o.symptom, kind+" in ") { // a race has two sites
@@ -63,7 +71,8 @@ func (p *Package) mayHaveReplaced(o *Outcome, saved string) bool {
 	return false
 }
 
-// hasSite reports whether siteName gives this name to some line of the Go files in dir.
+// hasSite reports whether the line of source that name stands for still exists in the Go files of dir. name has the
+// form that siteName returns, "importpath.Function: code".
 func (p *Package) hasSite(dir, name string) bool {
 	entries, _ := os.ReadDir(dir) // the compiler has just read it
 	for _, e := range entries {
@@ -72,6 +81,7 @@ func (p *Package) hasSite(dir, name string) bool {
 			continue
 		}
 		for i, code := range p.source(file).lines {
+			// Compute the full name only for lines whose text occurs in name.
 			quoted := code != "" && strings.Contains(name, ": "+strings.Join(strings.Fields(code), " "))
 			if quoted && finding.ID(p.siteName(file+":"+strconv.Itoa(i+1))) == finding.ID(name) {
 				return true

@@ -21,34 +21,42 @@ const (
 	maxStarved       = 8 // goroutines of one test
 )
 
-// starvationDelays returns switches that each delay the start of one goroutine for as long as the others can be busy.
-// trace is the beginning of a run with that many scheduling points. Each go statement contributes its first goroutine.
+// starvationDelays returns delays with which to starve a goroutine: each holds back its start for as long as the others
+// can stay busy. There is one for the first goroutine of each go statement in the module under test, up to maxStarved.
+// trace is the beginning of a run, and points the number of scheduling points in the whole run. A short run gets none.
 func (p *Package) starvationDelays(trace []overlay.Step, points uint64) (delays []overlay.Switch) {
 	if points < spinPoints {
 		return nil
 	}
-	delay := overlay.EncodeDelay(time.Duration(1+min(points, maxStarvedPoints)/spinPoints)*spinSleep, false)
+	// The runtime makes a busy goroutine sleep for spinSleep after every spinPoints points. Outlast all those sleeps.
+	const wholeProcess = false
+	sleeps := 1 + min(points, maxStarvedPoints)/spinPoints
+	delay := overlay.EncodeDelay(time.Duration(sleeps)*spinSleep, wholeProcess)
 	var statements []string
 	for _, s := range trace {
 		at := innermost(s.At)
 		if s.Event == overlay.EventGo && len(delays) < maxStarved && p.inModule(at) && !slices.Contains(statements, at) {
 			statements = append(statements, at)
+			// s.Object is the new goroutine. Delay it at its first scheduling point.
 			delays = append(delays, overlay.Switch{Goroutine: uint32(s.Object), Operation: 1, Next: delay})
 		}
 	}
 	return delays
 }
 
-// starveGoroutines runs a test under the default schedule with each of its starvation delays, for at most allowance
-// steps. It returns the first run that fails, or nil.
+// starveGoroutines looks for failures that need one goroutine to start very late. It runs the test once for each delay
+// in t.starvation, each of which holds back one goroutine, and otherwise follows the default schedule. allowance limits
+// the total cost of these runs, in steps. It returns the first run that fails, or nil.
 func (s *search) starveGoroutines(t *testState, allowance uint64) *failedRun {
+	// Skip a test that has not completed its default schedule, gets no more jobs, or is not simulated.
 	if !t.ready || t.closed.Load() || t.RealTime || len(t.starvation) == 0 {
 		return nil
 	}
 	w, release := s.acquireWorker(t, s.shareDeadline(len(s.tests)*feedbackShare))
 	defer release()
 	w.overBudget = func(running time.Duration) bool { return s.exceedsBudget(t.Package, running) }
-	affordable := min(uint64(len(t.starvation)), allowance/(t.Package.processSteps()+t.firstSteps))
+	stepsPerRun := t.Package.processSteps() + t.firstSteps // starting a process, and running the default schedule
+	affordable := min(uint64(len(t.starvation)), allowance/stepsPerRun)
 	for _, delay := range t.starvation[:affordable] {
 		schedule := t.defaultSchedule()
 		schedule.Switches = []overlay.Switch{delay}

@@ -153,6 +153,7 @@ func (p *Package) ownPosition(s *stack) string {
 // do, because it varies with what bystanders happened to be doing. Idle workers usually receive or select, and those
 // who wait for a WaitGroup are only victims, so any other wait is more likely to be the cause.
 func (p *Package) blockedSite(stacks []stack) string {
+	// suspicion ranks a goroutine: the higher, the likelier it is the cause. Those that receive or select get 2 or 3.
 	suspicion := func(s *stack) int {
 		switch {
 		case s.reason == waitLock:
@@ -172,6 +173,7 @@ func (p *Package) blockedSite(stacks []stack) string {
 	if len(stacks) == 0 {
 		return ""
 	}
+	// Take the most suspicious goroutine that has a frame in the module under test. Names break ties, for a stable result.
 	chosen := slices.MinFunc(stacks, func(a, b stack) int {
 		return cmp.Or(suspicion(&b)-suspicion(&a),
 			strings.Compare(p.siteName(p.ownPosition(&a)), p.siteName(p.ownPosition(&b))))

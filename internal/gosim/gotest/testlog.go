@@ -40,13 +40,15 @@ var (
 // Log returns what the test and its subtests printed under the default schedule, if it passed or skipped itself there
 // and Config.KeepLogs is set. The lines with which the test itself begins and ends are left out.
 func (t Test) Log() (lines []LogLine) {
+	// If output lacks its final line break, add one, so that the markers of package testing always begin a line.
 	text := unfinishedLine.ReplaceAllString(t.Package.rewritePaths(printable(t.log)), "$1\n$2")
 	current, ended := "", false // current is the test to which other output belongs
 	for text := range strings.Lines(text) {
 		line := LogLine{current, ActionOutput, text}
+		// Both patterns capture an action and the name of a test, as in "=== RUN TestA" and "--- PASS: TestA".
 		if m := progressLine.FindStringSubmatch(text); m != nil {
 			current, line.Test = m[2], m[2]
-			if m[1] == "NAME" { // LogLine.Test says the same
+			if m[1] == "NAME" { // It only says whose output follows, as LogLine.Test does.
 				continue
 			}
 			line.Action = Action(strings.ToLower(m[1]))
@@ -54,7 +56,7 @@ func (t Test) Log() (lines []LogLine) {
 			line.Test, line.Action = m[2], Action(strings.ToLower(m[1]))
 		}
 		switch {
-		case line.Test == t.Name && line.Action != ActionOutput:
+		case line.Test == t.Name && line.Action != ActionOutput: // a marker of the test itself, which is left out
 			ended = ended || line.Action.IsVerdict()
 		// Only the verdicts of its subtests follow that of the test. The rest is from TestMain or the leak check.
 		case t.includes(line.Test) && (!ended || line.Action.IsVerdict()):

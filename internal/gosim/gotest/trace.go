@@ -87,8 +87,12 @@ func (w *worker) recordTraces(t Test, f *Failure) {
 	}
 }
 
-// events converts the runtime's steps to a trace. It attributes each step to its innermost frame in the module under
-// test, and drops steps that have none. Consecutive operations of a goroutine on one line become one event.
+// events converts the steps that the runtime recorded into the trace that reports show. It attributes each step to its
+// innermost frame in the module under test, and drops steps that have none. Consecutive operations of a goroutine on
+// one line become one event.
+//
+// A timer takes three steps: its duration is announced, it is set, and it fires. The firing is attributed to the line
+// that set the timer, and is dropped if that is not known.
 func (p *Package) events(steps []overlay.Step) (trace []event) {
 	timers := map[uint64]action{}             // by the timer's address
 	nextTimeout := map[string]time.Duration{} // of the timer that each goroutine is about to set
@@ -133,9 +137,10 @@ func roundTimeout(d time.Duration) time.Duration {
 	return d.Round(10 * time.Microsecond)
 }
 
-// Divergence says where the failing run departs from a passing one. Each difference is a pair of rows, one for each
-// run. Timers that fire only in the failing run, or earlier there, come first. Then goroutines follow in the order in
-// which they take a different path, up to three differences in all. It returns nil if no passing run is known.
+// Divergence says where the failing run departs from a passing one, or returns nil if no passing run is known. Each
+// difference is a pair of rows, one for each run. Timers come first: those that fire more often in the failing run or,
+// if there are none, one that fires earlier. Then come the goroutines that take a different path, in the order in which
+// they do so, until there are three differences.
 func (f *Failure) Divergence() (rows []Row) {
 	const maxRows = 2 * 3
 	if len(f.passingTrace) == 0 {
@@ -147,7 +152,8 @@ func (f *Failure) Divergence() (rows []Row) {
 	}
 	listBlocked := len(f.Blocked()) == 0 // otherwise the report has them already
 	failing, passing := pathsByGoroutine(f.failingTrace), pathsByGoroutine(f.passingTrace)
-	// Both are keyed by goroutine. position is the index of its next event in its own path.
+	// The path of a goroutine is the list of its own events. Walk through the failing run, and keep for each goroutine the
+	// index of its next event in its path, and whether its difference has been reported.
 	position, reported := map[string]int{}, map[string]bool{}
 	for _, e := range f.failingTrace {
 		if e.kind == eventTimer || reported[e.number] || len(rows) >= maxRows {
@@ -189,7 +195,9 @@ func (f *Failure) extraTimers() (rows []Row) {
 // an operation that precedes it in the passing run. It returns nil if there is none among the first hundred timers.
 func (f *Failure) earlyTimer() []Row {
 	const maxTimers = 100
-	firings, examined := map[action][]int{}, 0 // the indices in the passing trace that are not matched yet
+	// firings lists, for each timer, the indices at which it fires in the passing trace. The nth firing in the failing
+	// run is compared with the nth there, which is then removed from the list.
+	firings, examined := map[action][]int{}, 0
 	for i, e := range f.passingTrace {
 		if e.kind == eventTimer {
 			firings[e.action] = append(firings[e.action], i)
@@ -202,6 +210,7 @@ func (f *Failure) earlyTimer() []Row {
 		if e.kind != eventTimer || len(firings[e.action]) == 0 || examined == maxTimers {
 			continue
 		}
+		// Look for an operation that the passing run did before this firing, and that the failing run has not done yet.
 		for _, o := range f.passingTrace[:firings[e.action][0]] {
 			if o.kind == eventOperation && !done[event{action: o.action, number: o.number}] {
 				overtaken := Row{Side: PassingRun, Location: o.at, Note: goroutineName(o.id) + " gets here before it fires"}
@@ -240,11 +249,12 @@ func divergeAt(failing, passing []event, i int, listBlocked bool) []Row {
 	here := failing[i].row(FailingRun)
 	if failing[i].action == passing[i].action {
 		// The operations are equal, so only a goroutine that blocks here for good is a difference.
-		if !listBlocked || !failing[i].blocks || i+1 < len(failing) || i+1 == len(passing) {
+		staysBlocked, passingGoesOn := failing[i].blocks && i+1 == len(failing), i+1 < len(passing)
+		if !listBlocked || !staysBlocked || !passingGoesOn {
 			return nil
 		}
 		here.Note = "stays blocked"
-		i++
+		i++ // Show what the goroutine does next in the passing run.
 	}
 	there := passing[i].row(PassingRun)
 	// The second row does not repeat the goroutine's name.

@@ -40,12 +40,13 @@ const (
 // the tests before it, runInitial starts over and runs those first. Then it replays the saved schedules, under the
 // conditions that it has learned.
 func (w *worker) runInitial(t Test, files []*scheduleFile) *jobResult {
-	// With true, a run is stopped early if the test appears to need real time.
-	r := w.runUnseeded(t, true)
+	const probing = true // Stop a run early if the test appears to need real time.
+	r := w.runUnseeded(t, probing)
 	if r.skipped != nil && r.skipped.Reason == NeedsEarlierTests {
 		t.After = t.earlierTests()
-		r = w.runUnseeded(t, true)
-		if r.skipped != nil && r.skipped.Reason == FailsUnderGoTest { // go test passed a moment ago
+		r = w.runUnseeded(t, probing)
+		// NeedsEarlierTests means that go test has just passed with those tests. If it fails now, it contradicts itself.
+		if r.skipped != nil && r.skipped.Reason == FailsUnderGoTest {
 			r.skipped.Reason = Inconclusive
 		}
 	}
@@ -55,8 +56,9 @@ func (w *worker) runInitial(t Test, files []*scheduleFile) *jobResult {
 	return r
 }
 
-// runUnseeded runs a test under the default schedule. On the way it learns whether the test really opens a synctest
-// bubble, whether it always leaks goroutines, and whether it inverts a lock order.
+// runUnseeded runs a test under the default schedule, and returns whether it passes, fails or must be skipped. The
+// result also has what the search needs to know of the test: whether it really opens a synctest bubble, always leaks
+// goroutines or inverts a lock order, what a run costs, and which goroutines to starve later.
 //
 // If probing is set, the run is stopped early when the test appears to need real time.
 func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
@@ -64,6 +66,7 @@ func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
 	var cpu time.Duration
 	var steps uint64
 	var starvation []overlay.Switch
+	// runDefault makes one run. It updates t and the three variables above.
 	runDefault := func() Outcome {
 		schedule := t.defaultSchedule()
 		schedule.Trace = true
@@ -78,6 +81,7 @@ func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
 			t.LockInversions = t.Package.lockInversions(trace)
 			starvation = t.Package.starvationDelays(trace, w.board.Points())
 		}
+		// Look for a cycle of locks first, because confirmAlone may repeat the run, which overwrites the trace.
 		lockCycle := o.blockedForever && !o.onlyLeaked() && hasLockCycle(w.board.Trace())
 		o = w.confirmAlone(t, t.defaultSchedule(), o, verbose)
 		o.lockCycle = lockCycle && o.blockedForever
@@ -85,7 +89,7 @@ func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
 	}
 	o := runDefault()
 	// The source suggested that the test uses testing/synctest, but it did not. Simulate its whole process instead.
-	if !t.WholeProcess && o.Bubbles == 0 && !o.outOfTime { // bubbleOpeners guessed wrong
+	if !t.WholeProcess && o.Bubbles == 0 && !o.outOfTime {
 		t.WholeProcess = true
 		o = runDefault()
 	}
@@ -104,13 +108,15 @@ func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
 	if t.WholeProcess { // a bubble gets no delays
 		r.starvation = starvation
 	}
-	r.quick, r.firstSteps, r.cpu = cpu < time.Second, steps-min(steps, t.Package.processSteps()), cpu
+	r.cpu, r.quick = cpu, cpu < time.Second
+	r.firstSteps = steps - min(steps, t.Package.processSteps()) // the cost without that of starting a process
 	return r
 }
 
-// leaksWithSeeds reports whether a test that has the given leaks under the default schedule also leaks, or fails, with
-// the first three seeds of the search. Such a leak does not depend on the schedule, and is tolerated. passed is the
-// number of those seeds that the search need not run again, because they had no other fault.
+// leaksWithSeeds finds out whether a goroutine leak is independent of the schedule, in which case it is tolerated.
+// usual lists the leaks under the default schedule. always reports whether the test also leaks, or fails, with each of
+// the first three seeds. passed counts the seeds, from the first on, that the search need not run again, because
+// nothing else went wrong in them.
 func (w *worker) leaksWithSeeds(t Test, usual []Leak) (always bool, passed uint64) {
 	seeds := min(3, cmp.Or(w.seedCount, math.MaxUint64))
 	for i := range seeds {
@@ -118,19 +124,22 @@ func (w *worker) leaksWithSeeds(t Test, usual []Leak) (always bool, passed uint6
 		if !o.Failed && !o.outOfTime {
 			return false, 0
 		}
+		// A goroutine that is stuck on a lock only under this seed is not part of the tolerated leak.
 		isNew := func(l Leak) bool { return l.reason == waitLock && !slices.Contains(usual, l) }
-		if passed == i && w.repeat == 1 && o.onlyLeaked() && !slices.ContainsFunc(t.Package.parseLeaks(o.Output), isNew) {
+		earlierPassed, oneRunPerSeed := passed == i, w.repeat == 1
+		if earlierPassed && oneRunPerSeed && o.onlyLeaked() && !slices.ContainsFunc(t.Package.parseLeaks(o.Output), isNew) {
 			passed++
 		}
 	}
 	return true, passed
 }
 
-// triage decides what it means that a test fails under the default schedule. If some seed passes, it is an
-// ordinary failure. Otherwise the simulation may be at fault, so the test is tried in real time and then under
-// plain go test.
+// triage finds out whether the test or the simulation is to blame for first, a failure under the default schedule. If
+// some seed passes, it is an ordinary failure. If none does, or Gyre had to stop the run, the simulation may be at
+// fault. The test is then tried in real time and under plain go test, and the result may say to skip it.
 func (w *worker) triage(t Test, first *failedRun) *jobResult {
 	o := &first.outcome
+	// A definite bug, such as a data race, needs no passing seed, unless the test used something that is not simulated.
 	isReportedAnyway := o.isDefiniteBug(t) && len(o.Unsupported) == 0
 	if !o.stopped() && (isReportedAnyway || !w.failsWithEverySeed(t)) {
 		return w.confirmFailure(t, first)
@@ -140,7 +149,8 @@ func (w *worker) triage(t Test, first *failedRun) *jobResult {
 	}
 	// The run was cut short to try real time, which did not help. Simulate it again, this time to its end.
 	if o.stoppedAsSlow() {
-		return w.runUnseeded(t, false)
+		const probing = false
+		return w.runUnseeded(t, probing)
 	}
 	skipped := w.classifyConstantFailure(t, o)
 	if w.outOfTime() && !o.isDefiniteBug(t) { // go test had no time to answer
@@ -190,6 +200,7 @@ func (w *worker) realTimeLimit(o *Outcome) time.Duration {
 // classifyConstantFailure explains why a test fails under every schedule, if necessary by running it under plain
 // go test. It returns nil if the failure should be reported like any other.
 func (w *worker) classifyConstantFailure(t Test, o *Outcome) *SkippedTest {
+	// The test needs something that the simulation does not offer.
 	if o.needsRemoteHost() || len(o.Unsupported) > 0 && !o.mayTalkToChild() {
 		return &SkippedTest{t, NeedsUnavailable, strings.Join(o.Unsupported, ", ")}
 	}
@@ -197,12 +208,13 @@ func (w *worker) classifyConstantFailure(t Test, o *Outcome) *SkippedTest {
 		return nil
 	}
 	verdict, detail := w.runUnderGoTest(t, w.realTimeLimit(o))
-	if o.mayHangEverywhere() && (verdict == nativeFails || verdict == nativeUnknown) { // a real deadlock
+	// Goroutines were blocked forever, and plain go test fails too or gives no answer: that is a real deadlock.
+	if o.mayHangEverywhere() && (verdict == nativeFails || verdict == nativeUnknown) {
 		return nil
 	}
 	detail = t.Package.rewritePaths(detail)
 	switch verdict {
-	case nativeRefused: // nothing suggests that the simulation is at fault
+	case nativeRefused: // go test failed only because it ran offline, which says nothing about the simulation
 		return nil
 	case nativeFails:
 		return &SkippedTest{t, FailsUnderGoTest, detail}

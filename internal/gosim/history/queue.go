@@ -41,7 +41,7 @@ func checkQueues(c *Checker, ops []*Op) (Result, error) {
 		}
 		result.Violation = earlier(result.Violation, q.firstViolation())
 		anyDequeued = anyDequeued || len(q.dequeues) > 0
-		undrained += q.neverDequeued[len(q.acknowledged)]
+		undrained += q.neverDequeued[len(q.acknowledged)] // Entry n counts among the first n acknowledged elements.
 	}
 	if !anyDequeued {
 		result.Unknown = "no dequeue operation completed"
@@ -165,9 +165,12 @@ func (q *queue) stillWaiting(n int, o *Op) (description string, ops []*Op) {
 	unanswered := sort.Search(len(q.unanswered), func(i int) bool { return q.unanswered[i].Call.Line > o.Return.Line })
 	// If elements may be delivered again, an unanswered dequeue may have taken even one that came out later.
 	excused := q.atLeastOnce && unanswered > 0
+	// An element whose dequeue was called only after o returned was still in the queue. Of the first n, it is enough to
+	// check the one that was dequeued last.
 	if e := q.dequeuedLast[n]; e != nil && e.dequeue.Call.Line > o.Return.Line && !excused {
 		return e.enqueue.Args[1] + " was waiting", []*Op{e.enqueue, e.dequeue}
 	}
+	// Otherwise some element was waiting only if more never came out than the unanswered dequeues can have taken.
 	if q.neverDequeued[n] <= unanswered {
 		return "", nil
 	}

@@ -66,9 +66,9 @@ func stagesOf(workload []harness.Directive) []stage {
 	return stages
 }
 
-// Sweep returns the timelines with which to test an operator systematically. Each has the workload up to some step and
-// at most one fault, which is placed by the API traffic of a run without faults. The timelines without any fault come
-// first, and then those whose kind of fault finds the most bugs.
+// Sweep returns the trials with which to test a Kubernetes operator systematically. Each has the workload up to some
+// step, and at most one fault. run summarizes the API traffic of a run without faults, which shows where a fault can
+// hit. The trials without a fault come first, and then those whose kind of fault finds the most bugs.
 func Sweep(workload []harness.Directive, run *Summary) (trials []Trial) {
 	stages := stagesOf(workload)
 	// A stage is the time from one step of the workload to the next. The whole workload has been run already.
@@ -77,6 +77,8 @@ func Sweep(workload []harness.Directive, run *Summary) (trials []Trial) {
 			trials = append(trials, Trial{Workload: s.workload})
 		}
 	}
+	// Each function lists the faults of one kind for a stage, with times relative to its beginning. The number given to
+	// writeFaults is how many requests in a row the fault hits.
 	for _, faultsOf := range []func(stage) []harness.Directive{
 		run.watchFaults(harness.Directive{Verb: LateWatch, Span: watchDelay, For: 2 * outage}),
 		run.writeFaults(protocol.CrashWriter, 1), run.writeFaults(protocol.Conflict, burstLength),
@@ -93,13 +95,15 @@ func Sweep(workload []harness.Directive, run *Summary) (trials []Trial) {
 	return trials
 }
 
-// watchFaults returns a function that lists a fault for each watched resource that changes in a stage.
+// watchFaults returns a function that lists the faults of watches for a stage, the time from one step of the workload
+// to the next. It makes a copy of fault for each resource that is watched and was written in that stage. The stage
+// before the first step gets none.
 func (run *Summary) watchFaults(fault harness.Directive) func(stage) []harness.Directive {
 	return func(s stage) (faults []harness.Directive) {
 		for _, resource := range run.watched {
 			changes := func(w *Write) bool { return w.Object.Resource == resource && s.contains(w.At) }
 			if len(s.workload) > 0 && slices.ContainsFunc(run.writes, changes) {
-				fault.Word = resource
+				fault.Word = resource // the operand of the directive
 				faults = append(faults, fault)
 			}
 		}
@@ -122,6 +126,7 @@ func (run *Summary) writeFaults(kind protocol.FaultKind, times int) func(stage) 
 				d.Times = times
 			}
 			earlier[r.target]++
+			// Only an update or a patch can have a conflict.
 			applies := kind != protocol.Conflict || r.verb == "update" || r.verb == "patch"
 			if applies && r.code < http.StatusBadRequest && d.Count < maxWritesPerStage {
 				faults = append(faults, d)

@@ -236,6 +236,8 @@ func (b *SharedMem) configure(config RunConfig) {
 		b.set(offReplay, 1)
 	}
 	b.set(offPointLog, uint64(config.PointLog))
+	// The log of points and the reseeds both refer to a goroutine's random numbers by position, so the runtime must count
+	// them.
 	if config.PointLog != LogNoPoints || len(config.Reseeds) > 0 {
 		b.set(offCountDraws, 1)
 	}
@@ -246,6 +248,7 @@ func (b *SharedMem) configure(config RunConfig) {
 	if !config.StandaloneStart.IsZero() {
 		b.set(offStartTime, uint64(config.StandaloneStart.UnixNano()))
 	}
+	// Reseeds travel in the same list as the switches. Clip keeps append from changing the caller's slice.
 	list := slices.Clip(config.Switches)
 	for _, r := range config.Reseeds {
 		list = append(list, r.asSwitch())
@@ -294,9 +297,10 @@ func (b *SharedMem) Record() Record {
 	// A switch is four 32-bit words. Only the first listMax are recorded.
 	for i := range int(min(switchCount, listMax)) {
 		word := func(k int) uint32 { return binary.NativeEndian.Uint32(b.mem[offRecord+switchSize*i+4*k:]) }
-		r.Switches = append(r.Switches, Switch{word(0), word(1), word(2), word(3)})
+		r.Switches = append(r.Switches, Switch{Goroutine: word(0), Operation: word(1), Next: word(2), Instead: word(3)})
 	}
-	for line := range strings.Lines(string(b.mem[offLog:][:min(b.word(offLogLen), 1<<20)])) {
+	const logSize = offTrace - offLog // The log's buffer ends where that of the trace begins.
+	for line := range strings.Lines(string(b.mem[offLog:][:min(b.word(offLogLen), logSize)])) {
 		// A line describes the two goroutines of a switch, in five columns each.
 		if columns := strings.Split(strings.TrimSuffix(line, "\n"), "\t"); len(columns) == 10 {
 			r.Stops = append(r.Stops, Stop{parseGoroutine(columns[:5]), parseGoroutine(columns[5:])})

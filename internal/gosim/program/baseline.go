@@ -51,10 +51,10 @@ func (w *world) recordActivity(h *host, line string) {
 	}
 }
 
-// runBaseline runs the scenario once without faults, and returns that trial. From that run it
-// learns when the programs have finished their setup, and the hotspots: the times of last requests, file syncs and
-// elections, near which faults are likely to expose bugs. Unless the caller sets s.Span, the period in
-// which faults begin, runBaseline fits that period to the clients' activity.
+// runBaseline runs the scenario once without faults, to learn when faults are worth injecting, and returns that trial.
+// It sets three fields of s. s.ready is when the programs have finished their setup. s.hotspots has the times of last
+// requests, file syncs and elections, near which faults are likely to expose bugs. s.Span, the period in which faults
+// begin, is fitted to the clients' activity unless the caller has set it.
 func (s *Search) runBaseline(ctx context.Context) trial {
 	if s.Base.HasCluster() {
 		return s.runClusterBaseline(ctx)
@@ -64,7 +64,8 @@ func (s *Search) runBaseline(ctx context.Context) trial {
 	plan.baseline = &baselineEvents{last: map[string]sim.Time{}}
 	span := s.span()
 	if !plan.hasTest() {
-		// A directive without effect delays the settle phase, as faults would.
+		// The run begins to settle after its last directive. Add one without effect, so that it lasts as long as a run with
+		// faults.
 		plan.Steps = append(plan.Steps, harness.Directive{At: sim.Time(max(span, s.Base.minimumSpan())), Verb: "heal"})
 	}
 	t := s.try(ctx, plan)
@@ -91,6 +92,7 @@ func (s *Search) runBaseline(ctx context.Context) trial {
 	if t.Ready != sim.Never {
 		s.ready = t.Ready
 	}
+	// Shorten the period to end soon after the clients do, but keep at least five seconds and the scenario's own faults.
 	if n := len(ends); s.Span == 0 && n > 0 && !s.Base.hasTest() {
 		const margin = 2 * sim.Second // faults shortly after the last request may still matter
 		s.Span = min(span, max(ends[n-1].Sub(0)+margin, 5*sim.Second, s.Base.minimumSpan()))

@@ -14,9 +14,11 @@ import (
 	"gyre/sim"
 )
 
-// Replay runs saved findings as they are written and returns their states, without searching for others. It changes no
-// file, except to record c.Accept. If c.Known is set, a finding is known if those corpora have its cause, and new
-// otherwise. Of the other fields only Workers is used.
+// Replay runs the saved findings in files as they are written, and returns the state of each, such as still failing or
+// fixed. It does not search for other findings, and changes no file except to record the reason c.Accept.
+//
+// c.Known may name corpora of findings to compare with. A finding then counts as known if one of those has the same
+// cause, and as new otherwise. Of the other fields of c only Workers is used.
 func (c *Campaign) Replay(ctx context.Context, files []string) (*Result, error) {
 	c.begin()
 	known, err := FindSaved(c.Known)
@@ -31,7 +33,8 @@ func (c *Campaign) Replay(ctx context.Context, files []string) (*Result, error) 
 		}
 		if isKnown := i < len(known); isKnown {
 			saved.markKnown()
-			if saved.Cause != "" { // otherwise only a run can tell which finding this is
+			// A known file is not run if it records its cause. Otherwise only a run can tell which finding it is.
+			if saved.Cause != "" {
 				c.ledger.Register(saved.Saved)
 				continue
 			}
@@ -55,11 +58,13 @@ func (c *Campaign) replaySaved(ctx context.Context) {
 			s.countsAsNew = true
 		}
 		c.symptoms[s.plan.Cause.Symptom] = true
+		// Tell the ledger that the finding is an old one. The cause of one that is not fully shrunk may still change.
 		if !s.countsAsNew && !s.plan.Cause.Unshrunk {
 			c.ledger.Register(s.Saved)
 		}
 	}
 
+	// Run them all, and record those that fail again.
 	trials := make([]trial, len(c.saved))
 	c.runInParallel(ctx, len(c.saved), func(i int) *Plan { return c.saved[i].planToRun() }, func(i int, t trial) bool {
 		trials[i] = t
@@ -71,6 +76,7 @@ func (c *Campaign) replaySaved(ctx context.Context) {
 		}
 	}
 
+	// Search around the others.
 	ctx, cancel := withLimit(ctx, c.For/2)
 	defer cancel()
 	for i, s := range c.saved {
@@ -94,6 +100,7 @@ func (c *Campaign) runInParallel(ctx context.Context, n int, plan func(i int) *P
 	if n == 0 { // to harness.Hunt, a Count of 0 means no limit
 		return
 	}
+	// The workers call Play concurrently, and Take gets the results in order. A skipped plan gives the zero trial.
 	loop := harness.Hunt[trial]{Count: uint64(n)}
 	loop.Play = func(i uint64) trial {
 		if p := plan(int(i)); p != nil {
@@ -114,6 +121,8 @@ func (s *savedFinding) reproducedBy(t trial) bool {
 // another seed or timing. In a campaign it also finishes shrinking the finding, and saves a variant that fails.
 func (c *Campaign) reproduced(saved *savedFinding, t trial) {
 	reproducer := &Reproducer{Finding: NewFinding(t.plan, t.Outcome), File: saved.Path}
+	// A cause identifies a finding by its symptom and the faults that it needs. Take it from this run if the file has
+	// none, or if shrinking, which tells what faults are needed, is only finished here.
 	cause := saved.plan.Cause
 	if cause.Unshrunk && !c.isReplay() {
 		c.finishShrinking(saved, reproducer.Finding)
@@ -121,7 +130,7 @@ func (c *Campaign) reproduced(saved *savedFinding, t trial) {
 	} else if cause.Symptom == "" {
 		cause = reproducer.Finding.Cause()
 	}
-	reproducer.Stopped = cause.Unshrunk
+	reproducer.Stopped = cause.Unshrunk // Stopped means that shrinking has not finished.
 
 	onlyVariantFails := t.plan != saved.plan
 	// If only a variant fails, the saved file is of no use to someone who wants to see the failure.
@@ -131,11 +140,13 @@ func (c *Campaign) reproduced(saved *savedFinding, t trial) {
 		c.noteFileError(err)
 	}
 	occurrence := occurrenceOf(reproducer, cause)
+	// The variant has no file, so no command reproduces it. Show its timeline instead.
 	if onlyVariantFails && reproducer.File == saved.Path {
 		occurrence.Command = ""
 		c.notef("%s passes, but fails with this timeline:\n%s", saved.Path, t.plan.Timeline())
 	}
 
+	// Enter the failure in the ledger of findings, as a new one or as the recurrence of a saved one.
 	saved.Cause = cause.String()
 	if saved.countsAsNew {
 		c.ledger.Observe(occurrence)
@@ -175,6 +186,8 @@ func (c *Campaign) verifyFix(ctx context.Context, saved *savedFinding, t trial) 
 		return
 	}
 
+	// A finding is stale if nothing fails but the runs prove nothing, for example because its file does not fit the
+	// scenario any more (misfit). passed counts the variants that reached a verdict without showing the finding.
 	whyStale, passed := cmp.Or(saved.misfit, t.whyInconclusive()), 0
 	var failure *trial
 	if saved.runnable {
@@ -196,6 +209,7 @@ func (c *Campaign) verifyFix(ctx context.Context, saved *savedFinding, t trial) 
 	if whyStale == "" && passed < neighbors {
 		whyStale = fmt.Sprintf("only %d of the %d runs around it reached a verdict in time", passed, neighbors)
 	}
+	// The ledger, which tracks the state of each finding, takes Passed for fixed and Diverged for stale.
 	result := finding.Passed
 	if whyStale != "" {
 		result = finding.Diverged
@@ -206,6 +220,7 @@ func (c *Campaign) verifyFix(ctx context.Context, saved *savedFinding, t trial) 
 	c.result.Reproducers[finding.ID(saved.Cause)] = &Reproducer{
 		Finding: &Finding{Plan: saved.plan}, Cause: saved.Cause, File: saved.Path,
 	}
+	// The run may have shown other violations instead.
 	c.reportOthers(saved, t)
 }
 
@@ -216,13 +231,14 @@ func (c *Campaign) reportOthers(saved *savedFinding, t trial) {
 		return
 	}
 	if !c.isReplay() {
-		c.triage(t, nil)
+		c.triage(t, nil) // nil says that the plan was not generated from a seed.
 		return
 	}
 	for _, v := range t.violations() {
 		if c.symptoms[v.symptom] { // some finding has this symptom already
 			continue
 		}
+		// Describe the run as if v were its only violation. Stopped marks the finding as not shrunk.
 		outcome := *t.Outcome
 		outcome.Violation = v
 		reproducer := &Reproducer{Finding: &Finding{Outcome: &outcome, Plan: t.plan, Stopped: true}}
@@ -252,8 +268,8 @@ func (t trial) whyInconclusive() string {
 }
 
 // neighbor returns the i-th variant of p, for testing whether a bug is fixed or merely missed. All variants have the
-// faults of p in the same order. Every second one has another seed. In all but the first few of those, and in all
-// others, the faults are shifted in time, by between milliseconds and seconds.
+// faults of p in the same order. For an even i the faults are shifted in time, by between milliseconds and seconds. For
+// an odd i the variant has another seed and, except in the first few, shifted faults as well.
 func (p *Plan) neighbor(i int) *Plan {
 	if p.HasCluster() {
 		return p.clusterNeighbor(i)
@@ -274,7 +290,8 @@ func (p *Plan) neighbor(i int) *Plan {
 	for k := range variant.Steps {
 		d := &variant.Steps[k]
 		offset := shift + rng.Between(0, limit/4)
-		d.At = max(previous, d.At.Add(offset/sim.Millisecond*sim.Millisecond))
+		offset = offset / sim.Millisecond * sim.Millisecond // in whole milliseconds
+		d.At = max(previous, d.At.Add(offset))              // Keep the order of the faults.
 		previous = d.At
 	}
 	// If a fault has left the period in which the scenario allows it, change only the seed.

@@ -19,11 +19,13 @@ const reseedAttempts = 4
 // the budget of time or runs is used up.
 func (s *Search) Reduce(ctx context.Context, f *Finding) {
 	property, symptom, began := f.Violation.Property, f.Plan.Cause.Symptom, time.Now()
-	f.Stopped = true
+	f.Stopped = true // Stopped means that shrinking is unfinished, which holds until the end of this function.
 	isValid := f.validCandidates()
 	outOfBudget := func() bool {
 		return ctx.Err() != nil || s.Shrink > 0 && time.Since(began) > s.Shrink || s.Budget > 0 && f.Plays >= s.Budget
 	}
+	// The shrinker calls Fails for each candidate. That keeps f at the smallest failing plan so far, and reports progress
+	// to s.Smaller.
 	search := harness.Search[*Plan]{
 		Best: f.Plan, Clone: (*Plan).clone, Over: outOfBudget,
 		Steps: func(p *Plan) *[]harness.Directive { return &p.Steps },
@@ -48,6 +50,7 @@ func (s *Search) Reduce(ctx context.Context, f *Finding) {
 	for before := ""; before != search.Best.String() && !outOfBudget(); {
 		before = search.Best.String()
 		search.DropSteps()
+		// p.Without lists the hosts that are down while the others settle.
 		search.Drop(func(p *Plan) int { return len(p.Without) }, func(p *Plan, from, to int) {
 			p.Without = slices.Delete(p.Without, from, to)
 		})

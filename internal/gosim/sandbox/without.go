@@ -24,7 +24,8 @@ const (
 )
 
 // Forgo prepares the command to run tests without a sandbox, in the place of Enter. It gives them a private directory
-// for temporary files, which cleanup removes.
+// for temporary files, which cleanup removes. With NoNetwork, it also makes the patched standard library refuse real
+// sockets and child processes. The tests inherit these settings through the environment.
 func Forgo(network Network) (cleanup func(), err error) {
 	dir, err := makeScratchDir()
 	if err != nil {

@@ -103,6 +103,8 @@ func (c *Command) findingCase(found gotest.Finding) ci.Case {
 	if len(found.Tests) > 1 {
 		result.More = append(result.More, "All its tests: "+strings.Join(found.Subjects, ", "))
 	}
+	// SetFinding sets the status, and fills in the text, file and command if they are still empty. So the path of the file
+	// can be made relative to the repository only afterwards.
 	result.SetFinding(c.withCommand(found))
 	result.File = c.reportPath(result.File)
 	return result

@@ -138,6 +138,7 @@ func (s *EventStream) Found(f *gotest.Failure) {
 	if _, running := s.running[id]; !running {
 		s.run(f.Package, f.Name)
 	}
+	// Start and fail each failed subtest, with a pointer to the explanation. Their durations are not known, hence the 0.
 	for _, subtest := range f.FailedSubtests() {
 		s.run(f.Package, subtest.Test)
 		s.output(f.Package, subtest.Test, "    gyre: the output of "+f.Name+" explains the failure\n")

@@ -267,6 +267,7 @@ func (s *Session) report(e Explanation) {
 		s.print(e.Cause, e.Details, fmt.Sprintf("%v\nto keep the finding, save this text there:\n\n%s", err, text), e.Command)
 		return
 	}
+	// Observe the failure again, so that the list of findings has its file and command.
 	e.File, e.Command = path, cmp.Or(e.Command, s.replayCommand(path))
 	s.ledger.Observe(e.Occurrence)
 	s.print(e.Cause, e.Details, "saved to "+path, e.Command)

@@ -52,6 +52,8 @@ func (t *Timeline) hostsMany() bool {
 // no difference when only the model produces them. Each case names the evidence that such events must have
 // occurred unrecorded.
 func (t *Timeline) omitsKind(kind string) bool {
+	// hasEvent reports whether an event of this kind has one of the given details. A change of state also matches the kind
+	// of request (toCreate or toRemove) whose success it shows.
 	hasEvent := func(kind string, what ...string) bool {
 		return slices.ContainsFunc(t.Events, func(e Event) bool {
 			return e.Event == kind && (slices.Contains(what, e.What) || slices.Contains(what, e.succeededRequest()))
@@ -67,9 +69,9 @@ func (t *Timeline) omitsKind(kind string) bool {
 	case "limiter-expired": // that happens to the slot of a request whose answer did not come
 		replies, requests := t.count("create-reply")+t.count("remove-reply"), t.count(createSent)+t.count(removeSent)
 		return replies < requests || hasEvent(action, "lose", "disconnect", "silence")
-	case createSent:
+	case createSent: // a create succeeded, but no reply to one was recorded
 		return !t.has("create-reply") && hasEvent(state, toCreate)
-	case removeSent:
+	case removeSent: // likewise for a remove
 		return !t.has("remove-reply") && hasEvent(state, toRemove)
 	case "to-sdk":
 		return hasEvent(state, toCreate)

@@ -114,6 +114,7 @@ func (u *actionInferrer) inferFromEvent(e *Event) {
 				u.requireAction(Event{Ms: e.Ms, Term: e.Term, Service: e.Term}, "host")
 			}
 		}
+		// This shows that the recording also logs requests that never reach their controller.
 		if e.Event == createSent && u.unreachable[ctrl] {
 			u.timeline.logsSendsToSilent = true
 		}
@@ -166,9 +167,9 @@ func (u *actionInferrer) inferLatencies(e *Event) {
 	}
 }
 
-// inferLeaderChange adds the script action that caused e, the start of a pass in which the router re-creates its
-// terminators, unless another event of that instant explains it. The controller that gets the next create request
-// must have become the leader or, if its channel was closed, have connected again.
+// inferLeaderChange adds to the script the action that must have caused e, the event with which the router begins to
+// re-create its terminators. The controller that gets the next create request must have become the leader or, if its
+// channel was closed, have connected again. Nothing is added if another event of that instant explains e.
 func (u *actionInferrer) inferLeaderChange(e *Event) {
 	leaderKnown := u.hadLeader || u.timeline.has(action, "lead")
 	// The first event that fits one of the cases decides.
@@ -177,6 +178,7 @@ func (u *actionInferrer) inferLeaderChange(e *Event) {
 		simultaneous := other.Ms == e.Ms
 		explainsPass := simultaneous && (other.Event == action || other.Event == "ctrl-event")
 		switch {
+		// No controller has led so far, so the one that connects at this instant is the first leader.
 		case simultaneous && other.What == "connect" && !leaderKnown:
 			u.hadLeader = true
 			u.add(Event{Ms: e.Ms, What: "lead", Controller: other.Controller})

@@ -67,7 +67,8 @@ func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, inter
 	if !t.usesHeartbeats() {
 		params.HeartbeatEvery = 0
 	}
-	if t.smallestWindow() == limiterDefaultMinWindow { // made without a router's configuration
+	// A router's configuration lowers the least window of its rate limiter. This recording was made without one.
+	if t.smallestWindow() == limiterDefaultMinWindow {
 		params.WindowMin = limiterDefaultMinWindow
 	}
 	p := &replayer{
@@ -80,7 +81,9 @@ func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, inter
 		matchedRequests: map[string]map[int]bool{},
 	}
 
-	// deferRequest and isLate randomize the order of events within an instant. Seed 0 makes no random choice in them.
+	// A recording does not show the order of events within an instant, so deferRequest and isLate choose one at random.
+	// Seed 0 makes no random choice in them. t.Determinism says how alike the runs of the real code were: exact means
+	// identical, and varies that they depended on scheduling.
 	order := seed.Stream("order")
 	p.deferRequest = func() bool { return t.Determinism != exact && seed != 0 && order.Chance(1, 2) }
 	p.isLate = func() bool { return interp.lateActions && (seed == 0 || order.Chance(1, 2)) }
@@ -90,7 +93,7 @@ func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, inter
 	p.beforeStep, p.afterStep = p.prepareStep, p.observeStep
 	p.onRefusal = func(ctrl sim.NodeID) { p.logEvent(noTerminator, Event{Event: "dial-failed", Controller: int(ctrl)}) }
 	if t.Determinism == varies {
-		p.writer = newWriter(seed.Stream("writer"))
+		p.writer = newWriter(seed.Stream("writer")) // It simulates how fast the send queue drains.
 	}
 	// Whether a send queue fills up depends on scheduling. In a repeatable recording without a refused send it never
 	// did, so make it practically unbounded.
@@ -102,6 +105,7 @@ func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, inter
 	p.boot() // This creates p.registry, so its hooks come afterwards.
 	p.registry.logEvent, p.registry.onCtrlEvent = p.logEvent, p.logCtrlEvent
 	p.registry.lateWorker = func() bool { return interp.lateWorker && (t.Determinism != varies || order.Chance(1, 2)) }
+	// Old releases have another registry, for which these hooks log the events that their recordings have.
 	if s.legacy {
 		p.registry.onJobEnd, p.registry.onNoController = p.logGiveUpIfClosed, p.logRemoveWithoutController
 	}
@@ -144,6 +148,8 @@ const endOfMs = sim.Millisecond - 1
 // checked after a failed action.
 func (p *replayer) scheduleEvent(i int, e *Event) {
 	when := msToTime(e.Ms)
+	// recordOutcome returns a function that runs check and stores its result, unless an action has failed or an earlier
+	// check of this event has agreed.
 	recordOutcome := func(check func() outcome) func() {
 		return func() {
 			if !p.scriptFailed() && p.outcomes[i].verdict != Agreed {
@@ -153,6 +159,7 @@ func (p *replayer) scheduleEvent(i int, e *Event) {
 	}
 	switch e.Event {
 	case action:
+		// An action is an input, so there is nothing to compare. If it cannot be performed, p.failure says why.
 		p.runAt(when, p.maybeDelay(recordOutcome(func() outcome {
 			p.failure = p.performAction(e)
 			if p.failure != "" {

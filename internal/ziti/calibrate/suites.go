@@ -64,9 +64,10 @@ var reasons = []struct {
 	{"query to sdk indicated terminator is invalid", model.WhyNotListening},
 }
 
-// canonicalReason returns the standard wording for why a terminator changed its state, given either OpenZiti's words or
-// the model's code. Several wordings may share a code, and the first in the table is the standard one. The result is
-// empty if the reason is unknown.
+// canonicalReason returns the standard wording for why a terminator changed its state, so that recordings and the model
+// can be compared. The reason is given by OpenZiti's words or, if those are not in the table reasons, by the model's
+// code. Several wordings may share a code, and the first in the table is the standard one. The result is empty if the
+// reason is unknown.
 func canonicalReason(words string, code model.Code) string {
 	for _, r := range reasons {
 		if r.words == words {

@@ -47,10 +47,12 @@ type process struct {
 // A stateVisit is a state hash and the run's checksum on reaching that state.
 type stateVisit struct{ state, checksum uint64 }
 
-// atChoicePoint is called whenever the scheduler can choose the next step. A schedule is a list of switches
-// (deviations from the default choice). Points before its last switch were explored by earlier runs and are
-// skipped; later ones are recorded as states. If the step that follows is explored for the first time and may
-// crash, crashPoint is set so that Effect queues the crashes within that step.
+// atChoicePoint is called whenever the scheduler can choose the next step. It records the state if no earlier run has
+// covered it, and decides whether crashes within the next step must be explored. If so it sets r.crashPoint, and Effect
+// queues them.
+//
+// A schedule is a list of switches, which are deviations from the default choice. Earlier runs have covered everything
+// before its last switch.
 func (r *run) atChoicePoint(p play.Point) {
 	r.crashPoint, r.effects, r.lastDurable = 0, 0, 0 // A new step begins.
 	if r.noCrashes {
@@ -62,7 +64,7 @@ func (r *run) atChoicePoint(p play.Point) {
 	switch {
 	case r.revisited != nil || beforeLastSwitch:
 		return
-	case last != nil && p.Number == last.Point:
+	case last != nil && p.Number == last.Point: // The state is known, but the step that the switch chooses is new.
 		if isCrash := last.Kind != play.OtherMove; isCrash {
 			return
 		}
@@ -72,6 +74,7 @@ func (r *run) atChoicePoint(p play.Point) {
 			return
 		}
 	}
+	// Victims are the processes that may crash here, and Moves has the host that each choice would run, or 0.
 	crashAllowed, stepsAHost := len(p.Victims) > 0, p.Moves[move] != 0
 	if crashAllowed && stepsAHost {
 		r.crashPoint = p.Number
@@ -84,7 +87,8 @@ func (r *run) atChoicePoint(p play.Point) {
 // go on to validate the hashing.
 func (r *run) visitState(p play.Point) bool {
 	// The state's hash is the sum of the simulator's state, the history so far and each process's memory.
-	visit := stateVisit{p.State() + r.historyHash, r.checksum}
+	visit := stateVisit{state: p.State() + r.historyHash, checksum: r.checksum}
+	// States are visited only after the schedule's last deviation from the default order (its last switch).
 	r.pastLastSwitch, r.Window = true, p.Window
 	for i := range r.processes {
 		if proc := &r.processes[i]; proc.node != nil && !r.canonOnly {
@@ -95,8 +99,10 @@ func (r *run) visitState(p play.Point) bool {
 		}
 	}
 
+	// r.futures has an entry for each state that an earlier run has reached.
 	if _, seen := r.futures[visit.state]; seen {
-		r.revisited, r.pruned = &visit, !r.sampleRevisit()
+		goOnToValidate := r.sampleRevisit()
+		r.revisited, r.pruned = &visit, !goOnToValidate
 		return false
 	}
 	r.States++
@@ -133,6 +139,7 @@ func (r *run) shouldStop() bool {
 // run can be added and subtracted.
 func (r *run) recordFutures() bool {
 	if revisit := r.revisited; revisit != nil {
+		// The final checksum should be that on reaching the known state, plus the stored future of that state.
 		expected := revisit.checksum + r.futures[revisit.state]
 		if !r.pruned {
 			if r.checksum != expected {
@@ -140,7 +147,7 @@ func (r *run) recordFutures() bool {
 			}
 			r.Compared++
 		}
-		r.checksum = expected
+		r.checksum = expected // A run that was cut short (pruned) takes its end from the earlier run.
 	}
 	for _, v := range r.newStates {
 		r.futures[v.state] = r.checksum - v.checksum
@@ -161,7 +168,8 @@ func (r *run) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	r.effects++
 	switch e.Kind {
 	case sim.Send, sim.Datagram, sim.Save, sim.Erase, sim.Reply:
-		// Queue a crash after the previous durable effect. One after the step's last equals one at the next point.
+		// This effect is durable, so queue a crash between the previous durable one and this. A crash after the last effect
+		// of a step needs no schedule here, because it equals a crash just before the next step.
 		stepMayCrash, followsDurableEffect := r.crashPoint > 0, r.lastDurable > 0
 		if stepMayCrash && followsDurableEffect {
 			r.enqueue(r.crashPoint, play.CrashWithin, r.lastDurable)
@@ -174,7 +182,8 @@ func (r *run) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		}
 	default: // Other effects go only into the checksum.
 	}
-	// To save time, only notes are hashed once the explored window has been over for a while.
+	// The checksum covers the effects after the schedule's last deviation from the default order. Long after the explored
+	// period (r.Until) only notes count, because converged runs end after different numbers of heartbeats.
 	nearWindow := s.At.Sub(r.Until) < checksumSpan
 	if r.pastLastSwitch && (e.Kind == sim.Note || nearWindow) {
 		r.checksum += r.hashEffect(s, e)
@@ -198,6 +207,7 @@ func (r *run) Event(at sim.Time, e sim.Outside) {
 	if e.Kind() == sim.Crashed {
 		r.processes[e.Node] = process{}
 	}
+	// This only announces a crash within a step. The crash itself comes as an event of its own.
 	if e.Kind() == sim.CrashArmed {
 		return
 	}

@@ -77,11 +77,14 @@ func Update(clones []Clone) (notes []string, err error) {
 		return nil, err
 	}
 	// Rewrite the generated files that are out of date.
-	_, err = d.Write(".", true)
+	const rewrite = true
+	_, err = d.Write(".", rewrite)
 	return notes, errors.Join(err, up.Unfound(names))
 }
 
-// Write returns the generated files under root that are out of date. If write is set, it also rewrites them.
+// Write compares the generated files under root with what d says they should contain, and returns the names of those
+// that are out of date. If write is set, it also rewrites them. The files are the documentation pages in Pages and the
+// Go file Table.
 func (d *Derived) Write(root string, write bool) (stale []string, err error) {
 	for _, name := range append(Pages, Table) {
 		file := filepath.Join(root, filepath.FromSlash(name))
@@ -89,7 +92,7 @@ func (d *Derived) Write(root string, write bool) (stale []string, err error) {
 		if err != nil {
 			return nil, err
 		}
-		// Table is generated as a whole. In a page of the documentation only the version statements are.
+		// Table is generated as a whole, by d.Go. A page keeps its text, and d.Page updates its version statements.
 		want, err := d.Go()
 		if name != Table {
 			var page string

@@ -225,9 +225,11 @@ func (r *registry) expireValidations() {
 // Canon writes the registry's state fingerprint, by which the simulator detects that a state recurs. It covers the
 // timers, the terminators, and all pending work: close notices, questions to SDKs (probes), validations,
 // re-creations after a reconnect (passes) and remove requests.
+//
+// The strings only label the values. What is inside c.Same is bookkeeping, and is left out of the fingerprint.
 func (r *registry) Canon(c *sim.Canon) {
 	now := r.env.Now()
-	c.When("minute", core.NextTick(r.bootTime, now, r.env.Params().Scan))
+	c.When("minute", core.NextTick(r.bootTime, now, r.env.Params().Scan)) // the next periodic scan
 	r.CanonFlush(c)
 	for _, at := range []sim.Time{r.scanAt, r.pollAt, r.passAt, r.validationAt} {
 		core.CanonTime(c, "", at)

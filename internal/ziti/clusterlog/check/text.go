@@ -25,7 +25,9 @@ const (
 // terminators, explained replacements, diagnostic messages, gaps in the logs, and totals.
 func (c *command) textReport(detector *oscillation.Detector, findings []oscillation.Finding, log *eventlog.Log) string {
 	var b strings.Builder
-	// spins are oscillations (a terminator created and deleted over and over) that have no known cause.
+	// Sort the findings into three groups. spins are oscillations (a terminator created and deleted over and over) without
+	// a known cause, and explained are repeated replacements that are no violation. nonSpins are terminators that were
+	// missing or orphaned.
 	var spins, nonSpins, explained []oscillation.Finding
 	for _, f := range findings {
 		switch {
@@ -40,7 +42,8 @@ func (c *command) textReport(detector *oscillation.Detector, findings []oscillat
 	stillWrong := slices.ContainsFunc(nonSpins, func(f oscillation.Finding) bool { return f.StillMissingOrOrphaned() })
 
 	explainer := newExplainer(detector)
-	likelyCauses := explainer.likelyCausesText(nonSpins) // first, because it takes the messages that explain a finding
+	// The order matters: likelyCausesText uses up the log messages that explain a finding, and cluesText gets the rest.
+	likelyCauses := explainer.likelyCausesText(nonSpins)
 	explanations := explainer.cluesText()
 	if explanations != "" && slices.ContainsFunc(log.Files, func(f *eventlog.File) bool { return f.Unnamed }) {
 		explanations = "\nThe text does not name OpenZiti. If one of its programs wrote it:\n" + explanations

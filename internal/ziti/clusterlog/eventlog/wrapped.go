@@ -146,12 +146,14 @@ func (u *unwrapper) Read(p []byte) (n int, err error) {
 // word was split. Any other line moves the logical line to u.ready and starts a new one.
 func (u *unwrapper) readLine() {
 	part, err := u.from.ReadSlice('\n')
+	// A line that is longer than the buffer is no error. Its rest comes with the next call.
 	if !errors.Is(err, bufio.ErrBufferFull) {
 		u.err = err
 	}
 	line := u.stripMarks(part)
 	continues := u.previous != nil && u.isContinuation(u.previous, line)
 	if continues && len(u.joined) < lineMax {
+		// Hard wrapping breaks a line at a fixed column, even within a word.
 		if wordWasSplit := u.hard && utf8.RuneCount(u.previous) >= u.width; !wordWasSplit {
 			u.joined = append(u.joined, ' ')
 		}
@@ -161,6 +163,7 @@ func (u *unwrapper) readLine() {
 	}
 	u.joined = append(u.joined, line...)
 	u.previous = append(u.previous[:0], line...)
+	// The input has ended, so the last logical line is complete too.
 	if u.err != nil {
 		u.ready = append(u.ready, u.joined...)
 	}

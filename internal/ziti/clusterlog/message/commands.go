@@ -81,8 +81,11 @@ func Cautions(advice string, versions Versions) []string {
 	return cautions
 }
 
-// appliesTo reports whether programs of these versions may suffer the harm. where ends a sentence about it.
+// appliesTo reports whether a command can do the harm h to programs of the given versions. If the version that matters
+// is not known, it assumes so. where is a remark in parentheses for the end of a warning, which names the upstream
+// issue and the affected versions.
 func (h Harm) appliesTo(versions Versions) (where string, applies bool) {
+	// Without a fact, which is the record of a bug and its versions, the harm is intended and all versions do it.
 	if h.Fact == "" {
 		return "", true
 	}

@@ -29,10 +29,12 @@ func CI(p *plan.Plan, both *realcode.Pair, ziti realcode.Program, start time.Tim
 			Bucket: verdict.Bucket{Algorithm: p.Name, Property: property}, Status: status, Text: text, Seed: both.Seed.String(),
 			Plan: p.String(), Size: len(p.Steps), Repeat: r.Command, Wall: r.Wall,
 		})
+		// Each property of a case needs a rule that describes it. Add one unless it is a standard rule or was added before.
 		if !slices.ContainsFunc(append(fuzzreport.Rules(), r.Rules...), func(r ci.Rule) bool { return r.ID == property }) {
 			r.Rules = append(r.Rules, ci.Rule{ID: property, Text: "The real code does what the model does."})
 		}
 	}
+	// failure is the first thing that only the real code gets wrong. Its Kind is empty if there is none.
 	failure := both.Failure()
 	for _, problem := range both.Code.Problems() {
 		if problem.Status == verdict.Violated && problem.Property != failure.Property {

@@ -136,9 +136,12 @@ func Spans(w io.Writer, run *recording.Run, start time.Time) error {
 		}
 		return hex.EncodeToString(id)
 	}
+	// Virtual time is in microseconds.
 	unixNano := func(at sim.Time) string { return strconv.FormatInt(start.UnixNano()+int64(at)*1000, 10) }
+	// A trace id has two halves: a hash that identifies the run, and the number of the event that began the causal chain.
 	runID := sha256.Sum256(fmt.Append(nil, start.UnixNano(), run.Hosts, len(run.Events)))
-	spans, rootCause := make([][]span, len(run.Hosts)), make([]int, len(run.Events)) // by host, and by event
+	spans := make([][]span, len(run.Hosts))   // by host
+	rootCause := make([]int, len(run.Events)) // for each event, the first event of its causal chain
 	for i := range run.Events {
 		e := &run.Events[i]
 		s := span{ID: hexID(8, i), Name: e.Text, Start: unixNano(e.At), End: unixNano(e.At)}

@@ -18,7 +18,7 @@ func Record(o *play.Outcome) *debugger.Screen {
 	play.Watch(o, func(cfg *model.Config) sim.Observer[model.Msg] {
 		recorder = clusterrecording.RecordCluster(cfg, recording.Detail{})
 		return recorder
-	}, nil)
+	}, nil) // nil lets the replay run to its end.
 	screen := &debugger.Screen{
 		Title: o.Plan.Name + "  " + o.Algorithm.Name, Run: recorder.Run(sim.Time(o.Virtual)), Width: 80, Height: 24,
 	}

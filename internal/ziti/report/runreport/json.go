@@ -137,6 +137,7 @@ type subjectJSON struct {
 // nondeterminism, violated, unknown and holds. A doubt (a reason to distrust a pass) or an exceeded limit turns
 // holds into unknown.
 func (r *Report) printJSON(o Run, doubts []Doubt) error {
+	// Lists are copied into empty slices so that they are encoded as [] and not as null. Churn is kept in thousandths.
 	j := RunJSON{
 		Schema: Schema, Scenario: r.Plan.Name, Seed: o.Seed.String(), Algorithm: o.Algorithm.Name,
 		Set:     append(append([]string{}, model.SettingsOf(o.Algorithm.Version, r.Set...)...), r.Set...),
@@ -150,6 +151,7 @@ func (r *Report) printJSON(o Run, doubts []Doubt) error {
 		Measure: toMeasureJSON(o.Reading, o.Names), Outages: outagesOf(o), Notes: r.notes(o), Clients: r.diagnoseClients(o),
 		Replay: r.Command(&o.Seed, o.Algorithm),
 	}
+	// Start from the best status, and let each kind of problem worsen it. Advisory verdicts do not count.
 	j.Status = "holds"
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
