@@ -154,6 +154,7 @@ func (c *Checker) handleInput(s sim.Stamp, in *sim.Input[model.Msg]) {
 		if in.Msg.Kind == model.OpMember {
 			c.members.changeMembership(&in.Msg)
 		}
+		// Any other command is a disturbance. s.Root identifies it, so that it is counted only once.
 		c.countCause(s.Root)
 	}
 }
@@ -181,9 +182,11 @@ func (c *Checker) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 // about its own state) update the cluster state; sends and closed connections become events for the properties.
 func (c *Checker) handleEffect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
+	// Every note but the statistics of a gossip store shows that the cluster is not idle.
 	if e.Kind == sim.Note && m.Kind != model.NoteStore {
 		c.lastBusy = s.At
 	}
+	// An applied log entry reaches the linearizability check through handleApply, together with what it changed.
 	if e.Kind == sim.Note && m.Kind == model.NoteApplied {
 		c.handleApply(s, m)
 		return
@@ -238,9 +241,11 @@ func (c *Checker) handleNote(s sim.Stamp, note *model.Msg) {
 		if changed := c.view.Listen(s.Node, note); changed {
 			c.restartQuietPhase(s.At)
 		}
+	// These notes change no state, but a violation at the end of the run cites the last step with any activity.
 	case model.NoteWhy, model.NoteSession:
 		c.lastActivity = s.Step
-	// A controller found that the router does not host the terminator, and queued the delete of its row.
+	// A controller found that the router does not host the terminator, and queued the delete of its row. Record that as a
+	// decision to delete, and remember when the delete was first queued.
 	case model.NoteValidation:
 		c.lastActivity = s.Step
 		c.recordUndoByID(s, note.Term, verdict.QueuedDelete)

@@ -125,6 +125,8 @@ func (c *Checker) collectEndState() *endState {
 			e.orphans = append(e.orphans, finding{i, id, c.placeName(i) + " " + c.termName(id), problem})
 		}
 	}
+	// Causes counts outside events, Quiet is the time of the last one, and Settled says that the faults are over. Reaction
+	// and Bound are the times that the cluster is allowed for reacting to that event and for converging.
 	e.Report = &Report{
 		Creates: c.creates, Deletes: c.deletes, NoOps: c.noops, Needed: c.view.Needed, Causes: c.causes,
 		Quiet: c.quietSince, convergedAt: c.convergedAt, Settled: c.faultsOver, Dropped: c.lasso.refuted,
@@ -272,7 +274,8 @@ func (c *Checker) tooShortVerdict(r *Report, found string) verdict.Verdict {
 func (c *Checker) endStateVerdict(e *endState, numChecked int, findings []finding,
 	adjective, emptyText string) verdict.Verdict {
 	if v, done := c.trivialVerdict(e); done {
-		// If there is nothing to check, say so rather than "unknown".
+		// The verdict v is "not judged", or else "unknown" because the faults never stopped. In the latter case, a property
+		// that has nothing to check falls through to the more precise emptyText.
 		if v.Status == verdict.NotJudged || numChecked > 0 {
 			return v
 		}

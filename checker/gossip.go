@@ -72,17 +72,18 @@ func (c *Checker) handleVisibility(s sim.Stamp, note *model.Msg) {
 		c.handleDelete(s, tombstone, &change)
 	} else if change.Kind == ledger.Created {
 		c.handleCreate(s, &change)
-		// If this step also applied a log entry, a policy made the terminator visible. Later events are then caused by that
-		// entry, so forget this step as a possible cause of a delete.
+		// The row's history lists the steps that created it, so that a later delete can be traced back to the create. If this
+		// step also applied a log entry, then a change of policy has made the terminator visible. What follows is due to that
+		// change and not to the create, so the list is emptied.
 		if s.Step == c.gossip.lastApplyStep {
 			c.history(c.row(note.Term)).numCreateSteps = 0
 		}
 	}
 }
 
-// measureGossipDelay handles the note m that a controller has begun to list a terminator. It records how long after the
-// terminator's router the controller has learned of it. A terminator that the router is neither establishing nor has
-// established is ignored.
+// measureGossipDelay measures how far gossip lags behind the routers. The note m says that a controller has just
+// learned of a terminator. The lag is the time since the router established that terminator, and c.gossip.lag keeps the
+// longest. A terminator that the router is neither establishing nor has established is ignored.
 func (c *Checker) measureGossipDelay(s sim.Stamp, m *model.Msg) {
 	i := c.view.Term(m.Term)
 	if i < 0 || !c.view.Terms[i].Live {

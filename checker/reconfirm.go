@@ -32,6 +32,8 @@ func (r *Report) Reconfirm(factor uint64, laterReport *Report) {
 		if !isOpenDeadline(v) {
 			continue
 		}
+		// For most properties the later verdict tells whether the problem persists. Two stay violated once they are late, and
+		// need a test of their own.
 		stillViolated := laterReport.Verdicts[i].Status == verdict.Violated
 		switch v.Property {
 		case "converges":
@@ -43,6 +45,7 @@ func (r *Report) Reconfirm(factor uint64, laterReport *Report) {
 
 		disturbedAgain := laterReport.Quiet != r.Quiet // Quiet is the time of the last outside event.
 		switch {
+		// Over ends the reconfirmation of v. Factor is the last multiple of the bound at which v was still violated.
 		case disturbedAgain:
 			v.Over = true
 			v.Remark("not reconfirmed: something came from outside later")
@@ -71,10 +74,11 @@ func (r *Report) Unconfirmed(factor uint64, why string) {
 	}
 }
 
-// Forked adds to each violation the result of rerunning with other random numbers from the last outside event on.
-// violated[i] says in how many of the runs the i-th property was violated. If it was in all of them, then with 95 %
-// confidence fewer than 3 in that many runs would pass (the rule of three), and the evidence for a missed deadline is
-// raised to Statistical.
+// Forked records how much each violation depends on chance. The caller has made a number of reruns (forks) that use
+// other random numbers from the last outside event on, and violated[i] of those runs violated the i-th property.
+//
+// If all n forks violate a property, then with 95% confidence a run passes with a probability below 3/n (the rule of
+// three). The evidence for a missed deadline is then raised to Statistical.
 func (r *Report) Forked(runs uint64, violated []uint64) {
 	if runs == 0 {
 		return
@@ -90,7 +94,7 @@ func (r *Report) Forked(runs uint64, violated []uint64) {
 			v.Remark("%d of %d forks with other delays and durations escape", v.Escaped, runs)
 			continue
 		}
-		maxEscapePerMille := min(1000, 3000/runs) // the rule of three
+		maxEscapePerMille := min(1000, 3000/runs) // 3/runs in thousandths; it is printed below as a percentage
 		v.Remark("0 of %d forks with other delays and durations escape: fewer than %s%% do, at 95%%", runs,
 			decimal(int64(maxEscapePerMille), 10))
 		if isOpenDeadline(v) {

@@ -57,8 +57,9 @@ func (x *replicated) updateSum(facts []ledger.Fact) {
 	}
 }
 
-// sumAt returns the checksum of the registry as of a log index, which is that of the latest remembered entry at or
-// before it. It returns false if the index is older than the entries remembered.
+// sumAt returns the checksum that the database had at a log index, and whether it is still known. newest is the index
+// of the last entry in the log. Only the last logSize entries are remembered, and not every index has one, so it uses
+// the nearest remembered entry at or before index.
 func (x *replicated) sumAt(index, newest uint64) (uint64, bool) {
 	if index >= newest {
 		return x.sum, true

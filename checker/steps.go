@@ -145,9 +145,10 @@ type causality struct {
 	viaTicker bool // a timer that may be a ticker lies in between
 }
 
-// traceToCreate reports whether the create of a terminator's database row caused the given step. It follows causes
-// backwards, looking for the step in which the router got the reply to the create, or a controller
-// applied it. Causes are older than their effects, so the walk ends at the create.
+// traceToCreate finds out whether a step, such as the decision to delete a terminator's database row, is a consequence
+// of creating that same row. history has the steps of that create. It walks from each step to the one that caused it,
+// until it meets the step in which the router got the reply to the create, or one in which a controller applied it. It
+// gives up at steps that are older than the create, and after walkMax hops.
 //
 // At a reply about another row, the walk jumps to the request for that reply. Log entries are applied one after
 // another, so each apply in between would wrongly seem to be caused by the one before it.
@@ -177,7 +178,8 @@ func (x *steps) traceToCreate(step uint64, row model.TermID, history *undo) caus
 			continue
 		}
 		cause := record.cause(step)
-		// A long timer may be periodic, and so may have been armed by an unrelated step.
+		// A long timer may be a periodic ticker, which would have fired whatever the step that armed it did. The result says
+		// so in viaTicker, because the link to the create is then uncertain.
 		if record.kind == timerStep {
 			armed := x.find(cause)
 			viaTicker = viaTicker || armed == nil || record.at.Sub(armed.at) >= minTickerPeriod

@@ -71,6 +71,7 @@ const (
 // period must repeat the same actions and end on time, or the belief is dropped. The flag isWork marks real work, which
 // distinguishes a livelock from an idle world, whose state recurs too.
 func (l *Loop) Act(at sim.Time, label uint64, isWork bool) {
+	// Extend the rolling hash of all actions. Adding 1 makes the label 0 count too.
 	l.actionHash = l.actionHash*factor + label + 1
 	l.actions++
 	if isWork {
@@ -99,10 +100,12 @@ func (l *Loop) Act(at sim.Time, label uint64, isWork bool) {
 	l.periodEndAction += l.periodActions
 }
 
-// See looks for a livelock: it records the hash of the current state, reached at the moment here. If that state was
-// seen before, it describes the recurrence. If no random number was drawn in between, the run is from then on believed
-// to loop (l.Held). Otherwise it may have repeated only by chance. See does nothing while a loop is believed, or after
-// one was refuted.
+// See looks for a livelock. It records the hash of the world's current state, and here, the time and the counters at
+// which that state was reached. If the state was seen at an earlier time and work was done since, it returns a
+// description of the recurrence, and otherwise the zero value.
+//
+// A state that recurs without a random draw in between must recur forever, so See then sets l.Held, and Act verifies
+// the following periods. See does nothing while l.Held is set, or after such a loop was refuted.
 func (l *Loop) See(hash uint64, here Mark) (repeat Return) {
 	if l.Held || l.Refuted {
 		return repeat
@@ -110,7 +113,8 @@ func (l *Loop) See(hash uint64, here Mark) (repeat Return) {
 	if l.seen == nil {
 		l.seen, l.generation = make([]visit, maxStates), l.generation+1
 	}
-	previous := &l.seen[hash%maxStates] // the table keeps one state per slot
+	// The table keeps one state per slot. Entries of an earlier generation count as empty.
+	previous := &l.seen[hash%maxStates]
 	if seenBefore := previous.generation == l.generation && previous.hash == hash; seenBefore {
 		if l.workActions == previous.workActions {
 			return repeat // no work since the last visit: the world is idle, not in a livelock

@@ -275,6 +275,7 @@ func (m Msg) Canon(c *sim.Canon) {
 	c.Node("", m.Peer)
 	c.Ref("", ClassTerm, uint64(m.Term))
 	c.Ref("", ClassToken, uint64(m.Token))
+	// A fingerprint gets a counter minus its base, so these two add 0. The digest of the run gets their values.
 	c.Count("", m.Req, m.Req)
 	c.Count("", m.Index, m.Index)
 	c.Int("", int64(m.Aux))

@@ -53,11 +53,12 @@ func (w *World[M]) startTask(h *host[M], id LaneID, t task[M]) {
 	duration *= h.slowdown
 	slot := w.storePayload(Input[M]{Kind: Work, Lane: id, Msg: t.msg}, h.life)
 	e := event{at: w.now.Add(duration), cause: t.cause, root: t.root, host: h.id, payload: slot, kind: evWork, lane: id}
-	// Simultaneous events of one source are never shuffled. Tasks of several workers may finish in any order, so they
-	// get different sources.
+	// A shuffled run reorders simultaneous events only if they have different sources. The tasks of a single worker share
+	// a source, and so keep their order. Those of several workers may finish in any order, so the number of random draws
+	// so far is mixed in, above the bits of host and lane.
 	source := laneSource(h.id, id)
 	if pool.Workers != 1 {
-		source |= pool.stream.n << 16 // The stream's position differs for each task that drew a duration.
+		source |= pool.stream.n << 16 // It differs for each task that drew a duration.
 	}
 	w.enqueue(&e, source)
 }

@@ -40,10 +40,11 @@ type steered struct {
 // Otherwise time would never advance for hosts that keep answering each other.
 const maxBurst = 8
 
-// Steer lets a model checker decide the order of events, and must be called on a new world. The callback choose
-// receives the host of each event that may happen next. It returns the index of one, or -1 if it has changed the world
-// and wants to be asked again. If Step has reached its time limit, a last entry with host 0 stands for returning from
-// Step first.
+// Steer lets a model checker decide the order of events. It must be called on a new world.
+//
+// Whenever events are due, choose is called with the host of each one that may happen next, and returns the index of
+// its choice. It may instead change the world and return -1, to be asked again. If Step has reached its time limit, the
+// list ends with an extra entry, host 0, and choosing that makes Step return before any of the events.
 func (w *World[M]) Steer(choose func(moves []NodeID) int) *Steering[M] {
 	Assert(w.seq == 0 && !w.shuffle, "only a new world that is not shuffled can be steered")
 	s := &Steering[M]{w: w, choose: choose, queue: w.queue, sentByLink: make([]int, len(w.hosts)*len(w.hosts))}
@@ -78,6 +79,7 @@ func (s *Steering[M]) Release() {
 	for _, e := range s.pending() {
 		w.enqueue(&e.event, 0)
 	}
+	// Steer saved the settings of the lanes in this same order. Host 0 does not exist.
 	for _, h := range w.hosts[1:] {
 		for i := range h.lanes {
 			h.lanes[i].Lane, s.lanes = s.lanes[0], s.lanes[1:]
@@ -104,8 +106,9 @@ func (s *Steering[M]) resetCounters() {
 	}
 }
 
-// push inserts an event in order of time, and assigns the FIFO within which it may not be reordered: one per host
-// and kind of event, subdivided by connection for messages and by content for dials and tasks.
+// push inserts an event in order of time, and assigns it to a FIFO. The model checker may reorder simultaneous events
+// only if they are in different FIFOs. There is one for each host and kind of event, subdivided by connection for
+// messages (evArrive), and by content for dials (evSyn) and tasks (evWork).
 func (s *Steering[M]) push(e event) {
 	entry := steered{event: e, payloadHash: s.hashPayload(e.payload)}
 	var key uint64 // distinguishes the FIFOs of one host and kind
@@ -117,7 +120,7 @@ func (s *Steering[M]) push(e event) {
 		key = entry.payloadHash
 	default: // All other events of one kind share a FIFO.
 	}
-	// Pack host, kind and a hash of the key into the FIFO's ID.
+	// The FIFO's ID has 16 bits for the host, 4 for the kind, and 44 of a hash of the key.
 	entry.fifo = uint64(e.host)<<48 | uint64(e.kind)<<44 | scramble(key)>>20
 
 	i := len(s.events)
@@ -136,13 +139,14 @@ func (s *Steering[M]) limitBurst(e *event) {
 	if inStep := w.cause != 0; !inStep {
 		return
 	}
-	s.resetCounters()
+	s.resetCounters() // if time has advanced
 	in := &w.payloads[e.payload].in
 	sent := &s.sentByLink[int(in.From)*len(w.hosts)+int(e.host)]
 	*sent++
 	if *sent > maxBurst {
 		c := w.findConn(in.Conn)
-		e.at = max(e.at, w.now.Add(2*maxBurst*w.cfg.Link.Latency))
+		roundTrip := 2 * w.cfg.Link.Latency
+		e.at = max(e.at, w.now.Add(maxBurst*roundTrip))
 		// Later messages on the connection must not overtake this one.
 		c.ends[c.end(in.From)].lastArrival = e.at
 	}
@@ -154,7 +158,7 @@ func (s *Steering[M]) limitBurst(e *event) {
 func (s *Steering[M]) pop(limit Time) (event, bool) {
 	w := s.w
 	for {
-		s.resetCounters()
+		s.resetCounters() // if time has advanced
 		if i, forced := s.collectMoves(); forced {
 			return s.remove(i), true
 		}
@@ -171,7 +175,7 @@ func (s *Steering[M]) pop(limit Time) (event, bool) {
 			}
 		}
 		if limit <= w.now {
-			s.returns++
+			s.returns++ // State includes how often Step has returned in this instant.
 			return event{}, false
 		}
 		// Nothing is due, so advance to the next event, or to limit.
@@ -218,13 +222,15 @@ func (s *Steering[M]) collectMoves() (index int, forced bool) {
 func (s *Steering[M]) needsNoChoice(e *event) bool {
 	w, h := s.w, s.w.hosts[e.host]
 	switch {
+	// The event is outdated, restarts a process, or only waits for a paused one. A dial (evSyn) to a paused host is still
+	// a choice.
 	case w.isStale(e), e.kind == evRestart, h.paused && e.kind != evSyn:
 		return true
-	case e.kind == evWake:
+	case e.kind == evWake: // A wake-up for the host's timers is seen only if it fires one.
 		t := &h.timers
 		superseded, timerDue := e.wakeup != t.lastWakeup, len(t.heap) > 0 && t.heap[0].due <= w.now
 		return superseded || !timerDue
-	case e.kind == evArrive:
+	case e.kind == evArrive: // A message is not seen if the receiver has closed, or if a fault holds it back.
 		c := w.findConn(w.payloads[e.payload].in.Conn)
 		i := c.end(h.id)
 		receiver, sender := &c.ends[i], &c.ends[1-i]
@@ -249,6 +255,8 @@ func (s *Steering[M]) hashPayload(slot int32) uint64 {
 		return 0
 	}
 	stored, c := &s.w.payloads[slot], &s.canon
+	// Start a new hash, and fold in the fields of the input, with the small ones packed together. life says for which
+	// incarnation of the process the input is meant.
 	c.Reset(0)
 	c.fold(uint64(stored.in.From)<<32 | uint64(stored.in.Kind)<<8 | uint64(stored.in.Lane))
 	c.fold(uint64(stored.in.Op)<<32 | uint64(stored.life))
@@ -258,9 +266,9 @@ func (s *Steering[M]) hashPayload(slot int32) uint64 {
 	return c.sum
 }
 
-// State returns a fingerprint of the world, with which a model checker can recognize visited states. Unlike
-// World.State it renames nothing and includes the time and every disk. It does not depend on the order in which
-// the pending events were created.
+// State returns a fingerprint of the world, with which a model checker can recognize visited states. It is stricter
+// than World.State, which detects livelocks: it keeps all IDs as they are, and includes the time and every disk. It
+// does not depend on the order in which the pending events were created.
 func (s *Steering[M]) State() uint64 {
 	w, c := s.w, NewDigest()
 	c.When("now", w.now)
@@ -272,7 +280,7 @@ func (s *Steering[M]) State() uint64 {
 	for _, h := range w.hosts[1:] {
 		w.visitHost(c, h)
 		h.disk.visitState(c)
-		c.fold(uint64(h.life)<<32 | uint64(h.crashAfter))
+		c.fold(uint64(h.life)<<32 | uint64(h.crashAfter)) // which incarnation of the process runs, and any planned crash
 	}
 	w.visitConns(c)
 	// Include the allocation state of connections, which decides their future IDs.

@@ -55,7 +55,7 @@ func (w *wheel) push(e event) {
 	i := w.free
 	if i == noNode {
 		w.nodes = append(w.nodes, wheelNode{})
-		i = int32(len(w.nodes))
+		i = int32(len(w.nodes)) // Nodes are numbered from 1.
 	} else {
 		w.free = w.node(i).next
 	}

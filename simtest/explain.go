@@ -47,8 +47,9 @@ func (s *subject[M]) runUntil(v *violation) runOptions[M] {
 // becomes a Determinism finding if it does not reproduce, and an Incomplete finding if it rests on a state fingerprint
 // (a node's Canon method) that omits something.
 func (s *subject[M]) describe(p *Plan, v *violation) *Finding {
+	// From is the number of directives before shrinking.
 	f := &Finding{Seed: p.Seed, From: len(p.Steps), Plan: p, Property: v.property, Text: v.text, Stack: v.stack}
-	if v.property == Stuck {
+	if v.property == Stuck { // A step never ended, so a rerun would hang too.
 		return f
 	}
 	tracer, observe := traceTail[M](s.config.Tail)

@@ -94,7 +94,8 @@ func runInline[M sim.Canonical](s *subject[M], p *Plan, options runOptions[M], e
 	}()
 	b.populate(s.config, s.build)
 	if options.watch != nil {
-		defer options.watch(b)()
+		stopWatching := options.watch(b)
+		defer stopWatching()
 	}
 	r.run()
 	if !o.stopped {
@@ -164,11 +165,13 @@ func (r *runner[M]) run() {
 		end = max(end, call.at)
 	}
 	for i := range r.plan.Steps {
+		// The lossy network has taken the losses of datagrams from the plan itself.
 		if d := &r.plan.Steps[i]; !isLoss(d) {
 			r.timeline.Direct(d)
 		}
 	}
 	end = max(end, r.plan.end())
+	// After the last action, end every fault and start the hosts that are down.
 	r.timeline.Add(end, func() {
 		network.endLosses()
 		r.timeline.End(func(harness.Target) bool { return true })
@@ -220,7 +223,7 @@ func (r *runner[M]) advance(to sim.Time, afterEvent func() bool) bool {
 
 // checkInvariants evaluates each Always check, records its failure, and reports whether the run continues.
 func (r *runner[M]) checkInvariants() bool {
-	defer r.events.Add(1)
+	defer r.events.Add(1) // This runs after every event, and the count tells the watchdog that the run is not stuck.
 	for i, a := range r.bed.always {
 		err := a.holds()
 		if err == nil {
@@ -290,14 +293,13 @@ func (r *runner[M]) evalEventually() bool {
 	return true
 }
 
-// checkForCycle reports whether the run should continue. If the world returns to an earlier state with no random
-// choice in between, it will repeat forever (a lasso), so the result is known: a livelock if an Eventually check
-// fails anywhere in the cycle, and convergence otherwise. Only the second repetition counts, to allow for checks
-// that keep state.
+// checkForCycle ends the run early if it has entered an endless cycle, and reports whether the run continues. A world
+// that returns to an earlier state with no random choice in between will repeat forever (a lasso), so the result is
+// known: a livelock if an Eventually check fails anywhere in the cycle, and convergence otherwise. The checks are
+// judged in the second round of the cycle, because one that keeps state of its own may behave differently in the first.
 func (r *runner[M]) checkForCycle() bool {
 	here := harness.Mark{At: r.bed.Now(), Events: r.bed.Events(), Draws: r.bed.Draws(), Counts: r.failures}
-	// The state has not been proven to repeat.
-	if !r.loop.Closed(r.bed.State(), here) {
+	if provenToRepeat := r.loop.Closed(r.bed.State(), here); !provenToRepeat {
 		return true
 	}
 	r.outcome.looped = true

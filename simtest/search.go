@@ -59,7 +59,8 @@ func (s *subject[M]) search(visit func(*Plan, *outcome) (more bool)) *Report {
 	return report
 }
 
-// searchLossy runs plans that lose datagrams, and reports whether the search continues.
+// searchLossy runs plans that lose datagrams, and reports whether the search continues. It counts each run in r and
+// passes its outcome to visit, which returns false to end the search.
 func (s *subject[M]) searchLossy(plans []*Plan, r *Report, visit func(*Plan, *outcome) bool) (more bool) {
 	if s.t != nil {
 		s.t.Helper()
@@ -74,13 +75,14 @@ func (s *subject[M]) searchLossy(plans []*Plan, r *Report, visit func(*Plan, *ou
 	return true
 }
 
-// addSeed counts the run of a seed's plan.
+// addSeed adds the run of a seed's plan p, with outcome o, to the report's statistics. ranTwice says that the plan was
+// run a second time to check that it is deterministic.
 func (r *Report) addSeed(p *Plan, o *outcome, ranTwice bool) {
 	r.Seeds++
 	r.Events += o.events
 	r.Virtual += o.at.Sub(0)
 	for i := range p.Steps {
-		r.Drawn[p.Steps[i].Verb]++
+		r.Drawn[p.Steps[i].Verb]++ // how often each kind of fault or operation was injected
 	}
 	if o.converged {
 		r.Resting++
@@ -136,6 +138,7 @@ func (s *subject[M]) check(p *Plan, options checkOptions) *outcome {
 func (s *subject[M]) findIncompleteCanon(p *Plan) string {
 	var hosts []hostInfo
 	steps := samestate.New[M]()
+	// watch is called before the run, and installs the recorder of steps. There is nothing to do after the run.
 	s.runOnce(p, runOptions[M]{watch: func(b *Bed[M]) func() {
 		b.canonCheck, hosts = steps, b.hosts
 		return func() {}

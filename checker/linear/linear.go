@@ -102,6 +102,8 @@ func (f *Finding) Violated() bool { return f.Count > 0 }
 
 // New returns a checker for one run of cfg. Entries of cfg.Genesis count as applied everywhere before the run.
 func New(cfg *model.Config) *Judge {
+	// ordered means that routers ignore answers about decisions that they have replaced. Only the reference algorithm has
+	// that safeguard, and it can be switched off.
 	j := &Judge{names: cfg.Names, ordered: cfg.Release == model.Reference && !cfg.Without.Has(model.Order)}
 	if j.names == nil {
 		j.names = &model.Names{}
@@ -156,7 +158,7 @@ func (j *Judge) hasRole(node sim.NodeID, r role) bool {
 // Input implements sim.Observer. It handles answers that reach routers, connections that open or close, process
 // starts, and clients' operations that reach a controller.
 func (j *Judge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
-	j.Pass(s)
+	j.Pass(s) // advances j to the time and the step of s
 	switch in.Kind {
 	case sim.Deliver:
 		if carriesReplicatedState(in.Msg.Kind) && j.hasRole(s.Node, router) {
@@ -170,8 +172,10 @@ func (j *Judge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		if j.hasRole(s.Node, controller) {
 			j.booted[s.Node] = true
 		}
+		// A start implies that any earlier process on the node has ended.
 		j.processEnded(s.Node)
 	case sim.Command:
+		// Op is set only if the command is a client's operation. Of those, writes and lookups are checked.
 		if in.Op != 0 && (in.Msg.Kind == model.OpEntry || in.Msg.Kind == model.OpLookup) {
 			j.startClientOp(s.At, in)
 		}
@@ -216,6 +220,7 @@ func (j *Judge) handleAnswer(s sim.Stamp, in *sim.Input[model.Msg]) {
 func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	switch e.Kind {
+	// A request of a router, or the answer of a controller.
 	case sim.Send:
 		switch {
 		case m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest:
@@ -251,7 +256,7 @@ func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 			}
 		case model.NoteLeader:
 			if j.record != nil {
-				j.seq++
+				j.seq++ // A recorded history also shows changes of leader, each at a logical time of its own.
 				j.record.leader(j, s.Node, m)
 			}
 		}
@@ -268,12 +273,11 @@ func (j *Judge) Event(at sim.Time, e sim.Outside) {
 	case sim.Invoked: // A client calls an operation.
 		j.hosting.call(at, j.tick())
 		return
-
 	case sim.Crashed:
 		j.processEnded(e.Node)
 	}
 	if j.record != nil {
-		j.seq++
+		j.seq++ // Each event in the history has a logical time of its own.
 		j.record.event(j, at, e)
 	}
 }
@@ -307,14 +311,15 @@ func (j *Judge) Applied(s sim.Stamp, note *model.Msg, facts []ledger.Fact) {
 	j.applied[s.Node] = note.Index
 	if note.Index > j.index {
 		j.index = note.Index
-		j.tick()
+		j.tick() // The entry takes effect at a logical time of its own.
 		j.applyEntry(entry, note.Code, facts)
 	}
 	// This controller submitted the entry for itself or for the operator, so that operation now returns.
 	if entry.Source == s.Node && entry.Origin != model.ByRouter {
 		j.finishInternalDelete(note.Index, entry)
 	}
-	// Forgetting an id restarts the numbering of its versions, which would corrupt a recorded history.
+	// Free the memory of terminators that are gone, unless a history is being recorded: a forgotten id would start again
+	// with its first version, which would corrupt the history.
 	if j.record == nil {
 		j.keys.forgetRetired(j.minApplied())
 	}
@@ -332,7 +337,7 @@ func (j *Judge) minApplied() uint64 {
 }
 
 // applyEntry passes each change that a new log entry made to the linearizability checks of terminators and services,
-// and notes a change of policy for the session guarantees.
+// and notes a change of policy for the session guarantees. code is the result of applying e.
 func (j *Judge) applyEntry(e *model.Entry, code model.Code, facts []ledger.Fact) {
 	for i := range facts {
 		f := &facts[i]
@@ -345,6 +350,7 @@ func (j *Judge) applyEntry(e *model.Entry, code model.Code, facts []ledger.Fact)
 			j.hosting.applyPolicy(j, f)
 		}
 	}
+	// A create of a terminator that exists changes nothing, but the answer to it is as fresh as this entry.
 	routerCreates := e.Origin == model.ByRouter && e.Verb == model.CreateTerm
 	if routerCreates && code == model.Duplicate {
 		j.rowConfirmed(e)

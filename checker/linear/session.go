@@ -145,17 +145,22 @@ func (j *Judge) checkRowRead(r *client, op *operation, term *key, reply *answer)
 		return
 	}
 	s.reads++
+	// If a create found that its row exists, the answer is as fresh as that log entry (op.confirmedAt), however far the
+	// answering controller is behind.
 	if max(reply.index, op.confirmedAt) < op.seen.index {
 		about := About{term.router, term.service, term.n, term.id}
-		s.violations.add(j.step, 0, reply.at, about, func() string { return j.describeStaleRead(r, op, reply) })
+		const logStepUnknown = 0
+		s.violations.add(j.step, logStepUnknown, reply.at, about, func() string { return j.describeStaleRead(r, op, reply) })
 		return
 	}
-	// The router now knows of the newest change of the id that the answering controller had applied.
+	// The answer is fresh enough, so update what the router has seen: the newest change of the terminator that the
+	// answering controller had applied. Only the last two changes are remembered, term.index and term.before.
 	index := term.index
 	if index > reply.index {
 		index = term.before
 	}
 	if index >= term.seen.index && index <= reply.index {
+		// The change is the router's own if this operation made it, or if it was already known as such.
 		ownWrite := op.written != 0 || term.seen.mine && index == term.seen.index
 		term.seen = lastTold{index: index, by: reply.by, at: reply.at, mine: ownWrite, verb: op.verb}
 	}
@@ -218,7 +223,9 @@ func (j *Judge) checkSessionsGone(r *client, claim *answer) {
 			if term := j.keys.find(granted.term); term != nil {
 				about.Service, about.Index = term.service, term.n
 			}
-			s.violations.add(j.step, 0, claim.at, about, func() string { return j.describeUnsharedToken(r, granted, claim) })
+			const logStepUnknown = 0
+			describe := func() string { return j.describeUnsharedToken(r, granted, claim) }
+			s.violations.add(j.step, logStepUnknown, claim.at, about, describe)
 		}
 	}
 }
@@ -239,13 +246,15 @@ func (j *Judge) describeUnsharedToken(r *client, granted *grant, denial *answer)
 	return text
 }
 
-// checkPolicyRead checks that a router's view of the policies (what it may host) never goes back in time. A
-// complete list must not come from an older log index than what the router knew when it asked. An incremental
-// change (ChangeSet) is not checked, and only adds to what the router knows.
+// checkPolicyRead checks that a router's view of the policies (what it may host) never goes back in time, and updates
+// what the router is known to have seen. update is a controller's message with either a complete list or an incremental
+// change (ChangeSet). A complete list must not come from an older log index than what the router knew when it asked. An
+// incremental change is not checked.
 func (j *Judge) checkPolicyRead(r *client, update *answer) {
 	s := &j.session
 	known := &s.routers[j.routerIndex[r.node]]
-	replaced := known.unsubscribed || known.subscription != 0 && update.m.Req != known.subscription
+	ofOtherSubscription := known.subscription != 0 && update.m.Req != known.subscription
+	replaced := known.unsubscribed || ofOtherSubscription
 	if update.m.Kind != model.ServiceList && replaced {
 		// The router ignores the updates of a subscription that it has replaced. If a bug makes it apply them, the
 		// property no-missing finds that.
@@ -262,7 +271,8 @@ func (j *Judge) checkPolicyRead(r *client, update *answer) {
 		s.reads++
 		// floor returns what the router knew when it sent the request.
 		if seen := known.floor(update.m.Req); index < seen.index {
-			s.violations.add(j.step, 0, update.at, About{Router: r.node}, func() string {
+			const logStepUnknown = 0
+			s.violations.add(j.step, logStepUnknown, update.at, About{Router: r.node}, func() string {
 				return fmt.Sprintf("%s was told by %s of the policies as of index %d; at %s %s answered from index %d: a read "+
 					"went back", j.nodeName(r.node), j.nodeName(seen.by), seen.index, formatTime(update.at), j.nodeName(update.by),
 					index)

@@ -108,8 +108,8 @@ func (w *Watch) recordRouterList(s sim.Stamp, from sim.NodeID, m *model.Msg) {
 	}
 }
 
-// Effect implements sim.Observer. It updates the view and records what a diagnosis needs besides: refusals and
-// their reasons, when an entry was lost, and when a router or an SDK gave up.
+// Effect implements sim.Observer. It updates the view of the cluster, and records what is needed to explain an outage
+// later: why the creates of a terminator were refused, when it was dropped, and when a router or an SDK gave up.
 func (w *Watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	var note model.Kind // stays zero if the effect is not a note
@@ -131,6 +131,7 @@ func (w *Watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		w.recordClosedBind(s, e.Peer, m)
 	case note == model.NoteListener:
 		delete(w.closedBySDK, s.Node)
+	// Any change of state is taken for a drop, so the last one before the terminator disappears is what remains.
 	case note == model.NoteState:
 		if entry != nil {
 			entry.droppedAt = s.At
@@ -139,7 +140,7 @@ func (w *Watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		if p := w.entry(m.Term); p != nil && m.State == model.Established {
 			p.refusals, p.gaveUpAt = refusal{}, sim.Never
 		}
-	case note == model.NoteHidden && entry != nil:
+	case note == model.NoteHidden && entry != nil: // A controller's gossip store has stopped listing the terminator.
 		entry.droppedAt = s.At
 	case note == model.NoteGaveUp:
 		w.place(w.view.Place(w.view.Router(s.Node), m.Service, m.N)).gaveUpAt = s.At

@@ -25,13 +25,13 @@ func (v *View) Boot(node sim.NodeID) {
 func (v *View) Crash(node sim.NodeID) {
 	if v.Leader.Node == node {
 		v.Leader.Lose(v.Now, node)
-		v.restartCalm()
+		v.restartCalm() // Outages do not count as avoidable while there is no leader.
 	}
 	v.net.up &^= v.net.bitOf(node)
 	v.setPaused(node, false)
 	v.updateServingControllers()
 	v.net.endProcessFaults(node)
-	if v.SDKs.HangUp(node) {
+	if hasSDK := v.SDKs.HangUp(node); hasSDK {
 		v.updateListenerWants(node)
 	}
 
@@ -45,6 +45,7 @@ func (v *View) Crash(node sim.NodeID) {
 	wasConnected := r.Connected()
 	r.Up, r.channels, r.routableFrom = false, r.channels[:0], 0
 	v.updateConnected(r, wasConnected)
+	// Empty the router's registry. The database rows of its terminators stay.
 	for i := range v.Terms {
 		if t := &v.Terms[i]; t.Entry && t.Host == router {
 			t.State = model.Absent
@@ -52,6 +53,7 @@ func (v *View) Crash(node sim.NodeID) {
 			v.freeIfUnused(int32(i))
 		}
 	}
+	// A new process will try again to create the terminators that this one had given up on.
 	for _, i := range r.places {
 		v.Places[i].GaveUp = false
 		v.placeChanged(i)

@@ -133,7 +133,7 @@ func New(cfg *model.Config) *View {
 			v.byNode = append(v.byNode, 0)
 		}
 		v.Routers = append(v.Routers, Router{Node: node})
-		v.byNode[node] = int32(len(v.Routers))
+		v.byNode[node] = int32(len(v.Routers)) // the index in Routers plus one, so that 0 means no router
 	}
 	return v
 }
@@ -186,7 +186,8 @@ func (v *View) newTerm(id model.TermID) int32 {
 		i = int32(len(v.Terms))
 		v.Terms = append(v.Terms, Term{})
 	}
-	v.Terms[i] = Term{ID: id, At: i, Host: -1, Place: -1, EntryPlace: -1}
+	const none = -1 // No router has the terminator yet, and it has no database row.
+	v.Terms[i] = Term{ID: id, At: i, Host: none, Place: none, EntryPlace: none}
 	v.byTerm[id] = i
 	return i
 }

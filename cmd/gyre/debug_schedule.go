@@ -260,7 +260,8 @@ func toolexecCommand() *cobra.Command {
 			if len(args) < 2 {
 				return cli.Usage("gyre toolexec is run by the go command (see gyre debug --help)")
 			}
-			err := replayenv.Toolexec(args[0], args[1], args[2:], cmd.OutOrStdout(), cmd.ErrOrStderr())
+			rulesFile, tool, toolArgs := args[0], args[1], args[2:] // The file has the replay's -gcflags.
+			err := replayenv.Toolexec(rulesFile, tool, toolArgs, cmd.OutOrStdout(), cmd.ErrOrStderr())
 			if _, toolFailed := errors.AsType[*exec.ExitError](err); toolFailed { // the tool has said why
 				return cli.Exit(cli.BadUsage, nil)
 			}

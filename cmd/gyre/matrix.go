@@ -150,7 +150,8 @@ error; 130 interrupted.`,
 			if seeds < 1 || seeds > samplesMax {
 				return cli.Usage("--seeds %d: write a number from 1 to %d", seeds, samplesMax)
 			}
-			return matrix.Cures(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), false), seeds)
+			progress := cli.NewLive(cmd.ErrOrStderr(), false) // shown only on a terminal
+			return matrix.Cures(cmd.OutOrStdout(), progress, seeds)
 		},
 	}
 	cmd.Flags().IntVar(&seeds, "seeds", 3, "samples in each cell")
@@ -182,15 +183,17 @@ Exit codes: 0 the table was made, whatever it shows; 2 bad usage; 4 internal err
 			if err != nil {
 				return err
 			}
-			return matrix.Measure(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), false), rows, seeds)
+			progress := cli.NewLive(cmd.ErrOrStderr(), false) // shown only on a terminal
+			return matrix.Measure(cmd.OutOrStdout(), progress, rows, seeds)
 		},
 	}
 	cmd.Flags().IntVar(&seeds, "seeds", 30, "number of seeds to run, starting at 1")
 	return cmd
 }
 
-// measuredRows returns the rows of gyre matrix measure: one for each scenario and each of its default algorithms.
-// A directory in names stands for all its .txt files.
+// measuredRows returns the rows of gyre matrix measure: one for each scenario and each of its default algorithms. A
+// directory in names stands for all its .txt files. That includes a directory of the built-in manual, such as
+// docs/suspects, if the file system has none of that name.
 func measuredRows(names []string) ([]matrix.Row, error) {
 	var rows []matrix.Row
 	for _, name := range names {

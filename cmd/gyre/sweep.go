@@ -104,6 +104,7 @@ func (f *sweepFlags) run(cmd *cobra.Command, scenario string) error {
 		return err
 	}
 
+	// The sweep was interrupted and has no file yet, so pick an unused name.
 	if ctx.Err() != nil && f.output == "" {
 		file, err := os.CreateTemp(".", "sweep-*.json")
 		if err != nil {
@@ -112,6 +113,7 @@ func (f *sweepFlags) run(cmd *cobra.Command, scenario string) error {
 		f.output = file.Name()
 		file.Close()
 	}
+	// The HTML report shows how Gyre was called. Each of the three writers does nothing if its path is empty.
 	commandLine := reportfile.New("", time.Now()).Command
 	err = errors.Join(grid.Save(f.output), grid.WriteCSV(f.csv), grid.WriteHTML(f.html, marks, commandLine))
 	if err != nil {

@@ -114,9 +114,12 @@ const ownFlagOfTests = "flag-of-tests"
 
 var attachedWorkers = regexp.MustCompile(`^-j\d+$`)
 
-// translateGoTestFlags rewrites the arguments of gyre test, which follow the rules of go test, for cobra. Flags get two
-// dashes and their values, and -args becomes --. As under go test, an unknown flag belongs to the tests, and so do the
-// plain words after it. Before the packages it is an error instead, because it would swallow them.
+// translateGoTestFlags rewrites the arguments of gyre test, which follow the rules of go test, into a form that cobra
+// can parse. A known flag becomes --name or --name=value, and -args becomes --.
+//
+// As under go test, an unknown flag is meant for the test binaries, and so are all plain words after it. Each of these
+// is wrapped in the hidden flag ownFlagOfTests. An unknown flag before the packages is an error if it could swallow
+// them.
 func translateGoTestFlags(cmd *cobra.Command, args []string) (out []string, err error) {
 	cmd.InitDefaultHelpFlag()
 	var sawPackage, sawFlagOfTests bool
@@ -135,10 +138,11 @@ func translateGoTestFlags(cmd *cobra.Command, args []string) (out []string, err 
 		}
 		name, value, hasValue := splitFlag(arg)
 		flag := lookupFlag(cmd, name)
-		needsValue := flag != nil && flag.NoOptDefVal == ""
+		needsValue := flag != nil && flag.NoOptDefVal == "" // Boolean flags have a default for a missing value.
 		if needsValue && !hasValue && len(args) > 0 {
 			value, hasValue, args = args[0], true, args[1:]
 		}
+		// Gyre cannot support some flags of go test, and says why.
 		if row, _ := lookupGoFlag(name, value); row.use == refused {
 			return nil, cli.Usage("gyre test has no -%s: %s", name, row.note)
 		}

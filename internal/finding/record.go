@@ -38,8 +38,9 @@ func CheckReason(reason string) error {
 	return nil
 }
 
-// Split separates the text of a reproducer into its record and its body, which the subject parses. In the body the
-// lines of the record are empty, so that line numbers in errors stay right, and CRLF has become LF.
+// Split separates the text of a saved failure into its record, the lines "cause:" and "accepted:", and its body, the
+// scenario or schedule. In the body the lines of the record are empty, so that line numbers in errors stay right, and
+// CRLF has become LF.
 func Split(text string) (r Record, body string) {
 	lines := splitLines(text)
 	for i, line := range lines {
@@ -79,8 +80,9 @@ func (r Record) lines() (lines []string) {
 	return lines
 }
 
-// KeepNotes returns replacement, preceded by the notes that people wrote into old. A note is a comment line that
-// replacement does not have and that the subject did not generate. isGenerated may be nil if it generates none.
+// KeepNotes preserves people's notes when a saved file is rewritten. It returns the new text, replacement, preceded by
+// the comment lines of old that it lacks. It leaves out those for which isGenerated reports that Gyre wrote them.
+// isGenerated may be nil.
 func KeepNotes(old, replacement string, isGenerated func(comment string) bool) string {
 	present := map[string]bool{}
 	for _, line := range splitLines(replacement) {

@@ -24,13 +24,14 @@ func (c *controller) deleteMigratedRows() {
 		return
 	}
 	e := &model.Entry{Verb: model.DeleteTerms, Origin: model.ByAudit, Source: c.self}
+	const sinceEver = math.MinInt64
 	for i := range c.channels {
 		if ch := &c.channels[i]; c.gossip.Knows(ch.router) {
-			e.Terms = append(e.Terms, c.findRows(anyService, ch.router, math.MinInt64)...)
+			e.Terms = append(e.Terms, c.findRows(anyService, ch.router, sinceEver)...)
 		}
 	}
 	if len(e.Terms) > 0 {
-		c.dispatch(e, requester{purpose: forNobody})
+		c.dispatch(e, requester{purpose: forNobody}) // Submit the entry to the log; nobody waits for the result.
 	}
 }
 

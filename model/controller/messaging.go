@@ -198,8 +198,9 @@ func (c *controller) addUnvalidated(pending *validationList, item unvalidated) {
 	c.validator.marker++
 	item.marker = c.validator.marker
 	if i, ok := pending.position[item.term]; ok {
-		pending.list[i].term = noTerminator // leaves a gap
+		pending.list[i].term = noTerminator // Leave a gap, so that the positions of the others stay valid.
 	}
+	// The search for items that are old enough can stop early only while the list is in order of creation.
 	if n := len(pending.list); n > 0 && pending.list[n-1].createdAt > item.createdAt {
 		pending.unsorted = true
 	}
@@ -245,7 +246,7 @@ func (l *validationList) compact() {
 		l.list[kept] = item
 		l.position[item.term] = int32(kept)
 		kept++
-		// l.filtered counts the leading items that applySourceOrLeaderRule has checked, and must shrink by their gaps.
+		// The first l.filtered items have already been checked by applySourceOrLeaderRule. Count how many of them remain.
 		if i < l.filtered {
 			keptFiltered = kept
 		}
@@ -259,6 +260,7 @@ func (c *controller) agedRows(pending *validationList) *model.CheckList {
 	if len(pending.position) == 0 {
 		return nil
 	}
+	// Removed terminators leave gaps in the list. Move the head past the leading ones, so that later calls skip them.
 	for pending.list[pending.head].isGap() {
 		pending.head++
 	}

@@ -61,9 +61,9 @@ func (c *controller) Snapshot() raftlog.Snapshot {
 	return s
 }
 
-// Restore replaces the database by a raft snapshot that covers the log up to index, and resets the state derived
-// from the database. From ziti-1.1.8 on the process then restarts (controller/raft/fsm.go Restore with
-// restartSelf; HEAD).
+// Restore replaces the database by a raft snapshot that covers the log up to index, and resets the state derived from
+// the database. From ziti-1.1.8 on, a running controller then restarts itself, as Restore in OpenZiti's
+// controller/raft/fsm.go does.
 func (c *controller) Restore(index uint64, from raftlog.Snapshot) {
 	snap, ok := from.(*snapshot)
 	sim.Assert(ok, "restore of a foreign snapshot")
@@ -77,9 +77,10 @@ func (c *controller) Restore(index uint64, from raftlog.Snapshot) {
 	c.installSnapshot(snap, oldRowKeys, oldPolicyKeys)
 
 	// The snapshot may lack any row that is queued for deletion, so all of them must be checked again.
-	c.validator.deletes.maybeGone = append(c.validator.deletes.maybeGone[:0], c.validator.deletes.peek(math.MaxInt64)...)
+	allQueued := c.validator.deletes.peek(math.MaxInt64)
+	c.validator.deletes.maybeGone = append(c.validator.deletes.maybeGone[:0], allQueued...)
 	c.lastCommandIndex = index
-	c.resetModels()
+	c.resetModels() // the changes of the data model that are streamed to routers
 	if c.gossip != nil {
 		c.gossip.Review(anyService) // the policies may have changed
 	}
@@ -105,21 +106,24 @@ func (c *controller) rowKeys() (keys []uint64) {
 	return keys
 }
 
-// policyKeys returns the disk keys of all records of policies and of edits. Each has two records (sides), which are
-// written in turn for crash safety.
+// policyKeys returns the disk keys of everything but terminators that must be erased before a snapshot is installed:
+// the last edit of each router's identity, the two policies for each of its services, and the last edit of each
+// service. Each of these is stored in two records (sides), which are written in turn for crash safety.
 func (c *controller) policyKeys() (keys []uint64) {
 	const sides uint8 = 2
+	const noService = 0
 	for i, id := range c.cfg.Identities() {
 		for side := range sides {
-			keys = append(keys, slotOf(recordIdentity, id, 0, side))
+			keys = append(keys, slotOf(recordIdentity, id, noService, side))
 			for _, p := range c.db.byRouter[i].policies {
 				keys = append(keys, slotOf(recordBind, id, p.service, side), slotOf(recordRule, id, p.service, side))
 			}
 		}
 	}
+	const noRouter = 0
 	for service := range c.db.serviceEdits {
 		for side := range sides {
-			keys = append(keys, slotOf(recordTouch, 0, model.ServiceID(service), side))
+			keys = append(keys, slotOf(recordTouch, noRouter, model.ServiceID(service), side))
 		}
 	}
 	return keys
@@ -149,18 +153,21 @@ func (c *controller) installSnapshot(snap *snapshot, oldRowKeys, oldPolicyKeys [
 		database.insert(snap.rows[i])
 		c.saveRow(&snap.rows[i], notDeleted)
 	}
+	// A stamp is the log index of the last edit of an identity or a service.
+	const noService, noRouter = 0, 0
 	for i, id := range c.cfg.Identities() {
 		stored := &database.byRouter[i]
 		stored.identity = snap.routers[i].identity
-		c.saveStamp(recordIdentity, id, 0, stored.identity)
+		c.saveStamp(recordIdentity, id, noService, stored.identity)
 		stored.policies = slices.Clone(snap.routers[i].policies)
 		for k := range stored.policies {
 			c.savePolicy(id, &stored.policies[k], bothParts)
 		}
 	}
 	for service, t := range database.serviceEdits {
-		c.saveStamp(recordTouch, 0, model.ServiceID(service), t)
+		c.saveStamp(recordTouch, noRouter, model.ServiceID(service), t)
 	}
+	// Only the reference algorithm has fences, and only the release with gossip has drained terminators.
 	c.installFences(snap.fences)
 	database.drained = snap.drained
 	c.saveDrained(database.drained)

@@ -25,7 +25,7 @@ func (o *Owner) Noted(m *model.Msg) {
 	t := o.terms[i]
 	// Forget the confirmations of the previous state. The timer gives the change a version, and has it sent.
 	*t = ownedTerm{Entry: t.Entry, hosted: hosted, dirty: true}
-	o.arm(versionTimer, handOver)
+	o.arm(versionTimer, handOver) // handOver is the time that OpenZiti needs to pass the change to another goroutine
 }
 
 // Request intercepts this router's request to create or remove a terminator, and reports whether gossip handles
@@ -40,6 +40,7 @@ func (o *Owner) Request(m *model.Msg) bool {
 		if slices.ContainsFunc(ids, func(id model.TermID) bool { return o.createdViaLog[id] }) {
 			return false
 		}
+		// The removal spreads by gossip (see Noted), so the router answers its own request.
 		o.queueReply(model.Msg{Kind: model.RemoveReply, Req: m.Req, Term: m.Term, Body: m.Body})
 		return true
 	}
@@ -50,7 +51,8 @@ func (o *Owner) Request(m *model.Msg) bool {
 		o.createdViaLog[m.Term] = true
 	}
 	// If the terminator can be gossiped, remember the request, to answer it once the entry has spread far enough.
-	if i, found := o.find(m.Term); found && (!someCtrlCannotGossip || o.gossipTarget() != 0) {
+	canGossip := func() bool { return !someCtrlCannotGossip || o.gossipTarget() != 0 } // 0: no controller takes gossip
+	if i, found := o.find(m.Term); found && canGossip() {
 		o.terms[i].pendingCreate = m.Req
 		o.maybeAckCreate(o.terms[i])
 	}

@@ -36,7 +36,7 @@ func (s *Store) PeerUp(peer sim.NodeID) {
 	for i := range snapshot {
 		s.host.Send(peer, snapshot[(first+i)%len(snapshot)])
 	}
-	s.PeersChanged()
+	s.PeersChanged() // The routers' heartbeats reach one more controller from here on.
 }
 
 // PeersChanged makes all routers resume their canaries, which now reach a different set of controllers.

@@ -90,9 +90,11 @@ func (l *replica) leaveIdle() {
 	}
 	l.idle.active = false
 	engineTicks := l.idle.startTicks
-	// A quorum check has passed meanwhile: take the engine through one, by ticking to the end of the lease.
+	// The leader checks for a quorum at the end of each lease period. If idleTick has done that meanwhile, tick the engine
+	// to the end of its period too. TickQuiesced only advances the engine's clock, and the last Tick runs the check.
 	if l.idle.quorumChecked {
-		l.replayHeartbeatResponses(func(*peer) bool { return true }) // or the check would end the leadership
+		// Let all peers answer first, or the engine would find no quorum and step down.
+		l.replayHeartbeatResponses(func(*peer) bool { return true })
 		for ; engineTicks < l.leaseTicks()-1; engineTicks++ {
 			l.engine.TickQuiesced()
 		}
@@ -100,6 +102,7 @@ func (l *replica) leaveIdle() {
 		l.engine.Ready() // discard the heartbeats: idleTick has sent them
 		engineTicks = 0
 	}
+	// Catch up with the current period: its ticks so far, and the peers that have answered in it.
 	for ; engineTicks < l.ticks; engineTicks++ {
 		l.engine.TickQuiesced()
 	}

@@ -183,7 +183,8 @@ func (n *leanRaft) handleAppendRejection(member *leanMember, m *raftpb.Message) 
 	if member.State == tracker.StateReplicate {
 		member.BecomeProbe()
 	}
-	n.maybeSendAppend(member, true)
+	const evenIfEmpty = true
+	n.maybeSendAppend(member, evenIfEmpty)
 }
 
 // handleHeartbeatResponse marks a member as active, and resumes replication to it if it is behind.

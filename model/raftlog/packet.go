@@ -55,6 +55,7 @@ func (p *Packet) Canon(c *sim.Canon) {
 	}
 	c.Node("", sim.NodeID(m.GetTo()))
 	c.Node("", sim.NodeID(m.GetFrom()))
+	// The term and the index are their own bases, so they add 0 to a fingerprint. A digest of the run gets their values.
 	c.Count("", m.GetTerm(), m.GetTerm())
 	c.Count("", m.GetLogTerm(), m.GetTerm())
 	c.Count("", m.GetIndex(), m.GetIndex())
@@ -69,6 +70,7 @@ func (p *Packet) Canon(c *sim.Canon) {
 	}
 	if s := m.GetSnapshot(); s != nil {
 		canonSnapshot(c, s, m)
+		// p.state is the state of the application that the snapshot stands for.
 		c.Flag("", p.state != nil)
 		if p.state != nil {
 			p.state.Canon(c)
@@ -111,9 +113,11 @@ func canonEntry(c *sim.Canon, e *raftpb.Entry, index, term uint64) {
 	c.Count("", e.GetIndex(), index)
 	c.Count("", e.GetTerm(), term)
 	c.Int("", int64(e.GetType()))
-	exact := e.GetType() != raftpb.EntryNormal
-	c.Same(func(*sim.Canon) { exact = true }) // Same runs its argument only for digests and traces.
-	if exact {
+	// Same runs its argument only if c builds a digest or a trace, which is how to tell those from a fingerprint.
+	isFingerprint := true
+	c.Same(func(*sim.Canon) { isFingerprint = false })
+	changesMembership := e.GetType() != raftpb.EntryNormal
+	if changesMembership || !isFingerprint {
 		canonBytes(c, e.GetData())
 		return
 	}
@@ -124,11 +128,11 @@ func canonEntry(c *sim.Canon, e *raftpb.Entry, index, term uint64) {
 	}
 }
 
-// canonSnapshot writes the snapshot s of the message m to a state fingerprint. Count takes a counter and the base that
-// is subtracted from it, so that states are equal if they differ only in how far the log has advanced: the index is
-// ignored, and the term counts relative to the message's. The data goes only into the digest of the run.
+// canonSnapshot writes the snapshot s, which the message m carries, to a state fingerprint. States that differ only in
+// how far the log has advanced must have the same fingerprint, so the snapshot's index and data are left out of it.
 func canonSnapshot(c *sim.Canon, s *raftpb.Snapshot, m *raftpb.Message) {
 	meta := s.GetMetadata()
+	// Count hashes a counter minus a base, and "" is a label that only traces need. So the index always counts as 0.
 	c.Count("", meta.GetIndex(), meta.GetIndex())
 	c.Count("", meta.GetTerm(), m.GetTerm())
 	for _, set := range [...][]uint64{meta.GetConfState().GetVoters(), meta.GetConfState().GetLearners()} {
@@ -137,6 +141,7 @@ func canonSnapshot(c *sim.Canon, s *raftpb.Snapshot, m *raftpb.Message) {
 			c.Node("", sim.NodeID(id))
 		}
 	}
+	// Same runs its argument only for traces and for the digest of the whole run.
 	c.Same(func(c *sim.Canon) { canonBytes(c, s.GetData()) })
 }
 

@@ -7,9 +7,9 @@ import (
 	"gyre/sim"
 )
 
-// handleMessage receives a message from a controller, and drops it if its connection is not the current one. The
-// first list of controllers completes the handshake. While the channel's reader sleeps, messages are queued
-// instead of dispatched.
+// handleMessage receives a message from a controller, and drops it if its connection is not the current one. On a new
+// connection, it drops everything before the controller's first list of controllers, which completes the handshake.
+// While the goroutine that reads from the channel is blocked, messages are queued instead of dispatched.
 func (r *Router) handleMessage(in *sim.Input[model.Msg]) {
 	ch := r.channelTo(in.From)
 	if in.Conn == 0 || ch.conn != in.Conn {
@@ -23,11 +23,12 @@ func (r *Router) handleMessage(in *sim.Input[model.Msg]) {
 		ch.gossips, ch.gossipReady = r.gossip != nil && ctrlGossips, false
 		r.handleHello(ch)
 	}
-	// The reader can sleep for two reasons: the release blocks it after a reconnect, or bug B33 is injected.
+	// Some releases block the reader for a while after a reconnect.
 	if readPaused := ch.readPausedUntil != sim.Never; readPaused {
 		ch.unread = append(ch.unread, *in)
 		return
 	}
+	// With the modelled bug B33, nobody reads from the channel.
 	if ch.readerAsleep {
 		ch.asleepBacklog = append(ch.asleepBacklog, unread{in.Conn, in.Msg})
 		return
@@ -96,7 +97,8 @@ func (r *Router) queueValidation(ch *channel, request *model.Msg) {
 func (r *Router) dispatchReply(from sim.NodeID, m *model.Msg) {
 	switch m.Kind {
 	case model.CreateReply:
-		// The limiter reads the reply while the registry frees the request's slot; see replaySkippedRefusals.
+		// The registry frees the request's slot in the rate limiter, and the limiter needs the reply at that moment (see
+		// replaySkippedRefusals). So lend it the reply for the duration of the call.
 		r.limiter.createReply = m
 		if m.Term.SDK() && r.edge.registry != nil {
 			r.edge.registry.CreateReply(m)
@@ -106,7 +108,8 @@ func (r *Router) dispatchReply(from sim.NodeID, m *model.Msg) {
 		r.limiter.createReply = nil
 	case model.RemoveReply:
 		// The registry of the SDKs reports whether the reply was for it.
-		if r.edge.registry == nil || !r.edge.registry.RemoveReply(m) {
+		handled := r.edge.registry != nil && r.edge.registry.RemoveReply(m)
+		if !handled {
 			r.registry.RemoveReply(from, m)
 		}
 	}

@@ -18,13 +18,14 @@ type saturation struct {
 	first, last sim.Time // of the successes
 }
 
-// reopenIfSaturated is called when a request has succeeded, with the slot that it held. It tracks for how long the
-// window (the limit on concurrent requests) has been the bottleneck without a single refusal. After reopenAfter it
-// opens the window fully and returns true, but only in Gyre's reference algorithm or with an optional fix.
+// reopenIfSaturated lifts the limit on concurrent requests (the window) if it has long been the only bottleneck, and
+// reports whether it did. It is called for each successful request, with the slot that the request held. The window
+// opens fully after an unbroken series of successes that fill it has lasted for reopenAfter. OpenZiti does not do this:
+// only Gyre's reference algorithm and an optional fix do.
 func (l *limiter) reopenIfSaturated(held heldSlot) bool {
 	const promptly = 1 * sim.Second
 	cfg, now, series := l.r.cfg, l.r.now, &l.saturation
-	wasFull := held.position >= l.window-1
+	wasFull := held.position >= l.window-1 // position is the number of slots in use once this one was taken
 	// The series goes on if this request took one of the last slots, soon after the previous success.
 	continues := wasFull && series.ongoing && held.at.Sub(series.last) <= promptly
 	if !continues {

@@ -45,7 +45,8 @@ func (d *dataModel) applyFullState(from sim.NodeID, m *model.Msg) {
 		d.deadlocked = true // With this bug, the replacement and a reader of the model wait for each other forever.
 		return
 	}
-	// After a step back, accept the next list of controllers and leader announcement whatever their versions.
+	// The copy is older than the router's model, so the version numbers that the router remembers may be too high. Forget
+	// those of the list of controllers and of the leader, so that the next announcements are accepted.
 	if modelVersion < d.index && r.profile.tracksLeader {
 		r.listVersion, r.leaderVersion = 0, 0
 	}
@@ -55,7 +56,7 @@ func (d *dataModel) applyFullState(from sim.NodeID, m *model.Msg) {
 	d.loaded = true
 	d.index, d.identityIndex = modelVersion, identityVersion
 	d.services = sortedServices(list.Wanted)
-	if d.ignoresServices { // only with the modelled bug B35
+	if d.ignoresServices { // With the modelled bug B35, the router does not track its services.
 		d.services = nil
 	}
 	d.syncTunneler(oldServices, isFirstModel, identityChanged)
@@ -139,7 +140,7 @@ func (d *dataModel) syncTunneler(oldServices []model.Wanted, isFirstModel, ident
 	if !r.tunnelerStarted {
 		return
 	}
-	r.noteDesiredChanges(d.services)
+	r.noteDesiredChanges(d.services) // for the checker
 	if isFirstModel || identityChanged {
 		r.removeAllServices()
 		r.addServices(d.services)
@@ -148,7 +149,8 @@ func (d *dataModel) syncTunneler(oldServices []model.Wanted, isFirstModel, ident
 		return
 	}
 
-	// Both lists are sorted, so a cursor finds each service without searching from the start.
+	// The comparison also runs after a change of identity, so a new service is then hosted a second time. Both lists are
+	// sorted, so a cursor finds each service without searching from the start.
 	lookup := cursor{list: d.services}
 	for _, oldSvc := range oldServices {
 		svc, ok := lookup.find(oldSvc.Service)

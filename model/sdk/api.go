@@ -101,8 +101,9 @@ func (h *Host) maybeStartRequest() {
 	}
 	kind, l, dueAt := h.nextRequest()
 	if dueAt > h.now {
-		if end := h.loginEnd(); end > h.now {
-			dueAt = min(dueAt, end) // the timer also ends the channels of a login that was not renewed
+		// The same timer closes the channels to routers when the login expires, so it may have to fire earlier.
+		if expiresAt := h.loginEnd(); expiresAt > h.now {
+			dueAt = min(dueAt, expiresAt)
 		}
 		if dueAt < state.requestTimerAt {
 			state.requestTimerAt = dueAt
@@ -118,6 +119,7 @@ func (h *Host) maybeStartRequest() {
 	}
 	h.out.Arm(timerRequestTimeout, answerWait)
 	if state.conn == 0 {
+		// handleControllerInput sends the request once the connection is up.
 		h.out.Dial(state.ctrls[state.ctrlIndex], model.Msg{Kind: model.SDKAsk})
 		return
 	}
@@ -134,7 +136,7 @@ func (h *Host) sendRequest() {
 	if l := h.listenerOf(state.listenerID); l != nil {
 		m.Service, m.Token = l.service, l.session
 		if !l.hasSession() {
-			h.lastSession++
+			h.lastSession++ // newSessionToken derives the token from this number.
 			// The flag On asks for a new session. In the model the SDK proposes the token.
 			m.Flags, m.Token = model.On, h.newSessionToken()
 		}
@@ -222,10 +224,12 @@ func (h *Host) applyRequestFailureBugs(requester *listener) {
 	if state.requestKind != model.AskSession {
 		// A request that fails sooner than lostAfter was refused, and not lost.
 		renewalLost := state.requestKind == model.AskRenewal && h.now.Sub(state.requestSentAt) >= lostAfter
+		// A client with the bug LoginHangs waits for the lost reply forever, and makes no further request.
 		state.hung = renewalLost && h.hasBug(model.LoginHangs)
 	} else if requester != nil && h.hasBug(model.AsksOnce) {
 		requester.refreshAt, requester.session = sim.Never, 0 // It never asks for a session again.
 	}
+	// A client with the bug GivesUpEarly ends each listener that has waited too long for a session.
 	for i := range h.listeners {
 		l := &h.listeners[i]
 		sessionOverdue := l.active() && !l.hasSession() && h.now.Sub(l.openedAt) > bindTimeout
@@ -233,6 +237,7 @@ func (h *Host) applyRequestFailureBugs(requester *listener) {
 			h.endListener(l, model.Timeout)
 		}
 	}
+	// A client with the bug LogsInAfterErrors discards its login after any failure.
 	if state.loggedIn && h.hasBug(model.LogsInAfterErrors) {
 		h.logOut()
 	}
@@ -294,7 +299,7 @@ func (h *Host) applyRouterList(l *listener, m *model.Msg) {
 	sim.Assert(ok, "a session without routers")
 	// The bug LosesRouters drops the list when a signed session is refreshed: see GetSessionFromJwt in
 	// ziti/client.go.
-	signed := h.config.Issuer == 0
+	signed := h.config.Issuer == 0 // Every controller can verify the session, not only the one that issued it.
 	losesList := l.hasSession() && signed && h.hasBug(model.LosesRouters)
 	l.session, l.lastRefresh = m.Token, h.now
 	for i := range h.routers {
@@ -303,6 +308,7 @@ func (h *Host) applyRouterList(l *listener, m *model.Msg) {
 		switch {
 		case listed && !losesList:
 			r.listed = true
+		// In the remaining cases the router is not listed, or the list was lost.
 		case h.isGoSDK():
 			r.listed = false
 		case h.hasBug(model.DropsUnlisted):
@@ -324,10 +330,11 @@ func (h *Host) hasRelistenFix() bool {
 // relistens reports whether the program listens again after the SDK has ended a listener.
 func (h *Host) relistens() bool { return h.config.Client.Tunneler || h.hasRelistenFix() }
 
-// maybeReopenListener reopens the program's first listener in two cases: the program is a tunneler and the
-// service's version has changed, or the SDK had ended the listener and the program is one that listens again. The
-// old binds are closed, except by a client with the bug HostsTwice, which keeps them as an extra listener.
+// maybeReopenListener replaces listener l by a new one if the application would: a tunneler does when its service has
+// changed, and some applications do after the SDK has ended their listener. version is the service's current version,
+// which l remembers. The old listener is unbound, except by a client with the bug HostsTwice, which keeps both.
 func (h *Host) maybeReopenListener(l *listener, version uint64) {
+	// A version of 0 means that l has not learned one yet.
 	changed := h.config.Client.Tunneler && l.version != 0 && l.version != version
 	l.version = version
 	resumes := l.endedBySDK && h.relistens()
@@ -364,5 +371,6 @@ func (a *api) canon(c *sim.Canon, now sim.Time) {
 	if a.refusedSince != sim.Never {
 		c.When("refused", a.refusedSince)
 	}
+	// These two values only grow, so Same keeps them out of the fingerprint. Traces and the digest of the run have them.
 	c.Same(func(c *sim.Canon) { c.Int("req", int64(a.req)); c.Int("since", int64(a.renewedAt)) })
 }

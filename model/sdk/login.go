@@ -21,17 +21,19 @@ func (h *Host) loginEnded() bool { return h.now >= h.loginEnd() }
 // was for, or nil.
 func (h *Host) handleUnauthorized(l *listener) {
 	state := &h.api
+	// Remember the first of a series of refusals.
 	if state.refusedSince == sim.Never {
 		state.refusedSince = h.now
 	}
 	switch {
+	// These clients do not log in again, and repeat the request at the next poll.
 	case h.hasBug(model.NoLogin), h.hasBug(model.WaitsADay) && h.now.Sub(state.refusedSince) < daylong:
 		state.retryAt = h.now.Add(goServicePoll)
 		if l != nil {
 			l.refreshAt = state.retryAt
 		}
 	default:
-		h.logOut()
+		h.logOut() // which makes the next request a login
 		state.retryAt = h.now
 	}
 }

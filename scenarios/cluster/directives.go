@@ -70,7 +70,8 @@ func endpointDirectives() []row {
 
 // policyDirectives returns the directives with which the operator grants and revokes the policies for hosting a
 // service. Hosting needs two: a service policy (bind) and edge-router policies (allow). Declares marks the directives
-// that may name a new service.
+// that may name a new service. Each On function returns why it changed nothing, or "" on success. Retire and unbind
+// have the same effect, because the edge-router policies do not matter without the service policy.
 func policyDirectives() []row {
 	return []row{
 		{

@@ -15,7 +15,8 @@ import (
 func Choose(p *plan.Plan, seed sim.Seed) *plan.Plan {
 	adapted, rng := *p, seed.Stream("design")
 	adapted.Settings = slices.Clone(p.Settings)
-	// A question is a design option. Its first choice is the default; listing it twice makes it more likely.
+	// A Question is a design option, and its first choice is the default. The cost of gossip is picked in the same way,
+	// with its default ("") listed twice to make it more likely.
 	cost := model.Question{Name: "gossip-cost", Choices: []model.Choice{"", "", "10us", "5ms"}}
 	for _, question := range append(new(model.Design).Questions(), cost) {
 		choice := question.Choices[rng.Below(uint64(len(question.Choices)))]
@@ -42,7 +43,10 @@ func addDrain(p *plan.Plan, rng *sim.Stream) {
 	}
 	p.EachHosted(add)
 	// For an SDK process, use the first router through which it hosts.
-	p.EachSDK(func(line *plan.SDKs, _ sim.NodeID) { add(line.Service, p.Resolve(line.Via, noLeader)[0], 1) })
+	p.EachSDK(func(line *plan.SDKs, _ sim.NodeID) {
+		const terminators = 1
+		add(line.Service, p.Resolve(line.Via, noLeader)[0], terminators)
+	})
 	if len(candidates) == 0 {
 		return
 	}

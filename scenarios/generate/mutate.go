@@ -92,10 +92,11 @@ func mutateNumbers(d *plan.Directive, rng *sim.Stream) {
 	// The directive repeats, and Span is its period.
 	case d.Until > 0:
 		d.Span = max(100*sim.Millisecond, scale(d.Span))
-		d.Until = min(d.Until, d.At.Add(60*d.Span))
+		const maxRepetitions = 60
+		d.Until = min(d.Until, d.At.Add(maxRepetitions*d.Span))
 	case d.Span != 0:
 		d.Span = min(scale(d.Span), 60*sim.Second)
-	case usage.Has("after="): // Count is the number of effects before a crash.
+	case usage.Has("after="): // Count says how many effects, such as sends, a process has before it crashes.
 		d.Count = int(rng.Below(10))
 	case usage.Has("terminators="):
 		d.Count = int(rng.Below(4))

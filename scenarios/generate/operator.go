@@ -61,9 +61,10 @@ func toggleEpisode(g *generator) *draft {
 	at = max(at, sim.Time(electionMax)+1)
 	d := &draft{}
 	until := at.Add(length)
+	// For a toggle, Span is the period and Until the time of the last repetition.
 	d.add(at, "toggle", func(s *plan.Directive) { s.Service, s.Nodes, s.Span, s.Until = service, routers, period, until })
 	// Record the writes, so that other episodes do not block them.
-	d.writes = []operatorWrite{{at, until, writeMax}}
+	d.writes = []operatorWrite{{from: at, to: until, duration: writeMax}}
 	return d
 }
 

@@ -47,7 +47,7 @@ func upgradeRecipe(g *generator) *draft {
 	d.add(readOnlyAt.Add(length), "read-only", func(s *plan.Directive) { s.Word = "off" })
 	// Constrain other episodes: the retire must finish before the read-only window, which admits no write and no second
 	// window.
-	d.writes = []operatorWrite{{at, at, readOnlyAt.Sub(at) - 1}}
+	d.writes = []operatorWrite{{from: at, to: at, duration: readOnlyAt.Sub(at) - 1}}
 	d.disturbed = []span{{wholeCluster, readOnlyAt, readOnlyAt.Add(length)}}
 	d.noWrites = []span{{wholeCluster, readOnlyAt, readOnlyAt.Add(length + sim.Second)}}
 	return d
@@ -74,7 +74,8 @@ func routerThenLeader(g *generator) *draft {
 	d.addForNodes(crashAt, "crash", plan.GroupLeader)
 	// It is not known yet which controller will lead, so start them all.
 	d.addForNodes(crashAt.Add(downtime), "start", plan.GroupControllers)
-	d.anyControllersDown(g, crashAt, crashAt.Add(downtime), 1)
+	const numDown = 1 // Tell the other episodes that one controller is down, whichever it is.
+	d.anyControllersDown(g, crashAt, crashAt.Add(downtime), numDown)
 	return d
 }
 
@@ -95,7 +96,8 @@ func frozenLeader(g *generator) *draft {
 	d.addForNodes(pauseAt, "pause", plan.GroupLeader)
 	// It is not known yet which controller will lead, so resume them all.
 	d.addForNodes(pauseAt.Add(length), "resume", g.allControllers()...)
-	d.anyControllersDown(g, pauseAt, pauseAt.Add(length), 1)
+	const numDown = 1 // Tell the other episodes that one controller is down, whichever it is.
+	d.anyControllersDown(g, pauseAt, pauseAt.Add(length), numDown)
 	return d
 }
 
@@ -146,7 +148,9 @@ func laggingPolicy(g *generator) *draft {
 	// A lag without a duration ends the lag.
 	d.add(end, "lag", func(s *plan.Directive) { s.Nodes = []string{g.name(follower)} })
 
-	// Constrain other episodes: both controllers keep running, and there is a leader except during the election.
+	// Constrain other episodes: both controllers keep running, and there is a leader except during the election. Nothing
+	// else is written during the election, or within one delay of the end of the lag. The +1 and -1 exclude the instants
+	// at which a leader is needed.
 	d.mustRun = []span{{leader, start, end}, {follower, start, end}}
 	d.needLeaderAt = []sim.Time{start, lagAt, writeAt, writeAt.Add(5 * sim.Second)}
 	d.maybeLeaderless = []span{{wholeCluster, start + 1, lagAt - 1}}
@@ -181,6 +185,7 @@ func rollingRecipe(g *generator) *draft {
 	for i := range n {
 		id, from := sim.NodeID(i+1), at.Add(sim.Duration(i)*gap)
 		d.addForNodes(from, "restart", g.name(id))
+		// A restart takes one second by default. Other episodes must know that the controller is down meanwhile.
 		d.markDown(g, []sim.NodeID{id}, from, from.Add(sim.Second))
 	}
 	return d

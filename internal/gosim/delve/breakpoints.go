@@ -148,10 +148,11 @@ func (l *lookahead) findCalls(steps []int) error {
 	return errors.Join(l.clearBreakpoint(id), l.restart())
 }
 
-// findArrivals runs the program with breakpoints at the calls in l.calls, at their lines and at the line of the
-// failure, and records each hit of these as an arrival. Whenever the program makes a step or fails, the last suitable
-// arrival is where the debugger should stop, and goes into l.beforeStep or l.beforeFailure. It returns when it has all
-// of them or the program ends.
+// findArrivals finds out when the debugger should stop, since the program may pass the same line many times. It runs
+// the program with breakpoints at the calls in l.calls, at the starts of their lines and at the line of the failure,
+// and records each hit as an arrival. Whenever the runtime reaches a step of the replayed schedule, or the test fails,
+// the last suitable arrival is the moment just before, and goes into l.beforeStep or l.beforeFailure. It returns when
+// it has all of them or the program ends.
 func (l *lookahead) findArrivals() error {
 	addresses := slices.Clone(l.failureLine.addresses)
 	for _, c := range l.calls {
@@ -210,9 +211,11 @@ func (l *lookahead) lastArrival(among []*arrival, addresses []uint64) *arrival {
 // known. It chooses among the goroutine's arrivals, which are its hits of the watched breakpoints so far.
 //
 // It prefers the start of the call's line, because Delve forgets a breakpoint at an address when the user restarts the
-// program. That will not do if the line has made the call before, as the condition of a loop does.
+// program. But if the call was made more than once since the start of the line, as in the condition of a loop, only
+// the address of the call will do.
 func (l *lookahead) stopBefore(c call, goroutine uint64) *stop {
-	own := slices.DeleteFunc(slices.Clone(l.arrivals), func(a *arrival) bool { return a.counters[0] != goroutine })
+	byOtherGoroutine := func(a *arrival) bool { return a.counters[0] != goroutine } // the first counter is its ID
+	own := slices.DeleteFunc(slices.Clone(l.arrivals), byOtherGoroutine)
 	atCall := l.lastArrival(own, []uint64{c.address})
 	if atCall == nil {
 		return nil

@@ -95,7 +95,8 @@ func (s *search) prepare(ctx context.Context, dir string) error {
 			toBuild = append(toBuild, p)
 		}
 	}
-	defer s.reporter.startActivity("compiling the tests; the first run also compiles the standard library")()
+	endActivity := s.reporter.startActivity("compiling the tests; the first run also compiles the standard library")
+	defer endActivity()
 	s.listed = packages
 	buildTests(ctx, toBuild, overlayFile, dir, s.Build)
 	coverUntested(ctx, packages, dir, s.Build)
@@ -103,6 +104,7 @@ func (s *search) prepare(ctx context.Context, dir string) error {
 		if p.buildErr != nil {
 			s.Broken = append(s.Broken, p.buildErr)
 		}
+		// An exhaustive search needs a second binary, in which the variables of all modules are instrumented.
 		if s.All && !s.skipFullBuild {
 			p.buildFully(ctx, overlayFile)
 		}
@@ -159,12 +161,14 @@ func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 		if c.FullPaths {
 			pkg.workDir = ""
 		}
+		// The result is sorted by the first pattern that matches each package.
 		patternIndex[pkg] = slices.Index(c.Patterns, p.Match[0])
 		pkg.native.interrupted = ctx.Done()
 		pkg.ginkgo = slices.ContainsFunc(slices.Concat(p.TestImports, p.XTestImports), func(path string) bool {
 			return strings.HasPrefix(path, "github.com/onsi/ginkgo")
 		})
-		// go list uses this path for a package that was given as a list of files.
+		// Args names the package on a command line: by its files if it was given as a list of them, which go list reports
+		// under this path, and by its relative directory if it is below the working directory in the main module.
 		if p.ImportPath == "command-line-arguments" {
 			pkg.Args = c.Patterns
 		} else if rel, err := filepath.Rel(workDir, p.Dir); err == nil && p.Module.Main && filepath.IsLocal(rel) {
@@ -182,7 +186,9 @@ func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 // gets a buildErr instead.
 func buildTests(ctx context.Context, packages []*Package, overlayFile, dir string, flags []string) {
 	overlayJSON, overlayFlags := overlay.Instrumented(overlayFile, instrumentedModules(packages, flags)...)
-	if dir, ok := moduleCacheInProject(ctx, packages); ok { // a seed must mean the same wherever the dependencies are
+	// Dependencies are not instrumented even if the module cache is inside the project, or a seed would give another
+	// schedule there.
+	if dir, ok := moduleCacheInProject(ctx, packages); ok {
 		overlayFlags = append(overlayFlags, overlay.ExceptBelow(dir))
 	}
 	args := slices.Concat([]string{"test", "-c", "-vet=off", "-overlay", overlayJSON}, overlayFlags, flags)

@@ -154,6 +154,7 @@ func coverUntested(ctx context.Context, packages []*Package, dir string, flags [
 	text, _ := os.ReadFile(file)
 	mode, blocks, _ := strings.Cut(string(text), "\n")
 	for line := range strings.Lines(blocks) {
+		// A line begins with the import path and the name of a file, and has no slash after that.
 		if p := untested[path.Dir(line)]; p != nil {
 			p.coverage.merge(mode + "\n" + line)
 		}

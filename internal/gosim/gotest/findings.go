@@ -82,6 +82,7 @@ func (s *search) loadFindings() {
 				s.ledger.Register(file.Saved)
 				id := finding.ID(file.Cause)
 				s.accepted[id] = s.accepted[id] || file.Accepted != ""
+				// The test may have been renamed or deleted. That is reported only if -run does not select among the tests.
 				if s.Run == "" && !slices.Contains(p.testNames, name) {
 					s.recordNotReproduced(test, file, finding.Diverged, "the package has no test "+name)
 				}
@@ -117,10 +118,12 @@ func (s *search) subject(t Test) string {
 	return t.Name
 }
 
-// recordReplay records what became of a saved schedule of t.
+// recordReplay records the result of replaying a saved schedule of t. A failure that was reproduced is handled like one
+// that the search found. Otherwise the ledger learns whether the test passed or could not follow the schedule.
 func (s *search) recordReplay(ctx context.Context, h *harness.Hunt[*jobResult], t *testState, r replay) {
 	switch r.verdict {
 	case replayReproduced:
+		// An edit of the code has changed the name of the cause, though it is the same failure.
 		if r.newCause != "" {
 			s.renameFinding(r.file, r.newCause)
 		}
@@ -144,15 +147,16 @@ func (s *search) recordNotReproduced(t Test, file *scheduleFile, result finding.
 	e.savedFor, e.Detail = append(e.savedFor, t), detail
 }
 
-// recordFailure records a failed run of t, which ran as test, and queues an investigation of each symptom that needs
-// one. That is so for the symptom of a saved schedule, for a new one, and for one that was seen only with delays so
-// far.
+// recordFailure records a failed run, and queues an investigation of each of its symptoms that needs one. A symptom
+// needs one if it is new, if a saved schedule has reproduced it, or if it occurs without a delay for the first time. t
+// is the state of the test in the search, and test describes how it was run.
 func (s *search) recordFailure(ctx context.Context, h *harness.Hunt[*jobResult], t *testState, test Test, r failedRun) {
-	if s.divertFailure != nil {
+	if s.divertFailure != nil { // Benchmarks take the failed runs themselves.
 		s.divertFailure(&r.outcome)
 		return
 	}
 	for _, sym := range r.outcome.symptoms {
+		// Each symptom is investigated with its own copy of the run. A saved schedule belongs only to the main symptom.
 		run := r
 		if sym.name != r.outcome.symptom {
 			run.file = nil
@@ -166,8 +170,10 @@ func (s *search) recordFailure(ctx context.Context, h *harness.Hunt[*jobResult],
 		if !t.isGroup() { // only the investigation can tell which member of a group has failed
 			state.addTest(t)
 		}
+		// A failure is conclusive unless it may be a mere timing assumption of the test, broken by an injected delay.
 		conclusive := !sym.mayBeTiming || totalDelay(run.outcome.Switches) == 0
-		if run.file == nil && state.investigated && (state.conclusive || !conclusive) {
+		nothingNew := state.investigated && (state.conclusive || !conclusive)
+		if run.file == nil && nothingNew {
 			continue
 		}
 		state.investigated, state.conclusive = true, state.conclusive || conclusive
@@ -180,21 +186,25 @@ func (s *search) recordFailure(ctx context.Context, h *harness.Hunt[*jobResult],
 	}
 }
 
-// queueInvestigation queues a job that investigates a failed run, and then reports it or holds it back.
+// queueInvestigation queues a job that investigates a failed run of test, and then reports the failure. A check that
+// fails only with an injected delay may be a mere timing assumption of the test. Such a failure is held back until the
+// end of the search, in case the same symptom also occurs without a delay.
 func (s *search) queueInvestigation(
 	ctx context.Context, h *harness.Hunt[*jobResult], t *testState, test Test, run *failedRun,
 ) {
 	var f *Failure
-	h.After(func() {
+	investigate := func() {
 		w, release := s.acquireWorker(t, time.Time{})
 		defer release()
 		f = s.investigate(ctx, w, test, run)
-	}, func() {
+	}
+	report := func() {
 		s.symptoms[f.symptom].addTest(s.stateOf(f.Test))
-		if f.Rank() != finding.Timing || s.Timing != finding.TimingOff {
-			s.addHints(f)
+		needsDelay := f.Rank() == finding.Timing
+		if ignored := needsDelay && s.Timing == finding.TimingOff; !ignored {
+			s.addHints(f) // Remember where the failure needs preemptions and delays.
 		}
-		if f.Rank() != finding.Timing {
+		if !needsDelay {
 			s.symptoms[f.symptom].conclusive = true
 			s.publish(f)
 		} else {
@@ -204,17 +214,19 @@ func (s *search) queueInvestigation(
 		if s.stopEarly() {
 			h.Stop()
 		}
-	})
+	}
+	h.After(investigate, report)
 }
 
 func (s *search) failsOnTiming() bool {
 	return s.Timing != finding.TimingWarn && s.Timing != finding.TimingOff
 }
 
-// publish enters an investigated failure into the ledger and saves its schedule. If it is the first with its cause, it
-// is passed to s.Found.
+// publish makes an investigated failure a finding: it enters the failure into the ledger, which tracks findings by
+// their cause, and saves or refreshes its schedule file. Only the first failure of a cause is reported to s.Found, and
+// a known finding only with s.ExplainKnown.
 func (s *search) publish(f *Failure) {
-	cause, file := f.Cause(), f.file
+	cause, file := f.Cause(), f.file // file is the saved schedule that led to f, or nil if the search found f
 	if file != nil && file.Cause != "" && finding.ID(file.Cause) != finding.ID(cause) {
 		// The other failure may have cut the run short, so this says nothing about the saved one.
 		s.recordNotReproduced(f.Test, file, finding.Diverged, "the test now fails in another way under it")
@@ -224,7 +236,8 @@ func (s *search) publish(f *Failure) {
 	ignored := f.Rank() == finding.Timing && s.Timing == finding.TimingOff
 	// A delay is not to blame for a symptom that has also occurred without one.
 	superseded := f.Rank() == finding.Timing && state.cause != ""
-	if ignored || file == nil && (superseded || e.Failure != nil) {
+	causeReported := e.Failure != nil
+	if addsNothing := file == nil && (superseded || causeReported); ignored || addsNothing {
 		return
 	}
 	if !superseded {
@@ -243,6 +256,7 @@ func (s *search) publish(f *Failure) {
 	if e.Failure != nil {
 		return
 	}
+	// This is the first failure with its cause, so it stands for the finding.
 	e.Failure = f
 	f.Finding, _ = s.ledger.Lookup(cause)
 	s.failing = s.failing || f.Finding.Fails
@@ -254,10 +268,12 @@ func (s *search) publish(f *Failure) {
 	}
 }
 
-// saveFound saves a failure that no saved schedule has reproduced. A cause needs only one file. If the test has one
-// that no longer shows the failure, it is refreshed.
+// saveFound saves the schedule of a failure that the search has found and no saved schedule has reproduced. A cause
+// needs only one file. So if it has one already, no other is added, and the file is refreshed if it belongs to this
+// test.
 func (s *search) saveFound(f *Failure) {
 	id := finding.ID(f.Cause())
+	// s.accepted has an entry for every saved cause, accepted or not.
 	if _, savedBefore := s.accepted[id]; !savedBefore {
 		f.save()
 		return
@@ -277,15 +293,18 @@ func (s *search) occurrence(f *Failure, t Test) finding.Occurrence {
 	}
 }
 
-// finishFindings reports the failures that were held back, accepts the findings if that was asked for, and fills in
-// s.Findings and the causes of each test.
+// finishFindings completes the findings at the end of the search. It publishes the failures that were held back because
+// they need a delay, accepts all findings if s.Accept gives a reason, and fills in s.Findings and the causes of each
+// test.
 func (s *search) finishFindings() {
+	// The first failure of a cause stands for it, so begin with the shortest delay.
 	slices.SortStableFunc(s.heldBack, func(a, b *Failure) int { return cmp.Compare(a.Delay(), b.Delay()) })
 	for _, f := range s.heldBack {
 		s.publish(f)
 	}
+	// A symptom has the same cause in all tests that showed it.
 	for _, state := range s.symptoms {
-		if state.cause == "" { // it is ignored
+		if state.cause == "" { // The symptom was not published.
 			continue
 		}
 		f := s.entry(state.cause).Failure
@@ -297,6 +316,7 @@ func (s *search) finishFindings() {
 	if s.Accept != "" {
 		s.AcceptErr = s.ledger.Accept(s.Accept)
 	}
+	// List each finding with the tests that it affects.
 	for _, found := range s.ledger.Findings() {
 		e := s.entry(found.Cause)
 		e.Finding = found
@@ -306,7 +326,7 @@ func (s *search) finishFindings() {
 			}
 		}
 		switch {
-		case e.Failure == nil:
+		case e.Failure == nil: // It did not occur this time, and is known only from saved schedules.
 			e.Tests = e.savedFor
 		case len(e.Tests) == 0: // a saved schedule needs a delay, and the search has found that none is needed
 			e.Tests = []Test{e.Failure.Test}

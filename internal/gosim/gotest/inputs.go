@@ -163,8 +163,9 @@ func isSetByGyre(entry string) bool {
 	return strings.HasPrefix(entry, sandbox.TempEnv+"=") || strings.HasPrefix(entry, "GYRE_SCRATCH=")
 }
 
-// describeFile writes what a test can have learned from a file, and returns when that last changed, as far as the file
-// system tells.
+// describeFile writes to w, a hash, everything that a test can have learned from the file that in names: the target of
+// a link, any error, the metadata, and the content or listing if the test opened it. It returns when that last changed,
+// as far as the file system tells, or the zero time if that is unknown or does not matter.
 func describeFile(w io.Writer, in overlay.Input) (changed time.Time) {
 	target, _ := os.Readlink(in.Name) // it is empty for any other file
 	info, err := os.Stat(in.Name)
@@ -185,7 +186,8 @@ func describeFile(w io.Writer, in overlay.Input) (changed time.Time) {
 	case info.IsDir():
 		return describeEntries(w, in.Name, info.ModTime())
 	case info.Mode().IsRegular() && in.Kind == overlay.InputOpen:
-		fmt.Fprintln(w, copyFile(w, in.Name))
+		readErr := copyFile(w, in.Name)
+		fmt.Fprintln(w, readErr)
 	}
 	return info.ModTime()
 }

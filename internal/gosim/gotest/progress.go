@@ -71,10 +71,12 @@ func (s *search) reportProgress() {
 	p := Progress{Runs: s.runs.Load(), Tests: len(s.tests), Findings: int(s.published.Load())}
 	s.mu.Lock()
 	for _, t := range s.tests {
+		// With a budget, a test that has not been given its share yet wants no seeds, but is not finished either.
 		awaitsAllowance := s.Budget > 0 && t.allowance == 0 && t.assigned == 0
 		switch {
-		case t.occupied > 0:
+		case t.occupied > 0: // Some worker is busy with it.
 			p.Running = append(p.Running, t.Name)
+		// It was skipped or hangs (closed), or it is past its first run (ready) and has used up its seeds or its time.
 		case t.closed.Load() || t.ready && !awaitsAllowance && !s.wantsSeeds(t):
 			p.Finished++
 		}

@@ -38,7 +38,7 @@ func (t Test) seededSchedule(seed uint64) overlay.RunConfig {
 		o.Modes |= overlay.PoolsDrop
 	}
 	o.Modes = (o.Modes | overlay.AllPoints).WithDay(today())
-	if !t.WholeProcess {
+	if !t.WholeProcess { // The test opens a bubble, the isolated group of goroutines of testing/synctest.
 		o.Modes |= [...]overlay.Modes{0, overlay.PreemptAllSync}[seed/3%2]
 		return o
 	}
@@ -56,11 +56,13 @@ func (t Test) leakModes() overlay.Modes {
 	switch {
 	case t.isGroup(): // the runs of each member alone check for leaks
 		return 0
-	case !t.WholeProcess || slices.ContainsFunc(t.Leaked, func(l Leak) bool { return l.reason == waitLock }):
+	case !t.WholeProcess: // The test uses testing/synctest.
+		return 0
+	case slices.ContainsFunc(t.Leaked, func(l Leak) bool { return l.reason == waitLock }): // a usual leak waits for a lock
 		return 0
 	case t.AlwaysLeaks:
 		return overlay.CheckLeaks | overlay.LockLeaksOnly
-	case t.failOnLeak:
+	case t.failOnLeak: // The user has asked for a strict check, in which goroutines that are still active count too.
 		return overlay.CheckLeaks | overlay.ActiveLeaks
 	}
 	return overlay.CheckLeaks
@@ -84,6 +86,7 @@ func startTime(o overlay.RunConfig) time.Time {
 	// Hash the seed, so that consecutive seeds give unrelated times.
 	z := (o.Seed + 1) * mix
 	z = (z ^ z>>32) * mix
+	// Below, z>>1 keeps a Duration positive, and z>>8 also drops the low bits that have chosen the end of the month.
 	if o.Modes&overlay.CurrentClock == 0 { // an earlier release saved the schedule
 		return legacyEpoch.Add(time.Duration(z>>1) % (360 * day))
 	}
@@ -92,5 +95,5 @@ func startTime(o overlay.RunConfig) time.Time {
 		nextMonth := time.Date(tomorrow.Year(), tomorrow.Month()+1, 1, 0, 0, 0, 0, time.UTC)
 		return nextMonth.Add(-(time.Duration(z>>8) % (5 * time.Second)))
 	}
-	return tomorrow.Add(time.Hour + time.Duration(z>>1)%(22*time.Hour))
+	return tomorrow.Add(time.Hour + time.Duration(z>>1)%(22*time.Hour)) // between 01:00 and 23:00
 }

@@ -179,8 +179,8 @@ func parseSchedule(text string) (s savedSchedule, err error) {
 	for i, line := range strings.Split(text, "\n") {
 		words := splitWords(line)
 		switch {
-		case len(words) == 0:
-		case s.version > 0:
+		case len(words) == 0: // a blank line or a comment
+		case s.version > 0: // The header has been read.
 			err = s.parseLine(words)
 		case len(words) == 1 && strings.HasPrefix(words[0], headerPrefix):
 			s.version, err = strconv.Atoi(strings.TrimPrefix(words[0], headerPrefix))
@@ -192,6 +192,8 @@ func parseSchedule(text string) (s savedSchedule, err error) {
 			return s, fmt.Errorf("%d: %.100q %w", i+1, strings.TrimSpace(line), err)
 		}
 	}
+	// A file gives its decisions either by the runtime's numbers, or as steps that are anchored to places in the source.
+	// Steps exist since version 4. The errors below concern the whole file, and so name line 1.
 	numbered := s.FromSeed || len(s.Switches)+len(s.Reseeds) > 0
 	switch {
 	case s.version == 0:
@@ -223,7 +225,7 @@ var errBadLine = errors.New("is neither a setting nor a step of a schedule")
 // parseLine adds a line below the header to s. An error continues a sentence that begins with the line.
 func (s *savedSchedule) parseLine(words []string) (err error) {
 	keyword, args := words[0], words[1:]
-	// number parses an argument, and keeps the first error.
+	// number parses an argument, and adds any error to err.
 	number := func(i, bits int) uint64 {
 		n, parseErr := strconv.ParseUint(args[i], 10, bits)
 		err = errors.Join(err, parseErr)
@@ -267,6 +269,7 @@ func (s *savedSchedule) parseLine(words []string) (err error) {
 		g := namedGoroutine{name: args[0]}
 		g.origin, err = parseAnchor(args[1:])
 		s.goroutines = append(s.goroutines, g)
+	// A step has the form "KIND GOROUTINE WORD ARGUMENT ANCHOR...", in which each kind has a fixed WORD, such as "for".
 	case len(args) > 3 && args[1] == argumentWords[stepKind(keyword)]:
 		return s.parseStep(stepKind(keyword), args[0], args[2], args[3:])
 	default:
@@ -282,7 +285,9 @@ func (s *savedSchedule) declares(name string) bool {
 	return slices.ContainsFunc(s.goroutines, func(g namedGoroutine) bool { return g.name == name })
 }
 
-// parseStep adds a step to s.
+// parseStep adds a step, one scheduling decision, to s from the parts of its line. kind says what happens to the named
+// goroutine, and anchorWords where in the code. The meaning of argument depends on kind: it is a duration, the number
+// of a select case, the state of the random number generator, or the goroutine that runs next.
 func (s *savedSchedule) parseStep(kind stepKind, goroutine, argument string, anchorWords []string) (err error) {
 	st := step{kind: kind, goroutine: goroutine}
 	switch kind {
@@ -313,17 +318,22 @@ func (s *savedSchedule) parseStep(kind stepKind, goroutine, argument string, anc
 
 var anchorSyntax = regexp.MustCompile(`^at (\S+)\[([1-9]\d{0,8})\](?: in (\S+)(?: (".*"))?)?$`)
 
-// parseAnchor parses what anchor.format returns.
+// parseAnchor parses an anchor, which names a moment of a run by a place in the source. Its form is at OPERATION[N] in
+// FUNCTION "CODE", for the Nth time that the operation is reached. The function and the code may be missing.
 func parseAnchor(words []string) (a anchor, err error) {
 	m := anchorSyntax.FindStringSubmatch(strings.Join(words, " "))
-	// Reports print the name of the function.
-	if m == nil || strings.ContainsFunc(m[3], func(r rune) bool { return !unicode.IsPrint(r) }) {
+	if m == nil {
 		return a, errBadLine
 	}
-	a.operation, a.function = m[1], m[3]
-	a.occurrence, _ = strconv.Atoi(m[2]) // the pattern allows only numbers that fit
-	if m[4] != "" {
-		if a.code, err = strconv.Unquote(m[4]); err != nil {
+	operation, occurrence, function, quotedCode := m[1], m[2], m[3], m[4]
+	// Reports print the name of the function, so it must not contain control characters.
+	if strings.ContainsFunc(function, func(r rune) bool { return !unicode.IsPrint(r) }) {
+		return a, errBadLine
+	}
+	a.operation, a.function = operation, function
+	a.occurrence, _ = strconv.Atoi(occurrence) // the pattern allows only numbers that fit
+	if quotedCode != "" {
+		if a.code, err = strconv.Unquote(quotedCode); err != nil {
 			return a, errBadLine
 		}
 	}

@@ -60,6 +60,7 @@ func (w *worker) shrink(t Test, r *failedRun, outOfTime func() bool) *Failure {
 		f.Schedule = f.original
 		return f
 	}
+	// Check that the recorded switches reproduce the failure. If not, only the seed can, and there is nothing to shrink.
 	symptom := first.symptom
 	if again := w.run(t, f.runConfig()); again.symptom == symptom {
 		f.Outcome = again
@@ -68,9 +69,12 @@ func (w *worker) shrink(t Test, r *failedRun, outOfTime func() bool) *Failure {
 		return f
 	}
 	w.removeSwitches(t, f, symptom, outOfTime)
-	if totalDelay(f.Switches) > 0 && w.replaceDelays(t, f, outOfTime) {
-		w.removeSwitches(t, f, symptom, outOfTime)
+	if totalDelay(f.Switches) > 0 {
+		if replaced := w.replaceDelays(t, f, outOfTime); replaced {
+			w.removeSwitches(t, f, symptom, outOfTime)
+		}
 	}
+	// Start afresh from other seeds. What they find has no delays, so it wins if it is shorter or f still needs a delay.
 	const tries = 3
 	for n := 0; n < tries && !f.FoundExhaustively() && !isSimple(f.Switches) && !outOfTime(); n++ {
 		if other := w.findSparserFailure(t, *f, uint64(n), symptom, outOfTime); other != nil {
@@ -81,7 +85,7 @@ func (w *worker) shrink(t Test, r *failedRun, outOfTime func() bool) *Failure {
 		}
 	}
 	if totalDelay(f.Switches) > 0 {
-		if w.mergeDelays(t, f, outOfTime) {
+		if merged := w.mergeDelays(t, f, outOfTime); merged { // One long delay has replaced several.
 			w.removeSwitches(t, f, symptom, outOfTime)
 		}
 		w.shortenDelays(t, f, outOfTime)
@@ -102,6 +106,7 @@ func isSimple(switches []overlay.Switch) bool { return len(switches) <= 1 && tot
 // the test still fails with the given symptom: first in chunks, and then one at a time with the roles of two goroutines
 // swapped. It updates f.Schedule and f.Outcome.
 func (w *worker) removeSwitches(t Test, f *Failure, symptom string, outOfTime func() bool) {
+	// The shrinker keeps the smallest failing schedule in Best. Fails returns the switches that the run really made.
 	search := harness.Search[*Schedule]{
 		Best: &f.Schedule,
 		Clone: func(s *Schedule) *Schedule {
@@ -117,6 +122,7 @@ func (w *worker) removeSwitches(t Test, f *Failure, symptom string, outOfTime fu
 		},
 		Over: outOfTime,
 	}
+	// Drop needs to know how to count the switches, and how to delete a range of them.
 	search.Drop(func(s *Schedule) int { return len(s.Switches) }, func(s *Schedule, from, to int) {
 		s.Switches = append(s.Switches[:from], s.Switches[to:]...)
 	})
@@ -129,9 +135,10 @@ func (w *worker) removeSwitches(t Test, f *Failure, symptom string, outOfTime fu
 	f.Schedule = *search.Best
 }
 
-// findSparserFailure tries seeds with ever lower preemption probability, and returns the sparsest schedule that
-// fails with the same symptom, or nil. From there removeSwitches may escape the local minimum of the original
-// schedule. Each attempt uses different seeds.
+// findSparserFailure looks for another schedule that fails with the same symptom as f, but with few preemptions and no
+// delays. It tries some seeds at ever lower probabilities of a preemption, until none of them fails, and returns the
+// last failure that it found, or nil. Shrinking that one may get further than shrinking f did. Each value of attempt
+// selects different seeds.
 func (w *worker) findSparserFailure(
 	t Test, f Failure, attempt uint64, symptom string, outOfTime func() bool,
 ) (best *Failure) {
@@ -140,6 +147,7 @@ func (w *worker) findSparserFailure(
 	for chance := 0.1; chance > minChance; chance /= 4 {
 		found := false
 		for seed := f.Seed + attempt*tries; seed < f.Seed+(attempt+1)*tries && !found && !outOfTime(); seed++ {
+			// MostlyFIFO keeps to the default order of goroutines, except with the given probability.
 			o := w.run(t, overlay.RunConfig{Seed: seed, PreemptProb: chance, Modes: modes | overlay.MostlyFIFO})
 			if o.symptom != symptom {
 				continue
@@ -159,21 +167,21 @@ func (w *worker) findSparserFailure(
 	return best
 }
 
-// dropAndSwap returns the switches without the one at index i. In the later switches it swaps the goroutine that
-// this switch chose with the one that runs by default. Goroutines often do the same work, so it may not matter
-// which of them goes first.
+// dropAndSwap returns a schedule without its i-th switch (a departure from the default scheduling choice). Without that
+// switch another goroutine runs, so the two goroutines trade places in all later switches. Goroutines often do the same
+// work, and then the result fails just like the original.
 func dropAndSwap(switches []overlay.Switch, i int) []overlay.Switch {
-	a, b := switches[i].Next, switches[i].Instead
+	chosen, byDefault := switches[i].Next, switches[i].Instead
 	// A delay chooses no goroutine, so there is nothing to swap.
 	if d, _ := switches[i].Delay(); d > 0 {
 		return slices.Delete(slices.Clone(switches), i, i+1)
 	}
 	swap := func(g uint32) uint32 {
 		switch g {
-		case a:
-			return b
-		case b:
-			return a
+		case chosen:
+			return byDefault
+		case byDefault:
+			return chosen
 		}
 		return g
 	}

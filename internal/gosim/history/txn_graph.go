@@ -41,8 +41,10 @@ func (g *txnGraph) add(from, to int, kind dependency, l *list) {
 	}
 }
 
-// dependencies returns the graph of the write-write, write-read and read-write dependencies between transactions that
-// the reads prove. For each list it has a junction, an extra node that leads to all committed appends that nobody read.
+// dependencies returns the graph of the write-write, write-read and read-write dependencies between transactions. The
+// transactions append to lists and read them, and the longest read of a list (l.order) gives the order of its appends.
+//
+// To save edges, each list has an extra node (a junction) that leads to all committed appends that nobody read.
 func (h *txnHistory) dependencies() txnGraph {
 	g := make(txnGraph, len(h.txns))
 	// An append that committed but is in no read comes after all that are. The order among such appends is unknown.
@@ -72,12 +74,12 @@ func (h *txnHistory) dependencies() txnGraph {
 			g.add(others[len(others)-1].writer.node, t.node, writeRead, l)
 		}
 		switch own := t.lastAppend(l, len(t.steps)); {
-		case length < len(l.order):
+		case length < len(l.order): // Another read shows which append came next.
 			g.add(t.node, l.order[length].writer.node, readWrite, l)
-		case own == nil || own.ordered:
+		case own == nil || own.ordered: // t precedes all unread appends, and none of them is its own.
 			g.add(t.node, beforeUnread[l], readWrite, l)
-		// The junction would lead back to t. A second transaction like t is a lost update, which is reported before any
-		// anti-dependency matters.
+		// One of the unread appends is t's own, so the junction would lead back to t. Link t to the others directly. Once per
+		// list is enough: a second such transaction is a lost update, which is reported before these edges matter.
 		case !linkedDirectly[l]:
 			linkedDirectly[l] = true
 			for _, writer := range unread[l] {
@@ -101,6 +103,7 @@ func (h *txnHistory) addRealTime(g *txnGraph) {
 			g.add(firstJunction+i-1, firstJunction+i, onward, nil)
 		}
 	}
+	// Each committed transaction follows the junction of the last return before its call, and so all earlier ones too.
 	for _, t := range h.txns {
 		returnedBefore := sort.Search(len(completed), func(i int) bool { return completed[i].Return.Line > t.Call.Line })
 		if t.committed && returnedBefore > 0 {
@@ -136,7 +139,8 @@ func (h *txnHistory) findCycle(level isolation) *Violation {
 // ends. The violation lists the transactions as T1, T2 and so on, and then why each precedes the next.
 func (h *txnHistory) describeCycle(cycle []edge, rule cycleRule) *Violation {
 	cycle = joinWriteChains(cycle)
-	// Begin with the transaction that was called first.
+	// Rotate the cycle so that it begins with the transaction that was called first, which has the lowest node number. An
+	// edge knows only where it ends, so the edge into that transaction becomes the last.
 	first := 0
 	for i, e := range cycle {
 		if e.to < cycle[first].to {
@@ -162,7 +166,8 @@ func (h *txnHistory) describeCycle(cycle []edge, rule cycleRule) *Violation {
 		}
 		from = h.txns[e.to]
 	}
-	// Only write dependencies join transactions that are all unanswered, and a read has shown their order.
+	// None of the transactions has returned. Such a cycle has only write-write edges, so blame the read that showed the
+	// order of the writes.
 	if v.Op == nil {
 		v.Op = cycle[0].list.readBy.Op
 		v.Ops, v.Lines = append(v.Ops, v.Op), append(v.Lines, "    "+v.Op.String())

@@ -132,9 +132,9 @@ func (c *Checker) Store(at sim.Time, s *protocol.Stored) (*Write, []*Violation, 
 		return nil, nil, nil
 	case updated != nil && updated.fields[leaderPath] != "": // the lock of a leader election changes all the time
 		return nil, nil, nil
-	case updated == nil:
+	case updated == nil: // a deletion
 		w.Effect, w.family = Deletes, old.family
-	case old == nil || old.Metadata.UID != updated.Metadata.UID:
+	case old == nil || old.Metadata.UID != updated.Metadata.UID: // a new object, possibly under an old name
 		c.initCreated(updated, w)
 		if !s.Created { // the API server has made the object at its start, so its earlier content is not known
 			server := protocol.Writer{Name: "apiserver", Role: protocol.Cluster}
@@ -142,8 +142,9 @@ func (c *Checker) Store(at sim.Time, s *protocol.Stored) (*Write, []*Violation, 
 		}
 	case updated.revision <= old.revision: // concurrent writes may be reported out of order
 		return nil, nil, nil
-	default:
+	default: // an update
 		w.Effect, w.family, w.Changes = Updates, old.family, changes(old.fields, updated.fields)
+		// Who manages which fields changes with most writes, so it is shown only if nothing else has changed.
 		if len(w.Changes) == 0 {
 			w.Changes = changes(old.ownership(), updated.ownership())
 		}
@@ -151,10 +152,14 @@ func (c *Checker) Store(at sim.Time, s *protocol.Stored) (*Write, []*Violation, 
 		updated.deletion, updated.lastWrites = old.deletion, old.lastWrites
 	}
 
+	// Look for three violations: a write that reverts one which the operator has not seen, too many children of one
+	// parent, and an endless loop of writes. The first needs the state before the write, and the others that after it.
 	undo := c.checkUndo(w, old, s)
 	stateBefore := c.activity.state
 	c.commit(w, old, updated)
-	violations := []*Violation{undo, c.checkChildren(w, updated), c.noteActivity(w, c.activity.state != stateBefore)}
+	tooManyChildren := c.checkChildren(w, updated)
+	hotLoop := c.noteActivity(w, c.activity.state != stateBefore)
+	violations := []*Violation{undo, tooManyChildren, hotLoop}
 	return w, slices.DeleteFunc(violations, func(v *Violation) bool { return v == nil }), nil
 }
 
@@ -217,7 +222,7 @@ func (c *Checker) Request(at sim.Time, r *protocol.Request) *Violation {
 		}
 	case r.Fault != nil: // an injected fault has struck the request
 		c.errorsInjected = true
-		c.Disturb(at)
+		c.Disturb(at) // The writes that follow are a reaction to the fault, and no sign of a loop.
 	default:
 		c.summary.requests = append(c.summary.requests, timedRequest{at, r.Target(), r.Verb, r.Code})
 		if r.Code >= http.StatusBadRequest {

@@ -45,6 +45,7 @@ func (w *Write) String() string {
 	}
 	var parts []string
 	for _, c := range slices.SortedStableFunc(slices.Values(w.Changes), byInterest) {
+		// Omit a change that only repeats the key in its path, such as .conditions[Ready].type, unless it is the only one.
 		if !c.isListKey() || len(w.Changes) == 1 {
 			parts = append(parts, c.String())
 		}

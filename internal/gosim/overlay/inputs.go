@@ -70,7 +70,9 @@ func (f *InputFilter) Write(p []byte) (int, error) {
 			return 0, err
 		}
 		rest = rest[ordinaryLen:]
+		// What remains is empty or begins with a record, of which even the prefix may be incomplete.
 		record, after, complete := bytes.Cut(rest[min(len(rest), len(inputPrefix)):], []byte{0})
+		// Wait for the rest of the record, unless it is already too long.
 		if !complete && len(rest) < inputRecordMax {
 			break
 		}

@@ -46,6 +46,7 @@ func (w *world) normalizeModTimes(h *host) {
 			return nil
 		}
 		modified := info.ModTime()
+		// A timestamp is real if it lies between the start of the run and now, give or take a second for coarse clocks.
 		if modified.After(w.began.Add(-time.Second)) && modified.Before(time.Now().Add(time.Second)) {
 			_ = os.Chtimes(name, now, now)
 		}
@@ -97,8 +98,8 @@ func diskFaults() []harness.Row[*world] {
 			}
 		}
 	}
-	// Each Row defines one directive. On starts the fault and returns why it had no effect, or "". End undoes the
-	// fault.
+	// Each Row defines one directive. On starts the fault and returns why it had no effect, or "". End undoes the fault.
+	// Level marks a fault that is a lasting setting, which outlives the host's processes.
 	all := []harness.Row[*world]{unplugDirective(), {
 		Usage: "TIME slow-disk NODES by=SPAN [for=SPAN]",
 		Text:  "Each sync of a file takes this long; 0s ends the fault.",
@@ -116,6 +117,7 @@ func diskFaults() []harness.Row[*world] {
 		},
 		Level: true,
 	}}
+	// The remaining directives each set one bit of the host's faults. The trace shows endText when it is cleared.
 	for _, f := range []struct {
 		verb, text, endText string
 		fault               overlay.DiskFault

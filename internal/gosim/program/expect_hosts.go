@@ -80,12 +80,14 @@ func (w *world) countMatchedHosts(e Expectation, names []string) (n int) {
 	return n
 }
 
-// earlyMatchHint returns a hint for a failed "expect says" whose line was printed, but before the last fault
-// ended. The hint suggests the "each" or "some" form that would accept it. It is empty if nobody printed the line.
+// earlyMatchHint returns a remark for an "expect says" that has failed although its line was printed, because that was
+// before the last fault ended. It is empty if nobody printed the line.
 //
-// A search has made sure that the expectation holds without faults. What it finds after that is a failure to recover,
-// which the weaker form would only hide.
+// The remark suggests "expect each" or "expect some", which accept an early line, unless a search found the failure.
+// The search has made sure that the expectation holds without faults, so it found a real failure to recover, which
+// those weaker forms would hide.
 func (w *world) earlyMatchHint(e Expectation) string {
+	// Either a search has saved the plan, with its symptom, or one is running it now, and this is not its fault-free run.
 	foundBySearch := w.plan.Cause.Symptom != "" || w.plan.collectAll && w.plan.baseline == nil
 	for _, h := range w.hosts {
 		if at, said := w.lastMatch[e][h.name]; said {
@@ -127,6 +129,7 @@ func (w *world) stopClients() error {
 	if len(stopping) == 0 && !slices.ContainsFunc(w.plan.Groups, restarts) {
 		return nil
 	}
+	// Run the simulation until the clients have exited or the grace period is over, and kill those that are left.
 	anyRunning := func() bool { return w.running() && slices.ContainsFunc(stopping, w.Up) }
 	_, err := w.timeline.Advance(w.Now().Add(grace), anyRunning)
 	for _, id := range stopping {
@@ -145,7 +148,8 @@ func (w *world) stopClients() error {
 func (h *host) isPureClient() bool {
 	// A key of h.proc.ports has the port number in its low 16 bits, and udpBit set for UDP.
 	const portRange, udpBit = 1 << 16, 1 << 17
-	if !h.group.Client || h.group.Test || h.check != nil || h.machine != h {
+	runsFinalCheck, isChildProcess := h.check != nil, h.machine != h
+	if !h.group.Client || h.group.Test || runsFinalCheck || isChildProcess {
 		return false
 	}
 	for port, open := range h.proc.ports {

@@ -147,6 +147,7 @@ func (p *Plan) parseOperator(rest string) error {
 		return err
 	}
 	g := &p.Groups[len(p.Groups)-1]
+	// parseGroup has added the group as a client, and allows "every SPAN", which an operator line must not have.
 	hasPeriod := g.Every > 0
 	g.Client, g.operator, g.Every = false, true, operatorRestart
 	if g.At == 0 {
@@ -281,6 +282,7 @@ func (p *Plan) checkClusterDirective(d *harness.Directive) error {
 	case isClusterWorkload(d.Verb):
 		_, err := p.cluster().load(p.Dir, d.Word)
 		return err
+	// A fault of writes may name a subresource, as in pods/status. A fault of watches may not.
 	case !isResourceName(resource) || hasSubresource && (isWatchFault || !isResourceName(subresource)):
 		return fmt.Errorf("%s: %q is no resource (write its plural in lowercase, as in pods, or all)", d.Verb, d.Word)
 	}

@@ -51,7 +51,8 @@ func newClusterRun(w *world, reference *kube.Reference) (*clusterRun, error) {
 		clusterSpec: declared, world: w, checker: kube.NewChecker(reference, declared.ignores),
 		hasReference: reference != nil, watched: map[string]bool{protocol.AllResources: true},
 	}
-	w.roles[kube.Leader] = 0
+	const nobody = 0
+	w.roles[kube.Leader] = nobody // Declare the role, by which directives can name whichever replica leads.
 	if replicas := w.plan.operators(); len(replicas) > 0 {
 		c.setLeader(replicas[0])
 	}
@@ -97,8 +98,9 @@ func (c *clusterRun) sendWorkload() {
 		command = protocol.Command{Delete: d.Word}
 	}
 	c.trace(formatDirective(d))
-	c.busy = c.send(command) == ""
-	c.checker.Disturb(c.world.Now())
+	whyNotSent := c.send(command)
+	c.busy = whyNotSent == ""
+	c.checker.Disturb(c.world.Now()) // The writes that follow are a reaction to this, and no sign of a loop.
 }
 
 // disturbWatches begins a fault that delays or drops the operator's watch events for the resource d.Word, and schedules
@@ -110,6 +112,7 @@ func (c *clusterRun) disturbWatches(d *harness.Directive) string {
 		c.trace(d.Verb + " " + d.Word + " ends")
 		c.watchFaults = slices.DeleteFunc(c.watchFaults, func(other *harness.Directive) bool { return other == d })
 		c.sendWatchFault(d.Word)
+		// Only at its end is it known whether the fault could have any effect. Tell the user if not.
 		if !c.watched[d.Word] {
 			c.world.timeline.Skip(formatDirective(d), "the operator does not watch "+d.Word)
 		}
@@ -215,10 +218,11 @@ func (c *clusterRun) handleRecord(r *protocol.Record) (string, error) {
 // for the trace, or "" if the same failure was reported last time.
 func (c *clusterRun) handleFailure(f *protocol.Failure) (string, error) {
 	err := kube.Explain(f, c.allManifests)
+	// Injected faults cannot be to blame while the control plane is still starting.
 	if !f.Retrying && (!c.ready || !c.world.plan.hasFaults()) {
 		return "", err
 	}
-	isRepeated := c.obstacle != nil && *c.obstacle == *f
+	isRepeated := c.obstacle != nil && *c.obstacle == *f // obstacle is the previous failure of this apply or delete
 	c.obstacle = f
 	if isRepeated {
 		return "", nil
@@ -239,8 +243,9 @@ func (c *clusterRun) handleRequest(r *protocol.Request) string {
 		c.setLeader(r.Writer)
 	}
 	if r.Fault != nil {
-		c.armed[r.Fault.ID], c.lastFault = nil, now
+		c.armed[r.Fault.ID], c.lastFault = nil, now // The fault has struck, so it is not pending any more.
 	}
+	// The control plane cannot kill the replica that made the request, so that fault becomes a crash directive.
 	if r.Fault != nil && r.Fault.Kind == protocol.CrashWriter {
 		c.world.timeline.Direct(&harness.Directive{At: now, Verb: "crash", Nodes: []string{r.Writer}, For: writerDowntime})
 	}

@@ -38,22 +38,23 @@ func unplugDirective() harness.Row[*world] {
 				h.pendingPowerLoss = d
 				h.proc.control.LosePowerAfter(d.Count)
 			default:
-				w.losePower(t.Host, d, false)
+				w.losePower(t.Host, d, false /* late */)
 			}
 			return ""
 		},
 		End: func(w *world, t harness.Target) {
 			if d := w.hosts[t.Host-1].pendingPowerLoss; d != nil { // there was no such operation
-				w.losePower(t.Host, d, true)
+				w.losePower(t.Host, d, true /* late */)
 			}
 		},
-		Starts: true,
+		Starts: true, // The hosts start again when for= is over.
 	}
 }
 
-// losePower powers a host off, discards its unsynced changes, and traces what was lost. d is the directive that cuts
-// the power; d.State selects which unsynced changes survive anyway, and 0 means none. The flag late is set if d was to
-// strike during a disk operation that never came.
+// losePower powers a host off, discards the changes that it has not synced to disk, and traces what was lost. d is the
+// directive that cuts the power. Some unsynced changes may survive anyway: the possible combinations (crash states) are
+// numbered, and d.State selects one, with 0 for none. late means that d was waiting for a disk operation that never
+// came.
 func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
 	h := w.hosts[id-1]
 	h.pendingPowerLoss = nil
@@ -62,12 +63,14 @@ func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
 	if h.hasRealDisk() {
 		return
 	}
+	// The operating system would have written old changes by now, even without a sync.
 	if err := h.disk.writeback(); err != nil {
 		abortRun("writing back old data", err)
 	}
 
 	// parts says how much of each unsynced change survives. By default nothing does.
 	parts := make([]persisted, len(h.disk.journal))
+	// Enumerate the crash states only if one is asked for, or if the caller wants to know how many there are.
 	if w.plan.countCrashStates || d.State > 0 {
 		states := h.disk.crashStates()
 		parts = states[min(d.State, len(states)-1)]
@@ -81,7 +84,8 @@ func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
 	if err != nil {
 		abortRun("simulating a power loss", err)
 	}
-	if len(h.disk.adopted) > 0 { // restoring files has changed the machine's directories
+	// Undoing changes outside the host's own directory has given real timestamps to directories.
+	if len(h.disk.adopted) > 0 {
 		w.normalizeModTimes(h)
 	}
 	w.reportLostData(h, id, lost)

@@ -114,6 +114,7 @@ func (s *Search) Run(ctx context.Context) (*Finding, error) {
 	searchCtx, cancel := withLimit(ctx, s.For)
 	defer cancel()
 	var found *Finding
+	// proceed records a failed run in found, and reports whether the search goes on.
 	proceed := func(t trial) bool {
 		if t.failed() {
 			found = &Finding{Outcome: t.Outcome, Plan: t.plan, From: len(t.plan.Steps)}
@@ -122,7 +123,7 @@ func (s *Search) Run(ctx context.Context) (*Finding, error) {
 	}
 	err := s.runInitialPlans(searchCtx, proceed)
 	if found != nil {
-		s.Played(1, found.Virtual)
+		s.Played(1, found.Virtual) // Played reports progress: the number of plans so far, and their virtual time.
 	} else if err == nil {
 		virtual := sim.Duration(0)
 		// Plans run in parallel (Play), and their results are taken in the order of the seeds (Take).
@@ -144,6 +145,7 @@ func (s *Search) Run(ctx context.Context) (*Finding, error) {
 	if found != nil {
 		s.Reduce(ctx, found)
 	}
+	// A search that was canceled or ran out of time has simply found nothing.
 	if errors.Is(err, errCanceled) {
 		return nil, nil
 	}
@@ -176,7 +178,8 @@ func (s *Search) runInitialPlans(ctx context.Context, proceed func(trial) bool) 
 	switch {
 	case t.err != nil:
 		return t.err
-	// A line that is expected after the last fault is printed only earlier, which is a mistake in the scenario.
+	// The scenario expects a line after the last fault, but the programs print it only early in the run. Any late fault
+	// would then fail the run, so this is a mistake in the scenario.
 	case t.matchedTooEarly && !s.Base.hasTest():
 		return fmt.Errorf("%s would fail after any late fault, however harmless:\n%s", t.Violation.Property,
 			t.Violation.Text)
@@ -184,6 +187,7 @@ func (s *Search) runInitialPlans(ctx context.Context, proceed func(trial) bool) 
 	case t.Tangled != "":
 		return errors.New(t.Tangled)
 	}
+	// Keep what the run has shown: the operations on offer, why a check had no verdict, and the programs' assertions.
 	s.ops, s.Unjudged = t.Ops, append(s.Unjudged, t.Unjudged...)
 	s.merge(t.Asserts, t.Missing)
 	if !proceed(t) || !s.Base.hasTimeline() {

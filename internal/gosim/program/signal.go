@@ -17,13 +17,15 @@ func (p *process) sendSignal(pid, signal int) (found bool) {
 	// The caller marks a process group by setting GroupBit in pid.
 	group := int64(pid)&overlay.GroupBit != 0
 	pid = p.realPID(int(int64(pid) &^ overlay.GroupBit))
+	// From here on, pid is the real ID of the process or of its group.
 	if group {
 		pid = cmp.Or(processGroup(pid), pid)
 	}
+	// Signal the simulated processes on the machine, except p itself.
 	for _, id := range w.colocated(p.host) {
 		h, osPID := w.hosts[id-1], 0
 		switch {
-		case h.proc == nil: // it starts at this moment
+		case h.proc == nil: // The process is just being started.
 			osPID = h.pid
 		case w.Up(id):
 			osPID = h.proc.cmd.Process.Pid
@@ -53,6 +55,7 @@ func (p *process) sendSignal(pid, signal int) (found bool) {
 			}
 		})
 	}
+	// Signal the members of the group that are not simulated.
 	for _, other := range p.host.machine.native {
 		if group && !other.Exited && processGroup(other.PID) == pid {
 			found = true

@@ -29,9 +29,10 @@ func (d *disk) noteClose(f *file) {
 	f.truncated = false
 }
 
-// writeback makes durable what ext4 would have written by now without a sync: metadata older than commitInterval,
-// data ordered before that metadata, and expired data. When the oldest dirty data of a file expires, everything
-// written to the file until then goes with it.
+// writeback makes durable those unsynced changes that ext4 would have written to disk by now of its own accord.
+// Metadata is committed after commitInterval, and data that is ordered before that metadata goes with it. Other data
+// expires dirtyExpiry after the file's oldest unwritten change, together with all that was written to the file until
+// then.
 func (d *disk) writeback() error {
 	if d.strict || d.noWriteback {
 		return nil
@@ -47,11 +48,13 @@ func (d *disk) writeback() error {
 			}
 			continue
 		}
+		// The first write to a file, or the first after a flush, sets the time of the next flush.
 		if at, waits := flushAt[c.file]; !waits || c.when > at {
 			flushAt[c.file] = c.when.Add(dirtyExpiry)
 		}
 		c.expired = now >= flushAt[c.file]
 	}
+	// Sync the changes that are due.
 	return d.sync(func(c *change) bool {
 		if c.data != nil {
 			return c.expired || c.ordered && c.when <= committed

@@ -53,9 +53,10 @@ func (b Build) Shell() string {
 	return strings.Join(lines, " \\\n  ") + "\n"
 }
 
-// EditorEnv returns environment variables with which any go test builds the replay, whatever -gcflags an editor gives
-// it. They make the go command run the compiler through Toolexec, which applies the replay's -gcflags. For that it
-// writes these to a file next to the overlay. gyre is the path of this program, and goflags the user's GOFLAGS.
+// EditorEnv returns environment variables with which an editor's go test builds the replay. An editor may pass its own
+// -gcflags, which would override the replay's. So EditorEnv writes the replay's -gcflags to a file next to the overlay,
+// and has the go command run the compiler through Toolexec, which applies them from there. gyre is the path of this
+// program, and goflags is the user's GOFLAGS.
 func (b Build) EditorEnv(gyre, goflags string) ([]string, error) {
 	var rules []string
 	flags := []string{"-vet=off", "-overlay=" + b.Overlay}

@@ -6,9 +6,9 @@ import (
 	"gyre/internal/finding"
 )
 
-// SetFinding makes c the report entry of a finding (a failure that Gyre tracks from one invocation to the next). The
-// entry's status, fingerprint and remarks then follow the finding's state, and so agree with the terminal output. Text,
-// File and Repeat are filled in if they are still empty.
+// SetFinding makes c the report entry of a finding (a failure that Gyre tracks from one invocation to the next). It
+// derives the entry's status from the finding's state, so that the report agrees with the terminal output. It also
+// fills in the text, the file and the command that reproduces the failure (Repeat), if they are still empty.
 func (c *Case) SetFinding(f finding.Finding) {
 	c.Finding, c.Status = &f, statusOf(&f)
 	if c.Text == "" {

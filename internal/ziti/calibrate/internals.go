@@ -28,6 +28,7 @@ func (p *replayer) handleNote(m model.Msg) {
 		if m.State == model.Absent {
 			delete(p.states, m.Term)
 		}
+		// The oldest releases have no states of terminators, and so log no changes of state.
 		if !p.suite.legacy {
 			p.logEvent(m.Term, stateEvent(m))
 		}
@@ -35,7 +36,8 @@ func (p *replayer) handleNote(m model.Msg) {
 		// Remember that an SDK's bind has replaced an existing terminator, to compare that with the recording.
 		p.sdk.tookOver = p.sdk.tookOver || m.Code == model.WhyReplacing || m.Code == model.WhyNewer
 		term := m.Term
-		if m.Code == model.WhyStaleBind { // OpenZiti logs the id that it has made for the new bind
+		// The new bind has lost against the existing one. OpenZiti logs it under an id of its own, which the model lacks.
+		if m.Code == model.WhyStaleBind {
 			term = model.TermID(1 + len(p.names)) // an id that no real terminator has
 		}
 		p.logEvent(term, stateEvent(m))
@@ -72,6 +74,8 @@ func (p *replayer) observeStep() {
 	}
 	p.reestablishing = passing
 
+	// An expiry is not reported, so infer it from the number of slots in use. That works only if neither the tunneler's
+	// registry nor that of the SDKs has called the limiter in this step.
 	slotsTaken, _ := p.router.Limits()
 	limiterUsed := p.registry.env.limiterUsed || p.sdk.env != nil && p.sdk.env.limiterUsed
 	if !limiterUsed { // so any slot that became free has expired
@@ -139,9 +143,9 @@ func (p *replayer) compareInternals(i int) outcome {
 			if fmt.Sprint(recorded[term+".closed"]) == "true" {
 				return unchecked("the model keeps nothing of a terminator that was closed and swept")
 			}
-			have = false
+			have = false // A terminator that the model lacks is neither created nor closed.
 		case field == "state" || field == "operationActive":
-			have = "none: " + term + " is not there"
+			have = "none: " + term + " is not there" // This differs from any recorded value, and says why.
 		default:
 			return unchecked(fmt.Sprintf("unknown name %q", name))
 		}

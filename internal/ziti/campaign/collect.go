@@ -25,6 +25,7 @@ func (r *runner) collect(ctx context.Context, n uint64, seedRuns seedResult) err
 	totals := r.result
 	record := seedRecord{Seed: seedRuns.seed, Plays: len(seedRuns.runs)}
 	var saveErr error
+	// There is one run for each algorithm. Sum up their statistics, coverage and violations in the seed's record.
 	for i, run := range seedRuns.runs {
 		o := run.outcome
 
@@ -40,7 +41,7 @@ func (r *runner) collect(ctx context.Context, n uint64, seedRuns seedResult) err
 			record.Skipped++
 		}
 		run.coverage.Each(func(transition int) {
-			if r.coverage[i].Add(transition) {
+			if isNew := r.coverage[i].Add(transition); isNew {
 				// One number encodes both the algorithm's index and the transition.
 				record.New = append(record.New, i*generate.Transitions+transition)
 			}

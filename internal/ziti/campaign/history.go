@@ -45,8 +45,8 @@ func ReadHistory(dir string) (*ci.History, error) {
 // seeds, new transitions and findings each generation strategy contributed.
 func buildHistory(strategy string, seeds []seedRecord) *ci.History {
 	h := &ci.History{}
-	for _, share := range Strategies()[1:] { // the first, portfolio, only delegates to the others
-		h.Strategies = append(h.Strategies, ci.Share{Name: share[0]})
+	for _, nameAndText := range Strategies()[1:] { // the first, portfolio, only delegates to the others
+		h.Strategies = append(h.Strategies, ci.Share{Name: nameAndText[0]})
 	}
 	reached, indexByCause := map[int]bool{}, map[string]int{}
 	for n, record := range seeds {
@@ -57,6 +57,7 @@ func buildHistory(strategy string, seeds []seedRecord) *ci.History {
 		}
 		share := &h.Strategies[i]
 		share.Seeds++
+		// A transition was new to its own shard of the campaign, but another shard may have reached it earlier.
 		for _, transition := range record.New {
 			if !reached[transition] {
 				reached[transition] = true

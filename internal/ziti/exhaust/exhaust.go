@@ -167,12 +167,15 @@ func (s *search) runSchedule(b *branch) (bool, error) {
 	undecided := !r.pruned && unknownReason(out) != "" // a run that stopped at a visited state needs no verdict
 	if failed || undecided {
 		err := s.confirm(b.order())
+		// confirm sets s.Order if the full run also fails or has no verdict.
 		if confirmed := s.Order != nil; err != nil || confirmed {
 			return false, err
 		}
 	}
-	// Diverged means that two states with the same hash behaved differently, which makes pruning unsound.
-	s.Diverged = !r.recordFutures()
+	// Remember what followed each state of this run. If two states with the same hash were followed by different
+	// things, pruning is unsound, and the search ends with this schedule as the evidence.
+	consistent := r.recordFutures()
+	s.Diverged = !consistent
 	if s.Diverged {
 		s.Order = b.order()
 	}

@@ -20,17 +20,19 @@ var Pages = []string{"docs/symptoms.md", "docs/suspects.md"}
 var derived = regexp.MustCompile(
 	`(?m)(Versions: |\*\*Versions\*\*: |^Gyre knows OpenZiti )([^<\n]*)<!-- ([\w, .=-]+) -->`)
 
-// Page returns the text of a documentation page with every generated version statement brought up to date. See
-// derived for their syntax.
+// Page returns the text of a documentation page with its statements about OpenZiti versions brought up to date. Such a
+// statement stands between a label and an HTML comment that marks what it is about, as in "Versions: up to v1.3.3.<!--
+// B08 -->". The regular expression derived matches the three parts.
 func (d *Derived) Page(text string) (string, error) {
 	var wrong error
 	text = derived.ReplaceAllStringFunc(text, func(found string) string {
 		m := derived.FindStringSubmatch(found)
-		said, err := d.versionStatement(m[1], m[3])
+		label, marker := m[1], m[3] // m[2] is the old statement
+		statement, err := d.versionStatement(label, marker)
 		if err != nil {
 			wrong = err
 		}
-		return m[1] + said + "<!-- " + m[3] + " -->"
+		return label + statement + "<!-- " + marker + " -->"
 	})
 	return text, wrong
 }
@@ -40,7 +42,7 @@ func (d *Derived) Page(text string) (string, error) {
 // LABEL=ID), for the versions that have those bugs. labelBefore is the page's text that introduces the statement.
 func (d *Derived) versionStatement(labelBefore, marker string) (string, error) {
 	if marker == "read" {
-		r := d.Read["ziti"]
+		r := d.Read["ziti"] // how far Gyre has read OpenZiti's repository
 		newest := "up to " + r.Stable
 		if r.Newest != r.Stable {
 			newest += " and the development version " + r.Newest
@@ -63,6 +65,7 @@ func (d *Derived) versionStatement(labelBefore, marker string) (string, error) {
 		if strings.HasPrefix(labelBefore, "*") {
 			text = d.history(f).Span(f) + "."
 		}
+		// Name the program if the bug is not in ziti itself.
 		if f.In != "ziti" {
 			text = f.In + " " + text
 		}

@@ -214,7 +214,8 @@ func (s *translator) resolve(names []string) (list []string) {
 			list = append(list, name)
 			continue
 		}
-		for _, id := range s.source.Resolve([]string{name}, 0) {
+		const noLeader = 0
+		for _, id := range s.source.Resolve([]string{name}, noLeader) {
 			list = append(list, s.names[id])
 		}
 	}

@@ -63,8 +63,9 @@ func (r *registry) queueDelete(list []*terminator) bool {
 		for i, t := range list {
 			t.requestInFlight, ids[i] = true, t.id
 		}
-		if r.QueueDelete(list, ids, 0) {
-			r.queueSecondRemove(list) // does nothing unless the modelled bug B11 is on
+		const noFlags = 0
+		if submitted := r.QueueDelete(list, ids, noFlags); submitted { // This method of the run loop submits the job.
+			r.queueSecondRemove(list) // only with the modelled bug B11, which removes some terminators twice
 			return true
 		}
 	}

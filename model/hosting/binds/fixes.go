@@ -45,7 +45,7 @@ func (r *registry) queueDueRetries() {
 			r.retryIn(t, t.repeatAt.Sub(r.env.Now()))
 		// With the fix that makes creates time out, even an unanswered request is repeated.
 		case !t.requestInFlight || core.Applies(r.env, fixCreateTimesOut):
-			r.env.Limiter().Failed(t.takeSlot())
+			r.env.Limiter().Failed(t.takeSlot()) // Free the slot of the previous attempt, if it still has one.
 			r.queueEstablish(t)
 		}
 	}
@@ -67,6 +67,7 @@ func (r *registry) acceptLateRemoval(reply *model.Msg) (accepted bool) {
 		return false
 	}
 	for _, id := range core.TermsOf(reply) {
+		// The fix is known to be on. Applies also records that it has made a difference, so it comes last.
 		if t := r.current(id); t != nil && t.state == model.Deleting && core.Applies(r.env, fixAcceptLateRemoval) {
 			r.remove(t, model.WhyRemoved)
 			accepted = true

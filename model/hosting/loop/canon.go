@@ -10,7 +10,7 @@ import (
 // detects a livelock by a fingerprint that recurs, so whatever can no longer affect behavior is omitted.
 func (r *registry) Canon(c *sim.Canon) {
 	now, p := r.env.Now(), r.env.Params()
-	c.When("minute", core.NextTick(r.bootTime, now, p.Scan))
+	c.When("minute", core.NextTick(r.bootTime, now, p.Scan)) // the next tick of the periodic retry scan
 	r.CanonFlush(c)
 	r.canonClocks(c)
 	c.Flag("connected", r.leaderConnected)
@@ -40,7 +40,8 @@ func (r *registry) Canon(c *sim.Canon) {
 	}
 	r.CanonJobs(c, func(t *term) { r.canonTermRef(c, t) })
 	for _, key := range core.SortedKeys(r.idCache) {
-		// If the cached id must be that of the hosted terminator, it was written above.
+		// Normally the cached id is that of the hosted terminator, which was written above. It can be another one if nothing
+		// is hosted for the key, in old releases, and if all terminators of a service share an id.
 		if mayDiffer := r.hosted[key] == nil || r.blocksOnReconnect || r.ids == idPerService; mayDiffer {
 			c.Ref("cached", model.ClassTerm, uint64(r.idCache[key]))
 			c.Ref("", model.ClassService, uint64(key.Service))
@@ -53,20 +54,22 @@ func (r *registry) Canon(c *sim.Canon) {
 // optional fixes and of blocking reconnects, which are written with the state that they belong to.
 func (r *registry) canonClocks(c *sim.Canon) {
 	for _, clock := range r.clocks {
+		// The clocks after leaderClock, retryClock and closeClock, belong to optional fixes: see canonDelayedWork.
 		writtenByOwner := clock > leaderClock || clock == leaderClock && r.blocksOnReconnect
 		switch {
 		case writtenByOwner: // Skip it.
-		case r.timerAt[clock] == whenLimiterHasRoom: // there is no fixed time
-			c.Int("", -1)
+		case r.timerAt[clock] == whenLimiterHasRoom:
+			const noFixedTime = -1
+			c.Int("", noFixedTime)
 		default:
 			core.CanonTime(c, "", r.timerAt[clock])
 		}
 	}
 }
 
-// canonTerm writes one terminator's state fingerprint. Times are included only while they can affect behavior, so
-// that an idle state equals itself later: the last attempt while it still holds back a retry, and the end of the
-// initial delay before the create (Settle) until that has passed.
+// canonTerm writes one terminator to the state fingerprint, by which the simulator detects that a state recurs. A time
+// is included only while it can affect behavior, or else an idle state would never equal an earlier one. So the last
+// attempt counts only while it holds back a retry, and the end of the initial delay (Settle) only until it has passed.
 func (r *registry) canonTerm(c *sim.Canon, t *term) {
 	now, p := r.env.Now(), r.env.Params()
 	c.Ref("", model.ClassTerm, uint64(t.id))
@@ -75,6 +78,7 @@ func (r *registry) canonTerm(c *sim.Canon, t *term) {
 	c.Kind(uint64(t.state), t.state.String())
 	c.Flag("closed", t.closed)
 	c.Flag("active", t.requestInFlight)
+	// Old and new releases re-create terminators in different ways after a reconnect, and keep different state for it.
 	if r.blocksOnReconnect {
 		c.Flag("in-establish-set", t.queueState != notQueued)
 	} else {

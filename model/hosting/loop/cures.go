@@ -57,14 +57,15 @@ func (r *registry) queueDueRetries() {
 			r.retryIn(t, t.retryAt.Sub(r.env.Now()))
 		// With the fix that makes creates time out, even an unanswered request is repeated.
 		case !t.requestInFlight || core.Applies(r.env, fixCreateTimesOut):
-			r.env.Limiter().Failed(t.takeSlot())
+			r.env.Limiter().Failed(t.takeSlot()) // Free the slot of the previous attempt, if it still has one.
 			r.queueEstablish(t)
 		}
 	}
 }
 
-// resendInflightCreates cures S15: when a channel is lost, the creates that were under way are sent again, for nobody
-// will answer them. The create of a terminator that has been closed meanwhile only gives its slot of the limiter back.
+// resendInflightCreates queues the creates that are in flight again after a channel to a controller was lost, because
+// nobody will answer them. If a terminator has been closed meanwhile, its create only gives back its slot of the rate
+// limiter. OpenZiti does neither: this is the optional fix for the suspected weakness S15.
 func (r *registry) resendInflightCreates() {
 	for _, t := range r.terms {
 		switch {
@@ -75,7 +76,7 @@ func (r *registry) resendInflightCreates() {
 			r.env.Limiter().Failed(t.takeSlot())
 		}
 	}
-	r.Hold()
+	r.Hold() // The event loop handles the posted events at the end of this instant.
 }
 
 // acceptLateRemoval cures S37: the success of a remove counts even if it comes after the request has timed out.

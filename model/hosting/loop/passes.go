@@ -59,16 +59,17 @@ func (r *registry) beginBlockingPass() {
 	r.armTimers()
 }
 
-// finishBlockingPasses completes each round of re-creation (pass) that a reconnect has started and whose sleep is
-// over. It re-creates the terminators that no controller has validated meanwhile, and arms the timer for the next
-// round.
+// finishBlockingPasses re-creates terminators after a reconnect, as releases before ziti-2.1.0 do. There each reconnect
+// starts a pass, which first sleeps so that controllers can confirm the terminators that they still have. For each pass
+// whose sleep is over, this function queues the unconfirmed ones for creation. It then arms the timer for the next
+// pass.
 func (r *registry) finishBlockingPasses() {
 	now := r.env.Now()
 	for len(r.passes) > 0 && r.passes[0].at <= now {
 		p := r.passes[0]
 		r.passes = slices.Delete(r.passes, 0, 1)
 		r.establishAgain(p.list)
-		r.noteLeaderConnected()
+		r.noteLeaderConnected() // OpenZiti checks for a connection to the leader at the end of each pass.
 	}
 	if len(r.passes) > 0 {
 		r.armClock(leaderClock, r.passes[0].at.Sub(now))

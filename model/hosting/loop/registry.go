@@ -168,9 +168,9 @@ func (r *registry) Host(key core.Key) {
 	r.Hold()
 }
 
-// Close stops hosting the terminator for key (tunnelTerminator.Close). It drops the cached id and queues the
-// removal, which the event loop handles by the end of this instant. With the fix for S31 both happen after a
-// delay, in case the service is hosted again.
+// Close stops hosting the terminator for key, like OpenZiti's tunnelTerminator.Close. It drops the cached id and queues
+// the removal, which the event loop handles by the end of this instant. An optional fix (S31) delays both, because an
+// edit of a service closes it and hosts it again at once.
 func (r *registry) Close(key core.Key) {
 	t := r.hosted[key]
 	if t == nil || t.closed {
@@ -207,12 +207,13 @@ func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
 			r.env.Limiter().Success(t.takeSlot())
 			t.requestInFlight = false
 			// With some optional fixes, the controller says how soon to retry.
-			if pause := sim.Duration(m.Aux); pause > 0 && slices.Contains(r.clocks, retryClock) {
+			pause, hasRetryTimer := sim.Duration(m.Aux), slices.Contains(r.clocks, retryClock)
+			if pause > 0 && hasRetryTimer {
 				r.retryIn(t, pause)
 			}
 		}
 	}
-	r.Turn()
+	r.Turn() // one iteration of the event loop, which handles what was posted above
 }
 
 // Valid answers a controller's question whether this router hosts a terminator (OpenZiti's IsTerminatorValid).
@@ -248,15 +249,15 @@ func (r *registry) Expire(timer uint32) {
 	clock := r.clocks[timer-1]
 	r.timerAt[clock] = sim.Never
 	switch clock {
-	case settleClock, pollClock:
+	case settleClock, pollClock: // New terminators may have waited long enough, or the rate limiter may have room.
 		r.Turn()
 	case scanClock:
 		r.scanForRetries()
 		r.Turn()
-	case pruneClock:
+	case pruneClock: // Drop the cached ids that no terminator has.
 		r.prune()
 		r.Turn()
-	case leaderClock:
+	case leaderClock: // A sleep has ended in the round that re-creates terminators after a reconnect.
 		if r.blocksOnReconnect {
 			r.finishBlockingPasses()
 		} else {
@@ -265,7 +266,7 @@ func (r *registry) Expire(timer uint32) {
 	case retryClock:
 		r.queueDueRetries()
 		r.Turn()
-	case closeClock:
+	case closeClock: // Removals that an optional fix has delayed are due.
 		r.removeExpiredCloses()
 	}
 }

@@ -34,6 +34,7 @@ func (r *registry) handleEvent(e core.LoopEvent[*term]) {
 	case core.RequeueRemove:
 		r.requeueRemove(t)
 	case core.MarkEstablished:
+		// The create has succeeded, so free the slot that it held in the rate limiter.
 		r.env.Limiter().Success(t.takeSlot())
 		if t.state == model.Establishing {
 			r.setState(t, model.Established, e.Why)
@@ -42,8 +43,9 @@ func (r *registry) handleEvent(e core.LoopEvent[*term]) {
 	}
 }
 
-// queueEstablish queues a terminator that is Establishing for creation. A newly hosted one first has to wait for
-// some seconds (settling), and is only counted here. Any other goes into establishSet, which is sorted by id.
+// queueEstablish queues a terminator for creation, if it is Establishing and not queued yet. Its earlier request, if
+// any, stops counting as in flight. A newly hosted terminator must first wait for some seconds (it is "settling"), and
+// meanwhile is only counted in numSettling. Any other is ready, and goes into establishSet, which is sorted by id.
 func (r *registry) queueEstablish(t *term) {
 	// Releases before ziti-2.1.0 (blocksOnReconnect) even queue a terminator that has left the registry.
 	skipsUnregistered := t.unregistered && !r.blocksOnReconnect
@@ -140,14 +142,15 @@ func (r *registry) refreshEstablishSet() {
 // full or a send fails. OpenZiti iterates over a Go map, in random order. The model shuffles only if not all
 // requests fit, since otherwise the order cannot matter.
 //
-// After a failed send the rest waits until something else wakes the event loop, which may take a minute (S14).
+// After a failed send the rest waits until something else wakes the event loop, which may take a minute.
+// That is the suspected weakness S14, and the optional fix fixRetryUnsentCreate arms a timer for it.
 func (r *registry) evaluateEstablish() {
 	r.refreshEstablishSet()
 	r.sendOrder = append(r.sendOrder[:0], r.establishSet...)
-	shuffle := !r.reserveSlots()
+	allFit := r.reserveSlots()
 	for i := range r.sendOrder {
 		// One step of a Fisher-Yates shuffle, so that an early return uses no further random numbers.
-		if n := len(r.sendOrder) - i; shuffle && n > 1 {
+		if n := len(r.sendOrder) - i; !allFit && n > 1 {
 			j := i + int(r.env.Draw().Below(uint64(n)))
 			r.sendOrder[i], r.sendOrder[j] = r.sendOrder[j], r.sendOrder[i]
 		}
@@ -158,6 +161,7 @@ func (r *registry) evaluateEstablish() {
 			return
 		}
 		if !r.sendCreate(r.sendOrder[i], slot) {
+			// Give back this slot, and those that were reserved for the remaining terminators.
 			r.env.Limiter().Failed(slot)
 			r.returnSlots()
 			r.maybeArmSettleClock(i + 1)
@@ -170,9 +174,9 @@ func (r *registry) evaluateEstablish() {
 	r.maybeArmSettleClock(visitedAll)
 }
 
-// reserveSlots acquires a slot of the rate limiter for each terminator that is about to be created (r.sendOrder), and
-// reports whether there are slots and room in the send queue for all. If so, the order of the requests cannot
-// matter. The slots are kept in r.slots for nextSlot.
+// reserveSlots tries to acquire a slot of the rate limiter for every terminator in r.sendOrder, the ones about to be
+// created. It reports whether all of their requests fit into the limiter and the send queue, in which case the order of
+// sending cannot matter. Whatever the result, the slots that it got stay in r.slots, and nextSlot hands them out.
 func (r *registry) reserveSlots() bool {
 	r.slots, r.slotsUsed = r.slots[:0], 0
 	if int64(len(r.sendOrder)) > r.env.Params().SendQueue {
@@ -214,12 +218,14 @@ func (r *registry) sendCreate(t *term, slot core.Slot) bool {
 	}
 	r.removeFromEstablishSet(t)
 	t.requestInFlight, t.attempted, t.lastAttempt = true, true, now
-	t.slot = slot // As in OpenZiti, an earlier slot stays taken until it times out (S27).
-	ctrl := r.env.ModelController()
+	// As in OpenZiti, an earlier slot of t is not freed, and stays taken until it times out (suspected weakness S27).
+	t.slot = slot
+	ctrl := r.env.ModelController() // 0 if there is no controller to ask
 	if ctrl != 0 && r.env.Send(ctrl, model.Msg{
 		Kind: model.CreateRequest, Req: r.env.NextReq(), Term: t.id, Service: t.key.Service, N: t.key.Index,
 		Router: r.env.Self(),
 	}) == model.OK {
+		// With this optional fix, the create is repeated if no reply comes in time.
 		if r.env.Cured(fixCreateTimesOut) {
 			r.retryIn(t, core.CreateTimeout)
 		}
@@ -230,11 +236,11 @@ func (r *registry) sendCreate(t *term, slot core.Slot) bool {
 }
 
 // maybeArmSettleClock arms the timer that wakes the event loop for new terminators that are still in their initial
-// delay ("settling").
+// delay ("settling"), but only if OpenZiti would have.
 //
-// OpenZiti arms that timer only if it meets a settling terminator while it iterates over a map of all queued ones.
-// numVisited is how many ready terminators the iteration saw before it stopped early, or visitedAll. For
-// an early stop, the model draws at random whether a settling one came before any of them.
+// OpenZiti keeps ready and settling terminators in one map, and arms the timer only if its iteration over that map
+// meets a settling one. An iteration that stops early may not. numVisited is the number of ready terminators that it
+// got to, or visitedAll. For each of them, the model draws whether a settling one came first in the map's random order.
 func (r *registry) maybeArmSettleClock(numVisited int) {
 	if r.numSettling == 0 || r.timerAt[settleClock] != sim.Never {
 		return
@@ -253,7 +259,8 @@ const visitedAll = 0
 
 // scanForRetries is the periodic retry. It queues the create or delete again for each terminator that is still
 // Establishing or Deleting, and whose last attempt is older than RetryAge. OpenZiti records the time of creates
-// only, so it repeats the delete of an old terminator at every scan, even while one is in flight (S20).
+// only, so it repeats the delete of an old terminator at every scan, even while one is in flight.
+// The project's list of suspected weaknesses has that as S20.
 func (r *registry) scanForRetries() {
 	for _, t := range r.terms {
 		if !t.lastAttemptOlderThan(r.env.Now(), r.env.Params().RetryAge) {

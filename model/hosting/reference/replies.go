@@ -75,6 +75,8 @@ func (r *registry) matchReply(m *model.Msg, id model.TermID, wantState model.Sta
 		return nil
 	}
 	t := r.terms[i]
+	// A decision is a call to host or to close t. firstReq is the first request for the latest one, and decisionPending
+	// means that the latest one has not been acted on yet.
 	aboutEarlierDecision := t.firstReq == noRequest || m.Req < t.firstReq
 	switch {
 	case t.decisionPending || t.state != wantState:
@@ -101,6 +103,7 @@ func (r *registry) handleRefusal(t *entry, m *model.Msg) {
 	if !r.reliable {
 		return
 	}
+	// The controller is not merely busy, so keep a minimum pause even if a new connection resets the backoff.
 	if m.Code == model.Failed {
 		t.notBefore = r.env.Now().Add(r.refusalPause())
 	}

@@ -15,13 +15,14 @@ func (r *registry) close(key core.Key) {
 	}
 	t.closed = true
 	delete(r.hosted, key)
-	r.sweepLater()
+	r.sweepLater() // A periodic sweep takes closed terminators out of the registry.
 	// In releases without sessions, the close callback of a created terminator sends a removal of its own first.
 	kind := remove
-	if t.onClose.kind == removeToo {
+	if callbackRemovesFirst := t.onClose.kind == removeToo; callbackRemovesFirst {
 		kind = removeThenContinue
 	}
 	r.removeSessionListener(&t.onClose)
+	// A fiber is a simulated goroutine. This one sends the request and waits for the reply.
 	r.blockedCall = r.newFiber(kind, t)
 	r.startRemove(r.blockedCall, model.WhyClose)
 }
@@ -65,9 +66,11 @@ func (r *registry) sendRemove(f *fiber) {
 	}
 }
 
-// finishRemove continues the simulated goroutine f after its request to remove a terminator has ended,
-// successfully or not. What follows depends on why f removed the terminator: f is either a callback, normally for
-// the end of the terminator's session, or a plain close.
+// finishRemove continues the simulated goroutine f after its request to remove a terminator has ended, successfully or
+// not. What follows depends on why f made the request:
+//
+// If f is a callback of the terminator (removeThenContinue), it normally reacts to the end of the terminator's session,
+// and the terminator is created anew. Otherwise f is closing the terminator, and the calls that waited for it can run.
 func (r *registry) finishRemove(f *fiber) {
 	r.disarm(f)
 	delete(r.awaitingReply, f.req)

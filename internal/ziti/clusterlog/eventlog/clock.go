@@ -92,8 +92,9 @@ func (c *timeParser) parseLine(line []byte) time.Time {
 	if at.IsZero() {
 		clock = c.clockFor(string(head[:bytes.Index(head, m[0])]))
 	}
-	seconds, _ := strconv.ParseFloat(string(append(m[1], m[2]...)), 64)
+	seconds, _ := strconv.ParseFloat(string(append(m[1], m[2]...)), 64) // Again, one of the two groups is empty.
 	uptimeNow := time.Duration(seconds * float64(time.Second))
+	// The SDK in C gives the date in its first message, "starting at (DATE)".
 	if m := startedAt.FindSubmatch(line); m != nil && at.IsZero() {
 		at = parsePrefixTime(m[1])
 	}

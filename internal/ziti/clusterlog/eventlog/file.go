@@ -180,6 +180,7 @@ func (f *File) readLine() (event, more bool) {
 		if !errors.Is(err, io.EOF) {
 			f.Err = err
 		}
+		// At the end of the input, pasted error messages that the parser has held back may become events after all.
 		if queuedMore := f.acceptPaste(); queuedMore {
 			return false, true
 		}
@@ -204,9 +205,10 @@ func (f *File) readLine() (event, more bool) {
 			return false, true
 		}
 		next, isZiti, err := decode(line)
-		// Another program's JSON that mentions a second namespace may wrap an event, so it needs scanning.
+		// Every event has one "namespace" field. Another program's JSON with a second one may wrap an event, so it is left to
+		// scanLine.
 		if err == nil && (isZiti || bytes.Count(line, namespace) == 1) {
-			f.abandonPartial()
+			f.abandonPartial() // An event that earlier lines left open will never be completed.
 			f.setNext(&next)
 			f.updateResumeOffset()
 			return true, true
@@ -264,7 +266,7 @@ func (f *File) scanLine(line []byte) {
 		if f.csv != nil {
 			return
 		}
-	case !f.line.continuation:
+	case !f.line.continuation: // Below a CSV header, a row is converted to JSON and scanned like any other line.
 		if text := f.csv.rowToJSON(line); text != nil {
 			line = text
 		}
@@ -287,8 +289,9 @@ func (f *File) scanLine(line []byte) {
 	isZiti := false
 	if wholeLine := !f.line.continuation && !f.line.hasMore; wholeLine && !f.line.hadEvent {
 		f.pending, isZiti = f.text.parseLine(line)
-		f.Ordinary = f.Ordinary || isZiti
+		f.Ordinary = f.Ordinary || isZiti // Remember that the file has lines of OpenZiti's text log.
 	}
+	// The line is not bad if it has yielded an event, or if more of it is still to come.
 	if f.line.hadEvent || f.line.hasMore || len(f.pending) > 0 {
 		return
 	}
@@ -304,17 +307,17 @@ func (p *lineInfo) classify(line []byte, mayHaveEvent, isZiti bool, scan *scanne
 	switch {
 	case p.unterminated && bytes.HasPrefix(bytes.TrimSpace(line), []byte("{")): // the rest had not been written yet
 		return nil, false
-	case mayHaveEvent && !scan.inEvent() && eventRemnant.Match(line):
+	case mayHaveEvent && !scan.inEvent() && eventRemnant.Match(line): // part of an event that cannot be parsed
 		return ErrForm, true
 	case scan.inProgress(): // an object or string continues on the next line
 		return nil, false
 	case p.continuation: // the line came in several chunks
 		return ErrLong, false
-	case mayHaveEvent && journalOmitted.Match(line):
+	case mayHaveEvent && journalOmitted.Match(line): // journalctl has omitted the message
 		return ErrHushed, true
-	case isZiti:
+	case isZiti: // an ordinary log line that is not about terminators
 		return ErrSilent, false
-	case bytes.Contains(line, []byte("BINDING")) && bytes.Contains(line, []byte("ROUTER")): // a table's header
+	case bytes.Contains(line, []byte("BINDING")) && bytes.Contains(line, []byte("ROUTER")): // a list of terminators
 		return ErrList, false
 	case len(bytes.Trim(line, "[], \t\r\n")) > 0: // more than the punctuation around the events of a JSON array
 		return ErrForeign, false

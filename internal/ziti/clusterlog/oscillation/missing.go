@@ -30,16 +30,18 @@ const (
 // tunnel is the binding of terminators that a router hosts itself.
 const tunnel = "tunnel"
 
-// markSuperseded is called when event e creates a terminator at p (a service, router and host). It marks as
-// orphaned the older terminators there that the new one should replace: those with the same instance id that date
-// from before the router reconnected or, for an SDK host, from any time. It does nothing if the id is reused or an
-// edit may explain an additional terminator.
+// markSuperseded finds the terminators that should disappear now that event e has created a new one at p (a service,
+// router and host), and marks them as orphaned. Those are the older ones with the same instance id. If the router hosts
+// the service itself, they must also date from before it reconnected. Nothing is marked if the new terminator reuses an
+// id, or if a recent edit may explain an additional one.
 func (d *Detector) markSuperseded(p *placeState, e *eventlog.Event) {
 	routerConnectedAt, bySDK := d.Outside.About[p.Router].Connect.At, p.hostedBySDK()
+	// An edit counts as recent since the router connected or, for an SDK host, within the last missingMax.
 	editsSince := routerConnectedAt
 	if bySDK {
 		editsSince = e.Time.Add(-missingMax)
 	}
+	// Only terminators of an SDK or of a router's tunneler are replaced. An event from a text log lacks most fields.
 	hosted, fromTextLog := bySDK || e.Terminator.Binding == tunnel, e.Spoken
 	mayBeAdditional := p.knowsID(e.ID) || d.Outside.editedSince(p, editsSince)
 	if !hosted || fromTextLog || mayBeAdditional {
@@ -133,9 +135,11 @@ func (d *Detector) MissingOrOrphaned(now time.Time) iter.Seq[Finding] {
 			// Each gap is a deleted terminator that has not been replaced.
 			for i := range p.Gaps {
 				deleted := &p.Gaps[i]
-				// After an edit the router may no longer host the service, and the operator deleted what was left.
+				// A terminator that an operator has deleted should come back. That does not hold after a recent edit: the router
+				// may have stopped hosting the service, and the operator only deleted what was left.
 				f, found := d.checkOperatorDelete(p, deleted, now, ongoing)
 				found = found && !d.Outside.editedSince(p, deleted.At.Add(-missingMax))
+				// Otherwise the latest delete is a finding if nothing else explains why no replacement came.
 				if isLatest := i == len(p.Gaps)-1; !found && isLatest {
 					f, found = d.checkVanished(p, deleted, view)
 				}
@@ -145,6 +149,7 @@ func (d *Detector) MissingOrOrphaned(now time.Time) iter.Seq[Finding] {
 				reported[p.Service] = reported[p.Service] || found
 			}
 		}
+		// Next come the services that were asked for in vain, unless already reported, and last the orphans.
 		if !d.yieldUnserved(view, reported, yield) {
 			return
 		}

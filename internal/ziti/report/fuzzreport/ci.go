@@ -21,6 +21,7 @@ func CI(report *ci.Report, r *campaign.Result, c *campaign.Config) *ci.Report {
 	for _, f := range r.Findings {
 		add(findingCase(f), f.Cause())
 	}
+	// These causes have a saved file already, whose scenario begins on line 1 (First).
 	for _, k := range r.Known {
 		add(ci.Case{Bucket: k.First.Labelled(), Runs: k.Count, File: k.File, First: 1}, k.Cause)
 	}
@@ -32,6 +33,7 @@ func CI(report *ci.Report, r *campaign.Result, c *campaign.Config) *ci.Report {
 			}
 		}
 	}
+	// The rest is the campaign's statistics, as pairs of label and value, and warnings about an incomplete campaign.
 	shard := "1/1"
 	if c.Shards > 1 {
 		shard = fmt.Sprintf("%d/%d", c.Shard, c.Shards)

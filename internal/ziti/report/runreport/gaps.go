@@ -206,6 +206,7 @@ func (s *situation) keepsExpiredLogin() bool {
 		return false
 	}
 	logins := &loginWatch{asked: map[sim.NodeID]model.Code{}, renewed: map[sim.NodeID]sim.Time{}}
+	// Replay the whole run with logins as its observer, and keep the configuration that the replay was given.
 	var cfg *model.Config
 	play.Watch(s.outcome, func(c *model.Config) sim.Observer[model.Msg] {
 		cfg = c

@@ -36,11 +36,13 @@ func (r *Report) groupOutages() []*outageGroup {
 	byCauses := map[string]*outageGroup{}
 	for _, o := range r.all() {
 		for _, s := range play.Outages(o.Outcome) {
+			// The key of a group is the error that clients get (Says), and for each host the cause and what would end it.
 			name, causes := o.Names.Services[s.Service], s.Says
 			for _, h := range s.Hosts {
 				causes += fmt.Sprintf(" %q %q %q", h.Host, h.Cause, h.Ends)
 			}
-			// Remedies are simulated for some services only. If one has another result here, that makes a separate group.
+			// For some services the remedies were also tried in a simulation. If they turned out differently here than for the
+			// group's example, the results become part of the key, which makes a separate group.
 			group := byCauses[causes]
 			if results := remedyResults(&s); group != nil && results != "" && results != remedyResults(&group.example) {
 				causes += results
@@ -113,10 +115,10 @@ func outageText(group *outageGroup) string {
 	return text
 }
 
-// unjudgedOutage returns the services that no client can reach at the end of a run that violates nothing. The
-// properties excuse an outage while a fault lasts, but a run that ends in one is no success, unless the scenario has an
-// expectation for the property "reachable". The result is cached, because it takes a replay. run is an index into
-// r.all().
+// unjudgedOutage returns the services that no client can reach at the end of a run, although the run violates no
+// property. That happens because the properties excuse an outage while a fault lasts. Such a run should still not be
+// called a success, unless the scenario has an expectation for the property "reachable". run is an index into r.all().
+// The result is cached, because it takes a replay.
 func (r *Report) unjudgedOutage(run int) []string {
 	services, cached := r.outages[run]
 	if cached {

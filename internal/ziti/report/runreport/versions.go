@@ -16,11 +16,12 @@ type Version struct {
 	Off, On int // the runs without and with ha.enabled; the same run where the setting makes no difference
 }
 
-// Versions plans the runs that cover all released OpenZiti versions. It returns the ranges of versions that can
-// run scenario p, oldest first, followed by the development version; each range holds the indexes of its runs
-// without and with the ha.enabled setting. Ranges that behave alike share a run. all has the runs already planned,
-// and more the additional ones, whose indexes continue those of all. set has the user's settings, and options
-// builds the options for one algorithm.
+// Versions plans the runs that are needed to say which versions of OpenZiti are affected by scenario p. The parameter
+// all has the runs that are planned already, set has the user's settings, and options builds the options of a run.
+//
+// It returns the ranges of versions that can run p, oldest first and the development version last, and the runs that
+// must be added to all. Each range refers to two runs, without and with the setting ha.enabled, by their indexes in the
+// concatenation of all and more. Ranges that behave alike share a run.
 func Versions(p *plan.Plan, all []play.Options, set []string, options func(model.Algorithm) play.Options) (
 	versions []Version, more []play.Options,
 ) {
@@ -29,7 +30,7 @@ func Versions(p *plan.Plan, all []play.Options, set []string, options func(model
 		a, _, _ := model.ForVersion(version, slices.Concat(set, ha)...)
 		if len(p.SDKs) == 0 { // ignore bugs that need SDKs, so that more versions share a run
 			a.Bugs &^= model.OnlySDKs()
-			a, _ = a.Variant(0, 0, 0) // This derives the name from the remaining bugs.
+			a, _ = a.Variant(0, 0, 0) // A variant without modifications only gets its name from the remaining bugs.
 		}
 		o := options(a)
 		o.Set = slices.Concat(ha, o.Set)
