@@ -139,6 +139,16 @@ func TestFullDiskRefusesVectoredWrites(t *testing.T) {
 	}
 }
 
+func TestReadOnlyDiskRefusesTruncationByName(t *testing.T) {
+	_, lines := runScenario(t, toy(t), "client c runs ./toy disk 1 write:a:1234 cut:a:3 wait:600ms cut:a:2 cut:b:1\n"+
+		"500ms read-only-disk c for=1s\nsettle 1s")
+	all := strings.Join(lines, "\n")
+	if strings.Contains(all, "cut:a:3") || !strings.Contains(all, "truncate a: read-only file system") ||
+		!strings.Contains(all, "truncate b: no such file") {
+		t.Errorf("want the truncation during the fault to fail, have\n%s", all)
+	}
+}
+
 // What a failed sync should have written never gets to the disk, even if the next sync does not fail.
 func TestFailedSyncLosesItsData(t *testing.T) {
 	_, lines := runScenario(t, toy(t), "client c runs ./toy disk {n} write:a:1 sync:a write:a:2 wait:1s sync:a wait:1s write:a:3 sync:a\n"+

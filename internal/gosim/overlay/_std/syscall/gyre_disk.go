@@ -157,6 +157,15 @@ func gyreInjectError(trap, a1, a2, a3, a4, a5 uintptr) Errno {
 			return 0
 		}
 		return EROFS
+	case SYS_TRUNCATE: // like ftruncate(2) above, which needs no space either
+		isRegular := gyreStatAt(gyreCwd, (*byte)(unsafe.Pointer(a1)), 0) && gyreStatBuf.Mode&S_IFMT == S_IFREG
+		switch {
+		case !isRegular: // the real call fails
+		case faults&gyreReadOnly != 0:
+			return EROFS
+		case faults&gyreNoWrites != 0:
+			return EIO
+		}
 	case SYS_MKDIRAT:
 		// If the path exists, the real call fails with EEXIST instead.
 		if faults&gyreReadOnly != 0 && !gyreStatAt(a1, (*byte)(unsafe.Pointer(a2)), 0) {
