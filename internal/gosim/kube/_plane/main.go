@@ -49,25 +49,24 @@ func silenceKubernetes() {
 
 // run starts the cluster and obeys the simulator's commands. It returns only if something fails.
 func run(ctx context.Context) error {
-	var setup protocol.Setup
-	text, err := os.ReadFile(protocol.SetupFile)
-	if err == nil {
-		err = json.Unmarshal(text, &setup)
-	}
+	setup, err := readSetup()
 	if err != nil {
 		return err
 	}
-	// At the first start, early clients wait in the backlog. After a crash they are refused until the server is back.
 	_, err = os.Stat(installedFile)
-	isFirstStart := err != nil
+	isFirstStart := err != nil // as opposed to a restart after a crash
+
+	// At the first start the API's port opens at once, so that early clients wait in its backlog. After a crash it opens
+	// last, so that they are refused until the server is back.
 	listen := sync.OnceValues(func() (net.Listener, error) { return net.Listen("tcp", ":"+protocol.APIPort) })
 	if isFirstStart {
-		_, _ = listen() // the error is returned again below
+		_, _ = listen() // the second call, below, returns the same listener or error
 	}
+
 	if err := startEtcd(); err != nil {
 		return fmt.Errorf("etcd: %w", err)
 	}
-	api, err := startAPIServer(ctx, &setup)
+	api, err := startAPIServer(ctx, setup)
 	if err != nil {
 		return fmt.Errorf("API server: %w", err)
 	}
@@ -75,7 +74,7 @@ func run(ctx context.Context) error {
 	if err := serveInternalClients(p); err != nil {
 		return err
 	}
-	if err := forwardWebhooks(&setup); err != nil {
+	if err := forwardWebhooks(setup); err != nil {
 		return err
 	}
 	u, err := newUser()
@@ -83,10 +82,7 @@ func run(ctx context.Context) error {
 		return err
 	}
 	if isFirstStart {
-		if !u.install(ctx, setup.Install) {
-			select {} // the simulator ends the run when it reads the failure
-		}
-		if err := os.WriteFile(installedFile, nil, 0o666); err != nil {
+		if err := installManifests(ctx, u, setup); err != nil {
 			return err
 		}
 	}
@@ -97,9 +93,31 @@ func run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	go serveHosts(listener, p, &setup)
+	go serveHosts(listener, p, setup)
 	report(protocol.Record{Ready: true})
-	return obey(ctx, p, u, &setup)
+	return obey(ctx, p, u, setup)
+}
+
+// readSetup reads the simulator's description of the cluster.
+func readSetup() (*protocol.Setup, error) {
+	text, err := os.ReadFile(protocol.SetupFile)
+	if err != nil {
+		return nil, err
+	}
+	var setup protocol.Setup
+	if err := json.Unmarshal(text, &setup); err != nil {
+		return nil, err
+	}
+	return &setup, nil
+}
+
+// installManifests applies the manifests with which the cluster starts, and then creates installedFile. If the server
+// refuses one, it never returns: the failure has been reported, and the simulator ends the run when it reads that.
+func installManifests(ctx context.Context, u *user, setup *protocol.Setup) error {
+	if !u.install(ctx, setup.Install) {
+		select {}
+	}
+	return os.WriteFile(installedFile, nil, 0o666)
 }
 
 // report prints a record. It does so with a single write, so that concurrent records do not mix.

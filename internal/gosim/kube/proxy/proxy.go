@@ -163,25 +163,31 @@ func (p *Proxy) Disarm() {
 	p.armed = nil
 }
 
-// takeFault counts a write request against each pending fault, and returns a copy of the first one that applies to it,
-// or nil. A fault lets Skip matching requests pass, applies to the next Times, and is then removed.
-func (p *Proxy) takeFault(r *protocol.Request) (striking *protocol.WriteFault) {
+// takeFault returns a copy of the injected fault that the write request r must suffer, or nil. A pending fault lets
+// Skip requests for its resource pass, applies to the next Times, and is then removed. r counts towards the Skip of all
+// such faults, but only the first that is due applies to it.
+func (p *Proxy) takeFault(r *protocol.Request) (taken *protocol.WriteFault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	canConflict := r.Verb == "update" || r.Verb == "patch"
 	for _, f := range p.armed {
-		canConflict := r.Verb == "update" || r.Verb == "patch"
-		switch {
-		case f.Resource != protocol.AllResources && f.Resource != r.Target(): // the fault is for another resource
-		case f.Skip > 0:
+		matchesResource := f.Resource == protocol.AllResources || f.Resource == r.Target()
+		if !matchesResource {
+			continue
+		}
+		if f.Skip > 0 {
 			f.Skip--
-		case striking == nil && (canConflict || f.Kind != protocol.Conflict):
+			continue
+		}
+		suitsVerb := f.Kind != protocol.Conflict || canConflict
+		if taken == nil && suitsVerb {
 			f.Times--
-			struck := *f
-			striking = &struck
+			fault := *f
+			taken = &fault
 		}
 	}
 	p.armed = slices.DeleteFunc(p.armed, func(f *protocol.WriteFault) bool { return f.Times <= 0 })
-	return striking
+	return taken
 }
 
 // Touch changes an annotation of the object at a URL path, as any other client might. It does nothing if the server

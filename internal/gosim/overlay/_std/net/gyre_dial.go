@@ -72,9 +72,9 @@ func (s *gyreSocket) dialTCP(ctx context.Context, fd *netFD, from, to sockaddr) 
 	if !gyreIsLocalIP(local.IP) {
 		return os.NewSyscallError("bind", syscall.EADDRNOTAVAIL)
 	}
-	// A local port that is in use can be taken only with SO_REUSEPORT.
-	if reusePort, _ := syscall.GetsockoptInt(fd.pfd.Sysfd, syscall.SOL_SOCKET, gyreReusePort); reusePort == 0 &&
-		local.Port != 0 && gyrePortUsers[s.protocol()][local.Port] != 0 {
+	reusePort, _ := syscall.GetsockoptInt(fd.pfd.Sysfd, syscall.SOL_SOCKET, gyreReusePort)
+	needsPortAlone := reusePort == 0 && local.Port != 0
+	if needsPortAlone && gyrePortUsers[s.protocol()][local.Port] != 0 {
 		return os.NewSyscallError("bind", syscall.EADDRINUSE)
 	}
 	local.Port = s.reservePort(local.Port)
@@ -86,15 +86,17 @@ func (s *gyreSocket) dialTCP(ctx context.Context, fd *netFD, from, to sockaddr) 
 	// The destination is this host.
 	if ip.IsLoopback() || ip.Equal(ownIP) {
 		listener := gyreNet.listeners.find(ip, dest.Port, local.Port)
-		// If this process has no listener, the simulator may find one. A loopback port is looked for on all hosts, which is
-		// what a tag without a host asks for. Siblings are other simulated processes on this host.
-		if listener == nil && ip.IsLoopback() && (len(gyreNet.hosts) > 1 || gyreHasSiblings()) {
+		// Without a listener in this process, ask the simulator for one, if there are other hosts or siblings (other
+		// simulated processes on this host). A loopback port is looked for on all hosts, so its tag names no host.
+		searchAllHosts := listener == nil && ip.IsLoopback() && (len(gyreNet.hosts) > 1 || gyreHasSiblings())
+		if searchAllHosts {
 			return s.connectRemote(ctx, gyreTag{port: uint16(dest.Port), source: uint16(local.Port), localhost: true})
 		}
-		if listener == nil && gyreHasSiblings() { // another program on this host may listen
+		searchThisHost := listener == nil && gyreHasSiblings()
+		if searchThisHost {
 			return s.connectRemote(ctx, gyreTag{host: gyreNet.self, port: uint16(dest.Port), source: uint16(local.Port)})
 		}
-		// A test without a simulator that dials a port on which it has never listened needs an external service.
+		// A test without a simulator that dials a port on which it has never listened needs an external service. Report that.
 		if listener == nil && gyreStandalone() && !slices.Contains(gyreNet.listened, dest.Port) {
 			gyreSend(gyreUnsupported, 0, []byte("the service "+to.String()))
 		}
@@ -191,13 +193,16 @@ func (s *gyreSocket) connectRemote(ctx context.Context, tag gyreTag) error {
 		gyreNet.dials[tag.number] = s
 		s.gone, s.eof, s.peerClosed, s.dropNextWrite, s.err = false, false, false, false, nil
 		gyreSend(gyreDial, 0, tag.bytes())
+		// The answer sets s.open if the dial is accepted, or s.gone and perhaps s.err if it fails.
 		for !s.open && !s.gone && ctx.Err() == nil {
 			s.change.Wait()
 		}
-		if s.err != syscall.ETIMEDOUT || ctx.Err() != nil {
+		shouldRetry := s.err == syscall.ETIMEDOUT && ctx.Err() == nil
+		if !shouldRetry {
 			break
 		}
-		if s.conn != 0 { // the host is there, but the queue of the listener is full
+		// s.conn is set once the dial has reached the host. A timeout then means a full backlog, which calls for a pause.
+		if reachedHost := s.conn != 0; reachedHost {
 			if err := s.awaitRetry(ctx, try); err != nil {
 				return err
 			}
@@ -206,7 +211,7 @@ func (s *gyreSocket) connectRemote(ctx context.Context, tag gyreTag) error {
 	switch {
 	case s.open && !s.gone:
 		return nil
-	case ctx.Err() != nil:
+	case ctx.Err() != nil: // abandon the dial
 		delete(gyreNet.dials, tag.number)
 		if s.conn != 0 {
 			s.hangUp()

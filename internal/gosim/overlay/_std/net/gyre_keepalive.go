@@ -13,14 +13,15 @@ type gyreKeepAlive [5]uint32
 // gyreDefaultKeepAlive is what package net sets by default, and what the simulator assumes.
 var gyreDefaultKeepAlive = gyreKeepAlive{1, 15, 15, 9, 0}
 
-// syncKeepAlive tells the simulator, which simulates keep-alive probes, when a connection's keep-alive options have
-// changed. It reads them from the real descriptor, which stores them. It is called with established set when the
-// connection's setup is complete, and without it whenever an option is set. Calls before the setup is complete are
-// ignored.
+// syncKeepAlive keeps the simulator, which simulates keep-alive probes, informed of a connection's keep-alive options.
+// It reads them from the real descriptor, which only stores them, and sends them if they have changed.
+//
+// It is called with established set once, when the connection's setup is complete, and with established false whenever
+// an option is set. Calls during the setup are ignored.
 func (s *gyreSocket) syncKeepAlive(fd *netFD, established bool) {
 	stillConnecting := !established && s.keepAlive == (gyreKeepAlive{}) // the options have never been read
-	// conn is 0 unless the connection goes through the simulator.
-	if s.conn == 0 || stillConnecting {
+	bypassesSimulator := s.conn == 0
+	if bypassesSimulator || stillConnecting {
 		return
 	}
 	var current gyreKeepAlive
@@ -33,8 +34,9 @@ func (s *gyreSocket) syncKeepAlive(fd *netFD, established bool) {
 		value, _ := syscall.GetsockoptInt(fd.pfd.Sysfd, option[0], option[1])
 		current[i] = uint32(value)
 	}
-	// Report a change, except that the simulator assumes the default options for a new connection.
-	if current != s.keepAlive && (!established || current != gyreDefaultKeepAlive) && gyreWholeProgram() {
+	changed := current != s.keepAlive
+	alreadyAssumed := established && current == gyreDefaultKeepAlive // the simulator starts a connection with these
+	if changed && !alreadyAssumed && gyreWholeProgram() {
 		const setKeepAlive = 27 // overlay.SetKeepAlive
 		body := make([]byte, 4*len(current))
 		for i, value := range current {

@@ -21,13 +21,18 @@ func gyreRawIO(s *gyreSocket, write bool, f func(fd uintptr) bool) error {
 		if s.closed {
 			return errClosed
 		}
-		expired := write && s.expired(gyreWriteDeadline) || !write && s.expired(gyreReadDeadline)
+		deadline := gyreReadDeadline
+		if write {
+			deadline = gyreWriteDeadline
+		}
+		expired := s.expired(deadline)
 		// Replays of failures that an earlier release saved ignore deadlines here.
 		if expired && !gyreLegacyHost() {
 			return os.ErrDeadlineExceeded
 		}
 		// A reader gets a pending error once it has read all data, unless the peer closed in order, which means EOF.
-		if !write && s.err != nil && !s.peerClosed && len(s.in) == 0 {
+		readFails := !write && s.err != nil && !s.peerClosed && len(s.in) == 0
+		if readFails {
 			return s.takeError()
 		}
 		attempt := s.rawStreamIO
@@ -77,8 +82,10 @@ func (l *gyreRawPair) release(reuse bool) {
 // pair is first filled with the received data, and afterwards drained to learn how much f consumed. For a write, what f
 // has written to the pair is sent over the simulated connection.
 func (s *gyreSocket) rawStreamIO(write bool, f func(fd uintptr) bool) (done bool, err error) {
-	// As an optimisation, reads on a simulated host reuse a socket pair, provided that it is left empty.
-	reuse := !write && !s.eof && gyreWholeProgram() && !gyreStandalone() && !gyreLegacyHost()
+	// As an optimisation, reads on a simulated host reuse a socket pair, provided that it is left empty. A read that may
+	// see EOF cannot, because it shuts the pair down.
+	isOrdinaryRead := !write && !s.eof
+	reuse := isOrdinaryRead && gyreWholeProgram() && !gyreStandalone() && !gyreLegacyHost()
 	raw, err := gyreGetPair(reuse)
 	if err != nil {
 		return false, err
@@ -86,44 +93,51 @@ func (s *gyreSocket) rawStreamIO(write bool, f func(fd uintptr) bool) (done bool
 	empty := false // set once the pair is drained; if f panics before, the pair is not reused
 	defer func() { raw.release(reuse && empty) }()
 	pair, buffer := raw.pair, raw.buffer
+	const callerEnd, peerEnd = 0, 1 // indexes into pair
 
-	// f gets pair[0], and pair[1] plays the peer.
-	// offered counts the bytes that f can read. gyreBufferRaw offers them from memory, without a real write.
+	// Before a read, offer f as much of s.in, the socket's receive buffer, as fits. gyreBufferRaw tries to do that from
+	// memory, which saves the real writes.
 	offered := 0
 	if reuse && gyreBufferRaw(pair, s.in) {
 		offered = len(s.in)
 	}
 	if !write {
 		for offered < len(s.in) {
-			n, err := syscall.Write(pair[1], s.in[offered:])
+			n, err := syscall.Write(pair[peerEnd], s.in[offered:])
 			if err != nil {
 				break // it has room for no more
 			}
 			offered += n
 		}
 		if s.eof && offered == len(s.in) {
-			syscall.Shutdown(pair[1], syscall.SHUT_WR) // f sees EOF after the data
+			syscall.Shutdown(pair[peerEnd], syscall.SHUT_WR) // f sees EOF after the data
 		}
 	}
 
-	done = f(uintptr(pair[0]))
+	done = f(uintptr(pair[callerEnd]))
 
 	if !write {
-		// Drain what f has not read. It stays in s.in, the socket's receive buffer.
+		// Drain the pair to count what f has not read. That part stays in s.in.
 		unread := 0
-		// Read until the pair has no more data. With reuse, save the last call by stopping once all that was offered is back.
-		for n := 1; n > 0 && (!reuse || unread < offered); unread += max(n, 0) {
-			n, _ = syscall.Read(pair[0], buffer)
+		for {
+			if knownEmpty := reuse && unread >= offered; knownEmpty { // this saves a system call
+				break
+			}
+			n, _ := syscall.Read(pair[callerEnd], buffer)
+			if n <= 0 {
+				break
+			}
+			unread += n
 		}
 		empty = true
-		s.setBuffer(s.in[offered-unread:])
-		// Let the peer send as many more bytes as f consumed.
-		s.credit(offered - unread)
+		consumed := offered - unread
+		s.setBuffer(s.in[consumed:])
+		s.credit(consumed) // the peer may send as many more bytes
 		return done, nil
 	}
 	// Forward what f has written to the simulated connection.
 	for {
-		n, _ := syscall.Read(pair[1], buffer)
+		n, _ := syscall.Read(pair[peerEnd], buffer)
 		if n <= 0 {
 			return done, nil
 		}

@@ -204,6 +204,8 @@ const gyreDatagramMax = 1<<16 - 1 - 20 - 8
 // gyreHandleDatagram handles a datagram record from another process. It queues the data at the matching socket or,
 // if there is none, answers "port unreachable". If the record is itself such an answer, it is passed to the socket
 // that sent the datagram.
+//
+// body is a tag and then the data. The tag has the sender's host and port (source), and the destination port.
 func gyreHandleDatagram(body []byte) {
 	tag := gyreParseTag(body)
 	// Source port 0 marks a Unix datagram, whose port field identifies the socket.
@@ -214,7 +216,7 @@ func gyreHandleDatagram(body []byte) {
 		return
 	}
 	localIP, remoteIP := gyreHostIP(gyreNet.self), gyreHostIP(tag.host)
-	if tag.number == gyreLoopback {
+	if sentToLoopback := tag.number == gyreLoopback; sentToLoopback {
 		localIP, remoteIP = IPv4(127, 0, 0, 1), IPv4(127, 0, 0, 1)
 	}
 	s := gyreNet.packets.find(localIP, int(tag.port), int(tag.source))
@@ -226,7 +228,7 @@ func gyreHandleDatagram(body []byte) {
 	case s != nil && s.acceptsFrom(remoteIP, int(tag.source)):
 		from, _ := netip.AddrFromSlice(remoteIP.To4())
 		s.enqueueOrDrop(netip.AddrPortFrom(from, tag.source), body[gyreTagSize:])
-	case !isUnreachableReply:
+	case !isUnreachableReply: // no socket takes the datagram, so answer "port unreachable"
 		reply := gyreTag{host: tag.host, port: tag.source, source: tag.port, localhost: true}
 		gyreSend(gyreDatagram, 0, reply.bytes())
 	}

@@ -21,7 +21,8 @@ func (s *gyreSocket) bindUnixgram(fd *netFD, local, remote sockaddr) error {
 		s.registerUnix()
 	}
 	if to, ok := remote.(*UnixAddr); ok && to != nil {
-		if _, _, err := gyreResolveUnix(to.Name, true); err != nil {
+		const datagrams = true // the type of socket to look for
+		if _, _, err := gyreResolveUnix(to.Name, datagrams); err != nil {
 			return os.NewSyscallError("connect", err)
 		}
 		s.remote = to
@@ -45,14 +46,16 @@ func (s *gyreSocket) sendToUnix(call string, b []byte, to *UnixAddr) (int, error
 		case s.expired(gyreWriteDeadline):
 			return 0, os.ErrDeadlineExceeded
 		}
-		receiver, inode, err := gyreResolveUnix(to.Name, true)
+		const datagrams = true // the type of socket to look for
+		receiver, inode, err := gyreResolveUnix(to.Name, datagrams)
 		switch {
 		case err != nil:
 			return 0, os.NewSyscallError(call, err)
 		case receiver == nil:
 			// The receiver is in another process. The low bits of its inode serve as the port.
 			tag := gyreTag{host: gyreNet.self, port: uint16(inode)}
-			gyreSend(gyreDatagram, 0, append(tag.bytes(), b...))
+			const noConnection = 0
+			gyreSend(gyreDatagram, noConnection, append(tag.bytes(), b...))
 			return len(b), nil
 		case len(receiver.packets) < gyreUnixQueueMax:
 			receiver.enqueue(gyrePacket{name: s.local.String(), data: append([]byte(nil), b...)})

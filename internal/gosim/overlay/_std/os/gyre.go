@@ -144,16 +144,20 @@ func gyreVirtualMtime(mtime time.Time, inode uint64) time.Time {
 		return mtime
 	}
 	realNow, realMtime, table := gyreRealTime(), mtime.UnixNano(), &gyreMtimes
-	// table.began is the real time at which the program started.
-	if gyreVirtualMtimes() && (realMtime < table.began-slack || realMtime > realNow) {
-		return mtime // it predates the program, or already has a virtual timestamp
+	programStart := table.began // in real time
+	predatesProgram := realMtime < programStart-slack
+	isVirtualAlready := realMtime > realNow // no real timestamp is in the future
+	// Such a time needs no translation, except in a replay of an earlier release, for which gyreVirtualMtimes is false.
+	if gyreVirtualMtimes() && (predatesProgram || isVirtualAlready) {
+		return mtime
 	}
-	// If this version of the file is not in the hash table yet (a free slot has inode 0), give it a virtual time, as an
-	// offset from the start of the run.
-	if len(table.seen) == 0 || gyreMtimeSlot(table.seen, inode, realMtime).inode == 0 {
+	// table.seen is a hash table, whose free slots have inode 0. It holds the virtual time of each version of a file, as
+	// an offset from the start of the run.
+	isNewVersion := len(table.seen) == 0 || gyreMtimeSlot(table.seen, inode, realMtime).inode == 0
+	if isNewVersion {
 		offset := time.Now().UnixNano() - gyreRunStart()
-		// An older file keeps its age. It gets here only if gyreVirtualMtimes is false.
-		if age := table.began - realMtime; age > slack {
+		// In such a replay, a file that is older than the program keeps its age.
+		if age := programStart - realMtime; age > slack {
 			offset = -age
 		}
 		gyreStoreMtime(inode, realMtime, offset)

@@ -303,9 +303,10 @@ func (b *synctestBubble) gyrePassToken(gp *g) {
 	scheduler := &b.gyre
 	gyre.shared.progress++ // the process is not stuck
 	if scheduler.n == 0 {  // the run queue is empty
-		gyreLogStop(gp) // log the stop here, since no choice follows that would log it
+		gyreLogStop(gp) // a log of the places at which goroutines stop must have this one too, although no choice follows
 	}
-	if b.gyreChargeSwitch(gp) { // a timer has become due, so the root runs next
+	// The switch may take virtual time. If a timer becomes due by that, the root runs next, to fire it.
+	if wokeRoot := b.gyreChargeSwitch(gp); wokeRoot {
 		return
 	}
 
@@ -319,19 +320,18 @@ func (b *synctestBubble) gyrePassToken(gp *g) {
 	} else if gyreExhaustive() {
 		next = scheduler.takeNextEnabled(gp)
 	} else if scheduler.n > 0 {
-		// i is the queue index that a preemption has chosen, or -1 if gp stopped by itself.
-		i := scheduler.preemptTo - 1
-		if i < 0 {
+		// By default gp continues until it stops by itself, and then the head of the queue runs. A preemption deviates from
+		// that, and has already chosen the index i in the queue.
+		isPreempted := scheduler.preemptTo > 0
+		i, byDefault := scheduler.preemptTo-1, gp
+		if !isPreempted {
 			gp.gyreOps++ // schedules identify this choice by gp and its count of operations
 			i = scheduler.pickNext(gp, queueHead)
-		}
-		byDefault := gp // without the preemption, gp would have continued
-		if scheduler.preemptTo == 0 {
 			byDefault = scheduler.at(queueHead)
 		}
 		next = scheduler.take(i)
 		gyre.shared.hash = gyreMix(gyre.shared.hash ^ uint64(next.gyreID))
-		if i > queueHead || scheduler.preemptTo > 0 { // by default there is no preemption, and the head of the queue runs
+		if isPreempted || i > queueHead {
 			gyreRecordSwitch(gp, next, byDefault)
 		}
 	}
@@ -348,29 +348,36 @@ func (b *synctestBubble) gyrePassToken(gp *g) {
 	b.active++ // as in maybeWakeLocked, the goroutine that is woken decrements this
 	// Timers that are already due must fire before synctest.Wait returns.
 	wake := b.root
-	if due := b.timers.wakeTime(); b.waiter != nil && !(due > 0 && due <= b.now) {
+	due := b.timers.wakeTime()
+	timerIsDue := due > 0 && due <= b.now
+	if b.waiter != nil && !timerIsDue {
 		wake = b.waiter
 	}
 	unlock(&b.mu)
 	goready(wake, 0)
 }
 
-// pickNext returns the index in the run queue, which has d.n entries, of the goroutine that runs after gp. With a seed
-// the choice is random. In a replay it is the goroutine that the schedule lists for gp's current operation, or fallback
-// if none is listed or that one is not runnable. fallback is the default choice, which is -1 if gp continues.
+// pickNext chooses the goroutine that runs after gp, and returns its index in the run queue, which has d.n entries.
+// fallback is the default choice: an index, usually that of the head of the queue, or -1 if gp could continue.
+//
+// With a seed the choice is random. A replay takes the goroutine that the schedule lists for gp's current operation, or
+// fallback if none is listed or that one is not runnable.
 func (d *gyreSched) pickNext(gp *g, fallback int) int {
+	const queueHead = 0
 	shared := gyre.shared
-	if shared.replay == 0 {
+	if isSeeded := shared.replay == 0; isSeeded {
+		// If gp seems to wait for a spin lock, favour the goroutine that can release it.
 		if i := d.likelyLockHolder(); i >= 0 {
 			return i
 		}
-		// In FIFO mode the head of the queue runs next, except with the probability of a preemption.
-		if fallback == 0 && shared.modes&gyreModeFIFO != 0 && d.random.next()>>32 >= shared.preemptProb {
-			return 0
+		// In FIFO mode the choice is random only with the probability of a preemption, which is scaled to 1<<32.
+		prefersHead := fallback == queueHead && shared.modes&gyreModeFIFO != 0
+		if prefersHead && d.random.next()>>32 >= shared.preemptProb {
+			return queueHead
 		}
 		return d.random.below(d.n)
 	}
-	listedID := gyreLookupSwitch(shared, gp)
+	listedID := gyreLookupSwitch(shared, gp) // 0 if none is listed
 	for i := 0; listedID > 0 && i < d.n; i++ {
 		if d.at(i).gyreID == listedID {
 			return i

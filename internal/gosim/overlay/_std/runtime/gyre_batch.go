@@ -55,17 +55,17 @@ func gyreBeginRun() {
 		// The budget for injected delays starts afresh.
 		b.gyre.totalLag, b.gyre.testStart = 0, b.now
 	}
-	if shared.runs == 0 || shared.runsDone == shared.runs { // the process has only one run, or has made all of them
+	isOnlyRun, allRunsDone := shared.runs == 0, shared.runsDone == shared.runs
+	if isOnlyRun || allRunsDone {
 		return
 	}
-	// In an exhaustive search the parent process sends each schedule over this socket.
-	if shared.driverFD != 0 {
-		gyreAwaitSchedule()
+	if isSearch := shared.driverFD != 0; isSearch {
+		gyreAwaitSchedule() // the parent process sends one for each run
 	}
 	base, b := &gyreBaseline, gyreHost.bubble
 	// Save the baseline. Random streams and the clock are saved as offsets from their initial values, so that they
 	// can be applied to another seed.
-	if shared.runsDone == 0 {
+	if isFirstRun := shared.runsDone == 0; isFirstRun {
 		base.random = gp.gyreRandom - gyreStream(gyreMix(shared.seed))
 		if b != nil {
 			base.scheduler = b.gyre.random - gyreSchedStream(shared.seed)
@@ -75,9 +75,9 @@ func gyreBeginRun() {
 		base.schedule, base.bubbles = shared.hash, shared.bubbles
 	}
 
-	// Load the configuration of this run. All runs of an exhaustive search have the same.
+	// Load the configuration of this run. A batch has one for each run, whereas all runs of a search have the same.
 	run := &gyreRun{seed: shared.seed, preemptProb: shared.preemptProb, modes: shared.modes, startTime: shared.startTime}
-	if shared.driverFD == 0 { // a batch has an entry for each run
+	if isBatch := shared.driverFD == 0; isBatch {
 		run = shared.run(shared.runsDone)
 	}
 	shared.seed, shared.preemptProb, shared.modes, shared.recordLen = run.seed, run.preemptProb, run.modes, 0
@@ -91,7 +91,8 @@ func gyreBeginRun() {
 		b.gyre.delays, b.gyre.preempted = 0, gyrePreempted{}
 		// The virtual clock keeps running, so the wall clock is set through its offset from that.
 		gyreHost.wire.skew = run.startTime + base.passed - b.now
-		// The previous run may have set enableAll in gyreStopLog, and has counted operations of the root.
+		// Undo what the previous run has left: a search ends each run by letting all goroutines go (enableAll), and the
+		// goroutine that fires timers (root) has counted operations too.
 		b.gyre.enableAll, b.root.gyreOps = false, 0
 	}
 }
@@ -125,33 +126,40 @@ func gyreEndRun(failures uint32) bool {
 	}
 	hash := shared.hash // of the interleaving
 	shared.finalHash = hash
-	// If the process makes several runs (shared.runs > 0), no exit ends the b.gyre.n goroutines that are still runnable,
-	// so let them finish. A search of all interleavings always sleeps here, so that its runs end alike.
-	if b := gyreHost.bubble; b != nil && (shared.runs > 0 && b.gyre.n > 0 || gyreExhaustive()) {
+	// Goroutines that are still runnable must not go on in a later run, so let them finish. A search of all interleavings
+	// always sleeps here, so that its runs end alike.
+	b := gyreHost.bubble
+	wouldOutliveRun := b != nil && shared.runs > 0 && b.gyre.n > 0
+	if wouldOutliveRun || b != nil && gyreExhaustive() {
 		timeSleep(timeToFinish)
 	}
 	if gyreExhaustive() {
 		gyreStopLog()
 	}
 
-	// Look for leaks only if the run has passed. gyreBaseline.failed is the number of failures before it.
-	leaks := gyreStandalone() && shared.modes&gyreModeLeaks != 0 && failures == gyreBaseline.failed && gyreCheckLeaks()
-	const runFailed, processUnusable = 1, 2 // the values of shared.failed; leaked goroutines would disturb later runs
-	if failures > gyreBaseline.failed {
+	// Find the verdict. gyreBaseline.failed is the number of failures before this run.
+	testPassed, testFailed := failures == gyreBaseline.failed, failures > gyreBaseline.failed
+	wantsLeakCheck := gyreStandalone() && shared.modes&gyreModeLeaks != 0
+	leaks := wantsLeakCheck && testPassed && gyreCheckLeaks()
+
+	// Tell the parent process.
+	const runFailed, processUnusable = 1, 2
+	if testFailed {
 		shared.failed = runFailed
 	}
 	if leaks {
-		shared.failed = processUnusable
+		shared.failed = processUnusable // the leaked goroutines would disturb later runs
 	}
-	// A batch of seeds stores a result for each run. An exhaustive search (driverFD != 0) only counts the run.
-	if shared.driverFD == 0 && shared.runs > 0 && shared.runsDone < shared.runs {
+	isSearch := shared.driverFD != 0
+	isBatch := !isSearch && shared.runs > 0
+	if isBatch && shared.runsDone < shared.runs { // a batch of seeds has a result for each run
 		run := shared.run(shared.runsDone)
 		run.hash = hash
-		if leaks || failures > gyreBaseline.failed {
-			run.failed = 1
+		if leaks || testFailed {
+			run.failed = runFailed
 		}
 		shared.runsDone++
-	} else if shared.driverFD != 0 {
+	} else if isSearch {
 		shared.runsDone++
 	}
 	// Remember the failures so far, including the one that the caller will add for a leak.

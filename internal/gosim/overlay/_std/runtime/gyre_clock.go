@@ -118,19 +118,22 @@ func gyreWakeLatency() int64 {
 func (b *synctestBubble) gyreChargeSwitch(gp *g) bool {
 	const switchCost = 1000 // nanoseconds
 	scheduler := &b.gyre
-	if !gyreStandalone() || b != gyreHost.bubble || gp == b.root || gyreExhaustive() {
+	isOwnClock := gyreStandalone() && b == gyreHost.bubble // neither a simulator's, nor that of a test's synctest bubble
+	if !isOwnClock || gp == b.root || gyreExhaustive() {
 		return false
 	}
 	b.now += switchCost
-	// scheduler.n counts the runnable goroutines, and due is 0 if there is no timer.
-	if due := b.timers.wakeTime(); scheduler.n == 0 || due == 0 || due > b.now {
+	due := b.timers.wakeTime() // 0 if there is no timer
+	timerIsDue, anyRunnable := due != 0 && due <= b.now, scheduler.n != 0
+	if !timerIsDue || !anyRunnable {
 		return false
 	}
 	lock(&scheduler.mu)
 	// The next goroutine is chosen after the timer has fired. A pending preemption is recorded all the same, because a
 	// replay must stop gp here too.
-	if scheduler.preemptTo > 0 {
-		gyreRecordSwitch(gp, scheduler.at(scheduler.preemptTo-1), gp)
+	if isPreempted := scheduler.preemptTo > 0; isPreempted {
+		target := scheduler.at(scheduler.preemptTo - 1)
+		gyreRecordSwitch(gp, target, gp) // by default gp itself would have continued
 	} else {
 		gyreLogStop(gp)
 	}
@@ -138,7 +141,7 @@ func (b *synctestBubble) gyreChargeSwitch(gp *g) bool {
 	scheduler.preemptTo, scheduler.externalWake, scheduler.running = 0, false, 0
 	unlock(&scheduler.mu)
 	lock(&b.mu)
-	b.active++
+	b.active++ // the root decrements this when it wakes
 	unlock(&b.mu)
 	goready(b.root, 0)
 	return true

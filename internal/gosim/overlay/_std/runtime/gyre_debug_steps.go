@@ -43,12 +43,14 @@ type GyreStep struct {
 // That schedule is a list of steps, each of which forces a scheduling choice or a random number when a certain
 // goroutine reaches a certain call stack. gyreMatchPoint carries out the steps that match the current stack of gp.
 //
-// kind says what is happening to the goroutine with the given ID: "start" if gp has just created it, "draw" if it takes
-// a random number, and "choice" if the scheduler decides what follows its operation with the given number. That number
-// is 0 if there is nothing to decide. runnable has bit ID%64 set for each runnable goroutine.
+// kind says what is happening to the goroutine whose ID is goroutine:
+//   - "start": gp has just created it.
+//   - "draw": it is gp, and takes a random number.
+//   - "choice": it is gp, and the scheduler decides what follows its operation with the given number, which is 0 if
+//     there is nothing to decide. runnable has bit ID%64 set for each runnable goroutine.
 func gyreMatchPoint(kind string, goroutine, operation uint32, gp *g, runnable uint64) {
 	replay := gyreReplay
-	// A new goroutine may be one that steps refer to. If so, note its ID.
+	// Steps know a goroutine by the place where it is created. If the new one is among those, note its ID in this run.
 	if kind == "start" {
 		for i := range replay.Goroutines {
 			if known := &replay.Goroutines[i]; !known.Started && known.Origin.isReached(kind, gp) {
@@ -63,16 +65,17 @@ func gyreMatchPoint(kind string, goroutine, operation uint32, gp *g, runnable ui
 	for i := range replay.Steps {
 		step := &replay.Steps[i]
 		known := &replay.Goroutines[step.Goroutine]
-		if !known.Started || known.ID != goroutine || !step.At.isReached(kind, gp) {
+		isOwnStep := known.Started && known.ID == goroutine
+		if !isOwnStep || !step.At.isReached(kind, gp) { // isReached also counts this visit to the step's place
 			continue
 		}
 		if kind == "draw" {
 			// Set the random stream to its recorded state, so that it yields the same number.
 			gp.gyreRandom, step.made = gyreStream(step.Random), true
-		} else if next := step.next(runnable); next != 0 && operation != 0 {
-			// next encodes the choice, such as the goroutine to run. Add it to the list that the scheduler is about to consult
-			// for this operation.
-			gyre.shared.insertSwitch(gyreSwitch{goroutine: goroutine, operation: operation, next: next})
+		} else if choice := step.next(runnable); choice != 0 && operation != 0 {
+			// choice is the goroutine to run, a delay or a select case, and 0 if that goroutine is not runnable. Add it to the
+			// list that the scheduler is about to consult for this operation.
+			gyre.shared.insertSwitch(gyreSwitch{goroutine: goroutine, operation: operation, next: choice})
 			step.made = true
 			gyreAnnounceStep(i, gp)
 		}
@@ -103,10 +106,12 @@ func (p *GyrePlace) isReached(kind string, gp *g) bool {
 // matches reports whether the stack of gp begins with the frames of p: the functions p.Callees, innermost first, and
 // then one of p.Lines in p.File, if there is a file. A place without frames stands for a goroutine's exit.
 func (p *GyrePlace) matches(gp *g) bool {
-	exited := readgstatus(gp)&^_Gscan == _Gdead && p.Kind != "start" // a new goroutine counts as dead too
-	if isExit := len(p.Callees) == 0 && p.File == ""; isExit || exited {
-		return isExit == exited
+	hasExited := readgstatus(gp)&^_Gscan == _Gdead && p.Kind != "start" // a new goroutine counts as dead too
+	wantsExit := len(p.Callees) == 0 && p.File == ""
+	if wantsExit || hasExited {
+		return wantsExit && hasExited
 	}
+	// Walk the frames outwards, including those of inlined calls. depth counts the callees that have matched.
 	var u unwinder
 	depth := 0
 	for u.init(gp, unwindSilentErrors); u.valid(); u.next() {
@@ -121,6 +126,7 @@ func (p *GyrePlace) matches(gp *g) bool {
 			depth++
 		}
 	}
+	// The stack has ended, so it matches only if p asks for no further frame.
 	return depth == len(p.Callees) && p.File == ""
 }
 

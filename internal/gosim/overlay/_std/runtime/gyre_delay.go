@@ -47,63 +47,71 @@ func gyreMaybeDelay(gp *g) bool {
 // gyrePickDelay decides whether gp is delayed at its current operation, as it might be on a busy machine. It returns 0
 // for no delay, or else gyreDelayBit plus a number of microseconds, with gyrePauseBit if the whole process pauses and
 // not just gp. The decision is a hash of the seed, the goroutine and the operation, so it consumes no random numbers.
-// Goroutine 1, which starts the test, is never delayed.
+//
+// A run has either a few isolated delays, which are chosen here, or repeated ones, which gyrePickLag chooses.
 func gyrePickDelay(gp *g) uint32 {
 	const (
-		maxDelays  = 3  // per run, because tests have timeouts
-		magnitudes = 14 // a delay is shorter than 1<<14 microseconds, or 16 ms
+		maxDelays     = 3  // per run, because tests have timeouts
+		magnitudes    = 14 // a delay is shorter than 1<<14 microseconds, or 16 ms
+		mainGoroutine = 1  // it starts the test, and is never delayed
 	)
 	shared, scheduler := gyre.shared, &gp.bubble.gyre
-	// The seed selects how rare delays are: one in 4, 32 or 512 operations. The division by 5 keeps this choice apart from
-	// the one by seed%3 below.
+	mayDelayOne, mayPauseAll := shared.modes&gyreModeDelay != 0, shared.modes&gyreModePause != 0
+	hash := gyreMix(shared.seed ^ uint64(gp.gyreID)<<32 ^ uint64(gp.gyreOps))
+	if seedWantsRepeatedDelays := shared.seed%3 != 2; seedWantsRepeatedDelays && mayDelayOne {
+		return gyrePickLag(gp, hash)
+	}
+
+	// The seed also selects how rare delays are. The division by 5 keeps this choice apart from the one above.
 	oneIn := [...]uint64{4, 32, 512}[shared.seed/5%3]
 	if gp.gyreOps == 1 { // often delay a first operation: many tests assume that a new goroutine has already started
 		oneIn = 4
 	}
-	hash := gyreMix(shared.seed ^ uint64(gp.gyreID)<<32 ^ uint64(gp.gyreOps))
-	// Two seeds in three use another strategy, which slows some goroutines down throughout the run.
-	if shared.modes&gyreModeDelay != 0 && shared.seed%3 != 2 {
-		return gyrePickLag(gp, hash)
-	}
-	if hash%oneIn != 0 || scheduler.delays == maxDelays || gp.gyreID == 1 {
+	if hash%oneIn != 0 || scheduler.delays == maxDelays || gp.gyreID == mainGoroutine {
 		return 0
 	}
 	scheduler.delays++
+
 	// The length in microseconds is random on a logarithmic scale: some bits of the hash choose a power of two, and
 	// others a length between that and the next.
 	lowest := uint32(1) << (hash >> 32 % magnitudes)
 	micros := lowest + uint32(hash>>48)%lowest
 	delay := gyreDelayBit | micros
-	// gyreModeDelay allows delays of one goroutine, and gyreModePause pauses of the whole process. If both are set, a bit
-	// of the hash chooses.
-	if shared.modes&gyreModeDelay == 0 || shared.modes&gyreModePause != 0 && hash>>16&1 == 0 {
+	prefersPause := hash>>16&1 == 0 // decides if both kinds are allowed
+	if !mayDelayOne || mayPauseAll && prefersPause {
 		delay |= gyrePauseBit
 	}
 	return delay
 }
 
-// gyrePickLag returns an encoded delay, or 0, for seeds that starve some goroutines of CPU time by delaying them
-// repeatedly. Even seeds starve the goroutines that package testing started, odd seeds about half of the others:
-// many tests are flaky because either the checking goroutine or a worker is late.
+// gyrePickLag starves some goroutines of CPU time by delaying them again and again. It returns 0 if gp is not delayed
+// at its current operation, or else gyreDelayBit plus a number of microseconds. hash supplies the randomness.
+//
+// Many tests are flaky because either the checking goroutine or a worker is late. So even seeds starve the goroutines
+// that package testing started, and odd seeds about half of the others, the workers.
 func gyrePickLag(gp *g, hash uint64) uint32 {
 	const (
-		budget      = 32_000_000 // the total lag may reach this many nanoseconds
-		share       = 4          // plus this fraction of the test's virtual time
-		minExponent = 4          // from 16 microseconds
-		magnitudes  = 9          // up to 8 ms
+		budget        = 32_000_000 // the delays may add up to this many nanoseconds,
+		share         = 4          // plus the test's virtual time divided by this
+		minExponent   = 4          // a delay lasts at least 1<<4 microseconds,
+		magnitudes    = 9          // and less than 1<<(4+9), or 8 ms
+		mainGoroutine = 1          // it starts the test, and is never delayed
 	)
 	seed, b := gyre.shared.seed, gp.bubble
-	// The seed selects how rare delays are. Goroutine 1 starts the test and is never delayed.
-	scheduler, oneIn := &b.gyre, [...]uint64{2, 8, 32}[seed/5%3]
-	if gp.gyreID == 1 || hash%oneIn != 0 || scheduler.totalLag > budget+(b.now-scheduler.testStart)/share {
+	scheduler := &b.gyre
+	oneIn := [...]uint64{2, 8, 32}[seed/5%3] // the seed selects how rare delays are
+	overBudget := scheduler.totalLag > budget+(b.now-scheduler.testStart)/share
+	if gp.gyreID == mainGoroutine || hash%oneIn != 0 || overBudget {
 		return 0
 	}
+
 	const prefix = "testing."
 	entry := funcname(findfunc(gp.startpc))
 	isTest := len(entry) > len(prefix) && entry[:len(prefix)] == prefix
+	isChosenWorker := !isTest && gyreMix(seed^uint64(gp.gyreID))&1 == 0
 	starvesTests := seed%2 == 0
-	isSparedWorker := !isTest && gyreMix(seed^uint64(gp.gyreID))&1 != 0
-	if isTest != starvesTests || isSparedWorker {
+	isStarved := starvesTests && isTest || !starvesTests && isChosenWorker
+	if !isStarved {
 		return 0
 	}
 	// The length is random on a logarithmic scale: some bits of the hash choose a power of two, and others a length

@@ -79,21 +79,26 @@ func gyreAnnounce(object uintptr, op, n uint32, ignoreTesting bool) bool {
 		return false // runtime code, or a critical section
 	}
 
-	// Some accesses are no scheduling points, depending on who makes them.
+	// Some accesses are not scheduling points, depending on who makes them.
 	caller := gyreFindCaller()
-	isAtomic := op <= gyreOpWrite && n == gyreAtomic
-	if isAtomic && object >= gp.stack.lo && object < gp.stack.hi {
-		object = 0 // a variable on the stack is not shared, and its address will be reused
+	isReadOrWrite := op <= gyreOpWrite
+	isAtomic := isReadOrWrite && n == gyreAtomic
+	onOwnStack := object >= gp.stack.lo && object < gp.stack.hi
+	if isAtomic && onOwnStack {
+		object = 0 // the variable is not shared, and its address will be reused
 	}
+	isLibraryAtomic := isAtomic && caller.callsAtomic && caller.class == gyreCodeLibrary
 	switch {
 	case isAtomic && caller.class == gyreCodeMapOrPool: // a whole sync.Map or sync.Pool call is one access
 		return false
-	case ignoreTesting && caller.class == gyreCodeTesting && gyreUniformSteps():
+	case ignoreTesting && caller.class == gyreCodeTesting && gyreUniformSteps(): // older schedules count these calls
 		return false
-	case isAtomic && caller.callsAtomic && caller.class == gyreCodeLibrary && gyreLogsLibraries():
-		// The standard library's atomics are calls only in this instrumented build, so they must not preempt. Log a one-byte
-		// memory access instead: adding gyreOpReadPlain turns a read or write into its plain counterpart.
-		gyreLogPlainAs(object, 1, op+gyreOpReadPlain|gyreLibraryAtomic)
+	case isLibraryAtomic && gyreLogsLibraries():
+		// Only a build that instruments the standard library gets here. It must have the same scheduling points as any other
+		// build, so log the operation as an ordinary read or write of memory.
+		const oneByte = 1
+		plainOp := op + gyreOpReadPlain // gyreOpReadPlain for a read, gyreOpWritePlain for a write
+		gyreLogPlainAs(object, oneByte, plainOp|gyreLibraryAtomic)
 		return false
 	case outsideBubble:
 		// The test runs this part outside its bubbles. The access is logged only to find state that survives the run.
@@ -140,10 +145,11 @@ func gyreRefine(object uintptr, op, n uint32) (uint32, uint32) {
 	return op, n
 }
 
-// gyreAwaitEnabled returns when a search of all interleavings lets gp perform op on object. If op would block, gp
-// yields until it would not, that is, until gp is enabled. Otherwise, if another goroutine is enabled too, the schedule
-// may preempt gp. In both cases the scheduling choice is logged. The result is false if gp simply continues because
-// there was no choice.
+// gyreAwaitEnabled lets a search of all interleavings run other goroutines before gp performs op on object. It returns
+// once it is gp's turn and gp is enabled, which means that op would not block. It reports whether there was a
+// scheduling choice, which is then in the log.
+//
+// Since it sees each such operation, it also watches for runs that do not end.
 func (gp *g) gyreAwaitEnabled(object uintptr, op uint32) (logged bool) {
 	const (
 		spinLimit   = 4_999     // a prime, so that a loop yields at each of its operations in turn
@@ -153,15 +159,17 @@ func (gp *g) gyreAwaitEnabled(object uintptr, op uint32) (logged bool) {
 	)
 	scheduler, run := &gp.bubble.gyre, &gyreDPOR
 
-	// Detect spin loops, which have infinitely many interleavings.
+	// A spin loop has infinitely many interleavings, so it makes the search incomplete.
 	run.sinceProgress++
-	if run.sinceProgress == spinLimit && !run.overflow && scheduler.anyOtherEnabled(gp) {
+	seemsToSpin := run.sinceProgress == spinLimit && !run.overflow
+	if seemsToSpin && scheduler.anyOtherEnabled(gp) {
 		gyreNoteSpin()
 	}
 	// A run that is too long is not logged any further, and only has to terminate.
 	run.accesses++
-	run.overflow = run.overflow || run.accesses > gyreAccessesMax
-	if run.accesses > gyreAccessesMax && run.accesses%spinLimit == 0 {
+	isTooLong := run.accesses > gyreAccessesMax
+	run.overflow = run.overflow || isTooLong
+	if isTooLong && run.accesses%spinLimit == 0 {
 		gyreBackOff(nap) // it may be spinning until a timer fires
 	}
 
@@ -169,12 +177,14 @@ func (gp *g) gyreAwaitEnabled(object uintptr, op uint32) (logged bool) {
 	gp.gyrePendingObj, gp.gyrePendingOp = object, op
 	switch {
 	case !scheduler.enabled(gp):
+		// op would block. Yield, and the scheduler passes gp over until that changes.
 		gyreLogAccess(op|gyrePending, 0, object, 0)
 		mcall(gosched_m)
 		logged = true
 	case scheduler.anyOtherEnabled(gp):
+		// The schedule decides whether gp is preempted. It identifies the choice by gp and its count of operations.
 		gp.gyreOps++
-		if i := scheduler.pickEnabled(gp, keepRunning); i >= 0 {
+		if i := scheduler.pickEnabled(gp, keepRunning); i != keepRunning {
 			gyreLogAccess(op|gyrePending, 0, object, 0) // log the attempt, in case gp never resumes
 			scheduler.logStep(gp, scheduler.at(i), canContinue)
 			scheduler.preemptTo = i + 1 // tells takeNextEnabled whom to run, counted from 1
@@ -189,22 +199,26 @@ func (gp *g) gyreAwaitEnabled(object uintptr, op uint32) (logged bool) {
 }
 
 // enabled reports whether gp can perform its pending operation without blocking. It reads the state of the types of
-// package sync directly, so it depends on their layout. The object of an RWMutex is its field readerCount.
+// package sync directly, so it depends on their layout.
 func (d *gyreSched) enabled(gp *g) bool {
-	const excluded = -1 << 30 // what a writer adds to readerCount
+	const writerOnly = -1 << 30 // the readerCount of an RWMutex with a writer and no readers
 	object := unsafe.Pointer(gp.gyrePendingObj)
 	switch op := gp.gyrePendingOp; {
 	case object == nil || d.enableAll: // no operation is pending, or all are allowed to block
 	case op == gyreOpLock:
 		return !gyreIsLocked(gp.gyrePendingObj)
-	case op == gyreOpWait: // the counter is the upper half of the first word
-		return *(*uint64)(object)>>32 == 0
-	case op == gyreOpReadLock: // a negative count means that there is a writer; old schedules did not wait for it here
-		return *(*int32)(object) >= 0 || !gyreUniformSteps()
-	case op == gyreOpAwaitReaders: // a writer waits until no reader is left
-		return *(*int32)(object) == excluded
-	case op == gyreOpAwait && gp.gyrePendingObj&gyrePartBit == 0: // a receive from a channel
-		return (*hchan)(object).qcount > 0 || (*hchan)(object).closed != 0
+	case op == gyreOpWait:
+		waitGroupCounter := *(*uint64)(object) >> 32
+		return waitGroupCounter == 0
+	case op == gyreOpReadLock: // object is the readerCount of an RWMutex, which a writer makes negative
+		hasWriter := *(*int32)(object) < 0
+		return !hasWriter || !gyreUniformSteps() // in schedules of earlier releases, a writer disables no reader
+	case op == gyreOpAwaitReaders:
+		readerCount := *(*int32)(object)
+		return readerCount == writerOnly
+	case op == gyreOpAwait && gp.gyrePendingObj&gyrePartBit == 0: // a receive; with that bit it is a wait on a sync.Cond
+		channel := (*hchan)(object)
+		return channel.qcount > 0 || channel.closed != 0
 	}
 	return true
 }
@@ -261,24 +275,26 @@ func (d *gyreSched) pickEnabled(gp *g, fallback int) int {
 // by default it continues only if no other can.
 func (d *gyreSched) takeNextEnabled(gp *g) (next *g) {
 	const cannotContinue = false // for logStep: gp itself is not among the choices
-	// i is the queue index that a preemption has chosen, or -1.
+	// A preemption has already chosen the index i in the run queue, where by default gp would have continued.
 	i, byDefault := d.preemptTo-1, gp
-	if i < 0 {
+	if isPreempted := d.preemptTo > 0; !isPreempted {
 		gp.gyreOps++ // schedules identify this choice by gp and its count of operations
 		// If gp has yielded rather than blocked, it is the last of the d.n goroutines in the run queue.
-		yields := d.n > 0 && d.at(d.n-1) == gp && d.enabled(gp)
-		i = d.firstEnabled(gp) // the first other than gp, or -1
+		last := d.n - 1
+		yields := d.n > 0 && d.at(last) == gp && d.enabled(gp)
+		firstOther := d.firstEnabled(gp)
+		noOtherCanRun := firstOther < 0
 		switch {
-		case i < 0 && yields: // only gp can run
+		case noOtherCanRun && yields:
 			gyreLogForcedStep(gp.gyreID)
-			return d.take(d.n - 1)
-		case i < 0:
+			return d.take(last)
+		case noOtherCanRun:
 			return nil
 		case yields:
 			gyreLogAccess(gyreOpYield, 0, 0, 0)
 		}
-		byDefault = d.at(i)
-		i = d.pickEnabled(gp, i)
+		byDefault = d.at(firstOther)
+		i = d.pickEnabled(gp, firstOther)
 		d.logStep(gp, d.at(i), cannotContinue)
 	}
 	next = d.take(i)

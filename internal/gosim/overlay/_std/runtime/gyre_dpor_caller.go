@@ -105,8 +105,9 @@ const (
 // gyreClassCache caches the results of gyreClassifyPC.
 var gyreClassCache [1 << 12]struct{ pc, whose uintptr }
 
-// gyreClassifyPC returns the class of the code at pc, gyreCodeRuntime to gyreCodeUser, from its function's name and
-// file. Results are cached, because this runs at every access.
+// gyreClassifyPC tells whose code is at pc, such as the user's or the runtime's, and returns one of the gyreCode
+// constants. It goes by the name and the file of the function. Code that fits no other class, or is unknown, counts as
+// gyreCodeLibrary. Results are cached, because a search of all interleavings asks at every access to shared memory.
 func gyreClassifyPC(pc uintptr) uintptr {
 	cached := &gyreClassCache[pc%uintptr(len(gyreClassCache))]
 	if cached.pc == pc {

@@ -88,12 +88,15 @@ func gyreLogAbandoned(gp *g) {
 	}
 }
 
-// gyreChooseCase makes a select statement a choice point in a search of all interleavings. It moves the case that the
-// schedule lists, by default the first ready one, to the front of order, in which selectgo polls the cases. It also
-// logs the accesses to the channels. The first nsends cases are sends, and the rest are receives.
+// gyreChooseCase lets a search of all interleavings decide which case of a select statement is taken: the one that the
+// schedule lists or, by default, the first that is ready. selectgo polls the cases in the given order, so the chosen
+// one is moved to its front. The accesses to the channels are logged for the search.
+//
+// The first nsends of scases are sends, and the rest are receives.
 func gyreChooseCase(scases []scase, order []uint16, nsends int) {
 	gp := getg()
-	if !gyreExhaustive() || gp.bubble == nil || gp.bubble.gyre.running.ptr() != gp || gp.gyreCritical > 0 {
+	searchControlsGoroutine := gyreExhaustive() && gp.bubble != nil && gp.bubble.gyre.running.ptr() == gp
+	if !searchControlsGoroutine || gp.gyreCritical > 0 {
 		return
 	}
 
@@ -101,9 +104,10 @@ func gyreChooseCase(scases []scase, order []uint16, nsends int) {
 	var buffer [64]uint32 // any more ready cases make the log incomplete
 	ready := buffer[:0]
 	for i, s := range scases {
+		isSend := i < nsends
+		isReady := s.c != nil && (isSend && s.c.gyreCanSend() || !isSend && s.c.gyreCanReceive())
 		switch {
-		case s.c == nil || i < nsends && !s.c.gyreCanSend() || i >= nsends && !s.c.gyreCanReceive():
-			// The case would block.
+		case !isReady:
 		case len(ready) == len(buffer):
 			gyreDPOR.overflow = true
 		default:
@@ -124,10 +128,11 @@ func gyreChooseCase(scases []scase, order []uint16, nsends int) {
 		// A select makes the same accesses whichever case it takes, so that its cases commute with the same steps.
 		gyreLogAccess(gyreOpWrite, class, uintptr(unsafe.Pointer(s.c)), 0)
 		if partner != nil && uint32(i+1) != chosen {
-			gyreLogAbandoned(partner)
+			gyreLogAbandoned(partner) // as taking this case would, since it would wake the partner
 		}
 	}
 
+	// Have selectgo poll the chosen case first.
 	for i, index := range order {
 		if uint32(index)+1 == chosen {
 			order[0], order[i] = order[i], order[0]

@@ -43,17 +43,21 @@ func gyreLogPlainAs(object, size uintptr, op uint32) {
 		return
 	}
 	access := gyrePlainAccess{object, size, op, gyreDPOR.epoch}
-	// gyreRecentAccesses is a direct-mapped cache. An entry stops matching when synchronisation advances the epoch.
+	// Skip a repeated access. gyreRecentAccesses is a direct-mapped cache, whose entries stop matching when
+	// synchronisation advances the epoch.
 	seen := &gyreRecentAccesses[(object/4+uintptr(op))%uintptr(len(gyreRecentAccesses))]
 	if *seen == access {
 		return
 	}
+
 	caller := gyreFindCaller()
-	if caller.class == gyreCodeUser && op == gyreOpWritePlain { // a write shows that the test is not busy-waiting
+	byUser := caller.class == gyreCodeUser
+	if byUser && op == gyreOpWritePlain { // a write shows that the test is not busy-waiting
 		gyreDPOR.sinceProgress = 0
 	}
 	// The accesses of the standard library count only in a build that instruments it, and outside critical sections.
-	if caller.class == gyreCodeUser || caller.class == gyreCodeLibrary && gyreLogsLibraries() && gp.gyreCritical == 0 {
+	byLoggedLibrary := caller.class == gyreCodeLibrary && gyreLogsLibraries() && gp.gyreCritical == 0
+	if byUser || byLoggedLibrary {
 		*seen = access
 		gyreDPOR.overflow = size > largest
 		gyreLogAccess(op, uint32(size), object, caller.pc)

@@ -112,20 +112,25 @@ func (b *synctestBubble) gyreExhaustiveIdle(due int64) bool {
 	if scheduler.blocked[gyreWaitIO] > 0 { // the search cannot control real I/O
 		gyreNoteIncomplete(gyreExternalReason)
 	}
-	// An idle moment counts towards the limit on the length of a run.
-	gyreDPOR.accesses++
+	gyreDPOR.accesses++ // an idle moment counts towards the limit on the length of a run
+	runIsTooLong := gyreDPOR.accesses > gyreAccessesMax
+	noTimerWillFire := due == 0 || b.done
 	hasDisabled := scheduler.n > 0 && !scheduler.enableAll // whatever is still in the run queue is disabled
-	noTimerCanHelp := due == 0 || b.done || gyreDPOR.accesses > gyreAccessesMax
-	if hasDisabled && noTimerCanHelp {
+	if hasDisabled && (noTimerWillFire || runIsTooLong) {
 		scheduler.enableAll = true
 		return true
 	}
 	gyreLogAccess(gyreOpIdle, 0, 0, 0)
+
+	// Find the time at which the next timers fire, and detach them if there are several.
+	isTestsOwnBubble := b != gyreHost.bubble // opened with package synctest, as opposed to that of the whole program
 	switch {
-	case due == 0 || b.done || gyreExternal.children > 0: // no timer is to fire, or child processes need real time first
+	case noTimerWillFire:
 		return false
-	case b != gyreHost.bubble:
-		// In a bubble that the test opened itself, the caller holds b.mu.
+	case gyreExternal.children > 0: // child processes need real time first
+		return false
+	case isTestsOwnBubble:
+		// Here the caller holds b.mu. Release it while the timers are detached.
 		unlock(&b.mu)
 		defer lock(&b.mu)
 	case due > b.now:

@@ -46,15 +46,19 @@ func gyreAwaitExternal(b *synctestBubble) bool {
 	if scheduler.on && gyreExhaustive() && b.gyreExhaustiveIdle(b.timers.wakeTime()) {
 		return true
 	}
-	if !scheduler.on || scheduler.blocked[gyreWaitIO]+scheduler.blocked[gyreWaitLock] == 0 {
+	mayBeWokenFromOutside := scheduler.on && scheduler.blocked[gyreWaitIO]+scheduler.blocked[gyreWaitLock] != 0
+	if !mayBeWokenFromOutside {
 		return false
 	}
 	unlock(&b.mu)
 	gyreCheckStuck(b) // aborts the process on a deadlock
-	// Poll until the run queue is not empty. Wait for I/O without a limit, but for a lock only while a goroutine outside
-	// the bubble is active.
-	for pauses := 0; scheduler.n == 0 &&
-		(scheduler.blocked[gyreWaitIO] > 0 || pauses < maxPauses && gyreOutsidersActive()); pauses++ {
+	// Poll until a goroutine of the bubble is runnable, or there is nothing left to wait for.
+	for pauses := 0; scheduler.n == 0; pauses++ {
+		awaitsIO := scheduler.blocked[gyreWaitIO] > 0
+		awaitsOnlyLock := !awaitsIO && pauses < maxPauses && gyreOutsidersActive()
+		if !awaitsIO && !awaitsOnlyLock {
+			break
+		}
 		if !gyreWakeOneIO() {
 			notetsleepg(&gyreExternal.rest, pause)
 		}

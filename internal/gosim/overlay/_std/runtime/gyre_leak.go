@@ -14,6 +14,8 @@ func gyreCheckLeaks() bool {
 	if !anyWaiting && !anyRunnable {
 		return false
 	}
+
+	// Let the goroutines finish, if they can.
 	testEnded := gyreHost.bubble.now
 	timeSleep(settle)
 	if !gyreAnyLeftBehind(_Gwaiting) {
@@ -25,8 +27,10 @@ func gyreCheckLeaks() bool {
 		gyrePrintLeaks("these goroutines still work", isActive)
 		return true
 	}
-	if gyreHost.bubble.gyre.blocked[gyreWaitLock] > 0 { // the lock may merely be held for a long time
-		timeSleep(5 * settle) // as long as gyreStuckOnLock requires
+	// A lock may merely be held for a long time, so wait until gyreStuckOnLock would count its waiters as stuck.
+	if anyWaitsForLock := gyreHost.bubble.gyre.blocked[gyreWaitLock] > 0; anyWaitsForLock {
+		const lockPatience = 5 * settle
+		timeSleep(lockPatience)
 	}
 
 	// The collector's leak detection ignores synctest's wait reasons, so show it the ordinary ones for now.

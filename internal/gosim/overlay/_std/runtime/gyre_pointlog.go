@@ -121,11 +121,12 @@ func gyreLogPoint(kind string, goroutine, operation uint32, gp *g, value uint64)
 	})
 }
 
-// gyreLogStack returns the ID of gp's stack, which is a hash of its program counters, and describes the stack in the
-// log unless it has done so before. A goroutine that has exited has the ID 0. A new one counts as dead
-// too, so the caller must say which it is.
+// gyreLogStack returns the ID by which the log refers to gp's call stack: a hash of its program counters, or 0 if gp
+// has exited. Unless it has done so before, it logs a line with the ID and the function and position of each frame.
+//
+// isNew says that a goroutine is just being created. Its status is then _Gdead, as it is after an exit.
 func gyreLogStack(gp *g, isNew bool) (id uint64) {
-	if readgstatus(gp)&^_Gscan == _Gdead && !isNew {
+	if hasExited := readgstatus(gp)&^_Gscan == _Gdead && !isNew; hasExited {
 		return 0
 	}
 	var u unwinder

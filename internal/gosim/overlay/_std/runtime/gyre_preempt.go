@@ -105,18 +105,18 @@ func gyreNoPreempt(delta int32) {
 	getg().gyreCritical += delta
 }
 
-// gyreMaybePreempt counts an operation of the running goroutine and decides whether the goroutine is delayed there, is
-// preempted, or continues. A run that is driven by a seed preempts with probability prob/2^32. A replay does what its
-// schedule lists for this goroutine and this count.
+// gyreMaybePreempt may stop the running goroutine before its next operation, so that other goroutines run first. It
+// either delays the goroutine, or preempts it in favour of a runnable one, or lets it continue.
 //
-// In a critical section (gp.gyreCritical > 0) the goroutine always continues. Its operations are still counted, because
-// saved schedules depend on that numbering.
+// With a seed the choice is random, and prob/2^32 is the probability of a preemption. A replay takes the choice from
+// the recorded schedule, which identifies it by the goroutine and the number of the operation.
 func gyreMaybePreempt(prob uint64) {
-	const keepRunning = -1 // in the place of an index in the run queue
 	gp := getg()
-	if !gyreCanPreempt(gp) || gyreExhaustive() {
+	if !gyreCanPreempt(gp) || gyreExhaustive() { // a search of all interleavings preempts in gyreAccess instead
 		return
 	}
+
+	// Number the operation. Saved schedules count it even in a critical section, in which gp never stops.
 	gp.gyreOps++
 	gyre.shared.points++ // the total of all goroutines
 	if gyreTracing() {
@@ -124,26 +124,34 @@ func gyreMaybePreempt(prob uint64) {
 		gyreTraceSelf("does", noObject, noDetail)
 	}
 	scheduler, shared := &gp.bubble.gyre, gyre.shared
-	// A delay takes the place of a preemption. A run without any modes has no delays.
-	if shared.modes != 0 && gp.gyreCritical == 0 && gyreMaybeDelay(gp) {
+	isSeeded := shared.replay == 0
+	mayStop := gp.gyreCritical == 0
+
+	// A delay takes the place of a preemption.
+	mayHaveDelays := shared.modes != 0 // delays are among the optional features that modes turns on
+	if mayHaveDelays && mayStop && gyreMaybeDelay(gp) {
 		return
 	}
-	// Continue if no other goroutine is runnable, or if the seed decides against a preemption.
-	if scheduler.n == 0 || shared.replay == 0 && scheduler.random.next()>>32 >= prob {
+
+	// Decide whether to attempt a preemption.
+	runsAlone := scheduler.n == 0
+	if runsAlone || isSeeded && scheduler.random.next()>>32 >= prob {
 		return
 	}
-	// gp was resumed because it may hold a spin lock, so let it go on this once.
-	if scheduler.preempted.spared.ptr() == gp {
-		scheduler.preempted.spared = 0
+	resumedToReleaseSpinLock := scheduler.preempted.spared.ptr() == gp
+	if resumedToReleaseSpinLock {
+		scheduler.preempted.spared = 0 // it is spared only once
 		return
 	}
-	// i is the queue index of the goroutine to run instead, or keepRunning.
-	if i := scheduler.pickNext(gp, keepRunning); i >= 0 && gp.gyreCritical == 0 {
-		if gyreStandalone() && shared.replay == 0 {
-			// Remember gp, in case it holds a spin lock.
-			scheduler.preempted.push(gp)
+
+	// Choose a goroutine from the run queue, and yield to it.
+	const keepRunning = -1
+	nextIndex := scheduler.pickNext(gp, keepRunning)
+	if nextIndex != keepRunning && mayStop {
+		if gyreStandalone() && isSeeded {
+			scheduler.preempted.push(gp) // if gp holds a spin lock, likelyLockHolder can then resume it early
 		}
-		scheduler.preemptTo = i + 1 // tells gyrePassToken whom to run, counted from 1
+		scheduler.preemptTo = nextIndex + 1 // for gyrePassToken, to which 0 means no preemption
 		mcall(gosched_m)
 	}
 }

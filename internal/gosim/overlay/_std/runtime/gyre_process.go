@@ -238,32 +238,39 @@ func gyreSyncWithSimulator(b *synctestBubble, due int64) {
 // the arrival of the next message that the simulator has announced in advance, in wire.soon.
 //
 // The jump is safe only before wire.horizon, up to which the simulator guarantees that nothing else wakes the program.
-// It is reported to the simulator, so that this can later tell when each message was sent.
+// Each jump is reported to the simulator, so that it can later tell when each message was sent.
+//
+// b.now and due are on the program's clock, which is ahead of the simulator's by gyreHost.lead. All other times are on
+// the simulator's.
 func gyreRunAhead(due int64) bool {
-	const ranAhead = 19     // the kind of record that reports a jump, overlay.RanAhead
-	const maxSent = 1 << 11 // bytes sent; if the program ran ahead for longer, it would seem stuck
+	const (
+		ranAhead    = 19      // the kind of record that reports a jump, overlay.RanAhead
+		maxSent     = 1 << 11 // bytes sent; if the program ran ahead for longer, it would seem stuck
+		microsecond = 1000    // the resolution of the simulator's clock
+		none        = 0       // in the place of a time
+	)
 	wire, b := gyreHost.wire, gyreHost.bubble
-	// If the program has sent something since the last jump, it must not jump past the earliest possible answer. lead is
-	// how far its clock is ahead of the simulator's.
-	if wire.outLen > gyreHost.sentBefore {
-		wire.horizon = min(wire.horizon, b.now-gyreHost.lead+wire.minRoundTrip)
+	if sentSinceLastJump := wire.outLen > gyreHost.sentBefore; sentSinceLastJump {
+		earliestAnswer := b.now - gyreHost.lead + wire.minRoundTrip
+		wire.horizon = min(wire.horizon, earliestAnswer)
 	}
 
-	// Find the time to jump to: that of the timer or of the next announced message, whichever is first, or 0 for none.
-	due = gyreWakeTime(due)             // on the simulator's clock
-	target := (due + 999) / 1000 * 1000 // rounded up, because the simulator counts microseconds
+	// Find the time to jump to: that of the timer or of the next announced message, whichever is first.
+	wakeTime := gyreWakeTime(due)
+	target := (wakeTime + microsecond - 1) / microsecond * microsecond
 	var message []byte
-	if gyreHost.soonRead < wire.soonLen {
-		// The header of a record has the length of the message at offset 4, and its arrival time at offset 8.
-		next := wire.soon[gyreHost.soonRead:wire.soonLen]
-		switch arrives := int64(byteorder.LEUint64(next[8:])); {
-		case due == 0 || arrives < target:
-			target, message = arrives, next[gyreHeaderSize:][:byteorder.LEUint32(next[4:])]
-		case arrives == target: // the simulator decides which is first
-			target = 0
+	if anyAnnounced := gyreHost.soonRead < wire.soonLen; anyAnnounced {
+		const lengthOffset, arrivalOffset = 4, 8 // in the header of a record
+		record := wire.soon[gyreHost.soonRead:wire.soonLen]
+		switch arrives := int64(byteorder.LEUint64(record[arrivalOffset:])); {
+		case wakeTime == none || arrives < target:
+			target, message = arrives, record[gyreHeaderSize:][:byteorder.LEUint32(record[lengthOffset:])]
+		case arrives == target: // only the simulator can decide which is first
+			target = none
 		}
 	}
-	if target == 0 || target >= wire.horizon || wire.outLen > maxSent {
+	canJump := target != none && target < wire.horizon && wire.outLen <= maxSent
+	if !canJump {
 		gyreHost.sentBefore = 0 // the caller hands control to the simulator, which empties wire.out
 		return false
 	}
@@ -271,7 +278,7 @@ func gyreRunAhead(due int64) bool {
 	// Tell the simulator of the jump, make it, and deliver the message.
 	var scheduleHash [8]byte
 	byteorder.LEPutUint64(scheduleHash[:], gyre.shared.hash)
-	gyreSend(ranAhead, uint64(due), scheduleHash[:])
+	gyreSend(ranAhead, uint64(wakeTime), scheduleHash[:])
 	gyreHost.sentBefore = wire.outLen
 	b.now = max(b.now, target+gyreHost.lead)
 	if message != nil {

@@ -25,20 +25,26 @@ func gyreInitRealDelays(seed int32) {
 // goroutines, or code that cannot be preempted.
 func gyreMaybeRealDelay() {
 	const (
-		budget     = 32_000_000 // the delays may add up to this many nanoseconds
-		share      = 4          // plus this fraction of the elapsed time
-		magnitudes = 11         // up to a millisecond
+		budget        = 32_000_000 // the delays may add up to this many nanoseconds,
+		share         = 4          // plus the elapsed time divided by this
+		magnitudes    = 11         // a delay lasts at most 1<<10 microseconds
+		mainGoroutine = 1
 	)
 	state, gp := &gyreRealDelays, getg()
-	// One call in oneIn is delayed; 0 turns delays off.
-	if state.oneIn == 0 || gp.goid == 1 || gp != gp.m.curg || gp.m.p == 0 || !canPreemptM(gp.m) {
+	if delaysAreOff := state.oneIn == 0; delaysAreOff || gp.goid == mainGoroutine {
+		return
+	}
+	canYield := gp == gp.m.curg && gp.m.p != 0 && canPreemptM(gp.m)
+	if !canYield {
 		return
 	}
 	random := gp.gyreRandom.next()
 	if random%state.oneIn != 0 {
 		return
 	}
-	if now := nanotime(); state.total.Load() < budget+(now-state.start)/share && !isSystemGoroutine(gp, false) {
+	now := nanotime()
+	withinBudget := state.total.Load() < budget+(now-state.start)/share
+	if withinBudget && !isSystemGoroutine(gp, false) {
 		usleep(1 << (random >> 32 % magnitudes)) // a random power of two
 		mcall(gosched_m)
 		state.total.Add(nanotime() - now)

@@ -46,28 +46,34 @@ func gyreKill(pid int, signal Signal) error {
 		realPid, _, _ := RawSyscall(SYS_GETPID, 0, 0, 0)
 		RawSyscall(SYS_KILL, realPid, uintptr(signal), 0)
 	}
-	// 0 and -self address this process's group, so the other members get the signal too. Signal 0 only tests that the
-	// target exists.
-	if self := gyreGetpid(); pid == self || pid == -self || pid == 0 {
+
+	// The target is this process or its group.
+	self := gyreGetpid()
+	isOwnGroup := pid == -self || pid == 0
+	if pid == self || isOwnGroup {
 		if pid != self {
-			gyreSignalSibling(-self, signal)
+			gyreSignalSibling(-self, signal) // the other members of the group
 		}
-		if signal != 0 {
+		if signal != 0 { // signal 0 only tests that the target exists
 			gyreDeliverSignal(uint32(signal))
 		}
 		return nil
 	}
-	switch realPid := gyreRealPid(pid); {
-	case gyreSignalSibling(pid, signal):
+
+	// The target is another process. The simulator gets the first try, and the kernel the second.
+	realPid := gyreRealPid(pid)
+	deliveredBySimulator := gyreSignalSibling(pid, signal)
+	switch {
+	case deliveredBySimulator:
 		return nil
 	case realPid != pid:
 		// The target is an unsimulated child, which the kernel knows by its real PID.
 		pid = realPid
-	case !gyreStandalone():
+	case !gyreStandalone(): // this is a simulated host
 		return ESRCH
 	}
 	_, _, err := RawSyscall(SYS_KILL, uintptr(pid), uintptr(signal), 0)
-	gyreAwaitNativeChildren()
+	gyreAwaitNativeChildren() // unsimulated children react in real time, so wait until they are blocked again
 	return gyreErrnoErr(err)
 }
 
@@ -104,11 +110,13 @@ func gyreSyscallCost(trap, r1 uintptr) int64 {
 // trap is the number of the call, a1 to a5 are its arguments, and r1 and err are its results.
 func gyreAfterSyscall(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
 	const millisecond = 1_000_000 // nanoseconds
-	switch trap {                 // other goroutines may use the same files
+
+	// Allow a preemption, because other goroutines may use the same files.
+	switch trap {
 	case SYS_OPENAT, SYS_MKDIRAT, SYS_UNLINKAT, SYS_LINKAT, SYS_SYMLINKAT, SYS_RENAMEAT, gyreFstatat, SYS_FTRUNCATE:
 		gyreFinePoint()
 	}
-	// gyreInjectError refused this call, but could not report that, because the stack could not grow.
+	// If gyreInjectError has kept this call from the real network, report that now that the stack may grow.
 	if gyreRefusedNetwork {
 		gyreRefusedNetwork = false
 		gyreReportRawNetwork()
@@ -117,8 +125,9 @@ func gyreAfterSyscall(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
 		return
 	}
 	defer gyreChargeSyscall(gyreSyscallCost(trap, r1)) // deferred, because it may yield
-	// A failed call has no effect, except for a failed sync, which loses data.
-	if err != 0 && (err != EIO || trap != SYS_FSYNC && trap != SYS_FDATASYNC) {
+	isFailedSync := err == EIO && (trap == SYS_FSYNC || trap == SYS_FDATASYNC)
+	hadEffect := err == 0 || isFailedSync // a failed sync loses data
+	if !hadEffect {
 		return
 	}
 

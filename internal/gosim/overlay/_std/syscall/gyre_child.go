@@ -205,17 +205,22 @@ func gyreAwaitExit(pid, options int) int {
 	const anyChild, oneChild, exited, noReap = 0, 1, 4, 0x01000000
 	const pollInterval = 1_000_000 // nanoseconds of virtual time
 	idType, realPid := oneChild, gyreRealPid(pid)
-	if pid == -1 {
+	wantsAnyChild := pid == -1
+	if wantsAnyChild {
 		idType = anyChild
 	}
-	// Poll only on a simulated host. A single child there has a virtual PID that differs from its real one. For pid -1,
-	// which means any child, the test is that the process runs in virtual time under a simulator.
-	for (realPid != pid || pid == -1 && gyreWholeProgram() && !gyreStandalone()) && options&WNOHANG == 0 {
+	hasVirtualPid, wouldBlock := realPid != pid, options&WNOHANG == 0
+	for {
+		// Only the children of a simulated host have virtual PIDs.
+		onSimulatedHost := hasVirtualPid || wantsAnyChild && gyreWholeProgram() && !gyreStandalone()
+		if !onSimulatedHost || !wouldBlock {
+			break
+		}
 		var info [16]uint64 // a siginfo_t
 		_, _, err := RawSyscall6(SYS_WAITID, uintptr(idType), uintptr(realPid), uintptr(unsafe.Pointer(&info)),
 			exited|noReap|WNOHANG, 0, 0)
-		// The kernel fills in info only once a child has exited.
-		if err != 0 || info[0] != 0 {
+		hasExited := info[0] != 0 // otherwise the kernel leaves info empty
+		if err != 0 || hasExited {
 			break
 		}
 		gyreSleep(pollInterval)

@@ -120,10 +120,12 @@ func gyreInjectError(trap, a1, a2, a3, a4, a5 uintptr) Errno {
 		}
 	case SYS_BIND, SYS_CONNECT, SYS_LISTEN, SYS_SENDTO, SYS_SENDMSG, gyreSendmmsg:
 		if gyreForbidsRawNetwork() && gyreUsesRealNetwork(trap, a1, a2, a5) {
-			gyreRefusedNetwork = true
+			gyreRefusedNetwork = true // for gyreAfterSyscall to report
 			return EPERM
 		}
 	}
+
+	// The rest is about disk faults. gyreIsDiskFile and gyreStatAt leave the status of the file in gyreStatBuf.
 	faults := gyreDiskFaults()
 	if faults == 0 {
 		return 0
@@ -149,11 +151,13 @@ func gyreInjectError(trap, a1, a2, a3, a4, a5 uintptr) Errno {
 		}
 	case SYS_OPENAT:
 		// a3 holds the flags. A read-only disk refuses only opens that would create or write a regular file.
-		if faults&gyreReadOnly == 0 || a3&(O_WRONLY|O_RDWR|O_CREAT|O_TRUNC) == 0 {
+		const writeFlags = O_WRONLY | O_RDWR | O_TRUNC
+		if faults&gyreReadOnly == 0 || a3&(writeFlags|O_CREAT) == 0 {
 			return 0
 		}
+		// An existing file stays as it is if it is not regular, if it is only read, or if O_EXCL makes the real call fail.
 		exists := gyreStatAt(a1, (*byte)(unsafe.Pointer(a2)), 0)
-		if exists && (gyreStatBuf.Mode&S_IFMT != S_IFREG || a3&(O_WRONLY|O_RDWR|O_TRUNC) == 0 || a3&O_EXCL != 0) {
+		if exists && (gyreStatBuf.Mode&S_IFMT != S_IFREG || a3&writeFlags == 0 || a3&O_EXCL != 0) {
 			return 0
 		}
 		return EROFS

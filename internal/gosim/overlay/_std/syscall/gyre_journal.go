@@ -183,18 +183,22 @@ func (p *gyrePath) open() (fd uintptr, ok bool) {
 func gyreAfterFsync(fd uintptr, err Errno) {
 	_, _, statErr := RawSyscall6(SYS_FSTAT, fd, uintptr(unsafe.Pointer(&gyreStatBuf)), 0, 0, 0, 0)
 	kind, inode := gyreStatBuf.Mode&S_IFMT, gyreStatBuf.Ino
-	if statErr != 0 || kind != S_IFREG && kind != S_IFDIR {
+	isFileOrDir := statErr == 0 && (kind == S_IFREG || kind == S_IFDIR)
+	if !isFileOrDir {
 		return
 	}
-	// For a file behind an overlay mount, the journal has the inode of the host's own copy, which gyreLocate finds.
-	if gyreJournaling() && gyreStatBuf.Dev != gyreDevice && gyreLocate(fd) && gyreStatAt(gyreCwd, &gyreOwn.path[0], 0) {
+	// A host that writes a file of the real machine gets a private copy on the simulated disk, and the journal knows the
+	// file by the inode of that copy. gyreLocate leaves its path in gyreOwn.path, and gyreStatAt refills gyreStatBuf.
+	isOutsideDisk := gyreJournaling() && gyreStatBuf.Dev != gyreDevice
+	hasPrivateCopy := isOutsideDisk && gyreLocate(fd) && gyreStatAt(gyreCwd, &gyreOwn.path[0], 0)
+	if hasPrivateCopy {
 		inode = gyreStatBuf.Ino
 	}
 	if gyreMappedFiles[inode] && gyreJournaling() {
 		gyreJournalRescan(inode)
 	}
 	if err == 0 {
-		gyreJournalSync(inode)
+		gyreJournalSync(inode) // even without a journal, because it also waits for an injected latency
 	} else if gyreJournaling() {
 		gyreSend(gyreRecordSyncFailed, inode, nil)
 	}

@@ -116,22 +116,23 @@ func gyreRewritePath(trap, path uintptr) uintptr {
 	if at(0) != '/' || at(1) != 'p' && at(1) != 'e' && at(1) != 's' {
 		return path
 	}
+
+	// Parse the prefix /proc/PID by hand, because the stack must not grow here. Without that prefix pid stays 0.
 	const proc, maxDigits = "/proc/", 8
-	// Parse /proc/PID by hand, because the stack must not grow here.
 	from, pid := 0, 0 // from is an index into the path, and to, below, one into the copy
 	for from < len(proc) && at(from) == proc[from] {
 		from++
 	}
-	// Read the digits, but only if the whole prefix has matched. Otherwise pid stays 0.
-	for start := from; start == len(proc) && at(from) >= '0' && at(from) <= '9' && from < start+maxDigits; from++ {
+	for matched := from; matched == len(proc) && at(from) >= '0' && at(from) <= '9' && from < matched+maxDigits; from++ {
 		pid = 10*pid + int(at(from)-'0')
 	}
-	// If the path is /proc/PID or lies below it, with the PID of this process, the rest is copied behind "/proc/self". Any
-	// other path is copied whole, from its beginning.
+
+	// Begin the copy with /proc/self in the place of that prefix.
 	to := copy(saved.text[:], "/proc/self")
 	if pid != gyreGetpid() || at(from) != '/' && at(from) != 0 {
-		from, to = 0, 0
+		from, to = 0, 0 // the prefix is not the directory of this process, so start over and copy the path as it is
 	}
+	// Copy the rest, up to and including the NUL.
 	for ; to < len(saved.text); from, to = from+1, to+1 {
 		saved.text[to] = at(from)
 		if saved.text[to] == 0 {
@@ -305,7 +306,9 @@ func gyreExecutableMaps() string {
 	}
 	kept, lineStart, hasPath, executable := "", 0, false, false
 	for i, c := range maps {
-		executable = executable || c == 'x' && !hasPath // an x before the path is that of the permissions
+		// A line looks like "00400000-00452000 r-xp 00000000 08:02 1735 /bin/app". Its first slash begins the path.
+		isExecutePermission := c == 'x' && !hasPath
+		executable = executable || isExecutePermission
 		hasPath = hasPath || c == '/'
 		if c == '\n' {
 			if hasPath && executable {
