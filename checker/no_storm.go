@@ -64,7 +64,7 @@ func (*noStorm) about() verdict.Property {
 // which limits how fast a well-behaved router can send (see maxRate).
 func (x *noStorm) follow(c *Checker, e *event) {
 	switch e.kind {
-	case outsideEvent:
+	case outsideEvent: // such as a fault, after which requests are expected again
 		x.restart()
 	// The router was told to host the terminator or to stop, so its next request is not a retry.
 	case entryNoted:
@@ -82,7 +82,7 @@ func (x *noStorm) follow(c *Checker, e *event) {
 		x.count(c, e.stamp, createRequest, uint64(e.msg.N), noPlace, e.msg.Term)
 	case messageArrived:
 		if e.msg.Kind == model.ValidateRequest {
-			return
+			return // Only the round trips of creates and removes limit their rate.
 		}
 		// The cause of an arrival is the step that sent the message.
 		if from := c.steps.find(e.stamp.Cause); from != nil {
@@ -179,18 +179,11 @@ func (x *noStorm) verdict(c *Checker, e *endState) verdict.Verdict {
 // above what the rate limiter allows, and requests after the deadline for convergence. It also adds the number of
 // requests to the report.
 func (x *noStorm) requestVerdict(c *Checker, e *endState) verdict.Verdict {
-	// Each router has a meter for each kind of request. Add up their totals, and find the time of the last request and the
-	// meter with the highest rate per second (peak) since the last outside event, or -1.
-	busiest, lastRequest := -1, sim.Time(0)
-	for i := range x.meters {
-		m := &x.meters[i]
-		e.Requests += m.total
-		if m.total > 0 {
+	lastRequest := sim.Time(0)
+	for i := range x.meters { // Each router has a meter for each kind of request.
+		if m := &x.meters[i]; m.total > 0 {
+			e.Requests += m.total
 			lastRequest = max(lastRequest, m.lastAt)
-		}
-		higherPeak := busiest < 0 || m.peak > x.meters[busiest].peak
-		if usedSinceLastEvent := m.count > 0; usedSinceLastEvent && higherPeak {
-			busiest = i
 		}
 	}
 	switch {
@@ -200,22 +193,47 @@ func (x *noStorm) requestVerdict(c *Checker, e *endState) verdict.Verdict {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router ever sent a request"}
 	}
 
-	// The meters were reset at the last outside event, and x.peak is the highest rate before it. Take the higher of
-	// the two. The index of a meter encodes its router and its kind of request.
+	busiest := x.busiestMeter()
+	if v, violated := x.rateVerdict(c, busiest); violated {
+		return v
+	}
+	return x.lateVerdict(c, e.Report, lastRequest, busiest)
+}
+
+// busiestMeter returns the index of the meter that has counted the most requests in one second since the last outside
+// event, or -1 if there has been no request since then.
+func (x *noStorm) busiestMeter() int {
+	busiest := -1
+	for i := range x.meters {
+		m := &x.meters[i]
+		higherPeak := busiest < 0 || m.peak > x.meters[busiest].peak
+		if usedSinceLastEvent := m.count > 0; usedSinceLastEvent && higherPeak {
+			busiest = i
+		}
+	}
+	return busiest
+}
+
+// rateVerdict returns a violation if a router has at any time sent more requests in one second than its rate limiter
+// allows. busiest is the result of busiestMeter.
+func (x *noStorm) rateVerdict(c *Checker, busiest int) (v verdict.Verdict, violated bool) {
+	// The meters were reset at the last outside event, and x.peak is the highest rate before it. Take the higher one.
 	peak, peakAt, peakMeter := x.peak, x.peakAt, x.peakMeter
 	if busiest >= 0 && x.meters[busiest].peak > peak {
 		peak, peakAt, peakMeter = x.meters[busiest].peak, x.meters[busiest].peakAt, busiest
 	}
-	if peak > x.maxRate(c) {
-		v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Witness, At: peakAt, Subject: c.sender(peakMeter),
-			Text: fmt.Sprintf("%s sent %d %s requests in one second, at %s", c.nodeName(c.sender(peakMeter).Router), peak,
-				request(peakMeter%int(routerRequestKinds)), formatTime(peakAt))}
-		v.Remark("its limiter allows %d: window %d, pool %d and %d terminators, each free again after a round trip of %s "+
-			"at the earliest", x.maxRate(c), c.cfg.Params.WindowMax, c.cfg.Params.PoolWorkers, len(c.view.Places),
-			formatSpan(2*x.minLatency))
-		return v
+	if peak <= x.maxRate(c) {
+		return v, false
 	}
-	return x.lateVerdict(c, e.Report, lastRequest, busiest)
+	// The index of a meter encodes its router and its kind of request.
+	sender, kind := c.sender(peakMeter), request(peakMeter%int(routerRequestKinds))
+	v = verdict.Verdict{Status: verdict.Violated, Rung: verdict.Witness, At: peakAt, Subject: sender,
+		Text: fmt.Sprintf("%s sent %d %s requests in one second, at %s", c.nodeName(sender.Router), peak, kind,
+			formatTime(peakAt))}
+	v.Remark("its limiter allows %d: window %d, pool %d and %d terminators, each free again after a round trip of %s "+
+		"at the earliest", x.maxRate(c), c.cfg.Params.WindowMax, c.cfg.Params.PoolWorkers, len(c.view.Places),
+		formatSpan(2*x.minLatency))
+	return v, true
 }
 
 // lateVerdict checks that routers stopped sending requests within the time allowed (report.Bound) after the last

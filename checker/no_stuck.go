@@ -98,18 +98,21 @@ func (c *Checker) queuedDeletes() []transient {
 	var list []transient
 	for i := range c.view.Terms {
 		t := &c.view.Terms[i]
-		hasQueuedDelete := t.Row && c.history(t).queuedDelete.step != 0
-		if hasQueuedDelete && c.cfg.Release >= model.Ziti210 {
-			queued := &c.history(t).queuedDelete
-			// A controller that has left the cluster has no work to finish. If the row should be gone, the property no-orphan
-			// reports it.
-			if controller := c.members.member(queued.node); controller != nil && controller.left {
-				continue
-			}
-			pending := c.newTransient(t, queued.at, "queued for deletion by "+c.nodeName(queued.node))
-			pending.problem = "queued"
-			list = append(list, pending)
+		if inDatabase := t.Row; !inDatabase {
+			continue
 		}
+		queued := c.history(t).queuedDelete
+		if queued.step == 0 || c.cfg.Release < model.Ziti210 { // Step 0 means that no delete is queued.
+			continue
+		}
+		// A controller that has left the cluster has no work to finish. If the row should be gone, the property no-orphan
+		// reports it.
+		if controller := c.members.member(queued.node); controller != nil && controller.left {
+			continue
+		}
+		pending := c.newTransient(t, queued.at, "queued for deletion by "+c.nodeName(queued.node))
+		pending.problem = "queued"
+		list = append(list, pending)
 	}
 	slices.SortFunc(list, func(a, b transient) int { return cmp.Compare(a.term, b.term) })
 	return list

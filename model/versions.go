@@ -45,43 +45,52 @@ func mapToRelease(upstream facts.Release, catalogue []BugInfo) Versions {
 			versions.Release = a.Release
 		}
 	}
-	// inherent collects the bugs that the model's release always has. Extra and Fixed are the differences from it.
-	inherent := versions.Release.SDKBugs()
+	versions.compareBugs(has, catalogue)
+	versions.compareSettings(has)
+	return versions
+}
+
+// compareBugs sets v.Extra and v.Fixed, by comparing the bugs that the real versions have, whose ids are in has, with
+// those that v.Release always has in the model.
+func (v *Versions) compareBugs(has map[string]bool, catalogue []BugInfo) {
+	inherent := v.Release.SDKBugs()
 	for i := range catalogue {
 		bug := catalogue[i].Bug
 		if catalogue[i].Name != "" {
 			continue // items with a name in place of a number are not tracked by version
 		}
-		if slices.Contains(catalogue[i].Inherent, versions.Release) {
+		if slices.Contains(catalogue[i].Inherent, v.Release) {
 			inherent = inherent.With(bug)
 		}
 		switch {
 		case has[bug.String()] && !inherent.Has(bug):
-			versions.Extra = versions.Extra.With(bug)
+			v.Extra = v.Extra.With(bug)
 		case !has[bug.String()] && inherent.Has(bug):
-			versions.Fixed = versions.Fixed.With(bug)
+			v.Fixed = v.Fixed.With(bug)
 		}
 	}
+}
 
-	// The remaining differences are expressed as values of parameters, in the form of the flag --set.
-	versions.HA = has["ha.enabled"]
-	if versions.Release == Ziti118 && !versions.HA {
-		versions.Set = append(versions.Set, "ha=1")
+// compareSettings sets v.HA, and adds to v.Set the settings, in the form of the flag --set, that make v.Release behave
+// like real versions with the features in has. v.Fixed must be set already.
+func (v *Versions) compareSettings(has map[string]bool) {
+	v.HA = has["ha.enabled"]
+	if v.Release == Ziti118 && !v.HA {
+		v.Set = append(v.Set, "ha=1")
 	}
-	if has["raft-timeouts"] && versions.Release < Ziti140Pre {
-		versions.Set = append(versions.Set, "raft-heartbeat=3s", "raft-election=5s", "raft-lease=3s")
+	if has["raft-timeouts"] && v.Release < Ziti140Pre {
+		v.Set = append(v.Set, "raft-heartbeat=3s", "raft-election=5s", "raft-lease=3s")
 	}
-	if has["snapshot-every"] && versions.Release < Ziti180 {
-		versions.Set = append(versions.Set, "snapshot-every=500")
+	if has["snapshot-every"] && v.Release < Ziti180 {
+		v.Set = append(v.Set, "snapshot-every=500")
 	}
 	// The fix of bug B26 is available as a setting, so it need not be reported as a difference.
-	if versions.Fixed.Has(B26) {
-		versions.Fixed, versions.Set = versions.Fixed&^BugsOf(B26), append(versions.Set, "leader-confirms=1")
+	if v.Fixed.Has(B26) {
+		v.Fixed, v.Set = v.Fixed&^BugsOf(B26), append(v.Set, "leader-confirms=1")
 	}
-	if !has["pre-vote"] && versions.Release == Ziti110 {
-		versions.Set = append(versions.Set, "pre-vote=0")
+	if !has["pre-vote"] && v.Release == Ziti110 {
+		v.Set = append(v.Set, "pre-vote=0")
 	}
-	return versions
 }
 
 // Algorithm returns the model's release that represents these versions.
@@ -142,33 +151,38 @@ func ForVersion(name string, userSettings ...string) (a Algorithm, note string, 
 	versions.HA = versions.HA && !hasSetting(userSettings, "ha")
 	a = versions.Algorithm()
 
-	// Begin the note with how well the version is known.
-	nearest, known := facts.Known("ziti", name)
-	switch {
-	case slices.Compare(wanted, facts.Numbers(versions.First)) < 0:
-		note = fmt.Sprintf("%s is older than any version in the model, and is run as the nearest, %s", name, a.Name)
-	case known == facts.Released:
-		note = fmt.Sprintf("%s is run as %s", name, a.Name)
-	case known == facts.Newer:
-		note = fmt.Sprintf("%s is newer than what Gyre knows, of %s. It is run as %s: %s", name, facts.Read("ziti").Day,
-			nearest, a.Name)
-	default:
-		note = fmt.Sprintf("%s is in no release. It is run as %s: %s", name, nearest, a.Name)
-	}
-
+	note = describeChoice(name, versions.First, a)
 	// Leave bugs that cannot be simulated out of the note. They are reported later, where they matter.
 	versions.Extra = versions.switchableBugs()
 	if d := versions.Differences(SettingsOf(name, userSettings...)); d != "" {
 		note += " (" + d + ")"
 	}
-	// Switch on the additional bugs. The zeros say that nothing is switched off.
+
 	if on := versions.switchableBugs(); on != 0 {
 		var err error
-		a, err = a.Variant(on, 0, 0)
+		const noneDisabled, noneFixed = 0, 0
+		a, err = a.Variant(on, noneDisabled, noneFixed)
 		sim.Assert(err == nil, "versions: %v", err)
 	}
 	a.Version = name
 	return a, note, true
+}
+
+// describeChoice tells the user that the OpenZiti version name is run as the algorithm a, and why, if Gyre does not
+// know that version. first is the oldest of the versions that a stands for.
+func describeChoice(name, first string, a Algorithm) string {
+	nearest, known := facts.Known("ziti", name)
+	switch {
+	case slices.Compare(facts.Numbers(name), facts.Numbers(first)) < 0:
+		return fmt.Sprintf("%s is older than any version in the model, and is run as the nearest, %s", name, a.Name)
+	case known == facts.Released:
+		return fmt.Sprintf("%s is run as %s", name, a.Name)
+	case known == facts.Newer:
+		return fmt.Sprintf("%s is newer than what Gyre knows, of %s. It is run as %s: %s", name, facts.Read("ziti").Day,
+			nearest, a.Name)
+	default:
+		return fmt.Sprintf("%s is in no release. It is run as %s: %s", name, nearest, a.Name)
+	}
 }
 
 // SettingsOf returns the settings in which a version differs from the algorithm that represents it, as name=value. It

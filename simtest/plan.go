@@ -137,13 +137,14 @@ func (p *Plan) parseLine(words []string, findOp opLookup, nouns harness.Nouns) (
 	return nil
 }
 
-// parseDirective parses a fault, or one of the test's own operations, into d. findOp returns the exclusive upper bound
-// of an operation's argument, or 0 if it has none. nouns validates the names of hosts.
+// parseDirective parses a fault, or one of the test's own operations, into d. findOp looks up such an operation, and
+// nouns validates the names of hosts.
 func parseDirective(d *harness.Directive, verb string, operands []string, findOp opLookup, nouns harness.Nouns) error {
 	fault, isFault := findFault(harness.CanonicalVerb(verb))
-	// A test may have an operation named "lose", or named like the synonym of a fault ("partition"). The operand tells
-	// them apart: that of an operation is a number.
-	if isSynonym := verb != harness.CanonicalVerb(verb); verb == loseVerb || isSynonym {
+	// A test may have an operation named "lose", or named like the synonym of a fault ("partition"). Such a verb means
+	// the operation if its operand is a number, and the fault otherwise.
+	isSynonym := verb != harness.CanonicalVerb(verb)
+	if ambiguous := verb == loseVerb || isSynonym; ambiguous {
 		_, err := strconv.Atoi(strings.Join(operands, " "))
 		hasNumber := err == nil
 		isFault = !hasNumber
@@ -152,6 +153,12 @@ func parseDirective(d *harness.Directive, verb string, operands []string, findOp
 		d.Verb = fault.Usage.Verb()
 		return fault.Usage.Read(d, operands, nouns)
 	}
+	return parseOperation(d, verb, operands, findOp, nouns)
+}
+
+// parseOperation parses one of the test's own operations into d, and checks that its argument, d.Count, is in range.
+// findOp returns the exclusive upper bound of that argument, or 0 if it has none.
+func parseOperation(d *harness.Directive, verb string, operands []string, findOp opLookup, nouns harness.Nouns) error {
 	d.Verb = verb
 	below, err := findOp(verb)
 	if err != nil {

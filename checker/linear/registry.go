@@ -190,44 +190,48 @@ func (j *Judge) countUnknown(node sim.NodeID, o *operation) {
 }
 
 // handleReply ends the open operations of router r that reply answers, of which a batch of removes has several. A
-// definite answer, which is OK or, for a remove, NotFound, is checked for linearizability and for being older than what
-// the router already knew. Any other answer leaves the outcome unknown.
+// definite answer, which is OK or, for a remove, NotFound, is checked. Any other answer leaves the outcome unknown.
 func (j *Judge) handleReply(r *client, reply *answer) {
 	v := create
 	if reply.m.Kind == model.RemoveReply {
 		v = remove
 	}
-	for n := 0; n < len(r.open); n++ {
+	definite := reply.m.Code == model.OK || v == remove && reply.m.Code == model.NotFound
+	// Closing an operation removes it from r.open, so n advances only past those that stay.
+	for n := 0; n < len(r.open); {
 		op := &j.keys.ops[r.open[n]]
 		sameRequest := op.req == reply.m.Req && op.verb == v
-		sentElsewhere := op.peer != 0 && op.peer != reply.by // The peer is 0 if it is not known.
-		if !sameRequest || sentElsewhere {
-			continue
-		}
-		term := &j.keys.list[op.key]
-		code := reply.m.Code
-		if definite := code == model.OK || op.verb != create && code == model.NotFound; !definite {
+		samePeer := op.peer == reply.by || op.peer == 0 // The peer is 0 if it is not known.
+		switch {
+		case !sameRequest || !samePeer:
+			n++
+		case definite:
+			j.checkDefiniteAnswer(r, op, reply)
+			j.closeOperation(r, n)
+		default:
 			j.closeAsUnknown(r, n)
-			n-- // The operation was removed from r.open.
-			continue
 		}
-		j.tick() // The return gets a time of its own on the logical clock.
-		j.outcomes.judged++
-		// admit reports whether the answer fits the order of the log.
-		if !term.admit(op.verb, op.written, op.floor) {
-			about := About{term.router, term.service, term.n, term.id}
-			const unknownLogStep = 0
-			j.registryViolation.add(j.step, unknownLogStep, reply.at, about,
-				func() string { return j.describeNonlinearizable(r, op, term, reply) })
-		}
-		if j.record != nil {
-			const outcomeKnown = true
-			j.record.addRouterOp(j, r.node, op, outcomeKnown, code)
-		}
-		j.checkRowRead(r, op, term, reply)
-		j.closeOperation(r, n)
-		n-- // The operation was removed from r.open.
 	}
+}
+
+// checkDefiniteAnswer checks that the reply to the operation op of router r is linearizable, and that it is not older
+// than what the router already knew. It also adds op to the history for an external checker, if one is recorded.
+func (j *Judge) checkDefiniteAnswer(r *client, op *operation, reply *answer) {
+	term := &j.keys.list[op.key]
+	j.tick() // The return gets a time of its own on the logical clock.
+	j.outcomes.judged++
+	linearizable := term.admit(op.verb, op.written, op.floor)
+	if !linearizable {
+		about := About{term.router, term.service, term.n, term.id}
+		const unknownLogStep = 0
+		j.registryViolation.add(j.step, unknownLogStep, reply.at, about,
+			func() string { return j.describeNonlinearizable(r, op, term, reply) })
+	}
+	if j.record != nil {
+		const outcomeKnown = true
+		j.record.addRouterOp(j, r.node, op, outcomeKnown, reply.m.Code)
+	}
+	j.checkRowRead(r, op, term, reply)
 }
 
 // describeNonlinearizable says why an answer is not linearizable: what the controller claimed, what the log says,
@@ -286,43 +290,44 @@ func (j *Judge) rowDeleted(e *model.Entry, f *ledger.Fact) {
 }
 
 // advancePosition records that the log entry e has created or deleted (v) the terminator id j.keys.list[i]. The changes
-// of an id are numbered, and such a number is called a position.
-//
-// It also finds the open operation that wrote the entry: the one of the same kind that waits at the controller which
-// submitted it. If several wait there, the write is assigned to none. Their answers are then checked as reads, which is
-// never stricter.
+// of an id are numbered, and such a number is called a position. If a router's open operation wrote the entry, it is
+// given the new position.
 func (j *Judge) advancePosition(i int32, e *model.Entry, v verb) {
-	k := &j.keys
-	term := &k.list[i]
-	// Advance the id's position, and keep the log indexes of its last two changes.
+	term := &j.keys.list[i]
 	term.now++
-	term.before, term.index = term.index, j.index
+	term.before, term.index = term.index, j.index // the log indexes of its last two changes
 	term.changed = j.at
-	// writer and the links of the list are slot numbers plus one, so 0 means none.
-	writer := int32(0)
-	if e.Origin == model.ByRouter {
-		ambiguous := false
-		for n := term.first; n != 0; n = k.ops[n-1].next {
-			if o := &k.ops[n-1]; o.verb == v && o.written == 0 && o.peer == e.Source {
-				ambiguous = ambiguous || writer != 0
-				writer = n
-			}
-		}
-		if ambiguous {
-			writer = 0
-		}
-		if writer != 0 {
-			k.ops[writer-1].written, k.ops[writer-1].effect = term.now, j.seq
+
+	byRouter := e.Origin == model.ByRouter
+	if byRouter {
+		if op := j.keys.soleWriter(term, v, e.Source); op != nil {
+			op.written, op.effect = term.now, j.seq
+			return
 		}
 	}
-	// In the optional history for an external checker, a write without an operation needs one of its own.
-	if j.record != nil && writer == 0 {
+	// No operation accounts for the write. The optional history for an external checker needs one, so add it there.
+	if j.record != nil {
 		j.record.addInternalWrite(j, term, e, v)
 	}
-	// A router's write without an open operation counts as a lost request that took effect.
-	if e.Origin == model.ByRouter && writer == 0 {
-		j.outcomes.tookEffect++
+	if byRouter {
+		j.outcomes.tookEffect++ // It counts as a lost request that took effect.
 	}
+}
+
+// soleWriter returns the open operation on term that has caused a write of kind v which the given controller submitted:
+// the one of that kind that waits at the controller and has not written yet. It returns nil if there is none, or
+// several. The answers of several are then checked as reads, which is never stricter.
+func (k *keys) soleWriter(term *key, v verb, controller sim.NodeID) *operation {
+	var writer *operation
+	for n := term.first; n != 0; n = k.ops[n-1].next { // Links are slot numbers plus one, so 0 ends the list.
+		if op := &k.ops[n-1]; op.verb == v && op.written == 0 && op.peer == controller {
+			if writer != nil {
+				return nil
+			}
+			writer = op
+		}
+	}
+	return writer
 }
 
 // finishInternalDelete ends a delete of terminators that a controller or the operator, and not a router, has asked for.

@@ -121,7 +121,7 @@ func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
 	p.KeepHistory = f.history != ""
 	var outcome *program.Outcome
 	var observers []sim.Observer[program.Message]
-	runLog := program.NewRunLog(p)
+	runLog := program.NewRunLog(p) // With --twice, the second run is compared with this log of the first.
 	if f.twice {
 		observers = append(observers, runLog)
 	}
@@ -144,8 +144,20 @@ func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
 		}
 	}
 
+	if err := s.printVerdict(cmd.OutOrStdout(), outcome, f); err != nil {
+		return err
+	}
+	if cmd.Flags().Changed("disk-states") {
+		return checkCrashRecovery(cmd, p, f.diskStates)
+	}
+	return nil
+}
+
+// printVerdict prints the notes on a run, its history if f asks for it, and its verdict. Unless the verdict is "holds",
+// it returns an error that carries the exit code.
+func (s *programsSubject) printVerdict(w io.Writer, outcome *program.Outcome, f *runFlags) error {
+	p := s.plan
 	// Note the unsupported features that the programs used, the directives without effect, and what was not checked.
-	w := cmd.OutOrStdout()
 	for _, line := range slices.Concat(outcome.Missing, outcome.Idle, outcome.Unjudged) {
 		fmt.Fprintln(w, "note:", line)
 	}
@@ -167,9 +179,6 @@ func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
 	}
 	fmt.Fprintf(w, "%s  holds  %s in %d events, seed %s, digest %016x\n",
 		p.Name, outcome.Virtual, outcome.Events, p.Seed, outcome.Digest)
-	if cmd.Flags().Changed("disk-states") {
-		return checkCrashRecovery(cmd, p, f.diskStates)
-	}
 	return nil
 }
 

@@ -31,7 +31,8 @@ var programFuzzFlags = []string{
 // it lasts for defaultFuzzTime at most.
 func (f *fuzzFlags) programCampaign(cmd *cobra.Command, s *programsSubject) (c *program.Campaign, err error) {
 	hasCorpus := cmd.Flags().Changed("corpus")
-	if hasCorpus && f.corpus == "" || f.resume && !hasCorpus {
+	emptyCorpus, nothingToResume := hasCorpus && f.corpus == "", f.resume && !hasCorpus
+	if emptyCorpus || nothingToResume {
 		return nil, cli.Usage("--corpus: name the campaign's directory, which has the journal for --resume")
 	}
 	if f.resume {
@@ -42,6 +43,10 @@ func (f *fuzzFlags) programCampaign(cmd *cobra.Command, s *programsSubject) (c *
 	if err := applyProgramFlags(cmd, s.plan, programFuzzFlags...); err != nil {
 		return nil, err
 	}
+	if err := f.checkCampaignValues(cmd); err != nil {
+		return nil, err
+	}
+
 	c = &program.Campaign{
 		Search: program.Search{Base: s.plan, First: 1, Workers: f.workers, Reseed: true, For: f.duration},
 		Path:   s.name, Known: f.known, Accept: f.accept, Resume: f.resume, StopAtFirst: f.stopAtFirst,
@@ -51,26 +56,33 @@ func (f *fuzzFlags) programCampaign(cmd *cobra.Command, s *programsSubject) (c *
 		c.Corpus = f.corpus
 	}
 	switch {
-	case f.workers < 1 || f.workers > workersMax:
-		return nil, cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
-	case f.duration < 0 || cmd.Flags().Changed("for") && f.duration == 0:
-		return nil, cli.Usage("--for %s: write a positive duration, as in 10m", f.duration)
-	case cmd.Flags().Changed("accept") && finding.CheckReason(f.accept) != nil:
-		return nil, cli.Usage("--accept: %w", finding.CheckReason(f.accept))
 	case f.seeds != "":
 		if c.First, c.Count, err = parseSeedRange(f.seeds); err != nil {
 			return nil, err
 		}
 	case f.seed != "":
-		c.First = s.plan.Seed
+		c.First = s.plan.Seed // applyProgramFlags has stored --seed there
 	}
-	if c.For == 0 && c.Count == 0 {
+	if noLimit := c.For == 0 && c.Count == 0; noLimit {
 		c.For, c.Casual = defaultFuzzTime, true
 	}
 	if c.Shard, err = f.parsedShard(); err != nil {
 		return nil, err
 	}
 	return c, f.ci.Check()
+}
+
+// checkCampaignValues returns a usage error if --workers, --for or --accept has an invalid value.
+func (f *fuzzFlags) checkCampaignValues(cmd *cobra.Command) error {
+	switch {
+	case f.workers < 1 || f.workers > workersMax:
+		return cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
+	case f.duration < 0 || cmd.Flags().Changed("for") && f.duration == 0:
+		return cli.Usage("--for %s: write a positive duration, as in 10m", f.duration)
+	case cmd.Flags().Changed("accept") && finding.CheckReason(f.accept) != nil:
+		return cli.Usage("--accept: %w", finding.CheckReason(f.accept))
+	}
+	return nil
 }
 
 func (f *fuzzFlags) parsedShard() (s shard.Shard, err error) {
@@ -93,8 +105,8 @@ func (f *fuzzFlags) restoreProgramFlags(cmd *cobra.Command, p *program.Plan) err
 	return f.setJournaledFlags(cmd, flags, path)
 }
 
-// fuzz runs a campaign on the scenario. It prints each new finding as soon as it is saved, and a list of all at the
-// end.
+// fuzz runs a campaign on the scenario. It prints each new finding as soon as it is saved. At the end it lists them
+// all, writes the requested CI reports, and returns an error that carries the exit code.
 func (s *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	c, err := f.programCampaign(cmd, s)
 	if err != nil {
@@ -107,16 +119,17 @@ func (s *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	defer stop()
 	printer := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), f.json)
 	c.Progress, c.Smaller, c.Found = printer.Progress, printer.Shrinking, printer.Found
-	result, err := c.Run(ctx)
+	result, runErr := c.Run(ctx)
 	printer.Live.Clear()
-	if result == nil {
-		return classifyRunError(err)
+	if result == nil { // The campaign could not begin. After a later error there is still a result to print.
+		return classifyRunError(runErr)
 	}
 	programreport.AddNotes(result, c, ctx.Err() != nil)
 
 	unknown := whyInconclusive(c, result)
-	exitErr := programsExit(ctx, result, err, unknown != "")
-	if ctx.Err() != nil && err == nil && c.Corpus != "" { // The exit code must show that there is something to resume.
+	exitErr := programsExit(ctx, result, runErr, unknown != "")
+	// If the campaign can be resumed, the exit code says so, even if something was found.
+	if resumable := ctx.Err() != nil && runErr == nil && c.Corpus != ""; resumable {
 		exitErr = cli.Exit(cli.Interrupted, errors.Join(result.FileErrors...))
 	}
 	outcome, _ := cli.OutcomeOf(exitErr)
@@ -127,7 +140,7 @@ func (s *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	// The CI report lists the properties of the searched scenario as passing, unless the search did not get far enough.
 	report, searched := reportfile.New("gyre fuzz", printer.Start), s.plan
 	report.Facts = [][2]string{{"ran", printer.Totals(result)}}
-	if result.Starved || err != nil {
+	if noSeedFinished := result.Starved; noSeedFinished || runErr != nil {
 		searched = nil
 	}
 	return f.ci.Finish(programreport.CI(report, searched, result), exitErr)

@@ -122,14 +122,17 @@ func (f *replayFlags) run(cmd *cobra.Command, args []string) error {
 	var cases []ci.Case
 	var acceptErr error
 	done := 0
+	progressBar := func() string {
+		return fmt.Sprintf("%s  %d of %s", cli.Bar(float64(done)/float64(len(files))), done, cli.Plural(len(files), "file"))
+	}
+	listEveryFile := f.verbose || len(files) <= replay.TableMax
 	replayFile := func(i int) replay.File { return replay.Run(files[i], options) }
 	for result := range parallel.Each(len(files), replayFile) {
-		// Classify decides whether the finding is new or known. With --accept it also rewrites the file, which can fail.
-		acceptErr = errors.Join(acceptErr, result.Classify(options))
+		// Classify sets the state of the finding in result. It can fail only with --accept, which rewrites the file.
+		classifyErr := result.Classify(options)
+		acceptErr = errors.Join(acceptErr, classifyErr)
 		done++
-		live.Show(func() string {
-			return fmt.Sprintf("%s  %d of %s", cli.Bar(float64(done)/float64(len(files))), done, cli.Plural(len(files), "file"))
-		})
+		live.Show(progressBar)
 		if f.ci.Asked() {
 			cases = append(cases, result.Case())
 		}
@@ -139,7 +142,6 @@ func (f *replayFlags) run(cmd *cobra.Command, args []string) error {
 				return err
 			}
 		}
-		listEveryFile := f.verbose || len(files) <= replay.TableMax
 		summary.Add(result, listEveryFile)
 	}
 	live.Clear()

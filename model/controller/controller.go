@@ -66,8 +66,8 @@ func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 	return c
 }
 
-// newController returns a controller without a log. It builds the tables of peers and routers from cfg, and
-// selects the behaviour of the release.
+// newController returns the controller with the id self, whose raft log is not set up yet. It builds the tables of
+// peers and routers from cfg, and selects the behaviour of the release.
 func newController(cfg *model.Config, self sim.NodeID) *controller {
 	c := &controller{
 		cfg: cfg, params: &cfg.Params, release: cfg.Release, profile: profileOf(cfg.Release).withBugs(cfg.Bugs), self: self,
@@ -80,21 +80,11 @@ func newController(cfg *model.Config, self sim.NodeID) *controller {
 			c.addPeer(id)
 		}
 	}
-	// nodeIndex maps a node id to its position plus 1: positive for routers, then SDK hosts, and negated for peers.
 	for i, id := range cfg.Routers {
-		c.setNodeIndex(id, int32(i)+1)
 		c.channels[i].router = id
 	}
-	// A twin is a second node with a router's identity, so it shares that router's position.
-	for _, t := range cfg.Twins {
-		c.setNodeIndex(t.Node, c.nodeIndex[t.Of])
-	}
-	for i, id := range cfg.SDKs {
-		c.setNodeIndex(id, int32(len(cfg.Routers)+i)+1)
-	}
-	for i := range c.peers {
-		c.setNodeIndex(c.peers[i].node, -int32(i)-1)
-	}
+	c.indexNodes()
+
 	c.members = &model.NodeList{} // a spare has no members until it joins
 	if slices.Contains(cfg.Controllers, self) {
 		c.members = &model.NodeList{Nodes: cfg.Controllers}
@@ -107,6 +97,25 @@ func newController(cfg *model.Config, self sim.NodeID) *controller {
 	}
 	c.limiter.init(c.params, c.newWaitPool())
 	return c
+}
+
+// indexNodes fills c.nodeIndex, which maps a node id to the node's position in its table plus 1, so that 0 means none.
+// Routers come first and SDK hosts after them. The entries for peers, the other controllers, are negated.
+func (c *controller) indexNodes() {
+	cfg := c.cfg
+	for i, id := range cfg.Routers {
+		c.setNodeIndex(id, int32(i)+1)
+	}
+	// A twin is a second node with a router's identity, so it shares that router's position.
+	for _, t := range cfg.Twins {
+		c.setNodeIndex(t.Node, c.nodeIndex[t.Of])
+	}
+	for i, id := range cfg.SDKs {
+		c.setNodeIndex(id, int32(len(cfg.Routers)+i)+1)
+	}
+	for i := range c.peers {
+		c.setNodeIndex(c.peers[i].node, -int32(i)-1)
+	}
 }
 
 func (c *controller) setNodeIndex(id sim.NodeID, at int32) {

@@ -18,18 +18,20 @@ func (c *controller) trackOperatorDeletes(e *model.Entry) {
 		return
 	}
 
-	// A router that creates or removes a terminator itself needs no more notices about it.
-	if ch := c.channel(e.Router); e.Origin == model.ByRouter && ch != nil {
-		ch.deleted = slices.DeleteFunc(ch.deleted, func(id model.TermID) bool {
-			return id == e.Term || slices.Contains(e.Terms, id)
-		})
-	}
-
-	// c.applies records that the fix has acted, so it is called only when a notice is about to be sent.
-	for _, r := range c.db.justDeleted {
-		if ch := c.channel(r.router); e.Origin == model.ByOperator && c.applies(fixTellOfDeletes) {
-			ch.deleted = append(ch.deleted, r.term)
-			c.send(ch, model.Msg{Kind: model.TermDeleted, Term: r.term})
+	switch e.Origin {
+	case model.ByOperator:
+		for _, r := range c.db.justDeleted {
+			if c.applies(fixTellOfDeletes) { // The fix is on, but this also records each time that it acts.
+				ch := c.channel(r.router)
+				ch.deleted = append(ch.deleted, r.term)
+				c.send(ch, model.Msg{Kind: model.TermDeleted, Term: r.term})
+			}
+		}
+	case model.ByRouter: // A router that creates or removes a terminator itself needs no more notices about it.
+		if ch := c.channel(e.Router); ch != nil {
+			ch.deleted = slices.DeleteFunc(ch.deleted, func(id model.TermID) bool {
+				return id == e.Term || slices.Contains(e.Terms, id)
+			})
 		}
 	}
 }

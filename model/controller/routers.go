@@ -172,22 +172,25 @@ func (c *controller) send(ch *channel, m model.Msg) {
 	}
 }
 
-// flushBacklogs retries the messages that did not fit into the routers' send queues, and drops those that have
-// waited longer than the request timeout. Nothing is dropped in the baseline algorithm "ideal", or with the
-// optional fix MendWait.
+// flushBacklogs retries, in order, the messages that did not fit into the routers' send queues, and drops those that
+// have waited longer than the request timeout. Nothing is dropped in the baseline algorithm "ideal" or with the
+// optional fix MendWait, and keepsWaiting may exempt changes of the data model. If messages remain, it schedules the
+// next retry.
 func (c *controller) flushBacklogs() {
 	neverDrop := c.db.ideal || c.cfg.Mended(model.MendWait)
 	for i := range c.channels {
 		ch := &c.channels[i]
-		done := 0
-		for done < len(ch.backlog) {
+		done := 0 // the messages at the front that were sent or dropped
+		for ; done < len(ch.backlog); done++ {
 			next := &ch.backlog[done]
-			// keepsWaiting exempts changes of the data model, if an optional fix is on.
-			expired := !neverDrop && c.now.Sub(next.at) > c.params.RequestTimeout && !c.keepsWaiting(&next.msg)
-			if !expired && !c.out.Send(ch.conn, next.msg) {
-				break
+			tooOld := c.now.Sub(next.at) > c.params.RequestTimeout
+			if drop := tooOld && !neverDrop && !c.keepsWaiting(&next.msg); drop {
+				continue
 			}
-			done++
+			sent := c.out.Send(ch.conn, next.msg)
+			if !sent {
+				break // The queue is still full.
+			}
 		}
 		c.backlogLen -= done
 		ch.backlog = append(ch.backlog[:0], ch.backlog[done:]...)

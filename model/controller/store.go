@@ -91,8 +91,9 @@ func (p *policy) readBinding(m model.Msg, side uint8) {
 		stamp{index: m.Index, side: side}
 }
 
-// persist saves the records that an applied entry has changed, and then the applied index, which commits them.
-// Deleted rows are first only marked, and are erased after the commit, so that a crash in between can be undone.
+// persist writes the effect of the log entry e, which was applied at index with the result code, to disk. It saves the
+// changed records, and then the applied index, which commits them. Deleted rows are first only marked, and are erased
+// after the commit, so that a crash in between can be undone.
 func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
 	database := &c.db
 	if len(database.fences) > 0 {
@@ -100,30 +101,7 @@ func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
 	}
 	// A delete with fencing tokens (e.Gens) may have removed some rows even if it failed for others.
 	if code == model.OK || len(e.Gens) > 0 {
-		switch e.Verb {
-		case model.CreateTerm:
-			c.saveRow(database.find(e.Term), notDeleted)
-		case model.DeleteTerms, model.DeleteTerm:
-			for i := range database.justDeleted {
-				c.saveRow(&database.justDeleted[i], index)
-			}
-		case model.Bind, model.Unbind, model.Allow, model.Deny:
-			p := database.lookupPolicy(e.Router, e.Service)
-			c.savePolicy(e.Router, &p, index)
-			// A policy is saved in two records (sides) in turn, and on restart the one with the higher log index wins. A policy
-			// from a restored backup (ByCopy) counts as old and would lose, so write it to both sides.
-			if e.Origin == model.ByCopy {
-				c.saveBinding(e.Router, &p)
-				p.bindStamp.side ^= 1
-				c.saveBinding(e.Router, &p)
-			}
-		case model.Drain:
-			c.saveDrained(e.Terms)
-		case model.Touch:
-			c.saveStamp(recordTouch, 0, e.Service, database.serviceEdits[e.Service])
-		case model.TouchIdentity, model.DropIdentity, model.MakeIdentity:
-			c.saveStamp(recordIdentity, e.Router, 0, database.router(e.Router).identity)
-		}
+		c.saveChangedRecords(index, e)
 	}
 
 	c.saveApplied()
@@ -133,6 +111,41 @@ func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
 			c.out.Erase(fileRows, uint64(database.justDeleted[i].term))
 		}
 	}
+}
+
+// saveChangedRecords saves the records that the log entry e at index has changed. A deleted row is saved with that
+// index as a mark.
+func (c *controller) saveChangedRecords(index uint64, e *model.Entry) {
+	database := &c.db
+	switch e.Verb {
+	case model.CreateTerm:
+		c.saveRow(database.find(e.Term), notDeleted)
+	case model.DeleteTerms, model.DeleteTerm:
+		for i := range database.justDeleted {
+			c.saveRow(&database.justDeleted[i], index)
+		}
+	case model.Bind, model.Unbind, model.Allow, model.Deny:
+		p := database.lookupPolicy(e.Router, e.Service)
+		c.savePolicy(e.Router, &p, index)
+		if restoredFromBackup := e.Origin == model.ByCopy; restoredFromBackup {
+			c.saveBindingOnBothSides(e.Router, &p)
+		}
+	case model.Drain:
+		c.saveDrained(e.Terms)
+	case model.Touch:
+		c.saveStamp(recordTouch, 0, e.Service, database.serviceEdits[e.Service])
+	case model.TouchIdentity, model.DropIdentity, model.MakeIdentity:
+		c.saveStamp(recordIdentity, e.Router, 0, database.router(e.Router).identity)
+	}
+}
+
+// saveBindingOnBothSides overwrites both records (sides) in which the binding of p is saved. Normally they are written
+// in turn, and on restart the one with the higher log index wins. A policy from a restored backup counts as old, and
+// would lose.
+func (c *controller) saveBindingOnBothSides(router sim.NodeID, p *policy) {
+	c.saveBinding(router, p)
+	p.bindStamp.side ^= 1
+	c.saveBinding(router, p)
 }
 
 // fromGenesis reports whether a row comes from the genesis. A restart creates such a row again unless a record says
@@ -212,7 +225,7 @@ func (d *db) loadRows(disk *sim.Disk[model.Msg], out *sim.Outbox[model.Msg]) {
 	for _, slot := range disk.Slots(fileRows) {
 		m, _ := disk.Get(fileRows, slot)
 		r, deletedAt := readRow(m)
-		d.remove(r.term) // the record replaces a row of cfg.Genesis
+		d.remove(r.term) // The record replaces the initial terminator with this id, if there is one.
 		if r.index > d.applied {
 			continue // not committed: the entry will be applied again
 		}
@@ -224,22 +237,25 @@ func (d *db) loadRows(disk *sim.Disk[model.Msg], out *sim.Outbox[model.Msg]) {
 			out.Erase(fileRows, slot)
 		}
 	}
+	d.insertInCreationOrder(live)
+	d.justDeleted = d.justDeleted[:0] // d.remove lists rows there, but no log entry has deleted these.
+}
 
-	// Add the initial terminators that have no record. Slot 0 of d.rows is unused, and free slots have no id.
-	for i := 1; i < len(d.rows); i++ {
+// insertInCreationOrder adds rows to those in d. It removes and reinserts all of them, so that each router's list is in
+// the order of creation.
+func (d *db) insertInCreationOrder(rows []row) {
+	for i := 1; i < len(d.rows); i++ { // Slot 0 is unused, and free slots have no id.
 		if d.rows[i].term != noTerminator {
-			live = append(live, d.rows[i])
+			rows = append(rows, d.rows[i])
 		}
 	}
-	// Remove and reinsert everything, so that each router's list is in the order of creation.
-	for i := range live {
-		d.remove(live[i].term)
+	for i := range rows {
+		d.remove(rows[i].term)
 	}
-	slices.SortFunc(live, func(a, b row) int { return int(a.index) - int(b.index) })
-	for i := range live {
-		d.insert(live[i])
+	slices.SortFunc(rows, func(a, b row) int { return int(a.index) - int(b.index) })
+	for i := range rows {
+		d.insert(rows[i])
 	}
-	d.justDeleted = d.justDeleted[:0] // remove has listed the rows above, but no log entry has deleted them.
 }
 
 // loadPolicies restores policies and edit stamps from disk. Each has two records that are written in turn. The

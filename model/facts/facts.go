@@ -238,33 +238,38 @@ const (
 	Missing                   // there is none, although there are newer ones
 )
 
-// Known classifies a version of a program as released, too new to be known, or nonexistent. It also returns the
-// nearest known version at or before it. An unknown version counts as too new if it follows the newest stable
-// release or extends a release line that is still maintained.
+// Known classifies a version of a program as Released, as Newer than what Gyre knows, or as Missing, which means that
+// there is no such version. It also returns the nearest known version at or before it.
 func Known(program, version string) (nearest string, status Knowledge) {
 	wanted := Numbers(version)
-	status = Newer
 	if wanted == nil { // no version at all
-		return "", status
+		return "", Newer
 	}
-	for tag := range strings.FieldsSeq(Tags(program)) {
+	for tag := range strings.FieldsSeq(Tags(program)) { // oldest first
 		tagNumbers := Numbers(tag)
-		switch slices.Compare(tagNumbers, wanted) {
-		case 0:
-			return tag, Released
-		case -1: // The tag is older. Tags come oldest first, so the last such tag is the nearest.
+		switch order := slices.Compare(tagNumbers, wanted); {
+		case order < 0:
 			nearest = tag
-		default: // The tag is newer, so the version is not among the tags.
-			read, line := Read(program), fmt.Sprintf("v%d.%d", wanted[0], wanted[1])
-			mayAppear := slices.Compare(Numbers(read.Stable), wanted) < 0 || slices.Contains(strings.Fields(read.Lines), line)
-			skippedInItsLine := slices.Equal(tagNumbers[:2], wanted[:2]) // same major and minor version
-			if skippedInItsLine || !mayAppear {
-				status = Missing
-			}
-			return nearest, status
+		case order == 0:
+			return tag, Released
+		case mayBeReleasedLater(program, wanted, tagNumbers):
+			return nearest, Newer
+		default:
+			return nearest, Missing
 		}
 	}
-	return nearest, status
+	return nearest, Newer
+}
+
+// mayBeReleasedLater reports whether a version that program has no tag for may still appear, although the higher
+// version next has a tag. It may if it follows the newest stable release or extends a release line that is still
+// maintained, unless next is in the same line, which has then skipped it.
+func mayBeReleasedLater(program string, version, next []uint64) bool {
+	history, line := Read(program), fmt.Sprintf("v%d.%d", version[0], version[1])
+	followsStable := slices.Compare(Numbers(history.Stable), version) < 0
+	lineMaintained := slices.Contains(strings.Fields(history.Lines), line)
+	skipped := slices.Equal(next[:2], version[:2]) // same major and minor version
+	return (followsStable || lineMaintained) && !skipped
 }
 
 // SDKOf returns the SDK that a version of a program is built with, and its version; "" if it is not known.

@@ -143,7 +143,7 @@ func (l *replica) noteAppended(index uint64) {
 func (l *replica) loadFromDisk(disk *sim.Disk[model.Msg]) (snapshot, bool) {
 	store := l.disk
 	if vote, ok := disk.Get(fileState, slotVote); ok {
-		store.term, store.vote = vote.Index, uint64(vote.Peer) // see saveVote
+		store.term, store.vote = vote.Index, uint64(vote.Peer) // saveVote keeps the term in Index, and the vote in Peer
 	}
 	m, ok := disk.Get(fileSnapshot, 0)
 	if !ok {
@@ -161,17 +161,25 @@ func (l *replica) loadFromDisk(disk *sim.Disk[model.Msg]) (snapshot, bool) {
 	}
 
 	indexes := disk.Slots(fileEntries)
-	// Entries that reach back to the snapshot must agree with its last entry. Otherwise they belong to the old log.
-	if len(indexes) > 0 && indexes[0] <= snap.index {
-		if at, ok := disk.Get(fileEntries, snap.index); !ok || entryIDOf(&at).term != snap.term {
-			for i := len(indexes) - 1; i >= 0; i-- {
-				l.out.Erase(fileEntries, indexes[i])
-			}
-			indexes = nil
+	if entriesAreStale(disk, indexes, snap) {
+		// Begin with the last, so that a crash meanwhile leaves no gap in the log.
+		for i := len(indexes) - 1; i >= 0; i-- {
+			l.out.Erase(fileEntries, indexes[i])
 		}
+		indexes = nil
 	}
 	l.loadEntries(disk, indexes)
 	return snap, true
+}
+
+// entriesAreStale reports whether the entries on disk, at the given indexes, belong to a log that snap has replaced.
+// They do if they reach back to the snapshot, but lack its last entry or have another term there.
+func entriesAreStale(disk *sim.Disk[model.Msg], indexes []uint64, snap snapshot) bool {
+	if len(indexes) == 0 || indexes[0] > snap.index {
+		return false
+	}
+	last, ok := disk.Get(fileEntries, snap.index)
+	return !ok || entryIDOf(&last).term != snap.term
 }
 
 // loadEntries appends the saved entries at the given indexes to the in-memory log. Each is saved with a chain hash, a

@@ -82,18 +82,32 @@ const (
 func (g *generator) commit(d *draft) bool {
 	// Merge the constraints into a copy, so that a rejected draft leaves no trace.
 	all := g.constraints.with(&d.constraints)
-	// A node that one episode disturbs must not be disturbed or needed by another.
-	disturbedTwice := anyOverlap(g.constraints.disturbed, d.disturbed)
-	disturbedWhileNeeded := anyOverlap(all.mustRun, d.disturbed) || anyOverlap(g.constraints.disturbed, d.mustRun)
-	if disturbedTwice || disturbedWhileNeeded {
+	if g.conflictsOverNode(d, &all) || !g.leaderSuffices(d, &all) {
 		return false
 	}
-	// Directives that need a leader must still have one. The earlier ones are checked against everything. Those of the
-	// draft are checked only against the earlier episodes, because an episode may take the leader down itself.
-	noWritesBefore := slices.Concat(g.constraints.noWrites, g.leaderlessSpans(g.constraints.controllersAway))
+	g.constraints = all
+	g.plan.Steps = append(g.plan.Steps, d.steps...)
+	return true
+}
+
+// conflictsOverNode reports whether adding d would make one episode disturb a node while another disturbs or needs it.
+// all holds the scenario's constraints together with those of d.
+func (g *generator) conflictsOverNode(d *draft, all *constraints) bool {
+	earlier := &g.constraints
+	disturbedTwice := anyOverlap(earlier.disturbed, d.disturbed)
+	disturbedWhileNeeded := anyOverlap(all.mustRun, d.disturbed) || anyOverlap(earlier.disturbed, d.mustRun)
+	return disturbedTwice || disturbedWhileNeeded
+}
+
+// leaderSuffices reports whether, with d added, each directive that needs a leader is sure to have one, and each write
+// of the operator is sure to complete. all holds the scenario's constraints together with those of d.
+func (g *generator) leaderSuffices(d *draft, all *constraints) bool {
+	earlier := &g.constraints
+	noWritesBefore := slices.Concat(earlier.noWrites, g.leaderlessSpans(earlier.controllersAway))
 	noWrites := slices.Concat(all.noWrites, g.leaderlessSpans(all.controllersAway))
-	earlierKeepLeader := leaderPresent(g.constraints.needLeaderAt, all.maybeLeaderless, noWrites)
-	draftHasLeader := leaderPresent(d.needLeaderAt, g.constraints.maybeLeaderless, noWritesBefore)
+	earlierKeepLeader := leaderPresent(earlier.needLeaderAt, all.maybeLeaderless, noWrites)
+	// The draft is checked only against the earlier episodes, because it may take the leader down itself.
+	draftHasLeader := leaderPresent(d.needLeaderAt, earlier.maybeLeaderless, noWritesBefore)
 	if !earlierKeepLeader || !draftHasLeader {
 		return false
 	}
@@ -102,8 +116,6 @@ func (g *generator) commit(d *draft) bool {
 			return false
 		}
 	}
-	g.constraints = all
-	g.plan.Steps = append(g.plan.Steps, d.steps...)
 	return true
 }
 

@@ -87,8 +87,9 @@ func (t *testState) hasHadPlenty() bool { return t.completed >= ampleSeeds && t.
 
 // allot divides what is left of each package's budget, which is counted in scheduling steps, among the tests that can
 // use more. The package's group (its tests run together) gets 1/groupShare, and the single tests share the rest
-// equally. allot is called when no test runs: before the first seed, and again to pass on what the small tests have not
-// needed.
+// equally. A test's allowance is the steps that it has used plus its share.
+//
+// allot is called when no test runs: before the first seed, and again to pass on what the small tests have not needed.
 func (s *search) allot() {
 	packages := s.packages()
 	s.mu.Lock()
@@ -103,8 +104,7 @@ func (s *search) allot() {
 			}
 			left -= min(left, t.steps) // what t has used so far
 			switch {
-			case !t.ready || t.closed.Load() || t.current().RealTime || t.assigned >= s.seedLimit(t) || t.hasHadPlenty():
-				// t cannot run, runs in real time and so takes no steps, or has had enough seeds.
+			case !s.canUseMoreSteps(t): // It gets no share.
 			case t.isGroup():
 				group = t
 			default:
@@ -119,6 +119,15 @@ func (s *search) allot() {
 			t.allowance = t.steps + left/uint64(len(open))
 		}
 	}
+}
+
+// canUseMoreSteps reports whether a share of the budget is of use to t. It is not if t cannot run, runs in real time
+// and so takes no steps, or has had enough seeds. s.mu must be held.
+func (s *search) canUseMoreSteps(t *testState) bool {
+	if !t.ready || t.closed.Load() || t.current().RealTime {
+		return false
+	}
+	return t.assigned < s.seedLimit(t) && !t.hasHadPlenty()
 }
 
 // measureOverhead updates the ratio of Gyre's own CPU time since the build to that of the test processes.

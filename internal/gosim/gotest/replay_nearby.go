@@ -17,19 +17,21 @@ const (
 	maxNearbyTime   = 30 * time.Second
 )
 
-// searchNear looks for a saved failure that an edit of the code has moved. It runs variants of the saved schedule s,
-// the most similar first, and returns the first run that fails and that sameCause accepts. It returns nil if there is
-// none within the limits on runs, scheduling points and time. closest is the run that followed s as closely as
-// possible.
+// searchNear looks for a saved failure that its schedule s does not reproduce, as happens after an edit of the code. It
+// runs variants of s, the most similar first, and returns the first run that fails and that sameCause accepts. It
+// returns nil if there is none within the limits on runs, scheduling points and time. closest is the run that followed
+// s as closely as possible.
 func (f *follower) searchNear(s savedSchedule, closest *anchoredRun, sameCause func(*Outcome) bool) *anchoredRun {
 	runsBefore, pointsBefore, start := len(f.runs), f.points, time.Now()
 	variants := f.anchoredVariants(s, closest)
 	if !s.anchored { // It has only the numbers of goroutines and operations, and no source locations.
 		variants = f.numberedVariants(s.Schedule)
 	}
-	checked := 0 // the runs in f.runs before this index are known not to match
+
+	// A variant may take several runs, and adds them all to f.runs. findFailure examines each of them, since a part of
+	// the schedule may suffice. It stays at a run that matches, so a further call returns that run again.
+	checked := 0
 	findFailure := func() *anchoredRun {
-		// The runs that led to a variant count too, since a prefix of the steps may suffice.
 		for ; checked < len(f.runs); checked++ {
 			if r := f.runs[checked]; r.outcome.Failed && sameCause(&r.outcome) {
 				return r

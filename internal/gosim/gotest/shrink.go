@@ -45,9 +45,9 @@ func (s *Schedule) runConfig() overlay.RunConfig {
 }
 
 // shrink searches for the schedule with the fewest switches (departures from the default scheduling choice) that fails
-// in the same way as r, until outOfTime reports true. It removes switches from the original schedule, and tries
-// preemptions in the place of its delays. Then it tries a few schedules with fewer preemptions and no delays, and
-// shortens the delays that remain. Finally it replays the result to check that it is reproducible.
+// in the same way as r, until outOfTime reports true. A failure that needs no delay must not be reported as a timing
+// assumption, so it first tries to do without delays, and only then shortens those that remain. Finally it checks that
+// the result is reproducible.
 func (w *worker) shrink(t Test, r *failedRun, outOfTime func() bool) *Failure {
 	first := r.outcome
 	f := &Failure{
@@ -68,35 +68,56 @@ func (w *worker) shrink(t Test, r *failedRun, outOfTime func() bool) *Failure {
 		f.Schedule = f.original
 		return f
 	}
+
 	w.removeSwitches(t, f, symptom, outOfTime)
 	if totalDelay(f.Switches) > 0 {
 		if replaced := w.replaceDelays(t, f, outOfTime); replaced {
 			w.removeSwitches(t, f, symptom, outOfTime)
 		}
 	}
-	// Start afresh from other seeds. What they find has no delays, so it wins if it is shorter or f still needs a delay.
-	const tries = 3
-	for n := 0; n < tries && !f.FoundExhaustively() && !isSimple(f.Switches) && !outOfTime(); n++ {
-		if other := w.findSparserFailure(t, *f, uint64(n), symptom, outOfTime); other != nil {
-			w.removeSwitches(t, other, symptom, outOfTime)
-			if len(other.Switches) < len(f.Switches) || totalDelay(f.Switches) > 0 {
-				f.Schedule, f.Outcome = other.Schedule, other.Outcome
-			}
-		}
-	}
+	w.shrinkFromOtherSeeds(t, f, symptom, outOfTime)
 	if totalDelay(f.Switches) > 0 {
 		if merged := w.mergeDelays(t, f, outOfTime); merged { // One long delay has replaced several.
 			w.removeSwitches(t, f, symptom, outOfTime)
 		}
 		w.shortenDelays(t, f, outOfTime)
 	}
-	f.Reproducible = true
-	// Replay twice, or only once if time has run out.
-	for i := 0; i < 2 && (i == 0 || !outOfTime()); i++ {
-		again := w.run(t, f.runConfig())
-		f.Reproducible = f.Reproducible && again.Hash == f.Hash && again.symptom == symptom
-	}
+	f.Reproducible = w.replaysAlike(t, f, symptom, outOfTime)
 	return f
+}
+
+// shrinkFromOtherSeeds starts afresh from a few other seeds, since shrinking one schedule can get stuck. A failure that
+// they find has no delays, so it replaces f's schedule if it is shorter or if f still needs a delay.
+func (w *worker) shrinkFromOtherSeeds(t Test, f *Failure, symptom string, outOfTime func() bool) {
+	const attempts = 3
+	for attempt := range uint64(attempts) {
+		if f.FoundExhaustively() || isSimple(f.Switches) || outOfTime() {
+			return
+		}
+		other := w.findSparserFailure(t, *f, attempt, symptom, outOfTime)
+		if other == nil {
+			continue
+		}
+		w.removeSwitches(t, other, symptom, outOfTime)
+		if len(other.Switches) < len(f.Switches) || totalDelay(f.Switches) > 0 {
+			f.Schedule, f.Outcome = other.Schedule, other.Outcome
+		}
+	}
+}
+
+// replaysAlike reports whether f's schedule gives the same interleaving and symptom when it is replayed. It replays the
+// schedule twice, or only once if time has run out.
+func (w *worker) replaysAlike(t Test, f *Failure, symptom string, outOfTime func() bool) bool {
+	replay := func() bool {
+		again := w.run(t, f.runConfig())
+		return again.Hash == f.Hash && again.symptom == symptom
+	}
+	first := replay()
+	if outOfTime() {
+		return first
+	}
+	second := replay()
+	return first && second
 }
 
 // isSimple reports whether a schedule is so short that looking for another one is not worthwhile.
@@ -142,29 +163,39 @@ func (w *worker) removeSwitches(t Test, f *Failure, symptom string, outOfTime fu
 func (w *worker) findSparserFailure(
 	t Test, f Failure, attempt uint64, symptom string, outOfTime func() bool,
 ) (best *Failure) {
-	const tries, minChance = 6, 0.0005
-	modes := f.Modes &^ delayModes
+	const minChance = 0.0005
 	for chance := 0.1; chance > minChance; chance /= 4 {
-		found := false
-		for seed := f.Seed + attempt*tries; seed < f.Seed+(attempt+1)*tries && !found && !outOfTime(); seed++ {
-			// MostlyFIFO keeps to the default order of goroutines, except with the given probability.
-			o := w.run(t, overlay.RunConfig{Seed: seed, PreemptProb: chance, Modes: modes | overlay.MostlyFIFO})
-			if o.symptom != symptom {
-				continue
-			}
-			// The failure counts only if its recorded switches reproduce it.
-			f.Schedule = Schedule{Seed: seed, Modes: modes, Switches: o.Switches}
-			o = w.run(t, f.runConfig())
-			if o.symptom == symptom {
-				f.Outcome, found = o, true
-				best = &Failure{Test: t, Schedule: f.Schedule, Outcome: o}
-			}
-		}
-		if !found {
+		found := w.findFailureAtChance(t, &f, chance, attempt, symptom, outOfTime)
+		if found == nil {
 			break
 		}
+		best = found
 	}
 	return best
+}
+
+// findFailureAtChance runs a few seeds without delays, and with chance as the probability of a preemption. It returns
+// the first failure with the symptom that its recorded switches reproduce, or nil. The seeds lie at a distance from
+// f.Seed that attempt selects. f is scratch space: each failing run replaces its schedule, and so moves the range of
+// seeds.
+func (w *worker) findFailureAtChance(
+	t Test, f *Failure, chance float64, attempt uint64, symptom string, outOfTime func() bool,
+) *Failure {
+	const tries = 6
+	modes := f.Modes &^ delayModes
+	for seed := f.Seed + attempt*tries; seed < f.Seed+(attempt+1)*tries && !outOfTime(); seed++ {
+		// MostlyFIFO keeps to the default order of goroutines, except with the given probability.
+		o := w.run(t, overlay.RunConfig{Seed: seed, PreemptProb: chance, Modes: modes | overlay.MostlyFIFO})
+		if o.symptom != symptom {
+			continue
+		}
+		f.Schedule = Schedule{Seed: seed, Modes: modes, Switches: o.Switches}
+		if replayed := w.run(t, f.runConfig()); replayed.symptom == symptom {
+			f.Outcome = replayed
+			return &Failure{Test: t, Schedule: f.Schedule, Outcome: replayed}
+		}
+	}
+	return nil
 }
 
 // dropAndSwap returns a schedule without its i-th switch (a departure from the default scheduling choice). Without that

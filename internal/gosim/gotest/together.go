@@ -243,16 +243,23 @@ func (w *worker) findSameFailure(group Test, r *failedRun, outOfTime func() bool
 		}
 		return nil
 	}
-	found := try(r.schedule)
-	// Run batches of n seeds, each in one process, which stops at the first failure. Then try that seed by itself.
-	seed, n := r.schedule.Seed+1, uint64(max(1, testsPerProcess/len(group.Together)))
-	for i := 0; i < processes && found == nil && !outOfTime(); i++ {
-		passed, last := w.runInOneProcess(group, seed, n)
+	if found := try(r.schedule); found != nil {
+		return found
+	}
+
+	// Run the following seeds in batches, each in one process that stops at the first failure. That failure counts only
+	// if its seed shows the symptom by itself too.
+	seed := r.schedule.Seed + 1
+	seedsPerProcess := uint64(max(1, testsPerProcess/len(group.Together)))
+	for i := 0; i < processes && !outOfTime(); i++ {
+		passed, last := w.runInOneProcess(group, seed, seedsPerProcess)
 		seed += passed
 		if last.Failed {
-			found = try(group.seededSchedule(seed))
+			if found := try(group.seededSchedule(seed)); found != nil {
+				return found
+			}
 			seed++
 		}
 	}
-	return found
+	return nil
 }

@@ -43,22 +43,10 @@ func checkSets(c *Checker, ops []*Op) (Result, error) {
 // added, and every element that an earlier operation has shown to be in the set. tested reports whether some read had
 // to contain an element.
 func checkSet(c *Checker, ops []*Op) (v *Violation, tested bool) {
-	// Find the add of each element; its arguments are the key and the element. An aborted add may be retried.
-	elements := map[string]*setElement{}
-	var completed []*Op
-	for _, o := range ops {
-		if o.Status == Completed {
-			completed = append(completed, o)
-		}
-		if o.Verb != verbAdd {
-			continue
-		}
-		if e := elements[o.Args[1]]; e == nil || e.add.Status == Aborted {
-			elements[o.Args[1]] = &setElement{name: o.Args[1], add: o}
-		}
-	}
-
+	elements := addedElements(ops)
+	completed := slices.DeleteFunc(slices.Clone(ops), func(o *Op) bool { return o.Status != Completed })
 	slices.SortFunc(completed, byReturn)
+
 	// known has the elements that are known to be in the set, in the order in which that became known. The witness of an
 	// element is the add or the read whose return showed it.
 	var known []*setElement
@@ -72,6 +60,7 @@ func checkSet(c *Checker, ops []*Op) (v *Violation, tested bool) {
 			learn(elements[o.Args[1]], o)
 			continue
 		}
+		// o is a read. Each element that it returned must have been added.
 		for _, name := range listElements(o.Result) {
 			e := elements[name]
 			if v := checkMember(o, name, e); v != nil {
@@ -80,8 +69,7 @@ func checkSet(c *Checker, ops []*Op) (v *Violation, tested bool) {
 			e.lastRead = o // marks e as contained in this read
 			learn(e, o)
 		}
-		// The read must have the first elements of known: those that were known early enough before its call. The loop ends
-		// at the first one that it lacks, so it takes no longer than parsing the read did.
+		// It must also have returned the elements that were known early enough before its call, a prefix of known.
 		required := c.countVisible(len(known), func(i int) Moment { return known[i].witness.Return }, o)
 		for _, e := range known[:required] {
 			tested = true
@@ -92,6 +80,22 @@ func checkSet(c *Checker, ops []*Op) (v *Violation, tested bool) {
 		}
 	}
 	return nil, tested
+}
+
+// addedElements returns the elements that ops try to add to a set, by name. Each has its first add that was not
+// aborted, or else the last one, because an aborted add may be retried.
+func addedElements(ops []*Op) map[string]*setElement {
+	elements := map[string]*setElement{}
+	for _, o := range ops {
+		if o.Verb != verbAdd {
+			continue
+		}
+		name := o.Args[1] // Args[0] is the key of the set
+		if e := elements[name]; e == nil || e.add.Status == Aborted {
+			elements[name] = &setElement{name: name, add: o}
+		}
+	}
+	return elements
 }
 
 // checkMember checks that a read may contain the element e, which is nil if nobody added it.

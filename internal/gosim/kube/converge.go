@@ -94,31 +94,44 @@ func (c *Checker) noteActivity(w *Write, changesState bool) *Violation {
 		current.operatorWrites++
 		current.objectWrites[w.Object]++
 	}
-	// current.states detects recurring states. The operator's memory is opaque, so each write is reported to it as if it
-	// followed a random choice (Draws). A recurring state is therefore no proof that the loop goes on for ever.
-	const noLabel, isWork = 0, true
-	current.states.Act(w.At, noLabel, isWork)
-	var recurrence harness.Return
-	if changesState { // a state that was never left has not recurred
-		recurrence = current.states.See(current.state, harness.Mark{At: w.At, Draws: uint64(len(c.Writes))})
-	}
+
+	recurrence := c.trackState(w.At, changesState)
+	tooManyWrites := current.operatorWrites >= maxOperatorWrites || current.objectWrites[w.Object] >= maxObjectWrites
 	switch {
 	case recurrence.Times >= maxRecurrences:
-		v := c.describeBurst()
-		v.Evidence, v.Runaway = evidence.AdversarialLasso, true
-		// recurrence.Actions is the number of writes since the state was last seen.
-		cycle := current.burst[len(current.burst)-int(recurrence.Actions):]
-		v.Writes = cycle[:min(len(cycle), maxShownWrites)]
-		v.Notes = []string{fmt.Sprintf("livelock, unless chance ends it: all objects returned to the same state %d times, "+
-			"last after %s", recurrence.Times, roughly(recurrence.Period))}
-		return v
-	// Too many writes: judge the burst now, as if the time to converge were over.
-	case current.operatorWrites >= maxOperatorWrites || current.objectWrites[w.Object] >= maxObjectWrites:
-		v := c.CheckConverged(w.At)
+		return c.describeLivelock(recurrence)
+	case tooManyWrites:
+		v := c.CheckConverged(w.At) // Judge the burst at once, as if the time to converge were over.
 		v.Runaway = true
 		return v
 	}
 	return nil
+}
+
+// trackState passes a write to the detector of recurring states, and returns how often the objects have come back to
+// the state that they have after it. A write that does not change the state is no recurrence.
+func (c *Checker) trackState(at sim.Time, changesState bool) harness.Return {
+	const noLabel, isWork = 0, true
+	c.activity.states.Act(at, noLabel, isWork)
+	if !changesState {
+		return harness.Return{}
+	}
+	// The operator's memory is opaque, so a recurring state is no proof of an endless loop. Counting each write as a
+	// random choice (Draws) keeps the detector from claiming one.
+	return c.activity.states.See(c.activity.state, harness.Mark{At: at, Draws: uint64(len(c.Writes))})
+}
+
+// describeLivelock returns the violation for a burst in which the objects keep returning to one state. It shows the
+// writes of the last cycle.
+func (c *Checker) describeLivelock(recurrence harness.Return) *Violation {
+	v := c.describeBurst()
+	v.Evidence, v.Runaway = evidence.AdversarialLasso, true
+	burst, writesPerCycle := c.activity.burst, int(recurrence.Actions)
+	cycle := burst[len(burst)-writesPerCycle:]
+	v.Writes = cycle[:min(len(cycle), maxShownWrites)]
+	v.Notes = []string{fmt.Sprintf("livelock, unless chance ends it: all objects returned to the same state %d times, "+
+		"last after %s", recurrence.Times, roughly(recurrence.Period))}
+	return v
 }
 
 // CheckConverged returns a violation that describes what is still being written, or nil if the cluster is quiet.
@@ -188,24 +201,7 @@ func writersOf(writes []*Write, effect Effect) string {
 // that field flips between a few values or is always new. text is the explanation, and class is a short form without
 // values and writers.
 func (c *Checker) describeUpdates(writes []*Write) (class, text string) {
-	// If the operator changes any fields, consider only those. The status of a Deployment may change more often than
-	// the field with which the operator keeps it busy.
-	byOthers := func(w *Write) bool { return w.Writer.Role != protocol.Operator }
-	operatorPaths := map[string]bool{}
-	for _, w := range slices.DeleteFunc(slices.Clone(writes), byOthers) {
-		for _, change := range c.relevantChanges(w) {
-			operatorPaths[change.Path] = true
-		}
-	}
-
-	values := map[string][]string{} // by path, each with its writer
-	for _, w := range writes {
-		for _, change := range c.relevantChanges(w) {
-			if _, to := showDifference(change.From, change.To); len(operatorPaths) == 0 || operatorPaths[change.Path] {
-				values[change.Path] = append(values[change.Path], fmt.Sprintf("%s (%s)", to, w.Writer.Name))
-			}
-		}
-	}
+	values := c.writtenValues(writes)
 	if len(values) == 0 {
 		return "is rewritten", "is rewritten with the same content by " + cmp.Or(writersOf(writes, Updates), "nobody")
 	}
@@ -222,6 +218,31 @@ func (c *Checker) describeUpdates(writes []*Write) (class, text string) {
 	}
 	lastTwo := values[path][max(0, len(values[path])-2):]
 	return path + " is always new", fmt.Sprintf("%s is always new: %s, ...", path, strings.Join(lastTwo, ", "))
+}
+
+// writtenValues returns, by the path of each field that writes change, the values that it is given, each followed by
+// its writer. If the operator changes any fields, only those are included, because the status of a Deployment may
+// change more often than the field with which the operator keeps it busy.
+func (c *Checker) writtenValues(writes []*Write) map[string][]string {
+	operatorPaths := map[string]bool{}
+	for _, w := range writes {
+		if w.Writer.Role == protocol.Operator {
+			for _, change := range c.relevantChanges(w) {
+				operatorPaths[change.Path] = true
+			}
+		}
+	}
+
+	values := map[string][]string{}
+	for _, w := range writes {
+		for _, change := range c.relevantChanges(w) {
+			if len(operatorPaths) == 0 || operatorPaths[change.Path] {
+				_, to := showDifference(change.From, change.To)
+				values[change.Path] = append(values[change.Path], fmt.Sprintf("%s (%s)", to, w.Writer.Name))
+			}
+		}
+	}
+	return values
 }
 
 // lastCycle returns one cycle of a loop of writes, for a report. The cycle ends with last, and begins just after the

@@ -136,26 +136,46 @@ func (c *Campaign) openJournal() error {
 	if err != nil {
 		return fmt.Errorf("corpus %s: %w", path, safefile.Reason(err))
 	}
+	if c.Resume {
+		return c.resumeJournal(path, text)
+	}
+	return c.restartJournal(path, text)
+}
 
-	// The header identifies the campaign. Editing the scenario's comments does not prevent resuming it.
-	uncommented := c.Base.clone()
-	uncommented.Story = nil
-	want := journalHeader{journalSchema, c.Flags, c.First, finding.ID(uncommented.String())}
+// resumeJournal restores the progress in text, the content of the open journal at path. It fails if the journal belongs
+// to another scenario or first seed.
+func (c *Campaign) resumeJournal(path string, text []byte) error {
 	have, lines, validBytes, err := parseJournal(path, text)
-	unfinished := len(lines) > 0 && !lines[len(lines)-1].Ended
-	switch {
-	case err != nil && (c.Resume || len(text) > 0):
+	if err != nil {
 		return err
-	case !c.Resume && unfinished:
-		return fmt.Errorf("corpus %s: an unfinished campaign is here\nto resume it, run: %s\nto start over, remove %s",
-			c.Corpus, c.ResumeCommand(), path)
-	case !c.Resume:
-		return errors.Join(file.Truncate(0), c.journal.append(want))
-	case have.First != want.First || have.Scenario != want.Scenario:
+	}
+	if want := c.newJournalHeader(); have.First != want.First || have.Scenario != want.Scenario {
 		return fmt.Errorf("--resume: the scenario or the first seed has changed (remove %s to start over)", path)
 	}
 	c.restore(lines)
-	return file.Truncate(int64(validBytes)) // drop a damaged last line
+	return c.journal.file.Truncate(int64(validBytes)) // drop a damaged last line
+}
+
+// restartJournal replaces text, the content of the open journal at path, by a new header. It refuses to overwrite an
+// unfinished campaign, or a file that has something other than a journal in it.
+func (c *Campaign) restartJournal(path string, text []byte) error {
+	_, lines, _, err := parseJournal(path, text)
+	if err != nil && len(text) > 0 {
+		return err
+	}
+	if unfinished := len(lines) > 0 && !lines[len(lines)-1].Ended; unfinished {
+		return fmt.Errorf("corpus %s: an unfinished campaign is here\nto resume it, run: %s\nto start over, remove %s",
+			c.Corpus, c.ResumeCommand(), path)
+	}
+	return errors.Join(c.journal.file.Truncate(0), c.journal.append(c.newJournalHeader()))
+}
+
+// newJournalHeader returns the header that identifies the campaign. It leaves out the scenario's comments, so that
+// editing them does not prevent resuming.
+func (c *Campaign) newJournalHeader() journalHeader {
+	uncommented := c.Base.clone()
+	uncommented.Story = nil
+	return journalHeader{journalSchema, c.Flags, c.First, finding.ID(uncommented.String())}
 }
 
 // ResumeCommand returns the shell command that continues the campaign.

@@ -88,19 +88,26 @@ func copyFile(dst, src string) error {
 }
 
 // diskFaults returns the directives that inject disk faults: power loss, slow syncs, I/O errors and corruption.
-// Each change of a fault is passed on to all running programs of the host.
 func diskFaults() []harness.Row[*world] {
-	announce := func(w *world, id sim.NodeID, what string) {
-		w.traceEvent(what, id)
-		for _, other := range w.colocated(w.hosts[id-1]) {
-			if p := w.hosts[other-1].proc; w.Up(other) && p.control != nil {
-				p.sendDiskFaults()
-			}
-		}
+	return []harness.Row[*world]{
+		unplugDirective(),
+		slowDiskDirective(),
+		diskFaultDirective(overlay.DiskFull, "full-disk", "Their disks are full: no file can grow.", "room on the disk"),
+		diskFaultDirective(overlay.ReadOnly, "read-only-disk", "Their disks are read-only (EROFS).",
+			"the disk can be written"),
+		diskFaultDirective(overlay.NoReads, "failing-reads", "Files cannot be read (EIO).", "files can be read"),
+		diskFaultDirective(overlay.NoWrites, "failing-writes", "Files cannot be written (EIO).", "files can be written"),
+		diskFaultDirective(overlay.NoSyncs, "failing-syncs",
+			"Syncs fail (EIO), and the data that they covered never reaches the disk.", "files can be synced"),
+		diskFaultDirective(overlay.BitRot, "wrong-bits", "One bit is flipped in each page that is read from a file.",
+			"all bits are right"),
 	}
-	// Each Row defines one directive. On starts the fault and returns why it had no effect, or "". End undoes the fault.
-	// Level marks a fault that is a lasting setting, which outlives the host's processes.
-	all := []harness.Row[*world]{unplugDirective(), {
+}
+
+// slowDiskDirective returns the directive that delays each sync of a file. Like every fault that is a Level, the delay
+// outlives the processes of the host. On returns why the directive had no effect, or "".
+func slowDiskDirective() harness.Row[*world] {
+	return harness.Row[*world]{
 		Usage: "TIME slow-disk NODES by=SPAN [for=SPAN]",
 		Text:  "Each sync of a file takes this long; 0s ends the fault.",
 		On: func(w *world, d *harness.Directive, t harness.Target) string {
@@ -108,45 +115,48 @@ func diskFaults() []harness.Row[*world] {
 				return realDisk
 			}
 			w.hosts[t.Host-1].syncDelay = d.Span
-			announce(w, t.Host, "slow-disk by="+d.Span.String())
+			w.announceDiskFault(t.Host, "slow-disk by="+d.Span.String())
 			return ""
 		},
 		End: func(w *world, t harness.Target) {
 			w.hosts[t.Host-1].syncDelay = 0
-			announce(w, t.Host, "slow-disk off")
+			w.announceDiskFault(t.Host, "slow-disk off")
 		},
 		Level: true,
-	}}
-	// The remaining directives each set one bit of the host's faults. The trace shows endText when it is cleared.
-	for _, f := range []struct {
-		verb, text, endText string
-		fault               overlay.DiskFault
-	}{
-		{"full-disk", "Their disks are full: no file can grow.", "room on the disk", overlay.DiskFull},
-		{"read-only-disk", "Their disks are read-only (EROFS).", "the disk can be written", overlay.ReadOnly},
-		{"failing-reads", "Files cannot be read (EIO).", "files can be read", overlay.NoReads},
-		{"failing-writes", "Files cannot be written (EIO).", "files can be written", overlay.NoWrites},
-		{"failing-syncs", "Syncs fail (EIO), and the data that they covered never reaches the disk.",
-			"files can be synced", overlay.NoSyncs},
-		{"wrong-bits", "One bit is flipped in each page that is read from a file.", "all bits are right", overlay.BitRot},
-	} {
-		all = append(all, harness.Row[*world]{
-			Usage: harness.Usage("TIME " + f.verb + " NODES [for=SPAN]"), Text: f.text, Level: true,
-			On: func(w *world, _ *harness.Directive, t harness.Target) string {
-				if w.hosts[t.Host-1].hasRealDisk() {
-					return realDisk
-				}
-				w.hosts[t.Host-1].faults |= f.fault
-				announce(w, t.Host, f.verb)
-				return ""
-			},
-			End: func(w *world, t harness.Target) {
-				w.hosts[t.Host-1].faults &^= f.fault
-				announce(w, t.Host, f.endText)
-			},
-		})
 	}
-	return all
+}
+
+// diskFaultDirective returns the directive named verb, which sets the bit fault on a host until it ends. help describes
+// the directive to the user, and the trace shows endText when the bit is cleared.
+func diskFaultDirective(fault overlay.DiskFault, verb, help, endText string) harness.Row[*world] {
+	return harness.Row[*world]{
+		Usage: harness.Usage("TIME " + verb + " NODES [for=SPAN]"),
+		Text:  help,
+		On: func(w *world, _ *harness.Directive, t harness.Target) (whyNoEffect string) {
+			if w.hosts[t.Host-1].hasRealDisk() {
+				return realDisk
+			}
+			w.hosts[t.Host-1].faults |= fault
+			w.announceDiskFault(t.Host, verb)
+			return ""
+		},
+		End: func(w *world, t harness.Target) {
+			w.hosts[t.Host-1].faults &^= fault
+			w.announceDiskFault(t.Host, endText)
+		},
+		Level: true, // The fault outlives the host's processes.
+	}
+}
+
+// announceDiskFault writes a change of the disk faults of host id to the trace, and passes the current faults on to all
+// programs that run on that machine.
+func (w *world) announceDiskFault(id sim.NodeID, change string) {
+	w.traceEvent(change, id)
+	for _, other := range w.colocated(w.hosts[id-1]) {
+		if p := w.hosts[other-1].proc; w.Up(other) && p.control != nil {
+			p.sendDiskFaults()
+		}
+	}
 }
 
 // optInFault reports whether verb is a fault that correct programs may answer by exiting. By default a search

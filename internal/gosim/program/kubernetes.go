@@ -85,25 +85,28 @@ func (p *Plan) parseKubernetes(rest string) error {
 	if hasPaths {
 		cluster.install = strings.FieldsFunc(paths, func(r rune) bool { return r == ',' || r == ' ' })
 	}
-	executable, err := kube.ControlPlane()
+	executable, executableErr := kube.ControlPlane()
 	if slices.Contains(p.Hosts(), kube.Host) {
 		return fmt.Errorf("kubernetes: there is a host named %s already", kube.Host)
 	}
+
+	// Add the host before the line is validated, so that a mistake in it causes no errors in the lines that follow.
 	command := `GOGC=400 "` + executable + `"` // by default, garbage collection takes a quarter of a short run
-	// The group is added even if the line has a mistake, so that the lines after it get no errors of their own.
 	p.Groups = append(p.Groups, Group{Names: []string{kube.Host}, Command: command, cluster: cluster})
 	if p.Settle == 0 {
 		p.Settle = defaultClusterSettle
 	}
+
+	unknownMode := mode != "" && !cluster.full
 	switch {
-	case err != nil:
-		return err
-	case version == "" || mode != "" && !cluster.full:
+	case executableErr != nil:
+		return executableErr
+	case version == "" || unknownMode:
 		return errors.New("kubernetes: write " + kubernetesUsage)
 	case strings.TrimPrefix(version, "v") != kube.Version:
 		return fmt.Errorf("kubernetes: this release of Gyre has version %s, and not %s", kube.Version, version)
 	}
-	_, err = cluster.load(p.Dir, cluster.install...)
+	_, err := cluster.load(p.Dir, cluster.install...)
 	return err
 }
 

@@ -24,25 +24,27 @@ func (w *world) joinCluster(h *host) (env []string) {
 	if c == nil {
 		return nil
 	}
-	files := c.account.HomeFiles()
-	isControlPlane := h.group.cluster != nil
-	if isControlPlane {
+	writeHome := func(files map[string][]byte) {
+		if err := w.writeFiles(h.home(), files); err != nil {
+			abortRun("preparing the files of "+h.name, err)
+		}
+	}
+	if isControlPlane := h.group.cluster != nil; isControlPlane {
 		c.ready, c.busy = false, false // it starts afresh
-		files = kube.ServerFiles()
+		files := kube.ServerFiles()
 		files[protocol.SetupFile] = c.setup
-	}
-	if err := w.writeFiles(h.home(), files); err != nil {
-		abortRun("preparing the files of "+h.name, err)
-	}
-	if isControlPlane {
+		writeHome(files)
 		return nil
 	}
 
+	// Any other host is a client. It gets a kubeconfig, and the files that it would find in a pod.
+	writeHome(c.account.HomeFiles())
 	if h.group.operator {
 		if err := w.writeFiles(h.fs.Path, c.imageFiles); err != nil {
 			abortRun("copy: preparing the files of "+h.name, err)
 		}
 	}
+	// Without the files of a pod the run goes on, and notes once that it lacked them.
 	const noPodFiles = "hosts cannot write to /var/run here, so they have a kubeconfig but no in-cluster configuration"
 	err := w.writeFiles(h.fs.Path, followLinks(c.account.PodFiles()))
 	if err != nil && !slices.Contains(w.outcome.Unjudged, noPodFiles) {
@@ -130,10 +132,11 @@ func (c *clusterRun) prepare() error {
 	c.account, c.allManifests = kube.AccountOf(install), install
 	setup := protocol.Setup{
 		Full: c.full, Install: kube.Encode(install, c.account.Namespace), OperatorUser: c.account.User,
-		Clients: map[string]protocol.Writer{}, Sources: map[string][]protocol.Manifest{},
+		Clients: p.clusterClients(), Sources: map[string][]protocol.Manifest{},
 	}
-	// The runs without faults get different resource versions, so that these are not taken for part of the expected end
-	// state. Seed 1 gets no padding, and so matches the runs with a single fault.
+	// The end state that a run must reach is learned from reference runs, which have no faults. Extra objects shift
+	// their resource versions by seed, so that these are not taken for part of that state. Seed 1 gets none, and so
+	// matches the runs with a single fault.
 	if p.isReferenceRun {
 		const versionsPerSeed = 3
 		setup.Install = append(setup.Install, kube.Padding(versionsPerSeed*int(p.Seed-1))...)
@@ -152,7 +155,16 @@ func (c *clusterRun) prepare() error {
 		c.allManifests = append(c.allManifests, manifests...)
 	}
 
-	// The control plane recognizes its clients by address. Hosts are numbered from 10.0.0.1 on.
+	if c.setup, err = json.Marshal(setup); err != nil {
+		return fmt.Errorf("configuring the control plane: %w", err)
+	}
+	return nil
+}
+
+// clusterClients returns the name and role of each host by its IP address, by which the control plane recognizes its
+// clients. Hosts are numbered from 10.0.0.1 on.
+func (p *Plan) clusterClients() map[string]protocol.Writer {
+	clients := map[string]protocol.Writer{}
 	address := netip.AddrFrom4([4]byte{10, 0, 0, 0})
 	for _, name := range p.Cast() {
 		address = address.Next()
@@ -160,10 +172,7 @@ func (c *clusterRun) prepare() error {
 		if slices.Contains(p.operators(), name) {
 			writer.Role = protocol.Operator
 		}
-		setup.Clients[address.String()] = writer
+		clients[address.String()] = writer
 	}
-	if c.setup, err = json.Marshal(setup); err != nil {
-		return fmt.Errorf("configuring the control plane: %w", err)
-	}
-	return nil
+	return clients
 }

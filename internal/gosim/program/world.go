@@ -222,9 +222,8 @@ func (p *Plan) path(name string) string {
 	return filepath.Join(p.Dir, name)
 }
 
-// run executes the plan. It schedules the starts of the hosts, the directives, and after them the end of all faults. It
-// then advances virtual time until the programs have had their time to settle, or the test programs have exited, and
-// runs the final checks.
+// run executes the plan: it schedules the starts of the hosts and the directives, lets virtual time pass until the run
+// is over, and makes the final checks.
 func (w *world) run() error {
 	p, hostNames := w.plan, w.plan.Hosts()
 	const nobody = 0
@@ -232,7 +231,23 @@ func (w *world) run() error {
 		w.roles[r.Name] = nobody
 	}
 	w.timeline = harness.New(w, w.watchFaults(allDirectives()), resolver{hostNames, w.roles})
-	for _, g := range p.Groups {
+	w.addHosts()
+	w.configureLinks()
+	faultsEnd := w.scheduleDirectives()
+
+	err := w.advanceToEnd(faultsEnd)
+	// Report the directives that had no effect, and the assertions that a build has compiled out.
+	w.outcome.Idle = append(w.timeline.Idle, w.timeline.Skipped...)
+	w.outcome.Unjudged = append(w.outcome.Unjudged, p.disabledAsserts...)
+	if err != nil {
+		return err
+	}
+	return w.runFinalChecks()
+}
+
+// addHosts creates the hosts of the plan and schedules their starts.
+func (w *world) addHosts() {
+	for _, g := range w.plan.Groups {
 		for _, name := range g.Names {
 			id := w.addMachine(&host{name: name, group: g})
 			if g.Test {
@@ -241,17 +256,23 @@ func (w *world) run() error {
 			w.timeline.Add(g.At, func() { w.Start(id) })
 		}
 	}
+}
 
-	for _, l := range p.Links {
+// configureLinks gives the network links the latency and jitter that the plan sets for them.
+func (w *world) configureLinks() {
+	for _, l := range w.plan.Links {
 		w.timeline.EachPair([]harness.Pair{l.Pair}, func(from, to sim.NodeID) {
 			link := sim.Link{Latency: l.Latency, Jitter: l.Jitter, Queue: defaultLink.Queue}
 			w.links[[2]sim.NodeID{from, to}] = link
 			w.SetLink(from, to, link)
 		})
 	}
+}
 
-	// Schedule all directives. end is when the last of them is over.
-	end := sim.Time(0)
+// scheduleDirectives schedules the directives of the plan, then the end of all faults, and the checks that the programs
+// make progress after that. It returns when the faults end, which is when the last directive is over.
+func (w *world) scheduleDirectives() (end sim.Time) {
+	p := w.plan
 	for i := range p.Steps {
 		end = max(end, w.timeline.Direct(&p.Steps[i]))
 	}
@@ -261,25 +282,21 @@ func (w *world) run() error {
 			w.watchProgress(e, end.Add(p.Settle))
 		}
 	}
+	return end
+}
 
-	// Everything is scheduled. Let it happen.
+// advanceToEnd lets virtual time pass until the programs have had their time to settle after faultsEnd. A run with test
+// programs ends as soon as they have exited, and a Kubernetes scenario as soon as its cluster has recovered.
+func (w *world) advanceToEnd(faultsEnd sim.Time) error {
+	if w.cluster != nil {
+		return w.cluster.finish(faultsEnd)
+	}
 	keepRunning := w.running
 	if w.runningTests > 0 {
 		keepRunning = func() bool { return w.running() && w.runningTests > 0 }
 	}
-	var err error
-	if w.cluster != nil { // a Kubernetes scenario ends as soon as its cluster has recovered
-		err = w.cluster.finish(end)
-	} else {
-		_, err = w.timeline.Advance(end.Add(p.Settle), keepRunning)
-	}
-	// Report the directives that had no effect, and the assertions that a build has compiled out.
-	w.outcome.Idle = append(w.timeline.Idle, w.timeline.Skipped...)
-	w.outcome.Unjudged = append(w.outcome.Unjudged, p.disabledAsserts...)
-	if err != nil {
-		return err
-	}
-	return w.runFinalChecks()
+	_, err := w.timeline.Advance(faultsEnd.Add(w.plan.Settle), keepRunning)
+	return err
 }
 
 // endFaults ends all faults and restarts the servers that are down, except those that the plan leaves down.
@@ -330,51 +347,63 @@ func (w *world) addMachine(h *host) sim.NodeID {
 	}
 	w.resetDisk(h)
 
-	vars, args, _ := splitCommand(h.group.Command) // validated by Parse
-	hostNames := w.plan.Cast()
 	stream := w.plan.Seed.Stream("program/" + h.name)
 	h.id = w.AddHost(h.name, nil, func(life uint32) sim.Node[Message] {
-		// Build the command line and the environment. life counts the boots of the host.
-		placeholders := strings.NewReplacer("{host}", h.name, "{n}", strconv.Itoa(int(life)), "{dir}", w.plan.Dir,
-			historyPlaceholder, historyFile)
-		argv, env := make([]string, len(args)), append(environment(h.name, hostNames), w.joinCluster(h)...)
-		for i := range args {
-			argv[i] = placeholders.Replace(args[i])
-		}
-		argv[0] = cmp.Or(h.program, argv[0])
-		if w.plan.hasSDK {
-			env = append(env, sdkOutputEnv)
-		}
-		for i := range vars {
-			env = append(env, placeholders.Replace(vars[i]))
-		}
-
-		// The seed depends on the host's name and boot count.
-		seed := stream.At(uint64(life))
-		// After an exec, the new program continues in the old process.
-		if h.adoptExecProcess(w.plan.runConfig(seed)) {
-			return h.proc
-		}
-		// Make hosts differ in their clocks and ephemeral ports. Findings from before this was done must replay without it.
-		if !w.plan.isFromEarlierRelease() {
-			w.assignClockOffset(h, seed)
-			h.portOffset = uint32(seed >> 16)
-		}
-
-		h.forgetPreviousProcess()
-		env = append(env, "GYRE_JOIN="+joinSocket)
-		cmd := &exec.Cmd{Path: w.plan.executable(argv[0]), Args: argv, Dir: hostfs.Home, Env: env}
-		cmd.SysProcAttr = h.fs.Confine()
-		h.proc = w.newProcess(h, cmd, w.plan.runConfig(seed))
-		h.proc.restartPeriod = h.group.Every
-		h.proc.needsStdin = h.group.Test || w.plan.mayUse("tell", h.name) // tell types a line into the program
-		h.children = 0
-		if kind := w.plan.serverKind(argv[0]); kind != nil { // the program is a real server
-			return serverNode{h.proc, kind}
-		}
-		return h.proc
+		clusterEnv := w.joinCluster(h)
+		argv, env := w.commandLine(h, life, clusterEnv)
+		seed := stream.At(uint64(life)) // life counts the boots of the host, so each boot has its own seed
+		return w.prepareProcess(h, argv, env, seed)
 	})
 	return h.id
+}
+
+// commandLine returns the arguments and the environment of the program that h runs at its boot number life, with
+// placeholders such as {host} filled in. clusterEnv holds the variables that lead it to a Kubernetes cluster, if any.
+func (w *world) commandLine(h *host, life uint32, clusterEnv []string) (argv, env []string) {
+	vars, args, _ := splitCommand(h.group.Command) // validated by Parse
+	placeholders := strings.NewReplacer("{host}", h.name, "{n}", strconv.Itoa(int(life)), "{dir}", w.plan.Dir,
+		historyPlaceholder, historyFile)
+	argv = make([]string, len(args))
+	for i := range args {
+		argv[i] = placeholders.Replace(args[i])
+	}
+	argv[0] = cmp.Or(h.program, argv[0]) // an upgrade may have replaced the program
+
+	env = append(environment(h.name, w.plan.Cast()), clusterEnv...)
+	if w.plan.hasSDK {
+		env = append(env, sdkOutputEnv)
+	}
+	for i := range vars {
+		env = append(env, placeholders.Replace(vars[i]))
+	}
+	return argv, env
+}
+
+// prepareProcess sets h.proc to the process for a boot of h, and returns the node through which the simulator drives
+// it. seed determines everything random in the program.
+func (w *world) prepareProcess(h *host, argv, env []string, seed uint64) sim.Node[Message] {
+	// After an exec, the new program continues in the old process.
+	if h.adoptExecProcess(w.plan.runConfig(seed)) {
+		return h.proc
+	}
+	// Make hosts differ in their clocks and ephemeral ports. Findings from before this was done must replay without it.
+	if !w.plan.isFromEarlierRelease() {
+		w.assignClockOffset(h, seed)
+		h.portOffset = uint32(seed >> 16)
+	}
+
+	h.forgetPreviousProcess()
+	env = append(env, "GYRE_JOIN="+joinSocket)
+	cmd := &exec.Cmd{Path: w.plan.executable(argv[0]), Args: argv, Dir: hostfs.Home, Env: env}
+	cmd.SysProcAttr = h.fs.Confine()
+	h.proc = w.newProcess(h, cmd, w.plan.runConfig(seed))
+	h.proc.restartPeriod = h.group.Every
+	h.proc.needsStdin = h.group.Test || w.plan.mayUse("tell", h.name) // tell types a line into the program
+	h.children = 0
+	if kind := w.plan.serverKind(argv[0]); kind != nil { // the program is a real server
+		return serverNode{h.proc, kind}
+	}
+	return h.proc
 }
 
 // forgetPreviousProcess clears what was known about the host's previous process, before a new one starts.

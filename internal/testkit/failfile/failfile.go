@@ -107,16 +107,20 @@ func (s *Session) Replay(parse func(finding.Saved) (Scenario, error), variants i
 	var passing []candidate
 	for _, file := range s.ToReplay {
 		scenario, err := parse(file)
-		switch {
-		case err != nil:
+		if err != nil {
 			s.markStale(file, err.Error())
-		case s.halt == "":
-			result := scenario.Run()
-			if !s.recordReplay(file, result) {
-				passing = append(passing, candidate{file, scenario, result.Doubt(file.Cause)})
-			}
+			continue
+		}
+		if cannotContinue := s.halt != ""; cannotContinue {
+			continue // The remaining files are only parsed, to find the stale ones.
+		}
+		result := scenario.Run()
+		reproduced := s.recordReplay(file, result)
+		if !reproduced {
+			passing = append(passing, candidate{file, scenario, result.Doubt(file.Cause)})
 		}
 	}
+
 	for _, c := range passing {
 		complete := s.searchAround(c.file, c.scenario, variants)
 		switch {

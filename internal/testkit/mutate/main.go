@@ -37,8 +37,9 @@ func main() {
 	}
 }
 
-// measure tests a sample of n mutants of the repository in the directory repo. It prints each mutant as it is caught,
-// then the survivors and the share that was caught.
+// measure finds out how well the tests of the repository in the directory repo catch mutants, which are small
+// deliberate changes of its code. It tests a sample of n mutants, which seed selects, and prints each one as it is
+// caught, then the survivors and the share that was caught. It fails if that share is below minimum percent.
 func measure(ctx context.Context, out io.Writer, repo string, n int, seed uint64, minimum int) error {
 	if n < 1 {
 		return fmt.Errorf("-n is %d: want at least one mutant", n)
@@ -61,6 +62,7 @@ func measure(ctx context.Context, out io.Writer, repo string, n int, seed uint64
 	}
 	mutants := sample(all, n, rand.New(rand.NewPCG(seed, 0)))
 	fmt.Fprintf(out, "%d of %d possible mutants, seed %d\n", len(mutants), len(all), seed)
+	// All mutants go into the code at once, each behind a condition that turns it on at run time.
 	if err := w.insertSwitches(ctx, mutants); err != nil {
 		return err
 	}

@@ -20,30 +20,34 @@ type exchange struct {
 // refused as busy. Requests at the end whose reply may have come after the recording are dropped.
 func (t *Timeline) exchanges(kind string) []exchange {
 	var list []exchange
-	// indexByRequest maps a request's number to its index in list. longestTrip is the longest round trip, in milliseconds.
-	indexByRequest, longestTrip, repliesRecorded := map[int]int{}, 0.0, t.hasReplies()
+	indexByRequest := map[int]int{} // from a request's number to its index in list
+	longestTripMs := 0.0
+	// infer stores the reply that e implies in the open request about e's terminator, if there is one.
+	infer := func(e *Event, reply string) {
+		tripMs := inferReply(list, e, reply)
+		longestTripMs = max(longestTripMs, tripMs)
+	}
+	mustInfer := !t.hasReplies()
 	for i := range t.Events {
 		e := &t.Events[i]
-		at, known := indexByRequest[e.Request]
+		at, alreadySent := indexByRequest[e.Request]
 		switch {
-		case e.Event == kind+"-sent" && !known:
-			if !repliesRecorded { // If an earlier request about this terminator is open, mark it as refused.
-				trip := inferReply(list, e, withBusy)
-				longestTrip = max(longestTrip, trip)
+		case e.Event == kind+"-sent" && !alreadySent:
+			if mustInfer {
+				infer(e, withBusy)
 			}
 			indexByRequest[e.Request] = len(list)
 			list = append(list, exchange{term: e.Term, sentMs: e.Ms, reply: withNothing})
-		case e.Event == kind+"-reply" && known && e.notUnderstood == "":
+		case e.Event == kind+"-reply" && alreadySent && e.notUnderstood == "":
 			list[at].roundTripMs, list[at].reply = e.Ms-list[at].sentMs, e.What
-			longestTrip = max(longestTrip, list[at].roundTripMs)
-		case !repliesRecorded && e.succeededRequest() == kind:
-			trip := inferReply(list, e, withOK) // marks the request in list as successful
-			longestTrip = max(longestTrip, trip)
+			longestTripMs = max(longestTripMs, list[at].roundTripMs)
+		case mustInfer && e.succeededRequest() == kind:
+			infer(e, withOK)
 		}
 	}
 
 	end := t.Events[len(t.Events)-1].Ms
-	mayBeCutOff := func(x exchange) bool { return x.reply == withNothing && x.sentMs+longestTrip >= end }
+	mayBeCutOff := func(x exchange) bool { return x.reply == withNothing && x.sentMs+longestTripMs >= end }
 	for len(list) > 0 && mayBeCutOff(list[len(list)-1]) {
 		list = list[:len(list)-1]
 	}

@@ -64,23 +64,33 @@ func (p *replayer) handleRequest(kind string, to sim.NodeID, m model.Msg) {
 // the assumed one. terms lists the request's terminators, separated by commas. It does nothing if a later state change
 // of one of them shows that r succeeded, because that success is delivered separately.
 func (p *replayer) replyUnlessSuccessRecorded(kind string, r *request, terms string, assumed Answer) {
-	replyAt, sendsRecorded := p.now.Add(msToDuration(assumed.RoundTrip)), p.timeline.has(kind+"-sent")
+	replyAt := p.now.Add(msToDuration(assumed.RoundTrip))
+	if p.recordsSuccess(kind, terms, replyAt) || assumed.With == withNothing {
+		return
+	}
+	p.runAt(replyAt, func() { p.deliverReply(kind, r, assumed.With) })
+}
+
+// recordsSuccess reports whether the recording shows that the create or remove request that is being sent succeeded:
+// one of its terminators, which terms lists with commas, changes its state accordingly before the request is repeated.
+// If the recording does not show requests, a repetition cannot be seen, so only a change up to replyAt counts.
+func (p *replayer) recordsSuccess(kind, terms string, replyAt sim.Time) bool {
+	sendsRecorded := p.timeline.has(kind + "-sent")
 	for i := range p.timeline.Events {
 		e := &p.timeline.Events[i]
-		sameTerminator := e.Term != "" && msToTime(e.Ms) >= p.now && strings.Contains(terms+",", e.Term+",")
-		// A success may also be that of a retry. If retries are not recorded, accept one only within the assumed round trip.
-		mayAnswerThisRequest := sendsRecorded || msToTime(e.Ms) <= replyAt
-		if sameTerminator && e.succeededRequest() == kind && mayAnswerThisRequest {
-			return
+		at := msToTime(e.Ms)
+		sameTerminator := e.Term != "" && strings.Contains(terms+",", e.Term+",")
+		if !sameTerminator || at < p.now {
+			continue
 		}
-		// The request was repeated, so any success after this belongs to the repetition.
-		if sameTerminator && e.Event == kind+"-sent" && msToTime(e.Ms) > p.now {
-			break
+		if e.succeededRequest() == kind && (sendsRecorded || at <= replyAt) {
+			return true
+		}
+		if repeated := e.Event == kind+"-sent" && at > p.now; repeated {
+			return false
 		}
 	}
-	if assumed.With != withNothing {
-		p.runAt(replyAt, func() { p.deliverReply(kind, r, assumed.With) })
-	}
+	return false
 }
 
 // matchRequestNumber returns the number that the recording gives to e, a create or remove request of the model, so that
@@ -141,7 +151,7 @@ func (p *replayer) deliverReply(kind string, r *request, result string) {
 	timedOut := r.answered // a request that was given up counts as answered
 	r.answered = true
 	p.logEvent(noTerminator, Event{Event: kind + "-reply", Request: r.number, What: result})
-	if p.conn(r.ctrl) != r.conn || p.silent[r.ctrl] {
+	if lost := p.conn(r.ctrl) != r.conn || p.silent[r.ctrl]; lost {
 		return
 	}
 	code, flags := replyCode(result)
@@ -151,14 +161,15 @@ func (p *replayer) deliverReply(kind string, r *request, result string) {
 		})
 		return
 	}
-	// A legacy release logs a refused remove, unless it has timed out already or a validation caused it.
+	// Recordings of releases up to 1.1.8 (legacy) have an event for a refused remove, unless it has timed out already or
+	// a validation caused it. Log the same event, so that the replay can be compared with them.
 	logsRefusal := p.suite.legacy && !timedOut && !r.causedByValidation()
 	if code != model.OK && logsRefusal {
 		p.logEvent(r.msg.Term, Event{Event: "remove-failed"})
 	}
 	p.deliver(r.ctrl, model.Msg{Kind: model.RemoveReply, Req: r.msg.Req, Term: r.msg.Term, Body: r.msg.Body, Code: code})
 	if r.onReply != nil {
-		r.onReply()
+		r.onReply() // The next batch of removes may be waiting for this reply.
 	}
 }
 

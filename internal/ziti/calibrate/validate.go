@@ -40,9 +40,9 @@ func (p *replayer) sendValidation(i int) outcome {
 	return agreed
 }
 
-// compareValidationReply checks recorded event i, the router's reply when a controller asked whether terminators are
-// still valid. The model's reply to the same request must give the same answer for the terminator, for at least as many
-// entries as the event counts.
+// compareValidationReply compares the model with recorded event i, the router's reply when a controller asked whether
+// terminators are still valid. The event has one answer, valid or not, which the router gave e.Count times. The model's
+// reply to the same request must give the same answer, at least as often.
 func (p *replayer) compareValidationReply(i int) outcome {
 	// Find the request that the reply belongs to. The model's replies are stored under the request's index.
 	e, requestIndex := &p.timeline.Events[i], i
@@ -57,11 +57,13 @@ func (p *replayer) compareValidationReply(i int) outcome {
 		return differed("no reply")
 	}
 
-	missing := max(1, e.Count)
+	// A recording names the terminators that exist T1, T2, and so on. Any other name stands for an id that the router
+	// does not know, and such ids have no name in the replay.
+	recordedUnknownID := !strings.HasPrefix(e.Term, "T")
+	missing := max(1, e.Count) // the answers that the model has yet to give
 	for _, check := range reply.Checks {
 		name := p.names[check.Term]
-		bothUnknown := name == "" && !strings.HasPrefix(e.Term, "T") // only real terminators are named T1, T2, ...
-		if name != e.Term && !bothUnknown {
+		if sameTerminator := name == e.Term || name == "" && recordedUnknownID; !sameTerminator {
 			continue
 		}
 		missing--

@@ -131,6 +131,7 @@ func (j *Journal) Scenario() (*plan.Plan, error) {
 // "2/8". shard may be empty if there is only one.
 func FindJournal(dir, shard string) (*Journal, error) {
 	paths, err := filepath.Glob(filepath.Join(dir, "campaign*.journal"))
+	// The journal of a campaign that is not split ("1/1") has no shard in its name.
 	if part, of, ok := strings.Cut(shard, "/"); ok && of != "1" {
 		paths = []string{filepath.Join(dir, "campaign-"+part+"-of-"+of+".journal")}
 	}
@@ -155,58 +156,70 @@ func FindJournal(dir, shard string) (*Journal, error) {
 // records.
 func parseJournal(path string, text []byte) (*Journal, error) {
 	j := &Journal{Path: path, findings: map[string]findingRecord{}}
-	lineNumber := 0
-	peekLine := func() (line []byte, ok bool) {
-		line, _, ok = bytes.Cut(text[j.validBytes:], []byte("\n"))
-		lineNumber++
-		return line, ok
-	}
-
-	// The first line has the version. Before version 3 it also has the header.
-	first, ok := peekLine()
-	if !ok {
-		return nil, fmt.Errorf("%s:1: truncated journal: no seed had finished (omit --resume)", path)
-	}
-	version, legacyHeaderText, _ := strings.Cut(strings.TrimPrefix(string(first), journalMagic), " | ")
-	var err error
-	if j.version, err = strconv.Atoi(version); err != nil || j.version < 1 || j.version > journalVersion {
-		return nil, fmt.Errorf("%s:1: %w: this gyre reads versions up to %d (use the gyre that wrote it, or another "+
-			"--corpus)", path, errVersion, journalVersion)
-	}
-	j.validBytes = len(first) + 1
-	if j.version < 3 && !j.header.parseLegacy(legacyHeaderText) {
-		return nil, fmt.Errorf("%s:1: invalid journal header (omit --resume)", path)
-	}
-	// From version 2 on, the second line is JSON.
-	if j.version > 1 {
-		line, ok := peekLine()
-		var target any = &j.header
-		if j.version == 2 { // in version 2 this line has only the flags
-			target = &j.header.Flags
-		}
-		if !ok || json.Unmarshal(line, target) != nil {
-			return nil, fmt.Errorf("%s:2: truncated journal: no seed had finished (omit --resume)", path)
-		}
-		j.validBytes += len(line) + 1
+	if err := j.parseHeader(text); err != nil {
+		return nil, err
 	}
 	j.Flags = j.header.Flags
 
-	// The other lines are records, up to the line that marks the end of the campaign.
-	for {
-		line, ok := peekLine()
-		if !ok {
+	headerLines := bytes.Count(text[:j.validBytes], []byte("\n"))
+	for lineNumber := headerLines + 1; ; lineNumber++ {
+		line, complete := j.nextLine(text)
+		if !complete {
 			return j, nil
 		}
-		j.Ended = string(line)+"\n" == endedLine
-		if j.Ended {
+		if string(line)+"\n" == endedLine {
+			j.Ended = true
 			return j, nil
 		}
-		if !j.addLine(line) {
+		if valid := j.addLine(line); !valid {
 			j.damagedLine = lineNumber
 			return j, nil
 		}
 		j.validBytes += len(line) + 1
 	}
+}
+
+// nextLine returns the line of text that follows the part that j has accepted, without its newline. complete is false
+// if it has no newline.
+func (j *Journal) nextLine(text []byte) (line []byte, complete bool) {
+	line, _, complete = bytes.Cut(text[j.validBytes:], []byte("\n"))
+	return line, complete
+}
+
+// parseHeader parses the beginning of a journal into j.version and j.header, and advances j.validBytes past it. The
+// first line gives the version, and the rest depends on it:
+//   - In version 1, the header follows on the same line.
+//   - Version 2 adds a second line, with the flags as JSON.
+//   - From version 3 on, the second line has the whole header as JSON.
+func (j *Journal) parseHeader(text []byte) error {
+	first, complete := j.nextLine(text)
+	if !complete {
+		return fmt.Errorf("%s:1: truncated journal: no seed had finished (omit --resume)", j.Path)
+	}
+	version, legacyHeaderText, _ := strings.Cut(strings.TrimPrefix(string(first), journalMagic), " | ")
+	var err error
+	if j.version, err = strconv.Atoi(version); err != nil || j.version < 1 || j.version > journalVersion {
+		return fmt.Errorf("%s:1: %w: this gyre reads versions up to %d (use the gyre that wrote it, or another "+
+			"--corpus)", j.Path, errVersion, journalVersion)
+	}
+	j.validBytes = len(first) + 1
+	if j.version < 3 && !j.header.parseLegacy(legacyHeaderText) {
+		return fmt.Errorf("%s:1: invalid journal header (omit --resume)", j.Path)
+	}
+	if j.version == 1 {
+		return nil
+	}
+
+	second, complete := j.nextLine(text)
+	var target any = &j.header
+	if j.version == 2 {
+		target = &j.header.Flags
+	}
+	if !complete || json.Unmarshal(second, target) != nil {
+		return fmt.Errorf("%s:2: truncated journal: no seed had finished (omit --resume)", j.Path)
+	}
+	j.validBytes += len(second) + 1
+	return nil
 }
 
 // addLine parses a line of the journal, which is the record of a finished seed or of a finding, and adds it to j. It

@@ -2,6 +2,7 @@ package facts
 
 import (
 	_ "embed"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -41,8 +42,7 @@ type Tags []bool
 // Read returns upstream.table.
 func Read() (*Upstream, error) { return parseUpstream(upstreamTable) }
 
-// parseUpstream parses upstream.table, as written by Upstream.String. The first word of a line gives its kind, and
-// the second names a repository or program.
+// parseUpstream parses upstream.table, as written by Upstream.String.
 func parseUpstream(text string) (*Upstream, error) {
 	u := &Upstream{Repositories: map[string]*Repository{}}
 	lineNumber := 0
@@ -52,54 +52,70 @@ func parseUpstream(text string) (*Upstream, error) {
 		if len(fields) == 0 || fields[0] == "#" {
 			continue
 		}
-		malformed := fmt.Errorf(
-			"upstream.table, line %d: cannot be read: write it anew (go run ./internal/ziti/facts/update)", lineNumber)
-		if len(fields) < 3 {
-			return nil, malformed
-		}
-
-		kind, name := fields[0], fields[1]
-		r := u.Repositories[name]
-		switch kind {
-		case "read": // read REPOSITORY DATE, which precedes the other lines about that repository
-			u.Repositories[name] = &Repository{
-				Day: fields[2], Commits: map[string]Tags{}, Names: map[string]Tags{}, Code: map[string][]string{},
-				Days: map[string]string{},
-			}
-			continue
-		case "built": // built PROGRAM SDK TAG=VERSION...
-			for _, pair := range fields[3:] {
-				since, version, _ := strings.Cut(pair, "=")
-				u.Builds = append(u.Builds, facts.Build{Program: name, Since: since, SDK: fields[2], Version: version})
-			}
-			continue
-		}
-		switch {
-		case r == nil:
-			return nil, malformed
-		case kind == "tags":
-			r.Tags = append(r.Tags, fields[2:]...)
-		case kind == "lines":
-			r.Lines = fields[2:]
-		case kind == "days":
-			for _, pair := range fields[2:] {
-				commit, day, _ := strings.Cut(pair, "=")
-				r.Days[commit] = day
-			}
-		case kind == "code": // code REPOSITORY COMMIT FUNCTION...
-			r.Code[fields[2]] = fields[3:]
-		// The line lists the versions that contain a commit or a name, which fields[2] identifies.
-		case r.sets()[kind] != nil:
-			set, err := r.parseRanges(fields[3:])
-			if err != nil {
-				return nil, fmt.Errorf("upstream.table, line %d: %w", lineNumber, err)
-			}
-			r.sets()[kind][fields[2]] = set
-		default:
-			return nil, malformed
+		if err := u.parseLine(fields); err != nil {
+			return nil, fmt.Errorf("upstream.table, line %d: %w", lineNumber, err)
 		}
 	}
 	return u, nil
+}
+
+var errMalformedLine = errors.New("cannot be read: write it anew (go run ./internal/ziti/facts/update)")
+
+// parseLine adds the words of one line of upstream.table to u. The first word gives the kind of the line, and the
+// second names a repository or program.
+func (u *Upstream) parseLine(fields []string) error {
+	if len(fields) < 3 {
+		return errMalformedLine
+	}
+	kind, name, args := fields[0], fields[1], fields[2:]
+	switch kind {
+	case "read": // read REPOSITORY DATE, which precedes the other lines about that repository
+		u.Repositories[name] = &Repository{
+			Day: args[0], Commits: map[string]Tags{}, Names: map[string]Tags{}, Code: map[string][]string{},
+			Days: map[string]string{},
+		}
+		return nil
+	case "built": // built PROGRAM SDK TAG=VERSION...
+		for _, pair := range args[1:] {
+			since, version, _ := strings.Cut(pair, "=")
+			u.Builds = append(u.Builds, facts.Build{Program: name, Since: since, SDK: args[0], Version: version})
+		}
+		return nil
+	}
+	r := u.Repositories[name]
+	if r == nil {
+		return errMalformedLine
+	}
+	return r.parseLine(kind, args)
+}
+
+// parseLine adds a line of upstream.table about r to it. kind is the line's first word, and args are the words after
+// the repository's name, of which there is at least one.
+func (r *Repository) parseLine(kind string, args []string) error {
+	switch kind {
+	case "tags": // TAG...
+		r.Tags = append(r.Tags, args...)
+	case "lines": // the maintained release lines, such as v1.6
+		r.Lines = args
+	case "days": // COMMIT=DATE...
+		for _, pair := range args {
+			commit, day, _ := strings.Cut(pair, "=")
+			r.Days[commit] = day
+		}
+	case "code": // COMMIT FUNCTION...
+		r.Code[args[0]] = args[1:]
+	default: // a commit or a name, and the ranges of versions that contain it
+		versionsByKey := r.sets()[kind]
+		if versionsByKey == nil {
+			return errMalformedLine
+		}
+		versions, err := r.parseRanges(args[1:])
+		if err != nil {
+			return err
+		}
+		versionsByKey[args[0]] = versions
+	}
+	return nil
 }
 
 // sets returns the sets of versions by the first word of their lines.
@@ -146,55 +162,68 @@ func (u *Upstream) String() string {
 	var b strings.Builder
 	b.WriteString("# Written by go run ./internal/ziti/facts/update, from clones: do not edit.\n")
 	for _, name := range Repositories() {
-		r := u.Repositories[name]
-		if r == nil {
-			continue
+		if r := u.Repositories[name]; r != nil {
+			r.writeHistory(&b, name)
+			r.writeContents(&b, name)
 		}
-		fmt.Fprintf(&b, "\nread %s %s\n", name, r.Day)
-		for tags := range slices.Chunk(r.Tags, 10) {
-			fmt.Fprintf(&b, "tags %s %s\n", name, strings.Join(tags, " "))
-		}
-		fmt.Fprintf(&b, "lines %s %s\n", name, strings.Join(r.Lines, " "))
-		for commits := range slices.Chunk(slices.Sorted(maps.Keys(r.Days)), 5) {
-			b.WriteString("days " + name)
-			for _, commit := range commits {
-				fmt.Fprintf(&b, " %s=%s", commit, r.Days[commit])
-			}
-			b.WriteString("\n")
-		}
-
-		// Write the versions that contain each commit and name, and the functions that each commit changes.
-		var lines []string
-		for kind, sets := range r.sets() {
-			for key, set := range sets {
-				line := kind + " " + name + " " + key
-				for _, span := range r.ranges(set) {
-					line += " " + span.First
-					if span.First != span.Last {
-						line += ".." + span.Last
-					}
-				}
-				lines = append(lines, line+"\n")
-			}
-		}
-		for commit, places := range r.Code {
-			lines = append(lines, fmt.Sprintf("code %s %s %s\n", name, commit, strings.Join(places, " ")))
-		}
-		slices.Sort(lines)
-		b.WriteString(strings.Join(lines, ""))
 	}
-
 	b.WriteString("\n")
-	for i, build := range u.Builds {
-		// Start a new line for each program, and at every eighth entry to keep lines short.
-		if i == 0 || u.Builds[i-1].Program != build.Program || i%8 == 0 {
+	writeBuilds(&b, u.Builds)
+	return b.String()
+}
+
+// writeHistory writes the lines of upstream.table that give the date of the repository called name, its tags, its
+// maintained release lines, and the dates of its commits.
+func (r *Repository) writeHistory(b *strings.Builder, name string) {
+	const tagsPerLine, commitsPerLine = 10, 5
+	fmt.Fprintf(b, "\nread %s %s\n", name, r.Day)
+	for tags := range slices.Chunk(r.Tags, tagsPerLine) {
+		fmt.Fprintf(b, "tags %s %s\n", name, strings.Join(tags, " "))
+	}
+	fmt.Fprintf(b, "lines %s %s\n", name, strings.Join(r.Lines, " "))
+	for commits := range slices.Chunk(slices.Sorted(maps.Keys(r.Days)), commitsPerLine) {
+		b.WriteString("days " + name)
+		for _, commit := range commits {
+			fmt.Fprintf(b, " %s=%s", commit, r.Days[commit])
+		}
+		b.WriteString("\n")
+	}
+}
+
+// writeContents writes, in sorted order, the lines of upstream.table that say which versions of the repository called
+// name contain each commit and each name of a command, setting or message, and which functions each commit changes.
+func (r *Repository) writeContents(b *strings.Builder, name string) {
+	var lines []string
+	for kind, sets := range r.sets() {
+		for key, set := range sets {
+			line := kind + " " + name + " " + key
+			for _, span := range r.ranges(set) {
+				line += " " + span.First
+				if span.First != span.Last {
+					line += ".." + span.Last
+				}
+			}
+			lines = append(lines, line+"\n")
+		}
+	}
+	for commit, places := range r.Code {
+		lines = append(lines, fmt.Sprintf("code %s %s %s\n", name, commit, strings.Join(places, " ")))
+	}
+	slices.Sort(lines)
+	b.WriteString(strings.Join(lines, ""))
+}
+
+// writeBuilds writes the "built" lines of upstream.table. Each program begins a new line.
+func writeBuilds(b *strings.Builder, builds []facts.Build) {
+	const maxPerLine = 8
+	for i, build := range builds {
+		if startsLine := i%maxPerLine == 0 || builds[i-1].Program != build.Program; startsLine {
 			if i > 0 {
 				b.WriteString("\n")
 			}
-			fmt.Fprintf(&b, "built %s %s", build.Program, build.SDK)
+			fmt.Fprintf(b, "built %s %s", build.Program, build.SDK)
 		}
-		fmt.Fprintf(&b, " %s=%s", build.Since, build.Version)
+		fmt.Fprintf(b, " %s=%s", build.Since, build.Version)
 	}
 	b.WriteString("\n")
-	return b.String()
 }

@@ -227,59 +227,16 @@ var groupByPrefix = map[string]string{"rtr": "routers", "ctl": "leader", "sdk": 
 // Step generates a random directive at time at that is valid in p. It fills in the placeholders of a directive's
 // usage text and parses the result, so that the usage is tested too.
 func Step(t *rapid.T, p *plan.Plan, at sim.Time) plan.Directive {
-	// Collect the usage texts of the timed directives for which p has the necessary nodes and services.
-	var usages []string
-	for _, d := range plan.Directives() {
-		_, usage, timed := strings.Cut(d.Usage, "TIME ")
-		lacksService := strings.Contains(usage, "SERVICE") && (len(p.Services) == 0 || p.Services[0].Count != 0)
-		lacksSDKs := strings.Contains(usage, "SDKS") && len(p.SDKs) == 0
-		lacksSecondRouter := strings.Contains(usage, "ROUTER->ROUTER") && p.Routers <= 1
-		applicable := !lacksService && !lacksSDKs && !lacksSecondRouter
-		if timed && !d.Head && applicable {
-			usages = append(usages, strings.Split(usage, " or ")...)
-		}
-	}
-
-	// Pick one, keep or drop each optional [word] at random, and replace each placeholder by a value.
-	draw := func(high int, label string) int { return rapid.IntRange(1, high).Draw(t, label) }
-	span := func() string { return (sim.Second + sim.Duration(draw(int(sim.Hour), "span"))).String() }
+	usage := rapid.SampledFrom(applicableUsages(p)).Draw(t, "usage")
 	line := ""
-	for _, word := range strings.Fields(rapid.SampledFrom(usages).Draw(t, "usage")) {
-		if strings.HasPrefix(word, "[") {
+	for _, word := range strings.Fields(usage) {
+		if optional := strings.HasPrefix(word, "["); optional {
 			word = strings.Trim(word, "[]")
-			if rapid.Bool().Draw(t, word) {
+			if omit := rapid.Bool().Draw(t, word); omit {
 				continue
 			}
 		}
-		key, value, isOption := strings.Cut(word, "=")
-		switch {
-		case isOption && value == "N":
-			word = key + "=" + strconv.Itoa(draw(99, key))
-		case isOption && strings.HasSuffix(value, "SPAN"):
-			word = key + "=" + span()
-		case isOption && value == "TIME":
-			word = key + "=" + sim.Duration(at.Add(sim.Duration(draw(int(sim.Minute), key)))).String()
-		case word == "SERVICE":
-			word = p.Services[0].Name
-		case word == "on|off":
-			word = rapid.SampledFrom(strings.Split(word, "|")).Draw(t, "switch")
-		case word == "RELEASE":
-			word = "ziti-1.8.0"
-		case word == "NODES":
-			word = strings.Join(drawNodes(t, p, ""), ",")
-		case word == "CTLS":
-			word = strings.Join(drawNodes(t, p, "ctl"), ",")
-		case word == "ROUTERS" || word == "HOSTS":
-			word = strings.Join(drawNodes(t, p, "rtr"), ",")
-		case word == "SDKS":
-			word = strings.Join(drawNodes(t, p, "sdk"), ",")
-		default:
-			word = strings.NewReplacer("ROUTER->ROUTER", fmt.Sprint("rtr1->rtr", p.Routers), "ROUTERS->CTLS", "routers->leader",
-				"CTL", "ctl1", "A->B[,C<->D]", "ctl1->rtr1,routers<->leader", "A->B", "routers->ctl1",
-				"A<->B", "rtr1<->controllers",
-				"A,B", "ctl1", "C", "controllers,rtr1").Replace(word)
-		}
-		line += " " + word
+		line += " " + fillPlaceholder(t, p, at, word)
 	}
 
 	// Parse the directive as part of a scenario that has p's header and no other step.
@@ -291,4 +248,62 @@ func Step(t *rapid.T, p *plan.Plan, at sim.Time) plan.Directive {
 		t.Fatalf("written as its usage says, it is not read: %v", err)
 	}
 	return parsed.Steps[0]
+}
+
+// applicableUsages returns the usage texts, without their leading TIME, of the timed directives for which p has the
+// necessary nodes and services.
+func applicableUsages(p *plan.Plan) []string {
+	var usages []string
+	for _, d := range plan.Directives() {
+		_, usage, timed := strings.Cut(d.Usage, "TIME ")
+		lacksService := strings.Contains(usage, "SERVICE") && (len(p.Services) == 0 || p.Services[0].Count != 0)
+		lacksSDKs := strings.Contains(usage, "SDKS") && len(p.SDKs) == 0
+		lacksSecondRouter := strings.Contains(usage, "ROUTER->ROUTER") && p.Routers <= 1
+		applicable := !lacksService && !lacksSDKs && !lacksSecondRouter
+		if timed && !d.Head && applicable {
+			usages = append(usages, strings.Split(usage, " or ")...)
+		}
+	}
+	return usages
+}
+
+// fillPlaceholder returns a word of a usage text with its placeholders, such as NODES or for=SPAN, replaced by values
+// that are valid in p for a directive at time at. A word without placeholders is unchanged.
+func fillPlaceholder(t *rapid.T, p *plan.Plan, at sim.Time, word string) string {
+	draw := func(high int, label string) int { return rapid.IntRange(1, high).Draw(t, label) }
+	span := func() string { return (sim.Second + sim.Duration(draw(int(sim.Hour), "span"))).String() }
+	key, value, isOption := strings.Cut(word, "=")
+	switch {
+	case isOption && value == "N":
+		return key + "=" + strconv.Itoa(draw(99, key))
+	case isOption && strings.HasSuffix(value, "SPAN"):
+		return key + "=" + span()
+	case isOption && value == "TIME":
+		return key + "=" + sim.Duration(at.Add(sim.Duration(draw(int(sim.Minute), key)))).String()
+	case word == "SERVICE":
+		return p.Services[0].Name
+	case word == "on|off":
+		return rapid.SampledFrom(strings.Split(word, "|")).Draw(t, "switch")
+	case word == "RELEASE":
+		return "ziti-1.8.0"
+	case word == "NODES":
+		return strings.Join(drawNodes(t, p, ""), ",")
+	case word == "CTLS":
+		return strings.Join(drawNodes(t, p, "ctl"), ",")
+	case word == "ROUTERS" || word == "HOSTS":
+		return strings.Join(drawNodes(t, p, "rtr"), ",")
+	case word == "SDKS":
+		return strings.Join(drawNodes(t, p, "sdk"), ",")
+	}
+	// Links, partitions and single controllers get fixed examples.
+	return strings.NewReplacer(
+		"ROUTER->ROUTER", fmt.Sprint("rtr1->rtr", p.Routers),
+		"ROUTERS->CTLS", "routers->leader",
+		"CTL", "ctl1",
+		"A->B[,C<->D]", "ctl1->rtr1,routers<->leader",
+		"A->B", "routers->ctl1",
+		"A<->B", "rtr1<->controllers",
+		"A,B", "ctl1",
+		"C", "controllers,rtr1",
+	).Replace(word)
 }

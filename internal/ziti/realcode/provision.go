@@ -288,14 +288,19 @@ func (p *provisioner) finish() error {
 			return err
 		}
 	}
+
+	// Rewriting the plain configuration restores the normal log compaction.
 	for i, c := range p.controllers {
-		if err := p.writeFile(c, "controller.yml", controllerConfig(c, i == 0)); err != nil {
+		bootstrapsCluster := i == 0
+		if err := p.writeFile(c, "controller.yml", controllerConfig(c, bootstrapsCluster)); err != nil {
 			return err
 		}
 	}
+
 	text, err := json.Marshal(all)
-	return errors.Join(err, os.WriteFile(filepath.Join(p.dir, namesFile), text, 0o666),
-		os.RemoveAll(filepath.Join(p.dir, "keys")))
+	writeErr := os.WriteFile(filepath.Join(p.dir, namesFile), text, 0o666)
+	caDir := filepath.Join(p.dir, "keys")
+	return errors.Join(err, writeErr, os.RemoveAll(caDir))
 }
 
 func (p *provisioner) writeFile(host, file, text string) error {

@@ -48,29 +48,38 @@ func LoadKnown(dirs []string) (*corpus.Known, error) {
 // names the known bug that causes it, where that can be found out. If the replay itself has passed, a failure with a
 // neighbouring seed counts too.
 func (r *File) examine(replayed *corpusfile.Replayed, o Options) {
-	failing := replayed.Outcome
-	if r.Status == Lost {
-		var doubt string
-		failing, r.searchResult, doubt = corpus.SearchAround(r.entry, replayed.Outcome)
+	failing := r.findFailingRun(replayed)
+	if failing == nil {
+		return
+	}
+	r.violation = &attribution.Violation{Bucket: r.bucket()}
+	// Finding out which bug causes the failure (attribution) takes several runs. If the file has switched a bug on itself,
+	// that is worthwhile only for a comparison with the known files.
+	hasBugSwitchedOn := failing.Algorithm.Bugs != 0
+	needsAttribution := !hasBugSwitchedOn || o.Known != nil
+	if attribution.Covers(failing.Algorithm) && needsAttribution {
+		_, violations := attribution.Violations(failing, []string{r.Property}, play.Run)
+		r.violation = &violations[0]
+	}
+}
+
+// findFailingRun returns a run that still violates the file's property, or nil. If the violation is gone from the
+// replay itself, it tries neighbouring seeds, and records in r what they show.
+func (r *File) findFailingRun(replayed *corpusfile.Replayed) *play.Outcome {
+	if violationGone := r.Status == Lost; violationGone {
+		failing, result, doubt := corpus.SearchAround(r.entry, replayed.Outcome)
+		r.searchResult = result
 		if failing != nil {
 			r.addText("it is not fixed: seed %s still violates %s", failing.Seed, r.Property)
 		} else if doubt != "" {
 			r.addText("its finding is stale, not fixed: %s", doubt)
 		}
-	} else if !replayed.Violated {
-		failing = nil
+		return failing
 	}
-	if failing == nil {
-		return
+	if replayed.Violated {
+		return replayed.Outcome
 	}
-	r.violation = &attribution.Violation{Bucket: r.bucket()}
-	// Finding the cause (attribution) takes several runs. If the file has switched a bug on, that is worthwhile only for a
-	// comparison with the known files.
-	needsAttribution := o.Known != nil || failing.Algorithm.Bugs == 0
-	if attribution.Covers(failing.Algorithm) && needsAttribution {
-		_, violations := attribution.Violations(failing, []string{r.Property}, play.Run)
-		r.violation = &violations[0]
-	}
+	return nil
 }
 
 // Classify determines the state of the file's finding, such as new, known or fixed, and sets r.State, r.Cause and

@@ -68,12 +68,15 @@ func (r *registry) queueDueRetries() {
 // limiter. OpenZiti does neither: this is the optional fix for the suspected weakness S15.
 func (r *registry) resendInflightCreates() {
 	for _, t := range r.terms {
+		awaitsCreate := t.state == model.Establishing && t.requestInFlight
+		closedWithSlot := t.state == model.Deleting && t.slot != 0
+		// Applies also records that the fix has acted, so it is asked last.
 		switch {
-		case t.state == model.Establishing && t.requestInFlight && core.Applies(r.env, fixResendLostCreates):
-			r.env.Limiter().Backoff(t.takeSlot())
+		case awaitsCreate && core.Applies(r.env, fixResendLostCreates):
+			r.env.Limiter().Backoff(t.takeSlot()) // This frees the slot as a timeout does.
 			r.Post(core.QueueEstablish, t, model.None)
-		case t.state == model.Deleting && t.slot != 0 && core.Applies(r.env, fixResendLostCreates):
-			r.env.Limiter().Failed(t.takeSlot())
+		case closedWithSlot && core.Applies(r.env, fixResendLostCreates):
+			r.env.Limiter().Failed(t.takeSlot()) // This frees the slot, and leaves the limit as it is.
 		}
 	}
 	r.Hold() // The event loop handles the posted events at the end of this instant.

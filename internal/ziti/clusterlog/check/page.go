@@ -35,23 +35,40 @@ func (c *command) writePage(
 			break
 		}
 		places[f.Place] = f.Names
-		v := page.Verdict{
-			Property: f.Verdict.Property, Why: propertyRationale(f.Verdict.Property), Status: f.Verdict.Status.String(),
-			Subject: f.Names.String(), Text: eventlog.Clean(f.Text()), At: f.Verdict.At, Period: f.Verdict.Period,
-			Length: f.Verdict.Length,
-		}
-		// The rung is the strength of the evidence for the violation.
-		if f.Verdict.Status == verdict.Violated && f.Verdict.Rung != verdict.None {
-			v.Rung, v.Proof = f.Verdict.Rung.String(), "nobody changed anything, and the log would show it"
-		}
-		run.Verdicts = append(run.Verdicts, v)
+		run.Verdicts = append(run.Verdicts, pageVerdict(f))
 	}
 	if len(run.Verdicts) == 0 {
 		run.Verdicts = []page.Verdict{{Status: overallStatus(detector, log).String(),
 			Text: strings.TrimSuffix(noOscillationText(detector, log), ".")}}
 	}
+	addBusiestPlaces(places, detector)
 
-	// Fill the remaining room with the busiest places.
+	recorder := clusterrecording.RecordLog(detector, places)
+	for e := range log.Again().Events() {
+		c.aliases.Hide(e)
+		recorder.Add(e)
+	}
+	run.Playback = recorder.Run()
+	return c.savePage(args, detector, run)
+}
+
+// pageVerdict converts a finding to the form in which the HTML report shows it.
+func pageVerdict(f *oscillation.Finding) page.Verdict {
+	v := page.Verdict{
+		Property: f.Verdict.Property, Why: propertyRationale(f.Verdict.Property), Status: f.Verdict.Status.String(),
+		Subject: f.Names.String(), Text: eventlog.Clean(f.Text()), At: f.Verdict.At, Period: f.Verdict.Period,
+		Length: f.Verdict.Length,
+	}
+	// The rung is the strength of the evidence for the violation.
+	if f.Verdict.Status == verdict.Violated && f.Verdict.Rung != verdict.None {
+		v.Rung, v.Proof = f.Verdict.Rung.String(), "nobody changed anything, and the log would show it"
+	}
+	return v
+}
+
+// addBusiestPlaces fills places, which maps the ids of a place to its display names, up to placesShown entries with the
+// places at which the most terminators were created.
+func addBusiestPlaces(places map[oscillation.Place]oscillation.Place, detector *oscillation.Detector) {
 	byCreates := slices.SortedFunc(maps.Keys(detector.Places), func(a, b oscillation.Place) int {
 		return cmp.Or(cmp.Compare(detector.Places[b].Creates, detector.Places[a].Creates),
 			cmp.Compare(a.String(), b.String()))
@@ -61,14 +78,11 @@ func (c *command) writePage(
 			places[p] = detector.Places[p].Names
 		}
 	}
+}
 
-	recorder := clusterrecording.RecordLog(detector, places)
-	for e := range log.Again().Events() {
-		c.aliases.Hide(e)
-		recorder.Add(e)
-	}
-	run.Playback = recorder.Run()
-
+// savePage renders run as HTML into the file that --html names. args are the paths of the logs, for the command line
+// that the page shows.
+func (c *command) savePage(args []string, detector *oscillation.Detector, run page.Run) error {
 	var files []string
 	for _, name := range args {
 		files = append(files, c.displayName(name))

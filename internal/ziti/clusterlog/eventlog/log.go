@@ -120,10 +120,11 @@ func (l *Log) addDir(root string) {
 }
 
 // addFile adds a file to the log, whose files are merged by time. It reads the first event to learn when the file
-// begins, and then closes the file until its turn comes, because a log may have hundreds. A file without events
-// that was found in a directory is only listed in l.Passed, as skipped.
+// begins, and then closes the file until its turn comes, because a log may have hundreds. fromDir says that the file
+// was found in a directory, and so may be no log at all. If such a file has no events, it is only listed in l.Passed,
+// as skipped.
 func (l *Log) addFile(name string, fromDir bool) {
-	if l.follow.unchanged(name) {
+	if l.follow.unchanged(name) { // The log is followed, and the file has nothing new.
 		return
 	}
 	f := &File{Name: name, fromDir: fromDir, follow: l.follow}
@@ -142,17 +143,17 @@ func (l *Log) addFile(name string, fromDir bool) {
 		}
 		return
 	}
-	if l.needsSort[name] {
+
+	switch {
+	case l.needsSort[name]:
 		f.sort() // This reads all its events into memory.
-		l.Files, l.mergeHeap = append(l.Files, f), append(l.mergeHeap, f)
-		return
-	}
-	l.Files = append(l.Files, f)
-	if !IsStream(name) { // a pipe cannot be read twice
+	case IsStream(name): // A pipe cannot be read twice, so it stays open.
+	default:
 		f.close()
 		// Keep only the first event's time, which positions the file in the merge.
 		*f = File{Name: name, fromDir: fromDir, follow: l.follow, next: Event{Time: f.next.Time}}
 	}
+	l.Files = append(l.Files, f)
 	l.mergeHeap = append(l.mergeHeap, f)
 }
 
@@ -171,26 +172,34 @@ func (l *Log) Events() iter.Seq[*Event] {
 		heap.Init(&l.mergeHeap)
 		for len(l.mergeHeap) > 0 {
 			f := l.mergeHeap[0] // the file whose next event, f.next, is the earliest
+			closedUntilItsTurn := f.lines == nil && !f.isSorted
 			switch {
-			case f.lines == nil && !f.isSorted: // addFile closed the file; reopen it now that it is next
+			case closedUntilItsTurn: // f.next has only a time (see addFile), so the event is read again below
 				f.Err = f.open(nil)
 			case l.recent.isDuplicate(&f.next):
 				l.Doubles++
-			case !yield(&f.next):
-				f.saveOffset()
-				return
+			default:
+				if !yield(&f.next) {
+					f.saveOffset()
+					return
+				}
 			}
-			f.saveOffset() // If the log is followed, the next poll resumes from here.
-
-			// Advance to the file's next event, or drop the file from the merge if it has none.
-			if f.Err == nil && f.read() {
-				heap.Fix(&l.mergeHeap, 0)
-			} else {
-				f.saveOffset()
-				heap.Pop(&l.mergeHeap)
-			}
+			l.advanceEarliestFile()
 		}
 	}
+}
+
+// advanceEarliestFile reads the next event of the file at the top of the merge heap, or drops the file from the merge
+// if it has none. It saves the file's offset, from which the next poll resumes if the log is followed.
+func (l *Log) advanceEarliestFile() {
+	f := l.mergeHeap[0]
+	f.saveOffset() // before the read, since the event that it finds has not been delivered yet
+	if f.Err == nil && f.read() {
+		heap.Fix(&l.mergeHeap, 0)
+		return
+	}
+	f.saveOffset()
+	heap.Pop(&l.mergeHeap)
 }
 
 // Late counts the changes that were yielded after one with a higher raft index. That happens if the controllers'
@@ -246,15 +255,21 @@ func (r *dedupSet) isDuplicate(e *Event) bool {
 	if _, known := r.old[change]; known {
 		return true
 	}
+	r.remember(change, e.Index)
+	return false
+}
+
+// remember adds the hash of a new change to the set. index is its raft index, or 0 if that is unknown. It also counts
+// the changes that arrive after one with a higher index, for a warning about clocks.
+func (r *dedupSet) remember(change, index uint64) {
 	// Two generations of hashes bound the memory: when the current one is full, the old one is dropped.
 	if r.current == nil || len(r.current) == recentMax {
 		r.current, r.old = make(map[uint64]struct{}, recentMax), r.current
 	}
 	r.current[change] = struct{}{}
-	// Count changes that arrive after one with a higher index, for a warning about clocks.
-	if e.Index > 0 && e.Index < r.index {
+
+	if index > 0 && index < r.index {
 		r.late++
 	}
-	r.index = max(r.index, e.Index)
-	return false
+	r.index = max(r.index, index)
 }

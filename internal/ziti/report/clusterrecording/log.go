@@ -84,7 +84,8 @@ func (l *Log) controller(name string) *recording.Track {
 }
 
 // recordTerminator records a log event about a terminator, if its place (service, router and host) is among those
-// selected for display. Every controller logs the same create or delete, so only the first one counts.
+// selected for display. It updates the place's track, which shows the terminators that exist there over time, and adds
+// a create or delete to the list of events. Several controllers may log the same one, so only the first counts.
 func (l *Log) recordTerminator(at sim.Time, e *eventlog.Event) {
 	place := oscillation.Place{Service: e.Terminator.Service, Router: e.Terminator.Router,
 		Host: cmp.Or(e.Terminator.Host, e.Terminator.Router)}
@@ -99,11 +100,15 @@ func (l *Log) recordTerminator(at sim.Time, e *eventlog.Event) {
 	}
 	created := e.Kind == eventlog.Created || e.Kind == eventlog.TerminatorCreated
 	deleted := e.Kind == eventlog.Deleted || e.Kind == eventlog.TerminatorDeleted
-	if !created && !l.everSeen[e.ID] { // it was there before the log began
+
+	// A terminator that first appears in another event than its create was there before the log began. Show it on the
+	// track, even if this very event deletes it.
+	if predatesLog := !created && !l.everSeen[e.ID]; predatesLog {
 		l.existing[e.ID] = place
 		t.Set(at, l.terminatorsAt(place))
 	}
 	l.everSeen[e.ID] = true
+
 	_, exists := l.existing[e.ID]
 	switch {
 	case created && !exists:

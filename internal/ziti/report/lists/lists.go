@@ -207,8 +207,7 @@ type bugItem struct {
 	Reason   string   `json:"reason,omitempty"`
 }
 
-// listBugs lists the bug catalogue: each bug's wrong assumption, the affected versions, the releases of the model
-// that have it or can switch it on, and the scenario that shows it.
+// listBugs returns an item for each entry in the catalogue of known OpenZiti bugs.
 func listBugs() []Item {
 	var items []Item
 	for _, bug := range model.Catalogue() {
@@ -216,35 +215,41 @@ func listBugs() []Item {
 		if form == "" {
 			form = "-"
 		}
-		text := bug.Belief + " (" + bug.Issue + ")"
-		// Package facts knows the real versions that have the bug. f.In is the program that they are versions of.
-		if f := facts.Of(bug.Bug.String()); f.In != "" {
-			text += "; versions of " + f.In + ": " + strings.TrimSuffix(f.Versions(), ".")
-		}
-		if canBeSwitchedOn := len(bug.Releases) > 0; canBeSwitchedOn {
-			text += "; a switch in " + bug.SwitchedIn()
-		}
-		if has := bug.AlwaysIn(); has != "" {
-			text += "; " + has + " has it"
-		}
-		switch {
-		case bug.Cure: // The entry is no bug, but a part of a fix.
-			text += "; a cure: " + bug.Reason
-		case bug.Scenario == "":
-			text += "; not shown: " + bug.Reason
-		case bug.Rung == catalogue.Score: // The bug violates no property, but makes a measurement worse.
-			text += fmt.Sprintf("; %s: %s", bug.Scenario, catalogue.Measured(&bug))
-		default:
-			text += fmt.Sprintf("; %s: %s (%s)", bug.Scenario, bug.Property, bug.Rung)
-		}
 		// Form and Text are the columns of the table, and bugItem has the further fields of the JSON output.
-		items = append(items, Item{Name: bug.Bug.String(), Form: form, Text: text, bugItem: &bugItem{
+		items = append(items, Item{Name: bug.Bug.String(), Form: form, Text: describeBug(&bug), bugItem: &bugItem{
 			Belief: bug.Belief, Issue: bug.Issue, Source: bug.Source, Releases: namesIn(bug.Releases),
 			Inherent: namesIn(bug.Inherent),
 			Scenario: bug.Scenario, Property: bug.Property, Rung: bug.Rung, Reason: bug.Reason,
 		}})
 	}
 	return items
+}
+
+// describeBug describes a bug in one line: the wrong assumption behind it, the real versions that have it, the releases
+// of the model that can switch it on or always have it, and the scenario that shows it.
+func describeBug(bug *model.BugInfo) string {
+	text := bug.Belief + " (" + bug.Issue + ")"
+	// Package facts knows the real versions that have the bug. f.In is the program that they are versions of.
+	if f := facts.Of(bug.Bug.String()); f.In != "" {
+		text += "; versions of " + f.In + ": " + strings.TrimSuffix(f.Versions(), ".")
+	}
+	if canBeSwitchedOn := len(bug.Releases) > 0; canBeSwitchedOn {
+		text += "; a switch in " + bug.SwitchedIn()
+	}
+	if has := bug.AlwaysIn(); has != "" {
+		text += "; " + has + " has it"
+	}
+	switch {
+	case bug.Cure: // The entry is no bug, but a part of a fix.
+		text += "; a cure: " + bug.Reason
+	case bug.Scenario == "":
+		text += "; not shown: " + bug.Reason
+	case bug.Rung == catalogue.Score: // The bug violates no property, but makes a measurement worse.
+		text += fmt.Sprintf("; %s: %s", bug.Scenario, catalogue.Measured(bug))
+	default: // The scenario violates a property, and Rung is the kind of evidence for that.
+		text += fmt.Sprintf("; %s: %s (%s)", bug.Scenario, bug.Property, bug.Rung)
+	}
+	return text
 }
 
 // namesIn returns the names of the releases.

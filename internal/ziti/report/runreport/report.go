@@ -250,24 +250,22 @@ func (r *Report) printExpected() {
 		fmt.Fprintf(r.W, "\n%s\n", cli.Paint(r.Color, cli.Green, "as expected"))
 		return
 	}
-	var withoutExpectation []string
-	mismatched := false
+	var differences, withoutExpectation []string
 	for _, m := range mismatches {
-		if m.Want == "" {
-			if !slices.Contains(withoutExpectation, m.Property) {
-				withoutExpectation = append(withoutExpectation, m.Property)
-			}
-			continue
+		if hasExpectation := m.Want != ""; hasExpectation {
+			differences = append(differences, fmt.Sprintf("  %s, %s, line %d\n    want  %s\n    have  %s\n",
+				m.Property, m.Algorithm, m.Line, m.Want, m.Got))
+		} else if !slices.Contains(withoutExpectation, m.Property) {
+			withoutExpectation = append(withoutExpectation, m.Property)
 		}
-		if !mismatched {
-			fmt.Fprintf(r.W, "\n%s\n", cli.Paint(r.Color, cli.Red, "not as expected:"))
-			mismatched = true
-		}
-		fmt.Fprintf(r.W, "  %s, %s, line %d\n    want  %s\n    have  %s\n", m.Property, m.Algorithm, m.Line, m.Want, m.Got)
 	}
-	if mismatched && !r.Update {
-		fmt.Fprintln(r.W, "\nIf the scenario is unchanged, the model has been corrected since it was written.\n"+
-			"Review the differences, then accept them with: gyre run FILE --update")
+
+	if len(differences) > 0 {
+		fmt.Fprintf(r.W, "\n%s\n%s", cli.Paint(r.Color, cli.Red, "not as expected:"), strings.Join(differences, ""))
+		if !r.Update {
+			fmt.Fprintln(r.W, "\nIf the scenario is unchanged, the model has been corrected since it was written.\n"+
+				"Review the differences, then accept them with: gyre run FILE --update")
+		}
 	}
 	if len(withoutExpectation) > 0 && !r.Update {
 		fmt.Fprintf(r.W, "\n%s for %s: gyre run FILE --update writes it\n",
@@ -297,14 +295,7 @@ func (r *Report) verdictRows(o Run, doubts []Doubt) [][]string {
 	var headline []string // the row of the scenario's main property, or else the first
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
-		// The columns are: algorithm, property, verdict, evidence, when, churn, what happened.
-		row := []string{name, v.Property, statusWithDoubts(v, doubts).String(), "", "", thousandths(o.Report.Churn), v.Text}
-		if v.Status == verdict.Violated {
-			row[whenColumn] = trace.Clock(v.At)
-			if v.Rung != verdict.None {
-				row[evidenceColumn] = v.Rung.String()
-			}
-		}
+		row := verdictRow(o, v, doubts)
 		isMainProperty := len(r.Plan.Expect) > 0 && v.Property == r.Plan.Expect[0].Property
 		if isMainProperty || headline == nil {
 			headline = row
@@ -314,20 +305,34 @@ func (r *Report) verdictRows(o Run, doubts []Doubt) [][]string {
 			rows = append(rows, row)
 		}
 	}
-	if len(rows) == 0 && headline != nil && o.Limit == nil { // a run that hit a limit shows nothing to hold
-		rows = append(rows, headline)
-	}
-	if o.Limit != nil {
+	switch {
+	case o.Limit != nil:
 		text := o.Limit.Error()
 		if o.Limit.Name == "events" {
 			text += " (--events allows more)"
 		}
 		rows = append(rows, []string{name, "", "unknown", "", "", "", text})
+	case len(rows) == 0 && headline != nil:
+		rows = append(rows, headline)
 	}
 	for i := 1; i < len(rows); i++ { // Only the first row has what is the same for the whole run.
 		rows[i][algorithmColumn], rows[i][churnColumn] = "", ""
 	}
 	return rows
+}
+
+// verdictRow returns the table row for the verdict v of the run o. The columns are: algorithm, property, verdict,
+// evidence, when, churn, what happened.
+func verdictRow(o Run, v *verdict.Verdict, doubts []Doubt) []string {
+	status := statusWithDoubts(v, doubts).String()
+	row := []string{o.Algorithm.Label(), v.Property, status, "", "", thousandths(o.Report.Churn), v.Text}
+	if v.Status == verdict.Violated {
+		row[whenColumn] = trace.Clock(v.At)
+		if v.Rung != verdict.None {
+			row[evidenceColumn] = v.Rung.String()
+		}
+	}
+	return row
 }
 
 // paintVerdict colours a cell of the table of verdicts: it dims the heading, and gives each verdict its colour.
