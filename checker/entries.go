@@ -106,23 +106,28 @@ func (c *Checker) transientVerdict(e *endState, problems []transient, holdsText 
 			Status: verdict.Violated, Rung: verdict.Deadline, At: since.Add(bound.Length), Problem: firstOverdue.problem,
 			Text: fmt.Sprintf("%d for the last %s: %s", len(overdueTexts), formatSpan(c.now.Sub(since)),
 				joinFirstFew(overdueTexts))})
-		// Say where the explanation of the violation should start: at a request that a router has not answered, or else at
-		// the final state of the terminator.
-		if isUnansweredValidation := firstOverdue.term == noTerm; isUnansweredValidation {
-			v.Step, v.Evidence = firstOverdue.step, verdict.Evidence{Kind: verdict.OfAnswer, Step: firstOverdue.step}
-			return v
-		}
-		v.Evidence = verdict.Evidence{Kind: verdict.AtEnd, Step: c.lastActivity, Term: firstOverdue.term}
-		if firstOverdue.place != noPlace {
-			v.Subject, v.Evidence.Want = c.subject(firstOverdue.place, firstOverdue.term), c.view.Places[firstOverdue.place].Want
-		}
+		c.attachTransientEvidence(&v, firstOverdue)
 		return v
-	case len(problems) > 0 && c.quietFor() < bound.Length:
+	case len(problems) == 0:
+		return verdict.Verdict{Status: verdict.Holds, Text: holdsText}
+	case c.quietFor() < bound.Length:
 		return c.tooShortVerdict(e.Report, fmt.Sprintf("%d so far: %s %s", len(problems), problems[0].name, problems[0].text))
-	case len(problems) > 0:
-		return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
-			"%d at the end, none for as long as the bound of %s", len(problems),
-			formatSpan(bound.Length))}
 	}
-	return verdict.Verdict{Status: verdict.Holds, Text: holdsText}
+	return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
+		"%d at the end, none for as long as the bound of %s", len(problems), formatSpan(bound.Length))}
+}
+
+// attachTransientEvidence records in v where the explanation of a problem should start. That is the final state of its
+// terminator. A problem without a terminator is a request that a router has not answered, and starts at that request.
+func (c *Checker) attachTransientEvidence(v *verdict.Verdict, problem *transient) {
+	if problem.term == noTerm {
+		v.Step = problem.step
+		v.Evidence = verdict.Evidence{Kind: verdict.OfAnswer, Step: problem.step}
+		return
+	}
+	v.Evidence = verdict.Evidence{Kind: verdict.AtEnd, Step: c.lastActivity, Term: problem.term}
+	if problem.place != noPlace {
+		v.Subject = c.subject(problem.place, problem.term)
+		v.Evidence.Want = c.view.Places[problem.place].Want
+	}
 }

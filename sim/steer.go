@@ -154,7 +154,7 @@ func (s *Steering[M]) limitBurst(e *event) {
 
 // pop returns the next event at or before limit, letting a model checker choose among simultaneous ones. Events that
 // involve no choice go first. Otherwise the callback s.choose picks one of the events that may happen next (s.moves),
-// given their hosts. Time advances only when no event is due.
+// given their hosts. Time advances only when no event is due. pop reports false if it stops at limit without an event.
 func (s *Steering[M]) pop(limit Time) (event, bool) {
 	w := s.w
 	for {
@@ -162,20 +162,22 @@ func (s *Steering[M]) pop(limit Time) (event, bool) {
 		if i, forced := s.collectMoves(); forced {
 			return s.remove(i), true
 		}
+		atLimit := limit <= w.now
 		if len(s.moves) > 0 {
-			// Offer one more choice, host 0, which means returning to the caller without an event.
-			if limit <= w.now {
+			// At the limit, offer one more choice, host 0: to return now, and leave the due events for the next call.
+			if atLimit {
 				s.hosts = append(s.hosts, 0)
 			}
-			switch move := s.choose(s.hosts); {
-			case move < 0: // the callback has changed the world, and wants to be asked again
+			move := s.choose(s.hosts)
+			if move < 0 { // The callback has changed the world. After an event without effect, it is asked again.
 				return s.noOpEvent(), true
-			case move < len(s.moves):
+			}
+			if choseEvent := move < len(s.moves); choseEvent {
 				return s.remove(s.moves[move]), true
 			}
 		}
-		if limit <= w.now {
-			s.returns++ // State includes how often Step has returned in this instant.
+		if atLimit {
+			s.returns++ // The caller may act in between, so this count is part of the fingerprint that State returns.
 			return event{}, false
 		}
 		// Nothing is due, so advance to the next event, or to limit.

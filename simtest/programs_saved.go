@@ -41,43 +41,52 @@ func (r finishedReplay) Vary(*sim.Stream) failfile.Scenario { return r }
 // findings of the test. The search replayed temporary copies of the saved findings; copies maps the path of each
 // original to that of its copy.
 func (r *searchReport) record(session *failfile.Session, copies map[string]string) {
+	r.recordSearchFailures(session, copies)
+	// The session expects to replay each saved file. The search has done that, and has tried variants of each scenario
+	// too, so nothing runs again.
+	const variants = 0
+	session.Replay(func(file finding.Saved) (failfile.Scenario, error) {
+		return r.replayOfCopy(copies[file.Path])
+	}, variants)
+}
+
+// recordSearchFailures passes on the failures that the search found itself, and not by replaying one of the copies.
+func (r *searchReport) recordSearchFailures(session *failfile.Session, copies map[string]string) {
 	isCopy := map[string]bool{}
 	for _, path := range copies {
 		isCopy[path] = true
 	}
-	// First record the failures that the search found itself, each with the command that reproduces it, if there is one.
 	for _, f := range r.Findings {
+		if foundBySearch := f.State.Occurred() && !isCopy[f.ShownBy]; !foundBySearch {
+			continue
+		}
 		wasSaved := slices.ContainsFunc(f.Files, func(path string) bool { return isCopy[path] })
 		switch {
-		case !f.State.Occurred() || isCopy[f.ShownBy]:
-			// The results of replays are passed on below.
 		case wasSaved:
-			// The failure may come from the search around a saved scenario, which no seed reproduces.
+			// The failure may come from a variant of the saved scenario, which no seed reproduces. So give no command.
 			session.Record(f.result(), "")
 		case session.Searching():
 			session.Record(f.result(), seedflag.Command(session.Test, f.Seed))
 		}
 	}
+}
 
-	// Then let the session replay each saved file. Nothing runs again: the result is looked up in the report. The search
-	// has tried variants of each saved scenario already, so the session tries none.
-	const variants = 0
-	session.Replay(func(file finding.Saved) (failfile.Scenario, error) {
-		i := slices.IndexFunc(r.Findings, func(f reportedFinding) bool { return slices.Contains(f.Files, copies[file.Path]) })
-		if i < 0 {
-			return nil, errors.New("it could not be replayed")
-		}
-		f := r.Findings[i]
-		if f.ShownBy == copies[file.Path] { // The copy of this file still fails.
-			return finishedReplay(f.result()), nil
-		}
-		whyStale := f.Doubt
-		if f.State != finding.Fixed {
-			whyStale = cmp.Or(whyStale, "its run does not show that the failure is gone")
-		}
-		// The copy passed. Doubt says why that does not prove a fix, or returns "" if it does.
-		return finishedReplay{Doubt: func(string) string { return whyStale }}, nil
-	}, variants)
+// replayOfCopy looks up what happened when the search replayed the copy of a saved finding at path.
+func (r *searchReport) replayOfCopy(path string) (failfile.Scenario, error) {
+	i := slices.IndexFunc(r.Findings, func(f reportedFinding) bool { return slices.Contains(f.Files, path) })
+	if i < 0 {
+		return nil, errors.New("it could not be replayed")
+	}
+	f := r.Findings[i]
+	if stillFails := f.ShownBy == path; stillFails {
+		return finishedReplay(f.result()), nil
+	}
+	// The copy passed. whyStale says why that does not prove a fix, and is empty if it does.
+	whyStale := f.Doubt
+	if f.State != finding.Fixed {
+		whyStale = cmp.Or(whyStale, "its run does not show that the failure is gone")
+	}
+	return finishedReplay{Doubt: func(string) string { return whyStale }}, nil
 }
 
 // result returns a finding that has occurred as the result of a run.

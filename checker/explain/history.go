@@ -60,9 +60,9 @@ func (r *Recording) rowHistory(id model.TermID, want ledger.Want) history {
 // placeHistory collects the recorded actions that explain the final state of p, a router's slot for one terminator.
 // want says whether the policies ask for a terminator there.
 //
-// For each database row in the slot, these are its create and, if the router does not host it, the last registry change
-// and message about it. If the slot has no row, should be empty, or lacks a wanted terminator that is hosted, the
-// latest delete or policy change and the latest activity in the slot are added.
+// A terminator in the database is explained by its create. If the router does not host it, the router's last change of
+// it and the last message about it show what went wrong. If the slot itself is empty or not as wanted, the cause may
+// lie before any of its rows, so the latest delete or change of policy and the latest activity are added.
 func (r *Recording) placeHistory(p ledger.Place, want ledger.Want) history {
 	var acts history
 	rows := r.view.Log.Rows(p)
@@ -75,8 +75,8 @@ func (r *Recording) placeHistory(p ledger.Place, want ledger.Want) history {
 		}
 		acts.add(r.latestAct(id, isEntryChange), r.latestAct(id, isRequestOrReply))
 	}
-	wantedButNotHosted := want == ledger.Wanted && !hosted
-	if len(rows) == 0 || want == ledger.Unwanted || wantedButNotHosted {
+	notAsWanted := want == ledger.Unwanted || want == ledger.Wanted && !hosted
+	if len(rows) == 0 || notAsWanted {
 		acts.add(r.latestDecision(p), r.latestActivity(p))
 	}
 	return acts.sorted()

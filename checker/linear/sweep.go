@@ -78,35 +78,47 @@ func (j *Judge) describeContradiction(s model.ServiceID, earlier *sweep, state *
 	return text
 }
 
-// finish checks, at the end of a run, the lookups in the recent states of each service (its window), which have not
-// been checked yet. It leaves the states as they are, so it can be called again. It also checks convergence: a lookup
-// at or after deadline must see as many terminators as the operator's policies ask for. Violations go to h.relaxed.
+// finish makes the checks that remain at the end of a run, and adds the violations to h.relaxed. For each service, it
+// checks the lookups of the most recent states, and that the service has converged by deadline. It may be called more
+// than once.
 func (h *hosting) finish(j *Judge, deadline sim.Time) {
 	for s := range h.services {
-		service := &h.services[s]
-		saved := service.sweep // checkPosition advances it
-		for i := range service.window {
-			h.checkPosition(j, model.ServiceID(s), service, &service.window[i])
-		}
-		service.sweep = saved
-		if len(service.window) == 0 {
-			continue
-		}
-		latest := &service.window[len(service.window)-1]
-		readAfterDeadline := latest.reads > 0 && latest.last >= deadline
-		if !readAfterDeadline {
-			continue
-		}
-		if j.record != nil {
-			j.record.overdueLookup(j, model.ServiceID(s), service)
-		}
-		// Tolerated terminators may exist or not.
-		if latest.count >= service.wanted && latest.count <= service.wanted+service.tolerated {
-			continue
-		}
-		h.relaxed.add(latest.step, latest.logStep, latest.last, About{Service: model.ServiceID(s)}, func() string {
-			return fmt.Sprintf("%s: the answer is still %d at %s, where %d was written, past the bound of converge, at %s",
-				j.serviceName(model.ServiceID(s)), latest.count, formatTime(latest.last), service.wanted, formatTime(deadline))
-		})
+		h.checkRecentStates(j, model.ServiceID(s))
+		h.checkConverged(j, model.ServiceID(s), deadline)
 	}
+}
+
+// checkRecentStates checks the lookups of the states that are still in the window of a service. They stay there and
+// may be checked again, so it undoes the progress that the checks record in service.sweep.
+func (h *hosting) checkRecentStates(j *Judge, id model.ServiceID) {
+	service := &h.services[id]
+	saved := service.sweep
+	for i := range service.window {
+		h.checkPosition(j, id, service, &service.window[i])
+	}
+	service.sweep = saved
+}
+
+// checkConverged checks that the final state of a service has as many terminators as the operator's policies ask for,
+// if a lookup read that state at or after deadline. Terminators that the policies merely tolerate may exist or not.
+func (h *hosting) checkConverged(j *Judge, id model.ServiceID, deadline sim.Time) {
+	service := &h.services[id]
+	if len(service.window) == 0 {
+		return
+	}
+	latest := &service.window[len(service.window)-1]
+	readAfterDeadline := latest.reads > 0 && latest.last >= deadline
+	if !readAfterDeadline {
+		return
+	}
+	if j.record != nil { // The history is being recorded for a linearizability checker, which needs this lookup too.
+		j.record.overdueLookup(j, id, service)
+	}
+	if latest.count >= service.wanted && latest.count <= service.wanted+service.tolerated {
+		return
+	}
+	h.relaxed.add(latest.step, latest.logStep, latest.last, About{Service: id}, func() string {
+		return fmt.Sprintf("%s: the answer is still %d at %s, where %d was written, past the bound of converge, at %s",
+			j.serviceName(id), latest.count, formatTime(latest.last), service.wanted, formatTime(deadline))
+	})
 }

@@ -12,15 +12,18 @@ import (
 // can overtake this one.
 func (c *controller) handleCreate(m model.Msg) {
 	switch {
+	// These two algorithms are not releases of OpenZiti.
 	case c.db.ideal: // the baseline algorithm checks policies only when it applies the write
 		c.submitCreate(m)
 	case c.release == model.Reference:
 		c.createReference(m)
+	// A router before ziti-1.1.8 (wantsSession) omits the token of the API session, which this newer controller requires.
 	case hostedBySDK(&m) && c.wantsSession(&m) && c.cfg.SignsSessions():
-		// An old router omits the token of the API session, which this newer controller requires.
 		c.refuse(&m, model.Unauthorized)
+	// Older controllers have a separate handler for SDKs, which answers refusals although their other handlers do not.
 	case hostedBySDK(&m) && !c.profile.answersRefusals:
 		c.createForSDK(m)
+	// A router before ziti-1.1.8 expects a session with each of its own terminators.
 	case c.wantsSession(&m):
 		c.createWithSession(m)
 	// The remaining releases differ in which errors they report to the router: none, all but refusals by policy, or all.
@@ -210,26 +213,40 @@ func (c *controller) finishCreate(from requester, code model.Code) {
 		return
 	}
 
+	existing := c.rowAfterFailedCreate(request, code)
+	switch {
+	case existing == nil:
+		c.answerFailedCreate(request, code)
+	case existing.matches(request):
+		c.sendCreateReply(request, model.OK)
+	case c.reportsFailure(request): // The id belongs to another terminator.
+		c.refuse(request, model.Mismatch)
+	default:
+		c.traceRefusal(request, model.Mismatch)
+	}
+}
+
+// rowAfterFailedCreate returns the database row with the id of a create whose write failed with code. It returns nil if
+// there is none, or if the controller disregards it.
+func (c *controller) rowAfterFailedCreate(request *model.Msg, code model.Code) *row {
 	existing := c.db.find(request.Term)
 	// With this optional fix, the controller distrusts its own copy of the row, which may be out of date, unless the write
 	// failed because the row exists.
 	if existing != nil && code != model.Duplicate && c.applies(fixFailedWriteFails) {
-		existing = nil
+		return nil
 	}
 	// With this modelled bug, an existing terminator never turns the failure into a success.
 	if c.has(bugDuplicateCreateFails) {
-		existing = nil
+		return nil
 	}
+	return existing
+}
+
+// answerFailedCreate tells a router that its create has failed with code, if the simulated release does so.
+func (c *controller) answerFailedCreate(request *model.Msg, code model.Code) {
 	switch {
-	case existing != nil && existing.matches(request):
-		c.sendCreateReply(request, model.OK)
-	// Old releases only log a failure, and send no answer.
-	case !c.reportsFailure(request) && existing != nil:
-		c.traceRefusal(request, model.Mismatch)
-	case !c.reportsFailure(request):
+	case !c.reportsFailure(request): // Old releases only log a failure.
 		c.traceRefusal(request, code)
-	case existing != nil:
-		c.refuse(request, model.Mismatch)
 	// Busy makes the router try again soon. An optional fix extends that to all transient errors.
 	case c.isRetryable(code), isTransient(code) && c.applies(fixRetryTransientErrors):
 		c.traceRefusal(request, code)

@@ -33,30 +33,39 @@ func (o *Owner) Noted(m *model.Msg) {
 // for a create while some controller cannot gossip, and for the remove of a terminator that was created that way.
 func (o *Owner) Request(m *model.Msg) bool {
 	if m.Kind == model.RemoveRequest {
-		ids := []model.TermID{m.Term}
-		if list, ok := m.Body.(*model.TermList); ok {
-			ids = list.Terms
-		}
-		if slices.ContainsFunc(ids, func(id model.TermID) bool { return o.createdViaLog[id] }) {
-			return false
-		}
-		// The removal spreads by gossip (see Noted), so the router answers its own request.
-		o.queueReply(model.Msg{Kind: model.RemoveReply, Req: m.Req, Term: m.Term, Body: m.Body})
-		return true
+		return o.interceptRemove(m)
 	}
+	return o.interceptCreate(m)
+}
 
-	// The request is a create.
-	someCtrlCannotGossip := o.host.Mixed()
-	if someCtrlCannotGossip {
+// interceptRemove answers a remove request and reports true, unless one of its terminators was created through the raft
+// log. The removal itself spreads by gossip (see Noted), so the router needs no controller's answer.
+func (o *Owner) interceptRemove(m *model.Msg) (handled bool) {
+	ids := []model.TermID{m.Term}
+	if list, ok := m.Body.(*model.TermList); ok {
+		ids = list.Terms
+	}
+	if slices.ContainsFunc(ids, func(id model.TermID) bool { return o.createdViaLog[id] }) {
+		return false
+	}
+	o.queueReply(model.Msg{Kind: model.RemoveReply, Req: m.Req, Term: m.Term, Body: m.Body})
+	return true
+}
+
+// interceptCreate remembers a create request, to answer it once the terminator has spread far enough by gossip. It
+// reports false if some controller cannot gossip, so that the request must go to the raft log. The terminator is then
+// gossiped as well only if there is a controller to send it to.
+func (o *Owner) interceptCreate(m *model.Msg) (handled bool) {
+	allGossip := !o.host.Mixed()
+	if !allGossip {
 		o.createdViaLog[m.Term] = true
 	}
-	// If the terminator can be gossiped, remember the request, to answer it once the entry has spread far enough.
-	canGossip := func() bool { return !someCtrlCannotGossip || o.gossipTarget() != 0 } // 0: no controller takes gossip
-	if i, found := o.find(m.Term); found && canGossip() {
+	i, found := o.find(m.Term)
+	if found && (allGossip || o.gossipTarget() != 0) {
 		o.terms[i].pendingCreate = m.Req
 		o.maybeAckCreate(o.terms[i])
 	}
-	return !someCtrlCannotGossip
+	return allGossip
 }
 
 // Withholds reports whether the Owner delays a reply from the raft log, which the registry then gets a second

@@ -195,11 +195,17 @@ func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Out
 		}
 		return
 	}
+	l.passToEngine(now, p)
+}
 
+// passToEngine lets the raft engine process a packet that arrived at now, and handles the engine's output.
+func (l *replica) passToEngine(now sim.Time, p *Packet) {
 	// Bring the engine up to date with the heartbeats and ticks that have bypassed it.
 	l.leaveIdle()
 	l.replayTicks()
 	l.incoming = snapshot{state: p.state} // the content of a snapshot travels beside the message
+
+	m := p.m
 	fromLeader := false
 	switch m.GetType() {
 	case raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgSnap:
@@ -207,17 +213,17 @@ func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Out
 	case raftpb.MsgAppResp, raftpb.MsgHeartbeatResp:
 		l.recordContact(m.GetFrom(), m.GetTerm())
 	}
-	m = l.filterMessage(m) // It may correct or drop the message if a member has lost its disk.
-	if m != nil {
+	// If a member has lost its disk, the message may have to be corrected or dropped.
+	if filtered := l.filterMessage(m); filtered != nil {
 		// Errors come from messages of nodes that are no longer members. Ignore them.
-		_ = l.engine.Step(m)
+		_ = l.engine.Step(filtered)
 	}
 	if fromLeader {
 		l.drainReady()
 		// A follower refuses votes for a while after it has heard from its leader. Count the ticks for that from now.
 		l.tickedUntil, l.tickedSinceContact = now, false
 		l.resetHeartbeatTimeout()
-		l.maybeResumeVoting(p.m) // a member that has lost its disk may have caught up
+		l.maybeResumeVoting(m) // a member that has lost its disk may have caught up
 	}
 	l.processAll()
 }

@@ -29,7 +29,8 @@ type dataModel struct {
 }
 
 // applyFullState replaces the data model by a full copy from a controller, even if that is older, and updates the
-// hosted services. It ignores a copy from outside the current subscription.
+// hosted services. It ignores a copy from outside the current subscription. So does a router that has no data model
+// because it polls for its services, and one whose model has deadlocked.
 func (d *dataModel) applyFullState(from sim.NodeID, m *model.Msg) {
 	r := d.r
 	list, ok := m.Body.(*model.DesiredList)
@@ -38,8 +39,9 @@ func (d *dataModel) applyFullState(from sim.NodeID, m *model.Msg) {
 		return
 	}
 	modelVersion, identityVersion := m.Index, m.Aux
+	// Some releases detect a change by the version alone. To them, everything in a full copy is as new as the copy.
 	if r.profile.comparesIndex {
-		identityVersion = max(identityVersion, modelVersion) // a full state gives every entity its own index
+		identityVersion = max(identityVersion, modelVersion)
 	}
 	if d.loaded && r.has(bugModelSwapDeadlocks) {
 		d.deadlocked = true // With this bug, the replacement and a reader of the model wait for each other forever.

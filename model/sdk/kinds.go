@@ -127,10 +127,6 @@ const (
 
 // nextRefreshDelay returns how long the SDK waits before it next refreshes a listener's session, which tells it the
 // usable routers. It updates the listener's count of known routers and its backoff.
-//
-// The C and JVM SDKs use fixed intervals. In sdk-golang the wait is short if it knows no router, grows while it knows
-// too few, and is long if it has all. Since v1.5.0 it uses the long wait as soon as it knows two routers and their
-// number has not changed, so it finds a returned router late (sessionRefreshed in ziti/ziti.go, f02693a).
 func (h *Host) nextRefreshDelay(l *listener) sim.Duration {
 	known := 0
 	for i := range h.routers {
@@ -138,26 +134,36 @@ func (h *Host) nextRefreshDelay(l *listener) sim.Duration {
 			known++
 		}
 	}
-	client, knownBefore := h.config.Client, l.knownRouters
+	countChanged := known != l.knownRouters
 	l.knownRouters = known
 	// The SDK wants all of its routers, or at least Max of them.
 	tooFew := known < len(h.routers) && (h.bindsEverywhere() || known < h.config.Max)
-	keepsLooking := known < 2 || known != knownBefore || h.hasBug(model.CountsChannels) // for sdk-golang
-	pollsOften := client.Tunneler || h.hasBug(model.DropsUnlisted) || tooFew            // for the C SDK
-	switch {
-	// The first two cases are fixed intervals for the C and JVM SDKs. All others are sdk-golang.
-	case client.Kind == model.CClient && pollsOften:
+	if h.isGoSDK() {
+		return h.goRefreshDelay(l, tooFew, countChanged)
+	}
+	// The C and JVM SDKs use fixed intervals, of which only the C SDK has a short one.
+	client := h.config.Client
+	if client.Kind == model.CClient && (client.Tunneler || h.hasBug(model.DropsUnlisted) || tooFew) {
 		return cServicePoll
-	case client.Kind != model.GoClient:
-		return goServicePoll
-	case known == 0:
+	}
+	return goServicePoll
+}
+
+// goRefreshDelay is nextRefreshDelay for sdk-golang. The wait is short if the SDK knows no router, grows while it knows
+// too few, and is long otherwise. countChanged says whether the last refresh changed the number of known routers.
+func (h *Host) goRefreshDelay(l *listener, tooFew, countChanged bool) sim.Duration {
+	// Since v1.5.0, which fixed the bug CountsChannels, the SDK is content with two routers unless their number has just
+	// changed. So it finds a returned router late (sessionRefreshed in ziti/ziti.go, f02693a).
+	keepsLooking := l.knownRouters < 2 || countChanged || h.hasBug(model.CountsChannels)
+	switch {
+	case l.knownRouters == 0:
 		return h.rng.Between(32*sim.Second, 56*sim.Second)
 	case tooFew && keepsLooking:
 		// Linear backoff: about 30 seconds more for each refresh in a row that has found too few routers.
 		l.shortRefreshes = min(l.shortRefreshes+1, 10)
 		steps := sim.Duration(l.shortRefreshes)
 		return h.rng.Between(15*sim.Second*steps, 45*sim.Second*steps)
-	case client.Tunneler:
+	case h.config.Client.Tunneler: // it polls for its services anyway
 		return goServicePoll
 	}
 	l.shortRefreshes = 0

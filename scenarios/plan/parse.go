@@ -193,13 +193,7 @@ func (p *parser) parseDirective(words []string) {
 	}
 
 	verb, args := harness.CanonicalVerb(words[0]), words[1:]
-	// A verb begins either a timed directive (form) or a header line. Only connect can be both.
-	form, header := Form(verb), (*headerLine)(nil)
-	isConnectManual := verb == "connect" && !timed && p.section != inTimeline
-	if form == nil || isConnectManual {
-		form, header = nil, p.findHeaderLine(verb)
-	}
-
+	form, header := p.lookUpVerb(verb, timed)
 	switch {
 	case form == nil && header == nil:
 		p.reportUnknownVerb(verb)
@@ -224,6 +218,18 @@ func (p *parser) parseDirective(words []string) {
 		p.section = inTimeline
 		p.parseStep(at, form, args)
 	}
+}
+
+// lookUpVerb returns the syntax of the line that a verb begins: either that of a directive of the timeline (form) or
+// that of a header line. Both are nil if the verb is unknown. Only connect can begin either. It begins a header line if
+// it comes before the timeline and has no time.
+func (p *parser) lookUpVerb(verb string, timed bool) (form *harness.Form, header *headerLine) {
+	form = Form(verb)
+	isHeaderConnect := verb == "connect" && !timed && p.section != inTimeline
+	if form != nil && !isHeaderConnect {
+		return form, nil
+	}
+	return nil, p.findHeaderLine(verb)
 }
 
 // findHeaderLine returns the kind of header line that begins with verb, or nil.

@@ -132,11 +132,12 @@ type Supposed struct {
 	SlowStart bool
 }
 
-// apply changes the configuration of a run so that it has the bugs and the slower timing that s assumes.
+// apply changes the configuration of a run to what s assumes: more bugs in the nodes, slower timing, and more or fewer
+// bugs in the clients.
 func (s Supposed) apply(c *model.Config) {
 	c.Supposed = s.Bugs
-	c.Suppose(s.Version)
-	if s.SlowElections {
+	c.Suppose(s.Version) // switches on those of c.Supposed that this version has
+	if s.SlowElections { // Two of these longer timeouts last as long as three normal ones.
 		c.Params.RaftHeartbeat += c.Params.RaftHeartbeat / 2
 	}
 	if s.SlowStart && c.Params.StartLook == 0 {
@@ -145,8 +146,9 @@ func (s Supposed) apply(c *model.Config) {
 	for i := range c.Hosted {
 		host := &c.Hosted[i]
 		host.Client.Faults &^= s.Mended // Remove the client bugs that are assumed to be fixed.
-		// This bug shows only with legacy sessions, which one controller (the Issuer) stores.
-		if s.LegacyLogin && host.Issuer != 0 && host.Client.Faults.Has(model.LegacyLoginHangs) {
+		// LegacyLoginHangs is the bug LoginHangs for clients with a legacy login, which one controller (the Issuer) stores.
+		hasLegacyLogin := s.LegacyLogin && host.Issuer != 0
+		if hasLegacyLogin && host.Client.Faults.Has(model.LegacyLoginHangs) {
 			host.Client.Faults |= 1 << model.LoginHangs
 		}
 	}

@@ -139,32 +139,43 @@ func scheduleWindow(p *plan.Plan, last sim.Time) Window {
 // is, because timing changes once the window ends.
 func (h *scheduler) active() bool { return h != nil && h.cluster.Now() <= h.Until }
 
-// chooseMove makes the decision at one scheduling point, where several events (moves) may happen next. moves has the
-// host of each. It returns the index of the move to take, which is 0 unless the schedule has a deviation (a switch) for
-// this point, or noMove if that deviation crashes a host instead. At most one process crashes in a run. A deviation
-// that is impossible stays in h.remaining with all later ones, for mismatchError to report.
-func (h *scheduler) chooseMove(moves []sim.NodeID) (move int) {
-	c, point := h.cluster, &h.point
-	if c.Now() < h.From || c.Now() >= h.Until { // the schedule controls only this period
+// chooseMove is called at each scheduling point, where several events (moves) may happen next. moves has the host of
+// each. It returns the index of the move to take, which is 0 unless the schedule says otherwise, or noMove if the
+// schedule has crashed a host instead.
+func (h *scheduler) chooseMove(moves []sim.NodeID) int {
+	if now := h.cluster.Now(); now < h.From || now >= h.Until { // the schedule controls only this period
 		return 0
 	}
-	point.Number, point.Moves, point.Victims = point.Number+1, moves, point.Victims[:0]
-	// List the processes that may be crashed at this point.
-	hasCrashed, inCrashPeriod := h.crashHash != 0, c.Now() < h.Crashes
-	if !hasCrashed && inCrashPeriod {
-		for id := sim.NodeID(1); int(id) <= c.Hosts(); id++ {
-			if c.Up(id) {
-				point.Victims = append(point.Victims, id)
-			}
+	h.point.Number++
+	h.point.Moves = moves
+	h.point.Victims = h.appendCrashable(h.point.Victims[:0])
+	if visit := h.options.Order.Visit; visit != nil {
+		visit(h.point)
+	}
+	return h.applySwitches(moves)
+}
+
+// appendCrashable appends the hosts that may be crashed at this moment. At most one process crashes in a run.
+func (h *scheduler) appendCrashable(hosts []sim.NodeID) []sim.NodeID {
+	c := h.cluster
+	if hasCrashed := h.crashHash != 0; hasCrashed || c.Now() >= h.Crashes {
+		return hosts
+	}
+	for id := sim.NodeID(1); int(id) <= c.Hosts(); id++ {
+		if c.Up(id) {
+			hosts = append(hosts, id)
 		}
 	}
-	if visit := h.options.Order.Visit; visit != nil {
-		visit(*point)
-	}
+	return hosts
+}
 
-	// Apply the switches (deviations from the default schedule) for this point.
+// applySwitches carries out the deviations from the default schedule (switches) that are due at the current point, and
+// returns the result of chooseMove. One that is impossible stays in h.remaining with all later ones, for mismatchError
+// to report.
+func (h *scheduler) applySwitches(moves []sim.NodeID) (move int) {
+	c, point := h.cluster, &h.point
 	switchIsDue := func() bool { return len(h.remaining) > 0 && h.remaining[0].Point == point.Number }
-	for ; move != noMove && switchIsDue(); h.remaining = h.remaining[1:] {
+	for move != noMove && switchIsDue() {
 		switch s := h.remaining[0]; {
 		case s.Kind == OtherMove && s.N < len(moves):
 			move = s.N
@@ -178,6 +189,7 @@ func (h *scheduler) chooseMove(moves []sim.NodeID) (move int) {
 		default:
 			return move
 		}
+		h.remaining = h.remaining[1:]
 	}
 	return move
 }

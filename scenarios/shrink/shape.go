@@ -52,17 +52,17 @@ func (s *shrinker) shrinkServices() {
 // or shorten a family of services (svc1 to svcN), to use fewer routers and terminators, and to turn a family of one
 // into a plain service.
 func (s *shrinker) shrinkService(i int) {
-	if s.Best.Services[i].Count > 0 {
+	if isFamily := s.Best.Services[i].Count > 0; isFamily {
 		if s.Try(func(p *plan.Plan) { dropFamily(p) }) {
 			return
 		}
-		// Below returns smaller numbers to try; [1:] skips 0.
+		// Try smaller families, except one of size 0, which is the first number that Below returns.
 		for _, n := range harness.Below(s.Best.Services[i].Count)[1:] {
 			if s.Try(func(p *plan.Plan) { truncateFamily(p, i, n) }) {
 				break
 			}
 		}
-		s.Try(func(p *plan.Plan) { p.Services[i].Each = 0 })
+		s.Try(func(p *plan.Plan) { p.Services[i].Each = 0 }) // Every router hosts the whole family.
 	}
 	s.shrinkNodeList(func(p *plan.Plan) *[]string { return &p.Services[i].On })
 	if n := s.Best.Services[i].Terminators; n > 0 {
@@ -72,7 +72,7 @@ func (s *shrinker) shrinkService(i int) {
 			}
 		}
 	}
-	if i < len(s.Best.Services) && s.Best.Services[i].Count == 1 {
+	if isFamilyOfOne := i < len(s.Best.Services) && s.Best.Services[i].Count == 1; isFamilyOfOne {
 		s.Try(func(p *plan.Plan) { familyToService(p, i) })
 	}
 }

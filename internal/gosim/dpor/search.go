@@ -109,11 +109,12 @@ type searcher struct {
 func (s *searcher) reduce() error {
 	optimal, bounded := &optimalSearch{}, newBoundedSearch(preemptionBound)
 	ended := map[strategy]bool{}
-	for turn := 0; !s.Complete && s.DataRace == nil && !(ended[optimal] && ended[bounded]); turn++ {
+	finished := func() bool { return s.Complete || s.DataRace != nil || ended[optimal] && ended[bounded] }
+	for turn := 0; !finished(); turn++ {
 		var next strategy = optimal
 		// DPOR gets all of the first runs, which are enough for a small test, and most of the later ones.
-		isBoundedTurn := turn >= smallTestRuns && turn%boundedShare == 0
-		if ended[optimal] || !ended[bounded] && isBoundedTurn {
+		isBoundedTurn := !ended[bounded] && turn >= smallTestRuns && turn%boundedShare == 0
+		if isBoundedTurn || ended[optimal] {
 			next = bounded
 		}
 		hb, err := next.runNext(s.analyze)
@@ -123,17 +124,20 @@ func (s *searcher) reduce() error {
 		if hb == nil { // it has no schedule left
 			ended[next], s.Complete = true, next.complete()
 		}
-
-		// s.Bound is the number of switches up to which all schedules have been run. It is at least 0, because the
-		// first run of DPOR is the schedule without switches.
-		s.Bound = max(s.Bound, 0)
-		if bounded.completedDepth() >= s.Bound {
-			s.Bound = bounded.completedDepth()
-			percentOfLevel := 100 * bounded.done / len(bounded.current)
-			s.NextPercent = percentOfLevel % 100 // 100% of one level is 0% of the next
-		}
+		s.updateBound(bounded)
 	}
 	return nil
+}
+
+// updateBound records how far the bounded search has come: all schedules with up to s.Bound switches have been run, and
+// s.NextPercent of those with one more.
+func (s *searcher) updateBound(bounded *boundedSearch) {
+	s.Bound = max(s.Bound, 0) // The first run of DPOR is the schedule without switches.
+	if bounded.completedDepth() >= s.Bound {
+		s.Bound = bounded.completedDepth()
+		percentOfLevel := 100 * bounded.done / len(bounded.current)
+		s.NextPercent = percentOfLevel % 100 // 100% of one level is 0% of the next
+	}
 }
 
 // enumerate runs the first schedules in the order of their number of switches.

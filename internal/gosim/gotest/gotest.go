@@ -129,8 +129,9 @@ func Run(ctx context.Context, c *Config) (*Result, error) {
 	return s.runTests(ctx)
 }
 
-// runTests is the part of Run that follows the build. It creates the workers, searches the tests that have no cached
-// result, and returns the summarized result. The cache is updated only if the search ran to its end.
+// runTests is the part of Run that follows the build. It creates the workers, loads the cached results and the saved
+// findings, searches the tests, and returns the summarized result. It updates the cache only if the search ran to its
+// end.
 func (s *search) runTests(ctx context.Context) (*Result, error) {
 	c := s.Config
 	for i := range c.Workers {
@@ -154,21 +155,27 @@ func (s *search) runTests(ctx context.Context) (*Result, error) {
 	s.started, s.cpuAtStart = time.Now(), overlay.CPUTime(os.Getpid())
 	s.loadFindings()
 	if len(s.tests) > 0 {
-		stop := everySecond(func() {
-			s.measureOverhead()
-			s.reportProgress()
-		})
-		s.runStages(ctx)
-		s.restoreCached(ctx) // last, since cached tests must still try the places at which others have failed
-		stop()
+		s.searchWithProgress(ctx)
 	}
 	s.Searched = time.Since(s.started)
 	s.collectCoverage()
 	s.summarize()
-	if ctx.Err() == nil && !s.stopEarly() {
+	if ranToEnd := ctx.Err() == nil && !s.stopEarly(); ranToEnd {
 		s.storeCache()
 	}
 	return &s.Result, ctx.Err()
+}
+
+// searchWithProgress searches the tests for failures, and reports its progress every second.
+func (s *search) searchWithProgress(ctx context.Context) {
+	stopReporting := everySecond(func() {
+		s.measureOverhead()
+		s.reportProgress()
+	})
+	s.runStages(ctx)
+	// Cached tests come last, because they must still be tried at the places where other tests have failed.
+	s.restoreCached(ctx)
+	stopReporting()
 }
 
 // runStages takes all tests through the stages of the search: default and saved schedules, the exhaustive search if

@@ -32,10 +32,12 @@ type placer struct {
 	preparing []ReplayStop
 }
 
-// placeSteps translates a replay that counts scheduling points (numbered) into one that names source lines. It runs the
-// test once with a log of the points, and turns each scheduling decision (switch) and each fixed random number (reseed)
-// into a step at its line. It also returns the last few steps at which a debugger should stop. It reports false if
-// there are too many switches, or if the log does not reach the last one.
+// placeSteps translates a replay so that it survives edits of the code. In numbered, each scheduling decision (switch)
+// and each fixed random number (reseed) is identified by a count of operations. In the result it is a step at a source
+// line. placeSteps finds these lines by running the test once with a log.
+//
+// It also returns the last few steps at which a debugger should stop. It reports false if there are too many switches,
+// or if the log does not reach the last one.
 func (w *worker) placeSteps(t Test, numbered overlay.Replay) (*overlay.Replay, []ReplayStop, bool) {
 	const maxStops = 10
 	config := numbered.Config
@@ -52,59 +54,75 @@ func (w *worker) placeSteps(t Test, numbered overlay.Replay) (*overlay.Replay, [
 	placed := numbered
 	placed.Config.PointLog, placed.Config.Switches, placed.Config.Reseeds = config.PointLog, nil, nil
 	p := &placer{pkg: t.Package, log: w.board.PointLog(), replay: &placed, indexes: map[uint32]int{}}
-	for i, point := range p.log {
-		isNextSwitch := point.Kind == overlay.PointChoice && len(switches) > 0 &&
-			point.Goroutine == switches[0].Goroutine && point.Operation == switches[0].Operation
-		reseed := overlay.Reseed{Goroutine: point.Goroutine, Draw: point.Operation, State: point.State()}
-		if isNextSwitch {
-			p.addSwitch(i, switches[0])
-			switches = switches[1:]
-		} else if point.Kind == overlay.PointDraw && slices.Contains(config.Reseeds, reseed) {
-			step, _ := p.newStep(i, "random number")
-			step.Random = reseed.State
-			placed.Steps = append(placed.Steps, step)
-		}
-	}
+	foundAll := p.addSteps(switches, config.Reseeds)
 	// Stop at the delays and preemptions, or if there are none, at the steps that usually only set the stage.
 	stops := p.decisive
 	if len(stops) == 0 {
 		stops = p.preparing
 	}
-	return &placed, stops[max(0, len(stops)-maxStops):], len(switches) == 0
+	return &placed, stops[max(0, len(stops)-maxStops):], foundAll
+}
+
+// addSteps walks the log, and adds a step to the replay for each entry at which one of the switches was made or one of
+// the reseeds was used. switches must be in the order of the log. It reports whether the log has all of them.
+func (p *placer) addSteps(switches []overlay.Switch, reseeds []overlay.Reseed) (foundAll bool) {
+	for i, point := range p.log {
+		isNextSwitch := point.Kind == overlay.PointChoice && len(switches) > 0 &&
+			point.Goroutine == switches[0].Goroutine && point.Operation == switches[0].Operation
+		reseed := overlay.Reseed{Goroutine: point.Goroutine, Draw: point.Operation, State: point.State()}
+		switch {
+		case isNextSwitch:
+			p.addSwitch(i, switches[0])
+			switches = switches[1:]
+		case point.Kind == overlay.PointDraw && slices.Contains(reseeds, reseed):
+			step, _ := p.newStep(i, "random number")
+			step.Random = reseed.State
+			p.replay.Steps = append(p.replay.Steps, step)
+		}
+	}
+	return len(switches) == 0
 }
 
 // addSwitch adds a step to the replay for the scheduling decision s, which was made at entry i of the log. If the step
 // has a source line, it also becomes a candidate for a stop in the debugger: in p.decisive if it is likely to cause the
 // failure, and in p.preparing if it probably only sets the stage.
 func (p *placer) addSwitch(i int, s overlay.Switch) {
-	delay, wholeProcess := s.Delay()
-	what, stops := "reordering", &p.preparing
-	switch {
-	case wholeProcess:
-		what, stops = fmt.Sprintf("pause of %s", delay), &p.decisive
-	case delay > 0:
-		what, stops = fmt.Sprintf("delay of %s", delay), &p.decisive
-	case s.Selects():
-		what = fmt.Sprintf("select case %d", s.Case())
-	case p.log[i].Stack.IsRunning():
-		what = "preemption"
-		const wholeCall = false
-		operation := p.pkg.siteOf(p.log[i].Stack.Frames, wholeCall).operation
-		if !strings.HasPrefix(operation, "testing.") { // not in t.Parallel or the like
-			stops = &p.decisive
-		}
-	}
+	what, isDecisive := p.classifySwitch(i, s)
 	step, shownAt := p.newStep(i, what)
 	// s.Next is either an encoded delay or select case, or the ID of the goroutine that runs next.
-	if delay > 0 || s.Selects() {
+	if delay, _ := s.Delay(); delay > 0 || s.Selects() {
 		step.Choice = s.Next
 	} else {
 		step.RunsOther, step.Other = true, p.goroutineIndex(s.Next)
 	}
 	if shownAt.Position != "" {
-		*stops = append(*stops, ReplayStop{len(p.replay.Steps), what, shownAt})
+		stop := ReplayStop{len(p.replay.Steps), what, shownAt}
+		if isDecisive {
+			p.decisive = append(p.decisive, stop)
+		} else {
+			p.preparing = append(p.preparing, stop)
+		}
 	}
 	p.replay.Steps = append(p.replay.Steps, step)
+}
+
+// classifySwitch describes the scheduling decision s, which was made at entry i of the log, and reports whether it is
+// likely to cause the failure. Delays and preemptions are, except for a preemption in t.Parallel or the like.
+func (p *placer) classifySwitch(i int, s overlay.Switch) (what string, isDecisive bool) {
+	delay, wholeProcess := s.Delay()
+	switch {
+	case wholeProcess:
+		return fmt.Sprintf("pause of %s", delay), true
+	case delay > 0:
+		return fmt.Sprintf("delay of %s", delay), true
+	case s.Selects():
+		return fmt.Sprintf("select case %d", s.Case()), false
+	case p.log[i].Stack.IsRunning():
+		const wholeCall = false
+		operation := p.pkg.siteOf(p.log[i].Stack.Frames, wholeCall).operation
+		return "preemption", !strings.HasPrefix(operation, "testing.")
+	}
+	return "reordering", false
 }
 
 // newStep returns a step of the replay for entry i of the log, described as what, such as "preemption". The caller

@@ -49,11 +49,13 @@ func (e event) row(side Side) Row {
 	return r
 }
 
-// recordTraces replays a failure with tracing on, and then traces a similar schedule that passes, so that the report
-// can compare the two. The similar schedule is the failing one without one of its last switches or, if it has no
-// switches, that of one of the first seeds. Nothing is recorded if the replay does not reproduce the failure.
+// maxSimilarSchedules is how many schedules are tried to find one that is like a failing one, but passes.
+const maxSimilarSchedules = 8
+
+// recordTraces stores in f a trace of the failing run and one of a similar run that passes, so that the report can
+// compare the two. It records nothing if a replay does not reproduce the failure, or cannot be relied on to do so
+// because the test runs in real time.
 func (w *worker) recordTraces(t Test, f *Failure) {
-	const tries = 8
 	if t.RealTime {
 		return
 	}
@@ -65,18 +67,31 @@ func (w *worker) recordTraces(t Test, f *Failure) {
 	// The test process has left its trace in the worker's shared memory.
 	steps := w.board.Trace()
 	f.lockWaits, f.failingTrace = lockWaits(steps), t.Package.events(steps)
-	for i := len(f.Switches) - 1; i >= max(0, len(f.Switches)-tries); i-- {
+	switch {
+	case len(f.Switches) > 0:
+		w.traceWithoutOneSwitch(t, f, schedule)
+	case !f.stopped(): // the failing process has exited by itself
+		w.tracePassingSeed(t, f)
+	}
+}
+
+// traceWithoutOneSwitch looks for a passing run that lacks one of the last scheduling decisions (switches) of f, and
+// stores its trace in f. schedule is the failing one, with tracing on.
+func (w *worker) traceWithoutOneSwitch(t Test, f *Failure, schedule overlay.RunConfig) {
+	for i := len(f.Switches) - 1; i >= max(0, len(f.Switches)-maxSimilarSchedules); i-- {
 		schedule.Switches = slices.Delete(slices.Clone(f.Switches), i, i+1)
 		if o := w.run(t, schedule); !o.Failed && !o.outOfTime {
 			f.passingTrace = t.Package.events(w.board.Trace())
 			return
 		}
 	}
-	if len(f.Switches) > 0 || f.stopped() {
-		return
-	}
-	for seed := uint64(1); seed <= tries; seed++ {
-		schedule = t.seededSchedule(seed)
+}
+
+// tracePassingSeed looks among the first seeds for one that passes, replays it with tracing on, and stores the trace in
+// f.
+func (w *worker) tracePassingSeed(t Test, f *Failure) {
+	for seed := uint64(1); seed <= maxSimilarSchedules; seed++ {
+		schedule := t.seededSchedule(seed)
 		if o := w.run(t, schedule); !o.Failed && !o.outOfTime {
 			schedule.Replay, schedule.Switches, schedule.Trace = true, o.Switches, true
 			if traced := w.run(t, schedule); !traced.Failed {
@@ -94,39 +109,47 @@ func (w *worker) recordTraces(t Test, f *Failure) {
 // A timer takes three steps: its duration is announced, it is set, and it fires. The firing is attributed to the line
 // that set the timer, and is dropped if that is not known.
 func (p *Package) events(steps []overlay.Step) (trace []event) {
-	timers := map[uint64]action{}             // by the timer's address
+	timers := map[uint64]action{}             // the action for the firing of each timer, by its address
 	nextTimeout := map[string]time.Duration{} // of the timer that each goroutine is about to set
 	for _, s := range steps {
 		e := event{number: s.Number, id: s.ID}
-		switch own := slices.IndexFunc(s.At, p.inModule); {
+		moduleFrame := slices.IndexFunc(s.At, p.inModule)
+		switch {
 		case s.Event == overlay.EventTimerFire:
-			timer, ok := timers[s.Object]
+			firing, ok := timers[s.Object]
 			if !ok {
 				continue
 			}
-			e.action = timer
+			e.action = firing
 		case s.Event == overlay.EventDuration:
 			nextTimeout[s.Number] = s.After
 			continue
 		// The runtime records the exit of a goroutine as blocking without a reason.
 		case s.Event == overlay.EventBlock && s.Why == "":
 			e.kind = eventExit
-		case own < 0:
+		case moduleFrame < 0:
 			continue
 		default:
-			e.at, e.blocks = p.locate(s.At[own]), s.Event == overlay.EventBlock
-			if timeout := nextTimeout[s.Number]; s.Event == overlay.EventTimerSet && timeout > 0 { // a sleep's timer has none
+			e.at = p.locate(s.At[moduleFrame])
+			e.blocks = s.Event == overlay.EventBlock
+			timeout := nextTimeout[s.Number] // 0 for the timer of a sleep, whose firing is not shown
+			if s.Event == overlay.EventTimerSet && timeout > 0 {
 				timers[s.Object] = action{eventTimer, e.at, roundTimeout(timeout)}
 				delete(nextTimeout, s.Number)
 			}
 		}
-		if last := len(trace) - 1; last >= 0 && trace[last].sameAs(e) {
-			trace[last].blocks = trace[last].blocks || e.blocks
-			continue
-		}
-		trace = append(trace, e)
+		trace = appendOrMergeEvent(trace, e)
 	}
 	return trace
+}
+
+// appendOrMergeEvent appends e to trace, or merges it into the last event if it repeats that.
+func appendOrMergeEvent(trace []event, e event) []event {
+	if last := len(trace) - 1; last >= 0 && trace[last].sameAs(e) {
+		trace[last].blocks = trace[last].blocks || e.blocks
+		return trace
+	}
+	return append(trace, e)
 }
 
 // roundTimeout removes from a timer's duration the nanoseconds that passed while it was computed from a deadline.
@@ -142,7 +165,6 @@ func roundTimeout(d time.Duration) time.Duration {
 // if there are none, one that fires earlier. Then come the goroutines that take a different path, in the order in which
 // they do so, until there are three differences.
 func (f *Failure) Divergence() (rows []Row) {
-	const maxRows = 2 * 3
 	if len(f.passingTrace) == 0 {
 		return nil
 	}
@@ -150,22 +172,30 @@ func (f *Failure) Divergence() (rows []Row) {
 	if len(rows) == 0 {
 		rows = f.earlyTimer()
 	}
-	listBlocked := len(f.Blocked()) == 0 // otherwise the report has them already
+	return f.appendDivergingGoroutines(rows)
+}
+
+// appendDivergingGoroutines appends a pair of rows for the first event in which each goroutine differs between the
+// failing and the passing run. It follows the order of the failing run, and stops when rows has three pairs.
+func (f *Failure) appendDivergingGoroutines(rows []Row) []Row {
+	const maxRows = 2 * 3
+	listBlocked := len(f.Blocked()) == 0 // otherwise the report lists the blocked goroutines already
 	failing, passing := pathsByGoroutine(f.failingTrace), pathsByGoroutine(f.passingTrace)
-	// The path of a goroutine is the list of its own events. Walk through the failing run, and keep for each goroutine the
-	// index of its next event in its path, and whether its difference has been reported.
-	position, reported := map[string]int{}, map[string]bool{}
+	compared := map[string]int{} // how many events of each goroutine have been compared
+	reported := map[string]bool{}
 	for _, e := range f.failingTrace {
-		if e.kind == eventTimer || reported[e.number] || len(rows) >= maxRows {
+		goroutine := e.number
+		if e.kind == eventTimer || reported[goroutine] || len(rows) >= maxRows {
 			continue
 		}
-		i := position[e.number]
-		if i > 0 && failing[e.number][i-1].action == e.action { // it resumes where it was preempted
+		i := compared[goroutine]
+		// An operation in which the goroutine was preempted is in the trace twice, but counts once.
+		if resumes := i > 0 && failing[goroutine][i-1].action == e.action; resumes {
 			continue
 		}
-		position[e.number]++
-		if pair := divergeAt(failing[e.number], passing[e.number], i, listBlocked); pair != nil {
-			reported[e.number] = true
+		compared[goroutine]++
+		if pair := divergeAt(failing[goroutine], passing[goroutine], i, listBlocked); pair != nil {
+			reported[goroutine] = true
 			rows = append(rows, pair...)
 		}
 	}
@@ -266,21 +296,24 @@ func divergeAt(failing, passing []event, i int, listBlocked bool) []Row {
 func (f *Failure) HasTrace() bool { return len(f.failingTrace) > 0 }
 
 // Trace returns the events of the failing run, merged with those of a passing run as in a unified diff. If no passing
-// run is known, no row has a side.
+// run is known, it returns the events of the failing run, and marks none as a difference.
 func (f *Failure) Trace() (rows []Row) {
 	failing, passing := f.failingTrace, f.passingTrace
+	if len(passing) == 0 {
+		for _, e := range failing {
+			rows = append(rows, e.row(Both))
+		}
+		return rows
+	}
 	for len(failing) > 0 || len(passing) > 0 {
 		switch {
-		case len(f.passingTrace) == 0:
-			rows = append(rows, failing[0].row(Both))
-			failing = failing[1:]
 		case len(failing) > 0 && len(passing) > 0 && failing[0].sameAs(passing[0]):
 			rows = append(rows, failing[0].row(Both))
 			failing, passing = failing[1:], passing[1:]
-		case len(failing) > 0 && !slices.ContainsFunc(passing, failing[0].sameAs):
+		case len(failing) > 0 && !slices.ContainsFunc(passing, failing[0].sameAs): // the passing run never gets there
 			rows = append(rows, failing[0].row(FailingRun))
 			failing = failing[1:]
-		default:
+		default: // Let the passing run catch up.
 			rows = append(rows, passing[0].row(PassingRun))
 			passing = passing[1:]
 		}

@@ -47,45 +47,54 @@ func checkCounters(c *Checker, ops []*Op) (Result, error) {
 	var result Result
 	anyTested := false
 	for _, ofKey := range groupByKey(ops) {
-		var ordered, increments, reads []counterOp // ordered has both kinds, in the order of their calls
-		for _, o := range ofKey {
-			parsed, err := parseCounterOp(o)
-			if err != nil {
-				return Result{}, err
-			}
-			mayAdd := o.Verb == verbIncr && o.Status != Aborted
-			if mayAdd {
-				increments = append(increments, parsed)
-			}
-			if parsed.isRead {
-				reads = append(reads, parsed)
-			}
-			if mayAdd || parsed.isRead {
-				ordered = append(ordered, parsed)
-			}
+		all, increments, reads, err := parseCounterOps(ofKey)
+		if err != nil {
+			return Result{}, err
 		}
-
-		slices.SortFunc(reads, func(a, b counterOp) int { return byReturn(a.Op, b.Op) })
 		v, tested := checkBounds(c, increments, reads)
+		mustBeLinearizable := c.within == 0 // otherwise the counter is eventually consistent
 		onlyGrows := !slices.ContainsFunc(increments, func(o counterOp) bool { return o.delta < 0 })
-		// c.within is 0 unless the counter is eventually consistent.
-		if onlyGrows && c.within == 0 {
+		if mustBeLinearizable && onlyGrows {
 			v = earlier(v, checkGrowth(reads))
 		}
-		if v == nil && c.within == 0 {
+		if mustBeLinearizable && v == nil {
 			var gaveUpAt *Op
-			v, gaveUpAt = checkOrder(ordered)
+			v, gaveUpAt = checkOrder(all)
 			if gaveUpAt != nil {
 				result.Note = fmt.Sprintf("too many operations on %s overlap or are unanswered, so from %s on only the bounds "+
 					"of its reads were checked", gaveUpAt.Args[0], gaveUpAt.Return.At)
 			}
 		}
-		result.Violation, anyTested = earlier(result.Violation, v), anyTested || tested
+		result.Violation = earlier(result.Violation, v)
+		anyTested = anyTested || tested
 	}
-	if result.Violation == nil && !anyTested {
+	if result.Violation == nil && !anyTested { // No read had to include an increment, so the pass proves nothing.
 		return c.noEvidence(verbCount), nil
 	}
 	return result, nil
+}
+
+// parseCounterOps parses the operations on one counter. It returns the increments that may have taken effect, the
+// reads, and all of these together. The reads are in the order of their returns, and the others in that of their calls.
+func parseCounterOps(ops []*Op) (all, increments, reads []counterOp, err error) {
+	for _, o := range ops {
+		parsed, err := parseCounterOp(o)
+		if err != nil {
+			return nil, nil, nil, err
+		}
+		mayAdd := o.Verb == verbIncr && o.Status != Aborted
+		if mayAdd {
+			increments = append(increments, parsed)
+		}
+		if parsed.isRead {
+			reads = append(reads, parsed)
+		}
+		if mayAdd || parsed.isRead {
+			all = append(all, parsed)
+		}
+	}
+	slices.SortFunc(reads, func(a, b counterOp) int { return byReturn(a.Op, b.Op) })
+	return all, increments, reads, nil
 }
 
 // prefixSums returns the sums of the positive and of the negative deltas among the first i increments, for each i.
@@ -137,23 +146,25 @@ func lastFew(increments []counterOp) (ops []*Op) {
 	return ops
 }
 
-// checkGrowth checks the reads of a counter that only grows, which are in the order of their returns. No read is less
-// than one that precedes it, and no two increments lead to the same value.
+// checkGrowth checks the reads of a counter that only grows, which are in the order of their returns. An increment that
+// returns the new value is a read too. No read may see less than one that returned before it was called, and no two
+// increments may return the same value.
 func checkGrowth(reads []counterOp) *Violation {
-	greatest := make([]counterOp, len(reads)) // among the reads up to each index
-	reachedBy := map[int64]*Op{}
+	greatest := make([]counterOp, len(reads)) // greatest[i] has the greatest value among reads[:i+1]
+	reachedBy := map[int64]*Op{}              // the increment that returned each value
 	for i, r := range reads {
-		// reads[:preceding] returned before r was called. An increment has seen the value without its own delta.
+		// reads[:preceding] returned before r was called.
 		preceding := sort.Search(i, func(k int) bool { return reads[k].Return.Line > r.Call.Line })
-		if preceding > 0 && r.value-r.delta < greatest[preceding-1].value {
+		seen := r.value - r.delta // the value before r's own increment, if any
+		if preceding > 0 && seen < greatest[preceding-1].value {
 			highest := greatest[preceding-1]
 			text := fmt.Sprintf("%s returned %d, after the counter had reached %d", r.call(), r.value, highest.value)
 			return newViolation("count too low", text, r.Op, highest.Op)
 		}
-		if other := reachedBy[r.value]; other != nil && r.delta > 0 {
-			return newViolation(classLostUpdate, fmt.Sprintf("two increments both returned %d", r.value), r.Op, other)
-		}
 		if r.delta > 0 {
+			if other := reachedBy[r.value]; other != nil {
+				return newViolation(classLostUpdate, fmt.Sprintf("two increments both returned %d", r.value), r.Op, other)
+			}
 			reachedBy[r.value] = r.Op
 		}
 		greatest[i] = r

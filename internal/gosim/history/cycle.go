@@ -109,15 +109,35 @@ func (s *cycleSearch) findComponents() (sizes []int) {
 }
 
 // shortestThrough returns the cycle through vertex start that has the fewest transactions. The vertex must lie on a
-// cycle. Each node of the graph has two vertices, so that a path can remember the kind of its last edge: vertex v
-// belongs to node v/2. A node is a transaction or a junction. A junction only bundles edges between transactions, and
-// does not appear in the result. The edges out of it have the kind onward.
+// cycle. The edges of the result lead from one transaction to the next: a path through junctions, the nodes that only
+// bundle edges, becomes one edge.
 func (s *cycleSearch) shortestThrough(start int) (cycle []edge) {
-	type arrival struct {
-		from int
-		by   edge
+	reached := s.searchUntilBackAt(start)
+	// Walk the cycle backwards, from start to start.
+	for v := start; v != start || cycle == nil; {
+		step := reached[v]
+		target := step.by.to
+		// Skip the edges out of junctions. The edge into the first junction has the kind of the dependency.
+		for step.by.kind == onward {
+			step = reached[step.from]
+		}
+		cycle = append(cycle, edge{target, step.by.kind, step.by.list})
+		v = step.from
 	}
-	reached := map[int]arrival{} // how the search first got to each vertex
+	slices.Reverse(cycle)
+	return cycle
+}
+
+// A vertexArrival says from which vertex and by which edge a search first got to a vertex.
+type vertexArrival struct {
+	from int
+	by   edge
+}
+
+// searchUntilBackAt searches the strongly connected component of vertex start until it is back at start, and returns
+// how it got to each vertex. Vertex v belongs to node v/2 of the graph.
+func (s *cycleSearch) searchUntilBackAt(start int) map[int]vertexArrival {
+	reached := map[int]vertexArrival{}
 	queue := []int{start}
 	// The search is breadth-first, except that it leaves a junction at once, because a junction adds no transaction.
 	for len(queue) > 0 {
@@ -132,7 +152,7 @@ func (s *cycleSearch) shortestThrough(start int) (cycle []edge) {
 				if _, seen := reached[w]; seen || !ok || s.component[w] != s.component[start] {
 					continue
 				}
-				reached[w] = arrival{v, e}
+				reached[w] = vertexArrival{v, e}
 				if isJunction := s.graph[w/2][0].kind == onward; isJunction {
 					pending = append(pending, w)
 				} else {
@@ -144,17 +164,5 @@ func (s *cycleSearch) shortestThrough(start int) (cycle []edge) {
 			break
 		}
 	}
-
-	// Walk back from start to start, merging each path through junctions into one edge.
-	for v := start; v != start || cycle == nil; {
-		step := reached[v]
-		target := step.by.to
-		// The edge into the first junction has the kind of the dependency.
-		for step.by.kind == onward {
-			step = reached[step.from]
-		}
-		cycle, v = append(cycle, edge{target, step.by.kind, step.by.list}), step.from
-	}
-	slices.Reverse(cycle)
-	return cycle
+	return reached
 }

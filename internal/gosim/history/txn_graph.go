@@ -44,29 +44,46 @@ func (g *txnGraph) add(from, to int, kind dependency, l *list) {
 // dependencies returns the graph of the write-write, write-read and read-write dependencies between transactions. The
 // transactions append to lists and read them, and the longest read of a list (l.order) gives the order of its appends.
 //
-// To save edges, each list has an extra node (a junction) that leads to all committed appends that nobody read.
+// A committed append that nobody read comes after all that were read, but the order among such appends is unknown. To
+// save edges, each list has an extra node (a junction) that leads to all of them.
 func (h *txnHistory) dependencies() txnGraph {
 	g := make(txnGraph, len(h.txns))
-	// An append that committed but is in no read comes after all that are. The order among such appends is unknown.
-	unread, beforeUnread := map[*list][]*txn{}, map[*list]int{}
+	unread := map[*list]unreadAppends{}
 	for _, l := range h.lists {
-		for i := 1; i < len(l.order); i++ {
-			g.add(l.order[i-1].writer.node, l.order[i].writer.node, writeWrite, l)
+		unread[l] = g.addAppendOrder(l)
+	}
+	h.addReadDependencies(&g, unread)
+	return g
+}
+
+// unreadAppends describes the committed appends to a list that no read shows.
+type unreadAppends struct {
+	writers  []*txn
+	junction int // the node that leads to all writers
+}
+
+// addAppendOrder adds the write-write dependencies between the appends to l, and the junction for its unread appends.
+func (g *txnGraph) addAppendOrder(l *list) unreadAppends {
+	for i := 1; i < len(l.order); i++ {
+		g.add(l.order[i-1].writer.node, l.order[i].writer.node, writeWrite, l)
+	}
+	unread := unreadAppends{junction: g.addJunction()}
+	for _, e := range l.appended {
+		if e.ordered || !e.writer.committed {
+			continue
 		}
-		beforeUnread[l] = g.addJunction()
-		for _, e := range l.appended {
-			if e.ordered || !e.writer.committed {
-				continue
-			}
-			unread[l] = append(unread[l], e.writer)
-			g.add(beforeUnread[l], e.writer.node, onward, nil)
-			if len(l.order) > 0 {
-				g.add(l.order[len(l.order)-1].writer.node, e.writer.node, writeWrite, l)
-			}
+		unread.writers = append(unread.writers, e.writer)
+		g.add(unread.junction, e.writer.node, onward, nil)
+		if len(l.order) > 0 {
+			g.add(l.order[len(l.order)-1].writer.node, e.writer.node, writeWrite, l)
 		}
 	}
+	return unread
+}
 
-	// A read comes after the last append that it saw, and before the first that it did not see.
+// addReadDependencies adds the edges of each read to g. A read comes after the last append that it saw, and before the
+// first that it did not see.
+func (h *txnHistory) addReadDependencies(g *txnGraph, unread map[*list]unreadAppends) {
 	linkedDirectly := map[*list]bool{}
 	h.eachRead(func(t *txn, step int) *Violation {
 		l, length := t.steps[step].list, len(t.steps[step].read)
@@ -77,18 +94,17 @@ func (h *txnHistory) dependencies() txnGraph {
 		case length < len(l.order): // Another read shows which append came next.
 			g.add(t.node, l.order[length].writer.node, readWrite, l)
 		case own == nil || own.ordered: // t precedes all unread appends, and none of them is its own.
-			g.add(t.node, beforeUnread[l], readWrite, l)
+			g.add(t.node, unread[l].junction, readWrite, l)
 		// One of the unread appends is t's own, so the junction would lead back to t. Link t to the others directly. Once per
 		// list is enough: a second such transaction is a lost update, which is reported before these edges matter.
 		case !linkedDirectly[l]:
 			linkedDirectly[l] = true
-			for _, writer := range unread[l] {
+			for _, writer := range unread[l].writers {
 				g.add(t.node, writer.node, readWrite, l)
 			}
 		}
 		return nil
 	})
-	return g
 }
 
 // addRealTime adds edges to g so that each transaction precedes those that were called after it returned. To keep their

@@ -67,13 +67,9 @@ func (s *Search) injectableFaults() (kinds []faultKind) {
 			victims = slices.DeleteFunc(slices.Clone(rule.Hosts), s.isImmune)
 		}
 		for _, directive := range directiveTable() {
-			hasTarget := len(victims) > 0
-			// A fault of a link needs two hosts. If the rule lists hosts, one of them must be a possible victim.
-			if directive.Usage.Links() {
-				hasTarget = len(s.Base.Hosts()) > 1 && (hasTarget || rule.Hosts == nil)
-			}
 			verb := directive.Usage.Verb()
-			if hasTarget && rule.hasKind(directive.Usage) && (s.Faults == nil || slices.Contains(s.Faults, verb)) {
+			searchAllows := s.Faults == nil || slices.Contains(s.Faults, verb)
+			if s.hasFaultTarget(directive.Usage, rule, victims) && rule.hasKind(directive.Usage) && searchAllows {
 				kinds = append(kinds, faultKind{directive.Usage, victims, rule})
 			}
 		}
@@ -92,15 +88,27 @@ func (s *Search) defaultKinds() []string {
 
 func (s *Search) isImmune(host string) bool { return slices.Contains(s.Immune, host) }
 
-// faultTargets returns the names that generated host faults may hit: servers, roles, and clients that the scenario
-// itself pauses or crashes, except those listed in s.Immune.
+// hasFaultTarget reports whether there is anything to hit for a fault with the syntax u. victims are the hosts that the
+// rule lets it hit. A fault of a link needs two hosts, but needs a victim only if the rule names hosts.
+func (s *Search) hasFaultTarget(u harness.Usage, rule FaultRule, victims []string) bool {
+	if u.Links() {
+		return len(s.Base.Hosts()) > 1 && (len(victims) > 0 || rule.Hosts == nil)
+	}
+	return len(victims) > 0
+}
+
+// faultTargets returns the names of the hosts and roles that generated faults may hit, unless s.Immune lists them.
+// Every server is a target. A client is one only if the scenario itself pauses or crashes it, and it is not a test.
 func (s *Search) faultTargets() (names []string) {
+	scenarioHits := func(name string) bool {
+		return slices.ContainsFunc(s.Base.Steps, func(d harness.Directive) bool {
+			return (d.Verb == "pause" || d.Verb == "crash") && slices.Contains(d.Nodes, name)
+		})
+	}
 	for _, g := range s.Base.Groups {
+		isServer, isOrdinaryClient := !g.Client, g.Client && !g.Test
 		for _, name := range g.Names {
-			hitsHost := func(d harness.Directive) bool {
-				return (d.Verb == "pause" || d.Verb == "crash") && slices.Contains(d.Nodes, name)
-			}
-			if !g.Client || !g.Test && slices.ContainsFunc(s.Base.Steps, hitsHost) {
+			if isServer || isOrdinaryClient && scenarioHits(name) {
 				names = append(names, name)
 			}
 		}
@@ -151,23 +159,26 @@ func (s *Search) generateFault(rng *sim.Stream, d *harness.Directive, u harness.
 	if u.Has("state=") && rng.Chance(1, 2) {
 		d.State = int(rng.Below(maxGeneratedDiskState))
 	}
-	// Only link faults have pairs of hosts.
-	if len(d.Pairs) == 0 || len(victims) == 0 {
-		return
+	if isLinkFault := len(d.Pairs) > 0; isLinkFault && len(victims) > 0 {
+		d.Pairs[0].From, d.Pairs[0].To = randomVictimLink(rng, hosts, victims)
 	}
-	// Choose the link anew. One end is always a victim, and half of the time the other end is too. Clients can be numerous
-	// and do not talk to each other, so uniformly chosen links would mostly be unused.
-	from := victims[rng.Below(uint64(len(victims)))]
+}
+
+// randomVictimLink chooses a link that is likely to carry traffic. One end is always among victims, and half of the
+// time the other end is too. A uniform choice, as DrawFault makes it, would mostly hit unused links, because clients
+// can be numerous and do not talk to each other.
+func randomVictimLink(rng *sim.Stream, hosts, victims []string) (from, to string) {
+	from = victims[rng.Below(uint64(len(victims)))]
 	others := hosts
 	if len(victims) > 1 && rng.Chance(1, 2) {
 		others = victims
 	}
 	others = slices.DeleteFunc(slices.Clone(others), func(name string) bool { return name == from })
-	to := others[rng.Below(uint64(len(others)))]
+	to = others[rng.Below(uint64(len(others)))]
 	if rng.Chance(1, 2) {
 		from, to = to, from
 	}
-	d.Pairs[0].From, d.Pairs[0].To = from, to
+	return from, to
 }
 
 // maybeLengthen replaces a nonzero duration, with probability 1/2, by a uniform one of at most limit, keeping its

@@ -149,8 +149,9 @@ func (f *file) link(name string, target *file) {
 	target.parent, target.name = f, name
 }
 
-// applyRecord updates the model with one file operation reported by the program. Changes enter the journal and
-// syncs make them durable. A sync of inode 0 covers the whole disk.
+// applyRecord updates the model with one file operation that the program reports for the file with the given inode.
+// Changes enter the journal, and syncs make them durable. A sync of inode 0 covers the whole disk. For a write, body
+// has the offset in eight bytes and then the data. For a resize, it has the new size.
 func (d *disk) applyRecord(kind overlay.Kind, inode uint64, body []byte) error {
 	f := d.inodes[inode]
 	switch {
@@ -170,12 +171,13 @@ func (d *disk) applyRecord(kind overlay.Kind, inode uint64, body []byte) error {
 		case size == overlay.Closing:
 			d.noteClose(f)
 		case size != f.size:
-			f.truncated = size == 0
+			f.truncated = size == 0 // ext4 flushes such a file early, see noteClose
 			return d.journalChange(change{file: f, size: size})
 		}
 	// The file changed in unknown places, for example through a memory mapping.
 	case kind == overlay.Changed:
 		return d.journalDiff(f)
+	// After a failed sync, the pending changes of the file never become durable, even if a later sync succeeds.
 	case kind == overlay.SyncFailed:
 		for i := range d.journal {
 			if d.journal[i].file == f {
@@ -198,53 +200,64 @@ func (d *disk) coveredBySync(c *change, f *file) bool {
 	return c.data == nil || c.ordered // ext4 has one journal for all metadata
 }
 
-// journalNames journals a create, link, remove or rename as one atomic change. body lists the affected names and
-// the inodes they now refer to. An inode without a live name is a new file, unless this change has just moved it,
-// because the system reuses inode numbers.
+// journalNames journals a create, link, remove or rename as one atomic change. body lists the affected names and the
+// inodes they now refer to, with 0 for a name that was removed. A rename lists the old name first.
 func (d *disk) journalNames(body []byte) {
 	var c change
 	for len(body) > 0 {
 		var entry overlay.Entry
 		entry, body = overlay.NextEntry(body)
-		dir := d.inodes[entry.Dir]
-		if isOutside(entry.Name) { // of the host's working directory
-			var unlinked *file
-			if len(c.names) > 0 {
-				unlinked = c.names[0].was
-			}
-			dir, entry = d.resolveOutside(entry, unlinked)
-		}
-		target := d.inodes[entry.Inode]
-		if dir == nil || dir.names == nil { // a directory that the model does not track
-			continue
-		}
-		isRemoval := entry.Inode == 0
-		if unchanged := dir.names[entry.Name] == target && (target != nil || isRemoval); unchanged {
-			continue
-		}
-
-		moved := len(c.names) > 0 && c.names[0].was == target
-		isNewFile := !isRemoval && !moved && (target == nil || target.links == 0)
-		if isNewFile {
-			target = &file{mode: entry.Mode}
-			if entry.Mode.IsDir() {
-				target.durableNames, target.names = map[string]*file{}, map[string]*file{}
-			} else if entry.Mode&fs.ModeSymlink != 0 {
-				target.data, _ = os.Readlink(filepath.Join(d.realPath(dir.path()), entry.Name)) // fails if it is gone already
-			}
-			d.inodes[entry.Inode] = target
-		}
-		c.names = append(c.names, dirUpdate{dir, entry.Name, target, dir.names[entry.Name]})
-		// When a file replaces another, ext4 writes its data before the rename.
-		if target != nil && dir.names[entry.Name] != nil {
-			d.orderBeforeCommit(target)
-		}
-		dir.link(entry.Name, target)
+		d.addNameUpdate(&c, entry)
 	}
 	c.when = d.clock()
 	if len(c.names) > 0 {
 		d.journal = append(d.journal, c)
 	}
+}
+
+// addNameUpdate applies one changed name to the directory as the program sees it, and adds the update to c.
+func (d *disk) addNameUpdate(c *change, entry overlay.Entry) {
+	var unlinked *file // in a rename, the file that has just lost its old name
+	if len(c.names) > 0 {
+		unlinked = c.names[0].was
+	}
+	dir := d.inodes[entry.Dir]
+	if isOutside(entry.Name) { // of the host's working directory
+		dir, entry = d.resolveOutside(entry, unlinked)
+	}
+	if dir == nil || dir.names == nil { // a directory that the model does not track
+		return
+	}
+	previous, target := dir.names[entry.Name], d.inodes[entry.Inode]
+	isRemoval := entry.Inode == 0
+	if unchanged := previous == target && (target != nil || isRemoval); unchanged {
+		return
+	}
+
+	// The system reuses inode numbers, so an inode without a name is a new file, unless it is being renamed.
+	hasName := target != nil && target.links != 0
+	isRenamed := len(c.names) > 0 && unlinked == target
+	if !isRemoval && !hasName && !isRenamed {
+		target = d.trackNewFile(dir, entry)
+	}
+	c.names = append(c.names, dirUpdate{dir, entry.Name, target, previous})
+	// When a file replaces another, ext4 writes its data before the rename.
+	if target != nil && previous != nil {
+		d.orderBeforeCommit(target)
+	}
+	dir.link(entry.Name, target)
+}
+
+// trackNewFile adds to the model the file, directory or symbolic link that the program has created in dir.
+func (d *disk) trackNewFile(dir *file, entry overlay.Entry) *file {
+	f := &file{mode: entry.Mode}
+	if entry.Mode.IsDir() {
+		f.durableNames, f.names = map[string]*file{}, map[string]*file{}
+	} else if entry.Mode&fs.ModeSymlink != 0 {
+		f.data, _ = os.Readlink(filepath.Join(d.realPath(dir.path()), entry.Name)) // fails if it is gone already
+	}
+	d.inodes[entry.Inode] = f
+	return f
 }
 
 // journalChange appends a write or resize to the journal. If that leaves too much dirty data, the oldest changes

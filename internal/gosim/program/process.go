@@ -98,20 +98,33 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 		if err := p.start(now, skew); err != nil {
 			abortRun("starting "+name, err)
 		}
-	// The program is resuming from a pause, and first collects all inputs that were held back.
-	case !p.queueInput(in):
-		out.Arm(resumeTimer, 0) // after the other inputs of this moment
-		return
-	case p.ahead:
-		sim.Assert(in.Kind == sim.Expire || in.Kind == sim.Deliver, "%s is ahead of what happens to it", p.host.name)
-		p.input = p.input[:0] // it received this input in advance
 	default:
-		p.grantLookahead()
-		p.resume(now, skew, p.signal, p.input)
-		p.input, p.signal = p.input[:0], 0
+		mayRun := p.queueInput(in)
+		if !mayRun { // The program is resuming from a pause, and first collects all inputs that were held back.
+			out.Arm(resumeTimer, 0) // fires after the other inputs of this moment
+			return
+		}
+		p.deliverQueuedInput(in, now, skew)
 	}
+	p.completeStep(now, skew, out)
+}
 
-	// Apply what the program has done, and resume it for as long as it has more to do in this step.
+// deliverQueuedInput resumes the program with the queued inputs, of which in is the latest. A program that has run
+// ahead got them in advance, so they are dropped.
+func (p *process) deliverQueuedInput(in *sim.Input[Message], now time.Time, skew time.Duration) {
+	if p.ahead {
+		sim.Assert(in.Kind == sim.Expire || in.Kind == sim.Deliver, "%s is ahead of what happens to it", p.host.name)
+		p.input = p.input[:0]
+		return
+	}
+	p.grantLookahead()
+	p.resume(now, skew, p.signal, p.input)
+	p.input, p.signal = p.input[:0], 0
+}
+
+// completeStep waits for the program and converts what it did into effects, until it is idle or has ended. If the
+// program has run ahead, it stops at the end of the current step, and leaves the other records for later steps.
+func (p *process) completeStep(now time.Time, skew time.Duration, out *sim.Outbox[Message]) {
 	for {
 		if !p.ahead {
 			p.alive, p.err = p.control.Wait(p.world.ctx)
@@ -128,24 +141,10 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 		if !p.control.Silent() {
 			p.collectOutput(out)
 		}
-		switch {
-		case p.control.PowerLost():
-			const late = false // The power failed during the disk operation that the fault was waiting for.
-			p.poweredOff = true
-			p.runAt(p.world.Now(), func() { p.world.losePower(p.id(), p.host.pendingPowerLoss, late) })
+		if ended := p.handleEnd(out); ended {
 			return
-		case p.err != nil:
-			// The process prints its goroutine stacks. SIGQUIT would not do, because programs may catch it.
-			_ = p.cmd.Process.Signal(overlay.StackDumpSignal)
-			p.handleExit(out, "stuck: "+p.err.Error())
-			return
-		case !p.alive && p.execs: // it has replaced itself with another program
-			p.finishExec(out)
-			return
-		case !p.alive:
-			p.handleExit(out, "")
-			return
-		case p.continuesAtOnce(flushed):
+		}
+		if p.continuesAtOnce(flushed) {
 			p.resume(now, skew, 0, nil)
 			continue
 		}
@@ -156,6 +155,27 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 		}
 		return
 	}
+}
+
+// handleEnd reports whether the program has ended, by a power loss, a hang, an exec or an exit, and if so handles that.
+func (p *process) handleEnd(out *sim.Outbox[Message]) (ended bool) {
+	switch {
+	case p.control.PowerLost():
+		const late = false // The power failed during the disk operation that the fault was waiting for.
+		p.poweredOff = true
+		p.runAt(p.world.Now(), func() { p.world.losePower(p.id(), p.host.pendingPowerLoss, late) })
+	case p.err != nil:
+		// The process prints its goroutine stacks. SIGQUIT would not do, because programs may catch it.
+		_ = p.cmd.Process.Signal(overlay.StackDumpSignal)
+		p.handleExit(out, "stuck: "+p.err.Error())
+	case p.alive:
+		return false
+	case p.execs: // it has replaced itself with another program
+		p.finishExec(out)
+	default:
+		p.handleExit(out, "")
+	}
+	return true
 }
 
 // resume hands control to the program.
@@ -220,6 +240,25 @@ func (p *process) grantLookahead() {
 // pause the program receives all held-back inputs at once, like a real process, so it may see a message before it
 // notices how much time has passed.
 func (p *process) queueInput(in *sim.Input[Message]) bool {
+	p.noteCommandOrTimer(in)
+	// Linux resets a connection if the peer exits with unread data.
+	if in.Kind == sim.Down && p.world.unread[uint64(in.Conn)] {
+		p.input = overlay.AppendRecord(p.input, overlay.Reset, uint64(in.Conn), "")
+	}
+	reachesProgram := p.trackConnection(in)
+	if reachesProgram {
+		from := uint32(0) // the number of the sending machine, if there is one
+		if in.From != 0 {
+			from = uint32(p.world.hosts[in.From-1].machine.number)
+		}
+		p.input = appendInputRecords(p.input, in, from)
+	}
+	return !p.paused
+}
+
+// noteCommandOrTimer handles the inputs that do not come from the network: a line for standard input, a signal, or the
+// expiry of a timer. It ignores all others.
+func (p *process) noteCommandOrTimer(in *sim.Input[Message]) {
 	switch {
 	case in.Kind == sim.Command && in.Msg.Kind == Typed:
 		writeWithoutBlocking(p.stdin, in.Msg.Text+"\n") // fails if it has not read the last 64 kB
@@ -235,18 +274,6 @@ func (p *process) queueInput(in *sim.Input[Message]) bool {
 			peer.hasUnread = false // The program is about to read what arrived during the pause.
 		}
 	}
-	// The peer exited with unread data, for which Linux sends a reset.
-	if in.Kind == sim.Down && p.world.unread[uint64(in.Conn)] {
-		p.input = overlay.AppendRecord(p.input, overlay.Reset, uint64(in.Conn), "")
-	}
-	if reachesProgram := p.trackConnection(in); reachesProgram {
-		from := uint32(0) // the number of the sending machine, if there is one
-		if in.From != 0 {
-			from = uint32(p.world.hosts[in.From-1].machine.number)
-		}
-		p.input = appendInputRecords(p.input, in, from)
-	}
-	return !p.paused
 }
 
 // armTimer sets the kernel timer to the program's earliest timer, rounded up to a microsecond. A zero due disarms

@@ -71,7 +71,8 @@ func findMutants(name string, source []byte) ([]mutant, error) {
 	ast.Inspect(file, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.GenDecl:
-			return n.Tok != token.CONST // A switch is not a constant expression.
+			// Skip constants. A mutant is turned on at run time (see guarded), so it cannot be part of one.
+			return n.Tok != token.CONST
 		case *ast.IfStmt:
 			add(n.Cond, "!("+text(n.Cond)+")")
 		case *ast.BinaryExpr:

@@ -53,25 +53,31 @@ func newExperiment(failed *play.Outcome, run RunFunc) *experiment {
 	return &experiment{failed: failed, run: run, trials: map[trialKey]*play.Outcome{}}
 }
 
-// bugs names the bugs to which the violation of a property belongs. There are several if it takes the fixes of all of
-// them to remove it, and none if it is unexplained.
+// bugs names the bugs that cause the violation of a property. There are several if it takes the fixes of all of them to
+// remove it, and none if it is unexplained.
+//
+// The candidates are the release's documented bugs, and regressions: bugs that were switched on for this run. Failing
+// those, the cause may be a bug of a client, or a limit of the design.
 func (e *experiment) bugs(property string) []string {
 	if !Covers(e.failed.Algorithm) || e.failed.Fault != nil {
 		return nil
 	}
-	switched := e.switchedBugsBehind(property, trialKey{})
-	if switched != 0 && e.failsForMostNeighbours(property) {
-		return namesOf(switched.List())
+	// A regression is blamed at once only if other seeds fail too. Otherwise it may have merely shifted the timing of
+	// this seed, and so provoked a documented bug.
+	noFixes := trialKey{}
+	regressions := e.switchedBugsBehind(property, noFixes)
+	if regressions != 0 && e.failsForMostNeighbours(property) {
+		return namesOf(regressions.List())
 	}
-	// A violation that only this seed shows may be a documented one, which the switch provoked by shifting the timing.
 	if fixes := e.fixesThatRemove(property); fixes != 0 {
 		return namesOf(fixes.List())
 	}
-	if switched == 0 { // A documented bug may have violated the property in the trials without the switch.
-		switched = e.switchedBugsBehind(property, e.allFixes())
+	// If switching the regressions off did not help, a documented bug may have failed those trials. Rule that out.
+	if regressions == 0 {
+		regressions = e.switchedBugsBehind(property, e.allFixes())
 	}
-	if switched != 0 {
-		return namesOf(switched.List())
+	if regressions != 0 {
+		return namesOf(regressions.List())
 	}
 	if faults := e.clientFaults(property); faults != nil {
 		return faults
@@ -98,25 +104,29 @@ func (e *experiment) allFixes() trialKey {
 	return trialKey{fixes: e.available(fixesFor(e.failed.Violated()...))}
 }
 
-// switchedBugsBehind returns a smallest set of the algorithm's switched-on bugs without which the property holds, or
-// the empty set if there is none. Its trials have the fixes of base.
+// switchedBugsBehind finds out which of the bugs that were switched on for the run cause the violation. It returns a
+// minimal set of them that must be switched off for the property to hold, or the empty set if even switching all off
+// does not help. Every trial run has the fixes of base.
 func (e *experiment) switchedBugsBehind(property string, base trialKey) model.Bugs {
-	var switched model.Bugs
+	holdsWithout := func(off model.Bugs) bool {
+		return e.holdsForAllSeeds(property, trialKey{fixes: base.fixes, bugsOff: off})
+	}
+	var blamed model.Bugs
 	for _, b := range e.failed.Algorithm.Bugs.List() {
-		if !b.Info().Cure {
-			switched = switched.With(b)
+		if !b.Info().Cure { // Some switches in the catalogue of bugs are really parts of a fix.
+			blamed = blamed.With(b)
 		}
 	}
-	if switched == 0 || !e.holdsForAllSeeds(property, trialKey{fixes: base.fixes, bugsOff: switched}) {
+	if blamed == 0 || !holdsWithout(blamed) {
 		return 0
 	}
-	for _, b := range switched.List() {
-		fewer := switched &^ model.BugsOf(b)
-		if fewer != 0 && e.holdsForAllSeeds(property, trialKey{fixes: base.fixes, bugsOff: fewer}) {
-			switched = fewer
+	// Drop each bug that can stay on.
+	for _, b := range blamed.List() {
+		if others := blamed &^ model.BugsOf(b); others != 0 && holdsWithout(others) {
+			blamed = others
 		}
 	}
-	return switched
+	return blamed
 }
 
 // failsForMostNeighbours reports whether at least half of the neighbouring seeds violate the property, too.
@@ -130,39 +140,49 @@ func (e *experiment) failsForMostNeighbours(property string) bool {
 	return 2*failures >= neighbours
 }
 
-// fixesThatRemove returns the fixes of a smallest set that removes the violation, as far as their bugs can break the
-// property. It returns the empty set if there is no such set. The first trial has many fixes at once, because that one
-// run rules out those whose code the scenario does not reach.
+// fixesThatRemove returns a minimal set of fixes that removes the violation, or the empty set if it finds none. The
+// result has only candidates, which are fixes of bugs that are documented to break the property. It prefers a fix that
+// suffices alone to a combination.
 func (e *experiment) fixesThatRemove(property string) model.Suspects {
 	candidates := e.available(fixesFor(property))
 	if candidates == 0 {
 		return 0
 	}
-	var acted model.Suspects
+	// One run with many fixes at once shows which candidates the scenario reaches. Try each of those alone.
+	var reached model.Suspects
 	if all := e.allFixes(); e.holds(property, all) {
-		acted = e.trial(all).FixesRan & candidates
+		reached = e.trial(all).FixesRan & candidates
 	}
-	if fix, ok := e.singleFix(property, acted); ok {
+	if fix, ok := e.singleFix(property, reached); ok {
 		return fix
 	}
+	// Start from ever larger sets of fixes, and reduce one that works.
 	for _, start := range e.fixSets(property) {
 		if !e.holdsForAllSeeds(property, start) {
 			continue
 		}
-		if fixes := e.neededFixes(property, start.fixes, e.holds) & candidates; fixes != 0 {
-			return fixes
-		}
-		// That reduction has ended at a fix that merely shifts the timing of the one seed.
-		if fix, ok := e.fixForThisSeed(property, candidates); ok {
-			return fix
-		}
-		if fixes := e.neededFixes(property, start.fixes, e.holdsForAllSeeds) & candidates; fixes != 0 {
+		if fixes := e.reduceToCandidates(property, start.fixes, candidates); fixes != 0 {
 			return fixes
 		}
 	}
-	// Another fix may have made things worse in all of these sets.
-	fix, _ := e.singleFix(property, candidates&^acted)
+	// Another fix may have made things worse in all of these sets, so try the remaining candidates alone too.
+	fix, _ := e.singleFix(property, candidates&^reached)
 	return fix
+}
+
+// reduceToCandidates reduces a set of fixes with which the property holds for all seeds, and returns the candidates
+// that turn out to be needed, if any.
+func (e *experiment) reduceToCandidates(property string, start, candidates model.Suspects) model.Suspects {
+	// The cheapest reduction runs only the seed of the violation.
+	if fixes := e.neededFixes(property, start, e.holds) & candidates; fixes != 0 {
+		return fixes
+	}
+	// It has ended at a fix that merely shifts the timing of that seed. Look for a candidate that suffices for this
+	// seed, and failing that, reduce again with all seeds.
+	if fix, ok := e.fixForThisSeed(property, candidates); ok {
+		return fix
+	}
+	return e.neededFixes(property, start, e.holdsForAllSeeds) & candidates
 }
 
 // fixSets returns trials with ever more fixes: those for the property, those for all violations of the run, and all

@@ -188,20 +188,27 @@ func (p *replayer) performClose(e *Event) {
 // findHandle returns the handle (the record of one call that hosted a service) that the recorded close action e refers
 // to, or nil. If e.Request is set, it is the number of the handle, from 1. Otherwise the result is the newest open
 // handle of e's service, preferring one with the terminator that e names.
-func (p *replayer) findHandle(e *Event) (found *handle) {
+func (p *replayer) findHandle(e *Event) *handle {
 	if e.Request > 0 && e.Request <= len(p.handles) {
 		return p.handles[e.Request-1]
 	}
-	for _, h := range p.handles {
-		// A recorded action names the service, the terminator or both. The handles are in order, oldest first.
+	var newest, newestWithTerm *handle
+	for _, h := range p.handles { // oldest first
+		// A recorded action names the service, the terminator or both.
 		hasNamedTerm := p.names[h.terminator] == e.Term
 		selected := h.service == e.Service || e.Service == "" && hasNamedTerm
-		earlierIsBetter := found != nil && p.names[found.terminator] == e.Term && !hasNamedTerm
-		if selected && !h.closed && !earlierIsBetter {
-			found = h
+		if !selected || h.closed {
+			continue
+		}
+		newest = h
+		if hasNamedTerm {
+			newestWithTerm = h
 		}
 	}
-	return found
+	if newestWithTerm != nil {
+		return newestWithTerm
+	}
+	return newest
 }
 
 // closeHandle makes the model's router stop hosting the service of h, the handle that hostService recorded. It does

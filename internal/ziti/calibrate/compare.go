@@ -52,33 +52,38 @@ func (t *Timeline) hostsMany() bool {
 // no difference when only the model produces them. Each case names the evidence that such events must have
 // occurred unrecorded.
 func (t *Timeline) omitsKind(kind string) bool {
-	// hasEvent reports whether an event of this kind has one of the given details. A change of state also matches the kind
-	// of request (toCreate or toRemove) whose success it shows.
-	hasEvent := func(kind string, what ...string) bool {
+	hasAction := func(names ...string) bool {
 		return slices.ContainsFunc(t.Events, func(e Event) bool {
-			return e.Event == kind && (slices.Contains(what, e.What) || slices.Contains(what, e.succeededRequest()))
+			return e.Event == action && slices.Contains(names, e.What)
 		})
 	}
+	// showsSuccess reports whether a change of state shows that a request of a kind (toCreate or toRemove) succeeded.
+	showsSuccess := func(request string) bool {
+		return slices.ContainsFunc(t.Events, func(e Event) bool {
+			return e.Event == state && (e.What == request || e.succeededRequest() == request)
+		})
+	}
+	// A recording of many services, or one without any request or reply, shows only selected events.
 	hasRequests := t.has(createSent) || t.has(removeSent) || t.hasReplies()
-	if showsOnlySelectedEvents := t.hostsMany() || !hasRequests; showsOnlySelectedEvents {
+	if t.hostsMany() || !hasRequests {
 		return true
 	}
 	switch kind {
 	case state, "remove-failed": // a change of state comes with each request, and a remove that fails is sent again
 		return true
-	case "limiter-expired": // that happens to the slot of a request whose answer did not come
+	case "limiter-expired": // the rate limiter gives up on a request whose answer did not come
 		replies, requests := t.count("create-reply")+t.count("remove-reply"), t.count(createSent)+t.count(removeSent)
-		return replies < requests || hasEvent(action, "lose", "disconnect", "silence")
+		return replies < requests || hasAction("lose", "disconnect", "silence")
 	case createSent: // a create succeeded, but no reply to one was recorded
-		return !t.has("create-reply") && hasEvent(state, toCreate)
+		return !t.has("create-reply") && showsSuccess(toCreate)
 	case removeSent: // likewise for a remove
-		return !t.has("remove-reply") && hasEvent(state, toRemove)
-	case "to-sdk":
-		return hasEvent(state, toCreate)
-	case "ctrl-event":
-		return hasEvent(action, "lose", "disconnect")
-	case "reestablish-begin":
-		return hasEvent(action, "lead")
+		return !t.has("remove-reply") && showsSuccess(toRemove)
+	case "to-sdk": // the router tells the SDK that a create succeeded
+		return showsSuccess(toCreate)
+	case "ctrl-event": // the end of a connection is reported within the router
+		return hasAction("lose", "disconnect")
+	case "reestablish-begin": // a new leader makes the router re-create its terminators
+		return hasAction("lead")
 	}
 	return false
 }

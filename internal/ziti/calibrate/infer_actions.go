@@ -85,73 +85,102 @@ func (u *actionInferrer) add(e Event) {
 // that must have caused it if the script lacks that. For example, a disconnect event implies that the connection
 // was lost.
 func (u *actionInferrer) inferFromEvent(e *Event) {
-	ctrl := e.Controller
 	switch e.Event {
 	case action:
-		switch e.What {
-		case "disconnect":
-			delete(u.lastHeartbeat, ctrl)
-		case "lose", "silence", "ignore-heartbeats":
-			u.unreachable[ctrl] = true
-		case "regain", "answer-again", "connect":
-			u.unreachable[ctrl] = false
-		}
+		u.noteScriptedAction(e)
 	case "create-reply":
-		// If the router closed the SDK's bind after only one or two failures, the reply must have been "start over".
-		closedBindEarly := u.failuresInRow < 2 && u.timeline.hasAt(e.Ms, "to-sdk", "StateClosed")
-		if e.What == withFailed && closedBindEarly {
-			e.What = withStartOver
-		}
-		u.failuresInRow++
-		if e.What == withOK {
-			u.failuresInRow = 0
-		}
+		u.inferStartOver(e)
 	case createSent, "create-attempt":
-		// A legacy release sends the first create as soon as the service is hosted.
-		if u.timeline.legacy() && !u.liveTerminators[e.Term] {
-			u.liveTerminators[e.Term] = true
-			if !u.scriptHosts {
-				u.requireAction(Event{Ms: e.Ms, Term: e.Term, Service: e.Term}, "host")
-			}
-		}
-		// This shows that the recording also logs requests that never reach their controller.
-		if e.Event == createSent && u.unreachable[ctrl] {
-			u.timeline.logsSendsToSilent = true
-		}
+		u.inferLegacyHost(e)
 	case removeSent:
-		// Likewise, it sends a remove as soon as the service is closed.
-		if u.timeline.legacy() && !u.scriptCloses && u.liveTerminators[e.Term] {
-			u.liveTerminators[e.Term] = false
-			u.requireAction(Event{Ms: e.Ms, Term: e.Term, Service: e.Term}, "close")
-		}
-		if u.unreachable[ctrl] {
-			u.timeline.logsSendsToSilent = true
-		}
+		u.inferLegacyClose(e)
 	case "heartbeat":
-		u.lastHeartbeat[ctrl] = e.Ms
+		u.lastHeartbeat[e.Controller] = e.Ms
 	case state:
 		u.inferFromStateChange(e)
 	case "reestablish-begin":
 		u.inferLeaderChange(e)
-	case "heartbeat-close": // the controller fell silent just after its last answer, e.IntervalMs ms ago
-		if !u.unreachable[ctrl] && e.IntervalMs > 0 {
-			u.add(Event{Ms: max(0, e.Ms-e.IntervalMs+1), What: "silence", Controller: ctrl})
-		}
-		u.unreachable[ctrl] = true
+	case "heartbeat-close":
+		u.inferFromHeartbeatTimeout(e)
 	case "ctrl-event":
-		u.closed[ctrl] = e.What == "closed"
-		switch {
-		case e.What == "disconnected" && !u.unreachable[ctrl]:
-			u.add(Event{Ms: e.Ms, What: "lose", Controller: ctrl})
-			u.unreachable[ctrl] = true
-		case e.What == "reconnected" && u.unreachable[ctrl]:
-			u.add(Event{Ms: e.Ms, What: "regain", Controller: ctrl})
-			u.unreachable[ctrl] = false
-		case e.What == "closed" && !u.unreachable[ctrl]:
-			u.requireAction(Event{Ms: e.Ms, Controller: ctrl}, "disconnect")
-		}
+		u.inferFromConnectionEvent(e)
+	}
+	// Some recordings also log requests that never reach their controller.
+	if isRequest := e.Event == createSent || e.Event == removeSent; isRequest && u.unreachable[e.Controller] {
+		u.timeline.logsSendsToSilent = true
 	}
 	u.inferLatencies(e)
+}
+
+// noteScriptedAction records what an action that the script does have means for its controller.
+func (u *actionInferrer) noteScriptedAction(e *Event) {
+	switch e.What {
+	case "disconnect": // Its heartbeats end here, which must not be taken for silence.
+		delete(u.lastHeartbeat, e.Controller)
+	case "lose", "silence", "ignore-heartbeats":
+		u.unreachable[e.Controller] = true
+	case "regain", "answer-again", "connect":
+		u.unreachable[e.Controller] = false
+	}
+}
+
+// inferStartOver corrects the recorded reply e to a create from "failed" to "start over" if the router closed the SDK's
+// bind at once, after only one or two failures in a row. It keeps count of these failures.
+func (u *actionInferrer) inferStartOver(e *Event) {
+	closedBindEarly := u.failuresInRow < 2 && u.timeline.hasAt(e.Ms, "to-sdk", "StateClosed")
+	if e.What == withFailed && closedBindEarly {
+		e.What = withStartOver
+	}
+	u.failuresInRow++
+	if e.What == withOK {
+		u.failuresInRow = 0
+	}
+}
+
+// inferLegacyHost adds the host action behind the create request e. A legacy release sends the first create for a
+// terminator as soon as the service is hosted.
+func (u *actionInferrer) inferLegacyHost(e *Event) {
+	if u.timeline.legacy() && !u.liveTerminators[e.Term] {
+		u.liveTerminators[e.Term] = true
+		if !u.scriptHosts {
+			u.requireAction(Event{Ms: e.Ms, Term: e.Term, Service: e.Term}, "host")
+		}
+	}
+}
+
+// inferLegacyClose adds the close action behind the remove request e. A legacy release sends a remove as soon as the
+// service is closed.
+func (u *actionInferrer) inferLegacyClose(e *Event) {
+	if u.timeline.legacy() && !u.scriptCloses && u.liveTerminators[e.Term] {
+		u.liveTerminators[e.Term] = false
+		u.requireAction(Event{Ms: e.Ms, Term: e.Term, Service: e.Term}, "close")
+	}
+}
+
+// inferFromHeartbeatTimeout handles the close of a connection whose controller last answered e.IntervalMs milliseconds
+// ago. Unless it is known to be unreachable, it must have fallen silent just after that answer.
+func (u *actionInferrer) inferFromHeartbeatTimeout(e *Event) {
+	if !u.unreachable[e.Controller] && e.IntervalMs > 0 {
+		u.add(Event{Ms: max(0, e.Ms-e.IntervalMs+1), What: "silence", Controller: e.Controller})
+	}
+	u.unreachable[e.Controller] = true
+}
+
+// inferFromConnectionEvent adds the action behind a recorded change of the connection to a controller, unless what is
+// known of the controller explains the change.
+func (u *actionInferrer) inferFromConnectionEvent(e *Event) {
+	ctrl := e.Controller
+	u.closed[ctrl] = e.What == "closed"
+	switch {
+	case e.What == "disconnected" && !u.unreachable[ctrl]:
+		u.add(Event{Ms: e.Ms, What: "lose", Controller: ctrl})
+		u.unreachable[ctrl] = true
+	case e.What == "reconnected" && u.unreachable[ctrl]:
+		u.add(Event{Ms: e.Ms, What: "regain", Controller: ctrl})
+		u.unreachable[ctrl] = false
+	case e.What == "closed" && !u.unreachable[ctrl]:
+		u.requireAction(Event{Ms: e.Ms, Controller: ctrl}, "disconnect")
+	}
 }
 
 // inferLatencies adds an initial latency action for each recorded internal value such as c1.latency=5ms.
@@ -176,16 +205,17 @@ func (u *actionInferrer) inferLeaderChange(e *Event) {
 	for i := range u.timeline.Events {
 		other := &u.timeline.Events[i]
 		simultaneous := other.Ms == e.Ms
-		explainsPass := simultaneous && (other.Event == action || other.Event == "ctrl-event")
+		isRecordedCause := simultaneous && (other.Event == action || other.Event == "ctrl-event")
+		isLaterCreate := other.Ms > e.Ms && other.Event == createSent && other.Controller > 0
 		switch {
 		// No controller has led so far, so the one that connects at this instant is the first leader.
 		case simultaneous && other.What == "connect" && !leaderKnown:
 			u.hadLeader = true
 			u.add(Event{Ms: e.Ms, What: "lead", Controller: other.Controller})
 			return
-		case explainsPass || e.Ms == 0: // the router's start explains it too
+		case isRecordedCause || e.Ms == 0: // At time 0, the cause is the router's start.
 			return
-		case other.Ms > e.Ms && other.Event == createSent && other.Controller > 0:
+		case isLaterCreate:
 			what := "lead"
 			if u.closed[other.Controller] {
 				what = "connect"
@@ -228,7 +258,9 @@ func (u *actionInferrer) inferFromStateChange(e *Event) {
 		cause.Service, cause.Listener = e.Term, e.Term
 		u.requireAction(cause, "bind")
 	case "replacing existing terminator":
-		if !slices.ContainsFunc(u.timeline.Events, func(o Event) bool { return o.Ms == e.Ms && o.Why == "bind" }) {
+		// A bind has replaced this terminator. If the new one's change is recorded too, the case above adds that bind.
+		isSimultaneousBind := func(o Event) bool { return o.Ms == e.Ms && o.Why == "bind" }
+		if !slices.ContainsFunc(u.timeline.Events, isSimultaneousBind) {
 			cause.Service, cause.Listener, cause.Replaces = e.Term, e.Term, true
 			u.requireAction(cause, "bind")
 		}
@@ -238,11 +270,12 @@ func (u *actionInferrer) inferFromStateChange(e *Event) {
 		cause.Service = e.Term
 		u.requireAction(cause, "unbind")
 	case "channel closed":
-		// One closed channel changes the state of many terminators. Leave the action counted as unmatched, so that the
-		// later changes do not add it again.
-		if u.unmatchedActions[actionKey(e.Ms, "close-sdk", 0)] == 0 {
+		// One closed channel changes the state of many terminators, so one action accounts for all changes of this instant.
+		// Unlike the others, it stays available after use.
+		key := actionKey(e.Ms, "close-sdk", 0)
+		if hasAction := u.unmatchedActions[key] != 0; !hasAction {
 			u.requireAction(cause, "close-sdk")
-			u.unmatchedActions[actionKey(e.Ms, "close-sdk", 0)]++
+			u.unmatchedActions[key]++
 		}
 	}
 }

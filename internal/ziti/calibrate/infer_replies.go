@@ -33,17 +33,8 @@ func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, e
 		if repliesKnown || noneSent {
 			continue
 		}
-		start, candidates := bestGuess, t.inspectCandidates()
-		if kind != toInspect {
-			candidates = t.replyCandidates(kind, replay.requests[kind][0].at)
-			// If the real code's behavior varies, each candidate costs many seeds. Try only a few that consist of a single rule
-			// and answer with success.
-			if t.Determinism == varies {
-				candidates = slices.DeleteFunc(candidates, func(c candidate) bool { return len(c) > 1 || c[0].With != withOK })
-				candidates = candidates[:min(len(candidates), variesCandidatesMax)]
-			}
-		}
-		for _, rules := range candidates {
+		start := bestGuess // Each candidate is tried in the place of the previous one, and not on top of it.
+		for _, rules := range t.candidatesToTry(kind, replay) {
 			guess := start
 			rules.applyTo(&guess, kind)
 			r, _, err := run(guess)
@@ -56,6 +47,22 @@ func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, e
 		}
 	}
 	return initial, nil
+}
+
+// candidatesToTry returns the plausible ways in which requests of a kind were answered. Unless the kind is toInspect,
+// replay must have sent such a request.
+func (t *Timeline) candidatesToTry(kind string, replay *replayer) []candidate {
+	if kind == toInspect {
+		return t.inspectCandidates()
+	}
+	candidates := t.replyCandidates(kind, replay.requests[kind][0].at)
+	// If the real code's behavior varies, each candidate costs many seeds. Try only a few that consist of a single rule
+	// and answer with success.
+	if t.Determinism == varies {
+		candidates = slices.DeleteFunc(candidates, func(c candidate) bool { return len(c) > 1 || c[0].With != withOK })
+		candidates = candidates[:min(len(candidates), variesCandidatesMax)]
+	}
+	return candidates
 }
 
 // variesCandidatesMax is how many answers are tried if a recording depends on chance.

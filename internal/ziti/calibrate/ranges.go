@@ -132,40 +132,18 @@ func (runs *modelRanges) addRun(p *replayer, before int64) {
 // the kind agree or differ together.
 func (p *replayer) compareWithRanges(k *Kind, runs *modelRanges) {
 	recorded, ranges := measureEvents(p.timeline.Events, k.Event, math.MaxInt64), runs.kinds[k.Event]
-	manyServices := p.timeline.hostsMany()
-	// The margin is a tenth of the maximum for counts, and a tenth of the whole duration for first and last time.
-	margin := func(name string, span *valueRange) float64 {
-		switch {
-		case name == statCount || name == statPeak:
-			return span.high / 10
-		case name != statFirstMs && name != statLastMs:
-			return 0
-		}
-		margin := (ranges[statLastMs].high - ranges[statFirstMs].low) / 10
-		for i := range p.answers {
-			if manyServices { // a few requests more may take another round trip
-				margin = max(margin, p.answers[i].RoundTrip)
-			}
-		}
-		return margin
-	}
-
 	var outOfRange, descriptions []string
 	for _, name := range []string{statCount, statPeak, statFirstMs, statLastMs} {
 		span := ranges[name]
 		if value, measured := recorded[name]; measured && span != nil {
 			descriptions = append(descriptions, fmt.Sprintf("%s %v (model %v..%v)", name, value, span.low, span.high))
-			if !span.allows(value, margin(name, span)) {
+			if !span.allows(value, p.marginForStat(name, ranges)) {
 				outOfRange = append(outOfRange, fmt.Sprintf("%s %v..%v", name, span.low, span.high))
 			}
 		}
 	}
-	// With few services, the first gaps between events must also be in range, without a margin.
-	for n := 1; n <= pausesMax && !manyServices; n++ {
-		name := fmt.Sprint("pause ", n)
-		if span := ranges[name]; span != nil && recorded[name] > 0 && !span.allows(recorded[name], 0) {
-			outOfRange = append(outOfRange, fmt.Sprintf("%s %v..%v ms, not %v", name, span.low, span.high, recorded[name]))
-		}
+	if !p.timeline.hostsMany() {
+		outOfRange = append(outOfRange, pausesOutOfRange(recorded, ranges)...)
 	}
 
 	k.How = strings.Join(descriptions, ", ")
@@ -178,6 +156,33 @@ func (p *replayer) compareWithRanges(k *Kind, runs *modelRanges) {
 		Recorded: fmt.Sprintf("%s, most in one ms %v, from %v to %v ms",
 			cli.Plural(int(recorded[statCount]), "event"), recorded[statPeak], recorded[statFirstMs], recorded[statLastMs]),
 		Model: strings.Join(outOfRange, ", ") + " in " + cli.Plural(runs.seeds, "run")}
+}
+
+// marginForStat returns by how much a recorded statistic may lie outside the model's range, given the ranges of all
+// statistics. For a count, that is a tenth of its maximum. For a time, it is a tenth of the whole duration.
+func (p *replayer) marginForStat(name string, ranges map[string]*valueRange) float64 {
+	if name == statCount || name == statPeak {
+		return ranges[name].high / 10
+	}
+	margin := (ranges[statLastMs].high - ranges[statFirstMs].low) / 10
+	if p.timeline.hostsMany() { // A few requests more may take another round trip.
+		for i := range p.answers {
+			margin = max(margin, p.answers[i].RoundTrip)
+		}
+	}
+	return margin
+}
+
+// pausesOutOfRange describes those of the first gaps between recorded events that lie outside the model's ranges. Gaps
+// get no extra margin.
+func pausesOutOfRange(recorded eventStats, ranges map[string]*valueRange) (outOfRange []string) {
+	for n := 1; n <= pausesMax; n++ {
+		name := fmt.Sprint("pause ", n)
+		if span := ranges[name]; span != nil && recorded[name] > 0 && !span.allows(recorded[name], 0) {
+			outOfRange = append(outOfRange, fmt.Sprintf("%s %v..%v ms, not %v", name, span.low, span.high, recorded[name]))
+		}
+	}
+	return outOfRange
 }
 
 // compareInternals checks the values of the real router's internal state that event e, number i of the timeline,

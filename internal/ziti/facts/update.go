@@ -33,28 +33,10 @@ func Update(clones []Clone) (notes []string, err error) {
 		up = &Upstream{Repositories: map[string]*Repository{}}
 	}
 
-	// Replace what is known of each repository that has a clone.
 	for _, c := range clones {
-		if !slices.Contains(Repositories(), c.Name) {
-			return nil, fmt.Errorf("unknown repository %q (have %s)", c.Name, strings.Join(Repositories(), ", "))
-		}
-		r, err := c.Read(commitsOf(rows, c.Name))
-		if err != nil {
+		if err := up.rereadClone(c, rows, names); err != nil {
 			return nil, err
 		}
-		if r.Names, err = c.Find(names, r.Tags); err != nil {
-			return nil, err
-		}
-		if r.Code, err = c.findCode(rows, r.Tags[len(r.Tags)-1]); err != nil {
-			return nil, err
-		}
-		up.Repositories[c.Name] = r
-		builds, err := c.Builds(r.Tags)
-		if err != nil {
-			return nil, err
-		}
-		up.Builds = slices.DeleteFunc(up.Builds, func(b facts.Build) bool { return repositoryOf(b.Program) == c.Name })
-		up.Builds = append(up.Builds, builds...)
 	}
 	slices.SortStableFunc(up.Builds, func(a, b facts.Build) int { return strings.Compare(a.Program, b.Program) })
 
@@ -70,16 +52,48 @@ func Update(clones []Clone) (notes []string, err error) {
 		notes = append(notes, found...)
 	}
 
-	if _, err := os.Stat("internal/ziti/facts/facts.table"); err != nil {
-		return nil, fmt.Errorf("run it from the root of Gyre: %w", err)
-	}
-	if err := os.WriteFile("internal/ziti/facts/upstream.table", []byte(up.String()), 0o644); err != nil {
+	if err := up.writeTable(); err != nil {
 		return nil, err
 	}
-	// Rewrite the generated files that are out of date.
 	const rewrite = true
 	_, err = d.Write(".", rewrite)
+	// A name that no version has is probably misspelled. That is an error, but does not hold up the update.
 	return notes, errors.Join(err, up.Unfound(names))
+}
+
+// rereadClone replaces what u knows of a repository by what its clone shows: which releases contain the commits of rows
+// and the names, which functions these commits change, and which SDK each release is built with.
+func (u *Upstream) rereadClone(c Clone, rows []Row, names []Name) error {
+	if !slices.Contains(Repositories(), c.Name) {
+		return fmt.Errorf("unknown repository %q (have %s)", c.Name, strings.Join(Repositories(), ", "))
+	}
+	r, err := c.Read(commitsOf(rows, c.Name))
+	if err != nil {
+		return err
+	}
+	if r.Names, err = c.Find(names, r.Tags); err != nil {
+		return err
+	}
+	newestTag := r.Tags[len(r.Tags)-1]
+	if r.Code, err = c.findCode(rows, newestTag); err != nil {
+		return err
+	}
+	u.Repositories[c.Name] = r
+	builds, err := c.Builds(r.Tags)
+	if err != nil {
+		return err
+	}
+	u.Builds = slices.DeleteFunc(u.Builds, func(b facts.Build) bool { return repositoryOf(b.Program) == c.Name })
+	u.Builds = append(u.Builds, builds...)
+	return nil
+}
+
+// writeTable saves u as upstream.table. It fails unless the working directory is the root of the tree.
+func (u *Upstream) writeTable() error {
+	if _, err := os.Stat("internal/ziti/facts/facts.table"); err != nil {
+		return fmt.Errorf("run it from the root of Gyre: %w", err)
+	}
+	return os.WriteFile("internal/ziti/facts/upstream.table", []byte(u.String()), 0o644)
 }
 
 // Write compares the generated files under root with what d says they should contain, and returns the names of those
@@ -92,13 +106,7 @@ func (d *Derived) Write(root string, write bool) (stale []string, err error) {
 		if err != nil {
 			return nil, err
 		}
-		// Table is generated as a whole, by d.Go. A page keeps its text, and d.Page updates its version statements.
-		want, err := d.Go()
-		if name != Table {
-			var page string
-			page, err = d.Page(string(have))
-			want = []byte(page)
-		}
+		want, err := d.wantedContent(name, have)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
@@ -113,6 +121,16 @@ func (d *Derived) Write(root string, write bool) (stale []string, err error) {
 		}
 	}
 	return stale, nil
+}
+
+// wantedContent returns what the generated file with this name should contain. Table is generated as a whole. A page
+// keeps its current text, apart from its version statements.
+func (d *Derived) wantedContent(name string, current []byte) ([]byte, error) {
+	if name == Table {
+		return d.Go()
+	}
+	page, err := d.Page(string(current))
+	return []byte(page), err
 }
 
 // commitsOf returns the sorted commits to look up in a repository. Commits of edge are looked up in ziti too, into

@@ -185,17 +185,33 @@ func (s *Search) Run(ctx context.Context) error {
 	}
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
+	s.tally = Tally{}
+	s.searchSeeds(ctx, stop)
+	// A plain cancellation is no error. Any other cause for which ctx has ended is returned.
+	if err := context.Cause(ctx); !errors.Is(err, context.Canceled) {
+		return err
+	}
+	return nil
+}
+
+// searchSeeds is the loop of Run. It reports an error by passing it to stop, which cancels ctx.
+func (s *Search) searchSeeds(ctx context.Context, stop context.CancelCauseFunc) {
 	// The time limit ends the search for new failures, but not the shrinking of one that was found.
 	searchCtx, cancel := ctx, context.CancelFunc(func() {})
 	if s.TimeLimit > 0 {
 		searchCtx, cancel = context.WithTimeout(ctx, s.TimeLimit)
 	}
 	defer cancel()
+
 	knownKinds := slices.Clone(s.KnownKinds)
-	s.tally = Tally{}
 	// A Hunt is a parallel search loop. It calls Play for each seed on the workers, and Take with each result in seed
 	// order.
 	hunt := harness.Hunt[seedResult]{Count: s.Count, Play: s.runSeed}
+	stopIfCanceled := func() { // The report of a finding cancels ctx if OnFinding wants no more.
+		if ctx.Err() != nil {
+			hunt.Stop()
+		}
+	}
 	hunt.Take = func(_ uint64, r seedResult) (more bool) {
 		var limit sim.Limit
 		unsupported := r.Pair == nil && r.err == nil // real code cannot run this scenario
@@ -209,30 +225,26 @@ func (s *Search) Run(ctx context.Context) error {
 		}
 		failure := r.Failure()
 		seenBefore := slices.Contains(knownKinds, failure.Kind)
-		s.updateTally(func(t *Tally) {
-			t.Scenarios++
-			t.Virtual += r.Code.Virtual
-			if seenBefore {
-				t.KnownFailures++
-			}
-		})
+		s.countScenario(r, seenBefore)
 		if failed := failure.Kind != ""; failed && !seenBefore {
 			knownKinds = append(knownKinds, failure.Kind)
-			// Shrinking is slow, so it runs as a job of its own. OnFinding may cancel ctx, and then no more seeds start.
-			hunt.After(func() { s.shrinkAndReport(ctx, stop, r.scenario, failure) }, func() {
-				if ctx.Err() != nil {
-					hunt.Stop()
-				}
-			})
+			// Shrinking is slow, so it runs as a job of its own.
+			hunt.After(func() { s.shrinkAndReport(ctx, stop, r.scenario, failure) }, stopIfCanceled)
 		}
 		return true
 	}
 	parallel.Run(searchCtx, &hunt, s.Workers)
-	// A plain cancellation is no error. Any other cause for which ctx has ended is returned.
-	if err := context.Cause(ctx); !errors.Is(err, context.Canceled) {
-		return err
-	}
-	return nil
+}
+
+// countScenario adds a scenario that has run to the tally.
+func (s *Search) countScenario(r seedResult, isKnownFailure bool) {
+	s.updateTally(func(t *Tally) {
+		t.Scenarios++
+		t.Virtual += r.Code.Virtual
+		if isKnownFailure {
+			t.KnownFailures++
+		}
+	})
 }
 
 // A seedResult is the result of one seed. Pair is nil if real code cannot run its scenario.

@@ -70,8 +70,12 @@ func (r *registry) evaluateProbes() {
 	r.probes = keep
 }
 
-// advanceProbe sends the probe's question if it is due, and reports whether the probe goes on. It ends the probe and
-// deletes the terminator if the SDK's channel has closed, or the SDK has left its questions unanswered for too long.
+// advanceProbe continues a probe, which keeps asking an SDK whether it still listens for a terminator. It asks again if
+// that is due, and reports whether the probe goes on. It ends the probe and deletes the terminator if the SDK's channel
+// has closed, or the SDK has left the questions unanswered for too long.
+//
+// someChannelClosed says that a channel of any SDK has closed since the probes were last advanced. Otherwise only a new
+// probe needs to check its channel.
 func (r *registry) advanceProbe(p *probe, someChannelClosed bool) bool {
 	if p.term.unregistered {
 		return false

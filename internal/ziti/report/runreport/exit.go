@@ -50,31 +50,46 @@ func (r *Report) Exit() error {
 // that is not merely advisory is a failure. A pass is inconclusive if there is a reason to distrust it (a doubt), such
 // as a version that the model does not represent.
 func (r *Report) conclude() (outcome cli.Outcome, why string) {
-	byExpectations := r.checksExpectations()
-	hasViolation := func(o Run) bool { return firstVerdict(o, verdict.Violated) != nil }
-	var runs []Run
-	var failed bool
-	if byExpectations { // They cover only r.Runs, and not the runs of further versions that r.all adds.
-		runs, failed = r.Runs, len(r.mismatches()) > 0
-	} else {
-		runs = r.all()
-		failed = slices.ContainsFunc(runs, hasViolation)
+	if r.checksExpectations() {
+		return r.concludeFromExpectations()
 	}
-	if failed {
+	return r.concludeFromVerdicts()
+}
+
+// concludeFromExpectations is conclude for a scenario whose expectations apply. They cover only r.Runs, and not the
+// runs of further versions. If they are met, limits and unknown verdicts do not matter.
+func (r *Report) concludeFromExpectations() (outcome cli.Outcome, why string) {
+	if len(r.mismatches()) > 0 {
+		return cli.Violated, ""
+	}
+	// Expectations are about the model's releases, so doubts about versions count only if the user chose them.
+	userChoseVersions := r.Versions == nil
+	for run := range r.Runs {
+		var versionDoubts []Doubt
+		if userChoseVersions {
+			versionDoubts = r.doubts(run)
+		}
+		if doubts := slices.Concat(r.scenarioDoubts(run), versionDoubts); len(doubts) > 0 {
+			return cli.Inconclusive, doubts[0].Why
+		}
+	}
+	return cli.Holds, ""
+}
+
+// concludeFromVerdicts is conclude for a scenario to which no expectations apply.
+func (r *Report) concludeFromVerdicts() (outcome cli.Outcome, why string) {
+	runs := r.all()
+	hasViolation := func(o Run) bool { return firstVerdict(o, verdict.Violated) != nil }
+	if slices.ContainsFunc(runs, hasViolation) {
 		return cli.Violated, ""
 	}
 	for run, o := range runs {
-		var doubts []Doubt
-		// Expectations are about the model's releases, so doubts about versions count only if the user chose them.
-		if userChoseVersions := r.Versions == nil; !byExpectations || userChoseVersions {
-			doubts = r.doubts(run)
-		}
-		doubts = slices.Concat(unknownVersionDoubts(r.Plan, ""), r.outageDoubts(run), doubts)
+		versionDoubts := r.doubts(run)
+		doubts := slices.Concat(r.scenarioDoubts(run), versionDoubts)
 		unknown := firstVerdict(o, verdict.Unknown)
 		switch {
 		case len(doubts) > 0:
 			return cli.Inconclusive, doubts[0].Why
-		case byExpectations: // The expectations are met, so limits and unknown verdicts do not matter.
 		case o.Limit != nil:
 			return cli.Inconclusive, o.Algorithm.Label() + ": " + o.Limit.Error()
 		case unknown != nil:
@@ -82,6 +97,12 @@ func (r *Report) conclude() (outcome cli.Outcome, why string) {
 		}
 	}
 	return cli.Holds, ""
+}
+
+// scenarioDoubts returns the reasons to distrust a run that count whichever version is tested: the scenario names an
+// unknown version, or the run ends in an outage that no property checks.
+func (r *Report) scenarioDoubts(run int) []Doubt {
+	return slices.Concat(unknownVersionDoubts(r.Plan, ""), r.outageDoubts(run))
 }
 
 // firstVerdict returns the first verdict of a run that has a status and is not advisory, or nil.

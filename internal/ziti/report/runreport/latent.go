@@ -28,10 +28,11 @@ type latentBug struct {
 func latentBugs(p *plan.Plan, tested string) []latentBug {
 	var list []latentBug
 	var seen model.Bugs
+	// addRace adds bug b of a version or client (who) if it is a race that is not listed yet.
 	addRace := func(who string, b model.Bug) {
 		if info := b.Info(); info.Race != "" && !seen.Has(b) {
 			seen = seen.With(b)
-			source := strings.TrimSuffix(b.String()+", "+info.Issue, ", none") // A bug may have no upstream issue.
+			source := strings.TrimSuffix(b.String()+", "+info.Issue, ", none") // Issue is "none" if there is none.
 			list = append(list, latentBug{play.Supposed{Bugs: model.BugsOf(b)},
 				fmt.Sprintf("%s has a race (%s): %s", who, source, info.Race)})
 		}
@@ -46,13 +47,13 @@ func latentBugs(p *plan.Plan, tested string) []latentBug {
 			addRace(version, b)
 		}
 	}
-	// B52 is a race in some client versions; facts lists which.
+	// Clients have two such bugs. One is the race B52, in the versions that facts lists.
 	b52 := facts.Of(model.B52.String())
 	for _, c := range clientsIn(p) {
 		if b52.HasProgram(c.Program, c.Version) {
 			addRace(c.Name, model.B52)
 		}
-		// A login hangs only if the controller has no OIDC, which a scenario does not specify.
+		// The other is a login that hangs only if the controller has no OIDC, which a scenario does not specify.
 		for _, f := range model.ClientCatalogue() {
 			if f.Fault == model.LegacyLoginHangs && c.Faults.Has(f.Fault) {
 				list = append(list, latentBug{play.Supposed{LegacyLogin: true},
