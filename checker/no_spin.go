@@ -109,16 +109,15 @@ func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
 	state = x.ensureState(t.Place)
 	state.recordDelete(c, s, t)
 	// A row that was created before the previous cycle ended belongs to that cycle.
-	if secondRowOfSameCycle := history.createStep <= state.lastCycleEnd; secondRowOfSameCycle {
+	if history.createStep <= state.lastCycleEnd {
 		return
 	}
+
+	// This delete ends a new cycle.
 	prevDecision, prevRow := state.lastDecision, state.lastRow
 	state.lastCycleEnd, state.lastDecision, state.lastRow = s.Step, history.decisionStep, t.ID
-	// An outside event since the previous cycle restarts the count.
-	if state.outsideEventsSeen != c.outsideEvents {
-		state.outsideEventsSeen, state.cycles, state.viaTicker = c.outsideEvents, 0, false
-	}
-	// An outside event between the create and the delete may be the real cause.
+	state.restartAfterOutsideEvent(c.outsideEvents)
+	// Do not count the cycle if an outside event between its create and its delete may be the real cause.
 	if history.outsideEventsAtCreate != c.outsideEvents && !tooLateForReaction {
 		return
 	}
@@ -129,17 +128,31 @@ func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
 		state.exampleCycle = c.undoEvidence(s, t, verdict.RowDeleted)
 		state.exampleCycle.Before, state.exampleCycle.Row = prevDecision, prevRow
 	}
-	// A causal path through a periodic timer may be a coincidence, so the proof then needs one more cycle.
-	if history.causality.viaTicker && !tooLateForReaction {
-		state.viaTicker = true
-	}
-	// Fewer cycles suffice once no more faults will be injected.
-	if state.proves(cyclesToProveBusy) || c.faultsOver && state.proves(cyclesToProveQuiet) {
-		state.current.proven = true
-	}
+	reliesOnTicker := history.causality.viaTicker && !tooLateForReaction
+	state.updateProof(reliesOnTicker, c.faultsOver)
 	// Remember the terminator with the most cycles, for the livelock detector.
 	if state.cycles > x.busiestCycles {
 		x.busiestPlace, x.busiestCycles = t.Place, state.cycles
+	}
+}
+
+// restartAfterOutsideEvent restarts the count of consecutive cycles if there has been an outside event since the
+// previous cycle. outsideEvents is the number of such events so far.
+func (p *spinState) restartAfterOutsideEvent(outsideEvents uint64) {
+	if p.outsideEventsSeen != outsideEvents {
+		p.outsideEventsSeen, p.cycles, p.viaTicker = outsideEvents, 0, false
+	}
+}
+
+// updateProof marks the current episode as a proven spin if the cycle that was just counted makes enough of them. Fewer
+// suffice once faults are over. One more is needed if a cycle relies on a causal path through a periodic timer, which
+// may be a coincidence.
+func (p *spinState) updateProof(reliesOnTicker, faultsOver bool) {
+	if reliesOnTicker {
+		p.viaTicker = true
+	}
+	if p.proves(cyclesToProveBusy) || faultsOver && p.proves(cyclesToProveQuiet) {
+		p.current.proven = true
 	}
 }
 
@@ -258,8 +271,20 @@ func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 	v.Say(verdict.Sentence{Who: c.placeName(worstPlace), What: worst.describe(c, c.view.Places[worstPlace].Wrong)})
 	v.Remark("%s", worst.describeCause())
 
-	// If the state of the world recurred during this spin, it is a proven livelock.
-	if c.lasso.foundAt(worstPlace) {
+	c.addRecurrence(&v, worstPlace)
+	if others := spinning - 1; others == 1 {
+		v.Remark("one other terminator spun too")
+	} else if others > 1 {
+		v.Remark("%d other terminators spun too", others)
+	}
+	return v
+}
+
+// addRecurrence strengthens v, the verdict on the spin at a place, if the state of the whole world recurred during that
+// spin. Without random choices in between, that proves a livelock. Otherwise v says which of those choices would have
+// to repeat for ever.
+func (c *Checker) addRecurrence(v *verdict.Verdict, place int32) {
+	if c.lasso.foundAt(place) {
 		loop := &c.lasso.loop
 		v.Rung, v.Period = verdict.Lasso, loop.Period
 		v.Loop = &verdict.Loop{At: loop.From.At, Period: loop.Period, Event: loop.From.Events,
@@ -267,19 +292,12 @@ func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 			State:  loop.Hash, Confirmed: loop.Confirmed}
 		v.Remark("the state of the whole world repeats every %s with no random choice in between, "+
 			"so it never ends (%s)", formatSpan(loop.Period), periodsText(loop.Confirmed))
+		return
 	}
-	// If the state recurred only with random choices in between, say which of them would have to repeat for ever.
-	random := &c.lasso.randomLoop
-	if recurredByChance := random.Times > 0 && random.place == worstPlace; recurredByChance && v.Rung != verdict.Lasso {
+	if random := &c.lasso.randomLoop; random.Times > 0 && random.place == place {
 		v.Fairness = c.describeFairness(random)
 		v.Remark("%s", v.Fairness)
 	}
-	if others := spinning - 1; others == 1 {
-		v.Remark("one other terminator spun too")
-	} else if others > 1 {
-		v.Remark("%d other terminators spun too", others)
-	}
-	return v
 }
 
 // worstSpin picks the spin (a terminator that is created and deleted over and over) to report, among those of the given
@@ -296,9 +314,9 @@ func (x *noSpin) worstSpin(c *Checker, places []int32) (worst *episode, worstPla
 			continue
 		}
 		spinning++
-		if worst == nil || c.lasso.foundAt(place) {
-			worst, worstPlace = spin, place
-		} else if worstIsLivelock := c.lasso.foundAt(worstPlace); !worstIsLivelock && spin.deletes > worst.deletes {
+		isLivelock := c.lasso.foundAt(place)
+		worstIsLivelock := worst != nil && c.lasso.foundAt(worstPlace)
+		if worst == nil || isLivelock || !worstIsLivelock && spin.deletes > worst.deletes {
 			worst, worstPlace = spin, place
 		}
 	}

@@ -97,7 +97,8 @@ func (n *lossyNetwork[M]) recordUntil(last sim.Time) {
 // endLosses cancels the directives that have not lost their datagram yet.
 func (n *lossyNetwork[M]) endLosses() { n.ended = true }
 
-// loses is called for each datagram, and reports whether it is lost.
+// loses is called for each datagram, and reports whether a lose directive drops it. It also records the lost datagrams
+// and, if recordUntil has asked for that, those that are sent.
 func (n *lossyNetwork[M]) loses(from, to sim.NodeID, msg M) (lost bool) {
 	now, path := n.bed.Now(), link{from, to}
 	if n.recording && now <= n.lastRecord && len(n.sent) < maxRecordedDatagrams {
@@ -108,8 +109,9 @@ func (n *lossyNetwork[M]) loses(from, to sim.NodeID, msg M) (lost bool) {
 		timedOut := loss.For > 0 && now >= loss.At.Add(loss.For)
 		inForce := now >= loss.At && !timedOut && !n.ended
 		if inForce && slices.Contains(loss.links, path) {
-			// A directive lets l.Count datagrams pass, and loses the next one.
-			lost = lost || loss.seen == loss.Count
+			if loss.seen == loss.Count { // a directive lets Count datagrams pass, and loses the next one
+				lost = true
+			}
 			loss.seen++
 		}
 	}

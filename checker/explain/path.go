@@ -48,16 +48,17 @@ func (r *Recording) pathTo(a *act) chain {
 		return chain{{step: &step{at: a.at, node: a.node, root: a.root}, action: a.action, term: a.term, code: a.code}}
 	}
 	c := chain{{step: oldest, stepNumber: actStep, action: a.action, term: a.term, code: a.code}}
-	// followed is the terminator that the walk is following, and next the step to visit.
-	followed, next := a.term, r.requestStep(a)
-	// The caller has not said what the step did, so look it up.
-	if a.action == actNone {
-		c[0].action, next = r.actionInStep(actStep, a.term, followed)
+
+	// next is the step to visit: the request for an applied log entry, or else the step's predecessor.
+	next := r.requestStep(a)
+	if a.action == actNone { // The caller has not said what the step did, so look it up.
+		c[0].action, next = r.actionInStep(actStep, a.term, a.term)
 	}
 	if next == 0 {
 		next = r.predecessor(actStep, c[0].action, a.term)
 	}
 
+	followed := a.term // the terminator whose messages the walk is following
 	for r.step(next) != nil {
 		n := next
 		oldest = r.step(n)
@@ -82,7 +83,12 @@ func (r *Recording) pathTo(a *act) chain {
 		}
 	}
 
-	// Add the outside event that caused the oldest step, unless that step is the event itself or has another cause.
+	return r.withOutsideCause(c, oldest)
+}
+
+// withOutsideCause returns c extended by the outside event that caused oldest, the last step that the walk reached. It
+// returns c unchanged if that step is the event itself, or was caused by a step that is no longer recorded.
+func (r *Recording) withOutsideCause(c chain, oldest *step) chain {
 	causeForgotten, isOutsideEvent := oldest.cause != 0, oldest.input == sim.Boot || oldest.input == sim.Command
 	if causeForgotten || isOutsideEvent {
 		return c
@@ -224,8 +230,9 @@ func (r *Recording) actionInStep(n uint64, id, followedID model.TermID) (what ac
 		if a.term != id {
 			continue
 		}
+		// If the step did several things, a later one replaces an earlier one. A change of the terminator's state does so
+		// only if it drops the terminator.
 		switch {
-		// Of several changes to the router's registry, report the first, unless one dropped the terminator.
 		case a.kind == model.NoteState:
 			if what == actNone || a.action == actDropped {
 				what = a.action

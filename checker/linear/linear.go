@@ -214,28 +214,13 @@ func (j *Judge) handleAnswer(s sim.Stamp, in *sim.Input[model.Msg]) {
 	}
 }
 
-// Effect implements sim.Observer. It starts tracking each request that a router sends, notes what a router knew
-// when it asked for its policies, remembers the log index from which each controller's answer is sent, and checks
-// replies to clients.
+// Effect implements sim.Observer. It tracks the messages between routers and controllers, checks replies to clients,
+// and handles the ends of connections and processes.
 func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	switch e.Kind {
-	// A request of a router, or the answer of a controller.
 	case sim.Send:
-		switch {
-		case m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest:
-			if j.hasRole(s.Node, router) {
-				j.handleRequest(&j.routers[j.routerIndex[s.Node]], e)
-			}
-		case (m.Kind == model.Subscribe || m.Kind == model.ListServices) && j.hasRole(s.Node, router):
-			session := &j.session.routers[j.routerIndex[s.Node]]
-			session.askedPolicies(m.Req)
-			if m.Kind == model.Subscribe {
-				session.subscription, session.unsubscribed = m.Req, false
-			}
-		case carriesReplicatedState(m.Kind) && j.hasRole(s.Node, controller):
-			j.connections.pushIndex(e.Conn, j.applied[s.Node])
-		}
+		j.trackSend(s, e)
 	case sim.Refused:
 		// The router could not send its request for a new subscription to policies. It ignores the updates of the old
 		// one all the same.
@@ -249,16 +234,41 @@ func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case sim.Exit:
 		j.processEnded(s.Node)
 	case sim.Note:
-		switch m.Kind {
-		case model.NoteRestore:
-			if j.hasRole(s.Node, controller) {
-				j.applied[s.Node] = max(j.applied[s.Node], m.Index)
-			}
-		case model.NoteLeader:
-			if j.record != nil {
-				j.seq++ // A recorded history also shows changes of leader, each at a logical time of its own.
-				j.record.leader(j, s.Node, m)
-			}
+		j.trackNote(s, m)
+	}
+}
+
+// trackSend records what is needed to check an answer when it arrives: the request of a router, what the router knew
+// when it asked for its policies, and the log index that a controller had applied when it answered.
+func (j *Judge) trackSend(s sim.Stamp, e *sim.Effect[model.Msg]) {
+	m := &e.Msg
+	switch {
+	case m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest:
+		if j.hasRole(s.Node, router) {
+			j.handleRequest(&j.routers[j.routerIndex[s.Node]], e)
+		}
+	case (m.Kind == model.Subscribe || m.Kind == model.ListServices) && j.hasRole(s.Node, router):
+		session := &j.session.routers[j.routerIndex[s.Node]]
+		session.askedPolicies(m.Req)
+		if m.Kind == model.Subscribe {
+			session.subscription, session.unsubscribed = m.Req, false
+		}
+	case carriesReplicatedState(m.Kind) && j.hasRole(s.Node, controller):
+		j.connections.pushIndex(e.Conn, j.applied[s.Node])
+	}
+}
+
+// trackNote handles a node's report that it has restored its state up to a log index, or that the leader has changed.
+func (j *Judge) trackNote(s sim.Stamp, m *model.Msg) {
+	switch m.Kind {
+	case model.NoteRestore:
+		if j.hasRole(s.Node, controller) {
+			j.applied[s.Node] = max(j.applied[s.Node], m.Index)
+		}
+	case model.NoteLeader:
+		if j.record != nil {
+			j.seq++ // A recorded history also shows changes of leader, each at a logical time of its own.
+			j.record.leader(j, s.Node, m)
 		}
 	}
 }

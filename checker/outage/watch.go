@@ -112,41 +112,50 @@ func (w *Watch) recordRouterList(s sim.Stamp, from sim.NodeID, m *model.Msg) {
 // later: why the creates of a terminator were refused, when it was dropped, and when a router or an SDK gave up.
 func (w *Watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
-	var note model.Kind // stays zero if the effect is not a note
-	if e.Kind == sim.Note {
-		note = m.Kind
-	}
-	// A code means that the SDK has closed the listener, which the application does not notice.
-	if note == model.NoteListener && m.Code != model.None {
+	// A code means that the SDK has closed the listener. The application does not notice that, and neither does the view.
+	if e.Kind == sim.Note && m.Kind == model.NoteListener && m.Code != model.None {
 		w.closedBySDK[s.Node] = refusal{code: m.Code, since: s.At}
 		return
 	}
-	entry := w.entry(m.Term) // Look it up before the view is updated, which may drop it.
+	before := w.entry(m.Term) // Look it up before the view is updated, which may drop it.
 	w.trackConnection(s.Node, func() { w.view.Effect(s, e) })
-	switch {
-	case e.Kind == sim.Exit:
+	switch e.Kind {
+	case sim.Exit:
 		w.forgetProcess(s.Node)
-	// WhyNewer means that the program itself replaced the bind.
-	case e.Kind == sim.Send && m.Kind == model.SDKClosed && m.Code != model.WhyNewer:
-		w.recordClosedBind(s, e.Peer, m)
-	case note == model.NoteListener:
+	case sim.Send:
+		if replacedByProgram := m.Code == model.WhyNewer; m.Kind == model.SDKClosed && !replacedByProgram {
+			w.recordClosedBind(s, e.Peer, m)
+		}
+	case sim.Note:
+		w.recordNote(s, m, before)
+	}
+}
+
+// recordNote records what the note m, a node's report of a change in its state, says about obstacles to a terminator.
+// The view has seen m already. before is the place that the terminator had until then, or nil.
+func (w *Watch) recordNote(s sim.Stamp, m *model.Msg, before *place) {
+	switch m.Kind {
+	case model.NoteListener: // Any later news of the listener means that it is not given up any more.
 		delete(w.closedBySDK, s.Node)
-	// Any change of state is taken for a drop, so the last one before the terminator disappears is what remains.
-	case note == model.NoteState:
-		if entry != nil {
-			entry.droppedAt = s.At
+	case model.NoteState:
+		// Any change of state may be the last before the terminator disappears, so each overwrites the time of the drop.
+		if before != nil {
+			before.droppedAt = s.At
 		}
 		// Once the terminator is established, earlier failures are no obstacle any more.
 		if p := w.entry(m.Term); p != nil && m.State == model.Established {
 			p.refusals, p.gaveUpAt = refusal{}, sim.Never
 		}
-	case note == model.NoteHidden && entry != nil: // A controller's gossip store has stopped listing the terminator.
-		entry.droppedAt = s.At
-	case note == model.NoteGaveUp:
+	case model.NoteHidden: // A controller's gossip store has stopped listing the terminator.
+		if before != nil {
+			before.droppedAt = s.At
+		}
+	case model.NoteGaveUp:
 		w.place(w.view.Place(w.view.Router(s.Node), m.Service, m.N)).gaveUpAt = s.At
-	// This note gives the reason for a refusal.
-	case note == model.NoteWhy && entry != nil:
-		entry.refusals.add(m.Code, s.Node, s.At)
+	case model.NoteWhy: // m.Code is the reason for a refusal.
+		if before != nil {
+			before.refusals.add(m.Code, s.Node, s.At)
+		}
 	}
 }
 

@@ -140,23 +140,25 @@ func bitDelta(was, is controllers, k int) int32 { return int32(is>>k&1) - int32(
 const bootTime = 10 * sim.Second
 
 // updateOutageTimers starts or stops the two timers that measure how long the clients of the k-th controller cannot
-// reach a service. One times every outage: clients reach nothing, although a router should host the service. The other
-// times only avoidable outages, in which such a router is connected and the cluster is past its initial start.
+// reach a service. One times every outage: the controller is serving and a router should host the service, but its
+// clients reach nothing. The other times only avoidable outages, in which such a router is also connected.
 func (v *View) updateOutageTimers(state *route, k int) {
 	outage := v.serving.has(k) && state.expected > 0 && state.reachable == 0
 	if wasOutage := state.outageSince != sim.Never; wasOutage != outage {
 		state.longestOutage.keepLonger(state.outageSince, v.Now)
 		state.outageSince = nowOrNever(outage, v.Now)
 	}
-	// An outage that began while the cluster was starting is excused until the service is reached for the first time.
+
+	// An outage that began while the cluster was starting is not avoidable. It lasts until the service is first reached.
 	state.wasReachable = state.wasReachable || state.reachable > 0
-	// The initial outage lasts until the service is reached for the first time.
 	beganAtBoot := state.booting || v.Now < sim.Time(bootTime)
 	state.booting = outage && beganAtBoot && !state.wasReachable
+
 	avoidable := outage && state.connected > 0 && !state.booting
 	if wasAvoidable := state.avoidableSince != sim.Never; wasAvoidable != avoidable {
-		// Count only the time since calmSince. Since then there has been a leader, and no fault or outside event.
-		state.longestAvoidable.keepLonger(max(state.avoidableSince, v.net.calmSince), v.Now)
+		// The cluster is to blame only for the time in which it has had a leader, and no fault or outside event.
+		blamedSince := max(state.avoidableSince, v.net.calmSince)
+		state.longestAvoidable.keepLonger(blamedSince, v.Now)
 		state.avoidableSince = nowOrNever(avoidable, v.Now)
 	}
 }

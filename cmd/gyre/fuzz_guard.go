@@ -19,12 +19,7 @@ import (
 // and prints a note if it is an unrelated Go module. A flag that only the model has, or an existing corpus, shows
 // that the model is intended.
 func checkModelIsIntended(cmd *cobra.Command) error {
-	intended := false
-	cmd.Flags().Visit(func(f *pflag.Flag) {
-		alsoForPrograms := []string{"for", "seeds", "seed", "workers", "junit", "sarif", "summary", "accept"}
-		intended = intended || !slices.Contains(alsoForPrograms, f.Name)
-	})
-	if _, err := os.Stat("corpus"); intended || err == nil {
+	if _, err := os.Stat("corpus"); hasModelOnlyFlag(cmd) || err == nil {
 		return nil
 	}
 	const model = "the model of OpenZiti: gyre fuzz --algorithm all"
@@ -42,6 +37,15 @@ func checkModelIsIntended(cmd *cobra.Command) error {
 			"These need a\nscenario: gyre fuzz SCENARIO\n")
 	}
 	return nil
+}
+
+// hasModelOnlyFlag reports whether the user gave a flag that does not apply to real programs.
+func hasModelOnlyFlag(cmd *cobra.Command) (found bool) {
+	alsoForPrograms := []string{"for", "seeds", "seed", "workers", "junit", "sarif", "summary", "accept"}
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		found = found || !slices.Contains(alsoForPrograms, f.Name)
+	})
+	return found
 }
 
 // declaresHosts reports whether a text parses as a scenario with at least one host. It is stricter than

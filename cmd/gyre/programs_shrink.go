@@ -13,8 +13,8 @@ import (
 	"gyre/internal/safefile"
 )
 
-// shrink reduces a failing scenario of real programs to a minimal case. A saved finding is replaced, and keeps
-// its notes. Any other scenario gets a new file beside it, from which the same command resumes.
+// shrink reduces a failing scenario of real programs to a minimal case, and saves it. If it is interrupted, the same
+// command resumes from what was saved.
 func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 	path, p := ps.name, ps.plan
 	// These are the only flags that apply to real programs.
@@ -24,12 +24,7 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 	if path == standardInput {
 		path = "stdin.txt"
 	}
-	outPath := f.out
-	if outPath == "" && (p.HasFoundName() || p.IsFinding()) {
-		outPath = path
-	} else if outPath == "" {
-		outPath = strings.TrimSuffix(path, ".txt") + ".shrunk.txt"
-	}
+	outPath := shrunkProgramsPath(p, path, f.out)
 	const alsoWithoutTerminal = true
 	w, progress := cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), alsoWithoutTerminal)
 	originalSteps := len(p.Steps)
@@ -42,22 +37,13 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 		p = earlier
 	}
 
-	// Check that the scenario fails, and in the way that it records, if it records one.
-	outcome, err := runPrograms(p)
+	found, err := reproduceProgramsFailure(p, path)
 	if err != nil {
 		return err
 	}
-	if outcome.Violation == nil {
-		return cli.Usage("%s violates nothing with seed %s: there is nothing to shrink", p.Name, p.Seed)
-	}
-	found := program.NewFinding(p, outcome)
 	found.From = originalSteps
-	if recorded := p.Cause.Symptom; recorded != "" && recorded != found.Cause().Symptom {
-		return cli.Usage("%s no longer shows the failure that it records, but this one: %s\n"+
-			"To shrink that, copy the file without its cause line.", path, outcome.Violation)
-	}
 
-	fmt.Fprintf(w, "shrinking %s for %s\n", p.Name, outcome.Violation.Proven())
+	fmt.Fprintf(w, "shrinking %s for %s\n", p.Name, found.Violation.Proven())
 	// Shrink found in place. Each smaller scenario is saved at once, so neither a first nor a second Ctrl-C loses it.
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "the best so far is saved", "the best so far is saved")
 	defer stop()
@@ -78,6 +64,36 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 		return cli.Exit(cli.Interrupted, nil)
 	}
 	return nil
+}
+
+// shrunkProgramsPath returns where to save the shrunk form of p, which was read from path. Unless the user has chosen a
+// file, a saved finding is replaced, and any other scenario gets a new file beside it.
+func shrunkProgramsPath(p *program.Plan, path, chosen string) string {
+	switch {
+	case chosen != "":
+		return chosen
+	case p.HasFoundName() || p.IsFinding():
+		return path
+	}
+	return strings.TrimSuffix(path, ".txt") + ".shrunk.txt"
+}
+
+// reproduceProgramsFailure runs p, the scenario at path, and returns its failure. It is an error if p passes, or fails
+// in another way than it records.
+func reproduceProgramsFailure(p *program.Plan, path string) (*program.Finding, error) {
+	outcome, err := runPrograms(p)
+	if err != nil {
+		return nil, err
+	}
+	if outcome.Violation == nil {
+		return nil, cli.Usage("%s violates nothing with seed %s: there is nothing to shrink", p.Name, p.Seed)
+	}
+	found := program.NewFinding(p, outcome)
+	if recorded := p.Cause.Symptom; recorded != "" && recorded != found.Cause().Symptom {
+		return nil, cli.Usage("%s no longer shows the failure that it records, but this one: %s\n"+
+			"To shrink that, copy the file without its cause line.", path, outcome.Violation)
+	}
+	return found, nil
 }
 
 // isOtherFinding reports whether the two plans are saved findings with different causes.

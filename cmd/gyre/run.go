@@ -141,13 +141,8 @@ func (s *modelSubject) run(cmd *cobra.Command, f *runFlags) error {
 	if f.code.ci.Asked() {
 		return cli.Usage("--junit, --sarif and --summary need --code here (for scenarios without it: gyre replay, gyre fuzz)")
 	}
-	if !cmd.Flags().Changed("algorithm") && len(f.bugs)+len(f.without) == 0 {
-		f.algorithm = defaultAlgorithms(plan, f.algorithm)
-		// A failure that was saved for a variant, such as ziti-2.1.0+B24, occurs in no release, so run that variant.
-		isRecorded := func(a model.Algorithm) bool { return a.Name == s.release }
-		if s.recorded != "" && !slices.ContainsFunc(model.Algorithms(), isRecorded) {
-			f.algorithm = s.release
-		}
+	if userChose := cmd.Flags().Changed("algorithm") || len(f.bugs)+len(f.without) > 0; !userChose {
+		f.algorithm = s.impliedAlgorithms(f.algorithm)
 	}
 	options, err := f.runOptions(cmd)
 	if err != nil {
@@ -160,6 +155,19 @@ func (s *modelSubject) run(cmd *cobra.Command, f *runFlags) error {
 		return search.Run(options)
 	}
 	return f.runAndCheck(cmd, s, options)
+}
+
+// impliedAlgorithms returns the releases in which to run the scenario if the user has chosen none. It returns fallback
+// if the scenario does not imply any either.
+func (s *modelSubject) impliedAlgorithms(fallback string) string {
+	// A failure that was saved for a variant (a release with extra bugs or fixes, such as ziti-2.1.0+B24) occurs in no
+	// plain release, so run that variant.
+	isSavedFailure := s.recorded != ""
+	isItsRelease := func(a model.Algorithm) bool { return a.Name == s.release }
+	if isSavedFailure && !slices.ContainsFunc(model.Algorithms(), isItsRelease) {
+		return s.release
+	}
+	return defaultAlgorithms(s.plan, fallback)
 }
 
 // runAndCheck runs the scenario once for each element of runs, writes the requested files and prints the verdicts.

@@ -22,18 +22,20 @@ type pendingCall struct {
 // OpenZiti takes the cheapest. Without a match, the dial fails. excludedID is a terminator that has already failed
 // for this dial, or noTerminator.
 func (c *controller) selectTerminator(call pendingCall, excludedID model.TermID) {
-	failure := cmp.Or(call.firstFailure, model.NotFound) // service has no terminators
+	// failure is the answer if no terminator is chosen. NotFound means that the service has no terminators, and NoChannel
+	// that none of them is online.
+	failure := cmp.Or(call.firstFailure, model.NotFound)
 	for i := range c.channels {
 		ch := &c.channels[i]
 		for r := range c.db.rowsOf(&c.db.byRouter[i]) {
-			switch {
-			case r.service != call.service || r.term == excludedID: // not a candidate
-			case !ch.connected():
-				failure = model.NoChannel // service has no online terminators
-			default:
+			if r.service != call.service || r.term == excludedID {
+				continue
+			}
+			if ch.connected() {
 				c.sendRoute(call, ch, r.term)
 				return
 			}
+			failure = model.NoChannel
 		}
 	}
 
@@ -46,8 +48,9 @@ func (c *controller) selectTerminator(call pendingCall, excludedID model.TermID)
 			return
 		}
 		failure = model.NoChannel
+		// A router that is present according to gossip is chosen even without a connection to it, and the dial fails.
 		if c.gossip.Present(e.Owner) {
-			break // this router is known by gossip, so it is chosen, but the dial fails without a connection to it
+			break
 		}
 	}
 	c.replyToOperator(call.op, model.Msg{Kind: model.OpDone, Code: failure})

@@ -52,9 +52,10 @@ func (c *controller) countTerminators(service model.ServiceID) uint16 {
 	return uint16(n)
 }
 
-// submitOperatorWrite submits an operator's change (a management API call) to the raft log. A delete without ids
-// means all terminators of the entry's service and router. Matching terminators in the gossip store are deleted as
-// well.
+// submitOperatorWrite submits an operator's change (a management API call) to the raft log, and answers the operation
+// id when it is done. A delete without ids means all terminators of the entry's service and router, including those in
+// the gossip store. If m.Index is set, such a delete instead simulates restoring a backup made at that time: it removes
+// only the database rows created since.
 func (c *controller) submitOperatorWrite(id sim.OpID, m model.Msg) {
 	original, ok := m.Body.(*model.Entry)
 	sim.Assert(ok, "an operator's write without an entry")
@@ -64,20 +65,19 @@ func (c *controller) submitOperatorWrite(id sim.OpID, m model.Msg) {
 	if entry.Origin != model.ByCopy {
 		entry.Origin = model.ByOperator
 	}
-	// A drain makes clients choose the terminators last.
+	// A drain, which makes clients choose the terminators last, has its own path.
 	if entry.Verb == model.Drain {
 		c.drainTerminators(id, &entry)
 		return
 	}
 	if entry.Verb == model.DeleteTerms && len(entry.Terms) == 0 {
-		// A simulated restore of a backup deletes only the rows created since the backup, and leaves the gossip store alone.
 		backupTime, isRestore := sim.Time(m.Index), m.Index != 0
 		entry.Terms = c.findRows(entry.Service, entry.Router, backupTime)
 		if c.gossip != nil && !isRestore {
 			for _, shown := range c.gossip.Shown(entry.Service, entry.Router) {
 				c.gossip.Delete(shown, model.ByOperator)
 			}
-			if len(entry.Terms) == 0 {
+			if len(entry.Terms) == 0 { // the database has none, so no log entry is needed
 				c.replyToOperator(id, model.Msg{Kind: model.OpDone, Code: model.OK})
 				return
 			}

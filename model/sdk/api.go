@@ -292,8 +292,8 @@ func (h *Host) handleServiceGone(l *listener) {
 }
 
 // applyRouterList handles a controller's reply to a session request, which lists the routers that the listener may
-// use. It stores the session, marks the listed routers as known, schedules the next refresh, and creates the
-// missing binds. Only sdk-golang and clients with the bug DropsUnlisted forget a router that is no longer listed.
+// use. It stores the session and the list, schedules the next refresh, reopens the listener if the application would,
+// and creates the missing binds.
 func (h *Host) applyRouterList(l *listener, m *model.Msg) {
 	list, ok := m.Body.(*model.NodeList)
 	sim.Assert(ok, "a session without routers")
@@ -304,22 +304,28 @@ func (h *Host) applyRouterList(l *listener, m *model.Msg) {
 	l.session, l.lastRefresh = m.Token, h.now
 	for i := range h.routers {
 		r := &h.routers[i]
-		listed := slices.Contains(list.Nodes, r.node)
-		switch {
-		case listed && !losesList:
+		if slices.Contains(list.Nodes, r.node) && !losesList {
 			r.listed = true
-		// In the remaining cases the router is not listed, or the list was lost.
-		case h.isGoSDK():
-			r.listed = false
-		case h.hasBug(model.DropsUnlisted):
-			r.listed = false
-			h.closeChannel(r)
+		} else {
+			h.handleUnlisted(r)
 		}
 	}
 	l.refreshAt = h.now.Add(h.nextRefreshDelay(l))
 	serviceVersion := m.Index
 	h.maybeReopenListener(l, serviceVersion)
 	h.makeMoreListeners()
+}
+
+// handleUnlisted handles a router that a controller's list lacks. sdk-golang forgets the router. A client with the bug
+// DropsUnlisted also closes its channel to it. Other clients carry on as before.
+func (h *Host) handleUnlisted(r *router) {
+	switch {
+	case h.isGoSDK():
+		r.listed = false
+	case h.hasBug(model.DropsUnlisted):
+		r.listed = false
+		h.closeChannel(r)
+	}
 }
 
 // hasRelistenFix reports whether a program whose listener has ended asks about its service soon, and listens again.

@@ -148,11 +148,11 @@ func (l *lookahead) findCalls(steps []int) error {
 	return errors.Join(l.clearBreakpoint(id), l.restart())
 }
 
-// findArrivals finds out when the debugger should stop, since the program may pass the same line many times. It runs
-// the program with breakpoints at the calls in l.calls, at the starts of their lines and at the line of the failure,
-// and records each hit as an arrival. Whenever the runtime reaches a step of the replayed schedule, or the test fails,
-// the last suitable arrival is the moment just before, and goes into l.beforeStep or l.beforeFailure. It returns when
-// it has all of them or the program ends.
+// findArrivals finds out at which execution of a line the debugger should stop, since the program may pass the same
+// line many times. It runs the program with breakpoints at the calls in l.calls, at the starts of their lines and at
+// the line of the failure. Each hit of one is an arrival. Whenever the runtime reaches a step of the replayed schedule,
+// or the test fails, the last suitable arrival is the moment just before, and goes into l.beforeStep or
+// l.beforeFailure. It returns when it has all of them or the program ends.
 func (l *lookahead) findArrivals() error {
 	addresses := slices.Clone(l.failureLine.addresses)
 	for _, c := range l.calls {
@@ -169,10 +169,8 @@ func (l *lookahead) findArrivals() error {
 		h, err = l.resume()
 		// A crash or a deadlock ends the program without a call of Fail.
 		failedOrEnded := h == nil || h.breakpoint == atFail
-		if failedOrEnded && l.beforeFailure == nil {
-			if a := l.lastArrival(l.arrivals, l.failureLine.addresses); a != nil {
-				l.beforeFailure = &stop{a, l.failureLine.position}
-			}
+		if failedOrEnded {
+			l.recordFailureStop()
 		}
 		if h == nil {
 			break
@@ -184,13 +182,28 @@ func (l *lookahead) findArrivals() error {
 				err = l.clearBreakpoint(h.breakpoint)
 			}
 		} else if h.breakpoint == atStep {
-			step, goroutine := int(h.values[valueStep]), h.values[valueGoroutine]
-			if c, isStop := l.calls[step]; isStop {
-				l.beforeStep[step] = l.stopBefore(c, goroutine)
-			}
+			l.recordStepStop(h)
 		}
 	}
 	return err
+}
+
+// recordFailureStop takes the last arrival at the line of the failure as the place to stop, unless one has been found.
+func (l *lookahead) recordFailureStop() {
+	if l.beforeFailure != nil {
+		return
+	}
+	if a := l.lastArrival(l.arrivals, l.failureLine.addresses); a != nil {
+		l.beforeFailure = &stop{a, l.failureLine.position}
+	}
+}
+
+// recordStepStop finds the place to stop before the step of the schedule that h has reached, if that step needs one.
+func (l *lookahead) recordStepStop(h *hit) {
+	step, goroutine := int(h.values[valueStep]), h.values[valueGoroutine]
+	if c, isStop := l.calls[step]; isStop {
+		l.beforeStep[step] = l.stopBefore(c, goroutine)
+	}
 }
 
 // lastArrival returns the last of some arrivals that is at one of the addresses. It returns nil if there is none, or if

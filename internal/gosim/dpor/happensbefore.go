@@ -191,10 +191,12 @@ func (hb *happensBefore) addStep(s *step, th *thread, accesses []Access) {
 	}
 }
 
-// addAccesses fills in s.accesses and s.objects with the synchronizing accesses of step s and the objects, such as
-// mutexes, that they are to. Addresses differ between runs, so each access gets a hash, access.use, by which other runs
-// can recognize its object. These hashes form a chain that starts at s.origin, the hash of all that happens before the
-// step.
+// addAccesses fills in s.accesses with the synchronizing operations that step s has performed, and s.objects with the
+// objects, such as mutexes, on which it performed them.
+//
+// Addresses differ between runs, so other runs must recognize an object by how it is used. For that each access gets a
+// fingerprint, access.use. It is derived from s.origin, the hash of all that happens before the step, by mixing that
+// once more for each access.
 func (hb *happensBefore) addAccesses(s *step, accesses []Access) {
 	use := s.origin
 	for i := range accesses {
@@ -207,12 +209,15 @@ func (hb *happensBefore) addAccesses(s *step, accesses []Access) {
 		if !matters {
 			continue
 		}
-		// An access is incidental if it depends on an object's state whether the step makes it at all. That is so for the
-		// first store of an atomic.Value, which is made within the step that finds it empty.
-		a.incidental = a.incidental || recorded.hasClass(Atomic) && len(s.accesses) > 0
+		// An atomic access after the step's first is incidental: whether it happens depends on what the step found. An
+		// example is the first store of an atomic.Value, which is made within the step that finds it empty.
+		if recorded.hasClass(Atomic) && len(s.accesses) > 0 {
+			a.incidental = true
+		}
 
 		obj := hb.objects[recorded.Object]
-		// Which channels a woken select abandons depends on other goroutines, so s.origin does not identify them.
+		// A select that this step wakes stops waiting on its other channels. Which those are depends on other goroutines,
+		// so s.origin does not identify them. Their first use does.
 		if obj != nil && recorded.hasClass(AbandonedCase) {
 			a.use = obj.firstUse
 		} else {
@@ -223,7 +228,7 @@ func (hb *happensBefore) addAccesses(s *step, accesses []Access) {
 			obj = &object{firstUse: a.use, firstStep: s.index}
 			hb.objects[recorded.Object] = obj
 		}
-		a.atLeast = a.op // the operation was observed, not predicted, so its lower bound is exact
+		a.atLeast = a.op // the two differ only for an access that is predicted, and this one was observed
 		a.firstUse = obj.firstUse
 		hb.objectByUse[a.use] = obj
 

@@ -39,20 +39,30 @@ const (
 // (probeState). Unless it has found none, seeds share a process only as a preview, in which a pass does not count. The
 // caller holds s.mu.
 func (s *search) nextJobKind(t *testState) jobKind {
-	switch {
-	case !t.canBatch() || s.Repeat > 1 || t.leftovers == leftoverProbing:
+	if !t.canBatch() || s.Repeat > 1 {
 		return freshSeeds
-	case t.leftovers == leftoverPossible && s.wantsPreview(t):
-		return previewSeeds
-	case t.leftovers == leftoverPossible || s.isDueFreshProcess(t):
-		return freshSeeds
-	case t.leftovers == leftoverUnknown && s.Budget > 0 && t.previewed == 0:
-		// Many flaky tests fail with one of the first seeds, and need not wait for the probe.
-		return previewSeeds
-	case t.leftovers == leftoverUnknown:
-		return probeState
 	}
-	return sharedSeeds
+	switch t.leftovers {
+	case leftoverProbing: // until the probe has finished, only fresh processes are known to count
+		return freshSeeds
+	case leftoverPossible:
+		if s.wantsPreview(t) {
+			return previewSeeds
+		}
+		return freshSeeds
+	}
+	if s.isDueFreshProcess(t) { // as a precaution, since a probe can miss leftovers
+		return freshSeeds
+	}
+	if t.leftovers == leftoverNone {
+		return sharedSeeds
+	}
+	// The test has not been probed yet. Many flaky tests fail with one of the first seeds, so a search with a CPU budget
+	// previews those before it pays for the probe.
+	if s.Budget > 0 && t.previewed == 0 {
+		return previewSeeds
+	}
+	return probeState
 }
 
 // canBatch reports whether one process may run many seeds of the test. That would gain little for a test whose run

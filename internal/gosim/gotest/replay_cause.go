@@ -19,7 +19,8 @@ import (
 func (w *worker) replayFile(t Test, file *scheduleFile) replay {
 	// saved is the name of the symptom: the cause without the suffix which says that the failure needs a delay.
 	saved := strings.TrimSuffix(file.Cause, needsDelay)
-	t.focus, t.Together = saved, file.schedule.together
+	t.focus = saved
+	t.Together = file.schedule.together
 	r := replay{file: file, replayResult: replayResult{verdict: replayNotFollowed, test: t}}
 	// The schedule cannot be followed if a test that shared its process is gone.
 	for _, name := range t.Together {
@@ -33,20 +34,24 @@ func (w *worker) replayFile(t Test, file *scheduleFile) replay {
 	mayBeSaved := func(o *Outcome) bool { return isSaved(o) || t.Package.mayHaveReplaced(o, saved) }
 	if t.RealTime {
 		r.replayResult = w.replayInRealTime(t, file.schedule.Seed, mayBeSaved)
-		r.searched = true // no run in real time is the saved one
+		r.searched = true // real time follows no schedule, so any failure counts as found by a search
 	} else {
 		r.replayResult = w.replaySaved(t, file.schedule, mayBeSaved)
 	}
 	if r.failure == nil || isSaved(&r.failure.outcome) {
 		return r
 	}
+
 	// The run failed under another name. If it followed the saved schedule, take it for the saved failure. If it came from
 	// a search near that schedule, it may be another bug, which must not inherit the user's acceptance of the saved one.
 	// So then the sites must also resemble each other.
 	o := &r.failure.outcome
-	if t.Package.mayHaveReplaced(o, saved) && (!r.searched || resembles(o.symptom, saved)) {
-		r.newCause, r.outdated = o.symptom+strings.TrimPrefix(file.Cause, saved), true
-	} else if !t.RealTime && w.mayBeArtifact(r.test, r.failure) {
+	wasRenamed := t.Package.mayHaveReplaced(o, saved) && (!r.searched || resembles(o.symptom, saved))
+	switch {
+	case wasRenamed:
+		delaySuffix := strings.TrimPrefix(file.Cause, saved)
+		r.newCause, r.outdated = o.symptom+delaySuffix, true
+	case !t.RealTime && w.mayBeArtifact(r.test, r.failure): // the simulation itself may have caused the failure
 		r.replayResult = replayResult{verdict: replayNotFollowed, test: t} // leave it to the search with seeds
 	}
 	return r

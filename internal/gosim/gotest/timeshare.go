@@ -250,31 +250,19 @@ func (s *search) moveToRealTime(t *testState, realTimeTest Test) {
 	}
 }
 
-// recordUsage adds the seeds, the steps and the time of a finished job to the totals of its test. Seeds that ran as a
-// preview, in a shared process, count as completed only once a probe has shown that the test's runs leave no state
-// behind.
+// recordUsage adds the seeds, the steps and the time of a finished job to the totals of its test.
 func (s *search) recordUsage(r *jobResult) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	t := r.state
 	t.running--
-	if r.kind == probeState {
-		t.leftovers = r.leftovers
-		if r.leftovers == leftoverNone && t.previewed > t.assigned { // the previews count after all
-			t.assigned, t.completed, t.previewed = t.previewed, t.previewed, 0
-		}
-	}
-	// A seed has failed in the shared process but passed in its own, so runs do affect each other. The seeds of this job
-	// are demoted to previews, and will be assigned again.
-	if r.becamePreview {
-		t.leftovers, t.previewed, t.assigned = leftoverPossible, t.completed+r.seeds, t.completed
-	}
+	t.updateLeftovers(r)
 	// A test that has meanwhile moved to real time starts over, so its simulated seeds do not count.
 	if r.test.RealTime == t.current().RealTime {
-		if r.kind != previewSeeds {
+		if r.kind != previewSeeds { // a pass in a preview does not count
 			t.completed += r.seeds
 		}
-		if r.rest != nil {
+		if r.rest != nil { // the job ended before its last seed
 			t.resumable = append(t.resumable, *r.rest)
 		}
 	}
@@ -286,6 +274,25 @@ func (s *search) recordUsage(r *jobResult) {
 	t.steps += r.steps
 	if r.shared {
 		t.sharedSteps += r.steps
+	}
+}
+
+// updateLeftovers records what a finished job has shown about whether the test's runs leave state behind in their
+// process. That decides whether seeds that shared a process count as completed, or only as previews, which must be run
+// again in processes of their own. The caller holds search.mu.
+func (t *testState) updateLeftovers(r *jobResult) {
+	if r.kind == probeState {
+		t.leftovers = r.leftovers
+		if r.leftovers == leftoverNone && t.previewed > t.assigned { // the previews count after all
+			t.assigned, t.completed = t.previewed, t.previewed
+			t.previewed = 0
+		}
+	}
+	// A seed has failed in the shared process but passed in its own, so runs do affect each other.
+	if r.becamePreview {
+		t.leftovers = leftoverPossible
+		t.previewed = t.completed + r.seeds
+		t.assigned = t.completed // so the seeds of this job will be assigned again
 	}
 }
 

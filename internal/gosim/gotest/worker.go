@@ -141,10 +141,11 @@ func (w *worker) run(t Test, o overlay.RunConfig, args ...string) Outcome {
 // that run, under schedule o. If it is a failure, confirmAlone repeats the run while no other test of the package runs,
 // and returns the new outcome. If that passes, the package's tests run one at a time from then on.
 func (w *worker) confirmAlone(t Test, o overlay.RunConfig, out Outcome, args ...string) Outcome {
-	// A leak is reported only if the test has passed, so shared files have not disturbed it.
+	// A test that only leaked has otherwise passed, so shared files have not disturbed it.
 	if !out.Failed || out.alone || out.onlyLeaked() {
 		return out
 	}
+	// Running alone would not help a test that was stopped because it appears to need real time.
 	if needsRealTime := out.stopped() && out.mayTalkToChild() || out.stoppedAsSlow(); needsRealTime {
 		return out
 	}
@@ -309,8 +310,8 @@ func (w *worker) supervise(c *exec.Cmd) error {
 }
 
 // watch is the watchdog of a test process. It returns nil once exited is closed, or else the reason why the process
-// must be stopped: it is out of time, appears to need real time, or has stalled. While the process computes, only its
-// CPU time counts against the timeout, so that a busy machine does not make tests fail.
+// must be stopped: it is out of time or has stalled. A run that is to find out whether the test can be simulated
+// (w.probing) is also stopped as soon as the test appears to need real time.
 func (w *worker) watch(pid int, start time.Time, exited chan bool) error {
 	tick := time.NewTicker(stallLimit / 16)
 	defer tick.Stop()
@@ -330,31 +331,35 @@ func (w *worker) watch(pid int, start time.Time, exited chan bool) error {
 		case <-tick.C:
 		}
 		now := reading{time.Now(), overlay.CPUTime(pid), w.board.Progress()}
-		took := now.cpu - previous.cpu
-		if wall := now.at.Sub(previous.at); took < wall/20 { // below 5% it is idle, not merely short of CPU
-			took = wall
-		}
-		spent += took
+		spent += chargedTime(now.cpu-previous.cpu, now.at.Sub(previous.at))
 		previous = now
 		progressed, cpuSinceProgress := now.steps != lastProgress.steps, now.cpu-lastProgress.cpu
+		// The test has begun, but for a long time it has neither taken a step nor used much CPU.
+		idle := now.steps > 0 && now.at.Sub(lastProgress.at) > 2*stallLimit && cpuSinceProgress < stallLimit/8
 		switch {
 		case w.outOfTime() || w.overBudget != nil && w.overBudget(now.cpu):
 			return errOutOfTime
-		// A probing run finds out whether the test can be simulated. It ends early if the test has both a child process and a
-		// port, since a child cannot reach simulated sockets, or if it advances but computes for long.
 		case w.probing && spent > stallLimit/4 && w.board.Uses().Has(overlay.UsesChild|overlay.UsedPort):
-			return errChildSockets
+			return errChildSockets // a child process cannot reach simulated sockets
 		case spent > w.timeout:
 			return timeoutError(w.timeout)
 		case w.probing && now.cpu > stallLimit && progressed:
-			return errSlow
+			return errSlow // it advances, but real time may be faster
 		case progressed:
 			lastProgress = now
-		case cpuSinceProgress > stallLimit: // it computes without ever reaching a scheduling step
-			return errSpins
-		// The test has begun, but for a long time it has neither taken a step nor used much CPU.
-		case now.steps > 0 && now.at.Sub(lastProgress.at) > 2*stallLimit && cpuSinceProgress < stallLimit/8:
+		case cpuSinceProgress > stallLimit:
+			return errSpins // it computes without ever reaching a scheduling step
+		case idle:
 			return errIdle
 		}
 	}
+}
+
+// chargedTime returns how much of an interval of wall time counts against the timeout of a process that has used cpu in
+// it. While the process computes, only its CPU time counts, so that a busy machine does not make tests fail.
+func chargedTime(cpu, wall time.Duration) time.Duration {
+	if cpu < wall/20 { // below 5% it is idle, not merely short of CPU
+		return wall
+	}
+	return cpu
 }

@@ -302,12 +302,14 @@ func (c *Checker) compareFields(family string, now *familyState) (found []differ
 		return nil
 	}
 	first := c.reference.ends[0][family]
-	var ofTimes []difference // they accompany the difference that matters, so they come last
+	var ofTimes []difference // differing timestamps only accompany the difference that matters, so they come last
 	for _, path := range unionOfKeys(first.values, now.values) {
-		want, ok := agreed(c.reference, func(s snapshot) string { return s[family].values[path] })
-		if !ok || now.values[path] == want || now.setByCluster(path) || first.setByCluster(path) {
+		want, referencesAgree := agreed(c.reference, func(s snapshot) string { return s[family].values[path] })
+		differs := referencesAgree && now.values[path] != want
+		if !differs || now.setByCluster(path) || first.setByCluster(path) {
 			continue
 		}
+		// Blame the write that set the field, or else the creation of the object.
 		d := difference{class: now.resource + " " + path, write: cmp.Or(now.writes[path], now.members[0].creation)}
 		actual, expected := showDifference(now.values[path], want)
 		if now.values[path] == "" {

@@ -30,9 +30,13 @@ func (c *Checker) checkUndo(w *Write, old *object, s *protocol.Stored) *Violatio
 	// report of a write and the queuing of its event.
 	unseenFrom := w.At.Add(-sim.Duration(s.Behind.Microseconds()) - sim.Millisecond)
 	isUnseen := func(newer *Write) bool {
+		return s.Behind > 0 && newer.At >= unseenFrom
+	}
+	// isStaleUndo reports whether making the transition is a violation, given that it undoes the write newer.
+	isStaleUndo := func(made transition, newer *Write) bool {
 		// After an injected write error, the operator has reasons to take back its own write.
-		isOwn := newer.Writer.Role == protocol.Operator
-		return c.reference != nil && s.Behind > 0 && newer.At >= unseenFrom && !(isOwn && c.errorsInjected)
+		mayTakeBack := newer.Writer.Role == protocol.Operator && c.errorsInjected
+		return c.reference != nil && isUnseen(newer) && !mayTakeBack && !c.reference.transitions[made]
 	}
 	violation := func(newer *Write, class, action string) *Violation {
 		return &Violation{
@@ -48,19 +52,20 @@ func (c *Checker) checkUndo(w *Write, old *object, s *protocol.Stored) *Violatio
 	if isDeletion && old.replaces { // an earlier object had the same name
 		made := transition{resource: w.Object.Resource}
 		c.summary.transitions[made] = true
-		if isUnseen(old.creation) && !c.reference.transitions[made] {
+		if isStaleUndo(made, old.creation) {
 			return violation(old.creation, "is deleted", fmt.Sprintf("deleted %s in place of its predecessor", w.Object))
 		}
 	}
 
 	// Or it may set a field back to the value that it had before the unseen write.
 	for _, change := range c.relevantChanges(w) {
+		// Generated names and times differ between runs, so mask them for the comparison with the reference.
 		mask := func(text string) string { return maskTimes(c.generated.mask(text)) }
 		made := transition{w.Object.Resource, Change{mask(change.Path), mask(change.From), mask(change.To)}}
 		c.summary.transitions[made] = true
 		newer := old.writeOf(change.Path)
 		reverts := slices.Contains(newer.Changes, Change{change.Path, change.To, change.From})
-		if reverts && !isIncidental(change.Path) && isUnseen(newer) && !c.reference.transitions[made] {
+		if reverts && !isIncidental(change.Path) && isStaleUndo(made, newer) {
 			action := fmt.Sprintf("set %s %s back from %s to %s", w.Object, change.Path, showValue(change.From),
 				showValue(change.To))
 			return violation(newer, change.Path+" is reverted", action)

@@ -172,9 +172,11 @@ func (w *world) killChildren(h *host) {
 }
 
 // findListener finds the target of a dial: a running program other than caller that listens on port. It searches the
-// given machine or, if machineID is 0, the caller's machine and then all others. On success both results are the
-// listener. Otherwise found is 0, and fallback is a program to which the dial can be sent in order to be refused: the
-// given machine, or the first candidate that is not the caller.
+// given machine or, if machineID is 0, the caller's machine and then all others.
+//
+// If there is such a program, both results are its ID. Otherwise found is 0, and fallback is a program to which the
+// dial can be sent in order to be refused. That is the given machine's main program, unless there is none or it is the
+// caller. Then it is the first other program that was searched.
 func (w *world) findListener(caller *process, machineID sim.NodeID, port uint64) (found, fallback sim.NodeID) {
 	fallback = machineID
 	// The first pass covers the caller's machine, and the second (nil) covers every machine.
@@ -185,10 +187,10 @@ func (w *world) findListener(caller *process, machineID sim.NodeID, port uint64)
 			if h.proc == caller || outOfScope || wrongMachine {
 				continue
 			}
-			switch {
-			case w.Up(h.id) && h.proc.ports[port]:
+			if w.Up(h.id) && h.proc.ports[port] {
 				return h.id, h.id
-			case fallback == 0 || fallback == caller.host.id:
+			}
+			if needsFallback := fallback == 0 || fallback == caller.host.id; needsFallback {
 				fallback = h.id
 			}
 		}

@@ -111,12 +111,18 @@ func (c *change) persistedIf(data bool) persisted {
 // normalizeCrashState adjusts a candidate state of the disk after a power loss so that the file system could have
 // produced it, and so that equivalent states compare equal. parts[i] says how much of entry i of the journal of
 // unsynced changes has persisted, and is changed in place.
-//
-// Changes lost to a failed sync never persist, and only writes that span sectors can be torn. On ext4, metadata
-// persists in order, and a file's data persists before a rename replaces another file with it. Changes to files without
-// a durable name are dropped, since nobody can observe them.
 func (d *disk) normalizeCrashState(parts []persisted) {
-	// First, drop what cannot have persisted. A strict disk, unlike ext4, guarantees no order.
+	d.dropImpossibleChanges(parts)
+	if !d.strict { // a strict disk, unlike ext4, guarantees no order
+		d.persistDataBeforeRenames(parts)
+	}
+	d.dropChangesOfUnnamedFiles(parts)
+}
+
+// dropImpossibleChanges corrects the parts of a crash state that cannot have persisted in that way. Changes lost to a
+// failed sync never persist, and only writes that span sectors can be torn. On ext4 metadata persists in order, so
+// losing one change of it loses all later ones.
+func (d *disk) dropImpossibleChanges(parts []persisted) {
 	metadataIntact, resizeLost := true, map[*file]bool{} // after a lost resize, the file's later data is lost too
 	for i := range d.journal {
 		c := &d.journal[i]
@@ -131,19 +137,26 @@ func (d *disk) normalizeCrashState(parts []persisted) {
 			metadataIntact, resizeLost[c.file] = false, true
 		}
 	}
+}
 
-	// Second, add the data that ext4 writes before a rename.
+// persistDataBeforeRenames adds to a crash state the data of each file that replaces another in it, since ext4 writes
+// that data before the rename.
+func (d *disk) persistDataBeforeRenames(parts []persisted) {
 	for i := range d.journal {
-		if c := &d.journal[i]; parts[i] != persistedNone && !d.strict {
-			for _, e := range c.names {
-				if e.to != nil && e.was != nil { // one file replaces another
-					d.persistEarlierChanges(parts[:i], e.to)
-				}
+		if parts[i] == persistedNone {
+			continue
+		}
+		for _, e := range d.journal[i].names {
+			if replacesFile := e.to != nil && e.was != nil; replacesFile {
+				d.persistEarlierChanges(parts[:i], e.to)
 			}
 		}
 	}
+}
 
-	// Finally, drop the changes of files that neither had a durable name nor get one in this state.
+// dropChangesOfUnnamedFiles removes from a crash state the changes of files that neither had a durable name nor get one
+// in that state. Nobody can observe them.
+func (d *disk) dropChangesOfUnnamedFiles(parts []persisted) {
 	named := map[*file]bool{}
 	for i := range d.journal {
 		if c := &d.journal[i]; parts[i] != persistedNone {
@@ -154,7 +167,7 @@ func (d *disk) normalizeCrashState(parts []persisted) {
 	}
 	for i := range d.journal {
 		if f := d.journal[i].file; f != nil && f.durableLinks == 0 && !named[f] {
-			parts[i] = persistedNone // the file has no durable name
+			parts[i] = persistedNone
 		}
 	}
 }
@@ -212,8 +225,12 @@ func (d *disk) applyPowerLoss(parts []persisted) (lost []string, err error) {
 		lost = append(lost, fmt.Sprintf("%d bytes of %s", lostBytes[f], f.path()))
 	}
 
-	// The durable state is final now. Keep the modification times, then empty the live directory and restore it.
 	d.journal, d.dirtyBytes = nil, 0
+	return lost, errors.Join(err, d.rebuildLiveDir(), d.restoreOutside())
+}
+
+// rebuildLiveDir replaces the contents of the host's directory by what is durable. Files keep their modification times.
+func (d *disk) rebuildLiveDir() error {
 	for _, f := range d.inodes {
 		if info, err := os.Lstat(d.realPath(f.path())); err == nil {
 			f.time = info.ModTime()
@@ -227,7 +244,7 @@ func (d *disk) applyPowerLoss(parts []persisted) (lost []string, err error) {
 	for _, e := range entries {
 		removeErr = errors.Join(removeErr, os.RemoveAll(filepath.Join(d.liveDir, e.Name())))
 	}
-	return lost, errors.Join(err, removeErr, d.restore(d.root, d.liveDir), d.restoreOutside())
+	return errors.Join(removeErr, d.restore(d.root, d.liveDir))
 }
 
 // String describes a lost metadata change for the trace, as the object of "loses".

@@ -19,10 +19,12 @@ const reseedAttempts = 4
 // the budget of time or runs is used up.
 func (s *Search) Reduce(ctx context.Context, f *Finding) {
 	property, symptom, began := f.Violation.Property, f.Plan.Cause.Symptom, time.Now()
-	f.Stopped = true // Stopped means that shrinking is unfinished, which holds until the end of this function.
+	f.Stopped = true // whatever s.Smaller saves meanwhile is marked as not fully shrunk
 	isValid := f.validCandidates()
 	outOfBudget := func() bool {
-		return ctx.Err() != nil || s.Shrink > 0 && time.Since(began) > s.Shrink || s.Budget > 0 && f.Plays >= s.Budget
+		outOfTime := s.Shrink > 0 && time.Since(began) > s.Shrink
+		outOfRuns := s.Budget > 0 && f.Plays >= s.Budget
+		return ctx.Err() != nil || outOfTime || outOfRuns
 	}
 	// The shrinker calls Fails for each candidate. That keeps f at the smallest failing plan so far, and reports progress
 	// to s.Smaller.
@@ -46,29 +48,33 @@ func (s *Search) Reduce(ctx context.Context, f *Finding) {
 		},
 	}
 
-	// Repeat all steps until a round leaves the plan unchanged.
 	for before := ""; before != search.Best.String() && !outOfBudget(); {
 		before = search.Best.String()
-		search.DropSteps()
-		// p.Without lists the hosts that are down while the others settle.
-		search.Drop(func(p *Plan) int { return len(p.Without) }, func(p *Plan, from, to int) {
-			p.Without = slices.Delete(p.Without, from, to)
-		})
-		// Try dropping directives under other seeds, which may reach the bug without their help.
-		for n := sim.Seed(1); s.Reseed && n <= reseedAttempts; n++ {
-			search.Drop(func(p *Plan) int { return len(p.Steps) }, func(p *Plan, from, to int) {
-				p.Steps = slices.Delete(p.Steps, from, to)
-				p.Seed += n
-			})
-		}
-		retimeSteps(&search, f)
-		search.Numbers(harness.Roundings)
-		search.Times(nil)
-		if symptom != "" { // the kinds of faults are part of such a finding's cause
-			simplifyKinds(&search)
-		}
+		s.shrinkOnce(&search, f, symptom)
 	}
 	f.Plan, f.Stopped = search.Best, outOfBudget()
+}
+
+// shrinkOnce tries each way of simplifying the best plan of search once. symptom is what the plan must show, or "".
+func (s *Search) shrinkOnce(search *harness.Search[*Plan], f *Finding, symptom string) {
+	search.DropSteps()
+	// p.Without lists the hosts that are down while the others settle.
+	search.Drop(func(p *Plan) int { return len(p.Without) }, func(p *Plan, from, to int) {
+		p.Without = slices.Delete(p.Without, from, to)
+	})
+	// Try dropping directives under other seeds, which may reach the bug without their help.
+	for n := sim.Seed(1); s.Reseed && n <= reseedAttempts; n++ {
+		search.Drop(func(p *Plan) int { return len(p.Steps) }, func(p *Plan, from, to int) {
+			p.Steps = slices.Delete(p.Steps, from, to)
+			p.Seed += n
+		})
+	}
+	retimeSteps(search, f)
+	search.Numbers(harness.Roundings)
+	search.Times(nil)
+	if symptom != "" { // the kinds of faults are part of the cause of a finding with a symptom
+		simplifyKinds(search)
+	}
 }
 
 // validCandidates returns a predicate for the plans to which f may be shrunk. A plan that has only allowed faults stays
@@ -92,39 +98,44 @@ func simplifyKinds(search *harness.Search[*Plan]) {
 	}
 }
 
-// retimeSteps tries to shrink a plan by moving directives: first each directive alone at several other times, then
-// one directive in the place of another. This removes faults whose only role is to delay the programs until the
-// decisive fault hits.
+// retimeSteps tries to remove faults whose only role is to delay the programs until the decisive fault hits. First it
+// tries each directive as the only one, at several other times. Then it tries dropping one directive and moving another
+// to its time. It stops at the first plan that still fails.
 func retimeSteps(search *harness.Search[*Plan], f *Finding) {
 	steps := slices.Clone(search.Best.Steps)
 	if len(steps) < 2 {
 		return
 	}
 	for _, d := range slices.Backward(steps) {
-		var moments []sim.Time
-		for _, before := range []sim.Duration{1, 2, 3, 5, 7, 10, 20} { // before its current time
-			moments = append(moments, d.At.Add(-before*sim.Second))
-		}
-		for _, before := range []sim.Duration{1000, 3000, 300, 10_000} { // before the violation
-			moments = append(moments, f.Violation.At.Add(-before*sim.Millisecond))
-		}
-		for _, other := range steps {
-			moments = append(moments, other.At)
-		}
-		for _, at := range moments {
+		for _, at := range alternativeTimes(d.At, f.Violation.At, steps) {
 			d.At = at
 			if at >= 0 && search.Try(func(p *Plan) { p.Steps = []harness.Directive{d} }) {
 				return
 			}
 		}
 	}
-	for i := range steps { // or one can take the place of another
+	for i := range steps {
 		for k := range steps {
 			if i != k && search.Try(func(p *Plan) { p.Steps = replaceStep(steps, i, k) }) {
 				return
 			}
 		}
 	}
+}
+
+// alternativeTimes returns the times to try for a directive: some shortly before its current time, some shortly before
+// the violation, and those of all steps. They may be negative.
+func alternativeTimes(current, violation sim.Time, steps []harness.Directive) (times []sim.Time) {
+	for _, seconds := range []sim.Duration{1, 2, 3, 5, 7, 10, 20} {
+		times = append(times, current.Add(-seconds*sim.Second))
+	}
+	for _, milliseconds := range []sim.Duration{1000, 3000, 300, 10_000} {
+		times = append(times, violation.Add(-milliseconds*sim.Millisecond))
+	}
+	for _, other := range steps {
+		times = append(times, other.At)
+	}
+	return times
 }
 
 // replaceStep returns a sorted copy of steps without step i, and with step k moved to its time.

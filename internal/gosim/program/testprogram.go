@@ -37,39 +37,58 @@ var testLogLine = regexp.MustCompile(`^ +(\S+_test\.go:\d+: .*)`)
 // failure, and treats a skipped test as failed.
 func (w *world) handleTestLine(h *host, line string) {
 	verb, rest, _ := strings.Cut(line, " ")
-	switch m := testLogLine.FindStringSubmatch(line); {
-	case m != nil:
-		h.fatal = m[1]
+	logged := testLogLine.FindStringSubmatch(line)
+	switch {
+	case logged != nil:
+		h.fatal = logged[1]
 	case strings.HasPrefix(line, "--- SKIP: "):
 		w.violate(testPasses, h.name, "the test was skipped: "+h.fatal)
 	case verb == "fault":
-		d := harness.Directive{At: w.Now()}
-		if err := w.plan.parseDirective(&d, strings.Fields(rest)); err != nil {
-			w.violate(testPasses, h.name, line+": "+err.Error())
-			return
-		}
-		// Direct schedules the fault and returns when it ends.
-		w.faultsEnd = max(w.faultsEnd, w.timeline.Direct(&d))
+		w.injectTestFault(h, line, rest)
 	case verb == "violated":
-		if quoted, err := strconv.QuotedPrefix(rest); err == nil {
-			name, _ := strconv.Unquote(quoted)
-			// The line is: violated "NAME" RUNG: TEXT, where RUNG names the kind of evidence.
-			rung, text, _ := strings.Cut(rest[len(quoted):], ": ")
-			w.violate(name, h.name, text)
-			w.outcome.Violation.Rung = strings.TrimSpace(rung)
-		}
-	case verb == "op": // op NAME N: the program offers an operation whose argument is below N
-		words := strings.Fields(rest)
-		if len(words) != 2 {
-			return // ordinary output that happens to begin with "op"
-		}
-		below, err := strconv.Atoi(words[1])
-		if err != nil || below < 1 {
-			w.violate(testPasses, h.name, line+": write op NAME N, where N is a number from 1")
-			return
-		}
-		w.outcome.Ops = append(w.outcome.Ops, Op{h.name, words[0], below})
+		w.recordTestViolation(h, rest)
+	case verb == "op":
+		w.declareTestOp(h, line, rest)
 	}
+}
+
+// injectTestFault handles the line "fault DIRECTIVE" by injecting that fault now. args follows the first word.
+func (w *world) injectTestFault(h *host, line, args string) {
+	d := harness.Directive{At: w.Now()}
+	if err := w.plan.parseDirective(&d, strings.Fields(args)); err != nil {
+		w.violate(testPasses, h.name, line+": "+err.Error())
+		return
+	}
+	endsAt := w.timeline.Direct(&d) // schedules the fault
+	w.faultsEnd = max(w.faultsEnd, endsAt)
+}
+
+// recordTestViolation handles the line `violated "NAME" RUNG: TEXT`, in which RUNG names the kind of evidence. args
+// follows the first word.
+func (w *world) recordTestViolation(h *host, args string) {
+	quoted, err := strconv.QuotedPrefix(args)
+	if err != nil {
+		return // ordinary output that happens to begin with "violated"
+	}
+	name, _ := strconv.Unquote(quoted)
+	rung, text, _ := strings.Cut(args[len(quoted):], ": ")
+	w.violate(name, h.name, text)
+	w.outcome.Violation.Rung = strings.TrimSpace(rung)
+}
+
+// declareTestOp handles the line "op NAME N", with which a program offers an operation whose argument is below N. args
+// follows the first word.
+func (w *world) declareTestOp(h *host, line, args string) {
+	words := strings.Fields(args)
+	if len(words) != 2 {
+		return // ordinary output that happens to begin with "op"
+	}
+	below, err := strconv.Atoi(words[1])
+	if err != nil || below < 1 {
+		w.violate(testPasses, h.name, line+": write op NAME N, where N is a number from 1")
+		return
+	}
+	w.outcome.Ops = append(w.outcome.Ops, Op{h.name, words[0], below})
 }
 
 // announceSettle tells the tests that all faults have ended.

@@ -30,35 +30,44 @@ func (d *disk) noteClose(f *file) {
 }
 
 // writeback makes durable those unsynced changes that ext4 would have written to disk by now of its own accord.
-// Metadata is committed after commitInterval, and data that is ordered before that metadata goes with it. Other data
-// expires dirtyExpiry after the file's oldest unwritten change, together with all that was written to the file until
-// then.
+// Metadata (sizes and directory entries) is committed after commitInterval, and data that is ordered before that
+// metadata goes with it. Other data is written when it expires.
 func (d *disk) writeback() error {
 	if d.strict || d.noWriteback {
 		return nil
 	}
-	now, flushAt := d.clock(), map[*file]sim.Time{} // when the data of a file are written next
-	committed := sim.Time(-1)                       // time of the newest committed metadata change
+	now := d.clock()
+	d.markExpiredData(now)
+	committedUntil := sim.Time(-1) // the time of the newest change of metadata that is due, if any
 	for i := range d.journal {
 		c := &d.journal[i]
-		// A change without data is metadata: a resize, or an update of directory entries.
-		if c.data == nil {
-			if now.Sub(c.when) >= commitInterval {
-				committed = c.when
-			}
+		if isMetadata := c.data == nil; isMetadata && now.Sub(c.when) >= commitInterval {
+			committedUntil = c.when
+		}
+	}
+	isDue := func(c *change) bool {
+		beforeCommit := c.when <= committedUntil
+		if isMetadata := c.data == nil; isMetadata {
+			return beforeCommit
+		}
+		return c.expired || c.ordered && beforeCommit
+	}
+	return d.sync(isDue)
+}
+
+// markExpiredData marks the unsynced writes that have waited long enough to be flushed. A file is flushed dirtyExpiry
+// after its oldest unflushed write, with all that was written to it until then.
+func (d *disk) markExpiredData(now sim.Time) {
+	flushAt := map[*file]sim.Time{}
+	for i := range d.journal {
+		c := &d.journal[i]
+		if isMetadata := c.data == nil; isMetadata {
 			continue
 		}
 		// The first write to a file, or the first after a flush, sets the time of the next flush.
-		if at, waits := flushAt[c.file]; !waits || c.when > at {
+		if at, scheduled := flushAt[c.file]; !scheduled || c.when > at {
 			flushAt[c.file] = c.when.Add(dirtyExpiry)
 		}
 		c.expired = now >= flushAt[c.file]
 	}
-	// Sync the changes that are due.
-	return d.sync(func(c *change) bool {
-		if c.data != nil {
-			return c.expired || c.ordered && c.when <= committed
-		}
-		return c.when <= committed
-	})
 }

@@ -2,10 +2,12 @@ package attribution
 
 import "gyre/model"
 
-// clientFaults names the faults of the scenario's programs without which the property holds. Only the faults that a
-// program's version is documented to have are simulated, so all of them are known. The bugs of the release are fixed
-// in these trials, because they have been ruled out as the only cause.
+// clientFaults returns the names of the bugs in the scenario's client programs that cause the violation of property, or
+// nil if fixing all of them does not make it hold. It finds them by rerunning the scenario with different fixes. Only
+// documented bugs of a client's version are simulated, so all of them are known. The bugs of the OpenZiti release are
+// fixed in these runs, because they have been ruled out as the only cause.
 func (e *experiment) clientFaults(property string) (names []string) {
+	// Begin with all bugs of all clients fixed.
 	var key trialKey
 	for _, program := range e.failed.Plan.SDKs {
 		if client, err := model.ParseClient(program.Client); err == nil {
@@ -19,6 +21,7 @@ func (e *experiment) clientFaults(property string) (names []string) {
 	if !ok {
 		return nil
 	}
+	// Take back one fix after another. If the property then fails, that bug is a cause, and stays fixed.
 	for _, row := range model.ClientCatalogue() {
 		if !key.clientFixes.Has(row.Fault) {
 			continue

@@ -32,20 +32,26 @@ func (p *replayer) handleNote(m model.Msg) {
 		if !p.suite.legacy {
 			p.logEvent(m.Term, stateEvent(m))
 		}
-	case model.NoteObject: // a terminator that is not the registry's entry for its id changed state; m.Code says why
-		// Remember that an SDK's bind has replaced an existing terminator, to compare that with the recording.
-		p.sdk.tookOver = p.sdk.tookOver || m.Code == model.WhyReplacing || m.Code == model.WhyNewer
-		term := m.Term
-		// The new bind has lost against the existing one. OpenZiti logs it under an id of its own, which the model lacks.
-		if m.Code == model.WhyStaleBind {
-			term = model.TermID(1 + len(p.names)) // an id that no real terminator has
-		}
-		p.logEvent(term, stateEvent(m))
+	case model.NoteObject:
+		p.handleUnregisteredState(m)
 	case model.NoteGaveUp:
 		p.logEvent(m.Term, Event{Event: "give-up"})
 	case model.NoteWindow:
 		p.logEvent(noTerminator, Event{Event: "limiter-window", Count: int(m.N)})
 	}
+}
+
+// handleUnregisteredState logs the change of state of a terminator that is not the one that the registry holds under
+// its id, as when two binds of an SDK compete for that id. m.Code is the reason for the change.
+func (p *replayer) handleUnregisteredState(m model.Msg) {
+	term := m.Term
+	switch m.Code {
+	case model.WhyReplacing, model.WhyNewer: // The new bind replaces the existing one.
+		p.sdk.tookOver = true
+	case model.WhyStaleBind: // The new bind loses. OpenZiti logs it under an id of its own, which the model lacks.
+		term = model.TermID(1 + len(p.names)) // an id that no real terminator has
+	}
+	p.logEvent(term, stateEvent(m))
 }
 
 func stateEvent(m model.Msg) Event {
@@ -122,7 +128,8 @@ func (p *replayer) addTerminatorState(name string, seen map[string]any) {
 }
 
 // compareInternals compares the internal values that event i recorded of the real router with those of the model,
-// and remembers the model's for a comparison across seeds. A name that the model lacks leaves the event unchecked.
+// and remembers the model's for a comparison across seeds. The event is left unchecked if it has no values, or one
+// that the model cannot know.
 func (p *replayer) compareInternals(i int) outcome {
 	recorded := p.timeline.Events[i].Internals
 	if len(recorded) == 0 {
@@ -136,18 +143,18 @@ func (p *replayer) compareInternals(i int) outcome {
 			p.addTerminatorState(term, values)
 		}
 		have, known := values[name]
-		switch {
-		case known: // it is compared below
-		// In the other cases the model has no value of that name, as when it does not have the terminator.
-		case field == "created" || field == "closed":
-			if fmt.Sprint(recorded[term+".closed"]) == "true" {
-				return unchecked("the model keeps nothing of a terminator that was closed and swept")
+		if !known { // as when the model does not have the terminator
+			switch field {
+			case "created", "closed":
+				if wasClosed := fmt.Sprint(recorded[term+".closed"]) == "true"; wasClosed {
+					return unchecked("the model keeps nothing of a terminator that was closed and swept")
+				}
+				have = false // A terminator that the model lacks is neither created nor closed.
+			case "state", "operationActive":
+				have = "none: " + term + " is not there" // This differs from any recorded value, and says why.
+			default:
+				return unchecked(fmt.Sprintf("unknown name %q", name))
 			}
-			have = false // A terminator that the model lacks is neither created nor closed.
-		case field == "state" || field == "operationActive":
-			have = "none: " + term + " is not there" // This differs from any recorded value, and says why.
-		default:
-			return unchecked(fmt.Sprintf("unknown name %q", name))
 		}
 		p.observations[i] = append(p.observations[i], observation{name, have})
 		if !equal(have, recorded[name]) {

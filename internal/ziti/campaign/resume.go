@@ -52,28 +52,40 @@ func (r *runner) openJournal(files []corpus.File) error {
 	return nil
 }
 
-// startJournal prepares the locked journal for appending. For a new campaign it writes a fresh header. For a
-// resumed one it checks that the configuration matches, restores the finished seeds and drops whatever follows the
-// last valid line.
+// startJournal prepares the journal, the file that records a campaign's progress, for appending. The caller has locked
+// it. files are the findings saved in the corpus.
 func (r *runner) startJournal(files []corpus.File) error {
 	f := r.corpus.journal
 	text, err := io.ReadAll(f)
 	if err != nil {
 		return fmt.Errorf("corpus %s: %w", f.Name(), safefile.Reason(err))
 	}
-	if !r.config.Resume {
-		if err := checkOverwritable(f.Name(), text); err != nil {
-			return err
-		}
-		head, err := r.config.header().encode()
-		if err != nil {
-			return err
-		}
-		if err = r.corpus.truncate(0); err == nil {
-			_, err = f.WriteString(head)
-		}
-		return r.corpus.writeError(err)
+	if r.config.Resume {
+		return r.resumeJournal(text, files)
 	}
+	return r.resetJournal(text)
+}
+
+// resetJournal replaces text, the contents of the journal, by the header of a new campaign.
+func (r *runner) resetJournal(text []byte) error {
+	f := r.corpus.journal
+	if err := checkOverwritable(f.Name(), text); err != nil {
+		return err
+	}
+	head, err := r.config.header().encode()
+	if err != nil {
+		return err
+	}
+	if err = r.corpus.truncate(0); err == nil {
+		_, err = f.WriteString(head)
+	}
+	return r.corpus.writeError(err)
+}
+
+// resumeJournal restores the campaign that text, the contents of the journal, records, provided that its flags match.
+// It then drops whatever follows the last valid line, or rewrites the journal if it has an older format.
+func (r *runner) resumeJournal(text []byte, files []corpus.File) error {
+	f := r.corpus.journal
 	j, err := parseJournal(f.Name(), text)
 	if err != nil {
 		return fmt.Errorf("--resume: %w", err)
@@ -109,11 +121,11 @@ func (r *runner) restore(j *Journal, files []corpus.File) {
 	}
 	for i := range j.seeds {
 		record := &j.seeds[i]
-		// Generate the seed's scenario again, since later seeds may mutate it. It may itself be a mutation of one from a pool
-		// of earlier scenarios. That pool is renewed every harness.Epoch seeds, and hunt.Taken counts the seeds done.
-		p := r.config.planFor(record.Seed, r.pools[r.hunt.Taken/harness.Epoch])
-		// Restore the coverage that the seed added. Each number encodes an algorithm and a state transition.
-		for _, covered := range record.New {
+		// The journal does not hold the seed's scenario, so generate it again. It may be a mutation of an earlier one, from
+		// the pool that was current for the seed's epoch (its block of harness.Epoch seeds).
+		seedsBefore := r.hunt.Taken
+		p := r.config.planFor(record.Seed, r.pools[seedsBefore/harness.Epoch])
+		for _, covered := range record.New { // the state transitions that this seed was the first to cover
 			algorithm, transition := covered/generate.Transitions, covered%generate.Transitions
 			if algorithm < len(r.coverage) {
 				r.coverage[algorithm].Add(transition)
@@ -129,7 +141,7 @@ func (r *runner) restore(j *Journal, files []corpus.File) {
 			}
 		}
 		r.addTotals(record, p)
-		r.updateCoverage(r.hunt.Taken)
+		r.updateCoverage(seedsBefore)
 		r.hunt.Taken++
 		r.result.Resumed++
 	}
@@ -159,21 +171,23 @@ func (r *runner) reclaimFinding(result seedResult, v attribution.Violation, path
 	}
 	record, journaled := r.journaled[v.Cause()]
 	if !journaled {
-		// The journal lacks the finding too. Rebuild its record from the file, if this very run saved it. Shrinking had not
-		// begun, so such a file still has the scenario's original seed.
+		// Rebuild the finding's record from the file, if this very run saved it. Shrinking had not begun, so such a file
+		// still has the scenario's original seed.
 		file, ok := r.files[filepath.Base(path)]
-		if !ok || file.Path != path || file.Entry.Bucket() != v.Bucket || file.Entry.Seed != result.plan.Seed.String() {
+		savedByThisRun := ok && file.Path == path && file.Entry.Bucket() == v.Bucket &&
+			file.Entry.Seed == result.plan.Seed.String()
+		if !savedByThisRun {
 			return nil
 		}
 		record = recordFromFile(file, v, result.seed)
 		record.Drawn = len(result.plan.Steps) // the number of directives before shrinking
 	}
-	if record.Seed != result.seed {
+	if record.Seed != result.seed { // another seed made the finding
 		return nil
 	}
 	r.restoreFinding(record, result.plan)
 	if f := r.findings[v.Cause()]; f != nil && !journaled {
-		return r.corpus.recordFinding(f)
+		return r.corpus.recordFinding(f) // add the missing record to the journal
 	}
 	return nil
 }
@@ -214,8 +228,9 @@ func (r *runner) recheck(ctx context.Context, f *Finding, a model.Algorithm) err
 		f.Gone = true
 		return nil
 	}
-	// Try the neighbouring seeds. out becomes a run that fails, or nil.
-	if !slices.Contains(out.Violated(), f.Property) {
+	// The bug may merely have moved to a neighbouring seed. If none of those fails either, out becomes nil, and f.replay
+	// says whether that proves a fix.
+	if stillFails := slices.Contains(out.Violated(), f.Property); !stillFails {
 		out, f.replay, _ = corpus.SearchAround(f.Entry, out)
 	}
 	// A violation of the same property with another class of cause is another finding, so this one is gone then too.
@@ -226,6 +241,8 @@ func (r *runner) recheck(ctx context.Context, f *Finding, a model.Algorithm) err
 	if out.Seed != f.Plan.Seed { // Only a neighbouring seed still fails.
 		f.Plan, f.Shrunk = reseed(f.Plan, out.Seed), false
 	}
+
+	// Attribute the violation again, to see whether a documented bug explains it.
 	_, violations := attribution.Violations(out, []string{f.Property}, r.config.runTrial)
 	if bug, known := violations[0].KnownBug(); known {
 		f.Accepted = cmp.Or(f.Accepted, "it belongs to "+bug.Name+": "+bug.Known)

@@ -141,18 +141,7 @@ func (s *search) sampleRevisit() bool {
 // fails or has no verdict is confirmed by a full run before it ends the search.
 func (s *search) runSchedule(b *branch) (bool, error) {
 	r := &run{search: s, branch: b}
-	opts := s.Options
-	opts.Order = b.order()
-	opts.Order.Visit = r.atChoicePoint
-	opts.Enough = r.shouldStop
-	opts.Observers = []sim.Observer[model.Msg]{r}
-	// The shortcuts: compute no digest, stop at convergence, use the simpler event queue, and reuse allocations.
-	opts.NoDigest, opts.UntilRest, opts.Heap = true, true, true
-	opts.Memory = &s.memory
-	if s.NewWatcher != nil {
-		r.watcher = s.NewWatcher()
-		opts.Observers = append(opts.Observers, r.watcher)
-	}
+	opts := s.searchOptions(r)
 	out, err := play.Run(s.Plan, opts)
 	if err != nil {
 		return false, err
@@ -172,14 +161,33 @@ func (s *search) runSchedule(b *branch) (bool, error) {
 			return false, err
 		}
 	}
-	// Remember what followed each state of this run. If two states with the same hash were followed by different
-	// things, pruning is unsound, and the search ends with this schedule as the evidence.
+
+	// The search prunes runs at states that it has visited. That is unsound if two states with the same hash are followed
+	// by different things, so the search then ends, with this schedule as the evidence.
 	consistent := r.recordFutures()
 	s.Diverged = !consistent
 	if s.Diverged {
 		s.Order = b.order()
 	}
-	return !s.Diverged, nil
+	return consistent, nil
+}
+
+// searchOptions returns the options that make a run follow the schedule of r, and let r observe it and stop it early.
+// If the search has a watcher for each run, it also sets r.watcher.
+func (s *search) searchOptions(r *run) play.Options {
+	opts := s.Options
+	opts.Order = r.branch.order()
+	opts.Order.Visit = r.atChoicePoint
+	opts.Enough = r.shouldStop
+	opts.Observers = []sim.Observer[model.Msg]{r}
+	// The shortcuts: compute no digest, stop at convergence, use the simpler event queue, and reuse allocations.
+	opts.NoDigest, opts.UntilRest, opts.Heap = true, true, true
+	opts.Memory = &s.memory
+	if s.NewWatcher != nil {
+		r.watcher = s.NewWatcher()
+		opts.Observers = append(opts.Observers, r.watcher)
+	}
+	return opts
 }
 
 // confirm reruns the scenario with the given order of steps and without the search's shortcuts, as gyre run does.

@@ -30,7 +30,7 @@ func (c Clone) findBackports(rows []Row, r *Repository) (notes []string, err err
 	commitsBySubject := map[string][]string{}
 	for line := range strings.Lines(out) {
 		commit, subject, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if normalized := normalizeSubject(subject); len(normalized) > genericSubjectMax {
+		if normalized := normalizeSubject(subject); len(normalized) > genericSubjectMax { // a short one says too little
 			commitsBySubject[normalized] = append(commitsBySubject[normalized], commit)
 		}
 	}
@@ -45,27 +45,38 @@ func (c Clone) findBackports(rows []Row, r *Repository) (notes []string, err err
 			if err != nil {
 				return nil, err
 			}
-			for _, commit := range commitsBySubject[normalizeSubject(subject)] {
-				// Either hash may be abbreviated.
-				isSameCommit := func(listed string) bool {
-					return strings.HasPrefix(commit, listed) || strings.HasPrefix(listed, commit)
-				}
-				if slices.ContainsFunc(row.Fixed, isSameCommit) {
-					continue
-				}
-				containing, err := c.tagsContaining(r, commit)
-				if err != nil {
-					return nil, err
-				}
-				related, err := c.changesAny(commit, row.Code)
-				if err != nil {
-					return nil, err
-				}
-				if related && slices.Contains(containing, true) {
-					notes = append(notes, fmt.Sprintf("%s: %s (%s) may be a backport of %s: add it to facts.table", row.ID, commit,
-						firstTag(r, containing), fix))
-				}
+			found, err := c.backportNotes(r, row, fix, commitsBySubject[normalizeSubject(subject)])
+			if err != nil {
+				return nil, err
 			}
+			notes = append(notes, found...)
+		}
+	}
+	return notes, nil
+}
+
+// backportNotes returns a note about each of the candidates, commits with the same subject as fix, that row does not
+// list although it is released and changes one of the row's functions.
+func (c Clone) backportNotes(r *Repository, row *Row, fix string, candidates []string) (notes []string, err error) {
+	for _, commit := range candidates {
+		// Either hash may be abbreviated.
+		isSameCommit := func(listed string) bool {
+			return strings.HasPrefix(commit, listed) || strings.HasPrefix(listed, commit)
+		}
+		if slices.ContainsFunc(row.Fixed, isSameCommit) {
+			continue
+		}
+		containing, err := c.tagsContaining(r, commit)
+		if err != nil {
+			return nil, err
+		}
+		related, err := c.changesAny(commit, row.Code)
+		if err != nil {
+			return nil, err
+		}
+		if released := slices.Contains(containing, true); related && released {
+			notes = append(notes, fmt.Sprintf("%s: %s (%s) may be a backport of %s: add it to facts.table", row.ID, commit,
+				firstTag(r, containing), fix))
 		}
 	}
 	return notes, nil

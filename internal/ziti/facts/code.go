@@ -146,16 +146,18 @@ func declaration(source, name string) string {
 			continue
 		}
 		fields := strings.Fields(text)
+		definesName := len(fields) >= 2 && fields[0] == name // as a constant, or as a required module
 		switch {
 		case inFunction:
+			words = append(words, fields...)
 			inFunction = !strings.HasPrefix(line, closingBrace)
 		case strings.Contains(text, "(") && startsFunction.MatchString(line):
+			words = append(words, fields...)
 			indent, isOneLiner := strings.TrimSuffix(line, text), strings.HasSuffix(text, "}")
 			inFunction, closingBrace = !isOneLiner, indent+"}"
-		case len(fields) < 2 || fields[0] != name: // nor does it define the constant or require the module
-			continue
+		case definesName:
+			words = append(words, fields...)
 		}
-		words = append(words, fields...)
 	}
 	return strings.Join(words, " ")
 }

@@ -40,8 +40,7 @@ func Derive() (*Derived, error) {
 
 // deriveFrom computes what the model knows about OpenZiti's versions: which bugs each has (the facts), which have the
 // same bugs (the releases), and with which SDK each program is built. rows lists each bug with its commits, and up says
-// which release tags contain these commits. A reference @ID in a row's notes is replaced by the versions that have the
-// bug ID.
+// which release tags contain these commits.
 func deriveFrom(rows []Row, up *Upstream) (*Derived, error) {
 	d := deriver{rows, up}
 	// Leave out ziti's own entries: they only serve to map versions of its edge module.
@@ -78,17 +77,21 @@ func deriveFrom(rows []Row, up *Upstream) (*Derived, error) {
 		if r == nil {
 			continue
 		}
-		reading := facts.Reading{Newest: r.Tags[len(r.Tags)-1], Day: day(r.Day), Lines: strings.Join(r.Lines, " ")}
-		for _, tag := range r.Tags {
-			// A tag with a hyphen is a pre-release.
-			if !strings.Contains(tag, "-") {
-				reading.Stable = tag
-			}
-		}
-		derived.Read[program], derived.Tags[program] = reading, r.Tags
+		derived.Read[program], derived.Tags[program] = r.newestVersions(), r.Tags
 	}
-	derived.resolveReferences()
+	derived.resolveReferences() // replaces each @ID in the notes by the versions that have the bug ID
 	return derived, nil
+}
+
+// newestVersions says how recent the repository was when it was read: its newest tag, and its newest stable one.
+func (r *Repository) newestVersions() facts.Reading {
+	reading := facts.Reading{Newest: r.Tags[len(r.Tags)-1], Day: day(r.Day), Lines: strings.Join(r.Lines, " ")}
+	for _, tag := range r.Tags {
+		if isPreRelease := strings.Contains(tag, "-"); !isPreRelease {
+			reading.Stable = tag
+		}
+	}
+	return reading
 }
 
 // resolveReferences replaces each @ID in the notes by the versions that have that fact.

@@ -66,9 +66,9 @@ func inCode(source, text string) bool {
 	return false
 }
 
-// Find returns the versions whose source code contains each name. Commands and settings are looked up in their
-// files at every tag. Log messages need a search of the whole tree, so only the last version of each release line
-// is searched, newest first, until the message is found.
+// Find returns, by the key of each name, the tags at which the source code contains it. Commands and settings are
+// looked up in their files at every tag. Log messages need a search of the whole tree, so only the last version of each
+// release line is searched, newest first, until the message is found.
 func (c Clone) Find(names []Name, tags []string) (map[string]Tags, error) {
 	found := map[string]Tags{}
 	markIfIn := func(n Name, tag int, source string) {
@@ -81,10 +81,11 @@ func (c Clone) Find(names []Name, tags []string) (map[string]Tags, error) {
 	}
 	var messages []Name
 	for _, n := range names {
-		// A name without files is a log message. Commands and settings exist only in the ziti repository.
-		if n.Files == nil {
+		if isMessage := n.Files == nil; isMessage {
 			messages = append(messages, n)
-		} else if c.Name != "ziti" {
+			continue
+		}
+		if c.Name != "ziti" { // only that repository has commands and settings
 			continue
 		}
 		for _, file := range n.Files {
@@ -98,15 +99,9 @@ func (c Clone) Find(names []Name, tags []string) (map[string]Tags, error) {
 		}
 	}
 
-	// A release line is a minor version or, in the two large repositories, a major version.
-	lineParts := 2
-	if c.Name == "ziti" || c.Name == "edge" {
-		lineParts = 1
-	}
 	for i, tag := range slices.Backward(tags) {
 		messages = slices.DeleteFunc(messages, func(n Name) bool { return found[n.key()] != nil })
-		endsLine := i+1 == len(tags) || !slices.Equal(facts.Numbers(tags[i+1])[:lineParts], facts.Numbers(tag)[:lineParts])
-		if len(messages) == 0 || !endsLine {
+		if len(messages) == 0 || !c.endsReleaseLine(tags, i) {
 			continue
 		}
 		lines, err := c.grep(messages, tag)
@@ -118,6 +113,19 @@ func (c Clone) Find(names []Name, tags []string) (map[string]Tags, error) {
 		}
 	}
 	return found, nil
+}
+
+// endsReleaseLine reports whether tags[i] is the last of its release line. A release line is a minor version or, in the
+// two large repositories, a major version.
+func (c Clone) endsReleaseLine(tags []string, i int) bool {
+	if i+1 == len(tags) {
+		return true
+	}
+	parts := 2 // major and minor
+	if c.Name == "ziti" || c.Name == "edge" {
+		parts = 1
+	}
+	return !slices.Equal(facts.Numbers(tags[i+1])[:parts], facts.Numbers(tags[i])[:parts])
 }
 
 // grep returns the lines of non-test source files at a tag that contain the text of any of the names. Finding

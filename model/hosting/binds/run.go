@@ -144,20 +144,24 @@ func (r *registry) sendCreate(t *terminator) bool {
 		r.env.Limiter().Failed(slot) // returns the unused slot
 		return true
 	}
+	return r.attemptCreate(t, slot)
+}
 
+// attemptCreate sends the request to create t, which holds the given slot of the rate limiter until it is answered. If
+// the request cannot be sent, attemptCreate queues t again, returns the slot and reports false.
+func (r *registry) attemptCreate(t *terminator, slot core.Slot) (sent bool) {
 	r.dequeue(t)
 	t.requestInFlight, t.attempted, t.lastAttempt = true, true, r.env.Now()
-	// In ziti-next, an earlier attempt that is still unanswered counts as a sign of overload.
+	// An earlier attempt that is still unanswered holds a slot too. The upcoming release, ziti-next, frees it and takes
+	// that for a sign of overload. In other releases it stays taken until it times out.
 	if r.isZitiNext {
-		r.env.Limiter().Backoff(t.slot) // does nothing unless that attempt still holds its slot
+		r.env.Limiter().Backoff(t.slot) // does nothing if there is no such attempt
 	}
-	// In other releases, the slot of an earlier attempt stays taken until it times out.
 	t.slot, t.createConfirmed = slot, false
 	if r.sendCreateRequest(t) {
 		r.releaseOrphanSlot(t) // only if a modelled bug has cleared t's id, so that no reply can free the slot
 		return true
 	}
-	// The request could not be sent. Try again later, and return the slot.
 	r.queueEstablish(t)
 	r.env.Limiter().Failed(slot)
 	return false

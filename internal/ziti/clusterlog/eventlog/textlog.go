@@ -71,22 +71,19 @@ var zitiWords = message.NewSearch([]string{
 	"tunnel-cbs", "tunnel-sdk",
 })
 
-// parseLine returns the timestamped events in a line of a text log, and reports whether the line comes from OpenZiti. A
-// line without events is kept to be quoted in the report.
+// parseLine returns the timestamped events in a line of a text log. It also reports whether the line comes from
+// OpenZiti, which it does if it has events or a word that is typical of OpenZiti. A line without events is kept to be
+// quoted in the report.
 //
-// Some known messages are written by other programs too. They wait in s.held until a line mentions OpenZiti, and are
-// then returned with that line's events. If that takes more than pasteMax lines, they are dropped.
+// Some known messages are written by other programs too. extractEvents puts these into s.held, where they wait until a
+// line mentions OpenZiti. They are then returned with that line's events.
 func (s *textParser) parseLine(line []byte) (events []Event, fromZiti bool) {
 	line = s.joinPretty(normalizeLine(line))
-	fromZiti = zitiWords.In(line, 0) >= 0 // the line has a word that is typical of OpenZiti
-	s.isZiti = s.isZiti || fromZiti       // some line so far has had one
+	mentionsZiti := zitiWords.In(line, 0) >= 0
+	s.isZiti = s.isZiti || mentionsZiti
 	s.lines++
-	if s.held != nil && s.lines-s.heldSince > pasteMax {
-		s.held = nil
-		const explained = false // so their lines stay among those that the report quotes
-		s.unknown.settleHeld(explained)
-	}
-	if fromZiti {
+	s.expireHeld()
+	if mentionsZiti {
 		s.noteWriter(line) // it may announce which program writes the log
 	}
 	events = s.stamp(s.extractEvents(line), line)
@@ -96,7 +93,17 @@ func (s *textParser) parseLine(line []byte) (events []Event, fromZiti bool) {
 	if s.isZiti && s.held != nil {
 		events = append(s.releaseHeld(), events...)
 	}
-	return events, fromZiti || len(events) > 0
+	return events, mentionsZiti || len(events) > 0
+}
+
+// expireHeld drops the held messages once they have waited for more than pasteMax lines. Their lines stay among the
+// unexplained ones that the report quotes.
+func (s *textParser) expireHeld() {
+	if s.held != nil && s.lines-s.heldSince > pasteMax {
+		s.held = nil
+		const explained = false
+		s.unknown.settleHeld(explained)
+	}
 }
 
 // stamp gives events the time of their line, and marks them as coming from a text log.
@@ -244,14 +251,10 @@ func (s *textParser) terminatorEvents(line []byte) (events []Event) {
 	t.Called = fieldValue(line, "service") // the service's name
 	// messageEvents has a template event for each message that reports a create or a delete.
 	e, reportsChange := messageEvents[messageText(line)]
-	switch {
-	case id != "" && t.Service == "": // recall the service
+	if id != "" && t.Service == "" {
 		t.Service = s.services[id]
-	case id != "" && !reportsChange && len(s.services) < servicesMax: // remember it for a later message
-		if s.services == nil {
-			s.services = map[string]string{}
-		}
-		s.services[id] = t.Service
+	} else if id != "" && !reportsChange {
+		s.rememberService(id, t.Service)
 	}
 	if !reportsChange {
 		return nil
@@ -275,6 +278,17 @@ func (s *textParser) terminatorEvents(line []byte) (events []Event) {
 		}
 	}
 	return events
+}
+
+// rememberService records the service of a terminator for later messages that omit it, unless the table is full.
+func (s *textParser) rememberService(terminatorID, service string) {
+	if len(s.services) >= servicesMax {
+		return
+	}
+	if s.services == nil {
+		s.services = map[string]string{}
+	}
+	s.services[terminatorID] = service
 }
 
 // fieldValue returns the value of the first of the named fields that a log line has, or "". It knows the forms

@@ -158,9 +158,8 @@ func (d *Detector) baseVerdict(property string, f *Finding) verdict.Verdict {
 const manualCycleMin = 2 * time.Second
 
 // classifySpin judges a series of delete-and-create cycles for which the log shows no cause, and returns the status and
-// the kind of evidence. It sets f.Hidden to the possible causes that this log would not show. If there are any, the
-// status is unknown, unless the cycles are too fast for an external cause or come from two routers with one identity
-// (f.Twins).
+// the kind of evidence. It sets f.Hidden to the possible causes that this log would not show. The series is a violation
+// if no such cause could explain it, and otherwise its status is unknown.
 func (d *Detector) classifySpin(f *Finding, fromTextLog bool) (verdict.Status, verdict.Rung) {
 	showsEdits := d.Seen.Edits && !fromTextLog // text logs never do
 	f.Hidden = omittedKinds(showsEdits, d.Seen.Routers)
@@ -168,12 +167,15 @@ func (d *Detector) classifySpin(f *Finding, fromTextLog bool) (verdict.Status, v
 	if mayBeUnbind := by == ByRouter || by == ByHost; f.hostedBySDK() && mayBeUnbind {
 		f.Hidden = append(f.Hidden, "when the application stops and starts to listen")
 	}
+	if f.Twins { // Two processes with one identity displace each other, which needs no other cause.
+		return verdict.Violated, verdict.Closure
+	}
 	// If the log does not say which program hosts the service, several may have restarted, one after the other.
-	if f.Host == eventlog.AnyProgram && !f.Twins {
+	if f.Host == eventlog.AnyProgram {
 		f.Hidden = append(f.Hidden, "which programs host it")
 		return unknownVerdict()
 	}
-	if f.Hidden == nil || f.Twins || f.Period < manualCycleMin {
+	if tooFastForHiddenCause := f.Period < manualCycleMin; f.Hidden == nil || tooFastForHiddenCause {
 		return verdict.Violated, verdict.Closure
 	}
 	return unknownVerdict()
@@ -243,9 +245,10 @@ func (d *Detector) TooShort() bool { return d.To.Sub(d.From) < 10*time.Second }
 // OnlyTextLogs reports whether there are only text logs. They can prove a problem, but not its absence.
 func (d *Detector) OnlyTextLogs() bool { return d.Seen.Spoken && !d.Seen.Changes }
 
-// Status returns the verdict on the whole log, after Findings. It is Violated if a terminator oscillates or is
-// certainly still missing or orphaned. It is Holds only if no finding is in doubt and the log is long and complete
-// enough to show a problem.
+// Status returns the verdict on the whole log. Call it after Findings. It is Violated if a terminator oscillates or is
+// certainly still missing or orphaned. Otherwise it is Unknown if the log is too short or incomplete to show a problem,
+// a finding is in doubt, or a last message suggests that a terminator is missing. In all other cases it
+// is Holds.
 func (d *Detector) Status() verdict.Status {
 	status := verdict.Holds
 	complete := d.ShowsTerminators() && !d.OnlyTextLogs() && len(d.MissingLeaderLogs()) == 0

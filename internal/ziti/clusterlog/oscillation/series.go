@@ -107,33 +107,38 @@ func (d *Detector) addCycle(p *placeState, cyc cycle) {
 // series if r is nil or the cycles have suddenly become much faster. It marks the series as a proven oscillation once
 // enough cycles have no explanation, or show two processes with one identity.
 func (r *series) add(cyc cycle) *series {
-	// cyc.Gap.At is the time of the delete, and cyc.Back that of the create.
+	deletedAt := cyc.Gap.At
 	switch {
 	case r == nil:
-		r = &series{From: cyc.Gap.At, First: cyc.Nth - 1, Before: cyc.Before}
+		r = &series{From: deletedAt, First: cyc.Nth - 1, Before: cyc.Before}
 	case !r.Proven && r.spedUp(&cyc): // start a new series from the last cycle
 		r = (*series)(nil).add(r.Last)
 	}
-	if r.Turns > 0 {
-		r.Periods.add(cyc.Back.Sub(r.To)) // the time since the previous create
-	}
+	r.tally(cyc)
+	// cyc.Unasked scores the cycles that led to this one: each unexplained cycle adds one, and an explained one takes one.
+	enoughUnexplained := r.Turns >= cyclesToProve && cyc.Unasked >= cyclesToProve
+	r.Proven = r.Proven || enoughUnexplained || r.showsTwins()
+	return r
+}
 
-	r.Turns++ // the number of cycles
+// tally adds a cycle to the counts and times of the series.
+func (r *series) tally(cyc cycle) {
+	createdAt, downtime := cyc.Back, cyc.Dark
+	if r.Turns > 0 {
+		r.Periods.add(createdAt.Sub(r.To)) // the time since the previous create
+	}
+	r.Turns++
+	r.To, r.Last = createdAt, cyc
 	// Nth numbers all creates at this service and router, and First of them came before the series.
 	r.Creates = cyc.Nth - r.First
-	r.To, r.Last = cyc.Back, cyc
 	r.By[cyc.Gap.By]++       // who deleted the terminator
 	r.Causes[cyc.Why.Kind]++ // which external event explains it, if any
-	// Dark is the time without any terminator, and Comb (below) is its histogram over time.
-	r.Dark += cyc.Dark
+	r.Dark += downtime
+	r.Comb.add(createdAt.Add(-downtime), createdAt) // the histogram of downtime
 	// The router denied knowing the terminator and yet created it again: a sign of two processes with one identity.
 	if cyc.Denied {
 		r.Denied++
 	}
-	r.Comb.add(cyc.Back.Add(-cyc.Dark), cyc.Back)
-
-	enoughUnexplained := r.Turns >= cyclesToProve && cyc.Unasked >= cyclesToProve
-	r.Proven = r.Proven || enoughUnexplained || r.showsTwins()
 	// For the report, keep who made the latest edit, and the first few terminator ids.
 	if cyc.explained() {
 		r.Who = cmp.Or(cyc.Why.Who, r.Who)
@@ -141,7 +146,6 @@ func (r *series) add(cyc cycle) *series {
 	if len(r.IDs) < usedMax && !slices.Contains(r.IDs, cyc.ID) {
 		r.IDs = append(r.IDs, cyc.ID)
 	}
-	return r
 }
 
 // spedUp reports whether cyc follows the previous cycle of the same terminator at ten times the series' pace.

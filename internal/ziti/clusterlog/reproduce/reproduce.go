@@ -43,15 +43,15 @@ func (l *Log) Scenario() (*Result, error) {
 // bug. If no scenario violates the property, it returns the first that it tried.
 func (l *Log) search() (*Result, error) {
 	candidate := &draft{log: l}
-	// The finding is a fast create-and-delete loop, whose period depends on the latency to the leader. Start with a
+	// If the finding is a fast create-and-delete loop, its period depends on the latency to the leader. Start with a
 	// short latency, which tuneLatency refines.
 	if candidate.spins() && l.finding.Period < time.Second {
 		candidate.leaderLatency = latencyFar / timesFarther
 	}
 	var first *Result
 	for _, release := range l.releases() {
-		// Only the known bug's release comes after a first attempt. Name that bug in the scenario's comment.
-		if first != nil {
+		// Once the cluster's own release has been tried, this is that of the known bug, which the scenario's comment names.
+		if ownReleaseTried := first != nil; ownReleaseTried {
 			bug, _ := known.Nearest(l.finding)
 			candidate.bug = bug.Name
 		}
