@@ -121,8 +121,8 @@ const retimeAttempts = 24
 // moment. So it looks for a plan that lacks one class, has the other faults at different times, and still has the
 // violation v.
 //
-// It never drops the only class, and loses only datagrams like those that p loses. A wider search would find other bugs
-// with the same symptom, and take this one for them.
+// The search is narrow on purpose: it never drops the only class, and loses only datagrams like those that p loses. A
+// wider one would find other bugs with the same symptom, and mistake them for this one.
 func (s *subject[M]) retimeWithoutAClass(p *Plan, v *violation) (retimed *Plan, ok bool) {
 	classes := p.faultClasses()
 	if len(classes) < 2 || !v.dependsOnFaults() {
@@ -132,23 +132,30 @@ func (s *subject[M]) retimeWithoutAClass(p *Plan, v *violation) (retimed *Plan, 
 	for _, d := range slices.Backward(p.Steps) {
 		// All classes but the network's affect the timers of a host.
 		if class, isFault := classOf(&d); isFault && class != classNetwork {
-			if variant := p.without(class).beginningAt(d.At.Add(d.For)); s.failsLike(variant, v) {
+			faultEnd := d.At.Add(d.For)
+			if variant := p.without(class).beginningAt(faultEnd); s.failsLike(variant, v) {
 				return variant, true
 			}
 		}
 	}
-	// Otherwise move the remaining faults to random times.
+	return s.retimeAtRandom(p, classes, v)
+}
+
+// retimeAtRandom looks for a plan that lacks one of the classes of p's faults and still has the violation v, by moving
+// the remaining faults to random times.
+func (s *subject[M]) retimeAtRandom(p *Plan, classes []faultClass, v *violation) (retimed *Plan, ok bool) {
 	lost := s.runOnce(p, s.runUntil(v)).lost // the kinds of datagrams that p loses
 	rng := p.Seed.Stream("retime")
 	for attempt := range retimeAttempts {
+		// Datagrams are lost only within Config.Span, so every other attempt moves the plan to the start of the run. The
+		// first two attempts, one with that move and one without, keep the times otherwise.
+		moveToStart, varyTimes := attempt%2 == 1, attempt >= 2
 		for _, class := range classes {
 			variant := p.without(class)
-			// Datagrams are lost only within Config.Span, so every other attempt moves the plan to the start of the run. The
-			// first two attempts, one of each sort, do not vary the times otherwise.
-			if attempt%2 == 1 {
+			if moveToStart {
 				variant = variant.beginningAt(p.Steps[0].At)
 			}
-			if keepTimes := attempt < 2; !keepTimes {
+			if varyTimes {
 				variant.Steps = failfile.VarySteps(&rng, variant.Steps, s.config.Longest)
 			}
 			// At other times the lose directives would hit other datagrams, so aim them at the same kinds again.

@@ -57,7 +57,7 @@ func (k *Cluster) Fault(directive string) {
 // one settle period to become true, and must hold throughout a second one.
 func (k *Cluster) run(settle sim.Duration) {
 	if len(k.ops)+len(k.always)+len(k.eventually) == 0 {
-		return // body was the whole test
+		return // The test has registered nothing, so it is complete.
 	}
 	commands := make(chan string)
 	go func() {
@@ -65,12 +65,41 @@ func (k *Cluster) run(settle sim.Duration) {
 			commands <- lines.Text()
 		}
 	}()
-	// Check the invariants after each command, and once a second. A command is "settle", or the name of an operation and
-	// its numeric argument.
 	ticker := time.NewTicker(time.Second)
-	for settling := false; !settling; k.checkInvariants() {
+	k.executeUntilSettle(commands, ticker.C)
+
+	// checkForPeriod checks the invariants and calls checkLiveness once a second, for one settle period.
+	checkForPeriod := func(checkLiveness func()) {
+		end := time.Now().Add(time.Duration(settle) * time.Microsecond)
+		for time.Now().Before(end) {
+			k.checkInvariants()
+			checkLiveness()
+			<-ticker.C
+		}
+	}
+	afterPeriod := settle.String() + " after the last fault had ended"
+
+	// In the first period the liveness checks run, but need not pass before its end.
+	checkForPeriod(func() {
+		for _, liveness := range k.eventually {
+			_ = liveness.holds()
+		}
+	})
+	k.requireConverged(evidence.Deadline, afterPeriod)
+
+	// In the second they must keep passing. Closure is the evidence of a check that has passed and then failed again.
+	checkForPeriod(func() {
+		k.requireConverged(evidence.Closure, "the check had passed, then failed again without a fault")
+	})
+	k.requireConverged(evidence.Closure, afterPeriod)
+}
+
+// executeUntilSettle executes commands, each the name of an operation and its numeric argument, until it receives the
+// command "settle". It checks the invariants after each command and each tick.
+func (k *Cluster) executeUntilSettle(commands <-chan string, ticks <-chan time.Time) {
+	for settling := false; !settling; {
 		select {
-		case <-ticker.C:
+		case <-ticks:
 		case line := <-commands:
 			name, number, _ := strings.Cut(line, " ")
 			settling = name == "settle"
@@ -80,22 +109,7 @@ func (k *Cluster) run(settle sim.Duration) {
 				}
 			}
 		}
-	}
-
-	// The two periods differ in the evidence of a failure: a missed deadline, or a check that passed and then failed
-	// again (Closure).
-	for _, failureKind := range []evidence.Rung{evidence.Deadline, evidence.Closure} {
-		for end := time.Now().Add(time.Duration(settle) * time.Microsecond); time.Now().Before(end); <-ticker.C {
-			k.checkInvariants()
-			if failureKind == evidence.Closure {
-				k.requireConverged(failureKind, "the check had passed, then failed again without a fault")
-				continue
-			}
-			for _, liveness := range k.eventually {
-				_ = liveness.holds() // The check runs, but it need not pass before the period ends.
-			}
-		}
-		k.requireConverged(failureKind, settle.String()+" after the last fault had ended")
+		k.checkInvariants()
 	}
 }
 

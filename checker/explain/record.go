@@ -275,34 +275,40 @@ func (r *Recording) recordApply(s sim.Stamp, m *model.Msg, isFirstApply bool) {
 // applied. A delete is attributed to the operator, or to a controller's validation of a router's terminators, if
 // one of them asked for it.
 func (r *Recording) recordChanges(s sim.Stamp, e *model.Entry, code model.Code) {
-	// The facts are the effects of e, which the view has just applied. Each act starts out as a delete that changed
-	// nothing. The first switch sets firstApply if something did change, and the second corrects the action.
+	// The facts are the effects of e, which the view has just applied.
 	for _, f := range r.view.Log.Facts() {
+		changedState := f.Kind == ledger.Created || f.Kind == ledger.Deleted || f.Kind == ledger.Ruled
 		a := act{kind: model.NoteApplied, code: code, term: f.Row.Term, place: f.Row.Place, index: uint32(r.view.Log.Index()),
-			entry: e, action: actDeleted}
+			entry: e, action: actionOfFact(e, f.Kind), firstApply: changedState}
 		switch f.Kind {
 		case ledger.Created:
 			r.beginLifetime(f.Row.Term)
-			a.firstApply = true
-		case ledger.Deleted:
-			a.firstApply = true
-		// A policy was set. Such an act has no kind of message, and its index is a position in r.policies, which keeps the
-		// rule before and after.
 		case ledger.Ruled:
-			a.kind, a.action, a.firstApply, a.index = 0, actPolicy, true, uint32(len(r.policies))
+			// A policy was set. Such an act stands for no message, and refers to the rule before and after in r.policies,
+			// instead of to the log.
+			const noMessage = 0
+			a.kind, a.index = noMessage, uint32(len(r.policies))
 			r.policies = append(r.policies, [2]ledger.Rule{f.Was, f.Now})
-		}
-		switch {
-		case e.Verb == model.CreateTerm:
-			a.action = actCreated
-		case f.Kind == ledger.Deleted && e.Origin == model.ByOperator:
-			a.action = actOperatorDeleted
-		case f.Kind == ledger.Deleted && e.Origin == model.ByValidation:
-			a.action = actValidationDeleted
 		}
 		r.add(s, a)
 		r.endLifetimeIfGone(f.Row.Term)
 	}
+}
+
+// actionOfFact returns the action under which an effect of the log entry e is recorded. A create or a delete is
+// recorded as such even if it has changed nothing.
+func actionOfFact(e *model.Entry, effect ledger.Kind) actKind {
+	switch {
+	case e.Verb == model.CreateTerm:
+		return actCreated
+	case effect == ledger.Ruled:
+		return actPolicy
+	case effect == ledger.Deleted && e.Origin == model.ByOperator:
+		return actOperatorDeleted
+	case effect == ledger.Deleted && e.Origin == model.ByValidation:
+		return actValidationDeleted
+	}
+	return actDeleted
 }
 
 // beginLifetime marks the next act as the first in the life of a terminator id, unless the id is alive already.

@@ -153,16 +153,22 @@ func (j *Judge) checkRowRead(r *client, op *operation, term *key, reply *answer)
 		s.violations.add(j.step, logStepUnknown, reply.at, about, func() string { return j.describeStaleRead(r, op, reply) })
 		return
 	}
-	// The answer is fresh enough, so update what the router has seen: the newest change of the terminator that the
-	// answering controller had applied. Only the last two changes are remembered, term.index and term.before.
-	index := term.index
+	term.noteFreshAnswer(op, reply)
+}
+
+// noteFreshAnswer updates what a router has seen of the terminator from the reply to its operation op. That is the
+// newest change of the terminator that the answering controller had applied, unless the router knew of a later one.
+func (x *key) noteFreshAnswer(op *operation, reply *answer) {
+	// Only the last two changes are remembered, x.index and x.before. The controller may have applied neither.
+	index := x.index
 	if index > reply.index {
-		index = term.before
+		index = x.before
 	}
-	if index >= term.seen.index && index <= reply.index {
-		// The change is the router's own if this operation made it, or if it was already known as such.
-		ownWrite := op.written != 0 || term.seen.mine && index == term.seen.index
-		term.seen = lastTold{index: index, by: reply.by, at: reply.at, mine: ownWrite, verb: op.verb}
+	applied := index <= reply.index
+	if applied && index >= x.seen.index {
+		knownAsOwn := x.seen.mine && index == x.seen.index
+		ownWrite := op.written != 0 || knownAsOwn
+		x.seen = lastTold{index: index, by: reply.by, at: reply.at, mine: ownWrite, verb: op.verb}
 	}
 }
 
@@ -260,14 +266,15 @@ func (j *Judge) checkPolicyRead(r *client, update *answer) {
 		// property no-missing finds that.
 		return
 	}
-	index := update.index
-	if update.m.Kind == model.ChangeSet {
-		index = update.m.Index
+	index := update.index // how far the sender had applied the log
+	incremental := update.m.Kind == model.ChangeSet
+	if incremental {
+		index = update.m.Index // A change names its own place in the log.
 	}
 	if index == noIndex {
 		return
 	}
-	if update.m.Kind != model.ChangeSet {
+	if !incremental {
 		s.reads++
 		// floor returns what the router knew when it sent the request.
 		if seen := known.floor(update.m.Req); index < seen.index {

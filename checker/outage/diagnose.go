@@ -39,39 +39,47 @@ func (w *Watch) Unreachable() []model.ServiceID { return w.view.Unreachable() }
 func (w *Watch) Explain(services []model.ServiceID) []Service {
 	var list []Service
 	for _, s := range services {
-		// Says is the error that a client would get from OpenZiti.
-		service := Service{Service: s, Says: "has no terminators"}
-		failingCtls := w.view.Blind(s) // the controllers whose clients cannot reach the service
-		var down []Obstacle            // These come last, because a router that is up and hosts nothing is more surprising.
-		// A place is a router's slot for one terminator. Rows are its database records, and Hosted counts those that the
-		// router really hosts.
-		for i := range w.view.Places {
-			target := &w.view.Places[i]
-			// With gossip, a controller may not list a terminator although it is hosted.
-			withheld := target.Hosted > 0 && len(failingCtls) > 0 && w.view.Withholds(failingCtls[0], target)
-			if target.Service == s && len(target.Rows) > 0 && !withheld {
-				service.Says = "has no online terminators"
-			}
-			if target.Service != s || target.Want == ledger.Unwanted {
-				continue
-			}
-			looksConnected := w.view.Routers[target.Owner].Connected() || w.view.Hangs(target.Router)
-			switch {
-			case target.Hosted > 0 && looksConnected:
-				// The terminator is in order, so the problem is on the path to it.
-				service.Hosts = append(service.Hosts, w.diagnosePath(target, failingCtls))
-			case !w.view.Routers[target.Owner].Up:
-				down = append(down, w.diagnoseHost(target, w.place(int32(i))))
-			default:
-				service.Hosts = append(service.Hosts, w.diagnoseHost(target, w.place(int32(i))))
-			}
-		}
-		service.Hosts = append(service.Hosts, down...)
-		if len(service.Hosts) > 0 {
+		if service := w.diagnoseService(s); len(service.Hosts) > 0 {
 			list = append(list, service)
 		}
 	}
 	return list
+}
+
+// diagnoseService returns the error that a client of service s gets from OpenZiti (Says), and an obstacle for each host
+// that should serve it.
+func (w *Watch) diagnoseService(s model.ServiceID) Service {
+	service := Service{Service: s, Says: "has no terminators"}
+	failingCtls := w.view.Blind(s) // the controllers whose clients cannot reach the service
+	var down []Obstacle            // These come last, because a router that is up and hosts nothing is more surprising.
+	// A place is a router's slot for one terminator. Rows are its database records, and Hosted counts those that the
+	// router really hosts.
+	for i := range w.view.Places {
+		target := &w.view.Places[i]
+		if target.Service != s {
+			continue
+		}
+		// With gossip, a controller may not list a terminator although it is hosted.
+		withheld := target.Hosted > 0 && len(failingCtls) > 0 && w.view.Withholds(failingCtls[0], target)
+		if listed := len(target.Rows) > 0 && !withheld; listed {
+			service.Says = "has no online terminators"
+		}
+		if target.Want == ledger.Unwanted {
+			continue
+		}
+		looksConnected := w.view.Routers[target.Owner].Connected() || w.view.Hangs(target.Router)
+		switch {
+		case target.Hosted > 0 && looksConnected:
+			// The terminator is in order, so the problem is on the path to it.
+			service.Hosts = append(service.Hosts, w.diagnosePath(target, failingCtls))
+		case !w.view.Routers[target.Owner].Up:
+			down = append(down, w.diagnoseHost(target, w.place(int32(i))))
+		default:
+			service.Hosts = append(service.Hosts, w.diagnoseHost(target, w.place(int32(i))))
+		}
+	}
+	service.Hosts = append(service.Hosts, down...)
+	return service
 }
 
 // diagnosePath explains why clients cannot reach target, a terminator that exists and is hosted. failingCtls lists the
@@ -182,16 +190,17 @@ func (w *Watch) diagnoseUnrefused(target *view.Place, sdk bool, hostName string,
 	})
 	inRegistry := term >= 0
 	believedEstablished := inRegistry && w.view.Terms[term].State == model.Established
+	usesGossip := w.view.Gossip != nil // The controllers then learn of terminators by gossip.
 	switch {
-	case believedEstablished && !hasRow && w.view.Gossip == nil:
+	case believedEstablished && !hasRow && !usesGossip:
 		o.Why, o.Ends = routerName+" believes that it has a terminator, and the controllers have none", "restart "+hostName
 		if !sdk {
 			o.Ends = "touch " + w.cfg.Names.Name(model.ClassService, uint64(target.Service)) + ", or " + o.Ends
 		}
-		o.Since = max(o.Since, w.view.Terms[term].Gone)
+		o.Since = max(o.Since, w.view.Terms[term].Gone) // not before its row was deleted
 	case hasRow && !inRegistry:
 		o.Why, o.Ends = "there is a terminator, but "+routerName+" does not know it", "restart "+hostName
-	case inRegistry && w.view.Gossip != nil:
+	case inRegistry && usesGossip:
 		o.Why, o.Ends = routerName+" has a terminator that no controller shows", "restart "+hostName
 	case inRegistry:
 		o.Why = routerName + " has asked for a terminator and waits for the answer"

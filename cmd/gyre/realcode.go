@@ -57,6 +57,7 @@ func (s realCodeSubject) run(cmd *cobra.Command, f *runFlags) error {
 		return cli.Exit(cli.BadUsage, err)
 	}
 
+	// Choose the release of the model to compare with.
 	if err := f.defaultToReleaseOf(cmd, binaries); err != nil {
 		return err
 	}
@@ -79,22 +80,28 @@ func (s realCodeSubject) run(cmd *cobra.Command, f *runFlags) error {
 		return err
 	}
 
-	out, code := cmd.OutOrStdout(), both.Code
-	fmt.Fprintf(out, "%s: %s\n\n", p.Name, runreport.Headline(p))
-	rows := [][]string{{"", "property", "verdict", "what happened"}}
-	rows = append(rows, codereport.VerdictRows("model, "+options[0].Algorithm.Name, both.Model)...)
-	rows = append(rows, codereport.VerdictRows("code, "+binaries.Version, code.World)...)
-	io.WriteString(out, cli.LayOut(rows, cli.Width(cli.PageWidth), nil))
-	codereport.Notes(out, realcode.Differences(both.Model, code.World), code)
-	fmt.Fprintf(out, "\n%s of virtual time in %s, seed %s, digest %016x\n", code.Virtual, cli.Wall(time.Since(start)),
-		both.Seed, code.Digest)
+	printModelAndCode(cmd.OutOrStdout(), p, both, options[0].Algorithm.Name, binaries.Version, start)
 	var exitErr error
-	violated := code.Violation != nil || code.Detector.Status() == verdict.Violated
+	violated := both.Code.Violation != nil || both.Code.Detector.Status() == verdict.Violated
 	differsFromModel := both.Failure().Kind != ""
 	if violated || differsFromModel {
 		exitErr = cli.Exit(cli.Violated, nil)
 	}
 	return f.code.ci.Finish(codereport.CI(p, both, binaries, start), exitErr)
+}
+
+// printModelAndCode prints the verdicts of a release of the model beside those of a version of the real code, and how
+// the two runs of p differ. start is when the runs began.
+func printModelAndCode(out io.Writer, p *plan.Plan, both *realcode.Pair, release, version string, start time.Time) {
+	code := both.Code
+	fmt.Fprintf(out, "%s: %s\n\n", p.Name, runreport.Headline(p))
+	rows := [][]string{{"", "property", "verdict", "what happened"}}
+	rows = append(rows, codereport.VerdictRows("model, "+release, both.Model)...)
+	rows = append(rows, codereport.VerdictRows("code, "+version, code.World)...)
+	io.WriteString(out, cli.LayOut(rows, cli.Width(cli.PageWidth), nil))
+	codereport.Notes(out, realcode.Differences(both.Model, code.World), code)
+	fmt.Fprintf(out, "\n%s of virtual time in %s, seed %s, digest %016x\n", code.Virtual, cli.Wall(time.Since(start)),
+		both.Seed, code.Digest)
 }
 
 // defaultToReleaseOf sets the algorithm to the release of the model that represents the version of the real code,

@@ -101,8 +101,8 @@ func (l *limiter) Success(slot hosting.Slot) {
 	}
 	// In a large cluster, one slow reply stands for a series of refusals and retries that are not simulated. Count those
 	// first.
-	const wasRefused, succeeded = false, true
-	l.replaySkippedRefusals(held, wasRefused)
+	const endedInRefusal, succeeded = false, true
+	l.replaySkippedRefusals(held, endedInRefusal)
 	l.recordOutcome(succeeded)
 	if l.window >= l.max {
 		return
@@ -112,14 +112,16 @@ func (l *limiter) Success(slot hosting.Slot) {
 		return
 	}
 	l.successes++
-	if l.r.profile.backsOffByPosition {
-		if l.successes%adjustEvery == 0 {
-			l.resize(l.window + 1)
-		}
+	if l.successes%adjustEvery != 0 {
 		return
 	}
-	if l.successes%adjustEvery == 0 && l.recent.compareToThreshold() > 0 {
-		l.resize(min(max(l.window*102/100, l.window+1), l.max))
+	if l.r.profile.backsOffByPosition {
+		l.resize(l.window + 1)
+		return
+	}
+	if mostlySucceeded := l.recent.compareToThreshold() > 0; mostlySucceeded {
+		grown := max(l.window*102/100, l.window+1)
+		l.resize(min(grown, l.max))
 	}
 }
 

@@ -29,8 +29,8 @@ func (e *StaleError) Error() string { return e.Err.Error() }
 
 func (e *StaleError) Unwrap() error { return e.Err }
 
-// Parse reads a corpus file. name is the file's name for error messages. If the scenario is no longer valid, the error
-// is a *StaleError.
+// Parse reads a corpus file. name is the file's name, in which the extension .trace may be left out. It names the entry
+// and appears in error messages. If the scenario is no longer valid, the error is a *StaleError.
 func Parse(name, text string) (*Entry, error) {
 	if !strings.Contains(name, ".") {
 		name += ".trace"
@@ -184,7 +184,8 @@ func (r *entryReader) readHeader() error {
 	}
 	for i, f := range e.headerFields() {
 		if f.required && *f.value == "" {
-			return r.errorf(min(r.firstLine+i+1, len(r.lines)-1), "%s: it is empty", f.key)
+			line := min(r.firstLine+1+i, len(r.lines)-1) // The fields follow the entry's first line.
+			return r.errorf(line, "%s: it is empty", f.key)
 		}
 	}
 	return nil

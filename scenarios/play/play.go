@@ -23,22 +23,11 @@ import (
 
 // Run simulates a scenario with one algorithm and checks its properties. The outcome is immutable, and only
 // Explain, Reproduces and Watch replay the run. A violated property, an exceeded limit and a failed assertion are
-// all outcomes; an error means that the options are invalid.
+// all outcomes. An error means that the options are invalid, or name a schedule that does not fit this run.
 func Run(p *plan.Plan, options Options) (*Outcome, error) {
 	params := options.Algorithm.Release.Params()
-	for _, s := range p.Settings {
-		if err := params.Set(s.Name, s.Value); err != nil {
-			return nil, fmt.Errorf("%s: set: %w", p.Name, err)
-		}
-	}
-	for _, s := range options.Set {
-		name, value, ok := strings.Cut(s, "=")
-		if !ok {
-			return nil, fmt.Errorf("bad setting %q: write name=value, as in latency=40ms", s)
-		}
-		if err := params.Set(name, value); err != nil {
-			return nil, err
-		}
+	if err := overrideParams(&params, p, options.Set); err != nil {
+		return nil, err
 	}
 	if options.Algorithm.Release == 0 {
 		return nil, errors.New("no algorithm: name one of those listed")
@@ -61,6 +50,25 @@ func Run(p *plan.Plan, options Options) (*Outcome, error) {
 		}
 	}
 	return outcome, r.scheduler.mismatchError()
+}
+
+// overrideParams applies the settings of scenario p to params, and then those in set, which have the form name=value.
+func overrideParams(params *model.Params, p *plan.Plan, set []string) error {
+	for _, s := range p.Settings {
+		if err := params.Set(s.Name, s.Value); err != nil {
+			return fmt.Errorf("%s: set: %w", p.Name, err)
+		}
+	}
+	for _, s := range set {
+		name, value, ok := strings.Cut(s, "=")
+		if !ok {
+			return fmt.Errorf("bad setting %q: write name=value, as in latency=40ms", s)
+		}
+		if err := params.Set(name, value); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // catchFault calls f and converts a failed assertion or any other panic into a fault, unless Options.Panic is set.
@@ -360,7 +368,8 @@ func (r *runner) runUntil(end sim.Time) {
 // whether the run should continue.
 func (r *runner) afterEvent() bool {
 	r.cluster.Attend() // It configures new processes and handles replies to the operator.
-	// Once the faults have ended, give the checker state fingerprints, in which it looks for a livelock.
+	// Once the faults have ended, give the checker state fingerprints, in which it looks for a livelock. A
+	// recurring state proves none while an explicit schedule is in control, because the timing changes when that ends.
 	wantsState := r.settling && r.checker != nil && r.checker.WantsState()
 	if wantsState && !r.scheduler.active() {
 		r.checker.State(r.cluster.Now(), r.cluster.Events(), r.cluster.State(), r.cluster.Draws())
@@ -368,6 +377,7 @@ func (r *runner) afterEvent() bool {
 	if r.options.After != nil {
 		r.options.After(r.cluster.World)
 	}
+	// Save time at the quiet end of a run, if the options allow it, by muting the heartbeats of an idle cluster.
 	if r.settling && r.options.endsEarly() && r.timeline.Over() {
 		r.maybeSkipHeartbeats()
 		// Stop if only heartbeats can follow, or if muting them was premature and the run must be repeated.
@@ -377,7 +387,8 @@ func (r *runner) afterEvent() bool {
 	if r.stoppedIdle {
 		return false
 	}
-	return r.options.Enough == nil || !r.options.Enough()
+	callerHasEnough := r.options.Enough != nil && r.options.Enough()
+	return !callerHasEnough
 }
 
 // outcome collects the result of the finished run. After a failed assertion, digest, events and time are those at

@@ -23,8 +23,9 @@ type task struct {
 // operations have the same results in every order that happens-before allows. ops is in the order of the run. There are
 // three conditions:
 //
-// Each Done has its own Add before it; the time between the two is a task. Each Add happens after the earlier Waits.
-// And each Add that a later Wait could overtake is made during some task, which keeps the counter positive.
+//   - Each Done has its own Add that happens before it. The time between the two is a task.
+//   - No Add could overtake a Wait that precedes it in the run.
+//   - If a Wait could overtake an Add, that Add is made during some task, so that the Wait would block anyway.
 func isUsedInRounds(ops []counterOp) bool {
 	tasks, ok := matchTasks(ops)
 	if !ok {
@@ -38,9 +39,14 @@ func isUsedInRounds(ops []counterOp) bool {
 			if add.op != Adds {
 				continue
 			}
-			addCouldOvertake := k > i && !add.step.before.includes(wait.step) && wait.step.index < add.step.index
-			waitCouldOvertake := k < i && !wait.step.before.includes(add.step)
-			if addCouldOvertake || waitCouldOvertake && !slices.ContainsFunc(tasks, spans(add.step)) {
+			addIsLater := k > i && wait.step.index < add.step.index
+			addCouldOvertake := addIsLater && !add.step.before.includes(wait.step)
+			if addCouldOvertake {
+				return false
+			}
+			waitIsLater := k < i
+			waitCouldOvertake := waitIsLater && !wait.step.before.includes(add.step)
+			if waitCouldOvertake && !slices.ContainsFunc(tasks, spans(add.step)) {
 				return false
 			}
 		}

@@ -154,9 +154,10 @@ func readCacheEntry(file string) *cacheEntry {
 	return &entry
 }
 
-// restoreCached gives the tests of the cached packages their results and their coverage. It is called after the other
-// tests have run, because a failure of those may have left a hint: a place in the code at which a scheduling decision
-// has made a test fail. Cached tests must try the hints like all others.
+// restoreCached gives the tests of the cached packages their results and their coverage, and then runs the jobs that
+// the cache cannot answer. These come from hints: places in the code at which a scheduling decision has made another
+// test fail in this search, and which cached tests must try like all others. So it is called after the other tests have
+// run.
 func (s *search) restoreCached(ctx context.Context) {
 	for _, t := range s.tests {
 		if t.Package.cached != nil {
@@ -168,7 +169,7 @@ func (s *search) restoreCached(ctx context.Context) {
 			p.coverage.merge(p.cached.Coverage)
 		}
 	}
-	// Run the work that is left, such as those hints.
+	// seedJobs and seedsRemain cover the hints too.
 	for ctx.Err() == nil && !s.stopEarly() && s.seedsRemain() {
 		parallel.Run(ctx, s.seedJobs(ctx), s.Workers)
 	}
@@ -207,8 +208,8 @@ func (s *search) recordPassedReplay(t *testState, file *scheduleFile, r passedRe
 	s.recordReplay(context.Background(), nil, t, replay{replayResult: result, file: file})
 }
 
-// storeCache writes an entry for each package that may have one, after a search that ran to its end. An error only
-// means that the next search runs the tests again.
+// storeCache writes an entry for each package that may have one, after a search that ran to its end, and then trims the
+// cache. It ignores errors, which only mean that the next search runs the tests again.
 func (s *search) storeCache() {
 	for _, p := range s.packages() {
 		if p.inputs == nil || !s.isCacheable(p) {

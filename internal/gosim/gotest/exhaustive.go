@@ -118,28 +118,32 @@ func (w *worker) exploreAll(t Test, outOfTime func() bool) (*Exhaustive, *failed
 // scheduler's options. It returns the result and a failing run, if it finds one. If runs that share a process influence
 // each other in a way that their logs do not show, it starts over with a process for each run.
 func (w *worker) explore(t Test, modes overlay.Modes, outOfTime func() bool) (*Exhaustive, *failedRun) {
-	if t.Package.fullBinary != "" {
+	if t.Package.fullBinary != "" { // That binary can also log accesses to the variables of libraries.
 		modes |= overlay.LogLibraries
 	}
-	for isolated := false; ; isolated = true {
+	attempt := func(processPerRun bool) (e *Exhaustive, failed *failedRun, err error) {
 		r := w.newScheduleRunner(t, modes)
-		r.isolated = isolated
+		r.isolated = processPerRun
 		found, err := dpor.Search(r.run, outOfTime)
 		r.stopProcess()
-		e := &Exhaustive{Result: *found, Obstacle: t.Package.obstacle(found), Isolated: r.isolated}
-		var failed *failedRun
+		e = &Exhaustive{Result: *found, Obstacle: t.Package.obstacle(found), Isolated: r.isolated}
 		// A failure counts only if it also occurs in a new process.
 		if found.Failed {
 			failed, err = r.confirm()
 		}
-		if !isolated && errors.Is(err, dpor.ErrNondeterministic) {
-			continue
-		}
-		if err != nil && found.DataRace == nil { // a data race is the more useful explanation
-			e.Obstacle = err
-		}
-		return e, failed
+		return e, failed, err
 	}
+
+	const sharedProcess, ownProcesses = false, true
+	e, failed, err := attempt(sharedProcess)
+	if errors.Is(err, dpor.ErrNondeterministic) {
+		e, failed, err = attempt(ownProcesses)
+	}
+	// The obstacle tells the user why the search is incomplete. A data race is a more useful reason than the error.
+	if err != nil && e.Result.DataRace == nil {
+		e.Obstacle = err
+	}
+	return e, failed
 }
 
 // obstacle returns the reason why even a finished exhaustive search may have missed interleavings, or nil. The reason

@@ -117,11 +117,14 @@ func (f *Failure) Triggers() (triggers []Trigger) {
 	return triggers
 }
 
-// describeSwitch explains to the user one departure s from the default schedule. stop says where the goroutine that
-// stopped and the one that ran next were. A preemption or a delay is shown at the goroutine that stopped. If that
-// goroutine blocked or exited anyway, the switch is shown at the one that ran next.
+// describeSwitch explains to the user one scheduling decision s that departs from the default schedule. stop says where
+// the goroutine that stopped and the one that ran next were. If s has held up or diverted the former, the result points
+// at that one. If s has only chosen which goroutine runs next (a Reordering), it points at the latter.
 func (f *Failure) describeSwitch(s overlay.Switch, stop overlay.Stop) Trigger {
 	delay, wholeProcess := s.Delay()
+	timeAdvanced := s.Goroutine == 0 // Goroutine 0 advances time.
+	exited := len(stop.Stopped.Frames) == 0
+	blocked := s.Instead != s.Goroutine // Even the default schedule would have run another goroutine (s.Instead).
 	switch {
 	case wholeProcess:
 		return f.newTrigger(Delay, stop.Stopped, fmt.Sprintf("all goroutines paused for %s", delay))
@@ -129,12 +132,11 @@ func (f *Failure) describeSwitch(s overlay.Switch, stop overlay.Stop) Trigger {
 		return f.newTrigger(Delay, stop.Stopped, fmt.Sprintf("delayed for %s", delay))
 	case s.Selects():
 		return f.newTrigger(SelectCase, stop.Stopped, "takes another ready case")
-	case s.Goroutine == 0 && f.FoundExhaustively(): // goroutine 0 advances time
+	case timeAdvanced && f.FoundExhaustively():
 		return f.newTrigger(Reordering, stop.Next, "runs first when several timers are due")
-	case len(stop.Stopped.Frames) == 0:
+	case exited:
 		return f.newTrigger(Reordering, stop.Next, "runs next when "+goroutineName(stop.Stopped.ID)+" exits")
-	// s.Instead would run by default. If that is not the goroutine that was running, the latter has blocked.
-	case s.Instead != s.Goroutine:
+	case blocked:
 		return f.newTrigger(Reordering, stop.Next, "runs next when "+goroutineName(stop.Stopped.ID)+" blocks")
 	}
 	return f.newTrigger(Preemption, stop.Stopped, "")

@@ -66,8 +66,9 @@ func (l *findingLog) entry(cause string) *Finding {
 // isAccepted reports whether a file that was saved before this search accepts a cause.
 func (l *findingLog) isAccepted(cause string) bool { return l.accepted[finding.ID(cause)] }
 
-// loadFindings reads the saved schedules of all tests of the packages, including those that are not selected, because a
-// cause that was accepted in one test is known in all.
+// loadFindings prepares the search's record of findings from the saved schedules. It gives each selected test its
+// files, to be replayed. It also registers the causes in the files of all tests of the packages, selected or not,
+// because a cause that the user has accepted in one test is known in all.
 func (s *search) loadFindings() {
 	s.accepted, s.symptoms, s.byCause = map[string]bool{}, map[string]*symptomState{}, map[string]*Finding{}
 	s.ledger.Timing = s.Timing
@@ -147,9 +148,9 @@ func (s *search) recordNotReproduced(t Test, file *scheduleFile, result finding.
 	e.savedFor, e.Detail = append(e.savedFor, t), detail
 }
 
-// recordFailure records a failed run, and queues an investigation of each of its symptoms that needs one. A symptom
-// needs one if it is new, if a saved schedule has reproduced it, or if it occurs without a delay for the first time. t
-// is the state of the test in the search, and test describes how it was run.
+// recordFailure records the symptoms of a failed run (the ways in which it failed), and queues an investigation of each
+// that the run says something new about. t is the state of the test in the search, and test describes how it was run.
+// If the run hung, the test gets no more jobs.
 func (s *search) recordFailure(ctx context.Context, h *harness.Hunt[*jobResult], t *testState, test Test, r failedRun) {
 	if s.divertFailure != nil { // Benchmarks take the failed runs themselves.
 		s.divertFailure(&r.outcome)
@@ -172,12 +173,17 @@ func (s *search) recordFailure(ctx context.Context, h *harness.Hunt[*jobResult],
 		}
 		// A failure is conclusive unless it may be a mere timing assumption of the test, broken by an injected delay.
 		conclusive := !sym.mayBeTiming || totalDelay(run.outcome.Switches) == 0
-		nothingNew := state.investigated && (state.conclusive || !conclusive)
-		if run.file == nil && nothingNew {
+		firstConclusive := conclusive && !state.conclusive
+		fromSavedSchedule := run.file != nil
+		needsInvestigation := !state.investigated || firstConclusive || fromSavedSchedule
+		if !needsInvestigation {
 			continue
 		}
-		state.investigated, state.conclusive = true, state.conclusive || conclusive
-		s.failing = s.failing || conclusive && !s.isAccepted(sym.name)
+		state.investigated = true
+		if conclusive {
+			state.conclusive = true
+			s.failing = s.failing || !s.isAccepted(sym.name)
+		}
 		s.queueInvestigation(ctx, h, t, test, &run)
 	}
 	// Each further run that hangs would take as long as the timeout, and the search has failed anyway.
@@ -223,23 +229,28 @@ func (s *search) failsOnTiming() bool {
 }
 
 // publish makes an investigated failure a finding: it enters the failure into the ledger, which tracks findings by
-// their cause, and saves or refreshes its schedule file. Only the first failure of a cause is reported to s.Found, and
-// a known finding only with s.ExplainKnown.
+// their cause, and saves or refreshes its schedule file. If it is the first failure with its cause, it is announced.
 func (s *search) publish(f *Failure) {
 	cause, file := f.Cause(), f.file // file is the saved schedule that led to f, or nil if the search found f
 	if file != nil && file.Cause != "" && finding.ID(file.Cause) != finding.ID(cause) {
-		// The other failure may have cut the run short, so this says nothing about the saved one.
+		// The schedule was saved for another cause. f may have cut the run short, so that cause may still exist.
 		s.recordNotReproduced(f.Test, file, finding.Diverged, "the test now fails in another way under it")
 		file = nil
 	}
+
 	state, e := s.symptoms[f.symptom], s.entry(cause)
-	ignored := f.Rank() == finding.Timing && s.Timing == finding.TimingOff
-	// A delay is not to blame for a symptom that has also occurred without one.
-	superseded := f.Rank() == finding.Timing && state.cause != ""
-	causeReported := e.Failure != nil
-	if addsNothing := file == nil && (superseded || causeReported); ignored || addsNothing {
+	needsDelay := f.Rank() == finding.Timing
+	if needsDelay && s.Timing == finding.TimingOff { // The user does not want to hear of such failures.
 		return
 	}
+	// A delay is not to blame for a symptom that has a cause already.
+	superseded := needsDelay && state.cause != ""
+	causeReported := e.Failure != nil
+	// Such a failure adds nothing, unless the ledger has to learn that a saved schedule still fails.
+	if file == nil && (superseded || causeReported) {
+		return
+	}
+
 	if !superseded {
 		state.cause = cause
 	}
@@ -247,17 +258,27 @@ func (s *search) publish(f *Failure) {
 		s.saveFound(f)
 		s.ledger.Observe(s.occurrence(f, f.Test))
 	} else {
-		f.SavedTo, f.Replayed = file.Path, true
-		if f.outdated || file.Cause == "" {
-			f.refresh(file)
-		}
-		s.ledger.Reproduced(file.Saved, s.occurrence(f, f.Test))
+		s.recordReproduced(f, file)
 	}
-	if e.Failure != nil {
-		return
+	if !causeReported {
+		e.Failure = f
+		s.announceFinding(f, cause)
 	}
-	// This is the first failure with its cause, so it stands for the finding.
-	e.Failure = f
+}
+
+// recordReproduced tells the ledger that the saved schedule in file has reproduced its failure, f. It rewrites the file
+// if that is outdated or names no cause.
+func (s *search) recordReproduced(f *Failure, file *scheduleFile) {
+	f.SavedTo, f.Replayed = file.Path, true
+	if f.outdated || file.Cause == "" {
+		f.refresh(file)
+	}
+	s.ledger.Reproduced(file.Saved, s.occurrence(f, f.Test))
+}
+
+// announceFinding counts f, the first failure with its cause, as a finding and passes it to s.Found. A known finding is
+// passed on only if s.ExplainKnown is set.
+func (s *search) announceFinding(f *Failure, cause string) {
 	f.Finding, _ = s.ledger.Lookup(cause)
 	s.failing = s.failing || f.Finding.Fails
 	s.published.Add(1)
@@ -293,16 +314,24 @@ func (s *search) occurrence(f *Failure, t Test) finding.Occurrence {
 	}
 }
 
-// finishFindings completes the findings at the end of the search. It publishes the failures that were held back because
-// they need a delay, accepts all findings if s.Accept gives a reason, and fills in s.Findings and the causes of each
-// test.
+// finishFindings completes the findings at the end of the search, and fills in s.Findings. It publishes the failures
+// that were held back because they need a delay, and accepts all findings if s.Accept gives a reason.
 func (s *search) finishFindings() {
 	// The first failure of a cause stands for it, so begin with the shortest delay.
 	slices.SortStableFunc(s.heldBack, func(a, b *Failure) int { return cmp.Compare(a.Delay(), b.Delay()) })
 	for _, f := range s.heldBack {
 		s.publish(f)
 	}
-	// A symptom has the same cause in all tests that showed it.
+	s.assignCausesToTests()
+	if s.Accept != "" {
+		s.AcceptErr = s.ledger.Accept(s.Accept)
+	}
+	s.listFindingsWithTests()
+}
+
+// assignCausesToTests attributes the cause of each published symptom to all tests that showed the symptom, both in the
+// ledger and in the tests' states. A symptom is not investigated in each test, but taken to have the same cause in all.
+func (s *search) assignCausesToTests() {
 	for _, state := range s.symptoms {
 		if state.cause == "" { // The symptom was not published.
 			continue
@@ -313,10 +342,10 @@ func (s *search) finishFindings() {
 			t.causes = append(t.causes, finding.ID(state.cause))
 		}
 	}
-	if s.Accept != "" {
-		s.AcceptErr = s.ledger.Accept(s.Accept)
-	}
-	// List each finding with the tests that it affects.
+}
+
+// listFindingsWithTests adds each finding of the ledger to s.Findings, with the tests that it affects.
+func (s *search) listFindingsWithTests() {
 	for _, found := range s.ledger.Findings() {
 		e := s.entry(found.Cause)
 		e.Finding = found
@@ -328,7 +357,8 @@ func (s *search) finishFindings() {
 		switch {
 		case e.Failure == nil: // It did not occur this time, and is known only from saved schedules.
 			e.Tests = e.savedFor
-		case len(e.Tests) == 0: // a saved schedule needs a delay, and the search has found that none is needed
+		// A saved schedule has reproduced it with a delay, but its symptom was assigned to a cause that needs none.
+		case len(e.Tests) == 0:
 			e.Tests = []Test{e.Failure.Test}
 		}
 		s.Findings = append(s.Findings, *e)

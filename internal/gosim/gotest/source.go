@@ -125,8 +125,9 @@ func (p *Package) siteName(at string) string {
 // log statements.
 var noLandmark = regexp.MustCompile(`^$|^//|^[\w.]*\.(Log|Print|Debug|Info)\w*\(|^print(ln)?\(`)
 
-// distinguish returns the text of a line, with enough context to tell it from the others between first and last. A line
-// that is repeated, such as t.Fatal(err), is named after the nearest unique line above it.
+// distinguish returns the code on a line, with enough context to tell it from the other lines from first to last. If
+// the code is repeated, it names the nearest unique line above (the landmark), and says which copy below the landmark
+// is meant, as in "t.Fatal(err) #2 after err := db.Open()".
 func (s *sourceText) distinguish(line, first, last int) string {
 	count := map[string]int{}
 	for n := first; n <= last; n++ {
@@ -136,17 +137,21 @@ func (s *sourceText) distinguish(line, first, last int) string {
 	if count[code] == 1 {
 		return code
 	}
-	landmark, ordinal := line-1, 1
-	for ; landmark > first && (count[s.code(landmark)] > 1 || noLandmark.MatchString(s.code(landmark))); landmark-- {
-		if s.code(landmark) == code {
+
+	// Go up to the landmark, and count the copies on the way.
+	isLandmark := func(code string) bool { return count[code] <= 1 && !noLandmark.MatchString(code) }
+	above, ordinal := line-1, 1
+	for above > first && !isLandmark(s.code(above)) {
+		if s.code(above) == code {
 			ordinal++
 		}
+		above--
 	}
 	if ordinal > 1 {
 		code += fmt.Sprintf(" #%d", ordinal)
 	}
-	if landmark <= first {
-		return code
+	if foundLandmark := above > first; foundLandmark {
+		code += " after " + s.code(above)
 	}
-	return code + " after " + s.code(landmark)
+	return code
 }

@@ -52,7 +52,9 @@ func (s *search) starveGoroutines(t *testState, allowance uint64) *failedRun {
 	if !t.ready || t.closed.Load() || t.RealTime || len(t.starvation) == 0 {
 		return nil
 	}
-	w, release := s.acquireWorker(t, s.shareDeadline(len(s.tests)*feedbackShare))
+	// This stage of the search gets one part in feedbackShare of the time, and all tests share that part.
+	deadline := s.shareDeadline(len(s.tests) * feedbackShare)
+	w, release := s.acquireWorker(t, deadline)
 	defer release()
 	w.overBudget = func(running time.Duration) bool { return s.exceedsBudget(t.Package, running) }
 	stepsPerRun := t.Package.processSteps() + t.firstSteps // starting a process, and running the default schedule
@@ -60,8 +62,10 @@ func (s *search) starveGoroutines(t *testState, allowance uint64) *failedRun {
 	for _, delay := range t.starvation[:affordable] {
 		schedule := t.defaultSchedule()
 		schedule.Switches = []overlay.Switch{delay}
-		o := w.confirmAlone(t.Test, schedule, w.run(t.Test, schedule))
+		o := w.run(t.Test, schedule)
+		o = w.confirmAlone(t.Test, schedule, o) // repeats a failed run, in case concurrent tests have disturbed it
 		failure := &failedRun{schedule: schedule, outcome: o, starved: true}
+		// A failure does not count if Gyre had to stop the run, or if the simulation itself may have caused it.
 		if o.Failed && !o.stopped() && !w.mayBeArtifact(t.Test, failure) {
 			return failure
 		}

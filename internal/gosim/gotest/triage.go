@@ -1,9 +1,7 @@
 package gotest
 
 import (
-	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -62,71 +60,89 @@ func (w *worker) runInitial(t Test, files []*scheduleFile) *jobResult {
 //
 // If probing is set, the run is stopped early when the test appears to need real time.
 func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
-	const verbose = "-test.v" // makes the output say whether the test skips itself
-	var cpu time.Duration
-	var steps uint64
-	var starvation []overlay.Switch
-	// runDefault makes one run. It updates t and the three variables above.
-	runDefault := func() Outcome {
-		schedule := t.defaultSchedule()
-		schedule.Trace = true
-		cpuBefore, stepsBefore := w.cpu, w.steps
-		w.probing = probing
-		o := w.run(t, schedule, verbose)
-		w.probing = false
-		cpu, steps = w.cpu-cpuBefore, w.steps-stepsBefore
-		if !o.Failed || o.onlyLeaked() {
-			t.log = o.verbose
-			trace := w.board.Trace()
-			t.LockInversions = t.Package.lockInversions(trace)
-			starvation = t.Package.starvationDelays(trace, w.board.Points())
-		}
-		// Look for a cycle of locks first, because confirmAlone may repeat the run, which overwrites the trace.
-		lockCycle := o.blockedForever && !o.onlyLeaked() && hasLockCycle(w.board.Trace())
-		o = w.confirmAlone(t, t.defaultSchedule(), o, verbose)
-		o.lockCycle = lockCycle && o.blockedForever
-		return o
-	}
-	o := runDefault()
+	var profile defaultRunProfile
+	o := w.runAndProfile(&t, probing, &profile)
 	// The source suggested that the test uses testing/synctest, but it did not. Simulate its whole process instead.
 	if !t.WholeProcess && o.Bubbles == 0 && !o.outOfTime {
 		t.WholeProcess = true
-		o = runDefault()
+		o = w.runAndProfile(&t, probing, &profile)
 	}
+
 	r := &jobResult{test: t, outOfTime: o.outOfTime}
 	if !t.failOnLeak && o.onlyLeaked() && !t.skippedItself(o.Output) {
 		r.test.AlwaysLeaks, r.seeds = w.leaksWithSeeds(t, t.Package.parseLeaks(o.Output))
 	}
 	switch {
-	case r.test.AlwaysLeaks:
+	case r.test.AlwaysLeaks: // Such a leak is tolerated, and only listed.
 		r.test.Leaked = t.Package.parseLeaks(o.Output)
 	case (!o.Failed || o.onlyLeaked()) && t.skippedItself(o.Output):
 		r.skipped = &SkippedTest{t, SkipsItself, ""}
 	case o.Failed:
 		r = w.triage(t, &failedRun{schedule: t.defaultSchedule(), outcome: o})
 	}
+
 	if t.WholeProcess { // a bubble gets no delays
-		r.starvation = starvation
+		r.starvation = profile.starvation
 	}
-	r.cpu, r.quick = cpu, cpu < time.Second
-	r.firstSteps = steps - min(steps, t.Package.processSteps()) // the cost without that of starting a process
+	r.cpu, r.quick = profile.cpu, profile.cpu < time.Second
+	startupSteps := min(profile.steps, t.Package.processSteps())
+	r.firstSteps = profile.steps - startupSteps
 	return r
 }
 
-// leaksWithSeeds finds out whether a goroutine leak is independent of the schedule, in which case it is tolerated.
-// usual lists the leaks under the default schedule. always reports whether the test also leaks, or fails, with each of
-// the first three seeds. passed counts the seeds, from the first on, that the search need not run again, because
-// nothing else went wrong in them.
+// A defaultRunProfile is what a run under the default schedule has shown about a test, apart from its outcome.
+type defaultRunProfile struct {
+	cpu        time.Duration
+	steps      uint64           // the cost of the run, including that of starting a process
+	starvation []overlay.Switch // see starvationDelays
+}
+
+// runAndProfile runs a test under the default schedule, with a trace, and stores the cost of the run in profile. If the
+// test passes or only leaks, it also stores the log and the lock inversions in t, and the goroutines to starve in
+// profile. probing is as for runUnseeded.
+func (w *worker) runAndProfile(t *Test, probing bool, profile *defaultRunProfile) Outcome {
+	const verbose = "-test.v" // makes the output say whether the test skips itself
+	schedule := t.defaultSchedule()
+	schedule.Trace = true
+	cpuBefore, stepsBefore := w.cpu, w.steps
+	w.probing = probing
+	o := w.run(*t, schedule, verbose)
+	w.probing = false
+	profile.cpu, profile.steps = w.cpu-cpuBefore, w.steps-stepsBefore
+
+	if !o.Failed || o.onlyLeaked() {
+		t.log = o.verbose
+		trace := w.board.Trace()
+		t.LockInversions = t.Package.lockInversions(trace)
+		profile.starvation = t.Package.starvationDelays(trace, w.board.Points())
+	}
+
+	// Look for a cycle of locks first, because confirmAlone may repeat the run, which overwrites the trace.
+	lockCycle := o.blockedForever && !o.onlyLeaked() && hasLockCycle(w.board.Trace())
+	o = w.confirmAlone(*t, t.defaultSchedule(), o, verbose)
+	o.lockCycle = lockCycle && o.blockedForever
+	return o
+}
+
+// leaksWithSeeds finds out whether a test that leaks goroutines under the default schedule does so under any schedule,
+// in which case the leak is tolerated. usual lists the goroutines that it leaked.
+//
+// It runs the first few seeds of the search. The result always is true if the test leaks or fails with each of them.
+// passed counts the seeds, from the first on, that showed nothing but the tolerated leak and need not be run again.
 func (w *worker) leaksWithSeeds(t Test, usual []Leak) (always bool, passed uint64) {
-	seeds := min(3, cmp.Or(w.seedCount, math.MaxUint64))
+	seeds := uint64(3)
+	if w.seedCount > 0 { // 0 means no limit
+		seeds = min(seeds, w.seedCount)
+	}
+	// A goroutine that is stuck on a lock only under some seed is not part of the tolerated leak.
+	isNew := func(l Leak) bool { return l.reason == waitLock && !slices.Contains(usual, l) }
+	oneRunPerSeed := w.repeat == 1 // otherwise a single run does not complete its seed
 	for i := range seeds {
 		o := w.run(t, t.seededSchedule(w.firstSeed+i))
 		if !o.Failed && !o.outOfTime {
 			return false, 0
 		}
-		// A goroutine that is stuck on a lock only under this seed is not part of the tolerated leak.
-		isNew := func(l Leak) bool { return l.reason == waitLock && !slices.Contains(usual, l) }
-		earlierPassed, oneRunPerSeed := passed == i, w.repeat == 1
+		earlierPassed := passed == i
 		if earlierPassed && oneRunPerSeed && o.onlyLeaked() && !slices.ContainsFunc(t.Package.parseLeaks(o.Output), isNew) {
 			passed++
 		}

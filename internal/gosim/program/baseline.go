@@ -52,9 +52,7 @@ func (w *world) recordActivity(h *host, line string) {
 }
 
 // runBaseline runs the scenario once without faults, to learn when faults are worth injecting, and returns that trial.
-// It sets three fields of s. s.ready is when the programs have finished their setup. s.hotspots has the times of last
-// requests, file syncs and elections, near which faults are likely to expose bugs. s.Span, the period in which faults
-// begin, is fitted to the clients' activity unless the caller has set it.
+// It stores what it has learned in s; see learnFaultTimes.
 func (s *Search) runBaseline(ctx context.Context) trial {
 	if s.Base.HasCluster() {
 		return s.runClusterBaseline(ctx)
@@ -76,33 +74,41 @@ func (s *Search) runBaseline(ctx context.Context) trial {
 		return t
 	}
 
-	events := plan.baseline
-	// ends holds the time of each client's last activity.
-	var ends []sim.Time
+	s.learnFaultTimes(plan.baseline, t.Ready, span)
+	plan.baseline = nil // Further runs of this plan must not collect events.
+	return t
+}
+
+// learnFaultTimes decides when the search injects faults, from the events of a run without faults whose programs
+// finished their setup at ready. It sets s.ready to that time. It sets s.hotspots to the times of last requests, file
+// syncs and elections, near which faults are likely to expose bugs. And it fits s.Span, the period in which faults
+// begin, to the run. span is the length of that period so far.
+func (s *Search) learnFaultTimes(events *baselineEvents, ready sim.Time, span sim.Duration) {
+	var clientEnds []sim.Time // the time of each client's last activity
 	for _, at := range events.last {
-		ends = append(ends, at)
+		clientEnds = append(clientEnds, at)
 	}
-	slices.Sort(ends)
-	for _, times := range [][]sim.Time{ends, events.syncs, events.votes} {
+	slices.Sort(clientEnds)
+	for _, times := range [][]sim.Time{clientEnds, events.syncs, events.votes} {
 		if len(times) > 0 {
 			s.hotspots = append(s.hotspots, times)
 		}
 	}
 
-	if t.Ready != sim.Never {
-		s.ready = t.Ready
+	if ready != sim.Never {
+		s.ready = ready
 	}
 	// Shorten the period to end soon after the clients do, but keep at least five seconds and the scenario's own faults.
-	if n := len(ends); s.Span == 0 && n > 0 && !s.Base.hasTest() {
+	setByCaller := s.Span != 0
+	if !setByCaller && len(clientEnds) > 0 && !s.Base.hasTest() {
 		const margin = 2 * sim.Second // faults shortly after the last request may still matter
-		s.Span = min(span, max(ends[n-1].Sub(0)+margin, 5*sim.Second, s.Base.minimumSpan()))
+		lastActivity := clientEnds[len(clientEnds)-1].Sub(0)
+		s.Span = min(span, max(lastActivity+margin, 5*sim.Second, s.Base.minimumSpan()))
 	}
 	// Faults begin only after the setup, so a slow setup extends their period.
 	if s.ready > sim.Time(s.span()) {
 		s.Span = s.ready.Sub(0) + s.span()
 	}
-	plan.baseline = nil
-	return t
 }
 
 // hasTimeline reports whether the scenario has faults or operations of its own.

@@ -75,12 +75,12 @@ func (c *Campaign) failsWithOnly(p *Plan, cause Cause) bool {
 func (t trial) shows(symptom string) bool { return t.err == nil && t.violationWith(symptom) != nil }
 
 // shrinkAndSave shrinks violation v of run t to learn its cause: its symptom and the kinds of faults that it needs. It
-// saves the result as a finding, unless that cause has occurred already or the user has accepted it. It reports false
-// if time ran out during shrinking.
+// saves the result as a finding, unless that cause has occurred already or the user has accepted it. complete is false
+// if time ran out during shrinking, unless the cause reached by then is one of these two kinds.
 func (c *Campaign) shrinkAndSave(t trial, v *Violation) (cause Cause, complete bool) {
 	outcome := *t.Outcome
 	outcome.Violation = v
-	// Stopped stays set until shrinking has finished.
+	// f.Stopped means that shrinking is unfinished. reduceInto clears it unless time runs out.
 	f := &Finding{Outcome: &outcome, Plan: t.plan.withTargetSymptom(v.symptom), From: len(t.plan.Steps), Stopped: true}
 	if c.Corpus != "" { // a file in the corpus names the scenario that it comes from
 		f.Plan.origin = cmp.Or(f.Plan.origin, f.Plan.file)
@@ -112,9 +112,15 @@ func (c *Campaign) shrinkAndSave(t trial, v *Violation) (cause Cause, complete b
 		return cause, true
 	}
 
-	// Save the finding, note its file in the journal for a resumed campaign, and report it.
+	c.saveAndReport(reproducer, cause, draftPath)
+	return cause, !f.Stopped
+}
+
+// saveAndReport saves a new finding, whose draft is at draftPath if it has one. It notes the file in the journal, for a
+// resumed campaign, and passes the finding to c.Found. The ledger must know of the occurrence already.
+func (c *Campaign) saveAndReport(reproducer *Reproducer, cause Cause, draftPath string) {
 	var err error
-	reproducer.File, err = c.saveFinal(f, draftPath)
+	reproducer.File, err = c.saveFinal(reproducer.Finding, draftPath)
 	c.noteFileError(err)
 	if err == nil {
 		c.noteFileError(c.journal.append(progress{Saved: filepath.Base(reproducer.File)}))
@@ -124,7 +130,6 @@ func (c *Campaign) shrinkAndSave(t trial, v *Violation) (cause Cause, complete b
 	if c.Found != nil {
 		c.Found(reproducer)
 	}
-	return cause, !f.Stopped
 }
 
 // reduceInto shrinks f, and keeps the smallest scenario so far in the file at path, unless path is empty. It ignores

@@ -48,7 +48,7 @@ func (w *world) recordMatch(e Expectation, h *host) {
 }
 
 // checkHostsMatched evaluates "expect each" or "expect some" at the end of a run: all of the named hosts, or at
-// least one, must have printed a matching line.
+// least one, must have printed a matching line. "expect each" excuses the hosts that the scenario leaves down.
 func (w *world) checkHostsMatched(e Expectation) {
 	names, _ := w.plan.parseNodesSays(e.Text) // validated by Parse
 	if e.Kind == kindSome {
@@ -108,10 +108,11 @@ func (w *world) earlyMatchHint(e Expectation) string {
 // stopClients stops the clients before "expect succeeds" commands inspect the servers, because concurrent updates
 // would look like inconsistencies. Clients get SIGTERM and are killed after a grace period; then the servers get a
 // moment to finish. Clients that listen on a port keep running.
+//
+// It does nothing while a test program runs, or in a scenario that an earlier release has saved, which reproduces only
+// if its clients keep running.
 func (w *world) stopClients() error {
-	const grace, drain = 10 * sim.Second, sim.Second // for clients to exit, then for servers to finish
 	isCommand := func(e Expectation) bool { return e.Kind == kindSucceeds }
-	// Scenarios saved by an earlier release reproduce only if their clients keep running.
 	if w.runningTests > 0 || w.plan.isFromEarlierRelease() || !slices.ContainsFunc(w.plan.Expect, isCommand) {
 		return nil
 	}
@@ -125,21 +126,28 @@ func (w *world) stopClients() error {
 			w.Command(h.id, Message{Signal, "15"})
 		}
 	}
-	restarts := func(g Group) bool { return g.Client && g.Every > 0 } // such a client may have ended a moment ago
+	// A client that restarts periodically may have ended a moment ago, and left the servers with work to finish.
+	restarts := func(g Group) bool { return g.Client && g.Every > 0 }
 	if len(stopping) == 0 && !slices.ContainsFunc(w.plan.Groups, restarts) {
 		return nil
 	}
-	// Run the simulation until the clients have exited or the grace period is over, and kill those that are left.
-	anyRunning := func() bool { return w.running() && slices.ContainsFunc(stopping, w.Up) }
-	_, err := w.timeline.Advance(w.Now().Add(grace), anyRunning)
-	for _, id := range stopping {
-		if w.Up(id) && err == nil {
+	return w.awaitClientExit(stopping)
+}
+
+// awaitClientExit runs the simulation until the clients have exited or a grace period is over, kills those that are
+// left, and then gives the servers a moment to finish the last requests.
+func (w *world) awaitClientExit(clients []sim.NodeID) error {
+	const grace, drain = 10 * sim.Second, sim.Second
+	anyRunning := func() bool { return w.running() && slices.ContainsFunc(clients, w.Up) }
+	if _, err := w.timeline.Advance(w.Now().Add(grace), anyRunning); err != nil {
+		return err
+	}
+	for _, id := range clients {
+		if w.Up(id) {
 			w.Crash(id)
 		}
 	}
-	if err == nil {
-		_, err = w.timeline.Advance(w.Now().Add(drain), w.running)
-	}
+	_, err := w.timeline.Advance(w.Now().Add(drain), w.running)
 	return err
 }
 

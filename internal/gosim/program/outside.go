@@ -117,18 +117,22 @@ func (d *disk) restoreMachineDir(dir *file, dirPath string) (err error) {
 			err = errors.Join(err, hostfs.RemoveAll(path.Join(dirPath, name)))
 		}
 	}
+
+	// Rebuild the entries that the program sees from the durable ones.
 	dir.names = map[string]*file{}
 	for _, name := range slices.Sorted(maps.Keys(dir.durableNames)) {
-		f := dir.durableNames[name]
+		f, filePath := dir.durableNames[name], path.Join(dirPath, name)
 		switch isOriginal := f == dir.original[name]; {
 		case isOriginal && f.mode.IsDir():
-			err = errors.Join(err, d.restoreMachineDir(f, path.Join(dirPath, name)))
+			err = errors.Join(err, d.restoreMachineDir(f, filePath))
 		case isOriginal && f.untouched: // it is as it should be
-		default:
-			err = errors.Join(err, hostfs.RemoveAll(path.Join(dirPath, name)), d.restore(f, path.Join(dirPath, name)))
+		default: // The host has created or changed it, so write its durable contents.
+			err = errors.Join(err, hostfs.RemoveAll(filePath), d.restore(f, filePath))
 		}
 		dir.link(name, f)
 	}
+
+	// The program reports its changes by inode. If the host has its own copy of the directory, register that copy's.
 	if info, statErr := os.Lstat(d.ownCopyPath(dirPath)); statErr == nil {
 		d.inodes[overlay.Inode(info)] = dir
 	}

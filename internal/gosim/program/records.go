@@ -15,7 +15,7 @@ import (
 // A program may advance virtual time by itself, and then sent covers several steps of the simulation. In that case
 // applyRecords stops after the first step, and returns the time of the program's next timer and true.
 func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.Time, ahead bool) {
-	const no, yes = 0, 1 // the answers to a query
+	const no, yes = 0, 1 // the answers to a query; the program presets no, and reads the last one that was set
 	total := len(sent)
 	for len(sent) > 0 {
 		// Depending on kind, arg is a connection, port, inode, PID or time.
@@ -25,8 +25,8 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 			p.dial(body, out)
 		case overlay.Listen, overlay.Unlisten:
 			p.ports[arg] = kind == overlay.Listen
-			if file := overlay.UnixID(body); file != 0 {
-				p.unixSockets[arg] = file
+			if socket := overlay.UnixID(body); socket != 0 { // It is a Unix socket.
+				p.unixSockets[arg] = socket
 			}
 		case overlay.Datagram:
 			p.sendDatagram(body, out)
@@ -55,20 +55,16 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 				p.control.Answer(yes)
 			}
 		case overlay.SetKeepAlive:
-			if peer := p.peer(arg); peer != nil {
-				on, idle, interval, probes, timeoutMillis := overlay.ParseKeepAlive(body)
-				peer.noKeepAlive, peer.probes, peer.userTimeout = !on, probes, sim.Duration(timeoutMillis)*sim.Millisecond
-				peer.idle, peer.interval = sim.Duration(idle)*sim.Second, sim.Duration(interval)*sim.Second
-			}
+			p.applyKeepAlive(arg, body)
 		case overlay.HangUp:
 			p.removePeer(arg)
 			out.Close(sim.ConnID(arg))
-		case overlay.RanAhead:
+		case overlay.RanAhead: // The program has advanced virtual time, which ends this step.
 			p.schedule = binary.LittleEndian.Uint64(body) // a hash of its scheduling decisions
 			p.applied += total - len(rest)                // where the next step resumes
 			return overlay.TimerDeadline(arg), true
 		case overlay.Unsupported:
-			out.Note(Message{Missing, string(body)})
+			out.Note(Message{Missing, string(body)}) // The program has used something that is not simulated.
 		default:
 			// This record is traffic on a connection. Join it with the next records for the same connection.
 			rest = skipTrafficOf(arg, rest)
@@ -80,6 +76,18 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 		sent = rest
 	}
 	return time.Time{}, false
+}
+
+// applyKeepAlive sets the TCP keep-alive options of a connection from the body of a SetKeepAlive record.
+func (p *process) applyKeepAlive(conn uint64, body []byte) {
+	peer := p.peer(conn)
+	if peer == nil {
+		return
+	}
+	on, idle, interval, probes, timeoutMillis := overlay.ParseKeepAlive(body)
+	peer.noKeepAlive, peer.probes = !on, probes
+	peer.idle, peer.interval = sim.Duration(idle)*sim.Second, sim.Duration(interval)*sim.Second
+	peer.userTimeout = sim.Duration(timeoutMillis) * sim.Millisecond
 }
 
 // skipTrafficOf returns records without the leading ones that are traffic on the connection conn.

@@ -125,31 +125,37 @@ func (s *Search) Run(ctx context.Context) (*Finding, error) {
 	if found != nil {
 		s.Played(1, found.Virtual) // Played reports progress: the number of plans so far, and their virtual time.
 	} else if err == nil {
-		virtual := sim.Duration(0)
-		// Plans run in parallel (Play), and their results are taken in the order of the seeds (Take).
-		loop := harness.Hunt[trial]{Count: s.Count}
-		loop.Play = func(n uint64) trial { return s.try(searchCtx, s.generatePlan(s.First+sim.Seed(n))) }
-		loop.Take = func(n uint64, t trial) (more bool) {
-			if t.canceled() {
-				return false
-			}
-			if err = s.tally(t); err != nil {
-				return false
-			}
-			virtual += t.virtualTime()
-			s.Played(int(n)+1, virtual)
-			return proceed(t)
-		}
-		parallel.Run(searchCtx, &loop, s.Workers)
+		err = s.runGeneratedPlans(searchCtx, proceed)
 	}
 	if found != nil {
-		s.Reduce(ctx, found)
+		s.Reduce(ctx, found) // The time limit of the search does not apply to shrinking.
 	}
 	// A search that was canceled or ran out of time has simply found nothing.
 	if errors.Is(err, errCanceled) {
 		return nil, nil
 	}
 	return found, err
+}
+
+// runGeneratedPlans generates a plan from each seed and runs these plans in parallel. It passes the results to proceed
+// in the order of the seeds, until that returns false, ctx is done, or a run has an error that ends the search.
+func (s *Search) runGeneratedPlans(ctx context.Context, proceed func(trial) bool) (err error) {
+	virtual := sim.Duration(0)
+	loop := harness.Hunt[trial]{Count: s.Count}
+	loop.Play = func(n uint64) trial { return s.try(ctx, s.generatePlan(s.First+sim.Seed(n))) }
+	loop.Take = func(n uint64, t trial) (more bool) {
+		if t.canceled() {
+			return false
+		}
+		if err = s.tally(t); err != nil {
+			return false
+		}
+		virtual += t.virtualTime()
+		s.Played(int(n)+1, virtual)
+		return proceed(t)
+	}
+	parallel.Run(ctx, &loop, s.Workers)
+	return err
 }
 
 // withLimit is context.WithTimeout, except that a limit of 0 is none.

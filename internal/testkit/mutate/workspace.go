@@ -95,6 +95,7 @@ func (w *workspace) listMutants(ctx context.Context) (all []mutant, err error) {
 		if err != nil {
 			return nil, err
 		}
+		// The files of the patched standard library count whatever their build constraints say.
 		if !built && !inStandardLibrary(name) {
 			continue
 		}

@@ -61,18 +61,50 @@ const (
 	operations  sim.Class = 251
 )
 
-// Step implements sim.Node. It hashes the state and input before the step, and the effects and state after it. If
-// the first hash was seen before, the second must match the earlier one; otherwise the node has state that its
-// Canon method omits.
+// Step implements sim.Node. It checks that equal states behave equally: two steps with the same state and input must
+// have the same effects and lead to the same state. Otherwise the node has state that its Canon method omits.
 func (n *node[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M]) {
 	if in.Kind == sim.Boot { // the state it boots from is on disk
 		n.Node.Step(now, in, out)
 		return
 	}
 
-	// Hash the state and the input. The kind, the lane and the timer are packed into one number.
 	hash := sim.NewState(now)
 	n.canon(hash)
+	n.hashInput(hash, in)
+	before := hash.Sum()
+
+	// Take the step, and add its effects and the new state to the same hash.
+	earlierEffects := len(out.Effects())
+	n.Node.Step(now, in, out)
+	effects := out.Effects()[earlierEffects:]
+	for i := range effects {
+		switch e := &effects[i]; e.Kind {
+		case sim.Refused:
+			return // what the node does then depends on the network, too
+		case sim.Send, sim.Dial, sim.Close, sim.Arm, sim.Disarm, sim.Reply, sim.Defer, sim.Exit:
+			n.hashEffect(hash, e)
+		default: // saves and notes follow from the new state
+		}
+	}
+	n.canon(hash)
+	after := hash.Sum()
+
+	// Compare the result with that of the first step that began the same way.
+	steps := n.steps
+	earlier, known := steps.seen[before]
+	if !known {
+		steps.seen[before] = stepResult{after, now}
+		return
+	}
+	steps.Repeated++
+	if earlier.sum != after && len(steps.Differed) < maxDifferences {
+		steps.Differed = append(steps.Differed, Difference{n.id, earlier.at, now, in.Kind})
+	}
+}
+
+// hashInput adds the node's ID and an input to hash. The kind, the lane and the timer are packed into one number.
+func (n *node[M]) hashInput(hash *sim.Canon, in *sim.Input[M]) {
 	hash.Int("", int64(n.id))
 	hash.Int("", int64(in.Kind)<<32|int64(in.Lane)<<16|int64(in.Timer))
 	hash.Node("", in.From)
@@ -81,37 +113,14 @@ func (n *node[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M]) {
 	hash.Ref("", operations, uint64(in.Op))
 	hash.Ref("", connections, uint64(in.Conn))
 	in.Msg.Canon(hash)
-	before := hash.Sum()
+}
 
-	// Take the step, and add its effects and the new state to the same hash.
-	earlierEffects := len(out.Effects())
-	n.Node.Step(now, in, out)
-	for i := range out.Effects()[earlierEffects:] {
-		e := &out.Effects()[earlierEffects+i]
-		switch e.Kind {
-		case sim.Refused:
-			return // what the node does then depends on the network, too
-		case sim.Send, sim.Dial, sim.Close, sim.Arm, sim.Disarm, sim.Reply, sim.Defer, sim.Exit: // These are hashed.
-		default:
-			continue // saves and notes follow from the new state
-		}
-		hash.Int("", int64(e.Kind)<<32|int64(e.Lane)<<16|int64(e.Timer))
-		hash.Node("", e.Peer)
-		hash.Int("", int64(e.After))
-		hash.Ref("", operations, uint64(e.Op))
-		hash.Ref("", connections, uint64(e.Conn))
-		e.Msg.Canon(hash)
-	}
-	n.canon(hash)
-
-	s := n.steps
-	earlier, known := s.seen[before]
-	if !known {
-		s.seen[before] = stepResult{hash.Sum(), now}
-		return
-	}
-	s.Repeated++
-	if earlier.sum != hash.Sum() && len(s.Differed) < maxDifferences {
-		s.Differed = append(s.Differed, Difference{n.id, earlier.at, now, in.Kind})
-	}
+// hashEffect adds an effect to hash. The kind, the lane and the timer are packed into one number.
+func (n *node[M]) hashEffect(hash *sim.Canon, e *sim.Effect[M]) {
+	hash.Int("", int64(e.Kind)<<32|int64(e.Lane)<<16|int64(e.Timer))
+	hash.Node("", e.Peer)
+	hash.Int("", int64(e.After))
+	hash.Ref("", operations, uint64(e.Op))
+	hash.Ref("", connections, uint64(e.Conn))
+	e.Msg.Canon(hash)
 }

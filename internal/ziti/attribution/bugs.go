@@ -88,7 +88,8 @@ func inOrderOfPreference(fixes model.Suspects) (list []model.Suspect) {
 	return list
 }
 
-// Named returns the bug with a name. It returns the zero Bug if there is none.
+// Named returns the bug with a name, or the zero Bug if there is none. The name may be that of a documented bug of
+// OpenZiti (a suspect), of a limit of its design, of a fault of an SDK, or of a bug that the model can switch on.
 func Named(name string) Bug {
 	if name == "" {
 		return Bug{}
@@ -108,8 +109,9 @@ func Named(name string) Bug {
 			return Bug{Name: name, Title: "a program " + row.What, Known: "its SDK has this fault: " + row.Versions}
 		}
 	}
-	if switched, err := model.ParseBugs(name); err == nil && switched != 0 {
-		return Bug{Name: name, Title: "it assumes that " + switched.List()[0].Info().Belief}
+	if modelBugs, err := model.ParseBugs(name); err == nil && modelBugs != 0 {
+		wrongAssumption := modelBugs.List()[0].Info().Belief
+		return Bug{Name: name, Title: "it assumes that " + wrongAssumption}
 	}
 	return Bug{}
 }

@@ -35,6 +35,7 @@ func replayWithParams(t *Timeline, params model.Params) (Result, error) {
 		return first.markUnchecked(t, fmt.Sprintf("unknown determinism %q", t.Determinism)), nil
 	}
 	interpretations := t.interpretations(s)
+	likeliest := interpretations[0]
 	seeds, simulatedEvents := sim.Seed(exactSeeds), 0
 	if t.Determinism == varies {
 		seeds = 1 // replayOnce itself tries many seeds for such a timeline
@@ -43,7 +44,7 @@ func replayWithParams(t *Timeline, params model.Params) (Result, error) {
 		for n, interp := range interpretations {
 			r, replay, err := replayOnce(t, s, params, seed, interp)
 			if err != nil || r.Verdict != Differed {
-				r.noteAssumptions(interp, interpretations[0], seed)
+				r.noteAssumptions(interp, likeliest, seed)
 				return r, err
 			}
 			if n == 0 && seed == 0 {
@@ -51,15 +52,13 @@ func replayWithParams(t *Timeline, params model.Params) (Result, error) {
 			}
 			simulatedEvents += replay.scheduled
 		}
-		// Replies are guessed only once, after the first seed.
-		if seed > 0 {
-			continue
-		}
-		replayWith := func(how interpretation) (Result, *replayer, error) { return replayOnce(t, s, params, 0, how) }
-		r, err := searchReplies(t, replayWith, interpretations[0])
-		if err != nil || r.Verdict == Agreed {
-			r.Assumptions = append(r.Assumptions, "how requests without a recorded reply were answered")
-			return r, err
+		if seed == 0 {
+			replayWith := func(how interpretation) (Result, *replayer, error) { return replayOnce(t, s, params, seed, how) }
+			r, err := searchReplies(t, replayWith, likeliest)
+			if err != nil || r.Verdict == Agreed {
+				r.Assumptions = append(r.Assumptions, "how requests without a recorded reply were answered")
+				return r, err
+			}
 		}
 	}
 	return first, nil
@@ -109,10 +108,9 @@ func replayOnce(t *Timeline, s suite, params model.Params, seed sim.Seed,
 	}
 	r.Kinds, r.Script = p.compareAllKinds(runs), p.describeScript()
 	// Say so if the result rests on the guess that requests succeed.
-	for _, kind := range []string{toCreate, toRemove} {
-		if interp.successAssumed[kind] && len(p.requests[kind]) > 0 && r.Assumptions == nil {
-			r.Assumptions = []string{"that requests succeed, for nothing says how they were answered"}
-		}
+	restsOnGuess := func(kind string) bool { return interp.successAssumed[kind] && len(p.requests[kind]) > 0 }
+	if restsOnGuess(toCreate) || restsOnGuess(toRemove) {
+		r.Assumptions = []string{"that requests succeed, for nothing says how they were answered"}
 	}
 	r.setVerdict()
 	// An action of the script could not be performed, so the rest is unchecked and the timeline cannot agree.

@@ -66,7 +66,7 @@ func (c *Certificate) check(recording *recorder) (Result, error) {
 	if recording.start.state != c.State {
 		return Result{}, fmt.Errorf("the state after event %d is %016x, not %016x", c.Event, recording.start.state, c.State)
 	}
-	r := Result{Periods: len(recording.periods) - 1}
+	r := Result{Periods: len(recording.periods) - 1} // Only the repetitions of the first period count.
 	before := recording.start
 	for i := range recording.periods {
 		p := &recording.periods[i]
@@ -75,9 +75,10 @@ func (c *Certificate) check(recording *recorder) (Result, error) {
 		}
 		before = p.end
 	}
-	if len(recording.periods) < 1+furtherPeriods {
+	if cutShort := len(recording.periods) < 1+furtherPeriods; cutShort {
 		return r, ErrLimit
 	}
+	// All periods have the same actions, so it is enough to count those of the first.
 	for _, verb := range recording.periods[0].verbs {
 		if verb == model.CreateTerm {
 			r.Creates++

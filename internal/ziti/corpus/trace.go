@@ -62,10 +62,11 @@ func anchorFor(o *play.Outcome, property string) traceAnchor {
 // the run itself.
 const leadEvents = 3000
 
-// traceAround reruns the scenario of o with tracing from the time from, and returns the trace lines around the anchor's
-// time and the run's digest (hash of all events). If o has a digest, the rerun needs neither checks nor a hash, and
-// stops as soon as it has enough lines. If not, o may come from the fast mode of a search, so it is rerun in full and
-// must violate the same properties.
+// traceAround reruns the scenario of o with tracing from the time from. It returns the trace lines around the anchor's
+// time, and the run's digest (a hash of all events).
+//
+// An outcome without a digest may come from the fast mode of a search, which takes shortcuts. It is therefore rerun in
+// full, and must violate the same properties.
 func traceAround(o *play.Outcome, anchor traceAnchor, from sim.Time, options play.Options) ([]string, uint64, error) {
 	// The collector keeps the last lines up to the anchor's time, and the first ones after it.
 	collector := &excerpt{at: max(1, anchor.at), past: window{limit: anchor.before},
@@ -73,12 +74,14 @@ func traceAround(o *play.Outcome, anchor traceAnchor, from sim.Time, options pla
 	collector.Text = clustertrace.New(collector, trace.Options{Names: o.Plan.Names(), From: from})
 	seed := o.Seed
 	options.Algorithm, options.Seed = o.Algorithm, &seed
-	hasDigest := o.Digest != 0
-	options.NoChecks = o.Fault == nil && hasDigest // a failed assertion (Fault) may come from a check
 	options.Observers = []sim.Observer[model.Msg]{collector}
-	options.NoDigest = hasDigest
+	hasDigest := o.Digest != 0
 	if hasDigest {
-		options.Enough = collector.full
+		// Only the lines are needed, so stop once there are enough. Keep the checks if an assertion has failed (Fault),
+		// because it may be one of theirs.
+		options.NoDigest, options.NoChecks, options.Enough = true, o.Fault == nil, collector.full
+	} else {
+		options.NoDigest, options.NoChecks = false, false
 	}
 
 	rerun, err := play.Run(o.Plan, options)
@@ -86,7 +89,7 @@ func traceAround(o *play.Outcome, anchor traceAnchor, from sim.Time, options pla
 		return nil, 0, err
 	}
 	bothComplete := o.Limit == nil && rerun.Limit == nil
-	if o.Digest == 0 && bothComplete && !slices.Equal(o.Violated(), rerun.Violated()) {
+	if !hasDigest && bothComplete && !slices.Equal(o.Violated(), rerun.Violated()) {
 		return nil, 0, sim.Fault{Text: fmt.Sprintf("%s violates %v in the fast mode of a search, but %v in a full run",
 			o.Plan.Name, o.Violated(), rerun.Violated())}
 	}

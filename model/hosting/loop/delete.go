@@ -18,23 +18,23 @@ func (r *registry) evaluateDelete() {
 	if len(waiting) == 0 {
 		return
 	}
-	// Start an empty set, in the memory of the previous one.
+	// Terminators may return to the delete set during the loop, so start an empty one. Two buffers take turns.
 	r.deleteSet, r.spareDeleteSet = r.spareDeleteSet[:0], waiting
 	batchSize := int(r.env.Params().RemoveBatch)
 	batch := r.sendOrder[:0] // r.sendOrder is only a scratch buffer here.
 	for i, t := range waiting {
 		t.inDeleteSet = false
-		if !r.prepareDelete(t) {
+		if needsRequest := r.prepareDelete(t); !needsRequest {
 			continue
 		}
 		batch = append(batch, t)
 		if len(batch) < batchSize {
 			continue
 		}
-		if !r.queueDelete(batch) {
-			// queueDelete has put the batch back. The flags of the rest still refer to the old set, so clear them first.
+		if queued := r.queueDelete(batch); !queued {
+			// queueDelete has put the batch back. Do the same with the rest.
 			for _, rest := range waiting[i+1:] {
-				rest.inDeleteSet = false
+				rest.inDeleteSet = false // It was a member of the old set only.
 				r.putBackInDeleteSet(rest)
 			}
 			return
@@ -82,6 +82,7 @@ func (r *registry) queueDelete(list []*term) bool {
 	if r.QueueDelete(list, r.idBuffer, flags) {
 		return true
 	}
+	// The queue is full. Try again later, except for a terminator whose id another one has taken.
 	for _, t := range list {
 		if !r.superseded(t) {
 			r.setState(t, model.Deleting, model.WhyClose)

@@ -121,11 +121,8 @@ func (e *explainer) cluesText() string {
 }
 
 // writeClue explains a diagnostic message of the log (a clue), in a paragraph that begins with lead, followed by
-// advice. It writes nothing if the message or all of its causes have been explained already.
-//
-// The wording follows c.Basis, the strength of the evidence. The cause is Certain if OpenZiti's sources show no other,
-// Indicated if the rest of the log points to it, and otherwise only Possible. Excluded means that the log rules out all
-// known causes.
+// advice. It leaves out the causes that have been mentioned already, and writes nothing if none is left or the message
+// has been explained before.
 func (e *explainer) writeClue(b *strings.Builder, c *oscillation.Clue, lead string) {
 	isMentioned := func(cause message.Cause) bool { return c.Basis != message.Excluded && e.mentioned[cause.Why] }
 	causes := slices.DeleteFunc(slices.Clone(c.Causes), isMentioned)
@@ -137,6 +134,27 @@ func (e *explainer) writeClue(b *strings.Builder, c *oscillation.Clue, lead stri
 		e.mentioned[cause.Why] = true
 	}
 
+	e.writeClueParagraph(b, c, lead, causes[0].Why)
+
+	// Give advice for each cause. Several causes are written as a list.
+	for _, cause := range causes {
+		if len(c.Causes) > 1 {
+			writeParagraph(b, "- "+cause.Why, 2)
+		} else if c.Basis != message.Possible {
+			cause.If = "" // omit how to tell it from other causes, since there are none
+		}
+		advice := known.Bug{Scenario: cause.Scenario, Versions: cause.Versions(), Until: cause.Until, If: cause.If}
+		writeAdvice(b, &advice, c.Versions)
+	}
+}
+
+// writeClueParagraph writes the paragraph that explains a diagnostic message of the log. It begins with lead, and why
+// describes the most likely cause.
+//
+// The wording follows c.Basis, the strength of the evidence. The cause is Certain if OpenZiti's sources show no other,
+// Indicated if the rest of the log points to it, and otherwise only Possible. Excluded means that the log rules out all
+// known causes.
+func (e *explainer) writeClueParagraph(b *strings.Builder, c *oscillation.Clue, lead, why string) {
 	// Say what the message means in any case (c.Sure), quote it and its possible consequences, and name the causes that
 	// the log excludes.
 	says := strings.TrimSpace(fmt.Sprintf("%s The log says %s.", c.Sure, quoteClue(c)))
@@ -149,26 +167,15 @@ func (e *explainer) writeClue(b *strings.Builder, c *oscillation.Clue, lead stri
 
 	switch {
 	case c.Basis == message.Certain:
-		writeParagraph(b, lead+causes[0].Why+" "+says, 0)
+		writeParagraph(b, lead+why+" "+says, 0)
 	case c.Basis == message.Excluded:
-		writeParagraph(b, lead+says+" "+causes[0].Why, 0)
-	case len(c.Causes) > 1:
+		writeParagraph(b, lead+says+" "+why, 0)
+	case len(c.Causes) > 1: // The caller lists them.
 		writeParagraph(b, lead+says+" The message has several known causes, the most likely first:", 0)
 	case c.Basis == message.Indicated:
-		writeParagraph(b, lead+says+" The rest of the log points to this cause: "+causes[0].Why, 0)
+		writeParagraph(b, lead+says+" The rest of the log points to this cause: "+why, 0)
 	default:
-		writeParagraph(b, lead+says+" One known cause fits, and there may be others: "+causes[0].Why, 0)
-	}
-
-	// Give advice for each cause. Several causes are written as a list.
-	for _, cause := range causes {
-		if len(c.Causes) > 1 {
-			writeParagraph(b, "- "+cause.Why, 2)
-		} else if c.Basis != message.Possible {
-			cause.If = "" // omit how to tell it from other causes, since there are none
-		}
-		advice := known.Bug{Scenario: cause.Scenario, Versions: cause.Versions(), Until: cause.Until, If: cause.If}
-		writeAdvice(b, &advice, c.Versions)
+		writeParagraph(b, lead+says+" One known cause fits, and there may be others: "+why, 0)
 	}
 }
 

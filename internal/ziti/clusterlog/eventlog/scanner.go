@@ -73,19 +73,8 @@ func (f *scanner) feed(line []byte, begins, ends bool) {
 	}
 	line = undoWebEscapes(line)
 
-	// At the start of a line, deal with whatever the previous line left open.
-	if begins && f.quote == backslash { // a string whose quotes are escaped as \" never spans lines
-		f.endString(len(f.buf))
-	}
-	if begins && f.inProgress() {
-		line = f.stripLinePrefix(line)
-		// A string that is still open when a line brings a new event (the word "namespace") has been cut off. The exception
-		// is a CSV field, with doubled quotes, that holds no event yet: it may span lines.
-		inMultilineField := f.quote == doubled && !bytes.Contains(f.buf, namespace)
-		stringLeftOpen := f.quote != unquoted && !inMultilineField
-		if stringLeftOpen && bytes.Contains(line, namespace) {
-			f.reset()
-		}
+	if begins {
+		line = f.beginLine(line)
 	}
 
 	// Scan the new input according to where it is: in a string, outside all objects, or in an object.
@@ -103,10 +92,30 @@ func (f *scanner) feed(line []byte, begins, ends bool) {
 			f.scanObject()
 		}
 	}
-	if f.quote == backslash && ends {
+	if f.quote == backslash && ends { // a string whose quotes are escaped as \" never spans lines
 		f.endString(len(f.buf))
 	}
 	f.compact()
+}
+
+// beginLine deals with whatever the previous line has left open, and returns the part of the new line that is to be
+// scanned.
+func (f *scanner) beginLine(line []byte) []byte {
+	if f.quote == backslash { // a string whose quotes are escaped as \" never spans lines
+		f.endString(len(f.buf))
+	}
+	if !f.inProgress() {
+		return line
+	}
+	line = f.stripLinePrefix(line)
+	// A string that is still open when a line brings a new event (the word "namespace") has been cut off. The exception
+	// is a CSV field, with doubled quotes, that holds no event yet: it may span lines.
+	inMultilineField := f.quote == doubled && !bytes.Contains(f.buf, namespace)
+	stringLeftOpen := f.quote != unquoted && !inMultilineField
+	if stringLeftOpen && bytes.Contains(line, namespace) {
+		f.reset()
+	}
+	return line
 }
 
 // inProgress reports whether an object or a string is still open. f may be nil.
@@ -214,7 +223,8 @@ func (f *scanner) endString(end int) {
 	text, quote := f.buf[f.begin:end], f.quote
 	f.quote = unquoted
 	if quote != jsonString {
-		// The text was quoted outside any object. It is complete, so nothing in it can continue later.
+		// The text was quoted outside any object, so no later string continues it. Scan it, and then abandon what it has
+		// left open, which may add lost events.
 		f.key = ""
 		f.scanNested(unescape(text, quote))
 		f.inner.reset()
@@ -229,8 +239,9 @@ func (f *scanner) endString(end int) {
 	}
 	// A log collector may split an event over several of its own records, each with a part of it under the same key.
 	continuesEarlierRecord := f.key != "" && f.innerKey == f.key && f.inner.inProgress()
+	isNamespaceKey := mayBeKey && bytes.HasSuffix(text, namespace) // A flattened key has a prefix, as in "log.namespace".
 	switch {
-	case mayBeKey && bytes.HasSuffix(text, namespace) && len(f.open) > 0:
+	case isNamespaceKey && len(f.open) > 0:
 		if o := &f.open[len(f.open)-1]; !o.event {
 			o.event = true
 			f.openEvents++
@@ -314,18 +325,7 @@ func (f *scanner) reset() {
 // compact bounds the scanner's memory. It drops the input that is no longer needed from the front of f.buf, and adjusts
 // all offsets into it.
 func (f *scanner) compact() {
-	// An open object that is longer than lineMax can only be a container of events, so stop tracking it. Drop outer
-	// objects until the rest takes half of the limit, so that the buffer is not copied too often.
-	tooLong := len(f.open) > 0 && len(f.buf)-f.open[0].begin > lineMax
-	for tooLong && len(f.open) > 0 && len(f.buf)-f.open[0].begin > lineMax/2 {
-		if o := f.open[0]; o.event && mayBeRelevant(f.buf[o.begin:]) {
-			f.lost = append(f.lost, lostEvent{ErrLong, o.line})
-		}
-		if f.open[0].event {
-			f.openEvents--
-		}
-		f.open = f.open[1:]
-	}
+	f.abandonLongObjects()
 
 	// keep is the offset of the first byte that is still needed.
 	keep := f.pos
@@ -348,5 +348,24 @@ func (f *scanner) compact() {
 	f.pos, f.begin, f.arrayStart = f.pos-keep, max(f.begin-keep, 0), max(f.arrayStart-keep, 0)
 	for i := range f.open {
 		f.open[i].begin -= keep
+	}
+}
+
+// abandonLongObjects stops tracking the outermost open objects once they are longer than lineMax, because such an
+// object can only be a container of events. One that looks like a relevant event all the same is recorded as lost.
+func (f *scanner) abandonLongObjects() {
+	outermostExceeds := func(limit int) bool { return len(f.open) > 0 && len(f.buf)-f.open[0].begin > limit }
+	if !outermostExceeds(lineMax) {
+		return
+	}
+	// Go down to half of the limit, so that compact does not copy the buffer too often.
+	for outermostExceeds(lineMax / 2) {
+		if o := f.open[0]; o.event {
+			f.openEvents--
+			if mayBeRelevant(f.buf[o.begin:]) {
+				f.lost = append(f.lost, lostEvent{ErrLong, o.line})
+			}
+		}
+		f.open = f.open[1:]
 	}
 }

@@ -56,15 +56,16 @@ func unflatten(parts map[string]any) []byte {
 	return text
 }
 
-// findPrefix returns what precedes "namespace" in the key of the event's namespace field. names are the keys of parts.
-// If several hold a namespace of OpenZiti, it takes the first that Gyre reads, or else the first that Gyre ignores.
+// findPrefix returns the prefix that a log store has put before the keys of a flattened event, such as "log." if the
+// event's namespace is under "log.namespace". names are the keys of parts. It takes the first key with a namespace
+// whose events Gyre reads or, failing that, the first with one of OpenZiti's other namespaces.
 func findPrefix(names []string, parts map[string]any) (prefix string, found bool) {
 	for _, name := range names {
-		before, isNamespace := strings.CutSuffix(name, "namespace")
-		if !isNamespace || before != "" && !strings.HasSuffix(before, ".") {
+		if name != "namespace" && !strings.HasSuffix(name, ".namespace") {
 			continue
 		}
-		text := strings.Trim(fmt.Sprint(parts[name]), "[]")
+		before := strings.TrimSuffix(name, "namespace")
+		text := strings.Trim(fmt.Sprint(parts[name]), "[]") // Some log stores wrap every value in a list.
 		if isRelevantNamespace(text) {
 			return before, true
 		}

@@ -35,8 +35,7 @@ const clockSkewMax = time.Minute
 
 // observe updates from event e which controller leads (l.Now), and whether its log seems to be missing from the input.
 // That matters because normally only the leader logs changes of the database. There are two signs of a missing log: the
-// leader has written nothing since it took over (l.Silent is the time at which it did), or nothing for a long time
-// while others have (l.Quiet).
+// leader has written nothing since it took over (l.Silent), or nothing for a long time while others have (l.Quiet).
 func (l *leaderTracker) observe(e *eventlog.Event) {
 	leader := l.Now
 	switch e.Kind {
@@ -46,31 +45,45 @@ func (l *leaderTracker) observe(e *eventlog.Event) {
 		leader = cmp.Or(e.Controller, l.Now)
 	}
 	if leader != l.Now {
-		// Close the intervals of the old leader.
-		l.updateQuiet(e.Time)
-		l.endSilence(e.Time)
-		l.Now, l.Since = leader, e.Time
-		// The new leader has logged nothing lately, even allowing for clock skew (clockSkewMax).
-		if e.Time.Sub(l.Heard[leader]) > clockSkewMax {
-			l.Silent = e.Time
-		}
+		l.changeLeader(leader, e.Time)
 	}
+
 	if e.Controller == l.Now {
-		l.updateQuiet(e.Time)
+		l.updateQuiet(e.Time) // The leader's line ends a time in which it wrote nothing.
 	} else {
 		l.Others = e.Time // the latest line of a follower
 	}
 	if e.Controller != "" {
 		l.Heard[e.Controller] = e.Time
 	}
-	// A silence ends when the leader writes a line. It is also forgotten when a change is logged without the leader: by a
-	// line that names no controller, or by a follower, too late for clock skew to explain it.
-	followersSuffice := e.Controller == "" || e.Time.Sub(l.Silent) > clockSkewMax
-	switch {
-	case l.Silent.IsZero(): // the leader's log is not missing
-	case e.Controller == l.Now:
+	l.updateSilent(e)
+}
+
+// changeLeader closes the intervals in which the old leader wrote nothing, and records that leader has taken over at
+// the given time. It counts as silent from then on, unless it has written a line so recently that clock skew may
+// explain it.
+func (l *leaderTracker) changeLeader(leader string, at time.Time) {
+	l.updateQuiet(at)
+	l.endSilence(at)
+	l.Now, l.Since = leader, at
+	if at.Sub(l.Heard[leader]) > clockSkewMax {
+		l.Silent = at
+	}
+}
+
+// updateSilent ends the silence of a new leader if e is its first line. It forgets the silence if e shows that changes
+// of the database are logged even without the leader.
+func (l *leaderTracker) updateSilent(e *eventlog.Event) {
+	if l.Silent.IsZero() {
+		return
+	}
+	if e.Controller == l.Now {
 		l.endSilence(e.Time)
-	case e.Replicated() && followersSuffice:
+		return
+	}
+	// A follower's line just after the takeover shows nothing: with clock skew, it may have been written before.
+	anonymous, wellAfterTakeover := e.Controller == "", e.Time.Sub(l.Silent) > clockSkewMax
+	if e.Replicated() && (anonymous || wellAfterTakeover) {
 		l.Silent = time.Time{}
 	}
 }

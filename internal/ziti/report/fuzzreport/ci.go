@@ -10,20 +10,21 @@ import (
 	"gyre/internal/ziti/campaign"
 )
 
-// CI adds the result of a campaign to a CI report and returns it. There is a case for each finding,
-// and a passing case for each property that no run of an algorithm violated.
+// CI adds the result of a campaign to a CI report and returns it. There is a case for each finding, and a passing case
+// for each property that no run of an algorithm violated. The campaign's statistics follow.
 func CI(report *ci.Report, r *campaign.Result, c *campaign.Config) *ci.Report {
-	add := func(c ci.Case, cause string) {
+	add := func(failure ci.Case, cause string) {
 		state, _ := r.Ledger.Lookup(cause)
-		c.SetFinding(state)
-		report.Cases = append(report.Cases, c)
+		failure.SetFinding(state)
+		report.Cases = append(report.Cases, failure)
 	}
 	for _, f := range r.Findings {
 		add(findingCase(f), f.Cause())
 	}
-	// These causes have a saved file already, whose scenario begins on line 1 (First).
+	// These causes have a saved file already. k.First is the first violation with the cause.
 	for _, k := range r.Known {
-		add(ci.Case{Bucket: k.First.Labelled(), Runs: k.Count, File: k.File, First: 1}, k.Cause)
+		const scenarioLine = 1
+		add(ci.Case{Bucket: k.First.Labelled(), Runs: k.Count, File: k.File, First: scenarioLine}, k.Cause)
 	}
 	for _, a := range c.Algorithms {
 		for _, p := range checker.PropertiesOf(a.Release) {
@@ -33,7 +34,13 @@ func CI(report *ci.Report, r *campaign.Result, c *campaign.Config) *ci.Report {
 			}
 		}
 	}
-	// The rest is the campaign's statistics, as pairs of label and value, and warnings about an incomplete campaign.
+	addCampaignFacts(report, r, c)
+	return report
+}
+
+// addCampaignFacts adds the statistics of a campaign to a CI report, as pairs of label and value, and a notice if the
+// campaign is incomplete.
+func addCampaignFacts(report *ci.Report, r *campaign.Result, c *campaign.Config) {
 	shard := "1/1"
 	if c.Shards > 1 {
 		shard = fmt.Sprintf("%d/%d", c.Shard, c.Shards)
@@ -53,7 +60,6 @@ func CI(report *ci.Report, r *campaign.Result, c *campaign.Config) *ci.Report {
 	if r.Seeds == 0 {
 		report.Notices = append(report.Notices, ci.Notice{Error: true, Text: "no scenario was run, so nothing was checked"})
 	}
-	return report
 }
 
 // findingCase converts a new finding of the campaign into a case of a CI report. It takes the details from the

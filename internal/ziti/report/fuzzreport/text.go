@@ -43,25 +43,26 @@ func (p *Printer) Head() {
 	if c.Scenario != nil {
 		scenarios = "variations of " + c.Scenario.Name
 	}
-	limit := ""
+	limit := "" // what ends the campaign
 	if c.Strategy == "sweep" && c.Scenario != nil {
-		scenarios = "disturbances of " + c.Scenario.Name
-		limit = "each once"
+		scenarios, limit = "disturbances of "+c.Scenario.Name, "each once"
 	}
-	if c.Count > 0 {
+	hasSeedLimit, hasTimeLimit, shrinkingIsOn := c.Count > 0, c.For > 0, c.Shrink >= 0
+	switch {
+	case hasSeedLimit && hasTimeLimit:
+		limit = cli.Plural(int(c.Count), "seed") + ", at most " + c.For.String()
+	case hasSeedLimit:
 		limit = cli.Plural(int(c.Count), "seed")
-		if c.For > 0 {
-			limit += ", at most " + c.For.String()
-		}
-	} else if c.For > 0 {
+	case hasTimeLimit:
 		limit = c.For.String()
 	}
-	if c.For > 0 && c.Shrink >= 0 {
+	if hasTimeLimit && shrinkingIsOn {
 		limit += fmt.Sprintf(" and up to %s more for shrinking", cli.Wall(c.Grace()))
 	}
 	p.printField("fuzz", "%s from seed %s, %s, strategy %s, %s", scenarios, c.First, limit, c.Strategy,
 		cli.Plural(c.Workers, "worker"))
-	if p.Newest && !p.Variant { // With --bug or --without, only one of the two algorithms is left.
+	// By default two algorithms run: the newest release and the reference. With --bug or --without only one is left.
+	if p.Newest && !p.Variant {
 		p.printField("releases", "%s and %s (-a all runs the older releases, too)",
 			c.Algorithms[0].Name, c.Algorithms[1].Name)
 	}
@@ -222,13 +223,21 @@ func (p *Printer) printFindings(r *campaign.Result) {
 		fmt.Fprintf(p.Out, "\n%s\n", cli.Paint(p.Color, cli.Green, "nothing is violated"))
 		return
 	}
-	fmt.Fprintf(p.Out, "\n%s", cli.LayOut(rows, cli.Width(cli.Unlimited), func(row, column int, cell string) string {
-		code := cli.Bold
+	// The heading is dim, and the state of each finding, in the first column, is bold.
+	paint := func(row, column int, cell string) string {
 		if row == 0 {
-			code = cli.Dim
+			return cli.Paint(p.Color, cli.Dim, cell)
 		}
-		return cli.Paint(p.Color && (row == 0 || column == 0), code, cell)
-	}))
+		return cli.Paint(p.Color && column == 0, cli.Bold, cell)
+	}
+	fmt.Fprintf(p.Out, "\n%s", cli.LayOut(rows, cli.Width(cli.Unlimited), paint))
+	p.printFollowUpCommands(r, unshrunk)
+}
+
+// printFollowUpCommands prints the command that runs the first saved finding against every version, unless the campaign
+// ran modified algorithms (p.Variant). If some findings are not shrunk yet, it also says why, and how to shrink them.
+func (p *Printer) printFollowUpCommands(r *campaign.Result, unshrunk int) {
+	// A finding is Gone if an earlier run found it and the model does not violate it any more.
 	firstSaved := slices.IndexFunc(r.Findings, func(f *campaign.Finding) bool { return !f.Gone && f.File != "" })
 	if !p.Variant && firstSaved >= 0 {
 		fmt.Fprintf(p.Out, "\nto run the first against every version: gyre run %s\n", cli.Quote(r.Findings[firstSaved].File))
@@ -260,17 +269,19 @@ func Resume(dir string) string {
 	return "gyre fuzz --resume --corpus " + cli.Quote(dir)
 }
 
-// Exit returns the error that sets the exit code of a campaign, or nil if it found nothing new. Nondeterminism and
-// internal errors take precedence over an interruption, and that over findings.
+// Exit returns the error that sets the exit code of a campaign, or nil if it found nothing new. In order of precedence,
+// it reports nondeterminism, an internal error, an interruption and new findings.
 func Exit(r *campaign.Result) error {
+	if r.Diverged != "" {
+		return cli.Exit(cli.Nondeterministic, errors.New("nondeterminism: "+r.Diverged))
+	}
 	for _, f := range r.Findings {
-		if state, _ := r.Ledger.Lookup(f.Cause()); state.Fails && f.Property == verdict.Fault && r.Diverged == "" {
+		isInternalError := f.Property == verdict.Fault // An assertion of the simulation has failed.
+		if state, _ := r.Ledger.Lookup(f.Cause()); isInternalError && state.Fails {
 			return cli.Exit(cli.InternalError, fmt.Errorf("internal error, seed %s, %s: %s", f.Seed, f.Bucket.Algorithm, f.Text))
 		}
 	}
 	switch {
-	case r.Diverged != "":
-		return cli.Exit(cli.Nondeterministic, errors.New("nondeterminism: "+r.Diverged))
 	case r.Interrupted:
 		return cli.Exit(cli.Interrupted, nil)
 	case r.News() > 0:

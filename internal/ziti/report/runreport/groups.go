@@ -180,21 +180,10 @@ func (r *Report) printGroup(g *runGroup) {
 	o, width := r.all()[g.run], cli.Width(cli.PageWidth)
 	printWrapped := func(text string) { io.WriteString(r.W, cli.Hang(text, width, 2)) }
 	verdicts := append([]verdict.Verdict{g.Main}, g.Also...)
-	// brief returns a short text for a verdict.
-	brief := func(v verdict.Verdict) string {
-		if r.Forks { // the result of reruns with other random numbers ends the text, so keep all of it
-			return v.Text
-		}
-		s := v.Sentence()
-		// Name the first terminator of a service simply as "SERVICE on ROUTER".
-		if s.Who != "" && v.Subject.Index == 0 {
-			s.Who = o.Names.Name(model.ClassService, uint64(v.Subject.Service)) + " on " +
-				o.Names.Name(sim.Nodes, uint64(v.Subject.Router))
-		}
-		return s.Brief()
-	}
-	switch {
+	brief := func(v verdict.Verdict) string { return r.briefVerdict(v, o.Names) }
+
 	// First say why the run was cut short, if it was: by an internal error or by a limit.
+	switch {
 	case o.Fault != nil:
 		printWrapped(g.name + ": " + o.Fault.Text)
 		return
@@ -224,6 +213,20 @@ func (r *Report) printGroup(g *runGroup) {
 	default:
 		printWrapped(g.name + ": " + brief(g.Main))
 	}
+}
+
+// briefVerdict returns a short text for a verdict. names has the names of the run's nodes and services.
+func (r *Report) briefVerdict(v verdict.Verdict, names sim.Namer) string {
+	if r.Forks { // the result of reruns with other random numbers ends the text, so keep all of it
+		return v.Text
+	}
+	s := v.Sentence()
+	// Name a router's first terminator for a service simply as "SERVICE on ROUTER".
+	if aboutFirstTerminator := s.Who != "" && v.Subject.Index == 0; aboutFirstTerminator {
+		s.Who = names.Name(model.ClassService, uint64(v.Subject.Service)) + " on " +
+			names.Name(sim.Nodes, uint64(v.Subject.Router))
+	}
+	return s.Brief()
 }
 
 // printFixed warns that some OpenZiti versions may do better than their simulated runs. That is so if a version
@@ -270,7 +273,8 @@ const maxCycleLines = 8
 // terminator is involved, its id is omitted.
 func (r *Report) printCycle(g *runGroup) {
 	// The Dispute is the cycle, and each of its turns is one step of one node.
-	turns, terminators := g.Main.Dispute.Turns, map[string]bool{}
+	turns := g.Main.Dispute.Turns
+	terminators := map[string]bool{} // the ids of those that are involved
 	for i := range turns {
 		for _, action := range turns[i].Did {
 			if !action.Aside && action.Term != "" {
@@ -293,7 +297,8 @@ func (r *Report) printCycle(g *runGroup) {
 		}
 		if len(actions) > 0 && shown < maxCycleLines {
 			text := turns[i].Party + " " + strings.Join(actions, ", ")
-			fmt.Fprintf(r.W, "  %-10s  %s", trace.Clock(turns[i].At), cli.Hang(text, cli.Width(cli.PageWidth), 14))
+			const indent = 2 + 10 + 2 // the column of the time, with its margins
+			fmt.Fprintf(r.W, "  %-10s  %s", trace.Clock(turns[i].At), cli.Hang(text, cli.Width(cli.PageWidth), indent))
 			shown++
 		}
 	}

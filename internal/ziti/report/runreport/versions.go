@@ -20,17 +20,17 @@ type Version struct {
 // all has the runs that are planned already, set has the user's settings, and options builds the options of a run.
 //
 // It returns the ranges of versions that can run p, oldest first and the development version last, and the runs that
-// must be added to all. Each range refers to two runs, without and with the setting ha.enabled, by their indexes in the
-// concatenation of all and more. Ranges that behave alike share a run.
+// the caller must append to all. Each range refers to two runs, without and with the setting ha.enabled, by their
+// indexes in that longer list. Ranges that behave alike share a run.
 func Versions(p *plan.Plan, all []play.Options, set []string, options func(model.Algorithm) play.Options) (
 	versions []Version, more []play.Options,
 ) {
-	// runIndex returns the index of the run for a version, and adds a run to more if no equivalent one is planned.
+	// runIndex returns the index of the run for a version with the extra settings ha. It adds that run to more unless an
+	// equivalent one is planned.
 	runIndex := func(version string, ha ...string) int {
 		a, _, _ := model.ForVersion(version, slices.Concat(set, ha)...)
 		if len(p.SDKs) == 0 { // ignore bugs that need SDKs, so that more versions share a run
-			a.Bugs &^= model.OnlySDKs()
-			a, _ = a.Variant(0, 0, 0) // A variant without modifications only gets its name from the remaining bugs.
+			a = withoutSDKBugs(a)
 		}
 		o := options(a)
 		o.Set = slices.Concat(ha, o.Set)
@@ -60,6 +60,13 @@ func Versions(p *plan.Plan, all []play.Options, set []string, options func(model
 		versions = append(versions, Version{v, off, on})
 	}
 	return versions, more
+}
+
+// withoutSDKBugs returns a without the bugs that only a scenario with SDKs can show, named after the remaining bugs.
+func withoutSDKBugs(a model.Algorithm) model.Algorithm {
+	a.Bugs &^= model.OnlySDKs()
+	renamed, _ := a.Variant(0, 0, 0) // A variant without modifications only recomputes the name.
+	return renamed
 }
 
 // released reports whether a version is no preliminary one.
@@ -95,15 +102,16 @@ func Where(versions []Version, matches func(run int) bool, partly bool) string {
 	included := func(v Version) bool {
 		return matches(v.Off) && matches(v.On) || partly && (matches(v.Off) || matches(v.On))
 	}
-	for i := 0; i < len(versions); i++ {
-		end := i
+	// Describe each stretch of consecutive included versions.
+	for start := 0; start < len(versions); {
+		end := start
 		for end < len(versions) && included(versions[end]) {
 			end++
 		}
-		if end > i {
-			parts = append(parts, describeRange(versions, i, end)+describeHADependence(versions[i:end], matches))
-			i = end
+		if end > start {
+			parts = append(parts, describeRange(versions, start, end)+describeHADependence(versions[start:end], matches))
 		}
+		start = end + 1 // versions[end] is not included
 	}
 	return strings.Join(parts, ", ")
 }
