@@ -167,26 +167,38 @@ func (x *steps) traceToCreate(step uint64, row model.TermID, history *undo) caus
 		if record == nil || record.kind == gotPolicyChange {
 			break
 		}
-		isReply := record.kind == gotCreateReply || record.kind == gotRemoveReply
+		requestKind, isReply := record.kind.request()
 		aboutOtherRow := record.term != noTerm && record.term != row
 		if isReply && aboutOtherRow {
-			requestKind := gotCreateRequest
-			if record.kind == gotRemoveReply {
-				requestKind = gotRemoveRequest
-			}
 			step = x.findRequest(step, earliest, requestKind, record.term)
 			continue
 		}
 		cause := record.cause(step)
-		// A long timer may be a periodic ticker, which would have fired whatever the step that armed it did. The result says
-		// so in viaTicker, because the link to the create is then uncertain.
-		if record.kind == timerStep {
-			armed := x.find(cause)
-			viaTicker = viaTicker || armed == nil || record.at.Sub(armed.at) >= minTickerPeriod
+		if record.kind == timerStep && x.mayBeTicker(record, cause) {
+			viaTicker = true // The link to the create is uncertain.
 		}
 		step = cause
 	}
 	return causality{}
+}
+
+// request returns the kind of request that a reply of kind k answers. It reports false if k is no reply.
+func (k stepKind) request() (stepKind, bool) {
+	switch k {
+	case gotCreateReply:
+		return gotCreateRequest, true
+	case gotRemoveReply:
+		return gotRemoveRequest, true
+	default:
+		return otherStep, false
+	}
+}
+
+// mayBeTicker reports whether a timer, armed in step armedIn, may be a periodic ticker, which would have fired whatever
+// that step did. That is so if the timer ran for long, or if that step is forgotten.
+func (x *steps) mayBeTicker(expiry *stepRecord, armedIn uint64) bool {
+	armed := x.find(armedIn)
+	return armed == nil || expiry.at.Sub(armed.at) >= minTickerPeriod
 }
 
 // findRequest returns the latest step in [oldest, step) in which a controller received a request of the given kind

@@ -10,16 +10,18 @@ import (
 )
 
 // execute applies directive d (one line of a scenario) to its targets, which are hosts, links or services.
-// t.rows[rowIndex] defines its verb. A directive either begins a fault or ends earlier ones. If d changes nothing on a
-// target that it names explicitly, the reason is recorded in t.Idle, to be reported to the user. Unchanged members of a
-// group are recorded only if d changes nothing at all.
+// t.rows[rowIndex] defines its verb. A directive either begins a fault or ends earlier ones.
+//
+// The user is told, through t.Idle, about each explicitly named host on which d has no effect for a specific reason. If
+// there is no such host and d changes nothing at all, that is recorded once.
 func (t *Timeline[W]) execute(rowIndex int, d *Directive) {
 	row := &t.rows[rowIndex]
 	verbsToEnd := row.endedVerbs(d)
 	endsFaults := len(verbsToEnd) > 0
 	hasTargets := len(d.Nodes)+len(d.Pairs)+len(d.Groups) > 0
 	if endsFaults && !hasTargets { // A bare "heal" applies everywhere.
-		if !t.endAll(verbsToEnd, func(Target) bool { return true }) {
+		ended := t.endAll(verbsToEnd, func(Target) bool { return true })
+		if !ended {
 			t.recordIdle(row, d, noChange)
 		}
 		return
@@ -31,7 +33,7 @@ func (t *Timeline[W]) execute(rowIndex int, d *Directive) {
 		return
 	}
 	changed, reported := false, false
-	serviceGroup := d.Service != "" && t.resolver.Several(d.Service)
+	namesSeveralServices := d.Service != "" && t.resolver.Several(d.Service) // then no target is named explicitly
 	for _, target := range targets {
 		if target.Host != 0 {
 			target.Life = t.world.Life(target.Host) // which of the host's successive processes is hit
@@ -46,12 +48,11 @@ func (t *Timeline[W]) execute(rowIndex int, d *Directive) {
 		changed = changed || whyUnchanged == ""
 
 		hasSpecificReason := whyUnchanged != "" && whyUnchanged != noChange
-		if !hasSpecificReason || serviceGroup {
-			continue
-		}
-		if whom := t.explicitName(d, target); whom != "" {
-			reported = true
-			t.recordIdle(row, d, whom+" "+whyUnchanged)
+		if hasSpecificReason && !namesSeveralServices {
+			if whom := t.explicitName(d, target); whom != "" {
+				reported = true
+				t.recordIdle(row, d, whom+" "+whyUnchanged)
+			}
 		}
 	}
 	if !changed && !reported {

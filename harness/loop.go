@@ -100,12 +100,12 @@ func (l *Loop) Act(at sim.Time, label uint64, isWork bool) {
 	l.periodEndAction += l.periodActions
 }
 
-// See looks for a livelock. It records the hash of the world's current state, and here, the time and the counters at
-// which that state was reached. If the state was seen at an earlier time and work was done since, it returns a
-// description of the recurrence, and otherwise the zero value.
+// See looks for a livelock. It records that the world is in the state with the given hash at the moment here. If that
+// state was seen at an earlier time and work was done since, it returns a description of the recurrence, and otherwise
+// the zero value.
 //
-// A state that recurs without a random draw in between must recur forever, so See then sets l.Held, and Act verifies
-// the following periods. See does nothing while l.Held is set, or after such a loop was refuted.
+// A state that recurs without a random choice (draw) in between must recur forever, so See then sets l.Held, and Act
+// verifies the following periods. See does nothing while l.Held is set, or after such a loop was refuted.
 func (l *Loop) See(hash uint64, here Mark) (repeat Return) {
 	if l.Held || l.Refuted {
 		return repeat
@@ -115,15 +115,14 @@ func (l *Loop) See(hash uint64, here Mark) (repeat Return) {
 	}
 	// The table keeps one state per slot. Entries of an earlier generation count as empty.
 	previous := &l.seen[hash%maxStates]
-	if seenBefore := previous.generation == l.generation && previous.hash == hash; seenBefore {
-		if l.workActions == previous.workActions {
-			return repeat // no work since the last visit: the world is idle, not in a livelock
-		}
-		if here.At > previous.mark.At {
-			repeat = Return{Times: previous.returns + 1, From: previous.mark, Period: here.At.Sub(previous.mark.At),
-				Actions: l.actions - previous.actions, Draws: here.Draws - previous.mark.Draws}
-		}
-		if recurredWithoutChance := repeat.Times > 0 && repeat.Draws == 0; recurredWithoutChance {
+	seenBefore := previous.generation == l.generation && previous.hash == hash
+	if seenBefore && l.workActions == previous.workActions {
+		return repeat // no work since the last visit: the world is idle, not in a livelock
+	}
+	if seenBefore && here.At > previous.mark.At {
+		repeat = Return{Times: previous.returns + 1, From: previous.mark, Period: here.At.Sub(previous.mark.At),
+			Actions: l.actions - previous.actions, Draws: here.Draws - previous.mark.Draws}
+		if repeat.Draws == 0 {
 			l.claimLoop(hash, here, previous)
 		}
 	}

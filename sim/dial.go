@@ -34,13 +34,7 @@ func (w *World[M]) handleSyn(h *host[M], e *event) {
 	cut := w.linkStateOf(dialer.id, h.id).cut || w.linkStateOf(h.id, dialer.id).cut
 	if cut || h.paused || !h.up {
 		timesOut := cut || h.up // only a host that is down refuses
-		failsAt := request.dialedAt.Add(dialTimeout)
-		if !timesOut {
-			failsAt = w.now.Add(w.delay(w.link(h.id, dialer.id)))
-		}
-		// Network blames the network, and not the other process. Only the process that dialed gets the failure.
-		failure := Input[M]{Kind: DialFailed, Network: timesOut, From: h.id, Msg: request.in.Msg}
-		w.schedule(max(failsAt, w.now), evInput, dialer.id, w.storePayload(failure, dialer.life), outerSource(dialer.id))
+		w.failDial(h, dialer, &request, timesOut)
 		return
 	}
 
@@ -50,6 +44,18 @@ func (w *World[M]) handleSyn(h *host[M], e *event) {
 	w.notify(c, acceptorEnd, Up, request.in.Msg)
 	w.deliver(h, w.storePayload(Input[M]{Kind: Up, Accepted: true, From: dialer.id, Conn: id, Msg: request.in.Msg},
 		anyLife))
+}
+
+// failDial schedules the news that a dial to h has failed: when it times out, or else when h's refusal has travelled
+// back. Only the process that dialed gets it, and not one that has replaced it by then.
+func (w *World[M]) failDial(h, dialer *host[M], request *payload[M], timesOut bool) {
+	failsAt := request.dialedAt.Add(dialTimeout)
+	if !timesOut {
+		failsAt = w.now.Add(w.delay(w.link(h.id, dialer.id)))
+	}
+	// A timeout is blamed on the network, and a refusal on the other host.
+	failure := Input[M]{Kind: DialFailed, Network: timesOut, From: h.id, Msg: request.in.Msg}
+	w.schedule(max(failsAt, w.now), evInput, dialer.id, w.storePayload(failure, dialer.life), outerSource(dialer.id))
 }
 
 // connect allocates a connection with a fresh ID. The acceptor's end is open at once. The dialer's opens

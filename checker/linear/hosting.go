@@ -230,11 +230,7 @@ func (j *Judge) finishClientOp(s sim.Stamp, e *sim.Effect[model.Msg]) {
 // number. An answer from a state that is no longer remembered is only counted.
 func (h *hosting) checkLookup(j *Judge, lookup *call, controllerID sim.NodeID, reply *model.Msg) {
 	service := h.service(lookup.service)
-	// Find the newest state of the service that the controller had applied.
-	slot := len(service.window) - 1
-	for slot >= 0 && service.window[slot].index > reply.Index {
-		slot--
-	}
+	slot := service.slotAt(reply.Index)
 	if slot < 0 {
 		h.tooOld++
 		return
@@ -250,14 +246,7 @@ func (h *hosting) checkLookup(j *Judge, lookup *call, controllerID sim.NodeID, r
 		})
 		return
 	}
-	// Record the read with the state: how many there were, the first of them, and the time of the latest call.
-	if state.reads == 0 {
-		// Keep the first read as the example for a violation.
-		state.by, state.from = controllerID, reply.Index
-		state.when, state.step = j.at, j.step
-	}
-	state.reads++
-	state.last = max(state.last, lookup.at)
+	state.addRead(j, lookup, controllerID, reply.Index)
 
 	stateNumber := service.first + uint64(slot)
 	h.checkStrict(j, lookup, service, state, controllerID, stateNumber)
@@ -272,34 +261,49 @@ func (h *hosting) checkLookup(j *Judge, lookup *call, controllerID sim.NodeID, r
 	}
 }
 
+// slotAt returns where r.window has the state of the service at a log index, or -1 if that state is forgotten.
+func (r *register) slotAt(index uint64) int {
+	slot := len(r.window) - 1
+	for slot >= 0 && r.window[slot].index > index {
+		slot--
+	}
+	return slot
+}
+
+// addRead records that a controller, which had applied the log up to index, has answered a lookup from the state c.
+func (c *change) addRead(j *Judge, lookup *call, controllerID sim.NodeID, index uint64) {
+	if c.reads == 0 { // Keep the first read as the example for a violation.
+		c.by, c.from = controllerID, index
+		c.when, c.step = j.at, j.step
+	}
+	c.reads++
+	c.last = max(c.last, lookup.at)
+}
+
 // checkStrict checks a lookup against strict linearizability: it must reflect everything that was written or read
 // before it began. Failures are counted for the report but are no violation, because controllers may serve stale
 // reads. state is the state of the service that the lookup saw, and stateNumber its position in the service's
 // history.
 func (h *hosting) checkStrict(j *Judge, lookup *call, service *register, state *change, controllerID sim.NodeID,
 	stateNumber uint64) {
-	// lookup.floor is the newest state that any client had seen when the controller began to handle the lookup. That was
-	// also the time of the call only if lookup.prompt is set.
+	// lookup.floor is the newest state that any client had seen when the controller began to handle the lookup. It counts
+	// only if that was at the time of the call (lookup.prompt).
 	stale := lookup.prompt && stateNumber < lookup.floor
-	// With no write under way and no optional terminator, the count must be exactly the wanted one.
-	unlikeWrite := !stale && service.writes == 0 && service.tolerated == 0 && state.count != service.wanted
-	if stale {
+	// With no write under way and no optional terminator, the count must be what the operator's writes ask for.
+	countIsFixed := service.writes == 0 && service.tolerated == 0
+	about := About{Service: lookup.service}
+	switch {
+	case stale:
 		h.stale++
-	}
-	if unlikeWrite {
-		// The answer differs from what the operator's completed writes ask for.
+		h.strict.add(j.step, state.logStep, j.at, about, func() string {
+			return fmt.Sprintf("%s answered %d at %s from index %d, older than what a client had read before",
+				j.nodeName(controllerID), state.count, formatTime(j.at), state.index)
+		})
+	case countIsFixed && state.count != service.wanted:
 		h.unlikeWrite++
-	}
-	// Describe the failure for the report.
-	if stale || unlikeWrite {
-		h.strict.add(j.step, state.logStep, j.at, About{Service: lookup.service}, func() string {
-			if stale {
-				return fmt.Sprintf("%s answered %d at %s from index %d, older than what a client had read before",
-					j.nodeName(controllerID), state.count, formatTime(j.at), state.index)
-			}
-			return fmt.Sprintf("%s answered %d at %s, where %d was written", j.nodeName(controllerID), state.count,
-				formatTime(j.at),
-				service.wanted)
+		h.strict.add(j.step, state.logStep, j.at, about, func() string {
+			return fmt.Sprintf("%s answered %d at %s, where %d was written",
+				j.nodeName(controllerID), state.count, formatTime(j.at), service.wanted)
 		})
 	}
 	// Later lookups must not see an older state than this one did.

@@ -181,7 +181,8 @@ func (o *Op) describe() string {
 
 // operations converts a history into porcupine's form: sorted, and with a return for every operation. A lost write
 // returns at the end of time, so it may take effect late or, after everything else, never. A lost read says nothing
-// and is left out. The second result maps each of porcupine's client IDs to its node.
+// and is left out. With the reading Ordered, porcupine is also told what the log knows about each write. The second
+// result maps each of porcupine's client IDs to its node.
 func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.NodeID) {
 	list := slices.Clone(h.Ops)
 	slices.SortStableFunc(list, func(a, b Op) int { return cmp.Compare(a.Call, b.Call) })
@@ -189,20 +190,17 @@ func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.Node
 	lastReturn := []int64{} // for each of porcupine's clients, when its latest operation returns
 	var out []porcupine.Operation
 	for _, o := range list {
-		// With the reading Ordered, o.Position is the place of o's write in the log, or 0. A lost create or remove that is
-		// not in the log had no effect, and is skipped too.
-		isRead, isWrite := o.Act == Get || o.Act == Lookup, o.Act < Get // Create and Remove precede Get.
-		neverApplied := reading == Ordered && isWrite && o.Position == 0
-		if !o.Known && (isRead || neverApplied) {
+		isRead, isWrite := o.Act == Get || o.Act == Lookup, o.Act == Create || o.Act == Remove
+		lost, inLog := !o.Known, o.Position != 0
+		hadNoEffect := reading == Ordered && isWrite && !inLog
+		if lost && (isRead || hadNoEffect) {
 			continue
 		}
-		// A write cannot take effect before its log entry was applied.
-		if reading == Ordered && o.Position != 0 {
+		// A write cannot take effect before its log entry was applied (o.Effect).
+		if reading == Ordered && inLog {
 			o.Call = max(o.Call, o.Effect)
 		}
-		if o.Return < o.Call {
-			o.Return = o.Call
-		}
+		o.Return = max(o.Return, o.Call)
 		// Give overlapping operations of one client separate porcupine clients: find one that is free by now.
 		client := 0
 		for client < len(clients) && (clients[client] != o.Client || lastReturn[client] >= o.Call) {
@@ -307,42 +305,50 @@ func (r *Recorder) WriteHTML(w interface{ Write([]byte) (int, error) }, h *Histo
 	steps := &budget{left: Steps}
 	specification := spec(h.Register, Ordered, names, steps)
 	ops, clients := h.operations(Ordered)
-	_, info := porcupine.CheckOperationsVerbose(specification, ops, 0)
-	var notes []porcupine.Annotation
-	// Find the time span of the history. An operation that never returned has a Return of MaxInt64.
+	const noTimeout = 0 // the budget of steps ends the search
+	_, info := porcupine.CheckOperationsVerbose(specification, ops, noTimeout)
+	info.AddAnnotations(r.annotations(ops, clients, names))
+	// Drawing runs the specification again, which must not fail for lack of budget.
+	specification.Step = spec(h.Register, Ordered, names, &budget{left: math.MaxInt}).Step
+	return porcupine.Visualize(specification, info, w)
+}
+
+// annotations returns a label for the row of each client, and the faults and changes of leader during ops.
+func (r *Recorder) annotations(
+	ops []porcupine.Operation, clients []sim.NodeID, names *model.Names,
+) []porcupine.Annotation {
 	from, to := int64(math.MaxInt64), int64(0)
 	for _, o := range ops {
 		from, to = min(from, o.Call), max(to, o.Call)
-		if o.Return != math.MaxInt64 {
+		if returned := o.Return != math.MaxInt64; returned {
 			to = max(to, o.Return)
 		}
 	}
-	// Label the row of each client, and add the faults and changes of leader within the span.
+	var notes []porcupine.Annotation
 	for clientID, id := range clients {
 		notes = append(notes, porcupine.Annotation{ClientId: clientID, Start: from, Description: clientName(names, id),
 			Details: "operations of " + clientName(names, id), BackgroundColor: "#eeeeee"})
 	}
 	for _, mark := range r.marks {
-		if mark.At < from || mark.At > to {
-			continue
+		if from <= mark.At && mark.At <= to {
+			notes = append(notes, mark.annotation(names))
 		}
-		tag, text := "faults", mark.Name
-		if mark.Node != 0 {
-			text += " " + names.Name(sim.Nodes, uint64(mark.Node))
-		}
-		if mark.Peer != 0 {
-			text += " " + names.Name(sim.Nodes, uint64(mark.Peer))
-		}
-		if mark.Name == "leads" || mark.Name == "leads no more" {
-			tag, text = "leader", names.Name(sim.Nodes, uint64(mark.Node))+" "+mark.Name
-		}
-		notes = append(notes, porcupine.Annotation{Tag: tag, Start: mark.At, Description: text,
-			Details: text + " at " + formatTime(mark.When)})
 	}
-	info.AddAnnotations(notes)
-	// Drawing runs the specification again, which must not fail for lack of budget.
-	specification.Step = spec(h.Register, Ordered, names, &budget{left: math.MaxInt}).Step
-	return porcupine.Visualize(specification, info, w)
+	return notes
+}
+
+// annotation describes the mark in the picture's row for faults, or in that for the leader.
+func (m Mark) annotation(names *model.Names) porcupine.Annotation {
+	tag, text := "faults", m.Name
+	for _, node := range []sim.NodeID{m.Node, m.Peer} {
+		if node != 0 {
+			text += " " + names.Name(sim.Nodes, uint64(node))
+		}
+	}
+	if m.Name == "leads" || m.Name == "leads no more" {
+		tag, text = "leader", names.Name(sim.Nodes, uint64(m.Node))+" "+m.Name
+	}
+	return porcupine.Annotation{Tag: tag, Start: m.At, Description: text, Details: text + " at " + formatTime(m.When)}
 }
 
 func clientName(names *model.Names, id sim.NodeID) string {

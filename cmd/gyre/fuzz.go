@@ -177,7 +177,11 @@ func (s *modelSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	if err := f.ci.Check(); err != nil {
 		return err
 	}
+	return f.runCampaign(cmd, config, color)
+}
 
+// runCampaign runs a campaign on the model, prints its progress and its result, and writes the reports for CI.
+func (f *fuzzFlags) runCampaign(cmd *cobra.Command, config campaign.Config, color bool) error {
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", fuzzreport.Saved(config.Corpus))
 	defer stop()
 	start := time.Now()
@@ -200,14 +204,8 @@ func (s *modelSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 		return cli.Exit(cli.BadUsage, err)
 	}
 
-	// The findings decide the exit code, unless an error has ended the campaign. A sim.Fault is a bug in Gyre.
-	exitErr := fuzzreport.Exit(result)
-	if errors.As(err, new(sim.Fault)) {
-		exitErr = cli.Exit(cli.InternalError, err)
-	} else if err != nil { // findings until then are still printed
-		exitErr = cli.Exit(cli.BadUsage, fmt.Errorf("%w\nthe campaign ended early: resume it with %s", err,
-			fuzzreport.Resume(f.corpus)))
-	}
+	// If an error has ended the campaign, the findings until then are still printed.
+	exitErr := f.campaignExit(result, err)
 	if !f.json {
 		printer.Summary(result)
 	} else if err := printer.Encode(result); err != nil {
@@ -217,4 +215,16 @@ func (s *modelSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 		f.ci.History, _ = campaign.ReadHistory(config.Corpus) // it has just been written
 	}
 	return f.ci.Finish(fuzzreport.CI(reportfile.New("gyre fuzz", start), result, &config), exitErr)
+}
+
+// campaignExit returns the error that sets the exit code. The findings decide it, unless err has ended the campaign.
+func (f *fuzzFlags) campaignExit(result *campaign.Result, err error) error {
+	switch {
+	case errors.As(err, new(sim.Fault)): // a bug in Gyre
+		return cli.Exit(cli.InternalError, err)
+	case err != nil:
+		return cli.Exit(cli.BadUsage, fmt.Errorf("%w\nthe campaign ended early: resume it with %s", err,
+			fuzzreport.Resume(f.corpus)))
+	}
+	return fuzzreport.Exit(result)
 }

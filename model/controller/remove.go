@@ -66,7 +66,8 @@ func (c *controller) removeCurrent(m model.Msg) {
 	for i, id := range list.Terms {
 		existing := c.db.find(id)
 		// If the router has seen the create confirmed, a leader without the row knows that it was deleted. The router says
-		// so with a flag for the whole request or, in some releases, for each id. A modelled bug assumes it in any case.
+		// so with the flag On for the whole request, or in list.Made for each id, which only some releases (skipsGone) read.
+		// A modelled bug assumes it in any case.
 		allConfirmed := m.Flags&model.On != 0
 		thisConfirmed := c.profile.skipsGone && i < len(list.Made) && list.Made[i]
 		assumeDeleted := allConfirmed || thisConfirmed || c.has(bugSkipsUnappliedRemove)

@@ -49,16 +49,7 @@ func (c *Cluster) Run(id sim.NodeID, release string) {
 // finishUpgrade completes a partial upgrade of the controllers, because the cluster refuses writes while they run
 // different releases. Every controller is switched to the newest release that a member runs.
 func (c *Cluster) finishUpgrade() {
-	newest := c.config
-	for id := sim.NodeID(1); c.isController(id); id++ {
-		if !c.isMember(id) {
-			continue
-		}
-		// Also replace the initial candidate if no member runs it any more.
-		if running := c.nextConfig[id]; newerVersion(running, newest) || !c.anyMemberRuns(newest) {
-			newest = running
-		}
-	}
+	newest := c.newestMemberConfig()
 	for id := sim.NodeID(1); c.isController(id); id++ {
 		if sameVersion(c.nextConfig[id], newest) {
 			continue
@@ -68,6 +59,21 @@ func (c *Cluster) finishUpgrade() {
 			c.Crash(id) // The caller starts it again.
 		}
 	}
+}
+
+// newestMemberConfig returns a configuration with the newest release that a member runs. That is the cluster's initial
+// one if no member runs a newer release and some member still runs it, or if there are no members.
+func (c *Cluster) newestMemberConfig() *model.Config {
+	newest := c.config
+	for id := sim.NodeID(1); c.isController(id); id++ {
+		if !c.isMember(id) {
+			continue
+		}
+		if running := c.nextConfig[id]; newerVersion(running, newest) || !c.anyMemberRuns(newest) {
+			newest = running
+		}
+	}
+	return newest
 }
 
 func sameVersion(a, b *model.Config) bool { return a.Release == b.Release && a.Version == b.Version }

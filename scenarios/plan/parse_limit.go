@@ -20,15 +20,8 @@ func (p *parser) checkWorkLimits(d *Directive, usage harness.Usage) {
 			repetitions, TurnsMax)
 		return
 	}
-	// requests counts the operator's writes for one repetition: one for each node and service.
-	requests := max(1, len(p.plan.Resolve(d.Nodes, noLeader)))
-	switch {
-	case usage.Has("SERVICE"):
-		requests *= p.plan.serviceCount(d.Service)
-	case strings.HasPrefix(d.Verb, "tunneler"): // it affects every service of the router
-		requests *= 1 + p.services
-	// A touch directive that names no service writes once for each node. All other directives write no policies.
-	case !strings.HasPrefix(d.Verb, "touch"):
+	requests, writesPolicies := p.policyWritesOf(d, usage)
+	if !writesPolicies {
 		return
 	}
 	// Count is the number of terminators for each node and service.
@@ -41,6 +34,21 @@ func (p *parser) checkWorkLimits(d *Directive, usage harness.Usage) {
 	if before <= WritesMax && p.writes > WritesMax { // report it once
 		p.errorf(d.Verb, "the timeline now has %d policy changes, which is too many (at most %d)", p.writes, WritesMax)
 	}
+}
+
+// policyWritesOf returns the number of the operator's writes for one repetition of d: one for each node and service. It
+// reports false if directives of this kind write no policies.
+func (p *parser) policyWritesOf(d *Directive, usage harness.Usage) (int, bool) {
+	nodes := max(1, len(p.plan.Resolve(d.Nodes, noLeader)))
+	switch {
+	case usage.Has("SERVICE"):
+		return nodes * p.plan.serviceCount(d.Service), true
+	case strings.HasPrefix(d.Verb, "tunneler"): // it affects the router's identity, and each of its services
+		return nodes * (1 + p.services), true
+	case strings.HasPrefix(d.Verb, "touch"): // it names no service
+		return nodes, true
+	}
+	return 0, false
 }
 
 // serviceCount returns how many services a name stands for: one, or the whole family for the group "services".
@@ -95,29 +103,24 @@ func (p *parser) checkLinkExists(verb string, pair Pair) bool {
 	return false
 }
 
-// anyLinkBetween reports whether there is a link between two of the groups. A node belongs to the first group that
-// names it. Any controller may be the leader.
+// anyLinkBetween reports whether there is a link between two of the groups, which are the sides of a partition. A node
+// belongs to the first group that names it. The name "leader" may come to mean any controller, so each one is tried.
 func (p *Plan) anyLinkBetween(groups [][]string) bool {
 	for leader := 1; leader <= p.Controllers+p.Spares; leader++ {
 		seen := map[sim.NodeID]bool{}
-		nonEmptySides, controllers, sdks := 0, 0, 0
+		nonEmptySides, hasControllerOrSDK := 0, false
 		for _, group := range groups {
 			before := len(seen)
 			for _, id := range p.Resolve(group, sim.NodeID(leader)) {
-				if !seen[id] && p.IsController(id) {
-					controllers++
-				}
-				if !seen[id] && p.IsSDK(id) {
-					sdks++
-				}
 				seen[id] = true
+				hasControllerOrSDK = hasControllerOrSDK || p.IsController(id) || p.IsSDK(id)
 			}
-			if len(seen) > before {
+			if hasOwnNodes := len(seen) > before; hasOwnNodes {
 				nonEmptySides++
 			}
 		}
 		// Routers have no links to each other, so some side must have a controller or an SDK process.
-		if nonEmptySides > 1 && controllers+sdks > 0 {
+		if nonEmptySides > 1 && hasControllerOrSDK {
 			return true
 		}
 	}

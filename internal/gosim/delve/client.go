@@ -30,7 +30,6 @@ type server struct {
 // serve starts a headless Delve for the program and connects to it. The output of both goes to out. Canceling ctx
 // ends them.
 func (p *Program) serve(ctx context.Context, out io.Writer, flags ...string) (*server, error) {
-	const banner = "API server listening at: "
 	cmd := exec.CommandContext(ctx, p.Delve, p.execArgs(append([]string{"--headless", "--api-version=2"}, flags...))...)
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // Delve then kills the program
 	cmd.WaitDelay = 5 * time.Second
@@ -43,18 +42,9 @@ func (p *Program) serve(ctx context.Context, out io.Writer, flags ...string) (*s
 		return nil, err
 	}
 
-	// Read Delve's output up to the line that has its address.
 	s, lines := &server{process: cmd, copied: make(chan struct{})}, bufio.NewReader(output)
 	var diagnostics bytes.Buffer // what Delve prints before it accepts a client, which explains why it does not
-	for s.address == "" && err == nil {
-		var line string
-		line, err = lines.ReadString('\n')
-		if address, isBanner := strings.CutPrefix(line, banner); isBanner {
-			s.address = strings.TrimSpace(address)
-		} else {
-			diagnostics.WriteString(line)
-		}
-	}
+	s.address, err = readAddress(lines, &diagnostics)
 
 	// Copy the rest to out, and keep its beginning for an error message.
 	laterOutput := make(chan []byte, 1)
@@ -66,10 +56,7 @@ func (p *Program) serve(ctx context.Context, out io.Writer, flags ...string) (*s
 	}()
 
 	if err == nil {
-		s.Client, err = jsonrpc.Dial("tcp", s.address)
-	}
-	if err == nil { // Delve listens before it starts the program, so only a call shows that this has worked
-		err = s.Call("RPCServer.ProcessPid", struct{}{}, new(any))
+		err = s.connect()
 	}
 	if err != nil {
 		_ = cmd.Cancel() // it has usually exited
@@ -78,6 +65,31 @@ func (p *Program) serve(ctx context.Context, out io.Writer, flags ...string) (*s
 			errors.Join(err, cmd.Wait()).Error()))
 	}
 	return s, nil
+}
+
+// readAddress reads Delve's output up to the line that says where it listens, and copies the other lines to skipped.
+func readAddress(lines *bufio.Reader, skipped *bytes.Buffer) (address string, err error) {
+	const banner = "API server listening at: "
+	for address == "" && err == nil {
+		var line string
+		line, err = lines.ReadString('\n')
+		if rest, isBanner := strings.CutPrefix(line, banner); isBanner {
+			address = strings.TrimSpace(rest)
+		} else {
+			skipped.WriteString(line)
+		}
+	}
+	return address, err
+}
+
+// connect connects to Delve and checks that it has started the program.
+func (s *server) connect() (err error) {
+	s.Client, err = jsonrpc.Dial("tcp", s.address)
+	if err != nil {
+		return err
+	}
+	// Delve listens before it starts the program, so only a call shows that this has worked.
+	return s.Call("RPCServer.ProcessPid", struct{}{}, new(any))
 }
 
 // A prefixRecorder keeps the beginning of what is written to it.

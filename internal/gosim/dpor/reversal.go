@@ -44,20 +44,23 @@ func (r race) reversedStep() *step {
 			s.accesses, s.objects = append(s.accesses, a), append(s.objects, r.earlier.objects[i])
 		}
 	}
-	// Widen the bounds: a conditional access may read or write, and an incidental one may not happen at all.
 	for i := range s.accesses {
-		a := &s.accesses[i]
-		if a.conditional {
-			a.atLeast = Reads
-		}
-		if a.conditional && a.op == Reads {
-			a.op = Writes
-		}
-		if a.incidental {
-			a.atLeast = noAccess
-		}
+		s.accesses[i].widen()
 	}
 	return s
+}
+
+// widen makes the range from a.atLeast to a.op cover all that the access may do in another state of the program.
+func (a *access) widen() {
+	if a.conditional { // Whether it reads or writes depends on the state of its object, as for TryLock.
+		a.atLeast = Reads
+		if a.op == Reads {
+			a.op = Writes
+		}
+	}
+	if a.incidental { // It may not happen at all.
+		a.atLeast = noAccess
+	}
 }
 
 // allRaces yields the races of the run, and a race between each select and each ready case that it did not take. The
@@ -120,15 +123,15 @@ func (v *reversal) weakInitial(e *event) (position int, isInitial answer) {
 		return len(v.steps), v.hb.independent(e, v.steps, v.depth)
 	}
 	s, earlier := v.steps[position], v.steps[:position]
-	// If the two take different cases of a select, they are different events after all. s.before has the steps that happen
-	// before the goroutine arrives at s, and s.clock also those on which the accesses of s depend.
-	otherCase := s.selectCase != e.selectCase && s.selectCase != 0 && e.selectCase != 0
+	otherCase := s.selectCase != e.selectCase && s.selectCase != 0 && e.selectCase != 0 // 0 means no case
 	switch {
-	case otherCase || slices.ContainsFunc(earlier, s.before.includes):
+	case otherCase: // s and e take different cases of a select, so they are different events after all
 		return position, no
-	case s == v.last: // the last step is only a prediction, and has no clock to compare
+	case slices.ContainsFunc(earlier, s.before.includes): // the goroutine arrives at s only after an earlier step
+		return position, no
+	case s == v.last: // the last step is only a prediction and has no vector clock, so compare its accesses
 		return position, v.hb.independent(&s.event, earlier, v.depth)
-	case slices.ContainsFunc(earlier, s.clock.includes):
+	case slices.ContainsFunc(earlier, s.clock.includes): // an access of s depends on an earlier step
 		return position, no
 	}
 	return position, yes
@@ -151,17 +154,18 @@ func (v *reversal) remove(position int) {
 func (hb *happensBefore) independent(e *event, steps []*step, depth int) answer {
 	result := yes
 	for _, a := range e.accesses {
-		recognized := cmp.Or(hb.objectByUse[a.firstUse], hb.objectByUse[a.use])
+		recognized := cmp.Or(hb.objectByUse[a.firstUse], hb.objectByUse[a.use]) // a's object in this run, or nil
 		for _, s := range steps {
 			for i, obj := range s.objects {
 				other := &s.accesses[i]
-				mayBeSame := obj == recognized || recognized == nil && obj.firstStep >= depth && a.shape == other.shape
+				isSame := obj == recognized
+				looksAlike := recognized == nil && obj.firstStep >= depth && a.shape == other.shape
+				// The kind of a predicted access is known only to lie between atLeast and op. A conflict is certain if even the
+				// weakest kinds conflict, and possible if the strongest do.
 				switch {
-				// The kind of a predicted access is known only to lie between atLeast and op. A conflict is certain if the object
-				// is the same and the weakest kinds conflict. It is possible if the strongest do.
-				case obj == recognized && conflicts[a.atLeast].has(other.atLeast):
+				case isSame && conflicts[a.atLeast].has(other.atLeast):
 					return no
-				case mayBeSame && conflicts[a.op].has(other.op):
+				case (isSame || looksAlike) && conflicts[a.op].has(other.op):
 					result = maybe
 				}
 			}

@@ -122,17 +122,7 @@ func (p *Package) siteOf(frames []overlay.Frame, wholeCall bool) site {
 // ownerFrame returns the index of the innermost frame outside the standard library. If there is none, isStandard is
 // true, and the index is that of the frame that says most about what the standard library is doing.
 func (p *Package) ownerFrame(frames []overlay.Frame) (index int, isStandard bool) {
-	inPackage := func(f overlay.Frame, prefixes ...string) bool {
-		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(f.Function, prefix) })
-	}
-	// Find the standard library's src directory in a frame of the runtime. A build with -trimpath has none.
-	goroot := ""
-	for _, f := range frames {
-		if i := strings.LastIndex(f.At, "/runtime/"); i >= 0 && inPackage(f, "runtime.") {
-			goroot = f.At[:i+1]
-			break
-		}
-	}
+	goroot := standardSourceDir(frames)
 	isOutside := func(f overlay.Frame) bool {
 		if goroot != "" {
 			return !strings.HasPrefix(f.At, goroot) && strings.Contains(f.At, "/") // _testmain.go has no directory
@@ -144,17 +134,34 @@ func (p *Package) ownerFrame(frames []overlay.Frame) (index int, isStandard bool
 	if i := slices.IndexFunc(frames, isOutside); i >= 0 {
 		return i, false
 	}
-	// All frames are in the standard library. Take the innermost one above the runtime, internal packages and sync, or
-	// else the outermost one in sync.
-	for i, f := range frames {
-		if !inPackage(f, "runtime.", "internal/") {
-			index = i
-			if !inPackage(f, "sync.", "sync/") {
-				break
-			}
+	return mostTellingStandardFrame(frames), true
+}
+
+// standardSourceDir returns the standard library's src directory, as a frame of the runtime shows it. It is empty if no
+// frame does, as in a build with -trimpath.
+func standardSourceDir(frames []overlay.Frame) string {
+	for _, f := range frames {
+		if i := strings.LastIndex(f.At, "/runtime/"); i >= 0 && strings.HasPrefix(f.Function, "runtime.") {
+			return f.At[:i+1]
 		}
 	}
-	return index, true
+	return ""
+}
+
+// mostTellingStandardFrame returns the index of the innermost frame that is not in the runtime, an internal package or
+// sync. Failing that, it is the outermost frame in sync, or else 0.
+func mostTellingStandardFrame(frames []overlay.Frame) int {
+	fallback := 0
+	for i, f := range frames {
+		switch {
+		case strings.HasPrefix(f.Function, "runtime."), strings.HasPrefix(f.Function, "internal/"):
+		case strings.HasPrefix(f.Function, "sync."), strings.HasPrefix(f.Function, "sync/"):
+			fallback = i
+		default:
+			return i
+		}
+	}
+	return fallback
 }
 
 // callAt returns the code of the outermost call or go statement that begins on a line, or else the line.

@@ -59,9 +59,17 @@ func (w *worker) anchorSchedule(f *Failure, s savedSchedule) (savedSchedule, boo
 		s.goVersion = f.Package.goVersion()
 	}
 	s.fragile = w.needsItsSeed(f.Test, run.schedule, draws, failsAlike)
-	// Walk through the points, and add a step for each needed random number and each switch. The outcome lists the
-	// switches that were really made, in the same order. name labels a goroutine, and declares it in s on first use.
-	switches := run.outcome.Switches
+	if complete := s.replaceSwitchesBySteps(run, draws); !complete {
+		return s, false
+	}
+	followed := w.newFollower(f.Test, s).follow(s.Schedule, s.steps, detour{})
+	return s, followed.exact && failsAlike(&followed.outcome)
+}
+
+// replaceSwitchesBySteps gives s a step for each switch that run has really made and for each of the given random
+// numbers, in chronological order. It reports false if some switch is at a point that the log of run lacks.
+func (s *savedSchedule) replaceSwitchesBySteps(run *anchoredRun, draws []overlay.Reseed) bool {
+	// name returns the label of a goroutine, and declares it in s on first use.
 	names := map[uint32]string{}
 	name := func(g uint32) string {
 		if names[g] == "" {
@@ -71,6 +79,7 @@ func (w *worker) anchorSchedule(f *Failure, s savedSchedule) (savedSchedule, boo
 		return names[g]
 	}
 	s.Switches, s.Reseeds, s.anchored = nil, nil, true
+	switches := run.outcome.Switches // those that have no step yet
 	for _, p := range run.points {
 		switch {
 		case p.role == roleDraw:
@@ -82,11 +91,7 @@ func (w *worker) anchorSchedule(f *Failure, s savedSchedule) (savedSchedule, boo
 			switches = switches[1:]
 		}
 	}
-	if len(switches) > 0 { // some switch is at a point that the log lacks
-		return s, false
-	}
-	followed := w.newFollower(f.Test, s).follow(s.Schedule, s.steps, detour{})
-	return s, followed.exact && failsAlike(&followed.outcome)
+	return len(switches) == 0
 }
 
 // goVersion returns the release of Go that built the package's tests, such as go1.26, or "" if that is not known.
@@ -151,16 +156,8 @@ func (w *worker) needsItsSeed(t Test, s Schedule, draws []overlay.Reseed, failsA
 // of a site are dropped if the test still fails without them under other seeds.
 func (w *worker) neededDraws(t Test, run *anchoredRun, failsAlike func(*Outcome) bool) []overlay.Reseed {
 	const otherSeeds = 6
-	var sites []site
-	var draws []anchoredPoint
-	for _, p := range run.points {
-		if p.role == roleDraw && p.occurrence == 1 && p.code != "" && len(draws) < maxSavedDraws {
-			draws = append(draws, p)
-			if !slices.Contains(sites, p.site) {
-				sites = append(sites, p.site)
-			}
-		}
-	}
+	draws, sites := run.firstDraws()
+	// reseeds returns the generator states that preserve the draws at these sites.
 	reseeds := func(sites []site) (list []overlay.Reseed) {
 		for _, p := range draws {
 			if slices.Contains(sites, p.site) {
@@ -193,4 +190,19 @@ func (w *worker) neededDraws(t Test, run *anchoredRun, failsAlike func(*Outcome)
 		}
 	}
 	return reseeds(sites)
+}
+
+// firstDraws returns the first random number that each goroutine drew at each line of the module under test, up to
+// maxSavedDraws of them, and the distinct sites of those draws.
+func (r *anchoredRun) firstDraws() (draws []anchoredPoint, sites []site) {
+	for _, p := range r.points {
+		isFirstDraw, inModule := p.role == roleDraw && p.occurrence == 1, p.code != ""
+		if isFirstDraw && inModule && len(draws) < maxSavedDraws {
+			draws = append(draws, p)
+			if !slices.Contains(sites, p.site) {
+				sites = append(sites, p.site)
+			}
+		}
+	}
+	return draws, sites
 }

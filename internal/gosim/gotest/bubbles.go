@@ -25,28 +25,17 @@ func parseFiles(names []string) (files []*ast.File, err error) {
 }
 
 // testNames returns the names of the tests, fuzz tests and examples that go test would run from these files, in
-// that order of appearance with examples last. Examples without an output comment are never run.
+// order of appearance but with examples last. Examples without an output comment are never run.
 func testNames(files []*ast.File) (names []string) {
 	for _, f := range files {
 		for _, d := range f.Decls {
-			f, ok := d.(*ast.FuncDecl)
-			if !ok || f.Recv != nil || f.Type.Params.NumFields() != 1 || f.Type.Results.NumFields() != 0 {
+			fn, ok := d.(*ast.FuncDecl)
+			if !ok {
 				continue
 			}
-			// The only parameter must be a *testing.T or a *testing.F.
-			pointer, _ := f.Type.Params.List[0].Type.(*ast.StarExpr)
-			if pointer == nil {
-				continue
-			}
-			kind := ""
-			switch t := pointer.X.(type) {
-			case *ast.SelectorExpr:
-				kind = t.Sel.Name
-			case *ast.Ident: // testing is imported as .
-				kind = t.Name
-			}
-			if kind == "T" && hasTestPrefix(f.Name.Name, "Test") || kind == "F" && hasTestPrefix(f.Name.Name, "Fuzz") {
-				names = append(names, f.Name.Name)
+			name, param := fn.Name.Name, testParameterType(fn)
+			if param == "T" && hasTestPrefix(name, "Test") || param == "F" && hasTestPrefix(name, "Fuzz") {
+				names = append(names, name)
 			}
 		}
 	}
@@ -56,6 +45,25 @@ func testNames(files []*ast.File) (names []string) {
 		}
 	}
 	return names
+}
+
+// testParameterType returns "T" for a function with the signature func(*testing.T), "F" for func(*testing.F), and so
+// on. It returns "" for a method, and for a function that has results or does not take a single pointer.
+func testParameterType(fn *ast.FuncDecl) string {
+	if fn.Recv != nil || fn.Type.Params.NumFields() != 1 || fn.Type.Results.NumFields() != 0 {
+		return ""
+	}
+	pointer, ok := fn.Type.Params.List[0].Type.(*ast.StarExpr)
+	if !ok {
+		return ""
+	}
+	switch t := pointer.X.(type) {
+	case *ast.SelectorExpr:
+		return t.Sel.Name
+	case *ast.Ident: // testing is imported as .
+		return t.Name
+	}
+	return ""
 }
 
 // hasTestPrefix reports whether name is prefix followed by anything but a lower-case letter, as go test requires:
@@ -74,16 +82,8 @@ func bubbleOpeners(files []*ast.File, packages map[string]bool) map[string]bool 
 	uses := map[string]map[string]bool{} // names that a declaration uses, by its own name
 	opens := map[string]bool{}
 	for _, file := range files {
-		imported := map[string]bool{}
-		for _, i := range file.Imports {
-			if p, err := strconv.Unquote(i.Path.Value); err == nil && packages[p] {
-				local := path.Base(p)
-				if i.Name != nil {
-					local = i.Name.Name
-				}
-				imported[local] = true
-			}
-		}
+		imported := localImportNames(file, packages)
+		anyNameMayBeImported := imported["."]
 		for _, d := range file.Decls {
 			for declared, names := range identifiersUsed(d) {
 				if uses[declared] == nil {
@@ -91,7 +91,7 @@ func bubbleOpeners(files []*ast.File, packages map[string]bool) map[string]bool 
 				}
 				for n := range names {
 					uses[declared][n] = true
-					opens[declared] = opens[declared] || imported[n] || imported["."]
+					opens[declared] = opens[declared] || imported[n] || anyNameMayBeImported
 				}
 			}
 		}
@@ -108,6 +108,21 @@ func bubbleOpeners(files []*ast.File, packages map[string]bool) map[string]bool 
 		}
 	}
 	return opens
+}
+
+// localImportNames returns the names under which file imports any of the packages, which are given by import path.
+func localImportNames(file *ast.File, packages map[string]bool) map[string]bool {
+	names := map[string]bool{}
+	for _, i := range file.Imports {
+		if p, err := strconv.Unquote(i.Path.Value); err == nil && packages[p] {
+			local := path.Base(p)
+			if i.Name != nil {
+				local = i.Name.Name
+			}
+			names[local] = true
+		}
+	}
+	return names
 }
 
 // identifiersUsed maps each function, variable or constant that d declares to the set of identifiers in its body

@@ -44,22 +44,24 @@ func (r *scheduleRunner) run(schedule []dpor.Switch) (*dpor.Run, error) {
 	const maxWords = 1 << 20 // limits the memory of r.written
 	for {
 		run, err := r.runOnce(schedule)
-		if r.isolated || err != nil && r.runsEarlier == 0 {
+		failedInNewProcess := err != nil && r.runsEarlier == 0
+		if r.isolated || failedInNewProcess { // no earlier run can have had an influence
 			return run, err
 		}
-		usable := false
 		if err == nil {
 			readsEarlierWrite := r.written.Add(run)
-			usable = !readsEarlierWrite
-		}
-		if usable {
-			r.runsEarlier++
-			if len(r.written) > maxWords {
-				r.stopProcess()
+			if !readsEarlierWrite {
+				r.runsEarlier++
+				if len(r.written) > maxWords {
+					r.stopProcess()
+				}
+				return run, nil
 			}
-			return run, nil
 		}
-		r.isolated = r.runsEarlier == 1
+		// Repeat the run in a new process.
+		if wasSecondRun := r.runsEarlier == 1; wasSecondRun {
+			r.isolated = true
+		}
 		r.stopProcess()
 	}
 }
@@ -104,6 +106,7 @@ func (r *scheduleRunner) runOnce(schedule []dpor.Switch) (*dpor.Run, error) {
 	}
 	switch {
 	case round.Failed:
+		return &round.Run, nil
 	case len(missing) > 0:
 		n := parseNote(missing[0])
 		n.at = r.test.Package.displayPath(n.at)

@@ -33,6 +33,18 @@ func (s *search) reverseRaces(ctx context.Context) (record func()) {
 	if s.All || budget == 0 || s.stopEarly() {
 		return func() {}
 	}
+	failed := s.findRaceFailures(ctx, budget)
+	record = func() { s.recordRaceFailures(ctx, failed) }
+	if s.FailFast { // the user wants the first failure, not the best trace
+		record()
+		return func() {}
+	}
+	return record
+}
+
+// findRaceFailures does the search of reverseRaces, for several tests in parallel, and returns the results that have a
+// failure. budget is that of the whole search.
+func (s *search) findRaceFailures(ctx context.Context, budget time.Duration) []*jobResult {
 	testsOf := map[*Package]uint64{}
 	for _, t := range s.tests {
 		testsOf[t.Package]++
@@ -61,25 +73,24 @@ func (s *search) reverseRaces(ctx context.Context) (record func()) {
 		return true
 	}
 	parallel.Run(ctx, h, s.Workers)
-	record = func() {
-		if len(failed) == 0 || s.stopEarly() {
-			return
-		}
-		h := &harness.Hunt[*jobResult]{Count: uint64(len(failed))}
-		h.Play = func(n uint64) *jobResult { return failed[n] }
-		h.Take = func(_ uint64, r *jobResult) bool {
-			if r.state.current().RealTime { // the test has since moved to real time, so its simulated runs do not count
-				return true
-			}
-			return s.collect(ctx, h, r.state, r)
-		}
-		parallel.Run(ctx, h, s.Workers)
+	return failed
+}
+
+// recordRaceFailures adds the results of findRaceFailures to those of the search. They pass through a Hunt, the job
+// queue that collect needs for its follow-up work.
+func (s *search) recordRaceFailures(ctx context.Context, failed []*jobResult) {
+	if len(failed) == 0 || s.stopEarly() {
+		return
 	}
-	if s.FailFast { // the user wants the first failure, not the best trace
-		record()
-		return func() {}
+	h := &harness.Hunt[*jobResult]{Count: uint64(len(failed))}
+	h.Play = func(n uint64) *jobResult { return failed[n] }
+	h.Take = func(_ uint64, r *jobResult) bool {
+		if r.state.current().RealTime { // the test has since moved to real time, so its simulated runs do not count
+			return true
+		}
+		return s.collect(ctx, h, r.state, r)
 	}
-	return record
+	parallel.Run(ctx, h, s.Workers)
 }
 
 // reverseRacesOf looks for a failure of one test by running schedules in which two racing operations are swapped. It
@@ -88,8 +99,10 @@ func (s *search) reverseRaces(ctx context.Context) (record func()) {
 // confirms it.
 func (s *search) reverseRacesOf(ctx context.Context, t *testState, budget time.Duration, allowance uint64) *jobResult {
 	r := &jobResult{state: t, test: t.Test}
-	canRecord := t.ready && t.quick && !t.closed.Load() && t.isRepeatable() && !t.RealTime && t.After == ""
-	if !canRecord || t.Package.processSteps()+feedbackMinRuns*t.firstSteps > allowance {
+	if !t.suitsRaceReversal() {
+		return r
+	}
+	if leastCost := t.Package.processSteps() + feedbackMinRuns*t.firstSteps; leastCost > allowance {
 		return r
 	}
 	scale := max(1, int(budget/DefaultBudget))
@@ -103,7 +116,7 @@ func (s *search) reverseRacesOf(ctx context.Context, t *testState, budget time.D
 	runner := w.newScheduleRunner(t.Test, overlay.FairYield)
 	runs, spent := 0, uint64(0)
 	runAndCharge := func(schedule []dpor.Switch) (*dpor.Run, error) {
-		if runner.process == nil {
+		if runner.process == nil { // this run has to start one
 			spent += t.Package.processSteps()
 		}
 		run, err := runner.run(schedule)
@@ -123,12 +136,25 @@ func (s *search) reverseRacesOf(ctx context.Context, t *testState, budget time.D
 	// Ignore a failure of the first run. It has the default schedule, which the test has passed before, so the cause is
 	// the clock of recorded runs, which stands nearly still.
 	if found.Failed && found.Runs > 1 {
-		w.deadline = s.deadline()
-		failure, _ := runner.confirm()
-		// Recorded runs let goroutines go on after the test has ended, so a late use of its testing.T is no finding.
-		if failure != nil && !failure.outcome.usedAfterEnd && !w.mayBeArtifact(t.Test, failure) {
-			r.failure = failure
-		}
+		w.deadline = s.deadline() // confirming may take longer than this stage
+		r.failure = runner.confirmedRaceFailure()
 	}
 	return r
+}
+
+// suitsRaceReversal reports whether the runs of the test can be recorded and varied. It must have completed a quick
+// first run, be still open for jobs, be repeatable in simulated time, and need no other test before it.
+func (t *testState) suitsRaceReversal() bool {
+	return t.ready && t.quick && !t.closed.Load() && t.isRepeatable() && !t.RealTime && t.After == ""
+}
+
+// confirmedRaceFailure replays the run that has just failed. It returns the failure, or nil if that does not recur or
+// may be due to the simulation.
+func (r *scheduleRunner) confirmedRaceFailure() *failedRun {
+	failure, _ := r.confirm()
+	// Recorded runs let goroutines go on after the test has ended, so a late use of its testing.T is no finding.
+	if failure == nil || failure.outcome.usedAfterEnd || r.worker.mayBeArtifact(r.test, failure) {
+		return nil
+	}
+	return failure
 }

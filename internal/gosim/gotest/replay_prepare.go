@@ -136,8 +136,7 @@ func (p *preparer) locate(ctx context.Context) error {
 }
 
 // prepare builds a test binary that reproduces the saved failure by itself, with or without compiler optimizations. It
-// first replays the schedule file as a search would. It then compiles that schedule into the binary, trying each way to
-// describe it until the binary fails with the same symptom.
+// first replays the schedule file as a search would. It then compiles that schedule into the binary.
 func (p *preparer) prepare(ctx context.Context, optimized bool) (*Replay, error) {
 	overlayFile, err := overlay.Cached()
 	if err != nil {
@@ -164,12 +163,23 @@ func (p *preparer) prepare(ctx context.Context, optimized bool) (*Replay, error)
 	if at != "" {
 		r.FailsAt, r.Failure = pkg.absPath(at), pkg.locate(at)
 	}
+	if err := p.compileUntilReproduced(ctx, r, failure, baseOverlay); err != nil {
+		return nil, err
+	}
+	return r, nil
+}
 
+// compileUntilReproduced compiles the schedule of failure into r.Binary. It tries each way to describe the schedule
+// until the binary fails with the same symptom, and records in r which one has worked.
+func (p *preparer) compileUntilReproduced(
+	ctx context.Context, r *Replay, failure *failedRun, baseOverlay string,
+) error {
 	// A replay that names source lines (placed) gives the debugger lines to stop at, so it is preferred. The fallback only
 	// counts scheduling points (numbered).
+	t := r.Test
 	numbered := p.numberedReplay(t, failure.schedule)
 	candidates := []*overlay.Replay{&numbered}
-	if failure.schedule.Replay {
+	if listsItsChoices := failure.schedule.Replay; listsItsChoices { // as opposed to deriving them from a seed
 		if placed, stops, ok := p.worker.placeSteps(t, numbered); ok {
 			candidates, r.Stops = []*overlay.Replay{placed, &numbered}, stops
 		}
@@ -182,15 +192,15 @@ func (p *preparer) prepare(ctx context.Context, optimized bool) (*Replay, error)
 		for _, failsInTest := range []bool{true, false} {
 			candidate.FailsInTest = failsInTest
 			if err := p.compile(ctx, r, candidate, baseOverlay); err != nil {
-				return nil, err
+				return err
 			}
 			if p.reproduces(r, candidate, failure.outcome.symptom) {
 				r.Verbose = p.reproduces(r, candidate, failure.outcome.symptom, "-test.v")
-				return r, nil
+				return nil
 			}
 		}
 	}
-	return nil, &NotReproducedError{p.File, "the schedule fails, but not in the same way each time"}
+	return &NotReproducedError{p.File, "the schedule fails, but not in the same way each time"}
 }
 
 // build compiles the test with the given flags.
@@ -221,23 +231,27 @@ func (p *preparer) follow(t Test) (Test, *failedRun, error) {
 			r = after
 		}
 	}
-	const refresh = ". Run gyre test: it saves a new schedule if the test can still fail"
-	reason := "the schedule is stale: " + r.detail + refresh
-	switch {
-	case r.stillFails():
-		// Later runs are compared by this symptom.
-		r.test.focus = r.failure.outcome.symptom
-		return r.test, r.failure, nil
-	case r.failure != nil && r.failure.outcome.refused != "":
-		reason = "the test needs " + r.failure.outcome.refused + ". Add --network to allow that"
-	case r.failure != nil:
-		reason = "the test fails in another way: " + r.failure.outcome.symptom + refresh
-	case r.verdict == replayPasses:
-		reason = "the failure is fixed: the schedule " + strings.TrimPrefix(r.detail, "it ")
-	case r.detail == "": // the replay has neither failed nor explained why not
-		reason = "the test cannot be simulated. Debug it with dlv test"
+	if !r.stillFails() {
+		return t, nil, &NotReproducedError{p.File, whyNotReproduced(&r)}
 	}
-	return t, nil, &NotReproducedError{p.File, reason}
+	r.test.focus = r.failure.outcome.symptom // Later runs are compared by this symptom.
+	return r.test, r.failure, nil
+}
+
+// whyNotReproduced tells the user why r, a replay of a schedule file, does not show the saved failure.
+func whyNotReproduced(r *replay) string {
+	const refresh = ". Run gyre test: it saves a new schedule if the test can still fail"
+	switch {
+	case r.failure != nil && r.failure.outcome.refused != "":
+		return "the test needs " + r.failure.outcome.refused + ". Add --network to allow that"
+	case r.failure != nil:
+		return "the test fails in another way: " + r.failure.outcome.symptom + refresh
+	case r.verdict == replayPasses:
+		return "the failure is fixed: the schedule " + strings.TrimPrefix(r.detail, "it ")
+	case r.detail == "": // the replay has neither failed nor explained why not
+		return "the test cannot be simulated. Debug it with dlv test"
+	}
+	return "the schedule is stale: " + r.detail + refresh
 }
 
 // stillFails reports whether a search would list the saved finding as still failing. A file of an early release has no

@@ -112,15 +112,17 @@ func (w *worker) runSeeds(ctx context.Context, job seedJob) *jobResult {
 	r := &jobResult{test: t.current(), kind: job.kind}
 	sharesProcesses := job.kind == previewSeeds || job.kind == sharedSeeds && job.n >= minBatch && t.canBatch()
 	if sharesProcesses {
-		switch batch := w.runBatched(ctx, job, r); {
-		case batch == batchFirstDiffers: // only the first run of a process is special, so the seeds count
+		batch := w.runBatched(ctx, job, r)
+		if batch == batchFirstDiffers {
 			t.firstRunDiffers.Store(true)
-			fallthrough
-		case batch == batchMatches:
+		}
+		// The seeds count if sharing changed nothing, or if only the first run of a process is special.
+		if batch == batchMatches || batch == batchFirstDiffers {
 			r.shared = true
 			return r
+		}
 		// A seed failed in the shared process but passed in its own, so the seeds so far are only a preview.
-		case batch == batchUnconfirmed && job.mayBecomePreview:
+		if batch == batchUnconfirmed && job.mayBecomePreview {
 			r.kind, r.shared, r.becamePreview = previewSeeds, true, true
 			r.seeds++ // the seed that has failed
 			return r
@@ -133,7 +135,8 @@ func (w *worker) runSeeds(ctx context.Context, job seedJob) *jobResult {
 		}
 	}
 	for ; r.seeds < job.n && !r.hasNews() && ctx.Err() == nil; r.seeds++ {
-		if !w.runFresh(t, job.from+r.seeds, r) {
+		inTime := w.runFresh(t, job.from+r.seeds, r)
+		if !inTime {
 			break
 		}
 	}
@@ -184,49 +187,55 @@ const (
 // runBatched runs the seeds of a job in as few processes as possible, and adds what it learns to r. The result says
 // whether sharing a process changed the runs. It is batchMatches if nothing showed that, also when time ran out.
 //
-// A seed that fails in a new way is repeated in a process of its own. It may pass there even if the bug is real,
-// because the first run of a process fills caches and pools, and these operations shift the later choices of the seed.
-// Such a failure is called unconfirmed, and ends the job unless that is a preview, which only looks for failures and
-// whose passing seeds do not count. Seeds that fail in a shared process are still far more likely than others to fail
-// in their own.
+// A seed that fails in a new way is repeated in a process of its own. If it passes there, the failure is unconfirmed.
+// The bug may still be real, because the first run of a process fills caches and pools, which shifts the seed's later
+// choices. An unconfirmed failure ends the job, unless the job is a preview: one that only looks for failures, and
+// whose passing seeds do not count. A preview goes on unless too many of its seeds are unconfirmed.
 func (w *worker) runBatched(ctx context.Context, job seedJob, r *jobResult) batchResult {
 	const seedsPerUnconfirmed = 10 // with fewer, shared processes save too little
 	test, unconfirmed := r.test, uint64(0)
+	isPreview := job.kind == previewSeeds
 	for r.seeds < job.n && !r.hasNews() && ctx.Err() == nil && !w.outOfTime() {
-		before, wanted := w.steps, job.n-r.seeds
-		// A failure ends the process. Preparing thousands of runs for each would then cost more than running them.
-		if r.seeds > 0 {
+		stepsBefore, wanted := w.steps, job.n-r.seeds
+		// Each failure ends a process. After the first, preparing thousands of runs for each process would cost more than
+		// running them.
+		if hadFailure := r.seeds > 0; hadFailure {
 			wanted = min(wanted, batchAfterFailure)
 		}
 		passed, last := w.runInOneProcess(test, job.from+r.seeds, wanted)
-		r.steps, r.seeds = r.steps+w.steps-before, r.seeds+passed
+		r.seeds += passed
+		r.steps += w.steps - stepsBefore
 		switch {
 		case last.outOfTime:
 			return batchMatches
 		// All seeds are done. Repeat the last one to check that the runs before it did not influence it.
-		case r.seeds == job.n && passed > 1 && job.kind != previewSeeds:
-			before = w.steps
+		case r.seeds == job.n && passed > 1 && !isPreview:
+			stepsBefore = w.steps
 			result := w.checkBatch(test, job.from+job.n-1, last.Hash)
-			r.steps += w.steps - before
+			r.steps += w.steps - stepsBefore
 			return result
 		case passed == wanted:
 			continue
 		}
 		// The next seed did not pass. Unless its failure is a known one, repeat it in a process of its own.
 		schedule := test.seededSchedule(job.from + r.seeds)
-		if !last.Failed || !job.test.hasSeen(schedule, &last) {
-			switch o := w.confirmAlone(test, schedule, w.run(test, schedule)); {
-			case o.outOfTime:
-				return batchMatches
-			case o.Failed:
-				job.test.addFailure(r, schedule, o)
-			case job.kind != previewSeeds:
-				return batchUnconfirmed
-			case unconfirmed > r.seeds/seedsPerUnconfirmed+1: // the test probably cannot be repeated at all
-				return batchDiffers
-			default:
-				unconfirmed++
-			}
+		if isKnown := last.Failed && job.test.hasSeen(schedule, &last); isKnown {
+			r.seeds++
+			continue
+		}
+		again := w.run(test, schedule)
+		again = w.confirmAlone(test, schedule, again) // rules out interference from other tests
+		switch {
+		case again.outOfTime:
+			return batchMatches
+		case again.Failed:
+			job.test.addFailure(r, schedule, again)
+		case !isPreview:
+			return batchUnconfirmed
+		case unconfirmed > r.seeds/seedsPerUnconfirmed+1: // the test probably cannot be repeated at all
+			return batchDiffers
+		default:
+			unconfirmed++
 		}
 		r.seeds++
 	}

@@ -35,42 +35,52 @@ var (
 // drops those that say nothing about the code under test.
 func splitStacks(output string) (text string, stacks []stack) {
 	var rest strings.Builder
-	lines := strings.Split(output, "\n")
-	for i := 0; i < len(lines); i++ {
-		m := stackHeader.FindStringSubmatch(lines[i])
-		if m == nil {
-			rest.WriteString(lines[i] + "\n")
+	for lines := strings.Split(output, "\n"); len(lines) > 0; {
+		header := stackHeader.FindStringSubmatch(lines[0])
+		if header == nil {
+			rest.WriteString(lines[0] + "\n")
+			lines = lines[1:]
 			continue
 		}
-		s := stack{ids: []string{m[1]}, state: stateDetails.ReplaceAllString(m[2], "")}
-		// Each frame has two lines: the function, and its position after a tab.
-		for ; i+2 < len(lines) && framePosition.MatchString(lines[i+2]); i += 2 {
-			s.addFrame(lines[i+1], lines[i+2])
-			// Skip the line that stands for the omitted frames of a deep stack.
-			if i+3 < len(lines) && elidedFrames.MatchString(lines[i+3]) {
-				i++
-			}
-		}
-		// A traceback that the test has logged need not end with a blank line.
-		if i+1 < len(lines) && lines[i+1] == "" {
-			i++
-		}
-		s.reason = parseWaitReason(s.state)
-		// A goroutine that blocks inside the simulated network waits for the network, whatever it blocks on there.
-		if s.reason != waitOther && slices.ContainsFunc(s.frames, frame.inSimulatedNet) {
-			s.reason = waitNetwork
-		}
+		id, state := header[1], header[2]
+		var s stack
+		s, lines = readTraceback(id, state, lines[1:])
 		same := slices.IndexFunc(stacks, func(o stack) bool {
 			return o.state == s.state && o.createdBy == s.createdBy && slices.Equal(o.frames, s.frames)
 		})
 		switch {
 		case same >= 0:
-			stacks[same].ids = append(stacks[same].ids, m[1])
+			stacks[same].ids = append(stacks[same].ids, id)
 		case s.hasUserCode() && !s.waitsForSubtests():
 			stacks = append(stacks, s)
 		}
 	}
 	return strings.TrimRight(rest.String(), " \n"), stacks
+}
+
+// readTraceback parses the traceback of the goroutine with the given id and state. lines begins after its header, and
+// rest is what follows its end.
+func readTraceback(id, state string, lines []string) (s stack, rest []string) {
+	s = stack{ids: []string{id}, state: stateDetails.ReplaceAllString(state, "")}
+	// Each frame has two lines: the function, and its position after a tab.
+	for len(lines) >= 2 && framePosition.MatchString(lines[1]) {
+		s.addFrame(lines[0], lines[1])
+		lines = lines[2:]
+		// Skip the line that stands for the omitted frames of a deep stack.
+		if len(lines) > 0 && elidedFrames.MatchString(lines[0]) {
+			lines = lines[1:]
+		}
+	}
+	// Skip the blank line at the end, which a traceback that the test has logged may lack.
+	if len(lines) > 0 && lines[0] == "" {
+		lines = lines[1:]
+	}
+	s.reason = parseWaitReason(s.state)
+	// A goroutine that blocks inside the simulated network waits for the network, whatever it blocks on there.
+	if s.reason != waitOther && slices.ContainsFunc(s.frames, frame.inSimulatedNet) {
+		s.reason = waitNetwork
+	}
+	return s, lines
 }
 
 // addFrame parses the two lines of a frame, without its arguments and offsets, which differ between equal stacks.

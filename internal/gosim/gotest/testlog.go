@@ -40,28 +40,38 @@ var (
 // Log returns what the test and its subtests printed under the default schedule, if it passed or skipped itself there
 // and Config.KeepLogs is set. The lines with which the test itself begins and ends are left out.
 func (t Test) Log() (lines []LogLine) {
-	// If output lacks its final line break, add one, so that the markers of package testing always begin a line.
-	text := unfinishedLine.ReplaceAllString(t.Package.rewritePaths(printable(t.log)), "$1\n$2")
-	current, ended := "", false // current is the test to which other output belongs
-	for text := range strings.Lines(text) {
-		line := LogLine{current, ActionOutput, text}
-		// Both patterns capture an action and the name of a test, as in "=== RUN TestA" and "--- PASS: TestA".
-		if m := progressLine.FindStringSubmatch(text); m != nil {
-			current, line.Test = m[2], m[2]
-			if m[1] == "NAME" { // It only says whose output follows, as LogLine.Test does.
-				continue
-			}
-			line.Action = Action(strings.ToLower(m[1]))
-		} else if m := verdictLine.FindStringSubmatch(text); m != nil && t.includes(m[2]) {
-			line.Test, line.Action = m[2], Action(strings.ToLower(m[1]))
-		}
+	ended := false // the verdict of the test itself has been printed
+	for _, line := range t.allLogLines() {
+		isOwnMarker := line.Test == t.Name && line.Action != ActionOutput
 		switch {
-		case line.Test == t.Name && line.Action != ActionOutput: // a marker of the test itself, which is left out
+		case isOwnMarker:
 			ended = ended || line.Action.IsVerdict()
 		// Only the verdicts of its subtests follow that of the test. The rest is from TestMain or the leak check.
 		case t.includes(line.Test) && (!ended || line.Action.IsVerdict()):
 			lines = append(lines, line)
 		}
+	}
+	return lines
+}
+
+// allLogLines splits the output of the test's process into lines, and gives each its test and its action.
+func (t Test) allLogLines() (lines []LogLine) {
+	// If output lacks its final line break, add one, so that the markers of package testing always begin a line.
+	output := unfinishedLine.ReplaceAllString(t.Package.rewritePaths(printable(t.log)), "$1\n$2")
+	current := "" // the test to which plain output belongs
+	for text := range strings.Lines(output) {
+		line := LogLine{Test: current, Action: ActionOutput, Text: text}
+		// Both patterns capture an action and the name of a test, as in "=== RUN TestA" and "--- PASS: TestA".
+		if m := progressLine.FindStringSubmatch(text); m != nil {
+			current = m[2]
+			if m[1] == "NAME" { // It only says whose output follows, as LogLine.Test does.
+				continue
+			}
+			line.Test, line.Action = current, Action(strings.ToLower(m[1]))
+		} else if m := verdictLine.FindStringSubmatch(text); m != nil && t.includes(m[2]) {
+			line.Test, line.Action = m[2], Action(strings.ToLower(m[1]))
+		}
+		lines = append(lines, line)
 	}
 	return lines
 }

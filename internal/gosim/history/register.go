@@ -233,15 +233,7 @@ func (r *register) search(w window, ops []*registerOp) ([]step, porcupine.CheckR
 	if len(ops) == 0 {
 		return nil, porcupine.Ok
 	}
-	steps, input := make([]step, len(ops)), make([]porcupine.Operation, len(ops))
-	for i, o := range ops {
-		steps[i] = step{o, w.isOptional(o)}
-		input[i] = porcupine.Operation{Input: &steps[i], Call: int64(o.Call.Line), Return: int64(o.Return.Line)}
-		// An operation that never returns can come last, which is the same as having no effect.
-		if steps[i].optional {
-			input[i].Return = int64(never.Line)
-		}
-	}
+	input := w.porcupineOperations(ops)
 
 	// A searchState carries the steps that led to it, which is cheaper than asking Porcupine for them.
 	type searchState struct {
@@ -250,11 +242,13 @@ func (r *register) search(w window, ops []*registerOp) ([]step, porcupine.CheckR
 		previous *searchState
 	}
 	var latest *searchState
+
 	// r.steps counts the work of all searches. This one may add maxSearchSteps to it, up to a total of r.maxSteps.
+	limit := min(r.steps+maxSearchSteps, r.maxSteps)
 	// Porcupine copies a bit for each operation at each step, so a step of a long search counts as several.
 	const opsPerExtraStep = 512
 	cost := 1 + len(ops)/opsPerExtraStep
-	limit := r.steps + min(maxSearchSteps, r.maxSteps-r.steps)
+
 	legal := porcupine.CheckOperations(porcupine.Model{
 		Init:  func() any { return &searchState{registerState: w.initial} },
 		Equal: func(a, b any) bool { return a.(*searchState).registerState == b.(*searchState).registerState },
@@ -284,4 +278,18 @@ func (r *register) search(w window, ops []*registerOp) ([]step, porcupine.CheckR
 	}
 	slices.Reverse(order)
 	return order, porcupine.Ok
+}
+
+// porcupineOperations converts ops to Porcupine's form. The input of each is a *step, and its times are line numbers.
+func (w *window) porcupineOperations(ops []*registerOp) []porcupine.Operation {
+	steps, converted := make([]step, len(ops)), make([]porcupine.Operation, len(ops))
+	for i, o := range ops {
+		steps[i] = step{o, w.isOptional(o)}
+		converted[i] = porcupine.Operation{Input: &steps[i], Call: int64(o.Call.Line), Return: int64(o.Return.Line)}
+		// An operation that never returns can come last, which is the same as having no effect.
+		if steps[i].optional {
+			converted[i].Return = int64(never.Line)
+		}
+	}
+	return converted
 }

@@ -79,30 +79,39 @@ func (r *register) check(size int) (v *Violation, decided bool) {
 	return nil, true
 }
 
-// advance returns a checkpoint from which the search for a linearization can continue: the state of the register after
-// a prefix of order, and the operations that this prefix leaves open. order is a linearization of the window w, which
-// has the operations before index end. The prefix stops at the first operation that returned after horizon, a line of
-// the history, since later results may yet call for another order from there on.
+// advance turns order, a linearization of the window w, into a checkpoint from which the search can continue with
+// operation number end. It applies the part of order that is settled at the line horizon of the history. The checkpoint
+// has the resulting state, and the operations of w that are still open.
 func (r *register) advance(w window, order []step, end, horizon int) checkpoint {
-	keep := slices.IndexFunc(order, func(o step) bool { return o.Status == Completed && o.Return.Line > horizon })
-	if keep < 0 {
-		keep = len(order)
-	}
-	// An optional operation, such as one without an answer, may also take effect later. So leave those at the end of the
-	// prefix open.
-	for keep > 0 && order[keep-1].optional {
-		keep--
-	}
-	state, used := w.initial, map[*registerOp]bool{}
-	for i, o := range order[:keep] {
+	state, applied := w.initial, map[*registerOp]bool{}
+	settled := settledPrefix(order, horizon)
+	for i, o := range settled {
 		next, _ := r.apply(state, o)
-		// An optional write that changes nothing, or is overwritten at once, stays available to explain a later read.
-		needless := o.optional && (next == state || order[i+1].overwrites() && !order[i+1].optional)
-		if !needless {
-			state, used[o.registerOp] = next, true
+		// An optional write that changes nothing, or is overwritten at once, stays open to explain a later read.
+		if o.optional {
+			following := settled[i+1] // the last one is never optional
+			if overwritten := following.overwrites() && !following.optional; next == state || overwritten {
+				continue
+			}
 		}
+		state, applied[o.registerOp] = next, true
 	}
-	return checkpoint{state, slices.DeleteFunc(w.ops, func(o *registerOp) bool { return used[o] }), end}
+	open := slices.DeleteFunc(w.ops, func(o *registerOp) bool { return applied[o] })
+	return checkpoint{state: state, left: open, next: end}
+}
+
+// settledPrefix returns the part of a linearization before the first operation that returned after the line horizon.
+// From there on, later results may yet call for another order.
+func settledPrefix(order []step, horizon int) []step {
+	n := slices.IndexFunc(order, func(o step) bool { return o.Status == Completed && o.Return.Line > horizon })
+	if n < 0 {
+		n = len(order)
+	}
+	// An optional operation, such as one without an answer, may also take effect later. So leave out those at the end.
+	for n > 0 && order[n-1].optional {
+		n--
+	}
+	return order[:n]
 }
 
 // suffix returns the window that begins with operation first, and assumes nothing about what happened before. If it has

@@ -151,21 +151,21 @@ func parseEventLog(log []byte) (steps []dpor.Step) {
 	accesses, first := make([]dpor.Access, 0, len(words)/accessWords), 0
 	var running uint32 // the goroutine that takes the current step
 	for len(words) > 2 {
-		// A step or a case has a list that begins at words[2] and ends with the 0 at words[end].
-		head, end := words[0], 0
+		head := words[0]
+		var list, afterList []uint32
+		listIsComplete := false
 		if head == eventStep || head == eventCase {
-			end = 2 + slices.Index(words[2:], 0)
+			list, afterList, listIsComplete = cutAtZero(words[2:])
 		}
-		listIsComplete := end >= 2
 		switch {
 		case head == eventStep && listIsComplete:
 			running, first = words[1], len(accesses)
-			steps = append(steps, dpor.Step{Goroutine: running, Enabled: words[2:end:end]})
-			words = words[end+1:]
+			steps = append(steps, dpor.Step{Goroutine: running, Enabled: list})
+			words = afterList
 		case head == eventCase && listIsComplete && len(steps) > 0:
 			last := &steps[len(steps)-1]
-			last.Case, last.Cases = words[1], words[2:end:end]
-			words = words[end+1:]
+			last.Case, last.Cases = words[1], list
+			words = afterList
 		case head&eventTypeMask == eventAccess && len(words) >= accessWords && len(steps) > 0:
 			if head&accessBeginsStep != 0 { // a step without a choice has no event of its own
 				steps, first = append(steps, dpor.Step{Goroutine: running}), len(accesses)
@@ -182,6 +182,15 @@ func parseEventLog(log []byte) (steps []dpor.Step) {
 		}
 	}
 	return steps
+}
+
+// cutAtZero returns the words before and after the first 0, and whether there is one.
+func cutAtZero(words []uint32) (before, after []uint32, found bool) {
+	i := slices.Index(words, 0)
+	if i < 0 {
+		return nil, nil, false
+	}
+	return words[:i:i], words[i+1:], true
 }
 
 func parseAccess(words []uint32) dpor.Access {

@@ -41,21 +41,13 @@ func (p *Plan) clusterReference(ctx context.Context) (*kube.Reference, error) {
 // with different seeds, of only the plan's applies and deletes. The result is cached per workload. It is nil if one of
 // the runs exceeds a limit or yields no summary.
 func (p *Plan) runWithoutFaults(ctx context.Context) ([]*kube.Summary, error) {
-	cluster, faultless := p.cluster(), p.withTargetSymptom("")
+	faultless := p.withTargetSymptom("") // a copy of p that looks for no particular symptom
 	faultless.Seed, faultless.Steps = 0, p.workload()
 	// No host stays down, nothing is expected, and no files are kept.
 	faultless.Without, faultless.Expect, faultless.Keep = nil, nil, ""
 	faultless.isReferenceRun, faultless.collectAll = true, true
 
-	// Find the cache entry of this workload.
-	cluster.mu.Lock()
-	runs := cluster.references[faultless.Timeline()]
-	if runs == nil {
-		runs = &referenceRuns{}
-		cluster.references[faultless.Timeline()] = runs
-	}
-	cluster.mu.Unlock()
-
+	runs := p.cachedReferenceRuns(faultless)
 	runs.Lock()
 	defer runs.Unlock()
 	for !runs.finished {
@@ -66,14 +58,15 @@ func (p *Plan) runWithoutFaults(ctx context.Context) ([]*kube.Summary, error) {
 		// Idle time is most of the cost of a run. The first run has shown how long writes go on after the last step, so later
 		// runs wait only twice that long, plus the quiet period.
 		if n > 0 && len(faultless.Steps) > 0 {
-			busy := max(0, runs.summaries[0].LastWrite().Sub(faultless.Steps[len(faultless.Steps)-1].At))
+			lastStep := faultless.Steps[len(faultless.Steps)-1]
+			busy := max(0, runs.summaries[0].LastWrite().Sub(lastStep.At))
 			faultless.Settle = min(p.Settle, 2*busy+kube.QuietPeriod)
 		}
 		outcome, err := RunContext(ctx, faultless)
 		switch {
 		case err != nil && !errors.As(err, new(sim.Limit)):
 			return nil, err
-		case err != nil || outcome.summary == nil:
+		case err != nil || outcome.summary == nil: // This workload has no reference, which is cached too.
 			runs.summaries, runs.finished = nil, true
 		default:
 			runs.summaries = append(runs.summaries, outcome.summary)
@@ -83,12 +76,25 @@ func (p *Plan) runWithoutFaults(ctx context.Context) ([]*kube.Summary, error) {
 	return runs.summaries, nil
 }
 
+// cachedReferenceRuns returns the entry for the timeline of faultless in the cache of p's cluster. It adds an empty one
+// if there is none.
+func (p *Plan) cachedReferenceRuns(faultless *Plan) *referenceRuns {
+	cluster, key := p.cluster(), faultless.Timeline()
+	cluster.mu.Lock()
+	defer cluster.mu.Unlock()
+	if cluster.references[key] == nil {
+		cluster.references[key] = &referenceRuns{}
+	}
+	return cluster.references[key]
+}
+
 // runClusterBaseline runs a Kubernetes scenario without faults, and returns that run. It also sets s.sweep, the list of
 // single faults to try, which is derived from the operator's API traffic. That traffic is always taken from a run with
 // seed 1, so that a seed means the same faults in every shard of a campaign.
 func (s *Search) runClusterBaseline(ctx context.Context) trial {
 	p := s.Base.clone()
-	p.Seed, p.Steps, p.Without = s.First, s.Base.workload(), nil
+	p.Seed, p.Steps = s.First, s.Base.workload()
+	p.Without = nil // no host stays down
 	t := s.try(ctx, p)
 	// A run that cannot be judged even without faults counts as an error.
 	if t.err == nil && t.Violation == nil && t.Undecided != "" {
@@ -98,15 +104,9 @@ func (s *Search) runClusterBaseline(ctx context.Context) trial {
 		return t
 	}
 
-	// Get the traffic of seed 1: from this run, or else from the first reference run, which has that seed.
 	summary := t.summary
 	if p.Seed != 1 {
-		var summaries []*kube.Summary
-		summaries, t.err = p.runWithoutFaults(ctx)
-		summary = nil
-		if summaries != nil {
-			summary = summaries[0]
-		}
+		summary, t.err = p.summaryOfSeedOne(ctx)
 	}
 	if summary == nil {
 		summary = &kube.Summary{}
@@ -117,6 +117,15 @@ func (s *Search) runClusterBaseline(ctx context.Context) trial {
 		return slices.ContainsFunc(candidate.Faults, func(d harness.Directive) bool { return !s.Base.allows(d) })
 	})
 	return t
+}
+
+// summaryOfSeedOne returns the summary of the run without faults that has seed 1, or nil if there is no reference.
+func (p *Plan) summaryOfSeedOne(ctx context.Context) (*kube.Summary, error) {
+	summaries, err := p.runWithoutFaults(ctx)
+	if summaries == nil {
+		return nil, err
+	}
+	return summaries[0], err
 }
 
 // generateClusterPlan returns the plan for a seed of a Kubernetes scenario. Seeds 1 to len(s.sweep) each try one entry

@@ -52,9 +52,8 @@ func unplugDirective() harness.Row[*world] {
 }
 
 // losePower powers a host off, discards the changes that it has not synced to disk, and traces what was lost. d is the
-// directive that cuts the power. Some unsynced changes may survive anyway: the possible combinations (crash states) are
-// numbered, and d.State selects one, with 0 for none. late means that d was waiting for a disk operation that never
-// came.
+// directive that cuts the power. It may let some unsynced changes survive. late means that d was waiting for a disk
+// operation that never came.
 func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
 	h := w.hosts[id-1]
 	h.pendingPowerLoss = nil
@@ -68,27 +67,35 @@ func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
 		abortRun("writing back old data", err)
 	}
 
-	// parts says how much of each unsynced change survives. By default nothing does.
-	parts := make([]persisted, len(h.disk.journal))
-	// Enumerate the crash states only if one is asked for, or if the caller wants to know how many there are.
-	if w.plan.countCrashStates || d.State > 0 {
-		states := h.disk.crashStates()
-		parts = states[min(d.State, len(states)-1)]
-		if d.State >= len(states) {
-			why := fmt.Sprintf("%s has only disk states 0 to %d", h.name, len(states)-1)
-			w.timeline.Skip(unplugDirective().Usage.Print(d), why)
-		}
-		w.outcome.Losses = append(w.outcome.Losses, Loss{w.plan.stepIndex(d), h.name, len(states), late})
-	}
-	lost, err := h.disk.applyPowerLoss(parts)
+	surviving := w.chooseCrashState(h, d, late)
+	lost, err := h.disk.applyPowerLoss(surviving)
 	if err != nil {
 		abortRun("simulating a power loss", err)
 	}
 	// Undoing changes outside the host's own directory has given real timestamps to directories.
-	if len(h.disk.adopted) > 0 {
+	if changedOutside := len(h.disk.adopted) > 0; changedOutside {
 		w.normalizeModTimes(h)
 	}
 	w.reportLostData(h, id, lost)
+}
+
+// chooseCrashState returns how much of each unsynced change on h's disk survives the power loss d. The possible
+// combinations (crash states) are numbered, and d.State selects one. In state 0 nothing survives.
+//
+// It enumerates the states only if d asks for another one, or if the plan wants them counted. It then also adds the
+// loss to the outcome, with late as in losePower.
+func (w *world) chooseCrashState(h *host, d *harness.Directive, late bool) []persisted {
+	if mustEnumerate := w.plan.countCrashStates || d.State > 0; !mustEnumerate {
+		return make([]persisted, len(h.disk.journal))
+	}
+	states := h.disk.crashStates()
+	last := len(states) - 1
+	if d.State > last {
+		w.timeline.Skip(unplugDirective().Usage.Print(d), fmt.Sprintf("%s has only disk states 0 to %d", h.name, last))
+	}
+	w.outcome.Losses = append(w.outcome.Losses,
+		Loss{Step: w.plan.stepIndex(d), Host: h.name, States: len(states), Late: late})
+	return states[min(d.State, last)]
 }
 
 // reportLostData traces what host h, whose node is id, has lost with its power, and remembers it for the report of a

@@ -92,8 +92,8 @@ func (w *world) recordState(h *host, state string) {
 
 // checkQuiescence evaluates "expect rests", which says that the programs must stop printing lines that match e within
 // the settle period after the last fault. It runs the simulation for a second such period, and the expectation holds if
-// no matching line appears. Otherwise it is violated, and the run continues for up to 16 periods to find out whether
-// this is a livelock, or the lines stop late, or they never stop.
+// no matching line appears. Otherwise it is violated, and the run goes on only to describe the violation: after 4 and
+// after 16 periods, it looks whether this is a livelock, or the lines have stopped late, or they still go on.
 func (w *world) checkQuiescence(e Expectation) error {
 	check := w.quiescence[e]
 	late := false // a matching line has come after the settle period
@@ -109,13 +109,15 @@ func (w *world) checkQuiescence(e Expectation) error {
 		switch {
 		case err != nil:
 			return err
-		case !w.running() || !late:
+		case !w.running(): // The run has ended for another reason.
+			return nil
+		case !late: // The expectation holds.
 			return nil
 		// The programs' reported state keeps recurring, which is a livelock.
 		case check.loop != nil:
 			w.violateQuiescence(e, evidence.AdversarialLasso, check.loop.String())
 			return nil
-		case check.lines == linesBefore:
+		case check.lines == linesBefore: // There were late lines in an earlier round, but none in this one.
 			w.violateQuiescence(e, evidence.Deadline, fmt.Sprintf("%q: such lines stopped, but not within %s",
 				check.latest[len(check.latest)-1], w.plan.Settle))
 			return nil

@@ -140,10 +140,10 @@ func (n serverNode) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox
 	result, err := p.server.Step(ctx, server.Input{
 		Now: now, Records: p.input, Tick: in.Kind == sim.Expire, Stop: p.signal != 0,
 	})
-	p.input, p.signal = p.input[:0], 0
+	p.input, p.signal = p.input[:0], 0 // The server has consumed both.
 	w.abortIfCanceled()
 	if errors.Is(err, context.DeadlineExceeded) {
-		panic(systemError{busyError{p.host.name}})
+		panic(systemError{busyError{p.host.name}}) // Abort the run: the server did not finish its step in time.
 	} else if err != nil {
 		abortRun("running "+n.kind.Name+" on "+p.host.name, err)
 	}
@@ -153,9 +153,17 @@ func (n serverNode) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox
 		p.handleExit(out, "")
 		return
 	}
-	// Schedule the server's next tick. One that is due sooner stays, or steady traffic would postpone it for ever.
-	if due := w.clock().Add(result.NextTick); result.NextTick > 0 && (p.timerDue.IsZero() || due.Before(p.timerDue)) {
-		p.armTimer(w.clock(), due, out)
+	if result.NextTick > 0 {
+		n.scheduleTick(result.NextTick, out)
+	}
+}
+
+// scheduleTick arms the timer for the server's next tick. A tick that is due sooner stays, or steady traffic would
+// postpone it for ever.
+func (n serverNode) scheduleTick(delay time.Duration, out *sim.Outbox[Message]) {
+	p, now := n.process, n.world.clock()
+	if due := now.Add(delay); p.timerDue.IsZero() || due.Before(p.timerDue) {
+		p.armTimer(now, due, out)
 	}
 }
 

@@ -42,38 +42,51 @@ const (
 // or sends it a keep-alive probe. If last is set, the system gives up on the connection at that time instead. The time
 // is sim.Never for an idle connection without keep-alive.
 func (f *tcpPeer) nextRetry(now sim.Time) (at sim.Time, last bool) {
-	// Assume keep-alive probes. If data is unacknowledged (firstUnacked is set), retransmissions apply instead.
-	at, interval, maxInterval, attempts := f.since.Add(f.idle), f.interval, f.interval, f.probes
 	switch {
 	case f.firstUnacked != 0:
-		at, interval, maxInterval, attempts = f.firstUnacked, minRTO, maxRTO, maxTransmissions
+		at, last = f.nextRetransmission(now)
 	case f.noKeepAlive:
 		return sim.Never, false
-	case at > now: // the first probe is still to come
-		return at, false
+	default:
+		at, last = f.nextProbe(now)
 	}
-	// Step through the attempts until one lies in the future. The interval doubles up to maxInterval, which for probes
-	// means that it stays the same.
-	for i := 0; ; i++ {
+	return max(at, now), last // the time to give up may have passed already
+}
+
+// nextRetransmission returns the first time after now at which the unacknowledged data is sent again, or else the time
+// at which the system gives up. The interval doubles with each attempt, up to maxRTO.
+func (f *tcpPeer) nextRetransmission(now sim.Time) (at sim.Time, givesUp bool) {
+	at = f.firstUnacked
+	interval := minRTO
+	for attempt := 1; ; attempt++ {
 		at = at.Add(interval)
-		last := i == attempts-1
-		// With TCP_USER_TIMEOUT, a deadline replaces the limit on attempts.
-		if f.userTimeout > 0 {
-			deadline := max(f.since, f.firstUnacked).Add(f.userTimeout)
-			last = at >= deadline
-			if f.firstUnacked != 0 { // retransmission ends right at the deadline, and probing at the next probe
-				at = min(at, deadline)
-			}
+		givesUp = attempt == maxTransmissions
+		if f.userTimeout > 0 { // a deadline replaces the limit on attempts, and cuts the last interval short
+			at, givesUp = min(at, f.userDeadline()), at >= f.userDeadline()
 		}
-		switch {
-		case at > now:
-			return at, last
-		case last: // the time to give up has passed already
-			return now, true
+		if at > now || givesUp {
+			return at, givesUp
 		}
-		interval = min(2*interval, maxInterval)
+		interval = min(2*interval, maxRTO)
 	}
 }
+
+// nextProbe returns the first time after now at which a keep-alive probe is sent, or else the time at which the system
+// gives up.
+func (f *tcpPeer) nextProbe(now sim.Time) (at sim.Time, givesUp bool) {
+	at = f.since.Add(f.idle) // the first probe
+	for unanswered := 1; at <= now && !givesUp; unanswered++ {
+		at = at.Add(f.interval)
+		givesUp = unanswered == f.probes
+		if f.userTimeout > 0 { // a deadline replaces the limit on probes, and is noticed when the next one is due
+			givesUp = at >= f.userDeadline()
+		}
+	}
+	return at, givesUp
+}
+
+// userDeadline returns the time at which TCP_USER_TIMEOUT expires.
+func (f *tcpPeer) userDeadline() sim.Time { return max(f.since, f.firstUnacked).Add(f.userTimeout) }
 
 // peer returns p's state for a connection, or nil if it has none.
 func (p *process) peer(conn uint64) *tcpPeer {
@@ -148,13 +161,16 @@ func (p *process) removePeer(conn uint64) {
 // connection. Data sent to a paused program is marked as unread.
 func (p *process) noteSend(conn uint64) {
 	peer := p.peer(conn)
-	if peer != nil && !peer.unreachable && p.world.Paused(peer.host) {
+	if peer == nil {
+		return
+	}
+	if !peer.unreachable && p.world.Paused(peer.host) {
 		if remoteEnd := p.world.hosts[peer.host-1].proc.peer(conn); remoteEnd != nil {
 			remoteEnd.hasUnread = true
 		}
 	}
-	// Nothing more happens if the connection is healthy, or if earlier data is unacknowledged already.
-	if peer == nil || !peer.unreachable && !peer.forgotten || peer.firstUnacked != 0 {
+	healthy, alreadyWaiting := !peer.unreachable && !peer.forgotten, peer.firstUnacked != 0
+	if healthy || alreadyWaiting {
 		return
 	}
 	peer.firstUnacked = p.world.Now()
@@ -162,8 +178,10 @@ func (p *process) noteSend(conn uint64) {
 		p.scheduleRetry(peer)
 		return
 	}
+	// The peer has forgotten the connection, and answers with a reset.
+	const reset = "" // as opposed to a timeout
 	_, roundTrip, _ := p.world.Horizon()
-	p.runAt(peer.firstUnacked.Add(roundTrip), func() { p.breakConnection(peer, "") })
+	p.runAt(peer.firstUnacked.Add(roundTrip), func() { p.breakConnection(peer, reset) })
 }
 
 // scheduleRetry schedules the next retransmission or keep-alive probe. Retries continue until the peer is

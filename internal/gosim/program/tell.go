@@ -29,30 +29,37 @@ func isJSONTell(d *harness.Directive) bool {
 // directive may end with JSON, which the parser of directives cannot read. The JSON is replaced by a placeholder for
 // parsing, and put back afterwards.
 func (p *Plan) parseTimedLine(n int, line string) error {
-	var head, payload string // both are empty unless the line is a tell with something that begins like JSON
-	if m := tellJSON.FindStringSubmatch(line); m != nil {
-		head, payload = m[1]+m[2], m[3]
+	m := tellJSON.FindStringSubmatch(line)
+	if m == nil {
+		return p.parsePlainTimedLine(n, line)
 	}
-	isJSON := payload != "" && json.Valid([]byte(payload))
-	if isJSON && len(payload) > maxTellSize {
+	head, payload := m[1]+m[2], m[3]
+	if !json.Valid([]byte(payload)) {
+		// It may be a word that only begins like JSON. If not, the mistake is in the JSON.
+		if p.parsePlainTimedLine(n, line) == nil {
+			return nil
+		}
+		return fmt.Errorf("tell: invalid JSON: %w", json.Unmarshal([]byte(payload), new(any)))
+	}
+	if len(payload) > maxTellSize {
 		return fmt.Errorf("tell: the line has %d bytes, and the limit is %d", len(payload), maxTellSize)
 	}
-	if isJSON {
-		line = head + " json 0"
+	const placeholder = " json 0" // a word and a number, as in any other tell
+	if err := p.parsePlainTimedLine(n, head+placeholder); err != nil {
+		return err
 	}
+	p.Steps[len(p.Steps)-1].Word = payload
+	return nil
+}
+
+// parsePlainTimedLine is parseTimedLine for a line without JSON.
+func (p *Plan) parsePlainTimedLine(n int, line string) error {
 	p.keepTrailingComment(line)
 	words := harness.Words(line)
 	if len(words) == 0 {
 		return errors.New("write a time and a directive, as in 5s crash n1")
 	}
-	err := p.parseStep(n, words[0], words[1:])
-	if err != nil && payload != "" && !isJSON {
-		return fmt.Errorf("tell: invalid JSON: %w", json.Unmarshal([]byte(payload), new(any)))
-	}
-	if err == nil && isJSON {
-		p.Steps[len(p.Steps)-1].Word = payload
-	}
-	return err
+	return p.parseStep(n, words[0], words[1:])
 }
 
 // toldLine returns the line that a tell directive writes to standard input.

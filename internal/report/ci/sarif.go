@@ -127,23 +127,7 @@ func SARIF(r *Report, properties []Rule) string {
 		}},
 		Language: language, Newlines: []string{"\r\n", "\n"}, Columns: "unicodeCodePoints", Results: []sarifResult{},
 	}
-	invocation := sarifInvocation{Successful: true, Exit: r.Exit, Command: sanitize(r.Command)}
-	if !r.Start.IsZero() {
-		invocation.Start = r.Start.UTC().Format(time.RFC3339)
-		invocation.End = r.Start.Add(r.Wall).UTC().Format(time.RFC3339)
-	}
-	for _, n := range r.Notices {
-		level := "note"
-		if n.Error {
-			level, invocation.Successful = "error", false
-		}
-		invocation.Notices = append(invocation.Notices, sarifNotice{level, sarifText{Text: sanitize(n.Text)}})
-	}
-	// Code scanning closes an alert when its result is absent, so a fixed finding is only a notification.
-	for _, c := range r.casesWhere(func(c *Case) bool { return c.Status == Fixed }) {
-		message := sarifText{Text: sanitize(c.Label() + ": " + c.Text)}
-		invocation.Notices = append(invocation.Notices, sarifNotice{"note", message})
-	}
+	invocation := toSARIFInvocation(r)
 	// Statuses are ordered best first, so this omits the cases that hold, were skipped or are fixed.
 	cases := r.casesWhere(func(c *Case) bool { return c.Status > Fixed })
 	if excess := len(cases) - resultsMax; excess > 0 {
@@ -168,6 +152,28 @@ func SARIF(r *Report, properties []Rule) string {
 		panic(err)
 	}
 	return string(text) + "\n"
+}
+
+// toSARIFInvocation describes the command that made the report: its times, its exit code and its notices.
+func toSARIFInvocation(r *Report) sarifInvocation {
+	invocation := sarifInvocation{Successful: true, Exit: r.Exit, Command: sanitize(r.Command)}
+	if !r.Start.IsZero() {
+		invocation.Start = r.Start.UTC().Format(time.RFC3339)
+		invocation.End = r.Start.Add(r.Wall).UTC().Format(time.RFC3339)
+	}
+	for _, n := range r.Notices {
+		level := "note"
+		if n.Error {
+			level, invocation.Successful = "error", false
+		}
+		invocation.Notices = append(invocation.Notices, sarifNotice{level, sarifText{Text: sanitize(n.Text)}})
+	}
+	// Code scanning closes an alert when its result is absent, so a fixed finding is only a notification.
+	for _, c := range r.casesWhere(func(c *Case) bool { return c.Status == Fixed }) {
+		message := sarifText{Text: sanitize(c.Label() + ": " + c.Text)}
+		invocation.Notices = append(invocation.Notices, sarifNotice{"note", message})
+	}
+	return invocation
 }
 
 // sarifRules returns a SARIF rule for each property, followed by one for internal errors and one for saved scenarios

@@ -123,7 +123,13 @@ func (p *printer) printType(name string, o *types.TypeName) {
 		fmt.Fprintf(&p.body, "\nfunc _(x %s) %s { return x }\n", name, p.typeString(types.Unalias(o.Type())))
 		return
 	}
+	p.printDefinedType(name, named)
+}
 
+// printDefinedType is printType for a type that is no alias. For a struct, the function takes the address of each
+// exported field. Any other type is converted to its underlying type and back. A constraint can have no values, so it
+// is only used on a type parameter.
+func (p *printer) printDefinedType(name string, named *types.Named) {
 	paramDecls, typeArgs := p.typeParams(named.TypeParams())
 	name += typeArgs
 	if typeArgs != "" {
@@ -143,7 +149,7 @@ func (p *printer) printType(name string, o *types.TypeName) {
 				fmt.Fprintf(&p.body, "\tvar _ *%s = &x.%s\n", p.typeString(f.Type()), f.Name())
 			}
 		}
-	case !hasUnexportedPart(named.Underlying()): // Convert to the underlying type and back.
+	case !hasUnexportedPart(named.Underlying()):
 		u := p.typeString(named.Underlying())
 		fmt.Fprintf(&p.body, "\tvar y %s = %s(*x)\n\t*x = %s(y)\n", u, u, name)
 	}

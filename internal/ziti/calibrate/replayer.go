@@ -81,35 +81,39 @@ func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, inter
 		matchedRequests: map[string]map[int]bool{},
 	}
 
-	// A recording does not show the order of events within an instant, so deferRequest and isLate choose one at random.
-	// Seed 0 makes no random choice in them. t.Determinism says how alike the runs of the real code were: exact means
-	// identical, and varies that they depended on scheduling.
+	// A recording does not show the order of events within an instant, so the replay tosses a coin where it is open. It
+	// is not open if all runs of the real code were identical (exact). Seed 0 tosses none for requests and actions.
 	order := seed.Stream("order")
-	p.deferRequest = func() bool { return t.Determinism != exact && seed != 0 && order.Chance(1, 2) }
-	p.isLate = func() bool { return interp.lateActions && (seed == 0 || order.Chance(1, 2)) }
+	toss := func() bool { return order.Chance(1, 2) }
+	p.deferRequest = func() bool { return t.Determinism != exact && seed != 0 && toss() }
+	p.isLate = func() bool { return interp.lateActions && (seed == 0 || toss()) }
 
 	p.bench = newBench(routerConfig(s, params, seed), p.sdkMaker())
 	p.onSend, p.onNote = p.handleSend, p.handleNote
 	p.beforeStep, p.afterStep = p.prepareStep, p.observeStep
 	p.onRefusal = func(ctrl sim.NodeID) { p.logEvent(noTerminator, Event{Event: "dial-failed", Controller: int(ctrl)}) }
-	if t.Determinism == varies {
-		p.writer = newWriter(seed.Stream("writer")) // It simulates how fast the send queue drains.
-	}
-	// Whether a send queue fills up depends on scheduling. In a repeatable recording without a refused send it never
-	// did, so make it practically unbounded.
-	if t.Determinism != varies && !t.has("create-not-sent") {
-		p.queueCapacity = 1 << 30
-	}
+	p.setUpSendQueue(seed)
 	p.refusesDials = interp.dialsRefused
 
 	p.boot() // This creates p.registry, so its hooks come afterwards.
 	p.registry.logEvent, p.registry.onCtrlEvent = p.logEvent, p.logCtrlEvent
-	p.registry.lateWorker = func() bool { return interp.lateWorker && (t.Determinism != varies || order.Chance(1, 2)) }
+	p.registry.lateWorker = func() bool { return interp.lateWorker && (t.Determinism != varies || toss()) }
 	// Old releases have another registry, for which these hooks log the events that their recordings have.
 	if s.legacy {
 		p.registry.onJobEnd, p.registry.onNoController = p.logGiveUpIfClosed, p.logRemoveWithoutController
 	}
 	return p
+}
+
+// setUpSendQueue makes the router's send queue behave as in the recording. Whether it fills up depends on scheduling.
+func (p *replayer) setUpSendQueue(seed sim.Seed) {
+	const unbounded = 1 << 30
+	switch {
+	case p.timeline.Determinism == varies: // The real runs depended on scheduling, so simulate how fast it drains.
+		p.writer = newWriter(seed.Stream("writer"))
+	case !p.timeline.has("create-not-sent"): // No send was refused, so it never filled up.
+		p.queueCapacity = unbounded
+	}
 }
 
 // replayToEnd schedules all events of the timeline and runs to the end of the last one's millisecond.
@@ -148,15 +152,7 @@ const endOfMs = sim.Millisecond - 1
 // checked after a failed action.
 func (p *replayer) scheduleEvent(i int, e *Event) {
 	when := msToTime(e.Ms)
-	// recordOutcome returns a function that runs check and stores its result, unless an action has failed or an earlier
-	// check of this event has agreed.
-	recordOutcome := func(check func() outcome) func() {
-		return func() {
-			if !p.scriptFailed() && p.outcomes[i].verdict != Agreed {
-				p.outcomes[i] = check()
-			}
-		}
-	}
+	recordOutcome := func(check func() outcome) func() { return func() { p.checkEvent(i, check) } }
 	switch e.Event {
 	case action:
 		// An action is an input, so there is nothing to compare. If it cannot be performed, p.failure says why.
@@ -168,19 +164,17 @@ func (p *replayer) scheduleEvent(i int, e *Event) {
 			return agreed
 		})))
 	case "create-reply", "remove-reply":
-		kind, _, _ := strings.Cut(e.Event, "-")
+		kind, _, _ := strings.Cut(e.Event, "-") // of the request: create or remove
 		// A reply can be delivered at its recorded time only if the requests are sent at repeatable times.
 		if e.notUnderstood == "" && p.timeline.Determinism == exact {
-			if p.replyRecorded[kind] == nil {
-				p.replyRecorded[kind] = map[int]bool{}
-			}
-			p.replyRecorded[kind][e.Request] = true
+			p.markReplyRecorded(kind, e.Request)
 			p.runAt(when, recordOutcome(func() outcome { return p.recordedReply(kind, e) }))
 		}
 	case state:
 		// If replies were not recorded, a terminator's change of state shows when its request succeeded.
 		if p.interp.successImplied[e.succeededRequest()] {
-			p.runAt(when, func() { p.runAtEndOfInstant(func() { p.deliverImpliedSuccess(e.succeededRequest(), e.Term) }) })
+			deliver := func() { p.deliverImpliedSuccess(e.succeededRequest(), e.Term) }
+			p.runAt(when, func() { p.runAtEndOfInstant(deliver) })
 		}
 	case "validate-sent":
 		p.runAt(when, recordOutcome(func() outcome { return p.sendValidation(i) }))
@@ -191,6 +185,22 @@ func (p *replayer) scheduleEvent(i int, e *Event) {
 		// Compare again slightly later, since the recorded time is imprecise. One agreement is enough.
 		p.runAt(when.Add(endOfMs), recordOutcome(func() outcome { return p.compareInternals(i) }))
 	}
+}
+
+// checkEvent runs check and stores its result as the outcome of event i. It does nothing if an action has failed, or if
+// an earlier check of this event has agreed.
+func (p *replayer) checkEvent(i int, check func() outcome) {
+	if !p.scriptFailed() && p.outcomes[i].verdict != Agreed {
+		p.outcomes[i] = check()
+	}
+}
+
+// markReplyRecorded notes that the request of this kind and number gets its reply at the time that the recording gives.
+func (p *replayer) markReplyRecorded(kind string, number int) {
+	if p.replyRecorded[kind] == nil {
+		p.replyRecorded[kind] = map[int]bool{}
+	}
+	p.replyRecorded[kind][number] = true
 }
 
 // logEvent writes down what the model does, in the fields of the timelines.

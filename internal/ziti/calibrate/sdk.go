@@ -111,39 +111,17 @@ func (e sdkEnvironment) Tell(conn sim.ConnID, m model.Msg) model.Code {
 
 // performAction carries out a recorded action of the scripted SDK: a bind (a request to host a service), an unbind, the
 // closing of its channel to the router, or a notice that the router has reconnected. It returns false if e is not such
-// an action. If a bind replaces an existing terminator in only one of model and recording, the replay is marked as
-// failed.
+// an action.
 func (s *sdkSide) performAction(e *Event) bool {
 	switch e.What {
 	case "bind":
 		if e.Service == "" {
-			const stale = false
-			// Bind e.Count numbered services over one channel, each with a listener of its own.
-			for i := range e.Count {
-				name := strconv.Itoa(i)
-				s.replayer.runAt(s.replayer.now.Add(msToDuration(e.IntervalMs)*sim.Duration(i)),
-					func() { s.bind(name, "L"+name, stale) })
-			}
-			break
+			s.bindNumbered(e.Count, msToDuration(e.IntervalMs))
+		} else {
+			s.bindAsRecorded(e)
 		}
-		// The bind arrived after a newer one if the router logged it as stale.
-		stale := slices.ContainsFunc(s.replayer.timeline.Events, func(other Event) bool {
-			return other.Ms == e.Ms && other.hasReason(model.WhyStaleBind)
-		})
-		s.bind(e.Service, e.Listener, stale)
-		if s.tookOver != e.Replaces { // The bind replaced a terminator in only one of model and recording.
-			s.replayer.failure = fmt.Sprintf("the model's bind replaces another: %v; what follows cannot be compared",
-				s.tookOver)
-		}
-	case "unbind": // the newest open bind of the service, or of any service if none is named
-		for i := len(s.binds) - 1; i >= 0; i-- {
-			b := &s.binds[i]
-			if matches := e.Service == "" || b.service == e.Service; b.open && matches {
-				b.open = false
-				s.replayer.callInRouter(func() { s.Unbind(b.conn, b.serial) })
-				break
-			}
-		}
+	case "unbind":
+		s.unbindNewest(e.Service)
 	case "close-sdk":
 		closed := s.conn
 		s.open[closed], s.conn = false, 0 // The next bind opens a new channel.
@@ -154,6 +132,41 @@ func (s *sdkSide) performAction(e *Event) bool {
 		return false
 	}
 	return true
+}
+
+// bindNumbered schedules binds of count services, named from 0 on, one per interval. Each has a listener of its own.
+func (s *sdkSide) bindNumbered(count int, interval sim.Duration) {
+	const stale = false
+	for i := range count {
+		name := strconv.Itoa(i)
+		s.replayer.runAt(s.replayer.now.Add(interval*sim.Duration(i)), func() { s.bind(name, "L"+name, stale) })
+	}
+}
+
+// bindAsRecorded binds the service that the action e names. If that replaces an existing terminator in only one of
+// model and recording, the replay is marked as failed.
+func (s *sdkSide) bindAsRecorded(e *Event) {
+	// The bind arrived after a newer one if the router logged it as stale.
+	stale := slices.ContainsFunc(s.replayer.timeline.Events, func(other Event) bool {
+		return other.Ms == e.Ms && other.hasReason(model.WhyStaleBind)
+	})
+	s.bind(e.Service, e.Listener, stale)
+	if s.tookOver != e.Replaces {
+		s.replayer.failure = fmt.Sprintf("the model's bind replaces another: %v; what follows cannot be compared",
+			s.tookOver)
+	}
+}
+
+// unbindNewest ends the newest open bind of the service, or of any service if that is empty.
+func (s *sdkSide) unbindNewest(service string) {
+	for i := len(s.binds) - 1; i >= 0; i-- {
+		b := &s.binds[i]
+		if matches := service == "" || b.service == service; b.open && matches {
+			b.open = false
+			s.replayer.callInRouter(func() { s.Unbind(b.conn, b.serial) })
+			return
+		}
+	}
 }
 
 // bind sends the router's registry a bind: the scripted SDK's request to host a service with the given listener

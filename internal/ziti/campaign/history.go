@@ -51,11 +51,7 @@ func buildHistory(strategy string, seeds []seedRecord) *ci.History {
 	reached, indexByCause := map[int]bool{}, map[string]int{}
 	for n, record := range seeds {
 		name, _ := strategyOf(strategy, record.Seed)
-		i := slices.IndexFunc(h.Strategies, func(share ci.Share) bool { return share.Name == name })
-		if i < 0 { // the journal names a strategy that no longer exists
-			h.Strategies, i = append(h.Strategies, ci.Share{Name: name}), len(h.Strategies)
-		}
-		share := &h.Strategies[i]
+		share := shareOfStrategy(h, name)
 		share.Seeds++
 		// A transition was new to its own shard of the campaign, but another shard may have reached it earlier.
 		for _, transition := range record.New {
@@ -65,6 +61,8 @@ func buildHistory(strategy string, seeds []seedRecord) *ci.History {
 			}
 		}
 		h.Reached = append(h.Reached, len(reached))
+
+		// h.Found has an entry for each cause, with the number of seeds that it took to find it.
 		counted := map[string]bool{} // a cause counts once for a run, however many properties it breaks
 		for _, v := range record.Violations {
 			if counted[v.Cause()] {
@@ -83,6 +81,17 @@ func buildHistory(strategy string, seeds []seedRecord) *ci.History {
 	}
 	h.Strategies = slices.DeleteFunc(h.Strategies, func(share ci.Share) bool { return share.Seeds == 0 })
 	return h
+}
+
+// shareOfStrategy returns the entry of h.Strategies with the given name. It adds one if the journal names a strategy
+// that this release does not have.
+func shareOfStrategy(h *ci.History, name string) *ci.Share {
+	i := slices.IndexFunc(h.Strategies, func(share ci.Share) bool { return share.Name == name })
+	if i < 0 {
+		i = len(h.Strategies)
+		h.Strategies = append(h.Strategies, ci.Share{Name: name})
+	}
+	return &h.Strategies[i]
 }
 
 // strategyOf returns the strategy that generates the scenario of a seed, and the random stream for that strategy's

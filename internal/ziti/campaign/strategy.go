@@ -70,10 +70,14 @@ func (c *Config) applySettings(p *plan.Plan) *plan.Plan {
 	return p
 }
 
-// generatePlan creates the scenario for a seed, with the strategy that was chosen for that seed. "sweep" injects a
-// single fault. "coverage" mutates a scenario from mutationPool, which has those that reached new coverage. In the
-// other cases, and while the pool is empty, the user's scenario is mutated if there is one. Without one, "stories"
-// mutates a built-in scenario, and the remaining strategies generate a scenario from scratch.
+// generatePlan creates the scenario for a seed, with the strategy that was chosen for that seed. The first of these
+// that applies decides:
+//
+//   - "sweep" injects a single fault.
+//   - "coverage" mutates a scenario from mutationPool, which has those that reached new coverage, unless it is empty.
+//   - The user's scenario, if there is one, is mutated or gets another seed.
+//   - "stories" mutates a built-in scenario.
+//   - Otherwise a scenario is generated from scratch.
 func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
 	strategy, rng := strategyOf(c.Strategy, seed)
 	// In a mix of strategies, the injection sites of the user's scenario are not collected, so it is mutated instead.
@@ -88,18 +92,18 @@ func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
 	}
 	name := "fuzz-" + seed.String()
 	switch {
-	case c.Scenario != nil && (strategy != "coverage" || len(mutationPool) == 0):
+	case strategy == "coverage" && len(mutationPool) > 0:
+		// The larger of two random indexes favours the newer scenarios.
+		i := max(rng.Below(uint64(len(mutationPool))), rng.Below(uint64(len(mutationPool))))
+		other := mutationPool[rng.Below(uint64(len(mutationPool)))]
+		return generate.Mutate(mutationPool[i], other, seed, name)
+	case c.Scenario != nil:
 		if rng.Chance(1, 4) { // the same scenario with another seed
 			return reseed(c.Scenario, seed)
 		}
 		return generate.Mutate(c.Scenario, generate.Plan(seed, genConfig), seed, name)
 	case strategy == "stories":
 		return generate.Mutate(c.baseScenario(&rng), generate.Plan(seed, genConfig), seed, name)
-	case strategy == "coverage" && len(mutationPool) > 0:
-		// The larger of two random indexes favours the newer scenarios.
-		i := max(rng.Below(uint64(len(mutationPool))), rng.Below(uint64(len(mutationPool))))
-		other := mutationPool[rng.Below(uint64(len(mutationPool)))]
-		return generate.Mutate(mutationPool[i], other, seed, name)
 	}
 	return generate.Plan(seed, genConfig)
 }

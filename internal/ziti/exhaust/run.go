@@ -58,21 +58,19 @@ func (r *run) atChoicePoint(p play.Point) {
 	if r.noCrashes {
 		p.Victims = nil
 	}
-	move := 0        // the default choice
-	last := r.branch // the last switch; nil in the default schedule
-	beforeLastSwitch := last != nil && p.Number < last.Point
-	switch {
-	case r.revisited != nil || beforeLastSwitch:
+	if r.revisited != nil { // An earlier run has covered all that follows.
 		return
-	case last != nil && p.Number == last.Point: // The state is known, but the step that the switch chooses is new.
-		if isCrash := last.Kind != play.OtherMove; isCrash {
-			return
-		}
-		move = last.N
-	default:
+	}
+	move := 0 // the default choice
+	switch lastSwitch := r.branch; {
+	case lastSwitch == nil || p.Number > lastSwitch.Point:
 		if isNew := r.visitState(p); !isNew {
 			return
 		}
+	case p.Number == lastSwitch.Point && lastSwitch.Kind == play.OtherMove:
+		move = lastSwitch.N // The state is known, but the step that the switch chooses is new.
+	default: // The last switch is still to come, or it is a crash at this point.
+		return
 	}
 	// Victims are the processes that may crash here, and Moves has the host that each choice would run, or 0.
 	crashAllowed, stepsAHost := len(p.Victims) > 0, p.Moves[move] != 0
@@ -86,18 +84,10 @@ func (r *run) atChoicePoint(p play.Point) {
 // of every host that may crash. At a visited state the run is cut short (pruned), except for a sample of runs that
 // go on to validate the hashing.
 func (r *run) visitState(p play.Point) bool {
-	// The state's hash is the sum of the simulator's state, the history so far and each process's memory.
-	visit := stateVisit{state: p.State() + r.historyHash, checksum: r.checksum}
 	// States are visited only after the schedule's last deviation from the default order (its last switch).
-	r.pastLastSwitch, r.Window = true, p.Window
-	for i := range r.processes {
-		if proc := &r.processes[i]; proc.node != nil && !r.canonOnly {
-			if cached := proc.memoryHash != 0; !cached {
-				proc.memoryHash = r.hasher.hash(proc.node)
-			}
-			visit.state += proc.memoryHash
-		}
-	}
+	r.pastLastSwitch = true
+	r.Window = p.Window // the span of time in which schedules are explored
+	visit := stateVisit{state: r.stateHash(p), checksum: r.checksum}
 
 	// r.futures has an entry for each state that an earlier run has reached.
 	if _, seen := r.futures[visit.state]; seen {
@@ -117,6 +107,26 @@ func (r *run) visitState(p play.Point) bool {
 		r.watcher.Reached()
 	}
 	return true
+}
+
+// stateHash returns the hash of the system's state at p: the sum of the simulator's own hash, that of the history so
+// far and, unless r.canonOnly is set, that of each process's memory.
+func (r *run) stateHash(p play.Point) uint64 {
+	hash := p.State() + r.historyHash
+	if r.canonOnly {
+		return hash
+	}
+	for i := range r.processes {
+		proc := &r.processes[i]
+		if proc.node == nil {
+			continue
+		}
+		if cached := proc.memoryHash != 0; !cached {
+			proc.memoryHash = r.hasher.hash(proc.node)
+		}
+		hash += proc.memoryHash
+	}
+	return hash
 }
 
 // enqueue queues this run's schedule extended by one switch.

@@ -49,12 +49,12 @@ func (d *Derived) versionStatement(labelBefore, marker string) (string, error) {
 		}
 		return newest + ", as of " + r.Day + ".", nil
 	}
-	ids := strings.Split(marker, ", ")
+	entries := strings.Split(marker, ", ")
 	var parts []string
-	for _, id := range ids {
-		label, id, labelled := strings.Cut(id, "=")
+	for _, entry := range entries {
+		label, id, labelled := strings.Cut(entry, "=")
 		if !labelled {
-			id = label
+			label, id = entry, entry
 		}
 		f := d.factByID(id)
 		if f == nil {
@@ -62,14 +62,14 @@ func (d *Derived) versionStatement(labelBefore, marker string) (string, error) {
 		}
 		text := d.history(f).Versions(f)
 		// The bold label, **Versions**, is used on the page about open bugs, which gives only the affected range.
-		if strings.HasPrefix(labelBefore, "*") {
+		if isBold := strings.HasPrefix(labelBefore, "*"); isBold {
 			text = d.history(f).Span(f) + "."
 		}
 		// Name the program if the bug is not in ziti itself.
 		if f.In != "ziti" {
 			text = f.In + " " + text
 		}
-		if len(ids) > 1 {
+		if len(entries) > 1 {
 			text = label + ": " + text
 		}
 		parts = append(parts, text)

@@ -66,8 +66,8 @@ func (c *timeParser) lineTime(line []byte) time.Time {
 }
 
 // parseLine returns the time at which a line of a text log was written, from its time field or its prefix, or the zero
-// time. Some programs log only their uptime, the seconds since their start. For those it estimates the start from the
-// dates nearby, and takes a falling uptime as a restart.
+// time. Some programs log only their uptime, the seconds since their start. For those it estimates the start, and adds
+// the uptime to it.
 func (c *timeParser) parseLine(line []byte) time.Time {
 	if m := timeField.FindSubmatch(line); m != nil {
 		// The expression has two alternatives, so one of the two groups is empty.
@@ -98,10 +98,14 @@ func (c *timeParser) parseLine(line []byte) time.Time {
 	if m := startedAt.FindSubmatch(line); m != nil && at.IsZero() {
 		at = parsePrefixTime(m[1])
 	}
+	return c.timeAtUptime(clock, uptimeNow, at)
+}
 
-	// Update the estimate of when the program started.
-	hasDate, restarted := !at.IsZero(), uptimeNow < clock.last-time.Second // A new program counts as restarted.
-	switch start := at.Add(-uptimeNow); {
+// timeAtUptime returns the time of a line that a program wrote at the given uptime. date is the line's own date, or the
+// zero time. It first updates the estimate in clock of when the program started, taking a falling uptime as a restart.
+func (c *timeParser) timeAtUptime(clock *processClock, uptimeNow time.Duration, date time.Time) time.Time {
+	hasDate, restarted := !date.IsZero(), uptimeNow < clock.last-time.Second // A new program counts as restarted.
+	switch start := date.Add(-uptimeNow); {
 	// Without any date, assume that the new process goes on from the time of the previous line.
 	case !hasDate && restarted && !c.lastUndated.IsZero():
 		clock.start = c.lastUndated.Add(-uptimeNow)
@@ -110,7 +114,7 @@ func (c *timeParser) parseLine(line []byte) time.Time {
 		clock.start = start
 	}
 	clock.last = uptimeNow
-	at = clock.start.Add(uptimeNow)
+	at := clock.start.Add(uptimeNow)
 	if Undated(at) {
 		c.lastUndated = at
 	}

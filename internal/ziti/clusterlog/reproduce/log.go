@@ -79,15 +79,20 @@ func (l *Log) Add(e *eventlog.Event) {
 	if e.Entity == "controllers" && e.ID != "" {
 		addUnique(&l.controllers, e.ID)
 	}
-	if e.Time.After(l.to) {
-		return
+	if !e.Time.After(l.to) {
+		l.addChange(e, controller)
 	}
+}
+
+// addChange records the change in the cluster that e, an event written by controller, reports: a newly hosted service,
+// the start or end of an outage, an election or an edit.
+func (l *Log) addChange(e *eventlog.Event, controller string) {
 	switch e.Kind {
 	case eventlog.Created, eventlog.TerminatorCreated, eventlog.TerminatorOnline:
 		if e.Entity == eventlog.Terminators {
 			l.addHost(hostedService{e.Terminator.Service, e.Terminator.Router, cmp.Or(e.Terminator.Host, e.Terminator.Router)})
 		}
-	// "lost" is the connection of a router to this controller, and "gone" is another controller.
+	// A router is "lost" while this controller has no connection to it, and a peer controller is "gone".
 	case eventlog.RouterOffline:
 		l.beginOutage(incident{verb: "lost", subject: e.ID, at: controller}, e.Time)
 	case eventlog.RouterOnline:

@@ -88,33 +88,41 @@ func chooseDetail(o *play.Outcome, maxEvents int) recording.Detail {
 // verdict on the named property, or else the first one. An internal error or a limit is shown as a verdict of its
 // own.
 func selectVerdicts(o *play.Outcome, property string) []page.Verdict {
+	list := rankedVerdicts(o, property)
+	firstPassing := slices.IndexFunc(list, func(v page.Verdict) bool { return v.Status == "holds" })
+	nonePasses, allPass := firstPassing < 0, firstPassing == 0
+	switch {
+	case o.Fault != nil: // an internal error
+		return []page.Verdict{{Status: "fault", Text: o.Fault.Text}}
+	case o.Limit != nil && (nonePasses || allPass): // The run was cut short.
+		return []page.Verdict{{Status: "unknown", Text: o.Limit.Error()}}
+	case len(list) == 0:
+		return []page.Verdict{{Status: verdict.NotJudged.String(), Text: "nothing happens that a property speaks of"}}
+	case nonePasses:
+		return list
+	case allPass: // The first one stands for them.
+		return list[:1]
+	}
+	return list[:firstPassing]
+}
+
+// rankedVerdicts returns the verdicts of a run that were judged and are not advisory, in this order: violated, unknown,
+// the passing verdict on the named property, and all other passing ones.
+func rankedVerdicts(o *play.Outcome, property string) []page.Verdict {
 	var list []page.Verdict
 	for i := range o.Report.Verdicts {
 		if v := &o.Report.Verdicts[i]; v.Status != verdict.NotJudged && !v.Advisory {
 			list = append(list, pageVerdict(o, v))
 		}
 	}
-	// Order: violated, unknown, the passing verdict on the named property, all other passing ones.
+	statuses := []string{"violated", "unknown", "holds"}
 	rank := func(v page.Verdict) int {
 		if v.Status == "holds" && v.Property != property {
-			return 3
+			return len(statuses)
 		}
-		return slices.Index([]string{"violated", "unknown", "holds"}, v.Status)
+		return slices.Index(statuses, v.Status)
 	}
 	slices.SortStableFunc(list, func(a, b page.Verdict) int { return rank(a) - rank(b) })
-	firstPassing := slices.IndexFunc(list, func(v page.Verdict) bool { return v.Status == "holds" })
-	switch {
-	case o.Fault != nil: // an internal error
-		return []page.Verdict{{Status: "fault", Text: o.Fault.Text}}
-	case o.Limit != nil && firstPassing <= 0: // The run was cut short, and no verdict passes (-1) or all do (0).
-		return []page.Verdict{{Status: "unknown", Text: o.Limit.Error()}}
-	case len(list) == 0:
-		return []page.Verdict{{Status: verdict.NotJudged.String(), Text: "nothing happens that a property speaks of"}}
-	case firstPassing == 0: // All pass, so the first one stands for them.
-		return list[:1]
-	case firstPassing > 0:
-		return list[:firstPassing]
-	}
 	return list
 }
 
