@@ -34,26 +34,27 @@ func (r *Report) Reconfirm(factor uint64, laterReport *Report) {
 		}
 		// For most properties the later verdict tells whether the problem persists. Two stay violated once they are late, and
 		// need a test of their own.
-		stillViolated := laterReport.Verdicts[i].Status == verdict.Violated
+		later := &laterReport.Verdicts[i]
+		stillViolated := later.Status == verdict.Violated
 		switch v.Property {
 		case "converges":
 			stillViolated = laterReport.convergedAt == sim.Never
-		case "no-storm": // A late request remains a violation, so ask whether more of them (Breaches) have come.
-			later := &laterReport.Verdicts[i]
-			stillViolated, v.Breaches = later.Breaches > v.Breaches, later.Breaches
+		case "no-storm": // The problem persists if the number of late requests has grown.
+			stillViolated = later.Breaches > v.Breaches
+			v.Breaches = later.Breaches
 		}
 
+		// v.Factor is the last multiple of the bound at which v was still violated, and v.Over stops further attempts.
 		disturbedAgain := laterReport.Quiet != r.Quiet // Quiet is the time of the last outside event.
+		firstAttempt := v.Factor == 0
 		switch {
-		// Over ends the reconfirmation of v. Factor is the last multiple of the bound at which v was still violated.
 		case disturbedAgain:
 			v.Over = true
 			v.Remark("not reconfirmed: something came from outside later")
-		// This is the first reconfirmation; later ones extend its remark.
-		case stillViolated && v.Factor == 0:
+		case stillViolated && firstAttempt:
 			v.Factor = factor
 			v.Remark("still so at %d times the bound", factor)
-		case stillViolated:
+		case stillViolated: // Extend the remark of the first attempt.
 			v.Factor = factor
 			sentence := v.Sentence()
 			sentence.More += fmt.Sprintf(" and at %d times", factor)

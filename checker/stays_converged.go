@@ -55,8 +55,8 @@ func (x *staysConverged) follow(c *Checker, e *event) {
 		createdAt: history.createdAt, undo: c.undoEvidence(e.stamp, e.term, e.how)}
 }
 
-// verdict reports the place (a router's slot for one terminator) that went from right to wrong during the quiet phase
-// (the time since the last outside event), if any, with how it went wrong and why no outside event explains it.
+// verdict reports a violation if follow has found a terminator that left the desired state by itself, after the last
+// outside event (a fault or a command). The text says when and how it went wrong, and why that event is no excuse.
 func (x *staysConverged) verdict(c *Checker, e *endState) verdict.Verdict {
 	if v, done := c.trivialVerdict(e); done {
 		return v
@@ -69,20 +69,7 @@ func (x *staysConverged) verdict(c *Checker, e *endState) verdict.Verdict {
 			"nothing went wrong without a cause in the %s after the last outside event", formatSpan(c.quietFor()))}
 	}
 
-	// Say what happened, what caused it, and when.
-	how := "its row was deleted"
-	switch x.undo.How {
-	case verdict.EntryLeft:
-		how = "its router dropped it"
-	case verdict.RowAppeared:
-		how = "a row appeared that should not"
-	}
-	switch {
-	case x.byCreate && x.byAnswer:
-		how += ", caused by the answer to its create, with nothing from outside in between"
-	case x.byCreate:
-		how += " in reaction to its create, with nothing from outside in between"
-	}
+	how := x.describeHow()
 	since := fmt.Sprintf("%s after the last outside event", formatSpan(x.at.Sub(c.quietSince)))
 	if x.byCreate {
 		since = fmt.Sprintf("%s after it had been created", formatSpan(x.at.Sub(x.createdAt)))
@@ -97,4 +84,22 @@ func (x *staysConverged) verdict(c *Checker, e *endState) verdict.Verdict {
 		v.Remark("reactions to that event are over after %s: %s", formatSpan(e.Reaction.Length), e.Reaction.Text)
 	}
 	return v
+}
+
+// describeHow says in what way the terminator went wrong and, if its own create caused that, by which path.
+func (x *staysConverged) describeHow() string {
+	how := "its row was deleted"
+	switch x.undo.How {
+	case verdict.EntryLeft:
+		how = "its router dropped it"
+	case verdict.RowAppeared:
+		how = "a row appeared that should not"
+	}
+	switch {
+	case x.byCreate && x.byAnswer:
+		how += ", caused by the answer to its create, with nothing from outside in between"
+	case x.byCreate:
+		how += " in reaction to its create, with nothing from outside in between"
+	}
+	return how
 }

@@ -46,8 +46,7 @@ func (x *storeRests) verdict(c *Checker, _ *endState) verdict.Verdict {
 	tombstonesText := "no tombstone is left"
 	if tombstones > 0 {
 		tombstonesText = fmt.Sprintf("%s has %s %s after the last change", c.nodeName(controller),
-			count(tombstones, "tombstone"),
-			formatSpan(quietFor))
+			count(tombstones, "tombstone"), formatSpan(quietFor))
 	}
 	text := fmt.Sprintf("%s, and a store last took an entry at %s", tombstonesText, formatTime(x.lastAcceptedAt))
 	boundText := "; both must be over after " + formatSpan(restsWithin)
@@ -58,6 +57,7 @@ func (x *storeRests) verdict(c *Checker, _ *endState) verdict.Verdict {
 	case !c.faultsOver:
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
 	case x.acceptedLate.found || tombstonesOverdue:
+		// The deadline was missed. The verdict also says whether the stores have become quiescent since (Over).
 		quiescentNow := tombstones == 0 && c.now.Sub(x.lastAcceptedAt) > gossip.ReapEvery
 		return verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: x.lastChangeAt.Add(restsWithin),
 			Problem: "restless", Over: quiescentNow, Text: text + boundText}

@@ -304,12 +304,19 @@ func (r *runner[M]) checkForCycle() bool {
 	}
 	r.outcome.looped = true
 	if r.bed.canonCheck != nil {
-		return true // keep running, to check that the state fingerprints are complete
+		return true // This run exists to check that the state fingerprints are complete, and must go on for that.
 	}
-	// Again marks the start of the last cycle. Count the events and failed checks since then.
-	events := int(here.Events - r.loop.Again.Events)
+	r.judgeCycle(here)
+	return false
+}
+
+// judgeCycle records the result of a run that repeats forever, and has just completed a cycle at here. Each Eventually
+// check that failed during that cycle is a livelock. A run without any violation has converged.
+func (r *runner[M]) judgeCycle(here harness.Mark) {
+	cycleStart := r.loop.Again
+	events := int(here.Events - cycleStart.Events)
 	for i, liveness := range r.bed.eventually {
-		failed := r.failures[i] - r.loop.Again.Counts[i]
+		failed := r.failures[i] - cycleStart.Counts[i] // after how many of those events the check failed
 		if failed == 0 || r.violated[i] {
 			continue
 		}
@@ -320,10 +327,9 @@ func (r *runner[M]) checkForCycle() bool {
 		remark := fmt.Sprintf(
 			", %s: livelock: from %s on the same state recurs every %s (%s), with no randomness or external input",
 			how, r.loop.From.At, r.loop.Period, cli.Plural(events, "event"))
-		if !r.violate(liveness.name, evidence.Lasso, r.lastError[i], remark) {
-			return false
+		if goesOn := r.violate(liveness.name, evidence.Lasso, r.lastError[i], remark); !goesOn {
+			return
 		}
 	}
 	r.outcome.converged = len(r.outcome.violations) == 0
-	return false
 }

@@ -49,25 +49,7 @@ func (r *Recording) cycleOf(undo *verdict.Undo) *cycle {
 			followed = s.term
 		}
 
-		// Collect what the node did in this step, and choose the step to visit next.
-		next := uint64(s.cause)
-		visited := cycleStep{step: s, stepNumber: stepNumber}
-		for a := range r.actsOf(stepNumber) {
-			// Keep what the node did: skip received messages and changes of policy, which have no kind.
-			if a.received || a.kind == 0 {
-				continue
-			}
-			if a.term == undo.Term || a.term == undo.Row || a.term == 0 {
-				visited.acts = append(visited.acts, a)
-			}
-			// Jump from the apply of an entry to its request, unless that would skip the previous decision.
-			if a.kind == model.NoteApplied && a.term == followed {
-				requestedAt := r.requestArrival(followed, a.entry.Verb, stepNumber, anyController)
-				if requestedAt != 0 && requestedAt >= undo.Before {
-					next = requestedAt
-				}
-			}
-		}
+		visited, next := r.visitStep(s, stepNumber, undo, followed)
 
 		// Keep the two decisions, and every step that does more than pass something on.
 		isEndpoint := stepNumber == undo.Before || len(c.steps) == 0
@@ -81,6 +63,30 @@ func (r *Recording) cycleOf(undo *verdict.Undo) *cycle {
 		}
 		stepNumber = next
 	}
+}
+
+// visitStep collects what a node did in step s of the cycle that undo describes, omitting acts on unrelated
+// terminators. It also returns the step to visit next. That is the cause of s or, if s applies a log entry about the
+// terminator followed, the arrival of the request for that entry.
+func (r *Recording) visitStep(s *step, stepNumber uint64, undo *verdict.Undo,
+	followed model.TermID) (visited cycleStep, next uint64) {
+	visited, next = cycleStep{step: s, stepNumber: stepNumber}, uint64(s.cause)
+	for a := range r.actsOf(stepNumber) {
+		if isPolicyChange := a.kind == 0; a.received || isPolicyChange {
+			continue
+		}
+		if a.term == undo.Term || a.term == undo.Row || a.term == 0 {
+			visited.acts = append(visited.acts, a)
+		}
+		if a.kind == model.NoteApplied && a.term == followed {
+			requestedAt := r.requestArrival(followed, a.entry.Verb, stepNumber, anyController)
+			skipsPreviousDecision := requestedAt < undo.Before
+			if requestedAt != 0 && !skipsPreviousDecision {
+				next = requestedAt
+			}
+		}
+	}
+	return visited, next
 }
 
 // buildDispute explains one cycle of a terminator that is created and deleted over and over. The result (a Dispute) is
@@ -118,7 +124,8 @@ func (r *Recording) appendTurn(d *verdict.Dispute, spinCycle *cycle, s *cycleSte
 		turn := &d.Turns[last]
 		turn.At = s.at
 		throttled, failed := s.refusal()
-		if isRefusal := read != "" && (throttled || failed); isRefusal || turn.Read == "" {
+		readsRefusal, isFirstInput := read != "" && (throttled || failed), turn.Read == ""
+		if readsRefusal || isFirstInput {
 			turn.Read = read
 		}
 		turn.Add(actions)
@@ -128,12 +135,12 @@ func (r *Recording) appendTurn(d *verdict.Dispute, spinCycle *cycle, s *cycleSte
 		return // the node only passed something on
 	}
 
-	// Another node acts, so a new turn begins. Its input came from the previous turn or, for the first, from the node of
-	// the step's cause.
+	// Another node acts, so a new turn begins.
 	turn := verdict.Turn{At: s.at, Node: s.node, Party: r.node(s.node), Read: read,
 		Version: r.appliedIndex(s.stepNumber, s.node),
 		Wrote:   []string{}}
 	turn.Add(actions)
+	// The input came from the previous turn or, for the first one, from the node that caused the step.
 	if last >= 0 {
 		turn.From = d.Turns[last].Node
 	} else if from := r.step(uint64(s.cause)); from != nil && from.node != s.node {

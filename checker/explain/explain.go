@@ -77,11 +77,9 @@ func (r *Recording) explainVerdict(v *verdict.Verdict) {
 			r.addHistory(v, acts)
 		}
 	}
-	for i := range v.Chain {
-		// If the checker named no step, use the newest one in the chain.
-		if v.Step == 0 {
-			v.Step = v.Chain[i].Step
-		}
+	// If the checker named no step, use the newest one in the chain.
+	for i := 0; v.Step == 0 && i < len(v.Chain); i++ {
+		v.Step = v.Chain[i].Step
 	}
 }
 
@@ -111,41 +109,46 @@ var decisions = [...]actKind{ //tidy:ok constant table
 // it, the decision to do so, and the steps that led to the decision from the create, or from another beginning.
 func (r *Recording) undoChain(undo *verdict.Undo) chain {
 	var c chain
-	// stepNumber is the next step to add, and action its label. The walk starts at the decision to undo the create.
-	stepNumber, action := undo.Decided, decisions[undo.By]
 	// If a database row changed, the chain begins with the step that applied that change.
 	switch undo.How {
 	case verdict.RowDeleted:
 		c.add(r, undo.Applied, actDeleted, undo.Term)
 	case verdict.RowAppeared:
 		c.add(r, undo.Applied, actCreated, undo.Term)
-		// A row that should not exist has no decision to undo it.
-		stepNumber = 0
-	}
-	// If no decision is known, start at the cause of the step that went wrong.
-	if s := r.step(undo.Applied); stepNumber == 0 && s != nil {
-		stepNumber, action = uint64(s.cause), actNone
 	}
 
-	// Follow the causes back to the create: to a controller's apply of it, or to the reply that the router got.
+	// Follow the causes back to the create: to the reply that the router got, or to a controller's apply of it.
+	stepNumber, action := r.startOfUndo(undo)
 	replyStep := r.firstAnswerStep(undo)
 	for s := r.step(stepNumber); s != nil; s = r.step(stepNumber) {
-		appliedCreate := r.appliedCreate(stepNumber, undo)
+		gotReply, appliedCreate := stepNumber == replyStep, r.appliedCreate(stepNumber, undo)
 		switch {
-		// The decision keeps its own label.
-		case action != actNone:
-		case stepNumber == replyStep:
+		case action != actNone: // the decision keeps its own label
+		case gotReply:
 			action = actCreateConfirmed
 		case appliedCreate:
 			action = actCreated
 		}
 		c.add(r, stepNumber, action, undo.Term)
-		if stepNumber == replyStep || appliedCreate {
+		if gotReply || appliedCreate {
 			break
 		}
 		stepNumber, action = uint64(s.cause), actNone
 	}
 	return c
+}
+
+// startOfUndo returns the step from which undoChain follows the causes back, and its label. That is the decision to
+// undo the create or, if none is known, the cause of the step in which the terminator went wrong.
+func (r *Recording) startOfUndo(undo *verdict.Undo) (stepNumber uint64, action actKind) {
+	stepNumber = undo.Decided
+	if undo.How == verdict.RowAppeared { // A row that should not exist has no decision to undo it.
+		stepNumber = 0
+	}
+	if wentWrong := r.step(undo.Applied); stepNumber == 0 && wentWrong != nil {
+		return uint64(wentWrong.cause), actNone
+	}
+	return stepNumber, decisions[undo.By]
 }
 
 // firstAnswerStep returns the first step after the create in which the router learned that the database row exists, or

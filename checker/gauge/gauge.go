@@ -156,9 +156,9 @@ func (g *Gauge) countRate(s sim.Stamp, n uint64) {
 // an orphan (a terminator in the database that its router does not host), the orphan's timer is stopped.
 func (g *Gauge) countEntry(e *model.Entry) {
 	changed := false
-	// The facts are what the entry did: it created or deleted a terminator, or set a policy (Ruled).
-	for _, fact := range g.view.Log.Facts() {
-		changed = changed || fact.Kind == ledger.Created || fact.Kind == ledger.Deleted || fact.Kind == ledger.Ruled
+	for _, fact := range g.view.Log.Facts() { // what applying e has done
+		setPolicy := fact.Kind == ledger.Ruled
+		changed = changed || fact.Kind == ledger.Created || fact.Kind == ledger.Deleted || setPolicy
 		since, wasOrphan := g.orphans[fact.Row.Term]
 		// A deleted terminator remains an orphan for as long as some controller's gossip store lists it.
 		if wasOrphan && fact.Kind == ledger.Deleted && !g.view.Gossiped(fact.Row.Term) {

@@ -34,9 +34,10 @@ func (f *fuzzFlags) campaignConfig(cmd *cobra.Command) (campaign.Config, error) 
 		config.Shrink = -1 // A negative budget turns shrinking off.
 	}
 	var err error
-	// With --known only the releases that can still change run by default. A new campaign says so in its header.
+	// With --known, only the releases that can still change run by default.
 	if len(f.known) > 0 && !cmd.Flags().Changed("algorithm") {
-		f.algorithm, f.current = maintainedAlgorithms(), f.earlier == nil
+		f.algorithm = maintainedAlgorithms()
+		f.current = f.earlier == nil // The report's header says so, unless the campaign is resumed.
 	}
 	if config.Algorithms, err = f.algorithms(cmd); err != nil {
 		return config, err
@@ -51,26 +52,12 @@ func (f *fuzzFlags) campaignConfig(cmd *cobra.Command) (campaign.Config, error) 
 		return config, err
 	}
 
-	var strategies []string
-	for _, s := range campaign.Strategies() {
-		strategies = append(strategies, s[0])
+	if err := f.checkValues(cmd); err != nil {
+		return config, err
 	}
-	switch {
-	case !slices.Contains(strategies, f.strategy):
-		return config, cli.Usage("unknown --strategy %q%s", f.strategy, cli.Hint(f.strategy, strategies))
-	case f.workers < 1 || f.workers > workersMax:
-		return config, cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
-	case f.duration < 0 || cmd.Flags().Changed("for") && f.duration == 0:
-		return config, cli.Usage("--for %s: write a positive duration, as in 10m", f.duration)
-	case f.faultFree && f.scenario != "":
-		return config, cli.Usage("--fault-free applies only to generated scenarios: omit --scenario")
-	case f.corpus == "":
-		return config, cli.Usage("--corpus is empty: name a directory")
-	case f.seeds != "" && f.seed != "":
-		return config, cli.Usage("--seed and --seeds: give one of them")
-	case f.strategy == "sweep" && f.scenario != "" && f.seeds == "" && f.duration == 0:
-		// Try each fault once, with no time limit.
-	case f.seeds == "" && f.duration == 0:
+	hasNoLimit := f.seeds == "" && f.duration == 0
+	endsByItself := f.strategy == "sweep" && f.scenario != "" // it tries each fault once
+	if hasNoLimit && !endsByItself {
 		config.For = defaultFuzzTime
 	}
 	if err := f.checkLeaveOut(); err != nil {
@@ -83,6 +70,29 @@ func (f *fuzzFlags) campaignConfig(cmd *cobra.Command) (campaign.Config, error) 
 	}
 	err = f.parseSeedFlags(&config)
 	return config, err
+}
+
+// checkValues returns a usage error if a flag has a value that is not allowed, or conflicts with another flag.
+func (f *fuzzFlags) checkValues(cmd *cobra.Command) error {
+	var strategies []string
+	for _, s := range campaign.Strategies() {
+		strategies = append(strategies, s[0]) // the name, without the description
+	}
+	switch {
+	case !slices.Contains(strategies, f.strategy):
+		return cli.Usage("unknown --strategy %q%s", f.strategy, cli.Hint(f.strategy, strategies))
+	case f.workers < 1 || f.workers > workersMax:
+		return cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
+	case f.duration < 0 || cmd.Flags().Changed("for") && f.duration == 0:
+		return cli.Usage("--for %s: write a positive duration, as in 10m", f.duration)
+	case f.faultFree && f.scenario != "":
+		return cli.Usage("--fault-free applies only to generated scenarios: omit --scenario")
+	case f.corpus == "":
+		return cli.Usage("--corpus is empty: name a directory")
+	case f.seeds != "" && f.seed != "":
+		return cli.Usage("--seed and --seeds: give one of them")
+	}
+	return nil
 }
 
 // loadScenarioAndAlgorithms loads the scenario of --scenario into c. A resumed campaign takes its scenario and

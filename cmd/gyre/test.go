@@ -142,6 +142,7 @@ func (f *testFlags) registerGoFlags(flags *pflag.FlagSet) {
 // patterns and, after --, the arguments for the test binaries.
 func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, error) {
 	const noLimit = 365 * 24 * time.Hour
+	// The flag -p of go test, the number of programs to run in parallel, is the default of --workers.
 	if cmd.Flags().Changed("p") && !cmd.Flags().Changed("workers") {
 		f.workers = min(f.programs, workersMax)
 	}
@@ -151,6 +152,7 @@ func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, e
 		Timing: f.timing, Accept: f.accept, ExplainKnown: f.verbose,
 		FullPaths: f.fullPath || f.dir != "", KeepLogs: f.verbose || f.json, CheckArgs: len(f.ownFlags) > 0,
 	}
+	// The test binaries get the flags that Gyre does not know (f.ownFlags), and all that follows --.
 	f.args = f.ownFlags
 	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
 		c.Patterns, f.args = args[:dash], slices.Concat(f.ownFlags, args[dash:])
@@ -162,15 +164,8 @@ func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, e
 	if len(c.Patterns) == 0 {
 		c.Patterns = []string{"."}
 	}
-	switch {
-	case cmd.Flags().Changed("p") && f.programs < 1:
-		return nil, cli.Usage("-p %d: write a number from 1", f.programs)
-	case f.workers < 1 || f.workers > workersMax:
-		return nil, cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
-	case f.duration < 0 || cmd.Flags().Changed("for") && f.duration == 0:
-		return nil, cli.Usage("--for %s: write a positive duration, as in 10m", f.duration)
-	case f.timeout < 0:
-		return nil, cli.Usage("--timeout %s: write a positive duration, as in 1m, or 0 for no limit", f.timeout)
+	if err := f.checkRanges(cmd); err != nil {
+		return nil, err
 	}
 	if err := finding.CheckReason(f.accept); err != nil && cmd.Flags().Changed("accept") {
 		return nil, cli.Usage("--accept: %w", err)
@@ -187,6 +182,21 @@ func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, e
 		return nil, err
 	}
 	return c, f.setBinaryFlags(c)
+}
+
+// checkRanges returns a usage error if a number of workers or a duration is out of range.
+func (f *testFlags) checkRanges(cmd *cobra.Command) error {
+	switch {
+	case cmd.Flags().Changed("p") && f.programs < 1:
+		return cli.Usage("-p %d: write a number from 1", f.programs)
+	case f.workers < 1 || f.workers > workersMax:
+		return cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
+	case f.duration < 0 || cmd.Flags().Changed("for") && f.duration == 0:
+		return cli.Usage("--for %s: write a positive duration, as in 10m", f.duration)
+	case f.timeout < 0:
+		return cli.Usage("--timeout %s: write a positive duration, as in 1m, or 0 for no limit", f.timeout)
+	}
+	return nil
 }
 
 // setBuildFlags stores the flags for the go command in c.

@@ -51,35 +51,46 @@ func (env *goEnvironment) applyGoFlags(cmd *cobra.Command, text string) {
 	onCommandLine := map[string]bool{}
 	cmd.Flags().Visit(func(f *pflag.Flag) { onCommandLine[f.Name] = true })
 	for _, word := range goFlagsWord.FindAllString(text, -1) {
-		arg := word
-		if quoted := len(word) > 1 && strings.ContainsAny(word[:1], `"'`); quoted {
-			arg = word[1 : len(word)-1]
-		}
-		if !isFlag(arg) { // the go command will complain
+		if consumed := env.applyGoFlag(cmd, word, onCommandLine); consumed {
+			env.changed = true
+		} else {
 			env.goFlags = append(env.goFlags, word)
-			continue
 		}
-		name, value, hasValue := splitFlag(arg)
-		// row says how Gyre treats this flag of go test, and flag is its counterpart on cmd, if there is one.
-		row, known := lookupGoFlag(name, value)
-		flag := lookupFlag(cmd, name)
-		switch {
-		case known && row.use == refused:
-			env.warnings = append(env.warnings, fmt.Sprintf("-%s in GOFLAGS is ignored: %s", name, row.note))
-		// Leave the flag to the go command. That includes -C, which Gyre takes only from the command line.
-		case !known || row.use != implemented || flag == nil || name == "C":
-			env.goFlags = append(env.goFlags, word)
-			continue
-		case !onCommandLine[flag.Name]:
-			if !hasValue {
-				value = flag.NoOptDefVal
-			}
-			if cmd.Flags().Set(flag.Name, value) != nil {
-				env.warnings = append(env.warnings, fmt.Sprintf("%s in GOFLAGS is ignored: its value is not valid", arg))
-			}
-		}
-		env.changed = true // The word was removed.
 	}
+}
+
+// applyGoFlag handles one word of GOFLAGS, and reports whether it must be removed from there. onCommandLine has the
+// names of the flags that take precedence.
+func (env *goEnvironment) applyGoFlag(cmd *cobra.Command, word string, onCommandLine map[string]bool) (consumed bool) {
+	arg := word
+	if quoted := len(word) > 1 && strings.ContainsAny(word[:1], `"'`); quoted {
+		arg = word[1 : len(word)-1]
+	}
+	if !isFlag(arg) { // the go command will complain
+		return false
+	}
+	name, value, hasValue := splitFlag(arg)
+	// row says how Gyre treats this flag of go test, and flag is its counterpart on cmd, if there is one.
+	row, known := lookupGoFlag(name, value)
+	flag := lookupFlag(cmd, name)
+	if known && row.use == refused {
+		env.warnings = append(env.warnings, fmt.Sprintf("-%s in GOFLAGS is ignored: %s", name, row.note))
+		return true
+	}
+	isImplemented := known && row.use == implemented && flag != nil
+	if !isImplemented || name == "C" { // Gyre takes -C only from the command line.
+		return false
+	}
+	if onCommandLine[flag.Name] {
+		return true
+	}
+	if !hasValue {
+		value = flag.NoOptDefVal
+	}
+	if err := cmd.Flags().Set(flag.Name, value); err != nil {
+		env.warnings = append(env.warnings, fmt.Sprintf("%s in GOFLAGS is ignored: its value is not valid", arg))
+	}
+	return true
 }
 
 // during calls work with the working directory and the GOFLAGS of env, and then restores those of the process. That is

@@ -132,8 +132,11 @@ func translateGoTestFlags(cmd *cobra.Command, args []string) (out []string, err 
 		case !isFlag(arg) && sawFlagOfTests:
 			out = append(out, "--"+ownFlagOfTests+"="+arg)
 			continue
-		case !isFlag(arg) || attachedWorkers.MatchString(arg): // a package, or a flag such as -j4
-			out, sawPackage = append(out, arg), sawPackage || !isFlag(arg)
+		case !isFlag(arg):
+			out, sawPackage = append(out, arg), true
+			continue
+		case attachedWorkers.MatchString(arg): // cobra understands -j4 as it is
+			out = append(out, arg)
 			continue
 		}
 		name, value, hasValue := splitFlag(arg)
@@ -146,9 +149,10 @@ func translateGoTestFlags(cmd *cobra.Command, args []string) (out []string, err 
 		if row, _ := lookupGoFlag(name, value); row.use == refused {
 			return nil, cli.Usage("gyre test has no -%s: %s", name, row.note)
 		}
-		// Before the packages, an unknown flag goes to the tests only if it has one dash and no package follows it.
-		noWordFollows := len(args) == 0 || isFlag(args[0])
-		mayBelongToTests := sawPackage || !strings.HasPrefix(arg, "--") && noWordFollows
+		// Before the packages, an unknown flag goes to the tests only if it has one dash and no plain word follows it,
+		// which could be either its value or a package.
+		hasOneDash, noWordFollows := !strings.HasPrefix(arg, "--"), len(args) == 0 || isFlag(args[0])
+		mayBelongToTests := sawPackage || hasOneDash && noWordFollows
 		switch {
 		case flag == nil && mayBelongToTests:
 			out, sawFlagOfTests = append(out, "--"+ownFlagOfTests+"="+arg), true

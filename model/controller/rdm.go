@@ -169,8 +169,8 @@ func (c *controller) sendFullState(ch *channel) {
 
 // handleSubscribe starts or renews a router's time-limited subscription to its data model (the services that it
 // may host), and brings the router up to date. It sends the missing changes if the controller still has them, and
-// otherwise the full model. A follower that is behind the router sends nothing until it has caught up
-// (controller/handler_edge_ctrl, sync strategy; HEAD).
+// otherwise the full model. A follower that is behind the router sends nothing until it has caught up. This
+// models the sync strategy in controller/handler_edge_ctrl of OpenZiti's HEAD.
 func (c *controller) handleSubscribe(m model.Msg) {
 	ch := c.channel(m.Router)
 	if ch.conn != arrivalConn(&m) { // the connection on which the request came is gone
@@ -194,7 +194,7 @@ func (c *controller) handleSubscribe(m model.Msg) {
 	hasModel := routerLogIndex > 0
 	historyTooShort := routerLogIndex < history.historyStart
 	switch {
-	case !hasModel || c.has(bugRenewalSendsFullState):
+	case !hasModel || c.has(bugRenewalSendsFullState): // c.has reports whether a known bug is switched on
 		c.sendFullState(ch)
 	case historyTooShort:
 		if !c.has(bugNoReplayOfOldChanges) {

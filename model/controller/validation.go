@@ -35,14 +35,15 @@ func (c *controller) applySourceOrLeaderRule(pending *validationList) {
 		for i := pending.filtered; i < len(pending.list); i++ {
 			item := &pending.list[i]
 			validatesAsSource := item.source == c.self && !c.has(bugOnlyLeaderValidates)
+			// With an optional fix, a follower validates all terminators, too.
 			if !item.isGap() && !validatesAsSource && !c.applies(fixFollowersValidate) {
 				pending.drop(item.term)
 			}
 		}
 	}
 	pending.filtered = len(pending.list)
-	// Dropped items leave gaps in the list. If nothing else is left, empty it.
-	if len(pending.position) == 0 {
+	// Dropped items leave gaps in the list.
+	if onlyGapsLeft := len(pending.position) == 0; onlyGapsLeft {
 		pending.list = pending.list[:0]
 		pending.filtered, pending.head, pending.unsorted = 0, 0, false
 	}

@@ -78,17 +78,16 @@ func (o *Owner) handleCanaryReport(from sim.NodeID, m *model.Msg) {
 	}
 }
 
-// refresh is the router's periodic repair of lost gossip. It asks controllers for a digest, the list of this router's
-// terminators that they have, so that differences can be corrected. A controller is asked if the router has just
-// switched to it, or if it has just fallen behind in receiving the router's canaries (numbered heartbeats). For a while
-// after a change, all controllers are asked. Finally, refresh retries the changes that were not confirmed or not yet
-// sent.
+// refresh is the router's periodic repair of lost gossip. It asks some controllers for a digest, the list of this
+// router's terminators that they have, so that differences can be corrected. It then retries the changes that were not
+// confirmed or not yet sent.
 func (o *Owner) refresh() {
-	// o.refreshes counts in a cycle, and o.digestRefreshes counts down after a change. Ask all controllers once per cycle
-	// until it reaches 0.
-	askAll := o.refreshes == 0 && o.digestRefreshes > 0
+	// For a while after a change, every refreshesPerDigestRequest-th refresh asks all controllers.
+	changedRecently := o.digestRefreshes > 0
+	askAll := changedRecently && o.refreshes == 0
 	o.refreshes = (o.refreshes + 1) % refreshesPerDigestRequest
 	o.digestRefreshes = max(0, o.digestRefreshes-1)
+
 	current := o.host.Subscription() // the controller that the router now uses, or 0
 	if current == 0 {
 		return
@@ -98,6 +97,15 @@ func (o *Owner) refresh() {
 	if switched {
 		o.resumeCanaries()
 	}
+	o.askForDigests(current, switched, askAll)
+	o.resendUnconfirmed()
+	o.assignVersions() // schedules the send of the changes that have not been gossiped yet
+}
+
+// askForDigests asks the controllers that may have missed changes for a digest. Those are the current one if the router
+// has just switched to it, each that has just fallen behind in receiving the router's canaries (numbered heartbeats),
+// and, with askAll, all that are usable.
+func (o *Owner) askForDigests(current sim.NodeID, switched, askAll bool) {
 	newest := o.ctrl(current).newestCanary // number of the latest heartbeat that this controller has received
 	for i := range o.ctrls {
 		ctrl := &o.ctrls[i]
@@ -112,8 +120,6 @@ func (o *Owner) refresh() {
 			o.send(ctrl.node, model.Msg{Kind: model.DigestRequest, Aux: o.summary().hash})
 		}
 	}
-	o.resendUnconfirmed()
-	o.assignVersions() // schedules the send of the changes that have not been gossiped yet
 }
 
 // blockedMsg is a message that waits for room in a send queue.

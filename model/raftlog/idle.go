@@ -30,8 +30,10 @@ func (l *replica) maybeEnterIdle() {
 	if !l.idle.active {
 		return
 	}
+	// One member that lags rules idle mode out after all. The same pass takes over from the engine which peers have
+	// answered recently, because an idle leader checks for a quorum by itself.
 	l.engine.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
-		if p.Match != last || p.State != tracker.StateReplicate {
+		if caughtUp := p.Match == last && p.State == tracker.StateReplicate; !caughtUp {
 			l.idle.active = false
 		}
 		if to := l.peer(id); to != nil {

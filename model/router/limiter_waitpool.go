@@ -21,8 +21,10 @@ func (l *limiter) replaySkippedRefusals(held heldSlot, refused bool) {
 	}
 	waited, pollInterval := millisAtLeader*sim.Millisecond, l.r.params.LimiterPoll
 	if refused {
-		// One retry takes the round trip without the wait, rounded up to a multiple of the polling interval.
-		l.retryInterval = (l.r.now.Sub(held.at) - waited + pollInterval - 1) / pollInterval * pollInterval
+		// A refusal shows how long one retry takes: the round trip without the wait, rounded up to a multiple of the
+		// polling interval. Other replies use the estimate from the latest refusal.
+		roundTrip := l.r.now.Sub(held.at) - waited
+		l.retryInterval = (roundTrip + pollInterval - 1) / pollInterval * pollInterval
 	}
 	if l.retryInterval == 0 || waited < l.retryInterval {
 		return
@@ -31,7 +33,7 @@ func (l *limiter) replaySkippedRefusals(held heldSlot, refused bool) {
 	for range skipped {
 		onlyRefusals := l.recent.successes == 0 && len(l.recent.outcomes) == sampleMax
 		if onlyRefusals && l.window <= l.min {
-			break // nothing can get worse
+			break // the window is at its minimum and the recent outcomes are all failures
 		}
 		l.recordBackoff(held.position)
 	}

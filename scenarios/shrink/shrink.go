@@ -112,6 +112,7 @@ type shrinker struct {
 // initialize prepares the shrinker for the failing scenario p. One run of p confirms that it fails as expected
 // (Options.Bucket), and gives the numbers of events and skipped directives against which later candidates are compared.
 func (s *shrinker) initialize(p *plan.Plan) error {
+	// Work on the scenario as it reads back from its text, so that what is saved is what was run.
 	original := s.selfContained(p)
 	parsed, err := plan.Parse(original.Name, original.String())
 	if err != nil {
@@ -127,6 +128,7 @@ func (s *shrinker) initialize(p *plan.Plan) error {
 	}
 	s.stats.Tried++
 	s.stats.Events += outcome.Events
+	// keeps applies the caller's own condition, Options.Keep.
 	if !play.Reproduces(outcome, s.options.Bucket) || !s.keeps(outcome) {
 		return fmt.Errorf("%s does not violate %q: there is nothing to shrink for (%s)", p.Name, s.options.Bucket,
 			verdict.ListBuckets(outcome.Explain().Buckets))

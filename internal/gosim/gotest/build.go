@@ -126,59 +126,71 @@ func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 		return nil, err
 	}
 	var packages []*Package
-	patternIndex := map[*Package]int{}
-	synctest := map[string]bool{"testing/synctest": true} // and packages that use it
+	patternIndex := map[*Package]int{} // the first of c.Patterns that matches the package
+	// synctest has testing/synctest and the packages that import it. All results share it while it is being filled.
+	synctest := map[string]bool{"testing/synctest": true}
 	for d := json.NewDecoder(bytes.NewReader(out)); ; {
-		var p struct {
-			ImportPath, Dir, ForTest           string
-			Match                              []string
-			Imports, TestGoFiles, XTestGoFiles []string
-			TestImports, XTestImports          []string
-			Module                             struct {
-				Dir, Path string
-				Main      bool
-			}
-		}
+		var p goListEntry
 		if err := d.Decode(&p); errors.Is(err, io.EOF) {
-			slices.SortFunc(packages, func(a, b *Package) int {
-				return cmp.Or(cmp.Compare(patternIndex[a], patternIndex[b]), cmp.Compare(a.Path, b.Path))
-			})
-			return packages, nil
+			break
 		} else if err != nil {
 			return nil, fmt.Errorf("go list: %w", err)
 		}
-		if slices.Contains(p.Imports, "testing/synctest") && p.ForTest == "" {
-			synctest[p.ImportPath] = true
-		}
-		// Skip mere dependencies, and the packages that go list adds for tests.
-		if len(p.Match) == 0 || p.ForTest != "" {
+		if p.ForTest != "" { // a variant of a package that go list adds for tests
 			continue
 		}
-		pkg := &Package{
-			Path: p.ImportPath, Args: []string{p.ImportPath}, Dir: p.Dir, ModuleDir: p.Module.Dir, modulePath: p.Module.Path,
-			Flags: c.Build, synctest: synctest, workDir: workDir,
+		if slices.Contains(p.Imports, "testing/synctest") {
+			synctest[p.ImportPath] = true
 		}
-		if c.FullPaths {
-			pkg.workDir = ""
+		if len(p.Match) == 0 { // a mere dependency
+			continue
 		}
-		// The result is sorted by the first pattern that matches each package.
+		pkg := p.toPackage(c, workDir)
+		pkg.synctest, pkg.native.interrupted = synctest, ctx.Done()
 		patternIndex[pkg] = slices.Index(c.Patterns, p.Match[0])
-		pkg.native.interrupted = ctx.Done()
-		pkg.ginkgo = slices.ContainsFunc(slices.Concat(p.TestImports, p.XTestImports), func(path string) bool {
-			return strings.HasPrefix(path, "github.com/onsi/ginkgo")
-		})
-		// Args names the package on a command line: by its files if it was given as a list of them, which go list reports
-		// under this path, and by its relative directory if it is below the working directory in the main module.
-		if p.ImportPath == "command-line-arguments" {
-			pkg.Args = c.Patterns
-		} else if rel, err := filepath.Rel(workDir, p.Dir); err == nil && p.Module.Main && filepath.IsLocal(rel) {
-			pkg.Args = []string{strings.TrimSuffix("./"+filepath.ToSlash(rel), "/.")}
-		}
-		for _, f := range slices.Concat(p.TestGoFiles, p.XTestGoFiles) {
-			pkg.testFiles = append(pkg.testFiles, filepath.Join(p.Dir, f))
-		}
 		packages = append(packages, pkg)
 	}
+	slices.SortFunc(packages, func(a, b *Package) int {
+		return cmp.Or(cmp.Compare(patternIndex[a], patternIndex[b]), cmp.Compare(a.Path, b.Path))
+	})
+	return packages, nil
+}
+
+// A goListEntry is what go list -json says about one package.
+type goListEntry struct {
+	ImportPath, Dir, ForTest           string
+	Match                              []string
+	Imports, TestGoFiles, XTestGoFiles []string
+	TestImports, XTestImports          []string
+	Module                             struct {
+		Dir, Path string
+		Main      bool
+	}
+}
+
+// toPackage returns the Package that p describes. workDir is the directory in which go list has run.
+func (p *goListEntry) toPackage(c *Config, workDir string) *Package {
+	pkg := &Package{
+		Path: p.ImportPath, Args: []string{p.ImportPath}, Dir: p.Dir, ModuleDir: p.Module.Dir, modulePath: p.Module.Path,
+		Flags: c.Build, workDir: workDir,
+	}
+	if c.FullPaths {
+		pkg.workDir = ""
+	}
+	pkg.ginkgo = slices.ContainsFunc(slices.Concat(p.TestImports, p.XTestImports), func(path string) bool {
+		return strings.HasPrefix(path, "github.com/onsi/ginkgo")
+	})
+	// Args names the package on a command line. A package that was given as a list of files is named by those, and one of
+	// the main module below the working directory by its relative directory.
+	if givenAsFiles := p.ImportPath == "command-line-arguments"; givenAsFiles {
+		pkg.Args = c.Patterns
+	} else if rel, err := filepath.Rel(workDir, p.Dir); err == nil && p.Module.Main && filepath.IsLocal(rel) {
+		pkg.Args = []string{strings.TrimSuffix("./"+filepath.ToSlash(rel), "/.")}
+	}
+	for _, f := range slices.Concat(p.TestGoFiles, p.XTestGoFiles) {
+		pkg.testFiles = append(pkg.testFiles, filepath.Join(p.Dir, f))
+	}
+	return pkg
 }
 
 // buildTests compiles the test binaries into dir, with as few go commands as possible, and sets Package.binary.
@@ -192,32 +204,45 @@ func buildTests(ctx context.Context, packages []*Package, overlayFile, dir strin
 		overlayFlags = append(overlayFlags, overlay.ExceptBelow(dir))
 	}
 	args := slices.Concat([]string{"test", "-c", "-vet=off", "-overlay", overlayJSON}, overlayFlags, flags)
-	sets := map[string][]*Package{} // by output directory; the binaries in one must have distinct names
+	for outDir, set := range assignBinaries(packages, dir) {
+		buildInto(ctx, outDir, set, args)
+	}
+}
+
+// assignBinaries sets Package.binary to a path in a numbered subdirectory of dir, and returns the packages by that
+// directory. One go command can build all binaries of a directory, provided that their names differ. So each package
+// goes into the first directory in which its binary's name is still free.
+func assignBinaries(packages []*Package, dir string) map[string][]*Package {
+	sets := map[string][]*Package{}
 	for _, p := range packages {
-		// Put the package into the first numbered directory in which its binary's name is still free.
+		hasSameName := func(o *Package) bool { return o.executable() == p.executable() }
 		for n := 0; p.binary == ""; n++ {
 			outDir := filepath.Join(dir, fmt.Sprint(n))
-			if !slices.ContainsFunc(sets[outDir], func(o *Package) bool { return o.executable() == p.executable() }) {
+			if !slices.ContainsFunc(sets[outDir], hasSameName) {
 				sets[outDir] = append(sets[outDir], p)
 				p.binary = filepath.Join(outDir, p.executable())
 			}
 		}
 	}
-	for outDir, set := range sets {
+	return sets
+}
+
+// buildInto runs the go command with args to compile the test binaries of packages into outDir. It tries one command
+// for all of them. One broken package fails that command, so it then builds each alone, and sets buildErr where needed.
+func buildInto(ctx context.Context, outDir string, packages []*Package, args []string) {
+	_ = os.MkdirAll(outDir, 0o777) // if this fails, the go command reports it
+	if len(packages) > 1 {
 		all := slices.Concat(args, []string{"-o", outDir + "/"})
-		for _, p := range set {
+		for _, p := range packages {
 			all = append(all, p.Path)
 		}
-		_ = os.MkdirAll(outDir, 0o777) // if this fails, the go command reports it
-		if len(set) > 1 {
-			if _, err := goCommand(ctx, all); err == nil {
-				continue
-			}
+		if _, err := goCommand(ctx, all); err == nil {
+			return
 		}
-		for _, p := range set { // one broken package fails the whole command, so build each alone
-			if _, err := goCommand(ctx, slices.Concat(args, []string{"-o", p.binary}, p.Args)); err != nil {
-				p.binary, p.buildErr = "", err
-			}
+	}
+	for _, p := range packages {
+		if _, err := goCommand(ctx, slices.Concat(args, []string{"-o", p.binary}, p.Args)); err != nil {
+			p.binary, p.buildErr = "", err
 		}
 	}
 }

@@ -26,9 +26,10 @@ func (s *search) addHints(f *Failure) {
 	if f.scheduleText == "" && f.file != nil {
 		schedule, err = f.file.schedule, nil
 	}
-	// Keep the steps that interrupt a running goroutine outside the standard library, where the line's text is known.
+	// Keep only the steps that interrupt a running goroutine outside the standard library.
 	steps := slices.DeleteFunc(slices.Clone(schedule.steps), func(st step) bool {
-		return st.kind.role() != roleRunning || st.at.code == ""
+		inStandardLibrary := st.at.code == "" // a schedule has no source text for it
+		return st.kind.role() != roleRunning || inStandardLibrary
 	})
 	if err != nil || len(steps) > maxSteps {
 		return
@@ -36,6 +37,7 @@ func (s *search) addHints(f *Failure) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, st := range steps {
+		// A place needs at most two hints: one for a preemption, and one for a delay of any length.
 		isSimilar := func(h hint) bool { return h.anchor == st.at && (h.delay == 0) == (st.delay == 0) }
 		if !slices.ContainsFunc(s.hints, isSimilar) {
 			s.hints = append(s.hints, hint{st.at, st.delay})
@@ -91,23 +93,12 @@ func (w *worker) tryHints(t *testState, hints []hint) *jobResult {
 	return r
 }
 
-// switchesIn returns the scheduling decisions (switches) that may make a test fail in the way that another test did.
-// The hint says at which line the other test was preempted or delayed, and on which visit to that line. Of the visits
-// in run, switchesIn takes the few whose number is closest, and proposes for each a preemption, a delay, or both. A
-// preemption lets only one other goroutine go first, and a short delay all of them.
+// switchesIn proposes ways to make a test fail as another one did, which was preempted or delayed at the source line of
+// h. run is a logged run of the test. For a few of its visits to that line, the result has a preemption and, if
+// mayDelay is set, a delay. A preemption lets only one other goroutine go first, and a short delay all of them.
 func (h hint) switchesIn(run *anchoredRun, mayDelay bool) (switches []overlay.Switch) {
 	const maxPoints, shortDelay = 6, time.Millisecond
-	var points []anchoredPoint
-	for _, p := range run.points {
-		// Operation is 0 where the runtime does not consult the schedule.
-		canInterrupt := p.role == roleRunning && p.Operation != 0
-		if p.site == h.site && canInterrupt {
-			points = append(points, p)
-		}
-	}
-	slices.SortStableFunc(points, func(a, b anchoredPoint) int {
-		return cmp.Compare(occurrenceDistance(a.occurrence, h.occurrence), occurrenceDistance(b.occurrence, h.occurrence))
-	})
+	points := h.visitsIn(run)
 	for _, p := range points[:min(len(points), maxPoints)] {
 		add := func(next uint32) {
 			switches = append(switches, overlay.Switch{Goroutine: p.Goroutine, Operation: p.Operation, Next: next})
@@ -122,4 +113,19 @@ func (h hint) switchesIn(run *anchoredRun, mayDelay bool) (switches []overlay.Sw
 		}
 	}
 	return switches
+}
+
+// visitsIn returns the points of run at which a goroutine passes the source line of h and can be interrupted. If h was
+// taken from the n-th visit to that line, the visits closest to the n-th come first.
+func (h hint) visitsIn(run *anchoredRun) (points []anchoredPoint) {
+	for _, p := range run.points {
+		consultsSchedule := p.Operation != 0 // elsewhere the runtime would ignore a preemption or delay
+		if p.site == h.site && p.role == roleRunning && consultsSchedule {
+			points = append(points, p)
+		}
+	}
+	slices.SortStableFunc(points, func(a, b anchoredPoint) int {
+		return cmp.Compare(occurrenceDistance(a.occurrence, h.occurrence), occurrenceDistance(b.occurrence, h.occurrence))
+	})
+	return points
 }

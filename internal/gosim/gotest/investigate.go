@@ -91,7 +91,7 @@ func (s *search) investigate(ctx context.Context, w *worker, t Test, r *failedRu
 	outOfTime := func() bool { return time.Now().After(end) || ctx.Err() != nil || s.exceedsShrinkBudget(t.Package) }
 	// A saved schedule is small already. If its failure is accepted and needs no delay, shrinking could tell nothing new,
 	// so it gets no time.
-	isSettled := r.file != nil && !r.outdated && s.isAccepted(r.outcome.symptom) && totalDelay(r.outcome.Switches) == 0
+	isSettled := r.hasCurrentFile() && s.isAccepted(r.outcome.symptom) && totalDelay(r.outcome.Switches) == 0
 	if isSettled && !s.ExplainKnown {
 		outOfTime = func() bool { return true }
 	}
@@ -101,17 +101,16 @@ func (s *search) investigate(ctx context.Context, w *worker, t Test, r *failedRu
 		t = s.asMember(t)
 	}
 	f := w.shrink(t, r, outOfTime)
-	f.file, f.outdated, f.Hinted, f.Starved = r.file, r.outdated, r.hinted, r.starved
-	// A fixed schedule that came neither from a file nor from the exhaustive search is the default one.
-	f.ByDefault = r.schedule.Replay && len(r.schedule.Switches) == 0 && r.file == nil && !f.FoundExhaustively()
-	alreadySaved := r.file != nil && !r.outdated && finding.ID(r.file.Cause) == finding.ID(f.Cause())
+	f.recordOrigin(r)
+
+	alreadySaved := r.hasCurrentFile() && finding.ID(r.file.Cause) == finding.ID(f.Cause())
 	if !alreadySaved {
 		f.scheduleText = w.formatSchedule(w.withMargin(t, f))
 	}
-	ignored := f.Rank() == finding.Timing && s.Timing == finding.TimingOff
-	if ignored || s.isAccepted(f.Cause()) && !s.ExplainKnown {
+	if !s.wantsDetails(f) {
 		return f
 	}
+
 	w.recordTraces(t, f)
 	// A hinted failure was found by preempting or delaying the test where another one fails. One such place can break
 	// dozens of tests, whose rates would cost more than the search.
@@ -121,6 +120,26 @@ func (s *search) investigate(ctx context.Context, w *worker, t Test, r *failedRu
 		f.Sampled, f.Failing = w.failureRate(t, outOfTime)
 	}
 	return f
+}
+
+// hasCurrentFile reports whether the schedule of r was loaded from a file that needs no refresh.
+func (r *failedRun) hasCurrentFile() bool { return r.file != nil && !r.outdated }
+
+// recordOrigin notes in f which part of the search has produced its failed run r.
+func (f *Failure) recordOrigin(r *failedRun) {
+	f.file, f.outdated, f.Hinted, f.Starved = r.file, r.outdated, r.hinted, r.starved
+	// A fixed schedule without preemptions is the default one, unless it came from a file or the exhaustive search.
+	neverPreempts := r.schedule.Replay && len(r.schedule.Switches) == 0
+	f.ByDefault = neverPreempts && r.file == nil && !f.FoundExhaustively()
+}
+
+// wantsDetails reports whether f is worth tracing and measuring. It is not if it needs a delay and the user ignores
+// such failures, or if the user has accepted it and did not ask to have known findings explained.
+func (s *search) wantsDetails(f *Failure) bool {
+	if ignored := f.Rank() == finding.Timing && s.Timing == finding.TimingOff; ignored {
+		return false
+	}
+	return !s.isAccepted(f.Cause()) || s.ExplainKnown
 }
 
 // shrinkDeadline returns the time at which an investigation that begins now must end. If the search has a time limit,

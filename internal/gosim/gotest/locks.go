@@ -19,8 +19,8 @@ type lockRequest struct {
 type lockTable map[string][]lockRequest
 
 // apply updates the table of each goroutine's locks with one step of a trace, in which s.Number is the goroutine and
-// s.Object the lock. If the step requests a lock that the goroutine does not hold yet, apply returns that request and
-// true.
+// s.Object the lock. If the step requests a lock, apply returns that request, and ok says whether it is new to the
+// table. It is not if the goroutine holds the lock already.
 func (h lockTable) apply(s overlay.Step) (request lockRequest, ok bool) {
 	switch s.Event {
 	case overlay.EventLock, overlay.EventRLock:
@@ -62,28 +62,33 @@ func innermost(places []string) string {
 type lockWait struct{ waiter, holder lockRequest }
 
 // lockWaits replays the lock operations of a trace, and returns the goroutines that are blocked on a held lock at its
-// end, by their ID in tracebacks. A goroutine that has requested a lock holds it, unless it is still blocked on it.
+// end, by their ID in tracebacks. A trace shows requests for locks, but not when they are granted. So a goroutine that
+// has requested a lock counts as its holder, unless it is still blocked on that request.
 func lockWaits(steps []overlay.Step) map[string]lockWait {
-	// By goroutine (s.Number): the locks that it has requested, its latest request, and the request that it is blocked on.
-	locks, latest, waits := lockTable{}, map[string]lockRequest{}, map[string]lockRequest{}
-	heldAlready := map[string]bool{} // the latest request is for a lock that the goroutine holds
+	// All of these are indexed by the goroutine's number in the trace.
+	locks := lockTable{}               // the locks that it has requested and not released
+	latest := map[string]lockRequest{} // its latest request
+	heldAlready := map[string]bool{}   // whether it held the lock of that request before
+	waits := map[string]lockRequest{}  // the request on which it is blocked
 	for _, s := range steps {
 		request, isNew := locks.apply(s)
 		if s.Event == overlay.EventLock || s.Event == overlay.EventRLock {
 			latest[s.Number], heldAlready[s.Number] = request, !isNew
 		}
 		delete(waits, s.Number) // any step of a goroutine ends its wait
-		if s.Event == overlay.EventBlock && parseWaitReason(s.Why) == waitLock && len(locks[s.Number]) > 0 {
+		blocksOnLock := s.Event == overlay.EventBlock && parseWaitReason(s.Why) == waitLock
+		if blocksOnLock && len(locks[s.Number]) > 0 {
 			waits[s.Number] = latest[s.Number]
 		}
 	}
+
+	// Find a holder for each waiting goroutine. Of several, the last in sorted order is taken, for a stable result.
 	blocked, goroutines := map[string]lockWait{}, slices.Sorted(maps.Keys(locks))
 	for waiter, request := range waits {
-		// The holder is a goroutine that has requested the same lock, and is not still waiting with that request.
 		for _, g := range goroutines {
 			i := locks.find(g, request.lock)
 			onlyWaits := waits[g].lock == request.lock && !heldAlready[g]
-			if i >= 0 && !onlyWaits {
+			if holds := i >= 0 && !onlyWaits; holds {
 				blocked[request.goroutine] = lockWait{waiter: request, holder: locks[g][i]}
 				if g == waiter { // it waits for itself, so other holders do not matter
 					break
@@ -137,28 +142,22 @@ func (l LockInversion) Rows() []Row {
 func (p *Package) lockInversions(steps []overlay.Step) (inversions []LockInversion) {
 	locks, edges, handedOff := lockTable{}, map[lockEdge]nestedLock{}, handedOffLocks(steps)
 	for _, s := range steps {
-		requested, ok := locks.apply(s)
-		if !ok {
+		requested, isNewRequest := locks.apply(s)
+		if !isNewRequest {
 			continue
 		}
 		// These are the locks that the goroutine held before this request, which is the last entry.
 		heldLocks := locks[s.Number][:len(locks[s.Number])-1]
 		for i, held := range heldLocks {
-			nested := nestedLock{held: held, requested: requested}
-			for k, o := range heldLocks {
-				if k != i {
-					nested.others = append(nested.others, o.lock)
-				}
-			}
+			// Check each ordered pair once. A lock that another goroutine releases (handed off) causes no such deadlock.
 			e := lockEdge{held.lock, requested.lock}
-			// Check each ordered pair once. A lock that another goroutine releases (handed off) causes no such
-			// deadlock.
 			if _, known := edges[e]; known || handedOff[held.lock] {
 				continue
 			}
+			nested := nestedLock{held: held, requested: requested, others: locksExcept(heldLocks, i)}
 			edges[e] = nested
-			reverse, ok := edges[lockEdge{requested.lock, held.lock}]
-			if ok && reverse.canDeadlock(nested) && reverse.inModule(p) && nested.inModule(p) {
+			reverse, inverted := edges[lockEdge{requested.lock, held.lock}]
+			if inverted && reverse.canDeadlock(nested) && reverse.inModule(p) && nested.inModule(p) {
 				inversions = append(inversions, LockInversion{
 					p.locate(reverse.held.at), p.locate(reverse.requested.at), p.locate(held.at), p.locate(requested.at),
 				})
@@ -166,6 +165,16 @@ func (p *Package) lockInversions(steps []overlay.Step) (inversions []LockInversi
 		}
 	}
 	return inversions
+}
+
+// locksExcept returns the locks of all requests but the i-th.
+func locksExcept(requests []lockRequest, i int) (locks []uint64) {
+	for k, request := range requests {
+		if k != i {
+			locks = append(locks, request.lock)
+		}
+	}
+	return locks
 }
 
 // handedOffLocks returns the locks that one goroutine acquires and another releases. The goroutine that acquired

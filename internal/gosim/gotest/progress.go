@@ -63,7 +63,7 @@ func (r *progressReporter) startActivity(activity string) (done func()) {
 	})
 }
 
-// reportProgress reports how far the tests have come.
+// reportProgress tells the user which tests are running, how many have finished, and the numbers of runs and findings.
 func (s *search) reportProgress() {
 	if s.Show == nil {
 		return
@@ -71,13 +71,10 @@ func (s *search) reportProgress() {
 	p := Progress{Runs: s.runs.Load(), Tests: len(s.tests), Findings: int(s.published.Load())}
 	s.mu.Lock()
 	for _, t := range s.tests {
-		// With a budget, a test that has not been given its share yet wants no seeds, but is not finished either.
-		awaitsAllowance := s.Budget > 0 && t.allowance == 0 && t.assigned == 0
 		switch {
 		case t.occupied > 0: // Some worker is busy with it.
 			p.Running = append(p.Running, t.Name)
-		// It was skipped or hangs (closed), or it is past its first run (ready) and has used up its seeds or its time.
-		case t.closed.Load() || t.ready && !awaitsAllowance && !s.wantsSeeds(t):
+		case s.needsNoMoreRuns(t):
 			p.Finished++
 		}
 	}
@@ -88,4 +85,15 @@ func (s *search) reportProgress() {
 	}
 	s.mu.Unlock()
 	s.reporter.report(p)
+}
+
+// needsNoMoreRuns reports whether t was skipped, hangs, or has used up its seeds or its time. The caller holds s.mu.
+func (s *search) needsNoMoreRuns(t *testState) bool {
+	if skippedOrHangs := t.closed.Load(); skippedOrHangs {
+		return true
+	}
+	// Two kinds of tests want no seeds only because they have not got that far.
+	awaitsFirstRun := !t.ready
+	awaitsShareOfBudget := s.Budget > 0 && t.allowance == 0 && t.assigned == 0
+	return !awaitsFirstRun && !awaitsShareOfBudget && !s.wantsSeeds(t)
 }

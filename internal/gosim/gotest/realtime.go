@@ -141,16 +141,23 @@ func (w *worker) mayBeArtifact(t Test, r *failedRun) bool {
 	// A goroutine that spins while others could run is an artifact, since Go's own scheduler would have preempted it.
 	case o.stopped():
 		return errors.Is(o.stopReason, errSpins) && o.othersRunnable
-	case o.Uses.Has(overlay.UsedChild): // a child runs in real time, so the switches must decide the result every time
-		// The same seed without any switches must pass, and the failing schedule must fail, three times in a row.
-		noSwitches := overlay.RunConfig{Seed: r.schedule.Seed, Modes: r.schedule.Modes, Replay: true}
-		for range 3 {
-			if w.run(t, noSwitches).Failed || !w.run(t, r.schedule).Failed {
-				return true
-			}
-		}
+	case o.Uses.Has(overlay.UsedChild): // a child process runs in real time, which the schedule does not control
+		return !w.scheduleDecides(t, r.schedule)
 	}
 	return false
+}
+
+// scheduleDecides reports whether, several times in a row, t fails under the given schedule and passes with the same
+// seed but no preemptions or delays.
+func (w *worker) scheduleDecides(t Test, failing overlay.RunConfig) bool {
+	const repetitions = 3
+	undisturbed := overlay.RunConfig{Seed: failing.Seed, Modes: failing.Modes, Replay: true}
+	for range repetitions {
+		if w.run(t, undisturbed).Failed || !w.run(t, failing).Failed {
+			return false
+		}
+	}
+	return true
 }
 
 // confirmFailure returns the result for a failed run. That is the failure itself, unless it may be an artifact of

@@ -64,8 +64,9 @@ type followedRun struct {
 }
 
 // follow replays a saved schedule on code that may have been edited since. It starts with a run under base, and adds
-// the steps (preemptions, delays and other decisions) one at a time. Each goes to the point of the latest run that most
-// resembles the one where it was recorded, and the test then runs again. d can divert one step to a worse match.
+// the saved steps (preemptions, delays and other decisions) one at a time. It makes each step at the point of the
+// latest run that most resembles the recorded one, and then runs the test again. The caller can pass a detour d to make
+// one of the steps at a worse match. The result is the last run, and says how well the steps have fitted the code.
 func (f *follower) follow(base Schedule, steps []step, d detour) followedRun {
 	result := followedRun{anchoredRun: f.run(base), exact: true}
 	state := placementState{goroutines: map[string]uint32{}}
@@ -73,29 +74,39 @@ func (f *follower) follow(base Schedule, steps []step, d detour) followedRun {
 		if result.outcome.outOfTime {
 			break
 		}
-		places := f.placements(st, result.anchoredRun, state)
-		if diverted := d.step == i && d.rank > 0; diverted && len(places) > 0 {
-			// Skip the best place, and begin with the d.rank-th of the others at which the step has an effect.
-			others := slices.DeleteFunc(places[1:], func(p placement) bool { return !p.possible })
-			places = others[min(d.rank-1, len(others)):]
-		}
-		// Record how well the schedule still fits the code: the first step without a plausible place, and whether all steps
-		// have matched exactly.
-		if result.lost == nil && (len(places) == 0 || !places[0].plausible) {
-			result.lost = &steps[i]
-		}
-		result.exact = result.exact && len(places) > 0 && places[0].distance == 0 && places[0].possible
+		places := d.divert(i, f.placements(st, result.anchoredRun, state))
+		result.recordFit(&steps[i], places)
 		if len(places) == 0 {
 			continue
 		}
 		place, point := places[0], result.points[places[0].point]
 		state.record(st, point.Goroutine, place)
-		// A step that sets a random stream is needless if the stream has that state already.
-		if place.possible && (st.kind != stepRandom || point.State() != st.state) {
+		alreadyInEffect := st.kind == stepRandom && point.State() == st.state // the random stream has that state
+		if place.possible && !alreadyInEffect {
 			result.anchoredRun = f.run(st.addTo(result.schedule, point, place.next))
 		}
 	}
 	return result
+}
+
+// divert returns the places that remain for the step with the given index, the best first. If d is about that step, it
+// drops the best place and those where the step has no effect, and returns the rest from the d.rank-th on.
+func (d detour) divert(stepIndex int, places []placement) []placement {
+	if d.step != stepIndex || d.rank <= 0 || len(places) == 0 {
+		return places
+	}
+	others := slices.DeleteFunc(places[1:], func(p placement) bool { return !p.possible })
+	return others[min(d.rank-1, len(others)):]
+}
+
+// recordFit updates r.lost and r.exact for the step st, which is to be made at the first of places.
+func (r *followedRun) recordFit(st *step, places []placement) {
+	hasPlausiblePlace := len(places) > 0 && places[0].plausible
+	hasExactPlace := len(places) > 0 && places[0].distance == 0 && places[0].possible
+	if r.lost == nil && !hasPlausiblePlace {
+		r.lost = st
+	}
+	r.exact = r.exact && hasExactPlace
 }
 
 // addTo returns a copy of schedule s that also makes the decision st at point p of a run. If the decision is to run
@@ -184,23 +195,35 @@ func (f *follower) placements(st step, run *anchoredRun, state placementState) (
 			places = append(places, placement{match: m.and(g.match), point: i, possible: consultsSchedule})
 		}
 	}
-	byDistance := func(a, b placement) int { return cmp.Compare(a.distance, b.distance) }
-	slices.SortStableFunc(places, byDistance)
+	sortPlacements(places)
 	places = places[:min(len(places), maxPoints)]
 	if st.next == "" {
 		return places
 	}
-	// The step also names the goroutine to run next. Pair each point with each candidate for that.
+	return f.pairWithNext(places, st.next, run, state)
+}
+
+// pairWithNext completes the places of a step that also names the goroutine to run next. It pairs each place with each
+// goroutine of the run that nextName may stand for, and returns the pairs, the best match first.
+func (f *follower) pairWithNext(places []placement, nextName string, run *anchoredRun,
+	state placementState) []placement {
 	var withNext []placement
-	for _, next := range f.candidates(st.next, run, state) {
+	for _, next := range f.candidates(nextName, run, state) {
 		for _, place := range places {
 			if p := run.points[place.point]; p.Goroutine != next.number {
-				withNext = append(withNext, placement{place.and(next.match), place.point, next.number, p.MayRun(next.number)})
+				withNext = append(withNext, placement{
+					match: place.and(next.match), point: place.point, next: next.number, possible: p.MayRun(next.number),
+				})
 			}
 		}
 	}
-	slices.SortStableFunc(withNext, byDistance)
+	sortPlacements(withNext)
 	return withNext
+}
+
+// sortPlacements puts the best match first, and keeps the order of equally good ones.
+func sortPlacements(places []placement) {
+	slices.SortStableFunc(places, func(a, b placement) int { return cmp.Compare(a.distance, b.distance) })
 }
 
 // A candidate is a goroutine of a run that a name in the file may stand for.

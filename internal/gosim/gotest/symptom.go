@@ -149,36 +149,48 @@ func (p *Package) ownPosition(s *stack) string {
 	return ""
 }
 
-// blockedSite chooses the position that stands for a deadlock or a leak. The set of all blocked goroutines would not
-// do, because it varies with what bystanders happened to be doing. Idle workers usually receive or select, and those
-// who wait for a WaitGroup are only victims, so any other wait is more likely to be the cause.
+// blockedSite chooses the source position that stands for a deadlock or a leak: that of the goroutine which most likely
+// caused it, or "" if there is none. The set of all blocked goroutines would not do, because it varies with what
+// bystanders happened to be doing.
 func (p *Package) blockedSite(stacks []stack) string {
-	// suspicion ranks a goroutine: the higher, the likelier it is the cause. Those that receive or select get 2 or 3.
-	suspicion := func(s *stack) int {
-		switch {
-		case s.reason == waitLock:
-			return 5
-		case s.reason == waitSend || s.reason == waitCond:
-			return 4
-		case s.reason == waitGroup:
-			return 1
-		case s.reason == waitOther || s.reason == waitSleep:
-			return 0
-		case s.createdBy.hasPrefix("testing."): // the goroutine of a test
-			return 3
-		}
-		return 2
-	}
+	// Consider only goroutines that have a frame in the module under test.
 	stacks = slices.DeleteFunc(slices.Clone(stacks), func(s stack) bool { return p.ownPosition(&s) == "" })
 	if len(stacks) == 0 {
 		return ""
 	}
-	// Take the most suspicious goroutine that has a frame in the module under test. Names break ties, for a stable result.
+	// Take the most suspicious one. Names break ties, for a stable result.
 	chosen := slices.MinFunc(stacks, func(a, b stack) int {
-		return cmp.Or(suspicion(&b)-suspicion(&a),
+		return cmp.Or(b.suspicion()-a.suspicion(),
 			strings.Compare(p.siteName(p.ownPosition(&a)), p.siteName(p.ownPosition(&b))))
 	})
 	return p.ownPosition(&chosen)
+}
+
+// suspicion ranks a goroutine by how likely it is to be the cause of a deadlock or a leak. Higher is likelier.
+func (s *stack) suspicion() int {
+	const (
+		unrelated = iota
+		victim    // it only waits for other goroutines to finish
+		idleWorker
+		waitingTest
+		stuckOnSendOrCond
+		stuckOnLock
+	)
+	switch s.reason {
+	case waitLock:
+		return stuckOnLock
+	case waitSend, waitCond:
+		return stuckOnSendOrCond
+	case waitGroup:
+		return victim
+	case waitOther, waitSleep:
+		return unrelated
+	}
+	// It receives, selects or waits for the network. That is normal for a worker, and less so for a test's goroutine.
+	if s.createdBy.hasPrefix("testing.") {
+		return waitingTest
+	}
+	return idleWorker
 }
 
 // raceSymptoms returns a symptom for each report of the race detector. Its name has the sites of both accesses, in an

@@ -143,24 +143,34 @@ func (c *Checker) Store(at sim.Time, s *protocol.Stored) (*Write, []*Violation, 
 	case updated.revision <= old.revision: // concurrent writes may be reported out of order
 		return nil, nil, nil
 	default: // an update
-		w.Effect, w.family, w.Changes = Updates, old.family, changes(old.fields, updated.fields)
-		// Who manages which fields changes with most writes, so it is shown only if nothing else has changed.
-		if len(w.Changes) == 0 {
-			w.Changes = changes(old.ownership(), updated.ownership())
-		}
-		updated.family, updated.creation, updated.replaces = old.family, old.creation, old.replaces
-		updated.deletion, updated.lastWrites = old.deletion, old.lastWrites
+		initUpdated(old, updated, w)
 	}
+	return w, c.commitAndCheck(w, old, updated, s), nil
+}
 
-	// Look for three violations: a write that reverts one which the operator has not seen, too many children of one
-	// parent, and an endless loop of writes. The first needs the state before the write, and the others that after it.
+// initUpdated completes the new version of an object, which inherits the history of the old one, and the write that
+// leads to it.
+func initUpdated(old, updated *object, w *Write) {
+	w.Effect, w.family, w.Changes = Updates, old.family, changes(old.fields, updated.fields)
+	// Who manages which fields changes with most writes, so it is shown only if nothing else has changed.
+	if len(w.Changes) == 0 {
+		w.Changes = changes(old.ownership(), updated.ownership())
+	}
+	updated.family, updated.creation, updated.replaces = old.family, old.creation, old.replaces
+	updated.deletion, updated.lastWrites = old.deletion, old.lastWrites
+}
+
+// commitAndCheck applies the write w, which s reports, and returns the violations that it reveals: it reverts a write
+// that the operator has not seen, gives a parent too many children, or is part of an endless loop of writes. The first
+// check needs the state before the write, and the others that after it.
+func (c *Checker) commitAndCheck(w *Write, old, updated *object, s *protocol.Stored) []*Violation {
 	undo := c.checkUndo(w, old, s)
 	stateBefore := c.activity.state
 	c.commit(w, old, updated)
 	tooManyChildren := c.checkChildren(w, updated)
 	hotLoop := c.noteActivity(w, c.activity.state != stateBefore)
 	violations := []*Violation{undo, tooManyChildren, hotLoop}
-	return w, slices.DeleteFunc(violations, func(v *Violation) bool { return v == nil }), nil
+	return slices.DeleteFunc(violations, func(v *Violation) bool { return v == nil })
 }
 
 // initCreated completes a new object and the write that creates it.

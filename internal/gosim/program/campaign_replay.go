@@ -121,15 +121,7 @@ func (s *savedFinding) reproducedBy(t trial) bool {
 // another seed or timing. In a campaign it also finishes shrinking the finding, and saves a variant that fails.
 func (c *Campaign) reproduced(saved *savedFinding, t trial) {
 	reproducer := &Reproducer{Finding: NewFinding(t.plan, t.Outcome), File: saved.Path}
-	// A cause identifies a finding by its symptom and the faults that it needs. Take it from this run if the file has
-	// none, or if shrinking, which tells what faults are needed, is only finished here.
-	cause := saved.plan.Cause
-	if cause.Unshrunk && !c.isReplay() {
-		c.finishShrinking(saved, reproducer.Finding)
-		cause = reproducer.Finding.Cause()
-	} else if cause.Symptom == "" {
-		cause = reproducer.Finding.Cause()
-	}
+	cause := c.settleCause(saved, reproducer.Finding)
 	reproducer.Stopped = cause.Unshrunk // Stopped means that shrinking has not finished.
 
 	onlyVariantFails := t.plan != saved.plan
@@ -154,6 +146,21 @@ func (c *Campaign) reproduced(saved *savedFinding, t trial) {
 		c.ledger.Reproduced(saved.Saved, occurrence)
 	}
 	c.noteOccurrence(cause, reproducer)
+}
+
+// settleCause returns the cause of a saved finding that has failed again as f. A cause identifies a finding by its
+// symptom and the faults that it needs, which shrinking finds out. So if the file was saved before shrinking was done,
+// a campaign first finishes that.
+func (c *Campaign) settleCause(saved *savedFinding, f *Finding) Cause {
+	cause := saved.plan.Cause
+	switch {
+	case cause.Unshrunk && !c.isReplay():
+		c.finishShrinking(saved, f)
+		return f.Cause()
+	case cause.Symptom == "": // the file names no cause
+		return f.Cause()
+	}
+	return cause
 }
 
 // finishShrinking continues to shrink a finding that was saved before that was done, and updates its file.
@@ -186,29 +193,41 @@ func (c *Campaign) verifyFix(ctx context.Context, saved *savedFinding, t trial) 
 		return
 	}
 
-	// A finding is stale if nothing fails but the runs prove nothing, for example because its file does not fit the
-	// scenario any more (misfit). passed counts the variants that reached a verdict without showing the finding.
-	whyStale, passed := cmp.Or(saved.misfit, t.whyInconclusive()), 0
-	var failure *trial
-	if saved.runnable {
-		c.runInParallel(ctx, neighbors, saved.plan.neighbor, func(_ int, variant trial) bool {
-			if saved.reproducedBy(variant) {
-				failure = &variant
-			} else if variant.err == nil && variant.Unknown() == "" {
-				passed++
-			}
-			return failure == nil
-		})
-	}
+	whyStale := cmp.Or(saved.misfit, t.whyInconclusive())
+	failure, passed := c.runVariants(ctx, saved)
 	if failure != nil {
 		c.reproduced(saved, *failure)
 		return
 	}
 
-	// Nothing has failed. That counts as a fix only if every run was conclusive.
+	// Nothing has failed. That counts as a fix only if the file still fits the scenario and every run was conclusive.
 	if whyStale == "" && passed < neighbors {
 		whyStale = fmt.Sprintf("only %d of the %d runs around it reached a verdict in time", passed, neighbors)
 	}
+	c.recordFixedOrStale(saved, whyStale)
+	c.reportOthers(saved, t) // The run may have shown other violations instead.
+}
+
+// runVariants runs the variants of a saved finding's plan until one shows the finding. It returns that run or nil, and
+// how many variants reached a verdict without showing it.
+func (c *Campaign) runVariants(ctx context.Context, saved *savedFinding) (failure *trial, passed int) {
+	if !saved.runnable {
+		return nil, 0
+	}
+	c.runInParallel(ctx, neighbors, saved.plan.neighbor, func(_ int, variant trial) bool {
+		if saved.reproducedBy(variant) {
+			failure = &variant
+		} else if variant.err == nil && variant.Unknown() == "" {
+			passed++
+		}
+		return failure == nil
+	})
+	return failure, passed
+}
+
+// recordFixedOrStale records that no run has shown a saved finding. It is fixed if whyStale is empty, and otherwise
+// stale: for that reason, the runs prove nothing.
+func (c *Campaign) recordFixedOrStale(saved *savedFinding, whyStale string) {
 	// The ledger, which tracks the state of each finding, takes Passed for fixed and Diverged for stale.
 	result := finding.Passed
 	if whyStale != "" {
@@ -220,8 +239,6 @@ func (c *Campaign) verifyFix(ctx context.Context, saved *savedFinding, t trial) 
 	c.result.Reproducers[finding.ID(saved.Cause)] = &Reproducer{
 		Finding: &Finding{Plan: saved.plan}, Cause: saved.Cause, File: saved.Path,
 	}
-	// The run may have shown other violations instead.
-	c.reportOthers(saved, t)
 }
 
 // reportOthers deals with the violations that the run of a saved finding has shown in place of its own. A campaign

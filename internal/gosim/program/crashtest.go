@@ -51,50 +51,71 @@ func (p *Plan) Recover(limit int, progress func()) ([]Recovery, error) {
 // the other states. It stops when the program performs no further disk operation.
 func (p *Plan) exploreCrashStates(step, limit int, progress func(), result *Recovery) error {
 	const batchSize = 8               // crash points that are run in parallel
-	firstPoint := p.Steps[step].Count // the directive's after=N, a number of disk operations
-	batchStart := firstPoint
+	batchStart := p.Steps[step].Count // the directive's after=N, a number of disk operations
 	for result.Tried < limit {
 		result.All = false
-		var pending []Failure // the variants of this batch that remain to be run
-		after := batchStart   // the crash point of the next result
-		runPoint := func(k int) runResult { return p.runCrashState(step, batchStart+k, 0) }
-		for run := range parallel.Each(min(batchSize, limit-result.Tried), runPoint) {
-			progress()
-			if run.err != nil {
-				return run.err
-			}
-			stateCount, late := run.crashStateCount(step)
-			// late means that the program never reached this disk operation, so all crash points are covered.
-			pastLastOperation := late && after > firstPoint
-			if pastLastOperation || stateCount == 0 {
-				result.All = true
-				break
-			}
-			result.add(run, after, 0)
-			for state := 1; state < stateCount; state++ {
-				pending = append(pending, Failure{After: after, State: state})
-			}
-			after++
+		batch, err := p.runFirstStates(step, batchStart, min(batchSize, limit-result.Tried), progress, result)
+		if err != nil {
+			return err
 		}
-
-		// Run the other states, as far as the limit allows. result.All says that no variant is left untried.
-		total := len(pending)
-		pending = pending[:min(total, limit-result.Tried)]
-		result.All = result.All && len(pending) == total
-		k := 0
-		runState := func(k int) runResult { return p.runCrashState(step, pending[k].After, pending[k].State) }
-		for run := range parallel.Each(len(pending), runState) {
-			progress()
-			if run.err != nil {
-				return run.err
-			}
-			result.add(run, pending[k].After, pending[k].State)
-			k++
+		withinLimit := batch.untried[:min(len(batch.untried), limit-result.Tried)]
+		result.All = batch.isLast && len(withinLimit) == len(batch.untried)
+		if err := p.runOtherStates(step, withinLimit, progress, result); err != nil {
+			return err
 		}
-		if emptyBatch := after == batchStart; result.All || emptyBatch {
+		if result.All || batch.points == 0 {
 			break
 		}
-		batchStart = after
+		batchStart += batch.points
+	}
+	return nil
+}
+
+// A crashBatch is what the runs of state 0 have revealed about consecutive crash points.
+type crashBatch struct {
+	points  int       // how many of the crash points exist
+	isLast  bool      // no crash point follows them
+	untried []Failure // their other states; only After and State are set
+}
+
+// runFirstStates runs state 0 of up to count crash points, from start on, of the power loss at p.Steps[step], and adds
+// the runs to result.
+func (p *Plan) runFirstStates(step, start, count int, progress func(), result *Recovery) (crashBatch, error) {
+	var batch crashBatch
+	runPoint := func(k int) runResult { return p.runCrashState(step, start+k, 0) }
+	for run := range parallel.Each(count, runPoint) {
+		progress()
+		if run.err != nil {
+			return batch, run.err
+		}
+		point := start + batch.points
+		stateCount, operationNeverCame := run.crashStateCount(step)
+		// The directive's own crash point counts even if its disk operation never came.
+		pastLastOperation := operationNeverCame && point > p.Steps[step].Count
+		if pastLastOperation || stateCount == 0 {
+			batch.isLast = true
+			break
+		}
+		result.add(run, point, 0)
+		for state := 1; state < stateCount; state++ {
+			batch.untried = append(batch.untried, Failure{After: point, State: state})
+		}
+		batch.points++
+	}
+	return batch, nil
+}
+
+// runOtherStates runs the given variants of the power loss at p.Steps[step], and adds the runs to result.
+func (p *Plan) runOtherStates(step int, variants []Failure, progress func(), result *Recovery) error {
+	runVariant := func(k int) runResult { return p.runCrashState(step, variants[k].After, variants[k].State) }
+	done := 0
+	for run := range parallel.Each(len(variants), runVariant) {
+		progress()
+		if run.err != nil {
+			return run.err
+		}
+		result.add(run, variants[done].After, variants[done].State)
+		done++
 	}
 	return nil
 }

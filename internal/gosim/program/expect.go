@@ -72,8 +72,8 @@ func (e Expectation) hasPattern() bool {
 // Failed is the property that is violated if a server ends by itself with an error.
 const Failed = "no server fails"
 
-// Effect implements sim.Observer. It feeds each line of output to the history, roles, expectations and assertions,
-// and checks how programs exit.
+// Effect implements sim.Observer. It checks what the programs report: their output, their assertions, their use of
+// something that is not simulated, and their exits.
 func (w *world) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 	h, text := w.hosts[s.Node-1], e.Msg.Text
 	// Sending counts as activity, although there is no line of output.
@@ -85,25 +85,7 @@ func (w *world) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 	}
 	switch e.Msg.Kind {
 	case Output:
-		w.recordHistory(h, s.At, text)
-		if strings.HasPrefix(text, "panic: ") || strings.HasPrefix(text, "fatal error: ") {
-			h.fatal = text
-		}
-		w.recordActivity(h, text)
-		h.rememberOutput(text)
-		h.parseStackLine(text)
-		if h.group.Test {
-			w.handleTestLine(h, text)
-		}
-		if state, ok := strings.CutPrefix(text, "state "); ok {
-			w.recordState(h, state)
-		}
-		w.assignRoles(h.machine.id, text)
-		w.matchOutput(h, text)
-		w.checkSDKRecord(h, text) // the program may send SDK output to stdout
-		if validFrom := certStartDate(text); validFrom.After(w.plan.Date) {
-			w.recordMissing(h, "its certificate is not valid yet: write date "+validFrom.AddDate(0, 0, 1).Format(time.DateOnly))
-		}
+		w.handleOutputLine(h, s.At, text)
 	case Asserts:
 		w.checkSDKRecord(h, text)
 	case Missing: // the program needed something that is not simulated
@@ -111,6 +93,35 @@ func (w *world) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 	case Exit:
 		w.clearRoles(s.Node)
 		w.checkExit(h, text)
+	}
+}
+
+// handleOutputLine passes a line that h printed to everything that watches the programs' output.
+func (w *world) handleOutputLine(h *host, at sim.Time, line string) {
+	w.recordHistory(h, at, line)
+
+	// Keep what a report on a later failure of h needs.
+	if strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ") {
+		h.fatal = line
+	}
+	w.recordActivity(h, line)
+	h.rememberOutput(line)
+	h.parseStackLine(line)
+
+	// Look for test results, states, roles, expected lines and assertions.
+	if h.group.Test {
+		w.handleTestLine(h, line)
+	}
+	if state, ok := strings.CutPrefix(line, "state "); ok {
+		w.recordState(h, state)
+	}
+	w.assignRoles(h.machine.id, line)
+	w.matchOutput(h, line)
+	w.checkSDKRecord(h, line) // the program may print its assertions to stdout
+
+	// If the line complains of a certificate that starts after the simulated date, tell the user which date would do.
+	if validFrom := certStartDate(line); validFrom.After(w.plan.Date) {
+		w.recordMissing(h, "its certificate is not valid yet: write date "+validFrom.AddDate(0, 0, 1).Format(time.DateOnly))
 	}
 }
 
@@ -204,32 +215,36 @@ func (h *host) parseStackLine(line string) {
 }
 
 // checkExit decides whether the exit of a program violates a property; exitStatus is the text for the report. Tests and
-// "expect succeeds" commands must succeed. Clients may fail. A server may fail only in response to SIGTERM, or without
-// a panic if it will be restarted.
+// "expect succeeds" commands must succeed. Clients may fail, and checkServerFailure has the rules for servers.
 func (w *world) checkExit(h *host, exitStatus string) {
 	// A program that exits without having been signaled is done, and is not restarted when the faults end.
 	h.finished = h.stopRequests == 0
-	exit := h.proc.exit
-	success := exit == exitSuccess
-	if h.group.Test {
-		w.runningTests--
-	}
-	// h.fatal is the program's latest panic, if any.
-	exitedWithError, isRestarted := h.fatal == "" && exit == exitError, h.group.Every > 0
+	failed := h.proc.exit != exitSuccess
 	switch {
-	case h.group.Test && success: // the test has passed
 	case h.group.Test:
-		w.violateByExit(testPasses, h, h.exitReason(exitStatus))
+		w.runningTests--
+		if failed {
+			w.violateByExit(testPasses, h, h.exitReason(exitStatus))
+		}
 	case h.check != nil: // the command of an "expect succeeds"
 		h.exited = true
-		if !success {
+		if failed {
 			w.violateByExit(h.check.String(), h, h.exitReason(exitStatus), h.earlierLines...)
 		}
-	case h.group.Client || success: // no server has failed
-	case h.stopRequests > 0 && exit == exitTerminated: // it was asked to stop
+	case failed && !h.group.Client:
+		w.checkServerFailure(h, exitStatus)
+	}
+}
+
+// checkServerFailure records a violation for a server that has exited unsuccessfully, unless it did so in response to
+// SIGTERM, or it has not panicked and will be restarted.
+func (w *world) checkServerFailure(h *host, exitStatus string) {
+	panicked, isRestarted := h.fatal != "", h.group.Every > 0
+	exitedWithError := !panicked && h.proc.exit == exitError
+	switch {
+	case h.stopRequests > 0 && h.proc.exit == exitTerminated: // it was asked to stop
 	case h.stopRequests > 1 && exitedWithError: // many servers exit at once on a second signal
-	// The server will be restarted. The failure counts only if it is still down at the end of the run.
-	case isRestarted && exitedWithError:
+	case isRestarted && exitedWithError: // the failure counts only if it is still down at the end of the run
 		h.lastFailure = h.exitReason(exitStatus)
 	default:
 		w.violateByExit(Failed, h, h.exitReason(exitStatus))

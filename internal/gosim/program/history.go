@@ -87,17 +87,20 @@ func (w *world) recordHistory(h *host, at sim.Time, line string) {
 		id = len(recorder.clientIDs)
 	}
 	client, isCall := history.Client{ID: id, Name: h.name}, strings.Fields(line)[0] == "call"
-	tentative, hasTentative := recorder.tentative[h.proc]
-	switch {
-	case isClient: // all its lines count
-	// A server may log "call to n2 failed". So its call of an unknown operation is held back until a return follows.
-	case isCall && hasModel && !h.group.Client && !history.IsKnownCall(line):
-		recorder.tentative[h.proc] = printedLine{at, line}
-		return
-	case !isCall && !hasTentative: // a return without any call
-		return
-	case !isCall: // the line that was held back was a call after all
-		recorder.Record(client, tentative.at, tentative.text)
+	if !isClient {
+		// A server may log "call to n2 failed". So its call of an unknown operation is held back until a return follows.
+		mayBeLogLine := isCall && hasModel && !h.group.Client && !history.IsKnownCall(line)
+		heldBack, hasHeldBack := recorder.tentative[h.proc]
+		switch {
+		case mayBeLogLine:
+			recorder.tentative[h.proc] = printedLine{at, line}
+			return
+		case isCall: // the process becomes a client with this line
+		case hasHeldBack: // this return shows that the line that was held back was a call after all
+			recorder.Record(client, heldBack.at, heldBack.text)
+		default: // a return without any call
+			return
+		}
 	}
 	recorder.clientIDs[h.proc] = id
 	recorder.Record(client, at, line)

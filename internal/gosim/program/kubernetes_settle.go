@@ -66,9 +66,10 @@ func (c *clusterRun) advanceUntil(done func() bool) error {
 		}
 		for _, h := range w.hosts {
 			isPartOfCluster := h.group.operator || h.group.cluster != nil
-			// Life counts how often a host has started.
-			hasRestarted := w.Life(h.id) > 1 && w.Now().Sub(h.proc.began) <= sim.Second
-			if isPartOfCluster && w.Life(h.id) > 0 && (!w.Up(h.id) || hasRestarted) {
+			starts := w.Life(h.id)
+			isDown := starts > 0 && !w.Up(h.id)
+			restartedInThisStep := starts > 1 && w.Now().Sub(h.proc.began) <= sim.Second
+			if isPartOfCluster && (isDown || restartedInThisStep) {
 				c.lastDown = w.Now()
 			}
 		}
@@ -103,34 +104,39 @@ func (c *clusterRun) awaitConvergence(circumstance string) (bool, error) {
 }
 
 // checkEnd checks the objects of a Kubernetes cluster whose writes have stopped. It records a violation, or why the run
-// has no verdict. A run without faults that passes is then summarized for comparison with other runs, and probed for
-// update loops that need slow watches to show.
+// has no verdict. A run without faults that passes goes on to checkFaultFreeEnd.
 func (c *clusterRun) checkEnd() error {
 	w, outcome := c.world, &c.world.outcome
 	v := c.checker.CheckEndState(w.Now())
-	// The workload, the objects that the scenario applies and deletes, is stuck if one of these requests is still pending.
-	// c.obstacle is the API server's last refusal of it.
-	switch isStuck := len(c.queue) > 0; {
-	// A stuck workload makes violations meaningless, except for a deletion that never finishes: an apply waits for the
-	// deletion of its predecessor, so that may be why it is stuck.
+	// The workload is the scenario's requests to apply and delete objects. If one is still pending, violations mean
+	// nothing, except for a deletion that never finishes: an apply waits for the deletion of its predecessor, so that may
+	// be why the workload is stuck.
+	isStuck := len(c.queue) > 0
+	isRefused := isStuck && c.obstacle != nil // the API server has refused the pending request
+	switch {
 	case v != nil && (!isStuck || v.Property == kube.DeletionsFinish):
 		c.violate(v)
-		return nil
-	case isStuck && c.obstacle != nil && !w.plan.hasFaults(): // No fault is to blame, so this is an error.
+	case isRefused && !w.plan.hasFaults(): // No fault is to blame, so this is an error.
 		return kube.Explain(c.obstacle, c.allManifests)
-	case isStuck && c.obstacle != nil:
+	case isRefused:
 		outcome.Undecided = "the workload is stuck: " + kube.Explain(c.obstacle, c.allManifests).Error()
-		return nil
 	case isStuck || !c.ready:
 		outcome.Undecided = "the workload is not done, since the control plane was not ready in time"
-		return nil
-	case w.plan.hasFaults() && !c.hasReference:
+	case !w.plan.hasFaults():
+		return c.checkFaultFreeEnd()
+	case !c.hasReference:
 		outcome.Unjudged = append(outcome.Unjudged,
 			"the run was not compared with runs without faults, since these do not pass")
-		return nil
-	case w.plan.hasFaults():
-		return nil
-	case !c.checker.OperatorHasReacted(w.plan.workloadStart()):
+	}
+	return nil
+}
+
+// checkFaultFreeEnd finishes a run without faults whose objects are in order. Such a run has a verdict only if the
+// operator has reacted to the workload. It is then summarized for comparison with other runs, and probed for update
+// loops that need slow watches to show.
+func (c *clusterRun) checkFaultFreeEnd() error {
+	w, outcome := c.world, &c.world.outcome
+	if !c.checker.OperatorHasReacted(w.plan.workloadStart()) {
 		outcome.Undecided = "the operator wrote nothing in response to the workload"
 		if c.lastError != "" {
 			outcome.Undecided += fmt.Sprintf("; its last error is: %.1000s", cli.Printable(c.lastError))

@@ -73,28 +73,30 @@ func (t *Timeline) interpretations(s suite) []interpretation {
 // recording t is replayed, based on how much it shows of the real answers. It stores the decision in r, the set of
 // guesses about what the recording leaves open. s describes the release that was recorded.
 func (t *Timeline) inferReplyPolicy(kind string, s suite, r *interpretation) {
-	// t.Determinism says how alike repeated runs of the real code are: the same (exact), the same only in the counts per
-	// millisecond (aggregate), or different. Cases that do not return get the default rule at the end.
 	succeeded := slices.ContainsFunc(t.Events, func(e Event) bool { return e.succeededRequest() == kind })
 	requestsRecorded := t.has(kind+"-sent") || t.has(kind+"-reply")
-	switch {
-	case t.hasRules(kind):
-		// The script's own rules will override the default below.
-	case s.legacy && kind == toRemove && t.Determinism == exact && !t.hasReplies():
-		// In legacy releases no state shows how a remove went, so use the default.
-	case t.Determinism == exact && (requestsRecorded || succeeded),
-		t.Determinism == aggregate && succeeded && !t.has(kind+"-reply"):
-		// The timing is repeatable: a request succeeds at the moment when a recorded state change shows it.
-		r.successImplied[kind] = true
-		return
-	case requestsRecorded:
-		// The timing varies: derive general rules from the recorded requests and replies.
-		r.answers = append(r.answers, t.learnRules(kind)...)
-		return
+	// In legacy releases no state shows how a remove went.
+	outcomeHidden := s.legacy && kind == toRemove && t.Determinism == exact && !t.hasReplies()
+	// t.Determinism says how alike repeated runs of the real code are: the same (exact), the same only in the counts per
+	// millisecond (aggregate), or different.
+	timingRepeats := t.Determinism == exact && (requestsRecorded || succeeded) ||
+		t.Determinism == aggregate && succeeded && !t.has(kind+"-reply")
+	assumeSuccess := func() {
+		r.answers = append(r.answers, Answer{To: kind, With: withOK, RoundTrip: defaultRoundTripMs})
+		r.successAssumed[kind] = true
 	}
-	// By default all requests are assumed to succeed.
-	r.answers = append(r.answers, Answer{To: kind, With: withOK, RoundTrip: defaultRoundTripMs})
-	r.successAssumed[kind] = true
+	switch {
+	case t.hasRules(kind): // The script's own rules will override the assumption.
+		assumeSuccess()
+	case outcomeHidden:
+		assumeSuccess()
+	case timingRepeats: // A request succeeds at the moment when a recorded state change shows it.
+		r.successImplied[kind] = true
+	case requestsRecorded: // The timing varies, so derive general rules from the recorded requests and replies.
+		r.answers = append(r.answers, t.learnRules(kind)...)
+	default:
+		assumeSuccess()
+	}
 }
 
 // hasRules reports whether the script says how requests of a kind are answered.

@@ -28,30 +28,13 @@ func (r *runner) collect(ctx context.Context, n uint64, seedRuns seedResult) err
 	// There is one run for each algorithm. Sum up their statistics, coverage and violations in the seed's record.
 	for i, run := range seedRuns.runs {
 		o := run.outcome
-
-		record.Events += o.Events
-		record.Virtual += o.Virtual
-		if run.repeated {
-			record.Twice++
-		}
-		if inconclusive(o) {
-			record.Unknown++
-		}
-		if len(o.Skipped) > 0 {
-			record.Skipped++
-		}
-		run.coverage.Each(func(transition int) {
-			if isNew := r.coverage[i].Add(transition); isNew {
-				// One number encodes both the algorithm's index and the transition.
-				record.New = append(record.New, i*generate.Transitions+transition)
-			}
-		})
+		record.addStatistics(run)
+		record.New = append(record.New, r.mergeCoverage(i, run)...)
 		// Nondeterminism makes all results unreliable, so the first case of it ends the campaign.
 		if run.diverged != "" && totals.Diverged == "" {
 			totals.Diverged = fmt.Sprintf("seed %s, %s: %s", seedRuns.seed, o.Algorithm.Name, run.diverged)
 			r.closed = true
 		}
-		record.Shared += run.shared
 		// The witness builds the files in which the violations of this run are saved.
 		witness := corpus.NewWitness(o)
 		for _, v := range run.violations {
@@ -79,6 +62,34 @@ func (r *runner) collect(ctx context.Context, n uint64, seedRuns seedResult) err
 		r.config.Progress(totals)
 	}
 	return nil
+}
+
+// addStatistics adds the counts of one run to the record of its seed.
+func (r *seedRecord) addStatistics(run *algorithmRun) {
+	o := run.outcome
+	r.Events += o.Events
+	r.Virtual += o.Virtual
+	r.Shared += run.shared
+	if run.repeated {
+		r.Twice++
+	}
+	if inconclusive(o) {
+		r.Unknown++
+	}
+	if len(o.Skipped) > 0 {
+		r.Skipped++
+	}
+}
+
+// mergeCoverage adds the state transitions that a run has reached to the coverage of the algorithm with the given
+// index, and returns the new ones. As in the journal, one number encodes both the algorithm and the transition.
+func (r *runner) mergeCoverage(algorithm int, run *algorithmRun) (added []int) {
+	run.coverage.Each(func(transition int) {
+		if isNew := r.coverage[algorithm].Add(transition); isNew {
+			added = append(added, algorithm*generate.Transitions+transition)
+		}
+	})
+	return added
 }
 
 // inconclusive reports whether a run hit a limit or has no verdict for some property.

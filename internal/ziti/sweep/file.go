@@ -134,12 +134,13 @@ func (s *Map) WriteCSV(path string) error {
 	rows := [][]string{head}
 	for _, p := range s.Points {
 		row := []string{p.Algorithm, p.X, p.Y, strconv.Itoa(s.Seeds), strconv.Itoa(p.Unknown)}
-		for _, property := range head[len(row):] {
-			row = append(row, strconv.Itoa(p.Violated[property]))
+		for _, property := range properties {
+			row = append(row, strconv.Itoa(p.Violated[property.Name]))
 		}
 		rows = append(rows, row)
 	}
-	if err := errors.Join(w.WriteAll(rows), safefile.Replace(path, b.String())); err != nil {
+	formatErr := w.WriteAll(rows)
+	if err := errors.Join(formatErr, safefile.Replace(path, b.String())); err != nil {
 		return cli.Usage("--csv: %w", err)
 	}
 	return nil

@@ -47,25 +47,19 @@ func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
 		r.WakeJobs()
 	}
 
-	// leaderConnected is the present state, and r.leaderConnected is what the registry has last recorded.
-	leaderConnected := r.env.LeaderConnected()
+	leaderIsUp, leaderWasLost := r.env.LeaderConnected(), !r.leaderConnected
 	switch {
-	case ev == core.Disconnected && !leaderConnected:
+	case ev == core.Disconnected && !leaderIsUp:
 		r.leaderConnected = false
-	case leaderConnected:
-		if !r.leaderConnected {
-			if !r.env.Bug(bugNoReestablish) {
-				r.tryReestablish()
-			}
-			// The task sets r.leaderConnected a moment later, so that other events can come in between.
-			r.settingConnected = true
-			r.env.Go(model.Msg{Kind: model.Task, Aux: leaderStored})
-		}
-	// A controller is back, but the leader is not.
-	case ev == core.Reconnected:
-		if !r.leaderConnected {
+	case leaderWasLost && leaderIsUp:
+		if !r.env.Bug(bugNoReestablish) {
 			r.tryReestablish()
 		}
+		// The task sets r.leaderConnected a moment later, so that other events can come in between.
+		r.settingConnected = true
+		r.env.Go(model.Msg{Kind: model.Task, Aux: leaderStored})
+	case leaderWasLost && ev == core.Reconnected: // A controller is back, but the leader is not.
+		r.tryReestablish()
 	}
 }
 

@@ -51,8 +51,9 @@ func (r *registry) scheduleAudit(span sim.Duration) {
 // AuditReply handles a controller's answer to an audit, the periodic comparison of the router's terminators with the
 // database. If the answer lists rows, the registry repairs the differences and audits again soon.
 //
-// Two safeguards can be switched off. With r.rejectsStale, an answer from a controller that lags behind what the router
-// has already seen is ignored. With r.reliable, the next audit is scheduled here; without it, startAudit has done that.
+// Two options, which are safeguards that can be switched off, change this. r.rejectsStale ignores an answer from a
+// controller that lags behind what the router has already seen. r.reliable retries lost requests, so the audit timer
+// is running as a timeout, and has to be set anew here.
 func (r *registry) AuditReply(_ sim.NodeID, m *model.Msg) {
 	if !r.rejectsStale && r.auditReq != m.Req {
 		return // The answer is to an earlier audit. With r.rejectsStale, the index decides instead.
@@ -62,9 +63,7 @@ func (r *registry) AuditReply(_ sim.NodeID, m *model.Msg) {
 	ctrlIndex, ctrlModelIndex := m.Index, m.Aux // its log index, and the version of its list of services
 	if r.rejectsStale && ctrlIndex < r.seenIndex {
 		if r.reliable {
-			const maxDoublings = 4
-			backoff := params.SettleCheck << min(r.missedAudits, maxDoublings)
-			r.scheduleAudit(backoff + r.jitter(params.SettleCheck))
+			r.retryAuditAfterBackoff()
 		}
 		return
 	}
@@ -81,6 +80,14 @@ func (r *registry) AuditReply(_ sim.NodeID, m *model.Msg) {
 		r.scheduleAudit(params.ServicePoll/2 + r.jitter(params.ServicePoll)) // after ServicePoll on average
 	}
 	r.sendQueued() // Send the requests of the repairs.
+}
+
+// retryAuditAfterBackoff schedules another audit after a delay that doubles with each missed one, up to a limit.
+func (r *registry) retryAuditAfterBackoff() {
+	const maxDoublings = 4
+	base := r.env.Params().SettleCheck
+	backoff := base << min(r.missedAudits, maxDoublings)
+	r.scheduleAudit(backoff + r.jitter(base))
 }
 
 // reconcile compares the router's terminators with those in a controller's database (rows), both sorted by id. It

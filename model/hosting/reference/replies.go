@@ -66,9 +66,10 @@ func (r *registry) raiseGeneration(gen uint64) {
 	}
 }
 
-// matchReply returns the entry for id if the reply m confirms the entry's pending create or delete, and otherwise
-// nil. The entry must be in wantState. If the safeguard r.ordered is on, replies about an earlier decision to host or
-// close are ignored. As a side effect, a refusal of the newest request is passed to handleRefusal.
+// matchReply applies a controller's reply m to the pending create or delete of terminator id. If the reply confirms it,
+// matchReply ends the retries and returns the terminator's entry. In all other cases it returns nil, after passing a
+// refusal of the newest request to handleRefusal. The reply is ignored if the entry is not in wantState or, with the
+// safeguard r.ordered, if it is about an earlier decision to host or close.
 func (r *registry) matchReply(m *model.Msg, id model.TermID, wantState model.State) *entry {
 	i, found := r.find(id)
 	if !found {
@@ -86,7 +87,7 @@ func (r *registry) matchReply(m *model.Msg, id model.TermID, wantState model.Sta
 	case m.Code == model.OK:
 		t.req, t.failures, t.retryAt = noRequest, 0, sim.Never
 		return t
-	case t.req == m.Req:
+	case t.req == m.Req: // The newest request was refused.
 		r.handleRefusal(t, m)
 	}
 	return nil

@@ -95,20 +95,19 @@ func (r *registry) disarm(f *fiber) {
 func (r *registry) fiberExpired(timer uint32) {
 	f := r.timers.Owner(timer)
 	f.timerAt = sim.Never
+	isCreate, beforeDeadline := f.kind == establish, r.env.Now() < f.deadline
 	switch {
 	case f.stage == backingOff:
 		r.attemptCreate(f)
 	case f.stage == awaitingCreated:
 		r.endCreatedWait(f)
-	// A create that waits for room in the send queue tries again until its deadline.
-	case f.kind == establish && r.env.Now() < f.deadline:
+	case isCreate && beforeDeadline: // It waits for room in the send queue.
 		r.sendCreate(f)
-	case f.kind == establish:
+	case isCreate: // The create has timed out.
 		r.retryOrGiveUp(f)
-	// So does a remove.
-	case f.stage == sendBlocked && r.env.Now() < f.deadline:
+	case f.stage == sendBlocked && beforeDeadline: // A remove waits for room in the send queue.
 		r.sendRemove(f)
-	default:
+	default: // The remove has timed out.
 		r.finishRemove(f)
 	}
 }

@@ -66,20 +66,7 @@ func (r *registry) runnerExpired() {
 		r.toReestablish = slices.DeleteFunc(r.toReestablish, func(t *term) bool { return t.created || t.closed })
 		r.shuffle() // OpenZiti takes them from a map, in random order.
 	}
-	for r.unqueuedJob != nil || len(r.toReestablish) > 0 {
-		if r.unqueuedJob == nil {
-			t := r.toReestablish[0]
-			r.toReestablish = r.toReestablish[1:]
-			if t.created || t.closed {
-				continue
-			}
-			r.unqueuedJob = r.newFiber(establish, t)
-			if r.startWithoutPool(r.unqueuedJob) { // With the modeled bug B14, the create does not wait for a worker.
-				r.unqueuedJob = nil
-				continue
-			}
-			r.makePoolJob(r.unqueuedJob)
-		}
+	for r.prepareNextJob(); r.unqueuedJob != nil; r.prepareNextJob() {
 		if !r.env.Queue(r.unqueuedJob.job) {
 			r.runnerWait(core.SendPoll)
 			return
@@ -88,6 +75,24 @@ func (r *registry) runnerExpired() {
 	}
 	r.roundRunning = false
 	r.maybeStartRound()
+}
+
+// prepareNextJob sets r.unqueuedJob, unless it is set already, to the create job of the round's next terminator that
+// needs one. It leaves it nil at the end of the round.
+func (r *registry) prepareNextJob() {
+	for r.unqueuedJob == nil && len(r.toReestablish) > 0 {
+		t := r.toReestablish[0]
+		r.toReestablish = r.toReestablish[1:]
+		if t.created || t.closed {
+			continue
+		}
+		r.unqueuedJob = r.newFiber(establish, t)
+		if r.startWithoutPool(r.unqueuedJob) { // With the modeled bug B14, the create does not wait for a worker.
+			r.unqueuedJob = nil
+			continue
+		}
+		r.makePoolJob(r.unqueuedJob)
+	}
 }
 
 // shuffle draws the order of the round. OpenZiti takes its list from a map, in any order. The order matters only if

@@ -25,20 +25,7 @@ const (
 // terminators, explained replacements, diagnostic messages, gaps in the logs, and totals.
 func (c *command) textReport(detector *oscillation.Detector, findings []oscillation.Finding, log *eventlog.Log) string {
 	var b strings.Builder
-	// Sort the findings into three groups. spins are oscillations (a terminator created and deleted over and over) without
-	// a known cause, and explained are repeated replacements that are no violation. nonSpins are terminators that were
-	// missing or orphaned.
-	var spins, nonSpins, explained []oscillation.Finding
-	for _, f := range findings {
-		switch {
-		case f.Verdict.Property != oscillation.NoSpin:
-			nonSpins = append(nonSpins, f)
-		case f.Verdict.Status == verdict.Holds:
-			explained = append(explained, f)
-		default:
-			spins = append(spins, f)
-		}
-	}
+	spins, nonSpins, explained := groupFindings(findings)
 	stillWrong := slices.ContainsFunc(nonSpins, func(f oscillation.Finding) bool { return f.StillMissingOrOrphaned() })
 
 	explainer := newExplainer(detector)
@@ -82,7 +69,31 @@ func (c *command) textReport(detector *oscillation.Detector, findings []oscillat
 		c.writeFindings(&b, explained)
 	}
 
-	// End with remarks on the log as a whole.
+	c.writeLogRemarks(&b, detector, log, explanations, stillWrong)
+	return b.String()
+}
+
+// groupFindings sorts findings into three groups. spins are oscillations (a terminator created and deleted over and
+// over) without a known cause, nonSpins are terminators that were missing or orphaned, and explained are repeated
+// replacements that are no violation.
+func groupFindings(findings []oscillation.Finding) (spins, nonSpins, explained []oscillation.Finding) {
+	for _, f := range findings {
+		switch {
+		case f.Verdict.Property != oscillation.NoSpin:
+			nonSpins = append(nonSpins, f)
+		case f.Verdict.Status == verdict.Holds:
+			explained = append(explained, f)
+		default:
+			spins = append(spins, f)
+		}
+	}
+	return spins, nonSpins, explained
+}
+
+// writeLogRemarks ends the report with remarks on the log as a whole, and the totals. explanations is the text about
+// the log's diagnostic messages, and stillWrong says whether a terminator is still missing or orphaned.
+func (c *command) writeLogRemarks(b *strings.Builder, detector *oscillation.Detector, log *eventlog.Log,
+	explanations string, stillWrong bool) {
 	if text := unreadText(log); text != "" {
 		b.WriteString("\n" + cli.Hang(text, cli.Width(endless), 0))
 	}
@@ -98,7 +109,6 @@ func (c *command) textReport(detector *oscillation.Detector, findings []oscillat
 		}
 	}
 	b.WriteString("\n" + cli.Hang(totalsText(detector, log), cli.Width(endless), 0))
-	return b.String()
 }
 
 // flappingText names the routers that disconnected repeatedly, or returns "".

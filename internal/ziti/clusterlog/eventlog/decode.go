@@ -302,27 +302,35 @@ func (d *decoder) finish() (Event, error) {
 	if clockNotSet := e.Time.Year() < 2000 || e.Time.Year() >= 2100; clockNotSet {
 		e.Time, err = time.Time{}, ErrInvalid
 	}
+	stoppedEarly := d.skip // the rest of the line was irrelevant, and has not been read
 	switch {
-	// d.skip means that decoding stopped early because the rest of the line is irrelevant.
-	case d.event == "" && !d.skip && d.namespace == "entityChange":
+	case d.namespace == "entityChange" && d.event == "" && !stoppedEarly:
 		return Event{}, fmt.Errorf("%w: it has no type", ErrInvalid)
-	// Of an irrelevant event, such as a client's session for dialing, only time and controller are kept.
+	// An irrelevant event, such as a client's session for dialing, needs no valid timestamp.
 	case e.Kind == Ignored || d.dialSession:
 		return Event{Time: e.Time, Controller: e.Controller}, nil
 	case err != nil:
 		return Event{}, fmt.Errorf("%w: timestamp %q", ErrInvalid, d.timestamp)
-	case d.skip:
+	case stoppedEarly:
 		return Event{Kind: e.Kind, Time: e.Time, Controller: e.Controller, Entity: e.Entity}, nil
 	}
 
-	// Set Entity and ID to the type and id of what the event is about.
+	if err := e.normalizeSubject(); err != nil {
+		return Event{}, err
+	}
+	return *e, nil
+}
+
+// normalizeSubject sets e.Entity and e.ID to the type and id of what the event is about, which each kind of event gives
+// in its own way. It returns ErrInvalid if the event does not say.
+func (e *Event) normalizeSubject() error {
 	switch e.Kind {
 	case Created, Updated, Deleted, Connected:
 		if e.Entity == "" {
-			return Event{}, fmt.Errorf("%w: %s without a type of entity", ErrInvalid, e.Kind)
+			return fmt.Errorf("%w: %s without a type of entity", ErrInvalid, e.Kind)
 		}
 	case Committed:
-		e.Entity = "" // some releases repeat it
+		e.Entity = "" // some releases repeat the entity type of the change here
 	case TerminatorCreated, TerminatorUpdated, TerminatorDeleted, TerminatorOnline, TerminatorOffline:
 		e.Entity = Terminators
 	case RouterOnline, RouterOffline:
@@ -332,16 +340,16 @@ func (d *decoder) finish() (Event, error) {
 	case HasLeader, PeerConnected, PeerDisconnected:
 		e.Entity = "controllers"
 	case LeadershipGained:
-		e.ID = "" // it lists all members
+		e.ID = "" // the event lists all members, and is about none in particular
 	}
 
 	t := &e.Terminator
 	lacksID := e.Entity != "" && e.ID == ""
 	lacksPlace := e.Entity == Terminators && (t.Service == "" || t.Router == "")
 	if lacksID || lacksPlace {
-		return Event{}, fmt.Errorf("%w: %s does not say what it is about", ErrInvalid, e.Kind)
+		return fmt.Errorf("%w: %s does not say what it is about", ErrInvalid, e.Kind)
 	}
-	return *e, nil
+	return nil
 }
 
 // ignoredNamespaces holds OpenZiti's irrelevant namespaces, including their names before ziti 1.4.

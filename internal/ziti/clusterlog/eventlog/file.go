@@ -100,49 +100,57 @@ const (
 func (f *File) open(stdin io.Reader) error {
 	raw := stdin
 	f.close = func() {}
-	// file stays or becomes nil if the text is not read straight from a file, because seeking is then impossible.
-	var file *os.File
+	var seekable *os.File // nil unless the text is read straight from a file
 	if f.Name != "-" {
-		var err error
-		if file, err = os.Open(f.Name); err != nil {
+		file, err := os.Open(f.Name)
+		if err != nil {
 			return err
 		}
-		raw, f.close = file, func() { file.Close() }
+		raw, seekable, f.close = file, file, func() { file.Close() }
 	}
 	f.lines = bufio.NewReaderSize(raw, lineMax)
-	magic, _ := f.lines.Peek(4)
-	switch {
-	case bytes.HasPrefix(magic, []byte(gzipMagic)):
-		z, err := gzip.NewReader(f.lines)
-		if err != nil {
-			return err
-		}
-		f.lines, file = bufio.NewReaderSize(z, lineMax), nil
-	case bytes.HasPrefix(magic, []byte(bzip2Magic)):
-		f.lines, file = bufio.NewReaderSize(bzip2.NewReader(f.lines), lineMax), nil
-	case slices.Contains([]string{zipMagic, xzMagic, sevenZipMagic, lz4Magic}, string(magic)): // not supported
-		f.close()
-		return ErrPacked
-	case string(magic) == zstdMagic:
-		z, err := zstd.NewReader(f.lines, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true))
-		if err != nil {
-			return err
-		}
-		closeFile := f.close
-		f.close = func() { z.Close(); closeFile() }
-		f.lines, file = bufio.NewReaderSize(z, lineMax), nil
-	}
 
+	decompressed, err := f.decompressor()
+	if err != nil {
+		return err
+	}
+	if decompressed != nil {
+		f.lines, seekable = bufio.NewReaderSize(decompressed, lineMax), nil
+	}
 	first, _ := f.lines.Peek(4)
 	if decoder := textfile.Wide(first); decoder != nil { // the text is UTF-16
-		f.lines, file = bufio.NewReaderSize(decoder.Reader(f.lines), lineMax), nil
+		f.lines, seekable = bufio.NewReaderSize(decoder.Reader(f.lines), lineMax), nil
 	}
 	if f.follow == nil {
 		if text := newUnwrapper(f.lines); text != nil {
 			f.lines = bufio.NewReaderSize(text, lineMax)
 		}
 	}
-	return f.seekToResume(file)
+	return f.seekToResume(seekable)
+}
+
+// decompressor returns a reader that decompresses f.lines, or nil if the first bytes show no compression. For a format
+// that is not supported, it closes the file and returns ErrPacked.
+func (f *File) decompressor() (io.Reader, error) {
+	magic, _ := f.lines.Peek(4)
+	switch {
+	case bytes.HasPrefix(magic, []byte(gzipMagic)):
+		return gzip.NewReader(f.lines)
+	case bytes.HasPrefix(magic, []byte(bzip2Magic)):
+		return bzip2.NewReader(f.lines), nil
+	case string(magic) == zstdMagic:
+		z, err := zstd.NewReader(f.lines, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true))
+		if err != nil {
+			return nil, err
+		}
+		closeFile := f.close
+		f.close = func() { z.Close(); closeFile() }
+		return z, nil
+	case slices.Contains([]string{zipMagic, xzMagic, sevenZipMagic, lz4Magic}, string(magic)):
+		f.close()
+		return nil, ErrPacked
+	}
+	return nil, nil
 }
 
 // read reads the next event into f.next. It returns false at the end of the file.
@@ -161,15 +169,7 @@ func (f *File) read() bool {
 // plain JSON event is decoded directly; any other line goes to scanLine, which may queue events. It reports
 // whether f.next is a new event and whether more may follow.
 func (f *File) readLine() (event, more bool) {
-	if f.scanner != nil && len(f.scanner.found) > 0 { // the last line had several events
-		f.setNext(&f.scanner.found[0])
-		f.scanner.found = f.scanner.found[1:]
-		f.updateResumeOffset()
-		return true, true
-	}
-	if len(f.pending) > 0 {
-		f.setNext(&f.pending[0])
-		f.pending = f.pending[1:]
+	if f.takeQueued() {
 		f.updateResumeOffset()
 		return true, true
 	}
@@ -188,7 +188,39 @@ func (f *File) readLine() (event, more bool) {
 		return false, false
 	}
 
-	// A line that is longer than the buffer arrives in chunks; f.line says where in the line this chunk is.
+	f.countChunk(line, err)
+	if f.line.isWhole() {
+		if len(bytes.TrimSpace(line)) == 0 {
+			return false, true
+		}
+		if f.takePlainEvent(line) {
+			f.updateResumeOffset()
+			return true, true
+		}
+	}
+	f.scanLine(line)
+	f.updateResumeOffset()
+	return false, true
+}
+
+// takeQueued moves an event that an earlier line has yielded to f.next, and reports whether there was one.
+func (f *File) takeQueued() bool {
+	switch {
+	case f.scanner != nil && len(f.scanner.found) > 0: // events that were embedded in other text
+		f.setNext(&f.scanner.found[0])
+		f.scanner.found = f.scanner.found[1:]
+	case len(f.pending) > 0: // events from a text log
+		f.setNext(&f.pending[0])
+		f.pending = f.pending[1:]
+	default:
+		return false
+	}
+	return true
+}
+
+// countChunk advances the line number and the offset past a chunk that ReadSlice has returned with err. A line that is
+// longer than the buffer arrives in several chunks, so it also records in f.line where in its line the chunk is.
+func (f *File) countChunk(chunk []byte, err error) {
 	f.line = lineInfo{
 		continuation: f.line.hasMore,
 		hasMore:      errors.Is(err, bufio.ErrBufferFull),
@@ -198,25 +230,22 @@ func (f *File) readLine() (event, more bool) {
 	if !f.line.continuation {
 		f.Lines++
 	}
-	f.offset += int64(len(line))
+	f.offset += int64(len(chunk))
+}
 
-	if wholeLine := !f.line.continuation && !f.line.hasMore; wholeLine {
-		if len(bytes.TrimSpace(line)) == 0 {
-			return false, true
-		}
-		next, isZiti, err := decode(line)
-		// Every event has one "namespace" field. Another program's JSON with a second one may wrap an event, so it is left to
-		// scanLine.
-		if err == nil && (isZiti || bytes.Count(line, namespace) == 1) {
-			f.abandonPartial() // An event that earlier lines left open will never be completed.
-			f.setNext(&next)
-			f.updateResumeOffset()
-			return true, true
-		}
+// isWhole reports whether the line came in a single chunk.
+func (p *lineInfo) isWhole() bool { return !p.continuation && !p.hasMore }
+
+// takePlainEvent stores the line in f.next if it is a plain JSON event, and reports whether it is.
+func (f *File) takePlainEvent(line []byte) bool {
+	next, isZiti, err := decode(line)
+	// Every event has one "namespace" field. Another program's JSON with a second one may wrap an event.
+	if err != nil || !isZiti && bytes.Count(line, namespace) != 1 {
+		return false
 	}
-	f.scanLine(line)
-	f.updateResumeOffset()
-	return false, true
+	f.abandonPartial() // An event that earlier lines left open will never be completed.
+	f.setNext(&next)
+	return true
 }
 
 // acceptPaste is called at the end of a file. People paste bare error messages into a short text that never names
@@ -275,19 +304,12 @@ func (f *File) scanLine(line []byte) {
 	// Look for embedded events. An object that an earlier line left open may continue here.
 	worthScanning := mayHoldEvent(line)
 	if worthScanning || f.scanner.inProgress() {
-		if f.scanner == nil {
-			f.scanner = &scanner{}
-		}
-		f.scanner.line = f.Lines
-		beginsLine, endsLine := !f.line.continuation, !f.line.hasMore
-		f.scanner.feed(line, beginsLine, endsLine)
-		f.line.hadEvent = f.line.hadEvent || len(f.scanner.found)+len(f.scanner.lost) > 0
-		f.countLost()
+		f.feedScanner(line)
 	}
 
 	// If there are none, try the line as part of a text log.
 	isZiti := false
-	if wholeLine := !f.line.continuation && !f.line.hasMore; wholeLine && !f.line.hadEvent {
+	if f.line.isWhole() && !f.line.hadEvent {
 		f.pending, isZiti = f.text.parseLine(line)
 		f.Ordinary = f.Ordinary || isZiti // Remember that the file has lines of OpenZiti's text log.
 	}
@@ -298,6 +320,19 @@ func (f *File) scanLine(line []byte) {
 	if reason, lost := f.line.classify(line, worthScanning, isZiti, f.scanner); reason != nil {
 		f.countBad(reason, f.Lines, lost)
 	}
+}
+
+// feedScanner searches a line, or a chunk of one, for JSON events that are embedded in other text. Those that are found
+// are queued in f.scanner, and those that cannot be recovered are counted as bad.
+func (f *File) feedScanner(line []byte) {
+	if f.scanner == nil {
+		f.scanner = &scanner{}
+	}
+	f.scanner.line = f.Lines
+	beginsLine, endsLine := !f.line.continuation, !f.line.hasMore
+	f.scanner.feed(line, beginsLine, endsLine)
+	f.line.hadEvent = f.line.hadEvent || len(f.scanner.found)+len(f.scanner.lost) > 0
+	f.countLost()
 }
 
 // classify returns the reason why a log line yielded no event, and reports whether an event may have been lost. The

@@ -83,25 +83,13 @@ func New() *Detector {
 // and deletes update the state of the terminator's service and router. Other events, such as edits and reconnects,
 // are kept because they may explain a later replacement of a terminator.
 func (d *Detector) Add(e *eventlog.Event) {
-	fromTextLog := e.Spoken
-	// An event log is a better source than text logs, and takes over with its first event about a terminator.
-	firstInEventLog := e.Entity == eventlog.Terminators && !fromTextLog && !d.Seen.Events
-	if firstInEventLog {
-		d.Seen.Events = true
-		d.dropTextLogState()
-	}
-	firstWithDate := eventlog.Undated(d.From) && !eventlog.Undated(e.Time)
-	if d.From.IsZero() || firstWithDate {
-		d.From = e.Time
-	}
-	if e.Time.After(d.To) {
-		d.To = e.Time
-	}
+	d.preferEventLog(e)
+	d.extendPeriod(e)
 	d.Leaders.observe(e)
 	d.Hosts.observe(e)
 	// d.Seen records which kinds of events the log has, which limits what can be concluded from it.
 	d.Seen.Changes = d.Seen.Changes || e.Replicated()
-	d.Seen.Spoken = d.Seen.Spoken || fromTextLog
+	d.Seen.Spoken = d.Seen.Spoken || e.Spoken // e comes from a text log
 
 	switch e.Kind {
 	case eventlog.Created, eventlog.Updated, eventlog.Deleted:
@@ -119,7 +107,7 @@ func (d *Detector) Add(e *eventlog.Event) {
 		d.applySecondary(e, eventlog.Deleted)
 	case eventlog.TerminatorOnline, eventlog.TerminatorOffline:
 		p := d.placeOf(e)
-		d.addPreexisting(p, e)
+		d.addPreexisting(p, e) // The terminator may be older than the log.
 		d.routerEvent(p.Router, e)
 	case eventlog.RouterOnline, eventlog.RouterOffline:
 		d.routerEvent(e.ID, e)
@@ -131,6 +119,28 @@ func (d *Detector) Add(e *eventlog.Event) {
 		d.Outside.recordEvent(e)
 	default:
 		d.Outside.recordEvent(e)
+	}
+}
+
+// preferEventLog drops what text logs have said if e is the first event about a terminator from an event log, which is
+// the better source.
+func (d *Detector) preferEventLog(e *eventlog.Event) {
+	fromTextLog := e.Spoken
+	if e.Entity == eventlog.Terminators && !fromTextLog && !d.Seen.Events {
+		d.Seen.Events = true
+		d.dropTextLogState()
+	}
+}
+
+// extendPeriod updates d.From and d.To, the period that the log covers, with the time of e. A start without a date
+// gives way to the first time that has one.
+func (d *Detector) extendPeriod(e *eventlog.Event) {
+	firstWithDate := eventlog.Undated(d.From) && !eventlog.Undated(e.Time)
+	if d.From.IsZero() || firstWithDate {
+		d.From = e.Time
+	}
+	if e.Time.After(d.To) {
+		d.To = e.Time
 	}
 }
 
@@ -153,7 +163,8 @@ func (d *Detector) dropTextLogState() {
 // log has no better source.
 func (d *Detector) applySecondary(e *eventlog.Event, kind eventlog.Kind) {
 	fromTextLog := e.Spoken
-	if hasBetterSource := d.Seen.Terminators || fromTextLog && d.Seen.Events; hasBetterSource {
+	hasEntityChanges, hasEventLog := d.Seen.Terminators, d.Seen.Events
+	if hasEntityChanges || fromTextLog && hasEventLog {
 		return
 	}
 	t := &e.Terminator

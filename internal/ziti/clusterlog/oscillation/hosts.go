@@ -215,26 +215,35 @@ func (d *Detector) checkVanished(p *placeState, deleted *gap, view *clusterView)
 		return f, false
 	}
 
-	// The finding is certain only if the log rules out every harmless explanation.
-	switch {
-	case f.Refused > 0: // certain: clients have failed to dial since
-		return f, true
-	case recent && !f.FitsFailedInspection():
-		f.Hidden = []string{"what happened afterwards"}
-	case !d.Seen.Edits:
-		f.Hidden = []string{"who edits services and policies"}
-	case !bySDK && d.Outside.editedSince(p, d.From): // it may have gone for an edit that is older than the terminator
-		f.Hidden = []string{"whether the router shall host the service"}
-	case !bySDK || f.FitsFailedInspection() || view.inBurst(p, deleted):
-		// Only a program that stops listening could still explain the delete, and these cases rule that out.
-		return f, true
-	case d.Hosts.Seen:
-		f.Hidden = []string{"whether the program has stopped to listen"}
-	default:
-		f.Hidden = []string{"whether the program still runs"}
+	if question := d.openQuestion(&f, p, deleted, view); question != "" {
+		f.Hidden = []string{question}
+		f.markUnknown()
 	}
-	f.markUnknown()
 	return f, true
+}
+
+// openQuestion returns what the log would have to show to prove f, the finding that a deleted terminator is missing. It
+// returns "" if the log rules out every harmless explanation: that the terminator is about to come back, that an edit
+// has removed it, and that the program which hosted it has stopped listening.
+func (d *Detector) openQuestion(f *Finding, p *placeState, deleted *gap, view *clusterView) string {
+	bySDK, recent := p.hostedBySDK(), view.now.Sub(deleted.At) <= hostRecoveryMax
+	switch {
+	case f.Refused > 0: // clients have failed to dial since, which settles it
+		return ""
+	case recent && !f.FitsFailedInspection():
+		return "what happened afterwards"
+	case !d.Seen.Edits:
+		return "who edits services and policies"
+	case !bySDK && d.Outside.editedSince(p, d.From): // it may have gone for an edit that is older than the terminator
+		return "whether the router shall host the service"
+	case !bySDK: // the router hosts the service itself, so there is no program
+		return ""
+	case f.FitsFailedInspection() || view.inBurst(p, deleted): // its age, or many deletes at once, point to the router
+		return ""
+	case d.Hosts.Seen: // the log shows when programs go offline
+		return "whether the program has stopped to listen"
+	}
+	return "whether the program still runs"
 }
 
 // absenceExplained reports whether there is a good reason why a terminator that was deleted at p has not come back: an
@@ -262,36 +271,20 @@ func (v *clusterView) inBurst(p *placeState, g *gap) bool {
 // that clients failed to dial, except those in reported, and for each host whose request to host a service has
 // gone unanswered for hostRecoveryMax. It returns false if yield did.
 func (d *Detector) yieldUnserved(view *clusterView, reported map[string]bool, yield func(Finding) bool) bool {
-	newFinding := func(p Place, tries *attempts, cause string) Finding {
-		place := &placeState{Place: p}
-		d.refreshNames(place)
-		f := d.newViolation(place, NoMissing, tries.From, view.now, ongoing, "")
-		f.Refused, f.Failure = tries.Times, cause
-		if cause == noneOnline {
-			d.addOfflineRouters(&f, tries.Controller)
-		}
-		// The attempts come from a text log and are old, so the service may have recovered unseen.
-		if fromTextLog := tries.Spoken; fromTextLog && view.now.Sub(tries.To) > hostRecoveryMax {
-			f.Hidden = []string{"whether it has got one since then"}
-			f.markUnknown()
-		}
-		return f
-	}
-
 	// Services that clients failed to dial.
 	served := map[string]bool{}
 	for p := range view.hosted {
 		served[p.Service] = true
 	}
 	for service, tries := range d.Hosts.Refused {
-		// A failed dial proves nothing against a service that has a terminator if the client may have asked for another
-		// instance of it, or if the failure is from a text log, whose time zone may differ from that of the event log.
+		// If the service has a terminator, there are two harmless explanations. The client may have asked for another
+		// instance of it. Or the failure is from a text log, whose time zone may differ from that of the event log.
 		otherInstance, otherTimeZone := tries.Cause == noTerminators, tries.Spoken && d.Seen.Events
-		hasTerminator := served[service] && (otherInstance || otherTimeZone)
-		if reported[service] || hasTerminator {
+		explained := served[service] && (otherInstance || otherTimeZone)
+		if reported[service] || explained {
 			continue
 		}
-		if !yield(newFinding(Place{Service: service}, tries, tries.Cause)) {
+		if !yield(d.unservedFinding(Place{Service: service}, tries, tries.Cause, view)) {
 			return false
 		}
 	}
@@ -300,11 +293,29 @@ func (d *Detector) yieldUnserved(view *clusterView, reported map[string]bool, yi
 	for p, tries := range d.Hosts.Asked {
 		_, hostOffline := d.Hosts.Offline[p.Host]
 		waitsInVain := view.hosted[p] == 0 && !hostOffline && view.now.Sub(tries.From) > hostRecoveryMax
-		if waitsInVain && !yield(newFinding(p, tries, BindRefused)) {
+		if waitsInVain && !yield(d.unservedFinding(p, tries, BindRefused, view)) {
 			return false
 		}
 	}
 	return true
+}
+
+// unservedFinding returns the finding that p lacks a terminator, because attempts to dial or host it have failed with
+// the given cause.
+func (d *Detector) unservedFinding(p Place, tries *attempts, cause string, view *clusterView) Finding {
+	place := &placeState{Place: p}
+	d.refreshNames(place)
+	f := d.newViolation(place, NoMissing, tries.From, view.now, ongoing, "")
+	f.Refused, f.Failure = tries.Times, cause
+	if cause == noneOnline {
+		d.addOfflineRouters(&f, tries.Controller)
+	}
+	// The attempts come from a text log and are old, so the service may have recovered unseen.
+	if fromTextLog := tries.Spoken; fromTextLog && view.now.Sub(tries.To) > hostRecoveryMax {
+		f.Hidden = []string{"whether it has got one since then"}
+		f.markUnknown()
+	}
+	return f
 }
 
 // BindRefused is the failure of a program that asked to host a service and got no terminator.

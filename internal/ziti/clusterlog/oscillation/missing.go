@@ -53,11 +53,13 @@ func (d *Detector) markSuperseded(p *placeState, e *eventlog.Event) {
 		if old == nil || !old.Orphaned.IsZero() || old.Instance != e.Terminator.Instance {
 			continue
 		}
-		if routerConnectedAt.After(old.Created) || bySDK {
-			// An SDK host may run several listeners on purpose, so it is doubtful unless the host has come back online
-			// since.
+		switch {
+		case bySDK:
+			// A program may run several listeners on purpose, so there is doubt unless it has come back online since.
 			hostCameBack := d.Hosts.Back[p.Host].After(old.Created)
-			old.Orphaned, old.Doubtful = e.Time, bySDK && !hostCameBack
+			old.Orphaned, old.Doubtful = e.Time, !hostCameBack
+		case routerConnectedAt.After(old.Created):
+			old.Orphaned, old.Doubtful = e.Time, false
 		}
 	}
 }
@@ -134,15 +136,7 @@ func (d *Detector) MissingOrOrphaned(now time.Time) iter.Seq[Finding] {
 		for _, p := range d.Places {
 			// Each gap is a deleted terminator that has not been replaced.
 			for i := range p.Gaps {
-				deleted := &p.Gaps[i]
-				// A terminator that an operator has deleted should come back. That does not hold after a recent edit: the router
-				// may have stopped hosting the service, and the operator only deleted what was left.
-				f, found := d.checkOperatorDelete(p, deleted, now, ongoing)
-				found = found && !d.Outside.editedSince(p, deleted.At.Add(-missingMax))
-				// Otherwise the latest delete is a finding if nothing else explains why no replacement came.
-				if isLatest := i == len(p.Gaps)-1; !found && isLatest {
-					f, found = d.checkVanished(p, deleted, view)
-				}
+				f, found := d.checkGap(p, i, view)
 				if found && !yield(f) {
 					return
 				}
@@ -159,4 +153,20 @@ func (d *Detector) MissingOrOrphaned(now time.Time) iter.Seq[Finding] {
 			}
 		}
 	}
+}
+
+// checkGap returns a finding if p.Gaps[i], a deleted terminator that has not been replaced, should have come back.
+func (d *Detector) checkGap(p *placeState, i int, view *clusterView) (f Finding, found bool) {
+	deleted := &p.Gaps[i]
+	// A terminator that an operator has deleted should come back. That does not hold after a recent edit: the router may
+	// have stopped hosting the service, and the operator only deleted what was left.
+	f, found = d.checkOperatorDelete(p, deleted, view.now, ongoing)
+	if found && !d.Outside.editedSince(p, deleted.At.Add(-missingMax)) {
+		return f, true
+	}
+	// Otherwise the latest delete is a finding if nothing else explains why no replacement came.
+	if isLatest := i == len(p.Gaps)-1; isLatest {
+		return d.checkVanished(p, deleted, view)
+	}
+	return Finding{}, false
 }

@@ -120,18 +120,29 @@ func (o *operator) execute(controller string, order *Order) error {
 		return err
 	}
 	if order.Path[0] == '/' || order.Method == http.MethodPost {
-		paths, err := o.resolve(controller, []byte(order.Path))
-		if err != nil {
-			return err
-		}
-		// The order may list several paths, separated by blanks. Try the next one if the controller answers 404.
-		for _, path := range strings.Fields(string(paths)) {
-			if _, err = o.sendAuthenticated(controller, order.Method, path, body); !errors.As(err, &notFoundError{}) {
-				break
-			}
-		}
+		return o.sendToFirstPath(controller, order, body)
+	}
+	return o.applyToEntities(controller, order, body)
+}
+
+// sendToFirstPath sends body to the first of the order's paths, which are separated by blanks, for which the controller
+// does not answer 404.
+func (o *operator) sendToFirstPath(controller string, order *Order, body []byte) error {
+	paths, err := o.resolve(controller, []byte(order.Path))
+	if err != nil {
 		return err
 	}
+	for _, path := range strings.Fields(string(paths)) {
+		_, err = o.sendAuthenticated(controller, order.Method, path, body)
+		if !errors.As(err, &notFoundError{}) {
+			break
+		}
+	}
+	return err
+}
+
+// applyToEntities carries out an order for each entity that its path selects, until one fails.
+func (o *operator) applyToEntities(controller string, order *Order, body []byte) error {
 	entities, err := o.find(controller, order.Path)
 	if err != nil {
 		return err

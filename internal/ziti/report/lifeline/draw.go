@@ -171,6 +171,7 @@ func tenths(x float64) float64 { return float64(int64(x*10+0.5)) / 10 }
 // range zooms in on 24 of its lifetimes, where the rapid churn begins.
 func visibleRange(runs []Run) (from, until sim.Time) {
 	const shownLifetimes = 24
+	// Find the lifetimes of the terminator that was created most often, and the time of the last change.
 	var busiest []*Life
 	for _, r := range runs {
 		for _, place := range r.Lives.busiest(1) {
@@ -191,16 +192,22 @@ func visibleRange(runs []Run) (from, until sim.Time) {
 	if len(busiest) <= 2*shownLifetimes {
 		return 0, until
 	}
-	span := func(i int) sim.Duration { return busiest[i+shownLifetimes].Until.Sub(busiest[i].Until) }
-	// Find the shortest window of shownLifetimes lifetimes, then the first one that is at most twice as long.
+	return firstRapidChurn(busiest, shownLifetimes)
+}
+
+// firstRapidChurn returns the time range of the first n consecutive lifetimes that take at most twice as long as the
+// fastest n do, with a margin before it. lives must have more than n+1 elements.
+func firstRapidChurn(lives []*Life, n int) (from, until sim.Time) {
+	// span returns how long the n lifetimes after lives[i] take.
+	span := func(i int) sim.Duration { return lives[i+n].Until.Sub(lives[i].Until) }
 	shortest := span(0)
-	for i := range len(busiest) - shownLifetimes - 1 {
+	for i := range len(lives) - n - 1 { // The last lifetime may not have ended.
 		shortest = min(shortest, span(i))
 	}
 	first := 0
 	for span(first) > 2*shortest {
 		first++
 	}
-	start := busiest[first].Until
+	start := lives[first].Until
 	return start.Add(-span(first) / 4), start.Add(span(first))
 }

@@ -3,6 +3,7 @@ package runreport
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"gyre/checker/verdict"
 	"gyre/model"
@@ -133,9 +134,7 @@ type subjectJSON struct {
 	Term    string `json:"term,omitempty"`
 }
 
-// printJSON writes one run as a line of JSON. Its overall status is the first that applies of fault,
-// nondeterminism, violated, unknown and holds. A doubt (a reason to distrust a pass) or an exceeded limit turns
-// holds into unknown.
+// printJSON writes one run as a line of JSON. doubts are the reasons to distrust a pass.
 func (r *Report) printJSON(o Run, doubts []Doubt) error {
 	// Lists are copied into empty slices so that they are encoded as [] and not as null. Churn is kept in thousandths.
 	j := RunJSON{
@@ -151,38 +150,45 @@ func (r *Report) printJSON(o Run, doubts []Doubt) error {
 		Measure: toMeasureJSON(o.Reading, o.Names), Outages: outagesOf(o), Notes: r.notes(o), Clients: r.diagnoseClients(o),
 		Replay: r.Command(&o.Seed, o.Algorithm),
 	}
-	// Start from the best status, and let each kind of problem worsen it. Advisory verdicts do not count.
-	j.Status = "holds"
+	j.Status = overallStatus(o, doubts)
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
 		j.Verdicts = append(j.Verdicts, toVerdictJSON(v, o.Names))
 		j.Verdicts[i].Status = statusWithDoubts(v, doubts).String()
-		worsensStatus := v.Status == verdict.Violated || v.Status == verdict.Unknown && j.Status == "holds"
-		if worsensStatus && !v.Advisory {
-			j.Status = v.Status.String()
-		}
 	}
 	for _, d := range doubts {
 		j.Doubts = append(j.Doubts, "run "+d.Played+"; "+d.Why)
-		if j.Status == "holds" {
-			j.Status = "unknown"
-		}
 	}
 	if o.Limit != nil {
 		j.Limit = o.Limit.Error()
-		if j.Status == "holds" {
-			j.Status = "unknown"
-		}
-	}
-	if o.Diverged != "" {
-		j.Status = "nondeterminism"
 	}
 	if o.Fault != nil {
-		j.Status, j.Fault = "fault", o.Fault.Text
+		j.Fault = o.Fault.Text
 	}
 	encoder := json.NewEncoder(r.W)
 	encoder.SetEscapeHTML(false)
 	return encoder.Encode(j)
+}
+
+// overallStatus returns the status of a run as a whole, which is that of its worst problem. Advisory verdicts do not
+// count.
+func overallStatus(o Run, doubts []Doubt) string {
+	anyVerdictIs := func(status verdict.Status) bool {
+		return slices.ContainsFunc(o.Report.Verdicts, func(v verdict.Verdict) bool {
+			return v.Status == status && !v.Advisory
+		})
+	}
+	switch {
+	case o.Fault != nil:
+		return "fault"
+	case o.Diverged != "":
+		return "nondeterminism"
+	case anyVerdictIs(verdict.Violated):
+		return verdict.Violated.String()
+	case anyVerdictIs(verdict.Unknown) || len(doubts) > 0 || o.Limit != nil:
+		return verdict.Unknown.String()
+	}
+	return "holds"
 }
 
 // toVerdictJSON converts a verdict to its JSON form. Evidence, times and the causal chain are included only for a
