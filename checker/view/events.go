@@ -25,6 +25,10 @@ func (v *View) Arrived(node sim.NodeID, in *sim.Input[model.Msg]) {
 		v.markJoined(node, in.From)
 	case sim.Command:
 		v.Told(node, &in.Msg)
+	case sim.Deliver:
+		if in.Msg.Kind == model.PeerHello {
+			v.peerGreeted(node, in.From)
+		}
 	default:
 	}
 }

@@ -22,6 +22,8 @@ type network struct {
 	paused  map[sim.NodeID]bool
 	links   map[[2]sim.NodeID]linkState // links has an element for each direction of a link that is faulty.
 	faults  map[fault]bool              // in force
+	// unaware has the pairs of controllers of which the first may still hold a half-open connection to the second.
+	unaware [][2]sim.NodeID
 	// calmSince is since when there has been a leader, no fault and no outside event, or Never.
 	calmSince  sim.Time
 	clockSkew  map[sim.NodeID]sim.Duration
@@ -118,6 +120,18 @@ func (v *View) reviveLink(a, b sim.NodeID) {
 	}
 }
 
+// peerGreeted handles a hello that a controller has received from another one, and so accepted their new connection.
+// While it holds a half-open one, it refuses new ones and may miss the whole log. That fault ends only here.
+func (v *View) peerGreeted(receiver, sender sim.NodeID) {
+	before := len(v.net.unaware)
+	v.net.unaware = slices.DeleteFunc(v.net.unaware, func(pair [2]sim.NodeID) bool {
+		return pair == [2]sim.NodeID{receiver, sender}
+	})
+	if len(v.net.unaware) < before {
+		v.restartCalm()
+	}
+}
+
 // Outside handles an outside event, usually an injected fault or its repair. It updates the state of links, pauses
 // and clocks, records whether the fault stays in force, and recomputes the reachability of the nodes involved.
 func (v *View) Outside(at sim.Time, e sim.Outside) {
@@ -136,6 +150,9 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.halfOpen = staysInForce })
 	case sim.HalfOpened:
 		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.halfOpen = true })
+		if net.bitOf(e.Node) != 0 && net.bitOf(e.Peer) != 0 {
+			net.unaware = append(net.unaware, [2]sim.NodeID{e.Peer, e.Node})
+		}
 	case sim.LinkSlowed:
 		staysInForce = e.Span > 0
 		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.delay = e.Span })

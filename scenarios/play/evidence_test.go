@@ -123,3 +123,30 @@ link ctl3<->routers latency=5ms jitter=500us
 		t.Errorf("%s: %s", v.Status, v.Text)
 	}
 }
+
+// ctl1 refuses the leader's connections until it notices that the old one is dead, and the router takes its policies
+// from there. The minute that the router has for new2 begins only then.
+func TestHalfOpenConnectionOfControllersIsAFaultUntilItIsReplaced(t *testing.T) {
+	p := plantest.Parse(t, `# a follower with a half-open connection to the leader.
+
+cluster controllers=4 routers=1
+services 2 on routers
+seed 8039190
+connect manual
+
+0s connect routers->ctl1
+10s connect routers->ctl2
+1m59s454ms cut ctl1 | ctl2,ctl3,ctl4
+2m1s454ms heal
+4m15s100ms cut ctl1,rtr1 | ctl2,ctl3,ctl4
+4m15s405ms bind new2 on rtr1
+4m16s28ms half-open ctl4->ctl1
+4m18s405ms allow new2 on rtr1
+4m25s100ms heal ctl1,rtr1 | ctl2,ctl3,ctl4
+settle 5m
+`)
+	o := plantest.Play(t, p, "reference", play.Options{Lean: true, NoDigest: true})
+	if v := o.Report.Verdict("reachable"); v.Status != verdict.Holds {
+		t.Errorf("%s: %s", v.Status, v.Text)
+	}
+}
