@@ -33,7 +33,7 @@ func (h lockTable) apply(s overlay.Step) (request lockRequest, ok bool) {
 	case overlay.EventUnlock:
 		who := s.Number
 		if h.find(who, s.Object) < 0 { // a goroutine may unlock what another one locked
-			for g := range h {
+			for _, g := range slices.Sorted(maps.Keys(h)) { // of several readers, always choose the same
 				if h.find(g, s.Object) >= 0 {
 					who = g
 				}

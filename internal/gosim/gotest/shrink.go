@@ -176,14 +176,15 @@ func (w *worker) findSparserFailure(
 
 // findFailureAtChance runs a few seeds without delays, and with chance as the probability of a preemption. It returns
 // the first failure with the symptom that its recorded switches reproduce, or nil. The seeds lie at a distance from
-// f.Seed that attempt selects. f is scratch space: each failing run replaces its schedule, and so moves the range of
+// f.Seed that attempt selects. Each failing run replaces the schedule of f, so that the next call tries other
 // seeds.
 func (w *worker) findFailureAtChance(
 	t Test, f *Failure, chance float64, attempt uint64, symptom string, outOfTime func() bool,
 ) *Failure {
 	const tries = 6
 	modes := f.Modes &^ delayModes
-	for seed := f.Seed + attempt*tries; seed < f.Seed+(attempt+1)*tries && !outOfTime(); seed++ {
+	first := f.Seed + attempt*tries
+	for seed := first; seed < first+tries && !outOfTime(); seed++ {
 		// MostlyFIFO keeps to the default order of goroutines, except with the given probability.
 		o := w.run(t, overlay.RunConfig{Seed: seed, PreemptProb: chance, Modes: modes | overlay.MostlyFIFO})
 		if o.symptom != symptom {
