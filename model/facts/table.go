@@ -458,8 +458,8 @@ func All() []Fact {
 			ID: "S03", In: "ziti", Issue: "none", Evidence: "model", Open: true,
 			Ranges: []Range{{"", "v1.3.3"}, {"v2.0.0-pre1", "v2.1.0-pre2"}},
 			Fixed:  []string{"v1.4.0"},
-			Source: "from c18a594b5 (v2.0.0-pre1) to ec57c80ff (v1.4.0), in " +
-				"hosted.go:NotifyOfCtrlChange",
+			Source: "until ec57c80ff (v1.4.0), and again since c18a594b5 " +
+				"(v2.0.0-pre1), in hosted.go:NotifyOfCtrlChange",
 		},
 		{
 			ID: "S05", In: "ziti", Issue: "none", Evidence: "text", Open: true,

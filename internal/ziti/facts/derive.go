@@ -286,6 +286,8 @@ func (d *deriver) describeSource(r *Row) (string, error) {
 	}
 	text := "in every version that was read"
 	switch {
+	case introduced != "" && fixed != "" && r.Always:
+		text = "until " + fixed + ", and again since " + introduced
 	case introduced != "" && fixed != "":
 		text = "from " + introduced + " to " + fixed
 	case introduced != "":
