@@ -171,21 +171,17 @@ func (r *entryReader) checkEndMarker() error {
 // readHeader reads the key-value lines, which must come in the order of headerFields with the digest after class,
 // and checks that no required value is empty.
 func (r *entryReader) readHeader() error {
-	e := r.entry
-	for _, f := range e.headerFields() {
+	for _, f := range r.entry.headerFields() {
 		if err := r.readField(f.key, f.value, f.multiline); err != nil {
 			return err
+		}
+		if f.required && *f.value == "" {
+			return r.errorf(r.next-1, "%s: it is empty", f.key)
 		}
 		if f.key == "class" { // the digest is a number, and so not among the text fields
 			if err := r.readDigest(); err != nil {
 				return err
 			}
-		}
-	}
-	for i, f := range e.headerFields() {
-		if f.required && *f.value == "" {
-			line := min(r.firstLine+1+i, len(r.lines)-1) // The fields follow the entry's first line.
-			return r.errorf(line, "%s: it is empty", f.key)
 		}
 	}
 	return nil
