@@ -226,37 +226,6 @@ func (r *runner) wrapBoot(self sim.NodeID, boot func(uint32) sim.Node[model.Msg]
 	}
 }
 
-// resolver implements harness.Resolver for the names of a scenario.
-type resolver struct {
-	*plan.Plan
-	cluster  *cluster.Cluster
-	names    *model.Names
-	services map[string]uint64
-}
-
-func newResolver(p *plan.Plan, c *cluster.Cluster, names *model.Names) resolver {
-	services := map[string]uint64{}
-	for id, name := range names.Services {
-		services[name] = uint64(id)
-	}
-	return resolver{p, c, names, services}
-}
-
-func (c resolver) Hosts(names []string) []sim.NodeID { return c.Resolve(names, c.cluster.Leader()) }
-
-func (c resolver) HostName(id sim.NodeID) string { return c.names.Nodes[id] }
-
-func (c resolver) Services(name string) []uint64 {
-	var ids []uint64
-	for _, name := range c.ServicesOf(name) {
-		ids = append(ids, c.services[name])
-	}
-	return ids
-}
-
-// meshQueue is the send queue between controllers. TCP and raft's pipeline hold far more than a control channel.
-const meshQueue = sim.QueueMax
-
 // setLinks gives links between controllers their larger send queue, and then applies the scenario's link lines. The
 // argument holds the default settings.
 func (r *runner) setLinks(defaults sim.Link) {

@@ -1,17 +1,12 @@
 package program
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"gyre/harness"
@@ -328,86 +323,4 @@ func (w *world) clock() time.Time { return w.date(w.Now()) }
 
 func (w *world) date(t sim.Time) time.Time {
 	return w.plan.Date.Add(time.Duration(t) * time.Microsecond)
-}
-
-// addMachine creates the file system of a host and registers the host with the simulator, together with the function
-// that prepares its process at each boot. It returns the host's ID.
-func (w *world) addMachine(h *host) sim.NodeID {
-	h.machine = h // only a child process has another host as its machine
-	h.number = sim.NodeID(slices.Index(w.plan.Cast(), h.name) + 1)
-	w.hosts = append(w.hosts, h)
-	w.openFileSystem(h)
-	h.serverKind = w.plan.groupServer(h.group)
-	// Track unsynced data only if the power may be cut, or in the run without faults that records the times of syncs.
-	if !h.hasRealDisk() && (w.plan.mayUse("unplug", "") || w.plan.baseline != nil) {
-		h.disk = &disk{
-			liveDir: h.home(), durableDir: filepath.Join(w.dir, h.name+"+synced"), fs: h.fs,
-			strict: w.plan.Disk == strict, noWriteback: w.plan.isFromEarlierRelease(), clock: w.Now,
-		}
-	}
-	w.resetDisk(h)
-
-	stream := w.plan.Seed.Stream("program/" + h.name)
-	h.id = w.AddHost(h.name, nil, func(life uint32) sim.Node[Message] {
-		clusterEnv := w.joinCluster(h)
-		argv, env := w.commandLine(h, life, clusterEnv)
-		seed := stream.At(uint64(life)) // life counts the boots of the host, so each boot has its own seed
-		return w.prepareProcess(h, argv, env, seed)
-	})
-	return h.id
-}
-
-// commandLine returns the arguments and the environment of the program that h runs at its boot number life, with
-// placeholders such as {host} filled in. clusterEnv holds the variables that lead it to a Kubernetes cluster, if any.
-func (w *world) commandLine(h *host, life uint32, clusterEnv []string) (argv, env []string) {
-	vars, args, _ := splitCommand(h.group.Command) // validated by Parse
-	placeholders := strings.NewReplacer("{host}", h.name, "{n}", strconv.Itoa(int(life)), "{dir}", w.plan.Dir,
-		historyPlaceholder, historyFile)
-	argv = make([]string, len(args))
-	for i := range args {
-		argv[i] = placeholders.Replace(args[i])
-	}
-	argv[0] = cmp.Or(h.program, argv[0]) // an upgrade may have replaced the program
-
-	env = append(environment(h.name, w.plan.Cast()), clusterEnv...)
-	if w.plan.hasSDK {
-		env = append(env, sdkOutputEnv)
-	}
-	for i := range vars {
-		env = append(env, placeholders.Replace(vars[i]))
-	}
-	return argv, env
-}
-
-// prepareProcess sets h.proc to the process for a boot of h, and returns the node through which the simulator drives
-// it. seed determines everything random in the program.
-func (w *world) prepareProcess(h *host, argv, env []string, seed uint64) sim.Node[Message] {
-	// After an exec, the new program continues in the old process.
-	if h.adoptExecProcess(w.plan.runConfig(seed)) {
-		return h.proc
-	}
-	// Make hosts differ in their clocks and ephemeral ports. Findings from before this was done must replay without it.
-	if !w.plan.isFromEarlierRelease() {
-		w.assignClockOffset(h, seed)
-		h.portOffset = uint32(seed >> 16)
-	}
-
-	h.forgetPreviousProcess()
-	env = append(env, "GYRE_JOIN="+joinSocket)
-	cmd := &exec.Cmd{Path: w.plan.executable(argv[0]), Args: argv, Dir: hostfs.Home, Env: env}
-	cmd.SysProcAttr = h.fs.Confine()
-	h.proc = w.newProcess(h, cmd, w.plan.runConfig(seed))
-	h.proc.restartPeriod = h.group.Every
-	h.proc.needsStdin = h.group.Test || w.plan.mayUse("tell", h.name) // tell types a line into the program
-	h.children = 0
-	if kind := w.plan.serverKind(argv[0]); kind != nil { // the program is a real server
-		return serverNode{h.proc, kind}
-	}
-	return h.proc
-}
-
-// forgetPreviousProcess clears what was known about the host's previous process, before a new one starts.
-func (h *host) forgetPreviousProcess() {
-	h.stopRequests, h.finished, h.fatal, h.lastLine, h.state = 0, false, "", "", ""
-	h.inRunningStack, h.innerFunc, h.outerFunc, h.lastFailure, h.pendingPowerLoss = false, "", "", nil, nil
 }

@@ -1,0 +1,75 @@
+package eventlog
+
+import (
+	"bufio"
+	"bytes"
+	"compress/bzip2"
+	"io"
+	"os"
+	"slices"
+
+	"github.com/klauspost/compress/gzip"
+	"github.com/klauspost/compress/zstd"
+
+	"gyre/internal/textfile"
+)
+
+// This file opens a log file, which may be compressed.
+
+// open opens the file, or stdin if its name is "-". It detects compression and UTF-16, and undoes line wrapping
+// unless the file is followed. A followed file is positioned after what was read before.
+func (f *File) open(stdin io.Reader) error {
+	raw := stdin
+	f.close = func() {}
+	var seekable *os.File // nil unless the text is read straight from a file
+	if f.Name != "-" {
+		file, err := os.Open(f.Name)
+		if err != nil {
+			return err
+		}
+		raw, seekable, f.close = file, file, func() { file.Close() }
+	}
+	f.lines = bufio.NewReaderSize(raw, lineMax)
+
+	decompressed, err := f.decompressor()
+	if err != nil {
+		return err
+	}
+	if decompressed != nil {
+		f.lines, seekable = bufio.NewReaderSize(decompressed, lineMax), nil
+	}
+	first, _ := f.lines.Peek(4)
+	if decoder := textfile.Wide(first); decoder != nil { // the text is UTF-16
+		f.lines, seekable = bufio.NewReaderSize(decoder.Reader(f.lines), lineMax), nil
+	}
+	if f.follow == nil {
+		if text := newUnwrapper(f.lines); text != nil {
+			f.lines = bufio.NewReaderSize(text, lineMax)
+		}
+	}
+	return f.seekToResume(seekable)
+}
+
+// decompressor returns a reader that decompresses f.lines, or nil if the first bytes show no compression. For a format
+// that is not supported, it closes the file and returns ErrPacked.
+func (f *File) decompressor() (io.Reader, error) {
+	magic, _ := f.lines.Peek(4)
+	switch {
+	case bytes.HasPrefix(magic, []byte(gzipMagic)):
+		return gzip.NewReader(f.lines)
+	case bytes.HasPrefix(magic, []byte(bzip2Magic)):
+		return bzip2.NewReader(f.lines), nil
+	case string(magic) == zstdMagic:
+		z, err := zstd.NewReader(f.lines, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true))
+		if err != nil {
+			return nil, err
+		}
+		closeFile := f.close
+		f.close = func() { z.Close(); closeFile() }
+		return z, nil
+	case slices.Contains([]string{zipMagic, xzMagic, sevenZipMagic, lz4Magic}, string(magic)):
+		f.close()
+		return nil, ErrPacked
+	}
+	return nil, nil
+}
