@@ -54,3 +54,24 @@ settle 20s
 		}
 	}
 }
+
+// A twin connects from its own machine, under the name of the router whose keys it has.
+func TestTwinIsLoggedAsTheRouterItImitates(t *testing.T) {
+	p := plantest.Parse(t, "# twins\ncluster controllers=1 routers=2\nservice web on rtr1\ntwin rtr2 of rtr1\nsettle 1s\n")
+	var log []byte
+	events := export.Events(p, model.Ziti210, func(_ sim.NodeID, line []byte) { log = append(log, line...) })
+	controller := sim.Stamp{Node: p.Node("ctl1")}
+	events.Input(controller, &sim.Input[model.Msg]{Kind: sim.Boot})
+	events.Input(controller, &sim.Input[model.Msg]{Kind: sim.Up, Conn: 1, From: p.Node("rtr2")})
+	events.Effect(controller, &sim.Effect[model.Msg]{Kind: sim.Send, Conn: 1, Msg: model.Msg{Kind: model.CtrlAddresses}})
+	has := func(text string) bool { return bytes.Contains(log, []byte(text)) }
+	if !has("rtr1") || has("rtr2") || !has("10.0.0.3:") {
+		t.Errorf("want rtr1 at the address of the third node:\n%s", log)
+	}
+
+	log = nil
+	events.Input(controller, &sim.Input[model.Msg]{Kind: sim.Down, Conn: 1})
+	if !has("rtr1") || has("rtr2") {
+		t.Errorf("want rtr1 to go offline:\n%s", log)
+	}
+}

@@ -1,0 +1,216 @@
+package fuzzreport
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/report/ci"
+	"gyre/internal/ziti/campaign"
+	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/plantest"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/sim"
+)
+
+// printed returns what print writes, with the white space within each line reduced to single spaces.
+func printed(p Printer, print func(*Printer)) string {
+	var out strings.Builder
+	p.Out, p.Live = &out, cli.NewLive(nil, false)
+	print(&p)
+	lines := strings.Split(out.String(), "\n")
+	for i := range lines {
+		lines[i] = strings.Join(strings.Fields(lines[i]), " ")
+	}
+	return strings.Join(lines, "\n")
+}
+
+// resultWithFinding returns the result of a campaign with one new finding, which is saved and not shrunk.
+func resultWithFinding(t *testing.T) (*campaign.Result, *campaign.Finding) {
+	f := &campaign.Finding{Seed: 7, Count: 3, Drawn: 9, File: "a.trace", Text: "it spins",
+		Plan: plantest.Parse(t, "# a restart\ncluster controllers=1 routers=1\n1s restart rtr1\nsettle 1s\n")}
+	f.Bucket = verdict.Bucket{Algorithm: "new", Property: "no-spin", Rung: "lasso", Class: "echo"}
+	r := &campaign.Result{Findings: []*campaign.Finding{f}}
+	r.Ledger.Observe(finding.Occurrence{Cause: f.Cause()})
+	return r, f
+}
+
+func TestHeadSaysWhatEndsTheCampaign(t *testing.T) {
+	const generated, grace = "generated scenarios from seed 0, ", " and up to 2s more for shrinking"
+	web := &plan.Plan{Name: "web"}
+	for _, c := range []struct {
+		config campaign.Config
+		want   string
+	}{
+		{campaign.Config{Count: 1}, generated + "1 seed"},
+		{campaign.Config{For: 10 * time.Second, Shrink: -1}, generated + "10s"},
+		{campaign.Config{For: 10 * time.Second}, generated + "10s" + grace},
+		{campaign.Config{For: 10 * time.Second, Count: 5, Shrink: 1}, generated + "5 seeds, at most 10s" + grace},
+		{campaign.Config{Count: 5, Strategy: "sweep"}, generated + "5 seeds"},
+		{campaign.Config{Count: 5, Scenario: web, First: 3}, "variations of web from seed 3, 5 seeds"},
+		{campaign.Config{Scenario: web, Strategy: "sweep"}, "disturbances of web from seed 0, each once"},
+	} {
+		if got := printed(Printer{Config: &c.config}, (*Printer).Head); !strings.HasPrefix(got, "fuzz "+c.want+", strategy") {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+}
+
+func TestHeadNamesOnlyTheDefaultReleases(t *testing.T) {
+	config := &campaign.Config{Algorithms: []model.Algorithm{{Name: "new"}, {Name: "reference"}}, Corpus: "dir"}
+	for p, want := range map[Printer]bool{{Newest: true}: true, {Newest: true, Variant: true}: false, {}: false} {
+		p.Config = config
+		got := printed(p, (*Printer).Head)
+		if strings.Contains(got, "releases new and reference") != want || !strings.HasSuffix(got, "\ncorpus dir\n") {
+			t.Errorf("%+v:\n%s", p, got)
+		}
+	}
+}
+
+func TestFoundPrintsOnlyOpenFindings(t *testing.T) {
+	const line = "new new no-spin lasso echo, seed 7, 1 directive "
+	for _, c := range []struct {
+		change func(*campaign.Finding)
+		want   string
+	}{
+		{func(*campaign.Finding) {}, line + "a.trace\n"},
+		{func(f *campaign.Finding) { f.File = "" }, line + "not saved\n"},
+		{func(f *campaign.Finding) { f.Gone = true }, ""},
+		{func(f *campaign.Finding) { f.Accepted = "harmless" }, ""},
+	} {
+		_, f := resultWithFinding(t)
+		c.change(f)
+		if got := printed(Printer{}, func(p *Printer) { p.Found(f) }); got != c.want {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+}
+
+func TestJSONHasTheScenarioOnlyIfItWasNotSaved(t *testing.T) {
+	_, f := resultWithFinding(t)
+	for file, scenario := range map[string]string{"a.trace": "", "": f.Plan.String()} {
+		f.File = file
+		var got findingJSON
+		err := json.Unmarshal([]byte(printed(Printer{JSON: true}, func(p *Printer) { p.Found(f) })), &got)
+		want := findingJSON{Schema: Schema, Kind: "new", Cause: "new no-spin lasso echo", Algorithm: "new",
+			Property: "no-spin", Rung: "lasso", Class: "echo", Seed: "7", Directives: 1, Drawn: 9, File: file,
+			Text: "it spins"}
+		gotScenario := got.Plan
+		got.Plan = ""
+		if err != nil || got != want || cmp.Diff(strings.Fields(scenario), strings.Fields(gotScenario)) != "" {
+			t.Errorf("got %+v with the scenario %q, %v", got, gotScenario, err)
+		}
+	}
+}
+
+func TestProgressRatesExcludeResumedWork(t *testing.T) {
+	for _, c := range []struct {
+		resumed, total uint64
+		limit          time.Duration
+		want           string
+	}{
+		{0, 10, time.Hour, cli.Bar(0.5) + "  5/10 seeds  15.0 runs/s  3k events/s"},
+		{1, 0, 8 * time.Second, cli.Bar(0.25) + "  5 seeds  10.0 runs/s  2k events/s"},
+		{1, 0, 0, cli.Bar(0) + "  5 seeds  10.0 runs/s  2k events/s"},
+	} {
+		p := &Printer{Config: &campaign.Config{For: c.limit}, Live: cli.NewLive(nil, false)}
+		p.Progress(&campaign.Result{Resumed: c.resumed, Plays: 10, Events: 2000})
+		r := &campaign.Result{Resumed: c.resumed, Seeds: 5, Total: c.total, Plays: 30, Events: 6000, Wall: 2 * time.Second,
+			Virtual: 150 * sim.Minute, Coverage: []int{3, 4}}
+		p.Progress(r)
+		if got, want := p.progressLine(r), c.want+"  2h virtual  7 transitions  0 new, 0 known"; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+	for x, want := range map[float64]string{999: "999", 1e3: "1k", 999e3: "999k", 1e6: "1.00M"} {
+		if got := abbreviate(x); got != want {
+			t.Errorf("abbreviate(%g) = %q, want %q", x, got, want)
+		}
+	}
+}
+
+func TestSummarySaysWhatIsLeftToDo(t *testing.T) {
+	type state struct {
+		p *Printer
+		r *campaign.Result
+		f *campaign.Finding
+	}
+	const run = "every version: gyre run a.trace"
+	for i, c := range []struct {
+		change     func(s state)
+		has, lacks string
+	}{
+		{func(state) {}, "new 3 new no-spin lasso 1 not shrunk 7 echo a.trace\n", "done before"},
+		{func(state) {}, "1 finding not shrunk: time ran out", "not saved"},
+		{func(state) {}, run, "shared"},
+		{func(s state) { s.p.Variant = true }, "not shrunk", run},
+		{func(s state) { s.p.Config.Shrink = -1 }, run, "not shrunk"},
+		{func(s state) { s.f.Shrunk = true }, run, "not shrunk"},
+		{func(s state) { s.f.Accepted = "harmless" }, run, "not shrunk"},
+		{func(s state) { s.f.Gone = true }, "lasso 1 7", run},
+		{func(s state) { s.f.File = "" }, "not saved: new no-spin lasso echo, seed 7: it spins", "not shrunk"},
+		{func(s state) { s.r.Interrupted = true }, "not shrunk: it was interrupted", "time ran out"},
+		{func(s state) { s.r.Interrupted = true }, "interrupted: resume with gyre fuzz --resume --corpus dir", nothingSaved},
+		{func(s state) { s.r.Interrupted, s.p.Config.Corpus = true, "" }, nothingSaved, "--resume"},
+		{func(s state) { s.r.Seeds, s.r.Resumed = 5, 1 }, "seeds 5, 1 of them done before", "interrupted"},
+		{func(s state) { s.r.Shared, s.p.Config.Holds.Name = 2, "old" }, "shared 2 violations", "nothing is violated"},
+		{func(s state) { s.r.Findings = nil }, "nothing is violated", "evidence"},
+	} {
+		r, f := resultWithFinding(t)
+		p := Printer{Config: &campaign.Config{Corpus: "dir"}}
+		c.change(state{&p, r, f})
+		got := printed(p, func(p *Printer) { p.Summary(r) })
+		if !strings.Contains(got, c.has) || strings.Contains(got, c.lacks) {
+			t.Errorf("case %d: want %q and not %q in:\n%s", i, c.has, c.lacks, got)
+		}
+	}
+	if Saved("") != nothingSaved || !strings.HasSuffix(Saved(corpus.Dir), "resume with gyre fuzz --resume") {
+		t.Errorf("without a corpus: %q; with the default one: %q", Saved(""), Saved(corpus.Dir))
+	}
+}
+
+func TestExitReportsTheMostSeriousOutcome(t *testing.T) {
+	for _, c := range []struct {
+		property, accepted, diverged string
+		interrupted                  bool
+		want                         cli.Outcome
+	}{
+		{verdict.Fault, "", "at event 3", true, cli.Nondeterministic},
+		{verdict.Fault, "", "", true, cli.InternalError},
+		{"no-spin", "", "", true, cli.Interrupted},
+		{"no-spin", "", "", false, cli.Violated},
+		{verdict.Fault, "harmless", "", false, cli.Holds},
+	} {
+		f := &campaign.Finding{}
+		f.Property = c.property
+		r := &campaign.Result{Findings: []*campaign.Finding{f}, Diverged: c.diverged, Interrupted: c.interrupted}
+		r.Ledger.Register(finding.Saved{Record: finding.Record{Cause: f.Cause(), Accepted: c.accepted}})
+		r.Ledger.Observe(finding.Occurrence{Cause: f.Cause()})
+		if got, _ := cli.OutcomeOf(Exit(r)); got != c.want {
+			t.Errorf("%+v: got %s", c, got)
+		}
+	}
+}
+
+func TestCIDescribesFindingsAndIncompleteCampaigns(t *testing.T) {
+	r, f := resultWithFinding(t)
+	r.Seeds = 1
+	report := CI(&ci.Report{}, r, &campaign.Config{Shards: 1})
+	state, _ := r.Ledger.Lookup(f.Cause())
+	want := []ci.Case{{Bucket: f.Bucket, Status: ci.New, Finding: &state, Runs: 3, Seed: "7", File: "a.trace", First: 1,
+		Size: 1, Drawn: 9, Text: "it spins", Plan: f.Plan.String(), Repeat: "gyre replay a.trace"}}
+	if diff := cmp.Diff(want, report.Cases); diff != "" || report.Notices != nil || report.Facts[2][1] != "1/1" {
+		t.Errorf("notices %v, facts %v, cases:\n%s", report.Notices, report.Facts, diff)
+	}
+	report = CI(&ci.Report{}, &campaign.Result{Interrupted: true}, &campaign.Config{Shard: 1, Shards: 2})
+	if n := report.Notices; len(n) != 2 || n[0].Error || !n[1].Error || report.Facts[2][1] != "1/2" {
+		t.Errorf("notices %v, facts %v", n, report.Facts)
+	}
+}

@@ -1,0 +1,92 @@
+package runpage
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"gyre/checker/verdict"
+	"gyre/internal/report/page"
+	"gyre/internal/report/recording"
+	"gyre/internal/ziti/plantest"
+	"gyre/model"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+func TestPageShowsProblemsOrOnePassingVerdict(t *testing.T) {
+	type verdicts = []verdict.Verdict
+	a, b := verdict.Verdict{Property: "a", Status: verdict.Holds}, verdict.Verdict{Property: "b", Status: verdict.Holds}
+	violated := verdict.Verdict{Property: "v", Status: verdict.Violated}
+	unknown := verdict.Verdict{Property: "u", Status: verdict.Unknown}
+	for _, c := range []struct {
+		outcome     play.Outcome
+		verdicts    verdicts
+		named, want string
+	}{
+		{verdicts: verdicts{a, b}, want: "a holds"},
+		{verdicts: verdicts{a, b}, named: "b", want: "b holds"},
+		{verdicts: verdicts{a, unknown, violated}, named: "a", want: "v violated, u unknown"},
+		{verdicts: verdicts{unknown, violated}, want: "v violated, u unknown"},
+		{verdicts: verdicts{{Status: verdict.Violated, Advisory: true}, a}, want: "a holds"},
+		{verdicts: verdicts{{Property: "n", Status: verdict.NotJudged}}, want: " " + verdict.NotJudged.String()},
+		{outcome: play.Outcome{Fault: &sim.Fault{}}, verdicts: verdicts{violated}, want: " fault"},
+		{outcome: play.Outcome{Limit: &sim.Limit{}}, verdicts: verdicts{a}, want: " unknown"},
+		{outcome: play.Outcome{Limit: &sim.Limit{}}, verdicts: verdicts{unknown}, want: " unknown"},
+		{outcome: play.Outcome{Limit: &sim.Limit{}}, verdicts: verdicts{a, violated}, want: "v violated"},
+	} {
+		c.outcome.Report.Verdicts = c.verdicts
+		var shown []string
+		for _, v := range selectVerdicts(&c.outcome, c.named) {
+			shown = append(shown, v.Property+" "+v.Status)
+		}
+		if got := strings.Join(shown, ", "); got != c.want {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+}
+
+func TestViolationHasItsEvidenceAndSteps(t *testing.T) {
+	o := &play.Outcome{Names: &model.Names{Nodes: []string{"", "rtr1"}, Services: []string{"", "web"}}}
+	chain := []verdict.Link{{At: 2, Node: 1, What: "second"}, {At: 1, Node: 1, What: "first"}}
+	cycle := &verdict.Dispute{Turns: []verdict.Turn{{At: 3, Party: "rtr1", Read: "a reply"}}}
+	for _, c := range []struct {
+		verdict verdict.Verdict
+		want    page.Verdict
+	}{
+		{verdict.Verdict{Status: verdict.Holds, Rung: verdict.Lasso, Chain: chain, Text: "fine", Period: 5},
+			page.Verdict{Status: "holds", Text: "fine", Period: 5}},
+		{verdict.Verdict{Status: verdict.Violated, Chain: chain, Length: 8, Creates: 2, At: 4},
+			page.Verdict{Status: "violated", Length: 8, At: 4,
+				Steps: []page.Step{{At: 1, Text: "rtr1: first"}, {At: 2, Text: "rtr1: second"}}}},
+		{verdict.Verdict{Status: verdict.Violated, Rung: verdict.Lasso, Chain: chain, Dispute: cycle, Period: 8, Length: 8,
+			Creates: 2, Subject: verdict.Subject{Router: 1, Service: 1}},
+			page.Verdict{Status: "violated", Rung: "lasso", Proof: verdict.Lasso.Proof(), Period: 4, Length: 8,
+				Subject: "web on rtr1", Repeats: true, Steps: []page.Step{{At: 3, Text: "rtr1 got a reply"}}}},
+	} {
+		got := pageVerdict(o, &c.verdict)
+		got.Why = ""
+		if diff := cmp.Diff(c.want, got); diff != "" {
+			t.Error(diff)
+		}
+	}
+}
+
+func TestLongRunIsRecordedAroundItsTurningPoints(t *testing.T) {
+	o := &play.Outcome{Events: 199, Virtual: sim.Minute,
+		Plan: plantest.Parse(t, "# a restart\ncluster controllers=1 routers=1\n1s restart rtr1\nsettle 1s\n")}
+	o.Report.Verdicts = []verdict.Verdict{
+		{Status: verdict.Holds, At: 3}, {Status: verdict.Violated, At: 7, Length: 2, Chain: []verdict.Link{{At: 7}, {At: 5}}},
+	}
+	if got := chooseDetail(o, 100); got.After != nil {
+		t.Errorf("a short run is recorded only in part: %+v", got)
+	}
+	o.Events++
+	want := recording.Detail{
+		After: []sim.Time{0, 5, 7, 9, sim.Time(sim.Second)}, EventsEach: 20, End: sim.Time(sim.Minute),
+	}
+	if diff := cmp.Diff(want, chooseDetail(o, 100)); diff != "" {
+		t.Error(diff)
+	}
+}
