@@ -112,6 +112,7 @@ func SuspectCures() []SuspectCure {
 		{42, "a create of a terminator that exists goes through the log, also at the leader"},
 		{43, "a follower validates all terminators of its routers, and not only those that it has created"},
 		{44, "a program whose listener has ended asks about its service, and listens again"},
+		{45, "the leader drops a forwarded write that has waited for longer than its follower does"},
 	}
 }
 

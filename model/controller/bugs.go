@@ -43,6 +43,7 @@ const (
 	fixListOfflineRouters   model.Suspect = 40
 	fixConfirmThroughLog    model.Suspect = 42
 	fixFollowersValidate    model.Suspect = 43
+	fixDropExpiredForwards  model.Suspect = 45
 )
 
 func (c *controller) has(bug model.Bug) bool { return c.cfg.Bugs.Has(bug) }

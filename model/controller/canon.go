@@ -100,6 +100,9 @@ func (c *controller) canonOps(v *sim.Canon) {
 		forwarded := &c.forwards.queue[i]
 		v.Node("from", forwarded.from)
 		forwarded.body.Canon(v)
+		if c.cfg.Cured.Has(fixDropExpiredForwards) {
+			v.When("expires", forwarded.expires)
+		}
 	}
 }
 

@@ -21,6 +21,8 @@ type forwardedCommand struct {
 	from sim.NodeID
 	req  uint64
 	body *model.Entry
+
+	expires sim.Time // expires is about when the follower stops waiting. Only an optional fix (S45) looks at it.
 }
 
 func (q *forwardQueue) init(p *model.Params, prof profile) {
@@ -63,12 +65,17 @@ func (q *forwardQueue) push(f forwardedCommand) {
 func (c *controller) enqueueForwarded(from sim.NodeID, conn sim.ConnID, m model.Msg) {
 	e, ok := m.Body.(*model.Entry)
 	sim.Assert(ok, "a forwarded command without an entry")
-	c.forwards.push(forwardedCommand{conn: conn, from: from, req: m.Req, body: e})
+	expires := c.now.Add(c.params.ForwardTimeout)
+	c.forwards.push(forwardedCommand{conn: conn, from: from, req: m.Req, body: e, expires: expires})
 }
 
-// serveForward gives the next command to a free worker.
+// serveForward gives the next command to a free worker. OpenZiti carries it out however long it has waited. An optional
+// fix (S45) drops it if its follower has given up.
 func (c *controller) serveForward() {
 	f := c.forwards.pop()
+	if c.now > f.expires && c.applies(fixDropExpiredForwards) {
+		return
+	}
 	c.forwards.busyWorkers++
 	a := requester{purpose: forForward, conn: f.conn, msg: model.Msg{Req: f.req, Peer: f.from}}
 	c.propose(c.newOp(f.body, a))
