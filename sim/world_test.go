@@ -421,6 +421,15 @@ func TestLanesQueueAndOverflow(t *testing.T) {
 	}
 }
 
+// The next process of a host has an idle worker and an empty queue.
+func TestExitDropsRunningAndWaitingTasks(t *testing.T) {
+	s := newStage(t, tenMillis, Lane{Name: "serial", Workers: 1, Min: 10 * Millisecond, Max: 10 * Millisecond})
+	s.Command(s.a, "defer 0 running;defer 0 waiting;exit 1")
+	s.expect(Second, "0s a command defer 0 running;defer 0 waiting;exit 1", "1ms a boot")
+	s.Command(s.a, "defer 0 new")
+	s.expect(Second, "1s a command defer 0 new", "1s10ms a work defer 0 new")
+}
+
 func TestExitRestarts(t *testing.T) {
 	s := newStage(t, tenMillis)
 	s.Command(s.a, "exit 50;note never")
