@@ -74,6 +74,32 @@ func TestTestsThatMeetAreShrunkToThoseInvolved(t *testing.T) {
 	checkFindings(t, "replay", r, "still failing!: "+miss)
 }
 
+// dirtyTests pass alone. Together they fail under every schedule, and under go test.
+const dirtyTests = `package dirty
+
+import "testing"
+
+var dirty bool
+
+func TestSoil(t *testing.T) { dirty = true }
+
+func TestClean(t *testing.T) {
+	if dirty {
+		t.Error("dirty")
+	}
+}
+`
+
+func TestConstantFailureOfAGroupCountsIfGoTestHasItToo(t *testing.T) {
+	endToEnd(t)
+	enterModule(t, "dirty", map[string]string{"dirty_test.go": dirtyTests})
+	r, _ := runSearch(t, func(c *Config) { c.Count = 1 })
+	checkFindings(t, "search", r, `new!: failure in dirty.TestClean: t.Error("dirty")`)
+	if len(r.Separations) > 0 {
+		t.Errorf("the failure is ignored: %s", r.Separations[0].Reason)
+	}
+}
+
 // placeTests has a race in start, which seeds find at once in TestShort. TestLong has it only if a preemption comes
 // after many that would end the test, so seeds do not find it there.
 const placeTests = `package place

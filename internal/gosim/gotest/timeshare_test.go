@@ -1,0 +1,315 @@
+package gotest
+
+import (
+	"slices"
+	"testing"
+	"time"
+)
+
+// readyTests returns a search of n quick tests of one package, each of which has had its first run.
+func readyTests(c Config, n int) *search {
+	s, p := &search{Config: &c}, &Package{}
+	for range n {
+		test := Test{Name: "TestX", Package: p, WholeProcess: true}
+		s.tests = append(s.tests, &testState{Test: test, quick: true, timeShare: timeShare{ready: true}})
+	}
+	return s
+}
+
+// oneTest returns a search of one ready test that has had the given share.
+func oneTest(c Config, share timeShare) (*search, *testState) {
+	s := readyTests(c, 1)
+	share.ready = true
+	s.tests[0].timeShare = share
+	return s, s.tests[0]
+}
+
+func TestCostOfASeedLeavesOutItsProcess(t *testing.T) {
+	for _, c := range []struct {
+		share timeShare
+		want  uint64
+	}{
+		{timeShare{}, 1},
+		{timeShare{firstSteps: 70}, 70},
+		{timeShare{completed: 3, previewed: 1, freshSeeds: 2, steps: 2*processSteps + 400, firstSteps: 70}, 100},
+		{timeShare{completed: 4, steps: 40, firstSteps: 70}, 70},
+		{timeShare{completed: 1, freshSeeds: 2, steps: 40}, 1},
+	} {
+		if _, test := oneTest(Config{}, c.share); test.stepsPerSeed() != c.want {
+			t.Errorf("%+v: got %d, want %d", c.share, test.stepsPerSeed(), c.want)
+		}
+	}
+	if got := (&Package{Flags: []string{"-race"}}).processSteps(); got != raceSlowdown*processSteps {
+		t.Errorf("with -race a process costs %d steps", got)
+	}
+}
+
+func TestAllowanceEndsAtItsLimits(t *testing.T) {
+	const plenty = 2 * ampleSteps
+	for _, c := range []struct {
+		share          timeShare
+		realTime, want bool
+	}{
+		{timeShare{steps: 9, allowance: 10}, false, true},
+		{timeShare{steps: 10, allowance: 10}, false, false},
+		{timeShare{completed: ampleSeeds, steps: ampleSteps, allowance: plenty}, false, false},
+		{timeShare{completed: ampleSeeds - 1, steps: ampleSteps, allowance: plenty}, false, true},
+		{timeShare{completed: ampleSeeds, steps: ampleSteps - 1, allowance: plenty}, false, true},
+		{timeShare{took: time.Hour}, true, true},
+		{timeShare{assigned: realTimeSeeds - 1, took: realTimeLimit - 1}, true, true},
+		{timeShare{assigned: realTimeSeeds}, true, false},
+		{timeShare{assigned: 1, took: realTimeLimit}, true, false},
+	} {
+		s, test := oneTest(Config{Budget: time.Second}, c.share)
+		test.RealTime = c.realTime
+		if got := s.wantsSeeds(test); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
+
+func TestStepsAreAllottedToTheTestsThatCanUseThem(t *testing.T) {
+	const million = stepsPerSecond / 4
+	s := readyTests(Config{Budget: 11 * time.Second, Count: 1000}, 7)
+	s.groups = []*testState{{Test: Test{Package: s.tests[0].Package, Together: []string{"A", "B"}}}}
+	s.groups[0].ready, s.groups[0].steps = true, million
+	s.tests[0].steps = 3 * million
+	s.tests[2].ready = false
+	s.tests[3].closed.Store(true)
+	s.tests[4].RealTime = true
+	s.tests[5].assigned = 1000
+	s.tests[6].completed, s.tests[6].steps = ampleSeeds, ampleSteps
+	s.tests = append(s.tests, readyTests(Config{}, 1).tests...) // of another package
+	s.allot()
+	// Of 44 million steps 20 are left. The group gets a quarter, and two tests share the rest.
+	want := []uint64{10_500_000, 7_500_000, 0, 0, 0, 0, 0, 44 * million, 6 * million}
+	for i, test := range slices.Concat(s.tests, s.groups) {
+		if test.allowance != want[i] {
+			t.Errorf("test %d may use %d steps, want %d", i, test.allowance, want[i])
+		}
+	}
+}
+
+func TestCPULimitLeavesTimeForShrinking(t *testing.T) {
+	const s = time.Second
+	for _, c := range []struct {
+		config                  Config
+		firstRuns, used, active time.Duration
+		overhead                int64
+		seedsEnd, shrinkingEnds bool
+	}{
+		{Config{}, 0, time.Hour, 0, 0, false, false},
+		{Config{Budget: 100 * s}, 0, 80 * s, 0, 0, false, false},
+		{Config{Budget: 100 * s}, 0, 80 * s, 1, 0, true, false},
+		{Config{Budget: 100 * s}, 0, 95 * s, 0, 0, true, false},
+		{Config{Budget: 100 * s}, 0, 95*s + 1, 0, 0, true, true},
+		{Config{Budget: 100 * s}, 0, 60 * s, 0, 50, true, false},
+		{Config{Budget: s}, 100 * s, 241 * s, 0, 0, true, false},
+		{Config{Budget: 100 * s, Accept: "known"}, 0, 321 * s, 0, 0, true, false},
+	} {
+		search, p := readyTests(c.config, 0), &Package{}
+		p.cpu.Store(int64(c.used))
+		p.firstRunsCPU.Store(int64(c.firstRuns))
+		search.overheadPercent.Store(c.overhead)
+		seeds, shrinking := search.exceedsBudget(p, c.active), search.exceedsShrinkBudget(p)
+		if seeds != c.seedsEnd || shrinking != c.shrinkingEnds {
+			t.Errorf("%v of %v: seeds end %v, shrinking ends %v", c.used, c.config.Budget, seeds, shrinking)
+		}
+	}
+}
+
+func TestCutByTimeMeansThatAFasterMachineHadDoneMore(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*search, *testState)
+		want   bool
+	}{
+		"steps are left":      {func(*search, *testState) {}, true},
+		"no steps are left":   {func(_ *search, t *testState) { t.steps = 10 }, false},
+		"a job was cut short": {func(_ *search, t *testState) { t.steps, t.assigned = 10, 1 }, true},
+		"time is left":        {func(_ *search, t *testState) { t.Package.cpu.Store(0) }, false},
+		"a batch was reduced": {func(_ *search, t *testState) { t.steps, t.slowed = 10, true }, true},
+		"no budget":           {func(s *search, t *testState) { s.Budget, t.slowed = 0, true }, false},
+		"closed":              {func(_ *search, t *testState) { t.closed.Store(true) }, false},
+		"not ready":           {func(_ *search, t *testState) { t.ready = false }, false},
+		"real time":           {func(_ *search, t *testState) { t.RealTime = true }, false},
+		"all seeds":           {func(_ *search, t *testState) { t.completed = 5 }, false},
+	} {
+		s, test := oneTest(Config{Budget: time.Second, Count: 5}, timeShare{allowance: 10})
+		test.Package.cpu.Store(int64(time.Second))
+		c.change(s, test)
+		if got := s.wasCutByTime(test); got != c.want {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}
+
+func TestKindOfJobFollowsWhatIsKnownOfLeftovers(t *testing.T) {
+	const p, none, possible = processSteps, leftoverNone, leftoverPossible
+	budget, timed := Config{Budget: time.Second}, Config{For: time.Hour}
+	for i, c := range []struct {
+		config Config
+		share  timeShare
+		want   jobKind
+	}{
+		// The first 30 seeds get their own processes, and after them a quarter of the steps goes to such seeds.
+		{Config{}, timeShare{leftovers: none, freshSeeds: 29}, freshSeeds},
+		{Config{}, timeShare{leftovers: none, freshSeeds: 30, sharedSteps: 90 * p}, sharedSeeds},
+		{Config{}, timeShare{leftovers: none, freshSeeds: 30, sharedSteps: 90*p + 1}, freshSeeds},
+		{Config{}, timeShare{freshSeeds: 30}, probeState},
+		{Config{}, timeShare{leftovers: leftoverProbing, freshSeeds: 30}, freshSeeds},
+		{Config{Repeat: 1}, timeShare{leftovers: none, freshSeeds: 30}, sharedSeeds},
+		{Config{Repeat: 2}, timeShare{leftovers: none, freshSeeds: 30}, freshSeeds},
+		{Config{}, timeShare{leftovers: none, freshSeeds: 30, firstSteps: 10 * p}, freshSeeds},
+		// With a budget, shared processes come first.
+		{budget, timeShare{allowance: 8 * p}, previewSeeds},
+		{budget, timeShare{allowance: 8 * p, previewed: 1}, probeState},
+		{budget, timeShare{leftovers: none, allowance: 8 * p, sharedSteps: 4*p - 1}, sharedSeeds},
+		{budget, timeShare{leftovers: none, allowance: 8 * p, sharedSteps: 4 * p}, freshSeeds},
+		{budget, timeShare{leftovers: none, allowance: 8 * p, completed: ampleSeeds, freshSeeds: 1}, freshSeeds},
+		{budget, timeShare{leftovers: none, allowance: 8 * p, completed: ampleSeeds, freshSeeds: 2}, sharedSeeds},
+		// Half of a limited effort goes into previews, if they are much cheaper.
+		{Config{}, timeShare{leftovers: possible, steps: 10}, freshSeeds},
+		{timed, timeShare{leftovers: possible, steps: 10, sharedSteps: 4}, previewSeeds},
+		{timed, timeShare{leftovers: possible, steps: 10, sharedSteps: 5}, freshSeeds},
+		{budget, timeShare{leftovers: possible, allowance: 10, sharedSteps: 4}, previewSeeds},
+		{budget, timeShare{leftovers: possible, allowance: 10, sharedSteps: 5}, freshSeeds},
+		{timed, timeShare{leftovers: possible, steps: 9 * p, previewed: 1, sharedSteps: p / 2}, previewSeeds},
+		{timed, timeShare{leftovers: possible, steps: 9 * p, previewed: 1, sharedSteps: p/2 + 1}, freshSeeds},
+		{Config{For: time.Hour, Count: 5}, timeShare{leftovers: possible, steps: 10, previewed: 4}, previewSeeds},
+		{Config{For: time.Hour, Count: 5}, timeShare{leftovers: possible, steps: 10, previewed: 5}, freshSeeds},
+	} {
+		if s, test := oneTest(c.config, c.share); s.nextJobKind(test) != c.want {
+			t.Errorf("case %d: got kind %d, want %d", i, s.nextJobKind(test), c.want)
+		}
+	}
+	for name, change := range map[string]func(*testState){
+		"slow": func(t *testState) { t.quick = false }, "example": func(t *testState) { t.Name = "Example" },
+		"after": func(t *testState) { t.After = "TestW" }, "real time": func(t *testState) { t.RealTime = true },
+		"isolated":          func(t *testState) { t.isolated.Store(true) },
+		"first run differs": func(t *testState) { t.firstRunDiffers.Store(true) },
+	} {
+		s, test := oneTest(Config{}, timeShare{leftovers: none, freshSeeds: 99})
+		change(test)
+		if s.nextJobKind(test) != freshSeeds {
+			t.Errorf("%s: its seeds share a process", name)
+		}
+	}
+}
+
+func TestJobsFitTheTimeAndTheStepsThatAreLeft(t *testing.T) {
+	budget := Config{Budget: time.Second}
+	for i, c := range []struct {
+		config       Config
+		share        timeShare
+		batch, fresh uint64
+		slowed       bool
+	}{
+		{Config{}, timeShare{}, 25, 10, false},
+		{Config{}, timeShare{completed: 10}, 80, 10, false},
+		{Config{}, timeShare{completed: 3, previewed: 1, cpu: batchTime}, 5, 10, false},
+		{Config{}, timeShare{cpu: time.Hour}, 1, 1, true},
+		{budget, timeShare{allowance: 1300, steps: 100, firstSteps: 100}, 12, 1, false},
+		{budget, timeShare{allowance: 1300, steps: 100, firstSteps: 100, leftovers: leftoverPossible}, 6, 1, false},
+		{budget, timeShare{allowance: 12 * (processSteps + 1)}, 25, 3, false},
+		{budget, timeShare{allowance: ampleSteps, cpu: batchTime / 2}, 4, 4, true},
+	} {
+		s, test := oneTest(c.config, c.share)
+		batch, fresh := s.batchSize(test, test.completed), s.freshJobSize(test)
+		if batch != c.batch || fresh != c.fresh || test.slowed != c.slowed {
+			t.Errorf("case %d: %d shared or %d fresh seeds, slowed %v", i, batch, fresh, test.slowed)
+		}
+	}
+}
+
+func TestTestsTakeTurns(t *testing.T) {
+	s := readyTests(Config{First: 1, Count: 12}, 3)
+	s.tests[0].seedTime, s.tests[1].cpu = 1, 1
+	for _, want := range [][3]uint64{{2, 1, 10}, {1, 1, 10}, {0, 1, 10}, {2, 11, 2}, {1, 11, 2}, {0, 11, 2}} {
+		job, _ := s.nextSeeds()
+		if got := [3]uint64{uint64(slices.Index(s.tests, job.test)), job.from, job.n}; got != want {
+			t.Fatalf("test, first seed and count are %d, want %d", got, want)
+		}
+	}
+	if _, ok := s.nextSeeds(); ok || s.seedsRemain() || s.tests[0].freshSeeds != 12 {
+		t.Error("the seeds are not used up")
+	}
+	group := &testState{Test: Test{Together: make([]string, 6)}, timeShare: timeShare{seedTime: 10}}
+	if group.usage() != 5 {
+		t.Errorf("a group of six is entitled to the time of two tests, but its usage is %d of 10", group.usage())
+	}
+}
+
+func TestFinishedJobIsAddedToItsTest(t *testing.T) {
+	s, test := oneTest(Config{}, timeShare{running: 3})
+	s.recordUsage(&jobResult{state: test, seeds: 2, steps: 10, took: 100, cpu: 1000, rest: &seedJob{from: 3}})
+	s.recordUsage(&jobResult{state: test, kind: previewSeeds, shared: true, seeds: 4, steps: 20, took: 200, cpu: 2000})
+	test.previewed = 4
+	if test.completed != 2 || test.steps != 30 || test.sharedSteps != 20 || test.cpu != 3000 || len(test.resumable) != 1 {
+		t.Errorf("after two jobs: %+v", test.timeShare)
+	}
+	s.recordUsage(&jobResult{state: test, kind: probeState, leftovers: leftoverNone, took: 400})
+	if test.completed != 4 || test.assigned != 4 || test.previewed != 0 || test.leftovers != leftoverNone ||
+		test.took != 700 || test.seedTime != 300 || test.running != 0 {
+		t.Errorf("after a probe that lets the previews count: %+v", test.timeShare)
+	}
+}
+
+func TestSeedRangePrefersSimulatedTestsThatPass(t *testing.T) {
+	s := readyTests(Config{}, 7)
+	for i, completed := range []uint64{50, 60, 5, 6, 1, 2, 3} {
+		s.tests[i].completed = completed
+	}
+	s.tests[2].RealTime, s.tests[3].RealTime, s.tests[4].ready, s.tests[5].causes = true, true, false, []string{"id"}
+	s.tests[6].closed.Store(true)
+	for _, want := range [][2]uint64{{50, 60}, {5, 6}, {0, 0}} {
+		if least, most := s.seedRange(); [2]uint64{least, most} != want {
+			t.Errorf("got %d to %d, want %d", least, most, want)
+		}
+		s.tests = s.tests[2:]
+	}
+}
+
+func TestOpeningEndsAfterEnoughSeedsOrATenthOfTheBudget(t *testing.T) {
+	for _, c := range []struct {
+		previewed     uint64
+		used          time.Duration
+		opening, want bool
+	}{{49, 10, true, false}, {50, 0, true, true}, {0, 11, true, true}, {50, 11, false, false}} {
+		s, test := oneTest(Config{Budget: 100}, timeShare{assigned: ampleSeeds - 50, previewed: c.previewed, allowance: 1})
+		s.opening = c.opening
+		test.Package.cpu.Store(int64(c.used))
+		if ended := !s.hasWork(test); ended != c.want {
+			t.Errorf("%+v: got %v", c, ended)
+		}
+	}
+}
+
+func TestOnlyLightSimulatedTestsFormAGroup(t *testing.T) {
+	s := readyTests(Config{}, 11)
+	s.tests[0].Name, s.tests[0].firstSteps = "TestA", 1_000_000
+	s.tests[1].Name, s.tests[1].firstSteps, s.tests[1].cpu = "TestB", 1, 100*time.Millisecond
+	s.tests[2].firstSteps, s.tests[3].cpu = 1_000_001, 101*time.Millisecond
+	s.tests[4].ready, s.tests[5].WholeProcess, s.tests[6].RealTime = false, false, true
+	s.tests[7].After, s.tests[8].Sub, s.tests[9].Name = "TestA", "sub", "Example"
+	s.tests[10].closed.Store(true)
+	s.tests = append(s.tests, readyTests(Config{}, 1).tests...) // alone in its package
+	s.formGroups()
+	if len(s.groups) != 1 {
+		t.Fatalf("%d groups", len(s.groups))
+	}
+	group := s.groups[0]
+	if !slices.Equal(group.Together, []string{"TestA", "TestB"}) || group.firstSteps != 1_000_001 {
+		t.Errorf("the group has %q, and costs %d steps", group.Together, group.firstSteps)
+	}
+	for count, want := range map[uint64]uint64{0: 0, 50: 50, 200: 100, 2000: 500} {
+		s.Count = count
+		if got := s.seedLimit(group); got != want {
+			t.Errorf("the group gets %d of %d seeds, want %d", got, count, want)
+		}
+	}
+	for output, want := range map[string]string{"--- FAIL: TestA (0s)": "TestA", "panic: x": "TestB"} {
+		if got := group.asVictim(output).Name; got != want {
+			t.Errorf("%s: the victim is %s, want %s", output, got, want)
+		}
+	}
+}
