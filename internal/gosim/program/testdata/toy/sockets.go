@@ -190,6 +190,9 @@ var alone = []single{
 	{"a port, then on all addresses", func(say calls, _ string) { listens(say, 0, "127.0.0.1", "0.0.0.0") }},
 	{"a port, then on all addresses of both kinds", func(say calls, _ string) { listens(say, 0, "127.0.0.1", "tcp", "") }},
 	{"a port on all addresses, then on one", func(say calls, _ string) { listens(say, 0, "0.0.0.0", "127.0.0.1") }},
+	{"a port on all addresses of both kinds, then on one", func(say calls, _ string) {
+		listens(say, 0, "tcp", "", "127.0.0.1")
+	}},
 	{"a port on two addresses", func(say calls, _ string) { listens(say, 0, "127.0.0.1", "127.0.0.2") }},
 	{"a shared port", func(say calls, _ string) { listens(say, reusePort, "127.0.0.1", "127.0.0.1", "0.0.0.0") }},
 	{"a port for datagrams again", func(say calls, _ string) {
