@@ -35,6 +35,7 @@ func appendHotspot(all []sim.Time, at sim.Time) []sim.Time {
 // baselineEvents collects event times during a run without faults.
 type baselineEvents struct {
 	syncs, votes []sim.Time
+	replies      []reply
 	last         map[string]sim.Time // when each client has sent or said something, last
 }
 
@@ -75,6 +76,7 @@ func (s *Search) runBaseline(ctx context.Context) trial {
 	}
 
 	s.learnFaultTimes(plan.baseline, t.Ready, span)
+	s.lostReplies = s.faultsThatLose(plan.baseline.replies)
 	plan.baseline = nil // Further runs of this plan must not collect events.
 	return t
 }

@@ -9,6 +9,9 @@ func (w *world) Input(s sim.Stamp, in *sim.Input[Message]) {
 	if in.Kind == sim.Command && in.Msg.Kind == Signal {
 		w.hosts[s.Node-1].stopRequests++
 	}
+	if w.plan.baseline != nil && in.Kind == sim.Deliver && in.Msg.carriesData() {
+		w.recordReply(w.hosts[in.From-1], w.hosts[s.Node-1], s.At)
+	}
 }
 
 // Event implements sim.Observer. It mirrors kernel faults in the OS processes, the TCP model and the disks. In

@@ -18,6 +18,9 @@ func (s *Search) generatePlan(seed sim.Seed) *Plan {
 	if s.Base.HasCluster() {
 		return s.generateClusterPlan(seed)
 	}
+	if plan := s.lostReplyPlan(seed); plan != nil {
+		return plan
+	}
 	rng := seed.Stream("plan")
 	plan := s.Base.clone()
 	plan.Seed, plan.Steps, plan.Without = seed, nil, s.Base.pickHostsToLeaveDown(seed)

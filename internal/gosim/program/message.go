@@ -95,6 +95,21 @@ func (m Message) format(limit int) string {
 	return strings.Join(words, ", ")
 }
 
+// carriesData reports whether the message has data of a connection, and not only control records.
+func (m Message) carriesData() bool {
+	if m.Kind != Records {
+		return false
+	}
+	for rest := []byte(m.Text); len(rest) >= overlay.HeaderSize; {
+		var kind overlay.Kind
+		kind, _, _, rest = overlay.NextRecord(rest)
+		if kind == overlay.Data {
+			return true
+		}
+	}
+	return false
+}
+
 // excerpt returns a space followed by the first limit bytes of data, quoted. It returns "" for data that looks
 // binary, unless limit is math.MaxInt.
 func excerpt(data []byte, limit int) string {

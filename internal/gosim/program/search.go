@@ -44,6 +44,8 @@ type Search struct {
 	ready     sim.Time                        // when the programs completed their setup; faults begin later
 	sweep     []kube.Trial                    // the single faults of a cluster, learned from the baseline run
 	runPlan   func(p *Plan) (*Outcome, error) // replaces RunContext in tests
+
+	lostReplies []harness.Directive // the faults that each lose one reply of a real server in the baseline run
 }
 
 // Finding is a plan that violates an expectation.

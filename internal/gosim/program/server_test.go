@@ -161,3 +161,31 @@ func TestGoProgramWithTheNameOfAServerIsSimulated(t *testing.T) {
 		t.Errorf("%q", lines)
 	}
 }
+
+// A reply is on its way for about a thousandth of the run. The counter that b reads shows whether a's request has taken
+// effect, although a has got an error.
+func TestSearchLosesRepliesOfARealServer(t *testing.T) {
+	dir := needServer(t, "redis-server")
+	const hosts = "host r runs redis-server\nclient a at 1s runs ./toy redis r:6379 'INCR n'\n" +
+		"client b at 3s runs ./toy redis r:6379 'GET n'\n"
+	for rules, want := range map[string]int{"": 2, "faults break on a until 2s\n": 1, "faults crash\n": 0} {
+		base, err := Parse(filepath.Join(dir, "test.txt"), hosts+rules+"settle 5s")
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := &Search{Base: base, First: 7}
+		if baseline := s.runBaseline(t.Context()); baseline.err != nil {
+			t.Fatal(baseline.err)
+		}
+		if len(s.lostReplies) != want {
+			t.Errorf("%q: want %d faults that lose a reply, have %v", rules, want, s.lostReplies)
+		}
+		if want != 1 {
+			continue
+		}
+		_, lines := runScenario(t, dir, s.generatePlan(2).String())
+		if all := strings.Join(lines, "\n"); !strings.Contains(all, "connection reset") || !strings.Contains(all, "3 0s: 1") {
+			t.Errorf("want a reset connection and a counter of 1, have\n%s", all)
+		}
+	}
+}

@@ -1,0 +1,60 @@
+package program
+
+import (
+	"cmp"
+	"slices"
+
+	"gyre/harness"
+	"gyre/sim"
+)
+
+// A client of a database has to cope with a request that takes effect although its reply is lost. The reply is on its
+// way for only a millisecond, so a fault at a random time hardly ever hits it. This file aims faults at the replies that
+// the run without faults has shown.
+
+// A reply is data from a real server, such as Postgres, at the moment at which it reaches a client.
+type reply struct {
+	server, client string
+	at             sim.Time
+}
+
+// recordReply notes, during a baseline run, that data from the host from has arrived at the host to.
+func (w *world) recordReply(from, to *host, at sim.Time) {
+	const maxReplies = 10_000
+	events := w.plan.baseline
+	if from.serverKind != nil && from != to && len(events.replies) < maxReplies {
+		events.replies = append(events.replies, reply{from.machine.name, to.machine.name, at})
+	}
+}
+
+// faultsThatLose returns, for each reply that the search may disturb, the fault that resets its connection just before
+// it arrives. The caller has set s.ready.
+func (s *Search) faultsThatLose(replies []reply) (faults []harness.Directive) {
+	if s.Faults != nil && !slices.Contains(s.Faults, "break") {
+		return nil
+	}
+	for _, r := range replies {
+		d := harness.Directive{
+			At: r.at.Add(-sim.Microsecond), Verb: "break", Pairs: []harness.Pair{{From: r.server, To: r.client, Both: true}},
+		}
+		if d.At >= s.ready && d.At < sim.Time(s.span()) && s.Base.allows(d) {
+			faults = append(faults, d)
+		}
+	}
+	return faults
+}
+
+// lostReplyPlan returns the base scenario with one lost reply, which seed chooses. It returns nil if seed is not one of
+// those that lose a reply. The plan keeps the seed of the baseline run, so that the reply comes at the same time.
+func (s *Search) lostReplyPlan(seed sim.Seed) *Plan {
+	const period, phase = 4, 2 // the seeds 2, 6, 10 and so on
+	if len(s.lostReplies) == 0 || seed%period != phase {
+		return nil
+	}
+	rng := seed.Stream("reply")
+	plan := s.Base.clone()
+	plan.Seed, plan.Without = s.First, nil
+	plan.Steps = append(s.Base.workload(), s.lostReplies[rng.Below(uint64(len(s.lostReplies)))])
+	slices.SortStableFunc(plan.Steps, func(a, b harness.Directive) int { return cmp.Compare(a.At, b.At) })
+	return plan
+}
