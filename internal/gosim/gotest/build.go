@@ -95,7 +95,11 @@ func (s *search) prepare(ctx context.Context, dir string) error {
 			toBuild = append(toBuild, p)
 		}
 	}
-	endActivity := s.reporter.startActivity("compiling the tests; the first run also compiles the standard library")
+	activity := "compiling the tests; the first run also compiles the standard library"
+	if s.All {
+		activity = "compiling the tests; the first run with --all also compiles the standard library"
+	}
+	endActivity := s.reporter.startActivity(activity)
 	defer endActivity()
 	s.listed = packages
 	buildTests(ctx, toBuild, overlayFile, dir, s.Build)

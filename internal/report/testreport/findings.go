@@ -42,7 +42,7 @@ func printFindings(w io.Writer, r *gotest.Result) {
 		printLines(w, "To list a finding without failing, run its test with --accept REASON.")
 	}
 	if slices.ContainsFunc(list, func(f finding.Finding) bool { return f.State == finding.Fixed }) {
-		printLines(w, "You may delete the file of a fixed finding.")
+		printLines(w, "Keep the file of a fixed finding as a regression test, or delete it.")
 	}
 }
 

@@ -21,7 +21,7 @@ func (c *command) makeScenario(w io.Writer, log *eventlog.Log, findings []oscill
 		return f.Verdict.Status == verdict.Violated && f.Router != ""
 	})
 	if worst < 0 {
-		_, err := fmt.Fprintf(w, "no scenario: the log shows no terminator that is wrong\n")
+		_, err := fmt.Fprintf(w, "no scenario: the log shows no wrong terminator together with its router\n")
 		return err
 	}
 	collector := reproduce.NewLog(&findings[worst])

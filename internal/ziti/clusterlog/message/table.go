@@ -241,6 +241,20 @@ var routers = []Message{
 		If:     "it persists, or the router connects from two addresses",
 		Again:  true,
 	}}},
+	{Text: "churn threshold met. replacing connection", Causes: []Cause{{
+		Impact: OnRouter,
+		Why: "A router has connected while the controller still counted it as connected. It has restarted or lost its " +
+			"connection, and the controller had not noticed.",
+		Until: "wait.",
+		If:    "it does not recur",
+	}, {
+		Impact: OnRouter,
+		Why:    "Two routers run with one identity. They displace each other, and each loses its terminators then (S24).",
+		Facts:  []string{"S24"}, In: Controller,
+		Until: "stop one of the two.",
+		If:    "it recurs about once a minute, or the router connects from two addresses",
+		Again: true,
+	}}},
 	{Text: "unknown/unenrolled router", Sure: lockedOut, Causes: unknownRouter},
 	{Text: "incorrect fingerprint/unenrolled router", Sure: lockedOut, Causes: otherCertificate},
 	{Text: "router fingerprint mismatch", Sure: lockedOut, Causes: otherCertificate},
