@@ -289,14 +289,19 @@ func isBelow(path, dir string) bool {
 
 // executable returns the name that go test gives the binary of the package's tests.
 func (p *Package) executable() string {
+	if runtime.GOOS == "windows" {
+		return p.shortName() + ".test.exe"
+	}
+	return p.shortName() + ".test"
+}
+
+// shortName returns the last element of the package's import path, or the one before it if that is a major version.
+func (p *Package) shortName() string {
 	name := path.Base(p.Path)
 	if regexp.MustCompile(`^v[0-9]+$`).MatchString(name) && name != p.Path {
-		name = path.Base(path.Dir(p.Path))
+		return path.Base(path.Dir(p.Path))
 	}
-	if runtime.GOOS == "windows" {
-		return name + ".test.exe"
-	}
-	return name + ".test"
+	return name
 }
 
 // goCommand runs the go command and returns its standard output. If it fails, the error holds its standard error.

@@ -14,6 +14,7 @@ type scheduleRunner struct {
 	test     Test
 	config   overlay.RunConfig // the seed and the modes of all runs
 	env      []string          // additions to the environment of its processes
+	timeout  time.Duration     // the limit for one run, in real time
 	isolated bool              // each run gets its own process
 	partial  bool              // the record of the last run is incomplete
 
@@ -31,7 +32,7 @@ func (w *worker) newScheduleRunner(t Test, modes overlay.Modes) *scheduleRunner 
 	if t.WholeProcess {
 		schedule.StandaloneStart = startTime(schedule)
 	}
-	return &scheduleRunner{worker: w, test: t, config: schedule}
+	return &scheduleRunner{worker: w, test: t, config: schedule, timeout: w.timeout}
 }
 
 // run runs one schedule, and makes sure that earlier runs have not influenced it. It is a dpor.Runner.
@@ -92,7 +93,7 @@ func (r *scheduleRunner) runOnce(schedule []dpor.Switch) (*dpor.Run, error) {
 			return nil, err
 		}
 	}
-	timeout := r.worker.timeout
+	timeout := r.timeout
 	if !r.worker.deadline.IsZero() {
 		timeout = min(timeout, time.Until(r.worker.deadline)+time.Second)
 	}

@@ -3,7 +3,6 @@ package gotest
 import (
 	"cmp"
 	"context"
-	"path"
 	"slices"
 	"time"
 
@@ -114,7 +113,7 @@ func (s *search) stateOf(test Test) *testState {
 // subject returns the name of a test in the list of findings, which includes its package if there are several.
 func (s *search) subject(t Test) string {
 	if slices.ContainsFunc(s.tests, func(other *testState) bool { return other.Package != t.Package }) {
-		return path.Base(t.Package.Path) + "." + t.Name
+		return t.Package.shortName() + "." + t.Name
 	}
 	return t.Name
 }

@@ -45,11 +45,15 @@ func (s *search) addHints(f *Failure) {
 	}
 }
 
-// untriedHints returns the hints that a test has yet to try. The caller holds s.mu.
+// untriedHints returns the hints that a test should try now. The caller holds s.mu.
 func (s *search) untriedHints(t *testState) []hint {
 	canTry := !t.closed.Load() && t.ready && t.quick && !t.isGroup() && !t.current().RealTime
 	// A hint is far more likely to fail than a seed, so it may use the CPU time that is reserved for investigations.
 	if !canTry || s.isPastDeadline() || s.exceedsShrinkBudget(t.Package) {
+		return nil
+	}
+	// Each try takes a process. In a package with many tests and findings, hints would leave no time for seeds.
+	if s.Budget > 0 && t.assigned < ampleSeeds && s.wantsSeeds(t) {
 		return nil
 	}
 	return slices.Clip(s.hints[t.hintsTried:])

@@ -1,6 +1,8 @@
 package gotest
 
 import (
+	"time"
+
 	"gyre/internal/gosim/dpor"
 	"gyre/internal/gosim/overlay"
 )
@@ -80,6 +82,8 @@ func (s *search) wantsPreview(t *testState) bool {
 	switch {
 	case savesLittle || s.Count > 0 && t.previewed >= s.seedLimit(t):
 		return false
+	case s.Budget > 0 && t.previewed > 0 && t.assigned == 0: // some seeds must count, even if CPU time runs out early
+		return false
 	case s.Budget > 0:
 		return t.sharedSteps < min(t.allowance, ampleSteps)/2
 	}
@@ -116,6 +120,8 @@ func (w *worker) probeLeftovers(t *testState) *jobResult {
 	runner := w.newScheduleRunner(r.test, overlay.FairYield)
 	// An address that the collector has freed and reused would look like an object that has survived.
 	runner.env = []string{"GOGC=off", "GOMEMLIMIT=512MiB"}
+	// A reversal may make the test spin. The verdict must not cost more than the fresh processes that it can save.
+	runner.timeout = min(w.timeout, time.Second+20*t.timePerSeed())
 	defer runner.stopProcess()
 	stepsPerRun := max(2*t.firstSteps, 1) // recording doubles the cost
 	record := func(schedule []dpor.Switch) (*dpor.Run, error) {

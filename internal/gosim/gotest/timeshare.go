@@ -147,9 +147,11 @@ func (s *search) assignJob(t *testState) seedJob {
 	return job
 }
 
-// compareTurns orders tests by whose turn it is. Among those that have not had any seeds, the quickest goes first.
+// compareTurns orders tests by whose turn it is. Each gets some seeds that count before any gets more. Among those that
+// have not had any seeds, the quickest goes first.
 func compareTurns(a, b *testState) int {
-	return cmp.Or(cmp.Compare(a.running, b.running), cmp.Compare(a.usage(), b.usage()), cmp.Compare(a.cpu, b.cpu))
+	return cmp.Or(cmp.Compare(a.running, b.running), cmp.Compare(min(a.completed, 1), min(b.completed, 1)),
+		cmp.Compare(a.usage(), b.usage()), cmp.Compare(a.cpu, b.cpu))
 }
 
 // usage returns the time by which a test is compared with others. A group is entitled to a share of its members' time.

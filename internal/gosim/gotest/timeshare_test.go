@@ -173,6 +173,9 @@ func TestKindOfJobFollowsWhatIsKnownOfLeftovers(t *testing.T) {
 		{timed, timeShare{leftovers: possible, steps: 10, sharedSteps: 5}, freshSeeds},
 		{budget, timeShare{leftovers: possible, allowance: 10, sharedSteps: 4}, previewSeeds},
 		{budget, timeShare{leftovers: possible, allowance: 10, sharedSteps: 5}, freshSeeds},
+		// After the first preview, some seeds that count come before the next one.
+		{budget, timeShare{leftovers: possible, allowance: 10, previewed: 25}, freshSeeds},
+		{budget, timeShare{leftovers: possible, allowance: 10, previewed: 25, assigned: 1}, previewSeeds},
 		{timed, timeShare{leftovers: possible, steps: 9 * p, previewed: 1, sharedSteps: p / 2}, previewSeeds},
 		{timed, timeShare{leftovers: possible, steps: 9 * p, previewed: 1, sharedSteps: p/2 + 1}, freshSeeds},
 		{Config{For: time.Hour, Count: 5}, timeShare{leftovers: possible, steps: 10, previewed: 4}, previewSeeds},
@@ -232,6 +235,10 @@ func TestTestsTakeTurns(t *testing.T) {
 	}
 	if _, ok := s.nextSeeds(); ok || s.seedsRemain() || s.tests[0].freshSeeds != 12 {
 		t.Error("the seeds are not used up")
+	}
+	previewed, counted := timeShare{seedTime: 9, previewed: 25}, timeShare{seedTime: 1, completed: 25}
+	if compareTurns(&testState{timeShare: previewed}, &testState{timeShare: counted}) >= 0 {
+		t.Error("a test gets more seeds while another has none that count")
 	}
 	group := &testState{Test: Test{Together: make([]string, 6)}, timeShare: timeShare{seedTime: 10}}
 	if group.usage() != 5 {
@@ -310,6 +317,26 @@ func TestOnlyLightSimulatedTestsFormAGroup(t *testing.T) {
 	for output, want := range map[string]string{"--- FAIL: TestA (0s)": "TestA", "panic: x": "TestB"} {
 		if got := group.asVictim(output).Name; got != want {
 			t.Errorf("%s: the victim is %s, want %s", output, got, want)
+		}
+	}
+}
+
+func TestHintsWaitForTheFirstSeedsOfADefaultRun(t *testing.T) {
+	budget := Config{Budget: time.Second}
+	for i, c := range []struct {
+		config Config
+		share  timeShare
+		want   int
+	}{
+		{budget, timeShare{allowance: 1, assigned: ampleSeeds - 1}, 0},
+		{budget, timeShare{allowance: 1, assigned: ampleSeeds}, 1},
+		{budget, timeShare{allowance: 1, steps: 1, assigned: 1}, 1}, // it gets no more seeds
+		{Config{Count: 500}, timeShare{}, 1},
+	} {
+		s, test := oneTest(c.config, c.share)
+		s.hints = []hint{{}}
+		if got := len(s.untriedHints(test)); got != c.want {
+			t.Errorf("case %d: %d hints, want %d", i, got, c.want)
 		}
 	}
 }
