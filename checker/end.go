@@ -75,7 +75,7 @@ func (c *Checker) Finish(now sim.Time) Report {
 		missedDeadline := v.Status == verdict.Violated && v.Rung == verdict.Deadline
 		// This also excuses a controller that lags, because only a leader can tell it what has been committed.
 		if missedDeadline && c.lostQuorum(now, report) {
-			v = verdict.Verdict{Property: v.Property, Status: verdict.Unknown, Text: fmt.Sprintf(
+			v = verdict.Verdict{Property: v.Property, Status: verdict.Unknown, NoQuorum: true, Text: fmt.Sprintf(
 				"nobody has led for the last %s, since %s, "+
 					"so nothing could be written", formatSpan(now.Sub(c.view.Leader.Lost)), formatTime(c.view.Leader.Lost))}
 		}

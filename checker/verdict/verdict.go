@@ -51,6 +51,9 @@ type Verdict struct {
 	// decides nothing about a run and is shown only on request, unless a scenario expects something of the property.
 	Advisory bool
 
+	// NoQuorum is set if the status is Unknown because a deadline was missed while the cluster could write nothing.
+	NoQuorum bool
+
 	// The cause of a violation. Package explain fills this in from a recording of the run, and adds to Text.
 	Step    uint64   // the step that violated the property; of a deadline: the last step that mattered; 0 if there is none
 	Chain   []Link   // the steps that led to it, newest first

@@ -275,9 +275,15 @@ func (e *experiment) holdsForAllSeeds(property string, key trialKey) bool {
 	return true
 }
 
+// holds reports whether a trial is free of the violation. If the scenario costs the cluster its quorum, no fix can meet
+// a deadline. That leaves a missed deadline undecided, but not a violation that the run has shown in another way.
 func (e *experiment) holds(property string, key trialKey) bool {
 	o := e.trial(key)
-	return o != nil && Holds(o, property)
+	if o == nil || o.Fault != nil || o.Limit != nil {
+		return false
+	}
+	onlyLacksQuorum := o.Report.Verdict(property).NoQuorum && e.failed.Report.Verdict(property).Rung != verdict.Deadline
+	return Holds(o, property) || onlyLacksQuorum
 }
 
 // Holds reports whether a run came to its end without violating the property. An unknown verdict is no evidence.

@@ -231,6 +231,7 @@ func TestRareViolationsBelongToKnownBugs(t *testing.T) {
 		"slot-of-closed-terminator":   "reachable=S15",
 		"narrow-window-after-restart": "reachable=S38",
 		"neighbour-fails-otherwise":   "reachable=S19",
+		"storm-then-no-quorum":        "no-storm=S11",
 	} {
 		text, err := os.ReadFile(filepath.Join("testdata", name+".txt"))
 		if err != nil {
