@@ -16,10 +16,12 @@ import (
 // It keeps what several properties need: the state of the cluster, the causes of recent steps, and the time of the
 // last outside event. Each property is a type of its own: see properties.
 type Checker struct {
-	cfg        *model.Config
-	names      *model.Names
-	view       *view.View
-	histories  []rowHistory // histories has the history of each row, indexed like View.Terms.
+	cfg       *model.Config
+	names     *model.Names
+	view      *view.View
+	histories []rowHistory // histories has the history of each row, indexed like View.Terms.
+	// withdrawn has the terminators that their routers have given up for a change of policy, before they had a row.
+	withdrawn  map[model.TermID]bool
 	steps      steps
 	members    members
 	lasso      lasso
@@ -59,7 +61,7 @@ func New(cfg *model.Config) *Checker { return NewIn(new(Memory), cfg) }
 // properties to check, and applies cfg.Genesis, the log entries that precede the run.
 func NewIn(m *Memory, cfg *model.Config) *Checker {
 	c := &Checker{cfg: cfg, names: cfg.Names, reactionsEnd: sim.Never, deadline: sim.Never, convergedAt: sim.Never,
-		divergedAt: sim.Never, steps: steps{Memory: m}}
+		divergedAt: sim.Never, steps: steps{Memory: m}, withdrawn: map[model.TermID]bool{}}
 	if c.names == nil {
 		c.names = &model.Names{}
 	}

@@ -48,7 +48,8 @@
 //
 // The walk does not start where the delete was applied. Raft ships entries in batches, so the packet that brought the
 // delete may have been sent because of an unrelated create. A decision that was taken before the row was created
-// proves nothing.
+// proves nothing. So a router that learns late of a change of policy does not spin, even if it waits for the answer to
+// a create before it sends the delete.
 //
 // The cause of a timer is the step that armed it. A ticker that runs only while there is work may have been armed by
 // an unrelated step. So a walk that passes a timer of a second or more is weaker evidence, and the proof takes one

@@ -121,6 +121,12 @@ func (c *Checker) handleEntryState(s sim.Stamp, m *model.Msg) {
 	if t.Row && hostedBefore && !hostedNow {
 		c.recordUndo(s, t, verdict.DroppedEntry)
 	}
+	switch {
+	case hostedNow || m.State == model.Absent:
+		delete(c.withdrawn, t.ID)
+	case hostedBefore && !t.Row && c.steps.followsPolicyChange(s.Step):
+		c.withdrawn[t.ID] = true
+	}
 	if m.State == model.Establishing && t.State != model.Establishing {
 		c.establishAttempts++
 	}
@@ -182,6 +188,9 @@ func (c *Checker) recordUndo(s sim.Stamp, t *view.Term, by verdict.Decision) {
 		return
 	}
 	u.decisionStep, u.by = s.Step, by
+	if c.withdrawn[t.ID] { // The answer to the create only releases a delete that the policies have asked for.
+		return
+	}
 	if u.outsideEventsAtCreate == c.outsideEvents || c.spin.hasUndone(t.Place) {
 		u.causality = c.steps.traceToCreate(s.Step, t.ID, &u.undo)
 	}

@@ -182,6 +182,18 @@ func (x *steps) traceToCreate(step uint64, row model.TermID, history *undo) caus
 	return causality{}
 }
 
+// followsPolicyChange reports whether a step handles a change of policy, or a timer that such a step has armed for the
+// same instant.
+func (x *steps) followsPolicyChange(step uint64) bool {
+	record := x.find(step)
+	if record != nil && record.kind == timerStep {
+		expiredAt := record.at
+		record = x.find(record.cause(step))
+		return record != nil && record.kind == gotPolicyChange && record.at == expiredAt
+	}
+	return record != nil && record.kind == gotPolicyChange
+}
+
 // request returns the kind of request that a reply of kind k answers. It reports false if k is no reply.
 func (k stepKind) request() (stepKind, bool) {
 	switch k {

@@ -2,6 +2,7 @@ package play_test
 
 import (
 	"fmt"
+	"os"
 	"testing"
 
 	"gyre/checker/verdict"
@@ -148,5 +149,18 @@ settle 5m
 	o := plantest.Play(t, p, "reference", play.Options{Lean: true, NoDigest: true})
 	if v := o.Report.Verdict("reachable"); v.Status != verdict.Holds {
 		t.Errorf("%s: %s", v.Status, v.Text)
+	}
+}
+
+// Each terminator is closed while its create is under way, and is deleted when the answer comes. The operator's changes
+// have long taken effect at the leader, so no outside event lies between the create and the delete.
+func TestRouterThatLearnsLateOfPoliciesDoesNotSpin(t *testing.T) {
+	text, err := os.ReadFile("testdata/late-policies.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := plantest.Play(t, plantest.Parse(t, string(text)), "ziti-2.1.0", play.Options{Lean: true, NoDigest: true})
+	if v := o.Report.Verdict("no-spin"); v.Status == verdict.Violated || o.Report.Deletes < 20 {
+		t.Errorf("%s after %d deletes: %s", v.Status, o.Report.Deletes, v.Text)
 	}
 }
