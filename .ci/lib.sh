@@ -21,3 +21,10 @@ digests() { # the run's JSON has nothing in it that depends on the machine, so a
 	cmp "$scratch/first.json" "$scratch/now.json"
 	note "$* $(grep -o '"digest":"[^"]*"' "$scratch/now.json" | tr '\n' ' ')"
 }
+
+# concurrent_packages prints the packages that start goroutines. TestTidy keeps them out of sim, model, checker and
+# scenarios. What those share between worlds is tested through campaigns and replays, which run several at a time.
+concurrent_packages() {
+	grep -rlE --include='*.go' --exclude-dir='_*' --exclude-dir=testdata '^\s*go (func|[a-zA-Z])|\.Go\(' cmd internal |
+		xargs -n1 dirname | sort -u | sed 's|^|./|'
+}
