@@ -9,8 +9,8 @@ import (
 )
 
 // A client of a database has to cope with a request that takes effect although its reply is lost. The reply is on its
-// way for only a millisecond, so a fault at a random time hardly ever hits it. This file aims faults at the replies that
-// the run without faults has shown.
+// way for only a millisecond, so a fault at a random time hardly ever hits it. This file aims faults at the replies
+// that the run without faults has shown.
 
 // A reply is data from a real server, such as Postgres, at the moment at which it reaches a client.
 type reply struct {
