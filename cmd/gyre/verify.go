@@ -66,7 +66,7 @@ func verifyCertificate(w io.Writer, path string) error {
 	}
 	fmt.Fprintf(w, "%s: as certified: from %s on, %s, seed %s, repeats every %s: %s and %s in %s; "+
 		"state %016x recurred %d times, with no randomness or external input in between\n", c.Name, c.At,
-		c.Algorithm, c.Seed, c.Period, cli.Plural(int(r.Creates), "create"), cli.Plural(int(r.Deletes), "delete"),
+		c.Algorithm, c.Seed, c.Period, cli.Plural(r.Creates, "create"), cli.Plural(r.Deletes, "delete"),
 		cli.Plural(int(c.Events), "event"), c.State, r.Periods+1)
 	return nil
 }

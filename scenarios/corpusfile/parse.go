@@ -171,17 +171,22 @@ func (r *entryReader) checkEndMarker() error {
 // readHeader reads the key-value lines, which must come in the order of headerFields with the digest after class,
 // and checks that no required value is empty.
 func (r *entryReader) readHeader() error {
+	lastLine := map[string]int{} // of each field
 	for _, f := range r.entry.headerFields() {
 		if err := r.readField(f.key, f.value, f.multiline); err != nil {
 			return err
 		}
-		if f.required && *f.value == "" {
-			return r.errorf(r.next-1, "%s: it is empty", f.key)
-		}
+		lastLine[f.key] = r.next - 1
 		if f.key == "class" { // the digest is a number, and so not among the text fields
 			if err := r.readDigest(); err != nil {
 				return err
 			}
+		}
+	}
+	// Which fields are required depends on the values of others.
+	for _, f := range r.entry.headerFields() {
+		if f.required && *f.value == "" {
+			return r.errorf(lastLine[f.key], "%s: it is empty", f.key)
 		}
 	}
 	return nil
