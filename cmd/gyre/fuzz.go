@@ -121,7 +121,7 @@ func (f *fuzzFlags) registerFlags(cmd *cobra.Command) {
 	flags.StringVar(&f.shard, "shard", "", "run only the i-th of n shards of the seeds: i/n, i from 1")
 	flags.BoolVar(&f.resume, "resume", false, "continue the campaign in --corpus with its original flags")
 	flags.BoolVar(&f.json, "json", false, "JSON lines: each finding, then the campaign, schema "+fuzzreport.Schema)
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "also print statistics of the generated scenarios")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "model: print statistics of the generated scenarios")
 	flags.BoolVar(&f.noShrink, "no-shrink", false, "save findings without shrinking them")
 	flags.StringSliceVar(&f.leaveOut, "leave-out", nil, "directives that are never generated, as in delete,deny")
 	flags.BoolVar(&f.faultFree, "fault-free", false, "inject no faults, only changes by the operator")

@@ -153,8 +153,21 @@ func searchUntilFailure(b *testing.B, c *Config, test Test) (a attempt) {
 // timedOut matches the message with which a test binary stops at its timeout, and how long the last run had taken.
 var timedOut = regexp.MustCompile(`(?m)^panic: test timed out after .*\n(?:\trunning tests:\n\t\t\S+ \((.*)\))?`)
 
-// repeatUntilFailure runs a test again and again with the race detector, in one process.
-func repeatUntilFailure(b *testing.B, test Test) attempt {
+// repeatUntilFailure runs a test again and again with the race detector. A process runs an example only once, whatever
+// -count says, so an example gets one process after another.
+func repeatUntilFailure(b *testing.B, test Test) (total attempt) {
+	for {
+		a := repeatInOneProcess(b, test)
+		total = attempt{a.failed, a.message, total.cpu + a.cpu, total.elapsed + a.elapsed}
+		isOver := total.cpu >= time.Duration(*benchCPU)*time.Second || total.elapsed >= *benchWait
+		if total.failed || isOver || !strings.HasPrefix(test.Name, "Example") {
+			return total
+		}
+	}
+}
+
+// repeatInOneProcess runs a test with the race detector until it fails or reaches a limit of the benchmark.
+func repeatInOneProcess(b *testing.B, test Test) attempt {
 	binary := test.Package.binary + ".race"
 	if _, err := os.Stat(binary); err != nil {
 		build := exec.Command("go", "test", "-c", "-race", "-vet=off", "-o", binary, test.Package.Path)
