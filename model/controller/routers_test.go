@@ -289,3 +289,26 @@ func TestMeshRedial(t *testing.T) {
 		t.Error("a silent connection was kept")
 	}
 }
+
+// Bug ziti#2692 needs both a version that has it and the database of an older release.
+func TestOnlyUpgradeToAffectedVersionSendsEmptyAddresses(t *testing.T) {
+	const v131, v132 = 1_003_001_999, 1_003_002_999 // as Config.Version encodes v1.3.1 and v1.3.2
+	for _, test := range []struct {
+		version uint64
+		from    model.Release
+		members int
+	}{
+		{v131, model.Ziti100, 0},
+		{v131, 0, 3},
+		{v132, model.Ziti100, 3},
+	} {
+		r := newRig(t, model.Ziti118)
+		r.cfg.Version, r.cfg.From = test.version, test.from
+		r.lead()
+		r.call(func() { r.c.MembersChanged(9, []sim.NodeID{ctl1, ctl2, ctl3}, nil) })
+		m := r.sent(r.connect(rtr4), rtr4, model.CtrlAddresses)
+		if m == nil || len(m.Body.(*model.NodeList).Nodes) != test.members || (m.Flags == model.Full) != (test.members == 0) {
+			t.Errorf("%+v: hello %v", test, m)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package dpor
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"maps"
@@ -217,5 +218,29 @@ func TestSampleSkipsIrrelevantSteps(t *testing.T) {
 	r, err := Sample(program.runner(), never)
 	if err != nil || !r.Failed || r.Runs > 20 {
 		t.Errorf("%+v, %v", r, err)
+	}
+}
+
+func TestEnumerationEndsAtItsLimitOrTheFirstFailure(t *testing.T) {
+	body := slices.Repeat([]op{{"lock", 0, 0}, {"unlock", 0, 0}}, 8)
+	large := toy{[][]op{{{"go", 1, 0}, {"go", 2, 0}, {"go", 3, 0}}, body, body, body}}
+	for name, c := range map[string]struct {
+		toy              toy
+		failAt, wantRuns int
+		wantErr          error
+	}{
+		"one schedule": {toy: toy{[][]op{body}}, wantRuns: 1},
+		"limit":        {toy: large, wantRuns: unprunedRuns},
+		"failure":      {toy: large, failAt: 3, wantRuns: 3, wantErr: errStop},
+	} {
+		s := &searcher{outOfTime: never, classes: map[uint64]bool{}}
+		s.run = func(schedule []Switch) (*Run, error) {
+			run := &c.toy.run(schedule).run
+			run.Failed = s.Runs+1 == c.failAt
+			return run, nil
+		}
+		if err := s.enumerate(); !errors.Is(err, c.wantErr) || s.Runs != c.wantRuns {
+			t.Errorf("%s: got %d runs, %v, want %d, %v", name, s.Runs, err, c.wantRuns, c.wantErr)
+		}
 	}
 }

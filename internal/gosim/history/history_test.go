@@ -176,3 +176,27 @@ func TestShareAndJSON(t *testing.T) {
 		t.Errorf("%v\n%s", err, &b)
 	}
 }
+
+func TestMissingElementListsOneMoreEnqueueThanUnansweredDequeues(t *testing.T) {
+	const enqueues = "a enqueue q 1 = | a enqueue q 2 = | a enqueue q 3 = | "
+	for dequeues, want := range map[string]string{
+		"b dequeue q =":                             "1",
+		"c dequeue q | b dequeue q =":               "1 2",
+		"c dequeue q | d dequeue q | b dequeue q =": "1 2 3",
+		"b dequeue q = 1 | b dequeue q =":           "2",
+	} {
+		r, err := check(t, "queue", parse(enqueues+dequeues))
+		if err != nil || r.Violation == nil {
+			t.Fatalf("%s: got %+v, %v, want a violation", dequeues, r, err)
+		}
+		var listed []string
+		for _, o := range r.Violation.Ops {
+			if o.Verb == verbEnqueue {
+				listed = append(listed, o.Args[1])
+			}
+		}
+		if got := strings.Join(listed, " "); got != want {
+			t.Errorf("%s: lists the enqueues of %q, want %q", dequeues, got, want)
+		}
+	}
+}

@@ -356,3 +356,19 @@ func TestDeniedRequestIsAViolationUnlessIgnored(t *testing.T) {
 		Authorized+`: op1 may not list deployments (API group "apps"): add that to its role`)
 	wantViolation(t, NewChecker(nil, []Ignore{{Resource: "deployments"}}).Request(0, r), "")
 }
+
+func TestCreatingOrDeletingAnIgnoredObjectIsNoActivity(t *testing.T) {
+	for name, wantQuiet := range map[string]bool{"leases/a": true, "pods/a": false} {
+		s := newScript(t, nil, Ignore{Resource: "leases"})
+		s.now = s.now.Add(QuietPeriod)
+		s.put("op1", name, `{'spec':{'x':1}}`)
+		if got := s.IsQuiet(s.now); got != wantQuiet {
+			t.Errorf("after creating %s: IsQuiet = %v", name, got)
+		}
+		s.now = s.now.Add(QuietPeriod)
+		s.remove("op1", name)
+		if got := s.IsQuiet(s.now); got != wantQuiet {
+			t.Errorf("after deleting %s: IsQuiet = %v", name, got)
+		}
+	}
+}

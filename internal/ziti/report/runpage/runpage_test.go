@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gyre/checker/verdict"
+	"gyre/internal/report/debugger"
 	"gyre/internal/report/page"
 	"gyre/internal/report/recording"
 	"gyre/internal/ziti/plantest"
@@ -87,6 +88,22 @@ func TestLongRunIsRecordedAroundItsTurningPoints(t *testing.T) {
 		After: []sim.Time{0, 5, 7, 9, sim.Time(sim.Second)}, EventsEach: 20, End: sim.Time(sim.Minute),
 	}
 	if diff := cmp.Diff(want, chooseDetail(o, 100)); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestDebuggerGetsViolationsInOrderOfTime(t *testing.T) {
+	p := plantest.Parse(t, "# an idle cluster\ncluster controllers=1 routers=1\nsettle 1s\n")
+	o := plantest.Play(t, p, "ideal", play.Options{})
+	o.Report.Verdicts = []verdict.Verdict{
+		{Property: "a", Text: "late", Status: verdict.Violated, At: 9},
+		{Property: "b", Text: "fine", Status: verdict.Holds, At: 1},
+		{Property: "c", Text: "advice", Status: verdict.Violated, Advisory: true, At: 2},
+		{Property: "d", Text: "early", Status: verdict.Violated, At: 3},
+		{Property: "e", Text: "as late", Status: verdict.Violated, At: 9},
+	}
+	want := []debugger.Violation{{At: 3, Text: "d: early"}, {At: 9, Text: "a: late"}, {At: 9, Text: "e: as late"}}
+	if diff := cmp.Diff(want, Record(o).Violations); diff != "" {
 		t.Error(diff)
 	}
 }
