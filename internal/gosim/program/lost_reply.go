@@ -47,8 +47,8 @@ func (s *Search) faultsThatLose(replies []reply) (faults []harness.Directive) {
 // lostReplyPlan returns the base scenario with one lost reply, which seed chooses. It returns nil if seed is not one of
 // those that lose a reply. The plan keeps the seed of the baseline run, so that the reply comes at the same time.
 func (s *Search) lostReplyPlan(seed sim.Seed) *Plan {
-	const period, phase = 4, 2 // the seeds 2, 6, 10 and so on
-	if len(s.lostReplies) == 0 || seed%period != phase {
+	const first, period = 6, 4 // the seeds 6, 10, 14 and so on
+	if len(s.lostReplies) == 0 || seed < first || (seed-first)%period != 0 {
 		return nil
 	}
 	rng := seed.Stream("reply")

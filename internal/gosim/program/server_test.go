@@ -183,7 +183,7 @@ func TestSearchLosesRepliesOfARealServer(t *testing.T) {
 		if want != 1 {
 			continue
 		}
-		_, lines := runScenario(t, dir, s.generatePlan(2).String())
+		_, lines := runScenario(t, dir, s.generatePlan(6).String())
 		if all := strings.Join(lines, "\n"); !strings.Contains(all, "connection reset") || !strings.Contains(all, "3 0s: 1") {
 			t.Errorf("want a reset connection and a counter of 1, have\n%s", all)
 		}
