@@ -118,7 +118,7 @@ func (f *Failure) Triggers() (triggers []Trigger) {
 }
 
 // describeSwitch explains to the user one scheduling decision s that departs from the default schedule. stop says where
-// the goroutine that stopped and the one that ran next were. If s has held up or diverted the former, the result points
+// the goroutine that stopped and the one that ran next were. If s has delayed or diverted the former, the result points
 // at that one. If s has only chosen which goroutine runs next (a Reordering), it points at the latter.
 func (f *Failure) describeSwitch(s overlay.Switch, stop overlay.Stop) Trigger {
 	delay, wholeProcess := s.Delay()
