@@ -75,7 +75,7 @@ func goBuild(args []string) error {
 	} else if len(args) > 0 && strings.HasPrefix(strings.TrimLeft(args[0], "-"), "C=") {
 		chdirArgs = 1
 	}
-	goArgs := slices.Concat([]string{"build"}, args[:chdirArgs], []string{"-overlay", overlayFile}, args[chdirArgs:])
+	goArgs := slices.Concat([]string{"build"}, args[:chdirArgs], overlay.ProgramFlags(overlayFile, args), args[chdirArgs:])
 	c := exec.Command("go", goArgs...)
 	var stderr bytes.Buffer
 	c.Stdout, c.Stderr = os.Stdout, io.MultiWriter(os.Stderr, &stderr)

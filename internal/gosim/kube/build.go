@@ -99,8 +99,8 @@ func build(w io.Writer, executable string) error {
 	statusLine := cli.NewLive(w, true)
 	defer statusLine.Clear()
 	goCommand := func(verb string, onLine func(string), args ...string) (string, error) {
-		c := exec.Command("go", slices.Concat([]string{verb, "-overlay", overlayFile, "-mod=readonly", "-buildvcs=false"},
-			args, []string{"."})...)
+		c := exec.Command("go", slices.Concat([]string{verb, "-mod=readonly", "-buildvcs=false"},
+			overlay.ProgramFlags(overlayFile, nil), args, []string{"."})...)
 		stdout, stderr := &bytes.Buffer{}, &lineWriter{onLine: onLine}
 		c.Dir, c.Stdout, c.Stderr = dir, stdout, stderr
 		if err := overlay.Go(c); err != nil {

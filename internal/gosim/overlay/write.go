@@ -6,9 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
+	"unicode"
 )
 
 // atomicFiles turn the operations of sync/atomic into function calls. They work only with the compiler flags for
@@ -33,6 +36,30 @@ func Instrumented(list string, memoryDirs ...string) (overlayFile string, flags 
 	// keeps its caches in the project.
 	flags = append(flags, "-gcflags=std=", "-gcflags=sync/atomic"+noIntrinsics)
 	return filepath.Join(filepath.Dir(list), "functions.json"), flags
+}
+
+// ProgramFlags returns the flags with which the go command builds a program for the hosts of a scenario. list is the
+// result of Write, and userFlags are the other flags of the command.
+//
+// They are those of Instrumented, so that programs and tests share the compiled standard library and dependencies.
+// Only if the user has -gcflags, which would override or be overridden by these, does the basic overlay serve. The
+// program behaves the same in either case.
+func ProgramFlags(list string, userFlags []string) []string {
+	isGCFlags := func(flag string) bool {
+		name, _, _ := strings.Cut(flag, "=")
+		return name == "-gcflags" || name == "--gcflags"
+	}
+	if slices.ContainsFunc(slices.Concat(userFlags, defaultFlags()), isGCFlags) {
+		return []string{"-overlay", list}
+	}
+	overlayFile, flags := Instrumented(list)
+	return append([]string{"-overlay", overlayFile}, flags...)
+}
+
+// defaultFlags returns the words of GOFLAGS, which is set in the environment or with go env -w.
+func defaultFlags() []string {
+	out, _ := exec.Command("go", "env", "GOFLAGS").Output() // if go does not work, the build reports that
+	return strings.FieldsFunc(string(out), func(r rune) bool { return unicode.IsSpace(r) || r == '"' || r == '\'' })
 }
 
 // ExceptBelow returns a flag to add to those of Instrumented. It exempts the packages below a relative directory from

@@ -65,7 +65,7 @@ func Go(dir string, args ...string) error {
 	if err != nil {
 		return err
 	}
-	c := exec.Command("go", slices.Concat(args[:1], []string{"-overlay", list}, args[1:])...)
+	c := exec.Command("go", slices.Concat(args[:1], overlay.ProgramFlags(list, args), args[1:])...)
 	var out bytes.Buffer
 	c.Dir, c.Stdout, c.Stderr = dir, &out, &out
 	if err := overlay.Go(c); err != nil {
