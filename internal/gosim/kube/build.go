@@ -49,13 +49,14 @@ var moduleFiles = sync.OnceValue(func() map[string]string {
 })
 
 // ControlPlane returns the path of the control plane's executable in the user's cache, whether or not it has been
-// built. The path changes with the sources.
+// built. The path changes with the sources and with the overlay, so a file that exists there is up to date.
 func ControlPlane() (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return "", fmt.Errorf("there is no place for the control plane of Kubernetes: %w", err)
 	}
 	sum, files := sha256.New(), moduleFiles()
+	fmt.Fprintln(sum, overlay.Revision())
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		fmt.Fprintf(sum, "%s %d %s", name, len(files[name]), files[name])
 	}
@@ -67,13 +68,43 @@ func ControlPlane() (string, error) {
 // the compiled packages.
 func BuildControlPlane(w io.Writer) error {
 	executable, err := ControlPlane()
-	if err != nil || overlay.CheckBinary(executable) == nil {
+	if err != nil {
 		return err
 	}
+	dir, now := filepath.Dir(executable), time.Now()
+	if IsControlPlane(executable) {
+		_ = os.Chtimes(dir, now, now) // for removeUnused; the cache may be read-only
+		return nil
+	}
+	removeUnused(filepath.Dir(dir), now)
 	if err := build(w, executable); err != nil {
 		return fmt.Errorf("building the control plane of Kubernetes: %w", err)
 	}
 	return nil
+}
+
+// IsControlPlane reports whether path is the control plane's executable, and has been built.
+func IsControlPlane(path string) bool {
+	if executable, err := ControlPlane(); err != nil || path != executable {
+		return false
+	}
+	info, err := os.Stat(path)
+	return err == nil && info.Size() > 0
+}
+
+// keepUnused is how long the cache keeps a control plane that no command has used.
+const keepUnused = 30 * 24 * time.Hour
+
+// removeUnused removes from Gyre's cache directory the control planes that have not been used for keepUnused. Each
+// release of Gyre has its own, of about 150 MB.
+func removeUnused(cache string, now time.Time) {
+	entries, _ := os.ReadDir(cache) // before the first build there may be no such directory
+	for _, e := range entries {
+		info, err := e.Info()
+		if err == nil && strings.HasPrefix(e.Name(), "kubernetes-") && now.Sub(info.ModTime()) > keepUnused {
+			_ = os.RemoveAll(filepath.Join(cache, e.Name())) // the next build tries again
+		}
+	}
 }
 
 // build writes the embedded sources of the control plane into the directory of executable, and compiles them there with

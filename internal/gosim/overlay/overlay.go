@@ -188,7 +188,7 @@ func patchedFiles(goroot, goos string) ([]file, error) {
 			return err
 		}
 		text, err := stdFiles.ReadFile(name)
-		patched := strings.Replace(string(text), "GYRE-VERSION", revision(), 1)
+		patched := strings.Replace(string(text), "GYRE-VERSION", Revision(), 1)
 		files = append(files, file{strings.TrimPrefix(name, "_std/"), patched})
 		return err
 	})
@@ -197,9 +197,9 @@ func patchedFiles(goroot, goos string) ([]file, error) {
 
 var notForLinux = regexp.MustCompile(`_(darwin|windows|other)\.go$`)
 
-// revision returns a hash of Linux's files under _std. It is compiled into simulated programs, because their shared
+// Revision returns a hash of Linux's files under _std. It is compiled into simulated programs, because their shared
 // memory protocol works only with a Gyre that has the same files.
-var revision = sync.OnceValue(func() string {
+var Revision = sync.OnceValue(func() string {
 	sum := sha256.New()
 	_ = fs.WalkDir(stdFiles, "_std", func(name string, d fs.DirEntry, err error) error {
 		if !notForLinux.MatchString(name) {
@@ -215,7 +215,7 @@ var revision = sync.OnceValue(func() string {
 // for an error message of the patched runtime that contains the revision.
 func CheckBinary(program string) error {
 	const mark = "gyre: cannot map the wire of version "
-	ours, err := fileContains(program, mark+revision())
+	ours, err := fileContains(program, mark+Revision())
 	if ours {
 		return nil
 	}

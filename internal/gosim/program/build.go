@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -141,6 +142,9 @@ func (p *Plan) describePrograms() string {
 
 // checkProgram returns an error unless Gyre has built the executable at path.
 func checkProgram(path string) error {
+	if kube.IsControlPlane(path) { // it is too large to be searched in every run
+		return nil
+	}
 	err := overlay.CheckBinary(path)
 	if err == nil {
 		return nil

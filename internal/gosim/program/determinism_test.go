@@ -44,6 +44,17 @@ func TestSameSeedGivesSameDigest(t *testing.T) {
 	}
 }
 
+// With -gcflags of its own, a program has atomic instructions where it otherwise calls the patched runtime.
+func TestCompilerFlagsDoNotChangeDigest(t *testing.T) {
+	const text = "host n1 runs ./toy stress\nsettle 5s"
+	usual, _ := runScenario(t, toy(t), text)
+	dir := t.TempDir()
+	build(t, "build", "-gcflags=-e", "-o", filepath.Join(dir, "toy"))
+	if other, _ := runScenario(t, dir, text); other.Digest != usual.Digest {
+		t.Errorf("the digest is %x with -gcflags, and %x without", other.Digest, usual.Digest)
+	}
+}
+
 // A program does ahead of time what it would do anyway, so the run is the same if it may not.
 func TestLookaheadDoesNotChangeDigest(t *testing.T) {
 	dir := toy(t)
@@ -129,7 +140,7 @@ func TestRunsAreDeterministicUnderLoad(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	build(t, dir, "test", "-c", "-o", filepath.Join(dir, "toy.test"))
+	build(t, "test", "-c", "-o", filepath.Join(dir, "toy.test"))
 	const workers, each = 4, 25
 	for name, run := range map[string]func(*overlay.SharedMem) (uint64, string){
 		"program": func(*overlay.SharedMem) (uint64, string) {
@@ -185,7 +196,7 @@ func TestRaceDetectorIsAccurateAndDeterministic(t *testing.T) {
 	if _, err := exec.LookPath("gcc"); err != nil {
 		t.Skip("the race detector needs a C compiler")
 	}
-	build(t, dir, "build", "-race", "-o", filepath.Join(dir, "racy"))
+	build(t, "build", "-race", "-o", filepath.Join(dir, "racy"))
 	for _, c := range []struct {
 		races bool
 		text  string

@@ -67,21 +67,15 @@ func toy(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	build(t, dir, "build", "-o", filepath.Join(dir, "toy"))
+	build(t, "build", "-o", filepath.Join(dir, "toy"))
 	toyDir = dir
 	return dir
 }
 
-// build builds the toy with a go command. The changed standard library is below dir.
-func build(t *testing.T, dir string, args ...string) {
+// build builds the toy with a go command, as gyre build does.
+func build(t *testing.T, args ...string) {
 	t.Helper()
-	list, err := overlay.Write(filepath.Join(dir, "std"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := exec.Command("go", append(args, "-overlay", list, "./testdata/toy")...)
-	c.Stdout, c.Stderr = os.Stdout, os.Stderr
-	if err := overlay.Go(c); err != nil {
+	if err := Go(".", append(args, "./testdata/toy")...); err != nil {
 		t.Fatal(err)
 	}
 }

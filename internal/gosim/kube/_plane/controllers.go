@@ -5,6 +5,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/metadata"
@@ -21,7 +22,9 @@ import (
 const discoveryPeriod = 30 * time.Second
 
 func newClient(name string) *kubernetes.Clientset {
-	return kubernetes.NewForConfigOrDie(clientConfig(name))
+	config := clientConfig(name)
+	config.ContentType = runtime.ContentTypeProtobuf // as in kube-controller-manager
+	return kubernetes.NewForConfigOrDie(config)
 }
 
 // startControllers starts the controllers of kube-controller-manager on which operators depend, and the kubelet.

@@ -4,6 +4,8 @@
 //
 // Gyre carries these sources and builds them on first use, as a module of their own. See build.go in the directory
 // above.
+//
+//go:debug cryptocustomrand=1
 package main
 
 import (
@@ -63,7 +65,7 @@ func run(ctx context.Context) error {
 		_, _ = listen() // the second call, below, returns the same listener or error
 	}
 
-	if err := startEtcd(); err != nil {
+	if err := startEtcd(setup); err != nil {
 		return fmt.Errorf("etcd: %w", err)
 	}
 	api, err := startAPIServer(ctx, setup)

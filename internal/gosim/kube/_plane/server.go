@@ -27,7 +27,7 @@ import (
 )
 
 // startEtcd starts a cluster of one member, and waits until it serves.
-func startEtcd() error {
+func startEtcd(setup *protocol.Setup) error {
 	local := func(port string) []url.URL { return []url.URL{{Scheme: "http", Host: "127.0.0.1:" + port}} }
 	c := embed.NewConfig()
 	c.Dir, c.UnsafeNoFsync, c.EnableGRPCGateway = "etcd", true, false
@@ -38,10 +38,14 @@ func startEtcd() error {
 	// Idle timers cost CPU time. The write-ahead log has whatever the backend has not committed yet.
 	c.BackendBatchInterval, c.TickMs, c.ElectionMs = time.Minute, 500, 2500
 	e, err := embed.StartEtcd(c)
-	if err == nil {
-		<-e.Server.ReadyNotify()
+	if err != nil {
+		return err
 	}
-	return err
+	<-e.Server.ReadyNotify()
+	if !setup.Full {
+		callEtcdDirectly(e.Server)
+	}
+	return nil
 }
 
 const signingKeyFile = "service-accounts.key"
@@ -140,8 +144,13 @@ func serverConfig(ctx context.Context, setup *protocol.Setup) (*app.Config, erro
 	if completed.InformerName, err = cache.NewInformerName("kube-apiserver"); err != nil {
 		return nil, err
 	}
+	restore := skipPrimeSearch()
 	c, err := app.NewConfig(completed)
+	restore()
 	if err != nil {
+		return nil, err
+	}
+	if err := shareOneConnection(c.KubeAPIs.ControlPlane.Generic.LoopbackClientConfig); err != nil {
 		return nil, err
 	}
 

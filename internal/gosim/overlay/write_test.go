@@ -1,0 +1,70 @@
+package overlay
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestUsersCompilerFlagsSelectBasicOverlay(t *testing.T) {
+	const list = "cache/overlay.json"
+	for _, c := range []struct {
+		goflags   string
+		args      []string
+		wantBasic bool
+	}{
+		{"-mod=mod", []string{"-o", "gcflags", "-ldflags=-w"}, false},
+		{"-mod=mod", []string{"-gcflags=all=-N -l"}, true},
+		{"-mod=mod", []string{"--gcflags", "-N"}, true},
+		{"-mod=mod -gcflags=-N", nil, true},
+		{"'-gcflags=all=-N -l'", nil, true},
+	} {
+		t.Setenv("GOFLAGS", c.goflags)
+		flags := ProgramFlags(list, c.args)
+		if isBasic := slices.Equal(flags, []string{"-overlay", list}); isBasic != c.wantBasic {
+			t.Errorf("with GOFLAGS=%s and %q, the flags are %q", c.goflags, c.args, flags)
+		}
+	}
+}
+
+// The go command names a compiled package in its cache by a hash of everything that went into it.
+func TestProgramsAndTestsShareCompiledDependencies(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it compiles the runtime")
+	}
+	list, err := Write(overlayDir(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	for name, text := range map[string]string{
+		"app/go.mod": "module app\ngo 1.26\nrequire dep v0.0.0\nreplace dep => ../dep\n",
+		"dep/go.mod": "module dep\ngo 1.26\n",
+		"dep/dep.go": "package dep\nimport \"sync/atomic\"\nfunc Next(n *int32) int32 { return atomic.AddInt32(n, 1) }\n",
+	} {
+		path := filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	compiled := func(flags []string) string {
+		c := exec.Command("go", slices.Concat([]string{"list", "-export", "-f={{.Export}}"}, flags, []string{"dep"})...)
+		var out strings.Builder
+		c.Dir, c.Stdout, c.Stderr = filepath.Join(dir, "app"), &out, os.Stderr
+		if err := Go(c); err != nil {
+			t.Fatal(err)
+		}
+		return strings.TrimSpace(out.String())
+	}
+	overlayFile, testFlags := Instrumented(list, ".")
+	forTests, forPrograms := compiled(append(testFlags, "-overlay", overlayFile)), compiled(ProgramFlags(list, nil))
+	if forTests == "" || forTests != forPrograms {
+		t.Errorf("tests use %q, and programs %q", forTests, forPrograms)
+	}
+}
