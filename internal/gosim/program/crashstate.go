@@ -213,8 +213,7 @@ func (d *disk) applyPowerLoss(parts []persisted) (lost []string, err error) {
 		} else if c.data == nil { // a change of metadata
 			lost = append(lost, c.String())
 		}
-		// Lost data is worth reporting only if its file has a name that survives.
-		if missing := len(c.data) - (to - from); missing > 0 && c.file.durableLinks > 0 {
+		if missing := len(c.data) - (to - from); missing > 0 {
 			if lostBytes[c.file] == 0 {
 				damaged = append(damaged, c.file)
 			}
@@ -222,7 +221,10 @@ func (d *disk) applyPowerLoss(parts []persisted) (lost []string, err error) {
 		}
 	}
 	for _, f := range damaged {
-		lost = append(lost, fmt.Sprintf("%d bytes of %s", lostBytes[f], f.path()))
+		// Lost data is worth reporting only if its file has a name that survives.
+		if f.durableLinks > 0 {
+			lost = append(lost, fmt.Sprintf("%d bytes of %s", lostBytes[f], f.path()))
+		}
 	}
 
 	d.journal, d.dirtyBytes = nil, 0

@@ -73,7 +73,7 @@ func (m Message) format(limit int) string {
 		kind, _, body, rest = overlay.NextRecord(rest)
 		switch kind {
 		case overlay.Data:
-			if len(dataStart) < limit {
+			if len(dataStart) <= limit { // excerpt must see whether there is more
 				dataStart = append(dataStart, body...)
 			}
 			dataSize += len(body)
