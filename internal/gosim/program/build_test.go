@@ -26,3 +26,21 @@ func TestSourceFilesMayHaveSpacesInTheirPaths(t *testing.T) {
 		t.Errorf("have %q, %v; want %q", have, err, want)
 	}
 }
+
+func TestProgramsOfAPlanAreListedOnce(t *testing.T) {
+	p := mustParse(t, "host a runs X=1 ./kv\nhost b runs ./kv -b\n1s upgrade a ./kv2\n2s tell a go 1\nsettle 1s\n"+
+		"expect never x\nexpect succeeds ./check all")
+	wantList(t, "programs", p.programNames(), "./kv; ./check; ./kv2")
+}
+
+func TestOnlyAPackageDirectoryIsBuiltIntoBin(t *testing.T) {
+	for _, c := range []struct {
+		bin, name string
+		inBin     bool
+	}{{"out", "testdata", true}, {"", "testdata", false}, {"out", "build.go", false}, {"out", "missing", false}} {
+		got := (&Plan{Bin: c.bin}).executable(c.name)
+		if c.inBin && filepath.Dir(got) != c.bin || !c.inBin && got != c.name {
+			t.Errorf("%+v: %s", c, got)
+		}
+	}
+}

@@ -13,6 +13,7 @@ import (
 
 	"gyre/internal/gosim/proctree"
 	"gyre/internal/testkit/longtest"
+	"gyre/sim"
 )
 
 // The runs compete for the CPUs, so their processes are scheduled differently each time.
@@ -103,4 +104,86 @@ func TestDialToOwnMachineIsRefusedAfterANativeChild(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestListenerIsSearchedOnTheOwnMachineFirst(t *testing.T) {
+	const anywhere, a, b, c, childOfB = 0, 1, 2, 3, 4
+	w := newStubWorld(t, twoServers)
+	w.addChild("b")
+	for id, port := range map[sim.NodeID]uint64{a: 80, childOfB: 80, b: 81, c: 82} {
+		w.hosts[id-1].proc.ports[port] = true
+	}
+	w.Crash(c)
+	for _, x := range []struct {
+		caller, machine sim.NodeID
+		port            uint64
+		found, fallback sim.NodeID
+	}{
+		{b, anywhere, 80, childOfB, childOfB},
+		{b, a, 80, a, a},
+		{a, anywhere, 80, childOfB, childOfB},
+		{a, b, 99, 0, b},
+		{a, c, 82, 0, c},
+		{a, anywhere, 99, 0, b},
+		{b, b, 81, 0, childOfB},
+		{a, a, 80, 0, a},
+	} {
+		found, fallback := w.findListener(w.hosts[x.caller-1].proc, x.machine, x.port)
+		if found != x.found || fallback != x.fallback {
+			t.Errorf("%+v: found %d, fallback %d", x, found, fallback)
+		}
+	}
+}
+
+func TestChildrenShareTheFateOfTheirMachine(t *testing.T) {
+	w := newStubWorld(t, twoServers)
+	first, second, other := w.addChild("a"), w.addChild("a"), w.addChild("b")
+	got := []int{w.host("a").proc.number(), first.proc.number(), second.proc.number()}
+	if !slices.Equal(got, []int{0, 1, 2}) {
+		t.Errorf("the programs of a have the numbers %v", got)
+	}
+	for _, cut := range []bool{true, false} {
+		if cut {
+			w.Cut(1, 2)
+		} else {
+			w.Mend(1, 2)
+		}
+		w.advance("0s")
+		for _, pair := range [][2]sim.NodeID{{first.id, 2}, {second.id, other.id}, {1, other.id}} {
+			if w.cuts[pair] != cut || w.cuts[[2]sim.NodeID{pair[1], pair[0]}] || w.separated(pair[0], 3) {
+				t.Errorf("link %v, cut: %t; the cuts are %v", pair, cut, w.cuts)
+			}
+		}
+	}
+	wantList(t, "trace", w.trace, "0s a cut; 0s a mend")
+
+	w.Crash(first.id)
+	w.advance("1s")
+	wantList(t, "the end of a child wakes its parent and sibling", w.received, "0s a wakes up; 0s a wakes up")
+	w.Crash(1)
+	if w.advance("2s"); w.Up(second.id) || !w.Up(other.id) {
+		t.Errorf("after a crash of a, its child is up: %t, and that of b: %t", w.Up(second.id), w.Up(other.id))
+	}
+}
+
+func TestObserversSeeMachinesInPlaceOfChildren(t *testing.T) {
+	w := newStubWorld(t, twoServers)
+	child := w.addChild("b").id
+	log := NewRunLog(w.plan)
+	m := machineObserver{w.world, log}
+	for _, id := range []sim.NodeID{1, child} {
+		at := sim.Stamp{Node: id}
+		m.Input(at, &sim.Input[Message]{Kind: sim.Deliver, From: child})
+		m.Input(at, &sim.Input[Message]{Kind: sim.Command})
+		m.Input(at, &sim.Input[Message]{Kind: sim.Command, Msg: Message{Signal, "15"}})
+		m.Effect(at, &sim.Effect[Message]{Kind: sim.Arm, After: sim.Second})
+		m.Effect(at, &sim.Effect[Message]{Kind: sim.Note, Msg: Message{Output, "hi"}})
+		m.Effect(at, &sim.Effect[Message]{Kind: sim.Note, Msg: Message{Exit, "ended"}})
+	}
+	var seen []string
+	for i := range log.events {
+		seen = append(seen, log.format(&log.events[i]))
+	}
+	wantList(t, "events", seen, "0s a receives (b); 0s a is told signal 15; 0s a sets a timer for 1s; "+
+		"0s a reports | hi; 0s a reports ended; 0s b reports | hi")
 }

@@ -2,6 +2,7 @@ package program
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -165,5 +166,56 @@ func TestWrongBitsCorruptsEachPage(t *testing.T) {
 	all := strings.Join(lines, "\n")
 	if !strings.Contains(all, "1 has a=map[120:8192]") || strings.Count(all, "120:8190") != 1 {
 		t.Errorf("want two wrong bytes once, have\n%s", all)
+	}
+}
+
+func TestUnplugChoosesAndCountsCrashStates(t *testing.T) {
+	for _, c := range []struct {
+		unplug, trace, skipped string
+		count                  bool
+		losses                 []Loss
+	}{
+		{"", "; 1s a loses the new name f", "", false, nil},
+		{"", "; 1s a loses the new name f", "", true, []Loss{{Step: 1, Host: "a", States: 2}}},
+		{"state=1", "", "", false, []Loss{{Step: 1, Host: "a", States: 2}}},
+		{"state=2", "", "1s unplug a state=2: a has only disk states 0 to 1", false, []Loss{{Step: 1, Host: "a", States: 2}}},
+	} {
+		w := newStubWorld(t, "host a runs ./kv\n0s heal\n1s unplug a "+c.unplug+"\n2s unplug a\nsettle 1s")
+		w.plan.countCrashStates, w.hosts[0].disk = c.count, diskAfter(t, false, "create f")
+		w.timeline.Direct(&w.plan.Steps[1])
+		w.timeline.Direct(&w.plan.Steps[2])
+		w.advance("3s")
+		wantList(t, c.unplug, w.trace, "1s a unplug; 1s a crash"+c.trace)
+		wantList(t, c.unplug, w.timeline.Skipped, c.skipped)
+		if !slices.Equal(w.outcome.Losses, c.losses) || (len(w.powerLosses) > 0) != (c.trace != "") {
+			t.Errorf("%q: losses %+v, want %+v; for the verdict: %v", c.unplug, w.outcome.Losses, c.losses, w.powerLosses)
+		}
+	}
+}
+
+func TestLongListsOfLostDataAreCutOff(t *testing.T) {
+	for n, want := range map[int]struct{ verdict, lastTraced string }{
+		4:  {"f1; f2; f3; f4", "f4"},
+		5:  {"f1; f2; f3; f4; and 1 more", "f5"},
+		20: {"f1; f2; f3; f4; and 16 more", "f20"},
+		22: {"f1; f2; f3; f4; and 18 more", "2 other things"},
+	} {
+		w := newStubWorld(t, twoServers)
+		var lost []string
+		for i := range n {
+			lost = append(lost, fmt.Sprint("f", i+1), "f1") // a duplicate does not count
+		}
+		w.reportLostData(w.host("a"), 1, lost)
+		wantList(t, "verdict", []string{w.powerLosses[0].text}, "0s a lost power, and with it: "+want.verdict)
+		wantList(t, "end of the trace", w.trace[min(n, 21)-1:], "0s a loses "+want.lastTraced)
+	}
+}
+
+func TestCrashStatesOfAStepAreThoseOfItsRichestHost(t *testing.T) {
+	o := &Outcome{Losses: []Loss{{Step: 0, States: 5}, {Step: 0, States: 2, Late: true}, {Step: 1, States: 9, Late: true}}}
+	for step, want := range []Loss{{States: 5}, {States: 9, Late: true}, {Late: true}} {
+		if states, late := o.crashStateCount(step); states != want.States || late != want.Late {
+			t.Errorf("step %d: %d states, late: %t; want %+v", step, states, late, want)
+		}
 	}
 }

@@ -218,3 +218,24 @@ func TestViolationNamesTheMomentsOfItsOperations(t *testing.T) {
 		t.Errorf("%+v", v)
 	}
 }
+
+func TestRuleAllowsFaultsWithinItsHostsAndPeriod(t *testing.T) {
+	for fault, want := range map[string]bool{
+		"10s crash a for=10s": true, "9s crash a": false, "10s crash a for=11s": false, "10s crash a,b": false,
+		"10s pause a": false, "10s cut a->b": true, "10s cut b->a": true, "10s cut b->c": false, "1s tell b go 1": true,
+	} {
+		p := mustParse(t, "host a,b,c runs ./kv\nfaults crash,network on a from 10s until 20s\n"+fault+"\nsettle 1s")
+		if p.hasOnlyAllowedFaults() != want {
+			t.Errorf("%s is allowed: %t", fault, !want)
+		}
+	}
+}
+
+func TestOnlyListedHostsMayStayDown(t *testing.T) {
+	p := mustParse(t, "host a,b,c,d runs ./kv\ndown 1 of a,b\nsettle 1s without=c")
+	for hosts, want := range map[string]bool{"a": true, "c": true, "b c": true, "d": false, "a b c": false} {
+		if p.mayLeaveDown(strings.Fields(hosts)) != want {
+			t.Errorf("%s may stay down: %t", hosts, !want)
+		}
+	}
+}

@@ -6,9 +6,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"gyre/internal/gosim/proctree"
 	"gyre/internal/gosim/server"
+	"gyre/sim"
 )
 
 // needServer skips a test unless a real server is installed and can have a virtual clock. It returns the directory of
@@ -187,5 +189,16 @@ func TestSearchLosesRepliesOfARealServer(t *testing.T) {
 		if all := strings.Join(lines, "\n"); !strings.Contains(all, "connection reset") || !strings.Contains(all, "3 0s: 1") {
 			t.Errorf("want a reset connection and a counter of 1, have\n%s", all)
 		}
+	}
+}
+
+func TestTrafficDoesNotPostponeTheTickOfAServer(t *testing.T) {
+	n := serverNode{process: newStubWorld(t, twoServers).host("a").proc}
+	out := sim.NewOutbox[Message](nil)
+	for _, delay := range []time.Duration{2 * time.Second, 3 * time.Second, time.Second} {
+		n.scheduleTick(delay, out)
+	}
+	if e := out.Effects(); len(e) != 2 || e[0].After != 2*sim.Second || e[1].After != sim.Second {
+		t.Errorf("%+v, want the timer armed for 2s and then for 1s", e)
 	}
 }

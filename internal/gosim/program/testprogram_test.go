@@ -1,6 +1,7 @@
 package program
 
 import (
+	"gyre/internal/gosim/kube"
 	"slices"
 	"strings"
 	"testing"
@@ -22,5 +23,48 @@ func TestOperationNeedsAPositiveBound(t *testing.T) {
 		if len(o.Ops) > 0 || reported != refused {
 			t.Errorf("%s: operations %v, violation %+v", line, o.Ops, o.Violation)
 		}
+	}
+}
+
+func TestLinesOfATestProgram(t *testing.T) {
+	const logged = "1s t |     kv_test.go:7: no server;"
+	for _, c := range []struct{ script, want, trace string }{
+		{`1s t | violated "no loss" witness: key 7: gone`, "no loss  witness: 1s t: key 7: gone", ""},
+		{`1s a | violated "no loss" witness: gone`, "", ""},
+		{"1s t | violated nothing; 1s t | op without a number", "", ""},
+		{"1s t | op put 1", "", ""},
+		{"1s t | op put many", testPasses + ": 1s t: op put many: write op NAME N, where N is a number from 1", ""},
+		{logged + "1s t | --- SKIP: TestKV", testPasses + ": 1s t: the test was skipped: kv_test.go:7: no server", ""},
+		{logged + "1s t exit status 1", testPasses + ": 1s t: kv_test.go:7: no server", ""},
+		{"1s t | fault crash a for=2s", "", "1s a crash; 3s a start"},
+		{"1s t | fault", testPasses + ": 1s t: fault: no directive (write crash n1)", ""},
+	} {
+		w := newStubWorld(t, "host a runs ./kv\ntest t runs ./t\nsettle 10s")
+		if got := w.play(c.script + "; 9s t exit status 0"); got != c.want {
+			t.Errorf("%s:\nhave %s\nwant %s", c.script, got, c.want)
+		}
+		wantList(t, c.script, w.trace, c.trace)
+	}
+}
+
+func TestFaultOfATestPostponesTheEndOfFaults(t *testing.T) {
+	w := newStubWorld(t, "host a runs ./kv\ntest t runs ./t\nsettle 10s")
+	w.play("1s t | fault pause a for=5s; 2s t | fault skew a by=1s for=1s; 9s t exit status 0")
+	if w.faultsEnd != timeOf("6s") {
+		t.Errorf("the faults end at %s, want 6s", w.faultsEnd)
+	}
+}
+
+func TestPlanMayUseItsOwnDirectivesOrAnyWithATest(t *testing.T) {
+	p := mustParse(t, "host a,b runs ./kv\n1s tell a go 1\nsettle 1s")
+	for use, want := range map[[2]string]bool{
+		{"tell", "a"}: true, {"tell", ""}: true, {"tell", "b"}: false, {"unplug", ""}: false, {"tell", kube.Host}: false,
+	} {
+		if p.mayUse(use[0], use[1]) != want {
+			t.Errorf("mayUse%q is %t", use, !want)
+		}
+	}
+	if !mustParse(t, "test t runs ./t\nsettle 1s").mayUse("unplug", "") {
+		t.Error("a test may not inject a power loss")
 	}
 }

@@ -1,0 +1,88 @@
+package program
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestClientsAreStoppedBeforeACheckCommand(t *testing.T) {
+	const check, client = "expect succeeds ./check\n", "client c runs ./kv\n"
+	for _, c := range []struct{ name, lines, script, told, trace, end string }{
+		{"obedient", client + check, "3s c exit status 0", "1s c signal 15", "", "4s"},
+		{"stubborn", client + check, "", "1s c signal 15", "11s c crash", "12s"},
+		{"finished", client + check, "1s c exit status 0", "", "", "1s"},
+		{"between two starts", "client c every 1m runs ./kv\n" + check, "1s c exit status 0; 2s a | done", "", "", "3s"},
+		{"periodic server", "host b every 1m runs ./kv\n" + check, "", "", "", "1s"},
+		{"no check", client + "expect never x\n", "", "", "", "1s"},
+		{"running test", client + "test t runs ./t\n" + check, "", "", "", "1s"},
+		{"earlier release", client + "clock stands\n" + check, "", "", "", "1s"},
+	} {
+		w := newStubWorld(t, "host a runs ./kv\n"+c.lines+"settle 1s")
+		w.script(c.script)
+		w.advance("1s")
+		if err := w.stopClients(); err != nil || w.Now() != timeOf(c.end) {
+			t.Errorf("%s: the check begins at %s, want %s; error %v", c.name, w.Now(), c.end, err)
+		}
+		wantList(t, c.name, w.received, c.told)
+		wantList(t, c.name, w.trace, c.trace)
+	}
+}
+
+func TestStoppedClientDoesNotStartAgain(t *testing.T) {
+	w := newStubWorld(t, twoServers+"expect succeeds ./check")
+	server, client := w.host("a").proc, w.host("c").proc
+	client.restartPeriod = 1
+	if client.mustStayDown() {
+		t.Error("the client must stay down before the final checks")
+	}
+	if err := w.stopClients(); err != nil {
+		t.Fatal(err)
+	}
+	if client.restartPeriod != 0 || !client.mustStayDown() || server.mustStayDown() {
+		t.Errorf("the client restarts every %s; staying down: client %t, server %t", client.restartPeriod,
+			client.mustStayDown(), server.mustStayDown())
+	}
+}
+
+func TestPureClientServesNothing(t *testing.T) {
+	const udp = 1 << 17
+	for _, c := range []struct {
+		name   string
+		change func(h *host)
+		want   bool
+	}{
+		{"client", func(*host) {}, true},
+		{"server", func(h *host) { h.group.Client = false }, false},
+		{"test", func(h *host) { h.group.Test = true }, false},
+		{"check command", func(h *host) { h.check = &Expectation{} }, false},
+		{"child process", func(h *host) { h.machine = &host{} }, false},
+		{"closed listener", func(h *host) { h.proc.ports[80] = false }, true},
+		{"ephemeral TCP listener", func(h *host) { h.proc.ports[firstEphemeralPort] = true }, false},
+		{"ephemeral UDP port", func(h *host) { h.proc.ports[udp|firstEphemeralPort] = true }, true},
+		{"fixed UDP port", func(h *host) { h.proc.ports[udp|(firstEphemeralPort-1)] = true }, false},
+	} {
+		h := newStubWorld(t, twoServers).host("c")
+		if c.change(h); h.isPureClient() != c.want {
+			t.Errorf("%s: isPureClient is %t", c.name, !c.want)
+		}
+	}
+}
+
+func TestWeakerExpectationIsSuggestedUnlessASearchFoundTheFailure(t *testing.T) {
+	for _, c := range []struct {
+		name     string
+		change   func(p *Plan)
+		suggests bool
+	}{
+		{"saved finding", func(p *Plan) { p.Cause.Symptom = "expect says up" }, false},
+		{"generated plan", func(p *Plan) { p.collectAll = true }, false},
+		{"baseline", func(p *Plan) { p.collectAll, p.baseline = true, &baselineEvents{} }, true},
+	} {
+		w := newStubWorld(t, twoServers+"expect says up")
+		c.change(w.plan)
+		got := w.play("1s a | up")
+		if !strings.Contains(got, "but a did at 1s") || strings.Contains(got, "if that is enough") != c.suggests {
+			t.Errorf("%s: %s", c.name, got)
+		}
+	}
+}

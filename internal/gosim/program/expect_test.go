@@ -1,0 +1,170 @@
+package program
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// twoServers begins a scenario whose faults end at 5s, and whose run ends at 15s.
+const twoServers = "host a,b runs ./kv\nclient c runs ./kv\n5s heal\nsettle 10s\n"
+
+func TestExpectationsAboutOutput(t *testing.T) {
+	const noLine = "15s: no program printed a matching line after the last fault"
+	for _, c := range []struct{ expect, script, want string }{
+		{"never bad", "1s a | good", ""},
+		{"never bad", "1s b | too bad", "1s b: too bad"},
+		{"never bad", "1s b | bad\a", `1s b: bad\a`},
+		{"says up", "5s a | up", ""},
+		{"says up", "6s a | down", noLine},
+		{"says up", "4s b | up", noLine + ", but b did at 4s (if that is enough: expect some a,b says up)"},
+		{"says up", "3s a | up; 4s b | up", noLine + ", but a did at 3s (if that is enough: expect each a,b says up)"},
+		{"each a,b says up", "1s a | up; 9s b | up", ""},
+		{"each a,b says up", "1s a | up; 1s c | up", "15s b: never printed a matching line"},
+		{"each a,b says up", "1s a | up; 2s b | down", "15s b: never printed a matching line; last output: down"},
+		{"some a,b says up", "1s b | up", ""},
+		{"some a,b says up", "1s c | up", "15s: none of these hosts printed a matching line"},
+		{"never a says b", "1s a | b", ""},
+
+		{`agree (\d) is (\w)`, "1s a | 1 is x; 2s b | 2 is y; 3s b | 1 is x", ""},
+		{`agree (\d) is (\w)`, "1s a | 1 is x; 2s b | 2 is y; 3s b | 1 is y", "3s b: 1 is y, but a printed at 1s: 1 is x"},
+		{`one leads (\d)`, "1s a | state leads 1; 2s b | state leads 2; 3s a | state leads 1", ""},
+		{`one leads (\d)`, "1s a | state leads 1; 2s b | state leads 1", "2s b: state leads 1, while a is in state leads 1"},
+		{`one leads (\d)`, "1s a | state leads 1; 2s a | state follows; 3s b | state leads 1", ""},
+		{`one leads (\d)`, "1s a | state leads 1; 2s a exit status 0; 3s b | state leads 1", ""},
+		{`one leads (\d)`, "1s a | state leads 1; 2s b | leads 1; 3s c | state follows", ""},
+	} {
+		if c.want != "" {
+			c.want = "expect " + c.expect + ": " + c.want
+		}
+		if got := newStubWorld(t, twoServers+"expect "+c.expect).play(c.script); got != c.want {
+			t.Errorf("%s:\nhave %s\nwant %s", c.script, got, c.want)
+		}
+	}
+}
+
+func TestDisagreementInvolvesTheFirstClaim(t *testing.T) {
+	w := newStubWorld(t, twoServers+`expect agree (\d) is (\w)`)
+	w.play("1s a | 1 is x; 3s b | 1 is y")
+	if got := w.outcome.Violation.Involved; len(got) != 1 || got[0] != (Moment{"a", timeOf("1s")}) {
+		t.Errorf("involved: %v, want a at 1s", got)
+	}
+}
+
+func TestWhichExitsAreFailures(t *testing.T) {
+	const server, periodic = "host a runs ./kv\n", "host a every 1m runs ./kv\n"
+	const stopped, stoppedTwice = server + "1s stop a\n", server + "1s stop a\n2s stop a\n"
+	const panics = "3s a | panic: oops; 3s a exit status 1"
+	for _, c := range []struct{ scenario, script, want string }{
+		{server, "3s a exit status 0", ""},
+		{server, "3s a exit status 1", Failed + ": 3s a: exit status 1"},
+		{server, "1s a | bye; 3s a exit status 1", Failed + ": 3s a: exit status 1; last output: bye"},
+		{server, panics, Failed + ": 3s a: panic: oops"},
+		{server, "3s a | fatal error: oops; 3s a exit status 1", Failed + ": 3s a: fatal error: oops"},
+		{server, "3s a signal: terminated", Failed + ": 3s a: signal: terminated"},
+		{"client a runs ./kv\n", panics, ""},
+		{stopped, "3s a signal: terminated", ""},
+		{stopped, "3s a exit status 1", Failed + ": 3s a: exit status 1"},
+		{stoppedTwice, "3s a exit status 1", ""},
+		{stoppedTwice, "3s a signal: killed", Failed + ": 3s a: signal: killed"},
+		{stoppedTwice, panics, Failed + ": 3s a: panic: oops"},
+		{periodic + "4s start a\n", "3s a exit status 1", ""},
+		{periodic, "3s a exit status 1", Failed + ": 15s a: exit status 1"},
+		{periodic, panics, Failed + ": 3s a: panic: oops"},
+		{"test a runs ./t\n", "3s a exit status 0", ""},
+		{"test a runs ./t\n", "3s a exit status 1", testPasses + ": 3s a: exit status 1"},
+		{"test a runs ./t\n", "", testPasses + ": 15s: did not exit within 10s"},
+	} {
+		if got := newStubWorld(t, c.scenario+"5s heal\nsettle 10s").play(c.script); got != c.want {
+			t.Errorf("%q with %q:\nhave %s\nwant %s", c.scenario, c.script, got, c.want)
+		}
+	}
+}
+
+func TestHostThatStaysDownOwesNothing(t *testing.T) {
+	w := newStubWorld(t, "host a,b every 1m runs ./kv\n5s heal\nsettle 10s without=b\nexpect each a,b says up")
+	w.addChild("a") // nor does a child process that has its machine's name
+	if got := w.play("1s a | up; 2s b exit status 1"); got != "" {
+		t.Error(got)
+	}
+}
+
+func TestFailedCheckCommandQuotesItsLastLines(t *testing.T) {
+	w := newStubWorld(t, twoServers)
+	check := w.host("c")
+	check.check = &Expectation{kindSucceeds, "./check"}
+	script := ""
+	for i := 1; i <= 12; i++ {
+		script += fmt.Sprintf("1s c | %d; 1s a | %d; ", i, i)
+	}
+	got := w.play(script + "2s c exit status 1")
+	if want := "expect succeeds ./check: 2s c: exit status 1; last output: 12"; got != want || !check.exited {
+		t.Fatalf("exited: %t\nhave %s\nwant %s", check.exited, got, want)
+	}
+	wantList(t, "earlier lines", w.outcome.Violation.Because, "2; 3; 4; 5; 6; 7; 8; 9; 10; 11")
+	wantList(t, "earlier lines of a server", w.host("a").earlierLines, "")
+
+	h := &host{check: check.check}
+	for _, line := range []string{"first", "second", " \t"} {
+		h.rememberOutput(line)
+	}
+	wantList(t, "a blank line is skipped", append(h.earlierLines, h.lastLine), "first; second")
+}
+
+func TestEarlyMatchIsBlamedOnTheScenarioOnlyIfNothingElseIsWrong(t *testing.T) {
+	for script, want := range map[string]bool{"1s a | up": true, "": false, "1s a | up; 2s a | bad": false} {
+		w := newStubWorld(t, twoServers+"expect says up\nexpect never bad")
+		w.plan.collectAll = true
+		if w.play(script); w.outcome.matchedTooEarly != want {
+			t.Errorf("%q: matchedTooEarly is %t", script, !want)
+		}
+	}
+}
+
+func TestMissingFeaturesAreListedOnce(t *testing.T) {
+	w := newStubWorld(t, twoServers)
+	for _, name := range []string{"a", "a", "b"} {
+		w.Command(w.host(name).id, Message{Missing, "raw sockets"})
+	}
+	w.play("1s a | current time 2026-01-01T00:00:01Z is before 2026-01-01T12:00:00Z;" +
+		"1s b | current time 2026-01-01T00:00:01Z is before 2027-03-31T12:00:00Z")
+	wantList(t, "missing", w.outcome.Missing, "a: not simulated: raw sockets; b: not simulated: raw sockets; "+
+		"b: its certificate is not valid yet: write date 2027-04-01")
+}
+
+func TestStackDumpYieldsTheOwnFunctionsOfTheRunningGoroutine(t *testing.T) {
+	const dump = `main.before()
+goroutine 7 [select]:
+main.idle()
+goroutine 9 [running]:
+runtime.gopanic({0x1, 0x2})
+example.com/kv/store.(*Log).append(0xc000)
+	/src/example.com/kv (copy)/log.go:12 +0x1d
+net/http.serve(0x1)
+main.serve(...)
+main.start.gowrap1()
+main.go is no function
+(a.b/c)
+created by example.com/kv.(*Server).Run in goroutine 1
+goroutine 11 [sleep]:
+main.after()`
+	h := &host{}
+	for line := range strings.SplitSeq(dump, "\n") {
+		h.parseStackLine(line)
+	}
+	wantList(t, "innermost and outermost", []string{h.innerFunc, h.outerFunc}, "store.(*Log).append; main.start")
+}
+
+func TestPropertiesAreThoseOfThePlan(t *testing.T) {
+	for scenario, want := range map[string]string{
+		twoServers:                     Failed,
+		twoServers + "test t runs ./t": Failed + "; " + testPasses,
+		twoServers + "expect never x\nexpect linearizable": Failed + "; expect never x; expect linearizable",
+	} {
+		var names []string
+		for _, p := range mustParse(t, scenario).Properties() {
+			names = append(names, p[0])
+		}
+		wantList(t, scenario, names, want)
+	}
+}

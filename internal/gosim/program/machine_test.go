@@ -1,0 +1,34 @@
+package program
+
+import (
+	"reflect"
+	"slices"
+	"testing"
+
+	"gyre/harness"
+)
+
+func TestCommandLineFillsInPlaceholders(t *testing.T) {
+	w := newStubWorld(t, "host a runs ID={host}-{n} ./kv {dir} {history}\n1s upgrade a ./kv2\nsettle 1s")
+	w.plan.Dir = "/scenarios"
+	argv, env := w.commandLine(w.host("a"), 3, []string{"CLUSTER=x"})
+	wantList(t, "arguments", argv, "./kv; /scenarios; history.jsonl")
+	wantList(t, "end of the environment", env[len(env)-4:], "GYRE_HOST=a; GYRE_HOSTS=a; CLUSTER=x; ID=a-3")
+
+	w.plan.hasSDK = true
+	w.play("")
+	wantList(t, "trace", w.trace, "1s a crash; 2s a start")
+	if argv, env = w.commandLine(w.host("a"), 3, nil); argv[0] != "./kv2" || !slices.Contains(env, sdkOutputEnv) {
+		t.Errorf("after an upgrade, with the SDK: %q in %q", argv, env)
+	}
+}
+
+func TestNewProcessInheritsNoEvidenceOfTheLastOne(t *testing.T) {
+	h := &host{
+		name: "a", stopRequests: 1, finished: true, fatal: "x", lastLine: "x", state: "x", inRunningStack: true,
+		innerFunc: "x", outerFunc: "x", lastFailure: &ExitReason{}, pendingPowerLoss: &harness.Directive{},
+	}
+	if h.forgetPreviousProcess(); !reflect.DeepEqual(h, &host{name: "a"}) {
+		t.Errorf("%+v", h)
+	}
+}

@@ -1,0 +1,106 @@
+package program
+
+import (
+	"strings"
+	"testing"
+
+	"gyre/harness/evidence"
+)
+
+const needsTwo = "expect progress within 2s while 2 of a,b,c"
+
+// Each case asks at 10s which two of three servers have been healthy and connected since 5s.
+func TestHealthyQuorum(t *testing.T) {
+	const client, periodic = "client k runs ./kv\n", "client k every 1m runs ./kv\n"
+	for _, c := range []struct{ lines, script, want string }{
+		{"", "", "a; b"},
+		{client + "1s crash a", "", "b; c"},
+		{client + "1s crash a,b", "", ""},
+		{client + "1s crash a for=4s", "", "a; b"},
+		{client + "1s crash a for=5s", "", "b; c"},
+		{client + "1s crash a\n6s start a", "", "b; c"},
+		{client + "1s stop a for=1s", "", "b; c"}, // it ignores the signal, but may be shutting down
+		{client + "1s pause b", "", "a; c"},
+		{client + "1s pause b for=4s", "", "a; b"},
+		{client + "1s pause b\n6s resume b", "", "a; c"},
+		{client + "6s tell a go 1", "", "a; b"},
+		{client + "1s cut b->a", "", "a; c"},
+		{client + "1s cut a->k", "", "b; c"},
+		{client + "5s break a<->b", "", "a; b"},
+		{client + "6s break a<->b", "", "a; c"},
+		{client + "1s pause k", "", ""},
+		{client + "1s crash k", "", ""},
+		{client, "1s a exit status 0", "b; c"},
+		{client, "1s k exit status 0", ""},
+		{"client k,l runs ./kv\n", "1s k exit status 0", "a; b"},
+		{"client k,l runs ./kv\n1s crash k", "", ""},
+		{client + "host proxy runs ./kv\n", "1s proxy exit status 0", ""},
+		{"client k,l runs ./kv\nhost proxy every 1m runs ./kv\n", "1s proxy exit status 0", ""},
+		{periodic, "1s k exit status 0", "a; b"},
+		{"client k at 5s every 1m runs ./kv\n", "6s k exit status 0", "a; b"},
+		{"client l runs ./kv\nclient k at 6s every 1m runs ./kv\n", "7s k exit status 0", ""},
+	} {
+		w := newStubWorld(t, "host a,b,c runs ./kv\n"+c.lines+"\nsettle 1s\n"+needsTwo)
+		for i := range w.plan.Steps {
+			w.timeline.Direct(&w.plan.Steps[i])
+		}
+		w.script(c.script)
+		w.advance("10s")
+		wantList(t, c.lines+" "+c.script, w.healthyQuorum(Quorum{2, []string{"a", "b", "c"}}, timeOf("5s")), c.want)
+	}
+}
+
+func TestProgressIsDueOnePeriodAfterTheLatestAnswer(t *testing.T) {
+	for _, c := range []struct{ lines, says, script, want string }{
+		{"settle 2s", "", "", "2s: no progress since 0s"},
+		{"settle 4s", "", "1s a | return; 1500ms b | return 7", "3s500ms: no progress since 1s500ms"},
+		{"settle 3s", "", "1s a | return", "3s: no progress since 1s"},
+		{"settle 3s", "", "1500ms a | return", ""},
+		{"settle 3s", "", "1500ms a | return aborted", "2s: no progress since 0s"},
+		{"settle 3s", " says abort", "1500ms a | return aborted", ""},
+		{"settle 3s", " says commit", "1500ms a | return", "2s: no progress since 0s"},
+		{"0s pause a,b for=1100ms\nsettle 9s", "", "", "3s200ms: no progress since 0s"}, // checked every 200ms
+	} {
+		if c.want != "" {
+			c.want = needsTwo + c.says + "  " + evidence.Deadline.String() + ": " + c.want + ", although a,b had no fault for 2s"
+		}
+		w := newStubWorld(t, "host a,b,c runs ./kv\n"+c.lines+"\n"+needsTwo+c.says)
+		if got := w.play(c.script); got != c.want || len(w.outcome.Unjudged) > 0 {
+			t.Errorf("%q with %q: unjudged: %q\nhave %s\nwant %s", c.lines, c.script, w.outcome.Unjudged, got, c.want)
+		}
+	}
+}
+
+func TestProgressIsNotCheckedInAShorterRun(t *testing.T) {
+	w := newStubWorld(t, "host a,b,c runs ./kv\nsettle 1s\n"+needsTwo)
+	w.play("")
+	wantList(t, "unjudged", w.outcome.Unjudged, needsTwo+": not checked: the run is shorter than that")
+}
+
+func TestProgressRuleIsValidated(t *testing.T) {
+	p := mustParse(t, "host n1..n13 runs ./kv\nsettle 1s")
+	for text, want := range map[string]string{
+		"within 1ms while 1 of n1..n12":  "",
+		"within 999us while 1 of n1":     "at least 1ms",
+		"within 1s while 1 of n1..n13":   "at most 12 hosts",
+		"after 1s while 1 of n1":         "write expect progress",
+		"within 1s if 1 of n1":           "write expect progress",
+		"within 1s while 1 of n1 n2":     "write expect progress",
+		"within soon while 1 of n1":      "soon",
+		"within 1s while 1 in n1":        "write N of NODES",
+		"within 1s while 0 of n1":        "no number from 1 to 1",
+		"within 1s while 2 of n1":        "no number from 1 to 1",
+		"within 1s while 1 of n1 says (": "missing closing )",
+	} {
+		_, err := p.parseProgress(text)
+		wantError(t, text, err, want)
+	}
+}
+
+// wantError checks that err contains want or, if that is empty, that there is no error.
+func wantError(t *testing.T, what string, err error, want string) {
+	t.Helper()
+	if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+		t.Errorf("%s: the error is %v, want %q", what, err, want)
+	}
+}

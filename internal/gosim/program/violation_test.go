@@ -1,0 +1,86 @@
+package program
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestCampaignRunCollectsEachSymptomButNoConsequence(t *testing.T) {
+	const never = "expect never bad"
+	for _, c := range []struct{ name, lines, script, want string }{
+		{"same symptom", "", "1s a | bad 1; 2s b | bad 2", never},
+		{"two symptoms", "", "1s a | bad key; 2s a | bad value", never + "; " + never},
+		{"exit with the error", "", "1s a | bad; 1s a exit status 1", never},
+		{"later exit", "", "1s a | bad; 2s a exit status 1", never + "; " + Failed},
+		{"exit of another host", "", "1s a | bad; 1s b exit status 1", never + "; " + Failed},
+		{"test gives up", "test t runs ./t", "1s t | bad; 2s t exit status 1", never},
+		{"test fails by itself", "test t runs ./t", "1s a | bad; 2s t exit status 1", never + "; " + testPasses},
+		{"test after a dead server", "test t runs ./t", "1s a exit status 1", Failed},
+		{"liveness after a dead server", "expect says up", "1s a exit status 1", Failed},
+		{"safety after a dead server", "expect says up", "1s a exit status 1; 2s b | bad", Failed + "; " + never},
+		{"liveness after a bad line", "expect says up", "1s a | bad", never + "; expect says up"},
+	} {
+		w := newStubWorld(t, twoServers+never+"\n"+c.lines)
+		w.plan.collectAll = true
+		w.play(c.script)
+		var properties []string
+		for _, v := range w.outcome.Violations {
+			properties = append(properties, v.Property)
+		}
+		wantList(t, c.name, properties, c.want)
+	}
+}
+
+func TestRunOfASavedFindingStopsAtItsSymptom(t *testing.T) {
+	const script = "1s a | bad key; 2s a | bad value; 3s a | bad luck"
+	for symptom, want := range map[string]struct{ end, verdict string }{
+		"":                            {"1s", "bad key"},
+		"expect never bad: bad value": {"2s", "bad value"},
+		"expect never bad: bad news":  {"15s", "bad key"},
+	} {
+		w := newStubWorld(t, twoServers+"expect never bad")
+		w.plan.Cause.Symptom = symptom
+		w.play(script)
+		w.outcome.chooseViolation(symptom)
+		if got := w.outcome.Violation.Text; got != want.verdict || w.Now() != timeOf(want.end) {
+			t.Errorf("%q: the run ends at %s with %q, want %v", symptom, w.Now(), got, want)
+		}
+	}
+}
+
+func TestRunStopsAtTheLimitOfSymptoms(t *testing.T) {
+	w := newStubWorld(t, twoServers)
+	w.plan.collectAll = true
+	for i := range maxViolations + 1 {
+		w.violate("p", "a", strings.Repeat("x", i+1))
+	}
+	if n := len(w.outcome.Violations); n != maxViolations || w.running() {
+		t.Errorf("%d violations, want %d; running: %t", n, maxViolations, w.running())
+	}
+}
+
+func TestEventsAreCountedFromTheFirstViolation(t *testing.T) {
+	w := newStubWorld(t, twoServers+"expect never bad")
+	w.plan.collectAll = true
+	w.script("1s a | bad key; 2s a | bad value")
+	w.advance("1s")
+	first := w.Events()
+	if w.advance("2s"); w.firstViolationEvent != first {
+		t.Errorf("counted from event %d, want %d", w.firstViolationEvent, first)
+	}
+}
+
+func TestViolationEscapesItsLinesAndNamesTheLatestPowerLosses(t *testing.T) {
+	w := newStubWorld(t, twoServers)
+	for _, name := range strings.Fields("1 2 3 4 5 6") {
+		w.powerLosses = append(w.powerLosses, powerLoss{Moment{Host: name}, "loss " + name})
+	}
+	lines := []string{"\x1b[2J"}
+	w.violate("p", "a", "text", lines...)
+	v := w.outcome.Violation
+	wantList(t, "because", v.Because, `\x1b[2J; loss 2; loss 3; loss 4; loss 5; loss 6`)
+	wantList(t, "the caller's lines", lines, "\x1b[2J")
+	if len(v.Involved) != 5 || v.Involved[0].Host != "2" {
+		t.Errorf("involved: %v", v.Involved)
+	}
+}

@@ -1,0 +1,220 @@
+package program
+
+import (
+	"errors"
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/harness"
+	"gyre/internal/gosim/overlay"
+	"gyre/sim"
+)
+
+// A stubWorld is a world whose hosts run no programs. They print and exit when the test tells them to.
+type stubWorld struct {
+	*world
+	t        *testing.T
+	received []string // what the hosts were told, as in "1s a signal 15"
+	trace    []string // the events that the kernel does not model, and its faults, as in "1s a crash"
+}
+
+// newStubWorld returns the world of a scenario at time 0, with the hosts started that start then.
+func newStubWorld(t *testing.T, scenario string) *stubWorld {
+	t.Helper()
+	w := &stubWorld{t: t}
+	p := mustParse(t, scenario)
+	w.world = newWorld(t.Context(), p, "", []sim.Observer[Message]{stubTracer{w}})
+	for _, r := range p.Roles {
+		w.roles[r.Name] = 0
+	}
+	w.timeline = harness.New(w.world, w.watchFaults(allDirectives()), resolver{p.Hosts(), w.roles})
+	for _, g := range p.Groups {
+		for _, name := range g.Names {
+			h := &host{name: name, group: g, number: sim.NodeID(len(w.hosts) + 1)}
+			h.machine = h
+			if g.Test {
+				w.runningTests++
+			}
+			w.addStub(h)
+		}
+	}
+	w.advance("0s")
+	return w
+}
+
+func (w *stubWorld) addStub(h *host) {
+	w.hosts = append(w.hosts, h)
+	h.id = w.AddHost(h.name, nil, func(uint32) sim.Node[Message] {
+		h.forgetPreviousProcess()
+		h.proc = w.newProcess(h, &exec.Cmd{}, overlay.RunConfig{})
+		return stubProgram{w, h}
+	})
+	w.timeline.Add(max(h.group.At, w.Now()), func() { w.Start(h.id) })
+}
+
+// addChild starts a simulated child process on a machine.
+func (w *stubWorld) addChild(machine string) *host {
+	m := w.host(machine)
+	m.children++
+	child := &host{name: m.name, machine: m, children: m.children, pid: 100 + m.children, group: Group{Client: true}}
+	w.addStub(child)
+	w.advance(w.Now().String())
+	return child
+}
+
+func (w *stubWorld) host(name string) *host { return w.hosts[slices.Index(w.plan.Hosts(), name)] }
+
+// advance lets everything happen up to and including the given time.
+func (w *stubWorld) advance(until string) {
+	w.t.Helper()
+	if _, err := w.timeline.Advance(timeOf(until), func() bool { return true }); err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+// script schedules what the hosts do, separated by semicolons. "1s a | text" prints a line, and any other text after
+// the host, as in "2s a exit status 1", ends the program with that status.
+func (w *stubWorld) script(text string) {
+	for action := range strings.SplitSeq(text, ";") {
+		if words := strings.SplitN(strings.TrimSpace(action), " ", 3); len(words) == 3 {
+			m := Message{Exit, words[2]}
+			if line, prints := strings.CutPrefix(words[2], "| "); prints {
+				m = Message{Output, line}
+			}
+			w.timeline.Add(timeOf(words[0]), func() { w.Command(w.host(words[1]).id, m) })
+		}
+	}
+}
+
+// play runs the scenario with a script, to the end of its final checks. It returns the violations, one to a line.
+func (w *stubWorld) play(script string) string {
+	w.t.Helper()
+	faultsEnd := w.scheduleDirectives()
+	w.script(script)
+	if err := errors.Join(w.advanceToEnd(faultsEnd), w.runFinalChecks()); err != nil {
+		w.t.Fatal(err)
+	}
+	var lines []string
+	for _, v := range w.outcome.Violations {
+		lines = append(lines, fmt.Sprintf("%s: %s", v.Proven(), v))
+	}
+	return strings.Join(lines, "\n")
+}
+
+type stubProgram struct {
+	w *stubWorld
+	h *host
+}
+
+func (stubProgram) Canon(*sim.Canon) {}
+
+func (p stubProgram) Step(now sim.Time, in *sim.Input[Message], out *sim.Outbox[Message]) {
+	if in.Kind != sim.Command {
+		return
+	}
+	switch in.Msg.Kind {
+	case Output, Missing, Asserts:
+		out.Note(in.Msg)
+	case Exit:
+		p.h.proc.exit = map[string]exitReason{
+			"exit status 0": exitSuccess, "exit status 1": exitError, "signal: terminated": exitTerminated,
+		}[in.Msg.Text]
+		out.Note(in.Msg)
+		out.Exit(-1)
+	case Records:
+		p.w.received = append(p.w.received, fmt.Sprint(now, " ", p.h.name, " ", describeRecord(in.Msg.Text)))
+	default:
+		p.w.received = append(p.w.received, fmt.Sprint(now, " ", p.h.name, " ", in.Msg))
+	}
+}
+
+// describeRecord names a record that a simulated operating system sends to its program.
+func describeRecord(record string) string {
+	if record == "" {
+		return "wakes up"
+	}
+	kind, _, body, _ := overlay.NextRecord([]byte(record))
+	if kind == overlay.Broken && len(body) > 0 {
+		return string(body)
+	}
+	return map[overlay.Kind]string{
+		overlay.Broken: "reset", overlay.NoAnswer: "no answer", overlay.Refused: "refused",
+		overlay.Datagram: "port unreachable",
+	}[kind]
+}
+
+type stubTracer struct{ w *stubWorld }
+
+func (stubTracer) Input(sim.Stamp, *sim.Input[Message])   {}
+func (stubTracer) Effect(sim.Stamp, *sim.Effect[Message]) {}
+
+func (s stubTracer) Event(at sim.Time, e sim.Outside) {
+	if e.Kind() != sim.Commanded && (e.Kind() != sim.Started || at > 0) {
+		s.w.trace = append(s.w.trace, fmt.Sprint(at, " ", s.w.hosts[e.Node-1].name, " ", e.Name))
+	}
+}
+
+func timeOf(text string) sim.Time {
+	d, err := sim.ParseDuration(text)
+	if err != nil {
+		panic(err)
+	}
+	return sim.Time(d)
+}
+
+// wantList compares a list with its elements joined by semicolons.
+func wantList(t *testing.T, what string, list []string, want string) {
+	t.Helper()
+	if got := strings.Join(list, "; "); got != want {
+		t.Errorf("%s:\nhave %s\nwant %s", what, got, want)
+	}
+}
+
+func TestRunEndsWithItsLastTestOrItsFirstViolation(t *testing.T) {
+	const server, tests = "host a runs ./kv\n", "test t runs ./t\ntest u runs ./t\n"
+	for _, c := range []struct{ hosts, script, end string }{
+		{server, "1s a exit status 0", "15s"},
+		{server, "1s a exit status 1", "1s"},
+		{server + tests, "1s t exit status 0", "15s"},
+		{server + tests, "1s t exit status 0; 2s u exit status 0", "2s"},
+		{server + tests, "1s a exit status 1", "1s"},
+	} {
+		w := newStubWorld(t, c.hosts+"5s heal\nsettle 10s")
+		w.play(c.script)
+		if w.Now() != timeOf(c.end) {
+			t.Errorf("%q with %q ends at %s, want %s", c.hosts, c.script, w.Now(), c.end)
+		}
+	}
+}
+
+func TestEndOfFaultsRestartsOnlyServersThatWereTakenDown(t *testing.T) {
+	w := newStubWorld(t, `host crashed,done,left,gone runs ./kv
+		host late at 7s runs ./kv
+		host prompt at 5s runs ./kv
+		client c runs ./kv
+		test t runs ./t
+		1s crash crashed,gone,c
+		5s crash prompt
+		settle 10s without=left,gone`)
+	w.play("2s done exit status 0")
+	wantList(t, "trace", w.trace, "1s crashed crash; 1s gone crash; 1s c crash; 5s prompt start; 5s prompt crash; "+
+		"5s crashed start; 5s left crash; 5s prompt start; 7s late start")
+	wantList(t, "input", w.received, "5s t typed settle 10s")
+}
+
+func TestLinkLinesConfigureTheirDirections(t *testing.T) {
+	w := newStubWorld(t, "host a,b,c runs ./kv\nlink a->b latency=5ms jitter=2ms\nlink b<->c latency=7ms\nsettle 1s")
+	w.configureLinks()
+	slow := sim.Link{Latency: 7 * sim.Millisecond, Queue: sim.QueueMax}
+	for pair, want := range map[[2]sim.NodeID]sim.Link{
+		{1, 2}: {Latency: 5 * sim.Millisecond, Jitter: 2 * sim.Millisecond, Queue: sim.QueueMax},
+		{2, 1}: {}, {2, 3}: slow, {3, 2}: slow,
+	} {
+		if got := w.links[pair]; got != want {
+			t.Errorf("link %v: %+v, want %+v", pair, got, want)
+		}
+	}
+}
