@@ -200,3 +200,41 @@ func TestMissingElementListsOneMoreEnqueueThanUnansweredDequeues(t *testing.T) {
 		}
 	}
 }
+
+func TestOperationShowsAResultOnlyIfItHasOne(t *testing.T) {
+	for event, want := range map[string]string{
+		"a put x two words = ok": `0s to 0s  a  put x "two words"`,
+		"a append x y = ok":      `0s to 0s  a  append x "y" returned ok`,
+		"a put x":                "0s to ?  a  put x",
+		"a put x 1 = aborted":    `0s to 0s  a  put x "1" was aborted`,
+		"a get x":                "0s to ?  a  get x",
+		"a get x =":              `0s to 0s  a  get x returned ""`,
+		"a get x = aborted":      `0s to 0s  a  get x returned "aborted"`,
+		"a dequeue q =":          "0s to 0s  a  dequeue q returned nothing",
+		"a members s =":          "0s to 0s  a  members s returned nothing",
+		"a add s 1 =":            "0s to 0s  a  add s 1",
+	} {
+		if got := parse(event).Ops[0].String(); got != want {
+			t.Errorf("have %s, want %s", got, want)
+		}
+	}
+}
+
+func TestTextIsAbbreviatedOnlyIfThatShortensIt(t *testing.T) {
+	head, tail := strings.Repeat("ä", 60), strings.Repeat("z", 100)
+	for middle, want := range map[string]string{"12345": "12345", "123456": " ... "} {
+		if got := abbreviate(head + middle + tail); got != head+want+tail {
+			t.Errorf("%s: %s", middle, got)
+		}
+	}
+}
+
+func TestFirstClientWithASecondReturnIsRemembered(t *testing.T) {
+	for text, want := range map[string]string{
+		"a = 1 | b get x = 1": "", "a get x = 1 | b get x = 1 | b = 2 | a = 2": "b", "a get x | a get y = 1": "",
+	} {
+		if got := parse(text).StrayReturn; got != want {
+			t.Errorf("%s: %q, want %q", text, got, want)
+		}
+	}
+}

@@ -1,0 +1,36 @@
+package cli
+
+import "testing"
+
+func TestHintSuggestsOnlyACloseName(t *testing.T) {
+	have := []string{"run", "ran", "replay", "shrinking"}
+	for name, like := range map[string]string{
+		"rin":       "run", // the first of two that are equally close
+		"ran":       "ran",
+		"urn":       "run", // a transposition is one edit
+		"RNU":       "run",
+		"xyn":       "",
+		"s":         "shrinking",
+		"rxplxy":    "replay", // a third of the letters may differ
+		"rxpxxy":    "",
+		"shrxxxing": "shrinking",
+	} {
+		want := " (have: run, ran, replay, shrinking)"
+		if like != "" {
+			want = " (did you mean " + like + "? have: run, ran, replay, shrinking)"
+		}
+		if got := Hint(name, have); got != want {
+			t.Errorf("%s: have %q, want %q", name, got, want)
+		}
+	}
+}
+
+func TestEditDistanceIsLevenshteins(t *testing.T) {
+	for words, want := range map[[2]string]int{
+		{"", "abc"}: 3, {"abc", "abc"}: 0, {"kitten", "sitting"}: 3, {"flaw", "lawn"}: 2, {"xxab", "ab"}: 2,
+	} {
+		if there, back := editDistance(words[0], words[1]), editDistance(words[1], words[0]); there != want || back != want {
+			t.Errorf("%q: %d and %d, want %d", words, there, back, want)
+		}
+	}
+}
