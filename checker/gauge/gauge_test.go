@@ -146,3 +146,43 @@ func TestUnhostedRowIsUnreachable(t *testing.T) {
 		t.Errorf("dark: %+v", r.Dark)
 	}
 }
+
+func TestOnlySentRequestsAndRepliesToRoutersAreCounted(t *testing.T) {
+	g := newTale()
+	effect := func(node sim.NodeID, kind sim.EffectKind, m model.Msg) {
+		g.Effect(sim.Stamp{At: s, Node: node}, &sim.Effect[model.Msg]{Kind: kind, Msg: m})
+	}
+	input := func(node sim.NodeID, kind sim.InputKind, message model.Kind) {
+		m := model.Msg{Kind: message, Code: model.Busy}
+		g.Input(sim.Stamp{At: s, Node: node}, &sim.Input[model.Msg]{Kind: kind, Msg: m})
+	}
+	checks := &model.CheckList{Checks: make([]model.Check, 4)}
+	for _, kind := range []sim.EffectKind{sim.Send, sim.Refused} {
+		effect(2, kind, model.Msg{Kind: model.CreateRequest})
+		effect(2, kind, model.Msg{Kind: model.RemoveRequest})
+		effect(1, kind, model.Msg{Kind: model.ValidateRequest, Body: checks})
+	}
+	effect(2, sim.Note, model.Msg{Kind: model.NoteRefused, N: 10}) // ten creates, each answered with busy
+	effect(1, sim.Send, model.Msg{Kind: model.RemoveRequest})      // no part of a router's peak
+	input(2, sim.Deliver, model.RemoveReply)
+	input(2, sim.Deliver, model.Heartbeat)
+	input(2, sim.Overflow, model.RemoveReply)
+	input(1, sim.Deliver, model.RemoveReply)
+	if got, want := g.Read(0), (gauge.Reading{Creates: 11, Removes: 2, Busy: 11, Peak: 12, Checked: 4}); got != want {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+// A service that is retired and hosted anew starts afresh, so the wait for its first terminator is no outage.
+func TestServiceThatIsWantedAgainIsMissingButNotDark(t *testing.T) {
+	g := newTale()
+	g.state(0, 7, model.Established)
+	g.log(0, model.OK, model.Entry{Verb: model.CreateTerm, Term: 7})
+	g.log(1*s, model.OK, model.Entry{Verb: model.Unbind})
+	g.log(2*s, model.OK, model.Entry{Verb: model.DeleteTerm, Term: 7})
+	g.log(10*s, model.OK, model.Entry{Verb: model.Bind})
+	r := g.Read(15 * s)
+	if r.Dark.Length != 0 || r.Missing != (gauge.Span{Length: 5 * sim.Second, From: 10 * s, Router: 2, Service: 1}) {
+		t.Errorf("dark %+v, missing %+v", r.Dark, r.Missing)
+	}
+}
