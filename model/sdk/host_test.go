@@ -19,6 +19,9 @@ type rig struct {
 	timers map[sim.TimerID]sim.Time
 	log    []string
 	sent   []model.Msg
+	dialed []sim.NodeID // routers
+	closed []sim.ConnID // channels to routers
+	via    []sim.NodeID
 	asked  []model.Code // requests to the controller, which answers at once
 
 	refuses model.Code // what it answers once instead of OK
@@ -34,14 +37,20 @@ func newRigOf(kind model.ClientKind, bugs model.Bugs, faults ...model.ClientFaul
 	for _, f := range faults {
 		client.Faults |= 1 << f
 	}
+	return newRigFor(model.SDKHost{Via: []sim.NodeID{2}, Client: client}, bugs)
+}
+
+// newRigFor is like newRigOf, for a program with any routers and settings.
+func newRigFor(host model.SDKHost, bugs model.Bugs) *rig {
+	host.Service, host.Index = 1, model.SDKIndex
 	cfg := &model.Config{
 		Bugs:        bugs,
 		Names:       &model.Names{Nodes: []string{"", "ctl1", "rtr1", "sdk1"}},
 		Controllers: []sim.NodeID{1}, SDKs: []sim.NodeID{3},
-		Hosted: []model.SDKHost{{Service: 1, Index: model.SDKIndex, Via: []sim.NodeID{2}, Client: client}},
+		Hosted: []model.SDKHost{host},
 	}
 	r := &rig{h: sdk.New(cfg, 3).(*sdk.Host), out: sim.NewOutbox[model.Msg](nil), timers: map[sim.TimerID]sim.Time{}, lists: true}
-	r.now = sim.Time(sim.Hour)
+	r.now, r.via = sim.Time(sim.Hour), host.Via
 	r.step(sim.Input[model.Msg]{Kind: sim.Boot, Life: 1})
 	return r
 }
@@ -69,7 +78,11 @@ func (r *rig) step(in sim.Input[model.Msg]) {
 				r.reached()
 				continue
 			}
-			r.log = append(r.log, r.clock()+" dial")
+			r.log, r.dialed = append(r.log, r.clock()+" dial"), append(r.dialed, e.Peer)
+		case sim.Close:
+			if e.Conn != 99 {
+				r.closed = append(r.closed, e.Conn)
+			}
 		case sim.Note:
 			r.log = append(r.log, fmt.Sprintf("%s listener on=%v", r.clock(), e.Msg.Flags&model.On != 0))
 		}
@@ -91,7 +104,7 @@ func (r *rig) answer(m *model.Msg) {
 	r.asked = append(r.asked, m.Code)
 	a := model.Msg{Kind: model.SDKAnswer, Req: m.Req, Code: model.OK, Token: m.Token, Body: &model.NodeList{}}
 	if r.lists {
-		a.Body = &model.NodeList{Nodes: []sim.NodeID{2}}
+		a.Body = &model.NodeList{Nodes: r.via}
 	}
 	if r.refuses != 0 && m.Code != model.AskLogin {
 		a.Code, r.refuses = r.refuses, 0
