@@ -84,3 +84,74 @@ func TestOrderLeavesOutTheWakeupAfterADelay(t *testing.T) {
 		}
 	}
 }
+
+func TestDelayBecomesAPreemptionAtTheSameOperation(t *testing.T) {
+	f := newFake(t, passes)
+	for name, operation := range map[string]uint32{"send": atSend, "plain access": atPlain} {
+		f.set(racing(operation))
+		failure := failureOf(f.test, delayAt(operation, time.Second))
+		expect(t, name+": out of time", f.replaceDelays(f.test, failure, already), false)
+		expect(t, name+": replaced", f.replaceDelays(f.test, failure, never), true)
+		expect(t, name, failure.Switches, switches{switchAt(1, operation, 2)})
+		expect(t, name+": plain accesses are logged", f.asked()[0].PointLog == overlay.LogAllPoints, operation == atPlain)
+	}
+}
+
+func TestDelayStaysIfPreemptionsHaveNoEffect(t *testing.T) {
+	f := newFake(t, func(r fakeRun) fakeResult {
+		r.Switches = slices.DeleteFunc(r.Switches, func(s overlay.Switch) bool { return !isDelay(s) })
+		return racing(atSend)(r)
+	})
+	expect(t, "replaced", f.replaceDelays(f.test, failureOf(f.test, delayAt(atSend, time.Second)), never), false)
+	expect(t, "the runs with the delay, without it, and with one correction", len(f.asked()), 3)
+}
+
+func TestOneLongDelayReplacesSeveral(t *testing.T) {
+	preemption := switchAt(1, 2, 2)
+	first, last := delayAt(1, 6*time.Second), delayAt(3, 6*time.Second)
+	original := switches{delayAt(1, time.Second), preemption, delayAt(3, 2*time.Second)}
+	f := newFake(t, passes)
+	for name, c := range map[string]struct {
+		behavior       behavior
+		outOfTime      func() bool
+		original, want switches
+	}{
+		"the last is preferred": {needs(), never, original, switches{preemption, last}},
+		"only the first fails":  {needs(first), never, original, switches{first, preemption}},
+		"none fails":            {passes, never, original, original},
+		"out of time":           {needs(), already, original, original},
+		"there is only one":     {needs(), never, original[:2], original[:2]},
+	} {
+		f.set(c.behavior)
+		failure := failureOf(f.test, c.original...)
+		expect(t, name+": merged", f.mergeDelays(f.test, failure, c.outOfTime), len(c.want) < len(c.original))
+		expect(t, name, failure.Switches, c.want)
+	}
+}
+
+func TestUpToThreeDelaysAreShortenedOneByOne(t *testing.T) {
+	const long, short = 8 * time.Microsecond, time.Microsecond
+	f := newFake(t, needs(delayAt(1, long)))
+	all := switches{delayAt(1, long), delayAt(2, long), delayAt(3, long), delayAt(4, long)}
+	for n, want := range map[int]switches{
+		2: {all[0], delayAt(2, short)}, 3: {all[0], delayAt(2, short), delayAt(3, short)}, 4: all,
+	} {
+		failure := failureOf(f.test, all[:n]...)
+		f.shortenDelays(f.test, failure, already)
+		expect(t, "out of time", failure.Switches, all[:n])
+		f.shortenDelays(f.test, failure, never)
+		expect(t, "shortened", failure.Switches, want)
+	}
+}
+
+func TestSavedDelaysAreTwiceAsLongIfTheTestStillFails(t *testing.T) {
+	short, long := delayAt(1, time.Second), delayAt(1, 2*time.Second)
+	f := newFake(t, needs())
+	f.withMargin(f.test, failureOf(f.test, switchAt(1, 1, 2)))
+	expect(t, "processes without a delay", f.history(), "")
+	failure := failureOf(f.test, short)
+	expect(t, "saved", f.withMargin(f.test, failure).Switches, switches{long})
+	expect(t, "reported", failure.Switches, switches{short})
+	f.set(needs(short))
+	expect(t, "saved if the longer one passes", f.withMargin(f.test, failure).Switches, switches{short})
+}
