@@ -128,3 +128,22 @@ func TestSignalReachesTheProcess(t *testing.T) {
 		t.Errorf("want a zombie, got %+v, %v", tree, err)
 	}
 }
+
+func TestChildrenAreReadAgainUnlessTheProcessCannotHaveAny(t *testing.T) {
+	_, tree := startBlocked(t, "cat | cat")
+	for name, change := range map[string]func(*Process){
+		"childless and asleep": func(*Process) {},
+		"had children":         func(p *Process) { p.hasChildren = true },
+		"was busy":             func(p *Process) { p.busy = true },
+		"has run":              func(p *Process) { p.cpuTime-- },
+		"another process":      func(p *Process) { p.PID++ },
+	} {
+		earlier := tree[0]
+		earlier.hasChildren = false
+		change(&earlier)
+		got := appendTree(nil, tree[0].PID, []Process{earlier})
+		if skipped := len(got) == 1; skipped != (name == "childless and asleep") {
+			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+}
