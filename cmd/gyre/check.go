@@ -26,16 +26,20 @@ from a list that ziti prints. If the controllers do not write an event log yet, 
 that they need. Ordinary logs and pasted errors also work, but they can never prove that nothing is wrong. Lines that
 Gyre does not know are quoted as unknown.
 
+With --algorithm, check rules out the bugs that your version of OpenZiti does not have. A version that the log itself
+shows for a program takes precedence.
+
 With --follow, check reads the log and then waits for more. It prints a line when a terminator starts to oscillate and
 when it converges again. It ends on SIGTERM or Ctrl-C, with exit code 0.
 
 Exit codes: 0 nothing is wrong, 1 a terminator oscillates, is missing or is left over, 2 bad usage or nothing could be
 read, 3 inconclusive (the log does not say enough).`,
 		Example: `  gyre check /var/lib/ziti-controller/events*.log
+  gyre check router.log -a 1.6.8
   gyre check events-*.log --names <(ziti edge list services 'limit none' -j)
   ssh ctrl1 cat /var/lib/ziti-controller/events.log | gyre check -
   journalctl -u ziti-controller | gyre check -
-  gyre check /var/lib/ziti-controller/events.log --follow --listen :9469 --state /var/lib/gyre/state`,
+  gyre check events.log --follow --listen :9469 --state /var/lib/gyre/state`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			w := cmd.OutOrStdout()
 			if printConfig {
@@ -53,6 +57,7 @@ read, 3 inconclusive (the log does not say enough).`,
 	}
 	f := cmd.Flags()
 	f.BoolVar(&options.JSON, "json", false, "print one JSON object per finding, then one with the totals")
+	f.StringVarP(&options.Version, "algorithm", "a", "", "the `VERSION` of your controllers and routers, as in 1.6.8")
 	f.BoolVar(&options.All, "all", false, "all findings, not only the first ten")
 	f.StringVar(&options.Names, "names", "", "a `FILE` with ids and names, as ziti edge list services -j prints them")
 	f.BoolVarP(&options.Follow, "follow", "f", false, "wait for more lines at the end of the log")

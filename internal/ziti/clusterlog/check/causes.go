@@ -42,7 +42,11 @@ func (e *explainer) knownBugsText(findings []oscillation.Finding) string {
 		switch {
 		case bug == nil && !saidUnknown:
 			saidUnknown = true
-			fmt.Fprintf(&b, "\n%s looks like no known bug.\n", findings[i].Names)
+			ofVersion := ""
+			if version := findings[i].Version; version != "" {
+				ofVersion = " of " + version
+			}
+			fmt.Fprintf(&b, "\n%s looks like no known bug%s.\n", findings[i].Names, ofVersion)
 		case bug != nil && !named[bug.Name]:
 			named[bug.Name] = true
 			names := strings.Join(append([]string{bug.Name}, bug.Like...), " or ")
@@ -63,7 +67,11 @@ func (e *explainer) likelyCausesText(findings []oscillation.Finding) string {
 		bug := known.Explain(f)
 		if clue := e.clueBehind(f); clue != nil && (bug == nil || bug.General) {
 			// The wording is cautious, because a text log does not say which program should host a service.
-			e.writeClue(&b, clue, fmt.Sprintf("%s, likely cause, if this concerns its host: ", f.Names))
+			lead := "%s, likely cause, if this concerns its host: "
+			if clue.From.After(f.From) { // A program may log a failure only after a timeout.
+				lead = "%s, possible cause, although it was logged only later: "
+			}
+			e.writeClue(&b, clue, fmt.Sprintf(lead, f.Names))
 			continue
 		}
 		if bug == nil || e.mentioned[bug.Why] {
@@ -143,6 +151,9 @@ func (e *explainer) writeClue(b *strings.Builder, c *oscillation.Clue, lead stri
 		} else if c.Basis != message.Possible {
 			cause.If = "" // omit how to tell it from other causes, since there are none
 		}
+		if bugs := strings.Join(cause.Bugs(), " "); bugs != "" {
+			writeLabelled(b, "bug", fmt.Sprintf("%s (gyre list bugs %[1]s)", bugs))
+		}
 		advice := known.Bug{Scenario: cause.Scenario, Versions: cause.Versions(), Until: cause.Until, If: cause.If}
 		writeAdvice(b, &advice, c.Versions)
 	}
@@ -188,7 +199,7 @@ func (e *explainer) takeConsequences(c *oscillation.Clue) (taken []*oscillation.
 	}
 	for i := range e.clues {
 		other := &e.clues[i]
-		if other.MayFollow(c.Text) && !e.explained[other.Text] && c.Precedes(other.From) {
+		if c.MayCause(other) && !e.explained[other.Text] {
 			e.explained[other.Text] = true
 			taken = append(taken, other)
 		}
@@ -196,11 +207,14 @@ func (e *explainer) takeConsequences(c *oscillation.Clue) (taken []*oscillation.
 	return taken
 }
 
-// quoteClue quotes a message, and says how often it occurred and when it last did, as in "3 times until 12:00:05".
+// quoteClue quotes a message, and says how often it occurred and when, as in "3 times from 12:00:01 to 12:00:05".
 func quoteClue(c *oscillation.Clue) string {
 	times, when := "once", " at "
 	if c.Times > 1 {
 		times, when = cli.Plural(int(c.Times), "time"), " until "
+		if from := c.From.Format(c.Layout); !c.From.IsZero() && from != c.To.Format(c.Layout) {
+			when = " from " + from + " to "
+		}
 	}
 	if !c.To.IsZero() {
 		times += when + c.To.Format(c.Layout)

@@ -23,6 +23,7 @@ import (
 type Options struct {
 	JSON, All bool
 	Names     string // file with ids and names
+	Version   string // of OpenZiti, for programs whose version the log does not show
 	Follow    bool
 	Listen    string // address for metrics
 	State     string // file to resume from
@@ -46,6 +47,10 @@ func Run(o Options, paths []string, stdin io.Reader, w, errs io.Writer) error {
 	c := &command{Options: o}
 	if c.Anonymous {
 		c.aliases = alias.New()
+	}
+	var err error
+	if c.Version, err = parseVersion(errs, o.Version); err != nil {
+		return err
 	}
 	detector, err := c.newDetector()
 	readsTwice := c.Reproduce != "" || c.HTML != ""
@@ -71,6 +76,7 @@ func Run(o Options, paths []string, stdin io.Reader, w, errs io.Writer) error {
 // anonymous.
 func (c *command) newDetector() (*oscillation.Detector, error) {
 	detector := oscillation.New()
+	detector.AssumeVersion(c.Version)
 	if c.Names == "" || c.Anonymous {
 		return detector, nil
 	}
@@ -100,6 +106,7 @@ func (c *command) checkOnce(w, errs io.Writer, stdin io.Reader, args []string, d
 		return err
 	}
 	events := printWarnings(errs, log)
+	c.warnOfOtherVersion(errs, detector)
 	if events == 0 {
 		io.WriteString(errs, eventlog.Clean(c.unknownLinesText(log)))
 		return cli.Usage("there is no event of a controller in %s, and no message that Gyre knows (gyre check "+

@@ -97,6 +97,7 @@ type causeJSON struct {
 	Scenario string `json:"scenario,omitempty"`
 
 	Cautions []string `json:"cautions,omitempty"` // harm that the commands in Until can do
+	Bugs     []string `json:"bugs,omitempty"`     // as gyre list bugs names them
 }
 
 func toClueJSON(c *oscillation.Clue) clueJSON {
@@ -105,6 +106,7 @@ func toClueJSON(c *oscillation.Clue) clueJSON {
 	for _, cause := range c.Causes {
 		o.Causes = append(o.Causes, causeJSON{
 			cause.Why, cause.Versions(), cause.Until, cause.If, cause.Scenario, message.Cautions(cause.Until, c.Versions),
+			cause.Bugs(),
 		})
 	}
 	return o
@@ -165,8 +167,9 @@ func (c *command) printJSON(
 			return err
 		}
 	}
+	period := coveredPeriod(detector, log)
 	summary := summaryJSON{Schema: "gyre.check.sums/1", Status: overallStatus(detector, log).String(),
-		From: detector.From, To: detector.To,
+		From: period.From, To: period.To,
 		Creates: detector.Seen.Creates, Deletes: detector.Seen.Deletes, Unknown: c.unknownLines(log)}
 	for _, f := range log.Files {
 		summary.Lines += f.Lines

@@ -135,7 +135,7 @@ func noOscillationText(detector *oscillation.Detector, log *eventlog.Log) string
 	case len(detector.MissingLeaderLogs()) > 0:
 		return "It is not known whether a terminator oscillates: a log is missing."
 	case detector.TooShort():
-		return fmt.Sprintf("The log covers only %s, so it does not say whether a terminator oscillates.",
+		return fmt.Sprintf("The events span only %s, so the log does not say whether a terminator oscillates.",
 			detector.To.Sub(detector.From).Round(time.Millisecond))
 	// Diagnostic messages near the end of the log hint at a missing terminator.
 	case detector.HintsAtMissing():
@@ -236,6 +236,18 @@ func (c *command) writeFindings(b *strings.Builder, findings []oscillation.Findi
 	}
 }
 
+// coveredPeriod returns the period of all lines that were read. Verdicts rest only on the period of the events, which
+// may be shorter.
+func coveredPeriod(detector *oscillation.Detector, log *eventlog.Log) eventlog.Period {
+	period := log.TextPeriod()
+	period.Add(detector.From)
+	period.Add(detector.To)
+	if countsFromStart := !detector.To.IsZero() && eventlog.Undated(detector.To); countsFromStart || period.To.IsZero() {
+		return eventlog.Period{From: detector.From, To: detector.To}
+	}
+	return period
+}
+
 // totalsText summarizes what was read: lines, files, time span, creates and deletes, and the files without events.
 func totalsText(detector *oscillation.Detector, log *eventlog.Log) string {
 	lines := uint64(0)
@@ -243,9 +255,9 @@ func totalsText(detector *oscillation.Detector, log *eventlog.Log) string {
 		lines += f.Lines
 	}
 	text := fmt.Sprintf("%s in %s", cli.Plural(int(lines), "line"), cli.Plural(len(log.Files), "file"))
-	if !detector.From.IsZero() {
-		during := fmt.Sprintf("from %s to %s UTC", detector.From.Format(time.DateTime), detector.To.Format(time.DateTime))
-		if eventlog.Undated(detector.To) {
+	if period := coveredPeriod(detector, log); !period.From.IsZero() {
+		during := fmt.Sprintf("from %s to %s UTC", period.From.Format(time.DateTime), period.To.Format(time.DateTime))
+		if eventlog.Undated(period.To) {
 			during = "without dates, so times count from the start of the program"
 		}
 		text += fmt.Sprintf(", %s: %s, %s", during, cli.Plural(int(detector.Seen.Creates), "create"),

@@ -48,6 +48,9 @@ type textParser struct {
 	writer   Writer            // the program that last logged its start
 	unknown  unknownLines
 
+	period    Period // of the lines whose time has been parsed
+	lastTimed []byte // the last line that may have a time, unless an event came after it
+
 	// held has the messages that other programs write too, from the lines since heldSince. They count as soon as a line
 	// mentions OpenZiti, as the stack trace after a panic does.
 	held      []Event
@@ -112,6 +115,8 @@ func (s *textParser) stamp(events []Event, line []byte) []Event {
 		return nil
 	}
 	at := s.clock.lineTime(line)
+	s.period.Add(at)
+	s.lastTimed = s.lastTimed[:0]
 	for i := range events {
 		events[i].Time, events[i].Spoken = at, true
 	}
@@ -137,6 +142,7 @@ func (s *textParser) noteUnexplained(line []byte) {
 	s.held = append(s.held, clue...)
 	isHeld := clue != nil
 	s.unknown.add(line, isHeld)
+	s.noteTime(line)
 }
 
 // releaseHeld returns the messages that were held back. Their lines no longer count as unknown.

@@ -137,6 +137,7 @@ func Nearest(f *oscillation.Finding) (*Bug, int) {
 	if best == nil {
 		return nil, 0
 	}
+	best.Like = slices.DeleteFunc(slices.Clone(best.Like), func(name string) bool { return !mayHave(name, f.Version) })
 	return best, bestScore
 }
 

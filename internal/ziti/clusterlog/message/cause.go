@@ -2,6 +2,7 @@ package message
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -25,6 +26,10 @@ type Cause struct {
 	Facts   []string
 	In      Program // for bugs of OpenZiti itself: whether the controller or the router must have them
 	Partial bool    // Facts are only some of the ways in which it comes about, so they rule nothing out
+
+	// Suspect names the weakness of the newest version behind the cause, as in S19, if Facts cannot, because it is not
+	// known which older versions have it.
+	Suspect string
 
 	If    string   // what distinguishes it from the other causes
 	Shown []string // texts of other messages that confirm it
@@ -188,6 +193,9 @@ func whyAbsent(f *facts.Fact, in Program, log Evidence) string {
 // Versions describes which versions have the bugs behind the cause (c.Facts), and which have the fix. It returns "" if
 // the cause does not depend on the version.
 func (c *Cause) Versions() string {
+	if c.Suspect != "" {
+		return "not known, except that the newest has it."
+	}
 	var all []string
 	for _, id := range c.Facts {
 		f := facts.Of(id)
@@ -203,6 +211,19 @@ func (c *Cause) Versions() string {
 		all = append(all, text)
 	}
 	return strings.Join(all, " ")
+}
+
+// bugName matches the facts that gyre list bugs shows under their id.
+var bugName = regexp.MustCompile(`^[BS]\d\d$`)
+
+// Bugs returns the names of the known bugs and suspects behind the cause, such as B39 or S09.
+func (c *Cause) Bugs() (names []string) {
+	for _, id := range append(slices.Clip(c.Facts), c.Suspect) {
+		if bugName.MatchString(id) {
+			names = append(names, id)
+		}
+	}
+	return names
 }
 
 // MayHave reports whether one of the causes has one of the impacts.

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"gyre/docs"
 	"gyre/model/facts"
 )
 
@@ -30,7 +31,7 @@ func TestEveryMessageHasCausesAndAdvice(t *testing.T) {
 					t.Errorf("%q: there is no fact %s", m.Text, id)
 				}
 			}
-			if c.Scenario == "" {
+			if _, inManual := docs.Scenario(c.Scenario); inManual || c.Scenario == "" {
 				continue
 			}
 			if found, _ := filepath.Glob("../../../../scenarios/*/" + c.Scenario + ".txt"); found == nil {

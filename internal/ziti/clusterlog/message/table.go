@@ -172,7 +172,8 @@ var (
 		Scenario: "ziti-4160",
 		Certain:  true,
 		Why: "A controller knew of no leader: the cluster had none, or that controller was cut off. As long as that lasts, " +
-			"it creates and deletes no terminator. What was asked for meanwhile may come three minutes late (ziti#4160).",
+			"it creates and deletes no terminator. What was asked for meanwhile may come three minutes late, with B39 " +
+			"(ziti#4160: " + versionSpan("B39") + ").",
 		Until: "check that more than half of the controllers run and reach each other: ziti agent cluster list.",
 	}}
 )
@@ -362,7 +363,8 @@ var (
 	}}
 	unallowed = []Cause{{
 		Why: "An edge router policy or a service edge router policy is missing, or has not reached that controller yet. " +
-			"Once it is there, a terminator follows within three minutes (ziti#4193).",
+			"Once it is there, a terminator can take three more minutes, with B40 (ziti#4193: " + versionSpan("B40") +
+			") or, in the newest version, S33.",
 		Until: "ziti edge policy-advisor identities IDENTITY SERVICE says which policy is missing.",
 	}}
 )

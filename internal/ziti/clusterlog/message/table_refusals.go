@@ -16,11 +16,8 @@ var refusals = []Message{
 	{Text: "failed to create session to bind service", Quote: true, Causes: noSession},
 	{Text: "failed to get session for service[", Quote: true, Causes: noSession},
 	{Text: "unable to host service ", Quote: true, Causes: noSession},
-	{Text: "controller rejected create terminator", Quote: true, Causes: []Cause{{
-		Certain: true, Impact: Consequence,
-		Why:   "A controller has refused a terminator of the router. The router asks again in two to three minutes.",
-		Until: "fix the reason that the line gives, and wait.",
-	}}},
+	{Text: "controller rejected create terminator", Quote: true, Causes: rejected,
+		Sure: "A controller has refused a terminator of the router, which asks again in two to three minutes."},
 	{Text: "listeners to be established, only had", Causes: []Cause{{
 		Certain: true, Impact: Consequence,
 		Why:   "The program got too few terminators in time, or none. The message does not say why.",
@@ -36,6 +33,23 @@ var refusals = []Message{
 }
 
 var (
+	// rejected omits a missing edge router policy, since the text of that reason has a row of its own.
+	rejected = []Cause{{
+		Impact: Consequence, Facts: []string{"S09"}, In: Router, Scenario: "docs/suspects/S09-hand-over.txt",
+		Why:   "The write failed because the leader changed, and the router takes that for a lasting refusal.",
+		If:    "the reason in the line is about leadership, or the leader changed at that time",
+		Until: "wait for the next attempt.",
+	}, {
+		Impact: Consequence, Suspect: "S19", Scenario: "docs/suspects/S19-ahead-of-its-controller.txt",
+		Why:   "The router asked a controller that did not know the service yet.",
+		If:    "the service was created a moment before",
+		Until: "wait for the next attempt.",
+	}, {
+		Impact: Consequence,
+		Why:    "The reason lasts, as a missing policy does. No bug is known for that.",
+		If:     "the message returns every two to three minutes",
+		Until:  "fix the reason that the line gives, and wait.",
+	}}
 	refused = []Cause{{
 		Certain: true, Impact: Consequence,
 		Why:   "A router or a controller does not take a terminator for a program. The end of the message is the reason.",

@@ -52,11 +52,21 @@ func (d *Detector) Clues() (all []Clue) {
 	return all
 }
 
-// Versions returns the version of the controllers, if the log shows it.
+// AssumeVersion sets the version of the controllers and routers, as in v1.6.8. A version that the log shows for a
+// program takes precedence.
+func (d *Detector) AssumeVersion(version string) { d.assumed = version }
+
+// controllerVersion returns the version of the controllers, or "" if it is not known.
+func (d *Detector) controllerVersion() string { return cmp.Or(d.Hosts.Version, d.assumed) }
+
+// Versions returns the versions of the controllers and the routers, as far as they are known for the whole log.
 func (d *Detector) Versions() message.Versions {
 	versions := message.Versions{}
-	if d.Hosts.Version != "" {
-		versions[message.Controller] = d.Hosts.Version
+	if version := d.controllerVersion(); version != "" {
+		versions[message.Controller] = version
+	}
+	if d.assumed != "" {
+		versions[message.Router] = d.assumed
 	}
 	return versions
 }
@@ -69,6 +79,19 @@ const causeLead = time.Hour
 // before. It may come a little later, because programs log a failure only after a timeout.
 func (c *Clue) Precedes(began time.Time) bool {
 	return !c.From.After(began.Add(hostRecoveryMax)) && !c.To.Before(began.Add(-causeLead))
+}
+
+// panicSpread is how long a log collector may take to stamp the lines of one stack trace.
+const panicSpread = time.Second
+
+// MayCause reports whether the message can explain another one. It must have come first, and not too long before. Only
+// a panic is logged before its cause, which is in the stack trace below it.
+func (c *Clue) MayCause(other *Clue) bool {
+	latest := other.From
+	if strings.HasPrefix(other.Text, message.Panic) {
+		latest = latest.Add(panicSpread)
+	}
+	return other.MayFollow(c.Text) && !c.From.After(latest) && c.Precedes(other.From)
 }
 
 // occurrences returns how often the message with this text occurs, counting only series that overlap the interval

@@ -28,7 +28,8 @@ type Detector struct {
 	memory
 	evictAt  int // the number of places at which idle ones are evicted
 	findings []Finding
-	ended    bool // no event will come
+	ended    bool   // no event will come
+	assumed  string // the version of controllers and routers whose version the log does not show
 }
 
 // memory is the state that Save writes. It is encoded with gob, so the names of the exported fields in it and in

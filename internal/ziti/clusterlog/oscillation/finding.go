@@ -116,7 +116,7 @@ func (d *Detector) findingFor(p *placeState, cycles *series) Finding {
 		// The series is still going on if the log ends within two mean periods of its last cycle.
 		Going: d.To.Sub(cycles.To) <= 2*cycles.mean(), IDs: len(cycles.IDs), Twins: cycles.showsTwins(),
 		Deletes: map[Deleter]uint64{}, Causes: map[CauseKind]uint64{}, Before: cycles.Before,
-		Who: cycles.Who, Comb: cycles.Comb, Version: d.Hosts.Version,
+		Who: cycles.Who, Comb: cycles.Comb, Version: d.controllerVersion(),
 	}
 
 	// Copy the nonzero counts of who deleted the terminators, and of what caused it.

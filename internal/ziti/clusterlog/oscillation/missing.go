@@ -113,7 +113,7 @@ func (d *Detector) checkForeignDelete(p *placeState, e *eventlog.Event) (Finding
 // evidence.
 func (d *Detector) newViolation(p *placeState, property string, from, until time.Time, going bool, who string) Finding {
 	f := Finding{layout: d.TimeLayout(), Place: p.Place, Names: p.Names, From: from, To: until, Going: going, Who: who,
-		SDK: d.Hosts.SDK[p.Host], Version: d.Hosts.Version}
+		SDK: d.Hosts.SDK[p.Host], Version: d.controllerVersion()}
 	f.Verdict = d.baseVerdict(property, &f)
 	f.Verdict.Status, f.Verdict.Rung = verdict.Violated, verdict.Deadline
 	return f
