@@ -192,7 +192,7 @@ var clockMasks = []mask{
 	{anyDuration + ` +(\d+ +[0-9a-f]{16}\b)`, "WALL  $1"},
 	{`[0-9.]+[kM]?(/s, | events/s)`, "RATE$1"},
 	{regexp.QuoteMeta(cli.Version()), "VERSION"},
-	{`\(\d+ runs, ` + anyDuration + `\)`, "(N runs, WALL)"},
+	{`\(\d+ runs?, ` + anyDuration + `\)`, "(N runs, WALL)"},
 	{` (time|timestamp)="[^"]*"`, ` $1="WALL"`},
 	{`(TimeUtc": )"[^"]*"`, `$1"WALL"`},
 	{`\d{4}-\d\d-\d\d \d\d:\d\d UTC`, "WALL"},

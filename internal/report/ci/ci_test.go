@@ -200,7 +200,7 @@ func TestSARIFOmitsResultsOverTheLimit(t *testing.T) {
 		t.Errorf("%d results, %s, %s", len(run.Results), *run.Results[4].BaselineState, *run.Results[5].BaselineState)
 	}
 	said := run.Invocations[0].ToolExecutionNotifications
-	if len(said) != 1 || !strings.Contains(*said[0].Message.Text, "5 more results are omitted") {
+	if len(said) != 1 || !strings.Contains(*said[0].Message.Text, "5 more results omitted") {
 		t.Errorf("%+v", said)
 	}
 }
@@ -251,7 +251,7 @@ func TestSummaryStaysWithinItsLimit(t *testing.T) {
 			r.Cases = append(r.Cases, c)
 		}
 		text := Summary(r)
-		if len(text) > limit || len(text) < limit/2 || !strings.Contains(text, "findings are omitted") ||
+		if len(text) > limit || len(text) < limit/2 || !strings.Contains(text, "so it omits") ||
 			!strings.Contains(text, "more |") {
 			t.Errorf("%d bytes", len(text))
 		}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 )
 
@@ -133,7 +134,7 @@ func SARIF(r *Report, properties []Rule) string {
 	if excess := len(cases) - resultsMax; excess > 0 {
 		cases = cases[:resultsMax]
 		invocation.Notices = append(invocation.Notices, sarifNotice{"warning",
-			sarifText{Text: fmt.Sprintf("%d more results are omitted: code scanning takes %d", excess, resultsMax)}})
+			sarifText{Text: fmt.Sprintf("%s omitted: code scanning takes %d", cli.Plural(excess, "more result"), resultsMax)}})
 	}
 	for _, c := range cases {
 		result := toSARIFResult(r, c, run.Tool.Driver.Rules)

@@ -3,6 +3,8 @@ package ci
 import (
 	"fmt"
 	"strings"
+
+	"gyre/internal/cli"
 )
 
 // SummaryMax is the maximum length of a summary in bytes. GitHub drops the summary of a step that is over 1 MiB. The
@@ -58,7 +60,8 @@ func Summary(r *Report) string {
 		}
 	}
 	if omitted > 0 {
-		fmt.Fprintf(&w.b, "\n%d findings are omitted, since a summary is limited to 1 MiB: the corpus has them.\n\n", omitted)
+		fmt.Fprintf(&w.b, "\nA summary is limited to 1 MiB, so it omits %s. The corpus has all findings.\n\n",
+			cli.Plural(omitted, "finding"))
 	}
 
 	// Statuses are ordered best first. These are the skipped checks and the findings that do not fail the job.
@@ -165,8 +168,10 @@ func (r *Report) renderDetails(c *Case) string {
 	if c.Seed != "" {
 		fmt.Fprintf(&b, "seed %s", escapeMarkdown(c.Seed))
 		// c.Drawn is the scenario's size before shrinking, or 0 if that is unknown.
-		if c.Drawn > 0 {
-			fmt.Fprintf(&b, ", shrunk from %d to %d directives", c.Drawn, c.Size)
+		if c.Drawn > c.Size {
+			fmt.Fprintf(&b, ", shrunk from %d to %s", c.Drawn, cli.Plural(c.Size, "directive"))
+		} else if c.Drawn > 0 {
+			fmt.Fprintf(&b, ", %s", cli.Plural(c.Size, "directive"))
 		}
 		b.WriteString("\n\n")
 	}

@@ -25,8 +25,12 @@ func NewPrinter(out io.Writer, live *cli.Live, asJSON bool) *Printer {
 	return &Printer{Live: live, Start: time.Now(), out: out, asJSON: asJSON}
 }
 
-// Totals says how much the campaign has run.
+// Totals says how much the campaign has run. It counts only generated scenarios, so a campaign that a saved finding or
+// the scenario as written has ended has no totals.
 func (p *Printer) Totals(r *program.Result) string {
+	if r.Seeds == 0 {
+		return "before the first generated scenario had finished  " + cli.Wall(time.Since(p.Start))
+	}
 	return fmt.Sprintf("%s  %s of virtual time  %s", cli.Plural(int(r.Seeds), "run"), r.Virtual,
 		cli.Wall(time.Since(p.Start)))
 }
@@ -67,8 +71,16 @@ func (p *Printer) Campaign(c *program.Campaign, r *program.Result, outcome cli.O
 	fmt.Fprintf(p.out, "%s  %s  %s\n", c.Base.Name, verdict, p.Totals(r))
 	printUnmet(p.out, &c.Search)
 	fmt.Fprint(p.out, Findings(r))
+	if outcome == cli.Holds && !anyOccurred(r.Findings) {
+		fmt.Fprint(p.out, cli.Hang(passCaveat, cli.Width(cli.PageWidth), 0))
+	}
 	return nil
 }
+
+// passCaveat says what a campaign without a failure has shown.
+const passCaveat = "This is a sample, not a proof: the scenario's expectations and the built-in checks held under " +
+	"the faults of these seeds. Other faults may break them, and nothing else was checked. To search further, use " +
+	"--for or more --seeds."
 
 func anyOccurred(findings []finding.Finding) bool {
 	for _, f := range findings {

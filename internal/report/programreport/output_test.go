@@ -87,3 +87,38 @@ func TestShrinkingSavesEachNewScenarioUntilAnError(t *testing.T) {
 		}
 	}
 }
+
+func TestShrunkDoesNotClaimToHaveRemovedNothing(t *testing.T) {
+	p, err := program.Parse("kv.txt", "host n1 runs ./kv\n1s crash n1\n2s start n1\nsettle 1s\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for from, want := range map[int]string{2: "2 directives kept after 1 run of shrinking;", 3: "3 directives shrunk to 2 in 1 run;"} {
+		var b strings.Builder
+		outcome := &program.Outcome{Violation: &program.Violation{Text: "wrong"}}
+		Shrunk(&b, &program.Finding{Plan: p, Outcome: outcome, From: from, Plays: 1}, "kv.txt")
+		if !strings.Contains(b.String(), want) {
+			t.Errorf("want %q in\n%s", want, &b)
+		}
+	}
+}
+
+func TestCampaignSaysWhatItsVerdictRestsOn(t *testing.T) {
+	for _, c := range []struct {
+		seeds         uint64
+		outcome       cli.Outcome
+		want, wantNot string
+	}{
+		{0, cli.Violated, "kv  violated  before the first generated scenario had finished", "0 runs"},
+		{0, cli.Interrupted, "before the first generated scenario had finished", "0 runs"},
+		{7, cli.Holds, "This is a sample, not a proof", ""},
+		{7, cli.Violated, "kv  violated  7 runs", "sample"},
+	} {
+		var b strings.Builder
+		campaign := &program.Campaign{Search: program.Search{Base: &program.Plan{Name: "kv"}}}
+		err := NewPrinter(&b, nil, false).Campaign(campaign, &program.Result{Seeds: c.seeds}, c.outcome, "")
+		if err != nil || !strings.Contains(b.String(), c.want) || c.wantNot != "" && strings.Contains(b.String(), c.wantNot) {
+			t.Errorf("%v, want %q and not %q in\n%s", err, c.want, c.wantNot, &b)
+		}
+	}
+}

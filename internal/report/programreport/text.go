@@ -44,8 +44,12 @@ func Shrunk(w io.Writer, f *program.Finding, file string) {
 	} else if f.Stopped {
 		end = "shrinking stopped early\ncontinue with: gyre shrink " + program.QuotePath(file)
 	}
-	fmt.Fprintf(w, "\n%s\n%s shrunk to %d in %s; %s\n", f.Text(), cli.Plural(f.From, "directive"), len(f.Plan.Steps),
-		cli.Plural(f.Plays, "run"), end)
+	before, runs := cli.Plural(f.From, "directive"), cli.Plural(f.Plays, "run")
+	result := fmt.Sprintf("%s shrunk to %d in %s", before, len(f.Plan.Steps), runs)
+	if len(f.Plan.Steps) == f.From {
+		result = fmt.Sprintf("%s kept after %s of shrinking", before, runs)
+	}
+	fmt.Fprintf(w, "\n%s\n%s; %s\n", f.Text(), result, end)
 }
 
 // Recovered prints, for each simulated power loss, how many disk states (choices of which unsynced writes survive) were

@@ -126,7 +126,7 @@ func summary(r *gotest.Result) string {
 	if broken != "" {
 		line += ", " + broken
 	}
-	return line + fmt.Sprintf(" (%d runs, %s)", r.Runs, cli.Wall(r.Wall))
+	return line + fmt.Sprintf(" (%s, %s)", cli.Plural(int(r.Runs), "run"), cli.Wall(r.Wall))
 }
 
 // missedBugs says how rare a bug must be to have escaped the tests that passed. It names the tests for which that does

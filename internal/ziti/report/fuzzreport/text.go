@@ -172,7 +172,8 @@ func (p *Printer) Summary(r *campaign.Result) {
 	p.printField("unknown", "%d with an undecided property, %d with a skipped directive", r.Unknown,
 		r.Skipped)
 	if p.Config.Holds.Name != "" {
-		p.printField("shared", "%d violations that cannot be told from those of %s", r.Shared, p.Config.Holds.Name)
+		p.printField("shared", "%s that cannot be told from those of %s", cli.Plural(int(r.Shared), "violation"),
+			p.Config.Holds.Name)
 	}
 	for i, a := range p.Config.Algorithms {
 		p.printField("states", "%d transitions of %s", r.Coverage[i], a.Name)

@@ -104,7 +104,7 @@ func outageText(group *outageGroup) string {
 	text = cli.Hang(text, cli.Width(cli.PageWidth), 4)
 	for i, h := range s.Hosts {
 		if i == hostsShown {
-			return text + fmt.Sprintf("  and %d more hosts\n", len(s.Hosts)-i)
+			return text + "  and " + cli.Plural(len(s.Hosts)-i, "more host") + "\n"
 		}
 		line := fmt.Sprintf("%s, since %s: %s", h.Host, h.Since.Clock(), h.Why)
 		if remedy := cmp.Or(h.Played, h.Ends); remedy != "" {
