@@ -20,10 +20,7 @@ func TestSchedulesPageShowsRealOutput(t *testing.T) {
 	if out, err := exec.Command("go", "build", "-o", gyre, ".").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	if err := os.CopyFS(dir, os.DirFS("../../internal/gosim/overlay/testdata/toy")); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module toy\n\ngo 1.26\n"), 0o666); err != nil {
+	if err := os.CopyFS(dir, os.DirFS("../../examples/cache")); err != nil {
 		t.Fatal(err)
 	}
 	c := exec.Command(gyre, "test", "-run", "TestOnce")
@@ -33,7 +30,7 @@ func TestSchedulesPageShowsRealOutput(t *testing.T) {
 		t.Fatalf("%v\n%s%s", err, out, err.(*exec.ExitError).Stderr)
 	}
 	have := "$ gyre test -run TestOnce\n" + applyMasks(string(out), []mask{
-		{`\(\d+ runs, .*\)`, "(...)"}, {`(FAIL\ttoy\t).*`, "${1}0.412s"},
+		{`\(\d+ runs, .*\)`, "(...)"}, {`(FAIL\tgyre/examples/cache\t).*`, "${1}0.412s"},
 	})
 	text, err := os.ReadFile(document)
 	if err != nil {
