@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
+	"gyre/internal/report/programreport"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/ziti/campaign"
 	"gyre/internal/ziti/corpus"
@@ -57,8 +58,7 @@ func fuzzCommand() *cobra.Command {
 		Long: `Fuzz injects generated faults into a scenario of real programs (see gyre build --help). It first replays the
 scenario's saved findings. Then it shrinks each failure with a new cause to a minimal case, and saves it beside the
 scenario, or in --corpus if that is given. A finding that is new or still failing fails the run, unless it was accepted
-with --accept or is in a --known directory. Without --for and --seeds, the search ends 10s after the first failure. The
-flags that choose algorithms and generate scenarios are only for the model.
+with --accept or is in a --known directory. Without --for and --seeds, the search ends 10s after the first failure.
 
 Without a scenario, fuzz runs a campaign on the model of OpenZiti. It generates scenarios from seeds, and groups the
 violations by cause. Each cause is a finding. In the newest release, a violation belongs to the bug whose fix removes
@@ -116,12 +116,14 @@ func (f *fuzzFlags) registerFlags(cmd *cobra.Command) {
 	registerCompletion(cmd, "holds", completeAlgorithms)
 	flags.StringVar(&f.scenario, "scenario", "", "run variations of this scenario, not generated scenarios")
 	flags.StringVar(&f.strategy, "strategy", campaign.Strategies()[0][0], "how scenarios are generated: "+strategyNames())
-	flags.StringVar(&f.corpus, "corpus", corpus.Dir, "directory of known findings, to which new ones are saved")
+	flags.StringVar(&f.corpus, "corpus", corpus.Dir, "directory of known findings, to which new ones are saved; "+
+		"the default is only for the model")
 	flags.BoolVar(&f.stopAtFirst, "stop-at-first", false, "stop at the first new finding")
 	flags.StringVar(&f.shard, "shard", "", "run only the i-th of n shards of the seeds: i/n, i from 1")
 	flags.BoolVar(&f.resume, "resume", false, "continue the campaign in --corpus with its original flags")
-	flags.BoolVar(&f.json, "json", false, "JSON lines: each finding, then the campaign, schema "+fuzzreport.Schema)
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "model: print statistics of the generated scenarios")
+	flags.BoolVar(&f.json, "json", false, "JSON lines: each finding, then the campaign, schema "+programreport.Schema+
+		" or, for the model, "+fuzzreport.Schema)
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print statistics of the generated scenarios")
 	flags.BoolVar(&f.noShrink, "no-shrink", false, "save findings without shrinking them")
 	flags.StringSliceVar(&f.leaveOut, "leave-out", nil, "directives that are never generated, as in delete,deny")
 	flags.BoolVar(&f.faultFree, "fault-free", false, "inject no faults, only changes by the operator")

@@ -112,7 +112,7 @@ func TestBadInput(t *testing.T) {
 		{"near what", "trace leader-spin --near 1s", "--near: give --at too"},
 		{"flag value", "run --events many", `--events many: write a whole number from 0 (see gyre run --help)`},
 		{"list", "list scenarois", `unknown command "scenarois" for gyre list (did you mean scenarios? ` +
-			`have: algorithms, bugs, clients, faults, properties, reports, scenarios, settings, versions)`},
+			`have: algorithms, bugs, clients, faults, properties, reports, scenarios, settings, suspects, versions)`},
 		{"too many", "run a b", `gyre run takes one scenario, not 2 arguments (see gyre run --help)`},
 		{"scenario", "run leder-spin", `unknown scenario "leder-spin" (did you mean leader-spin? all: gyre list scenarios)`},
 		{"no file", "run ./none.txt", `scenario ./none.txt: no such file or directory ` +

@@ -116,10 +116,7 @@ generates or that you write down. Every failure can be reproduced from its seed.
 	root.AddCommand(buildCommand(), testCommand(), reportCommand(), sweepCommand(), debugCommand(), versionCommand())
 	root.AddCommand(toolexecCommand())
 	groupCommands(root)
-	width := cli.Width(cli.PageWidth)
-	wrapHelp(root, width)
-	flags := fmt.Sprintf(".FlagUsagesWrapped %d ", width)
-	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages ", flags))
+	layOutHelp(root, cli.Width(cli.PageWidth))
 	root.SetFlagErrorFunc(explainFlagError)
 	root.SetOut(stdout) // Set this first, because the completion command captures the writer.
 	root.InitDefaultHelpCmd()
@@ -133,20 +130,6 @@ generates or that you write down. Every failure can be reproduced from its seed.
 		}
 	}
 	return root
-}
-
-// wrapHelp wraps the long help text of cmd and of all its subcommands to width. It leaves tables alone.
-func wrapHelp(cmd *cobra.Command, width int) {
-	paragraphs := strings.Split(cmd.Long, "\n\n")
-	for i, p := range paragraphs {
-		if !strings.Contains("\n"+p, "\n ") { // A paragraph with indented lines is a table.
-			paragraphs[i] = strings.Join(cli.Wrap(p, width), "\n")
-		}
-	}
-	cmd.Long = strings.Join(paragraphs, "\n\n")
-	for _, c := range cmd.Commands() {
-		wrapHelp(c, width)
-	}
 }
 
 // runHelp is cobra's help command, except that an unknown topic is an error.
@@ -200,8 +183,18 @@ func explainFlagError(cmd *cobra.Command, err error) error {
 func atMostArgs(max int, what string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) > max {
-			return cli.Usage("%s takes %s, not %d arguments (see %s --help)", cmd.CommandPath(), what, len(args),
-				cmd.CommandPath())
+			return cli.Usage("%s takes %s, not %s (see %[1]s --help)", cmd.CommandPath(), what,
+				cli.Plural(len(args), "argument"))
+		}
+		return nil
+	}
+}
+
+// needsArgs is cobra.MinimumNArgs(1) with a message that says what is missing.
+func needsArgs(what string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		if len(args) == 0 {
+			return cli.Usage("%s needs %s (see %[1]s --help)", cmd.CommandPath(), what)
 		}
 		return nil
 	}

@@ -174,7 +174,7 @@ otherwise in ziti-2.1.0.
 Exit codes: 0 the table was made, whatever it shows; 2 bad usage; 4 internal error; 130 interrupted.`,
 		Example: `  gyre matrix measure docs/suspects
   gyre matrix measure docs/suspects/S15-lost-on-the-way.txt --seeds 200`,
-		Args: cobra.MinimumNArgs(1),
+		Args: needsArgs("scenarios, or directories of them"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if seeds < 1 || seeds > samplesMax {
 				return cli.Usage("--seeds %d: write a number from 1 to %d", seeds, samplesMax)
@@ -244,15 +244,18 @@ one does. The last column shows the first difference.
 
 Known differences:
 
-- Programs compute in no virtual time. A cycle of the spin takes 65 ms with the code, 87 ms in the model, and 41 to
-  190 ms on real clusters.
-- Which terminators of v1.0.0 spin depends on who leads, and on which controller is nearest at which moment.
-- Controllers that are 250 ms apart lose their leader after half a second up to v1.2.0, because that is the lease of
-  their raft library. Leaders of the model check their lease once a second (spin-high-latency).
+- Programs compute in no virtual time. A cycle of the spin takes 65 ms with the
+  code, 87 ms in the model, and 41 to 190 ms on real clusters.
+- Which terminators of v1.0.0 spin depends on who leads, and on which controller
+  is nearest at which moment.
+- Controllers that are 250 ms apart lose their leader after half a second up to
+  v1.2.0, because that is the lease of their raft library. Leaders of the model
+  check their lease once a second (spin-high-latency).
 - Gyre cannot make a real controller apply its log late (stale-success).
-- On v1.1.8 another number of deletes overtakes the creates (toggle-every-second).`,
+- On v1.1.8 another number of deletes overtakes the creates
+  (toggle-every-second).`,
 		Example: `  gyre matrix worlds ../ziti --scenarios leader-spin,edits --seeds 1`,
-		Args:    cobra.MinimumNArgs(1),
+		Args:    needsArgs("a checkout of OpenZiti"),
 		RunE:    func(cmd *cobra.Command, args []string) error { return w.run(cmd, args) },
 	}
 	cmd.Flags().IntVar(&w.seeds, "seeds", 2, "number of seeds to run, starting at 1")

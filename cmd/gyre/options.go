@@ -29,10 +29,10 @@ type algorithmFlags struct {
 // register adds the flags to cmd. algorithms is the default of --algorithm.
 func (v *algorithmFlags) register(cmd *cobra.Command, algorithms string) {
 	f := cmd.Flags()
-	f.StringVarP(&v.algorithm, "algorithm", "a", algorithms, "algorithms to run: NAME[,NAME] or all;\n"+
-		"a version of OpenZiti, as in 1.6.8, stands for an algorithm\nwith --bug and --set")
+	f.StringVarP(&v.algorithm, "algorithm", "a", algorithms, "algorithms to run: NAME[,NAME] or all; "+
+		"a version of OpenZiti, as in 1.6.8, stands for an algorithm with --bug and --set")
 	f.StringSliceVar(&v.bugs, "bug", nil, "enable bugs, as in B24,B26, in each release that can have them")
-	f.StringSliceVar(&v.without, "without", nil, "disable cures of the reference (sync, order, reliability,\n"+
+	f.StringSliceVar(&v.without, "without", nil, "disable cures of the reference (sync, order, reliability, "+
 		"idempotency), or weaknesses of ziti-2.1.0, as in S11")
 	registerCompletion(cmd, "algorithm", completeAlgorithms)
 	registerCompletion(cmd, "bug", completeBugs)
@@ -176,7 +176,7 @@ func (o *overrides) register(cmd *cobra.Command, algorithms string) {
 	f := cmd.Flags()
 	o.algorithmFlags.register(cmd, algorithms)
 	f.StringVar(&o.seed, "seed", "", "seed instead of the scenario's: decimal, 0x hex or a commit hash")
-	f.StringArrayVar(&o.set, "set", nil, "change a setting, as in latency=40ms, or an option that the\n"+
+	f.StringArrayVar(&o.set, "set", nil, "change a setting, as in latency=40ms, or an option that the "+
 		"scenario has, as in controllers=5 or every=2s; may be repeated")
 	f.Uint64Var(&o.events, "events", 0, fmt.Sprintf(
 		"stop after this many events (0: %d); the verdict is then unknown", plan.EventsMax))

@@ -27,6 +27,9 @@ var programFuzzFlags = []string{
 	"sarif", "sarif-at", "summary", "html",
 }
 
+// programReplayFlags are the flags of gyre replay that apply to real programs.
+var programReplayFlags = []string{"known", "json", "verbose", "color", "junit", "sarif", "sarif-at", "summary", "html"}
+
 // programCampaign validates the flags and returns the campaign on the real programs of s. Without --for and --seeds,
 // it lasts for defaultFuzzTime at most.
 func (f *fuzzFlags) programCampaign(cmd *cobra.Command, s *programsSubject) (c *program.Campaign, err error) {
@@ -202,8 +205,8 @@ func findProgramFindings(paths []string) ([]string, error) {
 
 // replayPrograms runs saved findings of real programs and reports the state of each.
 func (f *replayFlags) replayPrograms(cmd *cobra.Command, files []string) error {
-	allowed := []string{"known", "json", "verbose", "color", "junit", "sarif", "sarif-at", "summary", "html"}
-	if err := allowOnlyFlags(cmd, "is for corpus files of the model, and these are real programs", allowed); err != nil {
+	const why = "is for corpus files of the model, and these are real programs"
+	if err := allowOnlyFlags(cmd, why, programReplayFlags); err != nil {
 		return err
 	}
 	if err := f.ci.Check(); err != nil {

@@ -30,9 +30,9 @@ type codeFlags struct {
 }
 
 func (f *codeFlags) register(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&f.paths, "code", nil, "also run it on real controllers and routers, built from this\n"+
-		"`CHECKOUT` of OpenZiti; a second one is for some of them,\nas in rtr1=../old (docs/openziti-code.md)")
-	cmd.Flags().StringVar(&f.keep, "keep", "", "with --code: a `DIR` for the files of all hosts, and for the\n"+
+	cmd.Flags().StringArrayVar(&f.paths, "code", nil, "also run it on real controllers and routers, built from this "+
+		"`CHECKOUT` of OpenZiti; a second one is for some of them, as in rtr1=../old (docs/openziti-code.md)")
+	cmd.Flags().StringVar(&f.keep, "keep", "", "with --code: a `DIR` for the files of all hosts, and for the "+
 		"scenario of real programs, which gyre trace accepts")
 	f.ci.registerCIFiles(cmd, "with --code: ")
 }

@@ -19,7 +19,7 @@ import (
 const codeShrinkTime = 10 * time.Minute
 
 func (f *fuzzFlags) registerCode(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&f.code, "code", nil, "find scenarios in which the real code of this `CHECKOUT` fails\n"+
+	cmd.Flags().StringArrayVar(&f.code, "code", nil, "find scenarios in which the real code of this `CHECKOUT` fails "+
 		"and the model does not, or the two end with different terminators")
 }
 

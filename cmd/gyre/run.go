@@ -97,19 +97,19 @@ or --forks change the run, the exit code says whether a property was violated.
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "show every property, and what led to each violation")
 	flags.BoolVar(&f.measure, "measure", false, "also count requests, log entries, and how long clients had no service")
 	flags.BoolVar(&f.twice, "twice", false, "run everything twice to check determinism")
-	flags.StringVar(&f.history, "history", "", "real programs: write the clients' operations to this file, as JSON")
-	flags.IntVar(&f.diskStates, "disk-states", 0, "real programs: run again for up to this many\n"+
+	flags.StringVar(&f.history, "history", "", "write the clients' operations to this file, as JSON")
+	flags.IntVar(&f.diskStates, "disk-states", 0, "run again for up to this many "+
 		"states in which a power loss can leave the disk")
 	flags.BoolVar(&f.update, "update", false, "write the results to the scenario file as its expectations")
 	flags.StringVar(&f.certificate, "certificate", "", "write the proof of an endless spin to this file (see gyre verify)")
-	flags.Uint64Var(&f.forks, "forks", 0, "after a violation, run this many more runs with other randomness,\n"+
+	flags.Uint64Var(&f.forks, "forks", 0, "after a violation, run this many more runs with other randomness, "+
 		"and count those that recover")
 	flags.StringVar(&f.linearHTML, "linear-html", "", "write the first non-linearizable history to this file")
 	flags.StringVar(&f.svg, "svg", "", "write a chart of the terminators' lifetimes to this file")
 	flags.StringVar(&f.html, "html", "", "write an HTML report of the runs to this file (see gyre report)")
 	flags.StringArrayVar(&f.export, "export", nil, export.Usage())
 	f.code.register(cmd)
-	flags.BoolVar(&f.exhaustive, "all", false, exhaust.Usage)
+	flags.BoolVar(&f.exhaustive, "all", false, strings.ReplaceAll(exhaust.Usage, "\n", " "))
 	flags.DurationVar(&f.search.TimeLimit, "for", exhaust.DefaultTimeLimit,
 		"with --all: give up after this time, in each release")
 	f.registerOrder(cmd)

@@ -41,7 +41,7 @@ the same command resumes from there. A path that ends in .trace is written as a 
 
 Exit codes: 0 shrunk, or already minimal; 2 bad usage or input, or nothing is violated; 130 interrupted.`,
 		Example: `  gyre shrink minority-leader --algorithm ziti-1.1.8 --property no-orphan
-  gyre shrink mine.txt --algorithm ziti-1.0.0 -o corpus/ziti-1.0.0-no-spin-mine.trace
+  gyre shrink mine.txt -a ziti-1.0.0 -o corpus/ziti-1.0.0-no-spin-mine.trace
   gyre shrink FINDING.trace`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -42,8 +42,9 @@ it has run. If the file exists, the sweep resumes from it.
 
 Exit codes: 0 the map was made, whatever it shows; 2 bad usage; 4 internal error; 130 interrupted.`,
 		Example: `  gyre sweep leader-spin --x controllers=3..9 --y recently-removed=10s..10m
-  gyre sweep toggle-every-second --x latency=1ms..500ms --y every=100ms..10s -a ziti-1.1.8
-  gyre sweep mine.txt --x latency=5ms,50ms,500ms --seeds 20 --output map.json --csv map.csv`,
+  gyre sweep toggle-every-second --x latency=1ms..500ms --y every=100ms..10s
+  gyre sweep mine.txt --x latency=5ms,50ms,500ms -a ziti-1.1.8 --seeds 20
+  gyre sweep mine.txt --x latency=1ms..500ms --output map.json --csv map.csv`,
 		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: completeScenario,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -103,8 +103,8 @@ Exit codes: 0 nothing fails, 1 a finding or a test fails, 2 bad usage or a packa
 	flags.IntVar(&f.count, "count", 1, "run each test `N` times with each seed, and do not use the cache")
 	flags.BoolVar(&f.leaks, "leaks", false, "fail a test that always leaks goroutines that are blocked forever")
 	flags.BoolVar(&f.network, "network", false, networkUsage)
-	flags.BoolVar(&f.all, "all", false, "first run every interleaving of locks, channels, select, atomic\n"+
-		"operations and timers (model checking), with one seed's\nrandom values and without scheduling delays")
+	flags.BoolVar(&f.all, "all", false, "first run every interleaving of locks, channels, select, atomic "+
+		"operations and timers (model checking), with one seed's random values and without scheduling delays")
 	f.registerGoFlags(cmd.Flags())
 	f.ci.register(cmd)
 	return cmd

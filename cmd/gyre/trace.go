@@ -66,7 +66,7 @@ Hidden without --all: ` + clustertrace.Noise + `.`,
 	flags := cmd.Flags()
 	flags.Lookup("algorithm").Usage = "release to run (default: the oldest)"
 	flags.BoolVar(&f.all, "all", false, "show everything")
-	flags.BoolVar(&f.full, "full", false, "real programs: show whole messages, however long")
+	flags.BoolVar(&f.full, "full", false, "show whole messages, however long")
 	flags.StringSliceVarP(&f.nodes, "node", "n", nil, "only these nodes: NAME[,NAME]")
 	flags.StringVar(&f.from, "from", "", "from this virtual time on, as in 5s or 1m30s")
 	flags.StringVar(&f.to, "to", "", "up to this virtual time")
@@ -192,7 +192,8 @@ func (f *traceFlags) traceOptions(cmd *cobra.Command, names sim.Namer, nodes []s
 func (f *traceFlags) summary(text *clustertrace.Text, out *play.Outcome) string {
 	var parts []string
 	if out != nil {
-		parts = append(parts, fmt.Sprintf("%s, %d events, digest %016x", out.Virtual, out.Events, out.Digest))
+		parts = append(parts, fmt.Sprintf("%s, %s, digest %016x", out.Virtual, cli.Plural(int(out.Events), "event"),
+			out.Digest))
 	}
 	parts = append(parts, cli.Plural(int(text.Shown), "line"))
 	if text.Shown == 0 && out != nil {

@@ -26,23 +26,26 @@ type Item struct {
 	Form string `json:"form,omitempty"` // its usage or current value
 	Text string `json:"text"`
 	*bugItem
+
+	issues   []string    // further names by which it can be selected, as in ziti#1936
+	versions facts.Range // the versions that it stands for, if it is a range of them
 }
 
-// All returns the lists that gyre list can print, each with its name, a description, and a function that returns
-// its items.
-func All() []struct {
+// A List is one of the lists that gyre list can print.
+type List struct {
 	Name, Text string
 	Items      func() []Item
-} {
-	return []struct {
-		Name, Text string
-		Items      func() []Item
-	}{
+}
+
+// All returns all lists.
+func All() []List {
+	return []List{
 		{"scenarios", "built-in scenarios, with a one-line summary", Scenarios},
 		{"algorithms", "releases of OpenZiti, oldest first, and what each assumes", Algorithms},
 		{"versions", "versions of OpenZiti, and the algorithm that stands for each", listVersions},
 		{"properties", "properties that are checked", Properties},
 		{"bugs", "bugs of the catalogue: which releases can have each, and what shows it", listBugs},
+		{"suspects", "weaknesses of the newest OpenZiti, with their versions, fixes and scenarios", listSuspects},
 		{"clients", "faults of SDKs and tunnelers, and the versions that have and fix them", listClientBugs},
 		{"reports", "reported faults of OpenZiti and its SDKs: what people saw, and the scenario for it", listReports},
 		{"faults", "every line that a scenario can have: what there is, what happens to it, what is expected",
@@ -115,7 +118,8 @@ func listVersions() []Item {
 		if v.Last != v.First {
 			name += " to " + v.Last
 		}
-		items = append(items, Item{Name: name, Form: v.Algorithm().Name, Text: v.Differences(v.Set)})
+		items = append(items, Item{Name: name, Form: v.Algorithm().Name, Text: v.Differences(v.Set),
+			versions: facts.Range{First: v.First, Last: v.Last}})
 	}
 	return items
 }
@@ -124,13 +128,23 @@ func listVersions() []Item {
 func listClientBugs() []Item {
 	var items []Item
 	for _, f := range model.ClientCatalogue() {
-		text := f.What + " (" + f.Issue + "), " + f.Versions
-		if f.Issue == "none" {
-			text = f.What + ", " + f.Versions
-		}
-		items = append(items, Item{Name: f.ID, Form: f.In[0].Client, Text: text})
+		text := withIssue(f.What, f.Issue) + ", " + f.Versions
+		items = append(items, Item{Name: f.ID, Form: f.In[0].Client, Text: text, issues: issuesIn(f.Issue)})
 	}
 	return items
+}
+
+// withIssue appends the upstream issue to a text, if there is one.
+func withIssue(text, issue string) string {
+	if issue == "none" {
+		return text
+	}
+	return text + " (" + issue + ")"
+}
+
+// issuesIn splits a comma-separated list of upstream issues, which may also be "none".
+func issuesIn(list string) []string {
+	return slices.DeleteFunc(strings.Split(list, ", "), func(issue string) bool { return !strings.Contains(issue, "#") })
 }
 
 // listReports lists the failures that OpenZiti's users have reported, and whether they are fixed. For a report
@@ -139,7 +153,7 @@ func listReports() []Item {
 	var items []Item
 	for _, r := range scenarios.Reports() {
 		symptom, fixedIn, notModelled := r.Said, r.Mended, r.Left
-		item := Item{Name: r.Name, Form: r.Issues}
+		item := Item{Name: r.Name, Form: r.Issues, issues: issuesIn(r.Issues)}
 		switch {
 		case r.Name == "":
 			item.Name, item.Text = "-", symptom+". Not modelled: "+notModelled
@@ -220,7 +234,7 @@ func listBugs() []Item {
 			Belief: bug.Belief, Issue: bug.Issue, Source: bug.Source, Releases: namesIn(bug.Releases),
 			Inherent: namesIn(bug.Inherent),
 			Scenario: bug.Scenario, Property: bug.Property, Rung: bug.Rung, Reason: bug.Reason,
-		}})
+		}, issues: issuesIn(bug.Issue)})
 	}
 	return items
 }
@@ -228,7 +242,7 @@ func listBugs() []Item {
 // describeBug describes a bug in one line: the wrong assumption behind it, the real versions that have it, the releases
 // of the model that can switch it on or always have it, and the scenario that shows it.
 func describeBug(bug *model.BugInfo) string {
-	text := bug.Belief + " (" + bug.Issue + ")"
+	text := withIssue(bug.Belief, bug.Issue)
 	// Package facts knows the real versions that have the bug. f.In is the program that they are versions of.
 	if f := facts.Of(bug.Bug.String()); f.In != "" {
 		text += "; versions of " + f.In + ": " + strings.TrimSuffix(f.Versions(), ".")
@@ -236,8 +250,10 @@ func describeBug(bug *model.BugInfo) string {
 	if canBeSwitchedOn := len(bug.Releases) > 0; canBeSwitchedOn {
 		text += "; a switch in " + bug.SwitchedIn()
 	}
-	if has := bug.AlwaysIn(); has != "" {
-		text += "; " + has + " has it"
+	if len(bug.Inherent) == 1 {
+		text += "; " + bug.AlwaysIn() + " has it"
+	} else if len(bug.Inherent) > 1 {
+		text += "; " + bug.AlwaysIn() + " have it"
 	}
 	switch {
 	case bug.Cure: // The entry is no bug, but a part of a fix.
