@@ -1,0 +1,127 @@
+package programreport
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/gosim/program"
+	"gyre/internal/report/ci"
+)
+
+// shrunkFinding returns a finding whose scenario had three directives, and has none left.
+func shrunkFinding(t *testing.T) *program.Finding {
+	p, err := program.Parse("kv.txt", "host n1 runs ./kv\nsettle 1m\nexpect never BAD\nexpect never BAD lock\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	v := &program.Violation{Property: "expect never BAD", Text: "wrong", Because: []string{"because"}}
+	return &program.Finding{Plan: p, From: 3, Plays: 2, Outcome: &program.Outcome{Violation: v}}
+}
+
+func TestCampaignBeginsWithItsVerdict(t *testing.T) {
+	campaign := &program.Campaign{}
+	campaign.Base = shrunkFinding(t).Plan
+	for _, c := range []struct {
+		outcome cli.Outcome
+		state   finding.State
+		want    string
+	}{
+		{cli.Holds, finding.Fixed, string(cli.Holds)},
+		{cli.Holds, finding.Known, "nothing new"},
+		{cli.Violated, finding.New, string(cli.Violated)},
+		{cli.Inconclusive, finding.Known, "unknown  why"},
+		{cli.BadUsage, finding.Known, "error"},
+		{cli.InternalError, finding.Known, "error"},
+	} {
+		var b strings.Builder
+		r := &program.Result{Seeds: 2, Findings: []finding.Finding{{State: c.state, Cause: "the cause"}}}
+		err := NewPrinter(&b, nil, false).Campaign(campaign, r, c.outcome, "why")
+		if got := b.String(); err != nil || !strings.HasPrefix(got, campaign.Base.Name+"  "+c.want+"  2 runs") ||
+			!strings.Contains(got, "the cause") || strings.Contains(got, "No run satisfied") {
+			t.Errorf("want %q, got %v and\n%s", c.want, err, got)
+		}
+	}
+}
+
+func TestNotesSayHowToContinueOnlyIfThatIsPossible(t *testing.T) {
+	for _, c := range []struct {
+		corpus      string
+		interrupted bool
+		resumable   bool
+	}{{"found", true, true}, {"found", false, false}, {"", true, false}} {
+		campaign := &program.Campaign{Corpus: c.corpus}
+		campaign.Base, campaign.Missing, campaign.Unjudged = shrunkFinding(t).Plan, []string{"m"}, strings.Fields("a b c d e")
+		r := program.Result{Resumed: 1}
+		AddNotes(&r, campaign, c.interrupted)
+		want := []string{"m", "a", "b", "c", "d", "e", "resumed after 1 run"}
+		if c.resumable {
+			want = append(want, "to continue, run: "+campaign.ResumeCommand())
+		}
+		if !slices.Equal(r.Notes, want) {
+			t.Errorf("got %q, want %q", r.Notes, want)
+		}
+	}
+}
+
+func TestFoundPrintsTheScenarioAndWhatToDoNext(t *testing.T) {
+	for _, c := range []struct {
+		file    string
+		stopped bool
+		want    string
+	}{
+		{"f.txt", false, "reproduce it with: " + program.RunCommand("f.txt")},
+		{"f.txt", true, "shrinking stopped early\ncontinue with: gyre shrink " + program.QuotePath("f.txt")},
+		{"", true, "it could not be saved\nTo reproduce it, copy the lines above into a file beside the programs."},
+	} {
+		r := &program.Reproducer{Finding: shrunkFinding(t), File: c.file}
+		r.Stopped = c.stopped
+		var text, asJSON strings.Builder
+		NewPrinter(&text, cli.NewLive(nil, false), false).Found(r)
+		NewPrinter(&asJSON, cli.NewLive(nil, false), true).Found(r)
+		end := r.Text() + "\n3 directives shrunk to 0 in 2 runs; " + c.want + "\n\n"
+		if got := text.String(); !strings.HasPrefix(got, r.Plan.Name+"  violated  ") || !strings.HasSuffix(got, end) ||
+			asJSON.Len() > 0 {
+			t.Errorf("got %q, and %q among JSON; want it to end in %q", got, &asJSON, end)
+		}
+	}
+}
+
+func TestFindingWithoutAFileCarriesItsScenario(t *testing.T) {
+	for file, firstLine := range map[string]int{"": 0, "f.txt": 1} {
+		reproducer := &program.Reproducer{Finding: shrunkFinding(t), File: file}
+		r := &program.Result{Findings: []finding.Finding{{ID: "id", State: finding.New}}, Notes: []string{"note"},
+			Reproducers: map[string]*program.Reproducer{"id": reproducer}}
+		var b bytes.Buffer
+		var line findingJSON
+		var totals campaignJSON
+		lines := json.NewDecoder(&b)
+		err := errors.Join(JSON(&b, r, cli.Violated, 0), lines.Decode(&line), lines.Decode(&totals))
+		if err != nil || (line.Plan == reproducer.Text()) != (file == "") ||
+			!slices.Equal(line.Because, []string{"because"}) || totals.States[finding.New] != 1 {
+			t.Errorf("file %q: got %+v, %+v, %v", file, line, totals, err)
+		}
+		report := CI(&ci.Report{}, nil, r)
+		if len(report.Cases) != 1 || report.Cases[0].First != firstLine || len(report.Notices) != 1 ||
+			len(report.Rules) != len(reproducer.Plan.Properties()) {
+			t.Errorf("file %q: got %+v", file, report)
+		}
+	}
+}
+
+func TestPropertyOfASavedFindingIsTheLongestThatBeginsItsCause(t *testing.T) {
+	f := shrunkFinding(t)
+	f.Outcome = nil
+	for cause, want := range map[string]string{
+		"expect never BAD: a": "expect never BAD", "expect never BAD lock: a": "expect never BAD lock", "other": "other",
+	} {
+		if got := propertyOf(&program.Reproducer{Finding: f, Cause: cause}); got != want {
+			t.Errorf("%s: got %q, want %q", cause, got, want)
+		}
+	}
+}

@@ -1,0 +1,37 @@
+package testreport
+
+import (
+	"strings"
+	"testing"
+
+	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest"
+)
+
+func TestCommandsHaveOnlyTheFlagsThatMatter(t *testing.T) {
+	together, shuffle := gotest.Test{Together: []string{"TestA", "TestB"}}, new(int64(7))
+	for _, c := range []struct {
+		command          Command
+		failure          gotest.Failure
+		reproduce, debug string
+	}{
+		{Command{Skip: "TestB"}, gotest.Failure{SavedTo: "f"}, "-run '^TestA$'", "f"},
+		{Command{Dir: "sub", Network: true}, gotest.Failure{SavedTo: "f"},
+			"-C sub --network -run '^TestA$'", "-C sub --network f"},
+		{Command{Shuffle: shuffle}, gotest.Failure{SavedTo: "f"}, "-shuffle=7 -run '^TestA$'", "f"},
+		{Command{}, gotest.Failure{SavedTo: "f", Test: together}, "-run '^TestA$'", "f"},
+		{Command{}, gotest.Failure{ByDefault: true, Test: together}, "-run '^(TestA|TestB)$'", ""},
+		{Command{}, gotest.Failure{ByDefault: true, Finding: finding.Finding{State: finding.Known}},
+			"-v -run '^TestA$'", ""},
+	} {
+		c.failure.Name, c.failure.Package = "TestA", &gotest.Package{}
+		if got := c.command.reproduceCommand(&c.failure); got != "gyre test "+c.reproduce {
+			t.Errorf("got %s, want gyre test %s", got, c.reproduce)
+		}
+		var debug strings.Builder
+		c.command.printDebugCommand(&debug, &c.failure)
+		if got := strings.TrimSpace(strings.TrimPrefix(debug.String(), "    Debug: gyre debug")); got != c.debug {
+			t.Errorf("got %q, want gyre debug %s", &debug, c.debug)
+		}
+	}
+}

@@ -1,0 +1,119 @@
+package testreport
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest"
+)
+
+func TestTestsWithFewSeedsAreExceptionsToTheEstimate(t *testing.T) {
+	estimate := func(percent string) string {
+		return "A bug that fewer than " + percent + " of seeds trigger may have been missed."
+	}
+	const fewer = "\nFewer seeds, which can miss more: TestA "
+	for _, c := range []struct {
+		test        gotest.Test
+		seeds, most uint64
+		want        string
+	}{
+		{gotest.Test{Seeds: 9}, 9, 9, ""},
+		{gotest.Test{Seeds: 9}, 9, 50, estimate("6%") + fewer + "(9)."},
+		{gotest.Test{Seeds: 29}, 29, 300, estimate("1%") + fewer + "(29)."},
+		{gotest.Test{Seeds: 30}, 30, 300, estimate("10%")},
+		{gotest.Test{Seeds: 30}, 50, 50, estimate("10%")},
+		{gotest.Test{Seeds: 30, RealTime: true}, 50, 50, estimate("6%") + fewer + "(30)."},
+		{gotest.Test{Seeds: 50, RealTime: true}, 50, 50, estimate("6%")},
+	} {
+		c.test.Name = "TestA"
+		r := &gotest.Result{Passed: []gotest.Test{c.test, {Seeds: c.most}}, Seeds: c.seeds, MostSeeds: c.most,
+			Searched: 30 * time.Second}
+		if got := missedBugs(r); got != c.want {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+}
+
+func TestEachReasonToSkipATestHasItsNote(t *testing.T) {
+	for reason, want := range map[gotest.SkipReason]string{
+		gotest.NeedsUnavailable: "it needs DETAIL, which the sandbox lacks",
+		gotest.NeedsRealMachine: "it needs DETAIL. Without a sandbox",
+		gotest.FailsOnlyInGyre:  "fails here under every schedule: DETAIL",
+		gotest.BadScheduleFile:  "fix or remove it: DETAIL",
+		gotest.Inconclusive:     "go test was inconclusive: DETAIL",
+	} {
+		test := gotest.Test{Package: &gotest.Package{Path: "p"}, Name: "TestA"}
+		var b strings.Builder
+		printSkipped(&b, &gotest.Result{Skipped: []gotest.SkippedTest{{Test: test, Reason: reason, Detail: "DETAIL"}}})
+		got := strings.Join(strings.Fields(b.String()), " ")
+		if !strings.HasPrefix(got, "TestA (p) ") || !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestAtMostTwentyLeaksAndLockInversionsAreShown(t *testing.T) {
+	for _, n := range []int{maxFindings, maxFindings + 1} {
+		test := gotest.Test{Name: "TestA"}
+		for i := range n {
+			at := gotest.Location{Position: fmt.Sprint("a.go:", i)}
+			test.Leaked = append(test.Leaked, gotest.Leak{At: at})
+			test.LockInversions = append(test.LockInversions, gotest.LockInversion{at})
+		}
+		var b strings.Builder
+		new(Command).printNotes(&b, &gotest.Result{Passed: []gotest.Test{test}})
+		more := n - maxFindings
+		for text, want := range map[string]int{
+			"TestA leaks a goroutine": maxFindings, "TestA acquires two locks": maxFindings, "With --leaks": 1,
+			" more leak": more, " more pair": more,
+		} {
+			if got := strings.Count(b.String(), text); got != want {
+				t.Errorf("with %d of each, %q occurs %d times, want %d", n, text, got, want)
+			}
+		}
+	}
+}
+
+func TestAdviceDependsOnTheResult(t *testing.T) {
+	fails := []gotest.Finding{{Finding: finding.Finding{State: finding.New, Fails: true}}}
+	fixed := []gotest.Finding{{Finding: finding.Finding{State: finding.Fixed, Files: []string{"f"}}, Detail: "it passes"}}
+	stale := []gotest.Finding{{Finding: finding.Finding{State: finding.Stale, Files: []string{"f"}}}}
+	const accept, keep, cut, apart = "--accept REASON", "as a regression test", "cut the search of TestA", "together: why"
+	for i, c := range []struct {
+		result gotest.Result
+		want   string
+	}{
+		{gotest.Result{Findings: fails}, accept},
+		{gotest.Result{Findings: fails, AcceptErr: errors.New("full")}, ""},
+		{gotest.Result{Findings: fixed}, keep},
+		{gotest.Result{Findings: stale}, ""},
+		{gotest.Result{CutByTime: []gotest.Test{{Name: "TestA"}}}, cut},
+		{gotest.Result{Separations: []gotest.Separation{{Package: &gotest.Package{}, Reason: "why"}}}, apart},
+	} {
+		var b strings.Builder
+		new(Command).Rest(&b, &c.result)
+		for _, advice := range []string{accept, keep, cut, apart, " is stale: "} {
+			if strings.Contains(b.String(), advice) != (advice == c.want) {
+				t.Errorf("case %d: %q is wrong or missing in\n%s", i, advice, &b)
+			}
+		}
+	}
+}
+
+func TestFailureSaysWhatBecameOfItsFile(t *testing.T) {
+	for want, f := range map[string]*gotest.Failure{
+		"": {}, "Saved to f": {NewlySaved: true}, "Replayed from f": {Replayed: true},
+		"Refreshed f to fit the code": {Replayed: true, Refreshed: true},
+	} {
+		f.Package, f.SavedTo = &gotest.Package{}, "f"
+		var b strings.Builder
+		printFile(&b, f)
+		if got := strings.TrimSpace(b.String()); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -1,0 +1,59 @@
+package testreport
+
+import (
+	"slices"
+	"testing"
+
+	"gyre/internal/gosim/gotest"
+)
+
+func TestNoteStaysOnItsLineIfItFits(t *testing.T) {
+	rows := []gotest.Row{row("g1", "a.go:1", "x++", "why"), row("timer", "", "", "fires")}
+	for width, want := range map[int][]string{
+		26: {"g1     a.go:1   x++  (why)", "timer  (fires)"},
+		25: {"g1     a.go:1   x++", "                (why)", "timer  (fires)"},
+	} {
+		if got := formatTable(rows, 0, width); !slices.Equal(got, want) {
+			t.Errorf("width %d: got %q, want %q", width, got, want)
+		}
+	}
+}
+
+func TestTruncateCountsCharacters(t *testing.T) {
+	for text, want := range map[string]string{"äöüäö": "äöüäö", "äöüäöü": "äö..."} {
+		if got := truncate(text, 5); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestTriggersAreCountedInWordsUpToNine(t *testing.T) {
+	of := func(kind gotest.TriggerKind, n int) []gotest.Trigger {
+		return slices.Repeat([]gotest.Trigger{{Kind: kind}}, n)
+	}
+	for want, triggers := range map[string][]gotest.Trigger{
+		"One delay triggers it:":                             of(gotest.Delay, 1),
+		"Eight delays trigger it:":                           of(gotest.Delay, 8),
+		"Nine delays trigger it. The last 8 (-v shows all):": of(gotest.Delay, 9),
+		"10 delays trigger it. The last 8 (-v shows all):":   of(gotest.Delay, 10),
+		"Two preemptions, one reordering and one delay trigger it:": slices.Concat(
+			of(gotest.Delay, 1), of(gotest.Preemption, 2), of(gotest.Reordering, 1)),
+	} {
+		if got := listTriggers(triggers, false); got.text != want || len(got.rows) != min(len(triggers), 8) {
+			t.Errorf("got %q with %d rows, want %q", got.text, len(got.rows), want)
+		}
+	}
+}
+
+func TestVerboseTriggerHasItsCallerAndOriginIfTheyAreKnown(t *testing.T) {
+	caller, origin, own := gotest.Location{Position: "a.go:1"}, gotest.Location{Position: "a.go:2"}, gotest.Row{Who: "g1"}
+	triggers := []gotest.Trigger{{Row: own, Caller: caller}, {Row: own, Origin: origin}}
+	for verbose, want := range map[bool][]gotest.Row{
+		false: {own, own},
+		true:  {own, {Location: caller, Note: "caller"}, own, {Location: origin, Note: "starts g1"}},
+	} {
+		if got := listTriggers(triggers, verbose).rows; !slices.Equal(got, want) {
+			t.Errorf("verbose %t: got %+v", verbose, got)
+		}
+	}
+}
