@@ -97,3 +97,22 @@ func FuzzEventLog(f *testing.F) {
 		}
 	})
 }
+
+// A fuzzer begins with the empty input.
+func TestEveryTargetAcceptsEmptyAndInvalidInput(t *testing.T) {
+	for _, target := range Targets() {
+		for _, data := range [][]byte{nil, {0}, []byte("\x00nonsense")} {
+			if err := target.Run(data); err != nil {
+				t.Errorf("%s, %q: %v", target.Name, data, err)
+			}
+		}
+	}
+}
+
+func TestLookupFindsATargetByName(t *testing.T) {
+	for name, want := range map[string]bool{"parse": true, "event_log": true, "nonsense": false} {
+		if target, ok := Lookup(name); ok != want || ok && target.Name != name {
+			t.Errorf("%s: got %q, %t", name, target.Name, ok)
+		}
+	}
+}

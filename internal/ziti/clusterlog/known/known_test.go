@@ -197,3 +197,26 @@ func TestSimilarityUsesLengthOnlyIfEnded(t *testing.T) {
 		t.Errorf("near by %d if one has ended, want %d", one, ended)
 	}
 }
+
+func TestEachPartOfAPatternHasItsWeight(t *testing.T) {
+	base := known.Pattern{Period: 1e9, Length: 60e9, Deleter: "router", IDs: "same", Before: "none"}
+	for name, c := range map[string]struct {
+		change func(*known.Pattern)
+		want   int
+	}{
+		"slightly slower": {func(p *known.Pattern) { p.Period = 1.4e9 }, 100},
+		"far slower":      {func(p *known.Pattern) { p.Period = 200e9 }, 75},
+		"no period":       {func(p *known.Pattern) { p.Period = 0 }, 75},
+		"no length":       {func(p *known.Pattern) { p.Length = 0 }, 90},
+		"deleter":         {func(p *known.Pattern) { p.Deleter = "operator" }, 70},
+		"ids":             {func(p *known.Pattern) { p.IDs = "new" }, 75},
+		"before":          {func(p *known.Pattern) { p.Before = "edit" }, 90},
+		"only one ended":  {func(p *known.Pattern) { p.Going, p.Length = true, 1e14 }, 90},
+	} {
+		other := base
+		c.change(&other)
+		if base.Near(other) != c.want || other.Near(base) != c.want {
+			t.Errorf("%s: %d and %d, want %d", name, base.Near(other), other.Near(base), c.want)
+		}
+	}
+}

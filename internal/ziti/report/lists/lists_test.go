@@ -5,7 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/gosim/program"
 	"gyre/model"
+	"gyre/scenarios/plan"
 )
 
 func TestTableOmitsANameThatTheUsageHas(t *testing.T) {
@@ -47,5 +49,43 @@ func TestBugSaysWhatShowsIt(t *testing.T) {
 	}
 	if got := namesIn([]model.Release{model.Ziti210, model.Ziti118}); strings.Join(got, " ") != "ziti-1.1.8 ziti-2.1.0" {
 		t.Errorf("the releases are %q", got)
+	}
+}
+
+func TestDirectiveNamesItsLanguageUnlessBothHaveIt(t *testing.T) {
+	var inModel, inPrograms int
+	for _, item := range listDirectives() {
+		if !strings.HasPrefix(item.Text, "Real programs. ") {
+			inModel++
+		}
+		if !strings.HasPrefix(item.Text, "OpenZiti. ") {
+			inPrograms++
+		}
+	}
+	if inModel != len(plan.Directives()) || inPrograms != len(program.Directives()) {
+		t.Errorf("the list has %d directives of the model and %d of real programs, want %d and %d",
+			inModel, inPrograms, len(plan.Directives()), len(program.Directives()))
+	}
+}
+
+func TestListsLeaveOutWhatAnItemLacks(t *testing.T) {
+	versions, clientBugs, bugs := model.AllVersions(), model.ClientCatalogue(), model.Catalogue()
+	for i, item := range listVersions() {
+		if v := versions[i]; strings.Contains(item.Name, " to ") != (v.First != v.Last) {
+			t.Errorf("the range from %s to %s is called %q", v.First, v.Last, item.Name)
+		}
+	}
+	for i, item := range listClientBugs() {
+		if issue := clientBugs[i].Issue; strings.Contains(item.Text, "("+issue+")") != (issue != "none") {
+			t.Errorf("with the issue %s: %s", issue, item.Text)
+		}
+	}
+	for i, item := range listBugs() {
+		bug := bugs[i]
+		if strings.Contains(item.Text, "; a switch in ") != (len(bug.Releases) > 0) ||
+			strings.Contains(item.Text, "; "+bug.AlwaysIn()+" has it") != (bug.AlwaysIn() != "") ||
+			(item.Form == "-") != (bug.ShownIn() == "") {
+			t.Errorf("%s, %s: %s", item.Name, item.Form, item.Text)
+		}
 	}
 }

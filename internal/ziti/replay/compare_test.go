@@ -1,0 +1,89 @@
+package replay
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/checker/verdict"
+	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/plantest"
+	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// recorded returns the entry and the replay of a short run that violates nothing, with the trace that it has today.
+func recorded(t *testing.T) (*corpusfile.Entry, *corpusfile.Replayed) {
+	p := plantest.Parse(t, "# short\ncluster controllers=1 routers=1\nservice web on rtr1\nsettle 1s\n")
+	o := plantest.Play(t, p, "ziti-2.1.0", play.Options{})
+	e := &corpusfile.Entry{Property: "no-spin", Algorithm: "ziti-2.1.0", Plan: p, Digest: o.Digest}
+	var err error
+	if e.Trace, _, err = corpus.Trace(o, e.Property, play.Options{}); err != nil || len(e.Trace) == 0 {
+		t.Fatalf("%d lines, %v", len(e.Trace), err)
+	}
+	return e, &corpusfile.Replayed{Outcome: o}
+}
+
+func TestFirstDifferentLineOfTheTraceIsReported(t *testing.T) {
+	e, replayed := recorded(t)
+	lines, n := e.Trace, len(e.Trace)
+	differs := func(number int, was, is string) []string {
+		heading := fmt.Sprintf("first line of the trace that differs, number %d:", number)
+		return []string{heading, "  was " + was, "  is  " + is}
+	}
+	for _, c := range []struct{ trace, want []string }{
+		{lines, []string{"the recorded lines of the trace are the same; the runs differ elsewhere"}},
+		{[]string{"other"}, differs(1, "other", lines[0])},
+		{lines[:n-1], differs(n, "(no line)", lines[n-1])},
+		{append(slices.Clone(lines), "more"), differs(n+1, "more", "(no line)")},
+	} {
+		var r File
+		e.Trace = c.trace
+		r.reportFirstDifference(e, replayed)
+		if !slices.Equal(r.Text, c.want) {
+			t.Errorf("got %q, want %q", r.Text, c.want)
+		}
+	}
+}
+
+func TestRecordedViolationMayEndInAFaultOrALimit(t *testing.T) {
+	for property, outcome := range map[string]*play.Outcome{
+		verdict.Fault: {Fault: &sim.Fault{}}, "no-spin": {Limit: &sim.Limit{}},
+	} {
+		var r File
+		r.compareWithRecording(&corpusfile.Entry{Property: property}, &corpusfile.Replayed{Outcome: outcome, Violated: true})
+		if r.Status != AsRecorded {
+			t.Errorf("%s: %s", property, r.Status)
+		}
+	}
+}
+
+func TestFileThatCannotBeUpdatedSaysSoInsteadOfTheHint(t *testing.T) {
+	e, replayed := recorded(t)
+	replayed.Violated = true
+	r := File{File: filepath.Join(os.DevNull, "a.trace"), Status: Drifted, Text: []string{"difference", "hint"}}
+	r.updateFile(e, replayed)
+	if r.Status != Unwritten || len(r.Text) != 2 || !strings.HasPrefix(r.Text[1], "--update: ") {
+		t.Errorf("%s: %q", r.Status, r.Text)
+	}
+}
+
+func TestStaleFileSaysWhatItsValidPartShows(t *testing.T) {
+	valid, _ := recorded(t)
+	for e, want := range map[*corpusfile.Entry]string{
+		{}:                                   "EOF|no part of the scenario can be run",
+		valid:                                "EOF|1 of 2 directives still apply, those before it|their result is: no-spin ",
+		{Plan: valid.Plan, Algorithm: "old"}: "EOF|1 of 2 directives still apply, those before it|they cannot be run: ",
+	} {
+		var r File
+		r.replayStale(&corpusfile.StaleError{Err: io.EOF, Entry: e, Applied: 1, Of: 2})
+		if got := strings.Join(r.Text, "|"); r.Status != Stale || r.entry != e || !strings.HasPrefix(got, want) {
+			t.Errorf("%s: %q, want %q", r.Status, got, want)
+		}
+	}
+}

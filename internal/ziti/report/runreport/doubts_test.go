@@ -1,0 +1,78 @@
+package runreport
+
+import (
+	"slices"
+	"testing"
+
+	"gyre/internal/ziti/plantest"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/sim"
+)
+
+func TestSoleDoubtIsTheWholeResultOfOnePassingRun(t *testing.T) {
+	doubt := Doubt{Played: "so", Why: "why"}
+	for name, change := range map[string]func(*Report){
+		"one doubt":        func(*Report) {},
+		"two doubts":       func(r *Report) { r.doubted[0] = []Doubt{doubt, doubt} },
+		"two runs":         func(r *Report) { r.Others = r.Runs },
+		"versions":         func(r *Report) { r.Versions = []Version{{}} },
+		"update":           func(r *Report) { r.Update = true },
+		"nondeterministic": func(r *Report) { r.Runs[0].Diverged = "somewhere" },
+		"limit":            func(r *Report) { r.Runs[0].Limit = &sim.Limit{} },
+		"outage":           func(r *Report) { r.outages = map[int][]string{0: {"web"}} },
+	} {
+		r := reportOf(craftedRun(t, "reference", holds("converges")))
+		r.doubted = map[int][]Doubt{0: {doubt}}
+		change(r)
+		want := ""
+		if name == "one doubt" {
+			want = "why. Run so, it converges."
+			wantPrinted(t, r, r.printSummary)
+			wantPrinted(t, r, r.printConclusion, "not known: "+want)
+		}
+		if got := r.soleDoubt(); got != want {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}
+
+func TestDoubtOfSeveralRunsIsPrintedOnce(t *testing.T) {
+	run := craftedRun(t, "reference", holds("converges"))
+	shared, own := Doubt{Played: "so", Why: "shared"}, Doubt{Played: "so", Why: "own"}
+	r := reportOf(run, run, run)
+	r.doubted, r.outages = map[int][]Doubt{0: {own, shared}, 1: {shared}}, map[int][]string{2: {"web"}}
+	wantPrinted(t, r, r.printSummary, "not known reference, reference", "ends in an outage reference",
+		"Run so, it converges. But own.", "Run so, it converges. But shared.")
+
+	groups := r.groupByOutcome()
+	r.Versions = []Version{{}} // Of a group of versions only the newest run counts.
+	wantPrinted(t, r, func() { r.printDoubts(groups) }, "Run so, it converges. But shared.")
+}
+
+func TestRunStandsForTheNewestVersionThatHasIt(t *testing.T) {
+	r := reportOf(craftedRun(t, "reference"), craftedRun(t, "reference"), craftedRun(t, "reference"))
+	r.Versions = []Version{{model.Versions{Last: "old"}, 0, 1}, {model.Versions{Last: "new"}, 0, 3}}
+	for run, want := range []string{"new", "old", ""} {
+		if got := r.version(run); got != want {
+			t.Errorf("run %d stands for %q, want %q", run, got, want)
+		}
+	}
+}
+
+func TestPinnedVersionsAreNamedBesideTheTestedOne(t *testing.T) {
+	p := plantest.Parse(t, "# mixed\ncluster controllers=1 routers=2\nsettle 1m\n")
+	r := &Report{Plan: p}
+	if got := r.withPinned("tested"); got != "tested" {
+		t.Errorf("without pinned versions: %q", got)
+	}
+	p.Versions = []plan.Version{{Nodes: []string{"rtr1"}, Release: "1.1.5"}}
+	upgrade := plan.Directive{Verb: "upgrade", Word: "1.6.7"}
+	p.Steps = []plan.Directive{upgrade, upgrade, {Verb: "other", Word: "1.5.0"}}
+	if got := r.withPinned("tested"); got != "tested, with rtr1 at 1.1.5 and an upgrade to 1.6.7" {
+		t.Errorf("got %q", got)
+	}
+	if got := versionsIn(p, "v1.3.3"); !slices.Equal(got, []string{"v1.3.3", "v1.1.5", "v1.6.7"}) {
+		t.Errorf("the versions are %q", got)
+	}
+}
