@@ -83,7 +83,8 @@ func TestListsLeaveOutWhatAnItemLacks(t *testing.T) {
 	for i, item := range listBugs() {
 		bug := bugs[i]
 		if strings.Contains(item.Text, "; a switch in ") != (len(bug.Releases) > 0) ||
-			strings.Contains(item.Text, "; "+bug.AlwaysIn()+" has it") != (bug.AlwaysIn() != "") ||
+			strings.Contains(item.Text, "; "+bug.AlwaysIn()+" has it") != (len(bug.Inherent) == 1) ||
+			strings.Contains(item.Text, "; "+bug.AlwaysIn()+" have it") != (len(bug.Inherent) > 1) ||
 			(item.Form == "-") != (bug.ShownIn() == "") {
 			t.Errorf("%s, %s: %s", item.Name, item.Form, item.Text)
 		}
