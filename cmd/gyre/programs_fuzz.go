@@ -121,7 +121,7 @@ func (s *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "saving what was found", "what was found is saved")
 	defer stop()
 	printer := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), f.json)
-	c.Progress, c.Smaller, c.Found = printer.Progress, printer.Shrinking, printer.Found
+	c.Progress, c.Replayed, c.Smaller, c.Found = printer.Progress, printer.Replayed, printer.Shrinking, printer.Found
 	result, runErr := c.Run(ctx)
 	printer.Live.Clear()
 	if result == nil { // The campaign could not begin. After a later error there is still a result to print.
@@ -222,7 +222,10 @@ func (f *replayFlags) replayPrograms(cmd *cobra.Command, files []string) error {
 	defer stop()
 	start := time.Now()
 	c := program.Campaign{Search: program.Search{Workers: runtime.GOMAXPROCS(0)}, Known: f.known}
+	printer := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), f.json)
+	c.Replayed = printer.Replayed
 	result, err := c.Replay(ctx, files)
+	printer.Live.Clear()
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}

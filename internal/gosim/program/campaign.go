@@ -38,6 +38,9 @@ type Campaign struct {
 
 	Found    func(r *Reproducer) // called for each finding that has just been shrunk and saved; may be nil
 	Progress func(r *Result)     // called after each seed; may be nil
+	// Replayed is called after each run of a saved finding, and of each variant of it; it may be nil. Of the total runs
+	// that are of this kind, done have finished.
+	Replayed func(what string, done, total int)
 
 	result    Result
 	ledger    finding.Ledger

@@ -18,7 +18,7 @@ import (
 // fixed. It does not search for other findings, and changes no file except to record the reason c.Accept.
 //
 // c.Known may name corpora of findings to compare with. A finding then counts as known if one of those has the same
-// cause, and as new otherwise. Of the other fields of c only Workers is used.
+// cause, and as new otherwise. Of the other fields of c only Workers and Replayed are used.
 func (c *Campaign) Replay(ctx context.Context, files []string) (*Result, error) {
 	c.begin()
 	known, err := FindSaved(c.Known)
@@ -68,6 +68,7 @@ func (c *Campaign) replaySaved(ctx context.Context) {
 	trials := make([]trial, len(c.saved))
 	c.runInParallel(ctx, len(c.saved), func(i int) *Plan { return c.saved[i].planToRun() }, func(i int, t trial) bool {
 		trials[i] = t
+		c.reportReplayed("saved findings", i+1, len(c.saved))
 		return true
 	})
 	for i, s := range c.saved {
@@ -83,6 +84,12 @@ func (c *Campaign) replaySaved(ctx context.Context) {
 		if !s.reproducedBy(trials[i]) {
 			c.verifyFix(ctx, s, trials[i])
 		}
+	}
+}
+
+func (c *Campaign) reportReplayed(what string, done, total int) {
+	if c.Replayed != nil {
+		c.Replayed(what, done, total)
 	}
 }
 
@@ -214,7 +221,8 @@ func (c *Campaign) runVariants(ctx context.Context, saved *savedFinding) (failur
 	if !saved.runnable {
 		return nil, 0
 	}
-	c.runInParallel(ctx, neighbors, saved.plan.neighbor, func(_ int, variant trial) bool {
+	c.runInParallel(ctx, neighbors, saved.plan.neighbor, func(i int, variant trial) bool {
+		c.reportReplayed("variants of "+saved.Path+", which passes", i+1, neighbors)
 		if saved.reproducedBy(variant) {
 			failure = &variant
 		} else if variant.err == nil && variant.Unknown() == "" {

@@ -335,6 +335,21 @@ func TestResumedCampaignLosesNothing(t *testing.T) {
 	}
 }
 
+func TestReplayReportsEachRun(t *testing.T) {
+	p := newProject(t)
+	p.write("kv-found.txt", savedLock)
+	var got []string
+	c := Campaign{Search: Search{runPlan: p.run}, Replayed: func(what string, done, total int) {
+		got = append(got, fmt.Sprintf("%d/%d %.8s", done, total, what))
+	}}
+	if _, err := c.Replay(t.Context(), []string{p.path("kv-found.txt")}); err != nil {
+		t.Fatal(err)
+	}
+	if len(got) != 1+neighbors || got[0] != "1/1 saved fi" || got[neighbors] != "24/24 variants" {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestReplayDoesNotCallAPlainScenarioFixed(t *testing.T) {
 	p := newProject(t)
 	c := Campaign{Search: Search{runPlan: p.run}}

@@ -38,6 +38,13 @@ func (p *Printer) Totals(r *program.Result) string {
 // Progress updates the progress line after a seed.
 func (p *Printer) Progress(r *program.Result) { p.Live.Show(func() string { return p.Totals(r) }) }
 
+// Replayed updates the progress line while saved findings are replayed.
+func (p *Printer) Replayed(what string, done, total int) {
+	p.Live.Show(func() string {
+		return fmt.Sprintf("replayed %d of %d %s  %s", done, total, what, cli.Wall(time.Since(p.Start)))
+	})
+}
+
 // Shrinking updates the progress line while a failure is being shrunk.
 func (p *Printer) Shrinking(f *program.Finding) { showShrinking(p.Live, f) }
 
