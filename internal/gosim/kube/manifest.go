@@ -54,6 +54,7 @@ func LoadManifests(dir, path string) ([]Manifest, error) {
 type loader struct {
 	dir       string
 	manifests []Manifest
+	outermost string // the directory of the outermost kustomization that is being loaded, or ""
 }
 
 func (l *loader) locate(path string) string {
@@ -101,6 +102,10 @@ func (l *loader) loadPath(path string, depth int) error {
 // loadKustomization loads the resources that a kustomization lists. It refuses one that transforms them, because the
 // objects would not be those that the user deploys.
 func (l *loader) loadKustomization(file string, depth int) error {
+	if l.outermost == "" {
+		l.outermost = filepath.Dir(file)
+		defer func() { l.outermost = "" }()
+	}
 	return l.eachDocument(file, func(root *yaml.Node) error {
 		if root.Kind != yaml.MappingNode {
 			return fmt.Errorf("%s:%d: this is no kustomization", file, root.Line)
@@ -117,12 +122,17 @@ func (l *loader) loadKustomization(file string, depth int) error {
 				}
 			case value.Value == "" && len(value.Content) == 0: // kubebuilder leaves "patches:" empty
 			case !slices.Contains([]string{"apiVersion", "kind", "metadata", "configurations"}, key.Value):
-				return fmt.Errorf("%s:%d: Gyre does not run kustomize, and so cannot apply %s (name the files themselves, or "+
-					"the output of: kustomize build %s)", file, key.Line, key.Value, filepath.Dir(file))
+				return fmt.Errorf("%s:%d: Gyre does not run kustomize, and so cannot apply %s (run: kubectl kustomize %s "+
+					"> %s, and write %[5]s in place of %[4]s)", file, key.Line, key.Value, l.outermost, renderedName(l.outermost))
 			}
 		}
 		return nil
 	})
+}
+
+// renderedName suggests a file for the output of kustomize, such as config-default.yaml for config/default.
+func renderedName(dir string) string {
+	return cmp.Or(strings.Trim(strings.ReplaceAll(filepath.ToSlash(dir), "/", "-"), ".-"), "manifests") + ".yaml"
 }
 
 // eachDocument calls visit for each document of a file that is not empty.

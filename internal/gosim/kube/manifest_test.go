@@ -68,6 +68,8 @@ func TestBadManifestIsReportedWithFileAndLine(t *testing.T) {
 		{"a.yaml", "# nothing\n", ". has no Kubernetes objects"},
 		{"kustomization.yaml", "resources:\n- gone.yaml\n", "kustomization.yaml:2: gone.yaml: "},
 		{"kustomization.yaml", "resources: []\nnamePrefix: x-\n", "kustomization.yaml:2: Gyre does not run kustomize"},
+		{"config/default/kustomization.yaml", "namespace: x\n", "(run: kubectl kustomize " + filepath.FromSlash("config/default") +
+			" > config-default.yaml, and write config-default.yaml in place of "},
 		{"kustomization.yaml", "resources: [.]\n", "nested more than 20 deep"},
 	} {
 		if _, err := loadFiles(t, ".", map[string]string{c.file: c.text}); err == nil || !strings.Contains(err.Error(), c.want) {
@@ -95,5 +97,32 @@ func TestRefusalNamesTheLineOfTheField(t *testing.T) {
 		if want := fmt.Sprintf("a.yaml:%d: the API server refuses Pod b: %s", c.line, c.message); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
+	}
+}
+
+func TestRefusedKustomizationNamesTheOutermostOneToBuild(t *testing.T) {
+	_, err := loadFiles(t, ".", map[string]string{
+		"a/kustomization.yaml":     "resources: []\n",
+		"b/kustomization.yaml":     "resources: [crd]\n",
+		"b/crd/kustomization.yaml": "patches: [{path: x.yaml}]\n",
+	})
+	if want := "cannot apply patches (run: kubectl kustomize b > b.yaml,"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %s", err, want)
+	}
+}
+
+func TestAddOnsAreSkippedUnlessTheyAreDefined(t *testing.T) {
+	manifests, err := loadFiles(t, "a.yaml", map[string]string{"a.yaml": strings.Join([]string{
+		"{apiVersion: cert-manager.io/v1, kind: Issuer, metadata: {name: skipped}}",
+		"{apiVersion: monitoring.coreos.com/v1, kind: ServiceMonitor, metadata: {name: defined}}",
+		"{apiVersion: x/v1, kind: CustomResourceDefinition, metadata: {name: crd}, spec: {group: monitoring.coreos.com}}",
+		named("pod"),
+	}, "\n---\n")})
+	var got []string
+	for _, m := range WithoutAddOns(manifests) {
+		got = append(got, m.Name)
+	}
+	if want := "defined crd pod"; err != nil || strings.Join(got, " ") != want {
+		t.Errorf("got %q and the error %v, want %q", got, err, want)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"math/big"
 	"net"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -33,6 +34,21 @@ func AccountOf(install []Manifest) Account {
 	}
 	namespace := cmp.Or(install[i].Namespace, "default")
 	return Account{namespace, fmt.Sprintf("system:serviceaccount:%s:%s", namespace, install[i].Name)}
+}
+
+// addOnGroups are the API groups of cert-manager and of the Prometheus operator, whose objects kubebuilder deploys
+// beside an operator. The simulated cluster has neither, and needs neither: Gyre issues the certificates of webhooks
+// itself.
+var addOnGroups = []string{"cert-manager.io", "monitoring.coreos.com"}
+
+// WithoutAddOns returns the manifests that a scenario installs, less the objects of addOnGroups. It keeps those of a
+// group that the manifests themselves define.
+func WithoutAddOns(install []Manifest) []Manifest {
+	return slices.DeleteFunc(slices.Clone(install), func(m Manifest) bool {
+		group, _, _ := strings.Cut(m.text("apiVersion"), "/")
+		definesGroup := func(d Manifest) bool { return d.Kind == "CustomResourceDefinition" && d.text("spec.group") == group }
+		return slices.Contains(addOnGroups, group) && !slices.ContainsFunc(install, definesGroup)
+	})
 }
 
 // Encode returns manifests in the form and the order in which the control plane applies them. Definitions come first,

@@ -129,6 +129,7 @@ func (c *clusterRun) prepare() error {
 	if c.imageFiles, err = p.readImageFiles(); err != nil {
 		return err
 	}
+	install = kube.WithoutAddOns(install)
 	c.account, c.allManifests = kube.AccountOf(install), install
 	setup := protocol.Setup{
 		Full: c.full, Install: kube.Encode(install, c.account.Namespace), OperatorUser: c.account.User,
