@@ -113,22 +113,32 @@ func (run *Summary) watchFaults(fault harness.Directive) func(stage) []harness.D
 
 // writeFaults returns a function that lists a fault of the given kind for each write request that the operator made
 // successfully during one step of the workload (a stage). A fault selects its request by the number of earlier ones to
-// the same resource, and hits times requests in a row.
+// the same resource since its own time, and hits times requests in a row.
 func (run *Summary) writeFaults(kind protocol.FaultKind, times int) func(stage) []harness.Directive {
 	return func(s stage) (faults []harness.Directive) {
-		earlier := map[string]int{} // by target
+		earlier := map[string][]sim.Time{} // by target
 		for _, r := range run.requests {
 			if !s.contains(r.at) {
 				continue
 			}
-			d := harness.Directive{Verb: string(kind), Word: r.target, Count: earlier[r.target]}
+			d := harness.Directive{Verb: string(kind), Word: r.target}
+			// A run does not wait long for a fault to strike. So the fault of a late request, which a timer of the operator
+			// may have caused, begins at the last whole second before it.
+			if delay := r.at.Sub(s.begin); delay > QuietPeriod {
+				d.At = sim.Time((delay - sim.Millisecond) / sim.Second * sim.Second)
+			}
+			for _, at := range earlier[r.target] {
+				if at >= s.begin+d.At {
+					d.Count++
+				}
+			}
 			if times > 1 {
 				d.Times = times
 			}
-			earlier[r.target]++
+			earlier[r.target] = append(earlier[r.target], r.at)
 			// Only an update or a patch can have a conflict.
 			applies := kind != protocol.Conflict || r.verb == "update" || r.verb == "patch"
-			if applies && r.code < http.StatusBadRequest && d.Count < maxWritesPerStage {
+			if applies && r.code < http.StatusBadRequest && len(earlier[r.target]) <= maxWritesPerStage {
 				faults = append(faults, d)
 			}
 		}

@@ -3,6 +3,7 @@ package kube
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"gyre/harness"
@@ -74,5 +75,22 @@ func TestCombinationHasTheWorkloadThatItsFaultsStrike(t *testing.T) {
 	}
 	if !lengths[1] || !lengths[2] {
 		t.Errorf("the workloads have only the lengths %v", lengths)
+	}
+}
+
+func TestFaultOfALateWriteBeginsJustBeforeIt(t *testing.T) {
+	at := func(ms sim.Duration) sim.Time { return sim.Time(ms * sim.Millisecond) }
+	run := &Summary{}
+	for _, ms := range []sim.Duration{10_005, 12_000, 60_000, 60_005, 60_010} {
+		run.requests = append(run.requests, timedRequest{at: at(ms), target: "jobs", verb: "create"})
+	}
+	var got []string
+	for _, trial := range Sweep([]harness.Directive{{At: at(10_000), Verb: Apply}}, run) {
+		if d := trial.Faults[0]; d.Verb == string(protocol.Reject) {
+			got = append(got, fmt.Sprintf("%s after=%d", d.At, d.Count))
+		}
+	}
+	if want := "10s after=0, 10s after=1, 59s after=0, 1m after=1, 1m after=2"; strings.Join(got, ", ") != want {
+		t.Errorf("got %q, want %s", got, want)
 	}
 }
