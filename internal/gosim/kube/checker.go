@@ -73,6 +73,7 @@ type Checker struct {
 	deleted   map[protocol.Object]bool // the names that an object has had and lost
 	generated generatedNames
 	activity  activity
+	reversals reversals
 	summary   Summary
 	refusals  []refusal // the operator's failed requests, other than those that a fault has struck
 	// errorsInjected is set once a write fault has struck. The operator then has reasons of its own to change its mind.
@@ -92,6 +93,8 @@ type object struct {
 	deletion    *Write            // the write that made it wait for finalizers, or nil
 	lastWrites  map[string]*Write // by path, the write that last set or removed the field
 	fingerprint uint64            // its share of activity.state
+	// formerValues has the values that the operator has overwritten.
+	formerValues map[fieldValue]bool
 }
 
 type refusal struct {
@@ -105,8 +108,9 @@ func NewChecker(reference *Reference, ignores []Ignore) *Checker {
 	return &Checker{
 		reference: reference, ignores: ignores, objects: map[protocol.Object]*object{},
 		deleted: map[protocol.Object]bool{}, generated: generatedNames{},
-		activity: activity{objectWrites: map[protocol.Object]int{}},
-		summary:  Summary{peaks: map[siblingGroup]int{}, transitions: map[transition]bool{}},
+		activity:  activity{objectWrites: map[protocol.Object]int{}},
+		reversals: reversals{current: map[fieldOf]*streak{}},
+		summary:   Summary{peaks: map[siblingGroup]int{}, transitions: map[transition]bool{}},
 	}
 }
 
@@ -157,7 +161,7 @@ func initUpdated(old, updated *object, w *Write) {
 		w.Changes = changes(old.ownership(), updated.ownership())
 	}
 	updated.family, updated.creation, updated.replaces = old.family, old.creation, old.replaces
-	updated.deletion, updated.lastWrites = old.deletion, old.lastWrites
+	updated.deletion, updated.lastWrites, updated.formerValues = old.deletion, old.lastWrites, old.formerValues
 }
 
 // commitAndCheck applies the write w, which s reports, and returns the violations that it reveals: it reverts a write
@@ -165,6 +169,7 @@ func initUpdated(old, updated *object, w *Write) {
 // check needs the state before the write, and the others that after it.
 func (c *Checker) commitAndCheck(w *Write, old, updated *object, s *protocol.Stored) []*Violation {
 	undo := c.checkUndo(w, old, s)
+	c.noteReversals(w, old, s.Behind > 0)
 	stateBefore := c.activity.state
 	c.commit(w, old, updated)
 	tooManyChildren := c.checkChildren(w, updated)
@@ -183,6 +188,7 @@ func (c *Checker) initCreated(o *object, w *Write) {
 		named.Name = c.generated.mask(named.Name)
 	}
 	o.family, o.creation, o.replaces, o.lastWrites = named.String(), w, c.deleted[o.id], map[string]*Write{}
+	o.formerValues = map[fieldValue]bool{}
 	w.Effect, w.family = Creates, o.family
 }
 
@@ -263,11 +269,11 @@ func (c *Checker) sortedObjects() []*object {
 	return slices.DeleteFunc(list, func(o *object) bool { return c.isIgnored(o.id.Resource, "") })
 }
 
-// ProbePaths returns the URL paths of the objects that the user or the operator has created, as opposed to the
-// cluster's own controllers. At the end of a run each of them is touched, to make the operator reconcile it again.
-func (c *Checker) ProbePaths() (paths []string) {
+// ProbePaths returns the URL paths of the objects that the operator has created, and of those that the user has created
+// since a time. At the end of a run each of them is touched, to make the operator reconcile it again.
+func (c *Checker) ProbePaths(since sim.Time) (paths []string) {
 	for _, o := range c.sortedObjects() {
-		if o.creation.Writer.Role == protocol.Cluster {
+		if role := o.creation.Writer.Role; role == protocol.Cluster || role != protocol.Operator && o.creation.At < since {
 			continue
 		}
 		path := "/apis/" + o.APIVersion

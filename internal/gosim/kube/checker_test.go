@@ -43,6 +43,7 @@ func (s *script) store(writer, name string, content map[string]any) *Write {
 	s.now, s.revision = s.now.Add(5*sim.Millisecond), s.revision+1
 	roles := map[string]protocol.Role{
 		"op1": protocol.Operator, "op2": protocol.Operator, "user": protocol.User, "kubelet": protocol.Cluster,
+		"gyre": protocol.Injector,
 	}
 	record := &protocol.Stored{Writer: protocol.Writer{Name: writer, Role: roles[writer]}, Behind: s.behind}
 	record.Resource, record.Name, _ = strings.Cut(name, "/")
@@ -370,5 +371,17 @@ func TestCreatingOrDeletingAnIgnoredObjectIsNoActivity(t *testing.T) {
 		if got := s.IsQuiet(s.now); got != wantQuiet {
 			t.Errorf("after deleting %s: IsQuiet = %v", name, got)
 		}
+	}
+}
+
+func TestProbeLeavesOutWhatTheUserCreatedEarlier(t *testing.T) {
+	s := newScript(t, nil)
+	s.put("user", "roles/installed", `{}`)
+	s.put("op1", "secrets/early", `{}`)
+	workload := s.put("user", "widgets/a", `{}`)
+	s.put("kubelet", "pods/a", `{}`)
+	want := "/api/v1/namespaces/default/secrets/early /api/v1/namespaces/default/widgets/a"
+	if got := strings.Join(s.ProbePaths(workload.At), " "); got != want || len(s.ProbePaths(0)) != 3 {
+		t.Errorf("got %s, and %q in all", got, s.ProbePaths(0))
 	}
 }

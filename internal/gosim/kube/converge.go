@@ -40,6 +40,12 @@ func (a *activity) beginBurst() {
 
 // Disturb records an input from outside, such as a fault. Writes that follow it are a reaction, and no loop so far.
 func (c *Checker) Disturb(at sim.Time) {
+	c.reversals.endStreaks()
+	c.Touch(at)
+}
+
+// Touch records an input that makes the operator look at an object again, but gives it no reason to change its mind.
+func (c *Checker) Touch(at sim.Time) {
 	c.activity.beginBurst()
 	c.activity.lastAt = at
 }
@@ -81,7 +87,10 @@ func (c *Checker) noteActivity(w *Write, changesState bool) *Violation {
 	current := &c.activity
 	onlyIgnoredFields := len(w.Changes) > 0 && len(c.relevantChanges(w)) == 0
 	switch {
-	case w.Writer.Role == protocol.User || w.Writer.Role == protocol.Injector:
+	case w.Writer.Role == protocol.Injector:
+		c.Touch(w.At)
+		return nil
+	case w.Writer.Role == protocol.User:
 		c.Disturb(w.At)
 		return nil
 	case onlyIgnoredFields || c.isIgnored(w.Object.Resource, ""):

@@ -38,6 +38,8 @@ type clusterRun struct {
 	hasLease    bool                 // some replica has held a lease
 	lastFault   sim.Time             // when a write fault last struck
 	lastDown    sim.Time             // when a replica or the control plane was last seen down, other than at its start
+
+	hidesTouches bool // the probe makes too many to give each a line of the trace
 }
 
 // newClusterRun returns the state of the Kubernetes cluster for a run in w, or nil if the scenario has no cluster.
@@ -196,7 +198,7 @@ func (c *clusterRun) handleRecord(r *protocol.Record) (string, error) {
 		for _, v := range violations {
 			c.violate(v)
 		}
-		if write != nil {
+		if write != nil && (!c.hidesTouches || write.Writer.Role != protocol.Injector) {
 			return write.String(), err
 		}
 		return "", err

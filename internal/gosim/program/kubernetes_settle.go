@@ -24,6 +24,13 @@ const (
 	probeDelay = 1100 * time.Millisecond
 )
 
+// Limits of the probe that touches objects again and again.
+const (
+	// probeRounds is enough passes for a map with two keys, whose order differs between two passes about one time in five.
+	probeRounds     = 60
+	maxProbeTouches = 400 // in all rounds, which bounds their CPU time to about a second
+)
+
 // finish runs a Kubernetes scenario through its timeline, which is over at end, and then until the cluster has
 // recovered or the settle time is up. It then checks that the writes have stopped, and checks the objects.
 func (c *clusterRun) finish(end sim.Time) error {
@@ -87,7 +94,7 @@ func (c *clusterRun) hasRecovered() bool {
 }
 
 // awaitConvergence runs the cluster until its writes pause, for at most loopTime, and reports whether they did. If not,
-// it records a violation, with circumstance appended to its text.
+// or if they seem to have paused only by chance, it records a violation, with circumstance appended to its text.
 func (c *clusterRun) awaitConvergence(circumstance string) (bool, error) {
 	w := c.world
 	limit := w.Now().Add(loopTime)
@@ -96,11 +103,15 @@ func (c *clusterRun) awaitConvergence(circumstance string) (bool, error) {
 		return false, err
 	}
 	v := c.checker.CheckConverged(w.Now())
+	hasPaused := v == nil
+	if hasPaused && !w.plan.hasFaults() { // After a pause or a partition, two leaders may undo each other's writes.
+		v = c.checker.CheckReversals()
+	}
 	if v != nil {
 		v.Text += circumstance
 		c.violate(v)
 	}
-	return v == nil, nil
+	return hasPaused && w.running(), nil
 }
 
 // checkEnd checks the objects of a Kubernetes cluster whose writes have stopped. It records a violation, or why the run
@@ -164,21 +175,55 @@ func (p *Plan) workloadStart() sim.Time {
 	return 0
 }
 
-// probe looks for loops that a fast cluster hides. An operator that writes the time into a status reacts to its own
-// write, but within the same second its next write changes nothing, and the loop ends. So the probe makes the operator
-// look at each object again while its watches are more than a second late.
+// probe looks for loops that a short run in a fast cluster hides, by making the operator look at each object again.
 func (c *clusterRun) probe() error {
-	paths := c.checker.ProbePaths()
+	paths := c.checker.ProbePaths(0)
 	if len(paths) == 0 {
 		return nil
 	}
+	if converged, err := c.probeWithLateWatches(paths); !converged {
+		return err
+	}
+	// Many touches are costly, so leave out what was installed at the start, such as roles.
+	return c.probeRepeatedly(c.checker.ProbePaths(c.world.plan.workloadStart()))
+}
+
+// probeWithLateWatches touches the objects at paths while the operator's watches are more than a second late, and
+// reports whether the cluster converges. An operator that writes the time into a status reacts to its own write, but
+// within the same second its next write changes nothing, and the loop ends.
+func (c *clusterRun) probeWithLateWatches(paths []string) (bool, error) {
 	c.trace(fmt.Sprintf("probe: watches are %s late, and each object is touched", probeDelay))
 	c.send(protocol.Command{Watch: &protocol.WatchFault{Resource: protocol.AllResources, Delay: probeDelay}})
-	c.checker.Disturb(c.world.Now())
+	c.touch(paths)
+	converged, err := c.awaitConvergence(fmt.Sprintf(" (while watches are %s late)", probeDelay))
+	c.send(protocol.Command{Watch: &protocol.WatchFault{Resource: protocol.AllResources}})
+	return converged, err
+}
+
+// probeRepeatedly touches the objects at paths once a second. What an operator builds in the order of a small map comes
+// out the same in most passes, so it takes many of them to see that it flips.
+func (c *clusterRun) probeRepeatedly(paths []string) error {
+	w, rounds := c.world, min(probeRounds, maxProbeTouches/max(1, len(paths)))
+	if rounds == 0 || len(paths) == 0 {
+		return nil
+	}
+	c.trace(fmt.Sprintf("probe: each object is touched once a second, %s", cli.Plural(rounds, "time")))
+	c.hidesTouches = true
+	for range rounds {
+		c.touch(paths)
+		next := w.Now().Add(sim.Second)
+		if err := c.advanceUntil(func() bool { return w.Now() >= next }); err != nil || !w.running() {
+			return err
+		}
+	}
+	_, err := c.awaitConvergence(" (while the probe touched each object once a second)")
+	return err
+}
+
+// touch changes an annotation of the objects at paths.
+func (c *clusterRun) touch(paths []string) {
+	c.checker.Touch(c.world.Now())
 	for _, path := range paths {
 		c.send(protocol.Command{Touch: path})
 	}
-	_, err := c.awaitConvergence(fmt.Sprintf(" (while watches are %s late)", probeDelay))
-	c.send(protocol.Command{Watch: &protocol.WatchFault{Resource: protocol.AllResources}})
-	return err
 }
