@@ -1,5 +1,5 @@
 // Command manager is an operator for Widgets, laid out as kubebuilder does it. It knows nothing of Gyre. The flag --bug
-// switches on one of six mistakes that published operators have made.
+// switches on one of seven mistakes that are common in operators.
 package main
 
 import (
@@ -20,7 +20,7 @@ import (
 
 func main() {
 	var bug controller.Bug
-	flag.Var(&bug, "bug", "a mistake to make: fight, default, timestamp, twice, finalizer or status")
+	flag.Var(&bug, "bug", "a mistake to make: fight, default, timestamp, twice, finalizer, status or stale")
 	leaderElect := flag.Bool("leader-elect", false, "let only one replica be active at a time")
 	flag.Parse()
 	ctrl.SetLogger(zap.New())

@@ -16,6 +16,7 @@ const (
 	Twice     Bug = "twice"     // it counts pods in its cache, and creates the missing ones with generated names
 	Finalizer Bug = "finalizer" // its cleanup fails if it has been done already
 	Status    Bug = "status"    // it drops a failed update of the status, and ignores the event that would repair that
+	Stale     Bug = "stale"     // it avoids conflicts by updating its cached copy without a resource version
 )
 
 func (b *Bug) String() string { return string(*b) }
@@ -23,7 +24,7 @@ func (b *Bug) String() string { return string(*b) }
 // Set implements flag.Value.
 func (b *Bug) Set(name string) error {
 	*b = Bug(name)
-	if all := []Bug{Fight, Default, Timestamp, Twice, Finalizer, Status}; !slices.Contains(all, *b) {
+	if all := []Bug{Fight, Default, Timestamp, Twice, Finalizer, Status, Stale}; !slices.Contains(all, *b) {
 		return fmt.Errorf("there is no such bug (have %v)", all)
 	}
 	return nil

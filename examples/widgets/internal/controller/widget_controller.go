@@ -88,6 +88,10 @@ func (r *WidgetReconciler) reconcileInventory(ctx context.Context, w *widgetsv1.
 		}
 		return ctrl.SetControllerReference(w, entry, r.Scheme())
 	})
+	if err == nil && r.Bug == Stale {
+		entry.ResourceVersion = ""
+		err = r.Update(ctx, entry)
+	}
 	return err
 }
 
