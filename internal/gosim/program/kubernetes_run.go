@@ -37,6 +37,7 @@ type clusterRun struct {
 	lastError   string               // the operator's last line of output that logs an error
 	hasLease    bool                 // some replica has held a lease
 	lastFault   sim.Time             // when a write fault last struck
+	staleUntil  sim.Time             // when the operator has caught up with the watch faults that have ended
 	lastDown    sim.Time             // when a replica or the control plane was last seen down, other than at its start
 
 	hidesTouches bool // the probe makes too many to give each a line of the trace
@@ -111,9 +112,7 @@ func (c *clusterRun) disturbWatches(d *harness.Directive) string {
 	c.trace(formatDirective(d))
 	c.watchFaults = append(c.watchFaults, d)
 	c.world.timeline.Add(c.world.Now().Add(d.For), func() {
-		c.trace(d.Verb + " " + d.Word + " ends")
-		c.watchFaults = slices.DeleteFunc(c.watchFaults, func(other *harness.Directive) bool { return other == d })
-		c.sendWatchFault(d.Word)
+		c.endWatchFault(d)
 		// Only at its end is it known whether the fault could have any effect. Tell the user if not.
 		if !c.watched[d.Word] {
 			c.world.timeline.Skip(formatDirective(d), "the operator does not watch "+d.Word)
@@ -121,6 +120,44 @@ func (c *clusterRun) disturbWatches(d *harness.Directive) string {
 	})
 	c.sendWatchFault(d.Word)
 	return ""
+}
+
+// relistTime is how long a client may take to list a resource anew after its watch has expired. The reflector of
+// client-go backs off before each attempt, at first for about a second.
+const relistTime = 5 * sim.Second
+
+// endWatchFault ends a fault of watches, unless it has ended already.
+func (c *clusterRun) endWatchFault(d *harness.Directive) {
+	if !slices.Contains(c.watchFaults, d) {
+		return
+	}
+	c.trace(d.Verb + " " + d.Word + " ends")
+	c.watchFaults = slices.DeleteFunc(c.watchFaults, func(other *harness.Directive) bool { return other == d })
+	c.sendWatchFault(d.Word)
+	catchUp := d.Span // the last delayed event is still under way
+	if d.Verb == kube.ExpireWatch {
+		catchUp = relistTime
+	}
+	c.staleUntil = max(c.staleUntil, c.world.Now().Add(catchUp))
+}
+
+// excusesLoop reports whether v is a hot loop that a fault of watches may have caused. An operator that has not yet seen
+// the deletion of an object recreates its children as fast as the garbage collector deletes them, and rightly stops
+// when it does. Such a loop costs much CPU time, so the faults end at once. A loop that outlasts them is reported then.
+func (c *clusterRun) excusesLoop(v *kube.Violation) bool {
+	now := c.world.Now()
+	if !v.Runaway || len(c.watchFaults) == 0 && now >= c.staleUntil {
+		return false
+	}
+	c.checker.Disturb(now)
+	for _, d := range c.watchFaults {
+		c.soon(func() { c.endWatchFault(d) })
+	}
+	note := "a hot loop is no violation while a fault keeps the operator's cache stale: " + v.Class
+	if outcome := &c.world.outcome; !slices.Contains(outcome.Unjudged, note) {
+		outcome.Unjudged = append(outcome.Unjudged, note)
+	}
+	return true
 }
 
 // sendWatchFault tells the control plane the combined effect of the faults of a resource's watches.
@@ -196,7 +233,9 @@ func (c *clusterRun) handleRecord(r *protocol.Record) (string, error) {
 	case r.Stored != nil: // a write has reached etcd
 		write, violations, err := c.checker.Store(c.world.Now(), r.Stored)
 		for _, v := range violations {
-			c.violate(v)
+			if !c.excusesLoop(v) {
+				c.violate(v)
+			}
 		}
 		if write != nil && (!c.hidesTouches || write.Writer.Role != protocol.Injector) {
 			return write.String(), err

@@ -62,6 +62,22 @@ func TestClusterRunsWithAFakeControlPlane(t *testing.T) {
 		}
 	})
 
+	t.Run("a hot loop is excused only while the cache is stale", func(t *testing.T) {
+		for fault, wantExcused := range map[string]bool{
+			"9s late-watch pods by=2s for=5s": true, "8s late-watch pods by=2s for=1s": true, "7s expire-watch pods for=1s": true,
+			"6s late-watch pods by=2s for=1s": false,
+		} {
+			o, err := Run(planOf(t, fault+"\n10s delete a.yaml\n"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			isNoted := strings.Contains(strings.Join(o.Unjudged, "\n"), "cache stale: services is created and deleted")
+			if isNoted != wantExcused || (o.Violation == nil) != wantExcused {
+				t.Errorf("%s: got the violation %v and the notes %q", fault, o.Violation, o.Unjudged)
+			}
+		}
+	})
+
 	t.Run("an operator that does nothing has no verdict", func(t *testing.T) {
 		if o, err := Run(planOf(t, "")); err != nil || !strings.Contains(o.Unknown(), "the operator wrote nothing") {
 			t.Errorf("got %+v and the error %v", o, err)

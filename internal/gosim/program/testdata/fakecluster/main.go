@@ -2,6 +2,7 @@
 // argument it is an operator that only prints what it was given.
 //
 // The fake speaks for the operator, too: it answers each apply with a pod, and with a second one if watches are late.
+// It answers a delete by creating and deleting a service many times.
 package main
 
 import (
@@ -36,6 +37,16 @@ func main() {
 			fault = c.Arm
 		case c.Apply == "crd.yaml":
 			report(protocol.Record{Failure: &protocol.Failure{File: c.Apply, Line: 1, Message: "no"}})
+		case c.Delete != "": // a hot loop
+			service := protocol.Stored{Object: protocol.Object{Resource: "services", Name: "a"}, Created: true}
+			service.Writer = protocol.Writer{Name: "op2", Role: protocol.Operator}
+			for range 30 {
+				for _, service.Content = range []json.RawMessage{json.RawMessage(`{}`), nil} {
+					report(protocol.Record{Stored: &service})
+					time.Sleep(time.Millisecond)
+				}
+			}
+			report(protocol.Record{Done: true})
 		case c.Apply != "":
 			for i := range pods {
 				pod := protocol.Object{Resource: "pods", Name: fmt.Sprint("a-0000", i)}
