@@ -208,8 +208,7 @@ func (f *HostingFinding) String() string {
 	}
 	fmt.Fprintf(&b, "%s, %s: %s\n", where, f.Bucket, f.Text)
 	indented := strings.ReplaceAll(strings.TrimSuffix(f.Plan.String(), "\n"), "\n", "\n    ")
-	before, after := f.From, len(f.Plan.Steps)
-	fmt.Fprintf(&b, "%s shrunk to %d\n\n    %s\n", cli.Plural(before, "directive"), after, indented)
+	fmt.Fprintf(&b, "%s\n\n    %s\n", cli.Shrunk(f.From, len(f.Plan.Steps)), indented)
 	fmt.Fprintf(&b, "\n# %s\n%s\n", trace.Legend, strings.Join(f.Trace, "\n"))
 	if f.Repeat != "" {
 		fmt.Fprintf(&b, "\nreproduce: %s\n", f.Repeat)

@@ -72,7 +72,7 @@ func (f *Finding) format(plan string, steps int) string {
 	if f.Property != Stuck {
 		fmt.Fprintf(&b, "at %s, event %d, digest %016x", f.At, f.Event, f.Digest)
 		if wasShrunk := f.Plays > 0; wasShrunk {
-			fmt.Fprintf(&b, "; %s shrunk to %d in %s", cli.Plural(f.From, "directive"), steps, cli.Plural(f.Plays, "run"))
+			fmt.Fprintf(&b, "; %s in %s", cli.Shrunk(f.From, steps), cli.Plural(f.Plays, "run"))
 		}
 		b.WriteByte('\n')
 	}

@@ -115,7 +115,7 @@ func (j *Judge) Record() *Recorder {
 	return j.record
 }
 
-// Histories returns what was recorded: terminators first, each kind in the order of its first operation.
+// Histories returns what was recorded, in the order of each history's first operation.
 func (r *Recorder) Histories() []History { return r.histories }
 
 // Marks returns faults and changes of leader.

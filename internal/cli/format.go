@@ -45,3 +45,11 @@ func Quote(word string) string {
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
+
+// Shrunk says what shrinking has done to the number of a scenario's directives.
+func Shrunk(before, after int) string {
+	if before == after {
+		return Plural(before, "directive") + " kept"
+	}
+	return fmt.Sprintf("%s shrunk to %d", Plural(before, "directive"), after)
+}

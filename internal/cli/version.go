@@ -9,6 +9,10 @@ func Version() string {
 	if !ok {
 		return "of unknown origin"
 	}
+	return versionOf(info)
+}
+
+func versionOf(info *debug.BuildInfo) string {
 	commit, dirty := "", ""
 	for _, s := range info.Settings {
 		switch {

@@ -78,6 +78,7 @@ func (l *Log) Add(e *eventlog.Event) {
 // controller returns the track with the state of a controller.
 func (l *Log) controller(name string) *recording.Track {
 	if l.state[name] == nil {
+		l.host(name) // Run shows the tracks of known hosts, and this one may have no event
 		l.state[name] = &recording.Track{Kind: recording.Process, Host: name}
 	}
 	return l.state[name]
