@@ -12,9 +12,18 @@ import (
 // Builds are not counted.
 func BenchmarkSmallTests(b *testing.B) {
 	const tests, seeds = 3, 20_000
-	for _, c := range []Config{{Skip: "InBubble"}, {Run: "InBubble"}} {
-		b.Run("gyre"+c.Run, func(b *testing.B) {
+	for _, line := range []struct {
+		name   string
+		config Config
+		tests  int
+	}{
+		{"gyre", Config{Skip: "InBubble"}, tests},
+		{"gyreOneTest", Config{Run: "Account$"}, 1},
+		{"gyreInBubble", Config{Run: "InBubble"}, tests},
+	} {
+		b.Run(line.name, func(b *testing.B) {
 			var built time.Duration
+			c, tests := line.config, line.tests
 			c.Patterns, c.First, c.Count, c.Workers, c.Timeout = []string{"./testdata/small"}, 1, seeds, 1, time.Minute
 			c.Found = func(f *Failure) { b.Error(f.Output) }
 			c.Show = func(p Progress) {
@@ -25,7 +34,7 @@ func BenchmarkSmallTests(b *testing.B) {
 			if r, err := Run(b.Context(), &c); err != nil || len(r.Passed) != tests {
 				b.Fatal(r, err)
 			}
-			b.ReportMetric(tests*seeds/(cpuTime()-built).Seconds(), "schedules/s")
+			b.ReportMetric(float64(tests*seeds)/(cpuTime()-built).Seconds(), "schedules/s")
 		})
 	}
 	b.Run("synctestRace", func(b *testing.B) {
