@@ -30,6 +30,9 @@ func (c *controller) Canon(v *sim.Canon) {
 	c.limiter.canon(v)
 	c.canonMesh(v)
 	c.canonRouters(v)
+	for _, n := range c.notices {
+		v.Ref("notice", model.ClassTerm, uint64(n.term))
+	}
 	c.canonValidator(v)
 	c.sessions.canon(v)
 	c.canonClients(v)

@@ -25,8 +25,9 @@ type controller struct {
 	nodeIndex []int32 // by node id: for a router its place in channels plus 1, for a peer its negated place, otherwise 0
 
 	db              db
-	gossip          *gossip.Store // nil except in ziti-gossip
-	results         []result      // by index modulo resultsMax
+	gossip          *gossip.Store  // nil except in ziti-gossip
+	notices         []deleteNotice // only with the fix for S03
+	results         []result       // by index modulo resultsMax
 	ops             []writeOp
 	opsFree         []uint32
 	serial          uint64

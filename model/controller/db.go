@@ -263,6 +263,9 @@ func (c *controller) Apply(index, term uint64, e *model.Entry) {
 	c.noteDeletedRows()
 	*c.resultSlot(index) = result{index: index, code: code} // kept until the proposer is told the outcome
 	c.out.Note(model.Msg{Kind: model.NoteApplied, Index: index, Aux: term, Code: code, Body: e})
+	if code == model.OK { // before the commit, so that no crash loses a notice
+		c.trackOperatorDeletes(e)
+	}
 	c.persist(index, e, code)
 	if code == model.OK {
 		c.notifyApplied(index, e)
@@ -279,7 +282,6 @@ func (c *controller) notifyApplied(index uint64, e *model.Entry) {
 		c.afterIdealApply(index, e)
 		return
 	}
-	c.trackOperatorDeletes(e)
 	switch e.Verb {
 	case model.CreateTerm:
 		if c.release == model.Reference {

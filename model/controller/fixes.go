@@ -1,47 +1,12 @@
 package controller
 
 import (
-	"slices"
-
 	"gyre/model"
 	"gyre/sim"
 )
 
 // This file has the controller's part of the fixes for suspects of ziti-2.1.0. They are Gyre's, not OpenZiti's. Each
 // is as narrow as possible, because campaigns treat whatever a fix removes as a known bug.
-
-// trackOperatorDeletes tells each router which of its terminators an operator has deleted with the log entry e, so that
-// the router can create them again. OpenZiti does not do this: it is an optional fix (S03). The controller remembers
-// the ids in ch.deleted, to repeat the notices after a reconnect.
-func (c *controller) trackOperatorDeletes(e *model.Entry) {
-	if !c.cfg.Cured.Has(fixTellOfDeletes) {
-		return
-	}
-
-	switch e.Origin {
-	case model.ByOperator:
-		for _, r := range c.db.justDeleted {
-			if c.applies(fixTellOfDeletes) { // The fix is on, but this also records each time that it acts.
-				ch := c.channel(r.router)
-				ch.deleted = append(ch.deleted, r.term)
-				c.send(ch, model.Msg{Kind: model.TermDeleted, Term: r.term})
-			}
-		}
-	case model.ByRouter: // A router that creates or removes a terminator itself needs no more notices about it.
-		if ch := c.channel(e.Router); ch != nil {
-			ch.deleted = slices.DeleteFunc(ch.deleted, func(id model.TermID) bool {
-				return id == e.Term || slices.Contains(e.Terms, id)
-			})
-		}
-	}
-}
-
-// repeatDeleteNotices tells a router that has connected of the deletes that it may have missed (S03).
-func (c *controller) repeatDeleteNotices(ch *channel) {
-	for _, id := range ch.deleted {
-		c.send(ch, model.Msg{Kind: model.TermDeleted, Term: id})
-	}
-}
 
 // retryPause is how long a router waits before it repeats a create whose refusal may not last.
 const retryPause = 10 * sim.Second

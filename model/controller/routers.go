@@ -16,8 +16,6 @@ type channel struct {
 	untrackedConn sim.ConnID   // a connection that is open but not in the table (B42)
 	// release of the router, in a run with several releases; 0 if it is that of this controller
 	release model.Release
-	// deleted has, with the fix for S03, the terminators that an operator has deleted and that the router still lacks.
-	deleted []model.TermID
 }
 
 // backlogMsg is a message that waits for room in a full send queue.

@@ -17,6 +17,7 @@ type snapshot struct {
 	touched []stamp
 	fences  []fenced // ascending by id
 	drained drainedSet
+	notices []deleteNotice
 }
 
 // Canon implements sim.Canonical. It writes the snapshot's rows and policies to a state fingerprint. A trace shows
@@ -48,6 +49,7 @@ func (s *snapshot) Canon(c *sim.Canon) {
 func (c *controller) Snapshot() raftlog.Snapshot {
 	d := &c.db
 	s := &snapshot{applied: d.applied, touched: slices.Clone(d.serviceEdits), fences: d.fences.list(), drained: d.drained}
+	s.notices = slices.Clone(c.notices)
 	s.rows = make([]row, 0, len(d.rowByTerm))
 	for i := range d.byRouter {
 		stored := d.byRouter[i]
@@ -171,6 +173,7 @@ func (c *controller) installSnapshot(snap *snapshot, oldRowKeys, oldPolicyKeys [
 	c.installFences(snap.fences)
 	database.drained = snap.drained
 	c.saveDrained(database.drained)
+	c.installNotices(snap.notices)
 
 	// Saving the applied index commits the records.
 	c.saveApplied()

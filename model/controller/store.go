@@ -21,6 +21,7 @@ const (
 	fileFences   // by terminator id, of the reference
 	fileClients  // by program and service
 	fileDrained  // by terminator id, of ziti-gossip
+	fileNotices  // by terminator id, with the fix for S03
 )
 
 // Slots of fileMeta.
@@ -184,6 +185,7 @@ func (c *controller) loadDB(disk *sim.Disk[model.Msg]) {
 	if base, ok := disk.Get(fileMeta, slotBase); ok {
 		snap, ok := base.Body.(*snapshot)
 		sim.Assert(ok, "the base record holds no snapshot")
+		c.loadNotices(disk) // so that the old ones are erased
 		c.installSnapshot(snap, disk.Slots(fileRows), disk.Slots(filePolicies))
 		return
 	}
@@ -203,6 +205,7 @@ func (c *controller) loadDB(disk *sim.Disk[model.Msg]) {
 	database.loadRows(disk, c.out)
 	database.loadFences(disk)
 	database.drained.load(disk)
+	c.loadNotices(disk)
 }
 
 // applyGenesis applies the genesis entries as indexes 1, 2, ... at time 0.

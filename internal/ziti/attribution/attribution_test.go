@@ -232,6 +232,9 @@ func TestRareViolationsBelongToKnownBugs(t *testing.T) {
 		"narrow-window-after-restart": "reachable=S38",
 		"neighbour-fails-otherwise":   "reachable=S19",
 		"storm-then-no-quorum":        "no-storm=S11",
+		"notice-lost-in-crash":        "no-missing=S03",
+		"notice-across-restart":       "reachable=S03",
+		"notice-in-snapshot":          "reachable=S03",
 	} {
 		text, err := os.ReadFile(filepath.Join("testdata", name+".txt"))
 		if err != nil {
