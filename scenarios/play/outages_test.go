@@ -72,3 +72,13 @@ func TestRemediesAreTestedByReplay(t *testing.T) {
 		}
 	}
 }
+
+func TestRemedyThatHelpsSomeClientsNamesTheirController(t *testing.T) {
+	p := plantest.Parse(t, "# out of reach.\n\ncluster controllers=3 routers=1\nservice web on rtr1\nseed 1\n\n"+
+		"0s disconnect rtr1->ctl1\n0s disconnect rtr1->ctl2\n1m delete web on rtr1\nsettle 20m\n")
+	const want = "restart rtr1 (simulated: helps only clients that ask ctl3)"
+	got := play.Outages(plantest.Play(t, p, "ziti-2.1.0", play.Options{}))
+	if len(got) != 1 || len(got[0].Hosts) != 1 || !strings.Contains(got[0].Hosts[0].Played, want) {
+		t.Errorf("got %+v, want %q", got, want)
+	}
+}

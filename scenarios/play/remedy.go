@@ -2,6 +2,7 @@ package play
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"gyre/checker/outage"
@@ -64,22 +65,27 @@ type remedyWatcher struct {
 	*view.View
 	service     model.ServiceID
 	after       sim.Time
-	recoveredAt sim.Time // recoveredAt is when the service became reachable, or sim.Never.
-	relapsedAt  sim.Time // relapsedAt is when it became unreachable again, or sim.Never.
+	names       func(sim.NodeID) string
+	blindBefore []sim.NodeID // blindBefore has the controllers whose clients could not reach the service before the remedy.
+	recoveredAt sim.Time     // recoveredAt is when the service became reachable, or sim.Never.
+	relapsedAt  sim.Time     // relapsedAt is when it became unreachable again, or sim.Never.
 }
 
 // newRemedyWatcher returns an observer that tells whether a remedy ends an outage of a service. From the given time on,
 // it records when the service first becomes reachable, and when it first becomes unreachable again.
 func newRemedyWatcher(cfg *model.Config, service model.ServiceID, after sim.Time) *remedyWatcher {
 	w := &remedyWatcher{View: view.New(cfg), service: service, after: after, recoveredAt: sim.Never, relapsedAt: sim.Never}
+	w.names = func(id sim.NodeID) string { return cfg.Names.Name(sim.Nodes, uint64(id)) }
 	// Start from the log entries that precede the run.
 	for i := range cfg.Genesis {
 		w.Begin(&cfg.Genesis[i])
 	}
 	w.Changed = func(int32) {
 		// Blind lists the controllers whose clients cannot reach the service.
-		switch reached := len(w.Blind(service)) == 0; {
+		blind := w.Blind(service)
+		switch reached := len(blind) == 0; {
 		case w.Now < w.after: // The remedy has not been applied yet.
+			w.blindBefore = blind
 		case reached && w.recoveredAt == sim.Never:
 			w.recoveredAt = w.Now
 		case !reached && w.recoveredAt != sim.Never && w.relapsedAt == sim.Never:
@@ -90,7 +96,16 @@ func newRemedyWatcher(cfg *model.Config, service model.ServiceID, after sim.Time
 }
 
 func (x *remedyWatcher) text(end sim.Time) string {
+	// A controller to which the router has no connection stays without the service, whatever the remedy does.
+	var helped []string
+	for _, ctl := range x.blindBefore {
+		if !slices.Contains(x.Blind(x.service), ctl) {
+			helped = append(helped, x.names(ctl))
+		}
+	}
 	switch {
+	case x.recoveredAt == sim.Never && len(helped) > 0:
+		return "(simulated: helps only clients that ask " + strings.Join(helped, " or ") + ")"
 	case x.recoveredAt == sim.Never:
 		return "(simulated: does not help)"
 	case x.relapsedAt < end:
