@@ -25,8 +25,14 @@ import (
 	"gyre/sim"
 )
 
-// neighbours is the number of further seeds for which a fix has to work. They follow the seed of the violation.
-const neighbours = 2
+const (
+	// neighbours is the number of further seeds for which a fix has to work. They follow the seed of the violation.
+	neighbours = 2
+
+	// A seed with which the cluster loses its quorum for good shows nothing about a fix, and the next one takes its place.
+	// farthestNeighbour limits that.
+	farthestNeighbour = 12
+)
 
 // A RunFunc runs a scenario like play.Run.
 type RunFunc func(p *plan.Plan, o play.Options) (*play.Outcome, error)
@@ -70,6 +76,9 @@ func (e *experiment) bugs(property string) []string {
 		return namesOf(regressions.List())
 	}
 	if fixes := e.fixesThatRemove(property); fixes != 0 {
+		return namesOf(fixes.List())
+	}
+	if fixes := e.fixesForOtherSeed(property); fixes != 0 {
 		return namesOf(fixes.List())
 	}
 	// If switching the regressions off did not help, a documented bug may have failed those trials. Rule that out.
@@ -170,6 +179,23 @@ func (e *experiment) fixesThatRemove(property string) model.Suspects {
 	return fix
 }
 
+// fixesForOtherSeed is for a violation whose seed cannot tell whether the candidates help, because with them it costs the
+// cluster its quorum. It returns the fixes that remove the violation for a neighbouring seed that has it, too.
+func (e *experiment) fixesForOtherSeed(property string) model.Suspects {
+	candidates := e.available(fixesFor(property))
+	if candidates == 0 || !e.lacksQuorum(property, trialKey{fixes: candidates}) {
+		return 0
+	}
+	for n := sim.Seed(1); n <= farthestNeighbour; n++ {
+		if o := e.trial(trialKey{neighbour: n}); o != nil && o.Fault == nil && o.Breaks(property) {
+			if fixes := newExperiment(o, e.run).fixesThatRemove(property); fixes != 0 {
+				return fixes
+			}
+		}
+	}
+	return 0
+}
+
 // reduceToCandidates reduces a set of fixes with which the property holds for all seeds, and returns the candidates
 // that turn out to be needed, if any.
 func (e *experiment) reduceToCandidates(property string, start, candidates model.Suspects) model.Suspects {
@@ -267,12 +293,24 @@ func (e *experiment) holdsWithSomeFixSet(property string, key trialKey) (found t
 
 // holdsForAllSeeds reports whether the property holds in a trial, for the seed of the violation and its neighbours.
 func (e *experiment) holdsForAllSeeds(property string, key trialKey) bool {
-	for key.neighbour = 0; key.neighbour <= neighbours; key.neighbour++ {
-		if !e.holds(property, key) {
+	if key.neighbour = 0; !e.holds(property, key) {
+		return false
+	}
+	confirmed := 0
+	for key.neighbour = 1; key.neighbour <= farthestNeighbour && confirmed < neighbours; key.neighbour++ {
+		if e.holds(property, key) {
+			confirmed++
+		} else if !e.lacksQuorum(property, key) {
 			return false
 		}
 	}
-	return true
+	return confirmed == neighbours
+}
+
+// lacksQuorum reports whether a trial leaves the property undecided because its cluster has lost the quorum.
+func (e *experiment) lacksQuorum(property string, key trialKey) bool {
+	o := e.trial(key)
+	return o != nil && o.Fault == nil && o.Limit == nil && o.Report.Verdict(property).NoQuorum
 }
 
 // holds reports whether a trial is free of the violation. If the scenario costs the cluster its quorum, no fix can meet

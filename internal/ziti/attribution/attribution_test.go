@@ -232,6 +232,8 @@ func TestRareViolationsBelongToKnownBugs(t *testing.T) {
 		"narrow-window-after-restart": "reachable=S38",
 		"neighbour-fails-otherwise":   "reachable=S19",
 		"storm-then-no-quorum":        "no-storm=S11",
+		"neighbour-without-quorum":    "no-orphan=S43",
+		"fix-without-quorum":          "no-orphan=S05",
 		"notice-lost-in-crash":        "no-missing=S03",
 		"notice-across-restart":       "reachable=S03",
 		"notice-in-snapshot":          "reachable=S03",
