@@ -141,9 +141,10 @@ func (c *clusterRun) endWatchFault(d *harness.Directive) {
 	c.staleUntil = max(c.staleUntil, c.world.Now().Add(catchUp))
 }
 
-// excusesLoop reports whether v is a hot loop that a fault of watches may have caused. An operator that has not yet seen
-// the deletion of an object recreates its children as fast as the garbage collector deletes them, and rightly stops
-// when it does. Such a loop costs much CPU time, so the faults end at once. A loop that outlasts them is reported then.
+// excusesLoop reports whether v is a hot loop that a fault of watches may have caused. An operator that has not yet
+// seen the deletion of an object recreates its children as fast as the garbage collector deletes them, and rightly
+// stops when it sees it. Such a loop costs much CPU time, so the faults end at once. A loop that outlasts them is
+// reported then.
 func (c *clusterRun) excusesLoop(v *kube.Violation) bool {
 	now := c.world.Now()
 	if !v.Runaway || len(c.watchFaults) == 0 && now >= c.staleUntil {
