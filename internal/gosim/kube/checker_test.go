@@ -385,3 +385,17 @@ func TestProbeLeavesOutWhatTheUserCreatedEarlier(t *testing.T) {
 		t.Errorf("got %s, and %q in all", got, s.ProbePaths(0))
 	}
 }
+
+func TestRunDoesNotEndBeforeTheLastCreationOfTheReference(t *testing.T) {
+	const job = `{'metadata':{'generateName':'a-'}}`
+	s := newScript(t, referenceOf(t, func(s *script, _ int) {
+		s.put("op1", "jobs/a-first", job)
+		s.now = s.now.Add(sim.Minute)
+		s.put("op1", "jobs/a-later", job)
+	}))
+	s.put("op1", "jobs/a-first", job)
+	s.put("op2", "jobs/a-again", job)
+	if early, late := s.MayEndEarly(s.now.Add(QuietPeriod)), s.MayEndEarly(s.now.Add(2*sim.Minute)); early || !late {
+		t.Errorf("before the last creation: %v; after it: %v", early, late)
+	}
+}

@@ -50,6 +50,8 @@ type Reference struct {
 	peaks       map[siblingGroup]int
 	transitions map[transition]bool
 	ends        []snapshot
+	// lastCreation is when the operator last created an object in any of the runs.
+	lastCreation sim.Time
 }
 
 // NewReference returns the reference of one or more runs.
@@ -61,8 +63,20 @@ func NewReference(runs []*Summary) *Reference {
 		}
 		maps.Copy(r.transitions, s.transitions)
 		r.ends = append(r.ends, s.end)
+		for _, w := range s.writes {
+			if w.Effect == Creates && w.Writer.Role == protocol.Operator {
+				r.lastCreation = max(r.lastCreation, w.At)
+			}
+		}
 	}
 	return r
+}
+
+// MayEndEarly reports whether a run with faults has reached the end state of the reference for good. That state proves
+// nothing while the operator's timers still create objects in runs without faults: a duplicate may stand in for an
+// object that is yet to come.
+func (c *Checker) MayEndEarly(now sim.Time) bool {
+	return c.reference != nil && now > c.reference.lastCreation && c.IsQuiet(now) && c.CheckEndState(now) == nil
 }
 
 // A siblingGroup is the objects of one resource that the operator has created for one parent. The parent is their first

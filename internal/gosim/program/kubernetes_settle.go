@@ -89,8 +89,7 @@ func (c *clusterRun) advanceUntil(done func() bool) error {
 func (c *clusterRun) hasRecovered() bool {
 	w := c.world
 	hasFailedOver := c.lastDown == 0 || w.Now().Sub(c.lastDown) >= failoverTime
-	return c.hasReference && len(w.plan.Expect) == 0 && len(c.queue) == 0 && hasFailedOver &&
-		c.checker.IsQuiet(w.Now()) && c.checker.CheckEndState(w.Now()) == nil
+	return len(w.plan.Expect) == 0 && len(c.queue) == 0 && hasFailedOver && c.checker.MayEndEarly(w.Now())
 }
 
 // awaitConvergence runs the cluster until its writes pause, for at most loopTime, and reports whether they did. If not,
