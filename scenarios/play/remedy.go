@@ -66,7 +66,7 @@ type remedyWatcher struct {
 	service     model.ServiceID
 	after       sim.Time
 	names       func(sim.NodeID) string
-	blindBefore []sim.NodeID // blindBefore has the controllers whose clients could not reach the service before the remedy.
+	blindBefore []sim.NodeID // blindBefore is what Blind returned before the remedy.
 	recoveredAt sim.Time     // recoveredAt is when the service became reachable, or sim.Never.
 	relapsedAt  sim.Time     // relapsedAt is when it became unreachable again, or sim.Never.
 }
@@ -74,8 +74,10 @@ type remedyWatcher struct {
 // newRemedyWatcher returns an observer that tells whether a remedy ends an outage of a service. From the given time on,
 // it records when the service first becomes reachable, and when it first becomes unreachable again.
 func newRemedyWatcher(cfg *model.Config, service model.ServiceID, after sim.Time) *remedyWatcher {
-	w := &remedyWatcher{View: view.New(cfg), service: service, after: after, recoveredAt: sim.Never, relapsedAt: sim.Never}
-	w.names = func(id sim.NodeID) string { return cfg.Names.Name(sim.Nodes, uint64(id)) }
+	w := &remedyWatcher{
+		View: view.New(cfg), service: service, after: after, recoveredAt: sim.Never, relapsedAt: sim.Never,
+		names: func(id sim.NodeID) string { return cfg.Names.Name(sim.Nodes, uint64(id)) },
+	}
 	// Start from the log entries that precede the run.
 	for i := range cfg.Genesis {
 		w.Begin(&cfg.Genesis[i])

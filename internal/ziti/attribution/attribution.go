@@ -29,8 +29,8 @@ const (
 	// neighbours is the number of further seeds for which a fix has to work. They follow the seed of the violation.
 	neighbours = 2
 
-	// A seed with which the cluster loses its quorum for good shows nothing about a fix, and the next one takes its place.
-	// farthestNeighbour limits that.
+	// A seed with which the cluster loses its quorum for good shows nothing about a fix, and the next one takes its
+	// place. farthestNeighbour limits that.
 	farthestNeighbour = 12
 )
 
@@ -179,8 +179,8 @@ func (e *experiment) fixesThatRemove(property string) model.Suspects {
 	return fix
 }
 
-// fixesForOtherSeed is for a violation whose seed cannot tell whether the candidates help, because with them it costs the
-// cluster its quorum. It returns the fixes that remove the violation for a neighbouring seed that has it, too.
+// fixesForOtherSeed is for a violation whose seed cannot tell whether the candidates help, because with them it costs
+// the cluster its quorum. It returns the fixes that remove the violation for a neighbouring seed that has it, too.
 func (e *experiment) fixesForOtherSeed(property string) model.Suspects {
 	candidates := e.available(fixesFor(property))
 	if candidates == 0 || !e.lacksQuorum(property, trialKey{fixes: candidates}) {
@@ -293,7 +293,8 @@ func (e *experiment) holdsWithSomeFixSet(property string, key trialKey) (found t
 
 // holdsForAllSeeds reports whether the property holds in a trial, for the seed of the violation and its neighbours.
 func (e *experiment) holdsForAllSeeds(property string, key trialKey) bool {
-	if key.neighbour = 0; !e.holds(property, key) {
+	key.neighbour = 0
+	if !e.holds(property, key) {
 		return false
 	}
 	confirmed := 0

@@ -178,6 +178,23 @@ func TestThrottledRouterIsAcceptedByDesign(t *testing.T) {
 	}
 }
 
+func TestTimeoutShorterThanACommitIsAcceptedByDesign(t *testing.T) {
+	const text = "# test: a scenario.\n\ncluster controllers=2 routers=1\nservices 192 on rtr1 terminators=2\nseed 1\n" +
+		"set latency=400ms jitter=400ms request-timeout=%s\nlink ctl1<->routers latency=70ms\n\n10s crash ctl1\nsettle 1h\n"
+	if got := attribute(t, "reference", fmt.Sprintf(text, "1s")); got != "reachable=short-timeout" {
+		t.Errorf("got %q", got)
+	}
+	for timeout, want := range map[string]bool{"1199ms": true, "1200ms": false} {
+		p, err := plan.Parse("test.txt", fmt.Sprintf(text, timeout))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := timesOutBeforeCommit(p); got != want {
+			t.Errorf("with a timeout of %s and a round trip of 1.2s, the limit is reached: %v", timeout, got)
+		}
+	}
+}
+
 // The scenario's own limit cannot be kept, whatever is fixed.
 func TestUnexplainedOutageHasItsSymptomAsCause(t *testing.T) {
 	got := attribute(t, "ziti-2.1.0", header+"service web on rtr1\nseed 1\nset reachable-within=20s\n\n"+

@@ -3,6 +3,7 @@ package attribution
 import (
 	"slices"
 
+	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )
@@ -25,12 +26,37 @@ var limits = []*designLimit{{
 	isReached: func(p *plan.Plan) bool {
 		return slices.ContainsFunc(p.Settings, isThrottle) && mostTerminatorsOfOneRouter(p) >= manyTerminators
 	},
-	lift: func(p *plan.Plan) *plan.Plan {
-		p = p.Clone()
-		p.Settings = slices.DeleteFunc(p.Settings, isThrottle)
-		return p
+	lift: withoutSettings(isThrottle),
+}, {
+	Bug: Bug{
+		Name: "short-timeout", Title: "every create times out, so the router sends one at a time",
+		Known: "by design: the scenario's request-timeout is shorter than a write takes",
 	},
+	property: "reachable",
+	isReached: func(p *plan.Plan) bool {
+		return timesOutBeforeCommit(p) && mostTerminatorsOfOneRouter(p) >= manyTerminators
+	},
+	lift: withoutSettings(func(s plan.Setting) bool { return s.Name == "request-timeout" }),
 }}
+
+// withoutSettings returns a function that copies a scenario without the selected settings.
+func withoutSettings(selected func(plan.Setting) bool) func(*plan.Plan) *plan.Plan {
+	return func(p *plan.Plan) *plan.Plan {
+		p = p.Clone()
+		p.Settings = slices.DeleteFunc(p.Settings, selected)
+		return p
+	}
+}
+
+// timesOutBeforeCommit reports whether routers wait for a reply less long than the leader needs on average to commit a
+// write, which is one round trip to its followers.
+func timesOutBeforeCommit(p *plan.Plan) bool {
+	params := model.DefaultParams()
+	for _, s := range p.Settings {
+		_ = params.Set(s.Name, s.Value) // the parser has checked it
+	}
+	return params.RequestTimeout < 2*params.Latency+params.Jitter
+}
 
 // manyTerminators is the number of terminators that take a minute if they are created one by one, over the slowest
 // links of generated scenarios.
