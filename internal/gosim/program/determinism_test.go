@@ -2,6 +2,7 @@ package program
 
 import (
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
@@ -41,6 +42,23 @@ func TestSameSeedGivesSameDigest(t *testing.T) {
 		if len(digests) != seeds {
 			t.Errorf("%d seeds, each run %d times, give %d digests:\n%s", seeds, repeats, len(digests), text)
 		}
+	}
+}
+
+// A file that was modified in real time just before a run gets a virtual time, and an older one does not.
+func TestAgeOfFilesDoesNotChangeDigest(t *testing.T) {
+	dir := toy(t)
+	var outputs []string
+	for _, age := range []time.Duration{time.Hour, 0} {
+		modified := time.Now().Add(-age)
+		if err := os.Chtimes(filepath.Join(dir, "toy"), modified, modified); err != nil {
+			t.Fatal(err)
+		}
+		_, lines := runScenario(t, dir, "client c runs ./toy stats /proc/self/exe /proc /dev .\nsettle 1s")
+		outputs = append(outputs, strings.Join(lines, "\n"))
+	}
+	if !strings.Contains(outputs[0], "examined") || outputs[0] != outputs[1] {
+		t.Errorf("with an old executable:\n%s\nwith a new one:\n%s", outputs[0], outputs[1])
 	}
 }
 

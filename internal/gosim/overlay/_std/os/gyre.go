@@ -52,6 +52,12 @@ func gyreCountChildren(more int)
 //go:linkname gyreRunStart runtime.gyreRunStart
 func gyreRunStart() int64
 
+//go:linkname gyreClockNow runtime.gyreClockNow
+func gyreClockNow() int64
+
+//go:linkname gyreLegacy runtime.gyreLegacy
+func gyreLegacy() bool
+
 //go:linkname gyreLegacyStat runtime.gyreLegacyStat
 func gyreLegacyStat()
 
@@ -66,6 +72,9 @@ var gyreMtimes struct {
 	began int64       // the real time at which the program started
 	seen  []gyreMtime // an open-addressing hash table; inode 0 marks a free slot
 	n     int
+	// initial is the table's first storage. It is not on the heap, where it would shift the addresses of later objects
+	// in only those runs that happen to see a recent file.
+	initial [512]gyreMtime
 }
 
 type gyreMtime struct {
@@ -93,8 +102,11 @@ func gyreMtimeSlot(seen []gyreMtime, inode uint64, mtime int64) *gyreMtime {
 func gyreStoreMtime(inode uint64, mtime, offset int64) {
 	// table.seen is a hash table with open addressing and table.n entries, in which inode 0 marks a free slot.
 	table := &gyreMtimes
+	if table.seen == nil {
+		table.seen = table.initial[:]
+	}
 	if 2*table.n >= len(table.seen) {
-		grown := make([]gyreMtime, max(64, 2*len(table.seen)))
+		grown := make([]gyreMtime, 2*len(table.seen))
 		for i := range table.seen {
 			if slot := &table.seen[i]; slot.inode != 0 {
 				*gyreMtimeSlot(grown, slot.inode, slot.real) = *slot
@@ -155,7 +167,7 @@ func gyreVirtualMtime(mtime time.Time, inode uint64) time.Time {
 	// an offset from the start of the run.
 	isNewVersion := len(table.seen) == 0 || gyreMtimeSlot(table.seen, inode, realMtime).inode == 0
 	if isNewVersion {
-		offset := time.Now().UnixNano() - gyreRunStart()
+		offset := gyreFirstSeen() - gyreRunStart()
 		// In such a replay, a file that is older than the program keeps its age.
 		if age := programStart - realMtime; age > slack {
 			offset = -age
@@ -163,6 +175,16 @@ func gyreVirtualMtime(mtime time.Time, inode uint64) time.Time {
 		gyreStoreMtime(inode, realMtime, offset)
 	}
 	return time.Unix(0, gyreRunStart()+gyreMtimeSlot(table.seen, inode, realMtime).offset)
+}
+
+// gyreFirstSeen returns the virtual time for a version of a file that the program sees for the first time. Whether a
+// file needs one can depend on real time: /proc is as old as the sandbox, and the executable may just have been built.
+// So this reading of the clock must take no time, or all later ones would differ between runs.
+func gyreFirstSeen() int64 {
+	if gyreLegacy() {
+		return time.Now().UnixNano()
+	}
+	return gyreClockNow()
 }
 
 // gyreNoteChtimes records a modification time that a standalone program has set, so that it reads the same time

@@ -8,6 +8,8 @@ import _ "unsafe" // for go:linkname
 
 // gyreLegacy reports whether the process replays a failure that an earlier release of Gyre saved. The behaviour of
 // that release must then be kept, above all its clock, which stood still while a simulated host's program ran.
+//
+//go:linkname gyreLegacy
 func gyreLegacy() bool { return gyre.shared.modes&gyreModeClock == 0 }
 
 // gyreClockFrozen reports whether virtual time advances only when no goroutine is runnable.
