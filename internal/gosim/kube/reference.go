@@ -274,13 +274,13 @@ func (c *Checker) compareObjects(now snapshot) (found []difference) {
 		switch {
 		case have == want || hasRandomNames[resource]: // no difference, or one that was counted above
 		case have == 0:
-			found = append(found, difference{resource + " is missing", family + " is missing; without faults it exists",
+			found = append(found, difference{resource + " are missing", family + " is missing; without faults it exists",
 				c.lastWriteOf(family)})
 		case want == 0:
 			creation := now[family].members[0].creation
 			text := fmt.Sprintf("%s, created by %s, is left over; without faults it does not exist", family,
 				creation.Writer.Name)
-			found = append(found, difference{resource + " is left over", text, creation})
+			found = append(found, difference{resource + " are left over", text, creation})
 		default:
 			text := fmt.Sprintf("there are %d of %s; without faults there are %d", have, family, want)
 			found = append(found, difference{resource + " differ in number", text, c.lastWriteOf(family)})
