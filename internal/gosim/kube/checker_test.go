@@ -270,6 +270,21 @@ func TestChildrenAreCountedPerOwner(t *testing.T) {
 		"never has more than 2")
 }
 
+func TestDuplicatesWithoutFaultsAreNoted(t *testing.T) {
+	const owned = `{'metadata':{'generateName':'a-','ownerReferences':[{'kind':'Widget','name':'a','uid':'u1'}]}}`
+	reference := referenceOf(t, func(s *script, run int) {
+		s.put("op1", "pods/a-xxxx1", owned)
+		s.put("op1", "jobs/a-xxxx1", owned)
+		if run != 1 {
+			s.put("op1", "jobs/a-xxxx2", owned)
+		}
+	})
+	notes := reference.Doubts()
+	if len(notes) != 1 || !strings.Contains(notes[0], "jobs of Widget a reaches 1 in one run and 2 in another") {
+		t.Errorf("got %q, want a note on the jobs alone", notes)
+	}
+}
+
 func TestEndStateIsComparedWithoutWhatChanceDecides(t *testing.T) {
 	const widget = `{'metadata':{'generation':%d},'status':{'observedGeneration':%d,'ready':%d,` +
 		`'at':'2026-01-01T00:00:0%[1]dZ','pod':'a-abcd%[4]d','nonce':%[4]d}}`

@@ -48,6 +48,7 @@ func (s *Summary) LastWrite() sim.Time {
 // them is left to chance, and so it may differ in a run with faults, too.
 type Reference struct {
 	peaks       map[siblingGroup]int
+	lowestPeaks map[siblingGroup]int // of the runs that have such children at all
 	transitions map[transition]bool
 	ends        []snapshot
 	// lastCreation is when the operator last created an object in any of the runs.
@@ -56,10 +57,12 @@ type Reference struct {
 
 // NewReference returns the reference of one or more runs.
 func NewReference(runs []*Summary) *Reference {
-	r := &Reference{peaks: map[siblingGroup]int{}, transitions: map[transition]bool{}}
+	r := &Reference{
+		peaks: map[siblingGroup]int{}, lowestPeaks: map[siblingGroup]int{}, transitions: map[transition]bool{},
+	}
 	for _, s := range runs {
 		for b, n := range s.peaks {
-			r.peaks[b] = max(r.peaks[b], n)
+			r.peaks[b], r.lowestPeaks[b] = max(r.peaks[b], n), min(cmp.Or(r.lowestPeaks[b], n), n)
 		}
 		maps.Copy(r.transitions, s.transitions)
 		r.ends = append(r.ends, s.end)

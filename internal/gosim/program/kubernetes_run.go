@@ -54,6 +54,9 @@ func newClusterRun(w *world, reference *kube.Reference) (*clusterRun, error) {
 		clusterSpec: declared, world: w, checker: kube.NewChecker(reference, declared.ignores),
 		hasReference: reference != nil, watched: map[string]bool{protocol.AllResources: true},
 	}
+	if reference != nil {
+		w.outcome.Unjudged = append(w.outcome.Unjudged, reference.Doubts()...)
+	}
 	const nobody = 0
 	w.roles[kube.Leader] = nobody // Declare the role, by which directives can name whichever replica leads.
 	if replicas := w.plan.operators(); len(replicas) > 0 {

@@ -228,6 +228,12 @@ func (s *Search) tally(t trial) error {
 	case t.Undecided != "":
 		s.Unjudged = append(s.Unjudged, fmt.Sprintf("seed %s has no verdict: %s", t.plan.Seed, t.Unknown()))
 	}
+	// The notes about a cluster come only from runs with faults, since only those are compared with others.
+	for _, note := range t.Unjudged {
+		if t.plan.HasCluster() && !slices.Contains(s.Unjudged, note) {
+			s.Unjudged = append(s.Unjudged, note)
+		}
+	}
 	s.histories.add(t.Outcome)
 	s.merge(t.Asserts, t.Missing)
 	return nil
