@@ -251,7 +251,7 @@ func (j *Judge) trackSend(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		session := &j.session.routers[j.routerIndex[s.Node]]
 		session.askedPolicies(m.Req)
 		if m.Kind == model.Subscribe {
-			session.subscription, session.unsubscribed = m.Req, false
+			session.subscription, session.unsubscribed, session.modelIndex = m.Req, false, m.Aux
 		}
 	case carriesReplicatedState(m.Kind) && j.hasRole(s.Node, controller):
 		j.connections.pushIndex(e.Conn, j.applied[s.Node])

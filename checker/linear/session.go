@@ -37,6 +37,7 @@ type routerSession struct {
 	policies     changes // changes of its policies in the log
 	seen         lastTold
 	subscription uint64    // its newest subscription; 0 if there is none
+	modelIndex   uint64    // the version of its data model, by its last subscription or update; 0 if it has none
 	asks         []inquiry // open questions for its policies, the newest last
 	tokens       []grant
 
@@ -112,7 +113,7 @@ func (s *session) init(routers int) { s.routers = make([]routerSession, routers)
 func (j *Judge) endSession(r *client) {
 	t := &j.session.routers[j.routerIndex[r.node]]
 	t.seen, t.subscription, t.asks, t.tokens = lastTold{}, 0, t.asks[:0], t.tokens[:0]
-	t.unsubscribed = false
+	t.unsubscribed, t.modelIndex = false, 0
 	for i := range j.keys.list {
 		if x := &j.keys.list[i]; x.router == r.node {
 			x.seen = lastTold{}
@@ -270,6 +271,13 @@ func (j *Judge) checkPolicyRead(r *client, update *answer) {
 	incremental := update.m.Kind == model.ChangeSet
 	if incremental {
 		index = update.m.Index // A change names its own place in the log.
+		// A router discards a change whose predecessor it has missed, and subscribes anew.
+		if previous := update.m.Aux; previous > known.modelIndex && known.modelIndex > 0 {
+			return
+		}
+	}
+	if incremental || update.m.Kind == model.DataState {
+		known.modelIndex = update.m.Index
 	}
 	if index == noIndex {
 		return

@@ -145,6 +145,10 @@ func TestWhichUpdatesARouterKnowsOf(t *testing.T) {
 		s.does(rtr1, sim.Effect[model.Msg]{Kind: sim.Refused, Msg: model.Msg{Kind: kind}})
 	}
 	sends := func(s *script, kind model.Kind) uint64 { return s.send(rtr1, 1, model.Msg{Kind: kind}) }
+	changeAfter := func(s *script, previous uint64) { // to a router whose model has the version 1
+		req := s.send(rtr1, 1, model.Msg{Kind: model.Subscribe, Aux: 1})
+		s.tell(ctl1, model.Msg{Kind: model.ChangeSet, Req: req, Index: 3, Aux: previous})
+	}
 	for _, c := range []struct {
 		name    string
 		history func(s *script)
@@ -160,6 +164,8 @@ func TestWhichUpdatesARouterKnowsOf(t *testing.T) {
 			refused(s, model.Subscribe)
 			s.tell(ctl1, model.Msg{Kind: model.ChangeSet, Req: sends(s, model.Subscribe), Index: 1})
 		}, 1},
+		{"a change whose predecessor it has missed", func(s *script) { changeAfter(s, 2) }, 0},
+		{"a change whose predecessor it has", func(s *script) { changeAfter(s, 1) }, 1},
 		{"after a restart", func(s *script) { refused(s, model.Subscribe); s.boot(rtr1); s.tell(ctl1, change) }, 1},
 	} {
 		s := newScript()
