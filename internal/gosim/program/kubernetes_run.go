@@ -40,7 +40,8 @@ type clusterRun struct {
 	staleUntil  sim.Time             // when the operator has caught up with the watch faults that have ended
 	lastDown    sim.Time             // when a replica or the control plane was last seen down, other than at its start
 
-	hidesTouches bool // the probe makes too many to give each a line of the trace
+	provokedErrors int  // how many of the operator's writes have failed by a fault, or while its cache was stale
+	hidesTouches   bool // the probe makes too many to give each a line of the trace
 }
 
 // newClusterRun returns the state of the Kubernetes cluster for a run in w, or nil if the scenario has no cluster.
@@ -144,13 +145,18 @@ func (c *clusterRun) endWatchFault(d *harness.Directive) {
 	c.staleUntil = max(c.staleUntil, c.world.Now().Add(catchUp))
 }
 
+// isCacheStale reports whether a fault of watches is in force, or has ended so recently that events may be missing.
+func (c *clusterRun) isCacheStale() bool {
+	return len(c.watchFaults) > 0 || c.world.Now() < c.staleUntil
+}
+
 // excusesLoop reports whether v is a hot loop that a fault of watches may have caused. An operator that has not yet
 // seen the deletion of an object recreates its children as fast as the garbage collector deletes them, and rightly
 // stops when it sees it. Such a loop costs much CPU time, so the faults end at once. A loop that outlasts them is
 // reported then.
 func (c *clusterRun) excusesLoop(v *kube.Violation) bool {
 	now := c.world.Now()
-	if !v.Runaway || len(c.watchFaults) == 0 && now >= c.staleUntil {
+	if !v.Runaway || !c.isCacheStale() {
 		return false
 	}
 	c.checker.Disturb(now)
@@ -281,6 +287,9 @@ const writerDowntime = 5 * sim.Second
 // handleRequest passes an API request of the operator to the checker, and notes the injected fault that struck it, if
 // any. It returns a line for the trace if the request was struck or has failed, and otherwise "".
 func (c *clusterRun) handleRequest(r *protocol.Request) string {
+	if r.Code >= http.StatusBadRequest && (r.Fault != nil || c.isCacheStale()) {
+		c.provokedErrors++
+	}
 	now := c.world.Now()
 	c.violate(c.checker.Request(now, r))
 	// Without leader election, the replica that wrote last counts as the leader.

@@ -39,7 +39,7 @@ func (c *clusterRun) finish(end sim.Time) error {
 	// A write fault waits for a matching request of the operator. Cancel those that still wait armedTime after the end.
 	w.timeline.Add(end.Add(armedTime), func() { c.send(protocol.Command{Disarm: true}) })
 	err := c.advanceUntil(func() bool {
-		isOverdue := w.Now() >= max(end, c.lastFault).Add(w.plan.Settle)
+		isOverdue := w.Now() >= max(end, c.lastFault).Add(retryBackoff(c.provokedErrors)+w.plan.Settle)
 		return isOverdue || w.Now() > end && c.hasRecovered()
 	})
 	if err != nil || !w.running() {
@@ -61,6 +61,16 @@ func (c *clusterRun) finish(end sim.Time) error {
 		return err
 	}
 	return c.checkEnd()
+}
+
+// retryBackoff returns how long a correct operator may wait before it tries again, after a number of errors in a row.
+// The default rate limiter of client-go's work queues begins with 5 ms, and doubles that up to 1,000 seconds.
+func retryBackoff(errors int) sim.Duration {
+	const first, longest, errorsUntilLongest = 5 * sim.Millisecond, 1000 * sim.Second, 19
+	if errors == 0 {
+		return 0
+	}
+	return min(first<<(min(errors, errorsUntilLongest)-1), longest)
 }
 
 // advanceUntil runs the world in steps of one virtual second, until done reports true or the run stops. It records in
