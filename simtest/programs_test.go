@@ -75,7 +75,7 @@ func TestPrograms(t *testing.T) {
 		parts        []string
 	}{
 		{"early", "", store("try"), true, []string{
-			"what was written is there (deadline): have , want ", "shrunk to 2", "unplug n1 for=", "tell test write 0",
+			"what was written is there (deadline): have , want ", "2 directives kept", "unplug n1 for=", "tell test write 0",
 			"n1 ! crash", "-run '^TestPrograms$/^early$' -gyre.seed", "saved to " + c.Dir,
 		}},
 		{"accepted", "it's slow", store("try"), false, []string{"replayed " + c.Dir, "known", "accepted: it's slow"}},
