@@ -49,7 +49,7 @@ var moduleFiles = sync.OnceValue(func() map[string]string {
 })
 
 // ControlPlane returns the path of the control plane's executable in the user's cache, whether or not it has been
-// built. The path changes with the sources and with the overlay, so a file that exists there is up to date.
+// built. The path changes with the sources and with overlay.Revision, so a file there needs no further check.
 func ControlPlane() (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
