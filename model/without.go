@@ -113,6 +113,7 @@ func SuspectCures() []SuspectCure {
 		{43, "a follower validates all terminators of its routers, and not only those that it has created"},
 		{44, "a program whose listener has ended asks about its service, and listens again"},
 		{45, "the leader drops a forwarded write that has waited for longer than its follower does"},
+		{46, "a router believes a controller that says it leads, even if its list of members has an older index"},
 	}
 }
 

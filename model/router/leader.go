@@ -32,7 +32,10 @@ func (r *Router) handleControllerList(from sim.NodeID, m *model.Msg) {
 	// be newer, so the router ignores a leader whose list comes after the same list from a follower (ec57c80ff,
 	// v1.8.0-pre3).
 	recentEnough := newer || r.listVersion == version && !r.profile.leaderByNewList
-	if fromLeader && recentEnough {
+	// A follower that has restarted after a snapshot sends a higher index than the leader does, although the members
+	// are the same (loadServers in controller/raft/fsm.go). The router then ignores the leader, unless an optional fix
+	// (S46) is on.
+	if fromLeader && (recentEnough || r.leader != from && r.applies(fixBelieveLeader)) {
 		r.updateLeader(from)
 	}
 }

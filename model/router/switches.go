@@ -28,6 +28,7 @@ const (
 	fixNotifyWhenConnected    model.Suspect = 16
 	fixComputeIDs             model.Suspect = 36
 	fixReopenWindow           model.Suspect = 38
+	fixBelieveLeader          model.Suspect = 46
 )
 
 func (r *Router) has(bug model.Bug) bool { return r.cfg.Bugs.Has(bug) }

@@ -55,6 +55,7 @@ var suspects = []suspect{
 	{40, missing, "a program does not host while the controller that it asks has no channel to its router"},
 	{44, missing, "a program does not listen again when it may host its service again"},
 	{45, "no-spin", "late copies of a forwarded create bring a deleted terminator back"},
+	{46, "no-storm", "a router ignores the leader after a restarted follower has sent a higher index"},
 	{41, "no-storm", "a program repeats a refused bind at once"},
 	{4, missing, "a router takes a controller's question for proof that a terminator exists"},
 	{12, missing + " " + staleAnswer, "a controller confirms a create from its own row after the write has failed"},
