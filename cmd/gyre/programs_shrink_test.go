@@ -1,0 +1,78 @@
+package main
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"gyre/internal/gosim/program"
+)
+
+const oneHostScenario = "host n1 runs ./kv\nsettle 1m\n"
+
+func TestShrinkingReplacesOnlyASavedFinding(t *testing.T) {
+	const cause, header = "cause: lost write [faults: crash]\n", "# kv: 1s n1: lost write\nseed 1\n"
+	for _, c := range []struct{ path, beginning, chosen, want string }{
+		{"dir/kv.txt", "", "", "dir/kv.shrunk.txt"},
+		{"kv", "", "", "kv.shrunk.txt"},
+		{"kv-found.txt", "", "", "kv-found.txt"},
+		{"kv-found-2.txt", "", "", "kv-found-2.txt"},
+		{"renamed.txt", cause, "", "renamed.txt"},
+		{"renamed.txt", header, "", "renamed.txt"},
+		{"kv.txt", "", "out.txt", "out.txt"},
+		{"kv-found.txt", cause, "out.txt", "out.txt"},
+	} {
+		p, err := program.Parse(c.path, c.beginning+oneHostScenario)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := shrunkProgramsPath(p, c.path, c.chosen); got != c.want {
+			t.Errorf("%+v: saved to %s", c, got)
+		}
+	}
+}
+
+func TestFindingsDifferBySymptomAndOnceShrunkByFaults(t *testing.T) {
+	crash := program.Cause{Symptom: "lost write", Faults: []string{"crash"}}
+	for _, c := range []struct {
+		other program.Cause
+		want  bool
+	}{
+		{program.Cause{}, false},
+		{crash, false},
+		{program.Cause{Symptom: "lost write", Faults: []string{"cut"}}, true},
+		{program.Cause{Symptom: "lost write", Unshrunk: true}, false},
+		{program.Cause{Symptom: "panic", Faults: []string{"crash"}}, true},
+		{program.Cause{Symptom: "panic", Unshrunk: true}, true},
+	} {
+		a, b := &program.Plan{Cause: crash}, &program.Plan{Cause: c.other}
+		if ab, ba := isOtherFinding(a, b), isOtherFinding(b, a); ab != c.want || ba != c.want {
+			t.Errorf("%q and %q differ: %t, and reversed: %t; want %t", crash, c.other, ab, ba, c.want)
+		}
+	}
+}
+
+func TestShrinkingOverwritesNoUnrelatedFile(t *testing.T) {
+	for name, text := range map[string]string{
+		"syntax error":    oneHostScenario + "nonsense\n",
+		"other hosts":     "host n2 runs ./kv\nsettle 1m\n",
+		"another finding": "cause: panic [no faults]\n" + oneHostScenario,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			finding := "cause: lost write [faults: crash]\n" + oneHostScenario
+			for file, content := range map[string]string{"kv.txt": finding, "out.txt": text} {
+				if err := os.WriteFile(file, []byte(content), 0o666); err != nil {
+					t.Fatal(err)
+				}
+			}
+			_, stderr, code := gyreRun(t, "shrink", "kv.txt", "-o", "out.txt")
+			if code != 2 || !strings.Contains(stderr, "out.txt exists, and is not a shrunk form of kv.txt") {
+				t.Errorf("exit code %d: %s", code, stderr)
+			}
+			if after, _ := os.ReadFile("out.txt"); string(after) != text {
+				t.Errorf("the file has become:\n%s", after)
+			}
+		})
+	}
+}
