@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -222,6 +223,62 @@ func TestOnlySupportedGoVersionsAreAccepted(t *testing.T) {
 	} {
 		if err := checkGoVersion(version); (err == nil) != want {
 			t.Errorf("%s: %v", version, err)
+		}
+	}
+}
+
+func TestOptingInAllowsNewerButNotOlderGo(t *testing.T) {
+	t.Setenv(anyVersionEnv, "1")
+	for version, want := range map[string]bool{"go1.99.0": true, "devel go1.99-f00": true, "go1.25.5": false} {
+		if err := checkGoVersion(version); (err == nil) != want {
+			t.Errorf("%s: %v", version, err)
+		}
+	}
+}
+
+func TestCgoIsOffUnlessTheUserOrTheRaceDetectorWantsIt(t *testing.T) {
+	for _, c := range []struct{ setting, flag, want string }{
+		{"", "-v", "0"}, {"1", "-v", "1"}, {"", "-race", "1"}, {"0", "--race", "1"},
+	} {
+		t.Setenv(cgo, c.setting)
+		// Environ keeps the last of several values.
+		if env := (&exec.Cmd{Env: buildEnv([]string{c.flag})}).Environ(); !slices.Contains(env, cgo+"="+c.want) {
+			t.Errorf("%+v: %s has another value", c, cgo)
+		}
+	}
+}
+
+func TestCgoHintIsGivenForMissingCodeUnlessTheUserHasChosen(t *testing.T) {
+	for _, c := range []struct {
+		setting, output string
+		want            bool
+	}{
+		{"", "undefined: sqlite3", true},
+		{"", "build constraints exclude all Go files in x", true},
+		{"", "syntax error", false},
+		{"0", "undefined: sqlite3", false},
+	} {
+		t.Setenv(cgo, c.setting)
+		if hint := CgoHint(c.output); (hint != "") != c.want {
+			t.Errorf("%+v: the hint is %q", c, hint)
+		}
+	}
+}
+
+func TestBinaryIsRecognizedByItsRevision(t *testing.T) {
+	const mark, chunk = "gyre: cannot map the wire of version ", 1 << 18
+	path := filepath.Join(t.TempDir(), "program")
+	for _, c := range []struct{ name, text, want string }{
+		{"this revision", mark + Revision(), ""},
+		{"across two chunks", strings.Repeat(".", chunk-len(mark)) + mark + Revision(), ""},
+		{"another revision", mark + "0", "built by another version of Gyre"},
+		{"no overlay", "text", "would run for real"},
+	} {
+		if err := os.WriteFile(path, []byte(c.text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		if err := CheckBinary(path); (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("%s: have %v, want %q", c.name, err, c.want)
 		}
 	}
 }
