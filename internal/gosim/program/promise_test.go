@@ -239,3 +239,70 @@ func TestOnlyListedHostsMayStayDown(t *testing.T) {
 		}
 	}
 }
+
+func TestSettleLineHasASpanOfAtMostAYearAndHosts(t *testing.T) {
+	for rest, want := range map[string]string{
+		"8784h":               "",
+		"8784h1us":            "settle: it is too long",
+		"8784h1us without=n1": "settle: it is too long",
+		"soon":                "settle: ",
+		"soon without=n1":     "settle: ",
+	} {
+		err := mustParse(t, threeServers+"settle 1s").parseSettle(rest)
+		if (err == nil) != (want == "") || err != nil && !strings.HasPrefix(err.Error(), want) {
+			t.Errorf("settle %s: have %v, want %q", rest, err, want)
+		}
+	}
+}
+
+func TestMalformedFaultsAndDownLinesAreRejected(t *testing.T) {
+	for line, want := range map[string]string{
+		"faults crash on":                    "faults: write faults KINDS",
+		"faults tell":                        `unknown kind "tell"`,
+		"faults upgrade":                     `unknown kind "upgrade"`,
+		"faults crash from soon":             "soon",
+		"faults crash until soon":            "soon",
+		"faults crash until 0s":              "until 0s allows no fault",
+		"faults crash from 1s until 1s999us": "at least 1ms later",
+		"down 1 of":                          "down: write N of NODES",
+		"down 1 in n1":                       "down: write N of NODES",
+		"down 1 of n9":                       `no host "n9"`,
+		"down 0 of n1":                       `"0" is no number from 1 to 1`,
+		"down all of n1":                     `"all" is no number from 1 to 1`,
+	} {
+		if _, err := Parse("kv.txt", threeServers+line+"\nsettle 1m"); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: have %v, want %s", line, err, want)
+		}
+	}
+}
+
+func TestFaultsAndDownLinesAreFormattedAsTheyAreWritten(t *testing.T) {
+	for _, line := range []string{
+		"faults crash,network", "faults crash on n1", "faults default from 1s", "faults crash until 1ms",
+		"faults crash on n1 from 1s until 1s1ms", "down 1 of n1",
+	} {
+		if text := mustParse(t, threeServers+line+"\nsettle 1m").String(); !strings.Contains(text, "\n"+line+"\n") {
+			t.Errorf("%s has become:\n%s", line, text)
+		}
+	}
+}
+
+func TestFaultIsConfinedToThePeriodOfItsRule(t *testing.T) {
+	// In a period of 1ms there is only one time at which a fault can begin.
+	for _, c := range []struct{ from, until, at, wantAt, wantFor string }{
+		{"2s", "0s", "2s", "2s", "5s"},
+		{"2s", "0s", "20s", "20s", "5s"},
+		{"30s", "0s", "1s", "30s", "5s"},
+		{"2s", "9s", "3s", "3s", "5s"},
+		{"2s", "9s", "8s999ms", "8s999ms", "1ms"},
+		{"2s", "2s1ms", "1s", "2s", "1ms"},
+		{"2s", "2s1ms", "2s1ms", "2s", "1ms"},
+	} {
+		d := harness.Directive{At: timeOf(c.at), For: 5 * sim.Second}
+		rng := sim.Seed(1).Stream("test")
+		FaultRule{From: timeOf(c.from), Until: timeOf(c.until)}.confine(&rng, &d, 10*sim.Second)
+		if d.At.String() != c.wantAt || d.For.String() != c.wantFor {
+			t.Errorf("%+v: at %s for %s", c, d.At, d.For)
+		}
+	}
+}

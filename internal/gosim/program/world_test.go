@@ -19,6 +19,8 @@ type stubWorld struct {
 	t        *testing.T
 	received []string // what the hosts were told, as in "1s a signal 15"
 	trace    []string // the events that the kernel does not model, and its faults, as in "1s a crash"
+
+	onStep func(*sim.Input[Message], *sim.Outbox[Message]) // if not nil, it begins each step of each host
 }
 
 // newStubWorld returns the world of a scenario at time 0, with the hosts started that start then.
@@ -112,6 +114,9 @@ type stubProgram struct {
 func (stubProgram) Canon(*sim.Canon) {}
 
 func (p stubProgram) Step(now sim.Time, in *sim.Input[Message], out *sim.Outbox[Message]) {
+	if p.w.onStep != nil {
+		p.w.onStep(in, out)
+	}
 	if in.Kind != sim.Command {
 		return
 	}
