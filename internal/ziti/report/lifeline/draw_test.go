@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/checker/ledger"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -73,5 +74,58 @@ func TestBarIsLabelledWithItsCreates(t *testing.T) {
 		if labels(p) != want || strings.Count(p.String(), "<rect") != i+2 {
 			t.Errorf("want %q, a background and %d boxes:\n%s", want, i+1, p)
 		}
+	}
+}
+
+func runWith(lives ...*Life) Run {
+	r := NewRecorder()
+	r.lives[ledger.Place{Router: 1}] = lives
+	return Run{"run", r}
+}
+
+// comb returns n lifetimes that end at 1000, 1010 and so on.
+func comb(n int) (lives []*Life) {
+	for i := range sim.Time(n) {
+		lives = append(lives, &Life{995 + 10*i, 1000 + 10*i})
+	}
+	return lives
+}
+
+func TestVisibleRangeEndsAfterTheLastChangeOrZoomsIn(t *testing.T) {
+	for _, c := range []struct {
+		name        string
+		runs        []Run
+		from, until sim.Time
+	}{
+		{"no runs", nil, 0, 1},
+		{"created last", []Run{runWith(&Life{0, 40}, &Life{100, sim.Never})}, 0, 126},
+		{"deleted last", []Run{runWith(&Life{0, 200}), runWith(&Life{0, 40})}, 0, 251},
+		{"48 lifetimes", []Run{runWith(comb(48)...)}, 0, 1470 + 1470/4 + 1},
+		{"49 lifetimes", []Run{runWith(comb(49)...), runWith(comb(2)...)}, 1000 - 240/4, 1000 + 240},
+	} {
+		if from, until := visibleRange(c.runs); from != c.from || until != c.until {
+			t.Errorf("%s: %s to %s, want %s to %s", c.name, from, until, c.from, c.until)
+		}
+	}
+}
+
+func TestPictureNamesEachRunOnceAndMarksTheFaultsOfTheFirst(t *testing.T) {
+	first, second := runWith(&Life{0, 100}), runWith(&Life{0, 100})
+	first.Name, second.Name = "first", "second"
+	first.Lives.lives[ledger.Place{Router: 1, Index: 1}] = []*Life{{0, 100}}
+	first.Lives.Event(1, sim.Outside{Name: "pause", Node: 1})
+	second.Lives.Event(100, sim.Outside{Name: "wipe", Node: 1})
+	names := &model.Names{Nodes: []string{"", "rtr1"}, Services: []string{"echo"}}
+	svg := Draw("title", names, []Run{first, second})
+	for text, want := range map[string]int{
+		">first<": 1, ">second<": 1, " on rtr1": 3, "created once": 3, "rtr1: pause": 1, "rtr1: wipe": 0,
+		">0s<": 1, "the terminator exists": 1, "it is deleted": 1, `<rect class="life"`: 4, `<rect class="gap"`: 4,
+	} {
+		if got := strings.Count(svg, text); got != want {
+			t.Errorf("%q appears %d times, want %d", text, got, want)
+		}
+	}
+	if empty := Draw("title", names, nil); strings.Contains(empty, "created") {
+		t.Errorf("a picture without runs has a bar:\n%s", empty)
 	}
 }

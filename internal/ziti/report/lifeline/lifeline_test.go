@@ -1,6 +1,7 @@
 package lifeline
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -86,5 +87,78 @@ func TestBusiestPlacesAreShown(t *testing.T) {
 	}
 	if places := r.busiest(2); len(places) != 2 || places[0] != (ledger.Place{Router: 1}) {
 		t.Errorf("%+v", places)
+	}
+}
+
+func TestLifeEndsWhenTheLastHolderReleasesIt(t *testing.T) {
+	const term = 7
+	place := ledger.Place{Router: 3, Service: 4, Index: 5}
+	shown := model.Msg{Kind: model.NoteShown, Term: term, Router: place.Router, Service: place.Service, N: place.Index}
+	hidden := model.Msg{Kind: model.NoteHidden, Term: term}
+	effects := map[string]*sim.Effect[model.Msg]{
+		"show": {Kind: sim.Note, Msg: shown}, "hide": {Kind: sim.Note, Msg: hidden},
+		"send": {Kind: sim.Send, Msg: hidden}, "exit": {Kind: sim.Exit},
+	}
+	// Step i happens at time i. The digit is the controller, and a verb that is no effect is an event from outside.
+	for steps, want := range map[string][]Life{
+		"show1 hide1 show1":       {{0, 1}, {2, sim.Never}},
+		"show1 show2 hide1":       {{0, sim.Never}},
+		"show1 show2 hide1 hide2": {{0, 3}},
+		"show1 send1":             {{0, sim.Never}},
+		"show1 exit2 exit1":       {{0, 2}},
+		"show1 crash2 crash1":     {{0, 2}},
+		"show1 show2 crash1":      {{0, sim.Never}},
+		"show1 pause1":            {{0, sim.Never}},
+	} {
+		r := NewRecorder()
+		for i, step := range strings.Fields(steps) {
+			verb, node := step[:len(step)-1], sim.NodeID(step[len(step)-1]-'0')
+			if e := effects[verb]; e != nil {
+				r.Effect(sim.Stamp{At: sim.Time(i), Node: node}, e)
+			} else {
+				r.Event(sim.Time(i), sim.Outside{Name: verb, Node: node})
+			}
+		}
+		var got []Life
+		for _, l := range r.lives[place] {
+			got = append(got, *l)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got %v, want %v", steps, got, want)
+		}
+	}
+}
+
+func TestTerminatorInTheLogSurvivesACrash(t *testing.T) {
+	r := NewRecorder()
+	note(r, 1, 1, &model.Entry{Verb: model.CreateTerm, Router: 1, Term: 7})
+	r.Event(2, sim.Outside{Name: string(sim.Crashed), Node: 1})
+	if got := *r.lives[ledger.Place{Router: 1}][0]; got != (Life{1, sim.Never}) {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestFaultsAreRecordedButNotRequestsOrStarts(t *testing.T) {
+	for kind, recorded := range map[sim.OutsideKind]bool{
+		sim.Crashed: true, sim.LinkCut: true, sim.LinkMended: true,
+		sim.Started: false, sim.Invoked: false, sim.Commanded: false,
+	} {
+		r, e := NewRecorder(), sim.Outside{Name: string(kind), Node: 1}
+		r.Event(5, e)
+		if slices.Equal(r.events, []Event{{5, e}}) != recorded {
+			t.Errorf("%s: the events are %v", kind, r.events)
+		}
+	}
+}
+
+func TestEquallyBusyPlacesAreSortedByRouterServiceAndIndex(t *testing.T) {
+	want := []ledger.Place{{Router: 9}, {Router: 1, Index: 1}, {Router: 1, Index: 2}, {Router: 1, Service: 1}, {Router: 2}}
+	r := NewRecorder()
+	for _, place := range want {
+		r.lives[place] = make([]*Life, 1)
+	}
+	r.lives[want[0]] = make([]*Life, 2)
+	if got := r.busiest(len(want) + 1); !slices.Equal(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
