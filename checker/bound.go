@@ -90,30 +90,10 @@ func maxOverReleases(cfg *model.Config, parts func(model.Release) []boundTerm) B
 // event, which limits how far a backoff can have grown.
 func reactionTimeouts(cfg *model.Config, release model.Release, lastEvent sim.Time) []boundTerm {
 	p := &cfg.Params
-	// A router first has to notice that a connection is dead. It then dials with a backoff, which at worst has been
-	// growing since the start of the run.
-	silenceNoticed := p.HeartbeatEvery + p.HeartbeatCheck + p.CloseSilent
-	dialingFor := sim.Duration(lastEvent) + silenceNoticed
-	const dialJitterPercent, noJitter = 50, 0
-	redial := dialTimeout + p.RedialDelay + maxBackoff(p.DialFirst, p.DialMax, dialJitterPercent, dialingFor)
-	if groupsChannels := release >= model.Ziti210; groupsChannels {
-		redial = max(redial, dialTimeout+maxBackoff(p.GroupRedialMin, p.GroupRedialMax, noJitter, dialingFor))
-	}
-	// These timeouts apply to every release. The rest of the function adds those of the mechanisms that a release has.
-	parts := []boundTerm{
-		{"silence noticed", silenceNoticed},
-		{"redial", redial},
-		{"restart after a snapshot", p.RestartSelf + p.RestartDown},
-		{"election", 2*p.RaftHeartbeat + 2*p.RaftElection},
-		{"a write", p.RaftApply + p.ConnectPeer + p.ForwardTimeout + p.WaitForIndex},
-		{"a lost request", p.RequestTimeout},
-	}
-	if release < model.Ziti118 {
-		parts = append(parts, boundTerm{"service poll", p.ServicePoll})
-	} else {
-		parts = append(parts, boundTerm{"subscription", p.LeaseTime + p.LeaseCheck + p.LeaseSilent})
-	}
-	// The idealized algorithm only retries and audits; it has none of the timers below.
+	parts := connectivityTimeouts(p, release, lastEvent)
+
+	// Add the timeouts of the mechanisms that repair terminators, which differ between releases. The idealized algorithm
+	// only retries and audits.
 	if cfg.Release == model.Ideal {
 		return append(parts, boundTerm{"ask again", p.RequestTimeout + model.IdealRetry},
 			boundTerm{"audit", model.IdealAudit})
@@ -127,7 +107,7 @@ func reactionTimeouts(cfg *model.Config, release model.Release, lastEvent sim.Ti
 			boundTerm{"slots", p.SlotAge + p.SlotSweep},
 			boundTerm{"operation guard", p.OperationGuard},
 			boundTerm{"retry scan", p.RetryAge + p.Scan})
-	} else {
+	} else { // Older releases retry with a backoff, which at worst has been growing all along.
 		retryingFor := sim.Duration(lastEvent) + sumTerms(parts).Length
 		backoff := maxBackoff(p.RetryFirst, p.RetryMax, p.RetryJitter, retryingFor)
 		parts = append(parts, boundTerm{"retry", p.CreatedWait + backoff})
@@ -136,6 +116,33 @@ func reactionTimeouts(cfg *model.Config, release model.Release, lastEvent sim.Ti
 		return append(parts, boundTerm{"three digests", 3 * (gossip.Suspicion + gossip.Cooldown) * gossip.CheckEvery})
 	}
 	return append(parts, boundTerm{"validation", p.ValidateAge + 2*p.ValidateTick + p.ValidateGuard + p.DeleteGuard})
+}
+
+// connectivityTimeouts lists the timeouts that can pass until a router is connected again, can write through a leader,
+// and knows its policies. lastEvent is the time of the last fault or command.
+func connectivityTimeouts(p *model.Params, release model.Release, lastEvent sim.Time) []boundTerm {
+	// A router first has to notice that a connection is dead. It then dials with a backoff, which at worst has been
+	// growing since the start of the run.
+	silenceNoticed := p.HeartbeatEvery + p.HeartbeatCheck + p.CloseSilent
+	dialingFor := sim.Duration(lastEvent) + silenceNoticed
+	const dialJitterPercent, noJitter = 50, 0
+	redial := dialTimeout + p.RedialDelay + maxBackoff(p.DialFirst, p.DialMax, dialJitterPercent, dialingFor)
+	if groupsChannels := release >= model.Ziti210; groupsChannels {
+		redial = max(redial, dialTimeout+maxBackoff(p.GroupRedialMin, p.GroupRedialMax, noJitter, dialingFor))
+	}
+	policyUpdate := boundTerm{"subscription", p.LeaseTime + p.LeaseCheck + p.LeaseSilent}
+	if pollsPolicies := release < model.Ziti118; pollsPolicies {
+		policyUpdate = boundTerm{"service poll", p.ServicePoll}
+	}
+	return []boundTerm{
+		{"silence noticed", silenceNoticed},
+		{"redial", redial},
+		{"restart after a snapshot", p.RestartSelf + p.RestartDown},
+		{"election", 2*p.RaftHeartbeat + 2*p.RaftElection},
+		{"a write", p.RaftApply + p.ConnectPeer + p.ForwardTimeout + p.WaitForIndex},
+		{"a lost request", p.RequestTimeout},
+		policyUpdate,
+	}
 }
 
 // maxBackoff returns the longest wait of an exponential backoff that has been failing for at most tried; jitter is

@@ -246,14 +246,8 @@ func (c *Checker) handleNote(s sim.Stamp, note *model.Msg) {
 	// These notes change no state, but a violation at the end of the run cites the last step with any activity.
 	case model.NoteWhy, model.NoteSession:
 		c.lastActivity = s.Step
-	// A controller found that the router does not host the terminator, and queued the delete of its row. Record that as a
-	// decision to delete, and remember when the delete was first queued.
 	case model.NoteValidation:
-		c.lastActivity = s.Step
-		c.recordUndoByID(s, note.Term, verdict.QueuedDelete)
-		if t := c.row(note.Term); t != nil && c.history(t).queuedDelete.step == 0 {
-			c.history(t).queuedDelete = queuedDelete{s.Step, s.At, s.Node}
-		}
+		c.handleQueuedDelete(s, note.Term)
 	case model.NoteGaveUp:
 		if place := c.view.GiveUp(s.Node, note); place >= 0 {
 			c.dispatch(event{kind: gaveUp, stamp: s, msg: note, place: place})
@@ -266,6 +260,21 @@ func (c *Checker) handleNote(s sim.Stamp, note *model.Msg) {
 	case model.NoteRestore:
 		c.members.restored(s.Node, note.Index)
 		c.dispatch(event{kind: restored, stamp: s, msg: note})
+	}
+}
+
+// handleQueuedDelete handles a controller's report that it has queued the delete of terminator id, because the router
+// does not host it. That counts as a decision to delete the row. The first such report is remembered, so that a delete
+// which stays in the queue can be found.
+func (c *Checker) handleQueuedDelete(s sim.Stamp, id model.TermID) {
+	c.lastActivity = s.Step
+	t := c.row(id)
+	if t == nil {
+		return
+	}
+	c.recordUndo(s, t, verdict.QueuedDelete)
+	if history := c.history(t); history.queuedDelete.step == 0 {
+		history.queuedDelete = queuedDelete{step: s.Step, at: s.At, node: s.Node}
 	}
 }
 

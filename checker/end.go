@@ -55,20 +55,10 @@ func (c *Checker) Finish(now sim.Time) Report {
 	c.lasso.close(now)
 	end := c.collectEndState()
 	report := end.Report
-	ops := report.Creates + report.Deletes
-	// Churn and Waste are operations per outside event, in thousandths. Waste omits those that policies asked for.
-	report.Churn = ops * 1000 / max(1, report.Causes)
-	report.Waste = (max(ops, report.Needed) - report.Needed) * 1000 / max(1, report.Causes)
+	report.computeChurn()
 	report.Worst, report.WorstOps = c.busiestTerminator(end.sortedPlaces)
-
-	for i := range c.view.Routers {
-		// Nothing is expected of a router that is down or disconnected.
-		if !c.view.Routers[i].Connected() {
-			report.Exempt = append(report.Exempt, c.view.Routers[i].Node)
-		}
-	}
-	slices.Sort(report.Exempt)
-	report.Dark = c.view.Dark() // the services that some clients cannot reach
+	report.Exempt = c.disconnectedRouters() // nothing is expected of them
+	report.Dark = c.view.Dark()             // the services that some clients cannot reach
 	for _, property := range c.properties {
 		v := property.verdict(c, end)
 		v.Property = property.about().Name
@@ -82,6 +72,26 @@ func (c *Checker) Finish(now sim.Time) Report {
 		report.Verdicts = append(report.Verdicts, v)
 	}
 	return *report
+}
+
+// computeChurn sets Churn and Waste, the creates and deletes per outside event, in thousandths. Waste omits those that
+// policies asked for.
+func (r *Report) computeChurn() {
+	ops, outsideEvents := r.Creates+r.Deletes, max(1, r.Causes)
+	unneeded := ops - min(ops, r.Needed)
+	r.Churn, r.Waste = ops*1000/outsideEvents, unneeded*1000/outsideEvents
+}
+
+// disconnectedRouters returns the routers that are down or cannot talk to any controller, in ascending order.
+func (c *Checker) disconnectedRouters() []sim.NodeID {
+	var nodes []sim.NodeID
+	for i := range c.view.Routers {
+		if router := &c.view.Routers[i]; !router.Connected() {
+			nodes = append(nodes, router.Node)
+		}
+	}
+	slices.Sort(nodes)
+	return nodes
 }
 
 // busiestTerminator returns the first of the places with the most creates and deletes, and their number.
@@ -273,12 +283,11 @@ func (c *Checker) tooShortVerdict(r *Report, found string) verdict.Verdict {
 // such as a fault. emptyText is the verdict's text if there was nothing to check.
 func (c *Checker) endStateVerdict(e *endState, numChecked int, findings []finding,
 	adjective, emptyText string) verdict.Verdict {
-	if v, done := c.trivialVerdict(e); done {
-		// The verdict v is "not judged", or else "unknown" because the faults never stopped. In the latter case, a property
-		// that has nothing to check falls through to the more precise emptyText.
-		if v.Status == verdict.NotJudged || numChecked > 0 {
-			return v
-		}
+	trivial, isTrivial := c.trivialVerdict(e)
+	// If the faults never stopped (Unknown) but there is nothing to check anyway, emptyText is the better reason.
+	prefersEmptyText := trivial.Status == verdict.Unknown && numChecked == 0
+	if isTrivial && !prefersEmptyText {
+		return trivial
 	}
 	if numChecked == 0 {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: emptyText}

@@ -67,15 +67,17 @@ func (c *Checker) handleVisibility(s sim.Stamp, note *model.Msg) {
 	}
 	c.dispatch(event{kind: visibilityChanging, stamp: s, msg: note})
 	change := c.view.Show(s.Node, note)
-	// When a store hides a terminator, the body says who made the tombstone.
-	if tombstone, ok := note.Body.(*model.Entry); ok && change.Kind == ledger.Deleted {
-		c.handleDelete(s, tombstone, &change)
-	} else if change.Kind == ledger.Created {
+	switch change.Kind {
+	case ledger.Deleted:
+		// The body says who deleted the terminator.
+		if tombstone, ok := note.Body.(*model.Entry); ok {
+			c.handleDelete(s, tombstone, &change)
+		}
+	case ledger.Created:
 		c.handleCreate(s, &change)
-		// The row's history lists the steps that created it, so that a later delete can be traced back to the create. If this
-		// step also applied a log entry, then a change of policy has made the terminator visible. What follows is due to that
-		// change and not to the create, so the list is emptied.
-		if s.Step == c.gossip.lastApplyStep {
+		// If this step also applied a log entry, a change of policy has made the terminator visible. A later delete is then
+		// due to that change, so forget the steps through which it would be traced back to the create.
+		if revealedByPolicy := s.Step == c.gossip.lastApplyStep; revealedByPolicy {
 			c.history(c.row(note.Term)).numCreateSteps = 0
 		}
 	}

@@ -75,18 +75,25 @@ func (l *lasso) observe(now sim.Time, event, hash, draws uint64) {
 		return
 	}
 	l.wantsState = false
-	l.probes++
-	// Hashing is expensive, so the next l.skip occasions for a check (a probe) are passed over. The distance between
-	// probes doubles after every probesPerDoubling of them.
-	l.skip = 1<<min(l.probes/probesPerDoubling, maxDoublings) - 1
+	l.scheduleNextProbe()
 	recurrence := l.loop.See(hash, harness.Mark{At: now, Events: event, Draws: draws})
-	recurred, recurredBefore := recurrence.Times > 0, l.randomLoop.Times > 0
-	// With either kind of loop, remember which terminator's create led to this probe, for the report.
-	if l.found() {
+	isFirstRandomLoop := recurrence.Times > 0 && l.randomLoop.Times == 0
+	// With either kind of loop, the report names the terminator whose create led to this check (l.probedPlace).
+	switch {
+	case l.found():
 		l.loopPlace = l.probedPlace
-	} else if recurred && !recurredBefore {
+	case isFirstRandomLoop:
 		l.randomLoop = chanceLoop{recurrence, l.probedPlace}
 	}
+}
+
+// scheduleNextProbe counts a check of the world's state (a probe), and sets how many occasions for the next one are
+// skipped. Hashing the state is expensive, so the distance between probes doubles after every probesPerDoubling of
+// them.
+func (l *lasso) scheduleNextProbe() {
+	l.probes++
+	doublings := min(l.probes/probesPerDoubling, maxDoublings)
+	l.skip = 1<<doublings - 1
 }
 
 // recordAction handles the create or the delete of a place.

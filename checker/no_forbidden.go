@@ -17,8 +17,8 @@ func (*noForbidden) about() verdict.Property {
 		Why: "with gossip, no controller keeps showing a terminator that policies forbade when it appeared, and still do"}
 }
 
-// follow records whether a row that appears through gossip is forbidden. A forbidden terminator is checked again
-// each time it reappears; one that was allowed once stays allowed.
+// follow tracks the terminators that controllers learn by gossip and list although the policies forbid them. One that
+// was created while it was allowed may stay, so only those count that were forbidden each time they appeared.
 func (x *noForbidden) follow(c *Checker, e *event) {
 	if e.kind != rowCreated {
 		return
@@ -26,10 +26,12 @@ func (x *noForbidden) follow(c *Checker, e *event) {
 	if x.forbidden == nil {
 		x.forbidden = map[model.TermID]bool{}
 	}
-	if wasForbidden, seen := x.forbidden[e.term.ID]; wasForbidden || !seen {
-		cameByGossip := e.term.Created == 0 // it has no log index
-		x.forbidden[e.term.ID] = cameByGossip && c.createForbidden(e.place)
+	alwaysForbidden, appearedBefore := x.forbidden[e.term.ID]
+	if wasOnceAllowed := appearedBefore && !alwaysForbidden; wasOnceAllowed {
+		return
 	}
+	cameByGossip := e.term.Created == 0 // it has no log index
+	x.forbidden[e.term.ID] = cameByGossip && c.createForbidden(e.place)
 }
 
 // verdict reports the database rows of connected routers that policies forbade when they appeared and still forbid at

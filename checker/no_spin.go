@@ -92,33 +92,35 @@ func (x *noSpin) follow(c *Checker, e *event) {
 // countCycle handles the delete of t, a database row that should exist, and decides whether it is part of a spin: a
 // terminator that is created and deleted over and over.
 //
-// The delete completes a cycle if the row's own create caused it, or if it comes too late to be a reaction to an
-// outside event, such as a fault. Enough consecutive cycles prove a spin. Any other delete ends the episode, the
-// current series of cycles.
+// The delete is part of one if no outside event, such as a fault, can be blamed: either the row's own create caused it,
+// or it comes too late to be a reaction to such an event. Enough consecutive cycles of this kind prove a spin. Any
+// other delete ends the series (the episode).
 func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
-	tooLateForReaction := c.faultsOver && s.At > c.reactionsEnd
-	state := x.stateOf(t.Place)
 	history := c.history(t)
-	if !history.causality.byCreate && !tooLateForReaction {
-		if state != nil {
+	causedByCreate, tooLateForReaction := history.causality.byCreate, c.faultsOver && s.At > c.reactionsEnd
+	if !causedByCreate && !tooLateForReaction {
+		if state := x.stateOf(t.Place); state != nil {
 			state.endEpisode()
 		}
 		return
 	}
 
-	state = x.ensureState(t.Place)
+	state := x.ensureState(t.Place)
 	state.recordDelete(c, s, t)
-	// A row that was created before the previous cycle ended belongs to that cycle.
-	if history.createStep <= state.lastCycleEnd {
-		return
+	if createdAfterLastCycle := history.createStep > state.lastCycleEnd; createdAfterLastCycle {
+		x.endCycle(c, s, t, tooLateForReaction)
 	}
+}
 
-	// This delete ends a new cycle.
+// endCycle records that the delete of row t has completed a create-and-delete cycle, and counts the cycle toward the
+// proof of a spin. tooLateForReaction is set if all reactions to outside events must be over. Otherwise such an event
+// between the create and the delete may be the real cause, and the cycle is not counted.
+func (x *noSpin) endCycle(c *Checker, s sim.Stamp, t *view.Term, tooLateForReaction bool) {
+	state, history := x.stateOf(t.Place), c.history(t)
 	prevDecision, prevRow := state.lastDecision, state.lastRow
 	state.lastCycleEnd, state.lastDecision, state.lastRow = s.Step, history.decisionStep, t.ID
 	state.restartAfterOutsideEvent(c.outsideEvents)
-	// Do not count the cycle if an outside event between its create and its delete may be the real cause.
-	if history.outsideEventsAtCreate != c.outsideEvents && !tooLateForReaction {
+	if disturbed := history.outsideEventsAtCreate != c.outsideEvents; disturbed && !tooLateForReaction {
 		return
 	}
 
@@ -314,9 +316,10 @@ func (x *noSpin) worstSpin(c *Checker, places []int32) (worst *episode, worstPla
 			continue
 		}
 		spinning++
-		isLivelock := c.lasso.foundAt(place)
-		worstIsLivelock := worst != nil && c.lasso.foundAt(worstPlace)
-		if worst == nil || isLivelock || !worstIsLivelock && spin.deletes > worst.deletes {
+		if livelockChosen := worst != nil && c.lasso.foundAt(worstPlace); livelockChosen {
+			continue // Only one place can have the proven livelock, and nothing is worse.
+		}
+		if worst == nil || c.lasso.foundAt(place) || spin.deletes > worst.deletes {
 			worst, worstPlace = spin, place
 		}
 	}

@@ -97,7 +97,7 @@ func (x *noStorm) follow(c *Checker, e *event) {
 // restart resets the meters for a new quiet phase (the time since the last outside event), keeping their totals and the
 // highest rate seen so far.
 func (x *noStorm) restart() {
-	if !x.hasNewRequests {
+	if !x.hasNewRequests { // Nothing has been counted since the last reset.
 		return
 	}
 	x.hasNewRequests = false
@@ -118,19 +118,20 @@ func (x *noStorm) handleRequest(c *Checker, s sim.Stamp, m *model.Msg) {
 	if router < 0 {
 		return
 	}
-	kind, place := requestOf(m), noPlace
 	x.loops.handleRequest(c, s, m)
-	if kind == removeRequest {
-		if i := c.view.Term(m.Term); i >= 0 {
-			place = c.view.Terms[i].Place
-		}
-	} else {
+
+	// Find the router's slot for the terminator (its place), which a violation would name.
+	kind, place := requestOf(m), noPlace
+	if kind == createRequest {
 		place = c.view.Place(router, m.Service, m.N)
 		if c.createForbidden(place) {
 			return
 		}
+	} else if i := c.view.Term(m.Term); i >= 0 {
+		place = c.view.Terms[i].Place
 	}
-	x.count(c, s, kind, 1, place, m.Term)
+	const requests = 1
+	x.count(c, s, kind, requests, place, m.Term)
 }
 
 // count adds n requests to the meter of the router that sent them in step s, and updates its peak per second. It

@@ -32,38 +32,50 @@ func (r *Report) Reconfirm(factor uint64, laterReport *Report) {
 		if !isOpenDeadline(v) {
 			continue
 		}
-		// For most properties the later verdict tells whether the problem persists. Two stay violated once they are late, and
-		// need a test of their own.
 		later := &laterReport.Verdicts[i]
-		stillViolated := later.Status == verdict.Violated
-		switch v.Property {
-		case "converges":
-			stillViolated = laterReport.convergedAt == sim.Never
-		case "no-storm": // The problem persists if the number of late requests has grown.
-			stillViolated = later.Breaches > v.Breaches
-			v.Breaches = later.Breaches
+		persists := problemPersists(v, later, laterReport)
+		if v.Property == "no-storm" {
+			v.Breaches = later.Breaches // The next call compares with this number of late requests.
 		}
-
-		// v.Factor is the last multiple of the bound at which v was still violated, and v.Over stops further attempts.
-		disturbedAgain := laterReport.Quiet != r.Quiet // Quiet is the time of the last outside event.
-		firstAttempt := v.Factor == 0
+		disturbedAgain := laterReport.Quiet != r.Quiet // Quiet is the time of the last outside event, such as a fault.
 		switch {
 		case disturbedAgain:
-			v.Over = true
+			v.Over = true // Later calls skip v.
 			v.Remark("not reconfirmed: something came from outside later")
-		case stillViolated && firstAttempt:
-			v.Factor = factor
-			v.Remark("still so at %d times the bound", factor)
-		case stillViolated: // Extend the remark of the first attempt.
-			v.Factor = factor
-			sentence := v.Sentence()
-			sentence.More += fmt.Sprintf(" and at %d times", factor)
-			v.Say(sentence)
+		case persists:
+			remarkStillViolated(v, factor)
 		default:
 			v.Over = true
 			v.Remark("slow, not stuck: at %d times the bound it was over", factor)
 		}
 	}
+}
+
+// problemPersists reports whether the problem behind the missed deadline v is still there at the time of laterReport.
+// later is the verdict of that report on the same property. It usually tells, but two properties stay violated once
+// they are late.
+func problemPersists(v, later *verdict.Verdict, laterReport *Report) bool {
+	switch v.Property {
+	case "converges":
+		return laterReport.convergedAt == sim.Never
+	case "no-storm":
+		return later.Breaches > v.Breaches // More late requests have come.
+	}
+	return later.Status == verdict.Violated
+}
+
+// remarkStillViolated notes in v that its problem was still there at factor times the bound. A second call extends the
+// remark of the first.
+func remarkStillViolated(v *verdict.Verdict, factor uint64) {
+	isFirstCall := v.Factor == 0
+	v.Factor = factor
+	if isFirstCall {
+		v.Remark("still so at %d times the bound", factor)
+		return
+	}
+	sentence := v.Sentence()
+	sentence.More += fmt.Sprintf(" and at %d times", factor)
+	v.Say(sentence)
 }
 
 // Unconfirmed notes why the run could not continue to factor times the bound.

@@ -95,24 +95,23 @@ func (x *replicated) checkApply(c *Checker, s sim.Stamp, note *model.Msg, entry 
 		return
 	}
 	firstApply := x.find(note.Index)
-
-	// Check the content and the result.
-	switch {
-	case firstApply == nil:
+	if firstApply == nil { // The record is gone, so there is nothing to compare with.
 		ctl.applied, ctl.joined = max(ctl.applied, note.Index), true
-		return // the record of the first apply is gone, so there is nothing to compare with
+		return
+	}
+
+	switch {
 	case firstApply.code != note.Code:
 		x.recordDivergence(s, differentResult, entry)
 	case !equalEntries(firstApply.entry, entry):
 		x.recordDivergence(s, differentEntry, entry)
 	}
 
-	// Check the order.
+	skipsPredecessor, appliesAgain := firstApply.prev > ctl.applied, note.Index <= ctl.applied
 	switch {
-	// The controller has not applied the entry that precedes this one.
-	case firstApply.prev > ctl.applied:
+	case skipsPredecessor:
 		x.recordDivergence(s, skippedEntry, firstApply.entry)
-	case note.Index <= ctl.applied && !ctl.mayReapply:
+	case appliesAgain && !ctl.mayReapply:
 		x.recordDivergence(s, reappliedEntry, entry)
 	}
 	ctl.applied, ctl.mayReapply, ctl.joined = note.Index, false, true

@@ -104,10 +104,8 @@ func (c *Checker) handleDelete(s sim.Stamp, entry *model.Entry, fact *ledger.Fac
 	c.dispatch(event{kind: rowDeleted, stamp: s, term: t, place: t.Place, entry: entry})
 }
 
-// handleEntryState handles a router's report that a terminator in its registry changed state. It updates the checker's
-// view of the cluster and notifies the properties. If the router stops hosting a terminator that has a database row, it
-// records this step as the decision to delete the row, which helps to detect terminators that are created and deleted
-// over and over.
+// handleEntryState handles a router's report m that a terminator has changed state in its registry, the router's own
+// table of what it hosts. It updates the checker's view of the cluster and notifies the properties.
 func (c *Checker) handleEntryState(s sim.Stamp, m *model.Msg) {
 	c.gossip.lastRegistryChange = s.At
 	c.dispatch(event{kind: entryNoted, stamp: s, msg: m})
@@ -117,22 +115,29 @@ func (c *Checker) handleEntryState(s sim.Stamp, m *model.Msg) {
 		return
 	}
 	t := &c.view.Terms[i]
-	hostedBefore, hostedNow := t.Live, m.State == model.Establishing || m.State == model.Established
-	if t.Row && hostedBefore && !hostedNow {
-		c.recordUndo(s, t, verdict.DroppedEntry)
-	}
-	switch {
-	case hostedNow || m.State == model.Absent:
-		delete(c.withdrawn, t.ID)
-	case hostedBefore && !t.Row && c.steps.followsPolicyChange(s.Step):
-		c.withdrawn[t.ID] = true
-	}
+	c.trackHostingDecision(s, t, m.State)
 	if m.State == model.Establishing && t.State != model.Establishing {
 		c.establishAttempts++
 	}
 	wentWrong := c.view.Enter(i, s, m)
 	if wentWrong { // the router's slot for this terminator has left the desired state
 		c.dispatch(event{kind: placeWentWrong, stamp: s, term: t, place: t.Place, how: verdict.EntryLeft})
+	}
+}
+
+// trackHostingDecision records why terminator t will be deleted, if its router stops hosting it by entering newState.
+// That tells a terminator which undoes its own create from one that a change of policy has withdrawn.
+func (c *Checker) trackHostingDecision(s sim.Stamp, t *view.Term, newState model.State) {
+	hostedBefore, hostedNow := t.Live, newState == model.Establishing || newState == model.Established
+	stopsHosting, inDatabase := hostedBefore && !hostedNow, t.Row
+	if stopsHosting && inDatabase {
+		c.recordUndo(s, t, verdict.DroppedEntry) // This step is the decision to delete the row.
+	}
+	switch {
+	case hostedNow || newState == model.Absent: // No delete is pending any more.
+		delete(c.withdrawn, t.ID)
+	case stopsHosting && !inDatabase && c.steps.followsPolicyChange(s.Step):
+		c.withdrawn[t.ID] = true // If its create is still under way, that is not the cause of the coming delete.
 	}
 }
 
@@ -181,17 +186,21 @@ func (c *Checker) recordUndoByID(s sim.Stamp, id model.TermID, by verdict.Decisi
 	}
 }
 
-// recordUndo remembers the first decision to undo a row, and whether the create of that row caused it.
+// recordUndo records that step s has decided to delete the database row of t, and in which way (by). Only the first
+// such decision counts. It also finds out whether the row's own create caused the decision, which is the mark of a
+// terminator that is created and deleted over and over.
 func (c *Checker) recordUndo(s sim.Stamp, t *view.Term, by verdict.Decision) {
-	u := c.history(t)
-	if u.decisionStep != 0 {
+	history := c.history(t)
+	if alreadyDecided := history.decisionStep != 0; alreadyDecided {
 		return
 	}
-	u.decisionStep, u.by = s.Step, by
-	if c.withdrawn[t.ID] { // The answer to the create only releases a delete that the policies have asked for.
-		return
+	history.decisionStep, history.by = s.Step, by
+	if c.withdrawn[t.ID] {
+		return // A change of policy is the cause. The delete has merely waited for the answer to the create.
 	}
-	if u.outsideEventsAtCreate == c.outsideEvents || c.spin.hasUndone(t.Place) {
-		u.causality = c.steps.traceToCreate(s.Step, t.ID, &u.undo)
+	// After an outside event, such as a fault, the create is suspected only if the terminator has undone itself before.
+	undisturbedSinceCreate := history.outsideEventsAtCreate == c.outsideEvents
+	if undisturbedSinceCreate || c.spin.hasUndone(t.Place) {
+		history.causality = c.steps.traceToCreate(s.Step, t.ID, &history.undo)
 	}
 }

@@ -58,19 +58,22 @@ func (x *replicated) updateSum(facts []ledger.Fact) {
 }
 
 // sumAt returns the checksum that the database had at a log index, and whether it is still known. newest is the index
-// of the last entry in the log. Only the last logSize entries are remembered, and not every index has one, so it uses
-// the nearest remembered entry at or before index.
-func (x *replicated) sumAt(index, newest uint64) (uint64, bool) {
+// of the last entry in the log.
+func (x *replicated) sumAt(index, newest uint64) (sum uint64, known bool) {
 	if index >= newest {
 		return x.sum, true
 	}
-	for low := index - min(index, logSize); index > low; index-- {
-		if slot := x.find(index); slot != nil {
-			return slot.sum, true
+	// Raft's own entries leave the database alone and have no record, so look for the nearest record at or before index.
+	// Only logSize records are remembered, which limits the search.
+	searchEnd := index - min(index, logSize)
+	for i := index; i > searchEnd; i-- {
+		if record := x.find(i); record != nil {
+			return record.sum, true
 		}
 	}
-	// No entry precedes index. The initial checksum is valid only if no entry has been forgotten.
-	return x.initialSum, index == 0 && newest < logSize
+	// There is no record. That proves the database unchanged only if none can have been missed or overwritten.
+	searchedWholeLog, forgotNothing := searchEnd == 0, newest < logSize
+	return x.initialSum, searchedWholeLog && forgotNothing
 }
 
 // checkSnapshot compares the checksum of a database that a controller restored from a snapshot with the checksum of the

@@ -36,23 +36,27 @@ func (x *staysConverged) follow(c *Checker, e *event) {
 		return
 	}
 
+	byCreate := c.causedByOwnCreate(e)
+	tooLateForReaction := c.faultsOver && e.stamp.At > c.reactionsEnd
+	if byCreate || tooLateForReaction {
+		history := c.history(e.term)
+		*x = staysConverged{
+			found: true, byCreate: byCreate, byAnswer: history.causality.byAnswer, place: e.place,
+			at: e.stamp.At, createdAt: history.createdAt, undo: c.undoEvidence(e.stamp, e.term, e.how),
+		}
+	}
+}
+
+// causedByOwnCreate reports whether the terminator that leaves the desired state in e does so as a consequence of its
+// own create, with no outside event in between.
+func (c *Checker) causedByOwnCreate(e *event) bool {
 	history := c.history(e.term)
-	undisturbed := history.outsideEventsAtCreate == c.outsideEvents // no outside event since the create
-	// byCreate says that the create caused its own undoing. A database row that appears is no undoing.
-	byCreate := e.how != verdict.RowAppeared && history.causality.byCreate && undisturbed
+	undoesCreate := e.how != verdict.RowAppeared // A database row that appears undoes nothing.
+	undisturbed := history.outsideEventsAtCreate == c.outsideEvents
 	// A periodic timer may have been armed by an unrelated step. So a chain of causes through one counts only if this
 	// terminator's create has led to its delete before.
-	if history.causality.viaTicker && !c.spin.undoneThisPhase(c, e.place) {
-		byCreate = false
-	}
-	mayBeReaction := !c.faultsOver || e.stamp.At <= c.reactionsEnd
-	if !byCreate && mayBeReaction {
-		return
-	}
-
-	*x = staysConverged{found: true, byCreate: byCreate, byAnswer: history.causality.byAnswer, place: e.place,
-		at:        e.stamp.At,
-		createdAt: history.createdAt, undo: c.undoEvidence(e.stamp, e.term, e.how)}
+	mayBeCoincidence := history.causality.viaTicker && !c.spin.undoneThisPhase(c, e.place)
+	return undoesCreate && history.causality.byCreate && undisturbed && !mayBeCoincidence
 }
 
 // verdict reports a violation if follow has found a terminator that left the desired state by itself, after the last

@@ -22,66 +22,70 @@ type cycleStep struct {
 	acts       []*act
 }
 
-// cycleOf reconstructs one cycle of a spin (a terminator that is created and deleted over and over). It follows
-// causes backwards from the decision to delete a database row to the previous cycle's decision, and then to the
-// message that prompted the earlier decision. From the apply of a log entry it jumps to the request for that
-// entry. Steps that only relay something are omitted.
+// cycleOf reconstructs one cycle of a spin (a terminator that is created and deleted over and over). It follows causes
+// backwards from the decision to delete a database row to the previous cycle's decision, and then to the message that
+// prompted that earlier decision. Steps that only relay something are omitted.
 func (r *Recording) cycleOf(undo *verdict.Undo) *cycle {
 	c := &cycle{Undo: undo}
-	// undo.Decided and undo.Before are the steps with this cycle's decision and the previous one; undo.Term and undo.Row
-	// are the terminators that they undid. followed is the terminator that the walk is following.
-	followed := undo.Term
-	for stepNumber := undo.Decided; ; {
+	decision, previousDecision := undo.Decided, undo.Before // step numbers
+	deleted, previouslyDeleted := undo.Term, undo.Row
+	followed := deleted // A message about another terminator makes the walk follow that one.
+	for stepNumber := decision; ; {
 		s := r.step(stepNumber)
 		if s == nil {
 			return c
 		}
-		// Steps before the previous decision belong to the cycle only if the walk has passed through that decision, and only
-		// while they are on the node that made it.
-		pastPrevious := stepNumber < undo.Before
-		onOtherNode := len(c.steps) > 0 && s.node != c.steps[len(c.steps)-1].node
-		mayGoPast := c.reachesPrevious && !onOtherNode
-		if pastPrevious && !mayGoPast {
+		precedesCycle := stepNumber < previousDecision
+		if precedesCycle && !c.leadsToPreviousDecision(s) {
 			return c
 		}
-		c.reachesPrevious = c.reachesPrevious || stepNumber == undo.Before
+		if stepNumber == previousDecision {
+			c.reachesPrevious = true
+		}
 		if s.input == sim.Deliver && s.term != 0 {
 			followed = s.term
 		}
 
 		visited, next := r.visitStep(s, stepNumber, undo, followed)
-
-		// Keep the two decisions, and every step that does more than pass something on.
-		isEndpoint := stepNumber == undo.Before || len(c.steps) == 0
-		isRelay := r.onlyRelays(s, undo.Term) && r.onlyRelays(s, undo.Row)
-		if isEndpoint || len(visited.acts) > 0 || !isRelay {
+		isDecision := len(c.steps) == 0 || stepNumber == previousDecision
+		isRelay := len(visited.acts) == 0 && r.onlyRelays(s, deleted) && r.onlyRelays(s, previouslyDeleted)
+		if isDecision || !isRelay {
 			c.steps = append(c.steps, visited)
 		}
-		// This is the message that prompted the previous decision, so the cycle is complete.
-		if c.reachesPrevious && pastPrevious && s.input == sim.Deliver {
+		if promptedPreviousDecision := precedesCycle && s.input == sim.Deliver; promptedPreviousDecision {
 			return c
 		}
 		stepNumber = next
 	}
 }
 
-// visitStep collects what a node did in step s of the cycle that undo describes, omitting acts on unrelated
-// terminators. It also returns the step to visit next. That is the cause of s or, if s applies a log entry about the
-// terminator followed, the arrival of the request for that entry.
+// leadsToPreviousDecision reports whether s, a step that is older than the previous cycle's decision, is part of what
+// led to it. The walk must have passed through that decision, and s must be on the node that made it.
+func (c *cycle) leadsToPreviousDecision(s *step) bool {
+	onOtherNode := len(c.steps) > 0 && s.node != c.steps[len(c.steps)-1].node
+	return c.reachesPrevious && !onOtherNode
+}
+
+// visitStep is one move of the backward walk through a create-and-delete cycle, which undo describes. It returns step s
+// with what the node did in it, except to terminators outside the cycle, and the number of the step to visit next.
+//
+// The next step is normally the cause of s. But if s applies a log entry about followed, the terminator that the walk
+// is tracing, it is the step in which the request for that entry arrived.
 func (r *Recording) visitStep(s *step, stepNumber uint64, undo *verdict.Undo,
 	followed model.TermID) (visited cycleStep, next uint64) {
+	deleted, previouslyDeleted, cycleStart := undo.Term, undo.Row, undo.Before
 	visited, next = cycleStep{step: s, stepNumber: stepNumber}, uint64(s.cause)
 	for a := range r.actsOf(stepNumber) {
-		if isPolicyChange := a.kind == 0; a.received || isPolicyChange {
+		isPolicyChange := a.kind == 0 // only these stand for no message or note
+		if isOwnDoing := !a.received && !isPolicyChange; !isOwnDoing {
 			continue
 		}
-		if a.term == undo.Term || a.term == undo.Row || a.term == 0 {
+		if namesNoTerminator := a.term == 0; namesNoTerminator || a.term == deleted || a.term == previouslyDeleted {
 			visited.acts = append(visited.acts, a)
 		}
 		if a.kind == model.NoteApplied && a.term == followed {
 			requestedAt := r.requestArrival(followed, a.entry.Verb, stepNumber, anyController)
-			skipsPreviousDecision := requestedAt < undo.Before
-			if requestedAt != 0 && !skipsPreviousDecision {
+			if requestedInCycle := requestedAt != 0 && requestedAt >= cycleStart; requestedInCycle {
 				next = requestedAt
 			}
 		}
@@ -114,21 +118,13 @@ func (r *Recording) buildDispute(undo *verdict.Undo) *verdict.Dispute {
 	return dispute
 }
 
-// appendTurn adds a step to d, the explanation of why a terminator is created and deleted over and over.
-// Consecutive steps of one node are merged into one turn, which says what the node read and then did. A turn shows
-// the first input that the node read, but prefers a refusal, because the explanation may refer to it.
+// appendTurn adds step s to d, the explanation of why a terminator is created and deleted over and over. That is a list
+// of turns, each of which says what one node received and then did. Consecutive steps of a node share a turn.
 func (r *Recording) appendTurn(d *verdict.Dispute, spinCycle *cycle, s *cycleStep) {
 	read, actions := r.describeRead(s), r.deeds(spinCycle, s)
 	last := len(d.Turns) - 1
 	if last >= 0 && d.Turns[last].Node == s.node {
-		turn := &d.Turns[last]
-		turn.At = s.at
-		throttled, failed := s.refusal()
-		readsRefusal, isFirstInput := read != "" && (throttled || failed), turn.Read == ""
-		if readsRefusal || isFirstInput {
-			turn.Read = read
-		}
-		turn.Add(actions)
+		extendTurn(&d.Turns[last], s, read, actions)
 		return
 	}
 	if read == "" && len(actions) == 0 && last >= 0 {
@@ -147,6 +143,18 @@ func (r *Recording) appendTurn(d *verdict.Dispute, spinCycle *cycle, s *cycleSte
 		turn.From = from.node
 	}
 	d.Turns = append(d.Turns, turn)
+}
+
+// extendTurn adds a further step of the same node to its turn. read describes the input of the step, and actions what
+// it did. A turn shows only one input: the first, unless a refusal follows, to which the explanation may refer.
+func extendTurn(turn *verdict.Turn, s *cycleStep, read string, actions []verdict.Deed) {
+	turn.At = s.at
+	throttled, failed := s.refusal()
+	isFirstInput, isRefusal := turn.Read == "", read != "" && (throttled || failed)
+	if isFirstInput || isRefusal {
+		turn.Read = read
+	}
+	turn.Add(actions)
 }
 
 // describeRead describes the input of a step, such as "create-reply rtr1#1 ok", for the explanation of a

@@ -61,25 +61,29 @@ func (r *Recording) explainVerdict(v *verdict.Verdict) {
 		if evidence.Cycle.Decided != 0 {
 			v.Dispute = r.buildDispute(&evidence.Cycle)
 		}
-	// evidence.Term is the terminator id that is wrong. Without one, explain the subject's place (router, service and
-	// index).
 	case verdict.AtEnd:
-		var acts history
-		if evidence.Term != 0 {
-			acts = r.rowHistory(evidence.Term, evidence.Want)
-		} else {
-			acts = r.placeHistory(ledger.Place{Router: v.Subject.Router, Service: v.Subject.Service, Index: v.Subject.Index},
-				evidence.Want)
-		}
-		v.Chain, v.Class = r.mergeChains(acts), acts.class()
-		// "converges" leaves the history to the verdicts of the more specific properties.
-		if v.Property != "converges" {
-			r.addHistory(v, acts)
-		}
+		r.explainFinalState(v)
 	}
 	// If the checker named no step, use the newest one in the chain.
 	for i := 0; v.Step == 0 && i < len(v.Chain); i++ {
 		v.Step = v.Chain[i].Step
+	}
+}
+
+// explainFinalState explains a terminator that is wrong at the end of the run, by the last actions that concerned it.
+// It stores their causes in v.Chain and their pattern in v.Class, and lists them in the text of v.
+func (r *Recording) explainFinalState(v *verdict.Verdict) {
+	var acts history
+	if id := v.Evidence.Term; id != 0 {
+		acts = r.rowHistory(id, v.Evidence.Want)
+	} else { // No id is known, so look at the router's slot for the terminator.
+		slot := ledger.Place{Router: v.Subject.Router, Service: v.Subject.Service, Index: v.Subject.Index}
+		acts = r.placeHistory(slot, v.Evidence.Want)
+	}
+	v.Chain, v.Class = r.mergeChains(acts), acts.class()
+	// "converges" leaves the list to the verdicts of the more specific properties.
+	if v.Property != "converges" {
+		r.addHistory(v, acts)
 	}
 }
 
@@ -105,11 +109,11 @@ var decisions = [...]actKind{ //tidy:ok constant table
 	verdict.AskedRemove: actAskedRemove, verdict.DroppedEntry: actDropped, verdict.QueuedDelete: actQueued,
 }
 
-// undoChain returns the causal chain of how a terminator's create was undone, newest step first: the step that undid
-// it, the decision to do so, and the steps that led to the decision from the create, or from another beginning.
+// undoChain explains how a terminator left the desired state, typically by a delete that undid its create. It returns
+// the chain of steps, newest first: the change of its database row, if there was one, the decision that led to the
+// change, and the causes of that decision. The chain ends where it meets the create, or where the causes run out.
 func (r *Recording) undoChain(undo *verdict.Undo) chain {
 	var c chain
-	// If a database row changed, the chain begins with the step that applied that change.
 	switch undo.How {
 	case verdict.RowDeleted:
 		c.add(r, undo.Applied, actDeleted, undo.Term)
@@ -117,25 +121,33 @@ func (r *Recording) undoChain(undo *verdict.Undo) chain {
 		c.add(r, undo.Applied, actCreated, undo.Term)
 	}
 
-	// Follow the causes back to the create: to the reply that the router got, or to a controller's apply of it.
-	stepNumber, action := r.startOfUndo(undo)
+	stepNumber, label := r.startOfUndo(undo)
 	replyStep := r.firstAnswerStep(undo)
 	for s := r.step(stepNumber); s != nil; s = r.step(stepNumber) {
-		gotReply, appliedCreate := stepNumber == replyStep, r.appliedCreate(stepNumber, undo)
-		switch {
-		case action != actNone: // the decision keeps its own label
-		case gotReply:
-			action = actCreateConfirmed
-		case appliedCreate:
-			action = actCreated
+		partOfCreate := r.partOfCreate(stepNumber, replyStep, undo)
+		if label == actNone { // Only the decision has a label of its own.
+			label = partOfCreate
 		}
-		c.add(r, stepNumber, action, undo.Term)
-		if gotReply || appliedCreate {
+		c.add(r, stepNumber, label, undo.Term)
+		if partOfCreate != actNone {
 			break
 		}
-		stepNumber, action = uint64(s.cause), actNone
+		stepNumber, label = uint64(s.cause), actNone
 	}
 	return c
+}
+
+// partOfCreate returns what step n contributed to the create that undo is about: the router got the reply to it, which
+// happened in replyStep, or a controller applied it. For any other step it returns actNone.
+func (r *Recording) partOfCreate(n, replyStep uint64, undo *verdict.Undo) actKind {
+	gotReply, appliedCreate := n == replyStep, r.appliedCreate(n, undo)
+	switch {
+	case gotReply:
+		return actCreateConfirmed
+	case appliedCreate:
+		return actCreated
+	}
+	return actNone
 }
 
 // startOfUndo returns the step from which undoChain follows the causes back, and its label. That is the decision to

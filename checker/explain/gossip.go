@@ -16,18 +16,22 @@ func (r *Recording) hasRow(id model.TermID) bool {
 // that both can be explained in the same way. firstOrLast is set if the controller was the first to list the
 // terminator, or the last to hide it.
 func (r *Recording) recordVisibility(s sim.Stamp, m *model.Msg, firstOrLast bool) {
-	a := act{kind: model.NoteApplied, code: model.OK, term: m.Term, firstApply: firstOrLast, action: actDeleted,
+	a := act{kind: model.NoteApplied, code: model.OK, term: m.Term, firstApply: firstOrLast,
 		place: ledger.Place{Router: m.Router, Service: m.Service, Index: m.N}}
-	a.entry, _ = m.Body.(*model.Entry)
-	switch {
-	// A note that hides a terminator has a body, which says who deleted it. This one has none, so it lists one.
-	case a.entry == nil:
+	// Only a note that hides a terminator has a body: the tombstone, which says who deleted it.
+	if tombstone, _ := m.Body.(*model.Entry); tombstone != nil {
+		a.action, a.entry = actDeleted, tombstone
+		if firstOrLast { // The terminator is gone now, so say whose delete it was.
+			switch tombstone.Origin {
+			case model.ByOperator:
+				a.action = actOperatorDeleted
+			case model.ByValidation:
+				a.action = actValidationDeleted
+			}
+		}
+	} else {
 		a.action, a.entry = actCreated, &model.Entry{Verb: model.CreateTerm, Origin: model.ByRouter, Term: m.Term}
-		r.beginLifetime(m.Term)
-	case firstOrLast && a.entry.Origin == model.ByOperator:
-		a.action = actOperatorDeleted
-	case firstOrLast && a.entry.Origin == model.ByValidation:
-		a.action = actValidationDeleted
+		r.beginLifetime(m.Term) // Ids can be reused, so the recording tracks when each use begins and ends.
 	}
 	r.add(s, a)
 	r.endLifetimeIfGone(m.Term)

@@ -32,9 +32,11 @@ func isRequestOrReply(d actKind) bool {
 		d == actQueued || d == actGaveUp
 }
 
-// rowHistory collects the recorded actions that explain the final state of one terminator id: its create, its last
-// change in the router's registry, the last request or reply about it, and the policy change or delete that ended
-// it. want is what the policies ask for at the end.
+// rowHistory collects the recorded actions that explain the final state of one terminator id, oldest first. want is
+// what the policies ask for at the end.
+//
+// The router's last change of the terminator and the last message about it are always included. If its database row
+// exists, so is its create. If the row is gone or should be, so is the delete or change of policy that decided that.
 func (r *Recording) rowHistory(id model.TermID, want ledger.Want) history {
 	var acts history
 	row, exists := r.view.Log.Row(id)
@@ -121,12 +123,7 @@ func (r *Recording) latestActivity(p ledger.Place) *act {
 // terminator): the delete of one of its database rows, or a change of policy that made it wanted or unwanted. It
 // returns nil if there is none. A change of policy is returned as a copy, labelled actWanted or actUnwanted.
 func (r *Recording) latestDecision(p ledger.Place) *act {
-	// The policy for a program with an SDK names that program instead of the router, and binds one terminator.
-	policyPlace := ledger.Place{Router: p.Router, Service: p.Service}
-	index := p.Index
-	if host, ok := r.view.SDKs.Host(index); ok {
-		policyPlace.Router, index = host, 0
-	}
+	policyPlace, index := r.governingPolicy(p)
 	for i := r.acts.count; i > 0; i-- {
 		a := r.act(i - 1)
 		if a == nil {
@@ -139,20 +136,38 @@ func (r *Recording) latestDecision(p ledger.Place) *act {
 		case a.place == p && isDelete(a.action):
 			return a
 		case a.action == actPolicy && a.place == policyPlace:
-			// For a change of policy, a.index refers to r.policies, which has the rule before and after.
-			was, now := r.policies[a.index][0].Want(index), r.policies[a.index][1].Want(index)
-			if was == now {
-				continue
+			if labelled := r.asChangeOfWant(a, index); labelled != nil {
+				return labelled
 			}
-			labelled := *a
-			labelled.action = actUnwanted
-			if now == ledger.Wanted {
-				labelled.action = actWanted
-			}
-			return &labelled
 		}
 	}
 	return nil
+}
+
+// governingPolicy returns the key of the policy that decides whether place p is wanted, and which of the terminators of
+// that policy p is.
+func (r *Recording) governingPolicy(p ledger.Place) (key ledger.Place, index uint16) {
+	// The policy for a program with an SDK names that program instead of the router, and binds one terminator.
+	if host, ok := r.view.SDKs.Host(p.Index); ok {
+		return ledger.Place{Router: host, Service: p.Service}, 0
+	}
+	return ledger.Place{Router: p.Router, Service: p.Service}, p.Index
+}
+
+// asChangeOfWant returns a copy of a, a change of policy, labelled with what it means for the index-th terminator of
+// that policy: actWanted or actUnwanted. It returns nil if nothing changes for that terminator.
+func (r *Recording) asChangeOfWant(a *act, index uint16) *act {
+	rules := &r.policies[a.index]
+	before, after := rules[0].Want(index), rules[1].Want(index)
+	if before == after {
+		return nil
+	}
+	labelled := *a
+	labelled.action = actUnwanted
+	if after == ledger.Wanted {
+		labelled.action = actWanted
+	}
+	return &labelled
 }
 
 func isDelete(d actKind) bool {

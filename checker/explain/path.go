@@ -33,42 +33,37 @@ func (c *chain) add(r *Recording, n uint64, what actKind, term model.TermID) {
 	*c = append(*c, link{step: s, stepNumber: n, action: what, term: term})
 }
 
-// pathTo returns the chain of steps that led to the recorded action a, newest first. The chain ends at the outside
-// event (a fault or a command) that began it, at a periodic timer, or where the recording ends.
-//
-// Steps that only pass something on are left out. The walk usually goes from a step to its cause, with two
-// exceptions. From the apply of a log entry it jumps to the request for that entry, because raft ships entries in
-// batches and the packet may have been sent for another one. From a request that a worker sent after it had finished
-// another terminator, it jumps to the step that queued the request.
+// pathTo returns the chain of steps that led to the recorded action a, newest first. A step is one node handling one
+// input. The chain ends at the outside event (a fault or a command) that began it, at a periodic timer, or where the
+// recording ends.
 func (r *Recording) pathTo(a *act) chain {
 	actStep := uint64(a.step)
-	oldest := r.step(actStep)
+	s := r.step(actStep)
 	// The action has no step, as with a crash, or its step is no longer recorded.
-	if oldest == nil {
+	if s == nil {
 		return chain{{step: &step{at: a.at, node: a.node, root: a.root}, action: a.action, term: a.term, code: a.code}}
 	}
-	c := chain{{step: oldest, stepNumber: actStep, action: a.action, term: a.term, code: a.code}}
-
-	// next is the step to visit: the request for an applied log entry, or else the step's predecessor.
-	next := r.requestStep(a)
-	if a.action == actNone { // The caller has not said what the step did, so look it up.
-		c[0].action, next = r.actionInStep(actStep, a.term, a.term)
+	action, requestedAt := a.action, r.requestStep(a)
+	if action == actNone { // The caller has not said what the step did, so look it up.
+		action, requestedAt = r.actionInStep(actStep, a.term, a.term)
 	}
-	if next == 0 {
-		next = r.predecessor(actStep, c[0].action, a.term)
-	}
+	c := chain{{step: s, stepNumber: actStep, action: action, term: a.term, code: a.code}}
+	return r.withCauses(c, a.term, r.stepBack(actStep, action, a.term, requestedAt))
+}
 
-	followed := a.term // the terminator whose messages the walk is following
-	for r.step(next) != nil {
-		n := next
+// withCauses returns c, a chain about terminator id, extended by step n and the steps that led to it. Steps that only
+// pass something on are left out.
+func (r *Recording) withCauses(c chain, id model.TermID, n uint64) chain {
+	oldest := c[len(c)-1].step
+	followed := id // A message about another terminator makes the walk follow that one.
+	for r.step(n) != nil {
 		oldest = r.step(n)
-		// A message about a terminator makes the walk follow that one.
 		if oldest.input == sim.Deliver && oldest.term != 0 {
 			followed = oldest.term
 		}
-		action, requestedAt := r.actionInStep(n, a.term, followed)
-		if action != actNone || !r.onlyRelays(oldest, a.term) {
-			c.add(r, n, action, a.term)
+		action, requestedAt := r.actionInStep(n, id, followed)
+		if action != actNone || !r.onlyRelays(oldest, id) {
+			c.add(r, n, action, id)
 		}
 		// A periodic timer ends the chain. Mark its link, if the step was not left out.
 		if r.isTicker(oldest) {
@@ -77,13 +72,19 @@ func (r *Recording) pathTo(a *act) chain {
 			}
 			return c
 		}
-		next = requestedAt
-		if requestedAt == 0 {
-			next = r.predecessor(n, action, a.term)
-		}
+		n = r.stepBack(n, action, id, requestedAt)
 	}
-
 	return r.withOutsideCause(c, oldest)
+}
+
+// stepBack returns the step that explains step n, which did action to terminator id. If n applied a log entry,
+// requestedAt is the step that asked for the entry, and otherwise it is 0. That request explains more than the direct
+// cause, because raft ships entries in batches and the packet may have been sent for another one.
+func (r *Recording) stepBack(n uint64, action actKind, id model.TermID, requestedAt uint64) uint64 {
+	if requestedAt != 0 {
+		return requestedAt
+	}
+	return r.predecessor(n, action, id)
 }
 
 // withOutsideCause returns c extended by the outside event that caused oldest, the last step that the walk reached. It
@@ -161,22 +162,27 @@ func (r *Recording) latestStep(id model.TermID, beforeStep uint64, matches func(
 func (r *Recording) predecessor(n uint64, action actKind, id model.TermID) uint64 {
 	s := r.step(n)
 	if s.isReplyAboutOther(id) {
-		// began is the state into which the router put the terminator when it queued the request.
-		began := model.Absent
-		switch action {
-		case actAskedCreate:
-			began = model.Establishing
-		case actAskedRemove:
-			began = model.Deleting
-		}
-		if began != model.Absent {
-			queuedAt := r.latestStep(id, n, func(a *act) bool { return a.kind == model.NoteState && a.state == began })
-			if queuedAt != 0 {
-				return queuedAt
-			}
+		if queuedAt := r.queueingStep(n, action, id); queuedAt != 0 {
+			return queuedAt
 		}
 	}
 	return uint64(s.cause)
+}
+
+// queueingStep returns the step in which a router queued the request about terminator id that it sent in step n. The
+// router changes the state of the terminator at that moment. The result is 0 if action is not the sending of a request,
+// or if no such step is recorded.
+func (r *Recording) queueingStep(n uint64, action actKind, id model.TermID) uint64 {
+	var entered model.State
+	switch action {
+	case actAskedCreate:
+		entered = model.Establishing
+	case actAskedRemove:
+		entered = model.Deleting
+	default:
+		return 0
+	}
+	return r.latestStep(id, n, func(a *act) bool { return a.kind == model.NoteState && a.state == entered })
 }
 
 // isReplyAboutOther reports whether the step received an answer about another row.
@@ -227,25 +233,32 @@ func (r *Recording) actionInStep(n uint64, id, followedID model.TermID) (what ac
 		if a.kind == model.NoteApplied && a.term == followedID {
 			requestedAt = r.requestArrival(followedID, a.entry.Verb, n, anyController)
 		}
-		if a.term != id {
-			continue
-		}
-		// If the step did several things, a later one replaces an earlier one. A change of the terminator's state does so
-		// only if it drops the terminator.
-		switch {
-		case a.kind == model.NoteState:
-			if what == actNone || a.action == actDropped {
-				what = a.action
-			}
-		case a.kind == model.NoteApplied:
-			what = actDeleted
-			if a.entry.Verb == model.CreateTerm {
-				what = actCreated
-			}
-		case a.action == actAskedCreate || a.action == actAskedRemove || a.action == actQueued ||
-			a.action == actCreateConfirmed:
-			what = a.action
+		if a.term == id {
+			what = updatedLabel(what, a)
 		}
 	}
 	return what, requestedAt
+}
+
+// updatedLabel returns the one action that describes a step, given its label so far and its next act a. Applying a log
+// entry, sending a request, queueing a delete, learning of a create and dropping the terminator replace the label. Any
+// other change of the terminator's state labels only a step that has no label yet.
+func updatedLabel(label actKind, a *act) actKind {
+	switch a.kind {
+	case model.NoteState:
+		if label == actNone || a.action == actDropped {
+			return a.action
+		}
+		return label
+	case model.NoteApplied:
+		if a.entry.Verb == model.CreateTerm {
+			return actCreated
+		}
+		return actDeleted
+	}
+	switch a.action {
+	case actAskedCreate, actAskedRemove, actQueued, actCreateConfirmed:
+		return a.action
+	}
+	return label
 }

@@ -208,6 +208,7 @@ func (r *Recording) add(s sim.Stamp, a act) {
 // received is whether the node got the message or sent it.
 func (r *Recording) recordMessage(s sim.Stamp, m *model.Msg, received bool) {
 	a := act{action: actKindOf(m, received), kind: m.Kind, received: received, code: m.Code, term: m.Term}
+	// If the message names a service, it also tells the terminator's place: the m.N-th slot for that service on a router.
 	if m.Service != 0 {
 		router := s.Node
 		if !r.isRouter(router) {
@@ -215,9 +216,8 @@ func (r *Recording) recordMessage(s sim.Stamp, m *model.Msg, received bool) {
 		}
 		a.place = ledger.Place{Router: router, Service: m.Service, Index: m.N}
 	}
-	// A batch lists its terminators in the body.
-	list, ok := m.Body.(*model.TermList)
-	if !ok || m.Term != 0 {
+	list, hasList := m.Body.(*model.TermList)
+	if isBatch := hasList && m.Term == 0; !isBatch {
 		r.addWithPlace(s, a)
 		return
 	}
@@ -243,56 +243,62 @@ func (r *Recording) placeOf(id model.TermID) ledger.Place {
 	return ledger.Place{}
 }
 
-// recordApply records that a controller applied a log entry. For the first controller to do so, it records what
-// the entry changed. A later apply changes nothing but can still cause other steps, so it is recorded once for
-// each terminator that the entry creates or deletes.
+// recordApply records the note m, in which a controller says that it has applied a log entry. isFirstApply is set if no
+// other controller has applied the entry before.
 func (r *Recording) recordApply(s sim.Stamp, m *model.Msg, isFirstApply bool) {
-	e, ok := m.Body.(*model.Entry)
-	if isFirstApply {
+	e, hasEntry := m.Body.(*model.Entry)
+	switch {
+	case isFirstApply:
 		r.recordChanges(s, e, m.Code)
-		return
+	case hasEntry && e.Verb <= model.DeleteTerm: // The verbs up to DeleteTerm create or delete terminators.
+		r.recordRepeatedApply(s, m, e)
 	}
-	if !ok {
-		return
-	}
-	if aboutTerminators := e.Verb <= model.DeleteTerm; !aboutTerminators {
-		return
-	}
+}
+
+// recordRepeatedApply records that a further controller has applied e, once for each terminator that e creates or
+// deletes. That changes nothing in the cluster's state, but it can be the cause of other steps.
+func (r *Recording) recordRepeatedApply(s sim.Stamp, m *model.Msg, e *model.Entry) {
 	a := act{kind: m.Kind, code: m.Code, term: e.Term, index: uint32(m.Index), entry: e, action: actDeleted}
 	if e.Verb == model.CreateTerm {
 		a.action = actCreated
+	}
+	if isBatch := len(e.Terms) > 0; !isBatch {
+		r.add(s, a)
+		return
 	}
 	for _, id := range e.Terms {
 		a.term = id
 		r.add(s, a)
 	}
-	if len(e.Terms) == 0 { // The entry is not a batch.
+}
+
+// recordChanges records what log entry e did when the first controller applied it, with the result code. Each effect
+// becomes one act, the recording's unit for something that happened to a terminator. The view must just have applied e.
+func (r *Recording) recordChanges(s sim.Stamp, e *model.Entry, code model.Code) {
+	for _, effect := range r.view.Log.Facts() {
+		id := effect.Row.Term
+		isCreated, isPolicyChange := effect.Kind == ledger.Created, effect.Kind == ledger.Ruled
+		changedState := isCreated || isPolicyChange || effect.Kind == ledger.Deleted
+		a := act{kind: model.NoteApplied, code: code, term: id, place: effect.Row.Place, index: uint32(r.view.Log.Index()),
+			entry: e, action: actionOfFact(e, effect.Kind), firstApply: changedState}
+		if isPolicyChange {
+			r.attachRules(&a, effect.Was, effect.Now)
+		}
+		// Ids can be reused, so the recording tracks with which act the current use of each id begins.
+		if isCreated {
+			r.beginLifetime(id)
+		}
 		r.add(s, a)
+		r.endLifetimeIfGone(id)
 	}
 }
 
-// recordChanges records an act (an action on a terminator) for each change that log entry e made when it was first
-// applied. A delete is attributed to the operator, or to a controller's validation of a router's terminators, if
-// one of them asked for it.
-func (r *Recording) recordChanges(s sim.Stamp, e *model.Entry, code model.Code) {
-	// The facts are the effects of e, which the view has just applied.
-	for _, f := range r.view.Log.Facts() {
-		changedState := f.Kind == ledger.Created || f.Kind == ledger.Deleted || f.Kind == ledger.Ruled
-		a := act{kind: model.NoteApplied, code: code, term: f.Row.Term, place: f.Row.Place, index: uint32(r.view.Log.Index()),
-			entry: e, action: actionOfFact(e, f.Kind), firstApply: changedState}
-		switch f.Kind {
-		case ledger.Created:
-			r.beginLifetime(f.Row.Term)
-		case ledger.Ruled:
-			// A policy was set. Such an act stands for no message, and refers to the rule before and after in r.policies,
-			// instead of to the log.
-			const noMessage = 0
-			a.kind, a.index = noMessage, uint32(len(r.policies))
-			r.policies = append(r.policies, [2]ledger.Rule{f.Was, f.Now})
-		}
-		r.add(s, a)
-		r.endLifetimeIfGone(f.Row.Term)
-	}
+// attachRules stores the rule before and after a change of policy in r.policies, and makes the act a refer to them
+// instead of to a log index. It also marks a as standing for no message.
+func (r *Recording) attachRules(a *act, before, after ledger.Rule) {
+	const noMessage = 0
+	a.kind, a.index = noMessage, uint32(len(r.policies))
+	r.policies = append(r.policies, [2]ledger.Rule{before, after})
 }
 
 // actionOfFact returns the action under which an effect of the log entry e is recorded. A create or a delete is

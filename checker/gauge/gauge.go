@@ -184,22 +184,27 @@ func (g *Gauge) updateTimers(place int32) {
 		g.addPlace(int32(i))
 	}
 	if g.view.Gossip != nil {
-		g.closeHiddenRows(place)
+		g.closeHiddenRows(place) // With gossip, rows also disappear without a log entry.
 	}
 	p, svc := &g.view.Places[place], g.serviceOf[place]
 	isMissing := p.Want == ledger.Wanted && len(p.Rows) == 0
 	g.setTimer(&g.reading.Missing, &g.missing[place], isMissing, svc)
 	for _, i := range p.Rows {
-		t := &g.view.Terms[i]
-		since, ok := g.orphans[t.ID]
-		if !ok {
-			since = sim.Never
-		}
-		isOrphan := !g.view.Hosts(t)
-		g.setTimer(&g.reading.Orphan, &since, isOrphan, svc)
-		g.orphans[t.ID] = since
+		g.updateOrphanTimer(&g.view.Terms[i], svc)
 	}
 	g.updateOutageTimer(svc)
+}
+
+// updateOrphanTimer starts or stops the timer that measures for how long the database row of t is not hosted by its
+// router.
+func (g *Gauge) updateOrphanTimer(t *view.Term, svc *service) {
+	since, ok := g.orphans[t.ID]
+	if !ok {
+		since = sim.Never // The timer is not running.
+	}
+	isOrphan := !g.view.Hosts(t)
+	g.setTimer(&g.reading.Orphan, &since, isOrphan, svc)
+	g.orphans[t.ID] = since
 }
 
 // updateOutageTimer starts or stops the timer for an outage of a service on one router, and keeps the longest outage in

@@ -167,14 +167,15 @@ func (l *Ledger) create(e *model.Entry, code model.Code) {
 	}
 }
 
-// delete applies the delete of one database row: the n-th of a batch, or the only one if n is negative. A delete in a
-// batch spares a row that is newer than the generation it was meant for. A generation numbers a router's decisions
-// about a terminator; only the reference algorithm has them.
+// delete applies the part of log entry e that deletes the database row of terminator id, and records the outcome as a
+// fact. n is the position of id in a batch of deletes, or negative if e is no batch. code is the result of e.
 func (l *Ledger) delete(e *model.Entry, n int, id model.TermID, code model.Code) {
 	r, exists := l.rows[id]
 	switch {
 	case !exists || code == model.AccessDenied: // the controllers refused it when they applied it
 		l.addFact(Fact{Kind: Nothing, Row: Row{Term: id}})
+	// With the reference algorithm, a router numbers its decisions about a terminator (Gen), and a delete in a batch
+	// spares a row that stems from a later decision.
 	case n >= 0 && e.Keeps(n, r.Gen):
 		l.addFact(Fact{Kind: Spared, Row: r})
 	default:

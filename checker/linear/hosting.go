@@ -87,29 +87,34 @@ func (h *hosting) service(s model.ServiceID) *register {
 	return r
 }
 
-// currentPosition records the state of service id after the log entry at index, which is being applied, and returns
-// that record. Clients' lookups are checked against these records. Several calls for one entry update the same record.
-func (h *hosting) currentPosition(j *Judge, id model.ServiceID, index uint64) *change {
+// recordState records the state of service id after the log entry at index, which is being applied, and returns that
+// record. Clients' lookups are checked against these records. Several calls for one entry update the same record.
+func (h *hosting) recordState(j *Judge, id model.ServiceID, index uint64) *change {
 	service := h.service(id)
-	state := &service.window[len(service.window)-1]
-	if state.index != index {
-		// Only recent records are kept (the window). When it is full, check its older half and drop it. service.first numbers
-		// the oldest record that remains.
-		if len(service.window) >= 2*windowMax {
-			for i := range windowMax {
-				h.checkPosition(j, id, service, &service.window[i])
-			}
-			n := copy(service.window, service.window[windowMax:])
-			service.window, service.first = service.window[:n], service.first+windowMax
-		}
+	if isNewEntry := service.window[len(service.window)-1].index != index; isNewEntry {
+		h.trimWindow(j, id, service)
 		service.window = append(service.window, change{})
-		state = &service.window[len(service.window)-1]
 	}
 	// Store when the state began, the number of terminators, and how often that number was allowed to change so far.
+	state := &service.window[len(service.window)-1]
 	state.index, state.logStep = index, j.step
 	state.at, state.seq = j.at, j.seq
 	state.count, state.credit = service.count, service.credit
 	return state
+}
+
+// trimWindow bounds the memory for the recent states of a service (its window). If the window is full, it checks the
+// lookups that read the older half, and then drops that half.
+func (h *hosting) trimWindow(j *Judge, id model.ServiceID, service *register) {
+	if len(service.window) < 2*windowMax {
+		return
+	}
+	for i := range windowMax {
+		h.checkPosition(j, id, service, &service.window[i])
+	}
+	kept := copy(service.window, service.window[windowMax:])
+	service.window = service.window[:kept]
+	service.first += windowMax // the number of the oldest state that remains
 }
 
 // countRow updates a service's number of terminators after term was created (delta is 1) or deleted (delta
@@ -123,29 +128,32 @@ func (h *hosting) countRow(j *Judge, e *model.Entry, term *key, delta int64) {
 		service.credit.ups++
 		service.credit.downs++
 		if j.record != nil {
-			j.record.write(j, term.service, j.index, credit{1, 1})
+			j.record.write(j, term.service, j.index, credit{ups: 1, downs: 1})
 		}
 	}
-	state := h.currentPosition(j, term.service, j.index)
+	state := h.recordState(j, term.service, j.index)
 	// Remember which terminator changed the number, for the text of a violation.
 	state.term, state.termCreated = term.id, delta > 0
 }
 
-// applyPolicy credits a service with the increments (ups) and decrements (downs) of its number of terminators that a
-// change of policy justifies. If there are any, it records a new state of the service.
+// applyPolicy handles a change in how many terminators of a service a node is to host. Lookups may see the number of
+// terminators rise (ups) and fall (downs) only as often as such changes justify, so applyPolicy adds to that allowance,
+// the service's credit. If the credit grows, a new state of the service begins.
 func (h *hosting) applyPolicy(j *Judge, change *ledger.Fact) {
-	service := change.Row.Service
-	state := h.service(service)
-	before := state.credit
+	id := change.Row.Service
+	service := h.service(id)
+	before := service.credit
+	// Go through the terminators that the old policy (Was) or the new one (Now) covers.
 	for n := range max(change.Was.Count, change.Now.Count) {
-		state.changeWant(change.Was.Want(n), change.Now.Want(n))
+		service.changeWant(change.Was.Want(n), change.Now.Want(n)) // adds to service.credit
 	}
-	if state.credit == before {
+	if service.credit == before {
 		return
 	}
-	h.currentPosition(j, service, j.index)
-	if j.record != nil {
-		j.record.write(j, service, j.index, credit{state.credit.ups - before.ups, state.credit.downs - before.downs})
+	h.recordState(j, id, j.index)
+	if j.record != nil { // A history is kept for the external checker porcupine.
+		gained := credit{ups: service.credit.ups - before.ups, downs: service.credit.downs - before.downs}
+		j.record.write(j, id, j.index, gained)
 	}
 }
 
@@ -224,41 +232,46 @@ func (j *Judge) finishClientOp(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	*op = call{}
 }
 
-// checkLookup checks a controller's answer to a client's lookup. reply.N, the number of terminators of the service,
-// must be what the log says at reply.Index, the index that the controller had applied. A correct answer is recorded
-// with that state of the service, so that checkPosition can later check whether the operator's changes justify the
-// number. An answer from a state that is no longer remembered is only counted.
+// checkLookup checks a controller's answer to a client that asked how many terminators a service has. The answer may be
+// stale, but it must be the number that the log had at the index which the controller had applied.
+//
+// A correct answer goes on to three further checks: whether the operator's changes justify the number (later, in
+// checkPosition), whether it is also fresh (checkStrict), and porcupine's, if a history is kept.
 func (h *hosting) checkLookup(j *Judge, lookup *call, controllerID sim.NodeID, reply *model.Msg) {
+	answered, appliedIndex := reply.N, reply.Index
 	service := h.service(lookup.service)
-	slot := service.slotAt(reply.Index)
-	if slot < 0 {
+	slot := service.slotAt(appliedIndex) // in service.window, the recent states
+	if forgotten := slot < 0; forgotten {
 		h.tooOld++
 		return
 	}
 	j.tick() // the reply gets a time of its own on the logical clock
 	h.reads++
 	state := &service.window[slot]
-	// h.relaxed collects the answers that are wrong even if stale reads are allowed.
-	if reply.N != uint16(state.count) {
+	if answered != uint16(state.count) {
+		// h.relaxed collects the answers that are wrong even if stale reads are allowed.
 		h.relaxed.add(j.step, state.logStep, j.at, About{Service: lookup.service}, func() string {
 			return fmt.Sprintf("%s: %s answered %d at %s, from index %d, where the log has %d", j.serviceName(lookup.service),
-				j.nodeName(controllerID), reply.N, formatTime(j.at), reply.Index, state.count)
+				j.nodeName(controllerID), answered, formatTime(j.at), appliedIndex, state.count)
 		})
 		return
 	}
-	state.addRead(j, lookup, controllerID, reply.Index)
 
+	state.addRead(j, lookup, controllerID, appliedIndex) // for checkPosition
 	stateNumber := service.first + uint64(slot)
 	h.checkStrict(j, lookup, service, state, controllerID, stateNumber)
-	// Add the lookup to the history for porcupine, if one is kept.
 	if j.record != nil {
-		// A stale read is allowed, so date its call back to when the state that it saw ended.
-		callTime := lookup.seq
-		if slot+1 < len(service.window) {
-			callTime = min(callTime, service.window[slot+1].seq)
-		}
-		j.record.lookup(j, lookup.service, controllerID, reply, callTime, stateNumber)
+		j.record.lookup(j, lookup.service, controllerID, reply, service.backdatedCall(lookup, slot), stateNumber)
 	}
+}
+
+// backdatedCall returns the logical time at which porcupine is told that a lookup was called. Porcupine would reject a
+// stale read, so the call is moved back to when the state that it saw, r.window[slot], was replaced.
+func (r *register) backdatedCall(lookup *call, slot int) int64 {
+	if wasReplaced := slot+1 < len(r.window); wasReplaced {
+		return min(lookup.seq, r.window[slot+1].seq)
+	}
+	return lookup.seq
 }
 
 // slotAt returns where r.window has the state of the service at a log index, or -1 if that state is forgotten.
@@ -286,11 +299,12 @@ func (c *change) addRead(j *Judge, lookup *call, controllerID sim.NodeID, index 
 // history.
 func (h *hosting) checkStrict(j *Judge, lookup *call, service *register, state *change, controllerID sim.NodeID,
 	stateNumber uint64) {
-	// lookup.floor is the newest state that any client had seen when the controller began to handle the lookup. It counts
-	// only if that was at the time of the call (lookup.prompt).
-	stale := lookup.prompt && stateNumber < lookup.floor
-	// With no write under way and no optional terminator, the count must be what the operator's writes ask for.
+	// What other clients had seen at the time of the call is known only if the call reached the controller at once.
+	newestSeenAtCall, isKnown := lookup.floor, lookup.prompt
+	stale := isKnown && stateNumber < newestSeenAtCall
+	// While a write is under way, or policies leave it open whether a terminator exists, several counts are right.
 	countIsFixed := service.writes == 0 && service.tolerated == 0
+	ignoresWrite := countIsFixed && state.count != service.wanted
 	about := About{Service: lookup.service}
 	switch {
 	case stale:
@@ -299,7 +313,7 @@ func (h *hosting) checkStrict(j *Judge, lookup *call, service *register, state *
 			return fmt.Sprintf("%s answered %d at %s from index %d, older than what a client had read before",
 				j.nodeName(controllerID), state.count, formatTime(j.at), state.index)
 		})
-	case countIsFixed && state.count != service.wanted:
+	case ignoresWrite:
 		h.unlikeWrite++
 		h.strict.add(j.step, state.logStep, j.at, about, func() string {
 			return fmt.Sprintf("%s answered %d at %s, where %d was written",

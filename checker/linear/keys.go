@@ -101,6 +101,47 @@ func (k *keys) findOrAdd(id model.TermID) int32 {
 	return i
 }
 
+// allocateOperation returns the index of an unused element of k.ops, which is a recycled one if possible.
+func (k *keys) allocateOperation() (slot int32) {
+	if n := len(k.spare); n > 0 {
+		slot, k.spare = k.spare[n-1], k.spare[:n-1]
+		return slot
+	}
+	k.ops = append(k.ops, operation{})
+	return int32(len(k.ops) - 1)
+}
+
+// linkOperation appends k.ops[slot] to the linked list of the open operations on term.
+func (k *keys) linkOperation(term *key, slot int32) {
+	link := slot + 1 // Links are offset by one, so that 0 means none.
+	if term.last == 0 {
+		term.first = link
+	} else {
+		k.ops[term.last-1].next = link
+	}
+	term.last = link
+}
+
+// unlinkOperation removes k.ops[slot] from the linked list of the open operations on term.
+func (k *keys) unlinkOperation(term *key, slot int32) {
+	link := slot + 1 // Links are offset by one, so that 0 means none.
+	previous, current := int32(0), term.first
+	for current != 0 && current != link {
+		previous, current = current, k.ops[current-1].next
+	}
+	if current == 0 {
+		return
+	}
+	if previous == 0 {
+		term.first = k.ops[slot].next
+	} else {
+		k.ops[previous-1].next = k.ops[slot].next
+	}
+	if term.last == link {
+		term.last = previous
+	}
+}
+
 // retire marks an id for removal if it has neither a row nor an operation under way. It is removed once every
 // controller has applied its newest change, because then no old answer can come. Removing it changes no verdict: both
 // position and floor start from 0 again.
@@ -113,37 +154,42 @@ func (k *keys) retire(i int32) {
 	k.retired = append(k.retired, retired{x.id, x.index})
 }
 
-// forgetRetired frees the memory of retired terminator ids, those without a database row or an open operation. An
-// id is kept until every controller has applied its last change, because until then a stale answer about it can
-// arrive. minApplied is the lowest log index that the controllers have applied. Ids that came back into use are
-// kept. If too many ids are waiting, the oldest are removed regardless.
+// forgetRetired frees the memory of retired terminator ids, those without a database row or an open operation. An id
+// waits in the queue k.retired until every controller has applied its last change, because until then a stale answer
+// about it can arrive. minApplied is the lowest log index that the controllers have applied.
 func (k *keys) forgetRetired(minApplied uint64) {
 	for k.head < len(k.retired) {
 		oldest := k.retired[k.head]
-		if oldest.index > minApplied && len(k.retired)-k.head < retiredMax {
+		mustWait, queueHasRoom := oldest.index > minApplied, len(k.retired)-k.head < retiredMax
+		if mustWait && queueHasRoom {
 			break
 		}
 		k.head++
-		i, ok := k.at[oldest.id]
-		if !ok {
-			continue
-		}
-		term := &k.list[i]
-		term.retired = false
-		if term.inUse() {
-			continue
-		}
-		// It has changed again since it was queued, so it goes to the back of the queue.
-		if term.index > oldest.index {
-			k.retire(i)
-			continue
-		}
-		delete(k.at, term.id)
-		k.free = append(k.free, i)
+		k.forgetIfUnused(oldest)
 	}
 	// Compact the queue once half of it is consumed.
 	if k.head > 0 && 2*k.head >= len(k.retired) {
 		n := copy(k.retired, k.retired[k.head:])
 		k.retired, k.head = k.retired[:n], 0
 	}
+}
+
+// forgetIfUnused frees the memory of an id that has just left the queue of retired ids, unless it was used again while
+// it waited.
+func (k *keys) forgetIfUnused(queued retired) {
+	i, ok := k.at[queued.id]
+	if !ok {
+		return
+	}
+	term := &k.list[i]
+	term.retired = false
+	if term.inUse() {
+		return
+	}
+	if changedSince := term.index > queued.index; changedSince {
+		k.retire(i) // Queue it again, to wait for the newer change.
+		return
+	}
+	delete(k.at, term.id)
+	k.free = append(k.free, i)
 }

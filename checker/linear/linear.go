@@ -109,8 +109,13 @@ func New(cfg *model.Config) *Judge {
 		j.names = &model.Names{}
 	}
 	j.keys.init()
+	j.initNodes(cfg)
+	j.applyGenesis(cfg.Genesis)
+	return j
+}
 
-	// Fill the tables that are indexed by node ID.
+// initNodes fills the tables that hold the role and the state of each controller and router.
+func (j *Judge) initNodes(cfg *model.Config) {
 	for _, ids := range [...][]sim.NodeID{cfg.Controllers, cfg.Spares} {
 		for _, id := range ids {
 			j.routerIndex = grow(j.routerIndex, int(id))
@@ -127,19 +132,21 @@ func New(cfg *model.Config) *Judge {
 	j.applied = make([]uint64, len(j.role))
 	j.booted = make([]bool, len(j.role))
 	j.session.init(len(cfg.Routers))
+}
 
-	// Apply the entries that precede the run.
+// applyGenesis applies the log entries that precede the run. Every controller counts as having applied them, and every
+// router as having seen their effects.
+func (j *Judge) applyGenesis(entries []model.Entry) {
 	log := ledger.New()
-	for i := range cfg.Genesis {
-		log.Begin(&cfg.Genesis[i])
+	for i := range entries {
+		log.Begin(&entries[i])
 		j.index++
-		j.applyEntry(&cfg.Genesis[i], model.OK, log.Facts())
+		j.applyEntry(&entries[i], model.OK, log.Facts())
 	}
 	for i := range j.applied {
 		j.applied[i] = j.index
 	}
 	j.keys.markAllSeen()
-	return j
 }
 
 // grow makes room for place n of a table.
@@ -251,7 +258,9 @@ func (j *Judge) trackSend(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		session := &j.session.routers[j.routerIndex[s.Node]]
 		session.askedPolicies(m.Req)
 		if m.Kind == model.Subscribe {
-			session.subscription, session.unsubscribed, session.modelIndex = m.Req, false, m.Aux
+			// The new subscription replaces any earlier one. The request says which version of the policies the router has.
+			session.subscription, session.unsubscribed = m.Req, false
+			session.modelIndex = m.Aux
 		}
 	case carriesReplicatedState(m.Kind) && j.hasRole(s.Node, controller):
 		j.connections.pushIndex(e.Conn, j.applied[s.Node])

@@ -101,33 +101,33 @@ func spec(register Register, reading Reading, names *model.Names, b *budget) por
 	}
 }
 
-// registryStep is the sequential specification, for porcupine, of one terminator id. It reports whether o is legal in
-// state s, and returns the next state. A successful operation that wrote something creates or deletes the terminator;
-// one that wrote nothing reads it. An operation with an unknown outcome may take effect at any point.
+// registryStep is the sequential specification, for porcupine, of one terminator id, which either exists or not. It
+// reports whether o is legal in state s, and returns the next state. reading says whether porcupine is told the order
+// of the writes (Ordered) or has to find one.
 func registryStep(s state, o *Op, reading Reading) (bool, state) {
-	// Creates and deletes alternate, so the terminator exists at odd versions. o.Position is the version that o wrote, or
-	// 0. If the order of the log is given (Ordered), s.version counts the writes. Otherwise only its lowest bit is used,
-	// and a write flips that.
-	present := s.version&1 == 1
-	isCreate := o.Act == Create
+	exists := s.version&1 == 1 // Creates and deletes alternate, starting from version 0.
+	if o.Act == Get {
+		return exists == o.Present, s
+	}
+	writtenVersion := o.Position
+	wrote := writtenVersion != 0
+	if reading == Ordered && wrote {
+		isNextWrite := writtenVersion == s.version+1
+		return isNextWrite, state{version: writtenVersion}
+	}
+
+	// Without a given order, all that matters is whether the terminator exists.
+	toggled := state{version: s.version ^ 1}
+	isAsRequested := exists == (o.Act == Create)
 	switch {
-	case o.Act == Get:
-		return present == o.Present, s
-	// The order of the log is given, so writes must come in exactly that order.
-	case reading == Ordered && o.Position != 0:
-		return s.version+1 == o.Position, state{version: o.Position}
-		// The outcome is unknown, so the operation is always legal, and takes effect if there is something to change.
-	case !o.Known:
-		if present != isCreate {
-			s.version ^= 1
-		}
+	case !o.Known && isAsRequested: // An operation with an unknown outcome is always legal.
 		return true, s
-	// The operation wrote to the log, so it must have changed whether the terminator exists.
-	case o.Position != 0:
-		return present != isCreate, state{version: s.version ^ 1}
-		// The operation succeeded without writing, so the terminator must be as requested already.
-	default:
-		return present == isCreate, s
+	case !o.Known:
+		return true, toggled
+	case wrote: // There must have been something to change.
+		return !isAsRequested, toggled
+	default: // It succeeded without a write, so there must have been nothing to change.
+		return isAsRequested, s
 	}
 }
 
@@ -179,41 +179,50 @@ func (o *Op) describe() string {
 	return what + " (wrote nothing)"
 }
 
-// operations converts a history into porcupine's form: sorted, and with a return for every operation. A lost write
-// returns at the end of time, so it may take effect late or, after everything else, never. A lost read says nothing
-// and is left out. With the reading Ordered, porcupine is also told what the log knows about each write. The second
-// result maps each of porcupine's client IDs to its node.
+// operations converts a history into porcupine's form: sorted by the time of the call, and without the operations that
+// cannot matter. If reading is Ordered, it uses what the log says about each write to narrow porcupine's search. The
+// second result maps each of porcupine's client IDs to its node.
 func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.NodeID) {
 	list := slices.Clone(h.Ops)
 	slices.SortStableFunc(list, func(a, b Op) int { return cmp.Compare(a.Call, b.Call) })
-	clients := []sim.NodeID{}
-	lastReturn := []int64{} // for each of porcupine's clients, when its latest operation returns
+	clients := porcupineClients{nodes: []sim.NodeID{}}
 	var out []porcupine.Operation
 	for _, o := range list {
 		isRead, isWrite := o.Act == Get || o.Act == Lookup, o.Act == Create || o.Act == Remove
-		lost, inLog := !o.Known, o.Position != 0
+		unanswered, inLog := !o.Known, o.Position != 0
 		hadNoEffect := reading == Ordered && isWrite && !inLog
-		if lost && (isRead || hadNoEffect) {
-			continue
+		if unanswered && (isRead || hadNoEffect) {
+			continue // It has neither observed nor changed anything.
 		}
 		// A write cannot take effect before its log entry was applied (o.Effect).
 		if reading == Ordered && inLog {
 			o.Call = max(o.Call, o.Effect)
 		}
 		o.Return = max(o.Return, o.Call)
-		// Give overlapping operations of one client separate porcupine clients: find one that is free by now.
-		client := 0
-		for client < len(clients) && (clients[client] != o.Client || lastReturn[client] >= o.Call) {
-			client++
-		}
-		if client == len(clients) {
-			clients, lastReturn = append(clients, o.Client), append(lastReturn, 0)
-		}
-		lastReturn[client] = o.Return
+		client := clients.assign(&o)
 		out = append(out, porcupine.Operation{ClientId: client, Input: o, Call: o.Call, Output: o, Return: o.Return,
 			Metadata: o.CallAt})
 	}
-	return out, clients
+	return out, clients.nodes
+}
+
+// porcupineClients hands out porcupine's client IDs. The operations of one such client must not overlap, so a node may
+// need several IDs.
+type porcupineClients struct {
+	nodes     []sim.NodeID // by client ID
+	busyUntil []int64      // by client ID: when its latest operation returns
+}
+
+// assign returns the client ID for o: the first one of its node that is free when o is called, or else a new one.
+func (c *porcupineClients) assign(o *Op) int {
+	for id, node := range c.nodes {
+		if node == o.Client && c.busyUntil[id] < o.Call {
+			c.busyUntil[id] = o.Return
+			return id
+		}
+	}
+	c.nodes, c.busyUntil = append(c.nodes, o.Client), append(c.busyUntil, o.Return)
+	return len(c.nodes) - 1
 }
 
 // Check lets porcupine judge one history, with a limit on the steps of the specification.
@@ -270,30 +279,31 @@ func (r *Recorder) Check(reading Reading, steps int) (illegal *History, undecide
 // confirms the violation, and Legal if it contradicts it. It is Undecided if porcupine ran out of steps, or if the
 // recording reached one of its limits and so may lack the operations that matter.
 func (r *Recorder) Confirm(about About, steps int) Ruling {
-	conclusive := true
 	var histories []*History
-	if i, ok := r.terms[about.Term]; ok {
-		histories = append(histories, &r.histories[i])
-	} else if r.full {
-		conclusive = false
+	termAt, hasTerm := r.terms[about.Term]
+	if hasTerm {
+		histories = append(histories, &r.histories[termAt])
 	}
-	if i, ok := r.services[about.Service]; ok {
-		histories = append(histories, &r.histories[i])
-	} else if r.full {
-		conclusive = false
+	serviceAt, hasService := r.services[about.Service]
+	if hasService {
+		histories = append(histories, &r.histories[serviceAt])
 	}
+	// If the recording is full, a history may be missing only because there was no room for it.
+	undecided := r.full && (!hasTerm || !hasService)
 	for _, h := range histories {
 		ruling := h.Check(Ordered, steps)
 		// A history from which writes were dropped can be illegal although the run was not.
 		if ruling == Illegal && !h.omitsWrites {
 			return Illegal
 		}
-		conclusive = conclusive && ruling == Legal && !h.Cut
+		if truncated := h.Cut; truncated || ruling != Legal {
+			undecided = true
+		}
 	}
-	if conclusive {
-		return Legal
+	if undecided {
+		return Undecided
 	}
-	return Undecided
+	return Legal
 }
 
 // WriteHTML writes porcupine's picture of a history, annotated with the faults and changes of leader at that time.
@@ -337,16 +347,18 @@ func (r *Recorder) annotations(
 	return notes
 }
 
-// annotation describes the mark in the picture's row for faults, or in that for the leader.
+// annotation converts a fault or a change of leader into a label for porcupine's visualization of a history. The
+// visualization has one row of labels for each tag.
 func (m Mark) annotation(names *model.Names) porcupine.Annotation {
 	tag, text := "faults", m.Name
-	for _, node := range []sim.NodeID{m.Node, m.Peer} {
-		if node != 0 {
-			text += " " + names.Name(sim.Nodes, uint64(node))
-		}
-	}
-	if m.Name == "leads" || m.Name == "leads no more" {
+	if isLeaderChange := m.Name == "leads" || m.Name == "leads no more"; isLeaderChange {
 		tag, text = "leader", names.Name(sim.Nodes, uint64(m.Node))+" "+m.Name
+	} else {
+		for _, affected := range []sim.NodeID{m.Node, m.Peer} {
+			if affected != 0 {
+				text += " " + names.Name(sim.Nodes, uint64(affected))
+			}
+		}
 	}
 	return porcupine.Annotation{Tag: tag, Start: m.At, Description: text, Details: text + " at " + formatTime(m.When)}
 }

@@ -103,13 +103,17 @@ func (j *Judge) Record() *Recorder {
 	j.record = &Recorder{terms: map[model.TermID]int{}, services: map[model.ServiceID]int{}}
 	// Record the terminators and policies that exist already as if they had just been written.
 	for i := range j.keys.list {
-		if initial := &j.keys.list[i]; initial.now > 0 {
-			j.record.addInternalWrite(j, initial, &model.Entry{}, create)
+		term := &j.keys.list[i]
+		if wasCreated := term.now > 0; wasCreated {
+			byNobody := &model.Entry{}
+			j.record.addInternalWrite(j, term, byNobody, create)
 		}
 	}
-	for s := range j.hosting.services {
-		if initial := &j.hosting.services[s]; len(initial.window) > 0 {
-			j.record.write(j, model.ServiceID(s), initial.window[len(initial.window)-1].index, initial.credit)
+	for id := range j.hosting.services {
+		service := &j.hosting.services[id]
+		if states := service.window; len(states) > 0 {
+			latestIndex := states[len(states)-1].index
+			j.record.write(j, model.ServiceID(id), latestIndex, service.credit)
 		}
 	}
 	return j.record
@@ -168,18 +172,20 @@ func (r *Recorder) history(i int) *History {
 	return h
 }
 
-// addRouterOp records an operation of a router that has ended. One with an unknown outcome never returns; if it is
-// not in the log, it never took effect.
+// addRouterOp adds a create or remove request of a router (node) to the history of its terminator, once the request has
+// ended. known says whether the router learned the outcome, and code is its answer. If the outcome is unknown, the
+// operation is recorded as one that never returns.
 func (r *Recorder) addRouterOp(j *Judge, node sim.NodeID, o *operation, known bool, code model.Code) {
 	term := &j.keys.list[o.key]
 	h := r.term(term.id)
 	if h == nil {
 		return
 	}
-	// o.written is the version of the terminator that the operation wrote, or 0, and o.seq the logical time of its call.
-	op := Op{Client: node, Act: Create, Known: known, Position: uint64(o.written), Code: code, Call: o.seq,
-		Effect: o.effect,
-		Return: j.seq, CallAt: o.call}
+	op := Op{
+		Client: node, Act: Create, Known: known, Code: code, CallAt: o.call,
+		Position: uint64(o.written),                      // the version of the terminator that it wrote, or 0
+		Call:     o.seq, Effect: o.effect, Return: j.seq, // on the logical clock
+	}
 	if o.verb == remove {
 		op.Act = Remove
 	}
@@ -207,9 +213,9 @@ func (r *Recorder) addInternalWrite(j *Judge, term *key, e *model.Entry, v verb)
 	h.Ops = append(h.Ops, op)
 }
 
-// returned completes, in the recorded history, the pending write that produced the current version (x.now) of
-// terminator x: it gets the present logical time as its return time, and the result OK. Pending writes are those of a
-// controller or the operator; see addInternalWrite. The older ones are given up, and so never return.
+// returned marks, in the recorded history of terminator x, its latest write as having succeeded just now. It is for the
+// writes that addInternalWrite has left pending, because no reply to a router ends them. Any older pending write is
+// given up, and so never returns.
 func (r *Recorder) returned(j *Judge, x *key) {
 	i, ok := r.terms[x.id]
 	if !ok {
@@ -217,7 +223,8 @@ func (r *Recorder) returned(j *Judge, x *key) {
 	}
 	h := &r.histories[i]
 	for _, n := range h.pending {
-		if o := &h.Ops[n]; o.Position == uint64(x.now) {
+		o := &h.Ops[n]
+		if wroteLatestVersion := o.Position == uint64(x.now); wroteLatestVersion {
 			o.Known, o.Return, o.Code = true, j.seq, model.OK
 		}
 	}
@@ -226,28 +233,37 @@ func (r *Recorder) returned(j *Judge, x *key) {
 
 // write adds an operator's write, the log entry at index, to the history of service s. The write allows the service's
 // number of terminators to rise allowed.ups times and to fall allowed.downs times, and each of these becomes an
-// operation. The operations never return, because nobody is told when they have happened.
+// operation.
 func (r *Recorder) write(j *Judge, s model.ServiceID, index uint64, allowed credit) {
-	reg := j.hosting.service(s)
-	// The states of a service are numbered consecutively. at is the number of the state after this entry, which is the
-	// next one unless it has been recorded already.
-	at := reg.first + uint64(len(reg.window))
-	if reg.window[len(reg.window)-1].index == index {
-		at--
+	stateNumber := j.hosting.service(s).stateNumberAfter(index)
+	// The operations never return, because nobody is told when they have happened.
+	r.addCopies(s, allowed.ups, Op{Act: Up, At: stateNumber, Call: j.seq, Return: math.MaxInt64, CallAt: j.at})
+	r.addCopies(s, allowed.downs, Op{Act: Down, At: stateNumber, Call: j.seq, Return: math.MaxInt64, CallAt: j.at})
+}
+
+// stateNumberAfter returns the number of the service's state after the newest log entry, which is at index. States are
+// numbered consecutively, and this one may not have been recorded yet.
+func (r *register) stateNumberAfter(index uint64) uint64 {
+	next := r.first + uint64(len(r.window))
+	if isRecorded := r.window[len(r.window)-1].index == index; isRecorded {
+		return next - 1
 	}
-	addOps := func(act Act, count int64) {
-		for range min(count, unitsMax) {
-			if h := r.service(s); h != nil {
-				// Mark the history as incomplete if some operations are left out.
-				if count > unitsMax {
-					h.Cut, h.omitsWrites = true, true
-				}
-				h.Ops = append(h.Ops, Op{Act: act, At: at, Call: j.seq, Return: math.MaxInt64, CallAt: j.at})
-			}
+	return next
+}
+
+// addCopies adds count copies of op to the history of service s. If count exceeds unitsMax, it adds only that many and
+// marks the history as incomplete.
+func (r *Recorder) addCopies(s model.ServiceID, count int64, op Op) {
+	for range min(count, unitsMax) {
+		h := r.service(s)
+		if h == nil { // The recording has no more room.
+			return
 		}
+		if count > unitsMax {
+			h.Cut, h.omitsWrites = true, true
+		}
+		h.Ops = append(h.Ops, op)
 	}
-	addOps(Up, allowed.ups)
-	addOps(Down, allowed.downs)
 }
 
 // lookup records, for porcupine's linearizability check, that a controller answered a lookup of service s with m.N

@@ -93,67 +93,47 @@ func (j *Judge) handleRequest(r *client, e *sim.Effect[model.Msg]) {
 
 // openOperation records that router r has sent, in effect e, a request to create or remove (v) the terminator id. gen
 // is the version of the router's decision about that id. The operation keeps what was known of the id at this moment,
-// against which its answer is checked later. To bound the memory, the router's oldest operations are first given up as
-// lost if they are too old or too many.
+// against which its answer is checked later.
 func (j *Judge) openOperation(r *client, e *sim.Effect[model.Msg], v verb, id model.TermID, gen uint64) {
-	k := &j.keys
-	for len(r.open) > 0 && (len(r.open) >= openMax || j.at.Sub(k.ops[r.open[0]].call) > openAge) {
-		j.closeAsUnknown(r, 0) // the oldest
-	}
+	j.expireOperations(r)
 
+	k := &j.keys
 	keyIndex := k.findOrAdd(id)
-	var slot int32 // the index in k.ops, which is reused if one is free
-	if n := len(k.spare); n > 0 {
-		slot, k.spare = k.spare[n-1], k.spare[:n-1]
-	} else {
-		slot = int32(len(k.ops))
-		k.ops = append(k.ops, operation{})
-	}
 	term := &k.list[keyIndex]
 	term.asked = max(term.asked, gen) // the newest version that the router has asked for
 	if v == create {
 		term.service, term.n = e.Msg.Service, e.Msg.N
 	}
-	k.ops[slot] = operation{verb: v, key: keyIndex, peer: j.connections.peer(e.Conn, r.node), conn: e.Conn,
-		req: e.Msg.Req, gen: gen,
-		floor: term.floor, seen: term.seen, call: j.at, seq: j.tick()}
-	// Append to the id's linked list of operations. Links are slot numbers plus one, so 0 means none.
-	if term.last == 0 {
-		term.first = slot + 1
-	} else {
-		k.ops[term.last-1].next = slot + 1
+
+	slot := k.allocateOperation()
+	k.ops[slot] = operation{
+		verb: v, key: keyIndex, gen: gen,
+		peer: j.connections.peer(e.Conn, r.node), conn: e.Conn, req: e.Msg.Req, // to match the answer
+		floor: term.floor, seen: term.seen, // what any client, and what this router, has seen of the id
+		call: j.at, seq: j.tick(), // the time of the call, on the virtual and on the logical clock
 	}
-	term.last = slot + 1
+	k.linkOperation(term, slot)
 	r.open = append(r.open, slot)
 }
 
-// closeOperation removes the n-th open operation of a router from the router's and the id's lists, frees its slot,
-// and retires the id if nothing else needs it.
+// expireOperations bounds the memory for the open operations of router r. It gives up the oldest ones as lost, for as
+// long as they are too many or too old.
+func (j *Judge) expireOperations(r *client) {
+	const oldest = 0
+	for len(r.open) > 0 && (len(r.open) >= openMax || j.at.Sub(j.keys.ops[r.open[oldest]].call) > openAge) {
+		j.closeAsUnknown(r, oldest)
+	}
+}
+
+// closeOperation forgets the n-th open operation of router r.
 func (j *Judge) closeOperation(r *client, n int) {
 	k := &j.keys
 	slot := r.open[n]
+	keyIndex := k.ops[slot].key // of the operation's terminator id
 	r.open = append(r.open[:n], r.open[n+1:]...)
-	op := &k.ops[slot]
-	term := &k.list[op.key]
-	// Unlink the operation from the id's list. Links are slot numbers plus one, so 0 means none.
-	previous := int32(0)
-	for i := term.first; i != 0; i = k.ops[i-1].next {
-		if i-1 != slot {
-			previous = i
-			continue
-		}
-		if previous == 0 {
-			term.first = op.next
-		} else {
-			k.ops[previous-1].next = op.next
-		}
-		if term.last == i {
-			term.last = previous
-		}
-		break
-	}
+	k.unlinkOperation(&k.list[keyIndex], slot)
 	k.spare = append(k.spare, slot)
-	k.retire(op.key)
+	k.retire(keyIndex) // The id can be forgotten too, if nothing else needs it.
 }
 
 // connectionLost gives up the operations that a router sent over a connection that is gone. Their outcome is
@@ -314,9 +294,12 @@ func (j *Judge) advancePosition(i int32, e *model.Entry, v verb) {
 	}
 }
 
-// soleWriter returns the open operation on term that has caused a write of kind v which the given controller submitted:
-// the one of that kind that waits at the controller and has not written yet. It returns nil if there is none, or
-// several. The answers of several are then checked as reads, which is never stricter.
+// soleWriter finds the request behind a log entry that creates or removes (v) term, and that the given controller has
+// submitted. The candidates are the open operations of that kind which were sent to this controller and have no write
+// yet.
+//
+// It returns nil unless there is exactly one. It does not guess among several: their answers are then checked as if
+// they had only read the terminator, which cannot cause a false alarm.
 func (k *keys) soleWriter(term *key, v verb, controller sim.NodeID) *operation {
 	var writer *operation
 	for n := term.first; n != 0; n = k.ops[n-1].next { // Links are slot numbers plus one, so 0 ends the list.
@@ -334,27 +317,29 @@ func (k *keys) soleWriter(term *key, v verb, controller sim.NodeID) *operation {
 // Linearizability needs the time at which each operation returned, but no reply is sent for such a delete. So it counts
 // as returned now, when the controller that submitted the log entry e applies it at the given index.
 func (j *Judge) finishInternalDelete(index uint64, e *model.Entry) {
-	markReturned := func(id model.TermID) {
-		i, ok := j.keys.at[id]
-		if !ok {
-			return
-		}
-		// If this entry made the id's latest change, operations that start from now on must see that change (floor).
-		if term := &j.keys.list[i]; term.index == index {
-			j.tick() // The return gets a time of its own on the logical clock.
-			term.floor = max(term.floor, term.now)
-			if j.record != nil {
-				j.record.returned(j, term)
-			}
-			j.keys.retire(i) // The id may be forgotten if no operation needs it.
-		}
-	}
 	switch e.Verb {
 	case model.DeleteTerm:
-		markReturned(e.Term)
+		j.markDeleteReturned(e.Term, index)
 	case model.DeleteTerms:
 		for _, id := range e.Terms {
-			markReturned(id)
+			j.markDeleteReturned(id, index)
 		}
 	}
+}
+
+// markDeleteReturned records that the delete of terminator id at a log index has returned, so that all operations which
+// start from now on must see it. It does nothing unless that delete is the latest change of the id.
+func (j *Judge) markDeleteReturned(id model.TermID, index uint64) {
+	i, ok := j.keys.at[id]
+	if !ok || j.keys.list[i].index != index {
+		return
+	}
+	term := &j.keys.list[i]
+	j.tick() // The return gets a time of its own on the logical clock.
+	// floor is the oldest version that a new operation may see, and now is the latest version.
+	term.floor = max(term.floor, term.now)
+	if j.record != nil {
+		j.record.returned(j, term)
+	}
+	j.keys.retire(i) // The id may be forgotten if no operation needs it.
 }

@@ -24,11 +24,15 @@ func (j *Judge) Finish(deadline sim.Time) (linearizable, sessions Finding) {
 			j.countUnknown(j.routers[i].node, &j.keys.ops[slot])
 		}
 	}
-	h := &j.hosting
-	h.finish(j, deadline)
+	j.hosting.finish(j, deadline)
 	j.record = nil
+	return j.linearizabilityResult(), j.sessionResult()
+}
 
-	// Linearizability covers the answers about terminators (registry) and the lookups of services (hosting).
+// linearizabilityResult sums up the checks of the answers about terminators (Registry) and of the lookups of services
+// (Hosting).
+func (j *Judge) linearizabilityResult() Finding {
+	h := &j.hosting
 	answers := Finding{
 		Judged: j.outcomes.judged + h.reads, Registry: j.registryViolation.count, Hosting: h.relaxed.count,
 		Stale: h.stale + h.unlikeWrite,
@@ -37,8 +41,12 @@ func (j *Judge) Finish(deadline sim.Time) (linearizable, sessions Finding) {
 	first := j.firstViolation()
 	answers.At, answers.About, answers.Step, answers.LogStep = first.at, first.about, first.step, first.logStep
 	answers.Parts = j.summarize(&answers, first)
+	answers.Text = answers.Parts.String()
+	return answers
+}
 
-	// The session guarantees cover what each router reads.
+// sessionResult sums up the checks that no router has read a state older than one that it knew.
+func (j *Judge) sessionResult() Finding {
 	staleReads := &j.session.violations
 	reads := Finding{Judged: j.session.reads, Count: staleReads.count, At: staleReads.at, About: staleReads.about,
 		Step: staleReads.step, LogStep: staleReads.logStep}
@@ -50,8 +58,8 @@ func (j *Judge) Finish(deadline sim.Time) (linearizable, sessions Finding) {
 	default:
 		reads.Parts.What = fmt.Sprintf("%d reads, none older than what the router knew", reads.Judged)
 	}
-	answers.Text, reads.Text = answers.Parts.String(), reads.Parts.String()
-	return answers, reads
+	reads.Text = reads.Parts.String()
+	return reads
 }
 
 // summarize words the result of the linearizability check, which covers the controllers' answers about terminators and

@@ -157,44 +157,45 @@ func (j *Judge) checkRowRead(r *client, op *operation, term *key, reply *answer)
 	term.noteFreshAnswer(op, reply)
 }
 
-// noteFreshAnswer updates what a router has seen of the terminator from the reply to its operation op. That is the
-// newest change of the terminator that the answering controller had applied, unless the router knew of a later one.
+// noteFreshAnswer updates x.seen, the newest change of terminator x that its router knows of, after the router got
+// reply to its operation op. A reply tells of the changes that the answering controller had applied.
 func (x *key) noteFreshAnswer(op *operation, reply *answer) {
-	// Only the last two changes are remembered, x.index and x.before. The controller may have applied neither.
-	index := x.index
-	if index > reply.index {
-		index = x.before
+	// All indexes are positions in the log. Those of only the last two changes are remembered.
+	latestChange, previousChange, appliedBySender := x.index, x.before, reply.index
+	var toldOf uint64
+	switch {
+	case latestChange <= appliedBySender:
+		toldOf = latestChange
+	case previousChange <= appliedBySender:
+		toldOf = previousChange
+	default:
+		return
 	}
-	applied := index <= reply.index
-	if applied && index >= x.seen.index {
-		knownAsOwn := x.seen.mine && index == x.seen.index
-		ownWrite := op.written != 0 || knownAsOwn
-		x.seen = lastTold{index: index, by: reply.by, at: reply.at, mine: ownWrite, verb: op.verb}
+	if knowsLaterChange := x.seen.index > toldOf; knowsLaterChange {
+		return
 	}
+	wroteItNow, wroteItEarlier := op.written != 0, x.seen.mine && x.seen.index == toldOf
+	x.seen = lastTold{index: toldOf, by: reply.by, at: reply.at, mine: wroteItNow || wroteItEarlier, verb: op.verb}
 }
 
 // describeStaleRead describes a violation of the session guarantees: what the router already knew of a terminator
 // (op.seen), and the reply, which came from an older log index.
 func (j *Judge) describeStaleRead(r *client, op *operation, reply *answer) string {
 	known, id := &op.seen, j.keys.list[op.key].id
-	did := "was told by " + j.nodeName(known.by) + " of " + j.termName(id)
-	if known.mine {
+	did, anomaly := "was told by "+j.nodeName(known.by)+" of "+j.termName(id), "a read went back"
+	if isOwnWrite := known.mine; isOwnWrite {
 		wrote := "created "
 		if known.verb == remove {
 			wrote = "removed "
 		}
-		did = wrote + j.termName(id) + " through " + j.nodeName(known.by)
+		did, anomaly = wrote+j.termName(id)+" through "+j.nodeName(known.by), "it does not read its own write"
 	}
 	said := "that it exists"
 	if op.verb == remove {
 		said = "that it is gone"
 	}
-	kind := "a read went back"
-	if known.mine {
-		kind = "it does not read its own write"
-	}
 	return fmt.Sprintf("%s %s at index %d; at %s %s answered from index %d %s: %s", j.nodeName(r.node), did, known.index,
-		formatTime(reply.at), j.nodeName(reply.by), reply.index, said, kind)
+		formatTime(reply.at), j.nodeName(reply.by), reply.index, said, anomaly)
 }
 
 // granted remembers a token.
@@ -255,49 +256,65 @@ func (j *Judge) describeUnsharedToken(r *client, granted *grant, denial *answer)
 
 // checkPolicyRead checks that a router's view of the policies (what it may host) never goes back in time, and updates
 // what the router is known to have seen. update is a controller's message with either a complete list or an incremental
-// change (ChangeSet). A complete list must not come from an older log index than what the router knew when it asked. An
-// incremental change is not checked.
+// change. Only complete lists are checked.
 func (j *Judge) checkPolicyRead(r *client, update *answer) {
-	s := &j.session
-	known := &s.routers[j.routerIndex[r.node]]
-	ofOtherSubscription := known.subscription != 0 && update.m.Req != known.subscription
-	replaced := known.unsubscribed || ofOtherSubscription
-	if update.m.Kind != model.ServiceList && replaced {
-		// The router ignores the updates of a subscription that it has replaced. If a bug makes it apply them, the
-		// property no-missing finds that.
+	known := &j.session.routers[j.routerIndex[r.node]]
+	if known.discards(update.m) {
 		return
 	}
-	index := update.index // how far the sender had applied the log
 	incremental := update.m.Kind == model.ChangeSet
+	if bySubscription := incremental || update.m.Kind == model.DataState; bySubscription {
+		known.modelIndex = update.m.Index // the version of the router's copy of the policies
+	}
+
+	asOf := update.index // A list reflects the log as far as its sender had applied it.
 	if incremental {
-		index = update.m.Index // A change names its own place in the log.
-		// A router discards a change whose predecessor it has missed, and subscribes anew.
-		if previous := update.m.Aux; previous > known.modelIndex && known.modelIndex > 0 {
-			return
-		}
+		asOf = update.m.Index // A change names its own place in the log.
 	}
-	if incremental || update.m.Kind == model.DataState {
-		known.modelIndex = update.m.Index
-	}
-	if index == noIndex {
+	if asOf == noIndex {
 		return
 	}
 	if !incremental {
-		s.reads++
-		// floor returns what the router knew when it sent the request.
-		if seen := known.floor(update.m.Req); index < seen.index {
-			const logStepUnknown = 0
-			s.violations.add(j.step, logStepUnknown, update.at, About{Router: r.node}, func() string {
-				return fmt.Sprintf("%s was told by %s of the policies as of index %d; at %s %s answered from index %d: a read "+
-					"went back", j.nodeName(r.node), j.nodeName(seen.by), seen.index, formatTime(update.at), j.nodeName(update.by),
-					index)
-			})
+		if stale := j.checkPolicyList(r, known, update); stale {
 			return
 		}
 	}
-	// The router now knows of the newest change of its policies, or of any service, up to index.
-	newestChange := max(known.policies.upTo(index), s.touched.upTo(index))
+
+	// The router now knows of the newest change of its policies, or of any service, up to that index.
+	newestChange := max(known.policies.upTo(asOf), j.session.touched.upTo(asOf))
 	if newestChange >= known.seen.index && newestChange > 0 {
 		known.seen = lastTold{index: newestChange, by: update.by, at: update.at}
 	}
+}
+
+// discards reports whether the router ignores m, a controller's message about its policies. It ignores the updates of a
+// subscription that it has replaced, and an incremental change whose predecessor it has missed. If a bug makes it apply
+// the former, the property no-missing finds that.
+func (t *routerSession) discards(m *model.Msg) bool {
+	if m.Kind == model.ServiceList { // It answers a poll, and belongs to no subscription.
+		return false
+	}
+	ofOtherSubscription := t.subscription != 0 && m.Req != t.subscription
+	if t.unsubscribed || ofOtherSubscription {
+		return true
+	}
+	predecessor, hasPolicies := m.Aux, t.modelIndex > 0
+	return m.Kind == model.ChangeSet && hasPolicies && predecessor > t.modelIndex
+}
+
+// checkPolicyList checks a complete list of policies that router r has received. If the list comes from an older log
+// index than what the router knew when it asked, it records a violation and reports true.
+func (j *Judge) checkPolicyList(r *client, known *routerSession, list *answer) (stale bool) {
+	j.session.reads++
+	seenAtRequest := known.floor(list.m.Req)
+	if list.index >= seenAtRequest.index {
+		return false
+	}
+	const logStepUnknown = 0
+	j.session.violations.add(j.step, logStepUnknown, list.at, About{Router: r.node}, func() string {
+		return fmt.Sprintf("%s was told by %s of the policies as of index %d; at %s %s answered from index %d: a read "+
+			"went back", j.nodeName(r.node), j.nodeName(seenAtRequest.by), seenAtRequest.index, formatTime(list.at),
+			j.nodeName(list.by), list.index)
+	})
+	return true
 }

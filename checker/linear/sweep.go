@@ -9,10 +9,10 @@ import (
 
 // sweep has the fewest ups and downs that explain the answers about one service so far.
 type sweep struct {
-	base   int64
-	spent  credit
-	before change // the newest position that was read
-	any    bool
+	base     int64
+	spent    credit
+	lastRead change // the newest state that was read
+	hasRead  bool   // lastRead is set
 }
 
 // admit reports whether the operator's changes to a service can explain count, the number of its terminators that a
@@ -35,39 +35,43 @@ func (w *sweep) admit(count int64, limit credit) bool {
 	return false
 }
 
-// checkPosition checks the lookups that read one state of the service id, and records a violation in h.relaxed if the
-// operator's changes cannot explain the number of terminators that they saw. state.credit says how often these changes
-// allowed the number to rise and fall until then. A state that nobody read is skipped.
+// checkPosition checks the number of terminators that lookups saw in one state of a service. Reaching that number from
+// the ones seen earlier must not take more creates and deletes than the operator's changes justify (state.credit).
+// Otherwise it records a violation. Call it for the states of a service in order, oldest first.
 func (h *hosting) checkPosition(j *Judge, id model.ServiceID, service *register, state *change) {
 	if state.reads == 0 {
 		return
 	}
-	if !service.sweep.admit(state.count, state.credit) {
-		about := About{Service: id, Term: state.term}
-		// state.term is the terminator whose create or delete led to this state. Its id may be forgotten by now.
-		if k := j.keys.find(state.term); k != nil {
-			about.Router, about.Index = k.router, k.n
-		} else {
-			about.Router = state.term.Router()
-		}
-		h.relaxed.add(state.step, state.logStep, state.when, about,
-			func() string { return j.describeContradiction(id, &service.sweep, state) })
+	earlier := &service.sweep // sums up the lookups of earlier states
+	justified := earlier.admit(state.count, state.credit)
+	if !justified {
+		describe := func() string { return j.describeContradiction(id, earlier, state) }
+		h.relaxed.add(state.step, state.logStep, state.when, j.subjectOfState(id, state), describe)
 	}
-	// Remember this state as the last one that was read, for the description of a later violation.
-	service.sweep.before, service.sweep.any = *state, true
+	earlier.lastRead, earlier.hasRead = *state, true // for the description of a later violation
 }
 
-// describeContradiction describes two answers to lookups whose difference no change by the operator explains.
-func (j *Judge) describeContradiction(s model.ServiceID, earlier *sweep, state *change) string {
-	text := j.serviceName(s) + ": "
-	// earlier.before is the previous state that a lookup read, if there was one.
-	if earlier.any {
-		text += fmt.Sprintf("%s answered %d at %s, from index %d; ", j.nodeName(earlier.before.by), earlier.before.count,
-			formatTime(earlier.before.when), earlier.before.from)
+// subjectOfState returns what is known of the terminator whose create or delete led to a state of service id.
+func (j *Judge) subjectOfState(id model.ServiceID, state *change) About {
+	if term := j.keys.find(state.term); term != nil {
+		return About{Router: term.router, Service: id, Index: term.n, Term: state.term}
 	}
-	text += fmt.Sprintf("%s answered %d at %s, from index %d, and no change by the operator explains it",
-		j.nodeName(state.by),
-		state.count, formatTime(state.when), state.from)
+	// The terminator is forgotten by now, but its id still tells the router.
+	return About{Router: state.term.Router(), Service: id, Term: state.term}
+}
+
+// describeContradiction words the violation that lookups saw the number of terminators of service s change, although
+// the operator did nothing that justifies it. It quotes the previous answer, if there was one, then the answer from
+// state, and then the create or delete that led to that state.
+func (j *Judge) describeContradiction(s model.ServiceID, earlier *sweep, state *change) string {
+	firstAnswerFrom := func(c *change) string {
+		return fmt.Sprintf("%s answered %d at %s, from index %d", j.nodeName(c.by), c.count, formatTime(c.when), c.from)
+	}
+	text := j.serviceName(s) + ": "
+	if earlier.hasRead {
+		text += firstAnswerFrom(&earlier.lastRead) + "; "
+	}
+	text += firstAnswerFrom(state) + ", and no change by the operator explains it"
 	if state.term != 0 {
 		cameOrWent := "went"
 		if state.termCreated {

@@ -46,30 +46,28 @@ func (w *Watch) Explain(services []model.ServiceID) []Service {
 	return list
 }
 
-// diagnoseService returns the error that a client of service s gets from OpenZiti (Says), and an obstacle for each host
-// that should serve it.
+// diagnoseService explains why clients cannot reach service s. It returns the error that they get from OpenZiti (Says),
+// which depends on whether their controller lists any terminator, and an obstacle for each host that should serve s.
 func (w *Watch) diagnoseService(s model.ServiceID) Service {
 	service := Service{Service: s, Says: "has no terminators"}
 	failingCtls := w.view.Blind(s) // the controllers whose clients cannot reach the service
 	var down []Obstacle            // These come last, because a router that is up and hosts nothing is more surprising.
-	// A place is a router's slot for one terminator. Rows are its database records, and Hosted counts those that the
-	// router really hosts.
+	// A place is a router's slot for one terminator.
 	for i := range w.view.Places {
 		target := &w.view.Places[i]
 		if target.Service != s {
 			continue
 		}
-		// With gossip, a controller may not list a terminator although it is hosted.
-		withheld := target.Hosted > 0 && len(failingCtls) > 0 && w.view.Withholds(failingCtls[0], target)
-		if listed := len(target.Rows) > 0 && !withheld; listed {
+		if w.isListed(target, failingCtls) {
 			service.Says = "has no online terminators"
 		}
 		if target.Want == ledger.Unwanted {
 			continue
 		}
+		isHosted := target.Hosted > 0
 		looksConnected := w.view.Routers[target.Owner].Connected() || w.view.Hangs(target.Router)
 		switch {
-		case target.Hosted > 0 && looksConnected:
+		case isHosted && looksConnected:
 			// The terminator is in order, so the problem is on the path to it.
 			service.Hosts = append(service.Hosts, w.diagnosePath(target, failingCtls))
 		case !w.view.Routers[target.Owner].Up:
@@ -82,25 +80,19 @@ func (w *Watch) diagnoseService(s model.ServiceID) Service {
 	return service
 }
 
+// isListed reports whether the first of the given controllers lists a terminator for target. It lists every row of the
+// database, except that with gossip it may lack one that is hosted.
+func (w *Watch) isListed(target *view.Place, controllers []sim.NodeID) bool {
+	withheld := target.Hosted > 0 && len(controllers) > 0 && w.view.Withholds(controllers[0], target)
+	return len(target.Rows) > 0 && !withheld
+}
+
 // diagnosePath explains why clients cannot reach target, a terminator that exists and is hosted. failingCtls lists the
 // controllers whose clients fail. Such a controller may lack a control channel to the router, or may not list the
 // terminator. If several do, the last one is described. If none does, a link is broken or a process is paused.
 func (w *Watch) diagnosePath(target *view.Place, failingCtls []sim.NodeID) Obstacle {
 	routerName := w.node(target.Router)
-	who := routerName // the process that hosts the service
-	// The obstacle dates from the start of the outage or, if that is not known, from the router's last connection change.
-	o := Obstacle{Host: routerName, Since: w.connectedChanged[target.Owner]}
-	if since := w.view.DarkSince(target.Service); since != sim.Never {
-		o.Since = since
-	}
-	// Why describes the obstacle, and Ends is the remedy. More specific findings below replace both.
-	o.Why, o.Ends = "nothing passes between "+routerName+" and the client's controller, or "+routerName+" hangs",
-		"restart "+routerName
-	if host, sdk := w.view.SDKs.Host(target.Index); sdk {
-		who = w.node(host)
-		o.Host, o.Ends = who+" at "+routerName, "restart "+who+", or "+o.Ends
-		o.Why = "nothing passes from the client's controller over " + routerName + " to " + who + ", or one of them hangs"
-	}
+	o, hostName := w.brokenPath(target) // This stands unless a controller is to blame.
 	var missingChannels []string
 	for _, ctl := range failingCtls {
 		if !w.view.Routers[target.Owner].To(ctl) {
@@ -108,12 +100,35 @@ func (w *Watch) diagnosePath(target *view.Place, failingCtls []sim.NodeID) Obsta
 			o.Why = w.node(ctl) + ", which the client asks, has no control channel to " + routerName
 			o.Ends = "connect " + strings.Join(missingChannels, ",")
 		} else if w.view.Withholds(ctl, target) {
-			o.Why, o.Ends = w.node(ctl)+", which the client asks, does not show the terminator", "restart "+who
-			o.Since = max(o.Since, w.place(w.view.Place(target.Owner, target.Service, target.Index)).since)
+			o.Why, o.Ends = w.node(ctl)+", which the client asks, does not show the terminator", "restart "+hostName
+			wantedSince := w.place(w.view.Place(target.Owner, target.Service, target.Index)).since
+			o.Since = max(o.Since, wantedSince)
 		}
 	}
 	o.Cause = o.Why // Cause is Why without times and counts, and this Why has none.
 	return o
+}
+
+// brokenPath returns the obstacle that a link on the way to target is broken, or a process on it is paused. It also
+// returns the name of the process that hosts the service: a program with an SDK, or else the router.
+func (w *Watch) brokenPath(target *view.Place) (o Obstacle, hostName string) {
+	routerName := w.node(target.Router)
+	// The obstacle dates from the start of the outage or, if that is not known, from the router's last connection change.
+	o.Since = w.view.DarkSince(target.Service)
+	if o.Since == sim.Never {
+		o.Since = w.connectedChanged[target.Owner]
+	}
+	host, sdk := w.view.SDKs.Host(target.Index)
+	if !sdk {
+		o.Host, o.Ends = routerName, "restart "+routerName
+		o.Why = "nothing passes between " + routerName + " and the client's controller, or " + routerName + " hangs"
+		return o, routerName
+	}
+	hostName = w.node(host)
+	o.Host, o.Ends = hostName+" at "+routerName, "restart "+hostName+", or restart "+routerName
+	o.Why = "nothing passes from the client's controller over " + routerName + " to " + hostName +
+		", or one of them hangs"
+	return o, hostName
 }
 
 func (w *Watch) node(id sim.NodeID) string { return w.cfg.Names.Name(sim.Nodes, uint64(id)) }
@@ -130,12 +145,6 @@ func (w *Watch) diagnoseHost(state *view.Place, history *place) (o Obstacle) {
 		who = w.node(host)
 		o.Host = who + " at " + routerName
 	}
-	// Cause is Why without times and counts. Most cases have none to leave out.
-	defer func() {
-		if o.Cause == "" {
-			o.Cause = o.Why
-		}
-	}()
 	router := &w.view.Routers[state.Owner]
 	closed, listenerClosed := w.closedBySDK[host]
 	switch {
@@ -171,6 +180,10 @@ func (w *Watch) diagnoseHost(state *view.Place, history *place) (o Obstacle) {
 	default:
 		o.Since = max(history.since, history.droppedAt)
 		w.diagnoseUnrefused(state, sdk, who, &o)
+	}
+	// Cause is Why without times and counts. Most cases have none to leave out.
+	if o.Cause == "" {
+		o.Cause = o.Why
 	}
 	return o
 }

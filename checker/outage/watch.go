@@ -112,18 +112,21 @@ func (w *Watch) recordRouterList(s sim.Stamp, from sim.NodeID, m *model.Msg) {
 // later: why the creates of a terminator were refused, when it was dropped, and when a router or an SDK gave up.
 func (w *Watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
-	// A code means that the SDK has closed the listener. The application does not notice that, and neither does the view.
-	if e.Kind == sim.Note && m.Kind == model.NoteListener && m.Code != model.None {
+	// If an SDK closes a listener because of an error, its application does not notice and still wants to host the
+	// service. So the view, which tracks what is wanted, is not told.
+	sdkGaveUp := e.Kind == sim.Note && m.Kind == model.NoteListener && m.Code != model.None
+	if sdkGaveUp {
 		w.closedBySDK[s.Node] = refusal{code: m.Code, since: s.At}
 		return
 	}
-	before := w.entry(m.Term) // Look it up before the view is updated, which may drop it.
+	before := w.entry(m.Term) // Find the terminator's slot now, because updating the view may drop the terminator.
 	w.trackConnection(s.Node, func() { w.view.Effect(s, e) })
 	switch e.Kind {
 	case sim.Exit:
 		w.forgetProcess(s.Node)
 	case sim.Send:
-		if replacedByProgram := m.Code == model.WhyNewer; m.Kind == model.SDKClosed && !replacedByProgram {
+		// A router tells a program that it has closed its bind. That is no obstacle if a newer bind has replaced it.
+		if m.Kind == model.SDKClosed && m.Code != model.WhyNewer {
 			w.recordClosedBind(s, e.Peer, m)
 		}
 	case sim.Note:

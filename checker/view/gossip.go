@@ -146,21 +146,29 @@ func (v *View) markJoined(node, peer sim.NodeID) {
 // disagree. updateStores recomputes both. running is the set of controllers that still have a store.
 func (v *View) updateStores(running controllers) {
 	g := v.Gossip
-	// All sets of controllers are bit sets.
-	g.joined &= v.net.members                 // a controller that has left must join again
-	serving := running & v.serving & g.joined // the stores that answer clients
-	// Only the serving controllers count for rows or, if none serves, all members.
+	// A store answers clients if its controller has joined the cluster and is serving. The sets are bit sets.
+	g.joined &= v.net.members // a controller that has left must join again
+	serving := running & v.serving & g.joined
+	// A terminator exists while one of these controllers lists it: the serving ones or, if none serves, all members.
 	members := cmp.Or(v.serving, v.net.members)
 	if unchanged := running == g.running && serving == g.serving && members == g.members; unchanged {
 		return
 	}
 	g.running, g.serving, g.members = running, serving, members
-	g.disputed = 0 // counts the terminators that only some of the serving stores list
+	v.recountCopies()
+}
+
+// recountCopies drops the copies of terminators in stores that are gone, and creates or deletes the rows that thereby
+// appear or disappear. It counts anew the terminators that only some of the serving stores list (disputed).
+func (v *View) recountCopies() {
+	g := v.Gossip
+	g.disputed = 0
 	for _, id := range slices.Sorted(maps.Keys(g.copies)) {
 		term := g.copies[id]
-		term.listedAt &= running // drop the copies in stores that are gone
+		term.listedAt &= g.running
 		g.disputed += g.disagreement(term.listedAt)
-		v.applyFact(v.setCopies(id, term))
+		rowChange := v.setCopies(id, term)
+		v.applyFact(rowChange)
 	}
 	g.trackDivergence(v.Now)
 }

@@ -150,7 +150,8 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.halfOpen = staysInForce })
 	case sim.HalfOpened:
 		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.halfOpen = true })
-		if net.bitOf(e.Node) != 0 && net.bitOf(e.Peer) != 0 {
+		// A controller refuses new connections from a peer while it holds a half-open one; see peerGreeted.
+		if betweenControllers := net.bitOf(e.Node) != 0 && net.bitOf(e.Peer) != 0; betweenControllers {
 			net.unaware = append(net.unaware, [2]sim.NodeID{e.Peer, e.Node})
 		}
 	case sim.LinkSlowed:
@@ -166,7 +167,9 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 		net.skewEnds = max(net.skewEnds, at.Add(max(jump, -jump)))
 		net.clockSkew[e.Node] = e.Span
 	case sim.Crashed:
-		net.ctlCrashed = net.ctlCrashed || net.bitOf(e.Node) != 0
+		if isController := net.bitOf(e.Node) != 0; isController {
+			net.ctlCrashed = true // From now on, even the first election excuses an outage.
+		}
 	case sim.Overloaded:
 		slowdown := e.Count
 		staysInForce = slowdown > 1
@@ -308,17 +311,20 @@ func (v *View) Estranged(s model.ServiceID) (list []Outage) {
 	// The service's Lamp tracks its reachability, with one route for each controller k.
 	for k, route := range v.Lamps[s].routes() {
 		ctl := v.net.ctls[k]
-		couldConnect := func(p Place) bool {
-			r := &v.Routers[p.Owner]
-			// A Place is a router's slot for one terminator. If the policies want it, it is expected at every controller that
-			// the router has ever known.
-			shouldHost := p.Service == s && p.routes.expected != 0
-			return shouldHost && r.known.has(k) && !v.net.paused[r.Node] && v.net.canConnect(r.Node, ctl)
-		}
-		inOutage := route.outageSince != sim.Never
-		if inOutage && route.connected == 0 && slices.ContainsFunc(v.Places, couldConnect) {
+		inOutage, hasNoRouter := route.outageSince != sim.Never, route.connected == 0
+		if inOutage && hasNoRouter && v.hostCouldConnect(s, k) {
 			list = append(list, Outage{From: route.outageSince, Span: v.Now.Sub(route.outageSince), At: ctl})
 		}
 	}
 	return list
+}
+
+// hostCouldConnect reports whether some router that should host service s knows the k-th controller, and nothing keeps
+// it from connecting to that controller.
+func (v *View) hostCouldConnect(s model.ServiceID, k int) bool {
+	return slices.ContainsFunc(v.Places, func(p Place) bool {
+		r := &v.Routers[p.Owner]
+		shouldHost := p.Service == s && p.routes.expected != 0
+		return shouldHost && r.known.has(k) && !v.net.paused[r.Node] && v.net.canConnect(r.Node, v.net.ctls[k])
+	})
 }

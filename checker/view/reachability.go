@@ -97,22 +97,10 @@ func (v *View) reachabilityOf(s model.ServiceID) *Lamp {
 // (that router has a working channel to it) and reachable (a client's call would succeed).
 func (v *View) updateReachability(i int32) {
 	p := &v.Places[i]
-	r := &v.Routers[p.Owner]
 	// Keep the deprecated fields of Lamp (a service's reachability state) up to date.
-	v.updateDeprecated(p, r)
+	v.updateDeprecated(p, &v.Routers[p.Owner])
 
-	// now and was hold the bit sets of the controllers for which this place counts.
-	var now placeRoutes
-	if p.Want == ledger.Wanted && r.Up {
-		now.expected, now.connected = r.everKnown, r.routableFrom
-	}
-	if p.Hosted > 0 && r.Up && v.programAnswers(p) {
-		now.reachable = r.routableFrom
-		if v.Gossip != nil {
-			now.reachable &= v.listingHosted(p) // the controller must have heard of the terminator
-		}
-	}
-	was := p.routes
+	was, now := p.routes, v.currentRoutes(p)
 	if now == was {
 		return
 	}
@@ -132,6 +120,25 @@ func (v *View) updateReachability(i int32) {
 	}
 }
 
+// currentRoutes computes the bit sets of the controllers for which place p counts as expected, connected and reachable.
+func (v *View) currentRoutes(p *Place) placeRoutes {
+	var sets placeRoutes
+	r := &v.Routers[p.Owner]
+	if !r.Up {
+		return sets
+	}
+	if p.Want == ledger.Wanted {
+		sets.expected, sets.connected = r.everKnown, r.routableFrom
+	}
+	if p.Hosted > 0 && v.programAnswers(p) {
+		sets.reachable = r.routableFrom
+		if v.Gossip != nil {
+			sets.reachable &= v.listingHosted(p) // the controller must have heard of the terminator
+		}
+	}
+	return sets
+}
+
 // bitDelta returns 1 if controller k was added to a set, -1 if it was removed, and otherwise 0.
 func bitDelta(was, is controllers, k int) int32 { return int32(is>>k&1) - int32(was>>k&1) }
 
@@ -141,7 +148,8 @@ const bootTime = 10 * sim.Second
 
 // updateOutageTimers starts or stops the two timers that measure how long the clients of the k-th controller cannot
 // reach a service. One times every outage: the controller is serving and a router should host the service, but its
-// clients reach nothing. The other times only avoidable outages, in which such a router is also connected.
+// clients reach nothing. The other times only avoidable outages, in which such a router is also connected, and the
+// cluster is not just starting.
 func (v *View) updateOutageTimers(state *route, k int) {
 	outage := v.serving.has(k) && state.expected > 0 && state.reachable == 0
 	if wasOutage := state.outageSince != sim.Never; wasOutage != outage {
@@ -149,11 +157,7 @@ func (v *View) updateOutageTimers(state *route, k int) {
 		state.outageSince = nowOrNever(outage, v.Now)
 	}
 
-	// An outage that began while the cluster was starting is not avoidable. It lasts until the service is first reached.
-	state.wasReachable = state.wasReachable || state.reachable > 0
-	beganAtBoot := state.booting || v.Now < sim.Time(bootTime)
-	state.booting = outage && beganAtBoot && !state.wasReachable
-
+	state.updateBooting(outage, v.Now)
 	avoidable := outage && state.connected > 0 && !state.booting
 	if wasAvoidable := state.avoidableSince != sim.Never; wasAvoidable != avoidable {
 		// The cluster is to blame only for the time in which it has had a leader, and no fault or outside event.
@@ -161,6 +165,14 @@ func (v *View) updateOutageTimers(state *route, k int) {
 		state.longestAvoidable.keepLonger(blamedSince, v.Now)
 		state.avoidableSince = nowOrNever(avoidable, v.Now)
 	}
+}
+
+// updateBooting tracks whether the current outage, if there is one, is the wait for the cluster's first start: it began
+// within bootTime, and no client has reached the service yet.
+func (x *route) updateBooting(inOutage bool, now sim.Time) {
+	x.wasReachable = x.wasReachable || x.reachable > 0
+	beganAtBoot := x.booting || now < sim.Time(bootTime)
+	x.booting = inOutage && beganAtBoot && !x.wasReachable
 }
 
 func nowOrNever(on bool, now sim.Time) sim.Time {

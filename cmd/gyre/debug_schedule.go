@@ -101,7 +101,7 @@ func (f *scheduleFlags) debugSchedule(cmd *cobra.Command, file string, args []st
 		return err
 	}
 	dlv, err := delve.Find()
-	if err != nil && f.settings == "" {
+	if needsDelve := f.settings == ""; err != nil && needsDelve {
 		return cli.Exit(cli.BadUsage, fmt.Errorf("%w\n--settings shell replays the schedule without it", err))
 	}
 
@@ -109,6 +109,7 @@ func (f *scheduleFlags) debugSchedule(cmd *cobra.Command, file string, args []st
 	if f.network {
 		network = sandbox.RealNetwork
 	}
+	// In place of the sandbox, the test gets a private temporary directory and, unless allowed, no real sockets.
 	cleanup, err := sandbox.Forgo(network)
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
@@ -121,7 +122,8 @@ func (f *scheduleFlags) debugSchedule(cmd *cobra.Command, file string, args []st
 	signal.Reset(os.Interrupt, syscall.SIGTERM) // they would end the process, and leave Delve behind
 	ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	progress := cli.NewLive(cmd.ErrOrStderr(), true)
+	const logWithoutTerminal = true
+	progress := cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal)
 	config.Show = func(p gotest.Progress) { progress.Show(func() string { return testreport.Progress(p) }) }
 	replay, err := gotest.PrepareReplay(ctx, config)
 	progress.Clear()

@@ -33,16 +33,7 @@ func (f *fuzzFlags) campaignConfig(cmd *cobra.Command) (campaign.Config, error) 
 	if f.noShrink {
 		config.Shrink = -1 // A negative budget turns shrinking off.
 	}
-	var err error
-	// With --known, only the releases that can still change run by default.
-	if len(f.known) > 0 && !cmd.Flags().Changed("algorithm") {
-		f.algorithm = maintainedAlgorithms()
-		f.current = f.earlier == nil // The report's header says so, unless the campaign is resumed.
-	}
-	if config.Algorithms, err = f.algorithms(cmd); err != nil {
-		return config, err
-	}
-	if err := f.resolveSettings(cmd, &config); err != nil {
+	if err := f.chooseAlgorithms(cmd, &config); err != nil {
 		return config, err
 	}
 	if err := f.parseHolds(&config); err != nil {
@@ -60,16 +51,38 @@ func (f *fuzzFlags) campaignConfig(cmd *cobra.Command) (campaign.Config, error) 
 	if hasNoLimit && !endsByItself {
 		config.For = defaultFuzzTime
 	}
-	if err := f.checkLeaveOut(); err != nil {
+	if err := f.configureGenerator(&config); err != nil {
 		return config, err
 	}
-	config.Generate.Without, config.Generate.FaultFree = f.leaveOut, f.faultFree
-	// If only the ideal algorithm runs, the time that a generated scenario allows for converging is chosen to suit it.
-	if len(config.Algorithms) == 1 && config.Algorithms[0].Release == model.Ideal {
-		config.Generate.Settle = model.Ideal
-	}
-	err = f.parseSeedFlags(&config)
+	err := f.parseSeedFlags(&config)
 	return config, err
+}
+
+// chooseAlgorithms stores in c the algorithms that the flags select, and their settings. With --known, the default is
+// to run only the releases that can still change.
+func (f *fuzzFlags) chooseAlgorithms(cmd *cobra.Command, c *campaign.Config) (err error) {
+	if len(f.known) > 0 && !cmd.Flags().Changed("algorithm") {
+		f.algorithm = maintainedAlgorithms()
+		resumes := f.earlier != nil
+		f.current = !resumes // makes the report's header mention this default
+	}
+	if c.Algorithms, err = f.algorithms(cmd); err != nil {
+		return err
+	}
+	return f.resolveSettings(cmd, c)
+}
+
+// configureGenerator stores in c which faults the generated scenarios may have, and how long they wait for convergence.
+func (f *fuzzFlags) configureGenerator(c *campaign.Config) error {
+	if err := f.checkLeaveOut(); err != nil {
+		return err
+	}
+	c.Generate.Without, c.Generate.FaultFree = f.leaveOut, f.faultFree
+	// If only the ideal algorithm runs, the time that a generated scenario allows for converging is chosen to suit it.
+	if len(c.Algorithms) == 1 && c.Algorithms[0].Release == model.Ideal {
+		c.Generate.Settle = model.Ideal
+	}
+	return nil
 }
 
 // checkValues returns a usage error if a flag has a value that is not allowed, or conflicts with another flag.
@@ -117,9 +130,8 @@ func (f *fuzzFlags) loadScenarioAndAlgorithms(c *campaign.Config) (err error) {
 	return err
 }
 
-// resolveSettings stores the settings in c. If --algorithm names OpenZiti versions, it rewrites the flags to the
-// algorithms and settings that they stand for. The journal saves the flags, and --resume must continue the same
-// campaign even if the table of versions has changed.
+// resolveSettings stores in c the settings of the model that the campaign runs with. An OpenZiti version in --algorithm
+// stands for an algorithm plus some settings, so these are stored too, in place of the version.
 func (f *fuzzFlags) resolveSettings(cmd *cobra.Command, c *campaign.Config) (err error) {
 	if err := checkSettings(f.set); err != nil {
 		return err
@@ -135,10 +147,15 @@ func (f *fuzzFlags) resolveSettings(cmd *cobra.Command, c *campaign.Config) (err
 	if !cmd.Flags().Changed("algorithm") || f.algorithm == "all" {
 		return nil
 	}
-	// c.Set has the settings that the versions imply, followed by those of --set.
-	implied := c.Set[:len(c.Set)-len(f.set)]
-	err = cmd.Flags().Set("algorithm", strings.Join(names, ","))
-	for _, s := range implied {
+	implied := c.Set[:len(c.Set)-len(f.set)] // Those of --set come last.
+	return pinAlgorithmFlags(cmd, names, implied)
+}
+
+// pinAlgorithmFlags rewrites --algorithm to the given names, and adds the given settings to --set. The journal saves
+// the flags, and --resume must continue the same campaign even if a version has come to stand for something else.
+func pinAlgorithmFlags(cmd *cobra.Command, algorithms, settings []string) error {
+	err := cmd.Flags().Set("algorithm", strings.Join(algorithms, ","))
+	for _, s := range settings {
 		err = errors.Join(err, cmd.Flags().Set("set", s))
 	}
 	return err
@@ -278,7 +295,7 @@ func (f *fuzzFlags) setJournaledFlags(cmd *cobra.Command, flags []string, journa
 			continue
 		}
 		if err := cmd.Flags().Set(name, value); err != nil {
-			return cli.Usage("--resume: %s:2: %w", journal, err)
+			return cli.Usage("--resume: %s:2: %w", journal, err) // The flags are on the journal's second line.
 		}
 	}
 	return nil

@@ -22,7 +22,9 @@ const (
 	realCodeHeading = "Flags for OpenZiti's real code:"
 )
 
-// flagHeading returns the heading under which the help of a command lists a flag.
+// flagHeading returns the heading under which the help of a command lists a flag. Some commands can run several
+// subjects: the user's programs, the model of OpenZiti, or its real code. Their flags are grouped by the subject that
+// they apply to, except for those that are common to the subjects.
 func flagHeading(command, flag string) string {
 	in := func(names string) bool { return slices.Contains(strings.Fields(names), flag) }
 	var common bool

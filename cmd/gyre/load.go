@@ -103,14 +103,16 @@ func readScenarioFile(path string) (string, error) {
 		return readFile("scenario", path, maxScenarioSize, "give one that is shorter")
 	}
 	_, err := os.Stat(path)
-	if text, ok := docs.Scenario(filepath.ToSlash(path)); ok && errors.Is(err, fs.ErrNotExist) {
-		return text, nil
-	}
-	if text := lists.Reported(path); text != "" && errors.Is(err, fs.ErrNotExist) {
-		return "", cli.Usage("%s", text)
-	}
-	if errors.Is(err, fs.ErrNotExist) && !strings.ContainsAny(path, "/.") {
-		return "", cli.Usage("unknown scenario %q%s", path, cli.Near(path, builtinNames(), "all: gyre list scenarios"))
+	if errors.Is(err, fs.ErrNotExist) {
+		if text, ok := docs.Scenario(filepath.ToSlash(path)); ok {
+			return text, nil
+		}
+		if aboutIssue := lists.Reported(path); aboutIssue != "" {
+			return "", cli.Usage("%s", aboutIssue)
+		}
+		if isBareName := !strings.ContainsAny(path, "/."); isBareName {
+			return "", cli.Usage("unknown scenario %q%s", path, cli.Near(path, builtinNames(), "all: gyre list scenarios"))
+		}
 	}
 	return readFile("scenario", path, maxScenarioSize, "give a readable file, or a name from: gyre list scenarios")
 }

@@ -170,13 +170,13 @@ func explainFlagError(cmd *cobra.Command, err error) error {
 		form := formByType[invalid.GetFlag().Value.Type()]
 		return cli.Usage("--%s %s: write %s (see %s --help)", invalid.GetFlag().Name, invalid.GetValue(),
 			cmp.Or(form, "another value"), cmd.CommandPath())
-	case !errors.As(err, &unknown):
-		return cli.Usage("%w (see %s --help)", err, cmd.CommandPath())
+	case errors.As(err, &unknown):
+		var names []string
+		cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
+		given := "--" + unknown.GetSpecifiedName()
+		return cli.Usage("unknown flag %q for %s%s", given, cmd.CommandPath(), cli.Hint(given, names))
 	}
-	var names []string
-	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
-	return cli.Usage("unknown flag %q for %s%s", "--"+unknown.GetSpecifiedName(), cmd.CommandPath(),
-		cli.Hint("--"+unknown.GetSpecifiedName(), names))
+	return cli.Usage("%w (see %s --help)", err, cmd.CommandPath())
 }
 
 // atMostArgs is cobra.MaximumNArgs with a clearer message.

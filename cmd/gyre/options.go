@@ -94,10 +94,10 @@ func defaultAlgorithms(plan *plan.Plan, fallback string) string {
 	if own := plan.OwnVersion(); own != "" && names == nil {
 		return own
 	}
-	if !namesVariant && len(names) != 1 {
-		return fallback
+	if namesVariant || len(names) == 1 {
+		return strings.Join(names, ",")
 	}
-	return strings.Join(names, ",")
+	return fallback
 }
 
 // parseAlgorithms parses a comma-separated list of algorithms, or "all", and drops duplicates. An element may also
@@ -106,34 +106,42 @@ func defaultAlgorithms(plan *plan.Plan, fallback string) string {
 func parseAlgorithms(list string, set []string, notes io.Writer) ([]model.Algorithm, error) {
 	var chosen []model.Algorithm
 	for name := range strings.SplitSeq(list, ",") {
-		if strings.TrimSpace(name) == "all" {
+		name = strings.TrimSpace(name)
+		if name == "all" {
 			return model.Algorithms(), nil
 		}
-		name = strings.TrimSpace(name)
-		a, ok := model.LookupAlgorithm(name)
-		if !ok { // It may be a version of OpenZiti.
-			note := ""
-			a, note, ok = model.ForVersion(name, set...)
-			version := strings.TrimPrefix(strings.TrimPrefix(name, "ziti-"), "v")
-			// Around returns the neighbours of a version that was never released, and nil for any other.
-			if near := runreport.Around(version, model.Older); ok && near != nil {
-				return nil, cli.Usage("--algorithm: there is no OpenZiti %s (the nearest are %s)", version,
-					strings.Join(near, " and "))
-			}
-			if ok {
-				fmt.Fprint(notes, cli.Hang(note, cli.Width(cli.PageWidth), 2))
-			}
-		}
-		if !ok {
-			candidates := append(listedAlgorithmNames(), "all", "ziti-gossip")
-			return nil, cli.Usage("unknown algorithm %q%s", name, cli.Near(name, candidates,
-				"have: "+strings.Join(listedAlgorithmNames(), ", ")+", all, and versions as in 1.6.8"))
+		a, err := parseAlgorithmOrVersion(name, set, notes)
+		if err != nil {
+			return nil, err
 		}
 		if !slices.ContainsFunc(chosen, func(c model.Algorithm) bool { return c.Label() == a.Label() }) {
 			chosen = append(chosen, a)
 		}
 	}
 	return chosen, nil
+}
+
+// parseAlgorithmOrVersion returns the algorithm with the given name, or else the one that represents the OpenZiti
+// version of that name. In that case it writes to notes what the version stands for, given the values of --set.
+func parseAlgorithmOrVersion(name string, set []string, notes io.Writer) (model.Algorithm, error) {
+	if a, ok := model.LookupAlgorithm(name); ok {
+		return a, nil
+	}
+	a, note, isVersion := model.ForVersion(name, set...)
+	if !isVersion {
+		candidates := append(listedAlgorithmNames(), "all", "ziti-gossip")
+		return model.Algorithm{}, cli.Usage("unknown algorithm %q%s", name, cli.Near(name, candidates,
+			"have: "+strings.Join(listedAlgorithmNames(), ", ")+", all, and versions as in 1.6.8"))
+	}
+	version := strings.TrimPrefix(strings.TrimPrefix(name, "ziti-"), "v")
+	// Around returns the neighbours of a version that was never released, and nil for any other.
+	if nearest := runreport.Around(version, model.Older); nearest != nil {
+		return model.Algorithm{}, cli.Usage("--algorithm: there is no OpenZiti %s (the nearest are %s)", version,
+			strings.Join(nearest, " and "))
+	}
+	const indent = 2
+	fmt.Fprint(notes, cli.Hang(note, cli.Width(cli.PageWidth), indent))
+	return a, nil
 }
 
 // lookupAlgorithm returns the algorithm with this name, or a usage error about the flag.

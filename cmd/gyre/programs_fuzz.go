@@ -67,7 +67,8 @@ func (f *fuzzFlags) programCampaign(cmd *cobra.Command, s *programsSubject) (c *
 		c.First = s.plan.Seed // applyProgramFlags has stored --seed there
 	}
 	if noLimit := c.For == 0 && c.Count == 0; noLimit {
-		c.For, c.Casual = defaultFuzzTime, true
+		c.For = defaultFuzzTime
+		c.Casual = true // The user is waiting for an answer, so end soon after the first failure.
 	}
 	if c.Shard, err = f.parsedShard(); err != nil {
 		return nil, err
@@ -120,14 +121,16 @@ func (s *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	}
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "saving what was found", "what was found is saved")
 	defer stop()
-	printer := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), f.json)
+	const logWithoutTerminal = true
+	printer := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal), f.json)
 	c.Progress, c.Replayed, c.Smaller, c.Found = printer.Progress, printer.Replayed, printer.Shrinking, printer.Found
 	result, runErr := c.Run(ctx)
 	printer.Live.Clear()
 	if result == nil { // The campaign could not begin. After a later error there is still a result to print.
 		return classifyRunError(runErr)
 	}
-	programreport.AddNotes(result, c, ctx.Err() != nil)
+	interrupted := ctx.Err() != nil
+	programreport.AddNotes(result, c, interrupted)
 
 	unknown := whyInconclusive(c, result)
 	exitErr := programsExit(ctx, result, runErr, unknown != "")
@@ -222,7 +225,8 @@ func (f *replayFlags) replayPrograms(cmd *cobra.Command, files []string) error {
 	defer stop()
 	start := time.Now()
 	c := program.Campaign{Search: program.Search{Workers: runtime.GOMAXPROCS(0)}, Known: f.known}
-	printer := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), f.json)
+	const logWithoutTerminal = true
+	printer := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal), f.json)
 	c.Replayed = printer.Replayed
 	result, err := c.Replay(ctx, files)
 	printer.Live.Clear()

@@ -40,12 +40,7 @@ func runProgramsWithReport(p *program.Plan, path, reproduce string,
 		result = page.Verdict{Status: "violated", Property: v.Property, Subject: v.Host, Text: v.Text, At: v.At,
 			Rung: v.Rung}
 		programreport.Mark(&result, v, playback)
-		// A rung is a kind of evidence. The violation has only its name, so look up what it proves.
-		for rung := verdict.None; rung <= verdict.Witness; rung++ {
-			if rung.String() == v.Rung {
-				result.Proof = rung.Proof()
-			}
-		}
+		result.Proof = proofOfEvidence(v.Rung)
 	case outcome.Unknown() != "":
 		result = page.Verdict{Status: verdict.Unknown.String(), Text: outcome.Unknown()}
 	}
@@ -55,6 +50,17 @@ func runProgramsWithReport(p *program.Plan, path, reproduce string,
 		Runs: []page.Run{{Name: "seed " + p.Seed.String(), Verdicts: []page.Verdict{result},
 			Playback: playback}},
 	})
+}
+
+// proofOfEvidence says what the kind of evidence (verdict.Rung) with the given name proves. It returns "" for an
+// unknown name.
+func proofOfEvidence(name string) string {
+	for rung := verdict.None; rung <= verdict.Witness; rung++ {
+		if rung.String() == name {
+			return rung.Proof()
+		}
+	}
+	return ""
 }
 
 // report runs the real programs and writes the HTML report of that run.

@@ -28,15 +28,10 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 	const alsoWithoutTerminal = true
 	w, progress := cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), alsoWithoutTerminal)
 	originalSteps := len(p.Steps)
-	// Resume from the output of an earlier invocation, but never overwrite an unrelated file.
-	if text, err := os.ReadFile(outPath); err == nil && outPath != path {
-		earlier, err := program.Parse(outPath, string(text))
-		if err != nil || !earlier.Like(p) || isOtherFinding(earlier, p) {
-			return cli.Usage("%s exists, and is not a shrunk form of %s (remove it, or save elsewhere with -o)", outPath, path)
-		}
-		p = earlier
+	p, err := resumeShrinking(p, path, outPath)
+	if err != nil {
+		return err
 	}
-
 	found, err := reproduceProgramsFailure(p, path)
 	if err != nil {
 		return err
@@ -44,13 +39,14 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 	found.From = originalSteps
 
 	fmt.Fprintf(w, "shrinking %s for %s\n", p.Name, found.Violation.Proven())
-	// Shrink found in place. Each smaller scenario is saved at once, so neither a first nor a second Ctrl-C loses it.
+	// Each smaller scenario is saved at once, so neither a first nor a second Ctrl-C loses it.
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "the best so far is saved", "the best so far is saved")
 	defer stop()
 	var saveErr error
+	showAndSave := programreport.Shrinking(progress, outPath, &saveErr)
 	search := program.Search{Base: p, Budget: f.budget, Reseed: true}
-	search.Smaller = programreport.Shrinking(progress, outPath, &saveErr)
-	search.Reduce(ctx, found)
+	search.Smaller = showAndSave
+	search.Reduce(ctx, found) // shrinks found in place
 	progress.Clear()
 	if saveErr == nil {
 		saveErr = safefile.Replace(outPath, found.TextAt(outPath))
@@ -64,6 +60,22 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 		return cli.Exit(cli.Interrupted, nil)
 	}
 	return nil
+}
+
+// resumeShrinking returns the scenario from which to shrink p, which was read from path: the result that an earlier
+// invocation has left at outPath, or else p itself. It fails if outPath holds anything else, which must not be
+// overwritten.
+func resumeShrinking(p *program.Plan, path, outPath string) (*program.Plan, error) {
+	text, err := os.ReadFile(outPath)
+	if err != nil || outPath == path {
+		return p, nil
+	}
+	earlier, err := program.Parse(outPath, string(text))
+	if err != nil || !earlier.Like(p) || isOtherFinding(earlier, p) {
+		return nil, cli.Usage("%s exists, and is not a shrunk form of %s (remove it, or save elsewhere with -o)",
+			outPath, path)
+	}
+	return earlier, nil
 }
 
 // shrunkProgramsPath returns where to save the shrunk form of p, which was read from path. Unless the user has chosen a

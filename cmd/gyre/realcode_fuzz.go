@@ -32,15 +32,17 @@ func (realCodeSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	}
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", "what was found is saved")
 	defer stop()
-	out, progress, start := cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), time.Now()
+	const logWithoutTerminal = true
+	out, progress, start := cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal), time.Now()
 	fmt.Fprintf(out, "%s from seed %s, %s; %s known in %s\n", search.Ziti.Version, search.FirstSeed,
 		describeBudget(search), cli.Plural(len(search.KnownKinds), "failure"), f.corpus)
 
 	var lastTally realcode.Tally
 	newFindings := 0
 	totals := func(t realcode.Tally) string {
+		wholeSeconds := t.Virtual / sim.Second * sim.Second
 		return fmt.Sprintf("%s  %d new, %d known  %s simulated in %s  %s for shrinking",
-			cli.Plural(t.Scenarios, "scenario"), newFindings, t.KnownFailures, t.Virtual/sim.Second*sim.Second,
+			cli.Plural(t.Scenarios, "scenario"), newFindings, t.KnownFailures, wholeSeconds,
 			cli.Wall(time.Since(start)), cli.Plural(t.ShrinkRuns, "run"))
 	}
 	search.OnProgress = func(t realcode.Tally) {

@@ -117,7 +117,8 @@ func (f *replayFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	out, start, live := cmd.OutOrStdout(), time.Now(), cli.NewLive(cmd.ErrOrStderr(), false)
+	const logWithoutTerminal = false
+	out, start, live := cmd.OutOrStdout(), time.Now(), cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal)
 	var summary replay.Summary
 	var cases []ci.Case
 	var acceptErr error

@@ -187,15 +187,7 @@ func (f *runFlags) runAndCheck(cmd *cobra.Command, s *modelSubject, runs []play.
 		return err
 	}
 
-	report := &runreport.Report{
-		Plan: plan, Scenario: scenario, Set: f.set, Settings: f.settingsOf, Forks: f.forks > 0, Update: f.update,
-		Recorded: s.recorded,
-		Plain:    !f.anyGiven(cmd) && f.forks == 0, AsWritten: !f.changesRun(cmd, runs) && f.forks == 0,
-		W: cmd.OutOrStdout(), Chosen: f.algorithm, Color: color, Verbose: f.verbose, JSON: f.json,
-		Command: func(seed *sim.Seed, algorithms ...model.Algorithm) string {
-			return f.reproduceCommand("run", scenario, seed, algorithms...)
-		},
-	}
+	report := f.newReport(cmd, s, runs, color)
 
 	// Drop the releases that cannot run the scenario, and make the others record what the flags ask for.
 	runs = report.Playable(runs)
@@ -226,6 +218,21 @@ func (f *runFlags) runAndCheck(cmd *cobra.Command, s *modelSubject, runs []play.
 		return nil
 	}
 	return report.Exit()
+}
+
+// newReport returns the report, still without results, that will print the verdicts of the given runs of s.
+func (f *runFlags) newReport(cmd *cobra.Command, s *modelSubject, runs []play.Options, color bool) *runreport.Report {
+	hasNoFlags := !f.anyGiven(cmd) && f.forks == 0
+	onlyChoosesReleases := !f.changesRun(cmd, runs) && f.forks == 0
+	return &runreport.Report{
+		Plan: s.plan, Scenario: s.name, Recorded: s.recorded,
+		Set: f.set, Settings: f.settingsOf, Chosen: f.algorithm, Forks: f.forks > 0, Update: f.update,
+		Plain: hasNoFlags, AsWritten: onlyChoosesReleases,
+		W: cmd.OutOrStdout(), Color: color, Verbose: f.verbose, JSON: f.json,
+		Command: func(seed *sim.Seed, algorithms ...model.Algorithm) string {
+			return f.reproduceCommand("run", s.name, seed, algorithms...)
+		},
+	}
 }
 
 // executeRuns runs the scenario with each element of all and stores the results in r.Runs. If the user asked for

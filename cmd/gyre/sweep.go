@@ -99,7 +99,8 @@ func (f *sweepFlags) run(cmd *cobra.Command, scenario string) error {
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current points and saving the map",
 		"the finished points are in the file, if --output names one")
 	defer stop()
-	marks, err := grid.Run(ctx, cli.NewLive(cmd.ErrOrStderr(), false))
+	const logWithoutTerminal = false
+	marks, err := grid.Run(ctx, cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal))
 	grid.Close()
 	if err != nil {
 		return err

@@ -147,23 +147,12 @@ func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, e
 		f.workers = min(f.programs, workersMax)
 	}
 	c := &gotest.Config{
-		Patterns: args, Run: f.run, For: f.duration, Workers: f.workers, Timeout: cmp.Or(f.timeout, noLimit), First: 1,
+		Run: f.run, For: f.duration, Workers: f.workers, Timeout: cmp.Or(f.timeout, noLimit), First: 1,
 		Shrink: 30 * time.Second, FailFast: f.failFast, Skip: f.skip, Repeat: f.count, Leaks: f.leaks, All: f.all,
 		Timing: f.timing, Accept: f.accept, ExplainKnown: f.verbose,
 		FullPaths: f.fullPath || f.dir != "", KeepLogs: f.verbose || f.json, CheckArgs: len(f.ownFlags) > 0,
 	}
-	// The test binaries get the flags that Gyre does not know (f.ownFlags), and all that follows --.
-	f.args = f.ownFlags
-	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
-		c.Patterns, f.args = args[:dash], slices.Concat(f.ownFlags, args[dash:])
-	}
-	// Like go test, Gyre uses the cache only for packages that are named, and never with -count.
-	if cache, err := os.UserCacheDir(); err == nil && len(c.Patterns) > 0 && !cmd.Flags().Changed("count") {
-		c.CacheDir = filepath.Join(cache, "gyre", "results")
-	}
-	if len(c.Patterns) == 0 {
-		c.Patterns = []string{"."}
-	}
+	f.setPackages(cmd, c, args)
 	if err := f.checkRanges(cmd); err != nil {
 		return nil, err
 	}
@@ -182,6 +171,22 @@ func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, e
 		return nil, err
 	}
 	return c, f.setBinaryFlags(c)
+}
+
+// setPackages stores the package patterns of args in c, and whether their results are cached. It stores the arguments
+// for the test binaries in f.args: the flags that Gyre does not know (f.ownFlags), and all that follows --.
+func (f *testFlags) setPackages(cmd *cobra.Command, c *gotest.Config, args []string) {
+	c.Patterns, f.args = args, f.ownFlags
+	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
+		c.Patterns, f.args = args[:dash], slices.Concat(f.ownFlags, args[dash:])
+	}
+	// Like go test, Gyre uses the cache only for packages that are named, and never with -count.
+	if cache, err := os.UserCacheDir(); err == nil && len(c.Patterns) > 0 && !cmd.Flags().Changed("count") {
+		c.CacheDir = filepath.Join(cache, "gyre", "results")
+	}
+	if len(c.Patterns) == 0 {
+		c.Patterns = []string{"."}
+	}
 }
 
 // checkRanges returns a usage error if a number of workers or a duration is out of range.
@@ -280,9 +285,11 @@ func (f *testFlags) selectSeeds(c *gotest.Config) error {
 	if count < shards {
 		return cli.Usage("--seeds %s cannot be divided among %d shards: give more seeds", f.seeds, shards)
 	}
-	// The first count%shards shards get one seed more.
-	c.First, c.Count = uint64(first)+shard*(count/shards)+min(shard, count%shards), count/shards
-	if shard < count%shards {
+	// The seeds that are left over go to the first shards, one each.
+	perShard, leftOver := count/shards, count%shards
+	inEarlierShards := shard*perShard + min(shard, leftOver)
+	c.First, c.Count = uint64(first)+inEarlierShards, perShard
+	if shard < leftOver {
 		c.Count++
 	}
 	return nil

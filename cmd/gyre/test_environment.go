@@ -59,8 +59,9 @@ func (env *goEnvironment) applyGoFlags(cmd *cobra.Command, text string) {
 	}
 }
 
-// applyGoFlag handles one word of GOFLAGS, and reports whether it must be removed from there. onCommandLine has the
-// names of the flags that take precedence.
+// applyGoFlag handles one word of GOFLAGS. A flag that Gyre implements itself is set on cmd, unless onCommandLine has
+// its name. One that Gyre cannot support is ignored with a warning. Both kinds are consumed, that is, the caller must
+// remove them from GOFLAGS. All other words stay there for the go command.
 func (env *goEnvironment) applyGoFlag(cmd *cobra.Command, word string, onCommandLine map[string]bool) (consumed bool) {
 	arg := word
 	if quoted := len(word) > 1 && strings.ContainsAny(word[:1], `"'`); quoted {
@@ -106,7 +107,7 @@ func (env *goEnvironment) during(work func() error) error {
 		defer setenv("PWD", env.dir)()
 	}
 	if env.changed {
-		// An empty value would bring back that of go env -w.
+		// The trailing space keeps the value from being empty, in which case the go command would use that of go env -w.
 		defer setenv("GOFLAGS", strings.Join(env.goFlags, " ")+" ")()
 	}
 	return work()

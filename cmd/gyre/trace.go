@@ -140,6 +140,7 @@ func runUntilTraceEnds(plan *plan.Plan, options play.Options) (*play.Outcome, er
 // traceOptions validates the filter flags and converts them to options for the tracer. nodes holds the node names
 // in the order of their IDs, which start at 1.
 func (f *traceFlags) traceOptions(cmd *cobra.Command, names sim.Namer, nodes []string) (trace.Options, error) {
+	// Goexit ends the run once it has passed --to; see runUntilTraceEnds.
 	o := trace.Options{Names: names, ShowNoise: f.all, OnPastEnd: runtime.Goexit}
 	var err error
 	if o.Color, err = cli.Colorful(f.color); err != nil {
@@ -158,7 +159,13 @@ func (f *traceFlags) traceOptions(cmd *cobra.Command, names sim.Namer, nodes []s
 		}
 	}
 
-	// The time window is given either by --from and --to, or by --at and --near.
+	o.From, o.To, err = f.timeWindow(cmd)
+	return o, err
+}
+
+// timeWindow returns the span of virtual time to show, which is given either by --from and --to, or by --at and --near.
+// An end of 0 means no limit.
+func (f *traceFlags) timeWindow(cmd *cobra.Command) (start, end sim.Time, err error) {
 	var from, to, at, near sim.Duration
 	for _, t := range []struct {
 		flag, text string
@@ -168,23 +175,22 @@ func (f *traceFlags) traceOptions(cmd *cobra.Command, names sim.Namer, nodes []s
 			continue
 		}
 		if *t.value, err = sim.ParseDuration(t.text); err != nil {
-			return o, cli.Usage("--%s: %w", t.flag, err)
+			return 0, 0, cli.Usage("--%s: %w", t.flag, err)
 		}
 	}
 	if f.at == "" && cmd.Flags().Changed("near") {
-		return o, cli.Usage("--near: give --at too")
+		return 0, 0, cli.Usage("--near: give --at too")
 	}
 	if f.at != "" && (f.from != "" || f.to != "") {
-		return o, cli.Usage("--at cannot be combined with --from and --to (omit them, or use --near)")
+		return 0, 0, cli.Usage("--at cannot be combined with --from and --to (omit them, or use --near)")
 	}
 	if f.at != "" {
 		from, to = max(at-near, 0), at+near
 	}
 	if to > 0 && to < from {
-		return o, cli.Usage("--to %s is before --from %s", to, from)
+		return 0, 0, cli.Usage("--to %s is before --from %s", to, from)
 	}
-	o.From, o.To = sim.Time(from), sim.Time(to)
-	return o, nil
+	return sim.Time(from), sim.Time(to), nil
 }
 
 // summary returns the last line of a trace: the totals of the run, and how many lines were shown and hidden. out

@@ -15,15 +15,15 @@ func (a *API) Step(_ sim.Time, in *sim.Input[Msg], out *sim.Outbox[Msg]) {
 	switch {
 	case in.Kind == sim.Boot:
 		a.lease, _ = in.Disk.Get(stateFile, 0)
-		a.lease.Kind = Got
+		a.lease.Kind = Got // The lease is kept in the form of the reply to a read.
 	case m.Kind == Get:
 		out.Datagram(in.From, a.lease)
 	case m.Kind == Update && m.Version == a.lease.Version:
-		a.lease = Msg{Got, m.Holder, m.Term, m.Version + 1}
+		a.lease = Msg{Kind: Got, Holder: m.Holder, Term: m.Term, Version: m.Version + 1}
 		out.Save(stateFile, 0, a.lease)
-		m = a.lease
-		m.Kind = Updated
-		out.Datagram(in.From, m)
+		reply := a.lease
+		reply.Kind = Updated
+		out.Datagram(in.From, reply)
 	}
 }
 
@@ -42,7 +42,7 @@ func (s *Store) Step(_ sim.Time, in *sim.Input[Msg], out *sim.Outbox[Msg]) {
 	switch {
 	case in.Kind == sim.Boot:
 		s.Last, _ = in.Disk.Get(stateFile, 0)
-	case in.Kind != sim.Deliver:
+	case in.Kind != sim.Deliver: // Only messages are writes.
 	case s.Fencing && in.Msg.Term < s.Last.Term:
 		out.Datagram(in.From, Msg{Kind: Refused, Holder: in.From, Term: in.Msg.Term})
 	default:

@@ -86,8 +86,8 @@ func (a *api) watch(w http.ResponseWriter, r *http.Request) {
 		if err := http.NewResponseController(w).Flush(); err != nil {
 			return
 		}
-		c := a.after(version)
-		time.Sleep(time.Until(c.at.Add(a.lag)))
+		c := a.after(version)                   // blocks until there is such a change
+		time.Sleep(time.Until(c.at.Add(a.lag))) // Each change is reported late, so that the client's cache is stale.
 		_ = send.Encode(c)
 	}
 }
@@ -149,7 +149,7 @@ func (a *api) change(w http.ResponseWriter, what watch.EventType, pod *corev1.Po
 	}
 	a.apply(c)
 	a.more.Broadcast()
-	fmt.Println("state", slices.Sorted(maps.Keys(a.pods)))
+	fmt.Println("state", slices.Sorted(maps.Keys(a.pods))) // Gyre shows this line as the state of the program.
 	_ = json.NewEncoder(w).Encode(pod)
 }
 

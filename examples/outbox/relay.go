@@ -21,7 +21,8 @@ type relay struct {
 	mailer string
 }
 
-// run calls sendNext for ever. It pauses when the outbox is empty, and after an error.
+// run creates the tables, retrying until the database is up, and then calls sendNext for ever. It pauses when the
+// outbox is empty, and after an error.
 func (r relay) run(sendNext func() error) {
 	const pause = 500 * time.Millisecond
 	for {

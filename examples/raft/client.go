@@ -28,6 +28,7 @@ func client(servers []string, span time.Duration) {
 				fmt.Println("return", strings.TrimSpace(value))
 				break
 			}
+			// The server is unreachable or not the leader, and has not executed the request. Try the next one.
 		}
 		time.Sleep(time.Duration(rand.IntN(10_000)) * time.Millisecond)
 	}

@@ -93,7 +93,8 @@ func (s snapshot) Persist(sink raft.SnapshotSink) error {
 // Release implements raft.FSMSnapshot.
 func (s snapshot) Release() {}
 
-// serve runs a server: raft on port 7000, clients on port 8000.
+// serve runs a server: raft on port 7000, clients on port 8000. peers names all servers of the cluster. With verify,
+// the leader makes sure before each read that it still leads and has applied all writes.
 func serve(peers []string, verify bool) error {
 	name, err := os.Hostname()
 	if err != nil {
@@ -156,7 +157,7 @@ func join(name string, peers []string, s *store) (*raft.Raft, error) {
 }
 
 // answer executes a client's request and returns the reply. The requests are get KEY, put KEY VALUE, and move SERVER,
-// which transfers the leadership.
+// which transfers the leadership. Without verify, a get may return a stale value.
 func answer(r *raft.Raft, s *store, request string, verify bool) string {
 	verb, rest, _ := strings.Cut(request, " ")
 	if r.State() != raft.Leader {

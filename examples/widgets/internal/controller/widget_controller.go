@@ -80,6 +80,9 @@ func (r *WidgetReconciler) finalize(ctx context.Context, w *widgetsv1.Widget) er
 	return client.IgnoreNotFound(r.Update(ctx, w))
 }
 
+// reconcileInventory makes sure that a Widget has its entry in the inventory, a ConfigMap that it owns. With the bug
+// Fight it also replaces the entry's labels, including those of another controller. With the bug Stale it writes its
+// cached copy back without a resource version, which overwrites newer changes.
 func (r *WidgetReconciler) reconcileInventory(ctx context.Context, w *widgetsv1.Widget) error {
 	entry := &corev1.ConfigMap{ObjectMeta: childOf(w)}
 	_, err := controllerutil.CreateOrUpdate(ctx, r, entry, func() error {
@@ -121,9 +124,10 @@ func (r *WidgetReconciler) podsOf(ctx context.Context, w *widgetsv1.Widget) ([]c
 }
 
 // reconcilePods creates the missing pods and deletes the others. The cache may lack a pod that exists, but its name is
-// fixed, so the server refuses to create it again.
+// fixed, so the server refuses to create it again. With the bug Twice, the server generates the names and the
+// reconciler only counts the pods in its cache, so it can create too many.
 func (r *WidgetReconciler) reconcilePods(ctx context.Context, w *widgetsv1.Widget) error {
-	surplus, err := r.podsOf(ctx, w)
+	surplus, err := r.podsOf(ctx, w) // The loop takes out the pods that are wanted.
 	if err != nil {
 		return err
 	}
