@@ -12,8 +12,7 @@ import (
 // execute applies directive d (one line of a scenario) to its targets, which are hosts, links or services.
 // t.rows[rowIndex] defines its verb. A directive either begins a fault or ends earlier ones.
 //
-// The user is told, through t.Idle, about each explicitly named host on which d has no effect for a specific reason. If
-// there is no such host and d changes nothing at all, that is recorded once.
+// Where d has no effect, t.Idle tells the user why: for each host with a specific reason, or else once for all of d.
 func (t *Timeline[W]) execute(rowIndex int, d *Directive) {
 	row := &t.rows[rowIndex]
 	verbsToEnd := row.endedVerbs(d)
@@ -38,17 +37,10 @@ func (t *Timeline[W]) execute(rowIndex int, d *Directive) {
 		if target.Host != 0 {
 			target.Life = t.world.Life(target.Host) // which of the host's successive processes is hit
 		}
-		// The reason why nothing changed stays empty if something did.
-		whyUnchanged := ""
-		if endsFaults {
-			whyUnchanged = t.end(verbsToEnd, target)
-		} else {
-			whyUnchanged = t.begin(rowIndex, d, target)
-		}
-		changed = changed || whyUnchanged == ""
-
-		hasSpecificReason := whyUnchanged != "" && whyUnchanged != noChange
-		if hasSpecificReason && !namesSeveralServices {
+		switch whyUnchanged := t.beginOrEnd(rowIndex, d, verbsToEnd, target); {
+		case whyUnchanged == "":
+			changed = true
+		case whyUnchanged != noChange && !namesSeveralServices: // the reason is specific to this target
 			if whom := t.explicitName(d, target); whom != "" {
 				reported = true
 				t.recordIdle(row, d, whom+" "+whyUnchanged)
@@ -58,6 +50,15 @@ func (t *Timeline[W]) execute(rowIndex int, d *Directive) {
 	if !changed && !reported {
 		t.recordIdle(row, d, noChange)
 	}
+}
+
+// beginOrEnd ends the faults with verbsToEnd on one target or, if there are no such verbs, begins the fault of d there.
+// It returns why nothing changed, or "" if something did.
+func (t *Timeline[W]) beginOrEnd(rowIndex int, d *Directive, verbsToEnd []string, target Target) (whyUnchanged string) {
+	if len(verbsToEnd) > 0 {
+		return t.end(verbsToEnd, target)
+	}
+	return t.begin(rowIndex, d, target)
 }
 
 // endedVerbs returns the kinds of faults that d ends. A neutral value, as in "slow by=0s", ends d's own kind.
@@ -82,9 +83,10 @@ func (t *Timeline[W]) begin(rowIndex int, d *Directive, target Target) (whyUncha
 	// Setting a level, such as a delay or a clock skew, to the value that it has already does nothing.
 	inForce := t.current(rowIndex, target)
 	sameParameters := inForce != nil && inForce.Span == d.Span && inForce.Count == d.Count
-	whyUnchanged = noChange
-	if !row.Level || !sameParameters {
-		whyUnchanged = row.On(t.world, d, target)
+	if row.Level && sameParameters {
+		whyUnchanged = noChange
+	} else {
+		whyUnchanged = row.On(t.world, d, target) // injects the fault
 	}
 	// A fault with a duration is tracked even if it changed nothing, because it may outlast the one in force.
 	timed := row.duration(d) > 0
@@ -151,7 +153,8 @@ func (t *Timeline[W]) end(verbs []string, at Target) string {
 }
 
 // endAll ends the active faults that have one of the verbs and whose target the predicate accepts, in the order of
-// t.rows and oldest first. It reports whether any of them was still in force.
+// t.rows and oldest first. It reports whether any of them was still in force: a fault of a process that has since
+// exited is still listed as active, but is not.
 func (t *Timeline[W]) endAll(verbs []string, matches func(Target) bool) (ended bool) {
 	if len(t.active) == 0 {
 		return false
@@ -166,10 +169,11 @@ func (t *Timeline[W]) endAll(verbs []string, matches func(Target) bool) (ended b
 			if k < 0 {
 				break
 			}
-			if t.current(row, t.active[k].target) != nil {
+			target := t.active[k].target
+			if inForce := t.current(row, target) != nil; inForce {
 				ended = true
 			}
-			t.stop(row, t.active[k].target)
+			t.stop(row, target)
 		}
 	}
 	return ended
@@ -183,9 +187,7 @@ func (t *Timeline[W]) stop(row int, at Target) {
 	}
 }
 
-// expire ends the faults that d began, because its duration has elapsed. If another fault of the same kind is
-// still active on a target, that one's parameters apply again. Otherwise the fault is undone, and a host that it
-// took down restarts.
+// expire ends the faults that d began, because its duration has elapsed.
 func (t *Timeline[W]) expire(d *Directive) {
 	for k := 0; k < len(t.active); {
 		fault := t.active[k]
@@ -194,20 +196,25 @@ func (t *Timeline[W]) expire(d *Directive) {
 			continue
 		}
 		t.active = slices.Delete(t.active, k, k+1)
-		// The row defines how this kind of fault begins (On) and ends (End).
-		row := &t.rows[fault.row]
-		other := t.current(fault.row, fault.target)
-		switch {
-		case other == nil:
-			if row.End != nil {
-				row.End(t.world, fault.target)
-			}
-			if row.Starts {
-				t.world.Start(fault.target.Host)
-			}
-		case other.Span != d.Span || other.Count != d.Count:
+		t.undoExpired(fault)
+	}
+}
+
+// undoExpired undoes a fault that has just been removed from t.active, and restarts a host that it took down. But if
+// another fault of the same kind is still active on the target, that one's parameters apply again instead.
+func (t *Timeline[W]) undoExpired(fault activeFault) {
+	row, expired := &t.rows[fault.row], fault.directive
+	if other := t.current(fault.row, fault.target); other != nil {
+		if parametersDiffer := other.Span != expired.Span || other.Count != expired.Count; parametersDiffer {
 			row.On(t.world, other, fault.target)
 		}
+		return
+	}
+	if row.End != nil {
+		row.End(t.world, fault.target)
+	}
+	if row.Starts {
+		t.world.Start(fault.target.Host)
 	}
 }
 

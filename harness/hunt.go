@@ -54,17 +54,10 @@ func (h *Hunt[R]) Stop() { h.stopped = true }
 // there is no job, the second result reports whether one may become available when a running job finishes.
 func (h *Hunt[R]) Next() (job Job, more bool) {
 	h.issued = max(h.issued, h.Taken) // A resumed search begins after the results that it has already.
-	// A job has two parts: the outer function does the work, and the function that it returns records the result.
 	for _, work := range h.followUps {
 		if !work.started {
 			work.started = true
-			return h.start(func() func() {
-				work.do()
-				return func() {
-					work.done = true
-					h.reportFinished()
-				}
-			}), true
+			return h.start(h.followUpJob(work)), true
 		}
 	}
 
@@ -75,10 +68,26 @@ func (h *Hunt[R]) Next() (job Job, more bool) {
 		return nil, h.running > 0
 	}
 	h.issued++
-	return h.start(func() func() {
+	return h.start(h.scenarioJob(n)), true
+}
+
+// followUpJob returns the job that does work. Its done function reports the work once all earlier work is reported.
+func (h *Hunt[R]) followUpJob(work *followUp) Job {
+	return func() (done func()) {
+		work.do()
+		return func() {
+			work.done = true
+			h.reportFinished()
+		}
+	}
+}
+
+// scenarioJob returns the job that runs scenario n. Its done function delivers the result.
+func (h *Hunt[R]) scenarioJob(n uint64) Job {
+	return func() (done func()) {
 		r := h.Play(n)
 		return func() { h.deliver(n, r) }
-	}), true
+	}
 }
 
 // start counts a job as running until it is done.
@@ -103,8 +112,10 @@ func (h *Hunt[R]) deliver(n uint64, r R) {
 			return
 		}
 		delete(h.buffered, h.Taken)
-		h.closed = !h.Take(h.Taken, r)
-		h.stopped = h.stopped || h.closed
+		if more := h.Take(h.Taken, r); !more {
+			h.stopped = true // start no more scenarios
+			h.closed = true  // and ignore the results of those that are running
+		}
 		h.Taken++
 	}
 }

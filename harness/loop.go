@@ -78,9 +78,14 @@ func (l *Loop) Act(at sim.Time, label uint64, isWork bool) {
 		l.workActions++
 	}
 	l.lastActionAt = at
-	if !l.Held {
-		return
+	if l.Held {
+		l.verifyPeriod(at)
 	}
+}
+
+// verifyPeriod checks the action that was just recorded, at time at, against the claimed loop. If it completes a period
+// on time and with the same actions as the first, the next period begins. Any deviation refutes the claim.
+func (l *Loop) verifyPeriod(at sim.Time) {
 	if at > l.periodEndsAt {
 		l.refute() // The period ended without all of its actions.
 		return
@@ -110,25 +115,37 @@ func (l *Loop) See(hash uint64, here Mark) (repeat Return) {
 	if l.Held || l.Refuted {
 		return repeat
 	}
-	if l.seen == nil {
-		l.seen, l.generation = make([]visit, maxStates), l.generation+1
-	}
-	// The table keeps one state per slot. Entries of an earlier generation count as empty.
-	previous := &l.seen[hash%maxStates]
-	seenBefore := previous.generation == l.generation && previous.hash == hash
+	previous, seenBefore := l.lastVisit(hash)
 	if seenBefore && l.workActions == previous.workActions {
 		return repeat // no work since the last visit: the world is idle, not in a livelock
 	}
 	if seenBefore && here.At > previous.mark.At {
-		repeat = Return{Times: previous.returns + 1, From: previous.mark, Period: here.At.Sub(previous.mark.At),
-			Actions: l.actions - previous.actions, Draws: here.Draws - previous.mark.Draws}
+		repeat = Return{
+			Times:   previous.returns + 1,
+			From:    previous.mark,
+			Period:  here.At.Sub(previous.mark.At),
+			Actions: l.actions - previous.actions,
+			Draws:   here.Draws - previous.mark.Draws,
+		}
 		if repeat.Draws == 0 {
 			l.claimLoop(hash, here, previous)
 		}
 	}
+	// Remember this visit in place of the previous one.
 	*previous = visit{hash: hash, generation: l.generation, mark: here, returns: repeat.Times,
 		actions: l.actions, workActions: l.workActions, actionHash: l.actionHash}
 	return repeat
+}
+
+// lastVisit returns the slot of l.seen for the state with the given hash, and whether it holds a visit to that state.
+// It may instead hold another state, or one that Reset has invalidated by starting a new generation.
+func (l *Loop) lastVisit(hash uint64) (slot *visit, found bool) {
+	if l.seen == nil {
+		l.seen = make([]visit, maxStates)
+		l.generation++ // unused slots have generation 0
+	}
+	slot = &l.seen[hash%maxStates]
+	return slot, slot.generation == l.generation && slot.hash == hash
 }
 
 // claimLoop asserts that the world cycles from v to here, and computes the hash of actions that each further

@@ -30,7 +30,20 @@ func (s *Search[P]) Times(moved func(p P, by sim.Duration)) {
 		}
 	}
 
-	// Spans lists round durations, shortest first. Try keeps a change if the scenario still fails.
+	s.capAllGaps(shiftEarlier)
+	for i := range *s.Steps(s.Best) {
+		s.shrinkGap(i, shiftEarlier)
+	}
+	for i := range *s.Steps(s.Best) {
+		if repeats := (*s.Steps(s.Best))[i].Until > 0; repeats {
+			s.shrinkRepetitions(i)
+		}
+	}
+}
+
+// capAllGaps limits all pauses between directives to the shortest round duration with which the scenario still fails.
+// The callback shiftEarlier moves directive i and all later ones earlier.
+func (s *Search[P]) capAllGaps(shiftEarlier func(p P, i int, by sim.Duration)) {
 	for _, maxGap := range Spans() {
 		capGaps := func(p P) {
 			for i := range *s.Steps(p) {
@@ -39,17 +52,8 @@ func (s *Search[P]) Times(moved func(p P, by sim.Duration)) {
 				}
 			}
 		}
-		if s.Try(capGaps) {
-			break
-		}
-	}
-
-	for i := range *s.Steps(s.Best) {
-		s.shrinkGap(i, shiftEarlier)
-	}
-	for i := range *s.Steps(s.Best) {
-		if repeats := (*s.Steps(s.Best))[i].Until > 0; repeats {
-			s.shrinkRepetitions(i)
+		if stillFails := s.Try(capGaps); stillFails {
+			return
 		}
 	}
 }

@@ -124,21 +124,14 @@ func (t *Timeline[W]) Add(at sim.Time, do func()) {
 // Over reports whether nothing is left to be done.
 func (t *Timeline[W]) Over() bool { return len(t.scheduled) == 0 }
 
-// Direct schedules a directive (one line of a scenario), including its repetitions or the end of its fault, and returns
-// the time of the last of these. A repeating directive that disturbs nothing (Quiet) need not be waited for, so its
-// start time is returned.
+// Direct puts a directive (one line of a scenario) on the timeline, including its repetitions or the end of its fault.
+// It returns the time until which the caller must wait for the directive to be over.
 func (t *Timeline[W]) Direct(d *Directive) sim.Time {
 	rowIndex := slices.IndexFunc(t.rows, func(r Row[W]) bool { return r.Usage.Verb() == d.Verb })
 	sim.Assert(rowIndex >= 0, "there is no directive %s", d.Verb)
 	row := &t.rows[rowIndex]
 	if row.Usage.Has("every=") {
-		t.Add(d.At, func() { t.repeat(rowIndex, d, d.At) })
-		if row.Quiet {
-			return d.At
-		}
-		period := d.Span
-		laterRepetitions := d.Until.Sub(d.At) / period
-		return d.At.Add(max(0, laterRepetitions*period))
+		return t.scheduleRepeating(rowIndex, d)
 	}
 	t.Add(d.At, func() { t.execute(rowIndex, d) })
 	length := row.duration(d)
@@ -146,6 +139,18 @@ func (t *Timeline[W]) Direct(d *Directive) sim.Time {
 		t.Add(d.At.Add(length), func() { t.expire(d) })
 	}
 	return d.At.Add(length)
+}
+
+// scheduleRepeating schedules a directive that repeats every d.Span until d.Until, and returns the time of its last
+// repetition. If the directive disturbs nothing (Quiet), nobody need wait for that, so it returns the first.
+func (t *Timeline[W]) scheduleRepeating(rowIndex int, d *Directive) sim.Time {
+	t.Add(d.At, func() { t.repeat(rowIndex, d, d.At) })
+	if t.rows[rowIndex].Quiet {
+		return d.At
+	}
+	period := d.Span
+	laterRepetitions := d.Until.Sub(d.At) / period
+	return d.At.Add(max(0, laterRepetitions*period))
 }
 
 // repeat carries a directive out at one of its times, and puts the next one on the timeline.

@@ -60,26 +60,7 @@ func (u Usage) Print(d *Directive) string {
 	forms, options := u.forms()
 	// The first form gives the operands. The only second form lists the sides of a partition, which follow below.
 	for _, token := range forms[0] {
-		optional := strings.HasPrefix(token, "[")
-		token = strings.Trim(token, "[]")
-		switch {
-		case token == "N":
-			add(strconv.Itoa(d.Count))
-		case token == "SERVICE":
-			add(d.Service)
-		case strings.Contains(token, "->"):
-			pairs := make([]string, len(d.Pairs))
-			for i := range d.Pairs {
-				pairs[i] = d.Pairs[i].String()
-			}
-			add(strings.Join(pairs, ","))
-		case token == "RELEASE", token == "WORD", strings.Contains(token, "|"), optional && isKeyword(token):
-			add(d.Word)
-		case isKeyword(token):
-			add(token)
-		default: // a placeholder for nodes
-			add(Join(d.Nodes))
-		}
+		add(d.formatOperand(token))
 	}
 
 	groups := make([]string, len(d.Groups))
@@ -96,6 +77,31 @@ func (u Usage) Print(d *Directive) string {
 		}
 	}
 	return strings.Join(words, " ")
+}
+
+// formatOperand returns the text of one operand of d. token is its pattern in the syntax line: an upper-case
+// placeholder, a link, a choice such as on|off, or a lower-case keyword. Brackets mark it as optional.
+func (d *Directive) formatOperand(token string) string {
+	optional := strings.HasPrefix(token, "[")
+	token = strings.Trim(token, "[]")
+	isLink, isChoice := strings.Contains(token, "->"), strings.Contains(token, "|")
+	switch {
+	case token == "N":
+		return strconv.Itoa(d.Count)
+	case token == "SERVICE":
+		return d.Service
+	case isLink:
+		pairs := make([]string, len(d.Pairs))
+		for i := range d.Pairs {
+			pairs[i] = d.Pairs[i].String()
+		}
+		return strings.Join(pairs, ",")
+	case token == "RELEASE", token == "WORD", isChoice, optional && isKeyword(token):
+		return d.Word
+	case isKeyword(token):
+		return token
+	}
+	return Join(d.Nodes) // a placeholder for nodes
 }
 
 // formatOption returns the value of option key as text, or "" if the option is zero and not required.

@@ -59,7 +59,7 @@ func LayOut(rows [][]string, width int, color func(row, column int, cell string)
 	}
 	colWidths := columnWidths(rows)
 	last := len(colWidths) - 1
-	const gap, indent = 2, 4
+	const gap = 2
 	// Count how many of the columns before the last fit, and how much room they leave.
 	fitting, room := 0, width
 	for fitting < last && colWidths[fitting] <= room {
@@ -72,9 +72,13 @@ func LayOut(rows [][]string, width int, color func(row, column int, cell string)
 	case fitting == last && room >= max(minTextWidth, longestWord(rows, last)):
 		return Align(wrapLastColumn(rows, room), color)
 	}
+	return alignAndWrapBelow(rows, max(fitting, 1), width, color)
+}
 
-	// Align the columns that fit, and wrap the remaining cells of each row below it.
-	fitting = max(fitting, 1)
+// alignAndWrapBelow aligns the first fitting columns of a table. The remaining cells of each row go below it, indented
+// and wrapped to width.
+func alignAndWrapBelow(rows [][]string, fitting, width int, color func(row, column int, cell string) string) string {
+	const indent = 4
 	fittingCells := make([][]string, len(rows))
 	for i, row := range rows {
 		fittingCells[i] = row[:fitting]

@@ -88,13 +88,13 @@ func (l *Ledger) Register(s Saved) {
 func (l *Ledger) Reproduced(s Saved, o Occurrence) {
 	if s.Cause != "" && oneLine(s.Cause) != oneLine(o.Cause) {
 		l.NotReproduced(s, o.Subject, Diverged)
-		if o.File == s.Path {
+		if o.File == s.Path { // that file remains the reproducer of its own cause
 			o.File = ""
 		}
 		l.Observe(o)
 		return
 	}
-	s.Cause = o.Cause
+	s.Cause = o.Cause // the file may record none
 	l.Register(s)
 	l.Observe(o)
 }

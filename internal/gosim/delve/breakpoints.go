@@ -149,43 +149,55 @@ func (l *lookahead) findCalls(steps []int) error {
 }
 
 // findArrivals finds out at which execution of a line the debugger should stop, since the program may pass the same
-// line many times. It runs the program with breakpoints at the calls in l.calls, at the starts of their lines and at
-// the line of the failure. Each hit of one is an arrival. Whenever the runtime reaches a step of the replayed schedule,
-// or the test fails, the last suitable arrival is the moment just before, and goes into l.beforeStep or
-// l.beforeFailure. It returns when it has all of them or the program ends.
+// line many times. It runs the program, and records each arrival at a possible stop. Whenever the runtime reaches a
+// step of the replayed schedule, or the test fails, the last suitable arrival is the moment just before, and goes into
+// l.beforeStep or l.beforeFailure.
 func (l *lookahead) findArrivals() error {
-	addresses := slices.Clone(l.failureLine.addresses)
-	for _, c := range l.calls {
-		addresses = append(addresses, c.address)
-		addresses = append(addresses, c.line.addresses...)
-	}
 	atStep, stepErr := l.setBreakpoint(Breakpoint{Location: stepFunction}, stepValues...)
 	atFail, failErr := l.setBreakpoint(Breakpoint{Location: failFunction})
-	watched, err := l.watch(addresses)
+	watched, err := l.watch(l.possibleStops())
 	err = errors.Join(stepErr, failErr, err)
 
-	for err == nil && (l.beforeFailure == nil || len(l.beforeStep) < len(l.calls)) {
+	foundAll := func() bool { return l.beforeFailure != nil && len(l.beforeStep) >= len(l.calls) }
+	for err == nil && !foundAll() {
 		var h *hit
 		h, err = l.resume()
-		// A crash or a deadlock ends the program without a call of Fail.
-		failedOrEnded := h == nil || h.breakpoint == atFail
-		if failedOrEnded {
+		if h == nil { // The program has ended. A crash or a deadlock does that without a call of Fail.
 			l.recordFailureStop()
-		}
-		if h == nil {
 			break
 		}
+		if h.breakpoint == atFail {
+			l.recordFailureStop()
+		}
 		if address, isArrival := watched[h.breakpoint]; isArrival {
-			l.arrivals = append(l.arrivals, &arrival{address, h.values, len(l.arrivals)})
-			l.hits[address]++
-			if l.hits[address] == maxArrivals { // watching this address any longer would be too slow
-				err = l.clearBreakpoint(h.breakpoint)
-			}
+			err = l.recordArrival(address, h)
 		} else if h.breakpoint == atStep {
 			l.recordStepStop(h)
 		}
 	}
 	return err
+}
+
+// possibleStops returns the addresses at which the debugger may have to stop: those of the line of the failure, of the
+// calls in l.calls, and of the starts of their lines.
+func (l *lookahead) possibleStops() []uint64 {
+	addresses := slices.Clone(l.failureLine.addresses)
+	for _, c := range l.calls {
+		addresses = append(addresses, c.address)
+		addresses = append(addresses, c.line.addresses...)
+	}
+	return addresses
+}
+
+// recordArrival records h, a hit of the breakpoint at address. After maxArrivals hits it clears the breakpoint, since
+// watching it any longer would be too slow.
+func (l *lookahead) recordArrival(address uint64, h *hit) error {
+	l.arrivals = append(l.arrivals, &arrival{address, h.values, len(l.arrivals)})
+	l.hits[address]++
+	if l.hits[address] == maxArrivals {
+		return l.clearBreakpoint(h.breakpoint)
+	}
+	return nil
 }
 
 // recordFailureStop takes the last arrival at the line of the failure as the place to stop, unless one has been found.
@@ -236,13 +248,15 @@ func (l *lookahead) stopBefore(c call, goroutine uint64) *stop {
 	callIndex := slices.Index(own, atCall)
 	atLine := l.lastArrival(own[:callIndex+1], c.line.addresses)
 	previousCall := l.lastArrival(own[:callIndex], []uint64{c.address})
-	if atLine != nil && (previousCall == nil || previousCall.sequence < atLine.sequence) {
+	isFirstCallOnLine := atLine != nil && (previousCall == nil || previousCall.sequence < atLine.sequence)
+	if isFirstCallOnLine {
 		return &stop{atLine, c.line.position}
 	}
 	return &stop{atCall, locationOf(c.address)}
 }
 
-// watch sets a breakpoint that reads the counters at each of the addresses, and returns the address for each ID.
+// watch sets a breakpoint at each of the addresses, and returns the addresses by the IDs of their breakpoints. Each hit
+// reports the goroutine and the runtime's counts of its operations, which identify that moment of the run.
 func (l *lookahead) watch(addresses []uint64) (map[int]uint64, error) {
 	slices.Sort(addresses)
 	watched := map[int]uint64{}

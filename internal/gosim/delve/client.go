@@ -45,15 +45,7 @@ func (p *Program) serve(ctx context.Context, out io.Writer, flags ...string) (*s
 	s, lines := &server{process: cmd, copied: make(chan struct{})}, bufio.NewReader(output)
 	var diagnostics bytes.Buffer // what Delve prints before it accepts a client, which explains why it does not
 	s.address, err = readAddress(lines, &diagnostics)
-
-	// Copy the rest to out, and keep its beginning for an error message.
-	laterOutput := make(chan []byte, 1)
-	go func() {
-		defer close(s.copied)
-		prefix := &prefixRecorder{}
-		_, _ = io.Copy(io.MultiWriter(prefix, out), lines) // the end of the process shows any error
-		laterOutput <- prefix.text
-	}()
+	laterOutput := s.forwardOutput(lines, out)
 
 	if err == nil {
 		err = s.connect()
@@ -61,10 +53,24 @@ func (p *Program) serve(ctx context.Context, out io.Writer, flags ...string) (*s
 	if err != nil {
 		_ = cmd.Cancel() // it has usually exited
 		diagnostics.Write(<-laterOutput)
-		return nil, fmt.Errorf("dlv could not start the test: %s", cmp.Or(strings.TrimSpace(diagnostics.String()),
-			errors.Join(err, cmd.Wait()).Error()))
+		err = errors.Join(err, cmd.Wait())
+		reason := cmp.Or(strings.TrimSpace(diagnostics.String()), err.Error())
+		return nil, fmt.Errorf("dlv could not start the test: %s", reason)
 	}
 	return s, nil
+}
+
+// forwardOutput copies Delve's output to out in the background. When the output ends, the returned channel delivers its
+// beginning, for an error message, and s.copied is closed.
+func (s *server) forwardOutput(output io.Reader, out io.Writer) <-chan []byte {
+	beginning := make(chan []byte, 1)
+	go func() {
+		defer close(s.copied)
+		prefix := &prefixRecorder{}
+		_, _ = io.Copy(io.MultiWriter(prefix, out), output) // the end of the process shows any error
+		beginning <- prefix.text
+	}()
+	return beginning
 }
 
 // readAddress reads Delve's output up to the line that says where it listens, and copies the other lines to skipped.

@@ -55,28 +55,33 @@ func (a *Access) words(yield func(address uint64, bytes uint8) bool) {
 // the same bytes. Two uses are a data race if they conflict and neither happens before the other. Only the first data
 // race of a run is kept, in hb.DataRace.
 func (hb *happensBefore) checkDataRace(th *thread, s *step, a *Access) {
+	// use.until is the first tick (logical time) of th that comes after the use. An atomic access is the synchronizing
+	// operation with which the step begins. A plain one follows that operation, so it needs the next tick.
 	use := memoryUse{access: a, thread: th.index, until: s.begin}
-	// Ticks are the logical times of the vector clocks. The use happens before tick use.until of its thread, so a thread
-	// that has seen that tick is ordered after it. A plain access, one without synchronization, comes after the
-	// synchronizing operation that begins the step, so only the next tick covers it.
 	if a.isPlain() {
-		use.until = tick(len(hb.stepOfTick))
+		nextTick := tick(len(hb.stepOfTick))
+		use.until = nextTick
 	}
 	for word, bytes := range a.words {
 		use.bytes = bytes
-		uses, replaced := hb.uses[word], false
-		for i, earlier := range uses {
-			ordered := earlier.thread == th.index || th.clock.get(earlier.thread) >= earlier.until
-			switch {
-			// Only a thread's latest use of each kind needs to be kept.
-			case use.supersedes(earlier):
-				uses[i], replaced = use, true
-			case !ordered && hb.DataRace == nil && use.conflictsWith(earlier):
-				hb.DataRace = &DataRace{*earlier.access, *a}
-			}
+		hb.addMemoryUse(word, use, th)
+	}
+}
+
+// addMemoryUse adds use, which thread th makes, to the uses of a word, and sets hb.DataRace if it is the first to race
+// with one of them. Of each thread's uses of one kind, only the latest is kept.
+func (hb *happensBefore) addMemoryUse(word uint64, use memoryUse, th *thread) {
+	uses, replaced := hb.uses[word], false
+	for i, earlier := range uses {
+		ordered := earlier.thread == th.index || th.clock.get(earlier.thread) >= earlier.until
+		switch {
+		case use.supersedes(earlier):
+			uses[i], replaced = use, true
+		case !ordered && hb.DataRace == nil && use.conflictsWith(earlier):
+			hb.DataRace = &DataRace{*earlier.access, *use.access}
 		}
-		if !replaced {
-			hb.uses[word] = append(uses, use)
-		}
+	}
+	if !replaced {
+		hb.uses[word] = append(uses, use)
 	}
 }

@@ -86,24 +86,30 @@ func (d *optimalSearch) complete() bool { return !d.dropped }
 // takes the first sequence out of the deepest tree, and makes the path follow it. It returns the sequence and the depth
 // at which it begins, or a nil sequence if all trees are empty.
 func (d *optimalSearch) backtrack() (depth int, sequence []*event) {
-	for len(d.path) > 0 && d.path[len(d.path)-1].wakeup == nil {
-		d.path = d.path[:len(d.path)-1]
+	// Go back to the deepest node that has something left to explore.
+	depth = len(d.path) - 1
+	for depth >= 0 && d.path[depth].wakeup == nil {
+		depth--
 	}
-	if len(d.path) == 0 {
+	if depth < 0 {
+		d.path = d.path[:0]
 		return 0, nil
 	}
-	depth = len(d.path) - 1
 	resumed := d.path[depth]
 	d.path = d.path[:depth]
-	// Descend along the first children. At each level, the other branches stay behind as the tree of that node. Below a
-	// leaf, or a branch that may be incomplete (inDoubt), no step may be skipped as already explored.
+
+	// Rebuild the path from there along the first branch of each level. Its siblings become the tree of the new node.
 	for b := resumed.wakeup; b != nil; b = b.firstChild {
 		sequence = append(sequence, b.event)
-		d.path = append(d.path, node{wakeup: b.sibling, wakesAll: b.inDoubt || b.firstChild == nil})
+		// Where the tree ends or may lack a sequence, no step may be skipped as already explored.
+		mustExploreAll := b.firstChild == nil || b.inDoubt
+		d.path = append(d.path, node{wakeup: b.sibling, wakesAll: mustExploreAll})
 	}
-	// The step that the last run took here is fully explored. It joins the sleep set, so that it is not taken again.
-	d.path[depth].sleep = append(slices.Clip(resumed.sleep), d.last.steps[depth].store())
 	d.branches -= len(sequence)
+
+	// The step that the last run took here is fully explored. It joins the sleep set, so that it is not taken again.
+	explored := d.last.steps[depth].store()
+	d.path[depth].sleep = append(slices.Clip(resumed.sleep), explored)
 	return depth, sequence
 }
 
@@ -148,44 +154,20 @@ func (d *optimalSearch) extendPath(depth int) {
 	}
 }
 
-// insert schedules v, a sequence of steps that reverses a race, for exploration, unless an equivalent sequence has been
-// explored or will be. It adds v to the wakeup tree of the node where v begins, which holds the sequences that remain
-// to be explored from there.
-//
-// An event is a weak initial of v if running it first can still lead to an interleaving that is equivalent to one that
-// begins with v. Whether it is one may be uncertain, so the answer is yes, no or maybe.
+// insert schedules v, a sequence of steps that reverses a race, for exploration. It adds v to the wakeup tree of the
+// node where v begins, which holds the sequences that remain to be explored from there. It does nothing if an
+// equivalent sequence has been explored or will be, or if a goroutine in v keeps yielding without letting another run.
 func (d *optimalSearch) insert(v reversal) {
 	first := &d.path[v.depth]
-	// The sleep set holds the events after which everything has been explored. If v can begin with one, so has v.
-	for _, e := range first.sleep {
-		if _, isInitial := v.weakInitial(e); isInitial == yes {
-			return
-		}
+	if v.isExplored(first.sleep) || v.isUnfair() {
+		return
 	}
-	// Skip a sequence in which a goroutine keeps yielding without letting another one run.
-	if v.isUnfair() {
+	link := v.descend(&first.wakeup)
+	if covered := link == nil; covered {
 		return
 	}
 
-	// Descend through the first branches that are weak initials of what remains of v.
-	link := &first.wakeup
-	for *link != nil {
-		b := *link
-		position, isInitial := v.weakInitial(b.event)
-		if isInitial != yes {
-			// If v might have belonged below b, the search there cannot rely on the tree being complete.
-			b.inDoubt = b.inDoubt || isInitial == maybe
-			link = &b.sibling
-			continue
-		}
-		v.remove(position)
-		if b.firstChild == nil || len(v.steps) == 0 { // the search below b will cover v
-			return
-		}
-		link = &b.firstChild
-	}
-
-	// Add the rest of v as the last branch here.
+	// Add what remains of v as a new branch.
 	if d.branches+len(v.steps) > maxBranches {
 		d.dropped = true // the trees are full, so the search cannot become complete
 		return
@@ -195,4 +177,37 @@ func (d *optimalSearch) insert(v reversal) {
 		*link = &branch{event: s.store()}
 		link = &(*link).firstChild
 	}
+}
+
+// isExplored reports whether v is equivalent to a sequence that begins with an event of the sleep set, which holds the
+// events after which everything has been explored.
+func (v *reversal) isExplored(sleep []*event) bool {
+	for _, e := range sleep {
+		if _, canComeFirst := v.weakInitial(e); canComeFirst == yes {
+			return true
+		}
+	}
+	return false
+}
+
+// descend finds the place of v in the wakeup tree at link. At each level it follows the first branch whose event can
+// come first in v without changing what v explores, and removes that event from v. It returns the empty link at which
+// the rest of v belongs, or nil if the search of an existing branch will cover v.
+func (v *reversal) descend(link **branch) **branch {
+	for *link != nil {
+		b := *link
+		position, canComeFirst := v.weakInitial(b.event)
+		if canComeFirst != yes {
+			// If v might have belonged below b, the search there cannot rely on the tree being complete.
+			b.inDoubt = b.inDoubt || canComeFirst == maybe
+			link = &b.sibling
+			continue
+		}
+		v.remove(position)
+		if b.firstChild == nil || len(v.steps) == 0 {
+			return nil
+		}
+		link = &b.firstChild
+	}
+	return link
 }

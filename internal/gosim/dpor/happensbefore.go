@@ -108,10 +108,12 @@ func analyze(r *Run, signals map[uint64]bool) *happensBefore {
 		hb.steps = append(hb.steps, s)
 		s.index, s.selectCase = i, recorded.Case
 		hb.addStep(s, hb.thread(recorded.Goroutine), recorded.Accesses)
-		hb.class += s.hash // a sum is the same for all interleavings that have this partial order
+		// hb.class identifies the partial order. As a sum, it does not depend on the order of independent steps.
+		hb.class += s.hash
 		hb.addEffects(s, recorded.Accesses)
 	}
-	hb.addPendingSteps()
+	hb.addPendingSteps() // the operations that goroutines were about to perform when the run ended
+	// The analysis lets the operations of a WaitGroup commute, which is right only if it is used in the usual way.
 	for _, o := range hb.objects {
 		hb.WaitGroupReused = hb.WaitGroupReused || !isUsedInRounds(o.counting)
 	}
@@ -158,36 +160,42 @@ func (hb *happensBefore) fingerprint(c vectorClock) (sum uint64) {
 	return mix(sum)
 }
 
-// addStep places s, a step of thread th, in the happens-before relation: after the steps that its synchronizing
-// accesses depend on. It sets the step's vector clocks and fingerprints, and records its races.
+// addStep places s, a step of thread th, in the happens-before relation, and records its races. It describes the step's
+// past twice: when the goroutine arrives at the operation, and after the operation has synchronized with others. Each
+// description is a vector clock and a hash that is the same in all equivalent runs.
 func (hb *happensBefore) addStep(s *step, th *thread, accesses []Access) {
 	s.thread, s.name, s.yields = th, th.name, th.yields
 	th.pending = nil
-	// Awaits means that the goroutine could go on only because of the last write to the object. Order it after that write,
-	// exactly as if it had blocked and the write had woken it.
-	if len(accesses) > 0 && accesses[0].Op == Awaits && !accesses[0].Pending {
-		for _, write := range hb.objects[accesses[0].Object].conflicting(Awaits, th.clock, nil) {
-			th.clock.join(write.step.clock)
-		}
-	}
+	hb.joinAwaitedWrite(th, accesses)
 
-	// Save what happens before the goroutine arrives at the operation, as a vector clock and as a hash (a fingerprint)
-	// that is the same in all equivalent runs.
-	s.before, s.origin = slices.Clone(th.clock), mix(th.name^hb.fingerprint(th.clock))
+	// On arrival.
+	s.before = slices.Clone(th.clock)
+	s.origin = mix(th.name ^ hb.fingerprint(th.clock))
 
-	// findRaces adds the conflicting steps to th.clock, which then gives the step's own fingerprint and clock.
 	hb.addAccesses(s, accesses)
-	hb.findRaces(s)
+	hb.findRaces(s) // also joins the conflicting steps into th.clock
+
+	// After the operation.
 	s.hash = mix(s.origin ^ hb.fingerprint(th.clock) + uint64(s.selectCase))
 	s.begin = hb.advance(th, s)
 	s.clock = slices.Clone(th.clock)
 
-	// Record the accesses, so that later steps can conflict with them. An index beyond the run marks an operation that was
-	// still blocked at the end: it has not happened, so nothing depends on it.
-	if s.index < len(hb.run.Steps) {
+	// Let later steps conflict with this one, unless it is an operation that was still blocked at the end of the run.
+	if hasHappened := s.index < len(hb.run.Steps); hasHappened {
 		for i, o := range s.objects {
 			o.record(pastAccess{s.accesses[i].op, s})
 		}
+	}
+}
+
+// joinAwaitedWrite handles a step whose accesses begin with Awaits, which means that thread th could go on only because
+// of the last write to the object. It orders th after that write, as if th had blocked and the write had woken it.
+func (hb *happensBefore) joinAwaitedWrite(th *thread, accesses []Access) {
+	if len(accesses) == 0 || accesses[0].Op != Awaits || accesses[0].Pending {
+		return
+	}
+	for _, write := range hb.objects[accesses[0].Object].conflicting(Awaits, th.clock, nil) {
+		th.clock.join(write.step.clock)
 	}
 }
 
@@ -354,38 +362,45 @@ func (hb *happensBefore) markBusy(th *thread, s *step) {
 	th.lastStep = s
 }
 
-// addEdge orders another goroutine after whatever has started, woken or resumed it. a is that access, and a.Object the
-// other goroutine's number. Normally the cause is thread th in step s. If it is a timer, the goroutine is ordered after
-// everything so far, because time advances only when no goroutine can run.
-//
-// A goroutine that is started also gets its name, a hash that identifies it in all equivalent runs: of its parent's
-// name and its birth order, or of the number of goroutines that timers have started.
+// addEdge orders another goroutine after whatever has started, woken or resumed it: either thread th in step s, or a
+// timer. a is that access, and a.Object the other goroutine's number.
 func (hb *happensBefore) addEdge(th *thread, s *step, a *Access) {
 	other := hb.thread(uint32(a.Object))
-	if a.Op == Starts {
-		hb.starts = append(hb.starts, start{s.index, other.number})
-	}
-	if a.N == ByTimer {
-		// hb.idleClock stands for everything so far. Add to it the threads that have run since the last timer.
-		for _, busy := range hb.busy {
-			hb.advance(busy, busy.lastStep)
-			hb.idleClock.join(busy.clock)
-			busy.lastStep = nil
-		}
-		hb.busy = hb.busy[:0]
+	byTimer := a.N == ByTimer
+	if byTimer {
+		// Time advances only when no goroutine can run, so a timer fires after everything so far.
+		hb.updateIdleClock()
 		other.clock.join(hb.idleClock)
-		if a.Op == Starts {
-			hb.timerStarts++
-			other.name = mix(^hb.timerStarts)
-		}
+	} else {
+		hb.advance(th, s)
+		other.clock.join(th.clock)
+	}
+	if a.Op == Starts {
+		hb.recordStart(other, th, s, byTimer)
+	}
+}
+
+// updateIdleClock makes hb.idleClock include everything so far, by adding the threads that have run since its last
+// update (hb.busy).
+func (hb *happensBefore) updateIdleClock() {
+	for _, busy := range hb.busy {
+		hb.advance(busy, busy.lastStep)
+		hb.idleClock.join(busy.clock)
+		busy.lastStep = nil
+	}
+	hb.busy = hb.busy[:0]
+}
+
+// recordStart records that child was started in step s, by parent or by a timer. It gives child its name, a hash that
+// identifies it in all equivalent runs: the name says which child of its parent it is, or which of those of timers.
+func (hb *happensBefore) recordStart(child, parent *thread, s *step, byTimer bool) {
+	hb.starts = append(hb.starts, start{s.index, child.number})
+	if byTimer {
+		hb.timerStarts++
+		child.name = mix(^hb.timerStarts)
 		return
 	}
-
-	hb.advance(th, s)
-	other.clock.join(th.clock)
-	if a.Op == Starts {
-		th.children++
-		other.name = mix(th.name ^ mix(th.children))
-		s.children = append(s.children, other.name)
-	}
+	parent.children++
+	child.name = mix(parent.name ^ mix(parent.children))
+	s.children = append(s.children, child.name)
 }

@@ -88,12 +88,22 @@ func (p *stateProbe) observe(schedule []Switch) (*Run, error) {
 
 // add records the next run, and reports whether it shares state with an earlier one that could hide a race.
 func (p *stateProbe) add(r *Run) bool {
-	signals, _ := new(signalSites).learn(r)
+	signals, _ := new(signalSites).learn(r) // the channels that this run suggests are only ever closed
 	hb := analyze(r, signals)
 	p.sawRace = p.sawRace || len(hb.races) > 0 || hb.DataRace != nil
-	// used holds the objects, such as mutexes, on which this run synchronizes. contested holds those for which its
-	// goroutines race.
-	contested, used := hb.contestedObjects(), map[uint64]bool{}
+	if sharesObject := p.addObjects(r, hb.contestedObjects()); sharesObject {
+		return true
+	}
+	// A variable or channel that an earlier run wrote and this one reads matters only if there is a race to hide.
+	readsEarlierWrite := p.written.add(r, (*Access).isVariableOrChannel)
+	return readsEarlierWrite && p.sawRace
+}
+
+// addObjects records the objects, such as mutexes, on which the run r synchronizes. contested holds those for which its
+// goroutines race. It stops and reports true at an object that an earlier run has used too, if goroutines race for it
+// in at least one of the two runs.
+func (p *stateProbe) addObjects(r *Run, contested map[uint64]bool) (shared bool) {
+	used := map[uint64]bool{}
 	for i := range r.Steps {
 		for _, a := range r.Steps[i].Accesses {
 			if a.synchronizes() {
@@ -101,16 +111,14 @@ func (p *stateProbe) add(r *Run) bool {
 			}
 		}
 	}
-	// An object is shared state if two runs use it and goroutines race for it in at least one of them.
 	for object := range used {
-		if p.contested[object] || contested[object] && p.used[object] {
+		usedEarlier, contestedEarlier := p.used[object], p.contested[object]
+		if contestedEarlier || usedEarlier && contested[object] {
 			return true
 		}
 		p.used[object], p.contested[object] = true, contested[object]
 	}
-	// So is a variable or channel that an earlier run wrote and this one reads, provided that there is a race to hide.
-	readsEarlierWrite := p.written.add(r, (*Access).isVariableOrChannel)
-	return readsEarlierWrite && p.sawRace
+	return false
 }
 
 // isVariableOrChannel reports whether the access reads or changes a variable or the content of a channel.

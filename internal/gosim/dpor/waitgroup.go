@@ -64,20 +64,24 @@ func spans(s *step) func(task) bool {
 // proves that the counter cannot become negative. It prefers the latest Add of another goroutine, which usually is the
 // one that was meant.
 func matchTasks(ops []counterOp) (tasks []task, ok bool) {
-	var open []task
+	var open []task // the Adds that no Done has used up yet
 	for _, o := range ops {
 		if o.op == Adds {
 			open = append(open, task{add: o.step, count: o.delta})
 		}
+		if o.op != Dones {
+			continue
+		}
 		// A decrement by more than one may use up several Adds.
-		for missing := o.delta; o.op == Dones && missing > 0; {
+		for missing := o.delta; missing > 0; {
 			i := bestAdd(open, o.step)
 			if i < 0 {
 				return nil, false
 			}
 			n := min(missing, open[i].count)
 			tasks = append(tasks, task{open[i].add, o.step, n})
-			missing, open[i].count = missing-n, open[i].count-n
+			missing -= n
+			open[i].count -= n
 			if open[i].count == 0 {
 				open = slices.Delete(open, i, i+1)
 			}

@@ -122,12 +122,14 @@ func (p *Package) siteOf(frames []overlay.Frame, wholeCall bool) site {
 // ownerFrame returns the index of the innermost frame outside the standard library. If there is none, isStandard is
 // true, and the index is that of the frame that says most about what the standard library is doing.
 func (p *Package) ownerFrame(frames []overlay.Frame) (index int, isStandard bool) {
-	goroot := standardSourceDir(frames)
+	goroot := standardSourceDir(frames) // the directory of the standard library
 	isOutside := func(f overlay.Frame) bool {
 		if goroot != "" {
-			return !strings.HasPrefix(f.At, goroot) && strings.Contains(f.At, "/") // _testmain.go has no directory
+			isGeneratedMain := !strings.Contains(f.At, "/") // _testmain.go has no directory
+			return !strings.HasPrefix(f.At, goroot) && !isGeneratedMain
 		}
-		// The file name begins with an import path, whose first element has no dot in the standard library.
+		// That directory is unknown, as with -trimpath. A file name then begins with an import path, whose first element
+		// has no dot in the standard library.
 		firstElement, _, hasDir := strings.Cut(f.At, "/")
 		return p.inModule(f.At) || hasDir && strings.Contains(firstElement, ".")
 	}

@@ -48,43 +48,47 @@ func (w *worker) runAnchored(t Test, s Schedule, logging overlay.PointLogging) *
 }
 
 // describe translates the runtime's log of scheduling points into terms of the source, so that a saved schedule
-// survives edits. Each point in r.points gets an anchor: its place in the source (site), and how often its goroutine
-// has been there. Each goroutine gets one in r.origins: the site that started it, and how many that site has started.
+// survives edits. It fills in two kinds of anchors, each of which is a place in the source (site) with a count:
+//
+//   - r.points says for each point where it is, and how often its goroutine has been there.
+//   - r.origins says for each goroutine where it was started, and how many have been started there.
 func (r *anchoredRun) describe(log []overlay.Point, pkg *Package) {
+	type place struct {
+		role pointRole // what the goroutine does there
+		site site
+	}
 	type series struct { // the points that are counted together
 		goroutine uint32
-		role      pointRole
-		site
+		place     place
 	}
-	described := map[*overlay.Stack]series{} // a cache, since many points share a stack
-	passed := map[series]int{}               // the number of points so far in each series
-	started := map[site]int{}                // the number of goroutines that each site has started
+	places := map[*overlay.Stack]place{} // a cache, since many points share a stack
+	visits := map[series]int{}
+	starts := map[site]int{}
 	r.origins[clockGoroutine] = anchor{siteClock, 1}
 	for _, p := range log {
-		s, known := described[p.Stack]
+		isStart, firesTimers := p.Kind == overlay.PointStart, p.Goroutine == clockGoroutine
+		at, known := places[p.Stack]
 		if !known {
-			s = series{role: roleOf(p), site: pkg.siteOf(p.Stack.Frames, p.Kind == overlay.PointStart)}
-			described[p.Stack] = s
+			at = place{roleOf(p), pkg.siteOf(p.Stack.Frames, isStart)}
+			places[p.Stack] = at
 		}
-		if p.Kind == overlay.PointStart {
-			started[s.site]++
-			r.origins[p.Goroutine] = anchor{s.site, started[s.site]}
+		switch {
+		case isStart:
+			starts[at.site]++
+			r.origins[p.Goroutine] = anchor{at.site, starts[at.site]}
 			continue
-		}
-		if p.Goroutine == clockGoroutine {
-			// Most timers wake one goroutine. Counting those would tie an anchor to every sleep in the program.
-			if !p.SeveralMayRun() {
-				continue
-			}
-			s.site = siteClock
+		case firesTimers && !p.SeveralMayRun():
+			continue // There is no choice, and counting it would make later anchors depend on every sleep.
+		case firesTimers:
+			at.site = siteClock
 		}
 		// A goroutine whose start is not in the log is the main one.
 		if _, known := r.origins[p.Goroutine]; !known {
 			r.origins[p.Goroutine] = anchor{siteMain, 1}
 		}
-		s.goroutine = p.Goroutine
-		passed[s]++
-		r.points = append(r.points, anchoredPoint{p, anchor{s.site, passed[s]}, s.role})
+		s := series{p.Goroutine, at}
+		visits[s]++
+		r.points = append(r.points, anchoredPoint{p, anchor{at.site, visits[s]}, at.role})
 	}
 	r.goroutines = slices.Sorted(maps.Keys(r.origins))
 }

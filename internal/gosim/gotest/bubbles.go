@@ -96,18 +96,23 @@ func bubbleOpeners(files []*ast.File, packages map[string]bool) map[string]bool 
 			}
 		}
 	}
-	// Propagate to the users of each such name until nothing changes.
+	markUsers(opens, uses)
+	return opens
+}
+
+// markUsers marks each declaration that uses a marked name, directly or through others. uses has the names that each
+// declaration uses.
+func markUsers(marked map[string]bool, uses map[string]map[string]bool) {
 	for changed := true; changed; {
 		changed = false
 		for declared, names := range uses {
 			for n := range names {
-				if !opens[declared] && opens[n] {
-					opens[declared], changed = true, true
+				if marked[n] && !marked[declared] {
+					marked[declared], changed = true, true
 				}
 			}
 		}
 	}
-	return opens
 }
 
 // localImportNames returns the names under which file imports any of the packages, which are given by import path.

@@ -38,7 +38,9 @@ func (p *Profile) merge(text string) {
 	if p.blocks == nil {
 		p.blocks = map[string]*block{}
 	}
-	for line := range strings.Lines(text[:strings.LastIndexByte(text, '\n')+1]) {
+	completeLines := text[:strings.LastIndexByte(text, '\n')+1]
+	for line := range strings.Lines(completeLines) {
+		// The first line is "mode: MODE", and each other is "PLACE STATEMENTS COUNT".
 		rest, last := cutLastWord(strings.TrimSuffix(line, "\n"))
 		if rest == "mode:" {
 			p.mode = last
@@ -56,7 +58,7 @@ func (p *Profile) merge(text string) {
 			p.blocks[strings.Clone(place)] = b
 		}
 		b.count += count
-		if p.mode == "set" {
+		if p.mode == "set" { // this mode only says whether a block has run
 			b.count = min(b.count, 1)
 		}
 	}

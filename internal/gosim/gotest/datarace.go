@@ -30,15 +30,10 @@ func (p *Package) describeDataRace(race *dpor.DataRace) string {
 		positions = append(positions, fmt.Sprintf("%s:%d", p.displayPath(file), line))
 		written, names = append(written, w...), append(names, n)
 	}
-	// Of the variables that either line assigns to, keep those that both lines mention.
-	written = slices.DeleteFunc(written, func(v string) bool {
-		return slices.ContainsFunc(names, func(n []string) bool { return !slices.Contains(n, lastName(v)) })
-	})
-	written = slices.CompactFunc(written, func(a, b string) bool { return lastName(a) == lastName(b) })
 
 	what := "data race"
-	if unambiguous := len(written) == 1; unambiguous {
-		what += " on " + written[0]
+	if variables := sharedVariables(written, names); len(variables) == 1 {
+		what += " on " + variables[0]
 	}
 	// Two atomic operations that race are no bug of the program, but a limit of the search.
 	if isAtomic(race[0]) && isAtomic(race[1]) {
@@ -48,6 +43,15 @@ func (p *Package) describeDataRace(race *dpor.DataRace) string {
 		return fmt.Sprintf("%s at %s", what, positions[0])
 	}
 	return fmt.Sprintf("%s between %s and %s", what, positions[0], positions[1])
+}
+
+// sharedVariables returns those of the written expressions, such as c.count, whose last name occurs on each of the
+// lines. A line is given as its identifiers. Neighboring expressions with the same last name count once.
+func sharedVariables(written []string, lines [][]string) []string {
+	for _, identifiers := range lines {
+		written = slices.DeleteFunc(written, func(v string) bool { return !slices.Contains(identifiers, lastName(v)) })
+	}
+	return slices.CompactFunc(written, func(a, b string) bool { return lastName(a) == lastName(b) })
 }
 
 func isAtomic(a dpor.Access) bool {

@@ -86,22 +86,24 @@ func (w *worker) replaceDelays(t Test, f *Failure, outOfTime func() bool) bool {
 	return false
 }
 
-// orderWithoutDelays returns the interleaving of a run as the goroutine of each scheduling point in log, as if the
-// delays among its switches had taken no points of their own. A delayed goroutine passes an extra point when it wakes,
-// which is left out. So are the points of the goroutine that fires timers.
+// orderWithoutDelays returns the order in which the goroutines of a run pass their scheduling points, for a run without
+// delays to imitate. log has the points, and switches the delays. It leaves out the points of the goroutine that fires
+// timers, and the extra point that a goroutine passes when it wakes from a delay.
 func orderWithoutDelays(log []overlay.Point, switches []overlay.Switch) (order []uint32) {
-	delayed := map[uint32]bool{} // the goroutines that were delayed at their latest point
+	asleep := map[uint32]bool{} // the goroutines that were delayed at their latest point
 	for _, p := range log {
-		switch {
-		case p.Kind != overlay.PointChoice || p.Goroutine == clockGoroutine:
-		case delayed[p.Goroutine]:
-			delete(delayed, p.Goroutine)
-		default:
-			order = append(order, p.Goroutine)
-			delayed[p.Goroutine] = slices.ContainsFunc(switches, func(s overlay.Switch) bool {
-				return s.Goroutine == p.Goroutine && s.Operation == p.Operation && isDelay(s)
-			})
+		if p.Kind != overlay.PointChoice || p.Goroutine == clockGoroutine {
+			continue
 		}
+		if wakesHere := asleep[p.Goroutine]; wakesHere {
+			delete(asleep, p.Goroutine)
+			continue
+		}
+		order = append(order, p.Goroutine)
+		delaysHere := func(s overlay.Switch) bool {
+			return s.Goroutine == p.Goroutine && s.Operation == p.Operation && isDelay(s)
+		}
+		asleep[p.Goroutine] = slices.ContainsFunc(switches, delaysHere)
 	}
 	return order
 }

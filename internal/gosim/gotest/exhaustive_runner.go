@@ -37,10 +37,8 @@ func (w *worker) newScheduleRunner(t Test, modes overlay.Modes) *scheduleRunner 
 
 // run runs one schedule, and makes sure that earlier runs have not influenced it. It is a dpor.Runner.
 //
-// Runs share a process to save time. A run that is not the first in its process is repeated in a new one if it ends
-// with an error, or reads memory that an earlier run has written. The latter happens now and then just because the
-// collector has freed an address. But if the second run of a process has to be repeated, probably all would, so from
-// then on each run gets its own process (r.isolated).
+// Runs share a process to save time. A run that may have been influenced is repeated in a new process. That is so if it
+// reads memory that an earlier run has written, or ends with an error and is not the first in its process.
 func (r *scheduleRunner) run(schedule []dpor.Switch) (*dpor.Run, error) {
 	const maxWords = 1 << 20 // limits the memory of r.written
 	for {
@@ -49,33 +47,42 @@ func (r *scheduleRunner) run(schedule []dpor.Switch) (*dpor.Run, error) {
 		if r.isolated || failedInNewProcess { // no earlier run can have had an influence
 			return run, err
 		}
-		if err == nil {
-			readsEarlierWrite := r.written.Add(run)
-			if !readsEarlierWrite {
-				r.runsEarlier++
-				if len(r.written) > maxWords {
-					r.stopProcess()
-				}
-				return run, nil
-			}
+		if err != nil {
+			r.abandonProcess()
+			continue
 		}
-		// Repeat the run in a new process.
-		if wasSecondRun := r.runsEarlier == 1; wasSecondRun {
-			r.isolated = true
+		readsEarlierWrite := r.written.Add(run)
+		if readsEarlierWrite {
+			r.abandonProcess()
+			continue
 		}
-		r.stopProcess()
+		r.runsEarlier++
+		if len(r.written) > maxWords {
+			r.stopProcess()
+		}
+		return run, nil
 	}
 }
 
-// confirm replays the last run, which has failed, in a new process of the usual test binary. It returns an error unless
-// that fails too.
+// abandonProcess stops a process whose last run may have been influenced by earlier ones. That happens now and then
+// just because the collector has reused an address. But if it happens to the second run of a process, it would probably
+// happen to all, so from then on each run gets its own process.
+func (r *scheduleRunner) abandonProcess() {
+	if wasSecondRun := r.runsEarlier == 1; wasSecondRun {
+		r.isolated = true
+	}
+	r.stopProcess()
+}
+
+// confirm checks that the failure of the last run is real, by replaying it in a new process of the usual test binary.
+// It returns the replay if that fails too, and otherwise an error.
 func (r *scheduleRunner) confirm() (*failedRun, error) {
 	w, schedule := r.worker, r.config
-	// Only the search's own binary can log the variables of libraries. The failed run has left its scheduling choices in
-	// the worker's shared memory (w.board).
-	schedule.Modes &^= overlay.LogLibraries
-	schedule.Switches = w.board.Record().Switches
-	switch o := w.confirmAlone(r.test, schedule, w.run(r.test, schedule)); {
+	schedule.Modes &^= overlay.LogLibraries       // the usual binary has no instrumentation in libraries
+	schedule.Switches = w.board.Record().Switches // the scheduling choices that the last run has made
+	o := w.run(r.test, schedule)
+	o = w.confirmAlone(r.test, schedule, o) // rules out interference from other tests
+	switch {
 	case o.stopped() || o.outOfTime:
 		return nil, errRunTooLong
 	case o.Failed:

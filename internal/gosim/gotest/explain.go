@@ -50,17 +50,25 @@ func (f *Failure) Stacks() (stacks []string) {
 // the lock's holder. After a deadlock or a leak, the list comes from the tracebacks. After any other failure it has
 // only the goroutines that wait for a lock, because the test itself may have timed out on a deadlock.
 func (f *Failure) Blocked() (rows []Row) {
-	holderRow := func(w lockWait) Row {
-		return Row{Location: f.Package.locate(w.holder.at), Note: "held by " + goroutineName(w.holder.goroutine)}
+	if f.crash == crashHang || f.crash == crashLeak {
+		return f.blockedInTracebacks()
 	}
-	if f.crash != crashHang && f.crash != crashLeak {
-		for _, id := range slices.Sorted(maps.Keys(f.lockWaits)) {
-			w := f.lockWaits[id]
-			waiter := Row{Who: goroutineName(id), Location: f.Package.locate(w.waiter.at), Note: waitLock.String()}
-			rows = append(rows, waiter, holderRow(w))
-		}
-		return rows
+	for _, id := range slices.Sorted(maps.Keys(f.lockWaits)) {
+		w := f.lockWaits[id]
+		waiter := Row{Who: goroutineName(id), Location: f.Package.locate(w.waiter.at), Note: waitLock.String()}
+		rows = append(rows, waiter, f.holderRow(w))
 	}
+	return rows
+}
+
+// holderRow returns the row that says who holds the lock for which a goroutine waits, and where it was acquired.
+func (f *Failure) holderRow(w lockWait) Row {
+	return Row{Location: f.Package.locate(w.holder.at), Note: "held by " + goroutineName(w.holder.goroutine)}
+}
+
+// blockedInTracebacks lists the blocked goroutines in the output of f. Those with equal stacks share a row. A single
+// goroutine that waits for a lock is followed by the lock's holder.
+func (f *Failure) blockedInTracebacks() (rows []Row) {
 	_, stacks := splitStacks(f.Output)
 	for _, s := range stacks {
 		// The goroutine is not blocked on anything worth reporting.
@@ -74,7 +82,7 @@ func (f *Failure) Blocked() (rows []Row) {
 		}
 		rows = append(rows, row)
 		if w, ok := f.lockWaits[s.ids[0]]; ok && len(s.ids) == 1 {
-			rows = append(rows, holderRow(w))
+			rows = append(rows, f.holderRow(w))
 		}
 	}
 	return rows
@@ -106,10 +114,12 @@ func (f *Failure) Triggers() (triggers []Trigger) {
 	repeated := f.repeatedDelays()
 	for i, stop := range f.Stops[:min(len(f.Stops), len(f.Switches))] {
 		delay, wholeProcess := f.Switches[i].Delay()
-		switch sum := repeated[stop.Stopped.ID]; {
-		case delay == 0 || wholeProcess || sum == nil:
+		sum := repeated[stop.Stopped.ID]
+		isOneOfManyDelays := delay != 0 && !wholeProcess && sum != nil
+		switch {
+		case !isOneOfManyDelays:
 			triggers = append(triggers, f.describeSwitch(f.Switches[i], stop))
-		case i == sum.first:
+		case i == sum.first: // the first delay stands for all
 			note := fmt.Sprintf("delayed %d times, %s in total, longest here", sum.count, sum.total)
 			triggers = append(triggers, f.newTrigger(Delay, sum.longestAt, note))
 		}

@@ -105,33 +105,15 @@ func (s *search) reverseRacesOf(ctx context.Context, t *testState, budget time.D
 	if leastCost := t.Package.processSteps() + feedbackMinRuns*t.firstSteps; leastCost > allowance {
 		return r
 	}
-	scale := max(1, int(budget/DefaultBudget))
+	scale := max(1, int(budget/DefaultBudget)) // the factor for the limits on time and on runs
 	deadline := time.Now().Add(time.Duration(scale) * feedbackTimeout)
 	if s.For > 0 && s.deadline().Before(deadline) {
 		deadline = s.deadline()
 	}
 	w, release := s.acquireWorker(t, deadline)
 	defer release()
-	// As under a seed, runtime.Gosched really yields.
-	runner := w.newScheduleRunner(t.Test, overlay.FairYield)
-	runs, spent := 0, uint64(0)
-	runAndCharge := func(schedule []dpor.Switch) (*dpor.Run, error) {
-		if runner.process == nil { // this run has to start one
-			spent += t.Package.processSteps()
-		}
-		run, err := runner.run(schedule)
-		if err == nil {
-			analysisSteps := uint64(recordedStepCost*len(run.Steps) + run.Cost()/4) // an estimate
-			runs++
-			spent += t.firstSteps + analysisSteps
-		}
-		return run, err
-	}
-	mustStop := func() bool {
-		usedUp := runs >= scale*feedbackMaxRuns || spent > allowance || s.exceedsBudget(t.Package, 0)
-		return usedUp || w.outOfTime() || ctx.Err() != nil
-	}
-	found, _ := dpor.Sample(runAndCharge, mustStop) // an error only ends this search, which claims no coverage
+	runner := w.newScheduleRunner(t.Test, overlay.FairYield) // as under a seed, runtime.Gosched really yields
+	found := s.sampleReversals(ctx, t, runner, scale*feedbackMaxRuns, allowance)
 	runner.stopProcess()
 	// Ignore a failure of the first run. It has the default schedule, which the test has passed before, so the cause is
 	// the clock of recorded runs, which stands nearly still.
@@ -140,6 +122,32 @@ func (s *search) reverseRacesOf(ctx context.Context, t *testState, budget time.D
 		r.failure = runner.confirmedRaceFailure()
 	}
 	return r
+}
+
+// sampleReversals has runner run t under schedules that swap racing operations, until a run fails or no schedule is
+// left. It also stops after maxRuns runs, when their estimated cost exceeds allowance steps, or when time is up.
+func (s *search) sampleReversals(
+	ctx context.Context, t *testState, runner *scheduleRunner, maxRuns int, allowance uint64,
+) *dpor.Result {
+	runs, spent := 0, uint64(0)
+	runAndCharge := func(schedule []dpor.Switch) (*dpor.Run, error) {
+		if runner.process == nil { // this run has to start one
+			spent += t.Package.processSteps()
+		}
+		run, err := runner.run(schedule)
+		if err == nil {
+			analysisSteps := uint64(recordedStepCost*len(run.Steps) + run.Cost()/4)
+			runs++
+			spent += t.firstSteps + analysisSteps
+		}
+		return run, err
+	}
+	mustStop := func() bool {
+		usedUp := runs >= maxRuns || spent > allowance || s.exceedsBudget(t.Package, 0)
+		return usedUp || runner.worker.outOfTime() || ctx.Err() != nil
+	}
+	found, _ := dpor.Sample(runAndCharge, mustStop) // an error only ends this search, which claims no coverage
+	return found
 }
 
 // suitsRaceReversal reports whether the runs of the test can be recorded and varied. It must have completed a quick

@@ -162,28 +162,9 @@ func (s *search) recordFailure(ctx context.Context, h *harness.Hunt[*jobResult],
 			run.file = nil
 		}
 		test.focus, run.outcome.symptom = sym.name, sym.name
-		state := s.symptoms[sym.name]
-		if state == nil {
-			state = &symptomState{}
-			s.symptoms[sym.name] = state
+		if needsInvestigation := s.recordSymptom(t, sym, &run); needsInvestigation {
+			s.queueInvestigation(ctx, h, t, test, &run)
 		}
-		if !t.isGroup() { // only the investigation can tell which member of a group has failed
-			state.addTest(t)
-		}
-		// A failure is conclusive unless it may be a mere timing assumption of the test, broken by an injected delay.
-		conclusive := !sym.mayBeTiming || totalDelay(run.outcome.Switches) == 0
-		firstConclusive := conclusive && !state.conclusive
-		fromSavedSchedule := run.file != nil
-		needsInvestigation := !state.investigated || firstConclusive || fromSavedSchedule
-		if !needsInvestigation {
-			continue
-		}
-		state.investigated = true
-		if conclusive {
-			state.conclusive = true
-			s.failing = s.failing || !s.isAccepted(sym.name)
-		}
-		s.queueInvestigation(ctx, h, t, test, &run)
 	}
 	// Each further run that hangs would take as long as the timeout, and the search has failed anyway.
 	if r.outcome.stopped() && !s.isAccepted(r.outcome.symptom) {
@@ -191,9 +172,34 @@ func (s *search) recordFailure(ctx context.Context, h *harness.Hunt[*jobResult],
 	}
 }
 
-// queueInvestigation queues a job that investigates a failed run of test, and then reports the failure. A check that
-// fails only with an injected delay may be a mere timing assumption of the test. Such a failure is held back until the
-// end of the search, in case the same symptom also occurs without a delay.
+// recordSymptom notes that a run of t has shown sym, and reports whether that run must be investigated. It must be if
+// it is the first with the symptom, the first that is conclusive, or the replay of a saved schedule. A run is
+// conclusive unless an injected delay may merely have broken a timing assumption of the test.
+func (s *search) recordSymptom(t *testState, sym symptom, run *failedRun) (needsInvestigation bool) {
+	state := s.symptoms[sym.name]
+	if state == nil {
+		state = &symptomState{}
+		s.symptoms[sym.name] = state
+	}
+	if !t.isGroup() { // only the investigation can tell which member of a group has failed
+		state.addTest(t)
+	}
+	conclusive := !sym.mayBeTiming || totalDelay(run.outcome.Switches) == 0
+	isFirst, isFirstConclusive, isReplay := !state.investigated, conclusive && !state.conclusive, run.file != nil
+	needsInvestigation = isFirst || isFirstConclusive || isReplay
+	if !needsInvestigation {
+		return false
+	}
+	state.investigated = true
+	if conclusive {
+		state.conclusive = true
+		s.failing = s.failing || !s.isAccepted(sym.name)
+	}
+	return true
+}
+
+// queueInvestigation queues a job that investigates a failed run of test, and then reports the failure. If that is to
+// end the search, as with FailFast, it stops the job queue h.
 func (s *search) queueInvestigation(
 	ctx context.Context, h *harness.Hunt[*jobResult], t *testState, test Test, run *failedRun,
 ) {
@@ -204,23 +210,32 @@ func (s *search) queueInvestigation(
 		f = s.investigate(ctx, w, test, run)
 	}
 	report := func() {
-		s.symptoms[f.symptom].addTest(s.stateOf(f.Test))
-		needsDelay := f.Rank() == finding.Timing
-		if ignored := needsDelay && s.Timing == finding.TimingOff; !ignored {
-			s.addHints(f) // Remember where the failure needs preemptions and delays.
-		}
-		if !needsDelay {
-			s.symptoms[f.symptom].conclusive = true
-			s.publish(f)
-		} else {
-			s.heldBack = append(s.heldBack, f)
-			s.failing = s.failing || s.failsOnTiming() && !s.isAccepted(f.Cause())
-		}
+		s.publishOrHoldBack(f)
 		if s.stopEarly() {
 			h.Stop()
 		}
 	}
 	h.After(investigate, report)
+}
+
+// publishOrHoldBack publishes an investigated failure, and makes other tests try its preemptions and delays. A failure
+// that needs an injected delay may be a mere timing assumption of the test. It is held back until the end of the
+// search, in case the same symptom also occurs without a delay.
+func (s *search) publishOrHoldBack(f *Failure) {
+	s.symptoms[f.symptom].addTest(s.stateOf(f.Test))
+	needsDelay := f.Rank() == finding.Timing
+	if ignoredByUser := needsDelay && s.Timing == finding.TimingOff; !ignoredByUser {
+		s.addHints(f)
+	}
+	if needsDelay {
+		s.heldBack = append(s.heldBack, f)
+		if s.failsOnTiming() && !s.isAccepted(f.Cause()) {
+			s.failing = true
+		}
+		return
+	}
+	s.symptoms[f.symptom].conclusive = true
+	s.publish(f)
 }
 
 func (s *search) failsOnTiming() bool {
@@ -242,22 +257,21 @@ func (s *search) publish(f *Failure) {
 	if needsDelay && s.Timing == finding.TimingOff { // The user does not want to hear of such failures.
 		return
 	}
-	// A delay is not to blame for a symptom that has a cause already.
+	// The cause of a symptom that was published before takes precedence over one that blames a delay.
 	superseded := needsDelay && state.cause != ""
 	causeReported := e.Failure != nil
-	// Such a failure adds nothing, unless the ledger has to learn that a saved schedule still fails.
-	if file == nil && (superseded || causeReported) {
+	switch {
+	case file != nil: // The ledger must always learn that a saved schedule still fails.
+		if !superseded {
+			state.cause = cause
+		}
+		s.recordReproduced(f, file)
+	case superseded || causeReported: // f adds nothing.
 		return
-	}
-
-	if !superseded {
+	default:
 		state.cause = cause
-	}
-	if file == nil {
 		s.saveFound(f)
 		s.ledger.Observe(s.occurrence(f, f.Test))
-	} else {
-		s.recordReproduced(f, file)
 	}
 	if !causeReported {
 		e.Failure = f

@@ -242,46 +242,53 @@ func (s *search) acquireWorker(t *testState, deadline time.Time) (*worker, func(
 }
 
 // initialJobs returns a job queue with one job for each test, which runs the default schedule and the test's saved
-// schedules. The queue calls Play on a worker to run a job, and Take to merge its result. Each job gets only a share of
-// the remaining time, so that one slow test cannot starve the others.
+// schedules. The queue calls Play on a worker to run a job, and Take to merge its result.
 func (s *search) initialJobs(ctx context.Context, tests []*testState) *harness.Hunt[*jobResult] {
 	h := &harness.Hunt[*jobResult]{Count: uint64(len(tests))}
 	h.Play = func(n uint64) *jobResult {
-		t := tests[n]
-		if t.filesErr != nil {
-			return &jobResult{test: t.Test, skipped: &SkippedTest{t.Test, BadScheduleFile, t.filesErr.Error()}}
-		}
-		w, release := s.acquireWorker(t, s.deadline())
-		defer release()
-		start := time.Now()
-		// Share the remaining time among this test and those that have not started yet.
-		w.deadline = s.shareDeadline(len(tests) - int(n))
-		if w.outOfTime() {
-			return &jobResult{test: t.Test, outOfTime: true}
-		}
-		s.announce(t.Test)
-		r := w.runInitial(t.Test, t.files)
-		// Drop the test's output unless it was asked for, or shows that -run matched no subtest, which is checked later.
-		if !s.KeepLogs && !r.test.MatchedNothing() {
-			r.test.log = ""
-		}
-		r.took = time.Since(start)
-		return r
+		testsLeft := len(tests) - int(n)
+		return s.runInitialJob(tests[n], testsLeft)
 	}
 	h.Take = func(n uint64, r *jobResult) bool {
-		t := tests[n]
-		t.Package.firstRunsCPU.Add(int64(r.cpu))
-		s.mu.Lock()
-		// Keep what the first runs have shown about the test and its cost, for planning its seeds. It is ready for seeds if
-		// these runs finished in time.
-		t.Test, t.quick, t.ready, t.took = r.test, r.quick, !r.outOfTime, r.took
-		t.firstSteps, t.cpu, t.assigned, t.completed = r.firstSteps, r.cpu, r.seeds, r.seeds
-		t.replays = r.replays
-		t.starvation = r.starvation
-		s.mu.Unlock()
-		return s.collect(ctx, h, t, r)
+		s.recordInitialJob(tests[n], r)
+		return s.collect(ctx, h, tests[n], r)
 	}
 	return h
+}
+
+// runInitialJob runs the default schedule and the saved schedules of t. So that one slow test cannot starve the others,
+// it gets only its share of the remaining time, as one of testsLeft tests.
+func (s *search) runInitialJob(t *testState, testsLeft int) *jobResult {
+	if t.filesErr != nil {
+		return &jobResult{test: t.Test, skipped: &SkippedTest{t.Test, BadScheduleFile, t.filesErr.Error()}}
+	}
+	w, release := s.acquireWorker(t, s.deadline())
+	defer release()
+	start := time.Now()
+	w.deadline = s.shareDeadline(testsLeft) // computed only now, since waiting for the worker takes time
+	if w.outOfTime() {
+		return &jobResult{test: t.Test, outOfTime: true}
+	}
+	s.announce(t.Test)
+	r := w.runInitial(t.Test, t.files)
+	// Drop the test's output unless it was asked for, or shows that -run matched no subtest, which is checked later.
+	if !s.KeepLogs && !r.test.MatchedNothing() {
+		r.test.log = ""
+	}
+	r.took = time.Since(start)
+	return r
+}
+
+// recordInitialJob stores in t what its first runs, r, have shown about the test and its cost. The search plans the
+// test's seeds from that.
+func (s *search) recordInitialJob(t *testState, r *jobResult) {
+	t.Package.firstRunsCPU.Add(int64(r.cpu))
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	t.Test, t.replays, t.starvation = r.test, r.replays, r.starvation
+	t.ready = !r.outOfTime
+	t.quick, t.took, t.cpu, t.firstSteps = r.quick, r.took, r.cpu, r.firstSteps
+	t.assigned, t.completed = r.seeds, r.seeds // examining a goroutine leak may have run some seeds already
 }
 
 // seedJobs returns the job queue for the random search, which runs until the seeds or the time are used up. Each job

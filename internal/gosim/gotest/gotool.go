@@ -27,10 +27,11 @@ type nativeBinary struct {
 	interrupted <-chan struct{} // closing it stops the build
 }
 
-// buildNative returns the path of a test binary that behaves as under plain go test. It builds one on first use,
-// without Gyre's patches to the standard library (the overlay). If tests must stay offline without a sandbox, only
-// those patches keep them from the network. It then returns the patched binary, which behaves the same when it runs in
-// real time.
+// buildNative returns the path of a test binary that behaves as under plain go test. On first use it builds one without
+// Gyre's patches to the standard library.
+//
+// In offline mode there is no sandbox, and only those patches keep a test from the network. So there it returns the
+// patched binary instead, which behaves like the plain one when it runs in real time, except that it lacks cgo.
 func (p *Package) buildNative() (string, error) {
 	if sandbox.Offline() {
 		if dependency := p.cgoDependency(); dependency != "" {
@@ -103,11 +104,11 @@ func (w *worker) runUnderGoTest(t Test, timeout time.Duration) (nativeVerdict, s
 	if err != nil {
 		return nativeUnknown, err.Error()
 	}
-	// Lock exclusively, so that no other test of the package runs meanwhile.
-	_, unlock := t.Package.lockDir(true)
+	const exclusive = true // no other test of the package may run meanwhile
+	_, unlock := t.Package.lockDir(exclusive)
 	defer unlock()
 	alone, err := w.runBinary(t, binary, timeout)
-	alone, refused := overlay.CutRefusal(alone)
+	alone, refused := overlay.CutRefusal(alone) // what the test was denied because it ran offline
 	switch {
 	case err == nil:
 		return nativePasses, ""
@@ -121,15 +122,21 @@ func (w *worker) runUnderGoTest(t Test, timeout time.Duration) (nativeVerdict, s
 	case t.After != "" || t.Sub != "" || t.earlierTests() == "":
 		return nativeFails, firstError(alone)
 	}
+	return w.runAfterEarlierTests(t, binary, firstError(alone))
+}
+
+// runAfterEarlierTests finds out whether a test that fails alone, with the message failure, passes in binary after the
+// tests that precede it. Its results are those of runUnderGoTest.
+func (w *worker) runAfterEarlierTests(t Test, binary, failure string) (nativeVerdict, string) {
 	t.After = t.earlierTests()
-	together, err := w.runBinary(t, binary, w.timeout)
+	output, err := w.runBinary(t, binary, w.timeout)
 	switch {
 	case !exitedByItself(err):
 		return nativeUnknown, fmt.Sprintf("it fails alone, and the tests before it take over %s; raise --timeout", w.timeout)
-	case err == nil || t.onlyEarlierFailed(together):
-		return nativeNeedsEarlier, firstError(alone)
+	case err == nil || t.onlyEarlierFailed(output):
+		return nativeNeedsEarlier, failure
 	}
-	return nativeFails, firstError(alone)
+	return nativeFails, failure
 }
 
 // runBinary runs a test in real time, with the flags and environment of go test plus env, and returns its output. The

@@ -17,21 +17,12 @@ type hint struct {
 	delay time.Duration // 0 if a preemption was enough
 }
 
-// addHints records the source lines at which the schedule of f preempts or delays a goroutine. The search later tries
-// the same at these lines (the hints) in other tests.
+// addHints records the source lines at which the schedule of f preempts or delays a goroutine. These lines become
+// hints: the search later preempts or delays other tests there too.
 func (s *search) addHints(f *Failure) {
 	const maxSteps = 4 // a schedule with more does not say which of them matters
-	schedule, err := parseSchedule(f.scheduleText)
-	// A failure that is saved already has no text, so take the schedule from its file.
-	if f.scheduleText == "" && f.file != nil {
-		schedule, err = f.file.schedule, nil
-	}
-	// Keep only the steps that interrupt a running goroutine outside the standard library.
-	steps := slices.DeleteFunc(slices.Clone(schedule.steps), func(st step) bool {
-		inStandardLibrary := st.at.code == "" // a schedule has no source text for it
-		return st.kind.role() != roleRunning || inStandardLibrary
-	})
-	if err != nil || len(steps) > maxSteps {
+	steps := f.interruptions()
+	if len(steps) > maxSteps {
 		return
 	}
 	s.mu.Lock()
@@ -45,25 +36,46 @@ func (s *search) addHints(f *Failure) {
 	}
 }
 
-// untriedHints returns the hints that a test should try now. The caller holds s.mu.
-func (s *search) untriedHints(t *testState) []hint {
-	canTry := !t.closed.Load() && t.ready && t.quick && !t.isGroup() && !t.current().RealTime
-	// A hint is far more likely to fail than a seed, so it may use the CPU time that is reserved for investigations.
-	if !canTry || s.isPastDeadline() || s.exceedsShrinkBudget(t.Package) {
+// interruptions returns the steps of f's saved schedule that preempt or delay a goroutine outside the standard library.
+// It returns nil if f has no valid schedule.
+func (f *Failure) interruptions() []step {
+	schedule, err := parseSchedule(f.scheduleText)
+	// A failure that is saved already has no text, so take the schedule from its file.
+	if f.scheduleText == "" && f.file != nil {
+		schedule, err = f.file.schedule, nil
+	}
+	if err != nil {
 		return nil
 	}
-	// Each try takes a process. In a package with many tests and findings, hints would leave no time for seeds.
-	if s.Budget > 0 && t.assigned < ampleSeeds && s.wantsSeeds(t) {
+	return slices.DeleteFunc(slices.Clone(schedule.steps), func(st step) bool {
+		inStandardLibrary := st.at.code == "" // a schedule has no source text for it
+		return st.kind.role() != roleRunning || inStandardLibrary
+	})
+}
+
+// untriedHints returns the hints (lines at which a preemption or delay has made some test fail) that t has not tried
+// yet. It returns nil if t cannot try them, or has no time for them now. The caller holds s.mu.
+func (s *search) untriedHints(t *testState) []hint {
+	takesJobs := !t.closed.Load() && t.ready
+	isQuickSimulatedTest := t.quick && !t.isGroup() && !t.current().RealTime
+	if !takesJobs || !isQuickSimulatedTest {
+		return nil
+	}
+	// A hint is far more likely to fail than a seed, so it may also use the CPU time that is reserved for shrinking.
+	if s.isPastDeadline() || s.exceedsShrinkBudget(t.Package) {
+		return nil
+	}
+	// With a CPU budget, seeds come first. Each try of a hint takes a process, so many hints would leave them no time.
+	if stillNeedsSeeds := s.Budget > 0 && t.assigned < ampleSeeds && s.wantsSeeds(t); stillNeedsSeeds {
 		return nil
 	}
 	return slices.Clip(s.hints[t.hintsTried:])
 }
 
 // tryHints tries to make a test fail by preempting or delaying it at the lines where that made other tests fail (the
-// hints). A first run under the default schedule logs when the test passes those lines. Each further run then makes one
-// preemption or delay at one such moment. A hint is done once the test fails.
+// hints). A first run under the default schedule logs when the test passes those lines, and the runs for each hint
+// then interrupt it at those moments.
 func (w *worker) tryHints(t *testState, hints []hint) *jobResult {
-	const maxSteps = 3_000_000 // the budget of each hint, in the unit of w.steps
 	r := &jobResult{test: t.current()}
 	logging := overlay.LogSyncPoints
 	base := Schedule{Modes: r.test.defaultSchedule().Modes}
@@ -72,29 +84,37 @@ func (w *worker) tryHints(t *testState, hints []hint) *jobResult {
 		logging = overlay.LogAllPoints
 		base.Modes |= overlay.PreemptMemory
 	}
-	run := w.runAnchored(r.test, base, logging)
+	logged := w.runAnchored(r.test, base, logging)
+	mayDelay := r.test.WholeProcess // a test that uses testing/synctest relies on exact times
 	for _, h := range hints {
-		limit := w.steps + maxSteps
-		for _, s := range h.switchesIn(run, r.test.WholeProcess) {
-			if w.steps > limit || r.hangs || w.outOfTime() {
-				break
-			}
-			schedule := base.withSwitches([]overlay.Switch{s}).runConfig()
-			o := w.run(r.test, schedule)
-			// A new failure may be due to another test that used the same files at the same time.
-			if o.Failed && !t.hasSeen(schedule, &o) {
-				o = w.confirmAlone(r.test, schedule, o)
-			}
-			t.addFailure(r, schedule, o)
-			if o.Failed {
-				break
-			}
-		}
+		w.tryEachSwitch(t, base, h.switchesIn(logged, mayDelay), r)
 	}
 	for _, failure := range r.seedFailures {
 		failure.hinted = true
 	}
 	return r
+}
+
+// tryEachSwitch runs a test once for each of the switches (preemptions or delays), with only that one added to base. It
+// stops at the first failure, which it adds to r if it is new, or when the runs have cost too much.
+func (w *worker) tryEachSwitch(t *testState, base Schedule, switches []overlay.Switch, r *jobResult) {
+	const maxSteps = 3_000_000 // the limit on the cost of these runs, in scheduling steps
+	limit := w.steps + maxSteps
+	for _, s := range switches {
+		if w.steps > limit || r.hangs || w.outOfTime() {
+			return
+		}
+		schedule := base.withSwitches([]overlay.Switch{s}).runConfig()
+		o := w.run(r.test, schedule)
+		// A new failure may be due to another test that used the same files at the same time.
+		if o.Failed && !t.hasSeen(schedule, &o) {
+			o = w.confirmAlone(r.test, schedule, o)
+		}
+		t.addFailure(r, schedule, o)
+		if o.Failed {
+			return
+		}
+	}
 }
 
 // switchesIn proposes ways to make a test fail as another one did, which was preempted or delayed at the source line of

@@ -87,20 +87,23 @@ func (f *Failure) Summary() string {
 // also records traces of the failure and measures how many seeds show it.
 func (s *search) investigate(ctx context.Context, w *worker, t Test, r *failedRun) *Failure {
 	const minSampleTime = 2 * time.Second
-	end := s.shrinkDeadline()
-	outOfTime := func() bool { return time.Now().After(end) || ctx.Err() != nil || s.exceedsShrinkBudget(t.Package) }
+	shrinkEnd := s.shrinkDeadline()
 	// A saved schedule is small already. If its failure is accepted and needs no delay, shrinking could tell nothing new,
 	// so it gets no time.
 	isSettled := r.hasCurrentFile() && s.isAccepted(r.outcome.symptom) && totalDelay(r.outcome.Switches) == 0
-	if isSettled && !s.ExplainKnown {
-		outOfTime = func() bool { return true }
+	getsNoTime := isSettled && !s.ExplainKnown
+	outOfTimeAt := func(end time.Time) func() bool {
+		return func() bool {
+			return getsNoTime || time.Now().After(end) || ctx.Err() != nil || s.exceedsShrinkBudget(t.Package)
+		}
 	}
+
 	// If several tests ran together, first drop those that the failure does not need.
 	if t.isGroup() && r.file == nil {
-		t, r = w.shrinkGroup(t, r, outOfTime)
+		t, r = w.shrinkGroup(t, r, outOfTimeAt(shrinkEnd))
 		t = s.asMember(t)
 	}
-	f := w.shrink(t, r, outOfTime)
+	f := w.shrink(t, r, outOfTimeAt(shrinkEnd))
 	f.recordOrigin(r)
 
 	alreadySaved := r.hasCurrentFile() && finding.ID(r.file.Cause) == finding.ID(f.Cause())
@@ -115,9 +118,8 @@ func (s *search) investigate(ctx context.Context, w *worker, t Test, r *failedRu
 	// A hinted failure was found by preempting or delaying the test where another one fails. One such place can break
 	// dozens of tests, whose rates would cost more than the search.
 	if !f.Hinted {
-		// outOfTime reads end, so this leaves at least minSampleTime for the measurement.
-		end = time.Now().Add(max(time.Until(end), minSampleTime))
-		f.Sampled, f.Failing = w.failureRate(t, outOfTime)
+		sampleEnd := time.Now().Add(max(time.Until(shrinkEnd), minSampleTime))
+		f.Sampled, f.Failing = w.failureRate(t, outOfTimeAt(sampleEnd))
 	}
 	return f
 }

@@ -74,62 +74,79 @@ func (t *testState) canBatch() bool {
 	return isLight && t.isRepeatable() && t.After == "" && !t.current().RealTime && !t.isolated.Load()
 }
 
-// wantsPreview reports whether a test that leaves state behind should run seeds in a shared process all the same. Most
-// bugs do not depend on that state, and are found far sooner there. So half of a limited effort goes into such seeds.
+// wantsPreview reports whether a test that leaves state behind should run its next seeds in a shared process all the
+// same. Such seeds (previews) do not count if they pass. But most bugs do not depend on that state, and previews find
+// them far sooner. So they get half of the effort if the search is limited by CPU time or by a deadline.
 func (s *search) wantsPreview(t *testState) bool {
-	freshCost := t.Package.processSteps() + t.firstSteps
-	savesLittle := t.previewed > 0 && t.sharedSteps/t.previewed > freshCost/2
-	switch {
-	case savesLittle || s.Count > 0 && t.previewed >= s.seedLimit(t):
+	hasPreviewed := t.previewed > 0
+	// Costs are measured in scheduling steps.
+	costInOwnProcess := t.Package.processSteps() + t.firstSteps
+	sharingSavesLittle := hasPreviewed && t.sharedSteps/t.previewed > costInOwnProcess/2
+	previewedAllSeeds := s.Count > 0 && t.previewed >= s.seedLimit(t)
+	if sharingSavesLittle || previewedAllSeeds {
 		return false
-	case s.Budget > 0 && t.previewed > 0 && t.assigned == 0: // some seeds must count, even if CPU time runs out early
-		return false
-	case s.Budget > 0:
-		return t.sharedSteps < min(t.allowance, ampleSteps)/2
 	}
-	return s.For > 0 && t.sharedSteps < t.steps/2
+	if hasCPUBudget := s.Budget > 0; hasCPUBudget {
+		// After the first preview come seeds that count, in case the budget runs out early.
+		if onlyPreviewsSoFar := hasPreviewed && t.assigned == 0; onlyPreviewsSoFar {
+			return false
+		}
+		availableSteps := min(t.allowance, ampleSteps)
+		return t.sharedSteps < availableSteps/2
+	}
+	hasDeadline := s.For > 0
+	return hasDeadline && t.sharedSteps < t.steps/2
 }
 
 // isDueFreshProcess reports whether the next seed of a test should get a process of its own as a precaution, in case
 // its runs leave state behind that has not been detected. A quota of the first seeds get one. After those, such
-// processes get a quarter of the effort, which is measured in steps.
+// processes get a quarter of the effort, which is measured in scheduling steps.
 func (s *search) isDueFreshProcess(t *testState) bool {
-	quota := uint64(30)           // seeds
+	// A CPU budget goes further in shared processes, so they come first, with up to half of the test's part of it.
+	sharingComesFirst := s.Budget > 0 && t.completed < ampleSeeds && t.sharedSteps < t.allowance/2
+	if sharingComesFirst {
+		return false
+	}
+	freshSteps := t.freshSeeds * t.Package.processSteps()
+	belowQuarter := 3*freshSteps < t.sharedSteps // one part of fresh steps to three of shared ones
+	return t.freshSeeds < s.freshSeedQuota(t) || belowQuarter
+}
+
+// freshSeedQuota returns how many seeds of a test get a process of their own, however little the others cost.
+func (s *search) freshSeedQuota(t *testState) uint64 {
+	quota := uint64(30)
 	if t.firstRunDiffers.Load() { // it runs one-time initialization, which needs its share of schedules too
 		quota = 100
 	}
-	freshSteps := t.freshSeeds * t.Package.processSteps()
-	if s.Budget > 0 {
-		// A CPU budget allows the test only t.allowance steps, which go further in shared processes. So share until the test
-		// has had enough seeds or used half of its steps, and let the quota cost at most a quarter of them.
-		if t.completed < ampleSeeds && t.sharedSteps < t.allowance/2 {
-			return false
-		}
+	if s.Budget > 0 { // the processes may cost a quarter of the steps that the budget allows the test
 		quota = min(quota, t.allowance/4/t.Package.processSteps())
 	}
-	belowQuarter := 3*freshSteps < t.sharedSteps
-	return t.freshSeeds < quota || belowQuarter
+	return quota
 }
 
 // probeLeftovers finds out whether a run of a test leaves state behind that could hide a bug from later runs in the
 // same process. It records and compares a few runs in one process: the default schedule, and some in which two racing
 // operations are swapped (reversals). If that cannot be done, the test is assumed to leave state behind.
 func (w *worker) probeLeftovers(t *testState) *jobResult {
-	const maxReversals, reversalSteps = 8, 400_000 // the limits on their number, and on their total cost in steps
+	const (
+		maxReversals  = 8
+		reversalSteps = 400_000 // the limit on their total cost, in scheduling steps
+		maxSlowdown   = 20      // how many times as long as a seed one of these runs may take
+	)
 	r := &jobResult{test: t.current(), leftovers: leftoverPossible, steps: t.Package.processSteps()}
 	runner := w.newScheduleRunner(r.test, overlay.FairYield)
 	// An address that the collector has freed and reused would look like an object that has survived.
 	runner.env = []string{"GOGC=off", "GOMEMLIMIT=512MiB"}
-	// A reversal may make the test spin. The verdict must not cost more than the fresh processes that it can save.
-	runner.timeout = min(w.timeout, time.Second+20*t.timePerSeed())
+	// A reversal may make the test spin. Give up soon then, since this check is only meant to save time.
+	runner.timeout = min(w.timeout, time.Second+maxSlowdown*t.timePerSeed())
 	defer runner.stopProcess()
 	stepsPerRun := max(2*t.firstSteps, 1) // recording doubles the cost
-	record := func(schedule []dpor.Switch) (*dpor.Run, error) {
+	runAndCharge := func(schedule []dpor.Switch) (*dpor.Run, error) {
 		r.steps += stepsPerRun
 		return runner.runOnce(schedule)
 	}
 	reversals := min(maxReversals, reversalSteps/(2*stepsPerRun)) // each is run twice
-	if mayLeave, err := dpor.MayLeaveState(record, int(reversals)); err == nil && !mayLeave {
+	if mayLeave, err := dpor.MayLeaveState(runAndCharge, int(reversals)); err == nil && !mayLeave {
 		r.leftovers = leftoverNone
 	}
 	return r

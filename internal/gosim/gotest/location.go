@@ -76,14 +76,16 @@ var bareFile = regexp.MustCompile(`(?m)^([ \t]*)([\w.+-]+\.go):`)
 func (p *Package) rewritePaths(output string) string {
 	output = bareFile.ReplaceAllStringFunc(output, func(match string) string {
 		m := bareFile.FindStringSubmatch(match)
-		file := filepath.Join(p.Dir, m[2])
+		before, file := m[1], filepath.Join(p.Dir, m[2])
 		if _, err := os.Stat(file); err != nil {
 			return match
 		}
-		return m[1] + p.displayPath(file) + ":"
+		return before + p.displayPath(file) + ":"
 	})
-	if p.workDir == "" {
+	if keepsFullPaths := p.workDir == ""; keepsFullPaths {
 		return output
 	}
-	return regexp.MustCompile(`(^|\s)`+regexp.QuoteMeta(filepath.ToSlash(p.workDir)+"/")).ReplaceAllString(output, "$1")
+	// Remove the working directory wherever a word begins with it.
+	workDirPrefix := regexp.MustCompile(`(^|\s)` + regexp.QuoteMeta(filepath.ToSlash(p.workDir)+"/"))
+	return workDirPrefix.ReplaceAllString(output, "$1")
 }

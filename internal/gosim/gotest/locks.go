@@ -82,21 +82,32 @@ func lockWaits(steps []overlay.Step) map[string]lockWait {
 		}
 	}
 
-	// Find a holder for each waiting goroutine. Of several, the last in sorted order is taken, for a stable result.
-	blocked, goroutines := map[string]lockWait{}, slices.Sorted(maps.Keys(locks))
+	// A goroutine whose request is in the table holds the lock, unless it only waits for it.
+	holds := func(g string, lock uint64) bool {
+		onlyWaits := waits[g].lock == lock && !heldAlready[g]
+		return locks.find(g, lock) >= 0 && !onlyWaits
+	}
+	blocked := map[string]lockWait{}
 	for waiter, request := range waits {
-		for _, g := range goroutines {
-			i := locks.find(g, request.lock)
-			onlyWaits := waits[g].lock == request.lock && !heldAlready[g]
-			if holds := i >= 0 && !onlyWaits; holds {
-				blocked[request.goroutine] = lockWait{waiter: request, holder: locks[g][i]}
-				if g == waiter { // it waits for itself, so other holders do not matter
-					break
-				}
-			}
+		if holder, ok := locks.chooseHolder(waiter, request.lock, holds); ok {
+			blocked[request.goroutine] = lockWait{waiter: request, holder: holder}
 		}
 	}
 	return blocked
+}
+
+// chooseHolder returns the request of a goroutine that holds the lock for which waiter waits. Of several, it chooses
+// the waiter itself or else, for a stable result, the last in sorted order.
+func (h lockTable) chooseHolder(waiter string, lock uint64, holds func(string, uint64) bool) (lockRequest, bool) {
+	if holds(waiter, lock) {
+		return h[waiter][h.find(waiter, lock)], true
+	}
+	for _, g := range slices.Backward(slices.Sorted(maps.Keys(h))) {
+		if holds(g, lock) {
+			return h[g][h.find(g, lock)], true
+		}
+	}
+	return lockRequest{}, false
 }
 
 // hasLockCycle reports whether, at the end of a trace, a goroutine waits for a lock that it holds, or whose holder

@@ -73,6 +73,12 @@ func (f *follower) replay(s savedSchedule, sameCause func(*Outcome) bool) replay
 		result.searched = true
 		return result
 	}
+	return f.judgePass(s, closest)
+}
+
+// judgePass decides whether the failure of the saved schedule s is fixed, given that neither closest, the run that
+// followed s best, nor any run near it has reproduced the failure. That proves a fix only if s still fits the code.
+func (f *follower) judgePass(s savedSchedule, closest followedRun) replayResult {
 	result := replayResult{verdict: replayNotFollowed, test: f.test}
 	switch {
 	case f.worker.outOfTime():
@@ -83,7 +89,7 @@ func (f *follower) replay(s savedSchedule, sameCause func(*Outcome) bool) replay
 		result.detail = "it passes, but the failure hung on the exact time or on random values that any edit can change"
 	case s.goVersion != "" && s.goVersion != f.test.Package.goVersion():
 		result.detail = "it passes, but the failure needed random values that " + s.goVersion + " may use differently"
-	case closest.lost != nil:
+	case closest.lost != nil: // a step could not be made
 		result.detail = closest.lost.describeLoss(f.origins)
 	default:
 		result.verdict = replayPasses

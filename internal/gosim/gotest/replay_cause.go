@@ -42,13 +42,10 @@ func (w *worker) replayFile(t Test, file *scheduleFile) replay {
 		return r
 	}
 
-	// The run failed under another name. If it followed the saved schedule, take it for the saved failure. If it came from
-	// a search near that schedule, it may be another bug, which must not inherit the user's acceptance of the saved one.
-	// So then the sites must also resemble each other.
+	// The run failed under another name. Either an edit has renamed the failure, or this is another one.
 	o := &r.failure.outcome
-	wasRenamed := t.Package.mayHaveReplaced(o, saved) && (!r.searched || resembles(o.symptom, saved))
 	switch {
-	case wasRenamed:
+	case t.Package.isRenamed(o, saved, r.searched):
 		delaySuffix := strings.TrimPrefix(file.Cause, saved)
 		r.newCause, r.outdated = o.symptom+delaySuffix, true
 	case !t.RealTime && w.mayBeArtifact(r.test, r.failure): // the simulation itself may have caused the failure
@@ -57,20 +54,30 @@ func (w *worker) replayFile(t Test, file *scheduleFile) replay {
 	return r
 }
 
+// isRenamed reports whether the failure o should be taken for the one that was saved under another name. searched says
+// that o comes from a search near the saved schedule, and not from that schedule itself. It may then be another bug,
+// which must not inherit the user's acceptance of the saved one, so the two names must also resemble each other.
+func (p *Package) isRenamed(o *Outcome, saved string, searched bool) bool {
+	return p.mayHaveReplaced(o, saved) && (!searched || resembles(o.symptom, saved))
+}
+
 // mayHaveReplaced reports whether the failure o may be a saved failure whose line of source has been edited. That is so
 // if both are of the same kind, and the saved line no longer exists. saved has the form "KIND in SITE", where a site is
 // written "importpath.Function: code".
 func (p *Package) mayHaveReplaced(o *Outcome, saved string) bool {
 	kind, site, _ := strings.Cut(saved, " in ")
-	if kind == kindRace || !strings.HasPrefix(o.symptom, kind+" in ") { // a race has two sites
+	sameKind := strings.HasPrefix(o.symptom, kind+" in ")
+	if !sameKind || kind == kindRace { // a race has two sites
 		return false
 	}
-	// The site may be in the package of the test, or in that of the present failure.
+	// Find the directory of the saved site. It may be in the package of the present failure, or in that of the test.
 	failingFile, _ := splitPosition(p.absPath(o.described().at))
 	for _, file := range []string{failingFile, p.testFiles[0]} {
-		inFunction, inPackage := strings.CutPrefix(site, p.importPathOf(file)+".")
-		if file != "" && inPackage && strings.Contains(inFunction, ": ") {
-			return !p.hasSite(filepath.Dir(file), site)
+		functionAndCode, inPackage := strings.CutPrefix(site, p.importPathOf(file)+".")
+		quotesCode := strings.Contains(functionAndCode, ": ")
+		if file != "" && inPackage && quotesCode {
+			stillExists := p.hasSite(filepath.Dir(file), site)
+			return !stillExists
 		}
 	}
 	return false

@@ -28,26 +28,32 @@ func (f *follower) searchNear(s savedSchedule, closest *anchoredRun, sameCause f
 		variants = f.numberedVariants(s.Schedule)
 	}
 
-	// A variant may take several runs, and adds them all to f.runs. findFailure examines each of them, since a part of
-	// the schedule may suffice. It stays at a run that matches, so a further call returns that run again.
-	checked := 0
-	findFailure := func() *anchoredRun {
-		for ; checked < len(f.runs); checked++ {
-			if r := f.runs[checked]; r.outcome.Failed && sameCause(&r.outcome) {
-				return r
-			}
-		}
-		return nil
-	}
+	// A variant may take several runs, and adds them all to f.runs. Each is examined, since a part of the schedule may
+	// suffice.
+	examined := 0
 	for runVariant := range variants {
 		exhausted := len(f.runs)-runsBefore >= maxNearbyRuns || f.points-pointsBefore >= maxNearbyPoints ||
 			time.Since(start) > maxNearbyTime
-		if findFailure() != nil || exhausted || f.worker.outOfTime() {
-			break
+		if found := firstFailing(f.runs[examined:], sameCause); found != nil {
+			return found
+		}
+		examined = len(f.runs)
+		if exhausted || f.worker.outOfTime() {
+			return nil
 		}
 		runVariant()
 	}
-	return findFailure()
+	return firstFailing(f.runs[examined:], sameCause)
+}
+
+// firstFailing returns the first of the runs that failed and that sameCause accepts, or nil.
+func firstFailing(runs []*anchoredRun, sameCause func(*Outcome) bool) *anchoredRun {
+	for _, r := range runs {
+		if r.outcome.Failed && sameCause(&r.outcome) {
+			return r
+		}
+	}
+	return nil
 }
 
 // anchoredVariants yields functions that each run a variant of the saved schedule s, whose steps are tied to source

@@ -107,7 +107,8 @@ func PrepareReplay(ctx context.Context, c *ReplayConfig) (*Replay, error) {
 	return r, err
 }
 
-// locate reads the schedule file, and finds its test and package from its path.
+// locate reads the schedule file, and finds its test, package and module from its path, which has the form
+// PACKAGE/testdata/gyre/TEST/FILE. If the saved failure is a data race, it adds -race to the build flags.
 func (p *preparer) locate(ctx context.Context) error {
 	saved, err := finding.Read(p.File)
 	if err != nil {
@@ -122,15 +123,16 @@ func (p *preparer) locate(ctx context.Context) error {
 		return err
 	}
 	testDir := filepath.Dir(p.absFile)
-	p.testName, p.packageDir = filepath.Base(testDir), filepath.Dir(filepath.Dir(filepath.Dir(testDir)))
+	testdataDir := filepath.Dir(filepath.Dir(testDir))
+	p.testName, p.packageDir = filepath.Base(testDir), filepath.Dir(testdataDir)
 	if testDir != filepath.Join(p.packageDir, "testdata", "gyre", p.testName) {
 		return fmt.Errorf("%s names no test: move it to testdata/gyre/TEST in the directory of the test's package", p.File)
 	}
 	if strings.HasPrefix(p.file.Cause, kindRace) && !slices.Contains(p.Build, "-race") {
 		p.Build = append(slices.Clip(p.Build), "-race")
 	}
-	out, err := goCommand(ctx, slices.Concat([]string{"list", "-f", "{{.Name}} {{with .Module}}{{.Path}}{{end}}"},
-		p.Build, []string{p.packageDir}))
+	const nameAndModule = "{{.Name}} {{with .Module}}{{.Path}}{{end}}"
+	out, err := goCommand(ctx, slices.Concat([]string{"list", "-f", nameAndModule}, p.Build, []string{p.packageDir}))
 	p.packageName, p.modulePath, _ = strings.Cut(strings.TrimSpace(string(out)), " ")
 	return err
 }
@@ -188,19 +190,32 @@ func (p *preparer) compileUntilReproduced(
 		if candidate == &numbered {
 			r.Numbered, r.Stops = true, nil
 		}
-		// Only a run tells whether the failure comes before package testing reports the test's result.
-		for _, failsInTest := range []bool{true, false} {
-			candidate.FailsInTest = failsInTest
-			if err := p.compile(ctx, r, candidate, baseOverlay); err != nil {
-				return err
-			}
-			if p.reproduces(r, candidate, failure.outcome.symptom) {
-				r.Verbose = p.reproduces(r, candidate, failure.outcome.symptom, "-test.v")
-				return nil
-			}
+		if reproduced, err := p.compileAndCheck(ctx, r, candidate, failure, baseOverlay); reproduced || err != nil {
+			return err
 		}
 	}
 	return &NotReproducedError{p.File, "the schedule fails, but not in the same way each time"}
+}
+
+// compileAndCheck compiles replay into r.Binary, and reports whether that binary has the symptom of failure. If so, it
+// sets r.Verbose to whether it also does with -test.v.
+func (p *preparer) compileAndCheck(
+	ctx context.Context, r *Replay, replay *overlay.Replay, failure *failedRun, baseOverlay string,
+) (reproduced bool, err error) {
+	symptom := failure.outcome.symptom
+	// The replay must state whether the failure comes before package testing reports the test's result. Only a run can
+	// tell, so try both.
+	for _, failsInTest := range []bool{true, false} {
+		replay.FailsInTest = failsInTest
+		if err := p.compile(ctx, r, replay, baseOverlay); err != nil {
+			return false, err
+		}
+		if p.reproduces(r, replay, symptom) {
+			r.Verbose = p.reproduces(r, replay, symptom, "-test.v")
+			return true, nil
+		}
+	}
+	return false, nil
 }
 
 // build compiles the test with the given flags.

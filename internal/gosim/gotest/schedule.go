@@ -74,26 +74,32 @@ var today = sync.OnceValue(time.Now)
 // legacyEpoch is the earliest start time of a schedule that was saved without a date.
 var legacyEpoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// startTime returns the virtual time at which a process starts under a schedule. It is a time on the day after the
-// schedule's date, so that certificates that are valid today still are, and files that other programs write are not
-// from the future. One seed in 32 starts in the last five seconds of the month instead, because some tests fail only
-// then. A schedule file has its own start time.
+// startTime returns the virtual time at which a process starts under a schedule. Unless the schedule states that time,
+// the seed chooses one on the day after the schedule's date. Certificates that are valid today then still are, and
+// files that other programs write are not from the future. One seed in 32 starts in the last five seconds of the month
+// instead, because some tests fail only then.
 func startTime(o overlay.RunConfig) time.Time {
-	const mix, day, monthEndOdds = 0x9e3779b97f4a7c15, 24 * time.Hour, 32
+	const day, monthEndOdds = 24 * time.Hour, 32
 	if !o.StandaloneStart.IsZero() {
 		return o.StandaloneStart
 	}
-	// Hash the seed, so that consecutive seeds give unrelated times.
-	z := (o.Seed + 1) * mix
-	z = (z ^ z>>32) * mix
-	// Below, z>>1 keeps a Duration positive, and z>>8 also drops the low bits that have chosen the end of the month.
-	if o.Modes&overlay.CurrentClock == 0 { // an earlier release saved the schedule
-		return legacyEpoch.Add(time.Duration(z>>1) % (360 * day))
+	random := hashSeed(o.Seed)
+	offset := time.Duration(random >> 1) // without the sign bit
+	if savedByEarlierRelease := o.Modes&overlay.CurrentClock == 0; savedByEarlierRelease {
+		return legacyEpoch.Add(offset % (360 * day))
 	}
 	tomorrow := o.Modes.Day().Add(day)
-	if z%monthEndOdds == 0 {
+	if random%monthEndOdds == 0 {
 		nextMonth := time.Date(tomorrow.Year(), tomorrow.Month()+1, 1, 0, 0, 0, 0, time.UTC)
-		return nextMonth.Add(-(time.Duration(z>>8) % (5 * time.Second)))
+		beforeEnd := time.Duration(random>>8) % (5 * time.Second) // without the low bits, which chose this case
+		return nextMonth.Add(-beforeEnd)
 	}
-	return tomorrow.Add(time.Hour + time.Duration(z>>1)%(22*time.Hour)) // between 01:00 and 23:00
+	return tomorrow.Add(time.Hour + offset%(22*time.Hour)) // between 01:00 and 23:00
+}
+
+// hashSeed scrambles a seed, so that consecutive seeds give unrelated numbers.
+func hashSeed(seed uint64) uint64 {
+	const goldenRatio = 0x9e3779b97f4a7c15
+	z := (seed + 1) * goldenRatio
+	return (z ^ z>>32) * goldenRatio
 }

@@ -102,35 +102,13 @@ func (w *worker) runJob(ctx context.Context, job seedJob) (r *jobResult) {
 }
 
 // runSeeds runs the seeds of a job until one fails in a new way. If the job allows it, many seeds share a process,
-// which is faster. If those runs turn out to influence each other, the test is marked as needing a process for each
-// seed, and the seeds are run again in that way.
-//
-// A preview is a job whose seeds share processes only to find failures early. Its passing seeds do not count, because
-// later jobs repeat them in processes of their own.
+// which is faster. Otherwise, or if those runs turn out to influence each other, each seed gets a process of its own.
 func (w *worker) runSeeds(ctx context.Context, job seedJob) *jobResult {
 	t := job.test
 	r := &jobResult{test: t.current(), kind: job.kind}
-	sharesProcesses := job.kind == previewSeeds || job.kind == sharedSeeds && job.n >= minBatch && t.canBatch()
-	if sharesProcesses {
-		batch := w.runBatched(ctx, job, r)
-		if batch == batchFirstDiffers {
-			t.firstRunDiffers.Store(true)
-		}
-		// The seeds count if sharing changed nothing, or if only the first run of a process is special.
-		if batch == batchMatches || batch == batchFirstDiffers {
-			r.shared = true
-			return r
-		}
-		// A seed failed in the shared process but passed in its own, so the seeds so far are only a preview.
-		if batch == batchUnconfirmed && job.mayBecomePreview {
-			r.kind, r.shared, r.becamePreview = previewSeeds, true, true
-			r.seeds++ // the seed that has failed
-			return r
-		}
-		// The runs influence each other. Discard them.
-		t.isolated.Store(true)
-		r.seeds = 0
-		if job.kind == previewSeeds { // these seeds will get their own processes anyway
+	sharingPays := job.kind == sharedSeeds && job.n >= minBatch && t.canBatch()
+	if job.kind == previewSeeds || sharingPays {
+		if finished := w.runShared(ctx, job, r); finished {
 			return r
 		}
 	}
@@ -141,6 +119,28 @@ func (w *worker) runSeeds(ctx context.Context, job seedJob) *jobResult {
 		}
 	}
 	return r
+}
+
+// runShared runs the seeds of a job in shared processes, and decides in r whether they count. It reports false if they
+// must now be run again, each in a process of its own.
+//
+// The seeds of a preview only serve to find failures early. Later jobs repeat them, so a preview is always finished.
+func (w *worker) runShared(ctx context.Context, job seedJob, r *jobResult) (finished bool) {
+	switch batch := w.runBatched(ctx, job, r); {
+	case batch == batchMatches: // sharing changed nothing
+		r.shared = true
+	case batch == batchFirstDiffers: // only the first run of a process is special, so the seeds count
+		job.test.firstRunDiffers.Store(true)
+		r.shared = true
+	case batch == batchUnconfirmed && job.mayBecomePreview: // a seed failed only while it shared a process
+		r.kind, r.shared, r.becamePreview = previewSeeds, true, true
+		r.seeds++ // that seed
+	default: // The runs influence each other. Discard them, and stop sharing processes for this test.
+		job.test.isolated.Store(true)
+		r.seeds = 0
+		return job.kind == previewSeeds
+	}
+	return true
 }
 
 // runFresh runs a seed w.repeat times, each in a new process, and adds the cost and any new failure to r. If the hashes
@@ -184,33 +184,25 @@ const (
 	batchUnconfirmed                     // a seed has failed in the shared process, and passed in its own
 )
 
-// runBatched runs the seeds of a job in as few processes as possible, and adds what it learns to r. The result says
-// whether sharing a process changed the runs. It is batchMatches if nothing showed that, also when time ran out.
+// runBatched runs the seeds of a job in as few processes as possible, and adds their number, cost and failures to r.
+// The result says whether sharing a process changed the runs. If time runs out first, it is batchMatches.
 //
-// A seed that fails in a new way is repeated in a process of its own. If it passes there, the failure is unconfirmed.
-// The bug may still be real, because the first run of a process fills caches and pools, which shifts the seed's later
-// choices. An unconfirmed failure ends the job, unless the job is a preview: one that only looks for failures, and
-// whose passing seeds do not count. A preview goes on unless too many of its seeds are unconfirmed.
+// A seed that fails in a new way is repeated in a process of its own. If it passes there, the failure is unconfirmed,
+// which ends the job. Only a preview, whose passing seeds do not count anyway, tolerates a few such failures: the
+// first run of a process fills caches and pools, so a real bug may need another seed there.
 func (w *worker) runBatched(ctx context.Context, job seedJob, r *jobResult) batchResult {
 	const seedsPerUnconfirmed = 10 // with fewer, shared processes save too little
 	test, unconfirmed := r.test, uint64(0)
 	isPreview := job.kind == previewSeeds
 	for r.seeds < job.n && !r.hasNews() && ctx.Err() == nil && !w.outOfTime() {
-		stepsBefore, wanted := w.steps, job.n-r.seeds
-		// Each failure ends a process. After the first, preparing thousands of runs for each process would cost more than
-		// running them.
-		if hadFailure := r.seeds > 0; hadFailure {
-			wanted = min(wanted, batchAfterFailure)
-		}
-		passed, last := w.runInOneProcess(test, job.from+r.seeds, wanted)
-		r.seeds += passed
-		r.steps += w.steps - stepsBefore
+		wanted := nextBatchSize(job, r)
+		passed, last := w.runBatch(job, wanted, r)
 		switch {
 		case last.outOfTime:
 			return batchMatches
 		// All seeds are done. Repeat the last one to check that the runs before it did not influence it.
 		case r.seeds == job.n && passed > 1 && !isPreview:
-			stepsBefore = w.steps
+			stepsBefore := w.steps
 			result := w.checkBatch(test, job.from+job.n-1, last.Hash)
 			r.steps += w.steps - stepsBefore
 			return result
@@ -240,6 +232,26 @@ func (w *worker) runBatched(ctx context.Context, job seedJob, r *jobResult) batc
 		r.seeds++
 	}
 	return batchMatches
+}
+
+// nextBatchSize returns how many seeds the next process of a job should run, given its result r so far. Each failure
+// ends a process. After the first, preparing thousands of runs for each process would cost more than running them.
+func nextBatchSize(job seedJob, r *jobResult) uint64 {
+	remaining := job.n - r.seeds
+	if hadFailure := r.seeds > 0; hadFailure {
+		return min(remaining, batchAfterFailure)
+	}
+	return remaining
+}
+
+// runBatch runs the next n seeds of a job in one process, and adds the cost and the seeds that passed to r. Its results
+// are those of runInOneProcess.
+func (w *worker) runBatch(job seedJob, n uint64, r *jobResult) (passed uint64, last Outcome) {
+	stepsBefore := w.steps
+	passed, last = w.runInOneProcess(r.test, job.from+r.seeds, n)
+	r.seeds += passed
+	r.steps += w.steps - stepsBefore
+	return passed, last
 }
 
 // checkBatch repeats the last seed of a batch, whose schedule had the given hash: first in a new process and, if

@@ -45,45 +45,58 @@ func (s *Schedule) runConfig() overlay.RunConfig {
 }
 
 // shrink searches for the schedule with the fewest switches (departures from the default scheduling choice) that fails
-// in the same way as r, until outOfTime reports true. A failure that needs no delay must not be reported as a timing
-// assumption, so it first tries to do without delays, and only then shortens those that remain. Finally it checks that
-// the result is reproducible.
+// in the same way as r, until outOfTime reports true. It then checks whether the result is reproducible. If the
+// switches of r cannot be replayed, the result has only the seed of r.
 func (w *worker) shrink(t Test, r *failedRun, outOfTime func() bool) *Failure {
-	first := r.outcome
-	f := &Failure{
-		Test: t, Outcome: first,
-		Schedule: Schedule{Seed: r.schedule.Seed, Modes: r.schedule.Modes, Switches: first.Switches},
-		original: Schedule{Seed: r.schedule.Seed, Modes: r.schedule.Modes, FromSeed: true},
-	}
-	f.Start, f.original.Start, f.Reseeds = r.schedule.StandaloneStart, r.schedule.StandaloneStart, r.schedule.Reseeds
+	f := newFailure(t, r)
 	if t.RealTime { // schedules cannot be replayed in real time
 		f.Schedule = f.original
 		return f
 	}
 	// Check that the recorded switches reproduce the failure. If not, only the seed can, and there is nothing to shrink.
-	symptom := first.symptom
+	symptom := r.outcome.symptom
 	if again := w.run(t, f.runConfig()); again.symptom == symptom {
 		f.Outcome = again
-	} else if len(first.Switches) > 0 { // the run may have made more switches than the runtime records
+	} else if len(r.outcome.Switches) > 0 { // the run may have made more switches than the runtime records
 		f.Schedule = f.original
 		return f
 	}
 
+	w.minimize(t, f, symptom, outOfTime)
+	f.Reproducible = w.replaysAlike(t, f, symptom, outOfTime)
+	return f
+}
+
+// newFailure returns the Failure of the run r before shrinking. Its Schedule lists the switches that r has made. Its
+// original schedule generates them from the seed instead.
+func newFailure(t Test, r *failedRun) *Failure {
+	seed, modes, start := r.schedule.Seed, r.schedule.Modes, r.schedule.StandaloneStart
+	return &Failure{
+		Test:     t,
+		Outcome:  r.outcome,
+		Schedule: Schedule{Seed: seed, Modes: modes, Start: start, Switches: r.outcome.Switches, Reseeds: r.schedule.Reseeds},
+		original: Schedule{Seed: seed, Modes: modes, Start: start, FromSeed: true},
+	}
+}
+
+// minimize simplifies the schedule of f as far as the test still fails with symptom. A failure that needs no delay must
+// not be reported as a timing assumption, so it first tries to do without delays, and only then shortens those that
+// remain. Each change of the delays may make further switches needless.
+func (w *worker) minimize(t Test, f *Failure, symptom string, outOfTime func() bool) {
+	hasDelays := func() bool { return totalDelay(f.Switches) > 0 }
 	w.removeSwitches(t, f, symptom, outOfTime)
-	if totalDelay(f.Switches) > 0 {
-		if replaced := w.replaceDelays(t, f, outOfTime); replaced {
+	if hasDelays() {
+		if replaced := w.replaceDelays(t, f, outOfTime); replaced { // Preemptions have replaced the delays.
 			w.removeSwitches(t, f, symptom, outOfTime)
 		}
 	}
 	w.shrinkFromOtherSeeds(t, f, symptom, outOfTime)
-	if totalDelay(f.Switches) > 0 {
+	if hasDelays() {
 		if merged := w.mergeDelays(t, f, outOfTime); merged { // One long delay has replaced several.
 			w.removeSwitches(t, f, symptom, outOfTime)
 		}
 		w.shortenDelays(t, f, outOfTime)
 	}
-	f.Reproducible = w.replaysAlike(t, f, symptom, outOfTime)
-	return f
 }
 
 // shrinkFromOtherSeeds starts afresh from a few other seeds, since shrinking one schedule can get stuck. A failure that
@@ -174,10 +187,12 @@ func (w *worker) findSparserFailure(
 	return best
 }
 
-// findFailureAtChance runs a few seeds without delays, and with chance as the probability of a preemption. It returns
-// the first failure with the symptom that its recorded switches reproduce, or nil. The seeds lie at a distance from
-// f.Seed that attempt selects. Each failing run replaces the schedule of f, so that the next call tries other
-// seeds.
+// findFailureAtChance looks for a run that fails with symptom, has no delays, and preempts with the probability chance.
+// It tries a few seeds from f.Seed on; each attempt has its own range of them. It returns the first such failure that a
+// replay reproduces, or nil.
+//
+// f is the caller's scratch copy. It takes on the schedule of each failing run, so that the next call continues from
+// that seed.
 func (w *worker) findFailureAtChance(
 	t Test, f *Failure, chance float64, attempt uint64, symptom string, outOfTime func() bool,
 ) *Failure {

@@ -79,8 +79,12 @@ func (t Test) symptomsOf(o *Outcome, failureStacks [][]string) (all []symptom) {
 	})
 }
 
-// checkSymptom returns the symptom of a call of t.Error or the like, given its stack. The site is the line that the
-// message names, which respects t.Helper. There is no symptom if package testing itself failed the test.
+// checkSymptom returns the symptom of a failed check, that is, of a call of t.Error or the like. positions is the stack
+// of that call. The symptom names the line under which output has the check's message, and so respects t.Helper.
+// Without such a message it names the innermost line in the module under test.
+//
+// ok is false if the test's own code did not make the call, or if the failure is only package testing's notice of a
+// data race, which it gives at the next call such as t.Run.
 func (t Test) checkSymptom(output string, positions []string) (s symptom, ok bool) {
 	positions = slices.DeleteFunc(slices.Clone(positions), func(at string) bool { return !t.Package.inModule(at) })
 	if len(positions) == 0 {
@@ -88,7 +92,6 @@ func (t Test) checkSymptom(output string, positions []string) (s symptom, ok boo
 	}
 	for _, at := range positions {
 		if message, found := messageAt(output, at); found {
-			// Package testing reports a data race at the next call that notices it, such as t.Run.
 			return t.newSymptom(kindFailure, finding.Violation, at, message), !isRaceNotice(message)
 		}
 	}

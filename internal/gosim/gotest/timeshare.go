@@ -112,7 +112,7 @@ func (s *search) nextSeeds() (job seedJob, ok bool) {
 
 // assignJob returns the next job of a test that has work, and counts that work as handed out. In order of preference,
 // the job tries the places where a preemption or delay has made some test fail (hints), finishes an interrupted job, or
-// does what nextJobKind says. The caller holds s.mu.
+// continues with new seeds. The caller holds s.mu.
 func (s *search) assignJob(t *testState) seedJob {
 	if hints := s.untriedHints(t); len(hints) > 0 {
 		t.hintsTried += len(hints)
@@ -123,28 +123,37 @@ func (s *search) assignJob(t *testState) seedJob {
 		t.resumable = t.resumable[1:]
 		return job
 	}
+	return s.newSeedJob(t)
+}
+
+// newSeedJob returns a job of the kind that nextJobKind chooses for t, and counts its seeds as handed out. The caller
+// holds s.mu.
+func (s *search) newSeedJob(t *testState) seedJob {
 	job := seedJob{test: t, kind: s.nextJobKind(t), mayBecomePreview: s.Budget > 0}
-	// take gives the job the next n seeds, or as many as the limit allows, and adds them to *handedOut. Previews have a
-	// counter of their own, because their seeds may have to be run again.
-	take := func(handedOut *uint64, n uint64) {
-		if s.Count > 0 {
-			n = min(n, s.seedLimit(t)-*handedOut)
-		}
-		job.from, job.n = s.First+*handedOut, n
-		*handedOut += n
-	}
 	switch job.kind {
-	case probeState:
+	case probeState: // it runs no seeds, but checks whether runs may share a process
 		t.leftovers = leftoverProbing
-	case previewSeeds:
-		take(&t.previewed, s.batchSize(t, t.previewed))
+	case previewSeeds: // these seeds may have to be run again, so they are counted separately
+		job.from, job.n = s.seedsAfter(t, t.previewed, s.batchSize(t, t.previewed))
+		t.previewed += job.n
 	case freshSeeds:
-		take(&t.assigned, s.freshJobSize(t))
+		job.from, job.n = s.seedsAfter(t, t.assigned, s.freshJobSize(t))
+		t.assigned += job.n
 		t.freshSeeds += job.n
 	default:
-		take(&t.assigned, s.batchSize(t, t.completed))
+		job.from, job.n = s.seedsAfter(t, t.assigned, s.batchSize(t, t.completed))
+		t.assigned += job.n
 	}
 	return job
+}
+
+// seedsAfter returns the next range of seeds for a test that has had handedOut of them. The range has the wanted size,
+// or less if that would exceed the test's limit.
+func (s *search) seedsAfter(t *testState, handedOut, wanted uint64) (from, n uint64) {
+	if s.Count > 0 { // 0 means no limit
+		wanted = min(wanted, s.seedLimit(t)-handedOut)
+	}
+	return s.First + handedOut, wanted
 }
 
 // compareTurns orders tests by whose turn it is. Each gets some seeds that count before any gets more. Among those that
@@ -280,21 +289,23 @@ func (s *search) recordUsage(r *jobResult) {
 }
 
 // updateLeftovers records what a finished job has shown about whether the test's runs leave state behind in their
-// process. That decides whether seeds that shared a process count as completed, or only as previews, which must be run
-// again in processes of their own. The caller holds search.mu.
+// process. If they may, a seed that passed in a shared process is only a preview (t.previewed), and must be run again
+// in a process of its own before it counts (t.completed). The caller holds search.mu.
 func (t *testState) updateLeftovers(r *jobResult) {
-	if r.kind == probeState {
+	if r.kind == probeState { // the job was a check for such state
 		t.leftovers = r.leftovers
-		if r.leftovers == leftoverNone && t.previewed > t.assigned { // the previews count after all
+		previewsAreAhead := t.previewed > t.assigned
+		if r.leftovers == leftoverNone && previewsAreAhead {
+			// Sharing was harmless, so the previews count, and their seeds need not be handed out again.
 			t.assigned, t.completed = t.previewed, t.previewed
 			t.previewed = 0
 		}
 	}
-	// A seed has failed in the shared process but passed in its own, so runs do affect each other.
-	if r.becamePreview {
+	if r.becamePreview { // a seed failed in the shared process but passed in its own, so runs do affect each other
 		t.leftovers = leftoverPossible
+		// Count the seeds of this job as previews, and take them back so that they are handed out again.
 		t.previewed = t.completed + r.seeds
-		t.assigned = t.completed // so the seeds of this job will be assigned again
+		t.assigned = t.completed
 	}
 }
 

@@ -119,15 +119,9 @@ func (s *search) doubtAbout(w *worker, group Test, failure *failedRun) string {
 	if o.stopped() || w.mayBeArtifact(group, failure) {
 		return o.simulationProblem(group)
 	}
-	// The failure counts if it depends on the schedule, which shows when one of a few seeds avoids it.
-	const seeds = 10
 	group.focus = o.symptom // look for this symptom, if a run has several
-	for seed := range uint64(seeds) {
-		schedule := group.seededSchedule(1 + seed)
-		schedule.Modes &^= delayModes // inject no delays
-		if again := w.run(group, schedule); again.symptom != o.symptom {
-			return ""
-		}
+	if dependsOnSchedule := w.someSeedAvoids(group, o.symptom); dependsOnSchedule {
+		return ""
 	}
 	// It seems to fail under every schedule. Some symptoms, such as a data race, are bugs even so.
 	if o.isDefiniteBug(group) {
@@ -138,6 +132,19 @@ func (s *search) doubtAbout(w *worker, group Test, failure *failedRun) string {
 		return ""
 	}
 	return fmt.Sprintf("%s then fails under every schedule, but not under go test", victim.Name)
+}
+
+// someSeedAvoids reports whether t runs without the symptom under one of the first few seeds. It injects no delays.
+func (w *worker) someSeedAvoids(t Test, symptom string) bool {
+	const seeds = 10
+	for seed := range uint64(seeds) {
+		schedule := t.seededSchedule(1 + seed)
+		schedule.Modes &^= delayModes
+		if o := w.run(t, schedule); o.symptom != symptom {
+			return true
+		}
+	}
+	return false
 }
 
 // failsAmongAll reports whether t fails under plain go test when all selected tests of its package run. It returns

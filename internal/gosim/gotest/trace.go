@@ -93,7 +93,8 @@ func (w *worker) tracePassingSeed(t Test, f *Failure) {
 	for seed := uint64(1); seed <= maxSimilarSchedules; seed++ {
 		schedule := t.seededSchedule(seed)
 		if o := w.run(t, schedule); !o.Failed && !o.outOfTime {
-			schedule.Replay, schedule.Switches, schedule.Trace = true, o.Switches, true
+			schedule.Replay, schedule.Switches = true, o.Switches // repeat the scheduling choices of that run
+			schedule.Trace = true
 			if traced := w.run(t, schedule); !traced.Failed {
 				f.passingTrace = t.Package.events(w.board.Trace())
 			}
@@ -203,19 +204,17 @@ func (f *Failure) appendDivergingGoroutines(rows []Row) []Row {
 }
 
 // extraTimers returns a pair of rows for each timer that fires more often in the failing run than in the passing one.
+// The pair shows the first firing that the passing run lacks.
 func (f *Failure) extraTimers() (rows []Row) {
-	surplus := map[action]int{}
-	for _, e := range f.passingTrace {
-		if e.kind == eventTimer {
-			surplus[e.action]--
-		}
-	}
+	passing := timerFirings(f.passingTrace)
+	fired := map[action]int{} // so far in the failing run
 	for _, e := range f.failingTrace {
-		if e.kind == eventTimer {
-			surplus[e.action]++
-			if surplus[e.action] == 1 {
-				rows = append(rows, e.row(FailingRun), Row{Side: PassingRun, Note: "does not fire"})
-			}
+		if e.kind != eventTimer {
+			continue
+		}
+		fired[e.action]++
+		if isFirstExtra := fired[e.action] == len(passing[e.action])+1; isFirstExtra {
+			rows = append(rows, e.row(FailingRun), Row{Side: PassingRun, Note: "does not fire"})
 		}
 	}
 	return rows
@@ -225,32 +224,38 @@ func (f *Failure) extraTimers() (rows []Row) {
 // an operation that precedes it in the passing run. It returns nil if there is none among the first hundred timers.
 func (f *Failure) earlyTimer() []Row {
 	const maxTimers = 100
-	// firings lists, for each timer, the indices at which it fires in the passing trace. The nth firing in the failing
-	// run is compared with the nth there, which is then removed from the list.
-	firings, examined := map[action][]int{}, 0
-	for i, e := range f.passingTrace {
+	// The nth firing of a timer in the failing run is compared with its nth in the passing run. unmatched has the indices
+	// in the passing trace of the firings that have not been compared yet.
+	unmatched, examined := timerFirings(f.passingTrace), 0
+	done := map[event]bool{} // what the failing run has executed so far
+	identity := func(e event) event { return event{action: e.action, number: e.number} }
+	isOvertaken := func(e event) bool { return e.kind == eventOperation && !done[identity(e)] }
+	for _, e := range f.failingTrace {
+		done[identity(e)] = true
+		if e.kind != eventTimer || len(unmatched[e.action]) == 0 || examined == maxTimers {
+			continue
+		}
+		beforeFiring := f.passingTrace[:unmatched[e.action][0]]
+		if i := slices.IndexFunc(beforeFiring, isOvertaken); i >= 0 {
+			o := beforeFiring[i]
+			overtaken := Row{Side: PassingRun, Location: o.at, Note: goroutineName(o.id) + " gets here before it fires"}
+			return []Row{e.row(FailingRun), overtaken}
+		}
+		unmatched[e.action] = unmatched[e.action][1:]
+		examined++
+	}
+	return nil
+}
+
+// timerFirings returns, for each timer, the indices in trace at which it fires.
+func timerFirings(trace []event) map[action][]int {
+	firings := map[action][]int{}
+	for i, e := range trace {
 		if e.kind == eventTimer {
 			firings[e.action] = append(firings[e.action], i)
 		}
 	}
-	// done holds what the failing run has executed so far.
-	done := map[event]bool{}
-	for _, e := range f.failingTrace {
-		done[event{action: e.action, number: e.number}] = true
-		if e.kind != eventTimer || len(firings[e.action]) == 0 || examined == maxTimers {
-			continue
-		}
-		// Look for an operation that the passing run did before this firing, and that the failing run has not done yet.
-		for _, o := range f.passingTrace[:firings[e.action][0]] {
-			if o.kind == eventOperation && !done[event{action: o.action, number: o.number}] {
-				overtaken := Row{Side: PassingRun, Location: o.at, Note: goroutineName(o.id) + " gets here before it fires"}
-				return []Row{e.row(FailingRun), overtaken}
-			}
-		}
-		firings[e.action] = firings[e.action][1:]
-		examined++
-	}
-	return nil
+	return firings
 }
 
 // pathsByGoroutine splits a trace into the events of each goroutine, without timers. An operation that appears twice in

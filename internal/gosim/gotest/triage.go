@@ -54,9 +54,8 @@ func (w *worker) runInitial(t Test, files []*scheduleFile) *jobResult {
 	return r
 }
 
-// runUnseeded runs a test under the default schedule, and returns whether it passes, fails or must be skipped. The
-// result also has what the search needs to know of the test: whether it really opens a synctest bubble, always leaks
-// goroutines or inverts a lock order, what a run costs, and which goroutines to starve later.
+// runUnseeded gives a test its first run, under the default schedule. The result says whether the test passes, fails or
+// must be skipped, and has the measurements with which the search plans further runs.
 //
 // If probing is set, the run is stopped early when the test appears to need real time.
 func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
@@ -68,25 +67,34 @@ func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
 		o = w.runAndProfile(&t, probing, &profile)
 	}
 
-	r := &jobResult{test: t, outOfTime: o.outOfTime}
-	if !t.failOnLeak && o.onlyLeaked() && !t.skippedItself(o.Output) {
-		r.test.AlwaysLeaks, r.seeds = w.leaksWithSeeds(t, t.Package.parseLeaks(o.Output))
-	}
-	switch {
-	case r.test.AlwaysLeaks: // Such a leak is tolerated, and only listed.
-		r.test.Leaked = t.Package.parseLeaks(o.Output)
-	case (!o.Failed || o.onlyLeaked()) && t.skippedItself(o.Output):
-		r.skipped = &SkippedTest{t, SkipsItself, ""}
-	case o.Failed:
-		r = w.triage(t, &failedRun{schedule: t.defaultSchedule(), outcome: o})
-	}
+	r := w.judgeFirstRun(t, o)
 
-	if t.WholeProcess { // a bubble gets no delays
+	if t.WholeProcess { // a test that uses testing/synctest must not be delayed
 		r.starvation = profile.starvation
 	}
 	r.cpu, r.quick = profile.cpu, profile.cpu < time.Second
 	startupSteps := min(profile.steps, t.Package.processSteps())
 	r.firstSteps = profile.steps - startupSteps
+	return r
+}
+
+// judgeFirstRun decides from o, the outcome of a test under the default schedule, whether the test passes, fails or
+// must be skipped. That may take further runs. A goroutine leak that occurs under every schedule is tolerated, unless
+// the user has asked for a strict check.
+func (w *worker) judgeFirstRun(t Test, o Outcome) *jobResult {
+	r := &jobResult{test: t, outOfTime: o.outOfTime}
+	if mayBeTolerated := o.onlyLeaked() && !t.failOnLeak; mayBeTolerated && !t.skippedItself(o.Output) {
+		r.test.AlwaysLeaks, r.seeds = w.leaksWithSeeds(t, t.Package.parseLeaks(o.Output))
+	}
+	passedButForLeak := !o.Failed || o.onlyLeaked()
+	switch {
+	case r.test.AlwaysLeaks:
+		r.test.Leaked = t.Package.parseLeaks(o.Output)
+	case passedButForLeak && t.skippedItself(o.Output):
+		r.skipped = &SkippedTest{t, SkipsItself, ""}
+	case o.Failed:
+		return w.triage(t, &failedRun{schedule: t.defaultSchedule(), outcome: o})
+	}
 	return r
 }
 
@@ -97,9 +105,11 @@ type defaultRunProfile struct {
 	starvation []overlay.Switch // see starvationDelays
 }
 
-// runAndProfile runs a test under the default schedule, with a trace, and stores the cost of the run in profile. If the
-// test passes or only leaks, it also stores the log and the lock inversions in t, and the goroutines to starve in
-// profile. probing is as for runUnseeded.
+// runAndProfile runs a test under the default schedule and returns the outcome. A failure is repeated if concurrent
+// tests may have caused it. If probing is set, the run is stopped early when the test appears to need real time.
+//
+// It stores the cost of the run in profile. If the test passes or only leaks, it also keeps the test's log, and
+// analyzes the trace: for locks that are taken in both orders, and for goroutines that later runs should hold back.
 func (w *worker) runAndProfile(t *Test, probing bool, profile *defaultRunProfile) Outcome {
 	const verbose = "-test.v" // makes the output say whether the test skips itself
 	schedule := t.defaultSchedule()
@@ -117,37 +127,42 @@ func (w *worker) runAndProfile(t *Test, probing bool, profile *defaultRunProfile
 		profile.starvation = t.Package.starvationDelays(trace, w.board.Points())
 	}
 
-	// Look for a cycle of locks first, because confirmAlone may repeat the run, which overwrites the trace.
+	// Find out whether a deadlock is due to a cycle of locks now, because a repeated run would overwrite the trace.
 	lockCycle := o.blockedForever && !o.onlyLeaked() && hasLockCycle(w.board.Trace())
 	o = w.confirmAlone(*t, t.defaultSchedule(), o, verbose)
-	o.lockCycle = lockCycle && o.blockedForever
+	o.lockCycle = lockCycle && o.blockedForever // only if the deadlock is confirmed
 	return o
 }
 
 // leaksWithSeeds finds out whether a test that leaks goroutines under the default schedule does so under any schedule,
 // in which case the leak is tolerated. usual lists the goroutines that it leaked.
 //
-// It runs the first few seeds of the search. The result always is true if the test leaks or fails with each of them.
-// passed counts the seeds, from the first on, that showed nothing but the tolerated leak and need not be run again.
+// It runs the first few seeds of the search, and reports whether the test leaks or fails with each. So that the search
+// need not repeat them, passed says how many in a row, from the first on, showed nothing but the tolerated leak.
 func (w *worker) leaksWithSeeds(t Test, usual []Leak) (always bool, passed uint64) {
 	seeds := uint64(3)
 	if w.seedCount > 0 { // 0 means no limit
 		seeds = min(seeds, w.seedCount)
 	}
-	// A goroutine that is stuck on a lock only under some seed is not part of the tolerated leak.
-	isNew := func(l Leak) bool { return l.reason == waitLock && !slices.Contains(usual, l) }
-	oneRunPerSeed := w.repeat == 1 // otherwise a single run does not complete its seed
+	allPassed := w.repeat == 1 // a seed that is to be repeated does not pass with a single run
 	for i := range seeds {
 		o := w.run(t, t.seededSchedule(w.firstSeed+i))
 		if !o.Failed && !o.outOfTime {
 			return false, 0
 		}
-		earlierPassed := passed == i
-		if earlierPassed && oneRunPerSeed && o.onlyLeaked() && !slices.ContainsFunc(t.Package.parseLeaks(o.Output), isNew) {
+		allPassed = allPassed && t.showsOnlyUsualLeak(&o, usual)
+		if allPassed {
 			passed++
 		}
 	}
 	return true, passed
+}
+
+// showsOnlyUsualLeak reports whether a run failed only by a leak that can be tolerated. A leak cannot be if some
+// goroutine is stuck on a lock and is not among the usual ones.
+func (t Test) showsOnlyUsualLeak(o *Outcome, usual []Leak) bool {
+	isNewLockWait := func(l Leak) bool { return l.reason == waitLock && !slices.Contains(usual, l) }
+	return o.onlyLeaked() && !slices.ContainsFunc(t.Package.parseLeaks(o.Output), isNewLockWait)
 }
 
 // triage finds out whether the test or the simulation is to blame for first, a failure under the default schedule. If
@@ -157,9 +172,13 @@ func (w *worker) triage(t Test, first *failedRun) *jobResult {
 	o := &first.outcome
 	// A definite bug, such as a data race, needs no passing seed, unless the test used something that is not simulated.
 	isReportedAnyway := o.isDefiniteBug(t) && len(o.Unsupported) == 0
-	if !o.stopped() && (isReportedAnyway || !w.failsWithEverySeed(t)) {
-		return w.confirmFailure(t, first)
+	if !o.stopped() {
+		if isOrdinary := isReportedAnyway || !w.failsWithEverySeed(t); isOrdinary {
+			return w.confirmFailure(t, first)
+		}
 	}
+
+	// The simulation may be at fault. If the test passes in real time, it keeps running that way.
 	if r := w.tryRealTime(t, o); r != nil {
 		return r
 	}
@@ -168,8 +187,8 @@ func (w *worker) triage(t Test, first *failedRun) *jobResult {
 		const probing = false
 		return w.runUnseeded(t, probing)
 	}
-	skipped := w.classifyConstantFailure(t, o)
-	if w.outOfTime() && !o.isDefiniteBug(t) { // go test had no time to answer
+	skipped := w.classifyConstantFailure(t, o) // may run plain go test; nil if the failure counts
+	if w.outOfTime() && !o.isDefiniteBug(t) {  // go test had no time to answer
 		return &jobResult{test: t, outOfTime: true}
 	}
 	return &jobResult{test: t, failure: first, skipped: skipped}

@@ -130,7 +130,8 @@ func (w *worker) run(t Test, o overlay.RunConfig, args ...string) Outcome {
 	if t.RealTime {
 		return w.runInRealTime(t, o.Seed, w.timeout)
 	}
-	wasAlone, unlock := t.Package.lockDir(false)
+	const exclusive = false
+	wasAlone, unlock := t.Package.lockDir(exclusive)
 	defer unlock()
 	out := w.runProcess(t, o, args...)
 	out.alone = wasAlone()
@@ -138,9 +139,9 @@ func (w *worker) run(t Test, o overlay.RunConfig, args ...string) Outcome {
 }
 
 // confirmAlone rules out that a run has failed only because concurrent tests used the same files. out is the outcome of
-// that run, under schedule o. If it is a failure, confirmAlone repeats the run while no other test of the package runs,
+// that run under schedule. If it is a failure, confirmAlone repeats the run while no other test of the package runs,
 // and returns the new outcome. If that passes, the package's tests run one at a time from then on.
-func (w *worker) confirmAlone(t Test, o overlay.RunConfig, out Outcome, args ...string) Outcome {
+func (w *worker) confirmAlone(t Test, schedule overlay.RunConfig, out Outcome, args ...string) Outcome {
 	// A test that only leaked has otherwise passed, so shared files have not disturbed it.
 	if !out.Failed || out.alone || out.onlyLeaked() {
 		return out
@@ -152,7 +153,7 @@ func (w *worker) confirmAlone(t Test, o overlay.RunConfig, out Outcome, args ...
 	const exclusive = true
 	_, unlock := t.Package.lockDir(exclusive)
 	defer unlock()
-	out = w.runProcess(t, o, args...)
+	out = w.runProcess(t, schedule, args...)
 	if !out.Failed {
 		t.Package.serial.Store(true)
 	}
@@ -313,7 +314,13 @@ func (w *worker) supervise(c *exec.Cmd) error {
 // must be stopped: it is out of time or has stalled. A run that is to find out whether the test can be simulated
 // (w.probing) is also stopped as soon as the test appears to need real time.
 func (w *worker) watch(pid int, start time.Time, exited chan bool) error {
-	tick := time.NewTicker(stallLimit / 16)
+	const (
+		interval     = stallLimit / 16
+		idleTime     = 2 * stallLimit // a test is idle if it takes no step for so long,
+		idleCPU      = stallLimit / 8 // and uses less CPU time than this meanwhile
+		childTimeout = stallLimit / 4 // while probing, for a test that has both a child process and a socket
+	)
+	tick := time.NewTicker(interval)
 	defer tick.Stop()
 	// A reading is the state of the process at one tick. The test makes progress while its count of scheduling steps
 	// grows.
@@ -334,12 +341,12 @@ func (w *worker) watch(pid int, start time.Time, exited chan bool) error {
 		spent += chargedTime(now.cpu-previous.cpu, now.at.Sub(previous.at))
 		previous = now
 		progressed, cpuSinceProgress := now.steps != lastProgress.steps, now.cpu-lastProgress.cpu
-		// The test has begun, but for a long time it has neither taken a step nor used much CPU.
-		idle := now.steps > 0 && now.at.Sub(lastProgress.at) > 2*stallLimit && cpuSinceProgress < stallLimit/8
+		hasBegun := now.steps > 0
+		idle := hasBegun && now.at.Sub(lastProgress.at) > idleTime && cpuSinceProgress < idleCPU
 		switch {
 		case w.outOfTime() || w.overBudget != nil && w.overBudget(now.cpu):
 			return errOutOfTime
-		case w.probing && spent > stallLimit/4 && w.board.Uses().Has(overlay.UsesChild|overlay.UsedPort):
+		case w.probing && spent > childTimeout && w.board.Uses().Has(overlay.UsesChild|overlay.UsedPort):
 			return errChildSockets // a child process cannot reach simulated sockets
 		case spent > w.timeout:
 			return timeoutError(w.timeout)

@@ -120,12 +120,8 @@ func (e *expansion) explore(c configuration, justified bool) {
 	}
 	e.visited[visit{c, justified}] = true
 	e.stepsLeft -= len(e.pending)
-	// A read that fits changes nothing, so it is never better to postpone it.
-	for i, o := range e.pending {
-		if c.lacks(i) && o.isRead && o.delta == 0 && o.value == c.value {
-			c, justified = c.with(i, o), true
-		}
-	}
+	c, anyRead := e.applyFittingReads(c)
+	justified = justified || anyRead
 	if !c.lacks(0) { // The first operation has taken effect.
 		e.keep(c)
 		return
@@ -135,9 +131,25 @@ func (e *expansion) explore(c configuration, justified bool) {
 		e.keep(c.with(0, first))
 	}
 	// Applying other operations first is useful only if that can explain a read.
-	if !e.mayReachRead(c) {
-		return
+	if e.mayReachRead(c) {
+		e.exploreIncrements(c)
 	}
+}
+
+// applyFittingReads applies to c the pending reads that returned its value and add nothing, and reports whether there
+// were any. Such a read changes nothing, so it is never better to postpone it.
+func (e *expansion) applyFittingReads(c configuration) (_ configuration, applied bool) {
+	for i, o := range e.pending {
+		if c.lacks(i) && o.isRead && o.delta == 0 && o.value == c.value {
+			c, applied = c.with(i, o), true
+		}
+	}
+	return c, applied
+}
+
+// exploreIncrements continues explore from c with each pending increment that can take effect next. One that returned
+// the new value can do so only if that value fits.
+func (e *expansion) exploreIncrements(c configuration) {
 	// Of the increments that add the same and return nothing, the one that returns first is the best to use.
 	var tried []int64
 	for i, o := range e.pending {
@@ -147,7 +159,7 @@ func (e *expansion) explore(c configuration, justified bool) {
 			e.explore(c.with(i, o), true) // this read justifies the increments before it
 		case !o.isRead && !slices.Contains(tried, o.delta):
 			tried = append(tried, o.delta)
-			if i > 0 { // the first one was applied above
+			if i > 0 { // explore has applied the first one itself
 				e.explore(c.with(i, o), false) // no read has needed this increment yet
 			}
 		}

@@ -134,35 +134,40 @@ type vertexArrival struct {
 	by   edge
 }
 
-// searchUntilBackAt searches the strongly connected component of vertex start until it is back at start, and returns
-// how it got to each vertex. Vertex v belongs to node v/2 of the graph.
+// searchUntilBackAt searches breadth-first from vertex start until it is back there, and returns how it got to each
+// vertex. It stays within the strongly connected component of start, since no cycle leaves that.
 func (s *cycleSearch) searchUntilBackAt(start int) map[int]vertexArrival {
 	reached := map[int]vertexArrival{}
-	queue := []int{start}
-	// The search is breadth-first, except that it leaves a junction at once, because a junction adds no transaction.
-	for len(queue) > 0 {
-		// pending holds the next transaction of the queue, and the junctions that it leads to.
-		pending := []int{queue[0]}
-		queue = queue[1:]
-		for len(pending) > 0 {
-			v := pending[len(pending)-1]
-			pending = pending[:len(pending)-1]
-			for _, e := range s.graph[v/2] {
-				w, ok := s.follow(v, e)
-				if _, seen := reached[w]; seen || !ok || s.component[w] != s.component[start] {
-					continue
-				}
-				reached[w] = vertexArrival{v, e}
-				if isJunction := s.graph[w/2][0].kind == onward; isJunction {
-					pending = append(pending, w)
-				} else {
-					queue = append(queue, w)
-				}
-			}
-		}
-		if _, closed := reached[start]; closed {
+	for queue := []int{start}; len(queue) > 0; {
+		successors := s.reachSuccessors(queue[0], s.component[start], reached)
+		queue = append(queue[1:], successors...)
+		if _, isBack := reached[start]; isBack {
 			break
 		}
 	}
 	return reached
+}
+
+// reachSuccessors returns the vertices of the transactions in a component that directly follow vertex from and have not
+// been reached before, and records in reached how it got there. It passes through junctions, the nodes that only bundle
+// edges, because they do not add to the length of a cycle.
+func (s *cycleSearch) reachSuccessors(from, component int, reached map[int]vertexArrival) (successors []int) {
+	edgesOf := func(vertex int) []edge { return s.graph[vertex/2] } // each node has two vertices
+	for pending := []int{from}; len(pending) > 0; {
+		v := pending[len(pending)-1]
+		pending = pending[:len(pending)-1]
+		for _, e := range edgesOf(v) {
+			w, allowed := s.follow(v, e)
+			if _, seen := reached[w]; seen || !allowed || s.component[w] != component {
+				continue
+			}
+			reached[w] = vertexArrival{v, e}
+			if isJunction := edgesOf(w)[0].kind == onward; isJunction {
+				pending = append(pending, w)
+			} else {
+				successors = append(successors, w)
+			}
+		}
+	}
+	return successors
 }

@@ -76,8 +76,13 @@ func newQueue(c *Checker, ops []*Op) (*queue, error) {
 		}
 	}
 
-	// For each prefix of the acknowledged elements, count those that were never dequeued, and find the one whose
-	// dequeue was called last.
+	q.indexAcknowledged()
+	return q, nil
+}
+
+// indexAcknowledged sorts the elements whose enqueue has returned by the time of that return. For each prefix of them,
+// it then counts those that were never dequeued, and finds the one whose dequeue was called last.
+func (q *queue) indexAcknowledged() {
 	slices.SortFunc(q.acknowledged, func(a, b *queueElement) int { return byReturn(a.enqueue, b.enqueue) })
 	q.neverDequeued, q.dequeuedLast = []int{0}, []*queueElement{nil}
 	for i, e := range q.acknowledged {
@@ -89,7 +94,6 @@ func newQueue(c *Checker, ops []*Op) (*queue, error) {
 		}
 		q.neverDequeued, q.dequeuedLast = append(q.neverDequeued, count), append(q.dequeuedLast, last)
 	}
-	return q, nil
 }
 
 // addEnqueue records the element of "enqueue KEY ELEMENT". Elements must be unique, except that an aborted enqueue,
@@ -170,7 +174,12 @@ func (q *queue) stillWaiting(n int, o *Op) (description string, ops []*Op) {
 	if e := q.dequeuedLast[n]; e != nil && e.dequeue.Call.Line > o.Return.Line && !excused {
 		return e.enqueue.Args[1] + " was waiting", []*Op{e.enqueue, e.dequeue}
 	}
-	// Otherwise some element was waiting only if more never came out than the unanswered dequeues can have taken.
+	return q.neverCameOut(n, unanswered)
+}
+
+// neverCameOut finds out whether more of the first n acknowledged elements were never dequeued than the given number of
+// unanswered dequeues can have taken. If so, one was still waiting, and the results are as for stillWaiting.
+func (q *queue) neverCameOut(n, unanswered int) (description string, ops []*Op) {
 	if q.neverDequeued[n] <= unanswered {
 		return "", nil
 	}

@@ -199,29 +199,40 @@ func (w *window) relevantOps() []*registerOp {
 // two cheaper searches before it uses all operations.
 func (r *register) linearize(w window) ([]step, porcupine.CheckResult) {
 	all := w.relevantOps()
-	observed := observationsOf(all, r.observed.appends)
-	// First leave out the optional writes that nobody observed. If the rest can be linearized, so can the whole.
-	firstUnseen := never.Line // the line of the earliest call among them
-	withoutUnseen := slices.DeleteFunc(slices.Clone(all), func(o *registerOp) bool {
-		unseen := w.isOptional(o) && !observed.mayShow(o)
-		if unseen {
-			firstUnseen = min(firstUnseen, o.Call.Line)
-		}
-		return unseen
-	})
-	order, result := r.search(w, withoutUnseen)
 
-	// If that fails, also leave out the refusals that those writes could explain. If it still fails, the whole does too.
+	// First leave out the optional writes that nobody observed. If the rest can be linearized, so can the whole.
+	withoutUnseen, firstUnseenCall := r.dropUnseenWrites(w, all)
+	order, result := r.search(w, withoutUnseen)
+	if result != porcupine.Illegal {
+		return order, result
+	}
+
+	// Next, also leave out the refusals that those writes could explain. If the rest is illegal, so is the whole.
 	withoutRefusals := slices.DeleteFunc(slices.Clone(withoutUnseen), func(o *registerOp) bool {
-		return o.refused && o.Return.Line > firstUnseen
+		return o.refused && o.Return.Line > firstUnseenCall
 	})
-	if result != porcupine.Illegal || len(withoutRefusals) == len(withoutUnseen) {
+	if len(withoutRefusals) == len(withoutUnseen) { // there are none, so the search above has decided
 		return order, result
 	}
 	if _, result := r.search(w, withoutRefusals); result == porcupine.Illegal {
 		return nil, result
 	}
 	return r.search(w, all)
+}
+
+// dropUnseenWrites returns ops, the operations of w, without the optional writes whose values none of them observes. It
+// also returns the line of the earliest call among those writes, or never.Line if there is none.
+func (r *register) dropUnseenWrites(w window, ops []*registerOp) (kept []*registerOp, firstCall int) {
+	observed := observationsOf(ops, r.observed.appends)
+	firstCall = never.Line
+	for _, o := range ops {
+		if w.isOptional(o) && !observed.mayShow(o) {
+			firstCall = min(firstCall, o.Call.Line)
+		} else {
+			kept = append(kept, o)
+		}
+	}
+	return kept, firstCall
 }
 
 // maxSearchSteps bounds one search in steps instead of time, so that the verdict does not depend on the machine.

@@ -48,35 +48,45 @@ func (r *register) lineBefore(i int) int {
 // found none only because a search ran out of steps.
 //
 // To bound memory it adds size operations at a time, and continues from a checkpoint: the state after one linearization
-// of the earlier operations. Later results may call for another linearization, so after a failure it retries from ever
-// earlier checkpoints.
+// of the earlier operations.
 func (r *register) check(size int) (v *Violation, decided bool) {
 	checkpoints := []checkpoint{{}}
 	for end := 0; end < len(r.ops); {
 		end = min(end+size, len(r.ops))
-		// Time is measured in lines of the history. The search sees only what was known at the line until.
-		until := r.lineBefore(end)
-		for back := 1; ; back *= 2 { // how many checkpoints to go back
-			i := max(0, len(checkpoints)-back)
-			from := checkpoints[i]
-			// Search the operations that the checkpoint has left open, and all that follow it.
-			w := window{ops: slices.Concat(from.left, r.ops[from.next:end]), until: until, initial: from.state}
-			order, result := r.linearize(w)
-			if result == porcupine.Ok {
-				horizon := r.lineBefore(max(0, end-size/4)) // the order of the last quarter stays open
-				checkpoints = append(checkpoints[:i+1], r.advance(w, order, end, horizon))
-				break
-			}
-			// Going further back is pointless if there is no earlier checkpoint, if the search is too hard already, or
-			// if these operations fail whatever came before them. Even then, a shorter part may be provably wrong.
-			suffix := r.suffix(from.next, until)
-			if i == 0 || result == porcupine.Unknown || r.isIllegal(suffix) {
-				v := r.explain(suffix)
-				return v, v != nil
-			}
+		extended, failed, ok := r.extendCheckpoints(checkpoints, end, size)
+		if !ok {
+			v := r.explain(failed)
+			return v, v != nil
 		}
+		checkpoints = extended
 	}
 	return nil, true
+}
+
+// extendCheckpoints linearizes the history up to operation number end, of which the last size operations are new. It
+// continues from the last checkpoint or, if that fails, from ever earlier ones. It returns the checkpoints up to the
+// one that worked, and a new one. If none works, ok is false, and failed is the part of the history to blame.
+func (r *register) extendCheckpoints(all []checkpoint, end, size int) (extended []checkpoint, failed window, ok bool) {
+	// Time is measured in lines of the history. The search sees only what was known at the line until.
+	until := r.lineBefore(end)
+	for back := 1; ; back *= 2 {
+		i := max(0, len(all)-back)
+		from := all[i]
+		// Search the operations that the checkpoint has left open, and all that follow it.
+		w := window{ops: slices.Concat(from.left, r.ops[from.next:end]), until: until, initial: from.state}
+		order, result := r.linearize(w)
+		if result == porcupine.Ok {
+			// Later results may yet reorder the most recent operations, so the last quarter of the new ones stays open.
+			settledUntil := r.lineBefore(max(0, end-size/4))
+			return append(all[:i+1], r.advance(w, order, end, settledUntil)), window{}, true
+		}
+		// Going further back is pointless if there is no earlier checkpoint, if the search is too hard already, or if these
+		// operations fail whatever came before them.
+		suffix := r.suffix(from.next, until)
+		if i == 0 || result == porcupine.Unknown || r.isIllegal(suffix) {
+			return nil, suffix, false
+		}
+	}
 }
 
 // advance turns order, a linearization of the window w, into a checkpoint from which the search can continue with
@@ -130,28 +140,18 @@ func (r *register) isIllegal(w window) bool {
 }
 
 // explain narrows a window of a register's history down to a few operations that have no linearization, and returns
-// them as a violation. It returns nil if it cannot prove that any part of the window has none. Each of its two phases
-// gets a new budget of search steps.
+// them as a violation. It returns nil if it cannot prove that any part of the window has none.
 func (r *register) explain(w window) *Violation {
-	r.maxSteps = r.steps + 4*maxSearchSteps // the binary search below makes several searches
-	completed := slices.DeleteFunc(w.relevantOps(), w.isOptional)
-	slices.SortFunc(completed, func(a, b *registerOp) int { return byReturn(a.Op, b.Op) })
-	// Find the shortest prefix that is not known to have a linearization. It ends with the return of completed[n].
-	results := map[int]porcupine.CheckResult{}
-	n := sort.Search(len(completed), func(n int) bool {
-		w.until = completed[n].Return.Line
-		_, results[n] = r.linearize(w)
-		return results[n] != porcupine.Ok
-	})
-	if results[n] != porcupine.Illegal { // every prefix is linearizable, or the steps ran out
+	culprit := r.firstIllegalReturn(w)
+	if culprit == nil {
 		return nil
 	}
 
-	// Drop the operations that the contradiction does not need.
-	culprit := completed[n]
+	// Drop what follows the culprit. Then, with a new budget of search steps, drop what the contradiction does not need.
 	w.until = culprit.Return.Line
 	r.maxSteps = r.steps + maxSearchSteps
-	w = r.dropNeedless(r.shortestSuffix(w, culprit), culprit)
+	w = r.shortestSuffix(w, culprit)
+	w = r.dropNeedless(w, culprit)
 	// For the reader, add the earlier writes whose values these operations have seen.
 	var ops []*Op
 	for _, o := range slices.Concat(w.ops, r.earlierWriters(w)) {
@@ -159,6 +159,24 @@ func (r *register) explain(w window) *Violation {
 	}
 	const noClass = ""
 	return newViolation(noClass, culprit.notLinearizable(), culprit.Op, ops...)
+}
+
+// firstIllegalReturn returns the operation whose return ends the shortest prefix of w that has no linearization. It
+// returns nil if every prefix has one, or if its budget of search steps runs out.
+func (r *register) firstIllegalReturn(w window) *registerOp {
+	r.maxSteps = r.steps + 4*maxSearchSteps // the binary search below makes several searches
+	completed := slices.DeleteFunc(w.relevantOps(), w.isOptional)
+	slices.SortFunc(completed, func(a, b *registerOp) int { return byReturn(a.Op, b.Op) })
+	results := map[int]porcupine.CheckResult{} // for the prefix that ends with the return of completed[n]
+	n := sort.Search(len(completed), func(n int) bool {
+		w.until = completed[n].Return.Line
+		_, results[n] = r.linearize(w)
+		return results[n] != porcupine.Ok
+	})
+	if results[n] != porcupine.Illegal {
+		return nil
+	}
+	return completed[n]
 }
 
 // shortestSuffix returns a short end of w that has no linearization either. It tries ever longer ones.

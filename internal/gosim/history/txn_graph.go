@@ -62,14 +62,18 @@ type unreadAppends struct {
 	junction int // the node that leads to all writers
 }
 
-// addAppendOrder adds the write-write dependencies between the appends to l, and the junction for its unread appends.
+// addAppendOrder adds the write-write dependencies between the appends to l. Those that a read has shown follow each
+// other in l.order. The other committed appends come after all of them, in an unknown order.
+//
+// It returns these unread appends, with a new node (junction) that leads to each. A single edge to that node then says
+// that a transaction precedes them all.
 func (g *txnGraph) addAppendOrder(l *list) unreadAppends {
 	for i := 1; i < len(l.order); i++ {
 		g.add(l.order[i-1].writer.node, l.order[i].writer.node, writeWrite, l)
 	}
 	unread := unreadAppends{junction: g.addJunction()}
 	for _, e := range l.appended {
-		if e.ordered || !e.writer.committed {
+		if wasRead := e.ordered; wasRead || !e.writer.committed {
 			continue
 		}
 		unread.writers = append(unread.writers, e.writer)
@@ -154,20 +158,12 @@ func (h *txnHistory) findCycle(level isolation) *Violation {
 // describeCycle returns the violation for a cycle of dependencies, in which each edge starts where the one before it
 // ends. The violation lists the transactions as T1, T2 and so on, and then why each precedes the next.
 func (h *txnHistory) describeCycle(cycle []edge, rule cycleRule) *Violation {
-	cycle = joinWriteChains(cycle)
-	// Rotate the cycle so that it begins with the transaction that was called first, which has the lowest node number. An
-	// edge knows only where it ends, so the edge into that transaction becomes the last.
-	first := 0
-	for i, e := range cycle {
-		if e.to < cycle[first].to {
-			first = i
-		}
-	}
-	cycle = slices.Concat(cycle[first+1:], cycle[:first+1])
+	cycle = rotateToEarliest(joinWriteChains(cycle))
 	class, meaning := classify(cycle, rule)
 	v := &Violation{Class: class}
 	v.Text = fmt.Sprintf("%s (%s): each of %d transactions must come before the next, in a circle",
 		class, meaning, len(cycle))
+	label := func(i int) string { return fmt.Sprint("T", i%len(cycle)+1) }
 	var reasons []string
 	from := h.txns[cycle[len(cycle)-1].to]
 	for i, e := range cycle {
@@ -177,8 +173,8 @@ func (h *txnHistory) describeCycle(cycle []edge, rule cycleRule) *Violation {
 			v.Op = from.Op
 		}
 		if i < maxListed {
-			v.Lines = append(v.Lines, fmt.Sprintf("T%d  %s", i+1, from.Op))
-			reasons = append(reasons, e.explain(fmt.Sprint("T", i+1), fmt.Sprint("T", (i+1)%len(cycle)+1), h.txns[e.to]))
+			v.Lines = append(v.Lines, fmt.Sprintf("%s  %s", label(i), from.Op))
+			reasons = append(reasons, e.explain(label(i), label(i+1), h.txns[e.to]))
 		}
 		from = h.txns[e.to]
 	}
@@ -193,6 +189,18 @@ func (h *txnHistory) describeCycle(cycle []edge, rule cycleRule) *Violation {
 		v.Lines = append(v.Lines, fmt.Sprintf("(%d more transactions are not shown)", len(cycle)-maxListed))
 	}
 	return v
+}
+
+// rotateToEarliest rotates a cycle so that it begins with the transaction that was called first, which has the lowest
+// node number. An edge knows only where it ends, so the edge into that transaction becomes the last.
+func rotateToEarliest(cycle []edge) []edge {
+	first := 0
+	for i, e := range cycle {
+		if e.to < cycle[first].to {
+			first = i
+		}
+	}
+	return slices.Concat(cycle[first+1:], cycle[:first+1])
 }
 
 // joinWriteChains shortens a cycle of dependencies for a report. It merges each write-write edge into the edge before

@@ -113,8 +113,8 @@ func (r *Root) destroy() {
 // Changed reports whether the host has written anything outside Private.
 func (r *Root) Changed() bool { return r.describe() != r.pristine }
 
-// Revert discards all that the host has written, except the simulator's files and the working directory below Private.
-// The overlays must not be mounted while their upper layer, r.Own, is emptied.
+// Revert discards all that the host has written outside the directory Private. The overlays must not be mounted while
+// their upper layer, r.Own, is emptied, so it mounts them anew.
 func (r *Root) Revert() error {
 	if !r.Changed() {
 		return nil
@@ -122,7 +122,8 @@ func (r *Root) Revert() error {
 	if err := r.unmount(); err != nil {
 		return err
 	}
-	if err := errors.Join(removeEntries(r.Own, filepath.Base(Private)), RemoveAll(r.workDir())); err != nil {
+	keep, overlayScratch := filepath.Base(Private), r.workDir()
+	if err := errors.Join(removeEntries(r.Own, keep), RemoveAll(overlayScratch)); err != nil {
 		return err
 	}
 	return r.mount()

@@ -117,9 +117,12 @@ func (r *Root) mount() error {
 	if err := errors.Join(bind(r.Own, r.Path+OwnFiles, 0), m.mirrorEntries("/")); err != nil {
 		return err
 	}
+	return r.recordPristine()
+}
 
-	// Give all that was created a fixed time and remember that state, so that any change by the host shows.
-	err = filepath.WalkDir(r.Own, func(path string, e fs.DirEntry, err error) error {
+// recordPristine gives the files in r.Own a fixed time and remembers their state, so that any change by the host shows.
+func (r *Root) recordPristine() error {
+	err := filepath.WalkDir(r.Own, func(path string, e fs.DirEntry, err error) error {
 		if path == r.Own+Private { // the simulator's own files never count as a change
 			return fs.SkipDir
 		}

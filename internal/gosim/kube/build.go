@@ -115,14 +115,8 @@ func build(w io.Writer, executable string) error {
 		return err
 	}
 	dir := filepath.Dir(executable)
-	for name, text := range moduleFiles() {
-		path := filepath.Join(dir, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
-			return err
-		}
-		if err := safefile.Replace(path, text); err != nil {
-			return err
-		}
+	if err := writeModule(dir); err != nil {
+		return err
 	}
 
 	fmt.Fprintf(w, "Building the control plane of Kubernetes %s, once. From an empty Go cache, this takes\n"+
@@ -146,14 +140,7 @@ func build(w io.Writer, executable string) error {
 	if err != nil {
 		return err
 	}
-	total, done, began := len(strings.Fields(stale)), 0, time.Now()
-	showPackage := func(string) {
-		done++
-		share := min(1, float64(done)/float64(max(1, total)))
-		statusLine.Show(func() string {
-			return fmt.Sprintf("%s  %d of %d packages  %s", cli.Bar(share), done, total, cli.Wall(time.Since(began)))
-		})
-	}
+	showPackage := packageProgress(statusLine, len(strings.Fields(stale)))
 	// Another process may be building or running the same file, so it appears all at once.
 	unfinished := fmt.Sprintf("%s.%d", executable, os.Getpid())
 	defer func() { _ = os.Remove(unfinished) }()
@@ -161,6 +148,33 @@ func build(w io.Writer, executable string) error {
 		return err
 	}
 	return os.Rename(unfinished, executable)
+}
+
+// writeModule writes the embedded sources of the control plane into dir.
+func writeModule(dir string) error {
+	for name, text := range moduleFiles() {
+		path := filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+			return err
+		}
+		if err := safefile.Replace(path, text); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// packageProgress returns a function that advances a progress bar on statusLine. It is to be called for each of total
+// packages as it is compiled.
+func packageProgress(statusLine *cli.Live, total int) func(importPath string) {
+	done, began := 0, time.Now()
+	return func(string) {
+		done++
+		share := min(1, float64(done)/float64(max(1, total)))
+		statusLine.Show(func() string {
+			return fmt.Sprintf("%s  %d of %d packages  %s", cli.Bar(share), done, total, cli.Wall(time.Since(began)))
+		})
+	}
 }
 
 // linkerFlags omit the debugging information, which takes longest to link, and set the version that the server reports.

@@ -178,18 +178,28 @@ func (c *Checker) commitAndCheck(w *Write, old, updated *object, s *protocol.Sto
 	return slices.DeleteFunc(violations, func(v *Violation) bool { return v == nil })
 }
 
-// initCreated completes a new object and the write that creates it.
+// initCreated fills in the bookkeeping of a new object o, and marks w as the write that creates it.
 func (c *Checker) initCreated(o *object, w *Write) {
-	named := o.id
-	if prefix := o.Metadata.GenerateName; prefix != "" && strings.HasPrefix(o.id.Name, prefix) {
-		named.Name = c.generated.mask(prefix) + "*"
-		c.generated[o.id.Name] = named.Name
-	} else {
-		named.Name = c.generated.mask(named.Name)
-	}
-	o.family, o.creation, o.replaces, o.lastWrites = named.String(), w, c.deleted[o.id], map[string]*Write{}
-	o.formerValues = map[fieldValue]bool{}
+	o.family = c.assignFamily(o)
+	o.creation = w
+	o.replaces = c.deleted[o.id]
+	o.lastWrites, o.formerValues = map[string]*Write{}, map[fieldValue]bool{}
 	w.Effect, w.family = Creates, o.family
+}
+
+// assignFamily returns the name by which different runs know a new object: its own, with the parts masked that differ
+// between runs, as in pods/web-*. If the server has generated the name, it is remembered, so that it is also masked
+// wherever it occurs later.
+func (c *Checker) assignFamily(o *object) string {
+	masked := o.id
+	prefix := o.Metadata.GenerateName
+	if isGenerated := prefix != "" && strings.HasPrefix(o.id.Name, prefix); isGenerated {
+		masked.Name = c.generated.mask(prefix) + "*"
+		c.generated[o.id.Name] = masked.Name
+	} else {
+		masked.Name = c.generated.mask(masked.Name)
+	}
+	return masked.String()
 }
 
 // commit appends w to the log of writes, and replaces the old version of its object by the updated one. old is nil for
@@ -205,6 +215,7 @@ func (c *Checker) commit(w *Write, old, updated *object) {
 		c.deleted[w.Object] = true
 		return
 	}
+	// For reports, remember which write last changed each field, and which began a deletion that waits for finalizers.
 	for _, change := range w.Changes {
 		updated.lastWrites[change.Path] = w
 	}
@@ -273,7 +284,10 @@ func (c *Checker) sortedObjects() []*object {
 // since a time. At the end of a run each of them is touched, to make the operator reconcile it again.
 func (c *Checker) ProbePaths(since sim.Time) (paths []string) {
 	for _, o := range c.sortedObjects() {
-		if role := o.creation.Writer.Role; role == protocol.Cluster || role != protocol.Operator && o.creation.At < since {
+		creator := o.creation.Writer.Role
+		byOperator := creator == protocol.Operator
+		recentlyByUser := creator != protocol.Cluster && o.creation.At >= since
+		if !byOperator && !recentlyByUser {
 			continue
 		}
 		path := "/apis/" + o.APIVersion
