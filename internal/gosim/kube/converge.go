@@ -87,6 +87,7 @@ func (c *Checker) noteActivity(w *Write, changesState bool) *Violation {
 	current := &c.activity
 	onlyIgnoredFields := len(w.Changes) > 0 && len(c.relevantChanges(w)) == 0
 	switch {
+	// A write by Gyre itself (the injector) or by the user is input from outside, and ends the burst.
 	case w.Writer.Role == protocol.Injector:
 		c.Touch(w.At)
 		return nil
@@ -95,7 +96,9 @@ func (c *Checker) noteActivity(w *Write, changesState bool) *Violation {
 		return nil
 	case onlyIgnoredFields || c.isIgnored(w.Object.Resource, ""):
 		return nil
-	case c.IsQuiet(w.At):
+	}
+
+	if followsPause := c.IsQuiet(w.At); followsPause {
 		current.beginBurst()
 	}
 	current.burst, current.lastAt = append(current.burst, w), w.At
@@ -219,10 +222,14 @@ func (c *Checker) describeUpdates(writes []*Write) (class, text string) {
 	// usually changes only because another field flips.
 	distinct := func(path string) []string { return slices.Compact(slices.Sorted(slices.Values(values[path]))) }
 	path := slices.MaxFunc(slices.Sorted(maps.Keys(values)), func(a, b string) int {
-		return cmp.Or(cmp.Compare(len(values[a]), len(values[b])), cmp.Compare(len(distinct(b)), len(distinct(a))))
+		moreChanges := cmp.Compare(len(values[a]), len(values[b]))
+		fewerValues := cmp.Compare(len(distinct(b)), len(distinct(a)))
+		return cmp.Or(moreChanges, fewerValues)
 	})
 	const maxValues = 4
-	if seen := distinct(path); len(seen) <= maxValues && len(seen) < len(values[path]) {
+	seen := distinct(path)
+	hasFewValues, repeatsValue := len(seen) <= maxValues, len(seen) < len(values[path])
+	if hasFewValues && repeatsValue {
 		return path + " flips", fmt.Sprintf("%s flips: %s", path, strings.Join(seen, " <-> "))
 	}
 	lastTwo := values[path][max(0, len(values[path])-2):]

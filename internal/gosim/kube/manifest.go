@@ -214,13 +214,18 @@ var oldBooleans = map[string]string{
 // dates are strings, and yes and no are booleans.
 func resolveAsKubectl(node *yaml.Node) {
 	for i, n := range node.Content {
-		isKey, isPlain := node.Kind == yaml.MappingNode && i%2 == 0, n.Style == 0 // plain means without quotes
-		switch boolean := oldBooleans[strings.ToLower(n.Value)]; {
-		case n.Kind != yaml.ScalarNode:
+		if n.Kind != yaml.ScalarNode {
 			resolveAsKubectl(n)
-		case isKey && n.ShortTag() != "!!merge", n.ShortTag() == "!!timestamp":
+			continue
+		}
+		isKey := node.Kind == yaml.MappingNode && i%2 == 0 // keys and values alternate
+		isMergeKey := n.ShortTag() == "!!merge"            // the key << must keep its special meaning
+		isDate, isUnquoted := n.ShortTag() == "!!timestamp", n.Style == 0
+		boolean := oldBooleans[strings.ToLower(n.Value)]
+		switch {
+		case isKey && !isMergeKey, isDate:
 			n.Tag = "!!str"
-		case isPlain && boolean != "":
+		case isUnquoted && boolean != "":
 			n.Tag, n.Value = "!!bool", boolean
 		}
 	}

@@ -55,14 +55,19 @@ type Reference struct {
 	lastCreation sim.Time
 }
 
-// NewReference returns the reference of one or more runs.
+// NewReference merges the summaries of one or more runs without faults into the reference with which other runs are
+// compared. It keeps the end state of each run, all changes that the operator made, the time of its last creation, and
+// the range of the peaks: the most children of one kind that a parent had at any time of a run.
 func NewReference(runs []*Summary) *Reference {
 	r := &Reference{
 		peaks: map[siblingGroup]int{}, lowestPeaks: map[siblingGroup]int{}, transitions: map[transition]bool{},
 	}
 	for _, s := range runs {
-		for b, n := range s.peaks {
-			r.peaks[b], r.lowestPeaks[b] = max(r.peaks[b], n), min(cmp.Or(r.lowestPeaks[b], n), n)
+		for group, peak := range s.peaks {
+			r.peaks[group] = max(r.peaks[group], peak)
+			if lowest := r.lowestPeaks[group]; lowest == 0 || peak < lowest { // 0 means that no earlier run had the group
+				r.lowestPeaks[group] = peak
+			}
 		}
 		maps.Copy(r.transitions, s.transitions)
 		r.ends = append(r.ends, s.end)
@@ -169,27 +174,42 @@ func (c *Checker) snapshot() snapshot {
 		}
 		families[o.family].members = append(families[o.family].members, o)
 	}
-
-	// For each field of a family, collect the distinct values that its members have.
 	for _, family := range families {
-		family.values, family.writes = map[string]string{}, map[string]*Write{}
-		values := map[string][]string{}
-		for _, o := range family.members {
-			for _, path := range slices.Sorted(maps.Keys(o.lastWrites)) {
-				family.writes[c.generated.mask(path)] = o.lastWrites[path]
-			}
-			for path, value := range o.fields {
-				if !c.isIgnored(family.resource, path) && !isIncidental(path) {
-					masked := c.generated.mask(path)
-					values[masked] = append(values[masked], c.comparableValue(o, path, value))
-				}
-			}
-		}
-		for path, list := range values {
-			family.values[path] = strings.Join(slices.Compact(slices.Sorted(slices.Values(list))), " and ")
-		}
+		family.values, family.writes = c.valuesByField(family), c.writesByField(family)
 	}
 	return families
+}
+
+// valuesByField returns the distinct values that the members of a family have in each field, joined by "and". Generated
+// names in the paths of the fields are masked. It leaves out ignored and incidental fields.
+func (c *Checker) valuesByField(family *familyState) map[string]string {
+	values := map[string][]string{}
+	for _, o := range family.members {
+		for path, value := range o.fields {
+			if !c.isIgnored(family.resource, path) && !isIncidental(path) {
+				masked := c.generated.mask(path)
+				values[masked] = append(values[masked], c.comparableValue(o, path, value))
+			}
+		}
+	}
+	joined := map[string]string{}
+	for path, list := range values {
+		distinct := slices.Compact(slices.Sorted(slices.Values(list)))
+		joined[path] = strings.Join(distinct, " and ")
+	}
+	return joined
+}
+
+// writesByField returns, for each field, a write that has set or removed it in some member of a family. Generated names
+// in the paths of the fields are masked.
+func (c *Checker) writesByField(family *familyState) map[string]*Write {
+	writes := map[string]*Write{}
+	for _, o := range family.members {
+		for _, path := range slices.Sorted(maps.Keys(o.lastWrites)) { // sorted, since masked paths may collide
+			writes[c.generated.mask(path)] = o.lastWrites[path]
+		}
+	}
+	return writes
 }
 
 // comparableValue returns the value of a field without what depends on how many writes the run has had, or when.

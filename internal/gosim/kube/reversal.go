@@ -47,30 +47,21 @@ type reversals struct {
 // endStreaks records a reason for the operator to change its mind.
 func (r *reversals) endStreaks() { clear(r.current) }
 
-// noteReversals adds the write w to the streaks of the fields that it reverses. old is its object before it, and
-// isBehind says whether a fault has kept events from the writer. All streaks end if the operator makes progress: it
-// creates or deletes an object, or gives a field a value that is new.
+// noteReversals counts how often in a row the operator sets a field back to a value that it has had before. It adds the
+// write w to the streak of each field that w reverses. old is the object before w.
+//
+// All streaks end if something explains the write: the operator makes progress, by creating or deleting an object or
+// giving a field a new value, or a fault has kept events from it (isBehind).
 func (c *Checker) noteReversals(w *Write, old *object, isBehind bool) {
 	if w.Writer.Role != protocol.Operator || c.isIgnored(w.Object.Resource, "") {
 		return
 	}
-	if c.IsQuiet(w.At) { // Only a timer can end a pause.
+	if c.IsQuiet(w.At) { // a write after a pause is due to a timer, and no reaction to the previous one
 		c.reversals.endStreaks()
 	}
-	isProgress := w.Effect != Updates || old == nil
-	var reversed []fieldOf
-	for _, change := range c.relevantChanges(w) {
-		if strings.HasPrefix(change.Path, ".status.") || strings.HasPrefix(change.Path, ownershipPath) {
-			continue
-		}
-		old.formerValues[fieldValue{change.Path, change.From}] = true
-		if !old.formerValues[fieldValue{change.Path, change.To}] {
-			isProgress = true
-		} else if old.writeOf(change.Path).Writer.Role == protocol.Operator {
-			reversed = append(reversed, fieldOf{w.Object, change.Path})
-		}
-	}
-	if isProgress || isBehind {
+	createsOrDeletes := w.Effect != Updates || old == nil
+	reversed, setsNewValue := c.findReversals(w, old)
+	if createsOrDeletes || setsNewValue || isBehind {
 		c.reversals.endStreaks()
 		return
 	}
@@ -88,6 +79,24 @@ func (c *Checker) noteReversals(w *Write, old *object, isBehind bool) {
 	}
 }
 
+// findReversals returns the fields in which w replaces the operator's own value by a former one, and whether w gives
+// any field a value that it has not had. It adds the replaced values to old.formerValues. The status and
+// managedFields are exempt.
+func (c *Checker) findReversals(w *Write, old *object) (reversed []fieldOf, setsNewValue bool) {
+	for _, change := range c.relevantChanges(w) {
+		if strings.HasPrefix(change.Path, ".status.") || strings.HasPrefix(change.Path, ownershipPath) {
+			continue
+		}
+		old.formerValues[fieldValue{change.Path, change.From}] = true
+		if isFormerValue := old.formerValues[fieldValue{change.Path, change.To}]; !isFormerValue {
+			setsNewValue = true
+		} else if old.writeOf(change.Path).Writer.Role == protocol.Operator {
+			reversed = append(reversed, fieldOf{w.Object, change.Path})
+		}
+	}
+	return reversed, setsNewValue
+}
+
 func (c *Checker) countPods() (n int) {
 	for id := range c.objects {
 		if id.Resource == "pods" {
@@ -97,9 +106,9 @@ func (c *Checker) countPods() (n int) {
 	return n
 }
 
-// CheckReversals returns a violation if the operator has reversed a field more often than a correct one does, and
-// otherwise nil. It returns each streak only once. It is meant for a cluster whose writes have stopped, since the other
-// checks have stronger evidence for a loop that goes on.
+// CheckReversals returns a violation if the operator has set a field back to a former value more often in a row than a
+// correct one does, and otherwise nil. It then starts counting afresh, so that those writes are reported only once. It
+// is meant for a cluster whose writes have stopped, since other checks have stronger evidence for a loop that goes on.
 func (c *Checker) CheckReversals() *Violation {
 	s := c.reversals.tooLong
 	if s == nil {

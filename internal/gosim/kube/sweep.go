@@ -111,39 +111,47 @@ func (run *Summary) watchFaults(fault harness.Directive) func(stage) []harness.D
 	}
 }
 
-// writeFaults returns a function that lists a fault of the given kind for each write request that the operator made
-// successfully during one step of the workload (a stage). A fault selects its request by the number of earlier ones to
-// the same resource since its own time, and hits times requests in a row.
+// writeFaults returns a function that lists the faults of the given kind for a stage, the time from one step of the
+// workload to the next. There is one for each write request that the operator made successfully in that stage. Each
+// hits that request and, if times is more than 1, so many requests in a row.
 func (run *Summary) writeFaults(kind protocol.FaultKind, times int) func(stage) []harness.Directive {
 	return func(s stage) (faults []harness.Directive) {
-		earlier := map[string][]sim.Time{} // by target
+		requestTimes := map[string][]sim.Time{} // of the stage so far, by target
 		for _, r := range run.requests {
 			if !s.contains(r.at) {
 				continue
 			}
-			d := harness.Directive{Verb: string(kind), Word: r.target}
-			// A run does not wait long for a fault to strike. So the fault of a late request, which a timer of the operator
-			// may have caused, begins at the last whole second before it.
-			if delay := r.at.Sub(s.begin); delay > QuietPeriod {
-				d.At = sim.Time((delay - sim.Millisecond) / sim.Second * sim.Second)
-			}
-			for _, at := range earlier[r.target] {
-				if at >= s.begin+d.At {
-					d.Count++
+			earlier := requestTimes[r.target]
+			requestTimes[r.target] = append(earlier, r.at)
+			succeeded := r.code < http.StatusBadRequest
+			suitsVerb := kind != protocol.Conflict || r.verb == "update" || r.verb == "patch"
+			if succeeded && suitsVerb && len(earlier) < maxWritesPerStage {
+				d := harness.Directive{Verb: string(kind), Word: r.target}
+				d.At, d.Count = s.aimAt(r.at, earlier)
+				if times > 1 {
+					d.Times = times
 				}
-			}
-			if times > 1 {
-				d.Times = times
-			}
-			earlier[r.target] = append(earlier[r.target], r.at)
-			// Only an update or a patch can have a conflict.
-			applies := kind != protocol.Conflict || r.verb == "update" || r.verb == "patch"
-			if applies && r.code < http.StatusBadRequest && len(earlier[r.target]) <= maxWritesPerStage {
 				faults = append(faults, d)
 			}
 		}
 		return faults
 	}
+}
+
+// aimAt returns how a fault hits the request made at the given time: when it must begin, relative to the stage, and how
+// many requests it must then let pass. earlier has the times of the stage's previous requests to the same target.
+func (s stage) aimAt(request sim.Time, earlier []sim.Time) (begin sim.Time, skip int) {
+	// A run does not wait long for a fault to strike. So the fault of a late request, which a timer of the operator may
+	// have caused, begins at the last whole second before it.
+	if delay := request.Sub(s.begin); delay > QuietPeriod {
+		begin = sim.Time((delay - sim.Millisecond) / sim.Second * sim.Second)
+	}
+	for _, at := range earlier {
+		if at >= s.begin+begin {
+			skip++
+		}
+	}
+	return begin, skip
 }
 
 // hostFaults lists the faults of hosts in a stage, with times relative to its beginning. The leader is away when the
@@ -184,11 +192,15 @@ func vary(rng *sim.Stream, d harness.Directive) harness.Directive {
 	between := func(low, high sim.Duration) sim.Duration { return harness.RoundDown(rng.Between(low, high)) }
 	switch d.Verb {
 	case LateWatch:
-		d.Span, d.For = between(10*sim.Millisecond, 8*sim.Second>>rng.Below(6)), between(sim.Second, 30*sim.Second)
+		maxDelay := 8 * sim.Second >> rng.Below(6) // from 8 s down to 250 ms
+		d.Span = between(10*sim.Millisecond, maxDelay)
+		d.For = between(sim.Second, 30*sim.Second)
 	case ExpireWatch:
 		d.For = between(sim.Second, 30*sim.Second)
 	case "crash":
-		d.At, d.For = d.At.Add(between(0, 4*sim.Second>>rng.Below(10))), between(sim.Second, 20*sim.Second)
+		maxPostponement := 4 * sim.Second >> rng.Below(10) // from 4 s down to 8 ms
+		d.At = d.At.Add(between(0, maxPostponement))
+		d.For = between(sim.Second, 20*sim.Second)
 	case string(protocol.CrashWriter): // it has nothing to vary
 	default: // another fault of writes
 		repetitions := []int{0, 0, 2, burstLength, 2 * burstLength} // 0 is the default, once

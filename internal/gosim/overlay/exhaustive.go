@@ -135,7 +135,8 @@ const (
 	accessLibraryAtomic = 1 << 19
 )
 
-// parseEventLog decodes the steps of a run from the event log that _std/runtime/gyre_dpor_log.go writes. A truncated
+// parseEventLog decodes a run from the event log that _std/runtime/gyre_dpor_log.go writes. It returns the run's steps:
+// the stretches in which one goroutine runs without interruption, each with its accesses to shared objects. A truncated
 // last event is dropped. The log consists of 32-bit words, and has three kinds of events:
 //
 //	eventStep, the goroutine that takes the step, the goroutines that could have, 0
@@ -147,35 +148,36 @@ func parseEventLog(log []byte) (steps []dpor.Step) {
 	for i := range words {
 		words[i] = binary.NativeEndian.Uint32(log[4*i:])
 	}
-	// The steps share one array of accesses, of which the current step has those from first on.
-	accesses, first := make([]dpor.Access, 0, len(words)/accessWords), 0
+	// To save allocations the steps share one array of accesses, of which the current step has those from stepStart on.
+	accesses, stepStart := make([]dpor.Access, 0, len(words)/accessWords), 0
 	var running uint32 // the goroutine that takes the current step
 	for len(words) > 2 {
 		head := words[0]
-		var list, afterList []uint32
-		listIsComplete := false
+		// The two events that record a choice have the one taken in words[1], and then a list that ends with 0.
+		var alternatives, nextEvent []uint32
+		isComplete := false
 		if head == eventStep || head == eventCase {
-			list, afterList, listIsComplete = cutAtZero(words[2:])
+			alternatives, nextEvent, isComplete = cutAtZero(words[2:])
 		}
 		switch {
-		case head == eventStep && listIsComplete:
-			running, first = words[1], len(accesses)
-			steps = append(steps, dpor.Step{Goroutine: running, Enabled: list})
-			words = afterList
-		case head == eventCase && listIsComplete && len(steps) > 0:
+		case head == eventStep && isComplete:
+			running, stepStart = words[1], len(accesses)
+			steps = append(steps, dpor.Step{Goroutine: running, Enabled: alternatives})
+			words = nextEvent
+		case head == eventCase && isComplete && len(steps) > 0:
 			last := &steps[len(steps)-1]
-			last.Case, last.Cases = words[1], list
-			words = afterList
+			last.Case, last.Cases = words[1], alternatives
+			words = nextEvent
 		case head&eventTypeMask == eventAccess && len(words) >= accessWords && len(steps) > 0:
 			if head&accessBeginsStep != 0 { // a step without a choice has no event of its own
-				steps, first = append(steps, dpor.Step{Goroutine: running}), len(accesses)
+				steps, stepStart = append(steps, dpor.Step{Goroutine: running}), len(accesses)
 			}
 			a := parseAccess(words)
 			if a.Op == dpor.Resumes { // control passes to a coroutine
 				running = uint32(a.Object)
 			}
 			accesses = append(accesses, a)
-			steps[len(steps)-1].Accesses = accesses[first:]
+			steps[len(steps)-1].Accesses = accesses[stepStart:]
 			words = words[accessWords:]
 		default: // the event is truncated
 			return steps

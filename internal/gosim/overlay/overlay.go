@@ -299,8 +299,9 @@ func applyEdits(all []edit, name, text string) (string, error) {
 	return b.String(), errors.Join(errs...)
 }
 
-// findOffsets returns the byte offsets in text at which e could be inserted: those of the statements and fields in
-// e.within whose first line begins with the words of e.before. An empty e.before matches the start of the body.
+// findOffsets returns the byte offsets in text, a Go file that was parsed into tree, at which the edit e could insert
+// its code. It searches the function or type named e.within for statements and fields whose first line begins with the
+// words of e.before. An empty e.before stands for the start of the body.
 func (e edit) findOffsets(set *token.FileSet, tree *ast.File, text string) []int {
 	var found []int
 	for _, d := range tree.Decls {
@@ -320,9 +321,10 @@ func (e edit) findOffsets(set *token.FileSet, tree *ast.File, text string) []int
 			}
 			begin := set.Position(n.Pos()).Offset
 			line, _, _ := strings.Cut(text[begin:], "\n")
-			if words := strings.Join(strings.Fields(line), " ") + " "; strings.HasPrefix(words, e.before+" ") {
+			words := strings.Join(strings.Fields(line), " ")
+			if words == e.before || strings.HasPrefix(words, e.before+" ") {
 				found = append(found, begin)
-				return false
+				return false // a statement nested in this one may begin at the same place
 			}
 			return true
 		})

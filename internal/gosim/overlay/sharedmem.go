@@ -284,35 +284,52 @@ func (b *SharedMem) Points() uint64 { return b.word(offPoints) }
 // Hash returns a hash of the interleaving so far.
 func (b *SharedMem) Hash() uint64 { return b.word(offHash) }
 
-// Record decodes what the last process recorded: its switches, their descriptions, and its notes without
-// duplicates. It is valid however the process ended.
-//
-// A switch is a scheduling choice other than the default. The notes name what the process needed that is not
-// simulated.
+// Record returns what the last process recorded in the shared memory. It is valid however the process ended.
 func (b *SharedMem) Record() Record {
-	switchCount := b.word(offRecordLen)
-	r := Record{
-		Bubbles: b.word(offBubbles), Hash: cmp.Or(b.word(offFinalHash), b.word(offHash)), Uses: b.Uses(),
+	return Record{
+		Bubbles:     b.word(offBubbles),
+		Hash:        cmp.Or(b.word(offFinalHash), b.word(offHash)), // the running hash, if the test did not finish
+		Uses:        b.Uses(),
+		Switches:    b.recordedSwitches(),
+		Stops:       b.recordedStops(),
+		Unsupported: b.recordedNotes(),
 	}
-	// A switch is four 32-bit words. Only the first listMax are recorded.
-	for i := range int(min(switchCount, listMax)) {
+}
+
+// recordedSwitches returns the scheduling choices other than the default that the last process made, up to listMax.
+func (b *SharedMem) recordedSwitches() (switches []Switch) {
+	for i := range int(min(b.word(offRecordLen), listMax)) {
+		// A switch is four 32-bit words.
 		word := func(k int) uint32 { return binary.NativeEndian.Uint32(b.mem[offRecord+switchSize*i+4*k:]) }
-		r.Switches = append(r.Switches, Switch{Goroutine: word(0), Operation: word(1), Next: word(2), Instead: word(3)})
+		switches = append(switches, Switch{Goroutine: word(0), Operation: word(1), Next: word(2), Instead: word(3)})
 	}
-	const logSize = offTrace - offLog // The log's buffer ends where that of the trace begins.
-	for line := range strings.Lines(string(b.mem[offLog:][:min(b.word(offLogLen), logSize)])) {
-		// A line describes the two goroutines of a switch, in five columns each.
-		if columns := strings.Split(strings.TrimSuffix(line, "\n"), "\t"); len(columns) == 10 {
-			r.Stops = append(r.Stops, Stop{parseGoroutine(columns[:5]), parseGoroutine(columns[5:])})
+	return switches
+}
+
+// recordedStops returns where the goroutines were at each context switch of a replay. A line of the log describes the
+// goroutine that stopped and the one that ran next.
+func (b *SharedMem) recordedStops() (stops []Stop) {
+	const logSize = offTrace - offLog // the log's buffer ends where that of the trace begins
+	const perGoroutine = 5            // columns
+	text := string(b.mem[offLog:][:min(b.word(offLogLen), logSize)])
+	for line := range strings.Lines(text) {
+		if columns := strings.Split(strings.TrimSuffix(line, "\n"), "\t"); len(columns) == 2*perGoroutine {
+			stops = append(stops, Stop{parseGoroutine(columns[:perGoroutine]), parseGoroutine(columns[perGoroutine:])})
 		}
 	}
-	// The notes are at the end of the log's buffer, one on each line.
-	for line := range strings.Lines(string(b.mem[offTrace-notesMax:][:b.word(offNotesLen)])) {
-		if what := strings.TrimSuffix(line, "\n"); !slices.Contains(r.Unsupported, what) {
-			r.Unsupported = append(r.Unsupported, what)
+	return stops
+}
+
+// recordedNotes returns what the last process needed that is not simulated, without duplicates. The notes are at the
+// end of the log's buffer, one on each line.
+func (b *SharedMem) recordedNotes() (notes []string) {
+	text := string(b.mem[offTrace-notesMax:][:b.word(offNotesLen)])
+	for line := range strings.Lines(text) {
+		if note := strings.TrimSuffix(line, "\n"); !slices.Contains(notes, note) {
+			notes = append(notes, note)
 		}
 	}
-	return r
+	return notes
 }
 
 func (b *SharedMem) word(at int) uint64   { return binary.NativeEndian.Uint64(b.mem[at:]) }

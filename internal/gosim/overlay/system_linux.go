@@ -86,11 +86,10 @@ func AwaitExit(pid int, timeout time.Duration) {
 	}{int32(fd), pollIn, 0}
 	// Poll again after an interruption. The system call updates limit to the time that is left.
 	limit := syscall.NsecToTimespec(int64(timeout))
-	for err == 0 || err == syscall.EINTR {
-		var n uintptr
-		n, _, err = syscall.Syscall6(syscall.SYS_PPOLL, uintptr(unsafe.Pointer(&pollfd)), 1,
+	for {
+		_, _, err = syscall.Syscall6(syscall.SYS_PPOLL, uintptr(unsafe.Pointer(&pollfd)), 1,
 			uintptr(unsafe.Pointer(&limit)), 0, 0, 0)
-		if err == 0 && n <= 1 { // the process has exited (1), or the time is up (0)
+		if err != syscall.EINTR {
 			return
 		}
 	}
@@ -153,25 +152,37 @@ var pinned atomic.Uint32
 // Processes that run in lockstep are twice as fast on one CPU. Successive callers get different CPUs.
 func Pin() (unpin func()) {
 	runtime.LockOSThread()
-	var allowed, chosen [16]uint64                    // a bit for each processor
-	affinity := func(call uintptr, set *[16]uint64) { // if it fails, allowed stays empty and nothing is pinned
-		_, _, _ = syscall.RawSyscall(call, 0, unsafe.Sizeof(*set), uintptr(unsafe.Pointer(set)))
-	}
-	affinity(syscall.SYS_SCHED_GETAFFINITY, &allowed)
-	var cpus []int
-	for i := range 64 * len(allowed) {
-		if allowed[i/64]>>(i%64)&1 == 1 {
-			cpus = append(cpus, i)
-		}
-	}
-	if len(cpus) == 0 {
+	var allowed cpuSet
+	allowed.affinityCall(syscall.SYS_SCHED_GETAFFINITY)
+	cpus := allowed.list()
+	if len(cpus) == 0 { // the system call has failed
 		return runtime.UnlockOSThread
 	}
 	cpu := cpus[int(pinned.Add(1))%len(cpus)]
+	var chosen cpuSet
 	chosen[cpu/64] = 1 << (cpu % 64)
-	affinity(syscall.SYS_SCHED_SETAFFINITY, &chosen)
+	chosen.affinityCall(syscall.SYS_SCHED_SETAFFINITY)
 	return func() {
-		affinity(syscall.SYS_SCHED_SETAFFINITY, &allowed)
+		allowed.affinityCall(syscall.SYS_SCHED_SETAFFINITY)
 		runtime.UnlockOSThread()
 	}
+}
+
+// A cpuSet has a bit for each CPU.
+type cpuSet [16]uint64
+
+// affinityCall calls sched_getaffinity(2) or sched_setaffinity(2) with s for the calling thread. It ignores errors.
+func (s *cpuSet) affinityCall(trap uintptr) {
+	const callingThread = 0
+	_, _, _ = syscall.RawSyscall(trap, callingThread, unsafe.Sizeof(*s), uintptr(unsafe.Pointer(s)))
+}
+
+// list returns the numbers of the CPUs in s, in ascending order.
+func (s *cpuSet) list() (cpus []int) {
+	for i := range 64 * len(s) {
+		if s[i/64]>>(i%64)&1 == 1 {
+			cpus = append(cpus, i)
+		}
+	}
+	return cpus
 }

@@ -82,10 +82,9 @@ func (s *Search) runBaseline(ctx context.Context) trial {
 }
 
 // learnFaultTimes decides when the search injects faults, from the events of a run without faults whose programs
-// finished their setup at ready. It sets s.ready to that time. It sets s.hotspots to the times of last requests, file
-// syncs and elections, near which faults are likely to expose bugs. And it fits s.Span, the period in which faults
-// begin, to the run. span is the length of that period so far.
-func (s *Search) learnFaultTimes(events *baselineEvents, ready sim.Time, span sim.Duration) {
+// finished their setup at ready. Faults begin between s.ready and s.span(), which is maxSpan before the call. Many of
+// them begin near s.hotspots, the moments at which they are likely to expose bugs.
+func (s *Search) learnFaultTimes(events *baselineEvents, ready sim.Time, maxSpan sim.Duration) {
 	var clientEnds []sim.Time // the time of each client's last activity
 	for _, at := range events.last {
 		clientEnds = append(clientEnds, at)
@@ -100,17 +99,20 @@ func (s *Search) learnFaultTimes(events *baselineEvents, ready sim.Time, span si
 	if ready != sim.Never {
 		s.ready = ready
 	}
-	// Shorten the period to end soon after the clients do, but keep at least five seconds and the scenario's own faults.
-	setByCaller := s.Span != 0
-	if !setByCaller && len(clientEnds) > 0 && !s.Base.hasTest() {
-		const margin = 2 * sim.Second // faults shortly after the last request may still matter
-		lastActivity := clientEnds[len(clientEnds)-1].Sub(0)
-		s.Span = min(span, max(lastActivity+margin, 5*sim.Second, s.Base.minimumSpan()))
+	if setByCaller := s.Span != 0; !setByCaller && len(clientEnds) > 0 && !s.Base.hasTest() {
+		s.Span = min(maxSpan, s.spanToCover(slices.Max(clientEnds)))
 	}
-	// Faults begin only after the setup, so a slow setup extends their period.
-	if s.ready > sim.Time(s.span()) {
+	if setupOutlastsSpan := s.ready > sim.Time(s.span()); setupOutlastsSpan {
 		s.Span = s.ready.Sub(0) + s.span()
 	}
+}
+
+// spanToCover returns how long the period in which faults begin must be if the clients are done at lastActivity. It
+// also covers the scenario's own faults.
+func (s *Search) spanToCover(lastActivity sim.Time) sim.Duration {
+	const margin = 2 * sim.Second // faults shortly after the last request may still matter
+	const shortest = 5 * sim.Second
+	return max(lastActivity.Sub(0)+margin, shortest, s.Base.minimumSpan())
 }
 
 // hasTimeline reports whether the scenario has faults or operations of its own.

@@ -142,16 +142,19 @@ func (p *Plan) describePrograms() string {
 
 // checkProgram returns an error unless Gyre has built the executable at path.
 func checkProgram(path string) error {
-	if kube.IsControlPlane(path) { // it is too large to be searched in every run
+	// The check searches the whole file for a marker. Gyre's own Kubernetes control plane is too large for that.
+	if kube.IsControlPlane(path) {
 		return nil
 	}
 	err := overlay.CheckBinary(path)
 	if err == nil {
 		return nil
 	}
+	// err advises building the program with Gyre, which does not help if it is written in another language.
 	info, statErr := os.Stat(path)
 	_, buildInfoErr := buildinfo.ReadFile(path)
-	if statErr == nil && info.Mode().IsRegular() && buildInfoErr != nil {
+	isFile, isGoProgram := statErr == nil && info.Mode().IsRegular(), buildInfoErr == nil
+	if isFile && !isGoProgram {
 		return fmt.Errorf("%s is not a Go program, so Gyre cannot simulate it: replace it by one that you build with "+
 			"gyre build, such as a fake of this server (only postgres and redis-server can run as they are)", path)
 	}

@@ -100,15 +100,9 @@ func (c *Campaign) Run(ctx context.Context) (*Result, error) {
 		return nil, err
 	}
 
-	// The search ends after c.For. Shrinking may take up to a fifth longer, or any time if the user has set no limit
-	// (c.Casual). A limit of 0 is none.
 	searchCtx, endSearch := withLimit(ctx, c.For)
 	defer endSearch()
-	shrinkLimit := c.For + min(c.For/5, maxShrinkGrace)
-	if c.Casual {
-		shrinkLimit = 0
-	}
-	shrinkCtx, endShrinking := withLimit(ctx, shrinkLimit)
+	shrinkCtx, endShrinking := withLimit(ctx, c.shrinkTimeLimit())
 	defer endShrinking()
 	c.shrinkCtx, c.endSearch = shrinkCtx, endSearch
 
@@ -122,10 +116,19 @@ func (c *Campaign) Run(ctx context.Context) (*Result, error) {
 	}
 	// Starved means that there were seeds to run, but time ran out before any had finished.
 	c.result.Starved = c.result.Seeds == 0 && c.Shard.Size(c.Count) > 0
-	if err == nil && ctx.Err() == nil {
+	if ranToEnd := err == nil && ctx.Err() == nil; ranToEnd { // so there is nothing to resume
 		err = c.journal.append(progress{Ended: true})
 	}
 	return c.finish(), err
+}
+
+// shrinkTimeLimit returns how long after the start of the campaign shrinking must stop, or 0 for no limit. It may go on
+// a little longer than the search, which ends after c.For, and for any time if the user has set no limit.
+func (c *Campaign) shrinkTimeLimit() time.Duration {
+	if c.Casual {
+		return 0
+	}
+	return c.For + min(c.For/5, maxShrinkGrace)
 }
 
 // A seedTrial is the run of a generated plan, and what the worker has found out about the causes of its violations.
@@ -138,13 +141,15 @@ type seedTrial struct {
 // results are taken in the order of the seeds: each failure is attributed to a cause, and the seed is then recorded in
 // the journal, from which an interrupted campaign resumes.
 func (c *Campaign) runSeeds(ctx context.Context) (err error) {
+	// The workers call Play concurrently, and Take gets the results in order. A resumed campaign has taken some already.
 	loop := harness.Hunt[seedTrial]{Count: c.Shard.Size(c.Count), Taken: c.result.Seeds}
 	if loop.Taken >= loop.Count {
 		return nil
 	}
 	loop.Play = func(n uint64) seedTrial {
 		t := seedTrial{c.try(ctx, c.generatePlan(c.Shard.Seed(c.First, n))), attempts{}}
-		// Triage is sequential, so the runs that it will ask for are done here, in parallel.
+		// Attributing a violation to a known cause takes further runs. Do them here, in parallel, and leave their results in
+		// t.attempts for triage, which is sequential.
 		for _, v := range t.violations() {
 			c.attribute(t.plan, v, t.attempts)
 		}
@@ -155,8 +160,11 @@ func (c *Campaign) runSeeds(ctx context.Context) (err error) {
 			return false
 		}
 		before := c.totals()
-		if err = c.tally(t.trial); err != nil || !c.triage(t.trial, t.attempts) {
+		if err = c.tally(t.trial); err != nil {
 			return false
+		}
+		if complete := c.triage(t.trial, t.attempts); !complete {
+			return false // the seed is not recorded, so a resumed campaign repeats it
 		}
 		c.result.Seeds++
 		c.result.Virtual += t.virtualTime()
@@ -183,7 +191,8 @@ func (t trial) violations() []*Violation {
 func (c *Campaign) noteOccurrence(cause Cause, r *Reproducer) {
 	r.Cause = cause.String()
 	id := finding.ID(r.Cause)
-	// A reproducer with an outcome means that the finding has occurred before.
+	// An earlier entry has an outcome if the finding has occurred before, and none if it was only recorded as fixed or
+	// stale.
 	if earlier := c.result.Reproducers[id]; earlier != nil && earlier.Outcome != nil {
 		return
 	}
@@ -191,8 +200,15 @@ func (c *Campaign) noteOccurrence(cause Cause, r *Reproducer) {
 	c.mu.Lock()
 	c.occurred = append(c.occurred, cause)
 	c.mu.Unlock()
-	switch f, _ := c.ledger.Lookup(r.Cause); {
-	case c.isReplay(): // there is no search to end
+	if !c.isReplay() { // a replay has no search to end
+		c.maybeEndSearch(r)
+	}
+}
+
+// maybeEndSearch ends the search, at once or soon, if the finding that r reproduces gives a reason to.
+func (c *Campaign) maybeEndSearch(r *Reproducer) {
+	f, _ := c.ledger.Lookup(r.Cause)
+	switch {
 	case len(c.occurred) == maxCauses:
 		c.notef("the search stopped at %d findings; if they are one bug, make its message less variable", maxCauses)
 		c.endSearch()

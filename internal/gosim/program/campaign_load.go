@@ -159,19 +159,20 @@ func (c *Campaign) ownFiles() (files []string, err error) {
 	return files, nil
 }
 
-// isOwnFinding reports whether p is a finding of the campaign's scenario. Several scenarios may share a corpus.
+// isOwnFinding reports whether p is a finding of the campaign's scenario. Several scenarios may share a corpus. It goes
+// by the best evidence that p has: the scenario file that it names, or else the scenario's name, or else its contents.
 func (c *Campaign) isOwnFinding(p *Plan) bool {
-	scenario := cmp.Or(c.Base.origin, c.Base.file)
+	isScenarioItself, namesScenarioFile := p.file == c.Base.file, p.origin != ""
 	switch {
-	case p.file == c.Base.file: // p is the scenario itself
+	case isScenarioItself:
 		return false
-	// p.origin is the scenario file in which p was found, if p names one. If that file exists, it decides.
-	case p.origin != "" && exists(p.origin):
-		return sameFile(p.origin, scenario)
-	case p.origin != "" || p.HasFoundName(): // The name of that file, or of p's own, has the scenario's name.
+	case namesScenarioFile && exists(p.origin):
+		// The campaign may itself run on a saved finding, whose origin is then the scenario.
+		return sameFile(p.origin, cmp.Or(c.Base.origin, c.Base.file))
+	case namesScenarioFile || p.HasFoundName(): // a file name such as kv-found-2.txt contains the scenario's
 		return p.ScenarioName() == c.Base.Name
 	}
-	return p.Like(c.Base) // Compare the hosts and expectations.
+	return p.Like(c.Base) // compares the hosts and expectations
 }
 
 func sameFile(a, b string) bool {

@@ -53,20 +53,12 @@ func (c *Campaign) isReplay() bool { return c.Base == nil }
 // to decide whether the bug is fixed. That may take half of the campaign's time.
 func (c *Campaign) replaySaved(ctx context.Context) {
 	for _, s := range c.saved {
-		// What this campaign saved before it was interrupted and resumed is still new to the user.
-		if s.Accepted == "" && slices.Contains(c.journal.resumedFiles(), s.Path) {
-			s.countsAsNew = true
-		}
-		c.symptoms[s.plan.Cause.Symptom] = true
-		// Tell the ledger that the finding is an old one. The cause of one that is not fully shrunk may still change.
-		if !s.countsAsNew && !s.plan.Cause.Unshrunk {
-			c.ledger.Register(s.Saved)
-		}
+		c.registerSaved(s)
 	}
 
-	// Run them all, and record those that fail again.
 	trials := make([]trial, len(c.saved))
-	c.runInParallel(ctx, len(c.saved), func(i int) *Plan { return c.saved[i].planToRun() }, func(i int, t trial) bool {
+	planOf := func(i int) *Plan { return c.saved[i].planToRun() }
+	c.runInParallel(ctx, len(c.saved), planOf, func(i int, t trial) (more bool) {
 		trials[i] = t
 		c.reportReplayed("saved findings", i+1, len(c.saved))
 		return true
@@ -77,13 +69,25 @@ func (c *Campaign) replaySaved(ctx context.Context) {
 		}
 	}
 
-	// Search around the others.
 	ctx, cancel := withLimit(ctx, c.For/2)
 	defer cancel()
 	for i, s := range c.saved {
 		if !s.reproducedBy(trials[i]) {
 			c.verifyFix(ctx, s, trials[i])
 		}
+	}
+}
+
+// registerSaved makes a saved finding known to the campaign, so that another occurrence is not reported as a new
+// finding. There are two exceptions: one that the user has yet to see, because this campaign saved it before it was
+// interrupted, and one that is not fully shrunk, whose cause may still change.
+func (c *Campaign) registerSaved(s *savedFinding) {
+	if s.Accepted == "" && slices.Contains(c.journal.resumedFiles(), s.Path) {
+		s.countsAsNew = true
+	}
+	c.symptoms[s.plan.Cause.Symptom] = true
+	if !s.countsAsNew && !s.plan.Cause.Unshrunk {
+		c.ledger.Register(s.Saved)
 	}
 }
 
@@ -187,19 +191,21 @@ const neighbors = 24
 // change in the programs shifts their timing and their random choices, so the same faults may just miss the bug.
 // Therefore variants with the same faults at other times and with other seeds are run, too.
 func (c *Campaign) verifyFix(ctx context.Context, saved *savedFinding, t trial) {
-	if f, _ := c.ledger.Lookup(saved.Cause); f.State != "" && f.State.Occurred() {
+	if c.hasOccurred(saved.Cause) {
 		return // another file has shown the same finding
 	}
-	if t.err != nil && !t.canceled() && !t.hitLimit() {
+	if cannotRun := t.err != nil && !t.canceled() && !t.hitLimit(); cannotRun {
 		c.noteFileError(fmt.Errorf("%s: %w", saved.Path, t.err))
 		return
 	}
-	if !saved.plan.IsFinding() && !saved.plan.HasFoundName() && c.isReplay() {
+	isPlainScenario := !saved.plan.IsFinding() && !saved.plan.HasFoundName()
+	if isPlainScenario && c.isReplay() {
 		c.noteFileError(fmt.Errorf("%s is a scenario, and no saved finding (run it with: %s)", saved.Path,
 			RunCommand(saved.Path)))
 		return
 	}
 
+	// A finding is stale if its runs prove nothing, as when the scenario has changed since it was saved.
 	whyStale := cmp.Or(saved.misfit, t.whyInconclusive())
 	failure, passed := c.runVariants(ctx, saved)
 	if failure != nil {
@@ -207,8 +213,8 @@ func (c *Campaign) verifyFix(ctx context.Context, saved *savedFinding, t trial) 
 		return
 	}
 
-	// Nothing has failed. That counts as a fix only if the file still fits the scenario and every run was conclusive.
-	if whyStale == "" && passed < neighbors {
+	// No variant has failed. That shows a fix only if each of them reached a verdict.
+	if allPassed := passed >= neighbors; whyStale == "" && !allPassed {
 		whyStale = fmt.Sprintf("only %d of the %d runs around it reached a verdict in time", passed, neighbors)
 	}
 	c.recordFixedOrStale(saved, whyStale)
@@ -299,9 +305,13 @@ func (p *Plan) neighbor(i int) *Plan {
 	if p.HasCluster() {
 		return p.clusterNeighbor(i)
 	}
-	const unshifted, maxShift, magnitudes = 8, 8 * sim.Second, 12
+	const (
+		unshifted  = 8 // below this i, a variant with another seed keeps the times of its faults
+		maxShift   = 8 * sim.Second
+		magnitudes = 12 // the limit of the shift halves with every second variant, and starts over after so many values
+	)
 	variant, rng := p.clone(), (p.Seed + sim.Seed(i)).Stream("neighbor")
-	reseeded := i%2 == 1 || len(p.Steps) == 0
+	reseeded := i%2 == 1 || len(p.Steps) == 0 // without faults there is nothing to shift
 	if reseeded {
 		variant.Seed += sim.Seed(i + 1)
 	}
@@ -309,19 +319,23 @@ func (p *Plan) neighbor(i int) *Plan {
 		return variant
 	}
 
-	// Shift all faults together by up to limit, which halves with every second variant, and add some jitter to each.
-	limit := maxShift >> (i / 2 % magnitudes)
-	shift, previous := rng.Between(0, 2*limit)-limit, sim.Time(0)
-	for k := range variant.Steps {
-		d := &variant.Steps[k]
-		offset := shift + rng.Between(0, limit/4)
-		offset = offset / sim.Millisecond * sim.Millisecond // in whole milliseconds
-		d.At = max(previous, d.At.Add(offset))              // Keep the order of the faults.
-		previous = d.At
-	}
+	shiftSteps(&rng, variant.Steps, maxShift>>(i/2%magnitudes))
 	// If a fault has left the period in which the scenario allows it, change only the seed.
 	if p.hasOnlyAllowedFaults() && !variant.hasOnlyAllowedFaults() {
 		variant.Steps, variant.Seed = p.Steps, p.Seed+sim.Seed(i+1)
 	}
 	return variant
+}
+
+// shiftSteps moves all steps together by a random time of up to limit, in either direction, and delays each by up to a
+// quarter of limit more. It moves them by whole milliseconds, and keeps their order.
+func shiftSteps(rng *sim.Stream, steps []harness.Directive, limit sim.Duration) {
+	shift, previous := rng.Between(0, 2*limit)-limit, sim.Time(0)
+	for k := range steps {
+		d := &steps[k]
+		offset := shift + rng.Between(0, limit/4)
+		offset = offset / sim.Millisecond * sim.Millisecond
+		d.At = max(previous, d.At.Add(offset))
+		previous = d.At
+	}
 }

@@ -14,19 +14,22 @@ import (
 
 // triage attributes each violation of a run to a cause that has occurred before, or else shrinks and saves it as a new
 // finding. It reports false if time ran out before that was done, so that the run must be repeated when the campaign is
-// resumed. tried caches the results of attribute; it is nil unless the plan was generated from a seed.
+// resumed.
+//
+// For a plan that was generated from a seed, tried holds the attributions that its worker has tested already, and the
+// seed is counted for each finding that it shows. For any other plan tried is nil.
 func (c *Campaign) triage(t trial, tried attempts) (complete bool) {
 	generated := tried != nil
 	if !generated {
 		tried = attempts{}
 	}
 	for _, v := range t.violations() {
-		cause, ok := c.attribute(t.plan, v, tried)
-		if !ok {
-			cause, ok = c.shrinkAndSave(t, v)
-		}
-		if !ok {
-			return false
+		cause, occurredBefore := c.attribute(t.plan, v, tried)
+		if !occurredBefore {
+			cause, complete = c.shrinkAndSave(t, v)
+			if !complete {
+				return false
+			}
 		}
 		if generated {
 			c.result.Reproducers[finding.ID(cause.String())].Seeds++
@@ -76,7 +79,7 @@ func (t trial) shows(symptom string) bool { return t.err == nil && t.violationWi
 
 // shrinkAndSave shrinks violation v of run t to learn its cause: its symptom and the kinds of faults that it needs. It
 // saves the result as a finding, unless that cause has occurred already or the user has accepted it. complete is false
-// if time ran out during shrinking, unless the cause reached by then is one of these two kinds.
+// if the run must be examined again, because time ran out during shrinking.
 func (c *Campaign) shrinkAndSave(t trial, v *Violation) (cause Cause, complete bool) {
 	outcome := *t.Outcome
 	outcome.Violation = v
@@ -100,20 +103,27 @@ func (c *Campaign) shrinkAndSave(t trial, v *Violation) (cause Cause, complete b
 			t.plan.Seed)
 		return cause, false
 	}
-	if earlier, _ := c.ledger.Lookup(cause.String()); earlier.State != "" && earlier.State.Occurred() {
-		return cause, true // this campaign has reported it already
+	if c.hasOccurred(cause.String()) {
+		return cause, true
 	}
 
 	// This is the first occurrence. Once the ledger has it, it can tell whether the user has accepted the finding.
 	reproducer := &Reproducer{Finding: f}
 	c.ledger.Observe(occurrenceOf(reproducer, cause))
-	if state, _ := c.ledger.Lookup(cause.String()); state.State == finding.Known {
+	entry, _ := c.ledger.Lookup(cause.String())
+	if isAccepted := entry.State == finding.Known; isAccepted {
 		c.noteOccurrence(cause, reproducer)
 		return cause, true
 	}
 
 	c.saveAndReport(reproducer, cause, draftPath)
 	return cause, !f.Stopped
+}
+
+// hasOccurred reports whether a run of this campaign has shown the finding with the given cause.
+func (c *Campaign) hasOccurred(cause string) bool {
+	entry, _ := c.ledger.Lookup(cause)
+	return entry.State != "" && entry.State.Occurred()
 }
 
 // saveAndReport saves a new finding, whose draft is at draftPath if it has one. It notes the file in the journal, for a

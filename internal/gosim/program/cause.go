@@ -136,17 +136,22 @@ const maxSymptomMessage = 200
 // symptomOf returns what the violations of one bug have in common, whatever the seed: the property, and the message
 // without the numbers, identifiers and host names in it.
 func (p *Plan) symptomOf(v *Violation) string {
-	message := p.identifyingMessage(v)
-	// Replace each word that varies between runs by N, and then each series of such words by a single N.
+	message := p.maskData(p.identifyingMessage(v))
+	message = strings.ToValidUTF8(message[:min(len(message), maxSymptomMessage)], "") // the cut may split a character
+	symptom := strings.TrimSuffix(v.Property+": "+message, ": ")                      // the message may be empty
+	return strings.Join(strings.Fields(symptom), " ")
+}
+
+// maskData replaces the words of a message that may vary between runs by N: those with a digit, and the names of hosts
+// that run the same command as another. A series of such words, as in a date or a list, becomes a single N.
+func (p *Plan) maskData(message string) string {
 	message = dataWord.ReplaceAllStringFunc(message, func(word string) string {
 		if strings.ContainsFunc(word, unicode.IsDigit) || p.hasSiblings(word) {
 			return "N"
 		}
 		return word
 	})
-	message = dataRun.ReplaceAllString(message, "N")
-	message = strings.ToValidUTF8(message[:min(len(message), maxSymptomMessage)], "")
-	return strings.Join(strings.Fields(strings.TrimSuffix(v.Property+": "+message, ": ")), " ")
+	return dataRun.ReplaceAllString(message, "N")
 }
 
 var (

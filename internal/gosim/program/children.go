@@ -45,25 +45,33 @@ func (w *world) colocated(h *host) []sim.NodeID {
 func (p *process) registerChild(pid int) int {
 	w, machine := p.world, p.host.machine
 	machine.children++
-	if machine.children > maxChildren {
+	number := machine.children
+	if number > maxChildren {
 		abortRun("starting programs", fmt.Errorf("%s has started more than %d", machine.name, maxChildren))
 	}
 	// Tell the parent that it is not alone on its machine, and which number it has there.
 	p.control.SetProcessIndex(p.number(), p.host.parent)
-	if err := proctree.Available(); err != nil {
+	if err := proctree.Available(); err != nil { // children are tracked through /proc
 		abortRun("starting a program", err)
 	}
-	number := machine.children
-	// Wait until the child has connected to the simulator's listener, or turns out to be native.
+	if w.awaitJoinRequest(pid) {
+		w.addChildHost(p, pid)
+	} else {
+		p.awaitNativeChildren()
+	}
+	return number
+}
+
+// awaitJoinRequest waits until the OS process pid has connected to the simulator, and reports whether it has. It gives
+// up if the process has ended or was not built by Gyre, or after stepTimeout.
+func (w *world) awaitJoinRequest(pid int) bool {
 	for began := time.Now(); w.isSimulated(pid) && time.Since(began) < stepTimeout; proctree.Pause(joinPoll) {
 		w.abortIfCanceled()
 		if slices.Contains(w.joinListener.Pending(), pid) {
-			w.addChildHost(p, pid)
-			return number
+			return true
 		}
 	}
-	p.awaitNativeChildren()
-	return number
+	return false
 }
 
 // number returns the number of the program on its machine. The main program is 0.
@@ -87,9 +95,8 @@ func (w *world) isSimulated(pid int) bool {
 	return w.builtByGyre[name]
 }
 
-// addChildHost adds a simulator node for pid, a child process of p that has connected to the simulator, and schedules
-// its start. The child inherits the links and partitions of its parent's machine, and has fast local links to the
-// programs on that machine.
+// addChildHost adds a simulator node for pid, a child process of p that has connected to the simulator. It links the
+// node to all others and schedules its start.
 func (w *world) addChildHost(p *process, pid int) {
 	w.joinListener.Claim(pid)
 	machine := p.host.machine
@@ -116,7 +123,15 @@ func (w *world) addChildHost(p *process, pid int) {
 		return child.proc
 	})
 
-	// Link the child to every other host.
+	w.linkChild(child)
+	w.traceEvent("starts "+child.group.Command, machine.id)
+	w.timeline.Add(w.Now(), func() { w.Start(child.id) })
+}
+
+// linkChild connects the node of a new child process to all others. It inherits the links and partitions of its
+// machine, and has fast local links to the programs on that machine.
+func (w *world) linkChild(child *host) {
+	machine := child.machine
 	for _, other := range w.hosts {
 		if other == child { // it is the last in the list
 			break
@@ -135,8 +150,6 @@ func (w *world) addChildHost(p *process, pid int) {
 			w.Cut(other.id, child.id)
 		}
 	}
-	w.traceEvent("starts "+child.group.Command, machine.id)
-	w.timeline.Add(w.Now(), func() { w.Start(child.id) })
 }
 
 // wakeColocated gives the other programs on h's machine an empty input, so that they recheck what they are blocked
@@ -175,22 +188,22 @@ func (w *world) killChildren(h *host) {
 // given machine or, if machineID is 0, the caller's machine and then all others.
 //
 // If there is such a program, both results are its ID. Otherwise found is 0, and fallback is a program to which the
-// dial can be sent in order to be refused. That is the given machine's main program, unless there is none or it is the
-// caller. Then it is the first other program that was searched.
+// dial can be sent in order to be refused, preferably the given machine's main program.
 func (w *world) findListener(caller *process, machineID sim.NodeID, port uint64) (found, fallback sim.NodeID) {
+	const anyMachine = 0
 	fallback = machineID
-	// The first pass covers the caller's machine, and the second (nil) covers every machine.
-	for _, scope := range []*host{caller.host.machine, nil} {
+	for _, ownMachineOnly := range []bool{true, false} {
 		for _, h := range w.hosts {
-			outOfScope := scope != nil && h.machine != scope
-			wrongMachine := machineID != 0 && h.machine.id != machineID
-			if h.proc == caller || outOfScope || wrongMachine {
+			inThisPass := !ownMachineOnly || h.machine == caller.host.machine
+			onWantedMachine := machineID == anyMachine || h.machine.id == machineID
+			if isCandidate := h.proc != caller && inThisPass && onWantedMachine; !isCandidate {
 				continue
 			}
 			if w.Up(h.id) && h.proc.ports[port] {
 				return h.id, h.id
 			}
-			if needsFallback := fallback == 0 || fallback == caller.host.id; needsFallback {
+			// The fallback must be a program other than the caller. If it is not, take the first candidate.
+			if fallback == anyMachine || fallback == caller.host.id {
 				fallback = h.id
 			}
 		}

@@ -40,27 +40,35 @@ func (p *Plan) runConfig(seed uint64) overlay.RunConfig {
 // so that hosts started together do not read identical times. The host keeps its old offset if the new one would move
 // its clock backwards.
 func (w *world) assignClockOffset(h *host, seed uint64) {
-	// slots is the number of possible offsets, one per microsecond. They stay below the lowest link latency, so that no
-	// message appears to arrive before it was sent. That limit is exceeded only if the hosts would not all get one.
-	slots := defaultLink.Latency
-	for _, l := range w.plan.Links {
-		slots = min(slots, l.Latency)
-	}
-	const lead = 5 // microseconds by which reading the clock may advance a program's time
-	slots = max(slots-lead, sim.Duration(len(w.plan.Cast())))
+	count := w.clockOffsetCount()
 	// Starting at an offset that the seed selects, take the first one that is free.
-	for i := range uint64(slots) {
-		slot := (seed>>1 + i) % uint64(slots)
-		offset := time.Duration(1+slot) * time.Microsecond
+	first := seed >> 1 // halved, so that the sum below cannot overflow
+	for i := range count {
+		offset := time.Duration(1+(first+i)%count) * time.Microsecond
 		taken := slices.ContainsFunc(w.hosts, func(other *host) bool { return other != h && other.clockOffset == offset })
-		if !taken {
-			lastReading := h.stopped.Add(lead * time.Microsecond) // by the host's previous program
-			if w.clock().Add(offset).After(lastReading) {
-				h.clockOffset = offset
-			}
-			return
+		if taken {
+			continue
 		}
+		lastReading := h.stopped.Add(maxClockLead * time.Microsecond) // by the host's previous program
+		if w.clock().Add(offset).After(lastReading) {
+			h.clockOffset = offset
+		}
+		return
 	}
+}
+
+// maxClockLead is the number of microseconds by which reading the clock may advance a program's time.
+const maxClockLead = 5
+
+// clockOffsetCount returns how many clock offsets there are, one per microsecond. They stay below the lowest latency of
+// a link, so that no message appears to arrive before it was sent, unless that would leave a host without an offset.
+func (w *world) clockOffsetCount() uint64 {
+	lowestLatency := defaultLink.Latency // a sim.Duration counts microseconds
+	for _, l := range w.plan.Links {
+		lowestLatency = min(lowestLatency, l.Latency)
+	}
+	hostCount := len(w.plan.Cast())
+	return uint64(max(lowestLatency-maxClockLead, sim.Duration(hostCount)))
 }
 
 // clock returns the time on the host's clock, not counting skew faults.

@@ -25,19 +25,18 @@ const (
 // StatesMax limits how many crash states of a disk are enumerated for one power loss.
 const StatesMax = 1000
 
-// crashStates enumerates up to StatesMax distinct states that a power loss could leave. Each says how much of
-// every journal entry persisted. Likely states come first: nothing; the data of one file, or of all but one, since
-// Linux writes back file by file; all but one change; prefixes of the journal, possibly with a torn last write;
-// and then arbitrary subsets. Saved scenarios refer to states by index, so the order must not change.
+// crashStates enumerates up to StatesMax distinct states that a power loss could leave, the likely ones first. Each
+// says how much of every entry of the journal of unsynced changes persisted. Saved scenarios refer to states by index,
+// so the order must not change.
 func (d *disk) crashStates() [][]persisted {
 	n := len(d.journal)
 	var all [][]persisted
 	seen := map[string]bool{}
-	// add records the state in which pick(i) of journal entry i persisted, and reports whether there is room for more.
-	add := func(pick func(i int) persisted) (more bool) {
+	// add records the state in which partOf(i) of journal entry i persisted, and reports whether there is room for more.
+	add := func(partOf func(i int) persisted) (hasRoom bool) {
 		parts := make([]persisted, n)
 		for i := range parts {
-			parts[i] = pick(i)
+			parts[i] = partOf(i)
 		}
 		d.normalizeCrashState(parts)
 		if !seen[string(parts)] {
@@ -46,46 +45,60 @@ func (d *disk) crashStates() [][]persisted {
 		}
 		return len(all) < StatesMax
 	}
-	// prefix describes a state in which the first entries persisted fully, the next one as given, and the rest not at
-	// all.
-	prefix := func(count int, then persisted) func(int) persisted {
-		return func(i int) persisted {
-			switch {
-			case i < count:
-				return persistedAll
-			case i == count:
-				return then
-			}
-			return persistedNone
-		}
-	}
 
-	more := add(prefix(0, persistedNone))
+	// Nothing persists.
+	hasRoom := add(persistedUpTo(0, persistedNone))
+
+	// The data of one file persists, or that of all but one, since Linux writes back file by file.
 	for _, dirty := range d.dirtyFiles() {
 		onlyThisFile := func(i int) persisted { return d.journal[i].persistedIf(d.journal[i].file == dirty) }
 		allOtherFiles := func(i int) persisted { return d.journal[i].persistedIf(d.journal[i].file != dirty) }
-		more = more && add(onlyThisFile) && add(allOtherFiles)
+		hasRoom = hasRoom && add(onlyThisFile) && add(allOtherFiles)
 	}
 
-	for omitted := 0; omitted < n && more; omitted++ {
-		more = add(func(i int) persisted {
-			if i == omitted {
-				return persistedNone
-			}
-			return persistedAll
-		})
+	// All but one change persists.
+	for omitted := 0; omitted < n && hasRoom; omitted++ {
+		hasRoom = add(persistedExcept(omitted))
 	}
 
-	for count := 0; count < n && more; count++ {
-		more = add(prefix(count, persistedAll)) && add(prefix(count, persistedHead)) && add(prefix(count, persistedTail))
+	// A prefix of the journal persists, whose last write may be torn.
+	for last := 0; last < n && hasRoom; last++ {
+		hasRoom = add(persistedUpTo(last, persistedAll)) &&
+			add(persistedUpTo(last, persistedHead)) &&
+			add(persistedUpTo(last, persistedTail))
 	}
 
-	// Bit i of subset says whether entry i persisted: 0 is persistedNone, and 1 is persistedAll.
+	// Any subset persists. Bit i of subset is the part of entry i: 0 is persistedNone, and 1 is persistedAll.
 	const maxSubsetBits = 20
-	for subset := 0; subset < 1<<min(n, maxSubsetBits) && more; subset++ {
-		more = add(func(i int) persisted { return persisted(subset >> i & 1) })
+	for subset := 0; subset < 1<<min(n, maxSubsetBits) && hasRoom; subset++ {
+		hasRoom = add(func(i int) persisted { return persisted(subset >> i & 1) })
 	}
 	return all
+}
+
+// persistedUpTo describes a crash state by how much of journal entry i persisted: all of those before last, lastPart of
+// that one, and nothing of the later ones.
+func persistedUpTo(last int, lastPart persisted) func(i int) persisted {
+	return func(i int) persisted {
+		switch {
+		case i < last:
+			return persistedAll
+		case i == last:
+			return lastPart
+		}
+		return persistedNone
+	}
+}
+
+// persistedExcept describes a crash state by how much of journal entry i persisted: nothing of the omitted one, and all
+// of every other.
+func persistedExcept(omitted int) func(i int) persisted {
+	return func(i int) persisted {
+		if i == omitted {
+			return persistedNone
+		}
+		return persistedAll
+	}
 }
 
 // dirtyFiles returns the files that have changes in the journal, in order of their first change.
@@ -119,22 +132,26 @@ func (d *disk) normalizeCrashState(parts []persisted) {
 	d.dropChangesOfUnnamedFiles(parts)
 }
 
-// dropImpossibleChanges corrects the parts of a crash state that cannot have persisted in that way. Changes lost to a
-// failed sync never persist, and only writes that span sectors can be torn. On ext4 metadata persists in order, so
-// losing one change of it loses all later ones.
+// dropImpossibleChanges corrects a candidate state of the disk after a power loss, in which parts[i] says how much of
+// journal entry i persisted. Changes lost to a failed sync never persist, and only writes that span sectors can be
+// torn. On ext4, losing a change of metadata loses all later ones, and losing a resize loses the file's later writes.
 func (d *disk) dropImpossibleChanges(parts []persisted) {
-	metadataIntact, resizeLost := true, map[*file]bool{} // after a lost resize, the file's later data is lost too
+	isExt4 := !d.strict
+	metadataLost, resizeLost := false, map[*file]bool{}
 	for i := range d.journal {
 		c := &d.journal[i]
-		isMetadata, isTorn := c.data == nil, parts[i] == persistedHead || parts[i] == persistedTail
+		isMetadata := c.data == nil
+		followsLoss := isMetadata && metadataLost || !isMetadata && resizeLost[c.file]
+		isTorn := parts[i] == persistedHead || parts[i] == persistedTail
 		switch {
-		case c.lost, isMetadata && !metadataIntact, !isMetadata && resizeLost[c.file]:
+		case c.lost || followsLoss:
 			parts[i] = persistedNone
 		case isTorn && c.tearOffset() == 0: // the write cannot be torn
 			parts[i] = persistedAll
 		}
-		if isMetadata && parts[i] == persistedNone && !d.strict {
-			metadataIntact, resizeLost[c.file] = false, true
+		if isExt4 && isMetadata && parts[i] == persistedNone {
+			metadataLost = true
+			resizeLost[c.file] = true // c.file is nil unless c is a resize
 		}
 	}
 }
@@ -192,25 +209,17 @@ func (c *change) tearOffset() int {
 }
 
 // applyPowerLoss simulates a power loss. parts[i] says how much of entry i of the journal of unsynced changes reaches
-// the disk: all, nothing, or the head or tail of a torn write. The rest is discarded, and the host's directory is
-// rebuilt from what is durable. It returns descriptions of what was lost, for the trace.
+// the disk: all, nothing, or the head or tail of a torn write. The rest is discarded, and the host's files, in its
+// directory and outside it, are rebuilt from what is durable. It returns descriptions of what was lost, for the trace.
 func (d *disk) applyPowerLoss(parts []persisted) (lost []string, err error) {
 	lostBytes := map[*file]int{}
 	var damaged []*file // the keys of lostBytes, in order
 	for i, part := range parts {
 		c := &d.journal[i]
-		from, to := 0, len(c.data) // the range of c.data that persists
-		switch part {
-		case persistedNone:
-			to = 0
-		case persistedHead:
-			to = c.tearOffset()
-		case persistedTail:
-			from = c.tearOffset()
-		}
+		from, to := c.persistedRange(part)
 		if part != persistedNone {
 			err = errors.Join(err, d.persist(c, from, to))
-		} else if c.data == nil { // a change of metadata
+		} else if isMetadata := c.data == nil; isMetadata {
 			lost = append(lost, c.String())
 		}
 		if missing := len(c.data) - (to - from); missing > 0 {
@@ -228,7 +237,21 @@ func (d *disk) applyPowerLoss(parts []persisted) (lost []string, err error) {
 	}
 
 	d.journal, d.dirtyBytes = nil, 0
-	return lost, errors.Join(err, d.rebuildLiveDir(), d.restoreOutside())
+	err = errors.Join(err, d.rebuildLiveDir(), d.restoreOutside())
+	return lost, err
+}
+
+// persistedRange returns the range of c.data that reaches the disk if the given part of c persists.
+func (c *change) persistedRange(part persisted) (from, to int) {
+	switch part {
+	case persistedNone:
+		return 0, 0
+	case persistedHead:
+		return 0, c.tearOffset()
+	case persistedTail:
+		return c.tearOffset(), len(c.data)
+	}
+	return 0, len(c.data)
 }
 
 // rebuildLiveDir replaces the contents of the host's directory by what is durable. Files keep their modification times.
@@ -271,29 +294,22 @@ func (c *change) String() string {
 // were durable. It registers the new inodes in d.inodes. A file that was already restored under another name becomes a
 // hard link.
 func (d *disk) restore(f *file, path string) (err error) {
+	isRestored, isSymlink := f.links > 0, f.mode&fs.ModeSymlink != 0
 	switch {
-	case f.links > 0: // it has been restored under another name
+	case isRestored:
 		return os.Link(d.realPath(f.path()), path)
 	case f.mode.IsDir():
-		if f != d.root {
-			err = os.Mkdir(path, 0o777)
-		}
-		f.names = map[string]*file{}
-		for _, name := range slices.Sorted(maps.Keys(f.durableNames)) {
-			child := f.durableNames[name]
-			err = errors.Join(err, d.restore(child, filepath.Join(path, name)))
-			f.link(name, child)
-		}
-	case f.mode&fs.ModeSymlink != 0:
-		err = os.Symlink(f.data, path) // for a link, f.data is the target
-	case !f.mode.IsRegular(): // a socket, on which nobody listens any more
+		err = d.restoreDir(f, path)
+	case isSymlink:
+		target := f.data
+		err = os.Symlink(target, path)
+	case f.mode.IsRegular():
+		err = d.restoreContents(f, path)
+	default: // a socket, on which nobody listens any more
 		return nil
-	case f.data == "": // nothing of its contents is durable
-		err = os.WriteFile(path, nil, 0o600)
-	default: // f.data names the copy of its durable contents
-		err = copyFile(path, filepath.Join(d.durableDir, f.data))
 	}
 
+	// The file has a new inode. If it lies outside the host's directory, that is the inode of the host's own copy.
 	info, statErr := os.Lstat(d.ownCopyPath(path))
 	if err = errors.Join(err, statErr); err != nil {
 		return err
@@ -301,8 +317,31 @@ func (d *disk) restore(f *file, path string) (err error) {
 	f.size = info.Size()
 	d.inodes[overlay.Inode(info)] = f
 	// The root was not recreated. For a link, Chmod and Chtimes would change its target.
-	if f == d.root || f.mode&fs.ModeSymlink != 0 {
+	if f == d.root || isSymlink {
 		return nil
 	}
 	return errors.Join(os.Chmod(path, f.mode.Perm()), os.Chtimes(path, f.time, f.time))
+}
+
+// restoreDir recreates the directory dir at path, unless it is the root, and restores each of its durable entries.
+func (d *disk) restoreDir(dir *file, path string) (err error) {
+	if dir != d.root {
+		err = os.Mkdir(path, 0o777)
+	}
+	dir.names = map[string]*file{}
+	for _, name := range slices.Sorted(maps.Keys(dir.durableNames)) {
+		child := dir.durableNames[name]
+		err = errors.Join(err, d.restore(child, filepath.Join(path, name)))
+		dir.link(name, child)
+	}
+	return err
+}
+
+// restoreContents writes the durable contents of the regular file f to path, or an empty file if it has none.
+func (d *disk) restoreContents(f *file, path string) error {
+	durableCopy := f.data
+	if durableCopy == "" {
+		return os.WriteFile(path, nil, 0o600)
+	}
+	return copyFile(path, filepath.Join(d.durableDir, durableCopy))
 }

@@ -78,8 +78,10 @@ type crashBatch struct {
 	untried []Failure // their other states; only After and State are set
 }
 
-// runFirstStates runs state 0 of up to count crash points, from start on, of the power loss at p.Steps[step], and adds
-// the runs to result.
+// runFirstStates begins to explore the power loss at p.Steps[step] for up to count crash points, from start on. A crash
+// point is the number of the disk operation during which the power fails. Each can leave the disk in several states,
+// and only a run tells how many. So it runs state 0 of each point, adds those runs to result, and returns the other
+// states as a batch that remains to be tried. It stops at the first point that the program does not reach.
 func (p *Plan) runFirstStates(step, start, count int, progress func(), result *Recovery) (crashBatch, error) {
 	var batch crashBatch
 	runPoint := func(k int) runResult { return p.runCrashState(step, start+k, 0) }
@@ -90,9 +92,10 @@ func (p *Plan) runFirstStates(step, start, count int, progress func(), result *R
 		}
 		point := start + batch.points
 		stateCount, operationNeverCame := run.crashStateCount(step)
-		// The directive's own crash point counts even if its disk operation never came.
-		pastLastOperation := operationNeverCame && point > p.Steps[step].Count
-		if pastLastOperation || stateCount == 0 {
+		// The point that the scenario itself names is explored even if its disk operation never came.
+		isLaterThanWritten := point > p.Steps[step].Count
+		powerNeverFailed := stateCount == 0
+		if operationNeverCame && isLaterThanWritten || powerNeverFailed {
 			batch.isLast = true
 			break
 		}

@@ -93,24 +93,28 @@ func (l *RunLog) format(e *loggedEvent) string {
 	return strings.TrimSpace(fmt.Sprintf("%s %s %s %s", e.at, l.names[e.node-1], e.what, payload))
 }
 
-// Again checks determinism by running the plan of the log a second time. first is the outcome of the logged run. It
-// returns "" if the digests match, and otherwise says where the two runs part.
+// Again checks determinism by running p a second time. l is the log of the first run, and first is its outcome. It
+// returns "" if the digests of the two runs match, and otherwise describes the first event in which they differ.
 func (l *RunLog) Again(p *Plan, first *Outcome) (string, error) {
-	secondLog := &RunLog{names: l.names, first: l}
+	secondLog := &RunLog{names: l.names, first: l} // it compares each event with the one in l
 	second, err := Run(p, secondLog)
 	if err != nil || second.Digest == first.Digest {
 		return "", err
 	}
-	var expected *loggedEvent
-	if secondLog.count < len(l.events) {
-		expected = &l.events[secondLog.count]
+
+	// Find the event that follows the common ones in each run. It is nil if the run's log ends there.
+	common := secondLog.count
+	var inFirst *loggedEvent
+	if common < len(l.events) {
+		inFirst = &l.events[common]
 	}
-	if expected == nil && secondLog.differ == nil {
+	inSecond := secondLog.differ
+	if inFirst == nil && inSecond == nil {
 		return fmt.Sprintf("  the first %d events of the hosts' main programs are the same;\n"+
-			"  the difference comes later, or is in a child process or in the schedule of goroutines", secondLog.count), nil
+			"  the difference comes later, or is in a child process or in the schedule of goroutines", common), nil
 	}
-	d := harness.Difference{One: l.format(expected), Other: l.format(secondLog.differ)}
-	return fmt.Sprintf("%s\n  The %d events before are the same.", &d, secondLog.count), nil
+	d := harness.Difference{One: l.format(inFirst), Other: l.format(inSecond)}
+	return fmt.Sprintf("%s\n  The %d events before are the same.", &d, common), nil
 }
 
 // Again checks determinism by running the plan a second time, with the given observers. first is the outcome of the

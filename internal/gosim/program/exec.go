@@ -27,7 +27,8 @@ func (p *process) finishExec(out *sim.Outbox[Message]) {
 	listener, pid := p.world.joinListener, p.cmd.Process.Pid
 	for began := time.Now(); !listener.IsWaiting(pid); proctree.Pause(joinPoll) {
 		p.world.abortIfCanceled()
-		if state, ok := proctree.Find(pid); !ok || state.Exited || time.Since(began) > stepTimeout {
+		state, found := proctree.Find(pid)
+		if hasDied := !found || state.Exited; hasDied || time.Since(began) > stepTimeout {
 			p.handleExit(out, "")
 			return
 		}
@@ -35,8 +36,8 @@ func (p *process) finishExec(out *sim.Outbox[Message]) {
 	listener.Claim(pid)
 	p.collectOutput(out)
 	p.host.execing = p
-	// The argument is the delay until the restart.
-	out.Exit(0)
+	const restartAtOnce = 0
+	out.Exit(restartAtOnce)
 }
 
 // adoptExecProcess lets a booting host take over the OS process in which its previous program called exec. It reports

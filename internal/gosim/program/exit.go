@@ -50,6 +50,7 @@ func (p *process) handleExit(out *sim.Outbox[Message], why string) {
 		out.Note(Message{Output, string(p.output.line)})
 		p.output.line = nil
 	}
+	// Wait has had no effect on a process that another program started, since only the parent can reap it.
 	if isChild := p.host.pid != 0; isChild {
 		overlay.AwaitExit(p.host.pid, stepTimeout)
 		why = cmp.Or(why, "ended") // only its parent learns the exit status
@@ -57,15 +58,19 @@ func (p *process) handleExit(out *sim.Outbox[Message], why string) {
 		why, p.exit = p.cmd.ProcessState.String(), classifyExit(p.cmd.ProcessState)
 	}
 	out.Note(Message{Exit, why})
-	// Exit takes the delay until the restart, or -1 for no restart.
-	if p.restartPeriod > 0 {
-		out.Exit(max(0, p.began.Add(p.restartPeriod).Sub(p.world.Now())))
-	} else {
-		out.Exit(-1)
-	}
+	out.Exit(p.restartDelay())
+
 	p.release()
-	p.world.killChildren(p.host)  // if it was the main program, as in a container
+	p.world.killChildren(p.host)  // as in a container, the end of a machine's main program ends all others there
 	p.world.wakeColocated(p.host) // another program on the machine may be waiting for this exit
+}
+
+// restartDelay returns the time from now until the program's next periodic start, or -1 if it is not restarted.
+func (p *process) restartDelay() sim.Duration {
+	if p.restartPeriod <= 0 {
+		return -1
+	}
+	return max(0, p.began.Add(p.restartPeriod).Sub(p.world.Now()))
 }
 
 // kill ends the process with SIGKILL and releases its resources. It does nothing if p is nil or has already ended.

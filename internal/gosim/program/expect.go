@@ -169,12 +169,13 @@ func (h *host) rememberOutput(line string) {
 // has ended count.
 func (w *world) matchOutput(h *host, line string) {
 	for _, e := range w.plan.Expect {
-		early := w.Now() < w.faultsEnd && (e.Kind == kindSays || e.Kind == kindRests)
-		if w.patterns[e] == nil || !w.patterns[e].MatchString(line) || e.isRefusal(line) {
+		matches := w.patterns[e] != nil && w.patterns[e].MatchString(line)
+		if !matches || e.isRefusal(line) { // for "expect progress", an aborted operation is no answer
 			continue
 		}
-		w.recordMatch(e, h)
-		if early {
+		w.recordMatch(e, h) // even an early line, so that a report can point it out
+		countsOnlyAfterFaults := e.Kind == kindSays || e.Kind == kindRests
+		if countsOnlyAfterFaults && w.Now() < w.faultsEnd {
 			continue
 		}
 		w.satisfied[e] = true
@@ -191,9 +192,9 @@ func (w *world) matchOutput(h *host, line string) {
 
 func (e Expectation) String() string { return strings.TrimSpace("expect " + e.Kind + " " + e.Text) }
 
-// parseStackLine takes one line of a host's output. If the line belongs to the running goroutine's stack in a goroutine
-// dump, it updates h.innerFunc and h.outerFunc, the innermost and outermost of the program's own functions there. It
-// recognizes these by package main or by a dot in the first element of the import path, as in example.com/pkg.
+// parseStackLine follows a goroutine dump in a host's output, one line at a time, to learn where the program failed. It
+// keeps the innermost and the outermost of the program's own functions on the running goroutine's stack in h.innerFunc
+// and h.outerFunc.
 func (h *host) parseStackLine(line string) {
 	if strings.HasPrefix(line, "goroutine ") {
 		h.inRunningStack = strings.Contains(line, "[running")
@@ -201,17 +202,27 @@ func (h *host) parseStackLine(line string) {
 	if !h.inRunningStack || strings.HasPrefix(line, "created by ") {
 		return
 	}
-	beforeDot, afterDot, _ := strings.Cut(line, ".")
-	// A function line looks like example.com/pkg.Func(args). A line that begins with a tab is a source position.
-	end := strings.LastIndex(line, "(")
-	isFunction := end > 0 && line[0] != '\t'
-	isOwnCode := beforeDot == "main" || strings.Contains(afterDot, "/")
-	if isFunction && isOwnCode {
-		// Keep pkg.Func. Frames come innermost first, so the first function stays in innerFunc and the last in outerFunc.
-		function := line[strings.LastIndex(line[:end], "/")+1 : end]
-		h.outerFunc, _, _ = strings.Cut(function, ".gowrap") // the compiler's wrapper for a go statement
-		h.innerFunc = cmp.Or(h.innerFunc, h.outerFunc)
+	if function, ok := ownFunctionOfFrame(line); ok {
+		// Frames come innermost first.
+		h.innerFunc = cmp.Or(h.innerFunc, function)
+		h.outerFunc = function
 	}
+}
+
+// ownFunctionOfFrame returns pkg.Func for a line of a stack trace such as "example.com/pkg.Func(args)". It reports
+// false for other lines, and for the standard library, whose import paths have no dot before a slash.
+func ownFunctionOfFrame(line string) (function string, ok bool) {
+	argsStart := strings.LastIndex(line, "(")
+	isSourcePosition := strings.HasPrefix(line, "\t")
+	beforeDot, afterDot, _ := strings.Cut(line, ".")
+	isOwnCode := beforeDot == "main" || strings.Contains(afterDot, "/")
+	if argsStart <= 0 || isSourcePosition || !isOwnCode {
+		return "", false
+	}
+	fullName := line[:argsStart]
+	function = fullName[strings.LastIndex(fullName, "/")+1:]
+	function, _, _ = strings.Cut(function, ".gowrap") // the compiler's wrapper for a go statement
+	return function, true
 }
 
 // checkExit decides whether the exit of a program violates a property; exitStatus is the text for the report. Tests and
@@ -236,19 +247,21 @@ func (w *world) checkExit(h *host, exitStatus string) {
 	}
 }
 
-// checkServerFailure records a violation for a server that has exited unsuccessfully, unless it did so in response to
-// SIGTERM, or it has not panicked and will be restarted.
+// checkServerFailure records a violation for a server that has exited unsuccessfully, unless it was asked to stop, or
+// it has merely exited with an error and will be restarted.
 func (w *world) checkServerFailure(h *host, exitStatus string) {
 	panicked, isRestarted := h.fatal != "", h.group.Every > 0
 	exitedWithError := !panicked && h.proc.exit == exitError
-	switch {
-	case h.stopRequests > 0 && h.proc.exit == exitTerminated: // it was asked to stop
-	case h.stopRequests > 1 && exitedWithError: // many servers exit at once on a second signal
-	case isRestarted && exitedWithError: // the failure counts only if it is still down at the end of the run
-		h.lastFailure = h.exitReason(exitStatus)
-	default:
-		w.violateByExit(Failed, h, h.exitReason(exitStatus))
+	diedOfSigterm := h.stopRequests > 0 && h.proc.exit == exitTerminated
+	abortedShutdown := h.stopRequests > 1 && exitedWithError // many servers exit at once on a second signal
+	if diedOfSigterm || abortedShutdown {
+		return
 	}
+	if isRestarted && exitedWithError {
+		h.lastFailure = h.exitReason(exitStatus) // it counts only if the server is still down at the end of the run
+		return
+	}
+	w.violateByExit(Failed, h, h.exitReason(exitStatus))
 }
 
 // runFinalChecks evaluates the expectations that apply at the end of a run, after the programs have had the settle

@@ -87,20 +87,24 @@ func (w *world) countMatchedHosts(e Expectation, names []string) (n int) {
 // The search has made sure that the expectation holds without faults, so it found a real failure to recover, which
 // those weaker forms would hide.
 func (w *world) earlyMatchHint(e Expectation) string {
-	// Either a search has saved the plan, with its symptom, or one is running it now, and this is not its fault-free run.
-	foundBySearch := w.plan.Cause.Symptom != "" || w.plan.collectAll && w.plan.baseline == nil
+	isSavedFinding := w.plan.Cause.Symptom != ""
+	isRunOfSearch, isFaultFreeRun := w.plan.collectAll, w.plan.baseline != nil
+	foundBySearch := isSavedFinding || isRunOfSearch && !isFaultFreeRun
 	for _, h := range w.hosts {
-		if at, said := w.lastMatch[e][h.name]; said {
-			if foundBySearch {
-				return fmt.Sprintf(", but %s did at %s", h.name, at)
-			}
-			kind, names := kindSome, h.machine.group.Names
-			if w.countMatchedHosts(e, names) == len(names) {
-				kind = kindEach
-			}
-			return fmt.Sprintf(", but %s did at %s (if that is enough: expect %s %s says %s)", h.name, at, kind,
-				harness.Join(names), e.Text)
+		at, said := w.lastMatch[e][h.name]
+		if !said {
+			continue
 		}
+		remark := fmt.Sprintf(", but %s did at %s", h.name, at)
+		if foundBySearch {
+			return remark
+		}
+		// Suggest "each" if all hosts that were declared together with h have printed the line.
+		kind, names := kindSome, h.machine.group.Names
+		if w.countMatchedHosts(e, names) == len(names) {
+			kind = kindEach
+		}
+		return remark + fmt.Sprintf(" (if that is enough: expect %s %s says %s)", kind, harness.Join(names), e.Text)
 	}
 	return ""
 }

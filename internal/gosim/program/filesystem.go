@@ -27,9 +27,16 @@ func (w *world) openFileSystem(h *host) {
 		abortRun("preparing the files of "+h.name, err)
 	}
 	const noOverlays = "this system has no overlay mounts, so hosts can write only to their working directories"
-	// Warn, once, if the system's directories could not be overlaid and so are read-only.
-	if slices.Contains(h.fs.Shared, "/usr") && !slices.Contains(w.outcome.Unjudged, noOverlays) {
-		w.outcome.Unjudged = append(w.outcome.Unjudged, noOverlays)
+	// h.fs.Shared lists the system's directories that could not be overlaid, and so are read-only.
+	if slices.Contains(h.fs.Shared, "/usr") {
+		w.addCaveat(noOverlays)
+	}
+}
+
+// addCaveat tells the user of something that the run cannot check or provide, unless the outcome says so already.
+func (w *world) addCaveat(text string) {
+	if !slices.Contains(w.outcome.Unjudged, text) {
+		w.outcome.Unjudged = append(w.outcome.Unjudged, text)
 	}
 }
 

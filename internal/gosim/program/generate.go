@@ -14,6 +14,8 @@ const maxGeneratedDiskState = 30
 
 // generatePlan returns the base scenario with random faults and operations, determined by seed. It first disables
 // each kind of fault with probability 1/2 (swarm testing), because omitting some kinds exposes different bugs.
+//
+// Kubernetes scenarios have a generator of their own, and some seeds are reserved for losing one reply of a server.
 func (s *Search) generatePlan(seed sim.Seed) *Plan {
 	if s.Base.HasCluster() {
 		return s.generateClusterPlan(seed)
@@ -26,28 +28,36 @@ func (s *Search) generatePlan(seed sim.Seed) *Plan {
 	plan.Seed, plan.Steps, plan.Without = seed, nil, s.Base.pickHostsToLeaveDown(seed)
 	hosts := s.Base.Hosts()
 	kinds := slices.DeleteFunc(s.injectableFaults(), func(faultKind) bool { return rng.Chance(1, 2) })
-	if len(kinds)+len(s.ops) == 0 {
+	hasFaults, hasOperations := len(kinds) > 0, len(s.ops) > 0
+	if !hasFaults && !hasOperations {
 		plan.Steps = s.Base.workload()
 		return plan
 	}
+
 	const defaultMaxDirectives = 32
-	for range 1 + rng.Below(uint64(cmp.Or(s.Directives, defaultMaxDirectives))) {
+	count := 1 + rng.Below(uint64(cmp.Or(s.Directives, defaultMaxDirectives)))
+	for range count {
 		d := harness.Directive{At: s.pickStartTime(&rng, plan.Steps)}
-		isOperation := len(kinds) == 0 || len(s.ops) > 0 && rng.Chance(1, 2)
-		if isOperation {
-			// Ask a test program to perform one of the operations that it offers, with a random argument.
-			op := s.ops[rng.Below(uint64(len(s.ops)))]
-			d.Verb, d.Nodes, d.Word, d.Count = "tell", []string{op.Host}, op.Name, int(rng.Below(uint64(op.Below)))
+		if !hasFaults || hasOperations && rng.Chance(1, 2) {
+			s.generateOperation(&rng, &d)
 		} else {
 			kind := kinds[rng.Below(uint64(len(kinds)))]
 			s.generateFault(&rng, &d, kind.usage, hosts, kind.victims)
-			kind.rule.confine(&rng, &d, s.span())
+			kind.rule.confine(&rng, &d, s.span()) // to the period in which the scenario allows it
 		}
 		plan.Steps = append(plan.Steps, d)
 	}
 	plan.Steps = append(plan.Steps, s.Base.workload()...)
 	slices.SortStableFunc(plan.Steps, func(a, b harness.Directive) int { return cmp.Compare(a.At, b.At) })
 	return plan
+}
+
+// generateOperation fills in d with a request that a test program perform one of the operations that it offers, with a
+// random argument.
+func (s *Search) generateOperation(rng *sim.Stream, d *harness.Directive) {
+	op := s.ops[rng.Below(uint64(len(s.ops)))]
+	argument := int(rng.Below(uint64(op.Below)))
+	d.Verb, d.Nodes, d.Word, d.Count = "tell", []string{op.Host}, op.Name, argument
 }
 
 // A faultKind is a kind of fault that generated plans may contain, with the hosts that it may hit and the rule that

@@ -82,28 +82,32 @@ func (w *world) recordHistory(h *host, at sim.Time, line string) {
 	if recorder.clientIDs == nil {
 		recorder.clientIDs, recorder.tentative = map[*process]int{}, map[*process]printedLine{}
 	}
-	id, isClient := recorder.clientIDs[h.proc]
-	if !isClient {
-		id = len(recorder.clientIDs)
+	if id, isClient := recorder.clientIDs[h.proc]; isClient {
+		recorder.Record(history.Client{ID: id, Name: h.name}, at, line)
+		return
 	}
-	client, isCall := history.Client{ID: id, Name: h.name}, strings.Fields(line)[0] == "call"
-	if !isClient {
-		// A server may log "call to n2 failed". So its call of an unknown operation is held back until a return follows.
-		mayBeLogLine := isCall && hasModel && !h.group.Client && !history.IsKnownCall(line)
-		heldBack, hasHeldBack := recorder.tentative[h.proc]
-		switch {
-		case mayBeLogLine:
-			recorder.tentative[h.proc] = printedLine{at, line}
-			return
-		case isCall: // the process becomes a client with this line
-		case hasHeldBack: // this return shows that the line that was held back was a call after all
-			recorder.Record(client, heldBack.at, heldBack.text)
-		default: // a return without any call
-			return
-		}
+
+	// A server may log "call to n2 failed". So its call of an unknown operation is held back until a return follows.
+	isCall := strings.Fields(line)[0] == "call"
+	mayBeLogLine := isCall && hasModel && !h.group.Client && !history.IsKnownCall(line)
+	heldBackCall, hasHeldBackCall := recorder.tentative[h.proc]
+	switch {
+	case mayBeLogLine:
+		recorder.tentative[h.proc] = printedLine{at, line}
+	case isCall:
+		recorder.addClient(h, printedLine{at, line})
+	case hasHeldBackCall: // this line is its return
+		recorder.addClient(h, heldBackCall, printedLine{at, line})
 	}
-	recorder.clientIDs[h.proc] = id
-	recorder.Record(client, at, line)
+}
+
+// addClient makes the current process of h a client, and records the first lines of its history.
+func (r *historyRecorder) addClient(h *host, lines ...printedLine) {
+	client := history.Client{ID: len(r.clientIDs), Name: h.name}
+	r.clientIDs[h.proc] = client.ID
+	for _, line := range lines {
+		r.Record(client, line.at, line.text)
+	}
 }
 
 // checkHistory checks the clients' recorded operations against the consistency model that e names, at the end of a run.

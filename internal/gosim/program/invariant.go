@@ -28,16 +28,21 @@ type claim struct {
 // leader (\S+)". The first capture group names the subject. The other groups must equal those of the first line that
 // any host printed about that subject.
 func (w *world) checkAgreement(e Expectation, h *host, line string) {
-	m := w.patterns[e].FindStringSubmatch(line)
+	groups := w.patterns[e].FindStringSubmatch(line)
+	subject, values := groups[1], groups[2:]
 	if w.claims[e] == nil {
 		w.claims[e] = map[string]claim{}
 	}
-	first, known := w.claims[e][m[1]]
+	first, known := w.claims[e][subject]
 	if !known {
-		w.claims[e][m[1]] = claim{h.name, line, m[2:], w.Now()}
-	} else if !slices.Equal(first.values, m[2:]) {
+		w.claims[e][subject] = claim{host: h.name, line: line, values: values, at: w.Now()}
+		return
+	}
+	if !slices.Equal(first.values, values) {
 		w.violate(e.String(), h.name, fmt.Sprintf("%s, but %s printed at %s: %s", line, first.host, first.at, first.line))
-		w.outcome.Violation.Involved = append(w.outcome.Violation.Involved, Moment{first.host, first.at})
+		// Have the report point to the first line too.
+		violation := w.outcome.Violation
+		violation.Involved = append(violation.Involved, Moment{first.host, first.at})
 	}
 }
 

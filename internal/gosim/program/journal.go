@@ -166,14 +166,7 @@ func (d *disk) applyRecord(kind overlay.Kind, inode uint64, body []byte) error {
 		offset, data := int64(binary.LittleEndian.Uint64(body)), body[8:]
 		return d.journalChange(change{file: f, offset: offset, data: slices.Clone(data)})
 	case kind == overlay.Resized:
-		switch size := int64(binary.LittleEndian.Uint64(body)); {
-		// This special size reports that the file is being closed.
-		case size == overlay.Closing:
-			d.noteClose(f)
-		case size != f.size:
-			f.truncated = size == 0 // ext4 flushes such a file early, see noteClose
-			return d.journalChange(change{file: f, size: size})
-		}
+		return d.applyResize(f, int64(binary.LittleEndian.Uint64(body)))
 	// The file changed in unknown places, for example through a memory mapping.
 	case kind == overlay.Changed:
 		return d.journalDiff(f)
@@ -184,6 +177,19 @@ func (d *disk) applyRecord(kind overlay.Kind, inode uint64, body []byte) error {
 				d.journal[i].lost = true
 			}
 		}
+	}
+	return nil
+}
+
+// applyResize journals that f has a new size. The special size overlay.Closing reports instead that f is being closed,
+// which makes ext4 flush it early if it was truncated to zero.
+func (d *disk) applyResize(f *file, size int64) error {
+	switch {
+	case size == overlay.Closing:
+		d.noteClose(f)
+	case size != f.size:
+		f.truncated = size == 0
+		return d.journalChange(change{file: f, size: size})
 	}
 	return nil
 }
@@ -215,10 +221,13 @@ func (d *disk) journalNames(body []byte) {
 	}
 }
 
-// addNameUpdate applies one changed name to the directory as the program sees it, and adds the update to c.
+// addNameUpdate handles a report that the name entry.Name in a directory refers to entry.Inode, or was removed if that
+// is 0. It updates the directory as the program sees it, and adds the update to the journal entry c, which may make it
+// durable later. A rename takes two calls with the same c, the first for the old name.
 func (d *disk) addNameUpdate(c *change, entry overlay.Entry) {
+	isNewNameOfRename := len(c.names) > 0
 	var unlinked *file // in a rename, the file that has just lost its old name
-	if len(c.names) > 0 {
+	if isNewNameOfRename {
 		unlinked = c.names[0].was
 	}
 	dir := d.inodes[entry.Dir]
@@ -236,11 +245,11 @@ func (d *disk) addNameUpdate(c *change, entry overlay.Entry) {
 
 	// The system reuses inode numbers, so an inode without a name is a new file, unless it is being renamed.
 	hasName := target != nil && target.links != 0
-	isRenamed := len(c.names) > 0 && unlinked == target
-	if !isRemoval && !hasName && !isRenamed {
+	isRenamed := isNewNameOfRename && unlinked == target
+	if isNewFile := !isRemoval && !hasName && !isRenamed; isNewFile {
 		target = d.trackNewFile(dir, entry)
 	}
-	c.names = append(c.names, dirUpdate{dir, entry.Name, target, previous})
+	c.names = append(c.names, dirUpdate{dir: dir, name: entry.Name, to: target, was: previous})
 	// When a file replaces another, ext4 writes its data before the rename.
 	if target != nil && previous != nil {
 		d.orderBeforeCommit(target)
@@ -344,12 +353,7 @@ func (d *disk) persist(c *change, from, to int) error {
 // journalDiff replaces the journal entries of f by the pages in which its live contents differ from the durable
 // ones, followed by its size. It is needed when the individual writes are not known, as with memory-mapped files.
 func (d *disk) journalDiff(f *file) error {
-	d.journal = slices.DeleteFunc(d.journal, func(c change) bool {
-		if c.file == f {
-			d.dirtyBytes -= len(c.data)
-		}
-		return c.file == f
-	})
+	d.discardChanges(f)
 
 	live, err := os.Open(d.realPath(f.path()))
 	if errors.Is(err, fs.ErrNotExist) { // the program has it open still, but nobody will find it again
@@ -383,4 +387,14 @@ func (d *disk) journalDiff(f *file) error {
 			return err
 		}
 	}
+}
+
+// discardChanges removes the writes and resizes of f from the journal.
+func (d *disk) discardChanges(f *file) {
+	for _, c := range d.journal {
+		if c.file == f {
+			d.dirtyBytes -= len(c.data)
+		}
+	}
+	d.journal = slices.DeleteFunc(d.journal, func(c change) bool { return c.file == f })
 }

@@ -243,12 +243,15 @@ func allDirectives() []harness.Row[*world] { return append(directiveTable(), clu
 // clusterDirectives returns the timed directives that only Kubernetes scenarios have: those that apply and delete
 // manifests, and the faults of the operator's watches and writes.
 func clusterDirectives() []harness.Row[*world] {
-	type on = func(*world, *harness.Directive, harness.Target) string
-	row := func(verb, operands, text string, do func(*clusterRun, *harness.Directive) string) harness.Row[*world] {
-		var apply on = func(w *world, d *harness.Directive, _ harness.Target) string { return do(w.cluster, d) }
-		return harness.Row[*world]{Usage: harness.Usage("TIME " + verb + " " + operands), Text: text, On: apply}
+	// row describes one directive: its syntax, its help text, and the method that carries it out.
+	row := func(verb, operands, help string, do func(*clusterRun, *harness.Directive) string) harness.Row[*world] {
+		return harness.Row[*world]{
+			Usage: harness.Usage("TIME " + verb + " " + operands),
+			Text:  help,
+			On:    func(w *world, d *harness.Directive, _ harness.Target) string { return do(w.cluster, d) },
+		}
 	}
-	const someWrites = "WORD [after=N] [times=N]"
+	const someWrites = "WORD [after=N] [times=N]" // the resource, how many writes to it pass, and how many are hit
 	return []harness.Row[*world]{
 		row(kube.Apply, "WORD", "Applies the manifests in this file or directory to the cluster.", (*clusterRun).enqueue),
 		row(kube.Delete, "WORD", "Deletes the objects of these manifests from the cluster.", (*clusterRun).enqueue),
@@ -276,20 +279,29 @@ func isClusterWorkload(verb string) bool { return verb == kube.Apply || verb == 
 // checkClusterDirective validates the operand of a parsed directive of a Kubernetes scenario: the manifests of an apply
 // or a delete must load, and a fault must name a resource. It accepts all other directives.
 func (p *Plan) checkClusterDirective(d *harness.Directive) error {
-	resource, subresource, hasSubresource := strings.Cut(d.Word, "/")
-	isWatchFault := d.Verb == kube.LateWatch || d.Verb == kube.ExpireWatch
 	switch {
-	case !isClusterVerb(d.Verb): // nothing to check
+	case !isClusterVerb(d.Verb):
+		return nil
 	case !p.HasCluster():
 		return fmt.Errorf("%s: %w", d.Verb, errNoCluster)
 	case isClusterWorkload(d.Verb):
 		_, err := p.cluster().load(p.Dir, d.Word)
 		return err
-	// A fault of writes may name a subresource, as in pods/status. A fault of watches may not.
-	case !isResourceName(resource) || hasSubresource && (isWatchFault || !isResourceName(subresource)):
+	case !namesResource(d):
 		return fmt.Errorf("%s: %q is no resource (write its plural in lowercase, as in pods, or all)", d.Verb, d.Word)
 	}
 	return nil
+}
+
+// namesResource reports whether the operand of a fault could be the name of a Kubernetes resource. A fault of writes
+// may also name a subresource, as in pods/status, but a fault of watches may not.
+func namesResource(fault *harness.Directive) bool {
+	resource, subresource, hasSubresource := strings.Cut(fault.Word, "/")
+	if !hasSubresource {
+		return isResourceName(resource)
+	}
+	isWatchFault := fault.Verb == kube.LateWatch || fault.Verb == kube.ExpireWatch
+	return !isWatchFault && isResourceName(resource) && isResourceName(subresource)
 }
 
 // BuildControlPlane builds the control plane if the plan has a cluster and the cache lacks it, and shows the progress

@@ -39,16 +39,14 @@ func (w *world) joinCluster(h *host) (env []string) {
 
 	// Any other host is a client. It gets a kubeconfig, and the files that it would find in a pod.
 	writeHome(c.account.HomeFiles())
-	if h.group.operator {
+	if h.group.operator { // it also gets the files of its container image
 		if err := w.writeFiles(h.fs.Path, c.imageFiles); err != nil {
 			abortRun("copy: preparing the files of "+h.name, err)
 		}
 	}
-	// Without the files of a pod the run goes on, and notes once that it lacked them.
 	const noPodFiles = "hosts cannot write to /var/run here, so they have a kubeconfig but no in-cluster configuration"
-	err := w.writeFiles(h.fs.Path, followLinks(c.account.PodFiles()))
-	if err != nil && !slices.Contains(w.outcome.Unjudged, noPodFiles) {
-		w.outcome.Unjudged = append(w.outcome.Unjudged, noPodFiles)
+	if err := w.writeFiles(h.fs.Path, followLinks(c.account.PodFiles())); err != nil {
+		w.addCaveat(noPodFiles)
 	}
 	return c.account.Environment(h.name, hostfs.Home)
 }
@@ -93,26 +91,31 @@ func (w *world) writeFiles(dir string, files map[string][]byte) error {
 // maxImageSize limits the files of all copy lines, which each replica holds in memory.
 const maxImageSize = 64 << 20
 
-// readImageFiles returns the files that the plan's copy lines give the operator, by their absolute paths.
+// readImageFiles reads the files that the operator would find in its container image, which the scenario lists in lines
+// of the form "copy SOURCE TARGET". It returns their contents by their absolute paths on the operator's host.
 func (p *Plan) readImageFiles() (map[string][]byte, error) {
-	files, size := map[string][]byte{}, int64(0)
-	for _, image := range p.cluster().copies {
-		source, err := filepath.EvalSymlinks(p.path(image.source))
-		if err == nil {
-			err = filepath.Walk(source, func(name string, info fs.FileInfo, err error) error {
-				if err != nil || !info.Mode().IsRegular() {
-					return err
-				}
-				size += info.Size()
-				if size > maxImageSize {
-					return fmt.Errorf("the files have more than %d MB", maxImageSize>>20)
-				}
-				files[filepath.Join(image.target, name[len(source):])], err = os.ReadFile(name)
-				return err
-			})
-		}
+	files, totalSize := map[string][]byte{}, int64(0)
+	readTree := func(source, target string) error {
+		root, err := filepath.EvalSymlinks(source) // Walk would not follow a root that is a link
 		if err != nil {
-			return nil, fmt.Errorf("copy %s: %w", image.source, safefile.Bare(err))
+			return err
+		}
+		return filepath.Walk(root, func(name string, info fs.FileInfo, err error) error {
+			if err != nil || !info.Mode().IsRegular() {
+				return err
+			}
+			totalSize += info.Size()
+			if totalSize > maxImageSize {
+				return fmt.Errorf("the files have more than %d MB", maxImageSize>>20)
+			}
+			belowRoot := name[len(root):]
+			files[filepath.Join(target, belowRoot)], err = os.ReadFile(name)
+			return err
+		})
+	}
+	for _, line := range p.cluster().copies {
+		if err := readTree(p.path(line.source), line.target); err != nil {
+			return nil, fmt.Errorf("copy %s: %w", line.source, safefile.Bare(err))
 		}
 	}
 	return followLinks(files), nil
@@ -135,9 +138,9 @@ func (c *clusterRun) prepare() error {
 		Full: c.full, Install: kube.Encode(install, c.account.Namespace), OperatorUser: c.account.User,
 		Clients: p.clusterClients(), Sources: map[string][]protocol.Manifest{},
 	}
-	// The end state that a run must reach is learned from reference runs, which have no faults. Extra objects shift
-	// their resource versions by seed, so that these are not taken for part of that state. Seed 1 gets none, and so
-	// matches the runs with a single fault.
+	// Reference runs have no faults, and what they all end with is expected of every other run. A resource version must
+	// not be expected, so each of them installs a different number of extra objects, which shifts all versions. Seed 1
+	// installs none, and so matches the runs with a single fault, which have that seed.
 	if p.isReferenceRun {
 		const versionsPerSeed = 3
 		setup.Install = append(setup.Install, kube.Padding(versionsPerSeed*int(p.Seed-1))...)

@@ -150,24 +150,16 @@ func (c *clusterRun) isCacheStale() bool {
 	return len(c.watchFaults) > 0 || c.world.Now() < c.staleUntil
 }
 
-// excusesLoop reports whether v is a hot loop that a fault of watches may have caused. An operator that has not yet
-// seen the deletion of an object recreates its children as fast as the garbage collector deletes them, and rightly
-// stops when it sees it. Such a loop costs much CPU time, so the faults end at once. A loop that outlasts them is
-// reported then.
-func (c *clusterRun) excusesLoop(v *kube.Violation) bool {
-	now := c.world.Now()
-	if !v.Runaway || !c.isCacheStale() {
-		return false
-	}
-	c.checker.Disturb(now)
+// excuseLoop handles a hot loop v that occurs while a fault delays or drops the operator's watch events. That is no
+// violation yet: an operator that has not seen the deletion of an object recreates its children as fast as the garbage
+// collector deletes them, and rightly stops when it sees it. Such a loop costs much CPU time, so excuseLoop ends the
+// faults at once. If the loop outlasts them, the checker finds it again.
+func (c *clusterRun) excuseLoop(v *kube.Violation) {
+	c.checker.Disturb(c.world.Now()) // count the writes afresh
 	for _, d := range c.watchFaults {
 		c.soon(func() { c.endWatchFault(d) })
 	}
-	note := "a hot loop is no violation while a fault keeps the operator's cache stale: " + v.Class
-	if outcome := &c.world.outcome; !slices.Contains(outcome.Unjudged, note) {
-		outcome.Unjudged = append(outcome.Unjudged, note)
-	}
-	return true
+	c.world.addCaveat("a hot loop is no violation while a fault keeps the operator's cache stale: " + v.Class)
 }
 
 // sendWatchFault tells the control plane the combined effect of the faults of a resource's watches.
@@ -228,32 +220,18 @@ func (c *clusterRun) handleRecord(r *protocol.Record) (string, error) {
 	switch {
 	case r.Ready:
 		c.ready = true
-		c.soon(func() {
-			for _, d := range c.watchFaults {
-				c.sendWatchFault(d.Word)
-			}
-			c.sendWorkload()
-		})
+		c.soon(c.sendPendingCommands)
 		return "the control plane is ready", nil
-	case r.Done: // an apply or a delete has succeeded
+	case r.Done: // the apply or delete at the head of the queue has succeeded, so the next one may follow
 		c.queue, c.busy, c.obstacle = c.queue[1:], false, nil
 		c.soon(c.sendWorkload)
 	case r.Failure != nil:
 		return c.handleFailure(r.Failure)
-	case r.Stored != nil: // a write has reached etcd
-		write, violations, err := c.checker.Store(c.world.Now(), r.Stored)
-		for _, v := range violations {
-			if !c.excusesLoop(v) {
-				c.violate(v)
-			}
-		}
-		if write != nil && (!c.hidesTouches || write.Writer.Role != protocol.Injector) {
-			return write.String(), err
-		}
-		return "", err
+	case r.Stored != nil:
+		return c.handleStored(r.Stored)
 	case r.Request != nil:
 		return c.handleRequest(r.Request), nil
-	case r.Watched != "":
+	case r.Watched != "": // the operator has begun to watch this resource
 		c.watched[r.Watched] = true
 		c.checker.Watched(r.Watched)
 	case r.Leader != "":
@@ -264,13 +242,43 @@ func (c *clusterRun) handleRecord(r *protocol.Record) (string, error) {
 	return "", nil
 }
 
+// sendPendingCommands gives a control plane that has just started the watch faults in force and the next apply or
+// delete.
+func (c *clusterRun) sendPendingCommands() {
+	for _, d := range c.watchFaults {
+		c.sendWatchFault(d.Word)
+	}
+	c.sendWorkload()
+}
+
+// handleStored checks a write that has reached etcd, and records the violations that it shows. It returns a line for
+// the trace, or "".
+func (c *clusterRun) handleStored(stored *protocol.Stored) (string, error) {
+	write, violations, err := c.checker.Store(c.world.Now(), stored)
+	for _, v := range violations {
+		if v.Runaway && c.isCacheStale() {
+			c.excuseLoop(v)
+		} else {
+			c.violate(v)
+		}
+	}
+	if write == nil {
+		return "", err
+	}
+	// A touch is a write that Gyre injects to make the operator look at an object again.
+	if isTouch := write.Writer.Role == protocol.Injector; isTouch && c.hidesTouches {
+		return "", err
+	}
+	return write.String(), err
+}
+
 // handleFailure handles a manifest that the API server has refused. If the refusal is final and no fault can explain
 // it, the scenario has a mistake, which is returned as an error. Otherwise the run goes on, and the result is a line
 // for the trace, or "" if the same failure was reported last time.
 func (c *clusterRun) handleFailure(f *protocol.Failure) (string, error) {
 	err := kube.Explain(f, c.allManifests)
-	// Injected faults cannot be to blame while the control plane is still starting.
-	if !f.Retrying && (!c.ready || !c.world.plan.hasFaults()) {
+	faultMayExplain := c.ready && c.world.plan.hasFaults() // none is to blame while the control plane is starting
+	if isFinal := !f.Retrying; isFinal && !faultMayExplain {
 		return "", err
 	}
 	isRepeated := c.obstacle != nil && *c.obstacle == *f // obstacle is the previous failure of this apply or delete
@@ -287,26 +295,35 @@ const writerDowntime = 5 * sim.Second
 // handleRequest passes an API request of the operator to the checker, and notes the injected fault that struck it, if
 // any. It returns a line for the trace if the request was struck or has failed, and otherwise "".
 func (c *clusterRun) handleRequest(r *protocol.Request) string {
-	if r.Code >= http.StatusBadRequest && (r.Fault != nil || c.isCacheStale()) {
+	failed, struck := r.Code >= http.StatusBadRequest, r.Fault != nil
+	// The operator backs off after errors, so those that a fault has provoked extend its time to recover.
+	if failed && (struck || c.isCacheStale()) {
 		c.provokedErrors++
 	}
-	now := c.world.Now()
-	c.violate(c.checker.Request(now, r))
+	if v := c.checker.Request(c.world.Now(), r); v != nil {
+		c.violate(v)
+	}
 	// Without leader election, the replica that wrote last counts as the leader.
 	if !c.hasLease {
 		c.setLeader(r.Writer)
 	}
-	if r.Fault != nil {
-		c.armed[r.Fault.ID], c.lastFault = nil, now // The fault has struck, so it is not pending any more.
+	if struck {
+		c.handleStruckFault(r)
 	}
+	if failed || struck {
+		return kube.DescribeRequest(r)
+	}
+	return ""
+}
+
+// handleStruckFault records that the injected fault r.Fault has struck request r, and so is not pending any more.
+func (c *clusterRun) handleStruckFault(r *protocol.Request) {
+	now := c.world.Now()
+	c.armed[r.Fault.ID], c.lastFault = nil, now
 	// The control plane cannot kill the replica that made the request, so that fault becomes a crash directive.
-	if r.Fault != nil && r.Fault.Kind == protocol.CrashWriter {
+	if r.Fault.Kind == protocol.CrashWriter {
 		c.world.timeline.Direct(&harness.Directive{At: now, Verb: "crash", Nodes: []string{r.Writer}, For: writerDowntime})
 	}
-	if r.Fault == nil && r.Code < http.StatusBadRequest {
-		return ""
-	}
-	return kube.DescribeRequest(r)
 }
 
 // violate records a violation of one of the cluster's checks. It does nothing if v is nil.

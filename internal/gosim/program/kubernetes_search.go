@@ -55,18 +55,15 @@ func (p *Plan) runWithoutFaults(ctx context.Context) ([]*kube.Summary, error) {
 		n := len(runs.summaries)
 		const dateStep = 24*time.Hour + time.Hour + time.Minute + time.Second
 		faultless.Seed, faultless.Date = sim.Seed(n+1), p.Date.Add(time.Duration(n)*dateStep)
-		// Idle time is most of the cost of a run. The first run has shown how long writes go on after the last step, so later
-		// runs wait only twice that long, plus the quiet period.
-		if n > 0 && len(faultless.Steps) > 0 {
-			lastStep := faultless.Steps[len(faultless.Steps)-1]
-			busy := max(0, runs.summaries[0].LastWrite().Sub(lastStep.At))
-			faultless.Settle = min(p.Settle, 2*busy+kube.QuietPeriod)
+		if n > 0 && len(faultless.Steps) > 0 { // idle time is most of the cost of a run, so cut it short
+			faultless.Settle = min(p.Settle, sufficientSettleTime(faultless.Steps, runs.summaries[0]))
 		}
 		outcome, err := RunContext(ctx, faultless)
+		hitLimit := errors.As(err, new(sim.Limit))
 		switch {
-		case err != nil && !errors.As(err, new(sim.Limit)):
+		case err != nil && !hitLimit:
 			return nil, err
-		case err != nil || outcome.summary == nil: // This workload has no reference, which is cached too.
+		case hitLimit || outcome.summary == nil: // This workload has no reference, which is cached too.
 			runs.summaries, runs.finished = nil, true
 		default:
 			runs.summaries = append(runs.summaries, outcome.summary)
@@ -74,6 +71,14 @@ func (p *Plan) runWithoutFaults(ctx context.Context) ([]*kube.Summary, error) {
 		}
 	}
 	return runs.summaries, nil
+}
+
+// sufficientSettleTime returns how long a run must go on after the last step of a workload, which must not be empty.
+// That is twice as long as the writes went on in an earlier run, plus the pause that shows that they have stopped.
+func sufficientSettleTime(workload []harness.Directive, earlier *kube.Summary) sim.Duration {
+	lastStep := workload[len(workload)-1]
+	busy := max(0, earlier.LastWrite().Sub(lastStep.At))
+	return 2*busy + kube.QuietPeriod
 }
 
 // cachedReferenceRuns returns the entry for the timeline of faultless in the cache of p's cluster. It adds an empty one
@@ -141,8 +146,10 @@ func (s *Search) generateClusterPlan(seed sim.Seed) *Plan {
 	rng := seed.Stream("plan")
 	combined := kube.Combine(&rng, s.Base.workload(), s.sweep)
 	// Pauses, partitions and skewed clocks can leave two replicas in charge, which few operators promise to survive. So
-	// the general faults are injected only if the scenario names them.
-	if kinds := s.injectableFaults(); len(s.Base.FaultRules) > 0 && len(kinds) > 0 && rng.Chance(1, 2) {
+	// such general faults, which are not specific to Kubernetes, are added only if the scenario names them.
+	kinds := s.injectableFaults()
+	wantsGeneralFaults := len(s.Base.FaultRules) > 0 && len(kinds) > 0
+	if wantsGeneralFaults && rng.Chance(1, 2) {
 		kind := kinds[rng.Below(uint64(len(kinds)))]
 		d := harness.Directive{At: s.pickStartTime(&rng, combined.Steps())}
 		s.generateFault(&rng, &d, kind.usage, s.Base.Hosts(), kind.victims)

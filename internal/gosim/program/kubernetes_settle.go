@@ -39,8 +39,9 @@ func (c *clusterRun) finish(end sim.Time) error {
 	// A write fault waits for a matching request of the operator. Cancel those that still wait armedTime after the end.
 	w.timeline.Add(end.Add(armedTime), func() { c.send(protocol.Command{Disarm: true}) })
 	err := c.advanceUntil(func() bool {
-		isOverdue := w.Now() >= max(end, c.lastFault).Add(retryBackoff(c.provokedErrors)+w.plan.Settle)
-		return isOverdue || w.Now() > end && c.hasRecovered()
+		// The settle time begins after the last fault, once the operator has had time to retry the requests that failed.
+		deadline := max(end, c.lastFault).Add(retryBackoff(c.provokedErrors) + w.plan.Settle)
+		return w.Now() >= deadline || w.Now() > end && c.hasRecovered()
 	})
 	if err != nil || !w.running() {
 		return err
@@ -52,12 +53,13 @@ func (c *clusterRun) finish(end sim.Time) error {
 			w.timeline.Skip(formatDirective(d), "the operator made no such write")
 		}
 	}
-	// An operator that keeps failing is reported as such, and explains whatever else is wrong.
+	// runFinalChecks reports a program that is down after a failure. That would explain whatever else is wrong.
 	hasFailed := func(h *host) bool { return h.lastFailure != nil }
 	if slices.ContainsFunc(w.hosts, hasFailed) {
 		return nil
 	}
-	if converged, err := c.awaitConvergence(""); !converged {
+	const noCircumstance = ""
+	if converged, err := c.awaitConvergence(noCircumstance); !converged {
 		return err
 	}
 	return c.checkEnd()
@@ -102,8 +104,9 @@ func (c *clusterRun) hasRecovered() bool {
 	return len(w.plan.Expect) == 0 && len(c.queue) == 0 && hasFailedOver && c.checker.MayEndEarly(w.Now())
 }
 
-// awaitConvergence runs the cluster until its writes pause, for at most loopTime, and reports whether they did. If not,
-// or if they seem to have paused only by chance, it records a violation, with circumstance appended to its text.
+// awaitConvergence runs the cluster until its writes pause, for at most loopTime. It reports whether they did and the
+// run goes on. It records a violation if they did not, or if the operator had kept undoing its own writes, so that the
+// pause may be mere chance. circumstance is appended to the text of the violation.
 func (c *clusterRun) awaitConvergence(circumstance string) (bool, error) {
 	w := c.world
 	limit := w.Now().Add(loopTime)
@@ -113,7 +116,8 @@ func (c *clusterRun) awaitConvergence(circumstance string) (bool, error) {
 	}
 	v := c.checker.CheckConverged(w.Now())
 	hasPaused := v == nil
-	if hasPaused && !w.plan.hasFaults() { // After a pause or a partition, two leaders may undo each other's writes.
+	// Faults excuse undone writes: after a partition, for example, two leaders may undo each other's.
+	if hasPaused && !w.plan.hasFaults() {
 		v = c.checker.CheckReversals()
 	}
 	if v != nil {
@@ -209,8 +213,9 @@ func (c *clusterRun) probeWithLateWatches(paths []string) (bool, error) {
 	return converged, err
 }
 
-// probeRepeatedly touches the objects at paths once a second. What an operator builds in the order of a small map comes
-// out the same in most passes, so it takes many of them to see that it flips.
+// probeRepeatedly looks for an operator whose output depends on the iteration order of a map. It touches the objects at
+// paths once a second, which makes the operator reconcile them again, and then checks that its writes converge. A small
+// map has the same order most of the time, so it takes many rounds to see a field flip.
 func (c *clusterRun) probeRepeatedly(paths []string) error {
 	w, rounds := c.world, min(probeRounds, maxProbeTouches/max(1, len(paths)))
 	if rounds == 0 || len(paths) == 0 {

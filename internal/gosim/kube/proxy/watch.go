@@ -54,9 +54,9 @@ func (p *Proxy) faultOf(resource string) protocol.WatchFault {
 	return protocol.WatchFault{Delay: max(own.Delay, all.Delay), Silent: own.Silent || all.Silent}
 }
 
-// behind returns how stale a replica's view of a resource is: the age of the oldest watch event that a fault has
-// dropped or is delaying, or 0 if there is none. A direct read from the server brings the replica up to date, whatever
-// its watches do.
+// behind returns how stale the view v is, which one replica of the operator has of one resource. That is the age of the
+// oldest watch event that a fault has dropped or is delaying, or 0 if there is none. But it is at most the time since
+// the replica last read the resource directly from the server.
 func (p *Proxy) behind(v viewer) (age time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -64,10 +64,10 @@ func (p *Proxy) behind(v viewer) (age time.Duration) {
 		if w.viewer != v {
 			continue
 		}
-		if !w.silentSince.IsZero() {
+		if hasDroppedEvents := !w.silentSince.IsZero(); hasDroppedEvents {
 			age = max(age, time.Since(w.silentSince))
 		}
-		if len(w.queue) > 0 && w.queue[0].due.After(w.queue[0].written) {
+		if oldestIsDelayed := len(w.queue) > 0 && w.queue[0].due.After(w.queue[0].written); oldestIsDelayed {
 			age = max(age, time.Since(w.queue[0].written))
 		}
 	}

@@ -343,14 +343,15 @@ func gyreHandleIncoming(conn uint64, tag gyreTag) {
 	if listener == nil && tag.localhost {
 		listener = gyreNet.listeners.find(IPv6loopback, int(tag.port), int(tag.source))
 	}
-	// For a Unix socket, the port field identifies the listener.
+	// A Unix socket has no IP address, so disregard the search above. The port field identifies its listener.
 	isUnix := tag.source == 0
 	if isUnix {
 		listener = gyreUnixByID(tag.port)
 	}
 	if listener == nil || listener.backlogFull() {
 		if listener != nil {
-			// With a body, this record makes the dial time out, so that the dialler tries again.
+			// The backlog is full, which must look like a timeout and not like a refusal, so that the dialler tries again.
+			// A gyreBroken record means a timeout if it has a body.
 			gyreSend(gyreBroken, conn, []byte("full"))
 		}
 		gyreSend(gyreHangUp, conn, nil)

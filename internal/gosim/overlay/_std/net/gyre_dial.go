@@ -27,21 +27,22 @@ func (s *gyreSocket) listen(fd *netFD, addr sockaddr) error {
 }
 
 // announce tells the simulator that the process has started (kind gyreListen) or stopped (gyreUnlisten) listening on
-// s's TCP or UDP port. The latter is not sent while another socket still has that port. Only a process that runs
-// entirely in virtual time, a whole program, announces its ports.
+// s's TCP or UDP port, so that it can direct other processes there. It sends nothing if the process does not run
+// entirely in virtual time, if s has no such port, or if s stops listening while another socket still has the port.
 func (s *gyreSocket) announce(kind uint32) {
-	ports, port := gyreNet.listeners, uint64(0)
+	// The simulator knows a port by its number, with gyreUDPBit added for UDP.
+	boundSockets, portKey := gyreNet.listeners, uint64(0)
 	switch a := s.local.(type) {
 	case *TCPAddr:
-		port = uint64(a.Port)
+		portKey = uint64(a.Port)
 	case *UDPAddr:
-		ports, port = gyreNet.packets, gyreUDPBit|uint64(a.Port)
+		boundSockets, portKey = gyreNet.packets, gyreUDPBit|uint64(a.Port)
 	}
 	const portMask = 1<<16 - 1 // removes gyreUDPBit
-	if !gyreWholeProgram() || port == 0 || kind == gyreUnlisten && ports.has(int(port&portMask)) {
+	if !gyreWholeProgram() || portKey == 0 || kind == gyreUnlisten && boundSockets.has(int(portKey&portMask)) {
 		return
 	}
-	gyreSend(kind, port, nil)
+	gyreSend(kind, portKey, nil)
 }
 
 // gyreUDPBit distinguishes UDP ports from TCP ports in records for the simulator.
@@ -186,11 +187,12 @@ func (s *gyreSocket) connectRemote(ctx context.Context, tag gyreTag) error {
 	stop := context.AfterFunc(ctx, s.change.Broadcast)
 	defer stop()
 	for try := range gyreDialTries {
-		// Each try gets a new number, by which the simulator's answer finds s, and starts from a clean state.
+		// Each try gets a new number, by which the simulator's answer finds s in gyreNet.dials.
 		gyreNet.dialled++
 		s.conn = 0
 		tag.number = gyreNet.dialled
 		gyreNet.dials[tag.number] = s
+		// Forget how the previous try failed.
 		s.gone, s.eof, s.peerClosed, s.dropNextWrite, s.err = false, false, false, false, nil
 		gyreSend(gyreDial, 0, tag.bytes())
 		// The answer sets s.open if the dial is accepted, or s.gone and perhaps s.err if it fails.

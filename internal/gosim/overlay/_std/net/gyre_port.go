@@ -39,7 +39,7 @@ func (s *gyreSocket) protocol() int {
 func (s *gyreSocket) reservePort(port int) int {
 	// Try each ephemeral port at most once, beginning after gyreNet.port, the one that was assigned last.
 	for range gyrePortLast - gyrePortFirst + 1 {
-		if port != 0 {
+		if port != 0 { // the caller has named a port, or the previous iteration has found one
 			break
 		}
 		gyreNet.port++

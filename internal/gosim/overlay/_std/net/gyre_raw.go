@@ -82,23 +82,23 @@ func (l *gyreRawPair) release(reuse bool) {
 // pair is first filled with the received data, and afterwards drained to learn how much f consumed. For a write, what f
 // has written to the pair is sent over the simulated connection.
 func (s *gyreSocket) rawStreamIO(write bool, f func(fd uintptr) bool) (done bool, err error) {
-	// As an optimisation, reads on a simulated host reuse a socket pair, provided that it is left empty. A read that may
-	// see EOF cannot, because it shuts the pair down.
+	// Get a socket pair. To save system calls, a read reuses that of an earlier read, unless it may see EOF, which shuts
+	// the pair down. Only simulated hosts do so, and not when they replay a failure that an earlier release saved.
 	isOrdinaryRead := !write && !s.eof
-	reuse := isOrdinaryRead && gyreWholeProgram() && !gyreStandalone() && !gyreLegacyHost()
-	raw, err := gyreGetPair(reuse)
+	reusesPair := isOrdinaryRead && gyreWholeProgram() && !gyreStandalone() && !gyreLegacyHost()
+	pooled, err := gyreGetPair(reusesPair)
 	if err != nil {
 		return false, err
 	}
-	empty := false // set once the pair is drained; if f panics before, the pair is not reused
-	defer func() { raw.release(reuse && empty) }()
-	pair, buffer := raw.pair, raw.buffer
+	isDrained := false // set once the pair is drained; if f panics before, the pair is not reused
+	defer func() { pooled.release(reusesPair && isDrained) }()
+	pair, buffer := pooled.pair, pooled.buffer
 	const callerEnd, peerEnd = 0, 1 // indexes into pair
 
-	// Before a read, offer f as much of s.in, the socket's receive buffer, as fits. gyreBufferRaw tries to do that from
-	// memory, which saves the real writes.
+	// For a read, offer f as much of s.in, the socket's receive buffer, as fits into the pair. gyreBufferRaw may offer
+	// all of it without a system call, by serving f's reads from memory. The loop then has nothing left to write.
 	offered := 0
-	if reuse && gyreBufferRaw(pair, s.in) {
+	if reusesPair && gyreBufferRaw(pair, s.in) {
 		offered = len(s.in)
 	}
 	if !write {
@@ -120,7 +120,7 @@ func (s *gyreSocket) rawStreamIO(write bool, f func(fd uintptr) bool) (done bool
 		// Drain the pair to count what f has not read. That part stays in s.in.
 		unread := 0
 		for {
-			if knownEmpty := reuse && unread >= offered; knownEmpty { // this saves a system call
+			if knownEmpty := reusesPair && unread >= offered; knownEmpty { // this saves a system call
 				break
 			}
 			n, _ := syscall.Read(pair[callerEnd], buffer)
@@ -129,7 +129,7 @@ func (s *gyreSocket) rawStreamIO(write bool, f func(fd uintptr) bool) (done bool
 			}
 			unread += n
 		}
-		empty = true
+		isDrained = true
 		consumed := offered - unread
 		s.setBuffer(s.in[consumed:])
 		s.credit(consumed) // the peer may send as many more bytes

@@ -260,14 +260,14 @@ func (s *gyreSocket) write(p []byte) (int, error) {
 			return done, nil
 		case s.err != nil && s.isTCP():
 			return done, s.takeError()
-		case s.dropNextWrite && !s.finSent:
+		case s.dropNextWrite && !s.finSent: // the first write after the peer has gone
 			s.dropNextWrite = false
 			return len(p), nil
-		case s.gone, s.finSent:
+		case s.gone, s.finSent: // the connection has ended, or the program has shut down its sending side
 			return done, syscall.EPIPE
 		case s.expired(gyreWriteDeadline):
 			return done, os.ErrDeadlineExceeded
-		case done == len(p): // p is empty
+		case done == len(p): // p is empty; such a write still gets the errors above
 			return done, nil
 		case s.inFlight < gyreWindow:
 			n := min(gyreWindow-s.inFlight, len(p)-done)
@@ -326,13 +326,13 @@ func (s *gyreSocket) close(fd *netFD) {
 		for _, waiting := range s.backlog {
 			waiting.reset()
 		}
-	case len(s.in) > 0 || s.isTCP() && lingersZero(fd):
+	case len(s.in) > 0 || s.isTCP() && lingersZero(fd): // s.in is the unread data
 		s.reset()
-	case !s.isTCP():
+	case !s.isTCP(): // a Unix connection ends at once
 		s.hangUp()
 	default:
 		s.sendFin()
-		if s.eof {
+		if s.eof { // the peer has finished sending too, so the connection ends
 			s.hangUp()
 		}
 	}

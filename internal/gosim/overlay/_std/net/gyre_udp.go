@@ -136,16 +136,16 @@ func (s *gyreSocket) sendTo(b []byte, to netip.AddrPort) (int, error) {
 		}
 		from, _ := netip.AddrFromSlice(localIP)
 		switch receiver := gyreNet.packets.find(ip, int(to.Port()), sourcePort); {
-		case receiver != nil && receiver.acceptsFrom(localIP, sourcePort):
+		case receiver != nil && receiver.acceptsFrom(localIP, sourcePort): // a socket of this process takes it
 			receiver.enqueueOrDrop(netip.AddrPortFrom(from.Unmap(), uint16(sourcePort)), b)
 		case receiver == nil && gyreSiblingListens(gyreUDPBit|uint64(to.Port())):
 			// Another simulated process on this host has the port.
 			tag := gyreTag{host: gyreNet.self, port: to.Port(), source: uint16(sourcePort)}
 			if ip.IsLoopback() {
-				tag.number = gyreLoopback
+				tag.number = gyreLoopback // the receiver must see loopback addresses, and not those of the host
 			}
 			gyreSend(gyreDatagram, 0, append(tag.bytes(), b...))
-		default:
+		default: // nobody takes it; as with UDP, the send itself still succeeds
 			s.portUnreachable(ip, int(to.Port()))
 		}
 		return len(b), nil

@@ -22,15 +22,16 @@ func (s *gyreSocket) setBuffer(data []byte) {
 func (s *gyreSocket) markUnread(hasUnread bool) {
 	// unreadSlot is 1 plus the index of s in the list, or 0. gyreSetUnread mirrors an entry in the memory that the
 	// simulator reads.
-	switch n := len(gyreUnreadSockets); {
+	switch count := len(gyreUnreadSockets); {
 	case hasUnread && s.unreadSlot == 0:
-		gyreUnreadSockets, s.unreadSlot = append(gyreUnreadSockets, s), n+1
-		gyreSetUnread(n, s.conn)
+		gyreUnreadSockets, s.unreadSlot = append(gyreUnreadSockets, s), count+1
+		gyreSetUnread(count, s.conn)
 	case !hasUnread && s.unreadSlot != 0:
-		last := gyreUnreadSockets[n-1]
+		// Move the last entry into the slot of s, in the list and in its mirror, and then drop the last slot from both.
+		last := gyreUnreadSockets[count-1]
 		gyreUnreadSockets[s.unreadSlot-1], last.unreadSlot = last, s.unreadSlot
 		gyreSetUnread(s.unreadSlot-1, last.conn)
-		gyreSetUnread(n-1, 0)
-		gyreUnreadSockets, s.unreadSlot = gyreUnreadSockets[:n-1], 0
+		gyreSetUnread(count-1, 0)
+		gyreUnreadSockets, s.unreadSlot = gyreUnreadSockets[:count-1], 0
 	}
 }

@@ -28,17 +28,18 @@ func gyreAwaitChild(pidfd uintptr) {
 	if !gyreSimulated() {
 		return
 	}
+	// The poller gets a duplicate, because fd.Close below closes it, and the caller still needs pidfd.
 	duplicate, err := unix.Fcntl(int(pidfd), syscall.F_DUPFD_CLOEXEC, 0)
 	if err != nil {
 		return
 	}
-	fd, ended := poll.FD{Sysfd: duplicate}, false
+	fd, calledBefore := poll.FD{Sysfd: duplicate}, false
 	if fd.Init("file", true) == nil {
-		// The callback returns false the first time, so RawRead waits until the pidfd is readable, which means that the
-		// process has ended. The second call returns true.
+		// RawRead calls the function, and if that returns false, calls it again once the descriptor is readable. A pidfd is
+		// readable when its process has ended. So return false the first time, and true the second.
 		_ = fd.RawRead(func(uintptr) bool {
-			defer func() { ended = true }()
-			return ended
+			defer func() { calledBefore = true }()
+			return calledBefore
 		})
 	}
 	_ = fd.Close()

@@ -16,11 +16,11 @@ type gyreRun struct {
 
 // gyreBaseline is the state of the process when its first run began, and the number of failures so far.
 var gyreBaseline struct {
-	random, scheduler gyreStream // how far the streams had advanced from their seeds
-	born, operation   uint32
-	schedule, bubbles uint64
-	passed            int64
-	failed            uint32
+	goroutineRandom, schedulerRandom gyreStream // how far the streams had advanced from their seeds
+	lastID, operations               uint32
+	hash, bubbles                    uint64
+	elapsed                          int64 // the virtual time since the start
+	failed                           uint32
 }
 
 // gyreRunStart returns the virtual wall-clock time at which the current run began.
@@ -56,7 +56,7 @@ func gyreBeginRun() {
 		b.gyre.totalLag, b.gyre.testStart = 0, b.now
 	}
 	isOnlyRun, allRunsDone := shared.runs == 0, shared.runsDone == shared.runs
-	if isOnlyRun || allRunsDone {
+	if isOnlyRun || allRunsDone { // there is no further run to set up
 		return
 	}
 	if isSearch := shared.driverFD != 0; isSearch {
@@ -66,13 +66,13 @@ func gyreBeginRun() {
 	// Save the baseline. Random streams and the clock are saved as offsets from their initial values, so that they
 	// can be applied to another seed.
 	if isFirstRun := shared.runsDone == 0; isFirstRun {
-		base.random = gp.gyreRandom - gyreStream(gyreMix(shared.seed))
+		base.goroutineRandom = gp.gyreRandom - gyreStream(gyreMix(shared.seed))
 		if b != nil {
-			base.scheduler = b.gyre.random - gyreSchedStream(shared.seed)
-			base.passed = b.now - shared.startTime
+			base.schedulerRandom = b.gyre.random - gyreSchedStream(shared.seed)
+			base.elapsed = b.now - shared.startTime
 		}
-		base.born, base.operation = gyre.lastID, gp.gyreOps
-		base.schedule, base.bubbles = shared.hash, shared.bubbles
+		base.lastID, base.operations = gyre.lastID, gp.gyreOps
+		base.hash, base.bubbles = shared.hash, shared.bubbles
 	}
 
 	// Load the configuration of this run. A batch has one for each run, whereas all runs of a search have the same.
@@ -83,14 +83,14 @@ func gyreBeginRun() {
 	shared.seed, shared.preemptProb, shared.modes, shared.recordLen = run.seed, run.preemptProb, run.modes, 0
 
 	// Restore the baseline, with the new seed and start time.
-	gyre.lastID, gp.gyreOps = base.born, base.operation
-	shared.hash, shared.bubbles = base.schedule, base.bubbles
-	gp.gyreRandom = gyreStream(gyreMix(shared.seed)) + base.random
+	gyre.lastID, gp.gyreOps = base.lastID, base.operations
+	shared.hash, shared.bubbles = base.hash, base.bubbles
+	gp.gyreRandom = gyreStream(gyreMix(shared.seed)) + base.goroutineRandom
 	if b != nil {
-		b.gyre.random = gyreSchedStream(shared.seed) + base.scheduler
+		b.gyre.random = gyreSchedStream(shared.seed) + base.schedulerRandom
 		b.gyre.delays, b.gyre.preempted = 0, gyrePreempted{}
 		// The virtual clock keeps running, so the wall clock is set through its offset from that.
-		gyreHost.wire.skew = run.startTime + base.passed - b.now
+		gyreHost.wire.skew = run.startTime + base.elapsed - b.now
 		// Undo what the previous run has left: a search ends each run by letting all goroutines go (enableAll), and the
 		// goroutine that fires timers (root) has counted operations too.
 		b.gyre.enableAll, b.root.gyreOps = false, 0

@@ -3,13 +3,15 @@ package runtime
 // A deadlocked test may never become idle for good: a ticker in the background keeps virtual time advancing while a
 // goroutine waits for a lock that is never released. This file detects that.
 
-// gyreCheckStuck aborts a test that would otherwise let virtual time advance for ever. It is called when no goroutine
-// of b is runnable. If b spans the whole process, the test may take an hour of virtual time, or ten minutes if it was
-// idle very often. In any bubble, a goroutine that waits for one lock from one periodic check to the next is reported
-// as a deadlock.
+// gyreCheckStuck aborts a test that would otherwise let virtual time advance for ever. It is called whenever the bubble
+// b is idle, which means that none of its goroutines is runnable. There are two checks:
+//   - If b spans the whole process, the test may take an hour of virtual time, or only ten minutes if it has been idle
+//     more than manyIdles times.
+//   - After every manyIdles calls, a goroutine that has waited for one lock since the previous such check is reported
+//     as a deadlock.
 func gyreCheckStuck(b *synctestBubble) {
 	const (
-		manyIdles = 1 << 20        // a number of calls, and also the period of the check for deadlocks
+		manyIdles = 1 << 20
 		minute    = 60_000_000_000 // nanoseconds
 	)
 	scheduler := &b.gyre

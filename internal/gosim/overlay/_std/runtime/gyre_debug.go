@@ -69,9 +69,10 @@ func gyreInitReplay() {
 		}
 	}
 
+	// Write the configuration that the gyre command would have written.
 	shared.seed, shared.modes = replay.Seed, replay.Modes
 	shared.preemptProb, shared.startTime = replay.PreemptProb, replay.StartTime
-	shared.pointLog, shared.listLen = replay.PointLog, 0
+	shared.pointLog, shared.listLen = replay.PointLog, 0 // the list of scheduling choices is filled below
 	const off, on = 0, 1
 	shared.countDraws = on       // count the random numbers of each goroutine
 	shared.replay = on           // follow a list of scheduling choices

@@ -61,14 +61,15 @@ func gyreAccess(object unsafe.Pointer, op uint32, n int) {
 	}
 }
 
-// gyreAnnounce is called before the running goroutine performs op on a shared object, in a search of all interleavings.
-// It lets the schedule preempt the goroutine, waits until op would not block, logs the access for the search, and
-// returns true. n is the kind of object, such as gyreAtomic, or the delta for a WaitGroup. For an access whose order
-// the search does not vary, it returns false without preempting or waiting.
+// gyreAnnounce is the scheduling point of a search of all interleavings. The running goroutine calls it before it
+// performs op on a shared object. It lets the schedule preempt the goroutine, waits until op would not block, logs the
+// access for the search, and returns true. For an access whose order the search does not vary, it returns false without
+// preempting or waiting.
 //
-// With ignoreTesting set it ignores calls by package testing. That package is never preempted while it holds a lock,
-// and the order of its bookkeeping makes no difference to a test.
-func gyreAnnounce(object uintptr, op, n uint32, ignoreTesting bool) bool {
+// detail is the kind of object, such as gyreAtomic, or the delta for a WaitGroup. With ignoreTesting set, calls by
+// package testing are ignored. That package is never preempted while it holds a lock, and the order of its bookkeeping
+// makes no difference to a test.
+func gyreAnnounce(object uintptr, op, detail uint32, ignoreTesting bool) bool {
 	gp := getg()
 	if gyreDPOR.skipNext.ptr() == gp { // gyreSkipAccess has excluded this access
 		gyreDPOR.skipNext = 0
@@ -79,10 +80,10 @@ func gyreAnnounce(object uintptr, op, n uint32, ignoreTesting bool) bool {
 		return false // runtime code, or a critical section
 	}
 
-	// Some accesses are not scheduling points, depending on who makes them.
+	// Each case of the switch below is an access that is no scheduling point, because of who makes it.
 	caller := gyreFindCaller()
 	isReadOrWrite := op <= gyreOpWrite
-	isAtomic := isReadOrWrite && n == gyreAtomic
+	isAtomic := isReadOrWrite && detail == gyreAtomic
 	onOwnStack := object >= gp.stack.lo && object < gp.stack.hi
 	if isAtomic && onOwnStack {
 		object = 0 // the variable is not shared, and its address will be reused
@@ -102,7 +103,7 @@ func gyreAnnounce(object uintptr, op, n uint32, ignoreTesting bool) bool {
 		return false
 	case outsideBubble:
 		// The test runs this part outside its bubbles. The access is logged only to find state that survives the run.
-		gyreLogAccess(op|gyreUnscheduled, n, object, caller.pc)
+		gyreLogAccess(op|gyreUnscheduled, detail, object, caller.pc)
 		return false
 	}
 
@@ -116,8 +117,8 @@ func gyreAnnounce(object uintptr, op, n uint32, ignoreTesting bool) bool {
 		gyreDPOR.steps++
 		flags = gyreBeginsStep
 	}
-	op, n = gyreRefine(object, op, n) // an attempt that will change nothing counts as a read
-	gyreLogAccess(op|flags, n, object, caller.pc)
+	op, detail = gyreRefine(object, op, detail) // an attempt that will change nothing counts as a read
+	gyreLogAccess(op|flags, detail, object, caller.pc)
 	return true
 }
 
@@ -275,29 +276,31 @@ func (d *gyreSched) pickEnabled(gp *g, fallback int) int {
 // by default it continues only if no other can.
 func (d *gyreSched) takeNextEnabled(gp *g) (next *g) {
 	const cannotContinue = false // for logStep: gp itself is not among the choices
-	// A preemption has already chosen the index i in the run queue, where by default gp would have continued.
-	i, byDefault := d.preemptTo-1, gp
+	// chosen is an index in the run queue. A preemption has left it in preemptTo, counted from 1, and the default would
+	// have been for gp to continue. Otherwise gp has blocked, yielded or exited, and both are determined below.
+	chosen, byDefault := d.preemptTo-1, gp
 	if isPreempted := d.preemptTo > 0; !isPreempted {
 		gp.gyreOps++ // schedules identify this choice by gp and its count of operations
 		// If gp has yielded rather than blocked, it is the last of the d.n goroutines in the run queue.
-		last := d.n - 1
-		yields := d.n > 0 && d.at(last) == gp && d.enabled(gp)
+		tail := d.n - 1
+		yields := d.n > 0 && d.at(tail) == gp && d.enabled(gp)
 		firstOther := d.firstEnabled(gp)
 		noOtherCanRun := firstOther < 0
 		switch {
 		case noOtherCanRun && yields:
 			gyreLogForcedStep(gp.gyreID)
-			return d.take(last)
+			return d.take(tail)
 		case noOtherCanRun:
 			return nil
 		case yields:
-			gyreLogAccess(gyreOpYield, 0, 0, 0)
+			const noDetail, noObject, noPC = 0, 0, 0
+			gyreLogAccess(gyreOpYield, noDetail, noObject, noPC)
 		}
 		byDefault = d.at(firstOther)
-		i = d.pickEnabled(gp, firstOther)
-		d.logStep(gp, d.at(i), cannotContinue)
+		chosen = d.pickEnabled(gp, firstOther)
+		d.logStep(gp, d.at(chosen), cannotContinue)
 	}
-	next = d.take(i)
+	next = d.take(chosen)
 	// Add the choice to the hash of the interleaving. A replay needs only the choices that differ from the default.
 	gyre.shared.hash = gyreMix(gyre.shared.hash ^ uint64(next.gyreID))
 	if next != byDefault {

@@ -15,7 +15,7 @@ import (
 func gyreUserPC() uintptr {
 	var pcs [8]uintptr
 	for _, pc := range pcs[:fpTracebackPCs(unsafe.Pointer(getfp()), pcs[:])] {
-		switch gyreClassifyPC(pc) {
+		switch gyreClassifyPC(pc) { // frames of other classes act for their callers, and are skipped
 		case gyreCodeUser:
 			return pc
 		case gyreCodeLibrary, gyreCodeTesting, gyreCodeMapOrPool:

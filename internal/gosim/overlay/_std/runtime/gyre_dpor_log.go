@@ -97,24 +97,24 @@ func gyreLogWords(words ...uint32) {
 
 // gyreLogAccess appends an access to an object to the event log, from which the search of all interleavings derives the
 // schedules to try next. Unlike gyreAccess it is no scheduling point. op is the kind of the access, possibly with
-// flags, and n is a detail that depends on op, such as a size or a class.
-func gyreLogAccess(op, n uint32, object, pc uintptr) {
+// flags. The meaning of detail depends on op; it may be a size or a kind of object. pc is where the access is made.
+func gyreLogAccess(op, detail uint32, object, pc uintptr) {
 	const kindMask = 0xff // the flags are in the higher bits
-	shape := uint32(0)    // identifies the object across runs, in which its address differs
-	// The epoch advances with each synchronisation event. Within one epoch gyreLogPlainAs skips repeated accesses.
+	stableID := uint32(0) // identifies the object across runs, in which its address differs
+	// A repeated read or write of memory is logged only once per epoch, so each synchronisation must begin a new epoch.
 	switch op & kindMask {
 	case gyreOpReadPlain, gyreOpWritePlain:
 		// An ordinary read or write of memory does not synchronise.
 	case gyreOpStart, gyreOpWake, gyreOpIdle, gyreOpResume: // these show that the test is not spinning
 		gyreDPOR.sinceProgress = 0
 		gyreDPOR.epoch++
-	default:
-		shape = gyreShape(object)
+	default: // an operation on a lock, a channel or the like
+		stableID = gyreShape(object)
 		gyreDPOR.epoch++
 	}
 	pc = gyrePortablePC(pc)
 	// The log consists of 32-bit words, so addresses take two. The low byte of the first is the type of the event.
-	gyreLogWords(gyreEventAccess|op<<8, n, uint32(object), uint32(object>>32), uint32(pc), uint32(pc>>32), shape)
+	gyreLogWords(gyreEventAccess|op<<8, detail, uint32(object), uint32(object>>32), uint32(pc), uint32(pc>>32), stableID)
 }
 
 // gyrePortablePC returns a program counter that is the same in each process. macOS and Windows load a program at a

@@ -11,10 +11,11 @@ import "unsafe"
 //go:linkname gyreStartLog
 func gyreStartLog() {
 	if !gyreLogging {
-		// Reset the state of the run. A new epoch invalidates the cache of accesses that were already logged.
+		// No log is being recorded, so a new run begins: reset the search's state. Only the epoch is kept and advanced,
+		// which invalidates the cache of accesses that were already logged.
 		gyreDPOR = gyreDPORState{epoch: gyreDPOR.epoch + 1}
 	}
-	// driverFD is the socket to the process that runs the search.
+	// Log only if a parent process is searching (driverFD is the socket to it), and only once in each run.
 	if shared := gyre.shared; gyreExhaustive() && shared.driverFD != 0 && shared.logState == gyreLogNotStarted {
 		shared.logLen, shared.logState, gyreLogging = 0, gyreLogRecording, true
 		id := getg().gyreID

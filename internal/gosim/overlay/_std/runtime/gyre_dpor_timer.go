@@ -111,11 +111,11 @@ func (t *timer) gyreDetach() {
 // has been stopped or reset meanwhile.
 //
 // A detached timer has been taken out of the timer heap, so that its firing can be interleaved with other goroutines.
-// p is the timer.
-func gyreFireDetached(p unsafe.Pointer) {
-	t, b := (*timer)(p), getg().bubble
-	t.gyreAccess()
+func gyreFireDetached(detachedTimer unsafe.Pointer) {
+	t, b := (*timer)(detachedTimer), getg().bubble
+	t.gyreAccess() // the scheduling point
 	t.lock()
+	// Fire t only if it is still outside the heap and due. Stop sets t.when to 0, and Reset sets it to another time.
 	if t.state&timerHeaped == 0 && t.when > 0 && t.when <= b.now {
 		gp := getg()
 		systemstack(func() {
@@ -126,5 +126,5 @@ func gyreFireDetached(p unsafe.Pointer) {
 	} else {
 		t.unlock()
 	}
-	t.maybeAdd() // others may still wait for a ticker
+	t.maybeAdd() // put t back into the heap if it is to fire again, as a ticker does
 }

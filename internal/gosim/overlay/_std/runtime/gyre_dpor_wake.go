@@ -5,23 +5,24 @@ import _ "unsafe" // for go:linkname
 // This file logs the happens-before edges of an exhaustive search that are not accesses to shared objects: starting a
 // goroutine, waking one, and the bubble becoming idle. It also notes why a search is incomplete.
 
-// gyreLogWake tells a search of all interleavings what has started gp (op is gyreOpStart) or woken it (gyreOpWake),
-// since the cause happens before all that gp does next. The cause is the running goroutine, a timer, or the bubble
-// becoming idle while gp is in synctest.Wait.
+// gyreLogWake logs that gp has been started (op is gyreOpStart) or woken (gyreOpWake), and by what. A search of all
+// interleavings needs this edge of the happens-before relation, since the cause precedes all that gp does next. The
+// cause is the running goroutine, a timer, or that all goroutines have blocked while gp is in synctest.Wait.
 func gyreLogWake(op uint32, gp *g) {
 	const byGoroutine, byTimerOrIdleness = 0, 1
+	const noDetail, noObject, noPC = 0, 0, 0
 	switch cause := gp.bubble.gyre.running.ptr(); cause {
 	case nil: // the bubble is idle, so synctest.Wait returns
-		gyreLogAccess(gyreOpIdle, 0, 0, 0)
+		gyreLogAccess(gyreOpIdle, noDetail, noObject, noPC)
 		if gp.gyreID != 0 { // schedules do not refer to a goroutine without an ID
-			gyreLogAccess(gyreOpWake, byTimerOrIdleness, uintptr(gp.gyreID), 0)
+			gyreLogAccess(gyreOpWake, byTimerOrIdleness, uintptr(gp.gyreID), noPC)
 			gyreLogForcedStep(gp.gyreID) // gp runs next, as no other goroutine can
 		}
 	case gp.bubble.root: // the goroutine that fires timers
-		gyreLogAccess(op, byTimerOrIdleness, uintptr(gp.gyreID), 0)
+		gyreLogAccess(op, byTimerOrIdleness, uintptr(gp.gyreID), noPC)
 	default:
 		gyreLogAbandoned(gp) // if gp waits in a select, it leaves the queues of all its channels
-		gyreLogAccess(op, byGoroutine, uintptr(gp.gyreID), 0)
+		gyreLogAccess(op, byGoroutine, uintptr(gp.gyreID), noPC)
 	}
 }
 
@@ -117,10 +118,11 @@ func (b *synctestBubble) gyreExhaustiveIdle(due int64) bool {
 	noTimerWillFire := due == 0 || b.done
 	hasDisabled := scheduler.n > 0 && !scheduler.enableAll // whatever is still in the run queue is disabled
 	if hasDisabled && (noTimerWillFire || runIsTooLong) {
-		scheduler.enableAll = true
+		scheduler.enableAll = true // let them go
 		return true
 	}
-	gyreLogAccess(gyreOpIdle, 0, 0, 0)
+	const noDetail, noObject, noPC = 0, 0, 0
+	gyreLogAccess(gyreOpIdle, noDetail, noObject, noPC) // tell the search that all goroutines are blocked
 
 	// Find the time at which the next timers fire, and detach them if there are several.
 	isTestsOwnBubble := b != gyreHost.bubble // opened with package synctest, as opposed to that of the whole program

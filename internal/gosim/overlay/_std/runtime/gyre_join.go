@@ -122,14 +122,15 @@ func gyreMaybeActAsSleep() {
 		return
 	}
 	// Parse the duration: a decimal number of seconds with an optional unit, such as 0.5 or 2m, or "infinity".
-	seconds, nanos, scale, inFraction := int64(0), int64(0), int64(1_000_000_000), false
+	// nanos is the fractional part, and digitNanos is the place value of its latest digit.
+	seconds, nanos, digitNanos, inFraction := int64(0), int64(0), int64(1_000_000_000), false
 	for _, c := range []byte(argslice[1]) {
 		switch {
 		case c == '.':
 			inFraction = true
 		case c >= '0' && c <= '9' && inFraction:
-			scale /= 10
-			nanos += int64(c-'0') * scale
+			digitNanos /= 10
+			nanos += int64(c-'0') * digitNanos
 		case c >= '0' && c <= '9':
 			seconds = 10*seconds + int64(c-'0')
 		case c == 'm':
@@ -138,7 +139,7 @@ func gyreMaybeActAsSleep() {
 			seconds, nanos = 3600*seconds, 3600*nanos
 		case c == 'd':
 			seconds, nanos = 86400*seconds, 86400*nanos
-		case c == 'i': // infinity
+		case c == 'i': // of "infinity", for which a hundred years will do
 			seconds = 100 * 365 * 86400
 		}
 	}

@@ -57,30 +57,31 @@ func gyreMemoryPoint(gp *g) {
 	gp.gyreOps = savedOp
 }
 
-// gyrePickMemoryPoint sets gp.gyreNextPoint to the next plain access at which gp is preempted or yields. A replay takes
-// it from the schedule. Otherwise the distance is random on a logarithmic scale, because some bugs need two
-// preemptions close together and others one late in a long loop.
+// gyrePickMemoryPoint chooses the next unsynchronised memory access at which gp calls the scheduler, and stores its
+// number in gp.gyreNextPoint. Each goroutine numbers its own accesses.
 //
-// A plain access is a read or write of memory without synchronisation. Each goroutine counts its own.
+// A replay takes the number from the schedule. With a seed the distance is random on a logarithmic scale, because some
+// bugs need two preemptions close together and others one late in a long loop.
 func gyrePickMemoryPoint(gp *g) {
-	shared, count := gyre.shared, gp.gyreAccesses
-	next := uint32(0)                         // none
+	shared, accesses := gyre.shared, gp.gyreAccesses
+	nextPoint := uint32(0)                    // none
 	if shared.pointLog == gyreLogsAllPoints { // each access is to be logged
-		next = count + 1
+		nextPoint = accesses + 1
 	} else if shared.replay != 0 {
-		next = gyreListedMemoryPoint(shared, gp)
-	} else if shared.modes&gyreModeMemory != 0 {
-		hash := gyreMix(shared.seed ^ uint64(gp.gyreID)<<32 ^ uint64(count))
+		nextPoint = gyreListedMemoryPoint(shared, gp)
+	} else if shared.modes&gyreModeMemory != 0 { // this run preempts at memory accesses
+		hash := gyreMix(shared.seed ^ uint64(gp.gyreID)<<32 ^ uint64(accesses))
 		magnitudes := [...]uint64{3, 6, 12}[shared.seed/4%3] // up to 8, 64 or 4096 accesses
 		// Some bits of the hash choose a power of two, and others a distance between that and the next.
 		lowest := uint32(1) << (hash >> 32 % magnitudes)
-		next = count + lowest + uint32(hash>>48)%lowest
+		nextPoint = accesses + lowest + uint32(hash>>48)%lowest
 	}
-	nextYield := (count/gyreYieldAccesses + 1) * gyreYieldAccesses
-	if next == 0 || next > nextYield {
-		next = nextYield
+	// In any case gp yields at each multiple of gyreYieldAccesses, since it may be busy-waiting.
+	nextYield := (accesses/gyreYieldAccesses + 1) * gyreYieldAccesses
+	if nextPoint == 0 || nextPoint > nextYield {
+		nextPoint = nextYield
 	}
-	gp.gyreNextPoint = next
+	gp.gyreNextPoint = nextPoint
 }
 
 // gyreListedMemoryPoint returns the number of gp's next plain access at which the replayed schedule lists a

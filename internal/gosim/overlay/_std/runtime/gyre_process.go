@@ -214,20 +214,22 @@ func gyreRoot(b *synctestBubble) {
 // gyreSyncWithSimulator tells the simulator when the next timer is due and blocks until it is resumed. It then
 // adopts the new virtual time and delivers the signal and messages that have arrived.
 func gyreSyncWithSimulator(b *synctestBubble, due int64) {
-	w := gyreHost.wire // the memory shared with the simulator
-	w.due = gyreWakeTime(due)
+	w := gyreHost.wire        // the memory shared with the simulator
+	w.due = gyreWakeTime(due) // on the simulator's clock; 0 if there is no timer
 	// Without a system call the program cannot have printed anything, so the simulator need not look for output.
 	if !gyreMadeSyscall && gyreSeesAllSyscalls() {
 		w.silent = 1
 	}
-	gyreHandOff()
-	// The simulator has consumed the outgoing messages. The program's clock stays ahead of the simulator's by lead.
+	gyreHandOff() // blocks while the simulator runs
+
+	// Begin a new turn: nothing has been sent, none of the messages announced in advance (w.soon) has been delivered, and
+	// no system call has been made.
 	w.outLen, gyreHost.soonRead, gyreMadeSyscall = 0, 0, false
-	b.now = max(b.now, w.now+gyreHost.lead)
+	b.now = max(b.now, w.now+gyreHost.lead) // the program's clock stays ahead of the simulator's by lead
 	if w.signal != 0 {
 		gyreDeliverSignal(uint32(w.signal))
 	}
-	gyreWakeForRealSignal()
+	gyreWakeForRealSignal() // a process that is not simulated, such as a shell, may have sent one too
 	if w.inLen > 0 && gyreReceive != nil {
 		gyreReceive(w.in[:w.inLen])
 	}
@@ -250,26 +252,27 @@ func gyreRunAhead(due int64) bool {
 		none        = 0       // in the place of a time
 	)
 	wire, b := gyreHost.wire, gyreHost.bubble
+	// A message that the program has sent since its last jump may provoke an answer, which the horizon does not cover.
 	if sentSinceLastJump := wire.outLen > gyreHost.sentBefore; sentSinceLastJump {
 		earliestAnswer := b.now - gyreHost.lead + wire.minRoundTrip
 		wire.horizon = min(wire.horizon, earliestAnswer)
 	}
 
 	// Find the time to jump to: that of the timer or of the next announced message, whichever is first.
-	wakeTime := gyreWakeTime(due)
-	target := (wakeTime + microsecond - 1) / microsecond * microsecond
+	timerAt := gyreWakeTime(due)
+	jumpTo := (timerAt + microsecond - 1) / microsecond * microsecond // rounded up
 	var message []byte
 	if anyAnnounced := gyreHost.soonRead < wire.soonLen; anyAnnounced {
 		const lengthOffset, arrivalOffset = 4, 8 // in the header of a record
 		record := wire.soon[gyreHost.soonRead:wire.soonLen]
-		switch arrives := int64(byteorder.LEUint64(record[arrivalOffset:])); {
-		case wakeTime == none || arrives < target:
-			target, message = arrives, record[gyreHeaderSize:][:byteorder.LEUint32(record[lengthOffset:])]
-		case arrives == target: // only the simulator can decide which is first
-			target = none
+		switch messageAt := int64(byteorder.LEUint64(record[arrivalOffset:])); {
+		case timerAt == none || messageAt < jumpTo:
+			jumpTo, message = messageAt, record[gyreHeaderSize:][:byteorder.LEUint32(record[lengthOffset:])]
+		case messageAt == jumpTo: // only the simulator can decide which is first
+			jumpTo = none
 		}
 	}
-	canJump := target != none && target < wire.horizon && wire.outLen <= maxSent
+	canJump := jumpTo != none && jumpTo < wire.horizon && wire.outLen <= maxSent
 	if !canJump {
 		gyreHost.sentBefore = 0 // the caller hands control to the simulator, which empties wire.out
 		return false
@@ -278,9 +281,9 @@ func gyreRunAhead(due int64) bool {
 	// Tell the simulator of the jump, make it, and deliver the message.
 	var scheduleHash [8]byte
 	byteorder.LEPutUint64(scheduleHash[:], gyre.shared.hash)
-	gyreSend(ranAhead, uint64(wakeTime), scheduleHash[:])
+	gyreSend(ranAhead, uint64(timerAt), scheduleHash[:])
 	gyreHost.sentBefore = wire.outLen
-	b.now = max(b.now, target+gyreHost.lead)
+	b.now = max(b.now, jumpTo+gyreHost.lead)
 	if message != nil {
 		gyreHost.soonRead += gyreHeaderSize + uint64(len(message))
 		gyreReceive(message)
@@ -331,8 +334,8 @@ func gyreSend(kind uint32, conn uint64, body []byte) {
 		return
 	}
 	w := gyreHost.wire // the memory shared with the simulator
-	// After a hang-up, messages that the simulator has announced in advance may not arrive. A horizon of 0 keeps the
-	// program from advancing its clock to them without asking.
+	// Up to the time w.horizon, the program may advance its clock by itself and take messages that the simulator has
+	// announced in advance. After a hang-up those may never arrive, so withdraw that permission.
 	if kind == hangUp {
 		w.horizon = 0
 	}

@@ -7,15 +7,17 @@ package runtime
 // of its bubble are blocked.
 func gyreSignalRecv() uint32 {
 	for {
+		// sig.mask is the set of pending signals. Remove and return the lowest.
 		for s := range uint32(_NSIG) {
 			if bit := uint32(1) << (s & 31); sig.mask[s/32]&bit != 0 {
 				sig.mask[s/32] &^= bit
 				return s
 			}
 		}
+		// None is pending. Register as the goroutine that gyreDeliverSignal wakes, and park.
 		gyreHost.signals.set(getg())
-		noteclear(&sig.note)          // a shell may have sent a real signal
-		sig.state.Store(sigReceiving) // signal.Stop waits for that
+		noteclear(&sig.note)          // the handler of a real signal, as from a shell, may have set the note
+		sig.state.Store(sigReceiving) // signal.Stop waits until the receiver is in this state
 		gopark(nil, nil, waitReasonSelectNoCases, traceBlockForever, 1)
 		sig.state.Store(sigIdle)
 	}

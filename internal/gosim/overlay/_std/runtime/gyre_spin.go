@@ -23,14 +23,15 @@ func (s *gyrePreempted) push(gp *g) {
 	s.n++
 }
 
-// likelyLockHolder helps a program with spin locks to make progress. A goroutine that yields voluntarily may be waiting
-// for such a lock, and the likeliest holder is the goroutine that was preempted last. For a random half of these
-// yields, likelyLockHolder returns that goroutine's index in the run queue, and exempts it from its next preemption so
-// that it can release the lock. Otherwise, or if it does not find that goroutine, it returns -1.
+// likelyLockHolder helps a program with spin locks to make progress. A goroutine that calls Gosched may be waiting for
+// such a lock, and the likeliest holder is the goroutine that was preempted last. So on a random half of these calls,
+// likelyLockHolder returns that goroutine's index in the run queue, for it to run next. It also spares it its next
+// preemption, so that it can release the lock. In all other cases it returns -1.
 func (d *gyreSched) likelyLockHolder() int {
 	const searchDepth = 64 // it is near the end of the queue unless it has run since
 	// preempted.g is a stack of the preempted.n goroutines that were preempted last. The run queue has d.n entries.
 	preempted := &d.preempted
+	// voluntary says that the running goroutine has called Gosched.
 	if !preempted.voluntary || preempted.n == 0 || d.random.below(2) == 0 {
 		return -1
 	}
@@ -45,7 +46,7 @@ func (d *gyreSched) likelyLockHolder() int {
 }
 
 // gyreSpinCount counts the calls of gyreCountSpin since the run token last moved.
-var gyreSpinCount struct{ turn, calls uint64 }
+var gyreSpinCount struct{ progressAtStart, calls uint64 }
 
 // gyreCountSpin keeps a busy-wait loop from running forever. Only one simulated goroutine runs at a time, so a loop
 // such as "for ctx.Err() == nil {}" would never let the goroutine run that ends it. Operations that such a loop may
@@ -65,10 +66,9 @@ func gyreCountSpin() {
 	if onSimulatedHost := gyreWholeProgram() && !gyreStandalone(); onSimulatedHost { // only tests back off here
 		return
 	}
-	// shared.progress grows at every context switch, and counter.turn is its value when the count began. If they differ,
-	// there has been a switch since, so the count starts again.
-	if counter.turn != gyre.shared.progress {
-		counter.turn, counter.calls = gyre.shared.progress, 0
+	// shared.progress grows at every context switch, after which the count starts again.
+	if counter.progressAtStart != gyre.shared.progress {
+		counter.progressAtStart, counter.calls = gyre.shared.progress, 0
 	}
 	counter.calls++
 	if counter.calls == spinLimit {

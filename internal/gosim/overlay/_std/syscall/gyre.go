@@ -193,10 +193,10 @@ func gyreMappedInode(address uint64) uint64 {
 		return 0
 	}
 	defer Close(fd)
-	// The lines are parsed a byte at a time. The addresses are hexadecimal, and the inode is decimal. The fields between
-	// them are parsed too, but not used.
+	// Parse the lines a byte at a time. values holds the numbers in the fields of the current line, and field is the
+	// index of the one being read. The addresses are hexadecimal and the inode is decimal; the other values are unused.
 	const startField, endField, inodeField = 0, 1, 5
-	var fields [inodeField + 1]uint64
+	var values [inodeField + 1]uint64
 	field := startField
 	for buffer := make([]byte, 1<<16); ; {
 		n, _ := Read(fd, buffer)
@@ -210,17 +210,17 @@ func gyreMappedInode(address uint64) uint64 {
 			}
 			switch {
 			case c == '\n':
-				field, fields = startField, [inodeField + 1]uint64{}
+				field, values = startField, [inodeField + 1]uint64{}
 			case field > inodeField: // skip the path
 			case c == ' ' || c == '-' && field == startField: // the field ends
-				if field == inodeField && fields[startField] <= address && address < fields[endField] {
-					return fields[inodeField]
+				if field == inodeField && values[startField] <= address && address < values[endField] {
+					return values[inodeField]
 				}
 				field++
 			case '0' <= c && c <= '9':
-				fields[field] = fields[field]*base + uint64(c-'0')
+				values[field] = values[field]*base + uint64(c-'0')
 			case 'a' <= c && c <= 'f':
-				fields[field] = fields[field]*base + uint64(c-'a') + 10
+				values[field] = values[field]*base + uint64(c-'a') + 10
 			}
 		}
 	}

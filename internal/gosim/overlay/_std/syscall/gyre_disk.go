@@ -85,10 +85,11 @@ func gyreIsDiskFile(fd uintptr) bool {
 	if err != 0 || gyreStatBuf.Mode&S_IFMT != S_IFREG {
 		return false
 	}
+	// The device decides, except for a file of another device on a simulated host.
 	if gyreStatBuf.Dev == gyreDevice || !gyreOnHost {
 		return gyreStatBuf.Dev == gyreDevice
 	}
-	// Look for the host's own copy, whose path gyreLocate leaves in gyreOwn.
+	// That is a file of the real machine. Test whether the host has a copy, whose path gyreLocate leaves in gyreOwn.path.
 	return gyreLocate(fd) && gyreStatAt(gyreCwd, &gyreOwn.path[0], 0)
 }
 

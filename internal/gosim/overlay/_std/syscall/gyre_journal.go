@@ -36,6 +36,7 @@ func gyreJournalSyscall(trap, a1, a2, a3, a4, r1 uintptr) {
 	from, to := &gyreSavedPaths[0], &gyreSavedPaths[1]
 	switch trap {
 	case SYS_OPENAT:
+		// a3 is the flags, and r1 the new descriptor.
 		if a3&O_CREAT != 0 {
 			gyreJournalEntries(from.appendEntry(nil, exists))
 		}
@@ -64,6 +65,7 @@ func gyreJournalSyscall(trap, a1, a2, a3, a4, r1 uintptr) {
 	case gyreRenameat2:
 		gyreJournalEntries(to.appendEntry(from.appendEntry(nil, exists), exists)) // they may have been exchanged
 	case SYS_TRUNCATE:
+		// The call has a path and the new size a2. Open the file to learn whether it is on the simulated disk.
 		if fd, ok := from.open(); ok {
 			gyreAnnounceOutsideFile(fd)
 			isDiskFile := gyreIsDiskFile(fd)
@@ -73,7 +75,7 @@ func gyreJournalSyscall(trap, a1, a2, a3, a4, r1 uintptr) {
 			}
 		}
 	case SYS_FTRUNCATE, SYS_FALLOCATE:
-		if !gyreIsDiskFile(a1) {
+		if !gyreIsDiskFile(a1) { // this also leaves the file's inode and new size in gyreStatBuf
 			return
 		}
 		// Modes beyond FALLOC_FL_KEEP_SIZE, such as punching a hole, can change the contents.
@@ -85,7 +87,7 @@ func gyreJournalSyscall(trap, a1, a2, a3, a4, r1 uintptr) {
 	case SYS_WRITEV, SYS_PWRITEV, gyrePwritev2, SYS_SENDFILE:
 		gyreJournalOpaque(a1)
 	case SYS_SPLICE, gyreCopyRange:
-		gyreJournalOpaque(a3)
+		gyreJournalOpaque(a3) // the descriptor of the destination
 	case SYS_IOCTL:
 		if a2 == clone || a2 == cloneRange {
 			gyreJournalOpaque(a1)
@@ -128,42 +130,42 @@ func gyreAppendUint64(b []byte, n uint64) []byte {
 func (p *gyrePath) appendEntry(b []byte, exists bool) []byte {
 	const noFollow = 0x100 // AT_SYMLINK_NOFOLLOW
 	// Find the last element of the NUL-terminated path, ignoring trailing slashes.
-	end := 0
-	for p.text[end] != 0 {
-		end++
+	nameEnd := 0
+	for p.text[nameEnd] != 0 {
+		nameEnd++
 	}
-	for end > 1 && p.text[end-1] == '/' {
-		end--
+	for nameEnd > 1 && p.text[nameEnd-1] == '/' {
+		nameEnd--
 	}
-	p.text[end] = 0
-	start := end
-	for start > 0 && p.text[start-1] != '/' {
-		start--
+	p.text[nameEnd] = 0
+	nameStart := nameEnd
+	for nameStart > 0 && p.text[nameStart-1] != '/' {
+		nameStart--
 	}
-	name := string(p.text[start:end])
+	name := string(p.text[nameStart:nameEnd])
 	inode, mode := uint64(0), uint64(0)
 	if exists && gyreStatAt(p.dirfd, &p.text[0], noFollow) {
 		inode, mode = gyreStatBuf.Ino, uint64(gyreStatBuf.Mode)
 	}
 
 	// Cut the path down to its directory.
-	p.text[start] = 0
-	if start == 0 {
+	p.text[nameStart] = 0
+	if nameStart == 0 { // the path had no slash, so its directory is "."
 		p.text[0], p.text[1] = '.', 0
 	}
 	// An entry outside the host's working directory is journaled under its whole path.
 	if fd, ok := p.open(); ok {
-		outside := gyreOutsidePath(fd)
+		outsideDir := gyreOutsidePath(fd)
 		RawSyscall(SYS_CLOSE, fd, 0, 0)
-		if outside != "" {
-			return gyreAppendOutsideEntry(b, outside, name, inode != 0)
+		if outsideDir != "" {
+			return gyreAppendOutsideEntry(b, outsideDir, name, inode != 0)
 		}
 	}
-	dir := uint64(0) // stays 0 unless the directory is on the simulated disk
+	dirInode := uint64(0) // stays 0 unless the directory is on the simulated disk
 	if gyreStatAt(p.dirfd, &p.text[0], 0) && gyreStatBuf.Dev == gyreDevice {
-		dir = gyreStatBuf.Ino
+		dirInode = gyreStatBuf.Ino
 	}
-	return gyreAppendEntry(b, dir, inode, mode, name)
+	return gyreAppendEntry(b, dirInode, inode, mode, name)
 }
 
 func gyreAppendEntry(b []byte, dir, inode, mode uint64, name string) []byte {

@@ -106,38 +106,39 @@ var gyreSystemPath struct {
 //go:nosplit
 //go:norace
 func gyreRewritePath(trap, path uintptr) uintptr {
-	saved := &gyreSystemPath
-	saved.size = 0
+	pathCopy := &gyreSystemPath
+	pathCopy.size = 0
 	if trap != SYS_OPENAT && trap != gyreFstatat && trap != SYS_READLINKAT || path == 0 || !gyreWholeProgram() {
 		return path
 	}
 	at := func(i int) byte { return *(*byte)(unsafe.Pointer(path + uintptr(i))) }
-	// The first letter is enough to rule out most paths.
+	// Rule out most paths by their first letter, which must be that of /proc, /etc or /sys.
 	if at(0) != '/' || at(1) != 'p' && at(1) != 'e' && at(1) != 's' {
 		return path
 	}
 
 	// Parse the prefix /proc/PID by hand, because the stack must not grow here. Without that prefix pid stays 0.
 	const proc, maxDigits = "/proc/", 8
-	from, pid := 0, 0 // from is an index into the path, and to, below, one into the copy
-	for from < len(proc) && at(from) == proc[from] {
-		from++
+	src, pid := 0, 0 // src is an index into the path, and dst, below, one into the copy
+	for src < len(proc) && at(src) == proc[src] {
+		src++
 	}
-	for matched := from; matched == len(proc) && at(from) >= '0' && at(from) <= '9' && from < matched+maxDigits; from++ {
-		pid = 10*pid + int(at(from)-'0')
+	// If all of "/proc/" has matched, the digits follow.
+	for matched := src; matched == len(proc) && at(src) >= '0' && at(src) <= '9' && src < matched+maxDigits; src++ {
+		pid = 10*pid + int(at(src)-'0')
 	}
 
 	// Begin the copy with /proc/self in the place of that prefix.
-	to := copy(saved.text[:], "/proc/self")
-	if pid != gyreGetpid() || at(from) != '/' && at(from) != 0 {
-		from, to = 0, 0 // the prefix is not the directory of this process, so start over and copy the path as it is
+	dst := copy(pathCopy.text[:], "/proc/self")
+	if pid != gyreGetpid() || at(src) != '/' && at(src) != 0 {
+		src, dst = 0, 0 // the prefix is not the directory of this process, so start over and copy the path as it is
 	}
 	// Copy the rest, up to and including the NUL.
-	for ; to < len(saved.text); from, to = from+1, to+1 {
-		saved.text[to] = at(from)
-		if saved.text[to] == 0 {
-			saved.size = to
-			return uintptr(unsafe.Pointer(&saved.text))
+	for ; dst < len(pathCopy.text); src, dst = src+1, dst+1 {
+		pathCopy.text[dst] = at(src)
+		if pathCopy.text[dst] == 0 {
+			pathCopy.size = dst
+			return uintptr(unsafe.Pointer(&pathCopy.text))
 		}
 	}
 	return path // longer than any simulated path
@@ -304,17 +305,18 @@ func gyreExecutableMaps() string {
 	for n, _ := Read(fd, buffer); n > 0; n, _ = Read(fd, buffer) {
 		maps = append(maps, buffer[:n]...)
 	}
-	kept, lineStart, hasPath, executable := "", 0, false, false
+	// Keep the lines that have both the permission x and a path. The flags describe the current line up to c.
+	kept, lineStart, inPath, executable := "", 0, false, false
 	for i, c := range maps {
 		// A line looks like "00400000-00452000 r-xp 00000000 08:02 1735 /bin/app". Its first slash begins the path.
-		isExecutePermission := c == 'x' && !hasPath
+		isExecutePermission := c == 'x' && !inPath
 		executable = executable || isExecutePermission
-		hasPath = hasPath || c == '/'
+		inPath = inPath || c == '/'
 		if c == '\n' {
-			if hasPath && executable {
+			if inPath && executable {
 				kept += string(maps[lineStart : i+1])
 			}
-			lineStart, hasPath, executable = i+1, false, false
+			lineStart, inPath, executable = i+1, false, false
 		}
 	}
 	return kept

@@ -35,8 +35,8 @@ func gyreLocate(fd uintptr) bool {
 	)
 	const linkDir, base = "/proc/self/fd/", 10
 	own := &gyreOwn
-	// Build "/proc/self/fd/N" backwards from the NUL that ends the buffer, with at least one digit. The masks, here and
-	// below, change no index, but spare the bounds checks.
+	// Build "/proc/self/fd/N" in own.link, backwards from the NUL at its end: first the digits of fd, at least one, and
+	// then the directory. The masks, here and below, change no index, but spare the bounds checks.
 	start := len(own.link) - 1
 	for rest := uint32(fd); start == len(own.link)-1 || rest > 0; rest /= base {
 		start--
@@ -47,7 +47,7 @@ func gyreLocate(fd uintptr) bool {
 		own.link[start&linkMask] = linkDir[i]
 	}
 
-	// Write the prefix, read the link behind it, and add a NUL.
+	// Fill own.path with gyreOwnFiles, then the target of the link, and then a NUL.
 	for i := range len(gyreOwnFiles) {
 		own.path[i] = gyreOwnFiles[i]
 	}
@@ -58,7 +58,7 @@ func gyreLocate(fd uintptr) bool {
 		return false
 	}
 	own.size, own.path[len(gyreOwnFiles)+int(n&maxPath)] = int(n), 0
-	return own.path[len(gyreOwnFiles)] == '/'
+	return own.path[len(gyreOwnFiles)] == '/' // a target such as "pipe:[123]" is no path
 }
 
 // gyreOutsidePath returns the path of fd's file if it is among the machine's directories, and otherwise "".

@@ -13,10 +13,10 @@ import (
 
 // gyreRawBuf holds the data that the socket pair would contain.
 var gyreRawBuf struct {
-	held      bool    // the data is here and the pair is empty
-	near, far uintptr // the program reads at the near end
-	from, to  int
-	data      [16 << 10]byte // any pair has room for so much
+	held                 bool           // the data is here and the pair is empty
+	near, far            uintptr        // the descriptors of the pair; the program reads at the near end
+	unreadFrom, unreadTo int            // the part of data that the program has not read
+	data                 [16 << 10]byte // any pair has room for so much
 }
 
 //go:linkname gyreSeesAllSyscalls runtime.gyreSeesAllSyscalls
@@ -35,12 +35,12 @@ func gyreBufferRaw(pair [2]int, b []byte) bool {
 	buf := &gyreRawBuf
 	// The data must fit, and earlier data must have been read. The program must not use inotify(7), and all its system
 	// calls must go through this package, which moves the data to the pair before the kernel could look.
-	if len(b) > len(buf.data) || buf.from < buf.to || gyreUsesInotify || !gyreSeesAllSyscalls() {
+	if len(b) > len(buf.data) || buf.unreadFrom < buf.unreadTo || gyreUsesInotify || !gyreSeesAllSyscalls() {
 		return false
 	}
 	buf.held, buf.near, buf.far = true, uintptr(pair[0]), uintptr(pair[1]) // the program reads at the near end
-	buf.from, buf.to = 0, copy(buf.data[:], b)
-	if len(b) > 0 { // after a real write, gyreAfterSyscall would also call fcntl
+	buf.unreadFrom, buf.unreadTo = 0, copy(buf.data[:], b)
+	if len(b) > 0 { // charge for the write, and for the fcntl that gyreAfterSyscall would make after it
 		gyreChargeSyscall(gyreSyscallCost(SYS_WRITE, uintptr(len(b))) + gyreSyscallCost(SYS_FCNTL, 0))
 	}
 	return true
@@ -55,13 +55,13 @@ func gyreBufferRaw(pair [2]int, b []byte) bool {
 //go:nocheckptr
 func gyreReadRaw(p, size uintptr) (n, _ uintptr, err Errno) {
 	buf := &gyreRawBuf
-	if buf.from == buf.to { // nothing is left to read
+	if buf.unreadFrom == buf.unreadTo { // nothing is left to read
 		n, err = ^uintptr(0), EAGAIN
 	} else {
 		// View p as a slice of at most size bytes, and copy the unread data there.
 		n = uintptr(copy((*[len(buf.data)]byte)(unsafe.Pointer(p))[:min(size, uintptr(len(buf.data)))],
-			buf.data[buf.from:buf.to]))
-		buf.from += int(n)
+			buf.data[buf.unreadFrom:buf.unreadTo]))
+		buf.unreadFrom += int(n)
 	}
 	gyreChargeSyscall(gyreSyscallCost(SYS_READ, n))
 	return n, 0, err
@@ -79,9 +79,9 @@ func gyreBeforeKernel() {
 	if !buf.held {
 		return
 	}
-	if buf.from < buf.to {
-		linux.Syscall6(SYS_WRITE, buf.far, uintptr(unsafe.Pointer(&buf.data))+uintptr(buf.from),
-			uintptr(buf.to-buf.from), 0, 0, 0)
+	if buf.unreadFrom < buf.unreadTo {
+		linux.Syscall6(SYS_WRITE, buf.far, uintptr(unsafe.Pointer(&buf.data))+uintptr(buf.unreadFrom),
+			uintptr(buf.unreadTo-buf.unreadFrom), 0, 0, 0)
 	}
-	buf.held, buf.from, buf.to = false, 0, 0
+	buf.held, buf.unreadFrom, buf.unreadTo = false, 0, 0
 }

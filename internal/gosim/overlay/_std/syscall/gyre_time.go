@@ -40,20 +40,20 @@ func gyreMarkModified(fd uintptr, wrote bool) {
 	if gyreIsOutput(fd) || !gyreVirtualMtimes() {
 		return
 	}
-	// Find fd among the files that await a timestamp, or add it. A full table is flushed first.
-	i := 0
-	for i < pending.n && pending.fds[i] != fd {
-		i++
+	// Find fd in the table of files that await a timestamp, or add it. gyreStampFiles empties the table.
+	slot := 0
+	for slot < pending.n && pending.fds[slot] != fd {
+		slot++
 	}
-	if i == len(pending.fds) {
+	if slot == len(pending.fds) { // fd is not in the table, and that is full
 		gyreStampFiles()
-		i = 0
+		slot = 0
 	}
-	if i == pending.n {
-		pending.fds[i], pending.wrote[i] = fd, false
-		pending.n = i + 1
+	if slot == pending.n { // fd is not in the table
+		pending.fds[slot], pending.wrote[slot] = fd, false
+		pending.n = slot + 1
 	}
-	pending.wrote[i] = pending.wrote[i] || wrote
+	pending.wrote[slot] = pending.wrote[slot] || wrote
 	if wrote && (gyreUsesInotify || gyreHasSiblings()) { // at once, so that a watcher sees a single write
 		gyreStampFiles()
 	}
