@@ -44,9 +44,9 @@ func writeAtomically(path, text string, mode fs.FileMode, publish func(temp, pat
 			return err
 		}
 		err = publish(temp, path)
-		// After a link, or an error, the temporary name still exists.
-		tempWasGone := errors.Is(os.Remove(temp), fs.ErrNotExist)
-		if err == nil || !tempWasGone {
+		// Clean up, since the temporary name still exists if publish has failed, or has made a link instead of renaming.
+		removeErr := os.Remove(temp)
+		if lostTemp := err != nil && errors.Is(removeErr, fs.ErrNotExist); !lostTemp {
 			return err
 		}
 	}

@@ -27,8 +27,10 @@ func (w *world) recordReply(from, to *host, at sim.Time) {
 	}
 }
 
-// faultsThatLose returns, for each reply that the search may disturb, the fault that resets its connection just before
-// it arrives. The caller has set s.ready.
+// faultsThatLose returns a fault for each of the replies of real servers: one that resets the connection just before
+// the reply arrives, so that the client cannot know whether its request was carried out. It omits the faults that the
+// scenario or the search does not allow, and those outside the period in which faults are injected. That period begins
+// at s.ready, which the caller has set.
 func (s *Search) faultsThatLose(replies []reply) (faults []harness.Directive) {
 	if s.Faults != nil && !slices.Contains(s.Faults, "break") {
 		return nil

@@ -67,22 +67,24 @@ func (w *world) commandLine(h *host, life uint32, clusterEnv []string) (argv, en
 // it. seed determines everything random in the program.
 func (w *world) prepareProcess(h *host, argv, env []string, seed uint64) sim.Node[Message] {
 	// After an exec, the new program continues in the old process.
-	if h.adoptExecProcess(w.plan.runConfig(seed)) {
+	if adopted := h.adoptExecProcess(w.plan.runConfig(seed)); adopted {
 		return h.proc
 	}
-	// Make hosts differ in their clocks and ephemeral ports. Findings from before this was done must replay without it.
+	// Make hosts differ in their clocks and ephemeral ports. Earlier releases of Gyre did not, and a finding that one of
+	// them saved must replay as it ran.
 	if !w.plan.isFromEarlierRelease() {
 		w.assignClockOffset(h, seed)
 		h.portOffset = uint32(seed >> 16)
 	}
 
 	h.forgetPreviousProcess()
-	env = append(env, "GYRE_JOIN="+joinSocket)
+	env = append(env, "GYRE_JOIN="+joinSocket) // where its child processes connect to join the simulation
 	cmd := &exec.Cmd{Path: w.plan.executable(argv[0]), Args: argv, Dir: hostfs.Home, Env: env}
 	cmd.SysProcAttr = h.fs.Confine()
 	h.proc = w.newProcess(h, cmd, w.plan.runConfig(seed))
 	h.proc.restartPeriod = h.group.Every
-	h.proc.needsStdin = h.group.Test || w.plan.mayUse("tell", h.name) // tell types a line into the program
+	// Test programs read their input from the simulator, and the directive tell types a line into any program.
+	h.proc.needsStdin = h.group.Test || w.plan.mayUse("tell", h.name)
 	h.children = 0
 	if kind := w.plan.serverKind(argv[0]); kind != nil { // the program is a real server
 		return serverNode{h.proc, kind}

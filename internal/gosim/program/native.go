@@ -95,15 +95,18 @@ func (w *world) syncNativeChildren(machine *host) {
 	machine.native = stillNative
 }
 
-// killNativeChildren kills all processes on a machine that are not simulated.
+// killNativeChildren kills all processes on a machine that are not simulated, such as shells. It spares their
+// descendants that are simulated.
 func (w *world) killNativeChildren(machine *host) {
 	for _, child := range machine.native {
-		descendants := proctree.List(child.PID) // a real timer may have made it start others meanwhile
-		if !child.Kill() {
+		// The child runs in real time, so it may have started processes that machine.native does not have yet.
+		descendants := proctree.List(child.PID)
+		existed := child.Kill()
+		if !existed {
 			continue
 		}
 		for _, p := range descendants {
-			if w.hostOf(machine, p.PID) == nil {
+			if isSimulated := w.hostOf(machine, p.PID) != nil; !isSimulated {
 				p.Kill()
 			}
 		}

@@ -28,17 +28,20 @@ func newDir() *file {
 	return &file{mode: os.ModeDir | 0o755, names: map[string]*file{}, durableNames: map[string]*file{}}
 }
 
-// resolveOutside finds the modelled directory for a change that a program has made outside its working directory, where
-// the host sees the files of the real machine. e is the changed directory entry, whose name is an absolute path. It
-// returns the directory, and e with only its base name. As a side effect the model learns the directory's inode, and
-// the machine's file of that name. previous is the file that the same change has just unlinked, as in a rename, or nil.
+// resolveOutside prepares the disk model for a change that a program has made outside its working directory. There the
+// host sees the files of the real machine, which the model learns about only when they are first changed.
+//
+// e is the changed directory entry, with an absolute path as its name. previous is the file that the same change has
+// just unlinked, as in a rename, or nil. The results are the model's directory that has the entry, and e with only its
+// base name.
 func (d *disk) resolveOutside(e overlay.Entry, previous *file) (*file, overlay.Entry) {
 	dir := d.outsideDir(path.Dir(e.Name))
-	if e.Dir != 0 {
+	if e.Dir != 0 { // the directory's inode, if the program has reported it
 		d.inodes[e.Dir] = dir
 	}
 	e.Name = path.Base(e.Name)
-	d.adopt(dir, e.Name)
+	d.adopt(dir, e.Name) // If the real machine has a file of that name, add it to the model.
+
 	// Writing to or renaming a file of the real machine gives the host its own copy, with an inode that the model has
 	// not seen. Map that inode to the file that was copied.
 	copied := previous

@@ -18,15 +18,17 @@ import (
 // Real reports whether a scenario describes real programs, as opposed to the OpenZiti model. The first line that
 // is valid in only one of the two languages decides.
 func Real(text string) bool {
+	modelKeywords := []string{"cluster", "service", "services"}
+	programKeywords := []string{"host", "client", "test", "role", "files", "date", "disk", "clock", "kubernetes"}
 	for line := range strings.Lines(text) {
 		words := strings.Fields(line)
 		switch {
 		case len(words) == 0 || words[0][0] == '#': // a blank line or a comment
-		case words[0] == "cluster" || words[0] == "service" || words[0] == "services":
+		case slices.Contains(modelKeywords, words[0]):
 			return false
-		case slices.Contains([]string{"host", "client", "test", "role", "files", "date", "disk", "clock"}, words[0]),
-			words[0] == "kubernetes",
-			len(words) > 3 && words[2] == "runs": // the first word has a typing mistake
+		case slices.Contains(programKeywords, words[0]):
+			return true
+		case len(words) > 3 && words[2] == "runs": // a line such as "host n1 runs ./server" with a misspelled keyword
 			return true
 		}
 	}
@@ -138,25 +140,27 @@ func (p *Plan) parseGroup(verb, usage, rest string) error {
 	if len(p.Hosts())+countNames(words[0]) > maxHosts {
 		return fmt.Errorf("%s: a scenario may have at most %d hosts", verb, maxHosts)
 	}
+	// Expand a list such as n1..n3, and check that each name is well-formed and not yet that of a host.
 	names, err := harness.Names("NODES", words[0], unusedNames(p.Hosts()))
 	if err != nil {
 		return err
 	}
 	g := Group{Names: names, Command: strings.TrimSpace(command), Client: verb != "host", Test: verb == "test"}
 	for i := 1; i < len(words); i += 2 {
-		duration, err := harness.Span(words[i], words[i+1])
+		keyword, value := words[i], words[i+1]
+		duration, err := harness.Span(keyword, value)
 		switch {
 		case err != nil:
 			return err
-		case words[i] == "at":
+		case keyword == "at":
 			g.At = sim.Time(duration)
-		case words[i] == "every" && duration > 0:
+		case keyword == "every" && duration > 0:
 			g.Every = duration
 		default:
 			return fmt.Errorf("%s: write %s", verb, usage)
 		}
 	}
-	if _, _, err := splitCommand(g.Command); err != nil {
+	if _, _, err := splitCommand(g.Command); err != nil { // only a check: the command is split again at each boot
 		return err
 	}
 	p.Groups = append(p.Groups, g)
@@ -232,30 +236,31 @@ func (p *Plan) parseLink(rest string) error {
 // arguments are stored as text. They are parsed here only to report mistakes, so the results are discarded.
 func (p *Plan) parseExpect(rest string) error {
 	kind, text, _ := strings.Cut(rest, " ")
-	var err error
 	text = strings.TrimSpace(text)
+	e := Expectation{kind, text}
+	var err error
 	switch {
-	case Expectation{Kind: kind}.isAboutHistory():
-		_, err = Expectation{kind, text}.checker()
-	case text != "" && kind == kindSucceeds:
+	case e.isAboutHistory(): // text selects a checker for the clients' operations
+		_, err = e.checker()
+	case kind == kindSucceeds && text != "": // text is a command
 		_, _, err = splitCommand(text)
 	case kind == kindProgress:
 		_, err = p.parseProgress(text)
-	case Expectation{Kind: kind}.namesHosts():
+	case e.namesHosts(): // text is "NODES says REGEXP"
 		_, err = p.parseNodesSays(text)
-	case text != "" && Expectation{Kind: kind}.hasPattern():
+	case e.hasPattern() && text != "": // text is a regular expression
 		var r *regexp.Regexp
 		if r, err = regexp.Compile(text); err == nil {
-			err = Expectation{kind, text}.checkGroupCount(r.NumSubexp())
+			err = e.checkGroupCount(r.NumSubexp())
 		}
 	default:
 		var usages []string
-		for _, e := range Expectations() {
-			usages = append(usages, e[0])
+		for _, usageAndHelp := range Expectations() {
+			usages = append(usages, usageAndHelp[0])
 		}
 		err = fmt.Errorf("expect: write one of: %s", strings.Join(usages, ", "))
 	}
-	p.Expect = append(p.Expect, Expectation{kind, text})
+	p.Expect = append(p.Expect, e)
 	return err
 }
 

@@ -212,15 +212,19 @@ func (p *Plan) clone() *Plan {
 	return &c
 }
 
-// directiveTable returns all timed directives for real programs: the generic host and link faults except overload,
+// directiveTable defines all timed directives for real programs: the generic host and link faults except overload,
 // the disk faults, and the directives that control a process (tell, stop, upgrade, start). Generated plans depend
 // on the order.
+//
+// In each row, On applies the directive to one host and returns why that has no effect, or "" if it has one. Starts
+// means that the host is started again when the directive's time is over.
 func directiveTable() []harness.Row[*world] {
 	all := slices.DeleteFunc(harness.Faults[*world](), func(r harness.Row[*world]) bool {
 		return r.Usage.Verb() == "overload" // the work of real programs takes no virtual time
 	})
 	for i := range all {
 		if all[i].Usage.Verb() == "crash" {
+			// Replace the generic syntax and help text by those for real programs.
 			all[i].Usage, all[i].Text = "TIME crash NODES [for=SPAN]", "Kills the programs, as kill -9 does."
 		}
 	}
@@ -240,7 +244,8 @@ func directiveTable() []harness.Row[*world] {
 				if !w.Up(t.Host) {
 					return "is down"
 				}
-				w.Command(t.Host, Message{Signal, "15"})
+				const sigTerm = "15"
+				w.Command(t.Host, Message{Signal, sigTerm})
 				return ""
 			},
 			Starts: true,

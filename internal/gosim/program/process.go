@@ -86,9 +86,10 @@ const (
 // To save context switches, the process may have computed several steps in advance (p.ahead; see grantLookahead). Then
 // Step does not resume it, and only applies the records that belong to this step.
 func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[Message]) {
-	now, skew := p.host.clock(p.world), time.Duration(local.Sub(p.world.Now()))*time.Microsecond
+	now := p.host.clock(p.world)
+	skew := time.Duration(local.Sub(p.world.Now())) * time.Microsecond // by how much the host's wall clock is off
 	switch {
-	case p.poweredOff: // the kernel has not processed the power loss yet
+	case p.poweredOff: // The power has failed, and the simulator is about to crash the host.
 		return
 	case in.Kind == sim.Boot && p.mustStayDown():
 		out.Exit(-1) // a negative delay means no restart
@@ -122,8 +123,11 @@ func (p *process) deliverQueuedInput(in *sim.Input[Message], now time.Time, skew
 	p.input, p.signal = p.input[:0], 0
 }
 
-// completeStep waits for the program and converts what it did into effects, until it is idle or has ended. If the
-// program has run ahead, it stops at the end of the current step, and leaves the other records for later steps.
+// completeStep waits until the program is idle or has ended, and turns its requests and its output into effects of the
+// current step. It then arms the timer that wakes the program again.
+//
+// A program that has run ahead has already made the requests of later steps. completeStep applies only those of the
+// current step, and the following calls continue from there without waiting.
 func (p *process) completeStep(now time.Time, skew time.Duration, out *sim.Outbox[Message]) {
 	for {
 		if !p.ahead {
@@ -131,48 +135,54 @@ func (p *process) completeStep(now time.Time, skew time.Duration, out *sim.Outbo
 			p.applied = 0
 		}
 		p.world.abortIfCanceled()
-		sent, due, flushed := p.control.Sent()
-		var next time.Time
-		next, p.ahead = p.applyRecords(sent[p.applied:], out)
-		if p.ahead {
-			p.armTimer(now, next, out)
+
+		records, timerDue, waitsForFlush := p.control.Sent()
+		nextStep, ahead := p.applyRecords(records[p.applied:], out)
+		p.ahead = ahead
+		if ahead { // Its output and its end, if any, are handled with the last of those steps.
+			p.armTimer(now, nextStep, out)
 			return
 		}
-		if !p.control.Silent() {
+
+		if mayHavePrinted := !p.control.Silent(); mayHavePrinted {
 			p.collectOutput(out)
 		}
 		if ended := p.handleEnd(out); ended {
 			return
 		}
-		if p.continuesAtOnce(flushed) {
-			p.resume(now, skew, 0, nil)
+		if p.continuesAtOnce(waitsForFlush) {
+			const noSignal = 0
+			p.resume(now, skew, noSignal, nil)
 			continue
 		}
-		p.armTimer(now, due, out)
-		// The program used a pipe, on which another process of this machine may be blocked.
-		if p.control.Piped() {
+
+		// The program is idle.
+		p.armTimer(now, timerDue, out)
+		if p.control.Piped() { // It has used a pipe, on which another process of this machine may be blocked.
 			p.world.wakeColocated(p.host)
 		}
 		return
 	}
 }
 
-// handleEnd reports whether the program has ended, by a power loss, a hang, an exec or an exit, and if so handles that.
+// handleEnd reports whether the program has ended during this step, and if so passes that on to the simulator. A
+// program ends when its host loses power, when it hangs, when it calls exec, or when it exits.
 func (p *process) handleEnd(out *sim.Outbox[Message]) (ended bool) {
+	hangs := p.err != nil
 	switch {
 	case p.control.PowerLost():
-		const late = false // The power failed during the disk operation that the fault was waiting for.
+		// The program has reached the disk operation at which its power was to fail. Crash the host after this step.
 		p.poweredOff = true
-		p.runAt(p.world.Now(), func() { p.world.losePower(p.id(), p.host.pendingPowerLoss, late) })
-	case p.err != nil:
-		// The process prints its goroutine stacks. SIGQUIT would not do, because programs may catch it.
+		p.runAt(p.world.Now(), func() { p.world.losePower(p.id(), p.host.pendingPowerLoss, false /* late */) })
+	case hangs:
+		// Make it print its goroutine stacks. SIGQUIT would not do, because programs may catch it.
 		_ = p.cmd.Process.Signal(overlay.StackDumpSignal)
 		p.handleExit(out, "stuck: "+p.err.Error())
 	case p.alive:
 		return false
-	case p.execs: // it has replaced itself with another program
+	case p.execs:
 		p.finishExec(out)
-	default:
+	default: // It has exited by itself.
 		p.handleExit(out, "")
 	}
 	return true
@@ -208,32 +218,33 @@ func (p *process) mustStayDown() bool {
 // isRunning reports whether the process has begun to start and has not been released. p may be nil.
 func (p *process) isRunning() bool { return p != nil && (p.control != nil || p.server != nil) }
 
-// grantLookahead lets the program run ahead of the simulator for as long as nothing unforeseen can reach it, which
-// saves context switches. It passes on the messages that will arrive until then. No lookahead is granted while a test
-// program runs, in a Kubernetes scenario, while a power loss is pending, or while the machine has child processes,
-// because each can affect the program at any time.
+// grantLookahead lets the program run ahead of the simulator up to the first time at which something unforeseen can
+// reach it. That saves context switches. The program gets the messages that will arrive until then in advance.
 func (p *process) grantLookahead() {
 	w := p.world
-	injectsFaults := w.runningTests > 0 || w.cluster != nil
-	if injectsFaults || !lookahead || p.host.pendingPowerLoss != nil || p.host.machine.children > 0 {
-		p.control.AllowRunAhead(p.host.clock(w), 0, nil) // revokes the previous grant
+	if !lookahead || p.mayBeDisturbed() {
+		p.control.AllowRunAhead(p.host.clock(w), 0, nil) // A grant that ends now revokes the previous one.
 		return
 	}
-	// Before the time until, only the messages in coming can reach the program.
-	until, roundTrip, coming := w.Horizon()
-	offset := p.host.machine.clockOffset
+	until, roundTrip, arriving := w.Horizon()
+	onMachineClock := func(t sim.Time) time.Time { return w.date(t).Add(p.host.machine.clockOffset) }
 	p.earlyInput = p.earlyInput[:0]
-	for _, m := range coming {
-		// The buffer for early messages is full, so the grant ends where this message arrives.
-		if len(p.earlyInput)+overlay.HeaderSize+len(m.Msg.Text) > overlay.SoonMax {
-			until = m.At
+	for _, m := range arriving {
+		if overflows := len(p.earlyInput)+overlay.HeaderSize+len(m.Msg.Text) > overlay.SoonMax; overflows {
+			until = m.At // The program must not run past a message that it has not been given.
 			break
 		}
-		// Each message goes into a RanAhead record, with its time of arrival on the machine's clock.
-		p.earlyInput = overlay.AppendRecord(p.earlyInput, overlay.RanAhead,
-			uint64(w.date(m.At).Add(offset).UnixNano()), m.Msg.Text)
+		arrival := uint64(onMachineClock(m.At).UnixNano())
+		p.earlyInput = overlay.AppendRecord(p.earlyInput, overlay.RanAhead, arrival, m.Msg.Text)
 	}
-	p.control.AllowRunAhead(w.date(until).Add(offset), time.Duration(roundTrip)*time.Microsecond, p.earlyInput)
+	p.control.AllowRunAhead(onMachineClock(until), time.Duration(roundTrip)*time.Microsecond, p.earlyInput)
+}
+
+// mayBeDisturbed reports whether something can affect the program at any time, without notice: a test program or a
+// Kubernetes cluster, which inject faults, a pending power loss, or a child process on its machine.
+func (p *process) mayBeDisturbed() bool {
+	injectsFaults := p.world.runningTests > 0 || p.world.cluster != nil
+	return injectsFaults || p.host.pendingPowerLoss != nil || p.host.machine.children > 0
 }
 
 // queueInput buffers an input from the simulator for the program, and reports whether the program may run now. After a
@@ -256,19 +267,19 @@ func (p *process) queueInput(in *sim.Input[Message]) bool {
 	return !p.paused
 }
 
-// noteCommandOrTimer handles the inputs that do not come from the network: a line for standard input, a signal, or the
-// expiry of a timer. It ignores all others.
+// noteCommandOrTimer handles the inputs that do not come from the network, and ignores all others. A typed line goes to
+// the program's standard input, and a signal is kept until the program next runs. The expiry of the program's own timer
+// is only noted, and that of resumeTimer ends a pause.
 func (p *process) noteCommandOrTimer(in *sim.Input[Message]) {
 	switch {
 	case in.Kind == sim.Command && in.Msg.Kind == Typed:
-		writeWithoutBlocking(p.stdin, in.Msg.Text+"\n") // fails if it has not read the last 64 kB
+		writeWithoutBlocking(p.stdin, in.Msg.Text+"\n") // fails if the program has left 64 kB of input unread
 	case in.Kind == sim.Command && in.Msg.Kind == Signal:
 		number, _ := strconv.Atoi(in.Msg.Text)
 		p.signal = syscall.Signal(number)
 	case in.Kind == sim.Expire && in.Timer == programTimer:
 		p.timerDue = time.Time{} // The timer has fired, so none is armed.
-	// The only other timer, resumeTimer, fires when all held-back inputs have been collected.
-	case in.Kind == sim.Expire:
+	case in.Kind == sim.Expire: // resumeTimer: all inputs that the pause held back have arrived
 		p.paused = false
 		for _, peer := range p.peers {
 			peer.hasUnread = false // The program is about to read what arrived during the pause.

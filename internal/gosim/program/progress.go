@@ -74,19 +74,22 @@ type activeFault struct {
 	host, peer sim.NodeID
 }
 
-// watchFaults wraps the functions that begin and end each kind of fault in rows, so that w.health records which hosts
-// and links have a fault, and when one last began or ended. Only "expect progress" needs that; without it, rows is
-// returned unchanged.
+// watchFaults makes the directives in rows keep w.health up to date, which says which hosts and links have a fault, and
+// when one last began or ended there. Each row defines one directive, with a function On that begins the fault and a
+// function End that ends it, and watchFaults wraps both. Only "expect progress" needs w.health, so without such a line
+// rows is returned unchanged.
 func (w *world) watchFaults(rows []harness.Row[*world]) []harness.Row[*world] {
 	if !slices.ContainsFunc(w.plan.Expect, func(e Expectation) bool { return e.Kind == kindProgress }) {
 		return rows
 	}
 	w.health = health{active: map[activeFault]bool{}, disturbed: map[place]sim.Time{}}
 	for i, row := range rows {
-		verb, hasDuration := row.Usage.Verb(), row.End != nil || row.Starts
+		verb := row.Usage.Verb()
 		if !isFault(verb) {
 			continue
 		}
+		// A fault lasts for a while if it has to be undone, or if its host is started again afterwards.
+		hasDuration := row.End != nil || row.Starts
 		rows[i].On = func(w *world, d *harness.Directive, t harness.Target) string {
 			w.health.disturbed[placeOf(t.Host, t.Peer)] = w.Now()
 			if hasDuration {
@@ -126,31 +129,32 @@ func (w *world) healthySince(h *host, since sim.Time) bool {
 	return (runs || isPeriodicClient) && w.health.calmSince(placeOf(h.id, 0), since)
 }
 
-// healthyQuorum returns the names of q.Size of the hosts in q that have been healthy and connected to each other since
-// the given time, or nil if there are no such hosts. Progress also needs the hosts outside q, such as the clients, so
-// these must have been healthy and connected to the quorum too. Clients that have finished are exempt, but if all have,
-// nobody asks for progress and the result is nil.
+// healthyQuorum returns the names of q.Size of the hosts in q that should have been able to make progress since the
+// given time, or nil if there are no such hosts. They must have been free of faults, and connected to each other and to
+// the hosts outside q, such as the clients.
 func (w *world) healthyQuorum(q Quorum, since sim.Time) []string {
-	var candidates, others []*host
+	var candidates, others []*host // the healthy hosts inside and outside q
 	clients, finishedClients := 0, 0
-	for _, h := range w.hosts[:len(w.plan.Hosts())] {
+	for _, h := range w.hosts[:len(w.plan.Hosts())] { // only those that the scenario declares
 		if h.group.Client {
 			clients++
 		}
-		switch healthy := w.healthySince(h, since); {
+		healthy := w.healthySince(h, since)
+		isFinishedClient := h.group.Client && h.group.Every == 0 && h.finished
+		switch {
 		case slices.Contains(q.Hosts, h.name):
 			if healthy {
 				candidates = append(candidates, h)
 			}
 		case healthy:
 			others = append(others, h)
-		case h.group.Client && h.group.Every == 0 && h.finished:
+		case isFinishedClient:
 			finishedClients++
-		default:
+		default: // Progress may depend on this host, which has had a fault.
 			return nil
 		}
 	}
-	if clients > 0 && finishedClients == clients {
+	if nobodyAsksForProgress := clients > 0 && finishedClients == clients; nobodyAsksForProgress {
 		return nil
 	}
 

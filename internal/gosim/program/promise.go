@@ -78,21 +78,21 @@ func (p *Plan) parseFaults(rest string) error {
 
 // parseClause parses one clause of a faults line into r: "on NODES", "from TIME" or "until TIME".
 func (r *FaultRule) parseClause(p *Plan, keyword, value string) (err error) {
-	if keyword == "on" {
+	var at sim.Duration
+	switch keyword {
+	case "on": // The list may name hosts and roles.
 		r.Hosts, err = harness.Names("NODES", value, nouns{p.Hosts(), p.roles()})
-		return err
-	}
-	if keyword != "from" && keyword != "until" {
-		return errors.New("write " + faultsUsage)
-	}
-	at, err := harness.Span(keyword, value)
-	switch {
-	case keyword == "from":
+	case "from":
+		at, err = harness.Span(keyword, value)
 		r.From = sim.Time(at)
-	case err == nil && at == 0:
-		return errors.New("until 0s allows no fault (write faults none)")
-	default:
+	case "until":
+		at, err = harness.Span(keyword, value)
+		if err == nil && at == 0 {
+			return errors.New("until 0s allows no fault (write faults none)")
+		}
 		r.Until = sim.Time(at)
+	default:
+		return errors.New("write " + faultsUsage)
 	}
 	return err
 }

@@ -91,9 +91,11 @@ func (w *world) recordState(h *host, state string) {
 }
 
 // checkQuiescence evaluates "expect rests", which says that the programs must stop printing lines that match e within
-// the settle period after the last fault. It runs the simulation for a second such period, and the expectation holds if
-// no matching line appears. Otherwise it is violated, and the run goes on only to describe the violation: after 4 and
-// after 16 periods, it looks whether this is a livelock, or the lines have stopped late, or they still go on.
+// the settle period after the last fault. That period has just passed.
+//
+// It runs the simulation for a second such period, and the expectation holds if no matching line appears. Otherwise it
+// is violated, and the run goes on for up to 16 periods only to find out how: the programs are in a livelock, or the
+// lines stop too late, or they are not seen to stop at all.
 func (w *world) checkQuiescence(e Expectation) error {
 	check := w.quiescence[e]
 	late := false // a matching line has come after the settle period
@@ -113,8 +115,7 @@ func (w *world) checkQuiescence(e Expectation) error {
 			return nil
 		case !late: // The expectation holds.
 			return nil
-		// The programs' reported state keeps recurring, which is a livelock.
-		case check.loop != nil:
+		case check.loop != nil: // The programs' reported state keeps recurring, which is a livelock.
 			w.violateQuiescence(e, evidence.AdversarialLasso, check.loop.String())
 			return nil
 		case check.lines == linesBefore: // There were late lines in an earlier round, but none in this one.
@@ -123,6 +124,7 @@ func (w *world) checkQuiescence(e Expectation) error {
 			return nil
 		}
 	}
+	// The lines went on in every round.
 	w.violateQuiescence(e, evidence.Deadline, fmt.Sprintf(
 		"%q: %d such lines since the last fault, and they had not stopped after 16 times %s",
 		check.latest[len(check.latest)-1], check.lines, w.plan.Settle))

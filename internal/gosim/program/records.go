@@ -15,7 +15,8 @@ import (
 // A program may advance virtual time by itself, and then sent covers several steps of the simulation. In that case
 // applyRecords stops after the first step, and returns the time of the program's next timer and true.
 func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.Time, ahead bool) {
-	const no, yes = 0, 1 // the answers to a query; the program presets no, and reads the last one that was set
+	// These are the answers to a query. The program presets no, and reads the last answer that was set.
+	const no, yes = 0, 1
 	total := len(sent)
 	for len(sent) > 0 {
 		// Depending on kind, arg is a connection, port, inode, PID or time.
@@ -31,13 +32,7 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 		case overlay.Datagram:
 			p.sendDatagram(body, out)
 		case overlay.Synced, overlay.Wrote, overlay.EntriesChanged, overlay.Resized, overlay.Changed, overlay.SyncFailed:
-			// A run without faults notes the times of syncs, near which later runs inject faults.
-			if baseline := p.world.plan.baseline; baseline != nil && kind == overlay.Synced {
-				baseline.syncs = appendHotspot(baseline.syncs, p.world.Now())
-			}
-			if err := p.disk.applyRecord(kind, arg, body); err != nil {
-				abortRun("updating the disk journal", err)
-			}
+			p.applyDiskRecord(kind, arg, body)
 		case overlay.Child:
 			p.control.Answer(p.registerChild(int(arg)))
 		case overlay.FindListener:
@@ -78,6 +73,18 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 	return time.Time{}, false
 }
 
+// applyDiskRecord tells the model of the host's disk that the program has changed or synced the file with the given
+// inode. The search's first run, which has no faults, also notes the time of each sync, since later runs inject faults
+// near those times.
+func (p *process) applyDiskRecord(kind overlay.Kind, inode uint64, body []byte) {
+	if baseline := p.world.plan.baseline; baseline != nil && kind == overlay.Synced {
+		baseline.syncs = appendHotspot(baseline.syncs, p.world.Now())
+	}
+	if err := p.disk.applyRecord(kind, inode, body); err != nil {
+		abortRun("updating the disk journal", err)
+	}
+}
+
 // applyKeepAlive sets the TCP keep-alive options of a connection from the body of a SetKeepAlive record.
 func (p *process) applyKeepAlive(conn uint64, body []byte) {
 	peer := p.peer(conn)
@@ -103,21 +110,22 @@ func skipTrafficOf(conn uint64, records []byte) []byte {
 	return records
 }
 
-// dial opens a connection to the address in tag. For localhost, or a machine with child processes, it first looks
-// up which program listens on the port.
+// dial begins to connect the program to a host and port, which tag encodes. The outcome reaches the program later, as
+// an input: a connection, a refusal, or a timeout if the host has no power.
 func (p *process) dial(tag []byte, out *sim.Outbox[Message]) {
 	to, port := sim.NodeID(overlay.Target(tag)), overlay.DialPort(tag)
-	if to == 0 || p.world.hosts[to-1].children > 0 {
+	// For localhost, or a machine with child processes, the address does not say which program is meant. Take the one
+	// that listens on the port, or else one that can refuse the dial.
+	if isLocalhost := to == 0; isLocalhost || p.world.hosts[to-1].children > 0 {
 		_, to = p.world.findListener(p, to, port)
 	}
-	// There is no other program that could accept or refuse the dial, as when all children are native.
-	if to == 0 || to == p.id() {
+	if noOtherProgram := to == 0 || to == p.id(); noOtherProgram { // Refuse the dial here, after a local round trip.
 		refusal := string(overlay.AppendRecord(nil, overlay.Refused, 0, string(tag)))
 		p.runAt(p.world.Now().Add(2*localLatency), func() { p.deliverRecords(refusal) })
 		return
 	}
-	p.translateSocketID(tag, port, to)
-	if p.tryDial(to, tag) {
+	p.translateSocketID(tag, port, to)            // changes tag only for a Unix socket
+	if hasPower := p.tryDial(to, tag); hasPower { // otherwise tryDial has scheduled the timeout
 		out.Dial(to, Message{Text: string(tag)})
 	}
 }

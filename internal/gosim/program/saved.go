@@ -26,30 +26,37 @@ func (f *Finding) TextAt(path string) string {
 	p := f.Plan.clone()
 	// State the clock mode even if it is the default, since findings of earlier releases need another one.
 	p.Clock = cmp.Or(p.Clock, clockMoves)
-	p.Story = slices.Concat(f.Notes, []string{fmt.Sprintf("%s: %s", p.Name, f.Violation)}, f.Violation.Because)
+	header := fmt.Sprintf("%s: %s", p.Name, f.Violation)
+	p.Story = slices.Concat(f.Notes, []string{header}, f.Violation.Because) // the comments at the top of the file
+
 	dir, _ := filepath.Abs(filepath.Dir(path))
 	if dir != p.Dir {
 		p.origin = cmp.Or(p.origin, p.file)
 	}
-	if relative, err := filepath.Rel(dir, p.origin); err == nil {
+	if relative, err := filepath.Rel(dir, p.origin); err == nil { // It fails if there is no origin.
 		p.originLine = filepath.ToSlash(relative)
 	}
-	return finding.Record{Cause: f.Cause().String(), Accepted: f.Accepted}.Insert(p.String())
+
+	// Add the lines that identify the finding and say whether it is accepted.
+	record := finding.Record{Cause: f.Cause().String(), Accepted: f.Accepted}
+	return record.Insert(p.String())
 }
 
-// NewFinding returns the finding, not yet shrunk, of a scenario file whose run had the outcome o. It keeps what people
-// have written into the file: their comments, and the reason for accepting it if it still shows the same bug.
+// NewFinding returns the finding, not yet shrunk, for a run of the scenario p that has ended in a violation. p may
+// itself be a saved finding. The new one then keeps what people have written into that file: their comments, and the
+// reason for accepting it if the run still shows the same bug.
 func NewFinding(p *Plan, o *Outcome) *Finding {
 	f := &Finding{Outcome: o, Plan: p.withTargetSymptom(o.Violation.symptom), From: len(p.Steps)}
-	// The symptom identifies a bug. The file has one if it is a saved finding, and none if it is a plain scenario.
-	if p.Cause.Symptom == "" || p.Cause.Symptom == o.Violation.symptom {
+	switch p.Cause.Symptom { // what identifies the bug for which p was saved
+	case "": // p is a plain scenario.
 		f.Accepted = p.Accepted
-		f.shrunkBefore = p.Cause.Symptom != "" && !p.Cause.Unshrunk
+	case o.Violation.symptom: // It is the same bug.
+		f.Accepted, f.shrunkBefore = p.Accepted, !p.Cause.Unshrunk
 	}
-	// Keep the comments that Gyre did not generate from the violation.
 	for _, comment := range slices.Concat(p.Story, p.laterComments) {
 		equalsComment := func(line string) bool { return strings.TrimSpace(line) == comment }
-		if !p.isGeneratedHeader(comment) && !slices.ContainsFunc(o.Violation.Because, equalsComment) {
+		writtenByGyre := p.isGeneratedHeader(comment) || slices.ContainsFunc(o.Violation.Because, equalsComment)
+		if !writtenByGyre {
 			f.Notes = append(f.Notes, comment)
 		}
 	}
@@ -125,9 +132,10 @@ func (p *Plan) parseOrigin(path string) error {
 	return nil
 }
 
-// locateOrigin returns the absolute path of a scenario that a finding in dir names. Findings get moved, as from the
-// directory of a shard to a corpus, so that the path no longer climbs to the right place. In that case the rest of the
-// path is looked up in dir and the directories above it, and then in the working directory.
+// locateOrigin returns the absolute path of the scenario from which a finding was made. The finding is in dir, and
+// names the scenario by path, such as ../../test/raft.txt. If the finding has been moved, the leading ".." may no
+// longer fit. So the rest of the path is also tried in dir, in each directory above it, and in the working directory.
+// If no candidate exists, the result is the path as it was written, joined to dir.
 func locateOrigin(dir, path string) string {
 	if filepath.IsAbs(path) {
 		return path
@@ -143,7 +151,10 @@ func locateOrigin(dir, path string) string {
 	if here, err := filepath.Abs(rest); err == nil {
 		candidates = append(candidates, here)
 	}
-	return candidates[max(0, slices.IndexFunc(candidates, exists))]
+	if i := slices.IndexFunc(candidates, exists); i >= 0 {
+		return candidates[i]
+	}
+	return candidates[0]
 }
 
 func exists(path string) bool {

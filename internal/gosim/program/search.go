@@ -183,17 +183,8 @@ func (s *Search) runInitialPlans(ctx context.Context, proceed func(trial) bool) 
 		return err
 	}
 	t := s.runBaseline(ctx)
-	switch {
-	case t.err != nil:
-		return t.err
-	// The scenario expects a line after the last fault, but the programs print it only early in the run. Any late fault
-	// would then fail the run, so this is a mistake in the scenario.
-	case t.matchedTooEarly && !s.Base.hasTest():
-		return fmt.Errorf("%s would fail after any late fault, however harmless:\n%s", t.Violation.Property,
-			t.Violation.Text)
-	// The calls and returns that the clients printed cannot be matched, so no run could be checked.
-	case t.Tangled != "":
-		return errors.New(t.Tangled)
+	if err := s.checkBaseline(t); err != nil {
+		return err
 	}
 	// Keep what the run has shown: the operations on offer, why a check had no verdict, and the programs' assertions.
 	s.ops, s.Unjudged = t.Ops, append(s.Unjudged, t.Unjudged...)
@@ -201,7 +192,8 @@ func (s *Search) runInitialPlans(ctx context.Context, proceed func(trial) bool) 
 	if !proceed(t) || !s.Base.hasTimeline() {
 		return nil
 	}
-	t = s.try(ctx, s.Base.clone())
+
+	t = s.try(ctx, s.Base.clone()) // the scenario as written
 	if t.canceled() {
 		return t.err
 	}
@@ -212,8 +204,25 @@ func (s *Search) runInitialPlans(ctx context.Context, proceed func(trial) bool) 
 	return nil
 }
 
-// tally adds what the run of a generated plan has shown, apart from violations, to the search. A run without a verdict
-// is noted in s.Unjudged. The error is one that ends the search.
+// checkBaseline returns an error if t, the run without faults, shows that a search would be pointless.
+func (s *Search) checkBaseline(t trial) error {
+	switch {
+	case t.err != nil:
+		return t.err
+	case t.matchedTooEarly && !s.Base.hasTest():
+		// The scenario expects a line after the last fault, but the programs print it only early in the run.
+		return fmt.Errorf("%s would fail after any late fault, however harmless:\n%s", t.Violation.Property,
+			t.Violation.Text)
+	case t.Tangled != "":
+		// The calls and returns that the clients printed cannot be matched, so no run could be checked.
+		return errors.New(t.Tangled)
+	}
+	return nil
+}
+
+// tally adds to the search's totals what the run t of a generated plan has shown, apart from violations: its clients'
+// operations, its assertions, and the unsupported features that it used. What the run could not decide is noted in
+// s.Unjudged. tally returns an error if the search cannot go on.
 func (s *Search) tally(t trial) error {
 	switch {
 	case t.hitLimit():
@@ -221,17 +230,19 @@ func (s *Search) tally(t trial) error {
 		return nil
 	case t.err != nil:
 		return t.err
-	case t.Violation != nil: // the run has a verdict
-	// The calls and returns that the clients printed cannot be matched.
-	case t.Tangled != "":
+	case t.Violation != nil: // That is a verdict, so the two problems below do not matter.
+	case t.Tangled != "": // The calls and returns that the clients printed cannot be matched.
 		return fmt.Errorf("seed %s: %s", t.plan.Seed, t.Tangled)
 	case t.Undecided != "":
 		s.Unjudged = append(s.Unjudged, fmt.Sprintf("seed %s has no verdict: %s", t.plan.Seed, t.Unknown()))
 	}
-	// The notes about a cluster come only from runs with faults, since only those are compared with others.
-	for _, note := range t.Unjudged {
-		if t.plan.HasCluster() && !slices.Contains(s.Unjudged, note) {
-			s.Unjudged = append(s.Unjudged, note)
+	// For most scenarios the first run, which has no faults, has shown what cannot be checked. A Kubernetes scenario has
+	// further checks in runs with faults, so their notes are kept too.
+	if t.plan.HasCluster() {
+		for _, note := range t.Unjudged {
+			if !slices.Contains(s.Unjudged, note) {
+				s.Unjudged = append(s.Unjudged, note)
+			}
 		}
 	}
 	s.histories.add(t.Outcome)

@@ -137,16 +137,7 @@ func (n serverNode) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox
 		}
 	}
 
-	result, err := p.server.Step(ctx, server.Input{
-		Now: now, Records: p.input, Tick: in.Kind == sim.Expire, Stop: p.signal != 0,
-	})
-	p.input, p.signal = p.input[:0], 0 // The server has consumed both.
-	w.abortIfCanceled()
-	if errors.Is(err, context.DeadlineExceeded) {
-		panic(systemError{busyError{p.host.name}}) // Abort the run: the server did not finish its step in time.
-	} else if err != nil {
-		abortRun("running "+n.kind.Name+" on "+p.host.name, err)
-	}
+	result := n.runServer(ctx, now, in.Kind == sim.Expire)
 	p.applyRecords(result.Records, out)
 	p.collectOutput(out)
 	if result.Exited {
@@ -156,6 +147,21 @@ func (n serverNode) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox
 	if result.NextTick > 0 {
 		n.scheduleTick(result.NextTick, out)
 	}
+}
+
+// runServer gives the server its queued input and any pending signal, and waits until it has done all that it can.
+// timerFired says whether a timer has caused this step. An error aborts the run, and so does the end of ctx.
+func (n serverNode) runServer(ctx context.Context, now time.Time, timerFired bool) server.Output {
+	p := n.process
+	result, err := p.server.Step(ctx, server.Input{Now: now, Records: p.input, Tick: timerFired, Stop: p.signal != 0})
+	p.input, p.signal = p.input[:0], 0
+	n.world.abortIfCanceled()
+	if errors.Is(err, context.DeadlineExceeded) { // The server did not finish its step in time.
+		panic(systemError{busyError{p.host.name}})
+	} else if err != nil {
+		abortRun("running "+n.kind.Name+" on "+p.host.name, err)
+	}
+	return result
 }
 
 // scheduleTick arms the timer for the server's next tick. A tick that is due sooner stays, or steady traffic would

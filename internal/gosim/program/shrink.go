@@ -19,33 +19,33 @@ const reseedAttempts = 4
 // the budget of time or runs is used up.
 func (s *Search) Reduce(ctx context.Context, f *Finding) {
 	property, symptom, began := f.Violation.Property, f.Plan.Cause.Symptom, time.Now()
-	f.Stopped = true // whatever s.Smaller saves meanwhile is marked as not fully shrunk
+	// The callback s.Smaller gets f after each run, and may save it. Until the end, f counts as not fully shrunk.
+	f.Stopped = true
 	isValid := f.validCandidates()
 	outOfBudget := func() bool {
 		outOfTime := s.Shrink > 0 && time.Since(began) > s.Shrink
 		outOfRuns := s.Budget > 0 && f.Plays >= s.Budget
 		return ctx.Err() != nil || outOfTime || outOfRuns
 	}
-	// The shrinker calls Fails for each candidate. That keeps f at the smallest failing plan so far, and reports progress
-	// to s.Smaller.
+	// stillFails runs a candidate. If that fails in the same way, it becomes the plan of f.
+	stillFails := func(p *Plan) (*Plan, bool) {
+		if !isValid(p) {
+			return p, false
+		}
+		f.Plays++ // the number of runs spent on shrinking
+		t := s.try(ctx, p)
+		fails := t.failed() && t.Violation.Property == property && (symptom == "" || t.shows(symptom))
+		if fails {
+			f.Outcome, f.Plan = t.Outcome, p
+		}
+		if s.Smaller != nil {
+			s.Smaller(f)
+		}
+		return p, fails
+	}
 	search := harness.Search[*Plan]{
-		Best: f.Plan, Clone: (*Plan).clone, Over: outOfBudget,
+		Best: f.Plan, Clone: (*Plan).clone, Over: outOfBudget, Fails: stillFails,
 		Steps: func(p *Plan) *[]harness.Directive { return &p.Steps },
-		Fails: func(p *Plan) (*Plan, bool) {
-			if !isValid(p) {
-				return p, false
-			}
-			f.Plays++
-			t := s.try(ctx, p)
-			fails := t.failed() && t.Violation.Property == property && (symptom == "" || t.shows(symptom))
-			if fails {
-				f.Outcome, f.Plan = t.Outcome, p
-			}
-			if s.Smaller != nil {
-				s.Smaller(f)
-			}
-			return p, fails
-		},
 	}
 
 	for before := ""; before != search.Best.String() && !outOfBudget(); {
@@ -55,24 +55,32 @@ func (s *Search) Reduce(ctx context.Context, f *Finding) {
 	f.Plan, f.Stopped = search.Best, outOfBudget()
 }
 
-// shrinkOnce tries each way of simplifying the best plan of search once. symptom is what the plan must show, or "".
+// shrinkOnce makes one round of attempts to simplify the smallest failing plan so far, which search holds. Each change
+// is kept if the plan still fails. symptom identifies the failure that the plan must show, or is empty if any violation
+// of the same property will do.
 func (s *Search) shrinkOnce(search *harness.Search[*Plan], f *Finding, symptom string) {
 	search.DropSteps()
-	// p.Without lists the hosts that are down while the others settle.
-	search.Drop(func(p *Plan) int { return len(p.Without) }, func(p *Plan, from, to int) {
-		p.Without = slices.Delete(p.Without, from, to)
-	})
-	// Try dropping directives under other seeds, which may reach the bug without their help.
+
+	// Let hosts come back that the plan leaves down after the faults.
+	countDown := func(p *Plan) int { return len(p.Without) }
+	search.Drop(countDown, func(p *Plan, from, to int) { p.Without = slices.Delete(p.Without, from, to) })
+
+	// Drop directives under other seeds, which may reach the bug without their help.
+	countSteps := func(p *Plan) int { return len(p.Steps) }
 	for n := sim.Seed(1); s.Reseed && n <= reseedAttempts; n++ {
-		search.Drop(func(p *Plan) int { return len(p.Steps) }, func(p *Plan, from, to int) {
+		search.Drop(countSteps, func(p *Plan, from, to int) {
 			p.Steps = slices.Delete(p.Steps, from, to)
 			p.Seed += n
 		})
 	}
+
 	retimeSteps(search, f)
-	search.Numbers(harness.Roundings)
-	search.Times(nil)
-	if symptom != "" { // the kinds of faults are part of the cause of a finding with a symptom
+	search.Numbers(harness.Roundings) // lower the counts, and round the durations
+	search.Times(nil)                 // shorten the gaps between directives
+
+	// A finding is identified by its symptom and its kinds of faults. Simpler kinds let the plans of one bug end up as
+	// the same finding.
+	if symptom != "" {
 		simplifyKinds(search)
 	}
 }

@@ -10,31 +10,33 @@ import (
 	"gyre/sim"
 )
 
-// sendSignal implements kill(2) for another process, or a process group, on p's machine. Simulated processes get
-// the signal as a kernel event, so that delivery is deterministic. Other members of a group get a real signal. It
-// reports whether there was a recipient.
+// sendSignal implements kill(2) for p's program, and reports whether the signal has a recipient. pid names another
+// process on p's machine or, if overlay.GroupBit is set in it, a process group. Simulated processes get the signal as
+// an event of the simulation, so that its delivery is deterministic. Other members of a group get a real signal.
 func (p *process) sendSignal(pid, signal int) (found bool) {
 	w := p.world
-	// The caller marks a process group by setting GroupBit in pid. target is the real ID of the process or the group.
-	group := int64(pid)&overlay.GroupBit != 0
+	toGroup := int64(pid)&overlay.GroupBit != 0
 	target := p.realPID(int(int64(pid) &^ overlay.GroupBit))
-	if group {
-		target = cmp.Or(processGroup(target), target)
+	if toGroup {
+		target = cmp.Or(processGroup(target), target) // A group keeps its ID after its leader has exited.
 	}
-	// Signal the simulated processes on the machine, except p itself.
-	for _, id := range w.colocated(p.host) {
-		osPID, exists := w.osPIDOf(id)
-		if !exists || w.hosts[id-1] == p.host {
-			continue
+	isRecipient := func(osPID int) bool {
+		if toGroup {
+			return processGroup(osPID) == target
 		}
-		if isRecipient := !group && osPID == target || group && processGroup(osPID) == target; isRecipient {
+		return osPID == target
+	}
+
+	for _, id := range w.colocated(p.host) { // the simulated processes
+		osPID, exists := w.osPIDOf(id)
+		isSender := w.hosts[id-1] == p.host
+		if exists && !isSender && isRecipient(osPID) {
 			found = true
 			w.timeline.Add(w.Now(), func() { w.deliverSignal(id, signal) }) // even if p has ended by then
 		}
 	}
-	// Signal the members of the group that are not simulated.
-	for _, other := range p.host.machine.native {
-		if group && !other.Exited && processGroup(other.PID) == target {
+	for _, other := range p.host.machine.native { // the processes that are not simulated
+		if toGroup && !other.Exited && isRecipient(other.PID) {
 			found = true
 			other.Signal(syscall.Signal(signal))
 		}

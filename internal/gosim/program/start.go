@@ -31,6 +31,7 @@ func (p *process) start(now time.Time, skew time.Duration) error {
 		return err
 	}
 
+	// Set up the standard streams. What an earlier process of the machine has printed or asserted is forgotten.
 	*p.output = output{}
 	if p.output.file, err = overlay.AnonymousFile("gyre-output"); err != nil {
 		return err
@@ -45,7 +46,7 @@ func (p *process) start(now time.Time, skew time.Duration) error {
 		defer readEnd.Close()
 		p.cmd.Stdin, p.stdin = readEnd, writeEnd
 	}
-	p.sharedMem.Attach(p.cmd, p.config)
+	p.sharedMem.Attach(p.cmd, p.config) // passes the seed and the other settings of the run
 
 	// The program can read os.Args[0], so that must not depend on where Gyre runs. Name the executable through an
 	// inherited descriptor of its directory. Scenarios saved by an earlier release keep the name that they ran with.

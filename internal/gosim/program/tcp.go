@@ -107,11 +107,12 @@ func (p *process) trackConnection(in *sim.Input[Message]) bool {
 			conn: conn, host: in.From, idle: keepAliveInterval, interval: keepAliveInterval, probes: keepAliveProbes,
 		}
 		p.peers = append(p.peers, peer)
-		if p.world.halfOpenConns[conn] {
+		if p.world.halfOpenConns[conn] { // The peer dropped the connection while it was being opened.
 			p.markForgotten(peer)
 		}
 	case sim.Down:
-		if peer := p.peer(conn); peer != nil && peer.forgotten && !in.Network {
+		closedByPeer := !in.Network
+		if peer := p.peer(conn); peer != nil && peer.forgotten && closedByPeer {
 			return false
 		}
 		p.removePeer(conn)
@@ -121,23 +122,23 @@ func (p *process) trackConnection(in *sim.Input[Message]) bool {
 }
 
 // markHalfOpen records that the host dropper has dropped its connections to the host unaware, which finds out only when
-// it next sends data or a keep-alive probe. Connections whose dial has not yet completed there are noted in
-// w.halfOpenConns, and are marked when they open.
+// it next sends data or a keep-alive probe.
 func (w *world) markHalfOpen(dropper, unaware sim.NodeID) {
+	// A connection may be open at dropper's end, but not yet at unaware's. Remember it, so that it is marked when it
+	// opens.
 	if p := w.hosts[dropper-1].proc; p.isRunning() {
 		for _, peer := range p.peers {
-			if peer.host == unaware { // its dial may not have completed yet
+			if peer.host == unaware {
 				w.halfOpenConns[peer.conn] = true
 			}
 		}
 	}
-	p := w.hosts[unaware-1].proc
-	if !p.isRunning() {
-		return
-	}
-	for _, peer := range p.peers {
-		if peer.host == dropper && !peer.forgotten {
-			p.markForgotten(peer)
+	// Mark the connections that are open at unaware's end already.
+	if p := w.hosts[unaware-1].proc; p.isRunning() {
+		for _, peer := range p.peers {
+			if peer.host == dropper && !peer.forgotten {
+				p.markForgotten(peer)
+			}
 		}
 	}
 }
@@ -215,14 +216,14 @@ func (p *process) runAt(at sim.Time, do func()) {
 	})
 }
 
-// breakConnection tells the program that a connection is broken; why is "timeout", or empty for a reset. The other
-// end finds out when it next sends something.
+// breakConnection ends the connection to peer at p's end, and tells p's program that it is broken. why is "timeout", or
+// empty for a reset. The other end is not told: it finds out when it next sends something.
 func (p *process) breakConnection(peer *tcpPeer, why string) {
-	if p.peer(peer.conn) != peer {
+	if alreadyClosed := p.peer(peer.conn) != peer; alreadyClosed {
 		return
 	}
 	p.removePeer(peer.conn)
-	// To the other end, this program is now a peer that has forgotten the connection.
+	// Find the other end, and note there that p has forgotten the connection and answers any packet with a reset.
 	for _, h := range p.world.hosts {
 		if h.proc != nil && h.proc != p {
 			if other := h.proc.peer(peer.conn); other != nil {

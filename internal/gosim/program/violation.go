@@ -27,7 +27,7 @@ func (w *world) violateByExit(property string, h *host, reason *ExitReason, beca
 }
 
 // recordViolation adds v, which happens now, to the run's violations and decides whether the run stops. It ignores v if
-// the run has stopped already, or if an earlier violation has the same symptom or explains v.
+// the run has stopped already, or if v only repeats an earlier violation or is a consequence of one.
 func (w *world) recordViolation(v *Violation) {
 	outcome := &w.outcome
 	// Callers add details to v through this field, so it is set even if v is ignored.
@@ -41,11 +41,13 @@ func (w *world) recordViolation(v *Violation) {
 		v.Because[i] = cli.Printable(line)
 	}
 	v.symptom = w.plan.symptomOf(v)
-	if outcome.violationWith(v.symptom) != nil || slices.ContainsFunc(outcome.Violations, w.plan.explains(v)) {
+	isRepetition := outcome.violationWith(v.symptom) != nil
+	isCauseOfV := w.plan.explains(v)
+	if isRepetition || slices.ContainsFunc(outcome.Violations, isCauseOfV) {
 		return
 	}
 	if len(outcome.Violations) == 0 {
-		w.firstViolationEvent = w.Events()
+		w.firstViolationEvent = w.Events() // The run may go on for a limited number of events after this.
 	}
 	// Data that a power loss has dropped may explain the violation.
 	for _, loss := range w.latestPowerLosses() {

@@ -108,7 +108,8 @@ func runOnce(ctx context.Context, p *Plan, observers []sim.Observer[Message]) (o
 		return nil, err
 	}
 	// Keep this run and its processes on one CPU until it ends. They work in lockstep, which is faster there.
-	defer overlay.Pin()()
+	unpin := overlay.Pin()
+	defer unpin()
 
 	storage, err := hostfs.Storage()
 	if err != nil {
@@ -129,21 +130,28 @@ func runOnce(ctx context.Context, p *Plan, observers []sim.Observer[Message]) (o
 	}
 	defer w.joinListener.Close()
 
-	err = w.runUntilAborted()
+	runErr := w.runUntilAborted()
 	keepErr := w.shutDown() // it can fail only to copy the files to p.Keep
-	// A run that was aborted still has a verdict if it had found a violation by then, unless an assertion of the simulator
-	// itself has failed (sim.Fault).
-	if err != nil && (len(w.outcome.Violations) == 0 || errors.As(err, new(sim.Fault))) {
-		return nil, err
+	if runErr != nil {
+		// A violation that was found before the run was aborted still counts, unless the simulator itself has failed.
+		if len(w.outcome.Violations) == 0 || errors.As(runErr, new(sim.Fault)) {
+			return nil, runErr
+		}
 	}
 	if keepErr != nil {
 		return nil, keepErr
 	}
-	w.outcome.chooseViolation(p.Cause.Symptom)
-	w.summarizeHistory()
-	w.outcome.cutShort = err != nil || !w.running()
-	w.outcome.Digest, w.outcome.Events, w.outcome.Virtual = w.Digest(), w.Events(), w.Now().Sub(0)
+	w.completeOutcome(runErr != nil)
 	return &w.outcome, nil
+}
+
+// completeOutcome fills in what is known only at the end of a run: which of its violations is the verdict, how many
+// operations of clients were answered, and the run's digest and length. aborted says whether an error has ended it.
+func (w *world) completeOutcome(aborted bool) {
+	w.outcome.chooseViolation(w.plan.Cause.Symptom)
+	w.summarizeHistory()
+	w.outcome.cutShort = aborted || !w.running()
+	w.outcome.Digest, w.outcome.Events, w.outcome.Virtual = w.Digest(), w.Events(), w.Now().Sub(0)
 }
 
 // newWorld returns the state of a run that has not begun. dir is its temporary directory.
@@ -165,11 +173,14 @@ func newWorld(ctx context.Context, p *Plan, dir string, observers []sim.Observer
 		}
 	}
 	w.outcome.Ready = sim.Never
+
+	// Create the simulator. With Linger, data that was sent before a close is still delivered, as in TCP.
 	w.World = sim.New[Message](sim.Config{Seed: p.Seed, Link: defaultLink, Linger: true})
 	w.Observe(w)
 	for _, o := range observers {
-		w.observers = append(w.observers, machineObserver{w, o})
-		w.Observe(machineObserver{w, o})
+		perMachine := machineObserver{w, o} // shows o a machine and its child processes as one host
+		w.observers = append(w.observers, perMachine)
+		w.Observe(perMachine)
 	}
 	return w
 }
@@ -225,7 +236,9 @@ func (w *world) run() error {
 	for _, r := range p.Roles { // a role, such as leader, has no holder at first
 		w.roles[r.Name] = nobody
 	}
-	w.timeline = harness.New(w, w.watchFaults(allDirectives()), resolver{hostNames, w.roles})
+	// The timeline carries out the directives at their times. It asks the resolver which host a name or a role means.
+	directives := w.watchFaults(allDirectives())
+	w.timeline = harness.New(w, directives, resolver{hostNames, w.roles})
 	w.addHosts()
 	w.configureLinks()
 	faultsEnd := w.scheduleDirectives()
@@ -294,17 +307,20 @@ func (w *world) advanceToEnd(faultsEnd sim.Time) error {
 	return err
 }
 
-// endFaults ends all faults and restarts the servers that are down, except those that the plan leaves down.
+// endFaults begins the period in which the programs must recover. It ends all faults, restarts the servers that are
+// down, and tells the test programs. Hosts that the plan leaves down for that period are crashed instead.
 func (w *world) endFaults() {
-	w.timeline.End(func(harness.Target) bool { return true })
+	everyFault := func(harness.Target) bool { return true }
+	w.timeline.End(everyFault)
 	w.faultsEnd = w.Now()
 	for _, h := range w.hosts {
+		shouldRun := !h.group.Client && !h.finished && h.group.At <= w.Now() // a server whose start time has come
 		switch {
 		case w.staysDown(h):
 			if w.Up(h.id) {
 				w.Crash(h.id)
 			}
-		case !h.group.Client && !h.finished && h.group.At <= w.Now():
+		case shouldRun:
 			w.Start(h.id)
 		}
 	}

@@ -73,16 +73,7 @@ func JUnit(r *Report) string {
 		var wall time.Duration
 		for i := range r.Cases {
 			if c := &r.Cases[i]; suiteOf(c) == name {
-				testCase := toJUnitCase(c)
-				// For Go tests, Bucket.Class holds the name of the test.
-				if r.Tests {
-					testCase.Name, testCase.Class = sanitize(c.Bucket.Class), sanitize(name)
-				}
-				// CI systems show only one of several test cases with the same name.
-				if c.Finding != nil && sharesBucket(r, c) {
-					testCase.Name += " [" + c.Finding.ID + "]"
-				}
-				suite.add(testCase)
+				suite.add(namedJUnitCase(r, c))
 				wall += c.Wall
 			}
 		}
@@ -97,6 +88,19 @@ func JUnit(r *Report) string {
 		panic(err)
 	}
 	return xml.Header + string(text) + "\n"
+}
+
+// namedJUnitCase converts c to a JUnit test case, with a name that identifies it among the cases of the report.
+func namedJUnitCase(r *Report, c *Case) junitCase {
+	testCase := toJUnitCase(c)
+	if r.Tests { // For Go tests, Bucket.Class holds the name of the test, and the suite is its package.
+		testCase.Name, testCase.Class = sanitize(c.Bucket.Class), sanitize(suiteOf(c))
+	}
+	// CI systems show only one of several test cases with the same name.
+	if c.Finding != nil && sharesBucket(r, c) {
+		testCase.Name += " [" + c.Finding.ID + "]"
+	}
+	return testCase
 }
 
 // sharesBucket reports whether another case of the report has the bucket of c, as two findings of one test do.
@@ -177,7 +181,7 @@ func toJUnitCase(c *Case) junitCase {
 	testCase := junitCase{
 		Name: sanitize(c.Name()), Class: className(suiteOf(c)), File: sanitize(c.File), Line: c.First, Time: seconds(c.Wall),
 	}
-	if c.Status == Recorded || c.Status == Changed || c.Bucket.Property == "" { // in a replay each file is a case
+	if isReplayedFile := c.Status == Recorded || c.Status == Changed || c.Bucket.Property == ""; isReplayedFile {
 		testCase.Name = sanitize(strings.TrimSpace(testCase.Name + " " + c.File))
 	}
 	if c.File == "" && c.Source != nil {
@@ -187,6 +191,14 @@ func toJUnitCase(c *Case) junitCase {
 		testCase.Properties = &junitProperties{[]junitProperty{{"exhaustive", e.Verdict()}}}
 		testCase.Out = sanitize(e.String())
 	}
+	testCase.setResult(c)
+	return testCase
+}
+
+// setResult gives the test case the result that stands for the status of c: a failure if it fails the job, an error if
+// there is no verdict, and skipped if it was not checked or is tolerated. Otherwise the test case passes, at most with
+// some output.
+func (t *junitCase) setResult(c *Case) {
 	message := c.Label()
 	if c.Text != "" {
 		message += ": " + c.Text
@@ -194,20 +206,18 @@ func toJUnitCase(c *Case) junitCase {
 	result := &junitResult{Message: sanitize(message), Type: sanitize(c.Bucket.Property), Text: sanitize(c.plainText())}
 	switch c.Status {
 	case Changed, StillFailing, New:
-		testCase.Failure = result
-	// There is no verdict, for example because of an internal error.
+		t.Failure = result
 	case Bad:
-		testCase.Error = result
+		t.Error = result
 	case Known, Warning, Stale, LeftOut:
 		result.Text, result.Type = "", ""
-		testCase.Skipped = result
-		testCase.Out = sanitize(strings.Join(c.Remarks(), "\n"))
+		t.Skipped = result
+		t.Out = sanitize(strings.Join(c.Remarks(), "\n"))
 	case Fixed:
-		testCase.Out = result.Message
+		t.Out = result.Message
 	case Recorded:
-		testCase.Out = sanitize(c.Text)
+		t.Out = sanitize(c.Text)
 	}
-	return testCase
 }
 
 // plainText returns the full description of a case as plain text: its identity, the command that reproduces it,

@@ -51,20 +51,36 @@ func Summary(r *Report) string {
 		}
 	}
 
+	writeFailures(w, r)
+	writeTolerated(w, r)
+	writeIncomplete(w, r)
+	writeFacts(w, r)
+	return w.b.String()
+}
+
+// writeFailures writes a table of the cases that fail the job, and then the details of as many of them as fit. It says
+// how many did not.
+func writeFailures(w *boundedWriter, r *Report) {
 	failed := r.casesWhere(func(c *Case) bool { return c.Status.Failed() })
 	writeTable(w, r, failed)
 	omitted := 0
 	for _, c := range failed {
-		if omitted > triesMax || !w.add(r.renderDetails(c)) { // A shorter one may still fit after one that did not.
+		written := false
+		if omitted <= triesMax { // A shorter one may still fit after one that did not.
+			written = w.add(r.renderDetails(c))
+		}
+		if !written {
 			omitted++
 		}
 	}
-	if omitted > 0 {
+	if omitted > 0 { // This line bypasses the limit, which leaves room for it.
 		fmt.Fprintf(&w.b, "\nA summary is limited to 1 MiB, so it omits %s. The corpus has all findings.\n\n",
 			cli.Plural(omitted, "finding"))
 	}
+}
 
-	// Statuses are ordered best first. These are the skipped checks and the findings that do not fail the job.
+// writeTolerated writes a collapsed section with the skipped checks and the findings that do not fail the job.
+func writeTolerated(w *boundedWriter, r *Report) {
 	tolerated := r.casesWhere(func(c *Case) bool { return c.Status > Holds && !c.Status.Failed() })
 	if len(tolerated) > 0 {
 		w.add(fmt.Sprintf("<details><summary>%s</summary>\n\n", r.outcomeOf(tolerated)))
@@ -76,9 +92,6 @@ func Summary(r *Report) string {
 		}
 		w.add("</details>\n\n")
 	}
-	writeIncomplete(w, r)
-	writeFacts(w, r)
-	return w.b.String()
 }
 
 func (r *Report) outcomeOf(cases []*Case) string {
@@ -101,14 +114,19 @@ func writeTable(w *boundedWriter, r *Report, cases []*Case) {
 	}
 	w.add(head)
 	for i, c := range cases {
-		if i == rowsMax || !w.add(row(c)) {
-			columns := strings.Count(head, "|")/2 - 1 // head has two lines, each with one bar more than there are columns
-			emptyCells := strings.Repeat(" |", columns-2)
-			w.add(fmt.Sprintf("| … | %d more |%s\n", len(cases)-i, emptyCells))
+		if written := i < rowsMax && w.add(row(c)); !written {
+			w.add(overflowRow(head, len(cases)-i))
 			break
 		}
 	}
 	w.add("\n")
+}
+
+// overflowRow returns the last row of a Markdown table with the given head, which says how many rows were omitted.
+func overflowRow(head string, omitted int) string {
+	columns := strings.Count(head, "|")/2 - 1 // head has two lines, each with one bar more than there are columns
+	emptyCells := strings.Repeat(" |", columns-2)
+	return fmt.Sprintf("| … | %d more |%s\n", omitted, emptyCells)
 }
 
 const findingsHead = "| | algorithm | violates | evidence | class | runs | directives | file |\n" +

@@ -18,9 +18,12 @@ func CI(report *ci.Report, p *program.Plan, r *program.Result) *ci.Report {
 	for _, f := range r.Findings {
 		c := caseOf(f, r.Reproducers[f.ID])
 		report.Cases = append(report.Cases, c)
-		violated[c.Bucket.Property] = violated[c.Bucket.Property] || f.State.Occurred()
+		if f.State.Occurred() { // as opposed to a saved finding that this run has not reproduced
+			violated[c.Bucket.Property] = true
+		}
+		// The report needs a rule, a name and a description, for each property. One that the scenario does not declare is a
+		// check in the programs. The second call adds nothing for a declared one.
 		addRules(report, r.Reproducers[f.ID].Plan.Properties())
-		// A property that the scenario does not declare comes from the programs. addRules skips the declared ones.
 		addRules(report, [][2]string{{c.Bucket.Property, "A check in the programs themselves."}})
 	}
 	for _, note := range r.Notes {

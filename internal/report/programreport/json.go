@@ -51,7 +51,7 @@ func JSON(w io.Writer, r *program.Result, outcome cli.Outcome, wall time.Duratio
 			Schema: Schema, Kind: "finding", Finding: f, Property: c.Bucket.Property, Text: c.Text, Because: c.More,
 			Seed: c.Seed, Directives: c.Size, Runs: c.Runs,
 		}
-		if c.File == "" {
+		if c.File == "" { // The scenario was not saved, so include its text.
 			line.Plan = c.Plan
 		}
 		if err := encoder.Encode(line); err != nil {

@@ -56,11 +56,7 @@ func (r *Events[M]) Input(s sim.Stamp, in *sim.Input[M]) {
 	for uint64(len(r.CauseOfStep)) <= s.Step {
 		r.CauseOfStep = append(r.CauseOfStep, NoEvent)
 	}
-	// s.Cause is the step that caused this one. If there is none, s.Root identifies the external event that did.
-	cause := r.CauseOfStep[s.Cause]
-	if fromOutside := s.Cause == 0; fromOutside && int(s.Root) < len(r.externalEvents) {
-		cause = r.externalEvents[s.Root]
-	}
+	cause := r.causeOf(s)
 
 	// The tracer leaves the text of the event in r.line, where addEvent finds it.
 	r.line = nil
@@ -75,6 +71,15 @@ func (r *Events[M]) Input(s sim.Stamp, in *sim.Input[M]) {
 		cause = send
 	}
 	r.CauseOfStep[s.Step] = cause
+}
+
+// causeOf returns the index of the event that has led to step s, or NoEvent. That is the event behind an earlier step
+// or, if no step has caused s, an external event such as an injected fault.
+func (r *Events[M]) causeOf(s sim.Stamp) int {
+	if fromOutside := s.Cause == 0; fromOutside && int(s.Root) < len(r.externalEvents) {
+		return r.externalEvents[s.Root]
+	}
+	return r.CauseOfStep[s.Cause]
 }
 
 // takeInFlight removes the oldest message in flight with this key, and returns the index of its event or NoEvent.
@@ -93,20 +98,21 @@ func (r *Events[M]) takeInFlight(key sendKey) int {
 // Effect implements sim.Observer. It records the effect as an event that the current step caused. A sent message
 // counts as lost until Input sees its delivery.
 func (r *Events[M]) Effect(s sim.Stamp, e *sim.Effect[M]) {
-	to := cmp.Or(e.Peer, r.tracer.Peer(s.Node, e.Conn))
+	to := cmp.Or(e.Peer, r.tracer.Peer(s.Node, e.Conn)) // the receiver, which the effect names or its connection implies
 	// The tracer leaves the text of the event in r.line, where addEvent finds it. Hidden effects add no event.
 	r.line = nil
 	r.tracer.Effect(s, e)
-	before, index := len(r.Recorded.Events), NoEvent
+	index := len(r.Recorded.Events)
 	r.addEvent(s.Node, to, r.CauseOfStep[s.Step])
-	if len(r.Recorded.Events) > before {
-		index = before
-	}
+	recorded := len(r.Recorded.Events) > index
 	switch e.Kind {
 	case sim.Send, sim.Datagram:
-		if index != NoEvent {
+		if recorded {
 			r.Recorded.Events[index].ArrivedAt = sim.Never
+		} else {
+			index = NoEvent
 		}
+		// Deliveries are matched with sends in order, so even a send that has no event takes its place in the queue.
 		key := sendKey{s.Step, e.Conn, to}
 		r.inFlight[key] = append(r.inFlight[key], index)
 	case sim.Exit:
@@ -152,8 +158,9 @@ func (r *Events[M]) addEvent(node, to sim.NodeID, cause int) int {
 // Slot returns the index of the time slot that contains at, in a run that lasts until end.
 func Slot(at, end sim.Time) int64 { return min(int64(at)*Slots/int64(end+1), Slots-1) }
 
-// shouldKeep reports whether an event is to be recorded. A long run is sampled: each time in detail.After that passes
-// adds detail.EventsEach events to a budget, and events beyond the budget are only counted.
+// shouldKeep reports whether an event of node at the given time is to be recorded, and charges it to the budget. A
+// short run keeps all events. A long one keeps only samples: detail.EventsEach more events after each of the times in
+// detail.After. The others are only counted.
 func (r *Events[M]) shouldKeep(at sim.Time, node sim.NodeID) bool {
 	d := &r.detail
 	if !d.sampled() {
@@ -161,7 +168,7 @@ func (r *Events[M]) shouldKeep(at sim.Time, node sim.NodeID) bool {
 	}
 	// The host's activity histogram counts dropped events too.
 	r.Recorded.Activity[node][Slot(at, d.End)]++
-	for len(d.After) > 0 && d.After[0] <= at {
+	for len(d.After) > 0 && d.After[0] <= at { // Refill the budget for each of those times that has passed.
 		d.After, r.budget = d.After[1:], r.budget+d.EventsEach
 	}
 	if r.budget == 0 {

@@ -107,14 +107,15 @@ func (c *Files) Finish(r *ci.Report, cmdErr error, exitCode int) error {
 		r.Notices = append(r.Notices, ci.Notice{Error: true, Text: cause.Error()})
 	}
 	r.Exit = exitCode
-	if place, err := c.parseCause(); err == nil {
+	if place, err := c.parseCause(); err == nil { // the line of source that --sarif-at names
 		r.Cause = place
 	}
 	err := c.writeAll(r)
 	if err == nil {
 		return cmdErr
 	}
-	if outcome != cli.InternalError && outcome != cli.Nondeterministic && outcome != cli.Interrupted {
+	takesPrecedence := outcome == cli.InternalError || outcome == cli.Nondeterministic || outcome == cli.Interrupted
+	if !takesPrecedence {
 		outcome = cli.BadUsage
 	}
 	return cli.Exit(outcome, errors.Join(cause, err))

@@ -120,32 +120,37 @@ func (s *EventStream) run(p *gotest.Package, test string) {
 	s.logLine(p, gotest.LogLine{Test: test, Action: gotest.ActionRun, Text: runLine(test)}, 0)
 }
 
-// Found writes the events for a failure: its explanation as output of the test, and then the test's fail event. A
-// failure that does not fail the run, or is about to be accepted, is only explained. A test that has failed before runs
-// and fails again, as it would with go test -count.
+// Found writes the events for a failure that the search has just found: its explanation as output of the test, and then
+// the fail events of the test and its failed subtests. A test that has failed before is shown as running and failing
+// again, as with go test -count.
+//
+// A failure that is tolerated, such as a known one or one that is about to be accepted, is only explained, since its
+// test may still pass.
 func (s *EventStream) Found(f *gotest.Failure) {
-	var text strings.Builder
-	s.command.Failure(&text, f)
+	var explanation strings.Builder
+	s.command.Failure(&explanation, f)
 	id := idOf(f.Test)
-	if !f.Finding.Fails || s.command.Accepts { // the test may still pass
+	if tolerated := !f.Finding.Fails || s.command.Accepts; tolerated {
 		owner := f.Name
 		if s.failed[id] {
 			owner = "" // The test has ended, so the text becomes output of the package.
 		}
-		s.output(f.Package, owner, text.String())
+		s.output(f.Package, owner, explanation.String())
 		return
 	}
+
 	if _, running := s.running[id]; !running {
 		s.run(f.Package, f.Name)
 	}
-	// Start and fail each failed subtest, with a pointer to the explanation. Their durations are not known, hence the 0.
-	for _, subtest := range f.FailedSubtests() {
-		s.run(f.Package, subtest.Test)
-		s.output(f.Package, subtest.Test, "    gyre: the output of "+f.Name+" explains the failure\n")
-		s.logLine(f.Package, subtest, 0)
+	for _, verdict := range f.FailedSubtests() {
+		const unknownDuration = 0
+		s.run(f.Package, verdict.Test)
+		s.output(f.Package, verdict.Test, "    gyre: the output of "+f.Name+" explains the failure\n")
+		s.logLine(f.Package, verdict, unknownDuration)
 	}
-	s.output(f.Package, f.Name, text.String())
-	s.emit(f.Package, testEvent{Action: gotest.ActionFail, Test: f.Name, Elapsed: seconds(time.Since(s.running[id]))})
+	s.output(f.Package, f.Name, explanation.String())
+	started := s.running[id]
+	s.emit(f.Package, testEvent{Action: gotest.ActionFail, Test: f.Name, Elapsed: seconds(time.Since(started))})
 	delete(s.running, id)
 	s.failed[id] = true
 }

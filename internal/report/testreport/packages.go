@@ -172,10 +172,11 @@ func (c *Command) packageLine(p *packageVerdict) string {
 		took = "(cached)"
 	}
 	line := paint(c.Color, "ok") + "  \t" + p.Path + "\t" + took + c.coverageSuffix(p)
+	wasRun := func(t *testVerdict) bool { return !t.MatchedNothing() }
 	switch {
 	case p.notReached > 0:
 		line += " [" + cli.Plural(p.notReached, "test") + " not reached]"
-	case !slices.ContainsFunc(p.tests, func(t *testVerdict) bool { return !t.MatchedNothing() }):
+	case !slices.ContainsFunc(p.tests, wasRun):
 		line += " [no tests to run]"
 	}
 	return line + "\n"

@@ -45,8 +45,9 @@ func formatTable(rows []gotest.Row, indent, width int) (lines []string) {
 		}
 	}
 
-	positionColumn := indent + widths[0] + widths[1]
-	codeWidth := width - positionColumn - widths[2]
+	goroutineWidth, runWidth, positionWidth := widths[0], widths[1], widths[2]
+	codeColumn := indent + goroutineWidth + runWidth + positionWidth
+	codeWidth := width - codeColumn
 	for _, r := range rows {
 		line := strings.Repeat(" ", indent)
 		for i, cell := range cells(r) {
@@ -58,11 +59,12 @@ func formatTable(rows []gotest.Row, indent, width int) (lines []string) {
 		case r.Note == "":
 			lines = append(lines, strings.TrimRight(line+code, " "))
 		case r.Location == gotest.Location{}: // The note takes the place of the missing position.
-			lines = append(lines, strings.TrimSuffix(line, strings.Repeat(" ", widths[2]))+note)
+			emptyPosition := strings.Repeat(" ", positionWidth)
+			lines = append(lines, strings.TrimSuffix(line, emptyPosition)+note)
 		case utf8.RuneCountInString(withNote) <= codeWidth:
 			lines = append(lines, line+withNote)
-		default:
-			noteColumn := max(indent, min(positionColumn+widths[2], width-len(note)))
+		default: // The note goes below the code, and further left if it would not fit there.
+			noteColumn := max(indent, min(codeColumn, width-len(note)))
 			lines = append(lines, strings.TrimRight(line+code, " "), strings.Repeat(" ", noteColumn)+note)
 		}
 	}

@@ -198,17 +198,23 @@ func (s *Session) searchAround(file finding.Saved, scenario Scenario, variants i
 // known. command repeats the run; if it is empty, the command that replays the saved file is printed instead.
 func (s *Session) Record(result Result, command string) {
 	s.t.Helper()
-	s.halt = cmp.Or(s.halt, result.Halt)
+	s.halt = cmp.Or(s.halt, result.Halt) // the first reason why the search cannot go on, if any
 	for _, f := range result.Failures {
-		if s.added >= MaxNew || s.recordWithoutDetails(f.Occurrence) {
+		if enoughNewFindings := s.added >= MaxNew; enoughNewFindings {
 			continue
 		}
-		// Shrinking may show that the failure has another cause, which may have been seen.
-		const shrink = true
-		if e := f.Explain(shrink); !s.recordWithoutDetails(e.Occurrence) {
-			e.Subject, e.Command = s.Test, command
-			s.report(e)
+		// A cause that is known or was reported before need not be shrunk.
+		if handled := s.recordWithoutDetails(f.Occurrence); handled {
+			continue
 		}
+		const shrink = true
+		e := f.Explain(shrink)
+		// Shrinking may have shown that the failure has another cause, so ask again.
+		if handled := s.recordWithoutDetails(e.Occurrence); handled {
+			continue
+		}
+		e.Subject, e.Command = s.Test, command
+		s.report(e)
 	}
 }
 
@@ -249,8 +255,9 @@ func (s *Session) occurred(cause string) bool {
 // sameCause compares causes as files record them, with their white space normalized.
 func sameCause(a, b string) bool { return finding.ID(a) == finding.ID(b) }
 
-// report saves and prints the first failure of a cause. A failure is saved at once, so that a test that is
-// interrupted or times out later loses nothing.
+// report adds the first failure of a cause to the test's findings, saves its scenario to a file, and prints it with the
+// path. It saves at once, so that a test that is interrupted or times out later loses nothing. A failure that is known
+// has a file already, and is only printed.
 func (s *Session) report(e Explanation) {
 	s.t.Helper()
 	s.ledger.Observe(e.Occurrence)
@@ -258,7 +265,8 @@ func (s *Session) report(e Explanation) {
 	if f.State == finding.New {
 		s.added++
 	}
-	// With a single seed the saved files have not been replayed, so there is no reason to add another.
+	// A finding that is saved but still failing normally gets a new file, since the old ones did not reproduce it. With a
+	// single seed they have not been tried.
 	savedButNotReplayed := f.State == finding.StillFailing && s.OneSeed
 	if f.State == finding.Known || savedButNotReplayed {
 		s.print(e.Cause, e.Details, "saved before in "+strings.Join(f.Files, ", "), e.Command)

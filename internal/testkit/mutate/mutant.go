@@ -126,7 +126,8 @@ func sample(all []mutant, n int, rng *rand.Rand) (chosen []mutant) {
 	return chosen
 }
 
-// withSwitches returns the source of a file with each of its mutants behind a switch. A mutant's number is its index.
+// withSwitches returns the source of the file name, rewritten so that each of its mutants can be switched on at run
+// time. The code of a mutant is guarded by a call On(id), where id is its index in mutants.
 func withSwitches(name string, source []byte, mutants []mutant) (string, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, name, source, parser.PackageClauseOnly)
@@ -141,7 +142,8 @@ func withSwitches(name string, source []byte, mutants []mutant) (string, error) 
 	}
 	// Replacing from the end keeps the offsets of the earlier mutants valid.
 	slices.SortFunc(ids, func(a, b int) int { return mutants[b].start - mutants[a].start })
-	// The runtime contains the switch of the standard library, and cannot import itself.
+	// The function On comes from a package of its own. The patched standard library cannot import that, and uses a copy
+	// in package runtime.
 	isOn, importDecl := "mutantswitch.On(%d)", `; import "gyre/`+switchDir+`"`
 	if path.Dir(name) == runtimeDir {
 		isOn, importDecl = "On(%d)", ""
@@ -153,6 +155,6 @@ func withSwitches(name string, source []byte, mutants []mutant) (string, error) 
 		m := mutants[id]
 		text = text[:m.start] + m.guarded(fmt.Sprintf(isOn, id)) + text[m.end:]
 	}
-	at := fset.Position(file.Name.End()).Offset
-	return text[:at] + importDecl + text[at:], nil
+	afterPackageName := fset.Position(file.Name.End()).Offset
+	return text[:afterPackageName] + importDecl + text[afterPackageName:], nil
 }

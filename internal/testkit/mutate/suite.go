@@ -27,15 +27,16 @@ func (w *workspace) listSuites(ctx context.Context) ([]suite, error) {
 		return nil, err
 	}
 	var suites []suite
+	// Each line has an import path, followed by those of its dependencies. That of a test binary ends in ".test".
 	for _, line := range lines {
-		var dirs []string
+		var dirs []string // of those packages that are in this module
 		for _, importPath := range strings.Fields(line) {
 			// The prefix excludes the tests in the root, which check the form of the source.
 			if dir, ok := strings.CutPrefix(importPath, "gyre/"); ok {
 				dirs = append(dirs, dir)
 			}
 		}
-		if strings.HasPrefix(line, "gyre/") && strings.HasSuffix(dirs[0], ".test") {
+		if isTestBinary := strings.HasPrefix(line, "gyre/") && strings.HasSuffix(dirs[0], ".test"); isTestBinary {
 			suites = append(suites, suite{strings.TrimSuffix(dirs[0], ".test"), dirs[1:]})
 		}
 	}

@@ -90,8 +90,9 @@ func (t *trial) runSuite(ctx context.Context, s suite) error {
 	return nil
 }
 
-// blame runs one test without mutants, and then with each living mutant that it may reach. The mutants that make it
-// fail are caught.
+// blame finds out which mutants make a test fail, after it has failed with all living ones on. It runs the test without
+// mutants, which shows the ones that it reaches, and then with each of those alone. A mutant that makes it fail is
+// reported as caught and removed from t.alive.
 func (t *trial) blame(ctx context.Context, s suite, test string) error {
 	baseline, err := t.run(ctx, s, []string{test}, nil, baselineStallLimit)
 	if err != nil {
@@ -103,8 +104,9 @@ func (t *trial) blame(ctx context.Context, s suite, test string) error {
 	}
 	for _, id := range slices.Clone(t.alive) {
 		m := t.mutants[id]
-		mayReach := slices.Contains(baseline.reached, id) || inStandardLibrary(m.file) && slices.Contains(s.deps, overlayDir)
-		if !mayReach {
+		// It is not recorded which mutants of the patched standard library are reached, so try all that the suite may use.
+		mayReachUnseen := inStandardLibrary(m.file) && slices.Contains(s.deps, overlayDir)
+		if mayReach := slices.Contains(baseline.reached, id) || mayReachUnseen; !mayReach {
 			continue
 		}
 		// The margin is wide, so that a busy machine is not mistaken for an endless loop.

@@ -148,7 +148,9 @@ func (w *workspace) reset(ctx context.Context) error {
 func (w *workspace) cacheDir() string   { return filepath.Join(w.dir, "cache") }
 func (w *workspace) reachedDir() string { return filepath.Join(w.dir, "reached") }
 
-// environment returns the environment of a test binary in which the mutants with the given numbers are on.
+// environment returns the environment of a test binary in which the mutants with the numbers in on are switched on. The
+// switches are passed as a mask, with a digit for each mutant that is 1 if it is on. Mutants of the patched standard
+// library have a mask of their own, which the linker sets, because simulated programs do not see this environment.
 func (w *workspace) environment(mutants []mutant, on []int) []string {
 	mask := func(standardLibrary bool) string {
 		digits := []byte(strings.Repeat("0", len(mutants)))
@@ -159,7 +161,8 @@ func (w *workspace) environment(mutants []mutant, on []int) []string {
 		}
 		return string(digits)
 	}
-	return append(os.Environ(), "GYRE_MUTANTS="+mask(false), "GYRE_MUTANTS_REACHED="+w.reachedDir(),
-		"GOFLAGS="+w.goFlags+" -ldflags=-X=runtime.mutantMask="+mask(true),
+	const ofGyre, ofStandardLibrary = false, true
+	return append(os.Environ(), "GYRE_MUTANTS="+mask(ofGyre), "GYRE_MUTANTS_REACHED="+w.reachedDir(),
+		"GOFLAGS="+w.goFlags+" -ldflags=-X=runtime.mutantMask="+mask(ofStandardLibrary),
 		"GOCACHE="+w.goCache, "XDG_CACHE_HOME="+w.cacheDir(), "TMPDIR="+w.dir)
 }

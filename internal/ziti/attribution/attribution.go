@@ -62,32 +62,35 @@ func newExperiment(failed *play.Outcome, run RunFunc) *experiment {
 // bugs names the bugs that cause the violation of a property. There are several if it takes the fixes of all of them to
 // remove it, and none if it is unexplained.
 //
-// The candidates are the release's documented bugs, and regressions: bugs that were switched on for this run. Failing
-// those, the cause may be a bug of a client, or a limit of the design.
+// It reruns the scenario with possible causes removed. The causes are regressions (bugs that were switched on for this
+// run), the release's documented bugs, bugs of the clients, and limits of the design. The first that explains the
+// violation is blamed.
 func (e *experiment) bugs(property string) []string {
 	if !Covers(e.failed.Algorithm) || e.failed.Fault != nil {
 		return nil
 	}
-	// A regression is blamed at once only if other seeds fail too. Otherwise it may have merely shifted the timing of
-	// this seed, and so provoked a documented bug.
+	// 1. A regression, if other seeds fail too. Otherwise it may have merely shifted the timing of this seed, and so
+	// provoked a documented bug.
 	noFixes := trialKey{}
 	regressions := e.switchedBugsBehind(property, noFixes)
 	if regressions != 0 && e.failsForMostNeighbours(property) {
 		return namesOf(regressions.List())
 	}
+	// 2. A documented bug, as this seed shows or, if this seed cannot tell, a neighbouring one.
 	if fixes := e.fixesThatRemove(property); fixes != 0 {
 		return namesOf(fixes.List())
 	}
 	if fixes := e.fixesForOtherSeed(property); fixes != 0 {
 		return namesOf(fixes.List())
 	}
-	// If switching the regressions off did not help, a documented bug may have failed those trials. Rule that out.
+	// 3. A regression after all. If step 1 found none, a documented bug may have failed its trials, so fix those too.
 	if regressions == 0 {
 		regressions = e.switchedBugsBehind(property, e.allFixes())
 	}
 	if regressions != 0 {
 		return namesOf(regressions.List())
 	}
+	// 4. With OpenZiti's bugs ruled out, what remains is a bug of a client or a limit of the design.
 	if faults := e.clientFaults(property); faults != nil {
 		return faults
 	}
@@ -179,35 +182,41 @@ func (e *experiment) fixesThatRemove(property string) model.Suspects {
 	return fix
 }
 
-// fixesForOtherSeed is for a violation whose seed cannot tell whether the candidates help, because with them it costs
-// the cluster its quorum. It returns the fixes that remove the violation for a neighbouring seed that has it, too.
+// fixesForOtherSeed is the fallback for fixesThatRemove when the failed seed cannot show whether fixes help. That
+// happens if the cluster loses its quorum in the run with the fixes, which leaves the property undecided. It then looks
+// for a following seed that violates the property too, and returns the fixes that remove that violation. In all other
+// cases it returns the empty set.
 func (e *experiment) fixesForOtherSeed(property string) model.Suspects {
 	candidates := e.available(fixesFor(property))
-	if candidates == 0 || !e.lacksQuorum(property, trialKey{fixes: candidates}) {
+	undecided := candidates != 0 && e.lacksQuorum(property, trialKey{fixes: candidates})
+	if !undecided {
 		return 0
 	}
 	for n := sim.Seed(1); n <= farthestNeighbour; n++ {
-		if o := e.trial(trialKey{neighbour: n}); o != nil && o.Fault == nil && o.Breaks(property) {
-			if fixes := newExperiment(o, e.run).fixesThatRemove(property); fixes != 0 {
-				return fixes
-			}
+		o := e.trial(trialKey{neighbour: n})
+		if failsToo := o != nil && o.Fault == nil && o.Breaks(property); !failsToo {
+			continue
+		}
+		if fixes := newExperiment(o, e.run).fixesThatRemove(property); fixes != 0 {
+			return fixes
 		}
 	}
 	return 0
 }
 
-// reduceToCandidates reduces a set of fixes with which the property holds for all seeds, and returns the candidates
-// that turn out to be needed, if any.
+// reduceToCandidates finds out which of the candidates, the fixes of bugs that are documented to break the property,
+// are needed to make it hold. start is a larger set of fixes with which it holds for the failed seed and its
+// neighbours. The result is empty if no candidate is needed. Three methods are tried, the cheapest first.
 func (e *experiment) reduceToCandidates(property string, start, candidates model.Suspects) model.Suspects {
-	// The cheapest reduction runs only the seed of the violation.
+	// Drop fixes from start, checking only the failed seed.
 	if fixes := e.neededFixes(property, start, e.holds) & candidates; fixes != 0 {
 		return fixes
 	}
-	// It has ended at a fix that merely shifts the timing of that seed. Look for a candidate that suffices for this
-	// seed, and failing that, reduce again with all seeds.
+	// No candidate was left, so another fix hides the violation by shifting that seed's timing. Try each candidate alone.
 	if fix, ok := e.fixForThisSeed(property, candidates); ok {
 		return fix
 	}
+	// Drop fixes again, checking the neighbouring seeds too, which a mere shift of timing is unlikely to satisfy.
 	return e.neededFixes(property, start, e.holdsForAllSeeds) & candidates
 }
 
@@ -247,22 +256,24 @@ func (e *experiment) actsAndHolds(property string, key trialKey, s model.Suspect
 	return e.holds(property, key) && e.trial(key).FixesRan.Has(s)
 }
 
-// neededFixes returns those of the fixes that act and without which the property no longer holds, as the function holds
-// decides. It must hold with all of them. A fix that has not acted stays on, because it may take over when another one
-// is dropped.
+// neededFixes reduces a set of fixes with which the property holds to those that it needs. It switches off one fix
+// after another, and leaves it off if the function holds still accepts the trial run.
+//
+// Only fixes whose code ran in the latest accepted trial are tried and returned. The others stay on, because one of
+// them may take over when another is switched off.
 func (e *experiment) neededFixes(
 	property string, fixes model.Suspects, holds func(property string, key trialKey) bool,
 ) model.Suspects {
-	var needed model.Suspects
+	var needed model.Suspects // like all sets of fixes, a bit set
 	for {
-		acted := e.trial(trialKey{fixes: fixes}).FixesRan & fixes
-		untried := acted &^ needed
+		ran := e.trial(trialKey{fixes: fixes}).FixesRan & fixes
+		untried := ran &^ needed
 		if untried == 0 {
-			return acted
+			return ran
 		}
 		next := leastPreferred(untried, property)
-		if holds(property, trialKey{fixes: fixes &^ next}) {
-			fixes &^= next
+		if without := fixes &^ next; holds(property, trialKey{fixes: without}) {
+			fixes = without
 		} else {
 			needed |= next
 		}
@@ -291,7 +302,9 @@ func (e *experiment) holdsWithSomeFixSet(property string, key trialKey) (found t
 	return trialKey{}, false
 }
 
-// holdsForAllSeeds reports whether the property holds in a trial, for the seed of the violation and its neighbours.
+// holdsForAllSeeds reports whether the changes in key make the property hold, both for the failed seed and for a few of
+// the seeds that follow it (its neighbours). One seed is not enough, since any change may hide a violation by shifting
+// the timing. A neighbour with which the cluster loses its quorum shows nothing, and the next one takes its place.
 func (e *experiment) holdsForAllSeeds(property string, key trialKey) bool {
 	key.neighbour = 0
 	if !e.holds(property, key) {
@@ -341,23 +354,25 @@ func namesOf[T fmt.Stringer](list []T) (names []string) {
 	return names
 }
 
-// trial runs the scenario with the changes that key describes, unless it has done so before.
+// trial returns the outcome of the failed scenario when it is run with the changes that key describes, or nil if it
+// cannot be run like that. Outcomes are cached.
 func (e *experiment) trial(key trialKey) *play.Outcome {
 	o, done := e.trials[key]
 	if done {
 		return o
 	}
-	a, seed := e.failed.Algorithm, e.failed.Seed+key.neighbour
-	a.Bugs &^= key.bugsOff
-	a, err := a.Variant(0, 0, key.fixes)
-	p := e.failed.Plan
-	if key.lifted != nil {
-		p = key.lifted.lift(p)
+	algorithm, seed := e.failed.Algorithm, e.failed.Seed+key.neighbour
+	algorithm.Bugs &^= key.bugsOff
+	const noMoreBugs, noSafeguardsOff = 0, 0
+	algorithm, err := algorithm.Variant(noMoreBugs, noSafeguardsOff, key.fixes)
+	scenario := e.failed.Plan
+	if key.lifted != nil { // Change the scenario so that it avoids this limit of the design.
+		scenario = key.lifted.lift(scenario)
 	}
 	if err == nil {
-		o, _ = e.run(p, play.Options{
-			Algorithm: a, Seed: &seed, Supposed: play.Supposed{Mended: key.clientFixes},
-			NoDigest: true, Lean: true, Hush: true,
+		o, _ = e.run(scenario, play.Options{
+			Algorithm: algorithm, Seed: &seed, Supposed: play.Supposed{Mended: key.clientFixes},
+			NoDigest: true, Lean: true, Hush: true, // shortcuts that make the run faster
 		})
 	}
 	e.trials[key] = o

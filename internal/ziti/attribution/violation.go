@@ -56,8 +56,12 @@ func (v Violation) KnownBug() (b Bug, ok bool) {
 	return b, b.Known != ""
 }
 
-// Violations attributes the given properties, which the run must have violated. A property yields one violation for
-// each bug that it belongs to. The outcome is a copy of the run's in which all but the known violations are explained.
+// Violations finds the bugs behind the given properties, which the failed run has violated. It returns one Violation
+// for each pair of a property and a bug, and one without a bug for a property that no bug accounts for. run makes the
+// trial runs.
+//
+// A violation that is not due to a documented bug needs an explanation, the chain of events that led to it, which takes
+// a replay. The returned outcome is that of the failed run with these explanations added.
 func Violations(failed *play.Outcome, properties []string, run RunFunc) (*play.Outcome, []Violation) {
 	experiment := newExperiment(failed, run)
 	var all []Violation
@@ -66,12 +70,12 @@ func Violations(failed *play.Outcome, properties []string, run RunFunc) (*play.O
 		b := verdict.Bucket{Algorithm: failed.Algorithm.Name, Property: property}
 		names := experiment.bugs(property)
 		if len(names) == 0 {
-			names = []string{""}
+			names = []string{""} // one violation, without a bug
 		}
 		for _, name := range names {
 			v := Violation{Bucket: b, Bug: name}
 			if _, known := v.KnownBug(); known {
-				v.Rung = failed.Report.Verdict(property).Rung.String()
+				v.Rung = failed.Report.Verdict(property).Rung.String() // the kind of evidence, which needs no replay
 			} else {
 				toExplain = append(toExplain, property)
 			}
@@ -100,21 +104,22 @@ func (v *Violation) describe(e play.Explained) {
 	}
 }
 
-// SameCause returns a function for shrink.Options.Keep. It accepts the first run that it is shown, and from then on
-// those in which the violation of the property belongs to the same bugs. Otherwise shrinking could turn a new finding
-// into a smaller case of a known bug.
+// SameCause returns a filter for the shrinker (shrink.Options.Keep), which keeps it from turning a new finding into a
+// smaller case of another bug. The filter remembers what caused the violation of the property in the first run that it
+// is shown, and accepts the runs that have the same cause.
 func SameCause(property string, run RunFunc) func(*play.Outcome) bool {
-	var first *string
+	var firstCause *string
 	return func(o *play.Outcome) bool {
 		bugs := newExperiment(o, run).bugs(property)
 		cause := strings.Join(bugs, " ")
-		if len(bugs) == 0 && property == "reachable" && Covers(o.Algorithm) {
+		// Outages that no bug explains are told apart by what last happened to the service.
+		if unexplainedOutage := len(bugs) == 0 && property == "reachable" && Covers(o.Algorithm); unexplainedOutage {
 			cause = outageSymptom(o)
 		}
-		if first == nil {
-			first = &cause
+		if firstCause == nil {
+			firstCause = &cause
 		}
-		return cause == *first
+		return cause == *firstCause
 	}
 }
 

@@ -20,13 +20,12 @@ func (p *replayer) performAction(e *Event) string {
 	if e.Answer != nil {
 		p.answers = append(p.answers, *e.Answer)
 	}
-	// The helpers below set p.failure if they cannot carry the action out.
 	p.failure = ""
 	if e.notUnderstood != "" {
 		return e.notUnderstood
 	}
 
-	// Offer the action to each helper in turn. The SDK's actions exist only in recordings of SDK hosting.
+	// Each of these returns false for an action that is not its own. Only recordings of SDK hosting have the SDK's.
 	performed := p.suite.sdk && p.sdk.performAction(e)
 	if !performed {
 		performed = p.performControlAction(e.What, e.controllerOrFirst(), e)
@@ -36,7 +35,7 @@ func (p *replayer) performAction(e *Event) string {
 	}
 	changesRules := e.Answer != nil || e.Dials != ""
 	if performed || changesRules {
-		return p.failure
+		return p.failure // empty, unless a bind of the SDK has had another effect than in the recording
 	}
 	return fmt.Sprintf("unknown action %q", e.What)
 }
@@ -110,15 +109,17 @@ type handle struct {
 // Hosting a service twice gives a second handle. In the current release it reuses the first one's terminator id
 // and replaces it; in legacy releases each handle has its own terminator.
 func (p *replayer) hostService(service string) {
-	// The key identifies the terminator. A new service gets a fresh number, and one that was hosted before keeps its own.
+	// The key identifies the terminator. It has the number of the service, which is fresh unless it was hosted before.
 	h := &handle{service: service, key: hosting.Key{Service: model.ServiceID(len(p.handles) + 1)}}
 	for _, old := range p.handles {
-		if old.service == service {
-			h.key.Service = old.key.Service
-			if p.suite.legacy {
-				h.key.Index++ // Each earlier handle has taken one index.
-			}
-			old.replaced = !p.suite.legacy
+		if old.service != service {
+			continue
+		}
+		h.key.Service = old.key.Service
+		if p.suite.legacy {
+			h.key.Index++ // Each earlier handle has taken one index.
+		} else {
+			old.replaced = true
 		}
 	}
 	p.handles = append(p.handles, h)

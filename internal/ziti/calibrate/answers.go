@@ -81,8 +81,7 @@ func (a *Answer) appliesTo(kind string, k int, ms float64, waiting int) bool {
 // OpenZiti may order the requests and replies of one instant differently from the model, so in nondeterministic
 // timelines their order is randomized.
 func (p *replayer) answerByRules(kind string, reply func(with string)) {
-	// At random, try again after the other events of this instant.
-	if p.deferRequest() {
+	if p.deferRequest() { // At random, handle the request after the other events of this instant.
 		p.runAt(p.now, func() { p.answerByRules(kind, reply) })
 		return
 	}
@@ -102,12 +101,13 @@ func (p *replayer) answerByRules(kind string, reply func(with string)) {
 	if rule.Queue { // the controller serves one request at a time, so this one waits for its turn
 		when = max(p.now, p.controllerFreeAt).Add(msToDuration(rule.RoundTrip))
 		p.controllerFreeAt = when
-		p.waiting++
+		p.waiting++ // Some rules apply only while enough requests are waiting.
 		p.runAt(when, func() { p.waiting-- })
 	}
 	p.runAt(when, func() {
-		// At random, reply after the other events of that instant. Only nondeterministic timelines have a writer.
-		if p.writer != nil && p.writer.chance.Chance(1, 2) {
+		// Only a nondeterministic replay has a writer, whose random numbers are used here.
+		isNondeterministic := p.writer != nil
+		if isNondeterministic && p.writer.chance.Chance(1, 2) { // Reply after the other events of this instant.
 			p.runAt(p.now, func() { reply(rule.With) })
 			return
 		}

@@ -44,10 +44,12 @@ type Fate struct {
 // scenarioSeeds is how many seeds the scenario that describes a recorded cluster is run with.
 const scenarioSeeds = 20
 
-// Compare checks the model against the terminator lifetimes recorded in a real cluster. It simulates the scenario,
-// which describes the incident, with several seeds. Each service at each router is summarized as Counts
-// (creations, deletions, longest gap). For each distinct recorded Counts of a router, Compare returns a Fate with
-// the closest Counts that the corresponding simulated router had in any run, and whether the two agree.
+// Compare checks whether the model reproduces an incident in a real cluster. recorded has the lifetimes of the
+// cluster's terminators, and scenario describes the incident, which Compare simulates with several seeds.
+//
+// On both sides, what happened to a service at a router is summarized as Counts: creations, deletions and the longest
+// gap. Recorded services of a router with equal Counts form one Fate, which agrees if the simulated router had a
+// service with similar Counts in any run.
 func Compare(recorded []Life, scenario *plan.Plan, a model.Algorithm) ([]Fate, error) {
 	var simulated []Life
 	for n := range scenarioSeeds {
@@ -60,22 +62,30 @@ func Compare(recorded []Life, scenario *plan.Plan, a model.Algorithm) ([]Fate, e
 	recordedCounts, modelCounts := countByRouter(recorded), countByRouter(simulated)
 	var fates []Fate
 	for i, name := range slices.Sorted(maps.Keys(recordedCounts)) {
-		router := counterpart(name, i)
+		router := counterpart(name, i) // its name in the scenario
 		for _, counts := range slices.SortedFunc(maps.Keys(recordedCounts[name]), compareCounts) {
 			fate := Fate{Router: name, Services: recordedCounts[name][counts], Recorded: counts, Verdict: Differed}
-			minDistance := math.MaxInt
-			for _, candidate := range slices.SortedFunc(maps.Keys(modelCounts[router]), compareCounts) {
-				if distance := counts.distance(candidate); distance < minDistance {
-					fate.Model, minDistance = candidate, distance
-				}
-			}
-			if withinTolerance := minDistance == 0; withinTolerance {
+			closest, distance := counts.closestIn(modelCounts[router])
+			fate.Model = closest
+			if withinTolerance := distance == 0; withinTolerance {
 				fate.Verdict = Agreed
 			}
 			fates = append(fates, fate)
 		}
 	}
 	return fates, nil
+}
+
+// closestIn returns the key of histogram that is closest to c, and its distance. The distance is math.MaxInt if the
+// histogram is empty.
+func (c Counts) closestIn(histogram map[Counts]int) (closest Counts, minDistance int) {
+	minDistance = math.MaxInt
+	for _, candidate := range slices.SortedFunc(maps.Keys(histogram), compareCounts) {
+		if distance := c.distance(candidate); distance < minDistance {
+			closest, minDistance = candidate, distance
+		}
+	}
+	return closest, minDistance
 }
 
 // counterpart returns the router of a scenario that stands for a recorded one. It has the same number at the end of its

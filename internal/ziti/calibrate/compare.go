@@ -48,9 +48,9 @@ func (t *Timeline) hostsMany() bool {
 	})
 }
 
-// omitsKind reports whether the recording may have left out events of a kind although they happened. If so, it is
-// no difference when only the model produces them. Each case names the evidence that such events must have
-// occurred unrecorded.
+// omitsKind reports whether the recording, which has no event of the given kind, may simply not have logged them. If
+// so, it is no difference when the model produces such events. For most kinds, the sign of that is another recorded
+// event that cannot happen without one of this kind.
 func (t *Timeline) omitsKind(kind string) bool {
 	hasAction := func(names ...string) bool {
 		return slices.ContainsFunc(t.Events, func(e Event) bool {
@@ -69,9 +69,9 @@ func (t *Timeline) omitsKind(kind string) bool {
 		return true
 	}
 	switch kind {
-	case state, "remove-failed": // a change of state comes with each request, and a remove that fails is sent again
+	case state, "remove-failed": // These go with requests, which the recording has, so their absence proves nothing.
 		return true
-	case "limiter-expired": // the rate limiter gives up on a request whose answer did not come
+	case "limiter-expired": // The rate limiter must have given up on a request if its reply did not come.
 		replies, requests := t.count("create-reply")+t.count("remove-reply"), t.count(createSent)+t.count(removeSent)
 		return replies < requests || hasAction("lose", "disconnect", "silence")
 	case createSent: // a create succeeded, but no reply to one was recorded
@@ -140,31 +140,24 @@ func (p *replayer) afterFailureReason() string {
 	return fmt.Sprintf("after an action that cannot be replayed (%s)", p.failure)
 }
 
-// collectOutcomes tallies in k how many recorded events of kind k.Event agreed with the model, differed or could
-// not be checked. It is for kinds whose outcomes were stored in p.outcomes during the replay. Once an action of
-// the script could not be replayed, it and all later events count as unchecked.
+// collectOutcomes tallies in k how many recorded events of kind k.Event agreed with the model, differed or could not be
+// checked. It is for the kinds that were checked one by one during the replay. runs has what the model did with other
+// seeds, if the recording is nondeterministic.
 func (p *replayer) collectOutcomes(k *Kind, runs *modelRanges) {
 	for i := range p.timeline.Events {
 		e := &p.timeline.Events[i]
 		if e.Event != k.Event || e.inferred {
 			continue
 		}
-		result, reached := p.outcomes[i]
+		result, wasChecked := p.outcomes[i]
 		// In a nondeterministic recording, internal values only have to fit some seed of the model.
 		mayFitOtherSeed := p.timeline.Determinism == varies && e.Internals != nil
 		if result.verdict == Differed && mayFitOtherSeed {
 			result = runs.compareInternals(i, e)
 		}
-		switch {
-		case i == p.failedAction:
-			k.addUnchecked(1, p.failure)
-		case p.scriptFailed() && (i > p.failedAction || !reached):
-			k.addUnchecked(1, p.afterFailureReason())
-		case e.notUnderstood != "":
-			k.addUnchecked(1, e.notUnderstood)
-		case !reached:
-			k.addUnchecked(1,
-				"the times of requests are chance: all are answered by the rules that explain the recorded replies")
+		switch reason, skipped := p.whyUnchecked(i, wasChecked); {
+		case skipped:
+			k.addUnchecked(1, reason)
 		case result.verdict == Agreed:
 			k.Agreed++
 		case result.verdict == NotJudged:
@@ -173,6 +166,22 @@ func (p *replayer) collectOutcomes(k *Kind, runs *modelRanges) {
 			k.addDifference(Difference{e.Ms, e.describeObservation(), result.have, e.Line})
 		}
 	}
+}
+
+// whyUnchecked reports whether the replay has no usable outcome for recorded event i, and why. wasChecked says whether
+// it has stored an outcome at all. Once an action of the script cannot be replayed, no later outcome counts.
+func (p *replayer) whyUnchecked(i int, wasChecked bool) (reason string, skipped bool) {
+	switch e := &p.timeline.Events[i]; {
+	case i == p.failedAction:
+		return p.failure, true
+	case p.scriptFailed() && (i > p.failedAction || !wasChecked):
+		return p.afterFailureReason(), true
+	case e.notUnderstood != "":
+		return e.notUnderstood, true
+	case !wasChecked: // It is a reply in a recording whose timing varies, so it was not delivered as recorded.
+		return "the times of requests are chance: all are answered by the rules that explain the recorded replies", true
+	}
+	return "", false
 }
 
 // describeObservation renders a recorded event that is not an act of the router, such as an inspected value, for
@@ -201,7 +210,7 @@ func matches(want, have *Event) bool {
 // left on either side is a difference, except for events of the model in the last millisecond, which the recording may
 // have cut off. If an action of the script could not be replayed, the events from then on count as unchecked.
 func (p *replayer) compareExact(k *Kind) {
-	stopMs := int64(math.MaxInt64)
+	stopMs := int64(math.MaxInt64) // from when nothing is compared
 	if p.scriptFailed() {
 		stopMs = int64(p.timeline.Events[p.failedAction].Ms)
 	}
@@ -223,19 +232,30 @@ func (p *replayer) compareExact(k *Kind) {
 		}
 	}
 
-	// Remove the matching pairs from both lists.
-	recorded = slices.DeleteFunc(recorded, func(want *Event) bool {
+	recorded, modeled = k.matchEvents(recorded, modeled)
+	inLastMs := func(e *Event) bool { return int64(e.Ms) == p.timeline.end() }
+	modeled = slices.DeleteFunc(modeled, inLastMs)
+	k.addUnmatched(recorded, modeled)
+}
+
+// matchEvents pairs recorded events with equal events of the model in the same millisecond, and counts each pair as
+// agreed. It returns the events that are left on each side, and overwrites modeled.
+func (k *Kind) matchEvents(recorded, modeled []*Event) (onlyRecorded, onlyModeled []*Event) {
+	for _, want := range recorded {
 		isCounterpart := func(have *Event) bool { return int64(have.Ms) == int64(want.Ms) && matches(want, have) }
-		i := slices.IndexFunc(modeled, isCounterpart)
-		if i >= 0 {
+		if i := slices.IndexFunc(modeled, isCounterpart); i >= 0 {
 			modeled = slices.Delete(modeled, i, i+1)
 			k.Agreed++
+		} else {
+			onlyRecorded = append(onlyRecorded, want)
 		}
-		return i >= 0
-	})
-	modeled = slices.DeleteFunc(modeled, func(e *Event) bool { return int64(e.Ms) == p.timeline.end() })
+	}
+	return onlyRecorded, modeled
+}
 
-	// Report the rest side by side.
+// addUnmatched records the events that only the recording or only the model has as differences. Each difference shows
+// the next event of either side, or "nothing" if that side has no more.
+func (k *Kind) addUnmatched(recorded, modeled []*Event) {
 	for i := range max(len(recorded), len(modeled)) {
 		d := Difference{Recorded: "nothing", Model: "nothing"}
 		if i < len(modeled) {

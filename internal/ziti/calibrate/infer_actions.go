@@ -196,26 +196,24 @@ func (u *actionInferrer) inferLatencies(e *Event) {
 	}
 }
 
-// inferLeaderChange adds to the script the action that must have caused e, the event with which the router begins to
-// re-create its terminators. The controller that gets the next create request must have become the leader or, if its
-// channel was closed, have connected again. Nothing is added if another event of that instant explains e.
+// inferLeaderChange explains e, the event with which the router begins to re-create its terminators. A router does that
+// when a controller becomes the leader or connects again, so this adds such an action to the script if it lacks one.
 func (u *actionInferrer) inferLeaderChange(e *Event) {
 	leaderKnown := u.hadLeader || u.timeline.has(action, "lead")
-	// The first event that fits one of the cases decides.
+	// Go through the events in order of time. The first that points to a cause decides.
 	for i := range u.timeline.Events {
 		other := &u.timeline.Events[i]
 		simultaneous := other.Ms == e.Ms
 		isRecordedCause := simultaneous && (other.Event == action || other.Event == "ctrl-event")
 		isLaterCreate := other.Ms > e.Ms && other.Event == createSent && other.Controller > 0
 		switch {
-		// No controller has led so far, so the one that connects at this instant is the first leader.
-		case simultaneous && other.What == "connect" && !leaderKnown:
+		case simultaneous && other.What == "connect" && !leaderKnown: // That controller is the first leader.
 			u.hadLeader = true
 			u.add(Event{Ms: e.Ms, What: "lead", Controller: other.Controller})
 			return
-		case isRecordedCause || e.Ms == 0: // At time 0, the cause is the router's start.
+		case isRecordedCause || e.Ms == 0: // Nothing is missing. At time 0, the cause is the router's start.
 			return
-		case isLaterCreate:
+		case isLaterCreate: // It goes to the controller that has become the leader, or is back after a close.
 			what := "lead"
 			if u.closed[other.Controller] {
 				what = "connect"
@@ -283,14 +281,29 @@ func (u *actionInferrer) inferFromStateChange(e *Event) {
 // hostedAt is when services were hosted if nothing says it, in milliseconds.
 const hostedAt = 10_000
 
-// inferInitialState adds the actions that set up the state before the first event. A controller that is mentioned
-// before it is connected was connected from the start, c1 if none is named. The first of them leads, unless the
-// script says who does. Services that are only closed were hosted before.
+// inferInitialState adds the actions that set up what the recording takes for granted: connections to controllers, a
+// leader among them, and hosted services. They come before all other inferred actions.
 func (u *actionInferrer) inferInitialState() {
 	t := u.timeline
-	var connected []int
+	var setup []Event
+	connected := t.initialControllers()
+	for _, c := range connected {
+		setup = append(setup, Event{Event: action, What: "connect", Controller: c, inferred: true})
+	}
+	// The first of them leads, unless the script says who does. Legacy routers have no notion of a leader.
+	if len(connected) > 0 && !t.legacy() && !t.has(action, "lead") {
+		setup = append(setup, Event{Event: action, What: "lead", Controller: connected[0], inferred: true})
+	}
+	if n := t.initialServices(); n > 0 {
+		setup = append(setup, Event{Ms: hostedAt, Event: action, What: "host", Count: n, inferred: true})
+	}
+	u.added = append(setup, u.added...)
+}
+
+// initialControllers returns the controllers that must have been connected when the recording began: those that are
+// first mentioned by something other than a connect action. If none is mentioned at all, it is controller 1.
+func (t *Timeline) initialControllers() (connected []int) {
 	mentioned := map[int]bool{}
-	hosted, closedServices := false, 0
 	for i := range t.Events {
 		e := &t.Events[i]
 		if c := e.Controller; c > 0 && !mentioned[c] {
@@ -299,28 +312,24 @@ func (u *actionInferrer) inferInitialState() {
 				connected = append(connected, c)
 			}
 		}
-		if e.Event != action {
-			continue
-		}
-		hosted = hosted || e.What == "host" || e.What == "bind"
-		if strings.HasPrefix(e.What, "close") {
-			closedServices += e.Count
-		}
 	}
-
 	if len(mentioned) == 0 {
-		connected = []int{1}
+		return []int{1}
 	}
-	var start []Event
-	for _, c := range connected {
-		start = append(start, Event{Event: action, What: "connect", Controller: c, inferred: true})
+	return connected
+}
+
+// initialServices returns how many services must have been hosted when the recording began. That is as many as the
+// script closes, or 0 if the script hosts services itself.
+func (t *Timeline) initialServices() (closed int) {
+	for i := range t.Events {
+		switch e := &t.Events[i]; {
+		case e.Event != action:
+		case e.What == "host" || e.What == "bind":
+			return 0
+		case strings.HasPrefix(e.What, "close"):
+			closed += e.Count
+		}
 	}
-	// Legacy routers have no notion of a leader.
-	if len(connected) > 0 && !t.legacy() && !t.has(action, "lead") {
-		start = append(start, Event{Event: action, What: "lead", Controller: connected[0], inferred: true})
-	}
-	if !hosted && closedServices > 0 {
-		start = append(start, Event{Ms: hostedAt, Event: action, What: "host", Count: closedServices, inferred: true})
-	}
-	u.added = append(start, u.added...)
+	return closed
 }

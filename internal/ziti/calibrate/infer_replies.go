@@ -205,7 +205,8 @@ func (t *Timeline) initialFailureRules(kind string, roundTripMs float64) (list [
 	if kind == toRemove {
 		failed := t.count("remove-failed")
 		add(failed, withBusy, withFailed, withNothing)
-		for n := range min(failed, removesMax) { // one request may be about several terminators
+		// A failure is logged for each terminator, and one request may have several, so fewer requests may have failed.
+		for n := range min(failed, removesMax) {
 			add(n, withBusy, withFailed, withNothing)
 		}
 		return list
@@ -232,9 +233,7 @@ func (t *Timeline) guessRoundTrips(kind string, firstSentAt sim.Time) (trips []f
 			if firstDelay == 0 {
 				firstDelay = ms
 			}
-			for ms > 0 { // Euclid's algorithm
-				gcd, ms = ms, gcd%ms
-			}
+			gcd = greatestCommonDivisor(gcd, ms)
 		}
 	}
 	trips = []float64{float64(gcd), float64(firstDelay), t.shortestResend(kind)}
@@ -250,6 +249,13 @@ func (t *Timeline) guessRoundTrips(kind string, firstSentAt sim.Time) (trips []f
 		return []float64{defaultRoundTripMs}
 	}
 	return trips
+}
+
+func greatestCommonDivisor(a, b int64) int64 {
+	for b > 0 {
+		a, b = b, a%b
+	}
+	return a
 }
 
 // showsReply reports whether e may be the effect of a reply to a request of the given kind.

@@ -138,22 +138,15 @@ func (p *replayer) compareInternals(i int) outcome {
 	values := p.snapshot()
 	var differs []string
 	for _, name := range slices.Sorted(maps.Keys(recorded)) {
-		term, field, _ := strings.Cut(name, ".")
+		term, _, _ := strings.Cut(name, ".")
 		if strings.HasPrefix(term, "T") { // a name such as T1.state is a field of terminator T1
 			p.addTerminatorState(term, values)
 		}
 		have, known := values[name]
 		if !known { // as when the model does not have the terminator
-			switch field {
-			case "created", "closed":
-				if wasClosed := fmt.Sprint(recorded[term+".closed"]) == "true"; wasClosed {
-					return unchecked("the model keeps nothing of a terminator that was closed and swept")
-				}
-				have = false // A terminator that the model lacks is neither created nor closed.
-			case "state", "operationActive":
-				have = "none: " + term + " is not there" // This differs from any recorded value, and says why.
-			default:
-				return unchecked(fmt.Sprintf("unknown name %q", name))
+			var problem string
+			if have, problem = valueIfAbsent(name, recorded); problem != "" {
+				return unchecked(problem)
 			}
 		}
 		p.observations[i] = append(p.observations[i], observation{name, have})
@@ -165,6 +158,22 @@ func (p *replayer) compareInternals(i int) outcome {
 		return differed(strings.Join(differs, " "))
 	}
 	return agreed
+}
+
+// valueIfAbsent returns the model's value for a field of a terminator that it does not have, such as T1.state. If no
+// value can be given, problem says why. recorded has all the values that were recorded together with this one.
+func valueIfAbsent(name string, recorded map[string]any) (value any, problem string) {
+	term, field, _ := strings.Cut(name, ".")
+	switch field {
+	case "created", "closed":
+		if wasClosed := fmt.Sprint(recorded[term+".closed"]) == "true"; wasClosed {
+			return nil, "the model keeps nothing of a terminator that was closed and swept"
+		}
+		return false, ""
+	case "state", "operationActive":
+		return "none: " + term + " is not there", "" // This differs from any recorded value, and says why.
+	}
+	return nil, fmt.Sprintf("unknown name %q", name)
 }
 
 // observation is one named value inside the model's router.

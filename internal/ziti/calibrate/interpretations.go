@@ -73,14 +73,20 @@ func (t *Timeline) interpretations(s suite) []interpretation {
 // recording t is replayed, based on how much it shows of the real answers. It stores the decision in r, the set of
 // guesses about what the recording leaves open. s describes the release that was recorded.
 func (t *Timeline) inferReplyPolicy(kind string, s suite, r *interpretation) {
-	succeeded := slices.ContainsFunc(t.Events, func(e Event) bool { return e.succeededRequest() == kind })
+	stateShowsSuccess := slices.ContainsFunc(t.Events, func(e Event) bool { return e.succeededRequest() == kind })
 	requestsRecorded := t.has(kind+"-sent") || t.has(kind+"-reply")
 	// In legacy releases no state shows how a remove went.
 	outcomeHidden := s.legacy && kind == toRemove && t.Determinism == exact && !t.hasReplies()
-	// t.Determinism says how alike repeated runs of the real code are: the same (exact), the same only in the counts per
-	// millisecond (aggregate), or different.
-	timingRepeats := t.Determinism == exact && (requestsRecorded || succeeded) ||
-		t.Determinism == aggregate && succeeded && !t.has(kind+"-reply")
+
+	// The recorded times of successes can be reused only if repeated runs of the real code have the same timing.
+	timingRepeats := false
+	switch t.Determinism {
+	case exact: // All runs are identical.
+		timingRepeats = requestsRecorded || stateShowsSuccess
+	case aggregate: // All runs have the same number of events in each millisecond.
+		timingRepeats = stateShowsSuccess && !t.has(kind+"-reply")
+	}
+
 	assumeSuccess := func() {
 		r.answers = append(r.answers, Answer{To: kind, With: withOK, RoundTrip: defaultRoundTripMs})
 		r.successAssumed[kind] = true
@@ -94,7 +100,7 @@ func (t *Timeline) inferReplyPolicy(kind string, s suite, r *interpretation) {
 		r.successImplied[kind] = true
 	case requestsRecorded: // The timing varies, so derive general rules from the recorded requests and replies.
 		r.answers = append(r.answers, t.learnRules(kind)...)
-	default:
+	default: // The recording says nothing about the answers.
 		assumeSuccess()
 	}
 }

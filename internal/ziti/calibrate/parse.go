@@ -215,13 +215,8 @@ func (p *parser) readEvent(t *Timeline) (Event, error) {
 	if e.notUnderstood, err = p.readLenient(&e, "event of "+t.Name); err != nil {
 		return e, err
 	}
-	// readLenient has stored the first unknown field, if any, as the reason why the event is not understood.
-	if field, unknown := strings.CutPrefix(e.notUnderstood, unknownField); unknown && e.Event != action {
-		e.notUnderstood = ""
-		field = strings.Trim(field, `"`)
-		if !slices.Contains(t.unknown, field) {
-			t.unknown = append(t.unknown, field)
-		}
+	if e.Event != action {
+		t.ignoreUnknownField(&e)
 	}
 
 	p.events++
@@ -236,6 +231,19 @@ func (p *parser) readEvent(t *Timeline) (Event, error) {
 		return e, p.errorf(offset, "event of %s: %s", t.Name, problem)
 	}
 	return e, nil
+}
+
+// ignoreUnknownField makes e count as understood if its only flaw is an unknown field, and adds the name of that field
+// to those that the report lists as ignored.
+func (t *Timeline) ignoreUnknownField(e *Event) {
+	quoted, hasUnknownField := strings.CutPrefix(e.notUnderstood, unknownField)
+	if !hasUnknownField {
+		return
+	}
+	e.notUnderstood = ""
+	if field := strings.Trim(quoted, `"`); !slices.Contains(t.unknown, field) {
+		t.unknown = append(t.unknown, field)
+	}
 }
 
 // validate returns what is wrong with the event's fields, or an empty string.

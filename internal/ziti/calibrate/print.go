@@ -140,25 +140,14 @@ func (c *Printer) timelineRows(r *Result) [][]string {
 	return rows
 }
 
-// Fates prints the result of Compare, which checks the model against a recorded cluster. Each row is a group of
-// services whose terminators were created and deleted equally often at a router. Where the model differs, its closest
-// counts follow in a second row. Fates reports whether all groups agree with the model.
+// Fates prints the result of Compare, which checks the model against a recorded cluster, as JSON or as a table with a
+// summary. It reports whether all services agree with the model.
 func (c *Printer) Fates(w io.Writer, fates []Fate) (same bool, err error) {
-	rows := [][]string{{"router", "services", "verdict", "", "created", "by router", "by controller", "absent"}}
 	services, agreed := 0, 0
 	for _, f := range fates {
 		services += f.Services
-		row := func(label string, c Counts) []string {
-			return []string{"", "", "", label, strconv.Itoa(c.Created), strconv.Itoa(c.ByRouter), strconv.Itoa(c.ByController),
-				fmt.Sprintf("%ds", c.Absent)}
-		}
-		first := row("recorded", f.Recorded)
-		first[0], first[1], first[2] = f.Router, strconv.Itoa(f.Services), string(f.Verdict)
-		rows = append(rows, first)
 		if f.Verdict == Agreed {
 			agreed += f.Services
-		} else {
-			rows = append(rows, row("model", f.Model))
 		}
 	}
 	if c.JSON {
@@ -171,10 +160,28 @@ func (c *Printer) Fates(w io.Writer, fates []Fate) (same bool, err error) {
 		}
 	} else {
 		if !c.Brief {
-			fmt.Fprintln(w, cli.LayOut(rows, cli.Width(cli.Unlimited), nil))
+			fmt.Fprintln(w, cli.LayOut(fateRows(fates), cli.Width(cli.Unlimited), nil))
 		}
 		fmt.Fprintf(w, "what happened to %d of %s at a router happens in the model, too\n", agreed,
 			cli.Plural(services, "service"))
 	}
 	return agreed == services, nil
+}
+
+// fateRows returns a table with a row for each group of services whose terminators were created and deleted equally
+// often at a router. Where the model differs, its closest counts follow in a second row.
+func fateRows(fates []Fate) [][]string {
+	cells := func(c Counts) []string {
+		absent := fmt.Sprintf("%ds", c.Absent)
+		return []string{strconv.Itoa(c.Created), strconv.Itoa(c.ByRouter), strconv.Itoa(c.ByController), absent}
+	}
+	rows := [][]string{{"router", "services", "verdict", "", "created", "by router", "by controller", "absent"}}
+	for _, f := range fates {
+		group := []string{f.Router, strconv.Itoa(f.Services), string(f.Verdict), "recorded"}
+		rows = append(rows, append(group, cells(f.Recorded)...))
+		if f.Verdict != Agreed {
+			rows = append(rows, append([]string{"", "", "", "model"}, cells(f.Model)...))
+		}
+	}
+	return rows
 }

@@ -46,18 +46,20 @@ const pausesMax = 32
 // measureEvents computes the statistics of the events of a kind before a given millisecond: their number, the most
 // in one millisecond, the first and last time, and the first pausesMax gaps between them.
 func measureEvents(events []Event, kind string, before int64) eventStats {
-	stats, countInMs, previousMs := eventStats{statCount: 0, statPeak: 0}, 0.0, math.NaN()
+	stats := eventStats{statCount: 0, statPeak: 0}
+	previousMs := math.NaN() // the time of the previous event of the kind, if any
+	countInMs := 0.0         // the events so far in the current millisecond
 	for i := range events {
 		ms := events[i].Ms
 		if events[i].Event != kind || int64(ms) >= before {
 			continue
 		}
-		if n := int(stats[statCount]); n == 0 {
+		if earlier := int(stats[statCount]); earlier == 0 {
 			stats[statFirstMs] = ms
-		} else if n <= pausesMax {
-			stats[fmt.Sprint("pause ", n)] = ms - previousMs
+		} else if earlier <= pausesMax {
+			stats[fmt.Sprint("pause ", earlier)] = ms - previousMs
 		}
-		if int64(ms) != int64(previousMs) {
+		if startsNewMs := int64(ms) != int64(previousMs); startsNewMs {
 			countInMs = 0
 		}
 		countInMs++
@@ -127,9 +129,10 @@ func (runs *modelRanges) addRun(p *replayer, before int64) {
 	}
 }
 
-// compareWithRanges checks the events of kind k in a nondeterministic timeline. The recording is one sample, and
-// it agrees if each of its statistics lies within the model's range over many seeds, plus a margin. All events of
-// the kind agree or differ together.
+// compareWithRanges checks the events of kind k.Event in a nondeterministic recording, and stores the tally in k.
+// Single events cannot be matched there, so it compares statistics, such as their number and the time of the first.
+// Each must lie within the range that the model has over many seeds (runs), plus a margin. All events of the kind agree
+// or differ together.
 func (p *replayer) compareWithRanges(k *Kind, runs *modelRanges) {
 	recorded, ranges := measureEvents(p.timeline.Events, k.Event, math.MaxInt64), runs.kinds[k.Event]
 	var outOfRange, descriptions []string
@@ -142,6 +145,7 @@ func (p *replayer) compareWithRanges(k *Kind, runs *modelRanges) {
 			}
 		}
 	}
+	// The gaps between single events are checked too, except in a recording that hosts many services at once.
 	if !p.timeline.hostsMany() {
 		outOfRange = append(outOfRange, pausesOutOfRange(recorded, ranges)...)
 	}
@@ -151,7 +155,7 @@ func (p *replayer) compareWithRanges(k *Kind, runs *modelRanges) {
 		k.Agreed = k.Recorded
 		return
 	}
-	k.Differed = max(1, k.Recorded)
+	k.Differed = max(1, k.Recorded) // It is a difference even if only the model has such events.
 	k.First = &Difference{Ms: recorded[statFirstMs],
 		Recorded: fmt.Sprintf("%s, most in one ms %v, from %v to %v ms",
 			cli.Plural(int(recorded[statCount]), "event"), recorded[statPeak], recorded[statFirstMs], recorded[statLastMs]),
@@ -165,7 +169,9 @@ func (p *replayer) marginForStat(name string, ranges map[string]*valueRange) flo
 		return ranges[name].high / 10
 	}
 	margin := (ranges[statLastMs].high - ranges[statFirstMs].low) / 10
-	if p.timeline.hostsMany() { // A few requests more may take another round trip.
+	// With many services the number of requests varies, and a few more may take another round trip. So allow at least
+	// the longest round trip of the reply rules.
+	if p.timeline.hostsMany() {
 		for i := range p.answers {
 			margin = max(margin, p.answers[i].RoundTrip)
 		}

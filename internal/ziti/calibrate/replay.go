@@ -36,10 +36,12 @@ func replayWithParams(t *Timeline, params model.Params) (Result, error) {
 	}
 	interpretations := t.interpretations(s)
 	likeliest := interpretations[0]
-	seeds, simulatedEvents := sim.Seed(exactSeeds), 0
+	seeds := sim.Seed(exactSeeds)
 	if t.Determinism == varies {
 		seeds = 1 // replayOnce itself tries many seeds for such a timeline
 	}
+
+	simulatedEvents := 0
 	for seed := sim.Seed(0); seed < seeds && simulatedEvents < exactEventBudget; seed++ {
 		for n, interp := range interpretations {
 			r, replay, err := replayOnce(t, s, params, seed, interp)
@@ -47,12 +49,12 @@ func replayWithParams(t *Timeline, params model.Params) (Result, error) {
 				r.noteAssumptions(interp, likeliest, seed)
 				return r, err
 			}
-			if n == 0 && seed == 0 {
+			if isFirstAttempt := n == 0 && seed == 0; isFirstAttempt {
 				first = r
 			}
 			simulatedEvents += replay.scheduled
 		}
-		if seed == 0 {
+		if seed == 0 { // No interpretation fits. Before trying other seeds, guess at the replies.
 			replayWith := func(how interpretation) (Result, *replayer, error) { return replayOnce(t, s, params, seed, how) }
 			r, err := searchReplies(t, replayWith, likeliest)
 			if err != nil || r.Verdict == Agreed {

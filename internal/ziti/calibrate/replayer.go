@@ -67,7 +67,8 @@ func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, inter
 	if !t.usesHeartbeats() {
 		params.HeartbeatEvery = 0
 	}
-	// A router's configuration lowers the least window of its rate limiter. This recording was made without one.
+	// A configured router lets its rate limiter's window shrink below the limiter's default minimum. If the recorded
+	// window stopped at that default, the router had no such configuration.
 	if t.smallestWindow() == limiterDefaultMinWindow {
 		params.WindowMin = limiterDefaultMinWindow
 	}
@@ -81,11 +82,12 @@ func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, inter
 		matchedRequests: map[string]map[int]bool{},
 	}
 
-	// A recording does not show the order of events within an instant, so the replay tosses a coin where it is open. It
-	// is not open if all runs of the real code were identical (exact). Seed 0 tosses none for requests and actions.
+	// A recording does not show the order of events within an instant, so the replay varies it by tossing coins. Seed 0
+	// tries the plain order: it defers no request and, if the interpretation has late actions, delays all of them.
 	order := seed.Stream("order")
 	toss := func() bool { return order.Chance(1, 2) }
-	p.deferRequest = func() bool { return t.Determinism != exact && seed != 0 && toss() }
+	realOrderVaried := t.Determinism != exact
+	p.deferRequest = func() bool { return realOrderVaried && seed != 0 && toss() }
 	p.isLate = func() bool { return interp.lateActions && (seed == 0 || toss()) }
 
 	p.bench = newBench(routerConfig(s, params, seed), p.sdkMaker())
@@ -147,28 +149,23 @@ func (p *replayer) maybeDelay(do func()) func() {
 // internal value was read, so the value is compared at both ends, and agrees if it matches at either.
 const endOfMs = sim.Millisecond - 1
 
-// scheduleEvent schedules what the replay must do for recorded event i: perform an action, deliver a recorded or
-// implied reply, send a validation, or compare internal values. The outcome is stored in p.outcomes; nothing is
-// checked after a failed action.
+// scheduleEvent schedules what the replay must do at the time of e, which is recorded event i. An input of the router,
+// such as an action of the script or a reply, is passed to the model. An observation of the router's state is compared
+// with the model. Other events, such as the requests that the router sent, are compared only after the replay.
 func (p *replayer) scheduleEvent(i int, e *Event) {
 	when := msToTime(e.Ms)
-	recordOutcome := func(check func() outcome) func() { return func() { p.checkEvent(i, check) } }
+	// checkAt runs check at the given time, and stores its result as the outcome of e.
+	checkAt := func(at sim.Time, check func() outcome) { p.runAt(at, func() { p.checkEvent(i, check) }) }
 	switch e.Event {
 	case action:
-		// An action is an input, so there is nothing to compare. If it cannot be performed, p.failure says why.
-		p.runAt(when, p.maybeDelay(recordOutcome(func() outcome {
-			p.failure = p.performAction(e)
-			if p.failure != "" {
-				p.failedAction = i
-			}
-			return agreed
-		})))
+		perform := func() { p.checkEvent(i, func() outcome { return p.replayAction(i, e) }) }
+		p.runAt(when, p.maybeDelay(perform))
 	case "create-reply", "remove-reply":
 		kind, _, _ := strings.Cut(e.Event, "-") // of the request: create or remove
 		// A reply can be delivered at its recorded time only if the requests are sent at repeatable times.
 		if e.notUnderstood == "" && p.timeline.Determinism == exact {
 			p.markReplyRecorded(kind, e.Request)
-			p.runAt(when, recordOutcome(func() outcome { return p.recordedReply(kind, e) }))
+			checkAt(when, func() outcome { return p.recordedReply(kind, e) })
 		}
 	case state:
 		// If replies were not recorded, a terminator's change of state shows when its request succeeded.
@@ -177,14 +174,25 @@ func (p *replayer) scheduleEvent(i int, e *Event) {
 			p.runAt(when, func() { p.runAtEndOfInstant(deliver) })
 		}
 	case "validate-sent":
-		p.runAt(when, recordOutcome(func() outcome { return p.sendValidation(i) }))
+		checkAt(when, func() outcome { return p.sendValidation(i) })
 	case "validate-reply":
-		p.runAt(when.Add(endOfMs), recordOutcome(func() outcome { return p.compareValidationReply(i) }))
+		checkAt(when.Add(endOfMs), func() outcome { return p.compareValidationReply(i) })
 	case "inspect", "sample", "summary", "note":
-		p.runAt(when, recordOutcome(func() outcome { return p.compareInternals(i) }))
-		// Compare again slightly later, since the recorded time is imprecise. One agreement is enough.
-		p.runAt(when.Add(endOfMs), recordOutcome(func() outcome { return p.compareInternals(i) }))
+		// The recorded time is imprecise, so compare at both ends of its millisecond. One agreement is enough.
+		compare := func() outcome { return p.compareInternals(i) }
+		checkAt(when, compare)
+		checkAt(when.Add(endOfMs), compare)
 	}
+}
+
+// replayAction performs the action e, which is recorded event i. If that is impossible, it marks the script as failed
+// from there on. An action is an input, with nothing to compare, so its own outcome is always agreed.
+func (p *replayer) replayAction(i int, e *Event) outcome {
+	p.failure = p.performAction(e)
+	if p.failure != "" {
+		p.failedAction = i
+	}
+	return agreed
 }
 
 // checkEvent runs check and stores its result as the outcome of event i. It does nothing if an action has failed, or if
@@ -252,9 +260,11 @@ func (p *replayer) terminatorID(name string) (found model.TermID) {
 	return found
 }
 
-// handleSend acts as the scripted controllers for a message that the router sends: it answers heartbeats, passes
-// on creates and removes, and stores replies to validations. A silent controller drops the message, unless the
-// recording logged such requests.
+// handleSend plays the part of the controller to, when the model's router sends it the message m. It answers a
+// heartbeat, hands a create or remove request to handleRequest, and stores a reply to a validation for comparison.
+//
+// A controller that the script has silenced gets nothing. But some recordings log even the requests to such a
+// controller. These are then handled too, so that the model's log can match.
 func (p *replayer) handleSend(to sim.NodeID, m model.Msg) {
 	loggedAnyway := p.timeline.logsSendsToSilent && m.Kind != model.Heartbeat
 	if p.silent[to] && !loggedAnyway {
@@ -262,16 +272,7 @@ func (p *replayer) handleSend(to sim.NodeID, m model.Msg) {
 	}
 	switch m.Kind {
 	case model.Heartbeat:
-		p.logEvent(noTerminator, Event{Event: "heartbeat", Controller: int(to)})
-		wait, ok := p.latency[to]
-		if !ok {
-			wait = controllerLatency
-		}
-		p.runAt(p.now.Add(wait), func() {
-			if !p.silent[to] && !p.ignoresHeartbeats[to] {
-				p.deliver(to, model.Msg{Kind: model.HeartbeatReply, Req: m.Req})
-			}
-		})
+		p.answerHeartbeat(to, m)
 	case model.CreateRequest:
 		p.handleRequest(toCreate, to, m)
 	case model.RemoveRequest:
@@ -283,25 +284,42 @@ func (p *replayer) handleSend(to sim.NodeID, m model.Msg) {
 	}
 }
 
+// answerHeartbeat logs the router's heartbeat m to a controller, and schedules the reply after that controller's
+// latency. There is no reply if the controller is silent or ignores heartbeats by then.
+func (p *replayer) answerHeartbeat(ctrl sim.NodeID, m model.Msg) {
+	p.logEvent(noTerminator, Event{Event: "heartbeat", Controller: int(ctrl)})
+	wait, ok := p.latency[ctrl]
+	if !ok {
+		wait = controllerLatency
+	}
+	p.runAt(p.now.Add(wait), func() {
+		if !p.silent[ctrl] && !p.ignoresHeartbeats[ctrl] {
+			p.deliver(ctrl, model.Msg{Kind: model.HeartbeatReply, Req: m.Req})
+		}
+	})
+}
+
 // logCtrlEvent adds a change of the router's connection to a controller to the model's events, in the words that
-// recordings use: disconnected, closed or reconnected. A channel that closed without the script closing it was closed
-// for missing heartbeats, so its controller counts as unreachable from then on.
+// recordings use: reconnected, disconnected if the router will dial again, or closed if it will not.
 func (p *replayer) logCtrlEvent(ev hosting.Event, ctrl sim.NodeID) {
-	what := "reconnected"
+	logAs := func(what string) {
+		p.logEvent(noTerminator, Event{Event: "ctrl-event", Controller: int(ctrl), What: what})
+	}
 	switch {
+	case ev == hosting.Reconnected:
+		logAs("reconnected")
 	case ev == hosting.Disconnected && p.router.Control(ctrl).Registered:
-		what = "disconnected"
-	case ev == hosting.Disconnected: // and no longer registered, so the router will not dial again
-		what = "closed"
+		logAs("disconnected")
+	case ev == hosting.Disconnected:
+		// Unless the script asked for this, the router has closed the channel for missing heartbeats. The controller then
+		// counts as unreachable.
 		if !p.closedByScript[ctrl] {
 			p.logEvent(noTerminator, Event{Event: "heartbeat-close", Controller: int(ctrl)})
 			p.acceptsDials[ctrl] = false
 		}
-		p.closedByScript[ctrl] = false
-	case ev != hosting.Reconnected:
-		return
+		p.closedByScript[ctrl] = false // The mark is good for one close.
+		logAs("closed")
 	}
-	p.logEvent(noTerminator, Event{Event: "ctrl-event", Controller: int(ctrl), What: what})
 }
 
 // logGiveUpIfClosed is called when a job ends. ziti-1.1.8 stops its attempts to create a terminator that was closed

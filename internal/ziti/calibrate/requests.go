@@ -71,19 +71,21 @@ func (p *replayer) replyUnlessSuccessRecorded(kind string, r *request, terms str
 	p.runAt(replyAt, func() { p.deliverReply(kind, r, assumed.With) })
 }
 
-// recordsSuccess reports whether the recording shows that the create or remove request that is being sent succeeded:
-// one of its terminators, which terms lists with commas, changes its state accordingly before the request is repeated.
-// If the recording does not show requests, a repetition cannot be seen, so only a change up to replyAt counts.
+// recordsSuccess reports whether the recording shows success for a request that the model's router is sending now. kind
+// is create or remove, and terms lists the request's terminators, separated by commas. Success shows as a change of
+// state of one of them, before the request is sent again. If the recording has no requests, a repetition cannot be
+// seen, so the change must come by replyAt, when the reply is expected.
 func (p *replayer) recordsSuccess(kind, terms string, replyAt sim.Time) bool {
 	sendsRecorded := p.timeline.has(kind + "-sent")
 	for i := range p.timeline.Events {
 		e := &p.timeline.Events[i]
 		at := msToTime(e.Ms)
-		sameTerminator := e.Term != "" && strings.Contains(terms+",", e.Term+",")
+		sameTerminator := e.Term != "" && strings.Contains(terms+",", e.Term+",") // the commas keep T1 from matching T10
 		if !sameTerminator || at < p.now {
 			continue
 		}
-		if e.succeededRequest() == kind && (sendsRecorded || at <= replyAt) {
+		showsSuccess, inTime := e.succeededRequest() == kind, sendsRecorded || at <= replyAt
+		if showsSuccess && inTime {
 			return true
 		}
 		if repeated := e.Event == kind+"-sent" && at > p.now; repeated {

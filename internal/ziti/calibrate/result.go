@@ -202,17 +202,21 @@ func (e *Event) String() string {
 			parts = append(parts, fmt.Sprintf(format, arg))
 		}
 	}
-	add(e.Request > 0, "%d", e.Request)
-	add(e.Term != "" && e.Request > 0, "of %s", e.Term)
-	add(e.Term != "" && e.Request == 0, "%s", e.Term)
-	add(e.Controller > 0 && e.Request > 0, "to c%d", e.Controller)
-	add(e.Controller > 0 && e.Request == 0, "c%d", e.Controller)
+	if e.Request > 0 { // as in "3 of T1 to c2"
+		add(true, "%d", e.Request)
+		add(e.Term != "", "of %s", e.Term)
+		add(e.Controller > 0, "to c%d", e.Controller)
+	} else if e.Request == 0 { // as in "T1 c2"
+		add(e.Term != "", "%s", e.Term)
+		add(e.Controller > 0, "c%d", e.Controller)
+	}
 	add(e.Event == "limiter-window", "%d", e.Count)
 	// For a change of state, What has the form "old->new".
 	from, to, isStateChange := strings.Cut(e.What, "->")
 	add(isStateChange, "from %s", from)
 	add(isStateChange, "to %s", to)
-	add(!isStateChange && e.What != "", "%s", from)
+	add(!isStateChange && e.What != "", "%s", e.What)
 	add(e.Why != "", "(%s)", e.Why)
+	// Each kind of event has a phrase with a %s for these details.
 	return fmt.Sprintf(eventPhrases[e.Event], strings.Join(parts, " ")) + fmt.Sprintf(" at %v ms", e.Ms)
 }

@@ -184,20 +184,24 @@ func (s *sdkSide) bind(service, listener string, stale bool) {
 		serial -= 3 // one less than the number of the previous bind
 	}
 	s.binds = append(s.binds, scriptedBind{conn: s.conn, service: service, serial: serial, open: true})
-	// tookOver is set again, during Bind below, if this bind replaces an existing terminator.
-	s.tookOver = false
-	listenerID := uint64(0)
-	for _, c := range listener { // any number will do that is the same for the same name
-		listenerID = listenerID*31 + uint64(c)
-	}
+	s.tookOver = false // The call of Bind below sets it if this bind replaces an existing terminator.
+
 	// The service's id is the position of its first bind, counted from 1.
 	serviceID := slices.IndexFunc(s.binds, func(b scriptedBind) bool { return b.service == service }) + 1
 	s.replayer.callInRouter(func() {
 		s.Bind(hosting.Bind{
 			Host: host, Conn: s.conn, Serial: serial, Service: model.ServiceID(serviceID), Index: model.SDKIndex,
-			Session: 1, Listener: listenerID,
+			Session: 1, Listener: hashListener(listener),
 			// The SDK lets the router ask whether it still listens only if the recording has such a question.
 			Inspect: s.replayer.timeline.has("to-sdk", "ConnInspectRequest"),
 		})
 	})
+}
+
+// hashListener turns the recorded id of a listener into the number that the model needs. Equal ids give equal numbers.
+func hashListener(id string) (hash uint64) {
+	for _, c := range id {
+		hash = hash*31 + uint64(c)
+	}
+	return hash
 }

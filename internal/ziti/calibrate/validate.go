@@ -9,35 +9,41 @@ import (
 	"gyre/sim"
 )
 
-// sendValidation replays recorded event i, in which a controller asks the router whether some terminators are
-// still valid. The ids to ask about are taken from the recorded replies that follow. A request without replies is
-// in the protocol from before 2024, which has none, and is replayed as such.
+// sendValidation replays recorded event i, in which a controller asks the router whether some terminators are still
+// valid. A request without recorded replies is in the protocol from before 2024, which has none, and is replayed as
+// such. The outcome is agreed if the request can be sent.
 func (p *replayer) sendValidation(i int) outcome {
 	request := &p.timeline.Events[i]
-	var list model.CheckList
-	// Look at the events up to the next validation request.
-	for k := i + 1; k < len(p.timeline.Events) && p.timeline.Events[k].Event != request.Event; k++ {
-		e := &p.timeline.Events[k]
-		if e.Event != "validate-reply" {
-			continue
-		}
-		for range max(1, min(e.Count, servicesMax)) {
-			term := p.terminatorID(e.Term)
-			if term == 0 {
-				term = model.TermID(1 + len(list.Checks)) // an id that no real terminator has
-			}
-			// The marker's value is arbitrary.
-			list.Checks = append(list.Checks, model.Check{Term: term, Marker: 7})
-		}
-	}
-	if len(list.Checks) == 0 {
+	checks := p.checksOfValidation(i)
+	if len(checks) == 0 {
 		return p.replayLegacyValidation(request)
 	}
-	m := model.Msg{Kind: model.ValidateRequest, Req: uint64(i), Body: &list}
-	if !p.deliver(request.controllerOrFirst(), m) {
+	m := model.Msg{Kind: model.ValidateRequest, Req: uint64(i), Body: &model.CheckList{Checks: checks}}
+	if delivered := p.deliver(request.controllerOrFirst(), m); !delivered {
 		return differed("no channel to ask over")
 	}
 	return agreed
+}
+
+// checksOfValidation reconstructs which terminators the validation request in recorded event i asked about, from the
+// replies that were recorded before the next such request. A reply stands for Count terminators, and at least for one.
+func (p *replayer) checksOfValidation(i int) (checks []model.Check) {
+	const anyMarker = 7
+	events := p.timeline.Events
+	for k := i + 1; k < len(events) && events[k].Event != events[i].Event; k++ {
+		reply := &events[k]
+		if reply.Event != "validate-reply" {
+			continue
+		}
+		for range max(1, min(reply.Count, servicesMax)) {
+			term := p.terminatorID(reply.Term)
+			if term == noTerminator { // Invent an id. No real terminator has such a small one.
+				term = model.TermID(1 + len(checks))
+			}
+			checks = append(checks, model.Check{Term: term, Marker: anyMarker})
+		}
+	}
+	return checks
 }
 
 // compareValidationReply compares the model with recorded event i, the router's reply when a controller asked whether
@@ -77,19 +83,22 @@ func (p *replayer) compareValidationReply(i int) outcome {
 	return agreed
 }
 
-// replayLegacyValidation replays a validation request in the protocol from before 2024: a controller lists
+// replayLegacyValidation replays a validation request e in the protocol from before 2024: a controller lists
 // terminator ids, and the router asks it to remove those that its registry does not know. The model lacks that
-// handler (router/handler_ctrl/validate_terminators.go), so this function stands in for it.
+// handler (router/handler_ctrl/validate_terminators.go), so this function stands in for it. The request is an input, so
+// the outcome is agreed if it can be replayed at all.
 func (p *replayer) replayLegacyValidation(e *Event) outcome {
-	var unknown []model.TermID
-	for i := range min(e.Count, servicesMax) {
-		id := model.TermID(1 + i) // an id that no real terminator has
-		p.names[id] = fmt.Sprintf("unknown-%d", i+1)
-		unknown = append(unknown, id)
-	}
 	if e.Count == 0 && e.Term == "" {
 		return unchecked("it does not say which ids it is about")
 	}
+	// The request has e.Count ids that the router never had. Invent them: no real terminator has such a small id.
+	var unknown []model.TermID
+	for i := range min(e.Count, servicesMax) {
+		id := model.TermID(1 + i)
+		p.names[id] = fmt.Sprintf("unknown-%d", i+1)
+		unknown = append(unknown, id)
+	}
+	// It also has the terminators that e.Term names, which the router may still know.
 	for _, name := range splitNames(e.Term) {
 		id, valid := p.terminatorID(name), false
 		p.callInRouter(func() { valid = p.registry.Valid(id) })

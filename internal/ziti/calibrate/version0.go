@@ -79,9 +79,6 @@ func (e *Event) extractArguments(text string) (phrase string) {
 // string if the word should stay as it is.
 func (e *Event) parseArgument(word string) string {
 	key, value, _ := strings.Cut(word, "=")
-	// n is the number in a word such as c2 (a controller), T1 (a terminator), #3 (a request) or 5 (a count).
-	n, err := strconv.Atoi(strings.TrimLeft(word, "cT#"))
-	isTerminatorList := strings.HasPrefix(word, "T") && strings.Contains(word, ",")
 	switch {
 	case key == "count":
 		e.Count, _ = strconv.Atoi(value)
@@ -99,7 +96,18 @@ func (e *Event) parseArgument(word string) string {
 	case strings.HasPrefix(word, "svc") && word != "svc":
 		e.Service = strings.TrimPrefix(word, "svc")
 		return "svcX"
-	case isTerminatorList, err == nil && word == fmt.Sprint("T", n):
+	}
+	return e.parseNumberedArgument(word)
+}
+
+// parseNumberedArgument is the part of parseArgument for the words that contain a number: terminators (T1 or T1,T2), a
+// controller (c2), a request (#3) or a count (5).
+func (e *Event) parseNumberedArgument(word string) (placeholder string) {
+	n, err := strconv.Atoi(strings.TrimLeft(word, "cT#"))
+	isTerminator := err == nil && word == fmt.Sprint("T", n)
+	isTerminatorList := strings.HasPrefix(word, "T") && strings.Contains(word, ",")
+	switch {
+	case isTerminator || isTerminatorList:
 		e.Term = word
 		return "TN"
 	case err != nil || n < 0:
@@ -220,11 +228,11 @@ func (e *Event) parseValidation(phrase string, args *Event) {
 	e.Term, e.Count, e.Controller = args.Term, args.Count, args.Controller
 	if e.Event == "validate-sent" {
 		if !slices.Contains([]string{"N unknown ids", "validate known id TN"}, phrase) {
-			e.Term, e.Count = "", 0 // the replies name the terminators
+			e.Term, e.Count = "", 0 // Only those two phrases say what was asked. Otherwise the replies show it.
 		}
 		return
 	}
-	// A reply is either a count of invalid terminators, or about one, as in "T1 valid=true".
+	// A reply is either a count of invalid terminators, as in "3 states", or about one, as in "T1 valid=true".
 	name, answer, _ := strings.Cut(e.Detail, " ")
 	switch {
 	case phrase == "N states":

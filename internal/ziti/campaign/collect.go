@@ -115,26 +115,30 @@ func (r *runner) addTotals(record *seedRecord, p *plan.Plan) {
 	r.countViolations(record)
 }
 
-// updateCoverage refreshes the result's coverage counts after the n-th seed. Seeds are grouped into epochs of
-// fixed size. After the last seed of epoch e it also publishes a copy of the pool (the scenarios worth mutating)
-// for the seeds of epoch e+2, and drops the copy that epoch e used. The lag lets workers run ahead
-// deterministically.
+// updateCoverage refreshes the result's coverage counts after the n-th seed. Seeds are grouped into epochs of fixed
+// size. After the last seed of an epoch it also adds a point to the coverage curve, and publishes the scenarios that
+// are worth mutating.
 func (r *runner) updateCoverage(n uint64) {
 	total := 0
 	for i := range r.coverage {
 		r.result.Coverage[i] = r.coverage[i].Count()
 		total += r.coverage[i].Count()
 	}
-	// The rest happens only after the last seed of an epoch.
-	if n%harness.Epoch != harness.Epoch-1 {
-		return
+	if endsEpoch := n%harness.Epoch == harness.Epoch-1; endsEpoch {
+		r.result.Curve = append(r.result.Curve, total)
+		r.publishPool(n / harness.Epoch)
 	}
-	r.result.Curve = append(r.result.Curve, total)
+}
+
+// publishPool gives the workers a copy of the newest scenarios that are worth mutating, when an epoch (a block of
+// seeds) has ended. Workers may have begun the next epoch already, so the copy is for the one after that. What a seed
+// mutates thus does not depend on how far ahead the workers are.
+func (r *runner) publishPool(endedEpoch uint64) {
 	if len(r.pool) > poolMax {
 		r.pool = r.pool[len(r.pool)-poolMax:]
 	}
 	r.mutex.Lock()
-	r.pools[n/harness.Epoch+2] = slices.Clone(r.pool)
-	delete(r.pools, n/harness.Epoch)
-	r.mutex.Unlock()
+	defer r.mutex.Unlock()
+	r.pools[endedEpoch+2] = slices.Clone(r.pool)
+	delete(r.pools, endedEpoch)
 }

@@ -140,23 +140,27 @@ func (r *runner) shrink(ctx context.Context, f *Finding, a model.Algorithm) erro
 		return nil
 	}
 	f.Shrunk = stats.Complete || ctx.Err() == nil // there is nothing left to try, or the budget is used up
-	// Interrupted before any simplification succeeded: there is nothing new to save.
-	if stats.Kept == 0 && !f.Shrunk {
+	if interruptedWithoutProgress := stats.Kept == 0 && !f.Shrunk; interruptedWithoutProgress {
 		return nil
 	}
 	f.Plan = small
 	if r.corpus == nil {
 		return nil
 	}
+	return r.saveShrunk(f, options)
+}
 
-	// Run the smaller scenario without the shortcuts, and replace the file with its result.
-	out, err := r.config.runPlan(small, options)
+// saveShrunk replaces the file of a finding whose scenario has been shrunk. The file records the result of a run, so it
+// first runs the smaller scenario with options, which must not have the shortcuts that shrinking uses.
+func (r *runner) saveShrunk(f *Finding, options play.Options) error {
+	out, err := r.config.runPlan(f.Plan, options)
 	if err != nil {
 		return fmt.Errorf("seed %s: %w", f.Seed, err)
 	}
-	how := fmt.Sprintf("shrunk from %d directives to %d", f.Drawn, len(small.Steps))
+	before, after := f.Drawn, len(f.Plan.Steps)
+	how := fmt.Sprintf("shrunk from %d directives to %d", before, after)
 	if !f.Shrunk {
-		how = fmt.Sprintf("%d of %d directives left, %s", len(small.Steps), f.Drawn, notShrunk)
+		how = fmt.Sprintf("%d of %d directives left, %s", after, before, notShrunk)
 	}
 	e, err := corpus.Finding(out, f.Bucket, r.provenance(f, how))
 	if err != nil {
@@ -180,7 +184,8 @@ func (f *Finding) notes() []string {
 	}
 	notes := e.Notes
 
-	// Shrinking keeps the first line of the description by itself.
+	// A line that the generated description (f.story) did not have was added by hand. The first line needs no note, since
+	// shrinking never drops it.
 	for _, line := range e.Plan.Story[1:] {
 		if !slices.Contains(f.story, line) {
 			notes = append(notes, "# "+line)

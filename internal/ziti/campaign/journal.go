@@ -270,10 +270,13 @@ func (j *Journal) encodeRecords() string {
 // overwritten, because it belongs to an unfinished campaign or has an unknown version.
 func checkOverwritable(path string, text []byte) error {
 	j, err := parseJournal(path, text)
-	if errors.Is(err, errVersion) && bytes.HasPrefix(text, []byte(journalMagic)) {
+	hasUnknownVersion := errors.Is(err, errVersion) && bytes.HasPrefix(text, []byte(journalMagic))
+	switch {
+	case hasUnknownVersion:
 		return err
-	}
-	if err != nil || j.Ended || j.Seeds == 0 {
+	case err != nil: // It is empty, or too damaged to be resumed.
+		return nil
+	case j.Ended || j.Seeds == 0: // There is no progress to lose.
 		return nil
 	}
 	return fmt.Errorf("corpus %s: an unfinished campaign is here, with %s done: gyre fuzz %s\n"+

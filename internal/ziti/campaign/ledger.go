@@ -23,25 +23,26 @@ type KnownFinding struct {
 	Buckets map[verdict.Bucket]uint64 // the same for each kind of violation
 }
 
-// countViolations adds the violations of one seed to the counts of their findings, which are either new in this
-// campaign or known from before. A cause counts once for a run, however many properties it breaks there.
+// countViolations updates, for the violations of one seed, the number of runs in which each finding has occurred. A
+// cause counts once for a run, however many properties it breaks there. It also notes which properties each algorithm
+// has violated.
 func (r *runner) countViolations(record *seedRecord) {
 	counted := map[string]bool{}
-	for _, v := range record.Violations {
-		r.result.violated[[2]string{v.Algorithm, v.Property}] = true
-		var count *uint64
-		cause := v.Cause()
-		if f := r.findings[cause]; f != nil {
-			count = &f.Count
-		} else {
-			k := r.knownFinding(v, record.Seed)
-			k.Buckets[v.Bucket]++
-			count, cause = &k.Count, k.Cause
-		}
+	countOnce := func(cause string, runs *uint64) {
 		if !counted[cause] {
 			counted[cause] = true
-			*count++
+			*runs++
 		}
+	}
+	for _, v := range record.Violations {
+		r.result.violated[[2]string{v.Algorithm, v.Property}] = true
+		if f := r.findings[v.Cause()]; f != nil { // It is new in this campaign.
+			countOnce(v.Cause(), &f.Count)
+			continue
+		}
+		known := r.knownFinding(v, record.Seed)
+		known.Buckets[v.Bucket]++ // One known cause can show as several kinds of violation.
+		countOnce(known.Cause, &known.Count)
 	}
 }
 
@@ -75,23 +76,24 @@ func (r *Result) Violated(algorithm, property string) bool {
 // own corpus that have no reason yet.
 func (r *runner) settleStates() error {
 	ledger := &r.result.Ledger
-	for _, k := range r.result.Known {
+	for _, k := range r.result.Known { // the findings from before this campaign that have occurred again
 		reason := k.Accepted
-		// Being in a corpus is reason enough to be known, unless Accept is about to write its own reason into the file.
-		if reason == "" && (r.config.Accept == "" || !r.ownsFile(k.File)) {
+		// Being in a corpus is reason enough to be known, unless the user's reason is about to be written into the file.
+		aboutToBeAccepted := r.config.Accept != "" && r.ownsFile(k.File)
+		if reason == "" && !aboutToBeAccepted {
 			reason = corpus.InCorpus
 		}
 		ledger.Register(finding.Saved{Path: k.File, Record: finding.Record{Cause: k.Cause, Accepted: reason}})
 		ledger.Observe(finding.Occurrence{Cause: k.Cause, Summary: k.First.Title(k.Cause), Rank: k.First.Rank()})
 	}
-	for _, f := range r.result.Findings {
+	for _, f := range r.result.Findings { // the findings of this campaign
 		saved := finding.Saved{Path: f.File, Record: finding.Record{Cause: f.Cause(), Accepted: f.Accepted}}
 		if f.Gone { // It was found before the campaign was resumed, and does not occur any more.
 			const noSubject = "" // no test or scenario to name
 			ledger.NotReproduced(saved, noSubject, f.replay)
 			continue
 		}
-		if f.Accepted != "" {
+		if f.Accepted != "" { // It has become known since it was found, and must not count as new.
 			ledger.Register(saved)
 		}
 		ledger.Observe(finding.Occurrence{

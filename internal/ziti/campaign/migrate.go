@@ -53,16 +53,21 @@ func (h *header) parseLegacy(text string) bool {
 	return err == nil && h.Shard > 0 && h.Shards > 0
 }
 
-// recoverLegacyFindings rebuilds the finding records that journals before version 3 lack. It reads each finding's
-// seed and state of shrinking from the Found field of its saved file. It does nothing for a newer journal.
+// recoverLegacyFindings rebuilds the records of findings, which journals before version 3 lack, from the files in which
+// the findings were saved. It does nothing for a newer journal.
 func (j *Journal) recoverLegacyFindings(files []corpus.File) {
+	if j.version >= 3 {
+		return
+	}
 	for _, f := range files {
-		parts := strings.Split(f.Entry.Found, ", ") // "gyre fuzz, STRATEGY, seed N, state of shrinking"
-		if j.version >= 3 || len(parts) < 3 || parts[0] != foundBy {
+		// A campaign notes in the file how it was found: "gyre fuzz, STRATEGY, seed N, state of shrinking".
+		parts := strings.Split(f.Entry.Found, ", ")
+		if savedByCampaign := len(parts) >= 3 && parts[0] == foundBy; !savedByCampaign {
 			continue
 		}
 		seed, err := sim.ParseSeed(strings.TrimPrefix(parts[2], "seed "))
-		if _, known := j.findings[corpus.Cause(f.Entry)]; err != nil || known {
+		_, hasRecord := j.findings[corpus.Cause(f.Entry)]
+		if err != nil || hasRecord {
 			continue
 		}
 		record := recordFromFile(f, attribution.Violation{Bucket: f.Entry.Bucket()}, seed)

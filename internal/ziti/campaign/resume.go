@@ -120,34 +120,44 @@ func (r *runner) restore(j *Journal, files []corpus.File) {
 		r.files[filepath.Base(f.Path)] = f
 	}
 	for i := range j.seeds {
-		record := &j.seeds[i]
-		// The journal does not hold the seed's scenario, so generate it again. It may be a mutation of an earlier one, from
-		// the pool that was current for the seed's epoch (its block of harness.Epoch seeds).
-		seedsBefore := r.hunt.Taken
-		p := r.config.planFor(record.Seed, r.pools[seedsBefore/harness.Epoch])
-		for _, covered := range record.New { // the state transitions that this seed was the first to cover
-			algorithm, transition := covered/generate.Transitions, covered%generate.Transitions
-			if algorithm < len(r.coverage) {
-				r.coverage[algorithm].Add(transition)
-			}
-		}
-		if record.isWorthMutating() {
-			r.pool = append(r.pool, p)
-		}
-		// Restore the findings that this seed was the first to make.
-		for _, v := range record.Violations {
-			if s, ok := r.journaled[v.Cause()]; ok && s.Seed == record.Seed {
-				r.restoreFinding(s, p)
-			}
-		}
-		r.addTotals(record, p)
-		r.updateCoverage(seedsBefore)
-		r.hunt.Taken++
-		r.result.Resumed++
+		r.restoreSeed(&j.seeds[i])
 	}
 }
 
-// restoreFinding turns a file that this campaign has saved back into a finding. generated is the scenario of its seed.
+// restoreSeed adds the journal's record of the next seed to the campaign, as collect does for a seed that has just run:
+// its coverage, its findings and its totals.
+func (r *runner) restoreSeed(record *seedRecord) {
+	seedsBefore := r.hunt.Taken
+
+	// The journal does not hold the scenario, so generate it again, from the same pool of scenarios to mutate.
+	mutationPool := r.pools[seedsBefore/harness.Epoch]
+	scenario := r.config.planFor(record.Seed, mutationPool)
+
+	for _, covered := range record.New { // the state transitions that this seed was the first to cover
+		algorithm, transition := covered/generate.Transitions, covered%generate.Transitions
+		if algorithm < len(r.coverage) {
+			r.coverage[algorithm].Add(transition)
+		}
+	}
+	if record.isWorthMutating() {
+		r.pool = append(r.pool, scenario)
+	}
+	for _, v := range record.Violations {
+		saved, ok := r.journaled[v.Cause()]
+		if foundByThisSeed := ok && saved.Seed == record.Seed; foundByThisSeed {
+			r.restoreFinding(saved, scenario)
+		}
+	}
+	r.addTotals(record, scenario)
+	r.updateCoverage(seedsBefore)
+
+	r.hunt.Taken++ // The search continues after this seed.
+	r.result.Resumed++
+}
+
+// restoreFinding adds a finding that the campaign made before it was interrupted to its result, from the journal's
+// record and the saved file. generated is the scenario of its seed, before shrinking. It does nothing if the file has
+// been removed, or if the campaign has a finding with that cause already.
 func (r *runner) restoreFinding(record findingRecord, generated *plan.Plan) {
 	file, ok := r.files[record.File]
 	if !ok || r.findings[record.Violation.Cause()] != nil {
@@ -206,13 +216,14 @@ func (r *runner) recheckFindings(ctx context.Context) {
 		}
 		wasGone, wasShrunk := f.Gone, f.Shrunk
 		var err error
-		onWorker := func() { err = r.recheck(ctx, f, r.config.Algorithms[i]) }
-		r.hunt.After(onWorker, func() {
+		job := func() { err = r.recheck(ctx, f, r.config.Algorithms[i]) }
+		whenDone := func() { // Unlike the job, this does not run concurrently, so it may change r.
 			r.shrinkErr = errors.Join(r.shrinkErr, err)
 			if f.Gone != wasGone || f.Shrunk != wasShrunk {
 				r.report(f)
 			}
-		})
+		}
+		r.hunt.After(job, whenDone)
 	}
 }
 
@@ -223,18 +234,8 @@ func (r *runner) recheck(ctx context.Context, f *Finding, a model.Algorithm) err
 	if ctx.Err() != nil {
 		return nil
 	}
-	out, err := r.config.runPlan(f.Plan, play.Options{Algorithm: a, Events: r.config.Events})
-	if err != nil { // The scenario cannot be run any more.
-		f.Gone = true
-		return nil
-	}
-	// The bug may merely have moved to a neighbouring seed. If none of those fails either, out becomes nil, and f.replay
-	// says whether that proves a fix.
-	if stillFails := slices.Contains(out.Violated(), f.Property); !stillFails {
-		out, f.replay, _ = corpus.SearchAround(f.Entry, out)
-	}
-	// A violation of the same property with another class of cause is another finding, so this one is gone then too.
-	f.Gone = out == nil || !play.Reproduces(out, f.Bucket)
+	out := r.reproduce(f, a)
+	f.Gone = out == nil
 	if f.Gone {
 		return nil
 	}
@@ -252,4 +253,21 @@ func (r *runner) recheck(ctx context.Context, f *Finding, a model.Algorithm) err
 		return nil
 	}
 	return r.shrink(ctx, f, a)
+}
+
+// reproduce returns a run of the finding's scenario that shows its violation, with its own seed or a neighbouring one.
+// It returns nil if there is none. If it has tried other seeds, it notes in f.replay whether their runs prove a fix.
+func (r *runner) reproduce(f *Finding, a model.Algorithm) *play.Outcome {
+	out, err := r.config.runPlan(f.Plan, play.Options{Algorithm: a, Events: r.config.Events})
+	if err != nil { // The scenario cannot be run any more.
+		return nil
+	}
+	if stillFails := slices.Contains(out.Violated(), f.Property); !stillFails {
+		out, f.replay, _ = corpus.SearchAround(f.Entry, out) // The bug may merely have moved to another seed.
+	}
+	// A violation of the same property with another class of cause is another finding.
+	if out == nil || !play.Reproduces(out, f.Bucket) {
+		return nil
+	}
+	return out
 }

@@ -159,21 +159,20 @@ func newRunner(c *Config) *runner {
 // run runs the remaining seeds on the workers until they are done, the time limit passes or ctx is canceled.
 // Shrinking may outlast the time limit by Config.Grace.
 func (r *runner) run(ctx context.Context) error {
-	shrinkCtx := ctx // shrinking may continue a little longer than the campaign
+	shrinkCtx := ctx
 	if r.config.For > 0 {
-		timed, cancel := context.WithTimeoutCause(ctx, r.config.For, errTimeLimit)
-		defer cancel()
-		ctx = timed
-		timed, cancel = context.WithTimeoutCause(shrinkCtx, r.config.For+r.config.Grace(), errTimeLimit)
-		defer cancel()
-		shrinkCtx = timed
+		var cancelSearch, cancelShrinking context.CancelFunc
+		ctx, cancelSearch = context.WithTimeoutCause(ctx, r.config.For, errTimeLimit)
+		defer cancelSearch()
+		shrinkCtx, cancelShrinking = context.WithTimeoutCause(shrinkCtx, r.config.For+r.config.Grace(), errTimeLimit)
+		defer cancelShrinking()
 	}
 	var collectErr error
 	// hunt is the parallel search: it calls Play on the workers, and Take with each result in seed order.
 	r.hunt.Play = r.runSeed
 	r.hunt.Take = func(n uint64, result seedResult) (more bool) {
 		collectErr = r.collect(shrinkCtx, n, result)
-		return collectErr == nil && !r.closed
+		return collectErr == nil && !r.closed // collect closes a campaign that is to stop early
 	}
 	r.hunt.Count = r.config.seedsInShard()
 	if r.hunt.Count == 0 { // there are more shards than seeds
@@ -212,16 +211,19 @@ func (r *runner) runSeed(n uint64) seedResult {
 	return result
 }
 
-// runAlgorithm runs scenario p with one algorithm (a modeled release) and returns the coverage it reached and its
-// violations with their causes. For speed it uses the lightweight raft (Lean) and skips idle heartbeats
-// (Hush). With Config.Twice, a sample of runs chosen by the seed is repeated to check determinism.
+// runAlgorithm runs scenario p with one algorithm (a modeled release), and returns the coverage that the run reached
+// and its violations with their causes. With Config.Twice, a sample of the runs is repeated to check determinism.
 func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*algorithmRun, error) {
-	// A digest is a hash of a run's events. It takes time, so it is computed only to compare a run with its repetition or
-	// to save a failure.
 	rng := seed.Stream("twice/" + a.Name)
 	run := &algorithmRun{repeated: c.Twice && rng.Chance(1, recheckEvery)}
-	options := play.Options{Algorithm: a, Events: c.Events, Lean: true, Hush: true, NoDigest: !run.repeated}
-	options.LateDigest = c.Corpus != "" // A failure that is saved needs the hash of its events.
+	options := play.Options{
+		Algorithm: a, Events: c.Events,
+		// For speed, use the lightweight raft and skip idle heartbeats.
+		Lean: true, Hush: true,
+		// Hashing all events into a digest is slow. Do it at once only to compare the run with its repetition, and later
+		// only for a failure that is saved.
+		NoDigest: !run.repeated, LateDigest: c.Corpus != "",
+	}
 	coverageObserver := generate.NewScout(p)
 	watched := options
 	watched.Observers = []sim.Observer[model.Msg]{coverageObserver}
@@ -231,7 +233,7 @@ func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*
 	}
 	if run.repeated {
 		run.diverged = c.repeatRun(out, options)
-		out.Digest = 0 // It is not the digest of a full run, so it must not be saved.
+		out.Digest = 0 // A run without the shortcuts has another digest, so this one must not be saved.
 	}
 
 	// Drop the violations that the baseline algorithm has too, and find the bug behind each of the others.
@@ -266,19 +268,24 @@ func (c *Config) repeatRun(first *play.Outcome, o play.Options) string {
 	})
 }
 
-// dropShared returns the properties in violated that the baseline algorithm, Config.Holds, satisfies in the same
-// scenario. The others are dropped, since they do not tell the two algorithms apart. If run o ended in an internal
-// fault, nothing is dropped.
+// dropShared removes from violated, the properties that run o of scenario p has violated, those that do not tell its
+// algorithm from the baseline algorithm (Config.Holds). It runs the baseline in the same scenario, and removes each
+// property that this violates too or leaves undecided. Nothing is removed if there is no baseline, or if o ended in an
+// internal fault.
 func (c *Config) dropShared(p *plan.Plan, o *play.Outcome, violated []string) ([]string, error) {
 	if c.Holds.Name == "" || o.Fault != nil || len(violated) == 0 {
 		return violated, nil
 	}
-	base, err := c.runPlan(p, play.Options{Algorithm: c.Holds, Events: c.Events, NoDigest: true, Lean: true, Hush: true})
+	baseline, err := c.runPlan(p, play.Options{
+		Algorithm: c.Holds, Events: c.Events,
+		NoDigest: true, Lean: true, Hush: true, // shortcuts that make the run faster
+	})
 	if err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(slices.Clone(violated), func(property string) bool {
-		status := base.Report.Verdict(property).Status
-		return base.Fault != nil || status == verdict.Violated || status == verdict.Unknown
-	}), nil
+	mayBeShared := func(property string) bool {
+		status := baseline.Report.Verdict(property).Status
+		return baseline.Fault != nil || status == verdict.Violated || status == verdict.Unknown
+	}
+	return slices.DeleteFunc(slices.Clone(violated), mayBeShared), nil
 }

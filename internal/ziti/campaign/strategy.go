@@ -198,8 +198,8 @@ func (c *Config) collectSites() error {
 	return nil
 }
 
-// loadBaseScenarios loads the built-in scenarios, including those of single bugs, for mutation. It skips large
-// ones and those that some algorithm of the campaign cannot run.
+// loadBaseScenarios loads the built-in scenarios, including those of single bugs, for mutation. It skips the one that
+// c.excluded names, those that some algorithm of the campaign cannot run, and large ones, which run slowly.
 func (c *Config) loadBaseScenarios() error {
 	for _, f := range slices.Concat(scenarios.Builtin(), scenarios.BugStories()) {
 		p, err := plan.Parse(f.Name, f.Text)
