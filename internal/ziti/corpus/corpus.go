@@ -162,14 +162,8 @@ func addWithReader(
 	if holdsEntry(hashedName) { // an earlier save may have found the plain name taken, and it may be free by now
 		return filepath.Join(dir, hashedName+Extension), false, nil
 	}
-	for n := 1; ; n++ {
-		candidate := name
-		switch {
-		case n == 2:
-			candidate = hashedName
-		case n > 2: // what was there has been changed by hand, or hashes are equal
-			candidate = fmt.Sprintf("%s-%d", hashedName, n-1)
-		}
+	for attempt := 0; ; attempt++ {
+		candidate := candidateName(name, hashedName, attempt)
 		path := filepath.Join(dir, candidate+Extension)
 		err := safefile.Create(path, text)
 		switch {
@@ -180,6 +174,19 @@ func addWithReader(
 		case holdsEntry(candidate):
 			return path, false, nil
 		}
+	}
+}
+
+// candidateName returns the file name for an attempt to save an entry, counting from 0: plain, then hashed, and then
+// hashed-2 and so on. Those last are needed only if a file was changed by hand, or if two hashes are equal.
+func candidateName(plain, hashed string, attempt int) string {
+	switch attempt {
+	case 0:
+		return plain
+	case 1:
+		return hashed
+	default:
+		return fmt.Sprintf("%s-%d", hashed, attempt)
 	}
 }
 

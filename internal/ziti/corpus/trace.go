@@ -68,33 +68,32 @@ const leadEvents = 3000
 // An outcome without a digest may come from the fast mode of a search, which takes shortcuts. It is therefore rerun in
 // full, and must violate the same properties.
 func traceAround(o *play.Outcome, anchor traceAnchor, from sim.Time, options play.Options) ([]string, uint64, error) {
-	// The collector keeps the last lines up to the anchor's time, and the first ones after it.
-	collector := &excerpt{at: max(1, anchor.at), past: window{limit: anchor.before},
-		next: window{limit: linesBefore + linesAfter - anchor.before}}
-	collector.Text = clustertrace.New(collector, trace.Options{Names: o.Plan.Names(), From: from})
+	collector := newExcerpt(o, anchor, from)
 	seed := o.Seed
 	options.Algorithm, options.Seed = o.Algorithm, &seed
 	options.Observers = []sim.Observer[model.Msg]{collector}
-	hasDigest := o.Digest != 0
-	if hasDigest {
-		// Only the lines are needed, so stop once there are enough. Keep the checks if an assertion has failed (Fault),
-		// because it may be one of theirs.
-		options.NoDigest, options.NoChecks, options.Enough = true, o.Fault == nil, collector.full
-	} else {
-		options.NoDigest, options.NoChecks = false, false
+
+	if hasDigest := o.Digest != 0; hasDigest {
+		// Only the lines are needed, so stop once there are enough.
+		options.NoDigest, options.Enough = true, collector.full
+		options.NoChecks = o.Fault == nil // A failed assertion (Fault) may be one of the checks' own.
+		if _, err := play.Run(o.Plan, options); err != nil {
+			return nil, 0, err
+		}
+		return collector.lines(), o.Digest, nil
 	}
 
-	rerun, err := play.Run(o.Plan, options)
+	options.NoDigest, options.NoChecks = false, false
+	full, err := play.Run(o.Plan, options)
 	if err != nil {
 		return nil, 0, err
 	}
-	bothComplete := o.Limit == nil && rerun.Limit == nil
-	if !hasDigest && bothComplete && !slices.Equal(o.Violated(), rerun.Violated()) {
+	bothComplete := o.Limit == nil && full.Limit == nil
+	if bothComplete && !slices.Equal(o.Violated(), full.Violated()) {
 		return nil, 0, sim.Fault{Text: fmt.Sprintf("%s violates %v in the fast mode of a search, but %v in a full run",
-			o.Plan.Name, o.Violated(), rerun.Violated())}
+			o.Plan.Name, o.Violated(), full.Violated())}
 	}
-	// Exactly one of the two runs has a digest, and that of the other is 0.
-	return append(collector.past.lines, collector.next.lines...), max(o.Digest, rerun.Digest), nil
+	return collector.lines(), full.Digest, nil
 }
 
 // An excerpt is an observer that keeps the last trace lines up to a given time and the first ones after it.
@@ -104,6 +103,18 @@ type excerpt struct {
 	past, next window
 	now        sim.Time
 }
+
+// newExcerpt returns an observer for a rerun of o that traces from the time from, and keeps the lines around the
+// anchor.
+func newExcerpt(o *play.Outcome, anchor traceAnchor, from sim.Time) *excerpt {
+	const total = linesBefore + linesAfter
+	r := &excerpt{at: max(1, anchor.at), past: window{limit: anchor.before}, next: window{limit: total - anchor.before}}
+	r.Text = clustertrace.New(r, trace.Options{Names: o.Plan.Names(), From: from})
+	return r
+}
+
+// lines returns the trace lines that have been kept.
+func (r *excerpt) lines() []string { return append(r.past.lines, r.next.lines...) }
 
 // full reports whether the excerpt is complete.
 func (r *excerpt) full() bool { return r.now > r.at && len(r.next.lines) >= r.next.limit }

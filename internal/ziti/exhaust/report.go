@@ -186,16 +186,15 @@ func describeSchedule(o *play.Order) string {
 	if o == nil {
 		return "the seed's own delays"
 	}
-	for _, s := range o.Switches {
-		switch {
-		case s.Kind == play.OtherMove: // not a crash
-		case len(o.Switches) == 1:
-			return "a crash"
-		default:
-			return "a crash and " + countSwitches(len(o.Switches)-1)
-		}
+	isCrash := func(s play.Switch) bool { return s.Kind != play.OtherMove }
+	switch {
+	case !slices.ContainsFunc(o.Switches, isCrash):
+		return countSwitches(len(o.Switches))
+	case len(o.Switches) == 1:
+		return "a crash"
+	default:
+		return "a crash and " + countSwitches(len(o.Switches)-1)
 	}
-	return countSwitches(len(o.Switches))
 }
 
 func countSwitches(n int) string {

@@ -47,35 +47,41 @@ type process struct {
 // A stateVisit is a state hash and the run's checksum on reaching that state.
 type stateVisit struct{ state, checksum uint64 }
 
-// atChoicePoint is called whenever the scheduler can choose the next step. It records the state if no earlier run has
-// covered it, and decides whether crashes within the next step must be explored. If so it sets r.crashPoint, and Effect
-// queues them.
-//
-// A schedule is a list of switches, which are deviations from the default choice. Earlier runs have covered everything
-// before its last switch.
+// atChoicePoint is called whenever the scheduler can choose the next step. If no earlier run has covered that step, and
+// a host may crash within it, atChoicePoint sets r.crashPoint, so that Effect queues schedules with these crashes.
 func (r *run) atChoicePoint(p play.Point) {
 	r.crashPoint, r.effects, r.lastDurable = 0, 0, 0 // A new step begins.
 	if r.noCrashes {
 		p.Victims = nil
 	}
-	if r.revisited != nil { // An earlier run has covered all that follows.
-		return
-	}
-	move := 0 // the default choice
-	switch lastSwitch := r.branch; {
-	case lastSwitch == nil || p.Number > lastSwitch.Point:
-		if isNew := r.visitState(p); !isNew {
-			return
-		}
-	case p.Number == lastSwitch.Point && lastSwitch.Kind == play.OtherMove:
-		move = lastSwitch.N // The state is known, but the step that the switch chooses is new.
-	default: // The last switch is still to come, or it is a crash at this point.
+	move, isNew := r.visitStep(p)
+	if !isNew {
 		return
 	}
 	// Victims are the processes that may crash here, and Moves has the host that each choice would run, or 0.
 	crashAllowed, stepsAHost := len(p.Victims) > 0, p.Moves[move] != 0
 	if crashAllowed && stepsAHost {
 		r.crashPoint = p.Number
+	}
+}
+
+// visitStep reports whether this run is the first to take its next step from the choice point p and, if so, which of
+// p.Moves that is. It records the state at p if that is new, too.
+//
+// A schedule is a list of switches, which are deviations from the default choice. Earlier runs have covered everything
+// before its last switch, and everything after a state that they have visited.
+func (r *run) visitStep(p play.Point) (move int, isNew bool) {
+	const defaultMove = 0
+	lastSwitch := r.branch
+	switch {
+	case r.revisited != nil:
+		return defaultMove, false
+	case lastSwitch == nil || p.Number > lastSwitch.Point:
+		return defaultMove, r.visitState(p)
+	case p.Number == lastSwitch.Point && lastSwitch.Kind == play.OtherMove:
+		return lastSwitch.N, true // The state is known, but the step that the switch chooses is new.
+	default: // The last switch is still to come, or it is a crash at this point.
+		return defaultMove, false
 	}
 }
 
@@ -178,26 +184,36 @@ func (r *run) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	r.effects++
 	switch e.Kind {
 	case sim.Send, sim.Datagram, sim.Save, sim.Erase, sim.Reply:
-		// This effect is durable, so queue a crash between the previous durable one and this. A crash after the last effect
-		// of a step needs no schedule here, because it equals a crash just before the next step.
-		stepMayCrash, followsDurableEffect := r.crashPoint > 0, r.lastDurable > 0
-		if stepMayCrash && followsDurableEffect {
-			r.enqueue(r.crashPoint, play.CrashWithin, r.lastDurable)
-		}
-		r.lastDurable = r.effects
+		r.onDurableEffect()
 	case sim.Note:
-		// The checker remembers changes of a terminator's state and applied log entries.
+		// These notes are part of the state, because the checker remembers them.
 		if e.Msg.Kind == model.NoteState || e.Msg.Kind == model.NoteApplied {
 			r.historyHash += r.hashEffect(s, e)
 		}
 	default: // Other effects go only into the checksum.
 	}
-	// The checksum covers the effects after the schedule's last deviation from the default order. Long after the explored
-	// period (r.Until) only notes count, because converged runs end after different numbers of heartbeats.
-	nearWindow := s.At.Sub(r.Until) < checksumSpan
-	if r.pastLastSwitch && (e.Kind == sim.Note || nearWindow) {
+	if r.countsInChecksum(s.At, e) {
 		r.checksum += r.hashEffect(s, e)
 	}
+}
+
+// onDurableEffect is called for each effect of a step that would outlive a crash. It queues a schedule that crashes the
+// node between the previous such effect and this one. A crash after the last one needs no schedule, because it equals a
+// crash just before the next step.
+func (r *run) onDurableEffect() {
+	stepMayCrash, followsDurableEffect := r.crashPoint > 0, r.lastDurable > 0
+	if stepMayCrash && followsDurableEffect {
+		r.enqueue(r.crashPoint, play.CrashWithin, r.lastDurable)
+	}
+	r.lastDurable = r.effects
+}
+
+// countsInChecksum reports whether an effect goes into the checksum by which runs are compared. That covers what
+// follows the schedule's last deviation from the default order. Long after the explored period only notes count,
+// because converged runs end after different numbers of heartbeats.
+func (r *run) countsInChecksum(at sim.Time, e *sim.Effect[model.Msg]) bool {
+	nearExploredPeriod := at.Sub(r.Until) < checksumSpan
+	return r.pastLastSwitch && (nearExploredPeriod || e.Kind == sim.Note)
 }
 
 func (r *run) hashEffect(s sim.Stamp, e *sim.Effect[model.Msg]) uint64 {

@@ -33,8 +33,8 @@ func (c Clone) git(args ...string) (string, error) {
 // version matches the tags of releases, preliminary ones among them. Others are builds for a test.
 var version = regexp.MustCompile(`^v?\d+\.\d+\.\d+(-(pre|rc)\d+)?$`)
 
-// Read reads the release tags of a clone, sorted by version, and finds which of them contain each of the given
-// commits.
+// Read reads the history of a clone: its release tags, sorted by version, its maintained release lines, and how recent
+// it is. For each of the given commits it finds the date and the tags that contain it.
 func (c Clone) Read(commits []string) (*Repository, error) {
 	out, err := c.git("for-each-ref", "refs/tags", "--format=%(refname:strip=2) %(creatordate:short)")
 	if err != nil {
@@ -46,7 +46,8 @@ func (c Clone) Read(commits []string) (*Repository, error) {
 		tag, day, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if version.MatchString(tag) {
 			r.Tags = append(r.Tags, tag)
-			r.Day, tagDates[tag] = max(r.Day, day), day
+			tagDates[tag] = day
+			r.Day = max(r.Day, day)
 		}
 	}
 	headDate, err := c.git("log", "-1", "--format=%cs")
@@ -160,27 +161,39 @@ func (c Clone) Builds(tags []string) ([]facts.Build, error) {
 // reads them all with one git cat-file --batch.
 func (c Clone) fileAtTags(tags []string, name string) ([]string, error) {
 	cmd := exec.Command("git", "-C", c.Dir, "cat-file", "--batch")
-	cmd.Stdin = strings.NewReader(strings.Join(tags, ":"+name+"\n") + ":" + name + "\n")
+	afterTag := ":" + name + "\n" // The input has a line TAG:NAME for each tag.
+	cmd.Stdin = strings.NewReader(strings.Join(tags, afterTag) + afterTag)
 	out, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("%s: git cat-file: %w", c.Name, err)
 	}
-	var texts []string
-	// For each file the output has the line "ID blob SIZE", the content and a newline, or only the line "NAME missing".
-	for rest := string(out); rest != ""; {
-		head, after, _ := strings.Cut(rest, "\n")
-		text := ""
-		if fields := strings.Fields(head); len(fields) == 3 && fields[1] == "blob" {
-			size, err := strconv.Atoi(fields[2])
-			if err != nil || size >= len(after) {
-				return nil, fmt.Errorf("%s: git cat-file: cannot read %q", c.Name, head)
-			}
-			text, after = after[:size], after[size+1:]
-		}
-		texts, rest = append(texts, text), after
+	texts, err := splitCatFileOutput(string(out))
+	if err != nil {
+		return nil, fmt.Errorf("%s: git cat-file: %w", c.Name, err)
 	}
 	if len(texts) != len(tags) {
 		return nil, fmt.Errorf("%s: git cat-file: %s, want %d", c.Name, cli.Plural(len(texts), "file"), len(tags))
+	}
+	return texts, nil
+}
+
+// splitCatFileOutput returns the content of each file in the output of git cat-file --batch. A file comes as the line
+// "ID blob SIZE", its content and a newline. A missing file has only the line "NAME missing", and gives "".
+func splitCatFileOutput(out string) (texts []string, err error) {
+	for out != "" {
+		var header string
+		header, out, _ = strings.Cut(out, "\n")
+		fields := strings.Fields(header)
+		if isFile := len(fields) == 3 && fields[1] == "blob"; !isFile {
+			texts = append(texts, "")
+			continue
+		}
+		size, err := strconv.Atoi(fields[2])
+		if err != nil || size >= len(out) {
+			return nil, fmt.Errorf("cannot read %q", header)
+		}
+		texts = append(texts, out[:size])
+		out = out[size+len("\n"):]
 	}
 	return texts, nil
 }

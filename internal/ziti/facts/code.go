@@ -28,11 +28,12 @@ func (r *Row) codeKeys() []string {
 // edited without an update.
 func (r *Repository) checkCode(row *Row) error {
 	var errs []error
-	var found []string
-	for _, key := range row.codeKeys() {
-		found = append(found, r.Code[key]...)
-		inRow := func(function string) bool { return slices.Contains(row.Code, function) }
-		if key != newestVersion && !slices.ContainsFunc(r.Code[key], inRow) {
+	var found []string // the functions that the row's commits change or, without commits, that exist
+	inRow := func(function string) bool { return slices.Contains(row.Code, function) }
+	for _, key := range row.codeKeys() { // its commits, or else newestVersion
+		functions := r.Code[key] // as the last update found them in the clone
+		found = append(found, functions...)
+		if isCommit := key != newestVersion; isCommit && !slices.ContainsFunc(functions, inRow) {
 			errs = append(errs, fmt.Errorf("%s: %s changes none of %s", row.ID, key, strings.Join(row.Code, ", ")))
 		}
 	}
@@ -54,16 +55,19 @@ func (r *Repository) checkCode(row *Row) error {
 func (c Clone) findCode(rows []Row, newestTag string) (map[string][]string, error) {
 	code := map[string][]string{}
 	for i := range rows {
-		if repositoryOf(rows[i].In) != c.Name {
+		row := &rows[i]
+		if repositoryOf(row.In) != c.Name {
 			continue
 		}
-		for _, key := range rows[i].codeKeys() {
-			for _, function := range rows[i].Code {
-				revision, test := key, c.changes
+		for _, key := range row.codeKeys() { // its commits, or else newestVersion
+			for _, function := range row.Code {
+				var found bool
+				var err error
 				if key == newestVersion {
-					revision, test = newestTag, c.declares
+					found, err = c.declares(newestTag, function)
+				} else {
+					found, err = c.changes(key, function)
 				}
-				found, err := test(revision, function)
 				if err != nil {
 					return nil, err
 				}

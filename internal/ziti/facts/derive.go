@@ -43,25 +43,13 @@ func Derive() (*Derived, error) {
 // which release tags contain these commits.
 func deriveFrom(rows []Row, up *Upstream) (*Derived, error) {
 	d := deriver{rows, up}
-	// Leave out ziti's own entries: they only serve to map versions of its edge module.
-	isOfZiti := func(b facts.Build) bool { return b.Program == "ziti" }
-	derived := &Derived{Builds: slices.DeleteFunc(slices.Clone(up.Builds), isOfZiti), Read: map[string]facts.Reading{},
-		Tags: map[string][]string{}}
-	var wrongCode []error // for rows whose commits do not match the functions that they name
-	for i := range rows {
-		f, err := d.buildFact(&rows[i])
-		if err != nil {
-			return nil, err
-		}
-		wrongCode = append(wrongCode, up.Repositories[repositoryOf(rows[i].In)].checkCode(&rows[i]))
-		// Entries marked "model" are differences between versions other than bugs, and are not published as facts.
-		if rows[i].In != "model" {
-			derived.Facts = append(derived.Facts, f)
-		}
-	}
-	if err := errors.Join(wrongCode...); err != nil {
+	bugFacts, err := d.bugFacts()
+	if err != nil {
 		return nil, err
 	}
+	// Leave out ziti's own builds: they only serve to map versions of its edge module.
+	builds := slices.DeleteFunc(slices.Clone(up.Builds), func(b facts.Build) bool { return b.Program == "ziti" })
+	derived := &Derived{Facts: bugFacts, Builds: builds, Read: map[string]facts.Reading{}, Tags: map[string][]string{}}
 
 	// Add a fact for each command and setting of OpenZiti that only some versions have.
 	names, err := Names()
@@ -81,6 +69,26 @@ func deriveFrom(rows []Row, up *Upstream) (*Derived, error) {
 	}
 	derived.resolveReferences() // replaces each @ID in the notes by the versions that have the bug ID
 	return derived, nil
+}
+
+// bugFacts returns a fact for each bug in facts.table. It fails if the commits of any row do not match the functions
+// that the row names, and reports all such rows at once.
+func (d *deriver) bugFacts() ([]facts.Fact, error) {
+	var list []facts.Fact
+	var mismatches []error
+	for i := range d.rows {
+		row := &d.rows[i]
+		f, err := d.buildFact(row)
+		if err != nil {
+			return nil, err
+		}
+		repository := d.up.Repositories[repositoryOf(row.In)]
+		mismatches = append(mismatches, repository.checkCode(row))
+		if isBug := row.In != "model"; isBug { // "model" marks another difference between versions
+			list = append(list, f)
+		}
+	}
+	return list, errors.Join(mismatches...)
 }
 
 // newestVersions says how recent the repository was when it was read: its newest tag, and its newest stable one.
@@ -185,7 +193,8 @@ func (d *deriver) affectedVersions(r *Row) (affected, fixed Tags, err error) {
 		}
 		return nil
 	}
-	if err := markContaining(affected, r.Introduced); err != nil {
+	introduced := make(Tags, len(repository.Tags))
+	if err := markContaining(introduced, r.Introduced); err != nil {
 		return nil, nil, err
 	}
 	if err := markContaining(fixed, r.Fixed); err != nil {
@@ -193,9 +202,9 @@ func (d *deriver) affectedVersions(r *Row) (affected, fixed Tags, err error) {
 	}
 	for i := range affected {
 		if r.Always {
-			affected[i] = affected[i] || !fixed[i]
+			affected[i] = !fixed[i] || introduced[i] // not fixed yet, or broken again
 		} else {
-			affected[i] = affected[i] && !fixed[i]
+			affected[i] = introduced[i] && !fixed[i]
 		}
 	}
 	return affected, fixed, nil
@@ -313,18 +322,37 @@ var bug = regexp.MustCompile(`^B\d\d$`)
 const oldest = "v0.34.0"
 
 // releases returns the versions of OpenZiti that the model covers, merging consecutive versions with the same set
-// of bugs into one range. A partly fixed bug counts as fixed.
+// of bugs into one range.
 func (d *deriver) releases() []facts.Release {
 	repository := d.up.Repositories["ziti"]
 	if repository == nil {
 		return nil
 	}
-	bugsByTag := make([][]string, len(repository.Tags))
+	bugsByTag := d.modelledBugsByTag(repository)
+	var list []facts.Release
+	for i, tag := range repository.Tags {
+		ids := strings.Join(bugsByTag[i], " ")
+		sameAsPrevious := len(list) > 0 && list[len(list)-1].Facts == ids
+		switch {
+		case facts.Older(tag, oldest): // the model does not cover it
+		case sameAsPrevious:
+			list[len(list)-1].Last = tag
+		default:
+			list = append(list, facts.Release{First: tag, Last: tag, Facts: ids})
+		}
+	}
+	return list
+}
+
+// modelledBugsByTag returns, for each release tag of the repository ziti, the ids of the bugs in it by which the model
+// tells versions apart. A partly fixed bug counts as fixed.
+func (d *deriver) modelledBugsByTag(ziti *Repository) [][]string {
+	bugsByTag := make([][]string, len(ziti.Tags))
 	for i := range d.rows {
 		r := &d.rows[i]
-		concernsZiti := repositoryOf(r.In) == "ziti" || r.In == "edge"
-		isModeled := r.In == "model" || bug.MatchString(r.ID) // "model" marks a difference that is no bug
-		if !concernsZiti || !isModeled {
+		concernsZiti := repositoryOf(r.In) == "ziti" || r.In == "edge" // edge was merged into ziti
+		isModelled := r.In == "model" || bug.MatchString(r.ID)         // "model" marks a difference that is no bug
+		if !concernsZiti || !isModelled {
 			continue
 		}
 		affected, _, err := d.affectedVersions(r)
@@ -333,27 +361,15 @@ func (d *deriver) releases() []facts.Release {
 		}
 		for _, p := range r.Partly {
 			partlyFixed, _ := d.versionsWith(r.In, p.Commit)
-			for k := range affected {
-				affected[k] = affected[k] && !partlyFixed[k]
+			for tag := range affected {
+				affected[tag] = affected[tag] && !partlyFixed[tag]
 			}
 		}
-		for k := range affected {
-			if affected[k] {
-				bugsByTag[k] = append(bugsByTag[k], r.ID)
+		for tag, hasBug := range affected {
+			if hasBug {
+				bugsByTag[tag] = append(bugsByTag[tag], r.ID)
 			}
 		}
 	}
-
-	var list []facts.Release
-	for i, tag := range repository.Tags {
-		ids := strings.Join(bugsByTag[i], " ")
-		switch {
-		case facts.Older(tag, oldest): // the model does not cover it
-		case list != nil && list[len(list)-1].Facts == ids:
-			list[len(list)-1].Last = tag
-		default:
-			list = append(list, facts.Release{First: tag, Last: tag, Facts: ids})
-		}
-	}
-	return list
+	return bugsByTag
 }

@@ -67,52 +67,71 @@ func inCode(source, text string) bool {
 }
 
 // Find returns, by the key of each name, the tags at which the source code contains it. Commands and settings are
-// looked up in their files at every tag. Log messages need a search of the whole tree, so only the last version of each
-// release line is searched, newest first, until the message is found.
+// looked up in their files at every tag. For a log message it finds only one tag.
 func (c Clone) Find(names []Name, tags []string) (map[string]Tags, error) {
 	found := map[string]Tags{}
-	markIfIn := func(n Name, tag int, source string) {
-		if inCode(source, n.Text) {
-			if found[n.key()] == nil {
-				found[n.key()] = make(Tags, len(tags))
-			}
-			found[n.key()][tag] = true
-		}
-	}
 	var messages []Name
 	for _, n := range names {
-		if isMessage := n.Files == nil; isMessage {
+		isMessage, hasCommands := n.Files == nil, c.Name == "ziti"
+		switch {
+		case isMessage:
 			messages = append(messages, n)
-			continue
-		}
-		if c.Name != "ziti" { // only that repository has commands and settings
-			continue
-		}
-		for _, file := range n.Files {
-			sources, err := c.fileAtTags(tags, file)
-			if err != nil {
+		case hasCommands:
+			if err := c.findInFiles(n, tags, found); err != nil {
 				return nil, err
-			}
-			for tag, source := range sources {
-				markIfIn(n, tag, source)
 			}
 		}
 	}
+	if err := c.findMessages(messages, tags, found); err != nil {
+		return nil, err
+	}
+	return found, nil
+}
 
+// findInFiles marks in found each of the tags at which one of n's files contains its text.
+func (c Clone) findInFiles(n Name, tags []string, found map[string]Tags) error {
+	for _, file := range n.Files {
+		sources, err := c.fileAtTags(tags, file)
+		if err != nil {
+			return err
+		}
+		for i, source := range sources {
+			if inCode(source, n.Text) {
+				markTag(found, n, i, len(tags))
+			}
+		}
+	}
+	return nil
+}
+
+// findMessages marks in found one tag at which the source code contains each log message. That takes a search of the
+// whole tree, so it tries only the last version of each release line, newest first.
+func (c Clone) findMessages(messages []Name, tags []string, found map[string]Tags) error {
+	isFound := func(n Name) bool { return found[n.key()] != nil }
 	for i, tag := range slices.Backward(tags) {
-		messages = slices.DeleteFunc(messages, func(n Name) bool { return found[n.key()] != nil })
+		messages = slices.DeleteFunc(messages, isFound)
 		if len(messages) == 0 || !c.endsReleaseLine(tags, i) {
 			continue
 		}
 		lines, err := c.grep(messages, tag)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for _, n := range messages {
-			markIfIn(n, i, lines)
+			if inCode(lines, n.Text) {
+				markTag(found, n, i, len(tags))
+			}
 		}
 	}
-	return found, nil
+	return nil
+}
+
+// markTag records in found that the name n occurs at the i-th of numTags tags.
+func markTag(found map[string]Tags, n Name, i, numTags int) {
+	if found[n.key()] == nil {
+		found[n.key()] = make(Tags, numTags)
+	}
+	found[n.key()][i] = true
 }
 
 // endsReleaseLine reports whether tags[i] is the last of its release line. A release line is a minor version or, in the

@@ -39,61 +39,78 @@ var evidence = []string{"commit", "text", "said", "model", "reported"}
 // Rows returns the table.
 func Rows() ([]Row, error) { return parseRows(factsTable) }
 
-// parseRows parses facts.table: one bug per line, in nine columns separated by |. It rejects duplicate ids,
-// unknown programs and unknown kinds of evidence.
+// parseRows parses facts.table, which describes one bug per line. It rejects duplicate ids and invalid rows.
 func parseRows(text string) ([]Row, error) {
-	const columns = 9
 	var rows []Row
 	seen := map[string]bool{}
 	lineNumber := 0
+	atLine := func(err error) error { return fmt.Errorf("facts.table, line %d: %w", lineNumber, err) }
 	for line := range strings.Lines(text) {
 		lineNumber++
 		line = strings.TrimSpace(line)
 		if line == "" || line[0] == '#' {
 			continue
 		}
-		cells := strings.Split(line+" ", "|")
-		for i := range cells {
-			cells[i] = strings.TrimSpace(cells[i])
+		r, err := parseRow(line)
+		if err != nil {
+			return nil, atLine(err)
 		}
-		if len(cells) != columns {
-			return nil, fmt.Errorf("facts.table, line %d: %s, want %d", lineNumber, cli.Plural(len(cells), "column"), columns)
+		if seen[r.ID] {
+			return nil, atLine(fmt.Errorf("there is another %s", r.ID))
 		}
-
-		r := Row{ID: cells[0], In: cells[1], Issue: cells[2], Code: words(cells[6]), Evidence: cells[7], Notes: cells[8]}
-		// These cells list commits. "?" means not known, and a leading "-" that the bug was always there.
-		introduced, fixed, partlyFixed := cells[3], cells[4], cells[5]
-		r.Introduced, r.Fixed = words(introduced), words(fixed)
-		r.Unknown = introduced == "?" || fixed == "?"
-		r.Always = strings.HasPrefix(introduced, "-")
-		for _, part := range words(partlyFixed) {
-			what, commit, ok := strings.Cut(part, "=")
-			if !ok {
-				return nil, fmt.Errorf("facts.table, line %d: %q is not WHERE=COMMIT", lineNumber, part)
-			}
-			r.Partly = append(r.Partly, Part{strings.ReplaceAll(what, "_", " "), commit})
-		}
-
-		switch {
-		case seen[r.ID]:
-			return nil, fmt.Errorf("facts.table, line %d: there is another %s", lineNumber, r.ID)
-		case repositoryOf(r.In) == "":
-			return nil, fmt.Errorf("facts.table, line %d: unknown program %q", lineNumber, r.In)
-		case !slices.Contains(evidence, r.Evidence):
-			return nil, fmt.Errorf("facts.table, line %d: %q is no evidence (have %s)", lineNumber, r.Evidence,
-				strings.Join(evidence, ", "))
-		case len(r.Code) == 0 && r.Evidence != "reported":
-			return nil, fmt.Errorf("facts.table, line %d: name the function that %s is about", lineNumber, r.ID)
-		}
-		for _, place := range r.Code {
-			if file, name, _ := strings.Cut(place, ":"); file == "" || name == "" {
-				return nil, fmt.Errorf("facts.table, line %d: %q is not FILE:FUNCTION", lineNumber, place)
-			}
+		if err := r.validate(); err != nil {
+			return nil, atLine(err)
 		}
 		seen[r.ID] = true
 		rows = append(rows, r)
 	}
 	return rows, nil
+}
+
+// parseRow parses one line of facts.table, which has nine columns separated by |.
+func parseRow(line string) (Row, error) {
+	const columns = 9
+	cells := strings.Split(line, "|")
+	if len(cells) != columns {
+		return Row{}, fmt.Errorf("%s, want %d", cli.Plural(len(cells), "column"), columns)
+	}
+	for i := range cells {
+		cells[i] = strings.TrimSpace(cells[i])
+	}
+
+	r := Row{ID: cells[0], In: cells[1], Issue: cells[2], Code: words(cells[6]), Evidence: cells[7], Notes: cells[8]}
+	// These cells list commits. "?" means not known, and a leading "-" that the bug was always there.
+	introduced, fixed, partlyFixed := cells[3], cells[4], cells[5]
+	r.Introduced, r.Fixed = words(introduced), words(fixed)
+	r.Unknown = introduced == "?" || fixed == "?"
+	r.Always = strings.HasPrefix(introduced, "-")
+	for _, part := range words(partlyFixed) {
+		what, commit, ok := strings.Cut(part, "=")
+		if !ok {
+			return Row{}, fmt.Errorf("%q is not WHERE=COMMIT", part)
+		}
+		r.Partly = append(r.Partly, Part{strings.ReplaceAll(what, "_", " "), commit})
+	}
+	return r, nil
+}
+
+// validate checks that the row names a known program, a known kind of evidence and, unless the bug was merely
+// reported, the functions concerned.
+func (r *Row) validate() error {
+	switch {
+	case repositoryOf(r.In) == "":
+		return fmt.Errorf("unknown program %q", r.In)
+	case !slices.Contains(evidence, r.Evidence):
+		return fmt.Errorf("%q is no evidence (have %s)", r.Evidence, strings.Join(evidence, ", "))
+	case len(r.Code) == 0 && r.Evidence != "reported":
+		return fmt.Errorf("name the function that %s is about", r.ID)
+	}
+	for _, place := range r.Code {
+		if file, name, _ := strings.Cut(place, ":"); file == "" || name == "" {
+			return fmt.Errorf("%q is not FILE:FUNCTION", place)
+		}
+	}
+	return nil
 }
 
 // words returns the words of a cell, without the marks for "none" and "not known".

@@ -25,11 +25,12 @@ func Update(clones []Clone) (notes []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	// An unreadable upstream.table is tolerable only if every repository is about to be read again.
 	up, err := Read()
-	if err != nil && len(clones) < len(Repositories()) {
-		return nil, err
-	} else if err != nil {
+	if err != nil {
+		// An unreadable upstream.table is tolerable only if every repository is about to be read again.
+		if len(clones) < len(Repositories()) {
+			return nil, err
+		}
 		up = &Upstream{Repositories: map[string]*Repository{}}
 	}
 

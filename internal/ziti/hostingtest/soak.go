@@ -13,25 +13,7 @@ func (r *Router) Soak(seed sim.Seed, everyMinute func()) {
 	rng := seed.Stream("soak")
 	r.Limit.Window = 1 + int(rng.Below(8))
 	healthy := false
-	r.Answer = func(request Request) {
-		delay := rng.Between(sim.Millisecond, sim.Second)
-		const noAnswer = 0
-		code := []model.Code{model.OK, model.OK, model.OK, model.Busy, model.Failed, noAnswer}[rng.Below(6)]
-		if healthy {
-			code = model.OK
-		}
-		// Requests are numbered from 1, and this one is the newest of its kind.
-		createNumber, removeNumber := len(r.Creates), len(r.Removes)
-		r.When(r.now.Add(delay), func() {
-			switch {
-			case code == noAnswer:
-			case request.Msg.Kind == model.CreateRequest:
-				r.CreateReply(createNumber, code)
-			case request.Msg.Kind == model.RemoveRequest:
-				r.RemoveReply(removeNumber, code)
-			}
-		})
-	}
+	r.Answer = func(request Request) { r.scheduleRandomReply(&rng, request, healthy) }
 
 	r.Leader = 1
 	hosted := map[core.Key]bool{}
@@ -51,6 +33,28 @@ func (r *Router) Soak(seed sim.Seed, everyMinute func()) {
 		}
 	}
 	r.Run(sim.Time(sim.Hour))
+}
+
+// scheduleRandomReply answers request, which has just been sent, after a random delay. If healthy is set, the reply is
+// a success. Otherwise it is random, and may never come.
+func (r *Router) scheduleRandomReply(rng *sim.Stream, request Request, healthy bool) {
+	delay := rng.Between(sim.Millisecond, sim.Second)
+	const noAnswer = 0
+	code := []model.Code{model.OK, model.OK, model.OK, model.Busy, model.Failed, noAnswer}[rng.Below(6)]
+	if healthy {
+		code = model.OK
+	}
+	// Requests are numbered from 1, and this one is the newest of its kind.
+	createNumber, removeNumber := len(r.Creates), len(r.Removes)
+	r.When(r.now.Add(delay), func() {
+		switch {
+		case code == noAnswer:
+		case request.Msg.Kind == model.CreateRequest:
+			r.CreateReply(createNumber, code)
+		case request.Msg.Kind == model.RemoveRequest:
+			r.RemoveReply(removeNumber, code)
+		}
+	})
 }
 
 // randomAction hosts or closes a random service, changes the leader, connects or disconnects a controller, or

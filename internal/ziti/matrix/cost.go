@@ -78,18 +78,18 @@ func countTerminators(m *model.Msg) uint64 {
 func Cost(w io.Writer) error {
 	const rowFormat = "%-21s  %-10s  %8s  %6s  %6s  %7s  %10s\n"
 	fmt.Fprintf(w, rowFormat, "scenario", "algorithm", "requests", "checks", "named", "entries", "rows moved")
+	reference, _ := model.LookupAlgorithm("reference")
 	for _, file := range scenarios.Builtin() {
 		plan, err := plan.Parse(file.Name+".txt", file.Text)
 		if err != nil {
 			return cli.Exit(cli.InternalError, err)
 		}
+		if whyNot := plan.Plays(reference); whyNot != nil {
+			continue // there is nothing to compare with
+		}
 		name := file.Name
 		for _, algorithm := range []string{"ziti-2.1.0", "reference"} {
 			a, _ := model.LookupAlgorithm(algorithm)
-			reference, _ := model.LookupAlgorithm("reference")
-			if unsupported := plan.Plays(reference) != nil; unsupported {
-				continue // there is nothing to compare with
-			}
 			c := &cost{}
 			o, err := play.Run(plan, play.Options{Algorithm: a, Observers: []sim.Observer[model.Msg]{c}})
 			if err != nil {

@@ -56,16 +56,12 @@ func Cures(w io.Writer, live *cli.Live, samples int) error {
 func runAblation(samples int, live *cli.Live) (*ablation, error) {
 	defer live.Clear()
 	a := &ablation{samples: samples}
-	var variants []play.Options
-	for i := range numVariants {
-		reference, _ := model.LookupAlgorithm("reference")
-		removed := model.Cures(i)
-		variant, err := reference.Variant(0, removed, 0)
-		if err != nil {
-			return nil, cli.Exit(cli.InternalError, err)
-		}
+	for i := range a.violated {
 		a.violated[i] = map[string]int{}
-		variants = append(variants, play.Options{Algorithm: variant})
+	}
+	variants, err := referenceVariants()
+	if err != nil {
+		return nil, cli.Exit(cli.InternalError, err)
 	}
 	for conditions := range numConditions {
 		for n := range samples {
@@ -83,6 +79,22 @@ func runAblation(samples int, live *cli.Live) (*ablation, error) {
 		}
 	}
 	return a, nil
+}
+
+// referenceVariants returns the options that run the reference algorithm without each subset of its cures. The index
+// is the bit mask of the cures that are removed.
+func referenceVariants() ([]play.Options, error) {
+	const noBugs, noFixedSuspects = 0, 0
+	reference, _ := model.LookupAlgorithm("reference")
+	var variants []play.Options
+	for removed := range numVariants {
+		variant, err := reference.Variant(noBugs, model.Cures(removed), noFixedSuspects)
+		if err != nil {
+			return nil, err
+		}
+		variants = append(variants, play.Options{Algorithm: variant})
+	}
+	return variants, nil
 }
 
 // runVariants runs one scenario in parallel with every variant of the reference algorithm, each of which lacks some of

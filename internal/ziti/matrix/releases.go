@@ -40,27 +40,32 @@ func (m *Releases) Print(plans []*plan.Plan) error {
 	m.printHeader(algorithms)
 
 	// Runs are numbered by scenario, then algorithm, then seed, and their results come in that order.
-	run := func(i int) sample {
-		scenario, a, seed := plans[i/runsPerScenario], algorithms[i%runsPerScenario/m.Seeds], sim.Seed(i%m.Seeds+1)
+	total := len(plans) * runsPerScenario
+	scenarioOf := func(run int) *plan.Plan { return plans[run/runsPerScenario] }
+	algorithmOf := func(run int) int { return run % runsPerScenario / m.Seeds }
+	execute := func(run int) sample {
+		a, seed := algorithms[algorithmOf(run)], sim.Seed(run%m.Seeds+1)
 		set := slices.Concat(model.SettingsOf(a.Version), m.Set)
-		return runSample(scenario, play.Options{Algorithm: a, Seed: &seed, Set: set, NoDigest: true, UntilRest: true})
+		return runSample(scenarioOf(run), play.Options{Algorithm: a, Seed: &seed, Set: set, NoDigest: true, UntilRest: true})
 	}
-	row, done := make([]Votes, len(algorithms)), 0 // row counts the current scenario's violations, by algorithm
-	for s := range parallel.Each(len(plans)*runsPerScenario, run) {
+
+	violations := make([]Votes, len(algorithms)) // of the current scenario, by algorithm
+	done := 0
+	for s := range parallel.Each(total, execute) {
 		if s.err != nil {
 			m.Live.Clear()
 			return cli.Exit(cli.InternalError, s.err)
 		}
-		row[done%runsPerScenario/m.Seeds].Add(s.outcome)
+		scenario := scenarioOf(done)
+		violations[algorithmOf(done)].Add(s.outcome)
 		done++
 		m.Live.Show(func() string {
-			share := float64(done) / float64(len(plans)*runsPerScenario)
-			return fmt.Sprintf("%s  %s", cli.Bar(share), plans[(done-1)/runsPerScenario].Name)
+			return fmt.Sprintf("%s  %s", cli.Bar(float64(done)/float64(total)), scenario.Name)
 		})
-		if done%runsPerScenario == 0 {
+		if scenarioComplete := done%runsPerScenario == 0; scenarioComplete {
 			m.Live.Clear()
-			m.printRows(plans[done/runsPerScenario-1].Name, algorithms, row)
-			clear(row)
+			m.printRows(scenario.Name, algorithms, violations)
+			clear(violations)
 		}
 	}
 	if !m.Long {

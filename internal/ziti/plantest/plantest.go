@@ -140,62 +140,77 @@ func readFiles(t testing.TB, pattern ...string) []string {
 // Plan generates a random valid scenario for a rapid property test, with a header, up to 12 directives and
 // expectations.
 func Plan(t *rapid.T) *plan.Plan {
-	drawInt := func(low, high int, label string) int { return rapid.IntRange(low, high).Draw(t, label) }
-	drawSpan := func(label string) sim.Duration { return sim.Duration(drawInt(1, int(sim.Hour), label)) }
 	p := &plan.Plan{Name: "drawn", Story: []string{"a story"},
-		Controllers: drawInt(1, 5, "controllers"),
-		Routers:     drawInt(1, 12, "routers"),
-		Spares:      drawInt(0, 2, "spares"),
+		Controllers: drawInt(t, 1, 5, "controllers"),
+		Routers:     drawInt(t, 1, 12, "routers"),
+		Spares:      drawInt(t, 0, 2, "spares"),
 		Seed:        sim.Seed(rapid.Uint64().Draw(t, "seed")),
 		Manual:      rapid.Bool().Draw(t, "manual")}
-	p.Voters = drawInt(1, p.Controllers, "voters")
+	p.Voters = drawInt(t, 1, p.Controllers, "voters")
 	if rapid.Bool().Draw(t, "more") {
 		p.Story = append(p.Story, "", "  and more")
 	}
+	drawServices(t, p)
+	drawSettings(t, p)
+	drawTimeline(t, p)
+	drawExpectations(t, p)
+	return p
+}
 
-	// Services, hosted by routers or by SDKs.
+// drawServices adds random services to p, hosted by routers or by SDKs.
+func drawServices(t *rapid.T, p *plan.Plan) {
 	routers := func() []string { return drawNodes(t, p, "rtr") }
-	for i := range drawInt(0, 3, "services") {
+	for i := range drawInt(t, 0, 3, "services") {
 		p.Services = append(p.Services, plan.Service{Name: fmt.Sprint("s-", i), On: routers(),
-			Terminators: drawInt(0, 3, "terminators")})
+			Terminators: drawInt(t, 0, 3, "terminators")})
 	}
 	if rapid.Bool().Draw(t, "family") {
-		p.Services = append(p.Services, plan.Service{Count: 9, On: []string{"routers"}, Each: drawInt(0, 9, "each")})
+		p.Services = append(p.Services, plan.Service{Count: 9, On: []string{"routers"}, Each: drawInt(t, 0, 9, "each")})
 	}
-	for i := range drawInt(0, 2, "sdks") {
-		p.SDKs = append(p.SDKs, plan.SDKs{Service: fmt.Sprint("e-", i), Via: routers(), Count: drawInt(0, 3, "x")})
+	for i := range drawInt(t, 0, 2, "sdks") {
+		p.SDKs = append(p.SDKs, plan.SDKs{Service: fmt.Sprint("e-", i), Via: routers(), Count: drawInt(t, 0, 3, "x")})
 	}
+}
 
-	// Settings (each with a chance of one in ten), links and versions.
+// drawSettings adds each setting to p with a chance of one in ten, and perhaps latencies of links and releases of
+// nodes.
+func drawSettings(t *rapid.T, p *plan.Plan) {
 	params := model.DefaultParams()
 	for _, k := range params.Knobs() {
-		if drawInt(0, 9, "set") == 0 {
+		if drawInt(t, 0, 9, "set") == 0 {
 			p.Settings = append(p.Settings, plan.Setting{Name: k.Name, Value: k.Value()})
 		}
 	}
 	if rapid.Bool().Draw(t, "link") {
+		const defaultJitter = -1
 		near := plan.Pair{From: "ctl1", To: "routers", Both: rapid.Bool().Draw(t, "both")}
 		far := plan.Pair{From: "controllers", To: "rtr1"}
-		p.Links = append(p.Links, plan.LinkSetting{Pair: near, Latency: drawSpan("latency"), Jitter: -1},
-			plan.LinkSetting{Pair: far, Latency: drawSpan("latency"), Jitter: drawSpan("jitter")})
+		p.Links = append(p.Links, plan.LinkSetting{Pair: near, Latency: drawSpan(t, "latency"), Jitter: defaultJitter},
+			plan.LinkSetting{Pair: far, Latency: drawSpan(t, "latency"), Jitter: drawSpan(t, "jitter")})
 	}
 	if rapid.Bool().Draw(t, "version") {
 		p.Versions = []plan.Version{{Nodes: []string{"ctl1"}, Release: "ziti-1.4.0"},
 			{Nodes: []string{"routers"}, Release: "ziti-2.1.0"}}
 	}
+}
 
-	// The timeline, and expectations for about a quarter of the properties.
+// drawTimeline adds up to 12 random directives to p, and the time that the run gets to settle after them.
+func drawTimeline(t *rapid.T, p *plan.Plan) {
 	at := sim.Time(0)
-	for range drawInt(0, 12, "steps") {
-		at += sim.Time(drawInt(0, int(sim.Minute), "gap"))
+	for range drawInt(t, 0, 12, "steps") {
+		at += sim.Time(drawInt(t, 0, int(sim.Minute), "gap"))
 		p.Steps = append(p.Steps, Step(t, p, at))
 	}
-	p.Settle = drawSpan("settle")
+	p.Settle = drawSpan(t, "settle")
 	if rapid.Bool().Draw(t, "late") {
 		p.SettleAt = at + 1
 	}
+}
+
+// drawExpectations adds to p an expected result in every algorithm for about a quarter of the properties.
+func drawExpectations(t *rapid.T, p *plan.Plan) {
 	for _, property := range checker.Properties() {
-		if drawInt(0, 3, "expect") == 0 {
+		if drawInt(t, 0, 3, "expect") == 0 {
 			e := plan.Expectation{Property: property.Name}
 			for _, a := range model.Algorithms() {
 				e.Lines = append(e.Lines, plan.Line{Algorithm: a.Name, Text: "holds     churn 0.0"})
@@ -203,7 +218,16 @@ func Plan(t *rapid.T) *plan.Plan {
 			p.Expect = append(p.Expect, e)
 		}
 	}
-	return p
+}
+
+// drawInt picks a number from low to high, inclusive.
+func drawInt(t *rapid.T, low, high int, label string) int {
+	return rapid.IntRange(low, high).Draw(t, label)
+}
+
+// drawSpan picks a positive duration of at most an hour.
+func drawSpan(t *rapid.T, label string) sim.Duration {
+	return sim.Duration(drawInt(t, 1, int(sim.Hour), label))
 }
 
 // drawNodes picks a random subset of the scenario's nodes whose names begin with prefix. If the subset is empty,

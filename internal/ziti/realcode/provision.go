@@ -87,9 +87,11 @@ func (p *provisioner) cacheKey() (string, error) {
 		}
 	}
 	fmt.Fprintln(hash, p.enrollCommand())
-	// The configurations are generated without names, so that a change of their templates changes the key.
-	fmt.Fprintln(hash, p.controllers, p.spares, p.routers, p.setup, withLogCompaction(controllerConfig("", true)),
-		routerConfig("", nil, p.ha))
+	// Sample configurations without names stand for the templates, so that a change of these changes the key.
+	const noName, bootstrapsCluster = "", true
+	controllerTemplate := withLogCompaction(controllerConfig(noName, bootstrapsCluster))
+	routerTemplate := routerConfig(noName, nil, p.ha)
+	fmt.Fprintln(hash, p.controllers, p.spares, p.routers, p.setup, controllerTemplate, routerTemplate)
 	return fmt.Sprintf("%x", hash.Sum(nil)[:8]), nil
 }
 
@@ -178,25 +180,9 @@ const (
 // formCluster starts the controllers, initializes the first, adds the others one at a time, and then has the
 // operator create the initial entities.
 func (p *provisioner) formCluster() error {
-	groups, nextJoinAt := p.controllerGroups(), sim.Time(joinAt)
-	agent := fmt.Sprintf(" --tcp-addr %s:%d", p.controllers[0], portAgent)
-	// Run both spellings of the init command, since each release knows only one.
-	for i, command := range []string{"controller", "cluster"} { // in older releases, and in newer ones
-		groups = append(groups, program.Group{
-			Names: []string{fmt.Sprint("init", i)}, Client: true, At: sim.Time(initAt),
-			Command: p.ziti + " agent " + command + " init admin admin admin" + agent,
-		})
-	}
-	for _, c := range p.controllers[1:] {
-		groups = append(groups, program.Group{
-			Names: []string{"join-" + c}, At: nextJoinAt,
-			Command: fmt.Sprintf("%s agent cluster add tls:%s:%d%s", p.ziti, c, portControl, agent),
-		})
-		nextJoinAt = nextJoinAt.Add(joinAt) // joinAt is also the interval between joins
-	}
-
 	for i, c := range p.allControllers() {
-		if err := p.writeFile(c, "controller.yml", controllerConfig(c, i == 0)); err != nil {
+		bootstrapsCluster := i == 0
+		if err := p.writeFile(c, "controller.yml", controllerConfig(c, bootstrapsCluster)); err != nil {
 			return err
 		}
 	}
@@ -204,13 +190,40 @@ func (p *provisioner) formCluster() error {
 	if err := p.writeFile("operator", "orders", encodeRequests(p.setup)); err != nil {
 		return err
 	}
-	groups = append(groups, program.Group{
-		Names: []string{"operator"}, At: nextJoinAt.Add(operatorDelay), Command: p.operatorCommand(p.controllers[:1]),
-	})
 
-	const timePerRequest = 200 * sim.Millisecond
-	length := nextJoinAt.Sub(0) + 2*operatorDelay + sim.Duration(len(p.setup))*timePerRequest
+	membershipCommands, formedAt := p.membershipCommands()
+	operator := program.Group{
+		Names: []string{"operator"}, At: formedAt.Add(operatorDelay), Command: p.operatorCommand(p.controllers[:1]),
+	}
+	groups := slices.Concat(p.controllerGroups(), membershipCommands, []program.Group{operator})
+
+	// Run until the operator has had time for all its requests, and a margin.
+	const timePerRequest, margin = 200 * sim.Millisecond, operatorDelay
+	length := sim.Duration(operator.At) + sim.Duration(len(p.setup))*timePerRequest + margin
 	return p.simulate(length, groups...)
+}
+
+// membershipCommands returns the processes that tell the first controller to initialize the cluster, and then to add
+// the other controllers one at a time. formedAt is when the last one has had its time to join.
+func (p *provisioner) membershipCommands() (groups []program.Group, formedAt sim.Time) {
+	toFirstController := fmt.Sprintf(" --tcp-addr %s:%d", p.controllers[0], portAgent)
+	// Run both spellings of the init command, since each release knows only one.
+	for i, command := range []string{"controller", "cluster"} { // in older releases, and in newer ones
+		groups = append(groups, program.Group{
+			Names: []string{fmt.Sprint("init", i)}, Client: true, At: sim.Time(initAt),
+			Command: p.ziti + " agent " + command + " init admin admin admin" + toFirstController,
+		})
+	}
+	const joinInterval = joinAt
+	at := sim.Time(joinAt)
+	for _, c := range p.controllers[1:] {
+		groups = append(groups, program.Group{
+			Names: []string{"join-" + c}, At: at,
+			Command: fmt.Sprintf("%s agent cluster add tls:%s:%d%s", p.ziti, c, portControl, toFirstController),
+		})
+		at = at.Add(joinInterval)
+	}
+	return groups, at
 }
 
 // operatorCommand returns the command line of an operator that talks to the given controllers.
@@ -239,30 +252,38 @@ func (p *provisioner) enrollCommand() string {
 	return p.ziti + " router enroll router.yml --jwt token --keyAlg EC"
 }
 
-// enrollRouters gives each router its token and configuration, and enrolls it to obtain its certificates. Unless
-// there are spares (controllers that join later), the controllers are also configured to compact their raft logs
-// during this step.
+// enrollRouters gives each router its token and configuration, and enrolls it with the running controllers to obtain
+// its certificates. The controllers use this time to compact their raft logs.
 func (p *provisioner) enrollRouters() error {
-	if len(p.spares) == 0 { // a joining spare would be sent a snapshot, on which v1.0.0 panics and v2.1.0 loops
-		for i, c := range p.controllers {
-			if err := p.writeFile(c, "controller.yml", withLogCompaction(controllerConfig(c, i == 0))); err != nil {
-				return err
-			}
-		}
+	if err := p.enableLogCompaction(); err != nil {
+		return err
 	}
-	groups := p.controllerGroups()
 	for _, r := range p.routers {
-		token, err := os.ReadFile(filepath.Join(p.dir, "operator", r))
+		token, err := os.ReadFile(filepath.Join(p.dir, "operator", r)) // The operator saved it when it created the router.
 		err = errors.Join(err, p.writeFile(r, "token", string(token)),
 			p.writeFile(r, "router.yml", routerConfig(r, p.controllers, p.ha)))
 		if err != nil {
 			return err
 		}
 	}
-	groups = append(groups, program.Group{
-		Names: p.routers, At: sim.Time(initAt + joinAt), Command: p.enrollCommand(),
-	})
-	return p.simulate(2*operatorDelay, groups...)
+	const enrollAt, length = initAt + joinAt, 2 * operatorDelay // The controllers get time to start first.
+	enroll := program.Group{Names: p.routers, At: sim.Time(enrollAt), Command: p.enrollCommand()}
+	return p.simulate(length, append(p.controllerGroups(), enroll)...)
+}
+
+// enableLogCompaction configures the controllers to compact their raft logs early. It does nothing if a spare
+// controller may join later: that would be sent a snapshot, on which v1.0.0 panics and v2.1.0 loops.
+func (p *provisioner) enableLogCompaction() error {
+	if len(p.spares) > 0 {
+		return nil
+	}
+	for i, c := range p.controllers {
+		bootstrapsCluster := i == 0
+		if err := p.writeFile(c, "controller.yml", withLogCompaction(controllerConfig(c, bootstrapsCluster))); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // namesFile has the names of services and routers, by id.

@@ -70,7 +70,7 @@ func (s *translator) newProvisioner() *provisioner {
 		switch {
 		case id <= s.source.Controllers:
 			p.controllers = append(p.controllers, s.names[id])
-		case s.source.IsController(sim.NodeID(id)):
+		case s.source.IsController(sim.NodeID(id)): // a controller that joins the cluster later
 			p.spares = append(p.spares, s.names[id])
 		default:
 			p.routers = append(p.routers, s.names[id])
@@ -78,20 +78,27 @@ func (s *translator) newProvisioner() *provisioner {
 	}
 	params, _ := s.params()
 	p.ha = params.HA != 0 // whether the routers' configuration has ha.enabled
+	p.setup = s.initialRequests(p.routers)
+	return p
+}
 
-	// Ids start at 1, so the first name is unused.
-	p.setup = append(setupRequests(p.routers, s.source.Names().Services[1:], s.sharedConfigSize), s.configs...)
-	if !s.usesAccessPolicies() {
-		p.setup = append(p.setup, allowAll())
+// initialRequests returns the API requests that create what exists when the scenario begins: the routers, the services
+// with their configs, and the policies that allow routers to host services and make them do so.
+func (s *translator) initialRequests(routers []string) []Request {
+	services := s.source.Names().Services[1:] // Ids start at 1.
+	requests := append(setupRequests(routers, services, s.sharedConfigSize), s.configs...)
+	restrictsAccess := s.usesAccessPolicies()
+	if !restrictsAccess {
+		requests = append(requests, allowAll())
 	}
 	const atStart, allow = 0, true
 	s.source.EachHosted(func(service string, router sim.NodeID, _ int) {
-		if s.usesAccessPolicies() {
-			p.setup = append(p.setup, allowRequest(atStart, service, s.names[router], allow))
+		if restrictsAccess {
+			requests = append(requests, allowRequest(atStart, service, s.names[router], allow))
 		}
-		p.setup = append(p.setup, bindRequest(atStart, service, s.names[router]))
+		requests = append(requests, bindRequest(atStart, service, s.names[router]))
 	})
-	return p
+	return requests
 }
 
 // leaderRole recognizes the leading controller by its log. Up to v2.0 the message comes from the raft library,

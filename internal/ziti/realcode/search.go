@@ -194,7 +194,8 @@ func (s *Search) Run(ctx context.Context) error {
 	return nil
 }
 
-// searchSeeds is the loop of Run. It reports an error by passing it to stop, which cancels ctx.
+// searchSeeds runs the scenarios of successive seeds in parallel, and shrinks and reports the first one that shows each
+// new kind of failure. It reports an error by passing it to stop, which cancels ctx.
 func (s *Search) searchSeeds(ctx context.Context, stop context.CancelCauseFunc) {
 	// The time limit ends the search for new failures, but not the shrinking of one that was found.
 	searchCtx, cancel := ctx, context.CancelFunc(func() {})
@@ -213,11 +214,8 @@ func (s *Search) searchSeeds(ctx context.Context, stop context.CancelCauseFunc) 
 		}
 	}
 	hunt.Take = func(_ uint64, r seedResult) (more bool) {
-		var limit sim.Limit
-		unsupported := r.Pair == nil && r.err == nil // real code cannot run this scenario
-		hitLimit := errors.As(r.err, &limit)
 		switch {
-		case unsupported || hitLimit: // The seed has no verdict, so go on to the next.
+		case r.hasNoVerdict():
 			return true
 		case r.err != nil:
 			stop(fmt.Errorf("seed %s: %w", r.scenario.Seed, r.err))
@@ -234,6 +232,14 @@ func (s *Search) searchSeeds(ctx context.Context, stop context.CancelCauseFunc) 
 		return true
 	}
 	parallel.Run(searchCtx, &hunt, s.Workers)
+}
+
+// hasNoVerdict reports whether the seed must be skipped, because real code cannot run its scenario or a run has hit a
+// limit of the simulator.
+func (r seedResult) hasNoVerdict() bool {
+	unsupported := r.Pair == nil && r.err == nil
+	var limit sim.Limit
+	return unsupported || errors.As(r.err, &limit)
 }
 
 // countScenario adds a scenario that has run to the tally.
@@ -294,7 +300,9 @@ func (s *Search) runInTempDir(p *plan.Plan) (*Pair, error) {
 // shrink minimizes a scenario while it keeps failing with the same Kind, for at most s.ShrinkLimit. It drops
 // directives, links and services, then rounds numbers.
 func (s *Search) shrink(ctx context.Context, p *plan.Plan, failure Failure) *Finding {
-	found, deadline := &Finding{Failure: failure, OriginalSteps: len(p.Steps)}, time.Now().Add(s.ShrinkLimit)
+	found := &Finding{Failure: failure, OriginalSteps: len(p.Steps)}
+	deadline := time.Now().Add(s.ShrinkLimit)
+	// The shrinker tries changes on copies of its Best scenario, and keeps those for which Fails returns true.
 	shrinker := harness.Search[*plan.Plan]{
 		Best: p, Clone: (*plan.Plan).Clone, Steps: func(p *plan.Plan) *[]harness.Directive { return &p.Steps },
 		Over: func() bool { return time.Now().After(deadline) || ctx.Err() != nil },
@@ -309,14 +317,14 @@ func (s *Search) shrink(ctx context.Context, p *plan.Plan, failure Failure) *Fin
 			return p, true
 		},
 	}
+	countLinks := func(p *plan.Plan) int { return len(p.Links) }
+	dropLinks := func(p *plan.Plan, from, to int) { p.Links = slices.Delete(p.Links, from, to) }
+	countServices := func(p *plan.Plan) int { return len(p.Services) - 1 } // The last one always stays.
+	dropServices := func(p *plan.Plan, from, to int) { p.Services = slices.Delete(p.Services, from, to) }
+
 	shrinker.DropSteps()
-	shrinker.Drop(func(p *plan.Plan) int { return len(p.Links) }, func(p *plan.Plan, from, to int) {
-		p.Links = slices.Delete(p.Links, from, to)
-	})
-	// The last service is never dropped, so that one remains.
-	shrinker.Drop(func(p *plan.Plan) int { return len(p.Services) - 1 }, func(p *plan.Plan, from, to int) {
-		p.Services = slices.Delete(p.Services, from, to)
-	})
+	shrinker.Drop(countLinks, dropLinks)
+	shrinker.Drop(countServices, dropServices)
 	shrinker.Numbers(harness.Roundings)
 	found.Scenario = shrinker.Best
 	// Replace the scenario's description by the failure and its kind, which SavedKinds reads back.

@@ -91,16 +91,21 @@ func expandToggles(steps []plan.Directive) (all []*plan.Directive) {
 	for i := range steps {
 		all = append(all, &steps[i])
 	}
-	for i := 0; i < len(all); i++ { // all grows, and each repetition inserts the next one
-		repetition := *all[i]
-		repetition.At = repetition.At.Add(repetition.Span)
-		if repetition.Verb == "toggle" && repetition.At <= repetition.Until {
-			insertAt := slices.IndexFunc(all, func(d *plan.Directive) bool { return d.At > repetition.At })
-			if insertAt < 0 {
-				insertAt = len(all)
-			}
-			all = slices.Insert(all, insertAt, &repetition)
+	// Each toggle inserts its next repetition further on in all, where this loop reaches it in turn.
+	for i := 0; i < len(all); i++ {
+		if all[i].Verb != "toggle" {
+			continue
 		}
+		next := *all[i]
+		next.At = next.At.Add(next.Span)
+		if next.At > next.Until {
+			continue
+		}
+		firstLater := slices.IndexFunc(all, func(d *plan.Directive) bool { return d.At > next.At })
+		if firstLater < 0 {
+			firstLater = len(all)
+		}
+		all = slices.Insert(all, firstLater, &next)
 	}
 	return all
 }
@@ -126,30 +131,37 @@ func (s *translator) settleTime() sim.Duration {
 	return max(0, lastDirective.Sub(lastFault)) + min(s.source.Settle, settleMax)
 }
 
-// assignConfigs determines the initial number of terminators of each service. If the routers of a service need
-// different numbers, each gets a config of its own.
+// assignConfigs decides which OpenZiti configs the cluster starts with. A config sets how many terminators a router
+// creates for a service. The routers of a service share one, with the first number that the scenario asks for. If the
+// scenario asks for different numbers, each router gets a config of its own as well.
 func (s *translator) assignConfigs() {
-	// eachHosting visits what routers host at the start, and what later directives make them host.
-	eachHosting := func(visit func(service, router string, count int)) {
-		s.source.EachHosted(func(service string, router sim.NodeID, count int) { visit(service, s.names[router], count) })
-		for i := range s.source.Steps {
-			if d := &s.source.Steps[i]; d.Verb == "host" || d.Verb == "bind" {
-				s.forEachPair(d, func(service, router string) { visit(service, router, max(1, d.Count)) })
-			}
+	countsDiffer := map[string]bool{} // by service
+	s.eachHosting(func(service, _ string, count int) {
+		if s.sharedConfigSize[service] == 0 {
+			s.sharedConfigSize[service] = count
 		}
-	}
-	countsDiffer := map[string]bool{}
-	eachHosting(func(service, _ string, count int) {
-		first := cmp.Or(s.sharedConfigSize[service], count)
-		s.sharedConfigSize[service] = first
-		countsDiffer[service] = countsDiffer[service] || count != first
+		if count != s.sharedConfigSize[service] {
+			countsDiffer[service] = true
+		}
 	})
-	eachHosting(func(service, router string, count int) {
-		if key := policyName(service, router); countsDiffer[service] && s.ownConfigSize[key] == 0 {
+	s.eachHosting(func(service, router string, count int) {
+		key := policyName(service, router)
+		if hasOwnConfig := s.ownConfigSize[key] != 0; countsDiffer[service] && !hasOwnConfig {
 			s.ownConfigSize[key] = count
 			s.configs = append(s.configs, createRouterConfig(service, router, count)...)
 		}
 	})
+}
+
+// eachHosting calls visit for each service that a router hosts at the start, and then for each that a later directive
+// makes it host. count is the number of terminators.
+func (s *translator) eachHosting(visit func(service, router string, count int)) {
+	s.source.EachHosted(func(service string, router sim.NodeID, count int) { visit(service, s.names[router], count) })
+	for i := range s.source.Steps {
+		if d := &s.source.Steps[i]; d.Verb == "host" || d.Verb == "bind" {
+			s.forEachPair(d, func(service, router string) { visit(service, router, max(1, d.Count)) })
+		}
+	}
 }
 
 // binaryFor returns the binary that a host starts with: the one given for the host, else the one for its release,

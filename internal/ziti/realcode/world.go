@@ -152,15 +152,8 @@ func (w *World) Summary() string {
 // host) it describes the first create or delete in which they differ. Similar differences on one router are
 // merged, and places that oscillate on both sides are ignored.
 func Differences(model, code *World) (remarks []Remark) {
-	places := slices.Collect(maps.Keys(model.changes))
-	for place := range code.changes {
-		if _, both := model.changes[place]; !both {
-			places = append(places, place)
-		}
-	}
-	slices.SortFunc(places, func(a, b oscillation.Place) int { return cmp.Compare(a.String(), b.String()) })
-	divergences := map[oscillation.Place]divergence{}
-	for _, place := range places {
+	kindAt := map[oscillation.Place]divergence{} // each place's difference without its times, to find similar ones
+	for _, place := range placesOfEither(model, code) {
 		first, differs := firstDivergence(model.changes[place], code.changes[place])
 		if !differs {
 			continue
@@ -168,11 +161,23 @@ func Differences(model, code *World) (remarks []Remark) {
 		if model.oscillates(place) && code.oscillates(place) {
 			continue
 		}
-		divergences[place] = first.kind()
-		alike := func(other *Remark) bool { return divergences[other.Place] == divergences[place] }
-		remarks = addOrMerge(remarks, alike, Remark{Place: place, Text: first.String()})
+		kindAt[place] = first.kind()
+		similar := func(earlier *Remark) bool { return kindAt[earlier.Place] == kindAt[place] }
+		remarks = addOrMerge(remarks, similar, Remark{Place: place, Text: first.String()})
 	}
 	return remarks
+}
+
+// placesOfEither returns the places at which a terminator was created or deleted in either world, sorted by name.
+func placesOfEither(model, code *World) []oscillation.Place {
+	places := slices.Collect(maps.Keys(model.changes))
+	for place := range code.changes {
+		if _, both := model.changes[place]; !both {
+			places = append(places, place)
+		}
+	}
+	slices.SortFunc(places, func(a, b oscillation.Place) int { return cmp.Compare(a.String(), b.String()) })
+	return places
 }
 
 func (w *World) oscillates(at oscillation.Place) bool {

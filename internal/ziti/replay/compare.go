@@ -84,9 +84,12 @@ func (r *File) updateFile(e *corpusfile.Entry, replayed *corpusfile.Replayed) {
 		r.addText("not accepted: %v", err)
 		return
 	}
-	r.Text = r.Text[:max(0, len(r.Text)-1)] // the last line is the hint to update
+	r.Text = r.Text[:max(0, len(r.Text)-1)] // Drop the last line of the explanation, which advises to use --update.
+
+	// Accept has updated e, apart from its excerpt of the trace.
 	var err error
-	if e.Trace, _, err = corpus.Trace(replayed.Outcome, e.Property, play.Options{}); err == nil {
+	e.Trace, _, err = corpus.Trace(replayed.Outcome, e.Property, play.Options{})
+	if err == nil {
 		err = safefile.Replace(r.File, e.String())
 	}
 	if err != nil {

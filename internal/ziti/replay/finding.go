@@ -94,16 +94,7 @@ func (r *File) Classify(o Options) error {
 	if r.violation != nil {
 		r.findReason(o)
 	}
-	// A ledger derives the state from what was saved and what has occurred. This one holds only this file.
-	var ledger finding.Ledger
-	r.record(&ledger)
-	var err error
-	if o.Accept != "" {
-		err = ledger.Accept(o.Accept)
-	}
-	r.finding, _ = ledger.Lookup(r.saved.Cause)
-	r.State, r.Cause, r.Reason = r.finding.State, r.finding.Cause, r.finding.Reason
-	r.saved.Accepted = r.Reason
+	err := r.deriveState(o.Accept)
 	// When files are compared with known ones, a file that still fails has the status New or Known.
 	if stillViolated := r.Status == AsRecorded || r.Status == Drifted; o.Known != nil && stillViolated {
 		r.Status = string(r.State)
@@ -111,19 +102,37 @@ func (r *File) Classify(o Options) error {
 	return err
 }
 
-// findReason decides whether the file's violation counts as known. If so, it stores the reason in r.saved.Accepted,
-// unless the file has its own. It also updates r.saved.Cause, by which findings are told apart.
+// deriveState sets r.State, r.Cause and r.Reason from this file alone, by entering it in a ledger of findings that has
+// nothing else. Unless acceptReason is empty, it first accepts the finding with that reason.
+func (r *File) deriveState(acceptReason string) error {
+	var ledger finding.Ledger
+	r.record(&ledger)
+	var err error
+	if acceptReason != "" {
+		err = ledger.Accept(acceptReason)
+	}
+	r.finding, _ = ledger.Lookup(r.saved.Cause)
+	r.State, r.Cause, r.Reason = r.finding.State, r.finding.Cause, r.finding.Reason
+	r.saved.Accepted = r.Reason // The summary records the file again, in the ledger of all files.
+	return err
+}
+
+// findReason decides whether the file's violation is known rather than new. A known one gets a reason in
+// r.saved.Accepted, unless the file has its own. It also updates r.saved.Cause, by which findings are told apart.
 func (r *File) findReason(o Options) {
-	match, known := cmp.Or(o.Known, &corpus.Known{}).Lookup(*r.violation)
+	comparesWithFiles, userGivesReason := o.Known != nil, o.Accept != ""
+	knownFiles := cmp.Or(o.Known, &corpus.Known{}) // Even an empty set recognizes the documented bugs.
+	match, known := knownFiles.Lookup(*r.violation)
 	switch {
-	case known: // It belongs to a documented bug, or a file of o.Known has it.
-		r.saved.Cause, r.saved.Accepted = match.Cause, cmp.Or(r.saved.Accepted, match.Accepted, corpus.InCorpus)
+	case known:
+		r.saved.Cause = match.Cause
+		r.saved.Accepted = cmp.Or(r.saved.Accepted, match.Accepted, corpus.InCorpus)
 		if match.File != "" {
 			r.addText("%s has it", match.File)
 		}
-	case o.Known != nil: // It is not among the known files.
+	case comparesWithFiles: // None of them has it, so it gets no reason.
 		r.saved.Cause = r.violation.Cause()
-	case o.Accept == "": // There is nothing to compare with and no reason to write, so having a file is reason enough.
+	case !userGivesReason: // In a plain replay, a violation is known just because it has been saved.
 		r.saved.Accepted = cmp.Or(r.saved.Accepted, corpus.InCorpus)
 	}
 }
@@ -151,8 +160,8 @@ func (r *File) bucket() verdict.Bucket {
 
 // Case converts the result to a case for the CI reports.
 func (r *File) Case() ci.Case {
-	// First is the line at which the scenario begins. FillCase corrects it if the file could be read.
-	c := ci.Case{File: r.File, First: 1, More: r.Text, Repeat: r.Replay, Wall: r.wall}
+	const scenarioLine = 1 // FillCase corrects it if the file could be read.
+	c := ci.Case{File: r.File, First: scenarioLine, More: r.Text, Repeat: r.Replay, Wall: r.wall}
 	if r.entry != nil && r.entry.Plan != nil {
 		fuzzreport.FillCase(&c, r.entry, r.diagram)
 	}
@@ -160,12 +169,18 @@ func (r *File) Case() ci.Case {
 	if c.Text == "" {
 		c.Text = strings.Join(r.Text, " ")
 	}
-	if r.State != "" {
+	if classified := r.State != ""; classified {
 		c.SetFinding(r.finding)
 	}
-	// Whether the case fails depends on the comparison with the recording, as the exit code does.
+	r.setCaseStatus(&c)
+	return c
+}
+
+// setCaseStatus sets the status of c, the CI case for this file, and the detail that is shown with it. Like the exit
+// code, they depend on how the replay compares with the recording.
+func (r *File) setCaseStatus(c *ci.Case) {
 	switch r.Status {
-	case New, Known: // SetFinding has set the status.
+	case New, Known: // The case keeps the status of its finding.
 	case AsRecorded, Updated:
 		c.Status, c.Detail = ci.Recorded, r.Status
 	case Faulty, Unreadable, Unwritten, Unknown:
@@ -173,8 +188,7 @@ func (r *File) Case() ci.Case {
 	default:
 		c.Status, c.Detail = ci.Changed, r.Status
 	}
-	if c.Detail == string(r.State) { // Do not say it twice.
+	if c.Detail == string(r.State) { // It would only repeat the state of the finding.
 		c.Detail = ""
 	}
-	return c
 }

@@ -132,8 +132,7 @@ func (e *explainer) cluesText() string {
 // advice. It leaves out the causes that have been mentioned already, and writes nothing if none is left or the message
 // has been explained before.
 func (e *explainer) writeClue(b *strings.Builder, c *oscillation.Clue, lead string) {
-	isMentioned := func(cause message.Cause) bool { return c.Basis != message.Excluded && e.mentioned[cause.Why] }
-	causes := slices.DeleteFunc(slices.Clone(c.Causes), isMentioned)
+	causes := e.unmentionedCauses(c)
 	if e.explained[c.Text] || len(causes) == 0 {
 		return
 	}
@@ -142,21 +141,37 @@ func (e *explainer) writeClue(b *strings.Builder, c *oscillation.Clue, lead stri
 		e.mentioned[cause.Why] = true
 	}
 
-	e.writeClueParagraph(b, c, lead, causes[0].Why)
-
-	// Give advice for each cause. Several causes are written as a list.
+	mostLikely := causes[0]
+	e.writeClueParagraph(b, c, lead, mostLikely.Why)
 	for _, cause := range causes {
-		if len(c.Causes) > 1 {
-			writeParagraph(b, "- "+cause.Why, 2)
-		} else if c.Basis != message.Possible {
-			cause.If = "" // omit how to tell it from other causes, since there are none
-		}
-		if bugs := strings.Join(cause.Bugs(), " "); bugs != "" {
-			writeLabelled(b, "bug", fmt.Sprintf("%s (gyre list bugs %[1]s)", bugs))
-		}
-		advice := known.Bug{Scenario: cause.Scenario, Versions: cause.Versions(), Until: cause.Until, If: cause.If}
-		writeAdvice(b, &advice, c.Versions)
+		writeCauseAdvice(b, c, cause)
 	}
+}
+
+// unmentionedCauses returns the possible causes of the message c that the report has not mentioned yet. If the log
+// excludes all known causes, c has only a stand-in that says so, and that may be repeated.
+func (e *explainer) unmentionedCauses(c *oscillation.Clue) []message.Cause {
+	if c.Basis == message.Excluded {
+		return c.Causes
+	}
+	return slices.DeleteFunc(slices.Clone(c.Causes), func(cause message.Cause) bool { return e.mentioned[cause.Why] })
+}
+
+// writeCauseAdvice writes the bugs behind one cause of the message c, and advice on it. If c has several causes, it
+// writes the cause itself first, as an item of a list.
+func writeCauseAdvice(b *strings.Builder, c *oscillation.Clue, cause message.Cause) {
+	oneOfSeveral, mayHaveUnknownCauses := len(c.Causes) > 1, c.Basis == message.Possible
+	if oneOfSeveral {
+		writeParagraph(b, "- "+cause.Why, 2)
+	}
+	if bugs := strings.Join(cause.Bugs(), " "); bugs != "" {
+		writeLabelled(b, "bug", fmt.Sprintf("%s (gyre list bugs %[1]s)", bugs))
+	}
+	advice := known.Bug{Scenario: cause.Scenario, Versions: cause.Versions(), Until: cause.Until}
+	if oneOfSeveral || mayHaveUnknownCauses {
+		advice.If = cause.If // how to tell it from the other causes
+	}
+	writeAdvice(b, &advice, c.Versions)
 }
 
 // writeClueParagraph writes the paragraph that explains a diagnostic message of the log. It begins with lead, and why
@@ -209,17 +224,22 @@ func (e *explainer) takeConsequences(c *oscillation.Clue) (taken []*oscillation.
 
 // quoteClue quotes a message, and says how often it occurred and when, as in "3 times from 12:00:01 to 12:00:05".
 func quoteClue(c *oscillation.Clue) string {
-	times, when := "once", " at "
+	times := "once"
 	if c.Times > 1 {
-		times, when = cli.Plural(int(c.Times), "time"), " until "
-		if from := c.From.Format(c.Layout); !c.From.IsZero() && from != c.To.Format(c.Layout) {
-			when = " from " + from + " to "
-		}
+		times = cli.Plural(int(c.Times), "time")
 	}
-	if !c.To.IsZero() {
-		times += when + c.To.Format(c.Layout)
+	from, to := c.From.Format(c.Layout), c.To.Format(c.Layout)
+	var when string
+	switch {
+	case c.To.IsZero(): // The log has no times.
+	case c.Times <= 1:
+		when = " at " + to
+	case c.From.IsZero() || from == to:
+		when = " until " + to
+	default:
+		when = " from " + from + " to " + to
 	}
-	return fmt.Sprintf("%q, %s", cmp.Or(c.Quote, c.Text), times)
+	return fmt.Sprintf("%q, %s%s", cmp.Or(c.Quote, c.Text), times, when)
 }
 
 func writeParagraph(b *strings.Builder, text string, indent int) {

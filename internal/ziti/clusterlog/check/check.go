@@ -53,23 +53,33 @@ func Run(o Options, paths []string, stdin io.Reader, w, errs io.Writer) error {
 		return err
 	}
 	detector, err := c.newDetector()
+	if err != nil {
+		return err
+	}
+	if err := c.checkOptions(paths); err != nil {
+		return err
+	}
+	if c.Follow {
+		return c.follow(w, errs, stdin, paths, detector)
+	}
+	return c.checkOnce(w, errs, stdin, paths, detector)
+}
+
+// checkOptions returns a usage error if the options conflict with each other, or with the logs in paths.
+func (c *command) checkOptions(paths []string) error {
 	readsTwice := c.Reproduce != "" || c.HTML != ""
 	isStream := c.Follow || slices.ContainsFunc(paths, eventlog.IsStream)
 	switch {
-	case err != nil:
-		return err
 	case readsTwice && isStream:
 		return cli.Usage("--reproduce and --html read the log twice: they need complete files")
-	case c.Anonymous && c.Follow:
+	case c.Follow && c.Anonymous:
 		return cli.Usage("--anonymous cannot be combined with --follow")
 	case c.Follow && len(paths) > 1 && slices.Contains(paths, "-"):
 		return cli.Usage("--follow reads either standard input or files, not both")
-	case c.Follow:
-		return c.follow(w, errs, stdin, paths, detector)
-	case c.Listen != "" || c.State != "":
+	case !c.Follow && (c.Listen != "" || c.State != ""):
 		return cli.Usage("--listen and --state need --follow (see gyre check --help)")
 	}
-	return c.checkOnce(w, errs, stdin, paths, detector)
+	return nil
 }
 
 // newDetector returns a detector that is preloaded with the names from the --names file, unless output is

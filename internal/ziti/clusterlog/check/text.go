@@ -29,34 +29,22 @@ func (c *command) textReport(detector *oscillation.Detector, findings []oscillat
 	stillWrong := slices.ContainsFunc(nonSpins, func(f oscillation.Finding) bool { return f.StillMissingOrOrphaned() })
 
 	explainer := newExplainer(detector)
-	// The order matters: likelyCausesText uses up the log messages that explain a finding, and cluesText gets the rest.
+	// The order matters: likelyCausesText uses up the log messages that explain a finding, and the rest stand alone.
 	likelyCauses := explainer.likelyCausesText(nonSpins)
-	explanations := explainer.cluesText()
-	if explanations != "" && slices.ContainsFunc(log.Files, func(f *eventlog.File) bool { return f.Unnamed }) {
-		explanations = "\nThe text does not name OpenZiti. If one of its programs wrote it:\n" + explanations
-	}
+	messages := otherMessagesText(explainer, log)
 
-	// Write the headline.
 	hasChanges := detector.Seen.Creates+detector.Seen.Deletes > 0
-	onlyMessages := explanations != "" && len(findings) == 0 && !hasChanges && !log.Lost()
+	onlyMessages := messages != "" && len(findings) == 0 && !hasChanges && !log.Lost()
 	switch {
-	case len(spins) > 0 || stillWrong:
-		// The findings themselves are the headline.
-	case onlyMessages:
-		// The log has nothing but diagnostic messages, so they come first.
-		b.WriteString(strings.TrimPrefix(explanations, "\n"))
-		explanations = ""
+	case len(spins) > 0 || stillWrong: // These findings need no headline.
+	case onlyMessages: // They take the place of the headline, and are not repeated at the end.
+		b.WriteString(strings.TrimPrefix(messages, "\n"))
+		messages = ""
 	default:
 		b.WriteString(noOscillationText(detector, log) + "\n")
 	}
 
-	// Write the three groups of findings.
-	c.writeFindings(&b, spins)
-	if len(spins) > 0 {
-		b.WriteString("\n" + drawTimelines(detector, spins[:min(len(spins), findingsShown)],
-			min(cli.Width(cli.PageWidth), cli.PageWidth)))
-	}
-	b.WriteString(explainer.knownBugsText(spins))
+	c.writeSpins(&b, detector, explainer, spins)
 	if len(nonSpins) > 0 {
 		if b.Len() > 0 {
 			b.WriteString("\nMissing or left over:\n")
@@ -68,9 +56,33 @@ func (c *command) textReport(detector *oscillation.Detector, findings []oscillat
 		b.WriteString("\nReplaced for a reason, or only a few times:\n")
 		c.writeFindings(&b, explained)
 	}
-
-	c.writeLogRemarks(&b, detector, log, explanations, stillWrong)
+	c.writeLogRemarks(&b, detector, log, messages, stillWrong)
 	return b.String()
+}
+
+// otherMessagesText explains the diagnostic messages of the log that e has not used for a finding. It warns first if
+// they may come from a program other than OpenZiti.
+func otherMessagesText(e *explainer, log *eventlog.Log) string {
+	text := e.cluesText()
+	mayBeForeign := slices.ContainsFunc(log.Files, func(f *eventlog.File) bool { return f.Unnamed })
+	if text != "" && mayBeForeign {
+		return "\nThe text does not name OpenZiti. If one of its programs wrote it:\n" + text
+	}
+	return text
+}
+
+// writeSpins writes the oscillations, a timeline of the first ones, and the known bugs that they resemble.
+func (c *command) writeSpins(
+	b *strings.Builder, detector *oscillation.Detector, e *explainer, spins []oscillation.Finding,
+) {
+	if len(spins) == 0 {
+		return
+	}
+	c.writeFindings(b, spins)
+	shown := spins[:min(len(spins), findingsShown)]
+	width := min(cli.Width(cli.PageWidth), cli.PageWidth)
+	b.WriteString("\n" + drawTimelines(detector, shown, width))
+	b.WriteString(e.knownBugsText(spins))
 }
 
 // groupFindings sorts findings into three groups. spins are oscillations (a terminator created and deleted over and
@@ -102,9 +114,10 @@ func (c *command) writeLogRemarks(b *strings.Builder, detector *oscillation.Dete
 		b.WriteString("\n" + text)
 	}
 	b.WriteString(flappingText(detector))
-	// Advice on getting better logs is left out if a log without terminator changes has shown a problem anyway.
+	// Advise on getting better logs, unless a log without terminator changes has shown a problem anyway.
+	needsAdvice := detector.ShowsTerminators() || !stillWrong
 	for _, text := range []string{missingLogsText(detector), omissionsText(detector)} {
-		if text != "" && (!stillWrong || detector.ShowsTerminators()) {
+		if text != "" && needsAdvice {
 			b.WriteString("\n" + cli.Hang(text, min(cli.Width(cli.PageWidth), cli.PageWidth), 0))
 		}
 	}

@@ -70,50 +70,58 @@ func (c *timeParser) lineTime(line []byte) time.Time {
 // the uptime to it.
 func (c *timeParser) parseLine(line []byte) time.Time {
 	if m := timeField.FindSubmatch(line); m != nil {
-		// The expression has two alternatives, so one of the two groups is empty.
-		if at, err := parseTime(string(append(m[1], m[2]...))); err == nil {
+		if at, err := parseTime(eitherGroup(m)); err == nil {
 			return at.UTC()
 		}
 	}
 
-	// Look for a date and an uptime in the prefix, the text before the message.
-	head := line
+	prefix := line // the text before the message
 	if i := messageStart.FindIndex(line); i != nil {
-		head = line[:i[0]]
+		prefix = line[:i[0]]
 	}
-	at := parsePrefixTime(head)
-	m := uptime.FindSubmatch(head)
-	if m == nil {
-		return at
+	date := parsePrefixTime(prefix)
+	uptimeMatch := uptime.FindSubmatch(prefix)
+	if uptimeMatch == nil {
+		return date
 	}
-
-	// Without a date, the text before the uptime tells which program wrote the line. Each program has its own clock.
-	clock := c.clockFor("")
-	if at.IsZero() {
-		clock = c.clockFor(string(head[:bytes.Index(head, m[0])]))
-	}
-	seconds, _ := strconv.ParseFloat(string(append(m[1], m[2]...)), 64) // Again, one of the two groups is empty.
+	seconds, _ := strconv.ParseFloat(eitherGroup(uptimeMatch), 64)
 	uptimeNow := time.Duration(seconds * float64(time.Second))
-	// The SDK in C gives the date in its first message, "starting at (DATE)".
-	if m := startedAt.FindSubmatch(line); m != nil && at.IsZero() {
-		at = parsePrefixTime(m[1])
+
+	clock := c.clockFor("") // All lines with a date share this clock.
+	if date.IsZero() {
+		// Each program has its own clock, and the text before the uptime tells which one wrote the line.
+		program := prefix[:bytes.Index(prefix, uptimeMatch[0])]
+		clock = c.clockFor(string(program))
+		// The SDK in C gives the date in its first message, "starting at (DATE)".
+		if m := startedAt.FindSubmatch(line); m != nil {
+			date = parsePrefixTime(m[1])
+		}
 	}
-	return c.timeAtUptime(clock, uptimeNow, at)
+	return c.timeAtUptime(clock, uptimeNow, date)
 }
 
+// eitherGroup returns the text that an expression with two alternatives has captured. Each alternative has one group,
+// so the other group of match is empty.
+func eitherGroup(match [][]byte) string { return string(match[1]) + string(match[2]) }
+
 // timeAtUptime returns the time of a line that a program wrote at the given uptime. date is the line's own date, or the
-// zero time. It first updates the estimate in clock of when the program started, taking a falling uptime as a restart.
+// zero time. It first corrects clock.start, the estimate of when the program started.
 func (c *timeParser) timeAtUptime(clock *processClock, uptimeNow time.Duration, date time.Time) time.Time {
-	hasDate, restarted := !date.IsZero(), uptimeNow < clock.last-time.Second // A new program counts as restarted.
-	switch start := date.Add(-uptimeNow); {
-	// Without any date, assume that the new process goes on from the time of the previous line.
-	case !hasDate && restarted && !c.lastUndated.IsZero():
-		clock.start = c.lastUndated.Add(-uptimeNow)
-	// Small differences are ignored, because journald's prefix has only whole seconds.
-	case hasDate && start.Sub(clock.start).Abs() > 2*time.Second:
-		clock.start = start
+	if !date.IsZero() {
+		// The date shows the start. Small differences are ignored, because journald's prefix has only whole seconds.
+		const tolerance = 2 * time.Second
+		if start := date.Add(-uptimeNow); start.Sub(clock.start).Abs() > tolerance {
+			clock.start = start
+		}
+	} else {
+		// A falling uptime means a restart. Assume that the new process goes on from the time of the previous line.
+		restarted := uptimeNow < clock.last-time.Second // also true for a program's first line
+		if restarted && !c.lastUndated.IsZero() {
+			clock.start = c.lastUndated.Add(-uptimeNow)
+		}
 	}
 	clock.last = uptimeNow
+
 	at := clock.start.Add(uptimeNow)
 	if Undated(at) {
 		c.lastUndated = at

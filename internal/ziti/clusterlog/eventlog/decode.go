@@ -113,9 +113,11 @@ func (d *decoder) readTimestamp() string {
 	return d.readString()
 }
 
-// readField reads the value of the top-level field with the given name of a JSON event. For speed, it sets d.skip,
-// which ends the parsing of the line, as soon as the timestamp is known and the event has proved irrelevant to
-// terminators.
+// readField reads the value of the named top-level field of a JSON event.
+//
+// For speed, it ends the parsing of an irrelevant event by setting d.skip: an event of another namespace or of an
+// ignored type, or a change of a session. Fields come in any order and the timestamp is always needed, so each field
+// that may complete the picture makes that test.
 func (d *decoder) readField(name string) {
 	switch name {
 	case "namespace":
@@ -292,33 +294,42 @@ func (d *decoder) readSDKField(name string) {
 	}
 }
 
-// finish builds the Event from the fields that were read. It normalizes Entity and ID by kind, and returns
-// ErrInvalid if the timestamp or a field that the kind needs is missing.
+// finish builds the Event from the fields that were read. It returns ErrInvalid if the timestamp or a field that this
+// kind of event needs is missing. Of an event that is irrelevant to terminators it keeps only a few general fields.
 func (d *decoder) finish() (Event, error) {
 	e := &d.Event
 	e.Kind = kindOf(d.namespace, d.event)
-	at, err := parseTime(d.timestamp)
-	e.Time = at.UTC()
-	if clockNotSet := e.Time.Year() < 2000 || e.Time.Year() >= 2100; clockNotSet {
-		e.Time, err = time.Time{}, ErrInvalid
-	}
-	stoppedEarly := d.skip // the rest of the line was irrelevant, and has not been read
-	switch {
-	case d.namespace == "entityChange" && d.event == "" && !stoppedEarly:
+	var validTime bool
+	e.Time, validTime = parsePlausibleTime(d.timestamp)
+
+	readToEnd := !d.skip // Parsing stops early at a field that shows the event to be irrelevant.
+	if readToEnd && d.namespace == "entityChange" && d.event == "" {
 		return Event{}, fmt.Errorf("%w: it has no type", ErrInvalid)
-	// An irrelevant event, such as a client's session for dialing, needs no valid timestamp.
-	case e.Kind == Ignored || d.dialSession:
+	}
+	if e.Kind == Ignored || d.dialSession { // These need no valid timestamp.
 		return Event{Time: e.Time, Controller: e.Controller}, nil
-	case err != nil:
+	}
+	if !validTime {
 		return Event{}, fmt.Errorf("%w: timestamp %q", ErrInvalid, d.timestamp)
-	case stoppedEarly:
+	}
+	if !readToEnd {
 		return Event{Kind: e.Kind, Time: e.Time, Controller: e.Controller, Entity: e.Entity}, nil
 	}
-
 	if err := e.normalizeSubject(); err != nil {
 		return Event{}, err
 	}
 	return *e, nil
+}
+
+// parsePlausibleTime parses the timestamp of an event, in UTC. A year outside 2000 to 2099 comes from a clock that was
+// not set, and gives the zero time and false.
+func parsePlausibleTime(timestamp string) (at time.Time, ok bool) {
+	at, err := parseTime(timestamp)
+	at = at.UTC()
+	if at.Year() < 2000 || at.Year() >= 2100 {
+		return time.Time{}, false
+	}
+	return at, err == nil
 }
 
 // normalizeSubject sets e.Entity and e.ID to the type and id of what the event is about, which each kind of event gives

@@ -109,17 +109,7 @@ func (u *unknownLines) quotes(least severity) (texts []string) {
 // excerpt returns a line's message without its time, level and source, followed by the value of its error field.
 // The result is cut to excerptMax characters.
 func excerpt(line []byte) string {
-	text := strings.TrimSpace(string(line))
-	if bytes.Contains(line, []byte(`msg="`)) || bytes.Contains(line, []byte(`"msg":`)) {
-		text = messageText(line)
-	}
-	// The message starts after the preamble (time, level and source), at a panic's prefix, or after a field list ending in
-	// "]} ", whichever is last. The "} " of that ending is trimmed below.
-	afterPreamble, afterFields := len(preamble.FindString(text)), strings.LastIndex(text, "]} ")+1
-	text = text[max(afterPreamble, strings.Index(text, message.Panic), afterFields):]
-	// In docker's JSON files the message ends with an escaped newline and a quote.
-	text, _, _ = strings.Cut(strings.TrimPrefix(text, "} "), `\n"`)
-
+	text := bareMessage(line)
 	if m := errorField.FindSubmatch(line); m != nil {
 		// The expression has a group for each log format, and only one of them has matched.
 		if why := string(bytes.Join(m[1:], nil)); !strings.Contains(text, why) {
@@ -130,4 +120,23 @@ func excerpt(line []byte) string {
 		text = string(letters[:excerptMax]) + "..."
 	}
 	return strings.TrimSpace(text)
+}
+
+// bareMessage returns the message of a log line, without what the logger has put around it.
+func bareMessage(line []byte) string {
+	text := strings.TrimSpace(string(line))
+	if hasMsgField := bytes.Contains(line, []byte(`msg="`)) || bytes.Contains(line, []byte(`"msg":`)); hasMsgField {
+		text = messageText(line)
+	}
+
+	// The message begins at the last of these offsets. One that does not apply is at most 0.
+	afterPreamble := len(preamble.FindString(text))     // time, level and source
+	atPanic := strings.Index(text, message.Panic)       // the prefix of a panic, which is kept
+	atFieldsBrace := strings.LastIndex(text, "]} ") + 1 // the closing brace in "{a=[1] b=[2]} message"
+	text = text[max(afterPreamble, atPanic, atFieldsBrace):]
+	text = strings.TrimPrefix(text, "} ")
+
+	// In docker's JSON files the message ends with an escaped newline and a quote.
+	text, _, _ = strings.Cut(text, `\n"`)
+	return text
 }

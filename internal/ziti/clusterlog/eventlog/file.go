@@ -224,16 +224,9 @@ func (f *File) updateResumeOffset() {
 // scanLine handles a line that is not a plain JSON event. It tries the line as CSV, as text with embedded events
 // and as a text log, and queues the events that it finds. A line without any is counted as bad.
 func (f *File) scanLine(line []byte) {
-	switch {
-	case f.csv == nil: // no CSV header has been seen yet
-		f.csv = parseCSVHeader(line)
-		if f.csv != nil {
-			return
-		}
-	case !f.line.continuation: // Below a CSV header, a row is converted to JSON and scanned like any other line.
-		if text := f.csv.rowToJSON(line); text != nil {
-			line = text
-		}
+	line, isHeader := f.convertCSV(line)
+	if isHeader {
+		return
 	}
 
 	// Look for embedded events. An object that an earlier line left open may continue here.
@@ -241,20 +234,37 @@ func (f *File) scanLine(line []byte) {
 	if worthScanning || f.scanner.inProgress() {
 		f.feedScanner(line)
 	}
+	hasEmbeddedEvent := f.line.hadEvent
 
 	// If there are none, try the line as part of a text log.
 	isZiti := false
-	if f.line.isWhole() && !f.line.hadEvent {
+	if !hasEmbeddedEvent && f.line.isWhole() {
 		f.pending, isZiti = f.text.parseLine(line)
 		f.Ordinary = f.Ordinary || isZiti // Remember that the file has lines of OpenZiti's text log.
 	}
-	// The line is not bad if it has yielded an event, or if more of it is still to come.
-	if f.line.hadEvent || f.line.hasMore || len(f.pending) > 0 {
+	hasTextEvent := len(f.pending) > 0
+
+	if hasEmbeddedEvent || hasTextEvent || f.line.hasMore { // The rest of a long line may still have an event.
 		return
 	}
 	if reason, lost := f.line.classify(line, worthScanning, isZiti, f.scanner); reason != nil {
 		f.countBad(reason, f.Lines, lost)
 	}
+}
+
+// convertCSV handles a log that was exported as CSV. If line is the header, it remembers the columns and sets isHeader.
+// If line is a row with an event, it returns the event as JSON. Any other line is returned unchanged.
+func (f *File) convertCSV(line []byte) (converted []byte, isHeader bool) {
+	if f.csv == nil {
+		f.csv = parseCSVHeader(line)
+		return line, f.csv != nil
+	}
+	if beginsRow := !f.line.continuation; beginsRow {
+		if event := f.csv.rowToJSON(line); event != nil {
+			return event, false
+		}
+	}
+	return line, false
 }
 
 // feedScanner searches a line, or a chunk of one, for JSON events that are embedded in other text. Those that are found
@@ -340,14 +350,16 @@ func (f *File) setNext(next *Event) {
 	f.Events++
 }
 
-// countBad counts a bad line under the sentinel error that err wraps. lost means that it may have held a relevant
-// event.
+// countBad counts a line that could not be read because of err. f.Bad groups such lines by the sentinel error that err
+// wraps and by lost, which says that the line may have held a relevant event. A group keeps the number of its first
+// line.
 func (f *File) countBad(err error, line uint64, lost bool) {
 	i := slices.IndexFunc(f.Bad, func(b Bad) bool { return errors.Is(err, b.Reason) && b.Lost == lost })
 	if i >= 0 {
 		f.Bad[i].Lines++
 		return
 	}
+	// This is the first line of its group. Find the sentinel error.
 	for _, reason := range []error{
 		ErrForeign, ErrBroken, ErrInvalid, ErrLong, ErrForm, ErrHushed, ErrSilent, ErrList, ErrUndated, ErrBackwards,
 	} {

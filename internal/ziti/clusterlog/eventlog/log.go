@@ -89,18 +89,26 @@ func (l *Log) addPaths(names []string) {
 			l.addFile(name, fromDir)
 		}
 	}
+	l.dropUndatedFiles()
+}
 
-	// l.mergeHeap holds the files that have events, and f.next is a file's first event.
-	hasDates := func(f *File) bool { return !Undated(f.next.Time) }
-	if slices.ContainsFunc(l.mergeHeap, hasDates) {
-		l.mergeHeap = slices.DeleteFunc(l.mergeHeap, func(f *File) bool {
-			if Undated(f.next.Time) {
-				const line, mayHaveLostEvents = 1, false
-				f.countBad(ErrUndated, line, mayHaveLostEvents)
-			}
-			return Undated(f.next.Time)
-		})
+// dropUndatedFiles takes the files whose timestamps have no dates out of the merge, and notes that in each of them.
+// It does nothing if no file has dates, since all times are then comparable.
+func (l *Log) dropUndatedFiles() {
+	hasDates := func(f *File) bool { return !Undated(f.next.Time) } // f.next is the file's first event
+	if !slices.ContainsFunc(l.mergeHeap, hasDates) {
+		return
 	}
+	var dated fileHeap
+	for _, f := range l.mergeHeap {
+		if hasDates(f) {
+			dated = append(dated, f)
+		} else {
+			const line, mayHaveLostEvents = 1, false
+			f.countBad(ErrUndated, line, mayHaveLostEvents)
+		}
+	}
+	l.mergeHeap = dated
 }
 
 // addDir adds the regular files below root. It skips symbolic links, which usually point to a file in the same
@@ -110,7 +118,8 @@ func (l *Log) addDir(root string) {
 		if err != nil {
 			l.Files = append(l.Files, &File{Name: path, Err: err})
 		} else if d.Type().IsRegular() {
-			l.addFile(path, true)
+			const fromDir = true
+			l.addFile(path, fromDir)
 		}
 		return nil
 	})
@@ -120,9 +129,7 @@ func (l *Log) addDir(root string) {
 }
 
 // addFile adds a file to the log, whose files are merged by time. It reads the first event to learn when the file
-// begins, and then closes the file until its turn comes, because a log may have hundreds. fromDir says that the file
-// was found in a directory, and so may be no log at all. If such a file has no events, it is only listed in l.Passed,
-// as skipped.
+// begins. fromDir says that the file was found in a directory, and so may be no log at all.
 func (l *Log) addFile(name string, fromDir bool) {
 	if l.follow.unchanged(name) { // The log is followed, and the file has nothing new.
 		return
@@ -133,14 +140,8 @@ func (l *Log) addFile(name string, fromDir bool) {
 		l.Files = append(l.Files, f)
 		return
 	}
-	hasEvent := f.read()
-	if !hasEvent {
-		f.saveOffset()            // If the log is followed, the next poll resumes from here.
-		if fromDir && !f.Lost() { // A file whose events could not be read must be reported.
-			l.Passed = append(l.Passed, name)
-		} else {
-			l.Files = append(l.Files, f)
-		}
+	if hasEvent := f.read(); !hasEvent {
+		l.addEventless(f)
 		return
 	}
 
@@ -149,12 +150,28 @@ func (l *Log) addFile(name string, fromDir bool) {
 		f.sort() // This reads all its events into memory.
 	case IsStream(name): // A pipe cannot be read twice, so it stays open.
 	default:
-		f.close()
-		// Keep only the first event's time, which positions the file in the merge.
-		*f = File{Name: name, fromDir: fromDir, follow: l.follow, next: Event{Time: f.next.Time}}
+		f.closeUntilItsTurn()
 	}
 	l.Files = append(l.Files, f)
 	l.mergeHeap = append(l.mergeHeap, f)
+}
+
+// addEventless lists a file that has been read to its end without yielding an event. One that was merely found in a
+// directory is listed as skipped, unless it seems to have events that could not be read.
+func (l *Log) addEventless(f *File) {
+	f.saveOffset() // If the log is followed, the next poll resumes from here.
+	if f.fromDir && !f.Lost() {
+		l.Passed = append(l.Passed, f.Name)
+	} else {
+		l.Files = append(l.Files, f)
+	}
+}
+
+// closeUntilItsTurn closes the file, because a log may have hundreds. Of what was read it keeps only the time of the
+// first event, which tells the merge when to open the file again.
+func (f *File) closeUntilItsTurn() {
+	f.close()
+	*f = File{Name: f.Name, fromDir: f.fromDir, follow: f.follow, next: Event{Time: f.next.Time}}
 }
 
 // Lost reports whether events that may matter could not be read.

@@ -46,18 +46,23 @@ func (s *textParser) noteTime(line []byte) {
 	}
 }
 
-// mayHaveTime reports whether a line begins like an uptime, or has a time of day. The lines of a stack trace have
-// neither.
+// mayHaveTime cheaply tests whether a line may carry a time: it has a time of day, or begins like the uptime in
+// "[ 12.345]". The lines of a stack trace do neither.
 func mayHaveTime(line []byte) bool {
+	return hasTimeOfDay(line) || bytes.HasPrefix(line, []byte("["))
+}
+
+// hasTimeOfDay reports whether text has two digits between colons, like the minutes in 12:34:56.
+func hasTimeOfDay(text []byte) bool {
 	isDigit := func(b byte) bool { return '0' <= b && b <= '9' }
-	for rest := line; ; {
-		i := bytes.IndexByte(rest, ':')
-		if i < 0 || i+3 >= len(rest) {
-			return bytes.HasPrefix(line, []byte("["))
+	for {
+		_, after, found := bytes.Cut(text, []byte(":"))
+		if !found || len(after) < len("34:") {
+			return false
 		}
-		if isDigit(rest[i+1]) && isDigit(rest[i+2]) && rest[i+3] == ':' {
+		if isDigit(after[0]) && isDigit(after[1]) && after[2] == ':' {
 			return true
 		}
-		rest = rest[i+1:]
+		text = after
 	}
 }

@@ -201,54 +201,59 @@ func (f *scanner) scanString() bool {
 		return true
 	}
 	f.pos += i + 1
-	isQuote, more := f.buf[f.pos-1] == '"', f.pos < len(f.buf)
-	csvEscape := f.quote == doubled && isQuote && more && f.buf[f.pos] == '"'
-	backslashEscape := f.quote != doubled && !isQuote && more
+	isQuote, hasNext := f.buf[f.pos-1] == '"', f.pos < len(f.buf)
+	isCSV := f.quote == doubled // In CSV a quote is escaped by doubling it, and a backslash is an ordinary character.
 	switch {
-	case csvEscape || backslashEscape:
-		f.pos++ // Skip the escaped character.
+	case isQuote && isCSV && hasNext && f.buf[f.pos] == '"':
+		f.pos++ // Skip the second quote.
 	case isQuote:
 		f.endString(f.pos - 1)
-	case f.quote != doubled: // the input ends with a backslash: read it again when there is more
+	case isCSV: // an ordinary backslash
+	case hasNext:
+		f.pos++ // Skip the character that the backslash escapes.
+	default: // The input ends with the backslash, so read that again when there is more.
 		f.pos--
 		return false
 	}
 	return true
 }
 
-// endString handles a quoted string whose text ends at offset end of the buffer. If it is the key "namespace", which
-// every OpenZiti event has, the enclosing object is marked as an event. If the string may itself hold events, it is
-// decoded and passed to the inner scanner.
+// endString handles a quoted string whose text ends at offset end of the buffer. A string matters because events may be
+// quoted within it, or because it is the key that marks its object as an event.
 func (f *scanner) endString(end int) {
 	text, quote := f.buf[f.begin:end], f.quote
 	f.quote = unquoted
-	if quote != jsonString {
-		// The text was quoted outside any object, so no later string continues it. Scan it, and then abandon what it has
-		// left open, which may add lost events.
-		f.key = ""
-		f.scanNested(unescape(text, quote))
-		f.inner.reset()
-		f.collectInner()
+	if insideObject := quote == jsonString; insideObject {
+		f.handleJSONString(text)
 		return
 	}
-	// A short string may turn out to be a key, when a colon follows.
+	// No later string continues one outside all objects. Scan it for events, and count those left open as lost.
+	f.key = ""
+	f.scanNested(unescape(text, quote))
+	f.inner.reset()
+	f.collectInner()
+}
+
+// handleJSONString handles a key or a string value of a JSON object. The key "namespace", which every OpenZiti event
+// has, marks the object as an event. A value that may hold events is decoded and scanned for them.
+func (f *scanner) handleJSONString(text []byte) {
 	const keyMax = 64
 	mayBeKey := len(text) < keyMax
 	if mayBeKey {
-		f.lastString = string(text)
+		f.lastString = string(text) // It becomes f.key if a colon follows.
 	}
+	isNamespaceKey := mayBeKey && bytes.HasSuffix(text, namespace) // A flattened key has a prefix, as in "log.namespace".
 	// A log collector may split an event over several of its own records, each with a part of it under the same key.
 	continuesEarlierRecord := f.key != "" && f.innerKey == f.key && f.inner.inProgress()
-	isNamespaceKey := mayBeKey && bytes.HasSuffix(text, namespace) // A flattened key has a prefix, as in "log.namespace".
 	switch {
 	case isNamespaceKey && len(f.open) > 0:
-		if o := &f.open[len(f.open)-1]; !o.event {
-			o.event = true
+		if innermost := &f.open[len(f.open)-1]; !innermost.event {
+			innermost.event = true
 			f.openEvents++
 		}
 	case bytes.Contains(text, namespace), continuesEarlierRecord:
-		f.scanNested(unescape(text, quote))
-	case bytes.HasPrefix(text, base64Event): // an event encoded in base64
+		f.scanNested(unescape(text, jsonString))
+	case bytes.HasPrefix(text, base64Event):
 		f.scanNested(fromBase64(text))
 	}
 }

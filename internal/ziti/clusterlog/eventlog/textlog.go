@@ -109,40 +109,48 @@ func (s *textParser) expireHeld() {
 	}
 }
 
-// stamp gives events the time of their line, and marks them as coming from a text log.
+// stamp gives events the time of their line, marks them as coming from a text log (Spoken), and returns them. It also
+// extends the period that the log covers to that time.
 func (s *textParser) stamp(events []Event, line []byte) []Event {
 	if len(events) == 0 {
 		return nil
 	}
 	at := s.clock.lineTime(line)
 	s.period.Add(at)
-	s.lastTimed = s.lastTimed[:0]
+	s.lastTimed = s.lastTimed[:0] // The line that was kept in case it ends the period is not the last one.
 	for i := range events {
 		events[i].Time, events[i].Spoken = at, true
 	}
 	return events
 }
 
-// noteUnexplained handles a line of a text log that yielded no event, and keeps it to be quoted in the report.
+// noteUnexplained handles a line of a text log that yielded no event. It keeps the line to be quoted in the report, and
+// notes its time, which counts towards the period that the log covers.
 func (s *textParser) noteUnexplained(line []byte) {
-	// This line gives the program's start time. Parsing it sets the clock for later lines, which may have only an uptime.
+	// A program's first line gives its start time. Parsing it sets the clock for later lines, which may have only an
+	// uptime.
 	if bytes.Contains(line, []byte("starting at (")) {
 		s.clock.lineTime(line)
 	}
-	// The line may have a known diagnostic message (a clue) that was passed over because other programs write it too. Hold
-	// that back in s.held, in case a later line shows that the log is from OpenZiti.
-	var clue []Event
-	if !s.isZiti {
-		const assumeZiti = true
-		clue = s.stamp(s.findClue(line, assumeZiti), line)
-	}
-	if s.held == nil {
-		s.heldSince = s.lines
-	}
-	s.held = append(s.held, clue...)
-	isHeld := clue != nil
+	isHeld := s.holdAmbiguousMessage(line)
 	s.unknown.add(line, isHeld)
 	s.noteTime(line)
+}
+
+// holdAmbiguousMessage looks in line for a known message that both OpenZiti and other programs write, and reports
+// whether there is one. The message waits in s.held until a later line shows that the log is from OpenZiti. If that is
+// known already, such messages have become events at once, and there is nothing to hold.
+func (s *textParser) holdAmbiguousMessage(line []byte) bool {
+	if s.held == nil {
+		s.heldSince = s.lines // The wait is counted from the first message that is held.
+	}
+	if s.isZiti {
+		return false
+	}
+	const assumeZiti = true
+	events := s.stamp(s.findClue(line, assumeZiti), line)
+	s.held = append(s.held, events...)
+	return events != nil
 }
 
 // releaseHeld returns the messages that were held back. Their lines no longer count as unknown.
@@ -254,36 +262,41 @@ func (s *textParser) terminatorEvents(line []byte) (events []Event) {
 	}
 	id := fieldValue(line, "terminatorId", "terminator")
 	t := Terminator{Service: fieldValue(line, "serviceId", "service"), Router: fieldValue(line, "routerId")}
-	t.Called = fieldValue(line, "service") // the service's name
-	// messageEvents has a template event for each message that reports a create or a delete.
-	e, reportsChange := messageEvents[messageText(line)]
-	if id != "" && t.Service == "" {
-		t.Service = s.services[id]
-	} else if id != "" && !reportsChange {
-		s.rememberService(id, t.Service)
-	}
+	t.Called = fieldValue(line, "service")               // the service's name
+	e, reportsChange := messageEvents[messageText(line)] // e is a template for the events
+	namesTerminator, namesService := id != "", t.Service != ""
 	if !reportsChange {
+		if namesTerminator && namesService {
+			s.rememberService(id, t.Service)
+		}
 		return nil
 	}
+	if namesTerminator && !namesService {
+		t.Service = s.services[id]
+	}
 
-	e.Entity = Terminators
-	inLine := func(part []byte) bool { return bytes.Contains(line, part) }
 	// Unless the router's built-in tunneler wrote the line, it does not say which program hosts the service.
+	inLine := func(part []byte) bool { return bytes.Contains(line, part) }
 	if e.Kind == TerminatorCreated && !slices.ContainsFunc(tunnelerMarkers, inLine) {
 		t.Host = AnyProgram
 	}
-	// The message for a batch has a list of ids instead of one.
-	ids := []string{id}
-	if m := matchIfContains(line, "terminatorIds", terminatorIDs); m != nil {
-		ids = strings.FieldsFunc(string(m[1]), func(r rune) bool { return strings.ContainsRune(`", `, r) })
-	}
-	for _, id := range ids {
-		e.ID, e.Terminator = id, t
+	e.Entity, e.Terminator = Terminators, t
+	for _, id := range batchIDsOr(line, id) {
 		if id != "" {
+			e.ID = id
 			events = append(events, e)
 		}
 	}
 	return events
+}
+
+// batchIDsOr returns the ids that line lists if it is about a batch of terminators, and otherwise just single.
+func batchIDsOr(line []byte, single string) []string {
+	m := matchIfContains(line, "terminatorIds", terminatorIDs)
+	if m == nil {
+		return []string{single}
+	}
+	return strings.FieldsFunc(string(m[1]), func(r rune) bool { return strings.ContainsRune(`", `, r) })
 }
 
 // rememberService records the service of a terminator for later messages that omit it, unless the table is full.

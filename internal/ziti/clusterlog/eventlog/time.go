@@ -1,6 +1,7 @@
 package eventlog
 
 import (
+	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
@@ -22,19 +23,33 @@ func parseTime(text string) (time.Time, error) {
 		return at, nil
 	}
 	if m := looseTime.FindStringSubmatch(strings.TrimSpace(text)); m != nil {
-		// Rewrite the time in RFC 3339. Group 6 is a name for UTC, which is the default anyway.
-		date, clock, fraction := strings.Join(m[1:4], "-"), m[4], m[5]+"0" // the 0 keeps the fraction from being empty
-		offsetHours, offsetMinutes := m[7], (m[8] + "00")[:2]
-		zone := "Z"
-		if offsetHours != "" {
-			zone = offsetHours + ":" + offsetMinutes
-		}
-		return time.Parse(time.RFC3339, date+"T"+clock+"."+fraction+zone)
+		return time.Parse(time.RFC3339, looseToRFC3339(m))
 	}
 	if m := unixTime.FindStringSubmatch(text); m != nil {
-		const digits = 19 // A time in nanoseconds has this many, so padding converts from any unit.
-		nanoseconds, err := strconv.ParseInt((m[1] + m[2] + strings.Repeat("0", digits))[:digits], 10, 64)
-		return time.Unix(0, nanoseconds), err
+		whole, fraction := m[1], m[2]
+		return parseUnixTime(whole + fraction)
 	}
-	return time.Parse("Jan 2, 2006 @ 15:04:05", text) // Kibana
+	const kibanaLayout = "Jan 2, 2006 @ 15:04:05"
+	return time.Parse(kibanaLayout, text)
+}
+
+// looseToRFC3339 rewrites a time in RFC 3339, given the groups with which looseTime has matched it. A time without an
+// offset is in UTC.
+func looseToRFC3339(groups []string) string {
+	date, clock := strings.Join(groups[1:4], "-"), groups[4]
+	fraction := groups[5] + "0" // The 0 keeps it from being empty.
+	zone := "Z"
+	if hours, minutes := groups[7], groups[8]; hours != "" {
+		zone = hours + ":" + cmp.Or(minutes, "00")
+	}
+	return date + "T" + clock + "." + fraction + zone
+}
+
+// parseUnixTime parses the digits of a Unix time in any unit from seconds to nanoseconds. Present-day times have 19
+// digits in nanoseconds, so padding or cutting to that length converts from any unit.
+func parseUnixTime(digits string) (time.Time, error) {
+	const length = 19
+	padded := digits + strings.Repeat("0", length)
+	nanoseconds, err := strconv.ParseInt(padded[:length], 10, 64)
+	return time.Unix(0, nanoseconds), err
 }

@@ -40,48 +40,61 @@ type wrapping struct {
 }
 
 // detectWrapping infers from the beginning of a text log whether and how a terminal or mail program wrapped its long
-// lines. It returns nil unless the lines that continue an entry outnumber those that neither begin nor continue one by
-// more than ten to one. It also returns nil for JSON event logs, which the scanner reassembles.
+// lines. It returns nil if they are not wrapped, and for JSON event logs, which the scanner reassembles.
 func detectWrapping(text []byte) *wrapping {
 	text = text[:min(len(text), sampleMax)]
-	if bytes.Contains(text, namespace) {
+	if isEventLog := bytes.Contains(text, namespace); isEventLog {
 		return nil
 	}
 	lines := slices.Collect(bytes.Lines(text))
-	w := &wrapping{}
-	if len(lines) > 0 {
-		// A quotation mark such as "> " counts only if every line starts with it.
-		w.mark = quoteMarks.Find(lines[0])
-	}
-	if slices.ContainsFunc(lines, func(line []byte) bool { return !bytes.HasPrefix(line, w.mark) }) {
-		w.mark = nil
-	}
-
-	// Find the width, and the pattern with which this log's entries begin.
-	for i, line := range lines {
-		lines[i] = w.stripMarks(line)
+	w := &wrapping{mark: commonQuoteMark(lines)}
+	for i := range lines {
+		lines[i] = w.stripMarks(lines[i])
 		w.width = max(w.width, utf8.RuneCount(lines[i]))
 		if w.width > widthMax {
 			return nil
 		}
-		for _, head := range entryStarts {
-			if w.entryStart == nil && head.Match(lines[i]) {
-				w.entryStart = head
-			}
-		}
 	}
+	w.entryStart = findEntryStart(lines)
 	if w.entryStart == nil || w.width < widthMin {
 		return nil
 	}
 
-	wrapped, full, others := w.classifyLines(lines)
-	// Wrapping is hard (at a fixed column, even within words) if most wrapped lines fill the width.
-	w.hard = full*2 > wrapped
+	continuations, afterFullLine, unexplained := w.classifyLines(lines)
 	// One continuation proves nothing: whatever follows the longest line looks like one.
-	if wrapped < 2 || wrapped <= others*10 {
+	if convincing := continuations >= 2 && continuations > 10*unexplained; !convincing {
 		return nil
 	}
+	// Wrapping is hard (at a fixed column, even within words) if most wrapped lines fill the width.
+	w.hard = afterFullLine*2 > continuations
 	return w
+}
+
+// commonQuoteMark returns the quotation mark, such as "> ", with which all lines begin, or nil.
+func commonQuoteMark(lines [][]byte) []byte {
+	if len(lines) == 0 {
+		return nil
+	}
+	mark := quoteMarks.Find(lines[0])
+	for _, line := range lines {
+		if !bytes.HasPrefix(line, mark) {
+			return nil
+		}
+	}
+	return mark
+}
+
+// findEntryStart returns the pattern with which a log's entries begin, judging by the first of its lines that matches
+// one of entryStarts. It returns nil if none does.
+func findEntryStart(lines [][]byte) *regexp.Regexp {
+	for _, line := range lines {
+		for _, pattern := range entryStarts {
+			if pattern.Match(line) {
+				return pattern
+			}
+		}
+	}
+	return nil
 }
 
 // classifyLines gathers the evidence that a text log was wrapped at w.width. wrapped counts the lines that continue the

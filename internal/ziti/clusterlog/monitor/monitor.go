@@ -90,13 +90,24 @@ func (m *Monitor) Tick() {
 // evaluate raises alarms for new findings and clears those that have ended, as of the log time now. It sends the
 // notices sorted by name. m.lock must be held.
 func (m *Monitor) evaluate(now time.Time) {
-	since := m.evaluatedAt.Add(-evaluateEvery) // clocks differ, so events may come late
-	// Time went backwards, so consider all oscillations rather than only recent ones.
-	if now.Before(m.evaluatedAt) {
-		since = time.Time{}
-	}
+	notices := m.raiseAlarms(now)
+	notices = append(notices, m.clearAlarms(now)...)
 	m.evaluatedAt = now
-	var notices []Notice
+
+	slices.SortFunc(notices, func(a, b Notice) int {
+		return strings.Compare(a.Finding.Names.String(), b.Finding.Names.String())
+	})
+	for _, n := range notices {
+		if isNewOscillation := !n.Cleared && n.Finding.Oscillates(); isNewOscillation {
+			m.counts.alarms++
+		}
+		m.notify(n)
+	}
+}
+
+// raiseAlarms stores the violations that are going on at the log time now in m.alarms, and returns a notice for each
+// one that had no alarm yet.
+func (m *Monitor) raiseAlarms(now time.Time) (notices []Notice) {
 	raise := func(f oscillation.Finding) {
 		a := alarm{f.Place, f.Verdict.Property}
 		if _, known := m.alarms[a]; !known {
@@ -105,6 +116,11 @@ func (m *Monitor) evaluate(now time.Time) {
 		m.alarms[a] = f
 	}
 
+	// Only oscillations that went on since the last evaluation matter, with a margin because clocks differ.
+	since := m.evaluatedAt.Add(-evaluateEvery)
+	if wentBackwards := now.Before(m.evaluatedAt); wentBackwards {
+		since = time.Time{}
+	}
 	for f := range m.detector.Oscillating(since) {
 		if !hasEnded(&f, now) {
 			raise(f)
@@ -115,6 +131,11 @@ func (m *Monitor) evaluate(now time.Time) {
 			raise(f)
 		}
 	}
+	return notices
+}
+
+// clearAlarms removes the alarms whose findings have ended by the log time now, and returns a notice for each.
+func (m *Monitor) clearAlarms(now time.Time) (notices []Notice) {
 	for a, f := range m.alarms {
 		if hasEnded(&f, now) {
 			delete(m.alarms, a)
@@ -122,16 +143,7 @@ func (m *Monitor) evaluate(now time.Time) {
 			notices = append(notices, Notice{At: now, Cleared: true, Finding: f})
 		}
 	}
-
-	slices.SortFunc(notices, func(a, b Notice) int {
-		return strings.Compare(a.Finding.Names.String(), b.Finding.Names.String())
-	})
-	for _, n := range notices {
-		if !n.Cleared && n.Finding.Oscillates() {
-			m.counts.alarms++
-		}
-		m.notify(n)
-	}
+	return notices
 }
 
 // hasEnded reports whether a finding is over. While a terminator is missing or orphaned, the To of its finding

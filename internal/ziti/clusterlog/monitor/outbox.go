@@ -77,38 +77,46 @@ func (t *Outbox) FlushIfDue(m *Monitor, read map[uint64]int64) {
 	}
 }
 
-// Save saves the state of the monitor m and the read offsets of its logs, then prints the pending alarm lines. For each
-// printed line it appends a mark to the state file, so that a restart does not print the line again. After a write
-// error, such as a full disk, it warns and retries on the next call. It exits if the output pipe is closed.
+// Save saves the state of the monitor m and the read offsets of its logs, and then prints the pending alarm lines.
+// After a write error, such as a full disk, it warns, and the next call tries again.
 func (t *Outbox) Save(m *Monitor, read map[uint64]int64) {
-	lines, marks := t.pending(), io.Discard
+	lines, marks := t.pending(), io.Discard // Without a state file there is nowhere to mark a line as printed.
 	var err error
 	if t.statePath != "" {
-		var file *os.File
-		if lines, file, err = t.writeState(m, read); err == nil {
-			defer file.Close()
-			marks = file
+		var stateFile *os.File
+		lines, stateFile, err = t.writeState(m, read)
+		if err == nil {
+			defer stateFile.Close()
+			marks = stateFile
 		}
 	}
-	t.flushed = time.Now()
-	t.saved = t.flushed
+	now := time.Now()
+	t.flushed, t.saved = now, now
 
+	if printErr := t.printLines(lines, marks); printErr != nil {
+		err = printErr
+	}
+	t.warn(err) // A nil error lets the next failure be reported again.
+}
+
+// printLines prints lines, which are the first of the pending ones, and removes what it has printed from those. For
+// each line it writes a mark to marks, so that a restart does not print the line again. It exits if the output pipe is
+// closed.
+func (t *Outbox) printLines(lines []string, marks io.Writer) error {
 	for _, line := range lines {
-		n, writeErr := io.WriteString(t.out, line)
-		if errors.Is(writeErr, syscall.EPIPE) {
+		n, err := io.WriteString(t.out, line)
+		if errors.Is(err, syscall.EPIPE) {
 			cli.Terminate(cli.ClosedPipe)
 		}
-		if writeErr != nil {
-			// Keep the unwritten part of the line for the retry.
-			t.trimFirst(line[n:])
-			err = writeErr
-			break
+		if err != nil {
+			t.trimFirst(line[n:]) // Keep the unwritten part for the retry.
+			return err
 		}
 		io.WriteString(marks, printedMark)
-		// Nothing is left of the line, so drop it from the pending ones.
-		t.trimFirst("")
+		const nothingLeft = ""
+		t.trimFirst(nothingLeft)
 	}
-	t.warn(err)
+	return nil
 }
 
 // writeState atomically replaces the state file. It returns the pending lines that the state includes, and the

@@ -202,30 +202,35 @@ func (d *Detector) routerEvent(router string, e *eventlog.Event) {
 }
 
 // applyChange applies a create, update or delete of a terminator to the detector's table of existing terminators
-// (Rows). A change that arrives after a newer one is only counted, and a create that another controller already
-// reported is ignored.
+// (Rows). A create or delete that arrives after a newer change is only counted.
 func (d *Detector) applyChange(e *eventlog.Event, kind eventlog.Kind) {
 	place := d.placeOf(e)
-	stale := place.isStale(e)
+	overtaken := place.isStale(e)
 	switch {
-	case stale && kind == eventlog.Created:
+	case kind == eventlog.Created && overtaken:
 		d.Seen.Creates++
-	case stale && kind == eventlog.Deleted:
-		d.Seen.Deletes++
 	case kind == eventlog.Created:
-		existing := d.Rows[e.ID]
-		if existing != nil && !existing.Created.IsZero() {
-			return // another controller said so already
-		}
-		if existing != nil { // it was taken for preexisting, because a controller with a skewed clock mentioned it first
-			place.Rows--
-		}
-		d.onCreate(place, e)
-	case kind == eventlog.Updated:
-		d.addPreexisting(place, e)
+		d.createOnce(place, e)
+	case kind == eventlog.Deleted && overtaken:
+		d.Seen.Deletes++
 	case kind == eventlog.Deleted:
 		d.onDelete(place, e)
+	case kind == eventlog.Updated: // It only shows that the terminator exists, perhaps since before the log.
+		d.addPreexisting(place, e)
 	}
+}
+
+// createOnce records the create e of a terminator at p, unless another controller has reported it already.
+func (d *Detector) createOnce(p *placeState, e *eventlog.Event) {
+	if existing := d.Rows[e.ID]; existing != nil {
+		if createSeen := !existing.Created.IsZero(); createSeen {
+			return
+		}
+		// A controller with a skewed clock mentioned the terminator before its create, so it has been counted already.
+		// onCreate counts it again.
+		p.Rows--
+	}
+	d.onCreate(p, e)
 }
 
 // placeOf returns the state kept for the place of e's terminator, that is, its combination of service, router and host.
@@ -281,32 +286,40 @@ func (d *Detector) addPreexisting(p *placeState, e *eventlog.Event) {
 	}
 }
 
-// onCreate records the creation of a terminator at p, a combination of service, router and host, and adds it to the
-// table of existing terminators (d.Rows). If it replaces a deleted one, that completes a delete-and-create cycle, which
-// joins p's current series of cycles.
+// onCreate records that e has created a terminator at p, a combination of service, router and host. Older terminators
+// that it should have replaced become orphans. If it replaces a deleted one, that completes a delete-and-create cycle.
 func (d *Detector) onCreate(p *placeState, e *eventlog.Event) {
 	d.Seen.Creates++
 	p.Creates++
 	d.refreshNames(p)
-	// Older terminators that this one should have replaced are orphans from now on.
 	d.markSuperseded(p, e)
+
+	// Those who have asked for a terminator in vain, its host and the service's clients, are served now.
 	d.Hosts.clearBindRequests(p.Place)
-	delete(d.Hosts.Refused, p.Service) // Clients can reach the service again.
+	delete(d.Hosts.Refused, p.Service)
 
 	created := &terminator{Place: p.Place, Created: e.Time, Since: e.Time, Instance: e.Terminator.Instance}
-	// A gap is a deleted terminator that has not been replaced yet.
 	if deleted, isReplacement := p.takeGap(e.ID); isReplacement {
-		// If an operator deleted it, the replacement may have taken too long.
-		d.addFindingIf(d.checkOperatorDelete(p, &deleted, e.Time, resolved))
-		cyc := d.explainCycle(p, &deleted, e)
-		p.Denied = p.Denied || cyc.Denied
-		// The new terminator inherits the count of unexplained cycles (Unasked).
-		created.Since, created.Unasked = deleted.At, cyc.Unasked
-		d.addCycle(p, cyc)
+		d.onReplace(p, &deleted, created, e)
 	}
+
+	// Add it to the existing terminators, and remember its id, to recognize it when it comes back.
 	d.Rows[e.ID] = created
 	p.Rows++
-	p.recordUse(e, notDeleted) // remember the id, to recognize it when it comes back
+	p.recordUse(e, notDeleted)
+}
+
+// onReplace records that the terminator created, whose create event is e, takes the place of the terminator deleted.
+// That is one more delete-and-create cycle at p. It is also a finding if an operator deleted the old terminator and the
+// new one has come too late.
+func (d *Detector) onReplace(p *placeState, deleted *gap, created *terminator, e *eventlog.Event) {
+	d.addFindingIf(d.checkOperatorDelete(p, deleted, e.Time, resolved))
+
+	cyc := d.explainCycle(p, deleted, e)
+	p.Denied = p.Denied || cyc.Denied // the sign that two processes share the router's identity
+	created.Since = deleted.At
+	created.Unasked = cyc.Unasked // The new terminator inherits the score of unexplained cycles.
+	d.addCycle(p, cyc)
 }
 
 // explainCycle describes one delete-and-create cycle at p, a combination of service, router and host. The create e
@@ -314,30 +327,39 @@ func (d *Detector) onCreate(p *placeState, e *eventlog.Event) {
 // result's Why names it.
 func (d *Detector) explainCycle(p *placeState, deleted *gap, e *eventlog.Event) cycle {
 	cyc := cycle{Gap: *deleted, Back: e.Time, ID: e.ID, Nth: p.Creates}
-	// A controller deletes a terminator whose router denies knowing it. If that happens to a young terminator and the same
-	// id then comes back, two processes probably share the router's identity. No external event explains that.
-	i := p.indexOfID(e.ID)
-	deletedAsUnknown := i >= 0 && p.Used[i].By == ByController
-	cyc.Denied = deletedAsUnknown && deleted.At.Sub(deleted.Row.Created) < twinLifetimeMax
-	if !cyc.Denied {
+	if p.wasDenied(deleted, e.ID) {
+		cyc.Denied = true // No external event explains that.
+	} else {
 		cyc.Why = d.Outside.causeOf(p, deleted)
 	}
-	if !p.oscillating() { // Record what may be the trigger of a new oscillation.
-		cyc.Before = d.Outside.latestAfter(p, deleted.At.Add(-triggerWindow)).Kind
-	}
+	cyc.Unasked = nextUnexplainedScore(deleted.Row.Unasked, cyc.explained())
 
-	// Unasked is a running score that each replacement inherits: an unexplained cycle adds one, and an explained cycle
-	// takes one away. A high score proves an oscillation.
-	unexplainedSoFar := deleted.Row.Unasked
-	if cyc.explained() {
-		cyc.Unasked = max(0, unexplainedSoFar-1)
-	} else {
-		cyc.Unasked = unexplainedSoFar + 1
+	if !p.oscillating() { // The latest external event may turn out to have set off an oscillation.
+		cyc.Before = d.Outside.latestAfter(p, deleted.At.Add(-triggerWindow)).Kind
 	}
 	if p.empty() { // Dark is how long p had no terminator at all.
 		cyc.Dark = e.Time.Sub(p.Emptied)
 	}
 	return cyc
+}
+
+// wasDenied reports whether the router has denied knowing the terminator that it now creates again under id, while the
+// deleted one was still young. Two processes then probably share the router's identity. A denial shows as a delete by
+// a controller.
+func (p *placeState) wasDenied(deleted *gap, id string) bool {
+	i := p.indexOfID(id)
+	deletedByController := i >= 0 && p.Used[i].By == ByController
+	lifetime := deleted.At.Sub(deleted.Row.Created)
+	return deletedByController && lifetime < twinLifetimeMax
+}
+
+// nextUnexplainedScore updates the score that a terminator passes on to its replacement. A cycle without a known cause
+// adds one, and an explained cycle takes one away. A high score proves an oscillation.
+func nextUnexplainedScore(score int, explained bool) int {
+	if explained {
+		return max(0, score-1)
+	}
+	return score + 1
 }
 
 // onDelete records the deletion of a terminator at p, a combination of service, router and host. It removes the

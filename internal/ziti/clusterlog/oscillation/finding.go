@@ -106,29 +106,16 @@ func (d *Detector) Oscillating(since time.Time) iter.Seq[Finding] {
 }
 
 // findingFor summarizes a series of delete-and-create cycles of the terminators at p as a finding about the property
-// no-spin (no endless oscillation). Its verdict is Holds unless the series has enough unexplained cycles to count as an
-// oscillation (cycles.Proven).
+// no-spin (no endless oscillation). The property holds unless the series is a proven oscillation.
 func (d *Detector) findingFor(p *placeState, cycles *series) Finding {
+	period := cmp.Or(cycles.Periods.median(), cycles.mean()) // The median may be 0 in a log with whole seconds.
+	lastsToEndOfLog := d.To.Sub(cycles.To) <= 2*cycles.mean()
 	f := Finding{
-		layout: d.TimeLayout(), Place: p.Place, Names: p.Names, From: cycles.From, To: cycles.To,
-		Turns: cycles.Turns, Creates: cycles.Creates,
-		Period: cmp.Or(cycles.Periods.median(), cycles.mean()), Dark: cycles.Dark, // a log may have whole seconds
-		// The series is still going on if the log ends within two mean periods of its last cycle.
-		Going: d.To.Sub(cycles.To) <= 2*cycles.mean(), IDs: len(cycles.IDs), Twins: cycles.showsTwins(),
-		Deletes: map[Deleter]uint64{}, Causes: map[CauseKind]uint64{}, Before: cycles.Before,
-		Who: cycles.Who, Comb: cycles.Comb, Version: d.controllerVersion(),
-	}
-
-	// Copy the nonzero counts of who deleted the terminators, and of what caused it.
-	for by, n := range cycles.By {
-		if n > 0 {
-			f.Deletes[Deleter(by)] = n
-		}
-	}
-	for kind, n := range cycles.Causes {
-		if n > 0 {
-			f.Causes[CauseKind(kind)] = n
-		}
+		Place: p.Place, Names: p.Names, Version: d.controllerVersion(), layout: d.TimeLayout(),
+		From: cycles.From, To: cycles.To, Period: period, Going: lastsToEndOfLog, Dark: cycles.Dark, Comb: cycles.Comb,
+		Turns: cycles.Turns, Creates: cycles.Creates, IDs: len(cycles.IDs),
+		Deletes: nonzeroCounts[Deleter](cycles.By[:]), Causes: nonzeroCounts[CauseKind](cycles.Causes[:]),
+		Before: cycles.Before, Who: cycles.Who, Twins: cycles.showsTwins(),
 	}
 	// If two routers share one identity (Twins), list the machines that they connect from.
 	if machines := d.Outside.About[p.Router].Machines; f.Twins && len(machines) > 1 {
@@ -141,6 +128,17 @@ func (d *Detector) findingFor(p *placeState, cycles *series) Finding {
 		f.Verdict.Status, f.Verdict.Rung = d.classifySpin(&f, fromTextLog)
 	}
 	return f
+}
+
+// nonzeroCounts converts counts that are indexed by K to a map, leaving out those that are zero.
+func nonzeroCounts[K Deleter | CauseKind](counts []uint64) map[K]uint64 {
+	m := map[K]uint64{}
+	for i, n := range counts {
+		if n > 0 {
+			m[K(i)] = n
+		}
+	}
+	return m
 }
 
 // baseVerdict returns a verdict with the times and counts of f, in the checker's format. Its status is Holds until
@@ -157,28 +155,35 @@ func (d *Detector) baseVerdict(property string, f *Finding) verdict.Verdict {
 // hosts a service.
 const manualCycleMin = 2 * time.Second
 
-// classifySpin judges a series of delete-and-create cycles for which the log shows no cause, and returns the status and
-// the kind of evidence. It sets f.Hidden to the possible causes that this log would not show. The series is a violation
-// if no such cause could explain it, and otherwise its status is unknown.
+// classifySpin judges a series of delete-and-create cycles for which the log shows no cause. The series is a violation
+// if nothing that the log omits could explain it, and otherwise its status is unknown. classifySpin returns the status
+// and the kind of evidence, and lists the omissions in f.Hidden.
 func (d *Detector) classifySpin(f *Finding, fromTextLog bool) (verdict.Status, verdict.Rung) {
-	showsEdits := d.Seen.Edits && !fromTextLog // text logs never do
-	f.Hidden = omittedKinds(showsEdits, d.Seen.Routers)
-	by := f.mainDeleter()
-	if mayBeUnbind := by == ByRouter || by == ByHost; f.hostedBySDK() && mayBeUnbind {
-		f.Hidden = append(f.Hidden, "when the application stops and starts to listen")
-	}
-	if f.Twins { // Two processes with one identity displace each other, which needs no other cause.
+	f.Hidden = d.invisibleCauses(f, fromTextLog)
+	logShowsAllCauses, tooFastForOutsideCause := f.Hidden == nil, f.Period < manualCycleMin
+	switch {
+	case f.Twins: // Two processes with one identity displace each other, which needs no other cause.
 		return verdict.Violated, verdict.Closure
-	}
-	// If the log does not say which program hosts the service, several may have restarted, one after the other.
-	if f.Host == eventlog.AnyProgram {
+	case f.Host == eventlog.AnyProgram: // The host is not known: several programs may have restarted in turn.
 		f.Hidden = append(f.Hidden, "which programs host it")
 		return unknownVerdict()
-	}
-	if tooFastForHiddenCause := f.Period < manualCycleMin; f.Hidden == nil || tooFastForHiddenCause {
+	case logShowsAllCauses || tooFastForOutsideCause:
 		return verdict.Violated, verdict.Closure
+	default:
+		return unknownVerdict()
 	}
-	return unknownVerdict()
+}
+
+// invisibleCauses lists the kinds of events that could have made the terminator of f come and go, but that the log
+// would not show.
+func (d *Detector) invisibleCauses(f *Finding, fromTextLog bool) []string {
+	showsEdits := d.Seen.Edits && !fromTextLog // text logs never do
+	causes := omittedKinds(showsEdits, d.Seen.Routers)
+	by := f.mainDeleter()
+	if mayBeUnbind := by == ByRouter || by == ByHost; f.hostedBySDK() && mayBeUnbind {
+		causes = append(causes, "when the application stops and starts to listen")
+	}
+	return causes
 }
 
 // Omissions says what the log does not show, although the controllers could write it.

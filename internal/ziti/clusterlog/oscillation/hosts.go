@@ -185,31 +185,17 @@ func (d *Detector) viewAt(now time.Time) *clusterView {
 	return view
 }
 
-// checkVanished returns a finding about the property no-missing if a deleted terminator was not re-created, and no
-// edit, stopped host or move to another router explains that. p is the state of its service, router and host. If the
-// log cannot settle the matter, the verdict is unknown and the finding's Hidden says what the log does not show.
+// checkVanished returns a finding if the terminator deleted at p (a service, router and host) has not been replaced,
+// and no edit, stopped host or move to another router explains that. If the log cannot settle the matter, the verdict
+// is unknown and the finding's Hidden says what the log does not show.
 func (d *Detector) checkVanished(p *placeState, deleted *gap, view *clusterView) (f Finding, found bool) {
-	bySDK, recent := p.hostedBySDK(), view.now.Sub(deleted.At) <= hostRecoveryMax
-	// A recently deleted terminator may still come back. But if the log has ended and a program with an SDK hosts it, it
-	// is reported below, as unknown unless there is further evidence.
-	mayComeBack := recent && !(d.ended && bySDK)
-	if !p.empty() || mayComeBack || d.absenceExplained(p, deleted, view) {
+	if !p.empty() || d.tooEarlyToJudge(p, deleted, view.now) || d.absenceExplained(p, deleted, view) {
 		return f, false
 	}
-
-	f = d.newViolation(p, NoMissing, deleted.At, view.now, ongoing, deleted.Who)
-	f.Deletes = map[Deleter]uint64{deleted.By: 1}
-	f.Before = d.Outside.latestAfter(p, deleted.At.Add(-triggerWindow)).Kind // what may have triggered the delete
-	if !deleted.Row.Created.IsZero() {
-		f.Age = deleted.At.Sub(deleted.Row.Created)
-	}
-	if refusals := d.Hosts.Refused[p.Service]; refusals != nil && refusals.To.After(deleted.At) {
-		f.Refused, f.Failure = refusals.Times, refusals.Cause
-	}
+	f = d.vanishedFinding(p, deleted, view.now)
 
 	// A text log does not show whether the service itself was deleted, so it needs further evidence: clients have failed
-	// to dial, or the terminator went at the age that is typical when the router's question whether the SDK still listens
-	// (an inspection) fails.
+	// to dial, or the terminator went at the age at which some routers wrongly delete one.
 	corroborated := f.Refused > 0 || f.FitsFailedInspection()
 	if fromTextLog := deleted.Spoken; fromTextLog && !corroborated {
 		return f, false
@@ -222,25 +208,62 @@ func (d *Detector) checkVanished(p *placeState, deleted *gap, view *clusterView)
 	return f, true
 }
 
+// tooEarlyToJudge reports whether the terminator deleted at p went so recently that it may still come back. One that a
+// program hosts through an SDK is judged all the same once the log has ended.
+func (d *Detector) tooEarlyToJudge(p *placeState, deleted *gap, now time.Time) bool {
+	if d.ended && p.hostedBySDK() {
+		return false
+	}
+	return now.Sub(deleted.At) <= hostRecoveryMax
+}
+
+// vanishedFinding returns the finding that the terminator deleted at p is still missing now. It says who deleted the
+// terminator, what may have triggered that, how old it was, and how many clients have failed to reach the service.
+func (d *Detector) vanishedFinding(p *placeState, deleted *gap, now time.Time) Finding {
+	f := d.newViolation(p, NoMissing, deleted.At, now, ongoing, deleted.Who)
+	f.Deletes = map[Deleter]uint64{deleted.By: 1}
+	trigger := d.Outside.latestAfter(p, deleted.At.Add(-triggerWindow))
+	f.Before = trigger.Kind
+	if createdAt := deleted.Row.Created; !createdAt.IsZero() {
+		f.Age = deleted.At.Sub(createdAt)
+	}
+	if refusals := d.Hosts.Refused[p.Service]; refusals != nil && refusals.To.After(deleted.At) {
+		f.Refused, f.Failure = refusals.Times, refusals.Cause
+	}
+	return f
+}
+
 // openQuestion returns what the log would have to show to prove f, the finding that a deleted terminator is missing. It
 // returns "" if the log rules out every harmless explanation: that the terminator is about to come back, that an edit
 // has removed it, and that the program which hosted it has stopped listening.
 func (d *Detector) openQuestion(f *Finding, p *placeState, deleted *gap, view *clusterView) string {
-	bySDK, recent := p.hostedBySDK(), view.now.Sub(deleted.At) <= hostRecoveryMax
-	switch {
-	case f.Refused > 0: // clients have failed to dial since, which settles it
-		return ""
-	case recent && !f.FitsFailedInspection():
+	if clientsFailedSince := f.Refused > 0; clientsFailedSince {
+		return "" // That is proof enough.
+	}
+	// Some routers wrongly delete a working terminator at a typical age.
+	fitsRouterBug := f.FitsFailedInspection()
+
+	// Is it about to come back?
+	if recent := view.now.Sub(deleted.At) <= hostRecoveryMax; recent && !fitsRouterBug {
 		return "what happened afterwards"
-	case !d.Seen.Edits:
+	}
+
+	// Has an edit removed it? A router that hosts the service itself may act on an edit from before the create.
+	if logShowsEdits := d.Seen.Edits; !logShowsEdits {
 		return "who edits services and policies"
-	case !bySDK && d.Outside.editedSince(p, d.From): // it may have gone for an edit that is older than the terminator
-		return "whether the router shall host the service"
-	case !bySDK: // the router hosts the service itself, so there is no program
+	}
+	if !p.hostedBySDK() {
+		if d.Outside.editedSince(p, d.From) {
+			return "whether the router shall host the service"
+		}
 		return ""
-	case f.FitsFailedInspection() || view.inBurst(p, deleted): // its age, or many deletes at once, point to the router
+	}
+
+	// Has its program stopped listening? The typical age, or many deletes at once, point to the router instead.
+	if fitsRouterBug || view.inBurst(p, deleted) {
 		return ""
-	case d.Hosts.Seen: // the log shows when programs go offline
+	}
+	if logShowsOfflinePrograms := d.Hosts.Seen; logShowsOfflinePrograms {
 		return "whether the program has stopped to listen"
 	}
 	return "whether the program still runs"
@@ -300,12 +323,13 @@ func (d *Detector) yieldUnserved(view *clusterView, reported map[string]bool, yi
 	return true
 }
 
-// unservedFinding returns the finding that p lacks a terminator, because attempts to dial or host it have failed with
-// the given cause.
+// unservedFinding returns the finding that p lacks a usable terminator, because attempts to dial or host its service
+// have failed with the given cause. If the terminators exist but are offline, the finding names their routers.
 func (d *Detector) unservedFinding(p Place, tries *attempts, cause string, view *clusterView) Finding {
 	place := &placeState{Place: p}
 	d.refreshNames(place)
-	f := d.newViolation(place, NoMissing, tries.From, view.now, ongoing, "")
+	const noDeleter = ""
+	f := d.newViolation(place, NoMissing, tries.From, view.now, ongoing, noDeleter)
 	f.Refused, f.Failure = tries.Times, cause
 	if cause == noneOnline {
 		d.addOfflineRouters(&f, tries.Controller)

@@ -71,19 +71,22 @@ func (l *leaderTracker) changeLeader(leader string, at time.Time) {
 	}
 }
 
-// updateSilent ends the silence of a new leader if e is its first line. It forgets the silence if e shows that changes
-// of the database are logged even without the leader.
+// updateSilent decides from e whether the log of a new leader still seems to be missing. l.Silent is the time at which
+// that leader took over, as long as no line of it has been seen, and otherwise zero. The suspicion ends with its first
+// line. It is dropped if e shows that changes of the database are logged even without the leader.
 func (l *leaderTracker) updateSilent(e *eventlog.Event) {
-	if l.Silent.IsZero() {
+	leader, takeover := l.Now, l.Silent
+	if takeover.IsZero() {
 		return
 	}
-	if e.Controller == l.Now {
+	if e.Controller == leader {
 		l.endSilence(e.Time)
 		return
 	}
 	// A follower's line just after the takeover shows nothing: with clock skew, it may have been written before.
-	anonymous, wellAfterTakeover := e.Controller == "", e.Time.Sub(l.Silent) > clockSkewMax
-	if e.Replicated() && (anonymous || wellAfterTakeover) {
+	wellAfterTakeover := e.Time.Sub(takeover) > clockSkewMax
+	isChange, writerUnknown := e.Replicated(), e.Controller == ""
+	if isChange && (writerUnknown || wellAfterTakeover) {
 		l.Silent = time.Time{}
 	}
 }

@@ -30,31 +30,22 @@ const (
 // tunnel is the binding of terminators that a router hosts itself.
 const tunnel = "tunnel"
 
-// markSuperseded finds the terminators that should disappear now that event e has created a new one at p (a service,
-// router and host), and marks them as orphaned. Those are the older ones with the same instance id. If the router hosts
-// the service itself, they must also date from before it reconnected. Nothing is marked if the new terminator reuses an
-// id, or if a recent edit may explain an additional one.
+// markSuperseded marks as orphaned the older terminators that should disappear now that event e has created a new one
+// at p (a service, router and host). Those are the ones with the same instance id. If the router hosts the service
+// itself, they must also date from before it reconnected.
 func (d *Detector) markSuperseded(p *placeState, e *eventlog.Event) {
-	routerConnectedAt, bySDK := d.Outside.About[p.Router].Connect.At, p.hostedBySDK()
-	// An edit counts as recent since the router connected or, for an SDK host, within the last missingMax.
-	editsSince := routerConnectedAt
-	if bySDK {
-		editsSince = e.Time.Add(-missingMax)
-	}
-	// Only terminators of an SDK or of a router's tunneler are replaced. An event from a text log lacks most fields.
-	hosted, fromTextLog := bySDK || e.Terminator.Binding == tunnel, e.Spoken
-	mayBeAdditional := p.knowsID(e.ID) || d.Outside.editedSince(p, editsSince)
-	if !hosted || fromTextLog || mayBeAdditional {
+	if !d.replacesOlder(p, e) {
 		return
 	}
-
+	routerConnectedAt := d.Outside.About[p.Router].Connect.At
 	for _, used := range p.Used { // the terminator ids that were recently seen at p
 		old := d.Rows[used.ID]
-		if old == nil || !old.Orphaned.IsZero() || old.Instance != e.Terminator.Instance {
+		isCandidate := old != nil && old.Orphaned.IsZero() && old.Instance == e.Terminator.Instance
+		if !isCandidate {
 			continue
 		}
 		switch {
-		case bySDK:
+		case p.hostedBySDK():
 			// A program may run several listeners on purpose, so there is doubt unless it has come back online since.
 			hostCameBack := d.Hosts.Back[p.Host].After(old.Created)
 			old.Orphaned, old.Doubtful = e.Time, !hostCameBack
@@ -62,6 +53,24 @@ func (d *Detector) markSuperseded(p *placeState, e *eventlog.Event) {
 			old.Orphaned, old.Doubtful = e.Time, false
 		}
 	}
+}
+
+// replacesOlder reports whether the terminator that e has created at p is meant to replace the older ones there, rather
+// than to exist beside them. That needs a new id, and no recent edit that may have asked for one more terminator.
+func (d *Detector) replacesOlder(p *placeState, e *eventlog.Event) bool {
+	if fromTextLog := e.Spoken; fromTextLog { // Such an event lacks most fields.
+		return false
+	}
+	var recentSince time.Time
+	switch {
+	case p.hostedBySDK():
+		recentSince = e.Time.Add(-missingMax)
+	case e.Terminator.Binding == tunnel: // The router hosts the service itself.
+		recentSince = d.Outside.About[p.Router].Connect.At
+	default: // Other kinds of terminators are not replaced.
+		return false
+	}
+	return !p.knowsID(e.ID) && !d.Outside.editedSince(p, recentSince)
 }
 
 // editedSince reports whether an edit that may concern p happened at or after since.

@@ -43,12 +43,15 @@ func (d *Detector) LoadNames(list []byte) error {
 func (d *Detector) loadTableNames(list string) (found bool) {
 	for line := range strings.Lines(list) {
 		cells := strings.FieldsFunc(line, func(r rune) bool { return r == '│' || r == '|' })
-		// A line of a table starts with a vertical bar.
-		if len(cells) < 2 || !strings.ContainsAny(line[:min(len(line), 4)], "│|") {
+		const headLength = 4 // bytes; a line of a table has a vertical bar within them
+		startsWithBar := strings.ContainsAny(line[:min(len(line), headLength)], "│|")
+		if !startsWithBar || len(cells) < 2 {
 			continue
 		}
 		id, name := strings.TrimSpace(cells[0]), strings.TrimSpace(cells[1])
-		found = found || id == "ID" && name == "NAME"
+		if isHeader := id == "ID" && name == "NAME"; isHeader {
+			found = true
+		}
 		if found && id != "" && name != "" {
 			d.Names[id] = name
 		}

@@ -40,20 +40,23 @@ func (d *Detector) updateConnection(router string, events *entityEvents, e *even
 	}
 }
 
-// disconnectedFrom reports whether the router with these events is disconnected from controller (down), since when, and
-// whether it has a connection to any controller (elsewhere). If the log says nothing about that controller, the router
-// counts as down only if it has lost a connection and has none left. since is then its latest disconnect.
+// disconnectedFrom reports whether the router with these events is disconnected from controller (down). If so, since is
+// the time of the disconnect, and elsewhere reports whether the router is still connected to another controller. If the
+// log says nothing about this controller, the router counts as down only if it has lost all its connections.
 func (a *entityEvents) disconnectedFrom(controller string) (since time.Time, down, elsewhere bool) {
+	connectedToAny, lastDisconnect := false, time.Time{}
 	for _, l := range a.Links {
-		elsewhere = elsewhere || l.Up
-		if !l.Up && l.Since.After(since) {
-			since = l.Since
+		if l.Up {
+			connectedToAny = true
+		} else if l.Since.After(lastDisconnect) {
+			lastDisconnect = l.Since
 		}
 	}
 	if l, known := a.Links[controller]; known {
-		return l.Since, !l.Up, elsewhere
+		return l.Since, !l.Up, connectedToAny
 	}
-	return since, !elsewhere && !since.IsZero(), false
+	lostAll := !connectedToAny && !lastDisconnect.IsZero()
+	return lastDisconnect, lostAll, false
 }
 
 // addOfflineRouters lists in f.Away the routers that have terminators of the finding's service, but no connection to

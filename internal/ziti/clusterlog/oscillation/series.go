@@ -103,16 +103,22 @@ func (d *Detector) addCycle(p *placeState, cyc cycle) {
 	}
 }
 
+// newSeries returns an empty series that begins with the delete of the cycle first.
+func newSeries(first *cycle) *series {
+	deletedAt, earlierCreates := first.Gap.At, first.Nth-1
+	return &series{From: deletedAt, First: earlierCreates, Before: first.Before}
+}
+
 // add adds cyc, one delete of a terminator and the create that replaces it, to the series r. It returns r, or a new
 // series if r is nil or the cycles have suddenly become much faster. It marks the series as a proven oscillation once
 // enough cycles have no explanation, or show two processes with one identity.
 func (r *series) add(cyc cycle) *series {
-	deletedAt := cyc.Gap.At
 	switch {
 	case r == nil:
-		r = &series{From: deletedAt, First: cyc.Nth - 1, Before: cyc.Before}
-	case !r.Proven && r.spedUp(&cyc): // start a new series from the last cycle
-		r = (*series)(nil).add(r.Last)
+		r = newSeries(&cyc)
+	case !r.Proven && r.spedUp(&cyc):
+		previous := r.Last // It is the first of the fast cycles.
+		r = newSeries(&previous).add(previous)
 	}
 	r.tally(cyc)
 	// cyc.Unasked scores the cycles that led to this one: each unexplained cycle adds one, and an explained one takes one.
@@ -121,30 +127,42 @@ func (r *series) add(cyc cycle) *series {
 	return r
 }
 
-// tally adds a cycle to the counts and times of the series.
+// tally adds cyc, one delete of a terminator and the create that replaces it, to the statistics of the series.
 func (r *series) tally(cyc cycle) {
-	createdAt, downtime := cyc.Back, cyc.Dark
-	if r.Turns > 0 {
-		r.Periods.add(createdAt.Sub(r.To)) // the time since the previous create
-	}
+	r.tallyTimes(&cyc)
+	r.tallyCauses(&cyc)
 	r.Turns++
-	r.To, r.Last = createdAt, cyc
-	// Nth numbers all creates at this service and router, and First of them came before the series.
-	r.Creates = cyc.Nth - r.First
-	r.By[cyc.Gap.By]++       // who deleted the terminator
-	r.Causes[cyc.Why.Kind]++ // which external event explains it, if any
+	r.Last = cyc
+	createsSoFar, createsBeforeSeries := cyc.Nth, r.First
+	r.Creates = createsSoFar - createsBeforeSeries
+	if len(r.IDs) < usedMax && !slices.Contains(r.IDs, cyc.ID) {
+		r.IDs = append(r.IDs, cyc.ID)
+	}
+}
+
+// tallyTimes extends the series to the create that ends cyc. It records the time since the previous create, and how
+// long and when there was no terminator.
+func (r *series) tallyTimes(cyc *cycle) {
+	createdAt, downtime := cyc.Back, cyc.Dark
+	if hasPrevious := r.Turns > 0; hasPrevious {
+		r.Periods.add(createdAt.Sub(r.To))
+	}
+	r.To = createdAt
 	r.Dark += downtime
 	r.Comb.add(createdAt.Add(-downtime), createdAt) // the histogram of downtime
+}
+
+// tallyCauses counts who deleted the terminator of cyc, and which external event, if any, explains that.
+func (r *series) tallyCauses(cyc *cycle) {
+	deleter, cause := cyc.Gap.By, cyc.Why
+	r.By[deleter]++
+	r.Causes[cause.Kind]++
+	if cyc.explained() {
+		r.Who = cmp.Or(cause.Who, r.Who) // The report names the author of the latest edit.
+	}
 	// The router denied knowing the terminator and yet created it again: a sign of two processes with one identity.
 	if cyc.Denied {
 		r.Denied++
-	}
-	// For the report, keep who made the latest edit, and the first few terminator ids.
-	if cyc.explained() {
-		r.Who = cmp.Or(cyc.Why.Who, r.Who)
-	}
-	if len(r.IDs) < usedMax && !slices.Contains(r.IDs, cyc.ID) {
-		r.IDs = append(r.IDs, cyc.ID)
 	}
 }
 

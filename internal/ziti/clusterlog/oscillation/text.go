@@ -40,24 +40,30 @@ func (f *Finding) Text() string {
 	if f.Verdict.Status != verdict.Holds { // cycles that outside events explain have no period of their own
 		text += ", " + formatPeriod(f.Period)
 	}
+	return text + ", " + f.spinReasonText()
+}
 
-	hasUnexplainedCycles := f.Causes[Nothing] > 0 // Causes counts the cycles by the event that explains them
+// spinReasonText says why a terminator was created and deleted over and over or, if the log shows no reason, who
+// deleted it and how much the lack of a reason proves.
+func (f *Finding) spinReasonText() string {
+	sharedIdentity := f.Twins
+	logOmitsCauses := f.Hidden != nil
+	partlyUnexplained := f.Causes[Nothing] > 0
 	switch {
-	case f.Twins && len(f.Machines) > 0:
-		return text + ", by two processes with one identity, which connect from " + strings.Join(f.Machines, " and ")
-	case f.Twins:
-		return text + ", by two processes with one identity"
-	// Hidden lists possible causes that the log would not show.
-	case f.Oscillates() && f.Hidden != nil:
-		return text + ", " + f.deleterText() + ", too fast for an external cause"
+	case sharedIdentity && len(f.Machines) > 0:
+		return "by two processes with one identity, which connect from " + strings.Join(f.Machines, " and ")
+	case sharedIdentity:
+		return "by two processes with one identity"
+	case f.Oscillates() && logOmitsCauses:
+		return f.deleterText() + ", too fast for an external cause"
 	case f.Oscillates():
-		return text + ", " + f.deleterText() + ", and nobody changed anything"
-	case f.Verdict.Status == verdict.Holds && hasUnexplainedCycles:
-		return text + ", " + f.deleterText() + ", and the log has no reason; too few times to call it an oscillation"
-	case hasUnexplainedCycles:
-		return text + ", " + f.deleterText() + "; the log does not show " + joinAnd(f.Hidden)
+		return f.deleterText() + ", and nobody changed anything"
+	case partlyUnexplained && f.Verdict.Status == verdict.Holds:
+		return f.deleterText() + ", and the log has no reason; too few times to call it an oscillation"
+	case partlyUnexplained:
+		return f.deleterText() + "; the log does not show " + joinAnd(f.Hidden)
 	default:
-		return text + ", " + f.causesText()
+		return f.causesText()
 	}
 }
 

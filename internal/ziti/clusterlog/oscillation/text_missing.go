@@ -5,30 +5,33 @@ import (
 	"fmt"
 )
 
-// nonSpinText describes in one phrase a finding other than a spin, in which a terminator is created and deleted over
-// and over. It covers a delete by the wrong router, an unanswered request to host a service, routers that are offline,
-// a missing terminator, and an old one that is left beside its replacement.
+// nonSpinText describes in one phrase a finding other than an oscillation: a delete by the wrong router, a terminator
+// that is missing, or an old one that is left beside its replacement.
 func (f *Finding) nonSpinText() string {
 	from, to, length := f.From.Format(f.layout), f.To.Format(f.layout), formatDuration(f.To.Sub(f.From))
 	who := cmp.Or(f.Who, "an operator")
+	deletedByOtherRouter, missing := f.Verdict.Property == OwnDelete, f.Verdict.Property == NoMissing
+	aboutWholeService, lastsToEndOfLog := f.Router == "", f.Going
 	switch {
-	// OwnDelete is the property that a router deletes only its own terminators.
-	case f.Verdict.Property == OwnDelete:
+	case deletedByOtherRouter:
 		return fmt.Sprintf("deleted at %s by %s, which is another router", from, f.Who)
+
+	// A host or a client has asked for a terminator in vain.
 	case f.Failure == BindRefused:
 		return fmt.Sprintf("asks to host the service since %s, %s, and has no terminator", from, formatCount(f.Refused))
 	case f.Offline():
 		return f.offlineText(from) + "; " + f.refusedText() + f.omissionsText()
-	case f.Router == "": // The finding is about the whole service.
+	case aboutWholeService:
 		return fmt.Sprintf("no terminator since %s; %s", from, f.refusedText()) + f.omissionsText()
-	// NoMissing is the property that a deleted terminator comes back. Going means that the problem lasts until the end of
-	// the log.
-	case f.Verdict.Property == NoMissing && f.Going:
+
+	// A deleted terminator has not come back, or only late.
+	case missing && lastsToEndOfLog:
 		return f.missingText(from, who)
-	case f.Verdict.Property == NoMissing:
+	case missing:
 		return fmt.Sprintf("no terminator for %s until %s, because %s had deleted it", length, to, who)
-	// What remains are old terminators that were not deleted.
-	case f.Going:
+
+	// An old terminator has not been deleted, or only late.
+	case lastsToEndOfLog:
 		return fmt.Sprintf("an old terminator is left beside the new one of %s", from) + f.omissionsText()
 	default:
 		return fmt.Sprintf("an old terminator was left beside the new one for %s until %s", length, to)

@@ -196,30 +196,36 @@ func (l *Log) endOutage(h incident, at time.Time) {
 func (l *Log) resolveNames() {
 	namedInLog := slices.Clone(l.controllers)
 	for _, file := range l.files {
-		name := file
+		controller := file
 		for _, c := range namedInLog {
 			if strings.Contains(file, c) {
-				name = c
+				controller = c
 			}
 		}
-		addUnique(&l.controllers, name)
-		if l.leader == file {
-			l.leader = name
-		}
-		for i := range l.incidents {
-			inc := &l.incidents[i]
-			if inc.at == file {
-				inc.at = name
-			}
-			if inc.verb == "elect" && inc.subject == file {
-				inc.subject = name
-			}
-		}
+		addUnique(&l.controllers, controller)
+		l.renameController(file, controller)
 	}
 	l.files = nil
 	slices.Sort(l.controllers)
 	slices.Sort(l.routers)
 	if l.leader == "" {
 		l.inferInitialLeader()
+	}
+}
+
+// renameController replaces the name old by name wherever the initial leader or an incident refers to the controller
+// that wrote an event.
+func (l *Log) renameController(old, name string) {
+	if l.leader == old {
+		l.leader = name
+	}
+	for i := range l.incidents {
+		inc := &l.incidents[i]
+		if inc.at == old {
+			inc.at = name
+		}
+		if inc.verb == "elect" && inc.subject == old {
+			inc.subject = name
+		}
 	}
 }

@@ -49,9 +49,8 @@ func (l *Log) search() (*Result, error) {
 		candidate.leaderLatency = latencyFar / timesFarther
 	}
 	var first *Result
-	for _, release := range l.releases() {
-		// Once the cluster's own release has been tried, this is that of the known bug, which the scenario's comment names.
-		if ownReleaseTried := first != nil; ownReleaseTried {
+	for i, release := range l.releases() {
+		if isOfKnownBug := i > 0; isOfKnownBug { // The scenario's comment names that bug.
 			bug, _ := known.Nearest(l.finding)
 			candidate.bug = bug.Name
 		}
@@ -115,28 +114,28 @@ func (d *draft) run(a model.Algorithm) (*Result, error) {
 }
 
 // tuneLatency adjusts the latency between routers and leader, in up to three steps, so that the model's
-// create-and-delete loop has about the period seen in the real cluster. It returns the closest run that still
-// violates the property, starting from best. One cycle takes two round trips, so each step corrects the latency by
-// a quarter of the error.
+// create-and-delete loop has about the period seen in the real cluster. best is a run that violates the property.
+// tuneLatency returns the run with the closest period that still does.
 func (d *draft) tuneLatency(a model.Algorithm, best *Result) (*Result, error) {
-	const tries, oneWayTripsPerCycle = 3, 4
-	periodError := func(r *Result) sim.Duration {
-		return sim.Duration(d.log.finding.Period.Microseconds()) - r.verdict().Period
+	if setsLatency := d.leaderLatency != 0; !setsLatency {
+		return best, nil
 	}
+	const (
+		tries               = 3
+		oneWayTripsPerCycle = 4                     // A cycle takes two round trips.
+		unit                = 100 * sim.Microsecond // Latencies are rounded down to this, to keep the scenario readable.
+	)
+	realPeriod := sim.Duration(d.log.finding.Period.Microseconds())
+	periodError := func(r *Result) sim.Duration { return realPeriod - r.verdict().Period }
+	abs := func(x sim.Duration) sim.Duration { return max(x, -x) }
 	for range tries {
-		// 0 means that the scenario sets no latency, so there is nothing to tune.
-		if d.leaderLatency == 0 {
-			break
-		}
-		const unit = 100 * sim.Microsecond // Round down to this, to keep the scenario readable.
 		corrected := max(d.leaderLatency+periodError(best)/oneWayTripsPerCycle, sim.Millisecond)
 		d.leaderLatency = corrected / unit * unit
 		r, err := d.run(a)
 		if err != nil {
 			return nil, err
 		}
-		abs := func(d sim.Duration) sim.Duration { return max(d, -d) }
-		if closer := abs(periodError(r)) < abs(periodError(best)); !r.Violated() || !closer {
+		if improved := r.Violated() && abs(periodError(r)) < abs(periodError(best)); !improved {
 			break
 		}
 		best = r

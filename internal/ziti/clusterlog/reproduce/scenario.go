@@ -120,22 +120,23 @@ type step struct {
 // log, and d.trigger, if any. The trigger is a fault that the log does not show, added to set off the failure.
 func (d *draft) timeline() []step {
 	l := d.log
+	// The scenario begins shortly before the collected part of the log, but not before the log's first event.
 	begin := l.from.Add(-warmUp)
 	if l.first.After(begin) {
 		begin = l.first
 	}
-	// scenarioTime converts a time of the log to scenario time. Nothing may come before the election at 1 s.
-	scenarioTime := func(t time.Time) sim.Duration {
-		return max(sim.Duration(t.Sub(begin).Milliseconds())*sim.Millisecond, 2*sim.Second)
+	const electionAt, earliestIncident, earliestTrigger = sim.Second, 2 * sim.Second, sim.Minute
+	scenarioTime := func(logTime time.Time) sim.Duration {
+		return max(sim.Duration(logTime.Sub(begin).Milliseconds())*sim.Millisecond, earliestIncident)
 	}
-	steps := []step{{sim.Second, "elect " + d.nodeName(l.leader)}}
+	steps := []step{{electionAt, "elect " + d.nodeName(l.leader)}}
 	for i := range l.incidents {
 		if text := d.directiveFor(&l.incidents[i]); text != "" {
 			steps = append(steps, step{scenarioTime(l.incidents[i].when), text})
 		}
 	}
 	if d.trigger != "" {
-		steps = append(steps, step{max(scenarioTime(l.finding.From), sim.Minute), d.trigger})
+		steps = append(steps, step{max(scenarioTime(l.finding.From), earliestTrigger), d.trigger})
 	}
 	slices.SortStableFunc(steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
 	return steps

@@ -161,6 +161,8 @@ func (r *Cluster) logicalCause(s sim.Stamp, m *model.Msg) int {
 	if len(ids) == 0 {
 		return cause
 	}
+	term := ids[0] // The first terminator stands for a whole batch.
+	applyKey := termKey{host: s.Node, term: term}
 	switch m.Kind {
 	case model.NoteApplied:
 		e, ok := m.Body.(*model.Entry)
@@ -168,14 +170,14 @@ func (r *Cluster) logicalCause(s sim.Stamp, m *model.Msg) int {
 		if createsOrDeletes := ok && e.Verb <= model.DeleteTerm; !createsOrDeletes {
 			return cause
 		}
-		if asked, ok := r.requestEvents[request{e.Verb == model.CreateTerm, ids[0]}]; ok {
-			cause = asked
+		thisEvent := len(r.Recorded.Events) // It is about to be appended.
+		r.applyEvents[applyKey] = thisEvent
+		if requestEvent, ok := r.requestEvents[request{create: e.Verb == model.CreateTerm, term: term}]; ok {
+			return requestEvent
 		}
-		// The event for this note is about to be appended, so this is its index.
-		r.applyEvents[termKey{host: s.Node, term: ids[0]}] = len(r.Recorded.Events)
 	case model.CreateReply, model.RemoveReply:
-		if asked, ok := r.requestEvents[request{m.Kind == model.CreateReply, ids[0]}]; ok {
-			cause = max(asked, r.applyEvents[termKey{host: s.Node, term: ids[0]}]) // whichever came later
+		if requestEvent, ok := r.requestEvents[request{create: m.Kind == model.CreateReply, term: term}]; ok {
+			return max(requestEvent, r.applyEvents[applyKey]) // An apply from before the request is not its answer.
 		}
 	}
 	return cause
@@ -282,11 +284,15 @@ func (r *Cluster) recordRestore(s sim.Stamp, m *model.Msg) {
 		place := ledger.Place{Router: row.Router, Service: row.Service, Index: row.N}
 		r.setTerminator(s.At, s.Node, place, row.Term, stateInDatabase)
 	}
+	const absent = ""
 	for key, held := range r.places {
-		for _, e := range slices.Clone(held.terms) {
+		if key.host != s.Node {
+			continue
+		}
+		for _, e := range slices.Clone(held.terms) { // setTerminator changes held.terms
 			inGossipStore := r.inGossipStore[termKey{host: key.host, place: key.place, term: e.term}]
-			if key.host == s.Node && !inSnapshot[e.term] && !inGossipStore {
-				r.setTerminator(s.At, s.Node, key.place, e.term, "")
+			if !inSnapshot[e.term] && !inGossipStore {
+				r.setTerminator(s.At, s.Node, key.place, e.term, absent)
 			}
 		}
 	}

@@ -35,13 +35,15 @@ func (w *wrongCounter) recount(place int32) {
 		w.countByPlace = append(w.countByPlace, 0)
 	}
 	p := &w.view.Places[place]
-	// Rows are the terminators that exist for this place. Unless the place is unwanted, one of them is allowed.
-	wrong := len(p.Rows)
+	existing := len(p.Rows)
+	var wrong int
 	switch {
-	case p.Want == ledger.Wanted && wrong == 0:
+	case p.Want == ledger.Unwanted: // All are surplus.
+		wrong = existing
+	case p.Want == ledger.Wanted && existing == 0: // One is missing.
 		wrong = 1
-	case p.Want != ledger.Unwanted:
-		wrong = max(0, wrong-1)
+	default: // All but one are surplus.
+		wrong = max(0, existing-1)
 	}
 	w.count += wrong - w.countByPlace[place]
 	w.countByPlace[place] = wrong

@@ -86,31 +86,43 @@ func Perfetto(w io.Writer, run *recording.Run) error {
 		if e.Arrived() {
 			received := sent
 			received.Time, received.Process, received.Kind = e.ArrivedAt, int(e.To), "received"
-			arrow := traceEvent{ID: i + 1, Name: "message", Kind: "message"}
-			arrowStart, arrowEnd := arrow, arrow
-			arrowStart.Phase, arrowStart.Time, arrowStart.Process = phaseArrowStart, sent.Time, sent.Process
-			arrowEnd.Phase, arrowEnd.Time, arrowEnd.Process = phaseArrowEnd, received.Time, received.Process
-			arrowEnd.Bind = "e" // The arrow ends at the enclosing slice, rather than at the next one.
+			arrowStart, arrowEnd := messageArrow(i+1, sent, received)
 			all = append(all, received, arrowStart, arrowEnd)
 		}
 	}
-	// Each value of a track is a slice that lasts until the next change.
 	for i, t := range run.Tracks {
-		host := hostIDs[t.Host]
-		all = append(all, traceEvent{Phase: phaseName, Process: host, Thread: i + 1, Name: "thread_name",
-			Args: map[string]string{"name": string(t.Kind) + " " + t.About}})
-		for k, c := range t.Changes {
-			end := run.End
-			if k+1 < len(t.Changes) {
-				end = t.Changes[k+1].At
-			}
-			if c.Value != "" && end > c.At {
-				all = append(all, traceEvent{Phase: phaseSlice, Time: c.At, Length: end.Sub(c.At), Process: host, Thread: i + 1,
-					Name: c.Value})
-			}
-		}
+		thread := i + 1 // Thread 0 has the events.
+		all = append(all, trackThread(t, hostIDs[t.Host], thread, run.End)...)
 	}
 	return json.NewEncoder(w).Encode(map[string]any{"traceEvents": all, "displayTimeUnit": "ms"})
+}
+
+// messageArrow returns the two trace events that draw an arrow from sent to received. id ties them together.
+func messageArrow(id int, sent, received traceEvent) (start, end traceEvent) {
+	start = traceEvent{Phase: phaseArrowStart, Time: sent.Time, Process: sent.Process,
+		ID: id, Name: "message", Kind: "message"}
+	end = start
+	end.Phase, end.Time, end.Process = phaseArrowEnd, received.Time, received.Process
+	end.Bind = "e" // The arrow ends at the enclosing slice, rather than at the next one.
+	return start, end
+}
+
+// trackThread returns the trace events that draw a track as a thread of a process. The first names the thread. Each
+// value of the track is a slice that lasts until the next change, or until runEnd.
+func trackThread(t *recording.Track, process, thread int, runEnd sim.Time) []traceEvent {
+	events := []traceEvent{{Phase: phaseName, Process: process, Thread: thread, Name: "thread_name",
+		Args: map[string]string{"name": string(t.Kind) + " " + t.About}}}
+	for i, c := range t.Changes {
+		end := runEnd
+		if i+1 < len(t.Changes) {
+			end = t.Changes[i+1].At
+		}
+		if c.Value != "" && end > c.At {
+			events = append(events, traceEvent{Phase: phaseSlice, Time: c.At, Length: end.Sub(c.At), Process: process,
+				Thread: thread, Name: c.Value})
+		}
+	}
+	return events
 }
 
 // span is a span of OpenTelemetry, in the JSON form of its protocol.
@@ -128,33 +140,7 @@ type span struct {
 // viewer keeps two runs apart.
 func Spans(w io.Writer, run *recording.Run, start time.Time) error {
 	type object = map[string]any
-	// hexID encodes n+1 in big-endian order, because an id of zero is invalid.
-	hexID := func(bytes, n int) string {
-		id := make([]byte, bytes)
-		for i, n := bytes-1, uint64(n)+1; n > 0; i, n = i-1, n>>8 {
-			id[i] = byte(n)
-		}
-		return hex.EncodeToString(id)
-	}
-	// Virtual time is in microseconds.
-	unixNano := func(at sim.Time) string { return strconv.FormatInt(start.UnixNano()+int64(at)*1000, 10) }
-	// A trace id has two halves: a hash that identifies the run, and the number of the event that began the causal chain.
-	runID := sha256.Sum256(fmt.Append(nil, start.UnixNano(), run.Hosts, len(run.Events)))
-	spans := make([][]span, len(run.Hosts))   // by host
-	rootCause := make([]int, len(run.Events)) // for each event, the first event of its causal chain
-	for i := range run.Events {
-		e := &run.Events[i]
-		s := span{ID: hexID(8, i), Name: e.Text, Start: unixNano(e.At), End: unixNano(e.At)}
-		if e.Arrived() {
-			s.End = unixNano(e.ArrivedAt)
-		}
-		rootCause[i] = i
-		if e.Cause != recording.NoEvent {
-			rootCause[i], s.Parent = rootCause[e.Cause], hexID(8, e.Cause)
-		}
-		s.Trace = hex.EncodeToString(runID[:8]) + hexID(8, rootCause[i])
-		spans[e.Node] = append(spans[e.Node], s)
-	}
+	spans := spansByHost(run, start)
 
 	// Each host is a service with its own spans.
 	var resources []object
@@ -167,4 +153,34 @@ func Spans(w io.Writer, run *recording.Run, start time.Time) error {
 			"scopeSpans": []object{{"scope": object{"name": "gyre"}, "spans": append([]span{}, spans[id]...)}}})
 	}
 	return json.NewEncoder(w).Encode(object{"resourceSpans": resources})
+}
+
+// spansByHost returns a span for each event of a run that began at the wall time start, grouped by host. The events of
+// one causal chain share a trace id, whose halves identify the run and the first event of the chain.
+func spansByHost(run *recording.Run, start time.Time) [][]span {
+	unixNano := func(at sim.Time) string {
+		return strconv.FormatInt(start.UnixNano()+int64(at)*int64(time.Microsecond), 10)
+	}
+	// An id has 8 bytes and must not be zero.
+	eventID := func(event int) string { return fmt.Sprintf("%016x", event+1) }
+	runHash := sha256.Sum256(fmt.Append(nil, start.UnixNano(), run.Hosts, len(run.Events)))
+	runID := hex.EncodeToString(runHash[:8])
+
+	spans := make([][]span, len(run.Hosts))
+	rootCause := make([]int, len(run.Events)) // for each event, the first event of its causal chain
+	for i := range run.Events {
+		e := &run.Events[i]
+		s := span{ID: eventID(i), Name: e.Text, Start: unixNano(e.At), End: unixNano(e.At)}
+		if e.Arrived() {
+			s.End = unixNano(e.ArrivedAt)
+		}
+		rootCause[i] = i
+		if e.Cause != recording.NoEvent {
+			rootCause[i] = rootCause[e.Cause]
+			s.Parent = eventID(e.Cause)
+		}
+		s.Trace = runID + eventID(rootCause[i])
+		spans[e.Node] = append(spans[e.Node], s)
+	}
+	return spans
 }

@@ -138,13 +138,19 @@ func (x *eventLogger) editEvent(e *model.Entry) (eventlog.Event, bool) {
 	identityEvent := func(kind eventlog.Kind) eventlog.Event {
 		return eventlog.Event{Kind: kind, Entity: "identities", ID: router, Name: router}
 	}
-	policy := eventlog.Event{Name: service + " on " + router}
-	policy.ID = policy.Name
+	policyEvent := func(kind eventlog.Kind, entity, policyType string) eventlog.Event {
+		name := service + " on " + router
+		return eventlog.Event{Kind: kind, Entity: entity, Type: policyType, ID: name, Name: name}
+	}
 	switch e.Verb {
-	case model.Bind, model.Unbind:
-		policy.Entity, policy.Type = "servicePolicies", "Bind"
-	case model.Allow, model.Deny:
-		policy.Entity = "edgeRouterPolicies"
+	case model.Bind:
+		return policyEvent(eventlog.Created, "servicePolicies", "Bind"), true
+	case model.Unbind:
+		return policyEvent(eventlog.Deleted, "servicePolicies", "Bind"), true
+	case model.Allow:
+		return policyEvent(eventlog.Created, "edgeRouterPolicies", ""), true
+	case model.Deny:
+		return policyEvent(eventlog.Deleted, "edgeRouterPolicies", ""), true
 	case model.Touch:
 		return eventlog.Event{Kind: eventlog.Updated, Entity: "services", ID: service, Name: service}, true
 	case model.TouchIdentity:
@@ -156,11 +162,6 @@ func (x *eventLogger) editEvent(e *model.Entry) (eventlog.Event, bool) {
 	default:
 		return eventlog.Event{}, false
 	}
-	policy.Kind = eventlog.Created
-	if e.Verb == model.Unbind || e.Verb == model.Deny {
-		policy.Kind = eventlog.Deleted
-	}
-	return policy, true
 }
 
 // setAuthor fills in the author, source and method of an event as OpenZiti would, depending on whether the

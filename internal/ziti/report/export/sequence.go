@@ -10,53 +10,30 @@ import (
 )
 
 // Sequence draws one cycle of a spin (an endless loop that creates and deletes a terminator) as an SVG sequence
-// diagram, with a column for each node and an arrow for each message. d.Each calls its first function for what a
-// node does and its second for a message. A first pass measures the texts, and a second one draws them.
+// diagram, with a column for each node and an arrow for each message. All lengths are in pixels.
 func Sequence(d *verdict.Dispute) string {
-	const letterWidth, lineHeight = 6.6, 18 // in pixels
-	var parties []string
-	longestText := 16
-	columnOf := func(party string) int {
-		if !slices.Contains(parties, party) {
-			parties = append(parties, party)
-		}
-		return slices.Index(parties, party)
-	}
-	d.Each(func(party, text string) {
-		columnOf(party)
-		for part := range strings.SplitSeq(text, ", ") {
-			longestText = max(longestText, len(part))
-		}
-	}, func(from, to, text string) {
-		columnOf(from)
-		columnOf(to)
-		longestText = max(longestText, len(text))
-	})
-	columnWidth := int(letterWidth*float64(longestText)) + 24
-	x := func(party string) int { return 20 + columnOf(party)*columnWidth }
+	const lineHeight, leftMargin, textIndent = 18, 20, 8
+	parties, columnWidth := sequenceColumns(d)
+	x := func(party string) int { return leftMargin + slices.Index(parties, party)*columnWidth }
 
-	// The second pass draws from top to bottom. y is the height that it has reached.
 	var body strings.Builder
-	y := 50
-	write := func(x int, text string) {
+	y := 50 // the height that the drawing has reached, from the top
+	writeLine := func(x int, text string) {
 		y += lineHeight
-		fmt.Fprintf(&body, `<text x="%d" y="%d">%s</text>`+"\n", x, y, html.EscapeString(text))
+		fmt.Fprintf(&body, `<text x="%d" y="%d">%s</text>`+"\n", x+textIndent, y, html.EscapeString(text))
 	}
-	d.Each(func(party, text string) {
+	drawAction := func(party, text string) {
 		for part := range strings.SplitSeq(text, ", ") {
-			write(x(party)+8, part)
+			writeLine(x(party), part)
 		}
-	}, func(from, to, text string) {
-		left, right := x(from), x(to)
-		write(min(left, right)+8, text)
-		y += 8
-		barbOffset := 7 // from the tip of the arrow to the ends of its head
-		if right > left {
-			barbOffset = -7
-		}
-		fmt.Fprintf(&body, `<path d="M%d %dH%dm%d -4L%d %dl%d 4"/>`+"\n", left, y, right, barbOffset, right, y, barbOffset)
-		y += 6
-	})
+	}
+	drawMessage := func(from, to, text string) {
+		const spaceAbove, spaceBelow = 8, 6
+		writeLine(min(x(from), x(to)), text)
+		body.WriteString(arrowPath(x(from), x(to), y+spaceAbove))
+		y += spaceAbove + spaceBelow
+	}
+	d.Each(drawAction, drawMessage)
 	y += lineHeight
 
 	// Each node gets a heading and a vertical line.
@@ -71,5 +48,39 @@ func Sequence(d *verdict.Dispute) string {
 <rect width="100%%" height="100%%" fill="#fff"/>
 <text x="20" y="18">%s; the cycle repeats</text>
 %s%s</svg>
-`, 20+len(parties)*columnWidth, y+10, html.EscapeString(d.Class), &lanes, &body)
+`, leftMargin+len(parties)*columnWidth, y+10, html.EscapeString(d.Class), &lanes, &body)
+}
+
+// sequenceColumns returns the nodes that take part in the cycle d, in order of appearance, and the width in pixels that
+// a column needs for the longest text.
+func sequenceColumns(d *verdict.Dispute) (parties []string, width int) {
+	const letterWidth, padding, lettersMin = 6.6, 24, 16
+	longestText := lettersMin
+	addParty := func(party string) {
+		if !slices.Contains(parties, party) {
+			parties = append(parties, party)
+		}
+	}
+	measureAction := func(party, text string) {
+		addParty(party)
+		for part := range strings.SplitSeq(text, ", ") { // Each part gets a line.
+			longestText = max(longestText, len(part))
+		}
+	}
+	measureMessage := func(from, to, text string) {
+		addParty(from)
+		addParty(to)
+		longestText = max(longestText, len(text))
+	}
+	d.Each(measureAction, measureMessage)
+	return parties, int(letterWidth*float64(longestText)) + padding
+}
+
+// arrowPath returns the SVG path of a horizontal arrow at height y that points from x = tail to x = tip.
+func arrowPath(tail, tip, y int) string {
+	barb := 7 // the horizontal offset from the tip to the two ends of the arrow's head
+	if pointsRight := tip > tail; pointsRight {
+		barb = -7
+	}
+	return fmt.Sprintf(`<path d="M%d %dH%dm%d -4L%d %dl%d 4"/>`+"\n", tail, y, tip, barb, tip, y, barb)
 }

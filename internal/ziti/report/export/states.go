@@ -2,6 +2,7 @@ package export
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -16,28 +17,14 @@ import (
 // clock, computed here from the order of events and messages. The first line is the regular expression with which
 // ShiViz parses the rest.
 func ShiViz(w io.Writer, run *recording.Run) error {
-	// A message has two moments, its send and its arrival. Any other event has one.
-	type moment struct {
-		at        sim.Time
-		event     int
-		isArrival bool
-	}
-	var moments []moment
-	for i := range run.Events {
-		moments = append(moments, moment{at: run.Events[i].At, event: i})
-		if run.Events[i].Arrived() {
-			moments = append(moments, moment{run.Events[i].ArrivedAt, i, true})
-		}
-	}
-	slices.SortStableFunc(moments, func(a, b moment) int { return int(a.at - b.at) })
-
-	clocks, clockAtSend := make([][]int, len(run.Hosts)), map[int][]int{}
+	clocks := make([][]int, len(run.Hosts)) // by host
+	clockAtSend := map[int][]int{}          // by the event of each message in flight
 	for i := range clocks {
 		clocks[i] = make([]int, len(run.Hosts))
 	}
 	out := bufio.NewWriter(w)
 	fmt.Fprintf(out, "%s\n\n", `(?<host>\S*) (?<clock>{.*})\n(?<event>.*)`)
-	for _, m := range moments {
+	for _, m := range momentsOf(run) {
 		e := &run.Events[m.event]
 		host, text := e.Node, e.Text
 		if m.isArrival {
@@ -52,13 +39,7 @@ func ShiViz(w io.Writer, run *recording.Run) error {
 		if e.Arrived() && !m.isArrival {
 			clockAtSend[m.event] = slices.Clone(clocks[host])
 		}
-		clock := map[string]int{}
-		for i, n := range clocks[host] {
-			if n > 0 {
-				clock[hostLabel(run, i)] = n
-			}
-		}
-		clockJSON, err := json.Marshal(clock)
+		clockJSON, err := json.Marshal(labelledClock(run, clocks[host]))
 		if err != nil {
 			return err
 		}
@@ -66,6 +47,38 @@ func ShiViz(w io.Writer, run *recording.Run) error {
 			strings.ReplaceAll(text, "\n", " "))
 	}
 	return out.Flush()
+}
+
+// A moment is a point in a space-time diagram. A message has two, its send and its arrival. Any other event has one.
+type moment struct {
+	at        sim.Time
+	event     int // the index in the run's events
+	isArrival bool
+}
+
+// momentsOf returns the moments of all events of a run, in order of time.
+func momentsOf(run *recording.Run) []moment {
+	var moments []moment
+	for i := range run.Events {
+		e := &run.Events[i]
+		moments = append(moments, moment{at: e.At, event: i})
+		if e.Arrived() {
+			moments = append(moments, moment{at: e.ArrivedAt, event: i, isArrival: true})
+		}
+	}
+	slices.SortStableFunc(moments, func(a, b moment) int { return int(a.at - b.at) })
+	return moments
+}
+
+// labelledClock returns the nonzero entries of a vector clock by the names of their hosts, as ShiViz reads them.
+func labelledClock(run *recording.Run, clock []int) map[string]int {
+	labelled := map[string]int{}
+	for host, n := range clock {
+		if n > 0 {
+			labelled[hostLabel(run, host)] = n
+		}
+	}
+	return labelled
 }
 
 // hostLabel returns the name of a host in one word.
@@ -80,40 +93,13 @@ func hostLabel(run *recording.Run, host int) string {
 // a terminator, a process, a link or the leader changed, with every host's view of them.
 func States(w io.Writer, run *recording.Run) error {
 	type object = map[string]any
-	type list = []any
-	var times []sim.Time
 	tracks := slices.DeleteFunc(slices.Clone(run.Tracks), func(t *recording.Track) bool {
 		return t.Kind == recording.Belief || t.Kind == recording.Curve // they change all the time
 	})
-	for _, t := range tracks {
-		for _, c := range t.Changes {
-			times = append(times, c.At)
-		}
-	}
-	slices.Sort(times)
 	out := bufio.NewWriter(w)
 	fmt.Fprint(out, `{"#meta":{"format":"ITF","source":"gyre"},"vars":["time_us","believed"],"states":[`)
-	for i, at := range slices.Compact(times) {
-		// Collect each host's pairs of a name and a value at this time. ITF writes a map as a list of pairs.
-		believed := map[string]list{}
-		var hosts []string
-		for _, t := range tracks {
-			if value := t.Value(at); value != "" {
-				host := t.Host
-				if host == "" {
-					host = "the cluster"
-				}
-				if believed[host] == nil {
-					hosts = append(hosts, host)
-				}
-				believed[host] = append(believed[host], list{strings.TrimSpace(string(t.Kind) + " " + t.About), value})
-			}
-		}
-		all := list{}
-		for _, host := range hosts {
-			all = append(all, list{host, object{"#map": believed[host]}})
-		}
-		state, err := json.Marshal(object{"#meta": object{"index": i}, "time_us": at, "believed": object{"#map": all}})
+	for i, at := range changeTimes(tracks) {
+		state, err := json.Marshal(object{"#meta": object{"index": i}, "time_us": at, "believed": viewsAt(tracks, at)})
 		if err != nil {
 			return err
 		}
@@ -124,4 +110,44 @@ func States(w io.Writer, run *recording.Run) error {
 	}
 	fmt.Fprint(out, "]}\n")
 	return out.Flush()
+}
+
+// changeTimes returns the distinct times at which any of the tracks changes its value, in order.
+func changeTimes(tracks []*recording.Track) []sim.Time {
+	var times []sim.Time
+	for _, t := range tracks {
+		for _, c := range t.Changes {
+			times = append(times, c.At)
+		}
+	}
+	slices.Sort(times)
+	return slices.Compact(times)
+}
+
+// viewsAt returns the values of the tracks at a time, as an ITF map from each host to a map from names to values. ITF
+// writes a map as a list of pairs under the key "#map".
+func viewsAt(tracks []*recording.Track, at sim.Time) map[string]any {
+	type pair = [2]any
+	itfMap := func(pairs []pair) map[string]any { return map[string]any{"#map": pairs} }
+
+	var hosts []string // in the order of their first values
+	values := map[string][]pair{}
+	for _, t := range tracks {
+		value := t.Value(at)
+		if value == "" {
+			continue
+		}
+		host := cmp.Or(t.Host, "the cluster")
+		if values[host] == nil {
+			hosts = append(hosts, host)
+		}
+		name := strings.TrimSpace(string(t.Kind) + " " + t.About)
+		values[host] = append(values[host], pair{name, value})
+	}
+
+	views := []pair{}
+	for _, host := range hosts {
+		views = append(views, pair{host, itfMap(values[host])})
+	}
+	return itfMap(views)
 }
