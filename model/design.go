@@ -153,15 +153,17 @@ func (s Mends) String() string {
 // Set parses a set of optional fixes and stores it in s. The text is "none", "all", names joined by plus signs
 // ("reap+marks"), or "all" followed by names to leave out ("all-reap-marks").
 func (s *Mends) Set(text string) error {
-	names := MendNames()
-	var base, named Mends
-	words := strings.Split(text, "+")
-	if rest := strings.Split(text, "-"); rest[0] == "all" {
-		allFixes := Mends(1)<<len(names) - 1 // Bit i stands for names[i].
-		base, words = allFixes, rest[1:]
-	} else if text == "none" {
-		words = nil
+	if text == "none" {
+		*s = 0
+		return nil
 	}
+	words, leavesOut := strings.Split(text, "+"), false
+	if parts := strings.Split(text, "-"); parts[0] == "all" {
+		words, leavesOut = parts[1:], true
+	}
+
+	names := MendNames() // Bit i of a set stands for names[i].
+	var named Mends
 	for _, word := range words {
 		i := slices.Index(names, word)
 		if i < 0 {
@@ -170,8 +172,12 @@ func (s *Mends) Set(text string) error {
 		}
 		named |= 1 << i
 	}
-	// After "all" the named fixes are taken away, and otherwise they are added to the empty set.
-	*s = base ^ named
+	if leavesOut {
+		allFixes := Mends(1)<<len(names) - 1
+		*s = allFixes &^ named
+	} else {
+		*s = named
+	}
 	return nil
 }
 
@@ -182,7 +188,8 @@ type Question struct {
 	answer     *Choice
 }
 
-// Questions returns what the sketch leaves open.
+// Questions returns the decisions that the sketch of OpenZiti's gossip-based design leaves open. Each is a setting of
+// d, given by its name, a description, the possible choices, and the field that holds the chosen one.
 func (d *Design) Questions() []Question {
 	return []Question{
 		{"ids", "ids of terminators", []Choice{IDsFresh, IDsStable}, &d.IDs},

@@ -276,39 +276,43 @@ const countMax = 1 << 20
 // Set parses value and assigns it to the named parameter. It fails if the value is out of the parameter's range.
 // If the name is unknown, the error lists all names.
 func (p *Params) Set(name, value string) error {
-	names := []string{}
+	var names []string
 	for _, knob := range p.AllKnobs() {
+		if knob.Name == name {
+			if err := knob.assign(value); err != nil {
+				return fmt.Errorf("%s: %w", name, err)
+			}
+			return nil
+		}
 		names = append(names, knob.Name)
-		if knob.Name != name {
-			continue
-		}
-		// A parameter is one of three kinds: a choice of words, a duration, or a count.
-		if knob.words != nil {
-			if err := knob.words.Set(value); err != nil {
-				return fmt.Errorf("%s: %w", name, err)
-			}
-			return nil
-		}
-		if knob.duration != nil {
-			d, err := sim.ParseDuration(value)
-			if err != nil {
-				return fmt.Errorf("%s: %w", name, err)
-			}
-			if d < knob.minDuration() {
-				return fmt.Errorf("%s: %s is too short (at least %s)", name, d, knob.minDuration())
-			}
-			*knob.duration = d
-			return nil
-		}
-		n, err := strconv.ParseInt(value, 10, 32)
-		if err != nil || n < knob.minCount() {
-			return fmt.Errorf("%s: bad count %q: write a whole number from %d", name, value, knob.minCount())
-		}
-		if n > knob.maxCount() {
-			return fmt.Errorf("%s: %d is too many (at most %d)", name, n, knob.maxCount())
-		}
-		*knob.count = n
-		return nil
 	}
 	return fmt.Errorf("unknown setting %q (have %s)", name, strings.Join(names, ", "))
+}
+
+// assign parses value and stores it in the parameter, which is a choice of words, a duration, or a count. It fails if
+// the value is out of the parameter's range.
+func (k Knob) assign(value string) error {
+	switch {
+	case k.words != nil:
+		return k.words.Set(value)
+	case k.duration != nil:
+		d, err := sim.ParseDuration(value)
+		if err != nil {
+			return err
+		}
+		if d < k.minDuration() {
+			return fmt.Errorf("%s is too short (at least %s)", d, k.minDuration())
+		}
+		*k.duration = d
+	default:
+		n, err := strconv.ParseInt(value, 10, 32)
+		if err != nil || n < k.minCount() {
+			return fmt.Errorf("bad count %q: write a whole number from %d", value, k.minCount())
+		}
+		if n > k.maxCount() {
+			return fmt.Errorf("%d is too many (at most %d)", n, k.maxCount())
+		}
+		*k.count = n
+	}
+	return nil
 }

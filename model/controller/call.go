@@ -22,9 +22,7 @@ type pendingCall struct {
 // OpenZiti takes the cheapest. Without a match, the dial fails. excludedID is a terminator that has already failed
 // for this dial, or noTerminator.
 func (c *controller) selectTerminator(call pendingCall, excludedID model.TermID) {
-	// failure is the answer if no terminator is chosen. NotFound means that the service has no terminators, and NoChannel
-	// that none of them is online.
-	failure := cmp.Or(call.firstFailure, model.NotFound)
+	someOffline := false // whether the service has a terminator whose router is not connected
 	for i := range c.channels {
 		ch := &c.channels[i]
 		for r := range c.db.rowsOf(&c.db.byRouter[i]) {
@@ -35,7 +33,7 @@ func (c *controller) selectTerminator(call pendingCall, excludedID model.TermID)
 				c.sendRoute(call, ch, r.term)
 				return
 			}
-			failure = model.NoChannel
+			someOffline = true
 		}
 	}
 
@@ -47,11 +45,17 @@ func (c *controller) selectTerminator(call pendingCall, excludedID model.TermID)
 			c.sendRoute(call, ch, e.Term)
 			return
 		}
-		failure = model.NoChannel
-		// A router that is present according to gossip is chosen even without a connection to it, and the dial fails.
+		someOffline = true
+		// One design takes any router for online that it has heard of by gossip. It chooses this terminator although it
+		// cannot reach the router, so the search ends and the dial fails.
 		if c.gossip.Present(e.Owner) {
 			break
 		}
+	}
+
+	failure := model.NoChannel
+	if !someOffline { // No terminator is left. If an earlier one has failed, report why.
+		failure = cmp.Or(call.firstFailure, model.NotFound)
 	}
 	c.replyToOperator(call.op, model.Msg{Kind: model.OpDone, Code: failure})
 }

@@ -186,8 +186,9 @@ func (c *controller) canonRouters(v *sim.Canon) {
 		if ch.release != 0 { // The router has announced its release.
 			v.Int("speaks", int64(ch.release))
 		}
-		// Beyond these limits, the age of the connection makes no difference.
-		c.canonAge(v, "since", ch.connectedAt, max(c.params.ChurnLimit, 2*c.params.CloseSilent))
+		// The age of a connection affects whether it is kept, but no rule tells ages above this limit apart.
+		ageLimit := max(c.params.ChurnLimit, 2*c.params.CloseSilent)
+		c.canonAge(v, "since", ch.connectedAt, ageLimit)
 		if c.profile.closesSilent { // Only these releases close a connection that has been silent.
 			v.When("heard", ch.lastHeard)
 		}
@@ -217,37 +218,12 @@ func (c *controller) canonDeadline(v *sim.Canon, label string, t sim.Time) {
 func (c *controller) canonValidator(v *sim.Canon) {
 	loop := &c.validator
 	v.Flag("awake", loop.taskQueued)
-	// The events that the loop has yet to handle.
 	v.Int("events", int64(len(loop.events)))
 	for i := range loop.events {
-		event := &loop.events[i]
-		v.Int("event", int64(event.kind))
-		v.Node("of", event.router)
-		v.Flag("done", event.deniedRowsDeleted)
-		c.canonUnvalidated(v, &event.check)
-		for k := range event.rows {
-			c.canonUnvalidated(v, &event.rows[k])
-		}
-		if event.body != nil {
-			event.body.Canon(v)
-		}
+		c.canonValidatorEvent(v, &loop.events[i])
 	}
-	// Each router's unconfirmed terminators, and the request that it has yet to answer.
 	for i := range loop.pendingByRouter {
-		pending := &loop.pendingByRouter[i]
-		v.Int("unvalidated rows", int64(len(pending.position)))
-		for k := range pending.list {
-			if !pending.list[k].isGap() {
-				c.canonUnvalidated(v, &pending.list[k])
-				// Whether the controller has decided already that it is responsible for validating this row.
-				v.Flag("ruled", k < pending.filtered)
-			}
-		}
-		v.Flag("as-leader", pending.asLeader)
-		v.Flag("checking", pending.awaitingReply)
-		if pending.awaitingReply {
-			c.canonAge(v, "sent", pending.sentAt, c.params.ValidateGuard)
-		}
+		c.canonValidationList(v, &loop.pendingByRouter[i])
 	}
 	// The delete in progress, and the queued ones.
 	v.Flag("deleting", loop.deleting)
@@ -258,6 +234,38 @@ func (c *controller) canonValidator(v *sim.Canon) {
 		if term != noTerminator { // Removed items leave gaps.
 			v.Ref("queued", model.ClassTerm, uint64(term))
 		}
+	}
+}
+
+// canonValidatorEvent writes an event that the validation loop has yet to handle to the state fingerprint v.
+func (c *controller) canonValidatorEvent(v *sim.Canon, event *validatorEvent) {
+	v.Int("event", int64(event.kind))
+	v.Node("of", event.router)
+	v.Flag("done", event.deniedRowsDeleted)
+	c.canonUnvalidated(v, &event.check)
+	for k := range event.rows {
+		c.canonUnvalidated(v, &event.rows[k])
+	}
+	if event.body != nil {
+		event.body.Canon(v)
+	}
+}
+
+// canonValidationList writes the terminators that one router has yet to confirm, and the request that it has yet to
+// answer, to the state fingerprint v.
+func (c *controller) canonValidationList(v *sim.Canon, pending *validationList) {
+	v.Int("unvalidated rows", int64(len(pending.position)))
+	for k := range pending.list {
+		if item := &pending.list[k]; !item.isGap() { // Removed items leave gaps.
+			c.canonUnvalidated(v, item)
+			knownToBeOwnJob := k < pending.filtered // It has passed applySourceOrLeaderRule.
+			v.Flag("ruled", knownToBeOwnJob)
+		}
+	}
+	v.Flag("as-leader", pending.asLeader)
+	v.Flag("checking", pending.awaitingReply)
+	if pending.awaitingReply {
+		c.canonAge(v, "sent", pending.sentAt, c.params.ValidateGuard)
 	}
 }
 

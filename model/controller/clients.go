@@ -113,19 +113,25 @@ func (c *controller) handleClientMessage(in *sim.Input[model.Msg]) {
 func (c *controller) answerClient(host sim.NodeID, request, answer *model.Msg) {
 	// Only a controller that stores this host's sessions can miss its login. Signed logins need no record.
 	loginUnknown := c.storesSessionsOf(host) && c.findClientSession(host, loginSession) < 0
-	lastUsed := sim.Time(request.Index) // when the host last logged in or renewed its login
-	switch {
-	case request.Code == model.AskLogin:
+	if request.Code == model.AskLogin {
 		if loginUnknown {
-			c.addClientSession(clientSession{host: host}) // a session without a service stands for the login
+			c.addClientSession(clientSession{host: host, service: loginSession})
 		}
 		// In the model of bug B54, a new login also ends the host's sessions for services.
 		if c.has(bugReturnsUnstoredToken) {
 			c.dropServiceSessions(host)
 		}
-	case loginUnknown || c.now.Sub(lastUsed) > model.APISessionTimeout:
+		return
+	}
+
+	renewedAt := sim.Time(request.Index) // when the host last logged in or renewed its login
+	loginExpired := c.now.Sub(renewedAt) > model.APISessionTimeout
+	if loginUnknown || loginExpired {
 		answer.Code = model.Unauthorized
-	case request.Code == model.AskSession:
+		return
+	}
+	// Any other kind of request needs only a valid login, so its answer stays as it is.
+	if request.Code == model.AskSession {
 		c.answerSessionRequest(host, request, answer)
 	}
 }

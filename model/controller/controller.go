@@ -100,22 +100,24 @@ func newController(cfg *model.Config, self sim.NodeID) *controller {
 	return c
 }
 
-// indexNodes fills c.nodeIndex, which maps a node id to the node's position in its table plus 1, so that 0 means none.
-// Routers come first and SDK hosts after them. The entries for peers, the other controllers, are negated.
+// indexNodes fills c.nodeIndex, which finds the controller's record of a node by the node's id. The value n+1 stands
+// for position n among the routers and SDK hosts, -(n+1) for position n among the other controllers (c.peers), and 0
+// for an unknown node.
 func (c *controller) indexNodes() {
 	cfg := c.cfg
 	for i, id := range cfg.Routers {
-		c.setNodeIndex(id, int32(i)+1)
+		c.setNodeIndex(id, int32(i+1))
 	}
 	// A twin is a second node with a router's identity, so it shares that router's position.
-	for _, t := range cfg.Twins {
-		c.setNodeIndex(t.Node, c.nodeIndex[t.Of])
+	for _, twin := range cfg.Twins {
+		c.setNodeIndex(twin.Node, c.nodeIndex[twin.Of])
 	}
 	for i, id := range cfg.SDKs {
-		c.setNodeIndex(id, int32(len(cfg.Routers)+i)+1)
+		position := len(cfg.Routers) + i // SDK hosts follow the routers.
+		c.setNodeIndex(id, int32(position+1))
 	}
 	for i := range c.peers {
-		c.setNodeIndex(c.peers[i].node, -int32(i)-1)
+		c.setNodeIndex(c.peers[i].node, -int32(i+1))
 	}
 }
 

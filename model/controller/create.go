@@ -7,31 +7,40 @@ import (
 	"gyre/sim"
 )
 
-// handleCreate dispatches a router's request to create a terminator to the handler of the simulated OpenZiti
-// release. The handlers only read the database and leave the write to a later task, submitCreate, so other requests
-// can overtake this one.
+// handleCreate dispatches a router's request to create a terminator to the handler of the simulated algorithm.
 func (c *controller) handleCreate(m model.Msg) {
 	switch {
-	// These two algorithms are not releases of OpenZiti.
-	case c.db.ideal: // the baseline algorithm checks policies only when it applies the write
+	case c.db.ideal: // Gyre's baseline algorithm checks policies only when it applies the write.
 		c.submitCreate(m)
-	case c.release == model.Reference:
+	case c.release == model.Reference: // Gyre's own corrected algorithm
 		c.createReference(m)
-	// A router before ziti-1.1.8 (wantsSession) omits the token of the API session, which this newer controller requires.
-	case hostedBySDK(&m) && c.wantsSession(&m) && c.cfg.SignsSessions():
-		c.refuse(&m, model.Unauthorized)
-	// Older controllers have a separate handler for SDKs, which answers refusals although their other handlers do not.
-	case hostedBySDK(&m) && !c.profile.answersRefusals:
-		c.createForSDK(m)
-	// A router before ziti-1.1.8 expects a session with each of its own terminators.
-	case c.wantsSession(&m):
-		c.createWithSession(m)
-	// The remaining releases differ in which errors they report to the router: none, all but refusals by policy, or all.
-	case !c.profile.answersFailures:
-		c.createSilently(m)
-	case !c.profile.answersRefusals:
-		c.createReportingFailures(m)
 	default:
+		c.createAsRelease(m)
+	}
+}
+
+// createAsRelease chooses among OpenZiti's handlers for a request to create a terminator. The choice depends on who
+// hosts the terminator (an SDK or the router itself), and on the releases of the router and of this controller. The
+// handlers only read the database and leave the write to a later task, submitCreate, so other requests can overtake
+// this one.
+func (c *controller) createAsRelease(m model.Msg) {
+	forSDK := hostedBySDK(&m)
+	fromOldRouter := c.wantsSession(&m) // before ziti-1.1.8
+	switch {
+	case forSDK && fromOldRouter && c.cfg.SignsSessions():
+		// Such a router omits the token of the API session, which this newer controller requires.
+		c.refuse(&m, model.Unauthorized)
+	case forSDK && !c.profile.answersRefusals:
+		// Older controllers have a separate handler for SDKs. Unlike their others, it answers refusals.
+		c.createForSDK(m)
+	case fromOldRouter:
+		// Such a router expects a session with each terminator.
+		c.createWithSession(m)
+	case !c.profile.answersFailures: // This release reports no errors to the router,
+		c.createSilently(m)
+	case !c.profile.answersRefusals: // this one all but refusals by policy,
+		c.createReportingFailures(m)
+	default: // and this one all.
 		c.createCurrent(m)
 	}
 }

@@ -74,32 +74,36 @@ func (g *gossipHost) Policy(e *gossip.Entry) (known, allowed bool) {
 }
 
 // interceptGossip handles a router's message if it concerns the gossip protocol, and reports whether it did.
-// Gossip with a router begins with the router's hello, which says whether the router can gossip and identifies its
-// process by an epoch.
 func (c *controller) interceptGossip(ch *channel, m model.Msg) bool {
 	switch {
 	case m.Kind == model.PeerHello:
-		ch.release = helloRelease(&m)
-		c.validateRows(ch) // will ask the router whether it still hosts its terminators in the database
-		if ch.release == model.ZitiGossip {
-			c.send(ch, model.Msg{Kind: model.PeerHello})
-			epoch := m.Index
-			c.gossip.RouterUp(ch.router, epoch)
-		} else {
-			// This router cannot gossip, so ask it about the entries that controllers have written on its behalf.
-			c.validateTranslated(ch)
-		}
+		c.startGossipWith(ch, &m)
 	case m.Kind.Gossip():
-		// Record the sender and its connection, so that the task can be dropped if the connection ends first.
+		// Queue it for a worker, with the sender and its connection, so that it can be dropped if the connection ends first.
 		m.Router, m.Index = ch.router, uint64(ch.conn)
 		c.out.Defer(laneGossip, m)
-	// An old router that cannot gossip answers which of the entries written on its behalf it still hosts.
 	case m.Kind == model.ValidateReply && m.Req == translatedValidation:
+		// A router that cannot gossip says which of the entries written on its behalf it still hosts. Delete the others.
 		c.tombstoneDenied(ch, &m)
 	default:
 		return false
 	}
 	return true
+}
+
+// startGossipWith handles a router's hello, which names its release and so says whether it can gossip. Either way, the
+// controller starts to compare its own records of the router's terminators with the router's.
+func (c *controller) startGossipWith(ch *channel, hello *model.Msg) {
+	ch.release = helloRelease(hello)
+	c.validateRows(ch) // will ask the router whether it still hosts its terminators in the database
+	if ch.release == model.ZitiGossip {
+		c.send(ch, model.Msg{Kind: model.PeerHello})
+		epoch := hello.Index // identifies the router's process
+		c.gossip.RouterUp(ch.router, epoch)
+	} else {
+		// This router cannot gossip, so ask it about the entries that controllers have written on its behalf.
+		c.validateTranslated(ch)
+	}
 }
 
 // runGossipTask passes a message to the store once a worker has picked it up. It drops a router's message if its

@@ -52,29 +52,44 @@ func (l *limiter) record(good bool) {
 	l.next = (l.next + 1) % len(l.recent)
 }
 
-// release frees a slot of the adaptive rate limiter, and reports whether the window (the number of writes allowed
-// at once) has changed. Every tenth success grows the window if more than 90% of recent writes were successes.
-// Every tenth backoff (a write that was too slow) shrinks it if fewer than 90% were.
+// release frees a slot of the adaptive rate limiter, and reports whether the window (the number of writes allowed at
+// once) has changed. Every tenth success grows the window if the recent success rate is above the target. Every tenth
+// backoff (a write that was too slow) shrinks it if the rate is below.
 func (l *limiter) release(result slotResult) bool {
 	l.inFlight--
 	oldWindow := l.window
-	// The window grows by 2% and shrinks by 10%, in either case by at least one.
 	switch result {
 	case slotSuccess:
 		l.record(true)
 		l.successes++
-		if l.successes%adjustEvery == 0 && l.recentSuccesses*100 > int64(l.recentLen)*targetSuccessPercent {
-			l.window = min(l.high, max(l.window+1, l.window*102/100))
+		if l.successes%adjustEvery == 0 && l.successRateAboveTarget() {
+			l.growWindow()
 		}
 	case slotBackoff:
 		l.record(false)
 		l.backoffs++
-		if l.backoffs%adjustEvery == 0 && l.recentSuccesses*100 < int64(l.recentLen)*targetSuccessPercent {
-			l.window = max(l.low, min(l.window-1, l.window*9/10))
+		if l.backoffs%adjustEvery == 0 && l.successRateBelowTarget() {
+			l.shrinkWindow()
 		}
 	}
 	return l.window != oldWindow
 }
+
+// successRateAboveTarget reports whether more than targetSuccessPercent of the recent writes were successes.
+func (l *limiter) successRateAboveTarget() bool {
+	return l.recentSuccesses*100 > int64(l.recentLen)*targetSuccessPercent
+}
+
+// successRateBelowTarget reports whether fewer than targetSuccessPercent of the recent writes were successes.
+func (l *limiter) successRateBelowTarget() bool {
+	return l.recentSuccesses*100 < int64(l.recentLen)*targetSuccessPercent
+}
+
+// growWindow grows the window by 2%, or by at least one, up to its upper limit.
+func (l *limiter) growWindow() { l.window = min(l.high, max(l.window+1, l.window*102/100)) }
+
+// shrinkWindow shrinks the window by 10%, or by at least one, down to its lower limit.
+func (l *limiter) shrinkWindow() { l.window = max(l.low, min(l.window-1, l.window*9/10)) }
 
 const (
 	adjustEvery          = 10 // successes, or backoffs, between adjustments of the window

@@ -157,8 +157,10 @@ func (c *controller) peerUp(node sim.NodeID, conn sim.ConnID, dialedByPeer bool)
 		p.dialing = false
 	}
 	if p.connected() {
-		selfIsLower := c.self < node
-		oldDialedByLower, newDialedByLower := p.outbound == selfIsLower, dialedByPeer != selfIsLower
+		oldDialedByLower, newDialedByLower := !p.outbound, dialedByPeer
+		if selfIsLower := c.self < node; selfIsLower {
+			oldDialedByLower, newDialedByLower = p.outbound, !dialedByPeer
+		}
 		if oldDialedByLower && !newDialedByLower {
 			c.out.Close(conn)
 			return
@@ -250,31 +252,34 @@ func (c *controller) SendPacket(to sim.NodeID, packet *raftlog.Packet) {
 	}
 }
 
-// LeaderChanged is called by the raft log when it learns of a new leader (or noLeader), and records that leader. If
-// this controller has just become the leader, it dials the other members and tells its routers that it leads.
-// Routers are not told that a controller no longer leads (controller/network, UpdateClusterLeader; HEAD).
+// LeaderChanged is called by the raft log when it learns of a new leader (or noLeader), and records that leader.
+// Routers are told when this controller starts to lead, but not when it stops (controller/network, UpdateClusterLeader;
+// HEAD).
 func (c *controller) LeaderChanged(leader sim.NodeID, _ uint64) {
-	if leader != c.self {
-		c.isLeader = false
-	}
+	wasLeader := c.isLeader
+	c.isLeader = leader == c.self
 	if c.knownLeader != leader {
 		c.knownLeader = leader
 		c.out.Note(model.Msg{Kind: model.NoteFollows, Peer: leader})
 	}
-	if justElected := leader == c.self && !c.isLeader; !justElected {
-		return
+	if c.isLeader && !wasLeader {
+		c.takeUpLeadership()
 	}
-	c.isLeader = true
-	c.scheduleAudit() // only the baseline algorithm "ideal" has an audit
+}
+
+// takeUpLeadership does the work of a newly elected leader: it dials the other members, and tells its routers that it
+// leads.
+func (c *controller) takeUpLeadership() {
+	c.scheduleAudit() // In the baseline algorithm "ideal", the leader compares terminators with policies.
 	if c.booted {
 		c.dialMembers()
 	}
 	for i := range c.channels {
 		ch := &c.channels[i]
 		c.send(ch, model.Msg{Kind: model.LeaderIs, Peer: c.self})
-		canValidate := ch.connected() && c.db.router(ch.router).count > 0 // it has terminators
 		// With an optional fix, a new leader asks each router whether it still hosts its terminators.
-		if canValidate && c.applies(fixValidateOnElection) {
+		hasTerminators := c.db.router(ch.router).count > 0
+		if ch.connected() && hasTerminators && c.applies(fixValidateOnElection) {
 			c.scheduleRowValidation(ch)
 		}
 	}

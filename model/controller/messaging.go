@@ -138,25 +138,31 @@ func (c *controller) runValidator() {
 }
 
 // validateRouter asks a router whether it still hosts its unconfirmed terminators that are older than
-// Params.ValidateAge. It returns when the router should be examined again, which is normally when the oldest
-// unconfirmed terminator reaches that age.
+// Params.ValidateAge. It returns when the router should be examined again.
 func (c *controller) validateRouter(ch *channel, pending *validationList) sim.Time {
-	if len(pending.position) > 0 || pending.awaitingReply {
+	if hasUnconfirmed := len(pending.position) > 0; hasUnconfirmed || pending.awaitingReply {
 		if c.profile.queuesDeletes { // true in newer OpenZiti releases
 			c.validateCurrent(ch, pending)
 		} else {
 			c.validateOld(ch, pending)
 		}
 	}
+	return pending.nextDue(c.params.ValidateAge)
+}
+
+// nextDue returns when the validation loop must next look at the list, which is when its oldest terminator becomes
+// older than minAge. If that is not enough to go by, the loop has to look in every iteration.
+func (l *validationList) nextDue(minAge sim.Duration) sim.Time {
 	switch {
-	// The next time cannot be computed while an answer is outstanding, or if the oldest row may not be the first.
-	case pending.awaitingReply || pending.unsorted:
+	case l.awaitingReply: // The wait for the reply may time out.
 		return immediately
-	case len(pending.position) == 0:
+	case l.unsorted: // The first terminator may not be the oldest.
+		return immediately
+	case len(l.position) == 0:
 		return sim.Never
 	}
-	oldest := &pending.list[pending.head]
-	return oldest.createdAt.Add(c.params.ValidateAge) + 1 // the first instant at which it is old enough
+	oldest := &l.list[l.head]
+	return oldest.createdAt.Add(minAge) + 1 // the first instant at which it is older
 }
 
 func (c *controller) leaderless() bool { return !c.log.IsLeader() && c.log.Leader() == 0 }

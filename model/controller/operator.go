@@ -53,9 +53,7 @@ func (c *controller) countTerminators(service model.ServiceID) uint16 {
 }
 
 // submitOperatorWrite submits an operator's change (a management API call) to the raft log, and answers the operation
-// id when it is done. A delete without ids means all terminators of the entry's service and router, including those in
-// the gossip store. If m.Index is set, such a delete instead simulates restoring a backup made at that time: it removes
-// only the database rows created since.
+// id when it is done.
 func (c *controller) submitOperatorWrite(id sim.OpID, m model.Msg) {
 	original, ok := m.Body.(*model.Entry)
 	sim.Assert(ok, "an operator's write without an entry")
@@ -65,25 +63,32 @@ func (c *controller) submitOperatorWrite(id sim.OpID, m model.Msg) {
 	if entry.Origin != model.ByCopy {
 		entry.Origin = model.ByOperator
 	}
-	// A drain, which makes clients choose the terminators last, has its own path.
-	if entry.Verb == model.Drain {
+	switch {
+	case entry.Verb == model.Drain: // makes clients choose the terminators last
 		c.drainTerminators(id, &entry)
-		return
+	case entry.Verb == model.DeleteTerms && len(entry.Terms) == 0: // names a service and a router instead of ids
+		backupTime := sim.Time(m.Index)
+		c.deleteMatchingTerminators(id, &entry, backupTime)
+	default:
+		c.dispatch(&entry, requester{purpose: forOperator, op: id})
 	}
-	if entry.Verb == model.DeleteTerms && len(entry.Terms) == 0 {
-		backupTime, isRestore := sim.Time(m.Index), m.Index != 0
-		entry.Terms = c.findRows(entry.Service, entry.Router, backupTime)
-		if c.gossip != nil && !isRestore {
-			for _, shown := range c.gossip.Shown(entry.Service, entry.Router) {
-				c.gossip.Delete(shown, model.ByOperator)
-			}
-			if len(entry.Terms) == 0 { // the database has none, so no log entry is needed
-				c.replyToOperator(id, model.Msg{Kind: model.OpDone, Code: model.OK})
-				return
-			}
+}
+
+// deleteMatchingTerminators runs an operator's command id to delete all terminators of the entry's service and router,
+// in the database and in the gossip store. If backupTime is not 0, it instead simulates restoring a backup made at that
+// time, and deletes only the database rows created since.
+func (c *controller) deleteMatchingTerminators(id sim.OpID, entry *model.Entry, backupTime sim.Time) {
+	entry.Terms = c.findRows(entry.Service, entry.Router, backupTime)
+	if isRestore := backupTime != 0; c.gossip != nil && !isRestore {
+		for _, shown := range c.gossip.Shown(entry.Service, entry.Router) {
+			c.gossip.Delete(shown, model.ByOperator)
+		}
+		if len(entry.Terms) == 0 { // the database has none, so no log entry is needed
+			c.replyToOperator(id, model.Msg{Kind: model.OpDone, Code: model.OK})
+			return
 		}
 	}
-	c.dispatch(&entry, requester{purpose: forOperator, op: id})
+	c.dispatch(entry, requester{purpose: forOperator, op: id})
 }
 
 // findRows returns the ids of the terminators of a service on a router that were created at or after since.

@@ -70,11 +70,14 @@ func profileOf(r model.Release) profile {
 	}
 }
 
-// withBugs returns a copy of a release's feature flags in which each bug that is switched on has turned off the feature
-// that fixed it.
+// withBugs returns a release's feature flags with the fixes of the given bugs undone, so that the controller behaves
+// as it did before them.
 func (p profile) withBugs(bugs model.Bugs) profile {
 	if bugs.Has(bugSerialForwards) {
-		p.silentLeaderFails, p.parallelForwards = true, false
+		// One change (ziti#3318) did two things: the leader handles forwarded writes in parallel, and a request that it does
+		// not answer counts as busy rather than failed.
+		p.parallelForwards = false
+		p.silentLeaderFails = true
 	}
 	if bugs.Has(bugLeaderlessFails) {
 		p.leaderlessIsBusy = false

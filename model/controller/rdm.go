@@ -91,28 +91,33 @@ func (c *controller) desiredService(p *policy) model.Wanted {
 	return w
 }
 
-// streamChange records a change of a router's data model (the services that it may host) in a bounded history.
-// Whether it also sends the change depends on the release: in v1.0.0 routers poll, in v1.1.8 every connected
-// router gets it, and later only routers with a valid subscription do.
+// streamChange records a change of a router's data model (the services that it may host), and sends it to the router if
+// the simulated release does that.
 func (c *controller) streamChange(router sim.NodeID, change modelChange) {
 	ch := c.channel(router)
 	history := &c.models[c.routerIndex(router)]
-	change.previous, history.index = history.index, change.index // each change names the one before it
-	if len(history.changes) == changesMax {                      // forget the oldest
-		history.historyStart = history.changes[0].index
-		history.changes = append(history.changes[:0], history.changes[1:]...)
-	}
-	history.changes = append(history.changes, change)
+	change.previous = history.index // lets the router detect a lost change
+	history.record(change)
 
 	sub := &history.sub
 	switch {
-	case c.profile.needsSession: // v1.0.0: nothing is sent
-	case c.profile.pushesModel: // v1.1.8
+	case c.profile.needsSession: // In v1.0.0 routers poll, so nothing is sent.
+	case c.profile.pushesModel: // In v1.1.8 every connected router gets the change, marked with its log index.
 		change.wanted.Index = change.index
 		c.sendChange(ch, noSubscription, &change)
-	case sub.activeOn(ch, c.now) && change.index > sub.routerIndex: // subscribed, and lacks this change
+	case sub.activeOn(ch, c.now) && change.index > sub.routerIndex: // Later only a subscriber that lacks it does.
 		c.sendChange(ch, sub.id, &change)
 	}
+}
+
+// record appends a change to the history, and forgets the oldest one if the history is full.
+func (m *routerModel) record(change modelChange) {
+	if len(m.changes) == changesMax {
+		m.historyStart = m.changes[0].index
+		m.changes = append(m.changes[:0], m.changes[1:]...)
+	}
+	m.changes = append(m.changes, change)
+	m.index = change.index
 }
 
 // noSubscription is the subscription id of changes that are pushed without one.
@@ -156,21 +161,24 @@ func (c *controller) sendChange(ch *channel, subscriptionID uint64, change *mode
 func (c *controller) sendFullState(ch *channel) {
 	history := &c.models[c.routerIndex(ch.router)]
 	state := model.Msg{Kind: model.DataState, Flags: model.Full, Req: history.sub.id, Index: history.index}
-	switch applied := c.db.applied; {
-	case c.profile.pushesModel:
-		state.Index, state.Aux, state.Body = applied, applied, c.db.desiredServices(ch.router, applied)
-	case c.has(bugFullStateLooksChanged):
-		state.Aux, state.Body = applied, c.db.desiredServices(ch.router, applied)
-	default:
-		state.Aux, state.Body = c.db.router(ch.router).identity.index, c.db.desiredServices(ch.router, 0)
+	newestIndex := c.db.applied
+	if c.profile.pushesModel {
+		state.Index = newestIndex // That release also gives this index to the model as a whole.
+	}
+	if allLookChanged := c.profile.pushesModel || c.has(bugFullStateLooksChanged); allLookChanged {
+		state.Aux = newestIndex
+		state.Body = c.db.desiredServices(ch.router, newestIndex)
+	} else {
+		const noIndexOverride = 0
+		state.Aux = c.db.router(ch.router).identity.index
+		state.Body = c.db.desiredServices(ch.router, noIndexOverride)
 	}
 	c.send(ch, state)
 }
 
-// handleSubscribe starts or renews a router's time-limited subscription to its data model (the services that it
-// may host), and brings the router up to date. It sends the missing changes if the controller still has them, and
-// otherwise the full model. A follower that is behind the router sends nothing until it has caught up. This
-// models the sync strategy in controller/handler_edge_ctrl of OpenZiti's HEAD.
+// handleSubscribe starts or renews a router's time-limited subscription to its data model (the services that it may
+// host), and brings the router up to date. This models the sync strategy in controller/handler_edge_ctrl of OpenZiti's
+// HEAD.
 func (c *controller) handleSubscribe(m model.Msg) {
 	ch := c.channel(m.Router)
 	if ch.conn != arrivalConn(&m) { // the connection on which the request came is gone
@@ -187,21 +195,28 @@ func (c *controller) handleSubscribe(m model.Msg) {
 	if overtaken && c.cfg.Mended(model.MendOrder) {
 		return
 	}
-	defer c.sendSDKAccess(ch) // after the model, say which SDK applications may host
 	history.sub = subscription{conn: ch.conn, id: m.Req, expiresAt: c.now.Add(c.params.LeaseTime),
 		routerIndex: routerLogIndex}
+	c.catchUpSubscriber(ch, history, routerLogIndex)
+	c.sendSDKAccess(ch) // says which SDK applications may host
+}
 
-	hasModel := routerLogIndex > 0
+// catchUpSubscriber sends a router that has just subscribed what it lacks of its data model. routerLogIndex is the log
+// index of the last change that it has. It gets the later changes if the history still has them, and otherwise the full
+// model.
+func (c *controller) catchUpSubscriber(ch *channel, history *routerModel, routerLogIndex uint64) {
+	hasNoModel := routerLogIndex == 0
 	historyTooShort := routerLogIndex < history.historyStart
+	routerIsAhead := routerLogIndex > history.index
 	switch {
-	case !hasModel || c.has(bugRenewalSendsFullState): // c.has reports whether a known bug is switched on
+	case hasNoModel || c.has(bugRenewalSendsFullState):
 		c.sendFullState(ch)
+	case historyTooShort && c.has(bugNoReplayOfOldChanges):
+		// With this modelled bug, the router gets nothing.
 	case historyTooShort:
-		if !c.has(bugNoReplayOfOldChanges) {
-			c.sendFullState(ch)
-		}
-	// The router has a newer model than this controller, which may overrule it if it is the leader.
-	case routerLogIndex > history.index && c.resetsRouterThatIsAhead():
+		c.sendFullState(ch)
+	case routerIsAhead && c.resetsRouterThatIsAhead():
+		// A leader overrules the router's newer model. A follower would wait until it has caught up.
 		history.sub.routerIndex = 0
 		c.sendFullState(ch)
 	default:

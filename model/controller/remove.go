@@ -53,33 +53,35 @@ func (c *controller) removePresent(m model.Msg) {
 	c.submitDeletes(m, terms)
 }
 
-// removeCurrent handles a router's request to remove terminators as the newest modelled OpenZiti does. It
-// skips ids that belong to another router. It normally submits a delete even for an unknown id, because the create
-// may be in the raft log but not yet applied.
+// removeCurrent handles a router's request to remove terminators as the newest modelled OpenZiti does. It submits one
+// delete for all ids, except those that belong to another router or are known to be deleted already. An id that is
+// merely unknown is included, because its create may be in the raft log but not yet applied.
 func (c *controller) removeCurrent(m model.Msg) {
-	// The request names one terminator, or has a list.
-	list := model.TermList{Terms: []model.TermID{m.Term}}
-	if several, ok := m.Body.(*model.TermList); ok {
-		list = *several
-	}
-	terms := make([]model.TermID, 0, len(list.Terms))
-	for i, id := range list.Terms {
+	ids := requestedTerms(&m)
+	terms := make([]model.TermID, 0, len(ids))
+	for i, id := range ids {
 		existing := c.db.find(id)
-		// If the router has seen the create confirmed, a leader without the row knows that it was deleted. The router says
-		// so with the flag On for the whole request, or in list.Made for each id, which only some releases (skipsGone) read.
-		// A modelled bug assumes it in any case.
-		allConfirmed := m.Flags&model.On != 0
-		thisConfirmed := c.profile.skipsGone && i < len(list.Made) && list.Made[i]
-		assumeDeleted := allConfirmed || thisConfirmed || c.has(bugSkipsUnappliedRemove)
-		if existing == nil && c.log.IsLeader() && assumeDeleted {
-			continue // Skipping it saves a raft write; see OpenZiti's issue 4156.
+		// Skipping these saves a raft write; see OpenZiti's issue 4156.
+		alreadyDeleted := existing == nil && c.log.IsLeader() && c.assumesCreateApplied(&m, i)
+		ownedByOther := existing != nil && existing.router != m.Router && !c.has(bugNoOwnerCheck)
+		if id == noTerminator || alreadyDeleted || ownedByOther {
+			continue
 		}
-		ownedByOther := existing != nil && existing.router != m.Router
-		if id != noTerminator && (!ownedByOther || c.has(bugNoOwnerCheck)) {
-			terms = append(terms, id)
-		}
+		terms = append(terms, id)
 	}
 	c.submitDeletes(m, terms)
+}
+
+// assumesCreateApplied reports whether the controller takes the create of the i-th terminator in the remove request m
+// to have been applied. It does if the router says that the create was confirmed, and with a modelled bug in any case.
+func (c *controller) assumesCreateApplied(m *model.Msg, i int) bool {
+	allConfirmed := m.Flags&model.On != 0
+	if allConfirmed || c.has(bugSkipsUnappliedRemove) {
+		return true
+	}
+	// Some releases (skipsGone) also read list.Made, in which the router says it for each terminator.
+	list, ok := m.Body.(*model.TermList)
+	return ok && c.profile.skipsGone && i < len(list.Made) && list.Made[i]
 }
 
 // submitDeletes submits a delete of the remaining ids of a request. If none remain, the request has succeeded.

@@ -135,7 +135,6 @@ func (c *controller) policyKeys() (keys []uint64) {
 // are the disk records to erase. To be crash-safe, it first saves the whole snapshot as one record (slotBase), and
 // erases that record last. If a restart finds the record, the snapshot is installed again.
 func (c *controller) installSnapshot(snap *snapshot, oldRowKeys, oldPolicyKeys []uint64) {
-	database := &c.db
 	c.out.Save(fileMeta, slotBase, model.Msg{Kind: model.Record, Index: snap.applied, Body: snap})
 	for _, slot := range oldRowKeys {
 		c.out.Erase(fileRows, slot)
@@ -143,10 +142,17 @@ func (c *controller) installSnapshot(snap *snapshot, oldRowKeys, oldPolicyKeys [
 	for _, slot := range oldPolicyKeys {
 		c.out.Erase(filePolicies, slot)
 	}
+	c.rebuildDB(snap)
+	c.saveApplied() // commits the new records
+	c.out.Note(model.Msg{Kind: model.NoteRestore, Index: snap.applied, Body: c.db.contents(c)})
+	c.out.Erase(fileMeta, slotBase)
+}
 
-	// Rebuild the database from the snapshot, and save each part as records.
+// rebuildDB replaces the database in memory by the contents of a snapshot, and saves each part to disk.
+func (c *controller) rebuildDB(snap *snapshot) {
+	database := &c.db
 	database.init(c.cfg.Identities(), c.nodeIndex)
-	// From now on the records on disk are the whole state, and no longer add to the initial entries.
+	// From now on the records on disk are the whole state, and no longer add to the run's initial entries (the genesis).
 	database.replacesGenesis = true
 	database.applied = snap.applied
 	database.serviceEdits = slices.Clone(snap.touched)
@@ -155,10 +161,19 @@ func (c *controller) installSnapshot(snap *snapshot, oldRowKeys, oldPolicyKeys [
 		database.insert(snap.rows[i])
 		c.saveRow(&snap.rows[i], notDeleted)
 	}
-	// A stamp is the log index of the last edit of an identity or a service.
+	c.installPolicies(snap)
+	c.installFences(snap.fences)    // the fencing tokens of the reference algorithm
+	database.drained = snap.drained // the terminators that clients are to choose last
+	c.saveDrained(database.drained)
+	c.installNotices(snap.notices) // the deletes by operators that routers are told of
+}
+
+// installPolicies copies each router's policies from a snapshot and saves them, together with the log index of the last
+// edit (the stamp) of each identity and service.
+func (c *controller) installPolicies(snap *snapshot) {
 	const noService, noRouter = 0, 0
 	for i, id := range c.cfg.Identities() {
-		stored := &database.byRouter[i]
+		stored := &c.db.byRouter[i]
 		stored.identity = snap.routers[i].identity
 		c.saveStamp(recordIdentity, id, noService, stored.identity)
 		stored.policies = slices.Clone(snap.routers[i].policies)
@@ -166,19 +181,9 @@ func (c *controller) installSnapshot(snap *snapshot, oldRowKeys, oldPolicyKeys [
 			c.savePolicy(id, &stored.policies[k], bothParts)
 		}
 	}
-	for service, t := range database.serviceEdits {
-		c.saveStamp(recordTouch, noRouter, model.ServiceID(service), t)
+	for service, lastEdit := range c.db.serviceEdits {
+		c.saveStamp(recordTouch, noRouter, model.ServiceID(service), lastEdit)
 	}
-	// Only the reference algorithm has fences, and only the release with gossip has drained terminators.
-	c.installFences(snap.fences)
-	database.drained = snap.drained
-	c.saveDrained(database.drained)
-	c.installNotices(snap.notices)
-
-	// Saving the applied index commits the records.
-	c.saveApplied()
-	c.out.Note(model.Msg{Kind: model.NoteRestore, Index: snap.applied, Body: c.db.contents(c)})
-	c.out.Erase(fileMeta, slotBase)
 }
 
 // contents returns all rows and policies, so that the checker can compare a restored database with the log.

@@ -220,23 +220,23 @@ func (d *db) applyGenesis(genesis []model.Entry) {
 	d.justDeleted = d.justDeleted[:0]
 }
 
-// loadRows restores the terminators after a restart. It merges the records on disk into the run's initial
-// terminators (the genesis), which are already in d. Creates and deletes with a log index above d.applied were not
-// committed before the crash, and are ignored.
+// loadRows restores the terminators after a restart. It merges the records on disk into the run's initial terminators
+// (the genesis), which are already in d. A record has the log index of its create and, if it is marked as deleted, that
+// of its delete. Either counts only if it was committed before the crash, which means up to d.applied.
 func (d *db) loadRows(disk *sim.Disk[model.Msg], out *sim.Outbox[model.Msg]) {
 	var live []row
 	for _, slot := range disk.Slots(fileRows) {
 		m, _ := disk.Get(fileRows, slot)
 		r, deletedAt := readRow(m)
 		d.remove(r.term) // The record replaces the initial terminator with this id, if there is one.
-		if r.index > d.applied {
-			continue // not committed: the entry will be applied again
-		}
-		deleteCommitted := deletedAt != notDeleted && deletedAt <= d.applied
-		// The record of a deleted initial terminator must stay on disk, or the next restart would bring it back.
-		if !deleteCommitted {
+		created := r.index <= d.applied
+		deleted := deletedAt != notDeleted && deletedAt <= d.applied
+		switch {
+		case !created: // The log will apply the create again.
+		case !deleted:
 			live = append(live, r)
-		} else if !d.fromGenesis(r.term) {
+		case d.fromGenesis(r.term): // Keep the record, or the next restart would bring the initial terminator back.
+		default:
 			out.Erase(fileRows, slot)
 		}
 	}

@@ -23,30 +23,35 @@ func (c *controller) validateCurrent(ch *channel, pending *validationList) {
 }
 
 // applySourceOrLeaderRule removes from pending the terminators that this controller need not ask their router about.
-// The leader validates all terminators, and a follower only those whose create it submitted (it is their source). The
-// first pending.filtered items have passed this filter before, and go through it again only after a change of
-// leadership.
+// The leader validates all terminators, and a follower only those whose create it submitted (it is their source).
 func (c *controller) applySourceOrLeaderRule(pending *validationList) {
+	// The first pending.filtered items have passed this rule before. That holds until the leadership changes.
 	leads := c.log.IsLeader()
 	if leads != pending.asLeader {
 		pending.filtered, pending.asLeader = 0, leads
 	}
 	if !leads {
 		for i := pending.filtered; i < len(pending.list); i++ {
-			item := &pending.list[i]
-			validatesAsSource := item.source == c.self && !c.has(bugOnlyLeaderValidates)
-			// With an optional fix, a follower validates all terminators, too.
-			if !item.isGap() && !validatesAsSource && !c.applies(fixFollowersValidate) {
+			if item := &pending.list[i]; !item.isGap() && !c.validatesAsFollower(item) {
 				pending.drop(item.term)
 			}
 		}
 	}
 	pending.filtered = len(pending.list)
-	// Dropped items leave gaps in the list.
-	if onlyGapsLeft := len(pending.position) == 0; onlyGapsLeft {
+
+	// Dropped items leave gaps in the list. If nothing else is left, empty it.
+	if len(pending.position) == 0 {
 		pending.list = pending.list[:0]
 		pending.filtered, pending.head, pending.unsorted = 0, 0, false
 	}
+}
+
+// validatesAsFollower reports whether this controller asks a router about a terminator even if it does not lead. It
+// does if it submitted the create, unless a modelled bug leaves everything to the leader. With an optional fix it
+// always does.
+func (c *controller) validatesAsFollower(item *unvalidated) bool {
+	validatesAsSource := item.source == c.self && !c.has(bugOnlyLeaderValidates)
+	return validatesAsSource || c.applies(fixFollowersValidate)
 }
 
 // runValidationJob is the pool job that sends a validation. If the connection has ended, the request is lost, and the
@@ -129,19 +134,21 @@ func (c *controller) deleteBatch(list *model.TermList) {
 }
 
 // finishDeleteBatch tells the validation loop the outcome of a raft write that deletes terminators which their
-// routers no longer host. After an error the ids stay queued for the loop's next iteration.
+// routers no longer host.
 func (c *controller) finishDeleteBatch(from requester, code model.Code) {
-	// Old releases have no queue: they delete first, and then pass the router's reply on to the loop.
-	if !c.profile.queuesDeletes {
+	deleted := code == model.OK
+	switch {
+	case !c.profile.queuesDeletes:
+		// Old releases delete as soon as the router replies, and pass its reply (from.msg) on to the loop only now.
 		c.postValidatorEvent(validatorEvent{kind: eventReply, router: from.msg.Router, body: from.msg.Body,
-			deniedRowsDeleted: code == model.OK})
-		return
-	}
-	if code == model.OK {
+			deniedRowsDeleted: deleted})
+	case deleted:
+		// The loop takes these ids off its queue of deletes.
 		c.postValidatorEvent(validatorEvent{kind: eventDeleted, body: from.msg.Body})
-		return
+	default:
+		// The ids stay queued, and the loop may try again in its next iteration.
+		c.validator.deleting = false
 	}
-	c.validator.deleting = false // the write failed, so the loop may start another
 }
 
 // dequeueDeleted removes a deleted batch from the queue.
@@ -205,11 +212,12 @@ func (c *controller) deleteDeniedRows(m model.Msg) {
 	c.dispatch(e, requester{purpose: forBatch, msg: m})
 }
 
-// handleOldValidationReply takes the terminators in a router's validation reply off the pending list, as
-// controllers did before v1.2. If the invalid ones were deleted, all are taken off, even one that was created
-// again meanwhile. Otherwise only the valid ones are, provided that the answer has no marker (serial number) or
-// the item's current one. The router is asked again about the rest.
-func (c *controller) handleOldValidationReply(pending *validationList, body *model.CheckList, deleted bool) {
+// handleOldValidationReply handles a router's answer to whether it hosts certain terminators, as controllers did before
+// v1.2. It takes those that are settled off the pending list, and the router is asked again about the rest.
+//
+// deniedRowsDeleted says that the terminators which the router denied have been deleted. That settles all in the
+// answer, even one that was created again meanwhile. Otherwise only those are settled that the router has confirmed.
+func (c *controller) handleOldValidationReply(pending *validationList, body *model.CheckList, deniedRowsDeleted bool) {
 	pending.awaitingReply = false
 	for i := range body.Checks {
 		answer := &body.Checks[i]
@@ -217,8 +225,10 @@ func (c *controller) handleOldValidationReply(pending *validationList, body *mod
 		if !ok {
 			continue
 		}
-		current := answer.Marker == 0 || answer.Marker == pending.list[at].marker
-		if deleted || answer.Valid && current {
+		// Each create of a terminator gets a new marker. An answer may echo the one that it is about.
+		aboutEarlierCreate := answer.Marker != 0 && answer.Marker != pending.list[at].marker
+		confirmed := answer.Valid && !aboutEarlierCreate
+		if deniedRowsDeleted || confirmed {
 			pending.drop(answer.Term)
 		}
 	}

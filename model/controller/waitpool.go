@@ -49,17 +49,22 @@ func (c *controller) refuseOrPark(op *writeOp, reason model.Code) {
 // unpark removes a raft write from the pool in which it has waited for the rate limiter, and records how long it
 // has waited.
 func (c *controller) unpark(op *writeOp) {
-	list := c.limiter.pool.ops
-	// Move the last operation into the freed position. The index field of a parked operation is its position.
-	lastID := list[len(list)-1]
-	list[op.index] = lastID
-	c.findOp(lastID).index = op.index
-	c.limiter.pool.ops = list[:len(list)-1]
+	c.removeFromWaitPool(op)
 	op.requester.waited = c.now.Sub(op.submittedAt)
 	op.stage, op.index = stageFree, 0
 	if op.requester.purpose == forForward {
 		c.forwards.busyWorkers++ // a follower's write gave up its worker while it waited, and now takes one again
 	}
+}
+
+// removeFromWaitPool takes a waiting write out of the pool's list, by moving the last write into its position. While a
+// write waits there, its index field holds that position instead of a log index.
+func (c *controller) removeFromWaitPool(op *writeOp) {
+	ids := c.limiter.pool.ops
+	position, lastID := op.index, ids[len(ids)-1]
+	ids[position] = lastID
+	c.findOp(lastID).index = position
+	c.limiter.pool.ops = ids[:len(ids)-1]
 }
 
 // canAdmitParked reports whether a parked create can proceed: a slot is free, or another controller has become the

@@ -152,18 +152,19 @@ func joinWithAnd(parts []string) string {
 // Pair returns the newest version that has the bug and the next one that fixes it, preferring stable versions to
 // prereleases. The second result is empty if no version fixes it.
 func (f *Fact) Pair() (has, fixed string) {
-	stable := func(version string) bool { return !strings.Contains(version, "-") }
-	for tag := range strings.FieldsSeq(Tags(f.In)) {
-		// Tags come oldest first. A newer affected version replaces the earlier one, but a prerelease never replaces a stable
-		// version.
-		betterAffected := stable(tag) || has == "" || !stable(has)
-		// The first fixed version after it stays, unless that is a prerelease and a stable one follows.
-		betterFixed := fixed == "" || !stable(fixed) && stable(tag)
+	isStable := func(version string) bool { return version != "" && !strings.Contains(version, "-") }
+	for tag := range strings.FieldsSeq(Tags(f.In)) { // oldest first
 		switch {
-		case f.Has(tag) && betterAffected:
-			has, fixed = tag, ""
-		case has != "" && !f.Has(tag) && f.fixedBy(tag) && betterFixed:
-			fixed = tag
+		case f.Has(tag):
+			// The newest affected version wins, but a prerelease never replaces a stable one. Its fix is yet to be found.
+			if isStable(tag) || !isStable(has) {
+				has, fixed = tag, ""
+			}
+		case has != "" && f.fixedBy(tag):
+			// The oldest fixed version wins, but a stable one replaces a prerelease.
+			if fixed == "" || isStable(tag) && !isStable(fixed) {
+				fixed = tag
+			}
 		}
 	}
 	return has, fixed

@@ -80,15 +80,16 @@ const (
 	epochBits  = 16                // of an epoch that are random; the others are milliseconds
 )
 
-// NewOwner returns the component that gossips a router's terminators to the controllers, and arms its periodic
-// timers. The router's wall clock (now) determines the epoch, which tells this process from earlier ones, and the
-// number of the first heartbeat (canary).
+// NewOwner returns the component that gossips a router's terminators to the controllers, and arms its periodic timers.
 func NewOwner(cfg *model.Config, self sim.NodeID, now sim.Time, rng sim.Stream, host Router) *Owner {
 	o := &Owner{host: host, self: cfg.Identity(self), design: &cfg.Params.Design, rng: rng,
-		canaryNumber: uint64(wallClock + now.Sub(0)/sim.Millisecond), createdViaLog: map[model.TermID]bool{},
-		canariesLeft: canariesAfterEvent}
-	// The epoch is the start time in milliseconds since 1970, like the first canary's number, followed by random bits.
-	o.epoch = o.canaryNumber<<epochBits | o.rng.Below(1<<epochBits)
+		createdViaLog: map[model.TermID]bool{}, canariesLeft: canariesAfterEvent}
+	// Two numbers must be higher than in the router's earlier processes, so both derive from its wall clock: that of its
+	// heartbeats (canaries), and the epoch, which identifies this process and ends in random bits.
+	unixMillis := uint64(wallClock + now.Sub(0)/sim.Millisecond)
+	o.canaryNumber = unixMillis
+	o.epoch = unixMillis<<epochBits | o.rng.Below(1<<epochBits)
+
 	for _, id := range slices.Concat(cfg.Controllers, cfg.Spares) {
 		o.ctrls = append(o.ctrls, ctrlState{node: id})
 	}
@@ -172,11 +173,34 @@ func (o *Owner) assignVersions() {
 	}
 }
 
-// sendChanges gossips this router's changes: the terminators that have a new version, and tombstones for those
-// that it no longer hosts. They go to one controller (the target), and also to controllers that have fallen behind
-// (stale). If the send to the target fails, it is retried later. A change counts as done once it is sent; there is
-// no acknowledgement.
+// sendChanges gossips this router's changes to one controller, which passes them on. Controllers that have fallen
+// behind (stale) get a copy directly. If the first send fails, it is retried later. A change counts as done once it is
+// sent; there is no acknowledgement.
 func (o *Owner) sendChanges() {
+	changes := o.unsentChanges()
+	if len(changes) == 0 {
+		return
+	}
+	target, m := o.gossipTarget(), entriesMsg(model.GossipChange, changes)
+	sent := target != 0 && o.host.Send(target, m) == model.OK
+	if !sent {
+		o.arm(versionTimer, retryAfter) // That timer assigns versions anew, and schedules another send.
+		return
+	}
+	for _, ctrl := range o.ctrls {
+		// In the design ToldAll every controller must confirm a terminator, so all get the change directly.
+		needsDirectCopy := ctrl.stale || o.design.Told == model.ToldAll
+		if ctrl.node != target && needsDirectCopy {
+			o.send(ctrl.node, m)
+		}
+	}
+	o.markChangesSent()
+	o.afterSend(changes) // resumes the heartbeats, and acknowledges the creates that have waited for this
+}
+
+// unsentChanges returns an entry for each terminator that has a new version, and a tombstone for each that the router
+// no longer hosts.
+func (o *Owner) unsentChanges() []Entry {
 	var changes []Entry
 	for _, term := range o.terms {
 		if !term.hosted {
@@ -187,31 +211,18 @@ func (o *Owner) sendChanges() {
 			changes = append(changes, e)
 		}
 	}
-	if len(changes) == 0 {
-		return
-	}
+	return changes
+}
 
-	to, m := o.gossipTarget(), entriesMsg(model.GossipChange, changes)
-	if noTarget := to == 0; noTarget || o.host.Send(to, m) != model.OK {
-		o.arm(versionTimer, retryAfter)
-		return
-	}
-	for _, ctrl := range o.ctrls {
-		// In the design ToldAll every controller must confirm a terminator, so all get the change directly.
-		needsDirectCopy := ctrl.stale || o.design.Told == model.ToldAll
-		if ctrl.node != to && needsDirectCopy {
-			o.send(ctrl.node, m)
-		}
-	}
-
-	// Record that the changes are published.
+// markChangesSent records that the result of unsentChanges was sent. It forgets the terminators that are no longer
+// hosted, and makes the new versions of the others current.
+func (o *Owner) markChangesSent() {
 	o.terms = slices.DeleteFunc(o.terms, func(term *ownedTerm) bool { return !term.hosted })
 	for _, term := range o.terms {
 		if term.nextVersion != 0 {
 			term.Version, term.nextVersion, term.dirty = term.nextVersion, 0, false
 		}
 	}
-	o.afterSend(changes)
 }
 
 // afterSend does the bookkeeping after this router has sent entries to a controller. It records the highest
@@ -244,49 +255,59 @@ func (o *Owner) Take(from sim.NodeID, m *model.Msg) {
 // the controller has. The router sends the entries that are missing or outdated there, and a tombstone for each
 // listed id that it does not host.
 func (o *Owner) answerDigest(to sim.NodeID, digest []Entry) {
-	// Index the digest, and make sure that new versions will be higher than any in it.
-	theirs := make(map[model.TermID]Entry, len(digest))
+	// Versions that the router assigns from now on must be higher than any in the digest.
 	for _, e := range digest {
-		theirs[e.Term] = e
 		o.maxVersion = max(o.maxVersion, e.Version)
 	}
-
-	// Send the hosted terminators that the controller lacks, or has in an older version.
-	var repairs []Entry
-	for _, own := range o.terms {
-		if !own.hosted {
-			continue
-		}
-		remote := theirs[own.Term]
-		// At equal versions a tombstone (Dead) wins.
-		superseded := remote.Version > own.Version || remote.Version == own.Version && remote.Dead
-		neverSent := own.Version == 0
-		// With the optional fix MendOutbid, the router overrules a newer entry with a still newer one.
-		outbids := superseded && o.design.Mends.Has(model.MendOutbid)
-		if neverSent || outbids {
-			own.Version = o.nextVersion()
-		}
-		if remote.Version < own.Version {
-			repairs = append(repairs, own.Entry)
-		}
-	}
-
-	// Send a tombstone for each live entry of the digest that is not hosted.
-	for _, e := range digest {
-		i, found := o.find(e.Term)
-		if hosted := found && o.terms[i].hosted; hosted || e.Dead {
-			continue
-		}
-		repairs = append(repairs, o.tombstone(e))
-		if found {
-			o.terms[i].Version = 0 // it no longer counts as published
-		}
-	}
+	repairs := o.entriesToResend(digest)
+	repairs = append(repairs, o.retractUnhosted(digest)...)
 	if len(repairs) > 0 {
 		o.send(to, entriesMsg(model.GossipChange, repairs))
 	}
 	// Resume the heartbeats and acknowledge waiting creates, even if nothing needed repair.
 	o.afterSend(repairs)
+}
+
+// entriesToResend returns the hosted terminators that a controller's digest lacks, or has in an older version. One that
+// was never sent gets its first version. With the optional fix MendOutbid, one that the controller's entry would win
+// against gets a higher version.
+func (o *Owner) entriesToResend(digest []Entry) []Entry {
+	theirs := make(map[model.TermID]Entry, len(digest))
+	for _, e := range digest {
+		theirs[e.Term] = e
+	}
+	var list []Entry
+	for _, own := range o.terms {
+		if !own.hosted {
+			continue
+		}
+		remote := theirs[own.Term] // It has version 0 if the controller lacks it.
+		neverSent := own.Version == 0
+		// At equal versions a tombstone (Dead) wins.
+		remoteWins := remote.Version > own.Version || remote.Version == own.Version && remote.Dead
+		if neverSent || remoteWins && o.design.Mends.Has(model.MendOutbid) {
+			own.Version = o.nextVersion()
+		}
+		if remote.Version < own.Version {
+			list = append(list, own.Entry)
+		}
+	}
+	return list
+}
+
+// retractUnhosted returns a tombstone for each live entry of a controller's digest that this router does not host.
+func (o *Owner) retractUnhosted(digest []Entry) (tombstones []Entry) {
+	for _, e := range digest {
+		i, found := o.find(e.Term)
+		if hosted := found && o.terms[i].hosted; hosted || e.Dead {
+			continue
+		}
+		tombstones = append(tombstones, o.tombstone(e))
+		if found {
+			o.terms[i].Version = 0 // it no longer counts as published
+		}
+	}
+	return tombstones
 }
 
 // Canon writes the router's gossip state to a fingerprint, by which the simulator detects a recurring state: its

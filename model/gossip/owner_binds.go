@@ -52,20 +52,24 @@ func (o *Owner) interceptRemove(m *model.Msg) (handled bool) {
 	return true
 }
 
-// interceptCreate remembers a create request, to answer it once the terminator has spread far enough by gossip. It
-// reports false if some controller cannot gossip, so that the request must go to the raft log. The terminator is then
-// gossiped as well only if there is a controller to send it to.
+// interceptCreate takes over a registry's create request, which normally goes to the raft log, and reports whether the
+// log can be skipped. The request is answered once the terminator has spread far enough by gossip.
+//
+// While some controller cannot gossip, the request must go to the log all the same. Gossip then answers it too,
+// provided that there is a controller to gossip to.
 func (o *Owner) interceptCreate(m *model.Msg) (handled bool) {
-	allGossip := !o.host.Mixed()
-	if !allGossip {
+	needsLog := o.host.Mixed()
+	if needsLog {
 		o.createdViaLog[m.Term] = true
 	}
-	i, found := o.find(m.Term)
-	if found && (allGossip || o.gossipTarget() != 0) {
-		o.terms[i].pendingCreate = m.Req
-		o.maybeAckCreate(o.terms[i])
+	if i, found := o.find(m.Term); found {
+		answeredByGossip := !needsLog || o.gossipTarget() != 0
+		if answeredByGossip {
+			o.terms[i].pendingCreate = m.Req
+			o.maybeAckCreate(o.terms[i]) // It may have spread already.
+		}
 	}
-	return allGossip
+	return !needsLog
 }
 
 // Withholds reports whether the Owner delays a reply from the raft log, which the registry then gets a second

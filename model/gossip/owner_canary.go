@@ -82,12 +82,7 @@ func (o *Owner) handleCanaryReport(from sim.NodeID, m *model.Msg) {
 // router's terminators that they have, so that differences can be corrected. It then retries the changes that were not
 // confirmed or not yet sent.
 func (o *Owner) refresh() {
-	// For a while after a change, every refreshesPerDigestRequest-th refresh asks all controllers.
-	changedRecently := o.digestRefreshes > 0
-	askAll := changedRecently && o.refreshes == 0
-	o.refreshes = (o.refreshes + 1) % refreshesPerDigestRequest
-	o.digestRefreshes = max(0, o.digestRefreshes-1)
-
+	askAll := o.countRefresh()
 	current := o.host.Subscription() // the controller that the router now uses, or 0
 	if current == 0 {
 		return
@@ -95,31 +90,49 @@ func (o *Owner) refresh() {
 	switched := o.subscription != 0 && o.subscription != current
 	o.subscription = current
 	if switched {
-		o.resumeCanaries()
+		o.resumeCanaries() // These heartbeats, which pause while nothing happens, reveal controllers that lag.
 	}
 	o.askForDigests(current, switched, askAll)
 	o.resendUnconfirmed()
 	o.assignVersions() // schedules the send of the changes that have not been gossiped yet
 }
 
-// askForDigests asks the controllers that may have missed changes for a digest. Those are the current one if the router
-// has just switched to it, each that has just fallen behind in receiving the router's canaries (numbered heartbeats),
-// and, with askAll, all that are usable.
+// countRefresh counts one periodic refresh, and reports whether it is to ask all controllers for a digest. One in
+// refreshesPerDigestRequest does, but only for a limited number of refreshes after the last change.
+func (o *Owner) countRefresh() (askAll bool) {
+	changedRecently, startsPeriod := o.digestRefreshes > 0, o.refreshes == 0
+	o.refreshes = (o.refreshes + 1) % refreshesPerDigestRequest
+	o.digestRefreshes = max(0, o.digestRefreshes-1)
+	return changedRecently && startsPeriod
+}
+
+// askForDigests asks each controller that may have missed changes for a digest, the list of this router's terminators
+// that it has. current is the controller that the router uses, and switched says that it has just changed. askAll asks
+// every usable controller.
 func (o *Owner) askForDigests(current sim.NodeID, switched, askAll bool) {
-	newest := o.ctrl(current).newestCanary // number of the latest heartbeat that this controller has received
+	newestCanary := o.ctrl(current).newestCanary
 	for i := range o.ctrls {
 		ctrl := &o.ctrls[i]
-		usable, wasStale := o.host.Usable(ctrl.node), ctrl.stale
-		if newest != 0 {
-			// A controller is stale if it is staleCanaryLag or more canaries (heartbeats) behind the current one.
-			ctrl.stale = usable && ctrl.newestCanary != 0 && newest >= ctrl.newestCanary+staleCanaryLag
-		}
-		fellBehind, switchedTo := ctrl.stale && !wasStale, switched && ctrl.node == current
-		if usable && askAll || fellBehind || switchedTo {
+		usable := o.host.Usable(ctrl.node)
+		fellBehind := ctrl.updateStale(usable, newestCanary)
+		justSwitchedTo := switched && ctrl.node == current
+		if fellBehind || justSwitchedTo || askAll && usable {
 			// Aux is the hash of this router's entries. The controller answers only if its own differs.
 			o.send(ctrl.node, model.Msg{Kind: model.DigestRequest, Aux: o.summary().hash})
 		}
 	}
+}
+
+// updateStale decides whether a controller is stale, and reports whether it has just become so. A usable controller is
+// stale if it lags staleCanaryLag or more of the router's numbered heartbeats (canaries) behind the number newest.
+// Nothing changes if newest is 0, which means unknown.
+func (c *ctrlState) updateStale(usable bool, newest uint64) (fellBehind bool) {
+	if newest == 0 {
+		return false
+	}
+	wasStale, hasReported := c.stale, c.newestCanary != 0
+	c.stale = usable && hasReported && newest >= c.newestCanary+staleCanaryLag
+	return c.stale && !wasStale
 }
 
 // blockedMsg is a message that waits for room in a send queue.

@@ -118,35 +118,44 @@ func (o *routerState) appendTo(list []Entry) []Entry {
 // higher version wins. isRepair says that the entries come from a repair between controllers. With the optional fix
 // MendReap, a repair does not bring back a tombstone (the entry of a deleted terminator) that this store does not have.
 func (s *Store) merge(list []Entry, isRepair bool) (accepted []Entry) {
+	skipUnknownTombstones := isRepair && s.design.Mends.Has(model.MendReap)
 	for _, e := range list {
-		s.clock = max(s.clock, e.Version)
+		s.clock = max(s.clock, e.Version) // The store's logical clock keeps up with every version that it sees.
 		owner := s.stateOf(e.Owner)
 		i, found := owner.find(e.Term)
 		outdated := found && owner.entries[i].Version >= e.Version
-		reapedTombstone := !found && e.Dead && isRepair
-		if outdated || reapedTombstone && s.design.Mends.Has(model.MendReap) {
+		unknownTombstone := !found && e.Dead
+		if outdated || unknownTombstone && skipUnknownTombstones {
 			continue
 		}
-		if found {
-			old := &owner.entries[i].Entry
-			s.updateSummary(owner, old, subtractEntry)
-			if e.Dead { // a tombstone carries only the id, so keep the other fields
-				e.Service, e.N = old.Service, old.N
-			}
-		} else {
-			owner.entries = slices.Insert(owner.entries, i, storedEntry{})
-		}
-		stored := &owner.entries[i]
-		stored.Entry, stored.reapable = e, false
-		owner.maxVersion = max(owner.maxVersion, e.Version)
-		s.updateSummary(owner, &e, addEntry)
-		s.updateVisibility(stored)
+		s.putEntry(owner, &e)
 		accepted = append(accepted, e)
 	}
 	if len(accepted) > 0 {
-		s.noteSize(len(accepted)) // Report the change to observers.
+		s.noteSize(len(accepted)) // Tell observers how many entries were accepted.
 	}
 	return accepted
+}
+
+// putEntry stores e among the entries of its router, in place of any earlier one for the same terminator. It updates
+// the router's counts and hashes, and whether clients can see the terminator. A tombstone carries only the id, so
+// putEntry completes it from the entry that it replaces.
+func (s *Store) putEntry(owner *routerState, e *Entry) {
+	i, found := owner.find(e.Term)
+	if found {
+		old := &owner.entries[i].Entry
+		s.updateSummary(owner, old, subtractEntry)
+		if e.Dead {
+			e.Service, e.N = old.Service, old.N
+		}
+	} else {
+		owner.entries = slices.Insert(owner.entries, i, storedEntry{})
+	}
+	stored := &owner.entries[i]
+	stored.Entry, stored.reapable = *e, false
+	owner.maxVersion = max(owner.maxVersion, e.Version)
+	s.updateSummary(owner, e, addEntry)
+	s.updateVisibility(stored)
 }
 
 // updateSummary adds an entry to the counts and hashes of its router (sign 1), or subtracts it (sign -1).

@@ -10,29 +10,32 @@ import (
 // This file has what clients and operators get from a Store. The branch has no code for this: model.Design has the
 // choices.
 
-// updateVisibility decides whether clients can see a gossiped terminator, and emits an event for the simulation's
-// checker if that has changed. A terminator is visible if it is not deleted (Dead), its service is known, the
-// policies allow it (unless checking them is left to the router), and no other application uses its instance id.
+// updateVisibility decides whether clients can see a gossiped terminator, and whether they choose it last (its
+// precedence). A terminator is visible if it is not deleted (Dead), its service is known, the policies allow it (unless
+// checking them is left to the router), and no other application uses its instance id.
 func (s *Store) updateVisibility(stored *storedEntry) {
-	shown := false
+	visible := false
 	if !stored.Dead {
 		known, allowed := s.host.Policy(&stored.Entry)
 		stored.serviceUnknown = !known
 		permitted := allowed || s.design.Allowed == model.AllowedRouter
-		shown = known && permitted && !s.instanceTaken(stored)
+		visible = known && permitted && !s.instanceTaken(stored)
 	}
-	// The precedence may change even if the visibility does not, and its event must come after the one below.
-	defer s.updatePrecedence(stored)
-	if shown == stored.visible {
-		return
+	if visible != stored.visible {
+		stored.visible = visible
+		stored.drained = false // It is shown or hidden with the normal precedence, which is corrected below.
+		s.noteVisibility(stored)
 	}
-	stored.visible, stored.drained = shown, false
+	s.updatePrecedence(stored)
+}
+
+// noteVisibility tells the simulation's checker that a terminator has become visible or hidden.
+func (s *Store) noteVisibility(stored *storedEntry) {
 	note := model.Msg{Kind: model.NoteShown, Term: stored.Term, Service: stored.Service, N: stored.N, Router: stored.Owner}
-	// To the checker, hiding is a delete, so say who caused it.
-	if !shown {
-		note.Kind, note.Body = model.NoteHidden, &model.Entry{
-			Verb: model.DeleteTerms, Origin: stored.By, Source: stored.Maker,
-		}
+	if !stored.visible {
+		// To the checker, hiding is a delete, so say who caused it.
+		note.Kind = model.NoteHidden
+		note.Body = &model.Entry{Verb: model.DeleteTerms, Origin: stored.By, Source: stored.Maker}
 	}
 	s.host.Note(note)
 }
@@ -75,29 +78,32 @@ func (s *Store) AskToDrain(list []Entry) model.Code {
 	return model.OK
 }
 
-// Review re-evaluates the gossiped terminators of a service, or of all services if service is 0, after the raft log has
-// changed policies or drained terminators. It updates each terminator's precedence. Two choices of the design say
-// whether it also decides anew if clients can see the terminator: one for terminators that arrived before their service
-// was known, and one for the others, whose policies may have changed.
+// Review brings the gossiped terminators of a service, or of all services if service is 0, up to date after the raft
+// log has changed policies or drained terminators. It always updates which terminators clients choose last (their
+// precedence). Whether it also decides anew which ones clients can see depends on the design.
 func (s *Store) Review(service model.ServiceID) {
-	retryUnknown, recheckPolicy := s.design.Unknown == model.UnknownKeep, s.design.Allowed == model.AllowedRead
 	for i := range s.owners {
 		for k := range s.owners[i].entries {
 			stored := &s.owners[i].entries[k]
 			if service != matchAll && stored.Service != service {
 				continue
 			}
-			recheck := recheckPolicy
-			if stored.serviceUnknown {
-				recheck = retryUnknown
-			}
-			if recheck {
+			if s.rechecksVisibility(stored) {
 				s.updateVisibility(stored) // includes the precedence
 			} else {
 				s.updatePrecedence(stored)
 			}
 		}
 	}
+}
+
+// rechecksVisibility reports whether, in the chosen design, a change of policies can show or hide a terminator that is
+// stored already.
+func (s *Store) rechecksVisibility(stored *storedEntry) bool {
+	if stored.serviceUnknown { // It arrived before its service was known.
+		return s.design.Unknown == model.UnknownKeep
+	}
+	return s.design.Allowed == model.AllowedRead
 }
 
 // Shown returns the gossiped terminators that clients can see for a service on a router. A service or router of 0

@@ -69,15 +69,20 @@ func (l *replica) canonFollower(c *sim.Canon) {
 // label the values.
 func (l *replica) canonLeader(c *sim.Canon) {
 	l.leaveIdle() // An idle leader bypasses the raft engine, which has to catch up before its state is read.
-	last := l.disk.last()
 	c.Int("ticks", int64(l.ticks))
 	c.Int("pending", int64(len(l.pendingProposals)))
-	for _, t := range l.pendingProposals {
-		c.Count("", uint64(t), uint64(l.lastTicket))
+	for _, ticket := range l.pendingProposals {
+		c.Count("", uint64(ticket), uint64(l.lastTicket)) // relative to the newest, since tickets only grow
 	}
-	// Include how many random delays of commit notices were drawn, because a cycle that involved randomness does not prove
-	// a livelock. If notices are delayed, every write draws one, so peer.lastSent need not be included as well.
+	// A state that recurs proves a livelock only if no random number was drawn in between. So include how many random
+	// delays of commit notices were drawn.
 	c.Int("delays", int64(l.commitNoticeRNG.Drawn()))
+	l.canonMembershipChanges(c)
+	l.canonReplication(c)
+}
+
+// canonMembershipChanges writes a leader's unfinished membership changes and leadership transfer to the fingerprint.
+func (l *replica) canonMembershipChanges(c *sim.Canon) {
 	c.Int("changes", int64(len(l.queuedConfChanges)))
 	for _, ch := range l.queuedConfChanges {
 		c.Node("", ch.node)
@@ -90,12 +95,19 @@ func (l *replica) canonLeader(c *sim.Canon) {
 		transferee = l.engine.BasicStatus().LeadTransferee
 	}
 	c.Node("transferee", sim.NodeID(transferee))
+}
+
+// canonReplication writes what a leader knows of each member to the fingerprint: first the replica's own records, and
+// then the raft engine's. Log indexes are written relative to the end of the log.
+func (l *replica) canonReplication(c *sim.Canon) {
+	last := l.disk.last()
 	for i := range l.peers {
+		// p.lastSent is left out. It only affects the delay of commit notices, whose draws canonLeader counts.
 		p := &l.peers[i]
 		c.Node("peer", sim.NodeID(p.id))
 		c.When("heard", p.lastContact)
 		c.Int("waiting", int64(p.snapshotTicks))
-		if p.commitNotice != nil {
+		if p.commitNotice != nil { // a delayed message that announces the commit index
 			c.When("news", p.commitNoticeAt)
 			c.Count("commit", p.commitNotice.GetCommit(), last)
 		}

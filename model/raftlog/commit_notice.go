@@ -15,8 +15,7 @@ import (
 // reports whether it did. This imitates hashicorp/raft, which sends one only after a random one to two
 // CommitTimeouts without entries. A MsgApp with entries cancels the waiting notice.
 func (l *replica) deferCommitNotice(m *raftpb.Message) bool {
-	timeout := l.cfg.Params.CommitTimeout
-	if timeout == 0 || m.GetType() != raftpb.MsgApp {
+	if l.cfg.Params.CommitTimeout == 0 || m.GetType() != raftpb.MsgApp {
 		return false
 	}
 	follower := l.peer(m.GetTo())
@@ -27,17 +26,26 @@ func (l *replica) deferCommitNotice(m *raftpb.Message) bool {
 		follower.commitNotice, follower.lastSent = nil, l.now
 		return false
 	}
+	// If an earlier notice is waiting, m replaces it and inherits its time.
 	if follower.commitNotice == nil {
-		delay := timeout + sim.Duration(l.commitNoticeRNG.Below(uint64(timeout)))
-		follower.commitNoticeAt = follower.lastSent.Add(delay)
-		// If that time has passed, hashicorp/raft's timer has fired and restarted, so pick a random point of its period.
-		if follower.commitNoticeAt <= l.now {
-			follower.commitNoticeAt = l.now.Add(1 + sim.Duration(l.commitNoticeRNG.Below(uint64(delay))))
-		}
+		follower.commitNoticeAt = l.drawCommitNoticeTime(follower.lastSent)
 	}
 	follower.commitNotice = m
 	l.armCommitNoticeTimer()
 	return true
+}
+
+// drawCommitNoticeTime returns when hashicorp/raft would next send a commit notice to a follower to which it last sent
+// something at lastSent. Its timer has a random period of one to two CommitTimeouts.
+func (l *replica) drawCommitNoticeTime(lastSent sim.Time) sim.Time {
+	randomBelow := func(limit sim.Duration) sim.Duration { return sim.Duration(l.commitNoticeRNG.Below(uint64(limit))) }
+	timeout := l.cfg.Params.CommitTimeout
+	period := timeout + randomBelow(timeout)
+	if at := lastSent.Add(period); at > l.now {
+		return at
+	}
+	// The timer has fired and restarted since, so it is at a random point of its period. The 1 keeps it in the future.
+	return l.now.Add(1 + randomBelow(period))
 }
 
 // armCommitNoticeTimer sets the timer for the earliest deferred commit notice.

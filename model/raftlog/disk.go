@@ -182,27 +182,31 @@ func entriesAreStale(disk *sim.Disk[model.Msg], indexes []uint64, snap snapshot)
 	return !ok || entryIDOf(&last).term != snap.term
 }
 
-// loadEntries appends the saved entries at the given indexes to the in-memory log. Each is saved with a chain hash, a
-// hash of the log up to and including it, which is checked to make sure that the entries belong together.
+// loadEntries appends the saved entries at the given indexes to the in-memory log, which so far has only its snapshot.
+// Each is saved with a chain hash, a hash of the log up to and including it, which is checked to make sure that the
+// entries belong together.
 func (l *replica) loadEntries(disk *sim.Disk[model.Msg], indexes []uint64) {
-	store := l.disk
-	for n, index := range indexes {
-		record, _ := disk.Get(fileEntries, index)
+	if len(indexes) == 0 {
+		return
+	}
+	store, first := l.disk, indexes[0]
+	store.firstOnDisk = first
+	// Compaction keeps some entries that the snapshot covers. The oldest of them then becomes the base of the log: the
+	// position before its first entry, of which only the term and the hash are kept.
+	if followsSnapshot := first == store.base+1; !followsSnapshot {
+		record, _ := disk.Get(fileEntries, first)
 		id := entryIDOf(&record)
-		if n == 0 {
-			store.firstOnDisk = index // no entry below this index is on disk
-			// Compaction keeps some entries that the snapshot covers. The oldest of them then becomes the base of the log: the
-			// position before its first entry, of which only the term and the hash are kept.
-			if index != store.base+1 {
-				store.base, store.baseTerm, store.baseHash = index, id.term, id.chain
-				continue
-			}
-		}
+		store.base, store.baseTerm, store.baseHash = first, id.term, id.chain
+		indexes = indexes[1:]
+	}
+
+	for _, index := range indexes {
 		sim.Assert(index == store.last()+1, "raft: entry %d on disk follows %d", index, store.last())
-		e := record.Body.(savedEntry).e
-		sim.Assert(store.chainHash(store.chainAt(store.last()), e) == id.chain,
-			"raft: entry %d on disk is of another log", index)
+		record, _ := disk.Get(fileEntries, index)
+		e, savedHash := record.Body.(savedEntry).e, entryIDOf(&record).chain
+		wantHash := store.chainHash(store.chainAt(store.last()), e)
+		sim.Assert(savedHash == wantHash, "raft: entry %d on disk is of another log", index)
 		store.entries = append(store.entries, e)
-		store.chainHashes = append(store.chainHashes, id.chain)
+		store.chainHashes = append(store.chainHashes, savedHash)
 	}
 }

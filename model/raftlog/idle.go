@@ -91,24 +91,28 @@ func (l *replica) leaveIdle() {
 		return
 	}
 	l.idle.active = false
-	engineTicks := l.idle.startTicks
-	// The leader checks for a quorum at the end of each lease period. If idleTick has done that meanwhile, tick the engine
-	// to the end of its period too. TickQuiesced only advances the engine's clock, and the last Tick runs the check.
-	if l.idle.quorumChecked {
-		// Let all peers answer first, or the engine would find no quorum and step down.
-		l.replayHeartbeatResponses(func(*peer) bool { return true })
-		for ; engineTicks < l.leaseTicks()-1; engineTicks++ {
-			l.engine.TickQuiesced()
-		}
-		l.engine.Tick()
-		l.engine.Ready() // discard the heartbeats: idleTick has sent them
+	engineTicks := l.idle.startTicks // how far the engine's clock is into the lease period
+	if periodHasEnded := l.idle.quorumChecked; periodHasEnded {
+		l.finishEngineLeasePeriod(engineTicks)
 		engineTicks = 0
 	}
 	// Catch up with the current period: its ticks so far, and the peers that have answered in it.
 	for ; engineTicks < l.ticks; engineTicks++ {
-		l.engine.TickQuiesced()
+		l.engine.TickQuiesced() // only advances the clock
 	}
 	l.replayHeartbeatResponses(func(p *peer) bool { return p.active })
+}
+
+// finishEngineLeasePeriod advances the raft engine, which is engineTicks into a lease period, to the end of that
+// period. There the engine checks for a quorum. The idle leader has passed that check already, so the engine must pass
+// it too.
+func (l *replica) finishEngineLeasePeriod(engineTicks int) {
+	l.replayHeartbeatResponses(func(*peer) bool { return true }) // Pretend that all peers have answered.
+	for ; engineTicks < l.leaseTicks()-1; engineTicks++ {
+		l.engine.TickQuiesced() // only advances the clock
+	}
+	l.engine.Tick()  // runs the check
+	l.engine.Ready() // discards the heartbeats of that tick, which idleTick has sent
 }
 
 // replayHeartbeatResponses steps the engine with a heartbeat response from each peer for which include is true.

@@ -93,27 +93,30 @@ func (n *leanRaft) inLease(m *raftpb.Message) bool {
 	return n.lead != raft.None && n.electionElapsed < n.electionTimeout && string(m.GetContext()) != transferContext
 }
 
-// handleVoteRequest responds to a MsgVote or MsgPreVote. It grants the vote if it has not committed itself to
-// anyone else in that term, and the candidate's log is at least as up to date as its own. A pre-vote is not
-// recorded.
+// handleVoteRequest responds to a MsgVote or MsgPreVote. It grants the vote if this member is free to vote for the
+// candidate, and the candidate's log is at least as up to date as its own. A pre-vote is not recorded.
 func (n *leanRaft) handleVoteRequest(m *raftpb.Message) {
-	from, realVote := m.GetFrom(), m.GetType() == raftpb.MsgVote
-	undecided, futurePreVote := n.vote == raft.None && n.lead == raft.None, !realVote && m.GetTerm() > n.term
-	canVote := n.vote == from || undecided || futurePreVote
+	candidate, isPreVote := m.GetFrom(), m.GetType() != raftpb.MsgVote
+	repeatsOwnVote := n.vote == candidate
+	undecided := n.vote == raft.None && n.lead == raft.None
+	asksAboutFutureTerm := isPreVote && m.GetTerm() > n.term
+	canVote := repeatsOwnVote || undecided || asksAboutFutureTerm
+
 	lastTerm, _ := n.termAt(n.lastIndex())
 	upToDate := m.GetLogTerm() > lastTerm || m.GetLogTerm() == lastTerm && m.GetIndex() >= n.lastIndex()
-	kind := raftpb.MsgPreVoteResp
-	if realVote {
-		kind = raftpb.MsgVoteResp
+	granted := canVote && upToDate
+
+	kind := raftpb.MsgVoteResp
+	if isPreVote {
+		kind = raftpb.MsgPreVoteResp
 	}
-	resp := n.send(kind, from)
-	resp.reject = !canVote || !upToDate
-	if resp.reject {
-		return
-	}
-	resp.term = m.GetTerm()
-	if realVote {
-		n.vote, n.electionElapsed = from, 0
+	resp := n.send(kind, candidate) // The queued message can still be filled in.
+	resp.reject = !granted
+	if granted {
+		resp.term = m.GetTerm() // For a pre-vote, that is a future term, and not this member's.
+		if !isPreVote {
+			n.vote, n.electionElapsed = candidate, 0
+		}
 	}
 }
 

@@ -136,38 +136,48 @@ func (n *leanRaft) ReportSnapshot(to uint64, _ raft.SnapshotStatus) {
 // caught up, it is told to campaign.
 func (n *leanRaft) handleAppendResponse(member *leanMember, m *raftpb.Message) {
 	member.RecentActive = true
-	index := m.GetIndex()
 	if m.GetReject() {
 		n.handleAppendRejection(member, m)
 		return
 	}
+	if stale := !n.recordMatch(member, m.GetIndex()); stale {
+		return
+	}
+
+	isPeer := member.id != n.self // The leader also acknowledges its own writes to itself.
+	const evenIfEmpty, onlyWithEntries = true, false
+	if n.maybeCommit() {
+		n.bcastAppend(evenIfEmpty) // Tell all members the new commit index.
+	} else if isPeer && member.CanBumpCommit(n.committed) {
+		n.maybeSendAppend(member, evenIfEmpty) // Only this member has yet to learn the commit index.
+	}
+	// Send as many further entries as flow control allows.
+	for sent := isPeer; sent; {
+		sent = n.maybeSendAppend(member, onlyWithEntries)
+	}
+	if member.id == n.leadTransferee && member.Match == n.lastIndex() {
+		n.send(raftpb.MsgTimeoutNow, member.id)
+	}
+}
+
+// recordMatch records that a member's log matches the leader's up to index, and resumes normal replication to it if
+// possible. It returns false if that is nothing new.
+func (n *leanRaft) recordMatch(member *leanMember, index uint64) bool {
 	advanced := member.MaybeUpdate(index)
 	confirmsProbe := member.Match == index && member.State == tracker.StateProbe
 	if !advanced && !confirmsProbe {
-		return // a stale response
+		return false
 	}
 	switch {
 	case member.State == tracker.StateReplicate:
-		member.Inflights.FreeLE(index)
+		member.Inflights.FreeLE(index) // The messages up to index no longer count for flow control.
 	case member.State == tracker.StateProbe:
 		member.BecomeReplicate()
 	case member.Match >= n.disk.base: // it was waiting for a snapshot, but can now be served from the log
 		member.BecomeProbe() // as in etcd's raft, the way out of the snapshot state leads through probing
 		member.BecomeReplicate()
 	}
-	isPeer := member.id != n.self
-	const evenIfEmpty, onlyWithEntries = true, false
-	if n.maybeCommit() {
-		n.bcastAppend(evenIfEmpty)
-	} else if isPeer && member.CanBumpCommit(n.committed) {
-		n.maybeSendAppend(member, evenIfEmpty)
-	}
-	for more := isPeer; more; {
-		more = n.maybeSendAppend(member, onlyWithEntries)
-	}
-	if member.id == n.leadTransferee && member.Match == n.lastIndex() {
-		n.send(raftpb.MsgTimeoutNow, member.id)
-	}
+	return true
 }
 
 // handleAppendRejection handles a follower's rejection of a MsgApp. It moves the follower's next index back to

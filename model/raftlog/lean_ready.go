@@ -96,27 +96,39 @@ func (n *leanRaft) Ready() (rd raft.Ready) {
 	}
 	if n.hardStateChanged() {
 		n.prevTerm, n.prevVote, n.prevCommit = n.term, n.vote, n.committed
-		rd.HardState = &n.hard // its fields point to those three
+		rd.HardState = &n.hard // The fields of n.hard are pointers to the three that were just set.
 	}
 	rd.Snapshot, n.snapshot = n.snapshot, nil
-	// Hand out the new entries to be saved. The response tells the engine when they are.
-	if n.unsaved {
-		rd.Entries, n.unsaved = n.unstable, false
-		n.msgsAfterAppend = append(n.msgsAfterAppend, &n.storageAppendResp.Message)
-	}
-	// Messages that must wait for the disk travel inside the request to save, and are delivered after it.
-	if len(n.msgsAfterAppend) > 0 {
-		n.storageAppend.Responses = n.msgsAfterAppend
-		n.msgs = append(n.msgs, &n.storageAppend.Message)
-	}
-	// Ask for the committed entries to be applied. n.applying is the last index that has been handed out for that.
-	if upTo := n.maxAppliableIndex(); n.applying < upTo {
-		n.storageApply.Entries, n.applying = n.disk.slice(n.applying+1, upTo+1), upTo
-		n.msgs = append(n.msgs, &n.storageApply.Message)
-	}
+	rd.Entries = n.requestSave()
+	n.requestApply()
 	rd.Messages = n.msgs
 	// Swap each list with its spare buffer, so that the caller can read this Ready while the next is collected.
 	n.msgs, n.spare[0] = n.spare[0][:0], n.msgs
 	n.msgsAfterAppend, n.spare[1] = n.spare[1][:0], n.msgsAfterAppend
 	return rd
+}
+
+// requestSave returns the new entries that must be saved, and queues the request to the local storage if one is needed.
+// The request carries the messages that may be delivered only after the write (n.msgsAfterAppend).
+func (n *leanRaft) requestSave() (entries []*raftpb.Entry) {
+	if n.unsaved {
+		entries, n.unsaved = n.unstable, false
+		// This message will tell the engine itself that the entries are saved.
+		n.msgsAfterAppend = append(n.msgsAfterAppend, &n.storageAppendResp.Message)
+	}
+	if len(n.msgsAfterAppend) > 0 {
+		n.storageAppend.Responses = n.msgsAfterAppend
+		n.msgs = append(n.msgs, &n.storageAppend.Message)
+	}
+	return entries
+}
+
+// requestApply queues a request to apply the committed entries that follow n.applying, the last index that has been
+// requested so far.
+func (n *leanRaft) requestApply() {
+	if upTo := n.maxAppliableIndex(); n.applying < upTo {
+		n.storageApply.Entries = n.disk.slice(n.applying+1, upTo+1)
+		n.applying = upTo
+		n.msgs = append(n.msgs, &n.storageApply.Message)
+	}
 }

@@ -123,32 +123,39 @@ func (v *Monitor) hashApplied(m *model.Msg) uint64 {
 	return v.digest.Sum()
 }
 
-// checkElection records that a node has become the leader of a term, and checks two raft invariants: no other node
-// has led that term (election safety), and the node's log has the highest entry that any member has applied
-// (leader completeness).
+// checkElection records that a node has become the leader of a term, and checks two raft invariants: election safety
+// (no other node has led that term) and leader completeness.
 func (v *Monitor) checkElection(node sim.NodeID, term uint64) {
 	other, ok := v.leaders[term]
 	sim.Assert(!ok || other == node, "raft: election safety: node %d leads term %d, so did node %d", node, term, other)
 	v.leaders[term] = node
 	v.maxTerm = max(v.maxTerm, term)
 	if term > windowMin {
-		delete(v.leaders, term-windowMin)
+		delete(v.leaders, term-windowMin) // Forget old terms, to bound memory.
 	}
-	// Only a leader of a later term than any that can have committed maxApplied must have that entry.
-	if v.maxApplied == 0 || term <= v.maxTermAtApply {
+	v.checkLeaderCompleteness(node, term)
+}
+
+// checkLeaderCompleteness checks that the log of the new leader of a term has the highest entry that any member has
+// applied (v.maxApplied).
+func (v *Monitor) checkLeaderCompleteness(node sim.NodeID, term uint64) {
+	// Raft promises that only for terms after the one that committed the entry, which is at most v.maxTermAtApply.
+	isPromised := v.maxApplied > 0 && term > v.maxTermAtApply
+	if !isPromised {
 		return
 	}
 	log := v.logOf(node)
 	sim.Assert(log.last() >= v.maxApplied,
 		"raft: leader completeness: node %d leads term %d with a log up to %d, %d is committed",
 		node, term, log.last(), v.maxApplied)
-	record, have := v.slots.recordAt(v.maxApplied), log.at(v.maxApplied)
-	if compacted := have.term == 0; record == nil || compacted {
-		return // A snapshot covers the entry, and snapshots contain only applied entries.
+	applied, inLog := v.slots.recordAt(v.maxApplied), log.at(v.maxApplied)
+	forgotten, inSnapshot := applied == nil, inLog.term == 0
+	if forgotten || inSnapshot {
+		return // There is nothing to compare. A snapshot is safe, because it contains only applied entries.
 	}
-	sim.Assert(have.term == record.term,
+	sim.Assert(inLog.term == applied.term,
 		"raft: leader completeness: node %d leads term %d with index %d of term %d, committed is term %d",
-		node, term, v.maxApplied, have.term, record.term)
+		node, term, v.maxApplied, inLog.term, applied.term)
 }
 
 func (v *Monitor) logOf(node sim.NodeID) *logTail {

@@ -113,19 +113,23 @@ func canonEntry(c *sim.Canon, e *raftpb.Entry, index, term uint64) {
 	c.Count("", e.GetIndex(), index)
 	c.Count("", e.GetTerm(), term)
 	c.Int("", int64(e.GetType()))
-	// Same runs its argument only if c builds a digest or a trace, which is how to tell those from a fingerprint.
-	isFingerprint := true
-	c.Same(func(*sim.Canon) { isFingerprint = false })
 	changesMembership := e.GetType() != raftpb.EntryNormal
-	if changesMembership || !isFingerprint {
+	if changesMembership || buildsDigestOrTrace(c) {
 		canonBytes(c, e.GetData())
 		return
 	}
-	_, command, ok := decodeCommand(e.GetData())
-	c.Flag("", ok)
-	if ok {
+	_, command, hasCommand := decodeCommand(e.GetData())
+	c.Flag("", hasCommand)
+	if hasCommand {
 		command.Canon(c)
 	}
+}
+
+// buildsDigestOrTrace reports whether c builds the digest or the trace of a run, and not a state fingerprint.
+func buildsDigestOrTrace(c *sim.Canon) bool {
+	called := false
+	c.Same(func(*sim.Canon) { called = true }) // Same calls its argument unless c builds a fingerprint.
+	return called
 }
 
 // canonSnapshot writes the snapshot s, which the message m carries, to a state fingerprint. States that differ only in

@@ -39,42 +39,25 @@ func (l *replica) drainReady() {
 }
 
 // handleReady handles one batch of output (Ready) of the raft engine. For crash safety it saves the hard state,
-// snapshot and entries before it sends messages. It then notifies the state machine (the host), acknowledges the
-// writes to the engine, and queues the committed entries to be applied.
+// snapshot and entries before it sends messages. It then acts on what has changed, acknowledges the writes to the
+// engine, and queues the committed entries to be applied.
 func (l *replica) handleReady(rd *raft.Ready) {
 	prevTerm, prevVote := l.disk.term, l.disk.vote
 	if !raft.IsEmptyHardState(rd.HardState) {
 		l.handleHardState(rd.HardState)
 	}
-	restored := !raft.IsEmptySnap(rd.Snapshot)
-	if restored {
+	hasSnapshot := !raft.IsEmptySnap(rd.Snapshot)
+	if hasSnapshot {
 		l.installSnapshot(l.incomingSnapshot(rd.Snapshot))
 	}
 	if len(rd.Entries) > 0 {
 		l.saveEntries(rd.Entries)
 	}
 
-	// The engine addresses storage work to two local pseudo-nodes. The append request carries the responses that
-	// may be delivered only after the write.
-	var appended, committed *raftpb.Message
-	for _, m := range rd.Messages {
-		switch m.GetTo() {
-		case raft.LocalAppendThread:
-			appended = m
-		case raft.LocalApplyThread:
-			committed = m
-		default:
-			l.send(m)
-		}
-	}
-	for _, m := range appended.GetResponses() {
-		if m.GetTo() != uint64(l.self) {
-			l.send(m)
-		}
-	}
+	saveRequest, applyRequest := l.sendReadyMessages(rd.Messages)
 
-	if restored {
-		l.restoreHost()
+	if hasSnapshot {
+		l.restoreHost() // The state machine loads the snapshot.
 	}
 	if rd.SoftState != nil {
 		l.handleSoftState(rd.SoftState)
@@ -86,15 +69,37 @@ func (l *replica) handleReady(rd *raft.Ready) {
 		l.resetHeartbeatTimeout()
 	}
 
-	// The writes are done, so the engine can have its responses to itself.
-	for _, m := range appended.GetResponses() {
-		if m.GetTo() == uint64(l.self) {
+	for _, m := range saveRequest.GetResponses() {
+		if acknowledgesWrite := m.GetTo() == uint64(l.self); acknowledgesWrite {
 			_ = l.engine.Step(m)
 		}
 	}
-	if committed != nil {
-		l.enqueueCommitted(committed.GetEntries())
+	if applyRequest != nil {
+		l.enqueueCommitted(applyRequest.GetEntries())
 	}
+}
+
+// sendReadyMessages sends those messages of a Ready that are for other members, after the Ready has been saved. It
+// returns the two that the engine addresses to the local storage, either of which may be nil: the request to save, and
+// the request to apply committed entries.
+func (l *replica) sendReadyMessages(messages []*raftpb.Message) (saveRequest, applyRequest *raftpb.Message) {
+	for _, m := range messages {
+		switch m.GetTo() {
+		case raft.LocalAppendThread:
+			saveRequest = m
+		case raft.LocalApplyThread:
+			applyRequest = m
+		default:
+			l.send(m)
+		}
+	}
+	// The request to save carries the responses that had to wait for the write.
+	for _, m := range saveRequest.GetResponses() {
+		if m.GetTo() != uint64(l.self) {
+			l.send(m)
+		}
+	}
+	return saveRequest, applyRequest
 }
 
 // handleHardState records the commit index, and saves the term and the vote if they have changed.

@@ -198,7 +198,8 @@ func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Out
 	l.passToEngine(now, p)
 }
 
-// passToEngine lets the raft engine process a packet that arrived at now, and handles the engine's output.
+// passToEngine lets the raft engine process a packet that arrived at now, and handles the engine's output. It also
+// records the contact with the sender, on which a follower's election timeout and a leader's lease depend.
 func (l *replica) passToEngine(now sim.Time, p *Packet) {
 	// Bring the engine up to date with the heartbeats and ticks that have bypassed it.
 	l.leaveIdle()
@@ -219,13 +220,18 @@ func (l *replica) passToEngine(now sim.Time, p *Packet) {
 		_ = l.engine.Step(filtered)
 	}
 	if fromLeader {
-		l.drainReady()
-		// A follower refuses votes for a while after it has heard from its leader. Count the ticks for that from now.
-		l.tickedUntil, l.tickedSinceContact = now, false
-		l.resetHeartbeatTimeout()
-		l.maybeResumeVoting(m) // a member that has lost its disk may have caught up
+		l.afterLeaderMessage(now, m)
 	}
 	l.processAll()
+}
+
+// afterLeaderMessage restarts a follower's election timeout after the engine has processed the leader's message m.
+func (l *replica) afterLeaderMessage(now sim.Time, m *raftpb.Message) {
+	l.drainReady() // The steps below must see the role and the log as m has left them.
+	// A follower refuses votes for a while after it has heard from its leader. Count the ticks for that from now.
+	l.tickedUntil, l.tickedSinceContact = now, false
+	l.resetHeartbeatTimeout()
+	l.maybeResumeVoting(m) // a member that has lost its disk may have caught up
 }
 
 // isPlainHeartbeat reports whether the library would do nothing but answer this message. That is so if a follower gets

@@ -57,16 +57,7 @@ func Beside(file string) string {
 // Run shrinks the scenario, saves it after every step, and prints the result to w. Progress goes to errs. After
 // Ctrl-C, the smallest scenario so far is still saved and printed.
 func (s *Job) Run(w, errs io.Writer) error {
-	if err := s.checkOutputPath(); err != nil {
-		return err
-	}
-	safefile.SweepFile(s.To)
-	s.from = len(s.Plan.Steps)
-	// This line goes into the saved file, so that resume can recognise a file that belongs to this job.
-	s.origin = fmt.Sprintf(originPrefix+"%s from the scenario with the digest %016x.", s.Options.Algorithm.Name,
-		sim.HashString(fmt.Sprint(s.Plan.WithoutExpectations(), s.Options.Set, s.Options.Seed)))
-	fmt.Fprintf(w, "shrinking %s for %s\n", s.Plan.Name, s.Bucket)
-	if err := s.resume(w); err != nil {
+	if err := s.prepare(w); err != nil {
 		return err
 	}
 
@@ -75,40 +66,63 @@ func (s *Job) Run(w, errs io.Writer) error {
 		"the best so far is saved, the same command resumes")
 	defer stop()
 	var saveErr error
+	showAndSave := func(tried, kept int, p *plan.Plan) {
+		progress.Show(func() string {
+			return fmt.Sprintf("%s  %s  %s left", cli.Plural(tried, "run"), cli.Plural(kept, "step"),
+				cli.Plural(len(p.Steps), "directive"))
+		})
+		saveErr = s.save(p)
+	}
 	best, stats, err := shrink.Plan(s.Plan, shrink.Options{
 		Options: s.Options, Bucket: s.Bucket, Budget: s.Budget, Holds: s.Holds,
-		Keep: attribution.SameCause(s.Bucket.Property, play.Run),
-		Stop: func() bool { return saveErr != nil || ctx.Err() != nil },
-		Progress: func(tried, kept int, p *plan.Plan) {
-			progress.Show(func() string {
-				return fmt.Sprintf("%s  %s  %s left", cli.Plural(tried, "run"), cli.Plural(kept, "step"),
-					cli.Plural(len(p.Steps), "directive"))
-			})
-			saveErr = s.save(p)
-		},
+		Keep:     attribution.SameCause(s.Bucket.Property, play.Run),
+		Stop:     func() bool { return saveErr != nil || ctx.Err() != nil },
+		Progress: showAndSave,
 	})
 	progress.Clear()
 	if err != nil {
 		return cli.Usage("%w", err)
 	}
-	if err := cmp.Or(saveErr, s.save(best)); err != nil {
+	finalSaveErr := s.save(best)
+	if err := cmp.Or(saveErr, finalSaveErr); err != nil {
 		fmt.Fprintf(w, "not saved; the smallest scenario so far is:\n\n%s", best)
 		return cli.Usage("%w", err)
 	}
 
-	whyEnded := "nothing is left to try"
-	switch {
-	case ctx.Err() != nil:
-		whyEnded = "interrupted: the same command resumes"
-	case !stats.Complete:
-		whyEnded = "the budget is used up: the same command resumes"
-	}
+	whyEnded := describeEnd(ctx.Err() != nil, stats.Complete)
 	fmt.Fprintf(w, "%s became %d, %s, %d events, %s; %s\nsaved to %s\n\n%s", cli.Plural(stats.From, "directive"),
 		stats.To, cli.Plural(stats.Tried, "run"), stats.Events, cli.Wall(time.Since(start)), whyEnded, s.To, best)
 	if ctx.Err() != nil {
 		return cli.Exit(cli.Interrupted, nil)
 	}
 	return nil
+}
+
+// prepare checks the output path and announces the job on w. If an earlier invocation of the same job has saved a
+// scenario there, the job continues from that.
+func (s *Job) prepare(w io.Writer) error {
+	if err := s.checkOutputPath(); err != nil {
+		return err
+	}
+	safefile.SweepFile(s.To) // removes temporary files that an interrupted save has left
+	s.from = len(s.Plan.Steps)
+	// This line goes into the saved file, so that resume can recognise a file that belongs to this job.
+	s.origin = fmt.Sprintf(originPrefix+"%s from the scenario with the digest %016x.", s.Options.Algorithm.Name,
+		sim.HashString(fmt.Sprint(s.Plan.WithoutExpectations(), s.Options.Set, s.Options.Seed)))
+	fmt.Fprintf(w, "shrinking %s for %s\n", s.Plan.Name, s.Bucket)
+	return s.resume(w)
+}
+
+// describeEnd tells the user why shrinking has ended.
+func describeEnd(interrupted, complete bool) string {
+	switch {
+	case interrupted:
+		return "interrupted: the same command resumes"
+	case complete:
+		return "nothing is left to try"
+	default:
+		return "the budget is used up: the same command resumes"
+	}
 }
 
 // checkOutputPath checks that the directory of the output file exists and that the path is not itself a directory.
@@ -193,40 +207,44 @@ func (s *Job) addNotes(notes []string) {
 }
 
 // save writes the scenario p to the output file, together with the user's notes and the line by which resume recognizes
-// the file (s.origin). If the path ends in .trace, it runs p once more and writes a corpus file, which also records the
-// violation. Otherwise it writes a plain scenario.
+// the file (s.origin). If the path ends in .trace, it writes a corpus file, and otherwise a plain scenario.
 func (s *Job) save(p *plan.Plan) error {
 	p = p.Clone()
-	// Story is the scenario's description. Keep only its title.
-	p.Story = append(p.Story[:min(1, len(p.Story))], s.origin)
-	if !strings.HasSuffix(s.To, corpus.Extension) {
-		for _, note := range s.Notes {
-			p.Story = append(p.Story, strings.TrimSpace(strings.TrimPrefix(note, "#")))
-		}
-		return safefile.Replace(s.To, p.String())
+	title := p.Story[:min(1, len(p.Story))] // Story is the scenario's description.
+	p.Story = append(title, s.origin)
+	if strings.HasSuffix(s.To, corpus.Extension) {
+		return s.saveCorpusFile(p)
 	}
+	for _, note := range s.Notes {
+		p.Story = append(p.Story, strings.TrimSpace(strings.TrimPrefix(note, "#")))
+	}
+	return safefile.Replace(s.To, p.String())
+}
 
+// saveCorpusFile runs the scenario p once more, and writes it to the output file with a record of its violation. If the
+// input was a corpus file too, its provenance and its list of bugs carry over.
+func (s *Job) saveCorpusFile(p *plan.Plan) error {
 	out, err := play.Run(p, play.Options{Algorithm: s.Options.Algorithm, Events: s.Options.Events})
 	if err != nil {
 		return err
 	}
-	// s.Entry is the corpus file that is being shrunk, if any. Its provenance and its list of bugs carry over.
+	input := s.Entry // nil unless the input was a corpus file
 	provenance := fmt.Sprintf("the scenario %s, shrunk from %s to %d",
 		p.Name, cli.Plural(s.from, "directive"), len(p.Steps))
-	if s.Entry != nil {
-		provenance = s.Entry.Found
+	if input != nil {
+		provenance = input.Found
 	}
-	e, err := corpus.Finding(out, s.Bucket, provenance)
+	output, err := corpus.Finding(out, s.Bucket, provenance)
 	if err != nil {
 		return err
 	}
-	if s.Entry != nil {
-		e.Bugs = s.Entry.Bugs
+	output.Notes = s.Notes
+	if input != nil {
+		output.Bugs = input.Bugs
+		// If the input was saved for another violation, drop the notes that describe that one.
+		if input.Bucket() != s.Bucket {
+			output.Notes = slices.DeleteFunc(slices.Clone(s.Notes), corpus.IsRecordLine)
+		}
 	}
-	e.Notes = s.Notes
-	// If the input was saved for another violation, drop the notes that describe that finding.
-	if s.Entry != nil && s.Entry.Bucket() != s.Bucket {
-		e.Notes = slices.DeleteFunc(slices.Clone(s.Notes), corpus.IsRecordLine)
-	}
-	return safefile.Replace(s.To, e.String())
+	return safefile.Replace(s.To, output.String())
 }

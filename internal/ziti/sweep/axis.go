@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -26,36 +27,39 @@ func ParseAxis(text string, maxValues int) (Axis, error) {
 		return Axis{}, fmt.Errorf("%q: write a name and a range, as in latency=1ms..500ms", text)
 	}
 	a := Axis{Name: name}
-	first, last, ok := strings.Cut(span, "..")
-	if !ok {
+	first, last, isRange := strings.Cut(span, "..")
+	if !isRange {
 		a.Values = strings.Split(span, ",")
 		return a, nil
 	}
-	from, err1 := strconv.Atoi(first)
-	to, err2 := strconv.Atoi(last)
-	format := strconv.Itoa
-	// If the ends are not plain numbers, they must be durations.
-	if err1 != nil || err2 != nil {
-		d1, err1 := sim.ParseDuration(first)
-		d2, err2 := sim.ParseDuration(last)
-		if err := cmp.Or(err1, err2); err != nil {
-			return a, fmt.Errorf("%s: %w", name, err)
-		}
-		from, to = int(d1), int(d2)
-		format = func(n int) string { return sim.Duration(n).String() }
+	from, to, format, err := parseRangeEnds(first, last)
+	if err != nil {
+		return a, fmt.Errorf("%s: %w", name, err)
 	}
 	if from < 1 || to < from {
 		return a, fmt.Errorf("%s=%s: the range must start above zero and increase", name, span)
 	}
 
-	// Rounding can make neighbouring values equal. Each is kept only once.
 	for i := range maxValues {
-		value := format(logInterpolate(from, to, float64(i)/float64(max(1, maxValues-1))))
-		if n := len(a.Values); n == 0 || a.Values[n-1] != value {
-			a.Values = append(a.Values, value)
-		}
+		fraction := float64(i) / float64(max(1, maxValues-1)) // from 0 to 1
+		a.Values = append(a.Values, format(logInterpolate(from, to, fraction)))
 	}
+	a.Values = slices.Compact(a.Values) // Rounding can make neighbouring values equal.
 	return a, nil
+}
+
+// parseRangeEnds parses the ends of a range, which are either both whole numbers or both durations. format writes a
+// value between them in the same form.
+func parseRangeEnds(first, last string) (from, to int, format func(int) string, err error) {
+	from, firstErr := strconv.Atoi(first)
+	to, lastErr := strconv.Atoi(last)
+	if firstErr == nil && lastErr == nil {
+		return from, to, strconv.Itoa, nil
+	}
+	shortest, firstErr := sim.ParseDuration(first)
+	longest, lastErr := sim.ParseDuration(last)
+	formatDuration := func(n int) string { return sim.Duration(n).String() }
+	return int(shortest), int(longest), formatDuration, cmp.Or(firstErr, lastErr)
 }
 
 // logInterpolate interpolates between from and to on a logarithmic scale, with share between 0 and 1. The result

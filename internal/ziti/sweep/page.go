@@ -37,31 +37,17 @@ func (s *Map) WriteHTML(path string, marks map[Point]byte, command string) error
 	}
 	content := page.Map{Scenario: s.Scenario, Command: command, X: s.X.Name, Y: s.Y.Name,
 		Columns: s.X.Values, Rows: s.Y.Values, Seeds: s.Seeds}
-	results := s.resultsByKey()
 	usedKinds := map[string]bool{}
 	var failing []string
 	for i, name := range s.Algorithms {
-		release := page.MapRelease{Name: name}
-		for y, row := range s.Y.Values {
-			for x, column := range s.X.Values {
-				mark, ok := marks[Point{Map: i, X: x, Y: y}]
-				if !ok {
-					continue
-				}
-				cell := page.Cell{X: x, Y: y, Kind: legendEntryFor(mark).class, SomeSeeds: failsWithSomeSeeds(mark),
-					Text: s.X.Name + "=" + column}
-				if s.Y.Name != "" {
-					cell.Text += " " + s.Y.Name + "=" + row
-				}
-				cell.Text += ": " + results[pointKey{name, column, row}].describe(s.Seeds)
-				usedKinds[cell.Kind] = true
-				if fails := cell.Kind != ""; fails && !slices.Contains(failing, name) {
-					failing = append(failing, name)
-				}
-				release.Cells = append(release.Cells, cell)
+		cells := s.gridCells(i, marks)
+		content.Releases = append(content.Releases, page.MapRelease{Name: name, Cells: cells})
+		for _, cell := range cells {
+			usedKinds[cell.Kind] = true
+			if fails := cell.Kind != ""; fails && !slices.Contains(failing, name) {
+				failing = append(failing, name)
 			}
 		}
-		content.Releases = append(content.Releases, release)
 	}
 
 	// The legend explains only the kinds of failure that occur.
@@ -76,6 +62,30 @@ func (s *Map) WriteHTML(path string, marks map[Point]byte, command string) error
 		return err
 	}
 	return safefile.Replace(path, b.String())
+}
+
+// gridCells returns the cells of the HTML grid of the release with the given index, one for each point that has a
+// letter in marks. A cell's text gives the values of the parameters there, and the result.
+func (s *Map) gridCells(release int, marks map[Point]byte) []page.Cell {
+	results := s.resultsByKey()
+	var cells []page.Cell
+	for y, yValue := range s.Y.Values {
+		for x, xValue := range s.X.Values {
+			mark, ok := marks[Point{Map: release, X: x, Y: y}]
+			if !ok {
+				continue
+			}
+			text := s.X.Name + "=" + xValue
+			if s.Y.Name != "" {
+				text += " " + s.Y.Name + "=" + yValue
+			}
+			text += ": " + results[pointKey{s.Algorithms[release], xValue, yValue}].describe(s.Seeds)
+			cells = append(cells, page.Cell{
+				X: x, Y: y, Kind: legendEntryFor(mark).class, SomeSeeds: failsWithSomeSeeds(mark), Text: text,
+			})
+		}
+	}
+	return cells
 }
 
 func pageTitle(failing []string, releases int) string {

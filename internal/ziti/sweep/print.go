@@ -14,48 +14,74 @@ import (
 // Print draws the sweep's results as text: one grid per release, side by side as far as width allows, followed by
 // the legend. marks has the letter to draw for each point.
 func (s *Map) Print(w io.Writer, marks map[Point]byte, width int, color bool) {
-	labelWidth := utf8.RuneCountInString(s.Y.Name)
-	for _, v := range s.Y.Values {
-		labelWidth = max(labelWidth, utf8.RuneCountInString(v))
+	const gridWidthMin = 16
+	g := &gridPrinter{
+		sweep: s, w: w, marks: marks, color: color, used: map[byte]bool{},
+		labelWidth: utf8.RuneCountInString(s.Y.Name), gridWidth: max(len(s.X.Values), gridWidthMin),
 	}
-	const mapWidthMin, gap = 16, 2 // the gap is between two grids
-	mapWidth := max(len(s.X.Values), mapWidthMin)
-	mapsPerRow := max(1, (width-labelWidth)/(mapWidth+gap))
-	used := map[byte]bool{}
-	for first := 0; first < len(s.options); first += mapsPerRow {
-		end := min(first+mapsPerRow, len(s.options))
+	for _, label := range s.Y.Values {
+		g.labelWidth = max(g.labelWidth, utf8.RuneCountInString(label))
+	}
+	sideBySide := max(1, (width-g.labelWidth)/(g.gridWidth+len(gridGap)))
+	for first := 0; first < len(s.options); first += sideBySide {
+		end := min(first+sideBySide, len(s.options))
+		g.printHeading(s.Algorithms[first:end])
+		g.printRows(first, end)
+		g.printXAxes(end - first)
+	}
+	s.printLegend(w, g.used, color)
+}
 
-		// The heading has the name of each release.
-		fmt.Fprintf(w, "%*s", labelWidth, s.Y.Name)
-		for m, name := range s.Algorithms[first:end] {
-			fmt.Fprint(w, "  "+cli.Paint(color, cli.Bold, name))
-			if first+m < end-1 {
-				fmt.Fprint(w, strings.Repeat(" ", max(0, mapWidth-len(name))))
+// gridGap precedes each grid.
+const gridGap = "  "
+
+// A gridPrinter draws the grids of a sweep side by side, after one column with the labels of the y axis.
+type gridPrinter struct {
+	sweep      *Map
+	w          io.Writer
+	marks      map[Point]byte
+	color      bool
+	labelWidth int
+	gridWidth  int
+	used       map[byte]bool // the letters drawn so far
+}
+
+// printHeading prints the name of the y axis, and above each grid the name of its release.
+func (g *gridPrinter) printHeading(releases []string) {
+	fmt.Fprintf(g.w, "%*s", g.labelWidth, g.sweep.Y.Name)
+	for i, name := range releases {
+		fmt.Fprint(g.w, gridGap+cli.Paint(g.color, cli.Bold, name))
+		if isLast := i == len(releases)-1; !isLast {
+			fmt.Fprint(g.w, strings.Repeat(" ", max(0, g.gridWidth-len(name))))
+		}
+	}
+}
+
+// printRows prints the grids of the releases with the indexes first to end-1, the highest value of y first.
+func (g *gridPrinter) printRows(first, end int) {
+	columns := len(g.sweep.X.Values)
+	for y, label := range slices.Backward(g.sweep.Y.Values) {
+		fmt.Fprintf(g.w, "\n%*s", g.labelWidth, label)
+		for release := first; release < end; release++ {
+			fmt.Fprint(g.w, gridGap)
+			for x := range columns {
+				mark := cmp.Or(g.marks[Point{Map: release, X: x, Y: y}], ' ')
+				g.used[mark] = true
+				fmt.Fprint(g.w, cli.Paint(g.color, legendEntryFor(mark).color, string(mark)))
+			}
+			if isLast := release == end-1; !isLast {
+				fmt.Fprint(g.w, strings.Repeat(" ", g.gridWidth-columns))
 			}
 		}
-
-		// The rows of the grids follow, the highest value of y first.
-		for y, label := range slices.Backward(s.Y.Values) {
-			fmt.Fprintf(w, "\n%*s", labelWidth, label)
-			for m := first; m < end; m++ {
-				fmt.Fprint(w, "  ")
-				for x := range s.X.Values {
-					mark := cmp.Or(marks[Point{Map: m, X: x, Y: y}], ' ')
-					used[mark] = true
-					fmt.Fprint(w, cli.Paint(color, legendEntryFor(mark).color, string(mark)))
-				}
-				if m < end-1 {
-					fmt.Fprint(w, strings.Repeat(" ", mapWidth-len(s.X.Values)))
-				}
-			}
-		}
-
-		// The x axis shows only its two ends.
-		lowest, highest := s.X.Values[0], s.X.Values[len(s.X.Values)-1]
-		axis := lowest + strings.Repeat(" ", max(1, mapWidth-utf8.RuneCountInString(lowest+highest))) + highest
-		fmt.Fprintf(w, "\n%*s%s\n\n", labelWidth, "", strings.Repeat("  "+axis, end-first))
 	}
-	s.printLegend(w, used, color)
+}
+
+// printXAxes prints the lowest and the highest value of x below each of the given number of grids.
+func (g *gridPrinter) printXAxes(grids int) {
+	values := g.sweep.X.Values
+	lowest, highest := values[0], values[len(values)-1]
+	axis := lowest + strings.Repeat(" ", max(1, g.gridWidth-utf8.RuneCountInString(lowest+highest))) + highest
+	fmt.Fprintf(g.w, "\n%*s%s\n\n", g.labelWidth, "", strings.Repeat(gridGap+axis, grids))
 }
 
 // printLegend names the axes and explains the letters that occur in the maps.

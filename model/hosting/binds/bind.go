@@ -23,78 +23,81 @@ type closeNotice struct {
 //
 // It models OpenZiti's processBindV2 and findMatchingEvent.
 func (r *registry) Bind(bind core.Bind) {
-	// The registry has an event loop, as in OpenZiti. Post hands it an event, Turn runs one iteration, and Finish runs one
-	// only if events are waiting. Earlier events are handled before this bind.
-	r.Finish()
+	r.Finish() // Let the registry's event loop handle earlier events first.
 	t := &terminator{Bind: bind, state: model.Establishing, boundAt: r.env.Now()}
-	tookOver, stale := r.insertOrTakeOver(t)
-	r.Turn()   // In OpenZiti the lookup above is an event, so it wakes the loop.
-	if stale { // A newer bind of this listener has overtaken this one.
-		return
+	tookOver, overtaken := r.insertOrTakeOver(t)
+	r.Turn() // In OpenZiti that step is itself an event, so the event loop runs once after it.
+	if overtaken {
+		return // A newer bind of this listener has arrived first.
 	}
-	r.env.Tell(bind.Conn, model.Msg{Kind: model.SDKConnected, Req: bind.Serial})
-	if tookOver {
-		r.notifyEstablished(t)
-	} else {
-		r.Post(core.QueueEstablish, t, model.None)
-	}
-	// If the SDK supports it, ask it later whether it still listens.
-	if bind.Inspect && r.inspectsAfterCreate {
-		r.Post(core.QueueProbe, t, model.None)
-	}
-	r.Finish()
-	// Old SDKs send no listener id, so their earlier binds are found by session instead.
+	r.acceptBind(t, tookOver)
+	// Old SDKs send no listener id, so nothing was taken over. Their earlier binds are found by session and closed.
 	if bind.Listener == noListenerID {
 		r.closeDuplicates(t)
 	}
 }
 
+// acceptBind tells the SDK that its bind t is accepted, and queues the terminator's creation unless the bind took over
+// an existing one. Where both the SDK and the release support it, it also schedules a question to the SDK whether it
+// still listens (a probe).
+func (r *registry) acceptBind(t *terminator, tookOver bool) {
+	r.env.Tell(t.Conn, model.Msg{Kind: model.SDKConnected, Req: t.Serial})
+	if tookOver {
+		r.notifyEstablished(t)
+	} else {
+		r.Post(core.QueueEstablish, t, model.None)
+	}
+	if t.Inspect && r.inspectsAfterCreate {
+		r.Post(core.QueueProbe, t, model.None)
+	}
+	r.Finish() // Handle the events that were just posted.
+}
+
 // noListenerID is the listener id of SDKs that are too old to have one.
 const noListenerID = 0
 
-// insertOrTakeOver puts t into the registry, as a new terminator or in place of an earlier bind of the same
-// listener. It reports whether t took over an existing terminator, and whether t was rejected as stale because a
-// newer bind of the same connection is already there.
+// insertOrTakeOver puts t into the registry, as a new terminator or in place of an earlier bind of the same listener.
+// tookOver reports that the listener had a terminator already. stale reports that t was rejected, because a newer bind
+// of the same connection is already there.
 //
 // OpenZiti's timeout of 100 ms for this lookup cannot expire, and is not modeled (checkForExistingListenerId in
 // router/xgress_edge/hosted.go, 804f55abb).
 func (r *registry) insertOrTakeOver(t *terminator) (tookOver, stale bool) {
-	if r.env.Bug(bugIgnoresListenerID) { // With this modeled bug, every bind gets a terminator of its own.
+	earlier := r.liveBindsOfListener(t)
+	if len(earlier) == 0 {
 		r.put(t)
 		return false, false
 	}
-	var sameListener []*terminator
+	isSameBind := func(old *terminator) bool { return old.Conn == t.Conn && old.Serial == t.Serial }
+	if slices.ContainsFunc(earlier, isSameBind) {
+		return true, false // The SDK has repeated a bind that is still in effect, which changes nothing.
+	}
+
+	// The binds of a connection are numbered in order. A release that assumes no races does not check that.
+	old := earlier[0]
+	outdated := old.Conn == t.Conn && t.Serial < old.Serial
+	if outdated && !r.env.Bug(bugAssumesNoRaces) {
+		t.id = old.id
+		r.setState(t, model.Deleting, model.WhyStaleBind)
+		return false, true
+	}
+	r.takeOver(t, old)
+	return true, false
+}
+
+// liveBindsOfListener returns the terminators in the registry that have the same listener as t and are not being
+// deleted. There are none if the SDK sends no listener id, or if a modeled bug makes the router ignore it.
+func (r *registry) liveBindsOfListener(t *terminator) []*terminator {
+	if r.env.Bug(bugIgnoresListenerID) || t.Listener == noListenerID {
+		return nil
+	}
+	var list []*terminator
 	for _, old := range r.terms {
-		if t.Listener != noListenerID && old.Listener == t.Listener && old.Host == t.Host {
-			sameListener = append(sameListener, old)
+		if old.Listener == t.Listener && old.Host == t.Host && old.state != model.Deleting {
+			list = append(list, old)
 		}
 	}
-
-	// A repetition of a bind that is still in effect changes nothing.
-	for _, old := range sameListener {
-		sameBind := old.Conn == t.Conn && old.Serial == t.Serial
-		if sameBind && old.state != model.Deleting {
-			return true, false
-		}
-	}
-
-	// Otherwise the first terminator of this listener that is not being deleted decides.
-	for _, old := range sameListener {
-		if old.state == model.Deleting {
-			continue
-		}
-		// The binds of a connection are numbered in order. A release that assumes no races does not check that.
-		outdated := old.Conn == t.Conn && t.Serial < old.Serial
-		if outdated && !r.env.Bug(bugAssumesNoRaces) {
-			t.id = old.id
-			r.setState(t, model.Deleting, model.WhyStaleBind)
-			return false, true
-		}
-		r.takeOver(t, old)
-		return true, false
-	}
-	r.put(t)
-	return false, false
+	return list
 }
 
 // takeOver puts t in the place of old.
@@ -130,24 +133,26 @@ func (r *registry) Unbind(conn sim.ConnID, serial uint64) {
 	r.Hold()
 }
 
-// Closed handles the end of an SDK's connection: it queues every terminator of that connection for deletion, and runs
-// one iteration (Turn) of the event loop. Each check of r.env.Bug reproduces a bug that some releases have. It models
-// OpenZiti's channelClosedEvent.
+// Closed handles the end of an SDK's connection: it deletes every terminator of that connection. It models OpenZiti's
+// channelClosedEvent, and three bugs that earlier releases had there, each of which can be switched on.
 func (r *registry) Closed(conn sim.ConnID) {
-	r.channelClosed = true // Pending inspections of SDKs must check their connections again.
+	r.channelClosed = true // Pending questions to SDKs must check whether their connections are still open.
+
+	// Two of the bugs forget terminators before they can be deleted, so that their rows may stay in the database.
 	if r.env.Bug(bugAssumesNoRaces) {
-		r.Turn() // With bug B31 the loop runs first, and forgets pending creates without removing them.
+		r.Turn() // The event loop runs too early, and drops the queued creates of this connection.
 	}
 	if r.env.Bug(bugLeaksInflightCreates) {
 		r.leakInflightCreates(conn)
 	}
+
 	for _, t := range r.terms {
 		if t.Conn == conn {
 			r.deleteAs(t, model.WhyChannel)
-			t.removeTwice = r.env.Bug(bugRemovesTwice)
+			t.removeTwice = r.env.Bug(bugRemovesTwice) // The third bug sends a redundant second remove.
 		}
 	}
-	r.Turn()
+	r.Turn() // Run the event loop, which sends the remove requests.
 }
 
 // Denied handles the loss of an application's permission to bind. It tells the application's SDK, on the given host,

@@ -9,6 +9,7 @@ import (
 // in order of id. Terminators that are backing off after a refusal stay in the set. If a batch cannot be queued,
 // that batch and all later terminators stay in the set too.
 func (r *registry) evaluateDelete() {
+	// Empty the set, and put back what has to stay.
 	waiting := r.deleteSet
 	r.deleteSet = nil
 	batchSize := int(r.env.Params().RemoveBatch)
@@ -18,14 +19,16 @@ func (r *registry) evaluateDelete() {
 			r.deleteSet = insertByID(r.deleteSet, t)
 			continue
 		}
-		if !r.prepareDelete(t) {
+		if needsRequest := r.prepareDelete(t); !needsRequest {
 			continue
 		}
 		batch = append(batch, t)
 		if len(batch) < batchSize {
 			continue
 		}
-		if !r.queueDelete(batch) {
+		queued := r.queueDelete(batch)
+		if !queued {
+			// queueDelete has put the batch back. Do the same with the rest.
 			for _, rest := range waiting[i+1:] {
 				r.deleteSet = insertByID(r.deleteSet, rest)
 			}

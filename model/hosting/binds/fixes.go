@@ -35,17 +35,21 @@ func (r *registry) queueDueRetries() {
 	if !r.someAwaitRepeat {
 		return
 	}
+	// Cancel all planned retries. retryIn plans those again that are not due yet.
 	r.someAwaitRepeat = false
 	for _, t := range r.terms {
-		waiting := t.awaitsRepeat && t.state == model.Establishing
+		needsRetry := t.awaitsRepeat && t.state == model.Establishing
 		t.awaitsRepeat = false
-		switch {
-		case !waiting: // No retry was planned, or none is needed any more.
-		case t.repeatAt > r.env.Now():
-			r.retryIn(t, t.repeatAt.Sub(r.env.Now()))
-		// With the fix that makes creates time out, even an unanswered request is repeated.
-		case !t.requestInFlight || core.Applies(r.env, fixCreateTimesOut):
-			r.env.Limiter().Failed(t.takeSlot()) // Free the slot of the previous attempt, if it still has one.
+		if !needsRetry {
+			continue
+		}
+		if timeLeft := t.repeatAt.Sub(r.env.Now()); timeLeft > 0 {
+			r.retryIn(t, timeLeft)
+			continue
+		}
+		// An unanswered request is repeated only with the fix that makes creates time out.
+		if !t.requestInFlight || core.Applies(r.env, fixCreateTimesOut) {
+			r.env.Limiter().Failed(t.takeSlot()) // Give up the previous attempt, and free its slot if it still has one.
 			r.queueEstablish(t)
 		}
 	}
@@ -63,12 +67,15 @@ func (r *registry) leaveToScan(j *core.DeleteJob[*terminator]) {
 // acceptLateRemoval handles a successful reply to a remove request that has already timed out. OpenZiti ignores such a
 // reply. With an optional fix (S37), the terminators leave the registry. It reports whether any did.
 func (r *registry) acceptLateRemoval(reply *model.Msg) (accepted bool) {
-	if reply.Code != model.OK || !r.env.Cured(fixAcceptLateRemoval) {
+	fixIsOn := r.env.Cured(fixAcceptLateRemoval)
+	if reply.Code != model.OK || !fixIsOn {
 		return false
 	}
 	for _, id := range core.TermsOf(reply) {
-		// The fix is known to be on. Applies also records that it has made a difference, so it comes last.
-		if t := r.current(id); t != nil && t.state == model.Deleting && core.Applies(r.env, fixAcceptLateRemoval) {
+		t := r.current(id)
+		stillDeleting := t != nil && t.state == model.Deleting
+		// Applies records that the fix has changed this run, so it is called only for a terminator that the fix removes.
+		if stillDeleting && core.Applies(r.env, fixAcceptLateRemoval) {
 			r.remove(t, model.WhyRemoved)
 			accepted = true
 		}

@@ -122,58 +122,76 @@ func (r *registry) sendInspect(t *terminator) (sequence uint64, sent bool) {
 	return r.inspectSeq, code == model.OK
 }
 
-// Inspected handles an SDK's answer to the question, numbered sequence, whether it still listens
-// (inspectResponseEvent). The question came either from the router's own probe, which on a no deletes the
-// terminator, or from a controller's validation, which is now finished.
+// Inspected handles an SDK's answer to the question whether it still listens (inspectResponseEvent). sequence is the
+// number of the question, which the router has asked either for itself (a probe) or for a controller (a validation).
 func (r *registry) Inspected(conn sim.ConnID, _, sequence uint64, listens bool) {
-	for i, p := range r.probes {
-		if p.term.Conn != conn || !slices.Contains(p.questions, sequence) {
-			continue
-		}
-		if r.env.Bug(bugMissesOldAnswerType) && !p.term.Typed {
-			break // The modelled bug ignores an answer of the old message type, so the probe stays open.
-		}
-		r.probes = slices.Delete(r.probes, i, i+1)
-		if !listens {
-			r.queueRemove(p.term, model.WhyNotListening)
-		}
-		break
-	}
-	for i, v := range r.validations {
-		if v.sequence == sequence && v.term.Conn == conn {
-			r.validations = slices.Delete(r.validations, i, i+1)
-			r.finishValidation(v, listens)
-			break
-		}
-	}
+	r.endProbeWithAnswer(conn, sequence, listens)
+	r.endValidationWithAnswer(conn, sequence, listens)
 	r.Turn() // Run the event loop, which sends any remove request.
 }
 
-// Validate answers a controller's question whether a terminator is still hosted. The answer may come later, and ticket
-// identifies the question in it. Right after a create (postCreate), releases since ziti#3609 only check that the
-// registry has the terminator. In all other cases the SDK is asked whether it listens, if it supports that question
-// (t.Inspect).
+// endProbeWithAnswer ends the probe, if any, that has asked the question numbered sequence on conn. If the SDK does not
+// listen, it queues the terminator for deletion.
+func (r *registry) endProbeWithAnswer(conn sim.ConnID, sequence uint64, listens bool) {
+	asked := func(p *probe) bool { return p.term.Conn == conn && slices.Contains(p.questions, sequence) }
+	i := slices.IndexFunc(r.probes, asked)
+	if i < 0 {
+		return
+	}
+	t := r.probes[i].term
+	hasOldAnswerType := !t.Typed
+	if r.env.Bug(bugMissesOldAnswerType) && hasOldAnswerType {
+		return // With this modelled bug the router overlooks the answer, so the probe stays open.
+	}
+	r.probes = slices.Delete(r.probes, i, i+1)
+	if !listens {
+		r.queueRemove(t, model.WhyNotListening)
+	}
+}
+
+// endValidationWithAnswer finishes the validation, if any, that has asked the question numbered sequence on conn.
+func (r *registry) endValidationWithAnswer(conn sim.ConnID, sequence uint64, listens bool) {
+	asked := func(v pendingValidation) bool { return v.sequence == sequence && v.term.Conn == conn }
+	if i := slices.IndexFunc(r.validations, asked); i >= 0 {
+		v := r.validations[i]
+		r.validations = slices.Delete(r.validations, i, i+1)
+		r.finishValidation(v, listens)
+	}
+}
+
+// Validate answers a controller's question whether a terminator is still hosted (dialer.InspectTerminator in OpenZiti).
+// The answer may come later, and ticket identifies the question in it. postCreate says that the controller asks because
+// it has just created the terminator.
 //
-// It models OpenZiti's dialer.InspectTerminator.
+// A terminator that is not in the registry is not hosted. For any other, the router normally asks the SDK whether it
+// still listens.
 func (r *registry) Validate(id model.TermID, postCreate bool, ticket uint64) {
+	const hosted, notHosted = true, false
 	t := r.current(id)
 	if t == nil {
-		r.answerValidation(ticket, false)
+		r.answerValidation(ticket, notHosted)
 		return
 	}
-	// That a controller asks about the terminator proves that it was created.
+	// That a controller asks about the terminator proves that it was created. The event loop records that.
 	r.Post(core.MarkEstablished, t, model.WhyValidated)
 	r.Turn()
-	registrySuffices := postCreate && r.inspectsAfterCreate
-	if !t.Inspect || registrySuffices {
-		r.answerValidation(ticket, true)
-		return
-	}
 
-	// Ask the SDK. Inspected, or else a timeout, finishes the validation.
+	sdkCanBeAsked := t.Inspect
+	routerAsksByItself := postCreate && r.inspectsAfterCreate // since ziti#3609
+	if sdkCanBeAsked && !routerAsksByItself {
+		r.askSDKForValidation(t, ticket)
+	} else {
+		r.answerValidation(ticket, hosted)
+	}
+}
+
+// askSDKForValidation asks the SDK of t whether it still listens, in order to answer the controller's question ticket.
+// Inspected, or else a timeout, then finishes the validation. If the SDK cannot be asked, it ends at once.
+func (r *registry) askSDKForValidation(t *terminator, ticket uint64) {
 	v := pendingValidation{ticket: ticket, term: t, deadline: r.env.Now().Add(inspectWait)}
 	if !r.env.Open(t.Conn) {
-		r.finishValidation(v, false)
+		const listens = false
+		r.finishValidation(v, listens)
 		return
 	}
 	sequence, sent := r.sendInspect(t)
@@ -227,31 +245,55 @@ func (r *registry) expireValidations() {
 }
 
 // Canon writes the registry's state fingerprint, by which the simulator detects that a state recurs. It covers the
-// timers, the terminators, and all pending work: close notices, questions to SDKs (probes), validations,
-// re-creations after a reconnect (passes) and remove requests.
-//
-// The strings only label the values. What is inside c.Same is bookkeeping, and is left out of the fingerprint.
+// timers, the terminators, and all pending work. The strings only label the values.
 func (r *registry) Canon(c *sim.Canon) {
 	now := r.env.Now()
-	c.When("minute", core.NextTick(r.bootTime, now, r.env.Params().Scan)) // the next periodic scan
+	writeTerm := func(t *terminator) { t.canon(c, now, r.env.Params()) }
+
+	// The next periodic scan, the timer of the event loop, and the registry's own timers.
+	c.When("minute", core.NextTick(r.bootTime, now, r.env.Params().Scan))
 	r.CanonFlush(c)
 	for _, at := range []sim.Time{r.scanAt, r.pollAt, r.passAt, r.validationAt} {
 		core.CanonTime(c, "", at)
 	}
+
+	// All terminators, those to create, and those to delete.
 	for _, list := range [][]*terminator{r.terms, r.establishSet, r.deleteSet} {
 		c.Int("terms", int64(len(list)))
 		for _, t := range list {
-			t.canon(c, now, r.env.Params())
+			writeTerm(t)
 		}
 	}
+	r.canonSDKExchanges(c, writeTerm)
+
+	// The terminators that are to be created again after a reconnect.
+	c.Int("passes", int64(len(r.reestablishPasses)))
+	for _, p := range r.reestablishPasses {
+		c.When("at", p.at)
+		for _, t := range p.list {
+			writeTerm(t)
+		}
+	}
+
+	// The remove requests: those that workers handle, and those that were sent directly.
+	r.CanonJobs(c, writeTerm)
+	for i := range r.pendingRemoves {
+		r.pendingRemoves[i].canon(c, now, r.env.Params())
+	}
+}
+
+// canonSDKExchanges writes the unfinished exchanges with SDKs to the state fingerprint: notices that a bind is closed,
+// and questions whether an SDK still listens, asked for the router itself (probes) or for a controller (validations).
+func (r *registry) canonSDKExchanges(c *sim.Canon, writeTerm func(*terminator)) {
 	c.Int("closes", int64(len(r.unsentNotices)))
 	for _, notice := range r.unsentNotices {
+		// Connection ids only grow, so c.Same writes this one only to digests and traces.
 		c.Same(func(c *sim.Canon) { c.Int("conn", int64(notice.conn)) })
 		c.Int("", int64(notice.why))
 	}
 	c.Int("probes", int64(len(r.probes)))
 	for _, p := range r.probes {
-		p.term.canon(c, now, r.env.Params())
+		writeTerm(p.term)
 		c.Int("asked", int64(len(p.questions)))
 		if len(p.questions) > 0 {
 			c.When("first", p.firstAskedAt)
@@ -260,19 +302,8 @@ func (r *registry) Canon(c *sim.Canon) {
 	}
 	c.Int("polls", int64(len(r.validations)))
 	for _, validation := range r.validations {
-		validation.term.canon(c, now, r.env.Params())
+		writeTerm(validation.term)
 		c.When("end", validation.deadline)
-	}
-	c.Int("passes", int64(len(r.reestablishPasses)))
-	for _, p := range r.reestablishPasses {
-		c.When("at", p.at)
-		for _, t := range p.list {
-			t.canon(c, now, r.env.Params())
-		}
-	}
-	r.CanonJobs(c, func(t *terminator) { t.canon(c, now, r.env.Params()) })
-	for i := range r.pendingRemoves {
-		r.pendingRemoves[i].canon(c, now, r.env.Params())
 	}
 }
 
@@ -302,15 +333,16 @@ func (t *terminator) canon(c *sim.Canon, now sim.Time, params *model.Params) {
 		c.When("repeat", t.repeatAt)
 	}
 	c.Int("failures", int64(t.refusals))
-	if slow := t.boundAt.Add(slowBind); slow > now {
-		c.When("slow", slow)
+	if countsAsSlowAt := t.boundAt.Add(slowBind); countsAsSlowAt > now {
+		c.When("slow", countsAsSlowAt)
 	}
-	if t.createConfirmed || t.backoff > 0 {
+	if t.createConfirmed || t.backoff > 0 { // Only the release ziti-next sets these.
 		c.Flag("made", t.createConfirmed)
 		c.Span("pause", t.backoff)
 		c.When("resume", max(t.retryAt, now))
 	}
-	if !t.lastAttemptOlderThan(now, max(params.RetryAge, params.OperationGuard)) {
+	holdsBackRetry := !t.lastAttemptOlderThan(now, max(params.RetryAge, params.OperationGuard))
+	if holdsBackRetry {
 		c.When("last", t.lastAttempt)
 	}
 }

@@ -147,28 +147,32 @@ func (r *registry) CreateReply(m *model.Msg) {
 // maxRefusals is the number of refusals in a row, without a retry hint, after which a bind ends.
 const maxRefusals = 3
 
-// handleRefusal handles a controller's refusal m to create terminator t. If the reply has the flag StartOver (the
-// SDK needs a new session), or this is the third refusal in a row, it drops t and tells the SDK. Otherwise the
-// periodic retry scan tries again. No remove request is sent: if the controller has stored t after all, its
-// validation will find that.
+// handleRefusal decides what becomes of terminator t after the controller's reply m has refused to create it. Normally
+// the periodic retry scan tries again. The router gives up if the SDK needs a new session, or after maxRefusals
+// refusals in a row: it then tells the SDK and drops t. No remove request is sent: if the controller has stored t after
+// all, its validation will find that.
 func (r *registry) handleRefusal(t *terminator, m *model.Msg) {
 	needsNewSession := m.Flags&model.StartOver != 0
-	mayRetry := !needsNewSession && !r.env.Bug(bugFirstRefusalEndsBind)
-	if mayRetry {
+	giveUp := needsNewSession || r.env.Bug(bugFirstRefusalEndsBind)
+	if !giveUp {
 		t.refusals++
-		if t.refusals != maxRefusals {
-			return
-		}
+		giveUp = t.refusals == maxRefusals
 	}
-	why := model.WhyRefused
-	// With a modelled bug, the SDK is told that its session has ended, if a controller has issued that session. In the
-	// model, the other kind, a signed session, names its own host as the issuer.
-	issuedByController := t.Session.Issuer() != t.Host
+	if giveUp {
+		why := r.refusalReason(t, needsNewSession)
+		r.notifyRefused(t, why, m.Flags&model.StartOver)
+		r.remove(t, why)
+	}
+}
+
+// refusalReason returns the reason that the router gives an SDK for ending its refused bind t. That is WhyRefused,
+// except with a modelled bug, which says that the session has ended if a controller has issued it.
+func (r *registry) refusalReason(t *terminator, needsNewSession bool) model.Code {
+	issuedByController := t.Session.Issuer() != t.Host // In the model, a signed session names its host as the issuer.
 	if needsNewSession && issuedByController && r.env.Bug(bugRefusalEndsSession) {
-		why = model.WhySession
+		return model.WhySession
 	}
-	r.notifyRefused(t, why, m.Flags&model.StartOver)
-	r.remove(t, why)
+	return model.WhyRefused
 }
 
 // Reconnected starts to re-create all terminators when any controller connects (HandleReconnect). Every

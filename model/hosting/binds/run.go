@@ -44,31 +44,37 @@ func (r *registry) handleEvent(e core.LoopEvent[*terminator]) {
 }
 
 // markEstablished records that a controller has stored terminator t, and frees the slot that its create held in the
-// rate limiter. why is the reason that the change of state reports. After a slow create the SDK may have stopped
-// listening, so the router queues a question to it (a probe), if the simulated release does that.
+// rate limiter. why is the reason that is reported to observers.
+//
+// A slow create has two more effects. The upcoming release, ziti-next, takes it for a sign of overload. And since the
+// SDK may have stopped listening meanwhile, the router queues a question to it (a probe).
 func (r *registry) markEstablished(t *terminator, why model.Code) {
-	// Most releases time the create from the SDK's bind. The upcoming one, ziti-next, times it from the last attempt, and
-	// treats a slow create as a sign of overload.
-	start := t.boundAt
-	if r.isZitiNext {
-		start = t.lastAttempt
-	}
-	slow := r.env.Now().Sub(start) > slowBind
-	if r.isZitiNext && slow {
+	slow := r.createTime(t) > slowBind
+	if slow && r.isZitiNext {
 		r.env.Limiter().Backoff(t.takeSlot())
 	} else {
 		r.env.Limiter().Success(t.takeSlot())
 	}
 	if t.state == model.Establishing {
 		r.setState(t, model.Established, why)
-		// t.Inspect says that the SDK answers such questions. A modelled bug leaves the question out.
-		canProbe := t.Inspect && r.inspectsAfterCreate && !r.env.Bug(bugAssumesNoRaces)
-		if slow && canProbe {
+		sdkAnswersProbes := t.Inspect
+		routerSendsProbes := r.inspectsAfterCreate && !r.env.Bug(bugAssumesNoRaces)
+		if slow && sdkAnswersProbes && routerSendsProbes {
 			r.addProbe(t)
 		}
 	}
 	t.requestInFlight = false
-	t.createAnswered = r.env.Bug(bugLeaksInflightCreates) // Only that modelled bug needs the flag.
+	// Only the model of this bug needs to know that a create was answered, so the flag stays false without it.
+	t.createAnswered = r.env.Bug(bugLeaksInflightCreates)
+}
+
+// createTime returns how long the create of t has taken so far. Most releases measure from the SDK's bind, and
+// ziti-next from the last attempt.
+func (r *registry) createTime(t *terminator) sim.Duration {
+	if r.isZitiNext {
+		return r.env.Now().Sub(t.lastAttempt)
+	}
+	return r.env.Now().Sub(t.boundAt)
 }
 
 func (r *registry) queueEstablish(t *terminator) {
@@ -227,22 +233,26 @@ func (r *registry) scanForRetries() {
 	r.dropExpiredRemoves()
 }
 
-// armTimers arms the timer of the periodic retry scan if any work is outstanding. It also arms a poll if queued
-// work is waiting for the rate limiter or for a backoff. OpenZiti's tickers run forever; the model skips ticks
-// that would find nothing to do.
+// armTimers makes sure that the event loop wakes up again while it has work to do. It arms the timer of the periodic
+// retry scan if anything is outstanding, and a shorter poll if queued work is held back. OpenZiti's tickers run
+// forever; the model skips ticks that would find nothing to do.
 func (r *registry) armTimers() {
 	now := r.env.Now()
-	queued := len(r.establishSet) + len(r.deleteSet)
+	hasRequests := len(r.establishSet) > 0 || len(r.deleteSet) > 0 // creates or deletes to send
+	hasProbes := len(r.probes) > 0                                 // questions to SDKs whether they still listen
 	awaitsController := func(t *terminator) bool { return core.Unsettled(t.state) }
-	hasWork := queued+len(r.unsentNotices)+len(r.probes) > 0 || slices.ContainsFunc(r.terms, awaitsController)
+	hasWork := hasRequests || hasProbes || len(r.unsentNotices) > 0 || slices.ContainsFunc(r.terms, awaitsController)
 	if hasWork && r.scanAt == sim.Never {
 		r.scanAt = core.NextTick(r.bootTime, now, r.env.Params().Scan)
 		r.env.Arm(scanTimer, r.scanAt.Sub(now))
 	}
-	if queued+len(r.probes) > 0 && r.env.Limiter().Full() {
+
+	waitsForLimiter := (hasRequests || hasProbes) && r.env.Limiter().Full()
+	mayBeBackingOff := hasRequests && r.isZitiNext // Only that release pauses between attempts.
+	switch {
+	case waitsForLimiter:
 		r.pollBy(core.NextTick(r.bootTime, now, r.env.Params().LimiterPoll))
-	} else if queued > 0 && r.isZitiNext {
-		// In ziti-next, queued terminators may be waiting for their backoff to end.
+	case mayBeBackingOff:
 		r.pollBy(core.NextTick(r.bootTime, now, pauseMin))
 	}
 }

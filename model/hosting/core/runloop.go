@@ -130,30 +130,39 @@ func (l *RunLoop[T]) Turn() {
 	l.inTurn = false
 }
 
-// requeueFailedJobs ends the delete jobs that have just failed, and posts a retry event for each of their
-// terminators.
+// requeueFailedJobs ends the delete jobs that have just failed, and has the event loop queue their terminators for
+// deletion again.
 //
-// The calls of Finish, which handles the posted events, reproduce how OpenZiti batches these retries. A worker
-// without a next job blocks, so the event loop runs at once and finds only that worker's terminators. A worker
-// with a next job keeps running, so the loop later takes the terminators of several workers together.
+// It reproduces how OpenZiti batches these retries. A worker without a next job blocks, so the event loop runs at once
+// and finds only that worker's terminators. A worker with a next job keeps running, so the loop later takes the
+// terminators of several workers together.
 func (l *RunLoop[T]) requeueFailedJobs() {
+	// Jobs that fail meanwhile are collected in the spare list. The two lists alternate, to avoid allocations.
 	jobs := l.justFailed
-	l.justFailed, l.spareJobList = l.spareJobList, nil // Two lists alternate, to avoid allocations.
+	l.justFailed, l.spareJobList = l.spareJobList, nil
+
 	for _, job := range jobs {
-		hasNextJob := false
-		for i, t := range job.Terms {
-			// The worker becomes free as it posts its last event.
-			if i == len(job.Terms)-1 {
-				hasNextJob = l.End(job)
-			}
-			l.Post(RequeueRemove, t, model.None)
-		}
-		if !hasNextJob {
-			l.Finish()
+		workerHasNextJob := l.endAndPostRetries(job)
+		if !workerHasNextJob {
+			l.Finish() // The event loop handles what has been posted so far.
 		}
 	}
 	l.Finish()
-	l.freeJobs, l.spareJobList = append(l.freeJobs, jobs...), jobs[:0]
+
+	l.freeJobs = append(l.freeJobs, jobs...)
+	l.spareJobList = jobs[:0]
+}
+
+// endAndPostRetries posts a retry event for each terminator of a failed job, and ends the job as the last event is
+// posted. It reports whether the job's worker has a next job.
+func (l *RunLoop[T]) endAndPostRetries(job *DeleteJob[T]) (workerHasNextJob bool) {
+	for i, t := range job.Terms {
+		if isLast := i == len(job.Terms)-1; isLast {
+			workerHasNextJob = l.End(job)
+		}
+		l.Post(RequeueRemove, t, model.None)
+	}
+	return workerHasNextJob
 }
 
 // CanonFlush writes the time of the next flush to a state fingerprint.

@@ -89,24 +89,28 @@ func Crowd(draw *sim.Stream, goroutines int) Intake {
 	return Intake{draw, draw.Below(11), false}
 }
 
-// Enough reports whether a registry's run loop, which has taken this many events from its channel, stops taking more
-// and processes them. The zero Intake always takes two. With several senders the loop goes on with a fixed
-// probability. With a single sender it usually takes two, and sometimes one or three.
+// Enough reports whether a registry's run loop, having received this many events, stops receiving and processes them.
+// It thereby decides the size of a batch, which in OpenZiti depends on how goroutines are scheduled.
 func (in Intake) Enough(events int) bool {
-	if in.rng == nil {
+	switch {
+	case in.rng == nil: // The zero Intake always takes two events.
 		return events == 2
+	case !in.singleSender: // With several senders, a batch can have any size.
+		findsAnother := in.rng.Chance(in.tenths, 10) // a probability of in.tenths/10
+		return !findsAnother
 	}
-	if !in.singleSender {
-		return !in.rng.Chance(in.tenths, 10)
-	}
-	if events == 3 { // A single sender's batches are never larger.
+
+	// A single sender's batch usually has two events, and sometimes one or three.
+	switch events {
+	case 3:
 		return true
+	case 2:
+		takesThird := in.rng.Chance(in.tenths, 10)
+		return !takesThird
+	default:
+		stopsAfterFirst := in.rng.Chance(in.tenths, 10)
+		return stopsAfterFirst
 	}
-	deviatesFromPairs := in.rng.Chance(in.tenths, 10)
-	if events == 2 {
-		return !deviatesFromPairs
-	}
-	return deviatesFromPairs // It stops after the first event.
 }
 
 // SortedKeys returns the keys of an id cache by service and index.

@@ -128,23 +128,21 @@ func (r *registry) dropDeleted() {
 // sendDueRequests sends a create or remove request for each terminator that needs one now, keeping at most maxInFlight
 // requests in flight. It arms the timer for the earliest retry.
 func (r *registry) sendDueRequests() {
-	now, wakeAt, inflight := r.env.Now(), sim.Never, 0
-	for _, t := range r.terms {
-		if unanswered, timedOut := t.req != 0, t.retryAt <= now; unanswered && !timedOut {
-			inflight++
-		}
-	}
+	now, wakeAt := r.env.Now(), sim.Never
+	inflight := r.countInFlight(now)
 	for _, t := range r.terms {
 		if t.state == model.Established || t.state == model.Absent {
-			continue // Nothing has to change.
+			continue // It needs no request.
 		}
-		if t.retryAt <= now && inflight < maxInFlight {
-			if !r.sendRequest(t) {
+		if isDue := t.retryAt <= now; isDue && inflight < maxInFlight {
+			sent := r.sendRequest(t) // On success, this moves t.retryAt to the request's timeout.
+			if !sent {
 				wakeAt = min(wakeAt, now.Add(sendRetryDelay))
 				break
 			}
 			inflight++
 		}
+		// A request that is due but over the limit needs no timer: it waits until another one has ended.
 		if t.retryAt > now {
 			wakeAt = min(wakeAt, t.retryAt)
 		}
@@ -152,6 +150,17 @@ func (r *registry) sendDueRequests() {
 	if wakeAt != sim.Never {
 		r.wakeWithin(wakeAt.Sub(now))
 	}
+}
+
+// countInFlight returns the number of requests that have neither been answered nor timed out.
+func (r *registry) countInFlight(now sim.Time) int {
+	n := 0
+	for _, t := range r.terms {
+		if unanswered := t.req != 0; unanswered && now < t.retryAt {
+			n++
+		}
+	}
+	return n
 }
 
 // sendRequest sends a create for a terminator that is Establishing, or else a remove, and sets its retry time. It

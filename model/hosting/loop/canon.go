@@ -9,24 +9,35 @@ import (
 // Canon writes the registry's state fingerprint: timers, terminators, pending work and cached ids. The simulator
 // detects a livelock by a fingerprint that recurs, so whatever can no longer affect behavior is omitted.
 func (r *registry) Canon(c *sim.Canon) {
-	now, p := r.env.Now(), r.env.Params()
-	c.When("minute", core.NextTick(r.bootTime, now, p.Scan)) // the next tick of the periodic retry scan
+	// The next periodic retry scan, the timer of the event loop, and the registry's own timers.
+	c.When("minute", core.NextTick(r.bootTime, r.env.Now(), r.env.Params().Scan))
 	r.CanonFlush(c)
 	r.canonClocks(c)
+
+	// How far terminators have been re-created after a reconnect, which old and new releases do in different ways.
 	c.Flag("connected", r.leaderConnected)
-	// Old and new releases re-create terminators in different ways after a reconnect.
 	if r.blocksOnReconnect {
 		r.blockingPasses.canon(c)
 	} else {
 		r.reestablisher.canon(c)
 		r.canonDelayedWork(c)
 	}
+
 	c.Int("terms", int64(len(r.terms)))
 	for _, t := range r.terms {
 		r.canonTerm(c, t)
 	}
-	// A terminator that shares its id with another can be in the establish set although it is not in the registry.
-	if r.blocksOnReconnect && r.ids != newIDs {
+	r.canonPendingWork(c)
+	r.canonIDCache(c)
+}
+
+// canonPendingWork writes the queued creates and deletes, the unhandled events and the delete jobs to the state
+// fingerprint.
+func (r *registry) canonPendingWork(c *sim.Canon) {
+	// The terminators in the registry say themselves whether their create is queued. But old releases that reuse ids
+	// can also have the create of one queued that another has replaced.
+	mayQueueReplaced := r.blocksOnReconnect && r.ids != newIDs
+	if mayQueueReplaced {
 		c.Int("establish-set", int64(len(r.establishSet)))
 		for _, t := range r.establishSet {
 			r.canonTermRef(c, t)
@@ -39,10 +50,15 @@ func (r *registry) Canon(c *sim.Canon) {
 		r.canonTermRef(c, t)
 	}
 	r.CanonJobs(c, func(t *term) { r.canonTermRef(c, t) })
+}
+
+// canonIDCache writes the cached terminator ids to the state fingerprint. It skips an id that must be that of the
+// terminator hosted for its key, because the fingerprint has that terminator already.
+func (r *registry) canonIDCache(c *sim.Canon) {
+	// In old releases, and if all terminators of a service share an id, the two can differ.
+	anyMayDiffer := r.blocksOnReconnect || r.ids == idPerService
 	for _, key := range core.SortedKeys(r.idCache) {
-		// Normally the cached id is that of the hosted terminator, which was written above. It can be another one if nothing
-		// is hosted for the key, in old releases, and if all terminators of a service share an id.
-		if mayDiffer := r.hosted[key] == nil || r.blocksOnReconnect || r.ids == idPerService; mayDiffer {
+		if anyMayDiffer || r.hosted[key] == nil {
 			c.Ref("cached", model.ClassTerm, uint64(r.idCache[key]))
 			c.Ref("", model.ClassService, uint64(key.Service))
 			c.Int("", int64(key.Index))
@@ -54,15 +70,16 @@ func (r *registry) Canon(c *sim.Canon) {
 // optional fixes and of blocking reconnects, which are written with the state that they belong to.
 func (r *registry) canonClocks(c *sim.Canon) {
 	for _, clock := range r.clocks {
-		// The clocks after leaderClock, retryClock and closeClock, belong to optional fixes: see canonDelayedWork.
-		writtenByOwner := clock > leaderClock || clock == leaderClock && r.blocksOnReconnect
-		switch {
-		case writtenByOwner: // Skip it.
-		case r.timerAt[clock] == whenLimiterHasRoom:
-			const noFixedTime = -1
+		ofOptionalFix := clock == retryClock || clock == closeClock
+		ofBlockingReconnect := clock == leaderClock && r.blocksOnReconnect
+		if ofOptionalFix || ofBlockingReconnect {
+			continue
+		}
+		if at := r.timerAt[clock]; at == whenLimiterHasRoom {
+			const noFixedTime = -1 // This timer waits for an event.
 			c.Int("", noFixedTime)
-		default:
-			core.CanonTime(c, "", r.timerAt[clock])
+		} else {
+			core.CanonTime(c, "", at)
 		}
 	}
 }

@@ -49,15 +49,18 @@ func (r *registry) retryIn(t *term, pause sim.Duration) {
 // Only optional fixes set such times; without them, a failed create waits for the periodic scan.
 func (r *registry) queueDueRetries() {
 	for _, t := range r.terms {
-		waiting := t.awaitsRetry && t.state == model.Establishing
-		t.awaitsRetry = false
-		switch {
-		case !waiting: // No retry was planned, or none is needed any more.
-		case t.retryAt > r.env.Now():
-			r.retryIn(t, t.retryAt.Sub(r.env.Now()))
-		// With the fix that makes creates time out, even an unanswered request is repeated.
-		case !t.requestInFlight || core.Applies(r.env, fixCreateTimesOut):
-			r.env.Limiter().Failed(t.takeSlot()) // Free the slot of the previous attempt, if it still has one.
+		needsRetry := t.awaitsRetry && t.state == model.Establishing
+		t.awaitsRetry = false // retryIn sets it again if the retry is not due yet.
+		if !needsRetry {
+			continue
+		}
+		if timeLeft := t.retryAt.Sub(r.env.Now()); timeLeft > 0 {
+			r.retryIn(t, timeLeft)
+			continue
+		}
+		// An unanswered request is repeated only with the fix that makes creates time out.
+		if !t.requestInFlight || core.Applies(r.env, fixCreateTimesOut) {
+			r.env.Limiter().Failed(t.takeSlot()) // Give up the previous attempt, and free its slot if it still has one.
 			r.queueEstablish(t)
 		}
 	}

@@ -107,18 +107,22 @@ func (r *registry) RemoveReply(_ sim.NodeID, m *model.Msg) {
 }
 
 // onDeleteResult handles the result of a delete job. On success the job's terminators leave the registry. OpenZiti
-// retries a failure at once and without limit (suspected bug S11); two optional fixes delay the retry.
+// retries a failure at once and without limit (suspected bug S11). Two optional fixes delay the retry: one leaves a
+// refused delete to the periodic scan, and the other makes any failed job back off.
 func (r *registry) onDeleteResult(job *deleteJob, code model.Code) {
-	switch {
-	case code == model.OK:
+	if code == model.OK {
 		for _, t := range job.Terms {
 			t.requestInFlight = false
 			r.remove(t)
 		}
 		r.End(job)
-	case code != model.Busy && core.Applies(r.env, fixRefusedRemoveWaits):
+		return
+	}
+	refused := code != model.Busy
+	switch {
+	case refused && core.Applies(r.env, fixRefusedRemoveWaits):
 		r.leaveToScan(job)
-	case r.env.Bug(model.Backoff):
+	case r.env.Bug(model.Backoff): // This fix is switched on in the same way as a bug.
 		r.backOffJob(job)
 	default:
 		r.Retry(job)

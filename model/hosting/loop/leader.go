@@ -26,19 +26,20 @@ const (
 	ending             // has decided to end, but running is still set
 )
 
-// CtrlEvent handles a change of the connection to a controller (OpenZiti's NotifyOfCtrlChange). It tracks in
-// r.leaderConnected whether the leader is connected. When a controller is back after the leader was lost, it starts
-// re-creating the established terminators.
-//
-// As in OpenZiti, r.leaderConnected is set only a moment later, which can overwrite a concurrent disconnect (suspected
-// bug S16b).
+// CtrlEvent handles a change of the connection to a controller (OpenZiti's NotifyOfCtrlChange). Its purpose is to
+// re-create the established terminators once a lost leader is back.
 func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
-	// Releases before ziti-2.1.0 do this work in a blocking call.
-	if r.blocksOnReconnect {
+	if r.blocksOnReconnect { // Releases before ziti-2.1.0 do this work in a blocking call.
 		r.handleCtrlEventBlocking(ev)
 		return
 	}
-	// These are two optional fixes, which OpenZiti does not have.
+	r.retryOnCtrlEvent(ev)
+	r.trackLeader(ev)
+}
+
+// retryOnCtrlEvent runs two optional fixes that OpenZiti does not have. One repeats the creates in flight when a
+// connection is lost, and the other wakes the waiting delete jobs when a controller connects.
+func (r *registry) retryOnCtrlEvent(ev core.Event) {
 	if ev == core.Disconnected && r.env.Cured(fixResendLostCreates) {
 		r.resendInflightCreates()
 	}
@@ -46,7 +47,11 @@ func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
 	if connected && r.env.Cured(fixWakeRemovesOnConnect) {
 		r.WakeJobs()
 	}
+}
 
+// trackLeader records whether the leader is connected. When the leader, or any controller, is back after the leader
+// was lost, it starts re-creating the established terminators.
+func (r *registry) trackLeader(ev core.Event) {
 	leaderIsUp, leaderWasLost := r.env.LeaderConnected(), !r.leaderConnected
 	switch {
 	case ev == core.Disconnected && !leaderIsUp:
@@ -55,7 +60,8 @@ func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
 		if !r.env.Bug(bugNoReestablish) {
 			r.tryReestablish()
 		}
-		// The task sets r.leaderConnected a moment later, so that other events can come in between.
+		// As in OpenZiti, r.leaderConnected is set only a moment later, by this task. That can overwrite a disconnect in
+		// between (suspected bug S16b).
 		r.settingConnected = true
 		r.env.Go(model.Msg{Kind: model.Task, Aux: leaderStored})
 	case leaderWasLost && ev == core.Reconnected: // A controller is back, but the leader is not.
@@ -82,29 +88,32 @@ func (r *registry) startPass() {
 	r.armClock(leaderClock, r.env.Params().ReestablishWait)
 }
 
-// resumePass continues the goroutine that re-creates terminators after the leader was lost. That goroutine sleeps
-// twice. After the first sleep (pausing), it marks all established terminators as Establishing. During the second
-// (delaying), controllers can confirm that they still have them. Then it re-creates the unconfirmed ones, and
-// starts over if that was requested meanwhile.
+// resumePass continues, after a sleep, the simulated goroutine that re-creates terminators when a lost leader is back.
+// In each pass that goroutine sleeps, marks the established terminators as unconfirmed, sleeps again so that
+// controllers can confirm them, and re-creates the rest.
 func (r *registry) resumePass() {
-	if r.phase == pausing {
-		r.passRequested = false
-		r.toReestablish = r.markAllEstablishing()
-		if len(r.toReestablish) == 0 {
-			r.endPass()
-			return
-		}
-		r.phase = delaying
-		r.armClock(leaderClock, r.env.Params().ReestablishDelay)
-		r.armTimers()
+	if wasFirstSleep := r.phase == pausing; wasFirstSleep {
+		r.awaitConfirmations()
 		return
 	}
-
-	// The second sleep is over.
 	list := r.toReestablish
 	r.toReestablish = nil
 	r.establishAgain(list)
-	r.startPass()
+	r.startPass() // starts another pass if one was requested meanwhile, and otherwise ends the goroutine
+}
+
+// awaitConfirmations marks all established terminators as Establishing, and starts the sleep during which controllers
+// can confirm that they still have them. If there are no such terminators, it ends the pass.
+func (r *registry) awaitConfirmations() {
+	r.passRequested = false // This pass serves all requests so far.
+	r.toReestablish = r.markAllEstablishing()
+	if len(r.toReestablish) == 0 {
+		r.endPass()
+		return
+	}
+	r.phase = delaying
+	r.armClock(leaderClock, r.env.Params().ReestablishDelay)
+	r.armTimers() // Terminators that are Establishing need the periodic retry scan.
 }
 
 // markAllEstablishing sets every established terminator back to Establishing after a reconnect, and returns those

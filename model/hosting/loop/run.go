@@ -138,40 +138,54 @@ func (r *registry) refreshEstablishSet() {
 	}
 }
 
-// evaluateEstablish sends a create request for each terminator that is ready for one, until the rate limiter is
-// full or a send fails. OpenZiti iterates over a Go map, in random order. The model shuffles only if not all
-// requests fit, since otherwise the order cannot matter.
+// evaluateEstablish sends a create request for each terminator that is ready for one, until the rate limiter is full or
+// a send fails. Then it arms the timer for the new terminators, which must wait for some seconds ("settle") first.
 //
-// After a failed send the rest waits until something else wakes the event loop, which may take a minute.
-// That is the suspected weakness S14, and the optional fix fixRetryUnsentCreate arms a timer for it.
+// OpenZiti iterates over a Go map, in random order. The model uses a random order only if not all requests fit, since
+// otherwise the order cannot matter.
 func (r *registry) evaluateEstablish() {
 	r.refreshEstablishSet()
 	r.sendOrder = append(r.sendOrder[:0], r.establishSet...)
 	allFit := r.reserveSlots()
 	for i := range r.sendOrder {
-		// One step of a Fisher-Yates shuffle, so that an early return uses no further random numbers.
-		if n := len(r.sendOrder) - i; !allFit && n > 1 {
-			j := i + int(r.env.Draw().Below(uint64(n)))
-			r.sendOrder[i], r.sendOrder[j] = r.sendOrder[j], r.sendOrder[i]
+		if !allFit {
+			r.moveRandomToFront(r.sendOrder[i:])
 		}
+		numVisited := i + 1
 		slot := r.nextSlot()
 		if limiterFull := slot == 0; limiterFull {
-			// New terminators wait for some seconds (they "settle") before they are created, and need a timer to end that.
-			r.maybeArmSettleClock(i + 1)
+			r.maybeArmSettleClock(numVisited)
 			return
 		}
 		if !r.sendCreate(r.sendOrder[i], slot) {
-			// Give back this slot, and those that were reserved for the remaining terminators.
-			r.env.Limiter().Failed(slot)
-			r.returnSlots()
-			r.maybeArmSettleClock(i + 1)
-			if core.Applies(r.env, fixRetryUnsentCreate) {
-				r.armClock(settleClock, r.env.Params().SettleCheck)
-			}
+			r.stopAfterFailedSend(slot, numVisited)
 			return
 		}
 	}
 	r.maybeArmSettleClock(visitedAll)
+}
+
+// moveRandomToFront swaps a random element of list with the first. This is one step of a Fisher-Yates shuffle, so a
+// caller that stops early draws no further random numbers.
+func (r *registry) moveRandomToFront(list []*term) {
+	if len(list) > 1 {
+		j := r.env.Draw().Below(uint64(len(list)))
+		list[0], list[j] = list[j], list[0]
+	}
+}
+
+// stopAfterFailedSend cleans up when evaluateEstablish, after visiting numVisited terminators, could not send a create.
+// It frees that create's slot of the rate limiter, and the slots reserved for the remaining ones.
+//
+// Those then wait until something else wakes the event loop, which may take a minute (suspected weakness S14). An
+// optional fix arms a timer for them.
+func (r *registry) stopAfterFailedSend(slot core.Slot, numVisited int) {
+	r.env.Limiter().Failed(slot)
+	r.returnSlots()
+	r.maybeArmSettleClock(numVisited)
+	if core.Applies(r.env, fixRetryUnsentCreate) {
+		r.armClock(settleClock, r.env.Params().SettleCheck)
+	}
 }
 
 // reserveSlots tries to acquire a slot of the rate limiter for every terminator in r.sendOrder, the ones about to be
@@ -210,29 +224,37 @@ func (r *registry) returnSlots() {
 // request is in flight. If the request cannot be sent, t is queued again and the result is false, which
 // tells the caller to stop sending.
 func (r *registry) sendCreate(t *term, slot core.Slot) bool {
-	now := r.env.Now()
-	// Failed returns the unused slot without changing the limiter's window.
 	if r.awaitsReply(t) {
-		r.env.Limiter().Failed(slot)
+		r.env.Limiter().Failed(slot) // This only frees the unused slot, and leaves the limit as it is.
 		return true
 	}
 	r.removeFromEstablishSet(t)
-	t.requestInFlight, t.attempted, t.lastAttempt = true, true, now
+	t.requestInFlight, t.attempted, t.lastAttempt = true, true, r.env.Now()
 	// As in OpenZiti, an earlier slot of t is not freed, and stays taken until it times out (suspected weakness S27).
 	t.slot = slot
-	ctrl := r.env.ModelController() // 0 if there is no controller to ask
-	if ctrl != 0 && r.env.Send(ctrl, model.Msg{
+	if !r.sendCreateRequest(t) {
+		r.queueEstablish(t)
+		return false
+	}
+	// With this optional fix, the create is repeated if no reply comes in time.
+	if r.env.Cured(fixCreateTimesOut) {
+		r.retryIn(t, core.CreateTimeout)
+	}
+	return true
+}
+
+// sendCreateRequest asks a controller to create t. It reports false if there is no controller to ask, or if the
+// request could not be sent.
+func (r *registry) sendCreateRequest(t *term) (sent bool) {
+	ctrl := r.env.ModelController()
+	if ctrl == 0 {
+		return false
+	}
+	request := model.Msg{
 		Kind: model.CreateRequest, Req: r.env.NextReq(), Term: t.id, Service: t.key.Service, N: t.key.Index,
 		Router: r.env.Self(),
-	}) == model.OK {
-		// With this optional fix, the create is repeated if no reply comes in time.
-		if r.env.Cured(fixCreateTimesOut) {
-			r.retryIn(t, core.CreateTimeout)
-		}
-		return true
 	}
-	r.queueEstablish(t)
-	return false
+	return r.env.Send(ctrl, request) == model.OK
 }
 
 // maybeArmSettleClock arms the timer that wakes the event loop for new terminators that are still in their initial

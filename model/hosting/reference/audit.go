@@ -7,36 +7,45 @@ import (
 )
 
 // startAudit starts an audit, which compares the router's terminators with a controller's database. It sends a
-// checksum of the established terminators, and the controller answers with its list if the checksum differs. It
-// also schedules the next audit, which doubles as this audit's timeout if the registry retries lost requests
-// (r.reliable).
+// checksum, and the controller answers with its list of terminators if its own checksum differs. It also schedules the
+// next audit.
 func (r *registry) startAudit() {
-	params := r.env.Params()
-	checksum, somePending := uint64(0), false
-	for _, t := range r.terms {
-		if t.state == model.Established {
-			checksum += model.Mark(t.id, t.gen) // a hash of its id and version
-		} else {
-			somePending = true
-		}
-	}
-	if somePending && !r.reliable {
-		checksum = ^checksum // Force a mismatch: without retries, only the list shows what became of pending requests.
-	}
+	checksum := r.auditChecksum()
 	r.auditReq = noRequest
-	m := model.Msg{Kind: model.Audit, Req: r.env.NextReq(), Router: r.env.Self(), Index: checksum % model.MarkSum}
+	m := model.Msg{Kind: model.Audit, Req: r.env.NextReq(), Router: r.env.Self(), Index: checksum}
 	if ctrl := r.chooseController(r.missedAudits); ctrl != 0 { // 0 means that there is none
 		if code := r.env.Send(ctrl, m); code == model.OK {
 			r.auditReq = m.Req
 		}
 	}
-	if !r.reliable {
+
+	params := r.env.Params()
+	if retriesLostRequests := r.reliable; retriesLostRequests {
+		// Expect the audit to be lost: count it as missed, and repeat it after a timeout. AuditReply undoes both.
+		r.missedAudits++
+		r.scheduleAudit(params.RequestTimeout + r.jitter(params.RequestTimeout))
+	} else {
 		r.scheduleAudit(params.ServicePoll)
-		return
 	}
-	// Count the audit as missed in advance. AuditReply resets the count and the timer.
-	r.missedAudits++
-	r.scheduleAudit(params.RequestTimeout + r.jitter(params.RequestTimeout))
+}
+
+// auditChecksum returns the checksum of the established terminators, a sum of hashes of their ids and generations.
+//
+// A registry that does not retry lost requests (r.reliable is off) learns what became of them only from the
+// controller's list. So while any are pending, it returns a wrong checksum on purpose.
+func (r *registry) auditChecksum() uint64 {
+	sum, somePending := uint64(0), false
+	for _, t := range r.terms {
+		if t.state == model.Established {
+			sum += model.Mark(t.id, t.gen)
+		} else {
+			somePending = true
+		}
+	}
+	if somePending && !r.reliable {
+		sum = ^sum
+	}
+	return sum % model.MarkSum
 }
 
 // noRequest is the request id of what has no request in flight.
@@ -51,35 +60,45 @@ func (r *registry) scheduleAudit(span sim.Duration) {
 // AuditReply handles a controller's answer to an audit, the periodic comparison of the router's terminators with the
 // database. If the answer lists rows, the registry repairs the differences and audits again soon.
 //
-// Two options, which are safeguards that can be switched off, change this. r.rejectsStale ignores an answer from a
-// controller that lags behind what the router has already seen. r.reliable retries lost requests, so the audit timer
-// is running as a timeout, and has to be set anew here.
+// An outdated answer is ignored. With the safeguard r.rejectsStale, that is one from a controller that lags behind what
+// the router has already seen. Without it, it is one to an earlier audit.
 func (r *registry) AuditReply(_ sim.NodeID, m *model.Msg) {
-	if !r.rejectsStale && r.auditReq != m.Req {
-		return // The answer is to an earlier audit. With r.rejectsStale, the index decides instead.
+	ctrlLogIndex := m.Index
+	answersEarlierAudit := !r.rejectsStale && m.Req != r.auditReq
+	controllerLags := r.rejectsStale && ctrlLogIndex < r.seenIndex
+	if answersEarlierAudit {
+		return
 	}
 	r.auditReq = noRequest
-	params := r.env.Params()
-	ctrlIndex, ctrlModelIndex := m.Index, m.Aux // its log index, and the version of its list of services
-	if r.rejectsStale && ctrlIndex < r.seenIndex {
-		if r.reliable {
+	if controllerLags {
+		if r.reliable { // The registry retries requests that have failed.
 			r.retryAuditAfterBackoff()
 		}
 		return
 	}
 	r.missedAudits = 0
-	r.seenIndex = max(r.seenIndex, ctrlIndex)
+	r.seenIndex = max(r.seenIndex, ctrlLogIndex)
+
 	repairing := false
 	if list, ok := m.Body.(*model.RowList); ok {
-		repairing = r.reconcile(list.Rows, ctrlModelIndex)
+		serviceListVersion := m.Aux
+		repairing = r.reconcile(list.Rows, serviceListVersion)
 	}
+	r.scheduleAuditAfterReply(repairing)
+	r.sendQueued() // Send the requests of the repairs.
+}
+
+// scheduleAuditAfterReply sets the time of the next audit once one has been answered. It comes soon if repairs have
+// started, and otherwise after the usual period.
+func (r *registry) scheduleAuditAfterReply(repairing bool) {
+	params := r.env.Params()
 	switch {
 	case repairing:
 		r.scheduleAudit(params.SettleCheck)
 	case r.reliable:
+		// In this mode startAudit has set the timer as a timeout. In the other it has set the usual period already.
 		r.scheduleAudit(params.ServicePoll/2 + r.jitter(params.ServicePoll)) // after ServicePoll on average
 	}
-	r.sendQueued() // Send the requests of the repairs.
 }
 
 // retryAuditAfterBackoff schedules another audit after a delay that doubles with each missed one, up to a limit.
@@ -142,26 +161,30 @@ func (r *registry) reconcileMissingRow(t *entry) bool {
 	return true
 }
 
-// reconcileExistingRow compares one of the router's terminators with the row that a controller has for it. It
-// repeats the request if the row should be gone or has another generation (the version of the router's decision),
-// and otherwise marks the terminator as established. It reports whether it started a request.
+// reconcileExistingRow compares one of the router's terminators with the row that a controller has for it, and reports
+// whether it started a request to repair the row. Both have a generation, a version number that grows with each of the
+// router's decisions to host or close the terminator.
 func (r *registry) reconcileExistingRow(t *entry, row *model.Row) bool {
 	if r.inProgress(t) {
-		return false
+		return false // The row may be about to change.
 	}
-	createNotApplied := t.state == model.Establishing && row.Gen < t.gen
+	deleteWasLost := t.state == model.Deleting
+	createWasLost := t.state == model.Establishing && row.Gen < t.gen
 	switch {
-	case t.state == model.Deleting || createNotApplied:
-		r.enqueue(t)
+	case deleteWasLost || createWasLost:
+		r.enqueue(t) // Repeat the request.
 		return true
-	case row.Gen != t.gen: // Another process with this router's identity wrote the row, so overwrite it.
+	case row.Gen == t.gen: // The row is right.
+		r.setState(t, model.Established, model.WhyValidated)
+		return false
+	default:
+		// Another process with this router's identity wrote the row. The terminator exists, but the router overwrites
+		// the row with a higher generation.
 		r.raiseGeneration(row.Gen)
 		r.setState(t, model.Established, model.WhyValidated)
 		r.recreate(t)
 		return true
 	}
-	r.setState(t, model.Established, model.WhyValidated)
-	return false
 }
 
 // recreate creates a missing terminator again. If its create is still under way, it keeps its generation; with a new

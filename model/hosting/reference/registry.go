@@ -197,24 +197,30 @@ func (r *registry) Valid(id model.TermID) bool {
 // SessionsRemoved implements Registry: there are no sessions.
 func (r *registry) SessionsRemoved(sim.NodeID, []model.Token) {}
 
-// CtrlEvent reacts when a controller connects, reconnects or becomes the leader: it starts the periodic audits
-// that compare the router's terminators with the database. If the registry retries lost requests (r.reliable), pending
-// retries and the next audit also move forward, with jitter so that a thousand routers do not act at once.
+// CtrlEvent reacts when a controller connects, reconnects or becomes the leader. It starts the periodic audits, which
+// compare the router's terminators with the database. If the registry retries lost requests (r.reliable), it also
+// retries sooner, since the new connection may succeed where the old one failed.
 func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
 	if ev == core.Disconnected {
 		return
 	}
-	if r.auditAt == sim.Never {
+	if auditsStarted := r.auditAt != sim.Never; !auditsStarted {
 		r.scheduleAudit(r.env.Params().SettleCheck)
 	}
-	if !r.reliable {
-		return
+	if r.reliable {
+		r.hastenAudit()
+		r.shortenBackoffs()
 	}
+}
+
+// hastenAudit forgets the missed audits, and moves the next one to a random time within ReestablishWait if that is
+// earlier. The time is random so that a thousand routers do not act at once.
+func (r *registry) hastenAudit() {
 	r.missedAudits = 0
-	if delay := r.jitter(r.env.Params().ReestablishWait); r.env.Now().Add(delay) < r.auditAt {
+	delay := r.jitter(r.env.Params().ReestablishWait)
+	if r.env.Now().Add(delay) < r.auditAt {
 		r.scheduleAudit(delay)
 	}
-	r.shortenBackoffs()
 }
 
 // Expire implements Registry. It handles the timer for decisions, timeouts or the audit, and then sends whatever

@@ -66,31 +66,38 @@ func (r *registry) raiseGeneration(gen uint64) {
 	}
 }
 
-// matchReply applies a controller's reply m to the pending create or delete of terminator id. If the reply confirms it,
-// matchReply ends the retries and returns the terminator's entry. In all other cases it returns nil, after passing a
-// refusal of the newest request to handleRefusal. The reply is ignored if the entry is not in wantState or, with the
-// safeguard r.ordered, if it is about an earlier decision to host or close.
+// matchReply applies a controller's reply m to the pending create or delete of terminator id. wantState is the state in
+// which a terminator waits for such a reply. If the reply confirms the request, matchReply ends the retries and returns
+// the terminator's entry. It returns nil if the reply is outdated or a refusal.
 func (r *registry) matchReply(m *model.Msg, id model.TermID, wantState model.State) *entry {
 	i, found := r.find(id)
 	if !found {
 		return nil
 	}
 	t := r.terms[i]
-	// A decision is a call to host or to close t. firstReq is the first request for the latest one, and decisionPending
-	// means that the latest one has not been acted on yet.
-	aboutEarlierDecision := t.firstReq == noRequest || m.Req < t.firstReq
-	switch {
-	case t.decisionPending || t.state != wantState:
+	if r.replyIsOutdated(m, t, wantState) {
 		return nil
-	case r.ordered && aboutEarlierDecision:
-		return nil
-	case m.Code == model.OK:
+	}
+	if m.Code == model.OK {
 		t.req, t.failures, t.retryAt = noRequest, 0, sim.Never
 		return t
-	case t.req == m.Req: // The newest request was refused.
+	}
+	if answersNewestRequest := m.Req == t.req; answersNewestRequest {
 		r.handleRefusal(t, m)
 	}
 	return nil
+}
+
+// replyIsOutdated reports whether the router has decided anew to host or close t since it sent the request that m
+// answers.
+func (r *registry) replyIsOutdated(m *model.Msg, t *entry, wantState model.State) bool {
+	if t.decisionPending || t.state != wantState {
+		return true
+	}
+	// The state alone misses two decisions that cancel out. The safeguard r.ordered detects them by t.firstReq, the
+	// number of the first request since the latest decision.
+	sentBeforeDecision := t.firstReq == noRequest || m.Req < t.firstReq
+	return r.ordered && sentBeforeDecision
 }
 
 // handleRefusal handles a controller's reply m that does not confirm the newest request about t. If the request was

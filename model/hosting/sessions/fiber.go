@@ -89,25 +89,38 @@ func (r *registry) disarm(f *fiber) {
 	}
 }
 
-// fiberExpired resumes the simulated goroutine (fiber) whose timer has fired. Depending on where it was blocked,
-// it makes the next attempt to create, ends its wait for the reply, tries again to send, or treats its request as
-// timed out.
+// fiberExpired resumes the simulated goroutine (fiber) whose timer has fired, at the point where it was blocked.
 func (r *registry) fiberExpired(timer uint32) {
 	f := r.timers.Owner(timer)
 	f.timerAt = sim.Never
-	isCreate, beforeDeadline := f.kind == establish, r.env.Now() < f.deadline
 	switch {
 	case f.stage == backingOff:
 		r.attemptCreate(f)
 	case f.stage == awaitingCreated:
 		r.endCreatedWait(f)
-	case isCreate && beforeDeadline: // It waits for room in the send queue.
+	case f.kind == establish:
+		r.resumeCreateRequest(f)
+	default:
+		r.resumeRemoveRequest(f)
+	}
+}
+
+// resumeCreateRequest resumes a fiber whose create request did not fit into the send queue. The fiber tries to send
+// again until its deadline, after which the attempt has failed.
+func (r *registry) resumeCreateRequest(f *fiber) {
+	if r.env.Now() < f.deadline {
 		r.sendCreate(f)
-	case isCreate: // The create has timed out.
+	} else {
 		r.retryOrGiveUp(f)
-	case f.stage == sendBlocked && beforeDeadline: // A remove waits for room in the send queue.
+	}
+}
+
+// resumeRemoveRequest resumes a fiber that removes a terminator. If it waits for room in the send queue and has time
+// left, it tries to send again. Otherwise the request has timed out.
+func (r *registry) resumeRemoveRequest(f *fiber) {
+	if f.stage == sendBlocked && r.env.Now() < f.deadline {
 		r.sendRemove(f)
-	default: // The remove has timed out.
+	} else {
 		r.finishRemove(f)
 	}
 }

@@ -56,42 +56,46 @@ func (r *registry) runnerWait(span sim.Duration) {
 	r.env.Arm(runnerTimer, span)
 }
 
-// runnerExpired resumes, after a delay, the simulated goroutine that re-creates the router's terminators after a
-// reconnect. One pass over them is a round. For each terminator that is neither created nor closed, it gives the worker
-// pool a create job. If the pool's queue is full, it keeps that job in r.unqueuedJob and tries again shortly. At the
-// end it starts a new round if there was another reconnect.
+// runnerExpired resumes the simulated goroutine that re-creates the router's terminators after a reconnect. In one
+// round it gives the worker pool a create job for each terminator that is neither created nor closed. It sleeps while
+// the pool's queue is full, and starts another round if there was another reconnect meanwhile.
 func (r *registry) runnerExpired() {
 	r.resumeAt = sim.Never
-	if r.unqueuedJob == nil { // The round begins, rather than resumes after a full queue.
+	// r.unqueuedJob is the job that is to be queued next. It is left over if the queue was full.
+	if roundBegins := r.unqueuedJob == nil; roundBegins {
 		r.toReestablish = slices.DeleteFunc(r.toReestablish, func(t *term) bool { return t.created || t.closed })
 		r.shuffle() // OpenZiti takes them from a map, in random order.
+		r.prepareNextJob()
 	}
-	for r.prepareNextJob(); r.unqueuedJob != nil; r.prepareNextJob() {
-		if !r.env.Queue(r.unqueuedJob.job) {
+	for r.unqueuedJob != nil {
+		queued := r.env.Queue(r.unqueuedJob.job)
+		if !queued {
 			r.runnerWait(core.SendPoll)
 			return
 		}
 		r.unqueuedJob = nil
+		r.prepareNextJob()
 	}
 	r.roundRunning = false
 	r.maybeStartRound()
 }
 
-// prepareNextJob sets r.unqueuedJob, unless it is set already, to the create job of the round's next terminator that
-// needs one. It leaves it nil at the end of the round.
+// prepareNextJob takes the next terminator that still has to be created again after a reconnect, and stores the worker
+// pool's job for it in r.unqueuedJob. That field must be nil before, and stays nil if no terminator is left.
 func (r *registry) prepareNextJob() {
-	for r.unqueuedJob == nil && len(r.toReestablish) > 0 {
+	for len(r.toReestablish) > 0 {
 		t := r.toReestablish[0]
 		r.toReestablish = r.toReestablish[1:]
 		if t.created || t.closed {
 			continue
 		}
-		r.unqueuedJob = r.newFiber(establish, t)
-		if r.startWithoutPool(r.unqueuedJob) { // With the modeled bug B14, the create does not wait for a worker.
-			r.unqueuedJob = nil
-			continue
+		f := r.newFiber(establish, t) // the simulated goroutine that creates t
+		if r.startWithoutPool(f) {
+			continue // With the modeled bug B14, the create has started without a worker, and needs no job.
 		}
-		r.makePoolJob(r.unqueuedJob)
+		r.makePoolJob(f)
+		r.unqueuedJob = f
+		return
 	}
 }
 

@@ -67,31 +67,30 @@ func (r *registry) sendRemove(f *fiber) {
 }
 
 // finishRemove continues the simulated goroutine f after its request to remove a terminator has ended, successfully or
-// not. What follows depends on why f made the request:
-//
-// If f is a callback of the terminator (removeThenContinue), it normally reacts to the end of the terminator's session,
-// and the terminator is created anew. Otherwise f is closing the terminator, and the calls that waited for it can run.
+// not. What follows depends on why f made the request.
 func (r *registry) finishRemove(f *fiber) {
 	r.disarm(f)
 	delete(r.awaitingReply, f.req)
 	f.term.removesInFlight--
-	if f.kind == removeThenContinue {
+	isCallback := f.kind == removeThenContinue
+	switch {
+	case isCallback && r.tracksSessions:
+		// The terminator was removed because its session has ended. Create it anew.
 		f.term.created = false
-		// In releases without sessions the callback is part of a close, which then sends its own, second removal.
-		if !r.tracksSessions {
-			f.kind = remove
-			r.startRemove(f, model.WhyClose)
-			return
-		}
-		// The terminator's session has ended, so create the terminator anew.
 		r.noteState(f.term, model.WhySession)
 		r.endFiber(f)
 		r.spawn(r.newFiber(establish, f.term))
-		return
+	case isCallback:
+		// In releases without sessions, a close first runs a callback that removes the terminator. Now the close sends
+		// its own, second request.
+		f.term.created = false
+		f.kind = remove
+		r.startRemove(f, model.WhyClose)
+	default:
+		// The close is complete, so the calls to host or close that waited for it can run.
+		r.noteState(f.term, model.WhyClose)
+		r.endFiber(f)
+		r.blockedCall = nil
+		r.runQueuedCalls()
 	}
-	// The close is complete, so the calls to host or close that waited for it can run.
-	r.noteState(f.term, model.WhyClose)
-	r.endFiber(f)
-	r.blockedCall = nil
-	r.runQueuedCalls()
 }

@@ -67,29 +67,31 @@ const (
 	removeToo                      // remove the terminator, which is then removed once more
 )
 
-// addSessionListener arranges for terminator t to be removed and created anew when the session with this token
-// ends (AddEdgeSessionRemovedListener). It returns what to do first when t is closed. If the session is remembered
-// as ended, the re-creation starts at once. The answer to that create may name the same session, and so on: this
-// is the endless loop of ziti#1936 (bug B01).
+// addSessionListener arranges for terminator t to be removed and created anew when the session with this token ends
+// (AddEdgeSessionRemovedListener). It returns the cleanup that is due if t is closed before that, which normally is to
+// drop the listener.
 func (r *registry) addSessionListener(token model.Token, t *term) onClose {
-	if !r.tracksSessions {
-		// Releases without sessions use the close callback to remove the terminator a second time.
+	usesBearerTokens := r.exemptsBearers && r.env.Params().BearerTokens > 0
+	switch {
+	case !r.tracksSessions:
+		// This release has no listeners. Its cleanup sends a redundant remove request instead.
 		return onClose{kind: removeToo}
-	}
-	// No controller stores sessions with bearer tokens, so this release does not track them.
-	if r.exemptsBearers && r.env.Params().BearerTokens > 0 {
+	case usesBearerTokens:
+		// No controller stores such a session, so the router does not track it.
 		return onClose{kind: nothing}
-	}
-	if r.recentlyRemoved(token) {
+	case r.recentlyRemoved(token):
+		// The session is remembered as ended, so the re-creation starts at once. The answer to that create may name the same
+		// session, and so on: this is the endless loop of ziti#1936 (bug B01).
 		r.env.Note(model.Msg{Kind: model.NoteSession, Token: token, Term: t.id, Code: model.WhySession})
 		r.spawn(r.newFiber(removeThenContinue, t))
 		return onClose{kind: nothing}
 	}
+
 	i, found := r.findSession(token)
 	if !found {
 		r.sessions = slices.Insert(r.sessions, i, session{token: token})
 	}
-	r.lastListener++
+	r.lastListener++ // a serial number, by which the cleanup finds this listener
 	live := &r.sessions[i]
 	live.uses++
 	live.listeners = append(live.listeners, listener{r.lastListener, t})
@@ -211,6 +213,7 @@ func (r *registry) canonSessions(c *sim.Canon) {
 	for i := range s.sessions {
 		live := &s.sessions[i]
 		c.Ref("", model.ClassToken, uint64(live.token))
+		// The count of uses only grows, so c.Same writes it only to digests and traces.
 		c.Same(func(c *sim.Canon) { c.Int("uses", int64(live.uses)) })
 		c.Int("listeners", int64(len(live.listeners)))
 		for _, l := range live.listeners {
@@ -222,8 +225,8 @@ func (r *registry) canonSessions(c *sim.Canon) {
 			continue
 		}
 		c.Ref("removed", model.ClassToken, uint64(ended.token))
-		// With 0, ended sessions are remembered forever, so the time does not matter.
-		if r.env.Params().RecentlyRemoved > 0 {
+		// When the session ended matters only if the router forgets it some time later.
+		if memoryExpires := r.env.Params().RecentlyRemoved > 0; memoryExpires {
 			c.When("at", ended.at)
 		}
 	}

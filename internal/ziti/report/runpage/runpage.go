@@ -84,26 +84,30 @@ func chooseDetail(o *play.Outcome, maxEvents int) recording.Detail {
 	return recording.Detail{After: points, EventsEach: max(1, maxEvents/len(points)), End: sim.Time(o.Virtual)}
 }
 
-// selectVerdicts returns the verdicts to show for a run: all that are violated or unknown, or else the passing
-// verdict on the named property, or else the first one. An internal error or a limit is shown as a verdict of its
-// own.
+// selectVerdicts returns the verdicts to show for a run, which are at least one. Normally they are all that are
+// violated or unknown. If all pass, one stands for them: that on the named property if there is one, and otherwise the
+// first. An internal error, or a limit that has cut the run short, is shown as a verdict of its own instead.
 func selectVerdicts(o *play.Outcome, property string) []page.Verdict {
-	list := rankedVerdicts(o, property)
-	firstPassing := slices.IndexFunc(list, func(v page.Verdict) bool { return v.Status == "holds" })
-	nonePasses, allPass := firstPassing < 0, firstPassing == 0
-	switch {
-	case o.Fault != nil: // an internal error
+	if o.Fault != nil {
 		return []page.Verdict{{Status: "fault", Text: o.Fault.Text}}
-	case o.Limit != nil && (nonePasses || allPass): // The run was cut short.
-		return []page.Verdict{{Status: "unknown", Text: o.Limit.Error()}}
-	case len(list) == 0:
-		return []page.Verdict{{Status: verdict.NotJudged.String(), Text: "nothing happens that a property speaks of"}}
-	case nonePasses:
-		return list
-	case allPass: // The first one stands for them.
-		return list[:1]
 	}
-	return list[:firstPassing]
+	ranked := rankedVerdicts(o, property) // The passing ones come last.
+	problems, passing := ranked, []page.Verdict(nil)
+	if i := slices.IndexFunc(ranked, func(v page.Verdict) bool { return v.Status == "holds" }); i >= 0 {
+		problems, passing = ranked[:i], ranked[i:]
+	}
+	switch {
+	case len(problems) > 0 && len(passing) > 0: // Mixed results are shown even if the run was cut short.
+		return problems
+	case o.Limit != nil:
+		return []page.Verdict{{Status: "unknown", Text: o.Limit.Error()}}
+	case len(problems) > 0:
+		return problems
+	case len(passing) > 0:
+		return passing[:1]
+	default:
+		return []page.Verdict{{Status: verdict.NotJudged.String(), Text: "nothing happens that a property speaks of"}}
+	}
 }
 
 // rankedVerdicts returns the verdicts of a run that were judged and are not advisory, in this order: violated, unknown,

@@ -9,6 +9,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/model"
 	"gyre/model/facts"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
 
@@ -30,49 +31,62 @@ func (r *Report) printClientFault() {
 	}
 }
 
-// diagnoseClients finds the bugs of client SDKs that cause a run's violation, and returns a sentence for each. For
-// each client it reruns the scenario with newer versions until the property holds. If no version helps, it reruns
-// without each bug that is still unfixed upstream.
+// diagnoseClients finds the bugs of client SDKs that cause a run's violation, and returns a sentence for each.
 func (r *Report) diagnoseClients(o Run) []string {
 	main := Summarize(o.Outcome, r.mainProperty()).Main
 	if main.Status != verdict.Violated {
 		return nil
 	}
-	// holdsWith reports whether the violated property holds in a rerun in which the client called name is replaced by the
-	// one called instead, and the set of bugs in without is fixed.
-	holdsWith := func(name, instead string, without model.ClientFaults) bool {
-		p := r.Plan.Clone()
-		for k := range p.SDKs {
-			if p.SDKs[k].Client == name {
-				p.SDKs[k].Client = instead
-			}
-		}
-		again, err := play.Run(p, play.Options{Algorithm: o.Algorithm, Set: r.Settings(o.Algorithm), Seed: &o.Seed,
-			NoDigest: true, Supposed: play.Supposed{Mended: without}})
-		return err == nil && again.Report.Verdict(main.Property).Status == verdict.Holds
-	}
 	var list []string
 	for _, c := range clientsIn(r.Plan) {
-		// A set of bugs has one bit for each.
-		fixingSuffices := func(f model.ClientFaultInfo) bool { return holdsWith(c.Name, c.Name, 1<<f.Fault) }
-		upgradeSuffices := func(n newerClient) bool { return holdsWith(c.Name, n.name, 0) }
-		newer := newerClients(c)
-		if i := slices.IndexFunc(newer, upgradeSuffices); i >= 0 {
-			what := describeCulprits(newer[i].faults, fixingSuffices)
-			list = append(list, fmt.Sprintf("with %s %s holds. %s %s", newer[i].name, main.Property, c.Name, what))
-			continue
-		}
-		for _, f := range model.ClientCatalogue() {
-			fact := facts.Of(f.ID)
-			simulatedInClient := c.Faults.Has(f.Fault) && !f.Lacking
-			unfixedUpstream := simulatedInClient && fact.MendedFor(c.Program, c.Version) == ""
-			if unfixedUpstream && fixingSuffices(f) {
-				list = append(list, fmt.Sprintf("%s %s (%s). Without that %s holds, but no %s up to %s fixes it", c.Name, f.What,
-					f.Issue, main.Property, c.Program, facts.Read(c.Program).Stable))
-			}
+		list = append(list, r.diagnoseClient(o, main.Property, c)...)
+	}
+	return list
+}
+
+// diagnoseClient finds out by reruns whether bugs of the client c make run o violate the property, and says so in
+// sentences. It first looks for a newer version of the client with which the property holds. If there is none, it tries
+// fixing each bug that is still unfixed upstream.
+func (r *Report) diagnoseClient(o Run, property string, c model.Client) []string {
+	// holdsWith reruns the scenario with the named client in place of c, and with the given set of bugs fixed.
+	holdsWith := func(client string, fixed model.ClientFaults) bool {
+		again, err := play.Run(replaceClient(r.Plan, c.Name, client), play.Options{
+			Algorithm: o.Algorithm, Set: r.Settings(o.Algorithm), Seed: &o.Seed, NoDigest: true,
+			Supposed: play.Supposed{Mended: fixed},
+		})
+		return err == nil && again.Report.Verdict(property).Status == verdict.Holds
+	}
+	const noBugs = 0 // A set of bugs has one bit for each.
+	upgradeSuffices := func(n newerClient) bool { return holdsWith(n.name, noBugs) }
+	fixingSuffices := func(f model.ClientFaultInfo) bool { return holdsWith(c.Name, 1<<f.Fault) }
+
+	newer := newerClients(c)
+	if i := slices.IndexFunc(newer, upgradeSuffices); i >= 0 {
+		what := describeCulprits(newer[i].faults, fixingSuffices)
+		return []string{fmt.Sprintf("with %s %s holds. %s %s", newer[i].name, property, c.Name, what)}
+	}
+	var list []string
+	for _, f := range model.ClientCatalogue() {
+		fact := facts.Of(f.ID)
+		simulatedInClient := c.Faults.Has(f.Fault) && !f.Lacking
+		unfixedUpstream := simulatedInClient && fact.MendedFor(c.Program, c.Version) == ""
+		if unfixedUpstream && fixingSuffices(f) {
+			list = append(list, fmt.Sprintf("%s %s (%s). Without that %s holds, but no %s up to %s fixes it", c.Name, f.What,
+				f.Issue, property, c.Program, facts.Read(c.Program).Stable))
 		}
 	}
 	return list
+}
+
+// replaceClient returns a copy of the scenario p in which the applications that use the client from use the client to.
+func replaceClient(p *plan.Plan, from, to string) *plan.Plan {
+	p = p.Clone()
+	for i := range p.SDKs {
+		if p.SDKs[i].Client == from {
+			p.SDKs[i].Client = to
+		}
+	}
+	return p
 }
 
 // describeCulprits describes the bugs that one version of a client fixes. If fixing a single one of them is

@@ -24,27 +24,33 @@ func (r *Report) version(run int) string {
 	return r.all()[run].Algorithm.Version
 }
 
-// doubts returns the reasons why the run with this index proves less than it seems to: unknown versions, gaps
-// of the model that the run touches, and bugs that strike only by chance. The result is cached, because
-// finding it may take reruns. When all versions are compared, a run that fails anyway is not rerun.
+// doubts returns the reasons why the run with this index proves less than it seems to. The result is cached, because
+// finding it may take reruns.
 func (r *Report) doubts(run int) []Doubt {
 	list, cached := r.doubted[run]
-	if cached {
-		return list
+	if !cached {
+		list = r.findDoubts(run)
+		if r.doubted == nil {
+			r.doubted = map[int][]Doubt{}
+		}
+		r.doubted[run] = list
 	}
-	o, version, property := r.all()[run].Outcome, r.version(run), r.mainProperty()
-	fails := Summarize(o, property).Fails
-	list = unknownVersionDoubts(r.Plan, version)
-	if !fails {
+	return list
+}
+
+// findDoubts looks for three kinds of reasons to distrust the run with this index: versions that the model does not
+// know, gaps of the model that a passing run touches, and bugs that strike only by chance.
+func (r *Report) findDoubts(run int) []Doubt {
+	o, version := r.all()[run].Outcome, r.version(run)
+	passes := !Summarize(o, r.mainProperty()).Fails
+	list := unknownVersionDoubts(r.Plan, version)
+	if passes {
 		list = append(list, gapDoubts(r.Plan, o, version)...)
 	}
-	if r.Versions == nil || !fails {
+	// This takes reruns. A comparison of all versions saves them for a run that fails anyway.
+	if comparesAllVersions := r.Versions != nil; passes || !comparesAllVersions {
 		list = append(list, latentBugDoubts(r.Plan, o, version)...)
 	}
-	if r.doubted == nil {
-		r.doubted = map[int][]Doubt{}
-	}
-	r.doubted[run] = list
 	return list
 }
 

@@ -81,10 +81,14 @@ func (r *Report) printDisputes() {
 func (r *Report) printDispute(o Run, v *verdict.Verdict, d *verdict.Dispute) {
 	terminator := play.Subject(o.Names, v.Subject)
 	text := fmt.Sprintf("%s, %s, %s: %s", o.Algorithm.Label(), terminator, cli.Paint(r.Color, cli.Bold, d.Class), d.Why)
-	fmt.Fprintf(r.W, "dispute  %s", cli.Hang(text, cli.Width(cli.Unlimited), 9))
+	fmt.Fprintf(r.W, "dispute  %s", cli.Hang(text, cli.Width(cli.Unlimited), len("dispute  ")))
+
+	const minRoom = 40 // columns, however narrow the terminal is
+	pageWidth := min(cli.Width(cli.PageWidth), cli.PageWidth)
+	room := max(minRoom, pageWidth-continuationIndent)
 	for _, line := range d.Words(o.Names) {
 		indent := "  "
-		for _, part := range wrapText(line, max(40, min(cli.Width(cli.PageWidth), cli.PageWidth)-continuationIndent)) {
+		for _, part := range wrapText(line, room) {
 			fmt.Fprintf(r.W, "%s%s\n", indent, part)
 			indent = "  " + strings.Repeat(" ", continuationIndent)
 		}
@@ -106,16 +110,20 @@ const continuationIndent = 11
 // wrapText breaks a line between words so that it fits into room columns. Continuation lines get less room,
 // because the caller indents them.
 func wrapText(line string, room int) []string {
+	const (
+		minPieceLength      = 13 // A break any nearer to the start is not worth a line.
+		minContinuationRoom = 20
+	)
 	var lines []string
 	for len([]rune(line)) > room {
-		cut := strings.LastIndex(string([]rune(line)[:room]), " ") // in bytes
-		// Give up if there is no space to break at, or only one near the start.
-		if cut < 0 || len([]rune(line[:cut])) <= 12 {
-			break
+		fitting := string([]rune(line)[:room])
+		lastSpace := strings.LastIndex(fitting, " ")
+		if lastSpace < 0 || len([]rune(line[:lastSpace])) < minPieceLength {
+			break // There is no good place to break, so the rest stays too long.
 		}
-		lines = append(lines, line[:cut])
-		line = strings.TrimLeft(line[cut:], " ")
-		room = max(20, room-continuationIndent)
+		lines = append(lines, line[:lastSpace])
+		line = strings.TrimLeft(line[lastSpace:], " ")
+		room = max(minContinuationRoom, room-continuationIndent)
 	}
 	return append(lines, line)
 }

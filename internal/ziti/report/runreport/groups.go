@@ -60,58 +60,51 @@ func (r *Report) printSummary() {
 	}
 }
 
-// printOutcomes prints one line for each group of runs: its outcome and its versions.
+// printOutcomes prints one line for each group of runs: its outcome and, in a second column, its versions. In a report
+// on all versions, the first line starts with the word OpenZiti, and the others are indented to match.
 func (r *Report) printOutcomes(groups []*runGroup) {
-	subject, width := "", 0
+	prefix := ""
 	if r.Versions != nil {
-		subject = "OpenZiti "
+		prefix = "OpenZiti "
 	}
+	outcomeWidth := 0
 	for _, g := range groups {
-		width = max(width, len(g.Words))
+		outcomeWidth = max(outcomeWidth, len(g.Words))
 	}
-	for i, g := range groups {
-		color := cli.Green
-		if g.Fails {
-			color = cli.BoldRed
-		} else if g.Words == notKnown || g.Words == endsInOutage {
-			color = cli.Yellow
-		}
-		if i > 0 {
-			subject = strings.Repeat(" ", len(subject))
-		}
-		fmt.Fprintf(r.W, "%s%s%s  %s", subject, cli.Paint(r.Color, color, g.Words), strings.Repeat(" ", width-len(g.Words)),
-			cli.Hang(r.withPinned(r.describeVersions(g)), cli.Width(cli.PageWidth), len(subject)+width+2))
+	const gap = "  "
+	versionsColumn := len(prefix) + outcomeWidth + len(gap)
+	for _, g := range groups {
+		outcome := cli.Paint(r.Color, g.outcomeColor(), g.Words) + strings.Repeat(" ", outcomeWidth-len(g.Words))
+		versions := r.withPinned(r.describeVersions(g)) // including those that the scenario itself assigns to nodes
+		io.WriteString(r.W, prefix+outcome+gap+cli.Hang(versions, cli.Width(cli.PageWidth), versionsColumn))
+		prefix = strings.Repeat(" ", len(prefix))
 	}
 	io.WriteString(r.W, "\n")
 }
 
-// groupByOutcome groups the runs by their summary phrase, such as "converges", failures first. A passing run that ends
-// in an outage, or that there is reason to doubt, gets a phrase that says so. Each group is represented by its newest
-// run.
+// outcomeColor returns red for a group of failures, yellow for passes with a caveat, and green for other passes.
+func (g *runGroup) outcomeColor() string {
+	switch {
+	case g.Fails:
+		return cli.BoldRed
+	case g.Words == notKnown || g.Words == endsInOutage:
+		return cli.Yellow
+	default:
+		return cli.Green
+	}
+}
+
+// groupByOutcome groups the runs by their summary phrase, such as "converges", failures first. Each group is
+// represented by its newest run.
 func (r *Report) groupByOutcome() []*runGroup {
 	property := r.mainProperty()
 	var failing, passing []*runGroup
 	add := func(run int, name string) {
-		summary := Summarize(r.all()[run].Outcome, property)
-		switch {
-		case summary.Fails: // A failure keeps its own words.
-		case r.unjudgedOutage(run) != nil:
-			summary.Words = endsInOutage
-		case r.doubts(run) != nil:
-			summary.Words = notKnown
+		if summary := r.summarizeWithCaveats(run, property); summary.Fails {
+			failing = addToGroup(failing, summary, run, name)
+		} else {
+			passing = addToGroup(passing, summary, run, name)
 		}
-		groups := &passing
-		if summary.Fails {
-			groups = &failing
-		}
-		i := slices.IndexFunc(*groups, func(g *runGroup) bool { return g.Words == summary.Words })
-		if i < 0 {
-			i = len(*groups)
-			*groups = append(*groups, &runGroup{})
-		}
-		g := (*groups)[i]
-		// The run that is added last represents the group.
-		g.Result, g.run, g.name, g.runs = summary, run, name, append(g.runs, run)
 	}
 	// A report on versions lists an algorithm by its own name only if no version has it and it fails.
 	for i, o := range r.Runs {
@@ -120,13 +113,41 @@ func (r *Report) groupByOutcome() []*runGroup {
 		}
 	}
 	for _, v := range r.Versions {
-		// A version has one run with ha.enabled (On) and one without (Off); they may be the same run.
+		// A version has one run with the setting ha.enabled (On) and one without (Off); they may be the same run.
 		add(v.On, v.Name())
 		if v.Off != v.On {
 			add(v.Off, v.Name())
 		}
 	}
 	return append(failing, passing...)
+}
+
+// summarizeWithCaveats is Summarize for the run with this index. A passing run that ends in an outage, or that there is
+// reason to doubt, gets a phrase that says so.
+func (r *Report) summarizeWithCaveats(run int, property string) Result {
+	summary := Summarize(r.all()[run].Outcome, property)
+	switch {
+	case summary.Fails: // A failure keeps its own words.
+	case r.unjudgedOutage(run) != nil:
+		summary.Words = endsInOutage
+	case r.doubts(run) != nil:
+		summary.Words = notKnown
+	}
+	return summary
+}
+
+// addToGroup adds a run to the group with the same summary phrase, which it appends to groups if there is none. The run
+// then represents that group, under the given name.
+func addToGroup(groups []*runGroup, summary Result, run int, name string) []*runGroup {
+	i := slices.IndexFunc(groups, func(g *runGroup) bool { return g.Words == summary.Words })
+	if i < 0 {
+		i = len(groups)
+		groups = append(groups, &runGroup{})
+	}
+	g := groups[i]
+	g.runs = append(g.runs, run)
+	g.Result, g.run, g.name = summary, run, name
+	return groups
 }
 
 // mainProperty returns the property that the scenario is meant to test, according to its corpus file, its first
@@ -269,32 +290,14 @@ func (g *runGroup) violates(property string) bool {
 const maxCycleLines = 8
 
 // printCycle prints what each node did in one cycle of a group's spin (an endless loop that creates and deletes a
-// terminator), in at most maxCycleLines lines. Secondary actions, which are marked Aside, are left out. If only one
-// terminator is involved, its id is omitted.
+// terminator), in at most maxCycleLines lines.
 func (r *Report) printCycle(g *runGroup) {
-	// The Dispute is the cycle, and each of its turns is one step of one node.
-	turns := g.Main.Dispute.Turns
-	terminators := map[string]bool{} // the ids of those that are involved
-	for i := range turns {
-		for _, action := range turns[i].Did {
-			if !action.Aside && action.Term != "" {
-				terminators[action.Term] = true
-			}
-		}
-	}
+	turns := g.Main.Dispute.Turns // Each turn of the cycle is one step of one node.
+	omitIDs := countTerminatorsIn(turns) == 1
 	fmt.Fprintf(r.W, "\nOne cycle of the spin in %s:\n", g.name)
 	shown := 0
 	for i := range turns {
-		var actions []string
-		for _, action := range turns[i].Did {
-			term := action.Term
-			if len(terminators) == 1 {
-				term = "the terminator"
-			}
-			if !action.Aside {
-				actions = append(actions, action.Brief(term))
-			}
-		}
+		actions := describeActions(&turns[i], omitIDs)
 		if len(actions) > 0 && shown < maxCycleLines {
 			text := turns[i].Party + " " + strings.Join(actions, ", ")
 			const indent = 2 + 10 + 2 // the column of the time, with its margins
@@ -302,4 +305,35 @@ func (r *Report) printCycle(g *runGroup) {
 			shown++
 		}
 	}
+}
+
+// countTerminatorsIn returns how many different terminators the nodes act on in these turns. Secondary actions, which
+// are marked Aside, do not count.
+func countTerminatorsIn(turns []verdict.Turn) int {
+	ids := map[string]bool{}
+	for i := range turns {
+		for _, action := range turns[i].Did {
+			if !action.Aside && action.Term != "" {
+				ids[action.Term] = true
+			}
+		}
+	}
+	return len(ids)
+}
+
+// describeActions returns a phrase for each action of a node in one turn, except the secondary ones (Aside). With
+// omitIDs, the phrases say "the terminator" in place of its id.
+func describeActions(turn *verdict.Turn, omitIDs bool) []string {
+	var phrases []string
+	for _, action := range turn.Did {
+		if action.Aside {
+			continue
+		}
+		name := action.Term
+		if omitIDs {
+			name = "the terminator"
+		}
+		phrases = append(phrases, action.Brief(name))
+	}
+	return phrases
 }

@@ -201,17 +201,9 @@ func toVerdictJSON(v *verdict.Verdict, names *model.Names) verdictJSON {
 	if v.Status != verdict.Violated {
 		return j
 	}
-	at, period, length := v.At.Milliseconds(), v.Period.Milliseconds(), v.Length.Milliseconds()
-	j.Rung, j.AtMS = v.Rung.String(), &at
-	j.Step, j.Problem, j.Class = v.Step, v.Problem, v.Class
-	if v.Period > 0 {
-		j.PeriodMS = &period
-	}
-	if v.Length > 0 {
-		j.LengthMS = &length
-	}
-	// The violation is about a specific terminator.
-	if v.Subject.Router != 0 {
+	j.setTimes(v)
+	j.setEvidence(v)
+	if aboutOneTerminator := v.Subject.Router != 0; aboutOneTerminator {
 		j.Subject = &subjectJSON{
 			Router:  names.Name(sim.Nodes, uint64(v.Subject.Router)),
 			Service: names.Name(model.ClassService, uint64(v.Subject.Service)),
@@ -221,6 +213,32 @@ func toVerdictJSON(v *verdict.Verdict, names *model.Names) verdictJSON {
 			j.Subject.Term = names.Name(model.ClassTerm, uint64(v.Subject.Term))
 		}
 	}
+	for _, l := range v.Chain {
+		j.Chain = append(j.Chain, linkJSON{
+			l.Step, l.Cause, l.At.Milliseconds(), names.Name(sim.Nodes, uint64(l.Node)), l.What, l.Action,
+		})
+	}
+	if v.Dispute != nil { // one cycle of an endless loop of creates and deletes
+		j.Dispute = toDisputeJSON(v.Dispute, names)
+	}
+	return j
+}
+
+// setTimes fills in when the violation v happened and, if it has them, its period and its length.
+func (j *verdictJSON) setTimes(v *verdict.Verdict) {
+	at, period, length := v.At.Milliseconds(), v.Period.Milliseconds(), v.Length.Milliseconds()
+	j.Step, j.AtMS = v.Step, &at
+	if v.Period > 0 {
+		j.PeriodMS = &period
+	}
+	if v.Length > 0 {
+		j.LengthMS = &length
+	}
+}
+
+// setEvidence fills in what kind of violation v is, and the evidence for it.
+func (j *verdictJSON) setEvidence(v *verdict.Verdict) {
+	j.Rung, j.Problem, j.Class = v.Rung.String(), v.Problem, v.Class
 	j.Fairness, j.Factor, j.Forks = v.Fairness, v.Factor, v.Forks
 	// Growth is kept in thousandths.
 	if v.Growth > 0 {
@@ -230,15 +248,6 @@ func toVerdictJSON(v *verdict.Verdict, names *model.Names) verdictJSON {
 	if v.Forks > 0 {
 		j.Escaped = &v.Escaped
 	}
-	for _, l := range v.Chain {
-		j.Chain = append(j.Chain, linkJSON{
-			l.Step, l.Cause, l.At.Milliseconds(), names.Name(sim.Nodes, uint64(l.Node)), l.What, l.Action,
-		})
-	}
-	if v.Dispute != nil {
-		j.Dispute = toDisputeJSON(v.Dispute, names)
-	}
-	return j
 }
 
 // toDisputeJSON converts d, one cycle of a loop that keeps creating and deleting a terminator, to its JSON form,

@@ -66,42 +66,48 @@ func latentBugs(p *plan.Plan, tested string) []latentBug {
 
 // latentBugDoubts checks whether run o passed only by luck. It reruns the scenario with its latent bugs (races
 // that are normally switched off) switched on. It returns a doubt (a warning for the report) about the first bug
-// that breaks a property which o did not violate. All bugs are tried together first, so that the usual case takes
-// one rerun.
+// that breaks a property which o did not violate.
 func latentBugDoubts(p *plan.Plan, o *play.Outcome, version string) []Doubt {
 	bugs := latentBugs(p, version)
+	cutShort := o.Fault != nil || o.Limit != nil
 	nothingHappens := len(p.Steps)+len(p.Twins) == 0 // Every latent bug needs some fault or action to trigger it.
-	if bugs == nil || o.Fault != nil || o.Limit != nil || nothingHappens {
+	if bugs == nil || cutShort || nothingHappens {
 		return nil
 	}
-	newlyViolated := func(assumed play.Supposed) []string {
-		assumed.Version = version
-		rerun, err := o.Supposing(assumed)
-		if err != nil || rerun.Fault != nil {
-			return nil
-		}
-		broken := rerun.Violated()
-		// With bug B42 a controller takes a connected router for offline and routes no call to it. No checker
-		// sees that, so any change of the run counts as a violation of "reachable".
-		if assumed.Bugs.Has(model.B42) && rerun.Events != o.Events && !slices.Contains(broken, "reachable") {
-			broken = append(broken, "reachable")
-		}
-		return slices.DeleteFunc(broken, func(property string) bool {
-			return o.Report.Verdict(property).Status == verdict.Violated
-		})
-	}
+
+	// Try all bugs together first. Usually they break nothing, and this one rerun is enough.
 	var all play.Supposed
-	for _, assumed := range bugs {
-		all.Bugs, all.LegacyLogin = all.Bugs|assumed.Bugs, all.LegacyLogin || assumed.LegacyLogin
+	for _, bug := range bugs {
+		all.Bugs |= bug.Bugs
+		all.LegacyLogin = all.LegacyLogin || bug.LegacyLogin
 	}
-	if len(newlyViolated(all)) == 0 { // as in most runs
+	if len(newlyViolatedWith(o, all, version)) == 0 {
 		return nil
 	}
-	for _, assumed := range bugs {
-		if properties := newlyViolated(assumed.Supposed); len(properties) > 0 {
-			why := assumed.says + ". That breaks " + strings.Join(properties, ", ")
+	for _, bug := range bugs {
+		if properties := newlyViolatedWith(o, bug.Supposed, version); len(properties) > 0 {
+			why := bug.says + ". That breaks " + strings.Join(properties, ", ")
 			return []Doubt{{Played: "without bad luck", Why: why, Breaks: properties}}
 		}
 	}
 	return nil
+}
+
+// newlyViolatedWith repeats run o as the given version of OpenZiti, with the assumed bugs switched on. It returns the
+// properties that only the rerun violates, or nil if the rerun cannot be completed.
+func newlyViolatedWith(o *play.Outcome, assumed play.Supposed, version string) []string {
+	assumed.Version = version
+	rerun, err := o.Supposing(assumed)
+	if err != nil || rerun.Fault != nil {
+		return nil
+	}
+	broken := rerun.Violated()
+	// With bug B42 a controller takes a connected router for offline and routes no call to it. No checker
+	// sees that, so any change of the run counts as a violation of "reachable".
+	runChanged := rerun.Events != o.Events
+	if assumed.Bugs.Has(model.B42) && runChanged && !slices.Contains(broken, "reachable") {
+		broken = append(broken, "reachable")
+	}
+	violatedBefore := func(property string) bool { return o.Report.Verdict(property).Status == verdict.Violated }
+	return slices.DeleteFunc(broken, violatedBefore)
 }

@@ -163,25 +163,28 @@ func (r *Report) printCaveats() {
 	}
 }
 
-// Playable removes the algorithms that cannot run the scenario from all, and remembers why for the report. A
-// single algorithm is kept, so that running it reports the error.
+// Playable returns those runs in all whose algorithm can run the scenario. It remembers for the report which were
+// skipped, and why the first of them was. A single run is always kept, so that running it reports the error.
 func (r *Report) Playable(all []play.Options) []play.Options {
 	if len(all) == 1 {
 		return all
 	}
-	var names []string
-	var why error
-	all = slices.DeleteFunc(all, func(o play.Options) bool {
+	var skipped []string
+	var firstErr error
+	playable := slices.DeleteFunc(all, func(o play.Options) bool {
 		err := r.Plan.Plays(o.Algorithm)
-		if err != nil {
-			names, why = append(names, o.Algorithm.Label()), cmp.Or(why, err)
+		if err == nil {
+			return false
 		}
-		return err != nil
+		skipped = append(skipped, o.Algorithm.Label())
+		firstErr = cmp.Or(firstErr, err)
+		return true
 	})
-	if why != nil {
-		r.skippedRuns = strings.Join(names, ", ") + ": " + strings.TrimPrefix(why.Error(), r.Plan.Name+": ")
+	if firstErr != nil {
+		reason := strings.TrimPrefix(firstErr.Error(), r.Plan.Name+": ") // The report names the scenario already.
+		r.skippedRuns = strings.Join(skipped, ", ") + ": " + reason
 	}
-	return all
+	return playable
 }
 
 // printPerRun prints remarks about the runs, each under the label head. texts returns the remarks about one run. A

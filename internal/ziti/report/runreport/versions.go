@@ -132,36 +132,43 @@ func describeRange(versions []Version, i, end int) string {
 	return first + " to " + last
 }
 
-// describeHADependence returns a suffix such as " (from 1.1.8 on only with ha.enabled)". It names the versions in
-// which exactly one of the two runs, without (Off) and with (On) the ha.enabled setting, satisfies matches. It is
-// empty if there are none.
+// describeHADependence returns a suffix such as " (from 1.1.8 on only with ha.enabled)". It names the versions in which
+// the setting ha.enabled decides whether a run satisfies matches. It is empty if there are none.
 func describeHADependence(versions []Version, matches func(run int) bool) string {
 	var parts []string
-	for i := 0; i < len(versions); i++ {
-		off, on := matches(versions[i].Off), matches(versions[i].On)
-		if off == on {
-			continue
-		}
-		end := i + 1
-		for end < len(versions) && matches(versions[end].Off) == off && matches(versions[end].On) == on {
+	for start, end := 0, 0; start < len(versions); start = end {
+		// Find the stretch versions[start:end] in which the setting has the same effect.
+		condition := haCondition(versions[start], matches)
+		end = start + 1
+		for end < len(versions) && haCondition(versions[end], matches) == condition {
 			end++
 		}
-		how := "only with ha.enabled"
-		if off {
-			how = "only without ha.enabled"
-		}
 		switch {
-		case i == 0 && end == len(versions):
-			return ", " + how
+		case condition == "": // The setting makes no difference here.
+		case start == 0 && end == len(versions): // It holds for all versions, so none needs to be named.
+			return ", " + condition
 		case end == len(versions):
-			parts = append(parts, "from "+versions[i].first()+" on "+how)
+			parts = append(parts, "from "+versions[start].first()+" on "+condition)
 		default:
-			parts = append(parts, versions[i].first()+" to "+versions[end-1].last()+" "+how)
+			parts = append(parts, versions[start].first()+" to "+versions[end-1].last()+" "+condition)
 		}
-		i = end - 1
 	}
 	if parts == nil {
 		return ""
 	}
 	return " (" + strings.Join(parts, ", ") + ")"
+}
+
+// haCondition says which of a version's two runs, with and without the setting ha.enabled, satisfies matches. It
+// returns "" if both do or neither does.
+func haCondition(v Version, matches func(run int) bool) string {
+	without, with := matches(v.Off), matches(v.On)
+	switch {
+	case with == without:
+		return ""
+	case with:
+		return "only with ha.enabled"
+	default:
+		return "only without ha.enabled"
+	}
 }
