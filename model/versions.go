@@ -50,44 +50,50 @@ func mapToRelease(upstream facts.Release, catalogue []BugInfo) Versions {
 	return versions
 }
 
-// compareBugs sets v.Extra and v.Fixed, by comparing the bugs that the real versions have, whose ids are in has, with
-// those that v.Release always has in the model.
+// compareBugs finds the bugs in which the real versions differ from the simulated release v.Release. Those that only
+// the versions have go into v.Extra, and those that only the release has into v.Fixed. The keys of has include the ids
+// of the versions' bugs.
 func (v *Versions) compareBugs(has map[string]bool, catalogue []BugInfo) {
-	inherent := v.Release.SDKBugs()
+	releaseBugs := v.Release.SDKBugs()
 	for i := range catalogue {
-		bug := catalogue[i].Bug
-		if catalogue[i].Name != "" {
-			continue // items with a name in place of a number are not tracked by version
+		row := &catalogue[i]
+		if unnumbered := row.Name != ""; unnumbered {
+			continue // Only numbered bugs are tracked by version.
 		}
-		if slices.Contains(catalogue[i].Inherent, v.Release) {
-			inherent = inherent.With(bug)
+		if slices.Contains(row.Inherent, v.Release) {
+			releaseBugs = releaseBugs.With(row.Bug)
 		}
+		inVersions, inRelease := has[row.Bug.String()], releaseBugs.Has(row.Bug)
 		switch {
-		case has[bug.String()] && !inherent.Has(bug):
-			v.Extra = v.Extra.With(bug)
-		case !has[bug.String()] && inherent.Has(bug):
-			v.Fixed = v.Fixed.With(bug)
+		case inVersions && !inRelease:
+			v.Extra = v.Extra.With(row.Bug)
+		case inRelease && !inVersions:
+			v.Fixed = v.Fixed.With(row.Bug)
 		}
 	}
 }
 
-// compareSettings sets v.HA, and adds to v.Set the settings, in the form of the flag --set, that make v.Release behave
-// like real versions with the features in has. v.Fixed must be set already.
+// compareSettings finds the settings that make the simulated release v.Release behave like the real versions, whose
+// features are the keys of has. It appends them to v.Set as name=value. It must run after compareBugs.
 func (v *Versions) compareSettings(has map[string]bool) {
+	// In some versions a router's file decides whether it runs the tunneler for high availability. Later ones always do.
 	v.HA = has["ha.enabled"]
 	if v.Release == Ziti118 && !v.HA {
 		v.Set = append(v.Set, "ha=1")
 	}
+	// These versions already have the defaults of a later release.
 	if has["raft-timeouts"] && v.Release < Ziti140Pre {
 		v.Set = append(v.Set, "raft-heartbeat=3s", "raft-election=5s", "raft-lease=3s")
 	}
 	if has["snapshot-every"] && v.Release < Ziti180 {
 		v.Set = append(v.Set, "snapshot-every=500")
 	}
-	// The fix of bug B26 is available as a setting, so it need not be reported as a difference.
+	// A setting simulates the fix of bug B26, so that bug is no difference between the versions and the release.
 	if v.Fixed.Has(B26) {
-		v.Fixed, v.Set = v.Fixed&^BugsOf(B26), append(v.Set, "leader-confirms=1")
+		v.Fixed &^= BugsOf(B26)
+		v.Set = append(v.Set, "leader-confirms=1")
 	}
+	// These versions lack raft's pre-vote, which the release has.
 	if !has["pre-vote"] && v.Release == Ziti110 {
 		v.Set = append(v.Set, "pre-vote=0")
 	}
@@ -147,17 +153,11 @@ func ForVersion(name string, userSettings ...string) (a Algorithm, note string, 
 		return Algorithm{}, "", false
 	}
 	versions := versionsContaining(wanted)
-	// Suggest the setting ha only if the user has not chosen it.
-	versions.HA = versions.HA && !hasSetting(userSettings, "ha")
 	a = versions.Algorithm()
-
 	note = describeChoice(name, versions.First, a)
-	// Leave bugs that cannot be simulated out of the note. They are reported later, where they matter.
-	versions.Extra = versions.switchableBugs()
-	if d := versions.Differences(SettingsOf(name, userSettings...)); d != "" {
+	if d := versions.differencesForNote(name, userSettings); d != "" {
 		note += " (" + d + ")"
 	}
-
 	if on := versions.switchableBugs(); on != 0 {
 		var err error
 		const noneDisabled, noneFixed = 0, 0
@@ -166,6 +166,16 @@ func ForVersion(name string, userSettings ...string) (a Algorithm, note string, 
 	}
 	a.Version = name
 	return a, note, true
+}
+
+// differencesForNote describes how the named version, which is one of v, differs from the simulated release. It omits
+// the settings that the user has chosen, and the bugs that cannot be switched on, which are reported where they matter.
+func (v Versions) differencesForNote(name string, userSettings []string) string {
+	if hasSetting(userSettings, "ha") {
+		v.HA = false // Do not suggest that setting.
+	}
+	v.Extra = v.switchableBugs()
+	return v.Differences(SettingsOf(name, userSettings...))
 }
 
 // describeChoice tells the user that the OpenZiti version name is run as the algorithm a, and why, if Gyre does not

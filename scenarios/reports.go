@@ -51,9 +51,9 @@ func Reports() []Report {
 	return list
 }
 
-// resolveVersions fills in r.In, a version that has the reported bug, and r.Mended, one with the fix, from the bug's
-// entry in package facts. They are versions of OpenZiti if the bug is in OpenZiti, and otherwise of the scenario's SDK
-// client.
+// resolveVersions fills in r.In, a version that has the reported bug, and r.Mended, one with the fix. It looks them up
+// in package facts, which knows the versions of each bug. They are versions of OpenZiti if the bug is in OpenZiti, and
+// otherwise of the scenario's SDK client.
 func (r *Report) resolveVersions() {
 	text, err := files.ReadFile("reports/" + r.Name + ".txt")
 	sim.Assert(err == nil, "embedded report: %v", err)
@@ -64,10 +64,13 @@ func (r *Report) resolveVersions() {
 		return
 	}
 	buggy, fixed := fact.Pair()
-	// The table's version column (r.Played) has two uses. If the scenario's text names the buggy version itself, the
-	// column is the version to simulate, and stays. Otherwise it replaces the buggy version from package facts.
-	if tableVersion := r.Played; tableVersion != "" && !strings.Contains(string(text), buggy[len("v"):]) {
-		buggy, fixed, r.Played = tableVersion, fact.MendedFor("ziti", tableVersion), ""
+	// The table of reports may name a version too, in r.Played. If the scenario pins nodes to the buggy version itself,
+	// that is the version to run it with. Otherwise it is the buggy version to use, as the newest does not show the bug.
+	scenarioNames := func(version string) bool { return strings.Contains(string(text), version[len("v"):]) }
+	if tableOverrides := r.Played != "" && !scenarioNames(buggy); tableOverrides {
+		buggy = r.Played
+		fixed = fact.MendedFor("ziti", buggy)
+		r.Played = ""
 	}
 	r.In, r.Mended = strings.TrimPrefix(buggy, "v"), strings.TrimPrefix(fixed, "v")
 }

@@ -13,14 +13,7 @@ type Arrival[M Canonical] struct {
 // messages on that connection are not delivered.
 func (w *World[M]) Horizon() (until Time, minRoundTrip Duration, coming []Arrival[M]) {
 	self := w.stamp.Node
-	// Find the lowest latency of the links to and from this host. Neither may exceed dialTimeout, because a dial that
-	// fails reaches the host after that time without crossing a link.
-	minIn, minOut := dialTimeout, dialTimeout
-	for id := NodeID(1); int(id) < len(w.hosts); id++ {
-		if id != self {
-			minIn, minOut = min(minIn, w.linkStateOf(id, self).Latency), min(minOut, w.linkStateOf(self, id).Latency)
-		}
-	}
+	minIn, minOut := w.lowestLatencies(self)
 
 	// Collect the messages in flight to this host. Any other pending event may lead to an input, and so limits until.
 	until = w.limit
@@ -48,6 +41,19 @@ func (w *World[M]) Horizon() (until Time, minRoundTrip Duration, coming []Arriva
 		}
 	}
 	return until, min(minIn+minOut, dialTimeout), coming
+}
+
+// lowestLatencies returns the lowest latency of the links to a host, and of those from it. Neither exceeds dialTimeout,
+// because a dial that fails reaches the host after that time without crossing a link.
+func (w *World[M]) lowestLatencies(self NodeID) (in, out Duration) {
+	in, out = dialTimeout, dialTimeout
+	for id := NodeID(1); int(id) < len(w.hosts); id++ {
+		if id != self {
+			in = min(in, w.linkStateOf(id, self).Latency)
+			out = min(out, w.linkStateOf(self, id).Latency)
+		}
+	}
+	return in, out
 }
 
 // delivers reports whether event e will deliver a message to its host, provided that the host keeps the connection

@@ -97,7 +97,7 @@ func (w *World[M]) stepNode(h *host[M], in *Input[M]) {
 // then ends the process. After Exit it also schedules the restart.
 func (w *World[M]) applyEffects(h *host[M]) {
 	numToApply := len(w.out.effects)
-	if crashArmed := h.crashAfter > 0; crashArmed {
+	if crashArmed := h.crashAfter > 0; crashArmed { // crashAfter counts from 1, so that 0 can mean no crash
 		effectsBeforeCrash := h.crashAfter - 1
 		numToApply = min(numToApply, effectsBeforeCrash)
 	}
@@ -124,16 +124,22 @@ func (w *World[M]) applyEffects(h *host[M]) {
 		w.killProcess(h)
 	case exited:
 		w.killProcess(h)
-		if staysDown := downtime < 0; staysDown {
-			return
-		}
-		h.selfRestarts = true
-		// The event has no input. Its payload only says which life of the process has ended.
-		payload := w.storePayload(Input[M]{}, h.life)
-		w.schedule(w.now.Add(downtime), evRestart, h.id, payload, outerSource(h.id))
+		w.scheduleRestart(h, downtime)
 	default:
 		w.scheduleWakeup(h) // The effects may have armed a timer.
 	}
+}
+
+// scheduleRestart starts the host's process again when downtime has passed after its exit, or never if that is
+// negative.
+func (w *World[M]) scheduleRestart(h *host[M], downtime Duration) {
+	if downtime < 0 {
+		return
+	}
+	h.selfRestarts = true
+	// The event has no input. Its payload only says which start of the process has ended.
+	payload := w.storePayload(Input[M]{}, h.life)
+	w.schedule(w.now.Add(downtime), evRestart, h.id, payload, outerSource(h.id))
 }
 
 // applyEffect carries out one action (effect) that the node on host h requested: on the network, its disk, its timers,

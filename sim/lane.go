@@ -53,12 +53,12 @@ func (w *World[M]) startTask(h *host[M], id LaneID, t task[M]) {
 	duration *= h.slowdown
 	slot := w.storePayload(Input[M]{Kind: Work, Lane: id, Msg: t.msg}, h.life)
 	e := event{at: w.now.Add(duration), cause: t.cause, root: t.root, host: h.id, payload: slot, kind: evWork, lane: id}
-	// A shuffled run reorders simultaneous events only if they have different sources. The tasks of a single worker share
-	// a source, and so keep their order. Those of several workers may finish in any order, so the number of random draws
-	// so far is mixed in, above the bits of host and lane.
+	// Simultaneous events keep their order if they have the same source, as the tasks of a single worker must. Those of
+	// several workers may finish in any order, so each task with a random duration gets a source of its own.
 	source := laneSource(h.id, id)
-	if pool.Workers != 1 {
-		source |= pool.stream.n << 16 // It differs for each task that drew a duration.
+	if concurrent := pool.Workers != 1; concurrent {
+		durationsDrawn := pool.stream.n
+		source |= durationsDrawn << 16
 	}
 	w.enqueue(&e, source)
 }

@@ -83,11 +83,7 @@ func (w *World[M]) sendDatagram(h *host[M], peer NodeID, msg M) {
 	}
 	// The caller may choose datagrams to lose; see LoseDatagrams.
 	if w.loses != nil && w.loses(h.id, peer, msg) {
-		// Recording the loss makes it the root cause (w.root) of all that follows. Undo that, because the sender's remaining
-		// effects are not caused by the loss.
-		root := w.root
-		w.recordExternal(DatagramLost, h.id, peer)
-		w.root = root
+		w.recordLostDatagram(h.id, peer)
 		return
 	}
 	copies := 1
@@ -105,9 +101,16 @@ func (w *World[M]) sendDatagram(h *host[M], peer NodeID, msg M) {
 	for range copies {
 		// The datagram is for whichever process runs on peer when it arrives (anyLife).
 		slot := w.storePayload(Input[M]{Kind: Deliver, From: h.id, Msg: msg}, anyLife)
-		// Simultaneous events with the same source keep their order. The sequence number gives each copy a source of its own,
-		// so that they may be reordered.
-		source := sourceOuter | w.seq<<16
-		w.schedule(w.now.Add(w.delay(l)), evInput, peer, slot, source)
+		// Simultaneous events keep their order only if they have the same source, and datagrams need not keep theirs.
+		uniqueSource := sourceOuter | w.seq<<16 // The low 16 bits are for host IDs.
+		w.schedule(w.now.Add(w.delay(l)), evInput, peer, slot, uniqueSource)
 	}
+}
+
+// recordLostDatagram records the loss of a datagram as an injected fault. Unlike other faults, it does not become the
+// root cause of what follows: the rest of the sender's step would have happened anyway.
+func (w *World[M]) recordLostDatagram(from, to NodeID) {
+	rootCause := w.root
+	w.recordExternal(DatagramLost, from, to)
+	w.root = rootCause
 }

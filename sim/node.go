@@ -145,13 +145,14 @@ func (o *Outbox[M]) next(kind EffectKind) *Effect[M] {
 // Send puts m into the send queue of conn. It reports false, and sends nothing, if the queue is full or
 // this end of the connection is closed.
 func (o *Outbox[M]) Send(conn ConnID, m M) bool {
-	// The room in a queue does not yet reflect this step's messages, so they are counted for the connection in use.
+	// Messages enter the queue only after the step, so those of this step must be subtracted from its room. o.sentOnConn
+	// counts them for one connection, o.conn, and is recomputed when the node turns to another.
 	if conn != o.conn {
 		o.recountSends(conn)
 	}
 	// A message that does not fit is still recorded, as Refused, for observers to see.
 	kind := Send
-	if o.rooms != nil && o.rooms.Room(conn) <= o.sentOnConn {
+	if queueFull := o.rooms != nil && o.rooms.Room(conn) <= o.sentOnConn; queueFull {
 		kind = Refused
 	} else {
 		o.sentOnConn++

@@ -153,8 +153,8 @@ func (s *Steering[M]) limitBurst(e *event) {
 }
 
 // pop returns the next event at or before limit, letting a model checker choose among simultaneous ones. Events that
-// involve no choice go first. Otherwise the callback s.choose picks one of the events that may happen next (s.moves),
-// given their hosts. Time advances only when no event is due. pop reports false if it stops at limit without an event.
+// involve no choice go first. Time advances only when no event is due. pop reports false if it stops at limit without
+// an event.
 func (s *Steering[M]) pop(limit Time) (event, bool) {
 	w := s.w
 	for {
@@ -163,18 +163,8 @@ func (s *Steering[M]) pop(limit Time) (event, bool) {
 			return s.remove(i), true
 		}
 		atLimit := limit <= w.now
-		if len(s.moves) > 0 {
-			// At the limit, offer one more choice, host 0: to return now, and leave the due events for the next call.
-			if atLimit {
-				s.hosts = append(s.hosts, 0)
-			}
-			move := s.choose(s.hosts)
-			if move < 0 { // The callback has changed the world. After an event without effect, it is asked again.
-				return s.noOpEvent(), true
-			}
-			if choseEvent := move < len(s.moves); choseEvent {
-				return s.remove(s.moves[move]), true
-			}
+		if e, chosen := s.askForMove(atLimit); chosen {
+			return e, true
 		}
 		if atLimit {
 			s.returns++ // The caller may act in between, so this count is part of the fingerprint that State returns.
@@ -186,6 +176,26 @@ func (s *Steering[M]) pop(limit Time) (event, bool) {
 			w.now = min(limit, s.events[0].at)
 		}
 	}
+}
+
+// askForMove lets the model checker pick one of the events that may happen next (s.moves), and removes it from the
+// queue. If mayDecline is set, the checker may also leave them all for later. chosen is false then, or if there are
+// none.
+func (s *Steering[M]) askForMove(mayDecline bool) (e event, chosen bool) {
+	if len(s.moves) == 0 {
+		return event{}, false
+	}
+	if mayDecline {
+		const noHost = 0 // an extra choice, which stands for no event
+		s.hosts = append(s.hosts, noHost)
+	}
+	switch move := s.choose(s.hosts); {
+	case move < 0: // The checker has changed the world instead. After an event without effect, it is asked again.
+		return s.noOpEvent(), true
+	case move < len(s.moves):
+		return s.remove(s.moves[move]), true
+	}
+	return event{}, false
 }
 
 // noOpEvent returns an event without any effect: a wake-up that has been superseded.
@@ -285,13 +295,7 @@ func (s *Steering[M]) State() uint64 {
 		c.fold(uint64(h.life)<<32 | uint64(h.crashAfter)) // which incarnation of the process runs, and any planned crash
 	}
 	w.visitConns(c)
-	// Include the allocation state of connections, which decides their future IDs.
-	for i := range w.conns {
-		c.fold(uint64(w.conns[i].id) ^ uint64(w.conns[i].ends[0].node)<<48)
-	}
-	for _, free := range w.connFree {
-		c.fold(uint64(free))
-	}
+	w.visitConnSlots(c)
 	for _, e := range s.pending() {
 		c.When("at", e.at)
 		c.fold(e.fifo)
@@ -302,4 +306,15 @@ func (s *Steering[M]) State() uint64 {
 		w.history[i].Result.Canon(c)
 	}
 	return c.sum
+}
+
+// visitConnSlots adds to the fingerprint c what decides the IDs of future connections: the ID and the dialer of the
+// latest connection in each slot, packed into one word, and the list of free slots.
+func (w *World[M]) visitConnSlots(c *Canon) {
+	for i := range w.conns {
+		c.fold(uint64(w.conns[i].id) ^ uint64(w.conns[i].ends[dialerEnd].node)<<48)
+	}
+	for _, free := range w.connFree {
+		c.fold(uint64(free))
+	}
 }

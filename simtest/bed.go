@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"gyre/harness"
 	"gyre/internal/testkit/samestate"
@@ -140,12 +139,15 @@ func (b *Bed[M]) checkName(kind, name string) {
 		ok := isLetter || isDigit || r == '.' || r == '-'
 		sim.Assert(ok, "%s %q: a name may contain only letters, digits, dots and dashes", kind, name)
 	}
-	sim.Assert(name != "" && !strings.Contains(name, "->"), "%s %q: a name must be one non-empty word", kind, name)
-	for _, h := range b.hosts {
-		sim.Assert(kind != "host" || h.name != name, "host %s already exists", name)
+	sim.Assert(name != "", "%s %q: a name must be one non-empty word", kind, name)
+	if kind == "host" {
+		for _, h := range b.hosts {
+			sim.Assert(h.name != name, "host %s already exists", name)
+		}
+		return
 	}
 	for _, o := range b.ops {
-		sim.Assert(kind == "host" || o.name != name, "operation %s already exists", name)
+		sim.Assert(o.name != name, "operation %s already exists", name)
 	}
 }
 

@@ -128,14 +128,18 @@ func (s *subject[M]) retimeWithoutAClass(p *Plan, v *violation) (retimed *Plan, 
 	if len(classes) < 2 || !v.dependsOnFaults() {
 		return nil, false
 	}
-	// Timers start afresh when a crash or a pause ends, so the run may as well begin there.
+	// A host's timers start afresh when a crash or a pause ends, much as at the start of a run. So first try to do without
+	// such a fault by letting the run begin where the fault ended.
 	for _, d := range slices.Backward(p.Steps) {
-		// All classes but the network's affect the timers of a host.
-		if class, isFault := classOf(&d); isFault && class != classNetwork {
-			faultEnd := d.At.Add(d.For)
-			if variant := p.without(class).beginningAt(faultEnd); s.failsLike(variant, v) {
-				return variant, true
-			}
+		class, isFault := classOf(&d)
+		shiftsTimers := isFault && class != classNetwork
+		if !shiftsTimers {
+			continue
+		}
+		faultEnd := d.At.Add(d.For)
+		variant := p.without(class).beginningAt(faultEnd)
+		if s.failsLike(variant, v) {
+			return variant, true
 		}
 	}
 	return s.retimeAtRandom(p, classes, v)

@@ -58,6 +58,7 @@ func (s *subject[M]) describe(p *Plan, v *violation) *Finding {
 	rerun := s.runOnce(p, options)
 	f.At, f.Event, f.Digest, f.Trace = rerun.at, rerun.events, rerun.digest, tracer.last()
 	switch repeated := rerun.last(); {
+	// A single run cannot show these two failures, so their details come from further runs.
 	case v.property == Determinism:
 		f.Text = s.describeDivergence(p)
 	case v.property == Incomplete:
@@ -66,10 +67,10 @@ func (s *subject[M]) describe(p *Plan, v *violation) *Finding {
 		f.Property, f.Text = Determinism, "the failure ("+v.property+": "+v.text+") did not reproduce"
 	default:
 		f.Rung, f.Text, f.Stack = repeated.rung, repeated.text, repeated.stack
-		// A livelock is only proven if the fingerprints are complete.
-		if rerun.looped {
-			if text := s.findIncompleteCanon(p); text != "" {
-				f.Property, f.Rung, f.Text = Incomplete, "", text
+		// A recurring state proves a livelock only if the fingerprints are complete.
+		if stateRecurred := rerun.looped; stateRecurred {
+			if omission := s.findIncompleteCanon(p); omission != "" {
+				f.Property, f.Rung, f.Text = Incomplete, "", omission
 			}
 		}
 	}

@@ -50,13 +50,18 @@ const bodyTimeout = 10 * sim.Minute
 // call to TestPrograms. If this machine cannot simulate programs, the test is skipped with the reason.
 func TestPrograms(t testing.TB, c Config, hosts string, body func(*Cluster)) {
 	t.Helper()
-	faults := c.Faults // keep nil, which enables more kinds of faults here than withDefaults would
-	c.Seeds, c.Settle, c.Budget = cmp.Or(c.Seeds, 10), cmp.Or(c.Settle, 30*sim.Second), cmp.Or(c.Budget, 50)
+	// Real programs are slower to run than the nodes of Test, so these defaults are smaller.
+	c.Seeds = cmp.Or(c.Seeds, 10)
+	c.Settle = cmp.Or(c.Settle, 30*sim.Second)
+	c.Budget = cmp.Or(c.Budget, 50)
 	if err := seedflag.Apply(&c.First, &c.Seeds); err != nil {
 		t.Fatal(err)
 	}
+	// Leave Faults nil if it is: for programs, that enables more kinds of faults than the default of Test has.
+	faults := c.Faults
 	c = c.withDefaults()
 	c.Faults = faults
+
 	// The test function runs in several processes, each of which learns its role from the environment.
 	switch role := os.Getenv(roleVariable); role {
 	case roleHost: // a simulated host, which the search starts for each plan

@@ -50,14 +50,17 @@ func (r *searchReport) record(session *failfile.Session, copies map[string]strin
 	}, variants)
 }
 
-// recordSearchFailures passes on the failures that the search found itself, and not by replaying one of the copies.
+// recordSearchFailures gives session, which saves and reports findings, the failures that the search found with plans
+// of its own. The search also replayed temporary copies of the saved findings, whose paths are the values of copies. A
+// failure of such a replay is left out here; replayOfCopy reports it.
 func (r *searchReport) recordSearchFailures(session *failfile.Session, copies map[string]string) {
 	isCopy := map[string]bool{}
 	for _, path := range copies {
 		isCopy[path] = true
 	}
 	for _, f := range r.Findings {
-		if foundBySearch := f.State.Occurred() && !isCopy[f.ShownBy]; !foundBySearch {
+		failedInReplay := isCopy[f.ShownBy] // ShownBy is the file whose scenario failed.
+		if !f.State.Occurred() || failedInReplay {
 			continue
 		}
 		wasSaved := slices.ContainsFunc(f.Files, func(path string) bool { return isCopy[path] })
@@ -65,13 +68,15 @@ func (r *searchReport) recordSearchFailures(session *failfile.Session, copies ma
 		case wasSaved:
 			// The failure may come from a variant of the saved scenario, which no seed reproduces. So give no command.
 			session.Record(f.result(), "")
-		case session.Searching():
+		case session.Searching(): // The finding is new, and the session still takes new ones.
 			session.Record(f.result(), seedflag.Command(session.Test, f.Seed))
 		}
 	}
 }
 
-// replayOfCopy looks up what happened when the search replayed the copy of a saved finding at path.
+// replayOfCopy returns the result of replaying a saved finding, without running anything: the search has already
+// replayed the temporary copy of it at path. The result is the failure if the copy still fails. Otherwise it says
+// whether passing proves a fix.
 func (r *searchReport) replayOfCopy(path string) (failfile.Scenario, error) {
 	i := slices.IndexFunc(r.Findings, func(f reportedFinding) bool { return slices.Contains(f.Files, path) })
 	if i < 0 {
@@ -81,12 +86,11 @@ func (r *searchReport) replayOfCopy(path string) (failfile.Scenario, error) {
 	if stillFails := f.ShownBy == path; stillFails {
 		return finishedReplay(f.result()), nil
 	}
-	// The copy passed. whyStale says why that does not prove a fix, and is empty if it does.
-	whyStale := f.Doubt
+	whyUnproven := f.Doubt // empty if the fix is proven
 	if f.State != finding.Fixed {
-		whyStale = cmp.Or(whyStale, "its run does not show that the failure is gone")
+		whyUnproven = cmp.Or(whyUnproven, "its run does not show that the failure is gone")
 	}
-	return finishedReplay{Doubt: func(string) string { return whyStale }}, nil
+	return finishedReplay{Doubt: func(cause string) string { return whyUnproven }}, nil
 }
 
 // result returns a finding that has occurred as the result of a run.

@@ -67,7 +67,7 @@ func (r *searchReport) search(test string, c *Config, hosts, dir string) error {
 	if err != nil {
 		return err
 	}
-	// The test host itself is immune to faults.
+	// The host named "test", which runs the test function, is immune to faults.
 	campaign := program.Campaign{Path: filepath.Join(dir, scenarioName+".txt"), Search: program.Search{
 		Base: base, First: c.First, Count: uint64(c.Seeds), Workers: runtime.NumCPU(), Budget: c.Budget,
 		Faults: c.Faults, Immune: append(c.Immune, "test"), Directives: c.Directives, Span: c.Span, Longest: c.Longest,
@@ -78,13 +78,7 @@ func (r *searchReport) search(test string, c *Config, hosts, dir string) error {
 	}
 
 	r.Totals = fmt.Sprintf("%s in %s of virtual time", cli.Plural(int(result.Seeds), "plan"), result.Virtual)
-	r.Notes = slices.Concat(result.Notes, campaign.Unjudged)
-	if answered := campaign.Answered(); answered.Calls > 0 {
-		r.Notes = append(r.Notes, answered.String())
-	}
-	for _, err := range result.FileErrors {
-		r.Notes = append(r.Notes, err.Error())
-	}
+	r.Notes = campaignNotes(&campaign, result)
 	if why := campaign.Undecided(); why != "" && searchErr == nil {
 		searchErr = errors.New("no run had a verdict: " + why)
 	}
@@ -103,6 +97,19 @@ func (r *searchReport) search(test string, c *Config, hosts, dir string) error {
 		r.Findings = append(r.Findings, reported)
 	}
 	return searchErr
+}
+
+// campaignNotes returns what the user should know about a search besides its findings: what could not be checked, how
+// many of the clients' operations were answered, and which files could not be read or saved.
+func campaignNotes(campaign *program.Campaign, result *program.Result) []string {
+	notes := slices.Concat(result.Notes, campaign.Unjudged)
+	if answered := campaign.Answered(); answered.Calls > 0 {
+		notes = append(notes, answered.String())
+	}
+	for _, err := range result.FileErrors {
+		notes = append(notes, err.Error())
+	}
+	return notes
 }
 
 // timelineOf returns the part of a scenario that is saved. The hosts and the settle time come from the test.
@@ -128,9 +135,9 @@ func describeProgramFailure(found *program.Finding, tailLines int) string {
 }
 
 // missingFromTest tells a fixed finding from one that passes only because the test has changed. It says which operation
-// or check of the saved finding the test no longer has, or returns "" if it has them all. To find out, it runs the test
-// once in a mode that only lists them. A replay cannot tell, because the test ignores an unknown operation, and
-// mentions a check only when it fails.
+// or check of the saved finding the test no longer has, or returns "" if it has them all. A replay cannot tell, because
+// the test ignores an unknown operation, and mentions a check only when it fails. So missingFromTest runs the test in
+// a mode that only lists them.
 func missingFromTest(c *Config, test, hosts, dir string, saved *program.Reproducer) string {
 	p, err := baseScenario(c, test, hosts, dir, roleInventory)
 	if err != nil {
@@ -141,33 +148,39 @@ func missingFromTest(c *Config, test, hosts, dir string, saved *program.Reproduc
 		return err.Error()
 	}
 	for _, d := range saved.Plan.Steps {
-		// A step "tell test NAME N" runs an operation of the test, whose argument N must be less than op.Below.
-		offers := func(op program.Op) bool { return op.Name == d.Word && d.Count < op.Below }
-		if d.Verb == "tell" && slices.Contains(d.Nodes, "test") && !slices.ContainsFunc(inventory.Ops, offers) {
+		// An operation of the test is written "tell test NAME N", where N must be less than its bound.
+		runsOperation := d.Verb == "tell" && slices.Contains(d.Nodes, "test")
+		fits := func(op program.Op) bool { return op.Name == d.Word && d.Count < op.Below }
+		if runsOperation && !slices.ContainsFunc(inventory.Ops, fits) {
 			return fmt.Sprintf("the test no longer has the operation %s %d", d.Word, d.Count)
 		}
 	}
+	recordsFailure := saved.Plan.Cause.Symptom != ""
+	hasFailed := func(property string) bool { return causeBegins(saved.Cause, property) }
+	if recordsFailure && !slices.ContainsFunc(propertyNames(p, inventory), hasFailed) {
+		return "the test no longer has the check that failed"
+	}
+	return ""
+}
 
-	// Collect the names of all that can fail: built-in properties, the test's checks, and the programs' assertions.
-	var properties []string
+// propertyNames returns the names of all that can fail in a test of programs: the built-in properties of its scenario
+// p, the test's checks, and the programs' assertions. inventory is the outcome of a run that lists the latter two.
+func propertyNames(p *program.Plan, inventory *program.Outcome) []string {
+	var names []string
 	for _, property := range p.Properties() {
-		properties = append(properties, property[0]) // the name, without the description
+		names = append(names, property[0]) // the name, without the description
 	}
 	// The test lists each check as an operation whose name is checkPrefix and the check's name in hexadecimal.
 	for _, op := range inventory.Ops {
 		if encoded, ok := strings.CutPrefix(op.Name, checkPrefix); ok {
 			name, _ := hex.DecodeString(encoded)
-			properties = append(properties, string(name))
+			names = append(names, string(name))
 		}
 	}
 	for _, a := range inventory.Asserts {
-		properties = append(properties, a.String())
+		names = append(names, a.String())
 	}
-	isCause := func(property string) bool { return causeBegins(saved.Cause, property) }
-	if saved.Plan.Cause.Symptom != "" && !slices.ContainsFunc(properties, isCause) {
-		return "the test no longer has the check that failed"
-	}
-	return ""
+	return names
 }
 
 // checkPrefix marks the operations by which listChecks reports checks.

@@ -145,48 +145,56 @@ type runner[M sim.Canonical] struct {
 	violated     []bool  // per Eventually: it has its verdict
 }
 
-// run starts all hosts and executes the plan, checking the invariants after every event. It then ends all faults,
-// restarts the hosts that are down, and checks liveness.
+// run starts all hosts and executes the plan, checking the invariants after every event. After the plan's last action
+// it ends all faults, and checks liveness.
 func (r *runner[M]) run() {
 	network := newLossyNetwork(r.bed, r.plan)
 	if r.recordDatagrams {
 		network.recordUntil(sim.Time(r.config.Span))
 	}
 	r.invariantErrors = make([]string, len(r.bed.always))
+	r.startAllHosts()
+
+	end := r.scheduleActions()
+	r.timeline.Add(end, func() {
+		network.endLosses()
+		everyFault := func(harness.Target) bool { return true }
+		r.timeline.End(everyFault)
+		r.startAllHosts()
+	})
+	goesOn := r.advance(end, r.checkInvariants)
+	if goesOn && len(r.bed.eventually) > 0 {
+		r.checkLiveness()
+	}
+
+	r.outcome.datagrams, r.outcome.lost, r.outcome.missed = network.sent, network.lost, network.missed()
+	for _, c := range slices.Concat(r.bed.always, r.bed.eventually) {
+		r.outcome.checks = append(r.outcome.checks, c.name)
+	}
+}
+
+// startAllHosts starts each host that is down.
+func (r *runner[M]) startAllHosts() {
 	for _, h := range r.bed.hosts {
 		r.bed.Start(h.id)
 	}
+}
 
+// scheduleActions creates the timeline, with the actions that the test has scheduled itself and those of the plan. It
+// returns the time at which the last of them ends.
+func (r *runner[M]) scheduleActions() (end sim.Time) {
 	r.timeline = harness.New(r.bed, r.bed.directives(), r.bed.hostNames())
-	end := sim.Time(0)
-	// Add the actions that the test scheduled itself, then the plan's. The variable end tracks the last of them.
 	for _, call := range r.bed.scheduled {
 		r.timeline.Add(call.at, call.do)
 		end = max(end, call.at)
 	}
 	for i := range r.plan.Steps {
-		// The lossy network has taken the losses of datagrams from the plan itself.
+		// The loss of a datagram is no timed action: lossyNetwork decides on it when the datagram is sent.
 		if d := &r.plan.Steps[i]; !isLoss(d) {
 			r.timeline.Direct(d)
 		}
 	}
-	end = max(end, r.plan.end())
-	// After the last action, end every fault and start the hosts that are down.
-	r.timeline.Add(end, func() {
-		network.endLosses()
-		r.timeline.End(func(harness.Target) bool { return true })
-		for _, h := range r.bed.hosts {
-			r.bed.Start(h.id)
-		}
-	})
-
-	if r.advance(end, r.checkInvariants) && len(r.bed.eventually) > 0 {
-		r.checkLiveness()
-	}
-	r.outcome.datagrams, r.outcome.lost, r.outcome.missed = network.sent, network.lost, network.missed()
-	for _, c := range slices.Concat(r.bed.always, r.bed.eventually) {
-		r.outcome.checks = append(r.outcome.checks, c.name)
-	}
+	return max(end, r.plan.end())
 }
 
 // maxViolations bounds the violations that one run records, in case a check keeps failing with new words.
@@ -244,25 +252,37 @@ func (r *runner[M]) checkInvariants() bool {
 // Config.Settle, and then stay true for as long again. The run ends early if its state recurs.
 func (r *runner[M]) checkLiveness() {
 	faultsEnd := r.bed.Now()
-	n := len(r.bed.eventually)
-	r.current, r.lastError, r.failures = make([]error, n), make([]error, n), make([]int, n)
-	r.violated = make([]bool, n)
 	deadline, end := faultsEnd.Add(r.config.Settle), faultsEnd.Add(2*r.config.Settle)
-	if undecided := r.runChecked(deadline); !undecided {
+	n := len(r.bed.eventually)
+	r.current, r.lastError = make([]error, n), make([]error, n)
+	r.failures, r.violated = make([]int, n), make([]bool, n)
+
+	if goesOn := r.runChecked(deadline); !goesOn {
 		return
 	}
-	for i, err := range r.current {
-		r.violated[i] = err != nil
-		remark := fmt.Sprintf(", %s after the last fault had ended", r.config.Settle)
-		if err != nil && !r.violate(r.bed.eventually[i].name, evidence.Deadline, err, remark) {
-			return
-		}
+	if goesOn := r.reportMissedDeadlines(); !goesOn {
+		return
 	}
-	r.pastDeadline = true
-	if r.runChecked(end) {
-		// The world has converged if no events are pending.
+	r.pastDeadline = true // From here on, a check that fails is a violation at once.
+	if reachedEnd := r.runChecked(end); reachedEnd {
 		r.outcome.converged = r.bed.Pending() == 0 && len(r.outcome.violations) == 0
 	}
+}
+
+// reportMissedDeadlines records a violation for each Eventually check that still fails when its time is up. It reports
+// whether the run continues.
+func (r *runner[M]) reportMissedDeadlines() bool {
+	remark := fmt.Sprintf(", %s after the last fault had ended", r.config.Settle)
+	for i, err := range r.current {
+		r.violated[i] = err != nil
+		if err == nil {
+			continue
+		}
+		if goesOn := r.violate(r.bed.eventually[i].name, evidence.Deadline, err, remark); !goesOn {
+			return false
+		}
+	}
+	return true
 }
 
 // runChecked runs the world up to a time, evaluating all checks and looking for a cycle after each event. It

@@ -104,21 +104,24 @@ func explanation(f *Finding, v *violation) failfile.Explanation {
 	return failfile.Explanation{Occurrence: occurrence(f.Plan, v), Scenario: f.Plan.String(), Details: f.String()}
 }
 
-// doubt says why this outcome of a saved plan does not prove that the finding with the given cause is fixed, or returns
-// "" if it does. A cause begins with the name of the check that failed, unless it is a panic. It is empty for a plan
-// that was written by hand.
+// doubt is called when a saved failure has not recurred in this outcome of its plan. It says why that does not prove
+// the bug fixed, or returns "" if it does. cause is the saved description of the failure. It begins with the name of
+// the check that failed, unless it is that of a panic, and is empty for a plan that was written by hand.
 func (o *outcome) doubt(cause string) string {
-	isCause := func(property string) bool { return cause == property || causeBegins(cause, property+":") }
-	namesCheck := cause != "" && !causeBegins(cause, Panic+" in ")
-	properties := slices.Concat(o.checks, []string{Determinism, Incomplete, Stuck, Limit}) // the test's, and built-in
-	switch {
-	case o.stopped:
+	if o.stopped {
 		return "the run ended early: " + o.last().symptom
-	case slices.ContainsFunc(o.violations, func(v *violation) bool { return isCause(v.property) }):
+	}
+	isSavedCheck := func(name string) bool { return cause == name || causeBegins(cause, name+":") }
+	if slices.ContainsFunc(o.violations, func(v *violation) bool { return isSavedCheck(v.property) }) {
 		return "the same check fails in another way"
-	case namesCheck && !slices.ContainsFunc(properties, isCause):
+	}
+	causeNamesCheck := cause != "" && !causeBegins(cause, Panic+" in ")
+	builtinChecks := []string{Determinism, Incomplete, Stuck, Limit}
+	checkExists := slices.ContainsFunc(slices.Concat(o.checks, builtinChecks), isSavedCheck)
+	if causeNamesCheck && !checkExists {
 		return "the test no longer has the check that failed"
-	case len(o.missed) > 0:
+	}
+	if len(o.missed) > 0 {
 		return "a directive had no effect: " + o.missed[0]
 	}
 	return ""

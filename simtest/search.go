@@ -17,36 +17,24 @@ const determinismCheckEvery = 8
 // failure is thus found with the plan of a seed if possible, which the seed alone reproduces.
 const lossBatch = 1000
 
-// search generates and runs the plan of each seed. If a run sends datagrams and their loss is enabled, it also runs
-// that plan with some of them lost, in batches after the plain plans. It calls visit with each outcome, until that
-// returns false.
+// search generates and runs the plan of each seed, and calls visit with each outcome until that returns false. If the
+// loss of datagrams is enabled, each plan that sends some is run a second time with a few of them lost. Those second
+// runs are collected, and made in batches.
 func (s *subject[M]) search(visit func(*Plan, *outcome) (more bool)) *Report {
 	if s.t != nil {
 		s.t.Helper()
 	}
 	report := &Report{Drawn: map[string]int{}}
-	var lossy []*Plan
+	var lossy []*Plan // the current batch
 	for n := range s.config.Seeds {
 		seed := s.config.First + sim.Seed(n)
-		b, v := s.buildWorld(seed)
-		if cannotBuildWorld := v != nil; cannotBuildWorld {
-			if !visit(&Plan{Seed: seed}, &outcome{violations: []*violation{v}, stopped: true}) {
-				return report
-			}
-			continue
-		}
-		p := generatePlan(s.config, b, seed)
-		options := checkOptions{
-			twice:           n%determinismCheckEvery == 0,
-			recordDatagrams: slices.Contains(s.config.Faults, loseVerb),
-		}
-		o := s.check(p, options)
-		report.addSeed(p, o, options.twice)
+		checkDeterminism := n%determinismCheckEvery == 0
+		p, o, hosts := s.runSeed(seed, checkDeterminism, report)
 		if !visit(p, o) {
 			return report
 		}
 		if len(o.datagrams) > 0 {
-			lossy = append(lossy, withLosses(p, o.datagrams, b.hostNames()))
+			lossy = append(lossy, withLosses(p, o.datagrams, hosts))
 		}
 		if len(lossy) == lossBatch {
 			if !s.searchLossy(lossy, report, visit) {
@@ -57,6 +45,19 @@ func (s *subject[M]) search(visit func(*Plan, *outcome) (more bool)) *Report {
 	}
 	s.searchLossy(lossy, report, visit)
 	return report
+}
+
+// runSeed generates the plan of a seed, runs it, and counts the run in report. It also returns the names of the hosts
+// of that seed's world. If the world cannot be built, the plan is empty and the outcome has the reason.
+func (s *subject[M]) runSeed(seed sim.Seed, checkDeterminism bool, report *Report) (*Plan, *outcome, []string) {
+	b, buildFailure := s.buildWorld(seed)
+	if buildFailure != nil {
+		return &Plan{Seed: seed}, &outcome{violations: []*violation{buildFailure}, stopped: true}, nil
+	}
+	p := generatePlan(s.config, b, seed)
+	o := s.check(p, checkOptions{twice: checkDeterminism, recordDatagrams: slices.Contains(s.config.Faults, loseVerb)})
+	report.addSeed(p, o, checkDeterminism)
+	return p, o, b.hostNames()
 }
 
 // searchLossy runs plans that lose datagrams, and reports whether the search continues. It counts each run in r and
@@ -120,13 +121,15 @@ func (s *subject[M]) check(p *Plan, options checkOptions) *outcome {
 		o.stopWith(builtinViolation(Determinism, s.describeDivergence(p)))
 		return o
 	}
-	// A livelock is proven only if the fingerprints are complete.
+	if stateRecurred := o.looped; !stateRecurred {
+		return o
+	}
+	// Verifying the fingerprints costs another run. Do it if a livelock rests on them, or thorough checks were asked for.
 	isLivelock := func(v *violation) bool { return v.rung == evidence.Lasso.String() }
-	verifyFingerprints := options.twice || slices.ContainsFunc(o.violations, isLivelock)
-	if o.looped && verifyFingerprints {
-		if text := s.findIncompleteCanon(p); text != "" {
-			o.violations = slices.DeleteFunc(o.violations, isLivelock)
-			o.stopWith(builtinViolation(Incomplete, text))
+	if options.twice || slices.ContainsFunc(o.violations, isLivelock) {
+		if omission := s.findIncompleteCanon(p); omission != "" {
+			o.violations = slices.DeleteFunc(o.violations, isLivelock) // They are not proven.
+			o.stopWith(builtinViolation(Incomplete, omission))
 		}
 	}
 	return o

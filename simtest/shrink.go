@@ -10,6 +10,7 @@ import (
 // printed and parsed again, so the result is valid for Replay. It also returns the number of runs.
 func shrinkPlan[M sim.Canonical](p *Plan, b *Bed[M], budget int, fails func(p *Plan) bool) (*Plan, int) {
 	runs := 0
+	// Each pass of s changes a copy of s.Best, the smallest failing plan so far, and keeps the copy if it fails too.
 	s := harness.Search[*Plan]{
 		Best: p, Clone: (*Plan).clone, Over: func() bool { return runs >= budget },
 		Steps: func(p *Plan) *[]harness.Directive { return &p.Steps },
@@ -22,14 +23,17 @@ func shrinkPlan[M sim.Canonical](p *Plan, b *Bed[M], budget int, fails func(p *P
 			return again, fails(again)
 		},
 	}
-	for before := ""; before != s.Best.String() && !s.Over(); {
-		before = s.Best.String()
+	for !s.Over() {
+		before := s.Best.String()
 		s.DropSteps()
 		s.Try(func(p *Plan) { p.Jitter = 0 })
 		s.Try(func(p *Plan) { p.Shuffle = false })
 		tryOneDirection(&s)
-		s.Numbers(harness.Shortest)
-		s.Times(nil)
+		s.Numbers(harness.Shortest) // lowers counts and shortens durations
+		s.Times(nil)                // closes the gaps between directives
+		if s.Best.String() == before {
+			break
+		}
 	}
 	return s.Best, runs
 }

@@ -92,44 +92,52 @@ func (l *replica) maybeCampaign() bool {
 	if l.IsLeader() || l.now < l.electionDeadline {
 		return false
 	}
-	l.replayTicks()
+	l.replayTicks() // A follower's engine does not tick, so tell it how much time has passed.
 	l.resetElectionTimeout()
 	_ = l.engine.Campaign()
-	if l.engine.BasicStatus().RaftState == raft.StateFollower {
-		// This member is not a voter, or has to apply a membership change first. It remains a follower, and forgets its
-		// leader, as runFollower in hashicorp/raft 1.7.3 does in any case.
-		_ = l.engine.ForgetLeader()
-		l.randomizeJitter()
-		l.resetHeartbeatTimeout()
-		if !l.isVoter(uint64(l.self)) {
-			l.electionDeadline = sim.Never // until it hears from a leader
-		}
+	if refused := l.engine.BasicStatus().RaftState == raft.StateFollower; refused {
+		l.waitAsFollower()
 	}
 	return true
 }
 
-// tickLeader is the periodic work of a leader: it steps down if no quorum has answered within the lease, sends
-// heartbeats, and repeats lost snapshots. As an optimization, a leader with nothing to replicate is "idle": it resends
-// cached heartbeats without calling the raft engine, and must call leaveIdle before it uses the engine again.
-func (l *replica) tickLeader() {
-	if !l.IsLeader() {
-		return
+// waitAsFollower handles a member that has missed its leader but may not stand for election, because it is no voter or
+// has to apply a membership change first. It forgets the leader, as runFollower in hashicorp/raft 1.7.3 does. A voter
+// tries again after another timeout, and any other member waits until it hears from a leader.
+func (l *replica) waitAsFollower() {
+	_ = l.engine.ForgetLeader()
+	l.randomizeJitter()
+	l.resetHeartbeatTimeout()
+	if !l.isVoter(uint64(l.self)) {
+		l.electionDeadline = sim.Never
 	}
-	if l.leaseExpired() {
-		// The library checks the quorum only once per lease, so it might notice too late.
+}
+
+// tickLeader is the periodic work of a leader: it steps down if no quorum has answered within the lease, and otherwise
+// sends heartbeats. To save time, a leader with nothing to replicate is "idle": it resends cached heartbeats without
+// calling the raft engine. leaveIdle brings the engine up to date, and so precedes each use of it.
+func (l *replica) tickLeader() {
+	// The engine checks the quorum only once per lease, so it might notice too late.
+	if l.IsLeader() && l.leaseExpired() {
 		l.leaveIdle()
 		l.forceStepDown()
 		l.drainReady()
 	}
 	if !l.IsLeader() {
-		return // do not call Tick: for a follower it reads the library's global random timeout
+		return // A follower's engine must not tick: it would read the library's global random timeout.
 	}
 	if handledWhileIdle := l.idleTick(); handledWhileIdle {
 		return
 	}
 	l.leaveIdle()
+	l.tickEngine()
+}
+
+// tickEngine gives a leader's tick to the raft engine, which sends heartbeats, and repeats lost snapshots. If the
+// member still leads afterwards, it schedules the next tick.
+func (l *replica) tickEngine() {
 	l.idle.heartbeats = l.idle.heartbeats[:0] // The heartbeats of this tick replace the cached ones.
-	l.ticks = (l.ticks + 1) % l.leaseTicks()
+	l.ticks = (l.ticks + 1) % l.leaseTicks()  // the position within the current lease period
 	l.retrySnapshots()
 	l.engine.Tick()
 	l.drainReady()

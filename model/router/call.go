@@ -26,22 +26,31 @@ type binder interface {
 // answer or a timeout.
 func (r *Router) handleRoute(ch *channel, m *model.Msg) {
 	answer := model.Msg{Kind: model.RouteReply, Req: m.Req, Term: m.Term, Code: model.NotFound}
-	matchTerm := func(id model.TermID, _ hosting.Key, state model.State) {
-		if id == m.Term && state != model.Deleting {
-			answer.Code = model.OK
-		}
+	if !r.hasLiveTerminator(m.Term) {
+		r.transmit(ch, answer)
+		return
 	}
-	r.registry.Entries(matchTerm)
-	if r.edge.registry != nil {
-		r.edge.registry.Entries(matchTerm)
-	}
+	answer.Code = model.OK
 	// Only the registry of SDK terminators knows the connection to the hosting application.
-	binds, ok := r.edge.registry.(binder)
-	if ok && m.Term.SDK() && answer.Code == model.OK {
+	if binds, ok := r.edge.registry.(binder); ok && m.Term.SDK() {
 		r.edge.dialSDK(binds.BindOf(m.Term), ch.ctrl, answer)
 		return
 	}
 	r.transmit(ch, answer)
+}
+
+// hasLiveTerminator reports whether the router, or an SDK through it, hosts a terminator that is not being deleted.
+func (r *Router) hasLiveTerminator(term model.TermID) (found bool) {
+	visit := func(id model.TermID, _ hosting.Key, state model.State) {
+		if id == term && state != model.Deleting {
+			found = true
+		}
+	}
+	r.registry.Entries(visit)
+	if r.edge.registry != nil {
+		r.edge.registry.Entries(visit)
+	}
+	return found
 }
 
 // dialSDK forwards a client's dial to the application behind a bind. finishDials later sends answer to ctrl.

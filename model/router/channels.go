@@ -133,41 +133,52 @@ func (r *Router) dropChannel(ch *channel, wasConnected, notify bool) {
 	}
 }
 
-// handleHello completes the handshake on a new connection to a controller. For a channel that is already
-// registered this is a reconnect, which flushes the backlog. Otherwise it registers the channel. In both cases it
-// starts heartbeats and notifies the registries.
+// handleHello completes the handshake on a new connection to a controller, and starts what waits for a connection.
 func (r *Router) handleHello(ch *channel) {
 	r.out.Disarm(ch.dialTimer())
 	ch.phase = phaseReady
 	ch.redial.succeeded(r.params)
 	ch.connectCount++
-	r.noteChannel(ch, true)
-	if ch.registered {
-		r.flushBacklog(ch)
-		r.scheduleHeartbeatCheck(ch)
-		if r.has(bugNoReconnectEvent) {
-			r.model.scheduleSubscriptionCheck() // With the bug there is no event, and only this periodic check notices.
-		} else {
-			r.notifyChannelEvent(hosting.Reconnected, ch.ctrl)
-		}
-		// In some releases, handling the reconnect blocks the goroutine that reads from the channel.
-		r.pauseReading(ch)
+	const up = true
+	r.noteChannel(ch, up) // for observers
+	if connectedBefore := ch.registered; connectedBefore {
+		r.resumeChannel(ch)
 	} else {
-		r.register(ch)
-		ch.heartbeat.begin(r.now)
-		r.scheduleHeartbeatCheck(ch)
-		r.notifyChannelAdded(ch)
-		// Some releases report a first connection as a reconnect as well.
-		if r.profile.reportsFirstTwice {
-			r.notifyChannelEvent(hosting.Reconnected, ch.ctrl)
-		}
+		r.openChannel(ch)
 	}
-	// In this release the router tells every controller how far its data model is, to get the missing changes.
+	// In some releases the router tells every controller how far its data model is, to get the missing changes.
 	if r.profile.tellsIndex {
 		r.transmit(ch, model.Msg{Kind: model.Subscribe, Index: r.model.index})
 	}
-	r.edge.notifyReconnect(ch)
-	r.maybeStartTunneler()
+	r.edge.notifyReconnect(ch) // the part of the router that serves SDKs
+	r.maybeStartTunneler()     // the part that hosts services itself
+}
+
+// openChannel puts a channel into use after its first connection to a controller: it registers the channel, starts the
+// heartbeats, and tells the hosting registry.
+func (r *Router) openChannel(ch *channel) {
+	r.register(ch)
+	ch.heartbeat.begin(r.now)
+	r.scheduleHeartbeatCheck(ch)
+	r.notifyChannelAdded(ch)
+	// Some releases report a first connection as a reconnect as well.
+	if r.profile.reportsFirstTwice {
+		r.notifyChannelEvent(hosting.Reconnected, ch.ctrl)
+	}
+}
+
+// resumeChannel puts a channel back into use after a reconnect: it sends the messages that have waited, resumes the
+// heartbeats, and tells the hosting registry.
+func (r *Router) resumeChannel(ch *channel) {
+	r.flushBacklog(ch)
+	r.scheduleHeartbeatCheck(ch)
+	if r.has(bugNoReconnectEvent) {
+		r.model.scheduleSubscriptionCheck() // With the bug there is no event, and only this periodic check notices.
+	} else {
+		r.notifyChannelEvent(hosting.Reconnected, ch.ctrl)
+	}
+	// In some releases, handling the reconnect blocks the goroutine that reads from the channel.
+	r.pauseReading(ch)
 }
 
 // notifyChannelAdded tells the hosting registry of a new channel to a controller.

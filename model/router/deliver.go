@@ -7,20 +7,22 @@ import (
 	"gyre/sim"
 )
 
-// handleMessage receives a message from a controller, and drops it if its connection is not the current one. On a new
-// connection, it drops everything before the controller's first list of controllers, which completes the handshake.
-// While the goroutine that reads from the channel is blocked, messages are queued instead of dispatched.
+// handleMessage receives a message from a controller. It dispatches the message, or queues it while the goroutine that
+// reads from the channel is blocked. A message from an earlier connection is dropped.
 func (r *Router) handleMessage(in *sim.Input[model.Msg]) {
 	ch := r.channelTo(in.From)
 	if in.Conn == 0 || ch.conn != in.Conn {
 		return
 	}
+	// The controller's first list of controllers completes the handshake, and is then handled like any later one.
+	// Messages before it are dropped.
 	if ch.phase == phaseHandshake {
 		if in.Msg.Kind != model.CtrlAddresses {
 			return
 		}
-		ctrlGossips := in.Msg.Aux != 0
-		ch.gossips, ch.gossipReady = r.gossip != nil && ctrlGossips, false
+		routerGossips, ctrlGossips := r.gossip != nil, in.Msg.Aux != 0
+		ch.gossips = routerGossips && ctrlGossips
+		ch.gossipReady = false // Gossip has a handshake of its own.
 		r.handleHello(ch)
 	}
 	// Some releases block the reader for a while after a reconnect.

@@ -50,9 +50,8 @@ func (d *redialPolicy) delayAfterFailure(r *Router, ch *channel) sim.Duration {
 }
 
 // reconnectDelay returns how long to wait before redialing a controller after its connection was lost. Old releases
-// redial at once. Releases with grouped channels (several connections per channel) keep GroupRedialMin between dials,
-// and add an exponential backoff after failures. For those, it also notes in d.lastDialAt when the gap lets this dial
-// go.
+// redial at once. Releases with grouped channels (several connections per channel) keep a minimum gap between dials,
+// and add an exponential backoff after failures.
 func (d *redialPolicy) reconnectDelay(r *Router, ch *channel) sim.Duration {
 	if !r.profile.groupsChannels {
 		return 0
@@ -60,12 +59,13 @@ func (d *redialPolicy) reconnectDelay(r *Router, ch *channel) sim.Duration {
 	minGap := r.params.GroupRedialMin
 	untilGapEnds := d.lastDialAt.Add(minGap).Sub(r.now)
 	wait := min(max(0, untilGapEnds), minGap)
-	d.lastDialAt = r.now.Add(wait)
-	if d.failures > 0 {
-		const maxDoublings = 20 // keeps the shift from overflowing
-		wait += min(minGap<<min(d.failures, maxDoublings), r.params.GroupRedialMax)
+	d.lastDialAt = r.now.Add(wait) // The next gap counts from the end of this one, without the backoff.
+	if d.failures == 0 {
+		return wait
 	}
-	return wait
+	const maxDoublings = 20 // keeps the shift from overflowing
+	backoff := min(minGap<<min(d.failures, maxDoublings), r.params.GroupRedialMax)
+	return wait + backoff
 }
 
 // canon writes the policy to the state fingerprint. The latest dial matters only while it holds up the next.

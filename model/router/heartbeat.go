@@ -74,8 +74,8 @@ func (r *Router) unresponsiveAt(ch *channel, t sim.Time) bool {
 // awaitsReply reports whether the latest heartbeat is unanswered.
 func (b *heartbeat) awaitsReply() bool { return b.lastSent != longAgo && b.lastAnswered < b.lastSent }
 
-// scheduleHeartbeatCheck arms a channel's timer for the next periodic check that can have an effect: change the
-// responsiveness, send a heartbeat, or close a silent channel. The checks in between are not simulated.
+// scheduleHeartbeatCheck arms a channel's timer for the next periodic check of its heartbeats. To save time, checks
+// that can have no effect are not simulated.
 func (r *Router) scheduleHeartbeatCheck(ch *channel) {
 	if !r.sendsHeartbeats() || !ch.registered {
 		return
@@ -84,21 +84,7 @@ func (r *Router) scheduleHeartbeatCheck(ch *channel) {
 	if state.nextCheck == r.now {
 		return // that check is still to come, and schedules the next
 	}
-	next := r.checkAfter(ch, r.now)
-	// If the very next check would not change the responsiveness, skip to the earliest of: a heartbeat is due, a reply
-	// is overdue, or the channel has been silent long enough to close.
-	if r.unresponsiveAt(ch, next) == state.unresponsive {
-		next = sim.Never
-		if ch.connected() {
-			next = r.checkAfter(ch, max(r.now, state.lastSent.Add(r.params.HeartbeatEvery)))
-		}
-		if state.awaitsReply() && !state.unresponsive {
-			next = min(next, r.checkAfter(ch, max(r.now, state.lastSent.Add(r.params.Unresponsive))))
-		}
-		if r.profile.closesSilent {
-			next = min(next, r.checkAfter(ch, max(r.now, state.lastAnswered.Add(r.params.CloseSilent))))
-		}
-	}
+	next := r.nextEffectiveCheck(ch)
 	if next == sim.Never {
 		state.nextCheck = longAgo // No check is scheduled.
 		r.out.Disarm(ch.heartbeatTimer())
@@ -106,6 +92,30 @@ func (r *Router) scheduleHeartbeatCheck(ch *channel) {
 	}
 	state.nextCheck = next
 	r.armAt(ch.heartbeatTimer(), next)
+}
+
+// nextEffectiveCheck returns the time of the channel's first periodic check that can have an effect: change whether the
+// controller counts as responsive, send a heartbeat, or close a silent channel. It returns Never if there is none.
+func (r *Router) nextEffectiveCheck(ch *channel) sim.Time {
+	state := &ch.heartbeat
+	if upcoming := r.checkAfter(ch, r.now); r.unresponsiveAt(ch, upcoming) != state.unresponsive {
+		return upcoming
+	}
+	firstCheckAfter := func(t sim.Time) sim.Time { return r.checkAfter(ch, max(r.now, t)) }
+	next := sim.Never
+	if ch.connected() {
+		heartbeatDue := state.lastSent.Add(r.params.HeartbeatEvery)
+		next = firstCheckAfter(heartbeatDue)
+	}
+	if state.awaitsReply() && !state.unresponsive {
+		replyOverdue := state.lastSent.Add(r.params.Unresponsive)
+		next = min(next, firstCheckAfter(replyOverdue))
+	}
+	if r.profile.closesSilent {
+		silentTooLong := state.lastAnswered.Add(r.params.CloseSilent)
+		next = min(next, firstCheckAfter(silentTooLong))
+	}
+	return next
 }
 
 // runHeartbeatCheck performs a channel's periodic check. It updates whether the controller counts as responsive,

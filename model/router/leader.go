@@ -8,17 +8,17 @@ import (
 	"gyre/sim"
 )
 
-// handleControllerList handles a controller's list of the cluster's members. If the list is newer than the last
-// one, the router connects to new members and drops those that are missing, even if a follower sent it. If the
-// sender says that it leads, the router may also take it as the leader (router/handler_ctrl,
-// update_ctrl_addresses.go).
+// handleControllerList handles a controller's list of the cluster's members (router/handler_ctrl,
+// update_ctrl_addresses.go). If the list is newer than the last one, the router connects to new members and drops those
+// that are missing, even if a follower sent it. If the sender says that it leads, the router may take it as the leader.
 //
 // The model omits that at HEAD a router also asks the leader for its list every 30 s, because a leader sends it to
 // every connected router anyway.
 func (r *Router) handleControllerList(from sim.NodeID, m *model.Msg) {
 	fromLeader, version := m.Flags&model.IsLeader != 0, m.Index
 	newer := r.listVersion == 0 || r.listVersion < version
-	acceptsAnyAge := fromLeader && !r.profile.tracksLeader // as in releases that do not track the leader
+	// A release that does not track the leader takes a leader's list however old it is.
+	acceptsAnyAge := fromLeader && !r.profile.tracksLeader
 	if newer || acceptsAnyAge {
 		list, _ := m.Body.(*model.NodeList)
 		if list == nil || len(list.Nodes) == 0 {
@@ -28,16 +28,25 @@ func (r *Router) handleControllerList(from sim.NodeID, m *model.Msg) {
 		r.setControllers(list.Nodes)
 		r.listVersion = version
 	}
-	// A leader's list must not be older than the last one. From ziti-1.4.0-pre to ziti-1.8.0 (leaderByNewList) it must
-	// be newer, so the router ignores a leader whose list comes after the same list from a follower (ec57c80ff,
-	// v1.8.0-pre3).
-	recentEnough := newer || r.listVersion == version && !r.profile.leaderByNewList
-	// A follower that has restarted after a snapshot sends a higher index than the leader does, although the members
-	// are the same (loadServers in controller/raft/fsm.go). The router then ignores the leader, unless an optional fix
-	// (S46) is on.
-	if fromLeader && (recentEnough || r.leader != from && r.applies(fixBelieveLeader)) {
+	if fromLeader && r.believesLeaderClaim(from, version, newer) {
 		r.updateLeader(from)
 	}
+}
+
+// believesLeaderClaim reports whether the router believes a controller that says it leads, in a list of members with
+// the given version. newer says whether that list was newer than the router's last one.
+func (r *Router) believesLeaderClaim(claimant sim.NodeID, version uint64, newer bool) bool {
+	if newer {
+		return true
+	}
+	// An equally new list will do, except from ziti-1.4.0-pre to ziti-1.8.0 (ec57c80ff, v1.8.0-pre3). Those ignore a
+	// leader whose list comes after the same list from a follower.
+	if r.listVersion == version && !r.profile.leaderByNewList {
+		return true
+	}
+	// Even the true leader's list can look old: a follower that has restarted after a snapshot sends a higher version for
+	// the same members (loadServers in controller/raft/fsm.go). Only an optional fix (S46) believes the leader then.
+	return r.leader != claimant && r.applies(fixBelieveLeader)
 }
 
 // setControllers drops the controllers that are not listed, and connects to those that are, unless the operator has

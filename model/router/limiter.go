@@ -91,9 +91,8 @@ func (r *Router) Load(report func(what string, n int64)) {
 	report("policies as of log index", int64(r.model.index))
 }
 
-// Success frees the slot of a request that has succeeded. Every tenth success may grow the window, the number of
-// requests allowed in flight. The limiter of older releases (backsOffByPosition) grows it by 1. The current one grows
-// it by 2%, if more than 90% of recent requests succeeded.
+// Success frees the slot of a request that has succeeded, records the success, and may grow the window, the number of
+// requests allowed in flight.
 func (l *limiter) Success(slot hosting.Slot) {
 	held, ok := l.release(slot)
 	if !ok {
@@ -108,14 +107,19 @@ func (l *limiter) Success(slot hosting.Slot) {
 		return
 	}
 	// An optional fix opens the window fully if it has held back successful requests for a while.
-	if l.reopenIfSaturated(held) {
+	if reopened := l.reopenIfSaturated(held); reopened {
 		return
 	}
 	l.successes++
-	if l.successes%adjustEvery != 0 {
-		return
+	if l.successes%adjustEvery == 0 {
+		l.growWindow()
 	}
-	if l.r.profile.backsOffByPosition {
+}
+
+// growWindow allows more requests in flight. The limiter of older releases allows one more. The current one allows 2%
+// more, and at least one, if more than 90% of recent requests succeeded.
+func (l *limiter) growWindow() {
+	if isOldLimiter := l.r.profile.backsOffByPosition; isOldLimiter {
 		l.resize(l.window + 1)
 		return
 	}

@@ -18,29 +18,34 @@ type saturation struct {
 	first, last sim.Time // of the successes
 }
 
-// reopenIfSaturated lifts the limit on concurrent requests (the window) if it has long been the only bottleneck, and
-// reports whether it did. It is called for each successful request, with the slot that the request held. The window
-// opens fully after an unbroken series of successes that fill it has lasted for reopenAfter. OpenZiti does not do this:
-// only Gyre's reference algorithm and an optional fix do.
+// reopenIfSaturated raises the limit on concurrent requests (the window) to its maximum if requests have kept filling
+// it, and succeeding, for reopenAfter. It is called with the slot of each successful request, and reports whether it
+// raised the limit. OpenZiti does not do this: only Gyre's reference algorithm and an optional fix do.
 func (l *limiter) reopenIfSaturated(held heldSlot) bool {
-	const promptly = 1 * sim.Second
-	cfg, now, series := l.r.cfg, l.r.now, &l.saturation
-	wasFull := held.position >= l.window-1 // position is the number of slots in use once this one was taken
-	// The series goes on if this request took one of the last slots, soon after the previous success.
-	continues := wasFull && series.ongoing && held.at.Sub(series.last) <= promptly
-	if !continues {
-		*series = saturation{ongoing: wasFull, first: now}
-	}
-	series.last = now
-	if now.Sub(series.first) < reopenAfter {
+	l.trackSaturation(held)
+	if l.r.now.Sub(l.saturation.first) < reopenAfter {
 		return false
 	}
-	if cfg.Release != model.Reference && !l.r.applies(fixReopenWindow) {
-		return false // Without the fix, OpenZiti does not reopen the window.
+	mayReopen := l.r.cfg.Release == model.Reference || l.r.applies(fixReopenWindow)
+	if !mayReopen {
+		return false
 	}
-	*series = saturation{}
+	l.saturation = saturation{}
 	l.resize(l.max)
 	return true
+}
+
+// trackSaturation adds a successful request to the current series of those that fill the window, or starts a new
+// series. The series goes on if the request took one of the last two slots, soon after the previous success.
+func (l *limiter) trackSaturation(held heldSlot) {
+	const maxGap = 1 * sim.Second
+	series := &l.saturation
+	wasFull := held.position >= l.window-1 // position is the number of slots in use once this one was taken
+	continues := wasFull && series.ongoing && held.at.Sub(series.last) <= maxGap
+	if !continues {
+		*series = saturation{ongoing: wasFull, first: l.r.now}
+	}
+	series.last = l.r.now
 }
 
 // reopenForNewLeader opens the window of the reference fully. The refusals that have shrunk it came from another

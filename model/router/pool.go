@@ -93,8 +93,8 @@ func (p *pool) retireIdle() {
 	p.idleSince = append(p.idleSince[:0], p.idleSince[n:]...)
 }
 
-// Canon writes the pool's workers and queue to the state fingerprint. A worker that has been idle for long enough
-// counts as gone.
+// Canon writes the pool's workers and queue to the fingerprint by which the simulator detects that a state recurs. A
+// worker exits after being idle for poolIdle, so such workers are left out even if the pool still lists them.
 func (p *pool) Canon(c *sim.Canon) {
 	c.Int("busy", p.busy)
 	numIdle := int64(0)
@@ -104,7 +104,8 @@ func (p *pool) Canon(c *sim.Canon) {
 		}
 	}
 	c.Int("idle", numIdle)
-	for _, since := range p.idleSince[int64(len(p.idleSince))-numIdle:] {
+	numExited := int64(len(p.idleSince)) - numIdle
+	for _, since := range p.idleSince[numExited:] { // The list is sorted, longest idle first.
 		c.When("", since)
 	}
 	c.Int("queue", p.waiting())

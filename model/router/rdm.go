@@ -28,27 +28,33 @@ type dataModel struct {
 	ignoresServices bool // B35
 }
 
-// applyFullState replaces the data model by a full copy from a controller, even if that is older, and updates the
-// hosted services. It ignores a copy from outside the current subscription. So does a router that has no data model
-// because it polls for its services, and one whose model has deadlocked.
+// applyFullState handles a controller's full copy of the data model, which lists the services that the router should
+// host. It ignores a copy from outside the current subscription. A router that polls for its services ignores every
+// copy, and so does one whose model has deadlocked.
 func (d *dataModel) applyFullState(from sim.NodeID, m *model.Msg) {
-	r := d.r
 	list, ok := m.Body.(*model.DesiredList)
-	takesUpdates := !r.profile.pollsServices && !d.deadlocked
+	takesUpdates := !d.r.profile.pollsServices && !d.deadlocked
 	if !ok || !takesUpdates || !d.accepts(from, m) {
 		return
 	}
+	if d.loaded && d.r.has(bugModelSwapDeadlocks) {
+		d.deadlocked = true // With this bug, the replacement and a reader of the model wait for each other forever.
+		return
+	}
 	modelVersion, identityVersion := m.Index, m.Aux
+	d.replaceModel(list.Wanted, modelVersion, identityVersion)
+}
+
+// replaceModel replaces the data model by a full copy, even if that is older, and updates the hosted services.
+// identityVersion is the version of the model in which the router's own identity last changed.
+func (d *dataModel) replaceModel(services []model.Wanted, modelVersion, identityVersion uint64) {
+	r := d.r
 	// Some releases detect a change by the version alone. To them, everything in a full copy is as new as the copy.
 	if r.profile.comparesIndex {
 		identityVersion = max(identityVersion, modelVersion)
 	}
-	if d.loaded && r.has(bugModelSwapDeadlocks) {
-		d.deadlocked = true // With this bug, the replacement and a reader of the model wait for each other forever.
-		return
-	}
-	// The copy is older than the router's model, so the version numbers that the router remembers may be too high. Forget
-	// those of the list of controllers and of the leader, so that the next announcements are accepted.
+	// If the model goes back in time, the versions of the list of controllers and of the leader may be too high as well.
+	// Forget them, so that the next announcements are accepted.
 	if modelVersion < d.index && r.profile.tracksLeader {
 		r.listVersion, r.leaderVersion = 0, 0
 	}
@@ -57,7 +63,7 @@ func (d *dataModel) applyFullState(from sim.NodeID, m *model.Msg) {
 	identityChanged := identityVersion > d.identityIndex
 	d.loaded = true
 	d.index, d.identityIndex = modelVersion, identityVersion
-	d.services = sortedServices(list.Wanted)
+	d.services = sortedServices(services)
 	if d.ignoresServices { // With the modelled bug B35, the router does not track its services.
 		d.services = nil
 	}
@@ -133,29 +139,32 @@ func serviceOfChange(m *model.Msg) model.Wanted {
 	return w
 }
 
-// syncTunneler updates the hosted services after the data model's list has changed from oldServices to d.services:
-// it closes the services that are gone, restarts those that have changed, and adds the new ones. For the first
-// data model, or after a change of the router's identity, it begins by closing everything and adding all of
-// d.services. It does nothing until the tunneler, which hosts the services, has started.
+// syncTunneler makes the tunneler, the part of the router that hosts services, follow a change of the data model's list
+// from oldServices to d.services. It does nothing until the tunneler has started.
 func (d *dataModel) syncTunneler(oldServices []model.Wanted, isFirstModel, identityChanged bool) {
 	r := d.r
 	if !r.tunnelerStarted {
 		return
 	}
 	r.noteDesiredChanges(d.services) // for the checker
-	if isFirstModel || identityChanged {
+	if startAfresh := isFirstModel || identityChanged; startAfresh {
 		r.removeAllServices()
 		r.addServices(d.services)
 	}
-	if isFirstModel {
-		return
+	// After a change of identity both steps run, so a new service is then hosted twice.
+	if !isFirstModel {
+		d.hostDifferences(oldServices)
 	}
+}
 
-	// The comparison also runs after a change of identity, so a new service is then hosted a second time. Both lists are
-	// sorted, so a cursor finds each service without searching from the start.
-	lookup := cursor{list: d.services}
+// hostDifferences compares oldServices with d.services. It closes the services that are gone, restarts those that have
+// changed, and adds the new ones. Both lists are sorted, so a cursor finds each service without a search from the
+// start.
+func (d *dataModel) hostDifferences(oldServices []model.Wanted) {
+	r := d.r
+	current := cursor{list: d.services}
 	for _, oldSvc := range oldServices {
-		svc, ok := lookup.find(oldSvc.Service)
+		svc, ok := current.find(oldSvc.Service)
 		if !ok {
 			r.removeService(oldSvc.Service)
 		} else if d.serviceChanged(oldSvc, svc) {
@@ -163,10 +172,10 @@ func (d *dataModel) syncTunneler(oldServices []model.Wanted, isFirstModel, ident
 			r.addService(svc)
 		}
 	}
-	lookup = cursor{list: oldServices}
-	for _, w := range d.services {
-		if _, ok := lookup.find(w.Service); !ok {
-			r.addService(w)
+	old := cursor{list: oldServices}
+	for _, svc := range d.services {
+		if _, ok := old.find(svc.Service); !ok {
+			r.addService(svc)
 		}
 	}
 }

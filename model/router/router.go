@@ -205,11 +205,12 @@ func (r *Router) handleTimer(timer sim.TimerID) {
 	switch {
 	case timer >= r.registryBase():
 		r.expireRegistry(timer)
-		r.resumePausedChannels()
+		r.resumePausedChannels() // The timer may have ended a sleep of the registry, which blocks a channel's reader.
 	case timer >= r.gossipBase():
 		r.expireGossip(timer)
 	case timer >= timerChannels:
-		ch := &r.channels[(timer-timerChannels)/2]
+		const timersPerChannel = 2 // one for heartbeats and one for dialing
+		ch := &r.channels[(timer-timerChannels)/timersPerChannel]
 		if timer == ch.heartbeatTimer() {
 			r.runHeartbeatCheck(ch)
 		} else {
@@ -234,19 +235,24 @@ func (r *Router) handleTimer(timer sim.TimerID) {
 func (r *Router) runTask(in *sim.Input[model.Msg]) {
 	switch in.Lane {
 	case laneEvents:
-		// The task is an event about a connection to a controller, whose kind is in Code. reconnectNotice is for the registry
-		// of terminators that SDKs host, and all other kinds are for that of the router's own.
-		if in.Msg.Code == reconnectNotice {
-			if !r.onlyGossips() { // with gossip alone, nothing has to be created again
-				r.edge.registry.Reconnected()
-			}
-			return
-		}
-		r.registry.CtrlEvent(hosting.Event(in.Msg.Code), in.Msg.Peer)
+		r.deliverChannelEvent(in.Msg.Code, in.Msg.Peer)
 	case laneTasks:
 		r.registry.Task(in.Msg)
 	case laneValidation:
 		r.handleValidation(&in.Msg)
+	}
+}
+
+// deliverChannelEvent passes an event of the connection to a controller to one of the router's two registries of
+// terminators. The event reconnectNotice is for the terminators of SDKs, and all others are for the router's own.
+func (r *Router) deliverChannelEvent(event model.Code, ctrl sim.NodeID) {
+	if event != reconnectNotice {
+		r.registry.CtrlEvent(hosting.Event(event), ctrl)
+		return
+	}
+	// Terminators that spread by gossip alone need not be created again after a reconnect.
+	if !r.onlyGossips() {
+		r.edge.registry.Reconnected()
 	}
 }
 

@@ -44,8 +44,8 @@ func (s *savedModel) Canon(c *sim.Canon) {
 	}
 }
 
-// load reads the data model from disk after a start, and returns the terminator ids that were saved with it. From
-// a disk that was cloned from another router it uses only the ids.
+// load restores the data model, the router's list of services to host, from disk after a start. It returns the
+// terminator ids that were saved with it. From a disk that was cloned from another router it uses only the ids.
 func (d *dataModel) load(disk *sim.Disk[model.Msg]) map[hosting.Key]model.TermID {
 	if disk == nil || d.r.profile.pollsServices { // A release that polls for its services has no data model to save.
 		return nil
@@ -56,26 +56,31 @@ func (d *dataModel) load(disk *sim.Disk[model.Msg]) map[hosting.Key]model.TermID
 	}
 	saved, ok := record.Body.(*savedModel)
 	sim.Assert(ok, "router %d: the record of the data model has no body", d.r.self)
-	if saved.owner == d.r.cfg.Identity(d.r.self) { // otherwise the disk is a clone, and only the ids are used
+	if ownDisk := saved.owner == d.r.cfg.Identity(d.r.self); ownDisk {
 		modelVersion, identityVersion := record.Index, record.Aux
 		d.loaded = true
 		d.index, d.savedIndex = modelVersion, modelVersion
 		d.identityIndex = identityVersion
 		d.services = slices.Clone(saved.services)
 	}
+	// To subscribe to changes only, a router must say which history of the cluster (timeline) its version belongs to. An
+	// older release did not save that. So after an upgrade the router starts from version 0, and gets the full model.
 	if saved.lacksTimeline && d.r.profile.subscribes {
-		// A subscription names the history (OpenZiti's timeline) in which its index counts. A file of an older release has
-		// none, so the controllers send the full model.
 		d.index, d.savedIndex = 0, 0
 	}
-	if len(saved.cache) == 0 {
+	return saved.terminatorIDs()
+}
+
+// terminatorIDs returns the saved ids of terminators by their keys, or nil if there are none.
+func (m *savedModel) terminatorIDs() map[hosting.Key]model.TermID {
+	if len(m.cache) == 0 {
 		return nil
 	}
-	cache := make(map[hosting.Key]model.TermID, len(saved.cache))
-	for _, cached := range saved.cache {
-		cache[cached.key] = cached.term
+	ids := make(map[hosting.Key]model.TermID, len(m.cache))
+	for _, cached := range m.cache {
+		ids[cached.key] = cached.term
 	}
-	return cache
+	return ids
 }
 
 // scheduleSave arms the timer if the data model has changed since it was saved. Upstream looks every ModelSaveEvery.
@@ -97,11 +102,10 @@ func (d *dataModel) save() {
 	}
 	d.savedIndex = d.index
 	ids := d.r.registry.IDCache()
-	// A version number counts within one history of the cluster, which OpenZiti calls a timeline. The releases with
-	// comparesIndex do not save its name, so after an upgrade load has to ask for the full model.
-	body := &savedModel{
-		services: slices.Clone(d.services), owner: d.r.cfg.Identity(d.r.self), lacksTimeline: d.r.profile.comparesIndex,
-	}
+	body := &savedModel{services: slices.Clone(d.services), owner: d.r.cfg.Identity(d.r.self)}
+	// Old releases do not save which history of the cluster (timeline) the version belongs to. load needs to know that.
+	isOldRelease := d.r.profile.comparesIndex
+	body.lacksTimeline = isOldRelease
 	for _, key := range slices.SortedFunc(maps.Keys(ids), compareKeys) {
 		body.cache = append(body.cache, cachedID{key, ids[key]})
 	}

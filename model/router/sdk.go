@@ -38,7 +38,7 @@ type validation struct {
 	task        model.Msg
 	answer      []model.Check
 	decided     []bool
-	undecided   int
+	outstanding int // checks whose result has not been recorded yet
 }
 
 // sdkTask marks jobs of the pool that belong to the registry of SDKs, and reconnectNotice the task that tells it of a
@@ -127,17 +127,21 @@ func (e *edge) handleMessage(in *sim.Input[model.Msg]) {
 	}
 }
 
-// handleBind passes an SDK's bind to the registry, or closes it with the reason for its refusal.
+// handleBind handles an SDK's request to host a service on this router (a bind). It passes the request to the registry
+// of terminators, or tells the SDK why it is refused.
 func (e *edge) handleBind(in *sim.Input[model.Msg]) {
 	m := &in.Msg
 	if code := e.checkBind(in.From, m); code != model.OK {
 		e.r.out.Send(in.Conn, model.Msg{Kind: model.SDKClosed, Req: m.Req, Code: code})
 		return
 	}
-	answersInspection, usesStandardType := m.Flags&model.Inspectable != 0, m.Flags&model.Full == 0
+	// The router may later ask whether the SDK still listens (an inspection). The flags say whether the SDK can answer,
+	// and whether it does so with an older type of message, which some routers ignore.
+	answersInspection := m.Flags&model.Inspectable != 0
+	answersOldWay := m.Flags&model.Full != 0
 	e.registry.Bind(hosting.Bind{
 		Host: in.From, Conn: in.Conn, Serial: m.Req, Service: m.Service, Index: m.N, Session: m.Token, Listener: m.Aux,
-		Inspect: answersInspection, Typed: usesStandardType,
+		Inspect: answersInspection, Typed: !answersOldWay,
 	})
 }
 
@@ -192,14 +196,15 @@ func (e *edge) updateAccess(m *model.Msg) {
 // belong to SDKs. The registry may have to ask the SDKs first, so each check gets a consecutive serial number (ticket),
 // by which recordVerdict collects the results.
 func (e *edge) startValidation(task *model.Msg, asked []model.Check) {
-	v := validation{firstTicket: e.lastTicket + 1, task: *task, answer: slices.Clone(asked), undecided: len(asked)}
+	v := validation{firstTicket: e.lastTicket + 1, task: *task, answer: slices.Clone(asked), outstanding: len(asked)}
 	v.decided = make([]bool, len(asked))
 	e.lastTicket += uint64(len(asked))
 	e.validations = append(e.validations, v)
 	for i, check := range asked {
 		ticket := v.firstTicket + uint64(i)
 		if check.Term.SDK() {
-			e.registry.Validate(check.Term, task.Flags&model.PostCreate != 0, ticket)
+			followsCreate := task.Flags&model.PostCreate != 0 // and not a new connection
+			e.registry.Validate(check.Term, followsCreate, ticket)
 		} else {
 			const decided = true // The router can answer for its own terminators at once.
 			e.recordVerdict(ticket, e.r.registry.Valid(check.Term), decided)
@@ -209,7 +214,7 @@ func (e *edge) startValidation(task *model.Msg, asked []model.Check) {
 
 // recordVerdict records the result for one terminator of a validation, a controller's request to check several.
 // ticket identifies the check, and decided is false if no answer could be found. After the last check it sends the
-// controller the decided results, provided that the request's connection still exists.
+// controller the decided results.
 func (e *edge) recordVerdict(ticket uint64, valid, decided bool) {
 	// A validation owns a range of tickets, one for each of its checks.
 	at := slices.IndexFunc(e.validations, func(v validation) bool {
@@ -223,18 +228,22 @@ func (e *edge) recordVerdict(ticket uint64, valid, decided bool) {
 	if !valid {
 		v.answer[i].Reason = model.NotFound
 	}
-	v.undecided--
-	if v.undecided > 0 {
-		return
+	v.outstanding--
+	if v.outstanding == 0 {
+		e.r.replyToValidation(&v.task, v.decidedChecks())
+		e.validations = slices.Delete(e.validations, at, at+1)
 	}
-	answer := &model.CheckList{}
+}
+
+// decidedChecks returns the checks for which an answer was found.
+func (v *validation) decidedChecks() *model.CheckList {
+	list := &model.CheckList{}
 	for i, check := range v.answer {
 		if v.decided[i] {
-			answer.Checks = append(answer.Checks, check)
+			list.Checks = append(list.Checks, check)
 		}
 	}
-	e.r.replyToValidation(&v.task, answer)
-	e.validations = slices.Delete(e.validations, at, at+1)
+	return list
 }
 
 // Canon writes the router's state for SDKs to a fingerprint, by which the simulator detects that a state recurs: their
@@ -256,7 +265,7 @@ func (e *edge) Canon(c *sim.Canon) {
 	c.Int("open", int64(len(e.validations)))
 	for _, v := range e.validations {
 		v.task.Canon(c)
-		c.Int("left", int64(v.undecided))
+		c.Int("left", int64(v.outstanding))
 		for i, check := range v.answer {
 			c.Ref("", model.ClassTerm, uint64(check.Term))
 			c.Flag("decided", v.decided[i])

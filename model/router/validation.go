@@ -5,22 +5,21 @@ import (
 	"gyre/sim"
 )
 
-// handleValidation answers a controller's question which of some terminators this router hosts. While the tunneler
-// (the part that hosts services) is starting, the request waits; with bug B25 every terminator is denied instead.
-// The answer is lost if the request's connection has ended.
+// handleValidation answers a controller's question which of some terminators this router hosts. A question about
+// terminators of SDKs takes a slower path, because the SDKs may have to be asked.
 func (r *Router) handleValidation(task *model.Msg) {
 	asked, ok := task.Body.(*model.CheckList)
 	if !ok {
 		return
 	}
-	// The terminators of SDKs need a slower path, which may ask the SDKs.
 	if r.edge.registry != nil && hasSDK(asked.Checks) {
 		r.edge.startValidation(task, asked.Checks)
 		return
 	}
+	// The question waits while the tunneler, the part of the router that hosts services, is starting (WaitForInitialized
+	// in router/xgress_edge_tunnel/tunneler.go). A router with bug B25 goes on, and denies every terminator.
 	tunnelerStarting := r.tunnelerStarting && !r.tunnelerStarted
 	if tunnelerStarting && !r.has(bugDeniesWhileStarting) {
-		// See WaitForInitialized in router/xgress_edge_tunnel/tunneler.go.
 		r.deferredValidations = append(r.deferredValidations, *task)
 		return
 	}
@@ -28,16 +27,21 @@ func (r *Router) handleValidation(task *model.Msg) {
 	if !r.model.loaded && r.applies(fixComputeIDs) {
 		return
 	}
-	answer := &model.CheckList{Checks: make([]model.Check, len(asked.Checks))}
-	for i, check := range asked.Checks {
-		check.Reason = model.None
-		check.Valid = !tunnelerStarting && r.registry.Valid(check.Term)
+	hosts := func(id model.TermID) bool { return !tunnelerStarting && r.registry.Valid(id) }
+	r.replyToValidation(task, answerChecks(asked.Checks, hosts))
+}
+
+// answerChecks returns a copy of a controller's checks in which each says whether the router hosts its terminator.
+func answerChecks(asked []model.Check, hosts func(model.TermID) bool) *model.CheckList {
+	answer := &model.CheckList{Checks: make([]model.Check, len(asked))}
+	for i, check := range asked {
+		check.Valid, check.Reason = hosts(check.Term), model.None
 		if !check.Valid {
 			check.Reason = model.NotFound
 		}
 		answer.Checks[i] = check
 	}
-	r.replyToValidation(task, answer)
+	return answer
 }
 
 // replyToValidation answers the request behind a task of queueValidation, if its connection still exists.

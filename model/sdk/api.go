@@ -217,19 +217,23 @@ func (h *Host) failRequest() {
 	h.applyRequestFailureBugs(l)
 }
 
-// applyRequestFailureBugs does what clients with certain bugs do after a request without a reply. requester is the
-// listener that the request was for, or nil.
+// applyRequestFailureBugs models four bugs by which clients mishandle a request to a controller that got no reply.
+// requester is the listener that the request was for, or nil.
 func (h *Host) applyRequestFailureBugs(requester *listener) {
 	state := &h.api
-	if state.requestKind != model.AskSession {
-		// A request that fails sooner than lostAfter was refused, and not lost.
+	askedForSession := state.requestKind == model.AskSession
+
+	// LoginHangs: the client waits forever for the lost reply to a renewal of its login, and makes no further request. A
+	// request that fails sooner than lostAfter was refused, and not lost.
+	if !askedForSession {
 		renewalLost := state.requestKind == model.AskRenewal && h.now.Sub(state.requestSentAt) >= lostAfter
-		// A client with the bug LoginHangs waits for the lost reply forever, and makes no further request.
 		state.hung = renewalLost && h.hasBug(model.LoginHangs)
-	} else if requester != nil && h.hasBug(model.AsksOnce) {
-		requester.refreshAt, requester.session = sim.Never, 0 // It never asks for a session again.
 	}
-	// A client with the bug GivesUpEarly ends each listener that has waited too long for a session.
+	// AsksOnce: the listener never asks for a session again.
+	if askedForSession && requester != nil && h.hasBug(model.AsksOnce) {
+		requester.refreshAt, requester.session = sim.Never, 0
+	}
+	// GivesUpEarly: the client ends each listener that has waited too long for a session.
 	for i := range h.listeners {
 		l := &h.listeners[i]
 		sessionOverdue := l.active() && !l.hasSession() && h.now.Sub(l.openedAt) > bindTimeout
@@ -237,7 +241,7 @@ func (h *Host) applyRequestFailureBugs(requester *listener) {
 			h.endListener(l, model.Timeout)
 		}
 	}
-	// A client with the bug LogsInAfterErrors discards its login after any failure.
+	// LogsInAfterErrors: the client discards its login after any failure.
 	if state.loggedIn && h.hasBug(model.LogsInAfterErrors) {
 		h.logOut()
 	}
@@ -272,21 +276,20 @@ func (h *Host) handleReply(m *model.Msg) {
 	}
 }
 
-// handleServiceGone ends a listener whose service does not exist or may not be hosted, and schedules the next
-// refresh of its session, in case the service comes back. The proposed fix MendRelisten refreshes sooner. A client
-// with the bug MissesServices never refreshes, and one with BindsForEver keeps the listener.
+// handleServiceGone handles a controller's answer that the service of listener l does not exist or may not be hosted.
+// It schedules when to ask again, in case the service comes back, and ends the listener.
 func (h *Host) handleServiceGone(l *listener) {
-	l.lastRefresh, l.refreshAt = h.now, h.now.Add(h.nextRefreshDelay(l))
-	if h.hasRelistenFix() {
+	l.lastRefresh = h.now
+	l.refreshAt = h.now.Add(h.nextRefreshDelay(l))
+	if h.hasRelistenFix() { // With this proposed fix, every client asks again as soon as the C SDK does.
 		l.refreshAt = h.now.Add(cServicePoll)
 	}
-	if h.hasBug(model.MissesServices) {
+	if h.hasBug(model.MissesServices) { // Such a client never asks again.
 		l.refreshAt = sim.Never
 	}
-	if h.hasBug(model.BindsForEver) && l.hasSession() {
-		return
-	}
-	if !l.endedBySDK {
+
+	keepsBinding := h.hasBug(model.BindsForEver) && l.hasSession()
+	if !keepsBinding && !l.endedBySDK {
 		h.endListener(l, model.InvalidService)
 	}
 }

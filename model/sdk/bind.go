@@ -146,33 +146,34 @@ func (r *router) connected() bool { return r.conn != 0 }
 // reachable reports whether a controller has listed the router, and its last dial has not failed.
 func (r *router) reachable() bool { return r.listed && r.failedDials == 0 }
 
-// sendBind sends a bind request for listener l to router r, with the flags of this kind of client, and records the
-// bind if it was sent.
+// sendBind asks router r to host the service of listener l (a bind), and records the request if it could be sent.
 func (h *Host) sendBind(l *listener, r *router) {
 	h.lastBind++
 	// The bind says when the SDK's login was last renewed, so that the router can refuse one that has expired. With the
 	// bug KeepsFirstLogin, the SDK keeps showing its first login.
-	listenerID, loginTime := l.id, uint64(h.api.renewedAt)
+	loginTime := h.api.renewedAt
 	if h.hasBug(model.KeepsFirstLogin) {
-		loginTime = uint64(h.api.firstLoginAt)
+		loginTime = h.api.firstLoginAt
 	}
-
-	// The flag Inspectable says that the router may ask whether the SDK still listens.
 	m := model.Msg{
-		Kind: model.SDKBind, Req: h.lastBind, Service: l.service, N: l.index, Aux: listenerID, Flags: model.Inspectable,
-		Token: l.session, Index: loginTime,
+		Kind: model.SDKBind, Req: h.lastBind, Service: l.service, N: l.index, Aux: l.id, Flags: h.inspectionFlags(),
+		Token: l.session, Index: uint64(loginTime),
 	}
-	switch {
-	case h.hasBug(model.AnswersOldWay):
-		// Full marks an SDK that answers that question with a message type which some routers ignore.
-		m.Flags |= model.Full
-	case h.config.Client.Kind == model.JVMClient: // it does not say that it can be asked
-		m.Flags = 0
-	}
-	if h.out.Send(r.conn, m) {
+	if sent := h.out.Send(r.conn, m); sent {
 		h.binds = append(h.binds, bind{serial: h.lastBind, listener: l.id, router: r.node, index: l.index, session: l.session,
 			sentAt: h.now})
 	}
+}
+
+// inspectionFlags returns the flags with which a bind tells the router whether it may ask if the SDK still listens.
+func (h *Host) inspectionFlags() model.Flags {
+	switch {
+	case h.hasBug(model.AnswersOldWay): // Full marks an SDK that answers with a type of message that some routers ignore.
+		return model.Inspectable | model.Full
+	case h.config.Client.Kind == model.JVMClient: // It does not say that it can be asked.
+		return 0
+	}
+	return model.Inspectable
 }
 
 func (h *Host) unbind(b bind) {

@@ -88,13 +88,13 @@ func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 	sim.Assert(i >= 0 && i < len(cfg.Hosted), "node %d is no SDK host", self)
 	h := &Host{self: self, bugs: cfg.Bugs, names: cfg.Names, retryBindsAt: sim.Never, bindCheckAt: sim.Never,
 		startOverAt: sim.Never}
-	// Look up how this application behaves: its configuration, its SDK's fixes, and whether an expired login closes its
-	// channels.
 	h.config, h.fixes = cfg.Program(i)
-	h.applies, h.closesExpiredLogin = cfg.Applies, cfg.ClosesExpiredLogins(h.config)
+	h.applies = cfg.Applies // tells whether an optional fix is switched on
+	h.closesExpiredLogin = cfg.ClosesExpiredLogins(h.config)
 	h.api.init(cfg, i, h.config.Issuer)
 	for k, node := range h.config.Via {
-		h.routers = append(h.routers, router{node: node, chosen: h.bindsEverywhere() || k < h.config.Max})
+		chosen := h.bindsEverywhere() || k < h.config.Max
+		h.routers = append(h.routers, router{node: node, chosen: chosen})
 	}
 	h.rng = cfg.Seed.Stream("client/" + cfg.Names.Name(sim.Nodes, uint64(self)))
 	return h
@@ -137,8 +137,10 @@ func (h *Host) boot(bootCount uint32) {
 	h.lastSession = (bootCount - 1) << 8
 	h.listeners = append(h.listeners, listener{service: h.config.Service, index: h.config.Index})
 	h.sendProbes() // starts the periodic latency probes
-	// If the scenario names the client's SDK, the client waits at the start of a run until the cluster is up.
-	if h.now == 0 && h.config.Client.Name != "" {
+	// At the start of a run everything boots at once, so a client waits until the cluster is up. The generic client, of a
+	// scenario that names no SDK, does not: stored scenarios count on that.
+	atStartOfRun, isNamedClient := h.now == 0, h.config.Client.Name != ""
+	if atStartOfRun && isNamedClient {
 		h.out.Arm(timerStart, firstLogin)
 		return
 	}
@@ -191,7 +193,6 @@ func (h *Host) open(l *listener) {
 }
 
 // unlisten closes the application's open listeners, and sends an unbind to each router at which they are bound.
-// Only the first listener is kept for reuse.
 func (h *Host) unlisten() {
 	for i := range h.listeners {
 		l := &h.listeners[i]
@@ -199,9 +200,10 @@ func (h *Host) unlisten() {
 			continue
 		}
 		l.open = false
-		h.noteWanted(l)
+		h.noteWanted(l) // Tell the checker that its terminators should go.
 		h.unbindAll(l.id)
 	}
+	// The first listener is the one that listen reopens. Any others are duplicates left by the bug HostsTwice.
 	h.listeners = h.listeners[:1]
 }
 
@@ -216,19 +218,25 @@ func (h *Host) endListener(l *listener, why model.Code) {
 	h.unbindAll(l.id)
 }
 
-// noteWanted tells the checker, for each router, whether this listener should have a terminator there from now on.
-// It first reports the routers where it should not, and then, with the flag On, those where it should.
+// noteWanted tells the checker at which routers this listener should have a terminator from now on, and at which it
+// should not. The latter come first.
 func (h *Host) noteWanted(l *listener) {
-	note := func(wanted bool, flags model.Flags) {
-		for _, r := range h.routers {
-			// If no router is usable, a terminator counts as wanted at all of them; see updateNoUsableRouter.
-			if wantedHere := l.open && (r.chosen || h.noUsableRouter); wantedHere == wanted {
-				h.out.Note(model.Msg{Kind: model.NoteListener, Service: l.service, N: l.index, Peer: r.node, Flags: flags})
-			}
+	// If no router is usable, a terminator counts as wanted at all of them; see updateNoUsableRouter.
+	wantedAt := func(r *router) bool { return l.open && (r.chosen || h.noUsableRouter) }
+	note := func(r *router, flags model.Flags) {
+		h.out.Note(model.Msg{Kind: model.NoteListener, Service: l.service, N: l.index, Peer: r.node, Flags: flags})
+	}
+	const unwanted, wanted = 0, model.On
+	for i := range h.routers {
+		if r := &h.routers[i]; !wantedAt(r) {
+			note(r, unwanted)
 		}
 	}
-	note(false, 0)
-	note(true, model.On)
+	for i := range h.routers {
+		if r := &h.routers[i]; wantedAt(r) {
+			note(r, wanted)
+		}
+	}
 }
 
 // handleTimer dispatches a timer. A request timer that fires very late means that the machine was suspended, and
@@ -279,21 +287,26 @@ func (h *Host) handleCommand(in *sim.Input[model.Msg]) {
 	}
 }
 
-// armTimers ends each step. It starts a due request to a controller, and arms the timers for retrying missing
-// binds and for giving up unconfirmed ones.
+// armTimers ends each step by scheduling what the SDK does next on its own: its next request to a controller, which it
+// starts at once if due, the retry of missing binds, and the check for binds that no router has confirmed.
 func (h *Host) armTimers() {
 	h.maybeStartRequest()
 	if at := h.nextBindAttempt(); at < h.retryBindsAt {
 		h.retryBindsAt = at
 		h.out.Arm(timerRetryBinds, max(0, at.Sub(h.now)))
 	}
-	checksBinds := h.isGoSDK() && !h.hasBug(model.KeepsUnconfirmed)
-	if !checksBinds || h.bindCheckAt != sim.Never {
-		return
+	givesUpUnconfirmed := h.isGoSDK() && !h.hasBug(model.KeepsUnconfirmed)
+	checkScheduled := h.bindCheckAt != sim.Never
+	if givesUpUnconfirmed && !checkScheduled {
+		h.scheduleBindCheck()
 	}
+}
+
+// scheduleBindCheck arms the timer at which the SDK gives up its oldest unconfirmed bind, if it has one. The SDK looks
+// periodically, so that is the first look after the bind has timed out.
+func (h *Host) scheduleBindCheck() {
 	for _, b := range h.binds {
 		if !b.established {
-			// The oldest unconfirmed bind is given up at the first periodic check after its timeout.
 			timeoutAt := max(h.now, b.sentAt.Add(bindTimeout))
 			h.bindCheckAt = nextTickAfter(b.sentAt, bindCheckEvery, timeoutAt)
 			h.out.Arm(timerBindCheck, h.bindCheckAt.Sub(h.now))

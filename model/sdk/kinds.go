@@ -149,12 +149,14 @@ func (h *Host) nextRefreshDelay(l *listener) sim.Duration {
 	return goServicePoll
 }
 
-// goRefreshDelay is nextRefreshDelay for sdk-golang. The wait is short if the SDK knows no router, grows while it knows
-// too few, and is long otherwise. countChanged says whether the last refresh changed the number of known routers.
+// goRefreshDelay returns how long sdk-golang waits before it asks a controller again which routers listener l may use.
+// The wait is short if the SDK knows no router, grows while it looks for more, and is long otherwise. tooFew says that
+// it knows fewer routers than it wants, and countChanged that the last answer changed their number.
 func (h *Host) goRefreshDelay(l *listener, tooFew, countChanged bool) sim.Duration {
-	// Since v1.5.0, which fixed the bug CountsChannels, the SDK is content with two routers unless their number has just
-	// changed. So it finds a returned router late (sessionRefreshed in ziti/ziti.go, f02693a).
-	keepsLooking := l.knownRouters < 2 || countChanged || h.hasBug(model.CountsChannels)
+	// Since v1.5.0 the SDK stops looking once it has two routers and their number is stable, even if it wants more
+	// (sessionRefreshed in ziti/ziti.go, f02693a). Older versions, which have the bug CountsChannels, keep looking.
+	hasTwoStableRouters := l.knownRouters >= 2 && !countChanged
+	keepsLooking := !hasTwoStableRouters || h.hasBug(model.CountsChannels)
 	switch {
 	case l.knownRouters == 0:
 		return h.rng.Between(32*sim.Second, 56*sim.Second)

@@ -150,16 +150,16 @@ func (c *Cluster) SettleWithout(broken []sim.NodeID) {
 // dropNonMembers makes a router forget controllers that are outside the raft cluster, as an operator would. Such a
 // controller gets no updates, so a router that relies on it could never converge.
 func (c *Cluster) dropNonMembers(router sim.NodeID) {
-	// A router learns from the members which controllers have left. If it has forgotten every member, none can tell it.
+	// Controllers that have left: the members normally tell the router, but cannot if it has forgotten them all.
 	if c.forgotAllMembers(router) {
 		for ctl := sim.NodeID(1); c.isController(ctl); ctl++ {
 			if c.left[ctl] {
-				const add = false
-				c.setEndpoint(router, ctl, add)
+				const known = false
+				c.setEndpoint(router, ctl, known)
 			}
 		}
 	}
-	// These controllers were no members when the router was told of them. Drop those that have not joined since.
+	// Controllers that the router was told of although they were no members, unless they have joined since.
 	for _, ctl := range c.nonMemberEndpoints[router] {
 		if slices.Contains(c.endpoints[router], ctl) && !c.isMember(ctl) {
 			c.endpoints[router] = without(c.endpoints[router], ctl)
@@ -178,26 +178,28 @@ func (c *Cluster) forgotAllMembers(router sim.NodeID) bool {
 	return len(c.forgotten[router]) > 0
 }
 
-// setEndpoint adds a controller to the ones that a router connects to, or removes it if add is false. The router does
-// not learn of a removed controller from other controllers either. The result is the reason why nothing changed, or ""
-// on success.
-func (c *Cluster) setEndpoint(router, ctl sim.NodeID, add bool) string {
-	// The controller moves from one of the router's two lists to the other.
-	from, to := &c.endpoints[router], &c.forgotten[router]
-	command, alreadyDone := model.OpDisconnect, "has forgotten "
-	if add {
-		from, to = to, from
-		command, alreadyDone = model.OpConnect, "knows "
+// setEndpoint tells a router of a controller if known is true, and otherwise makes it forget the controller. The router
+// does not learn of a forgotten controller from other controllers either. The result is the reason why nothing changed,
+// or "" on success.
+func (c *Cluster) setEndpoint(router, ctl sim.NodeID, known bool) string {
+	command := model.OpConnect
+	if known {
+		if slices.Contains(c.endpoints[router], ctl) {
+			return "knows " + c.config.Names.Nodes[ctl]
+		}
+		if !c.isMember(ctl) { // dropNonMembers makes the router forget it again when the faults end.
+			c.nonMemberEndpoints[router] = append(c.nonMemberEndpoints[router], ctl)
+		}
+		c.forgotten[router] = without(c.forgotten[router], ctl)
+		c.endpoints[router] = append(c.endpoints[router], ctl)
+	} else {
+		if slices.Contains(c.forgotten[router], ctl) {
+			return "has forgotten " + c.config.Names.Nodes[ctl]
+		}
+		c.endpoints[router] = without(c.endpoints[router], ctl)
+		c.forgotten[router] = append(c.forgotten[router], ctl)
+		command = model.OpDisconnect
 	}
-	if slices.Contains(*to, ctl) {
-		return alreadyDone + c.config.Names.Nodes[ctl]
-	}
-	// Remember this, so that dropNonMembers can undo it when the faults end.
-	if add && !c.isMember(ctl) {
-		c.nonMemberEndpoints[router] = append(c.nonMemberEndpoints[router], ctl)
-	}
-	*from = without(*from, ctl)
-	*to = append(*to, ctl)
 	if c.Up(router) {
 		c.Command(router, model.Msg{Kind: command, Peer: ctl})
 	}

@@ -97,33 +97,38 @@ func (c *Cluster) toggle(key subject) {
 
 // setTunnelerFlag sets or removes the flag that lets a router host services itself. It returns why nothing changed, or
 // "". OpenZiti deletes the router's identity with the flag, and creates a new one when the flag returns
-// (controller/db/edge_router_store.go, HEAD). The router's services are therefore unbound or bound again, one by one.
-// Directives about them in the meantime take effect when the flag returns.
+// (controller/db/edge_router_store.go, HEAD). The router loses its services with the identity, and gets them back with
+// the new one, including those that directives have given it in the meantime.
 func (c *Cluster) setTunnelerFlag(router sim.NodeID, on bool) string {
-	lacksFlag := c.noTunneler[router]
+	hasFlag := !c.noTunneler[router]
 	switch {
-	case lacksFlag && !on:
-		return "has no tunneler flag"
-	case !lacksFlag && on:
+	case on && hasFlag:
 		return "has the tunneler flag"
+	case !on && !hasFlag:
+		return "has no tunneler flag"
 	}
-	// Clear the mark for now, so that the writes below are not held back.
-	c.noTunneler[router] = false
-	verb := model.DropIdentity
+	// write ignores the service policies of a router without the flag, so they must be written while it has the flag.
 	if on {
-		verb = model.MakeIdentity
-	}
-	c.write(model.Entry{Verb: verb, Router: router})
-	for s := model.ServiceID(1); int(s) < len(c.config.Names.Services); s++ {
-		terminators := c.policies.hosted[subject{s, router}]
-		switch {
-		case terminators == 0: // The router does not host this service.
-		case on:
+		c.noTunneler[router] = false
+		c.write(model.Entry{Verb: model.MakeIdentity, Router: router})
+		c.eachHostedService(router, func(s model.ServiceID, terminators uint16) {
 			c.write(model.Entry{Verb: model.Bind, Service: s, Router: router, N: terminators})
-		default:
+		})
+	} else {
+		c.write(model.Entry{Verb: model.DropIdentity, Router: router})
+		c.eachHostedService(router, func(s model.ServiceID, _ uint16) {
 			c.write(model.Entry{Verb: model.Unbind, Service: s, Router: router})
+		})
+		c.noTunneler[router] = true
+	}
+	return ""
+}
+
+// eachHostedService calls visit for each service that the policies give a router, with its number of terminators.
+func (c *Cluster) eachHostedService(router sim.NodeID, visit func(s model.ServiceID, terminators uint16)) {
+	for s := model.ServiceID(1); int(s) < len(c.config.Names.Services); s++ {
+		if terminators := c.policies.hosted[subject{s, router}]; terminators > 0 {
+			visit(s, terminators)
 		}
 	}
-	c.noTunneler[router] = !on
-	return ""
 }

@@ -19,12 +19,20 @@ func (c *Cluster) Running(id sim.NodeID) *model.Config {
 	return &old
 }
 
-// Run sets the release or OpenZiti version that a node runs from its next start on. The new configuration
-// remembers what the node ran before, because the process may find that release's data on its disk.
+// Run sets the release or OpenZiti version that a node runs from its next start on.
 func (c *Cluster) Run(id sim.NodeID, release string) {
+	config := c.configForRelease(release)
+	// The process may find the data of the previous release on its disk, so it must know which one that was.
+	previous := c.nextConfig[id]
+	config.From, config.FromSigned = previous.Release, previous.SignsSessions()
+	c.nextConfig[id] = config
+}
+
+// configForRelease returns a copy of the scenario's configuration with the settings and bugs of another release or
+// OpenZiti version.
+func (c *Cluster) configForRelease(release string) *model.Config {
 	algorithm, version, ok := model.RunAs(release)
 	sim.Assert(ok, "there is no release %s", release)
-	// Start from the scenario's configuration, with the settings in which this version differs from its release.
 	config := *c.config
 	for _, setting := range model.SettingsOf(algorithm.Version) {
 		name, value, _ := strings.Cut(setting, "=")
@@ -32,18 +40,16 @@ func (c *Cluster) Run(id sim.NodeID, release string) {
 		sim.Assert(err == nil, "%s: %v", release, err)
 	}
 
+	config.Release, config.Version = algorithm.Release, version
 	// Take over the bugs of the release, its disabled safeguards (Without) and its optional fixes (Cured).
-	config.Version, config.From = version, c.nextConfig[id].Release
-	config.Release, config.Bugs = algorithm.Release, algorithm.Bugs
-	config.Without, config.Cured = algorithm.Without, algorithm.Cured
-	// The fixes under test belong to the release, so an upgrade to that release keeps them.
-	if algorithm.Release == c.config.Release && algorithm.Version == "" {
+	config.Bugs, config.Without, config.Cured = algorithm.Bugs, algorithm.Without, algorithm.Cured
+	// An upgrade to the release under test also gets the fixes under test.
+	if isUnderTest := algorithm.Release == c.config.Release && algorithm.Version == ""; isUnderTest {
 		config.Cured |= c.config.Cured
 	}
-	config.FromSigned = c.nextConfig[id].SignsSessions() // whether the previous release issued signed sessions
 	// A run may assume that certain bugs strike. Switch on those of them that this version has.
 	config.Suppose(algorithm.Version)
-	c.nextConfig[id] = &config
+	return &config
 }
 
 // finishUpgrade completes a partial upgrade of the controllers, because the cluster refuses writes while they run
@@ -61,15 +67,17 @@ func (c *Cluster) finishUpgrade() {
 	}
 }
 
-// newestMemberConfig returns a configuration with the newest release that a member runs. That is the cluster's initial
-// one if no member runs a newer release and some member still runs it, or if there are no members.
+// newestMemberConfig returns a configuration with the newest release that a member of the raft cluster runs. It prefers
+// the cluster's initial configuration if that has this release, or if there are no members.
 func (c *Cluster) newestMemberConfig() *model.Config {
 	newest := c.config
 	for id := sim.NodeID(1); c.isController(id); id++ {
 		if !c.isMember(id) {
 			continue
 		}
-		if running := c.nextConfig[id]; newerVersion(running, newest) || !c.anyMemberRuns(newest) {
+		// After a downgrade of all members, the initial release is the newest but no longer counts.
+		outOfUse := !c.anyMemberRuns(newest)
+		if running := c.nextConfig[id]; outOfUse || newerVersion(running, newest) {
 			newest = running
 		}
 	}

@@ -39,25 +39,30 @@ func (c *Cluster) restore(ago sim.Duration, copied bool) string {
 	return ""
 }
 
-// revertPolicies writes those policies of a service on a router that differ from how they were.
+// revertPolicies sets the two policies of one service on one router back to old: how many terminators the router should
+// host, and whether it is allowed to create them. It writes only those that differ. copied marks the writes as the
+// effect of an old database file that was put in place, and not of the operator.
 func (c *Cluster) revertPolicies(old policyChange, copied bool) {
-	base := model.Entry{Service: old.key.service, Router: old.key.router}
-	if copied {
-		base.Origin = model.ByCopy
-	}
-	bind, access := base, base
-	bind.Verb, access.Verb = model.Unbind, model.Deny
-	if old.hosted > 0 {
-		bind.Verb, bind.N = model.Bind, old.hosted
-	}
-	if old.allowed {
-		access.Verb = model.Allow
+	write := func(e model.Entry) {
+		e.Service, e.Router = old.key.service, old.key.router
+		if copied {
+			e.Origin = model.ByCopy
+		}
+		c.writePolicy(e)
 	}
 	if old.hosted != c.policies.hosted[old.key] {
-		c.writePolicy(bind)
+		if old.hosted > 0 {
+			write(model.Entry{Verb: model.Bind, N: old.hosted})
+		} else {
+			write(model.Entry{Verb: model.Unbind})
+		}
 	}
 	if old.allowed != c.policies.allowed[old.key] {
-		c.writePolicy(access)
+		if old.allowed {
+			write(model.Entry{Verb: model.Allow})
+		} else {
+			write(model.Entry{Verb: model.Deny})
+		}
 	}
 }
 

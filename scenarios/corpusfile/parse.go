@@ -103,28 +103,37 @@ type entryReader struct {
 	entry     *Entry
 }
 
-// splitLines splits the file into lines and undoes what editors, mail and chat programs add: empty lines at both
-// ends, trailing white space, and a common prefix of spaces or > on every line.
+// splitLines splits the file into r.lines, finds the entry's first line, and undoes what editors, mail and chat
+// programs add: empty lines at the end, trailing white space, and a prefix of spaces or > that quotes every line.
 func (r *entryReader) splitLines(text string) {
 	r.lines = strings.Split(strings.TrimRight(text, prefixChars+"\r\n"), "\n")
-	// The entry begins at the line "gyre corpus N". Other text may precede it.
-	r.firstLine = slices.IndexFunc(r.lines, isMagicLine)
-	if r.firstLine < 0 { // readMagic reports the error at the first line that is not empty.
-		r.firstLine = max(0, slices.IndexFunc(r.lines, func(line string) bool { return strings.TrimSpace(line) != "" }))
-	}
+	r.firstLine = findEntryStart(r.lines)
+
+	// Whoever copies a quoted text often misses the prefix of its first line. So strip that line on its own, and take the
+	// common prefix from the second.
 	r.lines[r.firstLine] = strings.TrimLeft(r.lines[r.firstLine], prefixChars)
 	prefix := ""
-	if r.firstLine+1 < len(r.lines) { // Take the prefix from the second line: a copy may have left out that of the first.
+	if r.firstLine+1 < len(r.lines) {
 		second := r.lines[r.firstLine+1]
-		prefix = second[:len(second)-len(strings.TrimLeft(second, prefixChars))]
+		prefix = strings.TrimSuffix(second, strings.TrimLeft(second, prefixChars))
 	}
+	quotedEmptyLine := strings.TrimRight(prefix, " \t")
 	for i, line := range r.lines {
 		line = strings.TrimRight(line, " \t\r")
-		if line == strings.TrimRight(prefix, " \t") { // an empty line, of which only the prefix is left
+		if line == quotedEmptyLine {
 			line = ""
 		}
 		r.lines[i] = strings.TrimPrefix(line, prefix)
 	}
+}
+
+// findEntryStart returns the index of the line "gyre corpus N", which other text may precede. If there is none, it
+// returns that of the first line that is not empty, for readMagic to report the error there.
+func findEntryStart(lines []string) int {
+	if i := slices.IndexFunc(lines, isMagicLine); i >= 0 {
+		return i
+	}
+	return max(0, slices.IndexFunc(lines, func(line string) bool { return strings.TrimSpace(line) != "" }))
 }
 
 // errorf returns an error at a line, counted from 0.
@@ -236,27 +245,26 @@ func (r *entryReader) readField(key string, value *string, multiline bool) error
 // readScenario parses the section between "-- plan --" and "-- trace --". If the scenario is invalid, the error is
 // a *StaleError.
 func (r *entryReader) readScenario() error {
-	afterHeader := r.next
+	afterHeader, lastLine := r.next, len(r.lines)-1
 	r.readNotesInHeader()
-	if r.next >= len(r.lines) || r.lines[r.next] != markPlan {
-		return r.errorf(min(afterHeader, len(r.lines)-1), "a line %s must come after the header", markPlan)
+	if r.next > lastLine || r.lines[r.next] != markPlan {
+		return r.errorf(min(afterHeader, lastLine), "a line %s must come after the header", markPlan)
 	}
-	r.next++
-	end := r.next
-	for end < len(r.lines) && r.lines[end] != markTrace {
-		end++
+	start := r.next + 1
+	length := slices.Index(r.lines[start:], markTrace)
+	if length < 0 {
+		return r.errorf(lastLine, "a line %s must come after the plan", markTrace)
 	}
-	if end == len(r.lines) {
-		return r.errorf(end-1, "a line %s must come after the plan", markTrace)
-	}
-	start := r.next
-	r.next = end + 1
-	r.addNotes(plan.CommentsBelowDescription(strings.Join(r.lines[start:end], "\n"))...)
-	plan, err := r.parseScenarioAt(r.lines[start:end], start)
+	lines := r.lines[start : start+length]
+	r.next = start + length + 1 // after the trace marker
+
+	// The parser drops comments other than the description, so keep them as notes of the entry.
+	r.addNotes(plan.CommentsBelowDescription(strings.Join(lines, "\n"))...)
+	scenario, err := r.parseScenarioAt(lines, start)
 	if err != nil {
-		return r.staleError(r.lines[start:end], start, err)
+		return r.staleError(lines, start, err)
 	}
-	r.entry.Plan = plan
+	r.entry.Plan = scenario
 	return nil
 }
 
@@ -276,19 +284,18 @@ func (r *entryReader) parseScenarioAt(lines []string, at int) (*plan.Plan, error
 func (r *entryReader) staleError(lines []string, firstLine int, err error) error {
 	stepLines, settleLine := findTimeline(lines)
 	stale := &StaleError{Err: err, Entry: r.entry, Of: len(stepLines)}
-	if settleLine == len(lines) {
+	if noSettleLine := settleLine == len(lines); noSettleLine {
 		return stale
 	}
-	for n := range len(stepLines) + 1 {
-		end := settleLine
-		if n < len(stepLines) {
-			end = stepLines[n]
-		}
-		plan, err := r.parseScenarioAt(slices.Concat(lines[:end], lines[settleLine:]), firstLine)
+	// Keep more and more directives until the scenario stops parsing. Cutting at cuts[n] keeps n of them.
+	cuts := append(slices.Clone(stepLines), settleLine)
+	for n, cut := range cuts {
+		shortened, err := r.parseScenarioAt(slices.Concat(lines[:cut], lines[settleLine:]), firstLine)
 		if err != nil {
 			break
 		}
-		stale.Applied, r.entry.Plan = n, plan
+		stale.Applied = n
+		r.entry.Plan = shortened
 	}
 	return stale
 }

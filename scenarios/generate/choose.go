@@ -9,27 +9,33 @@ import (
 )
 
 // Choose returns a copy of a scenario adapted to ziti-gossip, the design in which terminators spread by gossip. It
-// picks a random value for each design option that the scenario does not set, and adds a drain directive to one
-// scenario in eight. It also lengthens the fault-free end of the run, so that records of deletions (tombstones) can
-// expire.
+// picks the design's options at random, and adds a drain directive to one scenario in eight. It also lengthens the
+// fault-free end of the run, so that records of deletions (tombstones) can expire.
 func Choose(p *plan.Plan, seed sim.Seed) *plan.Plan {
 	adapted, rng := *p, seed.Stream("design")
-	adapted.Settings = slices.Clone(p.Settings)
-	// A Question is a design option, and its first choice is the default. The cost of gossip is picked in the same way,
-	// with its default ("") listed twice to make it more likely.
-	cost := model.Question{Name: "gossip-cost", Choices: []model.Choice{"", "", "10us", "5ms"}}
-	for _, question := range append(new(model.Design).Questions(), cost) {
-		choice := question.Choices[rng.Below(uint64(len(question.Choices)))]
-		alreadySet := slices.ContainsFunc(p.Settings, func(x plan.Setting) bool { return x.Name == question.Name })
-		if !alreadySet && choice != question.Choices[0] {
-			adapted.Settings = append(adapted.Settings, plan.Setting{Name: question.Name, Value: string(choice)})
-		}
-	}
+	adapted.Settings = append(slices.Clone(p.Settings), pickDesignSettings(p.Settings, &rng)...)
 	if rng.Chance(1, 8) {
 		addDrain(&adapted, &rng)
 	}
 	adapted.Settle = max(adapted.Settle, settleDuration(&adapted, model.ZitiGossip)+5*sim.Minute)
 	return &adapted
+}
+
+// pickDesignSettings picks a random value for each option of the gossip design, and for the cost of gossip. It returns
+// those that differ from the default and are not among the existing settings.
+func pickDesignSettings(existing []plan.Setting, rng *sim.Stream) (picked []plan.Setting) {
+	const defaultCost = "" // listed twice to make it more likely
+	cost := model.Question{Name: "gossip-cost", Choices: []model.Choice{defaultCost, defaultCost, "10us", "5ms"}}
+	options := append(new(model.Design).Questions(), cost)
+	for _, option := range options {
+		choice := option.Choices[rng.Below(uint64(len(option.Choices)))]
+		isDefault := choice == option.Choices[0]
+		alreadySet := slices.ContainsFunc(existing, func(s plan.Setting) bool { return s.Name == option.Name })
+		if !isDefault && !alreadySet {
+			picked = append(picked, plan.Setting{Name: option.Name, Value: string(choice)})
+		}
+	}
+	return picked
 }
 
 // addDrain adds a directive that drains the terminators of a random, initially hosted service on one router, so that

@@ -99,16 +99,21 @@ func (g *generator) conflictsOverNode(d *draft, all *constraints) bool {
 	return disturbedTwice || disturbedWhileNeeded
 }
 
-// leaderSuffices reports whether, with d added, each directive that needs a leader is sure to have one, and each write
-// of the operator is sure to complete. all holds the scenario's constraints together with those of d.
+// leaderSuffices reports whether the new episode d can join the earlier ones as far as the raft leader is concerned:
+// each directive that needs a leader must be sure to have one, and each write of the operator must be sure to complete.
+// all holds the constraints of the earlier episodes together with those of d.
 func (g *generator) leaderSuffices(d *draft, all *constraints) bool {
 	earlier := &g.constraints
-	noWritesBefore := slices.Concat(earlier.noWrites, g.leaderlessSpans(earlier.controllersAway))
-	noWrites := slices.Concat(all.noWrites, g.leaderlessSpans(all.controllersAway))
-	earlierKeepLeader := leaderPresent(earlier.needLeaderAt, all.maybeLeaderless, noWrites)
-	// The draft is checked only against the earlier episodes, because it may take the leader down itself.
-	draftHasLeader := leaderPresent(d.needLeaderAt, earlier.maybeLeaderless, noWritesBefore)
-	if !earlierKeepLeader || !draftHasLeader {
+	unwritable := func(c *constraints) []span { return slices.Concat(c.noWrites, g.leaderlessSpans(c.controllersAway)) }
+
+	// The earlier episodes must leave d a leader. Its own faults do not count, because it may mean to take the leader
+	// down.
+	if !leaderPresent(d.needLeaderAt, earlier.maybeLeaderless, unwritable(earlier)) {
+		return false
+	}
+	// With d added, the earlier episodes must still have a leader, and all writes must complete.
+	noWrites := unwritable(all)
+	if !leaderPresent(earlier.needLeaderAt, all.maybeLeaderless, noWrites) {
 		return false
 	}
 	for _, write := range all.writes {
@@ -181,24 +186,31 @@ func (g *generator) leaderlessSpans(absent []span) []span {
 	if g.memberLeaves || g.plan.Spares > 0 {
 		voters = max(1, voters-1) // one voter may have left
 	}
+	tolerated := (voters - 1) / 2 // so many can be absent while a majority remains
+	electionAt := func(at sim.Time) span { return span{from: at, to: at.Add(electionMax)} }
 	var leaderless []span
 	for _, absence := range absent {
-		leaderless = append(leaderless, span{from: absence.from, to: absence.from.Add(electionMax)},
-			span{from: absence.to, to: absence.to.Add(electionMax)})
-		// Count the voters that are absent when this absence begins, and find when the first of them returns.
-		gone, firstReturn := 0, absence.to
-		for _, other := range absent {
-			isVoter, absentThen := int(other.node) <= g.plan.Voters, other.from <= absence.from && absence.from <= other.to
-			if isVoter && absentThen {
-				gone++
-				firstReturn = min(firstReturn, other.to)
-			}
-		}
-		if majorityLost := gone > (voters-1)/2; majorityLost {
+		leaderless = append(leaderless, electionAt(absence.from), electionAt(absence.to))
+		if gone, firstReturn := g.votersAbsentAtStartOf(absence, absent); gone > tolerated {
 			leaderless = append(leaderless, span{from: absence.from, to: firstReturn.Add(electionMax)})
 		}
 	}
 	return leaderless
+}
+
+// votersAbsentAtStartOf counts the voters that are absent when one of all absences begins. It also returns when the
+// first of them is back, or the end of that absence if it comes sooner.
+func (g *generator) votersAbsentAtStartOf(absence span, all []span) (gone int, firstReturn sim.Time) {
+	firstReturn = absence.to
+	for _, other := range all {
+		isVoter := int(other.node) <= g.plan.Voters // The voters have the lowest ids.
+		absentThen := other.from <= absence.from && absence.from <= other.to
+		if isVoter && absentThen {
+			gone++
+			firstReturn = min(firstReturn, other.to)
+		}
+	}
+	return gone, firstReturn
 }
 
 // chooseTimeRange picks the interval g.timelineStart to g.timelineEnd in which directives are placed. It also

@@ -49,50 +49,58 @@ func cutEpisode(g *generator) *draft {
 	return d
 }
 
-// partitionEpisode returns directives that split the network into two sides and heal it later. The first side has a
-// minority of the voting controllers, and some routers reach both. It returns nil if a side would be empty.
+// partitionEpisode returns directives that split the network into two sides and heal it later. It returns nil if a side
+// would be empty.
 func partitionEpisode(g *generator) *draft {
-	p := g.plan
-	sides := [2][]string{}
-	var isolated []sim.NodeID
-	minority := int(g.rng.Below(uint64(max(1, (p.Voters+1)/2)))) // controllers on the small side
-	for i := range p.Controllers {
-		side := 1
-		if i < minority {
-			side = 0
-			isolated = append(isolated, sim.NodeID(i+1))
-		}
-		sides[side] = append(sides[side], controllerName(i))
-	}
-	const maxRouters = 12 // Any further routers reach both sides.
-	for i := range min(p.Routers, maxRouters) {
-		if side := g.rng.Below(3); side < 2 { // One router in three is on neither side, and so reaches both.
-			sides[side] = append(sides[side], routerName(i))
-		}
-	}
-	if len(sides[0]) == 0 || len(sides[1]) == 0 {
+	minority, majority, isolated := g.pickPartition()
+	if len(minority) == 0 || len(majority) == 0 {
 		return nil
 	}
 	length := g.pickMillis(2000, 10_000, 45_000, 120_000)
-	at := g.pickTime(length)
+	cutAt := g.pickTime(length)
+	healAt := cutAt.Add(length)
 	d := &draft{}
-	d.add(at, "cut", func(s *plan.Directive) { s.Groups = [][]string{sides[0], sides[1]} })
-	d.add(at.Add(length), "heal", func(s *plan.Directive) {
+	d.add(cutAt, "cut", func(s *plan.Directive) { s.Groups = [][]string{minority, majority} })
+	d.add(healAt, "heal", func(s *plan.Directive) {
 		if g.chance(1, 2) { // otherwise every link is healed
-			s.Groups = [][]string{slices.Clone(sides[0]), slices.Clone(sides[1])}
+			s.Groups = [][]string{slices.Clone(minority), slices.Clone(majority)}
 		}
 	})
-	// An isolated controller may have been the leader. Record for the choice of later faults that the leader may change at
-	// the cut and at the heal, that there may be none until an election after the heal, and who is cut off.
+	// An isolated controller may have been the leader. Tell the other episodes not to count on a leader meanwhile.
 	if len(isolated) > 0 {
-		d.leaderMayChange(at, at)
-		d.leaderMayChange(at.Add(length), at.Add(length))
-		d.maybeLeaderless = append(d.maybeLeaderless, span{wholeCluster, at, at.Add(length + electionMax)})
+		d.leaderMayChange(cutAt, cutAt)
+		d.leaderMayChange(healAt, healAt)
+		d.maybeLeaderless = append(d.maybeLeaderless, span{wholeCluster, cutAt, healAt.Add(electionMax)})
 		for _, id := range isolated {
-			d.controllersAway = append(d.controllersAway, span{id, at, at.Add(length)})
+			d.controllersAway = append(d.controllersAway, span{id, cutAt, healAt})
 		}
 	}
 	return d
+}
+
+// pickPartition returns the names of the nodes on the two sides of a random partition. The first side has a minority of
+// the voting controllers, whose ids are in isolated. Some routers are on neither side, and so reach both.
+func (g *generator) pickPartition() (minority, majority []string, isolated []sim.NodeID) {
+	p := g.plan
+	numIsolated := int(g.rng.Below(uint64(max(1, (p.Voters+1)/2))))
+	for i := range p.Controllers {
+		if i < numIsolated {
+			minority = append(minority, controllerName(i))
+			isolated = append(isolated, sim.NodeID(i+1))
+		} else {
+			majority = append(majority, controllerName(i))
+		}
+	}
+	const maxRouters = 12 // Any further routers are on neither side, like a third of these.
+	for i := range min(p.Routers, maxRouters) {
+		switch g.rng.Below(3) {
+		case 0:
+			minority = append(minority, routerName(i))
+		case 1:
+			majority = append(majority, routerName(i))
+		}
+	}
+	return minority, majority, isolated
 }
 
 // slowEpisode returns directives that add latency to one link for a while: up to a second between controllers, and up

@@ -26,31 +26,35 @@ func allEpisodes() []episode {
 // features find more bugs (swarm testing). It then draws from a shuffled deck in which each enabled kind has as many
 // copies as its weight.
 func (g *generator) chooseEpisodes() []episode {
-	var chosen []episode
-	oneIn := 2 + g.swarm.Below(4) // each kind is enabled with a probability of 1/2 to 1/5
-	all := allEpisodes()
-	if g.config.FaultFree {
-		all = operatorEpisodes()
+	deck := g.buildEpisodeDeck()
+	for i := range deck { // Fisher-Yates shuffle
+		k := i + int(g.rng.Below(uint64(len(deck)-i)))
+		deck[i], deck[k] = deck[k], deck[i]
 	}
-	for _, kind := range all {
+	count := 1 + int(g.swarm.Below(uint64(g.config.Cards)))
+	return deck[:min(len(deck), count)]
+}
+
+// buildEpisodeDeck enables a random subset of the kinds of episodes, and returns as many copies of each as its weight.
+func (g *generator) buildEpisodeDeck() (deck []episode) {
+	oneIn := 2 + g.swarm.Below(4) // each kind is enabled with a probability of 1/2 to 1/5
+	kinds := allEpisodes()
+	if g.config.FaultFree {
+		kinds = operatorEpisodes()
+	}
+	for _, kind := range kinds {
 		copies := kind.weight
 		// Toggling, in which the operator repeatedly removes and restores a service, is always enabled and weighs more.
 		if kind.name == "toggle" {
 			copies += 2
-		} else if !g.swarm.Chance(1, oneIn) {
+		} else if enabled := g.swarm.Chance(1, oneIn); !enabled {
 			continue
 		}
 		for range copies {
-			chosen = append(chosen, kind)
+			deck = append(deck, kind)
 		}
 	}
-	// Shuffle.
-	for i := range chosen {
-		k := i + int(g.rng.Below(uint64(len(chosen)-i)))
-		chosen[i], chosen[k] = chosen[k], chosen[i]
-	}
-	most := 1 + int(g.swarm.Below(uint64(g.config.Cards)))
-	return chosen[:min(len(chosen), most)]
+	return deck
 }
 
 // addEpisode adds a random instance of an episode (a group of related directives) to the scenario. It tries up to six

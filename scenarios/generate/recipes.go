@@ -139,22 +139,24 @@ func laggingPolicy(g *generator) *draft {
 
 	d := &draft{}
 	d.addForNodes(start, "elect", g.name(leader))
-	d.add(lagAt, "lag", func(s *plan.Directive) { s.Nodes, s.Span = []string{g.name(follower)}, delay })
+	setLag := func(at sim.Time, lag sim.Duration) {
+		d.add(at, "lag", func(s *plan.Directive) { s.Nodes, s.Span = []string{g.name(follower)}, lag })
+	}
+	setLag(lagAt, delay)
 	writeAt := lagAt.Add(g.pickMillis(0, 500, 2000))
 	d.add(writeAt, "retire", func(s *plan.Directive) { s.Service, s.Nodes = service, routers })
 	hostAgainAt := writeAt.Add(g.pickMillis(100, 1000, 5000))
 	d.add(hostAgainAt, "host", func(s *plan.Directive) { s.Service, s.Nodes = service, routers })
 	end := lagAt.Add(delay + 10*sim.Second)
-	// A lag without a duration ends the lag.
-	d.add(end, "lag", func(s *plan.Directive) { s.Nodes = []string{g.name(follower)} })
+	setLag(end, 0)
 
-	// Constrain other episodes: both controllers keep running, and there is a leader except during the election. Nothing
-	// else is written during the election, or within one delay of the end of the lag. The +1 and -1 exclude the instants
-	// at which a leader is needed.
+	// Tell the other episodes what this one needs, and when they cannot count on a leader or on writes.
 	d.mustRun = []span{{leader, start, end}, {follower, start, end}}
 	d.needLeaderAt = []sim.Time{start, lagAt, writeAt, writeAt.Add(5 * sim.Second)}
-	d.maybeLeaderless = []span{{wholeCluster, start + 1, lagAt - 1}}
-	d.noWrites = []span{{wholeCluster, start + 1, lagAt - 1}, {wholeCluster, end.Add(-delay), end.Add(delay)}}
+	election := span{wholeCluster, start + 1, lagAt - 1} // without its two ends, at which a leader is needed
+	aroundEndOfLag := span{wholeCluster, end.Add(-delay), end.Add(delay)}
+	d.maybeLeaderless = []span{election}
+	d.noWrites = []span{election, aroundEndOfLag}
 	return d
 }
 

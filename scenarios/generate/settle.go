@@ -10,32 +10,39 @@ import (
 )
 
 // settleDuration returns how long the settle phase (the fault-free end of a run) must be for every property to get a
-// verdict. That is the time for which the operator may still retry, plus the checker's bound for convergence, rounded
-// down to minutes, plus two minutes. release is the one that will run the scenario; anyRelease takes the maximum
-// over all.
+// verdict. The operator may go on retrying for a while, and after that the cluster gets the time that the checker
+// allows it for converging. release is the one that will run the scenario, or anyRelease.
 func settleDuration(p *plan.Plan, release model.Release) sim.Duration {
+	const operatorRetries = cluster.OperatorPatience + cluster.ReplyPatience
+	const margin = 2 * sim.Minute
+	lastEvent := settleStart(p).Add(operatorRetries)
+	needed := operatorRetries + timeToConverge(p, release, lastEvent)
+	wholeMinutes := needed / sim.Minute * sim.Minute
+	return wholeMinutes + margin
+}
+
+// timeToConverge returns how long the checker allows the cluster of p to converge after the last outside event. For
+// anyRelease it returns the longest time of all releases that can run p.
+func timeToConverge(p *plan.Plan, release model.Release, lastEvent sim.Time) (longest sim.Duration) {
 	params := model.DefaultParams()
 	for _, s := range p.Settings {
 		if err := params.Set(s.Name, s.Value); err != nil {
 			sim.Fail("%s: set: %v", p.Name, err)
 		}
 	}
-	const operatorRetries = cluster.OperatorPatience + cluster.ReplyPatience
-	lastEvent := settleStart(p).Add(operatorRetries)
-	terminators := maxTerminators(p) // the bound grows with their number
-	bound := sim.Duration(0)
+	terminators := maxTerminators(p) // the time grows with their number
 	releases := []model.Release{release}
 	if release == anyRelease {
-		releases = releases[:0]
+		releases = nil
 		for _, a := range p.Algorithms() {
 			releases = append(releases, a.Release)
 		}
 	}
 	for _, release := range releases {
 		cfg := &model.Config{Release: release, Others: p.OtherReleases(release, &params), Params: params}
-		bound = max(bound, checker.Converge(cfg, lastEvent, terminators).Length)
+		longest = max(longest, checker.Converge(cfg, lastEvent, terminators).Length)
 	}
-	return (bound+operatorRetries)/sim.Minute*sim.Minute + 2*sim.Minute
+	return longest
 }
 
 // maxTerminators returns an upper bound on the number of terminators that a scenario asks for.

@@ -72,24 +72,24 @@ func (s *Survey) Sites() []Site {
 	return s.sites[:min(len(s.sites), SitesMax)]
 }
 
-// Input looks for sites, the points at which a fault can be injected (see sim.Observer). It finishes the previous step
-// and, if this one delivers a message that matters to terminators, records a site for losing it. If the receiver
-// answers from a recently changed database, it also records one for a stale read.
+// Input implements sim.Observer. It is called at the start of each step of a node, and records the faults that are
+// worth injecting there (sites). A message that matters to terminators could be lost. If the receiver answers it from a
+// database that has just changed, the receiver could also lag, and give a stale answer.
 func (s *Survey) Input(stamp sim.Stamp, in *sim.Input[model.Msg]) {
-	s.finishStep()
-	// Note whether the node has already taken a step at this very time.
-	s.stamp, s.repeatedInstant = stamp, s.lastStepAt[stamp.Node] == stamp.At
+	s.finishStep() // The previous step is complete, so its crash points are known.
+	s.stamp = stamp
+	s.repeatedInstant = s.lastStepAt[stamp.Node] == stamp.At // A scenario can only aim at a node's first step at a time.
 	s.lastStepAt[stamp.Node] = stamp.At
 	if in.Kind != sim.Deliver || stamp.At > s.until {
 		return
 	}
-	switch {
-	case readsDatabase(in.Msg.Kind):
-		if since, ok := s.lastApplyAt[stamp.Node]; ok && stamp.At.Sub(since) <= sweepStale {
-			s.add(Site{Kind: StaleRead, At: stamp.At, Node: stamp.Node, Since: since})
-		}
-		fallthrough // Such a message can also be lost.
-	case triggersAction(in.Msg.Kind):
+
+	isRead := readsDatabase(in.Msg.Kind)
+	changedAt, hasChanged := s.lastApplyAt[stamp.Node]
+	if isRead && hasChanged && stamp.At.Sub(changedAt) <= sweepStale {
+		s.add(Site{Kind: StaleRead, At: stamp.At, Node: stamp.Node, Since: changedAt})
+	}
+	if isRead || triggersAction(in.Msg.Kind) {
 		s.stepMatters = true
 		s.add(Site{Kind: MissedEvent, At: stamp.At, Node: stamp.Node, Peer: in.From})
 	}

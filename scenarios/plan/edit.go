@@ -58,16 +58,16 @@ func (p *Plan) DropControllers(from, to int) {
 // DropSDKs removes the sdk lines p.SDKs[from:to], and every mention of their processes. Later processes are renumbered
 // to close the gap.
 func (p *Plan) DropSDKs(from, to int) {
-	// A line can declare several processes. Those numbered first+1 to last are removed.
-	first, last := 0, 0
-	for i := range p.SDKs[:to] {
-		last += p.SDKs[i].Number()
-		if i < from {
-			first = last
+	// A line can declare several processes, which are named sdk1, sdk2 and so on across all lines.
+	countProcesses := func(lines []SDKs) (n int) {
+		for i := range lines {
+			n += lines[i].Number()
 		}
+		return n
 	}
+	lastKept, lastRemoved := countProcesses(p.SDKs[:from]), countProcesses(p.SDKs[:to])
 	p.SDKs = slices.Delete(slices.Clone(p.SDKs), from, to)
-	p.renameNodes(func(name string) string { return renumber(name, "sdk", first, last) })
+	p.renameNodes(func(name string) string { return renumber(name, "sdk", lastKept, lastRemoved) })
 }
 
 // renumber returns the new name of a node after the nodes from+1 to to were removed; empty if it is one of them.
@@ -83,7 +83,7 @@ func renumber(name, stem string, from, to int) string {
 }
 
 // renameNodes applies a renaming function to every node that the scenario mentions. An empty result means that the node
-// was removed: lines that are left without nodes are deleted, and so is a partition with fewer than two sides.
+// was removed, and lines that are left without nodes are deleted. filterMap keeps the lines for which it gets true.
 func (p *Plan) renameNodes(rename func(string) string) {
 	p.Services = filterMap(p.Services, func(s *Service) bool {
 		s.On = renameAll(s.On, rename)
@@ -103,24 +103,27 @@ func (p *Plan) renameNodes(rename func(string) string) {
 		l.From, l.To = rename(l.From), rename(l.To)
 		return l.From != "" && l.To != ""
 	})
-	p.Steps = filterMap(p.Steps, func(d *Directive) bool {
-		operandsBefore := len(d.Nodes) + len(d.Pairs) + len(d.Groups)
-		sides := len(d.Groups)
-		d.Nodes = renameAll(d.Nodes, rename)
-		d.Pairs = filterMap(d.Pairs, func(pair *Pair) bool {
-			pair.From, pair.To = rename(pair.From), rename(pair.To)
-			return pair.From != "" && pair.To != ""
-		})
-		d.Groups = filterMap(d.Groups, func(side *[]string) bool {
-			*side = renameAll(*side, rename)
-			return len(*side) > 0
-		})
-		if sides > 0 && len(d.Groups) < 2 {
-			return false
-		}
-		// Keep a directive that never named nodes, or that still names some.
-		return operandsBefore == 0 || len(d.Nodes)+len(d.Pairs)+len(d.Groups) > 0
+	p.Steps = filterMap(p.Steps, func(d *Directive) bool { return renameOperands(d, rename) })
+}
+
+// renameOperands renames the nodes in a directive, and drops those whose new name is empty. It reports whether the
+// directive still makes sense: a partition needs two sides, and a directive that named nodes needs at least one.
+func renameOperands(d *Directive, rename func(string) string) (keep bool) {
+	namesNodes := func() bool { return len(d.Nodes)+len(d.Pairs)+len(d.Groups) > 0 }
+	namedNodes, isPartition := namesNodes(), len(d.Groups) > 0
+	d.Nodes = renameAll(d.Nodes, rename)
+	d.Pairs = filterMap(d.Pairs, func(pair *Pair) bool {
+		pair.From, pair.To = rename(pair.From), rename(pair.To)
+		return pair.From != "" && pair.To != ""
 	})
+	d.Groups = filterMap(d.Groups, func(side *[]string) bool {
+		*side = renameAll(*side, rename)
+		return len(*side) > 0
+	})
+	if isPartition {
+		return len(d.Groups) >= 2
+	}
+	return !namedNodes || namesNodes()
 }
 
 // renameVia renames the routers of SDKs. It drops the lines without any routers left.

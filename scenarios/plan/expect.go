@@ -60,30 +60,36 @@ func Update(text string, newLines func(property string) []Line) string {
 	if strings.Contains(text, "\r\n") {
 		lineEnd = "\r\n"
 	}
-	lines := strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")
+	rest := strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")
 	var out []string
-	for i := 0; i < len(lines); i++ {
-		// Copy every line. After an expect line, consume its block and emit the merged one.
-		out = append(out, lines[i])
-		property, ok := parseExpectLine(lines[i])
-		if !ok {
-			continue
+	for len(rest) > 0 {
+		line := rest[0]
+		out, rest = append(out, line), rest[1:]
+		if property, ok := parseExpectLine(line); ok {
+			var block []string
+			block, rest = rewriteExpectBlock(rest, newLines(property))
+			out = append(out, block...)
 		}
-		out = append(out, fence) // the "----" line
-		if i+1 < len(lines) && isFence(strings.TrimSpace(lines[i+1])) {
-			i++
-		}
-		old, comments, length := readExpectBlock(lines[i+1:])
-		out = append(out, comments...)
-		i += length
-		// If the next expect line follows at once, separate it with an empty line.
-		if endsAtExpect := i+1 < len(lines) && strings.TrimSpace(lines[i+1]) != ""; endsAtExpect {
-			lines = slices.Insert(lines, i+1, "")
-		}
-		block := formatVerdictLines(mergeLines(old, newLines(property)))
-		out = append(out, strings.Split(strings.TrimSuffix(block, "\n"), "\n")...)
 	}
 	return strings.Join(out, lineEnd)
+}
+
+// rewriteExpectBlock merges updated verdicts into the block at the start of lines, which follow an expect line. It
+// returns the new block, beginning with its "----" separator, and the lines after the old one.
+func rewriteExpectBlock(lines []string, updated []Line) (block, rest []string) {
+	if len(lines) > 0 && isFence(strings.TrimSpace(lines[0])) {
+		lines = lines[1:]
+	}
+	old, comments, length := readExpectBlock(lines)
+	rest = lines[length:]
+
+	verdicts := strings.TrimSuffix(formatVerdictLines(mergeLines(old, updated)), "\n")
+	block = slices.Concat([]string{fence}, comments, strings.Split(verdicts, "\n"))
+	// If the next expect line follows at once, separate it with an empty line.
+	if len(rest) > 0 && strings.TrimSpace(rest[0]) != "" {
+		block = append(block, "")
+	}
+	return block, rest
 }
 
 // readExpectBlock reads the lines of an expect block, which ends at an empty line or the next expect line. It returns

@@ -15,35 +15,47 @@ type nameChecker struct{ *Plan }
 // Wrong validates one operand of a directive. noun is the kind expected, such as ROUTERS or RELEASE. The result
 // explains why word is not of that kind, or is "" if word is valid.
 func (n nameChecker) Wrong(noun, word string) string {
-	router, sdk := IsRouter(word) || word == GroupRouters, isSDK(word)
-	rightKind, complaint := true, ""
-	switch noun {
-	case "RELEASE":
-		if _, _, ok := model.RunAs(word); ok {
-			return ""
-		}
-		if _, err := Algorithm(word); err != nil {
-			return strings.Replace(err.Error(), "algorithm", "release", 1)
-		}
-		return ""
-	case "ROUTERS", "ROUTER":
-		rightKind, complaint = router, "is not a router"
-	case "HOSTS":
-		rightKind, complaint = router || sdk, "cannot host a service"
-	case "SDKS":
-		rightKind, complaint = sdk, "is not an SDK process"
-	case "CTLS", "CTL":
-		rightKind, complaint = !router && !sdk && word != GroupAll, "is not a controller"
+	if noun == "RELEASE" {
+		return whyNoRelease(word)
 	}
-	switch {
-	case strings.ContainsAny(word, "<>"):
+	if strings.ContainsAny(word, "<>") {
 		return "expected nodes, not the link " + word
-	case n.Node(word) == 0 && !IsGroup(word):
+	}
+	if n.Node(word) == 0 && !IsGroup(word) {
 		return fmt.Sprintf("unknown node %q (%s)", word, n.listCandidates(noun))
-	case !rightKind:
+	}
+	if fits, complaint := nodeFitsNoun(noun, word); !fits {
 		return fmt.Sprintf("%s %s (%s)", word, complaint, n.listCandidates(noun))
 	}
 	return ""
+}
+
+// whyNoRelease returns why word names neither a version of OpenZiti nor a simulated release, or "" if it does.
+func whyNoRelease(word string) string {
+	if _, _, ok := model.RunAs(word); ok {
+		return ""
+	}
+	if _, err := Algorithm(word); err != nil {
+		return strings.Replace(err.Error(), "algorithm", "release", 1)
+	}
+	return ""
+}
+
+// nodeFitsNoun reports whether the named node or group is of the kind noun, such as ROUTERS or CTLS (controllers), and
+// returns the complaint to make if it is not.
+func nodeFitsNoun(noun, name string) (fits bool, complaint string) {
+	router, sdk := IsRouter(name) || name == GroupRouters, isSDK(name)
+	switch noun {
+	case "ROUTERS", "ROUTER":
+		return router, "is not a router"
+	case "HOSTS":
+		return router || sdk, "cannot host a service"
+	case "SDKS":
+		return sdk, "is not an SDK process"
+	case "CTLS", "CTL":
+		return !router && !sdk && name != GroupAll, "is not a controller"
+	}
+	return true, ""
 }
 
 // listCandidates lists, for an error message, the nodes that are of the kind noun, such as ROUTERS or CTLS

@@ -110,6 +110,9 @@ func (p *parser) errorf(verb, format string, args ...any) {
 	p.errs = append(p.errs, fmt.Errorf("%s:%d: %s: %s", p.file, p.line, verb, fmt.Sprintf(format, args...)))
 }
 
+// checkOnlyLine records an error if an earlier line has the same verb, for a line that a scenario may have only once.
+func (p *parser) checkOnlyLine(verb string) { p.checkUnique(verb, verb, verb) }
+
 // checkUnique records an error if key has occurred on an earlier line. what names the duplicate in the message.
 func (p *parser) checkUnique(verb, key, what string) {
 	if first := p.seen[key]; first > 0 {
@@ -119,36 +122,45 @@ func (p *parser) checkUnique(verb, key, what string) {
 	p.seen[key] = p.line
 }
 
-// parseLine dispatches one line according to the current section. It tolerates what pasting adds: surrounding
-// white space, the > of a quoted mail, and Markdown code fences.
+// parseLine parses one line of a scenario. It tolerates what pasting adds: surrounding white space, the > of a quoted
+// mail, and Markdown code fences.
+//
+// A scenario ends with expect blocks. Each is an expect line, a "----" line (the fence), and one verdict per line.
 func (p *parser) parseLine(line string) {
 	line = strings.TrimSpace(strings.TrimLeft(strings.TrimSpace(line), "> "))
+	if isMarkdown := strings.HasPrefix(line, "```"); isMarkdown {
+		return
+	}
 	_, startsExpect := parseExpectLine(line)
-	continuesBlock := line != "" && !startsExpect // of a block of expectations
+	isComment := strings.HasPrefix(line, "#")
+	awaitsFence := p.section == inFence
 	switch {
-	case strings.HasPrefix(line, "```"): // Ignore a Markdown code fence.
-	// The fence is the "----" line between an expect line and its verdicts.
-	case isFence(line) && p.section != inFence:
-		p.errorf("expect", "%s comes once, directly below expect", fence)
-	// The line follows an expect line, so it should be the fence.
-	case p.section == inFence && continuesBlock:
-		p.parseFence(line)
-	case p.section == inVerdicts && continuesBlock && line[0] != '#':
-		p.parseExpectedVerdict(line)
 	case line == "":
 		p.parseBlankLine()
-	case line[0] == '#':
+	case isFence(line) && !awaitsFence:
+		p.errorf("expect", "%s comes once, directly below expect", fence)
+	case awaitsFence && !startsExpect:
+		p.parseFence(line)
+	case isComment:
 		p.parseComment(line)
+	case p.section == inVerdicts && !startsExpect:
+		p.parseExpectedVerdict(line)
 	default:
-		// The first directive ends the description (Story).
-		if p.section < inHeader {
-			if len(p.plan.Story) == 0 {
-				p.errorf("description", "a scenario starts with a description in # comment lines")
-			}
-			p.section = inHeader
-		}
+		p.endDescription()
 		p.parseDirective(p.joinNodeLists(harness.Words(line)))
 	}
+}
+
+// endDescription is called before each directive. The first one ends the scenario's description, which must not be
+// empty, and begins the header.
+func (p *parser) endDescription() {
+	if p.section >= inHeader {
+		return
+	}
+	if len(p.plan.Story) == 0 {
+		p.errorf("description", "a scenario starts with a description in # comment lines")
+	}
+	p.section = inHeader
 }
 
 // parseBlankLine handles an empty line, which ends the description or an expect block.
@@ -261,7 +273,7 @@ func (p *parser) checkComplete() {
 // parseSettle parses "[TIME] settle SPAN [without=NODES]", which ends the timeline with a fault-free phase. Nodes
 // listed in without= stay broken. at is 0 if the line has no time.
 func (p *parser) parseSettle(at sim.Time, args []string) {
-	p.checkUnique("settle", "settle", "settle") // a scenario has only one such line
+	p.checkOnlyLine("settle")
 	p.sawSettle, p.section = true, afterSettle
 	if len(args) == 2 {
 		nodes, ok := strings.CutPrefix(args[1], "without=")

@@ -23,7 +23,7 @@ func (p *parser) readShuffle(args []string) {
 		p.errorf("shuffle", "unexpected %q (write shuffle)", args[0])
 		return
 	}
-	p.checkUnique("shuffle", "shuffle", "shuffle")
+	p.checkOnlyLine("shuffle")
 	p.plan.Shuffle = true
 }
 
@@ -56,16 +56,16 @@ func (p *parser) parseCount(verb, key, value string, b bounds) int {
 // readCluster parses "cluster controllers=N routers=N [voters=N] [spares=N]". An error here aborts parsing,
 // because node names in later lines cannot be checked without the counts.
 func (p *parser) readCluster(args []string) {
-	// The line may appear only once.
-	p.checkUnique("cluster", "cluster", "cluster")
+	p.checkOnlyLine("cluster")
 	p.sawCluster = true
 	errorsBefore := len(p.errs)
+	hasErrors := func() bool { return len(p.errs) > errorsBefore }
 	options, ok := p.parseOptions("cluster", args, "controllers", "routers", "voters", "spares")
 	if ok && (options["controllers"] == "" || options["routers"] == "") {
 		p.errorf("cluster", "both controllers= and routers= are required (write cluster controllers=3 routers=2)")
 	}
-	p.abort = len(p.errs) > errorsBefore
-	if p.abort {
+	if hasErrors() {
+		p.abort = true
 		return
 	}
 	scenario := p.plan
@@ -73,14 +73,14 @@ func (p *parser) readCluster(args []string) {
 	scenario.Routers = p.parseCount("cluster", "routers", options["routers"], bounds{1, RoutersMax})
 	scenario.Spares = p.parseCount("cluster", "spares", options["spares"], bounds{0, ControllersMax})
 	// Spares are controllers that may join later. Their sum with the others is checked only if all counts were valid.
-	if n := scenario.Controllers + scenario.Spares; n > ControllersMax && len(p.errs) == errorsBefore {
+	if n := scenario.Controllers + scenario.Spares; n > ControllersMax && !hasErrors() {
 		p.errorf("cluster", "%d controllers are too many (at most %d, spares included)", n, ControllersMax)
 	}
 	scenario.Voters = scenario.Controllers
 	if options["voters"] != "" {
 		scenario.Voters = p.parseCount("cluster", "voters", options["voters"], bounds{1, scenario.Controllers})
 	}
-	p.abort = len(p.errs) > errorsBefore
+	p.abort = hasErrors()
 }
 
 // readService parses the arguments of "service NAME on ROUTERS [terminators=N]" and declares the service.
@@ -107,8 +107,7 @@ func (p *parser) readServices(args []string) {
 		p.errorf("services", "expected a number and routers (write services 500 on rtr1)")
 		return
 	}
-	// The line may appear only once.
-	p.checkUnique("services", "services", "services")
+	p.checkOnlyLine("services")
 	errorsBefore := len(p.errs)
 	line := Service{Count: p.parseCount("services", "number", args[0], bounds{1, ServicesMax})}
 	line.On = p.parseNodes("services", args[2], "ROUTERS")
@@ -167,7 +166,7 @@ func validServiceName(name string) bool {
 
 // readSeed parses the argument of "seed N", which may appear once.
 func (p *parser) readSeed(args []string) {
-	p.checkUnique("seed", "seed", "seed")
+	p.checkOnlyLine("seed")
 	if len(args) != 1 {
 		p.errorf("seed", "expected one number (write seed 7)")
 		return

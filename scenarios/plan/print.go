@@ -116,16 +116,16 @@ func (p *Plan) WithoutExpectations() string {
 // CommentsBelowDescription returns the comment lines of a scenario's text that Parse drops: all but the first block of
 // comments, which is the scenario's description.
 func CommentsBelowDescription(text string) (comments []string) {
-	inDescription, hasBegun := true, false
+	descriptionBegan, descriptionEnded := false, false
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
-		switch {
-		case !strings.HasPrefix(line, "#"):
-			inDescription = inDescription && !hasBegun // The first other line after a comment ends the description.
-		case inDescription:
-			hasBegun = true
-		default:
+		switch isComment := strings.HasPrefix(line, "#"); {
+		case isComment && descriptionEnded:
 			comments = append(comments, line)
+		case isComment:
+			descriptionBegan = true
+		case descriptionBegan:
+			descriptionEnded = true
 		}
 	}
 	return comments

@@ -18,7 +18,7 @@ func (p *parser) readVersion(args []string) {
 	if v.Nodes == nil {
 		return // parseNodes has reported the error
 	}
-	if why := (nameChecker{p.plan}).Wrong("RELEASE", v.Release); why != "" {
+	if why := whyNoRelease(v.Release); why != "" {
 		p.errorf("version", "%s", why)
 		return
 	}
@@ -27,7 +27,8 @@ func (p *parser) readVersion(args []string) {
 		return
 	}
 	for _, id := range p.plan.Members(v.Nodes) {
-		p.checkUnique("version", "version of "+p.plan.Names().Nodes[id], "the version of "+p.plan.Names().Nodes[id])
+		key := "version of " + p.plan.Names().Nodes[id]
+		p.checkUnique("version", key, "the "+key)
 	}
 	p.plan.Versions = append(p.plan.Versions, v)
 }

@@ -77,28 +77,34 @@ func initialPolicies(p *plan.Plan, services map[string]model.ServiceID) []model.
 func sdkHosts(p *plan.Plan, services map[string]model.ServiceID, release model.Release) []model.SDKHost {
 	var hosts []model.SDKHost
 	silentAWhile, silentForever := findSilentFaults(p)
-	// A host's Issuer is the only controller that knows its sessions, or 0 if sessions are signed and any controller can
-	// verify them. A scenario can name one (s.Legacy). Before OpenZiti 2.1.0, a lone controller always is the issuer.
-	loneIssuer := sim.NodeID(0)
-	if p.Controllers+p.Spares == 1 && release < model.Ziti210 {
-		loneIssuer = 1 // the id of the first controller
-	}
 	p.EachSDK(func(s *plan.SDKs, _ sim.NodeID) {
 		client := model.Client{Max: model.MaxTerminators}
 		if s.Client != "" {
 			client, _ = model.ParseClient(s.Client) // The parser has validated it.
 		}
-		via, maxTerminators := p.Resolve(s.Via, 0), cmp.Or(s.Max, client.Max)
-		// Latency probes are simulated only where they can matter; see findSilentFaults.
-		canSwitchRouter := maxTerminators < len(via)
-		needsProbes := silentForever || silentAWhile && canSwitchRouter
+		const noLeader = 0
+		routers, maxTerminators := p.Resolve(s.Via, noLeader), cmp.Or(s.Max, client.Max)
+		// An SDK detects a silent connection with probes, which are costly to simulate. They matter only if the silence
+		// never ends, or if the SDK has a spare router to switch to.
+		hasSpareRouter := maxTerminators < len(routers)
+		needsProbes := silentForever || silentAWhile && hasSpareRouter
 		hosts = append(hosts, model.SDKHost{
-			Service: services[s.Service], Index: model.SDKIndex + uint16(len(hosts)), Via: via,
-			Issuer: max(p.Node(s.Legacy), loneIssuer), Client: client, Max: maxTerminators,
-			Probes: needsProbes,
+			Service: services[s.Service], Index: model.SDKIndex + uint16(len(hosts)), Via: routers,
+			Issuer: sessionIssuer(p, s, release), Client: client, Max: maxTerminators, Probes: needsProbes,
 		})
 	})
 	return hosts
+}
+
+// sessionIssuer returns the only controller that knows the sessions of the processes of an sdk line, or 0 if their
+// sessions are signed, so that any controller can verify them. The line can name one with legacy=. Before OpenZiti
+// 2.1.0, a lone controller is the issuer in any case.
+func sessionIssuer(p *plan.Plan, line *plan.SDKs, release model.Release) sim.NodeID {
+	issuer := p.Node(line.Legacy)
+	if issuer == 0 && p.Controllers+p.Spares == 1 && release < model.Ziti210 {
+		return 1 // the id of the first controller
+	}
+	return issuer
 }
 
 // findSilentFaults reports whether the scenario has faults that can silence an SDK's connection without closing it: for
@@ -132,12 +138,14 @@ type Supposed struct {
 	SlowStart bool
 }
 
-// apply changes the configuration of a run to what s assumes: more bugs in the nodes, slower timing, and more or fewer
-// bugs in the clients.
+// apply writes the assumptions s into the configuration of a run. They switch on bugs whose triggers the model does not
+// simulate, slow down elections and the start of routers, and add or remove bugs of the SDK clients.
 func (s Supposed) apply(c *model.Config) {
 	c.Supposed = s.Bugs
 	c.Suppose(s.Version) // switches on those of c.Supposed that this version has
-	if s.SlowElections { // Two of these longer timeouts last as long as three normal ones.
+	// A real follower may take three timeouts to miss its leader, and a simulated one only two. Longer ones make up for
+	// it.
+	if s.SlowElections {
 		c.Params.RaftHeartbeat += c.Params.RaftHeartbeat / 2
 	}
 	if s.SlowStart && c.Params.StartLook == 0 {
@@ -146,9 +154,10 @@ func (s Supposed) apply(c *model.Config) {
 	for i := range c.Hosted {
 		host := &c.Hosted[i]
 		host.Client.Faults &^= s.Mended // Remove the client bugs that are assumed to be fixed.
-		// LegacyLoginHangs is the bug LoginHangs for clients with a legacy login, which one controller (the Issuer) stores.
+		// Some clients hang only with a legacy login, the kind that a single controller (the Issuer) stores.
 		hasLegacyLogin := s.LegacyLogin && host.Issuer != 0
-		if hasLegacyLogin && host.Client.Faults.Has(model.LegacyLoginHangs) {
+		hangsWithLegacyLogin := host.Client.Faults.Has(model.LegacyLoginHangs)
+		if hasLegacyLogin && hangsWithLegacyLogin {
 			host.Client.Faults |= 1 << model.LoginHangs
 		}
 	}

@@ -54,20 +54,26 @@ func (o *Outcome) Explain(properties ...string) Explained {
 	return result
 }
 
-// replayAndExplain fills in the causes of the verdicts, by replaying the run with a recorder up to the last step that
-// they depend on. If that is most of the run anyway, it may go on to the end to compute the run's hash (digest),
-// provided that Options.LateDigest asks for this and the run has none yet. It returns that hash, or 0.
+// replayAndExplain fills in the causes of the verdicts. It replays the run with a recorder, and stops after the last
+// step that they depend on.
+//
+// A run that was made without its hash (digest) can get it on the way, if Options.LateDigest asks for that and the
+// replay must cover most of the run anyway. The replay then goes on to the end and returns the hash; otherwise it
+// returns 0.
 func (o *Outcome) replayAndExplain(verdicts []verdict.Verdict) (digest uint64) {
-	var recording prefixRecording
-	recording.through = max(1, explain.Through(verdicts))
-	needsMostOfRun := recording.through > o.Events/4*3
-	wantDigest := o.options.LateDigest && o.Digest == 0 && !o.endedEarly && needsMostOfRun
+	lastNeededStep := max(1, explain.Through(verdicts))
+	recording := prefixRecording{through: lastNeededStep}
 	record := func(cfg *model.Config) sim.Observer[model.Msg] {
 		recording.Recording = explain.Record(cfg)
 		return &recording
 	}
+
+	lacksDigest := o.options.LateDigest && o.Digest == 0
+	needsMostOfRun := lastNeededStep > o.Events/4*3
+	wantDigest := lacksDigest && needsMostOfRun && !o.endedEarly
 	enough := func() bool { return !wantDigest && recording.complete() }
-	digest = o.replay(record, enough, wantDigest, nil /* remedy */)
+
+	digest = o.replay(replayOptions{observer: record, enough: enough, digest: wantDigest})
 	recording.Explain(verdicts)
 	return digest
 }
@@ -143,29 +149,41 @@ func Reproduces(o *Outcome, b verdict.Bucket) bool {
 // Watch replays the run of an outcome, for an observer. The run ends early when enough returns true; nil runs all
 // of it.
 func Watch(o *Outcome, observer func(cfg *model.Config) sim.Observer[model.Msg], enough func() bool) {
-	o.replay(observer, enough, false, nil)
+	o.replay(replayOptions{observer: observer, enough: enough})
 }
 
-// replay runs the outcome's scenario again, without the checker and with a new observer. The run stops early once the
-// callback enough returns true. The run's hash is computed and returned only if digest is set. A non-nil remedy is an
-// extra directive, executed at the end of the scenario, after which the run continues for remedyWatchTime. A
-// replay that diverges is an assertion failure.
-func (o *Outcome) replay(observer func(cfg *model.Config) sim.Observer[model.Msg], enough func() bool, digest bool,
-	remedy *plan.Directive) uint64 {
-	// Repeat the run with its own seed, but without the checks, callbacks and extra work of the first time.
+// replayOptions says how a replay differs from the run that it repeats.
+type replayOptions struct {
+	observer func(cfg *model.Config) sim.Observer[model.Msg] // returns the only observer of the replay
+	enough   func() bool                                     // ends the replay by returning true; may be nil
+	digest   bool                                            // compute the hash of the run
+
+	// remedy, if not nil, is an extra directive at the end of the scenario. The run goes on for remedyWatchTime after it.
+	remedy *plan.Directive
+}
+
+// replay runs the outcome's scenario again with the same seed, so that a new observer can watch it. It returns the hash
+// of the run if how asks for it. A replay that is seen to diverge from the first run is an assertion failure.
+func (o *Outcome) replay(how replayOptions) uint64 {
 	options := o.options
-	options.Seed, options.NoDigest = &o.Seed, !digest
-	options.NoChecks = true
-	options.After, options.Enough = nil, enough
-	// A replay that computes the hash takes no shortcuts, so it uses the real raft library and not the lightweight one.
-	options.Lean = options.Lean && !digest
+	options.Seed = &o.Seed
+	options.Enough = how.enough
+	options.NoDigest = !how.digest
+	if how.digest {
+		options.Lean = false // Compute the hash with the real raft library, not the lightweight one.
+	}
+	// Do not repeat the checks, the callback and the measurements of the first run.
+	options.NoChecks, options.After = true, nil
 	options.Measure, options.Record, options.Reconfirm = false, false, false
+
 	r := newRunner(o.Plan, options, o.params)
-	r.remedy = remedy
-	r.options.Observers = []sim.Observer[model.Msg]{observer(r.config)}
+	r.remedy = how.remedy
+	r.options.Observers = []sim.Observer[model.Msg]{how.observer(r.config)}
 	fault := r.catchFault(r.run)
 	sim.Assert(fault == nil, "the run differed when it was run again: %v", fault)
-	sim.Assert(!digest || r.final.events == o.Events, "the run had %d events, and %d when it was run again", o.Events,
-		r.final.events)
+	if how.digest { // Such a replay runs to the end, so its events can be counted.
+		sim.Assert(r.final.events == o.Events, "the run had %d events, and %d when it was run again", o.Events,
+			r.final.events)
+	}
 	return r.final.digest
 }

@@ -56,20 +56,29 @@ func (h *heartbeatSkip) due(now sim.Time) bool {
 	return !h.muted && now.Sub(h.lastActivity) > h.idleNeeded
 }
 
-// Input watches for activity on behalf of the optimization that turns off (mutes) heartbeats in an idle cluster.
-// Activity postpones the muting, or shows that it came too early. Timers, finished tasks, deliveries and routine
-// connections do not count as activity. Input also remembers the last step that ran with heartbeats. It implements
-// sim.Observer.
+// Input implements sim.Observer. It watches for activity, because heartbeats may be turned off (muted) only in an idle
+// cluster: activity postpones the muting, or shows that it came too early. Input also remembers the last step that ran
+// with heartbeats.
 func (h *heartbeatSkip) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if !h.muted {
 		h.lastFullStep = s.Step
 	}
+	if inputIsActivity(in) {
+		h.noteActivity(s.At)
+	}
+}
+
+// inputIsActivity reports whether an input shows that the cluster is not idle.
+func inputIsActivity(in *sim.Input[model.Msg]) bool {
 	switch in.Kind {
-	case sim.Expire, sim.Work, sim.Deliver: // A delivered message was checked when it was sent; see Effect.
+	case sim.Expire, sim.Work: // Timers fire and tasks finish in an idle cluster, too.
+		return false
+	case sim.Deliver: // Effect has judged the message when it was sent.
+		return false
+	case sim.Up: // A new connection counts unless it is made for background traffic.
+		return !isRoutine(&in.Msg)
 	default:
-		if routineConnection := in.Kind == sim.Up && isRoutine(&in.Msg); !routineConnection {
-			h.noteActivity(s.At)
-		}
+		return true
 	}
 }
 

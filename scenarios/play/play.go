@@ -129,9 +129,10 @@ func newRunner(p *plan.Plan, o Options, params model.Params) *runner {
 		seed = *o.Seed
 	}
 	r := &runner{plan: p, options: o, config: buildConfig(p, o.Algorithm, params, seed)}
-	// Switch on the suspected bugs that the options assume.
-	o.Supposed.apply(r.config)
-	r.config.LeanRaft, r.skipPending = o.Lean, o.maySkipHeartbeats()
+	o.Supposed.apply(r.config) // switches on the bugs that the options assume
+	// Two optional shortcuts make the run faster: a lightweight raft, and no heartbeats once the cluster is idle.
+	r.config.LeanRaft = o.Lean
+	r.skipPending = o.maySkipHeartbeats()
 	r.cluster = cluster.New(r.config)
 	for _, v := range p.Versions {
 		for _, id := range p.Members(v.Nodes) {
@@ -254,10 +255,29 @@ func (r *runner) setLinks(defaults sim.Link) {
 	}
 }
 
-// run executes the scenario: it builds the world, schedules the directives and the fault-free settle phase after them,
-// simulates to the end, and collects the digest and the checker's verdicts.
+// run executes the scenario: it builds the world, fills the timeline, simulates to the end and collects the results.
 func (r *runner) run() {
 	r.buildWorld()
+	end := r.fillTimeline()
+	r.runUntil(end)
+
+	now := r.cluster.Now()
+	if r.stoppedIdle {
+		now = end // The rest of the run was skipped because only heartbeats could follow, so it counts as complete.
+	}
+	r.final = finalState{r.cluster.Digest(), r.cluster.Events(), now.Sub(0)}
+	if r.gauge != nil {
+		reading := r.gauge.Read(now)
+		r.reading = &reading
+	}
+	if r.checker != nil {
+		r.collectVerdicts(now)
+	}
+}
+
+// fillTimeline schedules the start of the cluster, the scenario's directives, and the fault-free settle phase after
+// them. It returns the time at which the run ends.
+func (r *runner) fillTimeline() (end sim.Time) {
 	r.timeline.Add(0, func() { r.cluster.Open(r.plan.Manual) })
 	settleAt := r.plan.SettleAt
 	for i := range r.plan.Steps {
@@ -271,27 +291,13 @@ func (r *runner) run() {
 	}
 	// If the options dictate the order of events, the settle phase must be longer.
 	extraSettle := r.installScheduler(settleAt)
-	end := settleAt.Add(max(r.plan.Settle, r.options.Settle) + extraSettle)
+	end = settleAt.Add(max(r.plan.Settle, r.options.Settle) + extraSettle)
 	// A remedy is an extra directive at the end, to test whether it ends an outage.
 	if r.remedy != nil {
 		r.timeline.Direct(r.remedy)
 		end = end.Add(remedyWatchTime)
 	}
-
-	r.runUntil(end)
-	now := r.cluster.Now()
-	// The run stopped early because only heartbeats could follow, so it counts as complete.
-	if r.stoppedIdle {
-		now = end
-	}
-	r.final = finalState{r.cluster.Digest(), r.cluster.Events(), now.Sub(0)}
-	if r.gauge != nil {
-		reading := r.gauge.Read(now)
-		r.reading = &reading
-	}
-	if r.checker != nil {
-		r.collectVerdicts(now)
-	}
+	return end
 }
 
 // collectVerdicts has the checker judge the run that ended at now. If the options say so, the run continues to
@@ -337,27 +343,36 @@ func (r *runner) runUntil(end sim.Time) {
 // whether the run should continue.
 func (r *runner) afterEvent() bool {
 	r.cluster.Attend() // It configures new processes and handles replies to the operator.
-	// Once the faults have ended, give the checker state fingerprints, in which it looks for a livelock. A
-	// recurring state proves none while an explicit schedule is in control, because the timing changes when that ends.
-	wantsState := r.settling && r.checker != nil && r.checker.WantsState()
-	if wantsState && !r.scheduler.active() {
-		r.checker.State(r.cluster.Now(), r.cluster.Events(), r.cluster.State(), r.cluster.Draws())
-	}
+	r.sampleStateForLivelock()
 	if r.options.After != nil {
 		r.options.After(r.cluster.World)
 	}
-	// Save time at the quiet end of a run, if the options allow it, by muting the heartbeats of an idle cluster.
-	if r.settling && r.options.endsEarly() && r.timeline.Over() {
-		r.maybeSkipHeartbeats()
-		// Stop if only heartbeats can follow, or if muting them was premature and the run must be repeated.
-		mutedTooEarly := r.skip != nil && r.skip.invalidated
-		r.stoppedIdle = r.checker.AtRest() || mutedTooEarly
-	}
+	r.shortenIdleEnd()
 	if r.stoppedIdle {
 		return false
 	}
 	callerHasEnough := r.options.Enough != nil && r.options.Enough()
 	return !callerHasEnough
+}
+
+// sampleStateForLivelock gives the checker a fingerprint of the world's state, once the faults have ended. A state that
+// recurs is evidence of a livelock, except while an explicit schedule is in control: the timing changes when that ends.
+func (r *runner) sampleStateForLivelock() {
+	wantsState := r.settling && r.checker != nil && r.checker.WantsState()
+	if wantsState && !r.scheduler.active() {
+		r.checker.State(r.cluster.Now(), r.cluster.Events(), r.cluster.State(), r.cluster.Draws())
+	}
+}
+
+// shortenIdleEnd saves time after the last directive, if the options allow it. It turns off the heartbeats of an idle
+// cluster, and stops the run when only heartbeats can follow. It also stops a run whose heartbeats were turned off too
+// early, which Run then repeats.
+func (r *runner) shortenIdleEnd() {
+	if r.settling && r.options.endsEarly() && r.timeline.Over() {
+		r.maybeSkipHeartbeats()
+		mutedTooEarly := r.skip != nil && r.skip.invalidated
+		r.stoppedIdle = r.checker.AtRest() || mutedTooEarly
+	}
 }
 
 // outcome collects the result of the finished run. After a failed assertion, digest, events and time are those at

@@ -34,29 +34,39 @@ func (o *Outcome) tryRemedyList(s model.ServiceID, remedies string) string {
 	return strings.Join(results, ", or ")
 }
 
-// tryRemedy replays the run with the directive remedy added at its end, and returns a note on whether clients can
-// then reach the service. The remedy is parsed by inserting it into the scenario's text.
+// tryRemedy tests whether remedy, the text of a directive, ends an outage of the service. It replays the run with that
+// directive added at its end, and returns a note for the user on whether clients can then reach the service.
 func (o *Outcome) tryRemedy(service model.ServiceID, remedy string) string {
-	// Insert the remedy before the settle line. Its time there only has to keep the lines in order.
-	original, lastStepAt := o.Plan.Clone(), sim.Time(0)
+	step, ok := parseRemedy(o.Plan, remedy)
+	if !ok {
+		return "(not simulated)"
+	}
+	runEnd := sim.Time(0).Add(o.Virtual)
+	step.At = runEnd
+	var watcher *remedyWatcher
+	watch := func(cfg *model.Config) sim.Observer[model.Msg] {
+		watcher = newRemedyWatcher(cfg, service, runEnd)
+		return watcher
+	}
+	o.replay(replayOptions{observer: watch, remedy: step})
+	return watcher.text(runEnd.Add(remedyWatchTime))
+}
+
+// parseRemedy parses the text of a directive without a time, and reports whether it is valid in scenario p. The parser
+// reads only whole scenarios, so the directive is inserted into the text of p, as the last one before the settle line.
+func parseRemedy(p *plan.Plan, remedy string) (step *plan.Directive, ok bool) {
+	original := p.Clone()
+	original.SettleAt, original.Expect = 0, nil // Without a time, the settle line begins with "settle".
+	lastStepAt := sim.Time(0)
 	for i := range original.Steps {
 		lastStepAt = max(lastStepAt, original.Steps[i].At)
 	}
-	original.SettleAt, original.Expect = 0, nil
 	line := fmt.Sprintf("\n%s %s\nsettle ", sim.Duration(lastStepAt), remedy)
 	withRemedy, err := plan.Parse(original.Name, strings.Replace(original.String(), "\nsettle ", line, 1))
 	if err != nil || len(withRemedy.Steps) != len(original.Steps)+1 {
-		return "(not simulated)"
+		return nil, false
 	}
-	// Move the parsed directive to the time at which the original run ended.
-	at, step := sim.Time(0).Add(o.Virtual), &withRemedy.Steps[len(original.Steps)]
-	step.At = at
-	var watcher *remedyWatcher
-	o.replay(func(cfg *model.Config) sim.Observer[model.Msg] {
-		watcher = newRemedyWatcher(cfg, service, at)
-		return watcher
-	}, nil /* enough */, false /* digest */, step)
-	return watcher.text(at.Add(remedyWatchTime))
+	return &withRemedy.Steps[len(original.Steps)], true
 }
 
 // remedyWatcher is a sim.Observer that records when a service becomes reachable after a remedy, and whether it
@@ -71,8 +81,7 @@ type remedyWatcher struct {
 	relapsedAt  sim.Time     // relapsedAt is when it became unreachable again, or sim.Never.
 }
 
-// newRemedyWatcher returns an observer that tells whether a remedy ends an outage of a service. From the given time on,
-// it records when the service first becomes reachable, and when it first becomes unreachable again.
+// newRemedyWatcher returns an observer that tells whether a remedy, applied at time after, ends an outage of a service.
 func newRemedyWatcher(cfg *model.Config, service model.ServiceID, after sim.Time) *remedyWatcher {
 	w := &remedyWatcher{
 		View: view.New(cfg), service: service, after: after, recoveredAt: sim.Never, relapsedAt: sim.Never,
@@ -82,36 +91,47 @@ func newRemedyWatcher(cfg *model.Config, service model.ServiceID, after sim.Time
 	for i := range cfg.Genesis {
 		w.Begin(&cfg.Genesis[i])
 	}
-	w.Changed = func(int32) {
-		// Blind lists the controllers whose clients cannot reach the service.
-		blind := w.Blind(service)
-		switch reached := len(blind) == 0; {
-		case w.Now < w.after: // The remedy has not been applied yet.
-			w.blindBefore = blind
-		case reached && w.recoveredAt == sim.Never:
-			w.recoveredAt = w.Now
-		case !reached && w.recoveredAt != sim.Never && w.relapsedAt == sim.Never:
-			w.relapsedAt = w.Now
-		}
-	}
+	w.Changed = func(int32) { w.recordReachability() }
 	return w
 }
 
-func (x *remedyWatcher) text(end sim.Time) string {
-	// A controller to which the router has no connection stays without the service, whatever the remedy does.
+// recordReachability is called when the cluster has changed. Before the remedy, it keeps track of the controllers whose
+// clients cannot reach the service (the blind ones). Afterwards it records when all clients first can, and when that
+// first ends again.
+func (w *remedyWatcher) recordReachability() {
+	blind := w.Blind(w.service)
+	if w.Now < w.after {
+		w.blindBefore = blind
+		return
+	}
+	reachable, hasRecovered := len(blind) == 0, w.recoveredAt != sim.Never
+	switch {
+	case reachable && !hasRecovered:
+		w.recoveredAt = w.Now
+	case !reachable && hasRecovered && w.relapsedAt == sim.Never:
+		w.relapsedAt = w.Now
+	}
+}
+
+// text tells the user what the remedy has achieved by the time end: whether the service became reachable, for which
+// clients, and for how long.
+func (w *remedyWatcher) text(end sim.Time) string {
+	// A remedy may help the clients of some controllers only, for example if the router has no connection to the others.
+	// Blind lists the controllers whose clients cannot reach the service.
 	var helped []string
-	for _, ctl := range x.blindBefore {
-		if !slices.Contains(x.Blind(x.service), ctl) {
-			helped = append(helped, x.names(ctl))
+	for _, ctl := range w.blindBefore {
+		if !slices.Contains(w.Blind(w.service), ctl) {
+			helped = append(helped, w.names(ctl))
 		}
 	}
 	switch {
-	case x.recoveredAt == sim.Never && len(helped) > 0:
+	case w.recoveredAt == sim.Never && len(helped) > 0:
 		return "(simulated: helps only clients that ask " + strings.Join(helped, " or ") + ")"
-	case x.recoveredAt == sim.Never:
+	case w.recoveredAt == sim.Never:
 		return "(simulated: does not help)"
-	case x.relapsedAt < end:
-		return fmt.Sprintf("(simulated: helps for %s)", x.relapsedAt.Sub(x.recoveredAt)/sim.Second*sim.Second)
+	case w.relapsedAt < end:
+		wholeSeconds := w.relapsedAt.Sub(w.recoveredAt) / sim.Second * sim.Second
+		return fmt.Sprintf("(simulated: helps for %s)", wholeSeconds)
 	}
 	return remedyHelps
 }

@@ -80,8 +80,7 @@ func (o *Order) String() string {
 }
 
 // ParseOrder parses a schedule as Order.String prints it. "plain" is the default schedule. Any other is a list of
-// deviations from it (switches), such as 12m1,40c2. Each has the number of a scheduling point, a letter for the kind of
-// deviation, and that kind's argument.
+// deviations from it (switches), such as 12m1,40c2.
 func ParseOrder(text string) (*Order, error) {
 	o := &Order{}
 	if text == plainOrder {
@@ -91,16 +90,29 @@ func ParseOrder(text string) (*Order, error) {
 		return nil, fmt.Errorf("an order has at most %d switches", switchesMax)
 	}
 	for word := range strings.SplitSeq(text, ",") {
-		// i is the position of the letter. If there is none, i is 0, so the number before it is empty and fails to parse.
-		i := max(0, strings.IndexAny(word, string([]SwitchKind{OtherMove, CrashHost, CrashWithin})))
-		point, pointErr := strconv.ParseUint(word[:i], 10, 30)
-		n, numberErr := strconv.ParseUint(word[min(i+1, len(word)):], 10, 30)
-		if pointErr != nil || numberErr != nil {
+		s, ok := parseSwitch(word)
+		if !ok {
 			return nil, fmt.Errorf("bad switch %q: write what gyre run --all prints, as in 12m1,40c2", word)
 		}
-		o.Switches = append(o.Switches, Switch{int(point), SwitchKind(word[i]), int(n)})
+		o.Switches = append(o.Switches, s)
 	}
 	return o, nil
+}
+
+// parseSwitch parses one deviation from the default schedule, such as 12m1: the number of a scheduling point, a letter
+// for the kind of deviation, and that kind's argument.
+func parseSwitch(word string) (s Switch, ok bool) {
+	letterAt := strings.IndexAny(word, string([]SwitchKind{OtherMove, CrashHost, CrashWithin}))
+	if letterAt < 0 {
+		return Switch{}, false
+	}
+	const bitSize = 30 // fits an int on every platform
+	point, pointErr := strconv.ParseUint(word[:letterAt], 10, bitSize)
+	n, numberErr := strconv.ParseUint(word[letterAt+1:], 10, bitSize)
+	if pointErr != nil || numberErr != nil {
+		return Switch{}, false
+	}
+	return Switch{Point: int(point), Kind: SwitchKind(word[letterAt]), N: int(n)}, true
 }
 
 // scheduler makes a run follow an explicit schedule (Options.Order) within a window of time.
@@ -169,24 +181,25 @@ func (h *scheduler) appendCrashable(hosts []sim.NodeID) []sim.NodeID {
 	return hosts
 }
 
-// applySwitches carries out the deviations from the default schedule (switches) that are due at the current point, and
-// returns the result of chooseMove. One that is impossible stays in h.remaining with all later ones, for mismatchError
-// to report.
+// applySwitches carries out the deviations from the default schedule (switches) that are due at the current scheduling
+// point. moves has the host of each event that may happen next. It returns the index of the event to run, which is 0
+// by default, or noMove if it has crashed a host instead.
 func (h *scheduler) applySwitches(moves []sim.NodeID) (move int) {
-	c, point := h.cluster, &h.point
-	switchIsDue := func() bool { return len(h.remaining) > 0 && h.remaining[0].Point == point.Number }
+	switchIsDue := func() bool { return len(h.remaining) > 0 && h.remaining[0].Point == h.point.Number }
+	mayCrash := func(id sim.NodeID) bool { return slices.Contains(h.point.Victims, id) }
 	for move != noMove && switchIsDue() {
 		switch s := h.remaining[0]; {
-		case s.Kind == OtherMove && s.N < len(moves):
+		case s.Kind == OtherMove && s.N < len(moves): // Run event number s.N.
 			move = s.N
-		case s.Kind == CrashHost && slices.Contains(point.Victims, sim.NodeID(s.N)):
+		case s.Kind == CrashHost && mayCrash(sim.NodeID(s.N)): // Crash host s.N.
 			victim := h.scheduleRestart(sim.NodeID(s.N))
-			c.Crash(victim)
+			h.cluster.Crash(victim)
 			move = noMove
-		case s.Kind == CrashWithin && slices.Contains(point.Victims, moves[move]):
+		case s.Kind == CrashWithin && mayCrash(moves[move]): // Crash the chosen event's host after s.N of its actions.
 			victim := h.scheduleRestart(moves[move])
-			c.CrashAfter(victim, s.N) // in the middle of the chosen move, after s.N of its effects
+			h.cluster.CrashAfter(victim, s.N)
 		default:
+			// The switch does not fit this run. It stays in h.remaining with all later ones, for mismatchError to report.
 			return move
 		}
 		h.remaining = h.remaining[1:]

@@ -52,25 +52,8 @@ type Stats struct {
 // built in, so run it without them. Shrinking is deterministic. An error means that p does not fail in the bucket or
 // cannot be run.
 func Plan(p *plan.Plan, o Options) (*plan.Plan, Stats, error) {
-	s := &shrinker{options: o}
-	// Make candidates cheap to run: compute no hash, and stop once the cluster has converged.
-	s.runOptions = play.Options{Algorithm: o.Options.Algorithm, Events: o.Options.Events, Heap: o.Options.Heap,
-		NoDigest: true, UntilRest: true, Lean: o.Options.Lean, Hush: o.Options.Hush}
-	s.runOptions.Registry = o.Options.Registry
+	s := shrinkerFor(o)
 	s.stats.From, s.stats.To = len(p.Steps), len(p.Steps)
-	if s.options.Budget == 0 {
-		s.options.Budget = budgetDefault
-	}
-	if s.options.run == nil {
-		s.options.run = play.Run
-	}
-	// The algorithm may be named by the run options or by the bucket. Fill in whichever lacks it.
-	if s.runOptions.Algorithm.Release == 0 {
-		s.runOptions.Algorithm, _ = model.LookupAlgorithm(o.Bucket.Algorithm)
-	}
-	if s.options.Bucket.Algorithm == "" {
-		s.options.Bucket.Algorithm = s.runOptions.Algorithm.Name
-	}
 	if err := s.initialize(p); err != nil {
 		return nil, s.stats, err
 	}
@@ -84,6 +67,32 @@ func Plan(p *plan.Plan, o Options) (*plan.Plan, Stats, error) {
 	s.stats.Complete = !s.Over()
 	s.stats.To = len(s.Best.Steps)
 	return s.Best, s.stats, nil
+}
+
+// shrinkerFor returns a shrinker with the options o, in which it fills in the defaults.
+func shrinkerFor(o Options) *shrinker {
+	s := &shrinker{options: o}
+	given := o.Options
+	s.runOptions = play.Options{
+		Algorithm: given.Algorithm, Registry: given.Registry, Events: given.Events,
+		Heap: given.Heap, Lean: given.Lean, Hush: given.Hush,
+		// Make candidates cheap to run: compute no hash, and stop once the cluster has converged.
+		NoDigest: true, UntilRest: true,
+	}
+	if s.options.Budget == 0 {
+		s.options.Budget = budgetDefault
+	}
+	if s.options.run == nil {
+		s.options.run = play.Run
+	}
+	// The algorithm may be named by the run options or by the bucket. Fill in whichever lacks it.
+	if s.runOptions.Algorithm.Release == 0 {
+		s.runOptions.Algorithm, _ = model.LookupAlgorithm(o.Bucket.Algorithm)
+	}
+	if s.options.Bucket.Algorithm == "" {
+		s.options.Bucket.Algorithm = s.runOptions.Algorithm.Name
+	}
+	return s
 }
 
 // shrinkPasses returns the passes in the fastest order: first those that make a run cheaper.
@@ -173,45 +182,58 @@ func (s *shrinker) shouldStop() bool {
 // scenario that runs much longer is not simpler.
 const eventSlack = 5_000
 
-// stillFails runs a candidate and reports whether it may replace the smallest failing scenario so far. It must be
-// valid, fail with the same property, evidence and cause, skip no more directives, and not run much longer. It must
-// also still pass with the comparison algorithm Options.Holds, if there is one. The candidate is returned as parsed
-// from its text, so that what is saved is what was run.
+// stillFails runs a candidate and reports whether it may replace the smallest failing scenario so far. If so, it
+// records it as the new best one. The candidate is returned as parsed from its text, so that what is saved is what was
+// run.
 func (s *shrinker) stillFails(p *plan.Plan) (*plan.Plan, bool) {
 	parsed, err := plan.Parse(p.Name, p.String())
 	if err != nil {
 		return nil, false
 	}
-	runOptions := s.runOptions
-	// A smaller scenario that runs much longer is not simpler. So allow it a quarter more events than the best one, and
-	// some slack, unless the original run already ended at a limit. Events == 0 sets no limit of its own.
-	limit := s.bestEvents + s.bestEvents/4 + eventSlack
-	tighter := runOptions.Events == 0 || limit < runOptions.Events
-	if tighter && !s.originalHitLimit {
-		runOptions.Events = limit
-	}
+	runOptions := s.candidateOptions()
 	outcome, err := s.options.run(parsed, runOptions)
 	if err != nil {
 		return nil, false
 	}
 	s.stats.Tried++
 	s.stats.Events += outcome.Events
+
+	// A candidate is no simpler if it runs into the event limit, or if more of its directives cannot be carried out.
 	hitNewLimit, skipsMore := outcome.Limit != nil && !s.originalHitLimit, len(outcome.Skipped) > s.bestSkipped
-	if hitNewLimit || skipsMore || !play.Reproduces(outcome, s.options.Bucket) {
+	if hitNewLimit || skipsMore {
 		return nil, false
 	}
-	// keeps applies the caller's own condition, Options.Keep.
-	if !s.passesWithBaseline(parsed, runOptions) || !s.keeps(outcome) {
+	// It must fail in the same way, pass with the comparison algorithm if there is one, and meet the caller's condition.
+	if !play.Reproduces(outcome, s.options.Bucket) || !s.passesWithBaseline(parsed, runOptions) || !s.keeps(outcome) {
 		return nil, false
 	}
-	// The candidate is accepted, and later ones are measured against it.
+	s.recordBest(parsed, outcome)
+	return parsed, true
+}
+
+// candidateOptions returns the options for running a candidate. A smaller scenario that runs much longer is not
+// simpler, so it gets only a quarter more events than the best one, and some slack. That does not apply if the original
+// run already ended at a limit.
+func (s *shrinker) candidateOptions() play.Options {
+	options := s.runOptions
+	if s.originalHitLimit {
+		return options
+	}
+	limit := s.bestEvents + s.bestEvents/4 + eventSlack
+	if unset := options.Events == 0; unset || limit < options.Events {
+		options.Events = limit
+	}
+	return options
+}
+
+// recordBest makes an accepted candidate the measure for later ones, and reports the progress.
+func (s *shrinker) recordBest(p *plan.Plan, outcome *play.Outcome) {
 	s.bestEvents, s.bestSkipped = outcome.Events, len(outcome.Skipped)
 	s.stats.Kept++
-	s.stats.To = len(parsed.Steps)
+	s.stats.To = len(p.Steps)
 	if s.options.Progress != nil {
-		s.options.Progress(s.stats.Tried, s.stats.Kept, parsed)
+		s.options.Progress(s.stats.Tried, s.stats.Kept, p)
 	}
-	return parsed, true
 }
 
 func (s *shrinker) keeps(o *play.Outcome) bool { return s.options.Keep == nil || s.options.Keep(o) }
