@@ -182,7 +182,7 @@ func PortUnreachable(tag []byte) string {
 	back := append([]byte(nil), tag[:TagSize]...)
 	copy(back[4:], tag[6:8])
 	copy(back[6:], tag[4:6])
-	binary.LittleEndian.PutUint32(back[8:], 1<<31)
+	back[TagSize-1] |= 1 << 7 // The other bits of this field say whether the datagram went to a loopback address.
 	return string(AppendRecord(nil, Datagram, 0, string(back)))
 }
 

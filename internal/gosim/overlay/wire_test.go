@@ -101,6 +101,15 @@ func TestTagTellsStreamsDatagramsAndUnixSocketsApart(t *testing.T) {
 	}
 }
 
+// Without the mark, the answer would be for the host's own address, and miss a sender that is bound to 127.0.0.1.
+func TestPortUnreachableKeepsTheMarkOfALoopbackAddress(t *testing.T) {
+	tag := tagOf(3, 80, 99)
+	tag[8] = 1
+	if _, _, body, _ := NextRecord([]byte(PortUnreachable(tag))); !slices.Equal(body[8:], []byte{1, 0, 0, 0x80}) {
+		t.Errorf("the answer has the tag %v, want one with the marks for loopback and for an unreachable port", body)
+	}
+}
+
 func TestPortUnreachableGoesBackToTheSourcePort(t *testing.T) {
 	want := tagOf(3, 99, 80)
 	want[TagSize-1] = 0x80

@@ -229,7 +229,7 @@ func gyreHandleDatagram(body []byte) {
 		from, _ := netip.AddrFromSlice(remoteIP.To4())
 		s.enqueueOrDrop(netip.AddrPortFrom(from, tag.source), body[gyreTagSize:])
 	case !isUnreachableReply: // no socket takes the datagram, so answer "port unreachable"
-		reply := gyreTag{host: tag.host, port: tag.source, source: tag.port, localhost: true}
+		reply := gyreTag{host: tag.host, port: tag.source, source: tag.port, number: tag.number, localhost: true}
 		gyreSend(gyreDatagram, 0, reply.bytes())
 	}
 }

@@ -28,6 +28,9 @@ func gyreAwaitChild(pidfd uintptr) {
 	if !gyreSimulated() {
 		return
 	}
+	// Afterwards the runtime has one child fewer to wait for. If polling fails, the caller waits in waitid.
+	defer gyreCountChildren(-1)
+
 	// The poller gets a duplicate, because fd.Close below closes it, and the caller still needs pidfd.
 	duplicate, err := unix.Fcntl(int(pidfd), syscall.F_DUPFD_CLOEXEC, 0)
 	if err != nil {
@@ -43,8 +46,6 @@ func gyreAwaitChild(pidfd uintptr) {
 		})
 	}
 	_ = fd.Close()
-	// Tell the runtime that there is one child fewer to wait for.
-	gyreCountChildren(-1)
 }
 
 //go:linkname gyreCountChildren runtime.gyreCountChildren

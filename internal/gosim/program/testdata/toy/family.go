@@ -53,6 +53,12 @@ var relatives = map[string]func(args []string){
 			u.WriteTo([]byte("heard "+string(b[:n])), from)
 		}
 	},
+	"reads only its peer": func([]string) {
+		loopback := net.IPv4(127, 0, 0, 1)
+		u := try(net.DialUDP("udp4", &net.UDPAddr{IP: loopback, Port: 7008}, &net.UDPAddr{IP: loopback, Port: 7009}))
+		fmt.Println("ready")
+		u.Read(make([]byte, 100))
+	},
 	"notifies": func(args []string) {
 		c := try(net.Dial("unixgram", args[0]))
 		c.Write([]byte("READY=1"))
@@ -157,6 +163,15 @@ func familyTalks() {
 	c.Wait()
 	say.write(u)
 	say.read(u)
+
+	c = relative("reads only its peer")
+	begin(c).ReadString('\n')
+	say = calls{"datagrams to a child that is connected elsewhere"}
+	u.SetDeadline(time.Now().Add(20 * pause))
+	say.write(u)
+	say.read(u)
+	c.Process.Kill()
+	c.Wait()
 
 	reader := try(net.ListenUnixgram("unixgram", &net.UnixAddr{Net: "unixgram", Name: "notify"}))
 	err := relative("notifies", "notify").Run()
