@@ -130,6 +130,7 @@ func Write(dir string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("the standard library of %s is not as expected: %w", version, err)
 	}
+	bindToGOROOT(files, goroot)
 
 	// Name the directory by a hash of the contents. If its overlay file exists, it is complete.
 	sum := sha256.New()
@@ -143,6 +144,16 @@ func Write(dir string) (string, error) {
 		return list, nil
 	}
 	return list, writeOverlay(dir, goroot, files)
+}
+
+// bindToGOROOT ends each file with a comment that names goroot, so that Go's build cache keeps the patched packages of
+// two installations apart. The cache assumes that a compiled package of the standard library does not contain its
+// directory, but the positions in an overlaid file do. Stacks with frames from two directories could not be told apart
+// from the user's code.
+func bindToGOROOT(files []file, goroot string) {
+	for i := range files {
+		files[i].text += fmt.Sprintf("\n// GOROOT: %q\n", goroot)
+	}
 }
 
 // linkToolchain creates a symbolic link in dir to a toolchain in the module cache and returns it, because -overlay

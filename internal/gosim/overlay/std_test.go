@@ -5,8 +5,10 @@ import (
 	"go/parser"
 	"go/token"
 	"maps"
+	"os"
 	"os/exec"
 	"path"
+	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
@@ -47,6 +49,31 @@ func TestPatchedLibraryCompiles(t *testing.T) {
 		if out, err := c.CombinedOutput(); err != nil {
 			t.Errorf("%s: %v\n%s", build.name, err, out)
 		}
+	}
+}
+
+// A build cache may serve the same release of Go in two directories, as when CI restores it on another machine. A patched
+// package must then be compiled again, or its stacks would name the other directory.
+func TestPatchedPackagesOfTwoInstallationsAreCachedApart(t *testing.T) {
+	link := filepath.Join(t.TempDir(), "go")
+	if err := os.Symlink(goroot(t), link); err != nil {
+		t.Skip(err)
+	}
+	patched := map[string]bool{}
+	for _, root := range []string{goroot(t), link} {
+		t.Setenv("GOROOT", root)
+		list, err := Write(overlayDir(t))
+		if err != nil {
+			t.Fatal(err)
+		}
+		text, err := os.ReadFile(filepath.Join(filepath.Dir(list), "runtime_proc.go"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		patched[string(text)] = true
+	}
+	if len(patched) != 2 {
+		t.Error("the patched runtime is the same for both directories, so the go command would compile it only once")
 	}
 }
 
