@@ -144,10 +144,11 @@ func (p *replayer) compareInternals(i int) outcome {
 		}
 		have, known := values[name]
 		if !known { // as when the model does not have the terminator
-			var problem string
-			if have, problem = valueIfAbsent(name, recorded); problem != "" {
+			absent, problem := valueIfAbsent(name, recorded)
+			if problem != "" {
 				return unchecked(problem)
 			}
+			have = absent
 		}
 		p.observations[i] = append(p.observations[i], observation{name, have})
 		if !equal(have, recorded[name]) {
