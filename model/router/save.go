@@ -72,12 +72,12 @@ func (d *dataModel) load(disk *sim.Disk[model.Msg]) map[hosting.Key]model.TermID
 }
 
 // terminatorIDs returns the saved ids of terminators by their keys, or nil if there are none.
-func (m *savedModel) terminatorIDs() map[hosting.Key]model.TermID {
-	if len(m.cache) == 0 {
+func (s *savedModel) terminatorIDs() map[hosting.Key]model.TermID {
+	if len(s.cache) == 0 {
 		return nil
 	}
-	ids := make(map[hosting.Key]model.TermID, len(m.cache))
-	for _, cached := range m.cache {
+	ids := make(map[hosting.Key]model.TermID, len(s.cache))
+	for _, cached := range s.cache {
 		ids[cached.key] = cached.term
 	}
 	return ids
