@@ -120,17 +120,25 @@ func (h *hosting) trimWindow(j *Judge, id model.ServiceID, service *register) {
 // countRow updates a service's number of terminators after term was created (delta is 1) or deleted (delta
 // is -1). Lookups may see that number change only as often as the operator's actions justify, which service.credit
 // counts. An operator's delete justifies one decrement and, because the router may create the terminator again,
-// one increment.
+// one increment. A program's terminator may come and go at any time, so each of its changes justifies itself.
 func (h *hosting) countRow(j *Judge, e *model.Entry, term *key, delta int64) {
 	service := h.service(term.service)
 	service.count += delta
-	if delta < 0 && e.Origin == model.ByOperator {
-		service.credit.ups++
-		service.credit.downs++
-		if j.record != nil {
-			j.record.write(j, term.service, j.index, credit{ups: 1, downs: 1})
-		}
+
+	var gained credit
+	switch {
+	case term.id.SDK():
+		service.tolerated += delta
+		gained = credit{ups: max(delta, 0), downs: max(-delta, 0)}
+	case delta < 0 && e.Origin == model.ByOperator:
+		gained = credit{ups: 1, downs: 1}
 	}
+	service.credit.ups += gained.ups
+	service.credit.downs += gained.downs
+	if gained != (credit{}) && j.record != nil {
+		j.record.write(j, term.service, j.index, gained)
+	}
+
 	state := h.recordState(j, term.service, j.index)
 	// Remember which terminator changed the number, for the text of a violation.
 	state.term, state.termCreated = term.id, delta > 0
@@ -140,6 +148,10 @@ func (h *hosting) countRow(j *Judge, e *model.Entry, term *key, delta int64) {
 // terminators rise (ups) and fall (downs) only as often as such changes justify, so applyPolicy adds to that allowance,
 // the service's credit. If the credit grows, a new state of the service begins.
 func (h *hosting) applyPolicy(j *Judge, change *ledger.Fact) {
+	// A policy only permits a program to host. The program decides whether it does, and at how many routers.
+	if !j.hasRole(change.Row.Router, router) {
+		return
+	}
 	id := change.Row.Service
 	service := h.service(id)
 	before := service.credit

@@ -62,6 +62,25 @@ func TestLookupsThatOnlyStrictLinearizabilityForbidsAreCounted(t *testing.T) {
 	}
 }
 
+// A program may listen at several routers, and stop and listen again, without any change of policy.
+func TestTerminatorsOfProgramsMayComeAndGo(t *testing.T) {
+	first, second := model.NewSDKTermID(rtr1, 1, 1), model.NewSDKTermID(rtr1, 1, 2)
+	s := newScript()
+	s.want(1)
+	s.create(term1)
+	s.create(first)
+	s.create(second)
+	s.at(1).lookup(ctl1, 5, 3)
+	s.remove(first)
+	s.at(2).lookup(ctl1, 6, 2)
+	expect(t, "violations", s.answers().Count, 0)
+
+	// They excuse nothing that happens to a router's own terminator.
+	s.remove(term1)
+	s.at(3).lookup(ctl1, 7, 1)
+	expect(t, "violations after a delete without a reason", s.answers().Count, 1)
+}
+
 func TestLookupThatThePoliciesDoNotExplainIsDescribed(t *testing.T) {
 	for _, c := range []struct {
 		want    string
