@@ -7,6 +7,7 @@ import (
 	"gyre/model"
 	"gyre/model/gossip"
 	"gyre/model/hosting"
+	"gyre/model/hosting/core"
 	"gyre/model/hosting/releases"
 	"gyre/sim"
 )
@@ -248,6 +249,10 @@ func (r *Router) runTask(in *sim.Input[model.Msg]) {
 func (r *Router) deliverChannelEvent(event model.Code, ctrl sim.NodeID) {
 	if event != reconnectNotice {
 		r.registry.CtrlEvent(hosting.Event(event), ctrl)
+		listener, listens := r.edge.registry.(core.LossListener)
+		if listens && hosting.Event(event) == hosting.Disconnected {
+			listener.ChannelLost()
+		}
 		return
 	}
 	// Terminators that spread by gossip alone need not be created again after a reconnect.

@@ -255,6 +255,11 @@ func TestRareViolationsBelongToKnownBugs(t *testing.T) {
 		"notice-lost-in-crash":        "no-missing=S03",
 		"notice-across-restart":       "reachable=S03",
 		"notice-in-snapshot":          "reachable=S03",
+		"program-asked-is-not-told":   "no-missing=S03",
+		"slot-of-closed-bind":         "reachable=S15",
+		"storm-starves-create":        "no-missing=S11",
+		"late-listing":                "no-storm=S40",
+		"issuer-disconnected":         "no-missing=legacy-session",
 	} {
 		text, err := os.ReadFile(filepath.Join("testdata", name+".txt"))
 		if err != nil {

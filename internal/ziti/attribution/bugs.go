@@ -28,20 +28,21 @@ const (
 	leftOver    = "converges no-orphan no-duplicate"
 	staleAnswer = "session-reads linearizable"
 	delayed     = "reachable no-stuck"
+	storm       = "no-storm no-missing converges " + delayed // endless deletes fill the limiter, so creates wait too
 )
 
 // suspects lists the bugs that docs/suspects.md documents. If several fixes remove a violation, the first one counts,
 // so narrow fixes come before those that include them.
 var suspects = []suspect{
 	{3, missing, "a terminator that an operator has deleted stays away"},
-	{11, "no-storm " + delayed + " " + leftOver, "a refused delete is sent again at once"},
+	{11, storm + " " + leftOver, "a refused delete is sent again at once"},
 	{5, leftOver, "a new leader does not know which terminators are still to be validated"},
 	{6, leftOver, "a restarted router makes new ids, and its old terminators stay"},
 	{43, leftOver, "nobody validates the terminators of a router that is connected only to followers"},
 	{35, "stays-converged " + staleAnswer, "a new leader resets a router to older policies"},
 	{31, "linearizable", "an edit takes a service away for two seconds"},
 	{36, "linearizable", "a router that starts without its ids loses its terminators for a moment"},
-	{37, "no-storm no-stuck", "a delete whose answer takes longer than its timeout never ends"},
+	{37, storm, "a delete whose answer takes longer than its timeout never ends"},
 	{33, delayed, "a router is not told when an edge-router policy allows its create"},
 	{19, delayed, "a create waits for minutes because its controller did not know the service"},
 	{9, delayed, "a create waits for minutes after a failed write"},
@@ -52,7 +53,7 @@ var suspects = []suspect{
 	{38, delayed, "a router sends few creates at a time, long after the controllers were busy"},
 	{39, delayed, "a controller drops changes of policy that wait for a full send queue"},
 	{30, delayed, "a delete that found no controller sleeps on"},
-	{40, missing, "a program does not host while the controller that it asks has no channel to its router"},
+	{40, missing + " no-storm", "a program does not host while the controller that it asks has no channel to its router"},
 	{44, missing, "a program does not listen again when it may host its service again"},
 	{45, "no-spin", "late copies of a forwarded create bring a deleted terminator back"},
 	{46, "no-storm", "a router ignores the leader after a restarted follower has sent a higher index"},

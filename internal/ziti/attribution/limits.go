@@ -2,6 +2,7 @@ package attribution
 
 import (
 	"slices"
+	"strings"
 
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -12,7 +13,7 @@ import (
 // scenario instead.
 type designLimit struct {
 	Bug
-	property  string
+	breaks    string // the properties that it can violate, separated by spaces
 	isReached func(p *plan.Plan) bool
 	lift      func(p *plan.Plan) *plan.Plan // returns a copy of the scenario that stays within the limit
 }
@@ -22,7 +23,7 @@ var limits = []*designLimit{{
 		Name: "throttled", Title: "creates wait their turn for more than a minute",
 		Known: "by design: the scenario lets a router send only a few requests at a time",
 	},
-	property: "reachable",
+	breaks: "reachable",
 	isReached: func(p *plan.Plan) bool {
 		return slices.ContainsFunc(p.Settings, isThrottle) && mostTerminatorsOfOneRouter(p) >= manyTerminators
 	},
@@ -32,12 +33,33 @@ var limits = []*designLimit{{
 		Name: "short-timeout", Title: "every create times out, so the router sends one at a time",
 		Known: "by design: the scenario's request-timeout is shorter than a write takes",
 	},
-	property: "reachable",
+	breaks: "reachable",
 	isReached: func(p *plan.Plan) bool {
 		return timesOutBeforeCommit(p) && mostTerminatorsOfOneRouter(p) >= manyTerminators
 	},
 	lift: withoutSettings(func(s plan.Setting) bool { return s.Name == "request-timeout" }),
+}, {
+	Bug: Bug{
+		Name: "legacy-session", Title: "a router cannot host for a program without the controller that issued its session",
+		Known: "by design: only that controller knows a legacy session, and the scenario disconnects the router from it",
+	},
+	breaks:    missing + " no-storm",
+	isReached: func(p *plan.Plan) bool { return slices.ContainsFunc(p.Steps, disconnectsIssuer(p)) },
+	lift: func(p *plan.Plan) *plan.Plan {
+		p = p.Clone()
+		p.Steps = slices.DeleteFunc(p.Steps, disconnectsIssuer(p))
+		return p
+	},
 }}
+
+// disconnectsIssuer returns a function that reports whether a directive of p makes a router forget a controller that
+// has issued legacy sessions, which no other controller knows.
+func disconnectsIssuer(p *plan.Plan) func(plan.Directive) bool {
+	toIssuer := func(link plan.Pair) bool {
+		return slices.ContainsFunc(p.SDKs, func(programs plan.SDKs) bool { return programs.Legacy == link.To })
+	}
+	return func(d plan.Directive) bool { return d.Verb == "disconnect" && slices.ContainsFunc(d.Pairs, toIssuer) }
+}
 
 // withoutSettings returns a function that copies a scenario without the selected settings.
 func withoutSettings(selected func(plan.Setting) bool) func(*plan.Plan) *plan.Plan {
@@ -78,7 +100,7 @@ func mostTerminatorsOfOneRouter(p *plan.Plan) (most int) {
 // in its trials, because they have been ruled out as the only cause.
 func (e *experiment) designLimits(property string) []string {
 	for _, limit := range limits {
-		if limit.property != property || !limit.isReached(e.failed.Plan) {
+		if !slices.Contains(strings.Fields(limit.breaks), property) || !limit.isReached(e.failed.Plan) {
 			continue
 		}
 		if _, ok := e.holdsWithSomeFixSet(property, trialKey{lifted: limit}); ok {

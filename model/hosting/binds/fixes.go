@@ -55,6 +55,28 @@ func (r *registry) queueDueRetries() {
 	}
 }
 
+// ChannelLost implements core.LossListener. With the fix for S15, it repeats the creates that are in flight, because
+// nobody may answer them. The create of a terminator that has been closed meanwhile only gives back its slot of the
+// rate limiter.
+func (r *registry) ChannelLost() {
+	if !r.env.Cured(fixResendLostCreates) {
+		return
+	}
+	for _, t := range r.terms {
+		awaitsCreate := t.state == model.Establishing && t.requestInFlight
+		closedWithSlot := t.state == model.Deleting && t.slot != 0
+		// Applies also records that the fix has acted, so it is asked last.
+		switch {
+		case awaitsCreate && core.Applies(r.env, fixResendLostCreates):
+			r.env.Limiter().Backoff(t.takeSlot())
+			r.Post(core.QueueEstablish, t, model.None)
+		case closedWithSlot && core.Applies(r.env, fixResendLostCreates):
+			r.env.Limiter().Failed(t.takeSlot())
+		}
+	}
+	r.Hold() // The event loop handles the posted events at the end of this instant.
+}
+
 // leaveToScan fixes S11: terminators that could not be removed wait for the periodic scan.
 func (r *registry) leaveToScan(j *core.DeleteJob[*terminator]) {
 	for _, t := range j.Terms {

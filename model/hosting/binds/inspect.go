@@ -172,9 +172,11 @@ func (r *registry) Validate(id model.TermID, postCreate bool, ticket uint64) {
 		r.answerValidation(ticket, notHosted)
 		return
 	}
-	// That a controller asks about the terminator proves that it was created. The event loop records that.
-	r.Post(core.MarkEstablished, t, model.WhyValidated)
-	r.Turn()
+	// OpenZiti takes the question for proof that the terminator exists. An optional fix (S04) does not.
+	if t.state != model.Establishing || !core.Applies(r.env, fixValidationOnlyAsks) {
+		r.Post(core.MarkEstablished, t, model.WhyValidated)
+		r.Turn()
+	}
 
 	sdkCanBeAsked := t.Inspect
 	routerAsksByItself := postCreate && r.inspectsAfterCreate // since ziti#3609

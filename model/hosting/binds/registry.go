@@ -179,6 +179,10 @@ func (r *registry) refusalReason(t *terminator, needsNewSession bool) model.Code
 // established terminator becomes Establishing at once. After a delay, those that no controller has validated
 // meanwhile are created again; see resumePasses.
 func (r *registry) Reconnected() {
+	if r.env.Cured(fixWakeRemovesOnConnect) { // an optional fix (S30)
+		r.WakeJobs()
+	}
+
 	var list []*terminator
 	for _, t := range r.terms {
 		if t.state == model.Established {

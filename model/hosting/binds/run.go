@@ -170,6 +170,10 @@ func (r *registry) attemptCreate(t *terminator, slot core.Slot) (sent bool) {
 	}
 	r.queueEstablish(t)
 	r.env.Limiter().Failed(slot)
+	// OpenZiti sets no timer for the next attempt. An optional fix (S14) does.
+	if core.Applies(r.env, fixRetryUnsentCreate) {
+		r.pollBy(r.env.Now().Add(r.env.Params().SettleCheck))
+	}
 	return false
 }
 

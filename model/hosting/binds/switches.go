@@ -17,7 +17,11 @@ const (
 
 // The proposed fixes of model.SuspectCures that can be switched on in this registry.
 const (
-	fixRefusedRemoveWaits model.Suspect = 11
-	fixCreateTimesOut     model.Suspect = 34
-	fixAcceptLateRemoval  model.Suspect = 37
+	fixValidationOnlyAsks   model.Suspect = 4
+	fixRefusedRemoveWaits   model.Suspect = 11
+	fixRetryUnsentCreate    model.Suspect = 14
+	fixResendLostCreates    model.Suspect = 15
+	fixWakeRemovesOnConnect model.Suspect = 30
+	fixCreateTimesOut       model.Suspect = 34
+	fixAcceptLateRemoval    model.Suspect = 37
 )

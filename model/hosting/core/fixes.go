@@ -24,6 +24,12 @@ type Recreator interface {
 	Recreate(id model.TermID)
 }
 
+// LossListener is a registry of the terminators of SDKs that can be told that a channel to a controller was lost. It
+// acts on that only with the fix for S15.
+type LossListener interface {
+	ChannelLost()
+}
+
 // CreateTimeout is how long a router waits for the answer to a create, with the fix for S34.
 const CreateTimeout = 15 * sim.Second
 
