@@ -49,8 +49,8 @@ type appearance struct {
 // maxInFlight is the longest time that a gossip message is assumed to be in flight.
 const maxInFlight = 10 * sim.Second
 
-// attributeOutage marks an outage as caused by slow gossip if it ended when an overdue terminator appeared.
-func (g *gossipState) attributeOutage(v verdict.Verdict, x *outages) verdict.Verdict {
+// blameIfSlow marks an outage as caused by slow gossip if it ended when an overdue terminator appeared.
+func (g *gossipState) blameIfSlow(v verdict.Verdict, x *outages) verdict.Verdict {
 	if g.overdue[appearance{x.service, x.worst.From.Add(x.worst.Span)}] {
 		v.Problem = "unshown"
 		v.Text += "; the router had the terminator before gossip brought it"

@@ -88,7 +88,8 @@ func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 }
 
 // outageVerdict returns the violation for a service that clients could not reach for longer than limit. suffix is
-// appended to the verdict's text.
+// appended to the verdict's text. If the outage lasted until slow gossip delivered a terminator, the verdict also names
+// that as the cause.
 func (c *Checker) outageVerdict(serviceOutages *outages, limit sim.Duration, suffix string) verdict.Verdict {
 	who, outage := c.affectedClients(serviceOutages, limit)
 	lastsToEnd := outage.From.Add(outage.Span) >= c.now
@@ -100,7 +101,7 @@ func (c *Checker) outageVerdict(serviceOutages *outages, limit sim.Duration, suf
 	v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: outage.From.Add(limit), Length: outage.Span,
 		Going: lastsToEnd, Text: text + suffix,
 		Subject: verdict.Subject{Router: c.firstRouter(serviceOutages.service), Service: serviceOutages.service}}
-	return c.gossip.attributeOutage(v, serviceOutages)
+	return c.gossip.blameIfSlow(v, serviceOutages)
 }
 
 // affectedClients names the clients that could not reach a service for longer than limit, and returns the outage

@@ -116,19 +116,19 @@ func MendNames() []string {
 // Mended reports whether a controller or router has a fix. Only nodes that run ziti-gossip have any.
 func (c *Config) Mended(m Mends) bool { return c.Release == ZitiGossip && c.Params.Design.Mends.Has(m) }
 
-// Program returns the configuration of the i-th application that hosts with an SDK, and the set of optional fixes that
-// apply to it. Such fixes exist only in a run of the gossip-based design. Two of them change the configuration:
-// MendClients removes the SDK's known bugs, and MendSigned gives it sessions that every controller can verify.
+// Program returns the configuration of the i-th SDK host (a program that hosts a service through an OpenZiti SDK), with
+// the run's optional bug fixes (mends) applied to it. It also returns the mends, since some change what the host does
+// rather than its configuration. Only a run of ziti-gossip has mends.
 func (c *Config) Program(i int) (SDKHost, Mends) {
 	host, mends := c.Hosted[i], c.Params.Design.Mends
 	if !c.Gossips() {
 		return host, 0
 	}
 	if mends.Has(MendClients) {
-		host.Client.Faults = 0
+		host.Client.Faults = 0 // The SDK has none of its known bugs.
 	}
 	if mends.Has(MendSigned) {
-		host.Issuer = 0 // A signed session does not depend on the controller that issued it.
+		host.Issuer = 0 // The session is signed, so every controller accepts it, and not only its issuer.
 	}
 	return host, mends
 }

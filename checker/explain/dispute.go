@@ -24,46 +24,59 @@ type cycleStep struct {
 
 // cycleOf reconstructs one cycle of a spin (a terminator that is created and deleted over and over). It follows causes
 // backwards from the decision to delete a database row to the previous cycle's decision, and then to the message that
-// prompted that earlier decision. Steps that only relay something are omitted.
+// prompted that earlier decision. The cycle is incomplete if the causes lead elsewhere or out of the recording.
 func (r *Recording) cycleOf(undo *verdict.Undo) *cycle {
-	c := &cycle{Undo: undo}
 	decision, previousDecision := undo.Decided, undo.Before // step numbers
-	deleted, previouslyDeleted := undo.Term, undo.Row
-	followed := deleted // A message about another terminator makes the walk follow that one.
-	for stepNumber := decision; ; {
-		s := r.step(stepNumber)
-		if s == nil {
-			return c
-		}
-		precedesCycle := stepNumber < previousDecision
-		if precedesCycle && !c.leadsToPreviousDecision(s) {
-			return c
-		}
-		if stepNumber == previousDecision {
-			c.reachesPrevious = true
-		}
-		if s.input == sim.Deliver && s.term != 0 {
-			followed = s.term
-		}
-
-		visited, next := r.visitStep(s, stepNumber, undo, followed)
-		isDecision := len(c.steps) == 0 || stepNumber == previousDecision
-		isRelay := len(visited.acts) == 0 && r.onlyRelays(s, deleted) && r.onlyRelays(s, previouslyDeleted)
-		if isDecision || !isRelay {
-			c.steps = append(c.steps, visited)
-		}
-		if promptedPreviousDecision := precedesCycle && s.input == sim.Deliver; promptedPreviousDecision {
-			return c
-		}
-		stepNumber = next
+	c := &cycle{Undo: undo}
+	walk := cycleWalk{recording: r, cycle: c, stepNumber: decision, followed: undo.Term}
+	for walk.current() != nil && walk.stepNumber >= previousDecision {
+		walk.stepBack()
 	}
+	if !c.reachesPrevious {
+		return c
+	}
+
+	// Look for the message only on the node that made the previous decision.
+	decider := r.step(previousDecision).node
+	for s := walk.current(); s != nil && s.node == decider; s = walk.current() {
+		walk.stepBack()
+		if receivesMessage := s.input == sim.Deliver; receivesMessage {
+			break
+		}
+	}
+	return c
 }
 
-// leadsToPreviousDecision reports whether s, a step that is older than the previous cycle's decision, is part of what
-// led to it. The walk must have passed through that decision, and s must be on the node that made it.
-func (c *cycle) leadsToPreviousDecision(s *step) bool {
-	onOtherNode := len(c.steps) > 0 && s.node != c.steps[len(c.steps)-1].node
-	return c.reachesPrevious && !onOtherNode
+// A cycleWalk collects the steps of a cycle, from effect to cause.
+type cycleWalk struct {
+	recording  *Recording
+	cycle      *cycle
+	stepNumber uint64       // of the current step
+	followed   model.TermID // the terminator being traced: the last one that a message on the way was about
+}
+
+// current returns the step at which the walk stands, or nil if that is not in the recording.
+func (w *cycleWalk) current() *step { return w.recording.step(w.stepNumber) }
+
+// stepBack adds the current step to the cycle and moves to the step that led to it. A step that only relays something
+// is omitted, unless it is one of the two decisions between which the cycle lies.
+func (w *cycleWalk) stepBack() {
+	r, c, s := w.recording, w.cycle, w.current()
+	if s.input == sim.Deliver && s.term != 0 {
+		w.followed = s.term
+	}
+	isDecision, isPreviousDecision := len(c.steps) == 0, w.stepNumber == c.Before
+	if isPreviousDecision {
+		c.reachesPrevious = true
+	}
+
+	visited, next := r.visitStep(s, w.stepNumber, c.Undo, w.followed)
+	deleted, previouslyDeleted := c.Term, c.Row // the terminators of the two decisions
+	isRelay := len(visited.acts) == 0 && r.onlyRelays(s, deleted) && r.onlyRelays(s, previouslyDeleted)
+	if isDecision || isPreviousDecision || !isRelay {
+		c.steps = append(c.steps, visited)
+	}
+	w.stepNumber = next
 }
 
 // visitStep is one move of the backward walk through a create-and-delete cycle, which undo describes. It returns step s
@@ -76,8 +89,8 @@ func (r *Recording) visitStep(s *step, stepNumber uint64, undo *verdict.Undo,
 	deleted, previouslyDeleted, cycleStart := undo.Term, undo.Row, undo.Before
 	visited, next = cycleStep{step: s, stepNumber: stepNumber}, uint64(s.cause)
 	for a := range r.actsOf(stepNumber) {
-		isPolicyChange := a.kind == 0 // only these stand for no message or note
-		if isOwnDoing := !a.received && !isPolicyChange; !isOwnDoing {
+		hasNoMessage := a.kind == 0 // a change of policy, a command, or the end of a router's process
+		if isOwnDoing := !a.received && !hasNoMessage; !isOwnDoing {
 			continue
 		}
 		if namesNoTerminator := a.term == 0; namesNoTerminator || a.term == deleted || a.term == previouslyDeleted {

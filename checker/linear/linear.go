@@ -245,23 +245,18 @@ func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 }
 
-// trackSend records what is needed to check an answer when it arrives: the request of a router, what the router knew
-// when it asked for its policies, and the log index that a controller had applied when it answered.
+// trackSend records what is needed to check a controller's answer when it arrives at a router: what the router asked
+// for, and the log index that the controller had applied when it answered.
 func (j *Judge) trackSend(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
+	writesTerminator := m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest
+	// A router learns its policies (which services it may host) by subscribing to them or by polling for a list.
+	asksForPolicies := m.Kind == model.Subscribe || m.Kind == model.ListServices
 	switch {
-	case m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest:
-		if j.hasRole(s.Node, router) {
-			j.handleRequest(&j.routers[j.routerIndex[s.Node]], e)
-		}
-	case (m.Kind == model.Subscribe || m.Kind == model.ListServices) && j.hasRole(s.Node, router):
-		session := &j.session.routers[j.routerIndex[s.Node]]
-		session.askedPolicies(m.Req)
-		if m.Kind == model.Subscribe {
-			// The new subscription replaces any earlier one. The request says which version of the policies the router has.
-			session.subscription, session.unsubscribed = m.Req, false
-			session.modelIndex = m.Aux
-		}
+	case writesTerminator && j.hasRole(s.Node, router):
+		j.handleRequest(&j.routers[j.routerIndex[s.Node]], e)
+	case asksForPolicies && j.hasRole(s.Node, router):
+		j.session.routers[j.routerIndex[s.Node]].trackPolicyRequest(m)
 	case carriesReplicatedState(m.Kind) && j.hasRole(s.Node, controller):
 		j.connections.pushIndex(e.Conn, j.applied[s.Node])
 	}

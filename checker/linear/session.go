@@ -53,6 +53,17 @@ type inquiry struct {
 // asksMax bounds the open questions remembered for each router.
 const asksMax = 16
 
+// trackPolicyRequest records that the router has polled for its policies or subscribed to them. A new subscription
+// replaces any earlier one.
+func (t *routerSession) trackPolicyRequest(request *model.Msg) {
+	t.askedPolicies(request.Req)
+	if request.Kind == model.Subscribe {
+		t.subscription, t.unsubscribed = request.Req, false
+		// The simulated routers leave Aux at 0, so the version of their data model is unknown until the next update.
+		t.modelIndex = request.Aux
+	}
+}
+
 // askedPolicies handles a router's question for everything it may host. An answer is compared with what the router
 // knew when it asked. What other controllers tell it in the meantime does not make the answer old.
 func (t *routerSession) askedPolicies(req uint64) {
@@ -264,25 +275,29 @@ func (j *Judge) checkPolicyRead(r *client, update *answer) {
 	}
 	incremental := update.m.Kind == model.ChangeSet
 	if bySubscription := incremental || update.m.Kind == model.DataState; bySubscription {
-		known.modelIndex = update.m.Index // the version of the router's copy of the policies
+		known.modelIndex = update.m.Index // discards needs this to notice a missed change
 	}
-
-	asOf := update.index // A list reflects the log as far as its sender had applied it.
 	if incremental {
-		asOf = update.m.Index // A change names its own place in the log.
-	}
-	if asOf == noIndex {
+		indexOfChange := update.m.Index
+		j.notePoliciesSeen(known, update, indexOfChange)
 		return
 	}
-	if !incremental {
-		if stale := j.checkPolicyList(r, known, update); stale {
-			return
-		}
-	}
 
-	// The router now knows of the newest change of its policies, or of any service, up to that index.
+	// A complete list reflects the log as far as its sender had applied it.
+	appliedBySender := update.index
+	if appliedBySender == noIndex {
+		return
+	}
+	if stale := j.checkPolicyList(r, known, update); !stale {
+		j.notePoliciesSeen(known, update, appliedBySender)
+	}
+}
+
+// notePoliciesSeen records that update has told a router of its policies as of a log index. The router then knows of
+// the newest change up to there, of its own policies or of any service, unless it knows of a later one already.
+func (j *Judge) notePoliciesSeen(known *routerSession, update *answer, asOf uint64) {
 	newestChange := max(known.policies.upTo(asOf), j.session.touched.upTo(asOf))
-	if newestChange >= known.seen.index && newestChange > 0 {
+	if newestChange > 0 && newestChange >= known.seen.index {
 		known.seen = lastTold{index: newestChange, by: update.by, at: update.at}
 	}
 }

@@ -211,11 +211,13 @@ func (v *View) placeChanged(i int32) {
 	}
 }
 
-// updateWrong re-evaluates whether place i (a router's slot for one terminator) is wrong, that is, not in the desired
-// state. It updates the counts of wrong places for the router and for the cluster.
+// updateWrong must be called after a change of place i (a router's slot for one terminator). It announces the change,
+// decides anew whether the place is wrong, that is, not in the desired state, and updates the counts of wrong places
+// for the router and for the cluster. The latter counts only connected routers.
 func (v *View) updateWrong(i int32) {
-	v.placeChanged(i)
+	v.placeChanged(i) // updates reachability and calls v.Changed
 	p := &v.Places[i]
+	// A missing terminator is excused while the program that would have to ask for it is paused.
 	wrong := !p.right() && !v.Stalled(p)
 	if wrong == p.Wrong {
 		return

@@ -44,9 +44,8 @@ func (f *testFlags) readEnvironment(cmd *cobra.Command) (*goEnvironment, error) 
 	return env, nil
 }
 
-// applyGoFlags goes through the words in text, the value of GOFLAGS. A flag that Gyre implements is set on cmd, unless
-// the command line overrides it, and is removed from GOFLAGS, since flags such as -json would confuse the go commands
-// that Gyre runs. A flag that Gyre refuses is removed with a warning. All other words stay in env.goFlags.
+// applyGoFlags passes each word in text, the value of GOFLAGS, to applyGoFlag, and keeps in env.goFlags those that are
+// not consumed. The others must go, since flags such as -json would confuse the go commands that Gyre runs.
 func (env *goEnvironment) applyGoFlags(cmd *cobra.Command, text string) {
 	onCommandLine := map[string]bool{}
 	cmd.Flags().Visit(func(f *pflag.Flag) { onCommandLine[f.Name] = true })
@@ -61,7 +60,8 @@ func (env *goEnvironment) applyGoFlags(cmd *cobra.Command, text string) {
 
 // applyGoFlag handles one word of GOFLAGS. A flag that Gyre implements itself is set on cmd, unless onCommandLine has
 // its name. One that Gyre cannot support is ignored with a warning. Both kinds are consumed, that is, the caller must
-// remove them from GOFLAGS. All other words stay there for the go command.
+// remove them from GOFLAGS. All other words stay there for the go command. So does -C: Gyre implements it, but takes it
+// only from the command line.
 func (env *goEnvironment) applyGoFlag(cmd *cobra.Command, word string, onCommandLine map[string]bool) (consumed bool) {
 	arg := word
 	if quoted := len(word) > 1 && strings.ContainsAny(word[:1], `"'`); quoted {
@@ -79,7 +79,7 @@ func (env *goEnvironment) applyGoFlag(cmd *cobra.Command, word string, onCommand
 		return true
 	}
 	isImplemented := known && row.use == implemented && flag != nil
-	if !isImplemented || name == "C" { // Gyre takes -C only from the command line.
+	if !isImplemented || name == "C" {
 		return false
 	}
 	if onCommandLine[flag.Name] {

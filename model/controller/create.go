@@ -39,7 +39,7 @@ func (c *controller) createAsRelease(m model.Msg) {
 	case !c.profile.answersFailures: // This release reports no errors to the router,
 		c.createSilently(m)
 	case !c.profile.answersRefusals: // this one all but refusals by policy,
-		c.createReportingFailures(m)
+		c.createWithSilentPolicyCheck(m)
 	default: // and this one all.
 		c.createCurrent(m)
 	}
@@ -95,11 +95,11 @@ func (c *controller) createOrFind(m model.Msg) {
 	}
 }
 
-// createReportingFailures handles a request to create a terminator: it checks the policies, answers from the
-// database if the terminator exists, and otherwise schedules the write. A refusal by policies is only logged;
-// every other failure is answered. It models CreateTunnelTerminatorV2 from ziti-1.4.0-pre to ziti-1.8.0 (ec57c80ff
-// to 45bf52744).
-func (c *controller) createReportingFailures(m model.Msg) {
+// createWithSilentPolicyCheck handles a request to create a terminator: it checks the policies, answers from the
+// database if the terminator exists, and otherwise schedules the write. Only a refusal by policies gets no answer:
+// answerFromRow reports an id that is taken, and finishCreate later reports a write that has failed. It models
+// CreateTunnelTerminatorV2 from ziti-1.4.0-pre to ziti-1.8.0 (ec57c80ff to 45bf52744).
+func (c *controller) createWithSilentPolicyCheck(m model.Msg) {
 	if !c.checkPoliciesSilently(&m) {
 		return
 	}

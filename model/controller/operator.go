@@ -63,32 +63,44 @@ func (c *controller) submitOperatorWrite(id sim.OpID, m model.Msg) {
 	if entry.Origin != model.ByCopy {
 		entry.Origin = model.ByOperator
 	}
+	// A delete may name a service and a router instead of ids. If it simulates restoring a backup, it also has a time.
+	deletesByMatch := entry.Verb == model.DeleteTerms && len(entry.Terms) == 0
+	backupTime := sim.Time(m.Index)
 	switch {
 	case entry.Verb == model.Drain: // makes clients choose the terminators last
 		c.drainTerminators(id, &entry)
-	case entry.Verb == model.DeleteTerms && len(entry.Terms) == 0: // names a service and a router instead of ids
-		backupTime := sim.Time(m.Index)
-		c.deleteMatchingTerminators(id, &entry, backupTime)
+	case deletesByMatch && backupTime != 0:
+		c.deleteRowsCreatedSince(id, &entry, backupTime)
+	case deletesByMatch:
+		c.deleteMatchingTerminators(id, &entry)
 	default:
 		c.dispatch(&entry, requester{purpose: forOperator, op: id})
 	}
 }
 
-// deleteMatchingTerminators runs an operator's command id to delete all terminators of the entry's service and router,
-// in the database and in the gossip store. If backupTime is not 0, it instead simulates restoring a backup made at that
-// time, and deletes only the database rows created since.
-func (c *controller) deleteMatchingTerminators(id sim.OpID, entry *model.Entry, backupTime sim.Time) {
-	entry.Terms = c.findRows(entry.Service, entry.Router, backupTime)
-	if isRestore := backupTime != 0; c.gossip != nil && !isRestore {
-		for _, shown := range c.gossip.Shown(entry.Service, entry.Router) {
-			c.gossip.Delete(shown, model.ByOperator)
+// deleteMatchingTerminators runs the operator's command id, which deletes all terminators of a service on a router.
+// deletion is a DeleteTerms entry that names these two. The gossip store, if there is one, is asked to delete its
+// terminators directly. Those in the database are deleted by writing the entry, with their ids, to the raft log.
+func (c *controller) deleteMatchingTerminators(id sim.OpID, deletion *model.Entry) {
+	const sinceStart = 0
+	deletion.Terms = c.findRows(deletion.Service, deletion.Router, sinceStart)
+	if c.gossip != nil {
+		for _, terminator := range c.gossip.Shown(deletion.Service, deletion.Router) {
+			c.gossip.Delete(terminator, model.ByOperator)
 		}
-		if len(entry.Terms) == 0 { // the database has none, so no log entry is needed
+		if len(deletion.Terms) == 0 { // the database has none, so no log entry is needed
 			c.replyToOperator(id, model.Msg{Kind: model.OpDone, Code: model.OK})
 			return
 		}
 	}
-	c.dispatch(entry, requester{purpose: forOperator, op: id})
+	c.dispatch(deletion, requester{purpose: forOperator, op: id})
+}
+
+// deleteRowsCreatedSince runs the operator's command id, which simulates restoring a backup of the database. It writes
+// deletion, a DeleteTerms entry, to the raft log, with the ids of the matching terminators that the backup lacks.
+func (c *controller) deleteRowsCreatedSince(id sim.OpID, deletion *model.Entry, backupTime sim.Time) {
+	deletion.Terms = c.findRows(deletion.Service, deletion.Router, backupTime)
+	c.dispatch(deletion, requester{purpose: forOperator, op: id})
 }
 
 // findRows returns the ids of the terminators of a service on a router that were created at or after since.

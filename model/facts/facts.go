@@ -30,10 +30,12 @@ type Fact struct {
 // Range is a range of versions. A first version of "" means every version before the last one.
 type Range struct{ First, Last string }
 
-// Reading says how far a repository was read.
+// Reading describes a program's repository as it was when the tables of this package were generated from it.
 type Reading struct {
+	// The newest version, the newest one that is no prerelease, and the date of the latest commit or tag.
 	Newest, Stable, Day string
-	Lines               string // v1.6 v2.0: those that still get versions, with a blank between them
+	// Lines lists the release lines that still get versions, as in "v1.6 v2.0".
+	Lines string
 }
 
 // History is the versions of a program, as far as its repository was read.

@@ -2,7 +2,8 @@
 
 package facts
 
-// All returns every fact.
+// All returns Gyre's table of which versions of OpenZiti and of its clients have what. Each Fact is
+// one bug or other trait, such as a command or a setting, with the versions that have it and the evidence for that.
 func All() []Fact {
 	return []Fact{
 		{
@@ -1457,7 +1458,10 @@ func Builds() []Build {
 	}
 }
 
-// Read says how far the repository of a program was read.
+// Read says how up to date this package's tables are for a program. They were generated from a clone of the
+// program's repository, and the result describes that clone: its newest version, its newest stable one, the Day of its
+// latest commit or tag, and the release Lines, such as v1.6, that had a release in the six months before that day.
+// For an unknown program it returns the zero Reading.
 func Read(program string) Reading {
 	switch program {
 	case "ziti":

@@ -53,6 +53,11 @@ func profileOf(r model.Release) profile {
 	}
 }
 
+// omitsTimeline reports whether the router saves its data model without saying which history of the cluster (timeline)
+// the model's version belongs to. Releases before ziti-1.4.0-pre do. They are told by comparesIndex, which they have as
+// well, so bug B05 has the same effect on a later release.
+func (p profile) omitsTimeline() bool { return p.comparesIndex }
+
 // withBugs returns a copy of a release's feature flags in which each bug that is switched on has restored the older,
 // faulty behaviour.
 func (p profile) withBugs(bugs model.Bugs) profile {

@@ -102,10 +102,10 @@ func (d *dataModel) save() {
 	}
 	d.savedIndex = d.index
 	ids := d.r.registry.IDCache()
-	body := &savedModel{services: slices.Clone(d.services), owner: d.r.cfg.Identity(d.r.self)}
-	// Old releases do not save which history of the cluster (timeline) the version belongs to. load needs to know that.
-	isOldRelease := d.r.profile.comparesIndex
-	body.lacksTimeline = isOldRelease
+	body := &savedModel{
+		services: slices.Clone(d.services), owner: d.r.cfg.Identity(d.r.self),
+		lacksTimeline: d.r.profile.omitsTimeline(), // load then cannot subscribe from this version on
+	}
 	for _, key := range slices.SortedFunc(maps.Keys(ids), compareKeys) {
 		body.cache = append(body.cache, cachedID{key, ids[key]})
 	}

@@ -73,7 +73,7 @@ func inputIsActivity(in *sim.Input[model.Msg]) bool {
 	switch in.Kind {
 	case sim.Expire, sim.Work: // Timers fire and tasks finish in an idle cluster, too.
 		return false
-	case sim.Deliver: // Effect has judged the message when it was sent.
+	case sim.Deliver: // A message counts when it is sent, and not again when it arrives.
 		return false
 	case sim.Up: // A new connection counts unless it is made for background traffic.
 		return !isRoutine(&in.Msg)
@@ -82,10 +82,10 @@ func inputIsActivity(in *sim.Input[model.Msg]) bool {
 	}
 }
 
-// Effect implements sim.Observer.
+// Effect implements sim.Observer. All that a node does is activity, except for timers, tasks and background traffic.
 func (h *heartbeatSkip) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch e.Kind {
-	case sim.Arm, sim.Disarm, sim.Defer: // Timers and tasks are not activity.
+	case sim.Arm, sim.Disarm, sim.Defer:
 	default:
 		isTraffic := e.Kind == sim.Send || e.Kind == sim.Dial
 		if !isTraffic || !isRoutine(&e.Msg) {

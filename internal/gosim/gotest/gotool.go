@@ -31,7 +31,8 @@ type nativeBinary struct {
 // Gyre's patches to the standard library.
 //
 // In offline mode there is no sandbox, and only those patches keep a test from the network. So there it returns the
-// patched binary instead, which behaves like the plain one when it runs in real time, except that it lacks cgo.
+// patched binary instead, which behaves like the plain one when it runs in real time, except that by default it is
+// built without cgo.
 func (p *Package) buildNative() (string, error) {
 	if sandbox.Offline() {
 		if dependency := p.cgoDependency(); dependency != "" {

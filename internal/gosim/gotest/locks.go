@@ -87,9 +87,10 @@ func lockWaits(steps []overlay.Step) map[string]lockWait {
 		onlyWaits := waits[g].lock == lock && !heldAlready[g]
 		return locks.find(g, lock) >= 0 && !onlyWaits
 	}
+	goroutines := slices.Sorted(maps.Keys(locks)) // sorted for a stable result
 	blocked := map[string]lockWait{}
 	for waiter, request := range waits {
-		if holder, ok := locks.chooseHolder(waiter, request.lock, holds); ok {
+		if holder, ok := locks.chooseHolder(waiter, request.lock, goroutines, holds); ok {
 			blocked[request.goroutine] = lockWait{waiter: request, holder: holder}
 		}
 	}
@@ -97,12 +98,13 @@ func lockWaits(steps []overlay.Step) map[string]lockWait {
 }
 
 // chooseHolder returns the request of a goroutine that holds the lock for which waiter waits. Of several, it chooses
-// the waiter itself or else, for a stable result, the last in sorted order.
-func (h lockTable) chooseHolder(waiter string, lock uint64, holds func(string, uint64) bool) (lockRequest, bool) {
+// the waiter itself or else the last one in goroutines.
+func (h lockTable) chooseHolder(waiter string, lock uint64, goroutines []string,
+	holds func(string, uint64) bool) (lockRequest, bool) {
 	if holds(waiter, lock) {
 		return h[waiter][h.find(waiter, lock)], true
 	}
-	for _, g := range slices.Backward(slices.Sorted(maps.Keys(h))) {
+	for _, g := range slices.Backward(goroutines) {
 		if holds(g, lock) {
 			return h[g][h.find(g, lock)], true
 		}

@@ -55,16 +55,16 @@ func (w *worker) replayInRealTime(t Test, seed uint64, sameCause func(*Outcome) 
 // registers matches the signal and register dump that a process prints along with its stacks.
 var registers = regexp.MustCompile(`(?m)^(SIG\w+: .*|PC=.*|\w+ +0x[0-9a-f]+)\n`)
 
-// tryRealTime reruns, with the real clock and scheduler, a test that failed in simulation with outcome o. If the test
-// passes there, tryRealTime returns a result that marks it to run in real time from now on. Otherwise, or if real time
-// cannot help, it returns nil. Offline, such a test is skipped instead.
+// tryRealTime finds out whether the simulation is to blame for o, the failure of test t, by running t with the real
+// clock and scheduler. If t passes there, the result marks it to run in real time from then on. A nil result means that
+// the failure stands.
 func (w *worker) tryRealTime(t Test, o *Outcome) *jobResult {
 	switch {
-	case o.isDefiniteBug(t):
+	case o.isDefiniteBug(t): // A pass in real time would not excuse it.
 		return nil
-	case sandbox.Offline():
+	case sandbox.Offline(): // Without a sandbox, a test that needs real time is skipped rather than marked.
 		return w.skipIfNeedsRealMachine(t, o)
-	case o.needsRemoteHost() && !sandbox.HasNetwork():
+	case o.needsRemoteHost() && !sandbox.HasNetwork(): // It cannot reach that host in real time either.
 		return nil
 	}
 	t.RealTime, t.RealTimeReason = true, o.simulationProblem(t)

@@ -203,22 +203,26 @@ func (f *follower) placements(st step, run *anchoredRun, state placementState) (
 	return f.pairWithNext(places, st.next, run, state)
 }
 
-// pairWithNext completes the places of a step that also names the goroutine to run next. It pairs each place with each
-// goroutine of the run that nextName may stand for, and returns the pairs, the best match first.
+// pairWithNext returns the ways to replay a saved context switch, the best match first. places has the points of the
+// run at which the switch could happen, and nextName is the saved name of the goroutine to switch to. Several
+// goroutines may fit that name if the code has been edited, so each of them is paired with each place.
 func (f *follower) pairWithNext(places []placement, nextName string, run *anchoredRun,
 	state placementState) []placement {
-	var withNext []placement
+	var pairs []placement
 	for _, next := range f.candidates(nextName, run, state) {
 		for _, place := range places {
-			if p := run.points[place.point]; p.Goroutine != next.number {
-				withNext = append(withNext, placement{
-					match: place.and(next.match), point: place.point, next: next.number, possible: p.MayRun(next.number),
-				})
+			point := run.points[place.point]
+			if switchesToItself := point.Goroutine == next.number; switchesToItself {
+				continue
 			}
+			pair := placement{point: place.point, next: next.number}
+			pair.match = place.match.and(next.match) // Both the place and the goroutine must fit.
+			pair.possible = point.MayRun(next.number)
+			pairs = append(pairs, pair)
 		}
 	}
-	sortPlacements(withNext)
-	return withNext
+	sortPlacements(pairs)
+	return pairs
 }
 
 // sortPlacements puts the best match first, and keeps the order of equally good ones.

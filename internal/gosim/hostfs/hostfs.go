@@ -122,14 +122,16 @@ func (r *Root) Revert() error {
 	if err := r.unmount(); err != nil {
 		return err
 	}
-	keep, overlayScratch := filepath.Base(Private), r.workDir()
-	if err := errors.Join(removeEntries(r.Own, keep), RemoveAll(overlayScratch)); err != nil {
+	keep := filepath.Base(Private)
+	if err := errors.Join(removeEntries(r.Own, keep), RemoveAll(r.overlayScratchDir())); err != nil {
 		return err
 	}
 	return r.mount()
 }
 
-func (r *Root) workDir() string { return filepath.Join(r.dir, "work") }
+// overlayScratchDir holds the directories that the kernel needs for its own use, one for each overlay (the mount option
+// workdir). Mounting creates them.
+func (r *Root) overlayScratchDir() string { return filepath.Join(r.dir, "work") }
 
 // describe lists the files that the host has written, which are in the directory r.Own, with the attributes that any
 // change would alter. It leaves out the simulator's files, below Private. Comparing two lists shows whether the host

@@ -228,7 +228,7 @@ func (m *mounter) hasMountBelow(dir string) bool {
 // the same path below m.Own.
 func (m *mounter) overlay(dir string) error {
 	m.overlays++
-	work := filepath.Join(m.workDir(), strconv.Itoa(m.overlays))
+	work := filepath.Join(m.overlayScratchDir(), strconv.Itoa(m.overlays))
 	if err := os.MkdirAll(work, 0o700); err != nil {
 		return err
 	}

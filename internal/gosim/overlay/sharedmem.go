@@ -306,8 +306,8 @@ func (b *SharedMem) recordedSwitches() (switches []Switch) {
 	return switches
 }
 
-// recordedStops returns where the goroutines were at each context switch of a replay. A line of the log describes the
-// goroutine that stopped and the one that ran next.
+// recordedStops returns where the goroutines were at each scheduling choice of a replay that differs from the default.
+// A line of the log describes the goroutine that stopped and the one that ran next.
 func (b *SharedMem) recordedStops() (stops []Stop) {
 	const logSize = offTrace - offLog // the log's buffer ends where that of the trace begins
 	const perGoroutine = 5            // columns

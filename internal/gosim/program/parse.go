@@ -191,15 +191,17 @@ type unusedNames harness.Cast
 
 func (n unusedNames) Several(string) bool { return false }
 
-// Wrong returns why name cannot be given to a new host or role, or "" if it is well-formed and not taken. It implements
-// harness.Nouns.
-func (n unusedNames) Wrong(_, name string) string {
+// Wrong implements harness.Nouns.
+func (n unusedNames) Wrong(_, name string) string { return whyMalformedOrTaken(name, n) }
+
+// whyMalformedOrTaken returns why name cannot be given to a new host or role, or "" if it is well-formed and not taken.
+func whyMalformedOrTaken(name string, taken []string) string {
 	for _, r := range name {
 		if r != '-' && r != '.' && (r < '0' || r > '9') && (r < 'a' || r > 'z') {
 			return fmt.Sprintf("bad name %q: use lowercase letters, digits, dots and dashes", name)
 		}
 	}
-	if name == "" || slices.Contains(n, name) {
+	if name == "" || slices.Contains(taken, name) {
 		return fmt.Sprintf("the name %q is empty or taken", name)
 	}
 	return ""

@@ -216,8 +216,8 @@ func (p *Plan) clone() *Plan {
 // the disk faults, and the directives that control a process (tell, stop, upgrade, start). Generated plans depend
 // on the order.
 //
-// In each row, On applies the directive to one host and returns why that has no effect, or "" if it has one. Starts
-// means that the host is started again when the directive's time is over.
+// On, if a row has it, applies the directive to one host or link, and returns why that has no effect, or "" if it has
+// one. Starts means that the host is started again when the directive's time is over.
 func directiveTable() []harness.Row[*world] {
 	all := slices.DeleteFunc(harness.Faults[*world](), func(r harness.Row[*world]) bool {
 		return r.Usage.Verb() == "overload" // the work of real programs takes no virtual time

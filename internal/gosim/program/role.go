@@ -25,8 +25,7 @@ func (p *Plan) parseRole(rest string) error {
 	if !ok {
 		return fmt.Errorf("role: write role leader says REGEXP")
 	}
-	// The name must be well-formed, and must not be that of a host.
-	if why := unusedNames(p.Hosts()).Wrong("NODE", name); why != "" {
+	if why := whyMalformedOrTaken(name, p.Hosts()); why != "" {
 		return fmt.Errorf("role: %s", why)
 	}
 	says, err := regexp.Compile(strings.TrimSpace(text))

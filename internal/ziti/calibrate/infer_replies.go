@@ -79,23 +79,35 @@ func (r *Result) firstDifferenceMs() float64 {
 // candidate is one way in which all requests of a kind may have been answered.
 type candidate []Answer
 
-// applyTo changes the guesses in r so that the simulated controllers answer requests of a kind by the rules in c. Maps
-// and slices are copied before a change, because interpretations share them.
+// applyTo changes the guesses in r so that the simulated controllers answer requests of a kind by the rules in c.
+//
+// r may say that such a request succeeds whenever the recording shows its effect (successImplied). A single rule can
+// complement that, as the answer to the remaining requests. In every other case c replaces what r says about the kind.
 func (c candidate) applyTo(r *interpretation, kind string) {
-	// If r lets a request succeed whenever the recording shows its effect, a single rule answers only the other requests.
 	if r.successImplied[kind] && len(c) == 1 {
-		r.fallbackReply = maps.Clone(r.fallbackReply)
-		r.fallbackReply[kind] = c[0]
-		return
+		r.setFallbackReply(kind, c[0])
+	} else {
+		r.replaceReplyRules(kind, c)
 	}
-	// Otherwise c replaces all that r said about this kind of request.
+}
+
+// setFallbackReply sets the answer to those requests of a kind whose effect the recording does not show.
+func (r *interpretation) setFallbackReply(kind string, reply Answer) {
+	r.fallbackReply = maps.Clone(r.fallbackReply) // Copies of r share the map.
+	r.fallbackReply[kind] = reply
+}
+
+// replaceReplyRules makes rules the only source of answers to requests of a kind. It also clears, for all kinds, the
+// mark that success is merely assumed. It clones maps and slices before a change, because copies of r share them.
+func (r *interpretation) replaceReplyRules(kind string, rules []Answer) {
 	if r.successImplied[kind] {
 		r.successImplied, r.fallbackReply = maps.Clone(r.successImplied), maps.Clone(r.fallbackReply)
 		delete(r.successImplied, kind)
 		delete(r.fallbackReply, kind)
 	}
-	r.answers = slices.DeleteFunc(slices.Clone(r.answers), func(a Answer) bool { return a.To == kind })
-	r.answers, r.successAssumed = append(r.answers, c...), nil
+	otherKinds := slices.DeleteFunc(slices.Clone(r.answers), func(a Answer) bool { return a.To == kind })
+	r.answers = append(otherKinds, rules...)
+	r.successAssumed = nil
 }
 
 // inspectCandidates lists plausible ways in which the SDK answered the router's first inspect request, which asks

@@ -100,7 +100,7 @@ func (t *Timeline) inferReplyPolicy(kind string, s suite, r *interpretation) {
 		r.successImplied[kind] = true
 	case requestsRecorded: // The timing varies, so derive general rules from the recorded requests and replies.
 		r.answers = append(r.answers, t.learnRules(kind)...)
-	default: // The recording says nothing about the answers.
+	default: // The recording shows too little to time the answers or to derive rules.
 		assumeSuccess()
 	}
 }

@@ -253,7 +253,7 @@ func (p *provisioner) enrollCommand() string {
 }
 
 // enrollRouters gives each router its token and configuration, and enrolls it with the running controllers to obtain
-// its certificates. The controllers use this time to compact their raft logs.
+// its certificates. If there are no spare controllers, the running ones use this time to compact their raft logs.
 func (p *provisioner) enrollRouters() error {
 	if err := p.enableLogCompaction(); err != nil {
 		return err

@@ -84,30 +84,35 @@ func translatePlan(p *plan.Plan, ziti Program) *translator {
 	return s
 }
 
-// expandToggles returns the directives in time order, with each repetition of a toggle as a directive of its own,
-// because others may fall between them. A toggle switches the hosting of a service on or off every Span, up to the time
-// Until. As in the model, a repetition comes after everything else at the same instant.
-func expandToggles(steps []plan.Directive) (all []*plan.Directive) {
+// expandToggles returns steps with each repetition of a toggle as a directive of its own, because others may fall
+// between them. A toggle switches the hosting of a service on or off every Span, up to the time Until. steps must be
+// sorted by time, as those of a plan are, and so is the result.
+func expandToggles(steps []plan.Directive) (expanded []*plan.Directive) {
+	var pending []*plan.Directive // sorted by time
 	for i := range steps {
-		all = append(all, &steps[i])
+		pending = append(pending, &steps[i])
 	}
-	// Each toggle inserts its next repetition further on in all, where this loop reaches it in turn.
-	for i := 0; i < len(all); i++ {
-		if all[i].Verb != "toggle" {
-			continue
+	for len(pending) > 0 {
+		d := pending[0]
+		pending = pending[1:]
+		expanded = append(expanded, d)
+		if repeats := d.Verb == "toggle" && d.At.Add(d.Span) <= d.Until; repeats {
+			repetition := *d
+			repetition.At = d.At.Add(d.Span)
+			pending = insertByTime(pending, &repetition)
 		}
-		next := *all[i]
-		next.At = next.At.Add(next.Span)
-		if next.At > next.Until {
-			continue
-		}
-		firstLater := slices.IndexFunc(all, func(d *plan.Directive) bool { return d.At > next.At })
-		if firstLater < 0 {
-			firstLater = len(all)
-		}
-		all = slices.Insert(all, firstLater, &next)
 	}
-	return all
+	return expanded
+}
+
+// insertByTime inserts d into a list that is sorted by time. It puts d after everything else at the same instant, which
+// is where the model runs the repetition of a toggle.
+func insertByTime(list []*plan.Directive, d *plan.Directive) []*plan.Directive {
+	firstLater := slices.IndexFunc(list, func(other *plan.Directive) bool { return other.At > d.At })
+	if firstLater < 0 {
+		return append(list, d)
+	}
+	return slices.Insert(list, firstLater, d)
 }
 
 // usesAccessPolicies reports whether the scenario has allow or deny directives. If it has none, every router may

@@ -11,20 +11,13 @@ import (
 	"gyre/internal/cli"
 )
 
-// Print draws the sweep's results as text: one grid per release, side by side as far as width allows, followed by
-// the legend. marks has the letter to draw for each point.
+// Print draws the sweep's results as text: a grid of letters for each release, and then a legend of the letters that
+// occur. marks has the letter for each point. As many grids stand side by side as fit into width columns.
 func (s *Map) Print(w io.Writer, marks map[Point]byte, width int, color bool) {
-	const gridWidthMin = 16
-	g := &gridPrinter{
-		sweep: s, w: w, marks: marks, color: color, used: map[byte]bool{},
-		labelWidth: utf8.RuneCountInString(s.Y.Name), gridWidth: max(len(s.X.Values), gridWidthMin),
-	}
-	for _, label := range s.Y.Values {
-		g.labelWidth = max(g.labelWidth, utf8.RuneCountInString(label))
-	}
-	sideBySide := max(1, (width-g.labelWidth)/(g.gridWidth+len(gridGap)))
-	for first := 0; first < len(s.options); first += sideBySide {
-		end := min(first+sideBySide, len(s.options))
+	g := s.newGridPrinter(w, marks, color)
+	numReleases, sideBySide := len(s.options), g.gridsThatFit(width)
+	for first := 0; first < numReleases; first += sideBySide {
+		end := min(first+sideBySide, numReleases)
 		g.printHeading(s.Algorithms[first:end])
 		g.printRows(first, end)
 		g.printXAxes(end - first)
@@ -44,6 +37,24 @@ type gridPrinter struct {
 	labelWidth int
 	gridWidth  int
 	used       map[byte]bool // the letters drawn so far
+}
+
+// newGridPrinter returns a printer whose columns are wide enough for the values of both axes.
+func (s *Map) newGridPrinter(w io.Writer, marks map[Point]byte, color bool) *gridPrinter {
+	const gridWidthMin = 16
+	labelWidth := utf8.RuneCountInString(s.Y.Name)
+	for _, label := range s.Y.Values {
+		labelWidth = max(labelWidth, utf8.RuneCountInString(label))
+	}
+	return &gridPrinter{
+		sweep: s, w: w, marks: marks, color: color, used: map[byte]bool{},
+		labelWidth: labelWidth, gridWidth: max(len(s.X.Values), gridWidthMin),
+	}
+}
+
+// gridsThatFit returns how many grids fit beside the labels into width columns, but at least 1.
+func (g *gridPrinter) gridsThatFit(width int) int {
+	return max(1, (width-g.labelWidth)/(g.gridWidth+len(gridGap)))
 }
 
 // printHeading prints the name of the y axis, and above each grid the name of its release.
@@ -84,7 +95,7 @@ func (g *gridPrinter) printXAxes(grids int) {
 	fmt.Fprintf(g.w, "\n%*s%s\n\n", g.labelWidth, "", strings.Repeat(gridGap+axis, grids))
 }
 
-// printLegend names the axes and explains the letters that occur in the maps.
+// printLegend names the axes and explains the letters that occur in the grids.
 func (s *Map) printLegend(w io.Writer, used map[byte]bool, color bool) {
 	fmt.Fprintf(w, "from left to right: %s\n", s.X.Name)
 	if s.Y.Name != "" {

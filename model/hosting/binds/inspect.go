@@ -289,7 +289,7 @@ func (r *registry) Canon(c *sim.Canon) {
 func (r *registry) canonSDKExchanges(c *sim.Canon, writeTerm func(*terminator)) {
 	c.Int("closes", int64(len(r.unsentNotices)))
 	for _, notice := range r.unsentNotices {
-		// Connection ids only grow, so c.Same writes this one only to digests and traces.
+		// Connection ids never recur, so c.Same writes this one only to digests and traces.
 		c.Same(func(c *sim.Canon) { c.Int("conn", int64(notice.conn)) })
 		c.Int("", int64(notice.why))
 	}

@@ -180,7 +180,7 @@ func (r *registry) moveRandomToFront(list []*term) {
 // Those then wait until something else wakes the event loop, which may take a minute (suspected weakness S14). An
 // optional fix arms a timer for them.
 func (r *registry) stopAfterFailedSend(slot core.Slot, numVisited int) {
-	r.env.Limiter().Failed(slot)
+	r.freeSlot(slot)
 	r.returnSlots()
 	r.maybeArmSettleClock(numVisited)
 	if core.Applies(r.env, fixRetryUnsentCreate) {
@@ -216,27 +216,32 @@ func (r *registry) nextSlot() core.Slot {
 
 func (r *registry) returnSlots() {
 	for _, slot := range r.slots[r.slotsUsed:] {
-		r.env.Limiter().Failed(slot)
+		r.freeSlot(slot)
 	}
 }
 
-// sendCreate asks a controller to create terminator t, using the given slot of the rate limiter, unless a recent
-// request is in flight. If the request cannot be sent, t is queued again and the result is false, which
-// tells the caller to stop sending.
-func (r *registry) sendCreate(t *term, slot core.Slot) bool {
+// freeSlot gives back a slot of the rate limiter for which no request was sent. Of the outcomes that the limiter can be
+// told, Failed is the one that leaves its limit as it is.
+func (r *registry) freeSlot(slot core.Slot) { r.env.Limiter().Failed(slot) }
+
+// sendCreate asks a controller to create terminator t, using the given slot of the rate limiter. If a recent request
+// for t is still in flight, it only frees the slot. It reports whether the caller may go on to the next terminator,
+// which it may not if sending failed; t is then queued again.
+func (r *registry) sendCreate(t *term, slot core.Slot) (mayContinue bool) {
 	if r.awaitsReply(t) {
-		r.env.Limiter().Failed(slot) // This only frees the unused slot, and leaves the limit as it is.
+		r.freeSlot(slot)
 		return true
 	}
 	r.removeFromEstablishSet(t)
 	t.requestInFlight, t.attempted, t.lastAttempt = true, true, r.env.Now()
-	// As in OpenZiti, an earlier slot of t is not freed, and stays taken until it times out (suspected weakness S27).
+	// As in OpenZiti, this overwrites any earlier slot of t, which stays taken until it times out. The project's list of
+	// suspected weaknesses has that as S27.
 	t.slot = slot
 	if !r.sendCreateRequest(t) {
 		r.queueEstablish(t)
 		return false
 	}
-	// With this optional fix, the create is repeated if no reply comes in time.
+	// A run can switch on a proposed fix, with which the create is repeated if no reply comes in time.
 	if r.env.Cured(fixCreateTimesOut) {
 		r.retryIn(t, core.CreateTimeout)
 	}

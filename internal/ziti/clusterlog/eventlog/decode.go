@@ -294,25 +294,25 @@ func (d *decoder) readSDKField(name string) {
 	}
 }
 
-// finish builds the Event from the fields that were read. It returns ErrInvalid if the timestamp or a field that this
-// kind of event needs is missing. Of an event that is irrelevant to terminators it keeps only a few general fields.
+// finish builds the Event from the fields that were read, or returns ErrInvalid if one that it needs is missing. The
+// less an event matters to terminators, the fewer fields it needs and keeps.
 func (d *decoder) finish() (Event, error) {
 	e := &d.Event
 	e.Kind = kindOf(d.namespace, d.event)
 	var validTime bool
 	e.Time, validTime = parsePlausibleTime(d.timestamp)
 
-	readToEnd := !d.skip // Parsing stops early at a field that shows the event to be irrelevant.
-	if readToEnd && d.namespace == "entityChange" && d.event == "" {
+	stoppedEarly := d.skip // The rest of the line did not matter, so its fields are unread rather than missing.
+	changeLacksType := d.namespace == "entityChange" && d.event == "" && !stoppedEarly
+	irrelevant := e.Kind == Ignored || d.dialSession
+	switch {
+	case changeLacksType: // Without this check it would pass as irrelevant.
 		return Event{}, fmt.Errorf("%w: it has no type", ErrInvalid)
-	}
-	if e.Kind == Ignored || d.dialSession { // These need no valid timestamp.
+	case irrelevant:
 		return Event{Time: e.Time, Controller: e.Controller}, nil
-	}
-	if !validTime {
+	case !validTime:
 		return Event{}, fmt.Errorf("%w: timestamp %q", ErrInvalid, d.timestamp)
-	}
-	if !readToEnd {
+	case stoppedEarly: // It is a change of a session, and which session does not matter.
 		return Event{Kind: e.Kind, Time: e.Time, Controller: e.Controller, Entity: e.Entity}, nil
 	}
 	if err := e.normalizeSubject(); err != nil {

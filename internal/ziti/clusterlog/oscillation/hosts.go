@@ -234,35 +234,41 @@ func (d *Detector) vanishedFinding(p *placeState, deleted *gap, now time.Time) F
 }
 
 // openQuestion returns what the log would have to show to prove f, the finding that a deleted terminator is missing. It
-// returns "" if the log rules out every harmless explanation: that the terminator is about to come back, that an edit
-// has removed it, and that the program which hosted it has stopped listening.
+// tries the harmless explanations in turn, and returns the question about the first that the log cannot rule out, or ""
+// if f is proven.
 func (d *Detector) openQuestion(f *Finding, p *placeState, deleted *gap, view *clusterView) string {
-	if clientsFailedSince := f.Refused > 0; clientsFailedSince {
-		return "" // That is proof enough.
-	}
+	clientsFailedSince := f.Refused > 0
 	// Some routers wrongly delete a working terminator at a typical age.
 	fitsRouterBug := f.FitsFailedInspection()
-
-	// Is it about to come back?
-	if recent := view.now.Sub(deleted.At) <= hostRecoveryMax; recent && !fitsRouterBug {
+	mayComeBack := view.now.Sub(deleted.At) <= hostRecoveryMax && !fitsRouterBug
+	logShowsEdits := d.Seen.Edits
+	switch {
+	case clientsFailedSince: // That is proof enough.
+		return ""
+	case mayComeBack:
 		return "what happened afterwards"
-	}
-
-	// Has an edit removed it? A router that hosts the service itself may act on an edit from before the create.
-	if logShowsEdits := d.Seen.Edits; !logShowsEdits {
+	case !logShowsEdits: // An edit may have removed it.
 		return "who edits services and policies"
-	}
-	if !p.hostedBySDK() {
-		if d.Outside.editedSince(p, d.From) {
-			return "whether the router shall host the service"
-		}
+	case !p.hostedBySDK():
+		return d.questionAboutRouter(p)
+	case fitsRouterBug || view.inBurst(p, deleted): // The router is to blame, and not the program that hosted it.
 		return ""
+	default:
+		return d.questionAboutProgram()
 	}
+}
 
-	// Has its program stopped listening? The typical age, or many deletes at once, point to the router instead.
-	if fitsRouterBug || view.inBurst(p, deleted) {
-		return ""
+// questionAboutRouter is openQuestion for a service that the router of p hosts itself. A router may act on an edit
+// late, so any edit in the log that concerns p leaves a doubt, even one from before the terminator was created.
+func (d *Detector) questionAboutRouter(p *placeState) string {
+	if logStart := d.From; d.Outside.editedSince(p, logStart) {
+		return "whether the router shall host the service"
 	}
+	return ""
+}
+
+// questionAboutProgram is openQuestion for a terminator that its program may have given up on purpose.
+func (d *Detector) questionAboutProgram() string {
 	if logShowsOfflinePrograms := d.Hosts.Seen; logShowsOfflinePrograms {
 		return "whether the program has stopped to listen"
 	}

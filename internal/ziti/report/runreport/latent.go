@@ -93,8 +93,8 @@ func latentBugDoubts(p *plan.Plan, o *play.Outcome, version string) []Doubt {
 	return nil
 }
 
-// newlyViolatedWith repeats run o as the given version of OpenZiti, with the assumed bugs switched on. It returns the
-// properties that only the rerun violates, or nil if the rerun cannot be completed.
+// newlyViolatedWith repeats run o, and switches on those of the assumed bugs that the given version of OpenZiti has. It
+// returns the properties that only the rerun violates, or nil if the rerun cannot be completed.
 func newlyViolatedWith(o *play.Outcome, assumed play.Supposed, version string) []string {
 	assumed.Version = version
 	rerun, err := o.Supposing(assumed)
