@@ -59,8 +59,7 @@ func (t *routerSession) trackPolicyRequest(request *model.Msg) {
 	t.askedPolicies(request.Req)
 	if request.Kind == model.Subscribe {
 		t.subscription, t.unsubscribed = request.Req, false
-		// The simulated routers leave Aux at 0, so the version of their data model is unknown until the next update.
-		t.modelIndex = request.Aux
+		t.modelIndex = request.Index
 	}
 }
 

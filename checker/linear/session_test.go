@@ -146,7 +146,7 @@ func TestWhichUpdatesARouterKnowsOf(t *testing.T) {
 	}
 	sends := func(s *script, kind model.Kind) uint64 { return s.send(rtr1, 1, model.Msg{Kind: kind}) }
 	changeAfter := func(s *script, previous uint64) { // to a router whose model has the version 1
-		req := s.send(rtr1, 1, model.Msg{Kind: model.Subscribe, Aux: 1})
+		req := s.send(rtr1, 1, model.Msg{Kind: model.Subscribe, Index: 1})
 		s.tell(ctl1, model.Msg{Kind: model.ChangeSet, Req: req, Index: 3, Aux: previous})
 	}
 	for _, c := range []struct {
