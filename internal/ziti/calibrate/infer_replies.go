@@ -97,8 +97,8 @@ func (r *interpretation) setFallbackReply(kind string, reply Answer) {
 	r.fallbackReply[kind] = reply
 }
 
-// replaceReplyRules makes rules the only source of answers to requests of a kind. It also clears, for all kinds, the
-// mark that success is merely assumed. It clones maps and slices before a change, because copies of r share them.
+// replaceReplyRules makes rules the only source of answers to requests of a kind. It clones maps and slices before a
+// change, because copies of r share them.
 func (r *interpretation) replaceReplyRules(kind string, rules []Answer) {
 	if r.successImplied[kind] {
 		r.successImplied, r.fallbackReply = maps.Clone(r.successImplied), maps.Clone(r.fallbackReply)
@@ -107,7 +107,8 @@ func (r *interpretation) replaceReplyRules(kind string, rules []Answer) {
 	}
 	otherKinds := slices.DeleteFunc(slices.Clone(r.answers), func(a Answer) bool { return a.To == kind })
 	r.answers = append(otherKinds, rules...)
-	r.successAssumed = nil
+	r.successAssumed = maps.Clone(r.successAssumed)
+	delete(r.successAssumed, kind)
 }
 
 // inspectCandidates lists plausible ways in which the SDK answered the router's first inspect request, which asks

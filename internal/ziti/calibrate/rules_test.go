@@ -262,7 +262,7 @@ func TestCandidateReplacesOnlyTheRulesOfItsKindInACopy(t *testing.T) {
 	busy, ok, other := Answer{To: toCreate, With: withBusy}, Answer{To: toCreate, With: withOK}, Answer{To: toRemove}
 	fresh := func(implied bool) interpretation {
 		return interpretation{answers: []Answer{ok, other}, successImplied: map[string]bool{toCreate: implied},
-			fallbackReply: map[string]Answer{toCreate: ok}, successAssumed: map[string]bool{toCreate: true}}
+			fallbackReply: map[string]Answer{toCreate: ok}, successAssumed: map[string]bool{toCreate: true, toRemove: true}}
 	}
 	apply := func(implied bool, c candidate) interpretation {
 		original := fresh(implied)
@@ -271,13 +271,14 @@ func TestCandidateReplacesOnlyTheRulesOfItsKindInACopy(t *testing.T) {
 		checkEqual(t, "the original", original, fresh(implied))
 		return changed
 	}
+	stillAssumed := map[string]bool{toRemove: true} // Rules for creates say nothing about removes.
 	want := fresh(true)
 	want.fallbackReply[toCreate] = busy
 	checkEqual(t, "one rule beside implied successes", apply(true, candidate{busy}), want)
 	checkEqual(t, "two rules", apply(true, candidate{ok, busy}), interpretation{answers: []Answer{other, ok, busy},
-		successImplied: map[string]bool{}, fallbackReply: map[string]Answer{}})
+		successImplied: map[string]bool{}, fallbackReply: map[string]Answer{}, successAssumed: stillAssumed})
 	want = fresh(false)
-	want.answers, want.successAssumed = []Answer{other, busy}, nil
+	want.answers, want.successAssumed = []Answer{other, busy}, stillAssumed
 	checkEqual(t, "one rule", apply(false, candidate{busy}), want)
 }
 
