@@ -91,8 +91,15 @@ func (e *experiment) bugs(property string) []string {
 		return namesOf(regressions.List())
 	}
 	// 4. With OpenZiti's bugs ruled out, what remains is a bug of a client or a limit of the design.
-	if faults := e.clientFaults(property); faults != nil {
+	faults, fixedClientsHold := e.clientFaults(property)
+	if faults != nil {
 		return faults
+	}
+	// The neighbouring seeds may have spoken against a fix of the release only because they meet a bug of a client.
+	if fixedClientsHold {
+		if fix, ok := e.fixForThisSeed(property, e.available(fixesFor(property))); ok {
+			return namesOf(fix.List())
+		}
 	}
 	return e.designLimits(property)
 }

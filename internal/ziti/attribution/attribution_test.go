@@ -259,6 +259,7 @@ func TestRareViolationsBelongToKnownBugs(t *testing.T) {
 		"slot-of-closed-bind":         "reachable=S15",
 		"storm-starves-create":        "no-missing=S11",
 		"late-listing":                "no-storm=S40",
+		"neighbour-meets-old-sdk":     "no-missing=S40",
 		"issuer-disconnected":         "no-missing=legacy-session",
 	} {
 		text, err := os.ReadFile(filepath.Join("testdata", name+".txt"))
