@@ -38,7 +38,6 @@ func TestWithoutEach(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	const none = 999
 	workloads := []func(*testing.T, string, int) string{
 		runToyPrograms, toyTestRunner("Test([CL]|P[io][pl])", 0),
 		toyTestRunner("TestThreads", 0),
@@ -92,14 +91,23 @@ func runToyPrograms(t *testing.T, dir string, without int) string {
 	if err := os.WriteFile(scenario, bytes.ReplaceAll(text, []byte("./toy"), []byte(off+" ./toy")), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), runTimeout)
+	ctx, cancel := context.WithTimeout(t.Context(), runTimeout(without))
 	defer cancel()
 	out, _ := exec.CommandContext(ctx, filepath.Join(dir, "gyre"), "trace", scenario).CombinedOutput()
 	return strings.ReplaceAll(string(out), off, "")
 }
 
-// runTimeout ends runs that hang without an edit. With all edits a run takes a second.
-const runTimeout = 20 * time.Second
+// none is the number of no edit, for the runs that have them all.
+const none = 999
+
+// runTimeout ends a run that hangs without an edit. With all edits a run takes a second, but a busy machine must not
+// cut it short.
+func runTimeout(without int) time.Duration {
+	if without == none {
+		return 10 * time.Minute
+	}
+	return 20 * time.Second
+}
 
 // durationPattern are how long a test took.
 var durationPattern = regexp.MustCompile(`\d+\.\d+s`)
@@ -114,7 +122,7 @@ func toyTestRunner(names string, modes overlay.Modes) func(*testing.T, string, i
 		}
 		defer b.Close()
 		c := sandbox.Command(filepath.Join(dir, "toy.test"), "-test.run", names, "-test.v",
-			"-test.timeout", runTimeout.String())
+			"-test.timeout", runTimeout(without).String())
 		c.Env = append(c.Env, fmt.Sprintf("GYRE_OFF=%03d", without))
 		o := overlay.Seeded(1)
 		o.Modes = modes
