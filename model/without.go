@@ -97,6 +97,7 @@ func SuspectCures() []SuspectCure {
 		{16, "a router is told of a controller only when its channel counts as connected"},
 		{19, "a create is repeated soon if its controller does not know the service"},
 		{24, "a newcomer does not displace a router that was heard of lately"},
+		{27, "a repeated create gives back the slot of its earlier attempt"},
 		{30, "a controller that is back wakes the removals that sleep"},
 		{31, "a terminator that is closed stays for the settle time, and is kept if it is hosted again"},
 		{32, "a follower does not answer for a terminator of an SDK from its own row"},

@@ -260,6 +260,7 @@ func TestRareViolationsBelongToKnownBugs(t *testing.T) {
 		"storm-starves-create":        "no-missing=S11",
 		"late-listing":                "no-storm=S40",
 		"neighbour-meets-old-sdk":     "no-missing=S40",
+		"neighbour-leaks-slot":        "reachable=S34",
 		"issuer-disconnected":         "no-missing=legacy-session",
 	} {
 		text, err := os.ReadFile(filepath.Join("testdata", name+".txt"))
@@ -269,5 +270,15 @@ func TestRareViolationsBelongToKnownBugs(t *testing.T) {
 		if got := attribute(t, "ziti-2.1.0", string(text)); !slices.Contains(strings.Fields(got), want) {
 			t.Errorf("%s: got %q, want %s among them", name, got, want)
 		}
+	}
+}
+
+func TestOneWorkerForForwardedWritesIsAThrottle(t *testing.T) {
+	text, err := os.ReadFile("testdata/one-forward-worker.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := attribute(t, "reference", string(text)); got != "reachable=throttled" {
+		t.Errorf("got %q, want reachable=throttled", got)
 	}
 }

@@ -51,6 +51,7 @@ var suspects = []suspect{
 	{1, delayed, "a router sends its creates to a leader that is dead"},
 	{34, delayed, "a create that gets no answer waits for minutes"},
 	{38, delayed, "a router sends few creates at a time, long after the controllers were busy"},
+	{27, delayed, "a repeated create keeps the slot of its earlier attempt for up to a minute"},
 	{39, delayed, "a controller drops changes of policy that wait for a full send queue"},
 	{30, delayed, "a delete that found no controller sleeps on"},
 	{40, missing + " no-storm", "a program does not host while the controller that it asks has no channel to its router"},

@@ -21,7 +21,7 @@ type designLimit struct {
 var limits = []*designLimit{{
 	Bug: Bug{
 		Name: "throttled", Title: "creates wait their turn for more than a minute",
-		Known: "by design: the scenario lets a router send only a few requests at a time",
+		Known: "by design: the scenario lets only a few requests of a router be under way",
 	},
 	breaks: "reachable",
 	isReached: func(p *plan.Plan) bool {
@@ -84,8 +84,11 @@ func timesOutBeforeCommit(p *plan.Plan) bool {
 // links of generated scenarios.
 const manyTerminators = 20
 
-// isThrottle reports whether a setting limits how many requests of a router are under way.
-func isThrottle(s plan.Setting) bool { return s.Name == "window-max" || s.Name == "send-queue" }
+// isThrottle reports whether a setting limits how many requests of a router are under way, or how many of them the
+// leader serves at a time if they come through a follower.
+func isThrottle(s plan.Setting) bool {
+	return s.Name == "window-max" || s.Name == "send-queue" || s.Name == "forward-workers"
+}
 
 func mostTerminatorsOfOneRouter(p *plan.Plan) (most int) {
 	hosted := map[sim.NodeID]int{}

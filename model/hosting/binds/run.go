@@ -163,6 +163,7 @@ func (r *registry) attemptCreate(t *terminator, slot core.Slot) (sent bool) {
 	if r.isZitiNext {
 		r.env.Limiter().Backoff(t.slot) // does nothing if there is no such attempt
 	}
+	core.FreeEarlierSlot(r.env, t.slot)
 	t.slot, t.createConfirmed = slot, false
 	if r.sendCreateRequest(t) {
 		r.releaseOrphanSlot(t) // only if a modelled bug has cleared t's id, so that no reply can free the slot

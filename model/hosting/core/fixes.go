@@ -18,6 +18,14 @@ func Applies(env Env, s model.Suspect) bool {
 	return env.Cured(s)
 }
 
+// FreeEarlierSlot is called when a create is repeated, with the limiter's slot of the earlier attempt, or 0 if that has
+// been answered. OpenZiti forgets the slot, which stays taken until it times out (S27). The optional fix frees it.
+func FreeEarlierSlot(env Env, earlier Slot) {
+	if earlier != 0 && Applies(env, fixFreeEarlierSlot) {
+		env.Limiter().Failed(earlier)
+	}
+}
+
 // Recreator is a registry that can be told that an operator has deleted one of its terminators. Controllers do that
 // only with the fix for S03.
 type Recreator interface {
@@ -41,4 +49,7 @@ func TermsOf(m *model.Msg) []model.TermID {
 	return []model.TermID{m.Term}
 }
 
-const fixWakeRemovesOnConnect model.Suspect = 30
+const (
+	fixFreeEarlierSlot      model.Suspect = 27
+	fixWakeRemovesOnConnect model.Suspect = 30
+)

@@ -234,8 +234,7 @@ func (r *registry) sendCreate(t *term, slot core.Slot) (mayContinue bool) {
 	}
 	r.removeFromEstablishSet(t)
 	t.requestInFlight, t.attempted, t.lastAttempt = true, true, r.env.Now()
-	// As in OpenZiti, this overwrites any earlier slot of t, which stays taken until it times out. The project's list of
-	// suspected weaknesses has that as S27.
+	core.FreeEarlierSlot(r.env, t.slot)
 	t.slot = slot
 	if !r.sendCreateRequest(t) {
 		r.queueEstablish(t)
