@@ -224,3 +224,17 @@ func TestReplayInRealTimeNeverShowsAFix(t *testing.T) {
 	expect(t, "verdict", f.replayInRealTime(f.test, 7, isFirst).verdict, replayNotFollowed)
 	expect(t, "runs", len(f.asked()), 20)
 }
+
+func TestProfiledRunIsAProbeOnlyOnRequest(t *testing.T) {
+	f := newFake(t, passes)
+	for _, probing := range []bool{true, false} {
+		f.set(func(fakeRun) fakeResult {
+			f.runs.Load() // synchronizes with the worker, which counts a run just before it starts the process
+			expect(t, "the run is a probe", f.probing, probing)
+			return fakeResult{}
+		})
+		f.runAndProfile(&f.test, probing, new(defaultRunProfile))
+		expect(t, "runs", len(f.asked()), 1)
+		expect(t, "later runs are probes", f.probing, false)
+	}
+}

@@ -9,7 +9,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"gyre/internal/ziti/plantest"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -118,6 +120,23 @@ func TestOnlyAnUnfinishedOrNewerJournalIsProtected(t *testing.T) {
 	} {
 		if err := checkOverwritable("campaign.journal", []byte(text)); (err != nil) != protected {
 			t.Errorf("%q: got %v, want protected %t", text, err, protected)
+		}
+	}
+}
+
+func TestSweepGetsOneSeedPerSiteUnlessItHasALimit(t *testing.T) {
+	for name, limit := range map[string]Config{"no limit": {}, "seeds": {Count: 3}, "time": {For: time.Minute}} {
+		c := config(t, "ziti-2.1.0", limit.Count)
+		c.Strategy, c.Scenario, c.For = "sweep", plantest.Builtin(t, "quiet-start"), limit.For
+		if err := c.validate(); err != nil {
+			t.Fatal(err)
+		}
+		want := limit.Count
+		if name == "no limit" {
+			want = uint64(len(c.sites))
+		}
+		if c.Count != want {
+			t.Errorf("%s: got %d seeds, want %d", name, c.Count, want)
 		}
 	}
 }

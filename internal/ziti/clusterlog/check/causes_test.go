@@ -1,6 +1,9 @@
 package check
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -75,6 +78,26 @@ func TestAnonymousOutputQuotesNoLine(t *testing.T) {
 			if strings.Contains(out.String(), "secret") {
 				t.Errorf("%v\n%s", err, &out)
 			}
+		}
+	}
+}
+
+func TestUnknownLinesOfAllFilesAreLimitedUnlessAllAreWanted(t *testing.T) {
+	const files = unknownLinesMax + 2
+	dir := t.TempDir()
+	var paths []string
+	for i := range files {
+		path := filepath.Join(dir, fmt.Sprint(i, ".log"))
+		if err := os.WriteFile(path, fmt.Appendf(nil, "[ 2.000] ERROR ziti/x: widget %d broke\n", i), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		paths = append(paths, path)
+	}
+	for all, want := range map[bool]int{false: unknownLinesMax, true: files} {
+		var out strings.Builder
+		_ = Run(Options{All: all}, paths, nil, &out, &out) // cmd/gyre tests the exit codes
+		if got := strings.Count(out.String(), "widget"); got != want {
+			t.Errorf("all %t: got %d quoted lines, want %d, in\n%s", all, got, want, &out)
 		}
 	}
 }
