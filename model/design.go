@@ -117,8 +117,8 @@ func MendNames() []string {
 func (c *Config) Mended(m Mends) bool { return c.Release == ZitiGossip && c.Params.Design.Mends.Has(m) }
 
 // Program returns the configuration of the i-th SDK host (a program that hosts a service through an OpenZiti SDK), with
-// the run's optional bug fixes (mends) applied to it. It also returns the mends, since some change what the host does
-// rather than its configuration. Only a run of ziti-gossip has mends.
+// the run's optional bug fixes applied to it. It also returns those fixes, since some change what the host does rather
+// than its configuration. Only a run of ziti-gossip has any.
 func (c *Config) Program(i int) (SDKHost, Mends) {
 	host, mends := c.Hosted[i], c.Params.Design.Mends
 	if !c.Gossips() {
