@@ -8,8 +8,9 @@ import (
 	"time"
 )
 
-// runShop takes about one order a second for a while. It tells Gyre about each in the form that "expect set" reads:
-// once the order is committed, its mail belongs to the set of those that must be sent.
+// runShop places ten orders, about one a second, and prints a history from which Gyre checks that no mail is lost.
+// The line "call add mails ORDER" announces that the order's mail is about to be added to the set of mails that must be
+// sent. The line "return" confirms it. After an error there is no confirmation, so the mail may be sent or not.
 func runShop(db *sql.DB) {
 	const orders = 10
 	shop, _ := os.Hostname()

@@ -164,33 +164,43 @@ func (r *Router) handleInput(in *sim.Input[model.Msg]) {
 	}
 }
 
-// boot starts the process: it creates the random streams and components, and loads the data model from disk. The
-// registries start empty.
+// boot simulates the start of the router's process. It creates the components and restores what an earlier process has
+// saved to disk. The router hosts no terminators yet.
 func (r *Router) boot(in *sim.Input[model.Msg]) {
 	sim.Assert(r.registry == nil, "router %d: booted twice", r.self)
 	r.bootTime, r.bootCount = r.now, in.Life
-	// The number of the start keeps request numbers unique across restarts.
+	// The boot count in the upper half keeps request numbers unique across restarts.
 	r.lastReq = uint64(r.bootCount) << 32
-	r.mapOrderRNG = r.stream("map")
-	r.raceRNG = r.stream("race")
-	r.hostingRNG = r.stream("hosting")
+	r.seedRandomStreams()
 	for i := range r.channels {
-		ch := &r.channels[i]
-		ch.redial.jitter = r.stream("dial/" + r.cfg.Names.Name(sim.Nodes, uint64(ch.ctrl)))
-		ch.redial.reset(r.params)
+		r.channels[i].redial.reset(r.params)
 	}
 	r.limiter = newLimiter(r)
 	r.pool = newPool(r)
 	r.model.r = r
 	r.bootGossip()
 	r.registry = r.maker(r.cfg.Release, env{r})
+
 	savedIDs := r.model.load(in.Disk)
 	r.registry.Boot(savedIDs)
 	r.edge.boot(r)
 	r.loadEndpoints(in.Disk) // the saved list of controllers
+
 	// With bug B46, the router exits if it happens to have no connection to a controller at this later check.
 	if r.has(bugExitsAtStartupCheck) {
 		r.schedule(startupCheck, actionStartupCheck, noController)
+	}
+}
+
+// seedRandomStreams gives each of the router's random decisions a stream of its own, so that one does not shift the
+// others.
+func (r *Router) seedRandomStreams() {
+	r.mapOrderRNG = r.stream("map")
+	r.raceRNG = r.stream("race")
+	r.hostingRNG = r.stream("hosting")
+	for i := range r.channels {
+		ch := &r.channels[i]
+		ch.redial.jitter = r.stream("dial/" + r.cfg.Names.Name(sim.Nodes, uint64(ch.ctrl)))
 	}
 }
 

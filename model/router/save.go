@@ -101,15 +101,23 @@ func (d *dataModel) save() {
 		return
 	}
 	d.savedIndex = d.index
-	ids := d.r.registry.IDCache()
+	router := d.r
 	body := &savedModel{
-		services: slices.Clone(d.services), owner: d.r.cfg.Identity(d.r.self),
-		lacksTimeline: d.r.profile.omitsTimeline(), // load then cannot subscribe from this version on
+		services:      slices.Clone(d.services),
+		cache:         sortedIDs(router.registry.IDCache()),
+		owner:         router.cfg.Identity(router.self),
+		lacksTimeline: router.profile.omitsTimeline(),
 	}
+	record := model.Msg{Kind: model.Record, Index: d.index, Aux: d.identityIndex, Body: body}
+	router.out.Save(fileModel, slotModel, record)
+}
+
+// sortedIDs lists the entries of ids in the order of their keys, so that equal caches give equal records.
+func sortedIDs(ids map[hosting.Key]model.TermID) (sorted []cachedID) {
 	for _, key := range slices.SortedFunc(maps.Keys(ids), compareKeys) {
-		body.cache = append(body.cache, cachedID{key, ids[key]})
+		sorted = append(sorted, cachedID{key, ids[key]})
 	}
-	d.r.out.Save(fileModel, slotModel, model.Msg{Kind: model.Record, Index: d.index, Aux: d.identityIndex, Body: body})
+	return sorted
 }
 
 func compareKeys(a, b hosting.Key) int {

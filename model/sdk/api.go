@@ -294,16 +294,20 @@ func (h *Host) handleServiceGone(l *listener) {
 	}
 }
 
+// losesRoutersOnRefresh reports whether the SDK has the bug that drops the list of routers when it refreshes a session
+// that is a signed token (see GetSessionFromJwt in ziti/client.go). A legacy session is not affected.
+func (h *Host) losesRoutersOnRefresh(l *listener) bool {
+	isLegacySession := h.config.Issuer != 0
+	return l.hasSession() && !isLegacySession && h.hasBug(model.LosesRouters)
+}
+
 // applyRouterList handles a controller's reply to a session request, which lists the routers that the listener may
 // use. It stores the session and the list, schedules the next refresh, reopens the listener if the application would,
 // and creates the missing binds.
 func (h *Host) applyRouterList(l *listener, m *model.Msg) {
 	list, ok := m.Body.(*model.NodeList)
 	sim.Assert(ok, "a session without routers")
-	// The bug LosesRouters drops the list when a signed session is refreshed: see GetSessionFromJwt in
-	// ziti/client.go.
-	signed := h.config.Issuer == 0 // Every controller can verify the session, not only the one that issued it.
-	losesList := l.hasSession() && signed && h.hasBug(model.LosesRouters)
+	losesList := h.losesRoutersOnRefresh(l)
 	l.session, l.lastRefresh = m.Token, h.now
 	for i := range h.routers {
 		r := &h.routers[i]

@@ -42,55 +42,83 @@ func (w *worker) runAnchored(t Test, s Schedule, logging overlay.PointLogging) *
 	config.PointLog = logging
 	r := &anchoredRun{schedule: s, outcome: w.run(t, config), origins: map[uint32]anchor{}}
 	if !r.outcome.outOfTime {
-		r.describe(w.board.PointLog(), t.Package)
+		log := locatePoints(w.board.PointLog(), t.Package)
+		r.anchorGoroutines(log)
+		r.anchorPoints(log)
 	}
 	return r
 }
 
-// describe translates the runtime's log of scheduling points into terms of the source, so that a saved schedule
-// survives edits. It fills in two kinds of anchors, each of which is a place in the source (site) with a count:
-//
-//   - r.points says for each point where it is, and how often its goroutine has been there.
-//   - r.origins says for each goroutine where it was started, and how many have been started there.
-func (r *anchoredRun) describe(log []overlay.Point, pkg *Package) {
-	type place struct {
-		role pointRole // what the goroutine does there
-		site site
-	}
-	type series struct { // the points that are counted together
-		goroutine uint32
-		place     place
-	}
+// A locatedPoint is an entry of the runtime's log of scheduling points, with its place in the source.
+type locatedPoint struct {
+	overlay.Point
+	place
+}
+
+// A place is a line of source code, and what a goroutine does there.
+type place struct {
+	role pointRole
+	site site
+}
+
+// locatePoints finds the place in the source of pkg for each point in the runtime's log. The goroutine that fires
+// timers has no place of its own. Its points are dropped if they offer no choice, because counting them would make
+// a saved schedule depend on every sleep.
+func locatePoints(log []overlay.Point, pkg *Package) []locatedPoint {
+	located := make([]locatedPoint, 0, len(log))
 	places := map[*overlay.Stack]place{} // a cache, since many points share a stack
-	visits := map[series]int{}
-	starts := map[site]int{}
-	r.origins[clockGoroutine] = anchor{siteClock, 1}
 	for _, p := range log {
-		isStart, firesTimers := p.Kind == overlay.PointStart, p.Goroutine == clockGoroutine
-		at, known := places[p.Stack]
-		if !known {
+		isStart := p.Kind == overlay.PointStart
+		at, cached := places[p.Stack]
+		if !cached {
 			at = place{roleOf(p), pkg.siteOf(p.Stack.Frames, isStart)}
 			places[p.Stack] = at
 		}
-		switch {
-		case isStart:
-			starts[at.site]++
-			r.origins[p.Goroutine] = anchor{at.site, starts[at.site]}
-			continue
-		case firesTimers && !p.SeveralMayRun():
-			continue // There is no choice, and counting it would make later anchors depend on every sleep.
-		case firesTimers:
+		if p.Goroutine == clockGoroutine && !isStart {
+			if !p.SeveralMayRun() {
+				continue
+			}
 			at.site = siteClock
 		}
-		// A goroutine whose start is not in the log is the main one.
-		if _, known := r.origins[p.Goroutine]; !known {
+		located = append(located, locatedPoint{p, at})
+	}
+	return located
+}
+
+// anchorGoroutines identifies each goroutine of the log as the n-th that a certain go statement has started. Unlike the
+// runtime's numbers, that stays valid when other code is edited.
+func (r *anchoredRun) anchorGoroutines(log []locatedPoint) {
+	r.origins[clockGoroutine] = anchor{siteClock, 1}
+	starts := map[site]int{}
+	for _, p := range log {
+		_, isKnown := r.origins[p.Goroutine]
+		switch {
+		case p.Kind == overlay.PointStart:
+			starts[p.site]++
+			r.origins[p.Goroutine] = anchor{p.site, starts[p.site]}
+		case !isKnown: // Only the start of the main goroutine is not in the log.
 			r.origins[p.Goroutine] = anchor{siteMain, 1}
 		}
-		s := series{p.Goroutine, at}
-		visits[s]++
-		r.points = append(r.points, anchoredPoint{p, anchor{at.site, visits[s]}, at.role})
 	}
 	r.goroutines = slices.Sorted(maps.Keys(r.origins))
+}
+
+// anchorPoints identifies each scheduling point of the log as its goroutine's n-th visit to a place in the source.
+// Unlike the runtime's numbers, that stays valid when other code is edited.
+func (r *anchoredRun) anchorPoints(log []locatedPoint) {
+	type visitor struct {
+		goroutine uint32
+		place     place
+	}
+	visits := map[visitor]int{}
+	for _, p := range log {
+		if p.Kind == overlay.PointStart {
+			continue
+		}
+		v := visitor{p.Goroutine, p.place}
+		visits[v]++
+		r.points = append(r.points, anchoredPoint{p.Point, anchor{p.site, visits[v]}, p.role})
+	}
 }
 
 func roleOf(p overlay.Point) pointRole {

@@ -72,27 +72,32 @@ func (s *search) untriedHints(t *testState) []hint {
 	return slices.Clip(s.hints[t.hintsTried:])
 }
 
-// tryHints tries to make a test fail by preempting or delaying it at the lines where that made other tests fail (the
-// hints). A first run under the default schedule logs when the test passes those lines, and the runs for each hint
-// then interrupt it at those moments.
+// tryHints tries to make a test fail by preempting or delaying it at the source lines where that made other tests fail
+// (the hints). It returns the failures that it finds.
 func (w *worker) tryHints(t *testState, hints []hint) *jobResult {
-	r := &jobResult{test: t.current()}
-	logging := overlay.LogSyncPoints
-	base := Schedule{Modes: r.test.defaultSchedule().Modes}
-	// A read or write without synchronization can be preempted only in a mode of its own.
-	if slices.ContainsFunc(hints, func(h hint) bool { return h.isPlainAccess() }) {
-		logging = overlay.LogAllPoints
-		base.Modes |= overlay.PreemptMemory
-	}
-	logged := w.runAnchored(r.test, base, logging)
-	mayDelay := r.test.WholeProcess // a test that uses testing/synctest relies on exact times
+	result := &jobResult{test: t.current()}
+	base, logging := loggingRunFor(result.test, hints)
+	// A first run without interruptions shows when the test passes those lines.
+	undisturbed := w.runAnchored(result.test, base, logging)
+	usesSynctest := !result.test.WholeProcess
+	mayDelay := !usesSynctest // such a test relies on exact times
 	for _, h := range hints {
-		w.tryEachSwitch(t, base, h.switchesIn(logged, mayDelay), r)
+		w.tryEachSwitch(t, base, h.switchesIn(undisturbed, mayDelay), result)
 	}
-	for _, failure := range r.seedFailures {
+	for _, failure := range result.seedFailures {
 		failure.hinted = true
 	}
-	return r
+	return result
+}
+
+// loggingRunFor returns a schedule without interruptions and a level of logging under which a run of test logs the
+// lines of all hints. Synchronization operations suffice, unless a hint is at a plain read or write of memory.
+func loggingRunFor(test Test, hints []hint) (Schedule, overlay.PointLogging) {
+	modes := test.defaultSchedule().Modes
+	if slices.ContainsFunc(hints, hint.isPlainAccess) {
+		return Schedule{Modes: modes | overlay.PreemptMemory}, overlay.LogAllPoints
+	}
+	return Schedule{Modes: modes}, overlay.LogSyncPoints
 }
 
 // tryEachSwitch runs a test once for each of the switches (preemptions or delays), with only that one added to base. It

@@ -29,10 +29,10 @@ func newRegister(ops []*registerOp) *register {
 	return &register{ops: ops, observed: observationsOf(ops, appends), maxSteps: 4*maxSearchSteps + 1000*len(ops)}
 }
 
-// A checkpoint is the end of a linearization of all operations before next, except those in left.
+// A checkpoint is the end of a linearization of all operations before next, except those in open.
 type checkpoint struct {
 	state registerState
-	left  []*registerOp
+	open  []*registerOp
 	next  int
 }
 
@@ -73,12 +73,13 @@ func (r *register) extendCheckpoints(all []checkpoint, end, size int) (extended 
 		i := max(0, len(all)-back)
 		from := all[i]
 		// Search the operations that the checkpoint has left open, and all that follow it.
-		w := window{ops: slices.Concat(from.left, r.ops[from.next:end]), until: until, initial: from.state}
+		w := window{ops: slices.Concat(from.open, r.ops[from.next:end]), until: until, initial: from.state}
 		order, result := r.linearize(w)
 		if result == porcupine.Ok {
 			// Later results may yet reorder the most recent operations, so the last quarter of the new ones stays open.
 			settledUntil := r.lineBefore(max(0, end-size/4))
-			return append(all[:i+1], r.advance(w, order, end, settledUntil)), window{}, true
+			settled := settledPrefix(order, settledUntil)
+			return append(all[:i+1], r.checkpointAfter(w, settled, end)), window{}, true
 		}
 		// Going further back is pointless if there is no earlier checkpoint, if the search is too hard already, or if these
 		// operations fail whatever came before them.
@@ -89,25 +90,27 @@ func (r *register) extendCheckpoints(all []checkpoint, end, size int) (extended 
 	}
 }
 
-// advance turns order, a linearization of the window w, into a checkpoint from which the search can continue with
-// operation number end. It applies the part of order that is settled at the line horizon of the history. The checkpoint
-// has the resulting state, and the operations of w that are still open.
-func (r *register) advance(w window, order []step, end, horizon int) checkpoint {
+// checkpointAfter applies the settled beginning of a linearization of the window w. It returns the resulting state and
+// the operations of w that are still open, as a checkpoint from which the search continues with operation number next.
+func (r *register) checkpointAfter(w window, settled []step, next int) checkpoint {
 	state, applied := w.initial, map[*registerOp]bool{}
-	settled := settledPrefix(order, horizon)
 	for i, o := range settled {
-		next, _ := r.apply(state, o)
-		// An optional write that changes nothing, or is overwritten at once, stays open to explain a later read.
+		after, _ := r.apply(state, o)
+		// An optional write, such as one that got no answer, may also take effect later. If nothing observes it here, it
+		// stays open, since it may have to explain a later read.
 		if o.optional {
-			following := settled[i+1] // the last one is never optional
-			if overwritten := following.overwrites() && !following.optional; next == state || overwritten {
+			following := settled[i+1] // settled never ends with an optional operation
+			changesNothing := after == state
+			isOverwritten := following.overwrites() && !following.optional
+			if changesNothing || isOverwritten {
 				continue
 			}
 		}
-		state, applied[o.registerOp] = next, true
+		state = after
+		applied[o.registerOp] = true
 	}
 	open := slices.DeleteFunc(w.ops, func(o *registerOp) bool { return applied[o] })
-	return checkpoint{state: state, left: open, next: end}
+	return checkpoint{state: state, open: open, next: next}
 }
 
 // settledPrefix returns the part of a linearization before the first operation that returned after the line horizon.

@@ -31,11 +31,11 @@ func (r *registry) Canon(c *sim.Canon) {
 	r.canonIDCache(c)
 }
 
-// canonPendingWork writes the queued creates and deletes, the unhandled events and the delete jobs to the state
-// fingerprint.
+// canonPendingWork adds the registry's pending work to the state fingerprint c, by which a search recognizes a state
+// that it has seen before. That work is the queued creates and deletes, the unhandled events and the delete jobs.
 func (r *registry) canonPendingWork(c *sim.Canon) {
-	// The terminators in the registry say themselves whether their create is queued. But old releases that reuse ids
-	// can also have the create of one queued that another has replaced.
+	// The queue of creates usually adds nothing, because each terminator's own fingerprint says whether it is queued. In
+	// old releases that reuse ids, the queue can also hold a terminator that has been replaced in the registry.
 	mayQueueReplaced := r.blocksOnReconnect && r.ids != newIDs
 	if mayQueueReplaced {
 		c.Int("establish-set", int64(len(r.establishSet)))

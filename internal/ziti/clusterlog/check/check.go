@@ -208,15 +208,19 @@ func printWarnings(errs io.Writer, log *eventlog.Log) (events uint64) {
 	return events
 }
 
-// printFileWarnings prints a file's read error and one line for each kind of bad line in it.
+// printFileWarnings prints the error that ended the reading of a log file, if any, and a warning for each kind of line
+// that could not be used.
 func printFileWarnings(errs io.Writer, f *eventlog.File) {
 	if f.Err != nil {
 		fmt.Fprintf(errs, "gyre: %s: %s\n", eventlog.Clean(f.Title()), eventlog.Clean(safefile.Reason(f.Err).Error()))
 	}
 	for _, b := range f.Bad {
-		isText := f.Ordinary || f.UnknownLines() != nil
-		if isText && (errors.Is(b.Reason, eventlog.ErrSilent) || errors.Is(b.Reason, eventlog.ErrForeign)) {
-			continue // the report quotes such lines
+		// A text log, unlike a log of JSON events, is expected to have lines that are not events. The report quotes those
+		// that may matter.
+		isTextLog := f.Ordinary || f.UnknownLines() != nil
+		isNotAnEvent := errors.Is(b.Reason, eventlog.ErrSilent) || errors.Is(b.Reason, eventlog.ErrForeign)
+		if isTextLog && isNotAnEvent {
+			continue
 		}
 		lines := cli.Plural(int(b.Lines), "line")
 		fmt.Fprintf(errs, "gyre: %s:%d: %s (%s like this)\n", eventlog.Clean(f.Title()), b.First, b.Reason, lines)

@@ -180,7 +180,7 @@ func gyreCloseBubble(b *synctestBubble) {
 
 // gyreInitGoroutine prepares the new goroutine gp for the deterministic scheduler. Its random stream is seeded from its
 // creator's, so it does not depend on the interleaving. If gp is in a bubble that this scheduler runs, it also gets the
-// ID by which schedules refer to it, and its creation is written to whichever logs the run keeps.
+// ID by which schedules refer to it.
 func gyreInitGoroutine(gp, creator *g) {
 	b := gp.bubble
 	if b != nil && creator == creator.m.g0 { // started by a timer, on an arbitrary thread
@@ -194,20 +194,27 @@ func gyreInitGoroutine(gp, creator *g) {
 		gyre.lastID++
 		gp.gyreID = gyre.lastID
 		gyrePickMemoryPoint(gp) // choose the first memory access at which gp is preempted or yields
-		if gyreExhaustive() {
-			gyreLogWake(gyreOpStart, gp)
-		}
-		// A replay remembers the position of the go statement, for its report.
-		if gyre.shared.replay != 0 {
-			gp.gyreCreatedAt = gyreFrame{}
-			if gyreUserFrames(creator, 1) > 0 {
-				gp.gyreCreatedAt = gyre.frames[0]
-			}
-		}
-		// The trace is a history of the run. The log of gyreLogStart serves to identify gp by where it was created.
-		gyreTraceStep("starts", creator, uint64(gp.gyreID), 0, "")
-		gyreLogStart(gp, creator)
+		gyreRecordCreation(gp, creator)
 	}
+}
+
+// gyreRecordCreation writes the creation of gp to each of the logs that this run keeps.
+func gyreRecordCreation(gp, creator *g) {
+	// An exhaustive search must know that all steps of gp come after this step of its creator.
+	if gyreExhaustive() {
+		gyreLogWake(gyreOpStart, gp)
+	}
+	// The report of a replay shows the position of the go statement.
+	if isReplay := gyre.shared.replay != 0; isReplay {
+		gp.gyreCreatedAt = gyreFrame{}
+		found := gyreUserFrames(creator, 1) // it fills gyre.frames
+		if found > 0 {
+			gp.gyreCreatedAt = gyre.frames[0]
+		}
+	}
+	// People read the trace. Saved schedules need the other log, to identify gp by its go statement.
+	gyreTraceStep("starts", creator, uint64(gp.gyreID), 0, "")
+	gyreLogStart(gp, creator)
 }
 
 // gyreEnqueue intercepts runqput for gp, which has just become runnable. If another goroutine holds the run token,

@@ -146,28 +146,36 @@ func (m *gyreRawDatagram) receive(msg *gyreMsghdr) (size uintptr) {
 	return size
 }
 
-// send copies the data, destination and control message that msg describes into m and returns the number of data
-// bytes.
+// send emulates sendmsg. It copies the data, destination and control message that msg describes into m, and returns the
+// number of data bytes. What does not fit into m is cut off.
 func (m *gyreRawDatagram) send(msg *gyreMsghdr) (size uintptr) {
-	const afInet = 2
 	for _, part := range unsafe.Slice(msg.parts, msg.count) {
 		n := min(uintptr(part.size), uintptr(len(m.data))-size)
 		memmove(add(unsafe.Pointer(&m.data), size), part.data, n)
 		size += n
 	}
 	m.size = int(size)
+
 	// The name of a msghdr is the destination address. A connected socket may omit it.
 	m.named = msg.name != nil && msg.nameSize > 0
 	if m.named {
-		m.port = uint16(msg.name.port[0])<<8 | uint16(msg.name.port[1])
-		m.address = msg.name.v6 // the IPv4 address at the end of a mapped IPv6 address
-		if msg.name.family == afInet {
-			m.address = msg.name.v4
-		}
+		m.address, m.port = msg.name.ipv4AndPort()
 	}
+
 	m.control = [len(m.control)]byte{}
 	if msg.controlSize > 0 {
 		memmove(unsafe.Pointer(&m.control), msg.control, min(uintptr(msg.controlSize), uintptr(len(m.control))))
 	}
 	return size
+}
+
+// ipv4AndPort returns the address and port in a. The simulated network has only IPv4, so an IPv6 address is taken for a
+// mapped one, whose last four bytes are the IPv4 address.
+func (a *gyreSockaddr) ipv4AndPort() (address [4]byte, port uint16) {
+	const afInet = 2
+	port = uint16(a.port[0])<<8 | uint16(a.port[1]) // in network byte order
+	if a.family == afInet {
+		return a.v4, port
+	}
+	return a.v6, port
 }

@@ -23,22 +23,26 @@ func (s *gyrePreempted) push(gp *g) {
 	s.n++
 }
 
-// likelyLockHolder helps a program with spin locks to make progress. A goroutine that calls Gosched may be waiting for
-// such a lock, and the likeliest holder is the goroutine that was preempted last. So on a random half of these calls,
+func (s *gyrePreempted) pop() *g {
+	s.n--
+	return s.g[s.n].ptr()
+}
+
+// likelyLockHolder helps a program with spin locks to make progress. A goroutine that yields may be waiting for such a
+// lock, and the likeliest holder is the goroutine that was preempted last. So at a random half of these yields,
 // likelyLockHolder returns that goroutine's index in the run queue, for it to run next. It also spares it its next
 // preemption, so that it can release the lock. In all other cases it returns -1.
 func (d *gyreSched) likelyLockHolder() int {
 	const searchDepth = 64 // it is near the end of the queue unless it has run since
-	// preempted.g is a stack of the preempted.n goroutines that were preempted last. The run queue has d.n entries.
 	preempted := &d.preempted
-	// voluntary says that the running goroutine has called Gosched.
 	if !preempted.voluntary || preempted.n == 0 || d.random.below(2) == 0 {
 		return -1
 	}
-	preempted.n-- // pop: the candidate is then preempted.g[preempted.n]
-	for i := d.n - 1; i >= max(0, d.n-searchDepth); i-- {
-		if d.at(i) == preempted.g[preempted.n].ptr() {
-			preempted.spared = preempted.g[preempted.n]
+	candidate := preempted.pop()
+	queued := d.n
+	for i := queued - 1; i >= max(0, queued-searchDepth); i-- {
+		if d.at(i) == candidate {
+			preempted.spared.set(candidate)
 			return i
 		}
 	}
