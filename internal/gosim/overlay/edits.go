@@ -162,7 +162,6 @@ var otherEdits = []edit{
 	{"runtime/signal_unix.go", "sigdisable", "", "if gyreWholeProgram() { return };"},
 	{"runtime/debug.go", "GOMAXPROCS", "", "if gyre.shared != nil { return gyreGOMAXPROCS(n) };"},
 	{"runtime/debug.go", "NumCPU", "", "if gyreStandalone() { return gyreCPUs };"},
-	{"runtime/netpoll.go", "poll_runtime_pollSetDeadline", "d += nanotime()", "nanotime := gyreFileNanotime;"},
 	{"runtime/netpoll.go", "poll_runtime_pollSetDeadline", "rd0, wd0 := pd.rd, pd.wd",
 		"if gyreWholeProgram() { pd.rt.isFake, pd.wt.isFake = true, true };"},
 
@@ -189,7 +188,7 @@ var otherEdits = []edit{
 	{"runtime/pprof/pprof.go", "StartCPUProfile", "",
 		`if gyreWholeProgram() { return fmt.Errorf("gyre does not simulate profiles of the processor") };`},
 	{"runtime/pprof/pprof_rusage.go", "addMaxRSS", "", "if gyreWholeProgram() { return };"}, // it differs from run to run
-	{"os/sys_linux.go", "hostname", "", `if gyreWholeProgram() { return Getenv("GYRE_HOST"), nil };`},
+	{"os/sys_linux.go", "hostname", "", `if gyreWholeProgram() { return gyreHostEnv("GYRE_HOST"), nil };`},
 
 	// Disk faults are injected before a system call, and its effects are journaled afterwards.
 	{"syscall/syscall_linux.go", "RawSyscall6", "", "gyreBeforeKernel();"},

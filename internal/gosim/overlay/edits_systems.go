@@ -39,7 +39,7 @@ const (
 
 var nonLinuxEdits = []edit{
 	{"runtime/lock_sema.go", "notetsleep_internal", "", "nanotime := nanotime1;"},
-	{"os/sys.go", "Hostname", "", `if gyreWholeProgram() { return Getenv("GYRE_HOST"), nil };`},
+	{"os/sys.go", "Hostname", "", `if gyreWholeProgram() { return gyreHostEnv("GYRE_HOST"), nil };`},
 
 	// See _std/os/gyre_other.go.
 	{"os/file.go", "OpenFile", "", afterPathCall},

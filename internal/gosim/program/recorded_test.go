@@ -20,8 +20,8 @@ var recordLinux = flag.Bool("gyre.record", false, "run the toy natively, and wri
 func TestSimulatedProgramsPrintWhatLinuxPrinted(t *testing.T) {
 	dir := toy(t)
 	for _, part := range []string{
-		"sockets", "parent", "ondisk", "family talks", "family late", "family shells", "family reaps", "become",
-		"clocks", "machine", "web", "addresses", "limits", "kernel", "descriptor",
+		"sockets", "parent", "ondisk", "family talks", "family late", "family shells", "family reaps",
+		"family forgets", "become", "clocks", "machine", "web", "addresses", "limits", "kernel", "descriptor",
 	} {
 		t.Run(part, func(t *testing.T) {
 			file := filepath.Join("testdata", "linux", strings.ReplaceAll(part, " ", "_")+".txt")

@@ -161,14 +161,6 @@ func gyreCountPoll() {
 	}
 }
 
-// gyreFileNanotime is the clock for the deadlines of files: virtual in a whole program, real otherwise.
-func gyreFileNanotime() int64 {
-	if gyreWholeProgram() {
-		return gyreHost.bubble.now
-	}
-	return nanotime()
-}
-
 // gyreNanotime is the clock for the deadlines of simulated sockets.
 //
 //go:linkname gyreNanotime

@@ -158,6 +158,11 @@ func gyreAwaitExitingThreads() {
 	}
 }
 
+// gyreInitialEnv returns a variable of the environment with which the process was started.
+//
+//go:linkname gyreInitialEnv
+func gyreInitialEnv(name string) string { return gogetenv(name) }
+
 // gyreEnvNumber reads a number from the environment; -1 if it is not set.
 func gyreEnvNumber(name string) int32 { return gyreAtoi(gogetenv(name)) }
 

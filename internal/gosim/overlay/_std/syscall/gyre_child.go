@@ -92,8 +92,7 @@ func gyreChildAttr(attr *ProcAttr) *ProcAttr {
 		}
 	}
 	for _, name := range []string{"GYRE_HOST", "GYRE_HOSTS"} {
-		value, _ := Getenv(name)
-		child.Env = append(child.Env, name+"="+value)
+		child.Env = append(child.Env, name+"="+gyreHostEnv(name))
 	}
 	child.Env = append(child.Env, "GYRE_JOIN="+gyreJoinPath(), "GOMAXPROCS=1")
 	return &child

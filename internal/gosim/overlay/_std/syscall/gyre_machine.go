@@ -182,7 +182,7 @@ func gyreSimulatedFile(path string) string {
 	number := func(n int) string { return strconv.Itoa(n) }
 	kB := func(name string, n int) string { return name + ": " + number(n) + " kB\n" }
 	pid, uptime := number(gyreGetpid()), int(gyreClockNow()/1e9-gyreBooted)
-	host, _ := Getenv("GYRE_HOST")
+	host := gyreHostEnv("GYRE_HOST")
 	const zeroTimes = " 0 0 0 0 0 0 0 0 0 0\n"
 	if text := gyreHardwareFile(path); text != "" {
 		return text

@@ -1,6 +1,9 @@
 package toy
 
 import (
+	"expvar"
+	"log/slog"
+	"reflect"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -18,6 +21,10 @@ func TestPoints(t *testing.T) {
 		for range 3 {
 			all.Go(shared.locks)
 			all.Go(shared.others)
+			all.Go(shared.libraries)
+			all.Go(channels)
+			all.Go(condition)
+			all.Go(timers)
 			all.Go(maps)
 		}
 		all.Wait()
@@ -31,6 +38,11 @@ type points struct {
 	once sync.Once
 	m    sync.Map
 	p    unsafe.Pointer
+
+	pool    sync.Pool
+	count   expvar.Int
+	ratio   expvar.Float
+	verbose slog.LevelVar
 }
 
 func (s *points) locks() {
@@ -62,12 +74,26 @@ func (s *points) others() {
 	s.m.CompareAndSwap("a", 2, 1)
 	s.m.CompareAndDelete("a", 1)
 	s.m.LoadAndDelete("a")
+	s.m.Store("b", 1)
 	s.m.Range(func(any, any) bool { return true })
+	s.m.Delete("b")
+	s.m.Clear()
+	s.pool.Put(s.pool.Get())
 
 	atomic.StorePointer(&s.p, nil)
 	atomic.SwapPointer(&s.p, nil)
 	atomic.CompareAndSwapPointer(&s.p, nil, nil)
+}
 
+func (s *points) libraries() {
+	s.count.Add(1)
+	s.count.Set(s.count.Value())
+	s.ratio.Add(1)
+	s.ratio.Set(s.ratio.Value())
+	s.verbose.Set(s.verbose.Level())
+}
+
+func channels() {
 	c := make(chan int, 1)
 	select {
 	case c <- 1:
@@ -81,8 +107,32 @@ func (s *points) others() {
 	wait.Add(1)
 	go wait.Done()
 	wait.Wait()
+	reflect.ValueOf(c).Send(reflect.ValueOf(len(c)))
+	reflect.ValueOf(c).Recv()
 	close(c)
+	select { // both cases are ready
+	case <-c:
+	case <-c:
+	}
+}
 
+func condition() {
+	var mu sync.Mutex
+	changed := sync.NewCond(&mu)
+	mu.Lock()
+	defer mu.Unlock()
+	go func() {
+		mu.Lock()
+		defer mu.Unlock()
+		changed.Signal()
+	}()
+	changed.Wait()
+}
+
+func timers() {
+	ticker := time.NewTicker(time.Second)
+	ticker.Reset(time.Minute)
+	ticker.Stop()
 	later := time.NewTimer(time.Second)
 	later.Reset(time.Minute)
 	later.Stop()

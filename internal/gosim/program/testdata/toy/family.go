@@ -69,8 +69,9 @@ var relatives = map[string]func(args []string){
 			fmt.Println("echo", lines.Text())
 		}
 	},
-	"inherits": func([]string) { fmt.Fprint(os.NewFile(3, "three"), "over ", os.Getenv("WORD")) },
-	"panics":   func([]string) { panic("on purpose") },
+	"names its host": func([]string) { fmt.Print(try(os.Hostname())) },
+	"inherits":       func([]string) { fmt.Fprint(os.NewFile(3, "three"), "over ", os.Getenv("WORD")) },
+	"panics":         func([]string) { panic("on purpose") },
 	"signals its parent": func([]string) {
 		fmt.Println(syscall.Kill(os.Getppid(), syscall.SIGUSR1))
 	},
@@ -122,13 +123,21 @@ func begin(c *exec.Cmd) *bufio.Reader {
 func family(args []string) {
 	parents := map[string]func(){
 		"talks": familyTalks, "ends": familyEnds, "late": familyIsLate, "shells": familyShells, "reaps": familyReaps,
-		"races": familyRaces,
+		"races": familyRaces, "forgets": familyForgets,
 	}
 	if parent := parents[args[0]]; parent != nil {
 		parent()
 		return
 	}
 	relatives[args[0]](args[1:])
+}
+
+// familyForgets clears its environment, and still knows its host, as its child does.
+func familyForgets() {
+	name := try(os.Hostname())
+	os.Clearenv()
+	fmt.Println("same name:", try(os.Hostname()) == name, text("/proc/sys/kernel/hostname") == name+"\n")
+	fmt.Println("the child has it:", string(try(relative("names its host").Output())) == name)
 }
 
 // familyShells lets shells start relatives, as the scripts do that begin containers.
@@ -199,12 +208,7 @@ func familyTalks() {
 	w.Close()
 	fmt.Printf("another file: %q %v\n", try(io.ReadAll(r)), err)
 
-	r, w, _ = os.Pipe()
-	fmt.Println("a pipe that blocks:", r.Fd() > 0)
-	time.AfterFunc(pause, func() { w.WriteString("after a pause") })
-	b := make([]byte, 100)
-	n, err := r.Read(b)
-	fmt.Println(string(b[:n]), err)
+	blockingPipe()
 
 	c = relative("ticks")
 	out = begin(c)
@@ -219,6 +223,21 @@ func familyTalks() {
 	signal.Notify(heard, syscall.SIGUSR1)
 	said, err := relative("signals its parent").Output()
 	fmt.Printf("a child signals: %q %v %v\n", said, err, <-heard)
+}
+
+// blockingPipe waits for both ends of a pipe, which Fd has put into blocking mode.
+func blockingPipe() {
+	r, w, _ := os.Pipe()
+	fmt.Println("a pipe that blocks:", r.Fd() > 0)
+	time.AfterFunc(pause, func() { w.WriteString("after a pause") })
+	b := make([]byte, 100)
+	n, err := r.Read(b)
+	fmt.Println(string(b[:n]), err)
+
+	const pipeSize = 1 << 16
+	fmt.Println("a full pipe that blocks:", w.Fd() > 0, try(w.Write(make([]byte, pipeSize))))
+	time.AfterFunc(pause, func() { r.Read(make([]byte, pipeSize)) })
+	fmt.Println(w.WriteString("after a pause"))
 }
 
 func familyEnds() {

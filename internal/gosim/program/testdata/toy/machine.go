@@ -73,6 +73,32 @@ func machine([]string) {
 	}
 }
 
+// blockInEachWay gives the block profile an entry for each kind of wait. Some waits are so short that the profile
+// takes only a sample of them.
+func blockInEachWay() {
+	c, never := make(chan int), make(chan int)
+	var mu sync.Mutex
+	changed := sync.NewCond(&mu)
+	soon := func(f func()) { time.AfterFunc(time.Millisecond, f) }
+	soon(func() { <-c })
+	c <- 1
+	soon(func() { c <- 1 })
+	<-c
+	soon(func() { close(c) })
+	select {
+	case <-c:
+	case <-never:
+	}
+	mu.Lock()
+	soon(changed.Signal)
+	changed.Wait()
+
+	runtime.SetBlockProfileRate(int(2 * time.Millisecond))
+	for range 100 {
+		<-time.After(time.Millisecond)
+	}
+}
+
 // figures prints what differs from run to run in real time: figures of the machine and the runtime, and profiles.
 func figures([]string) {
 	runtime.SetMutexProfileFraction(2)
@@ -89,7 +115,11 @@ func figures([]string) {
 		})
 	}
 	all.Wait()
+	blockInEachWay()
 	runtime.GC()
+	var heap strings.Builder
+	pprof.Lookup("heap").WriteTo(&heap, 1)
+	fmt.Println("the heap profile has the resident size:", strings.Contains(heap.String(), "MaxRSS"))
 	for _, name := range []string{"block", "mutex", "goroutine"} {
 		var b bytes.Buffer
 		pprof.Lookup(name).WriteTo(&b, 1)

@@ -37,6 +37,9 @@ func unixgrams(say calls, _ string) {
 		n, from, err := reader.ReadFrom(b[:4])
 		say.says("read", fmt.Sprintf("%q %t", b[:n], from != nil && from.String() == u.LocalAddr().String()), err)
 	}
+	say.write(c)
+	n, _, _, _, err = reader.ReadMsgUnix(b, nil)
+	say.says("read a message", fmt.Sprintf("%q", b[:n]), err)
 	reader.SetReadDeadline(time.Now().Add(pause))
 	say.read(reader)
 	reader.Close()

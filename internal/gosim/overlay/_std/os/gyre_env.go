@@ -1,0 +1,6 @@
+package os
+
+import _ "unsafe" // for go:linkname
+
+//go:linkname gyreHostEnv syscall.gyreHostEnv
+func gyreHostEnv(name string) string
