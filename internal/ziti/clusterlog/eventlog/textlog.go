@@ -45,6 +45,7 @@ type textParser struct {
 	clock    timeParser
 	services map[string]string // that a router hosts, by terminator
 	object   []byte            // the lines so far of a pretty-printed JSON object
+	indent   int               // how far its opening brace is indented
 	writer   Writer            // the program that last logged its start
 	unknown  unknownLines
 
@@ -198,21 +199,22 @@ func (s *textParser) findClue(line []byte, isZiti bool) []Event {
 	return []Event{clue}
 }
 
-// joinPretty joins the lines of a pretty-printed JSON object, as jq writes it. It returns nil until the object is
-// complete. Other lines pass through unchanged.
+// joinPretty joins the lines of a pretty-printed JSON object, as jq writes it. It returns nil until the closing brace
+// comes, which is indented no deeper than the opening one. Other lines pass through unchanged.
 func (s *textParser) joinPretty(line []byte) []byte {
-	part := bytes.TrimSpace(line)
-	begins := len(part) == 1 && part[0] == '{'
-	inObject := begins || len(s.object) > 0 // s.object holds the lines joined so far.
-	if !inObject || len(s.object) > objectMax {
+	text := bytes.TrimSpace(line)
+	indent := len(line) - len(bytes.TrimLeft(line, " \t"))
+	switch {
+	case string(text) == "{": // An object begins. In an array of entries, each one counts on its own.
+		s.object, s.indent = s.object[:0], indent
+	case len(s.object) == 0:
+		return line
+	case len(s.object) > objectMax: // This is too long for a log entry, so drop what was collected.
 		s.object = s.object[:0]
 		return line
 	}
-	if begins {
-		s.object = s.object[:0]
-	}
-	s.object = append(s.object, part...)
-	if !bytes.HasPrefix(part, []byte("}")) {
+	s.object = append(s.object, text...)
+	if closes := bytes.HasPrefix(text, []byte("}")) && indent <= s.indent; !closes {
 		return nil
 	}
 	line, s.object = s.object, nil

@@ -1,6 +1,8 @@
 package eventlog
 
 import (
+	"reflect"
+	"strings"
 	"testing"
 	"time"
 )
@@ -17,5 +19,28 @@ func TestLinesWithEventsExtendThePeriod(t *testing.T) {
 	}
 	if !s.period.From.Equal(first) || !s.period.To.Equal(last) {
 		t.Errorf("got %v, want the period from %v to %v", s.period, first, last)
+	}
+}
+
+func TestPrettyEntryEndsAtItsOwnBrace(t *testing.T) {
+	const rest = `"msg":"created terminator","terminatorId":"t1","time":"2026-04-08T10:00:00Z"}`
+	for name, entry := range map[string]string{
+		"flat":                       `{` + rest,
+		"an object before the rest":  `{"_context":{"a":1},` + rest,
+		"two levels":                 `{"_context":{"a":{"b":1}},` + rest,
+		"an object after the msg":    `{"msg":"created terminator","peer":{"a":1},` + rest[strings.Index(rest, `"terminatorId"`):],
+		"an element of a JSON array": `[{"_context":{"a":1},` + rest + `]`,
+	} {
+		var s textParser
+		var events []Event
+		for line := range strings.Lines(asPretty(entry)) {
+			found, _ := s.parseLine([]byte(line))
+			events = append(events, found...)
+		}
+		var compact textParser
+		want, _ := compact.parseLine([]byte(`{` + rest))
+		if len(want) != 1 || !reflect.DeepEqual(events, want) {
+			t.Errorf("%s: got %+v, want %+v", name, events, want)
+		}
 	}
 }
