@@ -283,14 +283,15 @@ func (c *Checker) tooShortVerdict(r *Report, found string) verdict.Verdict {
 // such as a fault. emptyText is the verdict's text if there was nothing to check.
 func (c *Checker) endStateVerdict(e *endState, numChecked int, findings []finding,
 	adjective, emptyText string) verdict.Verdict {
-	trivial, isTrivial := c.trivialVerdict(e)
-	// If the faults never stopped (Unknown) but there is nothing to check anyway, emptyText is the better reason.
-	prefersEmptyText := trivial.Status == verdict.Unknown && numChecked == 0
-	if isTrivial && !prefersEmptyText {
-		return trivial
-	}
-	if numChecked == 0 {
+	// Of the reasons why nothing can be said, give the most basic one.
+	reason, uncheckable := c.trivialVerdict(e)
+	switch {
+	case uncheckable && reason.Status == verdict.NotJudged: // The run has no terminator on a connected router.
+		return reason
+	case numChecked == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: emptyText}
+	case uncheckable: // The faults never stopped.
+		return reason
 	}
 	quietFor := c.quietFor()
 	if len(findings) == 0 {

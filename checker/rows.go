@@ -17,22 +17,29 @@ type queuedDelete struct {
 	node sim.NodeID
 }
 
-// handleApply handles a controller's note that it applied a log entry. The first controller to apply an entry
-// changes the state of the cluster. When another controller applies a create, its step is recorded as one more
-// possible cause of a later delete.
+// handleApply handles a controller's note that it applied a log entry. Only the first controller to apply an entry
+// changes the state of the cluster.
 func (c *Checker) handleApply(s sim.Stamp, note *model.Msg) {
 	prevIndex := c.view.Log.Index()
 	c.gossip.lastApplyStep = s.Step
-	// Apply returns nil if another controller has applied the entry before. The linearizability checker (c.linear) and the
-	// properties hear of every apply, but only the first one has changes (facts).
-	if newEntry := c.view.Log.Apply(note); newEntry != nil {
-		c.linear.Applied(s, note, c.view.Log.Facts())
-		c.dispatch(event{kind: applied, stamp: s, msg: note, index: prevIndex})
-		c.applyFacts(s, newEntry)
-		return
+	newEntry := c.view.Log.Apply(note) // nil if another controller has applied the entry before
+	var changes []ledger.Fact
+	if newEntry != nil {
+		changes = c.view.Log.Facts() // what Apply has just changed
 	}
-	c.linear.Applied(s, note, nil)
+	// The linearizability checker and the properties hear of every apply.
+	c.linear.Applied(s, note, changes)
 	c.dispatch(event{kind: applied, stamp: s, msg: note, index: prevIndex})
+	if newEntry != nil {
+		c.applyFacts(s, newEntry)
+	} else {
+		c.recordRepeatedCreate(s, note)
+	}
+}
+
+// recordRepeatedCreate adds the step s to the history of a terminator if another controller applies its create there.
+// That controller may react to the new row by deleting it, and an explanation then leads back to this step.
+func (c *Checker) recordRepeatedCreate(s sim.Stamp, note *model.Msg) {
 	if e, ok := note.Body.(*model.Entry); ok && e.Verb == model.CreateTerm {
 		// t.Created is the log index of the row's create; an id may have been created more than once.
 		if t := c.row(e.Term); t != nil && t.Created == note.Index {

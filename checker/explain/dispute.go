@@ -206,7 +206,8 @@ func (r *Recording) deeds(t *cycle, s *cycleStep) (list []verdict.Deed) {
 
 // describeAct puts into words something that a node did to a terminator during a create-and-delete cycle. A Deed reads
 // as What, the terminator's name (Term), and Rest, as in "asked whether", NAME, " is hosted". Aside marks a minor
-// action that another one implies. The result is the zero Deed for actions that the explanation omits.
+// action that another one implies, and Plain is a wording of What for readers who do not know OpenZiti's code. The
+// result is the zero Deed for actions that the explanation omits.
 func (r *Recording) describeAct(spinCycle *cycle, a *act) verdict.Deed {
 	id := r.term(cmp.Or(a.term, spinCycle.Term))
 	switch a.kind {
@@ -228,8 +229,8 @@ func (r *Recording) describeAct(spinCycle *cycle, a *act) verdict.Deed {
 		return verdict.Deed{What: "found", Term: id, Rest: " not hosted and queued its delete"}
 	case model.NoteState:
 		state := fmt.Sprintf(" %s (%s)", a.state, a.code)
-		// Row is the terminator of the previous cycle. If it has the same id, there is no need to name it.
-		if spinCycle.Row == spinCycle.Term {
+		// If each cycle has the same terminator, there is no need to name it.
+		if previous := spinCycle.Row; previous == spinCycle.Term {
 			return verdict.Deed{What: "made it" + state, Aside: true}
 		}
 		return verdict.Deed{What: "made", Term: id, Rest: state}

@@ -123,11 +123,11 @@ func (r *Recording) latestActivity(p ledger.Place) *act {
 // terminator): the delete of one of its database rows, or a change of policy that made it wanted or unwanted. It
 // returns nil if there is none. A change of policy is returned as a copy, labelled actWanted or actUnwanted.
 func (r *Recording) latestDecision(p ledger.Place) *act {
-	policyPlace, index := r.governingPolicy(p)
+	policyKey, numberInPolicy := r.governingPolicy(p) // One policy may ask for several terminators.
 	for i := r.acts.count; i > 0; i-- {
 		a := r.act(i - 1)
 		if a == nil {
-			break
+			break // The recording has dropped this action and all earlier ones.
 		}
 		if !a.firstApply {
 			continue // It did not change the database.
@@ -135,8 +135,8 @@ func (r *Recording) latestDecision(p ledger.Place) *act {
 		switch {
 		case a.place == p && isDelete(a.action):
 			return a
-		case a.action == actPolicy && a.place == policyPlace:
-			if labelled := r.asChangeOfWant(a, index); labelled != nil {
+		case a.action == actPolicy && a.place == policyKey:
+			if labelled := r.asChangeOfWant(a, numberInPolicy); labelled != nil {
 				return labelled
 			}
 		}

@@ -18,7 +18,7 @@ type hosting struct {
 	stale       uint64 // reads that are wrong if judged strictly: older than what a client had read before
 	unlikeWrite uint64 // reads that differ from what had been written, which is also wrong only if judged strictly
 	strict      violation
-	relaxed     violation
+	violations  violation // answers that are wrong even if stale reads are allowed
 }
 
 // callsMax is how many operations of clients can be under way at once. Older ones are not judged strictly.
@@ -261,8 +261,7 @@ func (h *hosting) checkLookup(j *Judge, lookup *call, controllerID sim.NodeID, r
 	h.reads++
 	state := &service.window[slot]
 	if answered != uint16(state.count) {
-		// h.relaxed collects the answers that are wrong even if stale reads are allowed.
-		h.relaxed.add(j.step, state.logStep, j.at, About{Service: lookup.service}, func() string {
+		h.violations.add(j.step, state.logStep, j.at, About{Service: lookup.service}, func() string {
 			return fmt.Sprintf("%s: %s answered %d at %s, from index %d, where the log has %d", j.serviceName(lookup.service),
 				j.nodeName(controllerID), answered, formatTime(j.at), appliedIndex, state.count)
 		})

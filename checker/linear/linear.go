@@ -61,8 +61,9 @@ func (o *violation) add(step, turn uint64, at sim.Time, about About, text func()
 
 // firstViolation returns the first violation of linearizability.
 func (j *Judge) firstViolation() *violation {
-	if h := &j.hosting; j.registryViolation.count == 0 || h.relaxed.count > 0 && h.relaxed.at < j.registryViolation.at {
-		return &h.relaxed
+	ofHosting := &j.hosting.violations
+	if j.registryViolation.count == 0 || ofHosting.count > 0 && ofHosting.at < j.registryViolation.at {
+		return ofHosting
 	}
 	return &j.registryViolation
 }

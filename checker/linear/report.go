@@ -17,14 +17,14 @@ import (
 func (j *Judge) Finish(deadline sim.Time) (linearizable, sessions Finding) {
 	// Counting the open operations and checking the last lookups changes these totals. Restore them afterwards, so that
 	// the run can continue.
-	savedOutcomes, savedViolations := j.outcomes, j.hosting.relaxed
-	defer func() { j.outcomes, j.hosting.relaxed = savedOutcomes, savedViolations }()
+	savedOutcomes, savedViolations := j.outcomes, j.hosting.violations
+	defer func() { j.outcomes, j.hosting.violations = savedOutcomes, savedViolations }()
 	for i := range j.routers {
 		for _, slot := range j.routers[i].open {
 			j.countUnknown(j.routers[i].node, &j.keys.ops[slot])
 		}
 	}
-	j.hosting.finish(j, deadline)
+	j.hosting.finish(j, deadline) // checks that the last lookups show the writes
 	j.record = nil
 	return j.linearizabilityResult(), j.sessionResult()
 }
@@ -34,7 +34,7 @@ func (j *Judge) Finish(deadline sim.Time) (linearizable, sessions Finding) {
 func (j *Judge) linearizabilityResult() Finding {
 	h := &j.hosting
 	answers := Finding{
-		Judged: j.outcomes.judged + h.reads, Registry: j.registryViolation.count, Hosting: h.relaxed.count,
+		Judged: j.outcomes.judged + h.reads, Registry: j.registryViolation.count, Hosting: h.violations.count,
 		Stale: h.stale + h.unlikeWrite,
 	}
 	answers.Count = answers.Registry + answers.Hosting

@@ -46,7 +46,7 @@ func (h *hosting) checkPosition(j *Judge, id model.ServiceID, service *register,
 	justified := earlier.admit(state.count, state.credit)
 	if !justified {
 		describe := func() string { return j.describeContradiction(id, earlier, state) }
-		h.relaxed.add(state.step, state.logStep, state.when, j.subjectOfState(id, state), describe)
+		h.violations.add(state.step, state.logStep, state.when, j.subjectOfState(id, state), describe)
 	}
 	earlier.lastRead, earlier.hasRead = *state, true // for the description of a later violation
 }
@@ -82,9 +82,8 @@ func (j *Judge) describeContradiction(s model.ServiceID, earlier *sweep, state *
 	return text
 }
 
-// finish makes the checks that remain at the end of a run, and adds the violations to h.relaxed. For each service, it
-// checks the lookups of the most recent states, and that the service has converged by deadline. It may be called more
-// than once.
+// finish makes the checks that remain at the end of a run, and adds to h.violations. For each service, it checks the
+// lookups of the most recent states, and that the service has converged by deadline. It may be called more than once.
 func (h *hosting) finish(j *Judge, deadline sim.Time) {
 	for s := range h.services {
 		h.checkRecentStates(j, model.ServiceID(s))
@@ -111,7 +110,8 @@ func (h *hosting) checkConverged(j *Judge, id model.ServiceID, deadline sim.Time
 		return
 	}
 	latest := &service.window[len(service.window)-1]
-	readAfterDeadline := latest.reads > 0 && latest.last >= deadline
+	lastReadAt := latest.last
+	readAfterDeadline := latest.reads > 0 && lastReadAt >= deadline
 	if !readAfterDeadline {
 		return
 	}
@@ -121,8 +121,8 @@ func (h *hosting) checkConverged(j *Judge, id model.ServiceID, deadline sim.Time
 	if latest.count >= service.wanted && latest.count <= service.wanted+service.tolerated {
 		return
 	}
-	h.relaxed.add(latest.step, latest.logStep, latest.last, About{Service: id}, func() string {
+	h.violations.add(latest.step, latest.logStep, lastReadAt, About{Service: id}, func() string {
 		return fmt.Sprintf("%s: the answer is still %d at %s, where %d was written, past the bound of converge, at %s",
-			j.serviceName(id), latest.count, formatTime(latest.last), service.wanted, formatTime(deadline))
+			j.serviceName(id), latest.count, formatTime(lastReadAt), service.wanted, formatTime(deadline))
 	})
 }

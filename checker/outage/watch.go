@@ -135,10 +135,11 @@ func (w *Watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 }
 
 // recordNote records what the note m, a node's report of a change in its state, says about obstacles to a terminator.
-// The view has seen m already. before is the place that the terminator had until then, or nil.
+// Obstacles are kept for each place, which is a router's slot for one terminator. The view has seen m already, and may
+// have removed the terminator. So the caller passes before, the place that it had until then, or nil.
 func (w *Watch) recordNote(s sim.Stamp, m *model.Msg, before *place) {
 	switch m.Kind {
-	case model.NoteListener: // Any later news of the listener means that it is not given up any more.
+	case model.NoteListener: // Any later news of the listener means that its SDK has not closed it for good.
 		delete(w.closedBySDK, s.Node)
 	case model.NoteState:
 		// Any change of state may be the last before the terminator disappears, so each overwrites the time of the drop.
@@ -154,7 +155,9 @@ func (w *Watch) recordNote(s sim.Stamp, m *model.Msg, before *place) {
 			before.droppedAt = s.At
 		}
 	case model.NoteGaveUp:
-		w.place(w.view.Place(w.view.Router(s.Node), m.Service, m.N)).gaveUpAt = s.At
+		router, indexInService := w.view.Router(s.Node), m.N
+		i := w.view.Place(router, m.Service, indexInService)
+		w.place(i).gaveUpAt = s.At
 	case model.NoteWhy: // m.Code is the reason for a refusal.
 		if before != nil {
 			before.refusals.add(m.Code, s.Node, s.At)

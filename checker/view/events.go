@@ -80,7 +80,7 @@ func (v *View) Lead(s sim.Stamp, m *model.Msg) {
 	was := v.Leader.Node
 	v.Leader.Note(s.At, s.Node, m)
 	if v.Leader.Node != was {
-		v.restartCalm()
+		v.restartAvoidableOutages()
 	}
 }
 
@@ -174,7 +174,7 @@ func (v *View) Delete(term int32) (wentWrong bool) {
 // reports whether the node is part of the cluster.
 func (v *View) Rule(change *ledger.Fact) (known bool) {
 	if change.Was != change.Now {
-		v.restartCalm() // The change is a disturbance, which excuses outages for a while.
+		v.restartAvoidableOutages() // The change is a disturbance, which excuses outages for a while.
 	}
 	if r := v.Router(change.Row.Router); r >= 0 {
 		// Count is how many terminators the policy binds; Was and Now are the policy before and after.
@@ -288,7 +288,7 @@ func (v *View) Listen(host sim.NodeID, m *model.Msg) (changed bool) {
 	p := v.SDKs.Listen(host, m)
 	changed = v.updateWant(v.Place(r, p.Service, p.Index))
 	if changed {
-		v.restartCalm() // The change is a disturbance, which excuses outages for a while.
+		v.restartAvoidableOutages() // The change is a disturbance, which excuses outages for a while.
 	}
 	return changed
 }

@@ -128,7 +128,7 @@ func (v *View) peerGreeted(receiver, sender sim.NodeID) {
 		return pair == [2]sim.NodeID{receiver, sender}
 	})
 	if len(v.net.unaware) < before {
-		v.restartCalm()
+		v.restartAvoidableOutages()
 	}
 }
 
@@ -230,7 +230,7 @@ func (v *View) setFault(f fault, lasts bool) {
 	} else {
 		delete(v.net.faults, f)
 	}
-	v.restartCalm()
+	v.restartAvoidableOutages()
 }
 
 // setPaused records that a process was paused or resumed, and updates what depends on it: a router's connections, the

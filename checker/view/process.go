@@ -25,7 +25,7 @@ func (v *View) Boot(node sim.NodeID) {
 func (v *View) Crash(node sim.NodeID) {
 	if v.Leader.Node == node {
 		v.Leader.Lose(v.Now, node)
-		v.restartCalm() // Outages do not count as avoidable while there is no leader.
+		v.restartAvoidableOutages() // Outages do not count as avoidable while there is no leader.
 	}
 	v.net.up &^= v.net.bitOf(node)
 	v.setPaused(node, false)
@@ -34,26 +34,27 @@ func (v *View) Crash(node sim.NodeID) {
 	if hasSDK := v.SDKs.HangUp(node); hasSDK {
 		v.updateListenerWants(node)
 	}
-
-	// The rest concerns only routers.
-	router := v.Router(node)
-	if router < 0 {
-		return
+	if router := v.Router(node); router >= 0 {
+		v.crashRouter(node, router)
 	}
+}
+
+// crashRouter forgets what the process of a router had in memory: its channels, the terminators in its registry, and
+// which ones it had given up creating. The database rows of its terminators stay. router is its index in v.Routers.
+func (v *View) crashRouter(node sim.NodeID, router int32) {
 	v.endNonMemberChannels(node)
 	r := &v.Routers[router]
 	wasConnected := r.Connected()
 	r.Up, r.channels, r.routableFrom = false, r.channels[:0], 0
 	v.updateConnected(r, wasConnected)
-	// Empty the router's registry. The database rows of its terminators stay.
 	for i := range v.Terms {
-		if t := &v.Terms[i]; t.Entry && t.Host == router {
+		t := &v.Terms[i]
+		if isInRegistry := t.Entry && t.Host == router; isInRegistry {
 			t.State = model.Absent
-			v.setEntry(t, router, model.Absent)
+			v.setEntry(t, router, t.State) // updates the flags and counts that follow from the state
 			v.freeIfUnused(int32(i))
 		}
 	}
-	// A new process will try again to create the terminators that this one had given up on.
 	for _, i := range r.places {
 		v.Places[i].GaveUp = false
 		v.placeChanged(i)

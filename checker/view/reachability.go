@@ -205,9 +205,9 @@ func (v *View) eachRoute(visit func(x *route, k int)) {
 // negligibleOutage is the length below which an interrupted outage is not worth recording.
 const negligibleOutage = 10 * sim.Second
 
-// restartCalm handles an outside event or a change of leader. It records the avoidable outages so far, and counts
-// them anew from now, or not at all while a fault is in force or there is no leader.
-func (v *View) restartCalm() {
+// restartAvoidableOutages handles an outside event or a change of leader. It records the avoidable outages so far, and
+// counts them anew from now, or not at all while a fault is in force or there is no leader.
+func (v *View) restartAvoidableOutages() {
 	if x := &v.net; x.calmSince != sim.Never && v.Now.Sub(x.calmSince) >= negligibleOutage {
 		v.eachRoute(func(x *route, _ int) { x.longestAvoidable.keepLonger(max(x.avoidableSince, v.net.calmSince), v.Now) })
 	}

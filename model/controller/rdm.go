@@ -236,8 +236,8 @@ func (c *controller) resetsRouterThatIsAhead() bool {
 }
 
 // syncPushedModel sends a newly connected router the changes to its data model (the services that it may host), as
-// OpenZiti v1.1.8 does. routerLogIndex is the log index of the last change that the router has, or 0 if it needs the
-// full model.
+// OpenZiti v1.1.8 does. history has the changes that concern this router. routerLogIndex is the log index of the last
+// one that the router has, or 0 if it needs the full model.
 //
 // Two flaws of that release are modelled on purpose (ReplayFrom in common/event_cache.go). The controller's newest
 // change is never replayed, and a router whose index is not in the history gets nothing.
@@ -246,7 +246,7 @@ func (c *controller) syncPushedModel(ch *channel, history *routerModel, routerLo
 		c.sendFullState(ch)
 		return
 	}
-	newest := uint64(0)
+	newest := uint64(0) // OpenZiti keeps one history for all routers, so this may be another router's change.
 	for i := range c.models {
 		newest = max(newest, c.models[i].index)
 	}
@@ -256,7 +256,7 @@ func (c *controller) syncPushedModel(ch *channel, history *routerModel, routerLo
 	}
 	for _, change := range history.changes[lastKnown+1:] {
 		if change.index < newest {
-			change.wanted.Index = change.index
+			change.wanted.Index = change.index // wanted is the service's entry in the message, with its own copy of the index
 			c.sendChange(ch, noSubscription, &change)
 		}
 	}

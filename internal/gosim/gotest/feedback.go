@@ -76,15 +76,15 @@ func (s *search) findRaceFailures(ctx context.Context, budget time.Duration) []*
 	return failed
 }
 
-// recordRaceFailures adds the results of findRaceFailures to those of the search. They pass through a Hunt, the job
-// queue that collect needs for its follow-up work.
+// recordRaceFailures hands runs that have failed already to the search, which investigates and reports them like its
+// own. That work is done in parallel as follow-up jobs of a job queue (harness.Hunt), so the results pass through one.
 func (s *search) recordRaceFailures(ctx context.Context, failed []*jobResult) {
 	if len(failed) == 0 || s.stopEarly() {
 		return
 	}
 	h := &harness.Hunt[*jobResult]{Count: uint64(len(failed))}
-	h.Play = func(n uint64) *jobResult { return failed[n] }
-	h.Take = func(_ uint64, r *jobResult) bool {
+	h.Play = func(n uint64) *jobResult { return failed[n] } // There is nothing left to run.
+	h.Take = func(_ uint64, r *jobResult) (more bool) {
 		if r.state.current().RealTime { // the test has since moved to real time, so its simulated runs do not count
 			return true
 		}

@@ -138,9 +138,11 @@ func (p *placer) newStep(i int, what string) (step overlay.ReplayStep, shownAt L
 		const wholeCall = false
 		step.Text = what + " in " + p.pkg.siteOf(frames, wholeCall).function
 	default:
-		inModule := slices.IndexFunc(frames, func(f overlay.Frame) bool { return p.pkg.inModule(f.At) })
-		outsideStandard := len(step.At.Callees) // the callees are the frames before that one
-		step.StopFrame = max(inModule, outsideStandard)
+		step.StopFrame = slices.IndexFunc(frames, func(f overlay.Frame) bool { return p.pkg.inModule(f.At) })
+		// The stack begins with the frames in the standard library, which are the callees of the place.
+		if firstOutsideStd := len(step.At.Callees); step.StopFrame < firstOutsideStd {
+			step.StopFrame = firstOutsideStd
+		}
 		shownAt = p.pkg.locate(frames[step.StopFrame].At)
 		step.Text = fmt.Sprintf("%s at %s: %s", what, shownAt.Position, shownAt.Code)
 	}

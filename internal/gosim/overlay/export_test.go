@@ -14,8 +14,7 @@ import (
 var shadow = regexp.MustCompile(`^(\w+) := (.*);$`)
 
 // Switchable writes an overlay in which GYRE_OFF=N switches off edit N at run time. It returns the overlay file
-// and, by number, the functions of the edits that can be switched off. See isSwitchable for the
-// others.
+// and, by number, the functions of the edits that can be switched off. See isSwitchable for the others.
 func Switchable(t *testing.T) (list string, rows map[int]string) {
 	saved := edits
 	defer func() { edits = saved }()

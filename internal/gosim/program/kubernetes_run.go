@@ -130,15 +130,17 @@ func (c *clusterRun) disturbWatches(d *harness.Directive) string {
 // client-go backs off before each attempt, at first for about a second.
 const relistTime = 5 * sim.Second
 
-// endWatchFault ends a fault of watches, unless it has ended already.
+// endWatchFault ends a fault that delays or silences the watches of a resource, unless it has ended already. It also
+// records until when the operator's cache may still be stale because of it.
 func (c *clusterRun) endWatchFault(d *harness.Directive) {
 	if !slices.Contains(c.watchFaults, d) {
 		return
 	}
-	c.trace(d.Verb + " " + d.Word + " ends")
+	resource := d.Word
+	c.trace(d.Verb + " " + resource + " ends")
 	c.watchFaults = slices.DeleteFunc(c.watchFaults, func(other *harness.Directive) bool { return other == d })
-	c.sendWatchFault(d.Word)
-	catchUp := d.Span // the last delayed event is still under way
+	c.sendWatchFault(resource) // the effect of the faults that remain, if any
+	catchUp := d.Span          // the length of the delay, for which the last delayed event is still under way
 	if d.Verb == kube.ExpireWatch {
 		catchUp = relistTime
 	}

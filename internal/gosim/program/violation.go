@@ -30,7 +30,7 @@ func (w *world) violateByExit(property string, h *host, reason *ExitReason, beca
 // the run has stopped already, or if v only repeats an earlier violation or is a consequence of one.
 func (w *world) recordViolation(v *Violation) {
 	outcome := &w.outcome
-	// Callers add details to v through this field, so it is set even if v is ignored.
+	// The callers of violate have no other pointer to v, and add details through this one even if v is ignored.
 	outcome.Violation = v
 	if !w.running() {
 		return
@@ -42,8 +42,8 @@ func (w *world) recordViolation(v *Violation) {
 	}
 	v.symptom = w.plan.symptomOf(v)
 	isRepetition := outcome.violationWith(v.symptom) != nil
-	isCauseOfV := w.plan.explains(v)
-	if isRepetition || slices.ContainsFunc(outcome.Violations, isCauseOfV) {
+	isConsequence := slices.ContainsFunc(outcome.Violations, w.plan.causesOf(v))
+	if isRepetition || isConsequence {
 		return
 	}
 	if len(outcome.Violations) == 0 {
@@ -67,9 +67,9 @@ func (p *Plan) stopsAt(v *Violation) bool {
 	return !p.collectAll && (p.Cause.Symptom == "" || p.Cause.Symptom == v.symptom)
 }
 
-// explains returns a predicate for the earlier violations of which v is only a consequence. A program that reports an
+// causesOf returns a predicate for the earlier violations of which v is only a consequence. A program that reports an
 // error and exits has one bug, not two, and a cluster whose server has died owes no progress.
-func (p *Plan) explains(v *Violation) func(earlier *Violation) bool {
+func (p *Plan) causesOf(v *Violation) func(earlier *Violation) bool {
 	isLiveness := p.isLiveness(v.Property)
 	return func(earlier *Violation) bool {
 		exitsAtOnce := v.Property == Failed && earlier.At == v.At

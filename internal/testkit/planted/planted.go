@@ -20,10 +20,7 @@ func Found(t *testing.T, mistake string, property func(*rapid.T)) {
 		FixSeed(t)
 		setFlagIfDefault(t, "rapid.nofailfile", "false", "true")
 		setFlagIfDefault(t, "rapid.shrinktime", flag.Lookup("rapid.shrinktime").DefValue, "0s")
-		if testing.Short() { // rapid then tries too few examples to find anything
-			multiplyFlag(t, "rapid.checks", 5)
-			multiplyFlag(t, "rapid.steps", 2)
-		}
+		undoShortMode(t)
 		var result recordingTB
 		rapid.Check(&result, property)
 		if !result.failed {
@@ -35,17 +32,14 @@ func Found(t *testing.T, mistake string, property func(*rapid.T)) {
 }
 
 // Shrunk is like Found, but lets rapid shrink the counterexample. Rapid ends by running the property on the smallest
-// one, so the caller can keep that from the property's last failing call.
+// one, so the caller can save that counterexample during the property's last failing call.
 func Shrunk(t *testing.T, property func(*rapid.T)) {
 	t.Helper()
 	FixSeed(t)
 	setFlagIfDefault(t, "rapid.nofailfile", "false", "true")
 	// Shrinking must end because nothing smaller fails, and not because the machine is slow.
 	setFlagIfDefault(t, "rapid.shrinktime", flag.Lookup("rapid.shrinktime").DefValue, "1h")
-	if testing.Short() {
-		multiplyFlag(t, "rapid.checks", 5)
-		multiplyFlag(t, "rapid.steps", 2)
-	}
+	undoShortMode(t)
 	var result recordingTB
 	rapid.Check(&result, property)
 	if !result.failed {
@@ -67,6 +61,14 @@ func setFlagIfDefault(t *testing.T, name, usual, value string) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = v.Set(before) }) // cannot fail: the flag had this value before
+}
+
+// undoShortMode makes up for the examples that rapid leaves out under -short. The rest are too few to find a mistake.
+func undoShortMode(t *testing.T) {
+	if testing.Short() {
+		multiplyFlag(t, "rapid.checks", 5)
+		multiplyFlag(t, "rapid.steps", 2)
+	}
 }
 
 // multiplyFlag multiplies a flag for the duration of a test.

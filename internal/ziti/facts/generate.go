@@ -17,6 +17,10 @@ const (
 	allDoc = `// All returns Gyre's table of which versions of OpenZiti and of its clients have what. Each Fact is
 // one bug or other trait, such as a command or a setting, with the versions that have it and the evidence for that.
 `
+	releasesDoc = `// Releases returns OpenZiti's versions, oldest first. Each row has consecutive versions with the
+// same facts. A fact such as B24 is a bug, which All describes. The others are further differences in behaviour: a
+// feature such as pre-vote, or a change that is named after the modelled release that has it, such as ziti-1.8.0.
+`
 	readDoc = `// Read says how up to date this package's tables are for a program. They were generated from a clone of the
 // program's repository, and the result describes that clone: its newest version, its newest stable one, the Day of its
 // latest commit or tag, and the release Lines, such as v1.6, that had a release in the six months before that day.
@@ -39,7 +43,7 @@ func (d *Derived) Go() ([]byte, error) {
 	for i := range d.Facts {
 		s.writeFact(&d.Facts[i])
 	}
-	s.add("}\n}\n\n// Releases returns OpenZiti's versions, oldest first. Each row has those with the same bugs.\n")
+	s.add("}\n}\n\n" + releasesDoc)
 	s.add("func Releases() []Release {\nreturn []Release{\n")
 	for _, r := range d.Releases {
 		s.add("{First: %q, Last: %q, Facts: %s},\n", r.First, r.Last, wrappedLiteral(r.Facts))
