@@ -235,6 +235,10 @@ func (f *File) scanLine(line []byte) {
 		f.feedScanner(line)
 	}
 	hasEmbeddedEvent := f.line.hadEvent
+	if hasEmbeddedEvent {
+		// If the event was pretty-printed, the text parser has its first lines, and would wait for this last one.
+		f.text.pretty.reset()
+	}
 
 	// If there are none, try the line as part of a text log.
 	isZiti := false

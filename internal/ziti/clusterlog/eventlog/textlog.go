@@ -44,9 +44,8 @@ type textParser struct {
 	isZiti   bool // some line has mentioned OpenZiti
 	clock    timeParser
 	services map[string]string // that a router hosts, by terminator
-	object   []byte            // the lines so far of a pretty-printed JSON object
-	indent   int               // how far its opening brace is indented
-	writer   Writer            // the program that last logged its start
+	pretty   prettyJoiner
+	writer   Writer // the program that last logged its start
 	unknown  unknownLines
 
 	period    Period // of the lines whose time has been parsed
@@ -59,11 +58,8 @@ type textParser struct {
 	lines     int // so far
 }
 
-// These limit the memory of a textParser.
-const (
-	servicesMax = 100_000
-	objectMax   = 1 << 16
-)
+// servicesMax limits the memory of a textParser.
+const servicesMax = 100_000
 
 // pasteMax is the number of lines up to which a text is taken for something that a person has pasted. It also limits
 // how long a message is held back.
@@ -82,7 +78,7 @@ var zitiWords = message.NewSearch([]string{
 // Some known messages are written by other programs too. extractEvents puts these into s.held, where they wait until a
 // line mentions OpenZiti. They are then returned with that line's events.
 func (s *textParser) parseLine(line []byte) (events []Event, fromZiti bool) {
-	line = s.joinPretty(normalizeLine(line))
+	line = s.pretty.join(normalizeLine(line))
 	mentionsZiti := zitiWords.In(line, 0) >= 0
 	s.isZiti = s.isZiti || mentionsZiti
 	s.lines++
@@ -197,28 +193,6 @@ func (s *textParser) findClue(line []byte, isZiti bool) []Event {
 		clue.Quote = excerpt(line)
 	}
 	return []Event{clue}
-}
-
-// joinPretty joins the lines of a pretty-printed JSON object, as jq writes it. It returns nil until the closing brace
-// comes, which is indented no deeper than the opening one. Other lines pass through unchanged.
-func (s *textParser) joinPretty(line []byte) []byte {
-	text := bytes.TrimSpace(line)
-	indent := len(line) - len(bytes.TrimLeft(line, " \t"))
-	switch {
-	case string(text) == "{": // An object begins. In an array of entries, each one counts on its own.
-		s.object, s.indent = s.object[:0], indent
-	case len(s.object) == 0:
-		return line
-	case len(s.object) > objectMax: // This is too long for a log entry, so drop what was collected.
-		s.object = s.object[:0]
-		return line
-	}
-	s.object = append(s.object, text...)
-	if closes := bytes.HasPrefix(text, []byte("}")) && indent <= s.indent; !closes {
-		return nil
-	}
-	line, s.object = s.object, nil
-	return line
 }
 
 // extractEvents returns the events in a line, without times. It looks for a known diagnostic message, the
