@@ -972,8 +972,8 @@ func All() []Fact {
 }
 
 // Releases returns OpenZiti's versions, oldest first. Each row has consecutive versions with the
-// same facts. A fact such as B24 is a bug, which All describes. The others are further differences in behaviour: a
-// feature such as pre-vote, or a change that is named after the modelled release that has it, such as ziti-1.8.0.
+// same facts. A fact named B and a number is a bug, which All describes. The others, such as pre-vote and ziti-1.8.0,
+// name further differences in behaviour.
 func Releases() []Release {
 	return []Release{
 		{First: "v0.34.0", Last: "v1.0.0", Facts: "B01 B02 B03 B04 B08 B09 B17 B19 B20 B21 B22 B23 B29 B30 B31 " +

@@ -37,14 +37,14 @@ func TestWithoutEach(t *testing.T) {
 	workloads := []workload{
 		seededTests("TestPoints", allPoints|overlay.PreemptMemory),
 		exhaustiveRun("TestPoints", overlay.UniformSteps),
-		exhaustiveRun("TestPoints", 0), // as for the schedules of earlier releases
+		exhaustiveRun("TestPoints", 0), // with the scheduling points of earlier releases of Gyre
 		standaloneTests("TestStandalone", allPoints|overlay.PoolsDrop|overlay.CheckLeaks),
 		toyPrograms("processes.txt"),
 		toyPrograms("everything.txt"),
 		seededTests("Test([CL]|P[io][pl])", 0),
 		seededTests("TestThreads", 0),
 	}
-	const attempts = 10 // some edits only keep a race between threads out of the run
+	const attempts = 10 // an edit that prevents a race between threads is missed only in some runs
 	var want []string
 	for _, workload := range workloads {
 		want = append(want, workload(t, dir, none))

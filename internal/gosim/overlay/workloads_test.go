@@ -16,61 +16,61 @@ import (
 	"gyre/internal/gosim/sandbox"
 )
 
-// A workload runs the toys that TestWithoutEach has built in dir, with the edit numbered without switched off. It
-// returns all that can be observed of the run.
-type workload func(t *testing.T, dir string, without int) string
+// A workload runs the toys that TestWithoutEach has built in dir, and returns all that can be observed of the run.
+// disabled is the number of the edit to switch off.
+type workload func(t *testing.T, dir string, disabled int) string
 
-// none is the number of no edit, for the runs that have them all.
+// none takes the place of an edit's number in the reference runs, which switch nothing off.
 const none = 999
 
-// runTimeout ends a run that hangs without an edit. With all edits a run takes a second, but a busy machine must not
-// cut it short.
-func runTimeout(without int) time.Duration {
-	if without == none {
+// runTimeout returns how long a run may take. Switching an edit off may make it hang. A reference run takes a second or
+// two, but a busy machine must not cut it short.
+func runTimeout(disabled int) time.Duration {
+	if disabled == none {
 		return 10 * time.Minute
 	}
 	return 20 * time.Second
 }
 
-// switchOff returns the environment variable that switches an edit off. It has the same length for each, so that it
-// does not move other things in memory.
+// switchOff returns the environment variable that switches an edit off. It has the same length for all edits, so
+// that it does not move other things in memory.
 func switchOff(edit int) string { return fmt.Sprintf("GYRE_OFF=%03d", edit) }
 
 // toyPrograms runs a scenario in testdata, and observes its trace.
 func toyPrograms(name string) workload {
-	return func(t *testing.T, dir string, without int) string {
+	return func(t *testing.T, dir string, disabled int) string {
 		text, err := os.ReadFile(filepath.Join("testdata", name))
 		if err != nil {
 			t.Fatal(err)
 		}
-		off, scenario := switchOff(without), filepath.Join(dir, name)
+		off, scenario := switchOff(disabled), filepath.Join(dir, name)
 		if err := os.WriteFile(scenario, bytes.ReplaceAll(text, []byte("./toy"), []byte(off+" ./toy")), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		ctx, cancel := context.WithTimeout(t.Context(), runTimeout(without))
+		ctx, cancel := context.WithTimeout(t.Context(), runTimeout(disabled))
 		defer cancel()
 		out, _ := exec.CommandContext(ctx, filepath.Join(dir, "gyre"), "trace", scenario).CombinedOutput()
 		return strings.ReplaceAll(string(out), off, "")
 	}
 }
 
-// seededTests runs the named tests with one seed, which controls their synctest bubbles.
+// seededTests runs the named tests with one seed, which schedules the goroutines in their synctest bubbles.
 func seededTests(names string, modes overlay.Modes) workload {
-	return func(t *testing.T, dir string, without int) string {
-		c, shared := toyTestCommand(t, dir, without, "-test.run", names)
+	return func(t *testing.T, dir string, disabled int) string {
+		c, shared := toyTestCommand(t, dir, disabled, "-test.run", names)
 		defer shared.Close()
 		config := overlay.Seeded(1)
 		config.Modes = modes
 		shared.Attach(c, config)
-		return observe(c, shared, runTimeout(without))
+		return observe(c, shared, runTimeout(disabled))
 	}
 }
 
 // standaloneTests simulates the whole process of the named tests, for a batch of two seeds and with a trace.
 func standaloneTests(names string, modes overlay.Modes) workload {
 	start := time.Date(2100, 1, 1, 0, 0, 0, 0, time.UTC) // later than any file's real time
-	return func(t *testing.T, dir string, without int) string {
-		c, shared := toyTestCommand(t, dir, without, "-test.run", names, "-test.count=2", "-test.benchtime=10x")
+	return func(t *testing.T, dir string, disabled int) string {
+		c, shared := toyTestCommand(t, dir, disabled, "-test.run", names, "-test.count=2", "-test.benchtime=10x")
 		defer shared.Close()
 		c.Env = append(c.Env, "REAL_TIME="+time.Now().UTC().Format("2006-01-02T15:04:05.000000Z"))
 		batch := []overlay.RunConfig{overlay.Seeded(1), overlay.Seeded(2)}
@@ -78,14 +78,14 @@ func standaloneTests(names string, modes overlay.Modes) workload {
 			batch[i].Modes, batch[i].StandaloneStart, batch[i].Trace = modes|overlay.CurrentClock, start, true
 		}
 		shared.AttachBatch(c, batch)
-		return observe(c, shared, runTimeout(without))
+		return observe(c, shared, runTimeout(disabled))
 	}
 }
 
 // exhaustiveRun makes the first run of an exhaustive search of the named test, and observes its event log.
 func exhaustiveRun(name string, modes overlay.Modes) workload {
-	return func(t *testing.T, dir string, without int) string {
-		c, shared := toyTestCommand(t, dir, without, "-test.run", name, "-test.count=2")
+	return func(t *testing.T, dir string, disabled int) string {
+		c, shared := toyTestCommand(t, dir, disabled, "-test.run", name, "-test.count=2")
 		defer shared.Close()
 		runner, err := shared.StartRunner(c, overlay.RunConfig{Modes: modes | overlay.Exhaustive | overlay.CurrentClock})
 		if c.Process != nil {
@@ -99,7 +99,7 @@ func exhaustiveRun(name string, modes overlay.Modes) workload {
 		}
 		defer runner.Close()
 		var log strings.Builder
-		for _, step := range runner.Run(nil, runTimeout(without)).Steps {
+		for _, step := range runner.Run(nil, runTimeout(disabled)).Steps {
 			fmt.Fprintln(&log, "goroutine", step.Goroutine, "of", step.Enabled, "case", step.Case, "of", step.Cases)
 			for _, access := range step.Accesses {
 				fmt.Fprintln(&log, "access", access.Op)
@@ -110,13 +110,13 @@ func exhaustiveRun(name string, modes overlay.Modes) workload {
 }
 
 // toyTestCommand returns the command that runs the toy's tests with one edit switched off, and memory to share with it.
-func toyTestCommand(t *testing.T, dir string, without int, args ...string) (*exec.Cmd, *overlay.SharedMem) {
+func toyTestCommand(t *testing.T, dir string, disabled int, args ...string) (*exec.Cmd, *overlay.SharedMem) {
 	shared, err := overlay.NewSharedMem()
 	if err != nil {
 		t.Fatal(err)
 	}
 	c := sandbox.Command(filepath.Join(dir, "toy.test"), append(args, "-test.v")...)
-	c.Env = append(c.Env, switchOff(without))
+	c.Env = append(c.Env, switchOff(disabled))
 	return c, shared
 }
 
