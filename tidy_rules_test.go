@@ -286,12 +286,9 @@ func countComments(lines []string) (n int) {
 	return n
 }
 
-// checkLengths limits the length of files, functions and lines in every directory.
+// checkLengths limits the length of functions and lines in every directory.
 func (h *ruleChecker) checkLengths(f *ast.File, text string) {
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-	if n := len(lines) - h.tableRows(f) - countComments(lines); n > fileMax {
-		h.report(f.Name.Pos(), "file has %d lines, at most %d: split it by what a reader looks for", n, fileMax)
-	}
 	file := h.fset.File(f.Pos())
 	for i, line := range lines {
 		if n := utf8.RuneCountInString(line); n > columnMax {

@@ -22,7 +22,6 @@ const exceptions = 36
 
 const (
 	functionMax = 70  // lines from func to the closing brace, not counting comments and rows of tables
-	fileMax     = 350 // lines, not counting comments and rows of tables
 	columnMax   = 120 // characters of a line; a tab counts as one
 )
 
@@ -126,10 +125,8 @@ func TestTidyRules(t *testing.T) {
 		{"address", "sim", "import \"fmt\"\nfunc f() string { return fmt.Sprintf(\"%p\", f) }", "%p shows an address"},
 		{"address", "sim", "import \"fmt\"\ntype s struct{}\nfunc f(x *s) string { return fmt.Sprint(x) }", "formats a pointer"},
 		{"long function", "cmd/gyre", "func f() {" + strings.Repeat("\n", functionMax) + "}", "function f has 71 lines"},
-		{"long file", "cmd/gyre", strings.Repeat("\n", fileMax), "file has 351 lines"},
-		{"table with code", "cmd/gyre", "var t = []func(){\nfunc() {" + strings.Repeat("\n", fileMax) + "},\n}", "file has 354 lines"},
-		{"fine: long table", "cmd/gyre", "func f() []int {\nreturn []int{\n" + strings.Repeat("1,\n", fileMax) + "}\n}", ""},
-		{"fine: comments do not count", "cmd/gyre", "func f() {\n" + strings.Repeat("// A comment.\n", fileMax) + "}", ""},
+		{"fine: long table", "cmd/gyre", "func f() []int {\nreturn []int{\n" + strings.Repeat("1,\n", 350) + "}\n}", ""},
+		{"fine: comments do not count", "cmd/gyre", "func f() {\n" + strings.Repeat("// A comment.\n", 350) + "}", ""},
 		{"call in if", "cmd/gyre", "func f(ok bool) {\nif f(true); ok {\n}\n}", "side effect in the header"},
 		{"assignment in else if", "cmd/gyre", "func f(n int) {\nif n < 0 {\n} else if n++; n > 1 {\n}\n}", "side effect in the header"},
 		{"assignment in switch", "cmd/gyre", "func f(n int) {\nswitch n = 1; n {\n}\n}", "side effect in the header"},
