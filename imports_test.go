@@ -18,7 +18,8 @@ var (
 	generalPackages = []string{
 		"gyre/sim", "gyre/harness", "gyre/simtest", "gyre/internal/gosim", "gyre/internal/report", "gyre/internal/cli",
 		"gyre/internal/parallel", "gyre/internal/safefile", "gyre/internal/textfile", "gyre/internal/testkit",
-		"gyre/internal/finding", "gyre/internal/shard", "gyre/examples", "gyre/docs",
+		"gyre/internal/finding", "gyre/internal/campaign", "gyre/internal/gitbase", "gyre/internal/shard",
+		"gyre/examples", "gyre/docs",
 	}
 	zitiPackages = []string{"gyre/model", "gyre/checker", "gyre/scenarios", "gyre/internal/ziti", "go.etcd.io/raft"}
 	// These serve both products. The programs in "released" use the whole public API.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/testkit/failfile"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

@@ -10,7 +10,7 @@ import (
 	"unicode"
 
 	"gyre/harness"
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/testkit/failfile"
 	"gyre/sim"
 )

@@ -1,7 +1,7 @@
 package simtest
 
 import (
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/sim"
 	"strings"
 	"testing"

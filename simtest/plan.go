@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"gyre/harness"
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/sim"
 )
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/testkit/failfile"
 	"gyre/internal/testkit/seedflag"
 	"gyre/sim"

@@ -3,7 +3,7 @@ package simtest
 import (
 	"slices"
 
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/testkit/failfile"
 	"gyre/sim"
 )

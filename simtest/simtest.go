@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/testkit/failfile"
 	"gyre/internal/testkit/seedflag"
 	"gyre/sim"

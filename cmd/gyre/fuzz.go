@@ -38,6 +38,7 @@ type fuzzFlags struct {
 	faultFree   bool
 	known       []string
 	accept      string
+	base        string
 	color       string
 	code        []string
 	ci          ciFlags
@@ -129,6 +130,7 @@ func (f *fuzzFlags) registerFlags(cmd *cobra.Command) {
 	flags.BoolVar(&f.faultFree, "fault-free", false, "inject no faults, only changes by the operator")
 	flags.StringSliceVar(&f.known, "known", nil, "more corpora of known findings, which are only read")
 	flags.StringVar(&f.accept, "accept", "", "mark the findings as known, for this `REASON`")
+	flags.StringVar(&f.base, "base", "", baseUsage)
 	f.registerCode(cmd)
 	flags.StringVar(&f.color, "color", "auto", "auto, always or never")
 	f.ci.register(cmd)

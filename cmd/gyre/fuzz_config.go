@@ -247,7 +247,7 @@ func parseShard(text string) (i, n int, err error) {
 // unjournaledFlags lists the flags that the journal omits, because they do not affect which scenarios a campaign
 // runs.
 var unjournaledFlags = []string{"resume", "corpus", "json", "verbose", "color", "workers", "junit", "sarif", "sarif-at",
-	"summary", "html", "accept"}
+	"summary", "html", "accept", "base", "build"}
 
 // journaledFlags returns the given flags in command-line form, so that the journal can save them for --resume.
 func journaledFlags(cmd *cobra.Command) []string {

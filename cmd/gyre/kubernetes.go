@@ -3,7 +3,7 @@ package main
 import (
 	"os"
 
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/sandbox"
 )

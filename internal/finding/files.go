@@ -16,21 +16,41 @@ import (
 // MaxFileSize is the size of the largest reproducer that is read, in bytes.
 const MaxFileSize = 16 << 20
 
+// A Source is a file with a reproducer, and what its location says about it.
+type Source struct {
+	Path    string
+	Package string // the directory of the Go package to whose tests it belongs; empty for the other subjects
+	// Known, unless it is empty, is why the finding counts as known without an acceptance, as in a directory of --known.
+	Known    string
+	ReadOnly bool // Gyre must not change the file
+	// Unreported makes the finding count as new although it has this file, as when a resumed campaign saved it itself.
+	Unreported bool
+}
+
 // A Saved is a reproducer that was read from a file.
 type Saved struct {
-	Path string
+	Source
 	Record
+	Text string // all of the file
 	Body string // the text without the record, as Split returns it
 }
 
-// Read reads one reproducer. The file may have CRLF line endings or a byte-order mark, or be in UTF-16.
+// Read reads one reproducer. The file may have CRLF line endings or a byte-order mark, or be in UTF-16. It is an error
+// if the record is damaged, or if nothing but comments comes with it.
 func Read(path string) (Saved, error) {
-	text, err := readText(path)
-	if err != nil {
-		return Saved{}, err
+	s := Saved{Source: Source{Path: path}}
+	var err error
+	if s.Text, err = readText(path); err != nil {
+		return s, err
 	}
-	record, body := Split(text)
-	return Saved{Path: path, Record: record, Body: body}, nil
+	if s.Record, s.Body, err = Split(s.Text); err != nil {
+		return s, fmt.Errorf("%s:%w", path, err)
+	}
+	hasContent := func(line string) bool { return strings.TrimSpace(line) != "" && !isComment(line) }
+	if !slices.ContainsFunc(splitLines(s.Body), hasContent) {
+		return s, fmt.Errorf("%s has nothing to replay: restore the file, or remove it", path)
+	}
+	return s, nil
 }
 
 func readText(path string) (string, error) {
@@ -41,10 +61,9 @@ func readText(path string) (string, error) {
 	return text, nil
 }
 
-// Load reads the reproducers in dir whose names end in extension, sorted by name. It skips directories and the files
-// for which IsStray is true. A missing directory has no reproducers. If some files cannot be read, Load returns the
-// others together with the error.
-func Load(dir, extension string) ([]Saved, error) {
+// Files returns the sorted paths of the files in dir whose names end in extension. It skips directories and the files
+// for which IsStray is true. A missing directory has no files.
+func Files(dir, extension string) (paths []string, err error) {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -52,20 +71,12 @@ func Load(dir, extension string) ([]Saved, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot read %s: %w", dir, safefile.Reason(err))
 	}
-	var all []Saved
-	var errs []error
 	for _, e := range entries {
-		if e.IsDir() || IsStray(e.Name()) || !strings.HasSuffix(e.Name(), extension) {
-			continue
+		if !e.IsDir() && !IsStray(e.Name()) && strings.HasSuffix(e.Name(), extension) {
+			paths = append(paths, filepath.Join(dir, e.Name()))
 		}
-		saved, err := Read(filepath.Join(dir, e.Name()))
-		if err != nil {
-			errs = append(errs, err)
-			continue
-		}
-		all = append(all, saved)
 	}
-	return all, errors.Join(errs...)
+	return paths, nil
 }
 
 // IsStray reports whether a file of this name is one that operating systems, editors, merge tools or people leave
@@ -114,41 +125,13 @@ func hasText(path, text string) bool {
 	return err == nil && string(data) == text
 }
 
-// Accept records in the reproducer at path that the finding with this cause is accepted. The rest of the file stays.
-func Accept(path, cause, reason string) error {
-	if err := CheckReason(reason); err != nil {
-		return err
-	}
-	text, err := readText(path)
+// updateRecord lets change edit the record of the reproducer at path, and returns the result. The rest of the file
+// stays.
+func updateRecord(path string, change func(*Record)) (Record, error) {
+	s, err := Read(path)
 	if err != nil {
-		return err
+		return Record{}, err
 	}
-	return safefile.Replace(path, Record{Cause: cause, Accepted: reason}.Insert(text))
-}
-
-// ChangeCause records in the reproducer at path that its finding now has another name, as after a function was renamed.
-// The acceptance and the rest of the file stay.
-func ChangeCause(path, cause string) error {
-	text, err := readText(path)
-	if err != nil {
-		return err
-	}
-	record, _ := Split(text)
-	record.Cause = cause
-	return safefile.Replace(path, record.Insert(text))
-}
-
-// Refresh replaces the body of a saved reproducer with a better one for the same cause: a smaller one, or one that fits
-// the present code. The acceptance and people's notes stay; see KeepNotes for isGenerated.
-func Refresh(path, cause, body string, isGenerated func(comment string) bool) error {
-	old, err := readText(path)
-	if err != nil {
-		return err
-	}
-	record, _ := Split(old)
-	if record.Cause != "" && record.Cause != oneLine(cause) {
-		return fmt.Errorf("%s is the reproducer of another finding: %s", path, record.Cause)
-	}
-	record.Cause = cause
-	return safefile.Replace(path, record.Insert(KeepNotes(old, body, isGenerated)))
+	change(&s.Record)
+	return s.Record, safefile.Replace(path, s.Insert(s.Text))
 }

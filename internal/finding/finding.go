@@ -1,12 +1,11 @@
 // Package finding implements the life cycle of findings. Go tests, real programs, simtest and the OpenZiti model all
 // use it, so that a state means the same in every command and every report.
 //
-// A finding is a cause of failure. Each kind of subject decides what a cause is, and names it with a line of text that
-// contains no seed, time or line number. Failures with the same cause are one finding. A finding is saved as a
-// reproducer: a file in the subject's own format, with a [Record] of the cause and of its acceptance.
+// A finding is a [Cause] of failure: failures with the same cause are one finding. A finding is saved as a reproducer,
+// a file in the subject's own format with a [Record] of the cause and of its acceptance.
 //
-// A command tells a [Ledger] about the saved reproducers, about what happened when it replayed them, and about each
-// failure that its search found. From these facts alone the ledger derives the [State] of each finding.
+// Package campaign tells a [Ledger] about the saved reproducers, about what happened when it replayed them, and about
+// each failure that its search found. From these facts alone the ledger derives the [State] of each finding.
 package finding
 
 import (
@@ -24,13 +23,14 @@ type State string
 const (
 	New          State = "new"           // no saved reproducer has this cause
 	StillFailing State = "still failing" // it was saved before, and it occurred again
+	Preexisting  State = "pre-existing"  // it is not saved, but the base of the change has it too, and about as often
 	Known        State = "known"         // it occurred again, and was accepted with a reason
 	Fixed        State = "fixed"         // its reproducer ran to the end and passes, as does a search around it
 	Stale        State = "stale"         // its reproducer no longer fits the code, and a search around it passes
 )
 
 // States lists all states in the order in which reports show them.
-var States = []State{New, StillFailing, Known, Stale, Fixed}
+var States = []State{New, StillFailing, Preexisting, Known, Stale, Fixed}
 
 // Occurred reports whether a finding in this state made a run fail during the current command.
 func (s State) Occurred() bool { return s != Fixed && s != Stale }
@@ -111,6 +111,7 @@ type Finding struct {
 	Subjects []string `json:"subjects,omitempty"` // the tests or scenarios in which it occurred or was saved, sorted
 	Files    []string `json:"files,omitempty"`    // its reproducers, sorted
 	Reason   string   `json:"reason,omitempty"`   // why it was accepted
+	Notes    []string `json:"notes,omitempty"`    // what the base has shown, or why an acceptance does not apply
 }
 
 // IsWarning reports whether the finding would fail the run, were it not for TimingWarn.

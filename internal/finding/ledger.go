@@ -2,8 +2,6 @@ package finding
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -11,13 +9,27 @@ import (
 
 // An Occurrence is one failure, found by a search or by replaying a reproducer.
 type Occurrence struct {
-	Cause   string // what identifies the finding
-	Subject string // the test or scenario that failed
+	Cause   Cause
+	Subject string // the test or scenario that failed, for people
 	Summary string // what happened, in one line for people; if it is empty, lists show Cause
 	Rank    Rank
 	Delay   time.Duration // for the rank Timing, the smallest delay that suffices
 	File    string        // the reproducer, or empty if none was saved
 	Command string        // the command that reproduces the failure
+
+	// Known, unless it is empty, is why the failure is excused without a file, as a documented bug of the model is.
+	Known string
+	// Base says what a comparison with the base of the change has shown, and OnBase that this excuses the failure.
+	Base   string
+	OnBase bool
+	Note   string // anything else that the list of findings should say
+
+	// These apply only to Go tests.
+	Package     string // the directory of the test's package; only the files of that package count for the failure
+	Scope       Scope
+	UnderGoTest bool // the test fails under plain go test too, which only an acceptance excuses
+	// BeyondLegacy means that an earlier release could not accept this failure, so its acceptances do not apply.
+	BeyondLegacy bool
 }
 
 // A Replay is the result of replaying a reproducer that did not show its finding.
@@ -36,102 +48,132 @@ const (
 // except that Register must precede the calls that concern the same cause. The zero Ledger is empty and ready to use.
 // It is safe for concurrent use.
 type Ledger struct {
-	Timing TimingPolicy // set before the first call
+	// Set these before the first call.
+	Timing TimingPolicy
+	// AcceptCommand returns the command that accepts a failure for a reason. It may be nil.
+	AcceptCommand func(o *Occurrence, reason string) string
 
-	mu      sync.Mutex
-	entries map[string]*entry // by cause
+	mu     sync.Mutex
+	files  map[string][]*Saved // the reproducers that existed when the command began, by the text of their cause
+	legacy []*Saved            // those of them whose cause may cover others
+	sites  map[site]*sighting
+	passed map[string]*passedReplays // by the text of their cause
 }
 
-// An entry holds the facts about one cause.
-type entry struct {
-	savedBefore bool   // a reproducer existed when the command began
-	reason      string // why it is accepted, or empty
-	files       []string
-	subjects    []string
+// A site is a cause in one test. The failures at a site are excused or not together.
+type site struct{ cause, pkg, test string }
 
-	easiest  *Occurrence // the occurrence that takes the least to provoke; nil if there was none
-	passed   bool        // a replay had the result Passed
-	diverged bool        // a replay had the result Diverged
+func siteOf(o *Occurrence) site { return site{o.Cause.String(), o.Package, o.Scope.Test} }
+
+// A sighting sums up the failures at one site.
+type sighting struct {
+	Occurrence // the one that takes the least to provoke, with the flags and notes of all
+	files      []string
+	subjects   []string
 }
 
-// entryFor returns the entry of a cause, creating it if necessary. The caller holds l.mu.
-func (l *Ledger) entryFor(cause string) *entry {
-	cause = oneLine(cause)
-	if l.entries == nil {
-		l.entries = map[string]*entry{}
-	}
-	if l.entries[cause] == nil {
-		l.entries[cause] = &entry{}
-	}
-	return l.entries[cause]
+// passedReplays sums up the replays that did not show their finding.
+type passedReplays struct {
+	diverged bool // one of them had the result Diverged
+	reason   string
+	files    []string
+	subjects []string
 }
 
 // Register tells the ledger of a reproducer that was saved before this command, whether or not it will be replayed. It
-// ignores a file that records no cause, since only a replay can tell what such a file shows. To declare a cause known
-// that has no file, such as a documented bug, leave Path empty and set Accepted.
+// replaces what the ledger knew of that file. It ignores a file that records no cause, since only a replay can tell
+// what such a file shows.
 func (l *Ledger) Register(s Saved) {
-	if s.Cause == "" {
-		return
-	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	e := l.entryFor(s.Cause)
-	e.savedBefore = true
-	// Of several reasons the greatest wins, so that the choice does not depend on the order of the calls.
-	e.reason = max(e.reason, oneLine(s.Accepted))
-	e.files = addSorted(e.files, s.Path)
+	l.register(&s)
 }
 
-// Reproduced records that replaying the saved reproducer s, or a variant of it, failed as o describes. If s records
-// another cause, the failure is a finding of its own, and does not inherit the acceptance of s. Since it may have cut
-// the run short, the replay then proves nothing about s, and counts as Diverged.
-func (l *Ledger) Reproduced(s Saved, o Occurrence) {
-	if s.Cause != "" && oneLine(s.Cause) != oneLine(o.Cause) {
-		l.NotReproduced(s, o.Subject, Diverged)
-		if o.File == s.Path { // that file remains the reproducer of its own cause
-			o.File = ""
-		}
-		l.Observe(o)
+func (l *Ledger) register(s *Saved) {
+	if s.Cause.IsZero() {
 		return
 	}
-	s.Cause = o.Cause // the file may record none
-	l.Register(s)
-	l.Observe(o)
+	if l.files == nil {
+		l.files = map[string][]*Saved{}
+	}
+	text, samePath := s.Cause.String(), func(old *Saved) bool { return old.Path == s.Path }
+	l.files[text] = append(slices.DeleteFunc(l.files[text], samePath), s)
+	l.legacy = slices.DeleteFunc(l.legacy, samePath)
+	if s.Cause.IsLegacy() && s.Cause.Notation != Plain {
+		l.legacy = append(l.legacy, s)
+	}
+}
+
+// Forget undoes Register, for a file that is about to get another cause.
+func (l *Ledger) Forget(s Saved) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.forget(&s)
+}
+
+func (l *Ledger) forget(s *Saved) {
+	text, samePath := s.Cause.String(), func(old *Saved) bool { return old.Path == s.Path }
+	if files := l.files[text]; files != nil {
+		l.files[text] = slices.DeleteFunc(files, samePath)
+	}
+	l.legacy = slices.DeleteFunc(l.legacy, samePath)
 }
 
 // NotReproduced records that neither replaying the saved reproducer s in the given test or scenario, nor running
-// variants of it, showed its finding. result says whether that proves a fix.
-func (l *Ledger) NotReproduced(s Saved, subject string, result Replay) {
-	s.Cause = cmp.Or(s.Cause, "the failure saved in "+s.Path)
-	l.Register(s)
+// variants of it, showed its finding. result says whether that proves a fix. It returns the ID of the finding.
+func (l *Ledger) NotReproduced(s Saved, subject string, result Replay) (id string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	e := l.entryFor(s.Cause)
-	e.subjects = addSorted(e.subjects, subject)
-	if result == Passed {
-		e.passed = true
-	} else {
-		e.diverged = true
+	text := cmp.Or(s.Cause.String(), oneLine("the failure saved in "+s.Path))
+	if l.passed == nil {
+		l.passed = map[string]*passedReplays{}
 	}
+	if l.passed[text] == nil {
+		l.passed[text] = &passedReplays{}
+	}
+	p := l.passed[text]
+	// Of several reasons the greatest wins, so that the choice does not depend on the order of the calls.
+	p.diverged, p.reason = p.diverged || result == Diverged, max(p.reason, s.reason())
+	p.files, p.subjects = addSorted(p.files, s.Path), addSorted(p.subjects, subject)
+	return ID(text)
 }
 
-// Observe records a failure, and reports whether it is the first with its cause in this command. It may be called again
-// for the same failure, for example with its file once it has been saved.
-func (l *Ledger) Observe(o Occurrence) (first bool) {
-	if o.Rank == Timing && l.Timing == TimingOff {
-		return false
+// Observe records a failure. It may be called again for the same failure, for example with its file once that has been
+// saved.
+func (l *Ledger) Observe(o Occurrence) {
+	if l.Ignores(&o) {
+		return
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	e := l.entryFor(o.Cause)
-	// Of all occurrences, the report shows the one that is easiest to reproduce.
-	first = e.easiest == nil
-	if first || compareOccurrences(&o, e.easiest) <= 0 {
-		e.easiest = &o
+	if l.sites == nil {
+		l.sites = map[site]*sighting{}
 	}
-	e.subjects = addSorted(e.subjects, o.Subject)
-	e.files = addSorted(e.files, o.File)
-	return first
+	s := l.merged(&o)
+	s.files, s.subjects = addSorted(s.files, o.File), addSorted(s.subjects, o.Subject)
+	l.sites[siteOf(&o)] = s
+}
+
+// Ignores reports whether a failure is a timing assumption of which the user does not want to hear.
+func (l *Ledger) Ignores(o *Occurrence) bool {
+	return o.Rank == Timing && l.Timing == TimingOff && !o.UnderGoTest
+}
+
+// merged returns what the ledger would know about the site of o if it observed o. The caller holds l.mu.
+func (l *Ledger) merged(o *Occurrence) *sighting {
+	old := l.sites[siteOf(o)]
+	if old == nil {
+		return &sighting{Occurrence: *o}
+	}
+	s := *old
+	if compareOccurrences(o, &old.Occurrence) <= 0 {
+		s.Occurrence = *o
+	}
+	s.Scope.ByDefault = o.Scope.ByDefault || old.Scope.ByDefault
+	s.UnderGoTest, s.BeyondLegacy = o.UnderGoTest || old.UnderGoTest, o.BeyondLegacy || old.BeyondLegacy
+	s.Base, s.OnBase = max(o.Base, old.Base), o.OnBase || old.OnBase
+	s.Known, s.Note = max(o.Known, old.Known), max(o.Note, old.Note)
+	return &s
 }
 
 // compareOccurrences puts the occurrence that takes less to provoke first. Among equals it prefers one that has a
@@ -151,100 +193,96 @@ func addSorted(set []string, name string) []string {
 	return slices.Insert(set, at, name)
 }
 
-// state derives the state of a finding from what the command has learned about it. ok is false if the finding neither
-// occurred nor was replayed.
-func (e *entry) state() (s State, ok bool) {
-	occurred := e.easiest != nil
-	switch {
-	case occurred && e.reason != "":
-		return Known, true
-	case occurred && e.savedBefore:
-		return StillFailing, true
-	case occurred:
-		return New, true
-	case e.diverged: // one reproducer that was not followed leaves doubt, however many others pass
-		return Stale, true
-	case e.passed:
-		return Fixed, true
-	}
-	return "", false
-}
-
-// Lookup returns the finding with the given cause as it stands now. There is none until it has occurred or one of its
-// reproducers has been replayed.
-func (l *Ledger) Lookup(cause string) (f Finding, ok bool) {
+// Judge returns the finding that o would be if it were the only failure with its cause, but for those in the same test.
+// It does not record o.
+func (l *Ledger) Judge(o Occurrence) Finding {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.lookup(oneLine(cause))
+	return l.judge(l.merged(&o))
 }
 
-// lookup returns the finding with the given cause, if it has occurred or was replayed. The caller must hold l.mu.
-func (l *Ledger) lookup(cause string) (f Finding, ok bool) {
-	e := l.entries[cause]
-	if e == nil {
-		return f, false
+// Occurred reports whether a failure has been observed that the reproducer s is about.
+func (l *Ledger) Occurred(s Saved) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, seen := range l.sites {
+		if seen.Package == s.Package && s.Cause.Covers(seen.Cause) {
+			return true
+		}
 	}
-	state, ok := e.state()
-	if !ok {
-		return f, false
-	}
-	f = Finding{
-		ID: ID(cause), State: state, Cause: cause, Reason: e.reason,
-		Subjects: slices.Clone(e.subjects), Files: slices.Clone(e.files),
-	}
-	if o := e.easiest; o != nil {
-		f.Summary, f.Rank, f.Delay, f.Command = oneLine(o.Summary), o.Rank, o.Delay, o.Command
-	}
-	tolerated := f.Rank == Timing && l.Timing == TimingWarn
-	f.Fails = (state == New || state == StillFailing) && !tolerated
-	return f, true
+	return false
 }
 
 // Findings returns all findings in the order of reports. Those that need attention come first, by rank, so that timing
-// assumptions are the last of them. Known, stale and fixed ones follow.
+// assumptions are the last of them. Pre-existing, known, stale and fixed ones follow.
 func (l *Ledger) Findings() []Finding {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	all := []Finding{}
-	for cause := range l.entries {
-		if f, ok := l.lookup(cause); ok {
-			all = append(all, f)
+	byID, occurred := map[string]*Finding{}, map[string]bool{}
+	for _, s := range l.sightings() {
+		f := l.judge(s)
+		byID[f.ID], occurred[s.Cause.String()] = combine(byID[f.ID], f), true
+		for _, file := range l.filesOf(&s.Occurrence) {
+			occurred[file.Cause.String()] = true
 		}
+	}
+	all := []Finding{}
+	for _, f := range byID {
+		all = append(all, *f)
+	}
+	for text, p := range l.passed {
+		if occurred[text] {
+			continue
+		}
+		f := Finding{ID: ID(text), State: Fixed, Cause: text, Reason: p.reason}
+		f.Subjects, f.Files = slices.Clone(p.subjects), slices.Clone(p.files)
+		if p.diverged { // one reproducer that was not followed leaves doubt, however many others pass
+			f.State = Stale
+		}
+		all = append(all, f)
 	}
 	slices.SortFunc(all, compareFindings)
 	return all
 }
 
+// sightings returns all sightings, the easiest to provoke first. The caller holds l.mu.
+func (l *Ledger) sightings() (all []*sighting) {
+	for _, s := range l.sites {
+		all = append(all, s)
+	}
+	slices.SortFunc(all, func(a, b *sighting) int {
+		x, y := siteOf(&a.Occurrence), siteOf(&b.Occurrence)
+		return cmp.Or(compareOccurrences(&a.Occurrence, &b.Occurrence),
+			cmp.Compare(x.cause, y.cause), cmp.Compare(x.pkg, y.pkg), cmp.Compare(x.test, y.test))
+	})
+	return all
+}
+
+// combine returns the finding that consists of sum, which may be nil, and of its failures in one more test, f. The test
+// in which the finding is least excused decides its state and its description.
+func combine(sum *Finding, f Finding) *Finding {
+	if sum == nil {
+		return &f
+	}
+	worse, other := sum, &f
+	if f.Fails != sum.Fails && f.Fails || f.Fails == sum.Fails && position(f.State) < position(sum.State) {
+		worse, other = other, worse
+	}
+	for _, name := range other.Subjects {
+		worse.Subjects = addSorted(worse.Subjects, name)
+	}
+	for _, name := range other.Files {
+		worse.Files = addSorted(worse.Files, name)
+	}
+	return worse
+}
+
+// position returns the place of a state in reports.
+func position(s State) int { return slices.Index(States, s) }
+
 func compareFindings(a, b Finding) int {
-	position := func(s State) int { return slices.Index(States, s) }
 	// New and still failing findings share a section, in which the rank matters more than the state.
 	section := func(s State) int { return max(position(s), position(StillFailing)) }
 	return cmp.Or(cmp.Compare(section(a.State), section(b.State)), cmp.Compare(a.Rank, b.Rank),
 		cmp.Compare(a.Delay, b.Delay), cmp.Compare(position(a.State), position(b.State)), cmp.Compare(a.Cause, b.Cause))
-}
-
-// Accept marks the findings that are new or still failing as known, and writes the reason into their reproducers.
-// Findings that are known already keep their reason. A finding whose acceptance could not be written to any file stays
-// as it was, because the next run would not know of it.
-func (l *Ledger) Accept(reason string) error {
-	if err := CheckReason(reason); err != nil {
-		return err
-	}
-	var errs []error
-	for _, f := range l.Findings() {
-		if f.State != New && f.State != StillFailing {
-			continue
-		}
-		if len(f.Files) == 0 {
-			errs = append(errs, fmt.Errorf("cannot accept a finding that is not saved: %s", f.Cause))
-		}
-		for _, path := range f.Files {
-			if err := Accept(path, f.Cause, reason); err != nil {
-				errs = append(errs, err)
-				continue
-			}
-			l.Register(Saved{Path: path, Record: Record{Cause: f.Cause, Accepted: reason}})
-		}
-	}
-	return errors.Join(errs...)
 }

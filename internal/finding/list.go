@@ -74,9 +74,9 @@ func (f *Finding) Remarks() (remarks []string) {
 	case Stale:
 		remarks = append(remarks, "its reproducer no longer fits the code, and a search around it found nothing; "+
 			"whether it is fixed is not known")
-	case New, StillFailing: // these need no explanation
+	case New, StillFailing, Preexisting: // these need no explanation, or have it in their notes
 	}
-	return remarks
+	return append(remarks, f.Notes...)
 }
 
 func (f *Finding) timingRemark() string {

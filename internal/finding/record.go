@@ -1,27 +1,58 @@
 package finding
 
 import (
+	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 )
 
-// A Record is the part of a reproducer that belongs to the life cycle. In the file it is up to two lines:
+// A Record is the part of a reproducer that belongs to the life cycle. In the file it has these lines:
 //
-//	cause: panic in cache.(*Cache).Close: close of closed channel
+//	cause: panic in cache.(*Cache).Close: close(c.done): close of closed channel
+//	identity: {"notation":"test","kind":"panic", ...}
+//	scope: TestClose/twice
 //	accepted: Close is never called twice in production
 //
-// They are not comments, because no comment may change the result of a run.
+// The first is the cause for people, and the second the same for Gyre. They are not comments, because no comment may
+// change the result of a run.
 type Record struct {
-	Cause    string // empty in a file that was written by hand or by an earlier release
-	Accepted string // the reason for accepting the finding; empty if it is not accepted
+	Cause    Cause   // zero in a file that was written by hand or by an early release
+	Scope    []Scope // the Go tests to which an acceptance applies
+	Accepted string  // the reason for accepting the finding; empty if it is not accepted
+}
+
+// A Scope says where a failure of a Go test occurs. It is zero for the other subjects, whose files belong to one
+// scenario or test anyway.
+type Scope struct {
+	Test      string // with the subtest, as in TestClose/twice
+	ByDefault bool   // it occurs under the default schedule
+}
+
+// covers reports whether an acceptance with the scope s applies to a failure with the scope other.
+func (s Scope) covers(other Scope) bool {
+	return s.Test == other.Test && (s.ByDefault || !other.ByDefault)
+}
+
+// String returns the scope as files and reports state it.
+func (s Scope) String() string {
+	if s.ByDefault {
+		return s.Test + byDefaultSuffix
+	}
+	return s.Test
 }
 
 const (
 	causeKey    = "cause:"
+	identityKey = "identity:"
+	scopeKey    = "scope:"
 	acceptedKey = "accepted:"
+
+	byDefaultSuffix = " even under the default schedule"
 )
 
 // MaxReason is the length of the longest reason for accepting a finding, in bytes.
@@ -38,32 +69,76 @@ func CheckReason(reason string) error {
 	return nil
 }
 
-// Split separates the text of a saved failure into its record, the lines "cause:" and "accepted:", and its body, the
-// scenario or schedule. In the body the lines of the record are empty, so that line numbers in errors stay right, and
-// CRLF has become LF.
-func Split(text string) (r Record, body string) {
+// conflictMarker matches the lines that a merge leaves around a conflict.
+var conflictMarker = regexp.MustCompile(`^(<{7}|\|{7}|>{7})( |$)|^={7}$`)
+
+// Split separates the text of a saved failure into its record and its body, the scenario or schedule. In the body the
+// lines of the record are empty, so that line numbers in errors stay right, and CRLF has become LF.
+//
+// An error means that the record is damaged, or that the text has an unresolved merge conflict. The record is then
+// zero. The error begins with a line number, so that the caller can prefix the name of the file.
+func Split(text string) (r Record, body string, err error) {
 	lines := splitLines(text)
+	values, numbers := map[string]string{}, map[string]int{} // of the lines that may occur once, by key
 	for i, line := range lines {
 		line = strings.TrimSpace(line)
-		if value, ok := strings.CutPrefix(line, causeKey); ok {
-			r.Cause, lines[i] = oneLine(value), ""
-		}
-		if value, ok := strings.CutPrefix(line, acceptedKey); ok {
-			r.Accepted, lines[i] = oneLine(value), ""
+		key, value := cutRecordLine(line)
+		switch {
+		case conflictMarker.MatchString(line):
+			err = cmp.Or(err, fmt.Errorf("%d: the file has an unresolved merge conflict", i+1))
+		case key == scopeKey:
+			test, byDefault := strings.CutSuffix(oneLine(value), byDefaultSuffix)
+			r.Scope, lines[i] = append(r.Scope, Scope{test, byDefault}), ""
+		case key != "" && numbers[key] > 0 && values[key] != value:
+			err = cmp.Or(err, fmt.Errorf("%d: this line %q contradicts line %d: keep one of them", i+1, key, numbers[key]))
+		case key != "":
+			values[key], numbers[key], lines[i] = value, i+1, ""
 		}
 	}
-	return r, strings.Join(lines, "\n")
+	r.Accepted = oneLine(values[acceptedKey])
+	if err == nil {
+		r.Cause, err = parseCause(oneLine(values[causeKey]), values[identityKey], numbers[identityKey])
+	}
+	if err != nil {
+		r = Record{}
+	}
+	return r, strings.Join(lines, "\n"), err
+}
+
+// parseCause returns the cause that the lines "cause:" and "identity:" of a file state. Without the former there is
+// none. line is the number of the latter.
+func parseCause(text, identity string, line int) (c Cause, err error) {
+	switch {
+	case text == "":
+		return c, nil
+	case identity == "":
+		return parseLegacy(text), nil
+	case json.Unmarshal([]byte(identity), &c) != nil || c.String() != text:
+		return c, fmt.Errorf("%d: the identity does not fit the cause: restore the file, or remove its lines %q, %q and %q",
+			line, causeKey, identityKey, acceptedKey)
+	}
+	return c, nil
+}
+
+// cutRecordLine returns the key and the value of a line of a record. The key is empty for any other line.
+func cutRecordLine(line string) (key, value string) {
+	for _, key := range []string{causeKey, identityKey, scopeKey, acceptedKey} {
+		if value, ok := strings.CutPrefix(strings.TrimSpace(line), key); ok {
+			return key, strings.TrimSpace(value)
+		}
+	}
+	return "", ""
 }
 
 // Insert returns text with r as its record. The new record takes the place of the old one, or else follows the leading
 // comments. All other lines stay as they are, and so does the kind of line ending.
 func (r Record) Insert(text string) string {
 	lines := splitLines(text)
-	at := slices.IndexFunc(lines, isRecordLine)
+	at := slices.IndexFunc(lines, IsRecordLine)
 	if at < 0 {
 		at = countLeadingComments(lines)
 	}
-	lines = slices.Insert(slices.DeleteFunc(lines, isRecordLine), at, r.lines()...)
+	lines = slices.Insert(slices.DeleteFunc(lines, IsRecordLine), at, r.lines()...)
 	if strings.Contains(text, "\r\n") {
 		return strings.Join(lines, "\r\n")
 	}
@@ -71,8 +146,19 @@ func (r Record) Insert(text string) string {
 }
 
 func (r Record) lines() (lines []string) {
-	if cause := oneLine(r.Cause); cause != "" {
-		lines = append(lines, causeKey+" "+cause)
+	if !r.Cause.IsZero() {
+		lines = append(lines, causeKey+" "+r.Cause.String())
+	}
+	// A cause that is only a name, as those of the model are, needs no second line.
+	if !r.Cause.IsLegacy() && r.Cause.String() != oneLine(r.Cause.Kind) {
+		var identity strings.Builder
+		encoder := json.NewEncoder(&identity)
+		encoder.SetEscapeHTML(false)
+		_ = encoder.Encode(r.Cause) // it has only strings
+		lines = append(lines, identityKey+" "+strings.TrimSpace(identity.String()))
+	}
+	for _, s := range r.Scope {
+		lines = append(lines, scopeKey+" "+oneLine(s.String()))
 	}
 	if reason := oneLine(r.Accepted); reason != "" {
 		lines = append(lines, acceptedKey+" "+reason)
@@ -106,9 +192,10 @@ func splitLines(text string) []string {
 
 func isComment(line string) bool { return strings.HasPrefix(strings.TrimSpace(line), "#") }
 
-func isRecordLine(line string) bool {
-	line = strings.TrimSpace(line)
-	return strings.HasPrefix(line, causeKey) || strings.HasPrefix(line, acceptedKey)
+// IsRecordLine reports whether a line of a reproducer belongs to its record.
+func IsRecordLine(line string) bool {
+	key, _ := cutRecordLine(line)
+	return key != ""
 }
 
 // countLeadingComments never counts the last element, which is what follows the final newline.

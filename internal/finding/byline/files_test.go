@@ -1,4 +1,4 @@
-package finding
+package byline
 
 import (
 	"os"

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/gosim/overlay"
 )
 

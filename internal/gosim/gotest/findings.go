@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"gyre/harness"
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 )
 
 // This file turns failed runs into findings. A test goes on after a failure, so most failed runs show a symptom that

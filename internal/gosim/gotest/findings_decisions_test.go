@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/gosim/overlay"
 )
 

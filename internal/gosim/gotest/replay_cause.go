@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 )
 
 // A cause names a function and quotes a line, so renaming the one or editing the other changes it. This file recognizes

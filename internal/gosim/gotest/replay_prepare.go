@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/gosim/overlay"
 )
 

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/longtest"
 )

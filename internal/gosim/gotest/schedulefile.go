@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 )
 
 // A scheduleFile is the reproducer of a finding that an earlier search has saved.

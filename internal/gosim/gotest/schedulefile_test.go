@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 )
 
 func TestScheduleAppliesUnlessTheSearchExcludesWhatItNeeds(t *testing.T) {

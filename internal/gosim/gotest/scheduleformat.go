@@ -11,7 +11,7 @@ import (
 	"time"
 	"unicode"
 
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/gosim/overlay"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"gyre/harness"
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/parallel"
 	"gyre/internal/shard"
 	"gyre/sim"

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"gyre/harness"
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/safefile"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"gyre/harness"
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/parallel"
 	"gyre/internal/safefile"
 	"gyre/sim"

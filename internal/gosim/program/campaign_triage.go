@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/safefile"
 )
 

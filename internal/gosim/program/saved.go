@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 )
 
 // A saved finding is a scenario like any other, with a generated comment that describes the violation, the cause line

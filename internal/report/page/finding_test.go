@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"gyre/harness/evidence"
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/report/ci"
 )
 

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/sim"
 )
 

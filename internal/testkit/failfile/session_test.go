@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/sim"
 )
 

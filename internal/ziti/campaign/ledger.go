@@ -8,7 +8,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/corpus"
 	"gyre/sim"

@@ -9,7 +9,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/harness"
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/parallel"
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/corpus"

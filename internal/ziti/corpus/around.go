@@ -1,7 +1,7 @@
 package corpus
 
 import (
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/ziti/attribution"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"

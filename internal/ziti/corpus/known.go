@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/ziti/attribution"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"

@@ -6,7 +6,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/report/ci"
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/corpus"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"gyre/internal/cli"
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/campaign"
 	"gyre/internal/ziti/corpus"

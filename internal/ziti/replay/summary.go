@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 )
 
 // Summary collects the results of many replays.

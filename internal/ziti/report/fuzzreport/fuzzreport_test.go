@@ -10,7 +10,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/finding"
+	finding "gyre/internal/finding/byline"
 	"gyre/internal/report/ci"
 	"gyre/internal/ziti/campaign"
 	"gyre/internal/ziti/corpus"

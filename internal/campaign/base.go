@@ -1,0 +1,118 @@
+package campaign
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"time"
+)
+
+// A Base is a subject as it is at the base of a change. Its methods are called on the workers, several at a time.
+type Base[C any] interface {
+	// Open prepares the comparison of a failure that has been shrunk. An error says why the base cannot be checked, as a
+	// clause such as "it has no test TestA".
+	Open(ctx context.Context, f *Failure[C]) (Comparison, error)
+}
+
+// A Comparison runs the cases of one failure on the base and on the change. A run counts as failing only if it has the
+// cause of that failure.
+type Comparison interface {
+	// Reproduce replays the failure on the base and, if that passes, searches around it. It reports whether a run failed.
+	Reproduce(ctx context.Context) (bool, error)
+	// Sample runs the case that the search generates for its n-th seed, counting from 0, on the change and on the base.
+	Sample(ctx context.Context, n int) (changeFails, baseFails bool, err error)
+	// Close releases what the comparison holds.
+	Close()
+}
+
+// The parameters of the test of whether a rate has risen. See docs/findings.md.
+const (
+	significance = 0.01 // for all looks together
+	minRatio     = 1.5  // a smaller rise is not clear, however significant
+	enoughHits   = 30   // with so many failures on the base, more seeds would not change the answer
+	minSeeds     = 25   // the first look, which is always owed
+	samplingTime = 30 * time.Second
+)
+
+// looks are the numbers of seeds after which the rates are compared.
+var looks = []int{minSeeds, 100, 400, 1600}
+
+// compareWithBase reports whether f is pre-existing: the base fails in the same way, and the change does not fail
+// clearly more often. evidence says why, or why not.
+func compareWithBase[C any](ctx context.Context, base Base[C], f *Failure[C]) (evidence string, preexisting bool) {
+	cannot := func(err error) (string, bool) { return "it was not compared with the base: " + err.Error(), false }
+	comparison, err := base.Open(ctx, f)
+	if err != nil {
+		return cannot(err)
+	}
+	defer comparison.Close()
+	reproduced, err := comparison.Reproduce(ctx)
+	if err != nil {
+		return cannot(err)
+	}
+	r, err := sampleRates(ctx, comparison, reproduced)
+	if err != nil {
+		return cannot(err)
+	}
+	counts := fmt.Sprintf("%d of %d seeds fail on the base, and %d here", r.base, r.seeds, r.change)
+	switch {
+	case !reproduced && r.base == 0:
+		return "the base does not fail in this way: " + counts, false
+	case r.haveRisen():
+		return "the base has it too, but clearly less often: " + counts, false
+	}
+	return "the base has it too: " + counts, true
+}
+
+// rates counts the seeds that fail with one cause.
+type rates struct{ seeds, change, base int }
+
+// sampleRates runs the same seeds on the change and on the base until the answer is clear, or time is up.
+func sampleRates(ctx context.Context, c Comparison, reproduced bool) (r rates, err error) {
+	began := time.Now()
+	for _, look := range looks {
+		for ; r.seeds < look; r.seeds++ {
+			if r.seeds >= minSeeds && time.Since(began) > samplingTime {
+				return r, nil
+			}
+			change, base, err := c.Sample(ctx, r.seeds)
+			if err == nil {
+				err = ctx.Err()
+			}
+			if err != nil {
+				return r, err
+			}
+			r.change, r.base = r.change+count(change), r.base+count(base)
+		}
+		// If the change has not failed once in the last but one look, the last could hardly show a rise.
+		tooRare := r.change == 0 && look == looks[len(looks)-2] && reproduced
+		if r.haveRisen() || r.base >= enoughHits || tooRare {
+			break
+		}
+	}
+	return r, nil
+}
+
+// haveRisen reports whether the change fails clearly more often than the base, by a one-sided Fisher's exact test. The
+// level of significance is divided among the looks.
+func (r rates) haveRisen() bool {
+	return float64(r.change) > minRatio*float64(r.base) && r.pValue() < significance/float64(len(looks))
+}
+
+// pValue returns the probability that the change would get at least as many of the failures as it has, if both had the
+// same rate. That is the upper tail of a hypergeometric distribution.
+func (r rates) pValue() (p float64) {
+	failures := r.change + r.base
+	for k := r.change; k <= min(failures, r.seeds); k++ {
+		p += math.Exp(logChoose(r.seeds, k) + logChoose(r.seeds, failures-k) - logChoose(2*r.seeds, failures))
+	}
+	return p
+}
+
+func logChoose(n, k int) float64 {
+	logFactorial := func(n int) float64 {
+		value, _ := math.Lgamma(float64(n + 1))
+		return value
+	}
+	return logFactorial(n) - logFactorial(k) - logFactorial(n-k)
+}

@@ -1,0 +1,212 @@
+// Package campaign is the one driver of all subjects: Go tests, programs, operators, simtest, gyretest and the model of
+// OpenZiti. It loads the saved files, replays them, searches, has failures shrunk and explained, saves them, and
+// derives the verdict.
+//
+//	Subject.Rounds -> failures -> triage -> shrink -> base -> explain -> file -> finding.Ledger -> Report.Outcome
+//	Subject.Replay ------^                                                 |
+//	       ^---------------------------------------------------------------+
+//
+// A campaign is green only if it has done all that it owed and every failure that it saw is excused. Whatever it owed
+// and has not done is a [Problem].
+package campaign
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"gyre/harness"
+	"gyre/internal/finding"
+	"gyre/internal/parallel"
+)
+
+// A Campaign tests one subject once.
+type Campaign[C any] struct {
+	Subject Subject[C]
+	Files   []finding.Source // the saved files, in the order in which they are replayed
+	Workers int              // with at most one, everything runs on the goroutine that calls Run
+
+	// For limits the search, or is 0. It begins when the first runs and the replays are done, since these are owed.
+	For time.Duration
+	// Grace is how long shrinking may go on after For. If it is 0, there is no limit.
+	Grace time.Duration
+	// StopsAt, if set, reports whether a finding that fails the run ends the search.
+	StopsAt func(f finding.Finding) bool
+	// Aftermath, unless it is 0, is how long the search goes on after the first finding that fails the run.
+	Aftermath time.Duration
+	// MaxNew, unless it is 0, is the number of new findings at which the search is given up. A message that quotes its
+	// data in words can give each seed a cause of its own, and each costs a shrinking and a file.
+	MaxNew int
+
+	Timing finding.TimingPolicy
+	Accept string  // unless it is empty, the reason with which findings are accepted, and problems waived, at the end
+	Base   Base[C] // nil unless new findings are compared with the base of a change
+	// AcceptCommand returns the command that accepts a failure for a reason. It may be nil.
+	AcceptCommand func(o *finding.Occurrence, reason string) string
+
+	ReplayOnly   bool // there is no search, nothing is shrunk, and no file is written but for Accept
+	ExplainKnown bool // known findings are explained and passed to Found too
+	// Drafts saves a new finding before it is shrunk, in case the process is killed. Shrinking must then not change a
+	// cause that is not Unshrunk.
+	Drafts bool
+	// Refresh gives a saved file a new case if its own no longer fits the code. Otherwise a new file is added.
+	Refresh bool
+	// DeferTiming holds timing assumptions back until the search ends. One whose symptom has occurred without a delay by
+	// then is no finding of its own.
+	DeferTiming bool
+
+	// These may be nil, and their calls never overlap.
+	Found    func(f *Failure[C])                // receives one failure of each finding, once it is explained and saved
+	Shrunk   func(f *Failure[C])                // receives each failure that has been shrunk, shown or not
+	Saved    func(f *Failure[C]) error          // is called when a new file has been written or renamed
+	Replayed func(what string, done, total int) // reports the progress of the replays
+
+	ledger finding.Ledger
+	report Report[C]
+	err    error
+	saved  []*savedCase[C]
+	triager[C]
+
+	ctx       context.Context // that of Run
+	searchCtx context.Context // it also ends with the search
+	endSearch context.CancelCauseFunc
+	shrinkCtx context.Context
+	endShrink context.CancelFunc
+	deadline  time.Time
+	timers    []*time.Timer
+	hunt      *harness.Hunt[Result[C]] // that of the round in progress
+}
+
+var (
+	errStopped   = errors.New("the campaign has stopped the search")
+	errOutOfTime = errors.New("the time for the search is up")
+)
+
+// Run runs the campaign. Canceling ctx ends it early. The report has what was learned until the end, even if there is
+// an error.
+func (c *Campaign[C]) Run(ctx context.Context) (*Report[C], error) {
+	c.ctx = ctx
+	c.searchCtx, c.endSearch = context.WithCancelCause(ctx)
+	c.shrinkCtx, c.endShrink = context.WithCancel(ctx)
+	defer c.release()
+	c.ledger.Timing, c.ledger.AcceptCommand = c.Timing, c.AcceptCommand
+	c.report.Examples, c.report.Gone = map[string]*Failure[C]{}, map[string]Gone[C]{}
+	c.triager = newTriager[C]()
+
+	c.load()
+	replayed := false
+	if !c.ReplayOnly {
+		for round := range c.Subject.Rounds(c.searchCtx) {
+			if !round.First && !replayed {
+				c.replayAndStartClock()
+				replayed = true
+			}
+			c.runRound(round, c.record)
+			if c.searchCtx.Err() != nil {
+				break
+			}
+		}
+	}
+	if !replayed {
+		c.replayAndStartClock()
+	}
+	c.finish()
+	return &c.report, c.err
+}
+
+func (c *Campaign[C]) release() {
+	c.endSearch(errStopped)
+	c.endShrink()
+	for _, t := range c.timers {
+		t.Stop()
+	}
+}
+
+// replayAndStartClock does the last of what is owed, and then starts the time of the search.
+func (c *Campaign[C]) replayAndStartClock() {
+	c.replayAll()
+	if c.For == 0 {
+		return
+	}
+	c.deadline = time.Now().Add(c.For)
+	c.endSearchAfter(c.For)
+	if c.Grace > 0 {
+		c.timers = append(c.timers, time.AfterFunc(c.For+c.Grace, c.endShrink))
+	}
+}
+
+func (c *Campaign[C]) endSearchAfter(d time.Duration) {
+	c.timers = append(c.timers, time.AfterFunc(d, func() { c.endSearch(errOutOfTime) }))
+}
+
+// Deadline returns the time at which the search ends. It is zero if there is no limit, and while the campaign does
+// what it owes. The subject may call it from any of its methods.
+func (c *Campaign[C]) Deadline() time.Time { return c.deadline }
+
+// Judge returns the finding that a failure would be. The subject may call it from any of its methods, to spend less on
+// a failure that is known.
+func (c *Campaign[C]) Judge(o finding.Occurrence) finding.Finding { return c.ledger.Judge(o) }
+
+// stop ends the search, and drops the results that have not been recorded. err may be nil.
+func (c *Campaign[C]) stop(err error) {
+	c.err, c.stopped = errors.Join(c.err, err), true
+	c.endSearch(errStopped)
+}
+
+// runRound does the runs of a round on the workers, and passes their results to take in order. It returns when the
+// failures among them have been investigated.
+func (c *Campaign[C]) runRound(round Round[C], take func(n uint64, r *Result[C])) {
+	if round.From >= round.Count || c.searchCtx.Err() != nil {
+		return
+	}
+	c.hunt = &harness.Hunt[Result[C]]{Count: round.Count, Taken: round.From, Play: round.Run}
+	c.hunt.Take = func(n uint64, r Result[C]) (more bool) {
+		if c.stopped {
+			return false
+		}
+		if r.Err == nil && r.Merge != nil {
+			r.Err = r.Merge(&r)
+		}
+		if r.Err != nil {
+			c.stop(r.Err)
+			return false
+		}
+		c.report.Problems = append(c.report.Problems, r.Problems...)
+		take(n, &r)
+		if r.Halt {
+			c.endSearch(errStopped)
+		}
+		if r.Last {
+			c.hunt.Stop()
+		}
+		return !c.stopped
+	}
+	if c.Workers > 1 {
+		parallel.Run(c.searchCtx, c.hunt, c.Workers)
+		return
+	}
+	for {
+		if c.searchCtx.Err() != nil {
+			c.hunt.Stop()
+		}
+		job, _ := c.hunt.Next()
+		if job == nil {
+			return
+		}
+		job()()
+	}
+}
+
+// finish completes the report, and accepts what the user has asked to.
+func (c *Campaign[C]) finish() {
+	c.releaseHeld()
+	c.closeReplays()
+	c.report.Problems = append(c.report.Problems, c.Subject.Unfinished()...)
+	c.report.Interrupted = c.ctx.Err() != nil
+	c.report.AcceptErr = c.applyWaivers()
+	if c.Accept != "" {
+		c.report.AcceptErr = errors.Join(c.report.AcceptErr, c.ledger.Accept(c.Accept))
+	}
+	c.report.Findings = c.ledger.Findings()
+	c.listFailures()
+}

@@ -1,0 +1,94 @@
+package campaign
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"gyre/internal/cli"
+)
+
+// A Problem is something that a campaign owed and has not done. Unless it is waived, the campaign is not green.
+type Problem struct {
+	Outcome cli.Outcome `json:"outcome"`          // usually cli.Inconclusive, or cli.BadUsage if the input is at fault
+	Name    string      `json:"name,omitempty"`   // the test, file or seed; it may be empty
+	Reason  string      `json:"reason"`           // a clause that holds for all problems of its kind, in the plural
+	Remedy  string      `json:"remedy"`           // a sentence that says what to do
+	Detail  string      `json:"detail,omitempty"` // what is particular about this one
+	Waived  string      `json:"waived,omitempty"` // the reason of the waiver that excuses it; the campaign sets it
+
+	// Outranks makes a problem of bad input take precedence over findings, as a package that does not build does.
+	Outranks bool   `json:"-"`
+	Waiver   Waiver `json:"-"` // zero if the problem cannot be waived
+}
+
+// BadFile returns the problem of a saved file that cannot be read or run. err names the file.
+func BadFile(path string, err error) Problem {
+	return Problem{
+		Outcome: cli.BadUsage, Name: path, Detail: err.Error(),
+		Reason: "they cannot be read", Remedy: "Restore these saved files, or remove them.",
+	}
+}
+
+// String describes the problem in one line, for reports that list problems one by one.
+func (p *Problem) String() string {
+	text := cmp.Or(p.Detail, p.Reason)
+	if !strings.Contains(text, p.Name) {
+		text = p.Name + ": " + text
+	}
+	if p.Waived != "" {
+		return cli.Printable(text + " (waived: " + p.Waived + ")")
+	}
+	return cli.Printable(text + ". " + p.Remedy)
+}
+
+// maxListed is the number of names that Summary lists for one reason.
+const maxListed = 20
+
+// Summary formats problems for a terminal of the given width. They are grouped by reason, and each group begins with
+// its remedy. Those that are waived are only named. It returns "" if there are none.
+func Summary(problems []Problem, width int) string {
+	var b strings.Builder
+	var groups [][]Problem
+	var waived []string
+	for _, p := range problems {
+		i := slices.IndexFunc(groups, func(g []Problem) bool { return g[0].Reason == p.Reason && g[0].Remedy == p.Remedy })
+		switch {
+		case p.Waived != "":
+			waived = append(waived, p.Name)
+		case i < 0:
+			groups = append(groups, []Problem{p})
+		default:
+			groups[i] = append(groups[i], p)
+		}
+	}
+	for _, group := range groups {
+		writeGroup(&b, group, width)
+	}
+	if len(waived) > 0 {
+		b.WriteString(cli.Hang(cli.Printable("Not checked, but waived: "+cli.Few(waived)+"."), width, 0))
+	}
+	return b.String()
+}
+
+// writeGroup writes problems that have the same reason and remedy.
+func writeGroup(b *strings.Builder, group []Problem, width int) {
+	const indent = 4
+	first := group[0]
+	if len(group) == 1 && first.Name == "" && first.Detail == "" {
+		b.WriteString(cli.Hang(fmt.Sprintf("%s There is no verdict, because %s.", first.Remedy, first.Reason), width, 0))
+		return
+	}
+	b.WriteString(cli.Hang(fmt.Sprintf("%s These have no verdict, because %s:", first.Remedy, first.Reason), width, 0))
+	for _, p := range group[:min(len(group), maxListed)] {
+		text := p.Detail
+		if !strings.Contains(text, p.Name) {
+			text = strings.TrimSuffix(p.Name+": "+text, ": ")
+		}
+		b.WriteString("  " + cli.Hang(cli.Printable(strings.Join(strings.Fields(text), " ")), width, indent))
+	}
+	if more := len(group) - maxListed; more > 0 {
+		fmt.Fprintf(b, "  and %d more\n", more)
+	}
+}

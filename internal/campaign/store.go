@@ -1,0 +1,205 @@
+package campaign
+
+import (
+	"os"
+	"path/filepath"
+
+	"gyre/internal/finding"
+	"gyre/internal/safefile"
+)
+
+// This file writes reproducers. It never writes an acceptance, and never changes the cause of a file that has one: only
+// finding.Ledger.Accept does.
+
+// recordOf returns the record of a new file for f.
+func recordOf[C any](f *Failure[C]) finding.Record {
+	r := finding.Record{Cause: f.Cause}
+	if f.Scope != (finding.Scope{}) {
+		r.Scope = []finding.Scope{f.Scope}
+	}
+	return r
+}
+
+// saveDraft saves a failure before it is shrunk, if it is new whatever shrinking shows. One whose cause is settled
+// counts as recorded from then on.
+func (c *Campaign[C]) saveDraft(q *inquiry[C]) {
+	if !c.Drafts || c.ReplayOnly || c.Base != nil || q.file != nil {
+		return
+	}
+	if q.Cause.Unshrunk && c.knowsSymptom(q.Failure) || c.ledger.Judge(q.Occurrence).State != finding.New {
+		return
+	}
+	c.create(q.Failure)
+	if q.SaveErr != nil {
+		return // The error will recur after shrinking.
+	}
+	q.draft, q.draftName = q.File, c.Subject.Path(q.Failure)
+	c.noteSaved(q.Failure)
+	if !q.Cause.Unshrunk {
+		c.observe(q)
+		q.close()
+	}
+}
+
+// checkpoint saves the progress of shrinking. It ignores errors, which recur when the result is saved.
+func (c *Campaign[C]) checkpoint(q *inquiry[C]) {
+	if q.draft != "" {
+		_ = c.rewrite(q.Failure, q.draft, recordOf(q.Failure))
+	}
+}
+
+// keepsFile reports whether q is the failure of the file whose replay it is, so that it is not new.
+func (c *Campaign[C]) keepsFile(q *inquiry[C]) bool {
+	s := q.file
+	switch {
+	case s == nil:
+		return false
+	case s.Cause.IsZero() || s.Cause.Unshrunk || s.Cause.Covers(q.Cause):
+		return true
+	}
+	// The cause has changed. An acceptance does not follow, because this may as well be another bug.
+	return q.Renamed && !s.ReadOnly && !c.ReplayOnly && (s.Accepted == "" || c.Accept != "")
+}
+
+// store gives an investigated failure the file that it needs, if any.
+func (c *Campaign[C]) store(q *inquiry[C]) {
+	if c.keepsFile(q) {
+		c.confirmFile(q)
+		return
+	}
+	if s := q.file; s != nil {
+		// This failure may have cut the run short, so that of the file may still exist.
+		s.shown, s.doubt = false, "it now fails in another way"
+		if q.Renamed {
+			q.Note = "it may be the accepted finding in " + s.Path + " after an edit, or another bug"
+			if c.AcceptCommand != nil {
+				q.Note += "; if it is the same, run: " + c.AcceptCommand(&q.Occurrence, s.Accepted)
+			}
+		}
+	}
+	state := c.ledger.Judge(q.Occurrence).State
+	isExcused := state == finding.Known || state == finding.Preexisting
+	switch outdated := c.outdatedFileOf(q.Failure); {
+	case c.ReplayOnly:
+	case q.draft != "":
+		c.replaceDraft(q)
+	case outdated != nil:
+		c.refresh(q.Failure, outdated, outdated.Record)
+	case c.hasFile(q.Failure):
+	case !isExcused || c.Accept != "" && c.ledger.NeedsAcceptance(q.Occurrence):
+		c.create(q.Failure)
+		c.noteSaved(q.Failure)
+	}
+}
+
+// confirmFile records that a saved file has reproduced its failure, and updates the file if it lacks something.
+func (c *Campaign[C]) confirmFile(q *inquiry[C]) {
+	s := q.file
+	q.File, q.Saving = s.Path, Replayed
+	record, getsCause := s.Record, !s.Cause.Covers(q.Cause) || s.Cause.Unshrunk
+	if getsCause {
+		c.ledger.Forget(s.Saved)
+		if q.Renamed {
+			s.Accepted = ""
+		}
+		s.Cause, s.Scope = q.Cause, recordOf(q.Failure).Scope
+		c.ledger.Register(s.Saved)
+		if s.Accepted == "" {
+			record = s.Record
+		}
+	}
+	isSmaller := q.shrunk && getsCause && s.Accepted == ""
+	if !s.ReadOnly && !c.ReplayOnly && (isSmaller || c.Refresh && q.Outdated) {
+		c.refresh(q.Failure, s, record)
+	}
+}
+
+// outdatedFileOf returns a file of the test of f that is about f but has not reproduced it, if such files are to be
+// refreshed.
+func (c *Campaign[C]) outdatedFileOf(f *Failure[C]) *savedCase[C] {
+	if !c.Refresh || c.ReplayOnly {
+		return nil
+	}
+	dir := filepath.Dir(c.Subject.Path(f))
+	for _, s := range c.saved {
+		isAbout := s.Package == f.Package && s.Cause.Covers(f.Cause) && filepath.Dir(s.Path) == dir
+		// The case of a failure that the file's acceptance does not cover needs a file of its own.
+		if isAbout && !s.shown && !s.notRun && !s.ReadOnly && (s.Accepted != "") == (c.Judge(f.Occurrence).Reason != "") {
+			return s
+		}
+	}
+	return nil
+}
+
+// hasFile reports whether another failure with the cause and the state of f has a file that reproduces it. Shrinking
+// can lead two failures to one cause.
+func (c *Campaign[C]) hasFile(f *Failure[C]) bool {
+	for _, other := range c.recorded {
+		if other != f && other.File != "" && other.Cause.Covers(f.Cause) && c.topicOf(other) == c.topicOf(f) {
+			return true
+		}
+	}
+	return false
+}
+
+// refresh replaces the case in a saved file with that of f.
+func (c *Campaign[C]) refresh(f *Failure[C], s *savedCase[C], record finding.Record) {
+	f.File, s.shown = s.Path, true
+	f.SaveErr = c.rewrite(f, s.Path, record)
+	if f.SaveErr == nil {
+		f.Saving = Refreshed
+	}
+}
+
+// rewrite writes f to a file that exists. It reads that file first, since people may have added notes.
+func (c *Campaign[C]) rewrite(f *Failure[C], path string, record finding.Record) error {
+	old, _ := finding.Read(path) // without it there are no notes to keep
+	text, err := c.Subject.Encode(f, File{Path: path, Record: record, Old: old.Text})
+	if err != nil {
+		return err
+	}
+	return safefile.Replace(path, text)
+}
+
+// create writes f to a new file. If that fails, f gets the text, so that the finding is not lost.
+func (c *Campaign[C]) create(f *Failure[C]) {
+	path := c.Subject.Path(f)
+	text, err := c.Subject.Encode(f, File{Path: path, Record: recordOf(f)})
+	f.File, f.Saving, f.UnsavedFile, f.UnsavedText = "", NotSaved, "", ""
+	if err == nil {
+		f.File, err = finding.Save(path, text)
+	}
+	f.SaveErr = err
+	if err != nil {
+		f.UnsavedFile, f.UnsavedText = path, text
+		return
+	}
+	f.Saving = NewlySaved
+}
+
+// replaceDraft saves a shrunk failure in the place of its draft. If files are named after their cause, which shrinking
+// has completed, the file gets another name.
+func (c *Campaign[C]) replaceDraft(q *inquiry[C]) {
+	if c.isRecorded[topic{cause: q.Cause.String(), pkg: q.Package, test: q.Scope.Test}] ||
+		c.Subject.Path(q.Failure) == q.draftName {
+		q.SaveErr = c.rewrite(q.Failure, q.draft, recordOf(q.Failure))
+		c.noteSaved(q.Failure)
+		return
+	}
+	c.create(q.Failure)
+	if q.SaveErr == nil {
+		_ = os.Remove(q.draft) // another shard with the same finding may have removed it
+	}
+	c.noteSaved(q.Failure)
+}
+
+// noteSaved tells Campaign.Saved of the file of f, or notes that it could not be written.
+func (c *Campaign[C]) noteSaved(f *Failure[C]) {
+	err := f.SaveErr
+	if err == nil && c.Saved != nil {
+		err = c.Saved(f)
+	}
+	if err != nil {
+		c.report.SaveErrors = append(c.report.SaveErrors, err)
+	}
+}

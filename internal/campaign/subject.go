@@ -1,0 +1,123 @@
+package campaign
+
+import (
+	"context"
+	"iter"
+	"math"
+
+	"gyre/internal/finding"
+)
+
+// A Subject is what a campaign tests. C is its type of case: all that is needed to repeat one run, such as a scenario
+// or a schedule. A subject proposes cases and smaller cases, and runs them. It neither touches the saved files nor
+// decides what is excused.
+//
+// Replay, Shrink, Explain and the Run functions of rounds are called on the workers, several at a time. Calls of the
+// other methods never overlap with each other.
+type Subject[C any] interface {
+	// Decode returns the case in a saved file. An error means that the file is damaged, unless it is ErrNotSelected or
+	// ErrForeign. A case that is intact but no longer fits the code is no error: its replay has a Doubt. Decode may
+	// complete file.Source, for example if only the content says whether the finding is known.
+	Decode(file *finding.Saved) (C, error)
+	// Replay runs a saved case.
+	Replay(ctx context.Context, saved C) Result[C]
+	// Around proposes cases like a saved one whose replay has not shown its finding. A small change of the code can make
+	// the saved case just miss the bug, so they must pass too before it counts as fixed.
+	Around(ctx context.Context, saved C) Round[C]
+
+	// Rounds proposes the cases of the search. The campaign finishes each round before it asks for the next. ctx ends
+	// when the search must.
+	Rounds(ctx context.Context) iter.Seq[Round[C]]
+
+	// HasCause reports whether f, whose cause is Unshrunk, has a cause with the same symptom that has been seen before.
+	// It spares the campaign the shrinking of every failure of a frequent bug.
+	HasCause(ctx context.Context, f *Failure[C], cause finding.Cause) bool
+	// Shrink makes f.Case smaller, and updates f.Occurrence. If ctx ends first, the cause may stay Unshrunk. It may call
+	// checkpoint whenever f holds a smaller case that would be worth having if the process were killed.
+	Shrink(ctx context.Context, f *Failure[C], checkpoint func())
+	// Explain adds to f.Case what its report needs, such as a trace. It is called only for failures that are shown.
+	Explain(ctx context.Context, f *Failure[C])
+
+	// Path proposes the path of a new file for f. The campaign never overwrites another file there.
+	Path(f *Failure[C]) string
+	// Encode returns the text of the file for f.
+	Encode(f *Failure[C], file File) (string, error)
+
+	// Unfinished returns what the subject owed and has not done. It is called once, after the search.
+	Unfinished() []Problem
+}
+
+// A File says what a subject must write besides the case.
+type File struct {
+	Path   string
+	Record finding.Record // to be inserted into the text
+	Old    string         // the text that is replaced, whose notes must stay; empty for a new file
+}
+
+// A Round is a number of runs that do not depend on each other.
+type Round[C any] struct {
+	From, Count uint64 // it has the runs from From to Count-1; Count may be Unlimited
+	// Run does the n-th run, or a batch of them. Calls are concurrent, but at most two epochs of harness.Hunt ahead of the
+	// results that have been merged.
+	Run func(n uint64) Result[C]
+	// First marks the rounds with the runs that every campaign owes, such as the first run of each test. They come before
+	// all others and before the replays, and the time limit does not apply to them.
+	First bool
+}
+
+// Unlimited is the Count of a round that ends only with a result that is Last, or with the search.
+const Unlimited = math.MaxUint64
+
+// A Result is what one call of a subject has shown.
+type Result[C any] struct {
+	Failures []*Failure[C] // all that went wrong, not only the first
+	Problems []Problem
+	// Doubt is for replays and the runs around them. It says why the run is no evidence that the saved finding is gone.
+	Doubt string
+	// Evidence is for replays. If there is no Doubt, it may say how Gyre can tell that the finding is fixed.
+	Evidence string
+	// NotRun is for replays. It means that the saved case has not been run, and so has no state. Unless the user has
+	// excluded the case, a Problem must say so, here or in Unfinished.
+	NotRun bool
+
+	Last bool  // the round has no further runs, but those that have begun count
+	Halt bool  // no further run is possible, of any round; a Problem must say why
+	Err  error // the campaign cannot go on; the rest of the result is ignored
+
+	// Merge, if set, lets the subject learn from the result. Results are merged in the order of their runs, before their
+	// failures are looked at. It may change the result. An error ends the campaign.
+	Merge func(r *Result[C]) error
+	// Commit, if set, is called once the failures of this result and of all earlier ones are safely recorded. That is the
+	// moment to count the run in a journal. It is not called for a run that a resumed campaign must repeat.
+	Commit func() error
+}
+
+// A Failure is one way in which a case fails.
+type Failure[C any] struct {
+	// Occurrence describes it. If only shrinking can tell what the failure needs, its cause is Unshrunk. The campaign sets
+	// File, Base and OnBase.
+	finding.Occurrence
+	Case C
+
+	// These are for the failure of a replay.
+	Outdated bool // the file no longer fits the code exactly, and should get this case
+	Renamed  bool // it is probably the file's finding, although an edit of the code has changed its cause
+
+	// The campaign sets the rest.
+	Finding finding.Finding // as it stood when the failure was recorded
+	Saving  Saving
+	SaveErr error
+	// If a new file could not be written, these are its path and its text, for the user to save.
+	UnsavedFile, UnsavedText string
+}
+
+// Saving says how a failure is related to its file.
+type Saving int
+
+// The ways in which a failure can have a file.
+const (
+	NotSaved   Saving = iota
+	NewlySaved        // the campaign has written a new file
+	Replayed          // the failure is that of a saved file
+	Refreshed         // the campaign has replaced the case in a saved file
+)

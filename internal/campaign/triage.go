@@ -1,0 +1,396 @@
+package campaign
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"sync"
+
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+)
+
+// This file turns failures into findings. A search goes on after a failure, so most failures have a cause that has
+// been seen before, and are only counted. The others are investigated on a worker: shrunk, compared with the base and
+// explained. Everything else here runs between jobs, one call at a time.
+
+// A triager holds what a campaign has learned about failures so far.
+type triager[C any] struct {
+	savedCauses []finding.Saved
+	replaysDone bool
+	stopped     bool // the results that have not been recorded are dropped
+	failing     bool // some finding fails the run
+
+	runs         []*run                    // those that have not been committed, in order
+	waiting      []*inquiry[C]             // failures of first runs that wait for the replay of their file
+	parked       map[symptom][]*inquiry[C] // it has an entry for each symptom that is being investigated
+	held         []*inquiry[C]             // see Campaign.DeferTiming
+	investigated map[topic]bool
+	shown        map[string]bool // the IDs of the findings that have been passed to Found
+	news         map[string]bool // the IDs of the new findings
+	recorded     []*Failure[C]   // one for each cause in each test
+	isRecorded   map[topic]bool
+
+	seen *causes
+}
+
+func newTriager[C any]() triager[C] {
+	return triager[C]{
+		parked: map[symptom][]*inquiry[C]{}, investigated: map[topic]bool{}, isRecorded: map[topic]bool{},
+		shown: map[string]bool{}, news: map[string]bool{}, seen: &causes{bySymptom: map[symptom][]finding.Occurrence{}},
+	}
+}
+
+// A symptom is what the failures of one package have in common before they are shrunk.
+type symptom struct{ text, pkg string }
+
+func symptomOf(o *finding.Occurrence) symptom { return symptom{o.Cause.Symptom(), o.Package} }
+
+// A topic is a set of failures of which one is investigated for all.
+type topic struct {
+	cause, pkg, test string
+	known            bool
+}
+
+// causes lists the causes that have occurred, each with its first occurrence. Workers read it.
+type causes struct {
+	sync.Mutex
+	bySymptom map[symptom][]finding.Occurrence
+}
+
+func (c *causes) of(o *finding.Occurrence) []finding.Occurrence {
+	c.Lock()
+	defer c.Unlock()
+	return slices.Clone(c.bySymptom[symptomOf(o)])
+}
+
+// add adds the cause of o, unless it is there or is not known yet. Timing assumptions come last.
+func (c *causes) add(o *finding.Occurrence) {
+	c.Lock()
+	defer c.Unlock()
+	all := c.bySymptom[symptomOf(o)]
+	isSame := func(old finding.Occurrence) bool { return old.Cause.Covers(o.Cause) }
+	if !o.Cause.Unshrunk && !slices.ContainsFunc(all, isSame) {
+		all = append(all, *o)
+		slices.SortStableFunc(all, func(a, b finding.Occurrence) int { return cmp.Compare(a.Rank, b.Rank) })
+		c.bySymptom[symptomOf(o)] = all
+	}
+}
+
+// Candidates returns the causes about which Subject.HasCause may be asked for o. A worker may call it, to prepare the
+// answers in parallel.
+func (c *Campaign[C]) Candidates(o finding.Occurrence) (all []finding.Cause) {
+	for _, earlier := range c.seen.of(&o) {
+		all = append(all, earlier.Cause)
+	}
+	return all
+}
+
+// A run is a result whose failures are being recorded.
+type run struct {
+	open   int  // the number of its failures that have not been recorded
+	last   bool // one of them has ended the search
+	commit func() error
+}
+
+// An inquiry is a failure on its way to the ledger.
+type inquiry[C any] struct {
+	*Failure[C]
+	run  *run          // nil once the failure counts as recorded
+	file *savedCase[C] // the file whose replay it is, or nil
+
+	draft, draftName string // the file that holds it while it is shrunk, and the path that was proposed for that
+	investigated     bool
+	shrunk           bool
+}
+
+// record records the failures of a result of the search.
+func (c *Campaign[C]) record(_ uint64, r *Result[C]) {
+	run := c.beginRun(r)
+	for _, f := range r.Failures {
+		c.triage(&inquiry[C]{Failure: f, run: run})
+	}
+	c.commitRuns()
+}
+
+func (c *Campaign[C]) beginRun(r *Result[C]) *run {
+	run := &run{open: len(r.Failures), commit: r.Commit}
+	c.runs = append(c.runs, run)
+	return run
+}
+
+// commitRuns commits the runs whose failures have been recorded, in order, up to one that has ended the search.
+func (c *Campaign[C]) commitRuns() {
+	for len(c.runs) > 0 && c.runs[0].open == 0 && c.err == nil {
+		run := c.runs[0]
+		if run.commit != nil {
+			if err := run.commit(); err != nil {
+				c.stop(err)
+			}
+		}
+		c.runs = c.runs[1:]
+		if run.last {
+			run.open, run.commit = 1, nil
+			c.runs = append(c.runs[:0:0], run) // It stays, and keeps all later runs from being committed.
+		}
+	}
+}
+
+// close counts the failure as recorded in its run.
+func (q *inquiry[C]) close() {
+	if q.run != nil {
+		q.run.open--
+		q.run = nil
+	}
+}
+
+// triage records a failure at once if it adds little, and otherwise has it investigated.
+func (c *Campaign[C]) triage(q *inquiry[C]) {
+	if q.file == nil && !c.replaysDone && c.awaitsReplay(q.Failure) {
+		c.waiting = append(c.waiting, q)
+		return
+	}
+	key := symptomOf(&q.Occurrence)
+	_, busy := c.parked[key]
+	if q.file == nil && q.Cause.Unshrunk && !busy {
+		c.attribute(q.Failure)
+	}
+	// The failure that is being investigated must be recorded first, and a draft already is.
+	hasDraft := c.Drafts && c.isRecorded[topic{cause: q.Cause.String(), pkg: q.Package, test: q.Scope.Test}]
+	switch {
+	case busy && (!hasDraft || q.file != nil):
+		c.parked[key] = append(c.parked[key], q)
+	case !c.needsInvestigation(q):
+		c.settle(q)
+	default:
+		c.investigate(q)
+	}
+}
+
+// awaitsReplay reports whether a saved file may be about f. Its replay must come first, and show whether it still fits.
+func (c *Campaign[C]) awaitsReplay(f *Failure[C]) bool {
+	return slices.ContainsFunc(c.saved, func(s *savedCase[C]) bool {
+		return s.Package == f.Package && (s.Cause.IsZero() || s.Cause.IsKind(f.Cause.Kind))
+	})
+}
+
+// triageWaiting takes up the failures that have waited for the replays.
+func (c *Campaign[C]) triageWaiting() {
+	waiting := c.waiting
+	c.waiting = nil
+	nothing := Round[C]{Count: 1, Run: func(uint64) Result[C] { return Result[C]{} }}
+	c.runRound(nothing, func(uint64, *Result[C]) { // Investigations need the workers of a round.
+		for _, q := range waiting {
+			c.triage(q)
+		}
+		waiting = nil
+		c.commitRuns()
+	})
+	for _, q := range waiting { // The search has ended, but what was seen counts.
+		if !q.Cause.Unshrunk {
+			c.settle(q)
+		}
+	}
+}
+
+// attribute gives f, whose cause is Unshrunk, a cause that has been seen before, if the subject confirms one.
+func (c *Campaign[C]) attribute(f *Failure[C]) {
+	for _, earlier := range c.seen.of(&f.Occurrence) {
+		if c.Subject.HasCause(c.shrinkCtx, f, earlier.Cause) {
+			f.Cause.Needs, f.Cause.Unshrunk, f.Rank, f.Delay = earlier.Cause.Needs, false, earlier.Rank, earlier.Delay
+			return
+		}
+	}
+	if !c.ReplayOnly {
+		return
+	}
+	// Nothing is shrunk, so the saved files are all that can tell.
+	for _, s := range c.savedCauses {
+		cause := f.Cause
+		cause.Needs, cause.Unshrunk = s.Cause.Needs, false
+		if s.Cause.Covers(cause) && c.Subject.HasCause(c.shrinkCtx, f, cause) {
+			f.Cause = cause
+			return
+		}
+	}
+}
+
+// topicOf returns the topic of a failure. One failure stands for its cause in the whole package, but each test is
+// compared with the base by itself.
+func (c *Campaign[C]) topicOf(f *Failure[C]) topic {
+	state := c.ledger.Judge(f.Occurrence).State
+	t := topic{cause: f.Cause.String(), pkg: f.Package, known: state == finding.Known}
+	if c.Base != nil && !f.UnderGoTest && (state == finding.New || state == finding.Preexisting) {
+		t.test = f.Scope.Test
+	}
+	if c.Accept != "" && c.ledger.NeedsAcceptance(f.Occurrence) {
+		t.known = false
+	}
+	return t
+}
+
+func (c *Campaign[C]) needsInvestigation(q *inquiry[C]) bool {
+	switch {
+	case q.file != nil:
+		return true
+	case q.Cause.Unshrunk:
+		return !c.ReplayOnly
+	case c.ledger.Ignores(&q.Occurrence):
+		return false
+	}
+	t := c.topicOf(q.Failure)
+	return !c.investigated[t] && (!t.known || c.ExplainKnown || c.Refresh)
+}
+
+// investigate has a worker shrink and explain a failure, and records it afterwards. Until then, failures with the same
+// symptom are parked.
+func (c *Campaign[C]) investigate(q *inquiry[C]) {
+	key := symptomOf(&q.Occurrence)
+	c.parked[key], q.investigated = nil, true
+	if !q.Cause.Unshrunk {
+		c.investigated[c.topicOf(q.Failure)] = true
+	}
+	c.saveDraft(q)
+	c.hunt.After(func() { c.examine(q) }, func() {
+		if !c.stopped || q.draft != "" || q.file != nil {
+			c.conclude(q)
+		}
+		parked := c.parked[key]
+		delete(c.parked, key)
+		for _, next := range parked {
+			if !c.stopped {
+				c.triage(next)
+			}
+		}
+		c.commitRuns()
+	})
+}
+
+// examine is the part of an investigation that runs on a worker.
+func (c *Campaign[C]) examine(q *inquiry[C]) {
+	needsShrinking := q.file == nil || q.Cause.Unshrunk || q.Outdated || q.Renamed
+	if needsShrinking && !c.ReplayOnly {
+		c.Subject.Shrink(c.shrinkCtx, q.Failure, func() { c.checkpoint(q) })
+		q.shrunk = true
+	}
+	if c.ledger.Ignores(&q.Occurrence) {
+		return
+	}
+	f := c.ledger.Judge(q.Occurrence)
+	if c.Base != nil && f.State == finding.New && !q.UnderGoTest && !q.Cause.Unshrunk && !c.keepsFile(q) {
+		q.Base, q.OnBase = compareWithBase(c.ctx, c.Base, q.Failure)
+	}
+	if f.State != finding.Known || c.ExplainKnown {
+		c.Subject.Explain(c.shrinkCtx, q.Failure)
+	}
+}
+
+// conclude records a failure that has been examined.
+func (c *Campaign[C]) conclude(q *inquiry[C]) {
+	if q.shrunk && c.Shrunk != nil && !c.ledger.Ignores(&q.Occurrence) {
+		c.Shrunk(q.Failure)
+	}
+	if q.Cause.Unshrunk && !c.ReplayOnly {
+		if q.run != nil {
+			q.run.open++ // A resumed campaign must repeat the run.
+		}
+		if q.file == nil && q.draft == "" && c.knowsSymptom(q.Failure) {
+			c.report.Problems = append(c.report.Problems, Problem{
+				Outcome: cli.Inconclusive, Name: q.Subject, Detail: q.Cause.Symptom(), Remedy: "Give the search more time.",
+				Reason: "they fail as another finding does, but time ran out before it was clear whether the cause is the same",
+			})
+			return
+		}
+	}
+	c.settle(q)
+}
+
+// knowsSymptom reports whether a finding with the symptom of f was saved before or has occurred.
+func (c *Campaign[C]) knowsSymptom(f *Failure[C]) bool {
+	return len(c.seen.of(&f.Occurrence)) > 0 || slices.ContainsFunc(c.savedCauses, func(s finding.Saved) bool {
+		return s.Package == f.Package && s.Cause.SameSymptom(f.Cause)
+	})
+}
+
+// settle records a failure whose cause is as clear as it will get, or holds it back.
+func (c *Campaign[C]) settle(q *inquiry[C]) {
+	defer q.close()
+	c.seen.add(&q.Occurrence)
+	if q.investigated {
+		c.investigated[c.topicOf(q.Failure)] = true
+	}
+	switch {
+	case c.ledger.Ignores(&q.Occurrence):
+	case c.DeferTiming && q.Rank == finding.Timing:
+		c.held = append(c.held, q)
+		c.react(q, c.ledger.Judge(q.Occurrence))
+	default:
+		c.publish(q)
+	}
+}
+
+// releaseHeld records the timing assumptions that were held back, beginning with the shortest delay.
+func (c *Campaign[C]) releaseHeld() {
+	slices.SortStableFunc(c.held, func(a, b *inquiry[C]) int { return cmp.Compare(a.Delay, b.Delay) })
+	for _, q := range c.held {
+		if easiest := c.seen.of(&q.Occurrence)[0]; easiest.Rank != finding.Timing && q.file == nil {
+			q.Cause, q.Rank, q.Delay, q.investigated = easiest.Cause, easiest.Rank, 0, false
+		}
+		c.publish(q)
+	}
+}
+
+// publish saves a failure, enters it into the ledger, and shows it if it is the first of its finding.
+func (c *Campaign[C]) publish(q *inquiry[C]) {
+	if q.investigated {
+		c.store(q)
+	}
+	c.observe(q)
+	f := q.Finding
+	if id := fmt.Sprint(f.ID, f.Fails); q.investigated && !c.shown[id] && (f.State != finding.Known || c.ExplainKnown) {
+		c.shown[id] = true
+		if c.Found != nil {
+			c.Found(q.Failure)
+		}
+	}
+}
+
+// observe enters a failure into the ledger.
+func (c *Campaign[C]) observe(q *inquiry[C]) {
+	c.ledger.Observe(q.Occurrence)
+	q.Finding = c.ledger.Judge(q.Occurrence)
+	if t := (topic{cause: q.Cause.String(), pkg: q.Package, test: q.Scope.Test}); q.investigated || !c.isRecorded[t] {
+		c.isRecorded[t] = true
+		if !slices.Contains(c.recorded, q.Failure) {
+			c.recorded = append(c.recorded, q.Failure)
+		}
+	}
+	c.react(q, q.Finding)
+}
+
+// react ends the search, at once or soon, if the finding f of a failure gives a reason to.
+func (c *Campaign[C]) react(q *inquiry[C], f finding.Finding) {
+	if f.State == finding.New {
+		c.news[f.ID] = true
+	}
+	if c.stopped || c.ReplayOnly {
+		return
+	}
+	tooMany := c.MaxNew > 0 && len(c.news) >= c.MaxNew
+	if tooMany {
+		c.report.Problems = append(c.report.Problems, Problem{
+			Outcome: cli.Inconclusive, Reason: fmt.Sprintf("the search ended early, after %d new findings", c.MaxNew),
+			Remedy: "Run it again to see more. If they are one bug, make its message less variable.",
+		})
+	}
+	if tooMany || f.Fails && c.StopsAt != nil && c.StopsAt(f) {
+		c.stop(nil)
+		if q.run != nil {
+			q.run.last = true
+		}
+	}
+	if f.Fails && !c.failing && c.Aftermath > 0 && c.Accept == "" {
+		c.endSearchAfter(c.Aftermath)
+	}
+	c.failing = c.failing || f.Fails
+}
