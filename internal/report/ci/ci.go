@@ -9,11 +9,13 @@ package ci
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"gyre/harness/evidence"
+	"gyre/internal/campaign"
 	"gyre/internal/finding"
 )
 
@@ -27,7 +29,9 @@ const (
 	Fixed                      // The state finding.Fixed.
 	Stale                      // The state finding.Stale.
 	Recorded                   // The violation in a corpus file still reproduces as recorded.
+	Waived                     // There is no verdict, but a waiver excuses that.
 	Known                      // The state finding.Known.
+	Preexisting                // The state finding.Preexisting.
 	Warning                    // A timing assumption that is new or still failing, but must not fail the job.
 	Changed                    // Replaying a corpus file gave another result than the recorded one.
 	StillFailing               // The state finding.StillFailing.
@@ -41,6 +45,7 @@ func (s Status) String() string {
 		Holds: "holds", LeftOut: "skipped", Recorded: "as recorded", Warning: "warning", Changed: "changed", Bad: "error",
 		Fixed: string(finding.Fixed), Stale: string(finding.Stale), Known: string(finding.Known),
 		StillFailing: string(finding.StillFailing), New: string(finding.New),
+		Preexisting: string(finding.Preexisting), Waived: "waived",
 	}[s]
 }
 
@@ -53,6 +58,8 @@ type Case struct {
 	Status Status
 	// Finding is the finding that the case reports, or nil if the case is none. SetFinding sets it.
 	Finding *finding.Finding
+	// Problem says why the case has no verdict, or is nil. SetProblem sets it.
+	Problem *campaign.Problem
 
 	Detail string // a few words if the status does not say everything, such as: holds now, not readable
 	Runs   uint64 // runs with this result; 0 if the number has no meaning
@@ -128,10 +135,25 @@ func (r *Report) counts() map[Status]int {
 	return n
 }
 
-// failed reports whether the report should fail a CI job.
-func (r *Report) failed() bool {
-	return slices.ContainsFunc(r.Cases, func(c Case) bool { return c.Status.Failed() }) ||
-		slices.ContainsFunc(r.Notices, func(n Notice) bool { return n.Error })
+// Failed reports whether the report should fail a CI job.
+func (r *Report) Failed() bool { return r.Exit != 0 || r.hasFailedCase() || r.hasErrorNotice() }
+
+func (r *Report) hasFailedCase() bool {
+	return slices.ContainsFunc(r.Cases, func(c Case) bool { return c.Status.Failed() })
+}
+
+func (r *Report) hasErrorNotice() bool {
+	return slices.ContainsFunc(r.Notices, func(n Notice) bool { return n.Error })
+}
+
+// AllNotices returns the notices that reports show. If nothing else accounts for an exit code other than 0, one of
+// them does, so that no report of a failed command looks green.
+func (r *Report) AllNotices() []Notice {
+	if r.Exit == 0 || r.hasFailedCase() || r.hasErrorNotice() {
+		return r.Notices
+	}
+	text := fmt.Sprintf("The command ended with exit code %d. Its output says why.", r.Exit)
+	return append(slices.Clone(r.Notices), Notice{Error: true, Text: text})
 }
 
 // casesWhere returns the cases that pick selects, the worst status first.
@@ -158,18 +180,23 @@ func (r *Report) Sorted() []*Case { return r.casesWhere(func(*Case) bool { retur
 // Outcome summarizes the report in one line by counting the cases of each status, as in "2 new, 1 known".
 func (r *Report) Outcome() string {
 	counts := r.counts()
-	// The results of Go tests are worded differently.
-	if r.Tests {
-		return testsOutcome(counts)
-	}
 	var parts []string
-	for _, s := range []Status{New, StillFailing, Changed, Bad, Warning, Known, Recorded, Stale, Fixed, LeftOut} {
-		if counts[s] > 0 {
+	if r.Failed() && !r.hasFailedCase() {
+		parts = append(parts, "the command failed")
+	}
+	for _, s := range []Status{
+		New, StillFailing, Changed, Bad, Warning, Preexisting, Known, Waived, Recorded, Stale, Fixed, Holds, LeftOut,
+	} {
+		// Tests that pass are worth counting, but properties that hold are not.
+		if counts[s] > 0 && (s != Holds || r.Tests) {
 			parts = append(parts, describeCount(counts[s], s))
 		}
 	}
-	if len(parts) == 0 {
-		return "nothing is violated"
+	switch {
+	case len(parts) > 0:
+		return strings.Join(parts, ", ")
+	case r.Tests:
+		return "no test was run"
 	}
-	return strings.Join(parts, ", ")
+	return "nothing is violated"
 }

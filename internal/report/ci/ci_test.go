@@ -45,8 +45,8 @@ func sample() *Report {
 func TestWhichStatusesFailTheJob(t *testing.T) {
 	for s := Holds; s <= Bad; s++ {
 		r := Report{Cases: []Case{{Status: Holds}, {Status: s}}}
-		if want := s == New || s == StillFailing || s == Changed || s == Bad; r.failed() != want {
-			t.Errorf("%s: failed is %t", s, r.failed())
+		if want := s == New || s == StillFailing || s == Changed || s == Bad; r.Failed() != want {
+			t.Errorf("%s: failed is %t", s, r.Failed())
 		}
 	}
 }

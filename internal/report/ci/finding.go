@@ -28,14 +28,17 @@ func statusOf(f *finding.Finding) Status {
 	}
 	return map[finding.State]Status{
 		finding.New: New, finding.StillFailing: StillFailing, finding.Known: Known, finding.Fixed: Fixed,
-		finding.Stale: Stale,
+		finding.Stale: Stale, finding.Preexisting: Preexisting,
 	}[f.State]
 }
 
 // Label returns the result of the case in a few words. For a finding these begin with its state, such as new or known.
 func (c *Case) Label() string {
+	if c.Problem != nil && c.Status == Bad {
+		return "no verdict"
+	}
 	if c.Finding == nil {
-		if c.Detail != "" {
+		if c.Problem == nil && c.Detail != "" {
 			return c.Detail
 		}
 		return c.Status.String()

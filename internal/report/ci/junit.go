@@ -1,11 +1,14 @@
 package ci
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
+
+	"gyre/harness/evidence"
 )
 
 // The elements of JUnit XML that all common readers understand.
@@ -72,7 +75,7 @@ func JUnit(r *Report) string {
 		}
 		var wall time.Duration
 		for i := range r.Cases {
-			if c := &r.Cases[i]; suiteOf(c) == name {
+			if c := &r.Cases[i]; suiteOf(r, c) == name {
 				suite.add(namedJUnitCase(r, c))
 				wall += c.Wall
 			}
@@ -92,9 +95,12 @@ func JUnit(r *Report) string {
 
 // namedJUnitCase converts c to a JUnit test case, with a name that identifies it among the cases of the report.
 func namedJUnitCase(r *Report, c *Case) junitCase {
-	testCase := toJUnitCase(c)
+	testCase := toJUnitCase(r, c)
 	if r.Tests { // For Go tests, Bucket.Class holds the name of the test, and the suite is its package.
-		testCase.Name, testCase.Class = sanitize(c.Bucket.Class), sanitize(suiteOf(c))
+		testCase.Name, testCase.Class = sanitize(c.Bucket.Class), sanitize(suiteOf(r, c))
+	}
+	if c.Problem != nil && c.Bucket == (evidence.Bucket{}) {
+		testCase.Name = sanitize(cmp.Or(c.Problem.Name, c.Problem.Reason))
 	}
 	// CI systems show only one of several test cases with the same name.
 	if c.Finding != nil && sharesBucket(r, c) {
@@ -117,7 +123,7 @@ func sharesBucket(r *Report, c *Case) bool {
 // itself, such as an interruption, which CI systems would otherwise not show.
 func noticeSuite(r *Report) junitSuite {
 	suite := junitSuite{Name: r.Tool, Timestamp: junitTimestamp(r.Start), Time: seconds(0)}
-	for _, notice := range r.Notices {
+	for _, notice := range r.AllNotices() {
 		c := junitCase{Name: "the command itself", Class: className(r.Tool), Time: seconds(0)}
 		if notice.Error {
 			c.Error = &junitResult{Message: sanitize(notice.Text), Type: "gyre"}
@@ -155,19 +161,19 @@ func (s *junitSuite) add(c junitCase) {
 func suiteNames(r *Report) []string {
 	var names []string
 	for i := range r.Cases {
-		if name := suiteOf(&r.Cases[i]); !slices.Contains(names, name) {
+		if name := suiteOf(r, &r.Cases[i]); !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
 	return names
 }
 
-// suiteOf returns the suite of a case. An unreadable file has no algorithm.
-func suiteOf(c *Case) string {
-	if c.Bucket.Algorithm == "" {
-		return "corpus"
+// suiteOf returns the suite of a case. An unreadable file has no algorithm, nor have most problems.
+func suiteOf(r *Report, c *Case) string {
+	if c.Problem != nil {
+		return cmp.Or(c.Bucket.Algorithm, r.Tool+" problems")
 	}
-	return c.Bucket.Algorithm
+	return cmp.Or(c.Bucket.Algorithm, "corpus")
 }
 
 func className(suite string) string {
@@ -177,9 +183,10 @@ func className(suite string) string {
 // toJUnitCase converts one result of a report to a JUnit test case, whose result element depends on the status. The
 // result of replaying a saved scenario has the file's path in its name, since several files can show the same kind of
 // violation.
-func toJUnitCase(c *Case) junitCase {
+func toJUnitCase(r *Report, c *Case) junitCase {
 	testCase := junitCase{
-		Name: sanitize(c.Name()), Class: className(suiteOf(c)), File: sanitize(c.File), Line: c.First, Time: seconds(c.Wall),
+		Name: sanitize(c.Name()), Class: className(suiteOf(r, c)), File: sanitize(c.File), Line: c.First,
+		Time: seconds(c.Wall),
 	}
 	if isReplayedFile := c.Status == Recorded || c.Status == Changed || c.Bucket.Property == ""; isReplayedFile {
 		testCase.Name = sanitize(strings.TrimSpace(testCase.Name + " " + c.File))
@@ -203,6 +210,9 @@ func (t *junitCase) setResult(c *Case) {
 	if c.Text != "" {
 		message += ": " + c.Text
 	}
+	if c.Problem != nil {
+		message = problemHeading(c.Problem)
+	}
 	result := &junitResult{Message: sanitize(message), Type: sanitize(c.Bucket.Property), Text: sanitize(c.plainText())}
 	switch c.Status {
 	case Changed, StillFailing, New:
@@ -213,6 +223,9 @@ func (t *junitCase) setResult(c *Case) {
 		result.Text, result.Type = "", ""
 		t.Skipped = result
 		t.Out = sanitize(strings.Join(c.Remarks(), "\n"))
+	case Preexisting, Waived: // No saved file has the details of these.
+		t.Out, result.Text, result.Type = result.Text, "", ""
+		t.Skipped = result
 	case Fixed:
 		t.Out = result.Message
 	case Recorded:
@@ -233,6 +246,9 @@ func (c *Case) plainText() string {
 	line("seed", c.Seed)
 	line("file", c.File)
 	line("reproduce", c.Repeat)
+	if c.Problem != nil {
+		fmt.Fprintf(&b, "%s\n", c.problemText())
+	}
 	for _, m := range slices.Concat(c.Remarks(), c.More) {
 		fmt.Fprintf(&b, "%s\n", m)
 	}

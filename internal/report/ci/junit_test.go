@@ -48,7 +48,7 @@ func TestJUnitOutputOfCasesThatDoNotFail(t *testing.T) {
 		"exhaustive search complete: all 3":   {Exhaustive: &Exhaustive{true, "all 3"}},
 		"exhaustive search incomplete: a few": {Exhaustive: &Exhaustive{false, "a few"}},
 	} {
-		got := toJUnitCase(&c)
+		got := toJUnitCase(&Report{}, &c)
 		if got.Out != want || (got.Properties != nil) != (c.Exhaustive != nil) {
 			t.Errorf("got %+v, want the output %q", got, want)
 		}
@@ -63,7 +63,7 @@ func TestJUnitOutputOfCasesThatDoNotFail(t *testing.T) {
 
 func TestJUnitPointsToTheSourceIfThereIsNoFile(t *testing.T) {
 	for file, want := range map[string]string{"": "a_test.go:3", "saved": "saved:1"} {
-		c := toJUnitCase(&Case{File: file, First: 1, Source: &Place{"a_test.go", 3}})
+		c := toJUnitCase(&Report{}, &Case{File: file, First: 1, Source: &Place{"a_test.go", 3}})
 		if got := fmt.Sprint(c.File, ":", c.Line); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
@@ -79,7 +79,7 @@ func TestJUnitFailureHasAllThatIsKnown(t *testing.T) {
 		&c: {"new: title", "no-spin", "bucket    kv no-spin\nseed      7\nfile      saved\nreproduce gyre replay\n" +
 			"in TestA\nmore\n\nplan\n\none\ntwo\n"},
 	} {
-		if got := *toJUnitCase(c).Failure; got != want {
+		if got := *toJUnitCase(&Report{}, c).Failure; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

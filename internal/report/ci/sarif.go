@@ -25,8 +25,9 @@ const language = "en-US"
 
 // Rules that are not properties.
 const (
-	ruleCorpus = "corpus"
-	ruleFault  = "fault"
+	ruleCorpus    = "corpus"
+	ruleFault     = "fault"
+	ruleNoVerdict = "no-verdict"
 )
 
 // The parts of SARIF 2.1.0 that Gyre uses.
@@ -122,6 +123,9 @@ type (
 // bucket, so code scanning shows one alert however often the violation is found. New findings are errors and known ones
 // are notes. The log has no automationDetails, so that the uploader can choose the category.
 func SARIF(r *Report, properties []Rule) string {
+	if slices.ContainsFunc(r.Cases, func(c Case) bool { return c.Problem != nil }) {
+		properties = append(slices.Clone(properties), Rule{ruleNoVerdict, "Something that was to be checked has no verdict."})
+	}
 	run := sarifRun{
 		Tool: sarifTool{sarifDriver{
 			Name: "gyre", Version: r.Version, Language: language, Rules: sarifRules(properties),
@@ -162,7 +166,7 @@ func toSARIFInvocation(r *Report) sarifInvocation {
 		invocation.Start = r.Start.UTC().Format(time.RFC3339)
 		invocation.End = r.Start.Add(r.Wall).UTC().Format(time.RFC3339)
 	}
-	for _, n := range r.Notices {
+	for _, n := range r.AllNotices() {
 		level := "note"
 		if n.Error {
 			level, invocation.Successful = "error", false
@@ -218,7 +222,10 @@ func pascalCase(id string) string {
 // Fingerprint identifies a bucket by 16 hexadecimal digits.
 func Fingerprint(c *Case) string {
 	what := c.Bucket.String()
-	if c.Status == Changed || c.Bucket.Property == "" {
+	switch {
+	case c.Problem != nil:
+		what = strings.Join([]string{ruleNoVerdict, c.Bucket.Algorithm, c.problemName(), c.Problem.Reason}, " ")
+	case c.Status == Changed || c.Bucket.Property == "":
 		what = "corpus " + c.File
 	}
 	sum := sha256.Sum256([]byte(what))
@@ -230,7 +237,10 @@ func Fingerprint(c *Case) string {
 // known before are only notes.
 func toSARIFResult(r *Report, c *Case, rules []sarifRule) sarifResult {
 	rule := c.Bucket.Property
-	if c.Status == Changed || rule == "" {
+	switch {
+	case c.Problem != nil:
+		rule = ruleNoVerdict
+	case c.Status == Changed || rule == "":
 		rule = ruleCorpus
 	}
 	index := slices.IndexFunc(rules, func(r sarifRule) bool { return r.ID == rule })
@@ -245,8 +255,11 @@ func toSARIFResult(r *Report, c *Case, rules []sarifRule) sarifResult {
 		Partial: map[string]string{"primaryLocationLineHash": fingerprint + ":1"},
 		Bag:     map[string]any{"algorithm": c.Bucket.Algorithm, "rung": c.Bucket.Rung, "class": c.Bucket.Class},
 	}
-	if c.Status == Known || c.Status == Recorded || c.Status == Stale {
+	if c.Status < Warning {
 		result.Level, result.Baseline = "note", "unchanged"
+	}
+	if c.Status == Waived && c.Problem != nil {
+		result.Suppressions = []sarifSuppression{{Kind: "external", Justification: c.Problem.Waived}}
 	}
 	if c.Finding != nil {
 		result.describeFinding(c.Finding)
@@ -312,6 +325,9 @@ func sarifAt(file string, first, last int) sarifLocation {
 // sarifMessage returns the message of a result. Its first sentence stands alone as a summary, and the explanation,
 // the evidence and the command to reproduce follow.
 func sarifMessage(r *Report, c *Case) sarifText {
+	if c.Problem != nil {
+		return sarifText{Text: truncate(sanitize(c.problemText()), textMax)}
+	}
 	// The summary is the most specific one available: that of the finding, else the detail, else the property.
 	text := fmt.Sprintf("%s violates %s.", c.Bucket.Algorithm, c.Bucket.Property)
 	if c.Detail != "" {

@@ -20,6 +20,13 @@ const (
 	triesMax   = 50 // after this many findings that did not fit, the others are not tried
 )
 
+// Limits for problems, so that they leave room for the findings.
+const (
+	groupsMax = 10
+	itemsMax  = 50
+	itemMax   = 400
+)
+
 // boundedWriter collects a summary without exceeding its size limit.
 type boundedWriter struct {
 	b    strings.Builder
@@ -41,16 +48,17 @@ func (p *boundedWriter) add(block string) bool {
 func Summary(r *Report) string {
 	w := &boundedWriter{room: SummaryMax - 1000} // room for the line that says what was omitted
 	mark := "✅"
-	if r.failed() {
+	if r.Failed() {
 		mark = "❌"
 	}
 	w.add(fmt.Sprintf("## %s %s: %s\n\n", mark, r.Tool, r.Outcome()))
-	for i, n := range r.Notices {
+	for i, n := range r.AllNotices() {
 		if i == rowsMax || !w.add(fmt.Sprintf("> %s\n\n", escapeMarkdown(truncate(n.Text, textMax)))) {
 			break
 		}
 	}
 
+	writeProblems(w, r)
 	writeFailures(w, r)
 	writeTolerated(w, r)
 	writeIncomplete(w, r)
@@ -58,10 +66,30 @@ func Summary(r *Report) string {
 	return w.b.String()
 }
 
+// writeProblems lists what has no verdict, grouped by reason.
+func writeProblems(w *boundedWriter, r *Report) {
+	groups := r.ProblemGroups()
+	for _, g := range groups[:min(len(groups), groupsMax)] {
+		w.add(escapeMarkdown(truncate(g.Heading, textMax)) + "\n\n")
+		for _, c := range g.Cases[:min(len(g.Cases), itemsMax)] {
+			if item := escapeMarkdown(truncate(c.ProblemItem(), itemMax)); item != "" {
+				w.add("- " + item + "\n")
+			}
+		}
+		if more := len(g.Cases) - itemsMax; more > 0 {
+			w.add(fmt.Sprintf("- and %d more\n", more))
+		}
+		w.add("\n")
+	}
+	if more := len(groups) - groupsMax; more > 0 {
+		w.add(fmt.Sprintf("The output of the command has %s.\n\n", cli.Plural(more, "more reason")))
+	}
+}
+
 // writeFailures writes a table of the cases that fail the job, and then the details of as many of them as fit. It says
 // how many did not.
 func writeFailures(w *boundedWriter, r *Report) {
-	failed := r.casesWhere(func(c *Case) bool { return c.Status.Failed() })
+	failed := r.casesWhere(func(c *Case) bool { return c.Status.Failed() && c.Problem == nil })
 	writeTable(w, r, failed)
 	omitted := 0
 	for _, c := range failed {
@@ -81,7 +109,7 @@ func writeFailures(w *boundedWriter, r *Report) {
 
 // writeTolerated writes a collapsed section with the skipped checks and the findings that do not fail the job.
 func writeTolerated(w *boundedWriter, r *Report) {
-	tolerated := r.casesWhere(func(c *Case) bool { return c.Status > Holds && !c.Status.Failed() })
+	tolerated := r.casesWhere(func(c *Case) bool { return c.Status > Holds && !c.Status.Failed() && c.Problem == nil })
 	if len(tolerated) > 0 {
 		w.add(fmt.Sprintf("<details><summary>%s</summary>\n\n", r.outcomeOf(tolerated)))
 		writeTable(w, r, tolerated)

@@ -50,7 +50,7 @@ func TestSummaryWithNothingToShowIsOnlyAHeading(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
-	if r := (Report{Notices: []Notice{{Error: true}}}); !r.failed() {
+	if r := (Report{Notices: []Notice{{Error: true}}}); !r.Failed() {
 		t.Error("an error of the command does not fail the job")
 	}
 }

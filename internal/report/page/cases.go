@@ -52,7 +52,7 @@ func (*Cases) OtherClauses(text string) string {
 func (c *Cases) Violated() []*propertyGroup {
 	var groups []*propertyGroup
 	for _, result := range c.Sorted() {
-		if result.Status == ci.Holds {
+		if result.Status == ci.Holds || result.Problem != nil {
 			continue
 		}
 		at := slices.IndexFunc(groups, func(g *propertyGroup) bool { return g.ID == result.Bucket.Property })
