@@ -229,7 +229,7 @@ ziti-2.1.0 | no-orphan closure learned>dropped>deleted /tmp/x.trace | failed
 ziti-2.1.0 | fault at-N | failed
 corpus | corpus/half.trace | error
 gyre fuzz | the command itself | passed
-gyre fuzz | the command itself | error`
+gyre fuzz | the command itself (2) | error`
 	if strings.Join(got, "\n") != want {
 		t.Errorf("have\n%s\nwant\n%s", strings.Join(got, "\n"), want)
 	}

@@ -11,6 +11,9 @@ import (
 	"gyre/harness/evidence"
 )
 
+// junitTextMax limits the text of a result. libxml2, which GitLab uses, rejects a file with a text of over 10 MB.
+const junitTextMax = 5 << 20
+
 // The elements of JUnit XML that all common readers understand.
 type (
 	junitSuites struct {
@@ -33,6 +36,8 @@ type (
 		Timestamp  string          `xml:"timestamp,attr,omitempty"`
 		Properties []junitProperty `xml:"properties>property,omitempty"`
 		Cases      []junitCase     `xml:"testcase"`
+
+		names map[string]int // how many cases have asked for each name
 	}
 	junitProperties struct {
 		List []junitProperty `xml:"property"`
@@ -143,8 +148,17 @@ func (s *junitSuites) add(suite junitSuite) {
 	s.Suites = append(s.Suites, suite)
 }
 
-// add appends a test case to the suite and updates the suite's counts.
+// add appends a test case to the suite and updates the suite's counts. It numbers the cases that have the same name,
+// since a CI system might show only the one that passes.
 func (s *junitSuite) add(c junitCase) {
+	if s.names == nil {
+		s.names = map[string]int{}
+	}
+	c.Name = cmp.Or(truncate(c.Name, textMax), "unnamed")
+	s.names[c.Name]++
+	if n := s.names[c.Name]; n > 1 {
+		c.Name += fmt.Sprintf(" (%d)", n)
+	}
 	s.Tests++
 	switch {
 	case c.Failure != nil:
@@ -213,7 +227,13 @@ func (t *junitCase) setResult(c *Case) {
 	if c.Problem != nil {
 		message = problemHeading(c.Problem)
 	}
-	result := &junitResult{Message: sanitize(message), Type: sanitize(c.Bucket.Property), Text: sanitize(c.plainText())}
+	text := c.plainText()
+	if len(message) > textMax { // CI systems show the message as a heading.
+		message, text = truncate(message, textMax), c.Text+"\n\n"+text
+	}
+	result := &junitResult{
+		Message: sanitize(message), Type: sanitize(c.Bucket.Property), Text: truncate(sanitize(text), junitTextMax),
+	}
 	switch c.Status {
 	case Changed, StillFailing, New:
 		t.Failure = result

@@ -34,7 +34,7 @@ func TestJUnitCountsTheCasesOfEachSuiteAndOfAll(t *testing.T) {
 func TestJUnitTellsFindingsOfOneBucketApart(t *testing.T) {
 	found, other := caseWith(finding.New, true), Case{Bucket: evidence.Bucket{Property: "other"}}
 	for want, cases := range [][]Case{{found, other}, {found, {Bucket: found.Bucket}}, {found, found}} {
-		if text := JUnit(&Report{Cases: cases}); strings.Count(text, `name="no-spin [id]"`) != want {
+		if text := JUnit(&Report{Cases: cases}); strings.Count(text, `name="no-spin [id]`) != want {
 			t.Errorf("want %d names with an id in\n%s", want, text)
 		}
 	}
@@ -82,5 +82,13 @@ func TestJUnitFailureHasAllThatIsKnown(t *testing.T) {
 		if got := *toJUnitCase(&Report{}, c).Failure; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
+	}
+}
+
+func TestJUnitHasTheWholeOfALongText(t *testing.T) {
+	text := strings.Repeat("output\n", 1000) + "the last line"
+	got := toJUnitCase(&Report{}, &Case{Status: New, Text: text}).Failure
+	if len(got.Message) > textMax || !strings.Contains(got.Text, text) {
+		t.Errorf("the message has %d bytes, and the text %d", len(got.Message), len(got.Text))
 	}
 }

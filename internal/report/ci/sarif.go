@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
@@ -16,8 +18,10 @@ import (
 
 // Limits of code scanning for one run. It rejects more results, and cuts longer texts.
 const (
-	resultsMax = 5000
-	textMax    = 4000
+	resultsMax     = 5000
+	textMax        = 4000
+	descriptionMax = 1024
+	idMax          = 255
 )
 
 // language is the language of all texts.
@@ -56,7 +60,7 @@ type (
 	}
 	sarifRule struct {
 		ID       string         `json:"id"`
-		Name     string         `json:"name"`
+		Name     string         `json:"name,omitempty"`
 		Short    sarifText      `json:"shortDescription"`
 		Full     sarifText      `json:"fullDescription"`
 		Help     sarifText      `json:"help"`
@@ -171,37 +175,41 @@ func toSARIFInvocation(r *Report) sarifInvocation {
 		if n.Error {
 			level, invocation.Successful = "error", false
 		}
-		invocation.Notices = append(invocation.Notices, sarifNotice{level, sarifText{Text: sanitize(n.Text)}})
+		invocation.Notices = append(invocation.Notices, sarifNotice{level, sarifPlain(n.Text, textMax)})
 	}
 	// Code scanning closes an alert when its result is absent, so a fixed finding is only a notification.
 	for _, c := range r.casesWhere(func(c *Case) bool { return c.Status == Fixed }) {
-		message := sarifText{Text: sanitize(c.Label() + ": " + c.Text)}
+		message := sarifPlain(c.Label()+": "+c.Text, textMax)
 		invocation.Notices = append(invocation.Notices, sarifNotice{"note", message})
 	}
 	return invocation
 }
 
 // sarifRules returns a SARIF rule for each property, followed by one for internal errors and one for saved scenarios
-// (corpus files) that no longer give their recorded result. toSARIFResult relies on that rule being last.
-func sarifRules(properties []Rule) []sarifRule {
+// (corpus files) that no longer give their recorded result. No two have the same ID.
+func sarifRules(properties []Rule) (rules []sarifRule) {
 	all := append(slices.Clone(properties),
 		Rule{ruleFault, "An assertion of Gyre's own failed: no verdict of that run counts."},
 		Rule{ruleCorpus, "Replaying a corpus file does not give the recorded result."})
-	var rules []sarifRule
 	for _, rule := range all {
-		text := strings.ToUpper(rule.Text[:1]) + rule.Text[1:]
+		id := ruleID(rule.ID)
+		if indexOfRule(rules, id) >= 0 {
+			continue
+		}
+		text := capitalize(truncate(cmp.Or(rule.Text, id), descriptionMax))
 		if !strings.HasSuffix(text, ".") {
 			text += "."
 		}
-		const how = "Each result names the file of a minimal scenario or schedule that violates it, and the command " +
+		how := "Each result names the file of a minimal scenario or schedule that violates it, and the command " +
 			"that reproduces the violation."
+		if id == ruleNoVerdict {
+			how = "Each result says why, and what to do."
+		}
+		help := sarifPlain(id+": "+text+"\n\n"+how, textMax)
+		help.Markdown = "**" + sarifMarkdown(id) + "**: " + sarifMarkdown(text) + "\n\n" + how
+		description := sarifPlain(text, descriptionMax)
 		rules = append(rules, sarifRule{
-			ID: rule.ID, Name: pascalCase(rule.ID), Short: sarifText{Text: text}, Full: sarifText{Text: text},
-			Help: sarifText{
-				Text:     rule.ID + ": " + text + "\n\n" + how,
-				Markdown: "**" + rule.ID + "**: " + text + "\n\n" + how,
-			},
-			Defaults: sarifLevel{"error"},
+			ID: id, Name: ruleName(id), Short: description, Full: description, Help: help, Defaults: sarifLevel{"error"},
 			Bag: map[string]any{
 				"tags": []string{"reconciliation", "simulation"}, "precision": "very-high", "problem.severity": "error",
 			},
@@ -210,13 +218,41 @@ func sarifRules(properties []Rule) []sarifRule {
 	return rules
 }
 
-// pascalCase converts an ID such as no-spin to NoSpin, the style that code scanning recommends for rule names.
-func pascalCase(id string) string {
-	var b strings.Builder
-	for word := range strings.SplitSeq(id, "-") {
-		b.WriteString(strings.ToUpper(word[:1]) + word[1:])
+func indexOfRule(rules []sarifRule, id string) int {
+	return slices.IndexFunc(rules, func(r sarifRule) bool { return r.ID == id })
+}
+
+// ruleID returns the ID of the rule for a property. That is its name, if the name is one short line and has no empty
+// component between slashes (section 3.5.4). Otherwise a hash keeps the IDs of different properties apart.
+func ruleID(property string) string {
+	if oneLine(property) == property && len(property) <= idMax && !slices.Contains(strings.Split(property, "/"), "") {
+		return property
 	}
-	return b.String()
+	hash := shortHash(property)
+	return oneLine(truncate(oneLine(strings.ReplaceAll(property, "/", " ")), idMax-len(hash)-1) + " " + hash)
+}
+
+// ruleName converts an ID such as no-spin to NoSpin, the style that code scanning recommends. It returns "" if that
+// changes nothing, because the name of a rule must differ from its ID (section 3.49.7).
+func ruleName(id string) string {
+	var b strings.Builder
+	for word := range strings.FieldsFuncSeq(id, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
+		b.WriteString(capitalize(word))
+	}
+	if b.String() == id {
+		return ""
+	}
+	return truncate(b.String(), idMax)
+}
+
+func capitalize(text string) string {
+	_, size := utf8.DecodeRuneInString(text)
+	return strings.ToUpper(text[:size]) + text[size:]
+}
+
+func shortHash(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:8])
 }
 
 // Fingerprint identifies a bucket by 16 hexadecimal digits.
@@ -228,12 +264,11 @@ func Fingerprint(c *Case) string {
 	case c.Status == Changed || c.Bucket.Property == "":
 		what = "corpus " + c.File
 	}
-	sum := sha256.Sum256([]byte(what))
-	return hex.EncodeToString(sum[:8])
+	return shortHash(what)
 }
 
 // toSARIFResult converts a case to a SARIF result. Its rule is the violated property. If replaying a saved scenario
-// gave another result than recorded, or no rule matches, it is ruleCorpus, the last of rules. Violations that were
+// gave another result than recorded, or no rule matches, it is ruleCorpus. Violations that were
 // known before are only notes.
 func toSARIFResult(r *Report, c *Case, rules []sarifRule) sarifResult {
 	rule := c.Bucket.Property
@@ -243,13 +278,13 @@ func toSARIFResult(r *Report, c *Case, rules []sarifRule) sarifResult {
 	case c.Status == Changed || rule == "":
 		rule = ruleCorpus
 	}
-	index := slices.IndexFunc(rules, func(r sarifRule) bool { return r.ID == rule })
+	index := indexOfRule(rules, ruleID(rule))
 	if index < 0 {
-		rule, index = ruleCorpus, len(rules)-1
+		index = indexOfRule(rules, ruleCorpus)
 	}
 	fingerprint := Fingerprint(c)
 	result := sarifResult{
-		Rule: rule, Index: index, Kind: "fail", Level: "error", Baseline: "new", Message: sarifMessage(r, c),
+		Rule: rules[index].ID, Index: index, Kind: "fail", Level: "error", Baseline: "new", Message: sarifMessage(r, c),
 		Occurrences: c.Runs, Fingerprints: map[string]string{"gyreBucket/v1": fingerprint},
 		// Code scanning matches alerts across uploads by this key.
 		Partial: map[string]string{"primaryLocationLineHash": fingerprint + ":1"},
@@ -289,7 +324,10 @@ func sarifLocations(r *Report, c *Case) (all []sarifLocation) {
 	if len(all) == 0 {
 		all = append(all, sarifAt(cmp.Or(r.Home, "."), 1, 0))
 	}
-	return all
+	// The schema forbids a related location twice.
+	return slices.CompactFunc(all, func(a, b sarifLocation) bool {
+		return a.Physical.Artifact == b.Physical.Artifact && *a.Physical.Region == *b.Physical.Region
+	})
 }
 
 // describeFinding adds to a SARIF result the state of its finding, such as new or known. It derives the result's
@@ -326,7 +364,7 @@ func sarifAt(file string, first, last int) sarifLocation {
 // the evidence and the command to reproduce follow.
 func sarifMessage(r *Report, c *Case) sarifText {
 	if c.Problem != nil {
-		return sarifText{Text: truncate(sanitize(c.problemText()), textMax)}
+		return sarifPlain(c.problemText(), textMax)
 	}
 	// The summary is the most specific one available: that of the finding, else the detail, else the property.
 	text := fmt.Sprintf("%s violates %s.", c.Bucket.Algorithm, c.Bucket.Property)
@@ -350,5 +388,5 @@ func sarifMessage(r *Report, c *Case) sarifText {
 	if c.Repeat != "" {
 		parts = append(parts, "Reproduce: "+c.Repeat)
 	}
-	return sarifText{Text: truncate(sanitize(strings.Join(parts, "\n")), textMax)}
+	return sarifPlain(strings.Join(parts, "\n"), textMax)
 }

@@ -51,9 +51,9 @@ func Summary(r *Report) string {
 	if r.Failed() {
 		mark = "❌"
 	}
-	w.add(fmt.Sprintf("## %s %s: %s\n\n", mark, r.Tool, r.Outcome()))
+	w.add(fmt.Sprintf("## %s %s: %s\n\n", mark, escapeMarkdown(r.Tool), r.Outcome()))
 	for i, n := range r.AllNotices() {
-		if i == rowsMax || !w.add(fmt.Sprintf("> %s\n\n", escapeMarkdown(truncate(n.Text, textMax)))) {
+		if i == rowsMax || !w.add(fmt.Sprintf("> %s\n\n", escapeMarkdown(n.Text))) {
 			break
 		}
 	}
@@ -70,7 +70,7 @@ func Summary(r *Report) string {
 func writeProblems(w *boundedWriter, r *Report) {
 	groups := r.ProblemGroups()
 	for _, g := range groups[:min(len(groups), groupsMax)] {
-		w.add(escapeMarkdown(truncate(g.Heading, textMax)) + "\n\n")
+		w.add(escapeMarkdown(g.Heading) + "\n\n")
 		for _, c := range g.Cases[:min(len(g.Cases), itemsMax)] {
 			if item := escapeMarkdown(truncate(c.ProblemItem(), itemMax)); item != "" {
 				w.add("- " + item + "\n")
@@ -194,22 +194,24 @@ func (r *Report) renderDetails(c *Case) string {
 	if name == "" {
 		name = c.File
 	}
-	fmt.Fprintf(&b, "<details><summary><b>%s</b> %s</summary>\n\n", escapeMarkdown(c.Label()), escapeMarkdown(name))
-	if c.Text != "" {
-		fmt.Fprintf(&b, "%s\n\n", escapeMarkdown(truncate(c.Text, textMax)))
+	fmt.Fprintf(&b, "<details><summary><b>%s</b> %s</summary>\n\n", escapeHTML(c.Label()), escapeHTML(name))
+	if strings.Contains(c.Text, "\n") { // such as the output of a test
+		b.WriteString(codeBlock("text", truncate(c.Text, planMax)))
+	} else if c.Text != "" {
+		fmt.Fprintf(&b, "%s\n\n", escapeMarkdown(c.Text))
 	}
 	writeRemarks(&b, c)
 	if len(c.More) > 0 {
-		writeCodeBlock(&b, "text", truncate(strings.Join(c.More, "\n"), planMax))
+		b.WriteString(codeBlock("text", truncate(strings.Join(c.More, "\n"), planMax)))
 	}
 	if c.Repeat != "" {
-		writeCodeBlock(&b, "sh", truncate(c.Repeat, textMax))
+		b.WriteString(codeBlock("sh", truncate(c.Repeat, textMax)))
 	}
 	if c.Plan != "" {
-		writeCodeBlock(&b, "text", truncate(c.Plan, planMax))
+		b.WriteString(codeBlock("text", truncate(c.Plan, planMax)))
 	}
 	if c.Diagram != "" && len(c.Diagram) <= diagramMax {
-		writeCodeBlock(&b, "mermaid", c.Diagram)
+		b.WriteString(codeBlock("mermaid", c.Diagram))
 	}
 	if c.Seed != "" {
 		fmt.Fprintf(&b, "seed %s", escapeMarkdown(c.Seed))
@@ -228,7 +230,7 @@ func (r *Report) renderDetails(c *Case) string {
 // renderBriefly describes a finding that does not fail the job: its state, its title and the remarks on it.
 func renderBriefly(c *Case) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "**%s** %s\n\n", escapeMarkdown(c.Label()), escapeMarkdown(truncate(c.Finding.Title(), textMax)))
+	fmt.Fprintf(&b, "**%s** %s\n\n", escapeMarkdown(c.Label()), escapeMarkdown(c.Finding.Title()))
 	writeRemarks(&b, c)
 	return b.String()
 }
@@ -237,20 +239,11 @@ func renderBriefly(c *Case) string {
 func writeRemarks(b *strings.Builder, c *Case) {
 	remarks := c.Remarks()
 	for _, remark := range remarks {
-		fmt.Fprintf(b, "- %s\n", escapeMarkdown(truncate(remark, textMax)))
+		fmt.Fprintf(b, "- %s\n", escapeMarkdown(remark))
 	}
 	if len(remarks) > 0 {
 		b.WriteString("\n")
 	}
-}
-
-// writeCodeBlock writes a fenced code block. The fence has more backticks than any run of them in code.
-func writeCodeBlock(b *strings.Builder, language, code string) {
-	ticks := "```"
-	for strings.Contains(code, ticks) {
-		ticks += "`"
-	}
-	fmt.Fprintf(b, "%s%s\n%s\n%s\n\n", ticks, language, strings.TrimRight(sanitize(code), "\n"), ticks)
 }
 
 // writeFacts writes the totals of the command as a table.
@@ -263,15 +256,6 @@ func writeFacts(w *boundedWriter, r *Report) {
 		w.add(fmt.Sprintf("| %s | %s |\n", tableCell(f[0]), tableCell(f[1])))
 	}
 	w.add("\n")
-}
-
-// markdown escapes characters that have a meaning in Markdown or HTML.
-var markdown = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", "|", `\|`, "`", "\\`", "*", `\*`, "_", `\_`,
-	"[", `\[`, "]", `\]`, "~", `\~`, "#", `\#`, `\`, `\\`)
-
-// escapeMarkdown escapes s for Markdown and joins its lines.
-func escapeMarkdown(s string) string {
-	return markdown.Replace(strings.Join(strings.Fields(sanitize(s)), " "))
 }
 
 func tableCell(s string) string { return escapeMarkdown(truncate(s, cellMax)) }

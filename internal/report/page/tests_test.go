@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"gyre/harness/evidence"
+	"gyre/internal/campaign"
+	"gyre/internal/finding"
 	"gyre/internal/report/ci"
 	"gyre/internal/report/page"
 )
@@ -29,6 +31,13 @@ func pageOfTests(t *testing.T) string {
 		{Bucket: bucket("TestSmall"), Exhaustive: &ci.Exhaustive{Complete: true, Text: "all 6 interleavings pass"}},
 		{Bucket: bucket("TestLarge"), Exhaustive: &ci.Exhaustive{Text: "it uses sockets"}},
 	}}
+	report.AddProblems([]campaign.Problem{
+		{Name: "TestOrders", Reason: "they need a database", Remedy: "Start one.", Detail: markup},
+		{Name: "TestUsers", Reason: "they need a database", Remedy: "Start one.", Waived: "CI has none"},
+	})
+	old := ci.Case{Bucket: bucket("TestOld")}
+	old.SetFinding(finding.Finding{State: finding.Preexisting, Summary: "lost update", Notes: []string{"the base has it too"}})
+	report.Cases = append(report.Cases, old)
 	var b strings.Builder
 	rules := []ci.Rule{{ID: "any-order", Text: "A test passes under every schedule."}}
 	if err := page.WriteCases(&b, &page.Cases{Report: report, Rules: rules}); err != nil {
@@ -42,6 +51,9 @@ func TestPageOfTestsClaimsOnlyWhatWasShown(t *testing.T) {
 	for part, wanted := range map[string]bool{
 		">complete</strong>: <bdi>all 6": true, ">incomplete</strong>: <bdi>it uses sockets": true,
 		"passes under every schedule": false, markup: false,
+		"<h1>1 new, 1 without a verdict, 1 pre-existing, 1 waived, 2 passed</h1>": true, "the base has it too": true,
+		`"case violated"><p class="result"><bdi>Start one. There is no verdict, because they need a database.`: true,
+		`"case"><p class="result"><bdi>Waived (CI has none)`:                                                   true, "<li><bdi>TestOrders: &lt;img": true,
 	} {
 		if strings.Contains(text, part) != wanted {
 			t.Errorf("the page has %s: %v", part, !wanted)
