@@ -1,10 +1,14 @@
-# Runs the Go tests of your repository under many schedules. A pull request gets the default search, with the same seeds
-# each time, so that old bugs do not turn it red. Each night gets an hour of new seeds. The job is red if a finding
-# is new or still failing. Put this file into .github/workflows, and the address of your copy of Gyre below.
+# Runs the Go tests of your repository under many schedules. Put this file into .github/workflows, and the address of
+# your copy of Gyre below. The job is red if a finding is new or still failing, or if a test has no verdict.
+#
+# A pull request is compared with its base, so that a bug which the base has too does not turn it red. A push gets the
+# same search without that excuse, and each night gets an hour of new seeds.
 name: gyre-test
 
 on:
   pull_request:
+  push:
+    branches: [main]
   schedule:
     - cron: "17 3 * * *"
   workflow_dispatch:
@@ -13,12 +17,12 @@ permissions:
   contents: read
 
 concurrency:
-  group: gyre-test-${{ github.ref }}
+  group: gyre-test-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 env:
   GYRE: https://git.example.com/you/gyre.git
-  GYRE_FOR: ${{ github.event_name != 'pull_request' && '1h' || '' }}
+  GYRE_FOR: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '1h' || '' }}
 
 jobs:
   test:
@@ -28,6 +32,19 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - name: Fetch the base
+        if: github.event_name == 'pull_request'
+        env:
+          TOKEN: ${{ github.token }} # only this step has it, and not the tests
+        run: |
+          base=refs/remotes/origin/$GITHUB_BASE_REF
+          header="Authorization: Basic $(printf 'x-access-token:%s' "$TOKEN" | base64 -w0)"
+          for depth in 100 10000 2147483647; do
+            git -c http.extraHeader="$header" fetch --quiet --no-tags --depth "$depth" origin \
+              "$(git rev-parse HEAD)" "+refs/heads/$GITHUB_BASE_REF:$base"
+            if git merge-base HEAD "$base"; then break; fi
+          done
+          echo "GYRE_BASE=$base" >>"$GITHUB_ENV"
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
           go-version: "1.26"
@@ -51,7 +68,7 @@ jobs:
       - name: Run the tests
         run: |
           first=${GITHUB_RUN_NUMBER}000000 # each night has seeds of its own
-          "$(go env GOPATH)/bin/gyre" test --timing=warn --junit gyre.xml --summary gyre.md \
+          "$(go env GOPATH)/bin/gyre" test --timing=warn --junit gyre.xml --summary gyre.md ${GYRE_BASE:+--base "$GYRE_BASE"} \
             ${GYRE_FOR:+--for "$GYRE_FOR" --seeds "$first..$((first + 999999))"} ./...
       - name: Summary
         if: always()
