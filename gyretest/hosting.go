@@ -3,15 +3,16 @@ package gyretest
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 	"testing"
 
 	"gyre/checker/verdict"
+	"gyre/internal/campaign"
+	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
 	"gyre/internal/report/trace"
-	"gyre/internal/testkit/failfile"
-	"gyre/internal/testkit/seedflag"
 	"gyre/internal/ziti/corpus"
 	"gyre/model"
 	"gyre/model/router"
@@ -59,12 +60,15 @@ type HostingFinding struct {
 // Every simulated router gets one from maker. It replays the failures that earlier runs have saved, and then runs the
 // built-in scenarios and scenarios generated from seeds. Findings are shrunk, saved, printed and accepted as in
 // simtest.Test. The flags -gyre.seed and -gyre.seeds override h, and skip the built-in scenarios.
+//
+// A scenario that reaches a limit, or leaves a property without a verdict, fails the test too, unless -gyre.accept has
+// waived that.
 func TestHosting(t testing.TB, h Hosting, maker router.Maker) {
 	t.Helper()
-	if err := seedflag.Apply(&h.First, &h.Seeds); err != nil {
+	if err := intest.ApplySeeds(&h.First, &h.Seeds); err != nil {
 		t.Fatal(err)
 	}
-	options, err := failfile.ReadOptions(t, h.Dir)
+	options, err := intest.ReadOptions(t, h.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,26 +76,11 @@ func TestHosting(t testing.TB, h Hosting, maker router.Maker) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	session := failfile.Open(t, options)
-	defer session.Close()
-	session.Replay(search.parseSaved, variantsPerFinding)
-	if !session.Searching() {
-		return
+	if intest.SeedsGiven() {
+		search.builtin = nil
 	}
-	withBuiltin := !seedflag.Given()
-	report, err := search.run(withBuiltin, func(out *play.Outcome, seed sim.Seed) bool {
-		t.Helper()
-		command := ""
-		if generated := seed != 0; generated {
-			command = seedflag.Command(t.Name(), seed)
-		}
-		session.Record(search.result(out, seed), command)
-		return session.Searching()
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Log(report)
+	subject := &hostingSubject{hostingSearch: search, test: options}
+	intest.Configure(&campaign.Campaign[*hostingCase]{}, options, subject).Test(t)
 }
 
 // RunHosting tests your own hosting registry, the part of an OpenZiti router that creates and deletes terminators, on
@@ -102,25 +91,26 @@ func RunHosting(h Hosting, maker router.Maker) (*HostingReport, error) {
 	if err != nil {
 		return nil, err
 	}
-	var found *HostingFinding
-	const withBuiltin = true
-	report, err := search.run(withBuiltin, func(out *play.Outcome, seed sim.Seed) bool {
-		if violated := search.untolerated(out); len(violated) > 0 {
-			found = &HostingFinding{Bucket: out.Explain(violated[0]).Buckets[0], Plan: out.Plan, Seed: seed}
+	report := &HostingReport{}
+	for p, seed := range search.scenarios() {
+		out, err := search.run(p, report)
+		if err != nil {
+			return report, err
 		}
-		return found == nil
-	})
-	if err != nil || found == nil {
-		return report, err
+		if violated := search.untolerated(out); len(violated) > 0 {
+			report.Finding = &HostingFinding{Bucket: out.Explain(violated[0]).Buckets[0], Plan: out.Plan, Seed: seed}
+			report.Finding.shrink(search.options, search.Budget)
+			return report, report.Finding.trace(search.options)
+		}
 	}
-	report.Finding = found
-	return report, found.shrinkAndTrace(search.options, search.Budget)
+	return report, nil
 }
 
 // A hostingSearch is a Hosting with its defaults filled in, and the options with which its scenarios run.
 type hostingSearch struct {
 	Hosting
 	options play.Options
+	builtin []*plan.Plan // the built-in scenarios to run
 }
 
 func newHostingSearch(h Hosting, maker router.Maker) (*hostingSearch, error) {
@@ -130,43 +120,49 @@ func newHostingSearch(h Hosting, maker router.Maker) (*hostingSearch, error) {
 	if !ok {
 		return nil, fmt.Errorf("hosting: there is no release %q (gyre list algorithms has them)", h.Release)
 	}
-	return &hostingSearch{h, play.Options{Algorithm: a, Registry: maker}}, nil
-}
-
-// run runs the built-in scenarios if builtin is set, and then generated ones. It calls visit with each outcome and the
-// seed from which its scenario was generated, which is 0 for a built-in one, until visit returns false.
-func (s *hostingSearch) run(builtin bool, visit func(*play.Outcome, sim.Seed) (more bool)) (*HostingReport, error) {
-	r := &HostingReport{}
-	runOne := func(p *plan.Plan, seed sim.Seed) (more bool, err error) {
-		out, err := play.Run(p, s.options)
-		if err != nil {
-			return false, err
-		}
-		r.Events += out.Events
-		return visit(out, seed), nil
-	}
+	s := &hostingSearch{Hosting: h, options: play.Options{Algorithm: a, Registry: maker}}
 	for _, f := range scenarios.Builtin() {
 		p, err := plan.Parse(f.Name, f.Text)
 		if err != nil {
 			return nil, err
 		}
 		// A scenario that sets the releases of its routers is not about the registry under test.
-		if !builtin || len(p.Versions) > 0 {
-			continue
+		if len(p.Versions) == 0 {
+			s.builtin = append(s.builtin, p)
 		}
+	}
+	return s, nil
+}
+
+// scenarios proposes the built-in scenarios, and then generated ones. Each comes with the seed from which it was
+// generated, which is 0 for a built-in one.
+func (s *hostingSearch) scenarios() iter.Seq2[*plan.Plan, sim.Seed] {
+	return func(yield func(*plan.Plan, sim.Seed) bool) {
+		for _, p := range s.builtin {
+			if !yield(p, 0) {
+				return
+			}
+		}
+		for n := range s.Seeds {
+			if seed := s.First + sim.Seed(n); !yield(generate.Plan(seed, s.Plans), seed) {
+				return
+			}
+		}
+	}
+}
+
+// run runs one of the scenarios, and counts it in r.
+func (s *hostingSearch) run(p *plan.Plan, r *HostingReport) (*play.Outcome, error) {
+	if slices.Contains(s.builtin, p) {
 		r.Scenarios++
-		if more, err := runOne(p, 0); !more {
-			return r, err
-		}
-	}
-	for n := range s.Seeds {
+	} else {
 		r.Seeds++
-		seed := s.First + sim.Seed(n)
-		if more, err := runOne(generate.Plan(seed, s.Plans), seed); !more {
-			return r, err
-		}
 	}
-	return r, nil
+	out, err := play.Run(p, s.options)
+	if err == nil {
+		r.Events += out.Events
+	}
+	return out, err
 }
 
 // untolerated returns the properties that an outcome violates and that are not tolerated.
@@ -174,16 +170,17 @@ func (s *hostingSearch) untolerated(o *play.Outcome) []string {
 	return slices.DeleteFunc(o.Violated(), func(property string) bool { return slices.Contains(s.Tolerate, property) })
 }
 
-// shrinkAndTrace reduces the failing scenario to a minimal one, using at most budget runs, then reruns it to fill in
-// the checker's explanation and the trace. A budget of 0 leaves the scenario as it is.
-func (f *HostingFinding) shrinkAndTrace(o play.Options, budget int) error {
+// shrink reduces the failing scenario to a minimal one, using at most budget runs.
+func (f *HostingFinding) shrink(o play.Options, budget int) {
 	f.From = len(f.Plan.Steps)
-	if budget != 0 {
-		small, _, err := shrink.Plan(f.Plan, shrink.Options{Options: o, Bucket: f.Bucket, Budget: budget})
-		if err == nil { // otherwise keep the plan as it is
-			f.Plan = small
-		}
+	small, _, err := shrink.Plan(f.Plan, shrink.Options{Options: o, Bucket: f.Bucket, Budget: budget})
+	if err == nil { // otherwise keep the plan as it is
+		f.Plan = small
 	}
+}
+
+// trace reruns the failing scenario to fill in the checker's explanation and the trace.
+func (f *HostingFinding) trace(o play.Options) error {
 	out, err := play.Run(f.Plan, o)
 	if err != nil {
 		return err

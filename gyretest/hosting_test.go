@@ -1,8 +1,11 @@
 package gyretest_test
 
 import (
+	"errors"
 	"flag"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +15,7 @@ import (
 	"gyre/model"
 	"gyre/model/hosting"
 	"gyre/model/hosting/releases"
+	"gyre/model/router"
 	"gyre/scenarios/generate"
 )
 
@@ -95,5 +99,48 @@ func TestHostingOfRelease(t *testing.T) {
 	r, err := gyretest.RunHosting(gyretest.Hosting{Release: "ziti-1.0.0", Budget: 1}, releases.New)
 	if err != nil || r.Finding == nil || r.Finding.Bucket.Property != "no-spin" {
 		t.Errorf("%v: %v", err, r.Finding)
+	}
+}
+
+// runSeeds runs TestHosting without the built-in scenarios, and returns what it reports.
+func runSeeds(t *testing.T, h gyretest.Hosting, maker router.Maker, accept string) (r *recorder) {
+	seeds := flag.Lookup("gyre.seeds").Value
+	before := seeds.String()
+	defer seeds.Set(before)
+	_ = seeds.Set("1")
+	t.Setenv("GYRE_ACCEPT", accept)
+	t.Run("", func(t *testing.T) {
+		r = &recorder{TB: t}
+		gyretest.TestHosting(r, h, maker)
+	})
+	r.text = strings.Join(strings.Fields(r.text), " ")
+	return r
+}
+
+func TestSavedScenarioIsDamagedStaleOrKnown(t *testing.T) {
+	const (
+		record   = "# TestX replays this scenario before it tries seeds.\ncause: converges: no-row\naccepted: issue 12\n\n"
+		scenario = "# One service.\n\ncluster controllers=1 routers=1\nservice web on rtr1\nseed 1\n\nsettle 20m\n"
+	)
+	for _, c := range []struct {
+		text           string
+		patient, fails bool
+		want           string
+	}{
+		{record + scenario, false, false, "1 known known converges: no-row"}, // as an earlier release has saved it
+		{record + strings.Replace(scenario, "20m", "1ms", 1), true, false, "does not show that the property holds"},
+		{record + scenario + "1s crash\n", true, true, "fail-1.txt:12:"},
+		{record + "=======\n" + scenario, true, true, "unresolved merge conflict"},
+		{record, true, true, "has nothing to replay"},
+	} {
+		h := gyretest.Hosting{Dir: t.TempDir(), First: 3, Tolerate: []string{"no-storm", "no-missing", "no-stuck"}}
+		h.Plans = generate.Config{Routers: 1}
+		dir := filepath.Join(h.Dir, "TestX")
+		if err := errors.Join(os.Mkdir(dir, 0o777), os.WriteFile(filepath.Join(dir, "fail-1.txt"), []byte(c.text), 0o666)); err != nil {
+			t.Fatal(err)
+		}
+		if r := runSeeds(t, h, maker(c.patient), ""); r.failed != c.fails || !strings.Contains(r.text, c.want) {
+			t.Errorf("failed is %t, want %t and %q:\n%s", r.failed, c.fails, c.want, r.text)
+		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"gyre/harness"
-	"gyre/internal/testkit/samestate"
+	"gyre/internal/samestate"
 	"gyre/sim"
 )
 

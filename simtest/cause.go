@@ -10,8 +10,8 @@ import (
 	"unicode"
 
 	"gyre/harness"
-	finding "gyre/internal/finding/byline"
-	"gyre/internal/testkit/failfile"
+	"gyre/internal/campaign/intest"
+	"gyre/internal/finding"
 	"gyre/sim"
 )
 
@@ -160,7 +160,7 @@ func (s *subject[M]) retimeAtRandom(p *Plan, classes []faultClass, v *violation)
 				variant = variant.beginningAt(p.Steps[0].At)
 			}
 			if varyTimes {
-				variant.Steps = failfile.VarySteps(&rng, variant.Steps, s.config.Longest)
+				variant.Steps = intest.VarySteps(&rng, variant.Steps, s.config.Longest)
 			}
 			// At other times the lose directives would hit other datagrams, so aim them at the same kinds again.
 			if class != classNetwork && len(lost) > 0 {
@@ -174,11 +174,31 @@ func (s *subject[M]) retimeAtRandom(p *Plan, classes []faultClass, v *violation)
 	return nil, false
 }
 
+// relapse is the class of a failure of an Eventually check that does not simply fail for good: it has held, and then
+// failed again. The kind of evidence would be too fine a class, since jitter alone turns a lasso into a deadline.
+const relapse = "after it had held"
+
+// cause returns the cause of v, without the classes of faults that it needs.
+func (v *violation) cause() finding.Cause {
+	// A blank stands for an empty name or message, so that the text has its colon.
+	c := finding.Cause{Kind: cmp.Or(v.property, " "), Class: v.class}
+	if v.function != "" {
+		c.Places = []finding.Place{{Function: v.function}}
+	}
+	if v.function != "" || v.rung != "" {
+		c.Message = cmp.Or(v.message, " ")
+	}
+	if v.dependsOnFaults() {
+		c.Notation = finding.OfChecks
+	}
+	return c
+}
+
 // occurrence describes the violation v of plan p for the list of findings. Its Cause, by which failures are grouped
 // into one finding, is the symptom of v and the classes of faults in p. So p must have no class that v does not need.
 // Its Rank marks a panic or a stuck node as a crash, and a failure that needs only delays as a matter of timing.
 func occurrence(p *Plan, v *violation) finding.Occurrence {
-	o := finding.Occurrence{Cause: v.symptom}
+	o := finding.Occurrence{Cause: v.cause()}
 	if v.property == Panic || v.property == Stuck {
 		o.Rank = finding.Crash
 	}
@@ -188,11 +208,9 @@ func occurrence(p *Plan, v *violation) finding.Occurrence {
 		return o
 	}
 	classes := p.faultClasses()
-	var needs []string
 	for _, class := range classes {
-		needs = append(needs, string(class))
+		o.Cause.Needs = append(o.Cause.Needs, string(class))
 	}
-	o.Cause += " (needs: " + cmp.Or(strings.Join(needs, ", "), "no fault") + ")"
 	if o.Rank != finding.Crash && slices.Equal(classes, []faultClass{classDelay}) {
 		o.Rank, o.Delay = finding.Timing, p.longestDelay()
 	}
@@ -214,11 +232,6 @@ func (p *Plan) longestDelay() time.Duration {
 		}
 	}
 	return time.Duration(longest) * time.Microsecond
-}
-
-// causeBegins reports whether a cause, as a file records it, begins with the given text.
-func causeBegins(cause, beginning string) bool {
-	return strings.HasPrefix(cause, strings.Join(strings.Fields(beginning), " "))
 }
 
 // messageToken matches a quoted string, a list in brackets, or a word, which may have a sign, dots and dashes.

@@ -1,11 +1,12 @@
 package simtest
 
 import (
-	finding "gyre/internal/finding/byline"
-	"gyre/sim"
 	"strings"
 	"testing"
 	"time"
+
+	"gyre/internal/finding"
+	"gyre/sim"
 )
 
 func TestMessagesLoseTheirData(t *testing.T) {
@@ -47,13 +48,13 @@ func TestOccurrenceNamesTheClassesOfFaultsAndRanksThem(t *testing.T) {
 		{"1s slow a->b by=4s; 2s overload a x=2", "check", "delay", finding.Timing, 0},
 		{"1s pause a for=3s", Panic, "delay", finding.Crash, 0},
 	} {
-		o := occurrence(mustParsePlan(t, c.plan), &violation{property: c.property, symptom: "s"})
-		if o.Cause != "s (needs: "+c.needs+")" || o.Rank != c.rank || o.Delay != c.delay {
+		o := occurrence(mustParsePlan(t, c.plan), &violation{property: c.property, rung: "witness", message: "s"})
+		if o.Cause.String() != c.property+": s (needs: "+c.needs+")" || o.Rank != c.rank || o.Delay != c.delay {
 			t.Errorf("%s: %+v, want %+v", c.plan, o, c)
 		}
 	}
-	o := occurrence(mustParsePlan(t, "1s crash a"), &violation{property: Stuck, symptom: "s", text: "a hangs:\nstack"})
-	if o.Cause != "s" || o.Summary != Stuck+": a hangs" || o.Rank != finding.Crash {
+	o := occurrence(mustParsePlan(t, "1s crash a"), &violation{property: Stuck, text: "a hangs:\nstack"})
+	if o.Cause.String() != Stuck || o.Summary != Stuck+": a hangs" || o.Rank != finding.Crash {
 		t.Errorf("a stuck node: %+v", o)
 	}
 }
@@ -64,5 +65,24 @@ func TestVariantOfAPlanLosesAClassAndBeginsLater(t *testing.T) {
 	got, want := p.without(classCrash).beginningAt(sim.Time(3*sim.Second)), mustParsePlan(t, "0s cut a->b; 2s put 1")
 	if got.String() != want.String() || p.String() != before {
 		t.Errorf("have\n%swant\n%sand the original is\n%s", got, want, p)
+	}
+}
+
+// The IDs of findings are hashes of these texts.
+func TestCausesKeepTheirText(t *testing.T) {
+	for want, v := range map[string]violation{
+		"no loss: N gone (needs: crash)":              {property: "no  loss", rung: "lasso", message: "N gone"},
+		"no loss: (needs: crash)":                     {property: "no loss", rung: "witness"},
+		": gone (needs: crash)":                       {rung: "witness", message: "gone"},
+		"panic in kv.Step: oops (needs: crash)":       {property: Panic, function: "kv.Step", message: "oops"},
+		"limit: too many":                             {property: Limit, rung: "witness", message: "too many"},
+		"limit":                                       {property: Limit, text: "more than 9 events"},
+		"up: down (after it had held) (needs: crash)": {property: "up", rung: "closure", message: "down", class: relapse},
+	} {
+		cause := occurrence(mustParsePlan(t, "1s crash a"), &v).Cause
+		record, _, err := finding.Split(finding.Record{Cause: cause}.Insert("seed 1\n"))
+		if cause.String() != want || err != nil || !record.Cause.Covers(cause) {
+			t.Errorf("the cause is %q, and in a file %q (%v); want %q", cause, record.Cause, err, want)
+		}
 	}
 }

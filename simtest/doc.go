@@ -31,7 +31,8 @@
 //   - deadline: an Eventually check did not hold in time.
 //
 // Failures with the same cause are one finding, which is new, still failing, known, fixed or stale. Only the first two
-// states fail a test. These flags of go test apply:
+// states fail a test. So does whatever the test owed and has not done, such as the replay of a damaged file.
+// These flags of go test apply:
 //
 //	-gyre.seed N         run this seed, or begin with it
 //	-gyre.seeds N        run this many seeds

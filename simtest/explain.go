@@ -35,7 +35,7 @@ func (s *subject[M]) failsLike(p *Plan, v *violation) bool {
 // matches reports whether got, which may be nil, is the same failure as want. A search that stops at its first
 // failure need not tell the failures of one check apart.
 func (s *subject[M]) matches(got, want *violation) bool {
-	return got != nil && got.property == want.property && (!s.continuesAfterFailure || got.symptom == want.symptom)
+	return got != nil && got.property == want.property && (!s.continuesAfterFailure || got.sameSymptom(want))
 }
 
 // runUntil returns the options for a run that is to end with the failure v.

@@ -232,7 +232,7 @@ func TestFindingThatCannotBeSavedIsPrinted(t *testing.T) {
 		t.Skip(err)
 	}
 	buggy := volumes{waitsForever: true}
-	buggy.test(t, dir).expect(t, true, "cannot write", "cause: "+lostReply+" seed ")
+	buggy.test(t, dir).expect(t, true, "cannot write", "cause: "+lostReply+" identity: {", "} seed ")
 	buggy.test(t, dir, "gyre.accept", "later").expect(t, true, "cannot accept a finding that is not saved")
 }
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"gyre/harness"
-	finding "gyre/internal/finding/byline"
+	"gyre/internal/finding"
 	"gyre/sim"
 )
 
@@ -92,7 +92,10 @@ func readPlan[M sim.Canonical](text string, b *Bed[M]) (*Plan, error) {
 // parsePlanText parses a plan line by line and sorts its directives by time. findOp resolves operations, and
 // nouns validates host names. The lines that a saved finding has besides its plan are skipped.
 func parsePlanText(text string, findOp opLookup, nouns harness.Nouns) (*Plan, error) {
-	_, text = finding.Split(text)
+	_, text, err := finding.Split(text)
+	if err != nil {
+		return nil, fmt.Errorf("plan:%w", err)
+	}
 	p := &Plan{}
 	n := 0
 	for line := range strings.Lines(text) {

@@ -14,11 +14,11 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/campaign/intest"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/testkit/failfile"
-	"gyre/internal/testkit/seedflag"
 	"gyre/sim"
 )
 
@@ -54,7 +54,7 @@ func TestPrograms(t testing.TB, c Config, hosts string, body func(*Cluster)) {
 	c.Seeds = cmp.Or(c.Seeds, 10)
 	c.Settle = cmp.Or(c.Settle, 30*sim.Second)
 	c.Budget = cmp.Or(c.Budget, 50)
-	if err := seedflag.Apply(&c.First, &c.Seeds); err != nil {
+	if err := intest.ApplySeeds(&c.First, &c.Seeds); err != nil {
 		t.Fatal(err)
 	}
 	// Leave Faults nil if it is: for programs, that enables more kinds of faults than the default of Test has.
@@ -109,7 +109,7 @@ func baseScenario(c *Config, test, hosts, dir, role string) (*program.Plan, erro
 // the search, and passes that process's report on to t.
 func buildAndSearch(t testing.TB, c *Config, hosts string) {
 	t.Helper()
-	options, err := failfile.ReadOptions(t, c.Dir)
+	options, err := intest.ReadOptions(t, c.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -169,7 +169,7 @@ func searchInSandbox(t testing.TB, dir string) *searchReport {
 // testArgs returns the arguments for a child process that runs only the named test, with the user's own flags. It
 // leaves out the flags about findings, which must not change a run.
 func testArgs(test string) []string {
-	args := []string{"-test.run=" + seedflag.RunPattern(test), "-test.timeout=0"}
+	args := []string{"-test.run=" + intest.RunPattern(test), "-test.timeout=0"}
 	for i := 1; i < len(os.Args); i++ {
 		name, _, hasValue := strings.Cut(strings.TrimLeft(os.Args[i], "-"), "=")
 		aboutFindings := slices.Contains([]string{"gyre.accept", "gyre.replay", "gyre.timing"}, name)

@@ -11,7 +11,6 @@ import (
 
 	finding "gyre/internal/finding/byline"
 	"gyre/internal/testkit/failfile"
-	"gyre/internal/testkit/seedflag"
 	"gyre/sim"
 )
 
@@ -69,7 +68,7 @@ func (r *searchReport) recordSearchFailures(session *failfile.Session, copies ma
 			// The failure may come from a variant of the saved scenario, which no seed reproduces. So give no command.
 			session.Record(f.result(), "")
 		case session.Searching(): // The finding is new, and the session still takes new ones.
-			session.Record(f.result(), seedflag.Command(session.Test, f.Seed))
+			session.Record(f.result(), session.SeedCommand(f.Seed))
 		}
 	}
 }

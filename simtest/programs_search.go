@@ -156,7 +156,7 @@ func missingFromTest(c *Config, test, hosts, dir string, saved *program.Reproduc
 		}
 	}
 	recordsFailure := saved.Plan.Cause.Symptom != ""
-	hasFailed := func(property string) bool { return causeBegins(saved.Cause, property) }
+	hasFailed := func(property string) bool { return strings.HasPrefix(saved.Cause, property) }
 	if recordsFailure && !slices.ContainsFunc(propertyNames(p, inventory), hasFailed) {
 		return "the test no longer has the check that failed"
 	}

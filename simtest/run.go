@@ -1,9 +1,11 @@
 package simtest
 
 import (
+	"errors"
 	"fmt"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"gyre/harness"
@@ -19,14 +21,25 @@ type violation struct {
 	rung  string
 	text  string
 	stack string // only of a panic
-	// symptom is what two violations have in common if they may be the same bug: the property and, for a check or a
-	// panic, the message without its data.
-	symptom string
+
+	// With the property, these are the symptom: what two violations have in common if they may be the same bug.
+	message  string // of a check or a panic, without its data
+	function string // the one that panicked
+	class    string // relapse, or empty
+	anyClass bool   // in a violation that is looked for: the class does not matter
 }
+
+func (v *violation) sameSymptom(w *violation) bool {
+	return v.property == w.property && v.message == w.message && v.function == w.function &&
+		(v.class == w.class || w.anyClass)
+}
+
+// is reports whether v violates the given built-in property, and not a check that has the same name.
+func (v *violation) is(builtin string) bool { return v != nil && v.property == builtin && v.rung == "" }
 
 // builtinViolation returns a violation of a property whose message does not help to tell bugs apart.
 func builtinViolation(property, text string) *violation {
-	return &violation{property: property, text: text, symptom: property}
+	return &violation{property: property, text: text}
 }
 
 // Properties that Test checks by itself.
@@ -42,6 +55,7 @@ const (
 type outcome struct {
 	violations []*violation // in the order in which they occurred, one for each symptom
 	stopped    bool         // the last violation ended the run before all checks had their verdicts
+	overflowed bool         // there were more than maxViolations
 	digest     uint64
 	// hash of the final state, unless the run was stopped; it reveals nondeterminism that no message shows
 	state     uint64
@@ -111,8 +125,10 @@ func panicViolation(v any, hosts []string) *violation {
 	if f, ok := v.(sim.Fault); ok {
 		text = f.Text
 	}
-	symptom := fmt.Sprintf("%s in %s: %s", Panic, panickingFunction(), withoutData(text, hosts))
-	return &violation{property: Panic, text: text, stack: string(debug.Stack()), symptom: symptom}
+	return &violation{
+		property: Panic, text: text, stack: string(debug.Stack()),
+		message: withoutData(text, hosts), function: panickingFunction(),
+	}
 }
 
 // newBed makes an empty world for a plan.
@@ -138,11 +154,26 @@ type runner[M sim.Canonical] struct {
 
 	invariantErrors []string // per Always: the text of its latest error, so that a lasting failure is examined once
 
-	pastDeadline bool    // Settle is over: every Eventually must hold from now on
-	current      []error // per Eventually: its error after the latest event; nil if it holds
-	failures     []int   // per Eventually: the number of events after which it failed
-	lastError    []error // per Eventually: its most recent error
-	violated     []bool  // per Eventually: it has its verdict
+	deadline     sim.Time        // Settle after the end of the faults
+	pastDeadline bool            // Settle is over: every Eventually must hold from now on
+	liveness     []livenessState // per Eventually
+	failures     []int           // per Eventually: the number of events after which it failed
+}
+
+// livenessState is what a run has seen of one Eventually check since the faults ended.
+type livenessState struct {
+	current  error    // its error after the latest event; nil if it holds
+	errors   []streak // its errors, in order
+	heldAt   sim.Time // until when it last held
+	reported string   // the text of the error that was last examined
+	violated bool     // it has its first verdict
+}
+
+// A streak is a number of failures of a check in a row that have the same text.
+type streak struct {
+	err      error
+	text     string
+	failures int // how often the check had failed in all, after the last of them
 }
 
 // run starts all hosts and executes the plan, checking the invariants after every event. After the plan's last action
@@ -200,23 +231,46 @@ func (r *runner[M]) scheduleActions() (end sim.Time) {
 // maxViolations bounds the violations that one run records, in case a check keeps failing with new words.
 const maxViolations = 32
 
-// violate records that the named check failed with err, and reports whether the run continues. kind is the evidence for
-// the failure, such as a missed deadline, and remark follows the error in the message. A run that continues records
-// each symptom only once.
-func (r *runner[M]) violate(name string, kind evidence.Rung, err error, remark string) (proceed bool) {
-	v := &violation{
-		property: name, rung: kind.String(), text: err.Error() + remark,
-		symptom: name + ": " + withoutData(err.Error(), r.bed.hostNames()),
-	}
-	if r.stopAt(v) {
-		r.outcome.stopWith(v)
-		return false
-	}
-	repeated := slices.ContainsFunc(r.outcome.violations, func(old *violation) bool { return old.symptom == v.symptom })
-	if !repeated && len(r.outcome.violations) < maxViolations {
-		r.outcome.violations = append(r.outcome.violations, v)
+// violate records that a check failed with err, and reports whether the run continues. like has the name of the check,
+// the evidence and the class, and remark follows the error in the message. A run that continues records each symptom
+// only once.
+func (r *runner[M]) violate(like violation, err error, remark string) (proceed bool) {
+	for _, text := range failuresIn(err) {
+		v := like
+		v.text, v.message = text+remark, withoutData(text, r.bed.hostNames())
+		switch {
+		case r.stopAt(&v):
+			r.outcome.stopWith(&v)
+			return false
+		case slices.ContainsFunc(r.outcome.violations, v.sameSymptom):
+		case len(r.outcome.violations) == maxViolations:
+			r.outcome.overflowed = true
+		default:
+			r.outcome.violations = append(r.outcome.violations, &v)
+		}
 	}
 	return true
+}
+
+// failuresIn returns the text of err, and those of the further errors that errors.Join has put on its later lines. Only
+// the first line of a text counts for its symptom, so each of them needs a violation of its own.
+func failuresIn(err error) []string {
+	texts := []string{err.Error()}
+	var joined interface{ Unwrap() []error }
+	if !errors.As(err, &joined) {
+		return texts
+	}
+	for _, part := range joined.Unwrap() {
+		if part == nil {
+			continue
+		}
+		for _, text := range failuresIn(part) {
+			if strings.Contains(texts[0], "\n"+text) {
+				texts = append(texts, text)
+			}
+		}
+	}
+	return texts
 }
 
 // advance runs the world up to a time, calling afterEvent after each event, and reports whether the run continues.
@@ -241,7 +295,7 @@ func (r *runner[M]) checkInvariants() bool {
 			continue
 		}
 		r.invariantErrors[i] = err.Error()
-		if !r.violate(a.name, evidence.Witness, err, "") {
+		if !r.violate(violation{property: a.name, rung: evidence.Witness.String()}, err, "") {
 			return false
 		}
 	}
@@ -252,12 +306,11 @@ func (r *runner[M]) checkInvariants() bool {
 // Config.Settle, and then stay true for as long again. The run ends early if its state recurs.
 func (r *runner[M]) checkLiveness() {
 	faultsEnd := r.bed.Now()
-	deadline, end := faultsEnd.Add(r.config.Settle), faultsEnd.Add(2*r.config.Settle)
-	n := len(r.bed.eventually)
-	r.current, r.lastError = make([]error, n), make([]error, n)
-	r.failures, r.violated = make([]int, n), make([]bool, n)
+	end := faultsEnd.Add(2 * r.config.Settle)
+	r.deadline = faultsEnd.Add(r.config.Settle)
+	r.liveness, r.failures = make([]livenessState, len(r.bed.eventually)), make([]int, len(r.bed.eventually))
 
-	if goesOn := r.runChecked(deadline); !goesOn {
+	if goesOn := r.runChecked(r.deadline); !goesOn {
 		return
 	}
 	if goesOn := r.reportMissedDeadlines(); !goesOn {
@@ -272,17 +325,30 @@ func (r *runner[M]) checkLiveness() {
 // reportMissedDeadlines records a violation for each Eventually check that still fails when its time is up. It reports
 // whether the run continues.
 func (r *runner[M]) reportMissedDeadlines() bool {
-	remark := fmt.Sprintf(", %s after the last fault had ended", r.config.Settle)
-	for i, err := range r.current {
-		r.violated[i] = err != nil
-		if err == nil {
-			continue
-		}
-		if goesOn := r.violate(r.bed.eventually[i].name, evidence.Deadline, err, remark); !goesOn {
+	for i := range r.liveness {
+		if r.liveness[i].current != nil && !r.violateLiveness(i, evidence.Deadline) {
 			return false
 		}
 	}
 	return true
+}
+
+// violateLiveness records that the i-th Eventually check fails now, at or after the deadline. It reports whether the
+// run continues.
+func (r *runner[M]) violateLiveness(i int, rung evidence.Rung) bool {
+	l := &r.liveness[i]
+	v := violation{property: r.bed.eventually[i].name, rung: rung.String()}
+	// What holds just after the faults may only not have felt them yet. A check that flaps, however, is one bug whether
+	// or not the deadline finds it failing.
+	if rung == evidence.Closure || l.heldAt > r.deadline.Add(-r.config.Settle/2) {
+		v.class = relapse
+	}
+	remark := ": the check had passed, then failed again without a fault"
+	if rung == evidence.Deadline {
+		remark = fmt.Sprintf(", %s after the last fault had ended", r.config.Settle)
+	}
+	l.violated, l.reported = true, l.current.Error()
+	return r.violate(v, l.current, remark)
 }
 
 // runChecked runs the world up to a time, evaluating all checks and looking for a cycle after each event. It
@@ -293,24 +359,44 @@ func (r *runner[M]) runChecked(to sim.Time) bool {
 }
 
 // evalEventually evaluates each Eventually check and records the result. Before the deadline, a failed check is only
-// counted. After the deadline it is a violation. evalEventually reports whether the run continues.
+// counted. After the deadline it is a violation, and so is each further error. evalEventually reports whether the run
+// continues.
 func (r *runner[M]) evalEventually() bool {
 	for i, s := range r.bed.eventually {
-		r.current[i] = s.holds()
-		if r.current[i] == nil {
+		l := &r.liveness[i]
+		held := l.current == nil
+		l.current = s.holds()
+		if held || l.current == nil {
+			l.heldAt = r.bed.Now()
+		}
+		if l.current == nil {
 			continue
 		}
 		r.failures[i]++
-		r.lastError[i] = r.current[i]
-		if !r.pastDeadline || r.violated[i] {
+		text := l.noteFailure(r.failures[i])
+		if !r.pastDeadline || !held && text == l.reported {
 			continue
 		}
-		r.violated[i] = true
-		if !r.violate(s.name, evidence.Closure, r.current[i], ": the check had passed, then failed again without a fault") {
+		rung := evidence.Deadline
+		if held || l.heldAt > r.deadline {
+			rung = evidence.Closure
+		}
+		if !r.violateLiveness(i, rung) {
 			return false
 		}
 	}
 	return true
+}
+
+// noteFailure records the current error, which is the n-th, and returns its text.
+func (l *livenessState) noteFailure(n int) string {
+	now := streak{l.current, l.current.Error(), n}
+	if last := len(l.errors) - 1; last >= 0 && l.errors[last].text == now.text {
+		l.errors[last] = now
+	} else {
+		l.errors = append(l.errors, now)
+	}
+	return now.text
 }
 
 // checkForCycle ends the run early if it has entered an endless cycle, and reports whether the run continues. A world
@@ -337,18 +423,23 @@ func (r *runner[M]) judgeCycle(here harness.Mark) {
 	events := int(here.Events - cycleStart.Events)
 	for i, liveness := range r.bed.eventually {
 		failed := r.failures[i] - cycleStart.Counts[i] // after how many of those events the check failed
-		if failed == 0 || r.violated[i] {
+		if failed == 0 || r.liveness[i].violated {
 			continue
 		}
-		how := "repeatedly"
+		v, how := violation{property: liveness.name, rung: evidence.Lasso.String(), class: relapse}, "repeatedly"
 		if failed == events {
-			how = "forever"
+			v.class, how = "", "forever"
 		}
 		remark := fmt.Sprintf(
 			", %s: livelock: from %s on the same state recurs every %s (%s), with no randomness or external input",
 			how, r.loop.From.At, r.loop.Period, cli.Plural(events, "event"))
-		if goesOn := r.violate(liveness.name, evidence.Lasso, r.lastError[i], remark); !goesOn {
-			return
+		for _, e := range slices.Backward(r.liveness[i].errors) {
+			if e.failures <= cycleStart.Counts[i] {
+				break
+			}
+			if !r.violate(v, e.err, remark) {
+				return
+			}
 		}
 	}
 	r.outcome.converged = len(r.outcome.violations) == 0

@@ -2,11 +2,12 @@ package simtest
 
 import (
 	"fmt"
+	"iter"
 	"slices"
 
 	"gyre/harness"
 	"gyre/harness/evidence"
-	"gyre/internal/testkit/samestate"
+	"gyre/internal/samestate"
 	"gyre/sim"
 )
 
@@ -17,34 +18,37 @@ const determinismCheckEvery = 8
 // failure is thus found with the plan of a seed if possible, which the seed alone reproduces.
 const lossBatch = 1000
 
-// search generates and runs the plan of each seed, and calls visit with each outcome until that returns false. If the
-// loss of datagrams is enabled, each plan that sends some is run a second time with a few of them lost. Those second
-// runs are collected, and made in batches.
-func (s *subject[M]) search(visit func(*Plan, *outcome) (more bool)) *Report {
-	if s.t != nil {
-		s.t.Helper()
-	}
-	report := &Report{Drawn: map[string]int{}}
-	var lossy []*Plan // the current batch
-	for n := range s.config.Seeds {
-		seed := s.config.First + sim.Seed(n)
-		checkDeterminism := n%determinismCheckEvery == 0
-		p, o, hosts := s.runSeed(seed, checkDeterminism, report)
-		if !visit(p, o) {
-			return report
-		}
-		if len(o.datagrams) > 0 {
-			lossy = append(lossy, withLosses(p, o.datagrams, hosts))
-		}
-		if len(lossy) == lossBatch {
-			if !s.searchLossy(lossy, report, visit) {
-				return report
+// A trial runs one plan of a search, and returns it with its outcome.
+type trial = func() (*Plan, *outcome)
+
+// search proposes the runs of Test and Run, which count themselves in report. Each must be made before the next is
+// asked for. There is one for the plan of each seed. If the loss of datagrams is enabled, each plan that sends some is
+// run a second time with a few of them lost. Those second runs are collected, and made in batches.
+func (s *subject[M]) search(report *Report) iter.Seq[trial] {
+	return func(yield func(trial) bool) {
+		var lossy []*Plan // the current batch
+		for n := range s.config.Seeds {
+			ofSeed := func() (*Plan, *outcome) {
+				p, o, hosts := s.runSeed(s.config.First+sim.Seed(n), n%determinismCheckEvery == 0, report)
+				if len(o.datagrams) > 0 {
+					lossy = append(lossy, withLosses(p, o.datagrams, hosts))
+				}
+				return p, o
+			}
+			if !yield(ofSeed) {
+				return
+			}
+			if len(lossy) < lossBatch && n < s.config.Seeds-1 {
+				continue
+			}
+			for _, p := range lossy {
+				if !yield(func() (*Plan, *outcome) { return p, s.runLossy(p, report) }) {
+					return
+				}
 			}
 			lossy = nil
 		}
 	}
-	s.searchLossy(lossy, report, visit)
-	return report
 }
 
 // runSeed generates the plan of a seed, runs it, and counts the run in report. It also returns the names of the hosts
@@ -60,21 +64,14 @@ func (s *subject[M]) runSeed(seed sim.Seed, checkDeterminism bool, report *Repor
 	return p, o, b.hostNames()
 }
 
-// searchLossy runs plans that lose datagrams, and reports whether the search continues. It counts each run in r and
-// passes its outcome to visit, which returns false to end the search.
-func (s *subject[M]) searchLossy(plans []*Plan, r *Report, visit func(*Plan, *outcome) bool) (more bool) {
-	if s.t != nil {
-		s.t.Helper()
-	}
-	for _, p := range plans {
-		o := s.check(p, checkOptions{})
-		r.addLossy(p, o)
-		if !visit(p, o) {
-			return false
-		}
-	}
-	return true
+// runLossy runs a plan that loses datagrams, and counts the run in report.
+func (s *subject[M]) runLossy(p *Plan, report *Report) *outcome {
+	o := s.check(p, checkOptions{})
+	report.addLossy(p, o)
+	return o
 }
+
+func newReport() *Report { return &Report{Drawn: map[string]int{}} }
 
 // addSeed adds the run of a seed's plan p, with outcome o, to the report's statistics. ranTwice says that the plan was
 // run a second time to check that it is deterministic.

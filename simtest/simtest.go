@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
-	finding "gyre/internal/finding/byline"
-	"gyre/internal/testkit/failfile"
-	"gyre/internal/testkit/seedflag"
+	"gyre/internal/campaign"
+	"gyre/internal/campaign/intest"
+	"gyre/internal/finding"
 	"gyre/sim"
 )
 
@@ -16,13 +16,13 @@ import (
 //
 // Failures with the same cause are one finding. Test shrinks a new finding, saves it in Config.Dir, and prints it with
 // the end of its trace and the command that reproduces it. The test fails if a finding occurs that has not been
-// accepted. The package's documentation lists the flags.
+// accepted, and if a saved file cannot be read or has lost its test. The package's documentation lists the flags.
 func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 	t.Helper()
-	if err := seedflag.Apply(&c.First, &c.Seeds); err != nil {
+	if err := intest.ApplySeeds(&c.First, &c.Seeds); err != nil {
 		t.Fatal(err)
 	}
-	options, err := failfile.ReadOptions(t, c.Dir)
+	options, err := intest.ReadOptions(t, c.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,49 +30,31 @@ func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 	if *loseFlag { // -gyre.lose adds the loss of datagrams to the faults
 		c.Faults = append(slices.Clone(c.Faults), loseVerb)
 	}
-	s := &subject[M]{config: &c, build: build, continuesAfterFailure: true, t: t}
+	s := &subject[M]{config: &c, build: build, continuesAfterFailure: true}
 	// A world that cannot be built is a mistake in the test, and there is no scenario worth saving.
 	if _, v := s.buildWorld(c.First); v != nil {
-		const noShrinking = 0
-		f := s.explain(&Plan{Seed: c.First}, v, noShrinking)
-		f.Repeat = seedflag.Command(t.Name(), c.First)
+		f := s.explain(&Plan{Seed: c.First}, v, 0)
+		f.Repeat = options.SeedCommand(c.First)
 		t.Error(f)
 		return
 	}
-	// The session replays the saved findings, records new ones, and says whether to go on searching.
-	session := failfile.Open(t, options)
-	session.Replay(s.parseSaved, variantsPerFinding)
-	if session.Searching() {
-		report := s.search(func(p *Plan, o *outcome) (more bool) {
-			t.Helper()
-			command := seedflag.Command(t.Name(), p.Seed)
-			if slices.ContainsFunc(p.Steps, func(d directive) bool { return isLoss(&d) }) {
-				command += " -gyre.lose"
-			}
-			session.Record(s.result(p, o), command)
-			return session.Searching()
-		})
-		t.Log(report)
-	}
-	session.Close()
+	driver := &campaign.Campaign[*planCase]{}
+	plans := &planSubject[M]{subject: s, options: options, judge: driver.Judge, report: newReport()}
+	intest.Configure(driver, options, plans).Test(t)
 }
-
-// variantsPerFinding is the number of plans around a saved one that must pass before its finding counts as fixed.
-const variantsPerFinding = 100
 
 // Run is like Test, but returns a report instead of failing a test. It ignores the flags, and neither reads nor writes
 // files. It runs one plan per seed until a check fails or the seeds are used up.
 func Run[M sim.Canonical](c Config, build func(*Bed[M])) *Report {
 	c = c.withDefaults()
 	s := &subject[M]{config: &c, build: build}
-	var found *Finding
-	r := s.search(func(p *Plan, o *outcome) bool {
-		if v := o.last(); v != nil {
-			found = s.explain(p, v, c.Budget)
+	r := newReport()
+	for run := range s.search(r) {
+		if p, o := run(); o.last() != nil {
+			r.Finding = s.explain(p, o.last(), c.Budget)
+			break
 		}
-		return found == nil
-	})
-	r.Finding = found
+	}
 	return r
 }
 
@@ -81,8 +63,8 @@ func Run[M sim.Canonical](c Config, build func(*Bed[M])) *Report {
 // and several checks fail, Replay returns the failure that the file records.
 func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Finding, error) {
 	c = c.withDefaults()
-	record, _ := finding.Split(plan)
-	s := &subject[M]{config: &c, build: build, continuesAfterFailure: record.Cause != ""}
+	record, _, _ := finding.Split(plan) // parse reports the error
+	s := &subject[M]{config: &c, build: build, continuesAfterFailure: !record.Cause.IsZero()}
 	p, err := s.parse(plan)
 	if err != nil {
 		return nil, err
@@ -91,12 +73,8 @@ func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Findi
 	if len(o.violations) == 0 {
 		return nil, nil
 	}
-	recorded := slices.IndexFunc(o.violations, func(v *violation) bool { return causeBegins(record.Cause, v.symptom) })
-	const noShrinking = 0
-	if recorded < 0 {
-		return s.explain(p, o.violations[0], noShrinking), nil
-	}
-	return s.explain(p, o.violations[recorded], noShrinking), nil
+	recorded := slices.IndexFunc(o.violations, func(v *violation) bool { return record.Cause.SameSymptom(v.cause()) })
+	return s.explain(p, o.violations[max(recorded, 0)], 0), nil
 }
 
 // A subject is what is tested: a configuration and a way to build its world.
@@ -105,7 +83,6 @@ type subject[M sim.Canonical] struct {
 	build  func(*Bed[M])
 	// continuesAfterFailure makes a run continue after a check has failed, so that one failure cannot hide another.
 	continuesAfterFailure bool
-	t                     testing.TB // nil outside of Test
 }
 
 // buildWorld builds the world of a seed without running it, to learn its hosts and operations. If building panics, it

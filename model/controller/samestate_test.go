@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/internal/testkit/samestate"
+	"gyre/internal/samestate"
 	"gyre/model"
 	"gyre/sim"
 )

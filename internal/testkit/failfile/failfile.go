@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/campaign/intest"
 	finding "gyre/internal/finding/byline"
 	"gyre/sim"
 )
@@ -61,7 +62,7 @@ const MaxNew = 10
 
 // A Session is one execution of one test.
 type Session struct {
-	Options
+	*intest.Options
 	ToReplay []finding.Saved // the saved scenarios that Replay will run
 
 	t      Reporter
@@ -72,11 +73,11 @@ type Session struct {
 }
 
 // Open reads the saved scenarios of a test. A file that cannot be read fails the test.
-func Open(t Reporter, o Options) *Session {
+func Open(t Reporter, o *intest.Options) *Session {
 	t.Helper()
 	s := &Session{Options: o, t: t}
 	s.ledger.Timing = o.Timing
-	saved, err := finding.Load(o.Dir, extension)
+	saved, err := finding.Load(o.Dir, ".txt")
 	if err != nil {
 		t.Error(err)
 	}
@@ -169,7 +170,7 @@ func (s *Session) recordReplay(file finding.Saved, result Result) (reproduced bo
 	if own >= 0 {
 		f := result.Failures[own]
 		firstOccurrence := !s.occurred(f.Cause)
-		f.Subject, f.File, f.Command = s.Test, file.Path, s.replayCommand(file.Path)
+		f.Subject, f.File, f.Command = s.Test, file.Path, "go test -gyre.replay "+file.Path
 		s.ledger.Reproduced(file, f.Occurrence)
 		if firstOccurrence && s.wantsDetails(f.Occurrence) {
 			const shrink = false // The saved scenario is small already.
@@ -274,13 +275,13 @@ func (s *Session) report(e Explanation) {
 	}
 	text := fmt.Sprintf("# %s replays this scenario before it tries seeds.\n", s.Test)
 	text = finding.Record{Cause: e.Cause}.Insert(text) + "\n" + e.Scenario
-	path, err := finding.Save(filepath.Join(s.Dir, fileName(e.Cause)), text)
+	path, err := finding.Save(filepath.Join(s.Dir, "fail-"+finding.ID(e.Cause)[:8]+".txt"), text)
 	if err != nil {
 		s.print(e.Cause, e.Details, fmt.Sprintf("%v\nto keep the finding, save this text there:\n\n%s", err, text), e.Command)
 		return
 	}
 	// Observe the failure again, so that the list of findings has its file and command.
-	e.File, e.Command = path, cmp.Or(e.Command, s.replayCommand(path))
+	e.File, e.Command = path, cmp.Or(e.Command, "go test -gyre.replay "+path)
 	s.ledger.Observe(e.Occurrence)
 	s.print(e.Cause, e.Details, "saved to "+path, e.Command)
 }

@@ -1,6 +1,4 @@
-// Package seedflag defines the test flags -gyre.seed and -gyre.seeds, and formats the command that uses them to
-// reproduce a failure. Packages simtest and gyretest share it, because a flag can be registered only once.
-package seedflag
+package intest
 
 import (
 	"flag"
@@ -19,15 +17,15 @@ var (
 	seedsFlag = flag.Int("gyre.seeds", 0, "how many seeds to run")
 )
 
-// Given reports whether the command line selects seeds.
-func Given() bool { return *seedFlag != "" || *seedsFlag != 0 }
+// SeedsGiven reports whether the command line selects seeds.
+func SeedsGiven() bool { return *seedFlag != "" || *seedsFlag != 0 }
 
-// Single reports whether the command line selects exactly one seed, by its value.
-func Single() bool { return *seedFlag != "" && *seedsFlag <= 1 }
+// oneSeed reports whether the command line selects exactly one seed, by its value.
+func oneSeed() bool { return *seedFlag != "" && *seedsFlag <= 1 }
 
-// Apply overrides a test's first seed and number of seeds with the flags that were given. -gyre.seed without
+// ApplySeeds overrides a test's first seed and number of seeds with the flags that were given. -gyre.seed without
 // -gyre.seeds selects exactly one seed.
-func Apply(first *sim.Seed, count *int) error {
+func ApplySeeds(first *sim.Seed, count *int) error {
 	if *seedFlag != "" {
 		seed, err := sim.ParseSeed(*seedFlag)
 		if err != nil {
@@ -41,17 +39,20 @@ func Apply(first *sim.Seed, count *int) error {
 	if *seedsFlag > 0 {
 		*count = *seedsFlag
 	}
+	if *count < 0 {
+		return fmt.Errorf("%d is not a valid number of seeds (use 1 or more, or 0 for the default)", *count)
+	}
 	return nil
 }
 
-// Command returns the go test command that reruns one seed of a test. It must be run in the root of the module.
-func Command(test string, seed sim.Seed) string {
-	return fmt.Sprintf("%s -gyre.seed %s", TestCommand(test), seed)
+// SeedCommand returns the go test command that reruns one seed of the test. It must be run in the root of the module.
+func (o *Options) SeedCommand(seed sim.Seed) string {
+	return fmt.Sprintf("%s -gyre.seed %s", o.command(), seed)
 }
 
-// TestCommand returns the go test command that runs one test. It must be run in the root of the module.
-func TestCommand(test string) string {
-	return fmt.Sprintf("go test %s -run %s", cli.Quote(packageDir()), cli.Quote(RunPattern(test)))
+// command returns the go test command that runs the test. It must be run in the root of the module.
+func (o *Options) command() string {
+	return fmt.Sprintf("go test %s -run %s", cli.Quote(o.Package), cli.Quote(RunPattern(o.Test)))
 }
 
 // RunPattern returns the regular expression for -run that selects one test.

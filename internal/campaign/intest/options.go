@@ -1,4 +1,4 @@
-package failfile
+package intest
 
 import (
 	"cmp"
@@ -11,9 +11,8 @@ import (
 	"sync"
 	"testing"
 
-	"gyre/internal/cli"
+	"gyre/internal/campaign"
 	"gyre/internal/finding"
-	"gyre/internal/testkit/seedflag"
 )
 
 // Two of the flags have environment variables as well, because go test ./... rejects a flag in every package that
@@ -24,14 +23,20 @@ var (
 	replayFlag = flag.String("gyre.replay", "", "run only the scenario saved in this `file`")
 )
 
-// DefaultDir holds the saved scenarios of a package's tests. It is not testdata/gyre, where gyre test saves schedules.
-const DefaultDir = "testdata/simtest"
+// defaultRoot holds the saved scenarios of a package's tests. It is not testdata/gyre, where gyre test saves schedules.
+const defaultRoot = "testdata/simtest"
 
-const extension = ".txt"
+// The name of a file begins with "fail", because one that begins like a README is not loaded.
+const filePrefix, extension = "fail-", ".txt"
+
+// waiversFile is the name of a test's waivers in its directory. That of no subtest has a dot.
+const waiversFile = "gyre.waivers"
 
 // Options say where a test saves its findings, and what the user asked for.
 type Options struct {
 	Test       string // the name of the test
+	Package    string // the directory of its package, relative to the root of the module
+	Root       string // the directory for the files of all tests of the package
 	Dir        string // the directory of this test's files
 	Accept     string // the reason for accepting the present findings; empty to leave them as they are
 	Timing     finding.TimingPolicy
@@ -40,42 +45,57 @@ type Options struct {
 }
 
 // ReadOptions returns the options of a test, from the flags and the environment. root is the directory for all tests
-// of the package; if it is empty, it is DefaultDir.
-func ReadOptions(t testing.TB, root string) (Options, error) {
-	o := Options{
+// of the package; if it is empty, it is defaultRoot.
+func ReadOptions(t testing.TB, root string) (*Options, error) {
+	t.Helper()
+	o := &Options{
 		Test:       t.Name(),
-		Dir:        filepath.Join(cmp.Or(root, DefaultDir), testDir(t.Name())),
+		Package:    packageDir(),
+		Root:       cmp.Or(root, defaultRoot),
 		Accept:     cmp.Or(*acceptFlag, os.Getenv("GYRE_ACCEPT")),
 		ReplayOnly: *replayFlag,
-		OneSeed:    seedflag.Single(),
+		OneSeed:    oneSeed(),
 	}
+	o.Dir = filepath.Join(o.Root, testDir(o.Test))
 	// A test may simulate several worlds in turn. The scenarios of one would look fixed in another.
 	if n := countCall(t, o.Dir); n > 1 {
 		o.Dir += fmt.Sprint("+", n)
 	}
 	if o.Accept != "" {
 		if err := finding.CheckReason(o.Accept); err != nil {
-			return o, fmt.Errorf("-gyre.accept: %w", err)
+			return nil, fmt.Errorf("-gyre.accept: %w", err)
 		}
 	}
 	if err := o.Timing.Set(cmp.Or(*timingFlag, os.Getenv("GYRE_TIMING"), string(finding.TimingFail))); err != nil {
-		return o, fmt.Errorf("-gyre.timing: %w", err)
+		return nil, fmt.Errorf("-gyre.timing: %w", err)
 	}
 	return o, nil
 }
 
-// calls counts, by directory, the sessions that the running tests have begun.
+// calls counts, by directory, the campaigns that the running tests have begun.
 var calls = struct {
 	sync.Mutex
 	byDir map[string]int
 }{byDir: map[string]int{}}
 
-// countCall returns how many sessions t has begun in dir, including this one.
+// countCall returns how many campaigns t has begun in dir, including this one. When t ends, it fails if it has files
+// from one call more than it has made.
 func countCall(t testing.TB, dir string) int {
+	t.Helper()
 	t.Cleanup(func() {
+		t.Helper()
 		calls.Lock()
-		defer calls.Unlock()
+		n := calls.byDir[dir]
 		delete(calls.byDir, dir)
+		calls.Unlock()
+		next := fmt.Sprint(dir, "+", n+1)
+		if n > 0 && !t.Failed() && !t.Skipped() && !testing.Short() && hasFindings(next) {
+			t.Error("\n" + campaign.Summary([]campaign.Problem{{
+				Name: next, Reason: "the test has not made the call of Gyre that saved them",
+				Remedy: "Move the findings in these directories to that of their call, or remove them. " +
+					"Give a call that is not always made a subtest of its own.",
+			}}, width))
+		}
 	})
 	calls.Lock()
 	defer calls.Unlock()
@@ -83,9 +103,9 @@ func countCall(t testing.TB, dir string) int {
 	return calls.byDir[dir]
 }
 
-// replayCommand returns the command that runs one saved scenario and nothing else.
-func (o *Options) replayCommand(path string) string {
-	return seedflag.TestCommand(o.Test) + " -gyre.replay " + cli.Quote(path)
+// Waiver returns the waiver of one kind of problem with the named part of the test.
+func (o *Options) Waiver(name, kind string) campaign.Waiver {
+	return campaign.Waiver{File: filepath.Join(o.Dir, waiversFile), Name: testDir(name), Kind: kind}
 }
 
 // unportable matches what some file system, or the zip file of a Go module, does not allow in a name.
@@ -106,11 +126,10 @@ func testDir(test string) string {
 	return filepath.Join(parts...)
 }
 
-// fileName returns the name of the file for a finding. It begins with "fail", because a name that begins like a
-// README is not loaded.
-func fileName(cause string) string {
-	check, _, _ := strings.Cut(cause, ":")
-	return "fail-" + portableName(check) + "-" + finding.ID(cause)[:8] + extension
+// fileName returns the name of the file for a finding.
+func fileName(cause finding.Cause) string {
+	check := finding.Cause{Kind: cause.Kind, Places: cause.Places}
+	return filePrefix + portableName(check.Symptom()) + "-" + cause.ID()[:8] + extension
 }
 
 func portableName(name string) string {

@@ -1,4 +1,4 @@
-package failfile
+package intest
 
 import (
 	"path/filepath"
@@ -18,7 +18,7 @@ func TestEachTestHasADirectoryOfItsOwn(t *testing.T) {
 		}
 		seen[dir] = test
 	}
-	if name := fileName("readme is current: no"); finding.IsStray(name) {
+	if name := fileName(finding.Cause{Kind: "readme is current"}); finding.IsStray(name) {
 		t.Errorf("%s would not be loaded", name)
 	}
 }

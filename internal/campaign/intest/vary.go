@@ -1,4 +1,4 @@
-package failfile
+package intest
 
 import (
 	"slices"

@@ -1,9 +1,13 @@
 package simtest
 
-import "testing"
+import (
+	"testing"
+
+	"gyre/internal/finding"
+)
 
 func TestPassingPlanProvesAFixOnlyIfItsCheckRanAndItsFaultsHit(t *testing.T) {
-	checks, other := []string{"no  loss", "order"}, []*violation{{property: "order", symptom: "order: N"}}
+	checks, other := []string{"no  loss", "order"}, []*violation{{property: "order", rung: "witness", message: "N"}}
 	for _, c := range []struct {
 		outcome     outcome
 		cause, want string
@@ -18,7 +22,8 @@ func TestPassingPlanProvesAFixOnlyIfItsCheckRanAndItsFaultsHit(t *testing.T) {
 		{outcome{}, Determinism, ""},
 		{outcome{missed: []string{"1s crash a"}}, "", "a directive had no effect: 1s crash a"},
 	} {
-		if got := c.outcome.doubt(c.cause); got != c.want {
+		record, _, _ := finding.Split("cause: " + c.cause)
+		if got := c.outcome.doubt(record.Cause); got != c.want {
 			t.Errorf("%q: have %q, want %q", c.cause, got, c.want)
 		}
 	}

@@ -1,0 +1,140 @@
+// Package intest runs a campaign inside go test, for packages simtest and gyretest. It defines the flags -gyre.*, says
+// where a test keeps its files, and passes the report on to the test. Any outcome but success fails the test.
+package intest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+)
+
+// A Subject is a campaign.Subject without the methods that place and frame files, which are the same for all tests, and
+// with those that describe its results.
+type Subject[C any] interface {
+	Decode(file *finding.Saved) (C, error)
+	Replay(ctx context.Context, saved C) campaign.Result[C]
+	Around(ctx context.Context, saved C) campaign.Round[C]
+	Rounds(ctx context.Context) iter.Seq[campaign.Round[C]]
+	HasCause(ctx context.Context, f *campaign.Failure[C], cause finding.Cause) bool
+	Shrink(ctx context.Context, f *campaign.Failure[C], checkpoint func())
+	Explain(ctx context.Context, f *campaign.Failure[C])
+	Unfinished() []campaign.Problem
+
+	// Scenario returns the text that Decode turns into the case of f.
+	Scenario(f *campaign.Failure[C]) string
+	// Details describes a failure that has been explained: the violation, the scenario and the trace.
+	Details(f *campaign.Failure[C]) string
+	// Totals says how much the search has run.
+	Totals() string
+}
+
+// maxNew is the number of new findings at which the search of a test ends.
+const maxNew = 10
+
+// A Campaign is the campaign of one test.
+type Campaign[C any] struct {
+	*campaign.Campaign[C]
+	subject *testSubject[C]
+}
+
+// Configure makes c the campaign of the test with the options o, and gives it the subject s. Unless the caller sets
+// c.Workers, the subject runs on the goroutine that calls Run.
+func Configure[C any](c *campaign.Campaign[C], o *Options, s Subject[C]) Campaign[C] {
+	subject := &testSubject[C]{Subject: s, Options: o}
+	c.Subject, c.Files = subject, subject.listFiles()
+	c.Timing, c.Accept, c.MaxNew = o.Timing, o.Accept, maxNew
+	c.ExplainKnown = o.OneSeed || o.ReplayOnly != "" // the user has asked for this very run
+	c.AcceptCommand = func(_ *finding.Occurrence, reason string) string {
+		return o.command() + " -gyre.accept " + cli.Quote(reason)
+	}
+	return Campaign[C]{c, subject}
+}
+
+// OneByOne returns a round for each of the runs. A run is over before the next is asked for, so it may decide what
+// that is.
+func OneByOne[C any](runs iter.Seq[func() campaign.Result[C]]) iter.Seq[campaign.Round[C]] {
+	return func(yield func(campaign.Round[C]) bool) {
+		for run := range runs {
+			if !yield(campaign.Round[C]{Count: 1, Run: func(uint64) campaign.Result[C] { return run() }}) {
+				return
+			}
+		}
+	}
+}
+
+// A testSubject completes a Subject to a campaign.Subject.
+type testSubject[C any] struct {
+	Subject[C]
+	*Options
+	problems []campaign.Problem // of the test's files
+}
+
+// listFiles returns the files of the test, and the one that -gyre.replay names. It notes what keeps files from being
+// replayed.
+func (s *testSubject[C]) listFiles() (files []finding.Source) {
+	paths, err := finding.Files(s.Dir, extension)
+	if err != nil {
+		s.problems = append(s.problems, campaign.BadFile(s.Dir, err))
+	}
+	if _, err := os.Stat(s.ReplayOnly); s.ReplayOnly != "" && err != nil {
+		s.problems = append(s.problems, campaign.Problem{
+			Outcome: cli.BadUsage, Name: s.ReplayOnly, Reason: "there are no such files",
+			Remedy: "Give -gyre.replay a path that is relative to the directory of the package.",
+		})
+	} else if s.ReplayOnly != "" && !slices.ContainsFunc(paths, s.selects) {
+		paths = append(paths, s.ReplayOnly)
+	}
+	if !s.OneSeed && s.ReplayOnly == "" {
+		s.problems = append(s.problems, s.orphans()...)
+	}
+	for _, path := range paths {
+		files = append(files, finding.Source{Path: path})
+	}
+	return files
+}
+
+// selects reports whether the command line asks for a replay of the file at path.
+func (o *Options) selects(path string) bool {
+	if o.ReplayOnly == "" {
+		return !o.OneSeed
+	}
+	file, err := os.Stat(path)
+	named, namedErr := os.Stat(o.ReplayOnly)
+	return cmp.Or(err, namedErr) == nil && os.SameFile(file, named)
+}
+
+func (s *testSubject[C]) Decode(file *finding.Saved) (C, error) {
+	c, err := s.Subject.Decode(file)
+	if err == nil && !s.selects(file.Path) {
+		err = campaign.ErrNotSelected
+	}
+	return c, err
+}
+
+func (s *testSubject[C]) Rounds(ctx context.Context) iter.Seq[campaign.Round[C]] {
+	if s.ReplayOnly != "" {
+		return func(func(campaign.Round[C]) bool) {}
+	}
+	return s.Subject.Rounds(ctx)
+}
+
+func (s *testSubject[C]) Path(f *campaign.Failure[C]) string {
+	return filepath.Join(s.Dir, fileName(f.Cause))
+}
+
+func (s *testSubject[C]) Encode(f *campaign.Failure[C], file campaign.File) (string, error) {
+	header := fmt.Sprintf("# %s replays this scenario before it tries seeds.\n", s.Test)
+	return finding.KeepNotes(file.Old, file.Record.Insert(header)+"\n"+s.Scenario(f), nil), nil
+}
+
+func (s *testSubject[C]) Unfinished() []campaign.Problem {
+	return slices.Concat(s.problems, s.Subject.Unfinished())
+}

@@ -1,0 +1,118 @@
+package intest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+)
+
+// width fits messages into 80 columns after go test has indented them.
+const width = 72
+
+// A Message is what a campaign tells its test.
+type Message struct {
+	Text  string
+	Fails bool // it fails the test
+}
+
+// Print passes messages on to t.
+func Print(t testing.TB, messages []Message) {
+	t.Helper()
+	for _, m := range messages {
+		if m.Fails {
+			t.Error(m.Text)
+		} else {
+			t.Log(m.Text)
+		}
+	}
+}
+
+// Test runs the campaign, and reports to t. It does so at the end, where go test attributes the messages to the user's
+// line. Until then it only names the findings, and only under -v.
+func (c Campaign[C]) Test(t testing.TB) {
+	t.Helper()
+	var found []*campaign.Failure[C]
+	c.Found = func(f *campaign.Failure[C]) {
+		found = append(found, f)
+		if testing.Verbose() {
+			fmt.Fprint(t.Output(), cli.Hang("found "+f.Finding.Title(), width, 4))
+		}
+	}
+	var ending []Message
+	defer func() { // The user's code may end the test with t.Fatal or t.Skip, which must not hide what was found.
+		t.Helper()
+		Print(t, append(c.describeAll(found), ending...))
+	}()
+	ending = c.conclusion(c.Run(context.Background()))
+}
+
+// Messages runs the campaign, and returns what Test would report. It is for a process that has no test to report to.
+func (c Campaign[C]) Messages() []Message {
+	var found []*campaign.Failure[C]
+	c.Found = func(f *campaign.Failure[C]) { found = append(found, f) }
+	ending := c.conclusion(c.Run(context.Background()))
+	return append(c.describeAll(found), ending...)
+}
+
+// describeAll returns a message for each failure, with its file and the command that reproduces it.
+func (c Campaign[C]) describeAll(found []*campaign.Failure[C]) (messages []Message) {
+	for _, f := range found {
+		text, command := c.subject.Details(f)+"\n", f.Command
+		switch {
+		case f.UnsavedText != "":
+			text += fmt.Sprintf("%v\nto keep the finding, save this text there:\n\n%s\n", f.SaveErr, f.UnsavedText)
+		case f.Saving == campaign.Replayed:
+			text += "replayed " + f.File + "\n"
+		case f.File != "":
+			text += "saved to " + f.File + "\n"
+		case len(f.Finding.Files) > 0:
+			text += "saved before in " + strings.Join(f.Finding.Files, ", ") + "\n"
+		}
+		if f.File != "" {
+			command = cmp.Or(command, c.subject.command()+" -gyre.replay "+cli.Quote(f.File))
+		}
+		if command != "" {
+			text += "reproduce: " + command + "\n"
+		}
+		messages = append(messages, Message{text, f.Finding.Fails})
+	}
+	return messages
+}
+
+// conclusion returns the messages with which a test ends: why findings are stale, the totals, the list of findings, and
+// what was owed and not done.
+func (c Campaign[C]) conclusion(r *campaign.Report[C], err error) (messages []Message) {
+	add := func(text string, fails bool) {
+		if text != "" || fails {
+			messages = append(messages, Message{strings.TrimSuffix(text, "\n"), fails})
+		}
+	}
+	for _, f := range r.Findings {
+		if gone := r.Gone[f.ID]; f.State == finding.Stale {
+			add(gone.File.Path+" is stale:\n"+cli.Hang(cli.Printable(gone.Why), width, 0), false)
+		}
+	}
+	if c.subject.ReplayOnly == "" {
+		add(c.subject.Totals(), false)
+	}
+	text := finding.List(r.Findings, width)
+	if finding.AnyFails(r.Findings) && c.Accept == "" {
+		text += "To mark them as known, run the test with -gyre.accept REASON.\n"
+	}
+	if summary := campaign.Summary(r.Problems, width); summary != "" {
+		text += "\n" + summary // Without findings, this keeps go test's prefix off the first line.
+	}
+	for _, err := range []error{r.AcceptErr, err} {
+		if err != nil {
+			text += err.Error() + "\n"
+		}
+	}
+	add(text, err != nil || r.Outcome() != cli.Holds)
+	return messages
+}

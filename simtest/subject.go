@@ -1,0 +1,276 @@
+package simtest
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"slices"
+
+	"gyre/internal/campaign"
+	"gyre/internal/campaign/intest"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/sim"
+)
+
+// variantsPerFinding is the number of plans around a saved one that must pass before its finding counts as fixed.
+const variantsPerFinding = 100
+
+// A planSubject is the subject of the campaign that Test runs. It implements intest.Subject.
+type planSubject[M sim.Canonical] struct {
+	*subject[M]
+	options *intest.Options
+	judge   func(finding.Occurrence) finding.Finding
+
+	legacy []finding.Cause // those of the files that earlier releases have saved
+
+	report     *Report
+	limited    int  // the runs of the search that have reached a limit
+	overflowed bool // a run had more violations than it could record
+}
+
+// A planCase is a plan that was saved, or that fails.
+type planCase struct {
+	plan *Plan
+
+	// These are set for a saved plan.
+	cause  finding.Cause
+	misfit error // why the world of its seed cannot run it
+
+	// These are set for a failure.
+	violation *violation
+	essential *Plan    // the plan without the classes of faults that the violation does not need
+	finding   *Finding // once it has been shrunk or explained
+}
+
+type (
+	planResult  = campaign.Result[*planCase]
+	planFailure = campaign.Failure[*planCase]
+)
+
+// Decode rejects a file that is no plan, or has lost a part of it. One that names a host or an operation which is gone
+// is intact, and will be stale.
+func (s *planSubject[M]) Decode(file *finding.Saved) (*planCase, error) {
+	p, err := ParsePlan(file.Body)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file.Path, err)
+	}
+	for _, need := range file.Cause.Needs {
+		if !slices.Contains(p.faultClasses(), faultClass(need)) {
+			return nil, fmt.Errorf("%s: its cause needs a fault of the class %s, and its plan has none", file.Path, need)
+		}
+	}
+	if file.Cause.IsLegacy() {
+		s.legacy = append(s.legacy, file.Cause)
+	}
+	c := &planCase{plan: p, cause: file.Cause}
+	// If the world cannot be built, the replay fails in the same way.
+	if b, v := s.buildWorld(p.Seed); v == nil {
+		_, c.misfit = readPlan(file.Body, b)
+	}
+	return c, nil
+}
+
+func (s *planSubject[M]) Replay(_ context.Context, saved *planCase) planResult {
+	if saved.misfit != nil {
+		return planResult{Doubt: saved.misfit.Error()}
+	}
+	o := s.check(saved.plan, checkOptions{twice: true})
+	r := s.result(saved.plan, o, saved)
+	r.Doubt = o.doubt(saved.cause)
+	return r
+}
+
+func (s *planSubject[M]) Around(_ context.Context, saved *planCase) campaign.Round[*planCase] {
+	if saved.misfit != nil {
+		return campaign.Round[*planCase]{}
+	}
+	rng := sim.Seed(sim.HashString(saved.cause.String())).Stream("around")
+	return campaign.Round[*planCase]{Count: variantsPerFinding, Run: func(uint64) planResult {
+		p := s.vary(saved.plan, &rng)
+		o := s.check(p, checkOptions{twice: true})
+		r := s.result(p, o, nil)
+		if v := o.last(); v.is(Limit) || v.is(Stuck) {
+			r.Doubt = "a similar run ended early: " + v.property
+		}
+		return r
+	}}
+}
+
+// vary returns a random variant of a saved plan, to test whether its bug is fixed or merely missed. It changes the
+// times of the directives, which datagrams are lost, and often the seed.
+func (s *subject[M]) vary(p *Plan, rng *sim.Stream) *Plan {
+	variant := p.clone()
+	variant.Steps = intest.VarySteps(rng, variant.Steps, s.config.Longest)
+	for i := range variant.Steps {
+		if d := &variant.Steps[i]; isLoss(d) && rng.Chance(1, 2) {
+			// Count is the number of datagrams that pass before one is lost. Choose any from 0 to two more than before.
+			d.Count, d.For = int(rng.Below(uint64(d.Count)+3)), lossWindow
+		}
+	}
+	if rng.Chance(3, 4) {
+		variant.Seed = sim.Seed(rng.Below(1_000_000))
+	}
+	// The world of another seed may lack a host or an operation that the plan names.
+	if _, err := s.parse(variant.String()); err != nil {
+		variant.Seed = p.Seed
+	}
+	return variant
+}
+
+func (s *planSubject[M]) Rounds(context.Context) iter.Seq[campaign.Round[*planCase]] {
+	return intest.OneByOne(func(yield func(func() planResult) bool) {
+		for run := range s.search(s.report) {
+			if !yield(func() planResult { return s.resultOfSeed(run()) }) {
+				return
+			}
+		}
+	})
+}
+
+// resultOfSeed is like result, for a plan that its seed reproduces.
+func (s *planSubject[M]) resultOfSeed(p *Plan, o *outcome) planResult {
+	if o.last().is(Limit) {
+		s.limited++
+	}
+	r := s.result(p, o, nil)
+	for _, f := range r.Failures {
+		f.Command = s.options.SeedCommand(p.Seed)
+		if slices.ContainsFunc(p.Steps, func(d directive) bool { return isLoss(&d) }) {
+			f.Command += " -gyre.lose"
+		}
+	}
+	return r
+}
+
+// result converts the outcome of plan p. saved is the case whose replay that was, or nil. It identifies each violation
+// by the classes of faults that it needs, which takes a few more runs. Shrinking may do without still more of them, so
+// the cause is final only if a file has it already.
+func (s *planSubject[M]) result(p *Plan, o *outcome, saved *planCase) (r planResult) {
+	s.overflowed = s.overflowed || o.overflowed
+	for i, v := range o.violations {
+		c := &planCase{plan: p, violation: v, essential: s.dropNeedlessClasses(p, v)}
+		f := &planFailure{Occurrence: occurrence(c.essential, v), Case: c}
+		if earlier, ok := s.legacyOccurrence(c); ok {
+			f.Occurrence = earlier
+		}
+		f.Subject = s.options.Test
+		// A file without a cause stands for its first failure.
+		isOfFile := saved != nil && (saved.cause.Covers(f.Cause) || saved.cause.IsZero() && i == 0)
+		if v.dependsOnFaults() && !isOfFile && s.judge(f.Occurrence).State != finding.Known {
+			f.Cause.Needs, f.Cause.Unshrunk = nil, true
+		}
+		r.Failures = append(r.Failures, f)
+	}
+	if o.last().is(Stuck) {
+		r.Halt, r.Problems = true, []campaign.Problem{{
+			Outcome: cli.Inconclusive, Remedy: "Make the step return, or raise Config.Patience.",
+			Reason: "the search ended early: a step that does not return cannot be stopped, so no run can follow it",
+		}}
+	}
+	return r
+}
+
+// legacyOccurrence returns the failure c with the needs that an earlier release would have found, if it has saved that
+// cause. It had no classes, and so did without a fault that only changes the class.
+func (s *planSubject[M]) legacyOccurrence(c *planCase) (o finding.Occurrence, ok bool) {
+	v := *c.violation
+	if !slices.ContainsFunc(s.legacy, func(saved finding.Cause) bool { return saved.SameSymptom(v.cause()) }) {
+		return o, false
+	}
+	v.anyClass = true
+	o = occurrence(s.dropNeedlessClasses(c.plan, &v), &v)
+	return o, slices.ContainsFunc(s.legacy, func(saved finding.Cause) bool { return saved.Covers(o.Cause) })
+}
+
+func (s *planSubject[M]) HasCause(_ context.Context, f *planFailure, cause finding.Cause) bool {
+	return cause.Covers(occurrence(f.Case.essential, f.Case.violation).Cause)
+}
+
+func (s *planSubject[M]) Shrink(_ context.Context, f *planFailure, _ func()) {
+	c := f.Case
+	small, runs := s.shrinkWithinCause(c.plan, c.essential, c.violation)
+	if !f.Cause.Unshrunk && !f.Cause.Covers(occurrence(small, c.violation).Cause) {
+		return // Other failures have been counted under this cause, so it needs a plan of its own.
+	}
+	c.finding = s.describe(small, c.violation)
+	c.finding.From, c.finding.Plays, c.plan = len(c.plan.Steps), runs, small
+	if c.finding.Property != c.violation.property { // The rerun has shown that the test's own code is at fault.
+		c.violation = builtinViolation(c.finding.Property, c.finding.Text)
+	}
+	o := occurrence(small, c.violation)
+	o.Subject, o.Command = f.Subject, f.Command
+	f.Occurrence = o
+}
+
+// shrinkWithinCause shrinks plan p while it still has violation v, and returns the number of runs too. essential is p
+// without the classes of faults (crashes, delays and so on) that v does not need.
+func (s *subject[M]) shrinkWithinCause(p, essential *Plan, v *violation) (small *Plan, runs int) {
+	minimize := func(p *Plan) *Plan {
+		small, n := s.shrink(p, v, s.config.Budget)
+		runs += n
+		return s.dropNeedlessClasses(small, v)
+	}
+	small = minimize(p)
+	// A plan can expose two bugs with one symptom. Shrinking must not slip to the other one, which may be known.
+	needed := essential.faultClasses()
+	if slices.ContainsFunc(small.faultClasses(), func(c faultClass) bool { return !slices.Contains(needed, c) }) {
+		small = minimize(essential)
+	}
+	// Try to do without further classes of faults, by moving the remaining faults in time.
+	for {
+		retimed, ok := s.retimeWithoutAClass(small, v)
+		if !ok {
+			return small, runs
+		}
+		small = minimize(retimed)
+	}
+}
+
+func (s *planSubject[M]) Explain(_ context.Context, f *planFailure) {
+	if c := f.Case; c.finding == nil {
+		c.finding = s.describe(c.plan, c.violation)
+	}
+}
+
+func (s *planSubject[M]) Scenario(f *planFailure) string { return f.Case.plan.String() }
+
+func (s *planSubject[M]) Details(f *planFailure) string { return f.Case.finding.String() }
+
+func (s *planSubject[M]) Totals() string { return s.report.String() }
+
+// Unfinished returns the problems that no acceptance of a finding can excuse.
+func (s *planSubject[M]) Unfinished() (problems []campaign.Problem) {
+	if s.limited > 0 && s.limited >= s.report.Seeds+s.report.Lossy {
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Reason: "every run reached a limit",
+			Remedy: "Raise Config.Events, or look for a runaway loop.",
+		})
+	}
+	if s.overflowed {
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Remedy: "Make the messages of the checks less variable.",
+			Reason: fmt.Sprintf("a run failed in more than the %d ways that it records", maxViolations),
+		})
+	}
+	return problems
+}
+
+// doubt is for a saved failure that has not recurred in this outcome of its plan. It says why that does not prove the
+// bug fixed, or returns "" if it does. cause is zero for a plan that was written by hand.
+func (o *outcome) doubt(cause finding.Cause) string {
+	if o.stopped {
+		return "the run ended early: " + o.last().cause().Symptom()
+	}
+	if slices.ContainsFunc(o.violations, func(v *violation) bool { return cause.IsKind(v.cause().Kind) }) {
+		return "the same check fails in another way"
+	}
+	builtin := []string{Panic, Determinism, Incomplete, Stuck, Limit}
+	if !cause.IsZero() && !slices.ContainsFunc(slices.Concat(o.checks, builtin), cause.IsKind) {
+		return "the test no longer has the check that failed"
+	}
+	if len(o.missed) > 0 {
+		return "a directive had no effect: " + o.missed[0]
+	}
+	return ""
+}
