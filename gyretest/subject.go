@@ -95,7 +95,7 @@ func (s *hostingSubject) search(p *plan.Plan, seed sim.Seed) hostingResult {
 		// Without a quorum nothing can be written, so no registry could have converged.
 		if v.Status == verdict.Unknown && !v.Advisory && !v.NoQuorum && !slices.Contains(s.Tolerate, v.Property) {
 			r.Problems = append(r.Problems, campaign.Problem{
-				Outcome: cli.Inconclusive, Name: name, Detail: v.Property + ": " + v.Text,
+				Outcome: cli.Inconclusive, Name: name, Detail: name + ", " + v.Property + ": " + v.Sentence().Brief(),
 				Reason: "their runs cannot tell whether a property holds", Waiver: s.test.Waiver(name, v.Property),
 				Remedy: "Make the registry converge sooner, or run the test with -gyre.accept REASON.",
 			})

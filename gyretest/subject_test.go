@@ -18,7 +18,7 @@ func TestRunWithoutAVerdictFailsUnlessItIsWaived(t *testing.T) {
 		events       uint64
 	}{
 		{"20m", "their runs reached a limit: one:", 50},
-		{"20s", "their runs cannot tell whether a property holds: one:", 0},
+		{"20s", "their runs cannot tell whether a property holds: one, no-storm:", 0},
 	} {
 		dir := t.TempDir()
 		run := func(name, accept string) (text string, fails bool) {
