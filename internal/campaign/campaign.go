@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"gyre/harness"
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/parallel"
 )
@@ -202,6 +203,12 @@ func (c *Campaign[C]) finish() {
 	c.releaseHeld()
 	c.closeReplays()
 	c.report.Problems = append(c.report.Problems, c.Subject.Unfinished()...)
+	if c.endsAtFinding && c.searchCtx.Err() != nil && !finding.AnyFails(c.ledger.Findings()) {
+		c.report.Problems = append(c.report.Problems, Problem{
+			Outcome: cli.Inconclusive, Reason: "the search ended at a failure that turned out to be excused",
+			Remedy: "Let the search go on after the first failure.",
+		})
+	}
 	c.report.Interrupted = c.ctx.Err() != nil
 	c.report.AcceptErr = c.applyWaivers()
 	if c.Accept != "" {

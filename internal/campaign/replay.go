@@ -81,11 +81,14 @@ func (c *Campaign[C]) replayAll() {
 // recordReplay records the result of replaying s. The first failure that may be its own is tied to it, and the others
 // are treated like those of the search.
 func (c *Campaign[C]) recordReplay(s *savedCase[C], r *Result[C]) {
-	own := slices.IndexFunc(r.Failures, func(f *Failure[C]) bool { return s.mayBeShownBy(f) && !f.Renamed })
+	own := slices.IndexFunc(r.Failures, func(f *Failure[C]) bool { return c.mayShow(f, s) && !f.Renamed })
 	if own < 0 {
 		own = slices.IndexFunc(r.Failures, func(f *Failure[C]) bool { return f.Renamed })
 	}
-	s.replayed, s.notRun, s.shown, s.doubt, s.evidence = true, r.NotRun, own >= 0, r.Doubt, r.Evidence
+	s.replayed, s.notRun, s.shown, s.doubt, s.evidence = true, r.NotRun, own >= 0, doubtOf(r), r.Evidence
+	if own < 0 && len(r.Failures) > 0 && r.Evidence == "" {
+		s.doubt = cmp.Or(s.doubt, failsOtherwise)
+	}
 	run := c.beginRun(r)
 	if own >= 0 {
 		c.triage(&inquiry[C]{Failure: r.Failures[own], run: run, file: s})
@@ -98,13 +101,24 @@ func (c *Campaign[C]) recordReplay(s *savedCase[C], r *Result[C]) {
 	c.commitRuns()
 }
 
-// mayBeShownBy reports whether f is the failure of the file, as far as that can be told before f is shrunk. A file
-// without a cause, such as one that was written by hand, stands for any failure.
-func (s *savedCase[C]) mayBeShownBy(f *Failure[C]) bool {
+// failsOtherwise is the doubt about a file whose replay has another failure, which may have cut the run short.
+const failsOtherwise = "it now fails in another way"
+
+// doubtOf returns why a result is no evidence that a saved finding is gone, or "".
+func doubtOf[C any](r *Result[C]) string {
+	if r.Doubt == "" && len(r.Problems) > 0 {
+		return "a run has no verdict"
+	}
+	return r.Doubt
+}
+
+// mayShow reports whether f is the failure of the file s, as far as that can be told before f is shrunk. A file without
+// a cause, such as one that was written by hand, stands for any failure.
+func (c *Campaign[C]) mayShow(f *Failure[C], s *savedCase[C]) bool {
 	if s.Cause.Unshrunk || f.Cause.Unshrunk {
 		return s.Cause.IsZero() || s.Cause.SameSymptom(f.Cause)
 	}
-	return s.Cause.IsZero() || s.Cause.Covers(f.Cause)
+	return s.Cause.IsZero() || s.Cause.Covers(f.Cause) && !c.ledger.Masks(f.Occurrence, s.Saved)
 }
 
 // searchAround runs the cases around s until one shows its finding.
@@ -115,8 +129,8 @@ func (c *Campaign[C]) searchAround(s *savedCase[C]) {
 			return // What the other workers have run meanwhile must not change the result.
 		}
 		done++
-		shown = slices.ContainsFunc(r.Failures, s.mayBeShownBy)
-		s.doubt, r.Last = cmp.Or(s.doubt, r.Doubt), r.Last || shown
+		shown = slices.ContainsFunc(r.Failures, func(f *Failure[C]) bool { return c.mayShow(f, s) })
+		s.doubt, r.Last = cmp.Or(s.doubt, doubtOf(r)), r.Last || shown
 		c.record(n, r)
 		c.reportReplayed("variants of "+s.Path+", which passes", int(done), int(round.Count))
 	})

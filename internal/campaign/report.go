@@ -56,7 +56,7 @@ func (v *Verdict) Outcome() cli.Outcome {
 		return cli.BadUsage
 	case v.Interrupted:
 		return cli.Interrupted
-	case has(cli.Inconclusive):
+	case slices.ContainsFunc(v.Problems, func(p Problem) bool { return p.Waived == "" }):
 		return cli.Inconclusive
 	}
 	return cli.Holds

@@ -57,8 +57,10 @@ func (c *Campaign[C]) keepsFile(q *inquiry[C]) bool {
 	case s.Cause.IsZero() || s.Cause.Unshrunk || s.Cause.Covers(q.Cause):
 		return true
 	}
-	// The cause has changed. An acceptance does not follow, because this may as well be another bug.
-	return q.Renamed && !s.ReadOnly && !c.ReplayOnly && (s.Accepted == "" || c.Accept != "")
+	// The cause has changed. An acceptance does not follow, because this may as well be another bug. Nor does the file
+	// go to a finding that is known, which would end the search for its own.
+	return q.Renamed && !s.ReadOnly && s.Known == "" && !c.ReplayOnly && (s.Accepted == "" || c.Accept != "") &&
+		c.ledger.Judge(q.Occurrence).State != finding.Known
 }
 
 // store gives an investigated failure the file that it needs, if any.
@@ -68,9 +70,8 @@ func (c *Campaign[C]) store(q *inquiry[C]) {
 		return
 	}
 	if s := q.file; s != nil {
-		// This failure may have cut the run short, so that of the file may still exist.
-		s.shown, s.doubt = false, "it now fails in another way"
-		if q.Renamed {
+		s.shown, s.doubt = false, failsOtherwise
+		if q.Renamed && s.Accepted != "" {
 			q.Note = "it may be the accepted finding in " + s.Path + " after an edit, or another bug"
 			if c.AcceptCommand != nil {
 				q.Note += "; if it is the same, run: " + c.AcceptCommand(&q.Occurrence, s.Accepted)
@@ -80,7 +81,7 @@ func (c *Campaign[C]) store(q *inquiry[C]) {
 	state := c.ledger.Judge(q.Occurrence).State
 	isExcused := state == finding.Known || state == finding.Preexisting
 	switch outdated := c.outdatedFileOf(q.Failure); {
-	case c.ReplayOnly:
+	case c.ReplayOnly && c.Accept == "":
 	case q.draft != "":
 		c.replaceDraft(q)
 	case outdated != nil:
@@ -135,7 +136,10 @@ func (c *Campaign[C]) outdatedFileOf(f *Failure[C]) *savedCase[C] {
 // can lead two failures to one cause.
 func (c *Campaign[C]) hasFile(f *Failure[C]) bool {
 	for _, other := range c.recorded {
-		if other != f && other.File != "" && other.Cause.Covers(f.Cause) && c.topicOf(other) == c.topicOf(f) {
+		if other == f || c.examining[other] { // A worker is changing the latter.
+			continue
+		}
+		if other.File != "" && other.Cause.Covers(f.Cause) && c.topicOf(other) == c.topicOf(f) {
 			return true
 		}
 	}

@@ -12,8 +12,8 @@ import (
 // or a schedule. A subject proposes cases and smaller cases, and runs them. It neither touches the saved files nor
 // decides what is excused.
 //
-// Replay, Shrink, Explain and the Run functions of rounds are called on the workers, several at a time. Calls of the
-// other methods never overlap with each other.
+// Replay, Shrink, Explain and the Run functions of rounds are called on the workers, several at a time, and so is
+// Encode if Shrink calls its checkpoint. Calls of the other methods never overlap with each other.
 type Subject[C any] interface {
 	// Decode returns the case in a saved file. An error means that the file is damaged, unless it is ErrNotSelected or
 	// ErrForeign. A case that is intact but no longer fits the code is no error: its replay has a Doubt. Decode may

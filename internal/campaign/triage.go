@@ -3,7 +3,9 @@ package campaign
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"slices"
+	"strings"
 	"sync"
 
 	"gyre/internal/cli"
@@ -20,11 +22,14 @@ type triager[C any] struct {
 	replaysDone bool
 	stopped     bool // the results that have not been recorded are dropped
 	failing     bool // some finding fails the run
+	// endsAtFinding means that such a finding has ended the search, or is about to.
+	endsAtFinding bool
 
 	runs         []*run                    // those that have not been committed, in order
 	waiting      []*inquiry[C]             // failures of first runs that wait for the replay of their file
 	parked       map[symptom][]*inquiry[C] // it has an entry for each symptom that is being investigated
 	held         []*inquiry[C]             // see Campaign.DeferTiming
+	examining    map[*Failure[C]]bool      // those that belong to a worker
 	investigated map[topic]bool
 	shown        map[string]bool // the IDs of the findings that have been passed to Found
 	news         map[string]bool // the IDs of the new findings
@@ -37,7 +42,8 @@ type triager[C any] struct {
 func newTriager[C any]() triager[C] {
 	return triager[C]{
 		parked: map[symptom][]*inquiry[C]{}, investigated: map[topic]bool{}, isRecorded: map[topic]bool{},
-		shown: map[string]bool{}, news: map[string]bool{}, seen: &causes{bySymptom: map[symptom][]finding.Occurrence{}},
+		examining: map[*Failure[C]]bool{},
+		shown:     map[string]bool{}, news: map[string]bool{}, seen: &causes{bySymptom: map[symptom][]finding.Occurrence{}},
 	}
 }
 
@@ -49,7 +55,7 @@ func symptomOf(o *finding.Occurrence) symptom { return symptom{o.Cause.Symptom()
 // A topic is a set of failures of which one is investigated for all.
 type topic struct {
 	cause, pkg, test string
-	known            bool
+	known, compared  bool
 }
 
 // causes lists the causes that have occurred, each with its first occurrence. Workers read it.
@@ -150,7 +156,7 @@ func (c *Campaign[C]) triage(q *inquiry[C]) {
 		c.waiting = append(c.waiting, q)
 		return
 	}
-	key := symptomOf(&q.Occurrence)
+	key := c.queueOf(q)
 	_, busy := c.parked[key]
 	if q.file == nil && q.Cause.Unshrunk && !busy {
 		c.attribute(q.Failure)
@@ -166,6 +172,18 @@ func (c *Campaign[C]) triage(q *inquiry[C]) {
 		c.investigate(q)
 	}
 }
+
+// queueOf returns the key under which failures are parked while q is investigated. If a finding can end the search, all
+// wait for their turn, or else the number of workers would decide which is the first.
+func (c *Campaign[C]) queueOf(q *inquiry[C]) symptom {
+	if c.StopsAt != nil {
+		return symptom{}
+	}
+	return symptomOf(&q.Occurrence)
+}
+
+// drops reports whether q comes after the end of the search. The run that has ended it counts with all its failures.
+func (c *Campaign[C]) drops(q *inquiry[C]) bool { return c.stopped && (q.run == nil || !q.run.last) }
 
 // awaitsReplay reports whether a saved file may be about f. Its replay must come first, and show whether it still fits.
 func (c *Campaign[C]) awaitsReplay(f *Failure[C]) bool {
@@ -187,7 +205,9 @@ func (c *Campaign[C]) triageWaiting() {
 		c.commitRuns()
 	})
 	for _, q := range waiting { // The search has ended, but what was seen counts.
-		if !q.Cause.Unshrunk {
+		if q.Cause.Unshrunk {
+			c.noteUnclear(q)
+		} else {
 			c.settle(q)
 		}
 	}
@@ -215,13 +235,14 @@ func (c *Campaign[C]) attribute(f *Failure[C]) {
 	}
 }
 
-// topicOf returns the topic of a failure. One failure stands for its cause in the whole package, but each test is
-// compared with the base by itself.
+// topicOf returns the topic of a failure. One failure stands for its cause in a whole test, and so each test has a file
+// that is replayed whenever it runs. Each subtest is compared with the base by itself.
 func (c *Campaign[C]) topicOf(f *Failure[C]) topic {
 	state := c.ledger.Judge(f.Occurrence).State
 	t := topic{cause: f.Cause.String(), pkg: f.Package, known: state == finding.Known}
+	t.test, _, _ = strings.Cut(f.Scope.Test, "/")
 	if c.Base != nil && !f.UnderGoTest && (state == finding.New || state == finding.Preexisting) {
-		t.test = f.Scope.Test
+		t.test, t.compared = f.Scope.Test, true
 	}
 	if c.Accept != "" && c.ledger.NeedsAcceptance(f.Occurrence) {
 		t.known = false
@@ -245,21 +266,25 @@ func (c *Campaign[C]) needsInvestigation(q *inquiry[C]) bool {
 // investigate has a worker shrink and explain a failure, and records it afterwards. Until then, failures with the same
 // symptom are parked.
 func (c *Campaign[C]) investigate(q *inquiry[C]) {
-	key := symptomOf(&q.Occurrence)
+	key := c.queueOf(q)
 	c.parked[key], q.investigated = nil, true
 	if !q.Cause.Unshrunk {
 		c.investigated[c.topicOf(q.Failure)] = true
 	}
 	c.saveDraft(q)
+	c.examining[q.Failure] = true
 	c.hunt.After(func() { c.examine(q) }, func() {
-		if !c.stopped || q.draft != "" || q.file != nil {
+		delete(c.examining, q.Failure)
+		if !c.drops(q) || q.draft != "" || q.file != nil {
 			c.conclude(q)
 		}
 		parked := c.parked[key]
 		delete(c.parked, key)
 		for _, next := range parked {
-			if !c.stopped {
+			if !c.drops(next) {
 				c.triage(next)
+			} else if next.file != nil {
+				next.file.replayed = false
 			}
 		}
 		c.commitRuns()
@@ -295,14 +320,19 @@ func (c *Campaign[C]) conclude(q *inquiry[C]) {
 			q.run.open++ // A resumed campaign must repeat the run.
 		}
 		if q.file == nil && q.draft == "" && c.knowsSymptom(q.Failure) {
-			c.report.Problems = append(c.report.Problems, Problem{
-				Outcome: cli.Inconclusive, Name: q.Subject, Detail: q.Cause.Symptom(), Remedy: "Give the search more time.",
-				Reason: "they fail as another finding does, but time ran out before it was clear whether the cause is the same",
-			})
+			c.noteUnclear(q)
 			return
 		}
 	}
 	c.settle(q)
+}
+
+// noteUnclear notes a failure that looks like another finding, and could not be shrunk.
+func (c *Campaign[C]) noteUnclear(q *inquiry[C]) {
+	c.report.Problems = append(c.report.Problems, Problem{
+		Outcome: cli.Inconclusive, Name: q.Subject, Detail: q.Cause.Symptom(), Remedy: "Give the search more time.",
+		Reason: "they fail as another finding does, but time ran out before it was clear whether the cause is the same",
+	})
 }
 
 // knowsSymptom reports whether a finding with the symptom of f was saved before or has occurred.
@@ -321,11 +351,19 @@ func (c *Campaign[C]) settle(q *inquiry[C]) {
 	}
 	switch {
 	case c.ledger.Ignores(&q.Occurrence):
-	case c.DeferTiming && q.Rank == finding.Timing:
+		if q.draft != "" {
+			_ = os.Remove(q.draft) // if it stays, its replay is ignored too
+		}
+	case c.DeferTiming && q.Rank == finding.Timing && !q.Cause.Unshrunk:
 		c.held = append(c.held, q)
-		c.react(q, c.ledger.Judge(q.Occurrence))
+		if q.investigated { // The ledger does not yet know what the base has shown about the others.
+			c.react(q, c.ledger.Judge(q.Occurrence))
+		}
 	default:
 		c.publish(q)
+		if q.SaveErr != nil && q.File == "" && q.run != nil {
+			q.run.open++ // A resumed campaign must repeat the run.
+		}
 	}
 }
 
@@ -385,12 +423,14 @@ func (c *Campaign[C]) react(q *inquiry[C], f finding.Finding) {
 	}
 	if tooMany || f.Fails && c.StopsAt != nil && c.StopsAt(f) {
 		c.stop(nil)
+		c.endsAtFinding = !tooMany
 		if q.run != nil {
 			q.run.last = true
 		}
 	}
 	if f.Fails && !c.failing && c.Aftermath > 0 && c.Accept == "" {
 		c.endSearchAfter(c.Aftermath)
+		c.endsAtFinding = true
 	}
 	c.failing = c.failing || f.Fails
 }

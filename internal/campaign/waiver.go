@@ -59,7 +59,7 @@ func (c *Campaign[C]) applyWaivers() error {
 
 // addWaivers waives the problems with the given indexes. text is the present content of their file.
 func (c *Campaign[C]) addWaivers(path, text string, problems []int) error {
-	if len(problems) == 0 {
+	if len(problems) == 0 || finding.CheckReason(c.Accept) != nil { // The ledger reports a bad reason.
 		return nil
 	}
 	if text == "" {
@@ -100,7 +100,7 @@ func readWaivers(path string) (text string, reasons map[Waiver]string, err error
 	reasons = map[Waiver]string{}
 	for i, line := range strings.Split(text, "\n") {
 		line = strings.TrimSpace(line)
-		head, reason, _ := strings.Cut(line, ":")
+		head, reason, _ := strings.Cut(line, ": ") // The name of a subtest may have a colon, but no space.
 		switch words := strings.Fields(head); {
 		case line == "" || line[0] == '#' || line == waiversHeader:
 		case len(words) == 2 && finding.CheckReason(reason) == nil:

@@ -30,6 +30,23 @@ func (s *Saved) excuses(o *Occurrence) bool {
 	return o.Scope == Scope{} || slices.ContainsFunc(s.Scope, func(scope Scope) bool { return scope.covers(o.Scope) })
 }
 
+// isOfOtherTest reports whether the file was saved for a failure in another test or subtest than that of o.
+func (s *Saved) isOfOtherTest(o *Occurrence) bool {
+	return len(s.Scope) > 0 && !slices.ContainsFunc(s.Scope, func(scope Scope) bool { return scope.Test == o.Scope.Test })
+}
+
+// Masks reports whether o only looks like the failure in the file s: it is excused in its test, while s is not accepted
+// and was saved for another.
+func (l *Ledger) Masks(o Occurrence, s Saved) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.masks(l.merged(&o), &s)
+}
+
+func (l *Ledger) masks(seen *sighting, s *Saved) bool {
+	return s.reason() == "" && s.isOfOtherTest(&seen.Occurrence) && l.judge(seen).State == Known
+}
+
 // filesOf returns the saved files that are about o, those of this release first. They are in the package of its test.
 // Only an acceptance of an earlier release counts in other packages too, as it did then. The caller holds l.mu.
 func (l *Ledger) filesOf(o *Occurrence) (files []*Saved) {
@@ -197,7 +214,7 @@ func (l *Ledger) planAcceptances(reason string) (all []*acceptance) {
 				a.files = slices.DeleteFunc(a.files, func(path string) bool { return path == file.Path })
 			case wide && file.Accepted != "" && file.excuses(&s.Occurrence):
 				a.Accepted, a.replaces = file.Accepted, append(a.replaces, file)
-			case !wide && file.Accepted == "":
+			case !wide && file.Accepted == "" && !file.isOfOtherTest(&s.Occurrence):
 				a.files = addSorted(a.files, file.Path)
 			}
 		}
@@ -210,6 +227,8 @@ func (l *Ledger) write(a *acceptance) error {
 	switch {
 	case a.Cause.Unshrunk:
 		return fmt.Errorf("cannot accept a finding before it is shrunk (run again, with more time): %s", a.Cause)
+	case a.Cause.IsZero(): // Such a file would excuse whatever its replay shows.
+		return errors.New("cannot accept a failure that has no cause")
 	case len(a.files) == 0:
 		return fmt.Errorf("cannot accept a finding that is not saved: %s", a.Cause)
 	}

@@ -132,3 +132,9 @@ func (c Cause) IsKind(kind string) bool {
 	rest, ok := strings.CutPrefix(c.legacy, oneLine(kind))
 	return ok && (rest == "" || strings.HasPrefix(rest, ":") || strings.HasPrefix(rest, " in "))
 }
+
+// Detail returns what the text of c says besides its kind, for reports that have a column for each. The caller names
+// the kind, because a cause of an earlier release does not know it. See IsKind.
+func (c Cause) Detail(kind string) string {
+	return strings.TrimLeft(strings.TrimPrefix(c.String(), oneLine(kind)), ": ")
+}

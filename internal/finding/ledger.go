@@ -206,7 +206,7 @@ func (l *Ledger) Occurred(s Saved) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, seen := range l.sites {
-		if seen.Package == s.Package && s.Cause.Covers(seen.Cause) {
+		if seen.Package == s.Package && s.Cause.Covers(seen.Cause) && !l.masks(seen, &s) {
 			return true
 		}
 	}

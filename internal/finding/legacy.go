@@ -65,7 +65,7 @@ func (c Cause) hasLegacySymptom(text string, paths pathRule) bool {
 		patterns[i] = regexp.QuoteMeta(p.Legacy)
 		if paths == anyImportPath {
 			// The name of the package ends at the first dot, or at the slash in front of the name of a file.
-			patterns[i] = `\S+` + regexp.QuoteMeta(p.Function[max(0, strings.IndexAny(p.Function, "./")):])
+			patterns[i] = `[^\s(]+` + regexp.QuoteMeta(p.Function[max(0, strings.IndexAny(p.Function, "./")):])
 		}
 		if p.Code != "" {
 			patterns[i] += regexp.QuoteMeta(": " + oneLine(p.Code))

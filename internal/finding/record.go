@@ -88,7 +88,7 @@ func Split(text string) (r Record, body string, err error) {
 			err = cmp.Or(err, fmt.Errorf("%d: the file has an unresolved merge conflict", i+1))
 		case key == scopeKey:
 			test, byDefault := strings.CutSuffix(oneLine(value), byDefaultSuffix)
-			r.Scope, lines[i] = append(r.Scope, Scope{test, byDefault}), ""
+			r.Scope, numbers[key], lines[i] = append(r.Scope, Scope{test, byDefault}), i+1, ""
 		case key != "" && numbers[key] > 0 && values[key] != value:
 			err = cmp.Or(err, fmt.Errorf("%d: this line %q contradicts line %d: keep one of them", i+1, key, numbers[key]))
 		case key != "":
@@ -99,23 +99,26 @@ func Split(text string) (r Record, body string, err error) {
 	if err == nil {
 		r.Cause, err = parseCause(oneLine(values[causeKey]), values[identityKey], numbers[identityKey])
 	}
+	if err == nil && len(r.Scope) > 0 && values[identityKey] == "" { // It would pass for the wider one of an old release.
+		err = fmt.Errorf("%d: the line %q is missing: restore the file, or remove it", numbers[scopeKey], identityKey)
+	}
 	if err != nil {
 		r = Record{}
 	}
 	return r, strings.Join(lines, "\n"), err
 }
 
-// parseCause returns the cause that the lines "cause:" and "identity:" of a file state. Without the former there is
+// parseCause returns the cause that the lines "cause:" and "identity:" of a file state. Without both there is
 // none. line is the number of the latter.
 func parseCause(text, identity string, line int) (c Cause, err error) {
 	switch {
-	case text == "":
+	case text == "" && identity == "":
 		return c, nil
 	case identity == "":
 		return parseLegacy(text), nil
-	case json.Unmarshal([]byte(identity), &c) != nil || c.String() != text:
-		return c, fmt.Errorf("%d: the identity does not fit the cause: restore the file, or remove its lines %q, %q and %q",
-			line, causeKey, identityKey, acceptedKey)
+	case json.Unmarshal([]byte(identity), &c) != nil || c.IsZero() || c.String() != text:
+		return c, fmt.Errorf("%d: the identity does not fit the cause: restore the file, or remove its lines %q, %q, %q "+
+			"and %q", line, causeKey, identityKey, scopeKey, acceptedKey)
 	}
 	return c, nil
 }
@@ -150,15 +153,15 @@ func (r Record) lines() (lines []string) {
 		lines = append(lines, causeKey+" "+r.Cause.String())
 	}
 	// A cause that is only a name, as those of the model are, needs no second line.
-	if !r.Cause.IsLegacy() && r.Cause.String() != oneLine(r.Cause.Kind) {
+	if !r.Cause.IsZero() && !r.Cause.IsLegacy() && (r.Cause.String() != oneLine(r.Cause.Kind) || len(r.Scope) > 0) {
 		var identity strings.Builder
 		encoder := json.NewEncoder(&identity)
 		encoder.SetEscapeHTML(false)
 		_ = encoder.Encode(r.Cause) // it has only strings
 		lines = append(lines, identityKey+" "+strings.TrimSpace(identity.String()))
-	}
-	for _, s := range r.Scope {
-		lines = append(lines, scopeKey+" "+oneLine(s.String()))
+		for _, s := range r.Scope {
+			lines = append(lines, scopeKey+" "+oneLine(s.String()))
+		}
 	}
 	if reason := oneLine(r.Accepted); reason != "" {
 		lines = append(lines, acceptedKey+" "+reason)

@@ -119,3 +119,7 @@ func git(ctx context.Context, dir string, env []string, args ...string) (string,
 	}
 	return strings.TrimSpace(string(out)), err
 }
+
+// Temp returns the directory that Close removes, for a caller that hands the copy over to another process. It is empty
+// before the first call of Dir.
+func (b *Base) Temp() string { return b.temp }
