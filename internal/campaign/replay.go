@@ -81,6 +81,7 @@ func (c *Campaign[C]) replayAll() {
 // recordReplay records the result of replaying s. The first failure that may be its own is tied to it, and the others
 // are treated like those of the search.
 func (c *Campaign[C]) recordReplay(s *savedCase[C], r *Result[C]) {
+	c.identify(s, r.Cause)
 	own := slices.IndexFunc(r.Failures, func(f *Failure[C]) bool { return c.mayShow(f, s) && !f.Renamed })
 	if own < 0 {
 		own = slices.IndexFunc(r.Failures, func(f *Failure[C]) bool { return f.Renamed })
@@ -99,6 +100,16 @@ func (c *Campaign[C]) recordReplay(s *savedCase[C], r *Result[C]) {
 		}
 	}
 	c.commitRuns()
+}
+
+// identify applies Result.Cause to s. The file itself does not change.
+func (c *Campaign[C]) identify(s *savedCase[C], cause finding.Cause) {
+	if cause.IsZero() || s.Cause.Covers(cause) {
+		return
+	}
+	c.ledger.Forget(s.Saved)
+	s.Record, s.Known = finding.Record{Cause: cause}, ""
+	c.ledger.Register(s.Saved)
 }
 
 // failsOtherwise is the doubt about a file whose replay has another failure, which may have cut the run short.
@@ -129,6 +140,7 @@ func (c *Campaign[C]) searchAround(s *savedCase[C]) {
 			return // What the other workers have run meanwhile must not change the result.
 		}
 		done++
+		c.identify(s, r.Cause)
 		shown = slices.ContainsFunc(r.Failures, func(f *Failure[C]) bool { return c.mayShow(f, s) })
 		s.doubt, r.Last = cmp.Or(s.doubt, doubtOf(r)), r.Last || shown
 		c.record(n, r)

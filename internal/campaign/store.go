@@ -3,6 +3,7 @@ package campaign
 import (
 	"os"
 	"path/filepath"
+	"slices"
 
 	"gyre/internal/finding"
 	"gyre/internal/safefile"
@@ -23,7 +24,7 @@ func recordOf[C any](f *Failure[C]) finding.Record {
 // saveDraft saves a failure before it is shrunk, if it is new whatever shrinking shows. One whose cause is settled
 // counts as recorded from then on.
 func (c *Campaign[C]) saveDraft(q *inquiry[C]) {
-	if !c.Drafts || c.ReplayOnly || c.Base != nil || q.file != nil {
+	if !c.Drafts || c.ReplayOnly || c.Base != nil || q.file != nil || c.outdatedFileOf(q.Failure) != nil {
 		return
 	}
 	if q.Cause.Unshrunk && c.knowsSymptom(q.Failure) || c.ledger.Judge(q.Occurrence).State != finding.New {
@@ -84,9 +85,10 @@ func (c *Campaign[C]) store(q *inquiry[C]) {
 	case c.ReplayOnly && c.Accept == "":
 	case q.draft != "":
 		c.replaceDraft(q)
+	case q.NeedsNoFile && (c.Accept == "" || !c.ledger.NeedsAcceptance(q.Occurrence)):
 	case outdated != nil:
 		c.refresh(q.Failure, outdated, outdated.Record)
-	case c.hasFile(q.Failure):
+	case c.hasFile(q.Failure), c.Accept == "" && c.hasUnselectedFile(q.Failure):
 	case !isExcused || c.Accept != "" && c.ledger.NeedsAcceptance(q.Occurrence):
 		c.create(q.Failure)
 		c.noteSaved(q.Failure)
@@ -144,6 +146,16 @@ func (c *Campaign[C]) hasFile(f *Failure[C]) bool {
 		}
 	}
 	return false
+}
+
+// hasUnselectedFile reports whether a file of the test of f is about f, and may well reproduce it: the user has not
+// asked for its replay.
+func (c *Campaign[C]) hasUnselectedFile(f *Failure[C]) bool {
+	dir := filepath.Dir(c.Subject.Path(f))
+	return slices.ContainsFunc(c.savedCauses, func(s finding.Saved) bool {
+		selected := slices.ContainsFunc(c.saved, func(other *savedCase[C]) bool { return other.Path == s.Path })
+		return !selected && s.Accepted == "" && s.Cause.Covers(f.Cause) && filepath.Dir(s.Path) == dir
+	})
 }
 
 // refresh replaces the case in a saved file with that of f.

@@ -79,6 +79,9 @@ type Result[C any] struct {
 	// NotRun is for replays. It means that the saved case has not been run, and so has no state. Unless the user has
 	// excluded the case, a Problem must say so, here or in Unfinished.
 	NotRun bool
+	// Cause is for replays and the runs around them, if files need not record their cause. Unless it is zero, the run has
+	// shown that the file is about this cause. What has excused the file does not apply to another cause.
+	Cause finding.Cause
 
 	Last bool  // the round has no further runs, but those that have begun count
 	Halt bool  // no further run is possible, of any round; a Problem must say why
@@ -95,9 +98,12 @@ type Result[C any] struct {
 // A Failure is one way in which a case fails.
 type Failure[C any] struct {
 	// Occurrence describes it. If only shrinking can tell what the failure needs, its cause is Unshrunk. The campaign sets
-	// File, Base and OnBase.
+	// Base and OnBase, and File, unless the subject knows that a file which is not selected has this failure.
 	finding.Occurrence
 	Case C
+
+	// NeedsNoFile means that every campaign meets the failure without a search, so that it is saved only to be accepted.
+	NeedsNoFile bool
 
 	// These are for the failure of a replay.
 	Outdated bool // the file no longer fits the code exactly, and should get this case

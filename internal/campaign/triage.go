@@ -256,7 +256,7 @@ func (c *Campaign[C]) needsInvestigation(q *inquiry[C]) bool {
 		return true
 	case q.Cause.Unshrunk:
 		return !c.ReplayOnly
-	case c.ledger.Ignores(&q.Occurrence):
+	case q.File != "" || c.ledger.Ignores(&q.Occurrence):
 		return false
 	}
 	t := c.topicOf(q.Failure)

@@ -26,14 +26,14 @@ const waiversHeader = "gyre.waivers/1"
 // kind of problem is not waived for another.
 type Waiver struct {
 	File       string
-	Name, Kind string // one word each
+	Name, Kind string // one word each; without a Kind, the problem cannot be waived
 }
 
 // applyWaivers marks the problems that are waived. With Accept, it first writes a waiver for each that can have one.
 func (c *Campaign[C]) applyWaivers() error {
 	byFile := map[string][]int{}
 	for i, p := range c.report.Problems {
-		if p.Waiver.File != "" {
+		if p.Waiver.File != "" && p.Waiver.Kind != "" {
 			byFile[p.Waiver.File] = append(byFile[p.Waiver.File], i)
 		}
 	}

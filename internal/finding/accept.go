@@ -96,11 +96,12 @@ func (l *Ledger) judge(s *sighting) Finding {
 	return f
 }
 
-// excuseOf returns the one of files that makes o known, or nil. It prefers a file of this release, and then the
-// greatest reason, so that the choice does not depend on the order of the files.
+// excuseOf returns the one of files that makes o known, or nil. It prefers a file of this release, then one that
+// a person has accepted, and then the greatest reason, so that the order of the files does not matter.
 func (l *Ledger) excuseOf(o *Occurrence, files []*Saved) (excuse *Saved) {
 	for _, s := range files {
-		if s.excuses(o) && (excuse == nil || s.isWiderThan(o) == excuse.isWiderThan(o) && s.reason() > excuse.reason()) {
+		if s.excuses(o) && (excuse == nil || s.isWiderThan(o) == excuse.isWiderThan(o) &&
+			cmp.Or(cmp.Compare(s.Accepted, excuse.Accepted), cmp.Compare(s.Known, excuse.Known)) > 0) {
 			excuse = s
 		}
 	}
