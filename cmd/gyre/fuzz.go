@@ -1,21 +1,15 @@
 package main
 
 import (
-	"errors"
-	"fmt"
 	"runtime"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
 	"gyre/internal/report/programreport"
-	"gyre/internal/report/reportfile"
-	"gyre/internal/ziti/campaign"
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/report/fuzzreport"
-	"gyre/sim"
 )
 
 type fuzzFlags struct {
@@ -42,9 +36,9 @@ type fuzzFlags struct {
 	color       string
 	code        []string
 	ci          ciFlags
-	current     bool              // current is set if --known limits the campaign to the newest release and the reference.
-	earlier     *campaign.Journal // earlier is the journal of the campaign that --resume continues.
-	asked       map[string]bool   // asked has the flags on the command line, as opposed to those from the journal.
+	current     bool            // current is set if --known limits the campaign to the newest release and the reference.
+	earlier     *modelJournal   // earlier is the journal of the campaign that --resume continues.
+	asked       map[string]bool // asked has the flags on the command line, as opposed to those from the journal.
 }
 
 // defaultFuzzTime is the default duration of a campaign.
@@ -71,10 +65,11 @@ New findings are saved immediately to the directory --corpus, and then shrunk. F
 --known directory, are known. --accept writes its reason into the files in --corpus whose findings occurred. With
 --known, only the newest release and the reference run, unless -a names others.
 Ctrl-C ends a campaign once the current runs finish, and a second Ctrl-C ends it immediately. --resume continues the
-campaign in --corpus with its original flags.
+campaign in --corpus with its original flags. --base builds Gyre as it is at the merge base, so for the model it needs a
+checkout of Gyre.
 
-Exit codes: 0 nothing new, 1 new findings, 2 bad usage or input, 3 inconclusive (a program used something that is not
-simulated), 4 internal error, 5 nondeterminism, 130 interrupted.`,
+Exit codes: 0 nothing new, 1 new findings, 2 bad usage or input, 3 inconclusive (no run reached a verdict, a limit was
+reached, or a program used something that is not simulated), 4 internal error, 5 nondeterminism, 130 interrupted.`,
 		Example: `  gyre fuzz SCENARIO --for 10m
   gyre fuzz --algorithm all --for 10m
   gyre fuzz --seeds 1..1000 --algorithm ziti-2.1.0 --strategy coverage
@@ -116,7 +111,7 @@ func (f *fuzzFlags) registerFlags(cmd *cobra.Command) {
 		"algorithm to compare with: ignore violations that it shares in the same scenario")
 	registerCompletion(cmd, "holds", completeAlgorithms)
 	flags.StringVar(&f.scenario, "scenario", "", "run variations of this scenario, not generated scenarios")
-	flags.StringVar(&f.strategy, "strategy", campaign.Strategies()[0][0], "how scenarios are generated: "+strategyNames())
+	flags.StringVar(&f.strategy, "strategy", defaultStrategy(), "how scenarios are generated: "+strategyNames())
 	flags.StringVar(&f.corpus, "corpus", corpus.Dir, "directory of known findings, to which new ones are saved; "+
 		"the default is only for the model")
 	flags.BoolVar(&f.stopAtFirst, "stop-at-first", false, "stop at the first new finding")
@@ -137,98 +132,4 @@ func (f *fuzzFlags) registerFlags(cmd *cobra.Command) {
 	registerCompletion(cmd, "strategy", completeStrategies)
 	registerCompletion(cmd, "scenario", completeScenario)
 	registerCompletion(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
-}
-
-func completeStrategies(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	var offers []cobra.Completion
-	for _, s := range campaign.Strategies() {
-		offers = append(offers, cobra.CompletionWithDesc(s[0], s[1]))
-	}
-	return offers, cobra.ShellCompDirectiveNoFileComp
-}
-
-func strategyNames() string {
-	var names []string
-	for _, s := range campaign.Strategies() {
-		names = append(names, s[0])
-	}
-	return strings.Join(names, ", ")
-}
-
-// fuzz runs a campaign on the model: it generates scenarios from seeds, then shrinks each new kind of failure and saves
-// it to the corpus. A scenario of the model is refused as an argument, because --scenario is the way to vary one.
-func (s *modelSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
-	if s.plan != nil {
-		return cli.Usage("%s is not a scenario of real programs (for the model: gyre fuzz --scenario %s)", s.name, s.name)
-	}
-	if err := checkModelIsIntended(cmd); err != nil {
-		return err
-	}
-	if f.resume {
-		if err := f.restoreFlags(cmd); err != nil {
-			return err
-		}
-	}
-	config, err := f.campaignConfig(cmd)
-	if err != nil {
-		return err
-	}
-	config.Flags = journaledFlags(cmd) // saved for --resume
-	color, err := cli.Colorful(f.color)
-	if err != nil {
-		return err
-	}
-	if err := f.ci.Check(); err != nil {
-		return err
-	}
-	return f.runCampaign(cmd, config, color)
-}
-
-// runCampaign runs a campaign on the model, prints its progress and its result, and writes the reports for CI.
-func (f *fuzzFlags) runCampaign(cmd *cobra.Command, config campaign.Config, color bool) error {
-	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", fuzzreport.Saved(config.Corpus))
-	defer stop()
-	start := time.Now()
-	printer := &fuzzreport.Printer{
-		Config: &config, Color: color, JSON: f.json, Verbose: f.verbose, Newest: f.current,
-		Variant: len(f.bugs)+len(f.without) > 0, Out: cmd.OutOrStdout(), Live: cli.NewLive(cmd.ErrOrStderr(), true),
-	}
-	config.Progress = printer.Progress
-	config.Found = printer.Found
-	config.Note = func(text string) {
-		printer.Live.Clear()
-		fmt.Fprintf(cmd.ErrOrStderr(), "gyre: %s\n", text)
-	}
-	if !f.json {
-		printer.Head()
-	}
-	result, err := campaign.Run(ctx, config)
-	printer.Live.Clear()
-	if result == nil {
-		return cli.Exit(cli.BadUsage, err)
-	}
-
-	// If an error has ended the campaign, the findings until then are still printed.
-	exitErr := f.campaignExit(result, err)
-	if !f.json {
-		printer.Summary(result)
-	} else if err := printer.Encode(result); err != nil {
-		return err
-	}
-	if f.ci.HTML != "" {
-		f.ci.History, _ = campaign.ReadHistory(config.Corpus) // it has just been written
-	}
-	return f.ci.Finish(fuzzreport.CI(reportfile.New("gyre fuzz", start), result, &config), exitErr)
-}
-
-// campaignExit returns the error that sets the exit code. The findings decide it, unless err has ended the campaign.
-func (f *fuzzFlags) campaignExit(result *campaign.Result, err error) error {
-	switch {
-	case errors.As(err, new(sim.Fault)): // a bug in Gyre
-		return cli.Exit(cli.InternalError, err)
-	case err != nil:
-		return cli.Exit(cli.BadUsage, fmt.Errorf("%w\nthe campaign ended early: resume it with %s", err,
-			fuzzreport.Resume(f.corpus)))
-	}
-	return fuzzreport.Exit(result)
 }
