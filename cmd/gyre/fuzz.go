@@ -33,6 +33,7 @@ type fuzzFlags struct {
 	known       []string
 	accept      string
 	base        string
+	build       string
 	color       string
 	code        []string
 	ci          ciFlags
@@ -54,6 +55,10 @@ func fuzzCommand() *cobra.Command {
 scenario's saved findings. Then it shrinks each failure with a new cause to a minimal case, and saves it beside the
 scenario, or in --corpus if that is given. A finding that is new or still failing fails the run, unless it was accepted
 with --accept or is in a --known directory. Without --for and --seeds, the search ends 10s after the first failure.
+Runs without a verdict give exit code 3, unless --accept has waived their kind.
+
+With --base, a new finding does not fail the run if the merge base of HEAD and REF has it too, about as often. Gyre
+checks that in a temporary copy of the base, in which it runs the shell command --build to build the programs.
 
 Without a scenario, fuzz runs a campaign on the model of OpenZiti. It generates scenarios from seeds, and groups the
 violations by cause. Each cause is a finding. In the newest release, a violation belongs to the bug whose fix removes
@@ -68,9 +73,11 @@ Ctrl-C ends a campaign once the current runs finish, and a second Ctrl-C ends it
 campaign in --corpus with its original flags. --base builds Gyre as it is at the merge base, so for the model it needs a
 checkout of Gyre.
 
-Exit codes: 0 nothing new, 1 new findings, 2 bad usage or input, 3 inconclusive (no run reached a verdict, a limit was
-reached, or a program used something that is not simulated), 4 internal error, 5 nondeterminism, 130 interrupted.`,
+Exit codes: 0 nothing new, 1 new findings, 2 bad usage or input, 3 inconclusive (runs had no verdict, a program used
+something that is not simulated, or saved findings have lost their scenario), 4 internal error, 5 nondeterminism,
+130 interrupted.`,
 		Example: `  gyre fuzz SCENARIO --for 10m
+  gyre fuzz SCENARIO --base origin/main --build 'gyre build -o kv .'
   gyre fuzz --algorithm all --for 10m
   gyre fuzz --seeds 1..1000 --algorithm ziti-2.1.0 --strategy coverage
   gyre fuzz --for 6h --shard 2/8 --corpus shard-2
@@ -81,6 +88,9 @@ reached, or a program used something that is not simulated), 4 internal error, 5
   gyre fuzz --resume --corpus found`,
 		Args: atMostArgs(1, "one scenario of real programs"),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 && cmd.Flags().Changed("build") {
+				return cli.Usage("--build is for real programs: name their scenario, as in gyre fuzz SCENARIO")
+			}
 			if len(args) == 0 { // Fuzz the model of OpenZiti, and with --code its real code too.
 				return zitiSubject(&modelSubject{}, f.code != nil).fuzz(cmd, &f)
 			}
@@ -126,6 +136,7 @@ func (f *fuzzFlags) registerFlags(cmd *cobra.Command) {
 	flags.StringSliceVar(&f.known, "known", nil, "more corpora of known findings, which are only read")
 	flags.StringVar(&f.accept, "accept", "", "mark the findings as known, for this `REASON`")
 	flags.StringVar(&f.base, "base", "", baseUsage)
+	flags.StringVar(&f.build, "build", "", buildUsage)
 	f.registerCode(cmd)
 	flags.StringVar(&f.color, "color", "auto", "auto, always or never")
 	f.ci.register(cmd)

@@ -41,7 +41,7 @@ func checkModelIsIntended(cmd *cobra.Command) error {
 
 // hasModelOnlyFlag reports whether the user gave a flag that does not apply to real programs.
 func hasModelOnlyFlag(cmd *cobra.Command) (found bool) {
-	alsoForPrograms := []string{"for", "seeds", "seed", "workers", "junit", "sarif", "summary", "accept"}
+	alsoForPrograms := []string{"for", "seeds", "seed", "workers", "junit", "sarif", "summary", "accept", "base"}
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		found = found || !slices.Contains(alsoForPrograms, f.Name)
 	})

@@ -3,7 +3,7 @@ package main
 import (
 	"os"
 
-	finding "gyre/internal/finding/byline"
+	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/sandbox"
 )

@@ -1,9 +1,11 @@
 package main
 
 import (
-	"context"
+	"cmp"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -11,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
@@ -24,15 +27,14 @@ import (
 // programFuzzFlags are the flags of gyre fuzz that apply to real programs.
 var programFuzzFlags = []string{
 	"seed", "seeds", "for", "workers", "corpus", "known", "accept", "resume", "shard", "stop-at-first", "json", "junit",
-	"sarif", "sarif-at", "summary", "html",
+	"sarif", "sarif-at", "summary", "html", "base", "build",
 }
 
 // programReplayFlags are the flags of gyre replay that apply to real programs.
 var programReplayFlags = []string{"known", "json", "verbose", "color", "junit", "sarif", "sarif-at", "summary", "html"}
 
-// programCampaign validates the flags and returns the campaign on the real programs of s. Without --for and --seeds,
-// it lasts for defaultFuzzTime at most.
-func (f *fuzzFlags) programCampaign(cmd *cobra.Command, s *programsSubject) (c *program.Campaign, err error) {
+// programSubject validates the flags and returns the subject of a campaign on the real programs of s.
+func (f *fuzzFlags) programSubject(cmd *cobra.Command, s *programsSubject) (c *program.Subject, err error) {
 	hasCorpus := cmd.Flags().Changed("corpus")
 	emptyCorpus, nothingToResume := hasCorpus && f.corpus == "", f.resume && !hasCorpus
 	if emptyCorpus || nothingToResume {
@@ -46,14 +48,13 @@ func (f *fuzzFlags) programCampaign(cmd *cobra.Command, s *programsSubject) (c *
 	if err := applyProgramFlags(cmd, s.plan, programFuzzFlags...); err != nil {
 		return nil, err
 	}
-	if err := f.checkCampaignValues(cmd); err != nil {
+	if err := cmp.Or(f.checkCampaignValues(cmd), f.checkBaseFlags(cmd)); err != nil {
 		return nil, err
 	}
 
-	c = &program.Campaign{
-		Search: program.Search{Base: s.plan, First: 1, Workers: f.workers, Reseed: true, For: f.duration},
-		Path:   s.name, Known: f.known, Accept: f.accept, Resume: f.resume, StopAtFirst: f.stopAtFirst,
-		Flags: journaledFlags(cmd),
+	c = &program.Subject{
+		Search:   program.Search{Base: s.plan, First: 1, Workers: f.workers, Reseed: true},
+		Scenario: s.name, Known: f.known, Resume: f.resume, Flags: journaledFlags(cmd),
 	}
 	if hasCorpus {
 		c.Corpus = f.corpus
@@ -66,14 +67,23 @@ func (f *fuzzFlags) programCampaign(cmd *cobra.Command, s *programsSubject) (c *
 	case f.seed != "":
 		c.First = s.plan.Seed // applyProgramFlags has stored --seed there
 	}
-	if noLimit := c.For == 0 && c.Count == 0; noLimit {
-		c.For = defaultFuzzTime
-		c.Casual = true // The user is waiting for an answer, so end soon after the first failure.
-	}
 	if c.Shard, err = f.parsedShard(); err != nil {
 		return nil, err
 	}
 	return c, f.ci.Check()
+}
+
+// applyLimits gives a campaign on real programs the limits that the flags set. Without --for and --seeds the user is
+// waiting for an answer, so the search ends soon after the first failure, and shrinking takes as long as it needs.
+func (f *fuzzFlags) applyLimits(c *campaign.Campaign[*program.Case]) {
+	const aftermath = 10 * time.Second
+	c.For, c.Grace = f.duration, program.ShrinkGrace(f.duration)
+	if f.duration == 0 && f.seeds == "" {
+		c.For, c.Aftermath = defaultFuzzTime, aftermath
+	}
+	if f.stopAtFirst {
+		c.StopsAt = func(found finding.Finding) bool { return found.State == finding.New }
+	}
 }
 
 // checkCampaignValues returns a usage error if --workers, --for or --accept has an invalid value.
@@ -112,79 +122,56 @@ func (f *fuzzFlags) restoreProgramFlags(cmd *cobra.Command, p *program.Plan) err
 // fuzz runs a campaign on the scenario. It prints each new finding as soon as it is saved. At the end it lists them
 // all, writes the requested CI reports, and returns an error that carries the exit code.
 func (s *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
-	c, err := f.programCampaign(cmd, s)
+	subject, err := f.programSubject(cmd, s)
 	if err != nil {
 		return err
+	}
+	base, err := f.checkOutBase(cmd, s.name)
+	if err != nil {
+		return err
+	}
+	if base != nil {
+		defer func() { _ = os.RemoveAll(base.Dir) }()
 	}
 	if err := sandbox.Enter(); err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "saving what was found", "what was found is saved")
 	defer stop()
-	const logWithoutTerminal = true
-	printer := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal), f.json)
-	c.Progress, c.Replayed, c.Smaller, c.Found = printer.Progress, printer.Replayed, printer.Shrinking, printer.Found
-	result, runErr := c.Run(ctx)
-	printer.Live.Clear()
-	if result == nil { // The campaign could not begin. After a later error there is still a result to print.
-		return classifyRunError(runErr)
+	printer := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), f.json)
+	subject.Progress, subject.Smaller = printer.Progress, printer.Shrinking
+	c, err := subject.NewCampaign()
+	if err != nil {
+		return classifyRunError(err)
 	}
-	interrupted := ctx.Err() != nil
-	programreport.AddNotes(result, c, interrupted)
+	c.Accept, c.Replayed, c.Found = f.accept, printer.Replayed, printer.Found
+	f.applyLimits(c)
+	if base != nil {
+		c.Base = subject.BaseAt(*base)
+	}
+	result, runErr := subject.Run(ctx)
+	printer.Live.Clear()
 
-	unknown := whyInconclusive(c, result)
-	exitErr := programsExit(ctx, result, runErr, unknown != "")
-	// If the campaign can be resumed, the exit code says so, even if something was found.
-	if resumable := ctx.Err() != nil && runErr == nil && c.Corpus != ""; resumable {
-		exitErr = cli.Exit(cli.Interrupted, errors.Join(result.FileErrors...))
+	exitErr := result.Exit()
+	switch saveErr := errors.Join(result.SaveErrors...); {
+	case runErr != nil:
+		outcome, cause := cli.OutcomeOf(classifyRunError(runErr))
+		exitErr = cli.Exit(outcome, errors.Join(cause, saveErr))
+	case result.Interrupted && subject.Corpus != "": // The exit code says that it can be resumed, whatever was found.
+		exitErr = cli.Exit(cli.Interrupted, saveErr)
 	}
 	outcome, _ := cli.OutcomeOf(exitErr)
-	if err := printer.Campaign(c, result, outcome, unknown); err != nil {
+	if err := printer.Campaign(&subject.Search, result, outcome); err != nil {
 		return err
 	}
 
 	// The CI report lists the properties of the searched scenario as passing, unless the search did not get far enough.
 	report, searched := reportfile.New("gyre fuzz", printer.Start), s.plan
 	report.Facts = [][2]string{{"ran", printer.Totals(result)}}
-	if noSeedFinished := result.Starved; noSeedFinished || runErr != nil {
+	if result.Seeds == 0 || runErr != nil || outcome == cli.Inconclusive {
 		searched = nil
 	}
 	return f.ci.Finish(programreport.CI(report, searched, result), exitErr)
-}
-
-// whyInconclusive says why a campaign without findings would prove nothing. It returns "" if there is no such reason.
-func whyInconclusive(c *program.Campaign, result *program.Result) string {
-	if result.Starved {
-		return "no run ended in time: give more with --for, or shorten the scenario"
-	}
-	if why := c.Undecided(); why != "" {
-		return "no run had a verdict: " + why
-	}
-	if len(c.Missing) > 0 { // The programs used features that are not simulated.
-		return (&program.Outcome{Missing: c.Missing}).Unknown()
-	}
-	return ""
-}
-
-// programsExit returns the error that sets the exit code of a campaign or a replay of real programs, or nil for
-// success. err is the error of the run itself. A failing finding takes precedence over an error in writing files, since
-// the user must hear of the finding even if it could not be saved.
-func programsExit(ctx context.Context, r *program.Result, err error, inconclusive bool) error {
-	fileErr := errors.Join(r.FileErrors...)
-	switch {
-	case err != nil:
-		outcome, cause := cli.OutcomeOf(classifyRunError(err))
-		return cli.Exit(outcome, errors.Join(cause, fileErr))
-	case finding.AnyFails(r.Findings):
-		return cli.Exit(cli.Violated, fileErr)
-	case fileErr != nil:
-		return cli.Exit(cli.BadUsage, fileErr)
-	case ctx.Err() != nil:
-		return cli.Exit(cli.Interrupted, nil)
-	case inconclusive:
-		return cli.Exit(cli.Inconclusive, nil)
-	}
-	return nil
 }
 
 // findProgramFindings returns the saved findings of real programs among the paths given to gyre replay, or nil if these
@@ -202,6 +189,11 @@ func findProgramFindings(paths []string) ([]string, error) {
 	if i := slices.IndexFunc(corpusFiles, isOfModel); i >= 0 {
 		return nil, cli.Usage("%s is a finding of real programs, and %s one of the model: replay them separately",
 			files[0], corpusFiles[i])
+	}
+	for _, path := range paths { // A file that the user has named must not be passed over.
+		if info, err := os.Stat(path); err == nil && !info.IsDir() && !slices.Contains(files, filepath.Clean(path)) {
+			return nil, cli.Usage("%s is no finding of real programs, as %s is", path, files[0])
+		}
 	}
 	return files, nil
 }
@@ -224,17 +216,19 @@ func (f *replayFlags) replayPrograms(cmd *cobra.Command, files []string) error {
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "listing what is known so far", "no file was changed")
 	defer stop()
 	start := time.Now()
-	c := program.Campaign{Search: program.Search{Workers: runtime.GOMAXPROCS(0)}, Known: f.known}
-	const logWithoutTerminal = true
-	printer := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal), f.json)
-	c.Replayed = printer.Replayed
-	result, err := c.Replay(ctx, files)
-	printer.Live.Clear()
+	subject := &program.Subject{Search: program.Search{Workers: runtime.GOMAXPROCS(0)}, Known: f.known}
+	c, err := subject.NewReplay(files)
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	const inconclusive = false // only a search can end without a verdict
-	exitErr := programsExit(ctx, result, nil, inconclusive)
+	printer := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), f.json)
+	c.Replayed = printer.Replayed
+	result, err := subject.Run(ctx)
+	printer.Live.Clear()
+	if err != nil {
+		return classifyRunError(err)
+	}
+	exitErr := result.Exit()
 	if f.json {
 		outcome, _ := cli.OutcomeOf(exitErr)
 		err = programreport.JSON(cmd.OutOrStdout(), result, outcome, time.Since(start))

@@ -56,6 +56,9 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 		return cli.Exit(cli.BadUsage, saveErr)
 	}
 	programreport.Shrunk(w, found, outPath)
+	if p.Accepted != "" && found.Record().Accepted == "" {
+		fmt.Fprintln(w, "note: it needs other faults than the finding that was accepted, so it is not accepted")
+	}
 	if ctx.Err() != nil {
 		return cli.Exit(cli.Interrupted, nil)
 	}
@@ -101,20 +104,21 @@ func reproduceProgramsFailure(p *program.Plan, path string) (*program.Finding, e
 		return nil, cli.Usage("%s violates nothing with seed %s: there is nothing to shrink", p.Name, p.Seed)
 	}
 	found := program.NewFinding(p, outcome)
-	if recorded := p.Cause.Symptom; recorded != "" && recorded != found.Cause().Symptom {
+	if !p.Target.IsZero() && !p.Target.SameSymptom(found.Cause()) {
 		return nil, cli.Usage("%s no longer shows the failure that it records, but this one: %s\n"+
-			"To shrink that, copy the file without its cause line.", path, outcome.Violation)
+			"To shrink that, copy the file without its cause and identity lines.", path, outcome.Violation)
 	}
 	return found, nil
 }
 
 // isOtherFinding reports whether the two plans are saved findings with different causes.
 func isOtherFinding(a, b *program.Plan) bool {
-	if a.Cause.Symptom == "" || b.Cause.Symptom == "" {
+	switch x, y := a.Target, b.Target; {
+	case x.IsZero() || y.IsZero():
 		return false
+	case x.Unshrunk || y.Unshrunk:
+		return !x.SameSymptom(y) && !y.SameSymptom(x)
+	default:
+		return !x.Covers(y) && !y.Covers(x)
 	}
-	if a.Cause.Unshrunk || b.Cause.Unshrunk {
-		return a.Cause.Symptom != b.Cause.Symptom
-	}
-	return a.Cause.String() != b.Cause.String()
 }

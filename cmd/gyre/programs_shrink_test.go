@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
 )
 
@@ -33,19 +34,19 @@ func TestShrinkingReplacesOnlyASavedFinding(t *testing.T) {
 }
 
 func TestFindingsDifferBySymptomAndOnceShrunkByFaults(t *testing.T) {
-	crash := program.Cause{Symptom: "lost write", Faults: []string{"crash"}}
+	crash := finding.Cause{Kind: "lost write", Needs: []string{"crash"}}
 	for _, c := range []struct {
-		other program.Cause
+		other finding.Cause
 		want  bool
 	}{
-		{program.Cause{}, false},
+		{finding.Cause{}, false},
 		{crash, false},
-		{program.Cause{Symptom: "lost write", Faults: []string{"cut"}}, true},
-		{program.Cause{Symptom: "lost write", Unshrunk: true}, false},
-		{program.Cause{Symptom: "panic", Faults: []string{"crash"}}, true},
-		{program.Cause{Symptom: "panic", Unshrunk: true}, true},
+		{finding.Cause{Kind: "lost write", Needs: []string{"cut"}}, true},
+		{finding.Cause{Kind: "lost write", Unshrunk: true}, false},
+		{finding.Cause{Kind: "panic", Needs: []string{"crash"}}, true},
+		{finding.Cause{Kind: "panic", Unshrunk: true}, true},
 	} {
-		a, b := &program.Plan{Cause: crash}, &program.Plan{Cause: c.other}
+		a, b := &program.Plan{Target: crash}, &program.Plan{Target: c.other}
 		if ab, ba := isOtherFinding(a, b), isOtherFinding(b, a); ab != c.want || ba != c.want {
 			t.Errorf("%q and %q differ: %t, and reversed: %t; want %t", crash, c.other, ab, ba, c.want)
 		}

@@ -68,10 +68,7 @@ func (s *Search) runBaseline(ctx context.Context) trial {
 		plan.Steps = append(plan.Steps, harness.Directive{At: sim.Time(max(span, s.Base.minimumSpan())), Verb: "heal"})
 	}
 	t := s.try(ctx, plan)
-	// A run that exceeds a limit of the simulator teaches nothing, but does not end the search.
-	if t.hitLimit() {
-		return trial{Outcome: &Outcome{Ready: sim.Never}, plan: plan}
-	} else if t.err != nil {
+	if t.err != nil {
 		return t
 	}
 

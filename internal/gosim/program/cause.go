@@ -8,59 +8,15 @@ import (
 	"unicode"
 
 	"gyre/harness"
+	"gyre/internal/finding"
 )
 
-// A Cause identifies a finding. Two failures are the same finding if they have the same symptom and need the same kinds
-// of faults.
-type Cause struct {
-	Symptom string   // the violated property and its message without data; see Plan.symptomOf
-	Faults  []string // the kinds of directives that are left after shrinking, sorted
-	// Unshrunk means that shrinking has not finished, so it is not known which faults are needed. Faults is then nil.
-	Unshrunk bool
-}
-
-// The last part of a cause's text, which stands in brackets.
-const (
-	unshrunkLabel = "not shrunk"
-	noFaultsLabel = "no faults"
-	faultsLabel   = "faults: "
-)
-
-// String returns the text that the ledger and the cause line of a saved finding have.
-func (c Cause) String() string {
-	switch {
-	case c.Symptom == "":
-		return ""
-	case c.Unshrunk:
-		return c.Symptom + " [" + unshrunkLabel + "]"
-	case len(c.Faults) == 0:
-		return c.Symptom + " [" + noFaultsLabel + "]"
-	}
-	return c.Symptom + " [" + faultsLabel + strings.Join(c.Faults, ", ") + "]"
-}
-
-// parseCause is the inverse of Cause.String. It returns the zero Cause for any text that String cannot have returned.
-func parseCause(text string) Cause {
-	bracket := strings.LastIndex(text, " [")
-	if bracket < 0 {
-		return Cause{}
-	}
-	label := strings.TrimSuffix(text[bracket+len(" ["):], "]")
-	c := Cause{Symptom: text[:bracket], Unshrunk: label == unshrunkLabel}
-	if list, ok := strings.CutPrefix(label, faultsLabel); ok {
-		c.Faults = strings.Split(list, ", ")
-	}
-	if c.String() != text {
-		return Cause{}
-	}
-	return c
-}
-
-// Cause returns the identity of the finding.
-func (f *Finding) Cause() Cause {
-	c := Cause{Symptom: f.Plan.symptomOf(f.Violation), Unshrunk: f.Stopped && !f.shrunkBefore}
-	if !c.Unshrunk {
-		c.Faults = f.Plan.faultKinds()
+// Cause returns the identity of the finding. Two failures are the same finding if they have the same symptom and need
+// the same kinds of faults, which are the kinds that are left after shrinking.
+func (f *Finding) Cause() finding.Cause {
+	c := f.Plan.causeOf(f.Violation)
+	if !f.Stopped {
+		c.Needs, c.Unshrunk = f.Plan.faultKinds(), false
 	}
 	return c
 }
@@ -133,13 +89,13 @@ func (p *Plan) restrictedTo(kinds []string) *Plan {
 // maxSymptomMessage is how many bytes of a message identify it.
 const maxSymptomMessage = 200
 
-// symptomOf returns what the violations of one bug have in common, whatever the seed: the property, and the message
-// without the numbers, identifiers and host names in it.
-func (p *Plan) symptomOf(v *Violation) string {
+// causeOf returns what the violations of one bug have in common, whatever the seed: the property, the message without
+// the numbers, identifiers and host names in it, and the anomaly. One run cannot show which faults it needs.
+func (p *Plan) causeOf(v *Violation) finding.Cause {
 	message := p.maskData(p.identifyingMessage(v))
 	message = strings.ToValidUTF8(message[:min(len(message), maxSymptomMessage)], "") // the cut may split a character
-	symptom := strings.TrimSuffix(v.Property+": "+message, ": ")                      // the message may be empty
-	return strings.Join(strings.Fields(symptom), " ")
+	message = strings.Join(strings.Fields(strings.TrimSuffix(message, ": ")), " ")
+	return finding.Cause{Notation: finding.OfFaults, Kind: v.Property, Message: message, Class: v.Anomaly, Unshrunk: true}
 }
 
 // maskData replaces the words of a message that may vary between runs by N: those with a digit, and the names of hosts

@@ -9,24 +9,6 @@ import (
 	"gyre/harness"
 )
 
-func TestCauseIsParsedAsItIsPrinted(t *testing.T) {
-	for text, c := range map[string]Cause{
-		"":                           {},
-		"a [b] [not shrunk]":         {Symptom: "a [b]", Unshrunk: true},
-		"lost [no faults]":           {Symptom: "lost"},
-		"lost [faults: crash, skew]": {Symptom: "lost", Faults: []string{"crash", "skew"}},
-	} {
-		if got := parseCause(text); c.String() != text || !reflect.DeepEqual(got, c) {
-			t.Errorf("%q is parsed as %#v, and printed as %q", text, got, c)
-		}
-	}
-	for _, text := range []string{"lost", "lost [other]", "lost [no faults", " [no faults]"} {
-		if got := parseCause(text); !reflect.DeepEqual(got, Cause{}) {
-			t.Errorf("%q is parsed as %#v", text, got)
-		}
-	}
-}
-
 // planWithVerbs returns a plan with a step for each verb, in which n1 stays down.
 func planWithVerbs(verbs string) *Plan {
 	p := &Plan{Without: []string{"n1"}}
@@ -39,14 +21,14 @@ func planWithVerbs(verbs string) *Plan {
 func TestCauseHasTheKindsOfFaultsOnceShrunk(t *testing.T) {
 	const shrunk = "p: lost [faults: crash, cut, stay-down]"
 	for _, c := range []struct {
-		stopped, shrunkBefore bool
-		want                  string
-	}{{false, false, shrunk}, {true, true, shrunk}, {true, false, "p: lost [not shrunk]"}} {
+		stopped bool
+		want    string
+	}{{false, shrunk}, {true, "p: lost [not shrunk]"}} {
 		f := &Finding{
 			Outcome: &Outcome{Violation: &Violation{Property: "p", Text: "lost"}},
-			Plan:    planWithVerbs("cut heal crash tell start cut"), Stopped: c.stopped, shrunkBefore: c.shrunkBefore,
+			Plan:    planWithVerbs("cut heal crash tell start cut"), Stopped: c.stopped,
 		}
-		if got := f.Cause(); !reflect.DeepEqual(got, parseCause(c.want)) {
+		if got := f.Cause(); got.String() != c.want {
 			t.Errorf("%+v: got %#v", c, got)
 		}
 	}

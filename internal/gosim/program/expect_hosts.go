@@ -87,7 +87,7 @@ func (w *world) countMatchedHosts(e Expectation, names []string) (n int) {
 // The search has made sure that the expectation holds without faults, so it found a real failure to recover, which
 // those weaker forms would hide.
 func (w *world) earlyMatchHint(e Expectation) string {
-	isSavedFinding := w.plan.Cause.Symptom != ""
+	isSavedFinding := !w.plan.Target.IsZero()
 	isRunOfSearch, isFaultFreeRun := w.plan.collectAll, w.plan.baseline != nil
 	foundBySearch := isSavedFinding || isRunOfSearch && !isFaultFreeRun
 	for _, h := range w.hosts {

@@ -74,7 +74,7 @@ func TestWeakerExpectationIsSuggestedUnlessASearchFoundTheFailure(t *testing.T) 
 		change   func(p *Plan)
 		suggests bool
 	}{
-		{"saved finding", func(p *Plan) { p.Cause.Symptom = "expect says up" }, false},
+		{"saved finding", func(p *Plan) { p.Target.Kind = "expect says up" }, false},
 		{"generated plan", func(p *Plan) { p.collectAll = true }, false},
 		{"baseline", func(p *Plan) { p.collectAll, p.baseline = true, &baselineEvents{} }, true},
 	} {

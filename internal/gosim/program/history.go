@@ -125,7 +125,7 @@ func (w *world) checkHistory(e Expectation) {
 	case err != nil: // the clients' lines cannot be interpreted
 		outcome.Tangled = cmp.Or(outcome.Tangled, cli.Printable(err.Error()))
 	case result.Unknown != "": // the checker has no verdict
-		outcome.Undecided = cmp.Or(outcome.Undecided, e.String()+": "+cli.Printable(result.Unknown))
+		outcome.leaveUndecided("undecided-"+e.Kind, e.String()+": "+cli.Printable(result.Unknown))
 	case v == nil && result.Note != "": // the model holds, with a caveat
 		outcome.Unjudged = append(outcome.Unjudged, e.String()+": "+result.Note)
 	case v == nil: // the model holds
@@ -165,7 +165,7 @@ func (w *world) provideHistory(h *host) error {
 		w.outcome.Tangled = err.Error()
 	}
 	if w.history.Share().Completed == 0 {
-		w.outcome.Undecided = cmp.Or(w.outcome.Undecided, h.check.String()+": no operation completed")
+		w.outcome.leaveUndecided("empty-history", h.check.String()+": no operation completed")
 	}
 	var text bytes.Buffer
 	if err := w.history.WriteJSON(&text); err != nil {
@@ -173,28 +173,4 @@ func (w *world) provideHistory(h *host) error {
 	}
 	defer w.normalizeModTimes(h) // The real time of the write must not reach the program.
 	return os.WriteFile(filepath.Join(h.home(), historyFile), text.Bytes(), 0o666)
-}
-
-// historyTotals is what the histories of a search's generated plans have in common.
-type historyTotals struct {
-	answered  history.Share
-	decided   bool   // some run had a verdict
-	undecided string // why the first run without a verdict had none
-}
-
-func (t *historyTotals) add(o *Outcome) {
-	t.answered = t.answered.Plus(o.Answered)
-	t.decided = t.decided || o.Undecided == ""
-	t.undecided = cmp.Or(t.undecided, o.Undecided)
-}
-
-// Answered returns how many operations were answered in the generated plans that the search has run.
-func (s *Search) Answered() history.Share { return s.histories.answered }
-
-// Undecided returns why no generated plan had a verdict about its history, or "" if one had, or none was needed.
-func (s *Search) Undecided() string {
-	if s.histories.decided {
-		return ""
-	}
-	return s.histories.undecided
 }

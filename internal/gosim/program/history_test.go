@@ -110,13 +110,3 @@ func TestOutcomeHasTheHistoryOnlyOnRequest(t *testing.T) {
 	}
 }
 
-func TestSearchIsUndecidedOnlyIfAllItsRunsAre(t *testing.T) {
-	var s Search
-	for i, c := range [][2]string{{"first", "first"}, {"second", "first"}, {"", ""}, {"third", ""}} {
-		o := &Outcome{Undecided: c[0]}
-		o.Answered.Calls = 1
-		if s.histories.add(o); s.Undecided() != c[1] || s.Answered().Calls != i+1 {
-			t.Errorf("after run %d: undecided: %q, want %q; %s", i+1, s.Undecided(), c[1], s.Answered())
-		}
-	}
-}

@@ -1,7 +1,6 @@
 package program
 
 import (
-	"context"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -52,12 +51,12 @@ func TestClusterRunsWithAFakeControlPlane(t *testing.T) {
 	})
 
 	t.Run("the sweep finds a child too many", func(t *testing.T) {
-		s := Search{Base: planOf(t, "10s apply a.yaml\n"), First: 1, Count: 1, Workers: 1, Played: func(int, sim.Duration) {}}
-		f, err := s.Run(context.Background())
+		s := Search{Base: planOf(t, "10s apply a.yaml\n"), First: 1, Count: 1, Workers: 1}
+		f, err := firstFinding(t, &s)
 		if err != nil || f == nil {
 			t.Fatalf("got %v and the error %v", f, err)
 		}
-		if f.Violation.Property != kube.NoExtraChildren || !slices.Equal(f.Cause().Faults, []string{kube.LateWatch}) {
+		if f.Violation.Property != kube.NoExtraChildren || !slices.Equal(f.Cause().Needs, []string{kube.LateWatch}) {
 			t.Errorf("found:\n%s", f.Text())
 		}
 	})

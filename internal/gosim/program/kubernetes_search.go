@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"gyre/harness"
+	"gyre/internal/finding"
 	"gyre/internal/gosim/kube"
 	"gyre/sim"
 )
@@ -41,7 +42,7 @@ func (p *Plan) clusterReference(ctx context.Context) (*kube.Reference, error) {
 // with different seeds, of only the plan's applies and deletes. The result is cached per workload. It is nil if one of
 // the runs exceeds a limit or yields no summary.
 func (p *Plan) runWithoutFaults(ctx context.Context) ([]*kube.Summary, error) {
-	faultless := p.withTargetSymptom("") // a copy of p that looks for no particular symptom
+	faultless := p.withTarget(finding.Cause{})
 	faultless.Seed, faultless.Steps = 0, p.workload()
 	// No host stays down, nothing is expected, and no files are kept.
 	faultless.Without, faultless.Expect, faultless.Keep = nil, nil, ""
@@ -161,14 +162,14 @@ func (s *Search) generateClusterPlan(seed sim.Seed) *Plan {
 	return plan
 }
 
-// SweepNote returns a progress note for a campaign on a Kubernetes cluster that has finished the given number of seeds.
+// sweepNote returns a progress note for a campaign on a Kubernetes cluster that has finished the given number of seeds.
 // Such a campaign first tries each single fault (the sweep), and then combinations. For other campaigns it returns "".
-func (c *Campaign) SweepNote(seeds uint64) string {
-	size := uint64(len(c.sweep))
+func (s *Subject) sweepNote(seeds uint64) string {
+	size := uint64(len(s.sweep))
 	switch {
 	case size == 0:
 		return ""
-	case c.First != 1 || c.Shard.Count > 1: // this campaign runs only some of the seeds
+	case s.First != 1 || s.Shard.Count > 1: // this campaign runs only some of the seeds
 		return fmt.Sprintf("seeds 1 to %d are the sweep of single faults; later ones combine faults", size)
 	case seeds < size:
 		return fmt.Sprintf("the sweep of single faults stopped after %d of %d runs; finish it with --seeds %d..%d", seeds,

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"gyre/internal/finding"
 	"gyre/internal/gosim/history"
 	"gyre/internal/gosim/kube"
 	"gyre/sim"
@@ -33,8 +34,9 @@ type Outcome struct {
 
 	summary *kube.Summary // of a cluster that has converged without faults; otherwise nil
 
-	cutShort        bool // the run stopped before its end
-	matchedTooEarly bool // "expect says" failed only because its line came before the last fault
+	undecidedKind   string // one word for the kind of reason that Undecided gives; it may be empty
+	cutShort        bool   // the run stopped before its end
+	matchedTooEarly bool   // "expect says" failed only because its line came before the last fault
 }
 
 // Violation says which expectation does not hold.
@@ -50,8 +52,11 @@ type Violation struct {
 	Involved []Moment `json:"-"`
 	// Class names the kind of failure if the property can fail in several ways. It then stands for Text in the symptom.
 	Class string
+	// Anomaly is like Class, for the properties whose causes had none in earlier releases. It is kept apart, so that the
+	// findings of those releases still match.
+	Anomaly string
 
-	symptom string // see Plan.symptomOf
+	cause finding.Cause // see Plan.causeOf
 }
 
 // A Moment is a step of a host.
@@ -110,4 +115,11 @@ func (v *Violation) Proven() string {
 		return v.Property
 	}
 	return v.Property + "  " + v.Rung
+}
+
+// leaveUndecided records why the run has no verdict, unless it has a reason already.
+func (o *Outcome) leaveUndecided(kind, why string) {
+	if o.Undecided == "" {
+		o.undecidedKind, o.Undecided = kind, why
+	}
 }

@@ -11,13 +11,19 @@ import (
 	"strings"
 
 	"gyre/harness"
-	finding "gyre/internal/finding/byline"
+	"gyre/internal/finding"
 	"gyre/sim"
 )
 
-// Real reports whether a scenario describes real programs, as opposed to the OpenZiti model. The first line that
-// is valid in only one of the two languages decides.
+// Real reports whether a scenario describes real programs, as opposed to the OpenZiti model.
 func Real(text string) bool {
+	isReal, _ := language(text)
+	return isReal
+}
+
+// language reports whether a text is a scenario of real programs, one of the OpenZiti model, or neither. The first line
+// that is valid in only one of the two languages decides.
+func language(text string) (isReal, isOfModel bool) {
 	modelKeywords := []string{"cluster", "service", "services"}
 	programKeywords := []string{"host", "client", "test", "role", "files", "date", "disk", "clock", "kubernetes"}
 	for line := range strings.Lines(text) {
@@ -25,14 +31,14 @@ func Real(text string) bool {
 		switch {
 		case len(words) == 0 || words[0][0] == '#': // a blank line or a comment
 		case slices.Contains(modelKeywords, words[0]):
-			return false
+			return false, true
 		case slices.Contains(programKeywords, words[0]):
-			return true
+			return true, false
 		case len(words) > 3 && words[2] == "runs": // a line such as "host n1 runs ./server" with a misspelled keyword
-			return true
+			return true, false
 		}
 	}
-	return false
+	return false, false
 }
 
 // isScenarioLine reports whether a line begins as a declaration or a timed directive does.
@@ -57,10 +63,17 @@ func parseIn(dir, path, text string) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	record, body := finding.Split(text)
+	record, body, recordErr := finding.Split(text)
 	p := &Plan{
 		Name: strings.TrimSuffix(filepath.Base(path), ".txt"), Dir: cmp.Or(dir, filepath.Dir(file)), fixedDir: dir != "",
-		file: file, Seed: 1, Date: defaultDate, Cause: parseCause(record.Cause), Accepted: record.Accepted,
+		file: file, Seed: 1, Date: defaultDate, Accepted: record.Accepted,
+	}
+	if record.Cause.Notation == finding.OfFaults {
+		p.Target = record.Cause
+		p.Cause.Symptom = p.Target.Symptom() // BRIDGE
+	}
+	if recordErr != nil {
+		return p, fmt.Errorf("%s:%w", path, recordErr)
 	}
 	lines := strings.Split(body, "\n")
 	commentOutTitle(lines)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"gyre/harness"
+	"gyre/internal/finding"
 	"gyre/sim"
 )
 
@@ -38,9 +39,10 @@ type Plan struct {
 	FaultRules  []FaultRule // the faults that a search may inject; if there are no rules, the usual ones
 	MayStayDown []Quorum    // of each list, a search may put up to that many hosts into Without
 
-	// Cause is what a saved finding records. If it has a symptom, a run continues past violations with other ones.
-	Cause    Cause
-	Accepted string // the reason for accepting a saved finding
+	// Target is the cause that a saved finding records, or zero. A run continues past violations with other symptoms.
+	Target   finding.Cause
+	Cause    struct{ Symptom string } // BRIDGE
+	Accepted string                   // the reason for accepting a saved finding
 
 	file          string // absolute path of the plan's own file
 	origin        string // absolute path of the scenario in which a saved finding was found, if its file names one
@@ -279,4 +281,11 @@ func directiveTable() []harness.Row[*world] {
 func directiveFor(verb string) harness.Row[*world] {
 	all := allDirectives()
 	return all[slices.IndexFunc(all, func(r harness.Row[*world]) bool { return r.Usage.Verb() == verb })]
+}
+
+// collectingAll returns a copy of the plan whose run continues past every violation, so that one cannot hide another.
+func (p *Plan) collectingAll() *Plan {
+	c := p.clone()
+	c.collectAll = true
+	return c
 }

@@ -189,13 +189,13 @@ func TestTwiceShowsWhereTheRunsPart(t *testing.T) {
 func TestSearchKeepsWhatTheScenarioTellsItsPrograms(t *testing.T) {
 	p := newProject(t)
 	p.write("kv.txt", "host n1,n2 runs ./kv\n2s tell n1 {\"op\": 1}\nsettle 1m\nexpect each n1 says done\n")
-	p.fuzz("new: expect each n1 says done [faults: pause]", func(c *Campaign) {
+	p.fuzz("new: expect each n1 says done [faults: pause]", func(c *testCampaign) {
 		c.runPlan = func(plan *Plan) (*Outcome, error) {
 			w := newWorld(t.Context(), plan, "", nil)
 			if !plan.hasDirective("tell") || plan.hasDirective("pause") {
 				w.violate("expect each n1 says done", "n1", "never printed a matching line")
 			}
-			w.outcome.chooseViolation(w.plan.Cause.Symptom)
+			w.outcome.chooseViolation(w.plan.Target)
 			return &w.outcome, nil
 		}
 	})

@@ -10,7 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	finding "gyre/internal/finding/byline"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
 )
 
 // A saved finding is a scenario like any other, with a generated comment that describes the violation, the cause line
@@ -22,7 +23,23 @@ func (f *Finding) Text() string { return f.TextAt(filepath.Join(f.Plan.Dir, f.Pl
 // TextAt formats the finding as a scenario file that is to be saved at path. The file begins with people's notes and a
 // description of the violation. Programs are looked up beside the scenario, so a file that is saved in another
 // directory also records the relative path of the original scenario (its origin).
-func (f *Finding) TextAt(path string) string {
+func (f *Finding) TextAt(path string) string { return f.Record().Insert(f.bodyAt(path)) }
+
+// Record returns the cause and the acceptance that a file of the finding gets. If it comes from a saved file, it keeps
+// what that records until shrinking shows another cause. The acceptance does not follow to that one.
+func (f *Finding) Record() finding.Record {
+	old := f.recorded
+	switch {
+	case old.Cause.IsZero():
+		return finding.Record{Cause: f.Cause(), Accepted: old.Accepted}
+	case !old.Cause.Unshrunk && (f.Stopped || old.Cause.Covers(f.Cause())):
+		return old
+	}
+	return finding.Record{Cause: f.Cause()}
+}
+
+// bodyAt is like TextAt, but leaves out the record.
+func (f *Finding) bodyAt(path string) string {
 	p := f.Plan.clone()
 	// State the clock mode even if it is the default, since findings of earlier releases need another one.
 	p.Clock = cmp.Or(p.Clock, clockMoves)
@@ -36,22 +53,16 @@ func (f *Finding) TextAt(path string) string {
 	if relative, err := filepath.Rel(dir, p.origin); err == nil { // It fails if there is no origin.
 		p.originLine = filepath.ToSlash(relative)
 	}
-
-	// Add the lines that identify the finding and say whether it is accepted.
-	record := finding.Record{Cause: f.Cause().String(), Accepted: f.Accepted}
-	return record.Insert(p.String())
+	return p.String()
 }
 
 // NewFinding returns the finding, not yet shrunk, for a run of the scenario p that has ended in a violation. p may
 // itself be a saved finding. The new one then keeps what people have written into that file: their comments, and the
 // reason for accepting it if the run still shows the same bug.
 func NewFinding(p *Plan, o *Outcome) *Finding {
-	f := &Finding{Outcome: o, Plan: p.withTargetSymptom(o.Violation.symptom), From: len(p.Steps)}
-	switch p.Cause.Symptom { // what identifies the bug for which p was saved
-	case "": // p is a plain scenario.
-		f.Accepted = p.Accepted
-	case o.Violation.symptom: // It is the same bug.
-		f.Accepted, f.shrunkBefore = p.Accepted, !p.Cause.Unshrunk
+	f := &Finding{Outcome: o, Plan: p.withTarget(o.Violation.cause), From: len(p.Steps)}
+	if p.Target.IsZero() || p.Target.SameSymptom(o.Violation.cause) {
+		f.recorded = finding.Record{Cause: p.Target, Accepted: p.Accepted}
 	}
 	for _, comment := range slices.Concat(p.Story, p.laterComments) {
 		equalsComment := func(line string) bool { return strings.TrimSpace(line) == comment }
@@ -63,11 +74,11 @@ func NewFinding(p *Plan, o *Outcome) *Finding {
 	return f
 }
 
-// withTargetSymptom returns a copy of the plan whose run continues past other violations until one has the given
-// symptom.
-func (p *Plan) withTargetSymptom(symptom string) *Plan {
+// withTarget returns a copy of the plan whose run continues past other violations until one has the symptom of cause.
+// If cause is zero, it stops at the first.
+func (p *Plan) withTarget(cause finding.Cause) *Plan {
 	c := p.clone()
-	c.Cause, c.collectAll = Cause{Symptom: symptom}, false
+	c.Target, c.collectAll = cause, false
 	return c
 }
 
@@ -98,7 +109,7 @@ func (p *Plan) isGeneratedHeader(comment string) bool {
 
 // IsFinding reports whether Gyre, of this release or an earlier one, saved the plan as a finding.
 func (p *Plan) IsFinding() bool {
-	return p.Cause.Symptom != "" || slices.ContainsFunc(p.Story, p.isGeneratedHeader)
+	return !p.Target.IsZero() || slices.ContainsFunc(p.Story, p.isGeneratedHeader)
 }
 
 // commentOutTitle turns the lines of prose above a finding's header into comments. People add such a title when they
@@ -178,3 +189,14 @@ var foundName = regexp.MustCompile(`-found(-\d+)?$`)
 
 // HasFoundName reports whether the plan's file is named as the findings beside a scenario are.
 func (p *Plan) HasFoundName() bool { return foundName.MatchString(p.Name) }
+
+// RunCommand returns the shell command that runs a scenario file.
+func RunCommand(path string) string { return "gyre run " + QuotePath(path) }
+
+// QuotePath quotes a path for a shell, in a way that Gyre does not take for a flag.
+func QuotePath(path string) string {
+	if len(path) > 1 && path[0] == '-' {
+		path = "./" + path
+	}
+	return cli.Quote(path)
+}

@@ -3,24 +3,33 @@ package program
 import (
 	"strings"
 	"testing"
+
+	"gyre/internal/finding"
 )
 
 func TestNewFindingKeepsTheAcceptanceOfTheSameBug(t *testing.T) {
+	cause := func(kind string, needs ...string) finding.Cause {
+		return finding.Cause{Notation: finding.OfFaults, Kind: kind, Needs: needs}
+	}
+	unshrunk := finding.Cause{Notation: finding.OfFaults, Kind: "same", Unshrunk: true}
 	for _, c := range []struct {
-		cause            Cause
-		accepted, shrunk bool
+		cause   finding.Cause
+		stopped bool
+		want    string
 	}{
-		{Cause{}, true, false},
-		{Cause{Symptom: "same"}, true, true},
-		{Cause{Symptom: "same", Unshrunk: true}, true, false},
-		{Cause{Symptom: "other"}, false, false},
+		{finding.Cause{}, false, "same [no faults] known"},
+		{cause("same"), false, "same [no faults] known"},
+		{cause("same", "crash"), true, "same [faults: crash] known"},
+		{cause("same", "crash"), false, "same [no faults] "},
+		{unshrunk, true, "same [not shrunk] "},
+		{cause("other"), false, "same [no faults] "},
 	} {
 		p := mustParse(t, "# note\n# kv: 1s a: oops\n# detail\nseed 1\n"+twoServers+"# later")
-		p.Cause, p.Accepted, p.collectAll = c.cause, "known", true
-		f := NewFinding(p, &Outcome{Violation: &Violation{symptom: "same", Because: []string{"  detail"}}})
-		if (f.Accepted != "") != c.accepted || f.shrunkBefore != c.shrunk || f.Plan.collectAll ||
-			f.Plan.Cause.Symptom != "same" {
-			t.Errorf("%+v: %+v, with the cause %+v", c.cause, f, f.Plan.Cause)
+		p.Target, p.Accepted, p.collectAll = c.cause, "known", true
+		f := NewFinding(p, &Outcome{Violation: &Violation{Property: "same", cause: unshrunk, Because: []string{"  detail"}}})
+		f.Stopped = c.stopped
+		if r := f.Record(); r.Cause.String()+" "+r.Accepted != c.want || f.Plan.collectAll || f.Plan.Target.Kind != "same" {
+			t.Errorf("%+v: the record is %+v, and the target %+v", c.cause, r, f.Plan.Target)
 		}
 		wantList(t, "notes", f.Notes, "note; later")
 	}

@@ -1,13 +1,16 @@
 package program
 
 import (
+	"cmp"
 	"errors"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"gyre/harness"
+	"gyre/internal/campaign"
+	"gyre/internal/finding"
 	"gyre/sim"
 )
 
@@ -20,7 +23,7 @@ func fakeSearch(t *testing.T) *Search {
 	}
 	p.checked = true // there is no such program
 	return &Search{
-		Base: p, First: 1, Count: 200, Shrink: time.Hour, Played: func(int, sim.Duration) {},
+		Base: p, First: 1, Count: 200,
 		runPlan: func(p *Plan) (*Outcome, error) {
 			o := &Outcome{Virtual: sim.Second, Digest: uint64(len(p.Steps))}
 			has := func(verb, node string) bool {
@@ -33,9 +36,28 @@ func fakeSearch(t *testing.T) *Search {
 			} else if has("pause", "n2") && !has("crash", "") {
 				o.Violation = &Violation{Property: "another", Host: "n2"}
 			}
+			if v := o.Violation; v != nil {
+				v.cause, o.Violations = p.causeOf(v), []*Violation{v}
+			}
 			return o, nil
 		},
 	}
+}
+
+// runSearch runs a campaign without saved findings that stops at the first finding, and returns that or nil.
+func runSearch(t *testing.T, s *Search) (first *Finding, r *Result, err error) {
+	c := testCampaign{Subject: Subject{Search: *s, Corpus: t.TempDir(), Waivers: filepath.Join(t.TempDir(), "none")}}
+	c.adjust = func(c *campaign.Campaign[*Case]) {
+		c.StopsAt = func(finding.Finding) bool { return true }
+		c.Found = func(f *failure) { first = cmp.Or(first, f.Case.Finding) }
+	}
+	r, err = c.Run(t.Context())
+	return first, r, err
+}
+
+func firstFinding(t *testing.T, s *Search) (*Finding, error) {
+	f, _, err := runSearch(t, s)
+	return f, err
 }
 
 // The finding is that of the first seed that fails, however many play at a time. It keeps only what it needs to fail in
@@ -56,7 +78,7 @@ func TestSearchShrinksFirstFailingSeed(t *testing.T) {
 	}
 	for _, workers := range []int{1, 8} {
 		s.Workers = workers
-		f, err := s.Run(t.Context())
+		f, err := firstFinding(t, s)
 		if err != nil || f == nil || f.Plan.Seed != want {
 			t.Fatalf("%d workers: found %+v, %v, want seed %d", workers, f, err, want)
 		}
@@ -73,7 +95,7 @@ func TestSearchShrinksFirstFailingSeed(t *testing.T) {
 		}
 	}
 	s.Budget = 3
-	if f, err := s.Run(t.Context()); err != nil || f.Plays != 3 {
+	if f, err := firstFinding(t, s); err != nil || f.Plays != 3 {
 		t.Errorf("%d plays to shrink, want 3: %v", f.Plays, err)
 	}
 }
@@ -82,23 +104,22 @@ func TestSearchShrinksFirstFailingSeed(t *testing.T) {
 func TestSearchWithoutFinding(t *testing.T) {
 	s := fakeSearch(t)
 	s.Workers, s.Count = 3, 30
-	plans, virtual := 0, sim.Duration(0)
-	s.Played = func(n int, all sim.Duration) { plans, virtual = n, all }
 	s.runPlan = func(p *Plan) (*Outcome, error) {
 		if p.Seed%2 == 0 {
 			return nil, sim.Limit{}
 		}
 		return &Outcome{Virtual: sim.Minute, Missing: []string{"n1: not simulated: raw sockets"}}, nil
 	}
-	if f, err := s.Run(t.Context()); f != nil || err != nil || plans != 30 || virtual != 15*sim.Minute {
-		t.Errorf("found %v, %v after %d plans, %s", f, err, plans, virtual)
+	f, r, err := runSearch(t, s)
+	if f != nil || err != nil || r.Seeds != 30 || r.Virtual != 15*sim.Minute {
+		t.Errorf("found %v, %v after %d plans, %s", f, err, r.Seeds, r.Virtual)
 	}
-	if len(s.Missing) != 1 {
-		t.Errorf("15 runs lacked one thing, have %q", s.Missing)
+	if want := "problem: unsupported-not-simulated-raw-sockets; problem: limit"; describe(r) != want || len(r.Notes) != 1 {
+		t.Errorf("15 runs lacked one thing, and 15 reached a limit; have %s and %q", describe(r), r.Notes)
 	}
 	wrong := errors.New("no such program")
 	s.runPlan = func(*Plan) (*Outcome, error) { return nil, wrong }
-	if f, err := s.Run(t.Context()); f != nil || !errors.Is(err, wrong) {
+	if f, err := firstFinding(t, s); f != nil || !errors.Is(err, wrong) {
 		t.Errorf("found %v, %v", f, err)
 	}
 }
@@ -195,7 +216,6 @@ func TestShrinkingKeepsTheViolatedProperty(t *testing.T) {
 // but the plan decides where shrinking ends.
 func TestShrinkingRetimesASingleFault(t *testing.T) {
 	s := fakeSearch(t)
-	s.Shrink = 0
 	s.runPlan = func(p *Plan) (*Outcome, error) {
 		o, due := &Outcome{}, 10*sim.Second // each pause delays what a crash spoils
 		for _, d := range p.Steps {
@@ -263,7 +283,7 @@ func TestSearchRunsTheScenarioAsWritten(t *testing.T) {
 	}
 	p.checked = true
 	s.Base, s.Faults, s.Workers = p, []string{"cut"}, 1
-	if f, err := s.Run(t.Context()); err != nil || f == nil || f.Violation.Host != "n2" {
+	if f, err := firstFinding(t, s); err != nil || f == nil || f.Violation.Host != "n2" {
 		t.Errorf("%+v, %v", f, err)
 	}
 	if have := s.faultTargets(); !slices.Equal(have, []string{"n1", "n2"}) {

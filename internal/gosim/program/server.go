@@ -92,16 +92,17 @@ func (o *Outcome) confirm(ctx context.Context, p *Plan) error {
 		return err
 	}
 	o.keepViolationsOf(second)
-	o.chooseViolation(p.Cause.Symptom)
+	o.chooseViolation(p.Target)
 	return nil
 }
 
 func (o *Outcome) keepViolationsOf(second *Outcome) {
 	first := o.Violations[0]
 	o.Violations = slices.DeleteFunc(o.Violations, func(v *Violation) bool {
-		return second.violationWith(v.symptom) == nil
+		return second.violationWith(v.cause) == nil
 	})
 	if len(o.Violations) == 0 {
+		o.undecidedKind = "unconfirmed"
 		o.Undecided = fmt.Sprintf("one run violated %q (%s), but a second run did not", first.Property, first)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"gyre/harness"
 	"gyre/sim"
@@ -15,17 +14,15 @@ import (
 const reseedAttempts = 4
 
 // Reduce shrinks the plan of f in place. A smaller plan must violate the same property and, if the plan records a
-// symptom, show that too. Reduce repeatedly drops directives and simplifies numbers and times, until nothing changes or
-// the budget of time or runs is used up.
+// symptom, show that too. Reduce repeatedly drops directives and simplifies numbers and times, until nothing changes,
+// ctx ends or the budget of runs is used up.
 func (s *Search) Reduce(ctx context.Context, f *Finding) {
-	property, symptom, began := f.Violation.Property, f.Plan.Cause.Symptom, time.Now()
+	property, target := f.Violation.Property, f.Plan.Target
 	// The callback s.Smaller gets f after each run, and may save it. Until the end, f counts as not fully shrunk.
 	f.Stopped = true
 	isValid := f.validCandidates()
 	outOfBudget := func() bool {
-		outOfTime := s.Shrink > 0 && time.Since(began) > s.Shrink
-		outOfRuns := s.Budget > 0 && f.Plays >= s.Budget
-		return ctx.Err() != nil || outOfTime || outOfRuns
+		return ctx.Err() != nil || s.Budget > 0 && f.Plays >= s.Budget
 	}
 	// stillFails runs a candidate. If that fails in the same way, it becomes the plan of f.
 	stillFails := func(p *Plan) (*Plan, bool) {
@@ -34,7 +31,7 @@ func (s *Search) Reduce(ctx context.Context, f *Finding) {
 		}
 		f.Plays++ // the number of runs spent on shrinking
 		t := s.try(ctx, p)
-		fails := t.failed() && t.Violation.Property == property && (symptom == "" || t.shows(symptom))
+		fails := t.failed() && t.Violation.Property == property && (target.IsZero() || t.shows(target))
 		if fails {
 			f.Outcome, f.Plan = t.Outcome, p
 		}
@@ -50,15 +47,14 @@ func (s *Search) Reduce(ctx context.Context, f *Finding) {
 
 	for before := ""; before != search.Best.String() && !outOfBudget(); {
 		before = search.Best.String()
-		s.shrinkOnce(&search, f, symptom)
+		s.shrinkOnce(&search, f)
 	}
 	f.Plan, f.Stopped = search.Best, outOfBudget()
 }
 
 // shrinkOnce makes one round of attempts to simplify the smallest failing plan so far, which search holds. Each change
-// is kept if the plan still fails. symptom identifies the failure that the plan must show, or is empty if any violation
-// of the same property will do.
-func (s *Search) shrinkOnce(search *harness.Search[*Plan], f *Finding, symptom string) {
+// is kept if the plan still fails.
+func (s *Search) shrinkOnce(search *harness.Search[*Plan], f *Finding) {
 	search.DropSteps()
 
 	// Let hosts come back that the plan leaves down after the faults.
@@ -80,7 +76,7 @@ func (s *Search) shrinkOnce(search *harness.Search[*Plan], f *Finding, symptom s
 
 	// A finding is identified by its symptom and its kinds of faults. Simpler kinds let the plans of one bug end up as
 	// the same finding.
-	if symptom != "" {
+	if !f.Plan.Target.IsZero() {
 		simplifyKinds(search)
 	}
 }

@@ -20,15 +20,15 @@ func TestSearchDistinguishesScenarioMistakesFromBugs(t *testing.T) {
 		{client + "'call put k a b' return 'call get k' 'return a b'", "holds []"},
 		{client + "'call put k a b' return 'call get k' 'return a'", "the history is not linearizable"},
 		{client + "'call get k' 'call put k a' return return 'call get k' 'call get j' 'return a' return", "no call"},
-		{client + "'get k'", "no verdict: expect linearizable: no client printed"},
+		{client + "'get k'", "(undecided-linearizable): expect linearizable: no client printed"},
 	} {
 		p, err := Parse(filepath.Join(toy(t), "test.txt"), c[0]+"\nsettle 1s")
 		if err != nil {
 			t.Fatal(err)
 		}
-		s := Search{Base: p, Count: 1, Workers: 1, Faults: []string{"pause"}, Played: func(int, sim.Duration) {}}
-		f, err := s.Run(t.Context())
-		have := fmt.Sprint("holds ", s.Unjudged)
+		s := Search{Base: p, Count: 1, Workers: 1, Faults: []string{"pause"}}
+		f, r, err := runSearch(t, &s)
+		have := fmt.Sprint("holds ", r.Problems)
 		if err != nil {
 			have = err.Error() + " (refused)"
 		} else if f != nil {
@@ -49,7 +49,7 @@ func TestPlansWithoutVerdict(t *testing.T) {
 	}
 	const ready = sim.Time(90 * sim.Second)
 	p.checked = true
-	s := Search{Base: p, First: 1, Count: 4, Workers: 1, Played: func(int, sim.Duration) {}}
+	s := Search{Base: p, First: 1, Count: 4, Workers: 1}
 	s.runPlan = func(p *Plan) (*Outcome, error) {
 		if p.baseline == nil && len(p.Steps) > 0 && p.Steps[0].At < ready {
 			t.Errorf("a fault comes too early:\n%s", p)
@@ -59,9 +59,10 @@ func TestPlansWithoutVerdict(t *testing.T) {
 		}
 		return &Outcome{Undecided: map[sim.Seed]string{4: "too long"}[p.Seed], Ready: ready}, nil
 	}
-	f, err := s.Run(t.Context())
-	if u := s.Unjudged; f != nil || err != nil || len(u) != 2 || u[0][:6] != "seed 2" || u[1][:6] != "seed 4" {
-		t.Errorf("have %v, %v, %q", f, err, u)
+	f, r, err := runSearch(t, &s)
+	if u := r.Problems; f != nil || err != nil || len(u) != 2 || u[0].Name != "seed 2 (limit)" ||
+		u[1].Name != "seed 4 (undecided)" {
+		t.Errorf("have %v, %v, %+v", f, err, u)
 	}
 }
 

@@ -4,11 +4,12 @@ import (
 	"slices"
 
 	"gyre/internal/cli"
+	"gyre/internal/finding"
 )
 
 // A run normally stops at its first violation. That would let one bug hide every bug that shows later in the same run,
-// so the runs of a campaign continue and collect all symptoms, and the run of a saved finding continues until the
-// symptom that it records.
+// so the runs of a campaign continue and collect all symptoms, and any other run of a saved finding continues until
+// the symptom that it records.
 
 // maxViolations is how many different symptoms one run collects before it stops.
 const maxViolations = 16
@@ -40,8 +41,8 @@ func (w *world) recordViolation(v *Violation) {
 	for i, line := range v.Because {
 		v.Because[i] = cli.Printable(line)
 	}
-	v.symptom = w.plan.symptomOf(v)
-	isRepetition := outcome.violationWith(v.symptom) != nil
+	v.cause = w.plan.causeOf(v)
+	isRepetition := outcome.violationWith(v.cause) != nil
 	isConsequence := slices.ContainsFunc(outcome.Violations, w.plan.causesOf(v))
 	if isRepetition || isConsequence {
 		return
@@ -64,7 +65,7 @@ func (w *world) running() bool {
 }
 
 func (p *Plan) stopsAt(v *Violation) bool {
-	return !p.collectAll && (p.Cause.Symptom == "" || p.Cause.Symptom == v.symptom)
+	return !p.collectAll && (p.Target.IsZero() || p.Target.SameSymptom(v.cause))
 }
 
 // causesOf returns a predicate for the earlier violations of which v is only a consequence. A program that reports an
@@ -86,18 +87,18 @@ func (p *Plan) isLiveness(property string) bool {
 	})
 }
 
-// chooseViolation sets the verdict of a finished run: the violation with the given symptom, or else the first.
-func (o *Outcome) chooseViolation(symptom string) {
-	o.Violation = o.violationWith(symptom)
+// chooseViolation sets the verdict of a finished run: the violation with the symptom of cause, or else the first.
+func (o *Outcome) chooseViolation(cause finding.Cause) {
+	o.Violation = o.violationWith(cause)
 	if o.Violation == nil && len(o.Violations) > 0 {
 		o.Violation = o.Violations[0]
 	}
 }
 
-// violationWith returns the run's violation with the given symptom, or nil.
-func (o *Outcome) violationWith(symptom string) *Violation {
+// violationWith returns the run's violation with the symptom of cause, or nil.
+func (o *Outcome) violationWith(cause finding.Cause) *Violation {
 	for _, v := range o.Violations {
-		if v.symptom == symptom {
+		if cause.SameSymptom(v.cause) {
 			return v
 		}
 	}

@@ -39,9 +39,9 @@ func TestRunOfASavedFindingStopsAtItsSymptom(t *testing.T) {
 		"expect never bad: bad news":  {"15s", "bad key"},
 	} {
 		w := newStubWorld(t, twoServers+"expect never bad")
-		w.plan.Cause.Symptom = symptom
+		w.plan.Target.Kind = symptom
 		w.play(script)
-		w.outcome.chooseViolation(symptom)
+		w.outcome.chooseViolation(w.plan.Target)
 		if got := w.outcome.Violation.Text; got != want.verdict || w.Now() != timeOf(want.end) {
 			t.Errorf("%q: the run ends at %s with %q, want %v", symptom, w.Now(), got, want)
 		}

@@ -148,7 +148,7 @@ func runOnce(ctx context.Context, p *Plan, observers []sim.Observer[Message]) (o
 // completeOutcome fills in what is known only at the end of a run: which of its violations is the verdict, how many
 // operations of clients were answered, and the run's digest and length. aborted says whether an error has ended it.
 func (w *world) completeOutcome(aborted bool) {
-	w.outcome.chooseViolation(w.plan.Cause.Symptom)
+	w.outcome.chooseViolation(w.plan.Target)
 	w.summarizeHistory()
 	w.outcome.cutShort = aborted || !w.running()
 	w.outcome.Digest, w.outcome.Events, w.outcome.Virtual = w.Digest(), w.Events(), w.Now().Sub(0)

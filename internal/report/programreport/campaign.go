@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync"
 	"time"
 
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
@@ -18,6 +20,7 @@ type Printer struct {
 
 	out    io.Writer
 	asJSON bool
+	mu     sync.Mutex // guards Live, since failures are shrunk on the workers
 }
 
 // NewPrinter returns a printer for a campaign that begins now.
@@ -36,47 +39,64 @@ func (p *Printer) Totals(r *program.Result) string {
 }
 
 // Progress updates the progress line after a seed.
-func (p *Printer) Progress(r *program.Result) { p.Live.Show(func() string { return p.Totals(r) }) }
+func (p *Printer) Progress(r *program.Result) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.Live.Show(func() string { return p.Totals(r) })
+}
 
 // Replayed updates the progress line while saved findings are replayed.
 func (p *Printer) Replayed(what string, done, total int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	p.Live.Show(func() string {
 		return fmt.Sprintf("replayed %d of %d %s  %s", done, total, what, cli.Wall(time.Since(p.Start)))
 	})
 }
 
 // Shrinking updates the progress line while a failure is being shrunk.
-func (p *Printer) Shrinking(f *program.Finding) { showShrinking(p.Live, f) }
+func (p *Printer) Shrinking(f *program.Finding) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	showShrinking(p.Live, f)
+}
 
 // Found prints a finding that has just been shrunk, with its whole scenario, so that it is not lost even if it could
 // not be saved.
-func (p *Printer) Found(r *program.Reproducer) {
-	if p.asJSON {
+func (p *Printer) Found(f *campaign.Failure[*program.Case]) {
+	if p.asJSON || f.Saving == campaign.Replayed {
 		return
 	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	p.Live.Clear()
-	fmt.Fprintf(p.out, "%s  violated  %s\n  %s\n", r.Plan.Name, r.Violation.Proven(), r.Violation)
-	Shrunk(p.out, r.Finding, r.File)
+	found := f.Case.Finding
+	fmt.Fprintf(p.out, "%s  violated  %s\n  %s\n", found.Plan.Name, found.Violation.Proven(), found.Violation)
+	if f.Finding.State == finding.Preexisting {
+		printShrunk(p.out, found, "the base has it too, so it is not saved\n"+copyAdvice)
+	} else {
+		Shrunk(p.out, found, f.File)
+	}
 	fmt.Fprintln(p.out)
 }
 
 // Campaign prints the result of a fuzzing campaign: the verdict with the totals, the assertions that no run satisfied,
-// and the findings. If the outcome is inconclusive, unknown says why.
-func (p *Printer) Campaign(c *program.Campaign, r *program.Result, outcome cli.Outcome, unknown string) error {
+// the findings, and what was not checked.
+func (p *Printer) Campaign(s *program.Search, r *program.Result, outcome cli.Outcome) error {
 	if p.asJSON {
 		return JSON(p.out, r, outcome, time.Since(p.Start))
 	}
 	verdict := string(outcome)
 	switch {
 	case outcome == cli.Inconclusive:
-		verdict = "unknown  " + unknown
+		verdict = "unknown"
 	case outcome == cli.Holds && anyOccurred(r.Findings):
 		verdict = "nothing new"
 	case outcome == cli.BadUsage || outcome == cli.InternalError:
 		verdict = "error"
 	}
-	fmt.Fprintf(p.out, "%s  %s  %s\n", c.Base.Name, verdict, p.Totals(r))
-	printUnmet(p.out, &c.Search)
+	fmt.Fprintf(p.out, "%s  %s  %s\n", s.Base.Name, verdict, p.Totals(r))
+	printUnmet(p.out, s)
 	fmt.Fprint(p.out, Findings(r))
 	if outcome == cli.Holds && !anyOccurred(r.Findings) {
 		fmt.Fprint(p.out, cli.Hang(passCaveat, cli.Width(cli.PageWidth), 0))
@@ -98,36 +118,14 @@ func anyOccurred(findings []finding.Finding) bool {
 	return false
 }
 
-// AddNotes adds notes for the user to the result of a campaign: the unsupported features that the programs used, what
-// could not be checked, how many operations of clients were answered, and how to continue after an interruption.
-func AddNotes(r *program.Result, c *program.Campaign, interrupted bool) {
-	const maxUnjudged = 5
-	r.Notes = append(r.Notes, c.Missing...)
-	r.Notes = append(r.Notes, c.Unjudged[:min(len(c.Unjudged), maxUnjudged)]...)
-	if len(c.Unjudged) > maxUnjudged {
-		r.Notes = append(r.Notes, fmt.Sprintf("and %d more", len(c.Unjudged)-maxUnjudged))
-	}
-	if answered := c.Answered(); answered.Calls > 0 {
-		r.Notes = append(r.Notes, answered.String())
-	}
-	if note := c.SweepNote(r.Seeds); note != "" {
-		r.Notes = append(r.Notes, note)
-	}
-	if r.Resumed > 0 {
-		r.Notes = append(r.Notes, "resumed after "+cli.Plural(int(r.Resumed), "run"))
-	}
-	if interrupted && c.Corpus != "" {
-		r.Notes = append(r.Notes, "to continue, run: "+c.ResumeCommand())
-	}
-}
-
-// Findings formats the notes of a campaign or a replay, and the list of its findings.
+// Findings formats the notes of a campaign or a replay, the list of its findings, and its problems.
 func Findings(r *program.Result) string {
 	var b strings.Builder
 	for _, note := range r.Notes {
 		fmt.Fprintln(&b, "note:", strings.TrimSpace(note))
 	}
-	return b.String() + finding.List(r.Findings, cli.Width(cli.PageWidth))
+	width := cli.Width(cli.PageWidth)
+	return b.String() + finding.List(r.Findings, width) + campaign.Summary(r.Problems, width)
 }
 
 // printUnmet prints the assertions of the programs that no run satisfied.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
@@ -25,8 +26,7 @@ func shrunkFinding(t *testing.T) *program.Finding {
 }
 
 func TestCampaignBeginsWithItsVerdict(t *testing.T) {
-	campaign := &program.Campaign{}
-	campaign.Base = shrunkFinding(t).Plan
+	search := &program.Search{Base: shrunkFinding(t).Plan}
 	for _, c := range []struct {
 		outcome cli.Outcome
 		state   finding.State
@@ -35,36 +35,17 @@ func TestCampaignBeginsWithItsVerdict(t *testing.T) {
 		{cli.Holds, finding.Fixed, string(cli.Holds)},
 		{cli.Holds, finding.Known, "nothing new"},
 		{cli.Violated, finding.New, string(cli.Violated)},
-		{cli.Inconclusive, finding.Known, "unknown  why"},
+		{cli.Inconclusive, finding.Known, "unknown"},
 		{cli.BadUsage, finding.Known, "error"},
 		{cli.InternalError, finding.Known, "error"},
 	} {
 		var b strings.Builder
-		r := &program.Result{Seeds: 2, Findings: []finding.Finding{{State: c.state, Cause: "the cause"}}}
-		err := NewPrinter(&b, nil, false).Campaign(campaign, r, c.outcome, "why")
-		if got := b.String(); err != nil || !strings.HasPrefix(got, campaign.Base.Name+"  "+c.want+"  2 runs") ||
+		r := &program.Result{Seeds: 2}
+		r.Findings = []finding.Finding{{State: c.state, Cause: "the cause"}}
+		err := NewPrinter(&b, nil, false).Campaign(search, r, c.outcome)
+		if got := b.String(); err != nil || !strings.HasPrefix(got, search.Base.Name+"  "+c.want+"  2 runs") ||
 			!strings.Contains(got, "the cause") || strings.Contains(got, "No run satisfied") {
 			t.Errorf("want %q, got %v and\n%s", c.want, err, got)
-		}
-	}
-}
-
-func TestNotesSayHowToContinueOnlyIfThatIsPossible(t *testing.T) {
-	for _, c := range []struct {
-		corpus      string
-		interrupted bool
-		resumable   bool
-	}{{"found", true, true}, {"found", false, false}, {"", true, false}} {
-		campaign := &program.Campaign{Corpus: c.corpus}
-		campaign.Base, campaign.Missing, campaign.Unjudged = shrunkFinding(t).Plan, []string{"m"}, strings.Fields("a b c d e")
-		r := program.Result{Resumed: 1}
-		AddNotes(&r, campaign, c.interrupted)
-		want := []string{"m", "a", "b", "c", "d", "e", "resumed after 1 run"}
-		if c.resumable {
-			want = append(want, "to continue, run: "+campaign.ResumeCommand())
-		}
-		if !slices.Equal(r.Notes, want) {
-			t.Errorf("got %q, want %q", r.Notes, want)
 		}
 	}
 }
@@ -79,11 +60,12 @@ func TestFoundPrintsTheScenarioAndWhatToDoNext(t *testing.T) {
 		{"f.txt", true, "shrinking stopped early\ncontinue with: gyre shrink " + program.QuotePath("f.txt")},
 		{"", true, "it could not be saved\nTo reproduce it, copy the lines above into a file beside the programs."},
 	} {
-		r := &program.Reproducer{Finding: shrunkFinding(t), File: c.file}
-		r.Stopped = c.stopped
+		r := shrunkFinding(t)
+		f := &campaign.Failure[*program.Case]{Case: &program.Case{Finding: r}}
+		f.File, r.Stopped = c.file, c.stopped
 		var text, asJSON strings.Builder
-		NewPrinter(&text, cli.NewLive(nil, false), false).Found(r)
-		NewPrinter(&asJSON, cli.NewLive(nil, false), true).Found(r)
+		NewPrinter(&text, cli.NewLive(nil, false), false).Found(f)
+		NewPrinter(&asJSON, cli.NewLive(nil, false), true).Found(f)
 		end := r.Text() + "\n3 directives shrunk to 0 in 2 runs; " + c.want + "\n\n"
 		if got := text.String(); !strings.HasPrefix(got, r.Plan.Name+"  violated  ") || !strings.HasSuffix(got, end) ||
 			asJSON.Len() > 0 {
@@ -95,8 +77,9 @@ func TestFoundPrintsTheScenarioAndWhatToDoNext(t *testing.T) {
 func TestFindingWithoutAFileCarriesItsScenario(t *testing.T) {
 	for file, firstLine := range map[string]int{"": 0, "f.txt": 1} {
 		reproducer := &program.Reproducer{Finding: shrunkFinding(t), File: file}
-		r := &program.Result{Findings: []finding.Finding{{ID: "id", State: finding.New}}, Notes: []string{"note"},
-			Reproducers: map[string]*program.Reproducer{"id": reproducer}}
+		reproducer.Identity = reproducer.Finding.Cause()
+		r := &program.Result{Notes: []string{"note"}, Reproducers: map[string]*program.Reproducer{"id": reproducer}}
+		r.Findings = []finding.Finding{{ID: "id", State: finding.New}}
 		var b bytes.Buffer
 		var line findingJSON
 		var totals campaignJSON
@@ -120,7 +103,8 @@ func TestPropertyOfASavedFindingIsTheLongestThatBeginsItsCause(t *testing.T) {
 	for cause, want := range map[string]string{
 		"expect never BAD: a": "expect never BAD", "expect never BAD lock: a": "expect never BAD lock", "other": "other",
 	} {
-		if got := propertyOf(&program.Reproducer{Finding: f, Cause: cause}); got != want {
+		record, _, _ := finding.Split("cause: " + cause)
+		if got := propertyOf(&program.Reproducer{Finding: f, Identity: record.Cause}); got != want {
 			t.Errorf("%s: got %q, want %q", cause, got, want)
 		}
 	}

@@ -1,8 +1,8 @@
 package programreport
 
 import (
+	"cmp"
 	"slices"
-	"strings"
 
 	"gyre/harness/evidence"
 	"gyre/internal/finding"
@@ -26,6 +26,7 @@ func CI(report *ci.Report, p *program.Plan, r *program.Result) *ci.Report {
 		addRules(report, r.Reproducers[f.ID].Plan.Properties())
 		addRules(report, [][2]string{{c.Bucket.Property, "A check in the programs themselves."}})
 	}
+	report.AddProblems(r.Problems)
 	for _, note := range r.Notes {
 		report.Notices = append(report.Notices, ci.Notice{Text: note})
 	}
@@ -55,7 +56,7 @@ func addRules(report *ci.Report, properties [][2]string) {
 // only on the cause, so it stays the same when the finding becomes known or fixed.
 func caseOf(f finding.Finding, r *program.Reproducer) ci.Case {
 	property := propertyOf(r)
-	class := strings.TrimLeft(strings.TrimPrefix(f.Cause, property), ": ")
+	class := r.Identity.Detail(property)
 	c := ci.Case{
 		Bucket: evidence.Bucket{Algorithm: r.Plan.ScenarioName(), Property: property, Class: class},
 		Runs:   r.Seeds, Seed: r.Plan.Seed.String(), File: r.File, Size: len(r.Plan.Steps), Drawn: r.From,
@@ -71,19 +72,16 @@ func caseOf(f finding.Finding, r *program.Reproducer) ci.Case {
 	return c
 }
 
-// propertyOf returns the property that a finding violates. A saved finding that no longer occurs has no violation. Its
-// property is then the one with the longest name that the text of its cause begins with.
+// propertyOf returns the property that a finding violates. The file of an earlier release does not name it. If such a
+// finding no longer occurs, its property is the longest of the scenario that fits its cause.
 func propertyOf(r *program.Reproducer) (property string) {
-	if stillOccurs := r.Outcome != nil; stillOccurs {
-		return r.Violation.Property
+	if r.Identity.Kind != "" {
+		return r.Identity.Kind
 	}
 	for _, p := range r.Plan.Properties() {
-		if name := p[0]; strings.HasPrefix(r.Cause, name) && len(name) > len(property) {
+		if name := p[0]; r.Identity.IsKind(name) && len(name) > len(property) {
 			property = name
 		}
 	}
-	if property == "" {
-		return r.Cause
-	}
-	return property
+	return cmp.Or(property, r.Identity.String(), "the failure saved in "+r.File)
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
@@ -16,16 +17,19 @@ func TestReportsHaveTheStateOfEachFinding(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const cause = "expect never BAD: BAD lock [faults: crash]"
+	cause := finding.Cause{
+		Notation: finding.OfFaults, Kind: "expect never BAD", Message: "BAD lock", Needs: []string{"crash"},
+	}
 	for _, state := range finding.States {
-		f := finding.Finding{ID: finding.ID(cause), Cause: cause, State: state}
-		reproducer := &program.Reproducer{Finding: &program.Finding{Plan: p}, Cause: cause, File: "kv-found.txt"}
+		f := finding.Finding{ID: cause.ID(), Cause: cause.String(), State: state}
+		reproducer := &program.Reproducer{Finding: &program.Finding{Plan: p}, Identity: cause, File: "kv-found.txt"}
 		holding := 3
 		if state.Occurred() {
 			reproducer.Outcome = &program.Outcome{Violation: &program.Violation{Property: "expect never BAD", Text: "BAD lock"}}
 			holding = 2
 		}
-		r := &program.Result{Findings: []finding.Finding{f}, Reproducers: map[string]*program.Reproducer{f.ID: reproducer}}
+		r := &program.Result{Reproducers: map[string]*program.Reproducer{f.ID: reproducer}}
+		r.Findings = []finding.Finding{f}
 		report := CI(&ci.Report{}, p, r)
 		if c := report.Cases[0]; c.Name() != "expect never BAD BAD lock [faults: crash]" || len(report.Cases) != 1+holding {
 			t.Errorf("%s: %d cases, the first is %q", state, len(report.Cases), c.Name())
@@ -41,6 +45,21 @@ func TestReportsHaveTheStateOfEachFinding(t *testing.T) {
 		}
 		if sarif := ci.SARIF(report, report.Rules); state == finding.New && !strings.Contains(sarif, `"ruleId": "expect never BAD"`) {
 			t.Errorf("the expectation is no rule:\n%s", sarif)
+		}
+	}
+}
+
+func TestReportsHaveTheProblems(t *testing.T) {
+	r := &program.Result{}
+	r.Problems = []campaign.Problem{{Outcome: cli.Inconclusive, Name: "seed 7", Reason: "it is late", Remedy: "Hurry."}}
+	var asJSON strings.Builder
+	if err := JSON(&asJSON, r, cli.Inconclusive, time.Second); err != nil {
+		t.Fatal(err)
+	}
+	report := CI(&ci.Report{}, nil, r)
+	for _, text := range []string{Findings(r), asJSON.String(), ci.JUnit(report), ci.Summary(report)} {
+		if !strings.Contains(text, "seed 7") || !strings.Contains(text, "Hurry") || !report.Failed() {
+			t.Errorf("no problem in\n%s", text)
 		}
 	}
 }

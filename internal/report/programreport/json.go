@@ -5,6 +5,7 @@ import (
 	"io"
 	"time"
 
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
@@ -35,6 +36,7 @@ type campaignJSON struct {
 	WallMS    int64                 `json:"wall_ms"`
 	States    map[finding.State]int `json:"states"` // the number of findings in each state
 	Notes     []string              `json:"notes,omitempty"`
+	Problems  []campaign.Problem    `json:"problems,omitempty"` // what was owed and not done
 }
 
 // JSON prints one line for each finding, and a last one with the totals.
@@ -42,7 +44,7 @@ func JSON(w io.Writer, r *program.Result, outcome cli.Outcome, wall time.Duratio
 	encoder := json.NewEncoder(w)
 	totals := campaignJSON{
 		Schema: Schema, Kind: "campaign", Outcome: outcome, Seeds: r.Seeds, VirtualMS: r.Virtual.Milliseconds(),
-		WallMS: wall.Milliseconds(), States: map[finding.State]int{}, Notes: r.Notes,
+		WallMS: wall.Milliseconds(), States: map[finding.State]int{}, Notes: r.Notes, Problems: r.Problems,
 	}
 	for _, f := range r.Findings {
 		totals.States[f.State]++

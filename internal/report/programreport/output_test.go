@@ -34,14 +34,6 @@ func TestRecoveredListsAtMostTenFailingStates(t *testing.T) {
 	}
 }
 
-func TestAtMostFiveUnjudgedRunsAreNoted(t *testing.T) {
-	var r program.Result
-	AddNotes(&r, &program.Campaign{Search: program.Search{Unjudged: strings.Fields("a b c d e f g")}}, false)
-	if want := "note: a\nnote: b\nnote: c\nnote: d\nnote: e\nnote: and 2 more\n"; Findings(&r) != want {
-		t.Errorf("have\n%swant\n%s", Findings(&r), want)
-	}
-}
-
 func TestBecauseIndentsEachLine(t *testing.T) {
 	var b strings.Builder
 	Because(&b, &program.Violation{Because: []string{"a", "b"}})
@@ -115,8 +107,8 @@ func TestCampaignSaysWhatItsVerdictRestsOn(t *testing.T) {
 		{7, cli.Violated, "kv  violated  7 runs", "sample"},
 	} {
 		var b strings.Builder
-		campaign := &program.Campaign{Search: program.Search{Base: &program.Plan{Name: "kv"}}}
-		err := NewPrinter(&b, nil, false).Campaign(campaign, &program.Result{Seeds: c.seeds}, c.outcome, "")
+		search := &program.Search{Base: &program.Plan{Name: "kv"}}
+		err := NewPrinter(&b, nil, false).Campaign(search, &program.Result{Seeds: c.seeds}, c.outcome)
 		if err != nil || !strings.Contains(b.String(), c.want) || c.wantNot != "" && strings.Contains(b.String(), c.wantNot) {
 			t.Errorf("%v, want %q and not %q in\n%s", err, c.want, c.wantNot, &b)
 		}

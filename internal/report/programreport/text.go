@@ -40,10 +40,17 @@ func showShrinking(l *cli.Live, f *program.Finding) {
 func Shrunk(w io.Writer, f *program.Finding, file string) {
 	end := "reproduce it with: " + program.RunCommand(file)
 	if file == "" {
-		end = "it could not be saved\nTo reproduce it, copy the lines above into a file beside the programs."
+		end = "it could not be saved\n" + copyAdvice
 	} else if f.Stopped {
 		end = "shrinking stopped early\ncontinue with: gyre shrink " + program.QuotePath(file)
 	}
+	printShrunk(w, f, end)
+}
+
+const copyAdvice = "To reproduce it, copy the lines above into a file beside the programs."
+
+// printShrunk prints the scenario of a finding and what shrinking has achieved, followed by end.
+func printShrunk(w io.Writer, f *program.Finding, end string) {
 	before, runs := cli.Plural(f.From, "directive"), cli.Plural(f.Plays, "run")
 	result := fmt.Sprintf("%s shrunk to %d in %s", before, len(f.Plan.Steps), runs)
 	if len(f.Plan.Steps) == f.From {

@@ -22,7 +22,8 @@ import (
 // first a journalHeader, and then a progress for each seed and each saved finding. A nil journal records nothing.
 type journal struct {
 	file    *os.File
-	resumed []string // the findings that the campaign saved before it was resumed
+	resumed []string   // the findings that the campaign saved before it was resumed
+	failed  []sim.Seed // of the seeds that had finished by then, the first that showed each finding
 }
 
 const journalSchema = "gyre.programs.journal/1"
@@ -33,6 +34,7 @@ type journalHeader struct {
 	Flags    []string `json:"flags"`
 	First    sim.Seed `json:"first"`
 	Scenario string   `json:"scenario"` // a hash of the scenario without its comments
+	Programs string   `json:"programs"` // see Plan.fingerprint; earlier releases lack it
 }
 
 // progress is what a campaign has added to its totals.
@@ -42,23 +44,23 @@ type progress struct {
 	Missing  []string     `json:"missing,omitempty"`
 	Unjudged []string     `json:"unjudged,omitempty"`
 	Asserts  []Assertion  `json:"asserts,omitempty"`
-	Saved    string       `json:"saved,omitempty"` // the name of a new finding's file
-	Ended    bool         `json:"ended,omitempty"` // the campaign has used up its seeds or its time
+	Gaps     []gap        `json:"gaps,omitempty"`
+	Decided  bool         `json:"decided,omitempty"` // the seed has a verdict
+	Failed   *sim.Seed    `json:"failed,omitempty"`  // the seed, if it is the first to show some finding
+	Saved    string       `json:"saved,omitempty"`   // the name of a new finding's file
+	Ended    bool         `json:"ended,omitempty"`   // the campaign has used up its seeds or its time
 }
 
-func (c *Campaign) totals() progress {
-	return progress{
-		Seeds: c.result.Seeds, Virtual: c.result.Virtual, Missing: c.Missing, Unjudged: c.Unjudged,
-		Asserts: slices.Clone(c.Asserts), // its elements change
-	}
+// totals returns the sums of the search that do not depend on the number of seeds.
+func (s *Search) totals() progress {
+	return progress{Missing: s.Missing, Unjudged: s.Unjudged, Asserts: slices.Clone(s.Asserts)} // its elements change
 }
 
 // since returns the difference between two totals.
 func (p progress) since(before progress) progress {
 	return progress{
-		Seeds: p.Seeds - before.Seeds, Virtual: p.Virtual - before.Virtual, Missing: p.Missing[len(before.Missing):],
-		Unjudged: p.Unjudged[len(before.Unjudged):],
-		Asserts:  slices.DeleteFunc(p.Asserts, func(a Assertion) bool { return slices.Contains(before.Asserts, a) }),
+		Missing: p.Missing[len(before.Missing):], Unjudged: p.Unjudged[len(before.Unjudged):],
+		Asserts: slices.DeleteFunc(p.Asserts, func(a Assertion) bool { return slices.Contains(before.Asserts, a) }),
 	}
 }
 
@@ -117,18 +119,18 @@ func parseJournal(path string, text []byte) (header journalHeader, lines []progr
 	return header, lines, validBytes, nil
 }
 
-// openJournal opens and locks the file in which the campaign records its progress. With c.Resume it restores that
+// openJournal opens and locks the file in which the campaign records its progress. With s.Resume it restores that
 // progress, and otherwise it starts the file afresh. An unfinished campaign is never overwritten.
-func (c *Campaign) openJournal() error {
-	if c.Corpus == "" {
+func (s *Subject) openJournal() error {
+	if s.Corpus == "" {
 		return nil
 	}
-	path := filepath.Join(c.Corpus, c.Shard.JournalName(c.Base.Name))
+	path := filepath.Join(s.Corpus, s.Shard.JournalName(s.Base.Name))
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o666)
 	if err != nil {
 		return fmt.Errorf("corpus %s: cannot write: %w", path, safefile.Reason(err))
 	}
-	c.journal = &journal{file: file}
+	s.journal = &journal{file: file}
 	if shard.Lock(file) != nil {
 		return fmt.Errorf("corpus %s: in use by another campaign (use another --corpus, or --shard)", path)
 	}
@@ -136,76 +138,100 @@ func (c *Campaign) openJournal() error {
 	if err != nil {
 		return fmt.Errorf("corpus %s: %w", path, safefile.Reason(err))
 	}
-	if c.Resume {
-		return c.resumeJournal(path, text)
+	if s.Resume {
+		return s.resumeJournal(path, text)
 	}
-	return c.restartJournal(path, text)
+	return s.restartJournal(path, text)
 }
 
 // resumeJournal restores the progress in text, the content of the open journal at path. It fails if the journal belongs
 // to another scenario or first seed.
-func (c *Campaign) resumeJournal(path string, text []byte) error {
+func (s *Subject) resumeJournal(path string, text []byte) error {
 	have, lines, validBytes, err := parseJournal(path, text)
 	if err != nil {
 		return err
 	}
-	if want := c.newJournalHeader(); have.First != want.First || have.Scenario != want.Scenario {
+	want := s.newJournalHeader()
+	if have.First != want.First || have.Scenario != want.Scenario {
 		return fmt.Errorf("--resume: the scenario or the first seed has changed (remove %s to start over)", path)
 	}
-	c.restore(lines)
-	return c.journal.file.Truncate(int64(validBytes)) // drop a damaged last line
+	if have.Programs == want.Programs {
+		s.restore(lines)
+		return s.journal.file.Truncate(int64(validBytes)) // drop a damaged last line
+	}
+
+	// Seeds that ran on other programs say nothing about these. Only the saved findings stay.
+	why := "the programs have changed since the campaign began"
+	if have.Programs == "" {
+		why = "the journal is from an earlier release, and does not say which programs it ran"
+	}
+	s.notef("%s, so its seeds are run again", why)
+	lines = slices.DeleteFunc(lines, func(p progress) bool { return p.Saved == "" })
+	s.restore(lines)
+	err = errors.Join(s.journal.file.Truncate(0), s.journal.append(want))
+	for _, p := range lines {
+		err = errors.Join(err, s.journal.append(p))
+	}
+	return err
 }
 
 // restartJournal replaces text, the content of the open journal at path, by a new header. It refuses to overwrite an
 // unfinished campaign, or a file that has something other than a journal in it.
-func (c *Campaign) restartJournal(path string, text []byte) error {
+func (s *Subject) restartJournal(path string, text []byte) error {
 	_, lines, _, err := parseJournal(path, text)
 	if err != nil && len(text) > 0 {
 		return err
 	}
 	if unfinished := len(lines) > 0 && !lines[len(lines)-1].Ended; unfinished {
 		return fmt.Errorf("corpus %s: an unfinished campaign is here\nto resume it, run: %s\nto start over, remove %s",
-			c.Corpus, c.ResumeCommand(), path)
+			s.Corpus, s.ResumeCommand(), path)
 	}
-	return errors.Join(c.journal.file.Truncate(0), c.journal.append(c.newJournalHeader()))
+	return errors.Join(s.journal.file.Truncate(0), s.journal.append(s.newJournalHeader()))
 }
 
 // newJournalHeader returns the header that identifies the campaign. It leaves out the scenario's comments, so that
 // editing them does not prevent resuming.
-func (c *Campaign) newJournalHeader() journalHeader {
-	uncommented := c.Base.clone()
+func (s *Subject) newJournalHeader() journalHeader {
+	uncommented := s.Base.clone()
 	uncommented.Story = nil
-	return journalHeader{journalSchema, c.Flags, c.First, finding.ID(uncommented.String())}
+	return journalHeader{journalSchema, s.Flags, s.First, finding.ID(uncommented.String()), s.Base.fingerprint()}
 }
 
 // ResumeCommand returns the shell command that continues the campaign.
-func (c *Campaign) ResumeCommand() string {
-	command := fmt.Sprintf("gyre fuzz %s --resume --corpus %s", QuotePath(c.Path), QuotePath(c.Corpus))
-	if c.Shard.Count > 1 {
-		command += fmt.Sprintf(" --shard %d/%d", c.Shard.Index, c.Shard.Count)
+func (s *Subject) ResumeCommand() string {
+	command := fmt.Sprintf("gyre fuzz %s --resume --corpus %s", QuotePath(s.Scenario), QuotePath(s.Corpus))
+	if s.Shard.Count > 1 {
+		command += fmt.Sprintf(" --shard %d/%d", s.Shard.Index, s.Shard.Count)
 	}
 	return command
 }
 
 // restore adds the progress that an interrupted campaign recorded in its journal to this one's totals.
-func (c *Campaign) restore(lines []progress) {
+func (s *Subject) restore(lines []progress) {
 	for _, p := range lines {
-		c.result.Seeds += p.Seeds
-		c.result.Virtual += p.Virtual
-		c.Unjudged = append(c.Unjudged, p.Unjudged...)
-		c.merge(p.Asserts, p.Missing)
+		s.result.Seeds += p.Seeds
+		s.result.Virtual += p.Virtual
+		s.addUnjudged(p.Unjudged)
+		s.gaps, s.decided = append(s.gaps, p.Gaps...), s.decided || p.Decided
+		if p.Failed != nil {
+			s.journal.failed = append(s.journal.failed, *p.Failed)
+		}
+		s.merge(p.Asserts, p.Missing)
 		if p.Saved != "" {
-			c.journal.resumed = append(c.journal.resumed, filepath.Join(c.Corpus, p.Saved))
+			s.journal.resumed = append(s.journal.resumed, filepath.Join(s.Corpus, p.Saved))
 		}
 	}
-	c.result.Resumed = c.result.Seeds
+	s.result.Resumed = s.result.Seeds
 }
 
-func (j *journal) resumedFiles() []string {
+// hasSaved reports whether the campaign saved the file at path before it was resumed.
+func (j *journal) hasSaved(path string) bool { return j != nil && slices.Contains(j.resumed, path) }
+
+func (j *journal) failedSeeds() []sim.Seed {
 	if j == nil {
 		return nil
 	}
-	return j.resumed
+	return j.failed
 }
 
 func (j *journal) append(line any) error {

@@ -23,10 +23,8 @@ func TestPassingRunProvesAFixOnlyIfItWasComplete(t *testing.T) {
 			t.Errorf("have %q, want %q", got, c.want)
 		}
 	}
-	for _, late := range []trial{{}, {plan: &Plan{}, err: errCanceled}} {
-		if got := late.whyInconclusive(); got != "time ran out before it was replayed" {
-			t.Errorf("%+v: %q", late, got)
-		}
+	if got := (trial{err: errCanceled}).whyInconclusive(); got != "the campaign ended before it was replayed" {
+		t.Errorf("a canceled run: %q", got)
 	}
 }
 

@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -12,6 +13,8 @@ import (
 	"time"
 
 	"gyre/harness"
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/shard"
 	"gyre/sim"
@@ -34,16 +37,17 @@ var (
 
 // project is a directory with the scenario kv.txt, whose programs are imagined.
 type project struct {
-	t    *testing.T
-	dir  string
-	bugs []bug
-	runs atomic.Int64
+	t        *testing.T
+	dir      string
+	scenario string
+	bugs     []bug
+	runs     atomic.Int64
 }
 
 const kvScenario = "host n1,n2,n3 runs ./kv\nsettle 1m\nexpect never BAD\n"
 
 func newProject(t *testing.T, bugs ...bug) *project {
-	p := &project{t: t, dir: t.TempDir(), bugs: bugs}
+	p := &project{t: t, dir: t.TempDir(), scenario: "kv.txt", bugs: bugs}
 	p.write("kv.txt", kvScenario)
 	return p
 }
@@ -72,20 +76,53 @@ func (p *project) run(plan *Plan) (*Outcome, error) {
 			w.violate("expect never BAD", "n1", fmt.Sprintf("%s %s of n%d", b.message, plan.Seed, 1+plan.Seed%3))
 		}
 	}
-	w.outcome.chooseViolation(w.plan.Cause.Symptom)
+	w.outcome.chooseViolation(w.plan.Target)
 	return &w.outcome, nil
 }
 
-func (p *project) campaign(options ...func(*Campaign)) *Campaign {
+// A testCampaign is a subject, with the settings of its campaign.
+type testCampaign struct {
+	Subject
+	Accept string
+	adjust func(c *campaign.Campaign[*Case])
+}
+
+func (c *testCampaign) Run(ctx context.Context) (*Result, error) {
+	driver, err := c.NewCampaign()
+	if err != nil {
+		return nil, err
+	}
+	driver.Accept = c.Accept
+	if c.adjust != nil {
+		c.adjust(driver)
+	}
+	return c.Subject.Run(ctx)
+}
+
+// replay replays files, and checks the states and causes of their findings.
+func (p *project) replay(want string, known []string, files ...string) *Result {
 	p.t.Helper()
-	plan, err := Parse(p.path("kv.txt"), p.read("kv.txt"))
+	s := &Subject{Search: Search{runPlan: p.run}, Known: known}
+	if _, err := s.NewReplay(files); err != nil {
+		p.t.Fatal(err)
+	}
+	r, err := s.Run(p.t.Context())
+	if err != nil || describe(r) != want {
+		p.t.Fatalf("replay: have %s, %v\nwant %s\n%+v", describe(r), err, want, r.Problems)
+	}
+	return r
+}
+
+func (p *project) campaign(options ...func(*testCampaign)) *testCampaign {
+	p.t.Helper()
+	plan, err := Parse(p.path(p.scenario), p.read(p.scenario))
 	if err != nil {
 		p.t.Fatal(err)
 	}
 	plan.checked = true
-	c := &Campaign{
-		Search: Search{Base: plan, First: 1, Count: 20, Workers: 2, Reseed: true, runPlan: p.run}, Path: p.path("kv.txt"),
-	}
+	c := &testCampaign{Subject: Subject{
+		Search: Search{Base: plan, First: 1, Count: 20, Workers: 2, Reseed: true, runPlan: p.run}, Scenario: p.path(p.scenario),
+	}}
 	for _, set := range options {
 		set(c)
 	}
@@ -93,14 +130,14 @@ func (p *project) campaign(options ...func(*Campaign)) *Campaign {
 }
 
 // fuzz runs a campaign and checks the states and causes of its findings.
-func (p *project) fuzz(want string, options ...func(*Campaign)) *Result {
+func (p *project) fuzz(want string, options ...func(*testCampaign)) *Result {
 	p.t.Helper()
 	r, err := p.campaign(options...).Run(p.t.Context())
 	if err != nil {
 		p.t.Fatal(err)
 	}
 	if have := describe(r); have != want {
-		p.t.Fatalf("have %s\nwant %s\nnotes %q", have, want, r.Notes)
+		p.t.Fatalf("have %s\nwant %s\nnotes %q\n%+v", have, want, r.Notes, r.Problems)
 	}
 	return r
 }
@@ -110,14 +147,24 @@ func describe(r *Result) string {
 	for _, f := range r.Findings {
 		all = append(all, fmt.Sprintf("%s: %s", f.State, strings.TrimPrefix(f.Cause, "expect never BAD: BAD ")))
 	}
-	for range r.FileErrors {
-		all = append(all, "file error")
+	for range r.SaveErrors {
+		all = append(all, "not saved")
+	}
+	for _, p := range r.Problems {
+		switch {
+		case p.Waived != "":
+			all = append(all, "waived "+p.Waiver.Kind)
+		case p.Outcome == cli.BadUsage:
+			all = append(all, "file error")
+		default:
+			all = append(all, "problem: "+cmp.Or(p.Waiver.Kind, p.Reason))
+		}
 	}
 	return strings.Join(all, "; ")
 }
 
-func (p *project) corpus(name string) func(*Campaign) {
-	return func(c *Campaign) { c.Corpus = p.path(name) }
+func (p *project) corpus(name string) func(*testCampaign) {
+	return func(c *testCampaign) { c.Corpus = p.path(name) }
 }
 
 const lockCause, leaseCause = "lock file N of N [faults: crash]", "lease N of N [faults: pause]"
@@ -130,7 +177,7 @@ func TestFindingGoesThroughItsLifeCycle(t *testing.T) {
 	if r := p.fuzz("still failing: " + lockCause); !finding.AnyFails(r.Findings) || p.read("kv-found.txt") != saved {
 		t.Errorf("it does not fail the run, or its file has changed:\n%s", p.read("kv-found.txt"))
 	}
-	p.fuzz("known: "+lockCause, func(c *Campaign) { c.Accept = "ticket 12" })
+	p.fuzz("known: "+lockCause, func(c *testCampaign) { c.Accept = "ticket 12" })
 	if r := p.fuzz("known: " + lockCause); finding.AnyFails(r.Findings) {
 		t.Error("an accepted finding fails the run")
 	}
@@ -161,7 +208,7 @@ func TestFindingsDoNotDependOnTheWorkers(t *testing.T) {
 	var files []string
 	for _, workers := range []int{1, 8} {
 		p := newProject(t, restartBug, pauseBug)
-		p.fuzz("new: "+leaseCause+"; new: "+lockCause, func(c *Campaign) { c.Workers = workers })
+		p.fuzz("new: "+leaseCause+"; new: "+lockCause, func(c *testCampaign) { c.Workers = workers })
 		files = append(files, p.read("kv-found.txt")+p.read("kv-found-2.txt"))
 	}
 	if files[0] != files[1] {
@@ -191,10 +238,10 @@ func TestFixedNeedsEvidence(t *testing.T) {
 			})
 		}
 	}
-	outcome := func(o Outcome, err error) func(*Campaign) {
-		return func(c *Campaign) {
+	outcome := func(o Outcome, err error) func(*testCampaign) {
+		return func(c *testCampaign) {
 			c.runPlan = func(p *Plan) (*Outcome, error) {
-				if p.Cause.Symptom == "" {
+				if p.Target.IsZero() {
 					return &Outcome{Ready: sim.Never}, nil
 				}
 				return &o, err
@@ -202,9 +249,9 @@ func TestFixedNeedsEvidence(t *testing.T) {
 		}
 	}
 	for name, c := range map[string]struct {
-		state, scenario string
-		triggers        func(*Plan) bool
-		option          func(*Campaign)
+		state, scenario, problem string
+		triggers                 func(*Plan) bool
+		option                   func(*testCampaign)
 	}{
 		"gone":                 {state: "fixed"},
 		"one more expectation": {state: "fixed", scenario: kvScenario + "expect never WORSE\n"},
@@ -214,8 +261,8 @@ func TestFixedNeedsEvidence(t *testing.T) {
 		"command changed":      {state: "stale", scenario: strings.Replace(kvScenario, "./kv", "./kv -safe", 1)},
 		"expectation removed":  {state: "stale", scenario: strings.Replace(kvScenario, "BAD", "WORSE", 1)},
 		"idle fault":           {state: "stale", option: outcome(Outcome{Idle: []string{"n3 is down"}}, nil)},
-		"no verdict":           {state: "stale", option: outcome(Outcome{Undecided: "too long"}, nil)},
-		"limit":                {state: "stale", option: outcome(Outcome{}, sim.Limit{})},
+		"no verdict":           {state: "stale", problem: "; problem: undecided", option: outcome(Outcome{Undecided: "too long"}, nil)},
+		"limit":                {state: "stale", problem: "; problem: limit", option: outcome(Outcome{}, sim.Limit{})},
 		"out of time":          {state: "stale", option: outcome(Outcome{}, errCanceled)},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -227,11 +274,11 @@ func TestFixedNeedsEvidence(t *testing.T) {
 			if c.triggers != nil {
 				p.bugs = []bug{{restartBug.message, c.triggers}}
 			}
-			options := []func(*Campaign){func(c *Campaign) { c.Count = 1 }}
+			options := []func(*testCampaign){func(c *testCampaign) { c.Count = 1 }}
 			if c.option != nil {
 				options = append(options, c.option)
 			}
-			p.fuzz(c.state+": "+lockCause, options...)
+			p.fuzz(c.state+": "+lockCause+c.problem, options...)
 			if p.read("kv-found.txt") != savedLock || (p.read("kv-found-2.txt") != "") != (c.triggers != nil) {
 				t.Errorf("the files are\n%s\n%s", p.read("kv-found.txt"), p.read("kv-found-2.txt"))
 			}
@@ -251,6 +298,7 @@ func TestSavedFindingsOpenAsPeopleLeaveThem(t *testing.T) {
 			p.write("corpus/lock.txt", text)
 			p.write("corpus/.DS_Store", "\x00\x00\x00\x01Bud1")
 			p.write("corpus/notes.txt", "host names are in the wiki\n")
+			p.write("other.txt", kvScenario)
 			p.write("corpus/other-found.txt", strings.ReplaceAll(savedLock, "lock file", "other scenario"))
 			p.fuzz("still failing: "+lockCause, p.corpus("corpus"))
 		})
@@ -264,7 +312,7 @@ func TestShardsTogetherRunEachSeedOnce(t *testing.T) {
 	p := newProject(t)
 	var seeds []sim.Seed
 	for index := 1; index <= 3; index++ {
-		p.fuzz("", p.corpus("found"), func(c *Campaign) {
+		p.fuzz("", p.corpus("found"), func(c *testCampaign) {
 			c.Shard, c.Count, c.Workers = shard.Shard{Index: index, Count: 3}, 7, 1
 			c.runPlan = func(plan *Plan) (*Outcome, error) {
 				if plan.baseline == nil {
@@ -282,22 +330,19 @@ func TestShardsTogetherRunEachSeedOnce(t *testing.T) {
 func TestKnownCorpusIsOnlyRead(t *testing.T) {
 	p := newProject(t, restartBug, pauseBug)
 	p.write("known/kv-found.txt", savedLock)
-	known := func(c *Campaign) { c.Known = []string{p.path("known")} }
+	known := func(c *testCampaign) { c.Known = []string{p.path("known")} }
 	p.fuzz("new: "+leaseCause+"; known: "+lockCause, known, p.corpus("found"))
 	files, _ := FindSaved([]string{p.path("found")})
 	if len(files) != 1 || p.read("known/kv-found.txt") != savedLock {
 		t.Errorf("saved %q, and the known file is\n%s", files, p.read("known/kv-found.txt"))
 	}
-	p.write("found/copy.txt", savedLock)
+	p.write("found/kv-found.txt", savedLock)
 	files, _ = FindSaved([]string{p.path("found")})
 	for want, dirs := range map[string][]string{
 		"new: " + leaseCause + "; known: " + lockCause:                   {p.path("known")},
 		"still failing: " + leaseCause + "; still failing: " + lockCause: nil,
 	} {
-		c := Campaign{Search: Search{runPlan: p.run}, Known: dirs}
-		if r, err := c.Replay(t.Context(), files); err != nil || describe(r) != want {
-			t.Errorf("replay: have %s, %v, want %s", describe(r), err, want)
-		}
+		p.replay(want, dirs, files...)
 	}
 }
 
@@ -306,7 +351,7 @@ func TestResumedCampaignLosesNothing(t *testing.T) {
 	for _, stopAt := range []int64{3, 5, 9, 20, 30} {
 		p := newProject(t, restartBug, pauseBug)
 		ctx, cancel := context.WithCancel(t.Context())
-		first := p.campaign(p.corpus("found"), func(c *Campaign) {
+		first := p.campaign(p.corpus("found"), func(c *testCampaign) {
 			c.Workers = 1
 			c.runPlan = func(plan *Plan) (*Outcome, error) {
 				if p.runs.Load() == stopAt {
@@ -324,12 +369,12 @@ func TestResumedCampaignLosesNothing(t *testing.T) {
 			t.Errorf("run %d: an unfinished campaign was overwritten", stopAt)
 		}
 		p.write("found/kv.journal", p.read("found/kv.journal")+`{"seeds":`)
-		r := p.fuzz("new: "+leaseCause+"; new: "+lockCause, p.corpus("found"), func(c *Campaign) { c.Resume = true })
+		r := p.fuzz("new: "+leaseCause+"; new: "+lockCause, p.corpus("found"), func(c *testCampaign) { c.Resume = true })
 		if files, _ := FindSaved([]string{p.path("found")}); r.Seeds != 20 || r.Resumed != before.Seeds || len(files) != 2 {
 			t.Errorf("run %d: %d seeds, %d of them resumed, files %q", stopAt, r.Seeds, r.Resumed, files)
 		}
 		p.write("kv.txt", kvScenario+"expect never WORSE\n")
-		if _, err := p.campaign(p.corpus("found"), func(c *Campaign) { c.Resume = true }).Run(t.Context()); err == nil {
+		if _, err := p.campaign(p.corpus("found"), func(c *testCampaign) { c.Resume = true }).Run(t.Context()); err == nil {
 			t.Error("resumed a campaign on another scenario")
 		}
 	}
@@ -339,10 +384,10 @@ func TestReplayReportsEachRun(t *testing.T) {
 	p := newProject(t)
 	p.write("kv-found.txt", savedLock)
 	var got []string
-	c := Campaign{Search: Search{runPlan: p.run}, Replayed: func(what string, done, total int) {
-		got = append(got, fmt.Sprintf("%d/%d %.8s", done, total, what))
-	}}
-	if _, err := c.Replay(t.Context(), []string{p.path("kv-found.txt")}); err != nil {
+	s := &Subject{Search: Search{runPlan: p.run}}
+	c, _ := s.NewReplay([]string{p.path("kv-found.txt")})
+	c.Replayed = func(what string, done, total int) { got = append(got, fmt.Sprintf("%d/%d %.8s", done, total, what)) }
+	if _, err := s.Run(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if len(got) != 1+neighbors || got[0] != "1/1 saved fi" || got[neighbors] != "24/24 variants" {
@@ -352,20 +397,17 @@ func TestReplayReportsEachRun(t *testing.T) {
 
 func TestReplayDoesNotCallAPlainScenarioFixed(t *testing.T) {
 	p := newProject(t)
-	c := Campaign{Search: Search{runPlan: p.run}}
-	if r, err := c.Replay(t.Context(), []string{p.path("kv.txt")}); err != nil || describe(r) != "file error" {
-		t.Errorf("have %s, %v", describe(r), err)
-	}
+	p.replay("file error", nil, p.path("kv.txt"))
 }
 
 func TestFindingThatCannotBeSavedIsStillReported(t *testing.T) {
 	p := newProject(t, restartBug)
-	var found []*Reproducer
-	p.fuzz("new: "+lockCause+"; file error", func(c *Campaign) {
-		c.Path = p.path("kv.txt/kv.txt") // not even root can write below a file
-		c.Found = func(r *Reproducer) { found = append(found, r) }
+	var found []*failure
+	p.fuzz("new: "+lockCause+"; not saved", func(c *testCampaign) {
+		c.Scenario = p.path("kv.txt/kv.txt") // not even root can write below a file
+		c.adjust = func(c *campaign.Campaign[*Case]) { c.Found = func(f *failure) { found = append(found, f) } }
 	})
-	if len(found) != 1 || found[0].File != "" || !strings.Contains(found[0].Text(), " crash n") {
+	if len(found) != 1 || found[0].File != "" || !strings.Contains(found[0].Case.Text(), " crash n") {
 		t.Errorf("found %+v", found)
 	}
 }
@@ -387,13 +429,9 @@ func TestSymptomIgnoresData(t *testing.T) {
 		{`BAD msg="lost write"`, `BAD msg="stale read"`, false},
 		{"BAD panic, in kv.Put", "BAD panic, in kv.Get", false},
 	} {
-		a, b := p.symptomOf(&Violation{Property: Failed, Text: c.a}), p.symptomOf(&Violation{Property: Failed, Text: c.b})
-		if (a == b) != c.same {
+		a, b := p.causeOf(&Violation{Property: Failed, Text: c.a}), p.causeOf(&Violation{Property: Failed, Text: c.b})
+		if a.SameSymptom(b) != c.same {
 			t.Errorf("%q and %q: same should be %t", a, b, c.same)
-		}
-		cause := Cause{Symptom: a, Faults: []string{"crash", "cut"}}
-		if again := parseCause(cause.String()); again.Symptom != a || !slices.Equal(again.Faults, cause.Faults) {
-			t.Errorf("%s is read as %+v", cause, again)
 		}
 	}
 }
@@ -457,7 +495,7 @@ func TestRunContinuesPastOtherViolations(t *testing.T) {
 	if err != nil || len(o.Violations) != 3 || o.Violation.Text != "BAD lock 1" {
 		t.Fatalf("%+v, %v", o, err)
 	}
-	o, err = Run(p.withTargetSymptom(o.Violations[1].symptom))
+	o, err = Run(p.withTarget(o.Violations[1].cause))
 	if err != nil || o.Violation.Text != `BAD \x1b[2J lease` || o.Virtual != sim.Second {
 		t.Errorf("%+v, %v", o, err)
 	}
@@ -468,8 +506,25 @@ func TestTimeLimitEndsARunThatIsUnderWay(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := Campaign{Search: Search{Base: p, For: 50 * time.Millisecond}, Path: filepath.Join(t.TempDir(), "test.txt")}
-	if r, err := c.Run(t.Context()); err != nil || !r.Starved {
+	c := testCampaign{Subject: Subject{Search: Search{Base: p}}}
+	c.adjust = func(c *campaign.Campaign[*Case]) { c.For = 50 * time.Millisecond }
+	if r, err := c.Run(t.Context()); err != nil || describe(r) != "problem: no run ended in time" {
 		t.Errorf("%+v, %v", r, err)
+	}
+}
+
+func TestNotesAreFewAndSayHowToContinueOnlyIfThatIsPossible(t *testing.T) {
+	for _, c := range []struct {
+		corpus                 string
+		interrupted, resumable bool
+	}{{"found", true, true}, {"found", false, false}, {"", true, false}} {
+		s := &Subject{Corpus: c.corpus, Search: Search{Missing: []string{"m"}, Unjudged: strings.Fields("a b c d e f g")}}
+		s.result.Resumed, s.result.Interrupted = 1, c.interrupted
+		s.addNotes()
+		want := "m; a; b; c; d; e; and 2 more; resumed after 1 run"
+		if c.resumable {
+			want += "; to continue, run: " + s.ResumeCommand()
+		}
+		wantList(t, "notes", s.result.Notes, want)
 	}
 }

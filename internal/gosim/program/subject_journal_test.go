@@ -78,28 +78,30 @@ func TestResumeRestoresTheTotalsOfTheSameScenarioAndSeed(t *testing.T) {
 		Seeds: 3, Virtual: 7, Missing: []string{"m"}, Unjudged: []string{"u"}, Asserts: []Assertion{{Kind: "k"}},
 	}
 	later := progress{
-		Seeds: 5, Virtual: 9, Missing: []string{"m"}, Unjudged: []string{"u", "v"},
+		Missing: []string{"m"}, Unjudged: []string{"u", "v"},
 		Asserts: []Assertion{{Kind: "k", Met: true}},
 	}
-	wantError(t, "append", errors.Join(c.journal.append(total), c.journal.append(later.since(total))), "")
+	added := later.since(total)
+	added.Seeds, added.Virtual = 2, 2
+	wantError(t, "append", errors.Join(c.journal.append(total), c.journal.append(added)), "")
 	c.journal.close()
 	valid := p.read(name)
 	p.write(name, valid+`{"see`)
 
 	for _, x := range []struct {
-		change func(c *Campaign)
+		change func(c *testCampaign)
 		err    string
 	}{
-		{func(c *Campaign) { c.First++ }, "has changed"},
-		{func(c *Campaign) { c.Base.Settle++ }, "has changed"},
-		{func(c *Campaign) { c.Base.Story = []string{"a new comment"} }, ""},
+		{func(c *testCampaign) { c.First++ }, "has changed"},
+		{func(c *testCampaign) { c.Base.Settle++ }, "has changed"},
+		{func(c *testCampaign) { c.Base.Story = []string{"a new comment"} }, ""},
 	} {
 		c = p.campaign(p.corpus("."), x.change)
 		c.Resume = true
 		wantError(t, "resume", c.openJournal(), x.err)
 		c.journal.close()
 	}
-	if !reflect.DeepEqual(c.totals(), later) || c.result.Resumed != 5 || len(c.journal.resumed) > 0 ||
+	if !reflect.DeepEqual(c.totals(), later) || c.result.Resumed != 5 || c.result.Virtual != 9 || len(c.journal.resumed) > 0 ||
 		p.read(name) != valid {
 		t.Errorf("have %+v\nwant %+v\nfrom %s", c.totals(), later, p.read(name))
 	}
@@ -107,7 +109,7 @@ func TestResumeRestoresTheTotalsOfTheSameScenarioAndSeed(t *testing.T) {
 
 func TestResumeCommandNamesTheShard(t *testing.T) {
 	for count, want := range map[int]string{1: "", 2: " --shard 1/2"} {
-		c := &Campaign{Path: "-kv.txt", Corpus: "my corpus"}
+		c := &Subject{Scenario: "-kv.txt", Corpus: "my corpus"}
 		c.Shard = shard.Shard{Index: 1, Count: count}
 		if got, want := c.ResumeCommand(), "gyre fuzz ./-kv.txt --resume --corpus 'my corpus'"+want; got != want {
 			t.Errorf("have %s, want %s", got, want)

@@ -1,0 +1,104 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"gyre/internal/cli"
+	"gyre/internal/gitbase"
+	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/sandbox"
+)
+
+const buildUsage = "with --base and a scenario: the shell `COMMAND` that builds the programs, to be run in the base"
+
+// checkoutVariable hands the checkout of the base to the command that starts again in the sandbox.
+const checkoutVariable = "GYRE_BASE_CHECKOUT"
+
+// checkBaseFlags returns a usage error unless --base and --build are both given, or neither.
+func (f *fuzzFlags) checkBaseFlags(cmd *cobra.Command) error {
+	switch hasBase := cmd.Flags().Changed("base"); {
+	case hasBase && strings.TrimSpace(f.build) == "":
+		return cli.Usage("--base: say how to build the programs of the base, as in --build 'gyre build -o server .'")
+	case !hasBase && cmd.Flags().Changed("build"):
+		return cli.Usage("--build builds the programs of the base: name that too, as in --base origin/main")
+	}
+	return nil
+}
+
+// checkOutBase returns a copy of the base that --base names, with its programs built, or nil without that flag. The
+// caller must remove its directory. The build may need the network, so call this before entering the sandbox.
+func (f *fuzzFlags) checkOutBase(cmd *cobra.Command, scenario string) (*program.Checkout, error) {
+	if text := os.Getenv(checkoutVariable); text != "" && sandbox.Inside() && cmd.Flags().Changed("base") {
+		checkout := &program.Checkout{}
+		return checkout, json.Unmarshal([]byte(text), checkout)
+	}
+	base, err := findBase(cmd, f.base)
+	if base == nil {
+		return nil, err
+	}
+	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "removing the copy of the base", "nothing was searched")
+	defer stop()
+	checkout := &program.Checkout{}
+	if checkout.Scenario, err = buildBase(ctx, base, scenario, f.build); err != nil {
+		checkout.Unusable = err.Error()
+	}
+	if ctx.Err() != nil {
+		base.Close()
+		return nil, cli.Exit(cli.Interrupted, nil)
+	}
+	checkout.Dir = base.Temp()
+	text, _ := json.Marshal(checkout) // it has only strings
+	return checkout, os.Setenv(checkoutVariable, string(text))
+}
+
+// buildBase runs a shell command in the directory of the base that corresponds to the working directory, and returns
+// the path of the scenario there. An error is a clause about the base.
+func buildBase(ctx context.Context, base *gitbase.Base, scenario, command string) (string, error) {
+	path, err := base.Dir(ctx, scenario)
+	if err != nil {
+		return "", err
+	}
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return "", fmt.Errorf("it has no scenario %s", scenario)
+	}
+	build := exec.CommandContext(ctx, "sh", "-c", command)
+	if build.Dir, err = base.Dir(ctx, "."); err != nil {
+		return "", err
+	}
+	bin, err := linkGyre(base.Temp())
+	if err != nil {
+		return "", err
+	}
+	build.Env = append(build.Environ(), "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	if out, err := build.CombinedOutput(); err != nil {
+		const maxLines = 5
+		lines := strings.Split(strings.TrimSpace(string(out)), "\n")
+		last := cli.Printable(strings.Join(lines[max(0, len(lines)-maxLines):], "; "))
+		return "", fmt.Errorf("it does not build (%w): %s", err, last)
+	}
+	if p, err := program.Parse(path, string(text)); err == nil { // The comparison reports mistakes in the scenario.
+		return path, buildControlPlane(p)
+	}
+	return path, nil
+}
+
+// linkGyre returns a new directory in parent in which this program has the name gyre, whatever its own name is.
+func linkGyre(parent string) (dir string, err error) {
+	self, err := os.Executable()
+	if err != nil {
+		return "", err
+	}
+	if dir, err = os.MkdirTemp(parent, "bin"); err != nil {
+		return "", err
+	}
+	return dir, os.Symlink(self, filepath.Join(dir, "gyre"))
+}

@@ -1,0 +1,224 @@
+package program
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/gosim/history"
+	"gyre/internal/shard"
+	"gyre/sim"
+)
+
+// A Subject is a scenario of real programs or of an operator, as package campaign tests it. It serves one campaign:
+// NewCampaign or NewReplay returns that, the caller may adjust it, and Run runs it.
+//
+// A caller with files of another format sets the campaign's Files, and replaces its Subject by one that embeds this one
+// and has its own Decode, Encode and Path.
+type Subject struct {
+	Search // NewReplay uses only Workers
+
+	Scenario string // the scenario's file, as the user named it; if it is empty, no saved findings are looked for
+	// Corpus is the directory for findings and for the journal. If it is empty, findings are saved beside the scenario,
+	// and there is no journal.
+	Corpus string
+	Known  []string // files and directories whose findings count as known; they are only read
+	// Waivers is the file that names the kinds of runs which may lack a verdict. By default it lies beside the scenario.
+	Waivers    string
+	AcceptFlag string // how remedies name the way to accept and waive; by default gyre fuzz --accept
+	Shard      shard.Shard
+	Resume     bool
+	Flags      []string // the command's flags, which the journal keeps for Resume
+
+	Progress func(r *Result) // called after each seed; may be nil
+
+	campaign *campaign.Campaign[*Case]
+	journal  *journal
+	result   Result
+	problems []campaign.Problem // those that were found among the files
+	unnamed  map[string]bool    // the files that a replay only reads
+
+	began    bool              // the runs before the first seed have finished
+	finished uint64            // the seeds that have run to their end since the campaign was started or resumed
+	canceled bool              // one has not, so the journal must not count later ones
+	gaps     []gap             // why runs had no verdict
+	decided  bool              // some seed had one
+	answered history.Share     // of the operations in the runs of the seeds
+	seedsOf  map[string]uint64 // how many seeds have shown each finding, by its ID
+}
+
+// A Case is a plan of a campaign, with its run if that has failed.
+type Case struct {
+	*Finding // Outcome is nil if the plan has not failed
+
+	file     string          // the saved finding that it is or that it varies, or empty
+	varied   bool            // it is a variant of that file
+	misfit   string          // why a run proves nothing about the saved finding; empty if that fits the scenario
+	obsolete bool            // it cannot run, since the scenario lacks its hosts or forbids its faults
+	hasCause map[string]bool // the answers of HasCause that a worker has prepared, by the text of the cause
+}
+
+// SubjectName implements campaign.Named.
+func (c *Case) SubjectName() string { return c.Plan.ScenarioName() }
+
+// Result is what a campaign or a replay has learned.
+type Result struct {
+	campaign.Report[*Case]
+	Reproducers map[string]*Reproducer // by the ID of the finding
+	Seeds       uint64                 // finished seeds, including the resumed ones
+	Resumed     uint64                 // seeds that had finished before the campaign was resumed
+	Virtual     sim.Duration
+	Notes       []string
+	FileErrors  []error // BRIDGE
+}
+
+// A Reproducer is the scenario that shows a finding, or once showed it.
+type Reproducer struct {
+	*Finding               // Outcome is nil if the failure did not occur
+	Identity finding.Cause // as the finding has it
+	Cause    string        // BRIDGE
+	File     string        // empty if it is not saved
+	Seeds    uint64        // how many generated plans showed it
+}
+
+// Limits of a campaign.
+const (
+	maxShrinkGrace = 20 * time.Second
+	maxNewFindings = 100
+)
+
+// ShrinkGrace returns how long shrinking may go on after a search that is limited to the given time.
+func ShrinkGrace(limit time.Duration) time.Duration { return min(limit/5, maxShrinkGrace) }
+
+// NewCampaign returns the campaign that replays the scenario's saved findings, runs it without faults and as written,
+// and then runs one generated plan for each seed. Unless time runs out, its result does not depend on the number of
+// workers. If there is no error, the caller must call Run.
+func (s *Subject) NewCampaign() (*campaign.Campaign[*Case], error) {
+	if err := s.Base.checkPrograms(); err != nil {
+		return nil, err
+	}
+	if err := s.checkNames(); err != nil {
+		return nil, err
+	}
+	s.Base = s.Base.withTarget(finding.Cause{}).collectingAll()
+	files, err := s.listFiles()
+	if err != nil {
+		return nil, err
+	}
+	if err := s.openJournal(); err != nil {
+		s.journal.close()
+		return nil, err
+	}
+	for i := range files { // The user has yet to see what the campaign saved before it was interrupted.
+		files[i].Unreported = s.journal.hasSaved(files[i].Path)
+	}
+	s.seedsOf = map[string]uint64{}
+	s.campaign = &campaign.Campaign[*Case]{
+		Subject: s, Files: files, Workers: s.Workers, MaxNew: maxNewFindings, Drafts: true,
+		Saved: func(f *campaign.Failure[*Case]) error {
+			return s.journal.append(progress{Saved: filepath.Base(f.File)})
+		},
+		AcceptCommand: func(_ *finding.Occurrence, reason string) string { return s.acceptCommand(reason) },
+	}
+	return s.campaign, nil
+}
+
+func (s *Subject) acceptCommand(reason string) string {
+	command := "gyre fuzz " + QuotePath(s.Scenario)
+	if s.Corpus != "" {
+		command += " --corpus " + QuotePath(s.Corpus)
+	}
+	return command + " --accept " + cli.Quote(reason)
+}
+
+// Run runs the campaign. Canceling ctx ends it early. The result has what was learned until the end, even if there is
+// an error.
+func (s *Subject) Run(ctx context.Context) (*Result, error) {
+	defer s.journal.close()
+	report, err := s.campaign.Run(ctx)
+	if err == nil && ctx.Err() == nil { // There is nothing to resume.
+		err = s.journal.append(progress{Ended: true})
+	}
+	s.result.Report, s.result.Reproducers = *report, map[string]*Reproducer{}
+	for i := range s.result.Findings {
+		s.describe(&s.result.Findings[i])
+	}
+	if s.Base != nil {
+		s.addNotes()
+	}
+	return &s.result, err
+}
+
+// describe adds the reproducer of a finding to the result, and completes the finding with its command.
+func (s *Subject) describe(f *finding.Finding) {
+	if gone, ok := s.result.Gone[f.ID]; ok {
+		s.result.Reproducers[f.ID] = &Reproducer{
+			Finding: gone.Case.Finding, Identity: gone.File.Cause, File: gone.File.Path, Cause: f.Cause,
+		}
+		if f.State == finding.Stale {
+			s.notef("%s: %s", gone.File.Path, gone.Why)
+		}
+		return
+	}
+	example := s.result.Examples[f.ID]
+	r := &Reproducer{Finding: example.Case.Finding, Identity: example.Cause, File: example.File, Seeds: s.seedsOf[f.ID], Cause: f.Cause}
+	if r.Identity.ID() != f.ID { // The finding has the cause in a file of an earlier release.
+		r.Identity.Class = ""
+	}
+	s.result.Reproducers[f.ID] = r
+	switch c := example.Case; {
+	case r.File != "":
+		f.Command = RunCommand(r.File)
+	case c.varied: // No command reproduces a variant that has no file.
+		s.notef("%s passes, but fails with this timeline:\n%s", c.file, c.Plan.Timeline())
+	case c.file != "" && s.campaign.ReplayOnly:
+		f.Command = "gyre replay " + QuotePath(c.file)
+	}
+}
+
+// addNotes tells the user what could not be checked, how many operations of clients were answered, and how to continue
+// after an interruption.
+func (s *Subject) addNotes() {
+	const maxUnjudged = 5
+	r := &s.result
+	r.Notes = slices.Concat(r.Notes, s.Missing, s.Unjudged[:min(len(s.Unjudged), maxUnjudged)])
+	if len(s.Unjudged) > maxUnjudged {
+		s.notef("and %d more", len(s.Unjudged)-maxUnjudged)
+	}
+	if s.answered.Calls > 0 {
+		s.notef("%s", s.answered)
+	}
+	if note := s.sweepNote(r.Seeds); note != "" {
+		s.notef("%s", note)
+	}
+	if r.Resumed > 0 {
+		s.notef("resumed after %s", cli.Plural(int(r.Resumed), "run"))
+	}
+	if r.Interrupted && s.Corpus != "" {
+		s.notef("to continue, run: %s", s.ResumeCommand())
+	}
+}
+
+func (s *Subject) notef(format string, args ...any) {
+	s.result.Notes = append(s.result.Notes, fmt.Sprintf(format, args...))
+}
+
+// Path implements campaign.Subject. In a corpus the name has a hash of the cause, so that the files of different shards
+// can be copied into one directory.
+func (s *Subject) Path(f *campaign.Failure[*Case]) string {
+	if s.Corpus != "" {
+		return filepath.Join(s.Corpus, s.Base.Name+"-"+f.Cause.ID()[:8]+".txt")
+	}
+	return strings.TrimSuffix(s.Scenario, ".txt") + FoundSuffix
+}
+
+// Encode implements campaign.Subject. The case has the notes of the file that it came from.
+func (s *Subject) Encode(f *campaign.Failure[*Case], file campaign.File) (string, error) {
+	return file.Record.Insert(f.Case.bodyAt(file.Path)), nil
+}

@@ -1,0 +1,130 @@
+package program
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"sync"
+
+	"gyre/internal/campaign"
+	"gyre/internal/finding"
+	"gyre/internal/gosim/kube"
+	"gyre/sim"
+)
+
+// A Checkout is a copy of the base of a change, in which the programs have been built.
+type Checkout struct {
+	Dir      string // the copy lies at or below it
+	Scenario string // the path of the scenario in the copy
+	Unusable string // a clause that says why there is nothing to compare with, or empty
+}
+
+// BaseAt returns the subject as it is in a checkout, for Campaign.Base. Call it after NewCampaign, and before Run.
+func (s *Subject) BaseAt(checkout Checkout) campaign.Base[*Case] {
+	// Both sides get searches of their own, because a replay can need them before the subject's has begun.
+	return &baseOfChange{checkout: checkout, change: s.Search, base: s.Search}
+}
+
+// A baseOfChange runs a scenario with the programs of a change and with those of its base.
+type baseOfChange struct {
+	checkout     Checkout
+	change, base Search
+
+	prepare sync.Once
+	err     error
+}
+
+// Open implements campaign.Base.
+func (b *baseOfChange) Open(ctx context.Context, f *campaign.Failure[*Case]) (campaign.Comparison, error) {
+	b.prepare.Do(func() { b.err = b.prepareSearches(ctx) })
+	if b.err != nil {
+		return nil, b.err
+	}
+	onBase := b.base.Base.refit(f.Case.Plan)
+	if onBase.obsolete {
+		return nil, errors.New("its scenario lacks these hosts, or does not allow these faults")
+	}
+	return &comparison{b, onBase.Plan, f.Cause}, nil
+}
+
+// prepareSearches reads the scenario of the base, and makes the runs from which both sides learn to generate plans.
+func (b *baseOfChange) prepareSearches(ctx context.Context) error {
+	if b.checkout.Unusable != "" {
+		return errors.New(b.checkout.Unusable)
+	}
+	p, err := readPlan(b.checkout.Scenario)
+	if err != nil {
+		return fmt.Errorf("its scenario cannot be read: %w", err)
+	}
+	if err := p.checkPrograms(); err != nil {
+		return fmt.Errorf("--build has not built its programs: %w", err)
+	}
+	if name := p.programOutside(b.checkout.Dir); name != "" {
+		return fmt.Errorf("%s is outside the repository, so the base would run the same program as the change", name)
+	}
+	b.base.Base = p.withTarget(finding.Cause{}).collectingAll()
+	for _, s := range []*Search{&b.change, &b.base} {
+		t := s.runBaseline(ctx)
+		if err := t.fatal(); err != nil {
+			return fmt.Errorf("the run without faults has no verdict: %w", err)
+		}
+		if t.err == nil {
+			s.ops = t.Ops
+		}
+	}
+	return ctx.Err()
+}
+
+// programOutside returns a program of the plan whose executable is not below dir, or "". It ignores the servers that
+// Gyre or the system provides.
+func (p *Plan) programOutside(dir string) string {
+	dir, _ = filepath.EvalSymlinks(dir)
+	for _, name := range p.programNames() {
+		if p.serverKind(name) != nil || kube.IsControlPlane(p.executable(name)) {
+			continue
+		}
+		path, _ := filepath.EvalSymlinks(p.executable(name))
+		if relative, err := filepath.Rel(dir, path); err != nil || !filepath.IsLocal(relative) {
+			return name
+		}
+	}
+	return ""
+}
+
+// A comparison looks for one cause on both sides.
+type comparison struct {
+	*baseOfChange
+	plan  *Plan // that of the failure, in the scenario of the base
+	cause finding.Cause
+}
+
+// Reproduce implements campaign.Comparison.
+func (c *comparison) Reproduce(ctx context.Context) (bool, error) {
+	fails, err := c.fails(ctx, &c.base, c.plan)
+	for i := 0; i < neighbors && !fails && err == nil; i++ {
+		fails, err = c.fails(ctx, &c.base, c.plan.neighbor(i))
+	}
+	return fails, err
+}
+
+// Sample implements campaign.Comparison.
+func (c *comparison) Sample(ctx context.Context, n int) (changeFails, baseFails bool, err error) {
+	seed := c.change.First + sim.Seed(n)
+	if changeFails, err = c.fails(ctx, &c.change, c.change.generatePlan(seed)); err == nil {
+		baseFails, err = c.fails(ctx, &c.base, c.base.generatePlan(seed))
+	}
+	return changeFails, baseFails, err
+}
+
+// fails reports whether a plan of the search s fails with the cause.
+func (c *comparison) fails(ctx context.Context, s *Search, p *Plan) (bool, error) {
+	t := s.try(ctx, p.withTarget(c.cause))
+	if t.err != nil && !t.hitLimit() {
+		return false, t.err
+	}
+	return t.shows(c.cause) && s.failsWithOnly(ctx, p, c.cause), nil
+}
+
+// Close implements campaign.Comparison.
+func (c *comparison) Close() {}

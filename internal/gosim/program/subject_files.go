@@ -1,0 +1,284 @@
+package program
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/safefile"
+)
+
+// This file finds the saved findings that belong to a scenario.
+
+// FindSaved returns the sorted paths of the saved findings of real programs among paths, including damaged ones. It
+// searches directories recursively and ignores the other files in them. A path that names a file is accepted if the
+// file is any scenario of real programs, even one that is not a finding.
+func FindSaved(paths []string) (files []string, err error) {
+	for _, root := range paths {
+		info, err := os.Stat(root)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", root, safefile.Bare(err))
+		}
+		if !info.IsDir() {
+			if !info.Mode().IsRegular() { // reading a pipe would consume it
+				continue
+			}
+			if saved, _ := finding.Read(root); Real(saved.Text) || isFindingFile(root) {
+				files = append(files, filepath.Clean(root))
+			}
+			continue
+		}
+		// The separator makes WalkDir follow a root that is a symbolic link.
+		err = filepath.WalkDir(root+string(filepath.Separator), func(path string, e fs.DirEntry, err error) error {
+			if err == nil && !e.IsDir() && isFindingFile(path) {
+				files = append(files, path)
+			}
+			return err
+		})
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", root, safefile.Reason(err))
+		}
+	}
+	slices.SortFunc(files, compareFileNames)
+	return slices.Compact(files), nil
+}
+
+// compareFileNames sorts kv-found.txt before kv-found-2.txt.
+func compareFileNames(a, b string) int {
+	return cmp.Compare(strings.TrimSuffix(a, ".txt"), strings.TrimSuffix(b, ".txt"))
+}
+
+// savedName matches the names that Gyre gives to findings, beside a scenario or in a corpus. Its group is the name of
+// the scenario.
+var savedName = regexp.MustCompile(`^(.+)-(?:found|[0-9a-f]{8})(?:-\d+)?\.txt$`)
+
+// scenarioOfName returns the scenario that the name of a saved finding states, or "" if Gyre has not chosen the name.
+func scenarioOfName(path string) string {
+	if m := savedName.FindStringSubmatch(filepath.Base(path)); m != nil {
+		return m[1]
+	}
+	return ""
+}
+
+// isFindingFile reports whether a file in a directory is a saved finding, even a damaged one.
+func isFindingFile(path string) bool {
+	if filepath.Ext(path) != ".txt" || finding.IsStray(filepath.Base(path)) {
+		return false
+	}
+	saved, err := finding.Read(path)
+	isReal, isOfModel := language(saved.Text)
+	switch {
+	case isOfModel:
+		return false
+	case scenarioOfName(path) != "" || saved.Cause.Notation == finding.OfFaults:
+		return true
+	case err != nil: // It is unreadable, or has a damaged record.
+		return errors.Is(err, fs.ErrPermission) || isReal
+	}
+	p, _ := Parse(path, saved.Body)
+	return isReal && p != nil && (!saved.Cause.IsZero() || p.IsFinding())
+}
+
+// knownSources returns the findings in the paths s.Known, which count as accepted and are never written to.
+func (s *Subject) knownSources() (sources []finding.Source, err error) {
+	paths, err := FindSaved(s.Known)
+	if err != nil {
+		return nil, fmt.Errorf("--known %w", err)
+	}
+	for _, path := range paths {
+		sources = append(sources, finding.Source{Path: path, Known: "it is in " + filepath.Dir(path), ReadOnly: true})
+	}
+	return sources, nil
+}
+
+func hasSource(sources []finding.Source, path string) bool {
+	return slices.ContainsFunc(sources, func(source finding.Source) bool { return source.Path == path })
+}
+
+// listForReplay returns the given files, and the others whose acceptances count for them: those of s.Known, and those
+// that lie beside a given one. A run may show several findings, and its verdict must not depend on which were named.
+func (s *Subject) listForReplay(files []string) ([]finding.Source, error) {
+	sources, err := s.knownSources()
+	if err != nil {
+		return nil, err
+	}
+	s.unnamed = map[string]bool{}
+	for _, known := range sources {
+		s.unnamed[known.Path] = !slices.Contains(files, known.Path)
+	}
+	dirs := map[string]bool{}
+	for _, path := range files {
+		if !hasSource(sources, path) {
+			sources = append(sources, finding.Source{Path: path, Unreported: len(s.Known) > 0})
+		}
+	}
+	for _, path := range files {
+		if dirs[filepath.Dir(path)] {
+			continue
+		}
+		dirs[filepath.Dir(path)] = true
+		beside, _ := finding.Files(filepath.Dir(path), ".txt")
+		for _, other := range beside {
+			if p, err := readPlan(other); err == nil && !p.Target.IsZero() && !hasSource(sources, other) {
+				sources = append(sources, finding.Source{Path: other, Unreported: len(s.Known) > 0})
+				s.unnamed[other] = true
+			}
+		}
+	}
+	return sources, nil
+}
+
+// readPlan reads a saved finding. If there is an error, the plan has as much as could be parsed, and may be nil.
+func readPlan(path string) (*Plan, error) {
+	saved, readErr := finding.Read(path)
+	p, err := Parse(path, saved.Text)
+	return p, cmp.Or(readErr, err)
+}
+
+// listFiles returns the findings that earlier campaigns have saved for the scenario. They come from the paths in
+// s.Known, and from the corpus or the scenario's own directory.
+func (s *Subject) listFiles() ([]finding.Source, error) {
+	if s.Scenario == "" {
+		return nil, nil
+	}
+	sources, err := s.knownSources()
+	if err != nil {
+		return nil, err
+	}
+	own, err := s.ownFiles()
+	if err != nil {
+		return nil, err
+	}
+	for _, path := range own {
+		if !hasSource(sources, path) {
+			sources = append(sources, finding.Source{Path: path})
+		}
+	}
+	s.noteLeftBehind(sources)
+	return slices.DeleteFunc(sources, func(source finding.Source) bool {
+		owner := s.ownerOf(source.Path)
+		if owner == noScenario && !source.ReadOnly {
+			s.noteOrphan(source.Path, "Rename these findings after their scenario and move them beside it, or remove them.")
+		}
+		return owner != thisScenario
+	}), nil
+}
+
+// ownFiles returns the paths of the findings in the corpus directory, which it creates if necessary. Without a corpus
+// they lie beside the scenario, and are named like kv-found-2.txt.
+func (s *Subject) ownFiles() (files []string, err error) {
+	if s.Corpus != "" {
+		if err := os.MkdirAll(s.Corpus, 0o777); err != nil {
+			return nil, fmt.Errorf("corpus %s: %w", s.Corpus, safefile.Reason(err))
+		}
+		return FindSaved([]string{s.Corpus})
+	}
+	if info, err := os.Stat(filepath.Dir(s.Scenario)); err != nil || !info.IsDir() {
+		return nil, nil //nolint:nilerr // there is no directory, so there are no findings
+	}
+	files, err = finding.Files(filepath.Dir(s.Scenario), ".txt")
+	files = slices.DeleteFunc(files, func(path string) bool { return !isFoundFile(path) })
+	slices.SortFunc(files, compareFileNames)
+	return files, err
+}
+
+func isFoundFile(path string) bool {
+	return foundName.MatchString(strings.TrimSuffix(path, ".txt")) && isFindingFile(path)
+}
+
+// An owner says to which scenario a saved finding belongs. Several scenarios may share a directory or a corpus.
+type owner int
+
+const (
+	thisScenario owner = iota
+	anotherScenario
+	noScenario // its scenario has been renamed, moved or removed, and is not like this one
+)
+
+// ownerOf goes by the best evidence that the finding at path has: the scenario file that it names, or else the name of
+// the scenario, or else its contents.
+func (s *Subject) ownerOf(path string) owner {
+	p, err := readPlan(path)
+	if p == nil {
+		return thisScenario // so that its error is reported
+	}
+	name := scenarioOfName(path)
+	if p.origin != "" {
+		name = p.ScenarioName()
+	}
+	is := func(own bool) owner {
+		if own {
+			return thisScenario
+		}
+		return anotherScenario
+	}
+	switch {
+	case p.file == s.Base.file:
+		return anotherScenario
+	case p.origin != "" && exists(p.origin):
+		// The campaign may itself run on a saved finding, whose origin is then the scenario.
+		return is(sameFile(p.origin, cmp.Or(s.Base.origin, s.Base.file)))
+	case name == s.Base.Name:
+		return thisScenario
+	case name == "":
+		return is(err != nil || p.Like(s.Base))
+	case s.Base.IsFinding() || exists(filepath.Join(filepath.Dir(path), name+".txt")) ||
+		exists(filepath.Join(filepath.Dir(s.Base.file), name+".txt")):
+		return anotherScenario
+	case err != nil || p.Like(s.Base): // The scenario has been renamed.
+		return thisScenario
+	}
+	return noScenario
+}
+
+// noteLeftBehind notes the findings that stayed in another directory when the scenario was moved. It looks among the
+// files that git tracks, except for sources.
+func (s *Subject) noteLeftBehind(sources []finding.Source) {
+	if s.Corpus != "" || s.Base.IsFinding() {
+		return
+	}
+	dir := filepath.Dir(s.Scenario)
+	list := exec.Command("git", "ls-files", "-z", "--", ":(top)*-found*.txt")
+	list.Dir = dir
+	out, _ := list.Output() // Without git or a repository there is nowhere else to look.
+	for name := range strings.SplitSeq(string(out), "\x00") {
+		path := filepath.Join(dir, name)
+		isListed := func(source finding.Source) bool { return sameFile(source.Path, path) }
+		if !exists(path) || !isFoundFile(path) || slices.ContainsFunc(sources, isListed) {
+			continue
+		}
+		p, _ := readPlan(path)
+		if p != nil && !exists(p.scenarioFile()) && (p.ScenarioName() == s.Base.Name || p.Like(s.Base)) {
+			s.noteOrphan(path, "Move these findings beside their scenario, or remove them.")
+		}
+	}
+}
+
+// noteOrphan notes a saved finding that no campaign would replay.
+func (s *Subject) noteOrphan(path, remedy string) {
+	s.problems = append(s.problems, campaign.Problem{
+		Outcome: cli.Inconclusive, Name: path, Reason: "their scenario has been renamed, moved or removed", Remedy: remedy,
+		Waiver: s.waiver(s.Base, oneWord("orphan "+filepath.Base(path))),
+	})
+}
+
+// scenarioFile returns the path of the scenario in which a saved finding was found, or the plan's own.
+func (p *Plan) scenarioFile() string {
+	return cmp.Or(p.origin, filepath.Join(filepath.Dir(p.file), p.ScenarioName()+".txt"))
+}
+
+func sameFile(a, b string) bool {
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
+}

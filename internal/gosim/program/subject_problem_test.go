@@ -1,0 +1,203 @@
+package program
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/sim"
+)
+
+func accept(c *testCampaign) { c.Accept = "ticket 12" }
+
+// spoil returns an option that changes the outcomes of the plans that pick selects.
+func (p *project) spoil(pick func(*Plan) bool, change func(*Outcome)) func(*testCampaign) {
+	return func(c *testCampaign) {
+		run := c.runPlan
+		c.runPlan = func(plan *Plan) (*Outcome, error) {
+			o, err := run(plan)
+			if pick(plan) {
+				change(o)
+			}
+			return o, err
+		}
+	}
+}
+
+func TestRunsWithoutAVerdictAreWaivedOnlyByTheirKind(t *testing.T) {
+	p := newProject(t)
+	seed := func(n sim.Seed) func(*Plan) bool { return func(p *Plan) bool { return p.Seed == n } }
+	undecided := func(o *Outcome) { o.leaveUndecided("undecided-set", "no read") }
+	if r := p.fuzz("problem: undecided-set", p.spoil(seed(3), undecided)); r.Outcome() != cli.Inconclusive {
+		t.Errorf("the outcome is %s", r.Outcome())
+	}
+	p.fuzz("waived undecided-set", p.spoil(seed(3), undecided), accept)
+	if r := p.fuzz("waived undecided-set", p.spoil(seed(5), undecided)); r.Outcome() != cli.Holds {
+		t.Errorf("the outcome is %s, with the waivers\n%s", r.Outcome(), p.read("kv.waivers"))
+	}
+	p.fuzz("problem: unsupported-raw-sockets; waived undecided-set", p.spoil(seed(3), undecided),
+		p.spoil(seed(4), func(o *Outcome) { o.Missing = []string{"n1: raw sockets"} }))
+	p.fuzz("problem: no run had a verdict; waived undecided-set", p.spoil(needsNothing, undecided), accept)
+}
+
+func needsNothing(*Plan) bool { return true }
+
+func TestScenarioAsWrittenNeedsAVerdict(t *testing.T) {
+	for _, timeline := range []string{"", "1s pause n1 for=77ms\n"} {
+		p := newProject(t)
+		p.write("kv.txt", strings.Replace(kvScenario, "settle", timeline+"settle", 1))
+		asWritten := func(plan *Plan) bool {
+			return plan.baseline != nil && timeline == "" || strings.Contains(plan.Timeline(), "for=77ms")
+		}
+		r := p.fuzz("problem: undecided", p.spoil(asWritten, func(o *Outcome) { o.Undecided = "too long" }))
+		if !strings.Contains(r.Problems[0].Name, "as written") {
+			t.Errorf("%q: %+v", timeline, r.Problems)
+		}
+	}
+}
+
+func TestAcceptedFindingDoesNotExcuseWhatItsRunsLeftUnchecked(t *testing.T) {
+	p := newProject(t, restartBug)
+	p.fuzz("known: "+lockCause, accept)
+	for kind, change := range map[string]func(*Outcome){
+		"cut-short":         func(o *Outcome) { o.cutShort = true },
+		"malformed-history": func(o *Outcome) { o.Tangled = "no call" },
+	} {
+		onlySeeds := func(plan *Plan) bool { return plan.Target.IsZero() && restartBug.triggers(plan) }
+		p.fuzz("known: "+lockCause+"; problem: "+kind, p.spoil(onlySeeds, change))
+	}
+}
+
+func TestEveryViolationOfAReplayOrAVariantCounts(t *testing.T) {
+	for name, bugs := range map[string][]bug{
+		"replay":  {restartBug, {"BAD log", func(p *Plan) bool { return p.Seed == 77 && p.hasDirective("crash") }}},
+		"variant": {{"BAD log", func(p *Plan) bool { return p.Seed == 79 && p.hasDirective("crash") }}},
+	} {
+		p, state := newProject(t, bugs...), map[string]string{"replay": "known", "variant": "fixed"}[name]
+		p.write("kv-found.txt", "accepted: yes\n"+strings.Replace(savedLock, "seed 7", "seed 77", 1))
+		p.replay("new: log N of N [not shrunk]; "+state+": "+lockCause, nil, p.path("kv-found.txt"))
+		p.fuzz("new: log N of N [faults: crash]; " + state + ": " + lockCause)
+	}
+}
+
+func TestReplayHonoursOnlyTheAcceptancesOfItsScenario(t *testing.T) {
+	p := newProject(t, restartBug, bug{"BAD log", restartBug.triggers})
+	const both = "known: " + lockCause + "; known: log N of N [faults: crash]"
+	p.fuzz(both, accept)
+	p.replay(both, nil, p.path("kv-found.txt"))
+
+	p.bugs = p.bugs[:1]
+	p.write("queue-found.txt", savedLock)
+	p.replay("still failing: "+lockCause, nil, p.path("kv-found.txt"), p.path("queue-found.txt"))
+}
+
+func TestEditedFaultsDoNotInheritAnAcceptance(t *testing.T) {
+	p := newProject(t, bug{restartBug.message, needs("pause")})
+	p.write("kv-found.txt", "accepted: yes\n"+strings.Replace(savedLock, "10s crash", "10s pause", 1))
+	p.fuzz("new: lock file N of N [faults: pause]; stale: " + lockCause)
+}
+
+func TestDamagedFilesAreBadInput(t *testing.T) {
+	for name, text := range map[string]string{
+		"emptied": "", "only comments": "# kv: 10s n3: BAD\n", "truncated": savedLock[:strings.Index(savedLock, "host")],
+		"garbage":  "\x00\x01\x02",
+		"conflict": "<<<<<<< HEAD\n=======\naccepted: yes\n>>>>>>> topic\n" + savedLock,
+		"cause":    strings.Replace(savedLock, "[faults", "[flts", 1),
+	} {
+		for file, corpus := range map[string]string{"kv-found.txt": "", "found/kv-0123abcd.txt": "found"} {
+			t.Run(name+" "+corpus, func(t *testing.T) {
+				p := newProject(t)
+				p.write(file, text)
+				r := p.fuzz("file error", func(c *testCampaign) {
+					if corpus != "" {
+						c.Corpus = p.path(corpus)
+					}
+				})
+				files, _ := FindSaved([]string{p.dir})
+				if r.Outcome() != cli.BadUsage || p.replay("file error", nil, files...).Outcome() != cli.BadUsage {
+					t.Errorf("the outcome is %s", r.Outcome())
+				}
+			})
+		}
+	}
+}
+
+func TestResumeRunsTheSeedsAgainOnOtherPrograms(t *testing.T) {
+	resume := func(c *testCampaign) { c.Resume = true }
+	for name, change := range map[string]func(p *project){
+		"rebuilt": func(p *project) { p.write("kv", "another build") },
+		"earlier release": func(p *project) {
+			header, rest, _ := strings.Cut(p.read("found/kv.journal"), "\n")
+			p.write("found/kv.journal", header[:strings.Index(header, `,"programs"`)]+"}\n"+rest)
+		},
+	} {
+		p := newProject(t)
+		p.write("kv", "a build")
+		p.fuzz("", p.corpus("found"))
+		p.write("kv", "a build")
+		if r := p.fuzz("", p.corpus("found"), resume); r.Resumed != 20 {
+			t.Errorf("%s: the same programs resumed after %d seeds", name, r.Resumed)
+		}
+		change(p)
+		p.bugs = []bug{restartBug}
+		if r := p.fuzz("new: "+lockCause, p.corpus("found"), resume); r.Resumed != 0 || r.Seeds != 20 {
+			t.Errorf("%s: %d seeds, %d of them resumed", name, r.Seeds, r.Resumed)
+		}
+	}
+}
+
+func TestResumeRemembersWhatItsSeedsHaveShown(t *testing.T) {
+	p, resume := newProject(t, restartBug), func(c *testCampaign) { c.Resume = true }
+	undecided := p.spoil(func(p *Plan) bool { return p.Seed == 20 && p.Target.IsZero() }, func(o *Outcome) { o.Undecided = "?" })
+	r := p.fuzz("new: "+lockCause+"; problem: undecided", p.corpus("found"), undecided)
+	remove(t, r.Findings[0].Files[0])
+	p.fuzz("new: "+lockCause+"; problem: undecided", p.corpus("found"), resume)
+}
+
+func TestAcceptingTheFirstFindingDoesNotPassASearchThatNeverBegan(t *testing.T) {
+	p := newProject(t, bug{"BAD start", needsNothing})
+	p.fuzz("known: start N of N [no faults]; problem: the search ended before its first seed", accept,
+		func(c *testCampaign) {
+			c.adjust = func(c *campaign.Campaign[*Case]) { c.StopsAt = func(finding.Finding) bool { return true } }
+		})
+}
+
+func TestAcceptanceCoversOneAnomaly(t *testing.T) {
+	const wide, stale, lost = "expect linearizable [faults: crash]", "expect linearizable (stale read) [faults: crash]",
+		"expect linearizable (lost write) [faults: crash]"
+	anomalies := func(names ...string) func(*testCampaign) {
+		return func(c *testCampaign) {
+			c.runPlan = func(plan *Plan) (*Outcome, error) {
+				w := newWorld(t.Context(), plan, "", nil)
+				for _, name := range names {
+					if plan.hasDirective("crash") {
+						w.recordViolation(&Violation{Property: "expect linearizable", Host: "n1", Anomaly: name})
+					}
+				}
+				w.outcome.chooseViolation(plan.Target)
+				return &w.outcome, nil
+			}
+		}
+	}
+	scenario := strings.Replace(kvScenario, "never BAD", "linearizable", 1)
+	p := newProject(t)
+	p.write("kv.txt", scenario)
+	p.fuzz("known: "+stale, anomalies("stale read"), accept)
+	p.fuzz("new: "+lost+"; known: "+stale, anomalies("stale read", "lost write"))
+
+	// The file of an earlier release keeps its scope and its ID until --accept narrows it.
+	p = newProject(t)
+	p.write("kv.txt", scenario)
+	p.write("kv-found.txt", "cause: "+wide+"\naccepted: old\nclock moves\nseed 7\n"+
+		strings.Replace(scenario, "settle", "10s crash n3 for=1s\nsettle", 1))
+	f := p.fuzz("known: "+wide, anomalies("stale read", "lost write")).Findings[0]
+	narrows := func(note string) bool { return strings.HasSuffix(note, "kv.txt --accept old") }
+	if f.ID != finding.ID(wide) || !slices.ContainsFunc(f.Notes, narrows) {
+		t.Errorf("%+v", f)
+	}
+	p.fuzz("known: "+stale, anomalies("stale read"), accept)
+	p.fuzz("new: "+lost+"; known: "+stale, anomalies("stale read", "lost write"))
+}

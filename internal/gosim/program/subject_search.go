@@ -1,0 +1,156 @@
+package program
+
+import (
+	"context"
+	"fmt"
+	"iter"
+
+	"gyre/internal/campaign"
+	"gyre/sim"
+)
+
+// These are the types with which a subject answers the campaign.
+type (
+	caseRound  = campaign.Round[*Case]
+	caseResult = campaign.Result[*Case]
+	failure    = campaign.Failure[*Case]
+)
+
+// Rounds implements campaign.Subject. The first run has no faults. It shows where faults are likely to matter and which
+// operations a test program offers. The second is the scenario as written, whose faults the generated plans do not
+// have. The time limit applies to both, since a scenario can be of any length.
+func (s *Subject) Rounds(ctx context.Context) iter.Seq[caseRound] {
+	once := func(run func(context.Context) caseResult) caseRound {
+		return caseRound{Count: 1, Run: func(uint64) caseResult { return run(ctx) }}
+	}
+	rounds := []caseRound{once(s.runWithoutFaults)}
+	if s.Base.hasTimeline() {
+		rounds = append(rounds, once(s.runAsWritten))
+	}
+	// A finding of the resumed seeds may have no file, as when it was pre-existing. It must occur again to be counted.
+	failed := s.journal.failedSeeds()
+	rounds = append(rounds, caseRound{Count: uint64(len(failed)), Run: func(n uint64) caseResult {
+		return s.runAgain(ctx, failed[n])
+	}})
+	seeds := caseRound{From: s.result.Seeds, Count: s.Shard.Size(s.Count), Run: func(n uint64) caseResult {
+		return s.runSeed(ctx, s.Shard.Seed(s.First, n))
+	}}
+	return func(yield func(caseRound) bool) {
+		for _, round := range rounds {
+			if !yield(round) {
+				return
+			}
+		}
+		s.began = true // The campaign stops asking for rounds when ctx ends, so these have run to their end.
+		yield(seeds)
+	}
+}
+
+func (s *Subject) runWithoutFaults(ctx context.Context) caseResult {
+	t := s.runBaseline(ctx)
+	if t.canceled() {
+		return caseResult{}
+	}
+	if err := s.checkBaseline(t); err != nil {
+		return caseResult{Err: err}
+	}
+	return caseResult{Failures: s.failuresOf(ctx, t), Merge: func(*caseResult) error {
+		if t.err == nil {
+			s.ops = t.Ops
+			s.addUnjudged(t.Unjudged)
+			s.merge(t.Asserts, t.Missing)
+		}
+		// Without a timeline this run is the scenario as written, unless a test waits to be told its operations.
+		if !s.Base.hasTimeline() && len(s.ops) == 0 && ctx.Err() == nil {
+			s.gaps = append(s.gaps, t.gaps("the scenario as written")...)
+		}
+		return nil
+	}}
+}
+
+func (s *Subject) runAsWritten(ctx context.Context) caseResult {
+	t := s.try(ctx, s.Base.clone())
+	return caseResult{Failures: s.failuresOf(ctx, t), Merge: func(*caseResult) error {
+		if ctx.Err() == nil {
+			s.gaps = append(s.gaps, t.gaps("the scenario as written")...)
+		}
+		if t.err == nil {
+			s.merge(t.Asserts, t.Missing)
+		}
+		return t.fatal()
+	}}
+}
+
+// runAgain runs a seed that the totals of a resumed campaign have already.
+func (s *Subject) runAgain(ctx context.Context, seed sim.Seed) caseResult {
+	t := s.try(ctx, s.generatePlan(seed))
+	return caseResult{Failures: s.failuresOf(ctx, t), Err: t.fatal()}
+}
+
+// fatal returns the error of a run if it means that no other run would fare better.
+func (t trial) fatal() error {
+	if t.canceled() || t.hitLimit() {
+		return nil
+	}
+	return t.err
+}
+
+// runSeed runs the plan that a seed generates. The seed enters the journal once its failures are recorded.
+func (s *Subject) runSeed(ctx context.Context, seed sim.Seed) caseResult {
+	t := s.try(ctx, s.generatePlan(seed))
+	// A run that is canceled after a violation has an outcome, but not all of it.
+	canceled := t.canceled() || t.err == nil && t.cutShort && ctx.Err() != nil
+	r := caseResult{Failures: s.failuresOf(ctx, t), Err: t.fatal(), Last: canceled}
+	if t.err == nil && t.Violation == nil && t.Tangled != "" { // The clients' calls and returns cannot be matched.
+		r.Err = fmt.Errorf("seed %s: %s", seed, t.Tangled)
+	}
+	r.Merge = func(r *caseResult) error {
+		s.canceled = s.canceled || canceled
+		if canceled {
+			return nil
+		}
+		added, failures := s.tally(seed, t), r.Failures
+		if !s.canceled {
+			r.Commit = func() error { return s.commit(seed, added, failures) }
+		}
+		return nil
+	}
+	return r
+}
+
+// tally adds to the totals what the run of a seed has shown apart from violations, and returns what it has added.
+func (s *Subject) tally(seed sim.Seed, t trial) progress {
+	before := s.totals()
+	if t.err == nil {
+		// For most scenarios the run without faults has shown what cannot be checked. A cluster has further checks in runs
+		// with faults.
+		if t.plan.HasCluster() {
+			s.addUnjudged(t.Unjudged)
+		}
+		s.answered = s.answered.Plus(t.Answered)
+		s.merge(t.Asserts, t.Missing)
+	}
+	added := s.totals().since(before)
+	added.Seeds, added.Virtual = 1, t.virtualTime()
+	added.Gaps, added.Decided = t.gaps("seed "+seed.String()), t.err == nil && t.Undecided == ""
+	s.gaps, s.decided = append(s.gaps, added.Gaps...), s.decided || added.Decided
+	s.finished++
+	return added
+}
+
+// commit counts a seed whose failures have been recorded.
+func (s *Subject) commit(seed sim.Seed, added progress, failures []*failure) error {
+	for _, f := range failures {
+		id := s.campaign.Judge(f.Occurrence).ID
+		s.seedsOf[id]++
+		if s.seedsOf[id] == 1 {
+			added.Failed = &seed
+		}
+	}
+	s.result.Seeds++
+	s.result.Virtual += added.Virtual
+	if s.Progress != nil {
+		s.Progress(&s.result)
+	}
+	return s.journal.append(added)
+}
