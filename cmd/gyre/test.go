@@ -39,6 +39,7 @@ type testFlags struct {
 	timeout  time.Duration
 	shard    string
 	accept   string
+	base     string
 	timing   finding.TimingPolicy
 	json     bool
 	args     []string // for the test binaries
@@ -66,18 +67,21 @@ The tests need no changes. If one fails, Gyre shrinks the schedule to the fewest
 failure, prints them, and saves the schedule under testdata/gyre in the package. Later runs replay it first.
 
 Failures with the same cause are one finding, and the run ends with a list of them. A finding that is new or still
-failing fails the run. One that is known, because it was accepted, does not, and nor does one that is fixed or stale.
+failing fails the run. One that is accepted, pre-existing (see --base), fixed or stale does not. A test that Gyre cannot
+run gives the exit code 3, until --accept has waived it.
 
 Packages, flags and GOFLAGS follow the rules of go test, so one dash is enough, and your tests' own flags go after the
 packages or after -args. Build flags such as -tags, -mod and -trimpath work, too. A flag of go test that makes no sense
 here is refused with the reason; docs/go-test.md lists them all. A package that has passed is (cached) until its code,
 its flags or its inputs change.
 
-Exit codes: 0 nothing fails, 1 a finding or a test fails, 2 bad usage or a package does not build, 130 interrupted.`,
+Exit codes: 0 every test has a verdict and every failure is excused, 1 a test fails, 2 bad usage, a package does not
+build or a saved file is damaged, 3 a test has no verdict, 130 interrupted.`,
 		Example: `  gyre test ./...
   gyre test -run TestCache --seeds 1..10000 ./cache
   gyre test -json -coverprofile cover.out ./...
   gyre test --for 10m --timing=warn ./...
+  gyre test --base origin/main ./...
   gyre test --accept 'found before Gyre was a gate' ./...`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error { return f.runTests(cmd, args) },
@@ -86,7 +90,9 @@ Exit codes: 0 nothing fails, 1 a finding or a test fails, 2 bad usage or a packa
 	flags.StringVar(&f.seeds, "seeds", "", fmt.Sprintf("seeds to run, A..B inclusive (default: up to %d for each test, "+
 		"within %s of CPU time for each package)", gotest.DefaultSeeds, gotest.DefaultBudget))
 	flags.StringVar(&f.shard, "shard", "", "run only the i-th of n shards of the seeds: i/n, i from 1")
-	flags.StringVar(&f.accept, "accept", "", "mark the findings of this run as known, for this `REASON`")
+	flags.StringVar(&f.accept, "accept", "",
+		"mark the findings of this run as known, and waive the tests that Gyre cannot run, for this `REASON`")
+	flags.StringVar(&f.base, "base", "", baseUsage)
 	flags.Var(&f.timing, "timing", "what becomes of failures that need a delay")
 	flags.BoolVar(&f.json, "json", false, "print the events of go test -json, and one for each finding")
 	flags.DurationVar(&f.duration, "for", 0, "try seeds for this long, as in 10m, not counting the build")
@@ -150,6 +156,7 @@ func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, e
 		Run: f.run, For: f.duration, Workers: f.workers, Timeout: cmp.Or(f.timeout, noLimit), First: 1,
 		Shrink: 30 * time.Second, FailFast: f.failFast, Skip: f.skip, Repeat: f.count, Leaks: f.leaks, All: f.all,
 		Timing: f.timing, Accept: f.accept, ExplainKnown: f.verbose,
+		Vet: cmd.Flags().Lookup("vet").Value.String(), TimeoutGiven: cmd.Flags().Changed("timeout"),
 		FullPaths: f.fullPath || f.dir != "", KeepLogs: f.verbose || f.json, CheckArgs: len(f.ownFlags) > 0,
 	}
 	f.setPackages(cmd, c, args)

@@ -43,7 +43,8 @@ func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 	// With -json, progress is shown only on a terminal, because gotestsum takes each line of standard error for an error.
 	progress := cli.NewLive(cmd.ErrOrStderr(), !f.json)
 	config.Show = func(p gotest.Progress) { progress.Show(func() string { return testreport.Progress(p) }) }
-	err = env.during(func() error { return f.prepare(config) })
+	config.AcceptCommand = reporter.AcceptCommand
+	err = env.during(func() error { return f.prepare(cmd, config) })
 	progress.Clear()
 	if err != nil {
 		return err
@@ -59,7 +60,14 @@ func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 	for _, warning := range env.warnings {
 		fmt.Fprintf(&notices, "gyre: warning: %s\n", warning)
 	}
-	return env.during(func() error {
+	return env.during(func() (err error) {
+		// Entering the sandbox may have started the command again, so the base is looked up anew.
+		if config.Base, err = findBase(cmd, f.base); err != nil {
+			return err
+		}
+		if config.Base != nil {
+			defer config.Base.Close()
+		}
 		result, exitErr := f.search(cmd, config, reporter, progress, notices.String())
 		if result == nil {
 			return exitErr
@@ -71,12 +79,18 @@ func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 }
 
 // prepare checks that the output files can be written, and downloads the modules that the tests need.
-func (f *testFlags) prepare(c *gotest.Config) error {
+func (f *testFlags) prepare(cmd *cobra.Command, c *gotest.Config) (err error) {
 	if err := f.ci.Check(); err != nil {
 		return err
 	}
 	if err := reportfile.Writable([][2]string{{"-coverprofile", f.coverFile()}}); err != nil {
 		return err
+	}
+	if c.Base, err = findBase(cmd, f.base); err != nil {
+		return err
+	}
+	if c.Base != nil {
+		defer c.Base.Close()
 	}
 	if err := gotest.Fetch(c); err != nil {
 		return cli.Exit(cli.BadUsage, err)
@@ -140,23 +154,19 @@ func (w clearingWriter) Write(p []byte) (int, error) {
 }
 
 // outcome returns the error that sets the exit code of gyre test, given the result and the error of the search, or nil
-// for success. Running no test at all is an error.
+// for success. Having no test at all is an error.
 func (f *testFlags) outcome(r *gotest.Result, err error) error {
-	ranSomething := r.Failed+r.Tolerated > 0 ||
+	hasTests := r.Failed+r.Tolerated+len(r.Skipped) > 0 ||
 		slices.ContainsFunc(r.Passed, func(t gotest.Test) bool { return !t.MatchedNothing() })
 	switch {
 	case err != nil:
 		return cli.Exit(cli.BadUsage, err)
 	case r.AcceptErr != nil:
 		return cli.Exit(cli.BadUsage, fmt.Errorf("--accept: %w", r.AcceptErr))
-	case len(r.Broken) > 0:
-		return cli.Exit(cli.BadUsage, nil)
-	case r.Fails():
-		return cli.Exit(cli.Violated, nil)
-	case ranSomething: // The remaining cases explain why no test ran.
+	case r.Outcome() != cli.Holds:
+		return cli.Exit(r.Outcome(), nil)
+	case hasTests:
 		return nil
-	case len(r.Skipped) > 0:
-		return cli.Exit(cli.BadUsage, errors.New("no test was run"))
 	case f.run != "":
 		return cli.Exit(cli.BadUsage, fmt.Errorf("no test in these packages matches -run %s", cli.Quote(f.run)))
 	case f.skip != "":

@@ -43,7 +43,7 @@ const (
 
 // slowdown returns the factor by which the package's build flags multiply the cost of a run.
 func (p *Package) slowdown() uint64 {
-	if slices.Contains(p.Flags, "-race") {
+	if p.detectsRaces() {
 		return raceSlowdown
 	}
 	return 1

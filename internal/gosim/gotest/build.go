@@ -25,21 +25,26 @@ import (
 
 // A Package is a Go package that the user has named.
 type Package struct {
-	Path, Dir  string
-	Args       []string // what names the package on a command line: its directory, its import path or its files
-	ModuleDir  string   // the root directory of its module
-	modulePath string
-	Flags      []string // the build flags
-	workDir    string   // the directory to which printed paths are relative; empty if they are absolute
-	testFiles  []string
-	testNames  []string        // all its tests, in the order in which go test runs them
-	selected   []string        // those that -run and -skip select
-	skipped    []string        // those that -skip excludes
-	synctest   map[string]bool // testing/synctest and the packages that import it
-	ginkgo     bool            // its tests import Ginkgo, which refuses some flags of go test
-	binary     string          // the test binary with the overlay; empty if it does not build
-	buildErr   error           // why it does not build
-	native     nativeBinary
+	Path, Dir         string
+	Args              []string // what names the package on a command line: its directory, its import path or its files
+	ModuleDir         string   // the root directory of its module
+	modulePath        string
+	name              string            // in its package clause
+	goDir             string            // where the go command runs for it
+	excludedTestFiles []string          // by build constraints
+	subtests          map[string]string // for each selected test, Test.Sub
+	listErr           error             // what go list has against it
+	Flags             []string          // the build flags
+	workDir           string            // the directory to which printed paths are relative; empty if they are absolute
+	testFiles         []string
+	testNames         []string        // all its tests, in the order in which go test runs them
+	selected          []string        // those that -run and -skip select
+	skipped           []string        // those that -skip excludes
+	synctest          map[string]bool // testing/synctest and the packages that import it
+	ginkgo            bool            // its tests import Ginkgo, which refuses some flags of go test
+	binary            string          // the test binary with the overlay; empty if it does not build
+	buildErr          error           // why it does not build
+	native            nativeBinary
 
 	coverage  *Profile    // of all runs; nil without -cover
 	cacheFile string      // its entry in the cache, which need not exist; empty if the cache is not used
@@ -48,6 +53,14 @@ type Package struct {
 
 	fullBinary   string // the test binary for an exhaustive search, see buildFully; empty if there is none
 	fullBuildErr error  // why there is none, although it is needed
+
+	// These are the package's part of the state of a search.
+	states          map[string]*testState   // of the selected tests, by name
+	replays         map[string]passedReplay // what became of its saved schedules, by path
+	hints           []hint                  // guarded by search.mu
+	messages        map[string][]string     // those with which each check has failed; guarded by search.mu
+	defaultSymptoms sync.Map                // the names of the symptoms that its tests have shown in their first runs
+	ranPlainly      bool
 
 	dirLock sync.RWMutex // held by each running test, see lockDir
 	serial  atomic.Bool  // its tests use the same files, so only one may run at a time
@@ -62,9 +75,14 @@ type Package struct {
 // Fetch downloads the modules that the packages need. After that, Run needs no network.
 func Fetch(c *Config) error {
 	defer (&progressReporter{show: c.Show}).startActivity("downloading the modules that the tests need")()
-	_, err := goCommand(context.Background(), slices.Concat([]string{"list", "-test", "-deps"}, c.Build, c.Patterns))
+	fetchBase(context.Background(), c)
+	// With -e, a broken package does not stop the others. Its error recurs when it is built.
+	_, err := goCommand(context.Background(), slices.Concat([]string{"list", "-e", "-test", "-deps"}, c.Build, c.Patterns))
 	return err
 }
+
+// detectsRaces reports whether the tests are built with the race detector.
+func (p *Package) detectsRaces() bool { return slices.Contains(p.Flags, "-race") }
 
 // prepare lists the packages, selects their tests into s.tests, and builds the test binaries in dir. A package
 // that does not build is recorded in s.Broken, and its tests are dropped.
@@ -78,7 +96,6 @@ func (s *search) prepare(ctx context.Context, dir string) error {
 	if err != nil {
 		return err
 	}
-	var toBuild []*Package
 	for _, p := range packages {
 		if slices.Contains(s.Build, "-cover") {
 			p.coverage = &Profile{}
@@ -89,10 +106,7 @@ func (s *search) prepare(ctx context.Context, dir string) error {
 		}
 		for _, t := range tests {
 			t.failOnLeak = s.Config.Leaks
-			s.tests = append(s.tests, &testState{Test: t})
-		}
-		if len(tests) > 0 {
-			toBuild = append(toBuild, p)
+			s.addTest(t)
 		}
 	}
 	activity := "compiling the tests; the first run also compiles the standard library"
@@ -102,14 +116,14 @@ func (s *search) prepare(ctx context.Context, dir string) error {
 	endActivity := s.reporter.startActivity(activity)
 	defer endActivity()
 	s.listed = packages
-	buildTests(ctx, toBuild, overlayFile, dir, s.Build)
+	buildTests(ctx, packages, overlayFile, dir, s.Build, s.Vet)
 	coverUntested(ctx, packages, dir, s.Build)
-	for _, p := range toBuild {
+	for _, p := range packages {
 		if p.buildErr != nil {
-			s.Broken = append(s.Broken, p.buildErr)
+			s.Broken, p.states = append(s.Broken, p.buildErr), nil
 		}
 		// An exhaustive search needs a second binary, in which the variables of all modules are instrumented.
-		if s.All && !s.skipFullBuild {
+		if s.All && !s.skipFullBuild && len(p.states) > 0 {
 			p.buildFully(ctx, overlayFile)
 		}
 	}
@@ -117,15 +131,27 @@ func (s *search) prepare(ctx context.Context, dir string) error {
 	return ctx.Err()
 }
 
+// addTest adds a selected test to the search.
+func (s *search) addTest(t Test) {
+	p := t.Package
+	if p.states == nil {
+		p.states, p.replays = map[string]*testState{}, map[string]passedReplay{}
+	}
+	p.states[t.Name] = &testState{Test: t}
+	s.tests = append(s.tests, p.states[t.Name])
+}
+
 // listPackages returns the packages that match c.Patterns, in the order of go test. It lists their dependencies too,
 // to learn which of them import testing/synctest.
 func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
-	const fields = "-json=ImportPath,Dir,Match,ForTest,Imports,TestImports,XTestImports,TestGoFiles,XTestGoFiles,Module"
-	out, err := goCommand(ctx, slices.Concat([]string{"list", "-test", "-deps", fields}, c.Build, c.Patterns))
+	const fields = "-json=ImportPath,Dir,Match,ForTest,Imports,TestImports,XTestImports,TestGoFiles,XTestGoFiles,Module," +
+		"Name,IgnoredGoFiles,Error"
+	workDir, err := filepath.Abs(c.dir)
 	if err != nil {
 		return nil, err
 	}
-	workDir, err := os.Getwd()
+	args := slices.Concat(inDir("list", c.dir), []string{"-e", "-test", "-deps", fields}, c.Build, c.Patterns)
+	out, err := goCommand(ctx, args)
 	if err != nil {
 		return nil, err
 	}
@@ -163,6 +189,9 @@ func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 // A goListEntry is what go list -json says about one package.
 type goListEntry struct {
 	ImportPath, Dir, ForTest           string
+	Name                               string
+	IgnoredGoFiles                     []string
+	Error                              *struct{ Err string }
 	Match                              []string
 	Imports, TestGoFiles, XTestGoFiles []string
 	TestImports, XTestImports          []string
@@ -176,7 +205,15 @@ type goListEntry struct {
 func (p *goListEntry) toPackage(c *Config, workDir string) *Package {
 	pkg := &Package{
 		Path: p.ImportPath, Args: []string{p.ImportPath}, Dir: p.Dir, ModuleDir: p.Module.Dir, modulePath: p.Module.Path,
-		Flags: c.Build, workDir: workDir,
+		Flags: c.Build, workDir: workDir, name: p.Name, goDir: c.dir,
+	}
+	if p.Error != nil {
+		pkg.listErr = errors.New(p.Error.Err)
+	}
+	for _, f := range p.IgnoredGoFiles {
+		if strings.HasSuffix(f, "_test.go") {
+			pkg.excludedTestFiles = append(pkg.excludedTestFiles, filepath.Join(p.Dir, f))
+		}
 	}
 	if c.FullPaths {
 		pkg.workDir = ""
@@ -199,18 +236,38 @@ func (p *goListEntry) toPackage(c *Config, workDir string) *Package {
 
 // buildTests compiles the test binaries into dir, with as few go commands as possible, and sets Package.binary.
 // overlayFile describes the patched standard library that makes them deterministic. A package that does not build
-// gets a buildErr instead.
-func buildTests(ctx context.Context, packages []*Package, overlayFile, dir string, flags []string) {
+// gets a buildErr instead. As under go test, packages without tests are compiled too, and all are vetted; vet is the
+// value of -vet.
+func buildTests(ctx context.Context, packages []*Package, overlayFile, dir string, flags []string, vet string) {
+	if len(packages) == 0 {
+		return
+	}
 	overlayJSON, overlayFlags := overlay.Instrumented(overlayFile, instrumentedModules(packages, flags)...)
 	// Dependencies are not instrumented even if the module cache is inside the project, or a seed would give another
 	// schedule there.
 	if dir, ok := moduleCacheInProject(ctx, packages); ok {
 		overlayFlags = append(overlayFlags, overlay.ExceptBelow(dir))
 	}
-	args := slices.Concat([]string{"test", "-c", "-vet=off", "-overlay", overlayJSON}, overlayFlags, flags)
+	args := slices.Concat(inDir("test", packages[0].goDir), []string{"-c", "-overlay", overlayJSON}, overlayFlags, flags)
+	if vet != "" {
+		args = append(args, "-vet="+vet)
+	}
 	for outDir, set := range assignBinaries(packages, dir) {
 		buildInto(ctx, outDir, set, args)
 	}
+	for _, p := range packages {
+		if len(p.testFiles) == 0 {
+			p.binary = ""
+		}
+	}
+}
+
+// inDir returns the first arguments of a go command that runs in dir, or in the working directory if that is empty.
+func inDir(command, dir string) []string {
+	if dir == "" {
+		return []string{command}
+	}
+	return []string{command, "-C", dir}
 }
 
 // assignBinaries sets Package.binary to a path in a numbered subdirectory of dir, and returns the packages by that
@@ -255,7 +312,7 @@ func buildInto(ctx context.Context, outDir string, packages []*Package, args []s
 // instruments plain memory accesses in these modules, so that the scheduler can preempt there. With -race the result is
 // empty, because the race detector needs the same compiler hooks.
 func instrumentedModules(packages []*Package, flags []string) (dirs []string) {
-	here, err := os.Getwd()
+	here, err := filepath.Abs(packages[0].goDir)
 	if err != nil || slices.Contains(flags, "-race") {
 		return nil
 	}
@@ -274,7 +331,7 @@ func instrumentedModules(packages []*Package, flags []string) (dirs []string) {
 func moduleCacheInProject(ctx context.Context, packages []*Package) (dir string, ok bool) {
 	out, goErr := goCommand(ctx, []string{"env", "GOMODCACHE"})
 	cache := strings.TrimSpace(string(out))
-	here, hereErr := os.Getwd()
+	here, hereErr := filepath.Abs(packages[0].goDir)
 	dir, relErr := filepath.Rel(here, cache)
 	holdsCache := func(p *Package) bool { return isBelow(cache, p.ModuleDir) }
 	ok = errors.Join(goErr, hereErr, relErr) == nil && slices.ContainsFunc(packages, holdsCache)

@@ -15,9 +15,9 @@ import (
 	"strings"
 	"time"
 
+	"gyre/internal/campaign"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/sandbox"
-	"gyre/internal/parallel"
 	"gyre/internal/safefile"
 )
 
@@ -34,7 +34,8 @@ const cacheLife = 48 * time.Hour
 type cacheEntry struct {
 	Inputs       []overlay.Input
 	InputsDigest string
-	Tests        map[string]cachedTest // by name
+	Tests        map[string]cachedTest   // by name
+	Replays      map[string]passedReplay // by the path of the saved schedule
 	Coverage     string
 }
 
@@ -47,14 +48,6 @@ type cachedTest struct {
 	Skipped     bool
 	SkipReason  SkipReason
 	SkipDetail  string
-	Replays     []passedReplay
-}
-
-// A passedReplay is the result of a saved schedule that has not reproduced its failure.
-type passedReplay struct {
-	File    string
-	Verdict replayVerdict
-	Detail  string
 }
 
 // usesCache reports whether the results of the search may be cached. With a time limit, as the exhaustive search has
@@ -106,10 +99,10 @@ func (s *search) describeSearch(ctx context.Context) (string, error) {
 	// Tests start at a time that depends on today's date.
 	fmt.Fprintln(h, cleaned, overlay.Modes(0).WithDay(today()), sandbox.Inside(), sandbox.Offline())
 
-	// Hash the configuration by reflection, so that a new field cannot be forgotten. Leave out the callbacks, and the two
+	// Hash the configuration by reflection, so that a new field cannot be forgotten. Leave out the callbacks, and the
 	// fields that do not affect the result of a package.
 	config := *s.Config
-	config.Patterns, config.Workers = nil, 0
+	config.Patterns, config.Workers, config.Base = nil, 0, nil
 	for field, value := range reflect.ValueOf(config).Fields() {
 		if field.IsExported() && value.Kind() != reflect.Func {
 			if err := json.NewEncoder(h).Encode(value.Interface()); err != nil {
@@ -154,11 +147,8 @@ func readCacheEntry(file string) *cacheEntry {
 	return &entry
 }
 
-// restoreCached gives the tests of the cached packages their results and their coverage, and then runs the jobs that
-// the cache cannot answer. These come from hints: places in the code at which a scheduling decision has made another
-// test fail in this search, and which cached tests must try like all others. So it is called after the other tests have
-// run.
-func (s *search) restoreCached(ctx context.Context) {
+// restoreCached gives the tests of the cached packages their results and their coverage.
+func (s *search) restoreCached() {
 	for _, t := range s.tests {
 		if t.Package.cached != nil {
 			s.restoreTest(t, t.Package.cached.Tests[t.Name])
@@ -168,10 +158,6 @@ func (s *search) restoreCached(ctx context.Context) {
 		if p.cached != nil && p.coverage != nil {
 			p.coverage.merge(p.cached.Coverage)
 		}
-	}
-	// seedJobs and seedsRemain cover the hints too.
-	for ctx.Err() == nil && !s.stopEarly() && s.seedsRemain() {
-		parallel.Run(ctx, s.seedJobs(ctx), s.Workers)
 	}
 }
 
@@ -191,21 +177,7 @@ func (s *search) restoreTest(t *testState, saved cachedTest) {
 	if saved.Skipped {
 		s.Skipped = append(s.Skipped, SkippedTest{Test: t.Test, Reason: saved.SkipReason, Detail: saved.SkipDetail})
 	}
-	// Report the replays of its saved schedules again.
-	for _, r := range saved.Replays {
-		for _, file := range t.files {
-			if file.Path == r.File {
-				s.recordPassedReplay(t, file, r)
-			}
-		}
-	}
-}
 
-// recordPassedReplay enters a cached replay into the findings, as if it had just been run.
-func (s *search) recordPassedReplay(t *testState, file *scheduleFile, r passedReplay) {
-	result := replayResult{verdict: r.Verdict, test: t.Test, detail: r.Detail}
-	// Only a replay that fails needs a queue, for its investigation.
-	s.recordReplay(context.Background(), nil, t, replay{replayResult: result, file: file})
 }
 
 // storeCache writes an entry for each package that may have one, after a search that ran to its end, and then trims the
@@ -221,7 +193,7 @@ func (s *search) storeCache() {
 		if !known || state.lastChange.After(s.began) {
 			continue
 		}
-		entry := cacheEntry{Inputs: inputs, InputsDigest: state.digest, Tests: map[string]cachedTest{}}
+		entry := cacheEntry{Inputs: inputs, InputsDigest: state.digest, Tests: map[string]cachedTest{}, Replays: p.replays}
 		for _, t := range s.tests {
 			if t.Package == p {
 				entry.Tests[t.Name] = s.toCached(t)
@@ -243,18 +215,17 @@ func (s *search) storeCache() {
 // make the same runs.
 func (s *search) isCacheable(p *Package) bool {
 	inPackage := func(t *testState) bool { return t.Package == p }
-	for _, symptom := range s.symptoms {
-		if slices.ContainsFunc(symptom.tests, inPackage) {
-			return false
-		}
+	if len(p.messages) > 0 || !p.ranPlainly { // Each failure leaves its message.
+		return false
 	}
 	mayDiffer := func(t *testState) bool {
-		return inPackage(t) && (t.nondeterministic.Load() || !t.ready || s.wasCutByTime(t))
+		return inPackage(t) && (t.nondeterministic.Load() || !t.ready && !t.runsOnce || s.wasCutByTime(t))
 	}
-	skipCountsAsFailure := func(t SkippedTest) bool { return t.Package == p && t.Fails() }
+	// The problem of a test that was skipped is derived again from the cache. The others would be lost.
+	concernsPackage := func(problem campaign.Problem) bool { return problem.Waiver.File == p.waiverFile() }
 	couldNotRunTogether := func(x Separation) bool { return x.Package == p }
 	return !slices.ContainsFunc(slices.Concat(s.tests, s.groups), mayDiffer) &&
-		!slices.ContainsFunc(s.Skipped, skipCountsAsFailure) &&
+		!slices.ContainsFunc(s.problems, concernsPackage) &&
 		!slices.ContainsFunc(s.Separations, couldNotRunTogether)
 }
 
@@ -270,9 +241,6 @@ func (s *search) toCached(t *testState) cachedTest {
 		if skipped.Package == t.Package && skipped.Name == t.Name {
 			saved.Skipped, saved.SkipReason, saved.SkipDetail = true, skipped.Reason, skipped.Detail
 		}
-	}
-	for _, r := range t.replays {
-		saved.Replays = append(saved.Replays, passedReplay{r.file.Path, r.verdict, r.detail})
 	}
 	return saved
 }

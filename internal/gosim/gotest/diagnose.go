@@ -2,11 +2,16 @@ package gotest
 
 import (
 	"regexp"
+	"slices"
 	"strings"
+
+	"gyre/internal/gosim/overlay"
 )
 
 // This file is the boundary between text and types. What Go, package testing or the patched runtime prints is
-// classified here, once. The rest of the package decides by these types and never by the wording of a message.
+// classified here, once. Whether a run has failed, crashed or leaked comes from overlay.Reports, since a test can print
+// anything; the text only tells more about it.
+// The rest of the package decides by these types and never by the wording of a message.
 
 // A crashKind says how the runtime ended a test process.
 type crashKind int
@@ -20,7 +25,8 @@ const (
 
 // A diagnosis classifies the output of a failed run. It is zero for a run that passed.
 type diagnosis struct {
-	crash crashKind
+	crash     crashKind
+	crashLine string // the first line of what the runtime has said about it
 
 	DataRace       bool // the race detector reported a data race
 	syncMisuse     bool // concurrent map writes, a send on a closed channel, an unlock of an unlocked mutex or the like
@@ -32,8 +38,9 @@ type diagnosis struct {
 }
 
 var (
-	crashLine      = regexp.MustCompile(`(?m)^(panic|fatal error|goroutine leak): .*`)
-	hangWords      = regexp.MustCompile(`deadlock|leak|has not ended`)
+	crashLine = regexp.MustCompile(`(?m)(fatal error|^panic|^goroutine leak): .*`)
+	hangWords = regexp.MustCompile(`^(fatal error: (all goroutines are asleep|deadlock|the test has not ended)|` +
+		`panic: deadlock: (all goroutines in bubble|main bubble goroutine))`)
 	dataRace       = regexp.MustCompile(`(?m)^WARNING: DATA RACE`)
 	othersRunnable = regexp.MustCompile(`(?m)^goroutine \d+ .*\[(runnable|sleep)`)
 	usedAfterEnd   = regexp.MustCompile(`(?m)^panic: \w+ in goroutine after \S+ has completed`)
@@ -46,63 +53,113 @@ var (
 
 	// verboseLines matches the lines that -test.v, -test.shuffle and -cover add to the output.
 	verboseLines = regexp.MustCompile(
-		`(?m)^((=== (RUN|PAUSE|CONT|NAME)|--- PASS:|-test\.shuffle) .*|coverage: .*statements.*)\n`)
+		`(?m)^((=== (RUN|PAUSE|CONT|NAME|ATTR)|--- PASS:|-test\.shuffle) .*|coverage: .*statements.*)\n`)
 
-	// networkError matches the errors of a test that needs a network other than loopback, which the sandbox lacks.
+	// networkError matches the errors of a test that may need a network. It is a hint for a run that was refused one.
 	networkError = regexp.MustCompile(`network is unreachable|no such host|server misbehaving|name resolution|` +
 		`dial (tcp|udp)\S* .*(connection refused|i/o timeout|no route to host)`)
 )
 
-// diagnose classifies the output of a test process that failed.
-func diagnose(output string) diagnosis {
-	d := diagnosis{
-		DataRace:       dataRace.MatchString(output),
-		syncMisuse:     syncMisuse.MatchString(output),
-		blockedForever: blockedForever.MatchString(output),
-		othersRunnable: othersRunnable.MatchString(output),
-		usedAfterEnd:   usedAfterEnd.MatchString(output),
-		longSocketPath: longSocketPath.MatchString(output),
+// diagnose classifies the output of a test process that failed, with the reports that were in it.
+func diagnose(output string, reports *overlay.Reports) diagnosis {
+	d := diagnosis{DataRace: dataRace.MatchString(output), longSocketPath: longSocketPath.MatchString(output)}
+	if reports.End == overlay.NoEnd {
+		return d
 	}
-	crash := crashLine.FindStringSubmatch(output)
+	before, ending := output[:reports.EndAt], output[reports.EndAt:]
+	// The runtime reports the end after it has printed a fatal error, but before it prints a panic.
+	d.crash, d.crashLine = crashPanic, crashLine.FindString(ending)
+	if fatal := crashLine.FindAllString(before, -1); !strings.HasPrefix(ending, d.crashLine) || d.crashLine == "" {
+		d.crashLine, _, _ = strings.Cut(strings.TrimSpace(ending), "\n") // a signal
+		if last := len(fatal) - 1; last >= 0 && strings.HasPrefix(fatal[last], "fatal error: ") {
+			d.crashLine = fatal[last]
+		}
+	}
 	switch {
-	case crash == nil:
-	case crash[1] == "goroutine leak":
+	case reports.End == overlay.Leaked:
 		d.crash = crashLeak
-	case hangWords.MatchString(crash[0]):
+	case hangWords.MatchString(d.crashLine):
 		d.crash = crashHang
-	default:
-		d.crash = crashPanic
 	}
+	d.syncMisuse, d.usedAfterEnd = syncMisuse.MatchString(d.crashLine), usedAfterEnd.MatchString(d.crashLine)
+	d.blockedForever = d.crash != crashPanic && blockedForever.MatchString(d.crashLine)
+	d.othersRunnable = othersRunnable.MatchString(ending)
 	return d
 }
 
 var (
 	ginkgoFailure  = regexp.MustCompile(`(?m)^\s+In \[\w+\] at: (\S+\.go:\d+) @ `)
-	assertionError = regexp.MustCompile(`^\n\s+Error Trace:.*\n(?:.*\.go:\d+\n)*\s+Error:\s+(.*)`) // testify's form
+	ginkgoMessage  = regexp.MustCompile(`(?m)^\s+\[(?:FAILED|PANICKED|TIMEDOUT)\] (.*)`)
+	logPosition    = regexp.MustCompile(`^(.+?\.go:\d+): ?`)
+	exampleFailure = regexp.MustCompile(`(?m)^--- FAIL: Example.*\ngot:\n(.*)`)
+	assertionError = regexp.MustCompile(`^\n\s+Error Trace:.*\n(?:.*\.go:\d+\n)*\s+Error:\s+(.*)(?:\n\s+(.*))?`) // testify's form
 	raceReport     = regexp.MustCompile(`(?ms)^WARNING: DATA RACE\n(.*?)^={18}$`)
 	racePosition   = regexp.MustCompile(`(?m)^ {6}(.+\.go:\d+)`)
 )
 
-// ginkgoFailurePosition returns the position at which the first spec of a Ginkgo suite has failed, or "".
-func ginkgoFailurePosition(output string) string {
-	if m := ginkgoFailure.FindStringSubmatch(output); m != nil {
-		return m[1]
+// A specFailure is a spec of a Ginkgo suite that has failed.
+type specFailure struct{ at, message string }
+
+// ginkgoFailures returns the failures that a Ginkgo suite has printed.
+func ginkgoFailures(output string) (all []specFailure) {
+	done := 0
+	for _, m := range ginkgoFailure.FindAllStringSubmatchIndex(output, -1) {
+		f := specFailure{at: output[m[2]:m[3]], message: "the spec fails"}
+		if messages := ginkgoMessage.FindAllStringSubmatch(output[done:m[0]], -1); messages != nil {
+			f.message = messages[len(messages)-1][1]
+		}
+		all, done = append(all, f), m[1]
+	}
+	return all
+}
+
+// cutLogPosition splits what package testing has logged into the position and the gist of the message.
+func cutLogPosition(logged string) (position, message string) {
+	if m := logPosition.FindStringSubmatch(logged); m != nil {
+		position, logged = m[1], logged[len(m[0]):]
+	}
+	return position, assertionMessage(logged)
+}
+
+// exampleOutput says what an example has printed first that has the wrong output. It returns "" for anything else.
+func exampleOutput(output string) string {
+	if m := exampleFailure.FindStringSubmatch(output); m != nil {
+		return "the output is wrong, and begins with: " + m[1]
 	}
 	return ""
 }
 
-// assertionMessage returns the gist of a message that begins with a line break, as those of assertion libraries do.
+// lastLine returns the last line that a process has printed itself.
+func lastLine(output string) string {
+	for _, line := range slices.Backward(strings.Split(output, "\n")) {
+		line = strings.TrimSpace(line)
+		if line != "" && line != "PASS" && line != "FAIL" && !strings.HasPrefix(line, "testing: warning: ") {
+			return line
+		}
+	}
+	return ""
+}
+
+// firstBuildError returns the first error in the output of the go command.
+func firstBuildError(err error) string {
+	for line := range strings.Lines(err.Error()) {
+		if !strings.HasPrefix(line, "#") {
+			return printable(strings.TrimSpace(line))
+		}
+	}
+	return err.Error()
+}
+
+// assertionMessage returns the gist of a message: its first line, or the error of an assertion library.
 func assertionMessage(text string) string {
 	if m := assertionError.FindStringSubmatch(text); m != nil {
+		if strings.HasSuffix(m[1], "error:") { // The next line has the error that was not expected.
+			return m[1] + " " + m[2]
+		}
 		return strings.TrimRight(m[1], ": ")
 	}
 	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
 	return line
-}
-
-// isRaceNotice reports whether text has the message with which package testing fails a test because of a data race.
-func isRaceNotice(text string) bool {
-	return strings.Contains(text, "race detected during execution of test")
 }
 
 // parseRaceReports returns the stacks of the two accesses in each report of the race detector, as positions.
@@ -121,20 +178,21 @@ func parseRaceReports(output string) (reports [][2][]string) {
 	return reports
 }
 
-// skippedItself reports whether the output of a run with -test.v says that the test called Skip.
-func (t Test) skippedItself(output string) bool {
-	return strings.Contains("\n"+output, "\n--- SKIP: "+t.Name+" ")
-}
-
-// reportedFailure reports whether package testing printed a failure of the test.
-func (t Test) reportedFailure(output string) bool {
-	return strings.Contains(output, "--- FAIL: "+t.Name+" ")
-}
+// skippedItself reports whether the test has called Skip in a run with -test.v.
+func (t Test) skippedItself(o *Outcome) bool { return o.reports.Results[t.Name].Skipped }
 
 // onlyEarlierFailed reports whether a process failed only because of the earlier tests that were run to prepare t.
-func (t Test) onlyEarlierFailed(output string) bool {
-	return t.After != "" && strings.Contains(output, "--- FAIL: ") && !crashLine.MatchString(output) &&
-		!t.reportedFailure(output)
+// Their own runs report that.
+func (t Test) onlyEarlierFailed(o *Outcome) bool {
+	failed := func(name string) bool { return o.reports.Results[name].Failed }
+	return t.After != "" && o.reports.End == overlay.NoEnd && !failed(t.Name) &&
+		slices.ContainsFunc(strings.Split(t.After, "|"), failed)
+}
+
+// printedOnlyEarlierFailures is like onlyEarlierFailed for plain go test, of which there is only the output.
+func (t Test) printedOnlyEarlierFailures(output string) bool {
+	return strings.Contains(output, "--- FAIL: ") && !crashLine.MatchString(output) &&
+		!strings.Contains(output, "--- FAIL: "+t.Name+" ")
 }
 
 // A noteKind classifies a note in overlay.Record.Missing.

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/gosim/dpor"
 	"gyre/internal/gosim/overlay"
 )
@@ -173,7 +172,7 @@ func (p *Package) obstacle(found *dpor.Result) error {
 // nothing.
 func (p *Package) buildFully(ctx context.Context, overlayFile string) {
 	switch {
-	case slices.Contains(p.Flags, "-race"):
+	case p.detectsRaces():
 		p.fullBuildErr = errRaceFlag
 	case slices.ContainsFunc(p.Flags, func(f string) bool { return strings.HasPrefix(f, "-gcflags") }):
 		p.fullBuildErr = errGCFlags
@@ -189,18 +188,15 @@ func (p *Package) buildFully(ctx context.Context, overlayFile string) {
 	}
 }
 
-// exhaustiveJobs returns one job for each test, which searches its interleavings. A test gets ten seconds or, if the
+// exhaustiveRuns returns the round that searches the interleavings of each test. A test gets ten seconds or, if the
 // search has a time limit, an equal share of half of that. The other half is left to seeds.
-func (s *search) exhaustiveJobs(ctx context.Context) *harness.Hunt[*jobResult] {
+func (s *search) exhaustiveRuns(ctx context.Context) round {
 	perTest := 10 * time.Second
-	if s.For > 0 {
+	if s.For > 0 && len(s.tests) > 0 {
 		// Several tests are searched at once, one on each worker.
 		perTest = s.For / 2 * time.Duration(min(s.Workers, len(s.tests))) / time.Duration(len(s.tests))
 	}
-	h := &harness.Hunt[*jobResult]{Count: uint64(len(s.tests))}
-	// Play runs job n on some worker, and Take merges its result into the search.
-	h.Play = func(n uint64) *jobResult {
-		t := s.tests[n]
+	explore := func(t *testState) *jobResult {
 		r := &jobResult{test: t.Test}
 		// A closed test has been skipped.
 		if t.closed.Load() || !t.isRepeatable() {
@@ -222,11 +218,13 @@ func (s *search) exhaustiveJobs(ctx context.Context) *harness.Hunt[*jobResult] {
 		}
 		return r
 	}
-	h.Take = func(n uint64, r *jobResult) bool {
-		s.mu.Lock()
-		s.tests[n].Test = r.test
-		s.mu.Unlock()
-		return s.collect(ctx, h, s.tests[n], r)
-	}
-	return h
+	return round{Count: uint64(len(s.tests)), Run: func(n uint64) runResult {
+		t := s.tests[n]
+		r := explore(t)
+		return s.resultOf(t, r, func() {
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			t.Test = r.test
+		})
+	}}
 }

@@ -4,10 +4,8 @@ import (
 	"context"
 	"time"
 
-	"gyre/harness"
 	"gyre/internal/gosim/dpor"
 	"gyre/internal/gosim/overlay"
-	"gyre/internal/parallel"
 )
 
 // Seeds preempt blindly, so they rarely hit a bug that needs two or three particular orders among thousands of steps.
@@ -30,67 +28,51 @@ const (
 // seed finds as well has a better trace.
 func (s *search) reverseRaces(ctx context.Context) (record func()) {
 	budget := max(s.Budget, s.For)
-	if s.All || budget == 0 || s.stopEarly() {
+	if s.All || budget == 0 {
 		return func() {}
 	}
-	failed := s.findRaceFailures(ctx, budget)
-	record = func() { s.recordRaceFailures(ctx, failed) }
-	if s.FailFast { // the user wants the first failure, not the best trace
-		record()
-		return func() {}
-	}
-	return record
-}
-
-// findRaceFailures does the search of reverseRaces, for several tests in parallel, and returns the results that have a
-// failure. budget is that of the whole search.
-func (s *search) findRaceFailures(ctx context.Context, budget time.Duration) []*jobResult {
-	testsOf := map[*Package]uint64{}
-	for _, t := range s.tests {
-		testsOf[t.Package]++
-	}
+	// With -failfast the user wants the first failure, not the best trace. After a time limit nothing more is recorded.
+	atOnce := s.FailFast || s.For > 0
 	var failed []*jobResult
-	// A Hunt calls Play for each index on a worker, and Take with each result. Take returns whether to go on.
-	h := &harness.Hunt[*jobResult]{Count: uint64(len(s.tests))}
-	h.Play = func(n uint64) *jobResult {
-		t := s.tests[n]
-		// This search gets a fixed fraction of the budget, in steps, which the tests split evenly.
-		sharers := testsOf[t.Package]
-		if s.For > 0 { // a time limit is for all packages together
-			sharers = uint64(len(s.tests))
-		}
-		allowance := uint64(budget.Seconds()*stepsPerSecond) / feedbackShare / sharers
-		r := s.reverseRacesOf(ctx, t, budget, allowance)
+	s.propose(round{Count: uint64(len(s.tests)), Run: func(n uint64) runResult {
+		r := s.findRaceFailure(ctx, s.tests[n], budget)
 		if r.failure == nil {
-			r.failure = s.starveGoroutines(t, allowance)
+			return runResult{}
 		}
-		return r
-	}
-	h.Take = func(_ uint64, r *jobResult) bool {
-		if r.failure != nil {
+		if atOnce {
+			return s.resultOfReversal(r)
+		}
+		return runResult{Merge: func(*runResult) error {
 			failed = append(failed, r)
-		}
-		return true
+			return nil
+		}}
+	}})
+	return func() {
+		s.propose(round{Count: uint64(len(failed)), Run: func(n uint64) runResult { return s.resultOfReversal(failed[n]) }})
 	}
-	parallel.Run(ctx, h, s.Workers)
-	return failed
 }
 
-// recordRaceFailures hands runs that have failed already to the search, which investigates and reports them like its
-// own. That work is done in parallel as follow-up jobs of a job queue (harness.Hunt), so the results pass through one.
-func (s *search) recordRaceFailures(ctx context.Context, failed []*jobResult) {
-	if len(failed) == 0 || s.stopEarly() {
-		return
+// findRaceFailure does the search of reverseRaces for one test. budget is that of the whole search, of which this stage
+// gets a fixed fraction that the tests split evenly.
+func (s *search) findRaceFailure(ctx context.Context, t *testState, budget time.Duration) *jobResult {
+	sharers := uint64(len(t.Package.states))
+	if s.For > 0 { // a time limit is for all packages together
+		sharers = uint64(len(s.tests))
 	}
-	h := &harness.Hunt[*jobResult]{Count: uint64(len(failed))}
-	h.Play = func(n uint64) *jobResult { return failed[n] } // There is nothing left to run.
-	h.Take = func(_ uint64, r *jobResult) (more bool) {
-		if r.state.current().RealTime { // the test has since moved to real time, so its simulated runs do not count
-			return true
-		}
-		return s.collect(ctx, h, r.state, r)
+	allowance := uint64(budget.Seconds()*stepsPerSecond) / feedbackShare / sharers
+	r := s.reverseRacesOf(ctx, t, budget, allowance)
+	if r.failure == nil {
+		r.failure = s.starveGoroutines(t, allowance)
 	}
-	parallel.Run(ctx, h, s.Workers)
+	return r
+}
+
+// resultOfReversal returns the result for a failure that reverseRaces has found.
+func (s *search) resultOfReversal(r *jobResult) runResult {
+	if r.state.current().RealTime { // the test has since moved to real time, so its simulated runs do not count
+		return runResult{}
+	}
+	return s.resultOf(r.state, r, nil)
 }
 
 // reverseRacesOf looks for a failure of one test by running schedules in which two racing operations are swapped. It
@@ -107,7 +89,7 @@ func (s *search) reverseRacesOf(ctx context.Context, t *testState, budget time.D
 	}
 	scale := max(1, int(budget/DefaultBudget)) // the factor for the limits on time and on runs
 	deadline := time.Now().Add(time.Duration(scale) * feedbackTimeout)
-	if s.For > 0 && s.deadline().Before(deadline) {
+	if end := s.deadline(); !end.IsZero() && end.Before(deadline) {
 		deadline = s.deadline()
 	}
 	w, release := s.acquireWorker(t, deadline)

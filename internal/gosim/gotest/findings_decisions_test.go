@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	finding "gyre/internal/finding/byline"
+	"gyre/internal/finding"
 	"gyre/internal/gosim/overlay"
 )
 

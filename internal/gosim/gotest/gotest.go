@@ -2,16 +2,17 @@
 // binary is built with package overlay, and a seed decides how its goroutines interleave. A test that uses
 // testing/synctest is scheduled inside its bubble; for any other test the whole process is simulated.
 //
-// [Run] takes each test through these stages: the default schedule and the saved ones, with triage of tests that
-// always fail (triage.go); the exhaustive search, if requested (exhaustive.go); and seeds (seeds.go; schedule.go
-// defines what a seed means, budget.go how many a test gets, and leftover.go which share a process). Failed runs are
-// grouped into findings (symptom.go, findings.go). One run of each is shrunk (shrink.go, delays.go), explained
-// (explain.go, trace.go) and saved (schedulefile.go), and its switches are tried in the other tests (hints.go). Some
-// seeds run the tests of a package together (together.go). Text that a test process prints is classified in one place,
-// diagnose.go.
+// The tests are the subject of a campaign (subject.go, saved.go, base.go, problems.go). [Run] takes each test through
+// these stages: the default schedule, with triage of tests that always fail (triage.go); the saved schedules; the
+// exhaustive search, if requested (exhaustive.go); and seeds (seeds.go; schedule.go defines what a seed means, budget.go
+// how many a test gets, and leftover.go which share a process). Some seeds run the tests of a package together
+// (together.go), and one run does so in real time (plainrun.go). A failed run has symptoms (symptom.go, identity.go).
+// One run of each is shrunk (shrink.go, delays.go) and explained (explain.go, trace.go), and its switches are tried in
+// the other tests (hints.go). Text that a test process prints is classified in one place, diagnose.go.
 package gotest
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"slices"
@@ -19,10 +20,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"gyre/harness"
+	"gyre/internal/campaign"
 	"gyre/internal/finding"
+	"gyre/internal/gitbase"
 	"gyre/internal/gosim/overlay"
-	"gyre/internal/parallel"
 )
 
 // Config says which tests to run, and for how long.
@@ -44,6 +45,10 @@ type Config struct {
 	All      bool          // search the interleavings of each test exhaustively before running seeds
 	Leaks    bool          // a goroutine leak is a failure even if it occurs under every schedule
 
+	Vet string // the value of go test's -vet
+	// TimeoutGiven means that the user has set Timeout, so that go test would apply it to the time that a test waits.
+	TimeoutGiven bool
+
 	Shuffle   *int64 // the value of -test.shuffle among Args, or nil
 	CheckArgs bool   // Run fails with an UndefinedFlagError if the tests of a package do not accept Args
 	FullPaths bool   // printed paths are absolute
@@ -54,31 +59,43 @@ type Config struct {
 	Accept       string               // if set, the reason with which all findings are accepted at the end
 	ExplainKnown bool                 // trace the findings that are accepted, and pass them to Found
 
+	Base *gitbase.Base // if set, a new finding that this version has too does not fail the run
+	// AcceptCommand returns the command that accepts the findings of a package for a reason. It may be nil.
+	AcceptCommand func(p *Package, reason string) string
+
 	// Calls of these functions never overlap.
 	Show    func(Progress) // receives progress reports; it may be nil
 	Started func(Test)     // is called before the first run of a test, perhaps more than once; it may be nil
 	Found   func(*Failure) // receives one failure for each cause
 
-	skipFullBuild bool // spares a test of this package the second compilation of the standard library that All needs
+	dir           string // where the go command runs; empty for the working directory
+	skipFullBuild bool   // spares a test of this package the second compilation of the standard library that All needs
 }
 
 // A search is one call of Run in progress.
 type search struct {
 	*Config
 	Result
-	findingLog
-	idle      chan *worker // the workers that have no job
-	listed    []*Package   // all that match the patterns
-	tests     []*testState
-	groups    []*testState  // see together.go
-	hints     []hint        // guarded by mu
-	began     time.Time     // when Run was called
-	opening   bool          // see runOpeningSeeds; guarded by mu
-	started   time.Time     // when the build had finished
-	runs      atomic.Uint64 // counts the runs of all workers
-	published atomic.Int64  // counts the findings that have been reported
-	mu        sync.Mutex    // guards the timeShare of each test, and its Test against progress reports
-	reporter  progressReporter
+
+	campaign *campaign.Campaign[*testCase]
+	propose  func(round)        // has the campaign run a round, and returns when that is done
+	ended    bool               // the campaign wants no more rounds
+	problems []campaign.Problem // those that Unfinished cannot derive; guarded by mu
+	tempDir  string
+	ends     atomic.Pointer[time.Time] // see deadline
+
+	divertFailure func(*Outcome) // if set, it receives the failed runs, which then become no findings; for benchmarks
+	idle          chan *worker   // the workers that have no job
+	listed        []*Package     // all that match the patterns
+	tests         []*testState
+	groups        []*testState  // see together.go
+	began         time.Time     // when Run was called
+	opening       bool          // see runOpeningSeeds; guarded by mu
+	started       time.Time     // when the build had finished
+	runs          atomic.Uint64 // counts the runs of all workers
+	published     atomic.Int64  // counts the findings that have been reported
+	mu            sync.Mutex    // guards the timeShare of each test, and its Test against progress reports
+	reporter      progressReporter
 
 	cpuAtStart      time.Duration // Gyre's own CPU time when the build had finished
 	overheadPercent atomic.Int64  // see measureOverhead
@@ -91,16 +108,20 @@ type testState struct {
 	isolated         atomic.Bool          // each seed needs its own process
 	nondeterministic atomic.Bool          // the same seed gave different runs
 	firstRunDiffers  atomic.Bool          // the first run in a process differs from later ones
+	runsOnce         bool                 // it is a group that gets no seeds
 	quick            bool                 // a run takes less than a second
 	moved            atomic.Pointer[Test] // the real-time version of the test, once a seed has shown that it needs one
 	starvation       []overlay.Switch     // see starvationDelays
 	timeShare
 
-	files     []*scheduleFile // its saved schedules
-	filesErr  error           // why some of them cannot be read
-	replays   []replay        // what became of them
-	sightings sync.Map        // the set of its sightings
-	causes    []string        // the IDs of its findings; filled in at the end
+	sightings sync.Map // the set of its sightings
+
+	// These describe its run under the default schedule, for its plain run.
+	waits, firstCPU  time.Duration
+	uses             overlay.Uses
+	unfitForPlainRun atomic.Bool // it has failed by default, crashed or hung
+
+	hasFinding, fails bool // filled in at the end
 }
 
 // current returns the test as it is run now, which differs from t.Test after a move to real time.
@@ -123,6 +144,7 @@ func Run(ctx context.Context, c *Config) (*Result, error) {
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // leftover temporary files do no harm
+	s.tempDir = dir
 	if err := s.prepare(ctx, dir); err != nil {
 		return nil, err
 	}
@@ -144,6 +166,7 @@ func (s *search) runTests(ctx context.Context) (*Result, error) {
 		s.idle <- &worker{
 			board: b, timeout: c.Timeout, args: c.Args, number: i, repeat: max(1, c.Repeat), runs: &s.runs,
 			reporter: &s.reporter, firstSeed: c.First, seedCount: c.Count,
+			checksGoTest: c.Base != nil || c.Timing == finding.TimingWarn,
 		}
 	}
 	if s.CheckArgs {
@@ -153,42 +176,38 @@ func (s *search) runTests(ctx context.Context) (*Result, error) {
 	}
 	s.loadCache(ctx)
 	s.started, s.cpuAtStart = time.Now(), overlay.CPUTime(os.Getpid())
-	s.loadFindings()
-	if len(s.tests) > 0 {
-		s.searchWithProgress(ctx)
-	}
-	s.Searched = time.Since(s.started)
-	s.collectCoverage()
-	s.summarize()
-	if ranToEnd := ctx.Err() == nil && !s.stopEarly(); ranToEnd {
-		s.storeCache()
-	}
-	return &s.Result, ctx.Err()
-}
-
-// searchWithProgress searches the tests for failures, and reports its progress every second.
-func (s *search) searchWithProgress(ctx context.Context) {
+	s.campaign = s.newCampaign()
 	stopReporting := everySecond(func() {
 		s.measureOverhead()
 		s.reportProgress()
 	})
-	s.runStages(ctx)
-	// Cached tests come last, because they must still be tried at the places where other tests have failed.
-	s.restoreCached(ctx)
+	report, err := s.campaign.Run(ctx)
 	stopReporting()
+	s.Searched = time.Since(s.started)
+	s.collectCoverage()
+	s.summarize(report)
+	if ctx.Err() == nil && err == nil && !(s.FailFast && s.ended) {
+		s.storeCache()
+	}
+	return &s.Result, cmp.Or(ctx.Err(), err)
 }
 
-// runStages takes all tests through the stages of the search: default and saved schedules, the exhaustive search if
-// s.All is set, and random seeds. Tests whose first run did not fit into their share of the time get another try with
-// the time that the others have left.
+// runStages proposes the rounds of all stages of the search. The campaign replays the saved schedules after the first
+// runs, which show how each test must be run.
 func (s *search) runStages(ctx context.Context) {
-	s.startTests(ctx)
-	if s.All && !s.stopEarly() {
-		parallel.Run(ctx, s.exhaustiveJobs(ctx), s.Workers)
+	s.propose(s.firstRuns())
+	s.formGroups()
+	s.propose(s.firstRunsOfGroups())
+	// A plain run is best made last, without the tests that can hang. But it is owed, and a time limit would cut it off.
+	if s.For > 0 {
+		r := s.plainRuns()
+		r.First = true
+		s.propose(r)
 	}
-	s.formGroups() // A group is the tests of a package that can run together.
-	if len(s.groups) > 0 && !s.stopEarly() {
-		parallel.Run(ctx, s.groupJobs(ctx), s.Workers)
+	s.propose(round{}) // the replays, after which the clock of the search runs
+	s.ends.Store(new(s.campaign.Deadline()))
+	if s.All {
+		s.propose(s.exhaustiveRuns(ctx))
 	}
 	s.allot() // Divide each package's budget among its tests.
 	s.runOpeningSeeds(ctx)
@@ -197,31 +216,25 @@ func (s *search) runStages(ctx context.Context) {
 	recordReversals := s.reverseRaces(ctx)
 	s.runAllSeeds(ctx)
 	recordReversals()
-	if s.stopEarly() {
-		return
-	}
-	if retried := s.startTests(ctx); retried > 0 {
-		s.allot()
-		s.runAllSeeds(ctx)
-	}
+	s.propose(s.plainRuns())
 }
 
-// startTests runs the default and the saved schedules of the open tests that have not completed them, and returns the
-// number of these tests.
-func (s *search) startTests(ctx context.Context) int {
-	tests := slices.DeleteFunc(slices.Clone(s.tests), func(t *testState) bool { return t.ready || t.closed.Load() })
-	if len(tests) > 0 { // to the queue, a count of 0 means no limit
-		parallel.Run(ctx, s.initialJobs(ctx, tests), s.Workers)
+// packages returns the packages whose tests are run.
+func (s *search) packages() (all []*Package) {
+	for _, p := range s.listed {
+		if len(p.states) > 0 {
+			all = append(all, p)
+		}
 	}
-	return len(tests)
+	return all
 }
 
-// deadline returns the time at which the search ends, or the zero time if it has no time limit.
+// deadline returns the time at which the search ends. It is zero if there is no time limit, or none yet.
 func (s *search) deadline() time.Time {
-	if s.For == 0 {
-		return time.Time{}
+	if end := s.ends.Load(); end != nil {
+		return *end
 	}
-	return s.started.Add(s.For)
+	return time.Time{}
 }
 
 // acquireWorker waits for an idle worker to run t, and sets its deadline. The caller must call the returned function to
@@ -241,66 +254,49 @@ func (s *search) acquireWorker(t *testState, deadline time.Time) (*worker, func(
 	}
 }
 
-// initialJobs returns a job queue with one job for each test, which runs the default schedule and the test's saved
-// schedules. The queue calls Play on a worker to run a job, and Take to merge its result.
-func (s *search) initialJobs(ctx context.Context, tests []*testState) *harness.Hunt[*jobResult] {
-	h := &harness.Hunt[*jobResult]{Count: uint64(len(tests))}
-	h.Play = func(n uint64) *jobResult {
-		testsLeft := len(tests) - int(n)
-		return s.runInitialJob(tests[n], testsLeft)
-	}
-	h.Take = func(n uint64, r *jobResult) bool {
-		s.recordInitialJob(tests[n], r)
-		return s.collect(ctx, h, tests[n], r)
-	}
-	return h
-}
-
-// runInitialJob runs the default schedule and the saved schedules of t. So that one slow test cannot starve the others,
-// it gets only its share of the remaining time, as one of testsLeft tests.
-func (s *search) runInitialJob(t *testState, testsLeft int) *jobResult {
-	if t.filesErr != nil {
-		return &jobResult{test: t.Test, skipped: &SkippedTest{t.Test, BadScheduleFile, t.filesErr.Error()}}
-	}
-	w, release := s.acquireWorker(t, s.deadline())
-	defer release()
-	start := time.Now()
-	w.deadline = s.shareDeadline(testsLeft) // computed only now, since waiting for the worker takes time
-	if w.outOfTime() {
-		return &jobResult{test: t.Test, outOfTime: true}
-	}
-	s.announce(t.Test)
-	r := w.runInitial(t.Test, t.files)
-	// Drop the test's output unless it was asked for, or shows that -run matched no subtest, which is checked later.
-	if !s.KeepLogs && !r.test.MatchedNothing() {
-		r.test.log = ""
-	}
-	r.took = time.Since(start)
-	return r
+// firstRuns returns the round that runs each test under the default schedule, except for those that are cached.
+func (s *search) firstRuns() round {
+	tests := slices.DeleteFunc(slices.Clone(s.tests), func(t *testState) bool { return t.closed.Load() })
+	return round{First: true, Count: uint64(len(tests)), Run: func(n uint64) runResult {
+		t := tests[n]
+		w, release := s.acquireWorker(t, time.Time{})
+		defer release()
+		start := time.Now()
+		s.announce(t.Test)
+		r := w.runInitial(t.Test)
+		// Drop the test's output unless it was asked for, or shows that -run matched no subtest, which is checked later.
+		if !s.KeepLogs && !r.test.MatchedNothing() {
+			r.test.log = ""
+		}
+		r.took = time.Since(start)
+		return s.resultOf(t, r, func() { s.recordInitialJob(t, r) })
+	}}
 }
 
 // recordInitialJob stores in t what its first runs, r, have shown about the test and its cost. The search plans the
 // test's seeds from that.
 func (s *search) recordInitialJob(t *testState, r *jobResult) {
 	t.Package.firstRunsCPU.Add(int64(r.cpu))
+	// The clock of a bubble is fake under go test too, and package testing does not count it.
+	if s.TimeoutGiven && r.waits > s.Timeout && r.skipped == nil && !r.test.RealTime {
+		s.addProblem(r.test, outlastsTimeout, "it takes "+r.waits.Round(time.Millisecond).String())
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	t.Test, t.replays, t.starvation = r.test, r.replays, r.starvation
-	t.ready = !r.outOfTime
+	t.Test, t.starvation, t.ready = r.test, r.starvation, !r.outOfTime
 	t.quick, t.took, t.cpu, t.firstSteps = r.quick, r.took, r.cpu, r.firstSteps
+	t.waits, t.firstCPU, t.uses = r.waits, r.cpu, r.uses
 	t.assigned, t.completed = r.seeds, r.seeds // examining a goroutine leak may have run some seeds already
 }
 
-// seedJobs returns the job queue for the random search, which runs until the seeds or the time are used up. Each job
-// runs one test, or a group of tests that share a process, with its next seeds or with hints. A hint is a place in the
-// code at which a preemption or a delay has made another test fail. The queue calls Play on a worker to run a job, and
-// Take to merge its result.
-func (s *search) seedJobs(ctx context.Context) *harness.Hunt[*jobResult] {
-	h := &harness.Hunt[*jobResult]{}
-	h.Play = func(uint64) *jobResult {
+// seedRuns returns a round of the random search, which goes on until the seeds or the time are used up. Each job runs
+// one test, or a group of tests that share a process, with its next seeds or with hints. A hint is a place in the code
+// at which a preemption or a delay has made another test fail.
+func (s *search) seedRuns(ctx context.Context) round {
+	return round{Count: campaign.Unlimited, Run: func(uint64) runResult {
 		job, ok := s.nextSeeds()
 		if !ok {
-			return &jobResult{outOfTime: true}
+			return runResult{Last: true}
 		}
 		t := job.test
 		w, release := s.acquireWorker(t, s.deadline())
@@ -313,65 +309,27 @@ func (s *search) seedJobs(ctx context.Context) *harness.Hunt[*jobResult] {
 		r := w.runJob(ctx, job)
 		s.vetFailures(w, t, r)
 		r.took = time.Since(start)
-		s.recordUsage(r) // not in Take, which waits for all earlier jobs
-		return r
-	}
-	h.Take = func(_ uint64, r *jobResult) bool {
-		if r.state == nil { // no seeds or no time are left
-			h.Stop()
-			return true
-		}
-		return s.collect(ctx, h, r.state, r)
-	}
-	return h
+		s.recordUsage(r) // not when it is merged, which waits for all earlier jobs
+		return s.resultOf(t, r, nil)
+	}}
 }
 
-// vetFailures checks that the failures in r, the result of a job of test t, are not artifacts of the simulation. If one
-// is, it drops them all, and the test is either skipped or continues with the real clock and scheduler.
+// vetFailures removes from r, the result of a job of test t, the failures that are artifacts of the simulation. If
+// there is one, the test is either skipped or continues with the real clock and scheduler.
 func (s *search) vetFailures(w *worker, t *testState, r *jobResult) {
 	if t.isGroup() {
 		s.vetGroupFailures(w, t, r)
 		return
 	}
-	for _, failure := range r.seedFailures {
-		confirmed := w.confirmFailure(r.test, failure) // may run the test again, in real time
-		if isArtifact := confirmed.failure == nil; isArtifact {
-			r.seedFailures, r.skipped = nil, confirmed.skipped
-			if confirmed.test.RealTime {
-				s.moveToRealTime(t, confirmed.test)
-			}
-			return
+	r.seedFailures = slices.DeleteFunc(r.seedFailures, func(failure *failedRun) bool {
+		confirmed := w.confirmFailure(r.test, failure)       // may run the test again, in real time
+		if confirmed.failure != nil || confirmed.outOfTime { // What could not be cleared in time stands.
+			return false
 		}
-	}
+		r.skipped = cmp.Or(r.skipped, confirmed.skipped)
+		if confirmed.test.RealTime {
+			s.moveToRealTime(t, confirmed.test)
+		}
+		return true
+	})
 }
-
-// collect merges r, the result of one job, into the state t of its test, and reports whether the search should
-// continue. A result that skips the test closes it, so that it gets no more jobs. Otherwise the job's replays of saved
-// schedules and its failures are recorded. The job queue h never calls collect concurrently.
-func (s *search) collect(ctx context.Context, h *harness.Hunt[*jobResult], t *testState, r *jobResult) bool {
-	if r.nondeterministic {
-		t.nondeterministic.Store(true)
-	}
-	switch {
-	case r.skipped != nil:
-		if !t.closed.Load() { // several jobs of one test may find a reason
-			s.Skipped = append(s.Skipped, *r.skipped)
-		}
-		t.closed.Store(true)
-	default:
-		for _, replay := range r.replays {
-			s.recordReplay(ctx, h, t, replay)
-		}
-		// Besides the seeds that failed in a new way, there may be a failed run that ended the job.
-		for _, failure := range append(r.seedFailures, r.failure) {
-			if failure != nil {
-				s.recordFailure(ctx, h, t, r.test, *failure)
-			}
-		}
-	}
-	s.reportProgress()
-	return !s.stopEarly()
-}
-
-// stopEarly reports whether a finding has ended the search, as with -failfast.
-func (s *search) stopEarly() bool { return s.FailFast && s.failing }

@@ -75,7 +75,7 @@ func runUntil(c *exec.Cmd, interrupted <-chan struct{}) error {
 // Such a package can explain why a test fails only under Gyre.
 func (p *Package) cgoDependency() string {
 	const format = "{{if not .Standard}}{{if .CgoFiles}}{{.ImportPath}}{{end}}{{end}}"
-	if os.Getenv("CGO_ENABLED") != "" || slices.Contains(p.Flags, "-race") {
+	if os.Getenv("CGO_ENABLED") != "" || p.detectsRaces() {
 		return ""
 	}
 	c := exec.Command("go", slices.Concat([]string{"list", "-test", "-deps", "-f", format}, p.Flags, p.Args)...)
@@ -91,7 +91,6 @@ const (
 	nativePasses       nativeVerdict = iota
 	nativeFails                      // it fails both alone and after the earlier tests
 	nativeNeedsEarlier               // it fails alone, and passes after the earlier tests
-	nativeNeedsNetwork               // it fails because it needs a network
 	nativeRefused                    // it fails because it runs offline, which does not explain its failure in simulation
 	nativeUnknown                    // it does not build or did not finish
 )
@@ -109,6 +108,7 @@ func (w *worker) runUnderGoTest(t Test, timeout time.Duration) (nativeVerdict, s
 	_, unlock := t.Package.lockDir(exclusive)
 	defer unlock()
 	alone, err := w.runBinary(t, binary, timeout)
+	alone, _ = overlay.CutReports(alone)
 	alone, refused := overlay.CutRefusal(alone) // what the test was denied because it ran offline
 	switch {
 	case err == nil:
@@ -117,8 +117,6 @@ func (w *worker) runUnderGoTest(t Test, timeout time.Duration) (nativeVerdict, s
 		return nativeRefused, refused
 	case !exitedByItself(err):
 		return nativeUnknown, fmt.Sprintf("go test did not finish within %s; raise --timeout", timeout)
-	case networkError.MatchString(alone):
-		return nativeNeedsNetwork, firstError(alone)
 	// Earlier tests cannot be added if they ran already, if only subtests are selected, or if there are none.
 	case t.After != "" || t.Sub != "" || t.earlierTests() == "":
 		return nativeFails, firstError(alone)
@@ -126,15 +124,52 @@ func (w *worker) runUnderGoTest(t Test, timeout time.Duration) (nativeVerdict, s
 	return w.runAfterEarlierTests(t, binary, firstError(alone))
 }
 
+// runTogetherUnderGoTest runs the tests of a group as plain go test would. The verdict is nativeFails if the process
+// fails, except if it only says that tests other than t.Name have. Unless they pass, a line says what went wrong.
+func (w *worker) runTogetherUnderGoTest(t Test, timeout time.Duration) (nativeVerdict, string) {
+	done := w.reporter.startActivity("compiling for go test, to see whether " + t.Package.Path + " fails there")
+	binary, err := t.Package.buildNative()
+	done()
+	if err != nil {
+		return nativeUnknown, err.Error()
+	}
+	_, unlock := t.Package.lockDir(true)
+	defer unlock()
+	output, err := w.runBinary(t, binary, timeout)
+	output, refused := overlay.CutRefusal(output)
+	switch {
+	case err != nil && !exitedByItself(err):
+		return nativeUnknown, fmt.Sprintf("go test did not finish within %s", timeout.Round(time.Second))
+	case err == nil || t.Name != groupName && t.printedOnlyEarlierFailures(output):
+		return nativePasses, ""
+	case refused != "":
+		return nativeRefused, refused
+	}
+	return nativeFails, t.Package.rewritePaths(firstError(output))
+}
+
+// alwaysFailsUnderGoTest reports whether a test fails in each of a few runs of plain go test. o is its failure under
+// the default schedule.
+func (w *worker) alwaysFailsUnderGoTest(t Test, o *Outcome) bool {
+	for range plainRunRepeats {
+		verdict, _ := w.runUnderGoTest(t, w.realTimeLimit(o))
+		if verdict != nativeFails && (verdict != nativeUnknown || !o.mayHangEverywhere()) {
+			return false
+		}
+	}
+	return true
+}
+
 // runAfterEarlierTests finds out whether a test that fails alone, with the message failure, passes in binary after the
 // tests that precede it. Its results are those of runUnderGoTest.
 func (w *worker) runAfterEarlierTests(t Test, binary, failure string) (nativeVerdict, string) {
 	t.After = t.earlierTests()
 	output, err := w.runBinary(t, binary, w.timeout)
+	output, _ = overlay.CutReports(output)
 	switch {
 	case !exitedByItself(err):
 		return nativeUnknown, fmt.Sprintf("it fails alone, and the tests before it take over %s; raise --timeout", w.timeout)
-	case err == nil || t.onlyEarlierFailed(output):
+	case err == nil || t.printedOnlyEarlierFailures(output):
 		return nativeNeedsEarlier, failure
 	}
 	return nativeFails, failure
@@ -151,6 +186,9 @@ func (w *worker) runBinary(t Test, binary string, timeout time.Duration, env ...
 	c := exec.Command(binary, slices.Concat([]string{
 		"-test.paniconexit0", "-test.timeout=10m0s", "-test.run=" + t.runPattern(),
 	}, w.args)...)
+	if t.count > 1 && !t.Package.ginkgo { // Ginkgo rejects this flag
+		c.Args = slices.Insert(c.Args, 1, fmt.Sprint("-test.count=", t.count))
+	}
 	c.Dir = t.Package.Dir
 	c.Env = slices.Concat(os.Environ(), []string{"PWD=" + c.Dir, sandbox.TempEnv + "=" + sandbox.Temporary()}, env)
 	c.SysProcAttr = ownProcessGroup()
@@ -158,7 +196,10 @@ func (w *worker) runBinary(t Test, binary string, timeout time.Duration, env ...
 	out := &limitedBuffer{}
 	c.Stdout, c.Stderr = out, out
 	w.coverage.attach(c, t.Package, w.number)
-	t.Package.inputs.addUnknown() // this process does not report which files and variables it reads
+	// This process does not report which files and variables it reads. In a plain run, the simulated ones have.
+	if !t.plain {
+		t.Package.inputs.addUnknown()
+	}
 	if err := c.Start(); err != nil {
 		return "", err
 	}
@@ -184,23 +225,42 @@ func exitedByItself(err error) bool {
 	return err == nil || failed
 }
 
-// earlierTests returns the tests that go test runs before t in its package, separated by | as in a -run pattern.
-func (t Test) earlierTests() string {
-	before, _, _ := strings.Cut("|"+strings.Join(t.Package.testNames, "|")+"|", "|"+t.Name+"|")
-	return strings.Trim(before, "|")
+// earlierTests returns the selected tests that go test runs before t, separated by | as in a -run pattern.
+func (t Test) earlierTests() string { return testsBefore(t.Name, t.Package.selected) }
+
+func testsBefore(name string, tests []string) string {
+	return strings.Join(tests[:max(0, slices.Index(tests, name))], "|")
 }
 
 // runPattern returns the -run pattern that selects the test, with its subtests or the other tests that it needs.
 func (t Test) runPattern() string {
 	switch {
 	case t.isGroup():
-		return "^(" + strings.Join(t.Together, "|") + ")$"
+		return t.Package.patternFor(t.Together)
 	case t.After != "":
 		return "^(" + t.After + "|" + t.Name + ")$"
 	case t.Sub != "":
 		return "^" + t.Name + "$/" + t.Sub
 	}
 	return "^" + t.Name + "$"
+}
+
+// patternFor returns the -run pattern that selects some tests, or those of their subtests that the user has selected.
+func (p *Package) patternFor(tests []string) string {
+	var whole, partial []string
+	for _, name := range tests {
+		if sub := p.subtests[name]; sub != "" {
+			partial = append(partial, "^"+name+"$/"+sub)
+		} else {
+			whole = append(whole, name)
+		}
+	}
+	// The names of thousands of tests could exceed the system's limit on the length of an argument.
+	const manyTests = 500
+	if len(whole) == len(p.testNames) && len(whole) > manyTests {
+		return "."
+	}
+	return strings.Join(append([]string{"^(" + strings.Join(whole, "|") + ")$"}, partial...), "|")
 }
 
 var errorLine = regexp.MustCompile(`(?m)^\s+\S+\.go:\d+: .*|^(panic|fatal error): .*`)

@@ -9,7 +9,8 @@ import (
 )
 
 // A line at which a preemption or a delay breaks one test often breaks others, in which seeds would take long to hit
-// it. So the switches of each finding become hints, which every test tries once.
+// it. So the switches of each finding become hints, which every test of its
+// package tries once. Other packages do not, since their verdicts must not depend on which packages are named.
 
 // A hint is a place at which a switch has made some test fail.
 type hint struct {
@@ -17,11 +18,21 @@ type hint struct {
 	delay time.Duration // 0 if a preemption was enough
 }
 
-// addHints records the source lines at which the schedule of f preempts or delays a goroutine. These lines become
-// hints: the search later preempts or delays other tests there too.
-func (s *search) addHints(f *Failure) {
+// addHintsOf adds the hints of a failure that has been shrunk.
+func (s *search) addHintsOf(f *Failure) {
+	if schedule, err := parseSchedule(f.scheduleText); err == nil {
+		s.addHints(f.Package, schedule)
+	}
+}
+
+// addHints records the lines outside the standard library at which a failing schedule preempts or delays a goroutine.
+// The search later preempts or delays the other tests of p there too.
+func (s *search) addHints(p *Package, schedule savedSchedule) {
 	const maxSteps = 4 // a schedule with more does not say which of them matters
-	steps := f.interruptions()
+	steps := slices.DeleteFunc(slices.Clone(schedule.steps), func(st step) bool {
+		inStandardLibrary := st.at.code == "" // a schedule has no source text for it
+		return st.kind.role() != roleRunning || inStandardLibrary
+	})
 	if len(steps) > maxSteps {
 		return
 	}
@@ -30,27 +41,10 @@ func (s *search) addHints(f *Failure) {
 	for _, st := range steps {
 		// A place needs at most two hints: one for a preemption, and one for a delay of any length.
 		isSimilar := func(h hint) bool { return h.anchor == st.at && (h.delay == 0) == (st.delay == 0) }
-		if !slices.ContainsFunc(s.hints, isSimilar) {
-			s.hints = append(s.hints, hint{st.at, st.delay})
+		if !slices.ContainsFunc(p.hints, isSimilar) {
+			p.hints = append(p.hints, hint{st.at, st.delay})
 		}
 	}
-}
-
-// interruptions returns the steps of f's saved schedule that preempt or delay a goroutine outside the standard library.
-// It returns nil if f has no valid schedule.
-func (f *Failure) interruptions() []step {
-	schedule, err := parseSchedule(f.scheduleText)
-	// A failure that is saved already has no text, so take the schedule from its file.
-	if f.scheduleText == "" && f.file != nil {
-		schedule, err = f.file.schedule, nil
-	}
-	if err != nil {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(schedule.steps), func(st step) bool {
-		inStandardLibrary := st.at.code == "" // a schedule has no source text for it
-		return st.kind.role() != roleRunning || inStandardLibrary
-	})
 }
 
 // untriedHints returns the hints (lines at which a preemption or delay has made some test fail) that t has not tried
@@ -69,7 +63,7 @@ func (s *search) untriedHints(t *testState) []hint {
 	if stillNeedsSeeds := s.Budget > 0 && t.assigned < ampleSeeds && s.wantsSeeds(t); stillNeedsSeeds {
 		return nil
 	}
-	return slices.Clip(s.hints[t.hintsTried:])
+	return slices.Clip(t.Package.hints[t.hintsTried:])
 }
 
 // tryHints tries to make a test fail by preempting or delaying it at the source lines where that made other tests fail

@@ -20,6 +20,7 @@ type Failure struct {
 	Failing      uint64          // how many of them failed in this way
 	Reproducible bool            // replaying Schedule gave the same interleaving and symptom
 	ByDefault    bool            // the default schedule fails, so reproducing the failure needs no seed
+	UnderGoTest  bool            // the test fails under plain go test too
 	Hinted       bool            // it was found by trying the place at which another test fails, and not by a seed
 	Starved      bool            // it was found by delaying the start of a goroutine, and not by a seed
 
@@ -31,25 +32,21 @@ type Failure struct {
 	// If a new file could not be written, these are its name and content, for the user to save.
 	UnsavedFile, UnsavedText string
 
-	file         *scheduleFile // the file whose replay failed, if any
-	outdated     bool          // that file needs to be refreshed
-	scheduleText string        // the schedule as it is saved
+	scheduleText string // the schedule as it is saved
 
 	failingTrace []event
 	passingTrace []event             // the trace of a similar schedule that passes, if one was found
 	lockWaits    map[string]lockWait // by goroutine ID, at the end of the failing run
 }
 
-// needsDelay ends the cause of a timing assumption. Accepting such a finding therefore does not accept a later bug that
-// makes the same line fail without any delay.
-const needsDelay = " (needs a delay)"
-
-// Cause returns the text that identifies the finding of which f is an occurrence.
-func (f *Failure) Cause() string {
+// Cause returns what identifies the finding of which f is an occurrence. That of a timing assumption says that it needs
+// a delay, so that accepting it does not accept a later bug that makes the same line fail without one.
+func (f *Failure) Cause() finding.Cause {
+	cause := f.described().cause
 	if f.Rank() == finding.Timing {
-		return f.symptom + needsDelay
+		cause.Needs = []string{finding.NeedsDelay}
 	}
-	return f.symptom
+	return cause
 }
 
 // Rank says what it takes to provoke the failure. A crash is a bug even if it needs a delay, and so is a leak.
@@ -82,74 +79,59 @@ func (f *Failure) Summary() string {
 	return message
 }
 
-// investigate turns the failed run r of a test into a Failure for the report. It shrinks the run's schedule, and
-// formats the result for saving unless a file has it already. Unless the user has accepted or ignores the finding, it
-// also records traces of the failure and measures how many seeds show it.
-func (s *search) investigate(ctx context.Context, w *worker, t Test, r *failedRun) *Failure {
-	const minSampleTime = 2 * time.Second
-	shrinkEnd := s.shrinkDeadline()
-	// A saved schedule is small already. If its failure is accepted and needs no delay, shrinking could tell nothing new,
-	// so it gets no time.
-	isSettled := r.hasCurrentFile() && s.isAccepted(r.outcome.symptom) && totalDelay(r.outcome.Switches) == 0
-	getsNoTime := isSettled && !s.ExplainKnown
-	outOfTimeAt := func(end time.Time) func() bool {
-		return func() bool {
-			return getsNoTime || time.Now().After(end) || ctx.Err() != nil || s.exceedsShrinkBudget(t.Package)
-		}
-	}
-
+// shrinkCase shrinks the schedule of a failed run, and formats the result for saving. It sets c.failure.
+func (s *search) shrinkCase(ctx context.Context, c *testCase) {
+	w, release := s.acquireWorker(c.state, time.Time{})
+	defer release()
+	c.shrinkEnd = s.shrinkDeadline()
+	t, r, outOfTime := c.test, c.run, s.investigationEnds(ctx, c.test.Package, c.shrinkEnd)
 	// If several tests ran together, first drop those that the failure does not need.
-	if t.isGroup() && r.file == nil {
-		t, r = w.shrinkGroup(t, r, outOfTimeAt(shrinkEnd))
+	if t.isGroup() && !r.saved {
+		t, r = w.shrinkGroup(t, r, outOfTime)
 		t = s.asMember(t)
 	}
-	f := w.shrink(t, r, outOfTimeAt(shrinkEnd))
-	f.recordOrigin(r)
+	c.failure = w.shrink(t, r, outOfTime)
+	c.failure.recordOrigin(c.run)
+	c.failure.scheduleText = w.formatSchedule(w.withMargin(t, c.failure))
+}
 
-	alreadySaved := r.hasCurrentFile() && finding.ID(r.file.Cause) == finding.ID(f.Cause())
-	if !alreadySaved {
-		f.scheduleText = w.formatSchedule(w.withMargin(t, f))
+// explainCase records traces of a failure that has been shrunk, and measures how many seeds show it.
+func (s *search) explainCase(ctx context.Context, c *testCase) {
+	const minSampleTime = 2 * time.Second
+	f := c.failure
+	if c.run.underGoTest && (c.run.constant || f.RealTime) && f.crash != crashHang { // no schedule is to blame
+		return
 	}
-	if !s.wantsDetails(f) {
-		return f
-	}
-
-	w.recordTraces(t, f)
+	w, release := s.acquireWorker(c.state, time.Time{})
+	defer release()
+	w.recordTraces(f.Test, f)
 	// A hinted failure was found by preempting or delaying the test where another one fails. One such place can break
 	// dozens of tests, whose rates would cost more than the search.
 	if !f.Hinted {
-		sampleEnd := time.Now().Add(max(time.Until(shrinkEnd), minSampleTime))
-		f.Sampled, f.Failing = w.failureRate(t, outOfTimeAt(sampleEnd))
+		sampleEnd := time.Now().Add(max(time.Until(c.shrinkEnd), minSampleTime))
+		f.Sampled, f.Failing = w.failureRate(f.Test, s.investigationEnds(ctx, f.Package, sampleEnd))
 	}
-	return f
 }
 
-// hasCurrentFile reports whether the schedule of r was loaded from a file that needs no refresh.
-func (r *failedRun) hasCurrentFile() bool { return r.file != nil && !r.outdated }
+// investigationEnds returns a function that reports whether the investigation of a failure in p must end.
+func (s *search) investigationEnds(ctx context.Context, p *Package, end time.Time) func() bool {
+	return func() bool { return time.Now().After(end) || ctx.Err() != nil || s.exceedsShrinkBudget(p) }
+}
 
 // recordOrigin notes in f which part of the search has produced its failed run r.
 func (f *Failure) recordOrigin(r *failedRun) {
-	f.file, f.outdated, f.Hinted, f.Starved = r.file, r.outdated, r.hinted, r.starved
+	f.Hinted, f.Starved, f.UnderGoTest = r.hinted, r.starved, r.underGoTest
 	// A fixed schedule without preemptions is the default one, unless it came from a file or the exhaustive search.
 	neverPreempts := r.schedule.Replay && len(r.schedule.Switches) == 0
-	f.ByDefault = neverPreempts && r.file == nil && !f.FoundExhaustively()
-}
-
-// wantsDetails reports whether f is worth tracing and measuring. It is not if it needs a delay and the user ignores
-// such failures, or if the user has accepted it and did not ask to have known findings explained.
-func (s *search) wantsDetails(f *Failure) bool {
-	if ignored := f.Rank() == finding.Timing && s.Timing == finding.TimingOff; ignored {
-		return false
-	}
-	return !s.isAccepted(f.Cause()) || s.ExplainKnown
+	f.ByDefault = neverPreempts && !r.saved && !f.FoundExhaustively()
 }
 
 // shrinkDeadline returns the time at which an investigation that begins now must end. If the search has a time limit,
 // it gets only one test's share of that.
 func (s *search) shrinkDeadline() time.Time {
 	const minTime = 3 * time.Second // even if the search is nearly out of time
-	limit := s.Shrink
-	if s.For > 0 {
+	limit := s.Config.Shrink
+	if !s.deadline().IsZero() {
 		limit = min(limit, max(time.Until(s.shareDeadline(len(s.tests))), minTime))
 	}
 	return time.Now().Add(limit)

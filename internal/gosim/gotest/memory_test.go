@@ -3,11 +3,12 @@ package gotest
 import (
 	"context"
 	"fmt"
-	"gyre/internal/testkit/longtest"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // TestPreemptionBetweenPlainAccesses checks that goroutines are preempted between a plain read and write and

@@ -70,8 +70,9 @@ func (w *worker) tryRealTime(t Test, o *Outcome) *jobResult {
 	t.RealTime, t.RealTimeReason = true, o.simulationProblem(t)
 	// Leaks are not checked in real time.
 	t.AlwaysLeaks, t.Leaked = false, nil
+	start := time.Now()
 	if again := w.runInRealTime(t, 0, w.realTimeLimit(o)); !again.Failed {
-		return &jobResult{test: t, outOfTime: again.outOfTime}
+		return &jobResult{test: t, outOfTime: again.outOfTime, waits: time.Since(start)}
 	}
 	return nil
 }
@@ -81,7 +82,7 @@ func (w *worker) tryRealTime(t Test, o *Outcome) *jobResult {
 // run is offline too. Without evidence it returns nil, so that a broken test never goes unnoticed.
 func (w *worker) skipIfNeedsRealMachine(t Test, o *Outcome) *jobResult {
 	skip := func(needs string) *jobResult {
-		return &jobResult{test: t, skipped: &SkippedTest{t, NeedsRealMachine, printable(needs)}}
+		return &jobResult{test: t, skipped: &SkippedTest{t, NeedsRealMachine, "it needs " + printable(needs)}}
 	}
 	switch {
 	case o.refused != "":

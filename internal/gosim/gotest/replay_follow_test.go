@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	finding "gyre/internal/finding/byline"
+	"gyre/internal/finding"
 	"gyre/internal/gosim/overlay"
 )
 

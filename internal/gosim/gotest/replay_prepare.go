@@ -1,7 +1,6 @@
 package gotest
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -14,7 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	finding "gyre/internal/finding/byline"
+	"gyre/internal/finding"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -60,8 +59,8 @@ func IsScheduleFile(path string) bool {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // reading would drain a pipe
 		return false
 	}
-	saved, err := finding.Read(path)
-	return err == nil && scheduleHeader.MatchString(saved.Body)
+	saved, _ := finding.Read(path) // a damaged one is a schedule too, and gets its error later
+	return scheduleHeader.MatchString(saved.Body)
 }
 
 var scheduleHeader = regexp.MustCompile(`(?m)^\s*` + regexp.QuoteMeta(headerPrefix))
@@ -128,7 +127,7 @@ func (p *preparer) locate(ctx context.Context) error {
 	if testDir != filepath.Join(p.packageDir, "testdata", "gyre", p.testName) {
 		return fmt.Errorf("%s names no test: move it to testdata/gyre/TEST in the directory of the test's package", p.File)
 	}
-	if strings.HasPrefix(p.file.Cause, kindRace) && !slices.Contains(p.Build, "-race") {
+	if p.file.Cause.IsKind(kindRace) && !slices.Contains(p.Build, "-race") {
 		p.Build = append(slices.Clip(p.Build), "-race")
 	}
 	const nameAndModule = "{{.Name}} {{with .Module}}{{.Path}}{{end}}"
@@ -221,7 +220,8 @@ func (p *preparer) compileAndCheck(
 // build compiles the test with the given flags.
 func (p *preparer) build(ctx context.Context, flags []string) (Test, error) {
 	s := &search{
-		Config:   &Config{Patterns: []string{p.packageDir}, Build: flags, Run: "^" + regexp.QuoteMeta(p.testName) + "$"},
+		Config: &Config{Patterns: []string{p.packageDir}, Build: flags, Vet: "off",
+			Run: "^" + regexp.QuoteMeta(p.testName) + "$"},
 		reporter: progressReporter{show: p.Show},
 	}
 	if err := errors.Join(s.prepare(ctx, p.Dir), errors.Join(s.Broken...)); err != nil {
@@ -240,13 +240,13 @@ func (p *preparer) build(ctx context.Context, flags []string) (Test, error) {
 func (p *preparer) follow(t Test) (Test, *failedRun, error) {
 	r := p.worker.replayFile(t, p.file)
 	// The file does not say whether the test needs those before it. If so, it fails differently without them.
-	if !r.stillFails() && r.failure != nil && t.earlierTests() != "" {
-		t.After = t.earlierTests()
-		if after := p.worker.replayFile(t, p.file); after.stillFails() {
+	if earlier := testsBefore(t.Name, t.Package.testNames); r.failure == nil && len(r.others) > 0 && earlier != "" {
+		t.After = earlier
+		if after := p.worker.replayFile(t, p.file); after.failure != nil {
 			r = after
 		}
 	}
-	if !r.stillFails() {
+	if r.failure == nil {
 		return t, nil, &NotReproducedError{p.File, whyNotReproduced(&r)}
 	}
 	r.test.focus = r.failure.outcome.symptom // Later runs are compared by this symptom.
@@ -254,26 +254,19 @@ func (p *preparer) follow(t Test) (Test, *failedRun, error) {
 }
 
 // whyNotReproduced tells the user why r, a replay of a schedule file, does not show the saved failure.
-func whyNotReproduced(r *replay) string {
+func whyNotReproduced(r *replayResult) string {
 	const refresh = ". Run gyre test: it saves a new schedule if the test can still fail"
 	switch {
-	case r.failure != nil && r.failure.outcome.refused != "":
-		return "the test needs " + r.failure.outcome.refused + ". Add --network to allow that"
-	case r.failure != nil:
-		return "the test fails in another way: " + r.failure.outcome.symptom + refresh
+	case r.refused != "":
+		return "the test needs " + r.refused + ". Add --network to allow that"
+	case len(r.others) > 0 && r.verdict != replayPasses:
+		return "the test fails in another way: " + r.others[0].outcome.described().cause.Symptom() + refresh
 	case r.verdict == replayPasses:
 		return "the failure is fixed: the schedule " + strings.TrimPrefix(r.detail, "it ")
 	case r.detail == "": // the replay has neither failed nor explained why not
 		return "the test cannot be simulated. Debug it with dlv test"
 	}
 	return "the schedule is stale: " + r.detail + refresh
-}
-
-// stillFails reports whether a search would list the saved finding as still failing. A file of an early release has no
-// cause, and stands for any failure.
-func (r replay) stillFails() bool {
-	cause := strings.TrimSuffix(cmp.Or(r.newCause, r.file.Cause), needsDelay)
-	return r.verdict == replayReproduced && (cause == "" || finding.ID(r.failure.outcome.symptom) == finding.ID(cause))
 }
 
 // numberedReplay returns a replay that identifies each scheduling decision by its goroutine's count of scheduling

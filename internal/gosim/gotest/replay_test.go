@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	finding "gyre/internal/finding/byline"
+	"gyre/internal/finding"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/longtest"
 )

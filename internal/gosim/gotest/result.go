@@ -3,13 +3,17 @@ package gotest
 import (
 	"slices"
 	"time"
+
+	"gyre/internal/campaign"
+	"gyre/internal/finding"
 )
 
 // A Result summarizes a search.
 type Result struct {
-	Packages  []PackageResult // in the order of go test
-	Findings  []Finding       // in the order of reports
-	AcceptErr error           // why some findings could not be accepted
+	Packages []PackageResult // in the order of go test
+	// Verdict has the findings and the problems, and decides the exit code.
+	campaign.Verdict
+	Details []Finding // Verdict.Findings, with their tests and failures
 
 	Failed      int           // the number of tests with a finding that fails the run
 	Tolerated   int           // the number of other tests with a finding, which is known or only a warning
@@ -25,6 +29,15 @@ type Result struct {
 	Runs      uint64        // the number of runs, including those for shrinking
 	Wall      time.Duration // the duration of Run
 	Searched  time.Duration // the part of Wall after the build
+}
+
+// A Finding is a cause of failure, with its state and the tests that have it.
+type Finding struct {
+	finding.Finding
+	Tests   []Test            // the tests in which it occurred, or else one for which it was saved
+	States  []finding.Finding // for each test in which it occurred, the finding as it stands in that test
+	Failure *Failure          // the occurrence that was investigated; nil if the finding is fixed or stale
+	Detail  string            // for a finding that is fixed or stale, a clause that says how Gyre can tell; it may be empty
 }
 
 // A PackageResult has what a Result says about a package as a whole.
@@ -47,20 +60,23 @@ func (p *Package) result() PackageResult {
 	return r
 }
 
-// summarize fills in s.Result at the end of the search. It completes the findings, sorts each test into failed,
+// summarize fills in s.Result from the report of the campaign. It completes the findings, sorts each test into failed,
 // tolerated, skipped, passed or not reached, and adds the totals.
-func (s *search) summarize() {
+func (s *search) summarize(report *campaign.Report[*testCase]) {
 	for _, t := range s.tests {
 		// Copy what the search has learned about the test into the fields that reports read.
 		t.Test = t.current()
 		t.Nondeterministic, t.Seeds, t.Took = t.nondeterministic.Load(), t.completed, t.took
 	}
-	s.finishFindings()
+	s.Verdict = report.Verdict
+	for _, f := range report.Findings {
+		s.Details = append(s.Details, s.detailsOf(f, report))
+	}
 	for _, t := range s.tests {
 		switch {
-		case slices.ContainsFunc(s.Findings, func(f Finding) bool { return f.Fails && slices.Contains(t.causes, f.ID) }):
+		case t.fails:
 			s.Failed++
-		case len(t.causes) > 0: // it has findings, but none that counts as a failure
+		case t.hasFinding: // it has findings, but none that counts as a failure
 			s.Tolerated++
 		case t.closed.Load(): // it is among s.Skipped
 		case t.ready:
@@ -79,11 +95,42 @@ func (s *search) summarize() {
 	}
 }
 
-// Fails reports whether the search has found something that the user has to fix: a finding that fails the run, a test
-// that fails under plain go test, or a saved schedule that cannot be read.
-func (r *Result) Fails() bool {
-	return slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Fails }) ||
-		slices.ContainsFunc(r.Skipped, SkippedTest.Fails)
+// detailsOf returns a finding with its tests and its failure, and marks those tests.
+func (s *search) detailsOf(found finding.Finding, report *campaign.Report[*testCase]) Finding {
+	d := Finding{Finding: found}
+	example := report.Examples[found.ID]
+	if example == nil {
+		gone := report.Gone[found.ID]
+		d.Tests, d.Detail = []Test{gone.Case.test}, gone.Why
+		return d
+	}
+	for _, f := range report.Failures {
+		if f.Finding.ID != found.ID {
+			continue
+		}
+		if example.Case.failure == nil && f.Case.failure != nil {
+			example = f
+		}
+		t := s.stateOrMain(Test{Package: f.Case.test.Package, Name: topLevel(f.Scope.Test)})
+		t.hasFinding, t.fails = true, t.fails || f.Finding.Fails
+		i := slices.IndexFunc(d.Tests, func(other Test) bool { return other.Package == t.Package && other.Name == t.Name })
+		if i < 0 {
+			d.Tests, d.States = append(d.Tests, t.Test), append(d.States, f.Finding)
+		} else if f.Finding.Fails {
+			d.States[i] = f.Finding
+		}
+	}
+	d.Failure = export(example)
+	return d
+}
+
+// stateOrMain returns the state of a test that has failed. If that is mainTest, it joins the selected tests.
+func (s *search) stateOrMain(t Test) *testState {
+	if s.stateOf(t) == nil {
+		s.addTest(t)
+		t.Package.selected = append(t.Package.selected, t.Name)
+	}
+	return s.stateOf(t)
 }
 
 // Tests returns the number of tests that were run, whatever their result.

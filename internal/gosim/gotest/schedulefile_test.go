@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	finding "gyre/internal/finding/byline"
+	"gyre/internal/finding"
 )
 
 func TestScheduleAppliesUnlessTheSearchExcludesWhatItNeeds(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"time"
 	"unicode"
 
-	finding "gyre/internal/finding/byline"
+	"gyre/internal/finding"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -175,7 +175,9 @@ func (a anchor) format() string {
 // which begin with #, and any title above the header. An error begins with the line number, so that the caller can
 // prefix the file name.
 func parseSchedule(text string) (s savedSchedule, err error) {
-	_, text = finding.Split(text)
+	if _, text, err = finding.Split(text); err != nil {
+		return s, err
+	}
 	for i, line := range strings.Split(text, "\n") {
 		words := splitWords(line)
 		switch {

@@ -26,7 +26,7 @@ type jobResult struct {
 	failure          *failedRun      // set if the job ended with a run that failed
 	seedFailures     []*failedRun    // the seeds that failed in a way that the test had not shown before
 	rest             *seedJob        // the seeds that the job has left undone, so that its failures are reported at once
-	replays          []replay        // what became of the saved schedules
+	endedEarly       bool            // the process of a plain run has ended before all its tests had run
 	hangs            bool            // the watchdog had to stop a run, which ends the job
 	nondeterministic bool            // the same seed gave different runs
 	outOfTime        bool            // the deadline passed before the job could finish
@@ -34,6 +34,8 @@ type jobResult struct {
 	// These describe the run under the default schedule.
 	quick      bool // it took less than a second of CPU time
 	firstSteps uint64
+	waits      time.Duration // how long it took on its own clock
+	uses       overlay.Uses
 	starvation []overlay.Switch // see starvationDelays
 }
 
@@ -42,12 +44,14 @@ func (r *jobResult) hasNews() bool { return r.hangs || len(r.seedFailures) > 0 }
 
 // A failedRun is a run of a test that failed, with what is needed to repeat it.
 type failedRun struct {
-	schedule overlay.RunConfig
-	outcome  Outcome
-	file     *scheduleFile // the file from which the schedule was loaded, if any
-	outdated bool          // that file needs to be refreshed
-	hinted   bool          // the schedule came from a hint
-	starved  bool          // it came from starveGoroutines
+	schedule    overlay.RunConfig
+	outcome     Outcome
+	saved       bool // the schedule came from a file
+	byDefault   bool // it is the first run of the test, under the default schedule
+	constant    bool // the test has failed with every seed, too
+	underGoTest bool // the test fails under plain go test too
+	hinted      bool // the schedule came from a hint
+	starved     bool // it came from starveGoroutines
 }
 
 // A sighting is a symptom that a test has shown, with or without delays. A seed that only repeats one is of no

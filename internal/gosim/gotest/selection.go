@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand"
@@ -75,10 +76,7 @@ func matchTest(alternatives []alternative, name string) (matches bool, subtests 
 // selectTests returns the package's tests that go test would run with c.Run and c.Skip. Skipping subtests is left to
 // the test binary. As a side effect, it sets p.testNames, p.selected and p.skipped.
 func (p *Package) selectTests(c *Config) (tests []Test, err error) {
-	files, err := parseFiles(p.testFiles)
-	if err != nil {
-		return nil, err
-	}
+	files, _ := parseFiles(p.testFiles) // the compiler reports the error, for this package alone
 	run, err := parsePattern(c.Run)
 	if err != nil {
 		return nil, fmt.Errorf("-run %s: %w", c.Run, err)
@@ -89,7 +87,7 @@ func (p *Package) selectTests(c *Config) (tests []Test, err error) {
 	}
 	// A test that does not use testing/synctest has its whole process simulated.
 	usesSynctest := bubbleOpeners(files, p.synctest)
-	p.testNames = testNames(files)
+	p.testNames, p.subtests = testNames(files), map[string]string{}
 	if c.Shuffle != nil {
 		p.testNames = shuffled(p.testNames, *c.Shuffle)
 	}
@@ -99,11 +97,17 @@ func (p *Package) selectTests(c *Config) (tests []Test, err error) {
 		if c.Skip != "" && skipped && skippedSubtests == "" {
 			p.skipped = append(p.skipped, name)
 		} else if selected {
-			p.selected = append(p.selected, name)
+			p.selected, p.subtests[name] = append(p.selected, name), subtests
 			tests = append(tests, Test{Package: p, Name: name, Sub: subtests, WholeProcess: !usesSynctest[name]})
 		}
 	}
 	return tests, nil
+}
+
+// hasExcludedTest reports whether a file that build constraints exclude has a test of this name.
+func (p *Package) hasExcludedTest(name string) bool {
+	files, _ := parseFiles(p.excludedTestFiles)
+	return slices.Contains(testNames(files), name)
 }
 
 // shuffled returns the names in the order in which a test binary runs them with -test.shuffle=seed. It does not
@@ -130,7 +134,7 @@ func List(ctx context.Context, c *Config, pattern *regexp.Regexp) (results []Pac
 	}
 	for _, p := range packages {
 		files, err := parseFiles(p.testFiles)
-		if err != nil {
+		if err := cmp.Or(p.listErr, err); err != nil {
 			return nil, err
 		}
 		p.selected = slices.DeleteFunc(testNames(files), func(name string) bool { return !pattern.MatchString(name) })

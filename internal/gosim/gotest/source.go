@@ -102,25 +102,6 @@ func (p *Package) importPathOf(file string) string {
 	return p.Path
 }
 
-// siteName names a line of the module under test by its function and its text, as in
-//
-//	example.com/cache.(*Cache).Close: close(c.done)
-//
-// The name stays the same when lines are added or the function moves to another file of its package.
-func (p *Package) siteName(at string) string {
-	file, line := splitPosition(p.absPath(at))
-	importPath, s := p.importPathOf(file), p.source(file)
-	if s.code(line) == "" { // the code was generated, and a //line comment names a file that is not there
-		return fmt.Sprintf("%s/%s:%d", importPath, filepath.Base(file), line)
-	}
-	for _, f := range s.functions {
-		if f.first <= line && line <= f.last {
-			return importPath + "." + f.name + ": " + s.distinguish(line, f.first, f.last)
-		}
-	}
-	return importPath + "/" + filepath.Base(file) + ": " + s.distinguish(line, 1, len(s.lines))
-}
-
 // noLandmark matches the lines that people add or remove without changing what the code does: blank lines, comments and
 // log statements.
 var noLandmark = regexp.MustCompile(`^$|^//|^[\w.]*\.(Log|Print|Debug|Info)\w*\(|^print(ln)?\(`)

@@ -14,6 +14,7 @@ const (
 	ActionRun    Action = "run"
 	ActionPause  Action = "pause"
 	ActionCont   Action = "cont"
+	ActionAttr   Action = "attr"
 	ActionOutput Action = "output"
 	ActionPass   Action = "pass"
 	ActionSkip   Action = "skip"
@@ -28,21 +29,31 @@ type LogLine struct {
 	Test   string // the full name, as in TestA/b
 	Action Action
 	Text   string // with its line break
+
+	Key, Value string // for ActionAttr
+}
+
+// WithVerdict returns a line that ends a test, changed to have another verdict.
+func (l LogLine) WithVerdict(verdict Action) LogLine {
+	l.Text = strings.Replace(l.Text, strings.ToUpper(string(l.Action)), strings.ToUpper(string(verdict)), 1)
+	l.Action = verdict
+	return l
 }
 
 var (
 	progressLine = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME) +(\S*)\n`)
+	attrLine     = regexp.MustCompile(`^=== ATTR +(\S+) (\S*) (.*)\n`)
 	verdictLine  = regexp.MustCompile(`^ *--- (PASS|SKIP|FAIL): (\S+) \(.*\)\n`)
 	// unfinishedLine matches output without a line break, and the start of the line of package testing that follows it.
 	unfinishedLine = regexp.MustCompile(`(?m)^(\S.*?)((?:=== [A-Z]+ +|--- [A-Z]+: )(?:Test|Fuzz|Example))`)
 )
 
-// Log returns what the test and its subtests printed under the default schedule, if it passed or skipped itself there
-// and Config.KeepLogs is set. The lines with which the test itself begins and ends are left out.
+// Log returns what the test and its subtests printed under the default schedule, if
+// Config.KeepLogs is set. The lines with which the test itself begins and ends are left out.
 func (t Test) Log() (lines []LogLine) {
 	ended := false // the verdict of the test itself has been printed
 	for _, line := range t.allLogLines() {
-		isOwnMarker := line.Test == t.Name && line.Action != ActionOutput
+		isOwnMarker := line.Test == t.Name && (line.Action == ActionRun || line.Action.IsVerdict())
 		switch {
 		case isOwnMarker:
 			ended = ended || line.Action.IsVerdict()
@@ -68,6 +79,8 @@ func (t Test) allLogLines() (lines []LogLine) {
 				continue
 			}
 			line.Test, line.Action = current, Action(strings.ToLower(m[1]))
+		} else if m := attrLine.FindStringSubmatch(text); m != nil {
+			current, line = m[1], LogLine{m[1], ActionAttr, text, m[2], m[3]}
 		} else if m := verdictLine.FindStringSubmatch(text); m != nil && t.includes(m[2]) {
 			line.Test, line.Action = m[2], Action(strings.ToLower(m[1]))
 		}
@@ -91,7 +104,7 @@ func (f *Failure) FailedSubtests() (lines []LogLine) {
 	for text := range strings.Lines(printable(f.Output)) {
 		m := verdictLine.FindStringSubmatch(text)
 		if m != nil && m[1] == "FAIL" && strings.HasPrefix(m[2], f.Name+"/") {
-			lines = append(lines, LogLine{m[2], ActionFail, text})
+			lines = append(lines, LogLine{Test: m[2], Action: ActionFail, Text: text})
 		}
 	}
 	slices.Reverse(lines)

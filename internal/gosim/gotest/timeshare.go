@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"gyre/internal/gosim/overlay"
-	"gyre/internal/parallel"
 )
 
 // A timeShare counts the seeds, the steps and the time that a test has had. The search uses it to share them fairly.
@@ -29,7 +28,7 @@ type timeShare struct {
 	sharedSteps uint64 // the part of that which was spent in processes that ran many seeds
 	firstSteps  uint64 // the cost of the default schedule without that of its process
 	allowance   uint64 // with Config.Budget, the number of steps that the test may use
-	hintsTried  int    // the number of the search's hints that it has been given
+	hintsTried  int    // the number of the package's hints that it has been given
 	slowed      bool   // a batch was made smaller because it would have taken too long
 }
 
@@ -56,10 +55,10 @@ func (s *search) runAllSeeds(ctx context.Context) {
 }
 
 func (s *search) runAllottedSeeds(ctx context.Context) {
-	// A queue stops as soon as it has a worker too many. A test that was busy then, or has moved to real time, may want
+	// A round stops as soon as it has a worker too many. A test that was busy then, or has moved to real time, may want
 	// more seeds.
-	for ctx.Err() == nil && !s.stopEarly() && s.seedsRemain() {
-		parallel.Run(ctx, s.seedJobs(ctx), s.Workers)
+	for ctx.Err() == nil && !s.ended && s.seedsRemain() {
+		s.propose(s.seedRuns(ctx))
 	}
 }
 
@@ -182,7 +181,9 @@ func (s *search) wantsSeeds(t *testState) bool {
 	return len(t.resumable) > 0 || hasMore && (s.Budget == 0 || t.hasAllowance())
 }
 
-func (s *search) isPastDeadline() bool { return s.For > 0 && time.Now().After(s.deadline()) }
+func (s *search) isPastDeadline() bool {
+	return !s.deadline().IsZero() && time.Now().After(s.deadline())
+}
 
 // seedsRemain reports whether some test can get more seeds.
 func (s *search) seedsRemain() bool {
@@ -243,7 +244,7 @@ func (t *testState) limitByTime(seeds uint64) uint64 {
 // returns the zero time if the search has no time limit.
 func (s *search) shareDeadline(tests int) time.Time {
 	const part = 4 // most tests need far less than an equal share, so one may have a quarter
-	if s.For == 0 {
+	if s.deadline().IsZero() {
 		return time.Time{}
 	}
 	left := time.Until(s.deadline())
@@ -315,7 +316,7 @@ func (t *testState) updateLeftovers(r *jobResult) {
 func (s *search) seedRange() (least, most uint64) {
 	var simulated, all []uint64
 	for _, t := range s.tests {
-		skippedOrHung, failed := t.closed.Load(), len(t.causes) > 0
+		skippedOrHung, failed := t.closed.Load(), t.hasFinding
 		if t.ready && !skippedOrHung && !failed {
 			all = append(all, t.completed)
 			if !t.current().RealTime {

@@ -1,7 +1,6 @@
 package gotest
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,6 +17,9 @@ import (
 // groupShare is the part of a package's steps, seeds and time that its group gets: one in groupShare.
 const groupShare = 4
 
+// groupName stands for the tests of a package that run together.
+const groupName = "(together)"
+
 // A Separation says why the tests of a package were not searched together, or why a failure there was ignored.
 type Separation struct {
 	Package *Package
@@ -33,19 +35,28 @@ func (t *testState) canJoinGroup() bool {
 }
 
 // formGroups creates a group for each package in which at least two tests can run together. A group runs its members in
-// one process, as go test does, and is searched like one more test.
+// one process, as go test does, and is searched like one more test. If it lacks tests that are simulated in the same
+// way, such as heavy ones and examples, another group with all of those gets only the default schedule.
 func (s *search) formGroups() {
 	var groups []*testState
 	for _, p := range s.packages() {
-		group := &testState{Test: Test{Package: p, Name: "(together)", WholeProcess: true}, quick: true}
-		for _, t := range s.tests {
-			if t.Package == p && t.canJoinGroup() {
+		group := &testState{Test: Test{Package: p, Name: groupName, WholeProcess: true}, quick: true}
+		all := &testState{Test: group.Test, runsOnce: true}
+		for _, name := range p.selected {
+			t := p.states[name]
+			if t.canJoinGroup() {
 				group.Together = append(group.Together, t.Name)
 				group.firstSteps += t.firstSteps // the estimated cost of one run
+			}
+			if t.ready && !t.closed.Load() && t.WholeProcess && !t.RealTime && !t.unfitForPlainRun.Load() {
+				all.Together = append(all.Together, t.Name)
 			}
 		}
 		if len(group.Together) > 1 {
 			groups = append(groups, group)
+		}
+		if len(all.Together) > 1 && !slices.Equal(all.Together, group.Together) {
+			groups = append(groups, all)
 		}
 	}
 	s.mu.Lock()
@@ -65,35 +76,29 @@ func (s *search) seedLimit(t *testState) uint64 {
 	return s.Count
 }
 
-// groupJobs returns the jobs that give each group (the tests of a package, run together in one process) its first run,
-// under the default schedule. Play runs job n, possibly beside others, and Take merges its result into the search.
-func (s *search) groupJobs(ctx context.Context) *harness.Hunt[*jobResult] {
-	h := &harness.Hunt[*jobResult]{Count: uint64(len(s.groups))}
-	h.Play = func(n uint64) *jobResult {
+// firstRunsOfGroups returns the round that runs each group under the default schedule.
+func (s *search) firstRunsOfGroups() round {
+	return round{First: true, Count: uint64(len(s.groups)), Run: func(n uint64) runResult {
 		group := s.groups[n]
-		// A group is entitled to 1/groupShare of the time of its package.
-		w, release := s.acquireWorker(group, s.shareDeadline(len(s.groups)*groupShare))
+		w, release := s.acquireWorker(group, time.Time{})
 		defer release()
-		w.overBudget = func(running time.Duration) bool { return s.exceedsBudget(group.Package, running) }
 		r, schedule := &jobResult{test: group.Test}, group.defaultSchedule()
 		before := w.cpu
 		o := w.run(group.Test, schedule)
 		r.cpu = w.cpu - before
 		// Count a failure only if it recurs while nothing else runs in the package, and Gyre itself is not to blame.
 		o = w.confirmAlone(group.Test, schedule, o)
-		r.outOfTime = o.outOfTime
 		group.addFailure(r, schedule, o)
 		s.vetGroupFailures(w, group, r)
-		return r
-	}
-	h.Take = func(n uint64, r *jobResult) bool {
-		s.mu.Lock()
-		// A group that has completed this run is ready for random schedules.
-		s.groups[n].ready, s.groups[n].cpu = !r.outOfTime, r.cpu
-		s.mu.Unlock()
-		return s.collect(ctx, h, s.groups[n], r)
-	}
-	return h
+		return s.resultOf(group, r, func() {
+			if group.runsOnce { // It is owed, and must not use up the budget of the seeds.
+				group.Package.firstRunsCPU.Add(int64(r.cpu))
+			}
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			group.ready, group.cpu = !group.runsOnce, r.cpu
+		})
+	}}
 }
 
 // vetGroupFailures removes from r the failures of a group for which Gyre may be to blame. A group has no fallback to
@@ -113,66 +118,73 @@ func (s *search) vetGroupFailures(w *worker, group *testState, r *jobResult) {
 // doubtAbout returns a reason to ignore the failure of a group (tests that run together in one process), or "" if the
 // failure counts. One reason is that the simulation itself may have caused it. The other is that a group lacks the
 // tests that cannot be simulated, and its members may rely on one of those. A failure that occurs under every schedule
-// therefore counts only if plain go test has it too.
+// therefore counts only if plain go test has it too. If go test gives no answer, that is a problem.
 func (s *search) doubtAbout(w *worker, group Test, failure *failedRun) string {
 	o := &failure.outcome
-	if o.stopped() || w.mayBeArtifact(group, failure) {
+	victim := group.asVictim(o)
+	if s.failsAloneToo(group, o) { // That has been examined.
+		return ""
+	}
+	if !o.stopped() && w.mayBeArtifact(group, failure) {
 		return o.simulationProblem(group)
 	}
-	group.focus = o.symptom // look for this symptom, if a run has several
-	if dependsOnSchedule := w.someSeedAvoids(group, o.symptom); dependsOnSchedule {
+	if !o.stopped() && (o.isDefiniteBug(group) || w.someSeedAvoids(group, o.symptoms)) {
 		return ""
 	}
-	// It seems to fail under every schedule. Some symptoms, such as a data race, are bugs even so.
-	if o.isDefiniteBug(group) {
+	all := victim
+	all.Together = group.Package.selected
+	verdict, why := w.runTogetherUnderGoTest(all, w.realTimeLimit(o))
+	switch {
+	case verdict == nativeUnknown && o.mayHangEverywhere(), verdict == nativeFails && !o.stopped():
+		failure.underGoTest = true
 		return ""
+	case verdict == nativeUnknown && w.outOfTime() && !o.stopped(): // What could not be cleared in time stands.
+		return ""
+	case verdict == nativeUnknown || verdict == nativeFails:
+		s.addProblem(victim, unclearTogether, why)
 	}
-	victim := group.asVictim(o.Output) // the member that has failed
-	if w.failsAmongAll(victim) {
-		return ""
+	if o.stopped() {
+		return o.simulationProblem(group)
 	}
 	return fmt.Sprintf("%s then fails under every schedule, but not under go test", victim.Name)
 }
 
-// someSeedAvoids reports whether t runs without the symptom under one of the first few seeds. It injects no delays.
-func (w *worker) someSeedAvoids(t Test, symptom string) bool {
+// failsAloneToo reports whether each symptom of a run of a group has been seen in the first run of its own test.
+func (s *search) failsAloneToo(group Test, o *Outcome) bool {
+	return !slices.ContainsFunc(o.symptoms, func(sym symptom) bool {
+		_, seen := group.Package.defaultSymptoms.Load(sym.name)
+		return !seen
+	})
+}
+
+// someSeedAvoids reports whether each of the symptoms that t has shown, but for those that its members have alone, is
+// absent under one of the first few seeds. It injects no delays.
+func (w *worker) someSeedAvoids(t Test, symptoms []symptom) bool {
 	const seeds = 10
-	for seed := range uint64(seeds) {
-		schedule := t.seededSchedule(1 + seed)
+	constant := slices.DeleteFunc(slices.Clone(symptoms), func(sym symptom) bool {
+		_, seen := t.Package.defaultSymptoms.Load(sym.name)
+		return seen
+	})
+	for seed := uint64(1); seed <= seeds && len(constant) > 0; seed++ {
+		schedule := t.seededSchedule(seed)
 		schedule.Modes &^= delayModes
-		if o := w.run(t, schedule); o.symptom != symptom {
-			return true
-		}
+		o := w.run(t, schedule)
+		constant = slices.DeleteFunc(constant, func(sym symptom) bool {
+			return !o.focusOn(func(other symptom) bool { return other.name == sym.name })
+		})
 	}
-	return false
+	return len(constant) == 0
 }
 
-// failsAmongAll reports whether t fails under plain go test when all selected tests of its package run. It returns
-// false if that cannot be determined.
-func (w *worker) failsAmongAll(t Test) bool {
-	done := w.reporter.startActivity("compiling for go test, to see whether " + t.Name + " fails there")
-	binary, err := t.Package.buildNative()
-	done()
-	if err != nil {
-		return false
+// asVictim returns a group under the name of the member that has failed in the run o. If that is not known, as after
+// some crashes, it is the last.
+func (t Test) asVictim(o *Outcome) Test {
+	if name := topLevel(o.described().test); slices.Contains(t.Together, name) {
+		t.Name = name
+		return t
 	}
-	const exclusive = true
-	_, unlock := t.Package.lockDir(exclusive)
-	defer unlock()
-	t.Together = t.Package.selected // makes the binary run them all
-	output, err := w.runBinary(t, binary, w.timeout)
-	if _, refused := overlay.CutRefusal(output); refused != "" { // it may have failed only because it ran offline
-		return false
-	}
-	// The process must have failed by itself, with either a failure of t or a crash.
-	return err != nil && exitedByItself(err) && (t.reportedFailure(output) || diagnose(output).crash != noCrash)
-}
-
-// asVictim returns a group under the name of the first member that has failed in a run with this output. If the output
-// names none, as after some crashes, that is the last member.
-func (t Test) asVictim(output string) Test {
 	for _, t.Name = range t.Together {
-		if t.reportedFailure(output) {
+		if o.reports.Results[t.Name].Failed {
 			break
 		}
 	}
@@ -184,7 +196,10 @@ func (s *search) asMember(shrunk Test) Test {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	t := s.stateOf(shrunk).Test
-	t.Together, t.focus = shrunk.Together, shrunk.focus
+	t.Together, t.focus, t.After = shrunk.Together, shrunk.focus, ""
+	if shrunk.plain {
+		t.RealTime, t.plain, t.count = true, true, shrunk.count
+	}
 	return t
 }
 
@@ -218,14 +233,14 @@ func (w *worker) shrinkGroup(group Test, r *failedRun, outOfTime func() bool) (T
 	}
 	// Try the failing member by itself first, since it often needs no others. Otherwise remove members in ever smaller
 	// chunks.
-	victim := group.asVictim(r.outcome.Output).Name
+	victim := group.asVictim(&r.outcome).Name
 	if !search.Try(func(m *memberList) { m.names = []string{victim} }) {
 		search.Drop(func(m *memberList) int { return len(m.names) }, func(m *memberList, from, to int) {
 			m.names = slices.Delete(m.names, from, to)
 		})
 	}
 	group.Together = search.Best.names
-	t := group.asVictim(r.outcome.Output)
+	t := group.asVictim(&r.outcome)
 	if failsAlone := len(t.Together) == 1; failsAlone {
 		t.Together = nil
 	}
@@ -250,7 +265,7 @@ func (w *worker) findSameFailure(group Test, r *failedRun, outOfTime func() bool
 		}
 		return nil
 	}
-	if found := try(r.schedule); found != nil {
+	if found := try(r.schedule); found != nil || group.RealTime {
 		return found
 	}
 

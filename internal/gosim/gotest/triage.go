@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,40 +17,30 @@ type SkippedTest struct {
 	Detail string // a few words for the report, or empty
 }
 
-// Fails reports whether the user has to fix something: the test, or one of its saved schedules.
-func (t SkippedTest) Fails() bool { return t.Reason == FailsUnderGoTest || t.Reason == BadScheduleFile }
-
 // A SkipReason says why a test is not run with seeds.
 type SkipReason int
 
 // The reasons for skipping a test.
 const (
 	SkipsItself       SkipReason = iota // the test calls Skip
-	FailsUnderGoTest                    // it also fails under plain go test
 	NeedsUnavailable                    // it needs a host, a service or a feature that the sandbox lacks
 	FailsOnlyInGyre                     // it fails under every schedule, but passes under go test
 	NeedsEarlierTests                   // it fails alone, and passes after the tests before it
 	Inconclusive                        // it fails under every schedule, and go test gave no clear answer
-	BadScheduleFile                     // one of its saved schedules cannot be read
 	NeedsRealMachine                    // it needs real time, a real socket or a child process, and there is no sandbox
 )
 
 // runInitial runs a test with the default schedule and, if it fails, finds out why. If the test turns out to depend on
-// the tests before it, runInitial starts over and runs those first. Then it replays the saved schedules, under the
-// conditions that it has learned.
-func (w *worker) runInitial(t Test, files []*scheduleFile) *jobResult {
-	const probing = true // Stop a run early if the test appears to need real time.
-	r := w.runUnseeded(t, probing)
+// the tests before it, runInitial starts over and runs those first.
+func (w *worker) runInitial(t Test) *jobResult {
+	r := w.runUnseeded(t, true)
 	if r.skipped != nil && r.skipped.Reason == NeedsEarlierTests {
 		t.After = t.earlierTests()
-		r = w.runUnseeded(t, probing)
-		// NeedsEarlierTests means that go test has just passed with those tests. If it fails now, it contradicts itself.
-		if r.skipped != nil && r.skipped.Reason == FailsUnderGoTest {
-			r.skipped.Reason = Inconclusive
-		}
+		r = w.runUnseeded(t, true)
 	}
-	if r.skipped == nil && !r.outOfTime {
-		r.replays = w.replayFiles(r.test, files)
+	if f := r.failure; f != nil && r.skipped == nil {
+		f.byDefault = true
+		f.underGoTest = f.underGoTest || w.checksGoTest && !f.outcome.onlyLeaked() && w.alwaysFailsUnderGoTest(r.test, &f.outcome)
 	}
 	return r
 }
@@ -72,6 +63,7 @@ func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
 	if t.WholeProcess { // a test that uses testing/synctest must not be delayed
 		r.starvation = profile.starvation
 	}
+	r.waits, r.uses = cmp.Or(r.waits, o.reports.Results[t.Name].Took), o.Uses
 	r.cpu, r.quick = profile.cpu, profile.cpu < time.Second
 	startupSteps := min(profile.steps, t.Package.processSteps())
 	r.firstSteps = profile.steps - startupSteps
@@ -83,14 +75,14 @@ func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
 // the user has asked for a strict check.
 func (w *worker) judgeFirstRun(t Test, o Outcome) *jobResult {
 	r := &jobResult{test: t, outOfTime: o.outOfTime}
-	if mayBeTolerated := o.onlyLeaked() && !t.failOnLeak; mayBeTolerated && !t.skippedItself(o.Output) {
-		r.test.AlwaysLeaks, r.seeds = w.leaksWithSeeds(t, t.Package.parseLeaks(o.Output))
+	if mayBeTolerated := o.onlyLeaked() && !t.failOnLeak; mayBeTolerated && !t.skippedItself(&o) {
+		r.test.AlwaysLeaks, r.seeds = w.leaksWithSeeds(t, t.Package.parseLeaks(o.ending))
 	}
 	passedButForLeak := !o.Failed || o.onlyLeaked()
 	switch {
 	case r.test.AlwaysLeaks:
-		r.test.Leaked = t.Package.parseLeaks(o.Output)
-	case passedButForLeak && t.skippedItself(o.Output):
+		r.test.Leaked = t.Package.parseLeaks(o.ending)
+	case passedButForLeak && t.skippedItself(&o):
 		r.skipped = &SkippedTest{t, SkipsItself, ""}
 	case o.Failed:
 		return w.triage(t, &failedRun{schedule: t.defaultSchedule(), outcome: o})
@@ -108,7 +100,7 @@ type defaultRunProfile struct {
 // runAndProfile runs a test under the default schedule and returns the outcome. A failure is repeated if concurrent
 // tests may have caused it. If probing is set, the run is stopped early when the test appears to need real time.
 //
-// It stores the cost of the run in profile. If the test passes or only leaks, it also keeps the test's log, and
+// It stores the cost of the run in profile, and keeps the test's log. If the test passes or only leaks, it also
 // analyzes the trace: for locks that are taken in both orders, and for goroutines that later runs should hold back.
 func (w *worker) runAndProfile(t *Test, probing bool, profile *defaultRunProfile) Outcome {
 	const verbose = "-test.v" // makes the output say whether the test skips itself
@@ -121,7 +113,6 @@ func (w *worker) runAndProfile(t *Test, probing bool, profile *defaultRunProfile
 	profile.cpu, profile.steps = w.cpu-cpuBefore, w.steps-stepsBefore
 
 	if !o.Failed || o.onlyLeaked() {
-		t.log = o.verbose
 		trace := w.board.Trace()
 		t.LockInversions = t.Package.lockInversions(trace)
 		profile.starvation = t.Package.starvationDelays(trace, w.board.Points())
@@ -130,6 +121,7 @@ func (w *worker) runAndProfile(t *Test, probing bool, profile *defaultRunProfile
 	// Find out whether a deadlock is due to a cycle of locks now, because a repeated run would overwrite the trace.
 	lockCycle := o.blockedForever && !o.onlyLeaked() && hasLockCycle(w.board.Trace())
 	o = w.confirmAlone(*t, t.defaultSchedule(), o, verbose)
+	t.log = o.verbose
 	o.lockCycle = lockCycle && o.blockedForever // only if the deadlock is confirmed
 	return o
 }
@@ -162,7 +154,7 @@ func (w *worker) leaksWithSeeds(t Test, usual []Leak) (always bool, passed uint6
 // goroutine is stuck on a lock and is not among the usual ones.
 func (t Test) showsOnlyUsualLeak(o *Outcome, usual []Leak) bool {
 	isNewLockWait := func(l Leak) bool { return l.reason == waitLock && !slices.Contains(usual, l) }
-	return o.onlyLeaked() && !slices.ContainsFunc(t.Package.parseLeaks(o.Output), isNewLockWait)
+	return o.onlyLeaked() && !slices.ContainsFunc(t.Package.parseLeaks(o.ending), isNewLockWait)
 }
 
 // triage finds out whether the test or the simulation is to blame for first, a failure under the default schedule. If
@@ -187,10 +179,8 @@ func (w *worker) triage(t Test, first *failedRun) *jobResult {
 		const probing = false
 		return w.runUnseeded(t, probing)
 	}
-	skipped := w.classifyConstantFailure(t, o) // may run plain go test; nil if the failure counts
-	if w.outOfTime() && !o.isDefiniteBug(t) {  // go test had no time to answer
-		return &jobResult{test: t, outOfTime: true}
-	}
+	skipped, underGoTest := w.classifyConstantFailure(t, o) // may run plain go test
+	first.constant, first.underGoTest = true, underGoTest
 	return &jobResult{test: t, failure: first, skipped: skipped}
 }
 
@@ -233,37 +223,34 @@ func (w *worker) realTimeLimit(o *Outcome) time.Duration {
 }
 
 // classifyConstantFailure explains why a test fails under every schedule, if necessary by running it under plain
-// go test. It returns nil if the failure should be reported like any other.
-func (w *worker) classifyConstantFailure(t Test, o *Outcome) *SkippedTest {
-	// The test needs something that the simulation does not offer.
+// go test. skipped is nil if the failure counts, and underGoTest then says whether go test has failed or hung too.
+func (w *worker) classifyConstantFailure(t Test, o *Outcome) (skipped *SkippedTest, underGoTest bool) {
+	// The runtime knows whether the test has needed something that the simulation does not offer.
 	if o.needsRemoteHost() || len(o.Unsupported) > 0 && !o.mayTalkToChild() {
-		return &SkippedTest{t, NeedsUnavailable, strings.Join(o.Unsupported, ", ")}
+		return &SkippedTest{t, NeedsUnavailable, "it needs " + strings.Join(o.Unsupported, ", ")}, false
 	}
 	if o.isDefiniteBug(t) {
-		return nil
+		return nil, false
 	}
 	verdict, detail := w.runUnderGoTest(t, w.realTimeLimit(o))
-	// Goroutines were blocked forever, and plain go test fails too or gives no answer: that is a real deadlock.
-	if o.mayHangEverywhere() && (verdict == nativeFails || verdict == nativeUnknown) {
-		return nil
-	}
 	detail = t.Package.rewritePaths(detail)
 	switch verdict {
 	case nativeRefused: // go test failed only because it ran offline, which says nothing about the simulation
-		return nil
+		return nil, false
 	case nativeFails:
-		return &SkippedTest{t, FailsUnderGoTest, detail}
+		return nil, true
 	case nativeNeedsEarlier:
-		return &SkippedTest{t, NeedsEarlierTests, detail}
-	case nativeNeedsNetwork:
-		return &SkippedTest{t, NeedsUnavailable, "a network or a service"}
+		return &SkippedTest{t, NeedsEarlierTests, detail}, false
 	case nativePasses:
 		detail = o.simulationProblem(t)
 		if dependency := t.Package.cgoDependency(); dependency != "" {
 			detail = fmt.Sprintf("go test builds %s with cgo. Set CGO_ENABLED=1 (%s)", dependency, detail)
 		}
-		return &SkippedTest{t, FailsOnlyInGyre, detail}
-	default:
-		return &SkippedTest{t, Inconclusive, detail}
+		return &SkippedTest{t, FailsOnlyInGyre, detail}, false
 	}
+	// Goroutines were blocked forever, and plain go test gives no answer: that is a real deadlock.
+	if o.mayHangEverywhere() {
+		return nil, true
+	}
+	return &SkippedTest{t, Inconclusive, detail}, false
 }

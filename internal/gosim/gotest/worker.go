@@ -26,6 +26,9 @@ type Test struct {
 	failOnLeak   bool     // a leak is a failure even if it occurs under every schedule
 	focus        string   // the name of the symptom that is being investigated; see Outcome.symptom
 
+	plain bool // it runs as in the plain run of its package; see plainrun.go
+	count int  // the value of -test.count in that run
+
 	RealTime       bool   // the test cannot be simulated, and runs in real time
 	RealTimeReason string // how it fails in virtual time, for the report
 
@@ -44,6 +47,11 @@ type Test struct {
 // That excludes examples, fuzz tests and Ginkgo suites.
 func (t Test) isRepeatable() bool { return strings.HasPrefix(t.Name, "Test") && !t.Package.ginkgo }
 
+// runs reports whether the test or subtest with the given name belongs to t, and not to the tests that prepare it.
+func (t Test) runs(name string) bool {
+	return name != "" && (topLevel(name) == t.Name || slices.Contains(t.Together, topLevel(name)))
+}
+
 // An Outcome is the result of one run of a test.
 type Outcome struct {
 	Failed bool
@@ -51,6 +59,8 @@ type Outcome struct {
 	diagnosis
 	overlay.Record
 
+	reports  overlay.Reports
+	ending   string    // the part of Output that the runtime printed when it ended the process
 	symptoms []symptom // everything that went wrong
 	// symptom is the name of the symptom by which runs are compared: Test.focus if the run shows that one, and otherwise
 	// the first. It is empty if the run did not fail.
@@ -72,21 +82,25 @@ func (o *Outcome) stopped() bool { return o.stopReason != nil }
 // if the process failed by itself, and otherwise the reason why it was stopped.
 func (t Test) newOutcome(output string, err error) Outcome {
 	// Separate what Gyre's runtime has printed from the output of the test.
-	output, failureStacks := overlay.CutFailureStacks(output)
 	output, refused := overlay.CutRefusal(output)
-	o := Outcome{Output: verboseLines.ReplaceAllString(output, ""), verbose: output, refused: refused}
-	if err == nil || t.onlyEarlierFailed(o.Output) {
+	output, reports := overlay.CutReports(output)
+	o := Outcome{Output: verboseLines.ReplaceAllString(output, ""), verbose: output, refused: refused, reports: reports}
+	if err == nil || t.onlyEarlierFailed(&o) && exitedByItself(err) {
 		return o
 	}
-	o.Failed, o.diagnosis = true, diagnose(o.Output)
+	o.Failed, o.diagnosis = true, diagnose(output, &reports)
+	o.DataRace = o.DataRace && t.Package.detectsRaces()
+	if reports.End != overlay.NoEnd {
+		o.ending = output[reports.EndAt:]
+	}
 	// If t is a group of tests, continue with the member that has failed.
-	t = t.asVictim(o.Output)
+	t = t.asVictim(&o)
 	if !exitedByItself(err) {
 		o.stopReason = err
-	} else if !t.reportedFailure(o.Output) {
+	} else if !reports.Results[t.Name].Failed {
 		o.exitErr = err
 	}
-	o.symptoms = t.symptomsOf(&o, failureStacks)
+	o.symptoms = t.symptomsOf(&o)
 	// Runs are compared by one symptom: the one under investigation (t.focus) if it is present, or else the first.
 	o.symptom = o.symptoms[0].name
 	if slices.ContainsFunc(o.symptoms, func(s symptom) bool { return s.name == t.focus }) {
@@ -110,7 +124,10 @@ type worker struct {
 	runs     *atomic.Uint64 // counts the runs of all workers
 	reporter *progressReporter
 	coverage coverageSlot
-	probing  bool // stop a run early if the test appears to need real time
+	// checksGoTest makes it find out whether a failure under the default schedule always occurs under go test too, because
+	// a flag would excuse it otherwise.
+	checksGoTest bool
+	probing      bool // stop a run early if the test appears to need real time
 
 	firstSeed, seedCount uint64 // as Config.First and Config.Count
 

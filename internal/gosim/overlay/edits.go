@@ -35,7 +35,8 @@ var otherEdits = []edit{
 
 	// The scheduler's state, and its setup and teardown.
 	{"runtime/runtime2.go", "g", "bubble *synctestBubble",
-		"gyreID, gyreOps uint32; gyreCreatedAt gyreFrame; gyreRandom gyreStream; gyreWaitKind uint8; gyrePolls uint64; " +
+		"gyreTest, gyreMessage string; " +
+			"gyreID, gyreOps uint32; gyreCreatedAt gyreFrame; gyreRandom gyreStream; gyreWaitKind uint8; gyrePolls uint64; " +
 			"gyreBlockedAt int64; gyreAccesses, gyreNextPoint, gyrePoints, gyreDraws, gyrePendingOp uint32; " +
 			"gyrePendingObj uintptr; gyreCritical int32;"},
 	{"runtime/proc.go", "newproc1", "if mp.curg != nil {", "gyreInitGoroutine(newg, callergp);"},
@@ -134,8 +135,17 @@ var otherEdits = []edit{
 	{"testing/testing.go", "chattyPrinter.Updatef", "", "if gyreHideFromReplay() { defer gyreShowToReplay() };"},
 	{"testing/testing.go", "chattyPrinter.Printf", "", "if gyreHideFromReplay() { defer gyreShowToReplay() };"},
 
-	// The output of a test does not tell its errors from its logs.
+	// The output of a test does not tell its errors from its logs, nor a crash from a line that looks like one.
 	{"testing/testing.go", "common.Fail", "", "gyreReportFailure(c);"},
+	{"testing/testing.go", "common.log", "n.flushPartial()", "gyreSwapMessage(s);"},
+	{"testing/testing.go", "T.report", "dstr := fmtDuration(t.duration)", "gyreReportResult(&t.common);"},
+	{"testing/fuzz.go", "F.report", "dstr := fmtDuration(f.duration)", "gyreReportResult(&f.common);"},
+	{"testing/example.go", "InternalExample.processRunResult", "if recovered != nil {",
+		"gyrePrintResult(eg.Name, !passed, false, timeSpent);"},
+	{"testing/testing.go", "tRunner", "", "gyreEnterTest(t.name);"},
+	{"runtime/proc.go", "newproc1", "newg.parentGoid = callergp.goid", "newg.gyreTest = callergp.gyreTest;"},
+	{"runtime/panic.go", "startpanic_m", "", `gyreReportEnd("crash");`},
+	{"runtime/traceback.go", "goroutineheader", "", "gyreReportGoroutine(gp);"},
 
 	{"testing/benchmark.go", "B.StopTimer", "b.duration += highPrecisionTimeSince(b.start)", "gyreChargeBenchmark(b);"},
 

@@ -97,8 +97,9 @@ var unobservable = map[string]bool{
 }
 
 // testedElsewhere matches the insertions that package gotest tests: those for overdue timers, busy-wait loops, the
-// stacks of failures, and a schedule that is compiled into a test binary.
-var testedElsewhere = regexp.MustCompile(`t\.isFake &&|&& t\.isFake|gyreCountSpin|gyreReportFailure|gyre\w*Replay`)
+// reports of failures, and a schedule that is compiled into a test binary.
+var testedElsewhere = regexp.MustCompile(`t\.isFake &&|&& t\.isFake|gyreCountSpin|gyre\w*Replay|` +
+	`gyreReport(Failure|Result|End|Goroutine)|gyreSwapMessage|gyrePrintResult|gyreEnterTest|\.gyreTest =`)
 
 const switches = `
 var gyreOff int32

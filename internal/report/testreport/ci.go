@@ -15,8 +15,8 @@ import (
 // AnyOrder identifies in CI reports the property that gyre test checks: a test passes under every schedule.
 const AnyOrder = "any-order"
 
-// Fill adds the result of a search to a CI report: a case for each finding, and one for each test that has none. A
-// skipped test counts as a failure if the user has to fix something.
+// Fill adds the result of a search to a CI report: a case for each finding, one for each problem, and one for each test
+// that has neither.
 func (c *Command) Fill(report *ci.Report, r *gotest.Result) {
 	report.Tests = true
 	report.Facts = [][2]string{{"runs", fmt.Sprint(r.Runs)}, {"time", cli.Wall(r.Wall)}}
@@ -33,18 +33,17 @@ func (c *Command) Fill(report *ci.Report, r *gotest.Result) {
 	if len(r.CutByTime) > 0 {
 		report.Facts = append(report.Facts, [2]string{"tests cut short by CPU time", fmt.Sprint(len(r.CutByTime))})
 	}
-	for _, f := range r.Findings {
+	for _, f := range r.Details {
 		report.Cases = append(report.Cases, c.findingCase(f))
 	}
+	report.AddProblems(r.Problems)
 	for _, t := range r.Skipped {
-		skipped := ci.Case{
-			Bucket: bucket(t.Test), Status: ci.LeftOut, Detail: skipReasons[t.Reason], Text: t.Detail, Wall: t.Took,
-			Source: c.place(t.Declaration()),
+		if t.Reason == gotest.SkipsItself { // The others are problems.
+			report.Cases = append(report.Cases, ci.Case{
+				Bucket: bucket(t.Test), Status: ci.LeftOut, Detail: "it skips itself", Wall: t.Took,
+				Source: c.place(t.Declaration()),
+			})
 		}
-		if t.Fails() {
-			skipped.Status = ci.New
-		}
-		report.Cases = append(report.Cases, skipped)
 	}
 	for _, t := range r.Passed {
 		passed := ci.Case{Bucket: bucket(t), Status: ci.Holds, Runs: t.Seeds, Wall: t.Took}
@@ -53,17 +52,10 @@ func (c *Command) Fill(report *ci.Report, r *gotest.Result) {
 		}
 		report.Cases = append(report.Cases, passed)
 	}
-	for _, t := range r.NotReached {
-		report.Cases = append(report.Cases, ci.Case{Bucket: bucket(t), Status: ci.LeftOut, Detail: notReached})
-	}
-	// Otherwise a package that does not build would only be missing from a report that looks green.
 	for _, err := range r.Broken {
 		report.Notices = append(report.Notices, ci.Notice{Error: true, Text: err.Error()})
 	}
 }
-
-// notReached says why a test has no result.
-const notReached = "the search ended before its turn"
 
 // place returns a line of a file as reports name it, or nil if the file is empty.
 func (c *Command) place(file string, line int) *ci.Place {
@@ -118,15 +110,4 @@ func explanationLines(f *gotest.Failure) (lines []string) {
 		lines = append(lines, formatTable(p.rows, 2, width)...)
 	}
 	return lines
-}
-
-// skipReasons says in a few words why a test was not run with seeds.
-var skipReasons = map[gotest.SkipReason]string{
-	gotest.SkipsItself:      "it skips itself",
-	gotest.FailsUnderGoTest: "it also fails under plain go test",
-	gotest.BadScheduleFile:  "a saved schedule cannot be read",
-	gotest.NeedsUnavailable: "it needs something that the sandbox lacks",
-	gotest.NeedsRealMachine: "it needs real time, a real socket or a child process, and there is no sandbox",
-	gotest.FailsOnlyInGyre:  "it passes under go test, but fails here under every schedule",
-	gotest.Inconclusive:     "it fails here under every schedule, and go test was inconclusive",
 }

@@ -15,6 +15,15 @@ import (
 // reproduces it. The trace follows with -v, and tracebacks come last.
 func (c *Command) Failure(w io.Writer, f *gotest.Failure) {
 	const maxStacks = 8
+	// One run can have several findings. If no schedule is to blame, its output says all there is to say about them.
+	key := f.Package.Path + "." + f.Name + "\n" + string(f.Finding.State) + "\n" + f.Messages()
+	if c.printed[key] && f.UnderGoTest && f.ByDefault && f.SavedTo+f.UnsavedText == "" {
+		return
+	}
+	if c.printed == nil {
+		c.printed = map[string]bool{}
+	}
+	c.printed[key] = true
 	fmt.Fprintln(w, headerAndMessages(f, c.Color))
 	for _, p := range explain(f, c.Verbose) {
 		p.print(w, 4)
@@ -39,8 +48,8 @@ func (c *Command) Failure(w io.Writer, f *gotest.Failure) {
 }
 
 // headerAndMessages returns the "--- FAIL" line and what the test printed. A failure that does not fail the run has
-// KNOWN or WARN there. The line has the failure rate or, if none of the sampled seeds failed, the origin
-// of the failing schedule.
+// KNOWN, PRE-EXISTING or WARN there. The line has the failure rate or, if none of the sampled seeds failed, the
+// origin of the failing schedule.
 func headerAndMessages(f *gotest.Failure, color bool) string {
 	rate := fmt.Sprintf("%d of %s", f.Failing, cli.Plural(int(f.Sampled), "schedule"))
 	if f.Failing == 0 {
@@ -50,6 +59,8 @@ func headerAndMessages(f *gotest.Failure, color bool) string {
 	switch {
 	case f.Finding.State == finding.Known:
 		verdict = "KNOWN"
+	case f.Finding.State == finding.Preexisting:
+		verdict = "PRE-EXISTING"
 	case f.Finding.IsWarning():
 		verdict = "WARN"
 	}
@@ -60,6 +71,8 @@ func headerAndMessages(f *gotest.Failure, color bool) string {
 // scheduleOrigin says in a few words how the search came upon the failing schedule.
 func scheduleOrigin(f *gotest.Failure) string {
 	switch {
+	case f.UnderGoTest && f.RealTime:
+		return "as under go test"
 	case f.ByDefault:
 		return "default schedule"
 	case f.Replayed:
@@ -119,6 +132,10 @@ func explainCause(f *gotest.Failure, verbose bool) paragraph {
 	const noPreemption = "It needs no preemption"
 	triggers := f.Triggers()
 	switch {
+	case f.UnderGoTest && f.RealTimeReason == "" && f.RealTime:
+		return paragraph{text: "It passes alone in virtual time, but fails in real time and under plain go test."}
+	case f.UnderGoTest && f.ByDefault:
+		return paragraph{text: "It fails under the default schedule, and under plain go test too."}
 	case f.RealTime:
 		return paragraph{text: "It ran in real time, where a seed does not always reproduce a run. " +
 			"It fails in virtual time: " + f.RealTimeReason}
@@ -218,14 +235,18 @@ func printTrace(w io.Writer, rows []gotest.Row) {
 	}
 }
 
-// reproduceCommand returns the command line that reproduces a failure, with every flag that affects the run. It names
-// the seed only if no saved or default schedule fails.
-func (c *Command) reproduceCommand(f *gotest.Failure) string {
+// AcceptCommand returns the command line that accepts the findings of a package for a reason.
+func (c *Command) AcceptCommand(p *gotest.Package, reason string) string {
+	return c.finishCommand(append(c.beginCommand(p), "--accept", reason), p)
+}
+
+// beginCommand returns the first words of a command line that tests p as this command has.
+func (c *Command) beginCommand(p *gotest.Package) []string {
 	words := []string{"gyre", "test"}
 	if c.Dir != "" {
 		words = append(words, "-C", c.Dir)
 	}
-	words = append(words, f.Package.Flags...)
+	words = append(words, p.Flags...)
 	if c.Shuffle != nil {
 		words = append(words, fmt.Sprint("-shuffle=", *c.Shuffle))
 	}
@@ -238,6 +259,25 @@ func (c *Command) reproduceCommand(f *gotest.Failure) string {
 	if c.Network {
 		words = append(words, "--network")
 	}
+	return words
+}
+
+// finishCommand adds the package p and the arguments of its tests to the words of a command line, and quotes them.
+func (c *Command) finishCommand(words []string, p *gotest.Package) string {
+	words = append(words, p.Args...)
+	if len(c.Args) > 0 {
+		words = append(append(words, "-args"), c.Args...)
+	}
+	for i, w := range words {
+		words[i] = cli.Quote(w)
+	}
+	return strings.Join(words, " ")
+}
+
+// reproduceCommand returns the command line that reproduces a failure, with every flag that affects the run. It names
+// the seed only if no saved or default schedule fails.
+func (c *Command) reproduceCommand(f *gotest.Failure) string {
+	words := c.beginCommand(f.Package)
 	if f.Finding.State == finding.Known { // otherwise it is only listed
 		words = append(words, "-v")
 	}
@@ -246,26 +286,21 @@ func (c *Command) reproduceCommand(f *gotest.Failure) string {
 		words = append(words, "-skip", c.Skip)
 	}
 	// In real time a seed does not always reproduce the failure, so repeat the run.
-	if f.RealTime {
+	if f.RealTime && !f.UnderGoTest {
 		words = append(words, "--count", "20")
 	}
-	if f.SavedTo == "" && !f.ByDefault {
+	if f.SavedTo == "" && !f.ByDefault && !(f.RealTime && f.UnderGoTest) {
 		words = append(words, "--seeds", fmt.Sprintf("%d..%d", f.Seed, f.Seed))
 	}
 	run := "^" + f.Name + "$"
 	// A failure that needs other tests in the same process must select them too, unless its saved schedule names them.
-	if len(f.Together) > 0 && f.SavedTo == "" {
+	if len(f.Together) > 0 && (f.SavedTo == "" || f.RealTime) {
 		run = "^(" + strings.Join(f.Together, "|") + ")$"
+	} else if f.After != "" {
+		run = "^(" + f.After + "|" + f.Name + ")$"
 	}
 	if f.Test.Sub != "" {
 		run += "/" + f.Test.Sub
 	}
-	words = append(append(words, "-run", run), f.Package.Args...)
-	if len(c.Args) > 0 {
-		words = append(append(words, "-args"), c.Args...)
-	}
-	for i, w := range words {
-		words[i] = cli.Quote(w)
-	}
-	return strings.Join(words, " ")
+	return c.finishCommand(append(words, "-run", run), f.Package)
 }

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
@@ -21,7 +22,7 @@ func (c *Command) withCommand(f gotest.Finding) finding.Finding {
 
 // printStale says for each stale finding why its schedule no longer fits.
 func printStale(w io.Writer, r *gotest.Result) {
-	for _, f := range r.Findings {
+	for _, f := range r.Details {
 		if f.State == finding.Stale && f.Detail != "" {
 			printLines(w, "%s is stale: %s.", f.Files[0], f.Detail)
 		}
@@ -30,10 +31,7 @@ func printStale(w io.Writer, r *gotest.Result) {
 
 // printFindings prints the list of findings with which the output ends, and what the user can do about them.
 func printFindings(w io.Writer, r *gotest.Result) {
-	var list []finding.Finding
-	for _, f := range r.Findings {
-		list = append(list, f.Finding)
-	}
+	list := r.Findings
 	if len(list) == 0 {
 		return
 	}
@@ -58,5 +56,14 @@ func printFile(w io.Writer, f *gotest.Failure) {
 		fmt.Fprintf(w, "    Refreshed %s to fit the code\n", f.File())
 	case f.Replayed:
 		fmt.Fprintf(w, "    Replayed from %s\n", f.File())
+	}
+}
+
+// printProblems names the tests that have no verdict, grouped by reason.
+func printProblems(w io.Writer, r *gotest.Result) {
+	// The line of a package that does not build says so already.
+	problems := slices.DeleteFunc(slices.Clone(r.Problems), func(p campaign.Problem) bool { return p.Outranks })
+	if len(problems) > 0 {
+		fmt.Fprint(w, "\n", campaign.Summary(problems, pageWidth()))
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,6 +21,7 @@ type testEvent struct {
 	Test        string           `json:",omitempty"`
 	Elapsed     *float64         `json:",omitempty"` // in seconds
 	Output      string           `json:",omitempty"`
+	Key, Value  string           `json:",omitempty"` // of an attribute
 	FailedBuild string           `json:",omitempty"`
 	ImportPath  string           `json:",omitempty"` // in the place of Package, for the events of a build
 	Finding     *finding.Finding `json:",omitempty"`
@@ -101,7 +103,7 @@ func (s *EventStream) logLine(p *gotest.Package, line gotest.LogLine, took time.
 		s.output(p, line.Test, strings.TrimLeft(line.Text, " "))
 		s.emit(p, testEvent{Action: line.Action, Test: line.Test, Elapsed: seconds(took)})
 	default:
-		s.emit(p, testEvent{Action: line.Action, Test: line.Test})
+		s.emit(p, testEvent{Action: line.Action, Test: line.Test, Key: line.Key, Value: line.Value})
 		s.output(p, line.Test, line.Text)
 	}
 }
@@ -129,6 +131,9 @@ func (s *EventStream) run(p *gotest.Package, test string) {
 func (s *EventStream) Found(f *gotest.Failure) {
 	var explanation strings.Builder
 	s.command.Failure(&explanation, f)
+	if explanation.Len() == 0 { // An earlier failure of the same run has said it all.
+		return
+	}
 	id := idOf(f.Test)
 	if tolerated := !f.Finding.Fails || s.command.Accepts; tolerated {
 		owner := f.Name
@@ -142,17 +147,39 @@ func (s *EventStream) Found(f *gotest.Failure) {
 	if _, running := s.running[id]; !running {
 		s.run(f.Package, f.Name)
 	}
-	for _, verdict := range f.FailedSubtests() {
-		const unknownDuration = 0
-		s.run(f.Package, verdict.Test)
-		s.output(f.Package, verdict.Test, "    gyre: the output of "+f.Name+" explains the failure\n")
-		s.logLine(f.Package, verdict, unknownDuration)
-	}
+	s.writeSubtests(f)
 	s.output(f.Package, f.Name, explanation.String())
 	started := s.running[id]
 	s.emit(f.Package, testEvent{Action: gotest.ActionFail, Test: f.Name, Elapsed: seconds(time.Since(started))})
 	delete(s.running, id)
 	s.failed[id] = true
+}
+
+// writeSubtests writes the events that go test has for a failing test between its first and its last. The first time,
+// these come from its run under the default schedule, except that the subtests fail that have failed in f.
+func (s *EventStream) writeSubtests(f *gotest.Failure) {
+	failed := f.FailedSubtests()
+	if !s.failed[idOf(f.Test)] {
+		for _, line := range f.Log() {
+			isIt := func(verdict gotest.LogLine) bool { return verdict.Test == line.Test }
+			if line.Action.IsVerdict() && slices.ContainsFunc(failed, isIt) {
+				if line.Action != gotest.ActionFail {
+					s.pointToExplanation(f, line.Test)
+				}
+				line, failed = line.WithVerdict(gotest.ActionFail), slices.DeleteFunc(failed, isIt)
+			}
+			s.logLine(f.Package, line, 0)
+		}
+	}
+	for _, verdict := range failed {
+		s.run(f.Package, verdict.Test)
+		s.pointToExplanation(f, verdict.Test)
+		s.logLine(f.Package, verdict, 0)
+	}
+}
+
+func (s *EventStream) pointToExplanation(f *gotest.Failure, subtest string) {
+	s.output(f.Package, subtest, "    gyre: the output of "+f.Name+" explains the failure\n")
 }
 
 // Finish writes the final events of all tests and packages, and returns the first write error of the stream. Each
@@ -201,7 +228,7 @@ func (s *EventStream) finishTest(t *testVerdict) {
 
 // writeFindings writes an event for each finding whose first test is in p.
 func (s *EventStream) writeFindings(r *gotest.Result, p *gotest.Package) {
-	for _, f := range r.Findings {
+	for _, f := range r.Details {
 		if f.Tests[0].Package == p {
 			s.emit(p, testEvent{
 				Action: gotest.ActionOutput, Output: fmt.Sprintf("%s: %s\n", f.State, f.Title()),

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest"
 )
@@ -24,18 +25,17 @@ func idOf(t gotest.Test) testID { return testID{t.Package, t.Name} }
 // A testVerdict is the result of one test.
 type testVerdict struct {
 	gotest.Test
-	action gotest.Action // pass, fail or skip
-	notes  []string      // what Gyre has to say about it, one line each
-	// showsLog is set unless the test had a finding, whose explanation has the output of a more relevant run.
-	showsLog bool
+	action   gotest.Action // pass, fail or skip
+	notes    []string      // what Gyre has to say about it, one line each
+	showsLog bool          // it was run, so that its output under the default schedule means something
 }
 
 // A packageVerdict is the result of one package.
 type packageVerdict struct {
 	gotest.PackageResult
 	tests      []*testVerdict // in the order of go test
-	notReached int
-	statements int // the number to which its coverage refers
+	unverified int            // the number of its problems that are not waived
+	statements int            // the number to which its coverage refers
 }
 
 // verdicts returns the results of all packages and their tests.
@@ -54,14 +54,27 @@ func (c *Command) verdicts(r *gotest.Result) (all []packageVerdict) {
 				v.tests = append(v.tests, t)
 			}
 		}
-		for _, t := range r.NotReached {
-			if t.Package == p.Package {
-				v.notReached++
+		problems, names := r.ProblemsOf(p.Package)
+		for i, problem := range problems {
+			if problem.Waived == "" {
+				v.unverified++
+			}
+			if t := tests[testID{p.Package, names[i]}]; t != nil {
+				t.addProblem(problem)
 			}
 		}
 		all = append(all, v)
 	}
 	return all
+}
+
+// addProblem notes why a test has no verdict. Unless that is waived, tools that read the format of go test must see a
+// failure, since the exit code is not 0.
+func (v *testVerdict) addProblem(p campaign.Problem) {
+	v.notes = append(v.notes, "no verdict: "+p.String())
+	if p.Waived == "" {
+		v.action = gotest.ActionFail
+	}
 }
 
 // testVerdicts decides for each test whether go test's format shows it as passed, failed or skipped, and collects
@@ -72,29 +85,22 @@ func testVerdicts(r *gotest.Result) map[testID]*testVerdict {
 		all[idOf(t)] = &testVerdict{Test: t, action: gotest.ActionPass, notes: []string{describePass(t)}, showsLog: true}
 	}
 	for _, t := range r.NotReached {
-		all[idOf(t)] = &testVerdict{Test: t, action: gotest.ActionSkip, notes: []string{notReached}}
+		all[idOf(t)] = &testVerdict{Test: t, action: gotest.ActionSkip}
 	}
 	for _, t := range r.Skipped {
-		v := &testVerdict{Test: t.Test, action: gotest.ActionSkip, showsLog: t.Reason == gotest.SkipsItself}
-		if !v.showsLog {
-			v.notes = []string{strings.TrimSuffix(skipReasons[t.Reason]+": "+t.Detail, ": ")}
-		}
-		if t.Fails() {
-			v.action = gotest.ActionFail
-		}
-		all[idOf(t.Test)] = v
+		all[idOf(t.Test)] = &testVerdict{Test: t.Test, action: gotest.ActionSkip, showsLog: t.Reason == gotest.SkipsItself}
 	}
-	for _, f := range r.Findings {
+	for _, f := range r.Details {
 		if f.Failure == nil { // It was saved earlier, and did not occur in this run.
 			continue
 		}
-		for _, t := range f.Tests {
+		for i, t := range f.Tests {
 			if all[idOf(t)] == nil {
-				all[idOf(t)] = &testVerdict{Test: t, action: gotest.ActionPass}
+				all[idOf(t)] = &testVerdict{Test: t, action: gotest.ActionPass, showsLog: true}
 			}
 			v := all[idOf(t)]
-			v.notes = append(v.notes, fmt.Sprintf("%s: %s", f.State, f.Title()))
-			if f.Fails {
+			v.notes = append(v.notes, fmt.Sprintf("%s: %s", f.States[i].State, f.Title()))
+			if f.States[i].Fails {
 				v.action = gotest.ActionFail
 			}
 		}
@@ -123,6 +129,12 @@ func (v *testVerdict) body() (lines []gotest.LogLine) {
 	if v.showsLog {
 		lines = v.Log()
 	}
+	// A subtest whose failure is excused passes, like its test.
+	for i, line := range lines {
+		if line.Action == gotest.ActionFail && v.action != gotest.ActionFail {
+			lines[i] = line.WithVerdict(gotest.ActionPass)
+		}
+	}
 	for _, note := range v.notes {
 		lines = append(lines, gotest.LogLine{Test: v.Name, Action: gotest.ActionOutput, Text: "    gyre: " + note + "\n"})
 	}
@@ -140,7 +152,7 @@ func (v *testVerdict) line(color bool) string {
 func (p *packageVerdict) action() gotest.Action {
 	fails := func(t *testVerdict) bool { return t.action == gotest.ActionFail }
 	switch {
-	case p.BuildErr != nil || slices.ContainsFunc(p.tests, fails):
+	case p.BuildErr != nil || p.unverified > 0 || slices.ContainsFunc(p.tests, fails):
 		return gotest.ActionFail
 	case !p.HasTestFiles && p.Coverage == nil:
 		return gotest.ActionSkip
@@ -162,6 +174,9 @@ func (c *Command) packageLine(p *packageVerdict) string {
 	switch {
 	case p.BuildErr != nil:
 		return paint(c.Color, "FAIL") + "\t" + p.Path + " [build failed]\n"
+	case p.unverified > 0:
+		suffix := " [" + cli.Plural(p.unverified, "test") + " without a verdict]\n"
+		return paint(c.Color, "FAIL") + "\t" + p.Path + "\t" + took + c.coverageSuffix(p) + suffix
 	case p.action() == gotest.ActionFail:
 		return paint(c.Color, "FAIL") + "\t" + p.Path + "\t" + took + c.coverageSuffix(p) + "\n"
 	case !p.HasTestFiles && p.Coverage != nil:
@@ -173,10 +188,7 @@ func (c *Command) packageLine(p *packageVerdict) string {
 	}
 	line := paint(c.Color, "ok") + "  \t" + p.Path + "\t" + took + c.coverageSuffix(p)
 	wasRun := func(t *testVerdict) bool { return !t.MatchedNothing() }
-	switch {
-	case p.notReached > 0:
-		line += " [" + cli.Plural(p.notReached, "test") + " not reached]"
-	case !slices.ContainsFunc(p.tests, wasRun):
+	if !slices.ContainsFunc(p.tests, wasRun) {
 		line += " [no tests to run]"
 	}
 	return line + "\n"
@@ -250,7 +262,8 @@ func listing(p gotest.PackageResult) string {
 
 var verdictColors = map[string]string{
 	"ok": cli.Green, "PASS": cli.Green, "FAIL": cli.BoldRed,
-	"SKIP": cli.Yellow, "KNOWN": cli.Yellow, "WARN": cli.Yellow, "INCOMPLETE": cli.Yellow,
+	"SKIP": cli.Yellow, "KNOWN": cli.Yellow, "PRE-EXISTING": cli.Yellow, "WARN": cli.Yellow,
+	"INCOMPLETE": cli.Yellow,
 }
 
 // paint gives a verdict such as FAIL its colour, if color is set.

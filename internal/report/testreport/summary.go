@@ -28,6 +28,8 @@ type Command struct {
 	CoverPackages string // the value of -coverpkg
 	Accepts       bool   // the findings are accepted at the end, so a test that fails now will pass
 	Color         bool
+
+	printed map[string]bool // the messages of the failures so far, each after the name of its test
 }
 
 // Rest prints everything that follows the failures in the output of gyre test: notes about tests that did not fail,
@@ -42,13 +44,12 @@ func (c *Command) Rest(w io.Writer, r *gotest.Result) {
 func (c *Command) printNotes(w io.Writer, r *gotest.Result) {
 	c.printExhaustive(w, r)
 	printFallbacks(w, r)
-	printSkipped(w, r)
 	printLeaks(w, r)
 	printLockInversions(w, r)
 	printStale(w, r)
 }
 
-// printSummary prints the totals, what the search may have missed, and the list of findings.
+// printSummary prints the totals, what the search may have missed, the findings, and the tests without a verdict.
 func printSummary(w io.Writer, r *gotest.Result) {
 	if s := summary(r); s != "" {
 		printLines(w, "%s", s)
@@ -61,6 +62,7 @@ func printSummary(w io.Writer, r *gotest.Result) {
 			"--seeds and --for have no such limit.", cli.Few(names(r.CutByTime)))
 	}
 	printFindings(w, r)
+	printProblems(w, r)
 }
 
 // Progress returns the status line of a search in progress.
@@ -107,16 +109,15 @@ func summary(r *gotest.Result) string {
 		line += " with " + cli.Plural(int(r.Seeds), "seed")
 	}
 	line += fmt.Sprintf(": %d failed", r.Failed)
-	failUnderGoTest, skipThemselves := r.CountSkipped(gotest.FailsUnderGoTest), r.CountSkipped(gotest.SkipsItself)
+	skipThemselves := r.CountSkipped(gotest.SkipsItself)
 	for _, count := range []struct {
 		n    int
 		text string
 	}{
-		{r.Tolerated, "with known findings or warnings"},
-		{failUnderGoTest, "failing under plain go test"},
+		{r.Tolerated, "with excused findings"},
 		{skipThemselves, "skipped"},
-		{len(r.Skipped) - skipThemselves - failUnderGoTest, "skipped by Gyre"},
-		{r.InRealTime(), "in real time"}, {len(r.NotReached), "not reached in time"}, {r.Leaking(), "leaked goroutines"},
+		{len(r.Skipped) - skipThemselves, "that Gyre cannot run"},
+		{r.InRealTime(), "in real time"}, {len(r.NotReached), "not reached"}, {r.Leaking(), "leaked goroutines"},
 		{r.Nondeterministic(), "ran differently with the same seed"}, {r.Cached(), "cached"},
 	} {
 		if count.n > 0 {
@@ -205,30 +206,6 @@ func printFallbacks(w io.Writer, r *gotest.Result) {
 		if t.RealTime {
 			paragraph{text: fmt.Sprintf("%s (%s) passed with %s in real time. It fails in virtual time: %s",
 				t.Name, t.Package.Path, cli.Plural(int(t.Seeds), "seed"), t.RealTimeReason)}.print(w, 0)
-		}
-	}
-}
-
-// printSkipped prints one line for each test that Gyre did not run with seeds, with the reason. A test that skips
-// itself gets no line.
-func printSkipped(w io.Writer, r *gotest.Result) {
-	for _, t := range r.Skipped {
-		name := fmt.Sprintf("%s (%s)", t.Name, t.Package.Path)
-		switch t.Reason {
-		case gotest.FailsUnderGoTest:
-			printLines(w, "%s also fails under plain go test: %s", name, t.Detail)
-		case gotest.NeedsUnavailable:
-			printLines(w, "%s was skipped: it needs %s, which the sandbox lacks. Start it in the test, or use --skip",
-				name, t.Detail)
-		case gotest.NeedsRealMachine:
-			printLines(w, "%s was skipped: it needs %s. Without a sandbox, only --network allows that", name, t.Detail)
-		case gotest.FailsOnlyInGyre:
-			printLines(w, "%s was skipped: it passes under go test, but fails here under every schedule: %s", name, t.Detail)
-		case gotest.BadScheduleFile:
-			printLines(w, "%s has a saved schedule that cannot be read; fix or remove it: %s", name, t.Detail)
-		case gotest.Inconclusive:
-			printLines(w, "%s was skipped: it fails here under every schedule, and go test was inconclusive: %s",
-				name, t.Detail)
 		}
 	}
 }

@@ -97,14 +97,6 @@ func gyreBeginRun() {
 	}
 }
 
-// gyreReportsFailures reports whether gyre test reads the output of this process. That is not so for a child process
-// of a test, nor for a replay under go test.
-//
-//go:linkname gyreReportsFailures
-func gyreReportsFailures() bool {
-	return gyre.shared != nil && !gyreReplayState.driverless || gyreRealDelays.oneIn != 0
-}
-
 // gyreSchedStream returns the initial state of the scheduler's random stream in a whole program with the given
 // seed.
 func gyreSchedStream(seed uint64) gyreStream {

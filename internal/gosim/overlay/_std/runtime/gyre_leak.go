@@ -50,6 +50,7 @@ func gyreCheckLeaks() bool {
 // gyrePrintLeaks prints the stacks of the goroutines that match and marks them, so that later runs in this process
 // do not report them again.
 func gyrePrintLeaks(why string, match func(*g) bool) {
+	gyreReportEnd("leak")
 	print("goroutine leak: the test has ended, but ", why, "\n")
 	systemstack(func() {
 		forEachG(func(gp *g) {

@@ -10,10 +10,13 @@ var gyreRealDelays struct {
 	oneIn uint64 // one in this many scheduling points is delayed; 0 disables delays
 	start int64
 	total atomic.Int64 // the sum of all delays, in nanoseconds
+
+	hasDriver bool // gyre test has started the process, with or without delays
 }
 
 // gyreInitRealDelays enables real-time delays if seed is positive.
 func gyreInitRealDelays(seed int32) {
+	gyreRealDelays.hasDriver = seed >= 0
 	if seed > 0 {
 		getg().gyreRandom = gyreStream(gyreMix(uint64(seed)))
 		gyreRealDelays.oneIn, gyreRealDelays.start = [...]uint64{2, 8, 64}[seed%3], nanotime()

@@ -3,32 +3,71 @@ package testing
 import (
 	"runtime"
 	"strconv"
+	"time"
 	_ "unsafe" // for go:linkname
 )
 
-//go:linkname gyreReportsFailures runtime.gyreReportsFailures
-func gyreReportsFailures() bool
+// This file tells gyre test of each failure and of the result of each test. See gyre_report.go in package runtime.
 
-// gyreReportFailure prints the call stack of the first failure of a test or subtest, as a line that CutFailureStacks in
-// package overlay removes from the output. It passes no scheduling point, so it leaves the schedule as it is. That is
-// why it reads c.failed without the lock: at worst, a second stack is printed.
+//go:linkname gyreReports runtime.gyreReports
+func gyreReports() bool
+
+//go:linkname gyreEnterTest runtime.gyreEnterTest
+func gyreEnterTest(name string)
+
+//go:linkname gyreSwapMessage runtime.gyreSwapMessage
+func gyreSwapMessage(message string) (old string)
+
+// gyreReportFailure prints the test, the kind, the message and the call stack of a call of Fail.
 //
 //go:norace
 func gyreReportFailure(c *common) {
-	if c.failed || c.parent == nil || !gyreReportsFailures() {
+	if c.parent == nil || !gyreReports() {
 		return
 	}
+	const skip, maxMessage = 3, 2000 // runtime.Callers, this function and Fail
 	var callers [50]uintptr
-	const skip = 3 // runtime.Callers, this function and Fail
 	frames := runtime.CallersFrames(callers[:runtime.Callers(skip, callers[:])])
-	line := "\x00gyre: failure"
-	for more := true; more; {
+	kind, message, stack := "plain", "", ""
+	for depth, more := 0, true; more; depth++ {
 		var frame runtime.Frame
 		frame, more = frames.Next()
-		if frame.Function == "testing.(*common).Fail" { // a subtest passes its failure on to its parent
+		switch frame.Function {
+		case "testing.(*common).Fail": // a subtest passes its failure on to its parent
 			return
+		case "testing.(*common).Error", "testing.(*common).Errorf", "testing.(*common).Fatal", "testing.(*common).Fatalf":
+			if depth <= 1 {
+				message = gyreSwapMessage("")
+			}
+		case "testing.(*common).checkRaces":
+			kind = "race"
+		case "testing.tRunner.func1.2", "testing.fRunner.func1.2": // the test has panicked
+			kind = "panic"
 		}
-		line += "\t" + frame.File + ":" + strconv.Itoa(frame.Line)
+		stack += "\t" + frame.File + ":" + strconv.Itoa(frame.Line)
 	}
-	print(line + "\n")
+	message = strconv.Quote(message[:min(len(message), maxMessage)])
+	print("\x00gyre: failure\t" + c.name + "\t" + kind + "\t" + message + stack + "\n")
+}
+
+// gyreReportResult prints the result of a test or subtest that has failed, or of any under -test.v. It reads the fields
+// without the lock, which would be a scheduling point.
+//
+//go:norace
+func gyreReportResult(c *common) {
+	if c.failed || c.chatty != nil {
+		gyrePrintResult(c.name, c.failed, c.skipped, c.duration)
+	}
+}
+
+func gyrePrintResult(name string, failed, skipped bool, took time.Duration) {
+	result := "pass"
+	if failed {
+		result = "fail"
+	} else if skipped {
+		result = "skip"
+	}
+	if gyreReports() {
+		print("\x00gyre: result\t" + name + "\t" + result + "\t" + strconv.FormatInt(int64(took), 10) + "\n")
+	}
 }

@@ -1,0 +1,120 @@
+package gotest
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/sandbox"
+)
+
+// A test can pass alone in virtual time and yet fail under go test: an earlier test has left something behind, the code
+// takes longer than its deadline allows, or TestMain objects. So each package is also run once as go test runs it, in
+// one process and in real time. That is its plain run.
+//
+// Such a run is not deterministic. So its failure counts only if it occurs every time, and under plain go test too.
+
+const (
+	// plainRunSleep limits how long the tests of a plain run wait in all. Those that wait longest are left out, and meet
+	// the others only in virtual time; see formGroups.
+	plainRunSleep   = 5 * time.Second
+	plainRunRepeats = 3
+)
+
+// mainTest stands for what a test binary does if no test is selected: its initialization and TestMain.
+const mainTest = "TestMain"
+
+// owesPlainRun reports whether the package is still to have its plain run.
+func (p *Package) owesPlainRun() bool { return p.binary != "" && p.cached == nil && !p.ranPlainly }
+
+// plainRuns returns the round with the plain run of each package.
+func (s *search) plainRuns() round {
+	packages := slices.DeleteFunc(slices.Clone(s.listed), func(p *Package) bool { return !p.owesPlainRun() })
+	return round{Count: uint64(len(packages)), Run: func(n uint64) runResult {
+		p := packages[n]
+		state, took := s.plainRunOf(p)
+		w, release := s.acquireWorker(state, time.Time{})
+		defer release()
+		var jobs []*jobResult
+		// A crash ends the process, so the tests after it need another.
+		for t, more := state.Test, true; more; {
+			job := s.runPlainly(w, t, took)
+			jobs = append(jobs, job)
+			rest := slices.DeleteFunc(slices.Clone(t.Together), func(name string) bool { return name == job.test.Name })
+			more, t.Together = job.endedEarly && 0 < len(rest) && len(rest) < len(t.Together), rest
+		}
+		return runResult{Merge: func(r *runResult) error {
+			p.ranPlainly = true
+			for _, job := range jobs {
+				r.Failures = append(r.Failures, s.collect(state, job)...)
+			}
+			return nil
+		}}
+	}}
+}
+
+// plainRunOf returns the tests of a plain run of p, as a group, and about how long they take. It leaves out the tests
+// that Gyre has skipped or has seen failing by default, crashing or hanging.
+func (s *search) plainRunOf(p *Package) (group *testState, took time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var fit []*testState
+	for _, name := range p.selected {
+		t := p.states[name]
+		needsSandbox := sandbox.Offline() && t.uses&(overlay.UsedPort|overlay.UsedChild) != 0
+		if t.ready && !t.closed.Load() && !t.unfitForPlainRun.Load() && !needsSandbox {
+			fit = append(fit, t)
+		}
+	}
+	slices.SortStableFunc(fit, func(a, b *testState) int { return cmp.Compare(a.waits, b.waits) })
+	group = &testState{Test: Test{Package: p, Name: mainTest, RealTime: true}}
+	waits := time.Duration(0)
+	for _, t := range fit {
+		waits += t.waits * time.Duration(s.plainCount())
+		if waits <= plainRunSleep {
+			group.Name, group.Together = groupName, append(group.Together, t.Name)
+			took += (t.waits + t.firstCPU) * time.Duration(s.plainCount())
+		}
+	}
+	slices.SortFunc(group.Together, func(a, b string) int { return slices.Index(p.selected, a) - slices.Index(p.selected, b) })
+	group.count = s.plainCount()
+	return group, took
+}
+
+// plainCount returns how often a plain run repeats its tests. Under go test -count they share a process, and the
+// second time already shows what the first has left behind.
+func (s *search) plainCount() int { return min(max(s.Repeat, 1), 2) }
+
+// runPlainly does the plain run of the tests in t, which should take about so long. The result has a failure if they
+// fail alike every time, and under go test. Its test is named after the member that has failed.
+func (s *search) runPlainly(w *worker, t Test, took time.Duration) *jobResult {
+	const patience = 5 * time.Second
+	r, limit := &jobResult{test: t}, min(w.timeout, patience)+3*took
+	t.plain = true
+	first := w.runInRealTime(t, 0, limit)
+	r.test = t.asVictim(&first)
+	// Without a sandbox, a test in real time is refused the sockets that the simulation has given it.
+	if !first.Failed || first.refused != "" {
+		r.endedEarly = first.Failed
+		return r
+	}
+	for i := 1; i < plainRunRepeats && len(first.symptoms) > 0 && !(first.stopped() && i > 1); i++ {
+		again := w.runInRealTime(t, 0, limit)
+		first.symptoms = slices.DeleteFunc(first.symptoms, func(sym symptom) bool {
+			return !again.focusOn(func(other symptom) bool { return other.test == sym.test })
+		})
+	}
+	if len(first.symptoms) == 0 {
+		return r
+	}
+	r.endedEarly = first.stopped() || first.crash != noCrash || first.exitErr != nil
+	switch verdict, why := w.runTogetherUnderGoTest(t, w.timeout+3*took); {
+	case verdict == nativeFails && !first.stopped():
+		first.symptom = first.symptoms[0].name
+		r.failure = &failedRun{schedule: t.seededSchedule(0), outcome: first, underGoTest: true}
+	case verdict == nativeFails || verdict == nativeUnknown:
+		s.addProblem(r.test, unclearTogether, why)
+	}
+	return r
+}

@@ -1,0 +1,110 @@
+package gotest
+
+import (
+	"path/filepath"
+	"slices"
+
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+)
+
+// An obstacle is a reason why a test has no verdict.
+type obstacle struct {
+	kind           string // the word with which it is waived; empty if it cannot be
+	reason, remedy string
+}
+
+const orWaive = ", or waive them with --accept REASON."
+
+// A test that needs more than this machine offers has one kind of waiver, so that it holds with and without a sandbox.
+const (
+	kindEnvironment = "environment"
+	kindSimulation  = "simulation"
+	kindUnfinished  = "unfinished"
+)
+
+var (
+	skipObstacles = map[SkipReason]obstacle{
+		NeedsUnavailable: {kindEnvironment, "they need something that Gyre's network lacks",
+			"Start it in the test, run with --network" + orWaive},
+		NeedsRealMachine: {kindEnvironment, "they need the real machine, and there is no sandbox",
+			"Allow user namespaces, run with --network" + orWaive},
+		FailsOnlyInGyre: {kindSimulation, "they pass under go test, but fail here under every schedule",
+			"Remove what the simulation breaks" + orWaive},
+		Inconclusive: {kindUnfinished, "they fail here under every schedule, and go test gave no answer",
+			"Look for an endless loop, raise --timeout" + orWaive},
+	}
+	notReached      = obstacle{"", "the search ended before their turn", "Run gyre test to its end."}
+	outlastsTimeout = obstacle{kindUnfinished, "they pass only in virtual time, and would outlast -timeout under go test",
+		"Raise -timeout, shorten their waits" + orWaive}
+	unclearTogether = obstacle{kindUnfinished, "they fail or hang among the other tests, and go test gave no answer",
+		"Run go test on the package, raise --timeout" + orWaive}
+	tooManyMessages = obstacle{"", "one of their checks fails with too many different messages to tell them apart",
+		"Print the data of the check with %q or in brackets."}
+	testIsGone = obstacle{"missing", "they have saved schedules, but no longer exist",
+		"Rename their directories in testdata/gyre, delete those" + orWaive}
+)
+
+// ProblemsOf returns the problems that concern a package, and for each the name of its test.
+func (r *Result) ProblemsOf(p *Package) (problems []campaign.Problem, tests []string) {
+	for _, problem := range r.Problems {
+		if problem.Waiver.File == p.waiverFile() {
+			problems, tests = append(problems, problem), append(tests, problem.Waiver.Name)
+		}
+	}
+	return problems, tests
+}
+
+// waiverFile returns the path of the file that lists the tests of the package which need no verdict.
+func (p *Package) waiverFile() string { return filepath.Join(p.scheduleRoot(), "waivers") }
+
+// problem returns the problem of a test that has no verdict.
+func (s *search) problem(t Test, o obstacle, detail string) campaign.Problem {
+	return campaign.Problem{
+		Outcome: cli.Inconclusive, Name: s.subject(t), Reason: o.reason, Remedy: o.remedy, Detail: detail,
+		Waiver: campaign.Waiver{File: t.Package.waiverFile(), Name: t.Name, Kind: o.kind},
+	}
+}
+
+// addProblem notes that a test has no verdict. Workers may call it.
+func (s *search) addProblem(t Test, o obstacle, detail string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.problems = append(s.problems, s.problem(t, o, detail))
+}
+
+// wasSkipped reports whether t is among s.Skipped.
+func (s *search) wasSkipped(t *testState) bool {
+	return slices.ContainsFunc(s.Skipped, func(other SkippedTest) bool {
+		return other.Package == t.Package && other.Name == t.Name
+	})
+}
+
+// Unfinished returns the packages that do not build, and the tests that have no verdict.
+func (s *search) Unfinished() (problems []campaign.Problem) {
+	s.restoreCached()
+	for _, p := range s.listed {
+		if p.buildErr != nil {
+			problems = append(problems, campaign.Problem{
+				Outcome: cli.BadUsage, Outranks: true, Name: p.Path,
+				Reason: "they do not build, or go vet objects", Remedy: "Correct the errors in these packages.",
+			})
+		}
+	}
+	for _, t := range s.Skipped {
+		if t.Reason != SkipsItself {
+			problems = append(problems, s.problem(t.Test, skipObstacles[t.Reason], t.Detail))
+		}
+	}
+	for _, t := range s.tests {
+		if !t.ready && !t.closed.Load() {
+			problems = append(problems, s.problem(t.Test, notReached, ""))
+		}
+	}
+	for _, p := range s.listed {
+		if p.owesPlainRun() && !slices.ContainsFunc(s.tests, func(t *testState) bool { return t.Package == p && !t.ready }) {
+			problems = append(problems, s.problem(Test{Package: p, Name: groupName}, notReached, ""))
+		}
+	}
+	return append(problems, s.problems...)
+}

@@ -1,0 +1,47 @@
+package runtime
+
+import _ "unsafe" // for go:linkname
+
+// A test can print anything, so gyre test takes its verdicts from the runtime and from package testing. They print
+// lines that begin with a NUL byte, which CutReports in package overlay removes from the output. Nothing here passes a
+// scheduling point, so the schedule stays as it is.
+
+// gyreReports reports whether gyre test reads the output of this process. That is not so for a host of a scenario, for
+// a child process of a test, or for a replay under go test.
+//
+//go:linkname gyreReports
+func gyreReports() bool {
+	if gyre.shared == nil {
+		return gyreRealDelays.hasDriver
+	}
+	return !gyreReplayState.driverless && (!gyreWholeProgram() || gyreStandalone())
+}
+
+// gyreReportEnd reports that the runtime is about to end the process, because of a "crash" or a "leak".
+func gyreReportEnd(why string) {
+	if gyreReports() {
+		print("\x00gyre: end\t", why, "\n")
+	}
+}
+
+// gyreReportGoroutine says to which test the goroutine belongs whose traceback follows, unless runtime.Stack has asked
+// for that.
+func gyreReportGoroutine(gp *g) {
+	if self := getg(); self.writebuf == nil && gp.gyreTest != "" && gyreReports() {
+		print("\x00gyre: goroutine\t", gp.goid, "\t", gp.gyreTest, "\n")
+	}
+}
+
+// gyreEnterTest makes the calling goroutine, and those that it starts, belong to a test.
+//
+//go:linkname gyreEnterTest
+func gyreEnterTest(name string) { getg().gyreTest = name }
+
+// gyreSwapMessage stores what the calling goroutine has just logged, and returns what it had logged before.
+//
+//go:linkname gyreSwapMessage
+func gyreSwapMessage(message string) (old string) {
+	gp := getg()
+	old, gp.gyreMessage = gp.gyreMessage, message
+	return old
+}
