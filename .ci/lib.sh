@@ -24,7 +24,9 @@ digests() { # the run's JSON has nothing in it that depends on the machine, so a
 
 # concurrent_packages prints the packages that start goroutines. TestTidy keeps them out of sim, model, checker and
 # scenarios. What those share between worlds is tested through campaigns and replays, which run several at a time.
+# Those that use package parallel count too, and so does the ledger, which its workers share.
 concurrent_packages() {
-	grep -rlE --include='*.go' --exclude-dir='_*' --exclude-dir=testdata '^\s*go (func|[a-zA-Z])|\.Go\(' cmd internal |
+	grep -rlE --include='*.go' --exclude-dir='_*' --exclude-dir=testdata \
+		'^\s*go (func|[a-zA-Z])|\.Go\(|parallel\.Run\(|^package finding$' cmd internal |
 		xargs -n1 dirname | sort -u | sed 's|^|./|'
 }

@@ -1,0 +1,142 @@
+package campaign
+
+import (
+	"context"
+	"errors"
+	"math"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"gyre/internal/cli"
+)
+
+// A fakeBase fails at given rates, independently on the base and on the change.
+type fakeBase struct {
+	change, base float64
+	reproduces   bool
+	lacks        string // a test that cannot be opened
+	err          error  // of Sample
+	cost         time.Duration
+	seed         uint64
+}
+
+func (b fakeBase) Open(_ context.Context, f *Failure[trial]) (Comparison, error) {
+	if b.lacks != "" && b.lacks == f.Scope.Test {
+		return nil, errors.New("it has no test " + b.lacks)
+	}
+	return b, nil
+}
+
+func (b fakeBase) Reproduce(context.Context) (bool, error) { return b.reproduces, nil }
+func (b fakeBase) Close()                                  {}
+
+func (b fakeBase) Sample(_ context.Context, n int) (change, base bool, err error) {
+	time.Sleep(b.cost)
+	random := rand.New(rand.NewPCG(b.seed, uint64(n)))
+	return random.Float64() < b.change, random.Float64() < b.base, b.err
+}
+
+func against(b fakeBase) option { return func(c *Campaign[trial]) { c.Base = b } }
+
+var sameBase = fakeBase{change: 0.2, base: 0.2, reproduces: true}
+
+func TestPreexistingFindingIsShownButNotSaved(t *testing.T) {
+	for _, options := range [][]option{{}, {drafts}, {accept}, {stopAtFirst}} {
+		s := newFake(t, bug{name: "a", seeds: on(1, 2, 9), needs: "crash"})
+		s.expect(cli.Holds, "a[crash]: pre-existing", append(options, against(sameBase))...)
+		s.expectFiles("")
+		if len(s.found) != 1 || len(s.committed) != 20 {
+			t.Errorf("%v are shown, and %v committed", s.found, s.committed)
+		}
+	}
+	s := newFake(t, bug{name: "a", seeds: on(1, 2), delay: time.Second})
+	s.expect(cli.Holds, "a[delay]: pre-existing", against(sameBase), deferTiming, stopAtFirst)
+}
+
+func TestFindingStaysNewUnlessTheBaseHasItAsOften(t *testing.T) {
+	for note, b := range map[string]fakeBase{
+		"does not fail in this way": {change: 0.2},
+		"clearly less often":        {change: 0.5, base: 0.01, reproduces: true},
+		"it has no test TestA/2":    {change: 0.2, base: 0.2, reproduces: true, lacks: "TestA/2"},
+		"it does not start":         {reproduces: true, err: errors.New("it does not start")},
+	} {
+		s := newFake(t, bug{name: "a", seeds: on(1), test: "TestA/1"}, bug{name: "a", seeds: on(2), test: "TestA/2"})
+		if r := s.expect(cli.Violated, "a: new", against(b)); !strings.Contains(r.Findings[0].Notes[0], note) {
+			t.Errorf("got %q, want %q", r.Findings[0].Notes, note)
+		}
+		s.expect(cli.Violated, "a: still failing", against(sameBase))
+	}
+}
+
+func TestBaseDoesNotExcuseWhatFailsUnderGoTest(t *testing.T) {
+	s := newFake(t, bug{name: "a", seeds: on(1, 9), test: "TestA"})
+	s.onRun = func(seed uint64, r *Result[trial]) {
+		if seed == 9 {
+			r.Failures[0].UnderGoTest = true
+		}
+	}
+	s.expect(cli.Violated, "a: new", against(sameBase))
+	s.expectFiles("a 9 true")
+}
+
+func TestPValueIsThatOfFishersExactTest(t *testing.T) {
+	for r, want := range map[rates]float64{
+		{seeds: 4, change: 4, base: 0}:  1.0 / 70, // Fisher's cups of tea
+		{seeds: 4, change: 3, base: 1}:  17.0 / 70,
+		{seeds: 4, change: 2, base: 2}:  53.0 / 70,
+		{seeds: 12, change: 9, base: 1}: (220.0*12 + 66) / 1961256,
+		{seeds: 25, change: 0, base: 9}: 1,
+		{seeds: 1600}:                   1,
+		{1600, 1600, 1600}:              1,
+		{seeds: 1600, change: 2}:        1599.0 / (2 * 3199),
+	} {
+		if got := r.pValue(); math.Abs(got-want) > 1e-9 {
+			t.Errorf("%+v: got %g, want %g", r, got, want)
+		}
+	}
+}
+
+func TestComparisonRarelyErrs(t *testing.T) {
+	const comparisons = 1000
+	for _, c := range []struct{ change, base, least, most float64 }{ // the last two bound the share of alarms
+		{0.002, 0.002, 0, significance},
+		{0.02, 0.02, 0, significance},
+		{0.2, 0.2, 0, significance},
+		{0.6, 0.6, 0, significance},
+		{0.01, 0.1, 0, 0},
+		{0.03, 0.002, 0.99, 1},
+		{0.1, 0.02, 0.99, 1},
+		{1, 0.3, 0.99, 1},
+	} {
+		alarms := 0.0
+		for seed := range uint64(comparisons) {
+			b := fakeBase{change: c.change, base: c.base, reproduces: true, seed: seed}
+			if _, preexisting := compareWithBase(t.Context(), b, &Failure[trial]{}); !preexisting {
+				alarms++
+			}
+		}
+		if share := alarms / comparisons; share < c.least || share > c.most {
+			t.Errorf("%+v: the share of alarms is %g", c, share)
+		}
+	}
+}
+
+func TestSlowComparisonStillTakesItsFirstLook(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := fakeBase{change: 0.1, base: 0.1, cost: time.Minute}
+		if r, err := sampleRates(t.Context(), b, true); r.seeds != minSeeds || err != nil {
+			t.Errorf("got %+v, %v", r, err)
+		}
+	})
+}
+
+func TestInterruptedComparisonExcusesNothing(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if evidence, preexisting := compareWithBase(ctx, sameBase, &Failure[trial]{}); preexisting {
+		t.Error(evidence)
+	}
+}
