@@ -117,14 +117,39 @@ func (m Model) NewChecker(options string) (*Checker, error) {
 // A Result is the verdict of a checker. The history satisfies the model if there is neither a violation nor a reason in
 // Unknown.
 type Result struct {
-	Violation *Violation
-	Unknown   string // why there is no verdict
-	Note      string // what the history could not show, although it has a verdict
+	Violation *Violation // the one that was revealed first
+	Unknown   string     // why there is no verdict
+	Note      string     // what the history could not show, although it has a verdict
+
+	ofKeys []*Violation // the first violation of each key that has one
+}
+
+// add adds the first violation of a key. It may be nil.
+func (r *Result) add(v *Violation) {
+	if v != nil {
+		r.Violation, r.ofKeys = earlier(r.Violation, v), append(r.ofKeys, v)
+	}
+}
+
+// All returns the first violation of each class, in the order in which they were revealed. Of each key only the first
+// violation counts, since what follows it may be its consequence. Transactions span keys, so they have at most one.
+func (r *Result) All() (all []*Violation) {
+	if r.Violation == nil {
+		return nil
+	}
+	sorted := append([]*Violation{r.Violation}, r.ofKeys...)
+	slices.SortStableFunc(sorted, func(a, b *Violation) int { return byReturn(a.Op, b.Op) })
+	for _, v := range sorted {
+		if !slices.ContainsFunc(all, func(other *Violation) bool { return other.Class == v.Class }) {
+			all = append(all, v)
+		}
+	}
+	return all
 }
 
 // A Violation is a few operations that contradict each other.
 type Violation struct {
-	Class string // the name of the anomaly; empty if the model has only one
+	Class string // the name of the anomaly
 	Text  string
 	Op    *Op      // the operation that revealed the violation
 	Ops   []*Op    // all that are involved, including Op

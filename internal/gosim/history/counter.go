@@ -65,7 +65,7 @@ func checkCounters(c *Checker, ops []*Op) (Result, error) {
 					"of its reads were checked", gaveUpAt.Args[0], gaveUpAt.Return.At)
 			}
 		}
-		result.Violation = earlier(result.Violation, v)
+		result.add(v)
 		anyTested = anyTested || tested
 	}
 	if result.Violation == nil && !anyTested { // No read had to include an increment, so the pass proves nothing.

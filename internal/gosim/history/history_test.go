@@ -1,6 +1,7 @@
 package history
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 
@@ -147,7 +148,7 @@ func TestTimeToConvergeBeginsAfterTheFaults(t *testing.T) {
 	c, _ := m.NewChecker("within=2s")
 	c.FaultsEnd = sim.Time(sim.Second)
 	r, err := c.Check(parse("a add s 1 = | b members s = | b members s = | b members s = 1"))
-	if err != nil || r != (Result{}) {
+	if err != nil || !reflect.DeepEqual(r, Result{}) {
 		t.Errorf("%+v, %v", r, err)
 	}
 }

@@ -153,7 +153,7 @@ func TestTransactionsAreDecidedExactlyAfterAFinalRead(t *testing.T) {
 // TestPlantedBugsAreFoundAndNamed runs long histories with timeouts and aborts. An empty class means that the model
 // holds.
 func TestPlantedBugsAreFoundAndNamed(t *testing.T) {
-	const unnamed = "unnamed"
+	registerClasses := []string{classStaleRead, classLostWrite, classLostUpdate, classRefusedCAS}
 	// This server appends to the latest state, but reads from the snapshot unless it has written.
 	readCommitted := func(s store, call []string, snapshot store) string {
 		if call[1] == verbAppend || len(call) > 6 || call[3] == "read" {
@@ -168,9 +168,9 @@ func TestPlantedBugsAreFoundAndNamed(t *testing.T) {
 		classes  []string
 	}{
 		{"linearizable", uniqueCalls, correct, nil},
-		{"linearizable", uniqueCalls, sometimes(31, forgetful), []string{unnamed}},
+		{"linearizable", uniqueCalls, sometimes(31, forgetful), registerClasses},
 		{"linearizable", registerCalls, correct, nil},
-		{"linearizable", registerCalls, sometimes(31, forgetful), []string{unnamed}},
+		{"linearizable", registerCalls, sometimes(31, forgetful), registerClasses},
 		{"set", setCalls, correct, nil},
 		{"set", setCalls, sometimes(101, forgetful), []string{"missing element"}},
 		{"set", setCalls, sometimes(101, twice), []string{classDuplicate}},
@@ -197,7 +197,7 @@ func TestPlantedBugsAreFoundAndNamed(t *testing.T) {
 			case r.Unknown != "" || (v == nil) != (c.classes == nil):
 				t.Errorf("%s, seed %d: want %q, got %+v %s", c.expect, seed, c.classes, v, r.Unknown)
 			case v == nil:
-			case v.Class != "" && !slices.Contains(c.classes, v.Class), len(v.Ops) > maxListed:
+			case !slices.Contains(c.classes, v.Class), len(v.Ops) > maxListed:
 				t.Errorf("%s, seed %d: want %q with few operations, got %s\n%s", c.expect, seed, c.classes, v.Text,
 					strings.Join(v.Lines, "\n"))
 			}

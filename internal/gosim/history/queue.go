@@ -39,7 +39,7 @@ func checkQueues(c *Checker, ops []*Op) (Result, error) {
 		if err != nil {
 			return Result{}, err
 		}
-		result.Violation = earlier(result.Violation, q.firstViolation())
+		result.add(q.firstViolation())
 		anyDequeued = anyDequeued || len(q.dequeues) > 0
 		undrained += q.neverDequeued[len(q.acknowledged)] // Entry n counts among the first n acknowledged elements.
 	}

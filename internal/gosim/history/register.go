@@ -75,7 +75,7 @@ func checkRegisters(_ *Checker, ops []*Op) (Result, error) {
 			observed = observed || o.Status == Completed && r.observes()
 		}
 		v, decided := newRegister(parsed).check(windowSize)
-		result.Violation = earlier(result.Violation, v)
+		result.add(v)
 		if !decided {
 			result.Unknown = fmt.Sprintf("too many operations on %s overlap or are unanswered to check linearizability "+
 				"(use more keys, and write unique values)", ofKey[0].Args[0])

@@ -160,8 +160,7 @@ func (r *register) explain(w window) *Violation {
 	for _, o := range slices.Concat(w.ops, r.earlierWriters(w)) {
 		ops = append(ops, o.Op)
 	}
-	const noClass = ""
-	return newViolation(noClass, culprit.notLinearizable(), culprit.Op, ops...)
+	return newViolation(r.classify(culprit), culprit.notLinearizable(), culprit.Op, ops...)
 }
 
 // firstIllegalReturn returns the operation whose return ends the shortest prefix of w that has no linearization. It

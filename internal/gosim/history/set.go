@@ -27,16 +27,17 @@ func checkSets(c *Checker, ops []*Op) (Result, error) {
 			return Result{}, err
 		}
 	}
-	var first *Violation
+	var result Result
 	anyTested := false
 	for _, ofKey := range groupByKey(ops) {
 		v, tested := checkSet(c, ofKey)
-		first, anyTested = earlier(first, v), anyTested || tested
+		result.add(v)
+		anyTested = anyTested || tested
 	}
-	if first == nil && !anyTested {
+	if result.Violation == nil && !anyTested {
 		return c.noEvidence(verbMembers), nil
 	}
-	return Result{Violation: first}, nil
+	return result, nil
 }
 
 // checkSet returns the first violation among the operations on one set. A read must contain only elements that were

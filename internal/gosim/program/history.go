@@ -135,15 +135,25 @@ func (w *world) checkHistory(e Expectation) {
 		outcome.Tangled = recorded.StrayReturn +
 			" printed a return with no call pending\nA client must run one operation at a time."
 	default:
-		// Report the violation with the calls and returns of the operations that it involves.
-		violation := &Violation{Property: e.String(), Host: v.Op.Client.Name, Text: v.Text, Because: v.Lines, Class: v.Class}
-		for _, op := range v.Ops {
-			violation.Involved = append(violation.Involved, Moment{op.Client.Name, op.Call.At},
-				Moment{op.Client.Name, op.Return.At})
+		for _, v := range result.All() {
+			w.violateHistory(e, v)
 		}
-		w.recordViolation(violation)
-		violation.At = v.Op.Return.At // recordViolation has set the present time, which is the end of the run
 	}
+}
+
+// violateHistory records a violation of a consistency model, with the calls and returns of the operations that it
+// involves.
+func (w *world) violateHistory(e Expectation, v *history.Violation) {
+	violation := &Violation{Property: e.String(), Host: v.Op.Client.Name, Text: v.Text, Because: v.Lines, Class: v.Class}
+	if e.Kind == "linearizable" { // Earlier releases did not name its anomalies.
+		violation.Class, violation.Anomaly = "", v.Class
+	}
+	for _, op := range v.Ops {
+		violation.Involved = append(violation.Involved, Moment{op.Client.Name, op.Call.At},
+			Moment{op.Client.Name, op.Return.At})
+	}
+	w.recordViolation(violation)
+	violation.At = v.Op.Return.At // recordViolation has set the present time, which is the end of the run
 }
 
 // summarizeHistory completes the outcome of a run, however it has ended.

@@ -110,3 +110,14 @@ func TestOutcomeHasTheHistoryOnlyOnRequest(t *testing.T) {
 	}
 }
 
+
+func TestCauseNamesEachAnomalyOfTheHistory(t *testing.T) {
+	w := newStubWorld(t, twoServers+"expect linearizable")
+	w.plan.collectAll = true
+	w.play("1s c | call put x 1; 2s c | return; 3s c | call get x; 4s c | return; 5s c | call get y; 6s c | return 2")
+	var symptoms []string
+	for _, v := range w.outcome.Violations {
+		symptoms = append(symptoms, v.cause.Symptom())
+	}
+	wantList(t, "symptoms", symptoms, "expect linearizable (lost write); expect linearizable (value never written)")
+}
