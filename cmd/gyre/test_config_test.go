@@ -47,7 +47,7 @@ func TestTestFlagsBecomeTheRunnersConfig(t *testing.T) {
 	}
 	words := func(text string) []string { return strings.Split(text, " ") }
 	for args, change := range map[string]func(*config){
-		"-vet off -shuffle=off":      func(*config) {},
+		"-vet off -shuffle=off":      func(c *config) { c.Vet = "off" },
 		"-seeds 5..7":                seeds(5, 3),
 		"--seeds=11..20 -shard 1/3":  seeds(11, 4),
 		"--seeds 11..20 --shard 3/3": seeds(18, 3),
@@ -56,7 +56,7 @@ func TestTestFlagsBecomeTheRunnersConfig(t *testing.T) {
 		"-p 3":                       func(c *config) { c.Workers = 3 },
 		"-p 3 -j=5":                  func(c *config) { c.Workers = 5 },
 		"--accept why -timing warn":  func(c *config) { c.Accept, c.Timing = "why", "warn" },
-		"-timeout 0":                 func(c *config) { c.Timeout = 365 * 24 * time.Hour },
+		"-timeout 0":                 func(c *config) { c.Timeout, c.TimeoutGiven = 365*24*time.Hour, true },
 		"-json -fullpath":            func(c *config) { c.KeepLogs, c.FullPaths = true, true },
 		"-covermode count":           func(c *config) { c.Build = words("-covermode=count -cover") },
 		"-coverprofile c":            func(c *config) { c.Build = words("-cover") },
@@ -94,7 +94,7 @@ func TestTestFlagsBecomeTheRunnersConfig(t *testing.T) {
 func TestGOFLAGSAreDefaults(t *testing.T) {
 	const goFlags = `-short -run=A --race -json -mod=mod '-ldflags=-s -w' -u -cpu=2 -vet=off -count=x -count=1` + "\n"
 	have, env := parseTestFlags(t, goFlags, "-run", "B", ".")
-	if want, _ := parseTestFlags(t, "", strings.Fields("-short -run B -race -json -count 1 .")...); !reflect.DeepEqual(have, want) {
+	if want, _ := parseTestFlags(t, "", strings.Fields("-short -run B -race -json -vet=off -count 1 .")...); !reflect.DeepEqual(have, want) {
 		t.Errorf("have %+v\nwant %+v", have, want)
 	}
 	t.Setenv("GOFLAGS", "before")

@@ -63,7 +63,7 @@ func TestTestCommandRejectsBadFlags(t *testing.T) {
 		"test -run=( -short -v=true":    "--run (: error parsing regexp",
 		"test -tag x":                   `unknown flag "--tag"`,
 		"test -test.bench=.":            "gyre test has no -bench: computing takes no virtual time",
-		"test . -vet all":               "gyre test has no -vet: Gyre never runs go vet",
+		"test . --base no-such-commit":  "--base no-such-commit: git knows no such commit",
 		"test --seed 1..2":              "did you mean --seeds?",
 		"test -update ./a":              "flags of your tests go after the packages",
 		"test -shuffle=maybe":           "write off, on or a number",

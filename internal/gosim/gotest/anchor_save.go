@@ -28,7 +28,7 @@ func (w *worker) formatSchedule(f *Failure) string {
 		saved.Schedule = f.original // Save the seed that generates the schedule instead.
 	}
 	saved.Sub, saved.together = f.Test.Sub, f.Test.Together
-	if f.WholeProcess {
+	if saved.process == processWhole {
 		saved.Start = startTime(saved.runConfig())
 	}
 	if !saved.FromSeed {

@@ -92,7 +92,8 @@ var (
 	ginkgoMessage  = regexp.MustCompile(`(?m)^\s+\[(?:FAILED|PANICKED|TIMEDOUT)\] (.*)`)
 	logPosition    = regexp.MustCompile(`^(.+?\.go:\d+): ?`)
 	exampleFailure = regexp.MustCompile(`(?m)^--- FAIL: Example.*\ngot:\n(.*)`)
-	assertionError = regexp.MustCompile(`^\n\s+Error Trace:.*\n(?:.*\.go:\d+\n)*\s+Error:\s+(.*)(?:\n\s+(.*))?`) // testify's form
+	// assertionError matches the messages of testify.
+	assertionError = regexp.MustCompile(`^\n\s+Error Trace:.*\n(?:.*\.go:\d+\n)*\s+Error:\s+(.*)(?:\n\s+(.*))?`)
 	raceReport     = regexp.MustCompile(`(?ms)^WARNING: DATA RACE\n(.*?)^={18}$`)
 	racePosition   = regexp.MustCompile(`(?m)^ {6}(.+\.go:\d+)`)
 )

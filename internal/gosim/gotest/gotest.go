@@ -4,8 +4,8 @@
 //
 // The tests are the subject of a campaign (subject.go, saved.go, base.go, problems.go). [Run] takes each test through
 // these stages: the default schedule, with triage of tests that always fail (triage.go); the saved schedules; the
-// exhaustive search, if requested (exhaustive.go); and seeds (seeds.go; schedule.go defines what a seed means, budget.go
-// how many a test gets, and leftover.go which share a process). Some seeds run the tests of a package together
+// exhaustive search, if requested (exhaustive.go); and seeds (seeds.go; schedule.go defines what a seed means,
+// budget.go how many a test gets, and leftover.go which share a process). Some seeds run a package's tests together
 // (together.go), and one run does so in real time (plainrun.go). A failed run has symptoms (symptom.go, identity.go).
 // One run of each is shrunk (shrink.go, delays.go) and explained (explain.go, trace.go), and its switches are tried in
 // the other tests (hints.go). Text that a test process prints is classified in one place, diagnose.go.

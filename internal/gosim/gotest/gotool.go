@@ -189,6 +189,9 @@ func (w *worker) runBinary(t Test, binary string, timeout time.Duration, env ...
 	if t.count > 1 && !t.Package.ginkgo { // Ginkgo rejects this flag
 		c.Args = slices.Insert(c.Args, 1, fmt.Sprint("-test.count=", t.count))
 	}
+	if t.plain && binary == t.Package.binary { // The results tell which test was running if the process ends early.
+		c.Args = slices.Insert(c.Args, 1, "-test.v")
+	}
 	c.Dir = t.Package.Dir
 	c.Env = slices.Concat(os.Environ(), []string{"PWD=" + c.Dir, sandbox.TempEnv + "=" + sandbox.Temporary()}, env)
 	c.SysProcAttr = ownProcessGroup()

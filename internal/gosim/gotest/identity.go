@@ -183,7 +183,8 @@ func failsAlike(p *Package, s symptom, base *Package, other symptom) bool {
 	}
 	inChange, inBase := p.treeAround(other, base), base.treeAround(s, p)
 	common := func(callers []string, otherTree sourceTree) []string {
-		return slices.DeleteFunc(slices.Clone(callers), func(f string) bool { return !otherTree.has(finding.Place{Function: f}) })
+		isMissing := func(function string) bool { return !otherTree.has(finding.Place{Function: function}) }
+		return slices.DeleteFunc(slices.Clone(callers), isMissing)
 	}
 	alike := func(x, y finding.Place) bool {
 		// A line that has moved into a new helper leaves its old function among the callers.

@@ -20,6 +20,8 @@ const (
 	// the others only in virtual time; see formGroups.
 	plainRunSleep   = 5 * time.Second
 	plainRunRepeats = 3
+	// Under go test -count the tests share a process, and the second time already shows what the first has left behind.
+	maxPlainCount = 2
 )
 
 // mainTest stands for what a test binary does if no test is selected: its initialization and TestMain.
@@ -69,22 +71,21 @@ func (s *search) plainRunOf(p *Package) (group *testState, took time.Duration) {
 	}
 	slices.SortStableFunc(fit, func(a, b *testState) int { return cmp.Compare(a.waits, b.waits) })
 	group = &testState{Test: Test{Package: p, Name: mainTest, RealTime: true}}
-	waits := time.Duration(0)
+	waits, chosen := time.Duration(0), map[string]bool{}
 	for _, t := range fit {
 		waits += t.waits * time.Duration(s.plainCount())
 		if waits <= plainRunSleep {
-			group.Name, group.Together = groupName, append(group.Together, t.Name)
+			group.Name, chosen[t.Name] = groupName, true
 			took += (t.waits + t.firstCPU) * time.Duration(s.plainCount())
 		}
 	}
-	slices.SortFunc(group.Together, func(a, b string) int { return slices.Index(p.selected, a) - slices.Index(p.selected, b) })
+	group.Together = slices.DeleteFunc(slices.Clone(p.selected), func(name string) bool { return !chosen[name] })
 	group.count = s.plainCount()
 	return group, took
 }
 
-// plainCount returns how often a plain run repeats its tests. Under go test -count they share a process, and the
-// second time already shows what the first has left behind.
-func (s *search) plainCount() int { return min(max(s.Repeat, 1), 2) }
+// plainCount returns how often a plain run repeats its tests.
+func (s *search) plainCount() int { return min(max(s.Repeat, 1), maxPlainCount) }
 
 // runPlainly does the plain run of the tests in t, which should take about so long. The result has a failure if they
 // fail alike every time, and under go test. Its test is named after the member that has failed.
@@ -115,6 +116,19 @@ func (s *search) runPlainly(w *worker, t Test, took time.Duration) *jobResult {
 		r.failure = &failedRun{schedule: t.seededSchedule(0), outcome: first, underGoTest: true}
 	case verdict == nativeFails || verdict == nativeUnknown:
 		s.addProblem(r.test, unclearTogether, why)
+	}
+	return r
+}
+
+// replayPlainly repeats a plain run that has failed. Such a failure occurs every time, so one run tells.
+func (w *worker) replayPlainly(t Test, sameCause func(*Outcome) bool) replayResult {
+	t.RealTime, t.plain, t.count = true, true, min(w.repeat, maxPlainCount)
+	r := replayResult{verdict: replayNotFollowed, test: t}
+	switch o := w.runInRealTime(t, 0, w.timeout); {
+	case !o.Failed:
+		r.verdict, r.detail = replayPasses, "it passes in real time"
+	case sameCause(&o):
+		r.verdict, r.failure = replayReproduced, &failedRun{schedule: t.seededSchedule(0), outcome: o, underGoTest: true}
 	}
 	return r
 }

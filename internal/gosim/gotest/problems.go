@@ -26,7 +26,7 @@ const (
 var (
 	skipObstacles = map[SkipReason]obstacle{
 		NeedsUnavailable: {kindEnvironment, "they need something that Gyre's network lacks",
-			"Start it in the test, run with --network" + orWaive},
+			"Start that in the tests, run with --network" + orWaive},
 		NeedsRealMachine: {kindEnvironment, "they need the real machine, and there is no sandbox",
 			"Allow user namespaces, run with --network" + orWaive},
 		FailsOnlyInGyre: {kindSimulation, "they pass under go test, but fail here under every schedule",

@@ -53,10 +53,15 @@ func (w *worker) replayFile(t Test, file *scheduleFile) (r replayResult) {
 	mayBeSaved := func(o *Outcome) bool {
 		return o.focusOn(inScope) || o.focusOn(isSaved) || !saved.IsLegacy() && o.focusOn(mayHaveReplaced)
 	}
-	if t.RealTime {
+	switch {
+	case file.schedule.process == processPlain:
+		r = w.replayPlainly(t, mayBeSaved)
+	case slices.ContainsFunc(t.Together, t.Package.cannotShareProcess):
+		r = replayResult{verdict: replayNotFollowed, test: t, detail: "its tests can no longer be simulated together"}
+	case t.RealTime:
 		r = w.replayInRealTime(t, file.schedule.Seed, mayBeSaved)
 		r.searched = true // real time follows no schedule, so any failure counts as found by a search
-	} else {
+	default:
 		r = w.replaySaved(t, file.schedule, mayBeSaved)
 	}
 

@@ -37,7 +37,7 @@ type Finding struct {
 	Tests   []Test            // the tests in which it occurred, or else one for which it was saved
 	States  []finding.Finding // for each test in which it occurred, the finding as it stands in that test
 	Failure *Failure          // the occurrence that was investigated; nil if the finding is fixed or stale
-	Detail  string            // for a finding that is fixed or stale, a clause that says how Gyre can tell; it may be empty
+	Detail  string            // for a finding that is fixed or stale, how Gyre can tell; it may be empty
 }
 
 // A PackageResult has what a Result says about a package as a whole.

@@ -54,10 +54,16 @@ const (
 	processUnknown processKind = "" // before version 4
 	processWhole   processKind = "whole"
 	processBubble  processKind = "bubble"
+	processPlain   processKind = "plain" // nothing; see plainrun.go
 )
 
+var processKinds = []processKind{processWhole, processBubble, processPlain}
+
 func processOf(t Test) processKind {
-	if t.WholeProcess {
+	switch {
+	case t.plain:
+		return processPlain
+	case t.WholeProcess:
 		return processWhole
 	}
 	return processBubble
@@ -242,7 +248,7 @@ func (s *savedSchedule) parseLine(words []string) (err error) {
 		s.Sub, err = strconv.Unquote(args[0])
 	case keyword == "together" && len(args) > 1:
 		s.together = args
-	case keyword == "process" && len(args) == 1 && (args[0] == string(processWhole) || args[0] == string(processBubble)):
+	case keyword == "process" && len(args) == 1 && slices.Contains(processKinds, processKind(args[0])):
 		s.process = processKind(args[0])
 	case keyword == "start" && len(args) == 1:
 		s.Start, err = time.Parse(time.RFC3339Nano, args[0])

@@ -69,8 +69,8 @@ func (t Test) newSymptom(kind, test, message string, stacks ...[]string) symptom
 		s.cause.Message = withoutData(message)
 	}
 	for _, stack := range stacks {
-		if stack = p.ownPositions(stack); len(stack) > 0 {
-			s.stacks = append(s.stacks, stack)
+		if own := p.ownPositions(stack); len(own) > 0 {
+			s.stacks = append(s.stacks, own)
 		}
 	}
 	// The order of two places must not depend on which was reached first.
@@ -219,8 +219,8 @@ func (p *Package) positionsOf(s *stack) (positions []string) {
 	for _, f := range s.frames {
 		positions = append(positions, f.at)
 	}
-	if positions = p.ownPositions(positions); len(positions) > 0 {
-		return positions
+	if own := p.ownPositions(positions); len(own) > 0 {
+		return own
 	}
 	return p.ownPositions([]string{s.createdBy.at})
 }

@@ -34,6 +34,13 @@ func (t *testState) canJoinGroup() bool {
 		t.After == "" && t.Sub == "" && t.firstSteps <= maxSteps && t.cpu <= maxTime
 }
 
+// cannotShareProcess reports whether the first run of the named test has shown that it is not simulated as the members
+// of a group are.
+func (p *Package) cannotShareProcess(name string) bool {
+	t := p.states[name]
+	return t != nil && (!t.WholeProcess || t.RealTime)
+}
+
 // formGroups creates a group for each package in which at least two tests can run together. A group runs its members in
 // one process, as go test does, and is searched like one more test. If it lacks tests that are simulated in the same
 // way, such as heavy ones and examples, another group with all of those gets only the default schedule.
@@ -177,14 +184,14 @@ func (w *worker) someSeedAvoids(t Test, symptoms []symptom) bool {
 }
 
 // asVictim returns a group under the name of the member that has failed in the run o. If that is not known, as after
-// some crashes, it is the last.
+// some crashes, it is the last, or in a plain run the first that has not ended.
 func (t Test) asVictim(o *Outcome) Test {
 	if name := topLevel(o.described().test); slices.Contains(t.Together, name) {
 		t.Name = name
 		return t
 	}
 	for _, t.Name = range t.Together {
-		if o.reports.Results[t.Name].Failed {
+		if result, ended := o.reports.Results[t.Name]; result.Failed || t.plain && !ended {
 			break
 		}
 	}

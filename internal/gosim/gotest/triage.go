@@ -40,7 +40,9 @@ func (w *worker) runInitial(t Test) *jobResult {
 	}
 	if f := r.failure; f != nil && r.skipped == nil {
 		f.byDefault = true
-		f.underGoTest = f.underGoTest || w.checksGoTest && !f.outcome.onlyLeaked() && w.alwaysFailsUnderGoTest(r.test, &f.outcome)
+		if w.checksGoTest && !f.underGoTest && !f.outcome.onlyLeaked() {
+			f.underGoTest = w.alwaysFailsUnderGoTest(r.test, &f.outcome)
+		}
 	}
 	return r
 }

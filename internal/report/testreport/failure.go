@@ -250,6 +250,9 @@ func (c *Command) beginCommand(p *gotest.Package) []string {
 	if c.Shuffle != nil {
 		words = append(words, fmt.Sprint("-shuffle=", *c.Shuffle))
 	}
+	if c.Vet != "" {
+		words = append(words, "-vet="+c.Vet)
+	}
 	if c.Short {
 		words = append(words, "-short")
 	}

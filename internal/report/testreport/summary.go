@@ -19,7 +19,7 @@ import (
 type Command struct {
 	Verbose, Short, Leaks bool
 	Network               bool
-	Skip                  string
+	Skip, Vet             string
 	Args                  []string // the arguments for the test binaries
 
 	Root          string // the directory in which the user has started Gyre; paths in CI reports are relative to it
