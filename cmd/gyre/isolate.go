@@ -24,7 +24,7 @@ func isolateTests(stderr io.Writer, allowNetwork bool) (cleanup func(), err erro
 	}
 	const width = 80
 	notice := fmt.Sprintf("gyre: running without a sandbox (%v). Tests that need real time, a real socket or a "+
-		"child process are skipped; --network runs them too.", whyUnavailable)
+		"child process get no verdict; --network runs them too.", whyUnavailable)
 	fmt.Fprintln(stderr, strings.Join(cli.Wrap(notice, width), "\n"))
 	return sandbox.Forgo(sandbox.NoNetwork)
 }
