@@ -41,14 +41,17 @@ var (
 		"Run go test on the package, raise --timeout" + orWaive}
 	tooManyMessages = obstacle{"", "one of their checks fails with too many different messages to tell them apart",
 		"Print the data of the check with %q or in brackets."}
+	needsCgo = obstacle{kindEnvironment, "their files are built only with cgo, which Gyre turns off by default",
+		"Set CGO_ENABLED=1" + orWaive}
 	testIsGone = obstacle{"missing", "they have saved schedules, but no longer exist",
 		"Rename their directories in testdata/gyre, delete those" + orWaive}
 )
 
-// ProblemsOf returns the problems that concern a package, and for each the name of its test.
+// ProblemsOf returns the problems that concern a package, and for each the name of its test, if it has one.
 func (r *Result) ProblemsOf(p *Package) (problems []campaign.Problem, tests []string) {
 	for _, problem := range r.Problems {
-		if problem.Waiver.File == p.waiverFile() {
+		isOfItsFile := problem.Name == p.scheduleRoot() || isBelow(problem.Name, p.scheduleRoot())
+		if problem.Waiver.File == p.waiverFile() || isOfItsFile {
 			problems, tests = append(problems, problem), append(tests, problem.Waiver.Name)
 		}
 	}
@@ -84,6 +87,9 @@ func (s *search) wasSkipped(t *testState) bool {
 func (s *search) Unfinished() (problems []campaign.Problem) {
 	s.restoreCached()
 	for _, p := range s.listed {
+		for _, name := range p.cgoOnlyTests(s.Config) {
+			problems = append(problems, s.problem(Test{Package: p, Name: name}, needsCgo, ""))
+		}
 		if p.buildErr != nil {
 			problems = append(problems, campaign.Problem{
 				Outcome: cli.BadUsage, Outranks: true, Name: p.Path,

@@ -4,7 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"go/build"
 	"math/rand"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -108,6 +112,40 @@ func (p *Package) selectTests(c *Config) (tests []Test, err error) {
 func (p *Package) hasExcludedTest(name string) bool {
 	files, _ := parseFiles(p.excludedTestFiles)
 	return slices.Contains(testNames(files), name)
+}
+
+// cgoOnlyTests returns the tests that go test would select, but whose files Gyre has left out because it builds without
+// cgo.
+func (p *Package) cgoOnlyTests(c *Config) (names []string) {
+	if os.Getenv("CGO_ENABLED") != "" || p.detectsRaces() {
+		return nil
+	}
+	with, without := build.Default, build.Default
+	for _, flag := range p.Flags {
+		if tags, ok := strings.CutPrefix(flag, "-tags="); ok {
+			with.BuildTags = strings.FieldsFunc(tags, func(r rune) bool { return r == ',' || r == ' ' })
+		}
+	}
+	with.CgoEnabled, without.CgoEnabled, without.BuildTags = true, false, with.BuildTags
+	files, _ := parseFiles(slices.DeleteFunc(slices.Clone(p.excludedTestFiles), func(file string) bool {
+		matchesWith, _ := with.MatchFile(filepath.Split(file))
+		matchesWithout, _ := without.MatchFile(filepath.Split(file))
+		return !matchesWith || matchesWithout
+	}))
+	if len(files) == 0 {
+		return nil
+	}
+	// Without a C compiler, go test does not use cgo either.
+	if enabled, _ := exec.Command("go", "env", "CGO_ENABLED").Output(); strings.TrimSpace(string(enabled)) != "1" {
+		return nil
+	}
+	run, _ := parsePattern(c.Run) // selectTests has checked both
+	skip, _ := parsePattern(c.Skip)
+	return slices.DeleteFunc(testNames(files), func(name string) bool {
+		selected, _ := matchTest(run, name)
+		skipped, skippedSubtests := matchTest(skip, name)
+		return !selected || c.Skip != "" && skipped && skippedSubtests == "" || slices.Contains(p.testNames, name)
+	})
 }
 
 // shuffled returns the names in the order in which a test binary runs them with -test.shuffle=seed. It does not
