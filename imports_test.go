@@ -53,6 +53,16 @@ func TestTidyGeneralToolImportsNoOpenZiti(t *testing.T) {
 	}
 }
 
+func TestTidyOnlyTestsImportTestkit(t *testing.T) {
+	for dir, files := range goFiles(t) {
+		for name, text := range files {
+			if !within(dir, []string{"internal/testkit"}) && strings.Contains(text, `"gyre/internal/testkit/`) {
+				t.Errorf("%s is no test, and must not import a package of internal/testkit", name)
+			}
+		}
+	}
+}
+
 func TestTidyLayeringRuleReportsEachKindOfViolation(t *testing.T) {
 	for _, c := range []struct{ pkg, imports, want string }{
 		{"gyre/internal/gosim/program", "gyre/checker/verdict", "must not import gyre/checker/verdict"},

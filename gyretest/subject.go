@@ -50,7 +50,7 @@ func (s *hostingSubject) Replay(_ context.Context, saved *hostingCase) hostingRe
 	out, err := play.Run(saved.Plan, s.options)
 	r := s.result(saved.Plan.Name, 0, out, err)
 	if r.Doubt == "" {
-		r.Doubt = doubt(out, saved.cause)
+		r.Doubt, r.Evidence = doubt(out, saved.cause), "its property holds"
 	}
 	return r
 }

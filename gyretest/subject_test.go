@@ -30,7 +30,8 @@ func TestRunWithoutAVerdictFailsUnlessItIsWaived(t *testing.T) {
 			search.builtin, search.Seeds, search.options.Events = []*plan.Plan{p}, 0, c.events
 			o := &intest.Options{Test: "TestX", Root: dir, Dir: dir, Accept: accept}
 			subject := &hostingSubject{hostingSearch: search, test: o}
-			messages := intest.Configure(&campaign.Campaign[*hostingCase]{}, o, subject).Messages()
+			test := intest.Configure(&campaign.Campaign[*hostingCase]{}, o, subject)
+			messages := test.Messages(test.Run)
 			text = strings.Join(strings.Fields(messages[len(messages)-1].Text), " ")
 			return text, slices.ContainsFunc(messages, func(m intest.Message) bool { return m.Fails })
 		}

@@ -4,7 +4,7 @@ import (
 	"bufio"
 	"fmt"
 	"os"
-	"slices"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -19,8 +19,18 @@ import (
 type Cluster struct {
 	ops                []op
 	always, eventually []check
-	violated           []string // the names of the checks that have failed
+	reported           map[checkFailure]bool
+	hasHeld            map[string]bool // the Eventually checks that have held at the deadline or later
 }
+
+// A checkFailure is one way in which a check fails.
+type checkFailure struct {
+	name    string
+	rung    evidence.Rung
+	message string // without the words that have digits
+}
+
+var wordWithDigit = regexp.MustCompile(`\S*\d\S*`)
 
 // Op adds a user operation, such as "put". The plan decides when do is called, and with which n in [0, below).
 // Op panics unless name is one word other than "settle" and below is positive.
@@ -59,6 +69,7 @@ func (k *Cluster) run(settle sim.Duration) {
 	if len(k.ops)+len(k.always)+len(k.eventually) == 0 {
 		return // The test has registered nothing, so it is complete.
 	}
+	k.reported, k.hasHeld = map[checkFailure]bool{}, map[string]bool{}
 	commands := make(chan string)
 	go func() {
 		for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
@@ -85,13 +96,13 @@ func (k *Cluster) run(settle sim.Duration) {
 			_ = liveness.holds()
 		}
 	})
-	k.requireConverged(evidence.Deadline, afterPeriod)
+	k.requireConverged(afterPeriod, afterPeriod)
 
 	// In the second they must keep passing. Closure is the evidence of a check that has passed and then failed again.
 	checkForPeriod(func() {
-		k.requireConverged(evidence.Closure, "the check had passed, then failed again without a fault")
+		k.requireConverged(afterPeriod, "the check had passed, then failed again without a fault")
 	})
-	k.requireConverged(evidence.Closure, afterPeriod)
+	k.requireConverged(afterPeriod, afterPeriod)
 }
 
 // executeUntilSettle executes commands, each the name of an operation and its numeric argument, until it receives the
@@ -117,27 +128,34 @@ func (k *Cluster) executeUntilSettle(commands <-chan string, ticks <-chan time.T
 func (k *Cluster) checkInvariants() {
 	for _, a := range k.always {
 		if err := a.holds(); err != nil {
-			k.reportViolation(a.name, evidence.Witness, err.Error())
+			k.reportViolation(a.name, evidence.Witness, err, "")
 		}
 	}
 }
 
-// requireConverged reports each Eventually check that fails, with the given evidence and explanation.
-func (k *Cluster) requireConverged(rung evidence.Rung, text string) {
+// requireConverged reports each Eventually check that fails. The remark late is for one that has not held since the
+// deadline, and relapsed for one that has.
+func (k *Cluster) requireConverged(late, relapsed string) {
 	for _, s := range k.eventually {
-		if err := s.holds(); err != nil {
-			k.reportViolation(s.name, rung, fmt.Sprintf("%v, %s", err, text))
+		switch err := s.holds(); {
+		case err == nil:
+			k.hasHeld[s.name] = true
+		case k.hasHeld[s.name]:
+			k.reportViolation(s.name, evidence.Closure, err, ", "+relapsed)
+		default:
+			k.reportViolation(s.name, evidence.Deadline, err, ", "+late)
 		}
 	}
 }
 
-// reportViolation prints the first violation of a check, in the form that the simulator parses. The simulator may end
-// the run there. Otherwise the test continues, so that this failure does not hide that of another check.
-func (k *Cluster) reportViolation(name string, rung evidence.Rung, text string) {
-	if slices.Contains(k.violated, name) {
+// reportViolation prints a new way in which a check fails, in the form that the simulator parses. The simulator may end
+// the run there. Otherwise the test continues, so that this failure does not hide another.
+func (k *Cluster) reportViolation(name string, rung evidence.Rung, err error, remark string) {
+	failure := checkFailure{name, rung, wordWithDigit.ReplaceAllString(err.Error(), "N")}
+	if k.reported[failure] {
 		return
 	}
-	k.violated = append(k.violated, name)
-	fmt.Printf("violated %q %s: %s\n", name, rung, strings.ReplaceAll(text, "\n", " "))
+	k.reported[failure] = true
+	fmt.Printf("violated %q %s: %s\n", name, rung, strings.ReplaceAll(err.Error()+remark, "\n", " "))
 	time.Sleep(time.Microsecond) // the simulator reads the line when the program waits
 }

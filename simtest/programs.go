@@ -3,27 +3,27 @@ package simtest
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
+	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
+	"gyre/internal/cli"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/sandbox"
-	"gyre/internal/testkit/failfile"
 	"gyre/sim"
 )
 
 // A test runs in three kinds of processes, which roleVariable tells apart. The first builds the programs and the test
-// binary for simulation, and handles the saved findings. The second, in a sandbox, generates plans and runs them. The
+// binary for simulation, and prints what the second reports. That one, in a sandbox, runs the campaign. The
 // third is the test as a host of the simulated cluster, once per plan; only it calls body.
 const (
 	roleVariable  = "GYRE_TEST"
@@ -31,11 +31,15 @@ const (
 	roleInventory = "inventory" // a host that only lists the operations and checks of the test
 )
 
-// scenarioName names the scenario of a test in errors and in the files of its campaign.
+// scenarioName names the scenario of a test in errors.
 const scenarioName = "hosts"
 
 // bodyTimeout is the virtual time that body may take, in addition to its operations and checks.
 const bodyTimeout = 10 * sim.Minute
+
+// testsOfPrograms has the names of the running tests that have called TestPrograms. The other processes could not tell
+// a second call from the first.
+var testsOfPrograms sync.Map
 
 // TestPrograms tests a cluster of ordinary Go programs under simulation. hosts declares what they run, in the
 // syntax of docs/program-scenarios.md. A program may be the directory of its package: "host n1,n2,n3 runs .
@@ -47,9 +51,19 @@ const bodyTimeout = 10 * sim.Minute
 // Test.
 //
 // The whole test function is executed again for each plan, in an empty directory, including whatever precedes the
-// call to TestPrograms. If this machine cannot simulate programs, the test is skipped with the reason.
+// call to TestPrograms. So a test or subtest can call it only once.
+//
+// If this machine cannot simulate programs, the test fails, and says what the machine needs. After -gyre.accept has
+// waived that, the test is skipped on such machines.
 func TestPrograms(t testing.TB, c Config, hosts string, body func(*Cluster)) {
 	t.Helper()
+	if _, again := testsOfPrograms.LoadOrStore(t.Name(), true); again {
+		if os.Getenv(roleVariable) == "" {
+			t.Error("TestPrograms can be called only once in a test: give each call a subtest of its own")
+		}
+		return
+	}
+	t.Cleanup(func() { testsOfPrograms.Delete(t.Name()) })
 	// Real programs are slower to run than the nodes of Test, so these defaults are smaller.
 	c.Seeds = cmp.Or(c.Seeds, 10)
 	c.Settle = cmp.Or(c.Settle, 30*sim.Second)
@@ -75,7 +89,7 @@ func TestPrograms(t testing.TB, c Config, hosts string, body func(*Cluster)) {
 	case "": // the process that go test has started
 		buildAndSearch(t, &c, hosts)
 	default: // the process that searches; role is the directory with the built programs
-		searchAndExit(t.Name(), &c, hosts, role)
+		searchAndExit(&c, hosts, role)
 	}
 }
 
@@ -100,7 +114,7 @@ func baseScenario(c *Config, test, hosts, dir, role string) (*program.Plan, erro
 	}
 	p, err := program.Parse(filepath.Join(here, scenarioName), hostLines(test, hosts, dir, role)+settleLine(c))
 	if err == nil {
-		p.Bin = dir
+		p.Name, p.Bin = test, dir
 	}
 	return p, err
 }
@@ -118,9 +132,14 @@ func buildAndSearch(t testing.TB, c *Config, hosts string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if err := sandbox.Available(); err != nil {
+		cannotSimulate(t, options, "sandbox", sandbox.Refused(err))
+		return
+	}
 	// Simulation needs the overlay, a patched Go runtime.
 	if _, err := overlay.Cached(); err != nil {
-		t.Skip("cannot simulate programs:", err)
+		cannotSimulate(t, options, "toolchain", err)
+		return
 	}
 	if err := p.Build(buildTagFlags()...); err != nil {
 		t.Fatal(err)
@@ -129,41 +148,71 @@ func buildAndSearch(t testing.TB, c *Config, hosts string) {
 	if err := program.Go(".", compileTest...); err != nil {
 		t.Fatal(err)
 	}
-	// Copy the saved findings into dir, where the search replays them. copies maps each original's path to its copy.
-	session := failfile.Open(t, options)
-	copies, err := stageFindings(session.ToReplay, hostLines(t.Name(), hosts, dir, roleHost), settleLine(c), dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	report := searchInSandbox(t, dir)
-	// Enter the findings into the session, which reports them to t.
-	report.record(session, copies)
-	t.Log(report.summary(copies))
-	if report.Error != "" {
-		t.Error(report.Error)
-	}
-	session.Close()
+	intest.Print(t, searchInSandbox(t, options, dir))
 }
 
-// searchInSandbox runs the current test again in a sandboxed process, where it performs the search with the programs in
-// dir, and returns the report that the process leaves there. It skips the test if no sandbox can be started.
-func searchInSandbox(t testing.TB, dir string) *searchReport {
+// cannotSimulate fails a test for which this machine has the given kind of obstacle, or skips it if that is waived.
+func cannotSimulate(t testing.TB, options *intest.Options, kind string, why error) {
 	t.Helper()
+	messages := intest.CannotRun(options, campaign.Problem{
+		Outcome: cli.Inconclusive, Name: options.Test, Detail: why.Error(), Waiver: options.Waiver(options.Test, kind),
+		Reason: "this machine cannot simulate programs",
+		Remedy: "Give the machine what it lacks, or run the test with -gyre.accept REASON to skip it on such machines.",
+	})
+	intest.Print(t, messages)
+	if !slices.ContainsFunc(messages, func(m intest.Message) bool { return m.Fails }) {
+		t.Skip("cannot simulate programs:", why)
+	}
+}
+
+// The files in which the first process passes the test's options to the second, and gets its messages.
+const optionsFile, reportFile = "options.json", "report.json"
+
+// searchInSandbox runs the current test again in a sandboxed process, where it runs the campaign with the programs in
+// dir, and returns the messages that the process leaves there.
+func searchInSandbox(t testing.TB, options *intest.Options, dir string) (messages []intest.Message) {
+	t.Helper()
+	if err := writeJSON(filepath.Join(dir, optionsFile), options); err != nil {
+		t.Fatal(err)
+	}
 	cmd := sandbox.Command("/proc/self/exe", testArgs(t.Name())...)
 	cmd.Env = append(cmd.Env, roleVariable+"="+dir)
 	// The process is killed when the thread that started it ends, so keep this thread.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	out, err := cmd.CombinedOutput()
-	if didNotStart := err != nil && !errors.As(err, new(*exec.ExitError)); didNotStart {
-		t.Skip("cannot simulate programs:", sandbox.Refused(err))
-	}
-	report := &searchReport{}
-	text, readErr := os.ReadFile(filepath.Join(dir, reportFile))
-	if readErr != nil || json.Unmarshal(text, report) != nil {
+	if err := cmp.Or(err, readJSON(filepath.Join(dir, reportFile), &messages)); err != nil {
 		t.Fatalf("the simulator process exited without a report: %v\n%s", err, out)
 	}
-	return report
+	return messages
+}
+
+// searchAndExit is the main function of the sandboxed process.
+func searchAndExit(c *Config, hosts, dir string) {
+	messages, err := searchPrograms(c, hosts, dir)
+	if err != nil {
+		messages = append(messages, intest.Message{Text: err.Error(), Fails: true})
+	}
+	if err := writeJSON(filepath.Join(dir, reportFile), messages); err != nil {
+		fmt.Println(err)
+	}
+	os.Exit(0) //tidy:ok the rest of the test must not run in this process
+}
+
+func writeJSON(path string, value any) error {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(path, text, 0o666)
+}
+
+func readJSON(path string, value any) error {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(text, value)
 }
 
 // testArgs returns the arguments for a child process that runs only the named test, with the user's own flags. It

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/sandbox"
 	"gyre/internal/testkit/longtest"
 	"gyre/sim"
 	"gyre/simtest"
@@ -57,11 +59,23 @@ type listener struct {
 
 func (l *listener) Error(args ...any) { l.text += fmt.Sprintln(args...) }
 
+// needsSimulation skips a test of programs unless it is asked for and this machine can run it.
+func needsSimulation(t *testing.T) {
+	longtest.Only(t, "it compiles the standard library")
+	if os.Getenv("GYRE_TEST") != "" {
+		return
+	}
+	_, err := overlay.Cached()
+	if err := errors.Join(sandbox.Available(), err); err != nil {
+		t.Skip(err)
+	}
+}
+
 const server = "host n1 runs ../internal/gosim/program/testdata/toy serve"
 
 // A server that answers before it syncs loses a write when the power fails. Each subtest is one run of go test.
 func TestPrograms(t *testing.T) {
-	longtest.Only(t, "it compiles the standard library")
+	needsSimulation(t)
 	c := simtest.Config{Dir: t.TempDir(), Settle: 10 * sim.Second, Faults: []string{"unplug"}, Tail: 200}
 	// Another test's files are replayed by giving them its name.
 	inherit := func(from, to string) {
@@ -82,6 +96,10 @@ func TestPrograms(t *testing.T) {
 		{"synced", "", store("put"), false, []string{"fixed"}},
 		{"renamed", "", func(k *simtest.Cluster) { k.Op("write", 9, func(int) {}) }, false,
 			[]string{"stale", "no longer has the check"}},
+		{"another-error", "", func(k *simtest.Cluster) {
+			errs, began := []string{"have , want 0", "garbled"}, time.Now()
+			k.Eventually("what was written is there", func() error { return errors.New(errs[min(1, time.Since(began)/(15*time.Second))]) })
+		}, true, []string{"what was written is there: garbled, N after", "what was written is there: have , want N after"}},
 	} {
 		inherit(previous, run.name)
 		previous = run.name
@@ -99,7 +117,7 @@ func TestPrograms(t *testing.T) {
 
 // A test may as well do everything itself.
 func TestBodyCanInjectFaultsItself(t *testing.T) {
-	longtest.Only(t, "it compiles the standard library")
+	needsSimulation(t)
 	l := &listener{TB: t}
 	simtest.TestPrograms(l, simtest.Config{Dir: t.TempDir(), Seeds: 1, Faults: []string{}}, server, func(k *simtest.Cluster) {
 		for n := range 3 {
@@ -117,5 +135,55 @@ func TestBodyCanInjectFaultsItself(t *testing.T) {
 	if want := `the test passes: programs_test.go:`; !strings.Contains(l.text, want) ||
 		!strings.Contains(l.text, `have "1", want 2`) {
 		t.Errorf("want %s, have %s", want, l.text)
+	}
+}
+
+func TestTimelineIsDamagedOrStale(t *testing.T) {
+	needsSimulation(t)
+	c := simtest.Config{Dir: t.TempDir(), Seeds: 1, Settle: 2 * sim.Second, Faults: []string{"unplug"}}
+	const record = "# A note.\ncause: what was written is there: gone [faults: unplug]\naccepted: later\n\nseed 1\n"
+	for name, timeline := range map[string]string{
+		"host": "1s unplug n7..n9 for=1s\n", "operation": "1s unplug n1 for=1s\n2s tell test erase 0\n",
+		"syntax": "1s unplug n1 for=\n", "conflict": "=======\n1s unplug n1 for=1s\n", "truncated": "",
+	} {
+		if os.Getenv("GYRE_TEST") == "" {
+			save(t, filepath.Join(c.Dir, t.Name(), "fail-"+name+".txt"), strings.Replace(record, "gone", name, 1)+timeline)
+		}
+	}
+	r := &testRun{TB: t, name: t.Name()}
+	simtest.TestPrograms(r, c, server, store("put"))
+	if os.Getenv("GYRE_TEST") == "" {
+		r.expect(t, true, "Findings: 2 stale", "name hosts that the scenario no longer has", "no longer has the operation erase",
+			"fail-syntax.txt:6: unplug:", "fail-conflict.txt:6: the file has an unresolved", "needs the fault unplug")
+		simtest.TestPrograms(r, c, server, store("try"))
+		r.expect(t, true, "only once in a test")
+	}
+}
+
+// A Go that Gyre cannot find stands for any machine that cannot simulate programs.
+func TestMachineThatCannotSimulateFailsUnlessItIsWaived(t *testing.T) {
+	c := simtest.Config{Dir: t.TempDir()}
+	t.Setenv("PATH", "")
+	for _, step := range []struct {
+		accept string
+		fails  bool
+	}{{"", true}, {"a laptop", false}, {"", false}} {
+		t.Setenv("GYRE_ACCEPT", step.accept)
+		var r *testRun
+		skipped := false
+		t.Run("", func(t *testing.T) {
+			defer func() { skipped = t.Skipped() }()
+			r = &testRun{TB: t}
+			defer func() {
+				for _, cleanup := range r.cleanups {
+					cleanup()
+				}
+			}()
+			simtest.TestPrograms(r, c, server, store("put"))
+		})
+		r.expect(t, step.fails, map[bool]string{true: "this machine cannot simulate programs", false: "waived"}[step.fails])
+		if skipped == step.fails {
+			t.Errorf("skipped is %t:\n%s", skipped, r.output)
+		}
 	}
 }

@@ -77,7 +77,7 @@ func (s *planSubject[M]) Replay(_ context.Context, saved *planCase) planResult {
 	}
 	o := s.check(saved.plan, checkOptions{twice: true})
 	r := s.result(saved.plan, o, saved)
-	r.Doubt = o.doubt(saved.cause)
+	r.Doubt, r.Evidence = o.doubt(saved.cause), "a run goes on after other checks have failed"
 	return r
 }
 

@@ -29,9 +29,6 @@ const defaultRoot = "testdata/simtest"
 // The name of a file begins with "fail", because one that begins like a README is not loaded.
 const filePrefix, extension = "fail-", ".txt"
 
-// waiversFile is the name of a test's waivers in its directory. That of no subtest has a dot.
-const waiversFile = "gyre.waivers"
-
 // Options say where a test saves its findings, and what the user asked for.
 type Options struct {
 	Test       string // the name of the test
@@ -105,8 +102,11 @@ func countCall(t testing.TB, dir string) int {
 
 // Waiver returns the waiver of one kind of problem with the named part of the test.
 func (o *Options) Waiver(name, kind string) campaign.Waiver {
-	return campaign.Waiver{File: filepath.Join(o.Dir, waiversFile), Name: testDir(name), Kind: kind}
+	return campaign.Waiver{File: o.WaiversFile(), Name: strings.Join(strings.Fields(name), "_"), Kind: kind}
 }
+
+// WaiversFile returns the path of the test's waivers. It has a dot, unlike the directory of any subtest.
+func (o *Options) WaiversFile() string { return filepath.Join(o.Dir, "gyre.waivers") }
 
 // unportable matches what some file system, or the zip file of a Go module, does not allow in a name.
 var unportable = regexp.MustCompile(`[^A-Za-z0-9_=-]+`)

@@ -53,10 +53,11 @@ func (c Campaign[C]) Test(t testing.TB) {
 }
 
 // Messages runs the campaign, and returns what Test would report. It is for a process that has no test to report to.
-func (c Campaign[C]) Messages() []Message {
+// run is c.Run, or a function that calls it.
+func (c Campaign[C]) Messages(run func(context.Context) (*campaign.Report[C], error)) []Message {
 	var found []*campaign.Failure[C]
 	c.Found = func(f *campaign.Failure[C]) { found = append(found, f) }
-	ending := c.conclusion(c.Run(context.Background()))
+	ending := c.conclusion(run(context.Background()))
 	return append(c.describeAll(found), ending...)
 }
 
