@@ -79,8 +79,8 @@ func (s *hostingSubject) Rounds(context.Context) iter.Seq[campaign.Round[*hostin
 	})
 }
 
-// search runs a built-in or generated scenario. Unlike one that was shrunk, it is long enough to judge every property,
-// and so owes each a verdict.
+// search runs a built-in or generated scenario. If that ends too soon to judge a property, it runs it again with more
+// time to settle.
 func (s *hostingSubject) search(p *plan.Plan, seed sim.Seed) hostingResult {
 	name := p.Name
 	if !slices.Contains(s.builtin, p) {
@@ -88,20 +88,34 @@ func (s *hostingSubject) search(p *plan.Plan, seed sim.Seed) hostingResult {
 	}
 	out, err := s.run(p, &s.report)
 	r := s.result(name, seed, out, err)
-	if r.Doubt != "" || out.Fault != nil {
+	if r.Doubt != "" || len(s.unjudged(name, out)) == 0 {
 		return r
 	}
+	longer := p.Clone()
+	longer.Settle = 2 * max(p.Settle, out.Report.Bound.Length)
+	out, err = play.Run(longer, s.options)
+	again := s.result(name, seed, out, err)
+	if again.Doubt == "" {
+		again.Problems = s.unjudged(name, out)
+	}
+	again.Failures = append(r.Failures, again.Failures...)
+	return again
+}
+
+// unjudged returns a problem for each property on which the run of the named scenario has no verdict.
+func (s *hostingSubject) unjudged(name string, out *play.Outcome) (problems []campaign.Problem) {
 	for _, v := range out.Report.Verdicts {
 		// Without a quorum nothing can be written, so no registry could have converged.
-		if v.Status == verdict.Unknown && !v.Advisory && !v.NoQuorum && !slices.Contains(s.Tolerate, v.Property) {
-			r.Problems = append(r.Problems, campaign.Problem{
+		excused := out.Fault != nil || v.Advisory || v.NoQuorum || slices.Contains(s.Tolerate, v.Property)
+		if v.Status == verdict.Unknown && !excused {
+			problems = append(problems, campaign.Problem{
 				Outcome: cli.Inconclusive, Name: name, Detail: name + ", " + v.Property + ": " + v.Sentence().Brief(),
 				Reason: "their runs cannot tell whether a property holds", Waiver: s.test.Waiver(name, v.Property),
 				Remedy: "Make the registry converge sooner, or run the test with -gyre.accept REASON.",
 			})
 		}
 	}
-	return r
+	return problems
 }
 
 // result converts what play.Run has returned for the named scenario. seed is the seed from which that was generated, or

@@ -1,52 +1,69 @@
 package gyretest
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
+	"gyre/model"
+	"gyre/model/hosting"
 	"gyre/model/hosting/releases"
 	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
 )
 
-func TestRunWithoutAVerdictFailsUnlessItIsWaived(t *testing.T) {
-	const scenario = "# One service.\n\ncluster controllers=1 routers=1\nservice web on rtr1\n\nsettle "
-	for _, c := range []struct {
-		settle, want string
-		events       uint64
+// newSubject returns the subject of a test that runs one short scenario, with the given name and settle time.
+func newSubject(t *testing.T, o *intest.Options, name, settle string) *hostingSubject {
+	search, err := newHostingSearch(Hosting{}, releases.New)
+	p, parseErr := plan.Parse(name, "# One.\n\ncluster controllers=1 routers=1\nservice web on rtr1\n\nsettle "+settle)
+	if err != nil || parseErr != nil {
+		t.Fatal(err, parseErr)
+	}
+	search.builtin, search.Seeds = []*plan.Plan{p}, 0
+	return &hostingSubject{hostingSearch: search, test: o}
+}
+
+func TestRunThatReachesALimitFailsUnlessItIsWaived(t *testing.T) {
+	dir := t.TempDir()
+	for i, step := range []struct {
+		scenario, accept, want string
+		fails                  bool
 	}{
-		{"20m", "their runs reached a limit: one:", 50},
-		{"20s", "their runs cannot tell whether a property holds: one, no-storm:", 0},
+		{"one", "", "their runs reached a limit: one:", true},
+		{"one", "it is slow", "waived: one", false},
+		{"one", "", "waived: one", false},
+		{"two", "", "their runs reached a limit: two:", true},
 	} {
-		dir := t.TempDir()
-		run := func(name, accept string) (text string, fails bool) {
-			search, err := newHostingSearch(Hosting{}, releases.New)
-			p, parseErr := plan.Parse(name, scenario+c.settle)
-			if err != nil || parseErr != nil {
-				t.Fatal(err, parseErr)
-			}
-			search.builtin, search.Seeds, search.options.Events = []*plan.Plan{p}, 0, c.events
-			o := &intest.Options{Test: "TestX", Root: dir, Dir: dir, Accept: accept}
-			subject := &hostingSubject{hostingSearch: search, test: o}
-			test := intest.Configure(&campaign.Campaign[*hostingCase]{}, o, subject)
-			messages := test.Messages(test.Run)
-			text = strings.Join(strings.Fields(messages[len(messages)-1].Text), " ")
-			return text, slices.ContainsFunc(messages, func(m intest.Message) bool { return m.Fails })
-		}
-		for i, step := range []struct {
-			scenario, accept, want string
-			fails                  bool
-		}{
-			{"one", "", c.want, true},
-			{"one", "it is slow", "waived: one", false},
-			{"one", "", "waived: one", false},
-			{"two", "", "no verdict", true},
-		} {
-			if text, fails := run(step.scenario, step.accept); fails != step.fails || !strings.Contains(text, step.want) {
-				t.Errorf("step %d: fails is %t, want %t and %q:\n%s", i, fails, step.fails, step.want, text)
-			}
+		o := &intest.Options{Test: "TestX", Root: dir, Dir: dir, Accept: step.accept}
+		subject := newSubject(t, o, step.scenario, "20m")
+		subject.options.Events = 50
+		test := intest.Configure(&campaign.Campaign[*hostingCase]{}, o, subject)
+		messages := test.Messages(test.Run)
+		last := messages[len(messages)-1]
+		if last.Fails != step.fails || !strings.Contains(strings.Join(strings.Fields(last.Text), " "), step.want) {
+			t.Errorf("step %d: have %+v, want %t and %q", i, last, step.fails, step.want)
 		}
 	}
 }
+
+func TestScenarioThatIsTooShortForAVerdictGetsMoreTime(t *testing.T) {
+	s := newSubject(t, &intest.Options{}, "one", "20s")
+	out, err := play.Run(s.builtin[0], s.options)
+	if err != nil || len(s.unjudged("one", out)) == 0 {
+		t.Fatalf("the scenario is long enough (%v)", err)
+	}
+	if r := s.search(s.builtin[0], 0); len(r.Problems)+len(r.Failures) > 0 {
+		t.Errorf("the registry is correct, but: %+v", r)
+	}
+	// A registry that does nothing is only late at first.
+	s.options.Registry = func(r model.Release, env hosting.Env) hosting.Registry { return idle{releases.New(r, env)} }
+	if r := s.search(s.builtin[0], 0); len(r.Problems) > 0 || len(r.Failures) == 0 {
+		t.Errorf("the registry hosts nothing, but: %+v", r)
+	}
+}
+
+// idle is a registry that ignores what it should host.
+type idle struct{ hosting.Registry }
+
+func (idle) Host(hosting.Key) {}
