@@ -110,7 +110,6 @@ func TestOutcomeHasTheHistoryOnlyOnRequest(t *testing.T) {
 	}
 }
 
-
 func TestCauseNamesEachAnomalyOfTheHistory(t *testing.T) {
 	w := newStubWorld(t, twoServers+"expect linearizable")
 	w.plan.collectAll = true

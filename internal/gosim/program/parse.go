@@ -70,7 +70,6 @@ func parseIn(dir, path, text string) (*Plan, error) {
 	}
 	if record.Cause.Notation == finding.OfFaults {
 		p.Target = record.Cause
-		p.Cause.Symptom = p.Target.Symptom() // BRIDGE
 	}
 	if recordErr != nil {
 		return p, fmt.Errorf("%s:%w", path, recordErr)

@@ -41,8 +41,7 @@ type Plan struct {
 
 	// Target is the cause that a saved finding records, or zero. A run continues past violations with other symptoms.
 	Target   finding.Cause
-	Cause    struct{ Symptom string } // BRIDGE
-	Accepted string                   // the reason for accepting a saved finding
+	Accepted string // the reason for accepting a saved finding
 
 	file          string // absolute path of the plan's own file
 	origin        string // absolute path of the scenario in which a saved finding was found, if its file names one

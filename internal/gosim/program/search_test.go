@@ -114,7 +114,7 @@ func TestSearchWithoutFinding(t *testing.T) {
 	if f != nil || err != nil || r.Seeds != 30 || r.Virtual != 15*sim.Minute {
 		t.Errorf("found %v, %v after %d plans, %s", f, err, r.Seeds, r.Virtual)
 	}
-	if want := "problem: unsupported-not-simulated-raw-sockets; problem: limit"; describe(r) != want || len(r.Notes) != 1 {
+	if want := "problem: unsupported-raw-sockets; problem: limit"; describe(r) != want || len(r.Notes) != 1 {
 		t.Errorf("15 runs lacked one thing, and 15 reached a limit; have %s and %q", describe(r), r.Notes)
 	}
 	wrong := errors.New("no such program")

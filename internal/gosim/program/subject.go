@@ -75,14 +75,12 @@ type Result struct {
 	Resumed     uint64                 // seeds that had finished before the campaign was resumed
 	Virtual     sim.Duration
 	Notes       []string
-	FileErrors  []error // BRIDGE
 }
 
 // A Reproducer is the scenario that shows a finding, or once showed it.
 type Reproducer struct {
 	*Finding               // Outcome is nil if the failure did not occur
 	Identity finding.Cause // as the finding has it
-	Cause    string        // BRIDGE
 	File     string        // empty if it is not saved
 	Seeds    uint64        // how many generated plans showed it
 }
@@ -159,7 +157,7 @@ func (s *Subject) Run(ctx context.Context) (*Result, error) {
 func (s *Subject) describe(f *finding.Finding) {
 	if gone, ok := s.result.Gone[f.ID]; ok {
 		s.result.Reproducers[f.ID] = &Reproducer{
-			Finding: gone.Case.Finding, Identity: gone.File.Cause, File: gone.File.Path, Cause: f.Cause,
+			Finding: gone.Case.Finding, Identity: gone.File.Cause, File: gone.File.Path,
 		}
 		if f.State == finding.Stale {
 			s.notef("%s: %s", gone.File.Path, gone.Why)
@@ -167,7 +165,7 @@ func (s *Subject) describe(f *finding.Finding) {
 		return
 	}
 	example := s.result.Examples[f.ID]
-	r := &Reproducer{Finding: example.Case.Finding, Identity: example.Cause, File: example.File, Seeds: s.seedsOf[f.ID], Cause: f.Cause}
+	r := &Reproducer{Finding: example.Case.Finding, Identity: example.Cause, File: example.File, Seeds: s.seedsOf[f.ID]}
 	if r.Identity.ID() != f.ID { // The finding has the cause in a file of an earlier release.
 		r.Identity.Class = ""
 	}

@@ -34,9 +34,15 @@ func (t trial) gaps(run string) (all []gap) {
 	case t.Undecided != "":
 		all = append(all, gap{cmp.Or(t.undecidedKind, "undecided"), run, t.Undecided})
 	}
+	return append(all, t.unsupported(run)...)
+}
+
+// unsupported returns a gap for each feature that the programs have used and that is not simulated.
+func (t trial) unsupported(run string) (all []gap) {
 	for _, missing := range t.Missing {
 		_, feature, _ := strings.Cut(missing, ": ") // after the host; see recordMissing
-		all = append(all, gap{oneWord("unsupported " + t.plan.maskData(feature)), run, missing})
+		feature = strings.TrimPrefix(t.plan.maskData(feature), "not simulated: ")
+		all = append(all, gap{oneWord("unsupported " + feature), run, missing})
 	}
 	return all
 }
@@ -98,7 +104,7 @@ func (s *Subject) Unfinished() []campaign.Problem {
 	switch {
 	case hasSeeds && !s.decided: // No waiver covers this, because nothing has been checked.
 		problems = append(problems, campaign.Problem{
-			Outcome: cli.Inconclusive, Reason: "no run had a verdict", Remedy: "Change the scenario or the programs.",
+			Outcome: cli.Inconclusive, Reason: "no seed could be checked", Remedy: "Change the scenario or the programs.",
 		})
 	case s.began && (hasSeeds || s.Shard.Size(s.Count) == 0):
 	case outOfTime:

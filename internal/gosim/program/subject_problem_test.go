@@ -40,7 +40,7 @@ func TestRunsWithoutAVerdictAreWaivedOnlyByTheirKind(t *testing.T) {
 	}
 	p.fuzz("problem: unsupported-raw-sockets; waived undecided-set", p.spoil(seed(3), undecided),
 		p.spoil(seed(4), func(o *Outcome) { o.Missing = []string{"n1: raw sockets"} }))
-	p.fuzz("problem: no run had a verdict; waived undecided-set", p.spoil(needsNothing, undecided), accept)
+	p.fuzz("problem: no seed could be checked; waived undecided-set", p.spoil(needsNothing, undecided), accept)
 }
 
 func needsNothing(*Plan) bool { return true }

@@ -49,7 +49,6 @@ func (s *Subject) Decode(file *finding.Saved) (*Case, error) {
 		return nil, fmt.Errorf("%s: its cause line is damaged (remove it, and the finding gets a new one)", file.Path)
 	}
 	p.Target, p.Accepted, file.Package = file.Cause, file.Accepted, s.groupOf(p)
-	p.Cause.Symptom = file.Cause.Symptom() // BRIDGE
 	c := &Case{Finding: &Finding{Plan: p.collectingAll()}}
 	if s.Base != nil {
 		c = s.Base.refit(p)
@@ -67,7 +66,6 @@ func (p *Plan) refit(old *Plan) *Case {
 	// From the finding, take what defines its run, why it failed, and what is needed to write its file again.
 	plan.Seed, plan.Steps, plan.Without, plan.Clock = old.Seed, old.Steps, old.Without, old.Clock
 	plan.Target, plan.Accepted = old.Target, old.Accepted
-	plan.Cause = old.Cause // BRIDGE
 	plan.Story, plan.laterComments, plan.hasSeedLine = old.Story, old.laterComments, old.hasSeedLine
 	// An upgrade names a further program, so the executables must be checked again.
 	plan.checked = plan.checked && !plan.hasDirective("upgrade")

@@ -63,6 +63,8 @@ func (s *Subject) runWithoutFaults(ctx context.Context) caseResult {
 		// Without a timeline this run is the scenario as written, unless a test waits to be told its operations.
 		if !s.Base.hasTimeline() && len(s.ops) == 0 && ctx.Err() == nil {
 			s.gaps = append(s.gaps, t.gaps("the scenario as written")...)
+		} else if t.err == nil {
+			s.gaps = append(s.gaps, t.unsupported("the run without faults")...)
 		}
 		return nil
 	}}
