@@ -385,7 +385,11 @@ func (c *Campaign[C]) publish(q *inquiry[C]) {
 	}
 	c.observe(q)
 	f := q.Finding
-	if id := fmt.Sprint(f.ID, f.Fails); q.investigated && !c.shown[id] && (f.State != finding.Known || c.ExplainKnown) {
+	id := fmt.Sprint(f.ID, f.Fails)
+	if q.UnderGoTest { // As under go test, each test that fails there shows its output.
+		id += q.Package + " " + q.Subject
+	}
+	if q.investigated && !c.shown[id] && (f.State != finding.Known || c.ExplainKnown) {
 		c.shown[id] = true
 		if c.Found != nil {
 			c.Found(q.Failure)

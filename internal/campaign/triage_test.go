@@ -25,6 +25,18 @@ func TestFrequentFailureIsShrunkOnceForEachCause(t *testing.T) {
 	}
 }
 
+func TestEachTestThatFailsUnderGoTestIsShown(t *testing.T) {
+	s := newFake(t, bug{name: "a", seeds: on(0, 1), test: "TestA"}, bug{name: "a", seeds: on(2), test: "TestB"})
+	s.onRun = func(_ uint64, r *Result[trial]) {
+		for _, f := range r.Failures {
+			f.UnderGoTest = true
+		}
+	}
+	if s.expect(cli.Violated, "a: new"); len(s.found) != 2 {
+		t.Errorf("%v are shown", s.found)
+	}
+}
+
 func TestAcceptedCauseDoesNotCoverItsSymptom(t *testing.T) {
 	s := newFake(t, bug{name: "a", seeds: on(1), needs: "crash"})
 	s.run(accept)

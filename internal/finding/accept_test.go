@@ -79,7 +79,8 @@ func TestAcceptedTestDoesNotHideAnother(t *testing.T) {
 		t.Error("the accepted failure in TestA must show its own file, and not that of TestB")
 	}
 	l.Observe(b)
-	if all := l.Findings(); len(all) != 1 || !all[0].Fails || !slices.Equal(all[0].Subjects, []string{"TestA", "TestB"}) {
+	l.Observe(inTest("TestC", "full"))
+	if all := l.Findings(); len(all) != 1 || !all[0].Fails || len(all[0].Subjects) != 3 || len(all[0].Notes) != 2 {
 		t.Errorf("got %+v", all)
 	}
 }

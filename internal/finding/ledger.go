@@ -268,6 +268,13 @@ func combine(sum *Finding, f Finding) *Finding {
 	if f.Fails != sum.Fails && f.Fails || f.Fails == sum.Fails && position(f.State) < position(sum.State) {
 		worse, other = other, worse
 	}
+	// The notes say to which tests an acceptance does not apply.
+	const maxNotes = 5
+	for _, note := range other.Notes {
+		if worse.Fails == other.Fails && !slices.Contains(worse.Notes, note) && len(worse.Notes) < maxNotes {
+			worse.Notes = append(worse.Notes, note)
+		}
+	}
 	for _, name := range other.Subjects {
 		worse.Subjects = addSorted(worse.Subjects, name)
 	}
