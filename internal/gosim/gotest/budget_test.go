@@ -28,10 +28,12 @@ func spendBudget(s *search, stepTime time.Duration) {
 // newBudgetSearch returns a search of a package with a small test and a heavy one.
 func newBudgetSearch(budget time.Duration) (s *search, small, heavy *testState) {
 	p := &Package{}
-	small = &testState{Test: Test{Package: p, Name: "TestSmall"}, quick: true}
-	heavy = &testState{Test: Test{Package: p, Name: "TestHeavy"}, quick: true}
+	c := &Config{First: 1, Count: 2000, Budget: budget}
+	s = searchOf(c, Test{Package: p, Name: "TestSmall"}, Test{Package: p, Name: "TestHeavy"})
+	small, heavy = s.tests[0], s.tests[1]
+	small.quick, heavy.quick = true, true
 	small.ready, small.firstSteps, heavy.ready, heavy.firstSteps = true, 400, true, 10_000_000
-	return &search{Config: &Config{First: 1, Count: 2000, Budget: budget}, tests: []*testState{small, heavy}}, small, heavy
+	return s, small, heavy
 }
 
 func TestBudgetGivesTheSameSeedsOnEveryMachine(t *testing.T) {

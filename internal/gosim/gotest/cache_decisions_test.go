@@ -25,8 +25,9 @@ func TestPackageIsCacheableOnlyIfNothingInItFailedOrMayDiffer(t *testing.T) {
 	}
 	for name, change := range map[string]func(*search, *testState){
 		"skips itself":     skip(SkipsItself),
-		"is broken":        skip(FailsUnderGoTest),
-		"has failed":       func(s *search, t *testState) { s.symptoms[""].addTest(t) },
+		"has a problem":    func(s *search, t *testState) { s.addProblem(t.Test, unclearTogether, "") },
+		"has failed":       func(s *search, t *testState) { s.admits(t.Package, symptom{}) },
+		"no plain run":     func(_ *search, t *testState) { t.Package.ranPlainly = false },
 		"nondeterministic": func(_ *search, t *testState) { t.nondeterministic.Store(true) },
 		"not reached":      func(_ *search, t *testState) { t.ready = false },
 		"cut by time":      func(_ *search, t *testState) { t.slowed = true },
@@ -34,10 +35,10 @@ func TestPackageIsCacheableOnlyIfNothingInItFailedOrMayDiffer(t *testing.T) {
 		"separated":        func(s *search, t *testState) { s.Separations = []Separation{{Package: t.Package}} },
 	} {
 		s, test := oneTest(Config{Budget: time.Second, Count: 1}, timeShare{})
-		s.symptoms = map[string]*symptomState{"": {}}
+		test.Package.ranPlainly = true
 		change(s, test)
 		expect(t, name, s.isCacheable(test.Package), name == "skips itself")
-		expect(t, name+": another package", s.isCacheable(&Package{}), true)
+		expect(t, name+": another package", s.isCacheable(&Package{Dir: "other", ranPlainly: true}), true)
 	}
 }
 
@@ -45,6 +46,7 @@ func TestPackageIsCacheableOnlyIfNothingInItFailedOrMayDiffer(t *testing.T) {
 func cachingSearch(p *Package) *search {
 	s, _ := newSearch(Config{CacheDir: "cache", Count: 9}, p, "TestA", "TestB")
 	s.began, s.tests[0].ready, s.tests[1].ready = time.Now().Add(time.Hour), true, true
+	p.binary, p.ranPlainly = "m.test", true
 	p.cacheFile, p.inputs = filepath.Join("cache", "entry"), &inputLog{pkg: p, seen: map[overlay.Input]bool{}}
 	p.inputs.add(input(overlay.InputOpen, "a_test.go"))
 	return s
@@ -53,12 +55,11 @@ func cachingSearch(p *Package) *search {
 func TestCachedTestsComeBackAsTheyWere(t *testing.T) {
 	const profile = "mode: set\nm/a.go:1.1,2.2 3 1\n"
 	p := fakePackage(t)
-	saveSchedule(t, "TestA", finding.Record{Cause: "a"}, emptySchedule)
-	saveSchedule(t, "TestA", finding.Record{Cause: "b"}, emptySchedule)
+	path := saveSchedule(t, "TestA", finding.Record{Cause: checkAt(4)}, emptySchedule)
 	s := cachingSearch(p)
 	a, b := s.tests[0], s.tests[1]
 	a.log, a.quick, a.Seeds, a.Leaked, a.failOnLeak = "log", true, 5, []Leak{{At: shownAt(4), reason: waitSend}}, true
-	a.replays = []replay{{file: a.files[0], replayResult: replayResult{verdict: replayPasses, detail: "why"}}}
+	p.replays[path] = passedReplay{replayPasses, "why"}
 	other := Test{Package: &Package{}, Name: "TestA"}
 	s.Skipped = []SkippedTest{{b.Test, NeedsUnavailable, "a host"}, {Test: other}}
 	s.tests = append(s.tests, &testState{Test: other})
@@ -68,12 +69,13 @@ func TestCachedTestsComeBackAsTheyWere(t *testing.T) {
 
 	later := cachingSearch(p)
 	p.cached, p.coverage, later.tests[0].failOnLeak = readCacheEntry(p.cacheFile), &Profile{}, true
-	later.restoreCached(t.Context())
-	expect(t, "findings", listFindings(later), []string{"fixed: " + a.files[0].Cause + ", TestA"})
-	expect(t, "detail", later.Findings[0].Detail, "why")
+	later.replayOnly(t)
+	expect(t, "findings", listFindings(later), []string{"fixed: " + firstCause + ", TestA"})
+	expect(t, "detail", later.Details[0].Detail, "why")
 	expect(t, "passed", later.Passed, []Test{a.Test})
 	expect(t, "quick", later.tests[0].quick, true)
 	expect(t, "skipped", later.Skipped, s.Skipped[:1])
+	expect(t, "problems", len(later.Problems), 1)
 	expect(t, "coverage", later.Coverage().String(), profile)
 	expect(t, "cached", later.Cached(), 1)
 }

@@ -4,10 +4,10 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -55,7 +55,7 @@ func runCached(t *testing.T, cache string, seeds uint64, patterns ...string) *Re
 	t.Helper()
 	r, err := Run(t.Context(), &Config{
 		Patterns: patterns, First: 1, Count: seeds, Workers: 2, Timeout: time.Minute, Shrink: time.Minute,
-		CacheDir: cache, KeepLogs: true, Found: func(*Failure) {},
+		CacheDir: cache, KeepLogs: true, Vet: "off", Found: func(*Failure) {},
 	})
 	if err != nil || len(r.Broken) > 0 {
 		t.Fatal(err, r)
@@ -142,7 +142,7 @@ func TestCacheHidesNoFailure(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		if r := runCached(t, cache, 2, "./reads"); !r.Fails() || r.Packages[0].Cached {
+		if r := runCached(t, cache, 2, "./reads"); r.Outcome() != cli.Violated || r.Packages[0].Cached {
 			t.Errorf("after the input has changed: %+v", r)
 		}
 		if err := os.RemoveAll("reads/testdata"); err != nil { // the saved schedule must not be what expires the entry
@@ -151,8 +151,8 @@ func TestCacheHidesNoFailure(t *testing.T) {
 	}
 }
 
-// A preemption that breaks one package is tried in the others, and the cache must not get in the way.
-func TestCachedPackageTriesHints(t *testing.T) {
+// A preemption that breaks one package is not tried in another, whose verdict would then depend on what else is named.
+func TestCachedPackageKeepsItsVerdictBesideAFailure(t *testing.T) {
 	endToEnd(t)
 	longtest.Only(t, "it links three binaries")
 	cache := t.TempDir()
@@ -177,14 +177,11 @@ func Two() int32 {
 	all.Wait()
 	return n.Load()
 }`})
-	if r := runCached(t, cache, 1, "./once"); r.Fails() {
+	if r := runCached(t, cache, 1, "./once"); len(r.Findings) > 0 {
 		t.Fatal("the first seed finds the bug without a hint")
 	}
 	r := runCached(t, cache, 1, "./once", "./often")
-	hinted := slices.ContainsFunc(r.Findings, func(f Finding) bool {
-		return f.Failure.Hinted && f.Failure.Package.Path == "m/once"
-	})
-	if !r.Packages[0].Cached || !hinted {
+	if !r.Packages[0].Cached || len(r.Details) != 1 || r.Details[0].Failure.Package.Path != "m/often" {
 		t.Errorf("cached: %v, findings: %+v", r.Packages[0].Cached, r.Findings)
 	}
 }

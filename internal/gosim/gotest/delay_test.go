@@ -113,7 +113,7 @@ func TestDelaysExposeTimingBugs(t *testing.T) {
 			Patterns: []string{"late_test.go"}, Run: pattern, First: 1, Count: seeds, Workers: 1, Timeout: time.Minute,
 			Shrink: 5 * time.Minute, FailFast: true, Found: func(f *Failure) { failed[f.Name] = f },
 		})
-		if err != nil || len(r.Broken) > 0 || len(r.Skipped) != r.CountSkipped(FailsUnderGoTest) {
+		if err != nil || len(r.Broken)+len(r.Skipped) > 0 {
 			t.Fatal(err, r.Broken, r.Skipped)
 		}
 		return failed
@@ -129,10 +129,13 @@ func TestDelaysExposeTimingBugs(t *testing.T) {
 		t.Fatalf("the saved schedule of TestLate: %+v", again)
 	}
 	// The test tolerates 40 missed ticks, less those that it loses by waking late. Its seed has many short delays.
-	ticks := run("TestTicks|TestStopped", 100)["TestTicks"]
+	ticks := run("TestTicks", 100)["TestTicks"]
 	if ticks == nil || len(ticks.Triggers()) != 1 || ticks.Delay() < 30*time.Millisecond ||
 		ticks.Delay() > 41*time.Millisecond {
 		t.Errorf("TestTicks: %+v", ticks)
+	}
+	if stopped := run("TestStopped", 1)["TestStopped"]; stopped == nil || !stopped.UnderGoTest {
+		t.Errorf("TestStopped: %+v", stopped)
 	}
 	semaphore := run("TestSemaphore", 100)["TestSemaphore"]
 	if semaphore == nil {

@@ -9,26 +9,29 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
-func TestDiagnoseClassifiesOutput(t *testing.T) {
-	for output, want := range map[string]diagnosis{
-		"":                                     {},
-		"    deadlock_test.go:12: leak of 3\n": {},
-		"panic: index 7 at 0xc0de\n":           {crash: crashPanic},
-		"WARNING: DATA RACE\n":                 {DataRace: true},
-		"panic: send on closed channel\n":      {crash: crashPanic, syncMisuse: true},
-		"goroutine leak: the test has ended\n": {
-			crash: crashLeak, blockedForever: true,
-		},
-		"fatal error: all goroutines are asleep - deadlock!\n": {
-			crash: crashHang, blockedForever: true,
-		},
-		"fatal error: the test has not ended after 60 minutes\n": {
-			crash: crashHang,
-		},
+func TestDiagnoseClassifiesWhatTheRuntimeHasReported(t *testing.T) {
+	const asleep, endless = "all goroutines are asleep - deadlock!", "the test has not ended after 60 minutes"
+	const leak = "goroutine leak: the test has ended"
+	for _, c := range []struct {
+		output string
+		want   diagnosis
+	}{
+		{"", diagnosis{}},
+		{"    deadlock_test.go:12: leak of 3\n", diagnosis{}},
+		{leak + "\npanic: send on closed channel\nfatal error: " + asleep + "\n", diagnosis{}},
+		{"WARNING: DATA RACE\n", diagnosis{DataRace: true}},
+		{panicWith("index 7 at 0xc0de"), diagnosis{crash: crashPanic, crashLine: "panic: index 7 at 0xc0de"}},
+		{"fatal error: " + asleep + "\n" + panicWith("x"), diagnosis{crash: crashPanic, crashLine: "panic: x"}},
+		{reportCrash + "SIGABRT: abort\n", diagnosis{crash: crashPanic, crashLine: "SIGABRT: abort"}},
+		{panicWith("sync: x"), diagnosis{crash: crashPanic, crashLine: "panic: sync: x", syncMisuse: true}},
+		{panicWith("send on closed channel"),
+			diagnosis{crash: crashPanic, crashLine: "panic: send on closed channel", syncMisuse: true}},
+		{reportLeak + leak + "\n", diagnosis{crash: crashLeak, crashLine: leak, blockedForever: true}},
+		{fatal(asleep), diagnosis{crash: crashHang, crashLine: "fatal error: " + asleep, blockedForever: true}},
+		{fatal(endless), diagnosis{crash: crashHang, crashLine: "fatal error: " + endless}},
 	} {
-		if got := diagnose(output); got != want {
-			t.Errorf("%q: %+v, want %+v", output, got, want)
-		}
+		output, reports := overlay.CutReports(c.output)
+		expect(t, c.output, diagnose(output, &reports), c.want)
 	}
 }
 
@@ -78,8 +81,8 @@ func TestMessagesSayHowProcessEnded(t *testing.T) {
 	for want, o := range map[string]Outcome{
 		"    The test process ended: exit status 1.":          test.newOutcome("", exit),
 		"log\n    Gyre stopped the test: " + errSpins.Error(): test.newOutcome("log\n", errSpins),
-		"panic: no": test.newOutcome("panic: no\n", exit),
-		"    --- FAIL: TestA/b (0.00s)\n        a.go:1: failed": test.newOutcome(
+		"panic: no": test.newOutcome(panicWith("no"), exit),
+		"    --- FAIL: TestA/b (0.00s)\n        a.go:1: failed": test.newOutcome(reportResult("TestA", "fail")+
 			"--- FAIL: TestA (0.00s)\n    --- FAIL: TestA/b (0.00s)\n        a.go:1: failed\nFAIL\n", exit),
 	} {
 		got := (&Failure{Test: test, Outcome: o}).Messages()

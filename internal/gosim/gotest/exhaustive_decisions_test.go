@@ -1,13 +1,13 @@
 package gotest
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"time"
 
 	"gyre/internal/gosim/dpor"
 	"gyre/internal/gosim/overlay"
-	"gyre/internal/parallel"
 )
 
 func TestExhaustiveResultSaysHowFarTheSearchGot(t *testing.T) {
@@ -55,7 +55,7 @@ func TestOnlyRepeatableSimulatedTestsAreSearchedExhaustively(t *testing.T) {
 	s := readyTests(Config{}, 4)
 	s.tests[0].closed.Store(true)
 	s.tests[1].Name, s.tests[2].Package, s.tests[3].RealTime = "Example", &Package{ginkgo: true}, true
-	parallel.Run(t.Context(), s.exhaustiveJobs(t.Context()), 1)
+	s.runRound(t, s.exhaustiveRuns(t.Context()))
 	for i, want := range []error{errSeedsOnly, errSeedsOnly, errSeedsOnly, errRealTime} {
 		expect(t, fmt.Sprint("test ", i), s.tests[i].Exhaustive, &Exhaustive{Obstacle: want})
 	}
@@ -77,7 +77,7 @@ func TestReversedRaceCountsIfItFailsAgainByItself(t *testing.T) {
 		"fails":       failsAt(4),
 		"passes":      {},
 		"an artifact": refusedSocket,
-		"late use":    failsWith("panic: Log in goroutine after TestA has completed\n"),
+		"late use":    usesTLate,
 	} {
 		f.set(always(result))
 		failure := f.newScheduleRunner(f.test, overlay.LogLibraries).confirmedRaceFailure()
@@ -91,14 +91,11 @@ func TestReversedRaceIsDroppedAfterAMoveToRealTime(t *testing.T) {
 	s.divertFailure = func(*Outcome) { recorded++ }
 	s.moveToRealTime(s.tests[0], Test{RealTime: true})
 	failed := []*jobResult{{state: s.tests[0], failure: &failedRun{}}, {state: s.tests[1], failure: &failedRun{}}}
-	s.recordRaceFailures(t.Context(), failed)
+	s.runRound(t, round{Count: 2, Run: func(n uint64) runResult { return s.resultOfReversal(failed[n]) }})
 	expect(t, "recorded", recorded, 1)
-	s.FailFast, s.failing = true, true
-	s.recordRaceFailures(t.Context(), failed)
-	expect(t, "recorded after the search has stopped", recorded, 1)
 }
 
-func TestStarvingFailureIsRecordedLateUnlessTheUserWantsTheFirst(t *testing.T) {
+func TestStarvingFailureIsRecordedLateUnlessTheSearchMayEndBefore(t *testing.T) {
 	delay := delayAt(1, time.Second)
 	f := newFake(t, needs(delay))
 	for name, c := range map[string]struct {
@@ -106,7 +103,7 @@ func TestStarvingFailureIsRecordedLateUnlessTheUserWantsTheFirst(t *testing.T) {
 		before, after int
 	}{
 		"budget":     {Config{Budget: time.Hour}, 0, 1},
-		"time limit": {Config{For: time.Hour}, 0, 1},
+		"time limit": {Config{For: time.Hour}, 1, 1},
 		"fail fast":  {Config{Budget: time.Hour, FailFast: true}, 1, 1},
 		"no limit":   {Config{}, 0, 0},
 		"exhaustive": {Config{Budget: time.Hour, All: true}, 0, 0},
@@ -115,9 +112,11 @@ func TestStarvingFailureIsRecordedLateUnlessTheUserWantsTheFirst(t *testing.T) {
 		recorded := 0
 		s.divertFailure = func(*Outcome) { recorded++ }
 		s.tests[0].ready, s.tests[0].starvation = true, switches{delay}
-		record := s.reverseRaces(t.Context())
-		expect(t, name+": before", recorded, c.before)
-		record()
+		s.drive(t, func(ctx context.Context) {
+			record := s.reverseRaces(ctx)
+			expect(t, name+": before", recorded, c.before)
+			record()
+		})
 		expect(t, name+": after", recorded, c.after)
 	}
 }

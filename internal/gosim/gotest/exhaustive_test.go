@@ -32,7 +32,7 @@ func buildModule(t *testing.T, module string, fully bool) (*search, *worker) {
 	}
 	t.Chdir(dir)
 	t.Setenv("TMPDIR", t.TempDir())
-	s := &search{Config: &Config{Patterns: []string{"./..."}, Run: "^Test", Skip: "Stress", All: fully}}
+	s := &search{Config: &Config{Patterns: []string{"./..."}, Run: "^Test", Skip: "Stress", Vet: "off", All: fully}}
 	if err := s.prepare(t.Context(), t.TempDir()); err != nil || len(s.Broken) > 0 {
 		t.Fatal(err, s.Broken)
 	}

@@ -25,9 +25,9 @@ func TestBlockedGoroutinesAreListedWithTheHoldersOfTheirLocks(t *testing.T) {
 	holder := Row{Location: shownAt(4), Note: "held by g9"}
 	for output, want := range map[string][]Row{
 		failsAt(4).output: {{"g7", Both, shownAt(5), "waits for a lock"}, holder},
-		leaksIn(lock).output + blockedIn(8, "runnable"):    {{"g7", Both, shownAt(6), "waits for a lock"}, holder},
-		leaksIn(lock).output + blockedIn(8, lock):          {{"g7", Both, shownAt(6), "waits for a lock, like 1 more"}},
-		"fatal error: deadlock\n" + blockedIn(8, "select"): {{"g8", Both, shownAt(6), "waits in select"}},
+		leaksIn(lock).output + blockedIn(8, "runnable"): {{"g7", Both, shownAt(6), "waits for a lock"}, holder},
+		leaksIn(lock).output + blockedIn(8, lock):       {{"g7", Both, shownAt(6), "waits for a lock, like 1 more"}},
+		fatal("deadlock") + blockedIn(8, "select"):      {{"g8", Both, shownAt(6), "waits in select"}},
 	} {
 		f := &Failure{Test: test, Outcome: failsWith(output).outcomeOf(test), lockWaits: waits}
 		expect(t, output, f.Blocked(), want)
@@ -108,5 +108,7 @@ func TestFailedSubtestsComeBeforeTheirParents(t *testing.T) {
 	const outer, inner = "    --- FAIL: TestA/b (0s)\n", "        --- FAIL: TestA/b/c (0s)\n"
 	f := &Failure{Test: Test{Name: "TestA"}}
 	f.Output = "--- FAIL: TestA (0s)\n" + outer + inner + "    --- SKIP: TestA/d (0s)\n--- FAIL: TestAB/b (0s)\n"
-	expect(t, "subtests", f.FailedSubtests(), []LogLine{{"TestA/b/c", ActionFail, inner}, {"TestA/b", ActionFail, outer}})
+	expect(t, "subtests", f.FailedSubtests(), []LogLine{
+		{Test: "TestA/b/c", Action: ActionFail, Text: inner}, {Test: "TestA/b", Action: ActionFail, Text: outer},
+	})
 }

@@ -1,7 +1,9 @@
 package gotest
 
 import (
+	"context"
 	"fmt"
+	"iter"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/finding"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -28,11 +31,33 @@ func TestB(t *testing.T) {
 }
 `
 
-// The symptoms of failsAt(4) and failsAt(5).
+// The causes of failsAt(4) and failsAt(5), and the names of their symptoms.
 const (
-	inFirst  = "failure in m.TestA: first()"
-	inSecond = "failure in m.TestA: second()"
+	firstCause  = "failure in m.TestA: first(): wrong"
+	secondCause = "failure in m.TestA: second(): wrong"
+	inFirst     = firstCause + " in TestA"
+	inSecond    = secondCause + " in TestA"
+	needsDelay  = " (needs a delay)"
 )
+
+// checkIn returns the cause of a check that fails with the message "wrong".
+func checkIn(function, code string, needs ...string) finding.Cause {
+	return finding.Cause{
+		Notation: finding.OfTest, Kind: kindFailure, Places: []finding.Place{{Function: function, Code: code}},
+		Message: "wrong", Needs: needs,
+	}
+}
+
+// checkAt returns the cause of failsAt(line).
+func checkAt(line int, needs ...string) finding.Cause {
+	return checkIn("m.TestA", shownAt(line).Code, needs...)
+}
+
+// legacyCause returns a cause as an earlier release has saved it.
+func legacyCause(text string) finding.Cause {
+	r, _, _ := finding.Split("cause: " + text)
+	return r.Cause
+}
 
 // fakePackage returns a package whose file a_test.go has fakeSource, and makes its directory the working directory.
 func fakePackage(t *testing.T) *Package {
@@ -40,7 +65,7 @@ func fakePackage(t *testing.T) *Package {
 	dir, err := os.Getwd()
 	must(t, err)
 	return &Package{
-		Path: "m", modulePath: "m", Dir: dir, ModuleDir: dir, workDir: dir,
+		Path: "m", name: "m", modulePath: "m", Dir: dir, ModuleDir: dir, workDir: dir,
 		testFiles: []string{filepath.Join(dir, "a_test.go")},
 		testNames: []string{"TestA", "TestB"}, selected: []string{"TestA", "TestB"},
 	}
@@ -58,9 +83,25 @@ func shownAt(line int) Location {
 func failsAt(line int) fakeResult { return failsIn("TestA", line) }
 
 func failsIn(test string, line int) fakeResult {
-	const format = "\x00gyre: failure\t%s\n--- FAIL: %s (0.00s)\n    a_test.go:%d: wrong\n"
-	return failsWith(fmt.Sprintf(format, lineAt(line), test, line))
+	message := fmt.Sprintf("a_test.go:%d: wrong", line)
+	return failsWith(reportFailure(test, message, lineAt(line)) + reportResult(test, "fail") +
+		"--- FAIL: " + test + " (0.00s)\n    " + message + "\n")
 }
+
+// These are the lines that overlay.CutReports reads.
+const reportCrash, reportLeak = "\x00gyre: end\tcrash\n", "\x00gyre: end\tleak\n"
+
+func reportFailure(test, message string, stack ...string) string {
+	return fmt.Sprintf("\x00gyre: failure\t%s\tplain\t%q\t%s\n", test, message, strings.Join(stack, "\t"))
+}
+
+func reportResult(test, result string) string {
+	return "\x00gyre: result\t" + test + "\t" + result + "\t0\n"
+}
+
+// panicWith returns what the runtime prints first for a panic, and fatal the same for a fatal error.
+func panicWith(message string) string { return reportCrash + "panic: " + message + "\n" }
+func fatal(message string) string     { return "fatal error: " + message + "\n" + reportCrash }
 
 func failsWith(output string) fakeResult { return fakeResult{failed: true, output: output} }
 
@@ -70,12 +111,13 @@ func blockedIn(id int, state string) string {
 }
 
 func leaksIn(state string) fakeResult {
-	return failsWith("goroutine leak: 1 goroutine\n" + blockedIn(7, state))
+	return failsWith(reportLeak + "goroutine leak: 1 goroutine\n" + blockedIn(7, state))
 }
 
 var (
-	deadlocks     = failsWith("fatal error: all goroutines are asleep - deadlock!\n" + blockedIn(7, "chan send"))
-	misusesSync   = failsWith("panic: close of closed channel\n")
+	deadlocks     = failsWith(fatal("all goroutines are asleep - deadlock!") + blockedIn(7, "chan send"))
+	misusesSync   = failsWith(panicWith("close of closed channel"))
+	usesTLate     = failsWith(panicWith("Log in goroutine after TestA has completed"))
 	refusedSocket = failsWith("\x00gyre: offline\ta socket\n")
 )
 
@@ -147,6 +189,8 @@ func failureOf(t Test, switches ...overlay.Switch) *Failure {
 	return &Failure{Test: t, Schedule: Schedule{Switches: switches}, Outcome: failsAt(4).after(switches...).outcomeOf(t)}
 }
 
+func anyFailure(o *Outcome) bool { return o.Failed }
+
 func never() bool   { return false }
 func already() bool { return true }
 
@@ -210,17 +254,28 @@ func racing(operation uint32) behavior {
 // logging returns a behavior that passes with the given log.
 func logging(lines ...string) behavior { return always(fakeResult{log: strings.Join(lines, "")}) }
 
-// newSearch returns a search of the named tests of p, with its saved findings loaded. The failures that it reports are
-// appended to found.
+// newSearch returns a search of the named tests of p. The failures that it reports are appended to found.
 func newSearch(c Config, p *Package, names ...string) (s *search, found *[]*Failure) {
 	found = new([]*Failure)
 	c.Workers, c.Found = 1, func(f *Failure) { *found = append(*found, f) }
-	s = &search{Config: &c, idle: make(chan *worker, 1), listed: []*Package{p}, started: time.Now()}
+	var tests []Test
 	for _, name := range names {
-		s.tests = append(s.tests, &testState{Test: Test{Package: p, Name: name, WholeProcess: true}})
+		tests = append(tests, Test{Package: p, Name: name, WholeProcess: true})
 	}
-	s.loadFindings()
-	return s, found
+	return searchOf(&c, tests...), found
+}
+
+// searchOf returns a search of some tests of one package. It resets the state that the package holds for a search.
+func searchOf(c *Config, tests ...Test) *search {
+	p := tests[0].Package
+	s := &search{Config: c, idle: make(chan *worker, c.Workers), listed: []*Package{p}, started: time.Now()}
+	p.selected, p.states, p.hints, p.messages, p.ranPlainly = nil, nil, nil, nil, false
+	p.defaultSymptoms.Clear()
+	for _, t := range tests {
+		p.selected = append(p.selected, t.Name)
+		s.addTest(t)
+	}
+	return s
 }
 
 // search is newSearch for the package and the worker of f.
@@ -228,4 +283,41 @@ func (f *fakeBinary) search(c Config, names ...string) (s *search, found *[]*Fai
 	s, found = newSearch(c, f.test.Package, names...)
 	s.idle <- f.worker
 	return s, found
+}
+
+// A partialSearch is a search with other stages than those of runStages.
+type partialSearch struct {
+	*search
+	stages func(context.Context)
+}
+
+func (s partialSearch) Rounds(ctx context.Context) iter.Seq[round] {
+	return func(yield func(round) bool) {
+		s.propose = func(r round) { s.ended = s.ended || !yield(r) }
+		s.stages(ctx)
+	}
+}
+
+// drive runs the campaign of s with the given stages, and summarizes its report. It replays the saved schedules of
+// those tests that are ready by then.
+func (s *search) drive(t *testing.T, stages func(context.Context)) {
+	t.Helper()
+	s.campaign = s.newCampaign()
+	s.campaign.Subject = partialSearch{s, stages}
+	report, err := s.campaign.Run(t.Context())
+	must(t, err)
+	s.summarize(report)
+}
+
+// runRound has the campaign of s run one round.
+func (s *search) runRound(t *testing.T, r round) {
+	t.Helper()
+	s.drive(t, func(context.Context) { s.propose(r) })
+}
+
+// startClock gives a search that has a time limit its deadline, as the campaign does after the replays.
+func (s *search) startClock() {
+	if s.For > 0 {
+		s.ends.Store(new(time.Now().Add(s.For - time.Nanosecond)))
+	}
 }

@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -8,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/overlay"
 )
@@ -23,10 +25,9 @@ func saveSchedule(t *testing.T, test string, record finding.Record, schedule str
 
 func forgetSchedules(t *testing.T) { must(t, os.RemoveAll("testdata")) }
 
-// listFindings ends a search, and describes each finding by its state, its cause and its tests.
+// listFindings describes each finding of a search that has ended by its state, its cause and its tests.
 func listFindings(s *search) (list []string) {
-	s.summarize()
-	for _, f := range s.Findings {
+	for _, f := range s.Details {
 		text := fmt.Sprintf("%s: %s,", f.State, f.Cause)
 		for _, test := range f.Tests {
 			text += " " + test.Name
@@ -36,25 +37,55 @@ func listFindings(s *search) (list []string) {
 	return list
 }
 
-// record passes a run of the search's nth test to the search, as a job does. The run counts as hinted, which spares the
-// 50 seeds that measure a failure rate.
-func record(t *testing.T, s *search, n int, result fakeResult) {
+// record passes a run of the search's nth test to the campaign, as a job does. The run counts as hinted, which spares
+// the 50 seeds that measure a failure rate.
+func (s *search) record(n int, result fakeResult) {
 	test := s.tests[n]
 	failure := &failedRun{outcome: result.outcomeOf(test.Test), hinted: true}
-	s.recordRaceFailures(t.Context(), []*jobResult{{state: test, test: test.Test, failure: failure}})
+	job := &jobResult{test: test.Test, failure: failure}
+	s.propose(round{Count: 1, Run: func(uint64) runResult { return s.resultOf(test, job, nil) }})
 }
 
-func TestSymptomIsInvestigatedOnceForAllTests(t *testing.T) {
+// recordOnly runs a campaign that meets nothing but one run of the first test.
+func (s *search) recordOnly(t *testing.T, result fakeResult) {
+	t.Helper()
+	s.drive(t, func(context.Context) { s.record(0, result) })
+}
+
+// replayOnly runs a campaign that only replays the saved schedules.
+func (s *search) replayOnly(t *testing.T) {
+	t.Helper()
+	for _, test := range s.tests {
+		test.ready = true
+	}
+	s.drive(t, func(context.Context) {})
+}
+
+// accepting returns the record of a file that accepts a cause in some tests. With an empty reason it accepts nothing.
+func accepting(cause finding.Cause, reason string, tests ...string) finding.Record {
+	r := finding.Record{Cause: cause, Accepted: reason}
+	for _, test := range tests {
+		r.Scope = append(r.Scope, finding.Scope{Test: test})
+	}
+	return r
+}
+
+func TestSymptomIsInvestigatedOnceInEachTestAndReportedOnce(t *testing.T) {
 	both := failsWith(failsAt(4).output + failsAt(5).output)
 	f := newFake(t, always(both))
 	s, found := f.search(Config{}, "TestA", "TestB")
-	record(t, s, 0, both)
-	f.set(passes)
-	record(t, s, 1, failsAt(5))
-	expect(t, "processes for the repetition", f.history(), "")
-	expect(t, "findings", listFindings(s), []string{"new: " + inFirst + ", TestA", "new: " + inSecond + ", TestA TestB"})
+	s.drive(t, func(context.Context) {
+		s.record(0, both)
+		f.set(always(failsIn("TestB", 5)))
+		s.record(0, failsAt(5))
+		expect(t, "processes for the repetition", f.history(), "")
+		s.record(1, failsIn("TestB", 5))
+	})
+	expect(t, "findings", listFindings(s),
+		[]string{"new: " + firstCause + ", TestA", "new: " + secondCause + ", TestA TestB"})
 	expect(t, "counts", []int{len(*found), int(s.published.Load()), s.Failed}, []int{2, 2, 2})
 	expect(t, "subjects", s.Findings[1].Subjects, []string{"TestA", "TestB"})
+	expect(t, "files", len(s.Findings[1].Files), 2)
 	expect(t, "the test gets no more jobs", s.tests[0].closed.Load(), false)
 }
 
@@ -74,15 +105,16 @@ func TestFailureThatNeedsADelayWaitsForTheEnd(t *testing.T) {
 	} {
 		forgetSchedules(t)
 		if c.accepted != "" {
-			saveSchedule(t, "TestB", finding.Record{Cause: inFirst + needsDelay, Accepted: c.accepted}, emptySchedule)
+			saveSchedule(t, "TestB", accepting(checkAt(4, finding.NeedsDelay), c.accepted, "TestA"), emptySchedule)
 		}
 		s, found := f.search(Config{Timing: c.timing}, "TestA")
-		record(t, s, 0, failsAt(4).after(delay))
-		record(t, s, 0, failsAt(4).after(delay))
 		name := fmt.Sprintf("%+v", c)
-		expect(t, name+": held back and reported", []int{len(s.heldBack), len(*found)}, []int{1, 0})
-		expect(t, name+": failing", s.failing, c.failing)
-		s.summarize()
+		s.drive(t, func(context.Context) {
+			s.record(0, failsAt(4).after(delay))
+			s.record(0, failsAt(4).after(delay))
+			expect(t, name+": reported during the search", len(*found), 0)
+		})
+		expect(t, name+": failing", finding.AnyFails(s.Findings), c.failing)
 		expect(t, name+": reported and tolerated", []int{len(*found), s.Tolerated}, []int{c.reported, c.tolerated})
 	}
 }
@@ -91,113 +123,130 @@ func TestSymptomWithoutADelaySupersedesTheTimingAssumption(t *testing.T) {
 	delay := delayAt(1, time.Second)
 	f := newFake(t, needs(delay))
 	s, _ := f.search(Config{}, "TestA", "TestB")
-	record(t, s, 0, failsAt(4).after(delay))
-	f.set(needs())
-	record(t, s, 1, failsAt(4))
-	expect(t, "findings", listFindings(s), []string{"new: " + inFirst + ", TestA TestB"})
+	s.drive(t, func(context.Context) {
+		s.record(0, failsAt(4).after(delay))
+		f.set(always(failsIn("TestB", 4)))
+		s.record(1, failsIn("TestB", 4))
+	})
+	expect(t, "findings", listFindings(s), []string{"new: " + firstCause + ", TestB TestA"})
 }
 
 func TestShortestDelayStandsForItsCause(t *testing.T) {
-	s, found := newSearch(Config{}, fakePackage(t), "TestA")
-	s.symptoms[inFirst] = &symptomState{}
-	for _, d := range []time.Duration{time.Second, time.Millisecond, time.Minute} {
-		s.heldBack = append(s.heldBack, failureOf(s.tests[0].Test, delayAt(1, d)))
-	}
-	expect(t, "findings", listFindings(s), []string{"new: " + inFirst + needsDelay + ", TestA"})
-	expect(t, "reported", *found, s.heldBack[:1])
+	f := newFake(t, passes)
+	f.test.Package.testNames = []string{"TestA", "TestB", "TestC"}
+	s, found := f.search(Config{}, f.test.Package.testNames...)
+	s.drive(t, func(context.Context) {
+		for i, d := range []time.Duration{time.Second, time.Millisecond, time.Minute} {
+			result := failsIn(s.tests[i].Name, 4).after(delayAt(1, d))
+			f.set(always(result))
+			s.record(i, result)
+		}
+	})
+	expect(t, "findings", listFindings(s), []string{"new: " + firstCause + needsDelay + ", TestB TestA TestC"})
+	expect(t, "reported", []any{len(*found), (*found)[0].Name}, []any{1, "TestB"})
 	expect(t, "delay", s.Findings[0].Delay, time.Millisecond)
 }
 
 func TestHangClosesItsTestUnlessItIsAccepted(t *testing.T) {
-	p := fakePackage(t)
-	const hang = "hang in m.TestA"
+	f := newFake(t, passes)
+	hang := f.test.newOutcome("", errIdle)
+	expect(t, "cause", hang.described().cause.String(), "hang in m.TestA")
 	for _, accepted := range []string{"", "later"} {
 		forgetSchedules(t)
-		saveSchedule(t, "TestA", finding.Record{Cause: hang, Accepted: accepted}, emptySchedule)
-		s, _ := newSearch(Config{}, p, "TestA")
+		saveSchedule(t, "TestA", accepting(hang.described().cause, accepted, "TestA"), emptySchedule)
+		s, _ := f.search(Config{}, "TestA")
 		test := s.tests[0]
-		s.symptoms[hang] = &symptomState{investigated: true, conclusive: true}
-		s.recordFailure(t.Context(), nil, test, test.Test, failedRun{outcome: test.newOutcome("", errIdle)})
+		s.drive(t, func(context.Context) { s.failuresOf(test, test.Test, &failedRun{outcome: hang}) })
 		expect(t, "closed if accepted with "+accepted, test.closed.Load(), accepted == "")
 	}
 }
 
-func TestPublishingSavesOrRefreshesOneFileForACause(t *testing.T) {
-	p := fakePackage(t)
+func TestFailureSavesOrRefreshesOneFileInItsTest(t *testing.T) {
+	f := newFake(t, racing(atSend))
+	preemption := switchAt(1, atSend, 2)
+	moved := strings.Replace(racingSchedule, "second()", "second(x)", 1)
+	const lost = emptySchedule + "together TestA TestGone\n"
 	for name, c := range map[string]struct {
-		test, cause, extra string // of the saved file
-		replayed, outdated bool
-		want               string
+		test     string // these describe the saved file
+		cause    finding.Cause
+		schedule string
+		want     string
 	}{
-		"found anew":               {"TestA", inSecond, "", false, false, "new saved"},
-		"found, saved before":      {"TestA", inFirst, "", false, false, "still failing refreshed"},
-		"saved for other subtests": {"TestA", inFirst, "subtests \"x\"\n", false, false, "still failing"},
-		"saved for another test":   {"TestB", inFirst, "", false, false, "still failing"},
-		"replayed":                 {"TestA", inFirst, "", true, false, "still failing replayed"},
-		"replayed, outdated":       {"TestA", inFirst, "", true, true, "still failing refreshed replayed"},
-		"replayed without a cause": {"TestA", "", "", true, false, "still failing refreshed replayed"},
-		"replayed another cause":   {"TestA", inSecond, "", true, false, "new saved, stale"},
+		"found anew":               {"TestA", checkAt(5), lost, "new saved, stale"},
+		"found, saved before":      {"TestA", checkAt(4), lost, "still failing refreshed"},
+		"saved for other subtests": {"TestA", checkAt(4), racingSchedule + "subtests \"x\"\n", "still failing"},
+		"saved for another test":   {"TestB", checkAt(4), racingSchedule, "still failing saved"},
+		"replayed":                 {"TestA", checkAt(4), racingSchedule, "still failing replayed"},
+		"replayed, outdated":       {"TestA", checkAt(4), moved, "still failing refreshed replayed"},
+		"replayed without a cause": {"TestA", finding.Cause{}, racingSchedule, "still failing refreshed replayed"},
+		"replayed another cause":   {"TestA", checkAt(5), racingSchedule, "new saved, stale"},
 	} {
 		forgetSchedules(t)
-		path := saveSchedule(t, c.test, finding.Record{Cause: c.cause}, "My title\n"+emptySchedule+c.extra)
-		s, _ := newSearch(Config{}, p, "TestA")
-		f := failureOf(s.tests[0].Test)
-		f.scheduleText, f.outdated, s.symptoms[inFirst] = emptySchedule, c.outdated, &symptomState{}
-		if c.replayed {
-			f.file = s.tests[0].files[0]
+		path := saveSchedule(t, c.test, finding.Record{Cause: c.cause}, "My title\n"+c.schedule)
+		s, found := f.search(Config{}, "TestA")
+		s.tests[0].ready = true
+		if name == "saved for other subtests" {
+			s.tests[0].Sub = "y"
 		}
-		s.publish(f)
-		got := string(f.Finding.State) + strings.Repeat(" saved", int(oneIf(f.NewlySaved))) +
-			strings.Repeat(" refreshed", int(oneIf(f.Refreshed))) + strings.Repeat(" replayed", int(oneIf(f.Replayed)))
-		if other, ok := s.ledger.Lookup(inSecond); ok {
+		s.recordOnly(t, failsAt(4).after(preemption))
+		failure := (*found)[0]
+		got := string(failure.Finding.State) + strings.Repeat(" saved", int(oneIf(failure.NewlySaved))) +
+			strings.Repeat(" refreshed", int(oneIf(failure.Refreshed))) +
+			strings.Repeat(" replayed", int(oneIf(failure.Replayed)))
+		for _, other := range s.Findings[1:] {
 			got += ", " + string(other.State)
 		}
 		expect(t, name, got, c.want)
-		expect(t, name+": failing", s.failing, true)
-		expect(t, name+": it names the saved file", f.SavedTo == path, f.Refreshed || f.Replayed)
-		if text, _ := os.ReadFile(path); f.Refreshed {
-			expect(t, name+": file", string(text), "# My title\ncause: "+inFirst+"\n"+emptySchedule)
+		expect(t, name+": outcome", s.Outcome(), cli.Violated)
+		expect(t, name+": it names the saved file", failure.SavedTo == path, failure.Refreshed || failure.Replayed)
+		if text, _ := os.ReadFile(path); failure.Refreshed {
+			expect(t, name+": steps", savedPart(string(text)), racingGoroutines+racingStep)
+			expect(t, name+": title and cause", strings.HasPrefix(string(text), "# My title\n") &&
+				strings.Contains(string(text), "\ncause: "+firstCause+"\n"), true)
 		}
 	}
 }
 
 func TestKnownFindingIsReportedOnlyOnRequest(t *testing.T) {
 	f := newFake(t, needs())
-	saveSchedule(t, "TestB", finding.Record{Cause: inFirst, Accepted: "later"}, emptySchedule)
-	saveSchedule(t, "TestB", finding.Record{Cause: inFirst}, emptySchedule) // One file that accepts it is enough.
-	saveSchedule(t, "TestGone", finding.Record{Cause: inFirst}, emptySchedule)
+	saveSchedule(t, "TestB", accepting(checkAt(4), "later", "TestA"), emptySchedule)
+	saveSchedule(t, "TestB", finding.Record{Cause: checkAt(4)}, emptySchedule) // One file that accepts it is enough.
+	saveSchedule(t, "TestGone", finding.Record{Cause: checkAt(4)}, emptySchedule)
 	for _, explain := range []bool{false, true} {
 		s, found := f.search(Config{ExplainKnown: explain, Run: "TestA"}, "TestA")
-		record(t, s, 0, failsAt(4))
+		s.recordOnly(t, failsAt(4))
 		expect(t, "reported", len(*found) == 1, explain)
-		expect(t, "failing", s.failing, false)
-		expect(t, "findings", listFindings(s), []string{"known: " + inFirst + ", TestA"})
+		expect(t, "failing", finding.AnyFails(s.Findings), false)
+		expect(t, "findings", listFindings(s), []string{"known: " + firstCause + ", TestA"})
 	}
 }
 
 func TestSchedulesThatDoNotFailAreFixedOrStale(t *testing.T) {
-	p := fakePackage(t)
-	for _, cause := range []string{"a", "b", "c"} {
-		saveSchedule(t, "TestA", finding.Record{Cause: cause}, emptySchedule)
-	}
+	f := newFake(t, passes)
+	saveSchedule(t, "TestA", finding.Record{Cause: legacyCause("a")}, emptySchedule)
+	saveSchedule(t, "TestA", finding.Record{Cause: legacyCause("b")}, emptySchedule+"together TestA TestC\n")
 	gone := saveSchedule(t, "TestGone", finding.Record{}, emptySchedule)
-	s, _ := newSearch(Config{Run: "TestA"}, p, "TestA")
+	s, _ := f.search(Config{Run: "TestB"}, "TestB")
+	s.replayOnly(t)
 	expect(t, "findings with -run", listFindings(s), nil)
-	s, _ = newSearch(Config{}, p, "TestA")
-	for i, verdict := range []replayVerdict{replayPasses, replayNotFollowed, replayOutOfTime} {
-		s.recordPassedReplay(s.tests[0], s.tests[0].files[i], passedReplay{Verdict: verdict, Detail: "why"})
-	}
+	s, _ = f.search(Config{}, "TestA")
+	s.replayOnly(t)
 	expect(t, "findings", listFindings(s), []string{
 		"stale: b, TestA", "stale: the failure saved in " + gone + ", TestGone", "fixed: a, TestA",
 	})
-	expect(t, "details", s.Findings[0].Detail+", "+s.Findings[1].Detail, "why, the package has no test TestGone")
+	expect(t, "details", s.Details[0].Detail+", "+s.Details[1].Detail,
+		"the package has no test TestC, the package has no test TestGone")
+	expect(t, "evidence", strings.HasPrefix(s.Details[2].Detail, "it was followed and passes"), true)
+	expect(t, "a replay without time is in doubt", passedReplay{Verdict: replayOutOfTime}.result().Doubt != "", true)
 }
 
 func TestSubjectNamesThePackageIfThereAreSeveral(t *testing.T) {
 	a, b := Test{Package: &Package{Path: "x/a/v2"}, Name: "TestA"}, Test{Package: &Package{}, Name: "TestA"}
-	s := &search{tests: []*testState{{Test: a}}}
-	expect(t, "one package", s.subject(a), "TestA")
-	s.tests = append(s.tests, &testState{Test: b})
+	s, _ := newSearch(Config{}, a.Package, "TestA")
+	s.listed = append(s.listed, b.Package)
+	expect(t, "one package with tests", s.subject(a), "TestA")
+	b.Package.selected = []string{"TestA"}
+	s.addTest(b)
 	expect(t, "two packages", s.subject(a), "a.TestA")
 	expect(t, "the state of the second", s.stateOf(b) == s.tests[1], true)
 }
@@ -211,12 +260,14 @@ func TestOnlyACheckThatNeedsADelayIsATimingAssumption(t *testing.T) {
 		delay          time.Duration
 		cause, summary string
 	}{
-		{failsAt(4).after(switchAt(1, 1, 2)), finding.Violation, 0, inFirst, wrongInFirst},
-		{failsAt(4).after(delays...), finding.Timing, 2 * time.Second, inFirst + needsDelay, wrongInFirst},
-		{misusesSync.after(delays...), finding.Crash, 0, "panic in m.TestA", "panic: close of closed channel"},
+		{failsAt(4).after(switchAt(1, 1, 2)), finding.Violation, 0, firstCause, wrongInFirst},
+		{failsAt(4).after(delays...), finding.Timing, 2 * time.Second, firstCause + needsDelay, wrongInFirst},
+		{misusesSync.after(delays...), finding.Crash, 0, "panic in m.TestA: close of closed channel",
+			"panic: close of closed channel"},
 	} {
 		f := &Failure{Test: test, Outcome: c.result.outcomeOf(test)}
-		expect(t, c.cause, []any{f.Rank(), f.Delay(), f.Cause(), f.Summary()}, []any{c.rank, c.delay, c.cause, c.summary})
+		expect(t, c.cause, []any{f.Rank(), f.Delay(), f.Cause().String(), f.Summary()},
+			[]any{c.rank, c.delay, c.cause, c.summary})
 	}
 }
 
@@ -229,39 +280,39 @@ func TestFailureIsByDefaultOnlyUnderTheDefaultSchedule(t *testing.T) {
 		"default":    {run: failedRun{schedule: byDefault}},
 		"seed":       {},
 		"switches":   {run: failedRun{schedule: overlay.RunConfig{Replay: true, Switches: switches{{}}}, starved: true}},
-		"file":       {run: failedRun{schedule: byDefault, file: &scheduleFile{}, outdated: true}},
+		"file":       {run: failedRun{schedule: byDefault, saved: true, underGoTest: true}},
 		"exhaustive": {failedRun{schedule: byDefault}, overlay.Exhaustive},
 	} {
 		f := &Failure{Schedule: Schedule{Modes: c.modes}}
 		f.recordOrigin(&c.run)
-		expect(t, name, []bool{f.ByDefault, f.Starved, f.outdated}, []bool{name == "default", c.run.starved, c.run.outdated})
+		expect(t, name, []bool{f.ByDefault, f.Starved, f.UnderGoTest},
+			[]bool{name == "default", c.run.starved, c.run.underGoTest})
 	}
 }
 
 func TestInvestigationDoesOnlyWhatTheReportNeeds(t *testing.T) {
-	needed, other := switchAt(1, 1, 2), switchAt(1, 2, 2)
-	f := newFake(t, passes)
+	f := newFake(t, racing(atSend))
+	const needless = "preempt A for B at send[1] in m.TestA \"first()\"\n"
+	current := emptySchedule + racingGoroutines + needless + racingStep
 	for name, c := range map[string]struct {
-		accepted          string
-		explain, outdated bool
-		switches          int
-		formatted, traced bool
+		accepted, schedule string
+		explain            bool
+		switches           int
+		refreshed, traced  bool
 	}{
-		"not accepted":       {"", false, false, 1, false, true},
-		"accepted":           {"later", false, false, 2, false, false},
-		"accepted, explain":  {"later", true, false, 1, false, true},
-		"accepted, outdated": {"later", false, true, 1, true, false},
+		"not accepted":       {"", current, false, 1, false, true},
+		"accepted":           {"later", current, false, 2, false, false},
+		"accepted, explain":  {"later", current, true, 1, false, true},
+		"accepted, outdated": {"later", strings.Replace(current, "second()", "second(x)", 1), false, 1, true, false},
 	} {
 		forgetSchedules(t)
-		saveSchedule(t, "TestA", finding.Record{Cause: inFirst, Accepted: c.accepted}, emptySchedule)
+		saveSchedule(t, "TestA", accepting(checkAt(4), c.accepted, "TestA"), c.schedule)
 		s, _ := f.search(Config{Shrink: time.Hour, ExplainKnown: c.explain}, "TestA")
-		f.set(needs(needed))
-		r := &failedRun{outcome: failureOf(f.test, needed, other).Outcome, hinted: true}
-		r.file, r.outdated = s.tests[0].files[0], c.outdated
-		got := s.investigate(t.Context(), f.worker, f.test, r)
-		expect(t, name+": switches, formatted, traced, sampled",
-			[]any{len(got.Switches), got.scheduleText != "", got.lockWaits != nil, got.Sampled > 0},
-			[]any{c.switches, c.formatted, c.traced, false})
+		s.replayOnly(t)
+		got := s.Details[0].Failure
+		expect(t, name+": switches, refreshed, traced, sampled",
+			[]any{len(got.Switches), got.Refreshed, got.lockWaits != nil, got.Sampled > 0},
+			[]any{c.switches, c.refreshed, c.traced, c.traced})
 	}
 }
 
@@ -283,6 +334,7 @@ func TestShrinkingGetsAShareOfTheTimeLimit(t *testing.T) {
 	} {
 		s := readyTests(Config{For: c.limit, Shrink: c.shrink, Workers: 1}, 2)
 		s.started = time.Now()
+		s.startClock()
 		if got := s.shrinkDeadline().Sub(s.started); got < c.want*9/10 || got > c.want+30*time.Second {
 			t.Errorf("%+v: got %v", c, got)
 		}

@@ -52,8 +52,8 @@ func TestB(t *testing.T) { book(t) }
 `
 
 const (
-	overbooked = `failure in seats.book: t.Fatal("overbooked")`
-	slow       = `failure in seats.book: t.Fatal("slow") (needs a delay)`
+	overbooked = `failure in seats.book: t.Fatal("overbooked"): overbooked`
+	slow       = `failure in seats.book: t.Fatal("slow"): slow (needs a delay)`
 )
 
 // runSearch runs the tests of the working directory with 40 seeds, or as change says. It returns the result and the
@@ -62,7 +62,7 @@ func runSearch(t *testing.T, change func(*Config)) (r *Result, found []*Failure)
 	t.Helper()
 	c := &Config{
 		Patterns: []string{"."}, First: 1, Count: 40, Workers: 1, Timeout: time.Minute, Shrink: time.Minute,
-		Found: func(f *Failure) { found = append(found, f) },
+		Vet: "off", Found: func(f *Failure) { found = append(found, f) },
 	}
 	if change != nil {
 		change(c)
@@ -111,7 +111,7 @@ func TestFindingsGoThroughTheirLifeCycle(t *testing.T) {
 	enterModule(t, "seats", map[string]string{"seats_test.go": seatsTests})
 	r, found := runSearch(t, func(c *Config) { c.Timing = finding.TimingWarn })
 	checkFindings(t, "first search", r, "new!: "+overbooked, "new: "+slow)
-	if len(found) != 2 || r.Failed != 2 || len(r.Findings[0].Tests) != 2 || len(r.Findings[0].Files) != 1 {
+	if len(found) != 2 || r.Failed != 2 || len(r.Details[0].Tests) != 2 || len(r.Findings[0].Files) != 2 {
 		t.Fatalf("%d failures were reported for %+v", len(found), r)
 	}
 	// The test's own work takes some microseconds, and a sleeper wakes up to 80 late.
@@ -134,9 +134,9 @@ func TestFindingsGoThroughTheirLifeCycle(t *testing.T) {
 	editFile(t, "seats_test.go", "\twg.Wait()\n", "\twg.Wait()\n\tt.Log(\"done\")\n",
 		"if free.Load() > 0 {", "if free.Load()+0 > 0 {", "free.Add(-1)", "free.Add(0 - 1)",
 		"func TestB(t *testing.T) { book(t) }",
-		"func TestB(t *testing.T) {\n\tbook(t)\n\tif time.Now().UnixMilli()%5 == 0 {\n\t\tpanic(time.Now())\n\t}\n}")
+		"func TestB(t *testing.T) {\n\tbook(t)\n\tif time.Now().UnixMilli()%5 == 0 {\n\t\tpanic(time.Now().Unix())\n\t}\n}")
 	r, found = runSearch(t, nil)
-	const crash = "panic in seats.TestB: panic(time.Now())"
+	const crash = "panic in seats.TestB: panic(time.Now().Unix()): N"
 	checkFindings(t, "after an edit", r, "new!: "+crash, "still failing!: "+slow, "known: "+overbooked)
 	text, _ := os.ReadFile(file)
 	for _, want := range []string{"# A title\n", "# a note\n", "accepted: see the tracker\n", "0 - 1"} {
@@ -148,11 +148,11 @@ func TestFindingsGoThroughTheirLifeCycle(t *testing.T) {
 		t.Errorf("%d failures were reported, although one of three is known", len(found))
 	}
 
-	// A renamed function keeps its acceptance.
+	// An acceptance does not follow a renamed function.
 	editFile(t, "seats_test.go", "func book(", "func order(", "{ book(t) }", "{ order(t) }", "\tbook(t)", "\torder(t)")
 	renamed := strings.Replace(overbooked, "book:", "order:", 1)
 	r, _ = runSearch(t, func(c *Config) { c.Count, c.Timing = 1, finding.TimingOff })
-	checkFindings(t, "after renaming", r, "still failing!: "+crash, "known: "+renamed)
+	checkFindings(t, "after renaming", r, "still failing!: "+crash, "new!: "+renamed, "stale: "+overbooked)
 
 	editFile(t, "seats_test.go", "free.Load() < 0", "free.Load() < -1", "%5 == 0", "%5 == 5")
 	const orphan = "testdata/gyre/TestGone/file"
@@ -160,15 +160,17 @@ func TestFindingsGoThroughTheirLifeCycle(t *testing.T) {
 		t.Fatal(err)
 	}
 	r, _ = runSearch(t, func(c *Config) { c.Count, c.Timing = 1, finding.TimingOff })
-	checkFindings(t, "after the repair", r, "stale: "+crash, "fixed: "+renamed)
+	checkFindings(t, "after the repair", r, "stale: "+crash, "fixed: "+overbooked, "fixed: "+renamed)
 }
 
 func TestScheduleThatCannotBeSavedIsKept(t *testing.T) {
-	f := &Failure{Test: Test{Package: &Package{Dir: "/dev/null"}, Name: "TestA"}, scheduleText: "seed 1\n"}
-	f.symptom = "failure in m.TestA"
-	f.save()
-	if f.SaveErr == nil || f.NewlySaved || f.UnsavedText != "cause: failure in m.TestA\nseed 1\n" ||
-		f.UnsavedFile != "/dev/null/testdata/gyre/TestA/"+finding.ID(f.symptom) {
+	fake := newFake(t, needs())
+	must(t, os.WriteFile("testdata", nil, 0o666))
+	s, found := fake.search(Config{}, "TestA")
+	s.recordOnly(t, failsAt(4))
+	f := (*found)[0]
+	if f.SaveErr == nil || f.NewlySaved || f.UnsavedText != accepting(checkAt(4), "", "TestA").Insert(f.scheduleText) ||
+		f.UnsavedFile != filepath.Join("testdata", "gyre", "TestA", finding.ID(firstCause)) {
 		t.Errorf("%+v", f)
 	}
 }

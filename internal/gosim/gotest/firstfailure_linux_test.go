@@ -124,7 +124,7 @@ func searchUntilFailure(b *testing.B, c *Config, test Test) (a attempt) {
 	test.Package.firstRunsCPU.Store(0)
 	ctx, cancel := context.WithCancel(b.Context())
 	defer cancel()
-	s := &search{Config: c, idle: make(chan *worker, c.Workers), tests: []*testState{{Test: test}}}
+	s := searchOf(c, test)
 	wasBuilt := test.Package.native.file != ""
 	startCPU, start := cpuTime(), time.Now()
 	s.divertFailure = func(o *Outcome) {
@@ -133,7 +133,7 @@ func searchUntilFailure(b *testing.B, c *Config, test Test) (a attempt) {
 			cancel()
 		}
 	}
-	r, err := s.runTests(ctx)
+	_, err := s.runTests(ctx)
 	switch {
 	case a.failed:
 		return a
@@ -143,9 +143,6 @@ func searchUntilFailure(b *testing.B, c *Config, test Test) (a attempt) {
 	a = attempt{cpu: cpuTime() - startCPU, elapsed: time.Since(start)}
 	if !wasBuilt && test.Package.native.file != "" { // Gyre has built the test for go test, and builds do not count
 		return searchUntilFailure(b, c, test)
-	}
-	if len(r.Skipped) > 0 && r.Skipped[0].Fails() { // the test fails under every schedule, and under go test
-		a.failed, a.message = true, r.Skipped[0].Detail
 	}
 	return a
 }

@@ -14,7 +14,7 @@ func TestGinkgoFlagsAndOutput(t *testing.T) {
 	if slices.Contains(c.Args, "-test.parallel") || (&testState{Test: test, quick: true}).canBatch() {
 		t.Error(c.Args)
 	}
-	o := test.newOutcome(`Running Suite: Internal Suite
+	o := test.newOutcome(reportResult("TestSuite", "fail")+`Running Suite: Internal Suite
 Will run 3 of 3 specs
 ••
 ------------------------------

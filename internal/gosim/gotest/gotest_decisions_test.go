@@ -1,13 +1,16 @@
 package gotest
 
 import (
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/overlay"
 )
 
-func TestSearchRunsDefaultSchedulesThenTheGroupThenSeeds(t *testing.T) {
+func TestSearchRunsDefaultSchedulesThenTheGroupThenSeedsThenInRealTime(t *testing.T) {
 	f := newFake(t, passes)
 	for _, keepLogs := range []bool{false, true} {
 		var started []string
@@ -15,9 +18,8 @@ func TestSearchRunsDefaultSchedulesThenTheGroupThenSeeds(t *testing.T) {
 		c.Started = func(t Test) { started = append(started, t.Name) }
 		s, _ := f.search(c, "TestA", "TestB")
 		f.set(always(fakeResult{output: "hello\n"}))
-		s.runStages(t.Context())
-		s.summarize()
-		expect(t, "processes", f.history(), "replay replay replay 1 1 1")
+		s.drive(t, s.runStages)
+		expect(t, "processes", f.history(), "replay replay replay 1 1 1 real")
 		expect(t, "started", started, []string{"TestA", "TestB"})
 		expect(t, "passed, seeds", []uint64{uint64(len(s.Passed)), s.Seeds}, []uint64{2, 1})
 		expect(t, "the log is kept", s.Passed[0].log != "", keepLogs)
@@ -29,32 +31,32 @@ func TestLogIsKeptIfItSaysThatNoSubtestMatched(t *testing.T) {
 	f := newFake(t, always(fakeResult{output: "testing: warning: no tests to run\n"}))
 	s, _ := f.search(Config{}, "TestA", "TestB")
 	s.tests[0].Sub = "x"
-	expect(t, "started", s.startTests(t.Context()), 2)
+	s.runRound(t, s.firstRuns())
+	expect(t, "processes", f.history(), "replay replay")
 	expect(t, "matched nothing", []bool{s.tests[0].MatchedNothing(), s.tests[1].log != ""}, []bool{true, false})
-	s.tests[0].ready = false
 	s.tests[0].closed.Store(true)
-	expect(t, "started again if ready or closed", s.startTests(t.Context()), 0)
+	expect(t, "first runs if one test is closed", s.firstRuns().Count, 1)
 }
 
-func TestNoTestStartsAfterTheTimeLimit(t *testing.T) {
-	f := newFake(t, passes)
-	s, _ := f.search(Config{For: time.Second}, "TestA")
-	s.started = time.Now().Add(-time.Hour)
-	s.runStages(t.Context())
-	s.summarize()
-	expect(t, "processes", f.history(), "")
-	expect(t, "not reached", len(s.NotReached), 1)
+func TestOnlyWhatIsOwedIsRunAfterTheTimeLimit(t *testing.T) {
+	f := newFake(t, racing(atSend))
+	saveSchedule(t, "TestA", accepting(checkAt(4), "later", "TestA"), racingSchedule)
+	s, _ := f.search(Config{For: 1, First: 1}, "TestA")
+	s.drive(t, s.runStages)
+	expect(t, "findings", listFindings(s), []string{"known: " + firstCause + ", TestA"})
+	expect(t, "processes", regexp.MustCompile(`^replay real( replay)+$`).MatchString(f.history()), true)
+	expect(t, "outcome", s.Outcome(), cli.Holds)
 }
 
 func TestFailFastEndsTheSearchAtAFinding(t *testing.T) {
 	f := newFake(t, passes)
 	for _, failFast := range []bool{false, true} {
-		f.set(passes)
+		forgetSchedules(t)
+		f.set(failsIf(func(r fakeRun) bool { return r.Replay && strings.Contains(r.args, "TestA") }))
 		s, _ := f.search(Config{First: 1, Count: 1, Repeat: 2, FailFast: failFast}, "TestA", "TestB")
-		s.startTests(t.Context())
-		s.failing = true
-		s.runStages(t.Context())
-		expect(t, "only the default schedules were run", f.history() == "replay replay", failFast)
+		s.drive(t, s.runStages)
+		expect(t, "outcome", s.Outcome(), cli.Violated)
+		expect(t, "no seed was run", s.tests[1].completed == 0, failFast)
 	}
 }
 
@@ -63,7 +65,7 @@ func TestTestIsSkippedOnceWhateverElseItsJobsFind(t *testing.T) {
 	r := &jobResult{skipped: &SkippedTest{Detail: "why"}, failure: &failedRun{}, nondeterministic: true}
 	s.divertFailure = func(*Outcome) { t.Error("a failure was recorded") }
 	for range 2 {
-		expect(t, "the search continues", s.collect(t.Context(), nil, test, r), true)
+		expect(t, "failures", s.collect(test, r), nil)
 	}
 	expect(t, "skipped", s.Skipped, []SkippedTest{*r.skipped})
 	expect(t, "closed, nondeterministic", []bool{test.closed.Load(), test.nondeterministic.Load()}, []bool{true, true})

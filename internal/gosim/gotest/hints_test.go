@@ -27,15 +27,19 @@ func TestInterruptionsInTheModuleBecomeHints(t *testing.T) {
 		"preempt A for A at send[1] in io.Copy\n":           nil,
 		preempt + "nonsense":                                nil,
 	} {
-		s := &search{}
-		s.addHints(&Failure{scheduleText: head + steps})
-		expect(t, steps, s.hints, want)
+		p := &Package{}
+		new(search).addHintsOf(&Failure{Test: Test{Package: p}, scheduleText: head + steps})
+		expect(t, steps, p.hints, want)
 	}
-	s, file := &search{}, &scheduleFile{schedule: mustParseSchedule(t, head+preempt)}
-	s.addHints(&Failure{})
-	s.addHints(&Failure{file: file, scheduleText: head + delay})
-	s.addHints(&Failure{file: file})
-	expect(t, "the file is used only without a text", s.hints, []hint{{place, time.Second}, {place, 0}})
+}
+
+func TestKnownScheduleGivesHintsToItsOwnPackage(t *testing.T) {
+	f := newFake(t, racing(atSend))
+	saveSchedule(t, "TestA", accepting(checkAt(4), "later", "TestA"), racingSchedule)
+	s, _ := f.search(Config{}, "TestA")
+	s.replayOnly(t)
+	expect(t, "hints", f.test.Package.hints, []hint{{anchorAt("send", 5, 1), 0}})
+	expect(t, "hints for another package", s.untriedHints(readyTests(Config{}, 1).tests[0]), nil)
 }
 
 func TestOnlyQuickSimulatedTestsTryHints(t *testing.T) {
@@ -47,11 +51,11 @@ func TestOnlyQuickSimulatedTestsTryHints(t *testing.T) {
 		"group":       func(_ *search, t *testState) { t.Together = []string{"TestA"} },
 		"real time":   func(_ *search, t *testState) { t.RealTime = true },
 		"has tried":   func(_ *search, t *testState) { t.hintsTried = 1 },
-		"out of time": func(s *search, _ *testState) { s.For = 1 },
+		"out of time": func(s *search, _ *testState) { s.For = 1; s.startClock() },
 		"out of CPU":  func(s *search, t *testState) { s.Budget = 1; t.Package.cpu.Store(2) },
 	} {
 		s, test := oneTest(Config{}, timeShare{})
-		s.hints = []hint{{}}
+		test.Package.hints = []hint{{}}
 		change(s, test)
 		expect(t, name, len(s.untriedHints(test)) == 1, name == "tries")
 	}

@@ -174,10 +174,8 @@ func TestEarlierRunsDoNotHideABug(t *testing.T) {
 		}
 		first = seed + 1
 	}
-	s := &search{
-		Config: &Config{First: first, Count: seed - first + 3, Workers: 1, Timeout: time.Minute, Found: func(*Failure) {}},
-		idle:   make(chan *worker, 1), tests: []*testState{{Test: tests[0]}},
-	}
+	c := &Config{First: first, Count: seed - first + 3, Workers: 1, Timeout: time.Minute, Found: func(*Failure) {}}
+	s := searchOf(c, tests[0])
 	if r, err := s.runTests(t.Context()); err != nil || r.Failed != 1 {
 		t.Errorf("seed %d fails alone, but not among those from %d on: %v", seed, first, err)
 	}
@@ -202,11 +200,8 @@ func TestUnconfirmedFailureTurnsSeedsIntoAPreview(t *testing.T) {
 	enterModule(t, "example.com/worn", map[string]string{"worn_test.go": wornOutTest})
 	tests, _ := buildPackage(t, Config{})
 	const seeds = 150
-	state := &testState{Test: tests[0]}
-	s := &search{
-		Config: &Config{First: 1, Count: seeds, Budget: DefaultBudget, Workers: 1, Timeout: time.Minute},
-		idle:   make(chan *worker, 1), tests: []*testState{state},
-	}
+	s := searchOf(&Config{First: 1, Count: seeds, Budget: DefaultBudget, Workers: 1, Timeout: time.Minute}, tests[0])
+	state := s.tests[0]
 	s.Found = func(f *Failure) { t.Errorf("a failure that no seed reproduces was reported:\n%s", f.Output) }
 	if _, err := s.runTests(t.Context()); err != nil {
 		t.Fatal(err)

@@ -38,9 +38,7 @@ func TestOfflineTestsReachNoNetwork(t *testing.T) {
 	}
 	for _, test := range r.Skipped {
 		if test.Reason == NeedsRealMachine {
-			results[test.Name] = "needs " + test.Detail
-		} else if test.Fails() {
-			results[test.Name] = "fails: " + test.Detail
+			results[test.Name] = test.Detail
 		}
 	}
 	for name, want := range map[string]string{

@@ -9,7 +9,7 @@ func TestProgressNamesTheTestsThatHaveAWorker(t *testing.T) {
 	var shown Progress
 	s := readyTests(Config{Count: 1, Show: func(p Progress) { shown = p }}, 2)
 	s.reporter.show, s.idle = s.Show, make(chan *worker, 2)
-	s.groups = []*testState{{Test: Test{Together: []string{"TestX", "TestY"}}}}
+	s.groups = []*testState{{Test: Test{Together: []string{"Test0", "TestY"}}}}
 	s.idle <- &worker{overBudget: func(time.Duration) bool { return true }}
 	s.idle <- &worker{}
 	s.runs.Store(7)
@@ -21,7 +21,7 @@ func TestProgressNamesTheTestsThatHaveAWorker(t *testing.T) {
 	expect(t, "the worker has only the new limit", w, &worker{deadline: deadline})
 	_, releaseGroup := s.acquireWorker(s.groups[0], deadline)
 	s.reportProgress()
-	expect(t, "busy", shown, Progress{Tests: 2, Running: []string{"TestX", "2 tests together"}, Runs: 7, Findings: 3})
+	expect(t, "busy", shown, Progress{Tests: 2, Running: []string{"Test0", "2 tests together"}, Runs: 7, Findings: 3})
 	release()
 	releaseGroup()
 	s.reportProgress()

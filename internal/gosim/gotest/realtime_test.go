@@ -36,7 +36,7 @@ func TestChildSocketsMoveTestToRealTime(t *testing.T) {
 
 // TestSimulationArtifactsAreRecognized checks which failures are retried in real time.
 func TestSimulationArtifactsAreRecognized(t *testing.T) {
-	const runnable = "goroutine 7 [running]:\n\ngoroutine 8 gp=0x1 m=nil [runnable]:"
+	const runnable = reportCrash + "goroutine 7 [running]:\n\ngoroutine 8 gp=0x1 m=nil [runnable]:"
 	for _, c := range []struct {
 		output string
 		err    error
@@ -44,7 +44,7 @@ func TestSimulationArtifactsAreRecognized(t *testing.T) {
 	}{
 		{runnable, errSpins, true},
 		{runnable, errIdle, false},
-		{"goroutine 7 [running]:\n\ngoroutine 8 [chan receive]:", errSpins, false},
+		{reportCrash + "goroutine 7 [running]:\n\ngoroutine 8 [chan receive]:", errSpins, false},
 		{"listen unix " + strings.Repeat("/a", 54) + ": bind: invalid argument", &exec.ExitError{}, true},
 		{"listen unix /a: bind: invalid argument", &exec.ExitError{}, false},
 	} {

@@ -18,7 +18,7 @@ const (
 	racingSchedule   = emptySchedule + racingGoroutines + racingStep
 )
 
-func fileOf(t *testing.T, cause, schedule string) *scheduleFile {
+func fileOf(t *testing.T, cause finding.Cause, schedule string) *scheduleFile {
 	return &scheduleFile{finding.Saved{Record: finding.Record{Cause: cause}}, mustParseSchedule(t, schedule)}
 }
 
@@ -190,27 +190,35 @@ func TestNameStandsForOneGoroutineWithASimilarOrigin(t *testing.T) {
 
 func TestReplayThatFailsSaysWhetherItsFileIsCurrent(t *testing.T) {
 	f := newFake(t, racing(atSend))
-	const old = "failure in m.TestA: "
+	const shifted = "gyre.schedule/3\nswitch 1 3 2\n"
+	gone, panicked := checkIn("m.TestA", "gone()"), checkIn("m.TestA", "gone()")
+	panicked.Kind = kindPanic
 	for name, c := range map[string]struct {
-		cause, schedule    string
-		outdated, searched bool
-		newCause           string
+		cause          finding.Cause
+		schedule, want string
 	}{
-		"current":       {inFirst, racingSchedule, false, false, ""},
-		"without cause": {"", racingSchedule, false, false, ""},
-		"moved":         {inFirst, strings.Replace(racingSchedule, "second()", "second(x)", 1), true, false, ""},
-		"old format":    {inFirst, "gyre.schedule/3\nswitch 1 2 2\n", true, false, ""},
-		"shifted":       {inFirst, "gyre.schedule/3\nswitch 1 3 2\n", true, true, ""},
-		"renamed":       {old + "gone()" + needsDelay, racingSchedule, true, false, inFirst + needsDelay},
-		"other line":    {inSecond, racingSchedule, false, false, ""},
-		"other kind":    {"panic in m.TestA: gone()", racingSchedule, false, false, ""},
-		"near, renamed": {old + "gone()", "gyre.schedule/3\nswitch 1 3 2\n", true, true, inFirst},
-		"near, unlike":  {"failure in m.F: gone()", "gyre.schedule/3\nswitch 1 3 2\n", true, true, ""},
+		"current":         {checkAt(4), racingSchedule, ""},
+		"earlier release": {legacyCause("failure in m.TestA: first()"), racingSchedule, ""},
+		"without cause":   {finding.Cause{}, racingSchedule, "outdated"},
+		"moved":           {checkAt(4), strings.Replace(racingSchedule, "second()", "second(x)", 1), "outdated"},
+		"old format":      {checkAt(4), "gyre.schedule/3\nswitch 1 2 2\n", "outdated"},
+		"shifted":         {checkAt(4), shifted, "outdated searched"},
+		"renamed":         {checkIn("m.TestA", "gone()", finding.NeedsDelay), racingSchedule, "outdated renamed"},
+		"other line":      {checkAt(5), racingSchedule, "another failure"},
+		"other kind":      {panicked, racingSchedule, "another failure"},
+		"near, renamed":   {gone, shifted, "outdated searched renamed"},
+		"near, unlike":    {checkIn("m.F", "gone()"), shifted, "another failure"},
+		"earlier, gone":   {legacyCause("failure in m.TestA: gone()"), racingSchedule, "another failure"},
 	} {
 		r := f.replayFile(f.test, fileOf(t, c.cause, c.schedule))
-		got := []any{r.verdict, r.outdated, r.searched, r.newCause}
-		expect(t, name, got, []any{replayReproduced, c.outdated, c.searched, c.newCause})
-		expect(t, name+": still fails", r.stillFails(), c.cause == inFirst || c.cause == "" || c.newCause != "")
+		got := strings.Repeat(" outdated", int(oneIf(r.outdated))) + strings.Repeat(" searched", int(oneIf(r.searched))) +
+			strings.Repeat(" renamed", int(oneIf(r.renamed))) + strings.Repeat(" another failure", len(r.others))
+		expect(t, name, strings.TrimSpace(got), c.want)
+		want := replayReproduced
+		if c.want == "another failure" {
+			want = replayNotFollowed
+		}
+		expect(t, name+": verdict, failure", []any{r.verdict, r.failure != nil}, []any{want, want == replayReproduced})
 	}
 }
 
@@ -230,7 +238,7 @@ func TestReplayThatPassesSaysWhetherThatCanBeTrusted(t *testing.T) {
 		for seed := range uint64(121) {
 			follower.known[(&Schedule{Seed: seed}).String()] = passed
 		}
-		r := follower.replay(s, func(*Outcome) bool { return true })
+		r := follower.replay(s, anyFailure)
 		if !strings.HasPrefix(r.detail, want) || (r.verdict == replayPasses) != (schedule == emptySchedule) {
 			t.Errorf("%s: got verdict %d, %q, want %q", schedule, r.verdict, r.detail, want)
 		}
@@ -240,8 +248,8 @@ func TestReplayThatPassesSaysWhetherThatCanBeTrusted(t *testing.T) {
 func TestReplayNeedsTheSameKindOfSimulationAndItsCompanions(t *testing.T) {
 	f := newFake(t, always(fakeResult{Record: overlay.Record{Bubbles: 1}}))
 	f.test.WholeProcess = false
-	replayText := func(text string) replay {
-		return f.replayFile(f.test, fileOf(t, inFirst, text))
+	replayText := func(text string) replayResult {
+		return f.replayFile(f.test, fileOf(t, checkAt(4), text))
 	}
 	r := replayText(emptySchedule + "subtests \"x\"\n")
 	expect(t, "a bubble", r.detail, "the test has begun or ceased to use testing/synctest")

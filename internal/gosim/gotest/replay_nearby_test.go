@@ -65,7 +65,7 @@ func TestEveryOtherNearbySeedIsTriedWithoutTheSavedRandomNumbers(t *testing.T) {
 		return fakeResult{log: logDraw(1, 7, 4), failed: r.Seed > 0 && len(r.Reseeds) > 0}
 	})
 	s := mustParseSchedule(t, emptySchedule+racingGoroutines+"random A from 8 at rand.Int[1] in m.TestA \"first()\"\n")
-	r := f.replaySaved(f.test, s, func(*Outcome) bool { return true })
+	r := f.replaySaved(f.test, s, anyFailure)
 	if !r.searched || r.failure.schedule.Seed != 2 {
 		t.Errorf("got %+v", r)
 	}

@@ -5,18 +5,20 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/finding"
 	"gyre/internal/gosim/overlay"
 )
 
 func TestUserLearnsWhyAScheduleWasNotReproduced(t *testing.T) {
+	other := &failedRun{outcome: Outcome{symptoms: []symptom{{cause: finding.Cause{Kind: "x"}}}}}
 	for want, r := range map[string]replayResult{
-		"the test needs a socket. Add --network":       {failure: &failedRun{outcome: Outcome{refused: "a socket"}}},
-		"the test fails in another way: x. Run gyre":   {failure: &failedRun{outcome: Outcome{symptom: "x"}}},
+		"the test needs a socket. Add --network":       {refused: "a socket"},
+		"the test fails in another way: x. Run gyre":   {others: []*failedRun{other}},
 		"the failure is fixed: the schedule passes":    {verdict: replayPasses, detail: "it passes"},
 		"the test cannot be simulated":                 {verdict: replayNotFollowed},
 		"the schedule is stale: it is lost. Run gyre ": {verdict: replayNotFollowed, detail: "it is lost"},
 	} {
-		if got := whyNotReproduced(&replay{replayResult: r}); !strings.HasPrefix(got, want) {
+		if got := whyNotReproduced(&r); !strings.HasPrefix(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -25,16 +27,21 @@ func TestUserLearnsWhyAScheduleWasNotReproduced(t *testing.T) {
 func TestReplayRunsEarlierTestsOnlyIfItFailsOtherwiseWithoutThem(t *testing.T) {
 	f := newFake(t, passes)
 	f.test.Name = "TestB"
-	p := &preparer{ReplayConfig: &ReplayConfig{File: "file"}, worker: f.worker, file: fileOf(t, inFirst, emptySchedule)}
+	p := &preparer{ReplayConfig: &ReplayConfig{File: "file"}, worker: f.worker, file: fileOf(t, checkAt(4), emptySchedule)}
 	saved, other := failsIn("TestB", 4), failsIn("TestB", 5)
-	for after, results := range map[string][]fakeResult{"": {saved, saved}, "TestA": {other, saved}} {
-		f.set(inTurn(results...))
+	aloneAndAfter := func(alone, after fakeResult) behavior {
+		return func(r fakeRun) fakeResult {
+			return map[bool]fakeResult{false: alone, true: after}[strings.Contains(r.args, "TestA")]
+		}
+	}
+	for after, alone := range map[string]fakeResult{"": saved, "TestA": other} {
+		f.set(aloneAndAfter(alone, saved))
 		test, _, err := p.follow(f.test)
 		must(t, err)
-		expect(t, "earlier tests and focus", []string{test.After, test.focus}, []string{after, inFirst})
+		expect(t, "earlier tests and focus", []string{test.After, test.focus}, []string{after, firstCause + " in TestB"})
 	}
-	f.set(inTurn(other, failsIn("TestB", 6)))
-	if _, _, err := p.follow(f.test); err == nil || !strings.Contains(err.Error(), "another way: "+inSecond) {
+	f.set(aloneAndAfter(other, failsIn("TestB", 6)))
+	if _, _, err := p.follow(f.test); err == nil || !strings.Contains(err.Error(), "another way: "+secondCause) {
 		t.Errorf("got %v", err)
 	}
 }

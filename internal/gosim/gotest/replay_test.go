@@ -7,6 +7,7 @@ import (
 	"go/version"
 	"maps"
 	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -27,7 +28,7 @@ var (
 // buildPackage builds the package in the working directory, and returns the selected tests and a worker to run them.
 func buildPackage(t *testing.T, c Config) ([]Test, *worker) {
 	t.Helper()
-	c.Patterns = []string{"."}
+	c.Patterns, c.Vet = []string{"."}, "off"
 	s := &search{Config: &c}
 	if err := s.prepare(t.Context(), t.TempDir()); err != nil || len(s.tests) == 0 {
 		t.Fatal(err, s.Broken)
@@ -73,24 +74,22 @@ func saveFirstFailure(t *testing.T, w *worker, test Test) (rare bool) {
 	test.focus = run.outcome.symptom
 	f := w.shrink(test, run, func() bool { return false })
 	f.scheduleText = w.formatSchedule(w.withMargin(test, f))
-	f.save()
-	if f.SaveErr != nil || !mustParseSchedule(t, f.scheduleText).anchored {
-		t.Fatalf("%s is not saved with anchors: %v\n%s", test.Name, f.SaveErr, f.scheduleText)
+	saveSchedule(t, test.Name, accepting(f.Cause(), "", f.described().test), f.scheduleText)
+	if !mustParseSchedule(t, f.scheduleText).anchored {
+		t.Fatalf("%s is not saved with anchors:\n%s", test.Name, f.scheduleText)
 	}
 	return failures <= rareFailures
 }
 
 // replayAll builds the package and replays the saved schedule of each selected test, without any other search.
-func replayAll(t *testing.T, c Config) map[string]replay {
+func replayAll(t *testing.T, c Config) map[string]replayResult {
 	t.Helper()
 	tests, w := buildPackage(t, c)
-	replays := map[string]replay{}
+	replays := map[string]replayResult{}
 	for _, test := range tests {
-		files, err := test.loadSchedules()
-		if err != nil || len(files) != 1 {
-			t.Fatalf("%s has %d saved schedules: %v", test.Name, len(files), err)
-		}
-		replays[test.Name] = w.replayFiles(test, files)[0]
+		saved, err := finding.Read(filepath.Join(test.scheduleDir(), "saved"))
+		must(t, err)
+		replays[test.Name] = w.replayFile(test, &scheduleFile{saved, mustParseSchedule(t, saved.Body)})
 	}
 	return replays
 }
@@ -104,16 +103,16 @@ func (c tally) String() string {
 }
 
 // tallyOf counts the replays of the selected tests. A failure with another cause than the saved one makes it stale.
-func tallyOf(replays map[string]replay, selected func(name string) bool) (c tally) {
+func tallyOf(replays map[string]replayResult, selected func(name string) bool) (c tally) {
 	for name, r := range replays {
 		if !selected(name) {
 			continue
 		}
 		c.total++
 		switch {
-		case r.stillFails() && r.outdated:
+		case r.failure != nil && r.outdated:
 			c.outdated++
-		case r.stillFails():
+		case r.failure != nil:
 			c.exact++
 		case r.verdict == replayPasses:
 			c.fixed++
@@ -143,7 +142,7 @@ func TestSavedSchedulesSurviveEdits(t *testing.T) {
 	for _, test := range tests {
 		rare[test.Name] = saveFirstFailure(t, w, test)
 	}
-	measure := func(t *testing.T, s sources, e harmlessEdit, unexpected func(replay) bool) tally {
+	measure := func(t *testing.T, s sources, e harmlessEdit, unexpected func(replayResult) bool) tally {
 		s.write(t)
 		replays := replayAll(t, Config{Run: selection, Build: e.build, Args: e.args})
 		all := tallyOf(replays, func(string) bool { return true })
@@ -159,7 +158,7 @@ func TestSavedSchedulesSurviveEdits(t *testing.T) {
 		}
 		return all
 	}
-	isLost := func(r replay) bool { return !r.stillFails() }
+	isLost := func(r replayResult) bool { return r.failure == nil }
 	for _, e := range edits {
 		t.Run(e.name, func(t *testing.T) {
 			s := maps.Clone(buggy)
@@ -178,7 +177,7 @@ func TestSavedSchedulesSurviveEdits(t *testing.T) {
 		if !*allEdits {
 			longtest.Only(t, "TestReplayVerdicts has a fix")
 		}
-		c := measure(t, fixed, harmlessEdit{}, func(r replay) bool { return r.verdict != replayPasses })
+		c := measure(t, fixed, harmlessEdit{}, func(r replayResult) bool { return r.verdict != replayPasses })
 		if c.exact+c.outdated > 0 || c.fixed <= c.stale {
 			t.Errorf("%s, want none failing and most fixed", c)
 		}
@@ -239,7 +238,7 @@ func TestReplayVerdicts(t *testing.T) {
 			continue
 		}
 		test := tests[slices.IndexFunc(tests, func(t Test) bool { return t.Name == c.test })]
-		r := w.replaySaved(test, mustParseSchedule(t, c.text), func(*Outcome) bool { return true })
+		r := w.replaySaved(test, mustParseSchedule(t, c.text), anyFailure)
 		if r.verdict != c.want || r.outdated != c.outdated {
 			t.Errorf("%s: got %+v, want the verdict %d, outdated %v", c.name, r, c.want, c.outdated)
 		}
@@ -251,46 +250,44 @@ func TestReplayVerdicts(t *testing.T) {
 	}
 }
 
-// TestAcceptedFindingSurvivesRenaming checks that a finding stays known when its function is renamed and its line is
-// edited, and that its file then has the new cause.
-func TestAcceptedFindingSurvivesRenaming(t *testing.T) {
-	longtest.Only(t, "it builds twice")
+// TestOnlyAnUnacceptedFindingFollowsARename checks what becomes of a file whose function is renamed and whose line is
+// edited.
+func TestOnlyAnUnacceptedFindingFollowsARename(t *testing.T) {
+	longtest.Only(t, "it builds three times")
 	endToEnd(t)
 	code, err := os.ReadFile("testdata/saved/saved_test.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	const schedule = `accepted: it is harmless
-		gyre.schedule/4
+	const schedule = `gyre.schedule/4
 		seed 1
 		modes 23494673
 		process whole
 		goroutine A at WaitGroup.Go[1] in saved.twice "wg.Go(load)"
 		goroutine B at WaitGroup.Go[2] in saved.twice "wg.Go(load)"
 		preempt A for B at Mutex.Lock[2] in saved.TestRacy "mu.Lock()"
-		`
-	const file, present = "testdata/gyre/TestRacy/saved", `failure in saved.TestRacy: t.Fatal("loaded twice")`
-	for savedCause, want := range map[string]finding.State{
-		`failure in saved.TestOld: t.Error("too many loads")`: finding.Known,
+	`
+	const file = "testdata/gyre/TestRacy/saved"
+	const present = `failure in saved.TestRacy: t.Fatal("loaded twice"): loaded twice`
+	gone := checkIn("saved.TestOld", `t.Error("too many loads")`)
+	for _, c := range []struct {
+		record finding.Record
+		want   finding.State
+	}{
+		{accepting(gone, "", "TestRacy"), finding.StillFailing},
+		{accepting(gone, "it is harmless", "TestRacy"), finding.New},
 		// This line still exists, so the failure is another one.
-		`failure in saved.TestLocked: t.Fatal("loaded twice")`: finding.New,
+		{accepting(checkIn("saved.TestLocked", `t.Fatal("loaded twice")`), "", "TestRacy"), finding.New},
 	} {
-		text := "cause: " + savedCause + "\n" + schedule
-		enterModule(t, "saved", map[string]string{"saved_test.go": string(code), file: text})
-		result, err := Run(t.Context(), &Config{
-			Patterns: []string{"."}, Run: "TestRacy", First: 1, Count: 1, Workers: 1, Timeout: time.Minute,
-			Shrink: time.Minute, Found: func(*Failure) {},
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		i := slices.IndexFunc(result.Findings, func(f Finding) bool { return f.Cause == present })
-		if i < 0 || result.Findings[i].State != want {
-			t.Errorf("saved as %q: got %+v, want the state %v", savedCause, result.Findings, want)
+		enterModule(t, "saved", map[string]string{"saved_test.go": string(code), file: c.record.Insert(schedule)})
+		r, _ := runSearch(t, func(c *Config) { c.Run, c.Count = "TestRacy", 1 })
+		if len(r.Findings) == 0 || r.Findings[0].Cause != present || r.Findings[0].State != c.want {
+			t.Errorf("saved as %+v: got %+v, want the state %v", c.record, r.Findings, c.want)
 		}
 		saved, err := finding.Read(file)
-		if renamed := saved.Cause == present; err != nil || renamed != (want == finding.Known) || saved.Accepted == "" {
-			t.Errorf("saved as %q: the file now has %+v, %v", savedCause, saved.Record, err)
+		renamed := saved.Cause.String() == present
+		if err != nil || renamed != (c.want == finding.StillFailing) || saved.Accepted != c.record.Accepted {
+			t.Errorf("saved as %+v: the file now has %+v, %v", c.record, saved.Record, err)
 		}
 	}
 }

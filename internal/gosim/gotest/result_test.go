@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/campaign"
 	"gyre/internal/finding"
 )
 
@@ -11,8 +12,15 @@ func TestEachTestIsCountedOnce(t *testing.T) {
 	p := fakePackage(t)
 	p.coverage = &Profile{}
 	s, _ := newSearch(Config{Budget: time.Second, Count: 9}, p, "Fails", "Known", "Skipped", "Passes", "Moved", "Late")
-	s.Findings = []Finding{{Finding: finding.Finding{ID: "new", Fails: true}}, {Finding: finding.Finding{ID: "known"}}}
-	s.tests[0].causes, s.tests[1].causes = []string{"known", "new"}, []string{"known"}
+	isNew, known := finding.Finding{ID: "new", Fails: true}, finding.Finding{ID: "known"}
+	in := func(test int, found finding.Finding) *runFailure {
+		f := &runFailure{Finding: found, Case: &testCase{test: s.tests[test].Test, failure: &Failure{}}}
+		f.Scope.Test = s.tests[test].Name + "/sub"
+		return f
+	}
+	report := &campaign.Report[*testCase]{Failures: []*runFailure{in(0, isNew), in(0, known), in(1, known)}}
+	report.Findings = []finding.Finding{isNew, known}
+	report.Examples = map[string]*runFailure{"new": report.Failures[0], "known": report.Failures[1]}
 	s.tests[2].closed.Store(true)
 	s.tests[3].timeShare = timeShare{ready: true, completed: 4, took: time.Minute, slowed: true}
 	s.tests[3].nondeterministic.Store(true)
@@ -20,7 +28,7 @@ func TestEachTestIsCountedOnce(t *testing.T) {
 	moved := Test{Package: p, Name: "Moved", RealTime: true}
 	s.moveToRealTime(s.tests[4], moved)
 	s.runs.Store(8)
-	s.summarize()
+	s.summarize(report)
 
 	passed := Test{Package: p, Name: "Passes", WholeProcess: true, Seeds: 4, Took: time.Minute, Nondeterministic: true}
 	expect(t, "failed, tolerated, run", []int{s.Failed, s.Tolerated, s.Tests()}, []int{1, 1, 4})
@@ -33,12 +41,9 @@ func TestEachTestIsCountedOnce(t *testing.T) {
 	expect(t, "a package without tests", new(Package).result().HasTestFiles, false)
 }
 
-func TestResultFailsIfTheUserHasSomethingToFix(t *testing.T) {
-	harmless := Result{Findings: []Finding{{}}, Skipped: []SkippedTest{{Reason: SkipsItself}, {Reason: Inconclusive}}}
-	broken := Result{Skipped: []SkippedTest{{Reason: FailsUnderGoTest}}}
-	found := Result{Findings: []Finding{{Finding: finding.Finding{Fails: true}}}}
-	expect(t, "fails", []bool{harmless.Fails(), broken.Fails(), found.Fails()}, []bool{false, true, true})
-	expect(t, "skipped", []int{harmless.CountSkipped(Inconclusive), harmless.CountSkipped(BadScheduleFile)}, []int{1, 0})
+func TestSkippedTestsAreCountedByReason(t *testing.T) {
+	r := Result{Skipped: []SkippedTest{{Reason: SkipsItself}, {Reason: Inconclusive}}}
+	expect(t, "skipped", []int{r.CountSkipped(Inconclusive), r.CountSkipped(FailsOnlyInGyre)}, []int{1, 0})
 }
 
 func TestLeaksAreGroupedInOrderOfAppearance(t *testing.T) {

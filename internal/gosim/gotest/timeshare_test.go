@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -8,10 +9,12 @@ import (
 
 // readyTests returns a search of n quick tests of one package, each of which has had its first run.
 func readyTests(c Config, n int) *search {
-	s, p := &search{Config: &c}, &Package{}
-	for range n {
-		test := Test{Name: "TestX", Package: p, WholeProcess: true}
-		s.tests = append(s.tests, &testState{Test: test, quick: true, timeShare: timeShare{ready: true}})
+	p := &Package{}
+	s := &search{Config: &c, listed: []*Package{p}}
+	s.startClock()
+	for i := range n {
+		s.addTest(Test{Name: fmt.Sprint("Test", i), Package: p, WholeProcess: true})
+		s.tests[i].quick, s.tests[i].ready, p.selected = true, true, append(p.selected, s.tests[i].Name)
 	}
 	return s
 }
@@ -79,7 +82,8 @@ func TestStepsAreAllottedToTheTestsThatCanUseThem(t *testing.T) {
 	s.tests[4].RealTime = true
 	s.tests[5].assigned = 1000
 	s.tests[6].completed, s.tests[6].steps = ampleSeeds, ampleSteps
-	s.tests = append(s.tests, readyTests(Config{}, 1).tests...) // of another package
+	other := readyTests(Config{}, 1)
+	s.tests, s.listed = append(s.tests, other.tests...), append(s.listed, other.listed...)
 	s.allot()
 	// Of 44 million steps 20 are left. The group gets a quarter, and two tests share the rest.
 	want := []uint64{10_500_000, 7_500_000, 0, 0, 0, 0, 0, 44 * million, 6 * million}
@@ -266,7 +270,7 @@ func TestSeedRangePrefersSimulatedTestsThatPass(t *testing.T) {
 	for i, completed := range []uint64{50, 60, 5, 6, 1, 2, 3} {
 		s.tests[i].completed = completed
 	}
-	s.tests[2].RealTime, s.tests[3].RealTime, s.tests[4].ready, s.tests[5].causes = true, true, false, []string{"id"}
+	s.tests[2].RealTime, s.tests[3].RealTime, s.tests[4].ready, s.tests[5].hasFinding = true, true, false, true
 	s.tests[6].closed.Store(true)
 	for _, want := range [][2]uint64{{50, 60}, {5, 6}, {0, 0}} {
 		if least, most := s.seedRange(); [2]uint64{least, most} != want {
@@ -299,11 +303,14 @@ func TestOnlyLightSimulatedTestsFormAGroup(t *testing.T) {
 	s.tests[4].ready, s.tests[5].WholeProcess, s.tests[6].RealTime = false, false, true
 	s.tests[7].After, s.tests[8].Sub, s.tests[9].Name = "TestA", "sub", "Example"
 	s.tests[10].closed.Store(true)
-	s.tests = append(s.tests, readyTests(Config{}, 1).tests...) // alone in its package
+	alone := readyTests(Config{}, 1)
+	s.tests, s.listed = append(s.tests, alone.tests...), append(s.listed, alone.listed...)
 	s.formGroups()
-	if len(s.groups) != 1 {
+	if len(s.groups) != 2 {
 		t.Fatalf("%d groups", len(s.groups))
 	}
+	expect(t, "the group that runs once", []any{s.groups[0].runsOnce, s.groups[1].runsOnce, s.groups[1].Together},
+		[]any{false, true, []string{"TestA", "TestB", "Test2", "Test3", "Test7", "Test8", "Example"}})
 	group := s.groups[0]
 	if !slices.Equal(group.Together, []string{"TestA", "TestB"}) || group.firstSteps != 1_000_001 {
 		t.Errorf("the group has %q, and costs %d steps", group.Together, group.firstSteps)
@@ -314,8 +321,8 @@ func TestOnlyLightSimulatedTestsFormAGroup(t *testing.T) {
 			t.Errorf("the group gets %d of %d seeds, want %d", got, count, want)
 		}
 	}
-	for output, want := range map[string]string{"--- FAIL: TestA (0s)": "TestA", "panic: x": "TestB"} {
-		if got := group.asVictim(output).Name; got != want {
+	for output, want := range map[string]string{reportResult("TestA", "fail"): "TestA", panicWith("x"): "TestB"} {
+		if got := group.asVictim(new(failsWith(output).outcomeOf(group.Test))).Name; got != want {
 			t.Errorf("%s: the victim is %s, want %s", output, got, want)
 		}
 	}
@@ -334,7 +341,7 @@ func TestHintsWaitForTheFirstSeedsOfADefaultRun(t *testing.T) {
 		{Config{Count: 500}, timeShare{}, 1},
 	} {
 		s, test := oneTest(c.config, c.share)
-		s.hints = []hint{{}}
+		test.Package.hints = []hint{{}}
 		if got := len(s.untriedHints(test)); got != c.want {
 			t.Errorf("case %d: %d hints, want %d", i, got, c.want)
 		}

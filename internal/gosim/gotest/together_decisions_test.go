@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"gyre/internal/gosim/overlay"
 )
@@ -47,6 +48,7 @@ func TestFailureOfAGroupIsIgnoredIfGyreMayBeToBlame(t *testing.T) {
 		expect(t, name+": closed", state.closed.Load(), want != nil)
 	}
 
+	f.set(passes)
 	s, hang := &search{}, &failedRun{outcome: group.newOutcome("", errIdle)}
 	s.vetFailures(f.worker, &testState{Test: group}, &jobResult{seedFailures: []*failedRun{hang, hang}})
 	expect(t, "two hangs", s.Separations, []Separation{{group.Package, errIdle.Error()}})
@@ -65,7 +67,10 @@ func TestGoTestConfirmsAFailureOfTheSameTestOrACrash(t *testing.T) {
 		"it only prints panic": {fakeResult{output: misusesSync.output}, false},
 	} {
 		f.set(always(c.result))
-		expect(t, name, f.failsAmongAll(f.test), c.want)
+		group := f.test
+		group.Together = []string{"TestA", "TestB"}
+		verdict, _ := f.runTogetherUnderGoTest(group, time.Minute)
+		expect(t, name, verdict == nativeFails, c.want)
 		expect(t, name+": all tests run", strings.Contains(f.asked()[0].args, "^(TestA|TestB)$"), true)
 	}
 }

@@ -59,11 +59,12 @@ func TestTestsThatMeetAreShrunkToThoseInvolved(t *testing.T) {
 	endToEnd(t)
 	longtest.Only(t, "it shrinks two groups")
 	enterModule(t, "meet", map[string]string{"meet_test.go": meetingTests})
-	const idle, miss = `failure in meet.TestIdle: t.Error("busy")`, `failure in meet.TestMiss: t.Error("a hit")`
+	const idle = `failure in meet.TestIdle: t.Error("busy"): busy`
+	const miss = `failure in meet.TestMiss: t.Error("a hit"): a hit`
 	r, _ := runSearch(t, func(c *Config) { c.Count = 400 })
 	checkFindings(t, "first search", r, "new!: "+idle, "new!: "+miss)
 	for i, want := range [][]string{{"TestStart"}, {"TestHit"}} {
-		if f := r.Findings[i].Failure; !slices.Equal(f.Companions(), want) {
+		if f := r.Details[i].Failure; !slices.Equal(f.Companions(), want) {
 			t.Errorf("%s fails together with %v, want %v", f.Name, f.Companions(), want)
 		}
 	}
@@ -94,7 +95,7 @@ func TestConstantFailureOfAGroupCountsIfGoTestHasItToo(t *testing.T) {
 	endToEnd(t)
 	enterModule(t, "dirty", map[string]string{"dirty_test.go": dirtyTests})
 	r, _ := runSearch(t, func(c *Config) { c.Count = 1 })
-	checkFindings(t, "search", r, `new!: failure in dirty.TestClean: t.Error("dirty")`)
+	checkFindings(t, "search", r, `new!: failure in dirty.TestClean: t.Error("dirty"): dirty`)
 	if len(r.Separations) > 0 {
 		t.Errorf("the failure is ignored: %s", r.Separations[0].Reason)
 	}
@@ -147,8 +148,8 @@ func TestPlaceThatBreaksOneTestIsTriedInOthers(t *testing.T) {
 	enterModule(t, "place", map[string]string{"place_test.go": placeTests})
 	r, _ := runSearch(t, func(c *Config) { c.Count = 20 })
 	checkFindings(t, "search", r,
-		`new!: failure in place.TestLong: t.Error("long")`, `new!: failure in place.TestShort: t.Error("short")`)
-	if !r.Findings[0].Failure.Hinted {
+		`new!: failure in place.TestLong: t.Error("long"): long`, `new!: failure in place.TestShort: t.Error("short"): short`)
+	if !r.Details[0].Failure.Hinted {
 		t.Error("a seed has found the failure of TestLong, so this tests nothing")
 	}
 }

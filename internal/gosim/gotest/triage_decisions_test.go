@@ -62,19 +62,15 @@ func TestDefiniteBugIsReportedWithoutAnotherRun(t *testing.T) {
 func TestWhatIsNotSimulatedSkipsTheTest(t *testing.T) {
 	missing := &Outcome{Record: overlay.Record{Unsupported: []string{"a", "b"}}}
 	for want, o := range map[string]*Outcome{"a, b": missing, "": {notes: []note{{kind: noteRemoteHost}}}} {
-		s := new(worker).classifyConstantFailure(Test{}, o)
-		if s == nil || s.Reason != NeedsUnavailable || s.Detail != want || s.Fails() {
+		s, _ := new(worker).classifyConstantFailure(Test{}, o)
+		if s == nil || s.Reason != NeedsUnavailable || s.Detail != "it needs "+want {
 			t.Errorf("got %+v, want the detail %q", s, want)
 		}
 	}
 	for want, o := range map[string]*Outcome{"a, b": missing, "a socket": {refused: "a socket"}} {
-		if s := new(worker).skipIfNeedsRealMachine(Test{}, o).skipped; s.Reason != NeedsRealMachine || s.Detail != want {
+		s := new(worker).skipIfNeedsRealMachine(Test{}, o).skipped
+		if s.Reason != NeedsRealMachine || s.Detail != "it needs "+want {
 			t.Errorf("offline: got %+v, want the detail %q", s, want)
-		}
-	}
-	for _, reason := range []SkipReason{FailsUnderGoTest, BadScheduleFile} {
-		if !(SkippedTest{Reason: reason}).Fails() {
-			t.Errorf("reason %d needs no fix", reason)
 		}
 	}
 }

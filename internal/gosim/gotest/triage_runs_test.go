@@ -14,23 +14,24 @@ const wrongInFirst = "a_test.go:4: wrong"
 
 func TestFirstRunsDecideHowATestIsSearched(t *testing.T) {
 	f := newFake(t, passes)
-	skips := fakeResult{output: "--- SKIP: TestA (0.00s)\n"}
+	skips := fakeResult{output: reportResult("TestA", "skip")}
 	for name, c := range map[string]struct {
 		behavior        behavior
 		processes, want string
 	}{
-		"passes":              {passes, "replay", ""},
-		"skips":               {always(skips), "replay", "skips"},
-		"skips and leaks":     {always(failsWith(skips.output + leaksIn("select").output)), "replay", "skips"},
-		"skips and fails":     {inTurn(failsWith(skips.output + misusesSync.output)), "replay", "fails"},
-		"a seed passes":       {failsWithSeeds(0, 1), "replay 1 2", "fails"},
-		"a definite bug":      {always(misusesSync), "replay", "fails"},
-		"always leaks":        {always(leaksIn("select")), "replay 1 2 3", "leaks 1 with 3 seeds"},
-		"leaks only at first": {inTurn(leaksIn("select")), "replay 1 1", "fails"},
-		"passes in real time": {failsIf(func(r fakeRun) bool { return r.kind != "real" }), "", "real time: " + wrongInFirst},
+		"prints that it skips": {always(fakeResult{output: "--- SKIP: TestA (0.00s)\n"}), "replay", ""},
+		"passes":               {passes, "replay", ""},
+		"skips":                {always(skips), "replay", "skips"},
+		"skips and leaks":      {always(failsWith(skips.output + leaksIn("select").output)), "replay", "skips"},
+		"skips and fails":      {inTurn(failsWith(skips.output + misusesSync.output)), "replay", "fails"},
+		"a seed passes":        {failsWithSeeds(0, 1), "replay 1 2", "fails"},
+		"a definite bug":       {always(misusesSync), "replay", "fails"},
+		"always leaks":         {always(leaksIn("select")), "replay 1 2 3", "leaks 1 with 3 seeds"},
+		"leaks only at first":  {inTurn(leaksIn("select")), "replay 1 1", "fails"},
+		"passes in real time":  {failsIf(func(r fakeRun) bool { return r.kind != "real" }), "", "real time: " + wrongInFirst},
 	} {
 		f.set(c.behavior)
-		r, got := f.runInitial(f.test, nil), ""
+		r, got := f.runInitial(f.test), ""
 		switch {
 		case r.skipped != nil && r.skipped.Reason == SkipsItself:
 			got = "skips"
@@ -48,7 +49,7 @@ func TestFirstRunsDecideHowATestIsSearched(t *testing.T) {
 	}
 	f.set(always(leaksIn("select")))
 	f.test.failOnLeak = true
-	expect(t, "with --leaks, a constant leak fails", f.runInitial(f.test, nil).failure != nil, true)
+	expect(t, "with --leaks, a constant leak fails", f.runInitial(f.test).failure != nil, true)
 }
 
 func TestTestThatOpensNoBubbleIsSimulatedAsAWhole(t *testing.T) {
@@ -56,7 +57,7 @@ func TestTestThatOpensNoBubbleIsSimulatedAsAWhole(t *testing.T) {
 	for bubbles, processes := range map[uint64]string{0: "replay replay", 1: "replay"} {
 		log := "starts\t1\t1\t2\t\t" + lineAt(10) + "\n"
 		f.set(always(fakeResult{Record: overlay.Record{Bubbles: bubbles}, points: spinPoints, output: "hello\n", log: log}))
-		r := f.runInitial(Test{Package: f.test.Package, Name: "TestA"}, nil)
+		r := f.runInitial(Test{Package: f.test.Package, Name: "TestA"})
 		expect(t, "whole process", r.test.WholeProcess, bubbles == 0)
 		expect(t, "processes", f.history(), processes)
 		expect(t, "goroutines to starve", len(r.starvation), int(1-bubbles))
@@ -72,7 +73,7 @@ func TestTestThatNeedsEarlierOnesRunsAfterThem(t *testing.T) {
 	f.test.Name = "TestB"
 	afterA := func(r fakeRun) bool { return strings.Contains(r.args, "^(TestA|TestB)$") }
 	f.set(func(r fakeRun) fakeResult { return map[bool]fakeResult{false: failsIn("TestB", 10)}[afterA(r)] })
-	if r := f.runInitial(f.test, nil); r.skipped != nil || r.failure != nil || r.test.After != "TestA" {
+	if r := f.runInitial(f.test); r.skipped != nil || r.failure != nil || r.test.After != "TestA" {
 		t.Errorf("got %+v", r)
 	}
 
@@ -84,7 +85,7 @@ func TestTestThatNeedsEarlierOnesRunsAfterThem(t *testing.T) {
 		}
 		return failsIn("TestB", 10)
 	})
-	expect(t, "go test contradicts itself", f.runInitial(f.test, nil).skipped.Reason, Inconclusive)
+	expect(t, "go test contradicts itself", f.runInitial(f.test).failure.underGoTest, true)
 }
 
 func TestSeedsThatShowOnlyTheUsualLeakCount(t *testing.T) {
@@ -122,34 +123,45 @@ func TestGoTestExplainsAConstantFailure(t *testing.T) {
 	f.test.Name = "TestB"
 	const wrong = "a_test.go:10: wrong"
 	fails, noNetwork := failsIn("TestB", 10), failsWith("lookup h: no such host")
-	skip := func(reason SkipReason, detail string) *SkippedTest { return &SkippedTest{f.test, reason, detail} }
+	type answer struct {
+		skipped     *SkippedTest
+		underGoTest bool
+	}
+	skip := func(reason SkipReason, detail string) answer {
+		return answer{skipped: &SkippedTest{f.test, reason, detail}}
+	}
+	classify := func(o *Outcome) (a answer) {
+		a.skipped, a.underGoTest = f.classifyConstantFailure(f.test, o)
+		return a
+	}
+	failsThere := answer{underGoTest: true}
 	for name, c := range map[string]struct {
 		simulated fakeResult
 		native    behavior
-		want      *SkippedTest
+		want      answer
 	}{
 		"passes":                    {fails, passes, skip(FailsOnlyInGyre, wrong)},
-		"fails":                     {failsAt(4), always(fails), skip(FailsUnderGoTest, wrong)},
+		"fails":                     {failsAt(4), always(fails), failsThere},
 		"passes after TestA":        {failsAt(4), inTurn(fails), skip(NeedsEarlierTests, wrong)},
 		"passes after TestA failed": {failsAt(4), inTurn(fails, failsAt(4)), skip(NeedsEarlierTests, wrong)},
-		"needs a network":           {failsAt(4), always(noNetwork), skip(NeedsUnavailable, "a network or a service")},
-		"is refused something":      {failsAt(4), always(refusedSocket), nil},
-		"a real deadlock":           {deadlocks, always(fails), nil},
+		"prints a network error":    {failsAt(4), always(noNetwork), failsThere},
+		"is refused something":      {failsAt(4), always(refusedSocket), answer{}},
+		"a real deadlock":           {deadlocks, always(fails), failsThere},
 		"a simulated deadlock": {
 			deadlocks, passes, skip(FailsOnlyInGyre, "fatal error: all goroutines are asleep - deadlock!"),
 		},
 	} {
 		f.set(c.native)
 		o := c.simulated.outcomeOf(f.test)
-		expect(t, name, f.classifyConstantFailure(f.test, &o), c.want)
+		expect(t, name, classify(&o), c.want)
 	}
 
 	f.test.Package.native.err = fmt.Errorf("no compiler")
 	failed, blocked := failsAt(4).outcomeOf(f.test), deadlocks.outcomeOf(f.test)
-	expect(t, "no answer", f.classifyConstantFailure(f.test, &failed), skip(Inconclusive, "no compiler"))
-	expect(t, "no answer to a deadlock", f.classifyConstantFailure(f.test, &blocked), nil)
+	expect(t, "no answer", classify(&failed), skip(Inconclusive, "no compiler"))
+	expect(t, "no answer to a deadlock", classify(&blocked), failsThere)
 	failed.Record = overlay.Record{Unsupported: []string{"a"}, Uses: childAndSockets.Uses}
-	expect(t, "a child may explain it", f.classifyConstantFailure(f.test, &failed), skip(Inconclusive, "no compiler"))
+	expect(t, "a child may explain it", classify(&failed), skip(Inconclusive, "no compiler"))
 }
 
 func TestEarlierTestsAreAddedOnlyIfThatIsPossible(t *testing.T) {
@@ -167,7 +179,9 @@ func TestRealTimeIsTriedWithoutTheLeaksOfVirtualTime(t *testing.T) {
 	f.test.AlwaysLeaks, f.test.Leaked = true, []Leak{{}}
 	o := failsAt(4).outcomeOf(f.test)
 	want := Test{Package: f.test.Package, Name: "TestA", WholeProcess: true, RealTime: true, RealTimeReason: wrongInFirst}
-	expect(t, "passes", f.tryRealTime(f.test, &o), &jobResult{test: want})
+	r := f.tryRealTime(f.test, &o)
+	expect(t, "passes", r, &jobResult{test: want, waits: r.waits})
+	expect(t, "it is timed", r.waits > 0, true)
 	expect(t, "fails", f.tryRealTime(f.test, &o), nil)
 	expect(t, "runs", f.runs.Load(), 2)
 	f.run(want, overlay.Seeded(5))
@@ -191,7 +205,7 @@ func TestOfflineTestIsSkippedOnlyWithEvidence(t *testing.T) {
 		f.set(always(c.real))
 		o, needs := c.simulated.outcomeOf(f.test), ""
 		if r := f.tryRealTime(f.test, &o); r != nil {
-			needs = r.skipped.Detail
+			needs = strings.TrimPrefix(r.skipped.Detail, "it needs ")
 		}
 		expect(t, name, needs, c.needs)
 	}

@@ -113,7 +113,7 @@ func TestLong(t *testing.T) {
 	p := &worker{board: board, timeout: time.Minute}
 	test := Test{Package: &Package{native: nativeBinary{file: binary}, Dir: dir}, Name: "TestLong", WholeProcess: true}
 	test.Package.native.build.Do(func() {})
-	a := p.classifyConstantFailure(test, &Outcome{Failed: true, stopReason: errSpins})
+	a, _ := p.classifyConstantFailure(test, &Outcome{Failed: true, stopReason: errSpins})
 	if a == nil || a.Reason != FailsOnlyInGyre || a.Detail != errSpins.Error() {
 		t.Errorf("%+v", a)
 	}
@@ -142,7 +142,7 @@ func TestRelock(t *testing.T) {
 }
 `})
 	tests, w := buildPackage(t, Config{})
-	if r := w.runInitial(tests[0], nil); r.failure == nil || r.skipped != nil || r.test.RealTime {
+	if r := w.runInitial(tests[0]); r.failure == nil || r.skipped != nil || r.test.RealTime {
 		t.Errorf("failure %v, skipped %v, real time %v", r.failure != nil, r.skipped, r.test.RealTime)
 	}
 }

@@ -74,8 +74,7 @@ func TestSerialPackageIsLockedExclusively(t *testing.T) {
 }
 
 func TestLateUseOfTIsRetriedWithoutTheLeakCheck(t *testing.T) {
-	late := failsWith("panic: Log in goroutine after TestA has completed\n")
-	f := newFake(t, always(late))
+	f := newFake(t, always(usesTLate))
 	expect(t, "failed", f.run(f.test, overlay.RunConfig{Seed: 1, Modes: overlay.CheckLeaks}).Failed, true)
 	expect(t, "processes", f.history(), "1 1")
 	expect(t, "the modes of the second", f.asked()[1].Modes, 0)

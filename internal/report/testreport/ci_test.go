@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"gyre/internal/campaign"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
 	"gyre/internal/report/ci"
@@ -39,16 +40,17 @@ func TestCIReportShowsWhatWasNotSearchedCompletely(t *testing.T) {
 	new(Command).Fill(&report, &gotest.Result{
 		Passed:     []gotest.Test{{Package: p, Exhaustive: &gotest.Exhaustive{Obstacle: errors.New("why")}}},
 		NotReached: []gotest.Test{{Package: p}},
+		Verdict:    campaign.Verdict{Problems: []campaign.Problem{{Name: "TestLate"}}},
 		Broken:     []error{errors.New("no build")},
 	})
-	if len(report.Cases) != 2 || !reflect.DeepEqual(report.Cases[0].Exhaustive, &ci.Exhaustive{Text: "why"}) ||
-		report.Cases[1].Status != ci.LeftOut || !slices.Equal(report.Notices, []ci.Notice{{Error: true, Text: "no build"}}) {
+	if len(report.Cases) != 2 || !reflect.DeepEqual(report.Cases[1].Exhaustive, &ci.Exhaustive{Text: "why"}) ||
+		report.Cases[0].Status != ci.Bad || !slices.Equal(report.Notices, []ci.Notice{{Error: true, Text: "no build"}}) {
 		t.Errorf("got %+v", report)
 	}
 }
 
 func TestCaseOfAFindingHasItsFailureOrSaysWhyThereIsNone(t *testing.T) {
-	c, findings := &Command{Root: t.TempDir()}, resultWithFindings().Findings
+	c, findings := &Command{Root: t.TempDir()}, resultWithFindings().Details
 	f := findings[0].Failure
 	f.Seed, f.Sampled, f.Failing, f.SavedTo = 7, 50, 2, filepath.Join(c.Root, "testdata", "saved")
 	findings[0].State, findings[0].Fails = finding.Known, false // It was accepted after the failure was reported.

@@ -2,6 +2,7 @@ package testreport
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -21,16 +22,25 @@ func resultWithFindings() *gotest.Result {
 	}
 	failure.Finding.Fails = true
 	packages := []gotest.PackageResult{{Package: p, HasTestFiles: true, Selected: []string{"TestA", "TestB", "TestC"}}}
-	return &gotest.Result{Packages: packages, Failed: 2, Passed: []gotest.Test{c}, Findings: []gotest.Finding{
-		{
+	return withFindings(gotest.Result{Packages: packages, Failed: 2, Passed: []gotest.Test{c}},
+		gotest.Finding{
 			Finding: finding.Finding{State: finding.New, Fails: true, Cause: "wrong", Subjects: []string{"TestA", "TestB"}},
 			Tests:   []gotest.Test{a, b}, Failure: failure,
 		},
-		{
+		gotest.Finding{
 			Finding: finding.Finding{State: finding.Stale, Cause: "old", Files: []string{"file"}},
 			Tests:   []gotest.Test{c}, Detail: "it moved",
 		},
-	}}
+	)
+}
+
+// withFindings adds findings to a result. Each has the same state in all its tests.
+func withFindings(r gotest.Result, all ...gotest.Finding) *gotest.Result {
+	for _, f := range all {
+		f.States = slices.Repeat([]finding.Finding{f.Finding}, len(f.Tests))
+		r.Findings, r.Details = append(r.Findings, f.Finding), append(r.Details, f)
+	}
+	return &r
 }
 
 func TestCIReportHasOneCaseForEachFinding(t *testing.T) {

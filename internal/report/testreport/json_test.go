@@ -31,7 +31,7 @@ func readEvents(t *testing.T, stream string) (events []string, output string) {
 func TestEventsOfAFailureComeBeforeTheSearchEnds(t *testing.T) {
 	var b strings.Builder
 	r := resultWithFindings()
-	failure := r.Findings[0].Failure
+	failure := r.Details[0].Failure
 	failure.Output = "--- FAIL: TestA (0.00s)\n    --- FAIL: TestA/b (0.00s)\n        --- FAIL: TestA/b/c (0.00s)\n"
 	stream := new(Command).NewEventStream(&b)
 	stream.Started(failure.Test)
@@ -75,11 +75,11 @@ func TestEventsPairRunsWithVerdicts(t *testing.T) {
 		var b strings.Builder
 		r := resultWithFindings()
 		stream := (&Command{Accepts: c.accepts}).NewEventStream(&b)
-		stream.Started(r.Findings[0].Failure.Test)
+		stream.Started(r.Details[0].Failure.Test)
 		for range c.findings {
-			stream.Found(r.Findings[0].Failure)
+			stream.Found(r.Details[0].Failure)
 		}
-		r.Findings[0].Fails = !c.accepts
+		r.Details[0].States[0].Fails = !c.accepts
 		if err := stream.Finish(r); err != nil {
 			t.Fatal(err)
 		}
@@ -106,7 +106,7 @@ func TestOnlyVerdictsAreColoured(t *testing.T) {
 	var plain, coloured strings.Builder
 	r := resultWithFindings()
 	for out, c := range map[*strings.Builder]*Command{&plain: {Verbose: true}, &coloured: {Verbose: true, Color: true}} {
-		c.Failure(out, r.Findings[0].Failure)
+		c.Failure(out, r.Details[0].Failure)
 		c.Rest(out, r)
 	}
 	stripped := strings.NewReplacer("\x1b[1;31mFAIL\x1b[0m", "FAIL", "\x1b[32mPASS\x1b[0m", "PASS").Replace(coloured.String())

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/campaign"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
 )
@@ -38,21 +39,19 @@ func TestTestsWithFewSeedsAreExceptionsToTheEstimate(t *testing.T) {
 	}
 }
 
-func TestEachReasonToSkipATestHasItsNote(t *testing.T) {
-	for reason, want := range map[gotest.SkipReason]string{
-		gotest.NeedsUnavailable: "it needs DETAIL, which the sandbox lacks",
-		gotest.NeedsRealMachine: "it needs DETAIL. Without a sandbox",
-		gotest.FailsOnlyInGyre:  "fails here under every schedule: DETAIL",
-		gotest.BadScheduleFile:  "fix or remove it: DETAIL",
-		gotest.Inconclusive:     "go test was inconclusive: DETAIL",
-	} {
-		test := gotest.Test{Package: &gotest.Package{Path: "p"}, Name: "TestA"}
-		var b strings.Builder
-		printSkipped(&b, &gotest.Result{Skipped: []gotest.SkippedTest{{Test: test, Reason: reason, Detail: "DETAIL"}}})
-		got := strings.Join(strings.Fields(b.String()), " ")
-		if !strings.HasPrefix(got, "TestA (p) ") || !strings.Contains(got, want) {
-			t.Errorf("got %q, want %q", got, want)
-		}
+func TestTestsWithoutAVerdictFollowTheirRemedy(t *testing.T) {
+	r := &gotest.Result{}
+	r.Problems = []campaign.Problem{
+		{Name: "TestA", Reason: "they are odd", Remedy: "Fix them.", Detail: "DETAIL"},
+		{Name: "p", Reason: "they do not build", Outranks: true},
+		{Name: "TestB", Waived: "later"},
+	}
+	var b strings.Builder
+	new(Command).Rest(&b, r)
+	const want = "\nFix them. These have no verdict, because they are odd:\n  TestA: DETAIL\n" +
+		"Not checked, but waived: TestB.\n"
+	if !strings.HasSuffix(b.String(), want) {
+		t.Errorf("got %q, want it to end with %q", &b, want)
 	}
 }
 
@@ -87,10 +86,10 @@ func TestAdviceDependsOnTheResult(t *testing.T) {
 		result gotest.Result
 		want   string
 	}{
-		{gotest.Result{Findings: fails}, accept},
-		{gotest.Result{Findings: fails, AcceptErr: errors.New("full")}, ""},
-		{gotest.Result{Findings: fixed}, keep},
-		{gotest.Result{Findings: stale}, ""},
+		{*withFindings(gotest.Result{}, fails...), accept},
+		{*withFindings(gotest.Result{Verdict: campaign.Verdict{AcceptErr: errors.New("full")}}, fails...), ""},
+		{*withFindings(gotest.Result{}, fixed...), keep},
+		{*withFindings(gotest.Result{}, stale...), ""},
 		{gotest.Result{CutByTime: []gotest.Test{{Name: "TestA"}}}, cut},
 		{gotest.Result{Separations: []gotest.Separation{{Package: &gotest.Package{}, Reason: "why"}}}, apart},
 	} {

@@ -2,11 +2,14 @@ package testreport
 
 import (
 	"fmt"
+	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"gyre/internal/campaign"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
 )
@@ -43,35 +46,48 @@ func TestPackageLineHasTheFormOfGoTest(t *testing.T) {
 	}
 }
 
+// problemOf returns a problem of a test of a package in the working directory.
+func problemOf(test, waived string) campaign.Problem {
+	waiver := campaign.Waiver{File: filepath.Join("testdata", "gyre", "waivers"), Name: test}
+	return campaign.Problem{Name: test, Reason: "why", Remedy: "Fix it.", Waived: waived, Waiver: waiver}
+}
+
 func TestVerdictOfATestThatHadNoSeeds(t *testing.T) {
-	skipped := func(name string, reason gotest.SkipReason, detail string) gotest.SkippedTest {
-		return gotest.SkippedTest{Test: gotest.Test{Name: name}, Reason: reason, Detail: detail}
+	p := &gotest.Package{Path: "p"}
+	test := func(name string) gotest.Test { return gotest.Test{Package: p, Name: name} }
+	want := map[string]string{
+		"late":    "fail [no verdict: late: why. Fix it.]",
+		"itself":  "skip []",
+		"needy":   "fail [no verdict: needy: why. Fix it.]",
+		"waived":  "skip [no verdict: waived: why (waived: later)]",
+		"known":   "pass [known: a]",
+		"both":    "fail [known: a new: b]",
+		"excused": "pass [known: b]",
 	}
-	all := testVerdicts(&gotest.Result{
-		NotReached: []gotest.Test{{Name: "late"}},
+	r := withFindings(gotest.Result{
+		Packages:   []gotest.PackageResult{{Package: p, HasTestFiles: true, Selected: slices.Sorted(maps.Keys(want))}},
+		NotReached: []gotest.Test{test("late")},
 		Skipped: []gotest.SkippedTest{
-			skipped("itself", gotest.SkipsItself, ""), skipped("broken", gotest.FailsUnderGoTest, "wrong"),
-			skipped("needy", gotest.NeedsUnavailable, ""),
+			{Test: test("itself"), Reason: gotest.SkipsItself}, {Test: test("needy"), Reason: gotest.NeedsUnavailable},
+			{Test: test("waived"), Reason: gotest.NeedsUnavailable},
 		},
-		Findings: []gotest.Finding{
-			{Finding: finding.Finding{State: finding.Known, Cause: "a"}, Failure: &gotest.Failure{},
-				Tests: []gotest.Test{{Name: "known"}, {Name: "both"}}},
-			{Finding: finding.Finding{State: finding.New, Cause: "b", Fails: true}, Failure: &gotest.Failure{},
-				Tests: []gotest.Test{{Name: "both"}}},
-		},
-	})
-	for name, want := range map[string]string{
-		"late":   "skip [the search ended before its turn]",
-		"itself": "skip []",
-		"broken": "fail [it also fails under plain go test: wrong]",
-		"needy":  "skip [it needs something that the sandbox lacks]",
-		"known":  "pass [known: a]",
-		"both":   "fail [known: a new: b]",
-	} {
-		v := all[testID{name: name}]
-		if got := fmt.Sprintf("%s %s", v.action, v.notes); got != want {
-			t.Errorf("%s: got %s, want %s", name, got, want)
-		}
+	},
+		gotest.Finding{Finding: finding.Finding{State: finding.Known, Cause: "a"}, Failure: &gotest.Failure{},
+			Tests: []gotest.Test{test("known"), test("both")}},
+		gotest.Finding{Finding: finding.Finding{State: finding.New, Cause: "b", Fails: true}, Failure: &gotest.Failure{},
+			Tests: []gotest.Test{test("both"), test("excused")}},
+	)
+	r.Details[1].States[1] = finding.Finding{State: finding.Known}
+	r.Problems = []campaign.Problem{problemOf("late", ""), problemOf("needy", ""), problemOf("waived", "later")}
+	verdict, got := new(Command).verdicts(r)[0], map[string]string{}
+	for _, v := range verdict.tests {
+		got[v.Name] = fmt.Sprintf("%s %s", v.action, v.notes)
+	}
+	if !maps.Equal(got, want) {
+		t.Errorf("got %q\nwant %q", got, want)
+	}
+	if got := new(Command).packageLine(&verdict); got != "FAIL\tp\t0.000s [2 tests without a verdict]\n" {
+		t.Errorf("the package has the line %q", got)
 	}
 }
 

@@ -30,7 +30,7 @@ func TestNoticesComeOnceAndTheSummaryInTheLastPackage(t *testing.T) {
 func TestToleratedFailureIsOutputOfItsTestUnlessThatHasEnded(t *testing.T) {
 	for ended, want := range map[bool]string{false: "TestA", true: ""} {
 		var b strings.Builder
-		stream, f := new(Command).NewEventStream(&b), resultWithFindings().Findings[0].Failure
+		stream, f := new(Command).NewEventStream(&b), resultWithFindings().Details[0].Failure
 		stream.Started(f.Test)
 		if ended {
 			stream.Found(f)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/campaign"
 	"gyre/internal/gosim/dpor"
 	"gyre/internal/gosim/gotest"
 	"gyre/internal/report/ci"
@@ -25,9 +26,12 @@ func sampleResult() *gotest.Result {
 			{Package: p, Name: "TestB", Seeds: 120, LockInversions: inversions},
 		},
 		Skipped: []gotest.SkippedTest{
-			{Test: gotest.Test{Package: p, Name: "TestC"}, Reason: gotest.FailsUnderGoTest, Detail: "c_test.go:3: wrong"},
+			{Test: gotest.Test{Package: p, Name: "TestC"}, Reason: gotest.FailsOnlyInGyre},
 			{Test: gotest.Test{Package: p, Name: "TestD"}, Reason: gotest.SkipsItself},
 		},
+		Verdict: campaign.Verdict{Problems: []campaign.Problem{
+			{Name: "TestC", Reason: "they fail only here", Remedy: "Fix them.", Detail: "c_test.go:3: wrong"},
+		}},
 		Wall: 2 * time.Second,
 	}
 }
@@ -36,15 +40,17 @@ func sampleResult() *gotest.Result {
 func TestSummaryCountsAndWarns(t *testing.T) {
 	var b strings.Builder
 	new(Command).Rest(&b, sampleResult())
-	const want = `TestC (example.com/cache) also fails under plain go test: c_test.go:3: wrong
-warning: TestA and 1 more test acquire two locks in both orders, which can
+	const want = `warning: TestA and 1 more test acquire two locks in both orders, which can
   deadlock:
   a.go:1    a.Lock()  (locks A)
   a.go:2    b.Lock()  (then B)
   a.go:11   b.Lock()  (locks B)
   a.go:12   a.Lock()  (then A)
-3 tests run with 100 to 120 seeds: 1 failed, 1 failing under plain go test, 1 skipped (260 runs, 2s)
+3 tests run with 100 to 120 seeds: 1 failed, 1 skipped, 1 that Gyre cannot run (260 runs, 2s)
 A bug that fewer than 3% of seeds trigger may have been missed. Try --for 1m.
+
+Fix them. These have no verdict, because they fail only here:
+  TestC: c_test.go:3: wrong
 `
 	if b.String() != want {
 		t.Errorf("%s\nwant\n%s", b.String(), want)
@@ -93,9 +99,10 @@ func TestCIReportCountsTests(t *testing.T) {
 	new(Command).Fill(report, sampleResult())
 	junit, summary := ci.JUnit(report), ci.Summary(report)
 	for text, all := range map[string][]string{
-		junit: {`<testsuite name="example.com/cache" tests="4" failures="1" errors="0" skipped="1"`,
+		junit: {`<testsuite name="example.com/cache" tests="3" failures="0" errors="0" skipped="1"`,
+			`<testsuites name="gyre test" tests="4" failures="0" errors="1" skipped="1"`,
 			`<testcase name="TestA" classname="example.com/cache" time="1.000"`, `name="runs" value="260"`},
-		summary: {"1 new, 2 passed, 1 skipped", "| test | package | schedules |", "| runs | 260 |", "TestC"},
+		summary: {"1 without a verdict, 2 passed, 1 skipped", "| test | package | schedules |", "| runs | 260 |", "TestC"},
 	} {
 		for _, want := range all {
 			if !strings.Contains(text, want) {

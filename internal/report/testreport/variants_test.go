@@ -29,7 +29,12 @@ func TestFailureIsExplainedByItsOrigin(t *testing.T) {
 			"--count 20 --seeds 7..7 " + run},
 		{func(f *gotest.Failure) { f.Reproducible, f.After, f.SaveErr = false, "TestB", errors.New("full") }, "seed 7",
 			"It needs no preemption.|A replay ran differently: the test depends on something that the seed does not " +
-				"control.|It " + needsEarlierTests + "|The schedule could not be saved: full", "--seeds 7..7 " + run},
+				"control.|It " + needsEarlierTests + "|The schedule could not be saved: full",
+			"--seeds 7..7 -run '^(TestB|TestA)$' ./a"},
+		{func(f *gotest.Failure) { f.ByDefault, f.UnderGoTest = true, true }, "default schedule",
+			"It fails under the default schedule, and under plain go test too.", run},
+		{func(f *gotest.Failure) { f.RealTime, f.UnderGoTest = true, true }, "as under go test",
+			"It passes alone in virtual time, but fails in real time and under plain go test.", run},
 	} {
 		f := &gotest.Failure{Reproducible: true}
 		f.Name, f.Seed, f.Package = "TestA", 7, &gotest.Package{Args: []string{"./a"}}
@@ -92,6 +97,9 @@ func TestRestNamesCaveatsOfPassingTests(t *testing.T) {
 		},
 		Broken: []error{broken}, NotReached: []gotest.Test{{Package: p, Name: "TestD"}, {Package: p, Name: "TestE"}},
 	}
+	for _, test := range r.NotReached {
+		r.Problems = append(r.Problems, problemOf(test.Name, ""))
+	}
 	var b strings.Builder
 	(&Command{Verbose: true}).Rest(&b, r)
 	const want = `TestB (p) fails when run alone, also under go test -run, so the tests before
@@ -103,11 +111,12 @@ TestC (p) passed with 1 seed in real time. It fails in virtual time: why
 === RUN   TestC
     gyre: passed with 1 seed in real time
 --- PASS: TestC (0.00s)
-ok  	p	0.000s [2 tests not reached]
+FAIL	p	0.000s [2 tests without a verdict]
 q does not build
 FAIL	q [build failed]
-3 tests run, some only with the default schedule: 0 failed, 1 in real time, 2 not reached in time, ` +
-		"1 leaked goroutines, 1 ran differently with the same seed, 1 package failed to build (0 runs, 0s)\n"
+3 tests run, some only with the default schedule: 0 failed, 1 in real time, 2 not reached, ` +
+		"1 leaked goroutines, 1 ran differently with the same seed, 1 package failed to build (0 runs, 0s)\n" +
+		"\nFix it. These have no verdict, because why:\n  TestD\n  TestE\n"
 	if b.String() != want {
 		t.Errorf("have\n%swant\n%s", &b, want)
 	}

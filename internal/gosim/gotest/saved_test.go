@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 )
 
@@ -26,30 +27,27 @@ func TestScheduleAppliesUnlessTheSearchExcludesWhatItNeeds(t *testing.T) {
 		"its companion is skipped":    {together: []string{"TestA", "TestSkipped"}},
 	} {
 		file := &scheduleFile{}
-		file.Cause, file.schedule.Sub, file.schedule.together = c.cause, c.savedSub, c.together
+		file.Cause, file.schedule.Sub, file.schedule.together = legacyCause(c.cause), c.savedSub, c.together
 		test := Test{Package: &Package{Flags: []string{c.flag}, skipped: []string{"TestSkipped"}}, Sub: c.sub}
 		expect(t, name, file.appliesTo(test), c.want)
-		if !c.want {
-			expect(t, name+": replays", new(worker).replayFiles(test, []*scheduleFile{file}), nil)
-		}
 	}
 }
 
 func TestBadScheduleDoesNotHideTheOthers(t *testing.T) {
-	p := fakePackage(t)
-	good, bad := saveSchedule(t, "TestA", finding.Record{}, emptySchedule), saveSchedule(t, "TestA", finding.Record{}, "x")
+	f := newFake(t, racing(atSend))
+	bad := saveSchedule(t, "TestA", finding.Record{}, "x")
+	good := saveSchedule(t, "TestA", finding.Record{Cause: checkAt(4)}, racingSchedule)
 	must(t, os.WriteFile("testdata/gyre/README", nil, 0o666))
-	files, err := Test{Package: p, Name: "TestA"}.loadSchedules()
-	if len(files) != 1 || files[0].Path != good || err == nil || !strings.HasPrefix(err.Error(), bad+":1: ") {
-		t.Errorf("got %v, %v", files, err)
-	}
-	expect(t, "tests", p.testsWithSchedules(), []string{"TestA"})
 	expect(t, "schedule files", []bool{IsScheduleFile(good), IsScheduleFile(bad), IsScheduleFile("testdata")},
 		[]bool{true, false, false})
 
-	s, _ := newSearch(Config{}, p, "TestA")
-	s.startTests(t.Context())
-	expect(t, "skipped as a bad file", s.CountSkipped(BadScheduleFile), 1)
+	s, _ := f.search(Config{}, "TestA")
+	f.test.Package.ranPlainly = true
+	s.replayOnly(t)
+	expect(t, "findings", listFindings(s), []string{"still failing: " + firstCause + ", TestA"})
+	if p := s.Problems; len(p) != 1 || p[0].Outcome != cli.BadUsage || !strings.HasPrefix(p[0].Detail, bad+":1: ") {
+		t.Errorf("problems: %+v", p)
+	}
 }
 
 func TestOnlyTheTitleBecomesComments(t *testing.T) {
