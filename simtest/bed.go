@@ -26,6 +26,8 @@ type Bed[M sim.Canonical] struct {
 	always     []check
 	eventually []check
 
+	unchecked bool // an operation has run since the invariants were last checked
+
 	canonCheck *samestate.Steps[M] // detects incomplete Canon methods; nil except in runs made for that
 }
 
@@ -88,7 +90,7 @@ func (b *Bed[M]) At(at sim.Time, name string, do func()) {
 	b.scheduled = append(b.scheduled, scheduledCall{at, name, do})
 }
 
-// Always adds an invariant (a safety property). It must hold after every event, even during faults.
+// Always adds an invariant (a safety property). It must hold after every event, even during faults, and at the end.
 func (b *Bed[M]) Always(name string, holds func() error) {
 	b.always = append(b.always, check{name, holds})
 }
@@ -157,7 +159,11 @@ func (b *Bed[M]) directives() []harness.Row[*Bed[M]] {
 	for _, o := range b.ops {
 		rows = append(rows, harness.Row[*Bed[M]]{
 			Usage: opUsage(o.name),
-			On:    func(_ *Bed[M], d *harness.Directive, _ harness.Target) string { o.do(d.Count); return "" },
+			On: func(_ *Bed[M], d *harness.Directive, _ harness.Target) string {
+				b.unchecked = true
+				o.do(d.Count)
+				return ""
+			},
 		})
 	}
 	return rows

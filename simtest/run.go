@@ -197,6 +197,10 @@ func (r *runner[M]) run() {
 	if goesOn && len(r.bed.eventually) > 0 {
 		r.checkLiveness()
 	}
+	// An operation may leave an invariant broken until its command arrives, so the next event checks it, if there is one.
+	if !r.outcome.stopped && r.bed.unchecked {
+		r.checkInvariants()
+	}
 
 	r.outcome.datagrams, r.outcome.lost, r.outcome.missed = network.sent, network.lost, network.missed()
 	for _, c := range slices.Concat(r.bed.always, r.bed.eventually) {
@@ -216,7 +220,10 @@ func (r *runner[M]) startAllHosts() {
 func (r *runner[M]) scheduleActions() (end sim.Time) {
 	r.timeline = harness.New(r.bed, r.bed.directives(), r.bed.hostNames())
 	for _, call := range r.bed.scheduled {
-		r.timeline.Add(call.at, call.do)
+		r.timeline.Add(call.at, func() {
+			r.bed.unchecked = true
+			call.do()
+		})
 		end = max(end, call.at)
 	}
 	for i := range r.plan.Steps {
@@ -286,6 +293,7 @@ func (r *runner[M]) advance(to sim.Time, afterEvent func() bool) bool {
 // checkInvariants evaluates each Always check, records its failure, and reports whether the run continues.
 func (r *runner[M]) checkInvariants() bool {
 	defer r.events.Add(1) // This runs after every event, and the count tells the watchdog that the run is not stuck.
+	r.bed.unchecked = false
 	for i, a := range r.bed.always {
 		err := a.holds()
 		if err == nil {

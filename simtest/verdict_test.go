@@ -221,3 +221,25 @@ func TestComputed(t *testing.T) { t.Run("b", f); t.Run(fmt.Sprint(1), f) }`
 		})
 	}
 }
+
+func TestInvariantIsCheckedAlthoughNoEventFollowsAnOperation(t *testing.T) {
+	for name, add := range map[string]func(b *simtest.Bed[word], do func()){
+		"operation": func(b *simtest.Bed[word], do func()) { b.Op("spoil", 1, func(int) { do() }) },
+		"call":      func(b *simtest.Bed[word], do func()) { b.At(sim.Time(sim.Second), "spoil", do) },
+		"with a liveness check": func(b *simtest.Bed[word], do func()) {
+			b.Op("spoil", 1, func(int) { do() })
+			b.Eventually("quiet", func() error { return nil })
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			goTest(t, func(tb testing.TB) {
+				simtest.Test(tb, simtest.Config{Dir: t.TempDir(), Seeds: 10, Faults: []string{"crash"}}, func(b *simtest.Bed[word]) {
+					wrong := false
+					host(b, "idle", node{step: func(sim.Time, *sim.Input[word], *sim.Outbox[word]) {}})
+					add(b, func() { wrong = true })
+					b.Always("ok", when(&wrong))
+				})
+			}).expect(t, true, "Findings: 1 new new ok: wrong (needs: no fault)")
+		})
+	}
+}
