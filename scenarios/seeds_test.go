@@ -11,7 +11,6 @@ import (
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/corpus"
-	"gyre/internal/ziti/replay"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -49,17 +48,21 @@ func TestSeeds(t *testing.T) {
 	t.Logf("\n%s", d)
 }
 
-func loadCorpus(t *testing.T) *corpus.Known {
+func loadCorpus(t *testing.T) *corpus.Index {
 	t.Helper()
-	known, err := replay.LoadKnown([]string{"../" + corpus.Dir})
+	files, err := corpus.ReadAll([]string{"../" + corpus.Dir})
 	if err != nil {
 		t.Fatal(err)
+	}
+	known := &corpus.Index{}
+	for _, f := range files {
+		known.Add(f)
 	}
 	return known
 }
 
 // newViolations returns the violations of a run that would fail a campaign.
-func newViolations(o *play.Outcome, known *corpus.Known) []attribution.Violation {
+func newViolations(o *play.Outcome, known *corpus.Index) []attribution.Violation {
 	if o.Fault == nil && !attribution.Covers(o.Algorithm) {
 		return nil
 	}
@@ -72,7 +75,7 @@ func newViolations(o *play.Outcome, known *corpus.Known) []attribution.Violation
 
 // runSeed runs a generated scenario with one algorithm, and fails the test with a shrunk scenario if it hits a
 // limit, skips a directive or has a new finding. With twice it also checks that a second run is the same.
-func runSeed(t *testing.T, p *plan.Plan, a model.Algorithm, known *corpus.Known, twice bool) {
+func runSeed(t *testing.T, p *plan.Plan, a model.Algorithm, known *corpus.Index, twice bool) {
 	t.Helper()
 	options := play.Options{Algorithm: a}
 	o, err := play.Run(p, options)

@@ -15,7 +15,7 @@ concurrency:
 jobs:
   campaign:
     runs-on: ubuntu-24.04
-    timeout-minutes: 25
+    timeout-minutes: 30
     permissions:
       actions: read # private repositories need it for alerts
       contents: read
@@ -23,14 +23,14 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
-          fetch-depth: 0 # the base is built too
+          fetch-depth: 2 # HEAD is the merge of the pull request, and its first parent the base
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
           go-version-file: go.mod
       - name: Campaign
         env:
-          GYRE_BASE: origin/${{ github.base_ref }}
+          GYRE_BASE: HEAD^1
           GYRE_FOR: 10m
           GYRE_SEED: ${{ github.event.pull_request.head.sha }}
         run: .ci/campaign pull-request

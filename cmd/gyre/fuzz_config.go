@@ -12,7 +12,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
-	"gyre/internal/ziti/campaign"
+	"gyre/internal/ziti/fuzz"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -22,8 +22,8 @@ import (
 const workersMax = 1024
 
 // campaignConfig validates the flags and returns the configuration of a campaign on the model.
-func (f *fuzzFlags) campaignConfig(cmd *cobra.Command) (campaign.Config, error) {
-	config := campaign.Config{
+func (f *fuzzFlags) campaignConfig(cmd *cobra.Command) (fuzz.Config, error) {
+	config := fuzz.Config{
 		First: 1, For: f.duration, Workers: f.workers, Strategy: f.strategy, Corpus: f.corpus, Resume: f.resume,
 		StopFirst: f.stopAtFirst, Known: f.known, Twice: true, Accept: f.accept,
 	}
@@ -60,7 +60,7 @@ func (f *fuzzFlags) campaignConfig(cmd *cobra.Command) (campaign.Config, error) 
 
 // chooseAlgorithms stores in c the algorithms that the flags select, and their settings. With --known, the default is
 // to run only the releases that can still change.
-func (f *fuzzFlags) chooseAlgorithms(cmd *cobra.Command, c *campaign.Config) (err error) {
+func (f *fuzzFlags) chooseAlgorithms(cmd *cobra.Command, c *fuzz.Config) (err error) {
 	if len(f.known) > 0 && !cmd.Flags().Changed("algorithm") {
 		f.algorithm = maintainedAlgorithms()
 		resumes := f.earlier != nil
@@ -73,7 +73,7 @@ func (f *fuzzFlags) chooseAlgorithms(cmd *cobra.Command, c *campaign.Config) (er
 }
 
 // configureGenerator stores in c which faults the generated scenarios may have, and how long they wait for convergence.
-func (f *fuzzFlags) configureGenerator(c *campaign.Config) error {
+func (f *fuzzFlags) configureGenerator(c *fuzz.Config) error {
 	if err := f.checkLeaveOut(); err != nil {
 		return err
 	}
@@ -88,7 +88,7 @@ func (f *fuzzFlags) configureGenerator(c *campaign.Config) error {
 // checkValues returns a usage error if a flag has a value that is not allowed, or conflicts with another flag.
 func (f *fuzzFlags) checkValues(cmd *cobra.Command) error {
 	var strategies []string
-	for _, s := range campaign.Strategies() {
+	for _, s := range fuzz.Strategies() {
 		strategies = append(strategies, s[0]) // the name, without the description
 	}
 	switch {
@@ -111,7 +111,7 @@ func (f *fuzzFlags) checkValues(cmd *cobra.Command) error {
 // loadScenarioAndAlgorithms loads the scenario of --scenario into c. A resumed campaign takes its scenario and
 // algorithms from the journal instead, unless the command line overrides them, because built-in scenarios and
 // default algorithms change between versions of Gyre.
-func (f *fuzzFlags) loadScenarioAndAlgorithms(c *campaign.Config) (err error) {
+func (f *fuzzFlags) loadScenarioAndAlgorithms(c *fuzz.Config) (err error) {
 	resumes := f.earlier != nil
 	choosesAlgorithms := f.asked["algorithm"] || f.asked["bug"] || f.asked["without"]
 	if resumes && !choosesAlgorithms {
@@ -132,7 +132,7 @@ func (f *fuzzFlags) loadScenarioAndAlgorithms(c *campaign.Config) (err error) {
 
 // resolveSettings stores in c the settings of the model that the campaign runs with. An OpenZiti version in --algorithm
 // stands for an algorithm plus some settings, so these are stored too, in place of the version.
-func (f *fuzzFlags) resolveSettings(cmd *cobra.Command, c *campaign.Config) (err error) {
+func (f *fuzzFlags) resolveSettings(cmd *cobra.Command, c *fuzz.Config) (err error) {
 	if err := checkSettings(f.set); err != nil {
 		return err
 	}
@@ -163,7 +163,7 @@ func pinAlgorithmFlags(cmd *cobra.Command, algorithms, settings []string) error 
 
 // parseHolds stores in c the baseline algorithm that --holds names. The baseline must not be one of the algorithms
 // under test.
-func (f *fuzzFlags) parseHolds(c *campaign.Config) (err error) {
+func (f *fuzzFlags) parseHolds(c *fuzz.Config) (err error) {
 	if f.holds == "" {
 		return nil
 	}
@@ -177,7 +177,7 @@ func (f *fuzzFlags) parseHolds(c *campaign.Config) (err error) {
 }
 
 // parseSeedFlags stores in c which seeds the campaign runs, according to --seed, --seeds and --shard.
-func (f *fuzzFlags) parseSeedFlags(c *campaign.Config) (err error) {
+func (f *fuzzFlags) parseSeedFlags(c *fuzz.Config) (err error) {
 	if f.seed != "" {
 		if c.First, err = sim.ParseSeed(f.seed); err != nil {
 			return cli.Usage("--seed: %w", err)
@@ -271,7 +271,7 @@ func journaledFlags(cmd *cobra.Command) []string {
 
 // restoreFlags sets the flags that the journal of the resumed campaign has saved.
 func (f *fuzzFlags) restoreFlags(cmd *cobra.Command) error {
-	j, err := campaign.FindJournal(f.corpus, f.shard)
+	j, err := fuzz.FindJournal(f.corpus, f.shard)
 	if err != nil {
 		return cli.Usage("--resume: %w", err)
 	}

@@ -10,19 +10,19 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/report/reportfile"
-	"gyre/internal/ziti/campaign"
+	"gyre/internal/ziti/fuzz"
 	"gyre/internal/ziti/report/fuzzreport"
 	"gyre/sim"
 )
 
 // A modelJournal is the journal of a campaign on the model.
-type modelJournal = campaign.Journal
+type modelJournal = fuzz.Journal
 
-func defaultStrategy() string { return campaign.Strategies()[0][0] }
+func defaultStrategy() string { return fuzz.Strategies()[0][0] }
 
 func completeStrategies(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	var offers []cobra.Completion
-	for _, s := range campaign.Strategies() {
+	for _, s := range fuzz.Strategies() {
 		offers = append(offers, cobra.CompletionWithDesc(s[0], s[1]))
 	}
 	return offers, cobra.ShellCompDirectiveNoFileComp
@@ -30,7 +30,7 @@ func completeStrategies(*cobra.Command, []string, string) ([]cobra.Completion, c
 
 func strategyNames() string {
 	var names []string
-	for _, s := range campaign.Strategies() {
+	for _, s := range fuzz.Strategies() {
 		names = append(names, s[0])
 	}
 	return strings.Join(names, ", ")
@@ -62,11 +62,19 @@ func (s *modelSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	if err := f.ci.Check(); err != nil {
 		return err
 	}
+	base, err := findBase(cmd, f.base)
+	if err != nil {
+		return err
+	}
+	if base != nil {
+		defer base.Close()
+		config.Base = fuzz.BuildIn(base.Dir)
+	}
 	return f.runCampaign(cmd, config, color)
 }
 
 // runCampaign runs a campaign on the model, prints its progress and its result, and writes the reports for CI.
-func (f *fuzzFlags) runCampaign(cmd *cobra.Command, config campaign.Config, color bool) error {
+func (f *fuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, color bool) error {
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", fuzzreport.Saved(config.Corpus))
 	defer stop()
 	start := time.Now()
@@ -83,7 +91,7 @@ func (f *fuzzFlags) runCampaign(cmd *cobra.Command, config campaign.Config, colo
 	if !f.json {
 		printer.Head()
 	}
-	result, err := campaign.Run(ctx, config)
+	result, err := fuzz.Run(ctx, config)
 	printer.Live.Clear()
 	if result == nil {
 		return cli.Exit(cli.BadUsage, err)
@@ -97,13 +105,13 @@ func (f *fuzzFlags) runCampaign(cmd *cobra.Command, config campaign.Config, colo
 		return err
 	}
 	if f.ci.HTML != "" {
-		f.ci.History, _ = campaign.ReadHistory(config.Corpus) // it has just been written
+		f.ci.History, _ = fuzz.ReadHistory(config.Corpus) // it has just been written
 	}
 	return f.ci.Finish(fuzzreport.CI(reportfile.New("gyre fuzz", start), result, &config), exitErr)
 }
 
 // campaignExit returns the error that sets the exit code. The findings decide it, unless err has ended the campaign.
-func (f *fuzzFlags) campaignExit(result *campaign.Result, err error) error {
+func (f *fuzzFlags) campaignExit(result *fuzz.Result, err error) error {
 	switch {
 	case errors.As(err, new(sim.Fault)): // a bug in Gyre
 		return cli.Exit(cli.InternalError, err)

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,8 +10,6 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
-	"gyre/internal/parallel"
-	"gyre/internal/report/ci"
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/replay"
 )
@@ -39,7 +36,8 @@ trace or changed evidence, and shows the first trace line that differs. --update
 evidence or a property that now holds.
 
 Replay ends with the list of findings. A file that reproduces is known. One that holds now is fixed if neighbouring
-seeds hold as well, and stale if that cannot be decided. Both change the exit code, until the file is deleted.
+seeds hold as well, and stale if that cannot be decided. Both change the exit code, until the file is deleted. What
+else its scenario violates now is a finding of its own.
 
 With --known, a finding is new unless those corpora have its cause, it belongs to a documented bug (see gyre fuzz
 --help), or it is accepted. Use this to combine findings from several machines. --accept writes a reason into the files
@@ -119,45 +117,33 @@ func (f *replayFlags) run(cmd *cobra.Command, args []string) error {
 
 	const logWithoutTerminal = false
 	out, start, live := cmd.OutOrStdout(), time.Now(), cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal)
-	var summary replay.Summary
-	var cases []ci.Case
-	var acceptErr error
-	done := 0
-	progressBar := func() string {
-		return fmt.Sprintf("%s  %d of %s", cli.Bar(float64(done)/float64(len(files))), done, cli.Plural(len(files), "file"))
+	options.Progress = func(done, total int) {
+		live.Show(func() string {
+			return fmt.Sprintf("%s  %d of %s", cli.Bar(float64(done)/float64(total)), done, cli.Plural(total, "run"))
+		})
 	}
-	listEveryFile := f.verbose || len(files) <= replay.TableMax
-	replayFile := func(i int) replay.File { return replay.Run(files[i], options) }
-	for result := range parallel.Each(len(files), replayFile) {
-		// Classify sets the state of the finding in result. It can fail only with --accept, which rewrites the file.
-		classifyErr := result.Classify(options)
-		acceptErr = errors.Join(acceptErr, classifyErr)
-		done++
-		live.Show(progressBar)
-		if f.ci.Asked() {
-			cases = append(cases, result.Case())
-		}
-		if f.json {
+	summary, err := replay.All(cmd.Context(), files, options)
+	live.Clear()
+	if err != nil {
+		return err
+	}
+	if f.json {
+		for _, result := range summary.Files {
 			if err := result.JSON(out); err != nil {
-				live.Clear()
 				return err
 			}
 		}
-		summary.Add(result, listEveryFile)
-	}
-	live.Clear()
-	if !f.json {
-		summary.Print(out, color)
+	} else {
+		summary.Print(out, color, f.verbose || len(files) <= replay.TableMax)
 	}
 	report := replayReport(start, len(files))
-	report.Cases = cases
-	if acceptErr != nil {
-		return f.ci.Finish(report, cli.Usage("--accept: %w", acceptErr))
+	if f.ci.Asked() {
+		summary.AddTo(report)
 	}
-	return f.ci.Finish(report, summary.Exit())
+	return f.ci.Finish(report, summary.Verdict.Exit())
 }
 
-// options checks the flags that concern the given files, and reads the corpora of --known.
+// options checks the flags that concern the given files.
 func (f *replayFlags) options(cmd *cobra.Command, files []string) (o replay.Options, err error) {
 	for _, flag := range []string{"update", "accept"} {
 		if cmd.Flags().Changed(flag) && slices.Contains(files, standardInput) {
@@ -167,6 +153,5 @@ func (f *replayFlags) options(cmd *cobra.Command, files []string) (o replay.Opti
 	if err := finding.CheckReason(f.accept); err != nil && cmd.Flags().Changed("accept") {
 		return o, cli.Usage("--accept: %w", err)
 	}
-	known, err := replay.LoadKnown(f.known)
-	return replay.Options{Update: f.update, Known: known, Accept: f.accept}, err
+	return replay.Options{Update: f.update, Known: f.known, Accept: f.accept}, nil
 }

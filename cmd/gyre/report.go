@@ -9,8 +9,8 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/report/reportfile"
-	"gyre/internal/ziti/campaign"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/fuzz"
 	"gyre/internal/ziti/report/runpage"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/internal/ziti/sweep"
@@ -98,11 +98,11 @@ func (s *modelSubject) report(cmd *cobra.Command, f *reportFlags) error {
 func (f *reportFlags) reportCampaign(cmd *cobra.Command, dirs []string) error {
 	replayer := replayFlags{color: "auto", ci: ciFlags{Files: reportfile.Files{HTML: f.output}}}
 	var err error
-	if replayer.ci.History, err = campaign.ReadHistory(dirs[0]); err != nil {
+	if replayer.ci.History, err = fuzz.ReadHistory(dirs[0]); err != nil {
 		return cli.Usage("%w", err)
 	}
 	if len(dirs) > 1 {
-		if replayer.ci.Earlier, err = campaign.ReadHistory(dirs[1]); err != nil {
+		if replayer.ci.Earlier, err = fuzz.ReadHistory(dirs[1]); err != nil {
 			return cli.Usage("%w", err)
 		}
 		if replayer.ci.History == nil || replayer.ci.Earlier == nil {

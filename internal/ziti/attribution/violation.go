@@ -56,6 +56,19 @@ func (v Violation) KnownBug() (b Bug, ok bool) {
 	return b, b.Known != ""
 }
 
+// IsDocumented reports whether the algorithm is documented to have the violation's bug.
+func (v Violation) IsDocumented() bool {
+	_, ok := v.KnownBug()
+	return ok
+}
+
+// Occurrence returns the violation as a failure with the given cause, which is its own or that of a corpus file.
+func (v Violation) Occurrence(cause string) finding.Occurrence {
+	return finding.Occurrence{
+		Cause: finding.Cause{Kind: cause}, Summary: v.Title(cause), Rank: v.Rank(), Known: Named(v.Bug).Known,
+	}
+}
+
 // Violations finds the bugs behind the given properties, which the failed run has violated. It returns one Violation
 // for each pair of a property and a bug, and one without a bug for a property that no bug accounts for. run makes the
 // trial runs.

@@ -1,52 +1,44 @@
 package corpus
 
 import (
-	finding "gyre/internal/finding/byline"
 	"gyre/internal/ziti/attribution"
+	"gyre/model"
 	"gyre/scenarios/corpusfile"
-	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
-// seedsAround is the number of further seeds with which a scenario is run before its finding is called fixed.
-const seedsAround = 8
+// SeedsAround is the number of further seeds with which a scenario is run before its finding is called fixed.
+const SeedsAround = 8
 
-// SearchAround decides whether the saved failure e is fixed, given that its replay no longer violates its property. It
-// runs the scenario with a few neighbouring seeds. If one of them still fails, it returns that run.
-//
-// The result is finding.Passed only if the replay skipped no directive and differs from the recorded run, and if the
-// property holds in every run. In all other cases it is finding.Diverged. If no run fails, doubt then says what keeps
-// the runs from proving a fix.
-func SearchAround(e *corpusfile.Entry, replay *play.Outcome) (
-	failing *play.Outcome, result finding.Replay, doubt string,
-) {
+// Doubt returns why a replay that lacks the violation of e is no evidence of a fix, or "" if it is.
+func Doubt(e *corpusfile.Entry, replay *play.Outcome) string {
 	switch {
 	case !attribution.Holds(replay, e.Property):
-		doubt = "the run does not decide " + e.Property
+		return "the run does not decide " + e.Property
 	case len(replay.Skipped) > 0:
-		doubt = "a directive was not carried out, so the run may have missed the bug"
+		return "a directive was not carried out, so the run may have missed the bug"
 	case replay.Digest == e.Digest:
-		doubt = "the run has not changed, so the checker has, and not the model"
+		return "the run has not changed, so the checker has, and not the model"
+	case len(replay.Violated()) > 0:
+		return "it now violates " + replay.Violated()[0]
 	}
-	for n := range sim.Seed(seedsAround) {
-		seed := replay.Seed + 1 + n
-		o, err := play.Run(e.Plan, play.Options{Algorithm: replay.Algorithm, Seed: &seed, NoDigest: true, Lean: true})
-		if err == nil && o.Breaks(e.Property) {
-			return o, finding.Diverged, ""
-		}
-		if doubt == "" && (err != nil || !attribution.Holds(o, e.Property)) {
-			doubt = "the run with seed " + seed.String() + " does not decide " + e.Property
-		}
-	}
-	if doubt == "" {
-		return nil, finding.Passed, ""
-	}
-	return nil, finding.Diverged, doubt
+	return ""
 }
 
-// isAttributable reports whether the violation in an entry can be attributed to a bug.
-func isAttributable(e *corpusfile.Entry) bool {
-	a, err := plan.Algorithm(e.Algorithm)
-	return err == nil && attribution.Covers(a)
+// RunAround runs the scenario of e with the n-th of the seeds that follow its own, counting from 0. doubt is empty only
+// if the property of e holds. The outcome is nil if the scenario cannot be run.
+func RunAround(e *corpusfile.Entry, a model.Algorithm, n uint64) (o *play.Outcome, doubt string) {
+	p := e.Plan.Clone()
+	p.Seed += 1 + sim.Seed(n)
+	o, err := play.Run(p, play.Options{Algorithm: a, NoDigest: true, Lean: true})
+	switch {
+	case err == nil && attribution.Holds(o, e.Property):
+		return o, ""
+	case err == nil && o.Breaks(e.Property):
+		return o, "the run with seed " + p.Seed.String() + " still violates " + e.Property
+	case err != nil:
+		o = nil
+	}
+	return o, "the run with seed " + p.Seed.String() + " does not decide " + e.Property
 }

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
+	"gyre/internal/finding"
 	"gyre/internal/safefile"
 	"gyre/internal/textfile"
 	"gyre/scenarios/corpusfile"
@@ -111,10 +112,32 @@ func Read(path string) (*corpusfile.Entry, error) {
 	if err != nil {
 		return nil, err
 	}
+	return Parse(path, text)
+}
+
+// Parse parses the text of the corpus file at path. Unlike corpusfile.Parse, it rejects a merge conflict or a damaged
+// record, which could pass for notes.
+func Parse(path, text string) (*corpusfile.Entry, error) {
 	if path == textfile.StandardInput {
 		path = "stdin"
 	}
+	if _, _, err := finding.Split(text); err != nil {
+		return nil, fmt.Errorf("%s:%w", path, err)
+	}
 	return corpusfile.Parse(path, text)
+}
+
+// ReadAll reads the corpus files in paths, as Find lists them. The error names every file that cannot be read.
+func ReadAll(paths []string) (files []File, err error) {
+	found, err := Find(paths)
+	for _, path := range found {
+		e, readErr := Read(path)
+		if readErr == nil {
+			files = append(files, File{Path: path, Entry: e})
+		}
+		err = errors.Join(err, readErr)
+	}
+	return files, err
 }
 
 // Text returns the contents of a file. It rejects a file that exceeds the size limit of a scenario.
@@ -131,15 +154,9 @@ func Text(path string) (string, error) {
 	return text, nil
 }
 
-// Save writes an entry to dir, which it creates if needed. The file name consists of the algorithm, the property
-// and what, a word that describes the finding. If that file already holds the same finding, Save writes nothing
-// and fresh is false. Several processes may save to one directory.
-func Save(dir string, e *corpusfile.Entry, what string) (path string, fresh bool, err error) {
-	return Add(dir, strings.TrimSuffix(e.FileName(what, 1), Extension), e)
-}
-
-// Add is like Save, but the caller chooses the name. If another finding has that name, Add appends a hash of this
-// finding, so it tries only a few names however large the corpus is.
+// Add writes an entry to dir, which it creates if needed. If a file with that name already holds the same finding, Add
+// writes nothing and fresh is false. If another finding has the name, Add appends a hash of this one, so it tries only
+// a few names however large the corpus is. Several processes may add to one directory.
 func Add(dir, name string, e *corpusfile.Entry) (path string, fresh bool, err error) {
 	return addWithReader(dir, name, e, Read)
 }
@@ -154,7 +171,7 @@ func addWithReader(
 		return "", false, fmt.Errorf("corpus %s: cannot create the directory: %w", dir, safefile.Reason(err))
 	}
 	text := e.String()
-	hashedName := fmt.Sprintf("%s-%016x", name, sim.HashString(Key(e)))
+	hashedName := HashedName(name, e)
 	holdsEntry := func(name string) bool {
 		there, err := read(filepath.Join(dir, name+Extension))
 		return err == nil && Key(there) == Key(e)
@@ -175,6 +192,11 @@ func addWithReader(
 			return path, false, nil
 		}
 	}
+}
+
+// HashedName returns the name for the file of e if another finding has the plain name. Neither has an extension.
+func HashedName(plain string, e *corpusfile.Entry) string {
+	return fmt.Sprintf("%s-%016x", plain, sim.HashString(Key(e)))
 }
 
 // candidateName returns the file name for an attempt to save an entry, counting from 0: plain, then hashed, and then

@@ -40,7 +40,7 @@ func TestConcurrentSavesOverwriteNothing(t *testing.T) {
 				if i == 0 {
 					e.Digest = 1 << 40 // all campaigns have found this one
 				}
-				if _, _, err := Save(dir, &e, "spin"); err != nil {
+				if _, _, err := save(dir, &e, "spin"); err != nil {
 					t.Error(err)
 				}
 			}
@@ -187,7 +187,7 @@ func TestFileSystemErrorLeavesNoPartialFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	e := spin(t)
-	if _, _, err := Save(filepath.Join(file, "sub"), e, "x"); err == nil ||
+	if _, _, err := save(filepath.Join(file, "sub"), e, "x"); err == nil ||
 		!strings.HasSuffix(err.Error(), "sub: cannot create the directory: not a directory") {
 		t.Error(err)
 	}
@@ -206,9 +206,9 @@ func TestFileSystemErrorLeavesNoPartialFile(t *testing.T) {
 	if err := os.Mkdir(sealed, 0o555); err != nil {
 		t.Fatal(err)
 	}
-	switch _, _, err := Save(sealed, e, "x"); {
+	switch _, _, err := save(sealed, e, "x"); {
 	case os.Geteuid() == 0: // whom nothing is denied; a system directory that nobody can write to stands in
-		if _, _, err := Save("/proc/self/x", e, "x"); err == nil || !strings.HasPrefix(err.Error(), "corpus /proc/self/x: ") {
+		if _, _, err := save("/proc/self/x", e, "x"); err == nil || !strings.HasPrefix(err.Error(), "corpus /proc/self/x: ") {
 			t.Error(err)
 		}
 	case err == nil || !strings.HasSuffix(err.Error(), "permission denied (ask for access, or name another place)"):
@@ -298,4 +298,9 @@ func TestTextRejectsOversizedFile(t *testing.T) {
 			t.Errorf("%d bytes: %d, %v", size, len(text), err)
 		}
 	}
+}
+
+// save adds an entry under the name that a campaign would give it.
+func save(dir string, e *corpusfile.Entry, what string) (path string, fresh bool, err error) {
+	return Add(dir, strings.TrimSuffix(e.FileName(what, 1), Extension), e)
 }

@@ -17,7 +17,7 @@ func copies(t *testing.T, n int) (string, []File) {
 	for i := range n {
 		e := spin(t)
 		e.Digest += uint64(i)
-		path, _, err := Save(dir, e, "spin")
+		path, _, err := save(dir, e, "spin")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -6,7 +6,6 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/safefile"
-	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/corpus"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
@@ -80,9 +79,13 @@ func (r *File) reportFirstDifference(e *corpusfile.Entry, replayed *corpusfile.R
 // updateFile rewrites a saved failure whose details have changed with the result of its replay. It leaves the file
 // alone if e.Accept rejects that result, for example because the evidence is weaker.
 func (r *File) updateFile(e *corpusfile.Entry, replayed *corpusfile.Replayed) {
+	before := corpus.Record(e)
 	if err := e.Accept(replayed); err != nil {
 		r.addText("not accepted: %v", err)
 		return
+	}
+	if before.Accepted != "" { // The acceptance must not follow the file to another bucket.
+		corpus.SetCause(e, before.Cause.String())
 	}
 	r.Text = r.Text[:max(0, len(r.Text)-1)] // Drop the last line of the explanation, which advises to use --update.
 
@@ -102,14 +105,14 @@ func (r *File) updateFile(e *corpusfile.Entry, replayed *corpusfile.Replayed) {
 
 // replayStale handles a corpus file whose scenario has a directive that is no longer valid. It runs the directives
 // before that one, and reports whether they still violate the property.
-func (r *File) replayStale(old *corpusfile.StaleError) {
+func (r *File) replayStale(old *corpusfile.StaleError) (violated bool) {
 	e := old.Entry
 	r.copyHeader(e)
 	r.Status = Stale
 	r.addText("%v", old.Err)
 	if e.Plan == nil {
 		r.addText("no part of the scenario can be run")
-		return
+		return false
 	}
 	r.addText("%d of %s still apply, those before it", old.Applied, cli.Plural(old.Of, "directive"))
 	replayed, err := e.Replay(play.Options{})
@@ -117,9 +120,9 @@ func (r *File) replayStale(old *corpusfile.StaleError) {
 	case err != nil:
 		r.addText("they cannot be run: %v", err)
 	case replayed.Violated:
-		r.violation = &attribution.Violation{Bucket: r.bucket()}
 		r.addText("they violate %s anyway (%s): %s", e.Property, replayed.Now.Rung, replayed.Why)
 	default:
 		r.addText("their result is: %s %s", e.Property, replayed.Why)
 	}
+	return err == nil && replayed.Violated
 }

@@ -1,20 +1,25 @@
-// Package replay runs corpus files again and compares each result with the recorded one.
+// Package replay runs corpus files again and compares each result with the recorded one. It is a subject of package
+// campaign that has no search.
 package replay
 
 import (
+	"cmp"
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"runtime"
 	"strings"
 	"time"
 
+	"gyre/checker/verdict"
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
-	finding "gyre/internal/finding/byline"
-	"gyre/internal/ziti/attribution"
-	"gyre/internal/ziti/campaign"
+	"gyre/internal/finding"
+	"gyre/internal/textfile"
 	"gyre/internal/ziti/corpus"
 	"gyre/scenarios/corpusfile"
-	"gyre/scenarios/play"
 )
 
 // Results of a replay.
@@ -56,19 +61,27 @@ type File struct {
 	Text      []string `json:"text"` // one difference a line
 	Replay    string   `json:"replay"`
 
-	// Classify sets these, unless the file cannot be read.
+	// These are empty if the file cannot be read.
 	State  finding.State `json:"state,omitempty"`
 	Cause  string        `json:"cause,omitempty"`
 	Reason string        `json:"reason,omitempty"` // why it is known
 
-	violation    *attribution.Violation // nil if the file does not reproduce, with its own seed or a neighbouring one
-	searchResult finding.Replay         // if violation is nil
-	saved        finding.Saved
-	finding      finding.Finding
+	Problem *campaign.Problem `json:"problem,omitempty"` // why the file fails the command, whatever its finding is
+	// Others has the findings of the other violations in a run that has changed since the file was saved.
+	Others []finding.Finding `json:"others,omitempty"`
 
-	entry   *corpusfile.Entry // nil if the file cannot be read
+	entry   *corpusfile.Entry      // nil if the file cannot be read
+	stale   *corpusfile.StaleError // nil if all of the scenario is valid
+	changed bool                   // the run is not the recorded one
+	others  []other
+	finding finding.Finding
 	diagram string
 	wall    time.Duration
+
+	// These are for a file that holds now.
+	doubt  string // why it is not fixed
+	around int    // runs with neighbouring seeds
+	fails  bool   // one of them has the violation
 }
 
 // addText appends formatted lines to the explanation.
@@ -83,44 +96,117 @@ func (r *File) JSON(w io.Writer) error {
 	return encoder.Encode(r)
 }
 
-// Run replays the corpus file at path and compares the result with the recorded one. Errors are reported
-// through the status.
-func Run(path string, o Options) (r File) {
-	defer func(start time.Time) { r.wall = time.Since(start) }(time.Now())
-	r = File{Schema: Schema, File: path, Text: []string{}, Replay: "gyre replay " + cli.Quote(path)}
-	e, err := corpus.Read(path)
-	if old, ok := corpusfile.Stale(err); ok {
-		r.replayStale(old)
-		return r
-	}
+// Options say what a replay does besides comparing files with their recordings.
+type Options struct {
+	Update bool // rewrite a file whose digest or trace has changed, or whose evidence is now stronger
+	// Known, unless it is empty, names corpora. The files then count as findings, which are new unless one has them.
+	Known  []string
+	Accept string // unless it is empty, the reason with which findings are accepted that have none yet
+	// Progress, if set, is called after each replay.
+	Progress func(done, total int)
+}
+
+// All replays the corpus files at paths in parallel. An error means that Options.Known cannot be read.
+func All(ctx context.Context, paths []string, o Options) (*Summary, error) {
+	known, err := corpus.ReadAll(o.Known)
 	if err != nil {
-		r.Status = Unreadable
-		r.addText("%v", err)
-		return r
+		return nil, cli.Usage("--known: %w", err)
 	}
-	r.copyHeader(e)
-	rerun, err := e.Replay(play.Options{})
+	s := &subject{options: o, files: map[string]*File{}, known: map[string]corpus.File{}, algorithms: map[string]bool{}}
+	c := campaign.Campaign[*File]{Subject: s, Workers: runtime.GOMAXPROCS(0), ReplayOnly: true, Accept: o.Accept}
+	summary := &Summary{}
+	for _, path := range paths {
+		s.files[path] = &File{Schema: Schema, File: path, Text: []string{}, Replay: "gyre replay " + cli.Quote(path)}
+		summary.Files = append(summary.Files, s.files[path])
+		source := finding.Source{Path: path, Unreported: true}
+		if len(o.Known) == 0 { // In a plain replay, a violation is known just because it has been saved.
+			source.Known = corpus.InCorpus
+		}
+		c.Files = append(c.Files, source)
+	}
+	for _, f := range known { // These come last, when it is clear which algorithms matter.
+		s.known[f.Path] = f
+		c.Files = append(c.Files, finding.Source{Path: f.Path, Known: corpus.InCorpus, ReadOnly: true})
+	}
+	c.Replayed = func(_ string, done, total int) {
+		if o.Progress != nil {
+			o.Progress(done, total)
+		}
+	}
+	report, err := c.Run(ctx)
+	summary.Verdict = report.Verdict
+	for i := range summary.Verdict.Problems {
+		p := &summary.Verdict.Problems[i]
+		if r := s.files[p.Name]; r != nil && r.Problem == nil {
+			r.notReplayed(p)
+		}
+	}
+	for _, r := range summary.Files {
+		summary.setState(r, len(o.Known) > 0)
+	}
+	return summary, err
+}
+
+// Run replays one corpus file.
+func Run(path string, o Options) File {
+	s, err := All(context.Background(), []string{path}, o)
 	if err != nil {
-		r.Status = Unreadable
-		r.addText("%v", err)
-		return r
+		return File{Schema: Schema, File: path, Status: Unreadable, Text: []string{err.Error()}}
 	}
-	r.Digest, r.Events, r.VirtualMS = fmt.Sprintf("%016x", rerun.Digest), rerun.Events, rerun.Virtual.Milliseconds()
-	for _, s := range rerun.Skipped {
-		r.addText("not carried out: %s", s)
+	return *s.Files[0]
+}
+
+// notReplayed records the problem of a file that the campaign has not replayed.
+func (r *File) notReplayed(p *campaign.Problem) {
+	r.Status, r.Problem = Unknown, p
+	if p.Outcome == cli.BadUsage {
+		r.Status, p.Outranks = Unreadable, true
+		if r.File != textfile.StandardInput {
+			if _, err := corpus.Read(r.File); err != nil { // This knows more about what a corpus file looks like.
+				p.Detail = err.Error()
+			}
+		}
 	}
-	r.compareWithRecording(e, rerun)
-	r.diagram = campaign.Diagram(rerun.Outcome, e.Property)
-	r.examine(rerun, o)
-	if r.Status == Drifted && o.Update {
-		r.updateFile(e, rerun)
+	r.addText("%s", cmp.Or(p.Detail, p.Reason))
+}
+
+// problem returns what the status of the file leaves undone, or nil.
+func (r *File) problem() *campaign.Problem {
+	p := campaign.Problem{Outcome: cli.Violated, Name: r.File}
+	if len(r.Text) > 0 {
+		p.Detail = r.Text[len(r.Text)-1]
 	}
-	return r
+	switch r.Status {
+	case Drifted:
+		p.Reason, p.Remedy, p.Detail = "they differ from their recordings", "Review them, and run gyre replay --update.", ""
+	case Lost:
+		p.Reason, p.Remedy, p.Detail = "they no longer violate their properties", "Find out why, and delete them.", ""
+	case Stale:
+		p.Reason, p.Remedy, p.Detail = "their scenarios are no longer valid", "Correct them, or delete them.", r.Text[0]
+	case Unknown:
+		p.Outcome, p.Reason = cli.Inconclusive, "they have reached a limit of the simulator"
+		p.Remedy = "Make these scenarios smaller or shorter."
+	case Faulty:
+		p.Outcome, p.Reason = cli.InternalError, "an assertion of the simulation has failed"
+		p.Remedy = "Report this bug in Gyre, with the files."
+	case Unreadable:
+		p = campaign.BadFile(r.File, errors.New(p.Detail))
+		p.Outranks = true
+	case Unwritten:
+		p.Outcome, p.Outranks, p.Reason, p.Remedy = cli.BadUsage, true, "they cannot be updated", "Make these files writable."
+	default:
+		return nil
+	}
+	return &p
+}
+
+func (r *File) bucket() verdict.Bucket {
+	return verdict.Bucket{Property: r.Property, Rung: r.Rung, Class: r.Class, Algorithm: r.Algorithm}
 }
 
 // copyHeader copies the identifying fields of a corpus entry into the result.
 func (r *File) copyHeader(e *corpusfile.Entry) {
-	r.entry = e
+	r.entry, r.Cause = e, corpus.Cause(e)
 	r.Algorithm, r.Property, r.Rung, r.Class, r.Seed = e.Algorithm, e.Property, e.Rung, e.Class, e.Seed
 	r.Digest = fmt.Sprintf("%016x", e.Digest)
 }

@@ -2,14 +2,15 @@ package replay
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	finding "gyre/internal/finding/byline"
+	"gyre/internal/finding"
 	"gyre/internal/report/ci"
-	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/corpus"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
@@ -24,16 +25,18 @@ func TestExitReportsTheWorstResult(t *testing.T) {
 	}{
 		{[]string{AsRecorded, Updated, Known}, cli.Holds},
 		{[]string{Unknown}, cli.Inconclusive},
-		{[]string{Drifted, Lost, Stale, New}, cli.Violated},
+		{[]string{Drifted, Lost, Stale}, cli.Violated},
 		{[]string{Unreadable, Unwritten}, cli.BadUsage},
 		{[]string{Faulty}, cli.InternalError},
 	} {
 		for _, status := range c.statuses {
 			var alone Summary
 			for _, summary := range []*Summary{&alone, &s} {
-				summary.Add(File{Status: status}, false)
-				if got, _ := cli.OutcomeOf(summary.Exit()); got != c.want {
-					t.Errorf("%v: got %s, want %s", summary.counts, got, c.want)
+				if p := (&File{Status: status, Text: []string{"why"}}).problem(); p != nil {
+					summary.Verdict.Problems = append(summary.Verdict.Problems, *p)
+				}
+				if got := summary.Verdict.Outcome(); got != c.want {
+					t.Errorf("%v: got %s, want %s", summary.Verdict.Problems, got, c.want)
 				}
 			}
 		}
@@ -51,8 +54,8 @@ func TestSummaryListsFilesThatNeedAttention(t *testing.T) {
 	} {
 		var s Summary
 		var out strings.Builder
-		s.Add(File{Status: c.status, File: "a.trace"}, c.listAll)
-		s.Print(&out, true)
+		s.Files = []*File{{Status: c.status, File: "a.trace"}}
+		s.Print(&out, true, c.listAll)
 		got, total := out.String(), "1 file: 1 "+c.status+"\n"
 		inTable := strings.Contains(got, cli.Paint(true, c.color, c.status)) && strings.Contains(got, " a.trace\n")
 		if c.listed && !inTable || !c.listed && got != total || !strings.HasSuffix(got, total) {
@@ -64,10 +67,9 @@ func TestSummaryListsFilesThatNeedAttention(t *testing.T) {
 func TestSummaryExplainsAndCountsFiles(t *testing.T) {
 	var s Summary
 	var out strings.Builder
-	s.Add(File{Status: Lost, File: "a.trace", Text: []string{"one", "two"}}, false)
-	s.Add(File{Status: AsRecorded}, false)
-	s.Add(File{Status: AsRecorded}, false)
-	s.Print(&out, false)
+	lost := &File{Status: Lost, File: "a.trace", Text: []string{"one", "two"}, finding: finding.Finding{State: finding.Fixed}}
+	s.Files = []*File{lost, {Status: AsRecorded}, {Status: AsRecorded}}
+	s.Print(&out, false, false)
 	want := "\na.trace: holds now\n  one\n  two\n\n3 files: 2 as recorded, 1 holds now\n"
 	if !strings.HasSuffix(out.String(), want) {
 		t.Errorf("got %q, want it to end in %q", &out, want)
@@ -77,11 +79,9 @@ func TestSummaryExplainsAndCountsFiles(t *testing.T) {
 func TestManyKnownFindingsAreOnlyCounted(t *testing.T) {
 	for _, known := range []int{knownListMax - 1, knownListMax} {
 		var s Summary
-		s.ledger.Observe(finding.Occurrence{Cause: "surprise"})
+		s.Verdict.Findings = []finding.Finding{{Cause: "surprise", State: finding.New}}
 		for i := range known {
-			cause := fmt.Sprint("familiar ", i)
-			s.ledger.Register(finding.Saved{Record: finding.Record{Cause: cause, Accepted: "harmless"}})
-			s.ledger.Observe(finding.Occurrence{Cause: cause})
+			s.Verdict.Findings = append(s.Verdict.Findings, finding.Finding{Cause: fmt.Sprint("familiar ", i), State: finding.Known})
 		}
 		var out strings.Builder
 		s.printFindings(&out)
@@ -111,31 +111,95 @@ func TestCaseFollowsTheComparisonWithTheRecording(t *testing.T) {
 	}
 }
 
-func TestClassifyDerivesTheStateOfTheFinding(t *testing.T) {
-	for _, c := range []struct {
-		status     string
-		known      *corpus.Known
-		violated   bool
-		search     finding.Replay
-		want       finding.State
-		wantStatus string
+const (
+	spinFile  = "../../../corpus/ziti-1.0.0-no-spin-reconnect.trace"
+	spinCause = "ziti-1.0.0 no-spin closure learned>dropped>deleted"
+)
+
+// changed writes a copy of spinFile in which each old text is replaced by the new one that follows it.
+func changed(t *testing.T, pairs ...string) string {
+	t.Helper()
+	text, err := corpus.Text(spinFile)
+	for i := 0; i < len(pairs); i += 2 {
+		if !strings.Contains(text, pairs[i]) {
+			t.Fatalf("%s has no %q: %v", spinFile, pairs[i], err)
+		}
+		text = strings.Replace(text, pairs[i], pairs[i+1], 1)
+	}
+	path := filepath.Join(t.TempDir(), "a.trace")
+	if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func TestStateAndOutcomeOfAFile(t *testing.T) {
+	const top = "gyre corpus 1"
+	accepted := []string{top, "accepted: harmless\n" + top}
+	drifted := []string{"digest     ", "digest     0123456789abcdef\n# was "}
+	otherClass := []string{"learned>dropped>deleted", "echo"}
+	lost := []string{"10s      break", "1s       break", "settle 15s", "settle 5s"}
+	nothing, spin := Options{Known: []string{t.TempDir()}}, Options{Known: []string{spinFile}}
+	for name, c := range map[string]struct {
+		changes []string
+		options Options
+		status  string
+		state   finding.State
+		outcome cli.Outcome
 	}{
-		{AsRecorded, nil, true, finding.Diverged, finding.Known, AsRecorded},
-		{AsRecorded, &corpus.Known{}, true, finding.Diverged, finding.New, New},
-		{Drifted, &corpus.Known{}, true, finding.Diverged, finding.New, New},
-		{Lost, &corpus.Known{}, false, finding.Passed, finding.Fixed, Lost},
-		{Lost, nil, false, finding.Diverged, finding.Stale, Lost},
+		"plain":                         {nil, Options{}, AsRecorded, finding.Known, cli.Holds},
+		"no corpus has it":              {nil, nothing, New, finding.New, cli.Violated},
+		"a corpus has it":               {nil, spin, Known, finding.Known, cli.Holds},
+		"accepted":                      {accepted, nothing, Known, finding.Known, cli.Holds},
+		"drifted":                       {drifted, Options{}, Drifted, finding.Known, cli.Violated},
+		"drifted, and no corpus has it": {drifted, nothing, New, finding.New, cli.Violated},
+		"updated to another class":      {otherClass, Options{Update: true}, Updated, finding.Known, cli.Holds},
+		"another class was accepted":    {append(otherClass, accepted...), nothing, New, finding.New, cli.Violated},
+		"another cause was accepted": {
+			[]string{top, "cause: ziti-1.0.0 B01\naccepted: harmless\n" + top}, nothing, New, finding.New, cli.Violated},
+		"lost":                {lost, nothing, Lost, finding.Fixed, cli.Violated},
+		"lost though known":   {lost, spin, Lost, finding.Fixed, cli.Violated},
+		"the checker lost it": {[]string{"violates   no-spin", "violates   own-delete"}, Options{}, Lost, finding.Stale, cli.Violated},
+		"conflict in the notes": {
+			[]string{top, "<<<<<<< HEAD\naccepted: harmless\n=======\n>>>>>>> other\n" + top}, nothing, Unreadable, "", cli.BadUsage},
+		"conflict in the scenario": {[]string{"settle 15s", "=======\nsettle 15s"}, Options{}, Unreadable, "", cli.BadUsage},
 	} {
-		r := File{File: "a.trace", Status: c.status, searchResult: c.search}
-		r.copyHeader(&corpusfile.Entry{Algorithm: "reference", Property: "no-spin", Rung: "lasso"})
-		if c.violated {
-			r.violation = &attribution.Violation{Bucket: r.bucket()}
+		s, err := All(t.Context(), []string{changed(t, c.changes...)}, c.options)
+		if err != nil {
+			t.Fatal(err)
 		}
-		err := r.Classify(Options{Known: c.known})
-		if err != nil || r.State != c.want || r.Status != c.wantStatus || r.Cause != "reference no-spin lasso" ||
-			(r.Reason == corpus.InCorpus) != (c.want == finding.Known) {
-			t.Errorf("%+v: got %+v, %v", c, r, err)
+		r := s.Files[0]
+		if r.Status != c.status || r.State != c.state || s.Verdict.Outcome() != c.outcome ||
+			r.State.Occurred() && r.State != "" && r.Cause != spinCause {
+			t.Errorf("%s: %s, %s, %s, cause %q: %q", name, r.Status, r.State, s.Verdict.Outcome(), r.Cause, r.Text)
 		}
+		if name == "plain" && r.Reason != corpus.InCorpus {
+			t.Errorf("the reason is %q", r.Reason)
+		}
+	}
+}
+
+func TestFileThatNowViolatesAnotherPropertyIsNotFixed(t *testing.T) {
+	path := changed(t, "violates   no-spin", "violates   own-delete", "digest     ", "digest     0123456789abcdef\n# was ")
+	s, err := All(t.Context(), []string{path}, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, report := s.Files[0], &ci.Report{}
+	s.AddTo(report)
+	spin := s.lookup(spinCause)
+	if r.State != finding.Stale || !spin.Fails || len(r.Others) == 0 || !hasFinding(report, spin.ID) {
+		t.Errorf("it is %s, with the findings %+v", r.State, s.Verdict.Findings)
+	}
+}
+
+func TestUpdateDoesNotMoveAnAcceptance(t *testing.T) {
+	path := changed(t, "learned>dropped>deleted", "echo", "gyre corpus 1", "accepted: harmless\ngyre corpus 1")
+	if r := Run(path, Options{Update: true}); r.Status != Updated {
+		t.Fatal(r.Status, r.Text)
+	}
+	if r := Run(path, Options{Known: []string{t.TempDir()}}); r.State != finding.New {
+		t.Errorf("it is %s: %s", r.State, r.Reason)
 	}
 }
 

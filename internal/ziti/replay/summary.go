@@ -6,41 +6,66 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
-	finding "gyre/internal/finding/byline"
+	"gyre/internal/finding"
 )
 
-// Summary collects the results of many replays.
+// A Summary has the results of many replays.
 type Summary struct {
-	rows      [][]string
-	explained []File
-	counts    map[string]int
-	ledger    finding.Ledger
+	Files   []*File
+	Verdict campaign.Verdict
 }
 
 // TableMax is the number of files up to which all are listed. If there are more, only those that changed are listed.
 const TableMax = 200
 
-// Add counts the result of replaying one file. It adds a row to the table if the result needs attention, or if
-// listAll is set.
-func (s *Summary) Add(r File, listAll bool) {
-	if s.counts == nil {
-		s.counts = map[string]int{}
-		s.rows = [][]string{{"result", "algorithm", "violates", "evidence", "digest", "file"}}
+// lookup returns the finding with the given cause. It is zero if there is none.
+func (s *Summary) lookup(cause string) finding.Finding {
+	id := finding.ID(cause)
+	if i := slices.IndexFunc(s.Verdict.Findings, func(f finding.Finding) bool { return f.ID == id }); i >= 0 {
+		return s.Verdict.Findings[i]
 	}
-	s.counts[r.Status]++
-	r.record(&s.ledger)
-	if fine := r.Status == AsRecorded || r.Status == Known; !fine || listAll {
-		s.rows = append(s.rows, []string{r.Status, r.Algorithm, r.Property, r.Rung, r.Digest, r.File})
+	return finding.Finding{}
+}
+
+// setState gives a file the state of its finding. If the files are compared with known ones, that is also the status of
+// a file that still fails.
+func (s *Summary) setState(r *File, compared bool) {
+	r.finding = s.lookup(r.Cause)
+	r.State, r.Reason = r.finding.State, r.finding.Reason
+	if r.State == finding.Stale && r.around > 0 && r.doubt == "" { // The doubt comes from another file.
+		r.State = finding.Fixed
 	}
-	if len(r.Text) > 0 {
-		s.explained = append(s.explained, r)
+	if compared && (r.Status == AsRecorded || r.Status == Drifted) {
+		r.Status = string(r.State)
+	}
+	if r.Status == Lost && !r.fails && r.doubt != "" {
+		r.addText("its finding is stale, not fixed: %s", r.doubt)
+	}
+	for _, other := range r.others {
+		r.Others = append(r.Others, s.lookup(other.cause))
 	}
 }
 
+// withoutVerdict returns the problems, except those of files whose verdict differs from their recording. The text of
+// such a file says all.
+func (s *Summary) withoutVerdict() []campaign.Problem {
+	hasVerdict := func(p campaign.Problem) bool { return p.Outcome == cli.Violated }
+	return slices.DeleteFunc(slices.Clone(s.Verdict.Problems), hasVerdict)
+}
+
 // Print writes the table of results, the explanation of each file that has one, the number of files with each
-// status, and the list of findings.
-func (s *Summary) Print(w io.Writer, color bool) {
+// status, the list of findings and the problems. Unless listAll is set, the table has only the files that need
+// attention.
+func (s *Summary) Print(w io.Writer, color, listAll bool) {
+	rows, counts := [][]string{{"result", "algorithm", "violates", "evidence", "digest", "file"}}, map[string]int{}
+	for _, r := range s.Files {
+		counts[r.Status]++
+		if listAll || r.Status != AsRecorded && r.Status != Known {
+			rows = append(rows, []string{r.Status, r.Algorithm, r.Property, r.Rung, r.Digest, r.File})
+		}
+	}
 	// The header is faint. A status is green if it is fine, and bold red otherwise.
 	paintCell := func(row, column int, cell string) string {
 		switch {
@@ -53,29 +78,34 @@ func (s *Summary) Print(w io.Writer, color bool) {
 		}
 		return cli.Paint(color, cli.BoldRed, cell)
 	}
-	if len(s.rows) > 1 {
-		fmt.Fprintf(w, "%s\n", cli.LayOut(s.rows, cli.Width(cli.Unlimited), paintCell))
+	if len(rows) > 1 {
+		fmt.Fprintf(w, "%s\n", cli.LayOut(rows, cli.Width(cli.Unlimited), paintCell))
 	}
-	for _, r := range s.explained {
+	for _, r := range s.Files {
+		if len(r.Text) == 0 {
+			continue
+		}
 		fmt.Fprintf(w, "%s: %s\n", r.File, r.Status)
 		for _, line := range r.Text {
 			fmt.Fprintf(w, "  %s\n", line)
 		}
-		// r.State is what this file shows by itself. The closing list combines all files that have its cause.
-		if f, _ := s.ledger.Lookup(r.Cause); r.State == finding.Fixed && f.State != finding.Fixed {
-			fmt.Fprintf(w, "  its finding is %s, not fixed, because of another file with the same cause\n", f.State)
+		if state := r.finding.State; r.Status == Lost && !r.fails && r.doubt == "" && state != finding.Fixed {
+			fmt.Fprintf(w, "  its finding is %s, not fixed, because of another file with the same cause\n", state)
 		}
 		fmt.Fprintln(w)
 	}
 	total, parts := 0, []string{}
 	for _, status := range statuses {
-		total += s.counts[status]
-		if s.counts[status] > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", s.counts[status], status))
+		total += counts[status]
+		if counts[status] > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", counts[status], status))
 		}
 	}
 	fmt.Fprintf(w, "%s: %s\n", cli.Plural(total, "file"), strings.Join(parts, ", "))
 	s.printFindings(w)
+	if problems := campaign.Summary(s.withoutVerdict(), cli.Width(cli.PageWidth)); problems != "" {
+		fmt.Fprintf(w, "\n%s", problems)
+	}
 }
 
 // knownListMax is the number of findings up to which the closing list includes the known ones.
@@ -83,7 +113,7 @@ const knownListMax = 20
 
 // printFindings writes the closing list. A large corpus is mostly known, and those findings are only counted.
 func (s *Summary) printFindings(w io.Writer) {
-	listed := s.ledger.Findings()
+	listed := slices.Clone(s.Verdict.Findings)
 	total := len(listed)
 	if total > knownListMax {
 		listed = slices.DeleteFunc(listed, func(f finding.Finding) bool { return f.State == finding.Known })
@@ -94,20 +124,4 @@ func (s *Summary) printFindings(w io.Writer) {
 	if omitted := total - len(listed); omitted > 0 {
 		fmt.Fprintf(w, "%d known findings are not listed (--json has them)\n", omitted)
 	}
-}
-
-// Exit returns an error with the outcome of the worst result, or nil if all is as recorded. Internal errors come
-// first, then unusable files, changed or new results, and inconclusive ones.
-func (s *Summary) Exit() error {
-	switch {
-	case s.counts[Faulty] > 0:
-		return cli.Exit(cli.InternalError, nil)
-	case s.counts[Unreadable]+s.counts[Unwritten] > 0:
-		return cli.Exit(cli.BadUsage, nil)
-	case s.counts[Drifted]+s.counts[Lost]+s.counts[Stale]+s.counts[New] > 0:
-		return cli.Exit(cli.Violated, nil)
-	case s.counts[Unknown] > 0:
-		return cli.Exit(cli.Inconclusive, nil)
-	}
-	return nil
 }

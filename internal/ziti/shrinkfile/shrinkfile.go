@@ -14,6 +14,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
+	"gyre/internal/finding"
 	"gyre/internal/safefile"
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/attribution"
@@ -243,7 +244,7 @@ func (s *Job) saveCorpusFile(p *plan.Plan) error {
 		output.Bugs = input.Bugs
 		// If the input was saved for another violation, drop the notes that describe that one.
 		if input.Bucket() != s.Bucket {
-			output.Notes = slices.DeleteFunc(slices.Clone(s.Notes), corpus.IsRecordLine)
+			output.Notes = slices.DeleteFunc(slices.Clone(s.Notes), finding.IsRecordLine)
 		}
 	}
 	return safefile.Replace(s.To, output.String())

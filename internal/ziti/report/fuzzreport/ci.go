@@ -2,20 +2,20 @@ package fuzzreport
 
 import (
 	"fmt"
+	"strings"
 
 	"gyre/checker"
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/report/ci"
-	"gyre/internal/ziti/campaign"
+	"gyre/internal/ziti/fuzz"
 )
 
 // CI adds the result of a campaign to a CI report and returns it. There is a case for each finding, and a passing case
 // for each property that no run of an algorithm violated. The campaign's statistics follow.
-func CI(report *ci.Report, r *campaign.Result, c *campaign.Config) *ci.Report {
+func CI(report *ci.Report, r *fuzz.Result, c *fuzz.Config) *ci.Report {
 	add := func(failure ci.Case, cause string) {
-		state, _ := r.Ledger.Lookup(cause)
-		failure.SetFinding(state)
+		failure.SetFinding(r.Lookup(cause))
 		report.Cases = append(report.Cases, failure)
 	}
 	for _, f := range r.Findings {
@@ -28,19 +28,20 @@ func CI(report *ci.Report, r *campaign.Result, c *campaign.Config) *ci.Report {
 	}
 	for _, a := range c.Algorithms {
 		for _, p := range checker.PropertiesOf(a.Release) {
-			if !r.Violated(a.Name, p.Name) {
+			if r.Seeds > r.Foreign && !r.Violated(a.Name, p.Name) {
 				b := verdict.Bucket{Algorithm: a.Name, Property: p.Name}
 				report.Cases = append(report.Cases, ci.Case{Bucket: b, Status: ci.Holds})
 			}
 		}
 	}
+	report.AddProblems(r.Verdict.Problems)
 	addCampaignFacts(report, r, c)
 	return report
 }
 
 // addCampaignFacts adds the statistics of a campaign to a CI report, as pairs of label and value, and a notice if the
 // campaign is incomplete.
-func addCampaignFacts(report *ci.Report, r *campaign.Result, c *campaign.Config) {
+func addCampaignFacts(report *ci.Report, r *fuzz.Result, c *fuzz.Config) {
 	shard := "1/1"
 	if c.Shards > 1 {
 		shard = fmt.Sprintf("%d/%d", c.Shard, c.Shards)
@@ -51,20 +52,23 @@ func addCampaignFacts(report *ci.Report, r *campaign.Result, c *campaign.Config)
 		{"wall time", cli.Wall(r.Wall)}, {"replayed to check determinism", fmt.Sprint(r.Twice)},
 		{"with an undecided property", fmt.Sprint(r.Unknown)},
 	}
+	if r.Foreign > 0 {
+		report.Facts = append(report.Facts, [2]string{"seeds run only by another build", fmt.Sprint(r.Foreign)})
+	}
 	for i, a := range c.Algorithms {
 		report.Facts = append(report.Facts, [2]string{"transitions of " + a.Name, fmt.Sprint(r.Coverage[i])})
 	}
-	if r.Interrupted {
+	if r.Verdict.Interrupted {
 		report.Notices = append(report.Notices, ci.Notice{Text: "interrupted: these results are partial"})
 	}
-	if r.Seeds == 0 {
-		report.Notices = append(report.Notices, ci.Notice{Error: true, Text: "no scenario was run, so nothing was checked"})
+	if text := unaccepted(r, c); text != "" {
+		report.Notices = append(report.Notices, ci.Notice{Text: strings.Replace(text, "\n", "; ", 1)})
 	}
 }
 
 // findingCase converts a new finding of the campaign into a case of a CI report. It takes the details from the
 // finding's saved file, if there is one.
-func findingCase(f *campaign.Finding) ci.Case {
+func findingCase(f *fuzz.Finding) ci.Case {
 	c := ci.Case{Runs: f.Count, File: f.File, Drawn: f.Drawn, Repeat: f.Command(), First: 1}
 	if f.Entry != nil {
 		FillCase(&c, f.Entry, f.Diagram)

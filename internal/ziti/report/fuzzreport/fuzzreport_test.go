@@ -9,11 +9,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gyre/checker/verdict"
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
-	finding "gyre/internal/finding/byline"
+	"gyre/internal/finding"
 	"gyre/internal/report/ci"
-	"gyre/internal/ziti/campaign"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/fuzz"
 	"gyre/internal/ziti/plantest"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -33,12 +34,12 @@ func printed(p Printer, print func(*Printer)) string {
 }
 
 // resultWithFinding returns the result of a campaign with one new finding, which is saved and not shrunk.
-func resultWithFinding(t *testing.T) (*campaign.Result, *campaign.Finding) {
-	f := &campaign.Finding{Seed: 7, Count: 3, Drawn: 9, File: "a.trace", Text: "it spins",
+func resultWithFinding(t *testing.T) (*fuzz.Result, *fuzz.Finding) {
+	f := &fuzz.Finding{Seed: 7, Count: 3, Drawn: 9, File: "a.trace", Text: "it spins", State: finding.New,
 		Plan: plantest.Parse(t, "# a restart\ncluster controllers=1 routers=1\n1s restart rtr1\nsettle 1s\n")}
 	f.Bucket = verdict.Bucket{Algorithm: "new", Property: "no-spin", Rung: "lasso", Class: "echo"}
-	r := &campaign.Result{Findings: []*campaign.Finding{f}}
-	r.Ledger.Observe(finding.Occurrence{Cause: f.Cause()})
+	r := &fuzz.Result{Findings: []*fuzz.Finding{f}}
+	r.Verdict.Findings = []finding.Finding{{ID: finding.ID(f.Cause()), Cause: f.Cause(), State: finding.New, Fails: true}}
 	return r, f
 }
 
@@ -46,16 +47,16 @@ func TestHeadSaysWhatEndsTheCampaign(t *testing.T) {
 	const generated, grace = "generated scenarios from seed 0, ", " and up to 2s more for shrinking"
 	web := &plan.Plan{Name: "web"}
 	for _, c := range []struct {
-		config campaign.Config
+		config fuzz.Config
 		want   string
 	}{
-		{campaign.Config{Count: 1}, generated + "1 seed"},
-		{campaign.Config{For: 10 * time.Second, Shrink: -1}, generated + "10s"},
-		{campaign.Config{For: 10 * time.Second}, generated + "10s" + grace},
-		{campaign.Config{For: 10 * time.Second, Count: 5, Shrink: 1}, generated + "5 seeds, at most 10s" + grace},
-		{campaign.Config{Count: 5, Strategy: "sweep"}, generated + "5 seeds"},
-		{campaign.Config{Count: 5, Scenario: web, First: 3}, "variations of web from seed 3, 5 seeds"},
-		{campaign.Config{Scenario: web, Strategy: "sweep"}, "disturbances of web from seed 0, each once"},
+		{fuzz.Config{Count: 1}, generated + "1 seed"},
+		{fuzz.Config{For: 10 * time.Second, Shrink: -1}, generated + "10s"},
+		{fuzz.Config{For: 10 * time.Second}, generated + "10s" + grace},
+		{fuzz.Config{For: 10 * time.Second, Count: 5, Shrink: 1}, generated + "5 seeds, at most 10s" + grace},
+		{fuzz.Config{Count: 5, Strategy: "sweep"}, generated + "5 seeds"},
+		{fuzz.Config{Count: 5, Scenario: web, First: 3}, "variations of web from seed 3, 5 seeds"},
+		{fuzz.Config{Scenario: web, Strategy: "sweep"}, "disturbances of web from seed 0, each once"},
 	} {
 		if got := printed(Printer{Config: &c.config}, (*Printer).Head); !strings.HasPrefix(got, "fuzz "+c.want+", strategy") {
 			t.Errorf("got %q, want %q", got, c.want)
@@ -64,7 +65,7 @@ func TestHeadSaysWhatEndsTheCampaign(t *testing.T) {
 }
 
 func TestHeadNamesOnlyTheDefaultReleases(t *testing.T) {
-	config := &campaign.Config{Algorithms: []model.Algorithm{{Name: "new"}, {Name: "reference"}}, Corpus: "dir"}
+	config := &fuzz.Config{Algorithms: []model.Algorithm{{Name: "new"}, {Name: "reference"}}, Corpus: "dir"}
 	for p, want := range map[Printer]bool{{Newest: true}: true, {Newest: true, Variant: true}: false, {}: false} {
 		p.Config = config
 		got := printed(p, (*Printer).Head)
@@ -77,13 +78,13 @@ func TestHeadNamesOnlyTheDefaultReleases(t *testing.T) {
 func TestFoundPrintsOnlyOpenFindings(t *testing.T) {
 	const line = "new new no-spin lasso echo, seed 7, 1 directive "
 	for _, c := range []struct {
-		change func(*campaign.Finding)
+		change func(*fuzz.Finding)
 		want   string
 	}{
-		{func(*campaign.Finding) {}, line + "a.trace\n"},
-		{func(f *campaign.Finding) { f.File = "" }, line + "not saved\n"},
-		{func(f *campaign.Finding) { f.Gone = true }, ""},
-		{func(f *campaign.Finding) { f.Accepted = "harmless" }, ""},
+		{func(*fuzz.Finding) {}, line + "a.trace\n"},
+		{func(f *fuzz.Finding) { f.File = "" }, line + "not saved\n"},
+		{func(f *fuzz.Finding) { f.Gone = true }, ""},
+		{func(f *fuzz.Finding) { f.State = finding.Preexisting }, "pre-existing" + line[len("new"):] + "a.trace\n"},
 	} {
 		_, f := resultWithFinding(t)
 		c.change(f)
@@ -120,9 +121,9 @@ func TestProgressRatesExcludeResumedWork(t *testing.T) {
 		{1, 0, 8 * time.Second, cli.Bar(0.25) + "  5 seeds  10.0 runs/s  2k events/s"},
 		{1, 0, 0, cli.Bar(0) + "  5 seeds  10.0 runs/s  2k events/s"},
 	} {
-		p := &Printer{Config: &campaign.Config{For: c.limit}, Live: cli.NewLive(nil, false)}
-		p.Progress(&campaign.Result{Resumed: c.resumed, Plays: 10, Events: 2000})
-		r := &campaign.Result{Resumed: c.resumed, Seeds: 5, Total: c.total, Plays: 30, Events: 6000, Wall: 2 * time.Second,
+		p := &Printer{Config: &fuzz.Config{For: c.limit}, Live: cli.NewLive(nil, false)}
+		p.Progress(&fuzz.Result{Resumed: c.resumed, Plays: 10, Events: 2000})
+		r := &fuzz.Result{Resumed: c.resumed, Seeds: 5, Total: c.total, Plays: 30, Events: 6000, Wall: 2 * time.Second,
 			Virtual: 150 * sim.Minute, Coverage: []int{3, 4}}
 		p.Progress(r)
 		if got, want := p.progressLine(r), c.want+"  2h virtual  7 transitions  0 new, 0 known"; got != want {
@@ -139,8 +140,8 @@ func TestProgressRatesExcludeResumedWork(t *testing.T) {
 func TestSummarySaysWhatIsLeftToDo(t *testing.T) {
 	type state struct {
 		p *Printer
-		r *campaign.Result
-		f *campaign.Finding
+		r *fuzz.Result
+		f *fuzz.Finding
 	}
 	const run = "every version: gyre run a.trace"
 	for i, c := range []struct {
@@ -153,18 +154,21 @@ func TestSummarySaysWhatIsLeftToDo(t *testing.T) {
 		{func(s state) { s.p.Variant = true }, "not shrunk", run},
 		{func(s state) { s.p.Config.Shrink = -1 }, run, "not shrunk"},
 		{func(s state) { s.f.Shrunk = true }, run, "not shrunk"},
-		{func(s state) { s.f.Accepted = "harmless" }, run, "not shrunk"},
-		{func(s state) { s.f.Gone = true }, "lasso 1 7", run},
+		{func(s state) { s.r.Verdict.Findings[0].Fails = false }, run, "not shrunk"},
+		{func(s state) { s.f.Gone, s.r.Verdict.Findings[0].Fails = true, false }, "lasso 1 7", run},
 		{func(s state) { s.f.File = "" }, "not saved: new no-spin lasso echo, seed 7: it spins", "not shrunk"},
-		{func(s state) { s.r.Interrupted = true }, "not shrunk: it was interrupted", "time ran out"},
-		{func(s state) { s.r.Interrupted = true }, "interrupted: resume with gyre fuzz --resume --corpus dir", nothingSaved},
-		{func(s state) { s.r.Interrupted, s.p.Config.Corpus = true, "" }, nothingSaved, "--resume"},
+		{func(s state) { s.r.Verdict.Interrupted = true }, "not shrunk: it was interrupted", "time ran out"},
+		{func(s state) { s.r.Verdict.Interrupted = true }, "interrupted: resume with gyre fuzz --resume --corpus dir", nothingSaved},
+		{func(s state) { s.r.Verdict.Interrupted, s.p.Config.Corpus = true, "" }, nothingSaved, "--resume"},
 		{func(s state) { s.r.Seeds, s.r.Resumed = 5, 1 }, "seeds 5, 1 of them done before", "interrupted"},
 		{func(s state) { s.r.Shared, s.p.Config.Holds.Name = 2, "old" }, "shared 2 violations", "nothing is violated"},
 		{func(s state) { s.r.Findings = nil }, "nothing is violated", "evidence"},
+		{func(s state) { s.r.Findings, s.r.Verdict.Problems = nil, noSeed }, "because no seed", "nothing is violated"},
+		{func(s state) { s.r.Resumed, s.r.Foreign = 3, 2 }, "2 of these only by another build", "run again"},
+		{func(s state) { s.r.Unaccepted = []string{"b.trace"} }, "dir has 1 finding from earlier campaigns", "--known"},
 	} {
 		r, f := resultWithFinding(t)
-		p := Printer{Config: &campaign.Config{Corpus: "dir"}}
+		p := Printer{Config: &fuzz.Config{Corpus: "dir"}}
 		c.change(state{&p, r, f})
 		got := printed(p, func(p *Printer) { p.Summary(r) })
 		if !strings.Contains(got, c.has) || strings.Contains(got, c.lacks) {
@@ -176,23 +180,28 @@ func TestSummarySaysWhatIsLeftToDo(t *testing.T) {
 	}
 }
 
+var noSeed = []campaign.Problem{{Outcome: cli.Inconclusive, Reason: "no seed has finished"}}
+
 func TestExitReportsTheMostSeriousOutcome(t *testing.T) {
 	for _, c := range []struct {
-		property, accepted, diverged string
-		interrupted                  bool
-		want                         cli.Outcome
+		problem            cli.Outcome
+		fails, interrupted bool
+		want               cli.Outcome
 	}{
-		{verdict.Fault, "", "at event 3", true, cli.Nondeterministic},
-		{verdict.Fault, "", "", true, cli.InternalError},
-		{"no-spin", "", "", true, cli.Interrupted},
-		{"no-spin", "", "", false, cli.Violated},
-		{verdict.Fault, "harmless", "", false, cli.Holds},
+		{cli.Nondeterministic, true, true, cli.Nondeterministic},
+		{cli.InternalError, true, true, cli.InternalError},
+		{cli.Inconclusive, true, true, cli.Interrupted},
+		{cli.Inconclusive, true, false, cli.Violated},
+		{cli.Inconclusive, false, false, cli.Inconclusive},
+		{"", false, false, cli.Holds},
 	} {
-		f := &campaign.Finding{}
-		f.Property = c.property
-		r := &campaign.Result{Findings: []*campaign.Finding{f}, Diverged: c.diverged, Interrupted: c.interrupted}
-		r.Ledger.Register(finding.Saved{Record: finding.Record{Cause: f.Cause(), Accepted: c.accepted}})
-		r.Ledger.Observe(finding.Occurrence{Cause: f.Cause()})
+		r := &fuzz.Result{Verdict: campaign.Verdict{
+			Findings: []finding.Finding{{Fails: c.fails}}, Problems: []campaign.Problem{{Outcome: c.problem}},
+			Interrupted: c.interrupted,
+		}}
+		if c.problem == "" {
+			r.Verdict.Problems = nil
+		}
 		if got, _ := cli.OutcomeOf(Exit(r)); got != c.want {
 			t.Errorf("%+v: got %s", c, got)
 		}
@@ -202,15 +211,16 @@ func TestExitReportsTheMostSeriousOutcome(t *testing.T) {
 func TestCIDescribesFindingsAndIncompleteCampaigns(t *testing.T) {
 	r, f := resultWithFinding(t)
 	r.Seeds = 1
-	report := CI(&ci.Report{}, r, &campaign.Config{Shards: 1})
-	state, _ := r.Ledger.Lookup(f.Cause())
+	report := CI(&ci.Report{}, r, &fuzz.Config{Shards: 1})
+	state := r.Lookup(f.Cause())
 	want := []ci.Case{{Bucket: f.Bucket, Status: ci.New, Finding: &state, Runs: 3, Seed: "7", File: "a.trace", First: 1,
 		Size: 1, Drawn: 9, Text: "it spins", Plan: f.Plan.String(), Repeat: "gyre replay a.trace"}}
 	if diff := cmp.Diff(want, report.Cases); diff != "" || report.Notices != nil || report.Facts[2][1] != "1/1" {
 		t.Errorf("notices %v, facts %v, cases:\n%s", report.Notices, report.Facts, diff)
 	}
-	report = CI(&ci.Report{}, &campaign.Result{Interrupted: true}, &campaign.Config{Shard: 1, Shards: 2})
-	if n := report.Notices; len(n) != 2 || n[0].Error || !n[1].Error || report.Facts[2][1] != "1/2" {
+	r = &fuzz.Result{Verdict: campaign.Verdict{Interrupted: true, Problems: noSeed}}
+	report = CI(&ci.Report{}, r, &fuzz.Config{Shard: 1, Shards: 2})
+	if n := report.Notices; len(n) != 1 || n[0].Error || !report.Failed() || report.Facts[2][1] != "1/2" {
 		t.Errorf("notices %v, facts %v", n, report.Facts)
 	}
 }

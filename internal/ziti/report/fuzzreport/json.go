@@ -7,8 +7,9 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
+	"gyre/internal/campaign"
 	"gyre/internal/finding"
-	"gyre/internal/ziti/campaign"
+	"gyre/internal/ziti/fuzz"
 )
 
 // Schema is the version of the format of gyre fuzz --json.
@@ -16,7 +17,7 @@ const Schema = "gyre.fuzz/1"
 
 type findingJSON struct {
 	Schema     string `json:"schema"`
-	Kind       string `json:"kind"` // new or known
+	Kind       string `json:"kind"` // new, pre-existing or known
 	Cause      string `json:"cause"`
 	Bug        string `json:"bug,omitempty"` // to which it belongs, as S11
 	Algorithm  string `json:"algorithm"`
@@ -53,15 +54,22 @@ type Campaign struct {
 	Interrupted bool              `json:"interrupted"`
 	Diverged    string            `json:"diverged,omitempty"`
 	WallMS      int64             `json:"wall_ms"`
+
+	Problems   []campaign.Problem `json:"problems,omitempty"`   // what the campaign owed and has not done
+	Unaccepted []string           `json:"unaccepted,omitempty"` // files of earlier campaigns that nobody has accepted
+	Foreign    uint64             `json:"foreign,omitempty"`    // seeds that only another build of Gyre has run
 }
 
 // findingOf converts a new finding to its JSON form. The scenario is included only if it was not saved to a file.
-func findingOf(f *campaign.Finding) findingJSON {
+func findingOf(f *fuzz.Finding) findingJSON {
 	b := f.Bucket
 	j := findingJSON{
 		Schema: Schema, Kind: "new", Algorithm: b.Algorithm, Property: b.Property, Rung: b.Rung, Class: b.Class,
 		Seed: f.Seed.String(), Directives: len(f.Plan.Steps), Drawn: f.Drawn, File: f.File, Text: f.Text,
 		Gone: f.Gone, Cause: f.Cause(), Bug: f.Bug,
+	}
+	if f.State == finding.Preexisting {
+		j.Kind = string(f.State)
 	}
 	if f.File == "" {
 		j.Plan = f.Plan.String()
@@ -70,12 +78,13 @@ func findingOf(f *campaign.Finding) findingJSON {
 }
 
 // Encode prints the totals and known findings of a campaign as one line of JSON.
-func (p *Printer) Encode(r *campaign.Result) error {
+func (p *Printer) Encode(r *fuzz.Result) error {
 	j := Campaign{
 		Schema: Schema, Kind: "campaign", Seeds: r.Seeds, Plays: r.Plays, Events: r.Events,
 		VirtualMS: r.Virtual.Milliseconds(), Twice: r.Twice, Unknown: r.Unknown, Skipped: r.Skipped, Shared: r.Shared,
 		Coverage: r.Coverage, Curve: append([]int{}, r.Curve...), New: r.News(), Known: []findingJSON{},
-		Interrupted: r.Interrupted, Diverged: r.Diverged, WallMS: r.Wall.Milliseconds(), Findings: r.Ledger.Findings(),
+		Interrupted: r.Verdict.Interrupted, Diverged: r.Diverged, WallMS: r.Wall.Milliseconds(), Findings: r.Verdict.Findings,
+		Problems: r.Verdict.Problems, Unaccepted: r.Unaccepted, Foreign: r.Foreign,
 	}
 	byText := func(a, b verdict.Bucket) int { return strings.Compare(a.String(), b.String()) }
 	for _, k := range r.Known {

@@ -10,17 +10,17 @@ import (
 	"slices"
 	"strconv"
 
-	"gyre/checker/verdict"
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
-	"gyre/internal/ziti/campaign"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/fuzz"
 	"gyre/sim"
 )
 
 // Printer prints the progress and the result of a campaign.
 type Printer struct {
-	Config  *campaign.Config
+	Config  *fuzz.Config
 	Color   bool
 	JSON    bool
 	Verbose bool
@@ -88,24 +88,24 @@ func (p *Printer) printField(keyword, format string, args ...any) {
 
 // Found prints a new finding as soon as the campaign reports it, as JSON or as one line with the kind of violation, the
 // seed, the size of the scenario and its file.
-func (p *Printer) Found(f *campaign.Finding) {
+func (p *Printer) Found(f *fuzz.Finding) {
 	p.Live.Clear()
 	if p.JSON {
 		_ = json.NewEncoder(p.Out).Encode(findingOf(f))
 		return
 	}
-	if f.Gone || f.Accepted != "" { // It no longer fails, or is known. The list at the end says so.
+	if f.Gone { // The list at the end says so.
 		return
 	}
 	text := fmt.Sprintf("%s, seed %s, %s %s", f.Labelled(), f.Seed, cli.Plural(len(f.Plan.Steps), "directive"),
 		cmp.Or(f.File, "not saved"))
-	label := string(finding.New)
-	fmt.Fprintf(p.Out, "%s %s", cli.Paint(p.Color, cli.BoldRed, label),
+	label := string(f.State)
+	fmt.Fprintf(p.Out, "%s %s", cli.Paint(p.Color && f.State == finding.New, cli.BoldRed, label),
 		cli.Hang(text, cli.Width(cli.Unlimited), len(label)+1))
 }
 
 // Progress updates the progress line.
-func (p *Printer) Progress(r *campaign.Result) {
+func (p *Printer) Progress(r *fuzz.Result) {
 	if !p.baselineSet { // the rates leave out what earlier runs did
 		p.baselineSet = true
 		if r.Resumed > 0 {
@@ -117,7 +117,7 @@ func (p *Printer) Progress(r *campaign.Result) {
 
 // progressLine formats the progress bar with the campaign's rates and totals. Progress is measured in seeds if
 // their number is known, and otherwise in time.
-func (p *Printer) progressLine(r *campaign.Result) string {
+func (p *Printer) progressLine(r *fuzz.Result) string {
 	done, all := r.Seeds, r.Total
 	share := 0.0
 	switch {
@@ -157,12 +157,18 @@ func hours(d sim.Duration) string { return strconv.FormatInt(int64(d/sim.Hour), 
 
 // Summary prints the totals of a campaign, the table and the list of its findings, and says how to resume it if it
 // was interrupted.
-func (p *Printer) Summary(r *campaign.Result) {
+func (p *Printer) Summary(r *fuzz.Result) {
 	seconds := max(r.Wall.Seconds(), 0.001)
 	fmt.Fprintln(p.Out)
 	before := ""
 	if r.Resumed > 0 {
 		before = fmt.Sprintf(", %d of them done before", r.Resumed)
+	}
+	if r.Rerun > 0 {
+		before += fmt.Sprintf(", %d of these run again because Gyre has changed", r.Rerun)
+	}
+	if r.Foreign > 0 {
+		before += fmt.Sprintf(", %d of these only by another build of Gyre", r.Foreign)
 	}
 	p.printField("seeds", "%d%s", r.Seeds, before)
 	// p.plays and p.events are the runs and events from before the campaign was resumed, which the rates exclude.
@@ -187,26 +193,43 @@ func (p *Printer) Summary(r *campaign.Result) {
 	} else {
 		p.printUnsaved(r)
 	}
-	if list := finding.List(r.Ledger.Findings(), cli.Width(cli.PageWidth)); list != "" {
+	if list := finding.List(r.Verdict.Findings, cli.Width(cli.PageWidth)); list != "" {
 		fmt.Fprintf(p.Out, "\n%s", list)
 	}
-	if r.Interrupted && p.Config.Corpus != "" {
+	if text := unaccepted(r, p.Config); text != "" {
+		fmt.Fprintf(p.Out, "\n%s\n", text)
+	}
+	if problems := campaign.Summary(r.Verdict.Problems, cli.Width(cli.PageWidth)); problems != "" {
+		fmt.Fprintf(p.Out, "\n%s", problems)
+	}
+	if r.Verdict.Interrupted && p.Config.Corpus != "" {
 		fmt.Fprintf(p.Out, "\ninterrupted: resume with %s\n", Resume(p.Config.Corpus))
 	}
 }
 
+// unaccepted says that the corpus excuses findings which nobody has accepted. It returns "" if it has none.
+func unaccepted(r *fuzz.Result, c *fuzz.Config) string {
+	if len(r.Unaccepted) == 0 {
+		return ""
+	}
+	command := "gyre replay"
+	for _, dir := range c.Known {
+		command += " --known " + cli.Quote(dir)
+	}
+	return fmt.Sprintf("%s has %s from earlier campaigns, known although not accepted\n"+
+		"to see what still fails: %s %s", c.Corpus, cli.Plural(len(r.Unaccepted), "finding"), command,
+		cli.Quote(c.Corpus))
+}
+
 // printFindings prints the table of findings, new ones before known ones, followed by the commands to run the
 // first and to shrink those that are not shrunk yet.
-func (p *Printer) printFindings(r *campaign.Result) {
+func (p *Printer) printFindings(r *fuzz.Result) {
 	rows := [][]string{{"", "runs", "algorithm", "property", "evidence", "size", "seed", "class", "file"}}
-	state := func(cause string) string {
-		f, _ := r.Ledger.Lookup(cause)
-		return string(f.State)
-	}
+	state := func(cause string) string { return string(r.Lookup(cause).State) }
 	unshrunk := 0
 	for _, f := range r.Findings {
 		b, size := f.Labelled(), fmt.Sprint(len(f.Plan.Steps))
-		openAndSaved := !f.Gone && f.Accepted == "" && f.File != ""
+		openAndSaved := r.Lookup(f.Cause()).Fails && f.File != ""
 		shrinkingIsOn := p.Config.Shrink >= 0
 		if openAndSaved && shrinkingIsOn && !f.Shrunk {
 			size += " not shrunk"
@@ -221,7 +244,9 @@ func (p *Printer) printFindings(r *campaign.Result) {
 			k.Seed.String(), b.Class, k.File})
 	}
 	if len(rows) == 1 { // There is only the heading.
-		fmt.Fprintf(p.Out, "\n%s\n", cli.Paint(p.Color, cli.Green, "nothing is violated"))
+		if len(r.Verdict.Problems) == 0 {
+			fmt.Fprintf(p.Out, "\n%s\n", cli.Paint(p.Color, cli.Green, "nothing is violated"))
+		}
 		return
 	}
 	// The heading is dim, and the state of each finding, in the first column, is bold.
@@ -237,15 +262,15 @@ func (p *Printer) printFindings(r *campaign.Result) {
 
 // printFollowUpCommands prints the command that runs the first saved finding against every version, unless the campaign
 // ran modified algorithms (p.Variant). If some findings are not shrunk yet, it also says why, and how to shrink them.
-func (p *Printer) printFollowUpCommands(r *campaign.Result, unshrunk int) {
+func (p *Printer) printFollowUpCommands(r *fuzz.Result, unshrunk int) {
 	// A finding is Gone if an earlier run found it and the model does not violate it any more.
-	firstSaved := slices.IndexFunc(r.Findings, func(f *campaign.Finding) bool { return !f.Gone && f.File != "" })
+	firstSaved := slices.IndexFunc(r.Findings, func(f *fuzz.Finding) bool { return !f.Gone && f.File != "" })
 	if !p.Variant && firstSaved >= 0 {
 		fmt.Fprintf(p.Out, "\nto run the first against every version: gyre run %s\n", cli.Quote(r.Findings[firstSaved].File))
 	}
 	if unshrunk > 0 && p.Config.Corpus != "" {
 		why := "time ran out"
-		if r.Interrupted {
+		if r.Verdict.Interrupted {
 			why = "it was interrupted"
 		}
 		fmt.Fprintf(p.Out, "\n%s not shrunk: %s\nto shrink all: %s\n"+
@@ -254,7 +279,7 @@ func (p *Printer) printFollowUpCommands(r *campaign.Result, unshrunk int) {
 }
 
 // printUnsaved prints the plans of findings that could not be saved, so that they are not lost.
-func (p *Printer) printUnsaved(r *campaign.Result) {
+func (p *Printer) printUnsaved(r *fuzz.Result) {
 	for _, f := range r.Findings {
 		if f.File == "" {
 			fmt.Fprintf(p.Out, "\nnot saved: %s, seed %s: %s\n%s", f.Bucket, f.Seed, f.Text, f.Plan)
@@ -270,23 +295,15 @@ func Resume(dir string) string {
 	return "gyre fuzz --resume --corpus " + cli.Quote(dir)
 }
 
-// Exit returns the error that sets the exit code of a campaign, or nil if it found nothing new. In order of precedence,
-// it reports nondeterminism, an internal error, an interruption and new findings.
-func Exit(r *campaign.Result) error {
-	if r.Diverged != "" {
-		return cli.Exit(cli.Nondeterministic, errors.New("nondeterminism: "+r.Diverged))
-	}
-	for _, f := range r.Findings {
-		isInternalError := f.Property == verdict.Fault // An assertion of the simulation has failed.
-		if state, _ := r.Ledger.Lookup(f.Cause()); isInternalError && state.Fails {
-			return cli.Exit(cli.InternalError, fmt.Errorf("internal error, seed %s, %s: %s", f.Seed, f.Bucket.Algorithm, f.Text))
-		}
-	}
-	switch {
-	case r.Interrupted:
+// Exit returns the error that sets the exit code of a campaign, or nil if it is green. An interrupted campaign says so
+// even if it has new findings, since scripts resume it for that code.
+func Exit(r *fuzz.Result) error {
+	switch outcome := r.Verdict.Outcome(); {
+	case outcome == cli.Violated && r.Verdict.Interrupted:
 		return cli.Exit(cli.Interrupted, nil)
-	case r.News() > 0:
-		return cli.Exit(cli.Violated, nil)
+	case outcome == cli.Nondeterministic || outcome == cli.InternalError:
+		i := slices.IndexFunc(r.Verdict.Problems, func(p campaign.Problem) bool { return p.Outcome == outcome })
+		return cli.Exit(outcome, errors.New(r.Verdict.Problems[i].Detail))
 	}
-	return nil
+	return r.Verdict.Exit()
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"gyre/internal/parallel"
-	"gyre/internal/ziti/campaign"
+	"gyre/internal/ziti/fuzz"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -30,7 +30,7 @@ func PlayAll(plan *plan.Plan, options []play.Options, checkDeterminism bool) ite
 		o.Record = true // for CrossCheck, which would otherwise repeat the run
 		r.Outcome, r.Err = play.Run(plan, o)
 		if r.Err == nil && checkDeterminism {
-			r.Diverged = campaign.CheckDeterminism(r.Outcome, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
+			r.Diverged = fuzz.CheckDeterminism(r.Outcome, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
 				second := o
 				second.Forks = 0
 				second.Observers = nil // The caller's observers must see only the first run.

@@ -1,0 +1,55 @@
+package fuzz
+
+import (
+	"strings"
+	"testing"
+
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// TestCheckDeterminismLocatesDivergence uses a shared counter to make the second run differ.
+func TestCheckDeterminismLocatesDivergence(t *testing.T) {
+	names := &model.Names{Nodes: []string{"", "rtr1"}}
+	played := 0
+	run := func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
+		played++
+		if watch != nil {
+			for i := range 3 {
+				m := model.Msg{Kind: model.NoteDesired, N: 1}
+				if i == 2 {
+					m.N = uint16(played)
+				}
+				watch.Effect(sim.Stamp{Node: 1}, &sim.Effect[model.Msg]{Kind: sim.Note, Msg: m})
+			}
+		}
+		return &play.Outcome{Digest: uint64(played), Events: 3, Names: names}, nil
+	}
+	first, _ := run(nil)
+	got := CheckDeterminism(first, run)
+	if !strings.Contains(got, "first diverging line, number 3:\n") || !strings.Contains(got, "~ desired n=3") ||
+		!strings.Contains(got, "~ desired n=4") {
+		t.Error(got)
+	}
+	if got := CheckDeterminism(first, func(sim.Observer[model.Msg]) (*play.Outcome, error) { return first, nil }); got != "" {
+		t.Errorf("equal runs: %s", got)
+	}
+}
+
+// TestRepeatedRunsCompareRaftImplementations: the sample that runs twice shows it if the two engines of raft part.
+func TestRepeatedRunsCompareRaftImplementations(t *testing.T) {
+	c := config(t, "ziti-2.1.0", 3*recheckEvery)
+	c.Strategy, c.Twice = "uniform", true
+	c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+		out := &play.Outcome{Plan: p, Algorithm: o.Algorithm, Names: p.Names(), Digest: 1}
+		if o.Lean {
+			out.Digest = 2
+		}
+		return out, nil
+	}
+	if r := run(t, c); !strings.Contains(r.Diverged, "digest 0000000000000002 after 0 events, then 0000000000000001") {
+		t.Errorf("%d runs were played twice: %q", r.Twice, r.Diverged)
+	}
+}

@@ -1,0 +1,75 @@
+package fuzz
+
+import (
+	"slices"
+	"sync"
+
+	"gyre/harness"
+	"gyre/scenarios/generate"
+	"gyre/scenarios/plan"
+)
+
+// feedback is what later seeds learn from earlier ones: the state transitions that have been reached, and the scenarios
+// that reached them first. Workers call only poolFor.
+type feedback struct {
+	coverage []generate.Coverage // by algorithm
+	pool     pool
+
+	mutex sync.Mutex
+	pools map[uint64]pool // the pool that the seeds of an epoch see
+	// keepBefore is the first epoch whose pool is dropped when it is over. The seeds before it may have to run again.
+	keepBefore uint64
+}
+
+// poolFor returns the scenarios that the n-th seed of the shard may mutate.
+func (f *feedback) poolFor(n uint64) pool {
+	f.mutex.Lock()
+	defer f.mutex.Unlock()
+	return f.pools[n/harness.Epoch]
+}
+
+// cover adds the transitions that the runs of a seed have reached, and returns the new ones. As in the journal, one
+// number encodes both the algorithm and the transition.
+func (f *feedback) cover(runs []*algorithmRun) (added []int) {
+	for algorithm, run := range runs {
+		run.coverage.Each(func(transition int) {
+			if f.coverage[algorithm].Add(transition) {
+				added = append(added, algorithm*generate.Transitions+transition)
+			}
+		})
+	}
+	return added
+}
+
+// restoreCoverage adds transitions that cover has returned in an earlier run of the campaign.
+func (f *feedback) restoreCoverage(added []int) {
+	for _, covered := range added {
+		if algorithm := covered / generate.Transitions; covered >= 0 && algorithm < len(f.coverage) {
+			f.coverage[algorithm].Add(covered % generate.Transitions)
+		}
+	}
+}
+
+// learn offers p, the scenario of the n-th seed, to the pool.
+//
+// After the last seed of an epoch it gives the workers a copy of the newest scenarios in the pool. Workers may have
+// begun the next epoch already, so the copy is for the one after that. What a seed mutates thus does not depend on how
+// far ahead the workers are.
+func (f *feedback) learn(n uint64, record *seedRecord, p *plan.Plan) {
+	if record.isWorthMutating() {
+		f.pool = append(f.pool, p)
+	}
+	if !endsEpoch(n) {
+		return
+	}
+	f.pool = f.pool[max(0, len(f.pool)-poolMax):]
+	f.mutex.Lock()
+	defer f.mutex.Unlock()
+	epoch := n / harness.Epoch
+	f.pools[epoch+2] = slices.Clone(f.pool)
+	if epoch >= f.keepBefore {
+		delete(f.pools, epoch)
+	}
+}
+
+func endsEpoch(n uint64) bool { return n%harness.Epoch == harness.Epoch-1 }

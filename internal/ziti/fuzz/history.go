@@ -1,0 +1,105 @@
+package fuzz
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"gyre/internal/report/ci"
+	"gyre/internal/safefile"
+	"gyre/sim"
+)
+
+// ReadHistory merges the journals (progress logs) of all shards of the campaign in a corpus directory into one history,
+// in seed order. It returns nil if no seed has finished.
+func ReadHistory(dir string) (*ci.History, error) {
+	paths, err := filepath.Glob(filepath.Join(dir, "campaign*.journal"))
+	if err != nil || len(paths) == 0 {
+		return nil, err
+	}
+	var all []seedRecord
+	strategy := ""
+	for _, path := range paths {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", path, safefile.Reason(err))
+		}
+		j, err := parseJournal(path, text)
+		if err != nil {
+			return nil, err
+		}
+		strategy = j.header.Strategy
+		all = append(all, j.seeds...)
+	}
+	slices.SortStableFunc(all, func(a, b seedRecord) int { return cmp.Compare(a.Seed, b.Seed) })
+	if len(all) == 0 {
+		return nil, nil
+	}
+	return buildHistory(strategy, all), nil
+}
+
+// buildHistory summarizes a campaign's journal records, given in seed order, for its report: how coverage (the
+// number of state transitions reached) grew, which seed first hit each cause, and how many
+// seeds, new transitions and findings each generation strategy contributed.
+func buildHistory(strategy string, seeds []seedRecord) *ci.History {
+	h := &ci.History{}
+	for _, nameAndText := range Strategies()[1:] { // the first, portfolio, only delegates to the others
+		h.Strategies = append(h.Strategies, ci.Share{Name: nameAndText[0]})
+	}
+	reached, indexByCause := map[int]bool{}, map[string]int{}
+	for n, record := range seeds {
+		name, _ := strategyOf(strategy, record.Seed)
+		share := shareOfStrategy(h, name)
+		share.Seeds++
+		// A transition was new to its own shard of the campaign, but another shard may have reached it earlier.
+		for _, transition := range record.New {
+			if !reached[transition] {
+				reached[transition] = true
+				share.Reached++
+			}
+		}
+		h.Reached = append(h.Reached, len(reached))
+
+		// h.Found has an entry for each cause, with the number of seeds that it took to find it.
+		counted := map[string]bool{} // a cause counts once for a run, however many properties it breaks
+		for _, v := range record.Violations {
+			if counted[v.Cause()] {
+				continue
+			}
+			counted[v.Cause()] = true
+			at, known := indexByCause[v.Cause()]
+			if !known {
+				at = len(h.Found)
+				indexByCause[v.Cause()] = at
+				h.Found = append(h.Found, ci.First{Bucket: v.Labelled(), Seed: n + 1})
+				share.Found++
+			}
+			h.Found[at].Runs++
+		}
+	}
+	h.Strategies = slices.DeleteFunc(h.Strategies, func(share ci.Share) bool { return share.Seeds == 0 })
+	return h
+}
+
+// shareOfStrategy returns the entry of h.Strategies with the given name. It adds one if the journal names a strategy
+// that this release does not have.
+func shareOfStrategy(h *ci.History, name string) *ci.Share {
+	i := slices.IndexFunc(h.Strategies, func(share ci.Share) bool { return share.Name == name })
+	if i < 0 {
+		i = len(h.Strategies)
+		h.Strategies = append(h.Strategies, ci.Share{Name: name})
+	}
+	return &h.Strategies[i]
+}
+
+// strategyOf returns the strategy that generates the scenario of a seed, and the random stream for that strategy's
+// further choices.
+func strategyOf(strategy string, seed sim.Seed) (string, sim.Stream) {
+	s := seed.Stream("strategy")
+	if strategy == "portfolio" {
+		strategy = portfolio[s.Below(uint64(len(portfolio)))]
+	}
+	return strategy, s
+}

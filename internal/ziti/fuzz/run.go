@@ -1,0 +1,203 @@
+package fuzz
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"gyre/checker/verdict"
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/safefile"
+	"gyre/internal/ziti/corpus"
+	"gyre/scenarios/generate"
+	"gyre/sim"
+)
+
+// A subject is the model as package campaign sees it. Workers read only config, index and the pools of feedback. The
+// other fields belong to the calls that the campaign serializes.
+type subject struct {
+	config   *Config
+	campaign *campaign.Campaign[*Finding]
+	result   *Result
+	journal  *store
+	start    time.Time
+	feedback feedback
+	earlier  earlier // what a resumed campaign has done before
+
+	entries map[string]corpus.File // the files that excuse violations, by path
+	index   corpus.Index           // the same, by what they are about
+	causes  map[string]bool        // those that have occurred, and were not known
+
+	limits  map[sim.Seed][]string // see seedRecord.Limits
+	decided bool                  // a run of this build has reached a verdict
+	unsaved bool                  // a finding could not be saved, which ends the search
+	err     error                 // of writing the journal from a callback that cannot return it
+}
+
+// Run runs a campaign on the model. It returns an error if something is wrong with the configuration or the corpus, and
+// with it the result so far if the campaign has begun. Interruptions, findings and nondeterminism are in the result.
+func Run(ctx context.Context, c Config) (*Result, error) {
+	if err := c.validate(); err != nil {
+		return nil, err
+	}
+	s := newSubject(&c)
+	defer func() { s.journal.close() }()
+	if err := s.open(); err != nil {
+		return nil, err
+	}
+	if c.Base != nil {
+		base := &comparer{config: &c}
+		defer base.close()
+		s.campaign.Base = base
+	}
+	report, err := s.campaign.Run(ctx)
+	err, report.SaveErrors = errors.Join(err, errors.Join(report.SaveErrors...)), nil
+	s.complete(report)
+	if err = errors.Join(err, s.err); err == nil && !report.Interrupted {
+		err = s.journal.markEnded()
+	}
+	return s.result, err
+}
+
+func newSubject(c *Config) *subject {
+	s := &subject{
+		config: c, start: time.Now(),
+		result: &Result{
+			Coverage: make([]int, len(c.Algorithms)), runs: map[string]uint64{}, violated: map[[2]string]bool{},
+		},
+		feedback: feedback{coverage: make([]generate.Coverage, len(c.Algorithms)), pools: map[uint64]pool{}},
+		entries:  map[string]corpus.File{}, causes: map[string]bool{}, limits: map[sim.Seed][]string{},
+	}
+	s.campaign = &campaign.Campaign[*Finding]{
+		Subject: s, Workers: c.Workers, For: c.For, Grace: c.Grace(), Accept: c.Accept,
+		Drafts: c.Corpus != "", Refresh: c.Resume, Saved: s.saved, Found: s.found,
+	}
+	if c.Count > 0 {
+		s.result.Total = c.seedsInShard()
+	}
+	if c.StopFirst { // The findings of earlier runs have stopped the campaign once already.
+		s.campaign.StopsAt = func(f finding.Finding) bool { return !s.earlier.hasFinding(f.Cause) }
+	}
+	return s
+}
+
+// open reads the corpora and prepares the journal. A damaged file is an error, so that no search is spent on a campaign
+// that cannot be green.
+func (s *subject) open() error {
+	c := s.config
+	known, err := corpus.ReadAll(c.Known)
+	if err != nil || c.Corpus == "" {
+		s.addFiles(known, nil)
+		return err
+	}
+	if err := c.prepareDir(); err != nil {
+		return err
+	}
+	own, err := corpus.ReadAll([]string{c.Corpus})
+	if err != nil {
+		return err
+	}
+	var text []byte
+	if s.journal, text, err = c.openJournal(); err != nil {
+		return err
+	}
+	if c.Resume {
+		err = s.resume(text, known, own)
+	} else {
+		s.addFiles(known, own)
+		h := c.header()
+		for _, f := range own {
+			if _, byCampaign := recordFromFile(f); byCampaign {
+				h.Had = append(h.Had, filepath.Base(f.Path))
+			}
+		}
+		err = s.journal.reset(h, text)
+	}
+	if err == nil {
+		safefile.Sweep(c.Corpus, corpus.Extension) // what a killed campaign has left behind
+	}
+	return err
+}
+
+// addFiles lets the files of other campaigns excuse violations: known, which are only read, and those in the corpus.
+func (s *subject) addFiles(known, own []corpus.File) {
+	excused := map[string]bool{} // the causes that need no further acceptance
+	for _, f := range slices.Concat(known, own) {
+		excused[corpus.Cause(f.Entry)] = excused[corpus.Cause(f.Entry)] || corpus.Record(f.Entry).Accepted != "" ||
+			slices.Contains(known, f)
+	}
+	for i, f := range slices.Concat(known, own) {
+		if _, ok := s.config.algorithm(f.Entry.Algorithm); !ok || !s.index.Add(f) {
+			continue
+		}
+		source := finding.Source{Path: f.Path, Known: corpus.InCorpus, ReadOnly: i < len(known)}
+		if _, byCampaign := recordFromFile(f); byCampaign && !excused[corpus.Cause(f.Entry)] {
+			source.Known += ", but only because an earlier campaign saved it there"
+			s.result.Unaccepted = append(s.result.Unaccepted, f.Path)
+		}
+		s.entries[f.Path] = f
+		s.campaign.Files = append(s.campaign.Files, source)
+	}
+}
+
+// saved notes a new file in the result and in the journal.
+func (s *subject) saved(f *failure) error {
+	f.Case.File = f.File
+	f.Command = f.Case.Command()
+	s.result.adopt(f.Case)
+	return s.journal.recordFinding(f.Case)
+}
+
+// found passes on a finding that was not known, unless an earlier run of the campaign has.
+func (s *subject) found(failed *failure) {
+	f := failed.Case
+	f.File, f.State = failed.File, failed.Finding.State
+	s.unsaved = s.unsaved || failed.SaveErr != nil
+	if f.witness != nil && f.Entry == nil {
+		f.Diagram = Diagram(f.witness.Outcome, f.Property)
+	}
+	s.result.adopt(f)
+	s.report(f)
+}
+
+func (s *subject) report(f *Finding) {
+	if f.File != "" {
+		s.err = errors.Join(s.err, s.journal.recordFinding(f))
+	}
+	if s.config.Found != nil && !f.restored {
+		s.config.Found(f)
+	}
+}
+
+// complete fills in what only the report of the campaign can tell.
+func (s *subject) complete(report *campaign.Report[*Finding]) {
+	r := s.result
+	r.Verdict, r.Wall = report.Verdict, time.Since(s.start)
+	// A campaign that is interrupted at once does not get to the findings of its earlier runs.
+	r.Findings = slices.DeleteFunc(r.Findings, func(f *Finding) bool { return r.Lookup(f.Cause()).ID == "" })
+	for _, f := range r.Findings {
+		state := r.Lookup(f.Cause())
+		f.Count = r.runs[f.Cause()]
+		if !f.Gone && !state.State.Occurred() {
+			f.Gone, f.State, f.restored = true, state.State, false
+			s.report(f)
+		}
+		if f.Property == verdict.Fault && state.Fails && r.Diverged == "" {
+			r.Verdict.Problems = append(r.Verdict.Problems, campaign.Problem{
+				Outcome: cli.InternalError, Name: "seed " + f.Seed.String(),
+				Detail: fmt.Sprintf("internal error, seed %s, %s: %s", f.Seed, f.Algorithm, f.Text),
+				Reason: "an assertion of the simulation has failed", Remedy: "Report this bug in Gyre, with the saved file.",
+			})
+		}
+	}
+	if s.config.Accept != "" && report.AcceptErr == nil {
+		r.Unaccepted = slices.DeleteFunc(r.Unaccepted, func(path string) bool {
+			return r.Lookup(corpus.Cause(s.entries[path].Entry)).ID != ""
+		})
+	}
+}
