@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/ziti/realcode"
@@ -35,7 +37,7 @@ func (realCodeSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	const logWithoutTerminal = true
 	out, progress, start := cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal), time.Now()
 	fmt.Fprintf(out, "%s from seed %s, %s; %s known in %s\n", search.Ziti.Version, search.FirstSeed,
-		describeBudget(search), cli.Plural(len(search.KnownKinds), "failure"), f.corpus)
+		describeBudget(search), cli.Plural(len(realcode.SavedFiles(f.corpus)), "failure"), f.corpus)
 
 	var lastTally realcode.Tally
 	newFindings := 0
@@ -49,23 +51,24 @@ func (realCodeSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 		lastTally = t
 		progress.Show(func() string { return totals(t) })
 	}
-	search.OnFinding = func(found *realcode.Finding) (keepSearching bool, err error) {
+	search.OnFinding = func(found *campaign.Failure[*realcode.Finding]) {
 		newFindings++
 		progress.Clear()
-		return !f.stopAtFirst, f.saveCodeFinding(out, found)
+		f.printCodeFinding(out, found)
 	}
-	err = search.Run(ctx)
+	verdict, err := search.Run(ctx)
 	progress.Clear()
 	fmt.Fprintln(out, totals(lastTally))
+	fmt.Fprint(out, campaign.Summary(verdict.Problems, cli.Width(cli.PageWidth)))
 	switch {
 	case err != nil:
 		return classifyRunError(err)
-	case ctx.Err() != nil:
+	case len(verdict.SaveErrors) > 0:
+		return cli.Exit(cli.BadUsage, errors.Join(verdict.SaveErrors...))
+	case verdict.Interrupted:
 		return cli.Exit(cli.Interrupted, nil)
-	case newFindings > 0:
-		return cli.Exit(cli.Violated, nil)
 	}
-	return nil
+	return verdict.Exit()
 }
 
 // describeBudget describes when a search ends: after a duration or after a number of seeds.
@@ -79,19 +82,17 @@ func describeBudget(s *realcode.Search) string {
 	return cli.Plural(int(s.Count), "seed")
 }
 
-// saveCodeFinding saves a difference between the real code and the model to the corpus, and prints it with the
-// command that reproduces it.
-func (f *fuzzFlags) saveCodeFinding(out io.Writer, found *realcode.Finding) error {
-	path, err := found.Save(f.corpus)
-	if err != nil {
-		return err
+// printCodeFinding prints a difference between the real code and the model, with the command that reproduces it or, if
+// it could not be saved, with its scenario.
+func (f *fuzzFlags) printCodeFinding(out io.Writer, failure *campaign.Failure[*realcode.Finding]) {
+	found := failure.Case
+	fmt.Fprintf(out, "new  %s     shrunk from %s to %d in %s\n", cli.Hang(found.Failure.Text, cli.Width(cli.PageWidth), 5),
+		cli.Plural(found.OriginalSteps, "directive"), len(found.Scenario.Steps), cli.Plural(found.ShrinkRuns, "run"))
+	if failure.File == "" {
+		fmt.Fprintf(out, "not saved:\n%s", found.Scenario)
+		return
 	}
-	size := fmt.Sprintf("shrunk from %s to %d in %s", cli.Plural(found.OriginalSteps, "directive"),
-		len(found.Scenario.Steps),
-		cli.Plural(found.ShrinkRuns, "run"))
-	_, err = fmt.Fprintf(out, "new  %s     %s\n     gyre run %s --code %s\n",
-		cli.Hang(found.Failure.Text, cli.Width(cli.PageWidth), 5), size, cli.Quote(path), cli.Quote(f.code[0]))
-	return err
+	fmt.Fprintf(out, "     gyre run %s --code %s\n", cli.Quote(failure.File), cli.Quote(f.code[0]))
 }
 
 // codeSearch validates the flags of gyre fuzz --code, builds the checkouts, enters the sandbox and returns the
@@ -101,7 +102,10 @@ func (f *fuzzFlags) codeSearch(cmd *cobra.Command) (*realcode.Search, error) {
 	if err := allowOnlyFlags(cmd, "cannot be combined with --code", allowed); err != nil {
 		return nil, err
 	}
-	search := &realcode.Search{FirstSeed: 1, TimeLimit: f.duration, ShrinkLimit: codeShrinkTime, Workers: f.workers}
+	search := &realcode.Search{
+		FirstSeed: 1, TimeLimit: f.duration, ShrinkLimit: codeShrinkTime, Workers: f.workers,
+		Corpus: f.corpus, StopFirst: f.stopAtFirst,
+	}
 	var err error
 	switch {
 	case f.workers < 1 || f.workers > workersMax:
@@ -119,9 +123,6 @@ func (f *fuzzFlags) codeSearch(cmd *cobra.Command) (*realcode.Search, error) {
 	}
 	if f.noShrink {
 		search.ShrinkLimit = 0
-	}
-	if search.KnownKinds, err = realcode.SavedKinds(f.corpus); err != nil {
-		return nil, cli.Usage("--corpus: %w", err)
 	}
 	if search.Ziti, err = realcode.BuildAll(f.code); err != nil {
 		return nil, cli.Usage("--code: %w", err)

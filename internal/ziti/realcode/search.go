@@ -5,21 +5,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
-	"gyre/checker/verdict"
 	"gyre/harness"
-	"gyre/internal/gosim/program"
-	"gyre/internal/parallel"
-	"gyre/internal/safefile"
-	"gyre/internal/ziti/clusterlog/eventlog"
-	"gyre/internal/ziti/clusterlog/oscillation"
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/ziti/corpus"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -36,10 +34,11 @@ type Search struct {
 	TimeLimit   time.Duration // time limit of the search; 0 is no limit
 	ShrinkLimit time.Duration // time limit for shrinking one finding
 	Workers     int
-	KnownKinds  []string // kinds of failures that are only counted
+	Corpus      string // directory for findings; those that it has are only counted
+	StopFirst   bool   // the first new finding ends the search
 
 	OnProgress func(Tally)
-	OnFinding  func(*Finding) (more bool, err error) // may end the search
+	OnFinding  func(*campaign.Failure[*Finding]) // receives each new finding, once it is shrunk and saved
 
 	runPlan func(p *plan.Plan) (*Pair, error) // replaced in tests
 
@@ -61,96 +60,6 @@ type Finding struct {
 	Failure       Failure
 	OriginalSteps int // directives before shrinking
 	ShrinkRuns    int // for shrinking
-}
-
-// Failure says what went wrong.
-type Failure struct {
-	Kind     string // is the same for failures that probably have the same cause
-	Property string
-	Text     string
-}
-
-var (
-	numbers     = regexp.MustCompile(`0x[0-9a-f]+|[0-9]+`)
-	jsonLogLine = regexp.MustCompile(`\{.*"msg":"([^"]*)".*`)
-)
-
-// kindOf describes a violation without the details that vary between runs with the same cause: numbers, the fields
-// of a log line, and where in a loop a program was stuck.
-func kindOf(v *program.Violation) string {
-	text := v.Text
-	if v.Exit != nil {
-		reason := *v.Exit
-		// Without a panic, the innermost function is only where the program happened to be. Use the outer one.
-		if reason.Panic == "" {
-			reason.InnerFunc = reason.OuterFunc
-		}
-		text = reason.String()
-	}
-	return v.Property + ": " + numbers.ReplaceAllString(jsonLogLine.ReplaceAllString(text, "$1"), "N")
-}
-
-// Failure compares a run of the real code with the model's run of the same scenario. It returns the first of these
-// that applies: a real process failed, the real code violates a property that the model does not, or a terminator
-// exists on only one side at the end. The result's Kind is empty if none applies.
-func (p *Pair) Failure() Failure {
-	if v := p.Code.Violation; v != nil {
-		return Failure{Kind: kindOf(v), Property: v.Property, Text: v.String()}
-	}
-	modelViolates := func(property string) bool {
-		return slices.ContainsFunc(p.Model.Findings, func(f oscillation.Finding) bool {
-			return f.Verdict.Property == property && f.Verdict.Status == verdict.Violated
-		})
-	}
-	for _, s := range p.Code.Problems() {
-		if s.Status == verdict.Violated && !modelViolates(s.Property) {
-			return Failure{Kind: s.Property, Property: s.Property, Text: s.String()}
-		}
-	}
-	if s := p.finalMismatch(); s != nil {
-		return Failure{Kind: s.Property, Property: "same-terminators", Text: s.String()}
-	}
-	return Failure{}
-}
-
-// stableFor is how long a terminator must have been unchanged before the two sides are compared.
-const stableFor = sim.Minute
-
-// finalMismatch returns the first terminator that exists on only one side when the real code's run ends, or nil.
-// It ignores terminators that changed recently on either side.
-func (p *Pair) finalMismatch() *Remark {
-	end := startTime.Add(time.Duration(p.Code.Virtual) * time.Microsecond)
-	for _, remark := range Differences(p.Model, p.Code.World) {
-		inModel, modelStable := countAt(p.Model.changes[remark.Place], end)
-		inCode, codeStable := countAt(p.Code.changes[remark.Place], end)
-		onOneSideOnly := (inModel > 0) != (inCode > 0)
-		if modelStable && codeStable && onOneSideOnly {
-			remark.Property = "only the model has the terminator"
-			if inCode > 0 {
-				remark.Property = "only the code has the terminator"
-			}
-			return &remark
-		}
-	}
-	return nil
-}
-
-// countAt replays the creates and deletes in changes, and returns how many terminators exist at end. stable is false,
-// and the count incomplete, if one was created or deleted within stableFor before end.
-func countAt(changes []change, end time.Time) (n int, stable bool) {
-	for _, c := range changes {
-		switch {
-		case c.at.After(end): // the real code did not run this long
-			return n, true
-		case end.Sub(c.at) < time.Duration(stableFor)*time.Microsecond:
-			return n, false
-		case c.kind == eventlog.Created:
-			n++
-		default:
-			n--
-		}
-	}
-	return n, true
 }
 
 // generatorConfig keeps generated scenarios small, because every node is a real process.
@@ -177,98 +86,133 @@ func (s *Search) generatePlan(seed sim.Seed) *plan.Plan {
 	return p
 }
 
-// Run runs generated scenarios on the model and on real code until the seeds or the time run out, or OnFinding ends the
-// search. The first scenario with each new kind of failure is shrunk and reported; later ones are only counted.
-func (s *Search) Run(ctx context.Context) error {
+// Run runs generated scenarios on the model and on real code until the seeds or the time run out. The first scenario
+// with each new kind of failure is shrunk, saved and reported; later ones are only counted.
+func (s *Search) Run(ctx context.Context) (*campaign.Verdict, error) {
 	if s.runPlan == nil { // Tests replace it.
 		s.runPlan = s.runInTempDir
 	}
-	ctx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
 	s.tally = Tally{}
-	s.searchSeeds(ctx, stop)
-	// A plain cancellation is no error. Any other cause for which ctx has ended is returned.
-	if err := context.Cause(ctx); !errors.Is(err, context.Canceled) {
-		return err
+	subject := &subject{Search: s, seen: map[string]bool{}}
+	c := &campaign.Campaign[*Finding]{Subject: subject, Workers: s.Workers, For: s.TimeLimit}
+	subject.campaign = c
+	c.Found = func(f *failure) {
+		s.mutex.Lock()
+		defer s.mutex.Unlock()
+		s.OnFinding(f)
 	}
-	return nil
-}
-
-// searchSeeds runs the scenarios of successive seeds in parallel, and shrinks and reports the first one that shows each
-// new kind of failure. It reports an error by passing it to stop, which cancels ctx.
-func (s *Search) searchSeeds(ctx context.Context, stop context.CancelCauseFunc) {
-	// The time limit ends the search for new failures, but not the shrinking of one that was found.
-	searchCtx, cancel := ctx, context.CancelFunc(func() {})
-	if s.TimeLimit > 0 {
-		searchCtx, cancel = context.WithTimeout(ctx, s.TimeLimit)
+	if s.StopFirst {
+		c.StopsAt = func(finding.Finding) bool { return true }
 	}
-	defer cancel()
-
-	knownKinds := slices.Clone(s.KnownKinds)
-	// A Hunt is a parallel search loop. It calls Play for each seed on the workers, and Take with each result in seed
-	// order.
-	hunt := harness.Hunt[seedResult]{Count: s.Count, Play: s.runSeed}
-	stopIfCanceled := func() { // The report of a finding cancels ctx if OnFinding wants no more.
-		if ctx.Err() != nil {
-			hunt.Stop()
-		}
+	for _, path := range SavedFiles(s.Corpus) {
+		c.Files = append(c.Files, finding.Source{Path: path, Known: corpus.InCorpus})
 	}
-	hunt.Take = func(_ uint64, r seedResult) (more bool) {
-		switch {
-		case r.hasNoVerdict():
-			return true
-		case r.err != nil:
-			stop(fmt.Errorf("seed %s: %w", r.scenario.Seed, r.err))
-			return false
-		}
-		failure := r.Failure()
-		seenBefore := slices.Contains(knownKinds, failure.Kind)
-		s.countScenario(r, seenBefore)
-		if failed := failure.Kind != ""; failed && !seenBefore {
-			knownKinds = append(knownKinds, failure.Kind)
-			// Shrinking is slow, so it runs as a job of its own.
-			hunt.After(func() { s.shrinkAndReport(ctx, stop, r.scenario, failure) }, stopIfCanceled)
-		}
-		return true
-	}
-	parallel.Run(searchCtx, &hunt, s.Workers)
+	report, err := c.Run(ctx)
+	return &report.Verdict, err
 }
 
-// hasNoVerdict reports whether the seed must be skipped, because real code cannot run its scenario or a run has hit a
-// limit of the simulator.
-func (r seedResult) hasNoVerdict() bool {
-	unsupported := r.Pair == nil && r.err == nil
-	var limit sim.Limit
-	return unsupported || errors.As(r.err, &limit)
+// SavedFiles returns the files that earlier searches have saved in dir.
+func SavedFiles(dir string) []string {
+	paths, _ := finding.Files(dir, ".txt") // If dir cannot be read, nothing is excused.
+	return slices.DeleteFunc(paths, func(path string) bool { return !strings.HasPrefix(filepath.Base(path), filePrefix) })
 }
 
-// countScenario adds a scenario that has run to the tally.
-func (s *Search) countScenario(r seedResult, isKnownFailure bool) {
-	s.updateTally(func(t *Tally) {
-		t.Scenarios++
-		t.Virtual += r.Code.Virtual
-		if isKnownFailure {
-			t.KnownFailures++
-		}
-	})
+type (
+	failure   = campaign.Failure[*Finding]
+	runResult = campaign.Result[*Finding]
+)
+
+// A subject is a Search as package campaign sees it.
+type subject struct {
+	*Search
+	campaign *campaign.Campaign[*Finding]
+	seen     map[string]bool // the kinds of failure that have occurred
 }
 
-// A seedResult is the result of one seed. Pair is nil if real code cannot run its scenario.
-type seedResult struct {
-	*Pair
-	scenario *plan.Plan
-	err      error
+// Rounds implements campaign.Subject.
+func (s *subject) Rounds(context.Context) iter.Seq[campaign.Round[*Finding]] {
+	return slices.Values([]campaign.Round[*Finding]{{Count: cmp.Or(s.Count, campaign.Unlimited), Run: s.runSeed}})
 }
 
-// runSeed generates and runs the scenario of the n-th seed.
-func (s *Search) runSeed(n uint64) seedResult {
+// runSeed generates and runs the scenario of the n-th seed. It skips one that real code cannot run.
+func (s *subject) runSeed(n uint64) runResult {
 	p := s.generatePlan(s.FirstSeed + sim.Seed(n))
 	if CheckSupported(p) != nil {
-		return seedResult{scenario: p}
+		return runResult{}
 	}
 	both, err := s.runPlan(p)
-	return seedResult{both, p, err}
+	switch {
+	case errors.As(err, new(sim.Limit)):
+		return runResult{Problems: []campaign.Problem{{
+			Outcome: cli.Inconclusive, Name: "seed " + p.Seed.String(), Detail: err.Error(),
+			Reason: "they have reached a limit of the simulator", Remedy: "Leave out these seeds, and report them.",
+		}}}
+	case err != nil:
+		return runResult{Err: fmt.Errorf("seed %s: %w", p.Seed, err)}
+	}
+	failed := both.Failure()
+	return runResult{Merge: func(r *runResult) error {
+		known := false
+		if failed.Kind != "" {
+			o := finding.Occurrence{Cause: finding.Cause{Kind: failed.Kind}}
+			r.Failures = []*failure{{Occurrence: o, Case: &Finding{Scenario: p, Failure: failed}}}
+			known = s.seen[failed.Kind] || s.campaign.Judge(o).State == finding.Known
+			s.seen[failed.Kind] = true
+		}
+		s.updateTally(func(t *Tally) {
+			t.Scenarios++
+			t.Virtual += both.Code.Virtual
+			if known {
+				t.KnownFailures++
+			}
+		})
+		return nil
+	}}
 }
+
+// Unfinished implements campaign.Subject.
+func (s *subject) Unfinished() []campaign.Problem {
+	if s.tally.Scenarios > 0 {
+		return nil
+	}
+	return []campaign.Problem{{
+		Outcome: cli.Inconclusive, Reason: "no scenario has run to its end", Remedy: "Give the search more seeds.",
+	}}
+}
+
+// Shrink implements campaign.Subject.
+func (s *subject) Shrink(ctx context.Context, f *failure, _ func()) {
+	f.Case = s.shrink(ctx, f.Case.Scenario, f.Case.Failure)
+}
+
+// A saved scenario has a name with filePrefix, and records its kind of failure in a comment that begins with
+// kindPrefix.
+const filePrefix, kindPrefix = "code-", "Kind: "
+
+// Path implements campaign.Subject.
+func (s *subject) Path(f *failure) string {
+	return filepath.Join(s.Corpus, filePrefix+f.Case.Scenario.Seed.String()+".txt")
+}
+
+// Encode implements campaign.Subject.
+func (*subject) Encode(f *failure, _ campaign.File) (string, error) {
+	return f.Case.Scenario.String(), nil
+}
+
+// Decode implements campaign.Subject. No file is replayed, since a run takes half a minute.
+func (*subject) Decode(file *finding.Saved) (*Finding, error) {
+	for line := range strings.Lines(file.Text) {
+		if kind, ok := strings.CutPrefix(line, "# "+kindPrefix); ok {
+			file.Cause = finding.Cause{Kind: strings.TrimSpace(kind)}
+		}
+	}
+	return nil, campaign.ErrNotSelected
+}
+
+func (*subject) Replay(context.Context, *Finding) runResult                       { return runResult{NotRun: true} }
+func (*subject) Around(context.Context, *Finding) (none campaign.Round[*Finding]) { return none }
+func (*subject) HasCause(context.Context, *failure, finding.Cause) bool           { return false }
+func (*subject) Explain(context.Context, *failure)                                {}
 
 // updateTally applies change to the tally and reports the progress.
 func (s *Search) updateTally(change func(t *Tally)) {
@@ -276,16 +220,6 @@ func (s *Search) updateTally(change func(t *Tally)) {
 	defer s.mutex.Unlock()
 	change(&s.tally)
 	s.OnProgress(s.tally)
-}
-
-// shrinkAndReport shrinks a scenario that fails in a new way and passes it to OnFinding, which may end the search.
-func (s *Search) shrinkAndReport(ctx context.Context, end context.CancelCauseFunc, p *plan.Plan, fails Failure) {
-	f := s.shrink(ctx, p, fails)
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	if more, err := s.OnFinding(f); err != nil || !more {
-		end(err)
-	}
 }
 
 func (s *Search) runInTempDir(p *plan.Plan) (*Pair, error) {
@@ -327,33 +261,8 @@ func (s *Search) shrink(ctx context.Context, p *plan.Plan, failure Failure) *Fin
 	shrinker.Drop(countServices, dropServices)
 	shrinker.Numbers(harness.Roundings)
 	found.Scenario = shrinker.Best
-	// Replace the scenario's description by the failure and its kind, which SavedKinds reads back.
+	// Replace the scenario's description by the failure and its kind, which Decode reads back.
 	found.Scenario.Story = []string{cmp.Or(found.Scenario.Name, "found") + ": " + found.Failure.Text,
 		kindPrefix + failure.Kind}
 	return found
-}
-
-// kindPrefix begins the comment line in which a saved scenario records its kind of failure.
-const kindPrefix = "Kind: "
-
-// Save writes the finding's scenario to dir and returns the path.
-func (f *Finding) Save(dir string) (string, error) {
-	path := filepath.Join(dir, "code-"+f.Scenario.Seed.String()+".txt")
-	return path, errors.Join(os.MkdirAll(dir, 0o777), safefile.Replace(path, f.Scenario.String()))
-}
-
-// SavedKinds returns the kinds of failure that earlier searches saved in dir, so that a new search does not report them
-// again. Each saved scenario names its kind in a comment line.
-func SavedKinds(dir string) (kinds []string, err error) {
-	files, err := filepath.Glob(filepath.Join(dir, "code-*.txt"))
-	for _, file := range files {
-		text, readErr := os.ReadFile(file)
-		err = errors.Join(err, readErr)
-		for line := range strings.Lines(string(text)) {
-			if kind, ok := strings.CutPrefix(line, "# "+kindPrefix); ok {
-				kinds = append(kinds, strings.TrimSpace(kind))
-			}
-		}
-	}
-	return kinds, err
 }

@@ -3,12 +3,14 @@ package realcode
 import (
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"gyre/checker/verdict"
+	"gyre/internal/cli"
 	"gyre/internal/gosim/program"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/oscillation"
@@ -23,7 +25,7 @@ func TestSearchShrinksFirstFailureOfEachKind(t *testing.T) {
 	var sum Tally
 	s := Search{
 		FirstSeed: 1, Count: 100, ShrinkLimit: time.Minute, OnProgress: func(t Tally) { sum = t },
-		OnFinding: func(f *Finding) (bool, error) { found = append(found, f); return true, nil },
+		Corpus: t.TempDir(), OnFinding: func(f *failure) { found = append(found, f.Case) },
 	}
 	s.runPlan = func(p *plan.Plan) (*Pair, error) {
 		if err := CheckSupported(p); err != nil || slices.ContainsFunc(p.Settings,
@@ -37,7 +39,7 @@ func TestSearchShrinksFirstFailureOfEachKind(t *testing.T) {
 		}
 		return &Pair{Model: &World{Detector: oscillation.New()}, Code: real}, nil
 	}
-	if err := s.Run(t.Context()); err != nil || len(found) != 1 || sum.KnownFailures == 0 {
+	if v, err := s.Run(t.Context()); err != nil || v.Outcome() != cli.Violated || len(found) != 1 || sum.KnownFailures == 0 {
 		t.Fatalf("%d found, %+v: %v", len(found), sum, err)
 	}
 	f, before := found[0], sum.KnownFailures
@@ -45,18 +47,15 @@ func TestSearchShrinksFirstFailureOfEachKind(t *testing.T) {
 		!strings.HasPrefix(f.Failure.Kind, program.Failed) {
 		t.Errorf("%+v\n%s", f.Failure, f.Scenario)
 	}
-	dir := t.TempDir()
-	path, err := f.Save(dir)
-	if err != nil {
-		t.Fatal(err)
+	paths := SavedFiles(s.Corpus)
+	if len(paths) != 1 {
+		t.Fatalf("saved: %q", paths)
 	}
-	if again, err := plan.Parse(path, f.Scenario.String()); err != nil || !strings.Contains(again.Story[0], "cut off") {
-		t.Errorf("%v\n%s", err, f.Scenario)
+	text, _ := os.ReadFile(paths[0])
+	if again, err := plan.Parse(paths[0], string(text)); err != nil || !strings.Contains(again.Story[0], "cut off") {
+		t.Errorf("%v\n%s", err, text)
 	}
-	if s.KnownKinds, err = SavedKinds(dir); err != nil || len(s.KnownKinds) != 1 {
-		t.Fatalf("%q: %v", s.KnownKinds, err)
-	}
-	if err := s.Run(t.Context()); err != nil || len(found) != 1 || sum.KnownFailures != before+1 {
+	if v, err := s.Run(t.Context()); err != nil || v.Outcome() != cli.Holds || len(found) != 1 || sum.KnownFailures != before+1 {
 		t.Errorf("the second search has %d findings, and knows %d: %v", len(found), sum.KnownFailures, err)
 	}
 }
@@ -136,24 +135,26 @@ func TestSearchEndsOnErrorOrRequest(t *testing.T) {
 		return &Pair{Model: &World{Detector: oscillation.New()}, Code: real}, nil
 	}
 	for _, c := range []struct {
-		name  string
-		play  func(p *plan.Plan) (*Pair, error)
-		more  bool
-		err   error // of the caller
-		found int
-		want  error
+		name    string
+		play    func(p *plan.Plan) (*Pair, error)
+		stop    bool
+		corpus  string
+		found   int
+		want    error
+		outcome cli.Outcome
 	}{
-		{"a run without a verdict does not", func(*plan.Plan) (*Pair, error) { return nil, sim.Limit{} }, true, nil, 0, nil},
-		{"an error does", func(*plan.Plan) (*Pair, error) { return nil, wrong }, true, nil, 0, wrong},
-		{"each story fails in another way", fails, true, nil, 20, nil},
-		{"the caller wants no more", fails, false, nil, 1, nil},
-		{"the caller cannot save it", fails, true, wrong, 1, wrong},
+		{"a run without a verdict does not", func(*plan.Plan) (*Pair, error) { return nil, sim.Limit{} }, false, t.TempDir(), 0, nil, cli.Inconclusive},
+		{"an error does", func(*plan.Plan) (*Pair, error) { return nil, wrong }, false, t.TempDir(), 0, wrong, cli.Inconclusive},
+		{"each story fails in another way", fails, false, t.TempDir(), 20, nil, cli.Violated},
+		{"the caller wants no more", fails, true, t.TempDir(), 1, nil, cli.Violated},
+		{"it cannot be saved", fails, true, os.DevNull, 1, nil, cli.Violated},
 	} {
 		found := 0
-		s := Search{FirstSeed: 1, Count: 20, Workers: 1, OnProgress: func(Tally) {}, runPlan: c.play}
-		s.OnFinding = func(*Finding) (bool, error) { found++; return c.more, c.err }
-		if err := s.Run(t.Context()); !errors.Is(err, c.want) || found != c.found {
-			t.Errorf("%s: found %d, want %d; %v, want %v", c.name, found, c.found, err, c.want)
+		s := Search{FirstSeed: 1, Count: 20, Workers: 1, Corpus: c.corpus, StopFirst: c.stop, OnProgress: func(Tally) {}, runPlan: c.play}
+		s.OnFinding = func(*failure) { found++ }
+		v, err := s.Run(t.Context())
+		if !errors.Is(err, c.want) || found != c.found || err == nil && v.Outcome() != c.outcome || (v.SaveErrors != nil) != (c.corpus == os.DevNull) {
+			t.Errorf("%s: found %d, want %d; %v, want %v; %+v", c.name, found, c.found, err, c.want, v)
 		}
 	}
 }
