@@ -119,7 +119,8 @@ type testState struct {
 	// These describe its run under the default schedule, for its plain run.
 	waits, firstCPU  time.Duration
 	uses             overlay.Uses
-	unfitForPlainRun atomic.Bool // it has failed by default, crashed or hung
+	unfitForPlainRun atomic.Bool // it has crashed, hung or exited
+	skipsItself      bool
 
 	hasFinding, fails bool // filled in at the end
 }
@@ -286,6 +287,7 @@ func (s *search) recordInitialJob(t *testState, r *jobResult) {
 	t.Test, t.starvation, t.ready = r.test, r.starvation, !r.outOfTime
 	t.quick, t.took, t.cpu, t.firstSteps = r.quick, r.took, r.cpu, r.firstSteps
 	t.waits, t.firstCPU, t.uses = r.waits, r.cpu, r.uses
+	t.skipsItself = r.skipped != nil && r.skipped.Reason == SkipsItself
 	t.assigned, t.completed = r.seeds, r.seeds // examining a goroutine leak may have run some seeds already
 }
 

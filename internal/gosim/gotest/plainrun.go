@@ -57,7 +57,7 @@ func (s *search) plainRuns() round {
 }
 
 // plainRunOf returns the tests of a plain run of p, as a group, and about how long they take. It leaves out the tests
-// that Gyre has skipped or has seen failing by default, crashing or hanging.
+// that Gyre cannot run, or has seen crashing or hanging.
 func (s *search) plainRunOf(p *Package) (group *testState, took time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -65,7 +65,7 @@ func (s *search) plainRunOf(p *Package) (group *testState, took time.Duration) {
 	for _, name := range p.selected {
 		t := p.states[name]
 		needsSandbox := sandbox.Offline() && t.uses&(overlay.UsedPort|overlay.UsedChild) != 0
-		if t.ready && !t.closed.Load() && !t.unfitForPlainRun.Load() && !needsSandbox {
+		if t.canRunWithAll() && !needsSandbox {
 			fit = append(fit, t)
 		}
 	}
@@ -94,6 +94,7 @@ func (s *search) runPlainly(w *worker, t Test, took time.Duration) *jobResult {
 	r, limit := &jobResult{test: t}, min(w.timeout, patience)+3*took
 	t.plain = true
 	first := w.runInRealTime(t, 0, limit)
+	first.dropDefaultSymptoms(t.Package)
 	r.test = t.asVictim(&first)
 	// Without a sandbox, a test in real time is refused the sockets that the simulation has given it.
 	if !first.Failed || first.refused != "" {
@@ -109,10 +110,11 @@ func (s *search) runPlainly(w *worker, t Test, took time.Duration) *jobResult {
 	if len(first.symptoms) == 0 {
 		return r
 	}
+	first.symptom = first.symptoms[0].name
+	r.test = t.asVictim(&first)
 	r.endedEarly = first.stopped() || first.crash != noCrash || first.exitErr != nil
-	switch verdict, why := w.runTogetherUnderGoTest(t, w.timeout+3*took); {
+	switch verdict, why := w.runTogetherUnderGoTest(r.test, w.timeout+3*took); {
 	case verdict == nativeFails && !first.stopped():
-		first.symptom = first.symptoms[0].name
 		r.failure = &failedRun{schedule: t.seededSchedule(0), outcome: first, underGoTest: true}
 	case verdict == nativeFails || verdict == nativeUnknown:
 		s.addProblem(r.test, unclearTogether, why)

@@ -121,7 +121,8 @@ func (s *search) failuresOf(t *testState, test Test, r *failedRun) (failures []*
 		return nil
 	}
 	for _, sym := range r.outcome.symptoms {
-		if victim := test.Package.states[topLevel(sym.test)]; victim != nil && (r.byDefault || sym.rank == finding.Crash) {
+		endsProcess := sym.rank == finding.Crash || r.outcome.exitErr != nil && r.outcome.crash == noCrash
+		if victim := test.Package.states[topLevel(sym.test)]; victim != nil && endsProcess {
 			victim.unfitForPlainRun.Store(true)
 		}
 		if r.byDefault {

@@ -34,6 +34,12 @@ func (t *testState) canJoinGroup() bool {
 		t.After == "" && t.Sub == "" && t.firstSteps <= maxSteps && t.cpu <= maxTime
 }
 
+// canRunWithAll reports whether a test takes part when all tests of its package run in one process. One that skips
+// itself or fails does, since what it has done until then can break a later test.
+func (t *testState) canRunWithAll() bool {
+	return t.ready && (t.skipsItself || !t.closed.Load()) && !t.unfitForPlainRun.Load()
+}
+
 // cannotShareProcess reports whether the first run of the named test has shown that it is not simulated as the members
 // of a group are.
 func (p *Package) cannotShareProcess(name string) bool {
@@ -55,7 +61,7 @@ func (s *search) formGroups() {
 				group.Together = append(group.Together, t.Name)
 				group.firstSteps += t.firstSteps // the estimated cost of one run
 			}
-			if t.ready && !t.closed.Load() && t.WholeProcess && !t.RealTime && !t.unfitForPlainRun.Load() {
+			if t.canRunWithAll() && t.WholeProcess && !t.RealTime {
 				all.Together = append(all.Together, t.Name)
 			}
 		}
@@ -112,6 +118,9 @@ func (s *search) firstRunsOfGroups() round {
 // real time, so its search ends after one.
 func (s *search) vetGroupFailures(w *worker, group *testState, r *jobResult) {
 	r.seedFailures = slices.DeleteFunc(r.seedFailures, func(failure *failedRun) bool {
+		if !failure.outcome.dropDefaultSymptoms(group.Package) {
+			return true
+		}
 		reason := s.doubtAbout(w, group.Test, failure)
 		if reason != "" && !group.closed.Swap(true) {
 			s.mu.Lock()
@@ -129,9 +138,6 @@ func (s *search) vetGroupFailures(w *worker, group *testState, r *jobResult) {
 func (s *search) doubtAbout(w *worker, group Test, failure *failedRun) string {
 	o := &failure.outcome
 	victim := group.asVictim(o)
-	if s.failsAloneToo(group, o) { // That has been examined.
-		return ""
-	}
 	if !o.stopped() && w.mayBeArtifact(group, failure) {
 		return o.simulationProblem(group)
 	}
@@ -156,22 +162,21 @@ func (s *search) doubtAbout(w *worker, group Test, failure *failedRun) string {
 	return fmt.Sprintf("%s then fails under every schedule, but not under go test", victim.Name)
 }
 
-// failsAloneToo reports whether each symptom of a run of a group has been seen in the first run of its own test.
-func (s *search) failsAloneToo(group Test, o *Outcome) bool {
-	return !slices.ContainsFunc(o.symptoms, func(sym symptom) bool {
-		_, seen := group.Package.defaultSymptoms.Load(sym.name)
-		return !seen
-	})
-}
-
-// someSeedAvoids reports whether each of the symptoms that t has shown, but for those that its members have alone, is
-// absent under one of the first few seeds. It injects no delays.
-func (w *worker) someSeedAvoids(t Test, symptoms []symptom) bool {
-	const seeds = 10
-	constant := slices.DeleteFunc(slices.Clone(symptoms), func(sym symptom) bool {
-		_, seen := t.Package.defaultSymptoms.Load(sym.name)
+// dropDefaultSymptoms removes from the run of a group the symptoms that its members have shown alone in their first
+// runs, and so have been reported. It reports whether any remain.
+func (o *Outcome) dropDefaultSymptoms(p *Package) bool {
+	o.symptoms = slices.DeleteFunc(slices.Clone(o.symptoms), func(sym symptom) bool {
+		_, seen := p.defaultSymptoms.Load(sym.name)
 		return seen
 	})
+	return o.focusOn(func(symptom) bool { return true })
+}
+
+// someSeedAvoids reports whether each of the symptoms that t has shown is absent under one of the first few seeds. It
+// injects no delays.
+func (w *worker) someSeedAvoids(t Test, symptoms []symptom) bool {
+	const seeds = 10
+	constant := slices.Clone(symptoms)
 	for seed := uint64(1); seed <= seeds && len(constant) > 0; seed++ {
 		schedule := t.seededSchedule(seed)
 		schedule.Modes &^= delayModes

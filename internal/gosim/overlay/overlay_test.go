@@ -97,7 +97,8 @@ func runToy(t *testing.T, b *SharedMem, bin, test string, o RunConfig) (string, 
 	if r.Bubbles != 1 {
 		t.Fatalf("%s, %+v: %d bubbles\n%s", test, o, r.Bubbles, out)
 	}
-	return elapsed.ReplaceAllString(string(out), ""), r
+	printed, _ := CutReports(string(out))
+	return elapsed.ReplaceAllString(printed, ""), r
 }
 
 // elapsed is how long a test took on the wall clock.
