@@ -113,7 +113,8 @@ func (c *comparer) Open(ctx context.Context, f *failure) (campaign.Comparison, e
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.dir == "" && c.err == nil {
-		if c.dir, c.err = os.MkdirTemp("", "gyre-fuzz-base"); c.err == nil {
+		c.dir, c.err = os.MkdirTemp("", "gyre-fuzz-base")
+		if c.err == nil {
 			c.program, c.err = c.config.Base.Build(ctx, c.dir)
 		}
 	}
@@ -148,7 +149,8 @@ func (c *comparer) sample(ctx context.Context, n int) ([2]causes, error) {
 	for done := len(c.samples); done <= n && c.err == nil; done = len(c.samples) {
 		size, end := 0, 0
 		for _, size = range batchSizes {
-			if end += size; done < end {
+			end += size
+			if done < end {
 				break
 			}
 		}
