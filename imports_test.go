@@ -24,7 +24,9 @@ var (
 	}
 	zitiPackages = []string{"gyre/model", "gyre/checker", "gyre/scenarios", "gyre/internal/ziti", "go.etcd.io/raft"}
 	// These serve both products. The programs in "released" use the whole public API.
-	joiningPackages = []string{"gyre/cmd", "gyre/gyretest", "gyre/internal/testkit/apicompat/released"}
+	joiningPackages = []string{
+		"gyre/cmd", "gyre/gyretest", "gyre/internal/testkit/apicompat/released", "gyre/internal/testkit/gatetest",
+	}
 )
 
 func TestTidyGeneralToolImportsNoOpenZiti(t *testing.T) {

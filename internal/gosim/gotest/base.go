@@ -84,6 +84,8 @@ func (b *baseVersion) Open(ctx context.Context, f *runFailure) (campaign.Compari
 	c := &comparison{failure: failure, baseTest: failure.Test, firstSeed: b.search.First}
 	c.baseTest.Package = base
 	c.worker, c.release = b.search.acquireWorker(f.Case.state, time.Time{})
+	// Old bugs must not use up the budget with which the search would find a new one.
+	c.worker.account = &b.search.comparisonCPU
 	c.worker.overBudget = func(time.Duration) bool { return ctx.Err() != nil }
 	return c, nil
 }

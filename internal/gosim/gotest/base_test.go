@@ -115,3 +115,21 @@ func TestSampleRunsOneSeedOnBothVersions(t *testing.T) {
 		}
 	}
 }
+
+func TestComparisonLeavesTheBudgetToTheSearch(t *testing.T) {
+	f := newFake(t, passes)
+	s, _ := f.search(Config{}, "TestA")
+	p, base := f.test.Package, &baseVersion{search: s}
+	base.builds.Store(p, func() (*Package, error) { return p, nil })
+	c, err := base.Open(t.Context(), &runFailure{Case: &testCase{state: s.tests[0], failure: failureOf(f.test)}})
+	must(t, err)
+	for n := 0; f.cpu == 0; n++ { // The clock may be too coarse for one process.
+		_, _, err := c.Sample(t.Context(), n)
+		must(t, err)
+	}
+	c.Close()
+	expect(t, "the CPU time of the package", p.cpu.Load(), 0)
+	w, release := s.acquireWorker(s.tests[0], time.Time{})
+	defer release()
+	expect(t, "later runs are charged to the package", w.account, nil)
+}

@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"os"
 	"os/exec"
 	"slices"
@@ -56,12 +57,12 @@ func (w *worker) chargeSteps(p *Package, runs uint64) {
 	w.steps += p.slowdown() * (processSteps + runs*runSteps + w.board.Points() + switchSteps*w.board.Progress())
 }
 
-// chargeCPU adds the CPU time of a process that has ended to that of the package and of the worker.
+// chargeCPU adds the CPU time of a process that has ended to that of the worker, and of the package or w.account.
 func (w *worker) chargeCPU(p *Package, c *exec.Cmd) {
 	if c.ProcessState != nil {
 		used := c.ProcessState.UserTime() + c.ProcessState.SystemTime()
 		w.cpu += used
-		p.cpu.Add(int64(used))
+		cmp.Or(w.account, &p.cpu).Add(int64(used))
 	}
 }
 
@@ -132,7 +133,7 @@ func (s *search) canUseMoreSteps(t *testState) bool {
 
 // measureOverhead updates the ratio of Gyre's own CPU time since the build to that of the test processes.
 func (s *search) measureOverhead() {
-	var tests int64
+	tests := s.comparisonCPU.Load()
 	for _, p := range s.packages() {
 		tests += p.cpu.Load()
 	}

@@ -99,6 +99,7 @@ type search struct {
 
 	cpuAtStart      time.Duration // Gyre's own CPU time when the build had finished
 	overheadPercent atomic.Int64  // see measureOverhead
+	comparisonCPU   atomic.Int64  // that of the processes which compare failures with the base, in nanoseconds
 }
 
 // A testState is what the search knows about one test. Workers read the atomic fields while they run it.
@@ -242,7 +243,7 @@ func (s *search) deadline() time.Time {
 // release it.
 func (s *search) acquireWorker(t *testState, deadline time.Time) (*worker, func()) {
 	w := <-s.idle
-	w.deadline, w.overBudget = deadline, nil
+	w.deadline, w.overBudget, w.account = deadline, nil, nil
 	occupy := func(workers int) {
 		s.mu.Lock()
 		defer s.mu.Unlock()

@@ -174,11 +174,13 @@ func (p *Package) isRenamed(s symptom, saved finding.Cause, searched bool) bool 
 }
 
 // failsAlike reports whether the symptom s of the package p and the symptom other of its version base are the same
-// failure. They have the same kind, message and test. Their places may differ by an edit, that is, if neither version
-// has the line of the other. Their callers may differ by functions that only one version has.
+// failure. They have the same kind, message and test, except that one version may have wrapped the code in a subtest.
+// Their places may differ by an edit, that is, if neither version has the line of the other. Their stacks may differ by
+// functions that only one version has.
 func failsAlike(p *Package, s symptom, base *Package, other symptom) bool {
 	a, b := s.cause, other.cause
-	if a.Kind != b.Kind || a.Message != b.Message || s.test != other.test || len(a.Places) != len(b.Places) {
+	sameTest := strings.HasPrefix(s.test+"/", other.test+"/") || strings.HasPrefix(other.test+"/", s.test+"/")
+	if a.Kind != b.Kind || a.Message != b.Message || !sameTest || len(a.Places) != len(b.Places) {
 		return false
 	}
 	inChange, inBase := p.treeAround(other, base), base.treeAround(s, p)
@@ -193,7 +195,23 @@ func failsAlike(p *Package, s symptom, base *Package, other symptom) bool {
 		edited := func() bool { return resembles(x, y) && !inBase.has(x) && !inChange.has(y) }
 		return slices.Equal(callersX, callersY) && (sameLine(x, y) || edited())
 	}
+	match := func(i, j int) bool {
+		x, y := a.Places[i], b.Places[j]
+		return alike(x, y) || alike(p.placeKnownTo(inBase, s, i), y) || alike(x, base.placeKnownTo(inChange, other, j))
+	}
 	last := len(a.Places) - 1 // The two places of a race are sorted by names that may have changed.
-	return alike(a.Places[0], b.Places[0]) && alike(a.Places[last], b.Places[last]) ||
-		alike(a.Places[0], b.Places[last]) && alike(a.Places[last], b.Places[0])
+	return match(0, 0) && match(last, last) || match(0, last) && match(last, 0)
+}
+
+// placeKnownTo returns the i-th place of a symptom, without the innermost calls if another version lacks their
+// functions. Code that has moved into a new helper is then at the call that has replaced it.
+func (p *Package) placeKnownTo(version sourceTree, s symptom, i int) finding.Place {
+	if i < len(s.stacks) {
+		for depth, at := range s.stacks[i] {
+			if place, _ := p.placeOfLine(at); version.has(finding.Place{Function: place.Function}) {
+				return p.placeAt(s.stacks[i][depth:])
+			}
+		}
+	}
+	return s.cause.Places[i]
 }

@@ -98,6 +98,11 @@ func TestFailureIsRecognizedOnlyAfterAnEditOfItsOwnCode(t *testing.T) {
 		"a new caller": {
 			[]string{"book(t) // 2", "try(t) // 3\n}\n\nfunc try(t *testing.T) {\n\tbook(t) // 2"}, true, false, false,
 		},
+		"moved into a helper": {
+			[]string{`t.Errorf("%d seats are free", free) // 0`, "complain(free) // 1", "1) // 1", "1) // 2", "(t) // 2", "(t) // 3",
+				"func book(", "func complain(n int) {\n\treport(n) // 0\n}\n\nfunc book("},
+			true, true, false,
+		},
 		"another old caller": {[]string{"1) // 1", "1)", "(t, 2)", "(t, 2) // 1"}, false, false, false},
 		"another old line":   {[]string{" // 0", "", "free+1)", "free+1) // 0"}, false, false, false},
 		"a new line":         {[]string{" // 0", "\n\tt.Errorf(\"%d seats are free\", -free) // 0"}, false, false, false},
@@ -125,11 +130,12 @@ func TestFailuresAreAlikeOnlyWithTheSameKindMessageAndTest(t *testing.T) {
 		"message": func(s *symptom) { s.cause.Message = "no seat is free" },
 		"test":    func(s *symptom) { s.test = "TestB/x" },
 		"subtest": func(s *symptom) { s.test = "TestA/xy" },
+		"wrapper": func(s *symptom) { s.test = "TestA/x/y" },
 		"places":  func(s *symptom) { s.cause.Places = append(s.cause.Places, s.cause.Places...) },
 	} {
 		p, s := editedBooking(t, "TestA/x")
 		change(&s)
-		want := name == "nothing"
+		want := name == "nothing" || name == "wrapper"
 		expect(t, "with another "+name, []bool{failsAlike(p, s, base, old), failsAlike(base, old, p, s)}, []bool{want, want})
 	}
 }

@@ -133,6 +133,7 @@ type worker struct {
 
 	// overBudget reports whether a run must be stopped that has used this much CPU time. It is nil if there is no limit.
 	overBudget func(running time.Duration) bool
+	account    *atomic.Int64 // if set, it is charged for CPU time in the place of the package
 	steps      uint64        // the cost of all its simulated processes so far
 	cpu        time.Duration // the CPU time of all its processes so far
 }
