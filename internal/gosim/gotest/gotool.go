@@ -139,7 +139,7 @@ func (w *worker) runTogetherUnderGoTest(t Test, timeout time.Duration) (nativeVe
 	output, refused := overlay.CutRefusal(output)
 	switch {
 	case err != nil && !exitedByItself(err):
-		return nativeUnknown, fmt.Sprintf("go test did not finish within %s", timeout.Round(time.Second))
+		return nativeUnknown, fmt.Sprintf("go test did not finish within %s", timeout.Round(time.Millisecond))
 	case err == nil || t.Name != groupName && t.printedOnlyEarlierFailures(output):
 		return nativePasses, ""
 	case refused != "":

@@ -20,8 +20,6 @@ const (
 	// the others only in virtual time; see formGroups.
 	plainRunSleep   = 5 * time.Second
 	plainRunRepeats = 3
-	// Under go test -count the tests share a process, and the second time already shows what the first has left behind.
-	maxPlainCount = 2
 )
 
 // mainTest stands for what a test binary does if no test is selected: its initialization and TestMain.
@@ -38,6 +36,7 @@ func (s *search) plainRuns() round {
 		state, took := s.plainRunOf(p)
 		w, release := s.acquireWorker(state, time.Time{})
 		defer release()
+		s.checkTimeout(w, p)
 		var jobs []*jobResult
 		// A crash ends the process, so the tests after it need another.
 		for t, more := state.Test, true; more; {
@@ -70,22 +69,47 @@ func (s *search) plainRunOf(p *Package) (group *testState, took time.Duration) {
 		}
 	}
 	slices.SortStableFunc(fit, func(a, b *testState) int { return cmp.Compare(a.waits, b.waits) })
-	group = &testState{Test: Test{Package: p, Name: mainTest, RealTime: true}}
+	group = &testState{Test: Test{Package: p, Name: mainTest, RealTime: true, count: s.plainCount(fit)}}
 	waits, chosen := time.Duration(0), map[string]bool{}
 	for _, t := range fit {
-		waits += t.waits * time.Duration(s.plainCount())
+		waits += t.waits * time.Duration(group.count)
 		if waits <= plainRunSleep {
 			group.Name, chosen[t.Name] = groupName, true
-			took += (t.waits + t.firstCPU) * time.Duration(s.plainCount())
+			took += (t.waits + t.firstCPU) * time.Duration(group.count)
 		}
 	}
 	group.Together = slices.DeleteFunc(slices.Clone(p.selected), func(name string) bool { return !chosen[name] })
-	group.count = s.plainCount()
 	return group, took
 }
 
-// plainCount returns how often a plain run repeats its tests.
-func (s *search) plainCount() int { return min(max(s.Repeat, 1), maxPlainCount) }
+// plainCount returns how often a plain run repeats some tests, which share a process under go test -count. If they are
+// slow it does so only twice, which already shows what the first time has left behind.
+func (s *search) plainCount(tests []*testState) int {
+	once := time.Millisecond
+	for _, t := range tests {
+		once += t.waits + t.firstCPU
+	}
+	return min(max(s.Repeat, 1), max(int(plainRunSleep/once), 2))
+}
+
+// checkTimeout notes a problem if the user has given a timeout that the tests of p exceed together under go test, which
+// applies it to the whole process. It runs go test only if they wait for longer than that in all.
+func (s *search) checkTimeout(w *worker, p *Package) {
+	all, waits := Test{Package: p, Name: groupName, count: s.Repeat}, time.Duration(0)
+	s.mu.Lock()
+	for _, name := range p.selected {
+		if t := p.states[name]; t.canRunWithAll() && t.waits <= s.Timeout { // A longer one is a problem by itself.
+			all.Together, waits = append(all.Together, name), waits+t.waits
+		}
+	}
+	s.mu.Unlock()
+	if !s.TimeoutGiven || waits*time.Duration(max(s.Repeat, 1)) <= s.Timeout {
+		return
+	}
+	if verdict, why := w.runTogetherUnderGoTest(all, s.Timeout); verdict == nativeUnknown {
+		s.addProblem(all, outlastsTimeout, why)
+	}
+}
 
 // runPlainly does the plain run of the tests in t, which should take about so long. The result has a failure if they
 // fail alike every time, and under go test. Its test is named after the member that has failed.
@@ -124,7 +148,7 @@ func (s *search) runPlainly(w *worker, t Test, took time.Duration) *jobResult {
 
 // replayPlainly repeats a plain run that has failed. Such a failure occurs every time, so one run tells.
 func (w *worker) replayPlainly(t Test, sameCause func(*Outcome) bool) replayResult {
-	t.RealTime, t.plain, t.count = true, true, min(w.repeat, maxPlainCount)
+	t.RealTime, t.plain, t.count = true, true, w.repeat
 	r := replayResult{verdict: replayNotFollowed, test: t}
 	switch o := w.runInRealTime(t, 0, w.timeout); {
 	case !o.Failed:
