@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // TestGateCases runs the files in testdata/gate. Each is about one way in which an exit code or a report could mislead.
@@ -18,6 +20,7 @@ import (
 //	1 gyre test ./...     the exit code, and a shell command
 //		+ ^--- FAIL       a regular expression that must match its output
 //		- ^ok             one that must not
+//	long                  the rest runs only with -gyre.long
 func TestGateCases(t *testing.T) {
 	needSandbox(t)
 	oneGoroutine(t, "the commands run in processes of their own, and package campaign tests the search")
@@ -66,6 +69,10 @@ func runGateScript(t *testing.T, script, dir string, env []string) {
 		first, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
 		switch first {
 		case "", "#":
+		case "long":
+			if !longtest.On() {
+				return
+			}
 		case "+", "-":
 			if regexp.MustCompile("(?m)"+rest).Match(out) != (first == "+") {
 				t.Errorf("the output contradicts %s %s", first, rest)
