@@ -7,20 +7,28 @@ import (
 	"testing"
 
 	"gyre/harness/evidence"
-	finding "gyre/internal/finding/byline"
+	"gyre/internal/finding"
 	"gyre/internal/report/ci"
 )
 
 // reportOfEveryState returns a report on one test, which has a finding in each state and a timing warning.
 func reportOfEveryState() *ci.Report {
-	saved := func(cause, reason string) finding.Saved {
-		return finding.Saved{Path: "saved/" + cause, Record: finding.Record{Cause: cause, Accepted: reason}}
-	}
 	ledger := finding.Ledger{Timing: finding.TimingWarn}
-	ledger.Observe(finding.Occurrence{Cause: "alpha", File: "saved/alpha"})
-	ledger.Reproduced(saved("beta", ""), finding.Occurrence{Cause: "beta"})
-	ledger.Observe(finding.Occurrence{Cause: "gamma", File: "saved/gamma", Rank: finding.Timing})
-	ledger.Reproduced(saved("delta", "<b>harmless</b>"), finding.Occurrence{Cause: "delta"})
+	saved := func(cause, reason string) finding.Saved {
+		s := finding.Saved{Record: finding.Record{Cause: finding.Cause{Kind: cause}, Accepted: reason}}
+		s.Path = "saved/" + cause
+		ledger.Register(s)
+		return s
+	}
+	observe := func(cause string, rank finding.Rank) {
+		ledger.Observe(finding.Occurrence{Cause: finding.Cause{Kind: cause}, File: "saved/" + cause, Rank: rank})
+	}
+	saved("beta", "")
+	saved("delta", "<b>harmless</b>")
+	for _, cause := range []string{"alpha", "beta", "delta"} {
+		observe(cause, finding.Violation)
+	}
+	observe("gamma", finding.Timing)
 	ledger.NotReproduced(saved("epsilon", ""), "", finding.Diverged)
 	ledger.NotReproduced(saved("zeta", ""), "", finding.Passed)
 	r := &ci.Report{Tool: "gyre test", Tests: true}
