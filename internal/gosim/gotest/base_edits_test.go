@@ -36,7 +36,7 @@ func commitAsBase(t *testing.T) *gitbase.Base {
 }
 
 // compareVersions makes a default search of the change with a base. For each test in which that finds a failure, it
-// returns the findings.
+// returns the findings. It leaves out those that occur under plain go test too, which no base may excuse.
 func compareVersions(t *testing.T, base, change sources, e harmlessEdit) map[string][]finding.Finding {
 	t.Helper()
 	enterModule(t, "bugs", map[string]string{})
@@ -49,6 +49,11 @@ func compareVersions(t *testing.T, base, change sources, e harmlessEdit) map[str
 	})
 	found := map[string][]finding.Finding{}
 	for _, f := range r.Details {
+		if f.Failure.UnderGoTest {
+			t.Logf("%s fails under plain go test too, and is %s", f.Failure.Name, f.State)
+			expect(t, f.Failure.Name+" fails the run", f.Fails, true)
+			continue
+		}
 		for i, test := range f.Tests {
 			found[test.Name] = append(found[test.Name], f.States[i])
 		}
