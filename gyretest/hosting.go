@@ -12,7 +12,7 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/internal/ziti/corpus"
 	"gyre/model"
 	"gyre/model/router"

@@ -19,7 +19,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/sandbox"
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 )
 
 // A clusterSubject is the subject of TestPrograms, and implements intest.Subject. It is that of gyre fuzz, with files

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/sim"
 )
 

@@ -3,7 +3,7 @@ package simtest
 import (
 	"testing"
 
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"io"
 	"strings"
 
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/sim"
 )
 

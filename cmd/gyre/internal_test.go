@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"gyre/internal/cli"
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/scenarios/plan"
 )
 

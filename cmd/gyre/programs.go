@@ -18,7 +18,7 @@ import (
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/programreport"
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/sim"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/internal/ziti/report/clustertrace"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/model"

@@ -12,7 +12,7 @@ import (
 	"gyre/harness"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/sim"
 )
 

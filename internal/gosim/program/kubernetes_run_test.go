@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/kube"
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/sim"
 )
 

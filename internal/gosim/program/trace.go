@@ -4,7 +4,7 @@ import (
 	"math"
 	"strings"
 
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 )
 
 // Whole is like Words, but shows payloads in full.

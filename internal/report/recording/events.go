@@ -5,7 +5,7 @@ import (
 	"io"
 	"slices"
 
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/sim"
 )
 

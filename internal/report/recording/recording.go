@@ -11,7 +11,7 @@ import (
 	"sort"
 	"strings"
 
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/sim"
 )
 

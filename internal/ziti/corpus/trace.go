@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/internal/ziti/report/clustertrace"
 	"gyre/model"
 	"gyre/scenarios/play"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"gyre/harness"
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/internal/ziti/report/clustertrace"
 	"gyre/model"
 	"gyre/scenarios/play"

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/internal/ziti/report/clustertrace"
 	"gyre/model"
 	"gyre/scenarios/plan"

@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/model"
 )
 

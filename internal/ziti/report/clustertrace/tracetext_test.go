@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/internal/ziti/report/clustertrace"
 	"gyre/model"
 	"gyre/sim"

@@ -7,7 +7,7 @@ import (
 	"gyre/checker"
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )

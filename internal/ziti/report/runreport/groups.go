@@ -8,7 +8,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/play"

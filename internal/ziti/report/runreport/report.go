@@ -10,7 +10,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/report/trace"
+	"gyre/internal/trace"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
