@@ -1,14 +1,13 @@
 package main
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/report/ci"
 	"gyre/internal/report/reportfile"
@@ -40,13 +39,6 @@ func (c *ciFlags) registerCIFiles(cmd *cobra.Command, when string) {
 	f.StringVar(&c.Summary, "summary", "", when+"write Markdown with Mermaid to this file, for the summary of a job")
 }
 
-// replayReport starts the report of a replay.
-func replayReport(start time.Time, files int) *ci.Report {
-	report := reportfile.New("gyre replay", start)
-	report.Facts = [][2]string{{"files", fmt.Sprint(files)}, {"wall time", cli.Wall(report.Wall)}}
-	return report
-}
-
 // Finish writes the requested report files at the end of a command whose result is end, and returns the command's
 // final error.
 func (c *ciFlags) Finish(report *ci.Report, end error) error {
@@ -74,4 +66,9 @@ func (c *ciFlags) homeFile() string {
 func allRules() []ci.Rule {
 	anyOrder := ci.Rule{ID: testreport.AnyOrder, Text: "A test passes under every schedule of its goroutines."}
 	return append([]ci.Rule{anyOrder}, fuzzreport.Rules()...)
+}
+
+// reports returns the files and their writer, for the commands of another package.
+func (c *ciFlags) reports() command.Reports {
+	return command.Reports{Files: &c.Files, Finish: c.Finish}
 }

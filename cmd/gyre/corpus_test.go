@@ -307,7 +307,11 @@ func TestShrinkCommand(t *testing.T) {
 	if code != exitOK || !strings.Contains(stdout, "resuming from ") || !strings.Contains(stdout, "nothing is left to try") {
 		t.Fatalf("exit code %d\n%s", code, stdout)
 	}
-	small, err := loadScenario(filepath.Join(dir, "mine.shrunk.txt"))
+	shrunk, err := os.ReadFile(filepath.Join(dir, "mine.shrunk.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	small, err := plan.Parse("mine.shrunk.txt", string(shrunk))
 	if err != nil || len(small.Steps) > 1 {
 		t.Fatalf("%v\n%s", err, stdout)
 	}

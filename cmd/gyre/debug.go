@@ -13,18 +13,17 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/debugger"
-	"gyre/internal/ziti/report/runpage"
-	"gyre/scenarios/play"
 )
 
 // debugCommand returns the command gyre debug, which opens the schedule of a test in Delve, or steps through the
 // recorded run of a scenario in the terminal.
 func debugCommand() *cobra.Command {
-	var f overrides
+	var f openziti.Overrides
 	var schedule scheduleFlags
 	cmd := &cobra.Command{
 		Use:   "debug SCHEDULE | SCENARIO",
@@ -43,7 +42,7 @@ Keys: ` + debugger.Help + `.`,
   gyre debug leader-spin
   gyre debug FINDING.trace`,
 		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: completeScenario,
+		ValidArgsFunction: openziti.CompleteScenario,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			names, testArgs := args, []string(nil)
 			if dash := cmd.ArgsLenAtDash(); dash > 0 {
@@ -61,16 +60,15 @@ Keys: ` + debugger.Help + `.`,
 			return debugScenario(cmd, args[0], &f)
 		},
 	}
-	f.register(cmd, "")
+	f.Register(cmd, "")
 	schedule.register(cmd)
 	cmd.Flags().Lookup("algorithm").Usage = "release to run (default: the oldest, or that of the corpus file)"
 	return cmd
 }
 
 // debugScenario opens the run of a scenario in the terminal debugger.
-func debugScenario(cmd *cobra.Command, name string, f *overrides) error {
-	const withCode = false // this command has no flag --code
-	s, err := openSubject(name, f, withCode)
+func debugScenario(cmd *cobra.Command, name string, f *openziti.Overrides) error {
+	s, err := openSubject(name, f)
 	// A path under testdata/gyre was meant as a test's schedule, so an error about scenarios would mislead.
 	if err != nil && strings.Contains(filepath.ToSlash(name), "testdata/gyre/") {
 		return cli.Usage("%s is no saved schedule: gyre test prints the file of each failure", name)
@@ -90,29 +88,10 @@ func debugScenario(cmd *cobra.Command, name string, f *overrides) error {
 	return s.debug(cmd, f)
 }
 
-// debug runs the scenario in one release of the model and opens the recording in the terminal debugger.
-func (s *modelSubject) debug(cmd *cobra.Command, f *overrides) error {
-	f.algorithm = cmp.Or(f.algorithm, s.release)
-	runOptions, err := f.runOptions(cmd)
-	if err != nil {
-		return err
-	}
-	if len(runOptions) != 1 {
-		return cli.Usage("--algorithm %s: the debugger shows one release", f.algorithm)
-	}
-	stop := showProgress(cmd.ErrOrStderr(), s.plan, runOptions)
-	out, err := play.Run(s.plan, runOptions[0])
-	stop()
-	if err != nil {
-		return cli.Exit(cli.BadUsage, err)
-	}
-	return runpage.Record(out).Show()
-}
-
 // debug runs the real programs and opens the recording in the terminal debugger. The programs must run in the sandbox,
 // where the terminal gives no input. So debug starts the same command line again in the sandbox, and that child process
 // sends the recording back as JSON on its standard output.
-func (ps *programsSubject) debug(cmd *cobra.Command, _ *overrides) error {
+func (ps *programsSubject) debug(cmd *cobra.Command, _ *openziti.Overrides) error {
 	if err := applyProgramFlags(cmd, ps.plan, "seed"); err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/delve"
 	"gyre/internal/gosim/gotest"
@@ -62,7 +63,7 @@ func (f *scheduleFlags) register(cmd *cobra.Command) {
 
 // config validates the flags, and returns the configuration for a schedule file. args are for the test binary.
 func (f *scheduleFlags) config(cmd *cobra.Command, file string, args []string) (*gotest.ReplayConfig, error) {
-	if err := allowOnlyFlags(cmd, "is for scenarios, and "+file+" is a schedule", scheduleFlagNames); err != nil {
+	if err := command.AllowOnlyFlags(cmd, "is for scenarios, and "+file+" is a schedule", scheduleFlagNames); err != nil {
 		return nil, err
 	}
 	switch printsSettings := cmd.Flags().Changed("settings"); {

@@ -12,8 +12,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gyre/internal/testkit/longtest"
-	"gyre/model"
-	"gyre/scenarios/play"
 )
 
 // example finds the blocks of a document that show a command and its output: a comment <!-- gyre ARGS -->, then a
@@ -175,71 +173,5 @@ func TestReadmePictureIsCurrent(t *testing.T) {
 	want, err := os.ReadFile(golden)
 	if err != nil || string(have) != string(want) {
 		t.Errorf("%s shows something else (%v); -update draws it again", golden, err)
-	}
-}
-
-// TestScripts runs the scripts in docs with the algorithms they are about: those for the suspects, and those for
-// OpenZiti's own tests.
-func TestScripts(t *testing.T) {
-	t.Parallel()
-	oneGoroutine(t, "it runs one script after the other")
-	files, err := filepath.Glob("../../docs/*/*.txt")
-	if err != nil || len(files) < 10 {
-		t.Fatalf("%d scripts, %v", len(files), err)
-	}
-	for _, file := range longtest.Every(12, files) {
-		plan, err := loadScenario(file)
-		if err != nil {
-			t.Error(err)
-			continue
-		}
-		if !longtest.On() && (plan.Routers > 100 || len(plan.SDKs) > 0) {
-			continue
-		}
-		names := defaultAlgorithms(plan, "ziti-2.1.0")
-		for name := range strings.SplitSeq(names, ",") {
-			a, ok := model.LookupAlgorithm(name)
-			if !ok {
-				t.Fatal(name)
-			}
-			out, err := play.Run(plan, play.Options{Algorithm: a, Reconfirm: true})
-			if err != nil {
-				t.Fatal(err)
-			}
-			// In the real cluster ctl3 joins once more, with another address. The model has no addresses.
-			joins := filepath.Base(file) == "moved-controller.txt"
-			if len(out.Idle) > 0 && !joins || len(out.Skipped) > 0 {
-				t.Errorf("%s, %s: idle %q, skipped %q", file, name, out.Idle, out.Skipped)
-			}
-			for _, m := range play.Mismatches(out) {
-				t.Error(m)
-			}
-		}
-	}
-}
-
-// TestScenes runs the scenarios of the suspects that could not be reproduced. All directives must be carried out, and
-// nothing may be violated. The documents describe variations of these scenarios.
-func TestScenes(t *testing.T) {
-	t.Parallel()
-	oneGoroutine(t, "it runs one scene after the other")
-	files, err := filepath.Glob("../../docs/suspects/scenes/*.txt")
-	if err != nil || len(files) < 10 {
-		t.Fatalf("%d scenes, %v", len(files), err)
-	}
-	today, _ := model.LookupAlgorithm("ziti-2.1.0")
-	for _, file := range longtest.Every(4, files) {
-		plan, err := loadScenario(file)
-		if err != nil {
-			t.Error(err)
-			continue
-		}
-		out, err := play.Run(plan, play.Options{Algorithm: today})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if len(out.Idle) > 0 || len(out.Skipped) > 0 || len(play.Buckets(out)) > 0 {
-			t.Errorf("%s: idle %q, skipped %q, violated %v", file, out.Idle, out.Skipped, play.Buckets(out))
-		}
 	}
 }

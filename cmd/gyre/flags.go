@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 )
 
@@ -49,18 +50,10 @@ func versionCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
 		Short: "Print the version and the revision of Gyre",
-		Args:  atMostArgs(0, "no argument"),
+		Args:  command.AtMostArgs(0, "no argument"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			fmt.Fprintf(cmd.OutOrStdout(), "gyre %s\n", cli.Version())
 			return nil
 		},
-	}
-}
-
-// warnIgnored prints a warning if the flag was given although it has no effect on this command. That is no error, since
-// scripts pass the same flags for scenarios of different kinds.
-func warnIgnored(cmd *cobra.Command, flag, why string) {
-	if cmd.Flags().Changed(flag) {
-		fmt.Fprintf(cmd.ErrOrStderr(), "gyre: warning: --%s is ignored: %s\n", flag, why)
 	}
 }

@@ -1,11 +1,10 @@
 package main
 
 import (
-	"runtime"
-	"time"
-
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
+	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
 	"gyre/internal/report/programreport"
 	"gyre/internal/ziti/corpus"
@@ -13,37 +12,11 @@ import (
 )
 
 type fuzzFlags struct {
-	duration time.Duration
-	seeds    string
-	seed     string
-	workers  int
-	algorithmFlags
-	holds       string
-	scenario    string
-	strategy    string
-	corpus      string
-	stopAtFirst bool
-	shard       string
-	resume      bool
-	json        bool
-	verbose     bool
-	noShrink    bool
-	leaveOut    []string
-	faultFree   bool
-	known       []string
-	accept      string
-	base        string
-	build       string
-	color       string
-	code        []string
-	ci          ciFlags
-	current     bool            // current is set if --known limits the campaign to the newest release and the reference.
-	earlier     *modelJournal   // earlier is the journal of the campaign that --resume continues.
-	asked       map[string]bool // asked has the flags on the command line, as opposed to those from the journal.
+	command.SearchFlags
+	build string
+	ci    ciFlags
+	model openziti.FuzzFlags
 }
-
-// defaultFuzzTime is the default duration of a campaign.
-const defaultFuzzTime = time.Minute
 
 // fuzzCommand returns the command gyre fuzz, which searches for faults that make the subject fail.
 func fuzzCommand() *cobra.Command {
@@ -86,16 +59,15 @@ something that is not simulated, or saved findings have lost their scenario), 4 
   gyre fuzz --algorithm ziti-2.1.0 --bug B24
   gyre fuzz --known corpus --corpus found --junit junit.xml
   gyre fuzz --resume --corpus found`,
-		Args: atMostArgs(1, "one scenario of real programs"),
+		Args: command.AtMostArgs(1, "one scenario of real programs"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 && cmd.Flags().Changed("build") {
 				return cli.Usage("--build is for real programs: name their scenario, as in gyre fuzz SCENARIO")
 			}
 			if len(args) == 0 { // Fuzz the model of OpenZiti, and with --code its real code too.
-				return zitiSubject(&modelSubject{}, f.code != nil).fuzz(cmd, &f)
+				return f.fuzzOpenZiti(cmd)
 			}
-			const withCode = false // --code does not apply to a scenario of real programs.
-			s, err := openSubject(args[0], &overrides{}, withCode)
+			s, err := openSubject(args[0], &openziti.Overrides{})
 			if err != nil {
 				return err
 			}
@@ -106,41 +78,24 @@ something that is not simulated, or saved findings have lost their scenario), 4 
 	return cmd
 }
 
-// registerFlags adds the flags of gyre fuzz, and their completions, to cmd.
+// registerFlags adds the flags of gyre fuzz to cmd.
 func (f *fuzzFlags) registerFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.DurationVar(&f.duration, "for", 0, "stop after this time, as in 10m (default 1m, "+
-		"unless --seeds is given or a scenario is swept)")
-	flags.StringVar(&f.seeds, "seeds", "", "seeds to run, A..B inclusive")
-	flags.StringVar(&f.seed, "seed", "", "first seed: decimal, 0x hex or a commit hash (default 1)")
-	flags.IntVarP(&f.workers, "workers", "j", runtime.GOMAXPROCS(0), "number of parallel runs")
-	f.algorithmFlags.register(cmd, "all")
-	flags.StringSliceVar(&f.set, "set", nil, "change a setting in every scenario, as in latency=40ms")
-	registerCompletion(cmd, "set", completeSettings)
-	flags.StringVar(&f.holds, "holds", "",
-		"algorithm to compare with: ignore violations that it shares in the same scenario")
-	registerCompletion(cmd, "holds", completeAlgorithms)
-	flags.StringVar(&f.scenario, "scenario", "", "run variations of this scenario, not generated scenarios")
-	flags.StringVar(&f.strategy, "strategy", defaultStrategy(), "how scenarios are generated: "+strategyNames())
-	flags.StringVar(&f.corpus, "corpus", corpus.Dir, "directory of known findings, to which new ones are saved; "+
+	flags.StringVar(&f.Corpus, "corpus", corpus.Dir, "directory of known findings, to which new ones are saved; "+
 		"the default is only for the model")
-	flags.BoolVar(&f.stopAtFirst, "stop-at-first", false, "stop at the first new finding")
-	flags.StringVar(&f.shard, "shard", "", "run only the i-th of n shards of the seeds: i/n, i from 1")
-	flags.BoolVar(&f.resume, "resume", false, "continue the campaign in --corpus with its original flags")
-	flags.BoolVar(&f.json, "json", false, "JSON lines: each finding, then the campaign, schema "+programreport.Schema+
+	flags.BoolVar(&f.JSON, "json", false, "JSON lines: each finding, then the campaign, schema "+programreport.Schema+
 		" or, for the model, "+fuzzreport.Schema)
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print statistics of the generated scenarios")
-	flags.BoolVar(&f.noShrink, "no-shrink", false, "save findings without shrinking them")
-	flags.StringSliceVar(&f.leaveOut, "leave-out", nil, "directives that are never generated, as in delete,deny")
-	flags.BoolVar(&f.faultFree, "fault-free", false, "inject no faults, only changes by the operator")
-	flags.StringSliceVar(&f.known, "known", nil, "more corpora of known findings, which are only read")
-	flags.StringVar(&f.accept, "accept", "", "mark the findings as known, for this `REASON`")
-	flags.StringVar(&f.base, "base", "", baseUsage)
 	flags.StringVar(&f.build, "build", "", buildUsage)
-	f.registerCode(cmd)
-	flags.StringVar(&f.color, "color", "auto", "auto, always or never")
+	f.Register(cmd)
 	f.ci.register(cmd)
-	registerCompletion(cmd, "strategy", completeStrategies)
-	registerCompletion(cmd, "scenario", completeScenario)
-	registerCompletion(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
+	f.model.Register(cmd)
+}
+
+// fuzzOpenZiti runs a campaign on the model of OpenZiti, and with --code on its real code too.
+func (f *fuzzFlags) fuzzOpenZiti(cmd *cobra.Command) error {
+	if err := checkModelIsIntended(cmd); err != nil {
+		return err
+	}
+	f.model.SearchFlags, f.model.CI = &f.SearchFlags, f.ci.reports()
+	return openziti.Fuzz(cmd, &f.model)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gyre/internal/ziti/report/lists"
+	"gyre/model"
 )
 
 var update = flag.Bool("update", false, "rewrite golden files")
@@ -73,6 +74,13 @@ func pipedRun(t *testing.T, stdin string, args ...string) (stdout, stderr string
 	return out.String(), errs.String(), cmd.ProcessState.ExitCode()
 }
 
+func algorithmNames() (names []string) {
+	for _, a := range model.Algorithms() {
+		names = append(names, a.Name)
+	}
+	return names
+}
+
 // TestBadInput passes every kind of bad input. Each must give one line that says what is wrong, where, and what to do.
 func TestBadInput(t *testing.T) {
 	dir := t.TempDir()
@@ -84,7 +92,7 @@ func TestBadInput(t *testing.T) {
 		return path
 	}
 	empty, binary := file("empty.txt", ""), file("binary.txt", "# a\x00b\n")
-	huge, wrong := file("huge.txt", "# "+strings.Repeat("x", maxScenarioSize)), file("wrong.txt", "# wrong: a story.\n\nclutser\n")
+	huge, wrong := file("huge.txt", "# "+strings.Repeat("x", 1<<20)), file("wrong.txt", "# wrong: a story.\n\nclutser\n")
 	mute := file("mute.txt", "# mute: asks for nothing.\n\ncluster controllers=1 routers=1\n\nsettle 1s\n")
 	releases := strings.Join(algorithmNames(), ", ")
 	notes := file("notes.md", "# Notes\n\nThis is\nno scenario,\nbut a text.\n")

@@ -41,24 +41,4 @@ func TestAdvisedScenariosRunWithoutAClone(t *testing.T) {
 			t.Errorf("gyre run %s: %s", name, stderr)
 		}
 	}
-	if rows, err := measuredRows([]string{"docs/suspects"}); err != nil || len(rows) < 20 {
-		t.Errorf("gyre matrix measure docs/suspects has %d rows: %v", len(rows), err)
-	}
-}
-
-func TestAFileOnDiskHidesTheScenarioOfTheManual(t *testing.T) {
-	t.Chdir(t.TempDir())
-	const name, own = "docs/suspects/S24-twins.txt", "# mine\ncluster controllers=1 routers=1\n"
-	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(name, []byte(own), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	if file, err := findScenario(name); err != nil || file.Text != own {
-		t.Errorf("findScenario(%q) = %q, %v", name, file.Text, err)
-	}
-	if _, err := findScenario(name + ".gone"); err == nil {
-		t.Error("found a scenario that exists nowhere")
-	}
 }

@@ -17,6 +17,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"gyre/cmd/gyre/internal/command"
+	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
 )
 
@@ -65,6 +67,9 @@ func (o checkedStdout) Write(b []byte) (int, error) {
 	return n, nil
 }
 
+// Unchecked returns the file itself, for a command that must outlive a failed write.
+func (o checkedStdout) Unchecked() io.Writer { return o.file }
+
 // isClosedPipe reports whether a write failed because the reader has closed the pipe. Windows has two error codes
 // of its own for that.
 func isClosedPipe(err error) bool {
@@ -107,14 +112,13 @@ generates or that you write down. Every failure can be reproduced from its seed.
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args:          cobra.ArbitraryArgs,
-		RunE:          runCommandGroup,
+		RunE:          command.RunGroup,
 
 		DisableFlagsInUseLine: true,
 	}
-	root.AddCommand(runCommand(), traceCommand(), verifyCommand(), matrixCommand(), calibrateCommand(), listCommand())
-	root.AddCommand(fuzzCommand(), replayCommand(), shrinkCommand(), corpusCommand(), checkCommand())
-	root.AddCommand(buildCommand(), testCommand(), reportCommand(), sweepCommand(), debugCommand(), versionCommand())
-	root.AddCommand(toolexecCommand())
+	root.AddCommand(testCommand(), buildCommand(), runCommand(), fuzzCommand(), replayCommand(), shrinkCommand())
+	root.AddCommand(traceCommand(), debugCommand(), reportCommand(), versionCommand(), toolexecCommand())
+	root.AddCommand(openziti.Commands()...)
 	groupCommands(root)
 	layOutHelp(root, cli.Width(cli.PageWidth))
 	root.SetFlagErrorFunc(explainFlagError)
@@ -126,7 +130,7 @@ generates or that you write down. Every failure can be reproduced from its seed.
 		case "help":
 			c.Run, c.RunE = nil, runHelp
 		case "completion":
-			c.Args, c.RunE = cobra.ArbitraryArgs, runCommandGroup
+			c.Args, c.RunE = cobra.ArbitraryArgs, command.RunGroup
 		}
 	}
 	return root
@@ -139,21 +143,6 @@ func runHelp(cmd *cobra.Command, args []string) error {
 		return cli.Usage("unknown help topic %q (see gyre --help)", strings.Join(args, " "))
 	}
 	return topic.Help()
-}
-
-// runCommandGroup is the action of a command that has only subcommands. Without arguments it prints the help. An
-// argument is an unknown subcommand, so it returns an error that suggests the closest one.
-func runCommandGroup(cmd *cobra.Command, args []string) error {
-	if len(args) == 0 {
-		return cmd.Help()
-	}
-	var names []string
-	for _, c := range cmd.Commands() {
-		if !c.Hidden {
-			names = append(names, c.Name())
-		}
-	}
-	return cli.Usage("unknown command %q for %s%s", args[0], cmd.CommandPath(), cli.Hint(args[0], names))
 }
 
 // explainFlagError turns an error from parsing flags into a usage error that says what to do: the expected form of
@@ -177,25 +166,4 @@ func explainFlagError(cmd *cobra.Command, err error) error {
 		return cli.Usage("unknown flag %q for %s%s", given, cmd.CommandPath(), cli.Hint(given, names))
 	}
 	return cli.Usage("%w (see %s --help)", err, cmd.CommandPath())
-}
-
-// atMostArgs is cobra.MaximumNArgs with a clearer message.
-func atMostArgs(max int, what string) cobra.PositionalArgs {
-	return func(cmd *cobra.Command, args []string) error {
-		if len(args) > max {
-			return cli.Usage("%s takes %s, not %s (see %[1]s --help)", cmd.CommandPath(), what,
-				cli.Plural(len(args), "argument"))
-		}
-		return nil
-	}
-}
-
-// needsArgs is cobra.MinimumNArgs(1) with a message that says what is missing.
-func needsArgs(what string) cobra.PositionalArgs {
-	return func(cmd *cobra.Command, args []string) error {
-		if len(args) == 0 {
-			return cli.Usage("%s needs %s (see %[1]s --help)", cmd.CommandPath(), what)
-		}
-		return nil
-	}
 }

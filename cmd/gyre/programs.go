@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -11,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program"
@@ -92,22 +91,9 @@ func runPrograms(p *program.Plan, observers ...sim.Observer[program.Message]) (*
 	}
 	o, err := program.Run(p, observers...)
 	if err != nil {
-		return nil, classifyRunError(err)
+		return nil, command.ClassifyRunError(err)
 	}
 	return o, nil
-}
-
-// classifyRunError gives the outcome to an error that prevented a verdict: inconclusive if a limit was reached,
-// internal error if an assertion failed, and bad usage otherwise.
-func classifyRunError(err error) error {
-	limit, fault := sim.Limit{}, sim.Fault{}
-	switch {
-	case errors.As(err, &limit):
-		return cli.Exit(cli.Inconclusive, err)
-	case errors.As(err, &fault):
-		return cli.Exit(cli.InternalError, fmt.Errorf("internal error: %s", fault.Text))
-	}
-	return cli.Exit(cli.BadUsage, err)
 }
 
 // run runs the real programs once and prints the verdict. With --twice it also checks that the run is deterministic.
@@ -182,21 +168,10 @@ func (s *programsSubject) printVerdict(w io.Writer, outcome *program.Outcome, f 
 	return nil
 }
 
-// allowOnlyFlags returns a usage error if a flag was given that is not in allowed. why completes the sentence that
-// begins with that flag.
-func allowOnlyFlags(cmd *cobra.Command, why string, allowed []string) (err error) {
-	cmd.Flags().Visit(func(f *pflag.Flag) {
-		if !slices.Contains(allowed, f.Name) {
-			err = cli.Usage("--%s %s (have --%s)", f.Name, why, strings.Join(allowed, ", --"))
-		}
-	})
-	return err
-}
-
 // applyProgramFlags refuses all flags except the listed ones, since the others apply only to the model, and
 // applies --seed to the scenario.
 func applyProgramFlags(cmd *cobra.Command, p *program.Plan, flags ...string) error {
-	refused := allowOnlyFlags(cmd, "is for the model of OpenZiti, and "+p.Name+" runs real programs", flags)
+	refused := command.AllowOnlyFlags(cmd, "is for the model of OpenZiti, and "+p.Name+" runs real programs", flags)
 	if text := cmd.Flags().Lookup("seed").Value.String(); text != "" && refused == nil {
 		seed, err := sim.ParseSeed(text)
 		if err != nil {
@@ -216,7 +191,7 @@ func (s *programsSubject) trace(cmd *cobra.Command, f *traceFlags) error {
 	}
 	hosts := p.Cast()
 	// hosts serves both to name the nodes in the trace and as the list of nodes that the flags may select.
-	options, err := f.traceOptions(cmd, hosts, hosts)
+	options, err := f.Options(cmd, hosts, hosts)
 	if err != nil {
 		return err
 	}

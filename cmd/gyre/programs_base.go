@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/gitbase"
 	"gyre/internal/gosim/program"
@@ -40,7 +41,7 @@ func (f *fuzzFlags) checkOutBase(cmd *cobra.Command, scenario string) (*program.
 		checkout := &program.Checkout{}
 		return checkout, json.Unmarshal([]byte(text), checkout)
 	}
-	base, err := findBase(cmd, f.base)
+	base, err := command.FindBase(cmd, f.Base)
 	if base == nil {
 		return nil, err
 	}

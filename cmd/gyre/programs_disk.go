@@ -3,6 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program"
 	"gyre/internal/report/programreport"
@@ -23,7 +24,7 @@ func checkCrashRecovery(cmd *cobra.Command, p *program.Plan, maxStates int) erro
 	})
 	progress.Clear()
 	if err != nil {
-		return classifyRunError(err)
+		return command.ClassifyRunError(err)
 	}
 	anyFailed := programreport.Recovered(cmd.OutOrStdout(), recoveries)
 	if anyFailed {

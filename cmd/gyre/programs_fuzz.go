@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
@@ -36,11 +37,11 @@ var programReplayFlags = []string{"known", "json", "verbose", "color", "junit", 
 // programSubject validates the flags and returns the subject of a campaign on the real programs of s.
 func (f *fuzzFlags) programSubject(cmd *cobra.Command, s *programsSubject) (c *program.Subject, err error) {
 	hasCorpus := cmd.Flags().Changed("corpus")
-	emptyCorpus, nothingToResume := hasCorpus && f.corpus == "", f.resume && !hasCorpus
+	emptyCorpus, nothingToResume := hasCorpus && f.Corpus == "", f.Resume && !hasCorpus
 	if emptyCorpus || nothingToResume {
 		return nil, cli.Usage("--corpus: name the campaign's directory, which has the journal for --resume")
 	}
-	if f.resume {
+	if f.Resume {
 		if err := f.restoreProgramFlags(cmd, s.plan); err != nil {
 			return nil, err
 		}
@@ -53,18 +54,18 @@ func (f *fuzzFlags) programSubject(cmd *cobra.Command, s *programsSubject) (c *p
 	}
 
 	c = &program.Subject{
-		Search:   program.Search{Base: s.plan, First: 1, Workers: f.workers, Reseed: true},
-		Scenario: s.name, Known: f.known, Resume: f.resume, Flags: journaledFlags(cmd),
+		Search:   program.Search{Base: s.plan, First: 1, Workers: f.Workers, Reseed: true},
+		Scenario: s.name, Known: f.Known, Resume: f.Resume, Flags: command.JournaledFlags(cmd),
 	}
 	if hasCorpus {
-		c.Corpus = f.corpus
+		c.Corpus = f.Corpus
 	}
 	switch {
-	case f.seeds != "":
-		if c.First, c.Count, err = parseSeedRange(f.seeds); err != nil {
+	case f.Seeds != "":
+		if c.First, c.Count, err = command.ParseSeedRange(f.Seeds); err != nil {
 			return nil, err
 		}
-	case f.seed != "":
+	case f.Seed != "":
 		c.First = s.plan.Seed // applyProgramFlags has stored --seed there
 	}
 	if c.Shard, err = f.parsedShard(); err != nil {
@@ -77,11 +78,11 @@ func (f *fuzzFlags) programSubject(cmd *cobra.Command, s *programsSubject) (c *p
 // waiting for an answer, so the search ends soon after the first failure, and shrinking takes as long as it needs.
 func (f *fuzzFlags) applyLimits(c *campaign.Campaign[*program.Case]) {
 	const aftermath = 10 * time.Second
-	c.For, c.Grace = f.duration, program.ShrinkGrace(f.duration)
-	if f.duration == 0 && f.seeds == "" {
-		c.For, c.Aftermath = defaultFuzzTime, aftermath
+	c.For, c.Grace = f.Duration, program.ShrinkGrace(f.Duration)
+	if f.Duration == 0 && f.Seeds == "" {
+		c.For, c.Aftermath = command.DefaultFuzzTime, aftermath
 	}
-	if f.stopAtFirst {
+	if f.StopAtFirst {
 		c.StopsAt = func(found finding.Finding) bool { return found.State == finding.New }
 	}
 }
@@ -89,19 +90,19 @@ func (f *fuzzFlags) applyLimits(c *campaign.Campaign[*program.Case]) {
 // checkCampaignValues returns a usage error if --workers, --for or --accept has an invalid value.
 func (f *fuzzFlags) checkCampaignValues(cmd *cobra.Command) error {
 	switch {
-	case f.workers < 1 || f.workers > workersMax:
-		return cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
-	case f.duration < 0 || cmd.Flags().Changed("for") && f.duration == 0:
-		return cli.Usage("--for %s: write a positive duration, as in 10m", f.duration)
-	case cmd.Flags().Changed("accept") && finding.CheckReason(f.accept) != nil:
-		return cli.Usage("--accept: %w", finding.CheckReason(f.accept))
+	case f.Workers < 1 || f.Workers > command.WorkersMax:
+		return cli.Usage("--workers %d: write a number from 1 to %d", f.Workers, command.WorkersMax)
+	case f.Duration < 0 || cmd.Flags().Changed("for") && f.Duration == 0:
+		return cli.Usage("--for %s: write a positive duration, as in 10m", f.Duration)
+	case cmd.Flags().Changed("accept") && finding.CheckReason(f.Accept) != nil:
+		return cli.Usage("--accept: %w", finding.CheckReason(f.Accept))
 	}
 	return nil
 }
 
 func (f *fuzzFlags) parsedShard() (s shard.Shard, err error) {
-	if f.shard != "" {
-		s.Index, s.Count, err = parseShard(f.shard)
+	if f.Shard != "" {
+		s.Index, s.Count, err = command.ParseShard(f.Shard)
 	}
 	return s, err
 }
@@ -112,11 +113,11 @@ func (f *fuzzFlags) restoreProgramFlags(cmd *cobra.Command, p *program.Plan) err
 	if err != nil {
 		return err
 	}
-	flags, path, err := program.JournaledFlags(f.corpus, p, part)
+	flags, path, err := program.JournaledFlags(f.Corpus, p, part)
 	if err != nil {
 		return cli.Usage("--resume: %w", err)
 	}
-	return f.setJournaledFlags(cmd, flags, path)
+	return f.SetJournaledFlags(cmd, flags, path)
 }
 
 // fuzz runs a campaign on the scenario. It prints each new finding as soon as it is saved. At the end it lists them
@@ -138,13 +139,13 @@ func (s *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	}
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "saving what was found", "what was found is saved")
 	defer stop()
-	printer := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), f.json)
+	printer := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), f.JSON)
 	subject.Progress, subject.Smaller = printer.Progress, printer.Shrinking
 	c, err := subject.NewCampaign()
 	if err != nil {
-		return classifyRunError(err)
+		return command.ClassifyRunError(err)
 	}
-	c.Accept, c.Replayed, c.Found = f.accept, printer.Replayed, printer.Found
+	c.Accept, c.Replayed, c.Found = f.Accept, printer.Replayed, printer.Found
 	f.applyLimits(c)
 	if base != nil {
 		c.Base = subject.BaseAt(*base)
@@ -155,7 +156,7 @@ func (s *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	exitErr := result.Exit()
 	switch saveErr := errors.Join(result.SaveErrors...); {
 	case runErr != nil:
-		outcome, cause := cli.OutcomeOf(classifyRunError(runErr))
+		outcome, cause := cli.OutcomeOf(command.ClassifyRunError(runErr))
 		exitErr = cli.Exit(outcome, errors.Join(cause, saveErr))
 	case result.Interrupted && subject.Corpus != "": // The exit code says that it can be resumed, whatever was found.
 		exitErr = cli.Exit(cli.Interrupted, saveErr)
@@ -201,7 +202,7 @@ func findProgramFindings(paths []string) ([]string, error) {
 // replayPrograms runs saved findings of real programs and reports the state of each.
 func (f *replayFlags) replayPrograms(cmd *cobra.Command, files []string) error {
 	const why = "is for corpus files of the model, and these are real programs"
-	if err := allowOnlyFlags(cmd, why, programReplayFlags); err != nil {
+	if err := command.AllowOnlyFlags(cmd, why, programReplayFlags); err != nil {
 		return err
 	}
 	if err := f.ci.Check(); err != nil {
@@ -226,7 +227,7 @@ func (f *replayFlags) replayPrograms(cmd *cobra.Command, files []string) error {
 	result, err := subject.Run(ctx)
 	printer.Live.Clear()
 	if err != nil {
-		return classifyRunError(err)
+		return command.ClassifyRunError(err)
 	}
 	exitErr := result.Exit()
 	if f.json {
@@ -239,5 +240,5 @@ func (f *replayFlags) replayPrograms(cmd *cobra.Command, files []string) error {
 		return err
 	}
 	// Write the requested CI reports, and end with the exit code.
-	return f.ci.Finish(programreport.CI(replayReport(start, len(files)), nil, result), exitErr)
+	return f.ci.Finish(programreport.CI(command.ReplayReport(start, len(files)), nil, result), exitErr)
 }

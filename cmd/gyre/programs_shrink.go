@@ -11,6 +11,7 @@ import (
 	"gyre/internal/gosim/program"
 	"gyre/internal/report/programreport"
 	"gyre/internal/safefile"
+	"gyre/internal/textfile"
 )
 
 // shrink reduces a failing scenario of real programs to a minimal case, and saves it. If it is interrupted, the same
@@ -21,7 +22,7 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 	if err := applyProgramFlags(cmd, p, "seed", "output", "budget"); err != nil {
 		return err
 	}
-	if path == standardInput {
+	if path == textfile.StandardInput {
 		path = "stdin.txt"
 	}
 	outPath := shrunkProgramsPath(p, path, f.out)

@@ -1,15 +1,10 @@
 package main
 
 import (
-	"fmt"
-	"slices"
-	"strings"
-	"time"
-
 	"github.com/spf13/cobra"
 
-	"gyre/internal/cli"
-	"gyre/internal/finding"
+	"gyre/cmd/gyre/internal/command"
+	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/replay"
 )
@@ -66,7 +61,11 @@ reached); 4 internal error; 130 interrupted.`,
 			if len(files) > 0 {
 				return f.replayPrograms(cmd, files)
 			}
-			return f.run(cmd, args)
+			model := openziti.Replay{
+				JSON: f.json, Update: f.update, Verbose: f.verbose, Color: f.color, Known: f.known, Accept: f.accept,
+				CI: f.ci.reports(),
+			}
+			return model.Run(cmd, args)
 		},
 	}
 	flags := cmd.Flags()
@@ -75,83 +74,7 @@ reached); 4 internal error; 130 interrupted.`,
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "a line for every file, however many there are")
 	flags.StringSliceVar(&f.known, "known", nil, "treat the files as findings, new unless one of these corpora has them")
 	flags.StringVar(&f.accept, "accept", "", "mark the findings as known, with this `REASON`")
-	flags.StringVar(&f.color, "color", "auto", "auto, always or never")
+	command.RegisterColor(cmd, &f.color)
 	f.ci.register(cmd)
-	registerCompletion(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
 	return cmd
-}
-
-// findCorpus returns the paths of the corpus files that args names, by default those in the corpus directory.
-// Finding none is an error, so that a check of nothing cannot pass.
-func findCorpus(args []string) ([]string, error) {
-	if len(args) == 0 {
-		args = []string{corpus.Dir}
-	}
-	files, err := corpus.Find(args)
-	if err != nil {
-		return nil, cli.Usage("%w", err)
-	}
-	if len(files) == 0 {
-		return nil, cli.Usage("corpus %s: no file in it ends in %s", strings.Join(args, ", "), corpus.Extension)
-	}
-	return files, nil
-}
-
-// run replays the corpus files in parallel, prints the results in order, and writes the report files.
-func (f *replayFlags) run(cmd *cobra.Command, args []string) error {
-	files, err := findCorpus(args)
-	if err != nil {
-		return err
-	}
-	options, err := f.options(cmd, files)
-	if err != nil {
-		return err
-	}
-	color, err := cli.Colorful(f.color)
-	if err != nil {
-		return err
-	}
-	if err := f.ci.Check(); err != nil {
-		return err
-	}
-
-	const logWithoutTerminal = false
-	out, start, live := cmd.OutOrStdout(), time.Now(), cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal)
-	options.Progress = func(done, total int) {
-		live.Show(func() string {
-			return fmt.Sprintf("%s  %d of %s", cli.Bar(float64(done)/float64(total)), done, cli.Plural(total, "run"))
-		})
-	}
-	summary, err := replay.All(cmd.Context(), files, options)
-	live.Clear()
-	if err != nil {
-		return err
-	}
-	if f.json {
-		for _, result := range summary.Files {
-			if err := result.JSON(out); err != nil {
-				return err
-			}
-		}
-	} else {
-		summary.Print(out, color, f.verbose || len(files) <= replay.TableMax)
-	}
-	report := replayReport(start, len(files))
-	if f.ci.Asked() {
-		summary.AddTo(report)
-	}
-	return f.ci.Finish(report, summary.Verdict.Exit())
-}
-
-// options checks the flags that concern the given files.
-func (f *replayFlags) options(cmd *cobra.Command, files []string) (o replay.Options, err error) {
-	for _, flag := range []string{"update", "accept"} {
-		if cmd.Flags().Changed(flag) && slices.Contains(files, standardInput) {
-			return o, cli.Usage("--%s: standard input cannot be rewritten (give the path of a file)", flag)
-		}
-	}
-	if err := finding.CheckReason(f.accept); err != nil && cmd.Flags().Changed("accept") {
-		return o, cli.Usage("--accept: %w", err)
-	}
-	return replay.Options{Update: f.update, Known: f.known, Accept: f.accept}, nil
 }

@@ -5,12 +5,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program"
 	"gyre/internal/ziti/corpus"
-	"gyre/model"
-	"gyre/scenarios/corpusfile"
-	"gyre/scenarios/plan"
 )
 
 // A subject is the system under test, together with the scenario that the user has named for it. Each method carries
@@ -21,7 +19,7 @@ type subject interface {
 	fuzz(cmd *cobra.Command, f *fuzzFlags) error
 	shrink(cmd *cobra.Command, f *shrinkFlags) error
 	trace(cmd *cobra.Command, f *traceFlags) error
-	debug(cmd *cobra.Command, f *overrides) error
+	debug(cmd *cobra.Command, f *openziti.Overrides) error
 	report(cmd *cobra.Command, f *reportFlags) error
 }
 
@@ -31,37 +29,28 @@ type programsSubject struct {
 	plan *program.Plan
 }
 
-// modelSubject is the model of OpenZiti.
-type modelSubject struct {
-	name    string     // name is the scenario as the user typed it.
-	plan    *plan.Plan // plan is nil if gyre fuzz is to generate the scenarios.
-	text    string     // text is what plan was parsed from.
-	release string     // release is the default for commands that show a single release.
-	// recorded is the property whose violation a corpus file records. It is empty for any other scenario.
-	recorded string
+// zitiSubject is the model of OpenZiti, and with --code its real code too.
+type zitiSubject struct {
+	name     string // name is the scenario as the user typed it.
+	scenario *openziti.Scenario
 }
-
-// realCodeSubject is a checkout of OpenZiti that runs beside the model. Only run and fuzz have the flag --code.
-type realCodeSubject struct{ *modelSubject }
 
 // savedFailure is the path of a corpus file. Run, shrink and report use the violation that the file records. The
 // other commands use only its scenario.
 type savedFailure string
 
-// openSubject returns the subject of a scenario, which is a built-in name, a path, or - for standard input. withCode
-// says whether --code was given.
-func openSubject(name string, o *overrides, withCode bool) (subject, error) {
-	if strings.HasSuffix(name, corpus.Extension) && !withCode {
+// openSubject returns the subject of a scenario, which is a built-in name, a path, or - for standard input.
+func openSubject(name string, o *openziti.Overrides) (subject, error) {
+	if strings.HasSuffix(name, corpus.Extension) {
 		return savedFailure(name), nil
 	}
-	return loadSubject(name, o, withCode)
+	return loadSubject(name, o)
 }
 
 // loadSubject reads the named scenario and returns what a command is to run. The scenario's text decides whether that
-// is real programs or the model of OpenZiti. For the model, o has the values of --set to apply to the scenario, and
-// withCode (--code) asks for OpenZiti's real code to run beside it.
-func loadSubject(name string, o *overrides, withCode bool) (subject, error) {
-	file, err := findScenario(name)
+// is real programs or the model of OpenZiti. For the model, o has the values of --set to apply to the scenario.
+func loadSubject(name string, o *openziti.Overrides) (subject, error) {
+	file, err := openziti.FindScenario(name)
 	if err != nil {
 		return nil, err
 	}
@@ -75,56 +64,68 @@ func loadSubject(name string, o *overrides, withCode bool) (subject, error) {
 		}
 		return &programsSubject{name: name, plan: p}, nil
 	}
-	p, err := o.parse(file)
+	scenario, err := openziti.Open(name, file, o)
 	if err != nil {
 		return nil, err
 	}
-	m := &modelSubject{name: name, plan: p, text: file.Text, release: defaultRelease(p)}
-	// A saved failure also says in which release it violated which property.
-	if failure, err := corpusfile.Parse(file.Name, file.Text); err == nil {
-		m.release, m.recorded = failure.Algorithm, failure.Property
-	}
-	return zitiSubject(m, withCode), nil
+	return zitiSubject{name, scenario}, nil
 }
 
-// zitiSubject returns the model alone or, if --code was given, OpenZiti's real code beside the model.
-func zitiSubject(m *modelSubject, withCode bool) subject {
-	if withCode {
-		return realCodeSubject{m}
-	}
-	return m
+func (s zitiSubject) run(cmd *cobra.Command, f *runFlags) error {
+	f.model.Twice, f.model.HTML, f.model.CI = f.twice, f.html, f.ci.reports()
+	return s.scenario.Run(cmd, &f.model)
 }
 
-// defaultRelease returns the gossip design if the scenario's expectations are about that design, and otherwise the
-// oldest release that can run the scenario.
-func defaultRelease(p *plan.Plan) string {
-	if design := model.GossipAlgorithm().Name; defaultAlgorithms(p, "") == design {
-		return design
-	}
-	return p.Algorithms()[0].Name
+// fuzz refuses a scenario of the model, because --scenario is the way to vary one.
+func (s zitiSubject) fuzz(*cobra.Command, *fuzzFlags) error {
+	return cli.Usage("%s is not a scenario of real programs (for the model: gyre fuzz --scenario %s)", s.name, s.name)
 }
 
-// withScenario loads the scenario in the corpus file and calls command with its subject.
-func (s savedFailure) withScenario(o *overrides, command func(subject) error) error {
-	scenario, err := loadSubject(string(s), o, false)
+func (s zitiSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
+	return s.scenario.Shrink(cmd, f.forModel())
+}
+
+func (s zitiSubject) trace(cmd *cobra.Command, f *traceFlags) error {
+	return s.scenario.Trace(cmd, &f.model, &f.TraceFilter)
+}
+
+func (s zitiSubject) debug(cmd *cobra.Command, f *openziti.Overrides) error {
+	return s.scenario.Debug(cmd, f)
+}
+
+func (s zitiSubject) report(cmd *cobra.Command, f *reportFlags) error {
+	return s.scenario.Report(cmd, &f.model, f.output)
+}
+
+// withScenario loads the scenario in the corpus file and calls do with its subject.
+func (s savedFailure) withScenario(o *openziti.Overrides, do func(subject) error) error {
+	scenario, err := loadSubject(string(s), o)
 	if err != nil {
 		return err
 	}
-	return command(scenario)
+	return do(scenario)
 }
 
 func (s savedFailure) run(cmd *cobra.Command, f *runFlags) error {
-	return s.withScenario(&f.overrides, func(scenario subject) error { return scenario.run(cmd, f) })
+	return s.withScenario(&f.model.Overrides, func(scenario subject) error { return scenario.run(cmd, f) })
 }
 
 func (s savedFailure) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
-	return s.withScenario(&overrides{}, func(scenario subject) error { return scenario.fuzz(cmd, f) })
+	return s.withScenario(&openziti.Overrides{}, func(scenario subject) error { return scenario.fuzz(cmd, f) })
 }
 
 func (s savedFailure) trace(cmd *cobra.Command, f *traceFlags) error {
-	return s.withScenario(&f.overrides, func(scenario subject) error { return scenario.trace(cmd, f) })
+	return s.withScenario(&f.model, func(scenario subject) error { return scenario.trace(cmd, f) })
 }
 
-func (s savedFailure) debug(cmd *cobra.Command, f *overrides) error {
+func (s savedFailure) debug(cmd *cobra.Command, f *openziti.Overrides) error {
 	return s.withScenario(f, func(scenario subject) error { return scenario.debug(cmd, f) })
+}
+
+func (s savedFailure) shrink(cmd *cobra.Command, f *shrinkFlags) error {
+	return openziti.ShrinkSaved(cmd, string(s), f.forModel())
+}
+
+func (s savedFailure) report(_ *cobra.Command, f *reportFlags) error {
+	return openziti.ReportSaved(string(s), f.output)
 }

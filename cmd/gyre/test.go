@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
@@ -92,7 +93,7 @@ build or a saved file is damaged, 3 a test has no verdict, 130 interrupted.`,
 	flags.StringVar(&f.shard, "shard", "", "run only the i-th of n shards of the seeds: i/n, i from 1")
 	flags.StringVar(&f.accept, "accept", "",
 		"mark the findings of this run as known, and waive the tests that Gyre cannot run, for this `REASON`")
-	flags.StringVar(&f.base, "base", "", baseUsage)
+	flags.StringVar(&f.base, "base", "", command.BaseUsage)
 	flags.Var(&f.timing, "timing", "what becomes of failures that need a delay")
 	flags.BoolVar(&f.json, "json", false, "print the events of go test -json, and one for each finding")
 	flags.DurationVar(&f.duration, "for", 0, "try seeds for this long, as in 10m, not counting the build")
@@ -150,7 +151,7 @@ func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, e
 	const noLimit = 365 * 24 * time.Hour
 	// The flag -p of go test, the number of programs to run in parallel, is the default of --workers.
 	if cmd.Flags().Changed("p") && !cmd.Flags().Changed("workers") {
-		f.workers = min(f.programs, workersMax)
+		f.workers = min(f.programs, command.WorkersMax)
 	}
 	c := &gotest.Config{
 		Run: f.run, For: f.duration, Workers: f.workers, Timeout: cmp.Or(f.timeout, noLimit), First: 1,
@@ -201,8 +202,8 @@ func (f *testFlags) checkRanges(cmd *cobra.Command) error {
 	switch {
 	case cmd.Flags().Changed("p") && f.programs < 1:
 		return cli.Usage("-p %d: write a number from 1", f.programs)
-	case f.workers < 1 || f.workers > workersMax:
-		return cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
+	case f.workers < 1 || f.workers > command.WorkersMax:
+		return cli.Usage("--workers %d: write a number from 1 to %d", f.workers, command.WorkersMax)
 	case f.duration < 0 || cmd.Flags().Changed("for") && f.duration == 0:
 		return cli.Usage("--for %s: write a positive duration, as in 10m", f.duration)
 	case f.timeout < 0:
@@ -272,7 +273,7 @@ func (f *testFlags) selectSeeds(c *gotest.Config) error {
 	const shardDistance = 1_000_000_000_000 // between the first seeds of shards that have no last seed
 	shard, shards := uint64(0), uint64(1)
 	if f.shard != "" {
-		i, n, err := parseShard(f.shard)
+		i, n, err := command.ParseShard(f.shard)
 		if err != nil {
 			return err
 		}
@@ -285,7 +286,7 @@ func (f *testFlags) selectSeeds(c *gotest.Config) error {
 		}
 		return nil
 	}
-	first, count, err := parseSeedRange(f.seeds)
+	first, count, err := command.ParseSeedRange(f.seeds)
 	if err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest"
 	"gyre/internal/report/reportfile"
@@ -62,7 +63,7 @@ func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 	}
 	return env.during(func() (err error) {
 		// Entering the sandbox may have started the command again, so the base is looked up anew.
-		if config.Base, err = findBase(cmd, f.base); err != nil {
+		if config.Base, err = command.FindBase(cmd, f.base); err != nil {
 			return err
 		}
 		if config.Base != nil {
@@ -86,7 +87,7 @@ func (f *testFlags) prepare(cmd *cobra.Command, c *gotest.Config) (err error) {
 	if err := reportfile.Writable([][2]string{{"-coverprofile", f.coverFile()}}); err != nil {
 		return err
 	}
-	if c.Base, err = findBase(cmd, f.base); err != nil {
+	if c.Base, err = command.FindBase(cmd, f.base); err != nil {
 		return err
 	}
 	if c.Base != nil {

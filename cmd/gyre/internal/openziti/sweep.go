@@ -1,4 +1,4 @@
-package main
+package openziti
 
 import (
 	"errors"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/ziti/sweep"
@@ -17,7 +18,7 @@ import (
 )
 
 type sweepFlags struct {
-	overrides
+	Overrides
 	x, y          string
 	columns, rows int
 	seeds         int
@@ -46,7 +47,7 @@ Exit codes: 0 the map was made, whatever it shows; 2 bad usage; 4 internal error
   gyre sweep mine.txt --x latency=5ms,50ms,500ms -a ziti-1.1.8 --seeds 20
   gyre sweep mine.txt --x latency=1ms..500ms --output map.json --csv map.csv`,
 		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: completeScenario,
+		ValidArgsFunction: CompleteScenario,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) != 1 {
 				return cli.Usage("gyre sweep needs one scenario: a file, - for standard input, or a name from: gyre list scenarios")
@@ -54,7 +55,7 @@ Exit codes: 0 the map was made, whatever it shows; 2 bad usage; 4 internal error
 			return f.run(cmd, args[0])
 		},
 	}
-	f.register(cmd, "all")
+	f.Overrides.Register(cmd, "all")
 	flags := cmd.Flags()
 	flags.Lookup("seed").Usage = "first seed: decimal, 0x hex or a commit hash (default 1)"
 	flags.StringVar(&f.x, "x", "", "parameter from left to right: NAME=FROM..TO or NAME=A,B,C")
@@ -66,10 +67,9 @@ Exit codes: 0 the map was made, whatever it shows; 2 bad usage; 4 internal error
 	flags.StringVar(&f.csv, "csv", "", "also write a table of all points to this file")
 	flags.StringVar(&f.html, "html", "", "also write the map as HTML to this file")
 	flags.BoolVar(&f.json, "json", false, "print what --output writes instead of the map")
-	flags.StringVar(&f.color, "color", "auto", "auto, always or never")
-	registerCompletion(cmd, "x", completeSettings)
-	registerCompletion(cmd, "y", completeSettings)
-	registerCompletion(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
+	command.RegisterColor(cmd, &f.color)
+	command.RegisterCompletion(cmd, "x", completeSettings)
+	command.RegisterCompletion(cmd, "y", completeSettings)
 	return cmd
 }
 

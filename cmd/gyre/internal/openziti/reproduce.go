@@ -1,4 +1,4 @@
-package main
+package openziti
 
 import (
 	"slices"
@@ -12,7 +12,7 @@ import (
 
 // reproduceCommand returns the command line that reproduces the runs of these algorithms, including all overrides.
 // Algorithms whose versions imply different settings get separate commands, joined by semicolons.
-func (o *overrides) reproduceCommand(verb, scenario string, seed *sim.Seed, algorithms ...model.Algorithm) string {
+func (o *Overrides) reproduceCommand(verb, scenario string, seed *sim.Seed, algorithms ...model.Algorithm) string {
 	// Group the algorithms by their settings: those in names[i] all need sets[i].
 	var names, sets [][]string
 	for _, a := range algorithms {
@@ -38,7 +38,7 @@ func (o *overrides) reproduceCommand(verb, scenario string, seed *sim.Seed, algo
 
 // commandLine formats one gyre command with the overrides as flags. set holds settings in addition to those of
 // --set.
-func (o *overrides) commandLine(verb, scenario string, seed *sim.Seed, algorithms, set []string) string {
+func (o *Overrides) commandLine(verb, scenario string, seed *sim.Seed, algorithms, set []string) string {
 	words := []string{"gyre", verb, cli.Quote(scenario)}
 	if len(algorithms) > 0 {
 		words = append(words, "--algorithm", strings.Join(algorithms, ","))

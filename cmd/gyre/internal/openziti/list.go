@@ -1,8 +1,9 @@
-package main
+package openziti
 
 import (
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/ziti/report/lists"
 )
 
@@ -51,7 +52,7 @@ func runList(cmd *cobra.Command, names []string) error {
 	}
 	l, ok := lists.Containing(names[0])
 	if !ok {
-		return runCommandGroup(cmd, names)
+		return command.RunGroup(cmd, names)
 	}
 	items, err := l.Select(names)
 	if err != nil {

@@ -1,4 +1,4 @@
-package main
+package openziti
 
 import (
 	"strings"
@@ -8,13 +8,6 @@ import (
 	"gyre/internal/ziti/report/lists"
 	"gyre/model"
 )
-
-// registerCompletion registers the shell completion of a flag. It panics if the flag does not exist.
-func registerCompletion(cmd *cobra.Command, flag string, f cobra.CompletionFunc) {
-	if err := cmd.RegisterFlagCompletionFunc(flag, f); err != nil {
-		panic(err)
-	}
-}
 
 // completeAlgorithms completes the last name in a comma-separated list of algorithms. It offers "all" only as the
 // first name.
@@ -56,8 +49,8 @@ func completeCures(*cobra.Command, []string, string) ([]cobra.Completion, cobra.
 	return offers, cobra.ShellCompDirectiveNoFileComp
 }
 
-// completeScenario offers the built-in scenarios, and files.
-func completeScenario(_ *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
+// CompleteScenario offers the built-in scenarios, and files.
+func CompleteScenario(_ *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	if len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}

@@ -1,4 +1,4 @@
-package main
+package openziti
 
 import (
 	"io"
@@ -49,8 +49,8 @@ read, 3 inconclusive (the log does not say enough).`,
 			if len(args) == 0 {
 				return cli.Usage("gyre check needs logs: files, directories or - (see gyre check --help)")
 			}
-			if out, ok := w.(checkedStdout); ok && options.Follow {
-				w = out.file // Bypass the wrapper, which would end a long-running monitor when the disk is full.
+			if out, ok := w.(interface{ Unchecked() io.Writer }); ok && options.Follow {
+				w = out.Unchecked() // Bypass the wrapper, which would end a long-running monitor when the disk is full.
 			}
 			return check.Run(options, args, cmd.InOrStdin(), w, cmd.ErrOrStderr())
 		},

@@ -1,4 +1,4 @@
-package main
+package openziti
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
@@ -34,9 +35,9 @@ func (v *algorithmFlags) register(cmd *cobra.Command, algorithms string) {
 	f.StringSliceVar(&v.bugs, "bug", nil, "enable bugs, as in B24,B26, in each release that can have them")
 	f.StringSliceVar(&v.without, "without", nil, "disable cures of the reference (sync, order, reliability, "+
 		"idempotency), or weaknesses of ziti-2.1.0, as in S11")
-	registerCompletion(cmd, "algorithm", completeAlgorithms)
-	registerCompletion(cmd, "bug", completeBugs)
-	registerCompletion(cmd, "without", completeCures)
+	command.RegisterCompletion(cmd, "algorithm", completeAlgorithms)
+	command.RegisterCompletion(cmd, "bug", completeBugs)
+	command.RegisterCompletion(cmd, "without", completeCures)
 }
 
 // algorithms returns the releases of the model that --algorithm names, with the bugs of --bug switched on and the
@@ -170,8 +171,8 @@ func algorithmNames() []string {
 	return names
 }
 
-// overrides are the flags that replace settings of the scenario.
-type overrides struct {
+// Overrides are the flags that replace settings of the scenario.
+type Overrides struct {
 	algorithmFlags
 	seed           string
 	events         uint64
@@ -179,8 +180,8 @@ type overrides struct {
 	appliedOptions []string // These values of --set were options of the scenario, and are already applied to it.
 }
 
-// register adds the flags to cmd. algorithms is the default of --algorithm.
-func (o *overrides) register(cmd *cobra.Command, algorithms string) {
+// Register adds the flags to cmd. algorithms is the default of --algorithm.
+func (o *Overrides) Register(cmd *cobra.Command, algorithms string) {
 	f := cmd.Flags()
 	o.algorithmFlags.register(cmd, algorithms)
 	f.StringVar(&o.seed, "seed", "", "seed instead of the scenario's: decimal, 0x hex or a commit hash")
@@ -188,10 +189,11 @@ func (o *overrides) register(cmd *cobra.Command, algorithms string) {
 		"scenario has, as in controllers=5 or every=2s; may be repeated")
 	f.Uint64Var(&o.events, "events", 0, fmt.Sprintf(
 		"stop after this many events (0: %d); the verdict is then unknown", plan.EventsMax))
-	registerCompletion(cmd, "set", completeSettings)
+	command.RegisterCompletion(cmd, "set", completeSettings)
 }
 
-func (o *overrides) registerOrder(cmd *cobra.Command) {
+// RegisterOrder adds the flag --order to cmd.
+func (o *Overrides) RegisterOrder(cmd *cobra.Command) {
 	cmd.Flags().Func("order", "reproduce a `SCHEDULE` that gyre run --all has printed", func(text string) (err error) {
 		o.order, err = play.ParseOrder(text)
 		return err
@@ -199,19 +201,19 @@ func (o *overrides) registerOrder(cmd *cobra.Command) {
 }
 
 // anyGiven reports whether any of these flags was given.
-func (o *overrides) anyGiven(cmd *cobra.Command) bool {
+func (o *Overrides) anyGiven(cmd *cobra.Command) bool {
 	return slices.ContainsFunc([]string{"algorithm", "bug", "without"}, cmd.Flags().Changed) || o.changesRun(cmd, nil)
 }
 
 // changesRun reports whether a flag changes the runs themselves, and not only the choice of releases.
-func (o *overrides) changesRun(cmd *cobra.Command, all []play.Options) bool {
+func (o *Overrides) changesRun(cmd *cobra.Command, all []play.Options) bool {
 	return slices.ContainsFunc([]string{"seed", "set", "events", "order"}, cmd.Flags().Changed) ||
 		slices.ContainsFunc(all, func(o play.Options) bool { return len(o.Set) > 0 }) // A version implies settings.
 }
 
 // load finds a scenario of the model and parses it with parse.
-func (o *overrides) load(scenario string) (*plan.Plan, error) {
-	file, err := findScenario(scenario)
+func (o *Overrides) load(scenario string) (*plan.Plan, error) {
+	file, err := FindScenario(scenario)
 	if err != nil {
 		return nil, err
 	}
@@ -220,7 +222,7 @@ func (o *overrides) load(scenario string) (*plan.Plan, error) {
 
 // parse parses a scenario of the model and applies those values of --set that name an option of its directives,
 // such as controllers=5. The other values are settings, which runOptions passes to the run.
-func (o *overrides) parse(file scenarios.File) (*plan.Plan, error) {
+func (o *Overrides) parse(file scenarios.File) (*plan.Plan, error) {
 	p, err := parseScenario(file)
 	if err != nil {
 		return nil, err
@@ -241,12 +243,12 @@ func (o *overrides) parse(file scenarios.File) (*plan.Plan, error) {
 }
 
 // settings returns the values of --set that are settings, as opposed to options of the scenario.
-func (o *overrides) settings() []string {
+func (o *Overrides) settings() []string {
 	return slices.DeleteFunc(slices.Clone(o.set), func(s string) bool { return slices.Contains(o.appliedOptions, s) })
 }
 
 // settingsOf returns the settings for one algorithm: those of the version that it stands for, and those of --set.
-func (o *overrides) settingsOf(a model.Algorithm) []string {
+func (o *Overrides) settingsOf(a model.Algorithm) []string {
 	return slices.Concat(model.SettingsOf(a.Version, o.set...), o.settings())
 }
 
@@ -264,7 +266,7 @@ func (v *algorithmFlags) commonSettings(all []model.Algorithm) ([]string, error)
 }
 
 // runOptions validates the flags and returns the options of one run for each chosen algorithm, in order.
-func (o *overrides) runOptions(cmd *cobra.Command) ([]play.Options, error) {
+func (o *Overrides) runOptions(cmd *cobra.Command) ([]play.Options, error) {
 	algorithms, err := o.algorithms(cmd)
 	if err != nil {
 		return nil, err

@@ -1,4 +1,4 @@
-package main
+package openziti
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/corpus"
 )
@@ -20,7 +21,7 @@ func corpusCommand() *cobra.Command {
   gyre corpus minimise --dry-run
   gyre corpus merge shard-1 shard-2`,
 		Args: cobra.ArbitraryArgs,
-		RunE: runCommandGroup,
+		RunE: command.RunGroup,
 
 		DisableFlagsInUseLine: true,
 	}

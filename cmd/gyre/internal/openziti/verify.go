@@ -1,4 +1,4 @@
-package main
+package openziti
 
 import (
 	"errors"
@@ -73,7 +73,7 @@ func verifyCertificate(w io.Writer, path string) error {
 
 // writeCertificate writes a certificate for the first livelock that one of the runs has proven, so that gyre
 // verify can check it independently. It returns a note for the user, also if there is no livelock.
-func (f *runFlags) writeCertificate(r *runreport.Report) (string, error) {
+func (f *RunFlags) writeCertificate(r *runreport.Report) (string, error) {
 	for _, run := range r.Runs {
 		for i := range run.Report.Verdicts {
 			loop := run.Report.Verdicts[i].Loop
@@ -100,7 +100,7 @@ func (f *runFlags) writeCertificate(r *runreport.Report) (string, error) {
 
 // writeLinearHTML writes porcupine's visualization of the first history in the runs that is not linearizable. It
 // returns a note for the user, also if there is no such history.
-func (f *runFlags) writeLinearHTML(outcomes []runreport.Run) (string, error) {
+func (f *RunFlags) writeLinearHTML(outcomes []runreport.Run) (string, error) {
 	undecided, gossipNote := 0, ""
 	for _, run := range outcomes {
 		if run.Recorder == nil {

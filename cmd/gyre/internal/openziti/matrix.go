@@ -1,4 +1,4 @@
-package main
+package openziti
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/docs"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/sandbox"
@@ -47,7 +48,7 @@ Exit codes: 0 the matrix was made, whatever it shows; 2 bad usage; 4 internal er
   gyre matrix --bugs`,
 		Args: cobra.ArbitraryArgs,
 		ValidArgsFunction: func(cmd *cobra.Command, _ []string, typed string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			return completeScenario(cmd, nil, typed)
+			return CompleteScenario(cmd, nil, typed)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var err error
@@ -80,9 +81,8 @@ Exit codes: 0 the matrix was made, whatever it shows; 2 bad usage; 4 internal er
 	cmd.Flags().StringVarP(&algorithms, "algorithm", "a", "all", "algorithms to run: NAME[,NAME] or all")
 	cmd.Flags().StringArrayVar(&releases.Set, "set", nil, "change a setting, as in mends=all; may be repeated")
 	cmd.Flags().BoolVar(&releases.Long, "long", false, "name every violated property, a line per release")
-	cmd.Flags().StringVar(&color, "color", "auto", "auto, always or never")
+	command.RegisterColor(cmd, &color)
 	cmd.Flags().BoolVar(&bugs, "bugs", false, "bugs by properties instead of scenarios by releases")
-	registerCompletion(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
 	cmd.AddCommand(curesCommand(), costCommand(), measureCommand(), worldsCommand())
 	return cmd
 }
@@ -117,7 +117,7 @@ deletes of terminators, without the operator's and with a batch counted once; an
 
 Exit codes: 0 the table was made, whatever it shows; 4 internal error; 130 interrupted.`,
 		Example: "  gyre matrix cost",
-		Args:    atMostArgs(0, "no argument"),
+		Args:    command.AtMostArgs(0, "no argument"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return matrix.Cost(cmd.OutOrStdout())
 		},
@@ -145,7 +145,7 @@ In every sample the router briefly loses a controller, another router restarts, 
 Exit codes: 0 the table was made, whatever it shows; 2 bad usage; 3 inconclusive (a limit was reached); 4 internal
 error; 130 interrupted.`,
 		Example: "  gyre matrix cures --seeds 20",
-		Args:    atMostArgs(0, "no argument"),
+		Args:    command.AtMostArgs(0, "no argument"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if seeds < 1 || seeds > samplesMax {
 				return cli.Usage("--seeds %d: write a number from 1 to %d", seeds, samplesMax)
@@ -174,7 +174,7 @@ otherwise in ziti-2.1.0.
 Exit codes: 0 the table was made, whatever it shows; 2 bad usage; 4 internal error; 130 interrupted.`,
 		Example: `  gyre matrix measure docs/suspects
   gyre matrix measure docs/suspects/S15-lost-on-the-way.txt --seeds 200`,
-		Args: needsArgs("scenarios, or directories of them"),
+		Args: command.NeedsArgs("scenarios, or directories of them"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if seeds < 1 || seeds > samplesMax {
 				return cli.Usage("--seeds %d: write a number from 1 to %d", seeds, samplesMax)
@@ -255,7 +255,7 @@ Known differences:
 - On v1.1.8 another number of deletes overtakes the creates
   (toggle-every-second).`,
 		Example: `  gyre matrix worlds ../ziti --scenarios leader-spin,edits --seeds 1`,
-		Args:    needsArgs("a checkout of OpenZiti"),
+		Args:    command.NeedsArgs("a checkout of OpenZiti"),
 		RunE:    func(cmd *cobra.Command, args []string) error { return w.run(cmd, args) },
 	}
 	cmd.Flags().IntVar(&w.seeds, "seeds", 2, "number of seeds to run, starting at 1")

@@ -1,4 +1,4 @@
-package main
+package openziti
 
 import (
 	"errors"
@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/checker/verdict"
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/sandbox"
@@ -26,7 +27,6 @@ import (
 type codeFlags struct {
 	paths []string
 	keep  string
-	ci    ciFlags
 }
 
 func (f *codeFlags) register(cmd *cobra.Command) {
@@ -34,19 +34,16 @@ func (f *codeFlags) register(cmd *cobra.Command) {
 		"`CHECKOUT` of OpenZiti; a second one is for some of them, as in rtr1=../old (docs/openziti-code.md)")
 	cmd.Flags().StringVar(&f.keep, "keep", "", "with --code: a `DIR` for the files of all hosts, and for the "+
 		"scenario of real programs, which gyre trace accepts")
-	f.ci.registerCIFiles(cmd, "with --code: ")
 }
 
-// run runs the scenario both in the model and on OpenZiti's real code, and prints the verdicts side by side. It fails
-// if the real code violates a property, or ends with other terminators than the model.
-func (s realCodeSubject) run(cmd *cobra.Command, f *runFlags) error {
-	if err := f.checkExhaustiveFlags(cmd); err != nil {
-		return err
-	}
+// runOnCode runs the scenario both in the model and on OpenZiti's real code, and prints the verdicts side by side. It
+// fails if the real code violates a property, or ends with other terminators than the model.
+func (s *Scenario) runOnCode(cmd *cobra.Command, f *RunFlags) error {
 	p := s.plan
 	allowed := []string{"code", "keep", "algorithm", "bug", "without", "seed", "set", "twice", "color",
 		"junit", "sarif", "sarif-at", "summary"}
-	if err := errors.Join(allowOnlyFlags(cmd, "cannot be combined with --code", allowed), f.code.ci.Check()); err != nil {
+	refused := command.AllowOnlyFlags(cmd, "cannot be combined with --code", allowed)
+	if err := errors.Join(refused, f.CI.Check()); err != nil {
 		return err
 	}
 	binaries, err := realcode.BuildAll(f.code.paths)
@@ -87,7 +84,7 @@ func (s realCodeSubject) run(cmd *cobra.Command, f *runFlags) error {
 	if violated || differsFromModel {
 		exitErr = cli.Exit(cli.Violated, nil)
 	}
-	return f.code.ci.Finish(codereport.CI(p, both, binaries, start), exitErr)
+	return f.CI.Finish(codereport.CI(p, both, binaries, start), exitErr)
 }
 
 // printModelAndCode prints the verdicts of a release of the model beside those of a version of the real code, and how
@@ -134,16 +131,16 @@ func (f *codeFlags) workDir() (dir string, remove func(), err error) {
 
 // runModelAndCode runs the scenario in the model and on the real code. With --twice it runs the real code again,
 // and reports nondeterminism if the two runs differ.
-func (f *runFlags) runModelAndCode(cmd *cobra.Command, p *plan.Plan, o play.Options, ziti realcode.Program,
+func (f *RunFlags) runModelAndCode(cmd *cobra.Command, p *plan.Plan, o play.Options, ziti realcode.Program,
 	dir string) (*realcode.Pair, error) {
 	const logWithoutTerminal = false
 	progress := cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal)
 	defer progress.Clear()
 	both, err := realcode.RunBoth(p, o, ziti, dir, &programProgress{live: progress})
 	if err != nil {
-		return nil, classifyRunError(err)
+		return nil, command.ClassifyRunError(err)
 	}
-	if !f.twice {
+	if !f.Twice {
 		return both, nil
 	}
 	divergence, err := program.Again(both.Stage.Plan, both.Code.Outcome, &programProgress{live: progress})

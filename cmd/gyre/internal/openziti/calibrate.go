@@ -1,4 +1,4 @@
-package main
+package openziti
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/calibrate"
 )
@@ -43,7 +44,7 @@ Exit codes: 0 everything that can be compared agrees, 1 something differs, 2 bad
   gyre calibrate --brief
   gyre calibrate recorded.json --json
   gyre calibrate events/ --story upgrade.txt -a ziti-2.1.0`,
-		Args: atMostArgs(1, "one file"),
+		Args: command.AtMostArgs(1, "one file"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if c.story != "" {
 				return c.compareCluster(cmd.OutOrStdout(), args)

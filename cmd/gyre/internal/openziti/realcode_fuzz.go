@@ -1,4 +1,4 @@
-package main
+package openziti
 
 import (
 	"errors"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/sandbox"
@@ -20,14 +21,14 @@ import (
 // codeShrinkTime limits how long gyre fuzz --code shrinks a finding. One run takes about half a minute.
 const codeShrinkTime = 10 * time.Minute
 
-func (f *fuzzFlags) registerCode(cmd *cobra.Command) {
+func (f *FuzzFlags) registerCode(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&f.code, "code", nil, "find scenarios in which the real code of this `CHECKOUT` fails "+
 		"and the model does not, or the two end with different terminators")
 }
 
-// fuzz searches for generated scenarios in which OpenZiti's real code and the model differ, and saves each new kind of
-// difference to the corpus.
-func (realCodeSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
+// fuzzCode searches for generated scenarios in which OpenZiti's real code and the model differ, and saves each new
+// kind of difference to the corpus.
+func (f *FuzzFlags) fuzzCode(cmd *cobra.Command) error {
 	search, err := f.codeSearch(cmd)
 	if err != nil {
 		return err
@@ -37,7 +38,7 @@ func (realCodeSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	const logWithoutTerminal = true
 	out, progress, start := cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal), time.Now()
 	fmt.Fprintf(out, "%s from seed %s, %s; %s known in %s\n", search.Ziti.Version, search.FirstSeed,
-		describeBudget(search), cli.Plural(len(realcode.SavedFiles(f.corpus)), "failure"), f.corpus)
+		describeBudget(search), cli.Plural(len(realcode.SavedFiles(f.Corpus)), "failure"), f.Corpus)
 
 	var lastTally realcode.Tally
 	newFindings := 0
@@ -62,7 +63,7 @@ func (realCodeSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	fmt.Fprint(out, campaign.Summary(verdict.Problems, cli.Width(cli.PageWidth)))
 	switch {
 	case err != nil:
-		return classifyRunError(err)
+		return command.ClassifyRunError(err)
 	case len(verdict.SaveErrors) > 0:
 		return cli.Exit(cli.BadUsage, errors.Join(verdict.SaveErrors...))
 	case verdict.Interrupted:
@@ -84,7 +85,7 @@ func describeBudget(s *realcode.Search) string {
 
 // printCodeFinding prints a difference between the real code and the model, with the command that reproduces it or, if
 // it could not be saved, with its scenario.
-func (f *fuzzFlags) printCodeFinding(out io.Writer, failure *campaign.Failure[*realcode.Finding]) {
+func (f *FuzzFlags) printCodeFinding(out io.Writer, failure *campaign.Failure[*realcode.Finding]) {
 	found := failure.Case
 	fmt.Fprintf(out, "new  %s     shrunk from %s to %d in %s\n", cli.Hang(found.Failure.Text, cli.Width(cli.PageWidth), 5),
 		cli.Plural(found.OriginalSteps, "directive"), len(found.Scenario.Steps), cli.Plural(found.ShrinkRuns, "run"))
@@ -97,29 +98,29 @@ func (f *fuzzFlags) printCodeFinding(out io.Writer, failure *campaign.Failure[*r
 
 // codeSearch validates the flags of gyre fuzz --code, builds the checkouts, enters the sandbox and returns the
 // configured search. The build comes first because it may need the network.
-func (f *fuzzFlags) codeSearch(cmd *cobra.Command) (*realcode.Search, error) {
+func (f *FuzzFlags) codeSearch(cmd *cobra.Command) (*realcode.Search, error) {
 	allowed := []string{"code", "algorithm", "for", "seed", "seeds", "workers", "corpus", "stop-at-first", "no-shrink"}
-	if err := allowOnlyFlags(cmd, "cannot be combined with --code", allowed); err != nil {
+	if err := command.AllowOnlyFlags(cmd, "cannot be combined with --code", allowed); err != nil {
 		return nil, err
 	}
 	search := &realcode.Search{
-		FirstSeed: 1, TimeLimit: f.duration, ShrinkLimit: codeShrinkTime, Workers: f.workers,
-		Corpus: f.corpus, StopFirst: f.stopAtFirst,
+		FirstSeed: 1, TimeLimit: f.Duration, ShrinkLimit: codeShrinkTime, Workers: f.Workers,
+		Corpus: f.Corpus, StopFirst: f.StopAtFirst,
 	}
 	var err error
 	switch {
-	case f.workers < 1 || f.workers > workersMax:
-		return nil, cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
-	case f.seeds != "":
-		search.FirstSeed, search.Count, err = parseSeedRange(f.seeds)
-	case f.seed != "":
-		search.FirstSeed, err = sim.ParseSeed(f.seed)
+	case f.Workers < 1 || f.Workers > command.WorkersMax:
+		return nil, cli.Usage("--workers %d: write a number from 1 to %d", f.Workers, command.WorkersMax)
+	case f.Seeds != "":
+		search.FirstSeed, search.Count, err = command.ParseSeedRange(f.Seeds)
+	case f.Seed != "":
+		search.FirstSeed, err = sim.ParseSeed(f.Seed)
 	}
 	if err != nil {
 		return nil, cli.Usage("%w", err)
 	}
 	if search.TimeLimit == 0 && search.Count == 0 {
-		search.TimeLimit = defaultFuzzTime
+		search.TimeLimit = command.DefaultFuzzTime
 	}
 	if f.noShrink {
 		search.ShrinkLimit = 0

@@ -1,4 +1,4 @@
-package main
+package openziti
 
 import (
 	"errors"
@@ -22,9 +22,9 @@ const maxScenarioSize = 1 << 20
 // standardInput is the file name that stands for standard input.
 const standardInput = textfile.StandardInput
 
-// findScenario returns the built-in scenario with this name or, if there is none, the file with this path. The
+// FindScenario returns the built-in scenario with this name or, if there is none, the file with this path. The
 // name - stands for standard input.
-func findScenario(name string) (scenarios.File, error) {
+func FindScenario(name string) (scenarios.File, error) {
 	if file, ok := scenarios.Load(name); ok {
 		file.Name += ".txt"
 		return file, nil
@@ -38,7 +38,7 @@ func findScenario(name string) (scenarios.File, error) {
 
 // loadScenario finds and parses a scenario of the model, which may be a saved failure.
 func loadScenario(name string) (*plan.Plan, error) {
-	file, err := findScenario(name)
+	file, err := FindScenario(name)
 	if err != nil {
 		return nil, err
 	}

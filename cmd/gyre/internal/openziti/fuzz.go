@@ -1,0 +1,159 @@
+package openziti
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/cli"
+	"gyre/internal/report/reportfile"
+	"gyre/internal/ziti/fuzz"
+	"gyre/internal/ziti/report/fuzzreport"
+	"gyre/sim"
+)
+
+// FuzzFlags are the flags of gyre fuzz for OpenZiti.
+type FuzzFlags struct {
+	// SearchFlags and CI are for other subjects too, so the caller registers and sets them.
+	*command.SearchFlags
+	CI command.Reports
+
+	algorithmFlags
+	holds     string
+	scenario  string
+	strategy  string
+	verbose   bool
+	noShrink  bool
+	leaveOut  []string
+	faultFree bool
+	color     string
+	code      []string
+	current   bool          // current is set if --known limits the campaign to the newest release and the reference.
+	earlier   *fuzz.Journal // earlier is the journal of the campaign that --resume continues.
+}
+
+// Register adds the flags, and their completions, to cmd.
+func (f *FuzzFlags) Register(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	f.algorithmFlags.register(cmd, "all")
+	flags.StringSliceVar(&f.set, "set", nil, "change a setting in every scenario, as in latency=40ms")
+	command.RegisterCompletion(cmd, "set", completeSettings)
+	flags.StringVar(&f.holds, "holds", "",
+		"algorithm to compare with: ignore violations that it shares in the same scenario")
+	command.RegisterCompletion(cmd, "holds", completeAlgorithms)
+	flags.StringVar(&f.scenario, "scenario", "", "run variations of this scenario, not generated scenarios")
+	flags.StringVar(&f.strategy, "strategy", defaultStrategy(), "how scenarios are generated: "+strategyNames())
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print statistics of the generated scenarios")
+	flags.BoolVar(&f.noShrink, "no-shrink", false, "save findings without shrinking them")
+	flags.StringSliceVar(&f.leaveOut, "leave-out", nil, "directives that are never generated, as in delete,deny")
+	flags.BoolVar(&f.faultFree, "fault-free", false, "inject no faults, only changes by the operator")
+	f.registerCode(cmd)
+	command.RegisterColor(cmd, &f.color)
+	command.RegisterCompletion(cmd, "strategy", completeStrategies)
+	command.RegisterCompletion(cmd, "scenario", CompleteScenario)
+}
+
+func defaultStrategy() string { return fuzz.Strategies()[0][0] }
+
+func completeStrategies(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	var offers []cobra.Completion
+	for _, s := range fuzz.Strategies() {
+		offers = append(offers, cobra.CompletionWithDesc(s[0], s[1]))
+	}
+	return offers, cobra.ShellCompDirectiveNoFileComp
+}
+
+func strategyNames() string {
+	var names []string
+	for _, s := range fuzz.Strategies() {
+		names = append(names, s[0])
+	}
+	return strings.Join(names, ", ")
+}
+
+// Fuzz runs a campaign on the model: it generates scenarios from seeds, then shrinks each new kind of failure and saves
+// it to the corpus. With --code it compares the model with OpenZiti's real code instead.
+func Fuzz(cmd *cobra.Command, f *FuzzFlags) error {
+	if f.code != nil {
+		return f.fuzzCode(cmd)
+	}
+	if f.Resume {
+		if err := f.restoreFlags(cmd); err != nil {
+			return err
+		}
+	}
+	config, err := f.campaignConfig(cmd)
+	if err != nil {
+		return err
+	}
+	config.Flags = command.JournaledFlags(cmd) // saved for --resume
+	color, err := cli.Colorful(f.color)
+	if err != nil {
+		return err
+	}
+	if err := f.CI.Check(); err != nil {
+		return err
+	}
+	base, err := command.FindBase(cmd, f.Base)
+	if err != nil {
+		return err
+	}
+	if base != nil {
+		defer base.Close()
+		config.Base = fuzz.BuildIn(base.Dir)
+	}
+	return f.runCampaign(cmd, config, color)
+}
+
+// runCampaign runs a campaign on the model, prints its progress and its result, and writes the reports for CI.
+func (f *FuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, color bool) error {
+	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", fuzzreport.Saved(config.Corpus))
+	defer stop()
+	start := time.Now()
+	printer := &fuzzreport.Printer{
+		Config: &config, Color: color, JSON: f.JSON, Verbose: f.verbose, Newest: f.current,
+		Variant: len(f.bugs)+len(f.without) > 0, Out: cmd.OutOrStdout(), Live: cli.NewLive(cmd.ErrOrStderr(), true),
+	}
+	config.Progress = printer.Progress
+	config.Found = printer.Found
+	config.Note = func(text string) {
+		printer.Live.Clear()
+		fmt.Fprintf(cmd.ErrOrStderr(), "gyre: %s\n", text)
+	}
+	if !f.JSON {
+		printer.Head()
+	}
+	result, err := fuzz.Run(ctx, config)
+	printer.Live.Clear()
+	if result == nil {
+		return cli.Exit(cli.BadUsage, err)
+	}
+
+	// If an error has ended the campaign, the findings until then are still printed.
+	exitErr := f.campaignExit(result, err)
+	if !f.JSON {
+		printer.Summary(result)
+	} else if err := printer.Encode(result); err != nil {
+		return err
+	}
+	if f.CI.HTML != "" {
+		f.CI.History, _ = fuzz.ReadHistory(config.Corpus) // it has just been written
+	}
+	return f.CI.Finish(fuzzreport.CI(reportfile.New("gyre fuzz", start), result, &config), exitErr)
+}
+
+// campaignExit returns the error that sets the exit code. The findings decide it, unless err has ended the campaign.
+func (f *FuzzFlags) campaignExit(result *fuzz.Result, err error) error {
+	switch {
+	case errors.As(err, new(sim.Fault)): // a bug in Gyre
+		return cli.Exit(cli.InternalError, err)
+	case err != nil:
+		return cli.Exit(cli.BadUsage, fmt.Errorf("%w\nthe campaign ended early: resume it with %s", err,
+			fuzzreport.Resume(f.Corpus)))
+	}
+	return fuzzreport.Exit(result)
+}

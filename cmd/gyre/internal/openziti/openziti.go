@@ -1,0 +1,53 @@
+// Package openziti is the part of the gyre command that concerns OpenZiti: its own commands, such as check and
+// matrix, and what run, fuzz, replay, shrink, trace, report and debug do with its model and its real code.
+package openziti
+
+import (
+	"github.com/spf13/cobra"
+
+	"gyre/model"
+	"gyre/scenarios"
+	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/plan"
+)
+
+// Commands returns the commands that only OpenZiti has.
+func Commands() []*cobra.Command {
+	return []*cobra.Command{
+		calibrateCommand(), checkCommand(), corpusCommand(), listCommand(), matrixCommand(), sweepCommand(),
+		verifyCommand(),
+	}
+}
+
+// A Scenario is a scenario of the model. Each exported method carries out the command of the same name.
+type Scenario struct {
+	name    string // name is the scenario as the user typed it.
+	plan    *plan.Plan
+	text    string // text is what plan was parsed from.
+	release string // release is the default for commands that show a single release.
+	// recorded is the property whose violation a corpus file records. It is empty for any other scenario.
+	recorded string
+}
+
+// Open parses the file that FindScenario has returned for name, and applies the values of --set in o to it.
+func Open(name string, file scenarios.File, o *Overrides) (*Scenario, error) {
+	p, err := o.parse(file)
+	if err != nil {
+		return nil, err
+	}
+	m := &Scenario{name: name, plan: p, text: file.Text, release: defaultRelease(p)}
+	// A saved failure also says in which release it violated which property.
+	if failure, err := corpusfile.Parse(file.Name, file.Text); err == nil {
+		m.release, m.recorded = failure.Algorithm, failure.Property
+	}
+	return m, nil
+}
+
+// defaultRelease returns the gossip design if the scenario's expectations are about that design, and otherwise the
+// oldest release that can run the scenario.
+func defaultRelease(p *plan.Plan) string {
+	if design := model.GossipAlgorithm().Name; defaultAlgorithms(p, "") == design {
+		return design
+	}
+	return p.Algorithms()[0].Name
+}

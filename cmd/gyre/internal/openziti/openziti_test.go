@@ -1,0 +1,61 @@
+package openziti
+
+import (
+	"math"
+	"strings"
+	"testing"
+
+	"gyre/internal/ziti/realcode"
+	"gyre/scenarios/plan"
+)
+
+// TestAlgorithmOfVersion passes an OpenZiti version to -a. A note says which algorithm stands for it.
+func TestAlgorithmOfVersion(t *testing.T) {
+	var notes strings.Builder
+	chosen, err := parseAlgorithms("reference, 1.6.8", nil, &notes)
+	if err != nil || len(chosen) != 2 || chosen[1].Name != "ziti-1.4.0" {
+		t.Errorf("%v, %v", chosen, err)
+	}
+	if want := "v1.6.8 is run as ziti-1.4.0 (with --set snapshot-every=500 --set\n  leader-confirms=1)\n"; notes.String() != want {
+		t.Errorf("have %q, want %q", notes.String(), want)
+	}
+}
+
+// TestDefaultAlgorithmsFollowExpectations: a scenario with expectations for one release is about that release, as those
+// that gyre check makes.
+func TestDefaultAlgorithmsFollowExpectations(t *testing.T) {
+	const head = "# a\ncluster controllers=1 routers=1\nservice web on rtr1\nseed 1\nsettle 1m\n\nexpect no-spin\n----\n"
+	for lines, want := range map[string]string{
+		"":                       "all",
+		"ziti-2.1.0  violated\n": "ziti-2.1.0",
+		"ziti-1.0.0  violated\nziti-2.1.0  holds\n":     "all",
+		"ziti-2.1.0  holds\nziti-2.1.0+B05  violated\n": "ziti-2.1.0,ziti-2.1.0+B05",
+	} {
+		p, err := plan.Parse("a", head+lines)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if have := defaultAlgorithms(p, "all"); have != want {
+			t.Errorf("%q: %s, want %s", lines, have, want)
+		}
+	}
+}
+
+// A scenario about the gossip design is traced, debugged and reported in that design, any other in the oldest release.
+func TestDefaultReleaseIsTheDesignOrTheOldest(t *testing.T) {
+	for name, want := range map[string]string{"../../../../docs/gossip/T2.txt": "ziti-gossip", "leader-spin": "ziti-1.0.0"} {
+		file, err := FindScenario(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if s, err := Open(name, file, &Overrides{}); err != nil || s.release != want {
+			t.Errorf("%s: %+v, %v; want %s", name, s, err, want)
+		}
+	}
+}
+
+func TestBudgetOfAllSeedsIsPositive(t *testing.T) {
+	if budget := describeBudget(&realcode.Search{Count: math.MaxUint64}); strings.HasPrefix(budget, "-") {
+		t.Errorf("the budget is %s", budget)
+	}
+}

@@ -1,0 +1,100 @@
+package openziti
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/replay"
+)
+
+// Replay is gyre replay for corpus files of the model. Each field has the value of the flag of its name.
+type Replay struct {
+	JSON, Update, Verbose bool
+	Color                 string
+	Known                 []string
+	Accept                string
+	CI                    command.Reports
+}
+
+// findCorpus returns the paths of the corpus files that args names, by default those in the corpus directory.
+// Finding none is an error, so that a check of nothing cannot pass.
+func findCorpus(args []string) ([]string, error) {
+	if len(args) == 0 {
+		args = []string{corpus.Dir}
+	}
+	files, err := corpus.Find(args)
+	if err != nil {
+		return nil, cli.Usage("%w", err)
+	}
+	if len(files) == 0 {
+		return nil, cli.Usage("corpus %s: no file in it ends in %s", strings.Join(args, ", "), corpus.Extension)
+	}
+	return files, nil
+}
+
+// Run replays the corpus files in parallel, prints the results in order, and writes the report files.
+func (f *Replay) Run(cmd *cobra.Command, args []string) error {
+	files, err := findCorpus(args)
+	if err != nil {
+		return err
+	}
+	options, err := f.options(cmd, files)
+	if err != nil {
+		return err
+	}
+	color, err := cli.Colorful(f.Color)
+	if err != nil {
+		return err
+	}
+	if err := f.CI.Check(); err != nil {
+		return err
+	}
+
+	const logWithoutTerminal = false
+	out, start, live := cmd.OutOrStdout(), time.Now(), cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal)
+	options.Progress = func(done, total int) {
+		live.Show(func() string {
+			return fmt.Sprintf("%s  %d of %s", cli.Bar(float64(done)/float64(total)), done, cli.Plural(total, "run"))
+		})
+	}
+	summary, err := replay.All(cmd.Context(), files, options)
+	live.Clear()
+	if err != nil {
+		return err
+	}
+	if f.JSON {
+		for _, result := range summary.Files {
+			if err := result.JSON(out); err != nil {
+				return err
+			}
+		}
+	} else {
+		summary.Print(out, color, f.Verbose || len(files) <= replay.TableMax)
+	}
+	report := command.ReplayReport(start, len(files))
+	if f.CI.Asked() {
+		summary.AddTo(report)
+	}
+	return f.CI.Finish(report, summary.Verdict.Exit())
+}
+
+// options checks the flags that concern the given files.
+func (f *Replay) options(cmd *cobra.Command, files []string) (o replay.Options, err error) {
+	for _, flag := range []string{"update", "accept"} {
+		if cmd.Flags().Changed(flag) && slices.Contains(files, standardInput) {
+			return o, cli.Usage("--%s: standard input cannot be rewritten (give the path of a file)", flag)
+		}
+	}
+	if err := finding.CheckReason(f.Accept); err != nil && cmd.Flags().Changed("accept") {
+		return o, cli.Usage("--accept: %w", err)
+	}
+	return replay.Options{Update: f.Update, Known: f.Known, Accept: f.Accept}, nil
+}

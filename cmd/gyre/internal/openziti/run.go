@@ -1,0 +1,301 @@
+package openziti
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/cli"
+	"gyre/internal/report/reportfile"
+	"gyre/internal/safefile"
+	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/exhaust"
+	"gyre/internal/ziti/report/export"
+	"gyre/internal/ziti/report/lifeline"
+	"gyre/internal/ziti/report/runpage"
+	"gyre/internal/ziti/report/runreport"
+	"gyre/model"
+	"gyre/scenarios"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// RunFlags are the flags of gyre run for OpenZiti.
+type RunFlags struct {
+	// Twice, HTML and CI are for other subjects too, so the caller registers and sets them.
+	Twice bool
+	HTML  string
+	CI    command.Reports
+
+	Overrides
+	json    bool
+	verbose bool
+	measure bool
+	update  bool
+	color   string
+
+	certificate string
+	forks       uint64
+	linearHTML  string
+	svg         string
+	export      []string
+	code        codeFlags
+	exhaustive  bool
+	search      exhaust.Command
+}
+
+// exhaustiveFlags lists the flags that can be combined with --all.
+const exhaustiveFlags = "all for algorithm bug without seed set events json color"
+
+// forksMax bounds --forks.
+const forksMax = 10_000
+
+// Register adds the flags to cmd.
+func (f *RunFlags) Register(cmd *cobra.Command) {
+	f.Overrides.Register(cmd, "all")
+	flags := cmd.Flags()
+	flags.BoolVar(&f.json, "json", false, "print one line of JSON per algorithm, schema "+runreport.Schema)
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "show every property, and what led to each violation")
+	flags.BoolVar(&f.measure, "measure", false, "also count requests, log entries, and how long clients had no service")
+	flags.BoolVar(&f.update, "update", false, "write the results to the scenario file as its expectations")
+	flags.StringVar(&f.certificate, "certificate", "", "write the proof of an endless spin to this file (see gyre verify)")
+	flags.Uint64Var(&f.forks, "forks", 0, "after a violation, run this many more runs with other randomness, "+
+		"and count those that recover")
+	flags.StringVar(&f.linearHTML, "linear-html", "", "write the first non-linearizable history to this file")
+	flags.StringVar(&f.svg, "svg", "", "write a chart of the terminators' lifetimes to this file")
+	flags.StringArrayVar(&f.export, "export", nil, export.Usage())
+	f.code.register(cmd)
+	flags.BoolVar(&f.exhaustive, "all", false, strings.ReplaceAll(exhaust.Usage, "\n", " "))
+	flags.DurationVar(&f.search.TimeLimit, "for", exhaust.DefaultTimeLimit,
+		"with --all: give up after this time, in each release")
+	f.RegisterOrder(cmd)
+	command.RegisterColor(cmd, &f.color)
+}
+
+// checkExhaustiveFlags refuses flags that conflict with --all, and --for without --all.
+func (f *RunFlags) checkExhaustiveFlags(cmd *cobra.Command) error {
+	if f.exhaustive {
+		return command.AllowOnlyFlags(cmd, "cannot be combined with --all", strings.Fields(exhaustiveFlags))
+	}
+	if cmd.Flags().Changed("for") {
+		return cli.Usage("--for needs --all")
+	}
+	return nil
+}
+
+// Run runs the scenario in the model: once in each chosen release or, with --all, in every interleaving. With --code
+// it runs OpenZiti's real code beside the model.
+func (s *Scenario) Run(cmd *cobra.Command, f *RunFlags) error {
+	if err := f.checkExhaustiveFlags(cmd); err != nil {
+		return err
+	}
+	if f.code.paths != nil {
+		return s.runOnCode(cmd, f)
+	}
+	command.WarnIgnored(cmd, "history", "it applies only to real programs")
+	command.WarnIgnored(cmd, "disk-states", "it applies only to real programs")
+	command.WarnIgnored(cmd, "keep", "it applies only with --code")
+	scenario, plan := s.name, s.plan
+	if f.CI.Asked() {
+		return cli.Usage("--junit, --sarif and --summary need --code here (for scenarios without it: gyre replay, gyre fuzz)")
+	}
+	if userChose := cmd.Flags().Changed("algorithm") || len(f.bugs)+len(f.without) > 0; !userChose {
+		f.algorithm = s.impliedAlgorithms(f.algorithm)
+	}
+	options, err := f.runOptions(cmd)
+	if err != nil {
+		return err
+	}
+	if f.exhaustive {
+		search := f.search
+		search.Plan, search.JSON, search.Out, search.Err = plan, f.json, cmd.OutOrStdout(), cmd.ErrOrStderr()
+		search.CommandLine = func(o play.Options) string { return f.reproduceCommand("run", scenario, o.Seed, o.Algorithm) }
+		return search.Run(options)
+	}
+	return f.runAndCheck(cmd, s, options)
+}
+
+// impliedAlgorithms returns the releases in which to run the scenario if the user has chosen none. It returns fallback
+// if the scenario does not imply any either.
+func (s *Scenario) impliedAlgorithms(fallback string) string {
+	// A failure that was saved for a variant (a release with extra bugs or fixes, such as ziti-2.1.0+B24) occurs in no
+	// plain release, so run that variant.
+	isSavedFailure := s.recorded != ""
+	isItsRelease := func(a model.Algorithm) bool { return a.Name == s.release }
+	if isSavedFailure && !slices.ContainsFunc(model.Algorithms(), isItsRelease) {
+		return s.release
+	}
+	return defaultAlgorithms(s.plan, fallback)
+}
+
+// runAndCheck runs the scenario once for each element of runs, writes the requested files and prints the verdicts.
+// The returned error carries the outcome of the command.
+func (f *RunFlags) runAndCheck(cmd *cobra.Command, s *Scenario, runs []play.Options) error {
+	scenario, plan := s.name, s.plan
+	color, err := cli.Colorful(f.color)
+	if err != nil {
+		return err
+	}
+	if f.update {
+		if err := f.checkUpdatable(cmd, scenario, plan); err != nil {
+			return err
+		}
+	}
+	if err := f.checkOutputFlags(); err != nil {
+		return err
+	}
+
+	report := f.newReport(cmd, s, runs, color)
+
+	// Drop the releases that cannot run the scenario, and make the others record what the flags ask for.
+	runs = report.Playable(runs)
+	for i := range runs {
+		runs[i].Reconfirm = true // Check that a missed deadline is also missed with a much longer one.
+		runs[i].Record = f.linearHTML != ""
+		runs[i].Measure, runs[i].Forks = f.measure, f.forks
+	}
+	var recorders []*lifeline.Recorder
+	if f.svg != "" {
+		recorders = addLifelineRecorders(runs)
+	}
+	finishExports, err := export.Watch(f.export, plan, runs)
+	if err != nil {
+		return err
+	}
+	if err := f.executeRuns(cmd, report, runs); err != nil {
+		return err
+	}
+
+	// Write the files before printing: the program ends when the reader of its output closes the pipe.
+	notes, err := f.writeFiles(scenario, report, recorders)
+	err = errors.Join(err, finishExports(report.Runs))
+	if err := errors.Join(report.Print(notes), err); err != nil {
+		return err
+	}
+	if f.update && report.Sound() { // The expectations have just been rewritten to match the results.
+		return nil
+	}
+	return report.Exit()
+}
+
+// newReport returns the report, still without results, that will print the verdicts of the given runs of s.
+func (f *RunFlags) newReport(cmd *cobra.Command, s *Scenario, runs []play.Options, color bool) *runreport.Report {
+	hasNoFlags := !f.anyGiven(cmd) && f.forks == 0
+	onlyChoosesReleases := !f.changesRun(cmd, runs) && f.forks == 0
+	return &runreport.Report{
+		Plan: s.plan, Scenario: s.name, Recorded: s.recorded,
+		Set: f.set, Settings: f.settingsOf, Chosen: f.algorithm, Forks: f.forks > 0, Update: f.update,
+		Plain: hasNoFlags, AsWritten: onlyChoosesReleases,
+		W: cmd.OutOrStdout(), Color: color, Verbose: f.verbose, JSON: f.json,
+		Command: func(seed *sim.Seed, algorithms ...model.Algorithm) string {
+			return f.reproduceCommand("run", s.name, seed, algorithms...)
+		},
+	}
+}
+
+// executeRuns runs the scenario with each element of all and stores the results in r.Runs. If the user asked for
+// all releases as text, it also runs the OpenZiti versions that differ from those releases, and stores their
+// results in r.Others.
+func (f *RunFlags) executeRuns(cmd *cobra.Command, r *runreport.Report, all []play.Options) error {
+	requested := len(all)
+	allReleasesUnchanged := f.algorithm == "all" && len(f.bugs) == 0 && len(f.without) == 0
+	if allReleasesUnchanged && !f.json && len(all) > 1 {
+		all = append(all, r.WithVersions(all)...)
+	}
+	stop := showProgress(cmd.ErrOrStderr(), r.Plan, all)
+	defer stop()
+	for run := range runreport.PlayAll(r.Plan, all, f.Twice) {
+		if run.Err != nil {
+			return cli.Exit(cli.BadUsage, run.Err)
+		}
+		r.Add(run)
+	}
+	r.Runs, r.Others = r.Runs[:requested:requested], r.Runs[requested:]
+	return nil
+}
+
+// checkOutputFlags checks that the output files can be written and that --forks is within its limit, so that a
+// mistake shows before the runs.
+func (f *RunFlags) checkOutputFlags() error {
+	if f.forks > forksMax {
+		return cli.Usage("--forks %d is over the limit of %d", f.forks, forksMax)
+	}
+	return reportfile.Writable([][2]string{{"--certificate", f.certificate}, {"--linear-html", f.linearHTML},
+		{"--svg", f.svg}, {"--html", f.HTML}})
+}
+
+// writeFiles writes the files that the flags request, and returns notes for the user about them. It stops at the
+// first error.
+func (f *RunFlags) writeFiles(scenario string, r *runreport.Report, recorders []*lifeline.Recorder) (
+	notes []string, err error) {
+	// note records the text that a step returned and passes its error on.
+	note := func(text string, err error) error {
+		notes = append(notes, text)
+		return err
+	}
+	if f.certificate != "" {
+		err = note(f.writeCertificate(r))
+	}
+	if f.linearHTML != "" && err == nil {
+		err = note(f.writeLinearHTML(r.Runs))
+	}
+	if f.svg != "" && err == nil {
+		err = writeSVG(r, f.svg, recorders)
+	}
+	if f.HTML != "" && err == nil {
+		err = runpage.Save(f.HTML, runpage.Build(r.Runs, r.Repeat()))
+	}
+	if f.update && err == nil && r.Sound() {
+		err = note(f.updateExpectations(scenario, r))
+	}
+	return notes, err
+}
+
+// checkUpdatable returns a usage error unless --update can rewrite the scenario. That needs a writable scenario
+// file with expectations, and no flag that changes the run.
+func (f *RunFlags) checkUpdatable(cmd *cobra.Command, scenario string, plan *plan.Plan) error {
+	_, builtin := scenarios.Load(scenario)
+	switch {
+	case builtin:
+		return cli.Usage("--update: %s is built in (give the path of its file, as in scenarios/stories/%s.txt)",
+			scenario, scenario)
+	case scenario == standardInput:
+		return cli.Usage("--update: standard input cannot be rewritten (give the path of a file)")
+	case strings.HasSuffix(scenario, corpus.Extension):
+		return cli.Usage("--update: %s is a saved failure (gyre replay --update accepts what has changed)", scenario)
+	case f.anyGiven(cmd):
+		return cli.Usage("--update: the expectations describe the run without flags " +
+			"(omit --algorithm, --seed, --set, --events)")
+	case len(plan.Expect) == 0:
+		return cli.Usage("--update: %s has no expectations (add a line: expect no-spin)", scenario)
+	}
+	if err := safefile.Writable(scenario); err != nil {
+		return cli.Usage("--update: %w", err)
+	}
+	return nil
+}
+
+// updateExpectations replaces the expectations in the scenario file with the results of the runs, and returns a
+// note for the user.
+func (f *RunFlags) updateExpectations(path string, r *runreport.Report) (string, error) {
+	text, err := readScenarioFile(path)
+	if err != nil {
+		return "", err
+	}
+	var outcomes []*play.Outcome
+	for _, o := range r.Runs {
+		outcomes = append(outcomes, o.Outcome)
+	}
+	updated := play.Update(text, outcomes...)
+	if updated == text {
+		return "expectations unchanged", nil
+	}
+	if err := safefile.Replace(path, updated); err != nil {
+		return "", cli.Usage("--update: %w", err)
+	}
+	return "expectations updated in " + path, nil
+}

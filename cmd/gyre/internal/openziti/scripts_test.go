@@ -1,0 +1,88 @@
+package openziti
+
+import (
+	"path/filepath"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/internal/testkit/longtest"
+	"gyre/model"
+	"gyre/scenarios/play"
+)
+
+// skipUnderRaceDetector skips a test that runs in one goroutine, which the detector would only make slow.
+func skipUnderRaceDetector(t *testing.T) {
+	t.Helper()
+	info, ok := debug.ReadBuildInfo()
+	if ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		t.Skip("the race detector sees nothing new: it runs one scenario after the other")
+	}
+}
+
+// TestScripts runs the scripts in docs with the algorithms they are about: those for the suspects, and those for
+// OpenZiti's own tests.
+func TestScripts(t *testing.T) {
+	t.Parallel()
+	skipUnderRaceDetector(t)
+	files, err := filepath.Glob("../../../../docs/*/*.txt")
+	if err != nil || len(files) < 10 {
+		t.Fatalf("%d scripts, %v", len(files), err)
+	}
+	for _, file := range longtest.Every(12, files) {
+		plan, err := loadScenario(file)
+		if err != nil {
+			t.Error(err)
+			continue
+		}
+		if !longtest.On() && (plan.Routers > 100 || len(plan.SDKs) > 0) {
+			continue
+		}
+		names := defaultAlgorithms(plan, "ziti-2.1.0")
+		for name := range strings.SplitSeq(names, ",") {
+			a, ok := model.LookupAlgorithm(name)
+			if !ok {
+				t.Fatal(name)
+			}
+			out, err := play.Run(plan, play.Options{Algorithm: a, Reconfirm: true})
+			if err != nil {
+				t.Fatal(err)
+			}
+			// In the real cluster ctl3 joins once more, with another address. The model has no addresses.
+			joins := filepath.Base(file) == "moved-controller.txt"
+			if len(out.Idle) > 0 && !joins || len(out.Skipped) > 0 {
+				t.Errorf("%s, %s: idle %q, skipped %q", file, name, out.Idle, out.Skipped)
+			}
+			for _, m := range play.Mismatches(out) {
+				t.Error(m)
+			}
+		}
+	}
+}
+
+// TestScenes runs the scenarios of the suspects that could not be reproduced. All directives must be carried out, and
+// nothing may be violated. The documents describe variations of these scenarios.
+func TestScenes(t *testing.T) {
+	t.Parallel()
+	skipUnderRaceDetector(t)
+	files, err := filepath.Glob("../../../../docs/suspects/scenes/*.txt")
+	if err != nil || len(files) < 10 {
+		t.Fatalf("%d scenes, %v", len(files), err)
+	}
+	today, _ := model.LookupAlgorithm("ziti-2.1.0")
+	for _, file := range longtest.Every(4, files) {
+		plan, err := loadScenario(file)
+		if err != nil {
+			t.Error(err)
+			continue
+		}
+		out, err := play.Run(plan, play.Options{Algorithm: today})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(out.Idle) > 0 || len(out.Skipped) > 0 || len(play.Buckets(out)) > 0 {
+			t.Errorf("%s: idle %q, skipped %q, violated %v", file, out.Idle, out.Skipped, play.Buckets(out))
+		}
+	}
+}
