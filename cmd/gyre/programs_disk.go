@@ -6,14 +6,15 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/disk"
 	"gyre/internal/report/programreport"
 )
 
 // checkCrashRecovery runs the scenario once for each state in which a power loss can leave the disk, up to
 // maxStates of them, and prints the states from which the programs do not recover.
 func checkCrashRecovery(cmd *cobra.Command, p *program.Plan, maxStates int) error {
-	if maxStates < 1 || maxStates > program.StatesMax {
-		return cli.Usage("--disk-states %d: write a number from 1 to %d", maxStates, program.StatesMax)
+	if maxStates < 1 || maxStates > disk.StatesMax {
+		return cli.Usage("--disk-states %d: write a number from 1 to %d", maxStates, disk.StatesMax)
 	}
 	const logWithoutTerminal = true
 	progress := cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal)

@@ -3,11 +3,12 @@ package program
 import (
 	"fmt"
 	"path/filepath"
-	"runtime/debug"
 	"strings"
 	"testing"
 
+	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -65,46 +66,6 @@ func TestAntithesisAssertionsAreChecked(t *testing.T) {
 	}
 }
 
-// AssertRaw lets a framework choose any display type, which must not change the meaning.
-func TestAssertionsAreJudgedByTheirType(t *testing.T) {
-	for _, c := range []struct {
-		assertType, label  string
-		mustHit, condition bool
-		kind               string
-		failed, met        bool
-	}{
-		{"always", "Invariant", true, false, "Always", true, false},
-		{"always", "Sometimes", false, true, "AlwaysOrUnreachable", false, true},
-		{"sometimes", "Always", true, false, "Sometimes", false, false},
-		{"reachability", "Never", false, true, "Unreachable", true, true},
-		{"reachability", "Unreachable", true, false, "Reachable", false, true},
-	} {
-		const format = `{"antithesis_assert":{"hit":true,"assert_type":%q,"display_type":%q,"must_hit":%t,"condition":%t}}`
-		record := parseSDKRecord(fmt.Sprintf(format, c.assertType, c.label, c.mustHit, c.condition))
-		if a := record.assertion(); a.Kind != c.kind || a.Met != c.met || record.failed() != c.failed {
-			t.Errorf("%+v: got %+v, failed: %t", c, a, record.failed())
-		}
-	}
-}
-
-func TestAssertionsThatAreCompiledOutAreNoticed(t *testing.T) {
-	for _, c := range []struct{ version, tags, remedy string }{
-		{"v0.9.0", "", ""},
-		{"v0.9.0", "a,no_antithesis_sdk", "without the tag"},
-		{"v0.9.0", "enable_antithesis_sdk,no_antithesis_sdk", "without the tag"},
-		{"v0.9.0-default-no-op", "not_enable_antithesis_sdk", "-tags enable_antithesis_sdk"},
-		{"v0.9.0-default-no-op", "enable_antithesis_sdk,no_antithesis_sdk", ""},
-	} {
-		linked, remedy := sdkOfBuild(&debug.BuildInfo{
-			Deps:     []*debug.Module{{Path: sdkModule, Version: c.version}},
-			Settings: []debug.BuildSetting{{Key: "-tags", Value: c.tags}},
-		})
-		if !linked || (remedy == "") != (c.remedy == "") || !strings.Contains(remedy, c.remedy) {
-			t.Errorf("%+v: got %t, %q", c, linked, remedy)
-		}
-	}
-}
-
 func TestFailedAssertionNamesItsPlaceAndDetails(t *testing.T) {
 	const always = `"hit":true,"must_hit":true,"assert_type":"always"`
 	const place = `,"location":{"file":"/src/kv/log.go","begin_line":7}`
@@ -128,7 +89,7 @@ func TestFailedAssertionNamesItsPlaceAndDetails(t *testing.T) {
 
 func TestFirstSetupMessageMakesTheRunReady(t *testing.T) {
 	w := newStubWorld(t, twoServers)
-	if w.play(`2s a | {"antithesis_setup":{}}; 3s b | {"antithesis_setup":{}}`); w.outcome.Ready != timeOf("2s") {
+	if w.play(`2s a | {"antithesis_setup":{}}; 3s b | {"antithesis_setup":{}}`); w.outcome.Ready != programtest.TimeOf("2s") {
 		t.Errorf("ready at %s, want 2s", w.outcome.Ready)
 	}
 }
@@ -145,7 +106,7 @@ func TestDeclarationOfAnAssertionIsRecordedButNotTraced(t *testing.T) {
 		`{"antithesis_setup":{}`:             {false, 0},
 		`{"a":1,"antithesis_setup":{}}`:      {false, 0},
 
-		`{"antithesis_assert":{"hit":true,"message":"` + sdkOwnAssertion + `"}}`: {false, 0},
+		`{"antithesis_assert":{"hit":true,"message":"` + "Go application under test compiled with CGO enabled" + `"}}`: {false, 0},
 	} {
 		w := &world{}
 		if traced := w.filterSDKRecord(line); traced != want.traced || len(w.outcome.Asserts) != want.recorded {
@@ -156,13 +117,13 @@ func TestDeclarationOfAnAssertionIsRecordedButNotTraced(t *testing.T) {
 
 func TestAssertionIsUnmetUntilSomeRunMeetsIt(t *testing.T) {
 	s := &Search{Base: &Plan{}}
-	s.merge([]Assertion{{Kind: "Sometimes", Message: "x", Met: true}, {Kind: "Sometimes", Message: "y"}}, []string{"mmap"})
-	s.merge([]Assertion{
+	s.merge([]assertion.Assertion{{Kind: "Sometimes", Message: "x", Met: true}, {Kind: "Sometimes", Message: "y"}}, []string{"mmap"})
+	s.merge([]assertion.Assertion{
 		{Kind: "Sometimes", Message: "x"}, {Kind: "Sometimes", Message: "y", Met: true}, {Kind: "Reachable", Message: "x"},
 		{Kind: "Sometimes", Message: "z"}, {Kind: "Unreachable", Message: "x"},
 	}, []string{"mmap", "ptrace"})
 	if got, want := fmt.Sprint(s.Unmet()), "[Reachable: x Sometimes: z]"; got != want {
 		t.Errorf("have %s, want %s", got, want)
 	}
-	wantList(t, "missing", s.Missing, "mmap; ptrace")
+	programtest.WantList(t, "missing", s.Missing, "mmap; ptrace")
 }

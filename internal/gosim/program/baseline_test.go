@@ -6,6 +6,7 @@ import (
 
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/server"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -14,7 +15,7 @@ func TestBaselineNotesLastRequestsAndElections(t *testing.T) {
 	events := &baselineEvents{last: map[string]sim.Time{}}
 	w.plan.baseline, w.host("check").check = events, &Expectation{}
 	send := &sim.Effect[Message]{Kind: sim.Send}
-	w.timeline.Add(timeOf("4s"), func() { w.Effect(sim.Stamp{Node: w.host("d").id}, send) })
+	w.timeline.Add(programtest.TimeOf("4s"), func() { w.Effect(sim.Stamp{Node: w.host("d").id}, send) })
 	w.play("1s a | new Leader; 1s a | term 2; 2s a | terminal; 3s a | got 2 votes;" +
 		"2s c | get; 5s c | leader; 1s check | x")
 	if got, want := fmt.Sprint(events.last, events.votes), "map[c:2s d:4s] [1s 3s]"; got != want {
@@ -55,16 +56,16 @@ func TestPeriodOfFaultsFitsTheBaselineRun(t *testing.T) {
 		{"rule without times", "faults crash", 0, []string{"1s"}, sim.Never, "5s"},
 		{"set by the caller", "", 30 * sim.Second, []string{"1s"}, sim.Never, "30s"},
 		{"test", "test t runs ./t", 0, []string{"1s"}, sim.Never, "1m"},
-		{"setup within the period", "", 0, nil, timeOf("60s"), "1m"},
-		{"slow setup", "", 0, nil, timeOf("70s"), "130s"},
+		{"setup within the period", "", 0, nil, programtest.TimeOf("60s"), "1m"},
+		{"slow setup", "", 0, nil, programtest.TimeOf("70s"), "130s"},
 	} {
 		s := &Search{Base: mustParse(t, "host a runs ./kv\n"+c.lines+"\nsettle 1s"), Span: c.given}
 		events := &baselineEvents{last: map[string]sim.Time{}, votes: []sim.Time{1}}
 		for _, at := range c.clientEnds {
-			events.last[at] = timeOf(at)
+			events.last[at] = programtest.TimeOf(at)
 		}
 		s.learnFaultTimes(events, c.ready, s.span())
-		if kinds := 1 + min(1, len(c.clientEnds)); sim.Time(s.span()) != timeOf(c.want) || len(s.hotspots) != kinds {
+		if kinds := 1 + min(1, len(c.clientEnds)); sim.Time(s.span()) != programtest.TimeOf(c.want) || len(s.hotspots) != kinds {
 			t.Errorf("%s: a period of %s, want %s; hotspots %v", c.name, s.span(), c.want, s.hotspots)
 		}
 	}

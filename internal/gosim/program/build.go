@@ -13,6 +13,7 @@ import (
 
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/assertion"
 )
 
 // Build compiles every command that names the directory of a Go package instead of an executable, as in "host n1
@@ -117,7 +118,7 @@ func (p *Plan) checkPrograms() error {
 		}
 		errs = append(errs, checkProgram(p.executable(name)))
 		// remedy is set if the SDK's assertions are disabled in this program, and says how to enable them.
-		linked, remedy := usesSDK(p.executable(name))
+		linked, remedy := assertion.UsesSDK(p.executable(name))
 		p.hasSDK = p.hasSDK || linked
 		if remedy != "" {
 			p.disabledAsserts = append(p.disabledAsserts, name+" has its assertions disabled: "+remedy)

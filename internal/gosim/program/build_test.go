@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/programtest"
 )
 
 func TestSourceFilesMayHaveSpacesInTheirPaths(t *testing.T) {
@@ -36,7 +37,7 @@ func TestSourceFilesMayHaveSpacesInTheirPaths(t *testing.T) {
 func TestProgramsOfAPlanAreListedOnce(t *testing.T) {
 	p := mustParse(t, "host a runs X=1 ./kv\nhost b runs ./kv -b\n1s upgrade a ./kv2\n2s tell a go 1\nsettle 1s\n"+
 		"expect never x\nexpect succeeds ./check all")
-	wantList(t, "programs", p.programNames(), "./kv; ./check; ./kv2")
+	programtest.WantList(t, "programs", p.programNames(), "./kv; ./check; ./kv2")
 }
 
 func TestOnlyAPackageDirectoryIsBuiltIntoBin(t *testing.T) {

@@ -145,7 +145,7 @@ func (w *world) linkChild(child *host) {
 		}
 		w.SetLink(child.id, other.id, link)
 		w.SetLink(other.id, child.id, link)
-		if w.separated(machine.id, other.machine.id) {
+		if w.network.Separated(machine.id, other.machine.id) {
 			w.Cut(child.id, other.id)
 			w.Cut(other.id, child.id)
 		}

@@ -13,6 +13,7 @@ import (
 
 	"gyre/internal/gosim/proctree"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -150,16 +151,16 @@ func TestChildrenShareTheFateOfTheirMachine(t *testing.T) {
 		}
 		w.advance("0s")
 		for _, pair := range [][2]sim.NodeID{{first.id, 2}, {second.id, other.id}, {1, other.id}} {
-			if w.cuts[pair] != cut || w.cuts[[2]sim.NodeID{pair[1], pair[0]}] || w.separated(pair[0], 3) {
-				t.Errorf("link %v, cut: %t; the cuts are %v", pair, cut, w.cuts)
+			if w.network.IsCut(pair[0], pair[1]) != cut || w.network.IsCut(pair[1], pair[0]) || w.network.Separated(pair[0], 3) {
+				t.Errorf("link %v, cut: %t", pair, cut)
 			}
 		}
 	}
-	wantList(t, "trace", w.trace, "0s a cut; 0s a mend")
+	programtest.WantList(t, "trace", w.trace, "0s a cut; 0s a mend")
 
 	w.Crash(first.id)
 	w.advance("1s")
-	wantList(t, "the end of a child wakes its parent and sibling", w.received, "0s a wakes up; 0s a wakes up")
+	programtest.WantList(t, "the end of a child wakes its parent and sibling", w.received, "0s a wakes up; 0s a wakes up")
 	w.Crash(1)
 	if w.advance("2s"); w.Up(second.id) || !w.Up(other.id) {
 		t.Errorf("after a crash of a, its child is up: %t, and that of b: %t", w.Up(second.id), w.Up(other.id))
@@ -184,6 +185,6 @@ func TestObserversSeeMachinesInPlaceOfChildren(t *testing.T) {
 	for i := range log.events {
 		seen = append(seen, log.format(&log.events[i]))
 	}
-	wantList(t, "events", seen, "0s a receives (b); 0s a is told signal 15; 0s a sets a timer for 1s; "+
+	programtest.WantList(t, "events", seen, "0s a receives (b); 0s a is told signal 15; 0s a sets a timer for 1s; "+
 		"0s a reports | hi; 0s a reports ended; 0s b reports | hi")
 }

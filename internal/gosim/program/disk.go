@@ -2,17 +2,16 @@ package program
 
 import (
 	"errors"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"gyre/harness"
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/disk"
 	"gyre/sim"
 )
 
@@ -22,11 +21,11 @@ func (w *world) resetDisk(h *host) {
 	dir := h.home()
 	err := errors.Join(h.fs.Revert(), hostfs.RemoveAll(dir), os.Mkdir(dir, 0o777))
 	if w.plan.Files != "" {
-		err = errors.Join(err, copyFiles(dir, filepath.Join(w.plan.path(w.plan.Files), h.name)))
+		err = errors.Join(err, disk.CopyFiles(dir, filepath.Join(w.plan.path(w.plan.Files), h.name)))
 	}
 	w.normalizeModTimes(h)
 	if h.disk != nil {
-		err = errors.Join(err, h.disk.load())
+		err = errors.Join(err, h.disk.Load())
 	}
 	if err != nil {
 		abortRun("preparing the files of "+h.name, err)
@@ -52,39 +51,6 @@ func (w *world) normalizeModTimes(h *host) {
 		}
 		return nil
 	})
-}
-
-// copyFiles copies the directories and regular files below srcDir into dstDir. A missing srcDir is not an error.
-func copyFiles(dstDir, srcDir string) error {
-	return filepath.WalkDir(srcDir, func(name string, e fs.DirEntry, err error) error {
-		dst := filepath.Join(dstDir, strings.TrimPrefix(name, srcDir))
-		switch {
-		case errors.Is(err, fs.ErrNotExist) && name == srcDir:
-			return nil
-		case err != nil:
-			return err
-		case e.IsDir():
-			return os.MkdirAll(dst, 0o777)
-		case e.Type().IsRegular():
-			return copyFile(dst, name)
-		}
-		return nil
-	})
-}
-
-// copyFile creates or truncates the file dst, and copies the contents of src into it.
-func copyFile(dst, src string) error {
-	r, err := os.Open(src)
-	if err != nil {
-		return err
-	}
-	defer r.Close()
-	w, err := os.Create(dst)
-	if err != nil {
-		return err
-	}
-	_, err = io.Copy(w, r)
-	return errors.Join(err, w.Close())
 }
 
 // diskFaults returns the directives that inject disk faults: power loss, slow syncs, I/O errors and corruption.

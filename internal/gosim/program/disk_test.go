@@ -7,6 +7,7 @@ import (
 
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/server"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -32,7 +33,7 @@ func TestDiskFaultsOverlapAndEndSeparately(t *testing.T) {
 				real.syncDelay)
 		}
 	}
-	wantList(t, "trace", slices.DeleteFunc(w.trace, func(line string) bool { return strings.Contains(line, "real") }),
+	programtest.WantList(t, "trace", slices.DeleteFunc(w.trace, func(line string) bool { return strings.Contains(line, "real") }),
 		"1s a full-disk; 2s a failing-reads; 2s a slow-disk by=1s; 3s a room on the disk; 4s a files can be read; "+
 			"5s a slow-disk off")
 }

@@ -29,17 +29,25 @@ func (w *world) Event(_ sim.Time, e sim.Outside) {
 			proc.paused = true
 		}
 	case sim.LinkCut, sim.LinkMended:
-		w.cuts[[2]sim.NodeID{e.Node, e.Peer}] = e.Kind() == sim.LinkCut
 		w.partitionChildren(e.Node, e.Peer, e.Kind() == sim.LinkCut)
-		w.setUnreachable(e.Node, e.Peer, w.separated(e.Node, e.Peer))
+		w.network.SetCut(e.Node, e.Peer, e.Kind() == sim.LinkCut)
 	// One end has dropped its connections. Scenarios saved by an earlier release run without this model.
 	case sim.HalfOpened:
 		if !w.plan.isFromEarlierRelease() {
-			w.markHalfOpen(e.Node, e.Peer)
+			w.network.MarkHalfOpen(e.Node, e.Peer)
 		}
 	case sim.Started:
-		w.powerOn(e.Node)
+		w.network.PowerOn(e.Node)
 	case sim.Wiped:
 		w.resetDisk(w.hosts[e.Node-1])
 	}
 }
+
+// RoundTrip implements network.Kernel.
+func (w *world) RoundTrip() sim.Duration {
+	_, roundTrip, _ := w.Horizon()
+	return roundTrip
+}
+
+// Schedule implements network.Kernel.
+func (w *world) Schedule(at sim.Time, do func()) { w.timeline.Add(at, do) }

@@ -75,7 +75,7 @@ func (p *process) restartDelay() sim.Duration {
 
 // kill ends the process with SIGKILL and releases its resources. It does nothing if p is nil or has already ended.
 func (p *process) kill() {
-	if !p.isRunning() {
+	if !p.IsRunning() {
 		return
 	}
 	if p.cmd.Process != nil { // starting it has not failed
@@ -113,4 +113,18 @@ func (p *process) release() {
 	}
 	// Real timestamps on the files that it has written would make later steps nondeterministic.
 	p.world.normalizeModTimes(p.host.machine)
+}
+
+// recordUnreadConns tells the network which connections of an exiting program have unread data.
+func (p *process) recordUnreadConns() {
+	// A machine without power sends no reset. A finding saved by an earlier release of Gyre was made without these resets,
+	// and must replay in the same way.
+	if p.world.plan.isFromEarlierRelease() || p.poweredOff || !p.world.network.HasPower(p.host.machine.id) {
+		return
+	}
+	var unread []uint64
+	if p.control != nil { // nil for a real server such as Postgres, which reads all that it gets
+		unread = p.control.Unread()
+	}
+	p.conns.Exited(unread)
 }

@@ -3,6 +3,8 @@ package program
 import (
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/programtest"
 )
 
 func TestClientsAreStoppedBeforeACheckCommand(t *testing.T) {
@@ -20,11 +22,11 @@ func TestClientsAreStoppedBeforeACheckCommand(t *testing.T) {
 		w := newStubWorld(t, "host a runs ./kv\n"+c.lines+"settle 1s")
 		w.script(c.script)
 		w.advance("1s")
-		if err := w.stopClients(); err != nil || w.Now() != timeOf(c.end) {
+		if err := w.stopClients(); err != nil || w.Now() != programtest.TimeOf(c.end) {
 			t.Errorf("%s: the check begins at %s, want %s; error %v", c.name, w.Now(), c.end, err)
 		}
-		wantList(t, c.name, w.received, c.told)
-		wantList(t, c.name, w.trace, c.trace)
+		programtest.WantList(t, c.name, w.received, c.told)
+		programtest.WantList(t, c.name, w.trace, c.trace)
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/programtest"
 )
 
 // twoServers begins a scenario whose faults end at 5s, and whose run ends at 15s.
@@ -46,7 +48,7 @@ func TestExpectationsAboutOutput(t *testing.T) {
 func TestDisagreementInvolvesTheFirstClaim(t *testing.T) {
 	w := newStubWorld(t, twoServers+`expect agree (\d) is (\w)`)
 	w.play("1s a | 1 is x; 3s b | 1 is y")
-	if got := w.outcome.Violation.Involved; len(got) != 1 || got[0] != (Moment{"a", timeOf("1s")}) {
+	if got := w.outcome.Violation.Involved; len(got) != 1 || got[0] != (Moment{"a", programtest.TimeOf("1s")}) {
 		t.Errorf("involved: %v, want a at 1s", got)
 	}
 }
@@ -101,14 +103,14 @@ func TestFailedCheckCommandQuotesItsLastLines(t *testing.T) {
 	if want := "expect succeeds ./check: 2s c: exit status 1; last output: 12"; got != want || !check.exited {
 		t.Fatalf("exited: %t\nhave %s\nwant %s", check.exited, got, want)
 	}
-	wantList(t, "earlier lines", w.outcome.Violation.Because, "2; 3; 4; 5; 6; 7; 8; 9; 10; 11")
-	wantList(t, "earlier lines of a server", w.host("a").earlierLines, "")
+	programtest.WantList(t, "earlier lines", w.outcome.Violation.Because, "2; 3; 4; 5; 6; 7; 8; 9; 10; 11")
+	programtest.WantList(t, "earlier lines of a server", w.host("a").earlierLines, "")
 
 	h := &host{check: check.check}
 	for _, line := range []string{"first", "second", " \t"} {
 		h.rememberOutput(line)
 	}
-	wantList(t, "a blank line is skipped", append(h.earlierLines, h.lastLine), "first; second")
+	programtest.WantList(t, "a blank line is skipped", append(h.earlierLines, h.lastLine), "first; second")
 }
 
 func TestEarlyMatchIsBlamedOnTheScenarioOnlyIfNothingElseIsWrong(t *testing.T) {
@@ -128,7 +130,7 @@ func TestMissingFeaturesAreListedOnce(t *testing.T) {
 	}
 	w.play("1s a | current time 2026-01-01T00:00:01Z is before 2026-01-01T12:00:00Z;" +
 		"1s b | current time 2026-01-01T00:00:01Z is before 2027-03-31T12:00:00Z")
-	wantList(t, "missing", w.outcome.Missing, "a: not simulated: raw sockets; b: not simulated: raw sockets; "+
+	programtest.WantList(t, "missing", w.outcome.Missing, "a: not simulated: raw sockets; b: not simulated: raw sockets; "+
 		"b: its certificate is not valid yet: write date 2027-04-01")
 }
 
@@ -152,7 +154,7 @@ main.after()`
 	for line := range strings.SplitSeq(dump, "\n") {
 		h.parseStackLine(line)
 	}
-	wantList(t, "innermost and outermost", []string{h.innerFunc, h.outerFunc}, "store.(*Log).append; main.start")
+	programtest.WantList(t, "innermost and outermost", []string{h.innerFunc, h.outerFunc}, "store.(*Log).append; main.start")
 }
 
 func TestPropertiesAreThoseOfThePlan(t *testing.T) {
@@ -165,6 +167,6 @@ func TestPropertiesAreThoseOfThePlan(t *testing.T) {
 		for _, p := range mustParse(t, scenario).Properties() {
 			names = append(names, p[0])
 		}
-		wantList(t, scenario, names, want)
+		programtest.WantList(t, scenario, names, want)
 	}
 }

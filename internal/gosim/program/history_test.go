@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/programtest"
 )
 
 func TestHistoriesOfProgramsAreChecked(t *testing.T) {
@@ -65,7 +67,7 @@ func TestWhichLinesEnterTheHistory(t *testing.T) {
 		for _, op := range w.history.Ops {
 			ops = append(ops, fmt.Sprint(op.Client.ID, ": ", op))
 		}
-		wantList(t, c.expect+" with "+c.script, ops, c.want)
+		programtest.WantList(t, c.expect+" with "+c.script, ops, c.want)
 	}
 }
 
@@ -118,5 +120,5 @@ func TestCauseNamesEachAnomalyOfTheHistory(t *testing.T) {
 	for _, v := range w.outcome.Violations {
 		symptoms = append(symptoms, v.cause.Symptom())
 	}
-	wantList(t, "symptoms", symptoms, "expect linearizable (lost write); expect linearizable (value never written)")
+	programtest.WantList(t, "symptoms", symptoms, "expect linearizable (lost write); expect linearizable (value never written)")
 }

@@ -7,6 +7,7 @@ import (
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/proctree"
+	"gyre/internal/gosim/program/disk"
 	"gyre/internal/gosim/server"
 	"gyre/sim"
 )
@@ -31,8 +32,7 @@ type host struct {
 	check            *Expectation       // the "expect succeeds" that this host runs, if any
 	proc             *process           // the latest process
 	fs               *hostfs.Root       // nil for a child process, which uses that of its machine
-	disk             *disk              // nil if nothing is ever lost
-	poweredOff       bool               // it has lost power and not restarted yet
+	disk             *disk.Disk         // nil if nothing is ever lost
 	pendingPowerLoss *harness.Directive // an unplug that waits for its Nth disk operation
 	faults           overlay.DiskFault
 	syncDelay        sim.Duration  // duration of a sync

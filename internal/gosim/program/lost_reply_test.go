@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -24,7 +25,7 @@ func TestRepliesAreLostOnlyWhereFaultsAreAllowed(t *testing.T) {
 		for _, d := range s.faultsThatLose(replies) {
 			got = append(got, fmt.Sprint(d.At, " ", formatDirective(&d)))
 		}
-		wantList(t, fmt.Sprint(c.rule, c.faults), got, c.want)
+		programtest.WantList(t, fmt.Sprint(c.rule, c.faults), got, c.want)
 	}
 }
 
@@ -33,7 +34,7 @@ func TestEveryFourthSeedFromSixLosesAReplyOfTheBaselineRun(t *testing.T) {
 	if s.lostReplyPlan(6) != nil {
 		t.Error("there is a plan, but no reply")
 	}
-	s.lostReplies = s.faultsThatLose([]reply{{"a", "c", timeOf("2s") + 1}})
+	s.lostReplies = s.faultsThatLose([]reply{{"a", "c", programtest.TimeOf("2s") + 1}})
 	const want = "seed 77\n\n2s      break a<->c\n3s      tell c go 1\nsettle 1s\n"
 	for seed := range sim.Seed(12) {
 		p := s.lostReplyPlan(seed)

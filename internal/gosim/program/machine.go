@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"gyre/internal/gosim/hostfs"
+	"gyre/internal/gosim/program/assertion"
+	"gyre/internal/gosim/program/disk"
 	"gyre/sim"
 )
 
@@ -24,10 +26,10 @@ func (w *world) addMachine(h *host) sim.NodeID {
 	h.serverKind = w.plan.groupServer(h.group)
 	// Track unsynced data only if the power may be cut, or in the run without faults that records the times of syncs.
 	if !h.hasRealDisk() && (w.plan.mayUse("unplug", "") || w.plan.baseline != nil) {
-		h.disk = &disk{
-			liveDir: h.home(), durableDir: filepath.Join(w.dir, h.name+"+synced"), fs: h.fs,
-			strict: w.plan.Disk == strict, noWriteback: w.plan.isFromEarlierRelease(), clock: w.Now,
-		}
+		h.disk = disk.New(disk.Config{
+			LiveDir: h.home(), DurableDir: filepath.Join(w.dir, h.name+"+synced"), FS: h.fs,
+			Strict: w.plan.Disk == strict, NoWriteback: w.plan.isFromEarlierRelease(), Clock: w.Now,
+		})
 	}
 	w.resetDisk(h)
 
@@ -55,7 +57,7 @@ func (w *world) commandLine(h *host, life uint32, clusterEnv []string) (argv, en
 
 	env = append(environment(h.name, w.plan.Cast()), clusterEnv...)
 	if w.plan.hasSDK {
-		env = append(env, sdkOutputEnv)
+		env = append(env, assertion.OutputEnv)
 	}
 	for i := range vars {
 		env = append(env, placeholders.Replace(vars[i]))

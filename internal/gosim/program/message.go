@@ -8,6 +8,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/assertion"
 	"gyre/sim"
 )
 
@@ -49,7 +50,7 @@ func (m Message) format(limit int) string {
 	case Exit:
 		return m.Text
 	case Asserts:
-		if a := parseSDKRecord(m.Text); a != nil {
+		if a := assertion.ParseRecord(m.Text); a != nil {
 			return cli.Printable(a.String())
 		}
 		return cli.Printable(m.Text)

@@ -33,7 +33,7 @@ func (busyError) Unwrap() error { return sim.Limit{} }
 // awaitIdle waits in real time, while virtual time is frozen, until all OS processes of a machine are blocked. It
 // records them in machine.processes, and those that are not simulated, such as a shell, in machine.native.
 func (w *world) awaitIdle(machine *host) {
-	if !machine.proc.isRunning() {
+	if !machine.proc.IsRunning() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(w.ctx, nativeTimeout)
@@ -52,7 +52,7 @@ func (w *world) hostOf(machine *host, pid int) *host {
 	for _, id := range w.colocated(machine) {
 		h := w.hosts[id-1]
 		aboutToStart := h.proc == nil && h.pid == pid
-		if aboutToStart || h.proc.isRunning() && h.proc.cmd.Process.Pid == pid {
+		if aboutToStart || h.proc.IsRunning() && h.proc.cmd.Process.Pid == pid {
 			return h
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/gosim/history"
 	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/program/assertion"
 	"gyre/sim"
 )
 
@@ -18,15 +19,15 @@ type Outcome struct {
 	Digest     uint64
 	Events     uint64
 	Virtual    sim.Duration
-	Missing    []string    // unsupported features that programs asked for, without duplicates
-	Idle       []string    // directives that changed nothing, and why
-	Ops        []Op        // operations that tests offer
-	Undecided  string      // why the history gives no verdict; empty if it does
-	Tangled    string      // why the calls and returns cannot be interpreted; empty if they can
-	Unjudged   []string    // what the run could not check, and what to do about it
-	Losses     []Loss      // power losses
-	Asserts    []Assertion // of the programs themselves
-	Ready      sim.Time    // when a program has said that faults may begin; sim.Never if none has
+	Missing    []string              // unsupported features that programs asked for, without duplicates
+	Idle       []string              // directives that changed nothing, and why
+	Ops        []Op                  // operations that tests offer
+	Undecided  string                // why the history gives no verdict; empty if it does
+	Tangled    string                // why the calls and returns cannot be interpreted; empty if they can
+	Unjudged   []string              // what the run could not check, and what to do about it
+	Losses     []Loss                // power losses
+	Asserts    []assertion.Assertion // of the programs themselves
+	Ready      sim.Time              // when a program has said that faults may begin; sim.Never if none has
 
 	Answered history.Share    // of the operations in the history
 	History  *history.History `json:"-"` // only with Plan.KeepHistory

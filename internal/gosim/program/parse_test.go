@@ -3,6 +3,8 @@ package program
 import (
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/programtest"
 )
 
 func TestLinesAreValidatedAtTheirBoundaries(t *testing.T) {
@@ -82,14 +84,14 @@ func TestCommandIsSplitAsInAShell(t *testing.T) {
 	} {
 		vars, words, err := splitCommand(command)
 		wantError(t, command, err, "")
-		wantList(t, command, vars, want[0])
-		wantList(t, command, words, want[1])
+		programtest.WantList(t, command, vars, want[0])
+		programtest.WantList(t, command, words, want[1])
 	}
 }
 
 func TestCommentsAreKeptByWhereTheyStand(t *testing.T) {
 	p := mustParse(t, "# story\nhost a runs ./kv # argument\n# later\n1s crash a # why\nsettle 1s # enough")
-	wantList(t, "story", p.Story, "story")
-	wantList(t, "other comments", p.laterComments, "later; why; enough")
-	wantList(t, "command", []string{p.Groups[0].Command}, "./kv # argument")
+	programtest.WantList(t, "story", p.Story, "story")
+	programtest.WantList(t, "other comments", p.laterComments, "later; why; enough")
+	programtest.WantList(t, "command", []string{p.Groups[0].Command}, "./kv # argument")
 }

@@ -7,6 +7,7 @@ import (
 
 	"gyre/harness"
 	"gyre/internal/cli"
+	"gyre/internal/gosim/program/disk"
 	"gyre/sim"
 )
 
@@ -17,7 +18,7 @@ const strict = "strict"
 type Loss struct {
 	Step   int // of the plan; -1 if a test has caused it
 	Host   string
-	States int  // in which the disk could have been afterwards, up to StatesMax
+	States int  // in which the disk could have been afterwards, up to disk.StatesMax
 	Late   bool // the disk operation that it waited for never came
 }
 
@@ -31,7 +32,7 @@ func unplugDirective() harness.Row[*world] {
 		On: func(w *world, d *harness.Directive, t harness.Target) string {
 			h := w.hosts[t.Host-1]
 			switch {
-			case h.poweredOff:
+			case !w.network.HasPower(t.Host):
 				return "has no power"
 			// d.Count is the N of after=N.
 			case d.Count > 0 && w.Up(t.Host) && !h.hasRealDisk():
@@ -58,22 +59,23 @@ func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
 	h := w.hosts[id-1]
 	h.pendingPowerLoss = nil
 	w.traceEvent("unplug", id)
-	w.powerOff(id)
+	w.network.PowerOff(id)
+	w.Crash(id)
 	if h.hasRealDisk() {
 		return
 	}
 	// The operating system would have written old changes by now, even without a sync.
-	if err := h.disk.writeback(); err != nil {
+	if err := h.disk.Writeback(); err != nil {
 		abortRun("writing back old data", err)
 	}
 
 	surviving := w.chooseCrashState(h, d, late)
-	lost, err := h.disk.applyPowerLoss(surviving)
+	lost, err := h.disk.ApplyPowerLoss(surviving)
 	if err != nil {
 		abortRun("simulating a power loss", err)
 	}
 	// Undoing changes outside the host's own directory has given real timestamps to directories.
-	if changedOutside := len(h.disk.adopted) > 0; changedOutside {
+	if h.disk.ChangedOutside() {
 		w.normalizeModTimes(h)
 	}
 	w.reportLostData(h, id, lost)
@@ -84,11 +86,11 @@ func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
 //
 // It enumerates the states only if d asks for another one, or if the plan wants them counted. It then also adds the
 // loss to the outcome, with late as in losePower.
-func (w *world) chooseCrashState(h *host, d *harness.Directive, late bool) []persisted {
+func (w *world) chooseCrashState(h *host, d *harness.Directive, late bool) disk.CrashState {
 	if mustEnumerate := w.plan.countCrashStates || d.State > 0; !mustEnumerate {
-		return make([]persisted, len(h.disk.journal))
+		return h.disk.NothingPersists()
 	}
-	states := h.disk.crashStates()
+	states := h.disk.CrashStates()
 	last := len(states) - 1
 	if d.State > last {
 		w.timeline.Skip(unplugDirective().Usage.Print(d), fmt.Sprintf("%s has only disk states 0 to %d", h.name, last))

@@ -1,10 +1,19 @@
 package program
 
 import (
+	"encoding/binary"
+	"errors"
 	"fmt"
+	"os"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
+
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/disk"
+	"gyre/internal/testkit/programtest"
+	"gyre/sim"
 )
 
 // What a loss of power leaves: what was synced, and nothing else. The program prints what it finds.
@@ -181,12 +190,12 @@ func TestUnplugChoosesAndCountsCrashStates(t *testing.T) {
 		{"state=2", "", "1s unplug a state=2: a has only disk states 0 to 1", false, []Loss{{Step: 1, Host: "a", States: 2}}},
 	} {
 		w := newStubWorld(t, "host a runs ./kv\n0s heal\n1s unplug a "+c.unplug+"\n2s unplug a\nsettle 1s")
-		w.plan.countCrashStates, w.hosts[0].disk = c.count, diskAfter(t, false, "create f")
+		w.plan.countCrashStates, w.hosts[0].disk = c.count, diskWithNewFile(t)
 		w.timeline.Direct(&w.plan.Steps[1])
 		w.timeline.Direct(&w.plan.Steps[2])
 		w.advance("3s")
-		wantList(t, c.unplug, w.trace, "1s a unplug; 1s a crash"+c.trace)
-		wantList(t, c.unplug, w.timeline.Skipped, c.skipped)
+		programtest.WantList(t, c.unplug, w.trace, "1s a unplug; 1s a crash"+c.trace)
+		programtest.WantList(t, c.unplug, w.timeline.Skipped, c.skipped)
 		if !slices.Equal(w.outcome.Losses, c.losses) || (len(w.powerLosses) > 0) != (c.trace != "") {
 			t.Errorf("%q: losses %+v, want %+v; for the verdict: %v", c.unplug, w.outcome.Losses, c.losses, w.powerLosses)
 		}
@@ -206,8 +215,8 @@ func TestLongListsOfLostDataAreCutOff(t *testing.T) {
 			lost = append(lost, fmt.Sprint("f", i+1), "f1") // a duplicate does not count
 		}
 		w.reportLostData(w.host("a"), 1, lost)
-		wantList(t, "verdict", []string{w.powerLosses[0].text}, "0s a lost power, and with it: "+want.verdict)
-		wantList(t, "end of the trace", w.trace[min(n, 21)-1:], "0s a loses "+want.lastTraced)
+		programtest.WantList(t, "verdict", []string{w.powerLosses[0].text}, "0s a lost power, and with it: "+want.verdict)
+		programtest.WantList(t, "end of the trace", w.trace[min(n, 21)-1:], "0s a loses "+want.lastTraced)
 	}
 }
 
@@ -218,4 +227,26 @@ func TestCrashStatesOfAStepAreThoseOfItsRichestHost(t *testing.T) {
 			t.Errorf("step %d: %d states, late: %t; want %+v", step, states, late, want)
 		}
 	}
+}
+
+// diskWithNewFile returns a disk on which a program has just created the file f.
+func diskWithNewFile(t *testing.T) *disk.Disk {
+	t.Helper()
+	if runtime.GOOS != "linux" {
+		t.Skip("the model of a disk needs the inode numbers of Linux")
+	}
+	dir := t.TempDir()
+	d := disk.New(disk.Config{LiveDir: dir, DurableDir: t.TempDir(), Clock: func() sim.Time { return 0 }})
+	info, err := os.Stat(dir)
+	if err := errors.Join(err, d.Load()); err != nil {
+		t.Fatal(err)
+	}
+	var entry []byte
+	for _, word := range []uint64{overlay.Inode(info), 1 << 62, 0o644, uint64(len("f"))} {
+		entry = binary.LittleEndian.AppendUint64(entry, word)
+	}
+	if err := d.ApplyRecord(overlay.EntriesChanged, 0, append(entry, "f"...)); err != nil {
+		t.Fatal(err)
+	}
+	return d
 }

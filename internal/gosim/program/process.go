@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/disk"
+	"gyre/internal/gosim/program/network"
 	"gyre/internal/gosim/server"
 	"gyre/sim"
 )
@@ -37,16 +39,16 @@ type process struct {
 	server         *server.Server // nil unless a real server is running
 	output         *output
 	asserts        *output
-	stdin          *os.File // write end of the program's standard input; nil if unused
-	disk           *disk    // nil if nothing is ever lost
+	stdin          *os.File   // write end of the program's standard input; nil if unused
+	disk           *disk.Disk // nil if nothing is ever lost
 	ports          map[uint64]bool
 	unixSockets    map[uint64]uint16 // for each Unix socket it listens on, the program's own number for it
-	peers          []*tcpPeer        // the remote ends of its connections
-	began          sim.Time          // when it started
-	needsStdin     bool              // the plan may send it lines of input
-	alreadyStarted bool              // the OS process already exists: it is a child, or has called exec
-	execs          bool              // it is about to exec another simulated program
-	restartPeriod  sim.Duration      // measured from began; 0 means no restart
+	conns          *network.Endpoint
+	began          sim.Time     // when it started
+	needsStdin     bool         // the plan may send it lines of input
+	alreadyStarted bool         // the OS process already exists: it is a child, or has called exec
+	execs          bool         // it is about to exec another simulated program
+	restartPeriod  sim.Duration // measured from began; 0 means no restart
 
 	paused     bool      // it is paused, or has just been resumed and is collecting its inputs
 	timerDue   time.Time // when its timer is due
@@ -68,10 +70,12 @@ type process struct {
 
 // newProcess returns a process, not yet started, that will run cmd on h.
 func (w *world) newProcess(h *host, cmd *exec.Cmd, config overlay.RunConfig) *process {
-	return &process{
+	p := &process{
 		world: w, host: h, disk: h.machine.disk, output: &h.machine.output, asserts: &h.machine.asserts,
 		cmd: cmd, config: config, began: w.Now(), ports: map[uint64]bool{}, unixSockets: map[uint64]uint16{},
 	}
+	p.conns = w.network.Attach(h.id, p)
+	return p
 }
 
 // The kernel's timers.
@@ -215,8 +219,8 @@ func (p *process) mustStayDown() bool {
 	return p.world.finalChecks && p.host.isPureClient() || p.world.staysDown(p.host)
 }
 
-// isRunning reports whether the process has begun to start and has not been released. p may be nil.
-func (p *process) isRunning() bool { return p != nil && (p.control != nil || p.server != nil) }
+// IsRunning reports whether the process has begun to start and has not been released. p may be nil.
+func (p *process) IsRunning() bool { return p != nil && (p.control != nil || p.server != nil) }
 
 // grantLookahead lets the program run ahead of the simulator up to the first time at which something unforeseen can
 // reach it. That saves context switches. The program gets the messages that will arrive until then in advance.
@@ -253,7 +257,7 @@ func (p *process) mayBeDisturbed() bool {
 func (p *process) queueInput(in *sim.Input[Message]) bool {
 	p.noteCommandOrTimer(in)
 	// Linux resets a connection if the peer exits with unread data.
-	if in.Kind == sim.Down && p.world.unread[uint64(in.Conn)] {
+	if in.Kind == sim.Down && p.world.network.LeftUnread(uint64(in.Conn)) {
 		p.input = overlay.AppendRecord(p.input, overlay.Reset, uint64(in.Conn), "")
 	}
 	reachesProgram := p.trackConnection(in)
@@ -281,9 +285,7 @@ func (p *process) noteCommandOrTimer(in *sim.Input[Message]) {
 		p.timerDue = time.Time{} // The timer has fired, so none is armed.
 	case in.Kind == sim.Expire: // resumeTimer: all inputs that the pause held back have arrived
 		p.paused = false
-		for _, peer := range p.peers {
-			peer.hasUnread = false // The program is about to read what arrived during the pause.
-		}
+		p.conns.Resumed()
 	}
 }
 
@@ -309,4 +311,31 @@ func (p *process) Canon(c *sim.Canon) {
 	case p.control != nil:
 		c.Int("schedule", int64(p.sharedMem.Hash()))
 	}
+}
+
+// runAt schedules do for the given time. It is skipped if the process has ended by then.
+func (p *process) runAt(at sim.Time, do func()) {
+	p.world.timeline.Add(at, func() {
+		if p.IsRunning() {
+			do()
+		}
+	})
+}
+
+// DeliverRecords sends the program records that come from its simulated operating system, not from another
+// program.
+func (p *process) DeliverRecords(records string) {
+	p.world.Command(p.id(), Message{Records, records})
+}
+
+// id returns the host of the program.
+func (p *process) id() sim.NodeID { return p.host.id }
+
+// trackConnection tells the network of a connection that opens or closes, and reports whether the input should reach
+// the program.
+func (p *process) trackConnection(in *sim.Input[Message]) bool {
+	if in.Kind == sim.Up {
+		p.conns.Opened(uint64(in.Conn), in.From)
+	}
+	return in.Kind != sim.Down || p.conns.Closed(uint64(in.Conn), in.Network)
 }

@@ -11,6 +11,7 @@ import (
 
 	"gyre/harness"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -70,7 +71,7 @@ func TestLookaheadIsGrantedOnlyIfNothingUnforeseenCanHappen(t *testing.T) {
 		}
 		w.script("1s a | hello")
 		w.advance("2s")
-		now := w.date(timeOf("1s")).Add(offset)
+		now := w.date(programtest.TimeOf("1s")).Add(offset)
 		if got := time.Unix(0, word(wireHorizon)).Sub(now); got != c.want {
 			t.Errorf("%s: the program may run %v ahead, want %v", c.name, got, c.want)
 		}

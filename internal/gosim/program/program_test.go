@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/disk"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/testkit/longtest"
 	"gyre/sim"
@@ -328,7 +329,7 @@ func TestInitialFilesAreRestoredAfterWipe(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.Keep = t.TempDir()
-	if err := copyFiles(filepath.Join(p.Files, "n1"), filepath.Join("testdata", "files")); err != nil {
+	if err := disk.CopyFiles(filepath.Join(p.Files, "n1"), filepath.Join("testdata", "files")); err != nil {
 		t.Fatal(err)
 	}
 	var out outputLog
@@ -348,7 +349,7 @@ func TestInitialFilesAreRestoredAfterWipe(t *testing.T) {
 // A program that the machine does not start is no mistake of Gyre.
 func TestStartFailureIsNotAnInternalFault(t *testing.T) {
 	dir := toy(t)
-	if err := copyFile(filepath.Join(dir, "locked"), filepath.Join(dir, "toy")); err != nil {
+	if err := disk.CopyFiles(filepath.Join(dir, "locked"), filepath.Join(dir, "toy")); err != nil {
 		t.Fatal(err)
 	}
 	p, err := Parse(filepath.Join(dir, "test.txt"), "host n1 runs ./locked serve\nsettle 1s")

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"gyre/harness/evidence"
+	"gyre/internal/testkit/programtest"
 )
 
 const needsTwo = "expect progress within 2s while 2 of a,b,c"
@@ -46,7 +47,7 @@ func TestHealthyQuorum(t *testing.T) {
 		}
 		w.script(c.script)
 		w.advance("10s")
-		wantList(t, c.lines+" "+c.script, w.healthyQuorum(Quorum{2, []string{"a", "b", "c"}}, timeOf("5s")), c.want)
+		programtest.WantList(t, c.lines+" "+c.script, w.healthyQuorum(Quorum{2, []string{"a", "b", "c"}}, programtest.TimeOf("5s")), c.want)
 	}
 }
 
@@ -74,7 +75,7 @@ func TestProgressIsDueOnePeriodAfterTheLatestAnswer(t *testing.T) {
 func TestProgressIsNotCheckedInAShorterRun(t *testing.T) {
 	w := newStubWorld(t, "host a,b,c runs ./kv\nsettle 1s\n"+needsTwo)
 	w.play("")
-	wantList(t, "unjudged", w.outcome.Unjudged, needsTwo+": not checked: the run is shorter than that")
+	programtest.WantList(t, "unjudged", w.outcome.Unjudged, needsTwo+": not checked: the run is shorter than that")
 }
 
 func TestProgressRuleIsValidated(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"gyre/harness"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -298,9 +299,9 @@ func TestFaultIsConfinedToThePeriodOfItsRule(t *testing.T) {
 		{"2s", "2s1ms", "1s", "2s", "1ms"},
 		{"2s", "2s1ms", "2s1ms", "2s", "1ms"},
 	} {
-		d := harness.Directive{At: timeOf(c.at), For: 5 * sim.Second}
+		d := harness.Directive{At: programtest.TimeOf(c.at), For: 5 * sim.Second}
 		rng := sim.Seed(1).Stream("test")
-		FaultRule{From: timeOf(c.from), Until: timeOf(c.until)}.confine(&rng, &d, 10*sim.Second)
+		FaultRule{From: programtest.TimeOf(c.from), Until: programtest.TimeOf(c.until)}.confine(&rng, &d, 10*sim.Second)
 		if d.At.String() != c.wantAt || d.For.String() != c.wantFor {
 			t.Errorf("%+v: at %s for %s", c, d.At, d.For)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"gyre/harness"
 	"gyre/harness/evidence"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -22,7 +23,7 @@ func TestRestsTellsLateLinesFromEndlessOnes(t *testing.T) {
 		{"16s a | work; 17s a exit status 1", Failed + ": 17s a: exit status 1; last output: work", "17s"},
 	} {
 		w := newStubWorld(t, twoServers+"expect rests work")
-		if got := w.play(c.script); got != c.want || w.Now() != timeOf(c.end) {
+		if got := w.play(c.script); got != c.want || w.Now() != programtest.TimeOf(c.end) {
 			t.Errorf("%s:\nhave %s, at %s\nwant %s, at %s", c.script, got, w.Now(), c.want, c.end)
 		}
 	}
@@ -40,7 +41,7 @@ func TestRecurringStateIsALivelockOnlyIfItOutlastsTheSettleTime(t *testing.T) {
 	}
 	w := newStubWorld(t, twoServers+"expect rests work")
 	got := w.play(cycles(6, 24))
-	if !strings.Contains(got, evidence.AdversarialLasso.String()+": 16s a: livelock") || w.Now() != timeOf("16s") {
+	if !strings.Contains(got, evidence.AdversarialLasso.String()+": 16s a: livelock") || w.Now() != programtest.TimeOf("16s") {
 		t.Errorf("the run must end with the first late line, at 16s. It ends at %s with: %s", w.Now(), got)
 	}
 

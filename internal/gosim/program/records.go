@@ -50,9 +50,9 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 				p.control.Answer(yes)
 			}
 		case overlay.SetKeepAlive:
-			p.applyKeepAlive(arg, body)
+			p.conns.SetKeepAlive(arg, body)
 		case overlay.HangUp:
-			p.removePeer(arg)
+			p.conns.Remove(arg)
 			out.Close(sim.ConnID(arg))
 		case overlay.RanAhead: // The program has advanced virtual time, which ends this step.
 			p.schedule = binary.LittleEndian.Uint64(body) // a hash of its scheduling decisions
@@ -63,7 +63,7 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 		default:
 			// This record is traffic on a connection. Join it with the next records for the same connection.
 			rest = skipTrafficOf(arg, rest)
-			p.noteSend(arg)
+			p.conns.NoteSend(arg)
 			text := string(sent[:len(sent)-len(rest)])
 			// Send fails only if the connection is closed: flow control keeps its queue from filling up.
 			out.Send(sim.ConnID(arg), Message{Text: text})
@@ -80,21 +80,9 @@ func (p *process) applyDiskRecord(kind overlay.Kind, inode uint64, body []byte) 
 	if baseline := p.world.plan.baseline; baseline != nil && kind == overlay.Synced {
 		baseline.syncs = appendHotspot(baseline.syncs, p.world.Now())
 	}
-	if err := p.disk.applyRecord(kind, inode, body); err != nil {
+	if err := p.disk.ApplyRecord(kind, inode, body); err != nil {
 		abortRun("updating the disk journal", err)
 	}
-}
-
-// applyKeepAlive sets the TCP keep-alive options of a connection from the body of a SetKeepAlive record.
-func (p *process) applyKeepAlive(conn uint64, body []byte) {
-	peer := p.peer(conn)
-	if peer == nil {
-		return
-	}
-	on, idle, interval, probes, timeoutMillis := overlay.ParseKeepAlive(body)
-	peer.noKeepAlive, peer.probes = !on, probes
-	peer.idle, peer.interval = sim.Duration(idle)*sim.Second, sim.Duration(interval)*sim.Second
-	peer.userTimeout = sim.Duration(timeoutMillis) * sim.Millisecond
 }
 
 // skipTrafficOf returns records without the leading ones that are traffic on the connection conn.
@@ -121,11 +109,11 @@ func (p *process) dial(tag []byte, out *sim.Outbox[Message]) {
 	}
 	if noOtherProgram := to == 0 || to == p.id(); noOtherProgram { // Refuse the dial here, after a local round trip.
 		refusal := string(overlay.AppendRecord(nil, overlay.Refused, 0, string(tag)))
-		p.runAt(p.world.Now().Add(2*localLatency), func() { p.deliverRecords(refusal) })
+		p.runAt(p.world.Now().Add(2*localLatency), func() { p.DeliverRecords(refusal) })
 		return
 	}
-	p.translateSocketID(tag, port, to)            // changes tag only for a Unix socket
-	if hasPower := p.tryDial(to, tag); hasPower { // otherwise tryDial has scheduled the timeout
+	p.translateSocketID(tag, port, to)                  // changes tag only for a Unix socket
+	if hasPower := p.conns.TryDial(to, tag); hasPower { // otherwise TryDial has scheduled the timeout
 		out.Dial(to, Message{Text: string(tag)})
 	}
 }
@@ -149,11 +137,11 @@ func (p *process) sendDatagram(body []byte, out *sim.Outbox[Message]) {
 		}
 	}
 	p.translateSocketID(body, port, to) // changes body only for a Unix socket
-	if !w.Up(to) && !w.separated(p.id(), to) {
+	if !w.Up(to) && !w.network.Separated(p.id(), to) {
 		// Horizon gives the shortest time in which any answer can arrive.
 		_, roundTrip, _ := w.Horizon()
 		unreachable := overlay.PortUnreachable(body)
-		p.runAt(w.Now().Add(roundTrip), func() { p.deliverRecords(unreachable) })
+		p.runAt(w.Now().Add(roundTrip), func() { p.DeliverRecords(unreachable) })
 		return
 	}
 	out.Datagram(to, Message{Packet, string(body)})

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -22,27 +23,11 @@ func TestTrafficOfOneConnectionIsSentAsOneMessage(t *testing.T) {
 		{Kind: sim.Send, Conn: 1, Msg: Message{Text: first}}, {Kind: sim.Send, Conn: 2, Msg: Message{Text: second}},
 		{Kind: sim.Close, Conn: 2}, {Kind: sim.Note, Msg: Message{Missing, "mmap"}},
 	}
-	if !slices.Equal(out.Effects(), want) || p.peer(2) != nil {
-		t.Errorf("the closed connection: %+v\nhave %+v\nwant %+v", p.peer(2), out.Effects(), want)
+	if !slices.Equal(out.Effects(), want) || p.conns.IsOpen(2) {
+		t.Errorf("the closed connection is open: %t\nhave %+v\nwant %+v", p.conns.IsOpen(2), out.Effects(), want)
 	}
 	if !ahead || !due.Equal(overlay.TimerDeadline(1000)) || p.applied != len(step) || p.schedule != 42 {
 		t.Errorf("ahead: %t, due %v, %d of %d bytes applied, schedule %d", ahead, due, p.applied, len(step), p.schedule)
-	}
-}
-
-func TestKeepAliveOptionsAreApplied(t *testing.T) {
-	p := newStubWorld(t, twoServers).connect(1, "a", "b")
-	var body []byte
-	for _, word := range []uint32{0, 20, 5, 3, 700} {
-		body = binary.LittleEndian.AppendUint32(body, word)
-	}
-	p.applyRecords([]byte(record(overlay.SetKeepAlive, 9, "")+record(overlay.SetKeepAlive, 1, string(body))), nil)
-	want := tcpPeer{
-		conn: 1, host: 2, noKeepAlive: true, idle: 20 * sim.Second, interval: 5 * sim.Second, probes: 3,
-		userTimeout: 700 * sim.Millisecond,
-	}
-	if got := *p.peer(1); got != want {
-		t.Errorf("have %+v\nwant %+v", got, want)
 	}
 }
 
@@ -78,7 +63,7 @@ func TestDialsAndDatagramsFindTheirProgram(t *testing.T) {
 			t.Errorf("%s goes to node %d, want %d", x.name, to, x.to)
 		}
 		w.advance("1s")
-		wantList(t, x.name, w.received, x.told)
+		programtest.WantList(t, x.name, w.received, x.told)
 	}
 }
 
@@ -88,5 +73,17 @@ func TestNoPortUnreachableCrossesAPartition(t *testing.T) {
 	w.Cut(2, 1)
 	w.connect(1, "a", "c").sendDatagram([]byte(tagFor(2, 53)), sim.NewOutbox[Message](nil))
 	w.advance("1s")
-	wantList(t, "input", w.received, "")
+	programtest.WantList(t, "input", w.received, "")
+}
+
+func TestKeepAliveRecordReachesTheConnection(t *testing.T) {
+	w := newStubWorld(t, twoServers)
+	var body []byte
+	for _, word := range []uint32{1, 20, 5, 3, 0} {
+		body = binary.LittleEndian.AppendUint32(body, word)
+	}
+	w.connect(1, "a", "b").applyRecords([]byte(record(overlay.SetKeepAlive, 1, string(body))), nil)
+	w.Cut(1, 2)
+	w.advance("1m")
+	programtest.WantList(t, "input", w.received, "35s a timeout")
 }

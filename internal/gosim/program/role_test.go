@@ -1,6 +1,10 @@
 package program
 
-import "testing"
+import (
+	"testing"
+
+	"gyre/internal/testkit/programtest"
+)
 
 func TestRoleBelongsToTheLastHostThatClaimedItWhileThatRuns(t *testing.T) {
 	for _, c := range []struct{ faults, script, want string }{
@@ -12,6 +16,6 @@ func TestRoleBelongsToTheLastHostThatClaimedItWhileThatRuns(t *testing.T) {
 	} {
 		w := newStubWorld(t, "host a,b runs ./kv\nrole leader says leads\n"+c.faults+"\n5s tell leader go 1\nsettle 1s")
 		w.play(c.script)
-		wantList(t, c.script+" "+c.faults, w.received, c.want)
+		programtest.WantList(t, c.script+" "+c.faults, w.received, c.want)
 	}
 }

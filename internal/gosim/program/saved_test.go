@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"gyre/internal/finding"
+	"gyre/internal/testkit/programtest"
 )
 
 func TestNewFindingKeepsTheAcceptanceOfTheSameBug(t *testing.T) {
@@ -31,7 +32,7 @@ func TestNewFindingKeepsTheAcceptanceOfTheSameBug(t *testing.T) {
 		if r := f.Record(); r.Cause.String()+" "+r.Accepted != c.want || f.Plan.collectAll || f.Plan.Target.Kind != "same" {
 			t.Errorf("%+v: the record is %+v, and the target %+v", c.cause, r, f.Plan.Target)
 		}
-		wantList(t, "notes", f.Notes, "note; later")
+		programtest.WantList(t, "notes", f.Notes, "note; later")
 	}
 }
 

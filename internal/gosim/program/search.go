@@ -10,6 +10,7 @@ import (
 	"gyre/harness"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/program/assertion"
 	"gyre/sim"
 )
 
@@ -30,9 +31,9 @@ type Search struct {
 	Span       sim.Duration // time in which they begin; 0 is a minute, or what the base needs
 	Longest    sim.Duration // maximum duration of a fault; 0 is a quarter of Span
 
-	Missing  []string    // unsupported features that programs asked for
-	Unjudged []string    // as in Outcome
-	Asserts  []Assertion // what the programs' own assertions came to in all runs
+	Missing  []string              // unsupported features that programs asked for
+	Unjudged []string              // as in Outcome
+	Asserts  []assertion.Assertion // what the programs' own assertions came to in all runs
 
 	ops      []Op                            // operations that test programs offer
 	hotspots hotspots                        // learned from the baseline run
@@ -131,9 +132,9 @@ func (s *Search) checkBaseline(t trial) error {
 }
 
 // merge adds assertions and unsupported features to those that the search has seen.
-func (s *Search) merge(asserts []Assertion, missing []string) {
+func (s *Search) merge(asserts []assertion.Assertion, missing []string) {
 	for _, a := range asserts {
-		s.Asserts = mergeAssertion(s.Asserts, a)
+		s.Asserts = assertion.Merge(s.Asserts, a)
 	}
 	for _, what := range missing {
 		if !slices.Contains(s.Missing, what) {

@@ -1,6 +1,10 @@
 package program
 
-import "testing"
+import (
+	"testing"
+
+	"gyre/internal/testkit/programtest"
+)
 
 func TestSignalsThatCannotBeCaughtActOnTheHost(t *testing.T) {
 	const sigTerm = 15
@@ -20,7 +24,7 @@ func TestSignalsThatCannotBeCaughtActOnTheHost(t *testing.T) {
 			w.deliverSignal(1, signal)
 		}
 		w.advance("1s")
-		wantList(t, "input", w.received, c.told)
-		wantList(t, "trace", w.trace, c.trace)
+		programtest.WantList(t, "input", w.received, c.told)
+		programtest.WantList(t, "trace", w.trace, c.trace)
 	}
 }

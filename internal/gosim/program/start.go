@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/assertion"
 )
 
 // programDirFD is the descriptor at which a program inherits the directory of its executable. os.Args[0] goes
@@ -63,7 +64,7 @@ func (p *process) start(now time.Time, skew time.Duration) error {
 		if p.asserts.file, err = overlay.AnonymousFile("gyre-assertions"); err != nil {
 			return err
 		}
-		p.inheritFile(p.asserts.file, sdkOutputFD)
+		p.inheritFile(p.asserts.file, assertion.OutputFD)
 	}
 	p.sendMachineSettings()
 	return errors.Join(p.control.Start(p.cmd, now, skew), p.control.SetTimeout(stepTimeout))

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"gyre/internal/finding"
+	"gyre/internal/testkit/programtest"
 )
 
 func TestDirectoryYieldsOnlyFindingsButAFileAnyScenario(t *testing.T) {
@@ -31,7 +32,7 @@ func TestDirectoryYieldsOnlyFindingsButAFileAnyScenario(t *testing.T) {
 		for i := range files {
 			files[i] = filepath.Base(files[i])
 		}
-		wantList(t, "files", files, c.want)
+		programtest.WantList(t, "files", files, c.want)
 	}
 }
 

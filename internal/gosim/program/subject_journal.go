@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"gyre/internal/finding"
+	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/safefile"
 	"gyre/internal/shard"
 	"gyre/sim"
@@ -39,16 +40,16 @@ type journalHeader struct {
 
 // progress is what a campaign has added to its totals.
 type progress struct {
-	Seeds    uint64       `json:"seeds,omitempty"`
-	Virtual  sim.Duration `json:"virtual,omitempty"`
-	Missing  []string     `json:"missing,omitempty"`
-	Unjudged []string     `json:"unjudged,omitempty"`
-	Asserts  []Assertion  `json:"asserts,omitempty"`
-	Gaps     []gap        `json:"gaps,omitempty"`
-	Decided  bool         `json:"decided,omitempty"` // the seed has a verdict
-	Failed   *sim.Seed    `json:"failed,omitempty"`  // the seed, if it is the first to show some finding
-	Saved    string       `json:"saved,omitempty"`   // the name of a new finding's file
-	Ended    bool         `json:"ended,omitempty"`   // the campaign has used up its seeds or its time
+	Seeds    uint64                `json:"seeds,omitempty"`
+	Virtual  sim.Duration          `json:"virtual,omitempty"`
+	Missing  []string              `json:"missing,omitempty"`
+	Unjudged []string              `json:"unjudged,omitempty"`
+	Asserts  []assertion.Assertion `json:"asserts,omitempty"`
+	Gaps     []gap                 `json:"gaps,omitempty"`
+	Decided  bool                  `json:"decided,omitempty"` // the seed has a verdict
+	Failed   *sim.Seed             `json:"failed,omitempty"`  // the seed, if it is the first to show some finding
+	Saved    string                `json:"saved,omitempty"`   // the name of a new finding's file
+	Ended    bool                  `json:"ended,omitempty"`   // the campaign has used up its seeds or its time
 }
 
 // totals returns the sums of the search that do not depend on the number of seeds.
@@ -60,7 +61,7 @@ func (s *Search) totals() progress {
 func (p progress) since(before progress) progress {
 	return progress{
 		Missing: p.Missing[len(before.Missing):], Unjudged: p.Unjudged[len(before.Unjudged):],
-		Asserts: slices.DeleteFunc(p.Asserts, func(a Assertion) bool { return slices.Contains(before.Asserts, a) }),
+		Asserts: slices.DeleteFunc(p.Asserts, func(a assertion.Assertion) bool { return slices.Contains(before.Asserts, a) }),
 	}
 }
 

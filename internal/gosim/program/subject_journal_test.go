@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/shard"
 )
 
@@ -75,11 +76,11 @@ func TestResumeRestoresTheTotalsOfTheSameScenarioAndSeed(t *testing.T) {
 	c := p.campaign(p.corpus("."))
 	wantError(t, "start", c.openJournal(), "")
 	total := progress{
-		Seeds: 3, Virtual: 7, Missing: []string{"m"}, Unjudged: []string{"u"}, Asserts: []Assertion{{Kind: "k"}},
+		Seeds: 3, Virtual: 7, Missing: []string{"m"}, Unjudged: []string{"u"}, Asserts: []assertion.Assertion{{Kind: "k"}},
 	}
 	later := progress{
 		Missing: []string{"m"}, Unjudged: []string{"u", "v"},
-		Asserts: []Assertion{{Kind: "k", Met: true}},
+		Asserts: []assertion.Assertion{{Kind: "k", Met: true}},
 	}
 	added := later.since(total)
 	added.Seeds, added.Virtual = 2, 2

@@ -17,6 +17,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/shard"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -525,6 +526,6 @@ func TestNotesAreFewAndSayHowToContinueOnlyIfThatIsPossible(t *testing.T) {
 		if c.resumable {
 			want += "; to continue, run: " + s.ResumeCommand()
 		}
-		wantList(t, "notes", s.result.Notes, want)
+		programtest.WantList(t, "notes", s.result.Notes, want)
 	}
 }

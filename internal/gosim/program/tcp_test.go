@@ -4,74 +4,11 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/server"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
-
-// A half-open fault may come after the server has accepted a connection, but before the client's dial completes. The
-// client's end must then start out as forgotten, with a keep-alive probe scheduled. This test needs no sandbox.
-func TestHalfOpenIsRememberedUntilDialCompletes(t *testing.T) {
-	const hit, later = sim.ConnID(7), sim.ConnID(8)
-	w := &world{World: sim.New[Message](sim.Config{}), halfOpenConns: map[uint64]bool{}}
-	w.timeline = harness.New(w, nil, harness.Cast{"server", "client"})
-	server, client := &process{world: w, control: &overlay.Wire{}}, &process{world: w, control: &overlay.Wire{}}
-	w.hosts = []*host{{proc: server}, {proc: client}}
-
-	server.trackConnection(&sim.Input[Message]{Kind: sim.Up, Accepted: true, Conn: hit, From: 2})
-	w.markHalfOpen(1, 2)
-	client.trackConnection(&sim.Input[Message]{Kind: sim.Up, Conn: later, From: 1})
-	if client.peer(uint64(later)).forgotten || !w.timeline.Over() {
-		t.Error("the fault hit a connection that the server had not accepted yet")
-	}
-	client.trackConnection(&sim.Input[Message]{Kind: sim.Up, Conn: hit, From: 1})
-	if !client.peer(uint64(hit)).forgotten {
-		t.Error("the client's end of the connection is not half-open")
-	}
-	if w.timeline.Over() {
-		t.Error("no keep-alive probe is scheduled, so an idle client would never notice")
-	}
-}
-
-// The times follow from the defaults of Linux: retransmissions after 200ms, 400ms and so on up to 120s, which end after
-// 924.6s (see tcp_retries2 in ip-sysctl), and nine keep-alive probes.
-func TestRetriesFollowLinux(t *testing.T) {
-	idle := tcpPeer{since: timeOf("10s"), idle: 20 * sim.Second, interval: 5 * sim.Second, probes: 3}
-	sending, silent, impatient := idle, idle, idle
-	sending.firstUnacked, silent.noKeepAlive, impatient.userTimeout = timeOf("11s"), true, 25*sim.Second
-	sendingBriefly, sendingSilently := sending, sending
-	sendingBriefly.userTimeout, sendingSilently.noKeepAlive = 1400*sim.Millisecond, true
-	sendingASecond := sending
-	sendingASecond.userTimeout = sim.Second
-	for i, c := range []struct {
-		peer    tcpPeer
-		now, at string
-		last    bool
-	}{
-		{idle, "10s", "30s", false},
-		{idle, "30s", "35s", false},
-		{idle, "40s", "45s", true},
-		{idle, "60s", "60s", true},
-		{impatient, "30s", "35s", true},
-		{sending, "11s", "11200ms", false},
-		{sending, "11200ms", "11600ms", false},
-		{sending, "800s", "815600ms", false},
-		{sending, "900s", "935600ms", true},
-		{sending, "1000s", "1000s", true},
-		{sendingSilently, "11s", "11200ms", false},
-		{sendingBriefly, "11200ms", "11600ms", false},
-		{sendingBriefly, "11600ms", "12400ms", true},
-		{sendingASecond, "11600ms", "12s", true},
-	} {
-		if at, last := c.peer.nextRetry(timeOf(c.now)); at != timeOf(c.at) || last != c.last {
-			t.Errorf("case %d: %s, last: %t; want %s, %t", i, at, last, c.at, c.last)
-		}
-	}
-	if at, last := silent.nextRetry(0); at != sim.Never || last {
-		t.Errorf("without keep-alive: %s, last: %t", at, last)
-	}
-}
 
 // connect gives the host from its end of a connection to the host to, and makes its process count as running.
 func (w *stubWorld) connect(conn sim.ConnID, from, to string) *process {
@@ -112,31 +49,13 @@ func TestWhenAProgramLearnsOfALostConnection(t *testing.T) {
 			w.timeline.Direct(&w.plan.Steps[i])
 		}
 		for at := range strings.FieldsSeq(c.sends) {
-			w.timeline.Add(timeOf(at), func() { p.noteSend(1) })
+			w.timeline.Add(programtest.TimeOf(at), func() { p.conns.NoteSend(1) })
 		}
 		w.advance("1h")
-		wantList(t, c.faults+", sending at "+c.sends, w.received, c.want)
-		if open := p.peer(1) != nil; open != (c.want == "") || p.peer(2).forgotten {
-			t.Errorf("%q: open: %t; the other connection: %+v", c.faults, open, p.peer(2))
+		programtest.WantList(t, c.faults+", sending at "+c.sends, w.received, c.want)
+		if open, intact := p.conns.IsOpen(1), p.conns.IsOpen(2) && p.conns.Closed(2, false); open != (c.want == "") || !intact {
+			t.Errorf("%q: open: %t; the other connection is intact: %t", c.faults, open, intact)
 		}
-	}
-}
-
-func TestBrokenConnectionIsReportedOnceAndForgottenForItsPeer(t *testing.T) {
-	w := newStubWorld(t, "host a,b runs ./kv\nhost late at 1h runs ./kv\nsettle 1s")
-	a, b := w.connect(1, "a", "b"), w.connect(1, "b", "a")
-	peer := a.peer(1)
-	a.breakConnection(peer, "timeout")
-	a.breakConnection(peer, "timeout")
-	w.advance("1s")
-	wantList(t, "input", w.received, "0s a timeout")
-
-	// A peer that has forgotten a connection sends no FIN, but the network can still break it.
-	if b.trackConnection(&sim.Input[Message]{Kind: sim.Down, Conn: 1}) || b.peer(1) == nil {
-		t.Error("b sees an orderly close")
-	}
-	if !b.trackConnection(&sim.Input[Message]{Kind: sim.Down, Conn: 1, Network: true}) || b.peer(1) != nil {
-		t.Error("b does not see that the network broke the connection")
 	}
 }
 
@@ -144,15 +63,16 @@ func TestDialToAHostWithoutPowerTimesOut(t *testing.T) {
 	w := newStubWorld(t, twoServers)
 	caller, ended := w.connect(1, "a", "c"), w.host("c").proc
 	b := w.host("b").id
-	if !caller.tryDial(b, nil) {
+	if !caller.conns.TryDial(b, nil) {
 		t.Error("a host with power cannot be dialed")
 	}
-	w.powerOff(b)
-	if caller.tryDial(b, nil) || ended.tryDial(b, nil) {
+	w.network.PowerOff(b)
+	w.Crash(b)
+	if caller.conns.TryDial(b, nil) || ended.conns.TryDial(b, nil) {
 		t.Error("a host without power can be dialed")
 	}
 	w.advance("1m")
-	wantList(t, "input", w.received, "5s a no answer")
+	programtest.WantList(t, "input", w.received, "5s a no answer")
 }
 
 func TestExitWithUnreadDataResetsTheConnection(t *testing.T) {
@@ -167,13 +87,16 @@ func TestExitWithUnreadDataResetsTheConnection(t *testing.T) {
 		}, false},
 		{"earlier release", func(w *stubWorld, _ *process) { w.plan.Clock = clockStands }, false},
 		{"power fails during a step", func(_ *stubWorld, p *process) { p.poweredOff = true }, false},
-		{"no power", func(_ *stubWorld, p *process) { p.host.poweredOff = true }, false},
+		{"no power", func(w *stubWorld, p *process) {
+			w.network.PowerOff(p.id())
+			w.host("a").proc.conns.Remove(1) // or the close would be withheld from the writer
+		}, false},
 	} {
 		w := newStubWorld(t, twoServers)
 		writer, reader := w.connect(1, "a", "b"), w.connect(1, "b", "a")
 		reader.control = nil // as for a real server
 		w.Pause(reader.id())
-		writer.noteSend(1)
+		writer.conns.NoteSend(1)
 		c.change(w, reader)
 		reader.recordUnreadConns()
 		writer.queueInput(&sim.Input[Message]{Kind: sim.Down, Conn: 1, From: reader.id()})
@@ -183,20 +106,6 @@ func TestExitWithUnreadDataResetsTheConnection(t *testing.T) {
 		}
 		if string(writer.input) != want {
 			t.Errorf("%s: the writer gets %q, want %q", c.name, writer.input, want)
-		}
-	}
-}
-
-func TestDataIsUnreadOnlyIfItReachesAPausedProgram(t *testing.T) {
-	for name, fault := range map[string]func(w *stubWorld){
-		"running":     func(*stubWorld) {},
-		"unreachable": func(w *stubWorld) { w.Pause(2); w.Cut(1, 2) },
-	} {
-		w := newStubWorld(t, twoServers)
-		writer, reader := w.connect(1, "a", "b"), w.connect(1, "b", "a")
-		fault(w)
-		if writer.noteSend(1); reader.peer(1).hasUnread {
-			t.Errorf("a program that is %s has unread data", name)
 		}
 	}
 }

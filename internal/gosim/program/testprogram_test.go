@@ -1,10 +1,12 @@
 package program
 
 import (
-	"gyre/internal/gosim/kube"
 	"slices"
 	"strings"
 	"testing"
+
+	"gyre/internal/gosim/kube"
+	"gyre/internal/testkit/programtest"
 )
 
 // The toy's judge declares one operation, with the line "op put 3". The search draws its steps from these.
@@ -43,14 +45,14 @@ func TestLinesOfATestProgram(t *testing.T) {
 		if got := w.play(c.script + "; 9s t exit status 0"); got != c.want {
 			t.Errorf("%s:\nhave %s\nwant %s", c.script, got, c.want)
 		}
-		wantList(t, c.script, w.trace, c.trace)
+		programtest.WantList(t, c.script, w.trace, c.trace)
 	}
 }
 
 func TestFaultOfATestPostponesTheEndOfFaults(t *testing.T) {
 	w := newStubWorld(t, "host a runs ./kv\ntest t runs ./t\nsettle 10s")
 	w.play("1s t | fault pause a for=5s; 2s t | fault skew a by=1s for=1s; 9s t exit status 0")
-	if w.faultsEnd != timeOf("6s") {
+	if w.faultsEnd != programtest.TimeOf("6s") {
 		t.Errorf("the faults end at %s, want 6s", w.faultsEnd)
 	}
 }

@@ -3,6 +3,8 @@ package program
 import (
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/programtest"
 )
 
 func TestCampaignRunCollectsEachSymptomButNoConsequence(t *testing.T) {
@@ -27,7 +29,7 @@ func TestCampaignRunCollectsEachSymptomButNoConsequence(t *testing.T) {
 		for _, v := range w.outcome.Violations {
 			properties = append(properties, v.Property)
 		}
-		wantList(t, c.name, properties, c.want)
+		programtest.WantList(t, c.name, properties, c.want)
 	}
 }
 
@@ -42,7 +44,7 @@ func TestRunOfASavedFindingStopsAtItsSymptom(t *testing.T) {
 		w.plan.Target.Kind = symptom
 		w.play(script)
 		w.outcome.chooseViolation(w.plan.Target)
-		if got := w.outcome.Violation.Text; got != want.verdict || w.Now() != timeOf(want.end) {
+		if got := w.outcome.Violation.Text; got != want.verdict || w.Now() != programtest.TimeOf(want.end) {
 			t.Errorf("%q: the run ends at %s with %q, want %v", symptom, w.Now(), got, want)
 		}
 	}
@@ -78,8 +80,8 @@ func TestViolationEscapesItsLinesAndNamesTheLatestPowerLosses(t *testing.T) {
 	lines := []string{"\x1b[2J"}
 	w.violate("p", "a", "text", lines...)
 	v := w.outcome.Violation
-	wantList(t, "because", v.Because, `\x1b[2J; loss 2; loss 3; loss 4; loss 5; loss 6`)
-	wantList(t, "the caller's lines", lines, "\x1b[2J")
+	programtest.WantList(t, "because", v.Because, `\x1b[2J; loss 2; loss 3; loss 4; loss 5; loss 6`)
+	programtest.WantList(t, "the caller's lines", lines, "\x1b[2J")
 	if len(v.Involved) != 5 || v.Involved[0].Host != "2" {
 		t.Errorf("involved: %v", v.Involved)
 	}

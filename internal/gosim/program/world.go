@@ -12,33 +12,33 @@ import (
 	"gyre/harness"
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/disk"
+	"gyre/internal/gosim/program/network"
 	"gyre/sim"
 )
 
 // world is the state of one run of a plan.
 type world struct {
 	*sim.World[Message]
-	plan          *Plan
-	dir           string    // for temporary files
-	began         time.Time // in real time
-	hosts         []*host   // by NodeID - 1
-	faultsEnd     sim.Time  // when the last fault ended; sim.Never until then
-	satisfied     map[Expectation]bool
-	patterns      map[Expectation]*regexp.Regexp
-	claims        map[Expectation]map[string]claim    // for "expect agree", by subject
-	lastMatch     map[Expectation]map[string]sim.Time // when each host last printed a matching line
-	finalChecks   bool                                // clients are stopped; only "expect succeeds" commands remain
-	quiescence    map[Expectation]*quiescenceCheck
-	timeline      *harness.Timeline[*world]
-	runningTests  int                    // test programs that have not exited
-	cuts          map[[2]sim.NodeID]bool // links that carry nothing
-	unread        map[uint64]bool        // connections that had unread data when their program ended
-	halfOpenConns map[uint64]bool        // connections that one end has dropped
-	links         map[[2]sim.NodeID]sim.Link
-	joinListener  *overlay.JoinListener // admits child processes to the simulation
-	builtByGyre   map[string]bool       // by path: whether an executable was built by Gyre
-	roles         map[string]sim.NodeID // the current holder of each role; 0 is nobody
-	outcome       Outcome
+	plan         *Plan
+	dir          string    // for temporary files
+	began        time.Time // in real time
+	hosts        []*host   // by NodeID - 1
+	faultsEnd    sim.Time  // when the last fault ended; sim.Never until then
+	satisfied    map[Expectation]bool
+	patterns     map[Expectation]*regexp.Regexp
+	claims       map[Expectation]map[string]claim    // for "expect agree", by subject
+	lastMatch    map[Expectation]map[string]sim.Time // when each host last printed a matching line
+	finalChecks  bool                                // clients are stopped; only "expect succeeds" commands remain
+	quiescence   map[Expectation]*quiescenceCheck
+	timeline     *harness.Timeline[*world]
+	runningTests int // test programs that have not exited
+	network      *network.Network
+	links        map[[2]sim.NodeID]sim.Link
+	joinListener *overlay.JoinListener // admits child processes to the simulation
+	builtByGyre  map[string]bool       // by path: whether an executable was built by Gyre
+	roles        map[string]sim.NodeID // the current holder of each role; 0 is nobody
+	outcome      Outcome
 
 	ctx                 context.Context // cancels the run
 	stopped             bool            // a violation has ended the run
@@ -159,10 +159,9 @@ func newWorld(ctx context.Context, p *Plan, dir string, observers []sim.Observer
 	w := &world{
 		ctx: ctx, plan: p, dir: dir, began: time.Now(), faultsEnd: sim.Never, satisfied: map[Expectation]bool{},
 		patterns: map[Expectation]*regexp.Regexp{}, lastMatch: map[Expectation]map[string]sim.Time{},
-		cuts:  map[[2]sim.NodeID]bool{},
 		roles: map[string]sim.NodeID{}, quiescence: map[Expectation]*quiescenceCheck{},
 		claims: map[Expectation]map[string]claim{}, links: map[[2]sim.NodeID]sim.Link{},
-		builtByGyre: map[string]bool{}, unread: map[uint64]bool{}, halfOpenConns: map[uint64]bool{},
+		builtByGyre: map[string]bool{},
 	}
 	for _, e := range p.Expect {
 		if e.hasPattern() {
@@ -176,6 +175,7 @@ func newWorld(ctx context.Context, p *Plan, dir string, observers []sim.Observer
 
 	// Create the simulator. With Linger, data that was sent before a close is still delivered, as in TCP.
 	w.World = sim.New[Message](sim.Config{Seed: p.Seed, Link: defaultLink, Linger: true})
+	w.network = network.New(w)
 	w.Observe(w)
 	for _, o := range observers {
 		perMachine := machineObserver{w, o} // shows o a machine and its child processes as one host
@@ -213,7 +213,7 @@ func (w *world) shutDown() (err error) {
 		}
 		if w.plan.Keep != "" {
 			to := filepath.Join(w.plan.Keep, h.name)
-			err = errors.Join(err, os.RemoveAll(to), copyFiles(to, h.home()))
+			err = errors.Join(err, os.RemoveAll(to), disk.CopyFiles(to, h.home()))
 		}
 		h.fs.Close()
 	}

@@ -10,6 +10,7 @@ import (
 
 	"gyre/harness"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -72,7 +73,7 @@ func (w *stubWorld) host(name string) *host { return w.hosts[slices.Index(w.plan
 // advance lets everything happen up to and including the given time.
 func (w *stubWorld) advance(until string) {
 	w.t.Helper()
-	if _, err := w.timeline.Advance(timeOf(until), func() bool { return true }); err != nil {
+	if _, err := w.timeline.Advance(programtest.TimeOf(until), func() bool { return true }); err != nil {
 		w.t.Fatal(err)
 	}
 }
@@ -86,7 +87,7 @@ func (w *stubWorld) script(text string) {
 			if line, prints := strings.CutPrefix(words[2], "| "); prints {
 				m = Message{Output, line}
 			}
-			w.timeline.Add(timeOf(words[0]), func() { w.Command(w.host(words[1]).id, m) })
+			w.timeline.Add(programtest.TimeOf(words[0]), func() { w.Command(w.host(words[1]).id, m) })
 		}
 	}
 }
@@ -162,22 +163,6 @@ func (s stubTracer) Event(at sim.Time, e sim.Outside) {
 	}
 }
 
-func timeOf(text string) sim.Time {
-	d, err := sim.ParseDuration(text)
-	if err != nil {
-		panic(err)
-	}
-	return sim.Time(d)
-}
-
-// wantList compares a list with its elements joined by semicolons.
-func wantList(t *testing.T, what string, list []string, want string) {
-	t.Helper()
-	if got := strings.Join(list, "; "); got != want {
-		t.Errorf("%s:\nhave %s\nwant %s", what, got, want)
-	}
-}
-
 func TestRunEndsWithItsLastTestOrItsFirstViolation(t *testing.T) {
 	const server, tests = "host a runs ./kv\n", "test t runs ./t\ntest u runs ./t\n"
 	for _, c := range []struct{ hosts, script, end string }{
@@ -189,7 +174,7 @@ func TestRunEndsWithItsLastTestOrItsFirstViolation(t *testing.T) {
 	} {
 		w := newStubWorld(t, c.hosts+"5s heal\nsettle 10s")
 		w.play(c.script)
-		if w.Now() != timeOf(c.end) {
+		if w.Now() != programtest.TimeOf(c.end) {
 			t.Errorf("%q with %q ends at %s, want %s", c.hosts, c.script, w.Now(), c.end)
 		}
 	}
@@ -205,9 +190,9 @@ func TestEndOfFaultsRestartsOnlyServersThatWereTakenDown(t *testing.T) {
 		5s crash prompt
 		settle 10s without=left,gone`)
 	w.play("2s done exit status 0")
-	wantList(t, "trace", w.trace, "1s crashed crash; 1s gone crash; 1s c crash; 5s prompt start; 5s prompt crash; "+
+	programtest.WantList(t, "trace", w.trace, "1s crashed crash; 1s gone crash; 1s c crash; 5s prompt start; 5s prompt crash; "+
 		"5s crashed start; 5s left crash; 5s prompt start; 7s late start")
-	wantList(t, "input", w.received, "5s t typed settle 10s")
+	programtest.WantList(t, "input", w.received, "5s t typed settle 10s")
 }
 
 func TestLinkLinesConfigureTheirDirections(t *testing.T) {

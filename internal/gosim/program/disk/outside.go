@@ -1,4 +1,4 @@
-package program
+package disk
 
 import (
 	"errors"
@@ -19,7 +19,7 @@ import (
 func isOutside(name string) bool { return path.IsAbs(name) }
 
 // forgetOutside resets the model to a host that has written nothing outside its working directory.
-func (d *disk) forgetOutside() {
+func (d *Disk) forgetOutside() {
 	d.outside, d.adopted = newDir(), nil
 	d.outside.name, d.outside.original = "/", map[string]*file{}
 }
@@ -34,7 +34,7 @@ func newDir() *file {
 // e is the changed directory entry, with an absolute path as its name. previous is the file that the same change has
 // just unlinked, as in a rename, or nil. The results are the model's directory that has the entry, and e with only its
 // base name.
-func (d *disk) resolveOutside(e overlay.Entry, previous *file) (*file, overlay.Entry) {
+func (d *Disk) resolveOutside(e overlay.Entry, previous *file) (*file, overlay.Entry) {
 	dir := d.outsideDir(path.Dir(e.Name))
 	if e.Dir != 0 { // the directory's inode, if the program has reported it
 		d.inodes[e.Dir] = dir
@@ -57,7 +57,7 @@ func (d *disk) resolveOutside(e overlay.Entry, previous *file) (*file, overlay.E
 
 // outsideDir returns the directory at an absolute path. One that neither the machine nor the model has was made by a
 // native child, and counts as durable.
-func (d *disk) outsideDir(name string) *file {
+func (d *Disk) outsideDir(name string) *file {
 	if name == "/" {
 		return d.outside
 	}
@@ -72,7 +72,7 @@ func (d *disk) outsideDir(name string) *file {
 // adopt makes the disk model aware of a file that the host has inherited from the real machine, so that a power loss
 // can bring it back. It looks up name in dir on the machine and, if the file exists, adds it to the model as durable.
 // It does nothing if the name was looked up before, or if dir does not exist on the machine (dir.original is nil).
-func (d *disk) adopt(dir *file, name string) {
+func (d *Disk) adopt(dir *file, name string) {
 	if _, seen := dir.original[name]; seen || dir.original == nil {
 		return
 	}
@@ -98,7 +98,7 @@ func (d *disk) adopt(dir *file, name string) {
 
 // restoreOutside rebuilds the host's files outside its working directory after a power loss. It reverts them to those
 // of the real machine, and then repeats the changes that were durable.
-func (d *disk) restoreOutside() error {
+func (d *Disk) restoreOutside() error {
 	if d.fs == nil { // the host has no file system of its own
 		return nil
 	}
@@ -113,7 +113,7 @@ func (d *disk) restoreOutside() error {
 
 // restoreMachineDir repeats, after a power loss, the host's durable changes to a directory that also exists on the real
 // machine. The directory is at dirPath, and has just been reverted to its original contents.
-func (d *disk) restoreMachineDir(dir *file, dirPath string) (err error) {
+func (d *Disk) restoreMachineDir(dir *file, dirPath string) (err error) {
 	// Remove the original entries that the host has durably deleted or replaced.
 	for name, f := range dir.original {
 		if f != nil && dir.durableNames[name] != f {
@@ -158,7 +158,7 @@ func (f *file) path() string {
 }
 
 // realPath returns the real path at which the simulator sees a path of the model as the host does.
-func (d *disk) realPath(name string) string {
+func (d *Disk) realPath(name string) string {
 	if isOutside(name) {
 		return d.fs.Path + name
 	}
@@ -166,9 +166,12 @@ func (d *disk) realPath(name string) string {
 }
 
 // ownCopyPath returns where the host's own copy is of the file at a path that realPath returned.
-func (d *disk) ownCopyPath(visible string) string {
+func (d *Disk) ownCopyPath(visible string) string {
 	if d.fs != nil && strings.HasPrefix(visible, d.fs.Path) {
 		return d.fs.Own + visible[len(d.fs.Path):]
 	}
 	return visible
 }
+
+// ChangedOutside reports whether the host has touched a file of the machine, outside its working directory.
+func (d *Disk) ChangedOutside() bool { return len(d.adopted) > 0 }

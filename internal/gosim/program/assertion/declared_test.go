@@ -1,4 +1,4 @@
-package program
+package assertion
 
 import (
 	"go/parser"

@@ -1,4 +1,4 @@
-package program
+package disk
 
 import "gyre/sim"
 
@@ -13,7 +13,7 @@ const (
 
 // orderBeforeCommit marks the dirty data of f to be written before the next metadata commit, as ext4's
 // auto_da_alloc does.
-func (d *disk) orderBeforeCommit(f *file) {
+func (d *Disk) orderBeforeCommit(f *file) {
 	for i := range d.journal {
 		if c := &d.journal[i]; c.file == f && c.data != nil {
 			c.ordered = !d.strict && !d.noWriteback
@@ -22,17 +22,17 @@ func (d *disk) orderBeforeCommit(f *file) {
 }
 
 // noteClose handles the close of a file. ext4 flushes a file early if it was truncated to zero and rewritten.
-func (d *disk) noteClose(f *file) {
+func (d *Disk) noteClose(f *file) {
 	if f.truncated {
 		d.orderBeforeCommit(f)
 	}
 	f.truncated = false
 }
 
-// writeback makes durable those unsynced changes that ext4 would have written to disk by now of its own accord.
+// Writeback makes durable those unsynced changes that ext4 would have written to disk by now of its own accord.
 // Metadata (sizes and directory entries) is committed after commitInterval, and data that is ordered before that
 // metadata goes with it. Other data is written when it expires.
-func (d *disk) writeback() error {
+func (d *Disk) Writeback() error {
 	if d.strict || d.noWriteback {
 		return nil
 	}
@@ -57,7 +57,7 @@ func (d *disk) writeback() error {
 
 // markExpiredData marks the unsynced writes that have waited long enough to be flushed. A file is flushed dirtyExpiry
 // after its oldest unflushed write, with all that was written to it until then.
-func (d *disk) markExpiredData(now sim.Time) {
+func (d *Disk) markExpiredData(now sim.Time) {
 	flushAt := map[*file]sim.Time{}
 	for i := range d.journal {
 		c := &d.journal[i]

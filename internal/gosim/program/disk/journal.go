@@ -1,4 +1,5 @@
-package program
+// Package disk models what survives of a host's files when its power fails.
+package disk
 
 import (
 	"bytes"
@@ -17,12 +18,12 @@ import (
 	"gyre/sim"
 )
 
-// disk models what would survive of a host's files after a power loss. It keeps the durable state, and a journal
+// A Disk models what would survive of a host's files after a power loss. It keeps the durable state, and a journal
 // of the later changes, which may or may not have reached the disk.
-type disk struct {
+type Disk struct {
 	liveDir     string           // the host's directory, as programs see it
 	durableDir  string           // holds the durable contents of each file
-	strict      bool             // only what a sync guarantees is durable, see Plan.Disk
+	strict      bool             // only what a sync guarantees is durable
 	noWriteback bool             // the system never writes changes back by itself
 	root        *file            // the working directory
 	outside     *file            // the root directory, as far as the host has touched it
@@ -33,6 +34,23 @@ type disk struct {
 	dirtyBytes  int              // bytes of data in the journal
 	clock       func() sim.Time
 	count       int // files in durableDir
+}
+
+// Config describes the disk of a host.
+type Config struct {
+	LiveDir     string       // the host's directory, as programs see it
+	DurableDir  string       // a directory in which the model keeps the durable contents of each file
+	FS          *hostfs.Root // nil if the model covers only LiveDir
+	Strict      bool         // only what a sync guarantees is durable
+	NoWriteback bool         // the system never writes changes back by itself
+	Clock       func() sim.Time
+}
+
+// New returns the model of a disk. Call Load before its first use.
+func New(c Config) *Disk {
+	return &Disk{
+		liveDir: c.LiveDir, durableDir: c.DurableDir, fs: c.FS, strict: c.Strict, noWriteback: c.NoWriteback, clock: c.Clock,
+	}
 }
 
 // maxDirtyBytes limits the unsynced data in the journal. Linux, too, starts writeback when there is too much.
@@ -80,8 +98,8 @@ type dirUpdate struct {
 	to, was *file
 }
 
-// load resets the model so that the current contents of the host's directory are durable.
-func (d *disk) load() error {
+// Load resets the model so that the current contents of the host's directory are durable.
+func (d *Disk) Load() error {
 	d.inodes, d.journal, d.dirtyBytes = map[uint64]*file{}, nil, 0
 	d.forgetOutside()
 	err := errors.Join(os.RemoveAll(d.durableDir), os.Mkdir(d.durableDir, 0o777))
@@ -93,7 +111,7 @@ func (d *disk) load() error {
 
 // loadTree adds the file at path, and everything below it, to the model as durable. Hard links to one inode share
 // a file.
-func (d *disk) loadTree(path string) (*file, error) {
+func (d *Disk) loadTree(path string) (*file, error) {
 	info, err := os.Lstat(path)
 	if err != nil {
 		return nil, err
@@ -126,7 +144,7 @@ func (d *disk) loadTree(path string) (*file, error) {
 }
 
 // durablePath returns the path of the real file that holds the durable contents of f, assigning one on first use.
-func (d *disk) durablePath(f *file) string {
+func (d *Disk) durablePath(f *file) string {
 	if f.data == "" {
 		d.count++
 		f.data = strconv.Itoa(d.count)
@@ -149,10 +167,10 @@ func (f *file) link(name string, target *file) {
 	target.parent, target.name = f, name
 }
 
-// applyRecord updates the model with one file operation that the program reports for the file with the given inode.
+// ApplyRecord updates the model with one file operation that the program reports for the file with the given inode.
 // Changes enter the journal, and syncs make them durable. A sync of inode 0 covers the whole disk. For a write, body
 // has the offset in eight bytes and then the data. For a resize, it has the new size.
-func (d *disk) applyRecord(kind overlay.Kind, inode uint64, body []byte) error {
+func (d *Disk) ApplyRecord(kind overlay.Kind, inode uint64, body []byte) error {
 	f := d.inodes[inode]
 	switch {
 	case kind == overlay.EntriesChanged:
@@ -183,7 +201,7 @@ func (d *disk) applyRecord(kind overlay.Kind, inode uint64, body []byte) error {
 
 // applyResize journals that f has a new size. The special size overlay.Closing reports instead that f is being closed,
 // which makes ext4 flush it early if it was truncated to zero.
-func (d *disk) applyResize(f *file, size int64) error {
+func (d *Disk) applyResize(f *file, size int64) error {
 	switch {
 	case size == overlay.Closing:
 		d.noteClose(f)
@@ -196,7 +214,7 @@ func (d *disk) applyResize(f *file, size int64) error {
 
 // coveredBySync reports whether a sync of f makes change c durable. Every disk syncs f's own changes. A strict
 // disk adds only the entries of f if it is a directory, while ext4 commits all metadata.
-func (d *disk) coveredBySync(c *change, f *file) bool {
+func (d *Disk) coveredBySync(c *change, f *file) bool {
 	switch {
 	case c.file == f:
 		return true
@@ -208,7 +226,7 @@ func (d *disk) coveredBySync(c *change, f *file) bool {
 
 // journalChange appends a write or resize to the journal. If that leaves too much dirty data, the oldest changes
 // become durable until half of the limit remains.
-func (d *disk) journalChange(c change) error {
+func (d *Disk) journalChange(c change) error {
 	c.when = d.clock()
 	if c.data == nil {
 		c.file.size = c.size
@@ -225,7 +243,7 @@ func (d *disk) journalChange(c change) error {
 
 // sync removes the selected changes from the journal, oldest first, and makes them durable. Changes lost to a
 // failed sync are discarded instead.
-func (d *disk) sync(selected func(*change) bool) error {
+func (d *Disk) sync(selected func(*change) bool) error {
 	var err error
 	var remaining []change
 	for i := range d.journal {
@@ -248,7 +266,7 @@ func (d *disk) sync(selected func(*change) bool) error {
 }
 
 // dropTruncatedWrites removes from older the writes that lie entirely beyond the new end of a resized file.
-func (d *disk) dropTruncatedWrites(older []change, size *change) []change {
+func (d *Disk) dropTruncatedWrites(older []change, size *change) []change {
 	return slices.DeleteFunc(older, func(c change) bool {
 		gone := c.file == size.file && c.data != nil && c.offset >= size.size
 		if gone {
@@ -260,7 +278,7 @@ func (d *disk) dropTruncatedWrites(older []change, size *change) []change {
 
 // persist applies change c to the durable state. Of a write it applies only c.data[from:to], which models torn
 // writes.
-func (d *disk) persist(c *change, from, to int) error {
+func (d *Disk) persist(c *change, from, to int) error {
 	for _, e := range c.names {
 		if was := e.dir.durableNames[e.name]; was != nil {
 			was.durableLinks--
@@ -289,7 +307,7 @@ func (d *disk) persist(c *change, from, to int) error {
 
 // journalDiff replaces the journal entries of f by the pages in which its live contents differ from the durable
 // ones, followed by its size. It is needed when the individual writes are not known, as with memory-mapped files.
-func (d *disk) journalDiff(f *file) error {
+func (d *Disk) journalDiff(f *file) error {
 	d.discardChanges(f)
 
 	live, err := os.Open(d.realPath(f.path()))
@@ -327,11 +345,74 @@ func (d *disk) journalDiff(f *file) error {
 }
 
 // discardChanges removes the writes and resizes of f from the journal.
-func (d *disk) discardChanges(f *file) {
+func (d *Disk) discardChanges(f *file) {
 	for _, c := range d.journal {
 		if c.file == f {
 			d.dirtyBytes -= len(c.data)
 		}
 	}
 	d.journal = slices.DeleteFunc(d.journal, func(c change) bool { return c.file == f })
+}
+
+// journalNames journals a create, link, remove or rename as one atomic change. body lists the affected names and the
+// inodes they now refer to, with 0 for a name that was removed. A rename lists the old name first.
+func (d *Disk) journalNames(body []byte) {
+	var c change
+	for len(body) > 0 {
+		var entry overlay.Entry
+		entry, body = overlay.NextEntry(body)
+		d.addNameUpdate(&c, entry)
+	}
+	c.when = d.clock()
+	if len(c.names) > 0 {
+		d.journal = append(d.journal, c)
+	}
+}
+
+// addNameUpdate handles a report that the name entry.Name in a directory refers to entry.Inode, or was removed if that
+// is 0. It updates the directory as the program sees it, and adds the update to the journal entry c, which may make it
+// durable later. A rename takes two calls with the same c, the first for the old name.
+func (d *Disk) addNameUpdate(c *change, entry overlay.Entry) {
+	isNewNameOfRename := len(c.names) > 0
+	var unlinked *file // in a rename, the file that has just lost its old name
+	if isNewNameOfRename {
+		unlinked = c.names[0].was
+	}
+	dir := d.inodes[entry.Dir]
+	if isOutside(entry.Name) { // of the host's working directory
+		dir, entry = d.resolveOutside(entry, unlinked)
+	}
+	if dir == nil || dir.names == nil { // a directory that the model does not track
+		return
+	}
+	previous, target := dir.names[entry.Name], d.inodes[entry.Inode]
+	isRemoval := entry.Inode == 0
+	if unchanged := previous == target && (target != nil || isRemoval); unchanged {
+		return
+	}
+
+	// The system reuses inode numbers, so an inode without a name is a new file, unless it is being renamed.
+	hasName := target != nil && target.links != 0
+	isRenamed := isNewNameOfRename && unlinked == target
+	if isNewFile := !isRemoval && !hasName && !isRenamed; isNewFile {
+		target = d.trackNewFile(dir, entry)
+	}
+	c.names = append(c.names, dirUpdate{dir: dir, name: entry.Name, to: target, was: previous})
+	// When a file replaces another, ext4 writes its data before the rename.
+	if target != nil && previous != nil {
+		d.orderBeforeCommit(target)
+	}
+	dir.link(entry.Name, target)
+}
+
+// trackNewFile adds to the model the file, directory or symbolic link that the program has created in dir.
+func (d *Disk) trackNewFile(dir *file, entry overlay.Entry) *file {
+	f := &file{mode: entry.Mode}
+	if entry.Mode.IsDir() {
+		f.durableNames, f.names = map[string]*file{}, map[string]*file{}
+	} else if entry.Mode&fs.ModeSymlink != 0 {
+		f.data, _ = os.Readlink(filepath.Join(d.realPath(dir.path()), entry.Name)) // fails if it is gone already
+	}
+	d.inodes[entry.Inode] = f
+	return f
 }

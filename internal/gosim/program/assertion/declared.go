@@ -1,4 +1,4 @@
-package program
+package assertion
 
 import (
 	"bytes"
@@ -16,10 +16,10 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
-// declaredAssertions parses the source files of an executable and returns its Antithesis assertions. The SDK
+// Declared parses the source files of an executable and returns its Antithesis assertions. The SDK
 // reports only assertions that a run reaches, so unreached ones would otherwise go unnoticed. Source files that no
 // longer exist are skipped.
-func declaredAssertions(program string) (all []Assertion) {
+func Declared(program string) (all []Assertion) {
 	for _, file := range sourceFiles(program) {
 		text, err := os.ReadFile(file)
 		if err != nil || !bytes.Contains(text, []byte(sdkModule+"/assert")) {

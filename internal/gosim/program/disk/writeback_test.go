@@ -1,4 +1,4 @@
-package program
+package disk
 
 import "testing"
 
@@ -37,7 +37,7 @@ func TestWhatSyncsAndTimeMakeDurable(t *testing.T) {
 	} {
 		for strict, want := range map[bool]string{false: c.ext4, true: c.strict} {
 			d := diskAfter(t, strict, c.operations)
-			if err := d.writeback(); err != nil {
+			if err := d.Writeback(); err != nil {
 				t.Fatal(err)
 			}
 			dirty := 0
@@ -58,7 +58,7 @@ func TestFindingsOfEarlierReleasesHaveNoWriteback(t *testing.T) {
 	d := diskAfter(t, false, "write old new; wait 1h")
 	d.noWriteback = true
 	d.orderBeforeCommit(d.root.names["old"])
-	if err := d.writeback(); err != nil || len(d.journal) != 1 || d.journal[0].ordered {
+	if err := d.Writeback(); err != nil || len(d.journal) != 1 || d.journal[0].ordered {
 		t.Errorf("%v; the journal is %+v", err, d.journal)
 	}
 }

@@ -1,4 +1,4 @@
-package program
+package disk
 
 import (
 	"cmp"
@@ -13,19 +13,20 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
 // diskAfter returns the model of a disk that had the file "old" with the contents "OLD", after a program has reported
 // the given operations, which are separated by semicolons. Writes begin at offset 0, and "." is the directory.
-func diskAfter(t *testing.T, strict bool, operations string) *disk {
+func diskAfter(t *testing.T, strict bool, operations string) *Disk {
 	t.Helper()
 	if runtime.GOOS != "linux" {
 		t.Skip("the model of a disk needs the inode numbers of Linux")
 	}
 	dir, now := t.TempDir(), sim.Time(0)
-	d := &disk{liveDir: dir + "/live", durableDir: dir + "/durable", strict: strict, clock: func() sim.Time { return now }}
-	err := errors.Join(os.Mkdir(d.liveDir, 0o777), os.WriteFile(d.liveDir+"/old", []byte("OLD"), 0o666), d.load())
+	d := &Disk{liveDir: dir + "/live", durableDir: dir + "/durable", strict: strict, clock: func() sim.Time { return now }}
+	err := errors.Join(os.Mkdir(d.liveDir, 0o777), os.WriteFile(d.liveDir+"/old", []byte("OLD"), 0o666), d.Load())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +45,7 @@ func diskAfter(t *testing.T, strict bool, operations string) *disk {
 		kind, inode, body := overlay.EntriesChanged, inodes[name], ""
 		switch verb {
 		case "wait":
-			now += timeOf(name)
+			now += programtest.TimeOf(name)
 		case "create":
 			body = entry(name, 1<<62+uint64(i))
 		case "remove":
@@ -68,7 +69,7 @@ func diskAfter(t *testing.T, strict bool, operations string) *disk {
 		default:
 			t.Fatalf("unknown operation %q", operation)
 		}
-		if err := d.applyRecord(kind, inode, []byte(body)); err != nil {
+		if err := d.ApplyRecord(kind, inode, []byte(body)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -80,13 +81,13 @@ const crashSymbols = "-+<>"
 
 // cutPower applies a crash state, written in crashSymbols and padded with "-". It returns the files that are left, as
 // in "a=hi old=OLD", and what was lost.
-func cutPower(t *testing.T, d *disk, state string) (files string, lost []string) {
+func cutPower(t *testing.T, d *Disk, state string) (files string, lost []string) {
 	t.Helper()
 	parts := make([]persisted, len(d.journal))
 	for i, symbol := range state {
 		parts[i] = persisted(strings.IndexRune(crashSymbols, symbol))
 	}
-	lost, err := d.applyPowerLoss(parts)
+	lost, err := d.ApplyPowerLoss(parts)
 	if err != nil || len(d.journal) > 0 || d.dirtyBytes != 0 {
 		t.Fatalf("%v; %d changes with %d bytes are left", err, len(d.journal), d.dirtyBytes)
 	}
@@ -116,7 +117,7 @@ func TestCrashStatesComeInAFixedOrder(t *testing.T) {
 	} {
 		for strict, want := range map[bool]string{false: c.ext4, true: c.strict} {
 			var states []string
-			for _, state := range diskAfter(t, strict, c.operations).crashStates() {
+			for _, state := range diskAfter(t, strict, c.operations).CrashStates() {
 				for i, part := range state {
 					state[i] = crashSymbols[part]
 				}
@@ -131,7 +132,7 @@ func TestCrashStatesComeInAFixedOrder(t *testing.T) {
 
 func TestCrashStatesAreLimited(t *testing.T) {
 	d := diskAfter(t, true, strings.Repeat("write old x; ", 10)+"write old x")
-	if n := len(d.crashStates()); n != StatesMax {
+	if n := len(d.CrashStates()); n != StatesMax {
 		t.Errorf("%d states, want %d", n, StatesMax)
 	}
 }
@@ -154,6 +155,23 @@ func TestPowerLossSaysWhatItDropped(t *testing.T) {
 		if files != c.files {
 			t.Errorf("%.60s in state %s leaves %q, want %q", c.operations, c.state, files, c.files)
 		}
-		wantList(t, c.state, lost, c.lost)
+		programtest.WantList(t, c.state, lost, c.lost)
+	}
+}
+
+// The power fails while two sectors are overwritten: each state has the old or the new bytes of each.
+func TestTornWrite(t *testing.T) {
+	old, young := strings.Repeat("o", 512), strings.Repeat("y", 512)
+	for p, want := range []string{persistedNone: old + old, persistedAll: young + young, persistedHead: young + old, persistedTail: old + young} {
+		d := &Disk{liveDir: t.TempDir(), durableDir: t.TempDir()}
+		path := filepath.Join(d.liveDir, "a")
+		if err := errors.Join(os.WriteFile(path, []byte(old+old), 0o666), d.Load()); err != nil {
+			t.Fatal(err)
+		}
+		d.journal = []change{{file: d.root.names["a"], data: []byte(young + young)}}
+		lost, err := d.ApplyPowerLoss([]persisted{persisted(p)})
+		if have, _ := os.ReadFile(path); err != nil || string(have) != want || (len(lost) == 0) != (persisted(p) == persistedAll) {
+			t.Errorf("part %d: %v, lost %q, the file has %s", p, err, lost, have)
+		}
 	}
 }

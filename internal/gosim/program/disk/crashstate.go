@@ -1,4 +1,4 @@
-package program
+package disk
 
 import (
 	"errors"
@@ -22,15 +22,21 @@ const (
 	persistedTail
 )
 
+// A CrashState says how much of each unsynced change survives a power loss.
+type CrashState []persisted
+
+// NothingPersists returns the first of the crash states, without enumerating the others.
+func (d *Disk) NothingPersists() CrashState { return make(CrashState, len(d.journal)) }
+
 // StatesMax limits how many crash states of a disk are enumerated for one power loss.
 const StatesMax = 1000
 
-// crashStates enumerates up to StatesMax distinct states that a power loss could leave, the likely ones first. Each
+// CrashStates enumerates up to StatesMax distinct states that a power loss could leave, the likely ones first. Each
 // says how much of every entry of the journal of unsynced changes persisted. Saved scenarios refer to states by index,
 // so the order must not change.
-func (d *disk) crashStates() [][]persisted {
+func (d *Disk) CrashStates() []CrashState {
 	n := len(d.journal)
-	var all [][]persisted
+	var all []CrashState
 	seen := map[string]bool{}
 	// add records the state in which partOf(i) of journal entry i persisted, and reports whether there is room for more.
 	add := func(partOf func(i int) persisted) (hasRoom bool) {
@@ -102,7 +108,7 @@ func persistedExcept(omitted int) func(i int) persisted {
 }
 
 // dirtyFiles returns the files that have changes in the journal, in order of their first change.
-func (d *disk) dirtyFiles() (all []*file) {
+func (d *Disk) dirtyFiles() (all []*file) {
 	seen := map[*file]bool{nil: true} // changes of names have none
 	for _, c := range d.journal {
 		if !seen[c.file] {
@@ -124,7 +130,7 @@ func (c *change) persistedIf(data bool) persisted {
 // normalizeCrashState adjusts a candidate state of the disk after a power loss so that the file system could have
 // produced it, and so that equivalent states compare equal. parts[i] says how much of entry i of the journal of
 // unsynced changes has persisted, and is changed in place.
-func (d *disk) normalizeCrashState(parts []persisted) {
+func (d *Disk) normalizeCrashState(parts []persisted) {
 	d.dropImpossibleChanges(parts)
 	if !d.strict { // a strict disk, unlike ext4, guarantees no order
 		d.persistDataBeforeRenames(parts)
@@ -135,7 +141,7 @@ func (d *disk) normalizeCrashState(parts []persisted) {
 // dropImpossibleChanges corrects a candidate state of the disk after a power loss, in which parts[i] says how much of
 // journal entry i persisted. Changes lost to a failed sync never persist, and only writes that span sectors can be
 // torn. On ext4, losing a change of metadata loses all later ones, and losing a resize loses the file's later writes.
-func (d *disk) dropImpossibleChanges(parts []persisted) {
+func (d *Disk) dropImpossibleChanges(parts []persisted) {
 	isExt4 := !d.strict
 	metadataLost, resizeLost := false, map[*file]bool{}
 	for i := range d.journal {
@@ -158,7 +164,7 @@ func (d *disk) dropImpossibleChanges(parts []persisted) {
 
 // persistDataBeforeRenames adds to a crash state the data of each file that replaces another in it, since ext4 writes
 // that data before the rename.
-func (d *disk) persistDataBeforeRenames(parts []persisted) {
+func (d *Disk) persistDataBeforeRenames(parts []persisted) {
 	for i := range d.journal {
 		if parts[i] == persistedNone {
 			continue
@@ -173,7 +179,7 @@ func (d *disk) persistDataBeforeRenames(parts []persisted) {
 
 // dropChangesOfUnnamedFiles removes from a crash state the changes of files that neither had a durable name nor get one
 // in that state. Nobody can observe them.
-func (d *disk) dropChangesOfUnnamedFiles(parts []persisted) {
+func (d *Disk) dropChangesOfUnnamedFiles(parts []persisted) {
 	named := map[*file]bool{}
 	for i := range d.journal {
 		if c := &d.journal[i]; parts[i] != persistedNone {
@@ -190,7 +196,7 @@ func (d *disk) dropChangesOfUnnamedFiles(parts []persisted) {
 }
 
 // persistEarlierChanges marks all changes of f that parts covers as persisted, except those lost to a failed sync.
-func (d *disk) persistEarlierChanges(parts []persisted, f *file) {
+func (d *Disk) persistEarlierChanges(parts []persisted, f *file) {
 	for i := range parts {
 		if c := &d.journal[i]; c.file == f && !c.lost {
 			parts[i] = persistedAll
@@ -208,10 +214,10 @@ func (c *change) tearOffset() int {
 	return 0
 }
 
-// applyPowerLoss simulates a power loss. parts[i] says how much of entry i of the journal of unsynced changes reaches
+// ApplyPowerLoss simulates a power loss. parts[i] says how much of entry i of the journal of unsynced changes reaches
 // the disk: all, nothing, or the head or tail of a torn write. The rest is discarded, and the host's files, in its
 // directory and outside it, are rebuilt from what is durable. It returns descriptions of what was lost, for the trace.
-func (d *disk) applyPowerLoss(parts []persisted) (lost []string, err error) {
+func (d *Disk) ApplyPowerLoss(parts CrashState) (lost []string, err error) {
 	lostBytes := map[*file]int{}
 	var damaged []*file // the keys of lostBytes, in order
 	for i, part := range parts {
@@ -255,7 +261,7 @@ func (c *change) persistedRange(part persisted) (from, to int) {
 }
 
 // rebuildLiveDir replaces the contents of the host's directory by what is durable. Files keep their modification times.
-func (d *disk) rebuildLiveDir() error {
+func (d *Disk) rebuildLiveDir() error {
 	for _, f := range d.inodes {
 		if info, err := os.Lstat(d.realPath(f.path())); err == nil {
 			f.time = info.ModTime()
@@ -293,7 +299,7 @@ func (c *change) String() string {
 // restore recreates the file or directory f at path after a power loss, with the contents, entries, mode and time that
 // were durable. It registers the new inodes in d.inodes. A file that was already restored under another name becomes a
 // hard link.
-func (d *disk) restore(f *file, path string) (err error) {
+func (d *Disk) restore(f *file, path string) (err error) {
 	isRestored, isSymlink := f.links > 0, f.mode&fs.ModeSymlink != 0
 	switch {
 	case isRestored:
@@ -324,7 +330,7 @@ func (d *disk) restore(f *file, path string) (err error) {
 }
 
 // restoreDir recreates the directory dir at path, unless it is the root, and restores each of its durable entries.
-func (d *disk) restoreDir(dir *file, path string) (err error) {
+func (d *Disk) restoreDir(dir *file, path string) (err error) {
 	if dir != d.root {
 		err = os.Mkdir(path, 0o777)
 	}
@@ -338,7 +344,7 @@ func (d *disk) restoreDir(dir *file, path string) (err error) {
 }
 
 // restoreContents writes the durable contents of the regular file f to path, or an empty file if it has none.
-func (d *disk) restoreContents(f *file, path string) error {
+func (d *Disk) restoreContents(f *file, path string) error {
 	durableCopy := f.data
 	if durableCopy == "" {
 		return os.WriteFile(path, nil, 0o600)

@@ -1,4 +1,4 @@
-package program
+package disk
 
 import (
 	"errors"
@@ -12,7 +12,7 @@ import (
 
 // The only page of the file is short. Journaling it exceeds the limit of dirty data, and the writeback fails.
 func TestJournalDiffReportsAnErrorOnTheLastPage(t *testing.T) {
-	d := &disk{liveDir: t.TempDir(), durableDir: t.TempDir(), clock: func() sim.Time { return 0 }}
+	d := &Disk{liveDir: t.TempDir(), durableDir: t.TempDir(), clock: func() sim.Time { return 0 }}
 	if err := os.WriteFile(filepath.Join(d.liveDir, "a"), []byte("short"), 0o644); err != nil {
 		t.Fatal(err)
 	}
