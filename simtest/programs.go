@@ -17,7 +17,7 @@ import (
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/overlay"
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/sandbox"
 	"gyre/sim"
 )
@@ -107,12 +107,12 @@ func hostLines(test, hosts, dir, role string) string {
 func settleLine(c *Config) string { return fmt.Sprintf("settle %s\n", 2*c.Settle+bodyTimeout) }
 
 // baseScenario returns the fault-free scenario of a test.
-func baseScenario(c *Config, test, hosts, dir, role string) (*program.Plan, error) {
+func baseScenario(c *Config, test, hosts, dir, role string) (*scenario.Plan, error) {
 	here, err := os.Getwd()
 	if err != nil {
 		return nil, err
 	}
-	p, err := program.Parse(filepath.Join(here, scenarioName), hostLines(test, hosts, dir, role)+settleLine(c))
+	p, err := scenario.Parse(filepath.Join(here, scenarioName), hostLines(test, hosts, dir, role)+settleLine(c))
 	if err == nil {
 		p.Name, p.Bin = test, dir
 	}
@@ -145,7 +145,7 @@ func buildAndSearch(t testing.TB, c *Config, hosts string) {
 		t.Fatal(err)
 	}
 	compileTest := append([]string{"test", "-c", "-o", filepath.Join(dir, "test")}, buildTagFlags()...)
-	if err := program.Go(".", compileTest...); err != nil {
+	if err := scenario.Go(".", compileTest...); err != nil {
 		t.Fatal(err)
 	}
 	intest.Print(t, searchInSandbox(t, options, dir))

@@ -18,6 +18,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/trace"
 )
@@ -78,13 +79,13 @@ func (s *clusterSubject) run(ctx context.Context) (_ *campaign.Report[*program.C
 
 // Decode completes the timeline in a file to a scenario.
 func (s *clusterSubject) Decode(file *finding.Saved) (*program.Case, error) {
-	scenario := *file
-	scenario.Body = s.hostLines + file.Body + "\n" + settleLine(s.config)
-	if _, err := program.Parse(file.Path, scenario.Body); err != nil {
+	complete := *file
+	complete.Body = s.hostLines + file.Body + "\n" + settleLine(s.config)
+	if _, err := scenario.Parse(file.Path, complete.Body); err != nil {
 		// If the file is intact and only its hosts are gone, it parses once they are declared.
-		scenario.Body = declareAllNames(file.Body) + "\n" + settleLine(s.config)
+		complete.Body = declareAllNames(file.Body) + "\n" + settleLine(s.config)
 	}
-	c, err := s.Subject.Decode(&scenario)
+	c, err := s.Subject.Decode(&complete)
 	if err != nil {
 		return nil, err
 	}
@@ -190,7 +191,7 @@ func describeProgramFailure(found *program.Finding, tailLines int) string {
 // or check of the saved finding the test no longer has, or returns "" if it has them all. A replay cannot tell, because
 // the test ignores an unknown operation, and mentions a check only when it fails. So missingFromTest runs the test in
 // a mode that only lists them.
-func (s *clusterSubject) missingFromTest(saved *program.Plan) string {
+func (s *clusterSubject) missingFromTest(saved *scenario.Plan) string {
 	inventory, err := s.inventory()
 	if err != nil {
 		return err.Error()
@@ -211,7 +212,7 @@ func (s *clusterSubject) missingFromTest(saved *program.Plan) string {
 
 // propertyNames returns the names of all that can fail in a test of programs: the built-in properties of its scenario
 // p, the test's checks, and the programs' assertions. inventory is the outcome of a run that lists the latter two.
-func propertyNames(p *program.Plan, inventory *program.Outcome) []string {
+func propertyNames(p *scenario.Plan, inventory *program.Outcome) []string {
 	var names []string
 	for _, property := range p.Properties() {
 		names = append(names, property[0]) // the name, without the description

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"gyre/internal/cli"
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 )
 
 // checkModelIsIntended guards against a forgotten argument: without one, gyre fuzz runs the model of OpenZiti and
@@ -51,6 +51,6 @@ func hasModelOnlyFlag(cmd *cobra.Command) (found bool) {
 // declaresHosts reports whether a text parses as a scenario with at least one host. It is stricter than
 // program.Real, since any text file may have a line that begins with "host".
 func declaresHosts(file, text string) bool {
-	p, _ := program.Parse(file, text)
+	p, _ := scenario.Parse(file, text)
 	return p != nil && len(p.Groups) > 0
 }

@@ -4,13 +4,13 @@ import (
 	"os"
 
 	"gyre/internal/finding"
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/sandbox"
 )
 
 // buildControlPlane builds the control plane of Kubernetes if the plan needs it and the cache lacks it. A command that
 // has started again in the sandbox has done that already.
-func buildControlPlane(p *program.Plan) error {
+func buildControlPlane(p *scenario.Plan) error {
 	if sandbox.Inside() || !p.HasCluster() {
 		return nil
 	}
@@ -28,7 +28,7 @@ func buildControlPlaneFor(files []string) error {
 		if err != nil {
 			continue
 		}
-		if p, err := program.Parse(path, saved.Body); err == nil && p.HasCluster() {
+		if p, err := scenario.Parse(path, saved.Body); err == nil && p.HasCluster() {
 			return buildControlPlane(p)
 		}
 	}

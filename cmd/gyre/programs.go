@@ -15,6 +15,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/programreport"
 	"gyre/internal/trace"
@@ -85,7 +86,7 @@ func goBuild(args []string) error {
 }
 
 // runPrograms runs a scenario of real programs in the sandbox, from which no traffic can leave the machine.
-func runPrograms(p *program.Plan, observers ...sim.Observer[program.Message]) (*program.Outcome, error) {
+func runPrograms(p *scenario.Plan, observers ...sim.Observer[program.Message]) (*program.Outcome, error) {
 	if err := sandbox.Enter(); err != nil {
 		return nil, cli.Exit(cli.BadUsage, err)
 	}
@@ -170,7 +171,7 @@ func (s *programsSubject) printVerdict(w io.Writer, outcome *program.Outcome, f 
 
 // applyProgramFlags refuses all flags except the listed ones, since the others apply only to the model, and
 // applies --seed to the scenario.
-func applyProgramFlags(cmd *cobra.Command, p *program.Plan, flags ...string) error {
+func applyProgramFlags(cmd *cobra.Command, p *scenario.Plan, flags ...string) error {
 	refused := command.AllowOnlyFlags(cmd, "is for the model of OpenZiti, and "+p.Name+" runs real programs", flags)
 	if text := cmd.Flags().Lookup("seed").Value.String(); text != "" && refused == nil {
 		seed, err := sim.ParseSeed(text)
@@ -201,7 +202,7 @@ func (s *programsSubject) trace(cmd *cobra.Command, f *traceFlags) error {
 	if f.full {
 		format = program.Whole()
 	}
-	format = p.HideTraffic(format)
+	format = program.HideTraffic(p, format)
 	tracer := trace.Trace(w, options, format)
 	if err := sandbox.Enter(); err != nil { // before anything is printed, since the command begins again inside
 		return cli.Exit(cli.BadUsage, err)

@@ -15,6 +15,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/gitbase"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/sandbox"
 )
 
@@ -62,14 +63,14 @@ func (f *fuzzFlags) checkOutBase(cmd *cobra.Command, scenario string) (*program.
 
 // buildBase runs a shell command in the directory of the base that corresponds to the working directory, and returns
 // the path of the scenario there. An error is a clause about the base.
-func buildBase(ctx context.Context, base *gitbase.Base, scenario, command string) (string, error) {
-	path, err := base.Dir(ctx, scenario)
+func buildBase(ctx context.Context, base *gitbase.Base, file, command string) (string, error) {
+	path, err := base.Dir(ctx, file)
 	if err != nil {
 		return "", err
 	}
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return "", fmt.Errorf("it has no scenario %s", scenario)
+		return "", fmt.Errorf("it has no scenario %s", file)
 	}
 	build := exec.CommandContext(ctx, "sh", "-c", command)
 	if build.Dir, err = base.Dir(ctx, "."); err != nil {
@@ -86,7 +87,7 @@ func buildBase(ctx context.Context, base *gitbase.Base, scenario, command string
 		last := cli.Printable(strings.Join(lines[max(0, len(lines)-maxLines):], "; "))
 		return "", fmt.Errorf("it does not build (%w): %s", err, last)
 	}
-	if p, err := program.Parse(path, string(text)); err == nil { // The comparison reports mistakes in the scenario.
+	if p, err := scenario.Parse(path, string(text)); err == nil { // The comparison reports mistakes in the scenario.
 		return path, buildControlPlane(p)
 	}
 	return path, nil

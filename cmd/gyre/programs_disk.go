@@ -7,19 +7,20 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/disk"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/report/programreport"
 )
 
 // checkCrashRecovery runs the scenario once for each state in which a power loss can leave the disk, up to
 // maxStates of them, and prints the states from which the programs do not recover.
-func checkCrashRecovery(cmd *cobra.Command, p *program.Plan, maxStates int) error {
+func checkCrashRecovery(cmd *cobra.Command, p *scenario.Plan, maxStates int) error {
 	if maxStates < 1 || maxStates > disk.StatesMax {
 		return cli.Usage("--disk-states %d: write a number from 1 to %d", maxStates, disk.StatesMax)
 	}
 	const logWithoutTerminal = true
 	progress := cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal)
 	runs := 0
-	recoveries, err := p.Recover(maxStates, func() {
+	recoveries, err := program.Recover(p, maxStates, func() {
 		runs++
 		progress.Show(func() string { return cli.Plural(runs, "state") + " checked" })
 	})

@@ -18,6 +18,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/programreport"
 	"gyre/internal/report/reportfile"
@@ -108,7 +109,7 @@ func (f *fuzzFlags) parsedShard() (s shard.Shard, err error) {
 }
 
 // restoreProgramFlags sets the flags that the journal of the resumed campaign has saved.
-func (f *fuzzFlags) restoreProgramFlags(cmd *cobra.Command, p *program.Plan) error {
+func (f *fuzzFlags) restoreProgramFlags(cmd *cobra.Command, p *scenario.Plan) error {
 	part, err := f.parsedShard()
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/report/programreport"
 	"gyre/internal/safefile"
 	"gyre/internal/textfile"
@@ -69,12 +70,12 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 // resumeShrinking returns the scenario from which to shrink p, which was read from path: the result that an earlier
 // invocation has left at outPath, or else p itself. It fails if outPath holds anything else, which must not be
 // overwritten.
-func resumeShrinking(p *program.Plan, path, outPath string) (*program.Plan, error) {
+func resumeShrinking(p *scenario.Plan, path, outPath string) (*scenario.Plan, error) {
 	text, err := os.ReadFile(outPath)
 	if err != nil || outPath == path {
 		return p, nil
 	}
-	earlier, err := program.Parse(outPath, string(text))
+	earlier, err := scenario.Parse(outPath, string(text))
 	if err != nil || !earlier.Like(p) || isOtherFinding(earlier, p) {
 		return nil, cli.Usage("%s exists, and is not a shrunk form of %s (remove it, or save elsewhere with -o)",
 			outPath, path)
@@ -84,7 +85,7 @@ func resumeShrinking(p *program.Plan, path, outPath string) (*program.Plan, erro
 
 // shrunkProgramsPath returns where to save the shrunk form of p, which was read from path. Unless the user has chosen a
 // file, a saved finding is replaced, and any other scenario gets a new file beside it.
-func shrunkProgramsPath(p *program.Plan, path, chosen string) string {
+func shrunkProgramsPath(p *scenario.Plan, path, chosen string) string {
 	switch {
 	case chosen != "":
 		return chosen
@@ -96,7 +97,7 @@ func shrunkProgramsPath(p *program.Plan, path, chosen string) string {
 
 // reproduceProgramsFailure runs p, the scenario at path, and returns its failure. It is an error if p passes, or fails
 // in another way than it records.
-func reproduceProgramsFailure(p *program.Plan, path string) (*program.Finding, error) {
+func reproduceProgramsFailure(p *scenario.Plan, path string) (*program.Finding, error) {
 	outcome, err := runPrograms(p)
 	if err != nil {
 		return nil, err
@@ -113,7 +114,7 @@ func reproduceProgramsFailure(p *program.Plan, path string) (*program.Finding, e
 }
 
 // isOtherFinding reports whether the two plans are saved findings with different causes.
-func isOtherFinding(a, b *program.Plan) bool {
+func isOtherFinding(a, b *scenario.Plan) bool {
 	switch x, y := a.Target, b.Target; {
 	case x.IsZero() || y.IsZero():
 		return false

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"gyre/internal/finding"
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 )
 
 const oneHostScenario = "host n1 runs ./kv\nsettle 1m\n"
@@ -23,7 +23,7 @@ func TestShrinkingReplacesOnlyASavedFinding(t *testing.T) {
 		{"kv.txt", "", "out.txt", "out.txt"},
 		{"kv-found.txt", cause, "out.txt", "out.txt"},
 	} {
-		p, err := program.Parse(c.path, c.beginning+oneHostScenario)
+		p, err := scenario.Parse(c.path, c.beginning+oneHostScenario)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -46,7 +46,7 @@ func TestFindingsDifferBySymptomAndOnceShrunkByFaults(t *testing.T) {
 		{finding.Cause{Kind: "panic", Needs: []string{"crash"}}, true},
 		{finding.Cause{Kind: "panic", Unshrunk: true}, true},
 	} {
-		a, b := &program.Plan{Target: crash}, &program.Plan{Target: c.other}
+		a, b := &scenario.Plan{Target: crash}, &scenario.Plan{Target: c.other}
 		if ab, ba := isOtherFinding(a, b), isOtherFinding(b, a); ab != c.want || ba != c.want {
 			t.Errorf("%q and %q differ: %t, and reversed: %t; want %t", crash, c.other, ab, ba, c.want)
 		}

@@ -7,7 +7,7 @@ import (
 
 	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/ziti/corpus"
 )
 
@@ -26,7 +26,7 @@ type subject interface {
 // programsSubject is a set of real Go programs that were built with gyre build.
 type programsSubject struct {
 	name string // name is the scenario as the user typed it.
-	plan *program.Plan
+	plan *scenario.Plan
 }
 
 // zitiSubject is the model of OpenZiti, and with --code its real code too.
@@ -54,8 +54,8 @@ func loadSubject(name string, o *openziti.Overrides) (subject, error) {
 	if err != nil {
 		return nil, err
 	}
-	if program.Real(file.Text) {
-		p, err := program.Parse(file.Name, file.Text)
+	if scenario.Real(file.Text) {
+		p, err := scenario.Parse(file.Name, file.Text)
 		if err == nil {
 			err = buildControlPlane(p) // only if the scenario uses Kubernetes
 		}

@@ -50,9 +50,9 @@ func (w *world) checkSDKRecord(h *host, line string) {
 // that runs reported and those declared in the programs' source code.
 func (s *Search) Unmet() []assertion.Assertion {
 	all := slices.Clone(s.Asserts)
-	if s.Base.hasSDK && len(s.Base.disabledAsserts) == 0 {
-		for _, name := range s.Base.programNames() {
-			for _, a := range assertion.Declared(s.Base.executable(name)) {
+	if s.Base.Programs.HasSDK && len(s.Base.Programs.DisabledAsserts) == 0 {
+		for _, name := range s.Base.ProgramNames() {
+			for _, a := range assertion.Declared(s.Base.Executable(name)) {
 				all = assertion.Merge(all, a)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/program/assertion"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
@@ -17,7 +18,7 @@ import (
 func TestAntithesisAssertionsAreChecked(t *testing.T) {
 	longtest.Only(t, "it downloads the Antithesis SDK")
 	dir := toy(t)
-	if err := Go("testdata/asserts", "build", "-o", filepath.Join(dir, "asserts")); err != nil {
+	if err := scenario.Go("testdata/asserts", "build", "-o", filepath.Join(dir, "asserts")); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
@@ -48,8 +49,8 @@ func TestAntithesisAssertionsAreChecked(t *testing.T) {
 			if c.property != "" {
 				return
 			}
-			p, _ := Parse(filepath.Join(dir, "test.txt"), c.plan)
-			if err := p.checkPrograms(); err != nil {
+			p, _ := scenario.Parse(filepath.Join(dir, "test.txt"), c.plan)
+			if err := p.CheckPrograms(); err != nil {
 				t.Fatal(err)
 			}
 			var unmet []string
@@ -79,7 +80,7 @@ func TestFailedAssertionNamesItsPlaceAndDetails(t *testing.T) {
 		`"assert_type":"reachability"`:            "",
 		`"assert_type":"always"`:                  "",
 	} {
-		w := newStubWorld(t, twoServers)
+		w := newStubWorld(t, programtest.TwoServers)
 		got := w.play(`1s a | {"antithesis_assert":{"message":"m",` + fields + "}}")
 		if got != want || len(w.outcome.Asserts) != 1 {
 			t.Errorf("%s: assertions %v\nhave %s\nwant %s", fields, w.outcome.Asserts, got, want)
@@ -88,7 +89,7 @@ func TestFailedAssertionNamesItsPlaceAndDetails(t *testing.T) {
 }
 
 func TestFirstSetupMessageMakesTheRunReady(t *testing.T) {
-	w := newStubWorld(t, twoServers)
+	w := newStubWorld(t, programtest.TwoServers)
 	if w.play(`2s a | {"antithesis_setup":{}}; 3s b | {"antithesis_setup":{}}`); w.outcome.Ready != programtest.TimeOf("2s") {
 		t.Errorf("ready at %s, want 2s", w.outcome.Ready)
 	}
@@ -116,7 +117,7 @@ func TestDeclarationOfAnAssertionIsRecordedButNotTraced(t *testing.T) {
 }
 
 func TestAssertionIsUnmetUntilSomeRunMeetsIt(t *testing.T) {
-	s := &Search{Base: &Plan{}}
+	s := &Search{Base: &scenario.Plan{}}
 	s.merge([]assertion.Assertion{{Kind: "Sometimes", Message: "x", Met: true}, {Kind: "Sometimes", Message: "y"}}, []string{"mmap"})
 	s.merge([]assertion.Assertion{
 		{Kind: "Sometimes", Message: "x"}, {Kind: "Sometimes", Message: "y", Met: true}, {Kind: "Reachable", Message: "x"},

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"gyre/harness"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -15,40 +16,16 @@ import (
 // hotspots holds the times near which faults are likely to expose bugs, in one non-empty list per kind of event.
 type hotspots [][]sim.Time
 
-// maxHotspots limits the times kept per kind of event.
-const maxHotspots = 1000
-
-// appendHotspot appends a time unless it repeats the last one. A full list is first thinned to every second entry.
-func appendHotspot(all []sim.Time, at sim.Time) []sim.Time {
-	if len(all) > 0 && all[len(all)-1] == at {
-		return all
-	}
-	if len(all) == maxHotspots {
-		for i := range maxHotspots / 2 {
-			all[i] = all[2*i]
-		}
-		all = all[:maxHotspots/2]
-	}
-	return append(all, at)
-}
-
-// baselineEvents collects event times during a run without faults.
-type baselineEvents struct {
-	syncs, votes []sim.Time
-	replies      []reply
-	last         map[string]sim.Time // when each client has sent or said something, last
-}
-
 // election matches server output that suggests a leader election.
 var election = regexp.MustCompile(`(?i)\b(leader|candidate|elect(ed|ion|ing)|votes?|primary|term|epoch)\b`)
 
 // recordActivity notes, during a baseline run, that h sent or printed something. It tracks each client's last
 // activity before the faults end, and server output that looks like an election.
 func (w *world) recordActivity(h *host, line string) {
-	if r := w.plan.baseline; r != nil && h.group.Client && h.check == nil && w.Now() < w.faultsEnd {
-		r.last[h.machine.name] = w.Now()
+	if r := w.plan.Baseline; r != nil && h.group.Client && h.check == nil && w.Now() < w.faultsEnd {
+		r.Last[h.machine.name] = w.Now()
 	} else if r != nil && !h.group.Client && election.MatchString(line) {
-		r.votes = appendHotspot(r.votes, w.Now())
+		r.AddVote(w.Now())
 	}
 }
 
@@ -58,36 +35,36 @@ func (s *Search) runBaseline(ctx context.Context) trial {
 	if s.Base.HasCluster() {
 		return s.runClusterBaseline(ctx)
 	}
-	plan := s.Base.clone()
-	plan.Seed, plan.Steps, plan.Without = s.First, s.Base.workload(), nil
-	plan.baseline = &baselineEvents{last: map[string]sim.Time{}}
+	plan := s.Base.Clone()
+	plan.Seed, plan.Steps, plan.Without = s.First, s.Base.Workload(), nil
+	plan.Baseline = &scenario.Activity{Last: map[string]sim.Time{}}
 	span := s.span()
-	if !plan.hasTest() {
+	if !plan.HasTest() {
 		// The run begins to settle after its last directive. Add one without effect, so that it lasts as long as a run with
 		// faults.
-		plan.Steps = append(plan.Steps, harness.Directive{At: sim.Time(max(span, s.Base.minimumSpan())), Verb: "heal"})
+		plan.Steps = append(plan.Steps, harness.Directive{At: sim.Time(max(span, minimumSpan(s.Base))), Verb: "heal"})
 	}
 	t := s.try(ctx, plan)
 	if t.err != nil {
 		return t
 	}
 
-	s.learnFaultTimes(plan.baseline, t.Ready, span)
-	s.lostReplies = s.faultsThatLose(plan.baseline.replies)
-	plan.baseline = nil // Further runs of this plan must not collect events.
+	s.learnFaultTimes(plan.Baseline, t.Ready, span)
+	s.lostReplies = s.faultsThatLose(plan.Baseline.Replies)
+	plan.Baseline = nil // Further runs of this plan must not collect events.
 	return t
 }
 
 // learnFaultTimes decides when the search injects faults, from the events of a run without faults whose programs
 // finished their setup at ready. Faults begin between s.ready and s.span(), which is maxSpan before the call. Many of
 // them begin near s.hotspots, the moments at which they are likely to expose bugs.
-func (s *Search) learnFaultTimes(events *baselineEvents, ready sim.Time, maxSpan sim.Duration) {
+func (s *Search) learnFaultTimes(events *scenario.Activity, ready sim.Time, maxSpan sim.Duration) {
 	var clientEnds []sim.Time // the time of each client's last activity
-	for _, at := range events.last {
+	for _, at := range events.Last {
 		clientEnds = append(clientEnds, at)
 	}
 	slices.Sort(clientEnds)
-	for _, times := range [][]sim.Time{clientEnds, events.syncs, events.votes} {
+	for _, times := range [][]sim.Time{clientEnds, events.Syncs, events.Votes} {
 		if len(times) > 0 {
 			s.hotspots = append(s.hotspots, times)
 		}
@@ -96,7 +73,7 @@ func (s *Search) learnFaultTimes(events *baselineEvents, ready sim.Time, maxSpan
 	if ready != sim.Never {
 		s.ready = ready
 	}
-	if setByCaller := s.Span != 0; !setByCaller && len(clientEnds) > 0 && !s.Base.hasTest() {
+	if setByCaller := s.Span != 0; !setByCaller && len(clientEnds) > 0 && !s.Base.HasTest() {
 		s.Span = min(maxSpan, s.spanToCover(slices.Max(clientEnds)))
 	}
 	if setupOutlastsSpan := s.ready > sim.Time(s.span()); setupOutlastsSpan {
@@ -109,13 +86,13 @@ func (s *Search) learnFaultTimes(events *baselineEvents, ready sim.Time, maxSpan
 func (s *Search) spanToCover(lastActivity sim.Time) sim.Duration {
 	const margin = 2 * sim.Second // faults shortly after the last request may still matter
 	const shortest = 5 * sim.Second
-	return max(lastActivity.Sub(0)+margin, shortest, s.Base.minimumSpan())
+	return max(lastActivity.Sub(0)+margin, shortest, minimumSpan(s.Base))
 }
 
 // hasTimeline reports whether the scenario has faults or operations of its own.
-func (p *Plan) hasTimeline() bool {
+func hasTimeline(p *scenario.Plan) bool {
 	if p.HasCluster() { // its baseline run has the workload, and nothing else
-		return p.hasFaults()
+		return p.HasFaults()
 	}
 	return len(p.Steps)+len(p.Without) > 0
 }

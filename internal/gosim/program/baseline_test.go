@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/server"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
@@ -12,29 +13,14 @@ import (
 
 func TestBaselineNotesLastRequestsAndElections(t *testing.T) {
 	w := newStubWorld(t, "host a runs ./kv\nclient c,d,check runs ./kv\n5s heal\nsettle 1s")
-	events := &baselineEvents{last: map[string]sim.Time{}}
-	w.plan.baseline, w.host("check").check = events, &Expectation{}
+	events := &scenario.Activity{Last: map[string]sim.Time{}}
+	w.plan.Baseline, w.host("check").check = events, &scenario.Expectation{}
 	send := &sim.Effect[Message]{Kind: sim.Send}
 	w.timeline.Add(programtest.TimeOf("4s"), func() { w.Effect(sim.Stamp{Node: w.host("d").id}, send) })
 	w.play("1s a | new Leader; 1s a | term 2; 2s a | terminal; 3s a | got 2 votes;" +
 		"2s c | get; 5s c | leader; 1s check | x")
-	if got, want := fmt.Sprint(events.last, events.votes), "map[c:2s d:4s] [1s 3s]"; got != want {
+	if got, want := fmt.Sprint(events.Last, events.Votes), "map[c:2s d:4s] [1s 3s]"; got != want {
 		t.Errorf("have %s, want %s", got, want)
-	}
-}
-
-func TestFullListOfHotspotsIsThinnedEvenly(t *testing.T) {
-	var all []sim.Time
-	for at := range sim.Time(maxHotspots + 1) {
-		all = appendHotspot(all, at)
-	}
-	if len(all) != maxHotspots/2+1 {
-		t.Fatalf("%d hotspots", len(all))
-	}
-	for i, at := range all {
-		if at != sim.Time(2*i) {
-			t.Fatalf("hotspot %d is %d", i, at)
-		}
 	}
 }
 
@@ -59,10 +45,10 @@ func TestPeriodOfFaultsFitsTheBaselineRun(t *testing.T) {
 		{"setup within the period", "", 0, nil, programtest.TimeOf("60s"), "1m"},
 		{"slow setup", "", 0, nil, programtest.TimeOf("70s"), "130s"},
 	} {
-		s := &Search{Base: mustParse(t, "host a runs ./kv\n"+c.lines+"\nsettle 1s"), Span: c.given}
-		events := &baselineEvents{last: map[string]sim.Time{}, votes: []sim.Time{1}}
+		s := &Search{Base: programtest.MustParse(t, "host a runs ./kv\n"+c.lines+"\nsettle 1s"), Span: c.given}
+		events := &scenario.Activity{Last: map[string]sim.Time{}, Votes: []sim.Time{1}}
 		for _, at := range c.clientEnds {
-			events.last[at] = programtest.TimeOf(at)
+			events.Last[at] = programtest.TimeOf(at)
 		}
 		s.learnFaultTimes(events, c.ready, s.span())
 		if kinds := 1 + min(1, len(c.clientEnds)); sim.Time(s.span()) != programtest.TimeOf(c.want) || len(s.hotspots) != kinds {
@@ -72,8 +58,8 @@ func TestPeriodOfFaultsFitsTheBaselineRun(t *testing.T) {
 }
 
 func TestBaselineNotesTheRepliesOfRealServersToOthers(t *testing.T) {
-	w := newStubWorld(t, twoServers)
-	w.plan.baseline, w.host("a").serverKind = &baselineEvents{}, &server.Kind{}
+	w := newStubWorld(t, programtest.TwoServers)
+	w.plan.Baseline, w.host("a").serverKind = &scenario.Activity{}, &server.Kind{}
 	data, control := Message{Text: record(overlay.Data, 1, "x")}, Message{Text: record(overlay.Fin, 1, "")}
 	for i, in := range []sim.Input[Message]{
 		{Kind: sim.Deliver, From: 1, Msg: data}, {Kind: sim.Deliver, From: 1, Msg: control},
@@ -82,7 +68,7 @@ func TestBaselineNotesTheRepliesOfRealServersToOthers(t *testing.T) {
 		w.Input(sim.Stamp{Node: 3, At: sim.Time(i)}, &in)
 		w.Input(sim.Stamp{Node: 1, At: sim.Time(i)}, &in)
 	}
-	if got := w.plan.baseline.replies; len(got) != 1 || got[0] != (reply{"a", "c", 0}) {
+	if got := w.plan.Baseline.Replies; len(got) != 1 || got[0] != (scenario.Reply{Server: "a", Client: "c", At: 0}) {
 		t.Errorf("replies: %v, want the first from a to c", got)
 	}
 }

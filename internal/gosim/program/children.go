@@ -10,6 +10,7 @@ import (
 
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/proctree"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -102,7 +103,7 @@ func (w *world) addChildHost(p *process, pid int) {
 	machine := p.host.machine
 	name := fmt.Sprint(machine.name, "/", machine.children)
 	exe, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid))
-	group := Group{Command: filepath.Base(exe), Client: true}
+	group := scenario.Group{Command: filepath.Base(exe), Client: true}
 	// For a child, the field children holds its own number on the machine.
 	child := &host{name: machine.name, machine: machine, children: machine.children, group: group}
 	// The field parent is offset by one, because 0 means no parent.
@@ -112,7 +113,7 @@ func (w *world) addChildHost(p *process, pid int) {
 	stream := w.plan.Seed.Stream("program/" + name)
 	// The simulator calls this function each time the node boots; life counts the boots.
 	child.id = w.AddHost(name, nil, func(life uint32) sim.Node[Message] {
-		config := w.plan.runConfig(stream.At(uint64(life)))
+		config := runConfig(w.plan, stream.At(uint64(life)))
 		// A child that has called exec boots again in the process that it has. At the first boot, wrap the OS process, which
 		// is running already.
 		if !child.adoptExecProcess(config) {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/proctree"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
@@ -27,7 +28,7 @@ func TestHostsWithChildrenReproduceExactly(t *testing.T) {
 	}
 	for _, part := range parts {
 		t.Run(part, func(t *testing.T) {
-			p, err := Parse(filepath.Join(dir, "test.txt"), "host n1 runs ./toy "+part+"\nsettle 2h")
+			p, err := scenario.Parse(filepath.Join(dir, "test.txt"), "host n1 runs ./toy "+part+"\nsettle 2h")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -39,7 +40,7 @@ func TestHostsWithChildrenReproduceExactly(t *testing.T) {
 			var runs sync.WaitGroup
 			for range 4 {
 				runs.Go(func() {
-					if where, err := log.Again(p.clone(), first); where != "" || err != nil {
+					if where, err := log.Again(p.Clone(), first); where != "" || err != nil {
 						t.Errorf("%v\n%s", err, where)
 					}
 				})
@@ -74,7 +75,7 @@ func TestCancellationEndsAStepThatIsStuck(t *testing.T) {
 	defer func(d time.Duration) { stepTimeout = d }(stepTimeout)
 	stepTimeout = time.Hour
 	for _, part := range []string{"spin", "busy-child"} {
-		p, err := Parse(filepath.Join(dir, "test.txt"), "host n1 runs ./toy "+part+"\nsettle 1m")
+		p, err := scenario.Parse(filepath.Join(dir, "test.txt"), "host n1 runs ./toy "+part+"\nsettle 1m")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -109,7 +110,7 @@ func TestDialToOwnMachineIsRefusedAfterANativeChild(t *testing.T) {
 
 func TestListenerIsSearchedOnTheOwnMachineFirst(t *testing.T) {
 	const anywhere, a, b, c, childOfB = 0, 1, 2, 3, 4
-	w := newStubWorld(t, twoServers)
+	w := newStubWorld(t, programtest.TwoServers)
 	w.addChild("b")
 	for id, port := range map[sim.NodeID]uint64{a: 80, childOfB: 80, b: 81, c: 82} {
 		w.hosts[id-1].proc.ports[port] = true
@@ -137,7 +138,7 @@ func TestListenerIsSearchedOnTheOwnMachineFirst(t *testing.T) {
 }
 
 func TestChildrenShareTheFateOfTheirMachine(t *testing.T) {
-	w := newStubWorld(t, twoServers)
+	w := newStubWorld(t, programtest.TwoServers)
 	first, second, other := w.addChild("a"), w.addChild("a"), w.addChild("b")
 	got := []int{w.host("a").proc.number(), first.proc.number(), second.proc.number()}
 	if !slices.Equal(got, []int{0, 1, 2}) {
@@ -168,7 +169,7 @@ func TestChildrenShareTheFateOfTheirMachine(t *testing.T) {
 }
 
 func TestObserversSeeMachinesInPlaceOfChildren(t *testing.T) {
-	w := newStubWorld(t, twoServers)
+	w := newStubWorld(t, programtest.TwoServers)
 	child := w.addChild("b").id
 	log := NewRunLog(w.plan)
 	m := machineObserver{w.world, log}

@@ -1,36 +1,18 @@
 package program
 
 import (
-	"errors"
 	"slices"
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
-// By default, time advances whenever a program reads the clock or makes a system call, and no two programs start at the
-// same instant. In earlier releases time was frozen while a program ran. Their findings are still run that way, since
-// they would not reproduce otherwise.
-
-// The words of a clock line.
-const (
-	clockMoves  = "moves"
-	clockStands = "stands"
-)
-
-func (p *Plan) parseClock(how string) error {
-	p.Clock = how
-	if how != clockMoves && how != clockStands {
-		return errors.New("clock: write clock moves (the default) or clock stands")
-	}
-	return nil
-}
-
 // runConfig returns the runtime configuration for a program that starts with the given random seed.
-func (p *Plan) runConfig(seed uint64) overlay.RunConfig {
+func runConfig(p *scenario.Plan, seed uint64) overlay.RunConfig {
 	o := overlay.Seeded(seed)
-	if p.Clock != clockStands {
+	if p.Clock != scenario.ClockStands {
 		o.Modes = overlay.CurrentClock
 	}
 	return o

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -14,7 +15,7 @@ func TestClockOfStoredFindings(t *testing.T) {
 	const hosts = "host n1 runs ./kv\nseed 7\n\nsettle 1m\n"
 	f := &Finding{Outcome: &Outcome{Violation: &Violation{Host: "n1", At: 65 * sim.Time(sim.Second), Text: "it ended"}}}
 	var err error
-	if f.Plan, err = Parse("a b.txt", hosts); err != nil {
+	if f.Plan, err = scenario.Parse("a b.txt", hosts); err != nil {
 		t.Fatal(err)
 	}
 	today := f.Text()
@@ -26,15 +27,15 @@ func TestClockOfStoredFindings(t *testing.T) {
 		hosts: true, "# kv: three servers\n\n" + hosts: true, today: true, former: false,
 		strings.ReplaceAll(former, "\n", "\r\n"): false, hosts + "clock stands\n": false,
 	} {
-		p, err := Parse("kv.txt", text)
+		p, err := scenario.Parse("kv.txt", text)
 		if err != nil {
 			t.Fatal(err)
 		}
-		again, err := Parse("kv.txt", p.String())
+		again, err := scenario.Parse("kv.txt", p.String())
 		if err != nil || again.Clock != p.Clock {
 			t.Errorf("%s becomes %s", p.Clock, again.Clock)
 		}
-		if (p.runConfig(1).Modes == overlay.CurrentClock) != moving {
+		if (runConfig(p, 1).Modes == overlay.CurrentClock) != moving {
 			t.Errorf("moving should be %t:\n%s", moving, text)
 		}
 	}

@@ -3,6 +3,7 @@ package program
 import (
 	"errors"
 
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/parallel"
 )
 
@@ -27,14 +28,14 @@ var ErrPower = errors.New("the scenario has no power loss (write 10s unplug n1 f
 // Recover tests crash consistency. For each unplug directive it reruns the plan with up to limit disk states:
 // those possible at the directive's time, then during the next disk operation, the one after that, and so on.
 // progress is called after each run.
-func (p *Plan) Recover(limit int, progress func()) ([]Recovery, error) {
+func Recover(p *scenario.Plan, limit int, progress func()) ([]Recovery, error) {
 	var all []Recovery
 	for i, d := range p.Steps {
-		if d.Verb != unplugDirective().Usage.Verb() {
+		if d.Verb != "unplug" {
 			continue
 		}
-		r := Recovery{What: d.At.String() + " " + unplugDirective().Usage.Print(&d)}
-		if err := p.exploreCrashStates(i, limit, progress, &r); err != nil {
+		r := Recovery{What: d.At.String() + " " + scenario.UsageOf("unplug").Print(&d)}
+		if err := exploreCrashStates(p, i, limit, progress, &r); err != nil {
 			return nil, err
 		}
 		all = append(all, r)
@@ -49,18 +50,18 @@ func (p *Plan) Recover(limit int, progress func()) ([]Recovery, error) {
 // variant is a crash point (the disk operation during which the power fails) and a state (which unsynced changes
 // survive). For a batch of crash points it first runs state 0, which reveals how many states each point has, and then
 // the other states. It stops when the program performs no further disk operation.
-func (p *Plan) exploreCrashStates(step, limit int, progress func(), result *Recovery) error {
+func exploreCrashStates(p *scenario.Plan, step, limit int, progress func(), result *Recovery) error {
 	const batchSize = 8               // crash points that are run in parallel
 	batchStart := p.Steps[step].Count // the directive's after=N, a number of disk operations
 	for result.Tried < limit {
 		result.All = false
-		batch, err := p.runFirstStates(step, batchStart, min(batchSize, limit-result.Tried), progress, result)
+		batch, err := runFirstStates(p, step, batchStart, min(batchSize, limit-result.Tried), progress, result)
 		if err != nil {
 			return err
 		}
 		withinLimit := batch.untried[:min(len(batch.untried), limit-result.Tried)]
 		result.All = batch.isLast && len(withinLimit) == len(batch.untried)
-		if err := p.runOtherStates(step, withinLimit, progress, result); err != nil {
+		if err := runOtherStates(p, step, withinLimit, progress, result); err != nil {
 			return err
 		}
 		if result.All || batch.points == 0 {
@@ -82,9 +83,9 @@ type crashBatch struct {
 // point is the number of the disk operation during which the power fails. Each can leave the disk in several states,
 // and only a run tells how many. So it runs state 0 of each point, adds those runs to result, and returns the other
 // states as a batch that remains to be tried. It stops at the first point that the program does not reach.
-func (p *Plan) runFirstStates(step, start, count int, progress func(), result *Recovery) (crashBatch, error) {
+func runFirstStates(p *scenario.Plan, step, start, count int, progress func(), result *Recovery) (crashBatch, error) {
 	var batch crashBatch
-	runPoint := func(k int) runResult { return p.runCrashState(step, start+k, 0) }
+	runPoint := func(k int) runResult { return runCrashState(p, step, start+k, 0) }
 	for run := range parallel.Each(count, runPoint) {
 		progress()
 		if run.err != nil {
@@ -109,8 +110,8 @@ func (p *Plan) runFirstStates(step, start, count int, progress func(), result *R
 }
 
 // runOtherStates runs the given variants of the power loss at p.Steps[step], and adds the runs to result.
-func (p *Plan) runOtherStates(step int, variants []Failure, progress func(), result *Recovery) error {
-	runVariant := func(k int) runResult { return p.runCrashState(step, variants[k].After, variants[k].State) }
+func runOtherStates(p *scenario.Plan, step int, variants []Failure, progress func(), result *Recovery) error {
+	runVariant := func(k int) runResult { return runCrashState(p, step, variants[k].After, variants[k].State) }
 	done := 0
 	for run := range parallel.Each(len(variants), runVariant) {
 		progress()
@@ -139,9 +140,9 @@ type runResult struct {
 }
 
 // runCrashState runs a copy of the plan in which the unplug at index step has the given after= and state= options.
-func (p *Plan) runCrashState(step, after, state int) runResult {
-	other := p.clone()
-	other.countCrashStates = true
+func runCrashState(p *scenario.Plan, step, after, state int) runResult {
+	other := p.Clone()
+	other.CountCrashStates = true
 	other.Steps[step].Count, other.Steps[step].State = after, state
 	o, err := Run(other)
 	return runResult{o, err}

@@ -8,6 +8,8 @@ import (
 	"math/big"
 	"testing"
 	"time"
+
+	"gyre/internal/gosim/program/scenario"
 )
 
 // Go's own words about a certificate that was made after the run begins, or has expired.
@@ -28,7 +30,7 @@ func TestCertificateOfAnotherTime(t *testing.T) {
 	roots := x509.NewCertPool()
 	roots.AddCert(c)
 	for now, want := range map[time.Time]time.Time{
-		defaultDate:            time.Date(2026, 12, 31, 0, 0, 0, 0, time.UTC),
+		scenario.DefaultDate:   time.Date(2026, 12, 31, 0, 0, 0, 0, time.UTC),
 		made.AddDate(0, 0, 1):  {},
 		made.AddDate(10, 0, 0): {},
 	} {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/longtest"
 	"gyre/sim"
 )
@@ -98,7 +99,7 @@ func TestLookaheadDoesNotChangeDigest(t *testing.T) {
 // The simulator knows when a program has printed a line, though the program may be ahead of it.
 func TestPrintsAtItsTime(t *testing.T) {
 	dir := toy(t)
-	p, err := Parse(filepath.Join(dir, "test.txt"), "client c runs ./toy clock\nsettle 1s")
+	p, err := scenario.Parse(filepath.Join(dir, "test.txt"), "client c runs ./toy clock\nsettle 1s")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -154,7 +155,7 @@ func (c *clocks) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 func TestRunsAreDeterministicUnderLoad(t *testing.T) {
 	longtest.Only(t, "it repeats a stress test 200 times")
 	dir := toy(t)
-	p, err := Parse(filepath.Join(dir, "test.txt"), "host n1 runs ./toy stress\nsettle 1s")
+	p, err := scenario.Parse(filepath.Join(dir, "test.txt"), "host n1 runs ./toy stress\nsettle 1s")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -163,7 +164,7 @@ func TestRunsAreDeterministicUnderLoad(t *testing.T) {
 	for name, run := range map[string]func(*overlay.SharedMem) (uint64, string){
 		"program": func(*overlay.SharedMem) (uint64, string) {
 			var out outputLog
-			o, err := Run(p.clone(), &out)
+			o, err := Run(p.Clone(), &out)
 			if err != nil {
 				return 0, err.Error()
 			}

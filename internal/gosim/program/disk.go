@@ -5,7 +5,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"gyre/harness"
@@ -21,7 +20,7 @@ func (w *world) resetDisk(h *host) {
 	dir := h.home()
 	err := errors.Join(h.fs.Revert(), hostfs.RemoveAll(dir), os.Mkdir(dir, 0o777))
 	if w.plan.Files != "" {
-		err = errors.Join(err, disk.CopyFiles(dir, filepath.Join(w.plan.path(w.plan.Files), h.name)))
+		err = errors.Join(err, disk.CopyFiles(dir, filepath.Join(w.plan.Path(w.plan.Files), h.name)))
 	}
 	w.normalizeModTimes(h)
 	if h.disk != nil {
@@ -53,29 +52,10 @@ func (w *world) normalizeModTimes(h *host) {
 	})
 }
 
-// diskFaults returns the directives that inject disk faults: power loss, slow syncs, I/O errors and corruption.
-func diskFaults() []harness.Row[*world] {
-	return []harness.Row[*world]{
-		unplugDirective(),
-		slowDiskDirective(),
-		diskFaultDirective(overlay.DiskFull, "full-disk", "Their disks are full: no file can grow.", "room on the disk"),
-		diskFaultDirective(overlay.ReadOnly, "read-only-disk", "Their disks are read-only (EROFS).",
-			"the disk can be written"),
-		diskFaultDirective(overlay.NoReads, "failing-reads", "Files cannot be read (EIO).", "files can be read"),
-		diskFaultDirective(overlay.NoWrites, "failing-writes", "Files cannot be written (EIO).", "files can be written"),
-		diskFaultDirective(overlay.NoSyncs, "failing-syncs",
-			"Syncs fail (EIO), and the data that they covered never reaches the disk.", "files can be synced"),
-		diskFaultDirective(overlay.BitRot, "wrong-bits", "One bit is flipped in each page that is read from a file.",
-			"all bits are right"),
-	}
-}
-
-// slowDiskDirective returns the directive that delays each sync of a file. Like every fault that is a Level, the delay
+// slowDiskAction returns the action that delays each sync of a file. Like every fault that is a Level, the delay
 // outlives the processes of the host. On returns why the directive had no effect, or "".
-func slowDiskDirective() harness.Row[*world] {
-	return harness.Row[*world]{
-		Usage: "TIME slow-disk NODES by=SPAN [for=SPAN]",
-		Text:  "Each sync of a file takes this long; 0s ends the fault.",
+func slowDiskAction() action {
+	return action{
 		On: func(w *world, d *harness.Directive, t harness.Target) string {
 			if w.hosts[t.Host-1].hasRealDisk() {
 				return realDisk
@@ -88,16 +68,13 @@ func slowDiskDirective() harness.Row[*world] {
 			w.hosts[t.Host-1].syncDelay = 0
 			w.announceDiskFault(t.Host, "slow-disk off")
 		},
-		Level: true,
 	}
 }
 
-// diskFaultDirective returns the directive named verb, which sets the bit fault on a host until it ends. help describes
-// the directive to the user, and the trace shows endText when the bit is cleared.
-func diskFaultDirective(fault overlay.DiskFault, verb, help, endText string) harness.Row[*world] {
-	return harness.Row[*world]{
-		Usage: harness.Usage("TIME " + verb + " NODES [for=SPAN]"),
-		Text:  help,
+// diskFaultAction returns the action of the directive verb, which sets the bit fault on a host until it ends. The
+// trace shows endText when the bit is cleared.
+func diskFaultAction(fault overlay.DiskFault, verb, endText string) action {
+	return action{
 		On: func(w *world, _ *harness.Directive, t harness.Target) (whyNoEffect string) {
 			if w.hosts[t.Host-1].hasRealDisk() {
 				return realDisk
@@ -110,7 +87,6 @@ func diskFaultDirective(fault overlay.DiskFault, verb, help, endText string) har
 			w.hosts[t.Host-1].faults &^= fault
 			w.announceDiskFault(t.Host, endText)
 		},
-		Level: true, // The fault outlives the host's processes.
 	}
 }
 
@@ -123,12 +99,4 @@ func (w *world) announceDiskFault(id sim.NodeID, change string) {
 			p.sendDiskFaults()
 		}
 	}
-}
-
-// optInFault reports whether verb is a fault that correct programs may answer by exiting. By default a search
-// injects such a fault only if the scenario itself uses it.
-func optInFault(verb string) bool {
-	return slices.Contains([]string{
-		"wipe", "full-disk", "read-only-disk", "failing-reads", "failing-writes", "failing-syncs", "wrong-bits",
-	}, verb)
 }

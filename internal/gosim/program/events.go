@@ -9,7 +9,7 @@ func (w *world) Input(s sim.Stamp, in *sim.Input[Message]) {
 	if in.Kind == sim.Command && in.Msg.Kind == Signal {
 		w.hosts[s.Node-1].stopRequests++
 	}
-	if w.plan.baseline != nil && in.Kind == sim.Deliver && in.Msg.carriesData() {
+	if w.plan.Baseline != nil && in.Kind == sim.Deliver && in.Msg.carriesData() {
 		w.recordReply(w.hosts[in.From-1], w.hosts[s.Node-1], s.At)
 	}
 }
@@ -33,7 +33,7 @@ func (w *world) Event(_ sim.Time, e sim.Outside) {
 		w.network.SetCut(e.Node, e.Peer, e.Kind() == sim.LinkCut)
 	// One end has dropped its connections. Scenarios saved by an earlier release run without this model.
 	case sim.HalfOpened:
-		if !w.plan.isFromEarlierRelease() {
+		if !w.plan.IsFromEarlierRelease() {
 			w.network.MarkHalfOpen(e.Node, e.Peer)
 		}
 	case sim.Started:

@@ -119,7 +119,7 @@ func (p *process) release() {
 func (p *process) recordUnreadConns() {
 	// A machine without power sends no reset. A finding saved by an earlier release of Gyre was made without these resets,
 	// and must replay in the same way.
-	if p.world.plan.isFromEarlierRelease() || p.poweredOff || !p.world.network.HasPower(p.host.machine.id) {
+	if p.world.plan.IsFromEarlierRelease() || p.poweredOff || !p.world.network.HasPower(p.host.machine.id) {
 		return
 	}
 	var unread []uint64

@@ -8,69 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
-
-// Expectation is a property that the scenario asks to check, in addition to the built-in one that no server fails.
-type Expectation struct {
-	Kind string // see Expectations
-	Text string // a regular expression or a command
-}
-
-// The kinds of expectations.
-const (
-	kindNever    = "never"
-	kindSays     = "says"
-	kindEach     = "each"
-	kindSome     = "some"
-	kindRests    = "rests"
-	kindSucceeds = "succeeds"
-)
-
-// Expectations returns the usage and description of each kind of expectation.
-func Expectations() [][2]string {
-	return append([][2]string{
-		{kindNever + " REGEXP", "No program prints a matching line."},
-		{kindSays + " REGEXP", "Some program prints a matching line after the last fault has ended."},
-		{kindEach + " NODES says REGEXP", "Each of these hosts prints a matching line at some time."},
-		{kindSome + " NODES says REGEXP", "At least one of these hosts prints a matching line at some time."},
-		{kindRests + " REGEXP", "Matching lines stop within the settle time after the last fault has ended."},
-		{progressUsage, "While that many of the hosts are up and connected, an operation is answered this often."},
-		{kindAgree + " REGEXP", "Matching lines with the same first group also agree in the other groups."},
-		{kindOne + " REGEXP", "At most one host at a time is in a matching state. Programs print: state TEXT."},
-		{kindSucceeds + " COMMAND", "The command, run at the end, exits with 0 within the settle time."},
-	}, historyExpectations()...)
-}
-
-// Properties returns the name and description of each property that a run of the plan can violate.
-func (p *Plan) Properties() [][2]string {
-	all := [][2]string{{Failed, "No server crashes or exits with an error by itself."}}
-	if p.HasCluster() {
-		all = append(all, kube.Properties()...)
-	}
-	if p.hasTest() {
-		all = append(all, [2]string{testPasses, "The test program exits with 0 in time."})
-	}
-	for _, e := range p.Expect {
-		for _, known := range Expectations() {
-			usage, description := known[0], known[1]
-			if verb, _, _ := strings.Cut(usage, " "); verb == e.Kind {
-				all = append(all, [2]string{e.String(), description})
-			}
-		}
-	}
-	return all
-}
-
-// hasPattern reports whether the expectation is about the lines that match a regular expression.
-func (e Expectation) hasPattern() bool {
-	kinds := []string{kindNever, kindSays, kindEach, kindSome, kindRests, kindAgree, kindOne, kindProgress}
-	return slices.Contains(kinds, e.Kind)
-}
-
-// Failed is the property that is violated if a server ends by itself with an error.
-const Failed = "no server fails"
 
 // Effect implements sim.Observer. It checks what the programs report: their output, their assertions, their use of
 // something that is not simulated, and their exits.
@@ -170,27 +110,25 @@ func (h *host) rememberOutput(line string) {
 func (w *world) matchOutput(h *host, line string) {
 	for _, e := range w.plan.Expect {
 		matches := w.patterns[e] != nil && w.patterns[e].MatchString(line)
-		if !matches || e.isRefusal(line) { // for "expect progress", an aborted operation is no answer
+		if !matches || e.IsRefusal(line) { // for "expect progress", an aborted operation is no answer
 			continue
 		}
 		w.recordMatch(e, h) // even an early line, so that a report can point it out
-		countsOnlyAfterFaults := e.Kind == kindSays || e.Kind == kindRests
+		countsOnlyAfterFaults := e.Kind == scenario.KindSays || e.Kind == scenario.KindRests
 		if countsOnlyAfterFaults && w.Now() < w.faultsEnd {
 			continue
 		}
 		w.satisfied[e] = true
 		switch e.Kind {
-		case kindNever:
+		case scenario.KindNever:
 			w.violate(e.String(), h.name, line)
-		case kindAgree:
+		case scenario.KindAgree:
 			w.checkAgreement(e, h, line)
-		case kindRests:
+		case scenario.KindRests:
 			w.quiescence[e].addLine(w.Now(), h.name, line)
 		}
 	}
 }
-
-func (e Expectation) String() string { return strings.TrimSpace("expect " + e.Kind + " " + e.Text) }
 
 // parseStackLine follows a goroutine dump in a host's output, one line at a time, to learn where the program failed. It
 // keeps the innermost and the outermost of the program's own functions on the running goroutine's stack in h.innerFunc
@@ -235,7 +173,7 @@ func (w *world) checkExit(h *host, exitStatus string) {
 	case h.group.Test:
 		w.runningTests--
 		if failed {
-			w.violateByExit(testPasses, h, h.exitReason(exitStatus))
+			w.violateByExit(scenario.TestPasses, h, h.exitReason(exitStatus))
 		}
 	case h.check != nil: // the command of an "expect succeeds"
 		h.exited = true
@@ -261,7 +199,7 @@ func (w *world) checkServerFailure(h *host, exitStatus string) {
 		h.lastFailure = h.exitReason(exitStatus) // it counts only if the server is still down at the end of the run
 		return
 	}
-	w.violateByExit(Failed, h, h.exitReason(exitStatus))
+	w.violateByExit(scenario.Failed, h, h.exitReason(exitStatus))
 }
 
 // runFinalChecks evaluates the expectations that apply at the end of a run, after the programs have had the settle
@@ -269,16 +207,16 @@ func (w *world) checkServerFailure(h *host, exitStatus string) {
 // ("expect rests") and to run check commands ("expect succeeds").
 func (w *world) runFinalChecks() error {
 	if w.runningTests > 0 && w.running() {
-		w.violate(testPasses, "", "did not exit within "+w.plan.Settle.String())
+		w.violate(scenario.TestPasses, "", "did not exit within "+w.plan.Settle.String())
 	}
 	for _, h := range w.hosts {
 		// This server failed and has not been restarted since.
 		if h.lastFailure != nil && !w.staysDown(h) {
-			w.violateByExit(Failed, h, h.lastFailure)
+			w.violateByExit(scenario.Failed, h, h.lastFailure)
 		}
 	}
 	for _, e := range w.plan.Expect {
-		if e.Kind == kindRests {
+		if e.Kind == scenario.KindRests {
 			if err := w.checkQuiescence(e); err != nil {
 				return err
 			}
@@ -294,15 +232,15 @@ func (w *world) runFinalChecks() error {
 			return nil
 		}
 		switch {
-		case e.Kind == kindSays && !w.satisfied[e]:
+		case e.Kind == scenario.KindSays && !w.satisfied[e]:
 			// Note whether the only thing wrong so far is that the line came before the faults had ended.
 			w.outcome.matchedTooEarly = len(w.lastMatch[e]) > 0 && len(w.outcome.Violations) == 0
 			w.violate(e.String(), "", "no program printed a matching line after the last fault"+w.earlyMatchHint(e))
-		case e.namesHosts():
+		case e.NamesHosts():
 			w.checkHostsMatched(e)
-		case e.isAboutHistory():
+		case e.IsAboutHistory():
 			w.checkHistory(e)
-		case e.Kind == kindSucceeds:
+		case e.Kind == scenario.KindSucceeds:
 			if err := w.runCheckCommand(fmt.Sprint("check", i+1), e); err != nil {
 				return err
 			}
@@ -313,8 +251,8 @@ func (w *world) runFinalChecks() error {
 
 // runCheckCommand runs the command of an "expect succeeds" on a new host with the given name. It is a violation if the
 // command does not exit within the settle period. Its exit status is checked by checkExit.
-func (w *world) runCheckCommand(name string, e Expectation) error {
-	h := &host{name: name, check: &e, group: Group{Command: e.Text, Client: true}}
+func (w *world) runCheckCommand(name string, e scenario.Expectation) error {
+	h := &host{name: name, check: &e, group: scenario.Group{Command: e.Text, Client: true}}
 	id := w.addMachine(h)
 	if err := w.provideHistory(h); err != nil {
 		return err

@@ -1,46 +1,16 @@
 package program
 
 import (
-	"errors"
 	"fmt"
-	"regexp"
 	"slices"
-	"strings"
 
 	"gyre/harness"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
-// parseNodesSays validates the text of an "each" or "some" expectation, "NODES says REGEXP", and returns the host
-// names.
-func (p *Plan) parseNodesSays(text string) ([]string, error) {
-	nodes, pattern, ok := strings.Cut(text, " says ")
-	if !ok || strings.TrimSpace(pattern) == "" {
-		return nil, errors.New("write expect each c1..c4 says done, or expect some n1..n3 says leader")
-	}
-	names, err := harness.Names("NODES", strings.TrimSpace(nodes), p.Hosts())
-	if err == nil {
-		_, err = regexp.Compile(strings.TrimSpace(pattern))
-	}
-	return names, err
-}
-
-// namesHosts reports whether the expectation names hosts.
-func (e Expectation) namesHosts() bool { return e.Kind == kindEach || e.Kind == kindSome }
-
-// pattern returns the regular expression of an expectation.
-func (e Expectation) pattern() string {
-	if _, text, ok := strings.Cut(e.Text, " says "); ok && (e.namesHosts() || e.Kind == kindProgress) {
-		return strings.TrimSpace(text)
-	}
-	if e.Kind == kindProgress {
-		return answeredPattern
-	}
-	return e.Text
-}
-
 // recordMatch notes that a program has printed a matching line, at whatever time.
-func (w *world) recordMatch(e Expectation, h *host) {
+func (w *world) recordMatch(e scenario.Expectation, h *host) {
 	if w.lastMatch[e] == nil {
 		w.lastMatch[e] = map[string]sim.Time{}
 	}
@@ -49,9 +19,9 @@ func (w *world) recordMatch(e Expectation, h *host) {
 
 // checkHostsMatched evaluates "expect each" or "expect some" at the end of a run: all of the named hosts, or at
 // least one, must have printed a matching line. "expect each" excuses the hosts that the scenario leaves down.
-func (w *world) checkHostsMatched(e Expectation) {
-	names, _ := w.plan.parseNodesSays(e.Text) // validated by Parse
-	if e.Kind == kindSome {
+func (w *world) checkHostsMatched(e scenario.Expectation) {
+	names, _ := w.plan.ParseNodesSays(e.Text) // validated by Parse
+	if e.Kind == scenario.KindSome {
 		if w.countMatchedHosts(e, names) == 0 {
 			w.violate(e.String(), "", "none of these hosts printed a matching line")
 		}
@@ -71,7 +41,7 @@ func (w *world) checkHostsMatched(e Expectation) {
 }
 
 // countMatchedHosts counts the named hosts that have printed a line matching e.
-func (w *world) countMatchedHosts(e Expectation, names []string) (n int) {
+func (w *world) countMatchedHosts(e scenario.Expectation, names []string) (n int) {
 	for _, name := range names {
 		if _, said := w.lastMatch[e][name]; said {
 			n++
@@ -86,9 +56,9 @@ func (w *world) countMatchedHosts(e Expectation, names []string) (n int) {
 // The remark suggests "expect each" or "expect some", which accept an early line, unless a search found the failure.
 // The search has made sure that the expectation holds without faults, so it found a real failure to recover, which
 // those weaker forms would hide.
-func (w *world) earlyMatchHint(e Expectation) string {
+func (w *world) earlyMatchHint(e scenario.Expectation) string {
 	isSavedFinding := !w.plan.Target.IsZero()
-	isRunOfSearch, isFaultFreeRun := w.plan.collectAll, w.plan.baseline != nil
+	isRunOfSearch, isFaultFreeRun := w.plan.CollectAll, w.plan.Baseline != nil
 	foundBySearch := isSavedFinding || isRunOfSearch && !isFaultFreeRun
 	for _, h := range w.hosts {
 		at, said := w.lastMatch[e][h.name]
@@ -100,9 +70,9 @@ func (w *world) earlyMatchHint(e Expectation) string {
 			return remark
 		}
 		// Suggest "each" if all hosts that were declared together with h have printed the line.
-		kind, names := kindSome, h.machine.group.Names
+		kind, names := scenario.KindSome, h.machine.group.Names
 		if w.countMatchedHosts(e, names) == len(names) {
-			kind = kindEach
+			kind = scenario.KindEach
 		}
 		return remark + fmt.Sprintf(" (if that is enough: expect %s %s says %s)", kind, harness.Join(names), e.Text)
 	}
@@ -116,8 +86,8 @@ func (w *world) earlyMatchHint(e Expectation) string {
 // It does nothing while a test program runs, or in a scenario that an earlier release has saved, which reproduces only
 // if its clients keep running.
 func (w *world) stopClients() error {
-	isCommand := func(e Expectation) bool { return e.Kind == kindSucceeds }
-	if w.runningTests > 0 || w.plan.isFromEarlierRelease() || !slices.ContainsFunc(w.plan.Expect, isCommand) {
+	isCommand := func(e scenario.Expectation) bool { return e.Kind == scenario.KindSucceeds }
+	if w.runningTests > 0 || w.plan.IsFromEarlierRelease() || !slices.ContainsFunc(w.plan.Expect, isCommand) {
 		return nil
 	}
 	w.finalChecks = true
@@ -131,7 +101,7 @@ func (w *world) stopClients() error {
 		}
 	}
 	// A client that restarts periodically may have ended a moment ago, and left the servers with work to finish.
-	restarts := func(g Group) bool { return g.Client && g.Every > 0 }
+	restarts := func(g scenario.Group) bool { return g.Client && g.Every > 0 }
 	if len(stopping) == 0 && !slices.ContainsFunc(w.plan.Groups, restarts) {
 		return nil
 	}

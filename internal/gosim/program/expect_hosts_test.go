@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 )
 
@@ -31,7 +32,7 @@ func TestClientsAreStoppedBeforeACheckCommand(t *testing.T) {
 }
 
 func TestStoppedClientDoesNotStartAgain(t *testing.T) {
-	w := newStubWorld(t, twoServers+"expect succeeds ./check")
+	w := newStubWorld(t, programtest.TwoServers+"expect succeeds ./check")
 	server, client := w.host("a").proc, w.host("c").proc
 	client.restartPeriod = 1
 	if client.mustStayDown() {
@@ -56,14 +57,14 @@ func TestPureClientServesNothing(t *testing.T) {
 		{"client", func(*host) {}, true},
 		{"server", func(h *host) { h.group.Client = false }, false},
 		{"test", func(h *host) { h.group.Test = true }, false},
-		{"check command", func(h *host) { h.check = &Expectation{} }, false},
+		{"check command", func(h *host) { h.check = &scenario.Expectation{} }, false},
 		{"child process", func(h *host) { h.machine = &host{} }, false},
 		{"closed listener", func(h *host) { h.proc.ports[80] = false }, true},
 		{"ephemeral TCP listener", func(h *host) { h.proc.ports[firstEphemeralPort] = true }, false},
 		{"ephemeral UDP port", func(h *host) { h.proc.ports[udp|firstEphemeralPort] = true }, true},
 		{"fixed UDP port", func(h *host) { h.proc.ports[udp|(firstEphemeralPort-1)] = true }, false},
 	} {
-		h := newStubWorld(t, twoServers).host("c")
+		h := newStubWorld(t, programtest.TwoServers).host("c")
 		if c.change(h); h.isPureClient() != c.want {
 			t.Errorf("%s: isPureClient is %t", c.name, !c.want)
 		}
@@ -73,14 +74,14 @@ func TestPureClientServesNothing(t *testing.T) {
 func TestWeakerExpectationIsSuggestedUnlessASearchFoundTheFailure(t *testing.T) {
 	for _, c := range []struct {
 		name     string
-		change   func(p *Plan)
+		change   func(p *scenario.Plan)
 		suggests bool
 	}{
-		{"saved finding", func(p *Plan) { p.Target.Kind = "expect says up" }, false},
-		{"generated plan", func(p *Plan) { p.collectAll = true }, false},
-		{"baseline", func(p *Plan) { p.collectAll, p.baseline = true, &baselineEvents{} }, true},
+		{"saved finding", func(p *scenario.Plan) { p.Target.Kind = "expect says up" }, false},
+		{"generated plan", func(p *scenario.Plan) { p.CollectAll = true }, false},
+		{"baseline", func(p *scenario.Plan) { p.CollectAll, p.Baseline = true, &scenario.Activity{} }, true},
 	} {
-		w := newStubWorld(t, twoServers+"expect says up")
+		w := newStubWorld(t, programtest.TwoServers+"expect says up")
 		c.change(w.plan)
 		got := w.play("1s a | up")
 		if !strings.Contains(got, "but a did at 1s") || strings.Contains(got, "if that is enough") != c.suggests {

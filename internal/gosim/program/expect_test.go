@@ -5,11 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 )
-
-// twoServers begins a scenario whose faults end at 5s, and whose run ends at 15s.
-const twoServers = "host a,b runs ./kv\nclient c runs ./kv\n5s heal\nsettle 10s\n"
 
 func TestExpectationsAboutOutput(t *testing.T) {
 	const noLine = "15s: no program printed a matching line after the last fault"
@@ -39,14 +37,14 @@ func TestExpectationsAboutOutput(t *testing.T) {
 		if c.want != "" {
 			c.want = "expect " + c.expect + ": " + c.want
 		}
-		if got := newStubWorld(t, twoServers+"expect "+c.expect).play(c.script); got != c.want {
+		if got := newStubWorld(t, programtest.TwoServers+"expect "+c.expect).play(c.script); got != c.want {
 			t.Errorf("%s:\nhave %s\nwant %s", c.script, got, c.want)
 		}
 	}
 }
 
 func TestDisagreementInvolvesTheFirstClaim(t *testing.T) {
-	w := newStubWorld(t, twoServers+`expect agree (\d) is (\w)`)
+	w := newStubWorld(t, programtest.TwoServers+`expect agree (\d) is (\w)`)
 	w.play("1s a | 1 is x; 3s b | 1 is y")
 	if got := w.outcome.Violation.Involved; len(got) != 1 || got[0] != (Moment{"a", programtest.TimeOf("1s")}) {
 		t.Errorf("involved: %v, want a at 1s", got)
@@ -59,23 +57,23 @@ func TestWhichExitsAreFailures(t *testing.T) {
 	const panics = "3s a | panic: oops; 3s a exit status 1"
 	for _, c := range []struct{ scenario, script, want string }{
 		{server, "3s a exit status 0", ""},
-		{server, "3s a exit status 1", Failed + ": 3s a: exit status 1"},
-		{server, "1s a | bye; 3s a exit status 1", Failed + ": 3s a: exit status 1; last output: bye"},
-		{server, panics, Failed + ": 3s a: panic: oops"},
-		{server, "3s a | fatal error: oops; 3s a exit status 1", Failed + ": 3s a: fatal error: oops"},
-		{server, "3s a signal: terminated", Failed + ": 3s a: signal: terminated"},
+		{server, "3s a exit status 1", scenario.Failed + ": 3s a: exit status 1"},
+		{server, "1s a | bye; 3s a exit status 1", scenario.Failed + ": 3s a: exit status 1; last output: bye"},
+		{server, panics, scenario.Failed + ": 3s a: panic: oops"},
+		{server, "3s a | fatal error: oops; 3s a exit status 1", scenario.Failed + ": 3s a: fatal error: oops"},
+		{server, "3s a signal: terminated", scenario.Failed + ": 3s a: signal: terminated"},
 		{"client a runs ./kv\n", panics, ""},
 		{stopped, "3s a signal: terminated", ""},
-		{stopped, "3s a exit status 1", Failed + ": 3s a: exit status 1"},
+		{stopped, "3s a exit status 1", scenario.Failed + ": 3s a: exit status 1"},
 		{stoppedTwice, "3s a exit status 1", ""},
-		{stoppedTwice, "3s a signal: killed", Failed + ": 3s a: signal: killed"},
-		{stoppedTwice, panics, Failed + ": 3s a: panic: oops"},
+		{stoppedTwice, "3s a signal: killed", scenario.Failed + ": 3s a: signal: killed"},
+		{stoppedTwice, panics, scenario.Failed + ": 3s a: panic: oops"},
 		{periodic + "4s start a\n", "3s a exit status 1", ""},
-		{periodic, "3s a exit status 1", Failed + ": 15s a: exit status 1"},
-		{periodic, panics, Failed + ": 3s a: panic: oops"},
+		{periodic, "3s a exit status 1", scenario.Failed + ": 15s a: exit status 1"},
+		{periodic, panics, scenario.Failed + ": 3s a: panic: oops"},
 		{"test a runs ./t\n", "3s a exit status 0", ""},
-		{"test a runs ./t\n", "3s a exit status 1", testPasses + ": 3s a: exit status 1"},
-		{"test a runs ./t\n", "", testPasses + ": 15s: did not exit within 10s"},
+		{"test a runs ./t\n", "3s a exit status 1", scenario.TestPasses + ": 3s a: exit status 1"},
+		{"test a runs ./t\n", "", scenario.TestPasses + ": 15s: did not exit within 10s"},
 	} {
 		if got := newStubWorld(t, c.scenario+"5s heal\nsettle 10s").play(c.script); got != c.want {
 			t.Errorf("%q with %q:\nhave %s\nwant %s", c.scenario, c.script, got, c.want)
@@ -92,9 +90,9 @@ func TestHostThatStaysDownOwesNothing(t *testing.T) {
 }
 
 func TestFailedCheckCommandQuotesItsLastLines(t *testing.T) {
-	w := newStubWorld(t, twoServers)
+	w := newStubWorld(t, programtest.TwoServers)
 	check := w.host("c")
-	check.check = &Expectation{kindSucceeds, "./check"}
+	check.check = &scenario.Expectation{scenario.KindSucceeds, "./check"}
 	script := ""
 	for i := 1; i <= 12; i++ {
 		script += fmt.Sprintf("1s c | %d; 1s a | %d; ", i, i)
@@ -115,8 +113,8 @@ func TestFailedCheckCommandQuotesItsLastLines(t *testing.T) {
 
 func TestEarlyMatchIsBlamedOnTheScenarioOnlyIfNothingElseIsWrong(t *testing.T) {
 	for script, want := range map[string]bool{"1s a | up": true, "": false, "1s a | up; 2s a | bad": false} {
-		w := newStubWorld(t, twoServers+"expect says up\nexpect never bad")
-		w.plan.collectAll = true
+		w := newStubWorld(t, programtest.TwoServers+"expect says up\nexpect never bad")
+		w.plan.CollectAll = true
 		if w.play(script); w.outcome.matchedTooEarly != want {
 			t.Errorf("%q: matchedTooEarly is %t", script, !want)
 		}
@@ -124,7 +122,7 @@ func TestEarlyMatchIsBlamedOnTheScenarioOnlyIfNothingElseIsWrong(t *testing.T) {
 }
 
 func TestMissingFeaturesAreListedOnce(t *testing.T) {
-	w := newStubWorld(t, twoServers)
+	w := newStubWorld(t, programtest.TwoServers)
 	for _, name := range []string{"a", "a", "b"} {
 		w.Command(w.host(name).id, Message{Missing, "raw sockets"})
 	}
@@ -155,18 +153,4 @@ main.after()`
 		h.parseStackLine(line)
 	}
 	programtest.WantList(t, "innermost and outermost", []string{h.innerFunc, h.outerFunc}, "store.(*Log).append; main.start")
-}
-
-func TestPropertiesAreThoseOfThePlan(t *testing.T) {
-	for scenario, want := range map[string]string{
-		twoServers:                     Failed,
-		twoServers + "test t runs ./t": Failed + "; " + testPasses,
-		twoServers + "expect never x\nexpect linearizable": Failed + "; expect never x; expect linearizable",
-	} {
-		var names []string
-		for _, p := range mustParse(t, scenario).Properties() {
-			names = append(names, p[0])
-		}
-		programtest.WantList(t, scenario, names, want)
-	}
 }

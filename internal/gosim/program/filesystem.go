@@ -20,7 +20,7 @@ func (w *world) joinPath() string { return filepath.Join(w.dir, "join") }
 // simulation, and the commands that replace the system's in a shell.
 func (w *world) openFileSystem(h *host) {
 	var err error
-	if h.fs, err = hostfs.Open(w.plan.programsVersion, []string{w.plan.Dir}); err != nil {
+	if h.fs, err = hostfs.Open(w.plan.Programs.Version, []string{w.plan.Dir}); err != nil {
 		abortRun("preparing the files of "+h.name, err)
 	}
 	if err := errors.Join(os.Link(w.joinPath(), h.fs.Own+joinSocket), w.installShellTools(h)); err != nil {
@@ -43,12 +43,12 @@ func (w *world) addCaveat(text string) {
 // installShellTools creates a directory of commands that shells use in place of the system's. Its only entry,
 // sleep, links to a simulated program, any of which can sleep in virtual time.
 func (w *world) installShellTools(h *host) error {
-	names := w.plan.programNames()
-	simulated := slices.IndexFunc(names, func(name string) bool { return w.plan.serverKind(name) == nil })
+	names := w.plan.ProgramNames()
+	simulated := slices.IndexFunc(names, func(name string) bool { return w.plan.ServerKind(name) == nil })
 	if simulated < 0 {
 		return nil
 	}
-	program, err := filepath.Abs(w.plan.executable(names[simulated]))
+	program, err := filepath.Abs(w.plan.Executable(names[simulated]))
 	dir := h.fs.Own + joinSocket + ".tools"
 	return errors.Join(err, os.Mkdir(dir, 0o777), os.Symlink(program, filepath.Join(dir, "sleep")))
 }

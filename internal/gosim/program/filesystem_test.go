@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"gyre/internal/gosim/program/scenario"
 )
 
 // machineFiles creates the files a and sub/b on the real machine, and fails the test if they change.
@@ -59,7 +61,7 @@ func TestHostNeverChangesTheMachine(t *testing.T) {
 func TestNextRunDoesNotSeeWhatAHostWrote(t *testing.T) {
 	programs := toy(t)
 	text := "host n1 runs ./toy anywhere 1 'read @/a' 'read x' 'append @/a er' 'write x 1'\nsettle 1s"
-	p, err := Parse(filepath.Join(programs, "test.txt"), strings.ReplaceAll(text, "@", machineFiles(t)))
+	p, err := scenario.Parse(filepath.Join(programs, "test.txt"), strings.ReplaceAll(text, "@", machineFiles(t)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -105,7 +107,7 @@ func TestVerdictSaysWhatAPowerLossDropped(t *testing.T) {
 func TestPlanWithoutADirectoryRuns(t *testing.T) {
 	command := filepath.Join(toy(t), "toy") + " says hello"
 	var out outputLog
-	_, err := Run(&Plan{Groups: []Group{{Names: []string{"n1"}, Command: command}}, Date: defaultDate, Settle: 1000}, &out)
+	_, err := Run(&scenario.Plan{Groups: []scenario.Group{{Names: []string{"n1"}, Command: command}}, Date: scenario.DefaultDate, Settle: 1000}, &out)
 	if err != nil || len(out.lines) == 0 || out.lines[0] != "1 hello" {
 		t.Errorf("%q, %v", out.lines, err)
 	}

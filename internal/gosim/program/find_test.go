@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/longtest"
 	"gyre/sim"
 )
@@ -44,7 +45,7 @@ func TestGeneratedPlansFindPlantedBugs(t *testing.T) {
 		if service.name == "member" { // they give up after 15 seconds
 			settle = "25s"
 		}
-		p, err := Parse("find.txt", strings.ReplaceAll(service.hosts, " P ", " ./testdata/planted ")+
+		p, err := scenario.Parse("find.txt", strings.ReplaceAll(service.hosts, " P ", " ./testdata/planted ")+
 			"\nsettle "+settle+"\nexpect "+service.expect)
 		if err != nil {
 			t.Fatal(err)
@@ -90,7 +91,7 @@ func TestServices(t *testing.T) {
 		t.Run(service.name, func(t *testing.T) {
 			search := func(bug string, rehearsed bool) *Search {
 				text := service.hosts + "\nsettle 10s\nexpect " + service.expect + "\n"
-				p, err := Parse("find.txt", strings.NewReplacer(" P ", " ./testdata/planted ", " B", bug).Replace(text))
+				p, err := scenario.Parse("find.txt", strings.NewReplacer(" P ", " ./testdata/planted ", " B", bug).Replace(text))
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -98,7 +99,7 @@ func TestServices(t *testing.T) {
 				if err := p.Build(); err != nil {
 					t.Fatal(err)
 				}
-				s := &Search{Base: p, First: 1, runPlan: func(p *Plan) (*Outcome, error) { return Run(p) }}
+				s := &Search{Base: p, First: 1, runPlan: func(p *scenario.Plan) (*Outcome, error) { return Run(p) }}
 				if !rehearsed {
 					return s
 				}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"gyre/harness"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -16,7 +17,7 @@ const maxGeneratedDiskState = 30
 // each kind of fault with probability 1/2 (swarm testing), because omitting some kinds exposes different bugs.
 //
 // Kubernetes scenarios have a generator of their own, and some seeds are reserved for losing one reply of a server.
-func (s *Search) generatePlan(seed sim.Seed) *Plan {
+func (s *Search) generatePlan(seed sim.Seed) *scenario.Plan {
 	if s.Base.HasCluster() {
 		return s.generateClusterPlan(seed)
 	}
@@ -24,13 +25,13 @@ func (s *Search) generatePlan(seed sim.Seed) *Plan {
 		return plan
 	}
 	rng := seed.Stream("plan")
-	plan := s.Base.clone()
-	plan.Seed, plan.Steps, plan.Without = seed, nil, s.Base.pickHostsToLeaveDown(seed)
+	plan := s.Base.Clone()
+	plan.Seed, plan.Steps, plan.Without = seed, nil, pickHostsToLeaveDown(s.Base, seed)
 	hosts := s.Base.Hosts()
 	kinds := slices.DeleteFunc(s.injectableFaults(), func(faultKind) bool { return rng.Chance(1, 2) })
-	hasFaults, hasOperations := len(kinds) > 0, len(s.ops) > 0
-	if !hasFaults && !hasOperations {
-		plan.Steps = s.Base.workload()
+	HasFaults, hasOperations := len(kinds) > 0, len(s.ops) > 0
+	if !HasFaults && !hasOperations {
+		plan.Steps = s.Base.Workload()
 		return plan
 	}
 
@@ -38,16 +39,16 @@ func (s *Search) generatePlan(seed sim.Seed) *Plan {
 	count := 1 + rng.Below(uint64(cmp.Or(s.Directives, defaultMaxDirectives)))
 	for range count {
 		d := harness.Directive{At: s.pickStartTime(&rng, plan.Steps)}
-		if !hasFaults || hasOperations && rng.Chance(1, 2) {
+		if !HasFaults || hasOperations && rng.Chance(1, 2) {
 			s.generateOperation(&rng, &d)
 		} else {
 			kind := kinds[rng.Below(uint64(len(kinds)))]
 			s.generateFault(&rng, &d, kind.usage, hosts, kind.victims)
-			kind.rule.confine(&rng, &d, s.span()) // to the period in which the scenario allows it
+			confine(kind.rule, &rng, &d, s.span()) // to the period in which the scenario allows it
 		}
 		plan.Steps = append(plan.Steps, d)
 	}
-	plan.Steps = append(plan.Steps, s.Base.workload()...)
+	plan.Steps = append(plan.Steps, s.Base.Workload()...)
 	slices.SortStableFunc(plan.Steps, func(a, b harness.Directive) int { return cmp.Compare(a.At, b.At) })
 	return plan
 }
@@ -65,24 +66,24 @@ func (s *Search) generateOperation(rng *sim.Stream, d *harness.Directive) {
 type faultKind struct {
 	usage   harness.Usage
 	victims []string
-	rule    FaultRule
+	rule    scenario.FaultRule
 }
 
 // injectableFaults returns the kinds of faults that the scenario and s allow, and that have a possible target.
 func (s *Search) injectableFaults() (kinds []faultKind) {
 	rules := s.Base.FaultRules
 	if len(rules) == 0 {
-		rules = []FaultRule{{Kinds: s.defaultKinds()}}
+		rules = []scenario.FaultRule{{Kinds: s.defaultKinds()}}
 	}
 	for _, rule := range rules {
 		victims := s.faultTargets()
 		if rule.Hosts != nil {
 			victims = slices.DeleteFunc(slices.Clone(rule.Hosts), s.isImmune)
 		}
-		for _, directive := range directiveTable() {
+		for _, directive := range scenario.GeneralDirectives[harness.World]() {
 			verb := directive.Usage.Verb()
 			searchAllows := s.Faults == nil || slices.Contains(s.Faults, verb)
-			if s.hasFaultTarget(directive.Usage, rule, victims) && rule.hasKind(directive.Usage) && searchAllows {
+			if s.hasFaultTarget(directive.Usage, rule, victims) && rule.HasKind(directive.Usage) && searchAllows {
 				kinds = append(kinds, faultKind{directive.Usage, victims, rule})
 			}
 		}
@@ -96,14 +97,14 @@ func (s *Search) defaultKinds() []string {
 	if s.Faults != nil {
 		return s.Faults
 	}
-	return append(s.Base.faultKinds(), "default")
+	return append(s.Base.FaultKinds(), "default")
 }
 
 func (s *Search) isImmune(host string) bool { return slices.Contains(s.Immune, host) }
 
 // hasFaultTarget reports whether there is anything to hit for a fault with the syntax u. victims are the hosts that the
 // rule lets it hit. A fault of a link needs two hosts, but needs a victim only if the rule names hosts.
-func (s *Search) hasFaultTarget(u harness.Usage, rule FaultRule, victims []string) bool {
+func (s *Search) hasFaultTarget(u harness.Usage, rule scenario.FaultRule, victims []string) bool {
 	if u.Links() {
 		return len(s.Base.Hosts()) > 1 && (len(victims) > 0 || rule.Hosts == nil)
 	}

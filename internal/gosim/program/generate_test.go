@@ -6,12 +6,13 @@ import (
 	"testing"
 
 	"gyre/harness"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
 func TestClientIsATargetOnlyIfTheScenarioHitsIt(t *testing.T) {
-	s := &Search{Immune: []string{"immune"}, Base: &Plan{
-		Groups: []Group{
+	s := &Search{Immune: []string{"immune"}, Base: &scenario.Plan{
+		Groups: []scenario.Group{
 			{Names: []string{"server", "immune"}},
 			{Names: []string{"paused", "crashed", "skewed"}, Client: true},
 			{Names: []string{"test"}, Client: true, Test: true},
@@ -65,7 +66,7 @@ func TestHalfOfTheDurationsAreLengthenedAndKeepTheirSign(t *testing.T) {
 }
 
 func TestMostFaultsBeginSoonAfterTheStartOrEndOfAnother(t *testing.T) {
-	s := &Search{Base: &Plan{}, Span: sim.Hour, ready: sim.Time(10 * sim.Minute)}
+	s := &Search{Base: &scenario.Plan{}, Span: sim.Hour, ready: sim.Time(10 * sim.Minute)}
 	other := harness.Directive{At: sim.Time(20 * sim.Minute), For: 10 * sim.Minute}
 	rng, afterStart, afterEnd := sim.Seed(1).Stream("test"), 0, 0
 	for range 800 {

@@ -10,13 +10,8 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/history"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
-)
-
-// historyPlaceholder, in the command of "expect succeeds", stands for historyFile, which then has the history as JSON.
-const (
-	historyPlaceholder = "{history}"
-	historyFile        = "history.jsonl"
 )
 
 // A historyRecorder collects the call and return lines of all programs.
@@ -32,28 +27,8 @@ type printedLine struct {
 	text string
 }
 
-// historyExpectations returns the usage and description of the expectations about the history.
-func historyExpectations() (all [][2]string) {
-	for _, m := range history.Models() {
-		all = append(all, [2]string{m.Usage(), m.Text})
-	}
-	return all
-}
-
-// isAboutHistory reports whether the expectation names a consistency model.
-func (e Expectation) isAboutHistory() bool {
-	_, ok := history.FindModel(e.Kind)
-	return ok
-}
-
-// checker returns the checker of an expectation about the history.
-func (e Expectation) checker() (*history.Checker, error) {
-	m, _ := history.FindModel(e.Kind)
-	return m.NewChecker(e.Text)
-}
-
 // models returns the consistency models that the plan expects.
-func (p *Plan) models() (all []history.Model) {
+func models(p *scenario.Plan) (all []history.Model) {
 	for _, e := range p.Expect {
 		if m, ok := history.FindModel(e.Kind); ok {
 			all = append(all, m)
@@ -63,9 +38,9 @@ func (p *Plan) models() (all []history.Model) {
 }
 
 // hasOwnChecker reports whether the history goes to a program of the user.
-func (p *Plan) hasOwnChecker() bool {
-	return p.KeepHistory || slices.ContainsFunc(p.Expect, func(e Expectation) bool {
-		return e.Kind == kindSucceeds && strings.Contains(e.Text, historyPlaceholder)
+func hasOwnChecker(p *scenario.Plan) bool {
+	return p.KeepHistory || slices.ContainsFunc(p.Expect, func(e scenario.Expectation) bool {
+		return e.Kind == scenario.KindSucceeds && strings.Contains(e.Text, scenario.HistoryPlaceholder)
 	})
 }
 
@@ -75,8 +50,8 @@ func (w *world) recordHistory(h *host, at sim.Time, line string) {
 	if !history.IsEvent(line) {
 		return
 	}
-	recorder, hasModel := &w.history, len(w.plan.models()) > 0
-	if !hasModel && !w.plan.hasOwnChecker() {
+	recorder, hasModel := &w.history, len(models(w.plan)) > 0
+	if !hasModel && !hasOwnChecker(w.plan) {
 		return
 	}
 	if recorder.clientIDs == nil {
@@ -112,12 +87,12 @@ func (r *historyRecorder) addClient(h *host, lines ...printedLine) {
 
 // checkHistory checks the clients' recorded operations against the consistency model that e names, at the end of a run.
 // It records a violation or, in the outcome, why there is no verdict.
-func (w *world) checkHistory(e Expectation) {
+func (w *world) checkHistory(e scenario.Expectation) {
 	recorded, outcome := &w.history.History, &w.outcome
-	checker, _ := e.checker() // validated by Parse
+	checker, _ := e.Checker() // validated by Parse
 	checker.FaultsEnd = w.faultsEnd
 	var result history.Result
-	err := recorded.Validate(w.plan.models()...)
+	err := recorded.Validate(models(w.plan)...)
 	if err == nil {
 		result, err = checker.Check(recorded)
 	}
@@ -131,7 +106,7 @@ func (w *world) checkHistory(e Expectation) {
 	case v == nil: // the model holds
 	// The model is violated, but a client printed a return without a call, so the history may be wrong and not the system.
 	// Scenarios saved by an earlier release keep their violation, so that they still reproduce.
-	case recorded.StrayReturn != "" && !w.plan.isFromEarlierRelease():
+	case recorded.StrayReturn != "" && !w.plan.IsFromEarlierRelease():
 		outcome.Tangled = recorded.StrayReturn +
 			" printed a return with no call pending\nA client must run one operation at a time."
 	default:
@@ -143,7 +118,7 @@ func (w *world) checkHistory(e Expectation) {
 
 // violateHistory records a violation of a consistency model, with the calls and returns of the operations that it
 // involves.
-func (w *world) violateHistory(e Expectation, v *history.Violation) {
+func (w *world) violateHistory(e scenario.Expectation, v *history.Violation) {
 	violation := &Violation{Property: e.String(), Host: v.Op.Client.Name, Text: v.Text, Because: v.Lines, Class: v.Class}
 	if e.Kind == "linearizable" { // Earlier releases did not name its anomalies.
 		violation.Class, violation.Anomaly = "", v.Class
@@ -168,7 +143,7 @@ func (w *world) summarizeHistory() {
 // placeholder for the history file, it writes the clients' recorded operations as JSON into h's directory. If the
 // history is malformed or has no completed operation, it also records in the outcome why the run has no verdict.
 func (w *world) provideHistory(h *host) error {
-	if !strings.Contains(h.group.Command, historyPlaceholder) {
+	if !strings.Contains(h.group.Command, scenario.HistoryPlaceholder) {
 		return nil
 	}
 	if err := w.history.Validate(); err != nil {
@@ -182,5 +157,5 @@ func (w *world) provideHistory(h *host) error {
 		return err
 	}
 	defer w.normalizeModTimes(h) // The real time of the write must not reach the program.
-	return os.WriteFile(filepath.Join(h.home(), historyFile), text.Bytes(), 0o666)
+	return os.WriteFile(filepath.Join(h.home(), scenario.HistoryFile), text.Bytes(), 0o666)
 }

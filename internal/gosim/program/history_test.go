@@ -39,13 +39,6 @@ func TestHistoriesOfProgramsAreChecked(t *testing.T) {
 	}
 }
 
-func TestBadOptionOfACheckerNamesItsLine(t *testing.T) {
-	_, err := Parse("a.txt", "host n runs ./kv\nsettle 1s\nexpect queue lifo")
-	if err == nil || !strings.HasPrefix(err.Error(), `a.txt:3: queue: unknown option "lifo"`) {
-		t.Error(err)
-	}
-}
-
 func TestWhichLinesEnterTheHistory(t *testing.T) {
 	const model = "expect linearizable"
 	for _, c := range []struct{ expect, script, want string }{
@@ -60,7 +53,7 @@ func TestWhichLinesEnterTheHistory(t *testing.T) {
 		{model, "1s a | return; 2s c | call delete x; 3s b | call delete y; 4s c | return",
 			"0: 2s to 4s  c  delete x; 1: 3s to ?  b  delete y"},
 	} {
-		w := newStubWorld(t, twoServers+c.expect)
+		w := newStubWorld(t, programtest.TwoServers+c.expect)
 		w.script(c.script)
 		w.advance("5s")
 		var ops []string
@@ -82,7 +75,7 @@ func TestHistoryWithoutAViolationSaysWhatItCouldNotShow(t *testing.T) {
 		{"", put + staleGet + "4s c | return", "tangled: c printed a return with no call pending"},
 		{"clock stands\n", put + staleGet + "4s c | return", "violated at 3s"},
 	} {
-		w := newStubWorld(t, twoServers+c.lines+"expect linearizable")
+		w := newStubWorld(t, programtest.TwoServers+c.lines+"expect linearizable")
 		w.play(c.script)
 		got := "holds"
 		switch o := w.outcome; {
@@ -103,7 +96,7 @@ func TestHistoryWithoutAViolationSaysWhatItCouldNotShow(t *testing.T) {
 
 func TestOutcomeHasTheHistoryOnlyOnRequest(t *testing.T) {
 	for _, keep := range []bool{false, true} {
-		w := newStubWorld(t, twoServers+"expect linearizable")
+		w := newStubWorld(t, programtest.TwoServers+"expect linearizable")
 		w.plan.KeepHistory = keep
 		w.play("1s c | call get x")
 		if w.summarizeHistory(); (w.outcome.History != nil) != keep || w.outcome.Answered.Calls != 1 {
@@ -113,8 +106,8 @@ func TestOutcomeHasTheHistoryOnlyOnRequest(t *testing.T) {
 }
 
 func TestCauseNamesEachAnomalyOfTheHistory(t *testing.T) {
-	w := newStubWorld(t, twoServers+"expect linearizable")
-	w.plan.collectAll = true
+	w := newStubWorld(t, programtest.TwoServers+"expect linearizable")
+	w.plan.CollectAll = true
 	w.play("1s c | call put x 1; 2s c | return; 3s c | call get x; 4s c | return; 5s c | call get y; 6s c | return 2")
 	var symptoms []string
 	for _, v := range w.outcome.Violations {

@@ -8,6 +8,7 @@ import (
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/proctree"
 	"gyre/internal/gosim/program/disk"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/server"
 	"gyre/sim"
 )
@@ -27,13 +28,13 @@ type host struct {
 	native           []proctree.Process // those of them that are not simulated
 	output           output
 	asserts          output
-	group            Group
-	serverKind       *server.Kind       // nil unless it runs a real server
-	check            *Expectation       // the "expect succeeds" that this host runs, if any
-	proc             *process           // the latest process
-	fs               *hostfs.Root       // nil for a child process, which uses that of its machine
-	disk             *disk.Disk         // nil if nothing is ever lost
-	pendingPowerLoss *harness.Directive // an unplug that waits for its Nth disk operation
+	group            scenario.Group
+	serverKind       *server.Kind          // nil unless it runs a real server
+	check            *scenario.Expectation // the "expect succeeds" that this host runs, if any
+	proc             *process              // the latest process
+	fs               *hostfs.Root          // nil for a child process, which uses that of its machine
+	disk             *disk.Disk            // nil if nothing is ever lost
+	pendingPowerLoss *harness.Directive    // an unplug that waits for its Nth disk operation
 	faults           overlay.DiskFault
 	syncDelay        sim.Duration  // duration of a sync
 	program          string        // replaces the group's program after an upgrade

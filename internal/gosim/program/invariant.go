@@ -3,19 +3,13 @@ package program
 import (
 	"fmt"
 	"slices"
-	"strings"
 
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
 // Invariants across hosts are checked whenever a program prints a line. Two leaders are thus detected as soon as the
 // second announces itself, without waiting for a client to notice.
-
-// The kinds of expectations that compare hosts.
-const (
-	kindAgree = "agree"
-	kindOne   = "one"
-)
 
 // claim is the first line printed about a subject of "expect agree".
 type claim struct {
@@ -27,7 +21,7 @@ type claim struct {
 // checkAgreement evaluates "expect agree" for a line that matches its regular expression, such as "term (\d+) has
 // leader (\S+)". The first capture group names the subject. The other groups must equal those of the first line that
 // any host printed about that subject.
-func (w *world) checkAgreement(e Expectation, h *host, line string) {
+func (w *world) checkAgreement(e scenario.Expectation, h *host, line string) {
 	groups := w.patterns[e].FindStringSubmatch(line)
 	subject, values := groups[1], groups[2:]
 	if w.claims[e] == nil {
@@ -49,7 +43,7 @@ func (w *world) checkAgreement(e Expectation, h *host, line string) {
 // checkMutualExclusion evaluates "expect one", which allows only one host at a time in a certain state, such as leader.
 // It is called after h has changed its state. It is a violation if a running program on another machine is in a
 // matching state with the same capture groups.
-func (w *world) checkMutualExclusion(e Expectation, h *host) {
+func (w *world) checkMutualExclusion(e scenario.Expectation, h *host) {
 	mine := w.patterns[e].FindStringSubmatch(h.state)
 	for _, other := range w.hosts {
 		if mine == nil || other.machine == h.machine || !w.Up(other.id) {
@@ -59,13 +53,4 @@ func (w *world) checkMutualExclusion(e Expectation, h *host) {
 			w.violate(e.String(), h.name, fmt.Sprintf("state %s, while %s is in state %s", h.state, other.name, other.state))
 		}
 	}
-}
-
-// checkGroupCount rejects an "expect agree" whose regular expression has too few capture groups.
-func (e Expectation) checkGroupCount(groups int) error {
-	if e.Kind == kindAgree && groups < 2 {
-		return fmt.Errorf(`expect agree: %q needs two groups (write expect agree term (\d+) has leader (\S+))`,
-			strings.TrimSpace(e.Text))
-	}
-	return nil
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"io/fs"
 	"maps"
 	"net/netip"
 	"os"
@@ -14,7 +13,7 @@ import (
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
-	"gyre/internal/safefile"
+	"gyre/internal/gosim/program/scenario"
 )
 
 // joinCluster gives a host that is about to start the files with which it runs or reaches the cluster, and returns the
@@ -29,7 +28,7 @@ func (w *world) joinCluster(h *host) (env []string) {
 			abortRun("preparing the files of "+h.name, err)
 		}
 	}
-	if isControlPlane := h.group.cluster != nil; isControlPlane {
+	if isControlPlane := h.group.Cluster != nil; isControlPlane {
 		c.ready, c.busy = false, false // it starts afresh
 		files := kube.ServerFiles()
 		files[protocol.SetupFile] = c.setup
@@ -39,34 +38,16 @@ func (w *world) joinCluster(h *host) (env []string) {
 
 	// Any other host is a client. It gets a kubeconfig, and the files that it would find in a pod.
 	writeHome(c.account.HomeFiles())
-	if h.group.operator { // it also gets the files of its container image
+	if h.group.Operator { // it also gets the files of its container image
 		if err := w.writeFiles(h.fs.Path, c.imageFiles); err != nil {
 			abortRun("copy: preparing the files of "+h.name, err)
 		}
 	}
 	const noPodFiles = "hosts cannot write to /var/run here, so they have a kubeconfig but no in-cluster configuration"
-	if err := w.writeFiles(h.fs.Path, followLinks(c.account.PodFiles())); err != nil {
+	if err := w.writeFiles(h.fs.Path, scenario.FollowLinks(c.account.PodFiles())); err != nil {
 		w.addCaveat(noPodFiles)
 	}
 	return c.account.Environment(h.name, hostfs.Home)
-}
-
-// followLinks returns the same files, keyed by their paths after resolving this machine's symbolic links, such as
-// /var/run. A simulated host has the same links. The files need not exist: only the longest existing prefix of each
-// directory is resolved.
-func followLinks(files map[string][]byte) map[string][]byte {
-	resolved := map[string][]byte{}
-	for name, content := range files {
-		existing, missing := filepath.Dir(name), filepath.Base(name)
-		for !exists(existing) {
-			existing, missing = filepath.Dir(existing), filepath.Join(filepath.Base(existing), missing)
-		}
-		if target, err := filepath.EvalSymlinks(existing); err == nil {
-			existing = target
-		}
-		resolved[filepath.Join(existing, missing)] = content
-	}
-	return resolved
 }
 
 // writeFiles writes files below a directory, out of which no symbolic link can lead. Their times are the same in each
@@ -88,70 +69,37 @@ func (w *world) writeFiles(dir string, files map[string][]byte) error {
 	return nil
 }
 
-// maxImageSize limits the files of all copy lines, which each replica holds in memory.
-const maxImageSize = 64 << 20
-
-// readImageFiles reads the files that the operator would find in its container image, which the scenario lists in lines
-// of the form "copy SOURCE TARGET". It returns their contents by their absolute paths on the operator's host.
-func (p *Plan) readImageFiles() (map[string][]byte, error) {
-	files, totalSize := map[string][]byte{}, int64(0)
-	readTree := func(source, target string) error {
-		root, err := filepath.EvalSymlinks(source) // Walk would not follow a root that is a link
-		if err != nil {
-			return err
-		}
-		return filepath.Walk(root, func(name string, info fs.FileInfo, err error) error {
-			if err != nil || !info.Mode().IsRegular() {
-				return err
-			}
-			totalSize += info.Size()
-			if totalSize > maxImageSize {
-				return fmt.Errorf("the files have more than %d MB", maxImageSize>>20)
-			}
-			belowRoot := name[len(root):]
-			files[filepath.Join(target, belowRoot)], err = os.ReadFile(name)
-			return err
-		})
-	}
-	for _, line := range p.cluster().copies {
-		if err := readTree(p.path(line.source), line.target); err != nil {
-			return nil, fmt.Errorf("copy %s: %w", line.source, safefile.Bare(err))
-		}
-	}
-	return followLinks(files), nil
-}
-
 // prepare loads the manifests and files that a run of a Kubernetes scenario needs, and encodes the configuration of its
 // control plane in c.setup.
 func (c *clusterRun) prepare() error {
 	p := c.world.plan
-	install, err := c.load(p.Dir, c.install...)
+	install, err := c.Load(p.Dir, c.Install...)
 	if err != nil {
 		return err
 	}
-	if c.imageFiles, err = p.readImageFiles(); err != nil {
+	if c.imageFiles, err = p.ReadImageFiles(); err != nil {
 		return err
 	}
 	install = kube.WithoutAddOns(install)
 	c.account, c.allManifests = kube.AccountOf(install), install
 	setup := protocol.Setup{
-		Full: c.full, Install: kube.Encode(install, c.account.Namespace), OperatorUser: c.account.User,
-		Clients: p.clusterClients(), Sources: map[string][]protocol.Manifest{},
+		Full: c.Full, Install: kube.Encode(install, c.account.Namespace), OperatorUser: c.account.User,
+		Clients: clusterClients(p), Sources: map[string][]protocol.Manifest{},
 	}
 	// Reference runs have no faults, and what they all end with is expected of every other run. A resource version must
 	// not be expected, so each of them installs a different number of extra objects, which shifts all versions. Seed 1
 	// installs none, and so matches the runs with a single fault, which have that seed.
-	if p.isReferenceRun {
+	if p.IsReferenceRun {
 		const versionsPerSeed = 3
 		setup.Install = append(setup.Install, kube.Padding(versionsPerSeed*int(p.Seed-1))...)
 	}
 
 	// Include the manifests that the timeline applies or deletes.
 	for _, d := range p.Steps {
-		if !isClusterWorkload(d.Verb) {
+		if !scenario.IsClusterWorkload(d.Verb) {
 			continue
 		}
-		manifests, err := c.load(p.Dir, d.Word)
+		manifests, err := c.Load(p.Dir, d.Word)
 		if err != nil {
 			return err
 		}
@@ -167,13 +115,13 @@ func (c *clusterRun) prepare() error {
 
 // clusterClients returns the name and role of each host by its IP address, by which the control plane recognizes its
 // clients. Hosts are numbered from 10.0.0.1 on.
-func (p *Plan) clusterClients() map[string]protocol.Writer {
+func clusterClients(p *scenario.Plan) map[string]protocol.Writer {
 	clients := map[string]protocol.Writer{}
 	address := netip.AddrFrom4([4]byte{10, 0, 0, 0})
 	for _, name := range p.Cast() {
 		address = address.Next()
 		writer := protocol.Writer{Name: name, Role: protocol.User}
-		if slices.Contains(p.operators(), name) {
+		if slices.Contains(p.Operators(), name) {
 			writer.Role = protocol.Operator
 		}
 		clients[address.String()] = writer

@@ -12,13 +12,14 @@ import (
 	"gyre/harness"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
 // A clusterRun is the state of a cluster in one run. It turns directives into commands for the control plane, and
 // passes the records that this prints to a checker.
 type clusterRun struct {
-	*clusterSpec
+	*scenario.Cluster
 	world        *world
 	checker      *kube.Checker
 	hasReference bool
@@ -47,12 +48,12 @@ type clusterRun struct {
 // newClusterRun returns the state of the Kubernetes cluster for a run in w, or nil if the scenario has no cluster.
 // reference is what runs without faults did, for comparison; it may be nil. The first replica starts out as the leader.
 func newClusterRun(w *world, reference *kube.Reference) (*clusterRun, error) {
-	declared := w.plan.cluster()
+	declared := w.plan.Cluster()
 	if declared == nil {
 		return nil, nil
 	}
 	c := &clusterRun{
-		clusterSpec: declared, world: w, checker: kube.NewChecker(reference, declared.ignores),
+		Cluster: declared, world: w, checker: kube.NewChecker(reference, declared.Ignores),
 		hasReference: reference != nil, watched: map[string]bool{protocol.AllResources: true},
 	}
 	if reference != nil {
@@ -60,7 +61,7 @@ func newClusterRun(w *world, reference *kube.Reference) (*clusterRun, error) {
 	}
 	const nobody = 0
 	w.roles[kube.Leader] = nobody // Declare the role, by which directives can name whichever replica leads.
-	if replicas := w.plan.operators(); len(replicas) > 0 {
+	if replicas := w.plan.Operators(); len(replicas) > 0 {
 		c.setLeader(replicas[0])
 	}
 	return c, c.prepare()
@@ -104,7 +105,7 @@ func (c *clusterRun) sendWorkload() {
 	if d.Verb == kube.Delete {
 		command = protocol.Command{Delete: d.Word}
 	}
-	c.trace(formatDirective(d))
+	c.trace(scenario.FormatDirective(d))
 	whyNotSent := c.send(command)
 	c.busy = whyNotSent == ""
 	c.checker.Disturb(c.world.Now()) // The writes that follow are a reaction to this, and no sign of a loop.
@@ -113,13 +114,13 @@ func (c *clusterRun) sendWorkload() {
 // disturbWatches begins a fault that delays or drops the operator's watch events for the resource d.Word, and schedules
 // its end. It returns "", which tells the timeline that the directive took effect.
 func (c *clusterRun) disturbWatches(d *harness.Directive) string {
-	c.trace(formatDirective(d))
+	c.trace(scenario.FormatDirective(d))
 	c.watchFaults = append(c.watchFaults, d)
 	c.world.timeline.Add(c.world.Now().Add(d.For), func() {
 		c.endWatchFault(d)
 		// Only at its end is it known whether the fault could have any effect. Tell the user if not.
 		if !c.watched[d.Word] {
-			c.world.timeline.Skip(formatDirective(d), "the operator does not watch "+d.Word)
+			c.world.timeline.Skip(scenario.FormatDirective(d), "the operator does not watch "+d.Word)
 		}
 	})
 	c.sendWatchFault(d.Word)
@@ -184,7 +185,7 @@ func (c *clusterRun) arm(d *harness.Directive) string {
 	}
 	why := c.send(protocol.Command{Arm: &f})
 	if why == "" {
-		c.trace(formatDirective(d))
+		c.trace(scenario.FormatDirective(d))
 		c.armed = append(c.armed, d)
 	}
 	return why
@@ -197,10 +198,10 @@ var loggedError = regexp.MustCompile(`\tERROR\t|(?i:level"?[:=]"?error)|^E\d{4} 
 // control plane of Kubernetes prints JSON records, which are handled here and replaced by a readable line. All other
 // output is unchanged. An operator's last logged error is remembered for reports.
 func (w *world) translateOutput(h *host, line string) (string, bool) {
-	if h.group.operator && loggedError.MatchString(line) {
+	if h.group.Operator && loggedError.MatchString(line) {
 		w.cluster.lastError = line
 	}
-	if h.group.cluster == nil || !strings.HasPrefix(line, "{") {
+	if h.group.Cluster == nil || !strings.HasPrefix(line, "{") {
 		return line, true
 	}
 	var r protocol.Record
@@ -279,7 +280,7 @@ func (c *clusterRun) handleStored(stored *protocol.Stored) (string, error) {
 // for the trace, or "" if the same failure was reported last time.
 func (c *clusterRun) handleFailure(f *protocol.Failure) (string, error) {
 	err := kube.Explain(f, c.allManifests)
-	faultMayExplain := c.ready && c.world.plan.hasFaults() // none is to blame while the control plane is starting
+	faultMayExplain := c.ready && c.world.plan.HasFaults() // none is to blame while the control plane is starting
 	if isFinal := !f.Retrying; isFinal && !faultMayExplain {
 		return "", err
 	}
@@ -343,5 +344,13 @@ func (c *clusterRun) violate(v *kube.Violation) {
 	c.world.stopped = c.world.stopped || v.Runaway
 }
 
-// hasFaults reports whether the plan has a directive other than its workload.
-func (p *Plan) hasFaults() bool { return len(p.faultKinds()) > 0 }
+// Direct carries out a directive that only scenarios of a cluster have. It returns why that has no effect, or "".
+func (c *clusterRun) Direct(d *harness.Directive) string {
+	switch d.Verb {
+	case kube.Apply, kube.Delete:
+		return c.enqueue(d)
+	case kube.LateWatch, kube.ExpireWatch:
+		return c.disturbWatches(d)
+	}
+	return c.arm(d) // All others are faults of writes.
+}

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/programtest"
 	"gyre/internal/trace"
 	"gyre/sim"
 )
@@ -15,11 +17,11 @@ import (
 func TestClusterRunsWithAFakeControlPlane(t *testing.T) {
 	needSandbox(t)
 	fake := filepath.Join(t.TempDir(), "fakecluster")
-	if err := Go("testdata/fakecluster", "build", "-ldflags=-w", "-o", fake); err != nil {
+	if err := scenario.Go("testdata/fakecluster", "build", "-ldflags=-w", "-o", fake); err != nil {
 		t.Fatal(err)
 	}
-	planOf := func(t *testing.T, timeline string) *Plan {
-		p, err := parseCluster(t, "kubernetes 1.37\ncopy a.yaml /gyre-test/a.yaml\noperator op1,op2 runs "+fake+
+	planOf := func(t *testing.T, timeline string) *scenario.Plan {
+		p, err := programtest.ParseCluster(t, "kubernetes 1.37\ncopy a.yaml /gyre-test/a.yaml\noperator op1,op2 runs "+fake+
 			" /gyre-test/a.yaml /var/run/secrets/kubernetes.io/serviceaccount/namespace\n"+timeline)
 		if err != nil {
 			t.Fatal(err)
@@ -30,7 +32,7 @@ func TestClusterRunsWithAFakeControlPlane(t *testing.T) {
 
 	t.Run("hosts get their files, and a writer is killed", func(t *testing.T) {
 		p, text := planOf(t, "10s crash-writer pods\n10s apply a.yaml\n"), &strings.Builder{}
-		tracer := trace.Trace(text, trace.Options{Names: p.Cast()}, p.HideTraffic(Words()))
+		tracer := trace.Trace(text, trace.Options{Names: p.Cast()}, HideTraffic(p, Words()))
 		o, err := Run(p, tracer)
 		if err != nil || tracer.Flush() != nil || o.Violation != nil || o.Unknown() != "" || len(o.Idle) > 0 {
 			t.Fatalf("got %+v and the error %v", o, err)

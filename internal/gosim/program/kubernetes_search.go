@@ -11,6 +11,7 @@ import (
 	"gyre/harness"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -27,11 +28,11 @@ type referenceRuns struct {
 
 // clusterReference returns the reference for a run of the plan. It is nil if the plan has no cluster or no faults, or
 // if its workload fails even without faults.
-func (p *Plan) clusterReference(ctx context.Context) (*kube.Reference, error) {
-	if !p.HasCluster() || !p.hasFaults() {
+func clusterReference(ctx context.Context, p *scenario.Plan) (*kube.Reference, error) {
+	if !p.HasCluster() || !p.HasFaults() {
 		return nil, nil
 	}
-	summaries, err := p.runWithoutFaults(ctx)
+	summaries, err := runWithoutFaults(ctx, p)
 	if summaries == nil {
 		return nil, err
 	}
@@ -41,14 +42,14 @@ func (p *Plan) clusterReference(ctx context.Context) (*kube.Reference, error) {
 // runWithoutFaults returns the reference with which runs with faults are compared: a summary of each of several runs,
 // with different seeds, of only the plan's applies and deletes. The result is cached per workload. It is nil if one of
 // the runs exceeds a limit or yields no summary.
-func (p *Plan) runWithoutFaults(ctx context.Context) ([]*kube.Summary, error) {
-	faultless := p.withTarget(finding.Cause{})
-	faultless.Seed, faultless.Steps = 0, p.workload()
+func runWithoutFaults(ctx context.Context, p *scenario.Plan) ([]*kube.Summary, error) {
+	faultless := p.WithTarget(finding.Cause{})
+	faultless.Seed, faultless.Steps = 0, p.Workload()
 	// No host stays down, nothing is expected, and no files are kept.
 	faultless.Without, faultless.Expect, faultless.Keep = nil, nil, ""
-	faultless.isReferenceRun, faultless.collectAll = true, true
+	faultless.IsReferenceRun, faultless.CollectAll = true, true
 
-	runs := p.cachedReferenceRuns(faultless)
+	runs := cachedReferenceRuns(p, faultless)
 	runs.Lock()
 	defer runs.Unlock()
 	for !runs.finished {
@@ -84,22 +85,17 @@ func sufficientSettleTime(workload []harness.Directive, earlier *kube.Summary) s
 
 // cachedReferenceRuns returns the entry for the timeline of faultless in the cache of p's cluster. It adds an empty one
 // if there is none.
-func (p *Plan) cachedReferenceRuns(faultless *Plan) *referenceRuns {
-	cluster, key := p.cluster(), faultless.Timeline()
-	cluster.mu.Lock()
-	defer cluster.mu.Unlock()
-	if cluster.references[key] == nil {
-		cluster.references[key] = &referenceRuns{}
-	}
-	return cluster.references[key]
+func cachedReferenceRuns(p, faultless *scenario.Plan) *referenceRuns {
+	runs, _ := p.Cluster().References.LoadOrStore(faultless.Timeline(), &referenceRuns{})
+	return runs.(*referenceRuns)
 }
 
 // runClusterBaseline runs a Kubernetes scenario without faults, and returns that run. It also sets s.sweep, the list of
 // single faults to try, which is derived from the operator's API traffic. That traffic is always taken from a run with
 // seed 1, so that a seed means the same faults in every shard of a campaign.
 func (s *Search) runClusterBaseline(ctx context.Context) trial {
-	p := s.Base.clone()
-	p.Seed, p.Steps = s.First, s.Base.workload()
+	p := s.Base.Clone()
+	p.Seed, p.Steps = s.First, s.Base.Workload()
 	p.Without = nil // no host stays down
 	t := s.try(ctx, p)
 	// A run that cannot be judged even without faults counts as an error.
@@ -112,7 +108,7 @@ func (s *Search) runClusterBaseline(ctx context.Context) trial {
 
 	summary := t.summary
 	if p.Seed != 1 {
-		summary, t.err = p.summaryOfSeedOne(ctx)
+		summary, t.err = summaryOfSeedOne(ctx, p)
 	}
 	if summary == nil {
 		summary = &kube.Summary{}
@@ -120,14 +116,14 @@ func (s *Search) runClusterBaseline(ctx context.Context) trial {
 	}
 	// Keep only the faults that the scenario allows.
 	s.sweep = slices.DeleteFunc(kube.Sweep(p.Steps, summary), func(candidate kube.Trial) bool {
-		return slices.ContainsFunc(candidate.Faults, func(d harness.Directive) bool { return !s.Base.allows(d) })
+		return slices.ContainsFunc(candidate.Faults, func(d harness.Directive) bool { return !s.Base.Allows(d) })
 	})
 	return t
 }
 
 // summaryOfSeedOne returns the summary of the run without faults that has seed 1, or nil if there is no reference.
-func (p *Plan) summaryOfSeedOne(ctx context.Context) (*kube.Summary, error) {
-	summaries, err := p.runWithoutFaults(ctx)
+func summaryOfSeedOne(ctx context.Context, p *scenario.Plan) (*kube.Summary, error) {
+	summaries, err := runWithoutFaults(ctx, p)
 	if summaries == nil {
 		return nil, err
 	}
@@ -137,15 +133,15 @@ func (p *Plan) summaryOfSeedOne(ctx context.Context) (*kube.Summary, error) {
 // generateClusterPlan returns the plan for a seed of a Kubernetes scenario. Seeds 1 to len(s.sweep) each try one entry
 // of s.sweep, the list of single faults. They all run with seed 1, like the run from which that list was derived, and
 // so match it until the fault strikes. Later seeds combine several faults at random.
-func (s *Search) generateClusterPlan(seed sim.Seed) *Plan {
-	plan := s.Base.clone()
+func (s *Search) generateClusterPlan(seed sim.Seed) *scenario.Plan {
+	plan := s.Base.Clone()
 	if seed >= 1 && seed <= sim.Seed(len(s.sweep)) {
 		plan.Seed, plan.Steps, plan.Without = 1, s.sweep[seed-1].Steps(), nil
 		return plan
 	}
 
 	rng := seed.Stream("plan")
-	combined := kube.Combine(&rng, s.Base.workload(), s.sweep)
+	combined := kube.Combine(&rng, s.Base.Workload(), s.sweep)
 	// Pauses, partitions and skewed clocks can leave two replicas in charge, which few operators promise to survive. So
 	// such general faults, which are not specific to Kubernetes, are added only if the scenario names them.
 	kinds := s.injectableFaults()
@@ -154,10 +150,10 @@ func (s *Search) generateClusterPlan(seed sim.Seed) *Plan {
 		kind := kinds[rng.Below(uint64(len(kinds)))]
 		d := harness.Directive{At: s.pickStartTime(&rng, combined.Steps())}
 		s.generateFault(&rng, &d, kind.usage, s.Base.Hosts(), kind.victims)
-		kind.rule.confine(&rng, &d, s.span())
+		confine(kind.rule, &rng, &d, s.span())
 		combined.Faults = append(combined.Faults, d)
 	}
-	combined.Faults = slices.DeleteFunc(combined.Faults, func(d harness.Directive) bool { return !s.Base.allows(d) })
+	combined.Faults = slices.DeleteFunc(combined.Faults, func(d harness.Directive) bool { return !s.Base.Allows(d) })
 	plan.Seed, plan.Steps, plan.Without = seed, combined.Steps(), nil
 	return plan
 }
@@ -181,12 +177,12 @@ func (s *Subject) sweepNote(seeds uint64) string {
 
 // clusterNeighbor returns the i-th plan around that of a cluster. Faults that are placed by traffic do not move with
 // the clock, but a change in the operator may add or remove a write. So the number of the write varies, too.
-func (p *Plan) clusterNeighbor(i int) *Plan {
-	near := p.clone()
+func clusterNeighbor(p *scenario.Plan, i int) *scenario.Plan {
+	near := p.Clone()
 	near.Seed += sim.Seed(i + 1)
 	shift := []int{0, 1, 0, -1, 0, 2}[i%6]
 	for k := range near.Steps {
-		if d := &near.Steps[k]; isClusterVerb(d.Verb) && directiveFor(d.Verb).Usage.Has("after=") {
+		if d := &near.Steps[k]; scenario.IsClusterVerb(d.Verb) && scenario.UsageOf(d.Verb).Has("after=") {
 			d.Count = max(0, d.Count+shift)
 		}
 	}
@@ -195,7 +191,7 @@ func (p *Plan) clusterNeighbor(i int) *Plan {
 
 // keepsClusterWorkload reports whether a smaller plan has the workload of p, if that runs a cluster. Each other
 // workload would need reference runs of its own.
-func (p *Plan) keepsClusterWorkload(smaller *Plan) bool {
+func keepsClusterWorkload(p *scenario.Plan, smaller *scenario.Plan) bool {
 	same := func(a, b harness.Directive) bool { return a.At == b.At && a.Verb == b.Verb && a.Word == b.Word }
-	return !p.HasCluster() || slices.EqualFunc(p.workload(), smaller.workload(), same)
+	return !p.HasCluster() || slices.EqualFunc(p.Workload(), smaller.Workload(), same)
 }

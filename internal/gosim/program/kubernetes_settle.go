@@ -8,6 +8,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -50,7 +51,7 @@ func (c *clusterRun) finish(end sim.Time) error {
 	// Report the write faults that never struck. The entries of the others are nil.
 	for _, d := range c.armed {
 		if d != nil {
-			w.timeline.Skip(formatDirective(d), "the operator made no such write")
+			w.timeline.Skip(scenario.FormatDirective(d), "the operator made no such write")
 		}
 	}
 	// runFinalChecks reports a program that is down after a failure. That would explain whatever else is wrong.
@@ -84,7 +85,7 @@ func (c *clusterRun) advanceUntil(done func() bool) error {
 			return err
 		}
 		for _, h := range w.hosts {
-			isPartOfCluster := h.group.operator || h.group.cluster != nil
+			isPartOfCluster := h.group.Operator || h.group.Cluster != nil
 			starts := w.Life(h.id)
 			isDown := starts > 0 && !w.Up(h.id)
 			restartedInThisStep := starts > 1 && w.Now().Sub(h.proc.began) <= sim.Second
@@ -117,7 +118,7 @@ func (c *clusterRun) awaitConvergence(circumstance string) (bool, error) {
 	v := c.checker.CheckConverged(w.Now())
 	hasPaused := v == nil
 	// Faults excuse undone writes: after a partition, for example, two leaders may undo each other's.
-	if hasPaused && !w.plan.hasFaults() {
+	if hasPaused && !w.plan.HasFaults() {
 		v = c.checker.CheckReversals()
 	}
 	if v != nil {
@@ -140,13 +141,13 @@ func (c *clusterRun) checkEnd() error {
 	switch {
 	case v != nil && (!isStuck || v.Property == kube.DeletionsFinish):
 		c.violate(v)
-	case isRefused && !w.plan.hasFaults(): // No fault is to blame, so this is an error.
+	case isRefused && !w.plan.HasFaults(): // No fault is to blame, so this is an error.
 		return kube.Explain(c.obstacle, c.allManifests)
 	case isRefused:
 		outcome.Undecided = "the workload is stuck: " + kube.Explain(c.obstacle, c.allManifests).Error()
 	case isStuck || !c.ready:
 		outcome.Undecided = "the workload is not done, since the control plane was not ready in time"
-	case !w.plan.hasFaults():
+	case !w.plan.HasFaults():
 		return c.checkFaultFreeEnd()
 	case !c.hasReference:
 		outcome.Unjudged = append(outcome.Unjudged,
@@ -160,7 +161,7 @@ func (c *clusterRun) checkEnd() error {
 // loops that need slow watches to show.
 func (c *clusterRun) checkFaultFreeEnd() error {
 	w, outcome := c.world, &c.world.outcome
-	if !c.checker.OperatorHasReacted(w.plan.workloadStart()) {
+	if !c.checker.OperatorHasReacted(workloadStart(w.plan)) {
 		outcome.Undecided = "the operator wrote nothing in response to the workload"
 		if c.lastError != "" {
 			outcome.Undecided += fmt.Sprintf("; its last error is: %.1000s", cli.Printable(c.lastError))
@@ -169,7 +170,7 @@ func (c *clusterRun) checkFaultFreeEnd() error {
 	}
 
 	outcome.summary = c.checker.Summary()
-	if w.plan.isReferenceRun { // It only provides the summary with which runs with faults are compared.
+	if w.plan.IsReferenceRun { // It only provides the summary with which runs with faults are compared.
 		return nil
 	}
 	// Slow periodic writes in the last half of the settle time are no violation, but the user is told of them.
@@ -181,8 +182,8 @@ func (c *clusterRun) checkFaultFreeEnd() error {
 }
 
 // workloadStart returns the time of the plan's first apply or delete, or 0 if it has none.
-func (p *Plan) workloadStart() sim.Time {
-	if workload := p.workload(); len(workload) > 0 {
+func workloadStart(p *scenario.Plan) sim.Time {
+	if workload := p.Workload(); len(workload) > 0 {
 		return workload[0].At
 	}
 	return 0
@@ -198,7 +199,7 @@ func (c *clusterRun) probe() error {
 		return err
 	}
 	// Many touches are costly, so leave out what was installed at the start, such as roles.
-	return c.probeRepeatedly(c.checker.ProbePaths(c.world.plan.workloadStart()))
+	return c.probeRepeatedly(c.checker.ProbePaths(workloadStart(c.world.plan)))
 }
 
 // probeWithLateWatches touches the objects at paths while the operator's watches are more than a second late, and

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -139,7 +140,7 @@ func TestProcessesAndFilesBehaveAsOnLinux(t *testing.T) {
 
 // The disk is in memory, so a large reservation takes no room. Failures of earlier releases are run as they were.
 func TestReservesNoMemory(t *testing.T) {
-	for clock, want := range map[string]string{clockMoves: "1 <nil> 67108864 0", clockStands: "1 <nil> 67108864 131072"} {
+	for clock, want := range map[string]string{scenario.ClockMoves: "1 <nil> 67108864 0", scenario.ClockStands: "1 <nil> 67108864 131072"} {
 		if _, lines := runScenario(t, toy(t), "client c runs ./toy reserve\nsettle 1s\nclock "+clock); lines[0] != want {
 			t.Errorf("clock %s: want %s, have %q", clock, want, lines)
 		}
@@ -150,7 +151,7 @@ func TestReservesNoMemory(t *testing.T) {
 func TestOldTimers(t *testing.T) {
 	longtest.Only(t, "the native run waits in real time")
 	dir := toy(t)
-	if err := Go("testdata/old", "build", "-o", filepath.Join(dir, "old"), "."); err != nil {
+	if err := scenario.Go("testdata/old", "build", "-o", filepath.Join(dir, "old"), "."); err != nil {
 		t.Fatal(err)
 	}
 	asOnLinux(t, dir, "./old")

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"gyre/harness"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -12,18 +13,12 @@ import (
 // way for only a millisecond, so a fault at a random time hardly ever hits it. This file aims faults at the replies
 // that the run without faults has shown.
 
-// A reply is data from a real server, such as Postgres, at the moment at which it reaches a client.
-type reply struct {
-	server, client string
-	at             sim.Time
-}
-
 // recordReply notes, during a baseline run, that data from the host from has arrived at the host to.
 func (w *world) recordReply(from, to *host, at sim.Time) {
 	const maxReplies = 10_000
-	events := w.plan.baseline
-	if from.serverKind != nil && from != to && len(events.replies) < maxReplies {
-		events.replies = append(events.replies, reply{from.machine.name, to.machine.name, at})
+	events := w.plan.Baseline
+	if from.serverKind != nil && from != to && len(events.Replies) < maxReplies {
+		events.Replies = append(events.Replies, scenario.Reply{Server: from.machine.name, Client: to.machine.name, At: at})
 	}
 }
 
@@ -31,15 +26,15 @@ func (w *world) recordReply(from, to *host, at sim.Time) {
 // the reply arrives, so that the client cannot know whether its request was carried out. It omits the faults that the
 // scenario or the search does not allow, and those outside the period in which faults are injected. That period begins
 // at s.ready, which the caller has set.
-func (s *Search) faultsThatLose(replies []reply) (faults []harness.Directive) {
+func (s *Search) faultsThatLose(replies []scenario.Reply) (faults []harness.Directive) {
 	if s.Faults != nil && !slices.Contains(s.Faults, "break") {
 		return nil
 	}
 	for _, r := range replies {
 		d := harness.Directive{
-			At: r.at.Add(-sim.Microsecond), Verb: "break", Pairs: []harness.Pair{{From: r.server, To: r.client, Both: true}},
+			At: r.At.Add(-sim.Microsecond), Verb: "break", Pairs: []harness.Pair{{From: r.Server, To: r.Client, Both: true}},
 		}
-		if d.At >= s.ready && d.At < sim.Time(s.span()) && s.Base.allows(d) {
+		if d.At >= s.ready && d.At < sim.Time(s.span()) && s.Base.Allows(d) {
 			faults = append(faults, d)
 		}
 	}
@@ -48,15 +43,15 @@ func (s *Search) faultsThatLose(replies []reply) (faults []harness.Directive) {
 
 // lostReplyPlan returns the base scenario with one lost reply, which seed chooses. It returns nil if seed is not one of
 // those that lose a reply. The plan keeps the seed of the baseline run, so that the reply comes at the same time.
-func (s *Search) lostReplyPlan(seed sim.Seed) *Plan {
+func (s *Search) lostReplyPlan(seed sim.Seed) *scenario.Plan {
 	const first, period = 6, 4 // the seeds 6, 10, 14 and so on
 	if len(s.lostReplies) == 0 || seed < first || (seed-first)%period != 0 {
 		return nil
 	}
 	rng := seed.Stream("reply")
-	plan := s.Base.clone()
+	plan := s.Base.Clone()
 	plan.Seed, plan.Without = s.First, nil
-	plan.Steps = append(s.Base.workload(), s.lostReplies[rng.Below(uint64(len(s.lostReplies)))])
+	plan.Steps = append(s.Base.Workload(), s.lostReplies[rng.Below(uint64(len(s.lostReplies)))])
 	slices.SortStableFunc(plan.Steps, func(a, b harness.Directive) int { return cmp.Compare(a.At, b.At) })
 	return plan
 }

@@ -4,12 +4,13 @@ import (
 	"fmt"
 	"testing"
 
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
 func TestRepliesAreLostOnlyWhereFaultsAreAllowed(t *testing.T) {
-	replies := []reply{{"a", "c", 10}, {"a", "c", 11}, {"b", "c", 20}, {"b", "c", 21}}
+	replies := []scenario.Reply{{Server: "a", Client: "c", At: 10}, {Server: "a", Client: "c", At: 11}, {Server: "b", Client: "c", At: 20}, {Server: "b", Client: "c", At: 21}}
 	for _, c := range []struct {
 		rule   string
 		faults []string
@@ -20,21 +21,21 @@ func TestRepliesAreLostOnlyWhereFaultsAreAllowed(t *testing.T) {
 		{"", []string{"crash"}, ""},
 		{"faults network on b", nil, "19us break b<->c"},
 	} {
-		s := &Search{Base: mustParse(t, twoServers+c.rule), Faults: c.faults, ready: 10, Span: 20}
+		s := &Search{Base: programtest.MustParse(t, programtest.TwoServers+c.rule), Faults: c.faults, ready: 10, Span: 20}
 		var got []string
 		for _, d := range s.faultsThatLose(replies) {
-			got = append(got, fmt.Sprint(d.At, " ", formatDirective(&d)))
+			got = append(got, fmt.Sprint(d.At, " ", scenario.FormatDirective(&d)))
 		}
 		programtest.WantList(t, fmt.Sprint(c.rule, c.faults), got, c.want)
 	}
 }
 
 func TestEveryFourthSeedFromSixLosesAReplyOfTheBaselineRun(t *testing.T) {
-	s := &Search{Base: mustParse(t, "host a,c runs ./kv\n1s crash a\n3s tell c go 1\nsettle 1s without=a"), First: 77}
+	s := &Search{Base: programtest.MustParse(t, "host a,c runs ./kv\n1s crash a\n3s tell c go 1\nsettle 1s without=a"), First: 77}
 	if s.lostReplyPlan(6) != nil {
 		t.Error("there is a plan, but no reply")
 	}
-	s.lostReplies = s.faultsThatLose([]reply{{"a", "c", programtest.TimeOf("2s") + 1}})
+	s.lostReplies = s.faultsThatLose([]scenario.Reply{{Server: "a", Client: "c", At: programtest.TimeOf("2s") + 1}})
 	const want = "seed 77\n\n2s      break a<->c\n3s      tell c go 1\nsettle 1s\n"
 	for seed := range sim.Seed(12) {
 		p := s.lostReplyPlan(seed)

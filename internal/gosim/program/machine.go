@@ -11,6 +11,7 @@ import (
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/gosim/program/disk"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -23,12 +24,12 @@ func (w *world) addMachine(h *host) sim.NodeID {
 	h.number = sim.NodeID(slices.Index(w.plan.Cast(), h.name) + 1)
 	w.hosts = append(w.hosts, h)
 	w.openFileSystem(h)
-	h.serverKind = w.plan.groupServer(h.group)
+	h.serverKind = w.plan.GroupServer(h.group)
 	// Track unsynced data only if the power may be cut, or in the run without faults that records the times of syncs.
-	if !h.hasRealDisk() && (w.plan.mayUse("unplug", "") || w.plan.baseline != nil) {
+	if !h.hasRealDisk() && (mayUse(w.plan, "unplug", "") || w.plan.Baseline != nil) {
 		h.disk = disk.New(disk.Config{
 			LiveDir: h.home(), DurableDir: filepath.Join(w.dir, h.name+"+synced"), FS: h.fs,
-			Strict: w.plan.Disk == strict, NoWriteback: w.plan.isFromEarlierRelease(), Clock: w.Now,
+			Strict: w.plan.Disk == scenario.StrictDisk, NoWriteback: w.plan.IsFromEarlierRelease(), Clock: w.Now,
 		})
 	}
 	w.resetDisk(h)
@@ -46,9 +47,9 @@ func (w *world) addMachine(h *host) sim.NodeID {
 // commandLine returns the arguments and the environment of the program that h runs at its boot number life, with
 // placeholders such as {host} filled in. clusterEnv holds the variables that lead it to a Kubernetes cluster, if any.
 func (w *world) commandLine(h *host, life uint32, clusterEnv []string) (argv, env []string) {
-	vars, args, _ := splitCommand(h.group.Command) // validated by Parse
+	vars, args, _ := scenario.SplitCommand(h.group.Command) // validated by Parse
 	placeholders := strings.NewReplacer("{host}", h.name, "{n}", strconv.Itoa(int(life)), "{dir}", w.plan.Dir,
-		historyPlaceholder, historyFile)
+		scenario.HistoryPlaceholder, scenario.HistoryFile)
 	argv = make([]string, len(args))
 	for i := range args {
 		argv[i] = placeholders.Replace(args[i])
@@ -56,7 +57,7 @@ func (w *world) commandLine(h *host, life uint32, clusterEnv []string) (argv, en
 	argv[0] = cmp.Or(h.program, argv[0]) // an upgrade may have replaced the program
 
 	env = append(environment(h.name, w.plan.Cast()), clusterEnv...)
-	if w.plan.hasSDK {
+	if w.plan.Programs.HasSDK {
 		env = append(env, assertion.OutputEnv)
 	}
 	for i := range vars {
@@ -69,26 +70,26 @@ func (w *world) commandLine(h *host, life uint32, clusterEnv []string) (argv, en
 // it. seed determines everything random in the program.
 func (w *world) prepareProcess(h *host, argv, env []string, seed uint64) sim.Node[Message] {
 	// After an exec, the new program continues in the old process.
-	if adopted := h.adoptExecProcess(w.plan.runConfig(seed)); adopted {
+	if adopted := h.adoptExecProcess(runConfig(w.plan, seed)); adopted {
 		return h.proc
 	}
 	// Make hosts differ in their clocks and ephemeral ports. Earlier releases of Gyre did not, and a finding that one of
 	// them saved must replay as it ran.
-	if !w.plan.isFromEarlierRelease() {
+	if !w.plan.IsFromEarlierRelease() {
 		w.assignClockOffset(h, seed)
 		h.portOffset = uint32(seed >> 16)
 	}
 
 	h.forgetPreviousProcess()
 	env = append(env, "GYRE_JOIN="+joinSocket) // where its child processes connect to join the simulation
-	cmd := &exec.Cmd{Path: w.plan.executable(argv[0]), Args: argv, Dir: hostfs.Home, Env: env}
+	cmd := &exec.Cmd{Path: w.plan.Executable(argv[0]), Args: argv, Dir: hostfs.Home, Env: env}
 	cmd.SysProcAttr = h.fs.Confine()
-	h.proc = w.newProcess(h, cmd, w.plan.runConfig(seed))
+	h.proc = w.newProcess(h, cmd, runConfig(w.plan, seed))
 	h.proc.restartPeriod = h.group.Every
 	// Test programs read their input from the simulator, and the directive tell types a line into any program.
-	h.proc.needsStdin = h.group.Test || w.plan.mayUse("tell", h.name)
+	h.proc.needsStdin = h.group.Test || mayUse(w.plan, "tell", h.name)
 	h.children = 0
-	if kind := w.plan.serverKind(argv[0]); kind != nil { // the program is a real server
+	if kind := w.plan.ServerKind(argv[0]); kind != nil { // the program is a real server
 		return serverNode{h.proc, kind}
 	}
 	return h.proc

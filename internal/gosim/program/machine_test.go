@@ -17,7 +17,7 @@ func TestCommandLineFillsInPlaceholders(t *testing.T) {
 	programtest.WantList(t, "arguments", argv, "./kv; /scenarios; history.jsonl")
 	programtest.WantList(t, "end of the environment", env[len(env)-4:], "GYRE_HOST=a; GYRE_HOSTS=a; CLUSTER=x; ID=a-3")
 
-	w.plan.hasSDK = true
+	w.plan.Programs.HasSDK = true
 	w.play("")
 	programtest.WantList(t, "trace", w.trace, "1s a crash; 2s a start")
 	if argv, env = w.commandLine(w.host("a"), 3, nil); argv[0] != "./kv2" || !slices.Contains(env, assertion.OutputEnv) {

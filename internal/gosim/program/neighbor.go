@@ -2,6 +2,7 @@ package program
 
 import (
 	"gyre/harness"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -11,16 +12,16 @@ const neighbors = 24
 // neighbor returns the i-th variant of p, for testing whether a bug is fixed or merely missed. All variants have the
 // faults of p in the same order. For an even i the faults are shifted in time, by between milliseconds and seconds. For
 // an odd i the variant has another seed and, except in the first few, shifted faults as well.
-func (p *Plan) neighbor(i int) *Plan {
+func neighbor(p *scenario.Plan, i int) *scenario.Plan {
 	if p.HasCluster() {
-		return p.clusterNeighbor(i)
+		return clusterNeighbor(p, i)
 	}
 	const (
 		unshifted  = 8 // below this i, a variant with another seed keeps the times of its faults
 		maxShift   = 8 * sim.Second
 		magnitudes = 12 // the limit of the shift halves with every second variant, and starts over after so many values
 	)
-	variant, rng := p.clone(), (p.Seed + sim.Seed(i)).Stream("neighbor")
+	variant, rng := p.Clone(), (p.Seed + sim.Seed(i)).Stream("neighbor")
 	reseeded := i%2 == 1 || len(p.Steps) == 0 // without faults there is nothing to shift
 	if reseeded {
 		variant.Seed += sim.Seed(i + 1)
@@ -31,7 +32,7 @@ func (p *Plan) neighbor(i int) *Plan {
 
 	shiftSteps(&rng, variant.Steps, maxShift>>(i/2%magnitudes))
 	// If a fault has left the period in which the scenario allows it, change only the seed.
-	if p.hasOnlyAllowedFaults() && !variant.hasOnlyAllowedFaults() {
+	if p.HasOnlyAllowedFaults() && !variant.HasOnlyAllowedFaults() {
 		variant.Steps, variant.Seed = p.Steps, p.Seed+sim.Seed(i+1)
 	}
 	return variant

@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -35,7 +36,7 @@ expect linearizable
 `
 
 func TestPlanReadsBack(t *testing.T) {
-	p, err := Parse("kv.txt", example)
+	p, err := scenario.Parse("kv.txt", example)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,56 +46,12 @@ func TestPlanReadsBack(t *testing.T) {
 	s := Search{Base: p, ops: []Op{{"c1", "put", 9}}}
 	for seed := range sim.Seed(200) {
 		text := s.generatePlan(seed).String()
-		again, err := Parse("kv.txt", text)
+		again, err := scenario.Parse("kv.txt", text)
 		if err != nil {
 			t.Fatalf("%v\n%s", err, text)
 		}
 		if diff := cmp.Diff(text, again.String()); diff != "" {
 			t.Fatalf("seed %d: %s", seed, diff)
-		}
-	}
-}
-
-func TestRealRecognizesProgramScenarios(t *testing.T) {
-	for text, want := range map[string]bool{
-		"# a story\n\nhost n1 runs ./kv":           true,
-		"date 2027-01-31\nhost n1 runs ./kv":       true,
-		"seed 3\nlink a<->b latency=1s\nclient c":  true,
-		"role leader says x":                       true,
-		"files testdata":                           true,
-		"seed 3\ncluster controllers=3\nhost r1 s": false,
-		"service s\nhost r1 s":                     false,
-		"settle 1m":                                false,
-		"":                                         false,
-	} {
-		if Real(text) != want {
-			t.Errorf("%q: want %v", text, want)
-		}
-	}
-}
-
-func TestParseErrorsNameLineAndCause(t *testing.T) {
-	const head = "host n1,n2 runs ./kv\n"
-	for _, c := range []struct{ text, want string }{
-		{"settle 1m", "no host"},
-		{head, "no settle"},
-		{"host n1 ./kv\nsettle 1m", "a.txt:1: host: write host NODES [at TIME] [every SPAN] runs COMMAND"},
-		{head + "host n1 runs ./kv", `a.txt:2: the name "n1" is empty or taken`},
-		{head + "client c every runs ./kv", "a.txt:2: client: write"},
-		{head + `client c runs ./kv "x`, "unterminated quote"},
-		{head + "link n1->n3 latency=1s", `a.txt:2: there is no host "n3" (have n1, n2)`},
-		{head + "10s crash n9", `a.txt:2: crash: there is no host "n9"`},
-		{head + "10s overload n1 x=3", `a.txt:2: unknown directive "overload" (have crash, `},
-		{head + "10s crash n1\n5s crash n2", "a.txt:3: 5s is earlier than the previous directive (10s)"},
-		{head + "crash n1", `a.txt:2: "crash" is neither a time (write 5s crash n1) nor`},
-		{head + "client c runs A=b", "a.txt:2: no program in: A=b"},
-		{head + "role n1 says x", `a.txt:2: role: the name "n1" is empty or taken`},
-		{head + "date today", "a.txt:2: date: write date 2026-12-31"},
-		{head + "expect never (", "missing closing )"},
-		{head + "expect something", "a.txt:2: expect: write one of: never REGEXP, says REGEXP,"},
-	} {
-		if _, err := Parse("a.txt", c.text); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%q: want %q, have %v", c.text, c.want, err)
 		}
 	}
 }
@@ -131,7 +88,7 @@ func TestOrdinaryProgramIsRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := Parse("a.txt", "host n1 runs "+ordinary+"\nsettle 1s")
+	p, err := scenario.Parse("a.txt", "host n1 runs "+ordinary+"\nsettle 1s")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,11 +8,9 @@ import (
 	"gyre/harness"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program/disk"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
-
-// strict names the disk model in which only what POSIX guarantees for a sync survives a power loss.
-const strict = "strict"
 
 // Loss describes one power loss in a run.
 type Loss struct {
@@ -22,13 +20,10 @@ type Loss struct {
 	Late   bool // the disk operation that it waited for never came
 }
 
-// unplugDirective returns the directive that cuts the power of hosts. With after=N the loss is deferred to the Nth
+// unplugAction returns the action that cuts the power of hosts. With after=N the loss is deferred to the Nth
 // disk operation, or to the end of the fault if the program performs fewer.
-func unplugDirective() harness.Row[*world] {
-	return harness.Row[*world]{
-		Usage: "TIME unplug NODES [after=N] [state=N] [for=SPAN]",
-		Text: "The hosts lose power and their unsynced data, at once or during their Nth " +
-			"disk operation. With state=N, part of that data survives, see gyre run --disk-states.",
+func unplugAction() action {
+	return action{
 		On: func(w *world, d *harness.Directive, t harness.Target) string {
 			h := w.hosts[t.Host-1]
 			switch {
@@ -48,7 +43,6 @@ func unplugDirective() harness.Row[*world] {
 				w.losePower(t.Host, d, true /* late */)
 			}
 		},
-		Starts: true, // The hosts start again when for= is over.
 	}
 }
 
@@ -87,16 +81,16 @@ func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
 // It enumerates the states only if d asks for another one, or if the plan wants them counted. It then also adds the
 // loss to the outcome, with late as in losePower.
 func (w *world) chooseCrashState(h *host, d *harness.Directive, late bool) disk.CrashState {
-	if mustEnumerate := w.plan.countCrashStates || d.State > 0; !mustEnumerate {
+	if mustEnumerate := w.plan.CountCrashStates || d.State > 0; !mustEnumerate {
 		return h.disk.NothingPersists()
 	}
 	states := h.disk.CrashStates()
 	last := len(states) - 1
 	if d.State > last {
-		w.timeline.Skip(unplugDirective().Usage.Print(d), fmt.Sprintf("%s has only disk states 0 to %d", h.name, last))
+		w.timeline.Skip(scenario.UsageOf("unplug").Print(d), fmt.Sprintf("%s has only disk states 0 to %d", h.name, last))
 	}
 	w.outcome.Losses = append(w.outcome.Losses,
-		Loss{Step: w.plan.stepIndex(d), Host: h.name, States: len(states), Late: late})
+		Loss{Step: stepIndex(w.plan, d), Host: h.name, States: len(states), Late: late})
 	return states[min(d.State, last)]
 }
 
@@ -146,7 +140,7 @@ func (w *world) latestPowerLosses() []powerLoss {
 }
 
 // stepIndex returns the index of d in p.Steps, or -1 if d is not one of them.
-func (p *Plan) stepIndex(d *harness.Directive) int {
+func stepIndex(p *scenario.Plan, d *harness.Directive) int {
 	for i := range p.Steps {
 		if d == &p.Steps[i] {
 			return i

@@ -12,6 +12,7 @@ import (
 
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/disk"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
@@ -42,11 +43,11 @@ func TestPowerLossKeepsOnlySyncedData(t *testing.T) {
 		{"two names", "write:a:1 link:a:b sync:a sync:. write:b:2", "a=1 b=1", "a=1 b=1"},
 		{"old system calls", "old:a:1 old:b:2 sync:a sync:b sync:. oldmove:b:c sync:.", "a=1 c=2", "a=1 c=2"},
 	} {
-		for _, disk := range []string{"ext4", strict} {
+		for _, disk := range []string{"ext4", scenario.StrictDisk} {
 			t.Run(c.name+", "+disk, func(t *testing.T) {
 				o, lines := runScenario(t, dir, "client c runs ./toy disk {n} "+c.does+"\ndisk "+disk+"\n1s unplug c for=1s\nsettle 1s")
 				want := c.has
-				if disk == strict {
+				if disk == scenario.StrictDisk {
 					want = c.strict
 				}
 				if all := strings.Join(lines, "\n"); o.Violation != nil || !strings.Contains(all, "done\n1 has "+want+"\n") {
@@ -93,13 +94,13 @@ func TestRecoverFindsBadCrashStates(t *testing.T) {
 		{older + "write:b:2 move:b:a", 4, 0}, // ext4 writes the data before the new name
 		{older + "fill:a:x", 4, 0},
 	} {
-		p, err := Parse(toy(t)+"/test.txt", "client c runs ./toy disk {n} "+c.does+
+		p, err := scenario.Parse(toy(t)+"/test.txt", "client c runs ./toy disk {n} "+c.does+
 			"\n1s unplug c for=1s\nsettle 1s\nexpect never a=( |$)")
 		if err != nil {
 			t.Fatal(err)
 		}
 		runs := 0
-		all, err := p.Recover(100, func() { runs++ })
+		all, err := Recover(p, 100, func() { runs++ })
 		if err != nil || len(all) != 1 || all[0].Tried != c.states || !all[0].All || runs < c.states || len(all[0].Failed) != c.failed {
 			t.Errorf("%s: want %d of %d states, have %+v, %v", c.does, c.failed, c.states, all, err)
 		}
@@ -190,7 +191,7 @@ func TestUnplugChoosesAndCountsCrashStates(t *testing.T) {
 		{"state=2", "", "1s unplug a state=2: a has only disk states 0 to 1", false, []Loss{{Step: 1, Host: "a", States: 2}}},
 	} {
 		w := newStubWorld(t, "host a runs ./kv\n0s heal\n1s unplug a "+c.unplug+"\n2s unplug a\nsettle 1s")
-		w.plan.countCrashStates, w.hosts[0].disk = c.count, diskWithNewFile(t)
+		w.plan.CountCrashStates, w.hosts[0].disk = c.count, diskWithNewFile(t)
 		w.timeline.Direct(&w.plan.Steps[1])
 		w.timeline.Direct(&w.plan.Steps[2])
 		w.advance("3s")
@@ -209,7 +210,7 @@ func TestLongListsOfLostDataAreCutOff(t *testing.T) {
 		20: {"f1; f2; f3; f4; and 16 more", "f20"},
 		22: {"f1; f2; f3; f4; and 18 more", "2 other things"},
 	} {
-		w := newStubWorld(t, twoServers)
+		w := newStubWorld(t, programtest.TwoServers)
 		var lost []string
 		for i := range n {
 			lost = append(lost, fmt.Sprint("f", i+1), "f1") // a duplicate does not count

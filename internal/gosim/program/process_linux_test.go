@@ -11,6 +11,7 @@ import (
 
 	"gyre/harness"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
@@ -34,7 +35,7 @@ func attachWire(t *testing.T, p *process) func(index int64) int64 {
 	t.Cleanup(wire.Close)
 	p.control = wire
 	c := &exec.Cmd{Err: os.ErrNotExist}
-	_ = wire.Start(c, defaultDate, 0) // It fails, but has added the wire's file to c.
+	_ = wire.Start(c, scenario.DefaultDate, 0) // It fails, but has added the wire's file to c.
 	return func(index int64) int64 {
 		var word [8]byte
 		if _, err := c.ExtraFiles[0].ReadAt(word[:], 8*index); err != nil {
@@ -61,7 +62,7 @@ func TestLookaheadIsGrantedOnlyIfNothingUnforeseenCanHappen(t *testing.T) {
 		{"turned off", func(*stubWorld) { lookahead = false }, 0},
 	} {
 		lookahead = true
-		w := newStubWorld(t, twoServers)
+		w := newStubWorld(t, programtest.TwoServers)
 		p := w.host("a").proc
 		p.host.clockOffset = offset
 		word := attachWire(t, p)
@@ -87,7 +88,7 @@ func TestLookaheadEndsAtTheFirstMessageThatDoesNotFit(t *testing.T) {
 		sizes []int
 		fit   int
 	}{{[]int{10, fillsTheRest}, 2}, {[]int{10, fillsTheRest + 1, 1}, 1}} {
-		w := newStubWorld(t, twoServers)
+		w := newStubWorld(t, programtest.TwoServers)
 		p := w.host("a").proc
 		p.host.clockOffset, p.earlyInput = offset, []byte("of the previous grant")
 		word := attachWire(t, p)
@@ -131,16 +132,16 @@ func TestLookaheadEndsAtTheFirstMessageThatDoesNotFit(t *testing.T) {
 }
 
 func TestQueuedInputIsDeliveredOnceUnlessTheProgramIsAhead(t *testing.T) {
-	w := newStubWorld(t, twoServers)
+	w := newStubWorld(t, programtest.TwoServers)
 	p, timer := w.host("a").proc, &sim.Input[Message]{Kind: sim.Expire, Timer: programTimer}
 	word := attachWire(t, p)
 	p.ahead, p.input = true, []byte("early")
-	p.deliverQueuedInput(timer, defaultDate, 0)
+	p.deliverQueuedInput(timer, scenario.DefaultDate, 0)
 	if len(p.input) != 0 || word(wireInLen) != 0 || word(wireHorizon) != 0 {
 		t.Errorf("a program that is ahead was resumed, or %q is still queued", p.input)
 	}
 	p.ahead, p.input, p.signal = false, []byte("new"), 15
-	p.deliverQueuedInput(timer, defaultDate, 0)
+	p.deliverQueuedInput(timer, scenario.DefaultDate, 0)
 	if word(wireInLen) != 3 || word(wireSignal) != 15 || word(wireHorizon) == 0 {
 		t.Errorf("%d bytes, signal %d, horizon %d", word(wireInLen), word(wireSignal), word(wireHorizon))
 	}
@@ -150,12 +151,12 @@ func TestQueuedInputIsDeliveredOnceUnlessTheProgramIsAhead(t *testing.T) {
 }
 
 func TestStepOfAProgramThatIsAheadDoesNotWaitForIt(t *testing.T) {
-	w := newStubWorld(t, twoServers)
+	w := newStubWorld(t, programtest.TwoServers)
 	p := w.host("a").proc
 	attachWire(t, p) // Waiting would find that the program has ended.
-	p.ahead, p.alive, p.timerDue = true, true, defaultDate
+	p.ahead, p.alive, p.timerDue = true, true, scenario.DefaultDate
 	out := sim.NewOutbox[Message](nil)
-	p.completeStep(defaultDate, 0, out)
+	p.completeStep(scenario.DefaultDate, 0, out)
 	want := []sim.Effect[Message]{{Kind: sim.Disarm, Timer: programTimer}}
 	if p.ahead || !slices.Equal(out.Effects(), want) {
 		t.Errorf("ahead: %t; effects %+v, want %+v", p.ahead, out.Effects(), want)

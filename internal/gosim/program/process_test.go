@@ -7,13 +7,15 @@ import (
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
 func TestTimerIsArmedOnlyWhenItChanges(t *testing.T) {
 	type effect = sim.Effect[Message]
 	arm := func(after sim.Duration) []effect { return []effect{{Kind: sim.Arm, Timer: programTimer, After: after}} }
-	now, p := defaultDate, &process{}
+	now, p := scenario.DefaultDate, &process{}
 	for i, c := range []struct {
 		fires bool
 		due   time.Time
@@ -37,7 +39,7 @@ func TestTimerIsArmedOnlyWhenItChanges(t *testing.T) {
 }
 
 func TestPausedProgramCollectsItsInputsBeforeItRuns(t *testing.T) {
-	w := newStubWorld(t, twoServers)
+	w := newStubWorld(t, programtest.TwoServers)
 	child, p := w.addChild("b"), w.host("a").proc
 	w.Pause(p.id())
 	for _, in := range []sim.Input[Message]{
@@ -74,7 +76,7 @@ func TestHostThatStaysDownExitsAtBoot(t *testing.T) {
 }
 
 func TestProgramLooksOnceForSignalsOfNativeChildren(t *testing.T) {
-	p := newStubWorld(t, twoServers).host("a").proc
+	p := newStubWorld(t, programtest.TwoServers).host("a").proc
 	p.nativeChildrenRan = true
 	got := []bool{p.continuesAtOnce(true), p.continuesAtOnce(false), p.continuesAtOnce(false)}
 	if want := []bool{true, true, false}; !slices.Equal(got, want) {

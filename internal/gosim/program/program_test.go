@@ -14,6 +14,7 @@ import (
 
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/disk"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/testkit/longtest"
 	"gyre/sim"
@@ -76,7 +77,7 @@ func toy(t *testing.T) string {
 // build builds the toy with a go command, as gyre build does.
 func build(t *testing.T, args ...string) {
 	t.Helper()
-	if err := Go(".", append(args, "./testdata/toy")...); err != nil {
+	if err := scenario.Go(".", append(args, "./testdata/toy")...); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -96,7 +97,7 @@ func (p *outputLog) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 // programs, prefixed with the number of its host.
 func runScenario(t *testing.T, dir, text string) (*Outcome, []string) {
 	t.Helper()
-	p, err := Parse(filepath.Join(dir, "test.txt"), text)
+	p, err := scenario.Parse(filepath.Join(dir, "test.txt"), text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -238,7 +239,7 @@ func TestScenarioOutputAndVerdict(t *testing.T) {
 		{"a server that gives up, and starts again", "host n1 at 15s runs ./toy serve\n" +
 			"host n2 every 1m runs ./toy ask n1:7000 put k {n}\nsettle 90s", "2 answer 2", ""},
 		{"a server that gives up in the end", "host n2 runs ./toy serve\n" +
-			"host n1 every 1h runs ./toy ask n2:7001 get k\nsettle 1m", "", Failed},
+			"host n1 every 1h runs ./toy ask n2:7001 get k\nsettle 1m", "", scenario.Failed},
 		{"a role", `host n1,n2 runs ./toy serve
 			role newest says has . values
 			2s crash n2 for=1s
@@ -274,7 +275,7 @@ func TestScenarioOutputAndVerdict(t *testing.T) {
 1 "raw" from 127.0.0.1 9000
 1 asked to end
 1 signal: terminated`, ""},
-		{"a server that fails", "host n1 runs ./toy ask n1:7000 get k\nsettle 1m", "", Failed},
+		{"a server that fails", "host n1 runs ./toy ask n1:7000 get k\nsettle 1m", "", scenario.Failed},
 		{"a check that fails", "host n1 runs ./toy serve\nsettle 1s\nexpect succeeds ./toy ask n1:7001 get k", "",
 			"expect succeeds ./toy ask n1:7001 get k"},
 		{"what never ends", "host n1 runs ./toy flap tells\nsettle 1m\nexpect rests created", "", "expect rests created"},
@@ -283,8 +284,8 @@ func TestScenarioOutputAndVerdict(t *testing.T) {
 			"settle 1m", "2 answer 2\n2 told settle 1m\n2 fault crash n1 for=2s\n1 n1 has 1 values\n1 this is /proc/self/fd/30/toy\n2 answer 2", ""},
 		{"a test that fails", "host n1 runs ./toy serve\ntest t runs ./toy judge crash n1 for=1s\nsettle 1m", "",
 			"it lasts two seconds"},
-		{"a test that does not end", "host n1 runs ./toy serve\ntest t runs ./toy flap\nsettle 1m", "", testPasses},
-		{"a test with a mistake", "host n1 runs ./toy serve\ntest t runs ./toy judge crash n2\nsettle 1m", "", testPasses},
+		{"a test that does not end", "host n1 runs ./toy serve\ntest t runs ./toy flap\nsettle 1m", "", scenario.TestPasses},
+		{"a test with a mistake", "host n1 runs ./toy serve\ntest t runs ./toy judge crash n2\nsettle 1m", "", scenario.TestPasses},
 		{"two hosts that say the same", "host n1,n2 runs ./toy says {n} 'term 1 has leader n1'\nsettle 1s\n" +
 			`expect agree term (\d+) has leader (\S+)`, "", ""},
 		{"two hosts that do not agree", "host n1 runs ./toy says 'term 1 has leader n1' 'term 2 has leader n2'\n" +
@@ -324,7 +325,7 @@ func TestScenarioOutputAndVerdict(t *testing.T) {
 // A host begins with files of its own, also after its disk was wiped. What it has in the end can be kept.
 func TestInitialFilesAreRestoredAfterWipe(t *testing.T) {
 	text := "host n1,n2 runs ./toy serve\nfiles %s\nclient c runs ./toy ask n1:7000 put l w\n2s wipe n1\nsettle 5s"
-	p, err := Parse(filepath.Join(toy(t), "test.txt"), fmt.Sprintf(text, t.TempDir()))
+	p, err := scenario.Parse(filepath.Join(toy(t), "test.txt"), fmt.Sprintf(text, t.TempDir()))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -352,7 +353,7 @@ func TestStartFailureIsNotAnInternalFault(t *testing.T) {
 	if err := disk.CopyFiles(filepath.Join(dir, "locked"), filepath.Join(dir, "toy")); err != nil {
 		t.Fatal(err)
 	}
-	p, err := Parse(filepath.Join(dir, "test.txt"), "host n1 runs ./locked serve\nsettle 1s")
+	p, err := scenario.Parse(filepath.Join(dir, "test.txt"), "host n1 runs ./locked serve\nsettle 1s")
 	if err != nil {
 		t.Fatal(err)
 	}

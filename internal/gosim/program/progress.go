@@ -1,62 +1,18 @@
 package program
 
 import (
-	"errors"
 	"fmt"
 	"math/bits"
-	"regexp"
 	"slices"
-	"strings"
 
 	"gyre/harness"
 	"gyre/harness/evidence"
-	"gyre/internal/gosim/history"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
 // "expect progress" is a liveness property that is checked while faults go on. It is violated by a period of the given
 // length in which no program printed a matching line, although the same quorum of hosts was healthy throughout.
-
-const (
-	kindProgress  = "progress"
-	progressUsage = "progress within SPAN while N of NODES [says REGEXP]"
-	// answeredPattern matches the line with which a client reports that an operation was answered.
-	answeredPattern = `^return\b`
-	maxQuorumHosts  = 12 // all their subsets are tried
-)
-
-// progressRule is a parsed "expect progress".
-type progressRule struct {
-	within sim.Duration
-	Quorum
-}
-
-// parseProgress parses the text of an "expect progress" line: "within SPAN while N of NODES [says REGEXP]".
-func (p *Plan) parseProgress(text string) (r progressRule, err error) {
-	condition, pattern, _ := strings.Cut(text, " says ")
-	words := harness.Words(condition)
-	if len(words) != 6 || words[0] != "within" || words[2] != "while" {
-		return r, errors.New("write expect " + progressUsage + ", as in expect progress within 5s while 2 of n1..n3")
-	}
-	if r.within, err = harness.Span("within", words[1]); err != nil {
-		return r, err
-	}
-	if r.Quorum, err = p.parseQuorum(words[3:]); err != nil {
-		return r, err
-	}
-	if r.within < sim.Millisecond || len(r.Hosts) > maxQuorumHosts {
-		return r, fmt.Errorf("expect progress needs at least 1ms, and takes at most %d hosts", maxQuorumHosts)
-	}
-	_, err = regexp.Compile(strings.TrimSpace(pattern))
-	return r, err
-}
-
-// isRefusal reports whether a line that matches the default pattern of "expect progress" says that the operation was
-// aborted. A system that refuses every operation makes no progress.
-func (e Expectation) isRefusal(line string) bool {
-	return e.Kind == kindProgress && e.pattern() == answeredPattern &&
-		slices.Equal(strings.Fields(line), []string{"return", string(history.Aborted)})
-}
 
 // A place is a host, or the link between two hosts in either direction.
 type place struct{ low, high sim.NodeID }
@@ -79,13 +35,13 @@ type activeFault struct {
 // function End that ends it, and watchFaults wraps both. Only "expect progress" needs w.health, so without such a line
 // rows is returned unchanged.
 func (w *world) watchFaults(rows []harness.Row[*world]) []harness.Row[*world] {
-	if !slices.ContainsFunc(w.plan.Expect, func(e Expectation) bool { return e.Kind == kindProgress }) {
+	if !slices.ContainsFunc(w.plan.Expect, func(e scenario.Expectation) bool { return e.Kind == scenario.KindProgress }) {
 		return rows
 	}
 	w.health = health{active: map[activeFault]bool{}, disturbed: map[place]sim.Time{}}
 	for i, row := range rows {
 		verb := row.Usage.Verb()
-		if !isFault(verb) {
+		if !scenario.IsFault(verb) {
 			continue
 		}
 		// A fault lasts for a while if it has to be undone, or if its host is started again afterwards.
@@ -132,7 +88,7 @@ func (w *world) healthySince(h *host, since sim.Time) bool {
 // healthyQuorum returns the names of q.Size of the hosts in q that should have been able to make progress since the
 // given time, or nil if there are no such hosts. They must have been free of faults, and connected to each other and to
 // the hosts outside q, such as the clients.
-func (w *world) healthyQuorum(q Quorum, since sim.Time) []string {
+func (w *world) healthyQuorum(q scenario.Quorum, since sim.Time) []string {
 	var candidates, others []*host // the healthy hosts inside and outside q
 	clients, finishedClients := 0, 0
 	for _, h := range w.hosts[:len(w.plan.Hosts())] { // only those that the scenario declares
@@ -192,26 +148,26 @@ func (w *world) connectedSince(candidates []*host, subset uint, others []*host, 
 // watchProgress schedules the checks of an "expect progress" from now until the given time. It is violated if no
 // matching line was printed for the rule's period, although a quorum of hosts was healthy throughout. A check is due
 // one period after the latest match, and from then on ten times per period.
-func (w *world) watchProgress(e Expectation, until sim.Time) {
-	rule, _ := w.plan.parseProgress(e.Text) // validated by Parse
+func (w *world) watchProgress(e scenario.Expectation, until sim.Time) {
+	rule, _ := w.plan.ParseProgress(e.Text) // validated by Parse
 	var check func()
 	check = func() {
-		since, lastMatch := w.Now().Add(-rule.within), sim.Time(0)
+		since, lastMatch := w.Now().Add(-rule.Within), sim.Time(0)
 		for _, at := range w.lastMatch[e] {
 			lastMatch = max(lastMatch, at)
 		}
 		quorum := w.healthyQuorum(rule.Quorum, since)
 		if lastMatch <= since && quorum != nil {
 			w.violate(e.String(), "", fmt.Sprintf("no progress since %s, although %s had no fault for %s", lastMatch,
-				harness.Join(quorum), rule.within))
+				harness.Join(quorum), rule.Within))
 			w.outcome.Violation.Rung = evidence.Deadline.String()
 			return
 		}
-		if next := max(lastMatch.Add(rule.within), w.Now().Add(rule.within/10)); next <= until {
+		if next := max(lastMatch.Add(rule.Within), w.Now().Add(rule.Within/10)); next <= until {
 			w.timeline.Add(next, check)
 		}
 	}
-	if first := w.Now().Add(rule.within); first <= until {
+	if first := w.Now().Add(rule.Within); first <= until {
 		w.timeline.Add(first, check)
 	} else {
 		w.outcome.Unjudged = append(w.outcome.Unjudged, e.String()+": not checked: the run is shorter than that")

@@ -1,10 +1,10 @@
 package program
 
 import (
-	"strings"
 	"testing"
 
 	"gyre/harness/evidence"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 )
 
@@ -47,7 +47,7 @@ func TestHealthyQuorum(t *testing.T) {
 		}
 		w.script(c.script)
 		w.advance("10s")
-		programtest.WantList(t, c.lines+" "+c.script, w.healthyQuorum(Quorum{2, []string{"a", "b", "c"}}, programtest.TimeOf("5s")), c.want)
+		programtest.WantList(t, c.lines+" "+c.script, w.healthyQuorum(scenario.Quorum{2, []string{"a", "b", "c"}}, programtest.TimeOf("5s")), c.want)
 	}
 }
 
@@ -76,32 +76,4 @@ func TestProgressIsNotCheckedInAShorterRun(t *testing.T) {
 	w := newStubWorld(t, "host a,b,c runs ./kv\nsettle 1s\n"+needsTwo)
 	w.play("")
 	programtest.WantList(t, "unjudged", w.outcome.Unjudged, needsTwo+": not checked: the run is shorter than that")
-}
-
-func TestProgressRuleIsValidated(t *testing.T) {
-	p := mustParse(t, "host n1..n13 runs ./kv\nsettle 1s")
-	for text, want := range map[string]string{
-		"within 1ms while 1 of n1..n12":  "",
-		"within 999us while 1 of n1":     "at least 1ms",
-		"within 1s while 1 of n1..n13":   "at most 12 hosts",
-		"after 1s while 1 of n1":         "write expect progress",
-		"within 1s if 1 of n1":           "write expect progress",
-		"within 1s while 1 of n1 n2":     "write expect progress",
-		"within soon while 1 of n1":      "soon",
-		"within 1s while 1 in n1":        "write N of NODES",
-		"within 1s while 0 of n1":        "no number from 1 to 1",
-		"within 1s while 2 of n1":        "no number from 1 to 1",
-		"within 1s while 1 of n1 says (": "missing closing )",
-	} {
-		_, err := p.parseProgress(text)
-		wantError(t, text, err, want)
-	}
-}
-
-// wantError checks that err contains want or, if that is empty, that there is no error.
-func wantError(t *testing.T, what string, err error, want string) {
-	t.Helper()
-	if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-		t.Errorf("%s: the error is %v, want %q", what, err, want)
-	}
 }

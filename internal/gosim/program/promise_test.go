@@ -9,26 +9,13 @@ import (
 	"testing"
 
 	"gyre/harness"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
-const threeServers = "host n1,n2,n3 runs ./kv\nclient c runs ./kv\n"
-
-func mustParse(t *testing.T, text string) *Plan {
-	t.Helper()
-	p, err := Parse("kv.txt", text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if again, err := Parse("kv.txt", p.String()); err != nil || again.String() != p.String() {
-		t.Fatalf("%v: this is not read back:\n%s", err, p)
-	}
-	return p
-}
-
 func TestGeneratedFaultsAreThoseThatTheScenarioAllows(t *testing.T) {
-	s := &Search{Base: mustParse(t, threeServers+"faults network on n1\nfaults crash, full-disk on n2,c from 2m until 130s\n"+
+	s := &Search{Base: programtest.MustParse(t, programtest.ThreeServers+"faults network on n1\nfaults crash, full-disk on n2,c from 2m until 130s\n"+
 		"down 2 of n1..n3\nsettle 1m")}
 	var seen []string
 	for seed := range sim.Seed(200) {
@@ -37,7 +24,7 @@ func TestGeneratedFaultsAreThoseThatTheScenarioAllows(t *testing.T) {
 			seen = append(seen, strings.TrimSpace(d.Verb+" "+harness.Join(d.Nodes)))
 			early, late := d.At < sim.Time(2*sim.Minute), d.At.Add(d.For) > sim.Time(130*sim.Second)
 			if len(d.Nodes) > 0 && (early || late || d.For == 0) || len(d.Pairs) > 0 && !strings.Contains(d.Pairs[0].String(), "n1") {
-				t.Fatalf("%s %s", d.At, formatDirective(&d))
+				t.Fatalf("%s %s", d.At, scenario.FormatDirective(&d))
 			}
 		}
 		seen = append(seen, strings.Repeat("down", len(p.Without)))
@@ -47,7 +34,7 @@ func TestGeneratedFaultsAreThoseThatTheScenarioAllows(t *testing.T) {
 	if have := strings.Join(slices.Compact(seen), ","); have != want {
 		t.Errorf("have %s\nwant %s", have, want)
 	}
-	s = &Search{Base: mustParse(t, threeServers+"faults none\nsettle 1m")}
+	s = &Search{Base: programtest.MustParse(t, programtest.ThreeServers+"faults none\nsettle 1m")}
 	if p := s.generatePlan(1); len(p.Steps) > 0 {
 		t.Errorf("faults none:\n%s", p)
 	}
@@ -65,7 +52,7 @@ func TestShrinkingStaysWithinTheAllowedFaults(t *testing.T) {
 }
 
 func TestHostThatStaysDownIsAKindOfFault(t *testing.T) {
-	p := newProject(t, bug{"BAD quorum", func(p *Plan) bool { return slices.Contains(p.Without, "n3") }})
+	p := newProject(t, bug{"BAD quorum", func(p *scenario.Plan) bool { return slices.Contains(p.Without, "n3") }})
 	p.fuzz("")
 	p.write("kv.txt", kvScenario+"down 2 of n1..n3\n")
 	p.fuzz("new: quorum N of N [faults: stay-down]")
@@ -76,7 +63,7 @@ func TestHostThatStaysDownIsAKindOfFault(t *testing.T) {
 }
 
 func TestWrittenFaultDoesNotNarrowTheSearch(t *testing.T) {
-	late := func(p *Plan) bool {
+	late := func(p *scenario.Plan) bool {
 		return slices.ContainsFunc(p.Steps, func(d harness.Directive) bool {
 			return d.Verb == "crash" && d.At > sim.Time(30*sim.Second)
 		})
@@ -86,30 +73,9 @@ func TestWrittenFaultDoesNotNarrowTheSearch(t *testing.T) {
 	p.fuzz("new: " + lockCause)
 }
 
-func TestPromisesAreCheckedWhenParsed(t *testing.T) {
-	for line, want := range map[string]string{
-		"faults":                        "write faults KINDS",
-		"faults heal":                   `unknown kind "heal"`,
-		"faults crash on n9":            `no host "n9"`,
-		"faults crash from 5s until 5s": "later than from",
-		"faults crash during 5s":        "write faults KINDS",
-		"down 4 of n1..n3":              "no number from 1 to 3",
-		"settle 1m without=n4":          `no host "n4"`,
-		"expect progress within 5s":     "write expect progress within",
-		`1s tell n1 {"a": }`:            "invalid JSON",
-		"host m1..m100000 runs ./kv":    "at most 1000 hosts",
-		"host m1..m999999999999 runs a": "at most 1000 hosts",
-		"host m1..m500,k1..k500 runs a": "at most 1000 hosts",
-	} {
-		if _, err := Parse("kv.txt", threeServers+line+"\nsettle 1m"); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: have %v, want %s", line, err, want)
-		}
-	}
-}
-
 func TestTellSendsJSONAsItIsWritten(t *testing.T) {
 	const line = `{"op": "put  a=1 # b", "to": "n1 -> n2", "ttl": [5, "s"]}`
-	mustParse(t, threeServers+"1s tell n1,n2 "+line+"\nsettle 1m")
+	programtest.MustParse(t, programtest.ThreeServers+"1s tell n1,n2 "+line+"\nsettle 1m")
 	_, lines := runScenario(t, toy(t), "host n1 runs ./toy echo\n1s tell n1 "+line+"\n2s tell n1 put 3\nsettle 1s")
 	if !slices.Equal(lines, []string{"1 " + line, "1 put 3"}) {
 		t.Errorf("the program read %q", lines)
@@ -171,7 +137,7 @@ func TestLongLinesAreSplit(t *testing.T) {
 
 func TestTwiceShowsWhereTheRunsPart(t *testing.T) {
 	programs, dir := toy(t), machineFiles(t)
-	p, err := Parse(filepath.Join(programs, "test.txt"), "host n1 runs ./toy anywhere 1 'read "+dir+"/a'\nsettle 1s")
+	p, err := scenario.Parse(filepath.Join(programs, "test.txt"), "host n1 runs ./toy anywhere 1 'read "+dir+"/a'\nsettle 1s")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -191,9 +157,9 @@ func TestSearchKeepsWhatTheScenarioTellsItsPrograms(t *testing.T) {
 	p := newProject(t)
 	p.write("kv.txt", "host n1,n2 runs ./kv\n2s tell n1 {\"op\": 1}\nsettle 1m\nexpect each n1 says done\n")
 	p.fuzz("new: expect each n1 says done [faults: pause]", func(c *testCampaign) {
-		c.runPlan = func(plan *Plan) (*Outcome, error) {
+		c.runPlan = func(plan *scenario.Plan) (*Outcome, error) {
 			w := newWorld(t.Context(), plan, "", nil)
-			if !plan.hasDirective("tell") || plan.hasDirective("pause") {
+			if !plan.HasDirective("tell") || plan.HasDirective("pause") {
 				w.violate("expect each n1 says done", "n1", "never printed a matching line")
 			}
 			w.outcome.chooseViolation(w.plan.Target)
@@ -220,74 +186,6 @@ func TestViolationNamesTheMomentsOfItsOperations(t *testing.T) {
 	}
 }
 
-func TestRuleAllowsFaultsWithinItsHostsAndPeriod(t *testing.T) {
-	for fault, want := range map[string]bool{
-		"10s crash a for=10s": true, "9s crash a": false, "10s crash a for=11s": false, "10s crash a,b": false,
-		"10s pause a": false, "10s cut a->b": true, "10s cut b->a": true, "10s cut b->c": false, "1s tell b go 1": true,
-	} {
-		p := mustParse(t, "host a,b,c runs ./kv\nfaults crash,network on a from 10s until 20s\n"+fault+"\nsettle 1s")
-		if p.hasOnlyAllowedFaults() != want {
-			t.Errorf("%s is allowed: %t", fault, !want)
-		}
-	}
-}
-
-func TestOnlyListedHostsMayStayDown(t *testing.T) {
-	p := mustParse(t, "host a,b,c,d runs ./kv\ndown 1 of a,b\nsettle 1s without=c")
-	for hosts, want := range map[string]bool{"a": true, "c": true, "b c": true, "d": false, "a b c": false} {
-		if p.mayLeaveDown(strings.Fields(hosts)) != want {
-			t.Errorf("%s may stay down: %t", hosts, !want)
-		}
-	}
-}
-
-func TestSettleLineHasASpanOfAtMostAYearAndHosts(t *testing.T) {
-	for rest, want := range map[string]string{
-		"8784h":               "",
-		"8784h1us":            "settle: it is too long",
-		"8784h1us without=n1": "settle: it is too long",
-		"soon":                "settle: ",
-		"soon without=n1":     "settle: ",
-	} {
-		err := mustParse(t, threeServers+"settle 1s").parseSettle(rest)
-		if (err == nil) != (want == "") || err != nil && !strings.HasPrefix(err.Error(), want) {
-			t.Errorf("settle %s: have %v, want %q", rest, err, want)
-		}
-	}
-}
-
-func TestMalformedFaultsAndDownLinesAreRejected(t *testing.T) {
-	for line, want := range map[string]string{
-		"faults crash on":                    "faults: write faults KINDS",
-		"faults tell":                        `unknown kind "tell"`,
-		"faults upgrade":                     `unknown kind "upgrade"`,
-		"faults crash from soon":             "soon",
-		"faults crash until soon":            "soon",
-		"faults crash until 0s":              "until 0s allows no fault",
-		"faults crash from 1s until 1s999us": "at least 1ms later",
-		"down 1 of":                          "down: write N of NODES",
-		"down 1 in n1":                       "down: write N of NODES",
-		"down 1 of n9":                       `no host "n9"`,
-		"down 0 of n1":                       `"0" is no number from 1 to 1`,
-		"down all of n1":                     `"all" is no number from 1 to 1`,
-	} {
-		if _, err := Parse("kv.txt", threeServers+line+"\nsettle 1m"); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: have %v, want %s", line, err, want)
-		}
-	}
-}
-
-func TestFaultsAndDownLinesAreFormattedAsTheyAreWritten(t *testing.T) {
-	for _, line := range []string{
-		"faults crash,network", "faults crash on n1", "faults default from 1s", "faults crash until 1ms",
-		"faults crash on n1 from 1s until 1s1ms", "down 1 of n1",
-	} {
-		if text := mustParse(t, threeServers+line+"\nsettle 1m").String(); !strings.Contains(text, "\n"+line+"\n") {
-			t.Errorf("%s has become:\n%s", line, text)
-		}
-	}
-}
-
 func TestFaultIsConfinedToThePeriodOfItsRule(t *testing.T) {
 	// In a period of 1ms there is only one time at which a fault can begin.
 	for _, c := range []struct{ from, until, at, wantAt, wantFor string }{
@@ -301,7 +199,7 @@ func TestFaultIsConfinedToThePeriodOfItsRule(t *testing.T) {
 	} {
 		d := harness.Directive{At: programtest.TimeOf(c.at), For: 5 * sim.Second}
 		rng := sim.Seed(1).Stream("test")
-		FaultRule{From: programtest.TimeOf(c.from), Until: programtest.TimeOf(c.until)}.confine(&rng, &d, 10*sim.Second)
+		confine(scenario.FaultRule{From: programtest.TimeOf(c.from), Until: programtest.TimeOf(c.until)}, &rng, &d, 10*sim.Second)
 		if d.At.String() != c.wantAt || d.For.String() != c.wantFor {
 			t.Errorf("%+v: at %s for %s", c, d.At, d.For)
 		}

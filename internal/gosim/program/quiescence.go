@@ -6,6 +6,7 @@ import (
 
 	"gyre/harness"
 	"gyre/harness/evidence"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -74,7 +75,7 @@ func (l *livelock) String() string {
 func (w *world) recordState(h *host, state string) {
 	h.state = state
 	for _, e := range w.plan.Expect {
-		if e.Kind == kindOne {
+		if e.Kind == scenario.KindOne {
 			w.checkMutualExclusion(e, h)
 		}
 	}
@@ -96,7 +97,7 @@ func (w *world) recordState(h *host, state string) {
 // It runs the simulation for a second such period, and the expectation holds if no matching line appears. Otherwise it
 // is violated, and the run goes on for up to 16 periods only to find out how: the programs are in a livelock, or the
 // lines stop too late, or they are not seen to stop at all.
-func (w *world) checkQuiescence(e Expectation) error {
+func (w *world) checkQuiescence(e scenario.Expectation) error {
 	check := w.quiescence[e]
 	late := false // a matching line has come after the settle period
 	for _, periods := range []sim.Duration{2, 4, 16} {
@@ -131,7 +132,7 @@ func (w *world) checkQuiescence(e Expectation) error {
 	return nil
 }
 
-func (w *world) violateQuiescence(e Expectation, rung evidence.Rung, text string) {
+func (w *world) violateQuiescence(e scenario.Expectation, rung evidence.Rung, text string) {
 	w.violate(e.String(), w.quiescence[e].host, text)
 	w.outcome.Violation.Rung, w.outcome.Violation.At = rung.String(), w.quiescence[e].at
 }

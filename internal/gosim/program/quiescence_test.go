@@ -7,6 +7,7 @@ import (
 
 	"gyre/harness"
 	"gyre/harness/evidence"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
@@ -20,9 +21,9 @@ func TestRestsTellsLateLinesFromEndlessOnes(t *testing.T) {
 		{"1s a | work; 6s a | work; 16s a | work; 30s a | work; 50s b | work on",
 			violated + `50s b: "work on": 4 such lines since the last fault, and they had not stopped after 16 times 10s`,
 			"2m45s"},
-		{"16s a | work; 17s a exit status 1", Failed + ": 17s a: exit status 1; last output: work", "17s"},
+		{"16s a | work; 17s a exit status 1", scenario.Failed + ": 17s a: exit status 1; last output: work", "17s"},
 	} {
-		w := newStubWorld(t, twoServers+"expect rests work")
+		w := newStubWorld(t, programtest.TwoServers+"expect rests work")
 		if got := w.play(c.script); got != c.want || w.Now() != programtest.TimeOf(c.end) {
 			t.Errorf("%s:\nhave %s, at %s\nwant %s, at %s", c.script, got, w.Now(), c.want, c.end)
 		}
@@ -36,16 +37,16 @@ func TestRecurringStateIsALivelockOnlyIfItOutlastsTheSettleTime(t *testing.T) {
 		}
 		return script
 	}
-	if got := newStubWorld(t, twoServers+"expect rests work").play(cycles(6, 15)); got != "" {
+	if got := newStubWorld(t, programtest.TwoServers+"expect rests work").play(cycles(6, 15)); got != "" {
 		t.Errorf("a cycle that ends in time: %s", got)
 	}
-	w := newStubWorld(t, twoServers+"expect rests work")
+	w := newStubWorld(t, programtest.TwoServers+"expect rests work")
 	got := w.play(cycles(6, 24))
 	if !strings.Contains(got, evidence.AdversarialLasso.String()+": 16s a: livelock") || w.Now() != programtest.TimeOf("16s") {
 		t.Errorf("the run must end with the first late line, at 16s. It ends at %s with: %s", w.Now(), got)
 	}
 
-	w = newStubWorld(t, twoServers+"expect rests work")
+	w = newStubWorld(t, programtest.TwoServers+"expect rests work")
 	w.play(cycles(1, 5))
 	if got := w.quiescence[w.plan.Expect[0]].count; got != 1 {
 		t.Errorf("%d states were compared, want only the one at the end of the faults", got)

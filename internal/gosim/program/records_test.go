@@ -11,7 +11,7 @@ import (
 )
 
 func TestTrafficOfOneConnectionIsSentAsOneMessage(t *testing.T) {
-	w := newStubWorld(t, twoServers)
+	w := newStubWorld(t, programtest.TwoServers)
 	p := w.connect(2, "a", "b")
 	first := record(overlay.Data, 1, "a") + record(overlay.Open, 1, "") + record(overlay.Reset, 1, "")
 	second := record(overlay.Data, 2, "b")
@@ -49,7 +49,7 @@ func TestDialsAndDatagramsFindTheirProgram(t *testing.T) {
 		{"datagram to a closed port", overlay.Datagram, tagFor(b, 81), b, ""},
 		{"datagram to an ended program", overlay.Datagram, tagFor(c, 80), 0, "2ms a port unreachable"},
 	} {
-		w := newStubWorld(t, twoServers)
+		w := newStubWorld(t, programtest.TwoServers)
 		listens := record(overlay.Listen, 80, "") + record(overlay.Listen, udp|80, "") + record(overlay.Listen, 81, "")
 		w.addChild("b").proc.applyRecords([]byte(listens+record(overlay.Unlisten, 81, "")), nil)
 		w.Crash(c)
@@ -68,7 +68,7 @@ func TestDialsAndDatagramsFindTheirProgram(t *testing.T) {
 }
 
 func TestNoPortUnreachableCrossesAPartition(t *testing.T) {
-	w := newStubWorld(t, twoServers)
+	w := newStubWorld(t, programtest.TwoServers)
 	w.Crash(2)
 	w.Cut(2, 1)
 	w.connect(1, "a", "c").sendDatagram([]byte(tagFor(2, 53)), sim.NewOutbox[Message](nil))
@@ -77,7 +77,7 @@ func TestNoPortUnreachableCrossesAPartition(t *testing.T) {
 }
 
 func TestKeepAliveRecordReachesTheConnection(t *testing.T) {
-	w := newStubWorld(t, twoServers)
+	w := newStubWorld(t, programtest.TwoServers)
 	var body []byte
 	for _, word := range []uint32{1, 20, 5, 3, 0} {
 		body = binary.LittleEndian.AppendUint32(body, word)

@@ -1,7 +1,6 @@
 package program
 
 import (
-	"strings"
 	"testing"
 
 	"gyre/internal/finding"
@@ -25,43 +24,13 @@ func TestNewFindingKeepsTheAcceptanceOfTheSameBug(t *testing.T) {
 		{unshrunk, true, "same [not shrunk] "},
 		{cause("other"), false, "same [no faults] "},
 	} {
-		p := mustParse(t, "# note\n# kv: 1s a: oops\n# detail\nseed 1\n"+twoServers+"# later")
-		p.Target, p.Accepted, p.collectAll = c.cause, "known", true
+		p := programtest.MustParse(t, "# note\n# kv: 1s a: oops\n# detail\nseed 1\n"+programtest.TwoServers+"# later")
+		p.Target, p.Accepted, p.CollectAll = c.cause, "known", true
 		f := NewFinding(p, &Outcome{Violation: &Violation{Property: "same", cause: unshrunk, Because: []string{"  detail"}}})
 		f.Stopped = c.stopped
-		if r := f.Record(); r.Cause.String()+" "+r.Accepted != c.want || f.Plan.collectAll || f.Plan.Target.Kind != "same" {
+		if r := f.Record(); r.Cause.String()+" "+r.Accepted != c.want || f.Plan.CollectAll || f.Plan.Target.Kind != "same" {
 			t.Errorf("%+v: the record is %+v, and the target %+v", c.cause, r, f.Plan.Target)
 		}
 		programtest.WantList(t, "notes", f.Notes, "note; later")
-	}
-}
-
-func TestOnlyProseAboveAHeaderBecomesAComment(t *testing.T) {
-	const header = "# kv: 1s a: oops"
-	for text, want := range map[string]string{
-		"A title\n\n# note\n" + header + "\nmore": "# A title\n\n# note\n" + header + "\nmore",
-		"A title\n# note":                         "A title\n# note",
-		"A title\nkv: 1s a: oops":                 "A title\nkv: 1s a: oops",
-		"host a runs ./kv\n" + header:             "host a runs ./kv\n" + header,
-		"1s crash a\n" + header:                   "1s crash a\n" + header,
-	} {
-		lines := strings.Split(text, "\n")
-		if commentOutTitle(lines); strings.Join(lines, "\n") != want {
-			t.Errorf("have %q, want %q", lines, want)
-		}
-	}
-}
-
-func TestFindingKnowsTheNameOfItsScenario(t *testing.T) {
-	for _, c := range []struct {
-		plan      Plan
-		foundName bool
-	}{
-		{Plan{Name: "kv"}, false}, {Plan{Name: "kv-found"}, true}, {Plan{Name: "kv-found-12"}, true},
-		{Plan{Name: "3fa9", origin: "/scenarios/kv.txt"}, false},
-	} {
-		if c.plan.ScenarioName() != "kv" || c.plan.HasFoundName() != c.foundName {
-			t.Errorf("%s: scenario %q; named as a finding: %t", c.plan.Name, c.plan.ScenarioName(), c.plan.HasFoundName())
-		}
 	}
 }

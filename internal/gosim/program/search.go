@@ -11,13 +11,14 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/program/assertion"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
 // A Search generates and shrinks the plans of a randomized search for violations. Each seed generates new faults for
 // the hosts and expectations of Base. A Subject runs them.
 type Search struct {
-	Base    *Plan
+	Base    *scenario.Plan
 	First   sim.Seed
 	Count   uint64 // of seeds; 0 is no limit
 	Workers int
@@ -35,11 +36,11 @@ type Search struct {
 	Unjudged []string              // as in Outcome
 	Asserts  []assertion.Assertion // what the programs' own assertions came to in all runs
 
-	ops      []Op                            // operations that test programs offer
-	hotspots hotspots                        // learned from the baseline run
-	ready    sim.Time                        // when the programs completed their setup; faults begin later
-	sweep    []kube.Trial                    // the single faults of a cluster, learned from the baseline run
-	runPlan  func(p *Plan) (*Outcome, error) // replaces RunContext in tests
+	ops      []Op                                     // operations that test programs offer
+	hotspots hotspots                                 // learned from the baseline run
+	ready    sim.Time                                 // when the programs completed their setup; faults begin later
+	sweep    []kube.Trial                             // the single faults of a cluster, learned from the baseline run
+	runPlan  func(p *scenario.Plan) (*Outcome, error) // replaces RunContext in tests
 
 	lostReplies []harness.Directive // the faults that each lose one reply of a real server in the baseline run
 }
@@ -47,20 +48,20 @@ type Search struct {
 // Finding is a plan that violates an expectation.
 type Finding struct {
 	*Outcome
-	Plan    *Plan // shrunk
-	From    int   // directives before shrinking
-	Plays   int   // runs spent on shrinking
-	Stopped bool  // shrinking has not finished: it is under way, or ran out of time or runs
+	Plan    *scenario.Plan // shrunk
+	From    int            // directives before shrinking
+	Plays   int            // runs spent on shrinking
+	Stopped bool           // shrinking has not finished: it is under way, or ran out of time or runs
 
 	Notes    []string       // people's comments in the file that is being shrunk
 	recorded finding.Record // of that file
 }
 
 // span returns the period in which generated faults begin: s.Span, or else a minute, or longer if the scenario says so.
-func (s *Search) span() sim.Duration { return cmp.Or(s.Span, max(sim.Minute, s.Base.minimumSpan())) }
+func (s *Search) span() sim.Duration { return cmp.Or(s.Span, max(sim.Minute, minimumSpan(s.Base))) }
 
 // minimumSpan returns the period that the scenario's own faults and rules cover.
-func (p *Plan) minimumSpan() (span sim.Duration) {
+func minimumSpan(p *scenario.Plan) (span sim.Duration) {
 	for _, d := range p.Steps {
 		span = max(span, d.At.Sub(0)+d.For)
 	}
@@ -75,7 +76,7 @@ func (p *Plan) minimumSpan() (span sim.Duration) {
 // checkNames rejects unknown names in s.Faults and s.Immune.
 func (s *Search) checkNames() error {
 	var faults []string
-	for _, r := range directiveTable() {
+	for _, r := range scenario.GeneralDirectives[harness.World]() {
 		if r.Ends == "" {
 			faults = append(faults, r.Usage.Verb())
 		}
@@ -86,12 +87,12 @@ func (s *Search) checkNames() error {
 // A trial is a plan with the outcome of its run, or with the error that prevented one.
 type trial struct {
 	*Outcome
-	plan *Plan
+	plan *scenario.Plan
 	err  error
 }
 
 // try runs a plan.
-func (s *Search) try(ctx context.Context, p *Plan) trial {
+func (s *Search) try(ctx context.Context, p *scenario.Plan) trial {
 	t := trial{plan: p}
 	if s.runPlan != nil {
 		t.Outcome, t.err = s.runPlan(p)
@@ -120,7 +121,7 @@ func (s *Search) checkBaseline(t trial) error {
 	case t.hitLimit() && !s.Base.HasCluster(): // It teaches nothing, but other plans may stay within the limit.
 	case t.err != nil:
 		return t.err
-	case t.matchedTooEarly && !s.Base.hasTest():
+	case t.matchedTooEarly && !s.Base.HasTest():
 		// The scenario expects a line after the last fault, but the programs print it only early in the run.
 		return fmt.Errorf("%s would fail after any late fault, however harmless:\n%s", t.Violation.Property,
 			t.Violation.Text)
@@ -145,12 +146,12 @@ func (s *Search) merge(asserts []assertion.Assertion, missing []string) {
 
 // failsWithOnly reports whether a plan that shows the symptom of cause has all the kinds of faults that cause needs,
 // and needs no others. Shrinking would take dozens of runs to tell, and this takes at most one.
-func (s *Search) failsWithOnly(ctx context.Context, p *Plan, cause finding.Cause) bool {
-	restricted := p.withTarget(cause).restrictedTo(cause.Needs)
+func (s *Search) failsWithOnly(ctx context.Context, p *scenario.Plan, cause finding.Cause) bool {
+	restricted := scenario.RestrictedTo(p.WithTarget(cause), cause.Needs)
 	switch {
-	case !slices.Equal(restricted.faultKinds(), cause.Needs):
+	case !slices.Equal(restricted.FaultKinds(), cause.Needs):
 		return false
-	case slices.Equal(p.faultKinds(), cause.Needs):
+	case slices.Equal(p.FaultKinds(), cause.Needs):
 		return true
 	}
 	return s.try(ctx, restricted).shows(cause)

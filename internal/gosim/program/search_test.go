@@ -11,20 +11,21 @@ import (
 	"gyre/harness"
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
 // fakeSearch returns a search that starts no programs. Its runs violate Failed if the plan has a crash of n1 and a
 // partition, and another property if it pauses n2 and has no crash.
 func fakeSearch(t *testing.T) *Search {
-	p, err := Parse("kv.txt", "host n1,n2,n3 runs ./kv\nsettle 1m")
+	p, err := scenario.Parse("kv.txt", "host n1,n2,n3 runs ./kv\nsettle 1m")
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.checked = true // there is no such program
+	p.Programs.Checked = true // there is no such program
 	return &Search{
 		Base: p, First: 1, Count: 200,
-		runPlan: func(p *Plan) (*Outcome, error) {
+		runPlan: func(p *scenario.Plan) (*Outcome, error) {
 			o := &Outcome{Virtual: sim.Second, Digest: uint64(len(p.Steps))}
 			has := func(verb, node string) bool {
 				return slices.ContainsFunc(p.Steps, func(d harness.Directive) bool {
@@ -32,12 +33,12 @@ func fakeSearch(t *testing.T) *Search {
 				})
 			}
 			if has("crash", "n1") && has("cut", "") {
-				o.Violation = &Violation{Property: Failed, Host: "n1"}
+				o.Violation = &Violation{Property: scenario.Failed, Host: "n1"}
 			} else if has("pause", "n2") && !has("crash", "") {
 				o.Violation = &Violation{Property: "another", Host: "n2"}
 			}
 			if v := o.Violation; v != nil {
-				v.cause, o.Violations = p.causeOf(v), []*Violation{v}
+				v.cause, o.Violations = causeOf(p, v), []*Violation{v}
 			}
 			return o, nil
 		},
@@ -66,7 +67,7 @@ func TestSearchShrinksFirstFailingSeed(t *testing.T) {
 	s := fakeSearch(t)
 	want := s.First
 	for ; ; want++ {
-		if o, _ := s.runPlan(s.generatePlan(want)); o.Violation != nil && o.Violation.Property == Failed {
+		if o, _ := s.runPlan(s.generatePlan(want)); o.Violation != nil && o.Violation.Property == scenario.Failed {
 			break
 		}
 	}
@@ -104,7 +105,7 @@ func TestSearchShrinksFirstFailingSeed(t *testing.T) {
 func TestSearchWithoutFinding(t *testing.T) {
 	s := fakeSearch(t)
 	s.Workers, s.Count = 3, 30
-	s.runPlan = func(p *Plan) (*Outcome, error) {
+	s.runPlan = func(p *scenario.Plan) (*Outcome, error) {
 		if p.Seed%2 == 0 {
 			return nil, sim.Limit{}
 		}
@@ -118,7 +119,7 @@ func TestSearchWithoutFinding(t *testing.T) {
 		t.Errorf("15 runs lacked one thing, and 15 reached a limit; have %s and %q", describe(r), r.Notes)
 	}
 	wrong := errors.New("no such program")
-	s.runPlan = func(*Plan) (*Outcome, error) { return nil, wrong }
+	s.runPlan = func(*scenario.Plan) (*Outcome, error) { return nil, wrong }
 	if f, err := firstFinding(t, s); f != nil || !errors.Is(err, wrong) {
 		t.Errorf("found %v, %v", f, err)
 	}
@@ -145,7 +146,7 @@ func TestGeneratedPlansRespectFaultsAndImmune(t *testing.T) {
 		t.Errorf("%q on %q, at most %d", verbs, victims, most)
 	}
 	verbs, _, _ = drawn(func(s *Search) {
-		s.Base = s.Base.clone()
+		s.Base = s.Base.Clone()
 		s.Base.Steps = append(s.Base.Steps, harness.Directive{Verb: "full-disk", Nodes: []string{"n1"}})
 	})
 	if !slices.Contains(verbs, "full-disk") || slices.Contains(verbs, "wipe") {
@@ -161,7 +162,7 @@ func TestGeneratedPlansRespectFaultsAndImmune(t *testing.T) {
 
 // Most faults begin soon after another one has begun or ended. Many last for some time, and a link is that of a server.
 func TestGeneratedFaultsOverlapAndTargetServers(t *testing.T) {
-	p, err := Parse("kv.txt", "host n1,n2,n3 runs ./kv\nclient c1..c20 runs ./kv\nsettle 1m")
+	p, err := scenario.Parse("kv.txt", "host n1,n2,n3 runs ./kv\nclient c1..c20 runs ./kv\nsettle 1m")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -200,14 +201,14 @@ func TestGeneratedFaultsOverlapAndTargetServers(t *testing.T) {
 // What fails in another way is no smaller plan.
 func TestShrinkingKeepsTheViolatedProperty(t *testing.T) {
 	s := fakeSearch(t)
-	p, err := Parse("kv.txt", "host n1,n2 runs ./kv\n1s pause n2 for=1s\n2s crash n1 for=1s\n3s cut n1->n2 for=1s\nsettle 1m")
+	p, err := scenario.Parse("kv.txt", "host n1,n2 runs ./kv\n1s pause n2 for=1s\n2s crash n1 for=1s\n3s cut n1->n2 for=1s\nsettle 1m")
 	if err != nil {
 		t.Fatal(err)
 	}
 	o, _ := s.runPlan(p)
 	f := &Finding{Outcome: o, Plan: p}
 	s.Reduce(t.Context(), f)
-	if len(f.Plan.Steps) != 2 || f.Plan.Steps[1].Verb != "cut" || f.Violation.Property != Failed {
+	if len(f.Plan.Steps) != 2 || f.Plan.Steps[1].Verb != "cut" || f.Violation.Property != scenario.Failed {
 		t.Errorf("%s\n%s", f.Violation, f.Plan)
 	}
 }
@@ -216,7 +217,7 @@ func TestShrinkingKeepsTheViolatedProperty(t *testing.T) {
 // but the plan decides where shrinking ends.
 func TestShrinkingRetimesASingleFault(t *testing.T) {
 	s := fakeSearch(t)
-	s.runPlan = func(p *Plan) (*Outcome, error) {
+	s.runPlan = func(p *scenario.Plan) (*Outcome, error) {
 		o, due := &Outcome{}, 10*sim.Second // each pause delays what a crash spoils
 		for _, d := range p.Steps {
 			if d.Verb == "pause" {
@@ -225,12 +226,12 @@ func TestShrinkingRetimesASingleFault(t *testing.T) {
 		}
 		for _, d := range p.Steps {
 			if since := d.At.Sub(0) - due; d.Verb == "crash" && since >= 0 && since < 2*sim.Second {
-				o.Violation = &Violation{Property: Failed, At: sim.Time(due + 2*sim.Second)}
+				o.Violation = &Violation{Property: scenario.Failed, At: sim.Time(due + 2*sim.Second)}
 			}
 		}
 		return o, nil
 	}
-	p, err := Parse("kv.txt", "host n1,n2 runs ./kv\n1s pause n2 for=3s\n5s pause n2 for=4s\n17s crash n1 for=1s\nsettle 1m")
+	p, err := scenario.Parse("kv.txt", "host n1,n2 runs ./kv\n1s pause n2 for=3s\n5s pause n2 for=4s\n17s crash n1 for=1s\nsettle 1m")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -252,21 +253,21 @@ func TestShrinkingMayChangeTheSeed(t *testing.T) {
 	for _, reseed := range []bool{false, true} {
 		s := fakeSearch(t)
 		s.Reseed = reseed
-		s.runPlan = func(p *Plan) (*Outcome, error) {
+		s.runPlan = func(p *scenario.Plan) (*Outcome, error) {
 			o := &Outcome{}
 			has := func(verb string) bool {
 				return slices.ContainsFunc(p.Steps, func(d harness.Directive) bool { return d.Verb == verb })
 			}
 			if has("pause") && (has("crash") || p.Seed == 3) {
-				o.Violation = &Violation{Property: Failed}
+				o.Violation = &Violation{Property: scenario.Failed}
 			}
 			return o, nil
 		}
-		p, err := Parse("kv.txt", "host n1,n2 runs ./kv\nseed 1\n1s crash n2 for=1s\n2s pause n1 for=1s\nsettle 1m")
+		p, err := scenario.Parse("kv.txt", "host n1,n2 runs ./kv\nseed 1\n1s crash n2 for=1s\n2s pause n1 for=1s\nsettle 1m")
 		if err != nil {
 			t.Fatal(err)
 		}
-		f := &Finding{Plan: p, Outcome: &Outcome{Violation: &Violation{Property: Failed}}}
+		f := &Finding{Plan: p, Outcome: &Outcome{Violation: &Violation{Property: scenario.Failed}}}
 		s.Reduce(t.Context(), f)
 		if left := len(f.Plan.Steps); reseed != (left == 1) || reseed != (f.Plan.Seed != 1) {
 			t.Errorf("reseed %t: %d directives are left, seed %s", reseed, left, f.Plan.Seed)
@@ -277,11 +278,11 @@ func TestShrinkingMayChangeTheSeed(t *testing.T) {
 // A search does not say "holds" of a scenario that fails as it is written. A client that it pauses gets faults, too.
 func TestSearchRunsTheScenarioAsWritten(t *testing.T) {
 	s := fakeSearch(t)
-	p, err := Parse("kv.txt", "host n1 runs ./kv\nclient n2,n3 runs ./kv\n6s pause n2 for=10s\nsettle 1m")
+	p, err := scenario.Parse("kv.txt", "host n1 runs ./kv\nclient n2,n3 runs ./kv\n6s pause n2 for=10s\nsettle 1m")
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.checked = true
+	p.Programs.Checked = true
 	s.Base, s.Faults, s.Workers = p, []string{"cut"}, 1
 	if f, err := firstFinding(t, s); err != nil || f == nil || f.Violation.Host != "n2" {
 		t.Errorf("%+v, %v", f, err)

@@ -2,75 +2,19 @@ package program
 
 import (
 	"context"
-	"debug/buildinfo"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/server"
 	"gyre/sim"
 )
 
 // A host may run the real Postgres or Redis in place of a simulated program; see package server. It takes part in the
 // simulated network like any other host, but Gyre controls neither its scheduling nor its disk.
-
-// serverKind returns which real server, Postgres or Redis, a program of the scenario is, or nil if it is to be
-// simulated. A real server is a file that is not a Go program, or a bare name that stands for the installed one. A Go
-// program is simulated whatever its name is, since it may be a fake of that server.
-func (p *Plan) serverKind(program string) *server.Kind {
-	kind := server.KindOf(program)
-	if kind == nil {
-		return nil
-	}
-	if p.isFile(program) {
-		if _, err := buildinfo.ReadFile(p.path(program)); err == nil { // a Go program
-			return nil
-		}
-		return kind
-	}
-	if isBareName := program == filepath.Base(program); isBareName {
-		return kind
-	}
-	return nil
-}
-
-func (p *Plan) isFile(name string) bool {
-	info, err := os.Stat(p.path(name))
-	return err == nil && info.Mode().IsRegular()
-}
-
-// locateServer returns the executable of a real server: the file that the scenario names, or else the installed one.
-func (p *Plan) locateServer(program string, kind *server.Kind) (string, error) {
-	if p.isFile(program) {
-		return filepath.Abs(p.path(program))
-	}
-	return kind.Locate(program)
-}
-
-// groupServer returns the kind of real server that the hosts of a group run, or nil.
-func (p *Plan) groupServer(g Group) *server.Kind {
-	_, args, _ := splitCommand(g.Command) // validated by Parse
-	return p.serverKind(args[0])
-}
-
-func (p *Plan) hasRealServers() bool {
-	return slices.ContainsFunc(p.Groups, func(g Group) bool { return p.groupServer(g) != nil })
-}
-
-// checkServerArguments returns an error if a real server cannot be started with the arguments that the plan gives it.
-func (p *Plan) checkServerArguments() (err error) {
-	for _, g := range p.Groups {
-		if kind := p.groupServer(g); kind != nil {
-			_, args, _ := splitCommand(g.Command)
-			err = errors.Join(err, kind.CheckArguments(args[1:]))
-		}
-	}
-	return err
-}
 
 // describeRealServers returns the note that tells the user what a verdict about real servers is worth.
 func describeRealServers() string {
@@ -84,9 +28,9 @@ func describeRealServers() string {
 
 // confirm runs the plan of a failed run again, and removes from its outcome the violations that do not recur. If none
 // is left, the run has no verdict.
-func (o *Outcome) confirm(ctx context.Context, p *Plan) error {
-	again := p.clone()
-	again.Keep, again.baseline = "", nil
+func (o *Outcome) confirm(ctx context.Context, p *scenario.Plan) error {
+	again := p.Clone()
+	again.Keep, again.Baseline = "", nil
 	second, err := runOnce(ctx, again, nil)
 	if err != nil {
 		return err

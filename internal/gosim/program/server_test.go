@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"gyre/internal/gosim/proctree"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/server"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -94,7 +96,7 @@ func TestPostgresAsAHost(t *testing.T) {
 
 func TestRunsWithPostgresReproduce(t *testing.T) {
 	dir := needServer(t, "postgres")
-	p, err := Parse(filepath.Join(dir, "test.txt"),
+	p, err := scenario.Parse(filepath.Join(dir, "test.txt"),
 		"host db runs postgres\nclient a,b runs ./toy postgres db:5432 'SELECT gen_random_uuid()'\nsettle 1s")
 	if err != nil {
 		t.Fatal(err)
@@ -144,7 +146,7 @@ func TestServersAreCheckedBeforeTheRun(t *testing.T) {
 		"postgres -c port=5433": "Postgres listens on port 5432 of its own host: leave out port=5433",
 		"./redis-server":        "no such file",
 	} {
-		p, err := Parse(filepath.Join(t.TempDir(), "test.txt"), "host h runs "+command+"\nsettle 1s")
+		p, err := scenario.Parse(filepath.Join(t.TempDir(), "test.txt"), "host h runs "+command+"\nsettle 1s")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -171,7 +173,7 @@ func TestSearchLosesRepliesOfARealServer(t *testing.T) {
 	const hosts = "host r runs redis-server\nclient a at 1s runs ./toy redis r:6379 'INCR n'\n" +
 		"client b at 3s runs ./toy redis r:6379 'GET n'\n"
 	for rules, want := range map[string]int{"": 2, "faults break on a until 2s\n": 1, "faults crash\n": 0} {
-		base, err := Parse(filepath.Join(dir, "test.txt"), hosts+rules+"settle 5s")
+		base, err := scenario.Parse(filepath.Join(dir, "test.txt"), hosts+rules+"settle 5s")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -193,7 +195,7 @@ func TestSearchLosesRepliesOfARealServer(t *testing.T) {
 }
 
 func TestTrafficDoesNotPostponeTheTickOfAServer(t *testing.T) {
-	n := serverNode{process: newStubWorld(t, twoServers).host("a").proc}
+	n := serverNode{process: newStubWorld(t, programtest.TwoServers).host("a").proc}
 	out := sim.NewOutbox[Message](nil)
 	for _, delay := range []time.Duration{2 * time.Second, 3 * time.Second, time.Second} {
 		n.scheduleTick(delay, out)

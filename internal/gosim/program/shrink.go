@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"gyre/harness"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -25,7 +26,7 @@ func (s *Search) Reduce(ctx context.Context, f *Finding) {
 		return ctx.Err() != nil || s.Budget > 0 && f.Plays >= s.Budget
 	}
 	// stillFails runs a candidate. If that fails in the same way, it becomes the plan of f.
-	stillFails := func(p *Plan) (*Plan, bool) {
+	stillFails := func(p *scenario.Plan) (*scenario.Plan, bool) {
 		if !isValid(p) {
 			return p, false
 		}
@@ -40,9 +41,9 @@ func (s *Search) Reduce(ctx context.Context, f *Finding) {
 		}
 		return p, fails
 	}
-	search := harness.Search[*Plan]{
-		Best: f.Plan, Clone: (*Plan).clone, Over: outOfBudget, Fails: stillFails,
-		Steps: func(p *Plan) *[]harness.Directive { return &p.Steps },
+	search := harness.Search[*scenario.Plan]{
+		Best: f.Plan, Clone: (*scenario.Plan).Clone, Over: outOfBudget, Fails: stillFails,
+		Steps: func(p *scenario.Plan) *[]harness.Directive { return &p.Steps },
 	}
 
 	for before := ""; before != search.Best.String() && !outOfBudget(); {
@@ -54,17 +55,17 @@ func (s *Search) Reduce(ctx context.Context, f *Finding) {
 
 // shrinkOnce makes one round of attempts to simplify the smallest failing plan so far, which search holds. Each change
 // is kept if the plan still fails.
-func (s *Search) shrinkOnce(search *harness.Search[*Plan], f *Finding) {
+func (s *Search) shrinkOnce(search *harness.Search[*scenario.Plan], f *Finding) {
 	search.DropSteps()
 
 	// Let hosts come back that the plan leaves down after the faults.
-	countDown := func(p *Plan) int { return len(p.Without) }
-	search.Drop(countDown, func(p *Plan, from, to int) { p.Without = slices.Delete(p.Without, from, to) })
+	countDown := func(p *scenario.Plan) int { return len(p.Without) }
+	search.Drop(countDown, func(p *scenario.Plan, from, to int) { p.Without = slices.Delete(p.Without, from, to) })
 
 	// Drop directives under other seeds, which may reach the bug without their help.
-	countSteps := func(p *Plan) int { return len(p.Steps) }
+	countSteps := func(p *scenario.Plan) int { return len(p.Steps) }
 	for n := sim.Seed(1); s.Reseed && n <= reseedAttempts; n++ {
-		search.Drop(countSteps, func(p *Plan, from, to int) {
+		search.Drop(countSteps, func(p *scenario.Plan, from, to int) {
 			p.Steps = slices.Delete(p.Steps, from, to)
 			p.Seed += n
 		})
@@ -83,21 +84,21 @@ func (s *Search) shrinkOnce(search *harness.Search[*Plan], f *Finding) {
 
 // validCandidates returns a predicate for the plans to which f may be shrunk. A plan that has only allowed faults stays
 // so. A failure to make progress keeps its workload, because programs that are asked nothing would fail trivially.
-func (f *Finding) validCandidates() func(*Plan) bool {
-	wasAllowed, workload := f.Plan.hasOnlyAllowedFaults(), 0
-	if f.Plan.isLiveness(f.Violation.Property) {
-		workload = len(f.Plan.workload())
+func (f *Finding) validCandidates() func(*scenario.Plan) bool {
+	wasAllowed, workload := f.Plan.HasOnlyAllowedFaults(), 0
+	if f.Plan.IsLiveness(f.Violation.Property) {
+		workload = len(f.Plan.Workload())
 	}
-	return func(p *Plan) bool {
-		return (!wasAllowed || p.hasOnlyAllowedFaults()) && len(p.workload()) >= workload && f.Plan.keepsClusterWorkload(p)
+	return func(p *scenario.Plan) bool {
+		return (!wasAllowed || p.HasOnlyAllowedFaults()) && len(p.Workload()) >= workload && keepsClusterWorkload(f.Plan, p)
 	}
 }
 
 // simplifyKinds tries to replace each fault by one of a simpler kind.
-func simplifyKinds(search *harness.Search[*Plan]) {
+func simplifyKinds(search *harness.Search[*scenario.Plan]) {
 	for i, d := range search.Best.Steps {
-		if simpler, ok := simplerFault(d); ok {
-			search.Try(func(p *Plan) { p.Steps[i] = simpler })
+		if simpler, ok := scenario.SimplerFault(d); ok {
+			search.Try(func(p *scenario.Plan) { p.Steps[i] = simpler })
 		}
 	}
 }
@@ -105,7 +106,7 @@ func simplifyKinds(search *harness.Search[*Plan]) {
 // retimeSteps tries to remove faults whose only role is to delay the programs until the decisive fault hits. First it
 // tries each directive as the only one, at several other times. Then it tries dropping one directive and moving another
 // to its time. It stops at the first plan that still fails.
-func retimeSteps(search *harness.Search[*Plan], f *Finding) {
+func retimeSteps(search *harness.Search[*scenario.Plan], f *Finding) {
 	steps := slices.Clone(search.Best.Steps)
 	if len(steps) < 2 {
 		return
@@ -113,14 +114,14 @@ func retimeSteps(search *harness.Search[*Plan], f *Finding) {
 	for _, d := range slices.Backward(steps) {
 		for _, at := range alternativeTimes(d.At, f.Violation.At, steps) {
 			d.At = at
-			if at >= 0 && search.Try(func(p *Plan) { p.Steps = []harness.Directive{d} }) {
+			if at >= 0 && search.Try(func(p *scenario.Plan) { p.Steps = []harness.Directive{d} }) {
 				return
 			}
 		}
 	}
 	for i := range steps {
 		for k := range steps {
-			if i != k && search.Try(func(p *Plan) { p.Steps = replaceStep(steps, i, k) }) {
+			if i != k && search.Try(func(p *scenario.Plan) { p.Steps = replaceStep(steps, i, k) }) {
 				return
 			}
 		}

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"gyre/harness"
+	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -31,11 +33,11 @@ func TestAlternativeTimesPrecedeTheStepOrTheViolation(t *testing.T) {
 }
 
 func TestRetimingMovesAFaultToTheTimeOfAnother(t *testing.T) {
-	p := planWithVerbs("pause cut crash")
+	p := programtest.PlanWithVerbs("pause cut crash")
 	p.Steps[1].At, p.Steps[2].At = 1, 2
-	search := harness.Search[*Plan]{
-		Best: p, Clone: (*Plan).clone, Over: func() bool { return false },
-		Fails: func(p *Plan) (*Plan, bool) {
+	search := harness.Search[*scenario.Plan]{
+		Best: p, Clone: (*scenario.Plan).Clone, Over: func() bool { return false },
+		Fails: func(p *scenario.Plan) (*scenario.Plan, bool) {
 			if p.Steps[0].At < 0 {
 				t.Errorf("a candidate begins at %v", p.Steps[0].At)
 			}

@@ -19,7 +19,7 @@ func TestSignalsThatCannotBeCaughtActOnTheHost(t *testing.T) {
 		{[]int{sigStop, sigTerm}, "", "0s a pause"},
 		{[]int{sigStop, sigCont}, "0s a signal 18", "0s a pause; 0s a resume"},
 	} {
-		w := newStubWorld(t, twoServers)
+		w := newStubWorld(t, programtest.TwoServers)
 		for _, signal := range c.signals {
 			w.deliverSignal(1, signal)
 		}

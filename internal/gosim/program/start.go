@@ -51,7 +51,7 @@ func (p *process) start(now time.Time, skew time.Duration) error {
 
 	// The program can read os.Args[0], so that must not depend on where Gyre runs. Name the executable through an
 	// inherited descriptor of its directory. Scenarios saved by an earlier release keep the name that they ran with.
-	if !p.world.plan.isFromEarlierRelease() {
+	if !p.world.plan.IsFromEarlierRelease() {
 		dir, err := p.host.openProgramDir(p.cmd.Path)
 		if err != nil {
 			return err
@@ -60,7 +60,7 @@ func (p *process) start(now time.Time, skew time.Duration) error {
 		p.inheritFile(dir, programDirFD)
 		p.cmd.Args[0] = fmt.Sprintf("/proc/self/fd/%d/%s", programDirFD, filepath.Base(p.cmd.Path))
 	}
-	if p.world.plan.hasSDK { // Some program uses the Antithesis SDK, which writes its assertions to a file.
+	if p.world.plan.Programs.HasSDK { // Some program uses the Antithesis SDK, which writes its assertions to a file.
 		if p.asserts.file, err = overlay.AnonymousFile("gyre-assertions"); err != nil {
 			return err
 		}

@@ -12,6 +12,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/history"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/shard"
 	"gyre/sim"
 )
@@ -98,13 +99,13 @@ func ShrinkGrace(limit time.Duration) time.Duration { return min(limit/5, maxShr
 // and then runs one generated plan for each seed. Unless time runs out, its result does not depend on the number of
 // workers. If there is no error, the caller must call Run.
 func (s *Subject) NewCampaign() (*campaign.Campaign[*Case], error) {
-	if err := s.Base.checkPrograms(); err != nil {
+	if err := s.Base.CheckPrograms(); err != nil {
 		return nil, err
 	}
 	if err := s.checkNames(); err != nil {
 		return nil, err
 	}
-	s.Base = s.Base.withTarget(finding.Cause{}).collectingAll()
+	s.Base = s.Base.WithTarget(finding.Cause{}).CollectingAll()
 	files, err := s.listFiles()
 	if err != nil {
 		return nil, err
@@ -213,7 +214,7 @@ func (s *Subject) Path(f *campaign.Failure[*Case]) string {
 	if s.Corpus != "" {
 		return filepath.Join(s.Corpus, s.Base.Name+"-"+f.Cause.ID()[:8]+".txt")
 	}
-	return strings.TrimSuffix(s.Scenario, ".txt") + FoundSuffix
+	return strings.TrimSuffix(s.Scenario, ".txt") + scenario.FoundSuffix
 }
 
 // Encode implements campaign.Subject. The case has the notes of the file that it came from.

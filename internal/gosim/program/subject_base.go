@@ -4,12 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"sync"
 
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
-	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -41,7 +40,7 @@ func (b *baseOfChange) Open(ctx context.Context, f *campaign.Failure[*Case]) (ca
 	if b.err != nil {
 		return nil, b.err
 	}
-	onBase := b.base.Base.refit(f.Case.Plan)
+	onBase := refit(b.base.Base, f.Case.Plan)
 	if onBase.obsolete {
 		return nil, errors.New("its scenario lacks these hosts, or does not allow these faults")
 	}
@@ -57,13 +56,13 @@ func (b *baseOfChange) prepareSearches(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("its scenario cannot be read: %w", err)
 	}
-	if err := p.checkPrograms(); err != nil {
+	if err := p.CheckPrograms(); err != nil {
 		return fmt.Errorf("--build has not built its programs: %w", err)
 	}
-	if name := p.programOutside(b.checkout.Dir); name != "" {
+	if name := p.ProgramOutside(b.checkout.Dir); name != "" {
 		return fmt.Errorf("%s is outside the repository, so the base would run the same program as the change", name)
 	}
-	b.base.Base = p.withTarget(finding.Cause{}).collectingAll()
+	b.base.Base = p.WithTarget(finding.Cause{}).CollectingAll()
 	for _, s := range []*Search{&b.change, &b.base} {
 		t := s.runBaseline(ctx)
 		if err := t.fatal(); err != nil {
@@ -76,26 +75,10 @@ func (b *baseOfChange) prepareSearches(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// programOutside returns a program of the plan whose executable is not below dir, or "". It ignores the servers that
-// Gyre or the system provides.
-func (p *Plan) programOutside(dir string) string {
-	dir, _ = filepath.EvalSymlinks(dir)
-	for _, name := range p.programNames() {
-		if p.serverKind(name) != nil || kube.IsControlPlane(p.executable(name)) {
-			continue
-		}
-		path, _ := filepath.EvalSymlinks(p.executable(name))
-		if relative, err := filepath.Rel(dir, path); err != nil || !filepath.IsLocal(relative) {
-			return name
-		}
-	}
-	return ""
-}
-
 // A comparison looks for one cause on both sides.
 type comparison struct {
 	*baseOfChange
-	plan  *Plan // that of the failure, in the scenario of the base
+	plan  *scenario.Plan // that of the failure, in the scenario of the base
 	cause finding.Cause
 }
 
@@ -103,7 +86,7 @@ type comparison struct {
 func (c *comparison) Reproduce(ctx context.Context) (bool, error) {
 	fails, err := c.fails(ctx, &c.base, c.plan)
 	for i := 0; i < neighbors && !fails && err == nil; i++ {
-		fails, err = c.fails(ctx, &c.base, c.plan.neighbor(i))
+		fails, err = c.fails(ctx, &c.base, neighbor(c.plan, i))
 	}
 	return fails, err
 }
@@ -118,8 +101,8 @@ func (c *comparison) Sample(ctx context.Context, n int) (changeFails, baseFails 
 }
 
 // fails reports whether a plan of the search s fails with the cause.
-func (c *comparison) fails(ctx context.Context, s *Search, p *Plan) (bool, error) {
-	t := s.try(ctx, p.withTarget(c.cause))
+func (c *comparison) fails(ctx context.Context, s *Search, p *scenario.Plan) (bool, error) {
+	t := s.try(ctx, p.WithTarget(c.cause))
 	if t.err != nil && !t.hitLimit() {
 		return false, t.err
 	}

@@ -7,12 +7,13 @@ import (
 	"testing"
 
 	"gyre/internal/campaign"
+	"gyre/internal/gosim/program/scenario"
 )
 
 func TestFindingIsBlamedOnTheChangeUnlessTheBaseHasItAsOften(t *testing.T) {
 	executable := filepath.Join(toy(t), "toy")
 	inSeeds := func(pick func(seed uint64) bool) []bug {
-		return []bug{{restartBug.message, func(p *Plan) bool { return restartBug.triggers(p) && pick(uint64(p.Seed)) }}}
+		return []bug{{restartBug.message, func(p *scenario.Plan) bool { return restartBug.triggers(p) && pick(uint64(p.Seed)) }}}
 	}
 	for name, c := range map[string]struct {
 		bugs        []bug
@@ -35,7 +36,7 @@ func TestFindingIsBlamedOnTheChangeUnlessTheBaseHasItAsOften(t *testing.T) {
 				t.Fatal(err)
 			}
 			f := p.fuzz(c.state+": "+lockCause, func(s *testCampaign) {
-				s.runPlan = func(plan *Plan) (*Outcome, error) {
+				s.runPlan = func(plan *scenario.Plan) (*Outcome, error) {
 					if plan.Dir == base.dir {
 						return base.run(plan)
 					}

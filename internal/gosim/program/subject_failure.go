@@ -6,6 +6,7 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/program/scenario"
 )
 
 // failuresOf returns a failure for each violation of a run.
@@ -30,13 +31,13 @@ func (s *Subject) failuresOf(ctx context.Context, t trial) (all []*failure) {
 func (s *Subject) newFailure(t trial, v *Violation) *failure {
 	outcome := *t.Outcome
 	outcome.Violation = v
-	found := &Finding{Outcome: &outcome, Plan: t.plan.withTarget(v.cause), From: len(t.plan.Steps), Stopped: true}
+	found := &Finding{Outcome: &outcome, Plan: t.plan.WithTarget(v.cause), From: len(t.plan.Steps), Stopped: true}
 	if s.Corpus != "" { // a file in the corpus names the scenario that it comes from
-		found.Plan.origin = cmp.Or(found.Plan.origin, found.Plan.file)
+		found.Plan.Origin = cmp.Or(found.Plan.Origin, found.Plan.File)
 	}
 	f := &failure{Case: &Case{Finding: found, hasCause: map[string]bool{}}}
 	f.Cause, f.Subject, f.Package = v.cause, t.plan.ScenarioName(), s.groupOf(t.plan)
-	if v.Property == Failed {
+	if v.Property == scenario.Failed {
 		f.Rank = finding.Crash
 	}
 	return f
@@ -76,7 +77,7 @@ func (s *Subject) Shrink(ctx context.Context, f *campaign.Failure[*Case], checkp
 	// identify the cause as well as a minimal plan would.
 	f.Case.Stopped = f.Case.Stopped && ctx.Err() != nil
 	if !f.Case.Stopped {
-		f.Cause.Needs, f.Cause.Unshrunk = f.Case.Plan.faultKinds(), false
+		f.Cause.Needs, f.Cause.Unshrunk = f.Case.Plan.FaultKinds(), false
 	}
 }
 

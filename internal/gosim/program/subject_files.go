@@ -15,6 +15,7 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/safefile"
 )
 
@@ -33,7 +34,7 @@ func FindSaved(paths []string) (files []string, err error) {
 			if !info.Mode().IsRegular() { // reading a pipe would consume it
 				continue
 			}
-			if saved, _ := finding.Read(root); Real(saved.Text) || isFindingFile(root) {
+			if saved, _ := finding.Read(root); scenario.Real(saved.Text) || isFindingFile(root) {
 				files = append(files, filepath.Clean(root))
 			}
 			continue
@@ -76,7 +77,7 @@ func isFindingFile(path string) bool {
 		return false
 	}
 	saved, err := finding.Read(path)
-	isReal, isOfModel := language(saved.Text)
+	isReal, isOfModel := scenario.Language(saved.Text)
 	switch {
 	case isOfModel:
 		return false
@@ -85,7 +86,7 @@ func isFindingFile(path string) bool {
 	case err != nil: // It is unreadable, or has a damaged record.
 		return errors.Is(err, fs.ErrPermission) || isReal
 	}
-	p, _ := Parse(path, saved.Body)
+	p, _ := scenario.Parse(path, saved.Body)
 	return isReal && p != nil && (!saved.Cause.IsZero() || p.IsFinding())
 }
 
@@ -139,9 +140,9 @@ func (s *Subject) listForReplay(files []string) ([]finding.Source, error) {
 }
 
 // readPlan reads a saved finding. If there is an error, the plan has as much as could be parsed, and may be nil.
-func readPlan(path string) (*Plan, error) {
+func readPlan(path string) (*scenario.Plan, error) {
 	saved, readErr := finding.Read(path)
-	p, err := Parse(path, saved.Text)
+	p, err := scenario.Parse(path, saved.Text)
 	return p, cmp.Or(readErr, err)
 }
 
@@ -193,7 +194,7 @@ func (s *Subject) ownFiles() (files []string, err error) {
 }
 
 func isFoundFile(path string) bool {
-	return foundName.MatchString(strings.TrimSuffix(path, ".txt")) && isFindingFile(path)
+	return scenario.IsFoundName(strings.TrimSuffix(path, ".txt")) && isFindingFile(path)
 }
 
 // An owner says to which scenario a saved finding belongs. Several scenarios may share a directory or a corpus.
@@ -213,7 +214,7 @@ func (s *Subject) ownerOf(path string) owner {
 		return thisScenario // so that its error is reported
 	}
 	name := scenarioOfName(path)
-	if p.origin != "" {
+	if p.Origin != "" {
 		name = p.ScenarioName()
 	}
 	is := func(own bool) owner {
@@ -223,17 +224,17 @@ func (s *Subject) ownerOf(path string) owner {
 		return anotherScenario
 	}
 	switch {
-	case p.file == s.Base.file:
+	case p.File == s.Base.File:
 		return anotherScenario
-	case p.origin != "" && exists(p.origin):
+	case p.Origin != "" && exists(p.Origin):
 		// The campaign may itself run on a saved finding, whose origin is then the scenario.
-		return is(sameFile(p.origin, cmp.Or(s.Base.origin, s.Base.file)))
+		return is(sameFile(p.Origin, cmp.Or(s.Base.Origin, s.Base.File)))
 	case name == s.Base.Name:
 		return thisScenario
 	case name == "":
 		return is(err != nil || p.Like(s.Base))
 	case s.Base.IsFinding() || exists(filepath.Join(filepath.Dir(path), name+".txt")) ||
-		exists(filepath.Join(filepath.Dir(s.Base.file), name+".txt")):
+		exists(filepath.Join(filepath.Dir(s.Base.File), name+".txt")):
 		return anotherScenario
 	case err != nil || p.Like(s.Base): // The scenario has been renamed.
 		return thisScenario
@@ -258,7 +259,7 @@ func (s *Subject) noteLeftBehind(sources []finding.Source) {
 			continue
 		}
 		p, _ := readPlan(path)
-		if p != nil && !exists(p.scenarioFile()) && (p.ScenarioName() == s.Base.Name || p.Like(s.Base)) {
+		if p != nil && !exists(p.ScenarioFile()) && (p.ScenarioName() == s.Base.Name || p.Like(s.Base)) {
 			s.noteOrphan(path, "Move these findings beside their scenario, or remove them.")
 		}
 	}
@@ -270,11 +271,6 @@ func (s *Subject) noteOrphan(path, remedy string) {
 		Outcome: cli.Inconclusive, Name: path, Reason: "their scenario has been renamed, moved or removed", Remedy: remedy,
 		Waiver: s.waiver(s.Base, oneWord("orphan "+filepath.Base(path))),
 	})
-}
-
-// scenarioFile returns the path of the scenario in which a saved finding was found, or the plan's own.
-func (p *Plan) scenarioFile() string {
-	return cmp.Or(p.origin, filepath.Join(filepath.Dir(p.file), p.ScenarioName()+".txt"))
 }
 
 func sameFile(a, b string) bool {

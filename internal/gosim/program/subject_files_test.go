@@ -28,7 +28,7 @@ func TestDirectoryYieldsOnlyFindingsButAFileAnyScenario(t *testing.T) {
 		{[]string{p.path("kv.txt"), p.path("model-found.txt")}, "kv.txt"},
 	} {
 		files, err := FindSaved(c.paths)
-		wantError(t, c.want, err, "")
+		programtest.WantError(t, c.want, err, "")
 		for i := range files {
 			files[i] = filepath.Base(files[i])
 		}
@@ -78,13 +78,13 @@ func TestSavedFindingMustFitTheEditedScenario(t *testing.T) {
 		{"settle 2s", "settle 1s", "the scenario has changed since it was saved"},
 		{"settle 1s", "clock stands\n1s upgrade a ./kv2\nsettle 1s", ""},
 	} {
-		base, old := mustParse(t, hosts+c.scenario), mustParse(t, hosts+"seed 9\n"+c.finding)
-		base.checked, base.collectAll = true, true
-		s := base.refit(old)
+		base, old := programtest.MustParse(t, hosts+c.scenario), programtest.MustParse(t, hosts+"seed 9\n"+c.finding)
+		base.Programs.Checked, base.CollectAll = true, true
+		s := refit(base, old)
 		if s.misfit != c.misfit || s.obsolete != (c.misfit == forbidden) {
 			t.Errorf("%q in %q: obsolete: %t, misfit %q, want %q", c.finding, c.scenario, s.obsolete, s.misfit, c.misfit)
 		}
-		if p := s.Plan; p.Seed != 9 || p.Clock != old.Clock || !p.collectAll || p.checked == old.hasDirective("upgrade") {
+		if p := s.Plan; p.Seed != 9 || p.Clock != old.Clock || !p.CollectAll || p.Programs.Checked == old.HasDirective("upgrade") {
 			t.Errorf("%q in %q has become %+v", c.finding, c.scenario, p)
 		}
 	}

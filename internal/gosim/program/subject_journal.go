@@ -14,6 +14,7 @@ import (
 
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/assertion"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/safefile"
 	"gyre/internal/shard"
 	"gyre/sim"
@@ -68,7 +69,7 @@ func (p progress) since(before progress) progress {
 // JournaledFlags returns the command-line flags with which an earlier campaign on scenario p was started, and the path
 // of its journal in the directory corpus. If part is the zero Shard and the corpus has the journal of a single shard,
 // that one is meant.
-func JournaledFlags(corpus string, p *Plan, part shard.Shard) (flags []string, path string, err error) {
+func JournaledFlags(corpus string, p *scenario.Plan, part shard.Shard) (flags []string, path string, err error) {
 	path = filepath.Join(corpus, part.JournalName(p.Name))
 	if part == (shard.Shard{}) && !exists(path) {
 		entries, _ := os.ReadDir(corpus)
@@ -193,9 +194,9 @@ func (s *Subject) restartJournal(path string, text []byte) error {
 // newJournalHeader returns the header that identifies the campaign. It leaves out the scenario's comments, so that
 // editing them does not prevent resuming.
 func (s *Subject) newJournalHeader() journalHeader {
-	uncommented := s.Base.clone()
+	uncommented := s.Base.Clone()
 	uncommented.Story = nil
-	return journalHeader{journalSchema, s.Flags, s.First, finding.ID(uncommented.String()), s.Base.fingerprint()}
+	return journalHeader{journalSchema, s.Flags, s.First, finding.ID(uncommented.String()), s.Base.Fingerprint()}
 }
 
 // ResumeCommand returns the shell command that continues the campaign.

@@ -8,7 +8,9 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/program/assertion"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/shard"
+	"gyre/internal/testkit/programtest"
 )
 
 const emptyJournal = `{"schema":"` + journalSchema + `","flags":["-v"]}` + "\n"
@@ -43,8 +45,8 @@ func TestResumeFindsTheJournalThatIsMeant(t *testing.T) {
 		for _, name := range c.files {
 			p.write(name, emptyJournal)
 		}
-		flags, path, err := JournaledFlags(p.dir, &Plan{Name: "kv"}, c.part)
-		wantError(t, strings.Join(c.files, " "), err, c.err)
+		flags, path, err := JournaledFlags(p.dir, &scenario.Plan{Name: "kv"}, c.part)
+		programtest.WantError(t, strings.Join(c.files, " "), err, c.err)
 		if err == nil && (filepath.Base(path) != c.want || len(flags) != 1) {
 			t.Errorf("%q: the flags %q of %s, want those of %s", c.files, flags, path, c.want)
 		}
@@ -63,7 +65,7 @@ func TestOnlyAnEndedOrEmptyJournalIsOverwritten(t *testing.T) {
 		p := newProject(t)
 		p.write(name, text)
 		c := p.campaign(p.corpus("."))
-		wantError(t, text, c.openJournal(), want)
+		programtest.WantError(t, text, c.openJournal(), want)
 		c.journal.close()
 		if got := p.read(name); (got == text) != (want != "") || want == "" && strings.Count(got, "\n") != 1 {
 			t.Errorf("%q has become %q", text, got)
@@ -74,7 +76,7 @@ func TestOnlyAnEndedOrEmptyJournalIsOverwritten(t *testing.T) {
 func TestResumeRestoresTheTotalsOfTheSameScenarioAndSeed(t *testing.T) {
 	p, name := newProject(t), shard.Shard{}.JournalName("kv")
 	c := p.campaign(p.corpus("."))
-	wantError(t, "start", c.openJournal(), "")
+	programtest.WantError(t, "start", c.openJournal(), "")
 	total := progress{
 		Seeds: 3, Virtual: 7, Missing: []string{"m"}, Unjudged: []string{"u"}, Asserts: []assertion.Assertion{{Kind: "k"}},
 	}
@@ -84,7 +86,7 @@ func TestResumeRestoresTheTotalsOfTheSameScenarioAndSeed(t *testing.T) {
 	}
 	added := later.since(total)
 	added.Seeds, added.Virtual = 2, 2
-	wantError(t, "append", errors.Join(c.journal.append(total), c.journal.append(added)), "")
+	programtest.WantError(t, "append", errors.Join(c.journal.append(total), c.journal.append(added)), "")
 	c.journal.close()
 	valid := p.read(name)
 	p.write(name, valid+`{"see`)
@@ -99,7 +101,7 @@ func TestResumeRestoresTheTotalsOfTheSameScenarioAndSeed(t *testing.T) {
 	} {
 		c = p.campaign(p.corpus("."), x.change)
 		c.Resume = true
-		wantError(t, "resume", c.openJournal(), x.err)
+		programtest.WantError(t, "resume", c.openJournal(), x.err)
 		c.journal.close()
 	}
 	if !reflect.DeepEqual(c.totals(), later) || c.result.Resumed != 5 || c.result.Virtual != 9 || len(c.journal.resumed) > 0 ||

@@ -10,6 +10,7 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
+	"gyre/internal/gosim/program/scenario"
 )
 
 // A gap is a reason for which a run has no verdict, or only part of one. Gaps are waived by their kind.
@@ -41,7 +42,7 @@ func (t trial) gaps(run string) (all []gap) {
 func (t trial) unsupported(run string) (all []gap) {
 	for _, missing := range t.Missing {
 		_, feature, _ := strings.Cut(missing, ": ") // after the host; see recordMissing
-		feature = strings.TrimPrefix(t.plan.maskData(feature), "not simulated: ")
+		feature = strings.TrimPrefix(maskData(t.plan, feature), "not simulated: ")
 		all = append(all, gap{oneWord("unsupported " + feature), run, missing})
 	}
 	return all
@@ -49,7 +50,7 @@ func (t trial) unsupported(run string) (all []gap) {
 
 // hasExited reports whether a server has crashed or exited by itself.
 func (o *Outcome) hasExited() bool {
-	return slices.ContainsFunc(o.Violations, func(v *Violation) bool { return v.Property == Failed })
+	return slices.ContainsFunc(o.Violations, func(v *Violation) bool { return v.Property == scenario.Failed })
 }
 
 var nonWord = regexp.MustCompile(`[^\pL\d_.]+`)
@@ -60,14 +61,14 @@ func oneWord(text string) string {
 }
 
 // waiver returns the waiver for one kind of problem of the scenario to which p belongs.
-func (s *Subject) waiver(p *Plan, kind string) campaign.Waiver {
-	scenario := cmp.Or(s.Scenario, p.scenarioFile())
+func (s *Subject) waiver(p *scenario.Plan, kind string) campaign.Waiver {
+	scenario := cmp.Or(s.Scenario, p.ScenarioFile())
 	file := cmp.Or(s.Waivers, strings.TrimSuffix(scenario, ".txt")+".waivers")
 	return campaign.Waiver{File: file, Name: oneWord(p.ScenarioName()), Kind: kind}
 }
 
 // problemsOf returns one problem for each kind of gap in the runs of the scenario to which p belongs.
-func (s *Subject) problemsOf(p *Plan, gaps []gap) (problems []campaign.Problem) {
+func (s *Subject) problemsOf(p *scenario.Plan, gaps []gap) (problems []campaign.Problem) {
 	var firsts []gap
 	runs, listed := map[string][]string{}, map[gap]bool{}
 	for _, g := range gaps {

@@ -8,16 +8,17 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
 func accept(c *testCampaign) { c.Accept = "ticket 12" }
 
 // spoil returns an option that changes the outcomes of the plans that pick selects.
-func (p *project) spoil(pick func(*Plan) bool, change func(*Outcome)) func(*testCampaign) {
+func (p *project) spoil(pick func(*scenario.Plan) bool, change func(*Outcome)) func(*testCampaign) {
 	return func(c *testCampaign) {
 		run := c.runPlan
-		c.runPlan = func(plan *Plan) (*Outcome, error) {
+		c.runPlan = func(plan *scenario.Plan) (*Outcome, error) {
 			o, err := run(plan)
 			if pick(plan) {
 				change(o)
@@ -29,7 +30,7 @@ func (p *project) spoil(pick func(*Plan) bool, change func(*Outcome)) func(*test
 
 func TestRunsWithoutAVerdictAreWaivedOnlyByTheirKind(t *testing.T) {
 	p := newProject(t)
-	seed := func(n sim.Seed) func(*Plan) bool { return func(p *Plan) bool { return p.Seed == n } }
+	seed := func(n sim.Seed) func(*scenario.Plan) bool { return func(p *scenario.Plan) bool { return p.Seed == n } }
 	undecided := func(o *Outcome) { o.leaveUndecided("undecided-set", "no read") }
 	if r := p.fuzz("problem: undecided-set", p.spoil(seed(3), undecided)); r.Outcome() != cli.Inconclusive {
 		t.Errorf("the outcome is %s", r.Outcome())
@@ -43,14 +44,14 @@ func TestRunsWithoutAVerdictAreWaivedOnlyByTheirKind(t *testing.T) {
 	p.fuzz("problem: no seed could be checked; waived undecided-set", p.spoil(needsNothing, undecided), accept)
 }
 
-func needsNothing(*Plan) bool { return true }
+func needsNothing(*scenario.Plan) bool { return true }
 
 func TestScenarioAsWrittenNeedsAVerdict(t *testing.T) {
 	for _, timeline := range []string{"", "1s pause n1 for=77ms\n"} {
 		p := newProject(t)
 		p.write("kv.txt", strings.Replace(kvScenario, "settle", timeline+"settle", 1))
-		asWritten := func(plan *Plan) bool {
-			return plan.baseline != nil && timeline == "" || strings.Contains(plan.Timeline(), "for=77ms")
+		asWritten := func(plan *scenario.Plan) bool {
+			return plan.Baseline != nil && timeline == "" || strings.Contains(plan.Timeline(), "for=77ms")
 		}
 		r := p.fuzz("problem: undecided", p.spoil(asWritten, func(o *Outcome) { o.Undecided = "too long" }))
 		if !strings.Contains(r.Problems[0].Name, "as written") {
@@ -66,15 +67,15 @@ func TestAcceptedFindingDoesNotExcuseWhatItsRunsLeftUnchecked(t *testing.T) {
 		"cut-short":         func(o *Outcome) { o.cutShort = true },
 		"malformed-history": func(o *Outcome) { o.Tangled = "no call" },
 	} {
-		onlySeeds := func(plan *Plan) bool { return plan.Target.IsZero() && restartBug.triggers(plan) }
+		onlySeeds := func(plan *scenario.Plan) bool { return plan.Target.IsZero() && restartBug.triggers(plan) }
 		p.fuzz("known: "+lockCause+"; problem: "+kind, p.spoil(onlySeeds, change))
 	}
 }
 
 func TestEveryViolationOfAReplayOrAVariantCounts(t *testing.T) {
 	for name, bugs := range map[string][]bug{
-		"replay":  {restartBug, {"BAD log", func(p *Plan) bool { return p.Seed == 77 && p.hasDirective("crash") }}},
-		"variant": {{"BAD log", func(p *Plan) bool { return p.Seed == 79 && p.hasDirective("crash") }}},
+		"replay":  {restartBug, {"BAD log", func(p *scenario.Plan) bool { return p.Seed == 77 && p.HasDirective("crash") }}},
+		"variant": {{"BAD log", func(p *scenario.Plan) bool { return p.Seed == 79 && p.HasDirective("crash") }}},
 	} {
 		p, state := newProject(t, bugs...), map[string]string{"replay": "known", "variant": "fixed"}[name]
 		p.write("kv-found.txt", "accepted: yes\n"+strings.Replace(savedLock, "seed 7", "seed 77", 1))
@@ -151,7 +152,7 @@ func TestResumeRunsTheSeedsAgainOnOtherPrograms(t *testing.T) {
 
 func TestResumeRemembersWhatItsSeedsHaveShown(t *testing.T) {
 	p, resume := newProject(t, restartBug), func(c *testCampaign) { c.Resume = true }
-	undecided := p.spoil(func(p *Plan) bool { return p.Seed == 20 && p.Target.IsZero() }, func(o *Outcome) { o.Undecided = "?" })
+	undecided := p.spoil(func(p *scenario.Plan) bool { return p.Seed == 20 && p.Target.IsZero() }, func(o *Outcome) { o.Undecided = "?" })
 	r := p.fuzz("new: "+lockCause+"; problem: undecided", p.corpus("found"), undecided)
 	remove(t, r.Findings[0].Files[0])
 	p.fuzz("new: "+lockCause+"; problem: undecided", p.corpus("found"), resume)
@@ -170,10 +171,10 @@ func TestAcceptanceCoversOneAnomaly(t *testing.T) {
 		"expect linearizable (lost write) [faults: crash]"
 	anomalies := func(names ...string) func(*testCampaign) {
 		return func(c *testCampaign) {
-			c.runPlan = func(plan *Plan) (*Outcome, error) {
+			c.runPlan = func(plan *scenario.Plan) (*Outcome, error) {
 				w := newWorld(t.Context(), plan, "", nil)
 				for _, name := range names {
-					if plan.hasDirective("crash") {
+					if plan.HasDirective("crash") {
 						w.recordViolation(&Violation{Property: "expect linearizable", Host: "n1", Anomaly: name})
 					}
 				}

@@ -5,12 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
-	"gyre/harness"
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -27,7 +26,7 @@ func (s *Subject) NewReplay(files []string) (*campaign.Campaign[*Case], error) {
 
 // groupOf returns the name under which the ledger keeps the findings of the scenario to which p belongs. Only a replay
 // can have several scenarios, and an acceptance for one of them must not count for another.
-func (s *Subject) groupOf(p *Plan) string {
+func (s *Subject) groupOf(p *scenario.Plan) string {
 	if s.Base != nil {
 		return ""
 	}
@@ -41,7 +40,7 @@ func (s *Subject) Decode(file *finding.Saved) (*Case, error) {
 	if s.Base != nil {
 		dir = s.Base.Dir
 	}
-	p, err := parseIn(dir, file.Path, file.Body)
+	p, err := scenario.ParseIn(dir, file.Path, file.Body)
 	switch {
 	case err != nil:
 		return nil, err
@@ -49,54 +48,15 @@ func (s *Subject) Decode(file *finding.Saved) (*Case, error) {
 		return nil, fmt.Errorf("%s: its cause line is damaged (remove it, and the finding gets a new one)", file.Path)
 	}
 	p.Target, p.Accepted, file.Package = file.Cause, file.Accepted, s.groupOf(p)
-	c := &Case{Finding: &Finding{Plan: p.collectingAll()}}
+	c := &Case{Finding: &Finding{Plan: p.CollectingAll()}}
 	if s.Base != nil {
-		c = s.Base.refit(p)
+		c = refit(s.Base, p)
 	}
 	c.file = file.Path
 	if s.unnamed[file.Path] && !file.Cause.IsZero() { // Without a cause, only a run can tell which finding it is.
 		return nil, campaign.ErrNotSelected
 	}
 	return c, nil
-}
-
-// refit returns the scenario p with the seed and the faults of a finding.
-func (p *Plan) refit(old *Plan) *Case {
-	plan := p.collectingAll()
-	// From the finding, take what defines its run, why it failed, and what is needed to write its file again.
-	plan.Seed, plan.Steps, plan.Without, plan.Clock = old.Seed, old.Steps, old.Without, old.Clock
-	plan.Target, plan.Accepted = old.Target, old.Accepted
-	plan.Story, plan.laterComments, plan.hasSeedLine = old.Story, old.laterComments, old.hasSeedLine
-	// An upgrade names a further program, so the executables must be checked again.
-	plan.checked = plan.checked && !plan.hasDirective("upgrade")
-	c := &Case{Finding: &Finding{Plan: plan}}
-
-	// Besides what its rules allow, the scenario allows the kinds of faults in its own timeline, and the simpler kinds
-	// into which shrinking may have turned them.
-	ownKinds := p.faultKinds()
-	for _, kind := range ownKinds {
-		ownKinds = append(ownKinds, simplerKinds[kind])
-	}
-	forbidden := func(d harness.Directive) bool { return !plan.allows(d) && !slices.Contains(ownKinds, d.Verb) }
-	// The scenario may have gained expectations, since these do not change what the programs do.
-	dropped := func(e Expectation) bool { return !slices.Contains(plan.Expect, e) }
-	// Parsing the plan's own text validates the host names in its faults.
-	switch _, err := parseIn(plan.Dir, old.file, plan.String()); {
-	case err != nil:
-		c.misfit, c.obsolete = "its faults name hosts that the scenario no longer has", true
-	case slices.ContainsFunc(plan.Steps, forbidden) || !p.mayLeaveDown(plan.Without):
-		c.misfit, c.obsolete = "the scenario no longer allows its faults", true
-	case slices.ContainsFunc(old.Expect, dropped) || old.setup() != plan.setup():
-		c.misfit = "the scenario has changed since it was saved"
-	}
-	return c
-}
-
-// setup formats everything that determines a run except its seed, faults and expectations.
-func (p *Plan) setup() string {
-	bare := Plan{Groups: p.Groups, Files: p.Files, Roles: p.Roles, Links: p.Links, Date: p.Date, Disk: p.Disk}
-	bare.Settle = p.Settle
-	return bare.String()
 }
 
 // Replay implements campaign.Subject.
@@ -131,7 +91,7 @@ func (s *Subject) Around(ctx context.Context, saved *Case) campaign.Round[*Case]
 		return caseRound{}
 	}
 	return caseRound{Count: neighbors, Run: func(n uint64) caseResult {
-		t := s.try(ctx, saved.Plan.neighbor(int(n)))
+		t := s.try(ctx, neighbor(saved.Plan, int(n)))
 		r := caseResult{Failures: s.failuresOfSaved(ctx, saved, t)}
 		if t.err != nil || t.Unknown() != "" {
 			r.Doubt = "a run around it has no verdict"
@@ -150,7 +110,7 @@ func (s *Subject) failuresOfSaved(ctx context.Context, saved *Case, t trial) []*
 		cause.Needs, cause.Unshrunk = recorded.Needs, false
 		switch {
 		case recorded.IsZero() && i == 0: // The file stands for its first failure, and is taken to be minimal.
-			cause.Needs = t.plan.faultKinds()
+			cause.Needs = t.plan.FaultKinds()
 		case !recorded.SameSymptom(f.Cause):
 			continue
 		case recorded.Unshrunk || !s.HasCause(ctx, f, cause): // People may have edited its faults.
@@ -178,4 +138,10 @@ func (t trial) whyInconclusive() string {
 		return "another failure cut its run short"
 	}
 	return ""
+}
+
+// refit returns the case of the scenario p with the seed and the faults of a finding.
+func refit(p, old *scenario.Plan) *Case {
+	plan, misfit, obsolete := p.Refit(old)
+	return &Case{Finding: &Finding{Plan: plan}, misfit: misfit, obsolete: obsolete}
 }

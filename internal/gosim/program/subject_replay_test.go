@@ -3,6 +3,8 @@ package program
 import (
 	"testing"
 
+	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -14,12 +16,12 @@ func TestPassingRunProvesAFixOnlyIfItWasComplete(t *testing.T) {
 	}{
 		{Outcome{}, ""},
 		{Outcome{Violations: []*Violation{{Property: "expect never BAD"}}}, ""},
-		{Outcome{Violations: []*Violation{{Property: Failed}}}, cutShort},
+		{Outcome{Violations: []*Violation{{Property: scenario.Failed}}}, cutShort},
 		{Outcome{cutShort: true}, cutShort},
 		{Outcome{Undecided: "too long"}, "its run has no verdict: too long"},
 		{Outcome{Idle: []string{"a is down"}}, "a fault had no effect: a is down"},
 	} {
-		if got := (trial{Outcome: &c.outcome, plan: &Plan{}}).whyInconclusive(); got != c.want {
+		if got := (trial{Outcome: &c.outcome, plan: &scenario.Plan{}}).whyInconclusive(); got != c.want {
 			t.Errorf("have %q, want %q", got, c.want)
 		}
 	}
@@ -29,11 +31,11 @@ func TestPassingRunProvesAFixOnlyIfItWasComplete(t *testing.T) {
 }
 
 func TestNeighborsVaryTheTimesOrTheSeedButNotTheOrder(t *testing.T) {
-	p := mustParse(t, "host a runs ./kv\n20s crash a\n20001ms start a\nsettle 1s")
-	faultless := mustParse(t, "host a runs ./kv\nsettle 1s")
-	confined := mustParse(t, "host a runs ./kv\nfaults crash from 20s until 21s\n20s crash a for=1s\nsettle 1s")
+	p := programtest.MustParse(t, "host a runs ./kv\n20s crash a\n20001ms start a\nsettle 1s")
+	faultless := programtest.MustParse(t, "host a runs ./kv\nsettle 1s")
+	confined := programtest.MustParse(t, "host a runs ./kv\nfaults crash from 20s until 21s\n20s crash a for=1s\nsettle 1s")
 	for i := range neighbors {
-		v := p.neighbor(i)
+		v := neighbor(p, i)
 		reseeded, shift := v.Seed != p.Seed, v.Steps[0].At.Sub(p.Steps[0].At)
 		limit := 10 * sim.Second >> (i / 2) // the largest shift, and a quarter of it as jitter
 		if reseeded != (i%2 == 1) || max(shift, -shift) > limit || shift%sim.Millisecond != 0 ||
@@ -43,8 +45,8 @@ func TestNeighborsVaryTheTimesOrTheSeedButNotTheOrder(t *testing.T) {
 		if wantShift := !reseeded || i >= 8; i < 16 && (shift != 0) != wantShift { // later shifts may round to 0
 			t.Errorf("neighbor %d is shifted by %s", i, shift)
 		}
-		if faultless.neighbor(i).Seed == faultless.Seed || !confined.neighbor(i).hasOnlyAllowedFaults() {
-			t.Errorf("neighbor %d:\n%s\n%s", i, faultless.neighbor(i).Timeline(), confined.neighbor(i).Timeline())
+		if neighbor(faultless, i).Seed == faultless.Seed || !neighbor(confined, i).HasOnlyAllowedFaults() {
+			t.Errorf("neighbor %d:\n%s\n%s", i, neighbor(faultless, i).Timeline(), neighbor(confined, i).Timeline())
 		}
 	}
 }

@@ -24,7 +24,7 @@ func (s *Subject) Rounds(ctx context.Context) iter.Seq[caseRound] {
 		return caseRound{Count: 1, Run: func(uint64) caseResult { return run(ctx) }}
 	}
 	rounds := []caseRound{once(s.runWithoutFaults)}
-	if s.Base.hasTimeline() {
+	if hasTimeline(s.Base) {
 		rounds = append(rounds, once(s.runAsWritten))
 	}
 	// A finding of the resumed seeds may have no file, as when it was pre-existing. It must occur again to be counted.
@@ -61,7 +61,7 @@ func (s *Subject) runWithoutFaults(ctx context.Context) caseResult {
 			s.merge(t.Asserts, t.Missing)
 		}
 		// Without a timeline this run is the scenario as written, unless a test waits to be told its operations.
-		if !s.Base.hasTimeline() && len(s.ops) == 0 && ctx.Err() == nil {
+		if !hasTimeline(s.Base) && len(s.ops) == 0 && ctx.Err() == nil {
 			s.gaps = append(s.gaps, t.gaps("the scenario as written")...)
 		} else if t.err == nil {
 			s.gaps = append(s.gaps, t.unsupported("the run without faults")...)
@@ -71,7 +71,7 @@ func (s *Subject) runWithoutFaults(ctx context.Context) caseResult {
 }
 
 func (s *Subject) runAsWritten(ctx context.Context) caseResult {
-	t := s.try(ctx, s.Base.clone())
+	t := s.try(ctx, s.Base.Clone())
 	return caseResult{Failures: s.failuresOf(ctx, t), Merge: func(*caseResult) error {
 		if ctx.Err() == nil {
 			s.gaps = append(s.gaps, t.gaps("the scenario as written")...)

@@ -16,6 +16,7 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/shard"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
@@ -24,11 +25,11 @@ import (
 // A bug prints its message in the runs that trigger it.
 type bug struct {
 	message  string
-	triggers func(p *Plan) bool
+	triggers func(p *scenario.Plan) bool
 }
 
-func needs(verbs ...string) func(*Plan) bool {
-	return func(p *Plan) bool { return slices.ContainsFunc(verbs, p.hasDirective) }
+func needs(verbs ...string) func(*scenario.Plan) bool {
+	return func(p *scenario.Plan) bool { return slices.ContainsFunc(verbs, p.HasDirective) }
 }
 
 var (
@@ -69,7 +70,7 @@ func (p *project) read(name string) string {
 }
 
 // run reports the violations of the triggered bugs through a world without hosts, as a real run does.
-func (p *project) run(plan *Plan) (*Outcome, error) {
+func (p *project) run(plan *scenario.Plan) (*Outcome, error) {
 	p.runs.Add(1)
 	w := newWorld(context.Background(), plan, "", nil)
 	for _, b := range p.bugs {
@@ -116,11 +117,11 @@ func (p *project) replay(want string, known []string, files ...string) *Result {
 
 func (p *project) campaign(options ...func(*testCampaign)) *testCampaign {
 	p.t.Helper()
-	plan, err := Parse(p.path(p.scenario), p.read(p.scenario))
+	plan, err := scenario.Parse(p.path(p.scenario), p.read(p.scenario))
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	plan.checked = true
+	plan.Programs.Checked = true
 	c := &testCampaign{Subject: Subject{
 		Search: Search{Base: plan, First: 1, Count: 20, Workers: 2, Reseed: true, runPlan: p.run}, Scenario: p.path(p.scenario),
 	}}
@@ -192,7 +193,7 @@ func TestFindingGoesThroughItsLifeCycle(t *testing.T) {
 }
 
 func TestOneFindingDoesNotHideAnother(t *testing.T) {
-	always := bug{"BAD start", func(*Plan) bool { return true }}
+	always := bug{"BAD start", func(*scenario.Plan) bool { return true }}
 	for want, bugs := range map[string][]bug{
 		"new: " + lockCause + "; new: start N of N [no faults]":         {always, restartBug},
 		"new: " + lockCause + "; new: log N of N [faults: crash]":       {restartBug, {"BAD log", restartBug.triggers}},
@@ -232,8 +233,8 @@ const savedLock = "cause: expect never BAD: BAD " + lockCause + "\n" +
 	"host n1,n2,n3 runs ./kv\nclock moves\nseed 7\n10s crash n3 for=1s\nsettle 1m\nexpect never BAD\n"
 
 func TestFixedNeedsEvidence(t *testing.T) {
-	crashesAfter := func(at sim.Duration) func(*Plan) bool {
-		return func(p *Plan) bool {
+	crashesAfter := func(at sim.Duration) func(*scenario.Plan) bool {
+		return func(p *scenario.Plan) bool {
 			return len(p.Steps) == 1 && slices.ContainsFunc(p.Steps, func(d harness.Directive) bool {
 				return d.Verb == "crash" && d.At > sim.Time(at)
 			})
@@ -241,7 +242,7 @@ func TestFixedNeedsEvidence(t *testing.T) {
 	}
 	outcome := func(o Outcome, err error) func(*testCampaign) {
 		return func(c *testCampaign) {
-			c.runPlan = func(p *Plan) (*Outcome, error) {
+			c.runPlan = func(p *scenario.Plan) (*Outcome, error) {
 				if p.Target.IsZero() {
 					return &Outcome{Ready: sim.Never}, nil
 				}
@@ -251,13 +252,13 @@ func TestFixedNeedsEvidence(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		state, scenario, problem string
-		triggers                 func(*Plan) bool
+		triggers                 func(*scenario.Plan) bool
 		option                   func(*testCampaign)
 	}{
 		"gone":                 {state: "fixed"},
 		"one more expectation": {state: "fixed", scenario: kvScenario + "expect never WORSE\n"},
 		"timing moved":         {state: "still failing", triggers: crashesAfter(10200 * sim.Millisecond)},
-		"another seed":         {state: "still failing", triggers: func(p *Plan) bool { return p.Seed > 8 && len(p.Steps) == 1 }},
+		"another seed":         {state: "still failing", triggers: func(p *scenario.Plan) bool { return p.Seed > 8 && len(p.Steps) == 1 }},
 		"host removed":         {state: "stale", scenario: strings.Replace(kvScenario, ",n3", "", 1)},
 		"command changed":      {state: "stale", scenario: strings.Replace(kvScenario, "./kv", "./kv -safe", 1)},
 		"expectation removed":  {state: "stale", scenario: strings.Replace(kvScenario, "BAD", "WORSE", 1)},
@@ -315,8 +316,8 @@ func TestShardsTogetherRunEachSeedOnce(t *testing.T) {
 	for index := 1; index <= 3; index++ {
 		p.fuzz("", p.corpus("found"), func(c *testCampaign) {
 			c.Shard, c.Count, c.Workers = shard.Shard{Index: index, Count: 3}, 7, 1
-			c.runPlan = func(plan *Plan) (*Outcome, error) {
-				if plan.baseline == nil {
+			c.runPlan = func(plan *scenario.Plan) (*Outcome, error) {
+				if plan.Baseline == nil {
 					seeds = append(seeds, plan.Seed)
 				}
 				return p.run(plan)
@@ -354,7 +355,7 @@ func TestResumedCampaignLosesNothing(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		first := p.campaign(p.corpus("found"), func(c *testCampaign) {
 			c.Workers = 1
-			c.runPlan = func(plan *Plan) (*Outcome, error) {
+			c.runPlan = func(plan *scenario.Plan) (*Outcome, error) {
 				if p.runs.Load() == stopAt {
 					cancel()
 				}
@@ -414,7 +415,7 @@ func TestFindingThatCannotBeSavedIsStillReported(t *testing.T) {
 }
 
 func TestSymptomIgnoresData(t *testing.T) {
-	p, err := Parse("kv.txt", "host red,blue runs ./kv\nsettle 1m\nexpect never BAD\n")
+	p, err := scenario.Parse("kv.txt", "host red,blue runs ./kv\nsettle 1m\nexpect never BAD\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -430,7 +431,7 @@ func TestSymptomIgnoresData(t *testing.T) {
 		{`BAD msg="lost write"`, `BAD msg="stale read"`, false},
 		{"BAD panic, in kv.Put", "BAD panic, in kv.Get", false},
 	} {
-		a, b := p.causeOf(&Violation{Property: Failed, Text: c.a}), p.causeOf(&Violation{Property: Failed, Text: c.b})
+		a, b := causeOf(p, &Violation{Property: scenario.Failed, Text: c.a}), causeOf(p, &Violation{Property: scenario.Failed, Text: c.b})
 		if a.SameSymptom(b) != c.same {
 			t.Errorf("%q and %q: same should be %t", a, b, c.same)
 		}
@@ -441,7 +442,7 @@ func TestShrinkingKeepsNotesAndAcceptance(t *testing.T) {
 	p := newProject(t, restartBug)
 	text := "# ticket 12\n# kv: 1s n1: BAD of last week\naccepted: by design\n" +
 		strings.Replace(savedLock, "10s", "# n2 leads\n5s pause n2 for=1s # a long GC\n10s", 1)
-	plan, err := Parse(p.path("kv-found.txt"), text)
+	plan, err := scenario.Parse(p.path("kv-found.txt"), text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -460,7 +461,7 @@ func TestMovedFindingStillFindsItsPrograms(t *testing.T) {
 	r := p.fuzz("new: "+lockCause, p.corpus("campaign/shard-1"))
 	text, _ := os.ReadFile(r.Findings[0].Files[0])
 	for _, name := range []string{"campaign/shard-1/a.txt", "known/a.txt", "a.txt", "a/b/c/d.txt"} {
-		if plan, err := Parse(p.path(name), string(text)); err != nil || plan.Dir != p.dir {
+		if plan, err := scenario.Parse(p.path(name), string(text)); err != nil || plan.Dir != p.dir {
 			t.Errorf("%s: the programs are in %s, %v", name, plan.Dir, err)
 		}
 	}
@@ -477,7 +478,7 @@ func TestOnlyAGeneratedHeaderSelectsTheOldClock(t *testing.T) {
 		body + "# kv: 5s n1: it ended\n":                                        false,
 		"# kv: 5s n1: it is restarted\nhost n1 runs ./kv\nsettle 1m\n":          false,
 	} {
-		if p, err := Parse("kv.txt", text); err != nil || p.isFromEarlierRelease() != old {
+		if p, err := scenario.Parse("kv.txt", text); err != nil || p.IsFromEarlierRelease() != old {
 			t.Errorf("the old clock should be %t, %v:\n%s", old, err, text)
 		}
 	}
@@ -485,25 +486,25 @@ func TestOnlyAGeneratedHeaderSelectsTheOldClock(t *testing.T) {
 
 // The run of a campaign collects every symptom once, and that of a saved finding goes on until its own.
 func TestRunContinuesPastOtherViolations(t *testing.T) {
-	p, err := Parse(filepath.Join(toy(t), "test.txt"),
+	p, err := scenario.Parse(filepath.Join(toy(t), "test.txt"),
 		"host n1 runs ./toy says 'BAD lock 1' 'BAD lock 2'\nhost n2 at 1s runs ./toy says 'BAD \x1b[2J lease'\n"+
 			"settle 5s\nexpect never BAD\nexpect succeeds ./toy no-such-part\n")
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.collectAll = true
+	p.CollectAll = true
 	o, err := Run(p)
 	if err != nil || len(o.Violations) != 3 || o.Violation.Text != "BAD lock 1" {
 		t.Fatalf("%+v, %v", o, err)
 	}
-	o, err = Run(p.withTarget(o.Violations[1].cause))
+	o, err = Run(p.WithTarget(o.Violations[1].cause))
 	if err != nil || o.Violation.Text != `BAD \x1b[2J lease` || o.Virtual != sim.Second {
 		t.Errorf("%+v, %v", o, err)
 	}
 }
 
 func TestTimeLimitEndsARunThatIsUnderWay(t *testing.T) {
-	p, err := Parse(filepath.Join(toy(t), "test.txt"), "client c1..c9 every 1ms runs ./toy no-such-part\nsettle 8000h\n")
+	p, err := scenario.Parse(filepath.Join(toy(t), "test.txt"), "client c1..c9 every 1ms runs ./toy no-such-part\nsettle 8000h\n")
 	if err != nil {
 		t.Fatal(err)
 	}

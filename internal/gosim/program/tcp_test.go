@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/server"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
@@ -60,7 +61,7 @@ func TestWhenAProgramLearnsOfALostConnection(t *testing.T) {
 }
 
 func TestDialToAHostWithoutPowerTimesOut(t *testing.T) {
-	w := newStubWorld(t, twoServers)
+	w := newStubWorld(t, programtest.TwoServers)
 	caller, ended := w.connect(1, "a", "c"), w.host("c").proc
 	b := w.host("b").id
 	if !caller.conns.TryDial(b, nil) {
@@ -85,14 +86,14 @@ func TestExitWithUnreadDataResetsTheConnection(t *testing.T) {
 		{"resumed", func(_ *stubWorld, p *process) {
 			p.queueInput(&sim.Input[Message]{Kind: sim.Expire, Timer: resumeTimer})
 		}, false},
-		{"earlier release", func(w *stubWorld, _ *process) { w.plan.Clock = clockStands }, false},
+		{"earlier release", func(w *stubWorld, _ *process) { w.plan.Clock = scenario.ClockStands }, false},
 		{"power fails during a step", func(_ *stubWorld, p *process) { p.poweredOff = true }, false},
 		{"no power", func(w *stubWorld, p *process) {
 			w.network.PowerOff(p.id())
 			w.host("a").proc.conns.Remove(1) // or the close would be withheld from the writer
 		}, false},
 	} {
-		w := newStubWorld(t, twoServers)
+		w := newStubWorld(t, programtest.TwoServers)
 		writer, reader := w.connect(1, "a", "b"), w.connect(1, "b", "a")
 		reader.control = nil // as for a real server
 		w.Pause(reader.id())

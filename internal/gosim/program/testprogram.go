@@ -9,6 +9,7 @@ import (
 
 	"gyre/harness"
 	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -19,9 +20,6 @@ import (
 //	op NAME N                   the test accepts the input lines "NAME 0" to "NAME N-1"
 //
 // When the timeline is over and all faults have ended, it reads the line "settle SPAN", the time it has left.
-
-// testPasses is the property that a test program exits with status 0 in time.
-const testPasses = "the test passes"
 
 // Op is an operation that a test program offers. It takes an argument in [0, Below).
 type Op struct {
@@ -42,7 +40,7 @@ func (w *world) handleTestLine(h *host, line string) {
 	case logged != nil:
 		h.fatal = logged[1]
 	case strings.HasPrefix(line, "--- SKIP: "):
-		w.violate(testPasses, h.name, "the test was skipped: "+h.fatal)
+		w.violate(scenario.TestPasses, h.name, "the test was skipped: "+h.fatal)
 	case verb == "fault":
 		w.injectTestFault(h, line, rest)
 	case verb == "violated":
@@ -55,8 +53,8 @@ func (w *world) handleTestLine(h *host, line string) {
 // injectTestFault handles the line "fault DIRECTIVE" by injecting that fault now. args follows the first word.
 func (w *world) injectTestFault(h *host, line, args string) {
 	d := harness.Directive{At: w.Now()}
-	if err := w.plan.parseDirective(&d, strings.Fields(args)); err != nil {
-		w.violate(testPasses, h.name, line+": "+err.Error())
+	if err := w.plan.ParseDirective(&d, strings.Fields(args)); err != nil {
+		w.violate(scenario.TestPasses, h.name, line+": "+err.Error())
 		return
 	}
 	endsAt := w.timeline.Direct(&d) // schedules the fault
@@ -85,7 +83,7 @@ func (w *world) declareTestOp(h *host, line, args string) {
 	}
 	below, err := strconv.Atoi(words[1])
 	if err != nil || below < 1 {
-		w.violate(testPasses, h.name, line+": write op NAME N, where N is a number from 1")
+		w.violate(scenario.TestPasses, h.name, line+": write op NAME N, where N is a number from 1")
 		return
 	}
 	w.outcome.Ops = append(w.outcome.Ops, Op{h.name, words[0], below})
@@ -111,18 +109,8 @@ func (w *world) writeStdin(id sim.NodeID, line string) string {
 
 // mayUse reports whether a run may apply verb to host, or to any host if host is empty. A test program can inject
 // any fault, so the answer is then always true.
-func (p *Plan) mayUse(verb, host string) bool {
+func mayUse(p *scenario.Plan, verb, host string) bool {
 	return slices.ContainsFunc(p.Steps, func(d harness.Directive) bool {
 		return d.Verb == verb && (host == "" || slices.Contains(d.Nodes, host))
-	}) || p.hasTest() || verb == "tell" && host == kube.Host && p.HasCluster()
-}
-
-// hasDirective reports whether the plan has a directive.
-func (p *Plan) hasDirective(verb string) bool {
-	return slices.ContainsFunc(p.Steps, func(d harness.Directive) bool { return d.Verb == verb })
-}
-
-// hasTest reports whether the plan has a test.
-func (p *Plan) hasTest() bool {
-	return slices.ContainsFunc(p.Groups, func(g Group) bool { return g.Test })
+	}) || p.HasTest() || verb == "tell" && host == kube.Host && p.HasCluster()
 }

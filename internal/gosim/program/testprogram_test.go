@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 )
 
@@ -35,11 +36,11 @@ func TestLinesOfATestProgram(t *testing.T) {
 		{`1s a | violated "no loss" witness: gone`, "", ""},
 		{"1s t | violated nothing; 1s t | op without a number", "", ""},
 		{"1s t | op put 1", "", ""},
-		{"1s t | op put many", testPasses + ": 1s t: op put many: write op NAME N, where N is a number from 1", ""},
-		{logged + "1s t | --- SKIP: TestKV", testPasses + ": 1s t: the test was skipped: kv_test.go:7: no server", ""},
-		{logged + "1s t exit status 1", testPasses + ": 1s t: kv_test.go:7: no server", ""},
+		{"1s t | op put many", scenario.TestPasses + ": 1s t: op put many: write op NAME N, where N is a number from 1", ""},
+		{logged + "1s t | --- SKIP: TestKV", scenario.TestPasses + ": 1s t: the test was skipped: kv_test.go:7: no server", ""},
+		{logged + "1s t exit status 1", scenario.TestPasses + ": 1s t: kv_test.go:7: no server", ""},
 		{"1s t | fault crash a for=2s", "", "1s a crash; 3s a start"},
-		{"1s t | fault", testPasses + ": 1s t: fault: no directive (write crash n1)", ""},
+		{"1s t | fault", scenario.TestPasses + ": 1s t: fault: no directive (write crash n1)", ""},
 	} {
 		w := newStubWorld(t, "host a runs ./kv\ntest t runs ./t\nsettle 10s")
 		if got := w.play(c.script + "; 9s t exit status 0"); got != c.want {
@@ -58,15 +59,15 @@ func TestFaultOfATestPostponesTheEndOfFaults(t *testing.T) {
 }
 
 func TestPlanMayUseItsOwnDirectivesOrAnyWithATest(t *testing.T) {
-	p := mustParse(t, "host a,b runs ./kv\n1s tell a go 1\nsettle 1s")
+	p := programtest.MustParse(t, "host a,b runs ./kv\n1s tell a go 1\nsettle 1s")
 	for use, want := range map[[2]string]bool{
 		{"tell", "a"}: true, {"tell", ""}: true, {"tell", "b"}: false, {"unplug", ""}: false, {"tell", kube.Host}: false,
 	} {
-		if p.mayUse(use[0], use[1]) != want {
+		if mayUse(p, use[0], use[1]) != want {
 			t.Errorf("mayUse%q is %t", use, !want)
 		}
 	}
-	if !mustParse(t, "test t runs ./t\nsettle 1s").mayUse("unplug", "") {
+	if !mayUse(programtest.MustParse(t, "test t runs ./t\nsettle 1s"), "unplug", "") {
 		t.Error("a test may not inject a power loss")
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"math"
 	"strings"
 
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/trace"
 )
 
@@ -20,4 +21,14 @@ func Words() trace.Words[Message] {
 		Reword:  func(m *Message, _ string) string { return m.String() },
 		IsNoise: func(m *Message) bool { return m.Kind == Records && strings.TrimSpace(m.String()) == "" },
 	}
+}
+
+// HideTraffic returns words for the plan's trace. In a cluster, messages are encrypted and commands to the control
+// plane repeat the directives, so both count as noise. The line for each write stands in their place.
+func HideTraffic(p *scenario.Plan, words trace.Words[Message]) trace.Words[Message] {
+	if p.HasCluster() {
+		words.IsNoise = func(m *Message) bool { return m.Kind == Records || m.Kind == Typed }
+		words.CommandsMayBeNoise = true
+	}
+	return words
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -22,7 +23,7 @@ func TestSearchDistinguishesScenarioMistakesFromBugs(t *testing.T) {
 		{client + "'call get k' 'call put k a' return return 'call get k' 'call get j' 'return a' return", "no call"},
 		{client + "'get k'", "(undecided-linearizable): expect linearizable: no client printed"},
 	} {
-		p, err := Parse(filepath.Join(toy(t), "test.txt"), c[0]+"\nsettle 1s")
+		p, err := scenario.Parse(filepath.Join(toy(t), "test.txt"), c[0]+"\nsettle 1s")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -43,15 +44,15 @@ func TestSearchDistinguishesScenarioMistakesFromBugs(t *testing.T) {
 // An inconclusive run is reported with its seed, and no fault begins before the programs have completed their
 // setup.
 func TestPlansWithoutVerdict(t *testing.T) {
-	p, err := Parse("test.txt", "host n1,n2 runs ./kv\nsettle 1s")
+	p, err := scenario.Parse("test.txt", "host n1,n2 runs ./kv\nsettle 1s")
 	if err != nil {
 		t.Fatal(err)
 	}
 	const ready = sim.Time(90 * sim.Second)
-	p.checked = true
+	p.Programs.Checked = true
 	s := Search{Base: p, First: 1, Count: 4, Workers: 1}
-	s.runPlan = func(p *Plan) (*Outcome, error) {
-		if p.baseline == nil && len(p.Steps) > 0 && p.Steps[0].At < ready {
+	s.runPlan = func(p *scenario.Plan) (*Outcome, error) {
+		if p.Baseline == nil && len(p.Steps) > 0 && p.Steps[0].At < ready {
 			t.Errorf("a fault comes too early:\n%s", p)
 		}
 		if p.Seed == 2 {

@@ -5,6 +5,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/program/scenario"
 )
 
 // A run normally stops at its first violation. That would let one bug hide every bug that shows later in the same run,
@@ -41,9 +42,9 @@ func (w *world) recordViolation(v *Violation) {
 	for i, line := range v.Because {
 		v.Because[i] = cli.Printable(line)
 	}
-	v.cause = w.plan.causeOf(v)
+	v.cause = causeOf(w.plan, v)
 	isRepetition := outcome.violationWith(v.cause) != nil
-	isConsequence := slices.ContainsFunc(outcome.Violations, w.plan.causesOf(v))
+	isConsequence := slices.ContainsFunc(outcome.Violations, causesOf(w.plan, v))
 	if isRepetition || isConsequence {
 		return
 	}
@@ -55,7 +56,7 @@ func (w *world) recordViolation(v *Violation) {
 		v.Because, v.Involved = append(v.Because, loss.text), append(v.Involved, loss.Moment)
 	}
 	outcome.Violations = append(outcome.Violations, v)
-	w.stopped = w.plan.stopsAt(v) || len(outcome.Violations) == maxViolations
+	w.stopped = stopsAt(w.plan, v) || len(outcome.Violations) == maxViolations
 }
 
 // running reports whether the run goes on, as far as violations are concerned.
@@ -64,27 +65,19 @@ func (w *world) running() bool {
 	return !w.stopped && !exhausted
 }
 
-func (p *Plan) stopsAt(v *Violation) bool {
-	return !p.collectAll && (p.Target.IsZero() || p.Target.SameSymptom(v.cause))
+func stopsAt(p *scenario.Plan, v *Violation) bool {
+	return !p.CollectAll && (p.Target.IsZero() || p.Target.SameSymptom(v.cause))
 }
 
 // causesOf returns a predicate for the earlier violations of which v is only a consequence. A program that reports an
 // error and exits has one bug, not two, and a cluster whose server has died owes no progress.
-func (p *Plan) causesOf(v *Violation) func(earlier *Violation) bool {
-	isLiveness := p.isLiveness(v.Property)
+func causesOf(p *scenario.Plan, v *Violation) func(earlier *Violation) bool {
+	IsLiveness := p.IsLiveness(v.Property)
 	return func(earlier *Violation) bool {
-		exitsAtOnce := v.Property == Failed && earlier.At == v.At
-		testGivesUp := v.Property == testPasses
-		return earlier.Host == v.Host && (exitsAtOnce || testGivesUp) || earlier.Property == Failed && isLiveness
+		exitsAtOnce := v.Property == scenario.Failed && earlier.At == v.At
+		testGivesUp := v.Property == scenario.TestPasses
+		return earlier.Host == v.Host && (exitsAtOnce || testGivesUp) || earlier.Property == scenario.Failed && IsLiveness
 	}
-}
-
-// isLiveness reports whether a property is that something good happens, as opposed to that nothing bad does.
-func (p *Plan) isLiveness(property string) bool {
-	kinds := []string{kindSays, kindEach, kindSome, kindRests, kindSucceeds, kindProgress}
-	return property == testPasses || slices.ContainsFunc(p.Expect, func(e Expectation) bool {
-		return e.String() == property && slices.Contains(kinds, e.Kind)
-	})
 }
 
 // chooseViolation sets the verdict of a finished run: the violation with the symptom of cause, or else the first.

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 )
 
@@ -13,17 +14,17 @@ func TestCampaignRunCollectsEachSymptomButNoConsequence(t *testing.T) {
 		{"same symptom", "", "1s a | bad 1; 2s b | bad 2", never},
 		{"two symptoms", "", "1s a | bad key; 2s a | bad value", never + "; " + never},
 		{"exit with the error", "", "1s a | bad; 1s a exit status 1", never},
-		{"later exit", "", "1s a | bad; 2s a exit status 1", never + "; " + Failed},
-		{"exit of another host", "", "1s a | bad; 1s b exit status 1", never + "; " + Failed},
+		{"later exit", "", "1s a | bad; 2s a exit status 1", never + "; " + scenario.Failed},
+		{"exit of another host", "", "1s a | bad; 1s b exit status 1", never + "; " + scenario.Failed},
 		{"test gives up", "test t runs ./t", "1s t | bad; 2s t exit status 1", never},
-		{"test fails by itself", "test t runs ./t", "1s a | bad; 2s t exit status 1", never + "; " + testPasses},
-		{"test after a dead server", "test t runs ./t", "1s a exit status 1", Failed},
-		{"liveness after a dead server", "expect says up", "1s a exit status 1", Failed},
-		{"safety after a dead server", "expect says up", "1s a exit status 1; 2s b | bad", Failed + "; " + never},
+		{"test fails by itself", "test t runs ./t", "1s a | bad; 2s t exit status 1", never + "; " + scenario.TestPasses},
+		{"test after a dead server", "test t runs ./t", "1s a exit status 1", scenario.Failed},
+		{"liveness after a dead server", "expect says up", "1s a exit status 1", scenario.Failed},
+		{"safety after a dead server", "expect says up", "1s a exit status 1; 2s b | bad", scenario.Failed + "; " + never},
 		{"liveness after a bad line", "expect says up", "1s a | bad", never + "; expect says up"},
 	} {
-		w := newStubWorld(t, twoServers+never+"\n"+c.lines)
-		w.plan.collectAll = true
+		w := newStubWorld(t, programtest.TwoServers+never+"\n"+c.lines)
+		w.plan.CollectAll = true
 		w.play(c.script)
 		var properties []string
 		for _, v := range w.outcome.Violations {
@@ -40,7 +41,7 @@ func TestRunOfASavedFindingStopsAtItsSymptom(t *testing.T) {
 		"expect never bad: bad value": {"2s", "bad value"},
 		"expect never bad: bad news":  {"15s", "bad key"},
 	} {
-		w := newStubWorld(t, twoServers+"expect never bad")
+		w := newStubWorld(t, programtest.TwoServers+"expect never bad")
 		w.plan.Target.Kind = symptom
 		w.play(script)
 		w.outcome.chooseViolation(w.plan.Target)
@@ -51,8 +52,8 @@ func TestRunOfASavedFindingStopsAtItsSymptom(t *testing.T) {
 }
 
 func TestRunStopsAtTheLimitOfSymptoms(t *testing.T) {
-	w := newStubWorld(t, twoServers)
-	w.plan.collectAll = true
+	w := newStubWorld(t, programtest.TwoServers)
+	w.plan.CollectAll = true
 	for i := range maxViolations + 1 {
 		w.violate("p", "a", strings.Repeat("x", i+1))
 	}
@@ -62,8 +63,8 @@ func TestRunStopsAtTheLimitOfSymptoms(t *testing.T) {
 }
 
 func TestEventsAreCountedFromTheFirstViolation(t *testing.T) {
-	w := newStubWorld(t, twoServers+"expect never bad")
-	w.plan.collectAll = true
+	w := newStubWorld(t, programtest.TwoServers+"expect never bad")
+	w.plan.CollectAll = true
 	w.script("1s a | bad key; 2s a | bad value")
 	w.advance("1s")
 	first := w.Events()
@@ -73,7 +74,7 @@ func TestEventsAreCountedFromTheFirstViolation(t *testing.T) {
 }
 
 func TestViolationEscapesItsLinesAndNamesTheLatestPowerLosses(t *testing.T) {
-	w := newStubWorld(t, twoServers)
+	w := newStubWorld(t, programtest.TwoServers)
 	for _, name := range strings.Fields("1 2 3 4 5 6") {
 		w.powerLosses = append(w.powerLosses, powerLoss{Moment{Host: name}, "loss " + name})
 	}

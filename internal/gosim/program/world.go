@@ -14,23 +14,24 @@ import (
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/disk"
 	"gyre/internal/gosim/program/network"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
 // world is the state of one run of a plan.
 type world struct {
 	*sim.World[Message]
-	plan         *Plan
+	plan         *scenario.Plan
 	dir          string    // for temporary files
 	began        time.Time // in real time
 	hosts        []*host   // by NodeID - 1
 	faultsEnd    sim.Time  // when the last fault ended; sim.Never until then
-	satisfied    map[Expectation]bool
-	patterns     map[Expectation]*regexp.Regexp
-	claims       map[Expectation]map[string]claim    // for "expect agree", by subject
-	lastMatch    map[Expectation]map[string]sim.Time // when each host last printed a matching line
-	finalChecks  bool                                // clients are stopped; only "expect succeeds" commands remain
-	quiescence   map[Expectation]*quiescenceCheck
+	satisfied    map[scenario.Expectation]bool
+	patterns     map[scenario.Expectation]*regexp.Regexp
+	claims       map[scenario.Expectation]map[string]claim    // for "expect agree", by subject
+	lastMatch    map[scenario.Expectation]map[string]sim.Time // when each host last printed a matching line
+	finalChecks  bool                                         // clients are stopped; only "expect succeeds" commands remain
+	quiescence   map[scenario.Expectation]*quiescenceCheck
 	timeline     *harness.Timeline[*world]
 	runningTests int // test programs that have not exited
 	network      *network.Network
@@ -75,14 +76,14 @@ func (w *world) abortIfCanceled() {
 // Run executes a plan in a temporary directory and stops at the first violation or, if the plan records a cause, at the
 // first with that symptom. All processes are killed before it returns. An error means that there is no verdict; if it
 // is a sim.Fault, it is a bug in Gyre.
-func Run(p *Plan, observers ...sim.Observer[Message]) (*Outcome, error) {
+func Run(p *scenario.Plan, observers ...sim.Observer[Message]) (*Outcome, error) {
 	return RunContext(context.Background(), p, observers...)
 }
 
 // RunContext is like Run, but gives up when ctx ends.
-func RunContext(ctx context.Context, p *Plan, observers ...sim.Observer[Message]) (*Outcome, error) {
+func RunContext(ctx context.Context, p *scenario.Plan, observers ...sim.Observer[Message]) (*Outcome, error) {
 	o, err := runOnce(ctx, p, observers)
-	if err != nil || !p.hasRealServers() {
+	if err != nil || !p.HasRealServers() {
 		return o, err
 	}
 	// Real servers make a run nondeterministic. Tell the user so, and keep only the violations that a second run shows
@@ -98,12 +99,12 @@ func RunContext(ctx context.Context, p *Plan, observers ...sim.Observer[Message]
 
 // runOnce runs a plan once, in a temporary directory, and returns its outcome. It kills all processes before it
 // returns. An error means that the run has no verdict.
-func runOnce(ctx context.Context, p *Plan, observers []sim.Observer[Message]) (o *Outcome, err error) {
-	if err := p.checkPrograms(); err != nil {
+func runOnce(ctx context.Context, p *scenario.Plan, observers []sim.Observer[Message]) (o *Outcome, err error) {
+	if err := p.CheckPrograms(); err != nil {
 		return nil, err
 	}
 	// A Kubernetes scenario with faults is compared with its runs without them. Other plans have no reference.
-	reference, err := p.clusterReference(ctx)
+	reference, err := clusterReference(ctx, p)
 	if err != nil {
 		return nil, err
 	}
@@ -155,19 +156,19 @@ func (w *world) completeOutcome(aborted bool) {
 }
 
 // newWorld returns the state of a run that has not begun. dir is its temporary directory.
-func newWorld(ctx context.Context, p *Plan, dir string, observers []sim.Observer[Message]) *world {
+func newWorld(ctx context.Context, p *scenario.Plan, dir string, observers []sim.Observer[Message]) *world {
 	w := &world{
-		ctx: ctx, plan: p, dir: dir, began: time.Now(), faultsEnd: sim.Never, satisfied: map[Expectation]bool{},
-		patterns: map[Expectation]*regexp.Regexp{}, lastMatch: map[Expectation]map[string]sim.Time{},
-		roles: map[string]sim.NodeID{}, quiescence: map[Expectation]*quiescenceCheck{},
-		claims: map[Expectation]map[string]claim{}, links: map[[2]sim.NodeID]sim.Link{},
+		ctx: ctx, plan: p, dir: dir, began: time.Now(), faultsEnd: sim.Never, satisfied: map[scenario.Expectation]bool{},
+		patterns: map[scenario.Expectation]*regexp.Regexp{}, lastMatch: map[scenario.Expectation]map[string]sim.Time{},
+		roles: map[string]sim.NodeID{}, quiescence: map[scenario.Expectation]*quiescenceCheck{},
+		claims: map[scenario.Expectation]map[string]claim{}, links: map[[2]sim.NodeID]sim.Link{},
 		builtByGyre: map[string]bool{},
 	}
 	for _, e := range p.Expect {
-		if e.hasPattern() {
-			w.patterns[e] = regexp.MustCompile(e.pattern()) // validated by Parse
+		if e.HasPattern() {
+			w.patterns[e] = regexp.MustCompile(e.Pattern()) // validated by Parse
 		}
-		if e.Kind == kindRests {
+		if e.Kind == scenario.KindRests {
 			w.quiescence[e] = &quiescenceCheck{}
 		}
 	}
@@ -220,14 +221,6 @@ func (w *world) shutDown() (err error) {
 	return err
 }
 
-// path resolves a file name relative to the scenario's directory.
-func (p *Plan) path(name string) string {
-	if filepath.IsAbs(name) {
-		return name
-	}
-	return filepath.Join(p.Dir, name)
-}
-
 // run executes the plan: it schedules the starts of the hosts and the directives, lets virtual time pass until the run
 // is over, and makes the final checks.
 func (w *world) run() error {
@@ -237,8 +230,7 @@ func (w *world) run() error {
 		w.roles[r.Name] = nobody
 	}
 	// The timeline carries out the directives at their times. It asks the resolver which host a name or a role means.
-	directives := w.watchFaults(allDirectives())
-	w.timeline = harness.New(w, directives, resolver{hostNames, w.roles})
+	w.timeline = harness.New(w, w.watchFaults(directives()), resolver{hostNames, w.roles})
 	w.addHosts()
 	w.configureLinks()
 	faultsEnd := w.scheduleDirectives()
@@ -246,7 +238,7 @@ func (w *world) run() error {
 	err := w.advanceToEnd(faultsEnd)
 	// Report the directives that had no effect, and the assertions that a build has compiled out.
 	w.outcome.Idle = append(w.timeline.Idle, w.timeline.Skipped...)
-	w.outcome.Unjudged = append(w.outcome.Unjudged, p.disabledAsserts...)
+	w.outcome.Unjudged = append(w.outcome.Unjudged, p.Programs.DisabledAsserts...)
 	if err != nil {
 		return err
 	}
@@ -286,7 +278,7 @@ func (w *world) scheduleDirectives() (end sim.Time) {
 	}
 	w.timeline.Add(end, w.endFaults)
 	for _, e := range p.Expect {
-		if e.Kind == kindProgress {
+		if e.Kind == scenario.KindProgress {
 			w.watchProgress(e, end.Add(p.Settle))
 		}
 	}

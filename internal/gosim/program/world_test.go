@@ -10,6 +10,7 @@ import (
 
 	"gyre/harness"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
@@ -28,12 +29,12 @@ type stubWorld struct {
 func newStubWorld(t *testing.T, scenario string) *stubWorld {
 	t.Helper()
 	w := &stubWorld{t: t}
-	p := mustParse(t, scenario)
+	p := programtest.MustParse(t, scenario)
 	w.world = newWorld(t.Context(), p, "", []sim.Observer[Message]{stubTracer{w}})
 	for _, r := range p.Roles {
 		w.roles[r.Name] = 0
 	}
-	w.timeline = harness.New(w.world, w.watchFaults(allDirectives()), resolver{p.Hosts(), w.roles})
+	w.timeline = harness.New(w.world, w.watchFaults(directives()), resolver{p.Hosts(), w.roles})
 	for _, g := range p.Groups {
 		for _, name := range g.Names {
 			h := &host{name: name, group: g, number: sim.NodeID(len(w.hosts) + 1)}
@@ -62,7 +63,7 @@ func (w *stubWorld) addStub(h *host) {
 func (w *stubWorld) addChild(machine string) *host {
 	m := w.host(machine)
 	m.children++
-	child := &host{name: m.name, machine: m, children: m.children, pid: 100 + m.children, group: Group{Client: true}}
+	child := &host{name: m.name, machine: m, children: m.children, pid: 100 + m.children, group: scenario.Group{Client: true}}
 	w.addStub(child)
 	w.advance(w.Now().String())
 	return child
@@ -206,5 +207,18 @@ func TestLinkLinesConfigureTheirDirections(t *testing.T) {
 		if got := w.links[pair]; got != want {
 			t.Errorf("link %v: %+v, want %+v", pair, got, want)
 		}
+	}
+}
+
+func TestEachDirectiveHasAnAction(t *testing.T) {
+	unused := actions()
+	for _, row := range directives() {
+		delete(unused, row.Usage.Verb())
+		if row.On == nil && row.Ends == "" {
+			t.Errorf("%s does nothing: add it to actions", row.Usage)
+		}
+	}
+	for verb := range unused {
+		t.Errorf("%s has an action, but package scenario lacks the directive", verb)
 	}
 }

@@ -5,20 +5,21 @@ import (
 	"strings"
 
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/report/recording"
 	"gyre/sim"
 )
 
 // ProgramRunner is a function that runs a scenario of real programs with observers.
-type ProgramRunner func(*program.Plan, ...sim.Observer[program.Message]) (*program.Outcome, error)
+type ProgramRunner func(*scenario.Plan, ...sim.Observer[program.Message]) (*program.Outcome, error)
 
 // RecordPrograms runs a scenario of real programs with runPrograms, and returns a screen with the recording. The
 // state of a host is the last line "state TEXT" that its program has printed.
-func RecordPrograms(p *program.Plan, runPrograms ProgramRunner) (*Screen, error) {
+func RecordPrograms(p *scenario.Plan, runPrograms ProgramRunner) (*Screen, error) {
 	names := p.Cast()
 	// Node IDs begin at 1, so the list of hosts begins with an empty name. The zero Detail keeps all events.
 	namesByID := slices.Concat([]string{""}, names)
-	recorder := recording.Record(namesByID, names, p.HideTraffic(program.Words()), recording.Detail{})
+	recorder := recording.Record(namesByID, names, program.HideTraffic(p, program.Words()), recording.Detail{})
 	states := &stateObserver{tracks: make([]*recording.Track, len(names))}
 	for i, name := range names {
 		states.tracks[i] = &recording.Track{Kind: recording.Belief, Host: name, About: "state"}

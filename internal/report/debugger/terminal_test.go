@@ -8,17 +8,18 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
 // recordTwoHosts records a stub run in which the second host prints its state, and then violates an expectation.
 func recordTwoHosts(t *testing.T, runErr error) (*Screen, error) {
 	t.Helper()
-	p, err := program.Parse("kv.txt", "host n1,n2 runs ./kv\nseed 4\nsettle 1m\n")
+	p, err := scenario.Parse("kv.txt", "host n1,n2 runs ./kv\nseed 4\nsettle 1m\n")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return RecordPrograms(p, func(_ *program.Plan, observers ...sim.Observer[program.Message]) (*program.Outcome, error) {
+	return RecordPrograms(p, func(_ *scenario.Plan, observers ...sim.Observer[program.Message]) (*program.Outcome, error) {
 		for _, o := range observers {
 			o.Effect(sim.Stamp{At: 5, Node: 2}, &sim.Effect[program.Message]{
 				Kind: sim.Note, Msg: program.Message{Kind: program.Output, Text: "state leader"},

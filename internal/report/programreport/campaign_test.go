@@ -12,12 +12,13 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/report/ci"
 )
 
 // shrunkFinding returns a finding whose scenario had three directives, and has none left.
 func shrunkFinding(t *testing.T) *program.Finding {
-	p, err := program.Parse("kv.txt", "host n1 runs ./kv\nsettle 1m\nexpect never BAD\nexpect never BAD lock\n")
+	p, err := scenario.Parse("kv.txt", "host n1 runs ./kv\nsettle 1m\nexpect never BAD\nexpect never BAD lock\n")
 	if err != nil {
 		t.Fatal(err)
 	}

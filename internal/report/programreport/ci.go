@@ -7,13 +7,14 @@ import (
 	"gyre/harness/evidence"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/report/ci"
 )
 
 // CI adds the result of a campaign or a replay to a CI report, and returns the report. Each finding becomes a case, and
 // each property of the scenario p that no finding violates becomes a passing case. p is nil if no search was done, and
 // then no property is reported as passing.
-func CI(report *ci.Report, p *program.Plan, r *program.Result) *ci.Report {
+func CI(report *ci.Report, p *scenario.Plan, r *program.Result) *ci.Report {
 	violated := map[string]bool{}
 	for _, f := range r.Findings {
 		c := caseOf(f, r.Reproducers[f.ID])

@@ -9,11 +9,12 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/report/ci"
 )
 
 func TestReportsHaveTheStateOfEachFinding(t *testing.T) {
-	p, err := program.Parse("kv.txt", "host n1 runs ./kv\nsettle 1m\nexpect never BAD\nexpect never WORSE\n")
+	p, err := scenario.Parse("kv.txt", "host n1 runs ./kv\nsettle 1m\nexpect never BAD\nexpect never WORSE\n")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 )
 
 func TestRecoveredListsAtMostTenFailingStates(t *testing.T) {
@@ -44,7 +45,7 @@ func TestBecauseIndentsEachLine(t *testing.T) {
 
 func TestShrinkingSavesEachNewScenarioUntilAnError(t *testing.T) {
 	finding := func(settle string) *program.Finding {
-		p, err := program.Parse("kv.txt", "host n1 runs ./kv\nsettle "+settle+"\n")
+		p, err := scenario.Parse("kv.txt", "host n1 runs ./kv\nsettle "+settle+"\n")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -81,7 +82,7 @@ func TestShrinkingSavesEachNewScenarioUntilAnError(t *testing.T) {
 }
 
 func TestShrunkDoesNotClaimToHaveRemovedNothing(t *testing.T) {
-	p, err := program.Parse("kv.txt", "host n1 runs ./kv\n1s crash n1\n2s start n1\nsettle 1s\n")
+	p, err := scenario.Parse("kv.txt", "host n1 runs ./kv\n1s crash n1\n2s start n1\nsettle 1s\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -107,7 +108,7 @@ func TestCampaignSaysWhatItsVerdictRestsOn(t *testing.T) {
 		{7, cli.Violated, "kv  violated  7 runs", "sample"},
 	} {
 		var b strings.Builder
-		search := &program.Search{Base: &program.Plan{Name: "kv"}}
+		search := &program.Search{Base: &scenario.Plan{Name: "kv"}}
 		err := NewPrinter(&b, nil, false).Campaign(search, &program.Result{Seeds: c.seeds}, c.outcome)
 		if err != nil || !strings.Contains(b.String(), c.want) || c.wantNot != "" && strings.Contains(b.String(), c.wantNot) {
 			t.Errorf("%v, want %q and not %q in\n%s", err, c.want, c.wantNot, &b)

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"gyre/internal/gosim/overlay"
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/sandbox"
 )
 
@@ -123,7 +123,7 @@ func buildCheckout(path string) (string, error) {
 		return "", fmt.Errorf("%s: go list ./common/version: %w", path, err)
 	}
 	ldflags := fmt.Sprintf("-X %s.Version=%s", strings.TrimSpace(string(versionPackage)), latestTag(path))
-	return file, program.Go(path, "build", "-ldflags", ldflags, "-o", file, "./ziti")
+	return file, scenario.Go(path, "build", "-ldflags", ldflags, "-o", file, "./ziti")
 }
 
 // unknownVersion is the version of a binary that has no version stamp.
@@ -176,5 +176,5 @@ func buildOperator() (string, error) {
 		return file, nil
 	}
 	return file, errors.Join(os.MkdirAll(dir, 0o777), os.WriteFile(source, operatorSource, 0o666),
-		program.Go(dir, "build", "-o", file, "main.go"))
+		scenario.Go(dir, "build", "-o", file, "main.go"))
 }

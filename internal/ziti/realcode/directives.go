@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"gyre/harness"
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )
@@ -242,7 +242,7 @@ func (s *translator) changeMembership(d *plan.Directive) {
 
 // addAgentCommand schedules a "ziti agent" command against host, as a client process of its own.
 func (s *translator) addAgentCommand(d *plan.Directive, host, command string) {
-	s.groups = append(s.groups, program.Group{
+	s.groups = append(s.groups, scenario.Group{
 		Names: []string{fmt.Sprint("command", len(s.groups)+1)}, Client: true, At: d.At,
 		Command: fmt.Sprintf("%s agent %s --tcp-addr %s:%d", s.ziti.File, command, host, portAgent),
 	})

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/ziti/plantest"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -19,7 +19,7 @@ func TestLinksFollowTheScenarioInEachDirection(t *testing.T) {
 	oneWay, both := &p.Links[0], &p.Links[1]
 	oneWay.From, oneWay.To, oneWay.Latency, oneWay.Jitter = "rtr1", "ctl1", 20*ms, -1
 	both.From, both.To, both.Both, both.Latency = "rtr2", "ctl1", true, 30*ms
-	want := []program.Link{
+	want := []scenario.Link{
 		{Pair: plan.Pair{From: "ctl1", To: "rtr1"}, Latency: 5 * ms, Jitter: ms},
 		{Pair: plan.Pair{From: "rtr1", To: "ctl1"}, Latency: 20 * ms, Jitter: ms},
 		{Pair: plan.Pair{From: "ctl1", To: "rtr2", Both: true}, Latency: 30 * ms},

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/sim"
 )
@@ -120,8 +121,8 @@ func pruneClusters(dir string) {
 // simulate runs the commands in groups in the simulator, as one step of provisioning a cluster, and lets length of
 // virtual time pass. Each step has a simulated date of its own before scenarios begin. Hosts keep their files from one
 // step to the next. If a program fails, the error includes its last output.
-func (p *provisioner) simulate(length sim.Duration, groups ...program.Group) error {
-	plan := program.Plan{
+func (p *provisioner) simulate(length sim.Duration, groups ...scenario.Group) error {
+	plan := scenario.Plan{
 		Name: "prepare", Dir: p.dir, Groups: groups, Files: p.dir, Keep: p.dir, Seed: 1,
 		Date: startTime.AddDate(0, 0, -p.daysBefore), Settle: length,
 	}
@@ -145,7 +146,7 @@ func (p *provisioner) allControllers() []string { return slices.Concat(p.control
 func (p *provisioner) createPKI() error {
 	create := func(what string) error {
 		const host = "keys"
-		return p.simulate(sim.Second, program.Group{Names: []string{host}, Command: p.ziti + " pki create " + what +
+		return p.simulate(sim.Second, scenario.Group{Names: []string{host}, Command: p.ziti + " pki create " + what +
 			" --pki-root pki --curve P256"})
 	}
 	if err := create("ca --trust-domain gyre --ca-file ca --ca-name root"); err != nil {
@@ -192,10 +193,10 @@ func (p *provisioner) formCluster() error {
 	}
 
 	membershipCommands, formedAt := p.membershipCommands()
-	operator := program.Group{
+	operator := scenario.Group{
 		Names: []string{"operator"}, At: formedAt.Add(operatorDelay), Command: p.operatorCommand(p.controllers[:1]),
 	}
-	groups := slices.Concat(p.controllerGroups(), membershipCommands, []program.Group{operator})
+	groups := slices.Concat(p.controllerGroups(), membershipCommands, []scenario.Group{operator})
 
 	// Run until the operator has had time for all its requests, and a margin.
 	const timePerRequest, margin = 200 * sim.Millisecond, operatorDelay
@@ -205,11 +206,11 @@ func (p *provisioner) formCluster() error {
 
 // membershipCommands returns the processes that tell the first controller to initialize the cluster, and then to add
 // the other controllers one at a time. formedAt is when the last one has had its time to join.
-func (p *provisioner) membershipCommands() (groups []program.Group, formedAt sim.Time) {
+func (p *provisioner) membershipCommands() (groups []scenario.Group, formedAt sim.Time) {
 	toFirstController := fmt.Sprintf(" --tcp-addr %s:%d", p.controllers[0], portAgent)
 	// Run both spellings of the init command, since each release knows only one.
 	for i, command := range []string{"controller", "cluster"} { // in older releases, and in newer ones
-		groups = append(groups, program.Group{
+		groups = append(groups, scenario.Group{
 			Names: []string{fmt.Sprint("init", i)}, Client: true, At: sim.Time(initAt),
 			Command: p.ziti + " agent " + command + " init admin admin admin" + toFirstController,
 		})
@@ -217,7 +218,7 @@ func (p *provisioner) membershipCommands() (groups []program.Group, formedAt sim
 	const joinInterval = joinAt
 	at := sim.Time(joinAt)
 	for _, c := range p.controllers[1:] {
-		groups = append(groups, program.Group{
+		groups = append(groups, scenario.Group{
 			Names: []string{"join-" + c}, At: at,
 			Command: fmt.Sprintf("%s agent cluster add tls:%s:%d%s", p.ziti, c, portControl, toFirstController),
 		})
@@ -242,8 +243,8 @@ const (
 )
 
 // controllerGroups returns the process group that runs the initial controllers.
-func (p *provisioner) controllerGroups() []program.Group {
-	return []program.Group{{Names: p.controllers, Command: p.ziti + " " + runController}}
+func (p *provisioner) controllerGroups() []scenario.Group {
+	return []scenario.Group{{Names: p.controllers, Command: p.ziti + " " + runController}}
 }
 
 // enrollCommand returns the command that enrolls a router. It uses EC keys, because generating other keys takes
@@ -267,7 +268,7 @@ func (p *provisioner) enrollRouters() error {
 		}
 	}
 	const enrollAt, length = initAt + joinAt, 2 * operatorDelay // The controllers get time to start first.
-	enroll := program.Group{Names: p.routers, At: sim.Time(enrollAt), Command: p.enrollCommand()}
+	enroll := scenario.Group{Names: p.routers, At: sim.Time(enrollAt), Command: p.enrollCommand()}
 	return p.simulate(length, append(p.controllerGroups(), enroll)...)
 }
 
@@ -331,7 +332,7 @@ func (p *provisioner) writeFile(host, file, text string) error {
 
 // An outputTail is an observer that keeps the last lines that each host printed.
 type outputTail struct {
-	plan  *program.Plan
+	plan  *scenario.Plan
 	lines map[sim.NodeID][]string
 }
 

@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -30,7 +31,7 @@ type Outcome struct {
 
 // A Stage is a scenario of real programs that is ready to run.
 type Stage struct {
-	Plan    *program.Plan
+	Plan    *scenario.Plan
 	Dir     string // has the scenario, and the files with which the hosts begin
 	skipped []string
 }
@@ -103,35 +104,35 @@ func (s *translator) initialRequests(routers []string) []Request {
 
 // leaderRole recognizes the leading controller by its log. Up to v2.0 the message comes from the raft library,
 // whose output v2.1.0 drops; since v2.1.0 it is ziti's own.
-var leaderRole = program.Role{Name: plan.GroupLeader,
+var leaderRole = scenario.Role{Name: plan.GroupLeader,
 	Says: regexp.MustCompile("entering leader state|gained leadership")}
 
 // programPlan assembles the scenario of real programs: controllers, routers, the operator if it has requests, and
 // the agent commands.
-func (s *translator) programPlan(seed sim.Seed, p *provisioner) *program.Plan {
+func (s *translator) programPlan(seed sim.Seed, p *provisioner) *scenario.Plan {
 	groups := append(s.processGroups(p.allControllers(), runController), s.processGroups(p.routers, runRouter)...)
 	if len(s.requests) > 0 {
-		groups = append(groups, program.Group{
+		groups = append(groups, scenario.Group{
 			Names: []string{"operator"}, Client: true, Command: p.operatorCommand(p.controllers),
 		})
 	}
 	groups = append(groups, s.groups...)
-	return &program.Plan{
-		Name: s.source.Name, Story: s.source.Story, Files: "files", Groups: groups, Roles: []program.Role{leaderRole},
+	return &scenario.Plan{
+		Name: s.source.Name, Story: s.source.Story, Files: "files", Groups: groups, Roles: []scenario.Role{leaderRole},
 		Links: s.links(), Seed: seed, Date: startTime, Steps: s.steps, Settle: s.settleTime(),
 	}
 }
 
 // links returns a link for every pair of hosts, with the latency and jitter that the model uses. An asymmetric
 // pair gets one link per direction.
-func (s *translator) links() (list []program.Link) {
+func (s *translator) links() (list []scenario.Link) {
 	params, _ := s.params()
 	overrides := s.linkOverrides(params.Jitter)
-	linkBetween := func(from, to string) program.Link {
+	linkBetween := func(from, to string) scenario.Link {
 		if link, ok := overrides[direction{from, to}]; ok {
 			return link
 		}
-		return program.Link{Latency: params.Latency, Jitter: params.Jitter}
+		return scenario.Link{Latency: params.Latency, Jitter: params.Jitter}
 	}
 	hosts := s.names[1:]
 	for i, a := range hosts {
@@ -152,10 +153,10 @@ func (s *translator) links() (list []program.Link) {
 type direction struct{ from, to string }
 
 // linkOverrides returns the latency and jitter of the links that the scenario sets explicitly.
-func (s *translator) linkOverrides(defaultJitter sim.Duration) map[direction]program.Link {
-	overrides := map[direction]program.Link{}
+func (s *translator) linkOverrides(defaultJitter sim.Duration) map[direction]scenario.Link {
+	overrides := map[direction]scenario.Link{}
 	for _, l := range s.source.Links {
-		link := program.Link{Latency: l.Latency, Jitter: defaultJitter}
+		link := scenario.Link{Latency: l.Latency, Jitter: defaultJitter}
 		if hasJitter := l.Jitter >= 0; hasJitter {
 			link.Jitter = l.Jitter
 		}

@@ -12,6 +12,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/oscillation"
 	"gyre/scenarios/plan"
@@ -34,7 +35,7 @@ func TestSearchShrinksFirstFailureOfEachKind(t *testing.T) {
 		}
 		real := &Outcome{Outcome: &program.Outcome{}, World: &World{Detector: oscillation.New()}}
 		if i := slices.IndexFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == "cut" }); i >= 0 {
-			real.Violation = &program.Violation{Property: program.Failed, Host: "rtr1",
+			real.Violation = &program.Violation{Property: scenario.Failed, Host: "rtr1",
 				Text: fmt.Sprint("panic: cut off, seed ", p.Seed)}
 		}
 		return &Pair{Model: &World{Detector: oscillation.New()}, Code: real}, nil
@@ -44,7 +45,7 @@ func TestSearchShrinksFirstFailureOfEachKind(t *testing.T) {
 	}
 	f, before := found[0], sum.KnownFailures
 	if len(f.Scenario.Steps) != 1 || f.Scenario.Steps[0].Verb != "cut" ||
-		!strings.HasPrefix(f.Failure.Kind, program.Failed) {
+		!strings.HasPrefix(f.Failure.Kind, scenario.Failed) {
 		t.Errorf("%+v\n%s", f.Failure, f.Scenario)
 	}
 	paths := SavedFiles(s.Corpus)
@@ -64,7 +65,7 @@ func TestSearchShrinksFirstFailureOfEachKind(t *testing.T) {
 func TestKindIgnoresPositionInLoop(t *testing.T) {
 	kind := func(inner, outer string) string {
 		reason := &program.ExitReason{Status: "stuck: busy", InnerFunc: inner, OuterFunc: outer}
-		return kindOf(&program.Violation{Property: program.Failed, Text: reason.String(), Exit: reason})
+		return kindOf(&program.Violation{Property: scenario.Failed, Text: reason.String(), Exit: reason})
 	}
 	one, other := kind("db.read", "cache.run"), kind("cache.run", "cache.run")
 	if one != other || one == kind("db.read", "cache.stop") {
@@ -130,7 +131,7 @@ func TestSearchEndsOnErrorOrRequest(t *testing.T) {
 	wrong := errors.New("no such program")
 	fails := func(p *plan.Plan) (*Pair, error) {
 		real := &Outcome{Outcome: &program.Outcome{}, World: &World{Detector: oscillation.New()}}
-		real.Violation = &program.Violation{Property: program.Failed,
+		real.Violation = &program.Violation{Property: scenario.Failed,
 			Text: fmt.Sprint("panic: ", strings.Repeat("x", int(p.Seed)))}
 		return &Pair{Model: &World{Detector: oscillation.New()}, Code: real}, nil
 	}
@@ -168,9 +169,9 @@ func TestShrinkPreservesFailureKind(t *testing.T) {
 			return slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == verb })
 		}
 		if has("cut") && has("crash") {
-			real.Violation = &program.Violation{Property: program.Failed, Text: "panic: split"}
+			real.Violation = &program.Violation{Property: scenario.Failed, Text: "panic: split"}
 		} else if len(p.Steps) > 0 {
-			real.Violation = &program.Violation{Property: program.Failed, Text: "panic: slow"}
+			real.Violation = &program.Violation{Property: scenario.Failed, Text: "panic: slow"}
 		}
 		return &Pair{Model: &World{Detector: oscillation.New()}, Code: real}, nil
 	}

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/plantest"
 	"gyre/scenarios/play"
@@ -194,7 +195,7 @@ func TestPlayStagesACachedClusterAndRunsTheModel(t *testing.T) {
 
 func TestOutputTailKeepsTheLastNotesOfEachHost(t *testing.T) {
 	tail := outputTail{
-		plan: &program.Plan{Groups: []program.Group{{Names: []string{"a", "b"}}}}, lines: map[sim.NodeID][]string{},
+		plan: &scenario.Plan{Groups: []scenario.Group{{Names: []string{"a", "b"}}}}, lines: map[sim.NodeID][]string{},
 	}
 	var all []string
 	for i := range tailLines + 3 {

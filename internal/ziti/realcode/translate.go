@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"gyre/harness"
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -22,8 +22,8 @@ type translator struct {
 	edits    int
 	steps    []harness.Directive
 	requests []Request
-	groups   []program.Group // the processes that run agent commands
-	skipped  []string        // what real programs cannot do, with reasons
+	groups   []scenario.Group // the processes that run agent commands
+	skipped  []string         // what real programs cannot do, with reasons
 
 	allowed map[string]bool // by policy; if strict
 
@@ -190,13 +190,13 @@ const restartDelay = 3 * sim.Second
 
 // processGroups returns the groups that run ziti with args on hosts. Adjacent hosts with the same binary share a
 // group.
-func (s *translator) processGroups(hosts []string, args string) (groups []program.Group) {
+func (s *translator) processGroups(hosts []string, args string) (groups []scenario.Group) {
 	for _, host := range hosts {
 		command := s.binaryFor(host) + " " + args
 		if last := len(groups) - 1; last >= 0 && groups[last].Command == command {
 			groups[last].Names = append(groups[last].Names, host)
 		} else {
-			groups = append(groups, program.Group{Names: []string{host}, Command: command, Every: restartDelay})
+			groups = append(groups, scenario.Group{Names: []string{host}, Command: command, Every: restartDelay})
 		}
 	}
 	return groups

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/ziti/plantest"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
@@ -174,7 +174,7 @@ func TestBuiltinScenariosTranslate(t *testing.T) {
 			continue
 		}
 		_, text := staged(story)
-		if _, err := program.Parse(filepath.Join(dir, f.Name+".txt"), text); err != nil {
+		if _, err := scenario.Parse(filepath.Join(dir, f.Name+".txt"), text); err != nil {
 			t.Errorf("%s\n%s", err, text)
 		}
 	}

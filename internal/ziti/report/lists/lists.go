@@ -11,7 +11,7 @@ import (
 
 	"gyre/checker"
 	"gyre/internal/cli"
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/ziti/catalogue"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
@@ -182,7 +182,7 @@ func Properties() []Item {
 func listDirectives() []Item {
 	var items []Item
 	modelOnly := plan.Directives() // the loop removes those that real programs have too
-	for _, d := range program.Directives() {
+	for _, d := range scenario.Directives() {
 		usage, text := d[0], d[1]
 		if i := slices.IndexFunc(modelOnly, func(h plan.Help) bool { return h.Usage == usage && h.Text == text }); i >= 0 {
 			modelOnly = slices.Delete(modelOnly, i, i+1)

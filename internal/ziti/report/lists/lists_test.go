@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/model"
 	"gyre/scenarios/plan"
 )
@@ -62,9 +62,9 @@ func TestDirectiveNamesItsLanguageUnlessBothHaveIt(t *testing.T) {
 			inPrograms++
 		}
 	}
-	if inModel != len(plan.Directives()) || inPrograms != len(program.Directives()) {
+	if inModel != len(plan.Directives()) || inPrograms != len(scenario.Directives()) {
 		t.Errorf("the list has %d directives of the model and %d of real programs, want %d and %d",
-			inModel, inPrograms, len(plan.Directives()), len(program.Directives()))
+			inModel, inPrograms, len(plan.Directives()), len(scenario.Directives()))
 	}
 }
 

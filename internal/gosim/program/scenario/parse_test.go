@@ -1,9 +1,10 @@
-package program
+package scenario_test
 
 import (
 	"strings"
 	"testing"
 
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 )
 
@@ -67,11 +68,11 @@ func TestLinesAreValidatedAtTheirBoundaries(t *testing.T) {
 		"5s tell a {x 1":         "",
 		"5s tell a {x":           "invalid JSON",
 		"5s tell x {}":           "there is no host",
-		`5s tell a "` + strings.Repeat("x", maxTellSize-2) + `"`: "",
-		`5s tell a "` + strings.Repeat("x", maxTellSize-1) + `"`: "the limit is 60000",
+		`5s tell a "` + strings.Repeat("x", scenario.MaxTellSize-2) + `"`: "",
+		`5s tell a "` + strings.Repeat("x", scenario.MaxTellSize-1) + `"`: "the limit is 60000",
 	} {
-		_, err := Parse("kv.txt", "host a,b runs ./kv\nsettle 1s\n"+line)
-		wantError(t, line[:min(len(line), 60)], err, want)
+		_, err := scenario.Parse("kv.txt", "host a,b runs ./kv\nsettle 1s\n"+line)
+		programtest.WantError(t, line[:min(len(line), 60)], err, want)
 	}
 }
 
@@ -82,16 +83,26 @@ func TestCommandIsSplitAsInAShell(t *testing.T) {
 		`./kv "it's" '"' a"b c"d`: {"", `./kv; it's; "; ab cd`},
 		`./kv "" x ''`:            {"", "./kv; ; x; "},
 	} {
-		vars, words, err := splitCommand(command)
-		wantError(t, command, err, "")
+		vars, words, err := scenario.SplitCommand(command)
+		programtest.WantError(t, command, err, "")
 		programtest.WantList(t, command, vars, want[0])
 		programtest.WantList(t, command, words, want[1])
 	}
 }
 
 func TestCommentsAreKeptByWhereTheyStand(t *testing.T) {
-	p := mustParse(t, "# story\nhost a runs ./kv # argument\n# later\n1s crash a # why\nsettle 1s # enough")
+	p := programtest.MustParse(t, "# story\nhost a runs ./kv # argument\n# later\n1s crash a # why\nsettle 1s # enough")
 	programtest.WantList(t, "story", p.Story, "story")
-	programtest.WantList(t, "other comments", p.laterComments, "later; why; enough")
+	programtest.WantList(t, "other comments", scenario.LaterComments(p), "later; why; enough")
 	programtest.WantList(t, "command", []string{p.Groups[0].Command}, "./kv # argument")
+}
+
+func TestPartitionIsReadAndPrintedAsCut(t *testing.T) {
+	p, err := scenario.Parse("kv.txt", "# kv\n\nhost n1,n2 runs ./kv\n5s partition n1 | n2 for=3s\nsettle 1m\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text := p.String(); !strings.Contains(text, " cut n1 | n2 for=3s\n") {
+		t.Error(text)
+	}
 }

@@ -1,10 +1,12 @@
-package program
+package scenario
 
 import (
 	"errors"
 	"fmt"
-	"io"
+	"io/fs"
+	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -12,23 +14,25 @@ import (
 	"gyre/harness"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
-	"gyre/internal/trace"
+	"gyre/internal/safefile"
 	"gyre/sim"
 )
 
 // A scenario with a kubernetes line has a host that runs the control plane of a cluster, and replicas of an operator.
-// This file has its lines. The run is in kubernetes_run.go, and the search for faults in kubernetes_search.go.
+// This file has its lines, and package kube/operator runs it.
 
-// A clusterSpec is what the kubernetes, ignore and copy lines of a scenario declare. The copies of a plan share it.
-type clusterSpec struct {
-	full    bool
-	install []string // paths of the manifests that exist from the start
-	ignores []kube.Ignore
+// A Cluster is what the kubernetes, ignore and copy lines of a scenario declare. The copies of a plan share it.
+type Cluster struct {
+	Full    bool
+	Install []string // paths of the manifests that exist from the start
+	Ignores []kube.Ignore
 	copies  []imageCopy
 
-	mu         sync.Mutex
-	manifests  map[string][]kube.Manifest // by path
-	references map[string]*referenceRuns  // by workload
+	mu        sync.Mutex
+	manifests map[string][]kube.Manifest // by path
+
+	// References has the runs without faults of each workload, which package operator makes once.
+	References sync.Map
 }
 
 // An imageCopy is a file or directory that the operator's container image has.
@@ -60,10 +64,10 @@ func clusterDeclarations() []declaration {
 	}
 }
 
-// cluster returns the plan's cluster, or nil if it has no kubernetes line.
-func (p *Plan) cluster() *clusterSpec {
+// Cluster returns the plan's cluster, or nil if it has no kubernetes line.
+func (p *Plan) Cluster() *Cluster {
 	for i := range p.Groups {
-		if c := p.Groups[i].cluster; c != nil {
+		if c := p.Groups[i].Cluster; c != nil {
 			return c
 		}
 	}
@@ -71,19 +75,19 @@ func (p *Plan) cluster() *clusterSpec {
 }
 
 // HasCluster reports whether the plan runs a Kubernetes cluster.
-func (p *Plan) HasCluster() bool { return p.cluster() != nil }
+func (p *Plan) HasCluster() bool { return p.Cluster() != nil }
 
 var errNoCluster = errors.New("it needs a cluster (begin with: kubernetes " + kube.Version + " with config/crd)")
 
 // parseKubernetes parses the rest of a kubernetes line, "VERSION [full] [with PATHS]". It adds the host that runs the
 // control plane to p, and loads the manifests at the paths.
 func (p *Plan) parseKubernetes(rest string) error {
-	cluster := &clusterSpec{manifests: map[string][]kube.Manifest{}, references: map[string]*referenceRuns{}}
+	cluster := &Cluster{manifests: map[string][]kube.Manifest{}}
 	head, paths, hasPaths := strings.Cut(rest, " with ")
 	version, mode, _ := strings.Cut(head, " ")
-	cluster.full = mode == "full"
+	cluster.Full = mode == "full"
 	if hasPaths {
-		cluster.install = strings.FieldsFunc(paths, func(r rune) bool { return r == ',' || r == ' ' })
+		cluster.Install = strings.FieldsFunc(paths, func(r rune) bool { return r == ',' || r == ' ' })
 	}
 	executable, executableErr := kube.ControlPlane()
 	if slices.Contains(p.Hosts(), kube.Host) {
@@ -92,12 +96,12 @@ func (p *Plan) parseKubernetes(rest string) error {
 
 	// Add the host before the line is validated, so that a mistake in it causes no errors in the lines that follow.
 	command := `GOGC=400 "` + executable + `"` // by default, garbage collection takes a quarter of a short run
-	p.Groups = append(p.Groups, Group{Names: []string{kube.Host}, Command: command, cluster: cluster})
+	p.Groups = append(p.Groups, Group{Names: []string{kube.Host}, Command: command, Cluster: cluster})
 	if p.Settle == 0 {
 		p.Settle = defaultClusterSettle
 	}
 
-	unknownMode := mode != "" && !cluster.full
+	unknownMode := mode != "" && !cluster.Full
 	switch {
 	case executableErr != nil:
 		return executableErr
@@ -106,20 +110,20 @@ func (p *Plan) parseKubernetes(rest string) error {
 	case strings.TrimPrefix(version, "v") != kube.Version:
 		return fmt.Errorf("kubernetes: this release of Gyre has version %s, and not %s", kube.Version, version)
 	}
-	_, err := cluster.load(p.Dir, cluster.install...)
+	_, err := cluster.Load(p.Dir, cluster.Install...)
 	return err
 }
 
 // String formats the cluster as lines of a scenario.
-func (c *clusterSpec) String() string {
+func (c *Cluster) String() string {
 	text := "kubernetes " + kube.Version
-	if c.full {
+	if c.Full {
 		text += " full"
 	}
-	if len(c.install) > 0 {
-		text += " with " + strings.Join(c.install, ",")
+	if len(c.Install) > 0 {
+		text += " with " + strings.Join(c.Install, ",")
 	}
-	for _, i := range c.ignores {
+	for _, i := range c.Ignores {
 		text += strings.TrimRight("\nignore "+i.Resource+" "+i.Field, " ")
 	}
 	for _, image := range c.copies {
@@ -128,8 +132,8 @@ func (c *clusterSpec) String() string {
 	return text
 }
 
-// load returns the manifests at some paths, which are relative to dir. It reads each path once.
-func (c *clusterSpec) load(dir string, paths ...string) (all []kube.Manifest, err error) {
+// Load returns the manifests at some paths, which are relative to dir. It reads each path once.
+func (c *Cluster) Load(dir string, paths ...string) (all []kube.Manifest, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, name := range paths {
@@ -152,7 +156,7 @@ func (p *Plan) parseOperator(rest string) error {
 	g := &p.Groups[len(p.Groups)-1]
 	// parseGroup has added the group as a client, and allows "every SPAN", which an operator line must not have.
 	hasPeriod := g.Every > 0
-	g.Client, g.operator, g.Every = false, true, operatorRestart
+	g.Client, g.Operator, g.Every = false, true, operatorRestart
 	if g.At == 0 {
 		g.At = operatorStart
 	}
@@ -176,10 +180,10 @@ func (g Group) operatorLine() string {
 	return "operator " + harness.Join(g.Names) + start + " runs " + g.Command
 }
 
-// operators returns the names of the operator's replicas.
-func (p *Plan) operators() (names []string) {
+// Operators returns the names of the operator's replicas.
+func (p *Plan) Operators() (names []string) {
 	for _, g := range p.Groups {
-		if g.operator {
+		if g.Operator {
 			names = append(names, g.Names...)
 		}
 	}
@@ -203,8 +207,8 @@ func (p *Plan) parseIgnore(rest string) error {
 	case !p.HasCluster():
 		return fmt.Errorf("ignore: %w", errNoCluster)
 	}
-	c := p.cluster()
-	c.ignores = append(c.ignores, kube.Ignore{Resource: resource, Field: field})
+	c := p.Cluster()
+	c.Ignores = append(c.Ignores, kube.Ignore{Resource: resource, Field: field})
 	return nil
 }
 
@@ -218,9 +222,9 @@ func (p *Plan) parseCopy(rest string) error {
 	case !p.HasCluster():
 		return fmt.Errorf("copy: %w", errNoCluster)
 	}
-	c := p.cluster()
+	c := p.Cluster()
 	c.copies = append(c.copies, imageCopy{words[0], words[1]})
-	_, err := p.readImageFiles()
+	_, err := p.ReadImageFiles()
 	return err
 }
 
@@ -237,55 +241,47 @@ func (p *Plan) roles() []Role {
 	return p.Roles
 }
 
-// allDirectives returns the directives of directiveTable, followed by those that only scenarios of a cluster have.
-func allDirectives() []harness.Row[*world] { return append(directiveTable(), clusterDirectives()...) }
-
 // clusterDirectives returns the timed directives that only Kubernetes scenarios have: those that apply and delete
 // manifests, and the faults of the operator's watches and writes.
-func clusterDirectives() []harness.Row[*world] {
-	// row describes one directive: its syntax, its help text, and the method that carries it out.
-	row := func(verb, operands, help string, do func(*clusterRun, *harness.Directive) string) harness.Row[*world] {
-		return harness.Row[*world]{
-			Usage: harness.Usage("TIME " + verb + " " + operands),
-			Text:  help,
-			On:    func(w *world, d *harness.Directive, _ harness.Target) string { return do(w.cluster, d) },
-		}
+func clusterDirectives[W harness.World]() []harness.Row[W] {
+	row := func(verb, operands, help string) harness.Row[W] {
+		return harness.Row[W]{Usage: harness.Usage("TIME " + verb + " " + operands), Text: help}
 	}
 	const someWrites = "WORD [after=N] [times=N]" // the resource, how many writes to it pass, and how many are hit
-	return []harness.Row[*world]{
-		row(kube.Apply, "WORD", "Applies the manifests in this file or directory to the cluster.", (*clusterRun).enqueue),
-		row(kube.Delete, "WORD", "Deletes the objects of these manifests from the cluster.", (*clusterRun).enqueue),
-		row(kube.LateWatch, "WORD by=SPAN for=SPAN", "Delays the operator's watch events of this resource, or of all.",
-			(*clusterRun).disturbWatches),
-		row(kube.ExpireWatch, "WORD for=SPAN", "The operator misses the events of this resource, and then gets 410 Gone.",
-			(*clusterRun).disturbWatches),
+	return []harness.Row[W]{
+		row(kube.Apply, "WORD", "Applies the manifests in this file or directory to the cluster."),
+		row(kube.Delete, "WORD", "Deletes the objects of these manifests from the cluster."),
+		row(kube.LateWatch, "WORD by=SPAN for=SPAN", "Delays the operator's watch events of this resource, or of all."),
+		row(kube.ExpireWatch, "WORD for=SPAN", "The operator misses the events of this resource, and then gets 410 Gone."),
 		row(string(protocol.Conflict), someWrites,
-			"Somebody changes the object just before the operator's next update of this resource.", (*clusterRun).arm),
-		row(string(protocol.Reject), someWrites, "The operator's next write to this resource fails with 500.",
-			(*clusterRun).arm),
+			"Somebody changes the object just before the operator's next update of this resource."),
+		row(string(protocol.Reject), someWrites, "The operator's next write to this resource fails with 500."),
 		row(string(protocol.LoseReply), someWrites,
-			"The operator's next write to this resource takes effect, but fails with 504.", (*clusterRun).arm),
+			"The operator's next write to this resource takes effect, but fails with 504."),
 		row(string(protocol.CrashWriter), "WORD [after=N]",
-			"Kills the operator after its next write to this resource, before the reply.", (*clusterRun).arm),
+			"Kills the operator after its next write to this resource, before the reply."),
 	}
 }
 
-func isClusterVerb(verb string) bool {
-	return slices.ContainsFunc(clusterDirectives(), func(r harness.Row[*world]) bool { return r.Usage.Verb() == verb })
+// IsClusterVerb reports whether only the scenarios of a cluster have directives with this verb.
+func IsClusterVerb(verb string) bool {
+	hasVerb := func(r harness.Row[harness.World]) bool { return r.Usage.Verb() == verb }
+	return slices.ContainsFunc(clusterDirectives[harness.World](), hasVerb)
 }
 
-func isClusterWorkload(verb string) bool { return verb == kube.Apply || verb == kube.Delete }
+// IsClusterWorkload reports whether directives with this verb apply or delete manifests.
+func IsClusterWorkload(verb string) bool { return verb == kube.Apply || verb == kube.Delete }
 
 // checkClusterDirective validates the operand of a parsed directive of a Kubernetes scenario: the manifests of an apply
 // or a delete must load, and a fault must name a resource. It accepts all other directives.
 func (p *Plan) checkClusterDirective(d *harness.Directive) error {
 	switch {
-	case !isClusterVerb(d.Verb):
+	case !IsClusterVerb(d.Verb):
 		return nil
 	case !p.HasCluster():
 		return fmt.Errorf("%s: %w", d.Verb, errNoCluster)
-	case isClusterWorkload(d.Verb):
-		_, err := p.cluster().load(p.Dir, d.Word)
+	case IsClusterWorkload(d.Verb):
+		_, err := p.Cluster().Load(p.Dir, d.Word)
 		return err
 	case !namesResource(d):
 		return fmt.Errorf("%s: %q is no resource (write its plural in lowercase, as in pods, or all)", d.Verb, d.Word)
@@ -304,29 +300,53 @@ func namesResource(fault *harness.Directive) bool {
 	return !isWatchFault && isResourceName(resource) && isResourceName(subresource)
 }
 
-// BuildControlPlane builds the control plane if the plan has a cluster and the cache lacks it, and shows the progress
-// on w. It must be called outside the sandbox. The build is long, so the plan's own programs are checked first.
-func (p *Plan) BuildControlPlane(w io.Writer) error {
-	if !p.HasCluster() {
-		return nil
+// FollowLinks returns the same files, keyed by their paths after resolving this machine's symbolic links, such as
+// /var/run. A simulated host has the same links. The files need not exist: only the longest existing prefix of each
+// directory is resolved.
+func FollowLinks(files map[string][]byte) map[string][]byte {
+	resolved := map[string][]byte{}
+	for name, content := range files {
+		existing, missing := filepath.Dir(name), filepath.Base(name)
+		for !exists(existing) {
+			existing, missing = filepath.Dir(existing), filepath.Join(filepath.Base(existing), missing)
+		}
+		if target, err := filepath.EvalSymlinks(existing); err == nil {
+			existing = target
+		}
+		resolved[filepath.Join(existing, missing)] = content
 	}
-	if len(p.operators()) == 0 {
-		return fmt.Errorf("%s has no operator (write operator op1,op2 runs ./manager --leader-elect)", p.Name)
-	}
-	userOnly := p.clone()
-	userOnly.Groups = slices.DeleteFunc(userOnly.Groups, func(g Group) bool { return g.cluster != nil })
-	if err := userOnly.checkPrograms(); err != nil {
-		return err
-	}
-	return kube.BuildControlPlane(w)
+	return resolved
 }
 
-// HideTraffic returns words for the plan's trace. In a cluster, messages are encrypted and commands to the control
-// plane repeat the directives, so both count as noise. The line for each write stands in their place.
-func (p *Plan) HideTraffic(words trace.Words[Message]) trace.Words[Message] {
-	if p.HasCluster() {
-		words.IsNoise = func(m *Message) bool { return m.Kind == Records || m.Kind == Typed }
-		words.CommandsMayBeNoise = true
+// maxImageSize limits the files of all copy lines, which each replica holds in memory.
+const maxImageSize = 64 << 20
+
+// ReadImageFiles reads the files that the operator would find in its container image, which the scenario lists in lines
+// of the form "copy SOURCE TARGET". It returns their contents by their absolute paths on the operator's host.
+func (p *Plan) ReadImageFiles() (map[string][]byte, error) {
+	files, totalSize := map[string][]byte{}, int64(0)
+	readTree := func(source, target string) error {
+		root, err := filepath.EvalSymlinks(source) // Walk would not follow a root that is a link
+		if err != nil {
+			return err
+		}
+		return filepath.Walk(root, func(name string, info fs.FileInfo, err error) error {
+			if err != nil || !info.Mode().IsRegular() {
+				return err
+			}
+			totalSize += info.Size()
+			if totalSize > maxImageSize {
+				return fmt.Errorf("the files have more than %d MB", maxImageSize>>20)
+			}
+			belowRoot := name[len(root):]
+			files[filepath.Join(target, belowRoot)], err = os.ReadFile(name)
+			return err
+		})
 	}
-	return words
+	for _, line := range p.Cluster().copies {
+		if err := readTree(p.Path(line.source), line.target); err != nil {
+			return nil, fmt.Errorf("copy %s: %w", line.source, safefile.Bare(err))
+		}
+	}
+	return FollowLinks(files), nil
 }

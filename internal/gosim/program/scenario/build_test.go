@@ -1,4 +1,4 @@
-package program
+package scenario_test
 
 import (
 	"fmt"
@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 )
 
@@ -28,24 +29,24 @@ func TestSourceFilesMayHaveSpacesInTheirPaths(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	have, err := listSourceFiles(dir, nil)
+	have, err := scenario.ListSourceFiles(dir, nil)
 	if want := []string{dir + "/main.go", dir + "/page.html"}; err != nil || !slices.Equal(have, want) {
 		t.Errorf("have %q, %v; want %q", have, err, want)
 	}
 }
 
 func TestProgramsOfAPlanAreListedOnce(t *testing.T) {
-	p := mustParse(t, "host a runs X=1 ./kv\nhost b runs ./kv -b\n1s upgrade a ./kv2\n2s tell a go 1\nsettle 1s\n"+
+	p := programtest.MustParse(t, "host a runs X=1 ./kv\nhost b runs ./kv -b\n1s upgrade a ./kv2\n2s tell a go 1\nsettle 1s\n"+
 		"expect never x\nexpect succeeds ./check all")
-	programtest.WantList(t, "programs", p.programNames(), "./kv; ./check; ./kv2")
+	programtest.WantList(t, "programs", p.ProgramNames(), "./kv; ./check; ./kv2")
 }
 
 func TestOnlyAPackageDirectoryIsBuiltIntoBin(t *testing.T) {
 	for _, c := range []struct {
 		bin, name string
 		inBin     bool
-	}{{"out", "testdata", true}, {"", "testdata", false}, {"out", "build.go", false}, {"out", "missing", false}} {
-		got := (&Plan{Bin: c.bin}).executable(c.name)
+	}{{"out", "../testdata", true}, {"", "../testdata", false}, {"out", "plan.go", false}, {"out", "missing", false}} {
+		got := (&scenario.Plan{Bin: c.bin}).Executable(c.name)
 		if c.inBin && filepath.Dir(got) != c.bin || !c.inBin && got != c.name {
 			t.Errorf("%+v: %s", c, got)
 		}
@@ -53,10 +54,10 @@ func TestOnlyAPackageDirectoryIsBuiltIntoBin(t *testing.T) {
 }
 
 // planIn returns a plan in dir that has a host for each program.
-func planIn(dir string, programs ...string) *Plan {
-	p := &Plan{Dir: dir, Bin: "out"}
+func planIn(dir string, programs ...string) *scenario.Plan {
+	p := &scenario.Plan{Dir: dir, Bin: "out"}
 	for _, name := range programs {
-		p.Groups = append(p.Groups, Group{Command: name})
+		p.Groups = append(p.Groups, scenario.Group{Command: name})
 	}
 	return p
 }
@@ -123,7 +124,7 @@ func TestBuildPassesItsFlagsOnAndReportsFailures(t *testing.T) {
 	log, _ := os.ReadFile(dir + "/log")
 	compile, list, _ := strings.Cut(string(log), "\n")
 	if !strings.HasPrefix(compile, "kv: build -overlay ") ||
-		!strings.HasSuffix(compile, " -o "+p.executable("./kv")+" -tags=x .") ||
+		!strings.HasSuffix(compile, " -o "+p.Executable("./kv")+" -tags=x .") ||
 		!strings.HasPrefix(list, "kv: list -deps ") || !strings.HasSuffix(list, " -tags=x\n") {
 		t.Errorf("the go commands were:\n%s", log)
 	}
@@ -149,7 +150,7 @@ func TestProgramThatGyreDidNotBuildIsRefused(t *testing.T) {
 		p := planIn(dir, name)
 		p.Bin = ""
 		for range 2 { // A failure is not cached.
-			if err := p.checkPrograms(); err == nil || !strings.Contains(err.Error(), want) {
+			if err := p.CheckPrograms(); err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("%s: have %v, want %s", name, err, want)
 			}
 		}
@@ -160,21 +161,21 @@ func TestSuccessfulCheckOfProgramsIsCachedWithTheirVersion(t *testing.T) {
 	dir := t.TempDir()
 	createFiles(t, dir, map[string]string{"kv": "gyre: cannot map the wire of version " + overlay.Revision()})
 	p := planIn(dir, "./kv")
-	p.disabledAsserts = []string{"from an earlier check"}
-	if err := p.checkPrograms(); err != nil || p.hasSDK || p.disabledAsserts != nil {
-		t.Fatalf("%v; uses the SDK: %t; disabled assertions: %q", err, p.hasSDK, p.disabledAsserts)
+	p.Programs.DisabledAsserts = []string{"from an earlier check"}
+	if err := p.CheckPrograms(); err != nil || p.Programs.HasSDK || p.Programs.DisabledAsserts != nil {
+		t.Fatalf("%v; uses the SDK: %t; disabled assertions: %q", err, p.Programs.HasSDK, p.Programs.DisabledAsserts)
 	}
-	if p.programsVersion != p.describePrograms() {
-		t.Errorf("the version is %q, want %q", p.programsVersion, p.describePrograms())
+	if p.Programs.Version != scenario.DescribePrograms(p) {
+		t.Errorf("the version is %q, want %q", p.Programs.Version, scenario.DescribePrograms(p))
 	}
 	createFiles(t, dir, map[string]string{"kv": "rebuilt"})
-	if err := os.Chtimes(dir+"/kv", time.Time{}, defaultDate); err != nil {
+	if err := os.Chtimes(dir+"/kv", time.Time{}, scenario.DefaultDate); err != nil {
 		t.Fatal(err)
 	}
-	if p.programsVersion == p.describePrograms() {
+	if p.Programs.Version == scenario.DescribePrograms(p) {
 		t.Error("the description does not change when the program is rebuilt")
 	}
-	if err := p.checkPrograms(); err != nil {
+	if err := p.CheckPrograms(); err != nil {
 		t.Errorf("the programs are checked again: %v", err)
 	}
 }

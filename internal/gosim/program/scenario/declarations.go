@@ -1,13 +1,12 @@
-package program
+package scenario
 
 import (
 	"errors"
-	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"time"
 
+	"gyre/harness"
 	"gyre/sim"
 )
 
@@ -64,7 +63,7 @@ func declarations() []declaration {
 		{"disk ext4|strict", "What survives a power loss: what ext4 keeps, or only what POSIX guarantees.",
 			func(p *Plan, rest string) error {
 				p.Disk = rest
-				if rest != strict && rest != "ext4" {
+				if rest != StrictDisk && rest != "ext4" {
 					return errors.New("disk: write disk ext4 (the default) or disk strict")
 				}
 				return nil
@@ -84,14 +83,6 @@ func declarations() []declaration {
 	}, clusterDeclarations()...)
 }
 
-func (p *Plan) parseFiles(dir string) error {
-	p.Files = dir
-	if info, err := os.Stat(p.path(dir)); err != nil || !info.IsDir() {
-		return fmt.Errorf("files: no such directory %q (it needs a subdirectory for each host that has files)", dir)
-	}
-	return nil
-}
-
 // Directives returns the usage and description of every kind of line that a scenario can contain, for help output.
 func Directives() [][2]string {
 	var all [][2]string
@@ -103,7 +94,7 @@ func Directives() [][2]string {
 	for _, e := range Expectations() {
 		all = append(all, [2]string{"expect " + e[0], e[1]})
 	}
-	for _, r := range allDirectives() {
+	for _, r := range AllDirectives[harness.World]() {
 		all = append(all, [2]string{string(r.Usage), r.Text})
 	}
 	return all

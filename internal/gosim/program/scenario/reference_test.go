@@ -1,4 +1,4 @@
-package program
+package scenario
 
 import (
 	"os"
@@ -6,9 +6,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"gyre/harness"
 )
 
-const referencePage = "../../../docs/program-scenarios.md"
+const referencePage = "../../../../docs/program-scenarios.md"
 
 var (
 	referenceRow     = regexp.MustCompile("(?m)^\\| `(.+?)` \\|")
@@ -30,7 +32,7 @@ func generalDirectives() [][2]string {
 	for _, d := range clusterDeclarations() {
 		kubernetes = append(kubernetes, d.usage)
 	}
-	for _, r := range clusterDirectives() {
+	for _, r := range clusterDirectives[harness.World]() {
 		kubernetes = append(kubernetes, string(r.Usage))
 	}
 	return slices.DeleteFunc(Directives(), func(d [2]string) bool { return slices.Contains(kubernetes, d[0]) })

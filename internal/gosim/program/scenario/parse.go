@@ -1,9 +1,11 @@
-package program
+package scenario
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -17,13 +19,13 @@ import (
 
 // Real reports whether a scenario describes real programs, as opposed to the OpenZiti model.
 func Real(text string) bool {
-	isReal, _ := language(text)
+	isReal, _ := Language(text)
 	return isReal
 }
 
-// language reports whether a text is a scenario of real programs, one of the OpenZiti model, or neither. The first line
+// Language reports whether a text is a scenario of real programs, one of the OpenZiti model, or neither. The first line
 // that is valid in only one of the two languages decides.
-func language(text string) (isReal, isOfModel bool) {
+func Language(text string) (isReal, isOfModel bool) {
 	modelKeywords := []string{"cluster", "service", "services"}
 	programKeywords := []string{"host", "client", "test", "role", "files", "date", "disk", "clock", "kubernetes"}
 	for line := range strings.Lines(text) {
@@ -54,11 +56,11 @@ func isScenarioLine(line string) bool {
 // Parse parses a scenario or a saved finding. path names its file in errors, and programs are found relative to it. The
 // error has one line per mistake. A finding saved by an earlier release, recognized by its header and the lack of a
 // clock line, gets "clock stands" so that it still reproduces.
-func Parse(path, text string) (*Plan, error) { return parseIn("", path, text) }
+func Parse(path, text string) (*Plan, error) { return ParseIn("", path, text) }
 
-// parseIn parses the text of a scenario or a saved finding, whose file is path. Its programs are in dir or, if dir is
+// ParseIn parses the text of a scenario or a saved finding, whose file is path. Its programs are in dir or, if dir is
 // empty, where the scenario says. The error has one line per mistake, and the plan has what could be parsed.
-func parseIn(dir, path, text string) (*Plan, error) {
+func ParseIn(dir, path, text string) (*Plan, error) {
 	file, err := filepath.Abs(path)
 	if err != nil {
 		return nil, err
@@ -66,7 +68,7 @@ func parseIn(dir, path, text string) (*Plan, error) {
 	record, body, recordErr := finding.Split(text)
 	p := &Plan{
 		Name: strings.TrimSuffix(filepath.Base(path), ".txt"), Dir: cmp.Or(dir, filepath.Dir(file)), fixedDir: dir != "",
-		file: file, Seed: 1, Date: defaultDate, Accepted: record.Accepted,
+		File: file, Seed: 1, Date: DefaultDate, Accepted: record.Accepted,
 	}
 	if record.Cause.Notation == finding.OfFaults {
 		p.Target = record.Cause
@@ -84,7 +86,7 @@ func parseIn(dir, path, text string) (*Plan, error) {
 	}
 	// A finding without a clock line was saved by an earlier release, in which time stood still while programs ran.
 	if p.Clock == "" && slices.ContainsFunc(p.Story, p.isGeneratedHeader) {
-		p.Clock = clockStands
+		p.Clock = ClockStands
 	}
 	switch {
 	case len(errs) > 0: // a faulty line may be the one that seems to be missing
@@ -172,7 +174,7 @@ func (p *Plan) parseGroup(verb, usage, rest string) error {
 			return fmt.Errorf("%s: write %s", verb, usage)
 		}
 	}
-	if _, _, err := splitCommand(g.Command); err != nil { // only a check: the command is split again at each boot
+	if _, _, err := SplitCommand(g.Command); err != nil { // only a check: the command is split again at each boot
 		return err
 	}
 	p.Groups = append(p.Groups, g)
@@ -254,15 +256,15 @@ func (p *Plan) parseExpect(rest string) error {
 	e := Expectation{kind, text}
 	var err error
 	switch {
-	case e.isAboutHistory(): // text selects a checker for the clients' operations
-		_, err = e.checker()
-	case kind == kindSucceeds && text != "": // text is a command
-		_, _, err = splitCommand(text)
-	case kind == kindProgress:
-		_, err = p.parseProgress(text)
-	case e.namesHosts(): // text is "NODES says REGEXP"
-		_, err = p.parseNodesSays(text)
-	case e.hasPattern() && text != "": // text is a regular expression
+	case e.IsAboutHistory(): // text selects a checker for the clients' operations
+		_, err = e.Checker()
+	case kind == KindSucceeds && text != "": // text is a command
+		_, _, err = SplitCommand(text)
+	case kind == KindProgress:
+		_, err = p.ParseProgress(text)
+	case e.NamesHosts(): // text is "NODES says REGEXP"
+		_, err = p.ParseNodesSays(text)
+	case e.HasPattern() && text != "": // text is a regular expression
 		var r *regexp.Regexp
 		if r, err = regexp.Compile(text); err == nil {
 			err = e.checkGroupCount(r.NumSubexp())
@@ -290,7 +292,7 @@ func (p *Plan) parseStep(n int, when string, words []string) error {
 		return fmt.Errorf("%q is neither a time (write 5s crash n1) nor one of: %s", when, strings.Join(keywords, ", "))
 	}
 	d := harness.Directive{At: sim.Time(at), Line: n}
-	if err := p.parseDirective(&d, words); err != nil {
+	if err := p.ParseDirective(&d, words); err != nil {
 		return err
 	}
 	if last := len(p.Steps) - 1; last >= 0 && d.At < p.Steps[last].At {
@@ -300,18 +302,18 @@ func (p *Plan) parseStep(n int, when string, words []string) error {
 	return nil
 }
 
-// parseDirective parses a directive without its time, such as "crash n1 for=4s", into d. The error for an unknown
+// ParseDirective parses a directive without its time, such as "crash n1 for=4s", into d. The error for an unknown
 // verb suggests a likely one.
-func (p *Plan) parseDirective(d *harness.Directive, words []string) error {
+func (p *Plan) ParseDirective(d *harness.Directive, words []string) error {
 	if len(words) == 0 {
 		return errors.New("no directive (write crash n1)")
 	}
-	all, verb := allDirectives(), harness.CanonicalVerb(words[0])
-	i := slices.IndexFunc(all, func(r harness.Row[*world]) bool { return r.Usage.Verb() == verb })
+	all, verb := AllDirectives[harness.World](), harness.CanonicalVerb(words[0])
+	i := slices.IndexFunc(all, func(r harness.Row[harness.World]) bool { return r.Usage.Verb() == verb })
 	if i < 0 {
 		var knownVerbs []string
 		for _, r := range all {
-			if p.HasCluster() || !isClusterVerb(r.Usage.Verb()) {
+			if p.HasCluster() || !IsClusterVerb(r.Usage.Verb()) {
 				knownVerbs = append(knownVerbs, r.Usage.Verb())
 			}
 		}
@@ -328,9 +330,9 @@ func (p *Plan) parseDirective(d *harness.Directive, words []string) error {
 	return p.checkClusterDirective(d)
 }
 
-// splitCommand splits a command into leading KEY=VALUE variables and the words of the program and its arguments.
+// SplitCommand splits a command into leading KEY=VALUE variables and the words of the program and its arguments.
 // Quotes preserve blanks, as in a shell; no other character is special.
-func splitCommand(command string) (vars, words []string, err error) {
+func SplitCommand(command string) (vars, words []string, err error) {
 	var word strings.Builder
 	quote, inWord := rune(0), false
 	for _, r := range command {
@@ -361,4 +363,209 @@ func splitCommand(command string) (vars, words []string, err error) {
 		return nil, nil, fmt.Errorf("no program in: %s", command)
 	}
 	return words[:program], words[program:], nil
+}
+
+// parseTimedLine parses line n of a scenario, a timed directive such as "5s crash n1", and adds it to p. A tell
+// directive may end with JSON, which the parser of directives cannot read. The JSON is replaced by a placeholder for
+// parsing, and put back afterwards.
+func (p *Plan) parseTimedLine(n int, line string) error {
+	m := tellJSON.FindStringSubmatch(line)
+	if m == nil {
+		return p.parsePlainTimedLine(n, line)
+	}
+	head, payload := m[1]+m[2], m[3]
+	if !json.Valid([]byte(payload)) {
+		// It may be a word that only begins like JSON. If not, the mistake is in the JSON.
+		if p.parsePlainTimedLine(n, line) == nil {
+			return nil
+		}
+		return fmt.Errorf("tell: invalid JSON: %w", json.Unmarshal([]byte(payload), new(any)))
+	}
+	if len(payload) > maxTellSize {
+		return fmt.Errorf("tell: the line has %d bytes, and the limit is %d", len(payload), maxTellSize)
+	}
+	const placeholder = " json 0" // a word and a number, as in any other tell
+	if err := p.parsePlainTimedLine(n, head+placeholder); err != nil {
+		return err
+	}
+	p.Steps[len(p.Steps)-1].Word = payload
+	return nil
+}
+
+// parsePlainTimedLine is parseTimedLine for a line without JSON.
+func (p *Plan) parsePlainTimedLine(n int, line string) error {
+	p.keepTrailingComment(line)
+	words := harness.Words(line)
+	if len(words) == 0 {
+		return errors.New("write a time and a directive, as in 5s crash n1")
+	}
+	return p.parseStep(n, words[0], words[1:])
+}
+
+func (p *Plan) parseClock(how string) error {
+	p.Clock = how
+	if how != ClockMoves && how != ClockStands {
+		return errors.New("clock: write clock moves (the default) or clock stands")
+	}
+	return nil
+}
+
+func (p *Plan) parseFiles(dir string) error {
+	p.Files = dir
+	if info, err := os.Stat(p.Path(dir)); err != nil || !info.IsDir() {
+		return fmt.Errorf("files: no such directory %q (it needs a subdirectory for each host that has files)", dir)
+	}
+	return nil
+}
+
+// parseRole parses the rest of a role line, "NAME says REGEXP", and adds the role to p.
+func (p *Plan) parseRole(rest string) error {
+	name, text, ok := strings.Cut(rest, " says ")
+	if !ok {
+		return fmt.Errorf("role: write role leader says REGEXP")
+	}
+	if why := whyMalformedOrTaken(name, p.Hosts()); why != "" {
+		return fmt.Errorf("role: %s", why)
+	}
+	says, err := regexp.Compile(strings.TrimSpace(text))
+	p.Roles = append(p.Roles, Role{name, says})
+	return err
+}
+
+// nouns are the names that directives use: those of hosts, and roles.
+type nouns struct {
+	harness.Cast
+	roles []Role
+}
+
+func (n nouns) Wrong(noun, word string) string {
+	if slices.ContainsFunc(n.roles, func(r Role) bool { return r.Name == word }) {
+		return ""
+	}
+	return n.Cast.Wrong(noun, word)
+}
+
+// parseFaults parses the rest of a faults line, "KINDS [on NODES] [from TIME] [until TIME]", which limits the faults
+// that a search may inject. It adds the rule to p.
+func (p *Plan) parseFaults(rest string) error {
+	words := strings.Fields(strings.ReplaceAll(rest, ", ", ","))
+	if len(words)%2 != 1 { // KINDS, and then pairs of a keyword and a value
+		return errors.New("faults: write " + faultsUsage + ", as in faults network,crash on n1..n3")
+	}
+	rule := FaultRule{Kinds: strings.Split(words[0], ",")}
+	for _, kind := range rule.Kinds {
+		if _, known := faultFamily(kind); !known {
+			// List the default faults in the error, without those of Kubernetes if the scenario has no cluster.
+			usual, _ := faultFamily("default")
+			usual = slices.DeleteFunc(usual, func(verb string) bool { return IsClusterVerb(verb) && !p.HasCluster() })
+			return fmt.Errorf("faults: unknown kind %q (have network, default, none, %s, and the disk faults of: "+
+				"gyre list faults)", kind, strings.Join(usual, ", "))
+		}
+	}
+	for i := 1; i < len(words); i += 2 {
+		if err := rule.parseClause(p, words[i], words[i+1]); err != nil {
+			return fmt.Errorf("faults: %w", err)
+		}
+	}
+	if rule.Until != 0 && rule.Until < rule.From.Add(sim.Millisecond) {
+		return errors.New("faults: until must be at least 1ms later than from")
+	}
+	p.FaultRules = append(p.FaultRules, rule)
+	return nil
+}
+
+// parseClause parses one clause of a faults line into r: "on NODES", "from TIME" or "until TIME".
+func (r *FaultRule) parseClause(p *Plan, keyword, value string) (err error) {
+	var at sim.Duration
+	switch keyword {
+	case "on": // The list may name hosts and roles.
+		r.Hosts, err = harness.Names("NODES", value, nouns{p.Hosts(), p.roles()})
+	case "from":
+		at, err = harness.Span(keyword, value)
+		r.From = sim.Time(at)
+	case "until":
+		at, err = harness.Span(keyword, value)
+		if err == nil && at == 0 {
+			return errors.New("until 0s allows no fault (write faults none)")
+		}
+		r.Until = sim.Time(at)
+	default:
+		return errors.New("write " + faultsUsage)
+	}
+	return err
+}
+
+// parseQuorum parses the three words "N of NODES".
+func (p *Plan) parseQuorum(words []string) (q Quorum, err error) {
+	if len(words) != 3 || words[1] != "of" {
+		return q, errors.New("write N of NODES, as in 1 of n1..n3")
+	}
+	if q.Hosts, err = harness.Names("NODES", words[2], p.Hosts()); err != nil {
+		return q, err
+	}
+	if q.Size, err = strconv.Atoi(words[0]); err != nil || q.Size < 1 || q.Size > len(q.Hosts) {
+		return q, fmt.Errorf("%q is no number from 1 to %d", words[0], len(q.Hosts))
+	}
+	return q, nil
+}
+
+// parseDown parses the rest of a down line, "N of NODES".
+func (p *Plan) parseDown(rest string) error {
+	q, err := p.parseQuorum(strings.Fields(rest))
+	if err != nil {
+		return fmt.Errorf("down: %w", err)
+	}
+	p.MayStayDown = append(p.MayStayDown, q)
+	return nil
+}
+
+// parseSettle parses the rest of a settle line, "SPAN [without=NODES]": how long the programs get to recover after the
+// last fault, and which hosts stay down meanwhile.
+func (p *Plan) parseSettle(rest string) (err error) {
+	const longest = 366 * 24 * sim.Hour
+	span, hosts, hasHosts := strings.Cut(rest, " without=")
+	if p.Settle, err = sim.ParseDuration(span); err == nil && p.Settle > longest {
+		err = errors.New("it is too long (at most a year)")
+	}
+	if err == nil && hasHosts {
+		p.Without, err = harness.Names("NODES", hosts, p.Hosts())
+	}
+	if err != nil {
+		return fmt.Errorf("settle: %w", err)
+	}
+	return nil
+}
+
+// ParseNodesSays validates the text of an "each" or "some" expectation, "NODES says REGEXP", and returns the host
+// names.
+func (p *Plan) ParseNodesSays(text string) ([]string, error) {
+	nodes, pattern, ok := strings.Cut(text, " says ")
+	if !ok || strings.TrimSpace(pattern) == "" {
+		return nil, errors.New("write expect each c1..c4 says done, or expect some n1..n3 says leader")
+	}
+	names, err := harness.Names("NODES", strings.TrimSpace(nodes), p.Hosts())
+	if err == nil {
+		_, err = regexp.Compile(strings.TrimSpace(pattern))
+	}
+	return names, err
+}
+
+// ParseProgress parses the text of an "expect progress" line: "within SPAN while N of NODES [says REGEXP]".
+func (p *Plan) ParseProgress(text string) (r ProgressRule, err error) {
+	condition, pattern, _ := strings.Cut(text, " says ")
+	words := harness.Words(condition)
+	if len(words) != 6 || words[0] != "within" || words[2] != "while" {
+		return r, errors.New("write expect " + progressUsage + ", as in expect progress within 5s while 2 of n1..n3")
+	}
+	if r.Within, err = harness.Span("within", words[1]); err != nil {
+		return r, err
+	}
+	if r.Quorum, err = p.parseQuorum(words[3:]); err != nil {
+		return r, err
+	}
+	if r.Within < sim.Millisecond || len(r.Hosts) > maxQuorumHosts {
+		return r, fmt.Errorf("expect progress needs at least 1ms, and takes at most %d hosts", maxQuorumHosts)
+	}
+	_, err = regexp.Compile(strings.TrimSpace(pattern))
+	return r, err
 }

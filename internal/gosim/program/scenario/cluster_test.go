@@ -1,0 +1,62 @@
+package scenario_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/programtest"
+)
+
+func TestClusterScenarioIsPrintedAsItIsParsed(t *testing.T) {
+	const text = `kubernetes 1.37 full with crd.yaml,a.yaml
+ignore widgets .status.lastSync
+ignore events
+copy a.yaml /etc/a.yaml
+operator op1,op2 runs ./manager --leader-elect
+operator other at 20s runs ./other
+faults conflict,crash
+seed 1
+
+10s     conflict widgets/status after=1 times=5
+10s     late-watch all by=2s for=10s
+10s     apply a.yaml
+12s     crash leader for=5s
+30s     delete a.yaml
+settle 2m
+`
+	p, err := programtest.ParseCluster(t, strings.TrimSuffix(text, "settle 2m\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !scenario.Real(programtest.ClusterHead) || p.String() != text {
+		t.Errorf("got:\n%s\nwant:\n%s", p, text)
+	}
+	if got, want := p.FaultKinds(), []string{"conflict", "crash", "late-watch"}; !slices.Equal(got, want) {
+		t.Errorf("got the faults %q, want %q", got, want)
+	}
+}
+
+func TestMistakesInAClusterScenarioAreExplained(t *testing.T) {
+	for text, want := range map[string]string{
+		"kubernetes 1.20\n":                                              "operator.txt:1: kubernetes: this release of Gyre has version 1.37",
+		"kubernetes 1.37 with gone\n":                                    "operator.txt:1: gone: ",
+		"operator op runs ./manager\n":                                   "operator.txt:1: operator: it needs a cluster",
+		"host a runs ./a\n1s apply a.yaml\n":                             "operator.txt:2: apply: it needs a cluster",
+		programtest.ClusterHead + "1s apply bad.yaml\n":                  "operator.txt:3: bad.yaml:2: bad YAML: ",
+		programtest.ClusterHead + "1s reject Widget\n":                   `operator.txt:3: reject: "Widget" is no resource`,
+		programtest.ClusterHead + "1s expire-watch pods/status for=1s\n": `"pods/status" is no resource`,
+		programtest.ClusterHead + "ignore widgets status\n":              "operator.txt:3: ignore: write ignore RESOURCE [FIELD]",
+		programtest.ClusterHead + "operator leader runs ./manager\n":     "the name leader is taken",
+		programtest.ClusterHead + "copy gone /gone\n":                    "operator.txt:3: copy gone: ",
+		programtest.ClusterHead + "copy a.yaml a.yaml\n":                 "operator.txt:3: copy: write copy PATH /PATH",
+		programtest.ClusterHead + "kubernetes 1.37\n":                    "there is a host named kube already",
+		"host a runs ./a\n1s crash leader\nsettle 1s\n":                  "operator.txt:2: crash: ",
+		programtest.ClusterHead + "operator b every 1s runs ./manager\n": "operator: write operator NODES [at TIME] runs",
+	} {
+		if _, err := programtest.ParseCluster(t, text); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %s", text, err, want)
+		}
+	}
+}

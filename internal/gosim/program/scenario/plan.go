@@ -1,0 +1,360 @@
+// Package scenario parses and prints the scenarios of real programs and operators: their hosts, faults and expectations.
+package scenario
+
+import (
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/harness"
+	"gyre/internal/finding"
+	"gyre/internal/gosim/kube"
+	"gyre/sim"
+)
+
+// Plan is a parsed scenario for real programs: its hosts, timeline of faults, and expectations.
+type Plan struct {
+	Name  string
+	Dir   string // of the scenario's file; programs are found from here
+	Story []string
+	// directory, relative to Dir, with a subdirectory of initial files per host
+	Files string
+	// directory that receives the hosts' files after the run; empty to discard them
+	Keep   string
+	Groups []Group
+	Roles  []Role
+	Links  []Link
+	Seed   sim.Seed
+	Date   time.Time // on the programs' clocks when the run begins
+	Disk   string    // "strict", or "ext4" or empty for the default file system
+	// "stands", or "moves" or empty if time passes while programs run
+	Clock   string
+	Steps   []harness.Directive // in order of time
+	Settle  sim.Duration
+	Without []string // the hosts that are down while the others settle
+	Expect  []Expectation
+	Bin     string // has the programs of commands that name a directory, see Build
+
+	KeepHistory bool // fill in Outcome.History
+
+	FaultRules  []FaultRule // the faults that a search may inject; if there are no rules, the usual ones
+	MayStayDown []Quorum    // of each list, a search may put up to that many hosts into Without
+
+	// Target is the cause that a saved finding records, or zero. A run continues past violations with other symptoms.
+	Target   finding.Cause
+	Accepted string // the reason for accepting a saved finding
+
+	File          string // absolute path of the plan's own file
+	Origin        string // absolute path of the scenario in which a saved finding was found, if its file names one
+	originLine    string // that path as it is written
+	fixedDir      bool   // Dir does not follow origin
+	hasSeedLine   bool
+	laterComments []string // the comments that are not in Story
+
+	// These say how the plan is to be run.
+	CollectAll       bool      // continue past all violations
+	CountCrashStates bool      // report the number of crash states of each power loss
+	Baseline         *Activity // collects event times from the run; nil except in a baseline run
+	IsReferenceRun   bool      // runs with faults will be compared with this one
+
+	Programs Programs // set by CheckPrograms
+}
+
+// DefaultDate is the date of a scenario without a date line.
+var DefaultDate = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// Group is one or more hosts with the same command.
+type Group struct {
+	Names   []string
+	Command string
+
+	Client bool         // it may fail, and has no faults unless the plan names it
+	Test   bool         // as a client, but the run ends with it, and it must not fail
+	At     sim.Time     // when it starts
+	Every  sim.Duration // time from one start to the next, or longer if it still runs; 0: it starts once
+
+	Cluster  *Cluster // set if the group is the control plane of Kubernetes
+	Operator bool     // the hosts are replicas of a Kubernetes operator
+}
+
+// Link says how long messages take between two hosts.
+type Link struct {
+	Pair            harness.Pair
+	Latency, Jitter sim.Duration
+}
+
+// Cast returns the names of all hosts, followed by those of the hosts that run "expect succeeds" commands.
+func (p *Plan) Cast() harness.Cast {
+	names := p.Hosts()
+	for i, e := range p.Expect {
+		if e.Kind == KindSucceeds {
+			names = append(names, fmt.Sprint("check", i+1))
+		}
+	}
+	return names
+}
+
+// Hosts returns the names of the hosts that the plan may name.
+func (p *Plan) Hosts() harness.Cast {
+	var names harness.Cast
+	for _, g := range p.Groups {
+		names = append(names, g.Names...)
+	}
+	return names
+}
+
+// String formats the plan as a scenario file, which Parse reads back.
+func (p *Plan) String() string {
+	var b strings.Builder
+	for _, line := range p.Story { // the leading comments
+		fmt.Fprintln(&b, strings.TrimSpace("# "+line))
+	}
+	if len(p.Story) > 0 {
+		b.WriteByte('\n')
+	}
+	if p.originLine != "" {
+		fmt.Fprintln(&b, "scenario", p.originLine)
+	}
+	for _, g := range p.Groups {
+		b.WriteString(g.String() + "\n")
+	}
+	if p.Files != "" {
+		fmt.Fprintf(&b, "files %s\n", p.Files)
+	}
+	for _, r := range p.Roles {
+		fmt.Fprintln(&b, r)
+	}
+	for _, l := range p.Links {
+		fmt.Fprintf(&b, "link %s latency=%s", l.Pair, l.Latency)
+		if l.Jitter > 0 {
+			fmt.Fprintf(&b, " jitter=%s", l.Jitter)
+		}
+		b.WriteByte('\n')
+	}
+	if !p.Date.Equal(DefaultDate) {
+		fmt.Fprintf(&b, "date %s\n", p.Date.Format(time.DateOnly))
+	}
+	if p.Disk != "" {
+		fmt.Fprintln(&b, "disk", p.Disk)
+	}
+	if p.Clock != "" {
+		fmt.Fprintln(&b, "clock", p.Clock)
+	}
+	for _, r := range p.FaultRules {
+		fmt.Fprintln(&b, r)
+	}
+	for _, q := range p.MayStayDown {
+		fmt.Fprintln(&b, "down", q)
+	}
+	b.WriteString(p.Timeline())
+	if len(p.Expect) > 0 {
+		b.WriteByte('\n')
+	}
+	for _, e := range p.Expect {
+		fmt.Fprintln(&b, e)
+	}
+	return b.String()
+}
+
+// Timeline formats the seed, the timed directives and the settle line of the scenario.
+func (p *Plan) Timeline() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "seed %s\n\n", p.Seed)
+	for i := range p.Steps {
+		d := &p.Steps[i]
+		fmt.Fprintf(&b, "%-7s %s\n", d.At, FormatDirective(d))
+	}
+	fmt.Fprintf(&b, "settle %s", p.Settle)
+	if len(p.Without) > 0 {
+		b.WriteString(" without=" + harness.Join(p.Without))
+	}
+	return b.String() + "\n"
+}
+
+// String formats the group as a host, client or test line of a scenario.
+func (g Group) String() string {
+	text := "host "
+	switch {
+	case g.Cluster != nil:
+		return g.Cluster.String()
+	case g.Operator:
+		return g.operatorLine()
+	case g.Test:
+		text = "test "
+	case g.Client:
+		text = "client "
+	}
+	text += harness.Join(g.Names)
+	if g.At > 0 {
+		text += " at " + g.At.String()
+	}
+	if g.Every > 0 {
+		text += " every " + g.Every.String()
+	}
+	return text + " runs " + g.Command
+}
+
+// IsFromEarlierRelease reports whether the plan is a finding saved by an earlier release. To reproduce, such a plan
+// needs that release's behaviour of half-open connections, killed programs, disks and clients.
+func (p *Plan) IsFromEarlierRelease() bool { return p.Clock == ClockStands }
+
+// Like reports whether two plans have the same hosts and expectations.
+func (p *Plan) Like(other *Plan) bool {
+	return slices.EqualFunc(p.Groups, other.Groups, func(a, b Group) bool { return a.String() == b.String() }) &&
+		slices.Equal(p.Expect, other.Expect)
+}
+
+// Clone returns a copy of the plan whose timeline can be changed.
+func (p *Plan) Clone() *Plan {
+	c := *p
+	c.Groups, c.Links, c.Steps = slices.Clone(p.Groups), slices.Clone(p.Links), slices.Clone(p.Steps)
+	c.Without = slices.Clone(p.Without)
+	for i := range c.Steps {
+		c.Steps[i].Nodes, c.Steps[i].Pairs = slices.Clone(c.Steps[i].Nodes), slices.Clone(c.Steps[i].Pairs)
+	}
+	return &c
+}
+
+// CollectingAll returns a copy of the plan whose run continues past every violation, so that one cannot hide another.
+func (p *Plan) CollectingAll() *Plan {
+	c := p.Clone()
+	c.CollectAll = true
+	return c
+}
+
+// StrictDisk names the disk model in which only what POSIX guarantees for a sync survives a power loss.
+const StrictDisk = "strict"
+
+// The words of a clock line. By default, time advances whenever a program reads the clock or makes a system call, and
+// no two programs start at the same instant. In earlier releases time was frozen while a program ran. Their findings
+// are still run that way, since they would not reproduce otherwise.
+const (
+	ClockMoves  = "moves"
+	ClockStands = "stands"
+)
+
+// Role is an alias for the host whose program last printed a matching line, such as the leader of a cluster. The
+// role is vacant once that program has ended.
+type Role struct {
+	Name string
+	Says *regexp.Regexp
+}
+
+func (r Role) String() string { return fmt.Sprintf("role %s says %s", r.Name, r.Says) }
+
+// A Quorum is a number of hosts out of a list, as in "2 of n1..n3".
+type Quorum struct {
+	Size  int
+	Hosts []string
+}
+
+func (q Quorum) String() string { return fmt.Sprintf("%d of %s", q.Size, harness.Join(q.Hosts)) }
+
+// WithTarget returns a copy of the plan whose run continues past other violations until one has the symptom of cause.
+// If cause is zero, it stops at the first.
+func (p *Plan) WithTarget(cause finding.Cause) *Plan {
+	c := p.Clone()
+	c.Target, c.CollectAll = cause, false
+	return c
+}
+
+// Path resolves a file name relative to the scenario's directory.
+func (p *Plan) Path(name string) string {
+	if filepath.IsAbs(name) {
+		return name
+	}
+	return filepath.Join(p.Dir, name)
+}
+
+// HasDirective reports whether the plan has a directive.
+func (p *Plan) HasDirective(verb string) bool {
+	return slices.ContainsFunc(p.Steps, func(d harness.Directive) bool { return d.Verb == verb })
+}
+
+// HasTest reports whether the plan has a test.
+func (p *Plan) HasTest() bool {
+	return slices.ContainsFunc(p.Groups, func(g Group) bool { return g.Test })
+}
+
+// IsWorkload reports whether a directive is input that the scenario gives its programs. A search keeps that in every
+// plan, and does not count it as a fault. A test program is different: its input is generated.
+func (p *Plan) IsWorkload(d harness.Directive) bool {
+	return d.Verb == "tell" && !p.HasTest() || IsClusterWorkload(d.Verb)
+}
+
+// Workload returns the directives for which IsWorkload is true.
+func (p *Plan) Workload() []harness.Directive {
+	return slices.DeleteFunc(slices.Clone(p.Steps), func(d harness.Directive) bool { return !p.IsWorkload(d) })
+}
+
+// FaultKinds returns the kinds of faults in the plan, sorted and without duplicates. They are the verbs of its steps,
+// except those that end a fault or give the programs input, and stayDownKind if some hosts stay down at the end.
+func (p *Plan) FaultKinds() (kinds []string) {
+	for _, d := range p.Steps {
+		if !endsFault(d.Verb) && !p.IsWorkload(d) {
+			kinds = append(kinds, d.Verb)
+		}
+	}
+	if len(p.Without) > 0 {
+		kinds = append(kinds, stayDownKind)
+	}
+	slices.Sort(kinds)
+	return slices.Compact(kinds)
+}
+
+// HasFaults reports whether the plan has a directive other than its workload.
+func (p *Plan) HasFaults() bool { return len(p.FaultKinds()) > 0 }
+
+// Allows reports whether the scenario's rules allow a directive. Without rules, all are allowed.
+func (p *Plan) Allows(d harness.Directive) bool {
+	return len(p.FaultRules) == 0 || !IsFault(d.Verb) ||
+		slices.ContainsFunc(p.FaultRules, func(r FaultRule) bool { return r.allows(d) })
+}
+
+// HasOnlyAllowedFaults reports whether all faults of the plan are allowed.
+func (p *Plan) HasOnlyAllowedFaults() bool {
+	return !slices.ContainsFunc(p.Steps, func(d harness.Directive) bool { return !p.Allows(d) })
+}
+
+// mayLeaveDown reports whether a search on the scenario, or the scenario itself, could leave all these hosts down.
+func (p *Plan) mayLeaveDown(hosts []string) bool {
+	limit := len(p.Without)
+	for _, q := range p.MayStayDown {
+		limit += q.Size
+	}
+	return len(hosts) <= limit && !slices.ContainsFunc(hosts, func(name string) bool {
+		listed := func(q Quorum) bool { return slices.Contains(q.Hosts, name) }
+		return !slices.Contains(p.Without, name) && !slices.ContainsFunc(p.MayStayDown, listed)
+	})
+}
+
+// Properties returns the name and description of each property that a run of the plan can violate.
+func (p *Plan) Properties() [][2]string {
+	all := [][2]string{{Failed, "No server crashes or exits with an error by itself."}}
+	if p.HasCluster() {
+		all = append(all, kube.Properties()...)
+	}
+	if p.HasTest() {
+		all = append(all, [2]string{TestPasses, "The test program exits with 0 in time."})
+	}
+	for _, e := range p.Expect {
+		for _, known := range Expectations() {
+			usage, description := known[0], known[1]
+			if verb, _, _ := strings.Cut(usage, " "); verb == e.Kind {
+				all = append(all, [2]string{e.String(), description})
+			}
+		}
+	}
+	return all
+}
+
+// IsLiveness reports whether a property is that something good happens, as opposed to that nothing bad does.
+func (p *Plan) IsLiveness(property string) bool {
+	kinds := []string{KindSays, KindEach, KindSome, KindRests, KindSucceeds, KindProgress}
+	return property == TestPasses || slices.ContainsFunc(p.Expect, func(e Expectation) bool {
+		return e.String() == property && slices.Contains(kinds, e.Kind)
+	})
+}
