@@ -18,6 +18,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/trace"
@@ -30,8 +31,8 @@ type clusterSubject struct {
 	config    *Config
 	options   *intest.Options
 	hostLines string
-	inventory func() (*program.Outcome, error) // a run that only lists the operations and checks of the test
-	result    *program.Result                  // once the campaign has run
+	inventory func() (*expect.Outcome, error) // a run that only lists the operations and checks of the test
+	result    *program.Result                 // once the campaign has run
 }
 
 type (
@@ -58,7 +59,7 @@ func searchPrograms(c *Config, hosts, dir string) ([]intest.Message, error) {
 		Base: base, First: c.First, Count: uint64(c.Seeds), Workers: runtime.NumCPU(), Budget: c.Budget,
 		Faults: c.Faults, Immune: append(c.Immune, "test"), Directives: c.Directives, Span: c.Span, Longest: c.Longest,
 	}}
-	s.inventory = sync.OnceValues(func() (*program.Outcome, error) {
+	s.inventory = sync.OnceValues(func() (*expect.Outcome, error) {
 		p, err := baseScenario(c, options.Test, hosts, dir, roleInventory)
 		if err != nil {
 			return nil, err
@@ -199,7 +200,7 @@ func (s *clusterSubject) missingFromTest(saved *scenario.Plan) string {
 	for _, d := range saved.Steps {
 		// An operation of the test is written "tell test NAME N", where N must be less than its bound.
 		runsOperation := d.Verb == "tell" && slices.Contains(d.Nodes, "test")
-		fits := func(op program.Op) bool { return op.Name == d.Word && d.Count < op.Below }
+		fits := func(op expect.Op) bool { return op.Name == d.Word && d.Count < op.Below }
 		if runsOperation && !slices.ContainsFunc(inventory.Ops, fits) {
 			return fmt.Sprintf("the test no longer has the operation %s %d", d.Word, d.Count)
 		}
@@ -212,7 +213,7 @@ func (s *clusterSubject) missingFromTest(saved *scenario.Plan) string {
 
 // propertyNames returns the names of all that can fail in a test of programs: the built-in properties of its scenario
 // p, the test's checks, and the programs' assertions. inventory is the outcome of a run that lists the latter two.
-func propertyNames(p *scenario.Plan, inventory *program.Outcome) []string {
+func propertyNames(p *scenario.Plan, inventory *expect.Outcome) []string {
 	var names []string
 	for _, property := range p.Properties() {
 		names = append(names, property[0]) // the name, without the description

@@ -15,6 +15,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/programreport"
@@ -86,7 +87,7 @@ func goBuild(args []string) error {
 }
 
 // runPrograms runs a scenario of real programs in the sandbox, from which no traffic can leave the machine.
-func runPrograms(p *scenario.Plan, observers ...sim.Observer[program.Message]) (*program.Outcome, error) {
+func runPrograms(p *scenario.Plan, observers ...sim.Observer[program.Message]) (*expect.Outcome, error) {
 	if err := sandbox.Enter(); err != nil {
 		return nil, cli.Exit(cli.BadUsage, err)
 	}
@@ -106,7 +107,7 @@ func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
 		return err
 	}
 	p.KeepHistory = f.history != ""
-	var outcome *program.Outcome
+	var outcome *expect.Outcome
 	var observers []sim.Observer[program.Message]
 	runLog := program.NewRunLog(p) // With --twice, the second run is compared with this log of the first.
 	if f.twice {
@@ -142,7 +143,7 @@ func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
 
 // printVerdict prints the notes on a run, its history if f asks for it, and its verdict. Unless the verdict is "holds",
 // it returns an error that carries the exit code.
-func (s *programsSubject) printVerdict(w io.Writer, outcome *program.Outcome, f *runFlags) error {
+func (s *programsSubject) printVerdict(w io.Writer, outcome *expect.Outcome, f *runFlags) error {
 	p := s.plan
 	// Note the unsupported features that the programs used, the directives without effect, and what was not checked.
 	for _, line := range slices.Concat(outcome.Missing, outcome.Idle, outcome.Unjudged) {

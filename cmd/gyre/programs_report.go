@@ -7,6 +7,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/report/page"
 	"gyre/internal/report/programreport"
@@ -20,7 +21,7 @@ import (
 // reproduce is the command that the report shows.
 func runProgramsWithReport(p *scenario.Plan, path, reproduce string,
 	observers ...sim.Observer[program.Message],
-) (*program.Outcome, error) {
+) (*expect.Outcome, error) {
 	if err := reportfile.Writable([][2]string{{"the page", path}}); err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/program/assertion"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
@@ -41,7 +42,7 @@ func TestAntithesisAssertionsAreChecked(t *testing.T) {
 			all := strings.Join(lines, "\n")
 			v := o.Violation
 			if v == nil {
-				v = &Violation{}
+				v = &expect.Violation{}
 			}
 			if v.Property != c.property || v.Text != c.text || v.At < c.at || v.At > c.at.Add(sim.Millisecond) {
 				t.Errorf("have %+v, want %+v\n%s", v, c, all)
@@ -64,55 +65,6 @@ func TestAntithesisAssertionsAreChecked(t *testing.T) {
 				t.Error("nobody says that all is set up")
 			}
 		})
-	}
-}
-
-func TestFailedAssertionNamesItsPlaceAndDetails(t *testing.T) {
-	const always = `"hit":true,"must_hit":true,"assert_type":"always"`
-	const place = `,"location":{"file":"/src/kv/log.go","begin_line":7}`
-	for fields, want := range map[string]string{
-		always:                                    "Always: m: 1s a: assertion failed",
-		always + `,"details":null`:                "Always: m: 1s a: assertion failed",
-		always + `,"details":{}`:                  "Always: m: 1s a: assertion failed",
-		always + place + `,"details":{"n":1}`:     `Always: m: 1s a: assertion failed at kv/log.go:7: {"n":1}`,
-		always + `,"condition":true`:              "",
-		`"hit":true,"assert_type":"reachability"`: "Unreachable: m: 1s a: unreachable code was reached",
-		`"assert_type":"reachability"`:            "",
-		`"assert_type":"always"`:                  "",
-	} {
-		w := newStubWorld(t, programtest.TwoServers)
-		got := w.play(`1s a | {"antithesis_assert":{"message":"m",` + fields + "}}")
-		if got != want || len(w.outcome.Asserts) != 1 {
-			t.Errorf("%s: assertions %v\nhave %s\nwant %s", fields, w.outcome.Asserts, got, want)
-		}
-	}
-}
-
-func TestFirstSetupMessageMakesTheRunReady(t *testing.T) {
-	w := newStubWorld(t, programtest.TwoServers)
-	if w.play(`2s a | {"antithesis_setup":{}}; 3s b | {"antithesis_setup":{}}`); w.outcome.Ready != programtest.TimeOf("2s") {
-		t.Errorf("ready at %s, want 2s", w.outcome.Ready)
-	}
-}
-
-func TestDeclarationOfAnAssertionIsRecordedButNotTraced(t *testing.T) {
-	for line, want := range map[string]struct {
-		traced   bool
-		recorded int
-	}{
-		`{"antithesis_setup":{}}`:            {true, 0},
-		`{"antithesis_assert":{"hit":true}}`: {true, 0},
-		`{"antithesis_assert":{}}`:           {false, 1},
-		`{"antithesis_sdk":{}}`:              {false, 0},
-		`{"antithesis_setup":{}`:             {false, 0},
-		`{"a":1,"antithesis_setup":{}}`:      {false, 0},
-
-		`{"antithesis_assert":{"hit":true,"message":"` + "Go application under test compiled with CGO enabled" + `"}}`: {false, 0},
-	} {
-		w := &world{}
-		if traced := w.filterSDKRecord(line); traced != want.traced || len(w.outcome.Asserts) != want.recorded {
-			t.Errorf("%s: traced: %t, recorded: %v", line, traced, w.outcome.Asserts)
-		}
 	}
 }
 

@@ -22,7 +22,7 @@ var election = regexp.MustCompile(`(?i)\b(leader|candidate|elect(ed|ion|ing)|vot
 // recordActivity notes, during a baseline run, that h sent or printed something. It tracks each client's last
 // activity before the faults end, and server output that looks like an election.
 func (w *world) recordActivity(h *host, line string) {
-	if r := w.plan.Baseline; r != nil && h.group.Client && h.check == nil && w.Now() < w.faultsEnd {
+	if r := w.plan.Baseline; r != nil && h.group.Client && h.check == nil && !w.judge.FaultsHaveEnded() {
 		r.Last[h.machine.name] = w.Now()
 	} else if r != nil && !h.group.Client && election.MatchString(line) {
 		r.AddVote(w.Now())

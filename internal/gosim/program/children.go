@@ -109,6 +109,7 @@ func (w *world) addChildHost(p *process, pid int) {
 	// The field parent is offset by one, because 0 means no parent.
 	child.parent, child.pid = 1+p.number(), pid
 	w.hosts = append(w.hosts, child)
+	child.judged = w.judge.AddHost(child.name, group, machine.judged, nil)
 
 	stream := w.plan.Seed.Stream("program/" + name)
 	// The simulator calls this function each time the node boots; life counts the boots.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -13,7 +14,7 @@ import (
 // What earlier releases have found is run with their clock, everything else with one that moves.
 func TestClockOfStoredFindings(t *testing.T) {
 	const hosts = "host n1 runs ./kv\nseed 7\n\nsettle 1m\n"
-	f := &Finding{Outcome: &Outcome{Violation: &Violation{Host: "n1", At: 65 * sim.Time(sim.Second), Text: "it ended"}}}
+	f := &Finding{Outcome: &expect.Outcome{Violation: &expect.Violation{Host: "n1", At: 65 * sim.Time(sim.Second), Text: "it ended"}}}
 	var err error
 	if f.Plan, err = scenario.Parse("a b.txt", hosts); err != nil {
 		t.Fatal(err)

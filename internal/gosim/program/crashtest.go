@@ -3,6 +3,7 @@ package program
 import (
 	"errors"
 
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/parallel"
 )
@@ -18,7 +19,7 @@ type Recovery struct {
 
 // Failure is a run that violates an expectation because of what a loss of power has left.
 type Failure struct {
-	*Violation
+	*expect.Violation
 	After, State int // as in unplug n1 after=2 state=3
 }
 
@@ -92,7 +93,7 @@ func runFirstStates(p *scenario.Plan, step, start, count int, progress func(), r
 			return batch, run.err
 		}
 		point := start + batch.points
-		stateCount, operationNeverCame := run.crashStateCount(step)
+		stateCount, operationNeverCame := crashStateCount(run.Outcome, step)
 		// The point that the scenario itself names is explored even if its disk operation never came.
 		isLaterThanWritten := point > p.Steps[step].Count
 		powerNeverFailed := stateCount == 0
@@ -135,7 +136,7 @@ func (r *Recovery) add(o runResult, after, state int) {
 
 // runResult is the outcome of a run, or the error that prevented one.
 type runResult struct {
-	*Outcome
+	*expect.Outcome
 	err error
 }
 
@@ -150,7 +151,7 @@ func runCrashState(p *scenario.Plan, step, after, state int) runResult {
 
 // crashStateCount returns how many disk states the unplug at index step could leave, and whether the power failed
 // only because the fault ended before the awaited disk operation.
-func (o *Outcome) crashStateCount(step int) (states int, late bool) {
+func crashStateCount(o *expect.Outcome, step int) (states int, late bool) {
 	late = true
 	for _, l := range o.Losses {
 		if l.Step == step {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"gyre/harness"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -96,7 +97,7 @@ func (l *RunLog) format(e *loggedEvent) string {
 
 // Again checks determinism by running p a second time. l is the log of the first run, and first is its outcome. It
 // returns "" if the digests of the two runs match, and otherwise describes the first event in which they differ.
-func (l *RunLog) Again(p *scenario.Plan, first *Outcome) (string, error) {
+func (l *RunLog) Again(p *scenario.Plan, first *expect.Outcome) (string, error) {
 	secondLog := &RunLog{names: l.names, first: l} // it compares each event with the one in l
 	second, err := Run(p, secondLog)
 	if err != nil || second.Digest == first.Digest {
@@ -121,7 +122,7 @@ func (l *RunLog) Again(p *scenario.Plan, first *Outcome) (string, error) {
 // Again checks determinism by running the plan a second time, with the given observers. first is the outcome of the
 // first run. It returns "" if the digests of the two runs match, and otherwise a description of the difference. The
 // events of the first run were not logged, so it locates the difference by comparing the second run with a third.
-func Again(p *scenario.Plan, first *Outcome, observers ...sim.Observer[Message]) (string, error) {
+func Again(p *scenario.Plan, first *expect.Outcome, observers ...sim.Observer[Message]) (string, error) {
 	log := NewRunLog(p)
 	second, err := Run(p, append(observers, log)...)
 	if err != nil || second.Digest == first.Digest {

@@ -7,7 +7,7 @@ import "gyre/sim"
 // Input implements sim.Observer.
 func (w *world) Input(s sim.Stamp, in *sim.Input[Message]) {
 	if in.Kind == sim.Command && in.Msg.Kind == Signal {
-		w.hosts[s.Node-1].stopRequests++
+		w.hosts[s.Node-1].judged.Signaled()
 	}
 	if w.plan.Baseline != nil && in.Kind == sim.Deliver && in.Msg.carriesData() {
 		w.recordReply(w.hosts[in.From-1], w.hosts[s.Node-1], s.At)
@@ -51,3 +51,29 @@ func (w *world) RoundTrip() sim.Duration {
 
 // Schedule implements network.Kernel.
 func (w *world) Schedule(at sim.Time, do func()) { w.timeline.Add(at, do) }
+
+// Effect implements sim.Observer. It tells the judge what the programs report: their output, their assertions, their
+// use of something that is not simulated, and their exits.
+func (w *world) Effect(s sim.Stamp, e *sim.Effect[Message]) {
+	h, text := w.hosts[s.Node-1], e.Msg.Text
+	// Sending counts as activity, although there is no line of output.
+	if e.Kind == sim.Send {
+		w.recordActivity(h, "")
+	}
+	if e.Kind != sim.Note {
+		return
+	}
+	switch e.Msg.Kind {
+	case Output:
+		w.recordActivity(h, text)
+		w.judge.Printed(h.judged, s.At, text)
+		w.assignRoles(h.machine.id, text)
+	case Asserts:
+		w.judge.Asserted(h.judged, text)
+	case Missing: // the program needed something that is not simulated
+		w.judge.Missing(h.judged, e.Msg.String())
+	case Exit:
+		w.clearRoles(s.Node)
+		w.judge.Exited(h.judged, h.proc.exit, text)
+	}
+}

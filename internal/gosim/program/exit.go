@@ -7,33 +7,24 @@ import (
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/expect"
 	"gyre/sim"
 )
 
-// exitReason classifies how a process ended. Verdicts depend on it, not on the text in the trace.
-type exitReason uint8
-
-const (
-	exitOther      exitReason = iota // killed by another signal, stuck, or unknown
-	exitSuccess                      // exit status 0
-	exitError                        // any other exit status
-	exitTerminated                   // killed by SIGTERM
-)
-
 // classifyExit returns the reason for which a process ended. state is nil if waiting for it failed.
-func classifyExit(state *os.ProcessState) exitReason {
+func classifyExit(state *os.ProcessState) expect.ExitKind {
 	switch {
 	case state == nil:
-		return exitOther
+		return expect.ExitOther
 	case state.Success():
-		return exitSuccess
+		return expect.ExitSuccess
 	case state.Exited():
-		return exitError
+		return expect.ExitError
 	}
 	if status, ok := state.Sys().(syscall.WaitStatus); ok && status.Signal() == syscall.SIGTERM {
-		return exitTerminated
+		return expect.ExitTerminated
 	}
-	return exitOther
+	return expect.ExitOther
 }
 
 // handleExit cleans up after a program that has ended. It reaps the OS process, emits its remaining output and exit

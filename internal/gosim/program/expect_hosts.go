@@ -1,93 +1,25 @@
 package program
 
 import (
-	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 
-	"gyre/harness"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
-// recordMatch notes that a program has printed a matching line, at whatever time.
-func (w *world) recordMatch(e scenario.Expectation, h *host) {
-	if w.lastMatch[e] == nil {
-		w.lastMatch[e] = map[string]sim.Time{}
-	}
-	w.lastMatch[e][h.name] = w.Now()
-}
-
-// checkHostsMatched evaluates "expect each" or "expect some" at the end of a run: all of the named hosts, or at
-// least one, must have printed a matching line. "expect each" excuses the hosts that the scenario leaves down.
-func (w *world) checkHostsMatched(e scenario.Expectation) {
-	names, _ := w.plan.ParseNodesSays(e.Text) // validated by Parse
-	if e.Kind == scenario.KindSome {
-		if w.countMatchedHosts(e, names) == 0 {
-			w.violate(e.String(), "", "none of these hosts printed a matching line")
-		}
-		return
-	}
-	for _, h := range w.hosts {
-		// h.machine == h leaves out child processes, which share their machine's name.
-		owesLine := h.machine == h && slices.Contains(names, h.name) && !w.staysDown(h)
-		if _, said := w.lastMatch[e][h.name]; !said && owesLine {
-			text := "never printed a matching line"
-			if h.lastLine != "" {
-				text += "; last output: " + h.lastLine
-			}
-			w.violate(e.String(), h.name, text)
-		}
-	}
-}
-
-// countMatchedHosts counts the named hosts that have printed a line matching e.
-func (w *world) countMatchedHosts(e scenario.Expectation, names []string) (n int) {
-	for _, name := range names {
-		if _, said := w.lastMatch[e][name]; said {
-			n++
-		}
-	}
-	return n
-}
-
-// earlyMatchHint returns a remark for an "expect says" that has failed although its line was printed, because that was
-// before the last fault ended. It is empty if nobody printed the line.
-//
-// The remark suggests "expect each" or "expect some", which accept an early line, unless a search found the failure.
-// The search has made sure that the expectation holds without faults, so it found a real failure to recover, which
-// those weaker forms would hide.
-func (w *world) earlyMatchHint(e scenario.Expectation) string {
-	isSavedFinding := !w.plan.Target.IsZero()
-	isRunOfSearch, isFaultFreeRun := w.plan.CollectAll, w.plan.Baseline != nil
-	foundBySearch := isSavedFinding || isRunOfSearch && !isFaultFreeRun
-	for _, h := range w.hosts {
-		at, said := w.lastMatch[e][h.name]
-		if !said {
-			continue
-		}
-		remark := fmt.Sprintf(", but %s did at %s", h.name, at)
-		if foundBySearch {
-			return remark
-		}
-		// Suggest "each" if all hosts that were declared together with h have printed the line.
-		kind, names := scenario.KindSome, h.machine.group.Names
-		if w.countMatchedHosts(e, names) == len(names) {
-			kind = scenario.KindEach
-		}
-		return remark + fmt.Sprintf(" (if that is enough: expect %s %s says %s)", kind, harness.Join(names), e.Text)
-	}
-	return ""
-}
-
-// stopClients stops the clients before "expect succeeds" commands inspect the servers, because concurrent updates
+// StopClients stops the clients before "expect succeeds" commands inspect the servers, because concurrent updates
 // would look like inconsistencies. Clients get SIGTERM and are killed after a grace period; then the servers get a
 // moment to finish. Clients that listen on a port keep running.
 //
 // It does nothing while a test program runs, or in a scenario that an earlier release has saved, which reproduces only
 // if its clients keep running.
-func (w *world) stopClients() error {
+func (w *world) StopClients() error {
 	isCommand := func(e scenario.Expectation) bool { return e.Kind == scenario.KindSucceeds }
-	if w.runningTests > 0 || w.plan.IsFromEarlierRelease() || !slices.ContainsFunc(w.plan.Expect, isCommand) {
+	if w.judge.HasRunningTests() || w.plan.IsFromEarlierRelease() || !slices.ContainsFunc(w.plan.Expect, isCommand) {
 		return nil
 	}
 	w.finalChecks = true
@@ -112,7 +44,7 @@ func (w *world) stopClients() error {
 // left, and then gives the servers a moment to finish the last requests.
 func (w *world) awaitClientExit(clients []sim.NodeID) error {
 	const grace, drain = 10 * sim.Second, sim.Second
-	anyRunning := func() bool { return w.running() && slices.ContainsFunc(clients, w.Up) }
+	anyRunning := func() bool { return w.judge.Running() && slices.ContainsFunc(clients, w.Up) }
 	if _, err := w.timeline.Advance(w.Now().Add(grace), anyRunning); err != nil {
 		return err
 	}
@@ -121,7 +53,7 @@ func (w *world) awaitClientExit(clients []sim.NodeID) error {
 			w.Crash(id)
 		}
 	}
-	_, err := w.timeline.Advance(w.Now().Add(drain), w.running)
+	_, err := w.timeline.Advance(w.Now().Add(drain), w.judge.Running)
 	return err
 }
 
@@ -145,3 +77,21 @@ func (h *host) isPureClient() bool {
 
 // firstEphemeralPort is the lowest port that the system assigns by itself.
 const firstEphemeralPort = 32768
+
+// StartCheck implements expect.Finale. If the command has the placeholder for the history, the host gets that file.
+func (w *world) StartCheck(name string, e scenario.Expectation) (*expect.Host, error) {
+	h := &host{name: name, check: &e, group: scenario.Group{Command: e.Text, Client: true}}
+	id := w.addMachine(h)
+	if strings.Contains(e.Text, scenario.HistoryPlaceholder) {
+		text, err := w.judge.HistoryFor(e)
+		if err != nil {
+			return nil, err
+		}
+		if err := os.WriteFile(filepath.Join(h.home(), scenario.HistoryFile), text, 0o666); err != nil {
+			return nil, err
+		}
+		w.normalizeModTimes(h) // The real time of the write must not reach the program.
+	}
+	w.Start(id)
+	return h.judged, nil
+}

@@ -1,7 +1,6 @@
 package program
 
 import (
-	"strings"
 	"testing"
 
 	"gyre/internal/gosim/program/scenario"
@@ -23,7 +22,7 @@ func TestClientsAreStoppedBeforeACheckCommand(t *testing.T) {
 		w := newStubWorld(t, "host a runs ./kv\n"+c.lines+"settle 1s")
 		w.script(c.script)
 		w.advance("1s")
-		if err := w.stopClients(); err != nil || w.Now() != programtest.TimeOf(c.end) {
+		if err := w.StopClients(); err != nil || w.Now() != programtest.TimeOf(c.end) {
 			t.Errorf("%s: the check begins at %s, want %s; error %v", c.name, w.Now(), c.end, err)
 		}
 		programtest.WantList(t, c.name, w.received, c.told)
@@ -38,7 +37,7 @@ func TestStoppedClientDoesNotStartAgain(t *testing.T) {
 	if client.mustStayDown() {
 		t.Error("the client must stay down before the final checks")
 	}
-	if err := w.stopClients(); err != nil {
+	if err := w.StopClients(); err != nil {
 		t.Fatal(err)
 	}
 	if client.restartPeriod != 0 || !client.mustStayDown() || server.mustStayDown() {
@@ -67,25 +66,6 @@ func TestPureClientServesNothing(t *testing.T) {
 		h := newStubWorld(t, programtest.TwoServers).host("c")
 		if c.change(h); h.isPureClient() != c.want {
 			t.Errorf("%s: isPureClient is %t", c.name, !c.want)
-		}
-	}
-}
-
-func TestWeakerExpectationIsSuggestedUnlessASearchFoundTheFailure(t *testing.T) {
-	for _, c := range []struct {
-		name     string
-		change   func(p *scenario.Plan)
-		suggests bool
-	}{
-		{"saved finding", func(p *scenario.Plan) { p.Target.Kind = "expect says up" }, false},
-		{"generated plan", func(p *scenario.Plan) { p.CollectAll = true }, false},
-		{"baseline", func(p *scenario.Plan) { p.CollectAll, p.Baseline = true, &scenario.Activity{} }, true},
-	} {
-		w := newStubWorld(t, programtest.TwoServers+"expect says up")
-		c.change(w.plan)
-		got := w.play("1s a | up")
-		if !strings.Contains(got, "but a did at 1s") || strings.Contains(got, "if that is enough") != c.suggests {
-			t.Errorf("%s: %s", c.name, got)
 		}
 	}
 }

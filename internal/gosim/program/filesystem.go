@@ -29,14 +29,7 @@ func (w *world) openFileSystem(h *host) {
 	const noOverlays = "this system has no overlay mounts, so hosts can write only to their working directories"
 	// h.fs.Shared lists the system's directories that could not be overlaid, and so are read-only.
 	if slices.Contains(h.fs.Shared, "/usr") {
-		w.addCaveat(noOverlays)
-	}
-}
-
-// addCaveat tells the user of something that the run cannot check or provide, unless the outcome says so already.
-func (w *world) addCaveat(text string) {
-	if !slices.Contains(w.outcome.Unjudged, text) {
-		w.outcome.Unjudged = append(w.outcome.Unjudged, text)
+		w.judge.AddCaveat(noOverlays)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 )
 
@@ -29,7 +30,7 @@ func machineFiles(t *testing.T) string {
 }
 
 // runAnywhere runs a scenario in which @ stands for a directory of machineFiles, and returns all output.
-func runAnywhere(t *testing.T, scenario string) (*Outcome, string) {
+func runAnywhere(t *testing.T, scenario string) (*expect.Outcome, string) {
 	t.Helper()
 	programs := toy(t)
 	o, lines := runScenario(t, programs, strings.ReplaceAll(scenario, "@", machineFiles(t))+"\nsettle 1s")

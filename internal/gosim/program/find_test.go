@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/longtest"
 	"gyre/sim"
@@ -99,7 +100,7 @@ func TestServices(t *testing.T) {
 				if err := p.Build(); err != nil {
 					t.Fatal(err)
 				}
-				s := &Search{Base: p, First: 1, runPlan: func(p *scenario.Plan) (*Outcome, error) { return Run(p) }}
+				s := &Search{Base: p, First: 1, runPlan: func(p *scenario.Plan) (*expect.Outcome, error) { return Run(p) }}
 				if !rehearsed {
 					return s
 				}
@@ -123,7 +124,7 @@ func TestServices(t *testing.T) {
 }
 
 // firstFailingPlan returns the number of the first plan that fails, up to a limit, or 0.
-func firstFailingPlan(t *testing.T, s *Search, most int) (int, *Outcome) {
+func firstFailingPlan(t *testing.T, s *Search, most int) (int, *expect.Outcome) {
 	for n := 1; n <= most; n++ {
 		o, err := Run(s.generatePlan(sim.Seed(n)))
 		if err != nil {

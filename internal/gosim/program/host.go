@@ -8,6 +8,7 @@ import (
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/proctree"
 	"gyre/internal/gosim/program/disk"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/server"
 	"gyre/sim"
@@ -31,6 +32,7 @@ type host struct {
 	group            scenario.Group
 	serverKind       *server.Kind          // nil unless it runs a real server
 	check            *scenario.Expectation // the "expect succeeds" that this host runs, if any
+	judged           *expect.Host          // what the judge knows of it
 	proc             *process              // the latest process
 	fs               *hostfs.Root          // nil for a child process, which uses that of its machine
 	disk             *disk.Disk            // nil if nothing is ever lost
@@ -38,18 +40,7 @@ type host struct {
 	faults           overlay.DiskFault
 	syncDelay        sim.Duration  // duration of a sync
 	program          string        // replaces the group's program after an upgrade
-	stopRequests     int           // signals sent to the current process
 	clockOffset      time.Duration // how far its clock is ahead of the kernel's
 	stopped          time.Time     // its clock's reading when a program last ended
 	portOffset       uint32        // ephemeral ports to skip
-	exited           bool          // the command of an "expect succeeds" has ended
-	finished         bool          // the program exited without being asked to
-	lastFailure      *ExitReason   // why it exited, if it is waiting to restart
-	state            string        // the program's latest "state" line
-	fatal            string        // the latest panic
-	lastLine         string        // the latest non-blank line of output
-	earlierLines     []string      // output before lastLine, kept for checks only
-	inRunningStack   bool          // the output is inside the stack of a running goroutine
-	innerFunc        string        // the function that failed
-	outerFunc        string        // the outermost function of that goroutine
 }

@@ -45,7 +45,7 @@ func (w *world) joinCluster(h *host) (env []string) {
 	}
 	const noPodFiles = "hosts cannot write to /var/run here, so they have a kubeconfig but no in-cluster configuration"
 	if err := w.writeFiles(h.fs.Path, scenario.FollowLinks(c.account.PodFiles())); err != nil {
-		w.addCaveat(noPodFiles)
+		w.judge.AddCaveat(noPodFiles)
 	}
 	return c.account.Environment(h.name, hostfs.Home)
 }

@@ -12,6 +12,7 @@ import (
 	"gyre/harness"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -57,7 +58,7 @@ func newClusterRun(w *world, reference *kube.Reference) (*clusterRun, error) {
 		hasReference: reference != nil, watched: map[string]bool{protocol.AllResources: true},
 	}
 	if reference != nil {
-		w.outcome.Unjudged = append(w.outcome.Unjudged, reference.Doubts()...)
+		w.judge.Outcome.Unjudged = append(w.judge.Outcome.Unjudged, reference.Doubts()...)
 	}
 	const nobody = 0
 	w.roles[kube.Leader] = nobody // Declare the role, by which directives can name whichever replica leads.
@@ -162,7 +163,7 @@ func (c *clusterRun) excuseLoop(v *kube.Violation) {
 	for _, d := range c.watchFaults {
 		c.soon(func() { c.endWatchFault(d) })
 	}
-	c.world.addCaveat("a hot loop is no violation while a fault keeps the operator's cache stale: " + v.Class)
+	c.world.judge.AddCaveat("a hot loop is no violation while a fault keeps the operator's cache stale: " + v.Class)
 }
 
 // sendWatchFault tells the control plane the combined effect of the faults of a resource's watches.
@@ -334,14 +335,16 @@ func (c *clusterRun) violate(v *kube.Violation) {
 	if v == nil {
 		return
 	}
-	violation := &Violation{Property: v.Property, Rung: v.Evidence.String(), Host: kube.Host, Text: v.Text, Class: v.Class}
+	violation := &expect.Violation{Property: v.Property, Rung: v.Evidence.String(), Host: kube.Host, Text: v.Text, Class: v.Class}
 	for _, write := range v.Writes {
 		violation.Because = append(violation.Because, fmt.Sprintf("%s  %s", write.At.Clock(), write))
-		violation.Involved = append(violation.Involved, Moment{kube.Host, write.At})
+		violation.Involved = append(violation.Involved, expect.Moment{Host: kube.Host, At: write.At})
 	}
 	violation.Because = append(violation.Because, v.Notes...)
-	c.world.recordViolation(violation)
-	c.world.stopped = c.world.stopped || v.Runaway
+	c.world.judge.Violate(violation)
+	if v.Runaway {
+		c.world.judge.Stop()
+	}
 }
 
 // Direct carries out a directive that only scenarios of a cluster have. It returns why that has no effect, or "".

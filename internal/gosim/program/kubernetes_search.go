@@ -65,10 +65,10 @@ func runWithoutFaults(ctx context.Context, p *scenario.Plan) ([]*kube.Summary, e
 		switch {
 		case err != nil && !hitLimit:
 			return nil, err
-		case hitLimit || outcome.summary == nil: // This workload has no reference, which is cached too.
+		case hitLimit || outcome.Summary == nil: // This workload has no reference, which is cached too.
 			runs.summaries, runs.finished = nil, true
 		default:
-			runs.summaries = append(runs.summaries, outcome.summary)
+			runs.summaries = append(runs.summaries, outcome.Summary)
 			runs.finished = len(runs.summaries) == referenceSeeds
 		}
 	}
@@ -106,7 +106,7 @@ func (s *Search) runClusterBaseline(ctx context.Context) trial {
 		return t
 	}
 
-	summary := t.summary
+	summary := t.Summary
 	if p.Seed != 1 {
 		summary, t.err = summaryOfSeedOne(ctx, p)
 	}

@@ -2,7 +2,6 @@ package program
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"gyre/internal/cli"
@@ -36,7 +35,7 @@ const (
 // recovered or the settle time is up. It then checks that the writes have stopped, and checks the objects.
 func (c *clusterRun) finish(end sim.Time) error {
 	w := c.world
-	defer func() { w.outcome.Writes = c.checker.Writes }()
+	defer func() { w.judge.Outcome.Writes = c.checker.Writes }()
 	// A write fault waits for a matching request of the operator. Cancel those that still wait armedTime after the end.
 	w.timeline.Add(end.Add(armedTime), func() { c.send(protocol.Command{Disarm: true}) })
 	err := c.advanceUntil(func() bool {
@@ -44,7 +43,7 @@ func (c *clusterRun) finish(end sim.Time) error {
 		deadline := max(end, c.lastFault).Add(retryBackoff(c.provokedErrors) + w.plan.Settle)
 		return w.Now() >= deadline || w.Now() > end && c.hasRecovered()
 	})
-	if err != nil || !w.running() {
+	if err != nil || !w.judge.Running() {
 		return err
 	}
 
@@ -54,9 +53,8 @@ func (c *clusterRun) finish(end sim.Time) error {
 			w.timeline.Skip(scenario.FormatDirective(d), "the operator made no such write")
 		}
 	}
-	// runFinalChecks reports a program that is down after a failure. That would explain whatever else is wrong.
-	hasFailed := func(h *host) bool { return h.lastFailure != nil }
-	if slices.ContainsFunc(w.hosts, hasFailed) {
+	// The final checks report a program that is down after a failure. That would explain whatever else is wrong.
+	if w.judge.HasFailedServer() {
 		return nil
 	}
 	const noCircumstance = ""
@@ -80,8 +78,8 @@ func retryBackoff(errors int) sim.Duration {
 // c.lastDown when the control plane or a replica of the operator was last down.
 func (c *clusterRun) advanceUntil(done func() bool) error {
 	w := c.world
-	for w.running() && !done() {
-		if _, err := w.timeline.Advance(w.Now().Add(sim.Second), w.running); err != nil {
+	for w.judge.Running() && !done() {
+		if _, err := w.timeline.Advance(w.Now().Add(sim.Second), w.judge.Running); err != nil {
 			return err
 		}
 		for _, h := range w.hosts {
@@ -112,7 +110,7 @@ func (c *clusterRun) awaitConvergence(circumstance string) (bool, error) {
 	w := c.world
 	limit := w.Now().Add(loopTime)
 	err := c.advanceUntil(func() bool { return c.checker.IsQuiet(w.Now()) || w.Now() >= limit })
-	if err != nil || !w.running() {
+	if err != nil || !w.judge.Running() {
 		return false, err
 	}
 	v := c.checker.CheckConverged(w.Now())
@@ -125,13 +123,13 @@ func (c *clusterRun) awaitConvergence(circumstance string) (bool, error) {
 		v.Text += circumstance
 		c.violate(v)
 	}
-	return hasPaused && w.running(), nil
+	return hasPaused && w.judge.Running(), nil
 }
 
 // checkEnd checks the objects of a Kubernetes cluster whose writes have stopped. It records a violation, or why the run
 // has no verdict. A run without faults that passes goes on to checkFaultFreeEnd.
 func (c *clusterRun) checkEnd() error {
-	w, outcome := c.world, &c.world.outcome
+	w, outcome := c.world, &c.world.judge.Outcome
 	v := c.checker.CheckEndState(w.Now())
 	// The workload is the scenario's requests to apply and delete objects. If one is still pending, violations mean
 	// nothing, except for a deletion that never finishes: an apply waits for the deletion of its predecessor, so that may
@@ -160,7 +158,7 @@ func (c *clusterRun) checkEnd() error {
 // operator has reacted to the workload. It is then summarized for comparison with other runs, and probed for update
 // loops that need slow watches to show.
 func (c *clusterRun) checkFaultFreeEnd() error {
-	w, outcome := c.world, &c.world.outcome
+	w, outcome := c.world, &c.world.judge.Outcome
 	if !c.checker.OperatorHasReacted(workloadStart(w.plan)) {
 		outcome.Undecided = "the operator wrote nothing in response to the workload"
 		if c.lastError != "" {
@@ -169,7 +167,7 @@ func (c *clusterRun) checkFaultFreeEnd() error {
 		return nil
 	}
 
-	outcome.summary = c.checker.Summary()
+	outcome.Summary = c.checker.Summary()
 	if w.plan.IsReferenceRun { // It only provides the summary with which runs with faults are compared.
 		return nil
 	}
@@ -227,7 +225,7 @@ func (c *clusterRun) probeRepeatedly(paths []string) error {
 	for range rounds {
 		c.touch(paths)
 		next := w.Now().Add(sim.Second)
-		if err := c.advanceUntil(func() bool { return w.Now() >= next }); err != nil || !w.running() {
+		if err := c.advanceUntil(func() bool { return w.Now() >= next }); err != nil || !w.judge.Running() {
 			return err
 		}
 	}

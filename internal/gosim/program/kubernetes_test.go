@@ -10,6 +10,7 @@ import (
 
 	"gyre/harness"
 	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
@@ -21,7 +22,7 @@ func clusterSearch(t *testing.T, rules string) *Search {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &Search{Base: p, First: 1, runPlan: func(*scenario.Plan) (*Outcome, error) { return &Outcome{}, nil }}
+	s := &Search{Base: p, First: 1, runPlan: func(*scenario.Plan) (*expect.Outcome, error) { return &expect.Outcome{}, nil }}
 	if baseline := s.runBaseline(context.Background()); baseline.err != nil {
 		t.Fatal(baseline.err)
 	}
@@ -57,12 +58,12 @@ func TestShrinkingAndNeighborsKeepTheWorkloadOfACluster(t *testing.T) {
 		{At: sim.Time(10 * sim.Second), Verb: "reject", Word: "pods", Count: 1, Times: 10},
 		{At: sim.Time(30 * sim.Second), Verb: "conflict", Word: "pods"},
 	}}.Steps()
-	failure := &Outcome{Violation: &Violation{Property: kube.SameEndState}}
-	s.runPlan = func(p *scenario.Plan) (*Outcome, error) {
+	failure := &expect.Outcome{Violation: &expect.Violation{Property: kube.SameEndState}}
+	s.runPlan = func(p *scenario.Plan) (*expect.Outcome, error) {
 		if slices.ContainsFunc(p.Steps, func(d harness.Directive) bool { return d.Times >= 2 }) {
 			return failure, nil
 		}
-		return &Outcome{}, nil
+		return &expect.Outcome{}, nil
 	}
 	f := &Finding{Outcome: failure, Plan: p}
 	s.Reduce(context.Background(), f)

@@ -23,6 +23,7 @@ func (w *world) addMachine(h *host) sim.NodeID {
 	h.machine = h // only a child process has another host as its machine
 	h.number = sim.NodeID(slices.Index(w.plan.Cast(), h.name) + 1)
 	w.hosts = append(w.hosts, h)
+	h.judged = w.judge.AddHost(h.name, h.group, nil, h.check)
 	w.openFileSystem(h)
 	h.serverKind = w.plan.GroupServer(h.group)
 	// Track unsynced data only if the power may be cut, or in the run without faults that records the times of syncs.
@@ -97,6 +98,6 @@ func (w *world) prepareProcess(h *host, argv, env []string, seed uint64) sim.Nod
 
 // forgetPreviousProcess clears what was known about the host's previous process, before a new one starts.
 func (h *host) forgetPreviousProcess() {
-	h.stopRequests, h.finished, h.fatal, h.lastLine, h.state = 0, false, "", "", ""
-	h.inRunningStack, h.innerFunc, h.outerFunc, h.lastFailure, h.pendingPowerLoss = false, "", "", nil, nil
+	h.judged.Forget()
+	h.pendingPowerLoss = nil
 }

@@ -1,7 +1,6 @@
 package program
 
 import (
-	"reflect"
 	"slices"
 	"testing"
 
@@ -25,12 +24,10 @@ func TestCommandLineFillsInPlaceholders(t *testing.T) {
 	}
 }
 
-func TestNewProcessInheritsNoEvidenceOfTheLastOne(t *testing.T) {
-	h := &host{
-		name: "a", stopRequests: 1, finished: true, fatal: "x", lastLine: "x", state: "x", inRunningStack: true,
-		innerFunc: "x", outerFunc: "x", lastFailure: &ExitReason{}, pendingPowerLoss: &harness.Directive{},
-	}
-	if h.forgetPreviousProcess(); !reflect.DeepEqual(h, &host{name: "a"}) {
-		t.Errorf("%+v", h)
+func TestNewProcessAwaitsNoPowerLoss(t *testing.T) {
+	h := newStubWorld(t, programtest.TwoServers).host("a")
+	h.pendingPowerLoss = &harness.Directive{}
+	if h.forgetPreviousProcess(); h.pendingPowerLoss != nil {
+		t.Error("the power loss is still pending")
 	}
 }

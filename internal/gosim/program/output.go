@@ -46,7 +46,7 @@ func (p *process) collectOutput(out *sim.Outbox[Message]) {
 		}
 	})
 	p.asserts.readLines(func(line string) {
-		if w.filterSDKRecord(line) {
+		if w.judge.FilterAssertion(line) {
 			out.Note(Message{Asserts, line})
 		}
 	})

@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -43,7 +44,7 @@ func TestPlanReadsBack(t *testing.T) {
 	if diff := cmp.Diff(example, p.String()); diff != "" {
 		t.Error(diff)
 	}
-	s := Search{Base: p, ops: []Op{{"c1", "put", 9}}}
+	s := Search{Base: p, ops: []expect.Op{{"c1", "put", 9}}}
 	for seed := range sim.Seed(200) {
 		text := s.generatePlan(seed).String()
 		again, err := scenario.Parse("kv.txt", text)
@@ -52,32 +53,6 @@ func TestPlanReadsBack(t *testing.T) {
 		}
 		if diff := cmp.Diff(text, again.String()); diff != "" {
 			t.Fatalf("seed %d: %s", seed, diff)
-		}
-	}
-}
-
-// What programs print after the last fault, a line or a state each second.
-func TestLivelockNeedsRecurringStateAndWork(t *testing.T) {
-	for _, c := range []struct{ name, printed, loop string }{
-		{"a loop", "created,state 1,deleted,state 0,created,state 1,deleted,state 0,created,state 1,deleted,state 0," +
-			"created,state 1", "recurred 3 times, most recently after 4s with: deleted; created"},
-		{"too short a loop", "created,state 1,deleted,state 0,created,state 1,deleted,state 0,created,state 1", ""},
-		{"progress", "created,state 1,created,state 2,created,state 3,created,state 4,created,state 5", ""},
-		{"told again without any work", "created,state 1,state 1,state 1,state 1,state 1", ""},
-		{"no state is told", "created,deleted,created,deleted,created,deleted,created,deleted", ""},
-	} {
-		r := quiescenceCheck{}
-		at := sim.Time(0)
-		for line := range strings.SplitSeq(c.printed, ",") {
-			at = at.Add(sim.Second)
-			if strings.HasPrefix(line, "state ") {
-				r.addState(at, line)
-			} else {
-				r.addLine(at, "n1", line)
-			}
-		}
-		if (r.loop != nil) != (c.loop != "") || r.loop != nil && !strings.Contains(r.loop.String(), c.loop) {
-			t.Errorf("%s: %v", c.name, r.loop)
 		}
 	}
 }

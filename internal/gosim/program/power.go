@@ -3,22 +3,14 @@ package program
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"gyre/harness"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program/disk"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
-
-// Loss describes one power loss in a run.
-type Loss struct {
-	Step   int // of the plan; -1 if a test has caused it
-	Host   string
-	States int  // in which the disk could have been afterwards, up to disk.StatesMax
-	Late   bool // the disk operation that it waited for never came
-}
 
 // unplugAction returns the action that cuts the power of hosts. With after=N the loss is deferred to the Nth
 // disk operation, or to the end of the fault if the program performs fewer.
@@ -89,8 +81,8 @@ func (w *world) chooseCrashState(h *host, d *harness.Directive, late bool) disk.
 	if d.State > last {
 		w.timeline.Skip(scenario.UsageOf("unplug").Print(d), fmt.Sprintf("%s has only disk states 0 to %d", h.name, last))
 	}
-	w.outcome.Losses = append(w.outcome.Losses,
-		Loss{Step: stepIndex(w.plan, d), Host: h.name, States: len(states), Late: late})
+	w.judge.Outcome.Losses = append(w.judge.Outcome.Losses,
+		expect.Loss{Step: stepIndex(w.plan, d), Host: h.name, States: len(states), Late: late})
 	return states[min(d.State, last)]
 }
 
@@ -105,9 +97,7 @@ func (w *world) reportLostData(h *host, id sim.NodeID, lost []string) {
 		seen[what] = true
 		return duplicate
 	})
-	if len(lost) > 0 {
-		w.powerLosses = append(w.powerLosses, powerLoss{Moment{h.name, w.Now()}, describePowerLoss(w.Now(), h.name, lost)})
-	}
+	w.judge.LostPower(h.judged, lost)
 	for i, what := range lost {
 		if i == maxLines {
 			w.traceEvent(fmt.Sprintf("loses %d other things", len(lost)-maxLines), id)
@@ -115,28 +105,6 @@ func (w *world) reportLostData(h *host, id sim.NodeID, lost []string) {
 		}
 		w.traceEvent("loses "+cli.Printable(what), id)
 	}
-}
-
-// describePowerLoss returns the line of a verdict that says what a power loss dropped.
-func describePowerLoss(at sim.Time, host string, lost []string) string {
-	const maxNamed = 4
-	list := strings.Join(lost[:min(len(lost), maxNamed)], "; ")
-	if len(lost) > maxNamed {
-		list += fmt.Sprintf("; and %d more", len(lost)-maxNamed)
-	}
-	return cli.Printable(fmt.Sprintf("%s %s lost power, and with it: %s", at, host, list))
-}
-
-// A powerLoss is one that dropped something.
-type powerLoss struct {
-	Moment
-	text string
-}
-
-// latestPowerLosses returns those that a verdict mentions.
-func (w *world) latestPowerLosses() []powerLoss {
-	const maxLines = 5
-	return w.powerLosses[max(0, len(w.powerLosses)-maxLines):]
 }
 
 // stepIndex returns the index of d in p.Steps, or -1 if d is not one of them.

@@ -12,6 +12,7 @@ import (
 
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/disk"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
@@ -183,12 +184,12 @@ func TestUnplugChoosesAndCountsCrashStates(t *testing.T) {
 	for _, c := range []struct {
 		unplug, trace, skipped string
 		count                  bool
-		losses                 []Loss
+		losses                 []expect.Loss
 	}{
 		{"", "; 1s a loses the new name f", "", false, nil},
-		{"", "; 1s a loses the new name f", "", true, []Loss{{Step: 1, Host: "a", States: 2}}},
-		{"state=1", "", "", false, []Loss{{Step: 1, Host: "a", States: 2}}},
-		{"state=2", "", "1s unplug a state=2: a has only disk states 0 to 1", false, []Loss{{Step: 1, Host: "a", States: 2}}},
+		{"", "; 1s a loses the new name f", "", true, []expect.Loss{{Step: 1, Host: "a", States: 2}}},
+		{"state=1", "", "", false, []expect.Loss{{Step: 1, Host: "a", States: 2}}},
+		{"state=2", "", "1s unplug a state=2: a has only disk states 0 to 1", false, []expect.Loss{{Step: 1, Host: "a", States: 2}}},
 	} {
 		w := newStubWorld(t, "host a runs ./kv\n0s heal\n1s unplug a "+c.unplug+"\n2s unplug a\nsettle 1s")
 		w.plan.CountCrashStates, w.hosts[0].disk = c.count, diskWithNewFile(t)
@@ -197,8 +198,8 @@ func TestUnplugChoosesAndCountsCrashStates(t *testing.T) {
 		w.advance("3s")
 		programtest.WantList(t, c.unplug, w.trace, "1s a unplug; 1s a crash"+c.trace)
 		programtest.WantList(t, c.unplug, w.timeline.Skipped, c.skipped)
-		if !slices.Equal(w.outcome.Losses, c.losses) || (len(w.powerLosses) > 0) != (c.trace != "") {
-			t.Errorf("%q: losses %+v, want %+v; for the verdict: %v", c.unplug, w.outcome.Losses, c.losses, w.powerLosses)
+		if !slices.Equal(w.judge.Outcome.Losses, c.losses) || (len(powerLossesInVerdict(w)) > 0) != (c.trace != "") {
+			t.Errorf("%q: losses %+v, want %+v; for the verdict: %v", c.unplug, w.judge.Outcome.Losses, c.losses, w.judge.Outcome.Violation)
 		}
 	}
 }
@@ -216,15 +217,15 @@ func TestLongListsOfLostDataAreCutOff(t *testing.T) {
 			lost = append(lost, fmt.Sprint("f", i+1), "f1") // a duplicate does not count
 		}
 		w.reportLostData(w.host("a"), 1, lost)
-		programtest.WantList(t, "verdict", []string{w.powerLosses[0].text}, "0s a lost power, and with it: "+want.verdict)
+		programtest.WantList(t, "verdict", powerLossesInVerdict(w), "0s a lost power, and with it: "+want.verdict)
 		programtest.WantList(t, "end of the trace", w.trace[min(n, 21)-1:], "0s a loses "+want.lastTraced)
 	}
 }
 
 func TestCrashStatesOfAStepAreThoseOfItsRichestHost(t *testing.T) {
-	o := &Outcome{Losses: []Loss{{Step: 0, States: 5}, {Step: 0, States: 2, Late: true}, {Step: 1, States: 9, Late: true}}}
-	for step, want := range []Loss{{States: 5}, {States: 9, Late: true}, {Late: true}} {
-		if states, late := o.crashStateCount(step); states != want.States || late != want.Late {
+	o := &expect.Outcome{Losses: []expect.Loss{{Step: 0, States: 5}, {Step: 0, States: 2, Late: true}, {Step: 1, States: 9, Late: true}}}
+	for step, want := range []expect.Loss{{States: 5}, {States: 9, Late: true}, {Late: true}} {
+		if states, late := crashStateCount(o, step); states != want.States || late != want.Late {
 			t.Errorf("step %d: %d states, late: %t; want %+v", step, states, late, want)
 		}
 	}
@@ -250,4 +251,11 @@ func diskWithNewFile(t *testing.T) *disk.Disk {
 		t.Fatal(err)
 	}
 	return d
+}
+
+// powerLossesInVerdict ends the run with a violation, and returns what that says about power losses.
+func powerLossesInVerdict(w *stubWorld) []string {
+	v := &expect.Violation{}
+	w.judge.Violate(v)
+	return v.Because
 }

@@ -15,6 +15,7 @@ import (
 
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/disk"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/network"
 	"gyre/internal/gosim/server"
 	"gyre/sim"
@@ -55,7 +56,7 @@ type process struct {
 	input      []byte    // records for the program
 	earlyInput []byte    // records delivered in advance, for lookahead
 	signal     syscall.Signal
-	exit       exitReason // set when it has ended
+	exit       expect.ExitKind // set when it has ended
 	// nativeChildrenRan is set until the program has had a look at the signals that native children may have sent.
 	nativeChildrenRan bool
 
@@ -74,6 +75,7 @@ func (w *world) newProcess(h *host, cmd *exec.Cmd, config overlay.RunConfig) *pr
 		world: w, host: h, disk: h.machine.disk, output: &h.machine.output, asserts: &h.machine.asserts,
 		cmd: cmd, config: config, began: w.Now(), ports: map[uint64]bool{}, unixSockets: map[uint64]uint16{},
 	}
+	h.judged.Started(p.began)
 	p.conns = w.network.Attach(h.id, p)
 	return p
 }
@@ -216,7 +218,7 @@ func (p *process) continuesAtOnce(flushed bool) bool {
 // mustStayDown reports whether the program may not start. Clients stay down during the final checks, and some hosts
 // from the end of the faults on.
 func (p *process) mustStayDown() bool {
-	return p.world.finalChecks && p.host.isPureClient() || p.world.staysDown(p.host)
+	return p.world.finalChecks && p.host.isPureClient() || p.world.judge.StaysDown(p.host.judged)
 }
 
 // IsRunning reports whether the process has begun to start and has not been released. p may be nil.
@@ -247,7 +249,7 @@ func (p *process) grantLookahead() {
 // mayBeDisturbed reports whether something can affect the program at any time, without notice: a test program or a
 // Kubernetes cluster, which inject faults, a pending power loss, or a child process on its machine.
 func (p *process) mayBeDisturbed() bool {
-	injectsFaults := p.world.runningTests > 0 || p.world.cluster != nil
+	injectsFaults := p.world.judge.HasRunningTests() || p.world.cluster != nil
 	return injectsFaults || p.host.pendingPowerLoss != nil || p.host.machine.children > 0
 }
 

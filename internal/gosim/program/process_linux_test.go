@@ -56,7 +56,7 @@ func TestLookaheadIsGrantedOnlyIfNothingUnforeseenCanHappen(t *testing.T) {
 		{"nothing pending", func(*stubWorld) {}, time.Second},
 		{"child on another machine", func(w *stubWorld) { w.host("b").children = 1 }, time.Second},
 		{"child", func(w *stubWorld) { w.host("a").children = 1 }, 0},
-		{"test program", func(w *stubWorld) { w.runningTests = 1 }, 0},
+		{"test program", func(w *stubWorld) { w.judge.AddHost("t", scenario.Group{Test: true}, nil, nil) }, 0},
 		{"cluster", func(w *stubWorld) { w.cluster = &clusterRun{} }, 0},
 		{"power loss", func(w *stubWorld) { w.host("a").pendingPowerLoss = &harness.Directive{} }, 0},
 		{"turned off", func(*stubWorld) { lookahead = false }, 0},

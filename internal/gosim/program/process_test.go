@@ -64,7 +64,7 @@ func TestPausedProgramCollectsItsInputsBeforeItRuns(t *testing.T) {
 
 func TestHostThatStaysDownExitsAtBoot(t *testing.T) {
 	w := newStubWorld(t, "host a runs ./kv\nsettle 1s without=a")
-	w.faultsEnd = 0
+	w.judge.EndFaults()
 	p := w.host("a").proc
 	for _, node := range []sim.Node[Message]{p, serverNode{process: p}} {
 		out := sim.NewOutbox[Message](nil)

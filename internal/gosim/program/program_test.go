@@ -14,6 +14,7 @@ import (
 
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/disk"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/testkit/longtest"
@@ -95,7 +96,7 @@ func (p *outputLog) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 
 // runScenario parses and runs a scenario whose programs are in dir. It returns the outcome and every note of the
 // programs, prefixed with the number of its host.
-func runScenario(t *testing.T, dir, text string) (*Outcome, []string) {
+func runScenario(t *testing.T, dir, text string) (*expect.Outcome, []string) {
 	t.Helper()
 	p, err := scenario.Parse(filepath.Join(dir, "test.txt"), text)
 	if err != nil {

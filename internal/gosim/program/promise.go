@@ -37,8 +37,3 @@ func pickHostsToLeaveDown(p *scenario.Plan, seed sim.Seed) (down []string) {
 	}
 	return down
 }
-
-// staysDown reports whether h is a host that the plan leaves down, and the faults have ended.
-func (w *world) staysDown(h *host) bool {
-	return w.Now() >= w.faultsEnd && slices.Contains(w.plan.Without, h.name)
-}

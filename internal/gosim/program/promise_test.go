@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"gyre/harness"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
@@ -157,13 +158,12 @@ func TestSearchKeepsWhatTheScenarioTellsItsPrograms(t *testing.T) {
 	p := newProject(t)
 	p.write("kv.txt", "host n1,n2 runs ./kv\n2s tell n1 {\"op\": 1}\nsettle 1m\nexpect each n1 says done\n")
 	p.fuzz("new: expect each n1 says done [faults: pause]", func(c *testCampaign) {
-		c.runPlan = func(plan *scenario.Plan) (*Outcome, error) {
-			w := newWorld(t.Context(), plan, "", nil)
+		c.runPlan = func(plan *scenario.Plan) (*expect.Outcome, error) {
+			j := expect.New(plan, sim.New[Message](sim.Config{}))
 			if !plan.HasDirective("tell") || plan.HasDirective("pause") {
-				w.violate("expect each n1 says done", "n1", "never printed a matching line")
+				j.Violate(&expect.Violation{Property: "expect each n1 says done", Host: "n1", Text: "never printed a matching line"})
 			}
-			w.outcome.chooseViolation(w.plan.Target)
-			return &w.outcome, nil
+			return j.Finish(false), nil
 		}
 	})
 }
@@ -181,7 +181,7 @@ func TestAbortedOperationIsNoProgress(t *testing.T) {
 func TestViolationNamesTheMomentsOfItsOperations(t *testing.T) {
 	o, _ := runScenario(t, toy(t), "client a runs ./toy says 'call put x 1' return\n"+
 		"client b at 1s runs ./toy says 'call get x' return\nsettle 2s\nexpect linearizable")
-	if v := o.Violation; v == nil || !slices.Contains(v.Involved, Moment{"a", 0}) {
+	if v := o.Violation; v == nil || !slices.Contains(v.Involved, expect.Moment{"a", 0}) {
 		t.Errorf("%+v", v)
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 )
 
@@ -38,9 +39,9 @@ func (f *Finding) Record() finding.Record {
 // NewFinding returns the finding, not yet shrunk, for a run of the scenario p that has ended in a violation. p may
 // itself be a saved finding. The new one then keeps what people have written into that file: their comments, and the
 // reason for accepting it if the run still shows the same bug.
-func NewFinding(p *scenario.Plan, o *Outcome) *Finding {
-	f := &Finding{Outcome: o, Plan: p.WithTarget(o.Violation.cause), From: len(p.Steps)}
-	if p.Target.IsZero() || p.Target.SameSymptom(o.Violation.cause) {
+func NewFinding(p *scenario.Plan, o *expect.Outcome) *Finding {
+	f := &Finding{Outcome: o, Plan: p.WithTarget(o.Violation.Cause), From: len(p.Steps)}
+	if p.Target.IsZero() || p.Target.SameSymptom(o.Violation.Cause) {
 		f.recorded = finding.Record{Cause: p.Target, Accepted: p.Accepted}
 	}
 	f.Notes = p.Notes(o.Violation.Because)

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"gyre/internal/finding"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/testkit/programtest"
 )
 
@@ -26,7 +27,7 @@ func TestNewFindingKeepsTheAcceptanceOfTheSameBug(t *testing.T) {
 	} {
 		p := programtest.MustParse(t, "# note\n# kv: 1s a: oops\n# detail\nseed 1\n"+programtest.TwoServers+"# later")
 		p.Target, p.Accepted, p.CollectAll = c.cause, "known", true
-		f := NewFinding(p, &Outcome{Violation: &Violation{Property: "same", cause: unshrunk, Because: []string{"  detail"}}})
+		f := NewFinding(p, &expect.Outcome{Violation: &expect.Violation{Property: "same", Cause: unshrunk, Because: []string{"  detail"}}})
 		f.Stopped = c.stopped
 		if r := f.Record(); r.Cause.String()+" "+r.Accepted != c.want || f.Plan.CollectAll || f.Plan.Target.Kind != "same" {
 			t.Errorf("%+v: the record is %+v, and the target %+v", c.cause, r, f.Plan.Target)

@@ -11,6 +11,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/program/assertion"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -36,18 +37,18 @@ type Search struct {
 	Unjudged []string              // as in Outcome
 	Asserts  []assertion.Assertion // what the programs' own assertions came to in all runs
 
-	ops      []Op                                     // operations that test programs offer
-	hotspots hotspots                                 // learned from the baseline run
-	ready    sim.Time                                 // when the programs completed their setup; faults begin later
-	sweep    []kube.Trial                             // the single faults of a cluster, learned from the baseline run
-	runPlan  func(p *scenario.Plan) (*Outcome, error) // replaces RunContext in tests
+	ops      []expect.Op                                     // operations that test programs offer
+	hotspots hotspots                                        // learned from the baseline run
+	ready    sim.Time                                        // when the programs completed their setup; faults begin later
+	sweep    []kube.Trial                                    // the single faults of a cluster, learned from the baseline run
+	runPlan  func(p *scenario.Plan) (*expect.Outcome, error) // replaces RunContext in tests
 
 	lostReplies []harness.Directive // the faults that each lose one reply of a real server in the baseline run
 }
 
 // Finding is a plan that violates an expectation.
 type Finding struct {
-	*Outcome
+	*expect.Outcome
 	Plan    *scenario.Plan // shrunk
 	From    int            // directives before shrinking
 	Plays   int            // runs spent on shrinking
@@ -86,7 +87,7 @@ func (s *Search) checkNames() error {
 
 // A trial is a plan with the outcome of its run, or with the error that prevented one.
 type trial struct {
-	*Outcome
+	*expect.Outcome
 	plan *scenario.Plan
 	err  error
 }
@@ -106,7 +107,7 @@ func (t trial) hitLimit() bool { return errors.As(t.err, new(sim.Limit)) }
 func (t trial) failed() bool   { return t.err == nil && t.Violation != nil }
 func (t trial) canceled() bool { return errors.Is(t.err, errCanceled) }
 
-func (t trial) shows(cause finding.Cause) bool { return t.err == nil && t.violationWith(cause) != nil }
+func (t trial) shows(cause finding.Cause) bool { return t.err == nil && t.ViolationWith(cause) != nil }
 
 func (t trial) virtualTime() sim.Duration {
 	if t.err != nil {
@@ -121,7 +122,7 @@ func (s *Search) checkBaseline(t trial) error {
 	case t.hitLimit() && !s.Base.HasCluster(): // It teaches nothing, but other plans may stay within the limit.
 	case t.err != nil:
 		return t.err
-	case t.matchedTooEarly && !s.Base.HasTest():
+	case t.MatchedTooEarly && !s.Base.HasTest():
 		// The scenario expects a line after the last fault, but the programs print it only early in the run.
 		return fmt.Errorf("%s would fail after any late fault, however harmless:\n%s", t.Violation.Property,
 			t.Violation.Text)

@@ -11,6 +11,7 @@ import (
 	"gyre/harness"
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -25,20 +26,20 @@ func fakeSearch(t *testing.T) *Search {
 	p.Programs.Checked = true // there is no such program
 	return &Search{
 		Base: p, First: 1, Count: 200,
-		runPlan: func(p *scenario.Plan) (*Outcome, error) {
-			o := &Outcome{Virtual: sim.Second, Digest: uint64(len(p.Steps))}
+		runPlan: func(p *scenario.Plan) (*expect.Outcome, error) {
+			o := &expect.Outcome{Virtual: sim.Second, Digest: uint64(len(p.Steps))}
 			has := func(verb, node string) bool {
 				return slices.ContainsFunc(p.Steps, func(d harness.Directive) bool {
 					return d.Verb == verb && (node == "" || d.Nodes[0] == node)
 				})
 			}
 			if has("crash", "n1") && has("cut", "") {
-				o.Violation = &Violation{Property: scenario.Failed, Host: "n1"}
+				o.Violation = &expect.Violation{Property: scenario.Failed, Host: "n1"}
 			} else if has("pause", "n2") && !has("crash", "") {
-				o.Violation = &Violation{Property: "another", Host: "n2"}
+				o.Violation = &expect.Violation{Property: "another", Host: "n2"}
 			}
 			if v := o.Violation; v != nil {
-				v.cause, o.Violations = causeOf(p, v), []*Violation{v}
+				v.Cause, o.Violations = expect.CauseOf(p, v), []*expect.Violation{v}
 			}
 			return o, nil
 		},
@@ -105,11 +106,11 @@ func TestSearchShrinksFirstFailingSeed(t *testing.T) {
 func TestSearchWithoutFinding(t *testing.T) {
 	s := fakeSearch(t)
 	s.Workers, s.Count = 3, 30
-	s.runPlan = func(p *scenario.Plan) (*Outcome, error) {
+	s.runPlan = func(p *scenario.Plan) (*expect.Outcome, error) {
 		if p.Seed%2 == 0 {
 			return nil, sim.Limit{}
 		}
-		return &Outcome{Virtual: sim.Minute, Missing: []string{"n1: not simulated: raw sockets"}}, nil
+		return &expect.Outcome{Virtual: sim.Minute, Missing: []string{"n1: not simulated: raw sockets"}}, nil
 	}
 	f, r, err := runSearch(t, s)
 	if f != nil || err != nil || r.Seeds != 30 || r.Virtual != 15*sim.Minute {
@@ -119,7 +120,7 @@ func TestSearchWithoutFinding(t *testing.T) {
 		t.Errorf("15 runs lacked one thing, and 15 reached a limit; have %s and %q", describe(r), r.Notes)
 	}
 	wrong := errors.New("no such program")
-	s.runPlan = func(*scenario.Plan) (*Outcome, error) { return nil, wrong }
+	s.runPlan = func(*scenario.Plan) (*expect.Outcome, error) { return nil, wrong }
 	if f, err := firstFinding(t, s); f != nil || !errors.Is(err, wrong) {
 		t.Errorf("found %v, %v", f, err)
 	}
@@ -217,8 +218,8 @@ func TestShrinkingKeepsTheViolatedProperty(t *testing.T) {
 // but the plan decides where shrinking ends.
 func TestShrinkingRetimesASingleFault(t *testing.T) {
 	s := fakeSearch(t)
-	s.runPlan = func(p *scenario.Plan) (*Outcome, error) {
-		o, due := &Outcome{}, 10*sim.Second // each pause delays what a crash spoils
+	s.runPlan = func(p *scenario.Plan) (*expect.Outcome, error) {
+		o, due := &expect.Outcome{}, 10*sim.Second // each pause delays what a crash spoils
 		for _, d := range p.Steps {
 			if d.Verb == "pause" {
 				due += d.For
@@ -226,7 +227,7 @@ func TestShrinkingRetimesASingleFault(t *testing.T) {
 		}
 		for _, d := range p.Steps {
 			if since := d.At.Sub(0) - due; d.Verb == "crash" && since >= 0 && since < 2*sim.Second {
-				o.Violation = &Violation{Property: scenario.Failed, At: sim.Time(due + 2*sim.Second)}
+				o.Violation = &expect.Violation{Property: scenario.Failed, At: sim.Time(due + 2*sim.Second)}
 			}
 		}
 		return o, nil
@@ -253,13 +254,13 @@ func TestShrinkingMayChangeTheSeed(t *testing.T) {
 	for _, reseed := range []bool{false, true} {
 		s := fakeSearch(t)
 		s.Reseed = reseed
-		s.runPlan = func(p *scenario.Plan) (*Outcome, error) {
-			o := &Outcome{}
+		s.runPlan = func(p *scenario.Plan) (*expect.Outcome, error) {
+			o := &expect.Outcome{}
 			has := func(verb string) bool {
 				return slices.ContainsFunc(p.Steps, func(d harness.Directive) bool { return d.Verb == verb })
 			}
 			if has("pause") && (has("crash") || p.Seed == 3) {
-				o.Violation = &Violation{Property: scenario.Failed}
+				o.Violation = &expect.Violation{Property: scenario.Failed}
 			}
 			return o, nil
 		}
@@ -267,7 +268,7 @@ func TestShrinkingMayChangeTheSeed(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		f := &Finding{Plan: p, Outcome: &Outcome{Violation: &Violation{Property: scenario.Failed}}}
+		f := &Finding{Plan: p, Outcome: &expect.Outcome{Violation: &expect.Violation{Property: scenario.Failed}}}
 		s.Reduce(t.Context(), f)
 		if left := len(f.Plan.Steps); reseed != (left == 1) || reseed != (f.Plan.Seed != 1) {
 			t.Errorf("reseed %t: %d directives are left, seed %s", reseed, left, f.Plan.Seed)

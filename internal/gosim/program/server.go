@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/server"
 	"gyre/sim"
@@ -28,27 +28,14 @@ func describeRealServers() string {
 
 // confirm runs the plan of a failed run again, and removes from its outcome the violations that do not recur. If none
 // is left, the run has no verdict.
-func (o *Outcome) confirm(ctx context.Context, p *scenario.Plan) error {
+func confirm(ctx context.Context, p *scenario.Plan, o *expect.Outcome) error {
 	again := p.Clone()
 	again.Keep, again.Baseline = "", nil
 	second, err := runOnce(ctx, again, nil)
-	if err != nil {
-		return err
+	if err == nil {
+		o.KeepViolationsOf(second, p.Target)
 	}
-	o.keepViolationsOf(second)
-	o.chooseViolation(p.Target)
-	return nil
-}
-
-func (o *Outcome) keepViolationsOf(second *Outcome) {
-	first := o.Violations[0]
-	o.Violations = slices.DeleteFunc(o.Violations, func(v *Violation) bool {
-		return second.violationWith(v.cause) == nil
-	})
-	if len(o.Violations) == 0 {
-		o.undecidedKind = "unconfirmed"
-		o.Undecided = fmt.Sprintf("one run violated %q (%s), but a second run did not", first.Property, first)
-	}
+	return err
 }
 
 // A serverNode is one life of a real server, as the kernel sees it.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"gyre/harness"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
@@ -44,7 +45,7 @@ func TestRetimingMovesAFaultToTheTimeOfAnother(t *testing.T) {
 			return p, len(p.Steps) == 2 && p.Steps[0].Verb == "crash"
 		},
 	}
-	retimeSteps(&search, &Finding{Outcome: &Outcome{Violation: &Violation{}}})
+	retimeSteps(&search, &Finding{Outcome: &expect.Outcome{Violation: &expect.Violation{}}})
 	if want := []harness.Directive{{Verb: "crash"}, {At: 1, Verb: "cut"}}; !reflect.DeepEqual(search.Best.Steps, want) {
 		t.Errorf("got %+v, want %+v", search.Best.Steps, want)
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"gyre/internal/campaign"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 )
 
@@ -36,7 +37,7 @@ func TestFindingIsBlamedOnTheChangeUnlessTheBaseHasItAsOften(t *testing.T) {
 				t.Fatal(err)
 			}
 			f := p.fuzz(c.state+": "+lockCause, func(s *testCampaign) {
-				s.runPlan = func(plan *scenario.Plan) (*Outcome, error) {
+				s.runPlan = func(plan *scenario.Plan) (*expect.Outcome, error) {
 					if plan.Dir == base.dir {
 						return base.run(plan)
 					}

@@ -6,6 +6,7 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 )
 
@@ -28,15 +29,15 @@ func (s *Subject) failuresOf(ctx context.Context, t trial) (all []*failure) {
 }
 
 // newFailure returns the failure, not yet shrunk, that describes run t as if v were its only violation.
-func (s *Subject) newFailure(t trial, v *Violation) *failure {
+func (s *Subject) newFailure(t trial, v *expect.Violation) *failure {
 	outcome := *t.Outcome
 	outcome.Violation = v
-	found := &Finding{Outcome: &outcome, Plan: t.plan.WithTarget(v.cause), From: len(t.plan.Steps), Stopped: true}
+	found := &Finding{Outcome: &outcome, Plan: t.plan.WithTarget(v.Cause), From: len(t.plan.Steps), Stopped: true}
 	if s.Corpus != "" { // a file in the corpus names the scenario that it comes from
 		found.Plan.Origin = cmp.Or(found.Plan.Origin, found.Plan.File)
 	}
 	f := &failure{Case: &Case{Finding: found, hasCause: map[string]bool{}}}
-	f.Cause, f.Subject, f.Package = v.cause, t.plan.ScenarioName(), s.groupOf(t.plan)
+	f.Cause, f.Subject, f.Package = v.Cause, t.plan.ScenarioName(), s.groupOf(t.plan)
 	if v.Property == scenario.Failed {
 		f.Rank = finding.Crash
 	}

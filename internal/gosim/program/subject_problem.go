@@ -10,6 +10,7 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 )
 
@@ -27,13 +28,13 @@ func (t trial) gaps(run string) (all []gap) {
 		return []gap{{"limit", run, t.err.Error()}}
 	case t.err != nil:
 		return nil
-	case t.cutShort:
+	case t.CutShort:
 		all = append(all, gap{"cut-short", run, "it was ended after a violation, so later ones would be missed"})
-	case t.hasExited(): // That the clients then get no answers is a part of that failure.
+	case hasExited(t.Outcome): // That the clients then get no answers is a part of that failure.
 	case t.Tangled != "":
 		all = append(all, gap{"malformed-history", run, t.Tangled})
 	case t.Undecided != "":
-		all = append(all, gap{cmp.Or(t.undecidedKind, "undecided"), run, t.Undecided})
+		all = append(all, gap{cmp.Or(t.UndecidedKind, "undecided"), run, t.Undecided})
 	}
 	return append(all, t.unsupported(run)...)
 }
@@ -42,15 +43,15 @@ func (t trial) gaps(run string) (all []gap) {
 func (t trial) unsupported(run string) (all []gap) {
 	for _, missing := range t.Missing {
 		_, feature, _ := strings.Cut(missing, ": ") // after the host; see recordMissing
-		feature = strings.TrimPrefix(maskData(t.plan, feature), "not simulated: ")
+		feature = strings.TrimPrefix(expect.MaskData(t.plan, feature), "not simulated: ")
 		all = append(all, gap{oneWord("unsupported " + feature), run, missing})
 	}
 	return all
 }
 
 // hasExited reports whether a server has crashed or exited by itself.
-func (o *Outcome) hasExited() bool {
-	return slices.ContainsFunc(o.Violations, func(v *Violation) bool { return v.Property == scenario.Failed })
+func hasExited(o *expect.Outcome) bool {
+	return slices.ContainsFunc(o.Violations, func(v *expect.Violation) bool { return v.Property == scenario.Failed })
 }
 
 var nonWord = regexp.MustCompile(`[^\pL\d_.]+`)

@@ -8,6 +8,7 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -15,10 +16,10 @@ import (
 func accept(c *testCampaign) { c.Accept = "ticket 12" }
 
 // spoil returns an option that changes the outcomes of the plans that pick selects.
-func (p *project) spoil(pick func(*scenario.Plan) bool, change func(*Outcome)) func(*testCampaign) {
+func (p *project) spoil(pick func(*scenario.Plan) bool, change func(*expect.Outcome)) func(*testCampaign) {
 	return func(c *testCampaign) {
 		run := c.runPlan
-		c.runPlan = func(plan *scenario.Plan) (*Outcome, error) {
+		c.runPlan = func(plan *scenario.Plan) (*expect.Outcome, error) {
 			o, err := run(plan)
 			if pick(plan) {
 				change(o)
@@ -31,7 +32,7 @@ func (p *project) spoil(pick func(*scenario.Plan) bool, change func(*Outcome)) f
 func TestRunsWithoutAVerdictAreWaivedOnlyByTheirKind(t *testing.T) {
 	p := newProject(t)
 	seed := func(n sim.Seed) func(*scenario.Plan) bool { return func(p *scenario.Plan) bool { return p.Seed == n } }
-	undecided := func(o *Outcome) { o.leaveUndecided("undecided-set", "no read") }
+	undecided := func(o *expect.Outcome) { o.UndecidedKind, o.Undecided = "undecided-set", "no read" }
 	if r := p.fuzz("problem: undecided-set", p.spoil(seed(3), undecided)); r.Outcome() != cli.Inconclusive {
 		t.Errorf("the outcome is %s", r.Outcome())
 	}
@@ -40,7 +41,7 @@ func TestRunsWithoutAVerdictAreWaivedOnlyByTheirKind(t *testing.T) {
 		t.Errorf("the outcome is %s, with the waivers\n%s", r.Outcome(), p.read("kv.waivers"))
 	}
 	p.fuzz("problem: unsupported-raw-sockets; waived undecided-set", p.spoil(seed(3), undecided),
-		p.spoil(seed(4), func(o *Outcome) { o.Missing = []string{"n1: raw sockets"} }))
+		p.spoil(seed(4), func(o *expect.Outcome) { o.Missing = []string{"n1: raw sockets"} }))
 	p.fuzz("problem: no seed could be checked; waived undecided-set", p.spoil(needsNothing, undecided), accept)
 }
 
@@ -53,7 +54,7 @@ func TestScenarioAsWrittenNeedsAVerdict(t *testing.T) {
 		asWritten := func(plan *scenario.Plan) bool {
 			return plan.Baseline != nil && timeline == "" || strings.Contains(plan.Timeline(), "for=77ms")
 		}
-		r := p.fuzz("problem: undecided", p.spoil(asWritten, func(o *Outcome) { o.Undecided = "too long" }))
+		r := p.fuzz("problem: undecided", p.spoil(asWritten, func(o *expect.Outcome) { o.Undecided = "too long" }))
 		if !strings.Contains(r.Problems[0].Name, "as written") {
 			t.Errorf("%q: %+v", timeline, r.Problems)
 		}
@@ -63,9 +64,9 @@ func TestScenarioAsWrittenNeedsAVerdict(t *testing.T) {
 func TestAcceptedFindingDoesNotExcuseWhatItsRunsLeftUnchecked(t *testing.T) {
 	p := newProject(t, restartBug)
 	p.fuzz("known: "+lockCause, accept)
-	for kind, change := range map[string]func(*Outcome){
-		"cut-short":         func(o *Outcome) { o.cutShort = true },
-		"malformed-history": func(o *Outcome) { o.Tangled = "no call" },
+	for kind, change := range map[string]func(*expect.Outcome){
+		"cut-short":         func(o *expect.Outcome) { o.CutShort = true },
+		"malformed-history": func(o *expect.Outcome) { o.Tangled = "no call" },
 	} {
 		onlySeeds := func(plan *scenario.Plan) bool { return plan.Target.IsZero() && restartBug.triggers(plan) }
 		p.fuzz("known: "+lockCause+"; problem: "+kind, p.spoil(onlySeeds, change))
@@ -152,7 +153,7 @@ func TestResumeRunsTheSeedsAgainOnOtherPrograms(t *testing.T) {
 
 func TestResumeRemembersWhatItsSeedsHaveShown(t *testing.T) {
 	p, resume := newProject(t, restartBug), func(c *testCampaign) { c.Resume = true }
-	undecided := p.spoil(func(p *scenario.Plan) bool { return p.Seed == 20 && p.Target.IsZero() }, func(o *Outcome) { o.Undecided = "?" })
+	undecided := p.spoil(func(p *scenario.Plan) bool { return p.Seed == 20 && p.Target.IsZero() }, func(o *expect.Outcome) { o.Undecided = "?" })
 	r := p.fuzz("new: "+lockCause+"; problem: undecided", p.corpus("found"), undecided)
 	remove(t, r.Findings[0].Files[0])
 	p.fuzz("new: "+lockCause+"; problem: undecided", p.corpus("found"), resume)
@@ -171,15 +172,14 @@ func TestAcceptanceCoversOneAnomaly(t *testing.T) {
 		"expect linearizable (lost write) [faults: crash]"
 	anomalies := func(names ...string) func(*testCampaign) {
 		return func(c *testCampaign) {
-			c.runPlan = func(plan *scenario.Plan) (*Outcome, error) {
-				w := newWorld(t.Context(), plan, "", nil)
+			c.runPlan = func(plan *scenario.Plan) (*expect.Outcome, error) {
+				j := expect.New(plan, sim.New[Message](sim.Config{}))
 				for _, name := range names {
 					if plan.HasDirective("crash") {
-						w.recordViolation(&Violation{Property: "expect linearizable", Host: "n1", Anomaly: name})
+						j.Violate(&expect.Violation{Property: "expect linearizable", Host: "n1", Anomaly: name})
 					}
 				}
-				w.outcome.chooseViolation(plan.Target)
-				return &w.outcome, nil
+				return j.Finish(false), nil
 			}
 		}
 	}

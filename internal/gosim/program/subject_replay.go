@@ -134,7 +134,7 @@ func (t trial) whyInconclusive() string {
 		return "its run has no verdict: " + t.Unknown()
 	case len(t.Idle) > 0:
 		return "a fault had no effect: " + t.Idle[0]
-	case t.cutShort || t.hasExited():
+	case t.CutShort || hasExited(t.Outcome):
 		return "another failure cut its run short"
 	}
 	return ""

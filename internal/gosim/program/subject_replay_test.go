@@ -3,23 +3,24 @@ package program
 import (
 	"testing"
 
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
 func TestPassingRunProvesAFixOnlyIfItWasComplete(t *testing.T) {
-	const cutShort = "another failure cut its run short"
+	const CutShort = "another failure cut its run short"
 	for _, c := range []struct {
-		outcome Outcome
+		outcome expect.Outcome
 		want    string
 	}{
-		{Outcome{}, ""},
-		{Outcome{Violations: []*Violation{{Property: "expect never BAD"}}}, ""},
-		{Outcome{Violations: []*Violation{{Property: scenario.Failed}}}, cutShort},
-		{Outcome{cutShort: true}, cutShort},
-		{Outcome{Undecided: "too long"}, "its run has no verdict: too long"},
-		{Outcome{Idle: []string{"a is down"}}, "a fault had no effect: a is down"},
+		{expect.Outcome{}, ""},
+		{expect.Outcome{Violations: []*expect.Violation{{Property: "expect never BAD"}}}, ""},
+		{expect.Outcome{Violations: []*expect.Violation{{Property: scenario.Failed}}}, CutShort},
+		{expect.Outcome{CutShort: true}, CutShort},
+		{expect.Outcome{Undecided: "too long"}, "its run has no verdict: too long"},
+		{expect.Outcome{Idle: []string{"a is down"}}, "a fault had no effect: a is down"},
 	} {
 		if got := (trial{Outcome: &c.outcome, plan: &scenario.Plan{}}).whyInconclusive(); got != c.want {
 			t.Errorf("have %q, want %q", got, c.want)

@@ -101,7 +101,7 @@ func (t trial) fatal() error {
 func (s *Subject) runSeed(ctx context.Context, seed sim.Seed) caseResult {
 	t := s.try(ctx, s.generatePlan(seed))
 	// A run that is canceled after a violation has an outcome, but not all of it.
-	canceled := t.canceled() || t.err == nil && t.cutShort && ctx.Err() != nil
+	canceled := t.canceled() || t.err == nil && t.CutShort && ctx.Err() != nil
 	r := caseResult{Failures: s.failuresOf(ctx, t), Err: t.fatal(), Last: canceled}
 	if t.err == nil && t.Violation == nil && t.Tangled != "" { // The clients' calls and returns cannot be matched.
 		r.Err = fmt.Errorf("seed %s: %s", seed, t.Tangled)

@@ -16,6 +16,7 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/shard"
 	"gyre/internal/testkit/programtest"
@@ -69,17 +70,16 @@ func (p *project) read(name string) string {
 	return string(text)
 }
 
-// run reports the violations of the triggered bugs through a world without hosts, as a real run does.
-func (p *project) run(plan *scenario.Plan) (*Outcome, error) {
+// run reports the violations of the triggered bugs through a judge without hosts, as a real run does.
+func (p *project) run(plan *scenario.Plan) (*expect.Outcome, error) {
 	p.runs.Add(1)
-	w := newWorld(context.Background(), plan, "", nil)
+	j := expect.New(plan, sim.New[Message](sim.Config{}))
 	for _, b := range p.bugs {
 		if b.triggers(plan) {
-			w.violate("expect never BAD", "n1", fmt.Sprintf("%s %s of n%d", b.message, plan.Seed, 1+plan.Seed%3))
+			j.Violate(&expect.Violation{Property: "expect never BAD", Host: "n1", Text: fmt.Sprintf("%s %s of n%d", b.message, plan.Seed, 1+plan.Seed%3)})
 		}
 	}
-	w.outcome.chooseViolation(w.plan.Target)
-	return &w.outcome, nil
+	return j.Finish(false), nil
 }
 
 // A testCampaign is a subject, with the settings of its campaign.
@@ -240,11 +240,11 @@ func TestFixedNeedsEvidence(t *testing.T) {
 			})
 		}
 	}
-	outcome := func(o Outcome, err error) func(*testCampaign) {
+	outcome := func(o expect.Outcome, err error) func(*testCampaign) {
 		return func(c *testCampaign) {
-			c.runPlan = func(p *scenario.Plan) (*Outcome, error) {
+			c.runPlan = func(p *scenario.Plan) (*expect.Outcome, error) {
 				if p.Target.IsZero() {
-					return &Outcome{Ready: sim.Never}, nil
+					return &expect.Outcome{Ready: sim.Never}, nil
 				}
 				return &o, err
 			}
@@ -262,10 +262,10 @@ func TestFixedNeedsEvidence(t *testing.T) {
 		"host removed":         {state: "stale", scenario: strings.Replace(kvScenario, ",n3", "", 1)},
 		"command changed":      {state: "stale", scenario: strings.Replace(kvScenario, "./kv", "./kv -safe", 1)},
 		"expectation removed":  {state: "stale", scenario: strings.Replace(kvScenario, "BAD", "WORSE", 1)},
-		"idle fault":           {state: "stale", option: outcome(Outcome{Idle: []string{"n3 is down"}}, nil)},
-		"no verdict":           {state: "stale", problem: "; problem: undecided", option: outcome(Outcome{Undecided: "too long"}, nil)},
-		"limit":                {state: "stale", problem: "; problem: limit", option: outcome(Outcome{}, sim.Limit{})},
-		"out of time":          {state: "stale", option: outcome(Outcome{}, errCanceled)},
+		"idle fault":           {state: "stale", option: outcome(expect.Outcome{Idle: []string{"n3 is down"}}, nil)},
+		"no verdict":           {state: "stale", problem: "; problem: undecided", option: outcome(expect.Outcome{Undecided: "too long"}, nil)},
+		"limit":                {state: "stale", problem: "; problem: limit", option: outcome(expect.Outcome{}, sim.Limit{})},
+		"out of time":          {state: "stale", option: outcome(expect.Outcome{}, errCanceled)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newProject(t)
@@ -316,7 +316,7 @@ func TestShardsTogetherRunEachSeedOnce(t *testing.T) {
 	for index := 1; index <= 3; index++ {
 		p.fuzz("", p.corpus("found"), func(c *testCampaign) {
 			c.Shard, c.Count, c.Workers = shard.Shard{Index: index, Count: 3}, 7, 1
-			c.runPlan = func(plan *scenario.Plan) (*Outcome, error) {
+			c.runPlan = func(plan *scenario.Plan) (*expect.Outcome, error) {
 				if plan.Baseline == nil {
 					seeds = append(seeds, plan.Seed)
 				}
@@ -355,7 +355,7 @@ func TestResumedCampaignLosesNothing(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		first := p.campaign(p.corpus("found"), func(c *testCampaign) {
 			c.Workers = 1
-			c.runPlan = func(plan *scenario.Plan) (*Outcome, error) {
+			c.runPlan = func(plan *scenario.Plan) (*expect.Outcome, error) {
 				if p.runs.Load() == stopAt {
 					cancel()
 				}
@@ -431,7 +431,7 @@ func TestSymptomIgnoresData(t *testing.T) {
 		{`BAD msg="lost write"`, `BAD msg="stale read"`, false},
 		{"BAD panic, in kv.Put", "BAD panic, in kv.Get", false},
 	} {
-		a, b := causeOf(p, &Violation{Property: scenario.Failed, Text: c.a}), causeOf(p, &Violation{Property: scenario.Failed, Text: c.b})
+		a, b := expect.CauseOf(p, &expect.Violation{Property: scenario.Failed, Text: c.a}), expect.CauseOf(p, &expect.Violation{Property: scenario.Failed, Text: c.b})
 		if a.SameSymptom(b) != c.same {
 			t.Errorf("%q and %q: same should be %t", a, b, c.same)
 		}
@@ -497,7 +497,7 @@ func TestRunContinuesPastOtherViolations(t *testing.T) {
 	if err != nil || len(o.Violations) != 3 || o.Violation.Text != "BAD lock 1" {
 		t.Fatalf("%+v, %v", o, err)
 	}
-	o, err = Run(p.WithTarget(o.Violations[1].cause))
+	o, err = Run(p.WithTarget(o.Violations[1].Cause))
 	if err != nil || o.Violation.Text != `BAD \x1b[2J lease` || o.Virtual != sim.Second {
 		t.Errorf("%+v, %v", o, err)
 	}

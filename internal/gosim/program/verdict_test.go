@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -51,14 +52,14 @@ func TestPlansWithoutVerdict(t *testing.T) {
 	const ready = sim.Time(90 * sim.Second)
 	p.Programs.Checked = true
 	s := Search{Base: p, First: 1, Count: 4, Workers: 1}
-	s.runPlan = func(p *scenario.Plan) (*Outcome, error) {
+	s.runPlan = func(p *scenario.Plan) (*expect.Outcome, error) {
 		if p.Baseline == nil && len(p.Steps) > 0 && p.Steps[0].At < ready {
 			t.Errorf("a fault comes too early:\n%s", p)
 		}
 		if p.Seed == 2 {
 			return nil, sim.Limit{}
 		}
-		return &Outcome{Undecided: map[sim.Seed]string{4: "too long"}[p.Seed], Ready: ready}, nil
+		return &expect.Outcome{Undecided: map[sim.Seed]string{4: "too long"}[p.Seed], Ready: ready}, nil
 	}
 	f, r, err := runSearch(t, &s)
 	if u := r.Problems; f != nil || err != nil || len(u) != 2 || u[0].Name != "seed 2 (limit)" ||

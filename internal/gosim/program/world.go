@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"time"
 
 	"gyre/harness"
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/disk"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/network"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
@@ -25,31 +25,19 @@ type world struct {
 	dir          string    // for temporary files
 	began        time.Time // in real time
 	hosts        []*host   // by NodeID - 1
-	faultsEnd    sim.Time  // when the last fault ended; sim.Never until then
-	satisfied    map[scenario.Expectation]bool
-	patterns     map[scenario.Expectation]*regexp.Regexp
-	claims       map[scenario.Expectation]map[string]claim    // for "expect agree", by subject
-	lastMatch    map[scenario.Expectation]map[string]sim.Time // when each host last printed a matching line
-	finalChecks  bool                                         // clients are stopped; only "expect succeeds" commands remain
-	quiescence   map[scenario.Expectation]*quiescenceCheck
+	finalChecks  bool      // clients are stopped; only "expect succeeds" commands remain
 	timeline     *harness.Timeline[*world]
-	runningTests int // test programs that have not exited
 	network      *network.Network
 	links        map[[2]sim.NodeID]sim.Link
 	joinListener *overlay.JoinListener // admits child processes to the simulation
 	builtByGyre  map[string]bool       // by path: whether an executable was built by Gyre
 	roles        map[string]sim.NodeID // the current holder of each role; 0 is nobody
-	outcome      Outcome
+	judge        *expect.Judge
 
-	ctx                 context.Context // cancels the run
-	stopped             bool            // a violation has ended the run
-	firstViolationEvent uint64          // the number of events before the first violation
-	outputSize          int             // bytes that the programs have printed
-	health              health
-	powerLosses         []powerLoss
+	ctx        context.Context // cancels the run
+	outputSize int             // bytes that the programs have printed
 
 	cluster   *clusterRun // nil unless the plan has a kubernetes line
-	history   historyRecorder
 	observers []sim.Observer[Message]
 }
 
@@ -76,12 +64,12 @@ func (w *world) abortIfCanceled() {
 // Run executes a plan in a temporary directory and stops at the first violation or, if the plan records a cause, at the
 // first with that symptom. All processes are killed before it returns. An error means that there is no verdict; if it
 // is a sim.Fault, it is a bug in Gyre.
-func Run(p *scenario.Plan, observers ...sim.Observer[Message]) (*Outcome, error) {
+func Run(p *scenario.Plan, observers ...sim.Observer[Message]) (*expect.Outcome, error) {
 	return RunContext(context.Background(), p, observers...)
 }
 
 // RunContext is like Run, but gives up when ctx ends.
-func RunContext(ctx context.Context, p *scenario.Plan, observers ...sim.Observer[Message]) (*Outcome, error) {
+func RunContext(ctx context.Context, p *scenario.Plan, observers ...sim.Observer[Message]) (*expect.Outcome, error) {
 	o, err := runOnce(ctx, p, observers)
 	if err != nil || !p.HasRealServers() {
 		return o, err
@@ -90,7 +78,7 @@ func RunContext(ctx context.Context, p *scenario.Plan, observers ...sim.Observer
 	// too.
 	o.Unjudged = append(o.Unjudged, describeRealServers())
 	if o.Violation != nil {
-		if err := o.confirm(ctx, p); err != nil {
+		if err := confirm(ctx, p, o); err != nil {
 			return nil, err
 		}
 	}
@@ -99,7 +87,7 @@ func RunContext(ctx context.Context, p *scenario.Plan, observers ...sim.Observer
 
 // runOnce runs a plan once, in a temporary directory, and returns its outcome. It kills all processes before it
 // returns. An error means that the run has no verdict.
-func runOnce(ctx context.Context, p *scenario.Plan, observers []sim.Observer[Message]) (o *Outcome, err error) {
+func runOnce(ctx context.Context, p *scenario.Plan, observers []sim.Observer[Message]) (o *expect.Outcome, err error) {
 	if err := p.CheckPrograms(); err != nil {
 		return nil, err
 	}
@@ -135,48 +123,30 @@ func runOnce(ctx context.Context, p *scenario.Plan, observers []sim.Observer[Mes
 	keepErr := w.shutDown() // it can fail only to copy the files to p.Keep
 	if runErr != nil {
 		// A violation that was found before the run was aborted still counts, unless the simulator itself has failed.
-		if len(w.outcome.Violations) == 0 || errors.As(runErr, new(sim.Fault)) {
+		if len(w.judge.Outcome.Violations) == 0 || errors.As(runErr, new(sim.Fault)) {
 			return nil, runErr
 		}
 	}
 	if keepErr != nil {
 		return nil, keepErr
 	}
-	w.completeOutcome(runErr != nil)
-	return &w.outcome, nil
-}
-
-// completeOutcome fills in what is known only at the end of a run: which of its violations is the verdict, how many
-// operations of clients were answered, and the run's digest and length. aborted says whether an error has ended it.
-func (w *world) completeOutcome(aborted bool) {
-	w.outcome.chooseViolation(w.plan.Target)
-	w.summarizeHistory()
-	w.outcome.cutShort = aborted || !w.running()
-	w.outcome.Digest, w.outcome.Events, w.outcome.Virtual = w.Digest(), w.Events(), w.Now().Sub(0)
+	o = w.judge.Finish(runErr != nil)
+	o.Digest, o.Events, o.Virtual = w.Digest(), w.Events(), w.Now().Sub(0)
+	return o, nil
 }
 
 // newWorld returns the state of a run that has not begun. dir is its temporary directory.
 func newWorld(ctx context.Context, p *scenario.Plan, dir string, observers []sim.Observer[Message]) *world {
 	w := &world{
-		ctx: ctx, plan: p, dir: dir, began: time.Now(), faultsEnd: sim.Never, satisfied: map[scenario.Expectation]bool{},
-		patterns: map[scenario.Expectation]*regexp.Regexp{}, lastMatch: map[scenario.Expectation]map[string]sim.Time{},
-		roles: map[string]sim.NodeID{}, quiescence: map[scenario.Expectation]*quiescenceCheck{},
-		claims: map[scenario.Expectation]map[string]claim{}, links: map[[2]sim.NodeID]sim.Link{},
-		builtByGyre: map[string]bool{},
+		ctx: ctx, plan: p, dir: dir, began: time.Now(),
+		roles: map[string]sim.NodeID{}, links: map[[2]sim.NodeID]sim.Link{}, builtByGyre: map[string]bool{},
 	}
-	for _, e := range p.Expect {
-		if e.HasPattern() {
-			w.patterns[e] = regexp.MustCompile(e.Pattern()) // validated by Parse
-		}
-		if e.Kind == scenario.KindRests {
-			w.quiescence[e] = &quiescenceCheck{}
-		}
-	}
-	w.outcome.Ready = sim.Never
 
 	// Create the simulator. With Linger, data that was sent before a close is still delivered, as in TCP.
 	w.World = sim.New[Message](sim.Config{Seed: p.Seed, Link: defaultLink, Linger: true})
-	w.network = network.New(w)
+	w.network, w.judge = network.New(w), expect.New(p, w.World)
+	// The timeline carries out the directives at their times. It asks the resolver which host a name or a role means.
+	w.timeline = expect.NewTimeline(w.judge, w, directives(), resolver{p.Hosts(), w.roles})
 	w.Observe(w)
 	for _, o := range observers {
 		perMachine := machineObserver{w, o} // shows o a machine and its child processes as one host
@@ -224,25 +194,23 @@ func (w *world) shutDown() (err error) {
 // run executes the plan: it schedules the starts of the hosts and the directives, lets virtual time pass until the run
 // is over, and makes the final checks.
 func (w *world) run() error {
-	p, hostNames := w.plan, w.plan.Hosts()
+	p := w.plan
 	const nobody = 0
 	for _, r := range p.Roles { // a role, such as leader, has no holder at first
 		w.roles[r.Name] = nobody
 	}
-	// The timeline carries out the directives at their times. It asks the resolver which host a name or a role means.
-	w.timeline = harness.New(w, w.watchFaults(directives()), resolver{hostNames, w.roles})
 	w.addHosts()
 	w.configureLinks()
 	faultsEnd := w.scheduleDirectives()
 
 	err := w.advanceToEnd(faultsEnd)
 	// Report the directives that had no effect, and the assertions that a build has compiled out.
-	w.outcome.Idle = append(w.timeline.Idle, w.timeline.Skipped...)
-	w.outcome.Unjudged = append(w.outcome.Unjudged, p.Programs.DisabledAsserts...)
+	w.judge.Outcome.Idle = append(w.timeline.Idle, w.timeline.Skipped...)
+	w.judge.Outcome.Unjudged = append(w.judge.Outcome.Unjudged, p.Programs.DisabledAsserts...)
 	if err != nil {
 		return err
 	}
-	return w.runFinalChecks()
+	return w.judge.RunFinalChecks(w)
 }
 
 // addHosts creates the hosts of the plan and schedules their starts.
@@ -250,9 +218,6 @@ func (w *world) addHosts() {
 	for _, g := range w.plan.Groups {
 		for _, name := range g.Names {
 			id := w.addMachine(&host{name: name, group: g})
-			if g.Test {
-				w.runningTests++
-			}
 			w.timeline.Add(g.At, func() { w.Start(id) })
 		}
 	}
@@ -277,11 +242,7 @@ func (w *world) scheduleDirectives() (end sim.Time) {
 		end = max(end, w.timeline.Direct(&p.Steps[i]))
 	}
 	w.timeline.Add(end, w.endFaults)
-	for _, e := range p.Expect {
-		if e.Kind == scenario.KindProgress {
-			w.watchProgress(e, end.Add(p.Settle))
-		}
-	}
+	w.judge.WatchProgress(end.Add(p.Settle))
 	return end
 }
 
@@ -291,9 +252,9 @@ func (w *world) advanceToEnd(faultsEnd sim.Time) error {
 	if w.cluster != nil {
 		return w.cluster.finish(faultsEnd)
 	}
-	keepRunning := w.running
-	if w.runningTests > 0 {
-		keepRunning = func() bool { return w.running() && w.runningTests > 0 }
+	keepRunning := w.judge.Running
+	if w.judge.HasRunningTests() {
+		keepRunning = func() bool { return w.judge.Running() && w.judge.HasRunningTests() }
 	}
 	_, err := w.timeline.Advance(faultsEnd.Add(w.plan.Settle), keepRunning)
 	return err
@@ -304,11 +265,11 @@ func (w *world) advanceToEnd(faultsEnd sim.Time) error {
 func (w *world) endFaults() {
 	everyFault := func(harness.Target) bool { return true }
 	w.timeline.End(everyFault)
-	w.faultsEnd = w.Now()
+	w.judge.EndFaults()
 	for _, h := range w.hosts {
-		shouldRun := !h.group.Client && !h.finished && h.group.At <= w.Now() // a server whose start time has come
+		shouldRun := !h.group.Client && !h.judged.HasFinished() && h.group.At <= w.Now() // a server whose start time has come
 		switch {
-		case w.staysDown(h):
+		case w.judge.StaysDown(h.judged):
 			if w.Up(h.id) {
 				w.Crash(h.id)
 			}

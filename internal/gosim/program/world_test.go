@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/harness"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
@@ -34,14 +34,10 @@ func newStubWorld(t *testing.T, scenario string) *stubWorld {
 	for _, r := range p.Roles {
 		w.roles[r.Name] = 0
 	}
-	w.timeline = harness.New(w.world, w.watchFaults(directives()), resolver{p.Hosts(), w.roles})
 	for _, g := range p.Groups {
 		for _, name := range g.Names {
 			h := &host{name: name, group: g, number: sim.NodeID(len(w.hosts) + 1)}
 			h.machine = h
-			if g.Test {
-				w.runningTests++
-			}
 			w.addStub(h)
 		}
 	}
@@ -51,6 +47,7 @@ func newStubWorld(t *testing.T, scenario string) *stubWorld {
 
 func (w *stubWorld) addStub(h *host) {
 	w.hosts = append(w.hosts, h)
+	h.judged = w.judge.AddHost(h.name, h.group, h.machine.judged, nil)
 	h.id = w.AddHost(h.name, nil, func(uint32) sim.Node[Message] {
 		h.forgetPreviousProcess()
 		h.proc = w.newProcess(h, &exec.Cmd{}, overlay.RunConfig{})
@@ -98,11 +95,11 @@ func (w *stubWorld) play(script string) string {
 	w.t.Helper()
 	faultsEnd := w.scheduleDirectives()
 	w.script(script)
-	if err := errors.Join(w.advanceToEnd(faultsEnd), w.runFinalChecks()); err != nil {
+	if err := errors.Join(w.advanceToEnd(faultsEnd), w.judge.RunFinalChecks(w)); err != nil {
 		w.t.Fatal(err)
 	}
 	var lines []string
-	for _, v := range w.outcome.Violations {
+	for _, v := range w.judge.Outcome.Violations {
 		lines = append(lines, fmt.Sprintf("%s: %s", v.Proven(), v))
 	}
 	return strings.Join(lines, "\n")
@@ -126,8 +123,8 @@ func (p stubProgram) Step(now sim.Time, in *sim.Input[Message], out *sim.Outbox[
 	case Output, Missing, Asserts:
 		out.Note(in.Msg)
 	case Exit:
-		p.h.proc.exit = map[string]exitReason{
-			"exit status 0": exitSuccess, "exit status 1": exitError, "signal: terminated": exitTerminated,
+		p.h.proc.exit = map[string]expect.ExitKind{
+			"exit status 0": expect.ExitSuccess, "exit status 1": expect.ExitError, "signal: terminated": expect.ExitTerminated,
 		}[in.Msg.Text]
 		out.Note(in.Msg)
 		out.Exit(-1)
@@ -221,4 +218,15 @@ func TestEachDirectiveHasAnAction(t *testing.T) {
 	for verb := range unused {
 		t.Errorf("%s has an action, but package scenario lacks the directive", verb)
 	}
+}
+
+func TestMissingFeaturesAreListedOnce(t *testing.T) {
+	w := newStubWorld(t, programtest.TwoServers)
+	for _, name := range []string{"a", "a", "b"} {
+		w.Command(w.host(name).id, Message{Missing, "raw sockets"})
+	}
+	w.play("1s a | current time 2026-01-01T00:00:01Z is before 2026-01-01T12:00:00Z;" +
+		"1s b | current time 2026-01-01T00:00:01Z is before 2027-03-31T12:00:00Z")
+	programtest.WantList(t, "missing", w.judge.Outcome.Missing, "a: not simulated: raw sockets; b: not simulated: raw sockets; "+
+		"b: its certificate is not valid yet: write date 2027-04-01")
 }

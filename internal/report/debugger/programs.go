@@ -5,13 +5,14 @@ import (
 	"strings"
 
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/report/recording"
 	"gyre/sim"
 )
 
 // ProgramRunner is a function that runs a scenario of real programs with observers.
-type ProgramRunner func(*scenario.Plan, ...sim.Observer[program.Message]) (*program.Outcome, error)
+type ProgramRunner func(*scenario.Plan, ...sim.Observer[program.Message]) (*expect.Outcome, error)
 
 // RecordPrograms runs a scenario of real programs with runPrograms, and returns a screen with the recording. The
 // state of a host is the last line "state TEXT" that its program has printed.

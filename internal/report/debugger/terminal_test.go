@@ -8,6 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -19,14 +20,14 @@ func recordTwoHosts(t *testing.T, runErr error) (*Screen, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return RecordPrograms(p, func(_ *scenario.Plan, observers ...sim.Observer[program.Message]) (*program.Outcome, error) {
+	return RecordPrograms(p, func(_ *scenario.Plan, observers ...sim.Observer[program.Message]) (*expect.Outcome, error) {
 		for _, o := range observers {
 			o.Effect(sim.Stamp{At: 5, Node: 2}, &sim.Effect[program.Message]{
 				Kind: sim.Note, Msg: program.Message{Kind: program.Output, Text: "state leader"},
 			})
 		}
-		v := &program.Violation{Property: "expect never leader", At: 5, Text: "n2 leads"}
-		return &program.Outcome{Virtual: sim.Minute, Violation: v}, runErr
+		v := &expect.Violation{Property: "expect never leader", At: 5, Text: "n2 leads"}
+		return &expect.Outcome{Virtual: sim.Minute, Violation: v}, runErr
 	})
 }
 

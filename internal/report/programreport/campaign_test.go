@@ -12,6 +12,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/report/ci"
 )
@@ -22,8 +23,8 @@ func shrunkFinding(t *testing.T) *program.Finding {
 	if err != nil {
 		t.Fatal(err)
 	}
-	v := &program.Violation{Property: "expect never BAD", Text: "wrong", Because: []string{"because"}}
-	return &program.Finding{Plan: p, From: 3, Plays: 2, Outcome: &program.Outcome{Violation: v}}
+	v := &expect.Violation{Property: "expect never BAD", Text: "wrong", Because: []string{"because"}}
+	return &program.Finding{Plan: p, From: 3, Plays: 2, Outcome: &expect.Outcome{Violation: v}}
 }
 
 func TestCampaignBeginsWithItsVerdict(t *testing.T) {

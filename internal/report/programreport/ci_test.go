@@ -9,6 +9,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/report/ci"
 )
@@ -26,7 +27,7 @@ func TestReportsHaveTheStateOfEachFinding(t *testing.T) {
 		reproducer := &program.Reproducer{Finding: &program.Finding{Plan: p}, Identity: cause, File: "kv-found.txt"}
 		holding := 3
 		if state.Occurred() {
-			reproducer.Outcome = &program.Outcome{Violation: &program.Violation{Property: "expect never BAD", Text: "BAD lock"}}
+			reproducer.Outcome = &expect.Outcome{Violation: &expect.Violation{Property: "expect never BAD", Text: "BAD lock"}}
 			holding = 2
 		}
 		r := &program.Result{Reproducers: map[string]*program.Reproducer{f.ID: reproducer}}

@@ -5,13 +5,13 @@ import (
 	"io"
 	"strings"
 
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/safefile"
 )
 
 // History prints how many of the clients' operations in a run were answered, since a verdict rests on those alone. If
 // path is not empty, it also writes the operations there as JSON. The run must then have kept its history.
-func History(w io.Writer, o *program.Outcome, path string) error {
+func History(w io.Writer, o *expect.Outcome, path string) error {
 	if o.Answered.Calls > 0 {
 		fmt.Fprintln(w, "note:", o.Answered)
 	}

@@ -10,11 +10,12 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 )
 
 func TestRecoveredListsAtMostTenFailingStates(t *testing.T) {
-	v := &program.Violation{Property: "expect never torn", Host: "n1", Text: "torn"}
+	v := &expect.Violation{Property: "expect never torn", Host: "n1", Text: "torn"}
 	bad := program.Recovery{What: "2s unplug n1", Tried: 20, After: 1}
 	want := "2s unplug n1  20 disk states, up to 1 operation later: the programs do not recover from 12\n"
 	for state := range 12 {
@@ -37,7 +38,7 @@ func TestRecoveredListsAtMostTenFailingStates(t *testing.T) {
 
 func TestBecauseIndentsEachLine(t *testing.T) {
 	var b strings.Builder
-	Because(&b, &program.Violation{Because: []string{"a", "b"}})
+	Because(&b, &expect.Violation{Because: []string{"a", "b"}})
 	if want := "    a\n    b\n"; b.String() != want {
 		t.Errorf("have %q, want %q", &b, want)
 	}
@@ -49,7 +50,7 @@ func TestShrinkingSavesEachNewScenarioUntilAnError(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return &program.Finding{Plan: p, Outcome: &program.Outcome{Violation: &program.Violation{Text: "wrong"}}}
+		return &program.Finding{Plan: p, Outcome: &expect.Outcome{Violation: &expect.Violation{Text: "wrong"}}}
 	}
 	dir := filepath.Join(t.TempDir(), "out")
 	file := filepath.Join(dir, "found.txt")
@@ -88,7 +89,7 @@ func TestShrunkDoesNotClaimToHaveRemovedNothing(t *testing.T) {
 	}
 	for from, want := range map[int]string{2: "2 directives kept after 1 run of shrinking;", 3: "3 directives shrunk to 2 in 1 run;"} {
 		var b strings.Builder
-		outcome := &program.Outcome{Violation: &program.Violation{Text: "wrong"}}
+		outcome := &expect.Outcome{Violation: &expect.Violation{Text: "wrong"}}
 		Shrunk(&b, &program.Finding{Plan: p, Outcome: outcome, From: from, Plays: 1}, "kv.txt")
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("want %q in\n%s", want, &b)

@@ -7,11 +7,12 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/safefile"
 )
 
 // Because prints the supporting lines of a violation, indented.
-func Because(w io.Writer, v *program.Violation) {
+func Because(w io.Writer, v *expect.Violation) {
 	for _, line := range v.Because {
 		fmt.Fprintln(w, "   ", line)
 	}

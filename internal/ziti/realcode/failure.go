@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"gyre/checker/verdict"
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/oscillation"
 	"gyre/sim"
@@ -26,7 +26,7 @@ var (
 
 // kindOf describes a violation without the details that vary between runs with the same cause: numbers, the fields
 // of a log line, and where in a loop a program was stuck.
-func kindOf(v *program.Violation) string {
+func kindOf(v *expect.Violation) string {
 	text := v.Text
 	if v.Exit != nil {
 		reason := *v.Exit

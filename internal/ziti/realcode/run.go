@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -24,7 +25,7 @@ import (
 
 // Outcome is the result of running a scenario on real code.
 type Outcome struct {
-	*program.Outcome
+	*expect.Outcome
 	*World
 	Skipped []string // the skipped directives and settings, with reasons
 }

@@ -11,7 +11,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/oscillation"
@@ -33,9 +33,9 @@ func TestSearchShrinksFirstFailureOfEachKind(t *testing.T) {
 			func(s plan.Setting) bool { return !appliesToRealCode(s) }) {
 			t.Errorf("the code cannot run this: %v\n%s", err, p)
 		}
-		real := &Outcome{Outcome: &program.Outcome{}, World: &World{Detector: oscillation.New()}}
+		real := &Outcome{Outcome: &expect.Outcome{}, World: &World{Detector: oscillation.New()}}
 		if i := slices.IndexFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == "cut" }); i >= 0 {
-			real.Violation = &program.Violation{Property: scenario.Failed, Host: "rtr1",
+			real.Violation = &expect.Violation{Property: scenario.Failed, Host: "rtr1",
 				Text: fmt.Sprint("panic: cut off, seed ", p.Seed)}
 		}
 		return &Pair{Model: &World{Detector: oscillation.New()}, Code: real}, nil
@@ -64,8 +64,8 @@ func TestSearchShrinksFirstFailureOfEachKind(t *testing.T) {
 // Where in a loop a program was stuck does not matter.
 func TestKindIgnoresPositionInLoop(t *testing.T) {
 	kind := func(inner, outer string) string {
-		reason := &program.ExitReason{Status: "stuck: busy", InnerFunc: inner, OuterFunc: outer}
-		return kindOf(&program.Violation{Property: scenario.Failed, Text: reason.String(), Exit: reason})
+		reason := &expect.ExitReason{Status: "stuck: busy", InnerFunc: inner, OuterFunc: outer}
+		return kindOf(&expect.Violation{Property: scenario.Failed, Text: reason.String(), Exit: reason})
 	}
 	one, other := kind("db.read", "cache.run"), kind("cache.run", "cache.run")
 	if one != other || one == kind("db.read", "cache.stop") {
@@ -96,7 +96,7 @@ func TestFinalMismatchIgnoresRecentChanges(t *testing.T) {
 		{[]int{10}, nil, ""},
 		{[]int{15}, nil, ""},
 	} {
-		real := &Outcome{Outcome: &program.Outcome{Virtual: 10*sim.Minute + sim.Second}, World: world(c.code...)}
+		real := &Outcome{Outcome: &expect.Outcome{Virtual: 10*sim.Minute + sim.Second}, World: world(c.code...)}
 		if got := (&Pair{Model: world(c.model...), Code: real}).Failure().Kind; got != c.want {
 			t.Errorf("model %v, code %v: %q, want %q", c.model, c.code, got, c.want)
 		}
@@ -119,7 +119,7 @@ func TestFailureSharedWithModelIsNoFinding(t *testing.T) {
 		{oscillation.NoMissing, oscillation.NoSpin, oscillation.NoSpin},
 		{oscillation.NoSpin, "", ""},
 	} {
-		real := &Outcome{Outcome: &program.Outcome{}, World: world(c.code)}
+		real := &Outcome{Outcome: &expect.Outcome{}, World: world(c.code)}
 		if got := (&Pair{Model: world(c.model), Code: real}).Failure().Kind; got != c.want {
 			t.Errorf("the model shows %q, the code %q: %q, want %q", c.model, c.code, got, c.want)
 		}
@@ -130,8 +130,8 @@ func TestFailureSharedWithModelIsNoFinding(t *testing.T) {
 func TestSearchEndsOnErrorOrRequest(t *testing.T) {
 	wrong := errors.New("no such program")
 	fails := func(p *plan.Plan) (*Pair, error) {
-		real := &Outcome{Outcome: &program.Outcome{}, World: &World{Detector: oscillation.New()}}
-		real.Violation = &program.Violation{Property: scenario.Failed,
+		real := &Outcome{Outcome: &expect.Outcome{}, World: &World{Detector: oscillation.New()}}
+		real.Violation = &expect.Violation{Property: scenario.Failed,
 			Text: fmt.Sprint("panic: ", strings.Repeat("x", int(p.Seed)))}
 		return &Pair{Model: &World{Detector: oscillation.New()}, Code: real}, nil
 	}
@@ -164,14 +164,14 @@ func TestSearchEndsOnErrorOrRequest(t *testing.T) {
 func TestShrinkPreservesFailureKind(t *testing.T) {
 	s := Search{ShrinkLimit: time.Minute, OnProgress: func(Tally) {}}
 	s.runPlan = func(p *plan.Plan) (*Pair, error) {
-		real := &Outcome{Outcome: &program.Outcome{}, World: &World{Detector: oscillation.New()}}
+		real := &Outcome{Outcome: &expect.Outcome{}, World: &World{Detector: oscillation.New()}}
 		has := func(verb string) bool {
 			return slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == verb })
 		}
 		if has("cut") && has("crash") {
-			real.Violation = &program.Violation{Property: scenario.Failed, Text: "panic: split"}
+			real.Violation = &expect.Violation{Property: scenario.Failed, Text: "panic: split"}
 		} else if len(p.Steps) > 0 {
-			real.Violation = &program.Violation{Property: scenario.Failed, Text: "panic: slow"}
+			real.Violation = &expect.Violation{Property: scenario.Failed, Text: "panic: slow"}
 		}
 		return &Pair{Model: &World{Detector: oscillation.New()}, Code: real}, nil
 	}

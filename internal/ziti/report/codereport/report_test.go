@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"gyre/checker/verdict"
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/report/ci"
 	"gyre/internal/ziti/clusterlog/oscillation"
 	"gyre/internal/ziti/plantest"
@@ -16,7 +16,7 @@ import (
 
 func TestNotesListWhatTheRealCodeDidOtherwise(t *testing.T) {
 	var out strings.Builder
-	real := &realcode.Outcome{Outcome: &program.Outcome{}}
+	real := &realcode.Outcome{Outcome: &expect.Outcome{}}
 	Notes(&out, nil, real)
 	if out.Len() > 0 {
 		t.Errorf("there is nothing to note, but got %q", &out)
@@ -58,7 +58,7 @@ func TestOnlyAFailureThatTheModelLacksIsNew(t *testing.T) {
 			[]result{{"no-orphan", ci.Known}, {"no-missing", ci.New}}, 0},
 	} {
 		both := &realcode.Pair{
-			Model: worldWith(verdict.Violated, "no-orphan"), Code: &realcode.Outcome{Outcome: &program.Outcome{}, World: c.code},
+			Model: worldWith(verdict.Violated, "no-orphan"), Code: &realcode.Outcome{Outcome: &expect.Outcome{}, World: c.code},
 		}
 		report := CI(p, both, realcode.Program{}, time.Time{})
 		var got []result

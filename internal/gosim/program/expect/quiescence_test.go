@@ -1,4 +1,4 @@
-package program
+package expect
 
 import (
 	"fmt"
@@ -69,5 +69,31 @@ func TestQuiescenceCheckKeepsABoundedNumberOfLines(t *testing.T) {
 	}
 	if len(check.latest) != maxCycleLines || check.latest[0] != fmt.Sprint(maxCycleLines) {
 		t.Errorf("%d lines are kept, from line %s on", len(check.latest), check.latest[0])
+	}
+}
+
+// What programs print after the last fault, a line or a state each second.
+func TestLivelockNeedsRecurringStateAndWork(t *testing.T) {
+	for _, c := range []struct{ name, printed, loop string }{
+		{"a loop", "created,state 1,deleted,state 0,created,state 1,deleted,state 0,created,state 1,deleted,state 0," +
+			"created,state 1", "recurred 3 times, most recently after 4s with: deleted; created"},
+		{"too short a loop", "created,state 1,deleted,state 0,created,state 1,deleted,state 0,created,state 1", ""},
+		{"progress", "created,state 1,created,state 2,created,state 3,created,state 4,created,state 5", ""},
+		{"told again without any work", "created,state 1,state 1,state 1,state 1,state 1", ""},
+		{"no state is told", "created,deleted,created,deleted,created,deleted,created,deleted", ""},
+	} {
+		r := quiescenceCheck{}
+		at := sim.Time(0)
+		for line := range strings.SplitSeq(c.printed, ",") {
+			at = at.Add(sim.Second)
+			if strings.HasPrefix(line, "state ") {
+				r.addState(at, line)
+			} else {
+				r.addLine(at, "n1", line)
+			}
+		}
+		if (r.loop != nil) != (c.loop != "") || r.loop != nil && !strings.Contains(r.loop.String(), c.loop) {
+			t.Errorf("%s: %v", c.name, r.loop)
+		}
 	}
 }

@@ -1,4 +1,4 @@
-package program
+package expect
 
 import (
 	"crypto/ecdsa"

@@ -1,4 +1,4 @@
-package program
+package expect
 
 import (
 	"strings"
@@ -27,7 +27,7 @@ func TestCampaignRunCollectsEachSymptomButNoConsequence(t *testing.T) {
 		w.plan.CollectAll = true
 		w.play(c.script)
 		var properties []string
-		for _, v := range w.outcome.Violations {
+		for _, v := range w.Outcome.Violations {
 			properties = append(properties, v.Property)
 		}
 		programtest.WantList(t, c.name, properties, c.want)
@@ -44,8 +44,8 @@ func TestRunOfASavedFindingStopsAtItsSymptom(t *testing.T) {
 		w := newStubWorld(t, programtest.TwoServers+"expect never bad")
 		w.plan.Target.Kind = symptom
 		w.play(script)
-		w.outcome.chooseViolation(w.plan.Target)
-		if got := w.outcome.Violation.Text; got != want.verdict || w.Now() != programtest.TimeOf(want.end) {
+		w.Outcome.chooseViolation(w.plan.Target)
+		if got := w.Outcome.Violation.Text; got != want.verdict || w.Now() != programtest.TimeOf(want.end) {
 			t.Errorf("%q: the run ends at %s with %q, want %v", symptom, w.Now(), got, want)
 		}
 	}
@@ -57,8 +57,8 @@ func TestRunStopsAtTheLimitOfSymptoms(t *testing.T) {
 	for i := range maxViolations + 1 {
 		w.violate("p", "a", strings.Repeat("x", i+1))
 	}
-	if n := len(w.outcome.Violations); n != maxViolations || w.running() {
-		t.Errorf("%d violations, want %d; running: %t", n, maxViolations, w.running())
+	if n := len(w.Outcome.Violations); n != maxViolations || w.Running() {
+		t.Errorf("%d violations, want %d; running: %t", n, maxViolations, w.Running())
 	}
 }
 
@@ -80,10 +80,26 @@ func TestViolationEscapesItsLinesAndNamesTheLatestPowerLosses(t *testing.T) {
 	}
 	lines := []string{"\x1b[2J"}
 	w.violate("p", "a", "text", lines...)
-	v := w.outcome.Violation
+	v := w.Outcome.Violation
 	programtest.WantList(t, "because", v.Because, `\x1b[2J; loss 2; loss 3; loss 4; loss 5; loss 6`)
 	programtest.WantList(t, "the caller's lines", lines, "\x1b[2J")
 	if len(v.Involved) != 5 || v.Involved[0].Host != "2" {
 		t.Errorf("involved: %v", v.Involved)
+	}
+}
+
+func TestStuckProgramIsIdentifiedByItsOutermostFunction(t *testing.T) {
+	for _, c := range []struct {
+		violation Violation
+		want      string
+	}{
+		{Violation{Text: "text", Exit: &ExitReason{Status: "killed", OuterFunc: "run"}}, "killed, in run"},
+		{Violation{Text: "text", Exit: &ExitReason{Status: "killed", OuterFunc: "run", Panic: "oh"}}, "text"},
+		{Violation{Text: "text", Exit: &ExitReason{Status: "killed"}}, "text"},
+		{Violation{Text: "text", Class: "class"}, "class"},
+	} {
+		if got := identifyingMessage(new(scenario.Plan), &c.violation); got != c.want {
+			t.Errorf("%+v: got %q, want %q", c.violation, got, c.want)
+		}
 	}
 }

@@ -1,7 +1,8 @@
-package program
+package expect
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"gyre/internal/finding"
@@ -14,7 +15,7 @@ import (
 // Outcome is the result of a run.
 type Outcome struct {
 	Violation *Violation // the one that the plan records, or else the first; nil if there is none
-	// Violations has one violation for each symptom, in order. Only some runs go on after the first; see violation.go.
+	// Violations has one violation for each symptom, in order. Only some runs go on after the first; see Judge.Violate.
 	Violations []*Violation
 	Digest     uint64
 	Events     uint64
@@ -33,11 +34,11 @@ type Outcome struct {
 	History  *history.History `json:"-"` // only with Plan.KeepHistory
 	Writes   []*kube.Write    `json:"-"` // to the objects of a cluster
 
-	summary *kube.Summary // of a cluster that has converged without faults; otherwise nil
+	Summary *kube.Summary `json:"-"` // of a cluster that has converged without faults; otherwise nil
 
-	undecidedKind   string // one word for the kind of reason that Undecided gives; it may be empty
-	cutShort        bool   // the run stopped before its end
-	matchedTooEarly bool   // "expect says" failed only because its line came before the last fault
+	UndecidedKind   string `json:"-"` // one word for the kind of reason that Undecided gives; it may be empty
+	CutShort        bool   `json:"-"` // the run stopped before its end
+	MatchedTooEarly bool   `json:"-"` // "expect says" failed only because its line came before the last fault
 }
 
 // Violation says which expectation does not hold.
@@ -57,7 +58,7 @@ type Violation struct {
 	// findings of those releases still match.
 	Anomaly string
 
-	cause finding.Cause // see Plan.causeOf
+	Cause finding.Cause `json:"-"` // see CauseOf
 }
 
 // A Moment is a step of a host.
@@ -121,6 +122,52 @@ func (v *Violation) Proven() string {
 // leaveUndecided records why the run has no verdict, unless it has a reason already.
 func (o *Outcome) leaveUndecided(kind, why string) {
 	if o.Undecided == "" {
-		o.undecidedKind, o.Undecided = kind, why
+		o.UndecidedKind, o.Undecided = kind, why
 	}
+}
+
+// chooseViolation sets the verdict of a finished run: the violation with the symptom of cause, or else the first.
+func (o *Outcome) chooseViolation(cause finding.Cause) {
+	o.Violation = o.ViolationWith(cause)
+	if o.Violation == nil && len(o.Violations) > 0 {
+		o.Violation = o.Violations[0]
+	}
+}
+
+// ViolationWith returns the run's violation with the symptom of cause, or nil.
+func (o *Outcome) ViolationWith(cause finding.Cause) *Violation {
+	for _, v := range o.Violations {
+		if cause.SameSymptom(v.Cause) {
+			return v
+		}
+	}
+	return nil
+}
+
+// Loss describes one power loss in a run.
+type Loss struct {
+	Step   int // of the plan; -1 if a test has caused it
+	Host   string
+	States int  // in which the disk could have been afterwards, up to disk.StatesMax
+	Late   bool // the disk operation that it waited for never came
+}
+
+// Op is an operation that a test program offers. It takes an argument in [0, Below).
+type Op struct {
+	Host, Name string
+	Below      int
+}
+
+// KeepViolationsOf removes the violations that a second run does not show, and chooses the verdict anew as for a plan
+// with the given target.
+func (o *Outcome) KeepViolationsOf(second *Outcome, target finding.Cause) {
+	first := o.Violations[0]
+	o.Violations = slices.DeleteFunc(o.Violations, func(v *Violation) bool {
+		return second.ViolationWith(v.Cause) == nil
+	})
+	if len(o.Violations) == 0 {
+		o.UndecidedKind = "unconfirmed"
+		o.Undecided = fmt.Sprintf("one run violated %q (%s), but a second run did not", first.Property, first)
+	}
+	o.chooseViolation(target)
 }

@@ -1,7 +1,8 @@
-package program
+package expect
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -46,7 +47,7 @@ func TestExpectationsAboutOutput(t *testing.T) {
 func TestDisagreementInvolvesTheFirstClaim(t *testing.T) {
 	w := newStubWorld(t, programtest.TwoServers+`expect agree (\d) is (\w)`)
 	w.play("1s a | 1 is x; 3s b | 1 is y")
-	if got := w.outcome.Violation.Involved; len(got) != 1 || got[0] != (Moment{"a", programtest.TimeOf("1s")}) {
+	if got := w.Outcome.Violation.Involved; len(got) != 1 || got[0] != (Moment{"a", programtest.TimeOf("1s")}) {
 		t.Errorf("involved: %v, want a at 1s", got)
 	}
 }
@@ -101,10 +102,10 @@ func TestFailedCheckCommandQuotesItsLastLines(t *testing.T) {
 	if want := "expect succeeds ./check: 2s c: exit status 1; last output: 12"; got != want || !check.exited {
 		t.Fatalf("exited: %t\nhave %s\nwant %s", check.exited, got, want)
 	}
-	programtest.WantList(t, "earlier lines", w.outcome.Violation.Because, "2; 3; 4; 5; 6; 7; 8; 9; 10; 11")
+	programtest.WantList(t, "earlier lines", w.Outcome.Violation.Because, "2; 3; 4; 5; 6; 7; 8; 9; 10; 11")
 	programtest.WantList(t, "earlier lines of a server", w.host("a").earlierLines, "")
 
-	h := &host{check: check.check}
+	h := &Host{check: check.check}
 	for _, line := range []string{"first", "second", " \t"} {
 		h.rememberOutput(line)
 	}
@@ -115,21 +116,10 @@ func TestEarlyMatchIsBlamedOnTheScenarioOnlyIfNothingElseIsWrong(t *testing.T) {
 	for script, want := range map[string]bool{"1s a | up": true, "": false, "1s a | up; 2s a | bad": false} {
 		w := newStubWorld(t, programtest.TwoServers+"expect says up\nexpect never bad")
 		w.plan.CollectAll = true
-		if w.play(script); w.outcome.matchedTooEarly != want {
+		if w.play(script); w.Outcome.MatchedTooEarly != want {
 			t.Errorf("%q: matchedTooEarly is %t", script, !want)
 		}
 	}
-}
-
-func TestMissingFeaturesAreListedOnce(t *testing.T) {
-	w := newStubWorld(t, programtest.TwoServers)
-	for _, name := range []string{"a", "a", "b"} {
-		w.Command(w.host(name).id, Message{Missing, "raw sockets"})
-	}
-	w.play("1s a | current time 2026-01-01T00:00:01Z is before 2026-01-01T12:00:00Z;" +
-		"1s b | current time 2026-01-01T00:00:01Z is before 2027-03-31T12:00:00Z")
-	programtest.WantList(t, "missing", w.outcome.Missing, "a: not simulated: raw sockets; b: not simulated: raw sockets; "+
-		"b: its certificate is not valid yet: write date 2027-04-01")
 }
 
 func TestStackDumpYieldsTheOwnFunctionsOfTheRunningGoroutine(t *testing.T) {
@@ -148,9 +138,116 @@ main.go is no function
 created by example.com/kv.(*Server).Run in goroutine 1
 goroutine 11 [sleep]:
 main.after()`
-	h := &host{}
+	h := &Host{}
 	for line := range strings.SplitSeq(dump, "\n") {
 		h.parseStackLine(line)
 	}
 	programtest.WantList(t, "innermost and outermost", []string{h.innerFunc, h.outerFunc}, "store.(*Log).append; main.start")
+}
+
+func TestFailedAssertionNamesItsPlaceAndDetails(t *testing.T) {
+	const always = `"hit":true,"must_hit":true,"assert_type":"always"`
+	const place = `,"location":{"file":"/src/kv/log.go","begin_line":7}`
+	for fields, want := range map[string]string{
+		always:                                    "Always: m: 1s a: assertion failed",
+		always + `,"details":null`:                "Always: m: 1s a: assertion failed",
+		always + `,"details":{}`:                  "Always: m: 1s a: assertion failed",
+		always + place + `,"details":{"n":1}`:     `Always: m: 1s a: assertion failed at kv/log.go:7: {"n":1}`,
+		always + `,"condition":true`:              "",
+		`"hit":true,"assert_type":"reachability"`: "Unreachable: m: 1s a: unreachable code was reached",
+		`"assert_type":"reachability"`:            "",
+		`"assert_type":"always"`:                  "",
+	} {
+		w := newStubWorld(t, programtest.TwoServers)
+		got := w.play(`1s a | {"antithesis_assert":{"message":"m",` + fields + "}}")
+		if got != want || len(w.Outcome.Asserts) != 1 {
+			t.Errorf("%s: assertions %v\nhave %s\nwant %s", fields, w.Outcome.Asserts, got, want)
+		}
+	}
+}
+
+func TestFirstSetupMessageMakesTheRunReady(t *testing.T) {
+	w := newStubWorld(t, programtest.TwoServers)
+	if w.play(`2s a | {"antithesis_setup":{}}; 3s b | {"antithesis_setup":{}}`); w.Outcome.Ready != programtest.TimeOf("2s") {
+		t.Errorf("ready at %s, want 2s", w.Outcome.Ready)
+	}
+}
+
+func TestDeclarationOfAnAssertionIsRecordedButNotTraced(t *testing.T) {
+	for line, want := range map[string]struct {
+		traced   bool
+		recorded int
+	}{
+		`{"antithesis_setup":{}}`:            {true, 0},
+		`{"antithesis_assert":{"hit":true}}`: {true, 0},
+		`{"antithesis_assert":{}}`:           {false, 1},
+		`{"antithesis_sdk":{}}`:              {false, 0},
+		`{"antithesis_setup":{}`:             {false, 0},
+		`{"a":1,"antithesis_setup":{}}`:      {false, 0},
+
+		`{"antithesis_assert":{"hit":true,"message":"` + "Go application under test compiled with CGO enabled" + `"}}`: {false, 0},
+	} {
+		w := &Judge{}
+		if traced := w.FilterAssertion(line); traced != want.traced || len(w.Outcome.Asserts) != want.recorded {
+			t.Errorf("%s: traced: %t, recorded: %v", line, traced, w.Outcome.Asserts)
+		}
+	}
+}
+
+func TestWeakerExpectationIsSuggestedUnlessASearchFoundTheFailure(t *testing.T) {
+	for _, c := range []struct {
+		name     string
+		change   func(p *scenario.Plan)
+		suggests bool
+	}{
+		{"saved finding", func(p *scenario.Plan) { p.Target.Kind = "expect says up" }, false},
+		{"generated plan", func(p *scenario.Plan) { p.CollectAll = true }, false},
+		{"baseline", func(p *scenario.Plan) { p.CollectAll, p.Baseline = true, &scenario.Activity{} }, true},
+	} {
+		w := newStubWorld(t, programtest.TwoServers+"expect says up")
+		c.change(w.plan)
+		got := w.play("1s a | up")
+		if !strings.Contains(got, "but a did at 1s") || strings.Contains(got, "if that is enough") != c.suggests {
+			t.Errorf("%s: %s", c.name, got)
+		}
+	}
+}
+
+func TestLinesOfATestProgram(t *testing.T) {
+	const logged = "1s t |     kv_test.go:7: no server;"
+	for _, c := range []struct{ script, want, trace string }{
+		{`1s t | violated "no loss" witness: key 7: gone`, "no loss  witness: 1s t: key 7: gone", ""},
+		{`1s a | violated "no loss" witness: gone`, "", ""},
+		{"1s t | violated nothing; 1s t | op without a number", "", ""},
+		{"1s t | op put 1", "", ""},
+		{"1s t | op put many", scenario.TestPasses + ": 1s t: op put many: write op NAME N, where N is a number from 1", ""},
+		{logged + "1s t | --- SKIP: TestKV", scenario.TestPasses + ": 1s t: the test was skipped: kv_test.go:7: no server", ""},
+		{logged + "1s t exit status 1", scenario.TestPasses + ": 1s t: kv_test.go:7: no server", ""},
+		{"1s t | fault crash a for=2s", "", "1s a crash; 3s a start"},
+		{"1s t | fault", scenario.TestPasses + ": 1s t: fault: no directive (write crash n1)", ""},
+	} {
+		w := newStubWorld(t, "host a runs ./kv\ntest t runs ./t\nsettle 10s")
+		if got := w.play(c.script + "; 9s t exit status 0"); got != c.want {
+			t.Errorf("%s:\nhave %s\nwant %s", c.script, got, c.want)
+		}
+		programtest.WantList(t, c.script, w.trace, c.trace)
+	}
+}
+
+func TestFaultOfATestPostponesTheEndOfFaults(t *testing.T) {
+	w := newStubWorld(t, "host a runs ./kv\ntest t runs ./t\nsettle 10s")
+	w.play("1s t | fault pause a for=5s; 2s t | fault skew a by=1s for=1s; 9s t exit status 0")
+	if w.faultsEnd != programtest.TimeOf("6s") {
+		t.Errorf("the faults end at %s, want 6s", w.faultsEnd)
+	}
+}
+
+func TestNewProcessInheritsNoEvidenceOfTheLastOne(t *testing.T) {
+	h := &Host{
+		name: "a", stopRequests: 1, finished: true, fatal: "x", lastLine: "x", state: "x", inRunningStack: true,
+		innerFunc: "x", outerFunc: "x", lastFailure: &ExitReason{},
+	}
+	if h.Forget(); !reflect.DeepEqual(h, &Host{name: "a"}) {
+		t.Errorf("%+v", h)
+	}
 }

@@ -1,10 +1,8 @@
-package program
+package expect
 
 import (
 	"bytes"
 	"cmp"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -46,12 +44,12 @@ func hasOwnChecker(p *scenario.Plan) bool {
 
 // recordHistory adds a line that h printed to the history of operations, if the line begins with "call" or "return" and
 // the scenario checks that history. A process counts as a client from its first call on.
-func (w *world) recordHistory(h *host, at sim.Time, line string) {
+func (j *Judge) recordHistory(h *Host, at sim.Time, line string) {
 	if !history.IsEvent(line) {
 		return
 	}
-	recorder, hasModel := &w.history, len(models(w.plan)) > 0
-	if !hasModel && !hasOwnChecker(w.plan) {
+	recorder, hasModel := &j.history, len(models(j.plan)) > 0
+	if !hasModel && !hasOwnChecker(j.plan) {
 		return
 	}
 	if recorder.clientIDs == nil {
@@ -77,7 +75,7 @@ func (w *world) recordHistory(h *host, at sim.Time, line string) {
 }
 
 // addClient makes the current process of h a client, and records the first lines of its history.
-func (r *historyRecorder) addClient(h *host, lines ...printedLine) {
+func (r *historyRecorder) addClient(h *Host, lines ...printedLine) {
 	client := history.Client{ID: len(r.clientIDs), Name: h.name}
 	r.clientIDs[h.proc] = client.ID
 	for _, line := range lines {
@@ -87,12 +85,12 @@ func (r *historyRecorder) addClient(h *host, lines ...printedLine) {
 
 // checkHistory checks the clients' recorded operations against the consistency model that e names, at the end of a run.
 // It records a violation or, in the outcome, why there is no verdict.
-func (w *world) checkHistory(e scenario.Expectation) {
-	recorded, outcome := &w.history.History, &w.outcome
+func (j *Judge) checkHistory(e scenario.Expectation) {
+	recorded, outcome := &j.history.History, &j.Outcome
 	checker, _ := e.Checker() // validated by Parse
-	checker.FaultsEnd = w.faultsEnd
+	checker.FaultsEnd = j.faultsEnd
 	var result history.Result
-	err := recorded.Validate(models(w.plan)...)
+	err := recorded.Validate(models(j.plan)...)
 	if err == nil {
 		result, err = checker.Check(recorded)
 	}
@@ -106,19 +104,19 @@ func (w *world) checkHistory(e scenario.Expectation) {
 	case v == nil: // the model holds
 	// The model is violated, but a client printed a return without a call, so the history may be wrong and not the system.
 	// Scenarios saved by an earlier release keep their violation, so that they still reproduce.
-	case recorded.StrayReturn != "" && !w.plan.IsFromEarlierRelease():
+	case recorded.StrayReturn != "" && !j.plan.IsFromEarlierRelease():
 		outcome.Tangled = recorded.StrayReturn +
 			" printed a return with no call pending\nA client must run one operation at a time."
 	default:
 		for _, v := range result.All() {
-			w.violateHistory(e, v)
+			j.violateHistory(e, v)
 		}
 	}
 }
 
 // violateHistory records a violation of a consistency model, with the calls and returns of the operations that it
 // involves.
-func (w *world) violateHistory(e scenario.Expectation, v *history.Violation) {
+func (j *Judge) violateHistory(e scenario.Expectation, v *history.Violation) {
 	violation := &Violation{Property: e.String(), Host: v.Op.Client.Name, Text: v.Text, Because: v.Lines, Class: v.Class}
 	if e.Kind == "linearizable" { // Earlier releases did not name its anomalies.
 		violation.Class, violation.Anomaly = "", v.Class
@@ -127,35 +125,28 @@ func (w *world) violateHistory(e scenario.Expectation, v *history.Violation) {
 		violation.Involved = append(violation.Involved, Moment{op.Client.Name, op.Call.At},
 			Moment{op.Client.Name, op.Return.At})
 	}
-	w.recordViolation(violation)
-	violation.At = v.Op.Return.At // recordViolation has set the present time, which is the end of the run
+	j.Violate(violation)
+	violation.At = v.Op.Return.At // Violate has set the present time, which is the end of the run
 }
 
 // summarizeHistory completes the outcome of a run, however it has ended.
-func (w *world) summarizeHistory() {
-	w.outcome.Answered = w.history.Share()
-	if w.plan.KeepHistory {
-		w.outcome.History = &w.history.History
+func (j *Judge) summarizeHistory() {
+	j.Outcome.Answered = j.history.Share()
+	if j.plan.KeepHistory {
+		j.Outcome.History = &j.history.History
 	}
 }
 
-// provideHistory prepares the input for a history checker of the user's, which runs on host h. If h's command has the
-// placeholder for the history file, it writes the clients' recorded operations as JSON into h's directory. If the
-// history is malformed or has no completed operation, it also records in the outcome why the run has no verdict.
-func (w *world) provideHistory(h *host) error {
-	if !strings.Contains(h.group.Command, scenario.HistoryPlaceholder) {
-		return nil
+// HistoryFor returns the clients' recorded operations as JSON, for the user's checker that e runs. If the history is
+// malformed or has no completed operation, it also records in the outcome why the run has no verdict.
+func (j *Judge) HistoryFor(e scenario.Expectation) ([]byte, error) {
+	if err := j.history.Validate(); err != nil {
+		j.Outcome.Tangled = err.Error()
 	}
-	if err := w.history.Validate(); err != nil {
-		w.outcome.Tangled = err.Error()
-	}
-	if w.history.Share().Completed == 0 {
-		w.outcome.leaveUndecided("empty-history", h.check.String()+": no operation completed")
+	if j.history.Share().Completed == 0 {
+		j.Outcome.leaveUndecided("empty-history", e.String()+": no operation completed")
 	}
 	var text bytes.Buffer
-	if err := w.history.WriteJSON(&text); err != nil {
-		return err
-	}
-	defer w.normalizeModTimes(h) // The real time of the write must not reach the program.
-	return os.WriteFile(filepath.Join(h.home(), scenario.HistoryFile), text.Bytes(), 0o666)
+	err := j.history.WriteJSON(&text)
+	return text.Bytes(), err
 }

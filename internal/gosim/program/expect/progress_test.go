@@ -1,4 +1,4 @@
-package program
+package expect
 
 import (
 	"testing"
@@ -66,8 +66,8 @@ func TestProgressIsDueOnePeriodAfterTheLatestAnswer(t *testing.T) {
 			c.want = needsTwo + c.says + "  " + evidence.Deadline.String() + ": " + c.want + ", although a,b had no fault for 2s"
 		}
 		w := newStubWorld(t, "host a,b,c runs ./kv\n"+c.lines+"\n"+needsTwo+c.says)
-		if got := w.play(c.script); got != c.want || len(w.outcome.Unjudged) > 0 {
-			t.Errorf("%q with %q: unjudged: %q\nhave %s\nwant %s", c.lines, c.script, w.outcome.Unjudged, got, c.want)
+		if got := w.play(c.script); got != c.want || len(w.Outcome.Unjudged) > 0 {
+			t.Errorf("%q with %q: unjudged: %q\nhave %s\nwant %s", c.lines, c.script, w.Outcome.Unjudged, got, c.want)
 		}
 	}
 }
@@ -75,5 +75,5 @@ func TestProgressIsDueOnePeriodAfterTheLatestAnswer(t *testing.T) {
 func TestProgressIsNotCheckedInAShorterRun(t *testing.T) {
 	w := newStubWorld(t, "host a,b,c runs ./kv\nsettle 1s\n"+needsTwo)
 	w.play("")
-	programtest.WantList(t, "unjudged", w.outcome.Unjudged, needsTwo+": not checked: the run is shorter than that")
+	programtest.WantList(t, "unjudged", w.Outcome.Unjudged, needsTwo+": not checked: the run is shorter than that")
 }

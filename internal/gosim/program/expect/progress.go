@@ -1,4 +1,4 @@
-package program
+package expect
 
 import (
 	"fmt"
@@ -30,15 +30,15 @@ type activeFault struct {
 	host, peer sim.NodeID
 }
 
-// watchFaults makes the directives in rows keep w.health up to date, which says which hosts and links have a fault, and
+// watchFaults makes the directives in rows keep j.health up to date, which says which hosts and links have a fault, and
 // when one last began or ended there. Each row defines one directive, with a function On that begins the fault and a
-// function End that ends it, and watchFaults wraps both. Only "expect progress" needs w.health, so without such a line
+// function End that ends it, and watchFaults wraps both. Only "expect progress" needs j.health, so without such a line
 // rows is returned unchanged.
-func (w *world) watchFaults(rows []harness.Row[*world]) []harness.Row[*world] {
-	if !slices.ContainsFunc(w.plan.Expect, func(e scenario.Expectation) bool { return e.Kind == scenario.KindProgress }) {
+func watchFaults[W harness.World](j *Judge, rows []harness.Row[W]) []harness.Row[W] {
+	if !slices.ContainsFunc(j.plan.Expect, func(e scenario.Expectation) bool { return e.Kind == scenario.KindProgress }) {
 		return rows
 	}
-	w.health = health{active: map[activeFault]bool{}, disturbed: map[place]sim.Time{}}
+	j.health = health{active: map[activeFault]bool{}, disturbed: map[place]sim.Time{}}
 	for i, row := range rows {
 		verb := row.Usage.Verb()
 		if !scenario.IsFault(verb) {
@@ -46,19 +46,19 @@ func (w *world) watchFaults(rows []harness.Row[*world]) []harness.Row[*world] {
 		}
 		// A fault lasts for a while if it has to be undone, or if its host is started again afterwards.
 		hasDuration := row.End != nil || row.Starts
-		rows[i].On = func(w *world, d *harness.Directive, t harness.Target) string {
-			w.health.disturbed[placeOf(t.Host, t.Peer)] = w.Now()
+		rows[i].On = func(w W, d *harness.Directive, t harness.Target) string {
+			j.health.disturbed[placeOf(t.Host, t.Peer)] = j.now()
 			if hasDuration {
-				w.health.active[activeFault{verb, t.Host, t.Peer}] = true
+				j.health.active[activeFault{verb, t.Host, t.Peer}] = true
 			}
 			return row.On(w, d, t)
 		}
 		if !hasDuration {
 			continue
 		}
-		rows[i].End = func(w *world, t harness.Target) {
-			w.health.disturbed[placeOf(t.Host, t.Peer)] = w.Now()
-			delete(w.health.active, activeFault{verb, t.Host, t.Peer})
+		rows[i].End = func(w W, t harness.Target) {
+			j.health.disturbed[placeOf(t.Host, t.Peer)] = j.now()
+			delete(j.health.active, activeFault{verb, t.Host, t.Peer})
 			if row.End != nil {
 				row.End(w, t)
 			}
@@ -79,23 +79,23 @@ func (h *health) calmSince(at place, since sim.Time) bool {
 
 // healthySince reports whether a host has been running without a fault since a time. A client that is restarted
 // periodically counts as running in between.
-func (w *world) healthySince(h *host, since sim.Time) bool {
-	isPeriodicClient := h.group.Client && h.group.Every > 0 && h.group.At <= since && !w.staysDown(h)
-	runs := w.Up(h.id) && h.proc != nil && h.proc.began <= since && h.stopRequests == 0
-	return (runs || isPeriodicClient) && w.health.calmSince(placeOf(h.id, 0), since)
+func (j *Judge) healthySince(h *Host, since sim.Time) bool {
+	isPeriodicClient := h.group.Client && h.group.Every > 0 && h.group.At <= since && !j.StaysDown(h)
+	runs := j.kernel.Up(h.id) && h.proc != nil && h.proc.began <= since && h.stopRequests == 0
+	return (runs || isPeriodicClient) && j.health.calmSince(placeOf(h.id, 0), since)
 }
 
 // healthyQuorum returns the names of q.Size of the hosts in q that should have been able to make progress since the
 // given time, or nil if there are no such hosts. They must have been free of faults, and connected to each other and to
 // the hosts outside q, such as the clients.
-func (w *world) healthyQuorum(q scenario.Quorum, since sim.Time) []string {
-	var candidates, others []*host // the healthy hosts inside and outside q
+func (j *Judge) healthyQuorum(q scenario.Quorum, since sim.Time) []string {
+	var candidates, others []*Host // the healthy hosts inside and outside q
 	clients, finishedClients := 0, 0
-	for _, h := range w.hosts[:len(w.plan.Hosts())] { // only those that the scenario declares
+	for _, h := range j.hosts[:len(j.plan.Hosts())] { // only those that the scenario declares
 		if h.group.Client {
 			clients++
 		}
-		healthy := w.healthySince(h, since)
+		healthy := j.healthySince(h, since)
 		isFinishedClient := h.group.Client && h.group.Every == 0 && h.finished
 		switch {
 		case slices.Contains(q.Hosts, h.name):
@@ -119,7 +119,7 @@ func (w *world) healthyQuorum(q scenario.Quorum, since sim.Time) []string {
 		if bits.OnesCount(subset) != q.Size {
 			continue
 		}
-		if names := w.connectedSince(candidates, subset, others, since); names != nil {
+		if names := j.connectedSince(candidates, subset, others, since); names != nil {
 			return names
 		}
 	}
@@ -129,14 +129,14 @@ func (w *world) healthyQuorum(q scenario.Quorum, since sim.Time) []string {
 // connectedSince checks whether some of the candidates have been fully connected since the given time: no link among
 // them, or from one of them to a host in others, has had a fault. subset selects them, with bit i standing for
 // candidates[i]. It returns their names if so, and otherwise nil.
-func (w *world) connectedSince(candidates []*host, subset uint, others []*host, since sim.Time) (names []string) {
+func (j *Judge) connectedSince(candidates []*Host, subset uint, others []*Host, since sim.Time) (names []string) {
 	reached := slices.Clone(others) // the hosts to which the next candidate must be connected
 	for i, h := range candidates {
 		if subset>>i&1 == 0 {
 			continue
 		}
 		for _, peer := range reached {
-			if !w.health.calmSince(placeOf(h.id, peer.id), since) {
+			if !j.health.calmSince(placeOf(h.id, peer.id), since) {
 				return nil
 			}
 		}
@@ -148,28 +148,37 @@ func (w *world) connectedSince(candidates []*host, subset uint, others []*host, 
 // watchProgress schedules the checks of an "expect progress" from now until the given time. It is violated if no
 // matching line was printed for the rule's period, although a quorum of hosts was healthy throughout. A check is due
 // one period after the latest match, and from then on ten times per period.
-func (w *world) watchProgress(e scenario.Expectation, until sim.Time) {
-	rule, _ := w.plan.ParseProgress(e.Text) // validated by Parse
+func (j *Judge) watchProgress(e scenario.Expectation, until sim.Time) {
+	rule, _ := j.plan.ParseProgress(e.Text) // validated by Parse
 	var check func()
 	check = func() {
-		since, lastMatch := w.Now().Add(-rule.Within), sim.Time(0)
-		for _, at := range w.lastMatch[e] {
+		since, lastMatch := j.now().Add(-rule.Within), sim.Time(0)
+		for _, at := range j.lastMatch[e] {
 			lastMatch = max(lastMatch, at)
 		}
-		quorum := w.healthyQuorum(rule.Quorum, since)
+		quorum := j.healthyQuorum(rule.Quorum, since)
 		if lastMatch <= since && quorum != nil {
-			w.violate(e.String(), "", fmt.Sprintf("no progress since %s, although %s had no fault for %s", lastMatch,
+			j.violate(e.String(), "", fmt.Sprintf("no progress since %s, although %s had no fault for %s", lastMatch,
 				harness.Join(quorum), rule.Within))
-			w.outcome.Violation.Rung = evidence.Deadline.String()
+			j.Outcome.Violation.Rung = evidence.Deadline.String()
 			return
 		}
-		if next := max(lastMatch.Add(rule.Within), w.Now().Add(rule.Within/10)); next <= until {
-			w.timeline.Add(next, check)
+		if next := max(lastMatch.Add(rule.Within), j.now().Add(rule.Within/10)); next <= until {
+			j.timeline.Add(next, check)
 		}
 	}
-	if first := w.Now().Add(rule.Within); first <= until {
-		w.timeline.Add(first, check)
+	if first := j.now().Add(rule.Within); first <= until {
+		j.timeline.Add(first, check)
 	} else {
-		w.outcome.Unjudged = append(w.outcome.Unjudged, e.String()+": not checked: the run is shorter than that")
+		j.Outcome.Unjudged = append(j.Outcome.Unjudged, e.String()+": not checked: the run is shorter than that")
+	}
+}
+
+// WatchProgress schedules the checks of each "expect progress", from now until the given time.
+func (j *Judge) WatchProgress(until sim.Time) {
+	for _, e := range j.plan.Expect {
+		if e.Kind == scenario.KindProgress {
+			j.watchProgress(e, until)
+		}
 	}
 }
