@@ -20,6 +20,7 @@ import (
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/trace"
 )
@@ -179,7 +180,7 @@ func describeProgramFailure(found *program.Finding, tailLines int) string {
 		Seed: found.Plan.Seed, At: v.At, Event: found.Events, Digest: found.Digest, From: found.From, Plays: found.Plays,
 	}
 	lines, names := &tail{limit: tailLines}, found.Plan.Cast()
-	tracer := trace.Trace(lines, trace.Options{Names: names, Hosts: len(names)}, program.Words())
+	tracer := trace.Trace(lines, trace.Options{Names: names, Hosts: len(names)}, world.Words())
 	if _, err := program.Run(found.Plan, tracer); err != nil {
 		f.Text += fmt.Sprintf(" (the rerun for the trace failed: %v)", err)
 	}

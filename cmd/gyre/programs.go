@@ -17,6 +17,7 @@ import (
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/programreport"
 	"gyre/internal/trace"
@@ -87,7 +88,7 @@ func goBuild(args []string) error {
 }
 
 // runPrograms runs a scenario of real programs in the sandbox, from which no traffic can leave the machine.
-func runPrograms(p *scenario.Plan, observers ...sim.Observer[program.Message]) (*expect.Outcome, error) {
+func runPrograms(p *scenario.Plan, observers ...sim.Observer[world.Message]) (*expect.Outcome, error) {
 	if err := sandbox.Enter(); err != nil {
 		return nil, cli.Exit(cli.BadUsage, err)
 	}
@@ -108,8 +109,8 @@ func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
 	}
 	p.KeepHistory = f.history != ""
 	var outcome *expect.Outcome
-	var observers []sim.Observer[program.Message]
-	runLog := program.NewRunLog(p) // With --twice, the second run is compared with this log of the first.
+	var observers []sim.Observer[world.Message]
+	runLog := world.NewRunLog(p) // With --twice, the second run is compared with this log of the first.
 	if f.twice {
 		observers = append(observers, runLog)
 	}
@@ -122,7 +123,7 @@ func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
 		return err
 	}
 	if f.twice {
-		divergence, err := runLog.Again(p, outcome)
+		divergence, err := runLog.Again(program.Run, p, outcome)
 		if err != nil {
 			return err
 		}
@@ -199,11 +200,11 @@ func (s *programsSubject) trace(cmd *cobra.Command, f *traceFlags) error {
 	}
 	options.Hosts, options.OnPastEnd = len(hosts), nil // Real programs run to the end, even with --to.
 	w := cmd.OutOrStdout()
-	format := program.Words()
+	format := world.Words()
 	if f.full {
-		format = program.Whole()
+		format = world.Whole()
 	}
-	format = program.HideTraffic(p, format)
+	format = world.HideTraffic(p, format)
 	tracer := trace.Trace(w, options, format)
 	if err := sandbox.Enter(); err != nil { // before anything is printed, since the command begins again inside
 		return cli.Exit(cli.BadUsage, err)

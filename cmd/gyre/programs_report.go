@@ -9,6 +9,7 @@ import (
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
 	"gyre/internal/report/page"
 	"gyre/internal/report/programreport"
 	"gyre/internal/report/recording"
@@ -20,7 +21,7 @@ import (
 // runProgramsWithReport runs a scenario of real programs, records its events and writes an HTML report to path.
 // reproduce is the command that the report shows.
 func runProgramsWithReport(p *scenario.Plan, path, reproduce string,
-	observers ...sim.Observer[program.Message],
+	observers ...sim.Observer[world.Message],
 ) (*expect.Outcome, error) {
 	if err := reportfile.Writable([][2]string{{"the page", path}}); err != nil {
 		return nil, err
@@ -28,7 +29,7 @@ func runProgramsWithReport(p *scenario.Plan, path, reproduce string,
 	hosts := p.Cast()
 	// Node IDs begin at 1, so the list of names begins with an empty one. The zero Detail keeps all events.
 	namesByID := slices.Concat([]string{""}, hosts)
-	recorder := recording.Record(namesByID, hosts, program.HideTraffic(p, program.Words()), recording.Detail{})
+	recorder := recording.Record(namesByID, hosts, world.HideTraffic(p, world.Words()), recording.Detail{})
 	outcome, err := runPrograms(p, append(observers, recorder)...)
 	if err != nil {
 		return nil, err

@@ -84,7 +84,7 @@ var essential = map[string]bool{
 	"gyre *gyreSocket;":                 true, // a field
 	"gyreReason := gp.waitreason;":      true, // the next row needs the variable
 	"startupRand = gyreStartupRand[:];": true, // it runs before the environment is read
-	"gyreBeforeKernel();":               true, // the stack must not grow there; package program tests it
+	"gyreBeforeKernel();":               true, // the stack must not grow there; package world tests it
 	"if b { return 1 }; return 0;":      true, // see TestIntrinsicsHaveWorkingBodies
 }
 

@@ -18,7 +18,7 @@ import (
 // its disk.
 func TestAntithesisAssertionsAreChecked(t *testing.T) {
 	longtest.Only(t, "it downloads the Antithesis SDK")
-	dir := toy(t)
+	dir := programtest.Toy(t)
 	if err := scenario.Go("testdata/asserts", "build", "-o", filepath.Join(dir, "asserts")); err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,7 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -32,7 +33,7 @@ var planted = []struct{ name, hosts, expect string }{
 // how many of 150 find each: to compare ways of drawing them.
 func TestGeneratedPlansFindPlantedBugs(t *testing.T) {
 	longtest.Only(t, "it runs dozens of generated plans")
-	needSandbox(t)
+	programtest.NeedSandbox(t)
 	bin := t.TempDir()
 	for _, service := range planted {
 		plans := *findPlans
@@ -86,7 +87,7 @@ var services = []struct{ name, hosts, expect string }{
 // which of 60 plans is the first: of those that Gyre draws, and of plans with faults at any time in a minute.
 func TestServices(t *testing.T) {
 	longtest.Only(t, "it runs dozens of generated plans")
-	needSandbox(t)
+	programtest.NeedSandbox(t)
 	bin, most := t.TempDir(), max(*findPlans, 40)
 	for _, service := range services {
 		t.Run(service.name, func(t *testing.T) {

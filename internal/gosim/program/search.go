@@ -1,18 +1,18 @@
 package program
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 
-	"gyre/harness"
 	"gyre/internal/finding"
-	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/kube/operator"
 	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/gosim/program/expect"
+	"gyre/internal/gosim/program/generate"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
 	"gyre/sim"
 )
 
@@ -27,7 +27,7 @@ type Search struct {
 	Reseed  bool             // the smaller plan may have another seed
 	Smaller func(f *Finding) // called after each run during shrinking; may be nil
 
-	Faults     []string     // kinds of faults; nil is all except opt-in ones, see optInFault
+	Faults     []string     // kinds of faults; nil is all except opt-in ones
 	Immune     []string     // hosts without faults; their links may still have some
 	Directives int          // maximum number of faults and operations in a plan; 0 is 32
 	Span       sim.Duration // time in which they begin; 0 is a minute, or what the base needs
@@ -37,52 +37,10 @@ type Search struct {
 	Unjudged []string              // as in Outcome
 	Asserts  []assertion.Assertion // what the programs' own assertions came to in all runs
 
-	ops      []expect.Op                                     // operations that test programs offer
-	hotspots hotspots                                        // learned from the baseline run
-	ready    sim.Time                                        // when the programs completed their setup; faults begin later
-	sweep    []kube.Trial                                    // the single faults of a cluster, learned from the baseline run
-	runPlan  func(p *scenario.Plan) (*expect.Outcome, error) // replaces RunContext in tests
-
-	lostReplies []harness.Directive // the faults that each lose one reply of a real server in the baseline run
-}
-
-// Finding is a plan that violates an expectation.
-type Finding struct {
-	*expect.Outcome
-	Plan    *scenario.Plan // shrunk
-	From    int            // directives before shrinking
-	Plays   int            // runs spent on shrinking
-	Stopped bool           // shrinking has not finished: it is under way, or ran out of time or runs
-
-	Notes    []string       // people's comments in the file that is being shrunk
-	recorded finding.Record // of that file
-}
-
-// span returns the period in which generated faults begin: s.Span, or else a minute, or longer if the scenario says so.
-func (s *Search) span() sim.Duration { return cmp.Or(s.Span, max(sim.Minute, minimumSpan(s.Base))) }
-
-// minimumSpan returns the period that the scenario's own faults and rules cover.
-func minimumSpan(p *scenario.Plan) (span sim.Duration) {
-	for _, d := range p.Steps {
-		span = max(span, d.At.Sub(0)+d.For)
-	}
-	for _, r := range p.FaultRules {
-		if r.From > 0 || r.Until > 0 {
-			span = max(span, cmp.Or(r.Until, r.From.Add(sim.Minute)).Sub(0))
-		}
-	}
-	return span
-}
-
-// checkNames rejects unknown names in s.Faults and s.Immune.
-func (s *Search) checkNames() error {
-	var faults []string
-	for _, r := range scenario.GeneralDirectives[harness.World]() {
-		if r.Ends == "" {
-			faults = append(faults, r.Usage.Verb())
-		}
-	}
-	return cmp.Or(harness.Unknown("Faults", s.Faults, faults), harness.Unknown("Immune", s.Immune, s.Base.Hosts()))
+	ops     []expect.Op                                     // operations that test programs offer
+	learned generate.Learned                                // from the baseline run
+	sweep   operator.Sweep                                  // of a cluster, learned from the baseline run
+	runPlan func(p *scenario.Plan) (*expect.Outcome, error) // replaces runContext in tests
 }
 
 // A trial is a plan with the outcome of its run, or with the error that prevented one.
@@ -98,14 +56,14 @@ func (s *Search) try(ctx context.Context, p *scenario.Plan) trial {
 	if s.runPlan != nil {
 		t.Outcome, t.err = s.runPlan(p)
 	} else {
-		t.Outcome, t.err = RunContext(ctx, p)
+		t.Outcome, t.err = runContext(ctx, p)
 	}
 	return t
 }
 
 func (t trial) hitLimit() bool { return errors.As(t.err, new(sim.Limit)) }
 func (t trial) failed() bool   { return t.err == nil && t.Violation != nil }
-func (t trial) canceled() bool { return errors.Is(t.err, errCanceled) }
+func (t trial) canceled() bool { return errors.Is(t.err, world.ErrCanceled) }
 
 func (t trial) shows(cause finding.Cause) bool { return t.err == nil && t.ViolationWith(cause) != nil }
 
@@ -165,4 +123,90 @@ func (s *Search) addUnjudged(notes []string) {
 			s.Unjudged = append(s.Unjudged, note)
 		}
 	}
+}
+
+// hasTimeline reports whether the scenario has faults or operations of its own.
+func hasTimeline(p *scenario.Plan) bool {
+	if p.HasCluster() { // its baseline run has the workload, and nothing else
+		return p.HasFaults()
+	}
+	return len(p.Steps)+len(p.Without) > 0
+}
+
+// neighbors is the number of plans around a saved finding that must pass before it is called fixed.
+const neighbors = 24
+
+// generator returns the generator of the search's plans, with what it has learned so far.
+func (s *Search) generator() *generate.Generator {
+	return &generate.Generator{
+		Base: s.Base, First: s.First, Faults: s.Faults, Immune: s.Immune, Directives: s.Directives, Span: s.Span,
+		Longest: s.Longest, Ops: s.ops, Learned: s.learned,
+	}
+}
+
+// generatePlan returns the plan of a seed.
+func (s *Search) generatePlan(seed sim.Seed) *scenario.Plan {
+	if s.Base.HasCluster() {
+		return s.sweep.Plan(s.generator(), seed)
+	}
+	return s.generator().Plan(seed)
+}
+
+// neighbor returns the i-th variant of p, for testing whether a bug is fixed or merely missed.
+func neighbor(p *scenario.Plan, i int) *scenario.Plan {
+	if p.HasCluster() {
+		return operator.Neighbor(p, i)
+	}
+	return generate.Neighbor(p, i)
+}
+
+// runBaseline runs the scenario once without faults, to learn when faults are worth injecting, and returns that trial.
+func (s *Search) runBaseline(ctx context.Context) trial {
+	if s.Base.HasCluster() {
+		return s.runClusterBaseline(ctx)
+	}
+	g := s.generator()
+	t := s.try(ctx, g.Baseline())
+	if t.err != nil {
+		return t
+	}
+	g.Learn(t.plan.Baseline, t.Ready)
+	s.learned, s.Span = g.Learned, g.Span
+	t.plan.Baseline = nil // Further runs of this plan must not collect events.
+	return t
+}
+
+// runClusterBaseline is runBaseline for an operator. It sets s.sweep.
+func (s *Search) runClusterBaseline(ctx context.Context) trial {
+	p := s.Base.Clone()
+	p.Seed, p.Steps = s.First, s.Base.Workload()
+	p.Without = nil // no host stays down
+	t := s.try(ctx, p)
+	// A run that cannot be judged even without faults counts as an error.
+	if t.err == nil && t.Violation == nil && t.Undecided != "" {
+		t.err = errors.New(t.Undecided)
+	}
+	if t.err != nil {
+		return t
+	}
+
+	s.sweep, t.err = operator.NewSweep(ctx, p, t.Outcome)
+	if s.sweep.Caveat != "" {
+		s.Unjudged = append(s.Unjudged, s.sweep.Caveat)
+	}
+	return t
+}
+
+// Unmet returns the assertions that some run should have satisfied but none did. It considers both the assertions
+// that runs reported and those declared in the programs' source code.
+func (s *Search) Unmet() []assertion.Assertion {
+	all := slices.Clone(s.Asserts)
+	if s.Base.Programs.HasSDK && len(s.Base.Programs.DisabledAsserts) == 0 {
+		for _, name := range s.Base.ProgramNames() {
+			for _, a := range assertion.Declared(s.Base.Executable(name)) {
+				all = assertion.Merge(all, a)
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(a assertion.Assertion) bool { return a.Met || !a.MustBeReached() })
 }

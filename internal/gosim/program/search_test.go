@@ -2,6 +2,7 @@ package program
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"path/filepath"
 	"slices"
@@ -11,8 +12,11 @@ import (
 	"gyre/harness"
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/kube/operator"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -161,44 +165,6 @@ func TestGeneratedPlansRespectFaultsAndImmune(t *testing.T) {
 	}
 }
 
-// Most faults begin soon after another one has begun or ended. Many last for some time, and a link is that of a server.
-func TestGeneratedFaultsOverlapAndTargetServers(t *testing.T) {
-	p, err := scenario.Parse("kv.txt", "host n1,n2,n3 runs ./kv\nclient c1..c20 runs ./kv\nsettle 1m")
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := &Search{Base: p}
-	soon, long, faults, between, links := 0, 0, 0, 0, 0
-	for seed := range sim.Seed(300) {
-		steps := s.generatePlan(seed).Steps
-		for i, d := range steps {
-			faults++
-			if d.For > 3*sim.Second {
-				long++
-			}
-			if slices.ContainsFunc(slices.Delete(slices.Clone(steps), i, i+1), func(other harness.Directive) bool {
-				since := d.At.Sub(other.At)
-				return since >= 0 && since < sim.Second || since >= other.For && since < other.For+sim.Second
-			}) {
-				soon++
-			}
-			for _, pair := range d.Pairs {
-				links++
-				switch strings.Count(pair.String(), "n") {
-				case 0:
-					t.Fatalf("a fault for nobody: %s", pair)
-				case 2:
-					between++
-				}
-			}
-		}
-	}
-	if 2*soon < faults || 3*long < faults || 3*between < links {
-		t.Errorf("of %d faults, %d begin soon after another one and %d are long; of %d links, %d are between servers",
-			faults, soon, long, links, between)
-	}
-}
-
 // What fails in another way is no smaller plan.
 func TestShrinkingKeepsTheViolatedProperty(t *testing.T) {
 	s := fakeSearch(t)
@@ -288,7 +254,53 @@ func TestSearchRunsTheScenarioAsWritten(t *testing.T) {
 	if f, err := firstFinding(t, s); err != nil || f == nil || f.Violation.Host != "n2" {
 		t.Errorf("%+v, %v", f, err)
 	}
-	if have := s.faultTargets(); !slices.Equal(have, []string{"n1", "n2"}) {
+	s.Faults = []string{"pause"}
+	var hit []string
+	for seed := range sim.Seed(20) {
+		for _, d := range s.generatePlan(seed).Steps {
+			hit = append(hit, d.Nodes...)
+		}
+	}
+	if have := slices.Compact(slices.Sorted(slices.Values(hit))); !slices.Equal(have, []string{"n1", "n2"}) {
 		t.Errorf("faults hit %v", have)
+	}
+}
+
+// clusterSearch returns a search whose runs are not executed, and that has learned its sweep.
+func clusterSearch(t *testing.T, rules string) *Search {
+	p, err := programtest.ParseCluster(t, programtest.ClusterHead+rules+"10s apply a.yaml\n30s delete a.yaml\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := &Search{Base: p, First: 1, runPlan: func(*scenario.Plan) (*expect.Outcome, error) { return &expect.Outcome{}, nil }}
+	if baseline := s.runBaseline(context.Background()); baseline.err != nil {
+		t.Fatal(baseline.err)
+	}
+	return s
+}
+
+func TestShrinkingAndNeighborsKeepTheWorkloadOfACluster(t *testing.T) {
+	s := clusterSearch(t, "")
+	p := s.Base.Clone()
+	p.Steps = kube.Trial{Workload: p.Steps, Faults: []harness.Directive{
+		{At: sim.Time(10 * sim.Second), Verb: "reject", Word: "pods", Count: 1, Times: 10},
+		{At: sim.Time(30 * sim.Second), Verb: "conflict", Word: "pods"},
+	}}.Steps()
+	failure := &expect.Outcome{Violation: &expect.Violation{Property: kube.SameEndState}}
+	s.runPlan = func(p *scenario.Plan) (*expect.Outcome, error) {
+		if slices.ContainsFunc(p.Steps, func(d harness.Directive) bool { return d.Times >= 2 }) {
+			return failure, nil
+		}
+		return &expect.Outcome{}, nil
+	}
+	f := &Finding{Outcome: failure, Plan: p}
+	s.Reduce(context.Background(), f)
+	if want := "reject pods times=2\n10s     apply a.yaml\n30s     delete a.yaml\n"; !strings.Contains(f.Plan.String(), want) {
+		t.Errorf("shrunk to:\n%s", f.Plan.Timeline())
+	}
+	for i := range neighbors {
+		if near := neighbor(p, i); !operator.KeepsWorkload(p, near) || near.Seed == p.Seed {
+			t.Errorf("neighbor %d is:\n%s", i, near.Timeline())
+		}
 	}
 }

@@ -102,7 +102,7 @@ func (s *Subject) NewCampaign() (*campaign.Campaign[*Case], error) {
 	if err := s.Base.CheckPrograms(); err != nil {
 		return nil, err
 	}
-	if err := s.checkNames(); err != nil {
+	if err := s.generator().CheckNames(); err != nil {
 		return nil, err
 	}
 	s.Base = s.Base.WithTarget(finding.Cause{}).CollectingAll()
@@ -193,7 +193,7 @@ func (s *Subject) addNotes() {
 	if s.answered.Calls > 0 {
 		s.notef("%s", s.answered)
 	}
-	if note := s.sweepNote(r.Seeds); note != "" {
+	if note := s.sweep.Note(r.Seeds, s.First == 1 && s.Shard.Count <= 1); note != "" {
 		s.notef("%s", note)
 	}
 	if r.Resumed > 0 {

@@ -42,7 +42,7 @@ func (t trial) gaps(run string) (all []gap) {
 // unsupported returns a gap for each feature that the programs have used and that is not simulated.
 func (t trial) unsupported(run string) (all []gap) {
 	for _, missing := range t.Missing {
-		_, feature, _ := strings.Cut(missing, ": ") // after the host; see recordMissing
+		_, feature, _ := strings.Cut(missing, ": ") // after the host; see Judge.Missing
 		feature = strings.TrimPrefix(expect.MaskData(t.plan, feature), "not simulated: ")
 		all = append(all, gap{oneWord("unsupported " + feature), run, missing})
 	}

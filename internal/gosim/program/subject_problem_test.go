@@ -10,6 +10,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
 	"gyre/sim"
 )
 
@@ -173,7 +174,7 @@ func TestAcceptanceCoversOneAnomaly(t *testing.T) {
 	anomalies := func(names ...string) func(*testCampaign) {
 		return func(c *testCampaign) {
 			c.runPlan = func(plan *scenario.Plan) (*expect.Outcome, error) {
-				j := expect.New(plan, sim.New[Message](sim.Config{}))
+				j := expect.New(plan, sim.New[world.Message](sim.Config{}))
 				for _, name := range names {
 					if plan.HasDirective("crash") {
 						j.Violate(&expect.Violation{Property: "expect linearizable", Host: "n1", Anomaly: name})

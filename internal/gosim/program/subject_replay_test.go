@@ -5,6 +5,7 @@ import (
 
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
@@ -26,7 +27,7 @@ func TestPassingRunProvesAFixOnlyIfItWasComplete(t *testing.T) {
 			t.Errorf("have %q, want %q", got, c.want)
 		}
 	}
-	if got := (trial{err: errCanceled}).whyInconclusive(); got != "the campaign ended before it was replayed" {
+	if got := (trial{err: world.ErrCanceled}).whyInconclusive(); got != "the campaign ended before it was replayed" {
 		t.Errorf("a canceled run: %q", got)
 	}
 }

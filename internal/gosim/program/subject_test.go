@@ -18,6 +18,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
 	"gyre/internal/shard"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
@@ -73,7 +74,7 @@ func (p *project) read(name string) string {
 // run reports the violations of the triggered bugs through a judge without hosts, as a real run does.
 func (p *project) run(plan *scenario.Plan) (*expect.Outcome, error) {
 	p.runs.Add(1)
-	j := expect.New(plan, sim.New[Message](sim.Config{}))
+	j := expect.New(plan, sim.New[world.Message](sim.Config{}))
 	for _, b := range p.bugs {
 		if b.triggers(plan) {
 			j.Violate(&expect.Violation{Property: "expect never BAD", Host: "n1", Text: fmt.Sprintf("%s %s of n%d", b.message, plan.Seed, 1+plan.Seed%3)})
@@ -265,7 +266,7 @@ func TestFixedNeedsEvidence(t *testing.T) {
 		"idle fault":           {state: "stale", option: outcome(expect.Outcome{Idle: []string{"n3 is down"}}, nil)},
 		"no verdict":           {state: "stale", problem: "; problem: undecided", option: outcome(expect.Outcome{Undecided: "too long"}, nil)},
 		"limit":                {state: "stale", problem: "; problem: limit", option: outcome(expect.Outcome{}, sim.Limit{})},
-		"out of time":          {state: "stale", option: outcome(expect.Outcome{}, errCanceled)},
+		"out of time":          {state: "stale", option: outcome(expect.Outcome{}, world.ErrCanceled)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newProject(t)
@@ -486,7 +487,7 @@ func TestOnlyAGeneratedHeaderSelectsTheOldClock(t *testing.T) {
 
 // The run of a campaign collects every symptom once, and that of a saved finding goes on until its own.
 func TestRunContinuesPastOtherViolations(t *testing.T) {
-	p, err := scenario.Parse(filepath.Join(toy(t), "test.txt"),
+	p, err := scenario.Parse(filepath.Join(programtest.Toy(t), "test.txt"),
 		"host n1 runs ./toy says 'BAD lock 1' 'BAD lock 2'\nhost n2 at 1s runs ./toy says 'BAD \x1b[2J lease'\n"+
 			"settle 5s\nexpect never BAD\nexpect succeeds ./toy no-such-part\n")
 	if err != nil {
@@ -504,7 +505,7 @@ func TestRunContinuesPastOtherViolations(t *testing.T) {
 }
 
 func TestTimeLimitEndsARunThatIsUnderWay(t *testing.T) {
-	p, err := scenario.Parse(filepath.Join(toy(t), "test.txt"), "client c1..c9 every 1ms runs ./toy no-such-part\nsettle 8000h\n")
+	p, err := scenario.Parse(filepath.Join(programtest.Toy(t), "test.txt"), "client c1..c9 every 1ms runs ./toy no-such-part\nsettle 8000h\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -529,4 +530,51 @@ func TestNotesAreFewAndSayHowToContinueOnlyIfThatIsPossible(t *testing.T) {
 		}
 		programtest.WantList(t, "notes", s.result.Notes, want)
 	}
+}
+
+func TestShrinkingStaysWithinTheAllowedFaults(t *testing.T) {
+	p := newProject(t, restartBug)
+	p.write("kv.txt", kvScenario+"faults unplug from 20s\n")
+	r := p.fuzz("new: lock file N of N [faults: unplug]")
+	if at := r.Reproducers[r.Findings[0].ID].Plan.Steps[0].At; at < sim.Time(20*sim.Second) {
+		t.Errorf("the fault was moved to %s", at)
+	}
+	p.write("kv.txt", kvScenario+"faults network\n")
+	p.fuzz("stale: lock file N of N [faults: unplug]")
+}
+
+func TestHostThatStaysDownIsAKindOfFault(t *testing.T) {
+	p := newProject(t, bug{"BAD quorum", func(p *scenario.Plan) bool { return slices.Contains(p.Without, "n3") }})
+	p.fuzz("")
+	p.write("kv.txt", kvScenario+"down 2 of n1..n3\n")
+	p.fuzz("new: quorum N of N [faults: stay-down]")
+	if text := p.read("kv-found.txt"); !strings.Contains(text, "\n\nsettle 1m without=n3\n") {
+		t.Errorf("it is not shrunk:\n%s", text)
+	}
+	p.fuzz("still failing: quorum N of N [faults: stay-down]")
+}
+
+func TestWrittenFaultDoesNotNarrowTheSearch(t *testing.T) {
+	late := func(p *scenario.Plan) bool {
+		return slices.ContainsFunc(p.Steps, func(d harness.Directive) bool {
+			return d.Verb == "crash" && d.At > sim.Time(30*sim.Second)
+		})
+	}
+	p := newProject(t, bug{restartBug.message, late})
+	p.write("kv.txt", strings.Replace(kvScenario, "settle", "1s crash n1 for=1s\nsettle", 1))
+	p.fuzz("new: " + lockCause)
+}
+
+func TestSearchKeepsWhatTheScenarioTellsItsPrograms(t *testing.T) {
+	p := newProject(t)
+	p.write("kv.txt", "host n1,n2 runs ./kv\n2s tell n1 {\"op\": 1}\nsettle 1m\nexpect each n1 says done\n")
+	p.fuzz("new: expect each n1 says done [faults: pause]", func(c *testCampaign) {
+		c.runPlan = func(plan *scenario.Plan) (*expect.Outcome, error) {
+			j := expect.New(plan, sim.New[world.Message](sim.Config{}))
+			if !plan.HasDirective("tell") || plan.HasDirective("pause") {
+				j.Violate(&expect.Violation{Property: "expect each n1 says done", Host: "n1", Text: "never printed a matching line"})
+			}
+			return j.Finish(false), nil
+		}
+	})
 }

@@ -8,6 +8,7 @@ import (
 
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
 
@@ -24,7 +25,7 @@ func TestSearchDistinguishesScenarioMistakesFromBugs(t *testing.T) {
 		{client + "'call get k' 'call put k a' return return 'call get k' 'call get j' 'return a' return", "no call"},
 		{client + "'get k'", "(undecided-linearizable): expect linearizable: no client printed"},
 	} {
-		p, err := scenario.Parse(filepath.Join(toy(t), "test.txt"), c[0]+"\nsettle 1s")
+		p, err := scenario.Parse(filepath.Join(programtest.Toy(t), "test.txt"), c[0]+"\nsettle 1s")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -71,7 +72,7 @@ func TestPlansWithoutVerdict(t *testing.T) {
 func TestFindingDoesNotSuggestAWeakerExpectation(t *testing.T) {
 	const scenario = "client c runs ./toy says ok\n1s pause c for=1s\nsettle 1s\nexpect says ok\n"
 	for cause, suggests := range map[string]bool{"": true, "cause: expect says ok [faults: pause]\n": false} {
-		o, _ := runScenario(t, toy(t), cause+scenario)
+		o, _ := runScenario(t, programtest.Toy(t), cause+scenario)
 		text := o.Violation.Text
 		if !strings.Contains(text, "but c did") || strings.Contains(text, "expect each") != suggests {
 			t.Errorf("%q: %s", cause, text)

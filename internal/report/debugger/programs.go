@@ -4,15 +4,15 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
 	"gyre/internal/report/recording"
 	"gyre/sim"
 )
 
 // ProgramRunner is a function that runs a scenario of real programs with observers.
-type ProgramRunner func(*scenario.Plan, ...sim.Observer[program.Message]) (*expect.Outcome, error)
+type ProgramRunner func(*scenario.Plan, ...sim.Observer[world.Message]) (*expect.Outcome, error)
 
 // RecordPrograms runs a scenario of real programs with runPrograms, and returns a screen with the recording. The
 // state of a host is the last line "state TEXT" that its program has printed.
@@ -20,7 +20,7 @@ func RecordPrograms(p *scenario.Plan, runPrograms ProgramRunner) (*Screen, error
 	names := p.Cast()
 	// Node IDs begin at 1, so the list of hosts begins with an empty name. The zero Detail keeps all events.
 	namesByID := slices.Concat([]string{""}, names)
-	recorder := recording.Record(namesByID, names, program.HideTraffic(p, program.Words()), recording.Detail{})
+	recorder := recording.Record(namesByID, names, world.HideTraffic(p, world.Words()), recording.Detail{})
 	states := &stateObserver{tracks: make([]*recording.Track, len(names))}
 	for i, name := range names {
 		states.tracks[i] = &recording.Track{Kind: recording.Belief, Host: name, About: "state"}
@@ -42,21 +42,21 @@ func RecordPrograms(p *scenario.Plan, runPrograms ProgramRunner) (*Screen, error
 type stateObserver struct{ tracks []*recording.Track }
 
 // Input implements sim.Observer.
-func (b *stateObserver) Input(sim.Stamp, *sim.Input[program.Message]) {}
+func (b *stateObserver) Input(sim.Stamp, *sim.Input[world.Message]) {}
 
 // Event implements sim.Observer.
 func (b *stateObserver) Event(sim.Time, sim.Outside) {}
 
 // Effect implements sim.Observer. A line of output that begins with "state " sets the host's state, and the
 // program's exit clears it.
-func (b *stateObserver) Effect(s sim.Stamp, e *sim.Effect[program.Message]) {
+func (b *stateObserver) Effect(s sim.Stamp, e *sim.Effect[world.Message]) {
 	if e.Kind != sim.Note {
 		return
 	}
 	state, isState := strings.CutPrefix(e.Msg.Text, "state ")
-	if t := b.tracks[s.Node-1]; isState && e.Msg.Kind == program.Output {
+	if t := b.tracks[s.Node-1]; isState && e.Msg.Kind == world.Output {
 		t.Changes = append(t.Changes, recording.Change{At: s.At, Value: state})
-	} else if e.Msg.Kind == program.Exit {
+	} else if e.Msg.Kind == world.Exit {
 		t.Changes = append(t.Changes, recording.Change{At: s.At})
 	}
 }

@@ -3,7 +3,7 @@ package debugger
 import (
 	"testing"
 
-	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/world"
 	"gyre/internal/report/recording"
 	"gyre/sim"
 )
@@ -11,11 +11,11 @@ import (
 // The debugger shows the state that a program has reported last, until the program ends.
 func TestPrintedStateIsShownUntilExit(t *testing.T) {
 	b := &stateObserver{tracks: []*recording.Track{{}, {}}}
-	for at, m := range []program.Message{
-		{Kind: program.Output, Text: "state follower"}, {Kind: program.Output, Text: "hello"},
-		{Kind: program.Output, Text: "state leader"}, {Kind: program.Exit, Text: "exit status 0"},
+	for at, m := range []world.Message{
+		{Kind: world.Output, Text: "state follower"}, {Kind: world.Output, Text: "hello"},
+		{Kind: world.Output, Text: "state leader"}, {Kind: world.Exit, Text: "exit status 0"},
 	} {
-		b.Effect(sim.Stamp{At: sim.Time(at), Node: 2}, &sim.Effect[program.Message]{Kind: sim.Note, Msg: m})
+		b.Effect(sim.Stamp{At: sim.Time(at), Node: 2}, &sim.Effect[world.Message]{Kind: sim.Note, Msg: m})
 	}
 	for at, want := range []string{"follower", "follower", "leader", ""} {
 		if have := b.tracks[1].Value(sim.Time(at)); have != want {

@@ -7,9 +7,9 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
 	"gyre/sim"
 )
 
@@ -20,10 +20,10 @@ func recordTwoHosts(t *testing.T, runErr error) (*Screen, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return RecordPrograms(p, func(_ *scenario.Plan, observers ...sim.Observer[program.Message]) (*expect.Outcome, error) {
+	return RecordPrograms(p, func(_ *scenario.Plan, observers ...sim.Observer[world.Message]) (*expect.Outcome, error) {
 		for _, o := range observers {
-			o.Effect(sim.Stamp{At: 5, Node: 2}, &sim.Effect[program.Message]{
-				Kind: sim.Note, Msg: program.Message{Kind: program.Output, Text: "state leader"},
+			o.Effect(sim.Stamp{At: 5, Node: 2}, &sim.Effect[world.Message]{
+				Kind: sim.Note, Msg: world.Message{Kind: world.Output, Text: "state leader"},
 			})
 		}
 		v := &expect.Violation{Property: "expect never leader", At: 5, Text: "n2 leads"}

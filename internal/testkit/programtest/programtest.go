@@ -55,7 +55,8 @@ func MustParse(t *testing.T, text string) *scenario.Plan {
 func ParseCluster(t *testing.T, text string) (*scenario.Plan, error) {
 	dir := t.TempDir()
 	for name, content := range map[string]string{
-		"crd.yaml": "{apiVersion: v1, kind: A, metadata: {name: a}}", "a.yaml": "{apiVersion: v1, kind: B, metadata: {name: b}}",
+		"crd.yaml": "{apiVersion: v1, kind: A, metadata: {name: a}}",
+		"a.yaml":   "{apiVersion: v1, kind: B, metadata: {name: b}}",
 		"bad.yaml": "kind: A\n\tname: a\n",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o666); err != nil {

@@ -15,6 +15,7 @@ import (
 
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/sim"
 )
@@ -340,13 +341,13 @@ type outputTail struct {
 const tailLines = 20
 
 // Input implements sim.Observer.
-func (s *outputTail) Input(sim.Stamp, *sim.Input[program.Message]) {}
+func (s *outputTail) Input(sim.Stamp, *sim.Input[world.Message]) {}
 
 // Event implements sim.Observer.
 func (s *outputTail) Event(sim.Time, sim.Outside) {}
 
 // Effect implements sim.Observer.
-func (s *outputTail) Effect(at sim.Stamp, e *sim.Effect[program.Message]) {
+func (s *outputTail) Effect(at sim.Stamp, e *sim.Effect[world.Message]) {
 	if e.Kind != sim.Note {
 		return
 	}

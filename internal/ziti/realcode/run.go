@@ -17,6 +17,7 @@ import (
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -174,7 +175,7 @@ func (s *translator) linkOverrides(defaultJitter sim.Duration) map[direction]sce
 }
 
 // run runs the real programs and then checks the event logs that the controllers wrote.
-func (s *Stage) run(observers []sim.Observer[program.Message]) (*Outcome, error) {
+func (s *Stage) run(observers []sim.Observer[world.Message]) (*Outcome, error) {
 	result, err := program.Run(s.Plan, observers...)
 	if err != nil {
 		return nil, err
@@ -215,7 +216,7 @@ func withSettings(p *plan.Plan, settings []string) *plan.Plan {
 // RunBoth runs a scenario both in the model and on real code, with their files in dir. The model runs without those
 // of the scenario's settings that real programs lack, so that the results are comparable.
 func RunBoth(
-	p *plan.Plan, o play.Options, ziti Program, dir string, watch ...sim.Observer[program.Message],
+	p *plan.Plan, o play.Options, ziti Program, dir string, watch ...sim.Observer[world.Message],
 ) (*Pair, error) {
 	pair := &Pair{Seed: p.Seed}
 	if o.Seed != nil {

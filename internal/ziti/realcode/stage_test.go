@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/plantest"
 	"gyre/scenarios/play"
@@ -200,8 +200,8 @@ func TestOutputTailKeepsTheLastNotesOfEachHost(t *testing.T) {
 	var all []string
 	for i := range tailLines + 3 {
 		all = append(all, fmt.Sprint(i))
-		tail.Effect(sim.Stamp{Node: 2}, &sim.Effect[program.Message]{Kind: sim.Note, Msg: program.Message{Text: all[i]}})
-		tail.Effect(sim.Stamp{Node: 1}, &sim.Effect[program.Message]{Kind: sim.Send})
+		tail.Effect(sim.Stamp{Node: 2}, &sim.Effect[world.Message]{Kind: sim.Note, Msg: world.Message{Text: all[i]}})
+		tail.Effect(sim.Stamp{Node: 1}, &sim.Effect[world.Message]{Kind: sim.Send})
 	}
 	if a, b := tail.last("a"), tail.last("b"); a != nil || !slices.Equal(b, all[3:]) {
 		t.Errorf("a: %q, b: %q", a, b)

@@ -13,6 +13,7 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/world"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/ziti/realcode"
 	"gyre/internal/ziti/report/codereport"
@@ -143,7 +144,7 @@ func (f *RunFlags) runModelAndCode(cmd *cobra.Command, p *plan.Plan, o play.Opti
 	if !f.Twice {
 		return both, nil
 	}
-	divergence, err := program.Again(both.Stage.Plan, both.Code.Outcome, &programProgress{live: progress})
+	divergence, err := world.Again(program.Run, both.Stage.Plan, both.Code.Outcome, &programProgress{live: progress})
 	if err != nil || divergence == "" {
 		return both, err
 	}
@@ -154,8 +155,8 @@ func (f *RunFlags) runModelAndCode(cmd *cobra.Command, p *plan.Plan, o play.Opti
 // programProgress is an observer that shows how much virtual time a run of real programs has covered.
 type programProgress struct{ live *cli.Live }
 
-func (o *programProgress) Input(s sim.Stamp, _ *sim.Input[program.Message]) {
+func (o *programProgress) Input(s sim.Stamp, _ *sim.Input[world.Message]) {
 	o.live.Show(func() string { return "running the real code: " + s.At.String() })
 }
-func (o *programProgress) Effect(sim.Stamp, *sim.Effect[program.Message]) {}
-func (o *programProgress) Event(sim.Time, sim.Outside)                    {}
+func (o *programProgress) Effect(sim.Stamp, *sim.Effect[world.Message]) {}
+func (o *programProgress) Event(sim.Time, sim.Outside)                  {}

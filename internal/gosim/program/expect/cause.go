@@ -43,7 +43,9 @@ var (
 
 // hasSiblings reports whether name is one of several hosts that run the same command.
 func hasSiblings(p *scenario.Plan, name string) bool {
-	return slices.ContainsFunc(p.Groups, func(g scenario.Group) bool { return len(g.Names) > 1 && slices.Contains(g.Names, name) })
+	return slices.ContainsFunc(p.Groups, func(g scenario.Group) bool {
+		return len(g.Names) > 1 && slices.Contains(g.Names, name)
+	})
 }
 
 // identifyingMessage returns the part of a violation's text that tells one bug from another. It is empty if the

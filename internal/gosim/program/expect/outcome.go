@@ -34,7 +34,7 @@ type Outcome struct {
 	History  *history.History `json:"-"` // only with Plan.KeepHistory
 	Writes   []*kube.Write    `json:"-"` // to the objects of a cluster
 
-	Summary *kube.Summary `json:"-"` // of a cluster that has converged without faults; otherwise nil
+	ClusterSummary *kube.Summary `json:"-"` // of a cluster that has converged without faults; otherwise nil
 
 	UndecidedKind   string `json:"-"` // one word for the kind of reason that Undecided gives; it may be empty
 	CutShort        bool   `json:"-"` // the run stopped before its end

@@ -124,7 +124,7 @@ func RestrictedTo(p *Plan, kinds []string) *Plan {
 		restricted.Without = nil // no host stays down at the end
 	}
 	for _, d := range p.Steps {
-		if slices.Contains(kinds, d.Verb) || endsFault(d.Verb) || p.IsWorkload(d) {
+		if slices.Contains(kinds, d.Verb) || endsFault(d.Verb) || p.isWorkload(d) {
 			restricted.Steps = append(restricted.Steps, d)
 		} else if simpler, ok := SimplerFault(d); ok && slices.Contains(kinds, simpler.Verb) {
 			restricted.Steps = append(restricted.Steps, simpler)

@@ -1,4 +1,4 @@
-// Package scenario parses and prints the scenarios of real programs and operators: their hosts, faults and expectations.
+// Package scenario parses and prints the scenarios of real programs and operators, and finds their programs.
 package scenario
 
 import (
@@ -279,22 +279,22 @@ func (p *Plan) HasTest() bool {
 	return slices.ContainsFunc(p.Groups, func(g Group) bool { return g.Test })
 }
 
-// IsWorkload reports whether a directive is input that the scenario gives its programs. A search keeps that in every
+// isWorkload reports whether a directive is input that the scenario gives its programs. A search keeps that in every
 // plan, and does not count it as a fault. A test program is different: its input is generated.
-func (p *Plan) IsWorkload(d harness.Directive) bool {
+func (p *Plan) isWorkload(d harness.Directive) bool {
 	return d.Verb == "tell" && !p.HasTest() || IsClusterWorkload(d.Verb)
 }
 
-// Workload returns the directives for which IsWorkload is true.
+// Workload returns the directives for which isWorkload is true.
 func (p *Plan) Workload() []harness.Directive {
-	return slices.DeleteFunc(slices.Clone(p.Steps), func(d harness.Directive) bool { return !p.IsWorkload(d) })
+	return slices.DeleteFunc(slices.Clone(p.Steps), func(d harness.Directive) bool { return !p.isWorkload(d) })
 }
 
 // FaultKinds returns the kinds of faults in the plan, sorted and without duplicates. They are the verbs of its steps,
 // except those that end a fault or give the programs input, and stayDownKind if some hosts stay down at the end.
 func (p *Plan) FaultKinds() (kinds []string) {
 	for _, d := range p.Steps {
-		if !endsFault(d.Verb) && !p.IsWorkload(d) {
+		if !endsFault(d.Verb) && !p.isWorkload(d) {
 			kinds = append(kinds, d.Verb)
 		}
 	}

@@ -1,0 +1,130 @@
+package operator
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"gyre/internal/gosim/hostfs"
+	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
+)
+
+// Boot implements world.Extension. It gives a host the files with which it runs or reaches the cluster, and returns the
+// variables that point to them.
+func (c *clusterRun) Boot(h world.Machine) (env []string, err error) {
+	write := func(dir string, files map[string][]byte) error {
+		if err := writeFiles(dir, files, c.plan.Date); err != nil {
+			return fmt.Errorf("preparing the files of %s: %w", h.Name, err)
+		}
+		return nil
+	}
+	if h.Group.Cluster != nil { // the control plane
+		c.ready, c.busy = false, false // it starts afresh
+		files := kube.ServerFiles()
+		files[protocol.SetupFile] = c.setup
+		return nil, write(h.Home, files)
+	}
+
+	// Any other host is a client. It gets a kubeconfig, and the files that it would find in a pod.
+	if err := write(h.Home, c.account.HomeFiles()); err != nil {
+		return nil, err
+	}
+	if h.Group.Operator { // it also gets the files of its container image
+		if err := write(h.Root, c.imageFiles); err != nil {
+			return nil, fmt.Errorf("copy: %w", err)
+		}
+	}
+	const noPodFiles = "hosts cannot write to /var/run here, so they have a kubeconfig but no in-cluster configuration"
+	if err := write(h.Root, scenario.FollowLinks(c.account.PodFiles())); err != nil {
+		c.world.Judge.AddCaveat(noPodFiles)
+	}
+	return c.account.Environment(h.Name, hostfs.Home), nil
+}
+
+// writeFiles writes files below a directory, out of which no symbolic link can lead. They get the given time, which is
+// the same in each run.
+func writeFiles(dir string, files map[string][]byte, modified time.Time) error {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = root.Close() }()
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		path := filepath.Join(".", name)
+		err := cmp.Or(root.MkdirAll(filepath.Dir(path), 0o777), root.WriteFile(path, files[name], 0o666),
+			root.Chtimes(path, modified, modified))
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// prepare loads the manifests and files that a run of a Kubernetes scenario needs, and encodes the configuration of its
+// control plane in c.setup.
+func (c *clusterRun) prepare() error {
+	p := c.plan
+	install, err := c.Load(p.Dir, c.Install...)
+	if err != nil {
+		return err
+	}
+	if c.imageFiles, err = p.ReadImageFiles(); err != nil {
+		return err
+	}
+	install = kube.WithoutAddOns(install)
+	c.account, c.allManifests = kube.AccountOf(install), install
+	setup := protocol.Setup{
+		Full: c.Full, Install: kube.Encode(install, c.account.Namespace), OperatorUser: c.account.User,
+		Clients: clusterClients(p), Sources: map[string][]protocol.Manifest{},
+	}
+	// Reference runs have no faults, and what they all end with is expected of every other run. A resource version must
+	// not be expected, so each of them installs a different number of extra objects, which shifts all versions. Seed 1
+	// installs none, and so matches the runs with a single fault, which have that seed.
+	if p.IsReferenceRun {
+		const versionsPerSeed = 3
+		setup.Install = append(setup.Install, kube.Padding(versionsPerSeed*int(p.Seed-1))...)
+	}
+
+	// Include the manifests that the timeline applies or deletes.
+	for _, d := range p.Steps {
+		if !scenario.IsClusterWorkload(d.Verb) {
+			continue
+		}
+		manifests, err := c.Load(p.Dir, d.Word)
+		if err != nil {
+			return err
+		}
+		setup.Sources[d.Word] = kube.Encode(manifests, "default")
+		c.allManifests = append(c.allManifests, manifests...)
+	}
+
+	if c.setup, err = json.Marshal(setup); err != nil {
+		return fmt.Errorf("configuring the control plane: %w", err)
+	}
+	return nil
+}
+
+// clusterClients returns the name and role of each host by its IP address, by which the control plane recognizes its
+// clients. Hosts are numbered from 10.0.0.1 on.
+func clusterClients(p *scenario.Plan) map[string]protocol.Writer {
+	clients := map[string]protocol.Writer{}
+	address := netip.AddrFrom4([4]byte{10, 0, 0, 0})
+	for _, name := range p.Cast() {
+		address = address.Next()
+		writer := protocol.Writer{Name: name, Role: protocol.User}
+		if slices.Contains(p.Operators(), name) {
+			writer.Role = protocol.Operator
+		}
+		clients[address.String()] = writer
+	}
+	return clients
+}

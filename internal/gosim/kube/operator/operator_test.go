@@ -1,0 +1,71 @@
+package operator
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"gyre/internal/gosim/program/expect"
+	"gyre/internal/gosim/program/generate"
+	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/programtest"
+	"gyre/sim"
+)
+
+func TestRetryBackoffDoublesAsInClientGo(t *testing.T) {
+	for errors, want := range map[int]sim.Duration{
+		0: 0, 1: 5 * sim.Millisecond, 16: 163_840 * sim.Millisecond, 18: 655_360 * sim.Millisecond,
+		19: 1000 * sim.Second, 500: 1000 * sim.Second,
+	} {
+		if got := retryBackoff(errors); got != want {
+			t.Errorf("after %d errors: got %s, want %s", errors, got, want)
+		}
+	}
+}
+
+func TestFilesOfAHostCannotLeaveItsRoot(t *testing.T) {
+	root, outside := t.TempDir(), t.TempDir()
+	if err := os.Symlink(outside, filepath.Join(root, "link")); err != nil {
+		t.Skip("this system has no symbolic links:", err)
+	}
+	exists := func(path string) bool {
+		_, err := os.Stat(path)
+		return err == nil
+	}
+	if err := writeFiles(root, map[string][]byte{"/a/b": nil}, scenario.DefaultDate); err != nil || !exists(filepath.Join(root, "a", "b")) {
+		t.Errorf("a plain file was not written: %v", err)
+	}
+	if err := writeFiles(root, map[string][]byte{"/link/b": nil}, scenario.DefaultDate); err == nil || exists(filepath.Join(outside, "b")) {
+		t.Errorf("a file was written through a link; the error is %v", err)
+	}
+}
+
+func TestClusterSearchSweepsFirstAndInjectsGeneralFaultsOnlyOnRequest(t *testing.T) {
+	for rules, want := range map[string][]string{"": {"crash"}, "faults pause\n": {"pause"}, "faults none\n": nil} {
+		base, err := programtest.ParseCluster(t, programtest.ClusterHead+rules+"10s apply a.yaml\n30s delete a.yaml\n")
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, err := NewSweep(t.Context(), base, &expect.Outcome{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var kinds []string
+		for seed := sim.Seed(1); seed < 100; seed++ {
+			p := s.Plan(&generate.Generator{Base: base, First: 1}, seed)
+			faults := len(p.Steps) - len(p.Workload())
+			if seed <= sim.Seed(len(s.trials)) && (faults > 1 || p.Seed != 1) {
+				t.Errorf("%q: seed %s of the sweep is:\n%s", rules, seed, p.Timeline())
+			}
+			if _, err := scenario.ParseIn(p.Dir, "generated.txt", p.String()); err != nil {
+				t.Fatal(err)
+			}
+			kinds = append(kinds, p.FaultKinds()...)
+		}
+		kinds = slices.Compact(slices.Sorted(slices.Values(kinds)))
+		if !slices.Equal(kinds, want) {
+			t.Errorf("%q: got the faults %q, want %q", rules, kinds, want)
+		}
+	}
+}

@@ -1,0 +1,374 @@
+// Package operator tests Kubernetes operators. It runs a control plane and an operator's replicas in package world,
+// compares runs that have faults with runs that have none, and places faults by the operator's own traffic.
+package operator
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/harness"
+	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/gosim/program/expect"
+	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
+	"gyre/sim"
+)
+
+// Run runs a plan that has a cluster, as world.RunContext runs any other. If the plan has faults, the run is compared
+// with runs without them.
+func Run(ctx context.Context, p *scenario.Plan, observers ...sim.Observer[world.Message]) (*expect.Outcome, error) {
+	if err := p.CheckPrograms(); err != nil {
+		return nil, err
+	}
+	reference, err := clusterReference(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	return world.RunExtended(ctx, p, func(w world.Control) (world.Extension, error) {
+		return newClusterRun(w, p, reference)
+	}, observers...)
+}
+
+// A clusterRun is the state of a cluster in one run. It turns directives into commands for the control plane, and
+// passes the records that this prints to a checker.
+type clusterRun struct {
+	*scenario.Cluster
+	plan         *scenario.Plan
+	world        world.Control
+	checker      *kube.Checker
+	hasReference bool
+	account      kube.Account
+	setup        []byte // the control plane's protocol.SetupFile
+	allManifests []kube.Manifest
+	imageFiles   map[string][]byte // of the operator's replicas, by absolute path
+
+	ready       bool                 // the control plane serves
+	queue       []*harness.Directive // the workload that is due and not done, oldest first
+	busy        bool                 // the control plane is working on queue[0]
+	obstacle    *protocol.Failure    // why queue[0] has failed so far, or nil
+	watchFaults []*harness.Directive // those in force
+	armed       []*harness.Directive // all write faults so far, by ID; nil once one has struck
+	watched     map[string]bool      // by resource
+	lastError   string               // the operator's last line of output that logs an error
+	hasLease    bool                 // some replica has held a lease
+	lastFault   sim.Time             // when a write fault last struck
+	staleUntil  sim.Time             // when the operator has caught up with the watch faults that have ended
+	lastDown    sim.Time             // when a replica or the control plane was last seen down, other than at its start
+
+	provokedErrors int  // how many of the operator's writes have failed by a fault, or while its cache was stale
+	hidesTouches   bool // the probe makes too many to give each a line of the trace
+}
+
+// newClusterRun returns the state of the Kubernetes cluster for a run of p in w.
+// reference is what runs without faults did, for comparison; it may be nil. The first replica starts out as the leader.
+func newClusterRun(w world.Control, p *scenario.Plan, reference *kube.Reference) (*clusterRun, error) {
+	declared := p.Cluster()
+	c := &clusterRun{
+		Cluster: declared, plan: p, world: w, checker: kube.NewChecker(reference, declared.Ignores),
+		hasReference: reference != nil, watched: map[string]bool{protocol.AllResources: true},
+	}
+	if reference != nil {
+		w.Judge.Outcome.Unjudged = append(w.Judge.Outcome.Unjudged, reference.Doubts()...)
+	}
+	const nobody = 0
+	w.SetRole(kube.Leader, nobody) // Declare the role, by which directives can name whichever replica leads.
+	if replicas := p.Operators(); len(replicas) > 0 {
+		c.setLeader(replicas[0])
+	}
+	return c, c.prepare()
+}
+
+func (c *clusterRun) hostID(name string) sim.NodeID {
+	return sim.NodeID(slices.Index(c.plan.Hosts(), name) + 1)
+}
+
+func (c *clusterRun) setLeader(name string) { c.world.SetRole(kube.Leader, c.hostID(name)) }
+
+// send gives the control plane a command. It returns why that is impossible, or "".
+func (c *clusterRun) send(command protocol.Command) string {
+	line, _ := json.Marshal(command) // it has only strings and numbers
+	if c.world.WriteStdin(c.hostID(kube.Host), string(line)) != "" {
+		return "the control plane is down"
+	}
+	return ""
+}
+
+// soon does something once the present step of a program has ended.
+func (c *clusterRun) soon(do func()) { c.world.Timeline.Add(c.world.Now(), do) }
+
+func (c *clusterRun) trace(text string) { c.world.Trace(text, c.hostID(kube.Host)) }
+
+// enqueue carries out an apply or a delete, once the control plane has done the earlier ones.
+func (c *clusterRun) enqueue(d *harness.Directive) string {
+	c.queue = append(c.queue, d)
+	c.sendWorkload()
+	return ""
+}
+
+// sendWorkload sends the oldest pending apply or delete to the control plane, if that is ready and has finished the
+// previous one. The directive stays in the queue until the control plane reports that it is done.
+func (c *clusterRun) sendWorkload() {
+	if !c.ready || c.busy || len(c.queue) == 0 {
+		return
+	}
+	d := c.queue[0]
+	command := protocol.Command{Apply: d.Word}
+	if d.Verb == kube.Delete {
+		command = protocol.Command{Delete: d.Word}
+	}
+	c.trace(scenario.FormatDirective(d))
+	whyNotSent := c.send(command)
+	c.busy = whyNotSent == ""
+	c.checker.Disturb(c.world.Now()) // The writes that follow are a reaction to this, and no sign of a loop.
+}
+
+// disturbWatches begins a fault that delays or drops the operator's watch events for the resource d.Word, and schedules
+// its end. It returns "", which tells the timeline that the directive took effect.
+func (c *clusterRun) disturbWatches(d *harness.Directive) string {
+	c.trace(scenario.FormatDirective(d))
+	c.watchFaults = append(c.watchFaults, d)
+	c.world.Timeline.Add(c.world.Now().Add(d.For), func() {
+		c.endWatchFault(d)
+		// Only at its end is it known whether the fault could have any effect. Tell the user if not.
+		if !c.watched[d.Word] {
+			c.world.Timeline.Skip(scenario.FormatDirective(d), "the operator does not watch "+d.Word)
+		}
+	})
+	c.sendWatchFault(d.Word)
+	return ""
+}
+
+// relistTime is how long a client may take to list a resource anew after its watch has expired. The reflector of
+// client-go backs off before each attempt, at first for about a second.
+const relistTime = 5 * sim.Second
+
+// endWatchFault ends a fault that delays or silences the watches of a resource, unless it has ended already. It also
+// records until when the operator's cache may still be stale because of it.
+func (c *clusterRun) endWatchFault(d *harness.Directive) {
+	if !slices.Contains(c.watchFaults, d) {
+		return
+	}
+	resource := d.Word
+	c.trace(d.Verb + " " + resource + " ends")
+	c.watchFaults = slices.DeleteFunc(c.watchFaults, func(other *harness.Directive) bool { return other == d })
+	c.sendWatchFault(resource) // the effect of the faults that remain, if any
+	catchUp := d.Span          // the length of the delay, for which the last delayed event is still under way
+	if d.Verb == kube.ExpireWatch {
+		catchUp = relistTime
+	}
+	c.staleUntil = max(c.staleUntil, c.world.Now().Add(catchUp))
+}
+
+// isCacheStale reports whether a fault of watches is in force, or has ended so recently that events may be missing.
+func (c *clusterRun) isCacheStale() bool {
+	return len(c.watchFaults) > 0 || c.world.Now() < c.staleUntil
+}
+
+// excuseLoop handles a hot loop v that occurs while a fault delays or drops the operator's watch events. That is no
+// violation yet: an operator that has not seen the deletion of an object recreates its children as fast as the garbage
+// collector deletes them, and rightly stops when it sees it. Such a loop costs much CPU time, so excuseLoop ends the
+// faults at once. If the loop outlasts them, the checker finds it again.
+func (c *clusterRun) excuseLoop(v *kube.Violation) {
+	c.checker.Disturb(c.world.Now()) // count the writes afresh
+	for _, d := range c.watchFaults {
+		c.soon(func() { c.endWatchFault(d) })
+	}
+	c.world.Judge.AddCaveat("a hot loop is no violation while a fault keeps the operator's cache stale: " + v.Class)
+}
+
+// sendWatchFault tells the control plane the combined effect of the faults of a resource's watches.
+func (c *clusterRun) sendWatchFault(resource string) {
+	f := protocol.WatchFault{Resource: resource}
+	for _, d := range c.watchFaults {
+		if d.Word == resource {
+			f.Delay, f.Silent = max(f.Delay, time.Duration(d.Span)*time.Microsecond), f.Silent || d.Verb == kube.ExpireWatch
+		}
+	}
+	c.send(protocol.Command{Watch: &f}) // a control plane that is down gets it when it is ready
+	c.checker.Disturb(c.world.Now())
+}
+
+// arm tells the control plane to apply a fault to coming write requests of the operator. It returns why that is
+// impossible, or "". A crash of the control plane cancels the fault.
+func (c *clusterRun) arm(d *harness.Directive) string {
+	f := protocol.WriteFault{
+		ID: len(c.armed), Kind: protocol.FaultKind(d.Verb), Resource: d.Word, Skip: d.Count, Times: max(d.Times, 1),
+	}
+	why := c.send(protocol.Command{Arm: &f})
+	if why == "" {
+		c.trace(scenario.FormatDirective(d))
+		c.armed = append(c.armed, d)
+	}
+	return why
+}
+
+// loggedError matches a line of level error from zap, logrus, slog or klog.
+var loggedError = regexp.MustCompile(`\tERROR\t|(?i:level"?[:=]"?error)|^E\d{4} `)
+
+// Translate implements world.Extension. The control plane prints JSON records, which are handled here and replaced by
+// a readable line. All other output is unchanged. An operator's last logged error is remembered for reports.
+func (c *clusterRun) Translate(g scenario.Group, line string) (string, bool, error) {
+	if g.Operator && loggedError.MatchString(line) {
+		c.lastError = line
+	}
+	if g.Cluster == nil || !strings.HasPrefix(line, "{") {
+		return line, true, nil
+	}
+	var r protocol.Record
+	err := json.Unmarshal([]byte(line), &r)
+	if err == nil {
+		line, err = c.handleRecord(&r)
+	} else if len(line) == world.MaxLineSize {
+		err = fmt.Errorf("an object is larger than the limit of %d kB", world.MaxLineSize>>10)
+	}
+	return line, line != "", err
+}
+
+// handleRecord updates the run with one event that the control plane of Kubernetes has reported. It returns a line for
+// the trace, or "".
+func (c *clusterRun) handleRecord(r *protocol.Record) (string, error) {
+	switch {
+	case r.Ready:
+		c.ready = true
+		c.soon(c.sendPendingCommands)
+		return "the control plane is ready", nil
+	case r.Done: // the apply or delete at the head of the queue has succeeded, so the next one may follow
+		c.queue, c.busy, c.obstacle = c.queue[1:], false, nil
+		c.soon(c.sendWorkload)
+	case r.Failure != nil:
+		return c.handleFailure(r.Failure)
+	case r.Stored != nil:
+		return c.handleStored(r.Stored)
+	case r.Request != nil:
+		return c.handleRequest(r.Request), nil
+	case r.Watched != "": // the operator has begun to watch this resource
+		c.watched[r.Watched] = true
+		c.checker.Watched(r.Watched)
+	case r.Leader != "":
+		c.hasLease = true
+		c.setLeader(r.Leader)
+		return r.Leader + " holds the lease", nil
+	}
+	return "", nil
+}
+
+// sendPendingCommands gives a control plane that has just started the watch faults in force and the next apply or
+// delete.
+func (c *clusterRun) sendPendingCommands() {
+	for _, d := range c.watchFaults {
+		c.sendWatchFault(d.Word)
+	}
+	c.sendWorkload()
+}
+
+// handleStored checks a write that has reached etcd, and records the violations that it shows. It returns a line for
+// the trace, or "".
+func (c *clusterRun) handleStored(stored *protocol.Stored) (string, error) {
+	write, violations, err := c.checker.Store(c.world.Now(), stored)
+	for _, v := range violations {
+		if v.Runaway && c.isCacheStale() {
+			c.excuseLoop(v)
+		} else {
+			c.violate(v)
+		}
+	}
+	if write == nil {
+		return "", err
+	}
+	// A touch is a write that Gyre injects to make the operator look at an object again.
+	if isTouch := write.Writer.Role == protocol.Injector; isTouch && c.hidesTouches {
+		return "", err
+	}
+	return write.String(), err
+}
+
+// handleFailure handles a manifest that the API server has refused. If the refusal is final and no fault can explain
+// it, the scenario has a mistake, which is returned as an error. Otherwise the run goes on, and the result is a line
+// for the trace, or "" if the same failure was reported last time.
+func (c *clusterRun) handleFailure(f *protocol.Failure) (string, error) {
+	err := kube.Explain(f, c.allManifests)
+	faultMayExplain := c.ready && c.plan.HasFaults() // none is to blame while the control plane is starting
+	if isFinal := !f.Retrying; isFinal && !faultMayExplain {
+		return "", err
+	}
+	isRepeated := c.obstacle != nil && *c.obstacle == *f // obstacle is the previous failure of this apply or delete
+	c.obstacle = f
+	if isRepeated {
+		return "", nil
+	}
+	return err.Error(), nil
+}
+
+// writerDowntime is how long a replica stays down after crash-writer.
+const writerDowntime = 5 * sim.Second
+
+// handleRequest passes an API request of the operator to the checker, and notes the injected fault that struck it, if
+// any. It returns a line for the trace if the request was struck or has failed, and otherwise "".
+func (c *clusterRun) handleRequest(r *protocol.Request) string {
+	failed, struck := r.Code >= http.StatusBadRequest, r.Fault != nil
+	// The operator backs off after errors, so those that a fault has provoked extend its time to recover.
+	if failed && (struck || c.isCacheStale()) {
+		c.provokedErrors++
+	}
+	if v := c.checker.Request(c.world.Now(), r); v != nil {
+		c.violate(v)
+	}
+	// Without leader election, the replica that wrote last counts as the leader.
+	if !c.hasLease {
+		c.setLeader(r.Writer)
+	}
+	if struck {
+		c.handleStruckFault(r)
+	}
+	if failed || struck {
+		return kube.DescribeRequest(r)
+	}
+	return ""
+}
+
+// handleStruckFault records that the injected fault r.Fault has struck request r, and so is not pending any more.
+func (c *clusterRun) handleStruckFault(r *protocol.Request) {
+	now := c.world.Now()
+	c.armed[r.Fault.ID], c.lastFault = nil, now
+	// The control plane cannot kill the replica that made the request, so that fault becomes a crash directive.
+	if r.Fault.Kind == protocol.CrashWriter {
+		c.world.Timeline.Direct(&harness.Directive{At: now, Verb: "crash", Nodes: []string{r.Writer}, For: writerDowntime})
+	}
+}
+
+// violate records a violation of one of the cluster's checks. It does nothing if v is nil.
+func (c *clusterRun) violate(v *kube.Violation) {
+	if v == nil {
+		return
+	}
+	violation := &expect.Violation{
+		Property: v.Property, Rung: v.Evidence.String(), Host: kube.Host, Text: v.Text, Class: v.Class,
+	}
+	for _, write := range v.Writes {
+		violation.Because = append(violation.Because, fmt.Sprintf("%s  %s", write.At.Clock(), write))
+		violation.Involved = append(violation.Involved, expect.Moment{Host: kube.Host, At: write.At})
+	}
+	violation.Because = append(violation.Because, v.Notes...)
+	c.world.Judge.Violate(violation)
+	if v.Runaway {
+		c.world.Judge.Stop()
+	}
+}
+
+// Direct implements world.Extension.
+func (c *clusterRun) Direct(d *harness.Directive) string {
+	switch d.Verb {
+	case kube.Apply, kube.Delete:
+		return c.enqueue(d)
+	case kube.LateWatch, kube.ExpireWatch:
+		return c.disturbWatches(d)
+	}
+	return c.arm(d) // All others are faults of writes.
+}

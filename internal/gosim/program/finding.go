@@ -1,0 +1,93 @@
+package program
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/gosim/program/expect"
+	"gyre/internal/gosim/program/scenario"
+)
+
+// A saved finding is a scenario like any other, with a generated comment that describes the violation, the cause line
+// of package finding and, unless it lies beside its programs, a line that names the scenario in which it was found.
+
+// Text formats the finding as a scenario file that lies beside its programs.
+func (f *Finding) Text() string { return f.TextAt(filepath.Join(f.Plan.Dir, f.Plan.Name)) }
+
+// TextAt formats the finding as a scenario file that is to be saved at path. The file begins with people's notes and a
+// description of the violation. Programs are looked up beside the scenario, so a file that is saved in another
+// directory also records the relative path of the original scenario (its origin).
+func (f *Finding) TextAt(path string) string { return f.Record().Insert(f.bodyAt(path)) }
+
+// Record returns the cause and the acceptance that a file of the finding gets. If it comes from a saved file, it keeps
+// what that records until shrinking shows another cause. The acceptance does not follow to that one.
+func (f *Finding) Record() finding.Record {
+	old := f.recorded
+	switch {
+	case old.Cause.IsZero():
+		return finding.Record{Cause: f.Cause(), Accepted: old.Accepted}
+	case !old.Cause.Unshrunk && (f.Stopped || old.Cause.Covers(f.Cause())):
+		return old
+	}
+	return finding.Record{Cause: f.Cause()}
+}
+
+// NewFinding returns the finding, not yet shrunk, for a run of the scenario p that has ended in a violation. p may
+// itself be a saved finding. The new one then keeps what people have written into that file: their comments, and the
+// reason for accepting it if the run still shows the same bug.
+func NewFinding(p *scenario.Plan, o *expect.Outcome) *Finding {
+	f := &Finding{Outcome: o, Plan: p.WithTarget(o.Violation.Cause), From: len(p.Steps)}
+	if p.Target.IsZero() || p.Target.SameSymptom(o.Violation.Cause) {
+		f.recorded = finding.Record{Cause: p.Target, Accepted: p.Accepted}
+	}
+	f.Notes = p.Notes(o.Violation.Because)
+	return f
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+// RunCommand returns the shell command that runs a scenario file.
+func RunCommand(path string) string { return "gyre run " + QuotePath(path) }
+
+// QuotePath quotes a path for a shell, in a way that Gyre does not take for a flag.
+func QuotePath(path string) string {
+	if len(path) > 1 && path[0] == '-' {
+		path = "./" + path
+	}
+	return cli.Quote(path)
+}
+
+// bodyAt is like TextAt, but leaves out the record.
+func (f *Finding) bodyAt(path string) string {
+	header := fmt.Sprintf("%s: %s", f.Plan.Name, f.Violation)
+	return f.Plan.TextAt(path, slices.Concat(f.Notes, []string{header}, f.Violation.Because))
+}
+
+// Finding is a plan that violates an expectation.
+type Finding struct {
+	*expect.Outcome
+	Plan    *scenario.Plan // shrunk
+	From    int            // directives before shrinking
+	Plays   int            // runs spent on shrinking
+	Stopped bool           // shrinking has not finished: it is under way, or ran out of time or runs
+
+	Notes    []string       // people's comments in the file that is being shrunk
+	recorded finding.Record // of that file
+}
+
+// Cause returns the identity of the finding. Two failures are the same finding if they have the same symptom and need
+// the same kinds of faults, which are the kinds that are left after shrinking.
+func (f *Finding) Cause() finding.Cause {
+	c := expect.CauseOf(f.Plan, f.Violation)
+	if !f.Stopped {
+		c.Needs, c.Unshrunk = f.Plan.FaultKinds(), false
+	}
+	return c
+}

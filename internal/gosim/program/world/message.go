@@ -1,0 +1,189 @@
+package world
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+
+	"gyre/internal/cli"
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/assertion"
+	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/trace"
+	"gyre/sim"
+)
+
+// Message is data that travels between programs, or an event that a program reports about itself.
+type Message struct {
+	Kind Kind
+	Text string
+}
+
+// Kind is the kind of a message.
+type Kind uint8
+
+// The kinds of messages.
+const (
+	Records Kind = iota // over a connection, see overlay.Append; of a dial, its tag
+	Output              // a line that the program printed
+	Exit                // the program ended by itself: "exit status 1"
+	Missing             // the program asked for something that is not simulated
+	Signal              // the number of a signal for the program
+	Packet              // a datagram: a tag as that of a dial, and the data
+	Typed               // a line for the program's standard input
+	Asserts             // what an assertion of the program came to, as Antithesis' SDK writes it
+)
+
+// Canon implements sim.Canonical.
+func (m Message) Canon(c *sim.Canon) {
+	c.Int("kind", int64(m.Kind))
+	c.Str("text", m.Text)
+}
+
+// String renders the message for people.
+func (m Message) String() string { return m.format(40) }
+
+// format renders the message for the trace, showing at most limit bytes of payload.
+func (m Message) format(limit int) string {
+	switch m.Kind {
+	case Output:
+		return "| " + cli.Printable(m.Text)
+	case Exit:
+		return m.Text
+	case Asserts:
+		if a := assertion.ParseRecord(m.Text); a != nil {
+			return cli.Printable(a.String())
+		}
+		return cli.Printable(m.Text)
+	case Missing:
+		return "not simulated: " + cli.Printable(m.Text)
+	case Typed:
+		return "typed " + m.Text
+	case Signal:
+		return "signal " + m.Text
+	case Packet:
+		payload := m.Text[overlay.TagSize:]
+		return fmt.Sprintf("datagram of %d bytes%s", len(payload), excerpt([]byte(payload), limit))
+	}
+	// The remaining kind is traffic on a connection: list its control records, and sum up its data.
+	dataSize := 0
+	var dataStart []byte
+	words := []string{}
+	for rest := []byte(m.Text); len(rest) >= overlay.HeaderSize; {
+		var kind overlay.Kind
+		var body []byte
+		kind, _, body, rest = overlay.NextRecord(rest)
+		switch kind {
+		case overlay.Data:
+			if len(dataStart) <= limit { // excerpt must see whether there is more
+				dataStart = append(dataStart, body...)
+			}
+			dataSize += len(body)
+		case overlay.Fin:
+			words = append(words, "end")
+		case overlay.Reset:
+			words = append(words, "reset")
+		case overlay.Open:
+			words = append(words, "open")
+		case overlay.Broken:
+			words = append(words, "the connection is broken")
+		case overlay.NoAnswer:
+			words = append(words, "nobody answers")
+		}
+	}
+	if dataSize > 0 {
+		words = append(words, fmt.Sprintf("%d bytes%s", dataSize, excerpt(dataStart, limit)))
+	}
+	return strings.Join(words, ", ")
+}
+
+// carriesData reports whether the message has data of a connection, and not only control records.
+func (m Message) carriesData() bool {
+	if m.Kind != Records {
+		return false
+	}
+	for rest := []byte(m.Text); len(rest) >= overlay.HeaderSize; {
+		var kind overlay.Kind
+		kind, _, _, rest = overlay.NextRecord(rest)
+		if kind == overlay.Data {
+			return true
+		}
+	}
+	return false
+}
+
+// excerpt returns a space followed by the first limit bytes of data, quoted. It returns "" for data that looks
+// binary, unless limit is math.MaxInt.
+func excerpt(data []byte, limit int) string {
+	start := data[:min(len(data), limit)]
+	unprintable := 0
+	for _, c := range start {
+		if (c < ' ' || c > '~') && c != '\n' && c != '\r' && c != '\t' {
+			unprintable++
+		}
+	}
+	text := strconv.QuoteToASCII(string(start))
+	looksBinary := unprintable > len(start)/4
+	switch {
+	case looksBinary && limit < math.MaxInt:
+		return ""
+	case len(data) > limit:
+		return " " + text + "..."
+	}
+	return " " + text
+}
+
+// appendInputRecords encodes an input from the simulator as the records that the program's runtime reads, and appends
+// them to b. sender is the number of the sending machine. Inputs without a record, such as timers, leave b unchanged.
+func appendInputRecords(b []byte, in *sim.Input[Message], sender uint32) []byte {
+	conn := uint64(in.Conn)
+	switch {
+	case in.Kind == sim.Command && in.Msg.Kind == Records:
+		return append(b, in.Msg.Text...)
+	// A message without a connection is a datagram.
+	case in.Kind == sim.Deliver && in.Conn == 0:
+		return overlay.AppendRecord(b, overlay.Datagram, 0, overlay.Redirect(in.Msg.Text, sender))
+	case in.Kind == sim.Deliver:
+		return append(b, in.Msg.Text...)
+	case in.Kind == sim.Up && in.Accepted:
+		return overlay.AppendRecord(b, overlay.Accepted, conn, overlay.Redirect(in.Msg.Text, sender))
+	case in.Kind == sim.Up:
+		return overlay.AppendRecord(b, overlay.Up, conn, in.Msg.Text)
+	// in.Network means that the network caused the event, and not the peer.
+	case in.Kind == sim.Down && in.Network:
+		return overlay.AppendRecord(b, overlay.Broken, conn, "")
+	case in.Kind == sim.Down:
+		return overlay.AppendRecord(b, overlay.Down, conn, "")
+	case in.Kind == sim.DialFailed && in.Network:
+		return overlay.AppendRecord(b, overlay.NoAnswer, conn, in.Msg.Text)
+	case in.Kind == sim.DialFailed:
+		return overlay.AppendRecord(b, overlay.Refused, conn, in.Msg.Text)
+	}
+	return b
+}
+
+// Whole is like Words, but shows payloads in full.
+func Whole() trace.Words[Message] {
+	w := Words()
+	w.Reword = func(m *Message, _ string) string { return m.format(math.MaxInt) }
+	return w
+}
+
+// Words returns the trace formatting for messages of programs. Payloads are abbreviated.
+func Words() trace.Words[Message] {
+	return trace.Words[Message]{
+		Reword:  func(m *Message, _ string) string { return m.String() },
+		IsNoise: func(m *Message) bool { return m.Kind == Records && strings.TrimSpace(m.String()) == "" },
+	}
+}
+
+// HideTraffic returns words for the plan's trace. In a cluster, messages are encrypted and commands to the control
+// plane repeat the directives, so both count as noise. The line for each write stands in their place.
+func HideTraffic(p *scenario.Plan, words trace.Words[Message]) trace.Words[Message] {
+	if p.HasCluster() {
+		words.IsNoise = func(m *Message) bool { return m.Kind == Records || m.Kind == Typed }
+		words.CommandsMayBeNoise = true
+	}
+	return words
+}

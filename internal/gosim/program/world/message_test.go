@@ -1,0 +1,97 @@
+package world
+
+import (
+	"strings"
+	"testing"
+
+	"gyre/internal/gosim/overlay"
+	"gyre/sim"
+)
+
+func record(kind overlay.Kind, arg uint64, body string) string {
+	return string(overlay.AppendRecord(nil, kind, arg, body))
+}
+
+// tagFor returns the tag of a dial or a datagram to a port of a host.
+func tagFor(host sim.NodeID, port byte) string {
+	const sourcePort = 99
+	return string([]byte{byte(host), 0, 0, 0, port, 0, sourcePort, 0, 0, 0, 0, 0})
+}
+
+func TestMessagesInATrace(t *testing.T) {
+	data := func(text string) string { return record(overlay.Data, 1, text) }
+	open, fin := record(overlay.Open, 1, ""), record(overlay.Fin, 1, "")
+	forty := strings.Repeat("x", 40)
+	for m, want := range map[Message]string{
+		{Output, "hi\a"}:              `| hi\a`,
+		{Exit, "exit status 1"}:       "exit status 1",
+		{Missing, "mmap\a"}:           `not simulated: mmap\a`,
+		{Typed, "go 1"}:               "typed go 1",
+		{Signal, "15"}:                "signal 15",
+		{Asserts, "no JSON\a"}:        `no JSON\a`,
+		{Packet, tagFor(1, 2) + "hi"}: `datagram of 2 bytes "hi"`,
+
+		{Asserts, `{"antithesis_setup":{}}`}: "asserts that all is set up",
+
+		{Records, open + data("a") + data("b") + fin}: `open, end, 2 bytes "ab"`,
+
+		{Records, record(overlay.Reset, 1, "")}:    "reset",
+		{Records, record(overlay.Broken, 1, "")}:   "the connection is broken",
+		{Records, record(overlay.NoAnswer, 1, "")}: "nobody answers",
+		{Records, record(overlay.Credit, 1, "")}:   "",
+		{Records, data(forty)}:                     `40 bytes "` + forty + `"`,
+		{Records, data(forty + "y")}:               `41 bytes "` + forty + `"...`,
+		{Records, data(forty) + data("y")}:         `41 bytes "` + forty + `"...`,
+
+		// Data counts as binary if more than a quarter of it is not printable.
+		{Records, data("abc\x00")}:    `4 bytes "abc\x00"`,
+		{Records, data("ab\x1f\x7f")}: "4 bytes",
+		{Records, data(" ~\n")}:       `3 bytes " ~\n"`,
+		{Records, data("\r\t")}:       `2 bytes "\r\t"`,
+	} {
+		if got := Words().Reword(&m, ""); got != want {
+			t.Errorf("have %s, want %s", got, want)
+		}
+		if noise := Words().IsNoise(&m); noise != (want == "") {
+			t.Errorf("%s: IsNoise is %t", want, noise)
+		}
+	}
+	if got, want := Whole().Reword(&Message{Records, data("\x00\x01")}, ""), `2 bytes "\x00\x01"`; got != want {
+		t.Errorf("in full: have %s, want %s", got, want)
+	}
+}
+
+func TestOnlyDataRecordsCarryData(t *testing.T) {
+	open, data := record(overlay.Open, 1, ""), record(overlay.Data, 1, "")
+	for m, want := range map[Message]bool{{Records, open + data}: true, {Records, open}: false, {Output, data}: false} {
+		if m.carriesData() != want {
+			t.Errorf("%q: carriesData is %t", m.Text, !want)
+		}
+	}
+}
+
+func TestInputsBecomeRecords(t *testing.T) {
+	type input = sim.Input[Message]
+	const sender = 3
+	sent, seen := Message{Text: tagFor(2, 80)}, tagFor(sender, 80)
+	for _, c := range []struct {
+		in   input
+		want string
+	}{
+		{input{Kind: sim.Command, Msg: Message{Records, "records"}}, "records"},
+		{input{Kind: sim.Command, Msg: Message{Typed, "line"}}, ""},
+		{input{Kind: sim.Expire}, ""},
+		{input{Kind: sim.Deliver, Msg: sent}, record(overlay.Datagram, 0, seen)},
+		{input{Kind: sim.Deliver, Conn: 7, Msg: Message{Records, "records"}}, "records"},
+		{input{Kind: sim.Up, Conn: 7, Accepted: true, Msg: sent}, record(overlay.Accepted, 7, seen)},
+		{input{Kind: sim.Up, Conn: 7, Msg: sent}, record(overlay.Up, 7, sent.Text)},
+		{input{Kind: sim.Down, Conn: 7, Network: true}, record(overlay.Broken, 7, "")},
+		{input{Kind: sim.Down, Conn: 7}, record(overlay.Down, 7, "")},
+		{input{Kind: sim.DialFailed, Network: true, Msg: sent}, record(overlay.NoAnswer, 0, sent.Text)},
+		{input{Kind: sim.DialFailed, Msg: sent}, record(overlay.Refused, 0, sent.Text)},
+	} {
+		if got := string(appendInputRecords([]byte("before"), &c.in, sender)); got != "before"+c.want {
+			t.Errorf("%+v: have %q, want %q appended", c.in, got, c.want)
+		}
+	}
+}
