@@ -19,12 +19,6 @@ type Checkout struct {
 	Unusable string // a clause that says why there is nothing to compare with, or empty
 }
 
-// BaseAt returns the subject as it is in a checkout, for Campaign.Base. Call it after NewCampaign, and before Run.
-func (s *Subject) BaseAt(checkout Checkout) campaign.Base[*Case] {
-	// Both sides get searches of their own, because a replay can need them before the subject's has begun.
-	return &baseOfChange{checkout: checkout, change: s.Search, base: s.Search}
-}
-
 // A baseOfChange runs a scenario with the programs of a change and with those of its base.
 type baseOfChange struct {
 	checkout     Checkout
