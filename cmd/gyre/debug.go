@@ -15,7 +15,7 @@ import (
 
 	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
-	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/debugger"
 )
@@ -24,7 +24,7 @@ import (
 // recorded run of a scenario in the terminal.
 func debugCommand() *cobra.Command {
 	var f openziti.Overrides
-	var schedule scheduleFlags
+	var flags scheduleFlags
 	cmd := &cobra.Command{
 		Use:   "debug SCHEDULE | SCENARIO",
 		Short: "Open a test's failure in Delve, or step through a scenario",
@@ -48,11 +48,11 @@ Keys: ` + debugger.Help + `.`,
 			if dash := cmd.ArgsLenAtDash(); dash > 0 {
 				names, testArgs = args[:dash], args[dash:]
 			}
-			if err := os.Chdir(cmp.Or(schedule.dir, ".")); err != nil {
+			if err := os.Chdir(cmp.Or(flags.dir, ".")); err != nil {
 				return cli.Usage("-C: %w", err)
 			}
-			if len(names) == 1 && gotest.IsScheduleFile(names[0]) {
-				return schedule.debugSchedule(cmd, names[0], testArgs)
+			if len(names) == 1 && schedule.IsFile(names[0]) {
+				return flags.debugSchedule(cmd, names[0], testArgs)
 			}
 			if len(args) != 1 {
 				return cli.Usage("gyre debug needs one schedule or scenario: a file, or a name from: gyre list scenarios")
@@ -61,7 +61,7 @@ Keys: ` + debugger.Help + `.`,
 		},
 	}
 	f.Register(cmd, "")
-	schedule.register(cmd)
+	flags.register(cmd)
 	cmd.Flags().Lookup("algorithm").Usage = "release to run (default: the oldest, or that of the corpus file)"
 	return cmd
 }

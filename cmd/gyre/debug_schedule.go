@@ -19,7 +19,8 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/delve"
-	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/progress"
+	"gyre/internal/gosim/gotest/standalone"
 	"gyre/internal/gosim/replayenv"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/testreport"
@@ -62,7 +63,7 @@ func (f *scheduleFlags) register(cmd *cobra.Command) {
 }
 
 // config validates the flags, and returns the configuration for a schedule file. args are for the test binary.
-func (f *scheduleFlags) config(cmd *cobra.Command, file string, args []string) (*gotest.ReplayConfig, error) {
+func (f *scheduleFlags) config(cmd *cobra.Command, file string, args []string) (*standalone.Config, error) {
 	if err := command.AllowOnlyFlags(cmd, "is for scenarios, and "+file+" is a schedule", scheduleFlagNames); err != nil {
 		return nil, err
 	}
@@ -75,7 +76,7 @@ func (f *scheduleFlags) config(cmd *cobra.Command, file string, args []string) (
 	if _, _, err := net.SplitHostPort(f.listen); err != nil && cmd.Flags().Changed("listen") {
 		return nil, cli.Usage("--listen %s: write a host and a port, as in 127.0.0.1:2345", f.listen)
 	}
-	replay := &gotest.ReplayConfig{File: file}
+	replay := &standalone.Config{File: file}
 	for _, name := range testreport.DebugBuildFlags {
 		if value := *f.build[name]; value != "" {
 			replay.Build = append(replay.Build, "-"+name+"="+value)
@@ -124,10 +125,10 @@ func (f *scheduleFlags) debugSchedule(cmd *cobra.Command, file string, args []st
 	ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	const logWithoutTerminal = true
-	progress := cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal)
-	config.Show = func(p gotest.Progress) { progress.Show(func() string { return testreport.Progress(p) }) }
-	replay, err := gotest.PrepareReplay(ctx, config)
-	progress.Clear()
+	live := cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal)
+	config.Show = func(p progress.Status) { live.Show(func() string { return testreport.Progress(p) }) }
+	replay, err := standalone.Prepare(ctx, config)
+	live.Clear()
 	if err != nil {
 		return debugOutcome(ctx, err)
 	}
@@ -144,7 +145,7 @@ func (f *scheduleFlags) debugSchedule(cmd *cobra.Command, file string, args []st
 // debugOutcome gives err the outcome that decides the exit code of gyre debug. It returns nil if err is nil and the
 // command was not interrupted.
 func debugOutcome(ctx context.Context, err error) error {
-	_, notReproduced := errors.AsType[*gotest.NotReproducedError](err)
+	_, notReproduced := errors.AsType[*standalone.NotReproducedError](err)
 	switch {
 	case ctx.Err() != nil:
 		return cli.Exit(cli.Interrupted, nil)
@@ -157,7 +158,7 @@ func debugOutcome(ctx context.Context, err error) error {
 }
 
 // replayNotes returns a note for the user about each limitation of debugging this replay.
-func replayNotes(r *gotest.Replay) (notes []string) {
+func replayNotes(r *standalone.Replay) (notes []string) {
 	if r.Optimized {
 		notes = append(notes, "the failure needs optimized code, so a debugger may not show all variables")
 	}
@@ -173,7 +174,7 @@ func replayNotes(r *gotest.Replay) (notes []string) {
 
 // printSettings prints the settings with which go test replays the schedule, for a shell, VS Code or GoLand. The
 // instructions go to standard error, so that the output can be piped.
-func (f *scheduleFlags) printSettings(cmd *cobra.Command, replay *gotest.Replay) error {
+func (f *scheduleFlags) printSettings(cmd *cobra.Command, replay *standalone.Replay) error {
 	build := replayenv.Build{
 		Overlay: replay.Overlay, Flags: replay.BuildFlags, Env: replay.Env, Dir: f.dir,
 		Test: replay.Name, Package: replay.Package.Args,
@@ -205,7 +206,7 @@ func (f *scheduleFlags) printSettings(cmd *cobra.Command, replay *gotest.Replay)
 
 // runDelve runs the replay of a failing test under Delve, with breakpoints before each step that triggers the failure
 // and before the failure itself. Delve runs in the terminal or, with --listen, as a server. dlv is its path.
-func (f *scheduleFlags) runDelve(ctx context.Context, cmd *cobra.Command, dlv string, replay *gotest.Replay) error {
+func (f *scheduleFlags) runDelve(ctx context.Context, cmd *cobra.Command, dlv string, replay *standalone.Replay) error {
 	program := &delve.Program{
 		Delve: dlv, Binary: replay.Binary, Dir: replay.Package.Dir, Args: []string{"-test.paniconexit0"},
 	}
@@ -238,7 +239,7 @@ func (f *scheduleFlags) runDelve(ctx context.Context, cmd *cobra.Command, dlv st
 }
 
 // printStops tells the user where the debugger will stop.
-func printStops(w io.Writer, r *gotest.Replay) {
+func printStops(w io.Writer, r *standalone.Replay) {
 	if len(r.Stops) == 0 && r.FailsAt == "" {
 		fmt.Fprintf(w, "Delve stops at the start of %s.\n", r.Name)
 		return

@@ -15,6 +15,9 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/progress"
+	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/report/testreport"
 	"gyre/internal/safefile"
@@ -42,11 +45,11 @@ func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 	}
 
 	// With -json, progress is shown only on a terminal, because gotestsum takes each line of standard error for an error.
-	progress := cli.NewLive(cmd.ErrOrStderr(), !f.json)
-	config.Show = func(p gotest.Progress) { progress.Show(func() string { return testreport.Progress(p) }) }
+	live := cli.NewLive(cmd.ErrOrStderr(), !f.json)
+	config.Show = func(p progress.Status) { live.Show(func() string { return testreport.Progress(p) }) }
 	config.AcceptCommand = reporter.AcceptCommand
 	err = env.during(func() error { return f.prepare(cmd, config) })
-	progress.Clear()
+	live.Clear()
 	if err != nil {
 		return err
 	}
@@ -69,7 +72,7 @@ func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 		if config.Base != nil {
 			defer config.Base.Close()
 		}
-		result, exitErr := f.search(cmd, config, reporter, progress, notices.String())
+		result, exitErr := f.search(cmd, config, reporter, live, notices.String())
 		if result == nil {
 			return exitErr
 		}
@@ -117,7 +120,7 @@ func (f *testFlags) search(
 		if c.Shuffle != nil {
 			fmt.Fprintln(out, "-test.shuffle", *c.Shuffle)
 		}
-		c.Found = func(failure *gotest.Failure) { reporter.Failure(out, failure) }
+		c.Found = func(failure *investigate.Failure) { reporter.Failure(out, failure) }
 	}
 	r, err := gotest.Run(ctx, c)
 	progress.Clear()
@@ -158,7 +161,7 @@ func (w clearingWriter) Write(p []byte) (int, error) {
 // for success. Having no test at all is an error.
 func (f *testFlags) outcome(r *gotest.Result, err error) error {
 	hasTests := r.Failed+r.Tolerated+len(r.Skipped) > 0 ||
-		slices.ContainsFunc(r.Passed, func(t gotest.Test) bool { return !t.MatchedNothing() })
+		slices.ContainsFunc(r.Passed, func(t runner.Test) bool { return !t.MatchedNothing() })
 	switch {
 	case err != nil:
 		return cli.Exit(cli.BadUsage, err)

@@ -12,6 +12,8 @@ import (
 
 	"gyre/internal/finding"
 	"gyre/internal/gitbase"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -30,7 +32,7 @@ func commitAsBase(t *testing.T) *gitbase.Base {
 		}
 	}
 	base, err := gitbase.Find(t.Context(), "HEAD")
-	must(t, err)
+	check.Must(t, err)
 	t.Cleanup(base.Close)
 	return base
 }
@@ -39,7 +41,7 @@ func commitAsBase(t *testing.T) *gitbase.Base {
 // returns the findings. It leaves out those that occur under plain go test too, which no base may excuse.
 func compareVersions(t *testing.T, base, change sources, e harmlessEdit) map[string][]finding.Finding {
 	t.Helper()
-	enterModule(t, "bugs", map[string]string{})
+	fakebin.EnterModule(t, "bugs", map[string]string{})
 	base.write(t)
 	commit := commitAsBase(t)
 	change.write(t)
@@ -51,7 +53,7 @@ func compareVersions(t *testing.T, base, change sources, e harmlessEdit) map[str
 	for _, f := range r.Details {
 		if f.Failure.UnderGoTest {
 			t.Logf("%s fails under plain go test too, and is %s", f.Failure.Name, f.State)
-			expect(t, f.Failure.Name+" fails the run", f.Fails, true)
+			check.Equal(t, f.Failure.Name+" fails the run", f.Fails, true)
 			continue
 		}
 		for i, test := range f.Tests {

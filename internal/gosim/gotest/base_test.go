@@ -9,7 +9,12 @@ import (
 	"time"
 
 	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/fakerun"
 )
 
 // counterTests returns a file whose tests lose an update under some schedules.
@@ -43,11 +48,11 @@ func count(t *testing.T) {
 func TestFindingStaysNewUnlessTheBaseShowsItToo(t *testing.T) {
 	endToEnd(t)
 	const alwaysFails = "\nfunc TestAlways(t *testing.T) { t.Error(\"wrong\") }\n"
-	enterModule(t, "m", map[string]string{
+	fakebin.EnterModule(t, "m", map[string]string{
 		"old/a_test.go": counterTests("TestOld") + alwaysFails, "broken/a_test.go": counterTests("TestA") + "var _ = x\n",
 	})
 	base := commitAsBase(t)
-	must(t, errors.Join(os.Mkdir("added", 0o777), rewrite("added/a_test.go", counterTests("TestA")),
+	check.Must(t, errors.Join(os.Mkdir("added", 0o777), rewrite("added/a_test.go", counterTests("TestA")),
 		rewrite("broken/a_test.go", counterTests("TestA")),
 		rewrite("old/a_test.go", counterTests("TestOld", "TestAdded")+alwaysFails)))
 	r, _ := runSearch(t, func(c *Config) { c.Patterns, c.Base, c.Timing = []string{"./..."}, base, finding.TimingOff })
@@ -71,65 +76,65 @@ func TestFindingStaysNewUnlessTheBaseShowsItToo(t *testing.T) {
 	}
 	// The pre-existing finding is not saved, and the comparison leaves nothing else behind.
 	status, err := exec.Command("git", "status", "--porcelain", "old").Output()
-	must(t, err)
-	expect(t, "changes", string(status), " M old/a_test.go\n?? old/testdata/\n")
+	check.Must(t, err)
+	check.Equal(t, "changes", string(status), " M old/a_test.go\n?? old/testdata/\n")
 	saved, _ := os.ReadDir("old/testdata/gyre")
-	expect(t, "tests with schedules", len(saved) == 1 && saved[0].Name() == "TestAdded", true)
+	check.Equal(t, "tests with schedules", len(saved) == 1 && saved[0].Name() == "TestAdded", true)
 }
 
 func TestRunOfTheBaseCountsOnlyIfItFailsAsEasily(t *testing.T) {
-	test, delay := Test{Package: fakePackage(t), Name: "TestA"}, delayAt(1, time.Second)
-	both := failsWith(failsAt(5).output + failsAt(4).output)
+	test, delay := runner.Test{Package: fakerun.Package(t), Name: "TestA"}, fakebin.DelayAt(1, time.Second)
+	both := fakebin.FailsWith(fakebin.FailsAt(5).Output + fakebin.FailsAt(4).Output)
 	for name, c := range map[string]struct {
-		needs switches
-		base  fakeResult
+		needs fakebin.Switches
+		base  fakebin.Result
 		want  bool
 	}{
-		"passes":                {nil, fakeResult{}, false},
-		"fails":                 {nil, failsAt(4), true},
-		"fails elsewhere":       {nil, failsAt(5), false},
+		"passes":                {nil, fakebin.Result{}, false},
+		"fails":                 {nil, fakebin.FailsAt(4), true},
+		"fails elsewhere":       {nil, fakebin.FailsAt(5), false},
 		"fails there too":       {nil, both, true},
-		"only it needs a delay": {nil, failsAt(4).after(delay), false},
-		"both need a delay":     {switches{delay}, failsAt(4).after(delay), true},
-		"it needs no delay":     {switches{delay}, failsAt(4), true},
+		"only it needs a delay": {nil, fakebin.FailsAt(4).After(delay), false},
+		"both need a delay":     {fakebin.Switches{delay}, fakebin.FailsAt(4).After(delay), true},
+		"it needs no delay":     {fakebin.Switches{delay}, fakebin.FailsAt(4), true},
 	} {
 		compared := &comparison{failure: failureOf(test, c.needs...), baseTest: test}
-		expect(t, name, compared.failsOnBase(new(c.base.outcomeOf(test))), c.want)
+		check.Equal(t, name, compared.failsOnBase(new(fakerun.OutcomeFor(c.base, test))), c.want)
 	}
 }
 
 func TestSampleRunsOneSeedOnBothVersions(t *testing.T) {
-	f := newFake(t, passes)
+	f := fakerun.New(t, fakebin.Passes)
 	const seed = 12 // it injects delays
-	for delays, made := range map[overlay.Modes]switches{0: nil, delayModes: {delayAt(1, time.Second)}} {
-		c := &comparison{failure: failureOf(f.test, made...), baseTest: f.test, firstSeed: seed - 2, worker: f.worker}
-		c.failure.focus = inFirst
+	for delays, made := range map[overlay.Modes]fakebin.Switches{0: nil, runner.DelayModes: {fakebin.DelayAt(1, time.Second)}} {
+		c := &comparison{failure: failureOf(f.Test, made...), baseTest: f.Test, firstSeed: seed - 2, worker: f.Worker}
+		c.failure.Focus = fakebin.InFirst
 		for _, failing := range []int{0, 1} {
-			f.set(failsIf(func(r fakeRun) bool { return r.number == failing }))
+			f.Set(fakebin.FailsIf(func(r fakebin.Run) bool { return r.Number == failing }))
 			change, base, err := c.Sample(t.Context(), 2)
-			must(t, err)
-			expect(t, "the change and the base fail", []bool{change, base}, []bool{failing == 0, failing == 1})
-			expect(t, "processes", f.history(), "12 12")
-			expect(t, "delays", []overlay.Modes{f.asked()[0].Modes & delayModes, f.asked()[1].Modes & delayModes},
+			check.Must(t, err)
+			check.Equal(t, "the change and the base fail", []bool{change, base}, []bool{failing == 0, failing == 1})
+			check.Equal(t, "processes", f.History(), "12 12")
+			check.Equal(t, "delays", []overlay.Modes{f.Asked()[0].Modes & runner.DelayModes, f.Asked()[1].Modes & runner.DelayModes},
 				[]overlay.Modes{delays, delays})
 		}
 	}
 }
 
 func TestComparisonLeavesTheBudgetToTheSearch(t *testing.T) {
-	f := newFake(t, passes)
-	s, _ := f.search(Config{}, "TestA")
-	p, base := f.test.Package, &baseVersion{search: s}
-	base.builds.Store(p, func() (*Package, error) { return p, nil })
-	c, err := base.Open(t.Context(), &runFailure{Case: &testCase{state: s.tests[0], failure: failureOf(f.test)}})
-	must(t, err)
-	for n := 0; f.cpu == 0; n++ { // The clock may be too coarse for one process.
+	f := fakerun.New(t, fakebin.Passes)
+	s, _ := searchOn(f, Config{}, "TestA")
+	p, base := f.Test.Package, &baseVersion{search: s}
+	base.builds.Store(p, func() (*build.Package, error) { return p, nil })
+	c, err := base.Open(t.Context(), &runFailure{Case: &testCase{state: s.tests[0], failure: failureOf(f.Test)}})
+	check.Must(t, err)
+	for n := 0; f.CPU == 0; n++ { // The clock may be too coarse for one process.
 		_, _, err := c.Sample(t.Context(), n)
-		must(t, err)
+		check.Must(t, err)
 	}
 	c.Close()
-	expect(t, "the CPU time of the package", p.cpu.Load(), 0)
+	check.Equal(t, "the CPU time of the package", s.pool.CPU(p).Load(), 0)
 	w, release := s.acquireWorker(s.tests[0], time.Time{})
 	defer release()
-	expect(t, "later runs are charged to the package", w.account, nil)
+	check.Equal(t, "later runs are charged to the package", w.Account, nil)
 }

@@ -1,12 +1,12 @@
 package gotest
 
 import (
-	"cmp"
 	"os"
-	"os/exec"
 	"slices"
 	"time"
 
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -20,18 +20,9 @@ const (
 	DefaultBudget = 30 * time.Second
 )
 
-// The costs of a run, in steps. A step is one scheduling point with the code that leads to it. The others are roughly
-// in proportion to their CPU time.
 const (
-	switchSteps  = 5      // passing control to another goroutine
-	runSteps     = 300    // starting and ending a run
-	processSteps = 45_000 // starting and ending a process
-
 	stepsPerSecond = 4_000_000 // of Config.Budget; about half of what a core can do
-	raceSlowdown   = 5         // the factor by which the race detector multiplies all costs
-)
 
-const (
 	// A test stops at ampleSteps once it has had ampleSeeds, so that a package with few tests does not spend its whole
 	// budget on them.
 	ampleSeeds = 100
@@ -42,37 +33,13 @@ const (
 	realTimeLimit = 10 * time.Second
 )
 
-// slowdown returns the factor by which the package's build flags multiply the cost of a run.
-func (p *Package) slowdown() uint64 {
-	if p.detectsRaces() {
-		return raceSlowdown
-	}
-	return 1
-}
-
-func (p *Package) processSteps() uint64 { return processSteps * p.slowdown() }
-
-// chargeSteps adds the cost of the simulated process that has just ended, after the given number of runs, to w.steps.
-func (w *worker) chargeSteps(p *Package, runs uint64) {
-	w.steps += p.slowdown() * (processSteps + runs*runSteps + w.board.Points() + switchSteps*w.board.Progress())
-}
-
-// chargeCPU adds the CPU time of a process that has ended to that of the worker, and of the package or w.account.
-func (w *worker) chargeCPU(p *Package, c *exec.Cmd) {
-	if c.ProcessState != nil {
-		used := c.ProcessState.UserTime() + c.ProcessState.SystemTime()
-		w.cpu += used
-		cmp.Or(w.account, &p.cpu).Add(int64(used))
-	}
-}
-
 // stepsPerSeed estimates the cost of one more seed in a shared process.
 func (t *testState) stepsPerSeed() uint64 {
 	seeds := t.completed + t.previewed
 	if seeds == 0 {
 		return max(t.firstSteps, 1)
 	}
-	inProcesses := min(t.steps, t.freshSeeds*t.Package.processSteps())
+	inProcesses := min(t.steps, t.freshSeeds*runner.ProcessSteps(t.Package))
 	return max((t.steps-inProcesses)/seeds, t.firstSteps, 1)
 }
 
@@ -106,7 +73,7 @@ func (s *search) allot() {
 			left -= min(left, t.steps) // what t has used so far
 			switch {
 			case !s.canUseMoreSteps(t): // It gets no share.
-			case t.isGroup():
+			case t.IsGroup():
 				group = t
 			default:
 				open = append(open, t)
@@ -135,7 +102,7 @@ func (s *search) canUseMoreSteps(t *testState) bool {
 func (s *search) measureOverhead() {
 	tests := s.comparisonCPU.Load()
 	for _, p := range s.packages() {
-		tests += p.cpu.Load()
+		tests += s.pool.CPU(p).Load()
 	}
 	own := overlay.CPUTime(os.Getpid()) - s.cpuAtStart
 	// The ratio of the first moments says little.
@@ -143,15 +110,15 @@ func (s *search) measureOverhead() {
 }
 
 // cpuUsed returns the CPU time that the search has spent on a package, with its share of Gyre's own.
-func (s *search) cpuUsed(p *Package) time.Duration {
-	return time.Duration(p.cpu.Load() * (100 + s.overheadPercent.Load()) / 100)
+func (s *search) cpuUsed(p *build.Package) time.Duration {
+	return time.Duration(s.pool.CPU(p).Load() * (100 + s.overheadPercent.Load()) / 100)
 }
 
 // cpuLimit returns the CPU time that a package may use: the budget, or three times that of its first runs. A search
 // that accepts its findings gets more, so that a later one on a faster machine does not get further and fail.
-func (s *search) cpuLimit(p *Package) time.Duration {
+func (s *search) cpuLimit(p *build.Package) time.Duration {
 	const acceptFactor = 4
-	limit := max(s.Budget, 3*time.Duration(p.firstRunsCPU.Load()))
+	limit := max(s.Budget, 3*time.Duration(s.of(p).firstRunsCPU.Load()))
 	if s.Accept != "" {
 		return acceptFactor * limit
 	}
@@ -160,12 +127,12 @@ func (s *search) cpuLimit(p *Package) time.Duration {
 
 // exceedsBudget reports whether the seeds of a package must end, if a process that has not ended yet has used running
 // of CPU time. A fifth of the limit is left for investigating failures.
-func (s *search) exceedsBudget(p *Package, running time.Duration) bool {
+func (s *search) exceedsBudget(p *build.Package, running time.Duration) bool {
 	return s.Budget > 0 && s.cpuUsed(p)+running > s.cpuLimit(p)*4/5
 }
 
 // exceedsShrinkBudget reports whether the investigation of a failure in a package must end.
-func (s *search) exceedsShrinkBudget(p *Package) bool {
+func (s *search) exceedsShrinkBudget(p *build.Package) bool {
 	return s.Budget > 0 && s.cpuUsed(p) > s.cpuLimit(p)*19/20
 }
 

@@ -3,6 +3,9 @@ package gotest
 import (
 	"testing"
 	"time"
+
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/runner"
 )
 
 // spendBudget hands out jobs until none is left, and completes them without running anything. A seed of each test costs
@@ -11,12 +14,12 @@ func spendBudget(s *search, stepTime time.Duration) {
 	for range 3 {
 		s.allot()
 		for job, ok := s.nextSeeds(); ok; job, ok = s.nextSeeds() {
-			steps := job.n*job.test.firstSteps + processSteps
+			steps := job.n*job.test.firstSteps + runner.StepsPerProcess
 			if job.kind == freshSeeds {
-				steps += (job.n - 1) * processSteps
+				steps += (job.n - 1) * runner.StepsPerProcess
 			}
 			took := time.Duration(steps) * stepTime
-			job.test.Package.cpu.Add(int64(took))
+			s.pool.CPU(job.test.Package).Add(int64(took))
 			s.recordUsage(&jobResult{
 				state: job.test, kind: job.kind, test: job.test.Test, seeds: job.n, steps: steps, took: took, cpu: took,
 				shared: job.kind == sharedSeeds || job.kind == previewSeeds, leftovers: leftoverNone,
@@ -27,9 +30,9 @@ func spendBudget(s *search, stepTime time.Duration) {
 
 // newBudgetSearch returns a search of a package with a small test and a heavy one.
 func newBudgetSearch(budget time.Duration) (s *search, small, heavy *testState) {
-	p := &Package{}
+	p := &build.Package{}
 	c := &Config{First: 1, Count: 2000, Budget: budget}
-	s = searchOf(c, Test{Package: p, Name: "TestSmall"}, Test{Package: p, Name: "TestHeavy"})
+	s = searchOf(c, runner.Test{Package: p, Name: "TestSmall"}, runner.Test{Package: p, Name: "TestHeavy"})
 	small, heavy = s.tests[0], s.tests[1]
 	small.quick, heavy.quick = true, true
 	small.ready, small.firstSteps, heavy.ready, heavy.firstSteps = true, 400, true, 10_000_000
@@ -54,7 +57,7 @@ func TestCPUTimeCutsOnlyTheDefaultRun(t *testing.T) {
 	const slow = 400 * time.Nanosecond
 	s, small, heavy := newBudgetSearch(30 * time.Second)
 	spendBudget(s, slow)
-	if used := time.Duration(heavy.Package.cpu.Load()); used > s.Budget || !s.wasCutByTime(heavy) || s.wasCutByTime(small) {
+	if used := time.Duration(s.pool.CPU(heavy.Package).Load()); used > s.Budget || !s.wasCutByTime(heavy) || s.wasCutByTime(small) {
 		t.Errorf("%s for %d and %d seeds", used, small.completed, heavy.completed)
 	}
 	s, _, heavy = newBudgetSearch(30 * time.Second)
@@ -74,7 +77,7 @@ func TestLongSearchKeepsUsingFreshProcesses(t *testing.T) {
 	s, small, _ := newBudgetSearch(0)
 	s.tests, s.Count = s.tests[:1], 1_000_000
 	spendBudget(s, 1)
-	if share := float64(small.freshSeeds*processSteps) / float64(small.steps); share < 0.2 || share > 0.3 {
+	if share := float64(small.freshSeeds*runner.StepsPerProcess) / float64(small.steps); share < 0.2 || share > 0.3 {
 		t.Errorf("fresh processes had %.2f of the effort", share)
 	}
 }

@@ -16,6 +16,9 @@ import (
 	"time"
 
 	"gyre/internal/campaign"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/safefile"
@@ -39,15 +42,13 @@ type cacheEntry struct {
 	Coverage     string
 }
 
-// A cachedTest is a test that has passed or was skipped. It repeats the fields of Test that JSON would leave out.
+// A cachedTest is a test that has passed or was skipped.
 type cachedTest struct {
-	Test
-	RawLog      string
-	LeakReasons []waitReason // of Test.Leaked
-	Quick       bool
-	Skipped     bool
-	SkipReason  SkipReason
-	SkipDetail  string
+	runner.Test
+	Quick      bool
+	Skipped    bool
+	SkipReason triage.SkipReason
+	SkipDetail string
 }
 
 // usesCache reports whether the results of the search may be cached. With a time limit, as the exhaustive search has
@@ -66,18 +67,18 @@ func (s *search) loadCache(ctx context.Context) {
 		return
 	}
 	for _, p := range s.packages() {
-		key, err := p.cacheKey(common)
+		key, err := cacheKey(p, common)
 		if err != nil {
 			continue
 		}
-		p.cacheFile = filepath.Join(s.CacheDir, key)
-		p.cached = readCacheEntry(p.cacheFile)
-		if p.cached == nil {
-			p.inputs = newInputLog(p)
+		s.of(p).cacheFile = filepath.Join(s.CacheDir, key)
+		s.of(p).cached = readCacheEntry(s.of(p).cacheFile)
+		if s.of(p).cached == nil {
+			p.Inputs = build.NewInputLog(p)
 		}
 	}
 	for _, t := range s.tests {
-		t.closed.Store(t.Package.cached != nil)
+		t.closed.Store(s.of(t.Package).cached != nil)
 	}
 }
 
@@ -90,14 +91,14 @@ func (s *search) describeSearch(ctx context.Context) (string, error) {
 		return "", err
 	}
 	h := sha256.New()
-	goCache, goErr := goCommand(ctx, []string{"env", "GOCACHE"})
-	if err := errors.Join(goErr, copyFile(h, gyre)); err != nil {
+	goCache, goErr := build.Go(ctx, []string{"env", "GOCACHE"})
+	if err := errors.Join(goErr, build.CopyFile(h, gyre)); err != nil {
 		return "", err
 	}
 	// The file has the time of the last go clean -testcache, if there was one.
 	cleaned, _ := os.ReadFile(filepath.Join(strings.TrimSpace(string(goCache)), "testexpire.txt"))
 	// Tests start at a time that depends on today's date.
-	fmt.Fprintln(h, cleaned, overlay.Modes(0).WithDay(today()), sandbox.Inside(), sandbox.Offline())
+	fmt.Fprintln(h, cleaned, overlay.Modes(0).WithDay(runner.Today()), sandbox.Inside(), sandbox.Offline())
 
 	// Hash the configuration by reflection, so that a new field cannot be forgotten. Leave out the callbacks, and the
 	// fields that do not affect the result of a package.
@@ -114,18 +115,18 @@ func (s *search) describeSearch(ctx context.Context) (string, error) {
 }
 
 // cacheKey returns the name of the package's entry. search is the result of describeSearch.
-func (p *Package) cacheKey(search string) (string, error) {
+func cacheKey(p *build.Package, search string) (string, error) {
 	h := sha256.New()
-	fmt.Fprintf(h, "%s %q %q %q\n", search, p.Path, p.Dir, p.workDir)
-	if err := errors.Join(copyFile(h, p.binary), p.describeSchedules(h)); err != nil {
+	fmt.Fprintf(h, "%s %q %q %q\n", search, p.Path, p.Dir, p.WorkDir)
+	if err := errors.Join(build.CopyFile(h, p.Binary), describeSchedules(p, h)); err != nil {
 		return "", err
 	}
 	return fmt.Sprintf("%x", h.Sum(nil)), nil
 }
 
 // describeSchedules writes the names and the contents of the package's saved schedules.
-func (p *Package) describeSchedules(w io.Writer) error {
-	return fs.WalkDir(os.DirFS(p.scheduleRoot()), ".", func(name string, d fs.DirEntry, err error) error {
+func describeSchedules(p *build.Package, w io.Writer) error {
+	return fs.WalkDir(os.DirFS(scheduleRoot(p)), ".", func(name string, d fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil
 		}
@@ -133,7 +134,7 @@ func (p *Package) describeSchedules(w io.Writer) error {
 			return err
 		}
 		fmt.Fprintf(w, "\x00%q\n", name)
-		return copyFile(w, filepath.Join(p.scheduleRoot(), name))
+		return build.CopyFile(w, filepath.Join(scheduleRoot(p), name))
 	})
 }
 
@@ -141,7 +142,8 @@ func (p *Package) describeSchedules(w io.Writer) error {
 func readCacheEntry(file string) *cacheEntry {
 	var entry cacheEntry
 	text, err := os.ReadFile(file)
-	if err != nil || json.Unmarshal(text, &entry) != nil || readInputState(entry.Inputs).digest != entry.InputsDigest {
+	if err != nil || json.Unmarshal(text, &entry) != nil ||
+		build.ReadInputState(entry.Inputs).Digest != entry.InputsDigest {
 		return nil
 	}
 	return &entry
@@ -150,13 +152,13 @@ func readCacheEntry(file string) *cacheEntry {
 // restoreCached gives the tests of the cached packages their results and their coverage.
 func (s *search) restoreCached() {
 	for _, t := range s.tests {
-		if t.Package.cached != nil {
-			s.restoreTest(t, t.Package.cached.Tests[t.Name])
+		if s.of(t.Package).cached != nil {
+			s.restoreTest(t, s.of(t.Package).cached.Tests[t.Name])
 		}
 	}
 	for _, p := range s.packages() {
-		if p.cached != nil && p.coverage != nil {
-			p.coverage.merge(p.cached.Coverage)
+		if s.of(p).cached != nil && p.Coverage != nil {
+			p.Coverage.Merge(s.of(p).cached.Coverage)
 		}
 	}
 }
@@ -164,18 +166,15 @@ func (s *search) restoreCached() {
 // restoreTest gives a test the result that the cache has for it, as if the search had just run it. It is the inverse of
 // toCached.
 func (s *search) restoreTest(t *testState, saved cachedTest) {
-	// Fill in the fields of Test that the cache does not store, or stores under other names.
-	saved.Package, saved.log, saved.failOnLeak = t.Package, saved.RawLog, t.failOnLeak
-	for i, reason := range saved.LeakReasons {
-		saved.Leaked[i].reason = reason
-	}
+	saved.Package = t.Package
+
 	s.mu.Lock()
 	t.Test, t.quick, t.ready = saved.Test, saved.Quick, true
 	t.completed, t.assigned = saved.Seeds, s.Count // it wants no more seeds
 	s.mu.Unlock()
 	t.closed.Store(saved.Skipped) // a skipped test gets no more jobs of any kind
 	if saved.Skipped {
-		s.Skipped = append(s.Skipped, SkippedTest{Test: t.Test, Reason: saved.SkipReason, Detail: saved.SkipDetail})
+		s.Skipped = append(s.Skipped, triage.SkippedTest{Test: t.Test, Reason: saved.SkipReason, Detail: saved.SkipDetail})
 	}
 
 }
@@ -184,26 +183,27 @@ func (s *search) restoreTest(t *testState, saved cachedTest) {
 // cache. It ignores errors, which only mean that the next search runs the tests again.
 func (s *search) storeCache() {
 	for _, p := range s.packages() {
-		if p.inputs == nil || !s.isCacheable(p) {
+		if p.Inputs == nil || !s.isCacheable(p) {
 			continue
 		}
-		inputs, known := p.inputs.resolve()
-		state := readInputState(inputs)
+		inputs, known := p.Inputs.Resolve()
+		state := build.ReadInputState(inputs)
 		// If a file has changed during the search, the tests may have seen its earlier content.
-		if !known || state.lastChange.After(s.began) {
+		if !known || state.LastChange.After(s.began) {
 			continue
 		}
-		entry := cacheEntry{Inputs: inputs, InputsDigest: state.digest, Tests: map[string]cachedTest{}, Replays: p.replays}
+		entry := cacheEntry{Inputs: inputs, InputsDigest: state.Digest, Tests: map[string]cachedTest{},
+			Replays: s.of(p).replays}
 		for _, t := range s.tests {
 			if t.Package == p {
 				entry.Tests[t.Name] = s.toCached(t)
 			}
 		}
-		if p.coverage != nil && !p.coverage.isEmpty() {
-			entry.Coverage = p.coverage.String()
+		if p.Coverage != nil && !p.Coverage.IsEmpty() {
+			entry.Coverage = p.Coverage.String()
 		}
 		if text, err := json.Marshal(entry); err == nil && os.MkdirAll(s.CacheDir, 0o777) == nil {
-			_ = safefile.Replace(p.cacheFile, string(text))
+			_ = safefile.Replace(s.of(p).cacheFile, string(text))
 		}
 	}
 	if s.usesCache() {
@@ -213,30 +213,27 @@ func (s *search) storeCache() {
 
 // isCacheable reports whether the results of package p may be cached: no run of it has failed, and another search would
 // make the same runs.
-func (s *search) isCacheable(p *Package) bool {
+func (s *search) isCacheable(p *build.Package) bool {
 	inPackage := func(t *testState) bool { return t.Package == p }
-	if len(p.messages) > 0 || !p.ranPlainly { // Each failure leaves its message.
+	if len(s.of(p).messages) > 0 || !s.of(p).ranPlainly { // Each failure leaves its message.
 		return false
 	}
 	mayDiffer := func(t *testState) bool {
 		return inPackage(t) && (t.nondeterministic.Load() || !t.ready && !t.runsOnce || s.wasCutByTime(t))
 	}
 	// The problem of a test that was skipped is derived again from the cache. The others would be lost.
-	concernsPackage := func(problem campaign.Problem) bool { return problem.Waiver.File == p.waiverFile() }
+	concernsPackage := func(problem campaign.Problem) bool { return problem.Waiver.File == waiverFile(p) }
 	couldNotRunTogether := func(x Separation) bool { return x.Package == p }
 	return !slices.ContainsFunc(slices.Concat(s.tests, s.groups), mayDiffer) &&
 		!slices.ContainsFunc(s.problems, concernsPackage) &&
 		!slices.ContainsFunc(s.Separations, couldNotRunTogether)
 }
 
-// toCached returns the result of a test in the form that the cache stores. It copies the unexported fields that are
-// needed later into exported ones, which are the only ones that get encoded.
+// toCached returns the result of a test in the form that the cache stores.
 func (s *search) toCached(t *testState) cachedTest {
-	saved := cachedTest{Test: t.Test, RawLog: t.log, Quick: t.quick}
+	saved := cachedTest{Test: t.Test, Quick: t.quick}
 	saved.Package = nil
-	for _, leak := range t.Leaked {
-		saved.LeakReasons = append(saved.LeakReasons, leak.reason)
-	}
+
 	for _, skipped := range s.Skipped {
 		if skipped.Package == t.Package && skipped.Name == t.Name {
 			saved.Skipped, saved.SkipReason, saved.SkipDetail = true, skipped.Reason, skipped.Detail

@@ -8,6 +8,10 @@ import (
 	"time"
 
 	"gyre/internal/cli"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -55,7 +59,7 @@ func runCached(t *testing.T, cache string, seeds uint64, patterns ...string) *Re
 	t.Helper()
 	r, err := Run(t.Context(), &Config{
 		Patterns: patterns, First: 1, Count: seeds, Workers: 2, Timeout: time.Minute, Shrink: time.Minute,
-		CacheDir: cache, KeepLogs: true, Vet: "off", Found: func(*Failure) {},
+		CacheDir: cache, KeepLogs: true, Vet: "off", Found: func(*investigate.Failure) {},
 	})
 	if err != nil || len(r.Broken) > 0 {
 		t.Fatal(err, r)
@@ -75,7 +79,7 @@ func rewrite(name, text string) error {
 func TestCachedResultLastsUntilAnInputChanges(t *testing.T) {
 	endToEnd(t)
 	cache := t.TempDir()
-	enterModule(t, "a", map[string]string{
+	fakebin.EnterModule(t, "a", map[string]string{
 		"a_test.go": readingTests, "data/init": "pass", "data/rare": "old", "data/unread": "old", "listed/file": "old",
 		"other/file": "old", "rooted/sub/file": "old",
 		"testdata/gyre/TestReads/saved": "cause: failure in a.TestReads: gone\ngyre.schedule/2\nseed 7\nmodes 9\n",
@@ -87,20 +91,25 @@ func TestCachedResultLastsUntilAnInputChanges(t *testing.T) {
 	}
 	for _, r := range []*Result{first, second} {
 		leaks, _ := r.Leaks()
-		if len(r.Passed) != 2 || r.Seeds != 40 || len(leaks) != 1 || leaks[0].reason != waitReceive ||
+		if len(r.Passed) != 2 || r.Seeds != 40 || len(leaks) != 1 || leaks[0].Reason != diagnose.WaitReceive ||
 			len(r.Skipped) != 1 || len(r.Skipped[0].Log()) != 1 ||
 			len(r.Findings) != 1 || r.Findings[0].State != first.Findings[0].State {
 			t.Errorf("cached: %v, result: %+v", r.Packages[0].Cached, r)
 		}
 	}
+	entries, _ := filepath.Glob(filepath.Join(cache, "*"))
+	if len(entries) != 1 {
+		t.Fatalf("entries of the cache: %v", entries)
+	}
+	inputs := readCacheEntry(entries[0]).Inputs
 	state := func() string {
-		key, err := p.cacheKey("")
+		key, err := cacheKey(p.Package, "")
 		if err != nil {
 			t.Fatal(err)
 		}
-		return key + readInputState(p.cached.Inputs).digest
+		return key + build.ReadInputState(inputs).Digest
 	}
-	p.binary = "a_test.go" // the real one is gone, and any file will do
+	p.Binary = "a_test.go" // the real one is gone, and any file will do
 	for _, change := range []struct {
 		name    string
 		matters bool
@@ -128,7 +137,7 @@ func TestCacheHidesNoFailure(t *testing.T) {
 	test := func(imports, body string) string {
 		return "package a\nimport (\"testing\"; " + imports + ")\nfunc TestA(t *testing.T) { " + body + " }\n"
 	}
-	enterModule(t, "m", map[string]string{
+	fakebin.EnterModule(t, "m", map[string]string{
 		"reads/a_test.go": test(`"os"`, `if text, _ := os.ReadFile("file"); string(text) == "fail" { panic("sync: no") }`),
 		"reads/file":      "pass",
 		"child/a_test.go": test(`"os/exec"`, `exec.Command("true").Run()`),
@@ -160,7 +169,7 @@ func TestCachedPackageKeepsItsVerdictBesideAFailure(t *testing.T) {
 		return "package a\nimport (\"testing\"; \"m/lib\")\n" +
 			"func TestA(t *testing.T) { for range " + tries + " { if lib.Two() != 2 { t.Fatal(" + tries + ") } } }\n"
 	}
-	enterModule(t, "m", map[string]string{"once/a_test.go": test("1"), "often/a_test.go": test("200"), "lib/lib.go": `
+	fakebin.EnterModule(t, "m", map[string]string{"once/a_test.go": test("1"), "often/a_test.go": test("200"), "lib/lib.go": `
 package lib
 
 import ("sync"; "sync/atomic")

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -106,12 +108,12 @@ func TestSemaphore(t *testing.T) {
 func TestDelaysExposeTimingBugs(t *testing.T) {
 	endToEnd(t)
 	longtest.Only(t, "it shrinks schedules with hundreds of switches")
-	enterModule(t, "late", map[string]string{"late_test.go": lateTests})
-	run := func(pattern string, seeds uint64) map[string]*Failure {
-		failed := map[string]*Failure{}
+	fakebin.EnterModule(t, "late", map[string]string{"late_test.go": lateTests})
+	run := func(pattern string, seeds uint64) map[string]*investigate.Failure {
+		failed := map[string]*investigate.Failure{}
 		r, err := Run(context.Background(), &Config{
 			Patterns: []string{"late_test.go"}, Run: pattern, First: 1, Count: seeds, Workers: 1, Timeout: time.Minute,
-			Shrink: 5 * time.Minute, FailFast: true, Found: func(f *Failure) { failed[f.Name] = f },
+			Shrink: 5 * time.Minute, FailFast: true, Found: func(f *investigate.Failure) { failed[f.Name] = f },
 		})
 		if err != nil || len(r.Broken)+len(r.Skipped) > 0 {
 			t.Fatal(err, r.Broken, r.Skipped)
@@ -122,7 +124,7 @@ func TestDelaysExposeTimingBugs(t *testing.T) {
 	if late == nil {
 		t.Fatal("TestLate did not fail")
 	}
-	if all := late.Triggers(); len(all) != 1 || all[0].Kind != Delay || !strings.HasPrefix(all[0].Note, "delayed for") {
+	if all := late.Triggers(); len(all) != 1 || all[0].Kind != investigate.Delay || !strings.HasPrefix(all[0].Note, "delayed for") {
 		t.Errorf("triggers of TestLate: %+v", all)
 	}
 	if again := run("TestLate", 100)["TestLate"]; again == nil || !again.Replayed || again.SavedTo != late.SavedTo {

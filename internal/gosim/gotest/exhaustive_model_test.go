@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/dpor"
+	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/longtest"
 )
@@ -21,7 +22,7 @@ var (
 
 // compareWithModel searches random programs in the interpreter of testdata/every. The outcomes of the runs must be
 // exactly those that the model allows. Unlike dpor.CrossCheck, this trusts neither the log nor the dependence relation.
-func compareWithModel(t *testing.T, w worker, interpreter Test) {
+func compareWithModel(t *testing.T, w runner.Worker, interpreter runner.Test) {
 	const maxStates, minOutcomes, maxOutcomes, maxRuns = 3000, 3, 100, 1000
 	want := cmp.Or(*programs, longtest.Or(40, 200))
 	var compared, tooLarge, outcomes, runs, interleavings int
@@ -32,15 +33,15 @@ func compareWithModel(t *testing.T, w worker, interpreter Test) {
 			continue
 		}
 		text, _ := json.Marshal(program)
-		w.args = []string{"-program=" + string(text)}
-		r, reached := w.newScheduleRunner(interpreter, 0), map[int32]bool{}
-		r.config.Modes &^= overlay.CheckLeaks // a deadlock is an outcome like any other
+		w.Args = []string{"-program=" + string(text)}
+		r, reached := w.NewSession(interpreter, 0), map[int32]bool{}
+		r.Config.Modes &^= overlay.CheckLeaks // a deadlock is an outcome like any other
 		found, err := dpor.Search(func(schedule []dpor.Switch) (*dpor.Run, error) {
-			run, err := r.run(schedule)
+			run, err := r.Run(schedule)
 			reached[outcomeOf(run)] = true
 			return run, err
-		}, w.runLimit(maxRuns))
-		r.stopProcess()
+		}, runLimit(&w, maxRuns))
+		r.Stop()
 		switch {
 		case err != nil || found.Failed || found.Gaps != (dpor.Gaps{}):
 			t.Errorf("program %d: %v, %+v\n%s", seed, err, found, text)

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"gyre/internal/gosim/dpor"
+	"gyre/internal/gosim/gotest/exhaustive"
+	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/longtest"
 )
@@ -25,7 +27,7 @@ var (
 
 // buildModule builds the tests of a copy of a module, and returns the search that holds them and a
 // worker. With fully set, it also builds the fully instrumented binaries, which compiles the standard library again.
-func buildModule(t *testing.T, module string, fully bool) (*search, *worker) {
+func buildModule(t *testing.T, module string, fully bool) (*search, *runner.Worker) {
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(module)); err != nil {
 		t.Fatal(err)
@@ -41,13 +43,13 @@ func buildModule(t *testing.T, module string, fully bool) (*search, *worker) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { board.Close() })
-	return s, &worker{board: board, timeout: time.Minute, repeat: 1, runs: &s.runs}
+	return s, &runner.Worker{Board: board, Timeout: time.Minute, Repeat: 1, Pool: &s.pool}
 }
 
 // runLimit returns a function that reports whether the worker has used more than that many further runs.
-func (w *worker) runLimit(runs uint64) func() bool {
-	end := w.runs.Load() + runs
-	return func() bool { return w.runs.Load() > end }
+func runLimit(w *runner.Worker, runs uint64) func() bool {
+	end := w.Pool.Runs.Load() + runs
+	return func() bool { return w.Pool.Runs.Load() > end }
 }
 
 // TestExhaustiveVerdicts explores the tests in testdata/every and compares each verdict with the comment above the
@@ -78,7 +80,7 @@ func TestExhaustiveSearchSeesLibraries(t *testing.T) {
 
 // checkVerdict explores a test and compares the verdict with its doc comment. The comment is "fails", "passes" for any
 // number of interleavings, or the beginning of the verdict without line numbers. A remark may follow after a colon.
-func checkVerdict(t *testing.T, w *worker, test Test) {
+func checkVerdict(t *testing.T, w *runner.Worker, test runner.Test) {
 	maxRuns := uint64(2700)
 	if strings.HasPrefix(test.Name, "TestLarge") {
 		if !*large {
@@ -87,10 +89,10 @@ func checkVerdict(t *testing.T, w *worker, test Test) {
 		maxRuns = 20_000
 	}
 	want := ""
-	for _, file := range test.Package.testFiles {
+	for _, file := range test.Package.TestFiles {
 		want += docComments(t, file)[test.Name]
 	}
-	e, failed := w.exploreAll(test, w.runLimit(maxRuns))
+	e, failed := exhaustive.Search(w, test, runLimit(w, maxRuns))
 	got := regexp.MustCompile(`\.go:\d+`).ReplaceAllString(e.String(), ".go")
 	switch {
 	case failed != nil:
@@ -110,9 +112,9 @@ func checkVerdict(t *testing.T, w *worker, test Test) {
 		t.Errorf("%d runs for %d interleavings", e.Runs, e.Distinct)
 	}
 	t.Logf("%d runs: %v", e.Runs, e)
-	r := w.newScheduleRunner(test, 0)
-	defer r.stopProcess()
-	if _, _, err := dpor.CrossCheck(r.run, 100); err != nil && !errors.Is(err, dpor.ErrTooMany) {
+	r := w.NewSession(test, 0)
+	defer r.Stop()
+	if _, _, err := dpor.CrossCheck(r.Run, 100); err != nil && !errors.Is(err, dpor.ErrTooMany) {
 		t.Error(err)
 	}
 }
@@ -137,9 +139,9 @@ func TestEveryOf(t *testing.T) {
 	s, p := buildModule(t, *everyOf, true)
 	counts := map[string]int{}
 	for _, test := range s.tests {
-		p.deadline = time.Now().Add(time.Minute)
+		p.Deadline = time.Now().Add(time.Minute)
 		end := cpuTime() + time.Second
-		e, failed := p.exploreAll(test.Test, func() bool { return cpuTime() > end })
+		e, failed := exhaustive.Search(p, test.Test, func() bool { return cpuTime() > end })
 		mark, text := "unsupported", e.String()
 		if e.Proven() {
 			mark = "ok"
@@ -147,7 +149,7 @@ func TestEveryOf(t *testing.T) {
 			mark = "too large"
 		}
 		if failed != nil {
-			mark, text = "FAIL", failed.outcome.symptom
+			mark, text = "FAIL", failed.Outcome.Symptom
 		} else if mark == "ok" && cpuTime() > end {
 			mark = "ok, later"
 		}
@@ -156,15 +158,15 @@ func TestEveryOf(t *testing.T) {
 		if e.Obstacle != nil || mark == "too large" || strings.HasPrefix(text, "panic") {
 			continue
 		}
-		r := p.newScheduleRunner(test.Test, 0)
+		r := p.NewSession(test.Test, 0)
 		differ, whole, err := dpor.CrossCheck(func(order []dpor.Switch) (*dpor.Run, error) {
-			run, err := r.run(order)
-			if r.partial { // a failing run is returned even if it is partial
-				err = errLogFull
+			run, err := r.Run(order)
+			if r.Partial { // a failing run is returned even if it is partial
+				err = runner.ErrLogFull
 			}
 			return run, err
 		}, 200)
-		r.stopProcess()
+		r.Stop()
 		if errors.Is(err, dpor.ErrMissed) {
 			t.Errorf("%s: %v", test.Name, err)
 		}

@@ -5,6 +5,10 @@ import (
 	"regexp"
 	"testing"
 	"time"
+
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/testkit/fakebin"
 )
 
 const poolTests = `package pool
@@ -69,7 +73,7 @@ func TestInversion(t *testing.T) {
 `
 
 // summarize returns the positions, code and notes of rows, without goroutine IDs, which depend on the version of Go.
-func summarize(rows []Row) (s string) {
+func summarize(rows []source.Row) (s string) {
 	for _, r := range rows {
 		s += fmt.Sprintf("%s %s (%s)\n", r.Position, r.Code, r.Note)
 	}
@@ -79,23 +83,23 @@ func summarize(rows []Row) (s string) {
 // Every path in the explanation of a failure is relative to the working directory, not to the package.
 func TestFailuresAreExplainedWithOpenablePaths(t *testing.T) {
 	endToEnd(t)
-	enterModule(t, "example.com/m", map[string]string{"pool/pool_test.go": poolTests})
-	failed := map[string]*Failure{}
+	fakebin.EnterModule(t, "example.com/m", map[string]string{"pool/pool_test.go": poolTests})
+	failed := map[string]*investigate.Failure{}
 	r, err := Run(t.Context(), &Config{
 		Patterns: []string{"./..."}, All: true, First: 1, Count: 4, Workers: 1, Timeout: time.Minute, Shrink: time.Minute,
-		Found: func(f *Failure) { failed[f.Name] = f }, skipFullBuild: true,
+		Found: func(f *investigate.Failure) { failed[f.Name] = f }, skipFullBuild: true,
 	})
 	if err != nil || len(failed) != 2 || len(r.Passed) != 1 || len(r.Passed[0].LockInversions) != 1 {
 		t.Fatalf("%v, failed: %v, %+v", err, failed, r)
 	}
 	race := failed["TestLoadOnce"]
 	triggers := race.Triggers()
-	if len(triggers) != 1 || triggers[0].Kind != Preemption || !race.FoundExhaustively() || !race.NewlySaved {
+	if len(triggers) != 1 || triggers[0].Kind != investigate.Preemption || !race.FoundExhaustively() || !race.NewlySaved {
 		t.Fatalf("triggers %+v of %+v", triggers, race)
 	}
 	for _, c := range [][2]string{
 		{race.Messages(), "    pool/pool_test.go:27: 2 loads"},
-		{summarize([]Row{triggers[0].Row}), "pool/pool_test.go:19 mu.Lock() ()\n"},
+		{summarize([]source.Row{triggers[0].Row}), "pool/pool_test.go:19 mu.Lock() ()\n"},
 		{regexp.MustCompile(`\w{16}$`).ReplaceAllString(race.File(), ""), "pool/testdata/gyre/TestLoadOnce/"},
 		{fmt.Sprint(race.Package.Args), "[./pool]"},
 		{summarize(failed["TestDeadlock"].Blocked()), `pool/pool_test.go:42 b.Lock() (waits for a lock)
@@ -111,21 +115,6 @@ pool/pool_test.go:56 a.Lock() (then A)
 	} {
 		if c[0] != c[1] {
 			t.Errorf("got\n%s\nwant\n%s", c[0], c[1])
-		}
-	}
-}
-
-func TestDisplayPathCanBeOpened(t *testing.T) {
-	p := &Package{Path: "example.com/m/b", modulePath: "example.com/m", Dir: "/m/b", ModuleDir: "/m", workDir: "/m/a"}
-	for at, want := range map[string]string{
-		"/m/a/x.go:1":            "x.go:1",
-		"/m/b/x.go:1":            "../b/x.go:1",
-		"example.com/m/b/x.go:1": "../b/x.go:1", // built with -trimpath
-		"/go/src/sync/map.go:1":  "/go/src/sync/map.go:1",
-		"":                       "",
-	} {
-		if got := p.displayPath(at); got != want {
-			t.Errorf("%q: %q, want %q", at, got, want)
 		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"gyre/internal/gosim/dpor"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -55,7 +57,7 @@ func (s *search) reverseRaces(ctx context.Context) (record func()) {
 // findRaceFailure does the search of reverseRaces for one test. budget is that of the whole search, of which this stage
 // gets a fixed fraction that the tests split evenly.
 func (s *search) findRaceFailure(ctx context.Context, t *testState, budget time.Duration) *jobResult {
-	sharers := uint64(len(t.Package.states))
+	sharers := uint64(len(s.of(t.Package).states))
 	if s.For > 0 { // a time limit is for all packages together
 		sharers = uint64(len(s.tests))
 	}
@@ -84,7 +86,7 @@ func (s *search) reverseRacesOf(ctx context.Context, t *testState, budget time.D
 	if !t.suitsRaceReversal() {
 		return r
 	}
-	if leastCost := t.Package.processSteps() + feedbackMinRuns*t.firstSteps; leastCost > allowance {
+	if leastCost := runner.ProcessSteps(t.Package) + feedbackMinRuns*t.firstSteps; leastCost > allowance {
 		return r
 	}
 	scale := max(1, int(budget/DefaultBudget)) // the factor for the limits on time and on runs
@@ -94,14 +96,14 @@ func (s *search) reverseRacesOf(ctx context.Context, t *testState, budget time.D
 	}
 	w, release := s.acquireWorker(t, deadline)
 	defer release()
-	runner := w.newScheduleRunner(t.Test, overlay.FairYield) // as under a seed, runtime.Gosched really yields
-	found := s.sampleReversals(ctx, t, runner, scale*feedbackMaxRuns, allowance)
-	runner.stopProcess()
+	runner := w.NewSession(t.Test, overlay.FairYield) // as under a seed, runtime.Gosched really yields
+	found := s.sampleReversals(ctx, w, t, runner, scale*feedbackMaxRuns, allowance)
+	runner.Stop()
 	// Ignore a failure of the first run. It has the default schedule, which the test has passed before, so the cause is
 	// the clock of recorded runs, which stands nearly still.
 	if found.Failed && found.Runs > 1 {
-		w.deadline = s.deadline() // confirming may take longer than this stage
-		r.failure = runner.confirmedRaceFailure()
+		w.Deadline = s.deadline() // confirming may take longer than this stage
+		r.failure = confirmedRaceFailure(w, t.Test, runner)
 	}
 	return r
 }
@@ -109,14 +111,14 @@ func (s *search) reverseRacesOf(ctx context.Context, t *testState, budget time.D
 // sampleReversals has runner run t under schedules that swap racing operations, until a run fails or no schedule is
 // left. It also stops after maxRuns runs, when their estimated cost exceeds allowance steps, or when time is up.
 func (s *search) sampleReversals(
-	ctx context.Context, t *testState, runner *scheduleRunner, maxRuns int, allowance uint64,
+	ctx context.Context, w *runner.Worker, t *testState, session *runner.Session, maxRuns int, allowance uint64,
 ) *dpor.Result {
 	runs, spent := 0, uint64(0)
 	runAndCharge := func(schedule []dpor.Switch) (*dpor.Run, error) {
-		if runner.process == nil { // this run has to start one
-			spent += t.Package.processSteps()
+		if !session.HasProcess() { // this run has to start one
+			spent += runner.ProcessSteps(t.Package)
 		}
-		run, err := runner.run(schedule)
+		run, err := session.Run(schedule)
 		if err == nil {
 			analysisSteps := uint64(recordedStepCost*len(run.Steps) + run.Cost()/4)
 			runs++
@@ -126,7 +128,7 @@ func (s *search) sampleReversals(
 	}
 	mustStop := func() bool {
 		usedUp := runs >= maxRuns || spent > allowance || s.exceedsBudget(t.Package, 0)
-		return usedUp || runner.worker.outOfTime() || ctx.Err() != nil
+		return usedUp || w.OutOfTime() || ctx.Err() != nil
 	}
 	found, _ := dpor.Sample(runAndCharge, mustStop) // an error only ends this search, which claims no coverage
 	return found
@@ -135,15 +137,15 @@ func (s *search) sampleReversals(
 // suitsRaceReversal reports whether the runs of the test can be recorded and varied. It must have completed a quick
 // first run, be still open for jobs, be repeatable in simulated time, and need no other test before it.
 func (t *testState) suitsRaceReversal() bool {
-	return t.ready && t.quick && !t.closed.Load() && t.isRepeatable() && !t.RealTime && t.After == ""
+	return t.ready && t.quick && !t.closed.Load() && t.IsRepeatable() && !t.RealTime && t.After == ""
 }
 
 // confirmedRaceFailure replays the run that has just failed. It returns the failure, or nil if that does not recur or
 // may be due to the simulation.
-func (r *scheduleRunner) confirmedRaceFailure() *failedRun {
-	failure, _ := r.confirm()
+func confirmedRaceFailure(w *runner.Worker, t runner.Test, r *runner.Session) *runner.FailedRun {
+	failure, _ := r.Confirm()
 	// Recorded runs let goroutines go on after the test has ended, so a late use of its testing.T is no finding.
-	if failure == nil || failure.outcome.usedAfterEnd || r.worker.mayBeArtifact(r.test, failure) {
+	if failure == nil || failure.Outcome.UsedAfterEnd || triage.MayBeArtifact(w, t, failure) {
 		return nil
 	}
 	return failure

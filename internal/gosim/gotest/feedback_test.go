@@ -3,6 +3,9 @@ package gotest
 import (
 	"testing"
 	"time"
+
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/testkit/fakebin"
 )
 
 // In deepTests, a reader must come between two writes, and then wait for a third that is thousands of steps later.
@@ -47,10 +50,10 @@ func TestCorrect(t *testing.T) { run(t, [2]int{3, 1}) }
 func TestDefaultSearchReversesRaces(t *testing.T) {
 	endToEnd(t)
 	for budget, wantPassed := range map[time.Duration]int{0: 3, 30 * time.Second: 1} {
-		enterModule(t, "example.com/deep", map[string]string{"deep_test.go": deepTests})
+		fakebin.EnterModule(t, "example.com/deep", map[string]string{"deep_test.go": deepTests})
 		r, err := Run(t.Context(), &Config{
 			Patterns: []string{"."}, First: 1, Count: 2, Budget: budget, Workers: 1, Timeout: time.Minute,
-			Found: func(f *Failure) {
+			Found: func(f *investigate.Failure) {
 				if !f.FoundExhaustively() || !f.Reproducible || !f.NewlySaved {
 					t.Errorf("%s: %+v", f.Name, f.Schedule)
 				}

@@ -10,7 +10,12 @@ import (
 	"time"
 
 	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/fakerun"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -58,11 +63,11 @@ const (
 
 // runSearch runs the tests of the working directory with 40 seeds, or as change says. It returns the result and the
 // failures that were passed to Config.Found.
-func runSearch(t *testing.T, change func(*Config)) (r *Result, found []*Failure) {
+func runSearch(t *testing.T, change func(*Config)) (r *Result, found []*investigate.Failure) {
 	t.Helper()
 	c := &Config{
 		Patterns: []string{"."}, First: 1, Count: 40, Workers: 1, Timeout: time.Minute, Shrink: time.Minute,
-		Vet: "off", Found: func(f *Failure) { found = append(found, f) },
+		Vet: "off", Found: func(f *investigate.Failure) { found = append(found, f) },
 	}
 	if change != nil {
 		change(c)
@@ -108,7 +113,7 @@ func editFile(t *testing.T, file string, oldNew ...string) {
 
 func TestFindingsGoThroughTheirLifeCycle(t *testing.T) {
 	endToEnd(t)
-	enterModule(t, "seats", map[string]string{"seats_test.go": seatsTests})
+	fakebin.EnterModule(t, "seats", map[string]string{"seats_test.go": seatsTests})
 	r, found := runSearch(t, func(c *Config) { c.Timing = finding.TimingWarn })
 	checkFindings(t, "first search", r, "new!: "+overbooked, "new: "+slow)
 	if len(found) != 2 || r.Failed != 2 || len(r.Details[0].Tests) != 2 || len(r.Findings[0].Files) != 2 {
@@ -164,13 +169,13 @@ func TestFindingsGoThroughTheirLifeCycle(t *testing.T) {
 }
 
 func TestScheduleThatCannotBeSavedIsKept(t *testing.T) {
-	fake := newFake(t, needs())
-	must(t, os.WriteFile("testdata", nil, 0o666))
-	s, found := fake.search(Config{}, "TestA")
-	s.recordOnly(t, failsAt(4))
+	fake := fakerun.New(t, fakebin.Needs())
+	check.Must(t, os.WriteFile("testdata", nil, 0o666))
+	s, found := searchOn(fake, Config{}, "TestA")
+	recordOnly(s, t, fakebin.FailsAt(4))
 	f := (*found)[0]
-	if f.SaveErr == nil || f.NewlySaved || f.UnsavedText != accepting(checkAt(4), "", "TestA").Insert(f.scheduleText) ||
-		f.UnsavedFile != filepath.Join("testdata", "gyre", "TestA", finding.ID(firstCause)) {
+	if f.SaveErr == nil || f.NewlySaved || f.UnsavedText != accepting(fakerun.CheckAt(4), "", "TestA").Insert(f.ScheduleText) ||
+		f.UnsavedFile != filepath.Join("testdata", "gyre", "TestA", finding.ID(fakebin.FirstCause)) {
 		t.Errorf("%+v", f)
 	}
 }
@@ -207,19 +212,19 @@ func TestRelay(t *testing.T) {
 
 func TestDelayIsReplacedByPreemptions(t *testing.T) {
 	endToEnd(t)
-	enterModule(t, "relay", map[string]string{"relay_test.go": relayTests})
+	fakebin.EnterModule(t, "relay", map[string]string{"relay_test.go": relayTests})
 	s, w := buildModule(t, ".", false)
 	test := s.tests[0].Test
 	// Delay the test's goroutine at each of its operations in turn.
 	for operation := range uint32(50) {
-		f := &Failure{Test: test, Schedule: Schedule{Modes: test.defaultSchedule().Modes}}
+		f := &investigate.Failure{Test: test, Schedule: schedule.Schedule{Modes: test.DefaultSchedule().Modes}}
 		f.Switches = []overlay.Switch{
 			{Goroutine: 2, Operation: operation, Next: overlay.EncodeDelay(time.Millisecond, false)},
 		}
-		if f.Outcome = w.run(test, f.runConfig()); !f.Failed {
+		if f.Outcome = w.Run(test, f.RunConfig()); !f.Failed {
 			continue
 		}
-		if f.Rank() != finding.Timing || !w.replaceDelays(test, f, func() bool { return false }) {
+		if f.Rank() != finding.Timing || !investigate.ReplaceDelays(w, test, f, func() bool { return false }) {
 			t.Fatalf("the delay stays: %+v", f.Triggers())
 		}
 		if f.Rank() != finding.Violation || !f.Failed {

@@ -15,6 +15,11 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
 )
 
 var (
@@ -101,7 +106,7 @@ func buildBenchModule(b *testing.B) *search {
 	b.Chdir(dir)
 	s := &search{Config: &Config{
 		Patterns: strings.Fields(*benchPackages), Run: *benchTests, Leaks: *benchLeaks, First: 1, Count: DefaultSeeds,
-		Budget: DefaultBudget, Workers: 1, Timeout: time.Minute, FailFast: true, Found: func(*Failure) {},
+		Budget: DefaultBudget, Workers: 1, Timeout: time.Minute, FailFast: true, Found: func(*investigate.Failure) {},
 	}}
 	if *benchRace {
 		s.Build = []string{"-race"}
@@ -116,20 +121,18 @@ func buildBenchModule(b *testing.B) *search {
 }
 
 // searchUntilFailure runs the search on one test, which has the whole budget and no saved schedules.
-func searchUntilFailure(b *testing.B, c *Config, test Test) (a attempt) {
+func searchUntilFailure(b *testing.B, c *Config, test runner.Test) (a attempt) {
 	if err := os.RemoveAll(filepath.Join(test.Package.Dir, "testdata", "gyre")); err != nil {
 		b.Fatal(err)
 	}
-	test.Package.cpu.Store(0)
-	test.Package.firstRunsCPU.Store(0)
 	ctx, cancel := context.WithCancel(b.Context())
 	defer cancel()
 	s := searchOf(c, test)
-	wasBuilt := test.Package.native.file != ""
+	wasBuilt := hasNativeBinary(test.Package)
 	startCPU, start := cpuTime(), time.Now()
-	s.divertFailure = func(o *Outcome) {
+	s.divertFailure = func(o *diagnose.Outcome) {
 		if !a.failed {
-			a = attempt{true, firstError(o.Output), cpuTime() - startCPU, time.Since(start)}
+			a = attempt{true, build.FirstError(o.Output), cpuTime() - startCPU, time.Since(start)}
 			cancel()
 		}
 	}
@@ -141,7 +144,7 @@ func searchUntilFailure(b *testing.B, c *Config, test Test) (a attempt) {
 		b.Fatal(err)
 	}
 	a = attempt{cpu: cpuTime() - startCPU, elapsed: time.Since(start)}
-	if !wasBuilt && test.Package.native.file != "" { // Gyre has built the test for go test, and builds do not count
+	if !wasBuilt && hasNativeBinary(test.Package) { // Gyre has built the test for go test, and builds do not count
 		return searchUntilFailure(b, c, test)
 	}
 	return a
@@ -152,7 +155,7 @@ var timedOut = regexp.MustCompile(`(?m)^panic: test timed out after .*\n(?:\trun
 
 // repeatUntilFailure runs a test again and again with the race detector. A process runs an example only once, whatever
 // -count says, so an example gets one process after another.
-func repeatUntilFailure(b *testing.B, test Test) (total attempt) {
+func repeatUntilFailure(b *testing.B, test runner.Test) (total attempt) {
 	for {
 		a := repeatInOneProcess(b, test)
 		total = attempt{a.failed, a.message, total.cpu + a.cpu, total.elapsed + a.elapsed}
@@ -164,8 +167,8 @@ func repeatUntilFailure(b *testing.B, test Test) (total attempt) {
 }
 
 // repeatInOneProcess runs a test with the race detector until it fails or reaches a limit of the benchmark.
-func repeatInOneProcess(b *testing.B, test Test) attempt {
-	binary := test.Package.binary + ".race"
+func repeatInOneProcess(b *testing.B, test runner.Test) attempt {
+	binary := test.Package.Binary + ".race"
 	if _, err := os.Stat(binary); err != nil {
 		build := exec.Command("go", "test", "-c", "-race", "-vet=off", "-o", binary, test.Package.Path)
 		if out, err := build.CombinedOutput(); err != nil {
@@ -174,12 +177,12 @@ func repeatInOneProcess(b *testing.B, test Test) attempt {
 	}
 	// The shell sets the limit, at which the kernel kills the process, and is then replaced by the test binary.
 	c := exec.Command("sh", "-c", `ulimit -t "$0"; exec "$@"`, strconv.Itoa(*benchCPU), binary, "-test.failfast",
-		"-test.run", test.runPattern(), "-test.count", "1000000000", "-test.timeout", benchWait.String())
-	output := &limitedBuffer{}
+		"-test.run", test.RunPattern(), "-test.count", "1000000000", "-test.timeout", benchWait.String())
+	output := &runner.LimitedBuffer{}
 	c.Dir, c.Stdout, c.Stderr = test.Package.Dir, output, output
 	c.Env = append(os.Environ(), "GORACE=halt_on_error=1")
 	start := time.Now()
-	if err := c.Run(); !exitedByItself(err) {
+	if err := c.Run(); !diagnose.ExitedByItself(err) {
 		b.Fatal(err)
 	}
 	a := attempt{cpu: c.ProcessState.UserTime() + c.ProcessState.SystemTime(), elapsed: time.Since(start)}
@@ -190,7 +193,13 @@ func repeatInOneProcess(b *testing.B, test Test) attempt {
 		lastRun, _ := time.ParseDuration(timeout[1])
 		a.failed, a.message = lastRun >= *benchWait/2, "it hangs"
 	case !status.Signaled() && status.ExitStatus() != 0:
-		a.failed, a.message = true, cmp.Or(dataRace.FindString(output.String()), firstError(output.String()))
+		a.failed, a.message = true, cmp.Or(regexp.MustCompile(`(?m)^WARNING: DATA RACE`).FindString(output.String()),
+			build.FirstError(output.String()))
 	}
 	return a
+}
+
+func hasNativeBinary(p *build.Package) bool {
+	_, err := os.Stat(p.Binary + ".ordinary")
+	return err == nil
 }

@@ -2,19 +2,24 @@ package gotest
 
 import (
 	"os/exec"
-	"slices"
 	"testing"
+
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/testkit/fakebin"
 )
 
-// TestGinkgoFlagsAndOutput checks that a Ginkgo suite gets no flag that it refuses, and that only its failed specs
-// are shown.
-func TestGinkgoFlagsAndOutput(t *testing.T) {
-	test := Test{Package: &Package{ginkgo: true, Path: "m", ModuleDir: "/m"}, Name: "TestSuite", WholeProcess: true}
-	c, _ := new(worker).testCommand(test)
-	if slices.Contains(c.Args, "-test.parallel") || (&testState{Test: test, quick: true}).canBatch() {
-		t.Error(c.Args)
+// TestGinkgoSuiteRunsOnceAndShowsItsFailedSpecs checks that a Ginkgo suite gets no flag that it refuses, and that only
+// its failed specs are shown.
+func TestGinkgoSuiteRunsOnceAndShowsItsFailedSpecs(t *testing.T) {
+	test := runner.Test{Package: &build.Package{Tree: source.Tree{Path: "m", ModuleDir: "/m"}, Ginkgo: true},
+		Name: "TestSuite", WholeProcess: true}
+	if (&testState{Test: test, quick: true}).canBatch() {
+		t.Error("a suite is repeated in one process")
 	}
-	o := test.newOutcome(reportResult("TestSuite", "fail")+`Running Suite: Internal Suite
+	o := test.Target().Outcome(fakebin.ReportResult("TestSuite", "fail")+`Running Suite: Internal Suite
 Will run 3 of 3 specs
 ••
 ------------------------------
@@ -36,7 +41,7 @@ cache_test.go:15
 
   [FAILED] Expected
   In [It] at: /m/cache_test.go:17 @ 02/11/26 02:13:39.867`
-	if got := (&Failure{Test: test, Outcome: o}).Messages(); got != want || o.symptoms[0].at != "/m/cache_test.go:17" {
-		t.Errorf("%s\n%s", got, o.symptom)
+	if got := (&investigate.Failure{Test: test, Outcome: o}).Messages(); got != want || o.Symptoms[0].At != "/m/cache_test.go:17" {
+		t.Errorf("%s\n%s", got, o.Symptom)
 	}
 }

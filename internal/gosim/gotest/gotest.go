@@ -1,14 +1,21 @@
-// Package gotest runs the tests of Go packages under many deterministic schedules. The tests need no change: their
-// binary is built with package overlay, and a seed decides how its goroutines interleave. A test that uses
-// testing/synctest is scheduled inside its bubble; for any other test the whole process is simulated.
+// Package gotest runs the tests of Go packages under many deterministic schedules, as the subject of a campaign. The
+// tests need no change: their binary is built with package overlay, and a seed decides how its goroutines interleave. A
+// test that uses testing/synctest is scheduled inside its bubble; for any other test the whole process is simulated.
 //
-// The tests are the subject of a campaign (subject.go, saved.go, base.go, problems.go). [Run] takes each test through
-// these stages: the default schedule, with triage of tests that always fail (triage.go); the saved schedules; the
-// exhaustive search, if requested (exhaustive.go); and seeds (seeds.go; schedule.go defines what a seed means,
-// budget.go how many a test gets, and leftover.go which share a process). Some seeds run a package's tests together
-// (together.go), and one run does so in real time (plainrun.go). A failed run has symptoms (symptom.go, identity.go).
-// One run of each is shrunk (shrink.go, delays.go) and explained (explain.go, trace.go), and its switches are tried in
-// the other tests (hints.go). Text that a test process prints is classified in one place, diagnose.go.
+// [Run] takes each test through these stages: the default schedule, the saved schedules, the exhaustive search if
+// requested, and seeds. Some seeds run a package's tests together, and one run does so in real time. The packages below
+// this one do the work. Each imports only those above it in this list:
+//
+//	progress     tells the user what is going on
+//	source       finds and names the code at a position
+//	build        lists packages, selects tests and compiles them
+//	diagnose     turns the output of a run into symptoms
+//	runner       runs one test under one schedule, and defines what a seed means
+//	triage       gives a test its first run, and tells bugs from artifacts of the simulation
+//	exhaustive   runs every interleaving of a test
+//	schedule     saves a schedule, and follows it after edits
+//	investigate  shrinks and explains a failure
+//	standalone   builds a binary that replays a schedule for a debugger
 package gotest
 
 import (
@@ -23,6 +30,12 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
 	"gyre/internal/gitbase"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/progress"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -61,15 +74,14 @@ type Config struct {
 
 	Base *gitbase.Base // if set, a new finding that this version has too does not fail the run
 	// AcceptCommand returns the command that accepts the findings of a package for a reason. It may be nil.
-	AcceptCommand func(p *Package, reason string) string
+	AcceptCommand func(p *build.Package, reason string) string
 
 	// Calls of these functions never overlap.
-	Show    func(Progress) // receives progress reports; it may be nil
-	Started func(Test)     // is called before the first run of a test, perhaps more than once; it may be nil
-	Found   func(*Failure) // receives one failure for each cause
+	Show    func(progress.Status)      // receives progress reports; it may be nil
+	Started func(runner.Test)          // is called before the first run of a test, perhaps more than once; it may be nil
+	Found   func(*investigate.Failure) // receives one failure for each cause
 
-	dir           string // where the go command runs; empty for the working directory
-	skipFullBuild bool   // spares a test of this package the second compilation of the standard library that All needs
+	skipFullBuild bool // spares a test of this package the second compilation of the standard library that All needs
 }
 
 // A search is one call of Run in progress.
@@ -84,18 +96,20 @@ type search struct {
 	tempDir  string
 	ends     atomic.Pointer[time.Time] // see deadline
 
-	divertFailure func(*Outcome) // if set, it receives the failed runs, which then become no findings; for benchmarks
-	idle          chan *worker   // the workers that have no job
-	listed        []*Package     // all that match the patterns
+	// if set, it receives the failed runs, which then become no findings; for benchmarks
+	divertFailure func(*diagnose.Outcome)
+	idle          chan *runner.Worker // the workers that have no job
+	listed        []*build.Package    // all that match the patterns
 	tests         []*testState
-	groups        []*testState  // see together.go
-	began         time.Time     // when Run was called
-	opening       bool          // see runOpeningSeeds; guarded by mu
-	started       time.Time     // when the build had finished
-	runs          atomic.Uint64 // counts the runs of all workers
-	published     atomic.Int64  // counts the findings that have been reported
-	mu            sync.Mutex    // guards the timeShare of each test, and its Test against progress reports
-	reporter      progressReporter
+	groups        []*testState // see together.go
+	began         time.Time    // when Run was called
+	opening       bool         // see runOpeningSeeds; guarded by mu
+	started       time.Time    // when the build had finished
+	pool          runner.Pool  // what the workers share
+	byPackage     sync.Map     // see of
+	published     atomic.Int64 // counts the findings that have been reported
+	mu            sync.Mutex   // guards the timeShare of each test, and its Test against progress reports
+	reporter      progress.Reporter
 
 	cpuAtStart      time.Duration // Gyre's own CPU time when the build had finished
 	overheadPercent atomic.Int64  // see measureOverhead
@@ -104,15 +118,16 @@ type search struct {
 
 // A testState is what the search knows about one test. Workers read the atomic fields while they run it.
 type testState struct {
-	Test
-	closed           atomic.Bool          // the test gets no more jobs: it was skipped, or it hangs
-	isolated         atomic.Bool          // each seed needs its own process
-	nondeterministic atomic.Bool          // the same seed gave different runs
-	firstRunDiffers  atomic.Bool          // the first run in a process differs from later ones
-	runsOnce         bool                 // it is a group that gets no seeds
-	quick            bool                 // a run takes less than a second
-	moved            atomic.Pointer[Test] // the real-time version of the test, once a seed has shown that it needs one
-	starvation       []overlay.Switch     // see starvationDelays
+	runner.Test
+	closed           atomic.Bool // the test gets no more jobs: it was skipped, or it hangs
+	isolated         atomic.Bool // each seed needs its own process
+	nondeterministic atomic.Bool // the same seed gave different runs
+	firstRunDiffers  atomic.Bool // the first run in a process differs from later ones
+	runsOnce         bool        // it is a group that gets no seeds
+	quick            bool        // a run takes less than a second
+	// the real-time version of the test, once a seed has shown that it needs one
+	moved      atomic.Pointer[runner.Test]
+	starvation []overlay.Switch // see starvationDelays
 	timeShare
 
 	sightings sync.Map // the set of its sightings
@@ -127,7 +142,7 @@ type testState struct {
 }
 
 // current returns the test as it is run now, which differs from t.Test after a move to real time.
-func (t *testState) current() Test {
+func (t *testState) current() runner.Test {
 	if moved := t.moved.Load(); moved != nil {
 		return *moved
 	}
@@ -138,7 +153,7 @@ func (t *testState) current() Test {
 // exhaustively if c.All is set, and then with seeds. It calls c.Found for each finding, after shrinking it. If ctx
 // is canceled during the search, it returns the result so far together with the context's error.
 func Run(ctx context.Context, c *Config) (*Result, error) {
-	s := &search{Config: c, idle: make(chan *worker, c.Workers), reporter: progressReporter{show: c.Show}}
+	s := &search{Config: c, idle: make(chan *runner.Worker, c.Workers), reporter: progress.Reporter{Show: c.Show}}
 	s.began = time.Now()
 	defer func() { s.Wall = time.Since(s.began) }()
 	dir, err := os.MkdirTemp("", "gyre-test")
@@ -165,10 +180,9 @@ func (s *search) runTests(ctx context.Context) (*Result, error) {
 			return nil, err
 		}
 		defer b.Close()
-		s.idle <- &worker{
-			board: b, timeout: c.Timeout, args: c.Args, number: i, repeat: max(1, c.Repeat), runs: &s.runs,
-			reporter: &s.reporter, firstSeed: c.First, seedCount: c.Count,
-			checksGoTest: c.Base != nil || c.Timing == finding.TimingWarn,
+		s.idle <- &runner.Worker{
+			Board: b, Timeout: c.Timeout, Args: c.Args, Number: i, Repeat: max(1, c.Repeat), Pool: &s.pool,
+			Reporter: &s.reporter,
 		}
 	}
 	if s.CheckArgs {
@@ -179,7 +193,7 @@ func (s *search) runTests(ctx context.Context) (*Result, error) {
 	s.loadCache(ctx)
 	s.started, s.cpuAtStart = time.Now(), overlay.CPUTime(os.Getpid())
 	s.campaign = s.newCampaign()
-	stopReporting := everySecond(func() {
+	stopReporting := progress.EverySecond(func() {
 		s.measureOverhead()
 		s.reportProgress()
 	})
@@ -222,9 +236,9 @@ func (s *search) runStages(ctx context.Context) {
 }
 
 // packages returns the packages whose tests are run.
-func (s *search) packages() (all []*Package) {
+func (s *search) packages() (all []*build.Package) {
 	for _, p := range s.listed {
-		if len(p.states) > 0 {
+		if len(s.of(p).states) > 0 {
 			all = append(all, p)
 		}
 	}
@@ -241,9 +255,9 @@ func (s *search) deadline() time.Time {
 
 // acquireWorker waits for an idle worker to run t, and sets its deadline. The caller must call the returned function to
 // release it.
-func (s *search) acquireWorker(t *testState, deadline time.Time) (*worker, func()) {
+func (s *search) acquireWorker(t *testState, deadline time.Time) (*runner.Worker, func()) {
 	w := <-s.idle
-	w.deadline, w.overBudget, w.account = deadline, nil, nil
+	w.Deadline, w.OverBudget, w.Account = deadline, nil, nil
 	occupy := func(workers int) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -265,31 +279,34 @@ func (s *search) firstRuns() round {
 		defer release()
 		start := time.Now()
 		s.announce(t.Test)
-		r := w.runInitial(t.Test)
+		checksGoTest := s.Base != nil || s.Timing == finding.TimingWarn
+		first := &triage.Triager{Worker: w, ChecksGoTest: checksGoTest, FirstSeed: s.First, SeedCount: s.Count}
+		r := first.FirstRun(t.Test)
 		// Drop the test's output unless it was asked for, or shows that -run matched no subtest, which is checked later.
-		if !s.KeepLogs && !r.test.MatchedNothing() {
-			r.test.log = ""
+		if !s.KeepLogs && !r.Test.MatchedNothing() {
+			r.Test.RawLog = ""
 		}
-		r.took = time.Since(start)
-		return s.resultOf(t, r, func() { s.recordInitialJob(t, r) })
+		took := time.Since(start)
+		job := &jobResult{test: r.Test, skipped: r.Skipped, failure: r.Failure}
+		return s.resultOf(t, job, func() { s.recordInitialJob(t, r, took) })
 	}}
 }
 
 // recordInitialJob stores in t what its first runs, r, have shown about the test and its cost. The search plans the
 // test's seeds from that.
-func (s *search) recordInitialJob(t *testState, r *jobResult) {
-	t.Package.firstRunsCPU.Add(int64(r.cpu))
+func (s *search) recordInitialJob(t *testState, r *triage.Result, took time.Duration) {
+	s.of(t.Package).firstRunsCPU.Add(int64(r.Cpu))
 	// The clock of a bubble is fake under go test too, and package testing does not count it.
-	if s.TimeoutGiven && r.waits > s.Timeout && r.skipped == nil && !r.test.RealTime {
-		s.addProblem(r.test, outlastsTimeout, "it takes "+r.waits.Round(time.Millisecond).String())
+	if s.TimeoutGiven && r.Waits > s.Timeout && r.Skipped == nil && !r.Test.RealTime {
+		s.addProblem(r.Test, outlastsTimeout, "it takes "+r.Waits.Round(time.Millisecond).String())
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	t.Test, t.starvation, t.ready = r.test, r.starvation, !r.outOfTime
-	t.quick, t.took, t.cpu, t.firstSteps = r.quick, r.took, r.cpu, r.firstSteps
-	t.waits, t.firstCPU, t.uses = r.waits, r.cpu, r.uses
-	t.skipsItself = r.skipped != nil && r.skipped.Reason == SkipsItself
-	t.assigned, t.completed = r.seeds, r.seeds // examining a goroutine leak may have run some seeds already
+	t.Test, t.starvation, t.ready = r.Test, r.Starvation, !r.OutOfTime
+	t.quick, t.took, t.cpu, t.firstSteps = r.Quick, took, r.Cpu, r.FirstSteps
+	t.waits, t.firstCPU, t.uses = r.Waits, r.Cpu, r.Uses
+	t.skipsItself = r.Skipped != nil && r.Skipped.Reason == triage.SkipsItself
+	t.assigned, t.completed = r.Seeds, r.Seeds // examining a goroutine leak may have run some seeds already
 }
 
 // seedRuns returns a round of the random search, which goes on until the seeds or the time are used up. Each job runs
@@ -307,9 +324,9 @@ func (s *search) seedRuns(ctx context.Context) round {
 		start := time.Now()
 		// Seeds must leave some CPU time for investigating failures. Hints fail far more often, and may use that too.
 		if job.kind != applyHints {
-			w.overBudget = func(running time.Duration) bool { return s.exceedsBudget(t.Package, running) }
+			w.OverBudget = func(running time.Duration) bool { return s.exceedsBudget(t.Package, running) }
 		}
-		r := w.runJob(ctx, job)
+		r := runJob(w, ctx, job)
 		s.vetFailures(w, t, r)
 		r.took = time.Since(start)
 		s.recordUsage(r) // not when it is merged, which waits for all earlier jobs
@@ -319,19 +336,19 @@ func (s *search) seedRuns(ctx context.Context) round {
 
 // vetFailures removes from r, the result of a job of test t, the failures that are artifacts of the simulation. If
 // there is one, the test is either skipped or continues with the real clock and scheduler.
-func (s *search) vetFailures(w *worker, t *testState, r *jobResult) {
-	if t.isGroup() {
+func (s *search) vetFailures(w *runner.Worker, t *testState, r *jobResult) {
+	if t.IsGroup() {
 		s.vetGroupFailures(w, t, r)
 		return
 	}
-	r.seedFailures = slices.DeleteFunc(r.seedFailures, func(failure *failedRun) bool {
-		confirmed := w.confirmFailure(r.test, failure)       // may run the test again, in real time
-		if confirmed.failure != nil || confirmed.outOfTime { // What could not be cleared in time stands.
+	r.seedFailures = slices.DeleteFunc(r.seedFailures, func(failure *runner.FailedRun) bool {
+		confirmed := triage.ConfirmFailure(w, r.test, failure) // may run the test again, in real time
+		if confirmed.Failure != nil || confirmed.OutOfTime {   // What could not be cleared in time stands.
 			return false
 		}
-		r.skipped = cmp.Or(r.skipped, confirmed.skipped)
-		if confirmed.test.RealTime {
-			s.moveToRealTime(t, confirmed.test)
+		r.skipped = cmp.Or(r.skipped, confirmed.Skipped)
+		if confirmed.Test.RealTime {
+			s.moveToRealTime(t, confirmed.Test)
 		}
 		return true
 	})

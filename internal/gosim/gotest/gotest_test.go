@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -34,13 +35,13 @@ func TestRaceIsShrunkSavedAndReplayed(t *testing.T) {
 	put("toy_test.go", toy("toy_test.go"))
 	t.Chdir(dir)
 	wall := time.Duration(0)
-	run := func(count uint64) (*Result, []*Failure) {
-		var failures []*Failure
+	run := func(count uint64) (*Result, []*investigate.Failure) {
+		var failures []*investigate.Failure
 		r, err := Run(context.Background(), &Config{
 			Patterns: []string{"."}, First: 1, Count: count, For: wall, Workers: 2, Timeout: time.Minute, Shrink: time.Minute,
 			Run:   longtest.Or("TestOnce", ""),
 			Skip:  "TestThreads", // each run starts a thousand threads
-			Found: func(f *Failure) { failures = append(failures, f) },
+			Found: func(f *investigate.Failure) { failures = append(failures, f) },
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -69,37 +70,5 @@ func TestRaceIsShrunkSavedAndReplayed(t *testing.T) {
 	wall = 2 * time.Second // the build does not count
 	if r, _ := run(0); r.Seeds == 0 || r.Seeds > r.Runs {
 		t.Errorf("%d seeds in %d runs", r.Seeds, r.Runs)
-	}
-}
-
-// TestBubbleOpenersFollowHelpers checks that a test counts as opening a bubble if it does so through helpers or a
-// table.
-func TestBubbleOpenersFollowHelpers(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "a_test.go")
-	text := `package a
-import ("testing"; st "testing/synctest")
-func TestDirect(t *testing.T) { st.Test(t, nil) }
-func TestHelper(t *testing.T) { helper(t) }
-func TestTable(t *testing.T) { for _, f := range table { f(t) } }
-func TestPlain(t *testing.T) { plain() }
-func helper(t *testing.T) { more(t) }
-func more(t *testing.T) { st.Test(t, nil) }
-func plain() {}
-var table = []func(*testing.T){helper}
-`
-	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
-		t.Fatal(err)
-	}
-	files, err := parseFiles([]string{file})
-	if err != nil {
-		t.Fatal(err)
-	}
-	got := bubbleOpeners(files, map[string]bool{"testing/synctest": true})
-	for name, want := range map[string]bool{
-		"TestDirect": true, "TestHelper": true, "TestTable": true, "TestPlain": false,
-	} {
-		if got[name] != want {
-			t.Errorf("%s: %v", name, got[name])
-		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/dpor"
+	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -70,8 +71,8 @@ func (s *search) nextJobKind(t *testState) jobKind {
 // canBatch reports whether one process may run many seeds of the test. That would gain little for a test whose run
 // costs far more than its process.
 func (t *testState) canBatch() bool {
-	isLight := t.quick && t.firstSteps < 10*t.Package.processSteps()
-	return isLight && t.isRepeatable() && t.After == "" && !t.current().RealTime && !t.isolated.Load()
+	isLight := t.quick && t.firstSteps < 10*runner.ProcessSteps(t.Package)
+	return isLight && t.IsRepeatable() && t.After == "" && !t.current().RealTime && !t.isolated.Load()
 }
 
 // wantsPreview reports whether a test that leaves state behind should run its next seeds in a shared process all the
@@ -80,7 +81,7 @@ func (t *testState) canBatch() bool {
 func (s *search) wantsPreview(t *testState) bool {
 	hasPreviewed := t.previewed > 0
 	// Costs are measured in scheduling steps.
-	costInOwnProcess := t.Package.processSteps() + t.firstSteps
+	costInOwnProcess := runner.ProcessSteps(t.Package) + t.firstSteps
 	sharingSavesLittle := hasPreviewed && t.sharedSteps/t.previewed > costInOwnProcess/2
 	previewedAllSeeds := s.Count > 0 && t.previewed >= s.seedLimit(t)
 	if sharingSavesLittle || previewedAllSeeds {
@@ -107,7 +108,7 @@ func (s *search) isDueFreshProcess(t *testState) bool {
 	if sharingComesFirst {
 		return false
 	}
-	freshSteps := t.freshSeeds * t.Package.processSteps()
+	freshSteps := t.freshSeeds * runner.ProcessSteps(t.Package)
 	belowQuarter := 3*freshSteps < t.sharedSteps // one part of fresh steps to three of shared ones
 	return t.freshSeeds < s.freshSeedQuota(t) || belowQuarter
 }
@@ -119,7 +120,7 @@ func (s *search) freshSeedQuota(t *testState) uint64 {
 		quota = 100
 	}
 	if s.Budget > 0 { // the processes may cost a quarter of the steps that the budget allows the test
-		quota = min(quota, t.allowance/4/t.Package.processSteps())
+		quota = min(quota, t.allowance/4/runner.ProcessSteps(t.Package))
 	}
 	return quota
 }
@@ -127,23 +128,23 @@ func (s *search) freshSeedQuota(t *testState) uint64 {
 // probeLeftovers finds out whether a run of a test leaves state behind that could hide a bug from later runs in the
 // same process. It records and compares a few runs in one process: the default schedule, and some in which two racing
 // operations are swapped (reversals). If that cannot be done, the test is assumed to leave state behind.
-func (w *worker) probeLeftovers(t *testState) *jobResult {
+func probeLeftovers(w *runner.Worker, t *testState) *jobResult {
 	const (
 		maxReversals  = 8
 		reversalSteps = 400_000 // the limit on their total cost, in scheduling steps
 		maxSlowdown   = 20      // how many times as long as a seed one of these runs may take
 	)
-	r := &jobResult{test: t.current(), leftovers: leftoverPossible, steps: t.Package.processSteps()}
-	runner := w.newScheduleRunner(r.test, overlay.FairYield)
+	r := &jobResult{test: t.current(), leftovers: leftoverPossible, steps: runner.ProcessSteps(t.Package)}
+	runner := w.NewSession(r.test, overlay.FairYield)
 	// An address that the collector has freed and reused would look like an object that has survived.
-	runner.env = []string{"GOGC=off", "GOMEMLIMIT=512MiB"}
+	runner.Env = []string{"GOGC=off", "GOMEMLIMIT=512MiB"}
 	// A reversal may make the test spin. Give up soon then, since this check is only meant to save time.
-	runner.timeout = min(w.timeout, time.Second+maxSlowdown*t.timePerSeed())
-	defer runner.stopProcess()
+	runner.Timeout = min(w.Timeout, time.Second+maxSlowdown*t.timePerSeed())
+	defer runner.Stop()
 	stepsPerRun := max(2*t.firstSteps, 1) // recording doubles the cost
 	runAndCharge := func(schedule []dpor.Switch) (*dpor.Run, error) {
 		r.steps += stepsPerRun
-		return runner.runOnce(schedule)
+		return runner.RunOnce(schedule)
 	}
 	reversals := min(maxReversals, reversalSteps/(2*stepsPerRun)) // each is run twice
 	if mayLeave, err := dpor.MayLeaveState(runAndCharge, int(reversals)); err == nil && !mayLeave {

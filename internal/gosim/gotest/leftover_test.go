@@ -4,6 +4,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/testkit/fakebin"
 )
 
 // Each Hidden test fails if one goroutine looks for something before another has stored it, which it cannot notice once
@@ -118,17 +121,17 @@ func TestCleanWithoutRaces(t *testing.T) {
 
 func TestProbeFindsStateThatCouldHideABug(t *testing.T) {
 	endToEnd(t)
-	enterModule(t, "example.com/leftover", map[string]string{"leftover_test.go": leftoverTests})
+	fakebin.EnterModule(t, "example.com/leftover", map[string]string{"leftover_test.go": leftoverTests})
 	tests, w := buildPackage(t, Config{})
 	for _, test := range tests {
-		if o := w.run(test, test.defaultSchedule()); o.Failed {
+		if o := w.Run(test, test.DefaultSchedule()); o.Failed {
 			t.Errorf("%s fails without a preemption:\n%s", test.Name, o.Output)
 		}
 		want := leftoverNone
 		if strings.HasPrefix(test.Name, "TestHidden") {
 			want = leftoverPossible
 		}
-		if got := w.probeLeftovers(&testState{Test: test}).leftovers; got != want {
+		if got := probeLeftovers(w, &testState{Test: test}).leftovers; got != want {
 			t.Errorf("%s: verdict %d, want %d", test.Name, got, want)
 		}
 	}
@@ -161,12 +164,12 @@ func TestRare(t *testing.T) {
 // A range of seeds fails if one of its seeds fails alone, also if that is not among the first.
 func TestEarlierRunsDoNotHideABug(t *testing.T) {
 	endToEnd(t)
-	enterModule(t, "example.com/rare", map[string]string{"rare_test.go": rareHiddenTest})
+	fakebin.EnterModule(t, "example.com/rare", map[string]string{"rare_test.go": rareHiddenTest})
 	tests, w := buildPackage(t, Config{})
 	const passing, lastSeed = 45, 2000 // more than the seeds that any test runs in fresh processes
 	first, seed := uint64(1), uint64(1)
 	for ; seed < lastSeed; seed++ {
-		if !w.run(tests[0], tests[0].seededSchedule(seed)).Failed {
+		if !w.Run(tests[0], tests[0].SeededSchedule(seed)).Failed {
 			continue
 		}
 		if seed-first >= passing {
@@ -174,7 +177,7 @@ func TestEarlierRunsDoNotHideABug(t *testing.T) {
 		}
 		first = seed + 1
 	}
-	c := &Config{First: first, Count: seed - first + 3, Workers: 1, Timeout: time.Minute, Found: func(*Failure) {}}
+	c := &Config{First: first, Count: seed - first + 3, Workers: 1, Timeout: time.Minute, Found: func(*investigate.Failure) {}}
 	s := searchOf(c, tests[0])
 	if r, err := s.runTests(t.Context()); err != nil || r.Failed != 1 {
 		t.Errorf("seed %d fails alone, but not among those from %d on: %v", seed, first, err)
@@ -197,12 +200,14 @@ func TestWearsOut(t *testing.T) {
 
 func TestUnconfirmedFailureTurnsSeedsIntoAPreview(t *testing.T) {
 	endToEnd(t)
-	enterModule(t, "example.com/worn", map[string]string{"worn_test.go": wornOutTest})
+	fakebin.EnterModule(t, "example.com/worn", map[string]string{"worn_test.go": wornOutTest})
 	tests, _ := buildPackage(t, Config{})
 	const seeds = 150
 	s := searchOf(&Config{First: 1, Count: seeds, Budget: DefaultBudget, Workers: 1, Timeout: time.Minute}, tests[0])
 	state := s.tests[0]
-	s.Found = func(f *Failure) { t.Errorf("a failure that no seed reproduces was reported:\n%s", f.Output) }
+	s.Found = func(f *investigate.Failure) {
+		t.Errorf("a failure that no seed reproduces was reported:\n%s", f.Output)
+	}
 	if _, err := s.runTests(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -16,7 +18,7 @@ import (
 // pass.
 func TestPreemptionBetweenPlainAccesses(t *testing.T) {
 	endToEnd(t)
-	enterModule(t, "plain", map[string]string{"plain_test.go": `package plain
+	fakebin.EnterModule(t, "plain", map[string]string{"plain_test.go": `package plain
 
 import (
 	"sync"
@@ -86,7 +88,7 @@ func TestCompute(t *testing.T) {
 	r, err := Run(context.Background(), &Config{
 		Patterns: []string{"."}, First: 1, Count: 100, Workers: 1, Timeout: time.Minute, Shrink: 5 * time.Second,
 		Skip:  longtest.Or("TestCompute|TestLoop", ""),
-		Found: func(f *Failure) { failed = append(failed, fmt.Sprint(f.Name, ": ", f.Triggers())) },
+		Found: func(f *investigate.Failure) { failed = append(failed, fmt.Sprint(f.Name, ": ", f.Triggers())) },
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -3,6 +3,9 @@ package gotest
 import (
 	"testing"
 	"time"
+
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/testkit/fakebin"
 )
 
 const varyingTests = `package vary
@@ -34,9 +37,9 @@ func TestOther(t *testing.T) {
 // and that another test is not.
 func TestNondeterminismIsDetected(t *testing.T) {
 	endToEnd(t)
-	enterModule(t, "vary", map[string]string{"vary_test.go": varyingTests})
+	fakebin.EnterModule(t, "vary", map[string]string{"vary_test.go": varyingTests})
 	r, err := Run(t.Context(), &Config{Patterns: []string{"."}, First: 1, Count: 8, Repeat: 2, Workers: 1,
-		Timeout: time.Minute, Found: func(*Failure) {}})
+		Timeout: time.Minute, Found: func(*investigate.Failure) {}})
 	if err != nil || len(r.Passed) != 2 {
 		t.Fatalf("%v: %+v", err, r)
 	}

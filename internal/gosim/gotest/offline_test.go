@@ -7,6 +7,10 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/triage"
+	"gyre/internal/testkit/fakebin"
 )
 
 // The sandbox's loopback interface stands for the real network, which the tests try to reach in every way.
@@ -21,14 +25,14 @@ func TestOfflineTestsReachNoNetwork(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	enterModule(t, "offline", map[string]string{"offline_test.go": string(source)})
+	fakebin.EnterModule(t, "offline", map[string]string{"offline_test.go": string(source)})
 	t.Setenv("SERVICE_PORT", strconv.Itoa(service.Addr().(*net.TCPAddr).Port))
 	t.Setenv("GYRE_OFFLINE", "1")
 
 	results := map[string]string{}
 	r, err := Run(t.Context(), &Config{
 		Patterns: []string{"."}, First: 1, Count: 1, Workers: 2, Timeout: time.Minute,
-		Found: func(f *Failure) { results[f.Name] = "fails: " + f.Messages() },
+		Found: func(f *investigate.Failure) { results[f.Name] = "fails: " + f.Messages() },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -37,7 +41,7 @@ func TestOfflineTestsReachNoNetwork(t *testing.T) {
 		results[test.Name] = "passes"
 	}
 	for _, test := range r.Skipped {
-		if test.Reason == NeedsRealMachine {
+		if test.Reason == triage.NeedsRealMachine {
 			results[test.Name] = test.Detail
 		}
 	}

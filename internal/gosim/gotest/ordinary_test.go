@@ -4,6 +4,8 @@ import (
 	"context"
 	"testing"
 	"time"
+
+	"gyre/internal/gosim/gotest/investigate"
 )
 
 // TestOrdinary checks that tests which pass on any idle machine pass with the first seeds, which inject no delays.
@@ -26,7 +28,7 @@ func expectAllPass(t *testing.T, pattern string, tests int) {
 	t.Helper()
 	r, err := Run(context.Background(), &Config{
 		Patterns: []string{pattern}, First: 1, Count: 2, Workers: 2, Timeout: time.Minute,
-		Found: func(f *Failure) { t.Errorf("%s fails with seed %d:\n%s", f.Name, f.Seed, f.Output) },
+		Found: func(f *investigate.Failure) { t.Errorf("%s fails with seed %d:\n%s", f.Name, f.Seed, f.Output) },
 	})
 	if err != nil {
 		t.Fatal(err)

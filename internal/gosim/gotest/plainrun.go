@@ -5,6 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/sandbox"
 )
@@ -15,22 +19,21 @@ import (
 //
 // Such a run is not deterministic. So its failure counts only if it occurs every time, and under plain go test too.
 
-const (
-	// plainRunSleep limits how long the tests of a plain run wait in all. Those that wait longest are left out, and meet
-	// the others only in virtual time; see formGroups.
-	plainRunSleep   = 5 * time.Second
-	plainRunRepeats = 3
-)
+// plainRunSleep limits how long the tests of a plain run wait in all. Those that wait longest are left out, and meet
+// the others only in virtual time; see formGroups.
+const plainRunSleep = 5 * time.Second
 
 // mainTest stands for what a test binary does if no test is selected: its initialization and TestMain.
 const mainTest = "TestMain"
 
 // owesPlainRun reports whether the package is still to have its plain run.
-func (p *Package) owesPlainRun() bool { return p.binary != "" && p.cached == nil && !p.ranPlainly }
+func (s *search) owesPlainRun(p *build.Package) bool {
+	return p.Binary != "" && s.of(p).cached == nil && !s.of(p).ranPlainly
+}
 
 // plainRuns returns the round with the plain run of each package.
 func (s *search) plainRuns() round {
-	packages := slices.DeleteFunc(slices.Clone(s.listed), func(p *Package) bool { return !p.owesPlainRun() })
+	packages := slices.DeleteFunc(slices.Clone(s.listed), func(p *build.Package) bool { return !s.owesPlainRun(p) })
 	return round{Count: uint64(len(packages)), Run: func(n uint64) runResult {
 		p := packages[n]
 		state, took := s.plainRunOf(p)
@@ -46,7 +49,7 @@ func (s *search) plainRuns() round {
 			more, t.Together = job.endedEarly && 0 < len(rest) && len(rest) < len(t.Together), rest
 		}
 		return runResult{Merge: func(r *runResult) error {
-			p.ranPlainly = true
+			s.of(p).ranPlainly = true
 			for _, job := range jobs {
 				r.Failures = append(r.Failures, s.collect(state, job)...)
 			}
@@ -57,28 +60,28 @@ func (s *search) plainRuns() round {
 
 // plainRunOf returns the tests of a plain run of p, as a group, and about how long they take. It leaves out the tests
 // that Gyre cannot run, or has seen crashing or hanging.
-func (s *search) plainRunOf(p *Package) (group *testState, took time.Duration) {
+func (s *search) plainRunOf(p *build.Package) (group *testState, took time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var fit []*testState
-	for _, name := range p.selected {
-		t := p.states[name]
+	for _, name := range p.Selected {
+		t := s.of(p).states[name]
 		needsSandbox := sandbox.Offline() && t.uses&(overlay.UsedPort|overlay.UsedChild) != 0
 		if t.canRunWithAll() && !needsSandbox {
 			fit = append(fit, t)
 		}
 	}
 	slices.SortStableFunc(fit, func(a, b *testState) int { return cmp.Compare(a.waits, b.waits) })
-	group = &testState{Test: Test{Package: p, Name: mainTest, RealTime: true, count: s.plainCount(fit)}}
+	group = &testState{Test: runner.Test{Package: p, Name: mainTest, RealTime: true, Count: s.plainCount(fit)}}
 	waits, chosen := time.Duration(0), map[string]bool{}
 	for _, t := range fit {
-		waits += t.waits * time.Duration(group.count)
+		waits += t.waits * time.Duration(group.Count)
 		if waits <= plainRunSleep {
-			group.Name, chosen[t.Name] = groupName, true
-			took += (t.waits + t.firstCPU) * time.Duration(group.count)
+			group.Name, chosen[t.Name] = runner.GroupName, true
+			took += (t.waits + t.firstCPU) * time.Duration(group.Count)
 		}
 	}
-	group.Together = slices.DeleteFunc(slices.Clone(p.selected), func(name string) bool { return !chosen[name] })
+	group.Together = slices.DeleteFunc(slices.Clone(p.Selected), func(name string) bool { return !chosen[name] })
 	return group, took
 }
 
@@ -94,11 +97,11 @@ func (s *search) plainCount(tests []*testState) int {
 
 // checkTimeout notes a problem if the user has given a timeout that the tests of p exceed together under go test, which
 // applies it to the whole process. It runs go test only if they wait for longer than that in all.
-func (s *search) checkTimeout(w *worker, p *Package) {
-	all, waits := Test{Package: p, Name: groupName, count: s.Repeat}, time.Duration(0)
+func (s *search) checkTimeout(w *runner.Worker, p *build.Package) {
+	all, waits := runner.Test{Package: p, Name: runner.GroupName, Count: s.Repeat}, time.Duration(0)
 	s.mu.Lock()
-	for _, name := range p.selected {
-		if t := p.states[name]; t.canRunWithAll() && t.waits <= s.Timeout { // A longer one is a problem by itself.
+	for _, name := range p.Selected {
+		if t := s.of(p).states[name]; t.canRunWithAll() && t.waits <= s.Timeout { // A longer one is a problem by itself.
 			all.Together, waits = append(all.Together, name), waits+t.waits
 		}
 	}
@@ -106,55 +109,42 @@ func (s *search) checkTimeout(w *worker, p *Package) {
 	if !s.TimeoutGiven || waits*time.Duration(max(s.Repeat, 1)) <= s.Timeout {
 		return
 	}
-	if verdict, why := w.runTogetherUnderGoTest(all, s.Timeout); verdict == nativeUnknown {
+	if verdict, why := w.RunTogetherUnderGoTest(all, s.Timeout); verdict == runner.NativeUnknown {
 		s.addProblem(all, outlastsTimeout, why)
 	}
 }
 
 // runPlainly does the plain run of the tests in t, which should take about so long. The result has a failure if they
 // fail alike every time, and under go test. Its test is named after the member that has failed.
-func (s *search) runPlainly(w *worker, t Test, took time.Duration) *jobResult {
+func (s *search) runPlainly(w *runner.Worker, t runner.Test, took time.Duration) *jobResult {
 	const patience = 5 * time.Second
-	r, limit := &jobResult{test: t}, min(w.timeout, patience)+3*took
-	t.plain = true
-	first := w.runInRealTime(t, 0, limit)
-	first.dropDefaultSymptoms(t.Package)
-	r.test = t.asVictim(&first)
+	r, limit := &jobResult{test: t}, min(w.Timeout, patience)+3*took
+	t.Plain = true
+	first := w.RunInRealTime(t, 0, limit)
+	dropDefaultSymptoms(&first, s.of(t.Package))
+	r.test = t.AsVictim(&first)
 	// Without a sandbox, a test in real time is refused the sockets that the simulation has given it.
-	if !first.Failed || first.refused != "" {
+	if !first.Failed || first.Refused != "" {
 		r.endedEarly = first.Failed
 		return r
 	}
-	for i := 1; i < plainRunRepeats && len(first.symptoms) > 0 && !(first.stopped() && i > 1); i++ {
-		again := w.runInRealTime(t, 0, limit)
-		first.symptoms = slices.DeleteFunc(first.symptoms, func(sym symptom) bool {
-			return !again.focusOn(func(other symptom) bool { return other.test == sym.test })
+	for i := 1; i < triage.PlainRunRepeats && len(first.Symptoms) > 0 && !(first.Stopped() && i > 1); i++ {
+		again := w.RunInRealTime(t, 0, limit)
+		first.Symptoms = slices.DeleteFunc(first.Symptoms, func(sym diagnose.Symptom) bool {
+			return !again.FocusOn(func(other diagnose.Symptom) bool { return other.Test == sym.Test })
 		})
 	}
-	if len(first.symptoms) == 0 {
+	if len(first.Symptoms) == 0 {
 		return r
 	}
-	first.symptom = first.symptoms[0].name
-	r.test = t.asVictim(&first)
-	r.endedEarly = first.stopped() || first.crash != noCrash || first.exitErr != nil
-	switch verdict, why := w.runTogetherUnderGoTest(r.test, w.timeout+3*took); {
-	case verdict == nativeFails && !first.stopped():
-		r.failure = &failedRun{schedule: t.seededSchedule(0), outcome: first, underGoTest: true}
-	case verdict == nativeFails || verdict == nativeUnknown:
+	first.Symptom = first.Symptoms[0].Name
+	r.test = t.AsVictim(&first)
+	r.endedEarly = first.Stopped() || first.Crash != diagnose.NoCrash || first.ExitErr != nil
+	switch verdict, why := w.RunTogetherUnderGoTest(r.test, w.Timeout+3*took); {
+	case verdict == runner.NativeFails && !first.Stopped():
+		r.failure = &runner.FailedRun{Schedule: t.SeededSchedule(0), Outcome: first, UnderGoTest: true}
+	case verdict == runner.NativeFails || verdict == runner.NativeUnknown:
 		s.addProblem(r.test, unclearTogether, why)
-	}
-	return r
-}
-
-// replayPlainly repeats a plain run that has failed. Such a failure occurs every time, so one run tells.
-func (w *worker) replayPlainly(t Test, sameCause func(*Outcome) bool) replayResult {
-	t.RealTime, t.plain, t.count = true, true, w.repeat
-	r := replayResult{verdict: replayNotFollowed, test: t}
-	switch o := w.runInRealTime(t, 0, w.timeout); {
-	case !o.Failed:
-		r.verdict, r.detail = replayPasses, "it passes in real time"
-	case sameCause(&o):
-		r.verdict, r.failure = replayReproduced, &failedRun{schedule: t.seededSchedule(0), outcome: o, underGoTest: true}
 	}
 	return r
 }

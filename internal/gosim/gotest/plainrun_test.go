@@ -10,6 +10,9 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/fakerun"
 )
 
 func TestPlainRunHasTheTestsThatMayPassInTime(t *testing.T) {
@@ -28,67 +31,67 @@ func TestPlainRunHasTheTestsThatMayPassInTime(t *testing.T) {
 		{true, 1, "Test1 Test2 Test7", 3001 * time.Millisecond},
 		{false, 9, "Test2 Test6 Test7", 2002 * time.Millisecond},
 	} {
-		setOffline(t, c.offline)
+		fakebin.SetOffline(t, c.offline)
 		s.Repeat = c.repeat
 		group, took := s.plainRunOf(s.listed[0])
-		expect(t, "members, time, count", []any{strings.Join(group.Together, " "), took, group.count},
+		check.Equal(t, "members, time, count", []any{strings.Join(group.Together, " "), took, group.Count},
 			[]any{c.members, c.took, min(max(c.repeat, 1), 2)})
 	}
 	s = readyTests(Config{}, 0)
 	group, _ := s.plainRunOf(s.listed[0])
-	expect(t, "without tests", group.Name, mainTest)
+	check.Equal(t, "without tests", group.Name, mainTest)
 }
 
 // runOnlyPlainly runs a campaign that has nothing but the plain run of TestA and TestB.
-func runOnlyPlainly(t *testing.T, f *fakeBinary, c Config) *search {
+func runOnlyPlainly(t *testing.T, f *fakerun.Binary, c Config) *search {
 	t.Helper()
-	s, _ := f.search(c, "TestA", "TestB")
+	s, _ := searchOn(f, c, "TestA", "TestB")
 	s.tests[0].ready, s.tests[1].ready = true, true
-	s.runRound(t, s.plainRuns())
+	runRound(s, t, s.plainRuns())
 	return s
 }
 
 func TestPlainRunFailsOnlyIfItAlwaysDoesAndGoTestAgrees(t *testing.T) {
-	f := newFake(t, passes)
-	a, b := failsAt(4), failsWith(reportResult("TestA", "pass")+failsIn("TestB", 10).output)
+	f := fakerun.New(t, fakebin.Passes)
+	a, b := fakebin.FailsAt(4), fakebin.FailsWith(fakebin.ReportResult("TestA", "pass")+fakebin.FailsIn("TestB", 10).Output)
 	for name, c := range map[string]struct {
-		behavior  behavior
+		behavior  fakebin.Behavior
 		processes string
 		findings  []string
 	}{
-		"passes":             {passes, "real$", nil},
-		"fails twice":        {inTurn(a, a), "real real real$", nil},
-		"fails in two tests": {inTurn(a, b, a), "real real$", nil},
-		"go test passes":     {inTurn(a, a, a), "real real real native$", nil},
-		"always fails":       {always(a), "real real real native", []string{"new: " + firstCause + ", TestA"}},
+		"passes":             {fakebin.Passes, "real$", nil},
+		"fails twice":        {fakebin.InTurn(a, a), "real real real$", nil},
+		"fails in two tests": {fakebin.InTurn(a, b, a), "real real$", nil},
+		"go test passes":     {fakebin.InTurn(a, a, a), "real real real native$", nil},
+		"always fails":       {fakebin.Always(a), "real real real native", []string{"new: " + fakebin.FirstCause + ", TestA"}},
 	} {
-		f.set(c.behavior)
+		f.Set(c.behavior)
 		s := runOnlyPlainly(t, f, Config{Timing: finding.TimingOff})
-		expect(t, name, listFindings(s), c.findings)
-		expect(t, name+": "+f.history(), regexp.MustCompile("^"+c.processes).MatchString(f.history()), true)
-		expect(t, name+": is green", s.Outcome() == cli.Holds, c.findings == nil)
+		check.Equal(t, name, listFindings(s), c.findings)
+		check.Equal(t, name+": "+f.History(), regexp.MustCompile("^"+c.processes).MatchString(f.History()), true)
+		check.Equal(t, name+": is green", s.Outcome() == cli.Holds, c.findings == nil)
 		if c.findings != nil {
 			failure := s.Details[0].Failure
-			expect(t, name+": under go test, file", []any{failure.UnderGoTest, failure.SavedTo}, []any{true, ""})
+			check.Equal(t, name+": under go test, file", []any{failure.UnderGoTest, failure.SavedTo}, []any{true, ""})
 		}
 	}
 }
 
 func TestPlainRunGoesOnAfterACrash(t *testing.T) {
-	crash := failsWith(reportResult("TestA", "fail") + panicWith("no"))
-	f := newFake(t, func(r fakeRun) fakeResult {
-		return map[bool]fakeResult{true: crash, false: failsIn("TestB", 10)}[strings.Contains(r.args, "TestA")]
+	crash := fakebin.FailsWith(fakebin.ReportResult("TestA", "fail") + fakebin.PanicWith("no"))
+	f := fakerun.New(t, func(r fakebin.Run) fakebin.Result {
+		return map[bool]fakebin.Result{true: crash, false: fakebin.FailsIn("TestB", 10)}[strings.Contains(r.Args, "TestA")]
 	})
-	expect(t, "findings", listFindings(runOnlyPlainly(t, f, Config{})),
+	check.Equal(t, "findings", listFindings(runOnlyPlainly(t, f, Config{})),
 		[]string{"new: panic in m.TestA: no, TestA", "new: failure in m.TestB: go other(): wrong, TestB"})
 }
 
 func TestPlainRunThatGoTestCannotConfirmIsAProblem(t *testing.T) {
-	f := newFake(t, always(failsAt(4)))
-	f.test.Package.native.err = errors.New("no compiler")
+	f := fakerun.New(t, fakebin.Always(fakebin.FailsAt(4)))
+	f.Test.Package.UseNative("", errors.New("no compiler"))
 	s := runOnlyPlainly(t, f, Config{})
-	expect(t, "problems", listProblems(s), []string{"TestA unfinished: no compiler"})
-	expect(t, "outcome", s.Outcome(), cli.Inconclusive)
+	check.Equal(t, "problems", listProblems(s), []string{"TestA unfinished: no compiler"})
+	check.Equal(t, "outcome", s.Outcome(), cli.Inconclusive)
 }
 
 // realTimeTests pass in virtual time, in which computing takes no time.
@@ -113,26 +116,26 @@ func TestBystander(t *testing.T) {}
 
 func TestWhatFailsOnlyInRealTimeIsFound(t *testing.T) {
 	endToEnd(t)
-	enterModule(t, "m", map[string]string{
+	fakebin.EnterModule(t, "m", map[string]string{
 		"late/late_test.go": realTimeTests,
 		"main/main_test.go": "package main\nimport (\"os\"; \"testing\")\nfunc TestMain(*testing.M) { os.Exit(3) }\n",
 	})
 	r, _ := runSearch(t, func(c *Config) { c.Patterns, c.Count = []string{"./..."}, 1 })
 	checkFindings(t, "search", r, `new!: failure in late.TestDeadline: t.Error("too slow"): too slow`,
 		"new!: failure in main.TestMain: the test process ended: exit status N")
-	if f := r.Details[0].Failure; !f.RealTime || !f.UnderGoTest || f.isGroup() || len(r.Passed) != 1 {
+	if f := r.Details[0].Failure; !f.RealTime || !f.UnderGoTest || f.IsGroup() || len(r.Passed) != 1 {
 		t.Errorf("%d tests pass, and the failure is %+v", len(r.Passed), f)
 	}
 }
 
 func TestAcceptedFailureOfAPlainRunIsReplayedInRealTime(t *testing.T) {
-	f := newFake(t, only(failsAt(4), "real native"))
+	f := fakerun.New(t, only(fakebin.FailsAt(4), "real native"))
 	for _, c := range []struct{ accept, state string }{{"later", "known"}, {"", "known"}, {"", "fixed"}} {
 		if c.state == "fixed" {
-			f.set(passes)
+			f.Set(fakebin.Passes)
 		}
 		s := searchBriefly(t, f, Config{Accept: c.accept})
-		expect(t, "findings", listFindings(s), []string{c.state + ": " + firstCause + ", TestA"})
-		expect(t, "outcome", s.Outcome(), cli.Holds)
+		check.Equal(t, "findings", listFindings(s), []string{c.state + ": " + fakebin.FirstCause + ", TestA"})
+		check.Equal(t, "outcome", s.Outcome(), cli.Holds)
 	}
 }

@@ -6,6 +6,9 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/triage"
 )
 
 // An obstacle is a reason why a test has no verdict.
@@ -24,14 +27,14 @@ const (
 )
 
 var (
-	skipObstacles = map[SkipReason]obstacle{
-		NeedsUnavailable: {kindEnvironment, "they need something that Gyre's network lacks",
+	skipObstacles = map[triage.SkipReason]obstacle{
+		triage.NeedsUnavailable: {kindEnvironment, "they need something that Gyre's network lacks",
 			"Start that in the tests, run with --network" + orWaive},
-		NeedsRealMachine: {kindEnvironment, "they need the real machine, and there is no sandbox",
+		triage.NeedsRealMachine: {kindEnvironment, "they need the real machine, and there is no sandbox",
 			"Allow user namespaces, run with --network" + orWaive},
-		FailsOnlyInGyre: {kindSimulation, "they pass under go test, but fail here under every schedule",
+		triage.FailsOnlyInGyre: {kindSimulation, "they pass under go test, but fail here under every schedule",
 			"Remove what the simulation breaks" + orWaive},
-		Inconclusive: {kindUnfinished, "they fail here under every schedule, and go test gave no answer",
+		triage.Inconclusive: {kindUnfinished, "they fail here under every schedule, and go test gave no answer",
 			"Look for an endless loop, raise --timeout" + orWaive},
 	}
 	notReached      = obstacle{"", "the search ended before their turn", "Run gyre test to its end."}
@@ -48,10 +51,10 @@ var (
 )
 
 // ProblemsOf returns the problems that concern a package, and for each the name of its test, if it has one.
-func (r *Result) ProblemsOf(p *Package) (problems []campaign.Problem, tests []string) {
+func (r *Result) ProblemsOf(p *build.Package) (problems []campaign.Problem, tests []string) {
 	for _, problem := range r.Problems {
-		isOfItsFile := problem.Name == p.scheduleRoot() || isBelow(problem.Name, p.scheduleRoot())
-		if problem.Waiver.File == p.waiverFile() || isOfItsFile {
+		isOfItsFile := problem.Name == scheduleRoot(p) || build.IsBelow(problem.Name, scheduleRoot(p))
+		if problem.Waiver.File == waiverFile(p) || isOfItsFile {
 			problems, tests = append(problems, problem), append(tests, problem.Waiver.Name)
 		}
 	}
@@ -59,18 +62,18 @@ func (r *Result) ProblemsOf(p *Package) (problems []campaign.Problem, tests []st
 }
 
 // waiverFile returns the path of the file that lists the tests of the package which need no verdict.
-func (p *Package) waiverFile() string { return filepath.Join(p.scheduleRoot(), "waivers") }
+func waiverFile(p *build.Package) string { return filepath.Join(scheduleRoot(p), "waivers") }
 
 // problem returns the problem of a test that has no verdict.
-func (s *search) problem(t Test, o obstacle, detail string) campaign.Problem {
+func (s *search) problem(t runner.Test, o obstacle, detail string) campaign.Problem {
 	return campaign.Problem{
 		Outcome: cli.Inconclusive, Name: s.subject(t), Reason: o.reason, Remedy: o.remedy, Detail: detail,
-		Waiver: campaign.Waiver{File: t.Package.waiverFile(), Name: t.Name, Kind: o.kind},
+		Waiver: campaign.Waiver{File: waiverFile(t.Package), Name: t.Name, Kind: o.kind},
 	}
 }
 
 // addProblem notes that a test has no verdict. Workers may call it.
-func (s *search) addProblem(t Test, o obstacle, detail string) {
+func (s *search) addProblem(t runner.Test, o obstacle, detail string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.problems = append(s.problems, s.problem(t, o, detail))
@@ -78,7 +81,7 @@ func (s *search) addProblem(t Test, o obstacle, detail string) {
 
 // wasSkipped reports whether t is among s.Skipped.
 func (s *search) wasSkipped(t *testState) bool {
-	return slices.ContainsFunc(s.Skipped, func(other SkippedTest) bool {
+	return slices.ContainsFunc(s.Skipped, func(other triage.SkippedTest) bool {
 		return other.Package == t.Package && other.Name == t.Name
 	})
 }
@@ -87,10 +90,10 @@ func (s *search) wasSkipped(t *testState) bool {
 func (s *search) Unfinished() (problems []campaign.Problem) {
 	s.restoreCached()
 	for _, p := range s.listed {
-		for _, name := range p.cgoOnlyTests(s.Config) {
-			problems = append(problems, s.problem(Test{Package: p, Name: name}, needsCgo, ""))
+		for _, name := range p.CgoOnlyTests(s.forBuild()) {
+			problems = append(problems, s.problem(runner.Test{Package: p, Name: name}, needsCgo, ""))
 		}
-		if p.buildErr != nil {
+		if p.Err != nil {
 			problems = append(problems, campaign.Problem{
 				Outcome: cli.BadUsage, Outranks: true, Name: p.Path,
 				Reason: "they do not build, or go vet objects", Remedy: "Correct the errors in these packages.",
@@ -98,7 +101,7 @@ func (s *search) Unfinished() (problems []campaign.Problem) {
 		}
 	}
 	for _, t := range s.Skipped {
-		if t.Reason != SkipsItself {
+		if t.Reason != triage.SkipsItself {
 			problems = append(problems, s.problem(t.Test, skipObstacles[t.Reason], t.Detail))
 		}
 	}
@@ -108,8 +111,8 @@ func (s *search) Unfinished() (problems []campaign.Problem) {
 		}
 	}
 	for _, p := range s.listed {
-		if p.owesPlainRun() && !slices.ContainsFunc(s.tests, func(t *testState) bool { return t.Package == p && !t.ready }) {
-			problems = append(problems, s.problem(Test{Package: p, Name: groupName}, notReached, ""))
+		if s.owesPlainRun(p) && !slices.ContainsFunc(s.tests, func(t *testState) bool { return t.Package == p && !t.ready }) {
+			problems = append(problems, s.problem(runner.Test{Package: p, Name: runner.GroupName}, notReached, ""))
 		}
 	}
 	return append(problems, s.problems...)

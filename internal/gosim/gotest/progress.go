@@ -2,36 +2,13 @@ package gotest
 
 import (
 	"fmt"
-	"sync"
-	"time"
+
+	"gyre/internal/gosim/gotest/progress"
+	"gyre/internal/gosim/gotest/runner"
 )
 
-// Progress says how far a search has come.
-type Progress struct {
-	Activity string   // what Gyre is doing while no test runs, such as compiling; the other fields are then zero
-	Tests    int      // the number of tests
-	Finished int      // how many of them have had their seeds
-	Running  []string // the names of those that run now
-	Runs     uint64   // the number of runs, including those for shrinking
-	Findings int      // the number of findings that have occurred
-}
-
-// A progressReporter serializes the calls of Config.Show. Its mutex is also held while a failure is printed.
-type progressReporter struct {
-	sync.Mutex
-	show func(Progress)
-}
-
-func (r *progressReporter) report(p Progress) {
-	if r != nil && r.show != nil {
-		r.Lock()
-		defer r.Unlock()
-		r.show(p)
-	}
-}
-
 // announce tells Config.Started that a test is about to run.
-func (s *search) announce(t Test) {
+func (s *search) announce(t runner.Test) {
 	if s.Started != nil {
 		s.reporter.Lock()
 		defer s.reporter.Unlock()
@@ -39,36 +16,12 @@ func (s *search) announce(t Test) {
 	}
 }
 
-// everySecond calls report once a second, until the returned function is called.
-func everySecond(report func()) (done func()) {
-	stop := make(chan bool)
-	go func() {
-		for tick := time.Tick(time.Second); ; {
-			select {
-			case <-stop:
-				return
-			case <-tick:
-				report()
-			}
-		}
-	}()
-	return func() { stop <- true }
-}
-
-// startActivity reports an activity and its elapsed time once a second, until the returned function is called.
-func (r *progressReporter) startActivity(activity string) (done func()) {
-	start := time.Now()
-	return everySecond(func() {
-		r.report(Progress{Activity: fmt.Sprintf("%s  %s", activity, time.Since(start).Round(time.Second))})
-	})
-}
-
 // reportProgress tells the user which tests are running, how many have finished, and the numbers of runs and findings.
 func (s *search) reportProgress() {
 	if s.Show == nil {
 		return
 	}
-	p := Progress{Runs: s.runs.Load(), Tests: len(s.tests), Findings: int(s.published.Load())}
+	p := progress.Status{Runs: s.pool.Runs.Load(), Tests: len(s.tests), Findings: int(s.published.Load())}
 	s.mu.Lock()
 	for _, t := range s.tests {
 		switch {
@@ -84,7 +37,7 @@ func (s *search) reportProgress() {
 		}
 	}
 	s.mu.Unlock()
-	s.reporter.report(p)
+	s.reporter.Report(p)
 }
 
 // needsNoMoreRuns reports whether t was skipped, hangs, or has used up its seeds or its time. The caller holds s.mu.

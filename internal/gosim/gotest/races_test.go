@@ -9,6 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -33,14 +36,15 @@ func BenchmarkRaces(b *testing.B) {
 		b.Fatal(err)
 	}
 	defer board.Close()
-	p, seed := &worker{board: board, timeout: time.Minute}, uint64(0)
+	p, seed := &runner.Worker{Board: board, Timeout: time.Minute, Pool: new(runner.Pool)}, uint64(0)
 	for _, name := range []string{"TestLostWakeUp", "TestLockOrder", "TestCheckThenAct"} {
 		b.Run(name, func(b *testing.B) {
 			runs, by := 0, 0
 			for b.Loop() {
 				for found := false; !found; runs++ {
 					seed++
-					found = p.run(Test{Package: &Package{binary: patched, Dir: "."}, Name: name}, overlay.Seeded(seed)).Failed
+					found = p.Run(runner.Test{Package: &build.Package{Tree: source.Tree{Dir: "."}, Binary: patched}, Name: name},
+						overlay.Seeded(seed)).Failed
 				}
 				c := exec.Command(plain, "-test.run", name, "-test.v", "-test.failfast", "-test.timeout", "20s",
 					"-test.count", fmt.Sprint(most))

@@ -2,11 +2,13 @@ package gotest
 
 import (
 	"os"
-	"os/exec"
 	"strings"
 	"testing"
 	"time"
 
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -16,10 +18,10 @@ func TestChildSocketsMoveTestToRealTime(t *testing.T) {
 	endToEnd(t)
 	longtest.Only(t, "it waits in real time")
 	t.Cleanup(func() { _ = os.RemoveAll("testdata/machine/testdata") })
-	var found []*Failure
+	var found []*investigate.Failure
 	c := &Config{
 		Patterns: []string{"./testdata/machine"}, Skip: "Lost", First: 1, Count: 3, Workers: 2, Timeout: time.Minute,
-		Found: func(f *Failure) { found = append(found, f) },
+		Found: func(f *investigate.Failure) { found = append(found, f) },
 	}
 	r, err := Run(t.Context(), c)
 	if err != nil || r.InRealTime() != 5 || r.Seeds != 3 || len(found)+len(r.Skipped) > 0 {
@@ -34,34 +36,13 @@ func TestChildSocketsMoveTestToRealTime(t *testing.T) {
 	}
 }
 
-// TestSimulationArtifactsAreRecognized checks which failures are retried in real time.
-func TestSimulationArtifactsAreRecognized(t *testing.T) {
-	const runnable = reportCrash + "goroutine 7 [running]:\n\ngoroutine 8 gp=0x1 m=nil [runnable]:"
-	for _, c := range []struct {
-		output string
-		err    error
-		want   bool
-	}{
-		{runnable, errSpins, true},
-		{runnable, errIdle, false},
-		{reportCrash + "goroutine 7 [running]:\n\ngoroutine 8 [chan receive]:", errSpins, false},
-		{"listen unix " + strings.Repeat("/a", 54) + ": bind: invalid argument", &exec.ExitError{}, true},
-		{"listen unix /a: bind: invalid argument", &exec.ExitError{}, false},
-	} {
-		r := &failedRun{outcome: Test{Package: &Package{}}.newOutcome(c.output, c.err)}
-		if got := new(worker).mayBeArtifact(Test{}, r); got != c.want {
-			t.Errorf("%v for %s", got, c.output)
-		}
-	}
-}
-
 // TestMoveToRealTimeRestartsSeeds checks that the seeds that a test had in virtual time do not count in real
 // time.
 func TestMoveToRealTimeRestartsSeeds(t *testing.T) {
-	test := &testState{Test: Test{Name: "TestX", Package: &Package{}}, quick: true, timeShare: timeShare{ready: true}}
+	test := &testState{Test: runner.Test{Name: "TestX", Package: &build.Package{}}, quick: true, timeShare: timeShare{ready: true}}
 	s := &search{Config: &Config{First: 1, Count: 10}, tests: []*testState{test}}
 	first, _ := s.nextSeeds()
-	s.moveToRealTime(test, Test{RealTime: true, Package: test.Package})
+	s.moveToRealTime(test, runner.Test{RealTime: true, Package: test.Package})
 	s.recordUsage(&jobResult{state: test, test: test.Test, seeds: first.n})
 	if next, _ := s.nextSeeds(); next.test != test || next.from != 1 || next.n != 1 || test.completed != 0 {
 		t.Errorf("%d seeds from %d, after %d", next.n, next.from, test.completed)

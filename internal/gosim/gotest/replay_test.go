@@ -11,12 +11,18 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/fakerun"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -26,7 +32,7 @@ var (
 )
 
 // buildPackage builds the package in the working directory, and returns the selected tests and a worker to run them.
-func buildPackage(t *testing.T, c Config) ([]Test, *worker) {
+func buildPackage(t *testing.T, c Config) ([]runner.Test, *runner.Worker) {
 	t.Helper()
 	c.Patterns, c.Vet = []string{"."}, "off"
 	s := &search{Config: &c}
@@ -38,21 +44,21 @@ func buildPackage(t *testing.T, c Config) ([]Test, *worker) {
 		t.Fatal(err)
 	}
 	t.Cleanup(board.Close)
-	var tests []Test
+	var tests []runner.Test
 	for _, state := range s.tests {
 		tests = append(tests, state.Test)
 	}
-	return tests, &worker{board: board, timeout: time.Minute, args: c.Args, repeat: 1, runs: new(atomic.Uint64)}
+	return tests, &runner.Worker{Board: board, Timeout: time.Minute, Args: c.Args, Repeat: 1, Pool: new(runner.Pool)}
 }
 
 // nextFailingSeed returns the first seed in [from, to] with which a test fails in a process of its own, and the run.
-func (w *worker) nextFailingSeed(t Test, from, to uint64) (uint64, *failedRun) {
+func nextFailingSeed(w *runner.Worker, t runner.Test, from, to uint64) (uint64, *runner.FailedRun) {
 	for seed := from; seed <= to; seed++ {
 		n := min(to-seed+1, 2000)
-		passed, _ := w.runInOneProcess(t, seed, n)
+		passed, _ := w.RunInOneProcess(t, seed, n)
 		seed += min(passed, n-1)
-		if o := w.run(t, t.seededSchedule(seed)); o.Failed {
-			return seed, &failedRun{schedule: t.seededSchedule(seed), outcome: o}
+		if o := w.Run(t, t.SeededSchedule(seed)); o.Failed {
+			return seed, &runner.FailedRun{Schedule: t.SeededSchedule(seed), Outcome: o}
 		}
 	}
 	return 0, nil
@@ -60,36 +66,39 @@ func (w *worker) nextFailingSeed(t Test, from, to uint64) (uint64, *failedRun) {
 
 // saveFirstFailure finds, shrinks and saves a failure of a test, as a search does. It reports whether the failure is
 // rare, which means that at most 1% of the first 1,000 seeds trigger it.
-func saveFirstFailure(t *testing.T, w *worker, test Test) (rare bool) {
+func saveFirstFailure(t *testing.T, w *runner.Worker, test runner.Test) (rare bool) {
 	t.Helper()
 	const maxSeed, sampled, rareFailures = 300_000, 1000, 10
-	seed, run := w.nextFailingSeed(test, 1, maxSeed)
+	seed, run := nextFailingSeed(w, test, 1, maxSeed)
 	if run == nil {
 		t.Fatalf("%s passes %d seeds", test.Name, maxSeed)
 	}
 	failures := 0
 	for again := run; again != nil && seed <= sampled && failures <= rareFailures && *allEdits; failures++ {
-		seed, again = w.nextFailingSeed(test, seed+1, sampled)
+		seed, again = nextFailingSeed(w, test, seed+1, sampled)
 	}
-	test.focus = run.outcome.symptom
-	f := w.shrink(test, run, func() bool { return false })
-	f.scheduleText = w.formatSchedule(w.withMargin(test, f))
-	saveSchedule(t, test.Name, accepting(f.Cause(), "", f.described().test), f.scheduleText)
-	if !mustParseSchedule(t, f.scheduleText).anchored {
-		t.Fatalf("%s is not saved with anchors:\n%s", test.Name, f.scheduleText)
+	test.Focus = run.Outcome.Symptom
+	f := investigate.Shrink(w, test, run, func() bool { return false })
+	f.ScheduleText = schedule.Format(w, investigate.WithMargin(w, test, f).Reproducer())
+	saveSchedule(t, test.Name, accepting(f.Cause(), "", f.Described().Test), f.ScheduleText)
+	if !mustParseSchedule(t, f.ScheduleText).Anchored {
+		t.Fatalf("%s is not saved with anchors:\n%s", test.Name, f.ScheduleText)
 	}
 	return failures <= rareFailures
 }
 
 // replayAll builds the package and replays the saved schedule of each selected test, without any other search.
-func replayAll(t *testing.T, c Config) map[string]replayResult {
+func replayAll(t *testing.T, c Config) map[string]schedule.Result {
 	t.Helper()
 	tests, w := buildPackage(t, c)
-	replays := map[string]replayResult{}
+	replays := map[string]schedule.Result{}
 	for _, test := range tests {
-		saved, err := finding.Read(filepath.Join(test.scheduleDir(), "saved"))
-		must(t, err)
-		replays[test.Name] = w.replayFile(test, &scheduleFile{saved, mustParseSchedule(t, saved.Body)})
+		saved, err := finding.Read(filepath.Join(scheduleDir(test), "saved"))
+		check.Must(t, err)
+		replays[test.Name] = schedule.ReplayFile(w, test,
+			&schedule.File{Saved: saved, Schedule: mustParseSchedule(t, saved.Body)}, func(string) bool {
+				return false
+			})
 	}
 	return replays
 }
@@ -103,18 +112,18 @@ func (c tally) String() string {
 }
 
 // tallyOf counts the replays of the selected tests. A failure with another cause than the saved one makes it stale.
-func tallyOf(replays map[string]replayResult, selected func(name string) bool) (c tally) {
+func tallyOf(replays map[string]schedule.Result, selected func(name string) bool) (c tally) {
 	for name, r := range replays {
 		if !selected(name) {
 			continue
 		}
 		c.total++
 		switch {
-		case r.failure != nil && r.outdated:
+		case r.Failure != nil && r.Outdated:
 			c.outdated++
-		case r.failure != nil:
+		case r.Failure != nil:
 			c.exact++
-		case r.verdict == replayPasses:
+		case r.Verdict == schedule.Passes:
 			c.fixed++
 		default:
 			c.stale++
@@ -135,14 +144,14 @@ func TestSavedSchedulesSurviveEdits(t *testing.T) {
 	}
 	buggy, fixed := readBugs(t, false), readBugs(t, true)
 	isHeldOut := func(name string) bool { return strings.Contains(buggy["heldout.go"], name[len("Test"):]+"(") }
-	enterModule(t, "bugs", map[string]string{})
+	fakebin.EnterModule(t, "bugs", map[string]string{})
 	buggy.write(t)
 	tests, w := buildPackage(t, Config{Run: selection})
 	rare := map[string]bool{}
 	for _, test := range tests {
 		rare[test.Name] = saveFirstFailure(t, w, test)
 	}
-	measure := func(t *testing.T, s sources, e harmlessEdit, unexpected func(replayResult) bool) tally {
+	measure := func(t *testing.T, s sources, e harmlessEdit, unexpected func(schedule.Result) bool) tally {
 		s.write(t)
 		replays := replayAll(t, Config{Run: selection, Build: e.build, Args: e.args})
 		all := tallyOf(replays, func(string) bool { return true })
@@ -153,12 +162,12 @@ func TestSavedSchedulesSurviveEdits(t *testing.T) {
 		}
 		for _, name := range slices.Sorted(maps.Keys(replays)) {
 			if r := replays[name]; unexpected(r) {
-				t.Logf("%s: %s", name, cmp.Or(r.detail, "it fails in another way"))
+				t.Logf("%s: %s", name, cmp.Or(r.Detail, "it fails in another way"))
 			}
 		}
 		return all
 	}
-	isLost := func(r replayResult) bool { return r.failure == nil }
+	isLost := func(r schedule.Result) bool { return r.Failure == nil }
 	for _, e := range edits {
 		t.Run(e.name, func(t *testing.T) {
 			s := maps.Clone(buggy)
@@ -177,7 +186,7 @@ func TestSavedSchedulesSurviveEdits(t *testing.T) {
 		if !*allEdits {
 			longtest.Only(t, "TestReplayVerdicts has a fix")
 		}
-		c := measure(t, fixed, harmlessEdit{}, func(r replayResult) bool { return r.verdict != replayPasses })
+		c := measure(t, fixed, harmlessEdit{}, func(r schedule.Result) bool { return r.Verdict != schedule.Passes })
 		if c.exact+c.outdated > 0 || c.fixed <= c.stale {
 			t.Errorf("%s, want none failing and most fixed", c)
 		}
@@ -202,7 +211,7 @@ func TestReplayVerdicts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	enterModule(t, "saved", map[string]string{"saved_test.go": string(code)})
+	fakebin.EnterModule(t, "saved", map[string]string{"saved_test.go": string(code)})
 	tests, w := buildPackage(t, Config{})
 	const header = "gyre.schedule/4\nseed 1\nmodes 23494673\nprocess whole\n"
 	const goroutines = `goroutine A at WaitGroup.Go[1] in saved.twice "wg.Go(load)"
@@ -213,40 +222,40 @@ func TestReplayVerdicts(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name, test, text string
-		want             replayVerdict
+		want             schedule.Verdict
 		outdated         bool
 	}{
-		{"exact", "TestRacy", header + goroutines + step(2, "TestRacy"), replayReproduced, false},
-		{"another occurrence", "TestRacy", header + goroutines + step(1, "TestRacy"), replayReproduced, true},
-		{"renamed", "TestRacy", header + goroutines + step(2, "TestOld"), replayReproduced, true},
+		{"exact", "TestRacy", header + goroutines + step(2, "TestRacy"), schedule.Reproduced, false},
+		{"another occurrence", "TestRacy", header + goroutines + step(1, "TestRacy"), schedule.Reproduced, true},
+		{"renamed", "TestRacy", header + goroutines + step(2, "TestOld"), schedule.Reproduced, true},
 		{"version 2, one goroutine off", "TestRacy", "gyre.schedule/2\nseed 10\nmodes 23461917\nswitch 2 3 3",
-			replayReproduced, true},
-		{"fixed", "TestLocked", header + goroutines + step(2, "TestLocked"), replayPasses, false},
-		{"fragile", "TestLocked", header + "fragile\n" + goroutines + step(2, "TestLocked"), replayNotFollowed, false},
-		{"another Go", "TestLocked", header + "toolchain go1.2\n", replayNotFollowed, false},
-		{"the same Go", "TestSequential", header + "toolchain " + version.Lang(runtime.Version()), replayPasses, false},
+			schedule.Reproduced, true},
+		{"fixed", "TestLocked", header + goroutines + step(2, "TestLocked"), schedule.Passes, false},
+		{"fragile", "TestLocked", header + "fragile\n" + goroutines + step(2, "TestLocked"), schedule.NotFollowed, false},
+		{"another Go", "TestLocked", header + "toolchain go1.2\n", schedule.NotFollowed, false},
+		{"the same Go", "TestSequential", header + "toolchain " + version.Lang(runtime.Version()), schedule.Passes, false},
 		{"version 2, fixed", "TestLocked", "gyre.schedule/2\nseed 10\nmodes 23461917\nswitch 3 3 4",
-			replayNotFollowed, false},
+			schedule.NotFollowed, false},
 		{"the goroutines are gone", "TestSequential", header + goroutines + step(2, "TestSequential"),
-			replayNotFollowed, false},
+			schedule.NotFollowed, false},
 		{"the function is gone", "TestLocked", header + goroutines + `preempt A for B at send[1] in saved.f "c <- 1"`,
-			replayNotFollowed, false},
-		{"it opened a bubble", "TestLocked", strings.Replace(header, "whole", "bubble", 1), replayNotFollowed, false},
+			schedule.NotFollowed, false},
+		{"it opened a bubble", "TestLocked", strings.Replace(header, "whole", "bubble", 1), schedule.NotFollowed, false},
 	} {
 		// Each of these takes a whole search, so one is a sample.
-		if c.want == replayNotFollowed && c.test != "TestSequential" && !longtest.On() {
+		if c.want == schedule.NotFollowed && c.test != "TestSequential" && !longtest.On() {
 			continue
 		}
-		test := tests[slices.IndexFunc(tests, func(t Test) bool { return t.Name == c.test })]
-		r := w.replaySaved(test, mustParseSchedule(t, c.text), anyFailure)
-		if r.verdict != c.want || r.outdated != c.outdated {
+		test := tests[slices.IndexFunc(tests, func(t runner.Test) bool { return t.Name == c.test })]
+		r := schedule.ReplaySaved(w, test, mustParseSchedule(t, c.text), fakerun.AnyFailure)
+		if r.Verdict != c.want || r.Outdated != c.outdated {
 			t.Errorf("%s: got %+v, want the verdict %d, outdated %v", c.name, r, c.want, c.outdated)
 		}
 	}
 	// A search near the schedule must not take another bug for the saved one.
 	other := mustParseSchedule(t, header+goroutines+step(1, "TestRacy"))
-	if r := w.replaySaved(tests[0], other, func(*Outcome) bool { return false }); r.verdict != replayPasses {
-		t.Errorf("a failure with another cause gives the verdict %d", r.verdict)
+	if r := schedule.ReplaySaved(w, tests[0], other, func(*diagnose.Outcome) bool { return false }); r.Verdict != schedule.Passes {
+		t.Errorf("a failure with another cause gives the verdict %d", r.Verdict)
 	}
 }
 
@@ -269,7 +278,7 @@ func TestOnlyAnUnacceptedFindingFollowsARename(t *testing.T) {
 	`
 	const file = "testdata/gyre/TestRacy/saved"
 	const present = `failure in saved.TestRacy: t.Fatal("loaded twice"): loaded twice`
-	gone := checkIn("saved.TestOld", `t.Error("too many loads")`)
+	gone := fakerun.CheckIn("saved.TestOld", `t.Error("too many loads")`)
 	for _, c := range []struct {
 		record finding.Record
 		want   finding.State
@@ -277,9 +286,9 @@ func TestOnlyAnUnacceptedFindingFollowsARename(t *testing.T) {
 		{accepting(gone, "", "TestRacy"), finding.StillFailing},
 		{accepting(gone, "it is harmless", "TestRacy"), finding.New},
 		// This line still exists, so the failure is another one.
-		{accepting(checkIn("saved.TestLocked", `t.Fatal("loaded twice")`), "", "TestRacy"), finding.New},
+		{accepting(fakerun.CheckIn("saved.TestLocked", `t.Fatal("loaded twice")`), "", "TestRacy"), finding.New},
 	} {
-		enterModule(t, "saved", map[string]string{"saved_test.go": string(code), file: c.record.Insert(schedule)})
+		fakebin.EnterModule(t, "saved", map[string]string{"saved_test.go": string(code), file: c.record.Insert(schedule)})
 		r, _ := runSearch(t, func(c *Config) { c.Run, c.Count = "TestRacy", 1 })
 		if len(r.Findings) == 0 || r.Findings[0].Cause != present || r.Findings[0].State != c.want {
 			t.Errorf("saved as %+v: got %+v, want the state %v", c.record, r.Findings, c.want)

@@ -6,6 +6,12 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/gosim/gotest/triage"
 )
 
 // A Result summarizes a search.
@@ -15,14 +21,15 @@ type Result struct {
 	campaign.Verdict
 	Details []Finding // Verdict.Findings, with their tests and failures
 
-	Failed      int           // the number of tests with a finding that fails the run
-	Tolerated   int           // the number of other tests with a finding, which is known or only a warning
-	Passed      []Test        // the tests in which no finding occurred
-	Skipped     []SkippedTest // the tests that were not run with seeds
-	Separations []Separation  // the packages whose tests could not be searched together
-	Broken      []error       // one error for each package that does not build
-	NotReached  []Test        // the tests for which no time was left
-	CutByTime   []Test        // the tests whose seeds were limited by the CPU time of Config.Budget, and not by steps
+	Failed      int                  // the number of tests with a finding that fails the run
+	Tolerated   int                  // the number of other tests with a finding, which is known or only a warning
+	Passed      []runner.Test        // the tests in which no finding occurred
+	Skipped     []triage.SkippedTest // the tests that were not run with seeds
+	Separations []Separation         // the packages whose tests could not be searched together
+	Broken      []error              // one error for each package that does not build
+	NotReached  []runner.Test        // the tests for which no time was left
+	// the tests whose seeds were limited by the CPU time of Config.Budget, and not by steps
+	CutByTime []runner.Test
 
 	Seeds     uint64        // the least number of seeds that a passing test has completed
 	MostSeeds uint64        // the greatest
@@ -34,28 +41,28 @@ type Result struct {
 // A Finding is a cause of failure, with its state and the tests that have it.
 type Finding struct {
 	finding.Finding
-	Tests   []Test            // the tests in which it occurred, or else one for which it was saved
-	States  []finding.Finding // for each test in which it occurred, the finding as it stands in that test
-	Failure *Failure          // the occurrence that was investigated; nil if the finding is fixed or stale
-	Detail  string            // for a finding that is fixed or stale, how Gyre can tell; it may be empty
+	Tests   []runner.Test        // the tests in which it occurred, or else one for which it was saved
+	States  []finding.Finding    // for each test in which it occurred, the finding as it stands in that test
+	Failure *investigate.Failure // the occurrence that was investigated; nil if the finding is fixed or stale
+	Detail  string               // for a finding that is fixed or stale, how Gyre can tell; it may be empty
 }
 
 // A PackageResult has what a Result says about a package as a whole.
 type PackageResult struct {
-	*Package
+	*build.Package
 	HasTestFiles bool
 	Selected     []string // the tests that -run and -skip select, in the order of go test
 	BuildErr     error
-	Cached       bool     // the results of its tests are those of an earlier search
-	Coverage     *Profile // nil without -cover, or if no process has written a profile
+	Cached       bool           // the results of its tests are those of an earlier search
+	Coverage     *build.Profile // nil without -cover, or if no process has written a profile
 }
 
-func (p *Package) result() PackageResult {
+func packageResult(p *build.Package, cached bool) PackageResult {
 	r := PackageResult{
-		Package: p, HasTestFiles: len(p.testFiles) > 0, Selected: p.selected, BuildErr: p.buildErr, Cached: p.cached != nil,
+		Package: p, HasTestFiles: len(p.TestFiles) > 0, Selected: p.Selected, BuildErr: p.Err, Cached: cached,
 	}
-	if p.coverage != nil && !p.coverage.isEmpty() {
-		r.Coverage = p.coverage
+	if p.Coverage != nil && !p.Coverage.IsEmpty() {
+		r.Coverage = p.Coverage
 	}
 	return r
 }
@@ -89,9 +96,9 @@ func (s *search) summarize(report *campaign.Report[*testCase]) {
 		}
 	}
 	s.Seeds, s.MostSeeds = s.seedRange()
-	s.Runs = s.runs.Load()
+	s.Runs = s.pool.Runs.Load()
 	for _, p := range s.listed {
-		s.Packages = append(s.Packages, p.result())
+		s.Packages = append(s.Packages, packageResult(p, s.of(p).cached != nil))
 	}
 }
 
@@ -101,7 +108,7 @@ func (s *search) detailsOf(found finding.Finding, report *campaign.Report[*testC
 	example := report.Examples[found.ID]
 	if example == nil {
 		gone := report.Gone[found.ID]
-		d.Tests, d.Detail = []Test{gone.Case.test}, gone.Why
+		d.Tests, d.Detail = []runner.Test{gone.Case.test}, gone.Why
 		return d
 	}
 	for _, f := range report.Failures {
@@ -111,9 +118,11 @@ func (s *search) detailsOf(found finding.Finding, report *campaign.Report[*testC
 		if example.Case.failure == nil && f.Case.failure != nil {
 			example = f
 		}
-		t := s.stateOrMain(Test{Package: f.Case.test.Package, Name: topLevel(f.Scope.Test)})
+		t := s.stateOrMain(runner.Test{Package: f.Case.test.Package, Name: source.TopLevel(f.Scope.Test)})
 		t.hasFinding, t.fails = true, t.fails || f.Finding.Fails
-		i := slices.IndexFunc(d.Tests, func(other Test) bool { return other.Package == t.Package && other.Name == t.Name })
+		i := slices.IndexFunc(d.Tests, func(other runner.Test) bool {
+			return other.Package == t.Package && other.Name == t.Name
+		})
 		if i < 0 {
 			d.Tests, d.States = append(d.Tests, t.Test), append(d.States, f.Finding)
 		} else if f.Finding.Fails {
@@ -125,10 +134,10 @@ func (s *search) detailsOf(found finding.Finding, report *campaign.Report[*testC
 }
 
 // stateOrMain returns the state of a test that has failed. If that is mainTest, it joins the selected tests.
-func (s *search) stateOrMain(t Test) *testState {
+func (s *search) stateOrMain(t runner.Test) *testState {
 	if s.stateOf(t) == nil {
 		s.addTest(t)
-		t.Package.selected = append(t.Package.selected, t.Name)
+		t.Package.Selected = append(t.Package.Selected, t.Name)
 	}
 	return s.stateOf(t)
 }
@@ -137,22 +146,28 @@ func (s *search) stateOrMain(t Test) *testState {
 func (r *Result) Tests() int { return r.Failed + r.Tolerated + len(r.Passed) }
 
 // Leaking returns the number of tests that passed although they leak goroutines under every schedule.
-func (r *Result) Leaking() int { return r.countPassed(func(t Test) bool { return t.AlwaysLeaks }) }
+func (r *Result) Leaking() int {
+	return r.countPassed(func(t runner.Test) bool { return t.AlwaysLeaks })
+}
 
 // Cached returns the number of tests that passed in an earlier search, and were not run again.
 func (r *Result) Cached() int {
-	return r.countPassed(func(t Test) bool { return t.Package.cached != nil })
+	return r.countPassed(func(t runner.Test) bool {
+		return slices.ContainsFunc(r.Packages, func(p PackageResult) bool { return p.Package == t.Package && p.Cached })
+	})
 }
 
 // InRealTime returns the number of tests that passed in real time.
-func (r *Result) InRealTime() int { return r.countPassed(func(t Test) bool { return t.RealTime }) }
+func (r *Result) InRealTime() int {
+	return r.countPassed(func(t runner.Test) bool { return t.RealTime })
+}
 
 // Nondeterministic returns the number of tests that passed, but ran differently with the same seed.
 func (r *Result) Nondeterministic() int {
-	return r.countPassed(func(t Test) bool { return t.Nondeterministic })
+	return r.countPassed(func(t runner.Test) bool { return t.Nondeterministic })
 }
 
-func (r *Result) countPassed(matches func(Test) bool) int {
+func (r *Result) countPassed(matches func(runner.Test) bool) int {
 	n := 0
 	for _, t := range r.Passed {
 		if matches(t) {
@@ -163,19 +178,20 @@ func (r *Result) countPassed(matches func(Test) bool) int {
 }
 
 // Leaks returns the distinct leaks of the tests that passed, and for each the names of the tests that have it.
-func (r *Result) Leaks() ([]Leak, map[Leak][]string) {
-	return groupFindings(r.Passed, func(t Test) []Leak { return t.Leaked })
+func (r *Result) Leaks() ([]diagnose.Leak, map[diagnose.Leak][]string) {
+	return groupFindings(r.Passed, func(t runner.Test) []diagnose.Leak { return t.Leaked })
 }
 
 // LockInversions returns the distinct lock order inversions of the tests that passed, and for each the names of the
 // tests that have it.
-func (r *Result) LockInversions() ([]LockInversion, map[LockInversion][]string) {
-	return groupFindings(r.Passed, func(t Test) []LockInversion { return t.LockInversions })
+func (r *Result) LockInversions() ([]diagnose.LockInversion, map[diagnose.LockInversion][]string) {
+	return groupFindings(r.Passed, func(t runner.Test) []diagnose.LockInversion { return t.LockInversions })
 }
 
 // groupFindings returns the distinct findings of some tests in order of appearance, and for each the names of the tests
 // that have it.
-func groupFindings[F comparable](tests []Test, findingsOf func(Test) []F) (distinct []F, names map[F][]string) {
+func groupFindings[F comparable](tests []runner.Test, findingsOf func(runner.Test) []F) (distinct []F,
+	names map[F][]string) {
 	names = map[F][]string{}
 	for _, t := range tests {
 		for _, finding := range findingsOf(t) {
@@ -189,7 +205,7 @@ func groupFindings[F comparable](tests []Test, findingsOf func(Test) []F) (disti
 }
 
 // CountSkipped returns the number of tests that were skipped for a reason.
-func (r *Result) CountSkipped(reason SkipReason) int {
+func (r *Result) CountSkipped(reason triage.SkipReason) int {
 	n := 0
 	for _, t := range r.Skipped {
 		if t.Reason == reason {
@@ -197,4 +213,15 @@ func (r *Result) CountSkipped(reason SkipReason) int {
 		}
 	}
 	return n
+}
+
+// Coverage returns the sum of the profiles of all packages.
+func (r *Result) Coverage() *build.Profile {
+	sum := &build.Profile{}
+	for _, p := range r.Packages {
+		if p.Coverage != nil {
+			sum.Merge(p.Coverage.String())
+		}
+	}
+	return sum
 }

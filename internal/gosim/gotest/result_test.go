@@ -6,15 +6,22 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/triage"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/fakerun"
 )
 
 func TestEachTestIsCountedOnce(t *testing.T) {
-	p := fakePackage(t)
-	p.coverage = &Profile{}
+	p := fakerun.Package(t)
+	p.Coverage = &build.Profile{}
 	s, _ := newSearch(Config{Budget: time.Second, Count: 9}, p, "Fails", "Known", "Skipped", "Passes", "Moved", "Late")
 	isNew, known := finding.Finding{ID: "new", Fails: true}, finding.Finding{ID: "known"}
 	in := func(test int, found finding.Finding) *runFailure {
-		f := &runFailure{Finding: found, Case: &testCase{test: s.tests[test].Test, failure: &Failure{}}}
+		f := &runFailure{Finding: found, Case: &testCase{test: s.tests[test].Test, failure: &investigate.Failure{}}}
 		f.Scope.Test = s.tests[test].Name + "/sub"
 		return f
 	}
@@ -25,31 +32,31 @@ func TestEachTestIsCountedOnce(t *testing.T) {
 	s.tests[3].timeShare = timeShare{ready: true, completed: 4, took: time.Minute, slowed: true}
 	s.tests[3].nondeterministic.Store(true)
 	s.tests[4].ready = true
-	moved := Test{Package: p, Name: "Moved", RealTime: true}
+	moved := runner.Test{Package: p, Name: "Moved", RealTime: true}
 	s.moveToRealTime(s.tests[4], moved)
-	s.runs.Store(8)
+	s.pool.Runs.Store(8)
 	s.summarize(report)
 
-	passed := Test{Package: p, Name: "Passes", WholeProcess: true, Seeds: 4, Took: time.Minute, Nondeterministic: true}
-	expect(t, "failed, tolerated, run", []int{s.Failed, s.Tolerated, s.Tests()}, []int{1, 1, 4})
-	expect(t, "passed", s.Passed, []Test{passed, moved})
-	expect(t, "cut by time", s.CutByTime, []Test{passed})
-	expect(t, "not reached", s.NotReached, []Test{s.tests[5].Test})
-	expect(t, "seeds and runs", []uint64{s.Seeds, s.MostSeeds, s.Runs}, []uint64{4, 4, 8})
-	expect(t, "kinds", []int{s.InRealTime(), s.Nondeterministic(), s.Leaking(), s.Cached()}, []int{1, 1, 0, 0})
-	expect(t, "packages", s.Packages, []PackageResult{{Package: p, HasTestFiles: true, Selected: p.selected}})
-	expect(t, "a package without tests", new(Package).result().HasTestFiles, false)
+	passed := runner.Test{Package: p, Name: "Passes", WholeProcess: true, Seeds: 4, Took: time.Minute, Nondeterministic: true}
+	check.Equal(t, "failed, tolerated, run", []int{s.Failed, s.Tolerated, s.Tests()}, []int{1, 1, 4})
+	check.Equal(t, "passed", s.Passed, []runner.Test{passed, moved})
+	check.Equal(t, "cut by time", s.CutByTime, []runner.Test{passed})
+	check.Equal(t, "not reached", s.NotReached, []runner.Test{s.tests[5].Test})
+	check.Equal(t, "seeds and runs", []uint64{s.Seeds, s.MostSeeds, s.Runs}, []uint64{4, 4, 8})
+	check.Equal(t, "kinds", []int{s.InRealTime(), s.Nondeterministic(), s.Leaking(), s.Cached()}, []int{1, 1, 0, 0})
+	check.Equal(t, "packages", s.Packages, []PackageResult{{Package: p, HasTestFiles: true, Selected: p.Selected}})
+	check.Equal(t, "a package without tests", packageResult(new(build.Package), false).HasTestFiles, false)
 }
 
 func TestSkippedTestsAreCountedByReason(t *testing.T) {
-	r := Result{Skipped: []SkippedTest{{Reason: SkipsItself}, {Reason: Inconclusive}}}
-	expect(t, "skipped", []int{r.CountSkipped(Inconclusive), r.CountSkipped(FailsOnlyInGyre)}, []int{1, 0})
+	r := Result{Skipped: []triage.SkippedTest{{Reason: triage.SkipsItself}, {Reason: triage.Inconclusive}}}
+	check.Equal(t, "skipped", []int{r.CountSkipped(triage.Inconclusive), r.CountSkipped(triage.FailsOnlyInGyre)}, []int{1, 0})
 }
 
 func TestLeaksAreGroupedInOrderOfAppearance(t *testing.T) {
-	send, lock := Leak{reason: waitSend}, Leak{reason: waitLock}
-	r := Result{Passed: []Test{{Name: "A", Leaked: []Leak{send}}, {Name: "B", Leaked: []Leak{lock, send}}}}
+	send, lock := diagnose.Leak{Reason: diagnose.WaitSend}, diagnose.Leak{Reason: diagnose.WaitLock}
+	r := Result{Passed: []runner.Test{{Name: "A", Leaked: []diagnose.Leak{send}}, {Name: "B", Leaked: []diagnose.Leak{lock, send}}}}
 	leaks, names := r.Leaks()
-	expect(t, "leaks", leaks, []Leak{send, lock})
-	expect(t, "names", names, map[Leak][]string{send: {"A", "B"}, lock: {"B"}})
+	check.Equal(t, "leaks", leaks, []diagnose.Leak{send, lock})
+	check.Equal(t, "names", names, map[diagnose.Leak][]string{send: {"A", "B"}, lock: {"B"}})
 }

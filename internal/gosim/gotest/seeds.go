@@ -2,57 +2,40 @@ package gotest
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"time"
 
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/gosim/overlay"
 )
 
 // A jobResult is the result of one job of the search, which runs one test one or more times.
 type jobResult struct {
-	state            *testState
-	kind             jobKind
-	leftovers        leftoverVerdict // the result of a probe
-	test             Test            // the test, updated with what the job has learned
-	seeds            uint64          // the number of seeds that were completed
-	steps            uint64          // their cost; see budget.go
-	shared           bool            // they shared processes
-	becamePreview    bool            // they were meant to count, but a batchUnconfirmed has made them a preview
-	took             time.Duration   // the duration of the job
-	cpu              time.Duration   // the CPU time of its seeds, or of its run under the default schedule
-	skipped          *SkippedTest    // set if the test must be skipped; it takes precedence over failures
-	failure          *failedRun      // set if the job ended with a run that failed
-	seedFailures     []*failedRun    // the seeds that failed in a way that the test had not shown before
-	rest             *seedJob        // the seeds that the job has left undone, so that its failures are reported at once
-	endedEarly       bool            // the process of a plain run has ended before all its tests had run
-	hangs            bool            // the watchdog had to stop a run, which ends the job
-	nondeterministic bool            // the same seed gave different runs
-	outOfTime        bool            // the deadline passed before the job could finish
+	state         *testState
+	kind          jobKind
+	leftovers     leftoverVerdict     // the result of a probe
+	test          runner.Test         // the test, updated with what the job has learned
+	seeds         uint64              // the number of seeds that were completed
+	steps         uint64              // their cost; see budget.go
+	shared        bool                // they shared processes
+	becamePreview bool                // they were meant to count, but a batchUnconfirmed has made them a preview
+	took          time.Duration       // the duration of the job
+	cpu           time.Duration       // the CPU time of its seeds, or of its run under the default schedule
+	skipped       *triage.SkippedTest // set if the test must be skipped; it takes precedence over failures
+	failure       *runner.FailedRun   // set if the job ended with a run that failed
+	seedFailures  []*runner.FailedRun // the seeds that failed in a way that the test had not shown before
+	// the seeds that the job has left undone, so that its failures are reported at once
+	rest             *seedJob
+	endedEarly       bool // the process of a plain run has ended before all its tests had run
+	hangs            bool // the watchdog had to stop a run, which ends the job
+	nondeterministic bool // the same seed gave different runs
 
-	// These describe the run under the default schedule.
-	quick      bool // it took less than a second of CPU time
-	firstSteps uint64
-	waits      time.Duration // how long it took on its own clock
-	uses       overlay.Uses
-	starvation []overlay.Switch // see starvationDelays
 }
 
 // hasNews reports whether the job has found something that should not wait for its remaining seeds.
 func (r *jobResult) hasNews() bool { return r.hangs || len(r.seedFailures) > 0 }
-
-// A failedRun is a run of a test that failed, with what is needed to repeat it.
-type failedRun struct {
-	schedule    overlay.RunConfig
-	outcome     Outcome
-	saved       bool // the schedule came from a file
-	byDefault   bool // it is the first run of the test, under the default schedule
-	constant    bool // the test has failed with every seed, too
-	underGoTest bool // the test fails under plain go test too
-	hinted      bool // the schedule came from a hint
-	starved     bool // it came from starveGoroutines
-}
 
 // A sighting is a symptom that a test has shown, with or without delays. A seed that only repeats one is of no
 // interest.
@@ -62,38 +45,38 @@ type sighting struct {
 }
 
 // hasSeen reports whether the test has already shown all that a failed run shows.
-func (t *testState) hasSeen(schedule overlay.RunConfig, o *Outcome) bool {
-	return !slices.ContainsFunc(o.symptoms, func(s symptom) bool {
-		_, seen := t.sightings.Load(sighting{s.name, injectsDelays(schedule)})
+func (t *testState) hasSeen(schedule overlay.RunConfig, o *diagnose.Outcome) bool {
+	return !slices.ContainsFunc(o.Symptoms, func(s diagnose.Symptom) bool {
+		_, seen := t.sightings.Load(sighting{s.Name, runner.InjectsDelays(schedule)})
 		return !seen
 	})
 }
 
 // addFailure adds a failed seed to the result r of a job, unless the test has already shown all that it shows.
-func (t *testState) addFailure(r *jobResult, schedule overlay.RunConfig, o Outcome) {
+func (t *testState) addFailure(r *jobResult, schedule overlay.RunConfig, o diagnose.Outcome) {
 	if !t.hasSeen(schedule, &o) {
-		r.seedFailures = append(r.seedFailures, &failedRun{schedule: schedule, outcome: o})
+		r.seedFailures = append(r.seedFailures, &runner.FailedRun{Schedule: schedule, Outcome: o})
 	}
-	for _, s := range o.symptoms {
-		t.sightings.Store(sighting{s.name, injectsDelays(schedule)}, true)
+	for _, s := range o.Symptoms {
+		t.sightings.Store(sighting{s.Name, runner.InjectsDelays(schedule)}, true)
 	}
-	r.hangs = r.hangs || o.stopped()
+	r.hangs = r.hangs || o.Stopped()
 }
 
 // runJob does one job of the search for a test: it tries the preemptions that made other tests fail, checks whether
 // runs leave state behind in their process, or runs a range of seeds.
-func (w *worker) runJob(ctx context.Context, job seedJob) (r *jobResult) {
-	before := w.cpu
+func runJob(w *runner.Worker, ctx context.Context, job seedJob) (r *jobResult) {
+	before := w.CPU
 	switch job.kind {
 	case applyHints:
-		r = w.tryHints(job.test, job.hints)
+		r = tryHints(w, job.test, job.hints)
 		r.kind = applyHints
 	case probeState:
-		r = w.probeLeftovers(job.test)
+		r = probeLeftovers(w, job.test)
 		r.kind = probeState
 	default:
-		r = w.runSeeds(ctx, job)
-		r.cpu = w.cpu - before
+		r = runSeeds(w, ctx, job)
+		r.cpu = w.CPU - before
 		// The job stopped early so that its failure is reported at once. Hand back the remaining seeds as a new job.
 		if len(r.seedFailures) > 0 && r.seeds < job.n && !r.hangs {
 			rest := job
@@ -107,17 +90,17 @@ func (w *worker) runJob(ctx context.Context, job seedJob) (r *jobResult) {
 
 // runSeeds runs the seeds of a job until one fails in a new way. If the job allows it, many seeds share a process,
 // which is faster. Otherwise, or if those runs turn out to influence each other, each seed gets a process of its own.
-func (w *worker) runSeeds(ctx context.Context, job seedJob) *jobResult {
+func runSeeds(w *runner.Worker, ctx context.Context, job seedJob) *jobResult {
 	t := job.test
 	r := &jobResult{test: t.current(), kind: job.kind}
 	sharingPays := job.kind == sharedSeeds && job.n >= minBatch && t.canBatch()
 	if job.kind == previewSeeds || sharingPays {
-		if finished := w.runShared(ctx, job, r); finished {
+		if finished := runShared(w, ctx, job, r); finished {
 			return r
 		}
 	}
 	for ; r.seeds < job.n && !r.hasNews() && ctx.Err() == nil; r.seeds++ {
-		inTime := w.runFresh(t, job.from+r.seeds, r)
+		inTime := runFresh(w, t, job.from+r.seeds, r)
 		if !inTime {
 			break
 		}
@@ -129,8 +112,8 @@ func (w *worker) runSeeds(ctx context.Context, job seedJob) *jobResult {
 // must now be run again, each in a process of its own.
 //
 // The seeds of a preview only serve to find failures early. Later jobs repeat them, so a preview is always finished.
-func (w *worker) runShared(ctx context.Context, job seedJob, r *jobResult) (finished bool) {
-	switch batch := w.runBatched(ctx, job, r); {
+func runShared(w *runner.Worker, ctx context.Context, job seedJob, r *jobResult) (finished bool) {
+	switch batch := runBatched(w, ctx, job, r); {
 	case batch == batchMatches: // sharing changed nothing
 		r.shared = true
 	case batch == batchFirstDiffers: // only the first run of a process is special, so the seeds count
@@ -149,17 +132,17 @@ func (w *worker) runShared(ctx context.Context, job seedJob, r *jobResult) (fini
 
 // runFresh runs a seed w.repeat times, each in a new process, and adds the cost and any new failure to r. If the hashes
 // of the runs differ, it marks the test as nondeterministic in r. It reports false if time ran out first.
-func (w *worker) runFresh(t *testState, seed uint64, r *jobResult) bool {
-	schedule, previousHash := r.test.seededSchedule(seed), uint64(0)
-	for i := range w.repeat {
-		before := w.steps
-		o := w.run(r.test, schedule)
-		r.steps += w.steps - before
+func runFresh(w *runner.Worker, t *testState, seed uint64, r *jobResult) bool {
+	schedule, previousHash := r.test.SeededSchedule(seed), uint64(0)
+	for i := range w.Repeat {
+		before := w.Steps
+		o := w.Run(r.test, schedule)
+		r.steps += w.Steps - before
 		// A new failure may be due to another test that used the same files at the same time.
 		if o.Failed && !t.hasSeen(schedule, &o) {
-			o = w.confirmAlone(r.test, schedule, o)
+			o = w.ConfirmAlone(r.test, schedule, o)
 		}
-		if o.outOfTime {
+		if o.OutOfTime {
 			return false
 		}
 		t.addFailure(r, schedule, o)
@@ -194,35 +177,35 @@ const (
 // A seed that fails in a new way is repeated in a process of its own. If it passes there, the failure is unconfirmed,
 // which ends the job. Only a preview, whose passing seeds do not count anyway, tolerates a few such failures: the
 // first run of a process fills caches and pools, so a real bug may need another seed there.
-func (w *worker) runBatched(ctx context.Context, job seedJob, r *jobResult) batchResult {
+func runBatched(w *runner.Worker, ctx context.Context, job seedJob, r *jobResult) batchResult {
 	const seedsPerUnconfirmed = 10 // with fewer, shared processes save too little
 	test, unconfirmed := r.test, uint64(0)
 	isPreview := job.kind == previewSeeds
-	for r.seeds < job.n && !r.hasNews() && ctx.Err() == nil && !w.outOfTime() {
+	for r.seeds < job.n && !r.hasNews() && ctx.Err() == nil && !w.OutOfTime() {
 		wanted := nextBatchSize(job, r)
-		passed, last := w.runBatch(job, wanted, r)
+		passed, last := runBatch(w, job, wanted, r)
 		switch {
-		case last.outOfTime:
+		case last.OutOfTime:
 			return batchMatches
 		// All seeds are done. Repeat the last one to check that the runs before it did not influence it.
 		case r.seeds == job.n && passed > 1 && !isPreview:
-			stepsBefore := w.steps
-			result := w.checkBatch(test, job.from+job.n-1, last.Hash)
-			r.steps += w.steps - stepsBefore
+			stepsBefore := w.Steps
+			result := checkBatch(w, test, job.from+job.n-1, last.Hash)
+			r.steps += w.Steps - stepsBefore
 			return result
 		case passed == wanted:
 			continue
 		}
 		// The next seed did not pass. Unless its failure is a known one, repeat it in a process of its own.
-		schedule := test.seededSchedule(job.from + r.seeds)
+		schedule := test.SeededSchedule(job.from + r.seeds)
 		if isKnown := last.Failed && job.test.hasSeen(schedule, &last); isKnown {
 			r.seeds++
 			continue
 		}
-		again := w.run(test, schedule)
-		again = w.confirmAlone(test, schedule, again) // rules out interference from other tests
+		again := w.Run(test, schedule)
+		again = w.ConfirmAlone(test, schedule, again) // rules out interference from other tests
 		switch {
-		case again.outOfTime:
+		case again.OutOfTime:
 			return batchMatches
 		case again.Failed:
 			job.test.addFailure(r, schedule, again)
@@ -249,62 +232,23 @@ func nextBatchSize(job seedJob, r *jobResult) uint64 {
 }
 
 // runBatch runs the next n seeds of a job in one process, and adds the cost and the seeds that passed to r. Its results
-// are those of runInOneProcess.
-func (w *worker) runBatch(job seedJob, n uint64, r *jobResult) (passed uint64, last Outcome) {
-	stepsBefore := w.steps
-	passed, last = w.runInOneProcess(r.test, job.from+r.seeds, n)
+// are those of RunInOneProcess.
+func runBatch(w *runner.Worker, job seedJob, n uint64, r *jobResult) (passed uint64, last diagnose.Outcome) {
+	stepsBefore := w.Steps
+	passed, last = w.RunInOneProcess(r.test, job.from+r.seeds, n)
 	r.seeds += passed
-	r.steps += w.steps - stepsBefore
+	r.steps += w.Steps - stepsBefore
 	return passed, last
 }
 
 // checkBatch repeats the last seed of a batch, whose schedule had the given hash: first in a new process and, if
 // that differs, as the second run of a process.
-func (w *worker) checkBatch(t Test, seed, hash uint64) batchResult {
-	if o := w.run(t, t.seededSchedule(seed)); o.outOfTime || !o.Failed && o.Hash == hash {
+func checkBatch(w *runner.Worker, t runner.Test, seed, hash uint64) batchResult {
+	if o := w.Run(t, t.SeededSchedule(seed)); o.OutOfTime || !o.Failed && o.Hash == hash {
 		return batchMatches
 	}
-	if passed, last := w.runInOneProcess(t, seed-1, 2); last.outOfTime || passed == 2 && last.Hash == hash {
+	if passed, last := w.RunInOneProcess(t, seed-1, 2); last.OutOfTime || passed == 2 && last.Hash == hash {
 		return batchFirstDiffers
 	}
 	return batchDiffers
-}
-
-// runInOneProcess runs the test with up to n seeds, starting at from, in a single process that exits at the first
-// failure. It returns how many seeds passed, and the outcome of the last run. If all passed, that has only the hash of
-// the last schedule. After a failure it has the output of the whole process.
-func (w *worker) runInOneProcess(t Test, from, n uint64) (passed uint64, last Outcome) {
-	var schedules []overlay.RunConfig
-	for seed := from; seed < from+n; seed++ {
-		o := t.seededSchedule(seed)
-		if t.WholeProcess {
-			o.StandaloneStart = startTime(o)
-		}
-		schedules = append(schedules, o)
-	}
-	c, output := w.testCommand(t, "-test.failfast", "-test.count", fmt.Sprint(len(schedules)))
-	w.board.AttachBatch(c, schedules)
-	const exclusive = false // other tests may use the package's directory meanwhile
-	_, unlock := t.Package.lockDir(exclusive)
-	defer unlock()
-	err := w.supervise(c)
-	// The process has written the result of each run to the shared memory.
-	runs := w.board.Runs()
-	for passed < uint64(len(runs)) && !runs[passed].Failed {
-		passed++
-	}
-	// Charge the runs, including one that did not pass, to the budgets of the search.
-	started := min(passed+1, n)
-	w.runs.Add(started)
-	w.chargeCPU(t.Package, c)
-	w.chargeSteps(t.Package, started)
-	switch {
-	case passed == n:
-		last.Hash = runs[n-1].Hash
-	case errors.Is(err, errOutOfTime):
-		last.outOfTime = true
-	default:
-		last = t.newOutcome(output.String(), err)
-	}
-	return passed, last
 }

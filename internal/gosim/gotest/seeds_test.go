@@ -5,8 +5,13 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
+	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/fakerun"
 )
 
 // describeJob lists what a job has learned about its test.
@@ -24,7 +29,7 @@ func describeJob(r *jobResult) string {
 	add("first differs", r.state.firstRunDiffers.Load())
 	add("nondeterministic", r.nondeterministic)
 	for _, failure := range r.seedFailures {
-		add(fmt.Sprintf("seed %d fails", failure.schedule.Seed), true)
+		add(fmt.Sprintf("seed %d fails", failure.Schedule.Seed), true)
 	}
 	if r.rest != nil {
 		add(fmt.Sprintf("%d left from %d", r.rest.n, r.rest.from), true)
@@ -32,115 +37,118 @@ func describeJob(r *jobResult) string {
 	return strings.Join(words, ", ")
 }
 
-func hashIs(hash func(fakeRun) uint64) behavior {
-	return func(r fakeRun) fakeResult { return fakeResult{Record: overlay.Record{Hash: hash(r)}} }
+func hashIs(hash func(fakebin.Run) uint64) fakebin.Behavior {
+	return func(r fakebin.Run) fakebin.Result { return fakebin.Result{Record: overlay.Record{Hash: hash(r)}} }
 }
 
 func TestSeedsShareAProcessUnlessThatChangesThem(t *testing.T) {
-	f := newFake(t, passes)
-	bySeed := hashIs(func(r fakeRun) uint64 { return r.Seed })
-	firstDiffers := hashIs(func(r fakeRun) uint64 { return min(r.earlier, 1) })
-	allDiffer := hashIs(func(r fakeRun) uint64 { return r.earlier })
-	wearsOut := failsIf(func(r fakeRun) bool { return r.earlier > 0 })
-	failsAlone := failsIf(func(r fakeRun) bool { return r.Seed == 4 && r.earlier == 0 })
+	f := fakerun.New(t, fakebin.Passes)
+	bySeed := hashIs(func(r fakebin.Run) uint64 { return r.Seed })
+	firstDiffers := hashIs(func(r fakebin.Run) uint64 { return min(r.Earlier, 1) })
+	allDiffer := hashIs(func(r fakebin.Run) uint64 { return r.Earlier })
+	wearsOut := fakebin.FailsIf(func(r fakebin.Run) bool { return r.Earlier > 0 })
+	failsAlone := fakebin.FailsIf(func(r fakebin.Run) bool { return r.Seed == 4 && r.Earlier == 0 })
 	fresh, shared, preview := seedJob{kind: freshSeeds, n: 4}, seedJob{n: 4}, seedJob{kind: previewSeeds, n: 6}
 	convertible := seedJob{n: 4, mayBecomePreview: true}
 	for name, c := range map[string]struct {
 		job             seedJob
-		behavior        behavior
+		behavior        fakebin.Behavior
 		processes, want string
 	}{
-		"fresh":             {fresh, passes, "1 2 3 4", "4 seeds"},
-		"too few to share":  {seedJob{n: 3}, passes, "1 2 3", "3 seeds"},
+		"fresh":             {fresh, fakebin.Passes, "1 2 3 4", "4 seeds"},
+		"too few to share":  {seedJob{n: 3}, fakebin.Passes, "1 2 3", "3 seeds"},
 		"shared":            {shared, bySeed, "1-4 4", "4 seeds, shared"},
 		"preview":           {preview, allDiffer, "1-6", "6 seeds, shared, preview"},
 		"first run differs": {shared, firstDiffers, "1-4 4 3-4", "4 seeds, shared, first differs"},
 		"all runs differ":   {shared, allDiffer, "1-4 4 3-4 1 2 3 4", "4 seeds, isolated"},
 		"fails when alone":  {shared, failsAlone, "1-4 4 3-4", "4 seeds, shared, first differs"},
-		"fresh seed fails":  {fresh, failsWithSeeds(2), "1 2", "2 seeds, seed 2 fails, 2 left from 3"},
-		"last seed fails":   {fresh, failsWithSeeds(4), "1 2 3 4", "4 seeds, seed 4 fails"},
-		"shared seed fails": {shared, failsWithSeeds(3), "1-3 3", "3 seeds, shared, seed 3 fails, 1 left from 4"},
+		"fresh seed fails":  {fresh, fakebin.FailsWithSeeds(2), "1 2", "2 seeds, seed 2 fails, 2 left from 3"},
+		"last seed fails":   {fresh, fakebin.FailsWithSeeds(4), "1 2 3 4", "4 seeds, seed 4 fails"},
+		"shared seed fails": {shared, fakebin.FailsWithSeeds(3), "1-3 3", "3 seeds, shared, seed 3 fails, 1 left from 4"},
 		"unconfirmed":       {shared, wearsOut, "1-2 2 1 2 3 4", "4 seeds, isolated"},
 		"becomes a preview": {convertible, wearsOut, "1-2 2", "2 seeds, shared, preview, became one"},
 		"becomes isolated":  {convertible, allDiffer, "1-4 4 3-4 1 2 3 4", "4 seeds, isolated"},
 		"often unconfirmed": {preview, wearsOut, "1-2 2 3-4 4 5-6 6", "0 seeds, preview, isolated"},
 	} {
-		f.set(c.behavior)
-		runsBefore := f.runs.Load()
-		c.job.test, c.job.from = &testState{Test: f.test, quick: true}, 1
-		r := f.runJob(t.Context(), c.job)
-		expect(t, name, describeJob(r), c.want)
-		expect(t, name+": processes", f.history(), c.processes)
-		expect(t, name+": runs", f.runs.Load()-runsBefore, uint64(len(f.asked())))
+		f.Set(c.behavior)
+		runsBefore := f.Pool.Runs.Load()
+		c.job.test, c.job.from = &testState{Test: f.Test, quick: true}, 1
+		r := runJob(f.Worker, t.Context(), c.job)
+		check.Equal(t, name, describeJob(r), c.want)
+		check.Equal(t, name+": processes", f.History(), c.processes)
+		check.Equal(t, name+": runs", f.Pool.Runs.Load()-runsBefore, uint64(len(f.Asked())))
 		if len(r.seedFailures) == 0 && !strings.Contains(c.processes, "2 2") { // A confirmation is not charged.
 			processes := len(strings.Fields(c.processes))
-			expect(t, name+": steps", r.steps, uint64(processes*processSteps+len(f.asked())*runSteps))
+			check.Equal(t, name+": steps", r.steps, uint64(processes*runner.StepsPerProcess+len(f.Asked())*runner.StepsPerRun))
 		}
-		for _, run := range f.asked() {
-			expect(t, name+": start time", run.StandaloneStart, startTime(f.test.seededSchedule(run.Seed)))
+		for _, run := range f.Asked() {
+			check.Equal(t, name+": start time", run.StandaloneStart, runner.StartTime(f.Test.SeededSchedule(run.Seed)))
 		}
 	}
 }
 
 func TestKnownFailureDoesNotEndAJob(t *testing.T) {
-	f := newFake(t, failsWithSeeds(1, 2))
-	test := &testState{Test: f.test, quick: true}
+	f := fakerun.New(t, fakebin.FailsWithSeeds(1, 2))
+	test := &testState{Test: f.Test, quick: true}
 	run := func(kind jobKind, n uint64) string {
-		return describeJob(f.runJob(t.Context(), seedJob{test: test, kind: kind, from: 1, n: n}))
+		return describeJob(runJob(f.Worker, t.Context(), seedJob{test: test, kind: kind, from: 1, n: n}))
 	}
-	expect(t, "the first job", run(freshSeeds, 3), "1 seeds, seed 1 fails, 2 left from 2")
-	expect(t, "the second job", run(freshSeeds, 3), "3 seeds")
-	f.set(failsWithSeeds(1))
-	expect(t, "a batch", run(sharedSeeds, 300), "300 seeds, shared")
-	expect(t, "its processes", f.history(), "1-1 2-201 202-300 300")
+	check.Equal(t, "the first job", run(freshSeeds, 3), "1 seeds, seed 1 fails, 2 left from 2")
+	check.Equal(t, "the second job", run(freshSeeds, 3), "3 seeds")
+	f.Set(fakebin.FailsWithSeeds(1))
+	check.Equal(t, "a batch", run(sharedSeeds, 300), "300 seeds, shared")
+	check.Equal(t, "its processes", f.History(), "1-1 2-201 202-300 300")
 	test.quick = false
-	expect(t, "a slow test", run(sharedSeeds, 4), "4 seeds")
-	f.set(failsWithSeeds(3))
-	expect(t, "the same symptom with delays", run(freshSeeds, 3), "3 seeds, seed 3 fails")
+	check.Equal(t, "a slow test", run(sharedSeeds, 4), "4 seeds")
+	f.Set(fakebin.FailsWithSeeds(3))
+	check.Equal(t, "the same symptom with delays", run(freshSeeds, 3), "3 seeds, seed 3 fails")
 }
 
 func TestRepeatedSeedMustGiveTheSameInterleaving(t *testing.T) {
-	f := newFake(t, hashIs(func(r fakeRun) uint64 { return r.Seed }))
-	f.repeat = 2
-	job := seedJob{test: &testState{Test: f.test}, kind: freshSeeds, from: 1, n: 2}
-	expect(t, "equal runs", describeJob(f.runJob(t.Context(), job)), "2 seeds")
-	expect(t, "processes", f.history(), "1 1 2 2")
-	f.set(hashIs(func(r fakeRun) uint64 { return uint64(r.number) }))
-	expect(t, "different runs", describeJob(f.runJob(t.Context(), job)), "2 seeds, nondeterministic")
+	f := fakerun.New(t, hashIs(func(r fakebin.Run) uint64 { return r.Seed }))
+	f.Repeat = 2
+	job := seedJob{test: &testState{Test: f.Test}, kind: freshSeeds, from: 1, n: 2}
+	check.Equal(t, "equal runs", describeJob(runJob(f.Worker, t.Context(), job)), "2 seeds")
+	check.Equal(t, "processes", f.History(), "1 1 2 2")
+	f.Set(hashIs(func(r fakebin.Run) uint64 { return uint64(r.Number) }))
+	check.Equal(t, "different runs", describeJob(runJob(f.Worker, t.Context(), job)), "2 seeds, nondeterministic")
 }
 
 func TestJobRunsNoSeedsOnceItIsCanceledOrOutOfTime(t *testing.T) {
-	f := newFake(t, passes)
+	f := fakerun.New(t, fakebin.Passes)
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
-	job := seedJob{test: &testState{Test: f.test, quick: true}, from: 1, n: 4}
+	job := seedJob{test: &testState{Test: f.Test, quick: true}, from: 1, n: 4}
 	for _, job.kind = range []jobKind{freshSeeds, sharedSeeds} {
-		f.runJob(canceled, job)
+		runJob(f.Worker, canceled, job)
 	}
-	f.deadline = legacyEpoch.AddDate(-50, 0, 0)
-	f.runJob(t.Context(), job)
-	expect(t, "processes", f.history(), "")
+	f.Deadline = time.Unix(1, 0)
+	runJob(f.Worker, t.Context(), job)
+	check.Equal(t, "processes", f.History(), "")
 }
 
 func TestHangEndsAJobForGood(t *testing.T) {
-	f := newFake(t, passes)
-	f.test.Package.binary += ".missing" // Like a hang, this gives the outcome a reason why the process did not exit.
-	job := seedJob{test: &testState{Test: f.test}, kind: freshSeeds, from: 1, n: 3}
+	f := fakerun.New(t, fakebin.Passes)
+	f.Test.Package.Binary += ".missing" // Like a hang, this gives the outcome a reason why the process did not exit.
+	job := seedJob{test: &testState{Test: f.Test}, kind: freshSeeds, from: 1, n: 3}
 	for _, want := range []string{"1 seeds, seed 1 fails", "1 seeds"} {
-		r := f.runJob(t.Context(), job)
-		expect(t, "job", describeJob(r), want)
-		expect(t, "hangs", r.hangs, true)
+		r := runJob(f.Worker, t.Context(), job)
+		check.Equal(t, "job", describeJob(r), want)
+		check.Equal(t, "hangs", r.hangs, true)
 	}
 }
 
 func TestNewFailureOfASeedIsConfirmedAlone(t *testing.T) {
-	f := newFake(t, passes)
-	p := f.test.Package
-	f.set(failsIf(func(r fakeRun) bool { // Another test enters the directory during the first run.
-		p.dirEntered.Add(oneIf(r.number == 0))
-		return r.number == 0
+	f := fakerun.New(t, fakebin.Passes)
+	p := f.Test.Package
+	f.Set(fakebin.FailsIf(func(r fakebin.Run) bool { // Another test enters the directory during the first run.
+		if r.Number == 0 {
+			_, unlock := f.Pool.LockDir(p, false)
+			unlock()
+		}
+		return r.Number == 0
 	}))
-	r := f.runJob(t.Context(), seedJob{test: &testState{Test: f.test}, kind: freshSeeds, from: 1, n: 1})
-	expect(t, "job", describeJob(r), "1 seeds")
-	expect(t, "processes", f.history(), "1 1")
+	r := runJob(f.Worker, t.Context(), seedJob{test: &testState{Test: f.Test}, kind: freshSeeds, from: 1, n: 1})
+	check.Equal(t, "job", describeJob(r), "1 seeds")
+	check.Equal(t, "processes", f.History(), "1 1")
 }

@@ -6,6 +6,9 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/progress"
 )
 
 // BenchmarkSmallTests measures schedules per second of CPU time, for Gyre and for synctest with the race detector.
@@ -25,8 +28,8 @@ func BenchmarkSmallTests(b *testing.B) {
 			var built time.Duration
 			c, tests := line.config, line.tests
 			c.Patterns, c.First, c.Count, c.Workers, c.Timeout = []string{"./testdata/small"}, 1, seeds, 1, time.Minute
-			c.Found = func(f *Failure) { b.Error(f.Output) }
-			c.Show = func(p Progress) {
+			c.Found = func(f *investigate.Failure) { b.Error(f.Output) }
+			c.Show = func(p progress.Status) {
 				if built == 0 && p.Runs > 0 {
 					built = cpuTime()
 				}

@@ -3,6 +3,10 @@ package gotest
 import (
 	"testing"
 	"time"
+
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/testkit/fakebin"
 )
 
 // Each of starvedTests but the last fails if its goroutine starts only after a long loop has ended.
@@ -57,19 +61,19 @@ func TestWaits(t *testing.T) {
 
 func TestGoroutineCanStartAfterALongLoop(t *testing.T) {
 	endToEnd(t)
-	enterModule(t, "example.com/starved", map[string]string{"starved_test.go": starvedTests})
-	s := &search{idle: make(chan *worker, 1), Config: &Config{
+	fakebin.EnterModule(t, "example.com/starved", map[string]string{"starved_test.go": starvedTests})
+	s := &search{idle: make(chan *runner.Worker, 1), Config: &Config{
 		Patterns: []string{"."}, First: 1, Count: 1, Budget: DefaultBudget, Workers: 1, Timeout: time.Minute,
 	}}
 	if err := s.prepare(t.Context(), t.TempDir()); err != nil {
 		t.Fatal(err)
 	}
 	var symptoms []string
-	s.divertFailure = func(o *Outcome) {
-		if len(o.Switches) != 1 || !isDelay(o.Switches[0]) {
-			t.Errorf("%s with %d switches, want one delay", o.symptom, len(o.Switches))
+	s.divertFailure = func(o *diagnose.Outcome) {
+		if len(o.Switches) != 1 || runner.TotalDelay(o.Switches) == 0 {
+			t.Errorf("%s with %d switches, want one delay", o.Symptom, len(o.Switches))
 		}
-		symptoms = append(symptoms, o.symptom)
+		symptoms = append(symptoms, o.Symptom)
 	}
 	if _, err := s.runTests(t.Context()); err != nil || len(symptoms) != 3 {
 		t.Errorf("failures: %q, want three; %v", symptoms, err)

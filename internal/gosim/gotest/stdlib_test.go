@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/longtest"
 )
@@ -53,8 +54,8 @@ func TestCorrectCodePassesUnderGoLines(t *testing.T) {
 					if !test.WholeProcess && (minor < 23 || setting != "") {
 						continue
 					}
-					if seed, run := w.nextFailingSeed(test, 1, seeds); run != nil {
-						t.Errorf("GODEBUG=%s: %s fails with seed %d:\n%s", setting, test.Name, seed, run.outcome.Output)
+					if seed, run := nextFailingSeed(w, test, 1, seeds); run != nil {
+						t.Errorf("GODEBUG=%s: %s fails with seed %d:\n%s", setting, test.Name, seed, run.Outcome.Output)
 					}
 				}
 			}
@@ -68,15 +69,15 @@ func TestSeedsReachAllOperations(t *testing.T) {
 	enterStdlibModule(t, "1.26", nil)
 	tests, w := buildPackage(t, Config{Run: "TestOperations|TestReliesOnPool"})
 	operations := func(modes overlay.Modes) (names []string) {
-		run := w.runAnchored(tests[0], Schedule{Modes: modes}, overlay.LogSyncPoints)
-		for _, p := range run.points {
-			if p.role == roleRunning && p.function == "stdlib.TestOperations" {
-				names = append(names, p.operation)
+		run := schedule.RunAnchored(w, tests[0], schedule.Schedule{Modes: modes}, overlay.LogSyncPoints)
+		for _, p := range run.Points {
+			if p.Role == schedule.RoleRunning && p.Function == "stdlib.TestOperations" {
+				names = append(names, p.Op)
 			}
 		}
 		return names
 	}
-	modes := tests[0].defaultSchedule().Modes
+	modes := tests[0].DefaultSchedule().Modes
 	present, earlier := operations(modes), operations(modes&^overlay.AllPoints)
 	times := func(list []string, name string) int {
 		return len(slices.DeleteFunc(slices.Clone(list), func(s string) bool { return s != name }))
@@ -92,8 +93,8 @@ func TestSeedsReachAllOperations(t *testing.T) {
 	}
 	pool := tests[1]
 	for seed := uint64(1); seed <= 7; seed++ {
-		schedule := pool.seededSchedule(seed)
-		if o := w.run(pool, schedule); o.Failed != (seed == 4) {
+		schedule := pool.SeededSchedule(seed)
+		if o := w.Run(pool, schedule); o.Failed != (seed == 4) {
 			t.Errorf("seed %d: the pool forgets = %v, want that only with seed 4\n%s", seed, o.Failed, o.Output)
 		}
 	}

@@ -10,6 +10,12 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/schedule"
+	"gyre/internal/gosim/gotest/source"
 )
 
 // A search is the subject of a campaign. This file has the methods that deal with the search and its failures, and
@@ -17,12 +23,12 @@ import (
 
 // A testCase is a run of a test: either a saved schedule, or a run that has failed.
 type testCase struct {
-	file *scheduleFile // the saved schedule, if any
+	file *schedule.File // the saved schedule, if any
 
-	state   *testState // the test or the group that was run
-	test    Test       // how it was run
-	run     *failedRun // nil for a saved schedule
-	failure *Failure   // what is known about run; nil until it is investigated
+	state   *testState           // the test or the group that was run
+	test    runner.Test          // how it was run
+	run     *runner.FailedRun    // nil for a saved schedule
+	failure *investigate.Failure // what is known about run; nil until it is investigated
 	subject string
 
 	shrinkEnd time.Time // when its investigation must end
@@ -60,8 +66,8 @@ func (s *search) newCampaign() *campaign.Campaign[*testCase] {
 }
 
 // packageIn returns the package that has the directory dir, or nil.
-func (s *search) packageIn(dir string) *Package {
-	if i := slices.IndexFunc(s.listed, func(p *Package) bool { return p.Dir == dir }); i >= 0 {
+func (s *search) packageIn(dir string) *build.Package {
+	if i := slices.IndexFunc(s.listed, func(p *build.Package) bool { return p.Dir == dir }); i >= 0 {
 		return s.listed[i]
 	}
 	return nil
@@ -115,26 +121,26 @@ const maxMessages = 20
 
 // failuresOf returns a failure for each symptom of a failed run. t is the state of the test in the search, and test
 // describes how it was run.
-func (s *search) failuresOf(t *testState, test Test, r *failedRun) (failures []*runFailure) {
+func (s *search) failuresOf(t *testState, test runner.Test, r *runner.FailedRun) (failures []*runFailure) {
 	if s.divertFailure != nil { // Benchmarks take the failed runs themselves.
-		s.divertFailure(&r.outcome)
+		s.divertFailure(&r.Outcome)
 		return nil
 	}
-	for _, sym := range r.outcome.symptoms {
-		endsProcess := sym.rank == finding.Crash || r.outcome.exitErr != nil && r.outcome.crash == noCrash
-		if victim := test.Package.states[topLevel(sym.test)]; victim != nil && endsProcess {
+	for _, sym := range r.Outcome.Symptoms {
+		endsProcess := sym.Rank == finding.Crash || r.Outcome.ExitErr != nil && r.Outcome.Crash == diagnose.NoCrash
+		if victim := s.of(test.Package).states[source.TopLevel(sym.Test)]; victim != nil && endsProcess {
 			victim.unfitForPlainRun.Store(true)
 		}
-		if r.byDefault {
-			test.Package.defaultSymptoms.Store(sym.name, true)
+		if r.ByDefault {
+			s.of(test.Package).defaultSymptoms.Store(sym.Name, true)
 		}
 		if !s.admits(test.Package, sym) {
 			continue
 		}
 		run := *r // Each symptom is investigated with its own copy of the run.
-		test.focus, run.outcome.symptom = sym.name, sym.name
-		f := &runFailure{Case: &testCase{state: t, test: test, run: &run}, NeedsNoFile: r.underGoTest}
-		f.Occurrence = s.occurrence(newFailure(test, &run), &run)
+		test.Focus, run.Outcome.Symptom = sym.Name, sym.Name
+		f := &runFailure{Case: &testCase{state: t, test: test, run: &run}, NeedsNoFile: r.UnderGoTest}
+		f.Occurrence = s.occurrence(investigate.NewFailure(test, &run), &run)
 		if f.Rank == finding.Timing { // Shrinking may show that it needs no delay.
 			f.Cause.Needs, f.Cause.Unshrunk = nil, true
 		}
@@ -142,7 +148,7 @@ func (s *search) failuresOf(t *testState, test Test, r *failedRun) (failures []*
 
 		// Each further run that hangs would take as long as the timeout, and a test that always fails has no more to show
 		// until it is fixed or accepted.
-		isPointless := r.outcome.stopped() || r.underGoTest && r.constant && s.Accept == ""
+		isPointless := r.Outcome.Stopped() || r.UnderGoTest && r.Constant && s.Accept == ""
 		if isPointless && s.campaign.Judge(f.Occurrence).Fails {
 			t.closed.Store(true)
 		}
@@ -152,42 +158,42 @@ func (s *search) failuresOf(t *testState, test Test, r *failedRun) (failures []*
 
 // admits reports whether a symptom is passed on to the campaign. A check that prints random words has a new cause with
 // every seed, so only its first few count, and the rest are a problem.
-func (s *search) admits(p *Package, sym symptom) bool {
-	check := sym.cause
+func (s *search) admits(p *build.Package, sym diagnose.Symptom) bool {
+	check := sym.Cause
 	check.Message = ""
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if p.messages == nil {
-		p.messages = map[string][]string{}
+	if s.of(p).messages == nil {
+		s.of(p).messages = map[string][]string{}
 	}
-	messages := p.messages[check.Symptom()]
-	if !slices.Contains(messages, sym.cause.Message) && len(messages) <= maxMessages {
-		messages = append(messages, sym.cause.Message)
-		p.messages[check.Symptom()] = messages
+	messages := s.of(p).messages[check.Symptom()]
+	if !slices.Contains(messages, sym.Cause.Message) && len(messages) <= maxMessages {
+		messages = append(messages, sym.Cause.Message)
+		s.of(p).messages[check.Symptom()] = messages
 		if len(messages) > maxMessages {
-			t := Test{Package: p, Name: topLevel(sym.test)}
-			s.problems = append(s.problems, s.problem(t, tooManyMessages, p.displayPath(sym.at)))
+			t := runner.Test{Package: p, Name: source.TopLevel(sym.Test)}
+			s.problems = append(s.problems, s.problem(t, tooManyMessages, p.DisplayPath(sym.At)))
 		}
 	}
-	return slices.Contains(messages[:min(len(messages), maxMessages)], sym.cause.Message)
+	return slices.Contains(messages[:min(len(messages), maxMessages)], sym.Cause.Message)
 }
 
 // occurrence describes a failure, which has come from the run r, to the campaign.
-func (s *search) occurrence(f *Failure, r *failedRun) finding.Occurrence {
-	sym := f.described()
-	inTest := Test{Package: f.Package, Name: topLevel(sym.test)}
+func (s *search) occurrence(f *investigate.Failure, r *runner.FailedRun) finding.Occurrence {
+	sym := f.Described()
+	inTest := runner.Test{Package: f.Package, Name: source.TopLevel(sym.Test)}
 	return finding.Occurrence{
 		Cause: f.Cause(), Subject: s.subject(inTest), Summary: f.Summary(), Rank: f.Rank(), Delay: f.Delay(),
-		Package: f.Package.Dir, Scope: finding.Scope{Test: sym.test, ByDefault: r.byDefault}, UnderGoTest: r.underGoTest,
+		Package: f.Package.Dir, Scope: finding.Scope{Test: sym.Test, ByDefault: r.ByDefault}, UnderGoTest: r.UnderGoTest,
 		// Earlier releases had no finding for a test that always fails, unless it was certainly a concurrency bug.
-		BeyondLegacy: r.underGoTest && r.constant && !r.outcome.mayHangEverywhere(),
+		BeyondLegacy: r.UnderGoTest && r.Constant && !r.Outcome.MayHangEverywhere(),
 	}
 }
 
 // subject returns the name of a test in the list of findings, which includes its package if there are several.
-func (s *search) subject(t Test) string {
-	if slices.ContainsFunc(s.listed, func(p *Package) bool { return p != t.Package && len(p.selected) > 0 }) {
-		return t.Package.shortName() + "." + t.Name
+func (s *search) subject(t runner.Test) string {
+	if slices.ContainsFunc(s.listed, func(p *build.Package) bool { return p != t.Package && len(p.Selected) > 0 }) {
+		return t.Package.ShortName() + "." + t.Name
 	}
 	return t.Name
 }
@@ -213,7 +219,7 @@ func (s *search) Explain(ctx context.Context, f *runFailure) {
 // Path returns the path for the schedule of a failure, in the directory of its test. The file is named after the cause,
 // so that two shards or branches that find the same bug choose the same name.
 func (s *search) Path(f *runFailure) string {
-	return filepath.Join(f.Case.failure.scheduleDir(), f.Cause.ID())
+	return filepath.Join(scheduleDir(f.Case.failure.Test), f.Cause.ID())
 }
 
 // Encode returns the text of the schedule file of a failure. What people wrote into an older one stays.
@@ -222,7 +228,7 @@ func (s *search) Encode(f *runFailure, file campaign.File) (string, error) {
 		return "", fmt.Errorf("the schedule for %s is not known", file.Path)
 	}
 	_, oldBody, _ := finding.Split(file.Old)
-	text := finding.KeepNotes(file.Old, titleAsComments(oldBody)+f.Case.failure.scheduleText, nil)
+	text := finding.KeepNotes(file.Old, schedule.TitleAsComments(oldBody)+f.Case.failure.ScheduleText, nil)
 	return file.Record.Insert(text), nil
 }
 
@@ -235,11 +241,11 @@ func (s *search) announceFinding(f *runFailure) {
 }
 
 // export returns the Failure of f, with what the campaign has done about it.
-func export(f *runFailure) *Failure {
+func export(f *runFailure) *investigate.Failure {
 	c := f.Case
 	if c.failure == nil {
-		c.failure = newFailure(c.test, c.run)
-		c.failure.recordOrigin(c.run)
+		c.failure = investigate.NewFailure(c.test, c.run)
+		c.failure.RecordOrigin(c.run)
 	}
 	failure := c.failure
 	failure.Finding, failure.SavedTo, failure.SaveErr = f.Finding, f.File, f.SaveErr

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -37,7 +39,7 @@ type seedJob struct {
 	test    *testState
 	kind    jobKind
 	from, n uint64
-	hints   []hint
+	hints   []schedule.Hint
 
 	// mayBecomePreview is set if the test has no other job meanwhile, so that the seeds can be assigned again.
 	mayBecomePreview bool
@@ -210,7 +212,7 @@ func (s *search) freshJobSize(t *testState) uint64 {
 	if t.current().RealTime {
 		return 1
 	}
-	return t.limitByTime(min(max(steps/(t.Package.processSteps()+t.stepsPerSeed()), 1), maxSeeds))
+	return t.limitByTime(min(max(steps/(runner.ProcessSteps(t.Package)+t.stepsPerSeed()), 1), maxSeeds))
 }
 
 // batchSize returns the number of seeds that the next process of a test should run: enough for about half a second, but
@@ -253,7 +255,7 @@ func (s *search) shareDeadline(tests int) time.Time {
 
 // moveToRealTime replaces a test by its real-time version, which starts again from the first seed. Only the first
 // call for a test has an effect.
-func (s *search) moveToRealTime(t *testState, realTimeTest Test) {
+func (s *search) moveToRealTime(t *testState, realTimeTest runner.Test) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if t.moved.Load() == nil {

@@ -5,18 +5,32 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/schedule"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/fakerun"
 )
 
 // readyTests returns a search of n quick tests of one package, each of which has had its first run.
 func readyTests(c Config, n int) *search {
-	p := &Package{}
-	s := &search{Config: &c, listed: []*Package{p}}
-	s.startClock()
-	for i := range n {
-		s.addTest(Test{Name: fmt.Sprint("Test", i), Package: p, WholeProcess: true})
-		s.tests[i].quick, s.tests[i].ready, p.selected = true, true, append(p.selected, s.tests[i].Name)
-	}
+	s := &search{Config: &c}
+	startClock(s)
+	addPackage(s, n)
 	return s
+}
+
+// addPackage adds a package with n tests as for readyTests.
+func addPackage(s *search, n int) {
+	p := &build.Package{}
+	s.listed = append(s.listed, p)
+	for i := range n {
+		s.addTest(runner.Test{Name: fmt.Sprint("Test", i), Package: p, WholeProcess: true})
+		t := s.tests[len(s.tests)-1]
+		t.quick, t.ready, p.Selected = true, true, append(p.Selected, t.Name)
+	}
 }
 
 // oneTest returns a search of one ready test that has had the given share.
@@ -34,7 +48,7 @@ func TestCostOfASeedLeavesOutItsProcess(t *testing.T) {
 	}{
 		{timeShare{}, 1},
 		{timeShare{firstSteps: 70}, 70},
-		{timeShare{completed: 3, previewed: 1, freshSeeds: 2, steps: 2*processSteps + 400, firstSteps: 70}, 100},
+		{timeShare{completed: 3, previewed: 1, freshSeeds: 2, steps: 2*runner.StepsPerProcess + 400, firstSteps: 70}, 100},
 		{timeShare{completed: 4, steps: 40, firstSteps: 70}, 70},
 		{timeShare{completed: 1, freshSeeds: 2, steps: 40}, 1},
 	} {
@@ -42,7 +56,7 @@ func TestCostOfASeedLeavesOutItsProcess(t *testing.T) {
 			t.Errorf("%+v: got %d, want %d", c.share, test.stepsPerSeed(), c.want)
 		}
 	}
-	if got := (&Package{Flags: []string{"-race"}}).processSteps(); got != raceSlowdown*processSteps {
+	if got := runner.ProcessSteps(&build.Package{Flags: []string{"-race"}}); got != runner.RaceSlowdown*runner.StepsPerProcess {
 		t.Errorf("with -race a process costs %d steps", got)
 	}
 }
@@ -74,7 +88,7 @@ func TestAllowanceEndsAtItsLimits(t *testing.T) {
 func TestStepsAreAllottedToTheTestsThatCanUseThem(t *testing.T) {
 	const million = stepsPerSecond / 4
 	s := readyTests(Config{Budget: 11 * time.Second, Count: 1000}, 7)
-	s.groups = []*testState{{Test: Test{Package: s.tests[0].Package, Together: []string{"A", "B"}}}}
+	s.groups = []*testState{{Test: runner.Test{Package: s.tests[0].Package, Together: []string{"A", "B"}}}}
 	s.groups[0].ready, s.groups[0].steps = true, million
 	s.tests[0].steps = 3 * million
 	s.tests[2].ready = false
@@ -82,8 +96,7 @@ func TestStepsAreAllottedToTheTestsThatCanUseThem(t *testing.T) {
 	s.tests[4].RealTime = true
 	s.tests[5].assigned = 1000
 	s.tests[6].completed, s.tests[6].steps = ampleSeeds, ampleSteps
-	other := readyTests(Config{}, 1)
-	s.tests, s.listed = append(s.tests, other.tests...), append(s.listed, other.listed...)
+	addPackage(s, 1)
 	s.allot()
 	// Of 44 million steps 20 are left. The group gets a quarter, and two tests share the rest.
 	want := []uint64{10_500_000, 7_500_000, 0, 0, 0, 0, 0, 44 * million, 6 * million}
@@ -111,9 +124,9 @@ func TestCPULimitLeavesTimeForShrinking(t *testing.T) {
 		{Config{Budget: s}, 100 * s, 241 * s, 0, 0, true, false},
 		{Config{Budget: 100 * s, Accept: "known"}, 0, 321 * s, 0, 0, true, false},
 	} {
-		search, p := readyTests(c.config, 0), &Package{}
-		p.cpu.Store(int64(c.used))
-		p.firstRunsCPU.Store(int64(c.firstRuns))
+		search, p := readyTests(c.config, 0), &build.Package{}
+		search.pool.CPU(p).Store(int64(c.used))
+		search.of(p).firstRunsCPU.Store(int64(c.firstRuns))
 		search.overheadPercent.Store(c.overhead)
 		seeds, shrinking := search.exceedsBudget(p, c.active), search.exceedsShrinkBudget(p)
 		if seeds != c.seedsEnd || shrinking != c.shrinkingEnds {
@@ -130,7 +143,7 @@ func TestCutByTimeMeansThatAFasterMachineHadDoneMore(t *testing.T) {
 		"steps are left":      {func(*search, *testState) {}, true},
 		"no steps are left":   {func(_ *search, t *testState) { t.steps = 10 }, false},
 		"a job was cut short": {func(_ *search, t *testState) { t.steps, t.assigned = 10, 1 }, true},
-		"time is left":        {func(_ *search, t *testState) { t.Package.cpu.Store(0) }, false},
+		"time is left":        {func(s *search, t *testState) { s.pool.CPU(t.Package).Store(0) }, false},
 		"a batch was reduced": {func(_ *search, t *testState) { t.steps, t.slowed = 10, true }, true},
 		"no budget":           {func(s *search, t *testState) { s.Budget, t.slowed = 0, true }, false},
 		"closed":              {func(_ *search, t *testState) { t.closed.Store(true) }, false},
@@ -139,7 +152,7 @@ func TestCutByTimeMeansThatAFasterMachineHadDoneMore(t *testing.T) {
 		"all seeds":           {func(_ *search, t *testState) { t.completed = 5 }, false},
 	} {
 		s, test := oneTest(Config{Budget: time.Second, Count: 5}, timeShare{allowance: 10})
-		test.Package.cpu.Store(int64(time.Second))
+		s.pool.CPU(test.Package).Store(int64(time.Second))
 		c.change(s, test)
 		if got := s.wasCutByTime(test); got != c.want {
 			t.Errorf("%s: got %v", name, got)
@@ -148,7 +161,7 @@ func TestCutByTimeMeansThatAFasterMachineHadDoneMore(t *testing.T) {
 }
 
 func TestKindOfJobFollowsWhatIsKnownOfLeftovers(t *testing.T) {
-	const p, none, possible = processSteps, leftoverNone, leftoverPossible
+	const p, none, possible = runner.StepsPerProcess, leftoverNone, leftoverPossible
 	budget, timed := Config{Budget: time.Second}, Config{For: time.Hour}
 	for i, c := range []struct {
 		config Config
@@ -217,7 +230,7 @@ func TestJobsFitTheTimeAndTheStepsThatAreLeft(t *testing.T) {
 		{Config{}, timeShare{cpu: time.Hour}, 1, 1, true},
 		{budget, timeShare{allowance: 1300, steps: 100, firstSteps: 100}, 12, 1, false},
 		{budget, timeShare{allowance: 1300, steps: 100, firstSteps: 100, leftovers: leftoverPossible}, 6, 1, false},
-		{budget, timeShare{allowance: 12 * (processSteps + 1)}, 25, 3, false},
+		{budget, timeShare{allowance: 12 * (runner.StepsPerProcess + 1)}, 25, 3, false},
 		{budget, timeShare{allowance: ampleSteps, cpu: batchTime / 2}, 4, 4, true},
 	} {
 		s, test := oneTest(c.config, c.share)
@@ -244,7 +257,7 @@ func TestTestsTakeTurns(t *testing.T) {
 	if compareTurns(&testState{timeShare: previewed}, &testState{timeShare: counted}) >= 0 {
 		t.Error("a test gets more seeds while another has none that count")
 	}
-	group := &testState{Test: Test{Together: make([]string, 6)}, timeShare: timeShare{seedTime: 10}}
+	group := &testState{Test: runner.Test{Together: make([]string, 6)}, timeShare: timeShare{seedTime: 10}}
 	if group.usage() != 5 {
 		t.Errorf("a group of six is entitled to the time of two tests, but its usage is %d of 10", group.usage())
 	}
@@ -288,7 +301,7 @@ func TestOpeningEndsAfterEnoughSeedsOrATenthOfTheBudget(t *testing.T) {
 	}{{49, 10, true, false}, {50, 0, true, true}, {0, 11, true, true}, {50, 11, false, false}} {
 		s, test := oneTest(Config{Budget: 100}, timeShare{assigned: ampleSeeds - 50, previewed: c.previewed, allowance: 1})
 		s.opening = c.opening
-		test.Package.cpu.Store(int64(c.used))
+		s.pool.CPU(test.Package).Store(int64(c.used))
 		if ended := !s.hasWork(test); ended != c.want {
 			t.Errorf("%+v: got %v", c, ended)
 		}
@@ -303,13 +316,12 @@ func TestOnlyLightSimulatedTestsFormAGroup(t *testing.T) {
 	s.tests[4].ready, s.tests[5].WholeProcess, s.tests[6].RealTime = false, false, true
 	s.tests[7].After, s.tests[8].Sub, s.tests[9].Name = "TestA", "sub", "Example"
 	s.tests[10].closed.Store(true)
-	alone := readyTests(Config{}, 1)
-	s.tests, s.listed = append(s.tests, alone.tests...), append(s.listed, alone.listed...)
+	addPackage(s, 1)
 	s.formGroups()
 	if len(s.groups) != 2 {
 		t.Fatalf("%d groups", len(s.groups))
 	}
-	expect(t, "the group that runs once", []any{s.groups[0].runsOnce, s.groups[1].runsOnce, s.groups[1].Together},
+	check.Equal(t, "the group that runs once", []any{s.groups[0].runsOnce, s.groups[1].runsOnce, s.groups[1].Together},
 		[]any{false, true, []string{"TestA", "TestB", "Test2", "Test3", "Test7", "Test8", "Example"}})
 	group := s.groups[0]
 	if !slices.Equal(group.Together, []string{"TestA", "TestB"}) || group.firstSteps != 1_000_001 {
@@ -321,8 +333,8 @@ func TestOnlyLightSimulatedTestsFormAGroup(t *testing.T) {
 			t.Errorf("the group gets %d of %d seeds, want %d", got, count, want)
 		}
 	}
-	for output, want := range map[string]string{reportResult("TestA", "fail"): "TestA", panicWith("x"): "TestB"} {
-		if got := group.asVictim(new(failsWith(output).outcomeOf(group.Test))).Name; got != want {
+	for output, want := range map[string]string{fakebin.ReportResult("TestA", "fail"): "TestA", fakebin.PanicWith("x"): "TestB"} {
+		if got := group.AsVictim(new(fakerun.OutcomeFor(fakebin.FailsWith(output), group.Test))).Name; got != want {
 			t.Errorf("%s: the victim is %s, want %s", output, got, want)
 		}
 	}
@@ -341,7 +353,7 @@ func TestHintsWaitForTheFirstSeedsOfADefaultRun(t *testing.T) {
 		{Config{Count: 500}, timeShare{}, 1},
 	} {
 		s, test := oneTest(c.config, c.share)
-		test.Package.hints = []hint{{}}
+		s.of(test.Package).hints = []schedule.Hint{{}}
 		if got := len(s.untriedHints(test)); got != c.want {
 			t.Errorf("case %d: %d hints, want %d", i, got, c.want)
 		}

@@ -8,7 +8,14 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -16,7 +23,7 @@ import (
 // go test, and that one that leaks under some schedules is a failure.
 func TestOnlyScheduleDependentLeaksFail(t *testing.T) {
 	endToEnd(t)
-	enterModule(t, "leaves", map[string]string{"leaves_test.go": `package leaves
+	fakebin.EnterModule(t, "leaves", map[string]string{"leaves_test.go": `package leaves
 
 import (
 	"sync"
@@ -67,7 +74,7 @@ func TestSometimes(t *testing.T) {
 	failed := map[string]bool{}
 	r, err := Run(context.Background(), &Config{
 		Patterns: []string{"."}, First: 1, Count: 50, Workers: 1, Timeout: time.Minute, Shrink: time.Second,
-		Found: func(f *Failure) { failed[f.Name] = true },
+		Found: func(f *investigate.Failure) { failed[f.Name] = true },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -110,11 +117,11 @@ func TestLong(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer board.Close()
-	p := &worker{board: board, timeout: time.Minute}
-	test := Test{Package: &Package{native: nativeBinary{file: binary}, Dir: dir}, Name: "TestLong", WholeProcess: true}
-	test.Package.native.build.Do(func() {})
-	a, _ := p.classifyConstantFailure(test, &Outcome{Failed: true, stopReason: errSpins})
-	if a == nil || a.Reason != FailsOnlyInGyre || a.Detail != errSpins.Error() {
+	p := &runner.Worker{Board: board, Timeout: time.Minute, Pool: new(runner.Pool)}
+	test := runner.Test{Package: &build.Package{Tree: source.Tree{Dir: dir}}, Name: "TestLong", WholeProcess: true}
+	test.Package.UseNative(binary, nil)
+	a, _ := triage.ClassifyConstantFailure(p, test, &diagnose.Outcome{Failed: true, StopReason: runner.ErrSpins})
+	if a == nil || a.Reason != triage.FailsOnlyInGyre || a.Detail != runner.ErrSpins.Error() {
 		t.Errorf("%+v", a)
 	}
 }
@@ -122,7 +129,7 @@ func TestLong(t *testing.T) {
 // A test that deadlocks under every schedule is not excused by passing in real time, if locks form the cycle.
 func TestLockCycleIsNoArtifact(t *testing.T) {
 	endToEnd(t)
-	enterModule(t, "example.com/cycle", map[string]string{"cycle_test.go": `package cycle
+	fakebin.EnterModule(t, "example.com/cycle", map[string]string{"cycle_test.go": `package cycle
 
 import (
 	"sync"
@@ -142,7 +149,7 @@ func TestRelock(t *testing.T) {
 }
 `})
 	tests, w := buildPackage(t, Config{})
-	if r := w.runInitial(tests[0]); r.failure == nil || r.skipped != nil || r.test.RealTime {
-		t.Errorf("failure %v, skipped %v, real time %v", r.failure != nil, r.skipped, r.test.RealTime)
+	if r := (&triage.Triager{Worker: w}).FirstRun(tests[0]); r.Failure == nil || r.Skipped != nil || r.Test.RealTime {
+		t.Errorf("failure %v, skipped %v, real time %v", r.Failure != nil, r.Skipped, r.Test.RealTime)
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -12,7 +14,7 @@ import (
 func TestUnshrunkFailureHasATrace(t *testing.T) {
 	endToEnd(t)
 	longtest.Only(t, "each run makes 100,000 switches")
-	enterModule(t, "a", map[string]string{"a_test.go": `package a
+	fakebin.EnterModule(t, "a", map[string]string{"a_test.go": `package a
 
 import (
 	"sync"
@@ -38,10 +40,10 @@ func TestTurns(t *testing.T) {
 	}
 }
 `})
-	var failures []*Failure
+	var failures []*investigate.Failure
 	_, err := Run(t.Context(), &Config{
 		Patterns: []string{"."}, First: 2, Count: 1, Workers: 1, Timeout: time.Minute,
-		Found: func(f *Failure) { failures = append(failures, f) },
+		Found: func(f *investigate.Failure) { failures = append(failures, f) },
 	})
 	if err != nil || len(failures) != 1 || !failures[0].FromSeed {
 		t.Fatalf("want one failure that cannot be shrunk: %v, %d failures", err, len(failures))

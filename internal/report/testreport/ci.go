@@ -9,6 +9,9 @@ import (
 	"gyre/harness/evidence"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/report/ci"
 )
 
@@ -38,7 +41,7 @@ func (c *Command) Fill(report *ci.Report, r *gotest.Result) {
 	}
 	report.AddProblems(r.Problems)
 	for _, t := range r.Skipped {
-		if t.Reason == gotest.SkipsItself { // The others are problems.
+		if t.Reason == triage.SkipsItself { // The others are problems.
 			report.Cases = append(report.Cases, ci.Case{
 				Bucket: bucket(t.Test), Status: ci.LeftOut, Detail: "it skips itself", Wall: t.Took,
 				Source: c.place(t.Declaration()),
@@ -74,7 +77,7 @@ func (c *Command) reportPath(file string) string {
 }
 
 // bucket identifies the case of a test. For Go tests the fields Algorithm and Class hold the package and the test.
-func bucket(t gotest.Test) evidence.Bucket {
+func bucket(t runner.Test) evidence.Bucket {
 	return evidence.Bucket{Algorithm: t.Package.Path, Property: AnyOrder, Class: t.Name}
 }
 
@@ -103,7 +106,7 @@ func (c *Command) findingCase(found gotest.Finding) ci.Case {
 }
 
 // explanationLines returns the full explanation of a failure, in a layout that does not depend on the terminal.
-func explanationLines(f *gotest.Failure) (lines []string) {
+func explanationLines(f *investigate.Failure) (lines []string) {
 	const width = 120
 	for _, p := range explain(f, true) {
 		lines = append(lines, p.text)

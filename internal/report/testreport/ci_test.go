@@ -10,21 +10,24 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/exhaustive"
+	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/report/ci"
 )
 
 func TestFactsOfACIReport(t *testing.T) {
 	const seeds, realTime = "seeds of each test that passed", "tests in real time, which may have fewer seeds"
-	test := gotest.Test{Package: &gotest.Package{}}
-	slow := gotest.Test{Package: test.Package, RealTime: true}
+	test := runner.Test{Package: &build.Package{}}
+	slow := runner.Test{Package: test.Package, RealTime: true}
 	for _, c := range []struct {
 		result gotest.Result
 		want   [][2]string // besides the runs and the time
 	}{
 		{gotest.Result{}, nil},
-		{gotest.Result{Passed: []gotest.Test{test}, Seeds: 5, MostSeeds: 5}, [][2]string{{seeds, "5"}}},
-		{gotest.Result{Passed: []gotest.Test{slow}, Seeds: 5, MostSeeds: 6}, [][2]string{{seeds, "5 to 6"}, {realTime, "1"}}},
-		{gotest.Result{CutByTime: []gotest.Test{test}}, [][2]string{{"tests cut short by CPU time", "1"}}},
+		{gotest.Result{Passed: []runner.Test{test}, Seeds: 5, MostSeeds: 5}, [][2]string{{seeds, "5"}}},
+		{gotest.Result{Passed: []runner.Test{slow}, Seeds: 5, MostSeeds: 6}, [][2]string{{seeds, "5 to 6"}, {realTime, "1"}}},
+		{gotest.Result{CutByTime: []runner.Test{test}}, [][2]string{{"tests cut short by CPU time", "1"}}},
 	} {
 		var report ci.Report
 		new(Command).Fill(&report, &c.result)
@@ -35,11 +38,11 @@ func TestFactsOfACIReport(t *testing.T) {
 }
 
 func TestCIReportShowsWhatWasNotSearchedCompletely(t *testing.T) {
-	p := &gotest.Package{}
+	p := &build.Package{}
 	var report ci.Report
 	new(Command).Fill(&report, &gotest.Result{
-		Passed:     []gotest.Test{{Package: p, Exhaustive: &gotest.Exhaustive{Obstacle: errors.New("why")}}},
-		NotReached: []gotest.Test{{Package: p}},
+		Passed:     []runner.Test{{Package: p, Exhaustive: &exhaustive.Result{Obstacle: errors.New("why")}}},
+		NotReached: []runner.Test{{Package: p}},
 		Verdict:    campaign.Verdict{Problems: []campaign.Problem{{Name: "TestLate"}}},
 		Broken:     []error{errors.New("no build")},
 	})

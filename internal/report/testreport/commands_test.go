@@ -5,26 +5,28 @@ import (
 	"testing"
 
 	"gyre/internal/finding"
-	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
 )
 
 func TestCommandsHaveOnlyTheFlagsThatMatter(t *testing.T) {
-	together, shuffle := gotest.Test{Together: []string{"TestA", "TestB"}}, new(int64(7))
+	together, shuffle := runner.Test{Together: []string{"TestA", "TestB"}}, new(int64(7))
 	for _, c := range []struct {
 		command          Command
-		failure          gotest.Failure
+		failure          investigate.Failure
 		reproduce, debug string
 	}{
-		{Command{Skip: "TestB"}, gotest.Failure{SavedTo: "f"}, "-run '^TestA$'", "f"},
-		{Command{Dir: "sub", Network: true}, gotest.Failure{SavedTo: "f"},
+		{Command{Skip: "TestB"}, investigate.Failure{SavedTo: "f"}, "-run '^TestA$'", "f"},
+		{Command{Dir: "sub", Network: true}, investigate.Failure{SavedTo: "f"},
 			"-C sub --network -run '^TestA$'", "-C sub --network f"},
-		{Command{Shuffle: shuffle}, gotest.Failure{SavedTo: "f"}, "-shuffle=7 -run '^TestA$'", "f"},
-		{Command{}, gotest.Failure{SavedTo: "f", Test: together}, "-run '^TestA$'", "f"},
-		{Command{}, gotest.Failure{ByDefault: true, Test: together}, "-run '^(TestA|TestB)$'", ""},
-		{Command{}, gotest.Failure{ByDefault: true, Finding: finding.Finding{State: finding.Known}},
+		{Command{Shuffle: shuffle}, investigate.Failure{SavedTo: "f"}, "-shuffle=7 -run '^TestA$'", "f"},
+		{Command{}, investigate.Failure{SavedTo: "f", Test: together}, "-run '^TestA$'", "f"},
+		{Command{}, investigate.Failure{ByDefault: true, Test: together}, "-run '^(TestA|TestB)$'", ""},
+		{Command{}, investigate.Failure{ByDefault: true, Finding: finding.Finding{State: finding.Known}},
 			"-v -run '^TestA$'", ""},
 	} {
-		c.failure.Name, c.failure.Package = "TestA", &gotest.Package{}
+		c.failure.Name, c.failure.Package = "TestA", &build.Package{}
 		if got := c.command.reproduceCommand(&c.failure); got != "gyre test "+c.reproduce {
 			t.Errorf("got %s, want gyre test %s", got, c.reproduce)
 		}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
-	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -16,7 +16,7 @@ var DebugBuildFlags = []string{"gcflags", "ldflags", "mod", "modfile", "tags"}
 
 // printDebugCommand prints the command that opens a failure in a debugger. That needs a saved schedule, which a run in
 // real time does not have.
-func (c *Command) printDebugCommand(w io.Writer, f *gotest.Failure) {
+func (c *Command) printDebugCommand(w io.Writer, f *investigate.Failure) {
 	if f.SavedTo == "" || f.RealTime {
 		return
 	}

@@ -8,12 +8,14 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
-	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/source"
 )
 
 // Failure prints a failure: how often the test fails, its own messages, what triggers the failure, and the command that
 // reproduces it. The trace follows with -v, and tracebacks come last.
-func (c *Command) Failure(w io.Writer, f *gotest.Failure) {
+func (c *Command) Failure(w io.Writer, f *investigate.Failure) {
 	const maxStacks = 8
 	// One run can have several findings. If no schedule is to blame, its output says all there is to say about them.
 	key := f.Package.Path + "." + f.Name + "\n" + string(f.Finding.State) + "\n" + f.Messages()
@@ -50,7 +52,7 @@ func (c *Command) Failure(w io.Writer, f *gotest.Failure) {
 // headerAndMessages returns the "--- FAIL" line and what the test printed. A failure that does not fail the run has
 // KNOWN, PRE-EXISTING or WARN there. The line has the failure rate or, if none of the sampled seeds failed, the
 // origin of the failing schedule.
-func headerAndMessages(f *gotest.Failure, color bool) string {
+func headerAndMessages(f *investigate.Failure, color bool) string {
 	rate := fmt.Sprintf("%d of %s", f.Failing, cli.Plural(int(f.Sampled), "schedule"))
 	if f.Failing == 0 {
 		rate = scheduleOrigin(f)
@@ -69,7 +71,7 @@ func headerAndMessages(f *gotest.Failure, color bool) string {
 }
 
 // scheduleOrigin says in a few words how the search came upon the failing schedule.
-func scheduleOrigin(f *gotest.Failure) string {
+func scheduleOrigin(f *investigate.Failure) string {
 	switch {
 	case f.UnderGoTest && f.RealTime:
 		return "as under go test"
@@ -89,7 +91,7 @@ func scheduleOrigin(f *gotest.Failure) string {
 
 // explain returns the explanation of a failure, for the terminal and for CI reports: the blocked goroutines, what
 // triggers the failure, how the run then differs from a passing one, and any caveats about reproducing it.
-func explain(f *gotest.Failure, verbose bool) (all []paragraph) {
+func explain(f *investigate.Failure, verbose bool) (all []paragraph) {
 	add := func(format string, args ...any) { all = append(all, paragraph{text: fmt.Sprintf(format, args...)}) }
 	if rows := f.Blocked(); len(rows) > 0 {
 		all = append(all, paragraph{"Blocked goroutines:", rows})
@@ -128,7 +130,7 @@ func explain(f *gotest.Failure, verbose bool) (all []paragraph) {
 // explainCause says what makes the test fail. That is usually a table of triggers: the preemptions, delays and other
 // scheduling decisions that remain after shrinking. If there are none, it is a sentence about what else may be
 // responsible.
-func explainCause(f *gotest.Failure, verbose bool) paragraph {
+func explainCause(f *investigate.Failure, verbose bool) paragraph {
 	const noPreemption = "It needs no preemption"
 	triggers := f.Triggers()
 	switch {
@@ -157,7 +159,7 @@ func explainCause(f *gotest.Failure, verbose bool) paragraph {
 
 // listTriggers returns a table of the scheduling decisions that trigger a failure. Without verbose it has only the last
 // eight. With verbose it has all, each with its caller and the go statement of its goroutine.
-func listTriggers(triggers []gotest.Trigger, verbose bool) paragraph {
+func listTriggers(triggers []investigate.Trigger, verbose bool) paragraph {
 	const maxListed = 8
 	p := paragraph{text: countTriggers(triggers) + " trigger it:"}
 	switch {
@@ -170,10 +172,10 @@ func listTriggers(triggers []gotest.Trigger, verbose bool) paragraph {
 	for _, t := range triggers {
 		p.rows = append(p.rows, t.Row)
 		if verbose && t.Caller.Position != "" {
-			p.rows = append(p.rows, gotest.Row{Location: t.Caller, Note: "caller"})
+			p.rows = append(p.rows, source.Row{Location: t.Caller, Note: "caller"})
 		}
 		if verbose && t.Origin.Position != "" {
-			p.rows = append(p.rows, gotest.Row{Location: t.Origin, Note: "starts " + t.Who})
+			p.rows = append(p.rows, source.Row{Location: t.Origin, Note: "starts " + t.Who})
 		}
 	}
 	return p
@@ -181,15 +183,15 @@ func listTriggers(triggers []gotest.Trigger, verbose bool) paragraph {
 
 var (
 	triggerNouns = [...]string{
-		gotest.Preemption: "preemption", gotest.Reordering: "reordering", gotest.SelectCase: "select choice",
-		gotest.Delay: "delay",
+		investigate.Preemption: "preemption", investigate.Reordering: "reordering", investigate.SelectCase: "select choice",
+		investigate.Delay: "delay",
 	}
 	numberWords = [...]string{1: "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"}
 )
 
 // countTriggers summarizes the scheduling decisions that trigger a failure by kind, as in "Two preemptions and one
 // delay". triggers must not be empty.
-func countTriggers(triggers []gotest.Trigger) string {
+func countTriggers(triggers []investigate.Trigger) string {
 	var counts [len(triggerNouns)]int
 	for _, t := range triggers {
 		counts[t.Kind]++
@@ -215,13 +217,13 @@ func countTriggers(triggers []gotest.Trigger) string {
 
 // printTrace prints up to 80 steps of a trace. If it is merged with a passing run, printing starts ten steps before the
 // first difference.
-func printTrace(w io.Writer, rows []gotest.Row) {
+func printTrace(w io.Writer, rows []source.Row) {
 	const contextRows, maxRows = 10, 80
 	if len(rows) == 0 {
 		return
 	}
 	heading := "Trace"
-	firstDifference := slices.IndexFunc(rows, func(r gotest.Row) bool { return r.Side != gotest.Both })
+	firstDifference := slices.IndexFunc(rows, func(r source.Row) bool { return r.Side != source.Both })
 	if firstDifference >= 0 {
 		heading += ", merged with that of a passing schedule"
 	}
@@ -236,12 +238,12 @@ func printTrace(w io.Writer, rows []gotest.Row) {
 }
 
 // AcceptCommand returns the command line that accepts the findings of a package for a reason.
-func (c *Command) AcceptCommand(p *gotest.Package, reason string) string {
+func (c *Command) AcceptCommand(p *build.Package, reason string) string {
 	return c.finishCommand(append(c.beginCommand(p), "--accept", reason), p)
 }
 
 // beginCommand returns the first words of a command line that tests p as this command has.
-func (c *Command) beginCommand(p *gotest.Package) []string {
+func (c *Command) beginCommand(p *build.Package) []string {
 	words := []string{"gyre", "test"}
 	if c.Dir != "" {
 		words = append(words, "-C", c.Dir)
@@ -266,7 +268,7 @@ func (c *Command) beginCommand(p *gotest.Package) []string {
 }
 
 // finishCommand adds the package p and the arguments of its tests to the words of a command line, and quotes them.
-func (c *Command) finishCommand(words []string, p *gotest.Package) string {
+func (c *Command) finishCommand(words []string, p *build.Package) string {
 	words = append(words, p.Args...)
 	if len(c.Args) > 0 {
 		words = append(append(words, "-args"), c.Args...)
@@ -279,7 +281,7 @@ func (c *Command) finishCommand(words []string, p *gotest.Package) string {
 
 // reproduceCommand returns the command line that reproduces a failure, with every flag that affects the run. It names
 // the seed only if no saved or default schedule fails.
-func (c *Command) reproduceCommand(f *gotest.Failure) string {
+func (c *Command) reproduceCommand(f *investigate.Failure) string {
 	words := c.beginCommand(f.Package)
 	if f.Finding.State == finding.Known { // otherwise it is only listed
 		words = append(words, "-v")

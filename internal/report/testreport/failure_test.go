@@ -5,16 +5,18 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/source"
 )
 
-func row(who, position, code, note string) gotest.Row {
-	return gotest.Row{Who: who, Location: gotest.Location{Position: position, Code: code}, Note: note}
+func row(who, position, code, note string) source.Row {
+	return source.Row{Who: who, Location: source.Location{Position: position, Code: code}, Note: note}
 }
 
 func TestTriggersArePrintedInColumns(t *testing.T) {
 	var b strings.Builder
-	listTriggers([]gotest.Trigger{
+	listTriggers([]investigate.Trigger{
 		{Row: row("g8", "pool/pool.go:55", "p.closed.CompareAndSwap(false, true)", "")},
 		{Row: row("g10", "pool/pool.go:50", "p.jobs <- j", "")},
 	}, false).print(&b, 4)
@@ -30,11 +32,11 @@ func TestTriggersArePrintedInColumns(t *testing.T) {
 // Long code is cut and a note that does not fit gets its own line, but a position always stays whole.
 func TestTableFitsWidth(t *testing.T) {
 	const long = "a/very/long/path/that/does/not/fit/into/the/width.go:1"
-	got := slices.Concat(formatTable([]gotest.Row{
+	got := slices.Concat(formatTable([]source.Row{
 		row("g1", "a.go:1", "<-c", "blocks"),
 		row("g2", "a.go:2", "result := compute(first, second, third)", "delayed for 3ms"),
 		row("g3", "", "", "exits"),
-	}, 2, 40), formatTable([]gotest.Row{row("g4", long, "<-c", "")}, 2, 40))
+	}, 2, 40), formatTable([]source.Row{row("g4", long, "<-c", "")}, 2, 40))
 	want := []string{
 		"  g1  a.go:1   <-c  (blocks)",
 		"  g2  a.go:2   result := compute(firs...",
@@ -59,8 +61,8 @@ func TestLongTriggerListIsCut(t *testing.T) {
 		{11, 8, false, "10 preemptions and one delay trigger it. The last 8 (-v shows all):"},
 		{11, 11, true, "10 preemptions and one delay trigger it:"},
 	} {
-		triggers := make([]gotest.Trigger, c.triggers)
-		triggers[c.triggers-1] = gotest.Trigger{Kind: gotest.Delay, Row: gotest.Row{Who: "last"}}
+		triggers := make([]investigate.Trigger, c.triggers)
+		triggers[c.triggers-1] = investigate.Trigger{Kind: investigate.Delay, Row: source.Row{Who: "last"}}
 		p := listTriggers(triggers, c.verbose)
 		if p.text != c.text || len(p.rows) != c.shown || p.rows[c.shown-1].Who != "last" {
 			t.Errorf("%+v: %+v", c, p)
@@ -70,8 +72,8 @@ func TestLongTriggerListIsCut(t *testing.T) {
 
 // If none of the sampled seeds fails, the report says which schedule did, and names the seed only if it is needed.
 func TestRareFailureNamesItsSchedule(t *testing.T) {
-	f := &gotest.Failure{Sampled: 50, Reproducible: true}
-	f.Name, f.Seed, f.Package = "TestA", 77, &gotest.Package{Args: []string{"./pool"}}
+	f := &investigate.Failure{Sampled: 50, Reproducible: true}
+	f.Name, f.Seed, f.Package = "TestA", 77, &build.Package{Args: []string{"./pool"}}
 	f.Output = "--- FAIL: TestA (0.00s)\n    a_test.go:3: wrong\nFAIL\n"
 	for savedTo, wants := range map[string][]string{
 		"": {"--- FAIL: TestA (seed 77)\n    a_test.go:3: wrong\n    This schedule fails; 50 random schedules passed.\n",

@@ -10,6 +10,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/investigate"
 )
 
 // withCommand returns a finding with the command that reproduces it, if it has occurred.
@@ -45,7 +46,7 @@ func printFindings(w io.Writer, r *gotest.Result) {
 }
 
 // printFile says which file has the schedule of a failure. If it could not be written, it prints the content.
-func printFile(w io.Writer, f *gotest.Failure) {
+func printFile(w io.Writer, f *investigate.Failure) {
 	switch {
 	case f.UnsavedText != "":
 		fmt.Fprintf(w, "    To keep it, run:\nmkdir -p %s && cat > %s <<'END'\n%sEND\n",

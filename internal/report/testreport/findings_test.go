@@ -8,28 +8,32 @@ import (
 
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/report/ci"
 )
 
 // resultWithFindings returns a result with a new finding in two tests that could not be saved, and a stale one.
 func resultWithFindings() *gotest.Result {
-	p := &gotest.Package{Path: "p", Args: []string{"."}}
-	a, b, c := gotest.Test{Package: p, Name: "TestA"}, gotest.Test{Package: p, Name: "TestB"},
-		gotest.Test{Package: p, Name: "TestC"}
-	failure := &gotest.Failure{
+	p := &build.Package{Tree: source.Tree{Path: "p"}, Args: []string{"."}}
+	a, b, c := runner.Test{Package: p, Name: "TestA"}, runner.Test{Package: p, Name: "TestB"},
+		runner.Test{Package: p, Name: "TestC"}
+	failure := &investigate.Failure{
 		Test: a, ByDefault: true, Reproducible: true,
 		SaveErr: errors.New("full"), UnsavedFile: "my dir/f", UnsavedText: "seed 1\n",
 	}
 	failure.Finding.Fails = true
 	packages := []gotest.PackageResult{{Package: p, HasTestFiles: true, Selected: []string{"TestA", "TestB", "TestC"}}}
-	return withFindings(gotest.Result{Packages: packages, Failed: 2, Passed: []gotest.Test{c}},
+	return withFindings(gotest.Result{Packages: packages, Failed: 2, Passed: []runner.Test{c}},
 		gotest.Finding{
 			Finding: finding.Finding{State: finding.New, Fails: true, Cause: "wrong", Subjects: []string{"TestA", "TestB"}},
-			Tests:   []gotest.Test{a, b}, Failure: failure,
+			Tests:   []runner.Test{a, b}, Failure: failure,
 		},
 		gotest.Finding{
 			Finding: finding.Finding{State: finding.Stale, Cause: "old", Files: []string{"file"}},
-			Tests:   []gotest.Test{c}, Detail: "it moved",
+			Tests:   []runner.Test{c}, Detail: "it moved",
 		},
 	)
 }

@@ -10,13 +10,17 @@ import (
 
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
 )
 
 // A testEvent is a line of go test -json; see go doc cmd/test2json and go help buildjson. Programs that read those
 // ignore Finding.
 type testEvent struct {
 	Time        time.Time `json:",omitzero"`
-	Action      gotest.Action
+	Action      diagnose.Action
 	Package     string           `json:",omitempty"`
 	Test        string           `json:",omitempty"`
 	Elapsed     *float64         `json:",omitempty"` // in seconds
@@ -29,9 +33,9 @@ type testEvent struct {
 
 // The actions that concern only packages.
 const (
-	actionStart       gotest.Action = "start"
-	actionBuildOutput gotest.Action = "build-output"
-	actionBuildFail   gotest.Action = "build-fail"
+	actionStart       diagnose.Action = "start"
+	actionBuildOutput diagnose.Action = "build-output"
+	actionBuildFail   diagnose.Action = "build-fail"
 )
 
 // An EventStream writes the events of go test -json while a search goes on. A test begins with its first run, and fails
@@ -43,7 +47,7 @@ type EventStream struct {
 	err     error  // the first error of a write
 	notices string // they become output of the first package
 
-	started map[*gotest.Package]bool
+	started map[*build.Package]bool
 	running map[testID]time.Time // since when
 	failed  map[testID]bool
 }
@@ -52,7 +56,7 @@ type EventStream struct {
 func (c *Command) NewEventStream(w io.Writer) *EventStream {
 	return &EventStream{
 		command: c, encoder: json.NewEncoder(w),
-		started: map[*gotest.Package]bool{}, running: map[testID]time.Time{}, failed: map[testID]bool{},
+		started: map[*build.Package]bool{}, running: map[testID]time.Time{}, failed: map[testID]bool{},
 	}
 }
 
@@ -66,7 +70,7 @@ func (s *EventStream) write(e testEvent) {
 }
 
 // emit writes an event of a package, after its start event if that is still missing.
-func (s *EventStream) emit(p *gotest.Package, e testEvent) {
+func (s *EventStream) emit(p *build.Package, e testEvent) {
 	s.start(p)
 	e.Time, e.Package = time.Now(), p.Path
 	s.write(e)
@@ -74,7 +78,7 @@ func (s *EventStream) emit(p *gotest.Package, e testEvent) {
 
 // start writes the start event of a package, unless it has been written. Pending notices and the seed of -shuffle
 // follow as output of the package.
-func (s *EventStream) start(p *gotest.Package) {
+func (s *EventStream) start(p *build.Package) {
 	if s.started[p] {
 		return
 	}
@@ -88,16 +92,16 @@ func (s *EventStream) start(p *gotest.Package) {
 }
 
 // output writes an event for each line of text. test is empty for the output of the package itself.
-func (s *EventStream) output(p *gotest.Package, test, text string) {
+func (s *EventStream) output(p *build.Package, test, text string) {
 	for line := range strings.Lines(text) {
-		s.emit(p, testEvent{Action: gotest.ActionOutput, Test: test, Output: line})
+		s.emit(p, testEvent{Action: diagnose.ActionOutput, Test: test, Output: line})
 	}
 }
 
 // logLine writes the events for a line of go test -v, in the order that cmd/test2json has.
-func (s *EventStream) logLine(p *gotest.Package, line gotest.LogLine, took time.Duration) {
+func (s *EventStream) logLine(p *build.Package, line diagnose.LogLine, took time.Duration) {
 	switch {
-	case line.Action == gotest.ActionOutput:
+	case line.Action == diagnose.ActionOutput:
 		s.output(p, line.Test, line.Text)
 	case line.Action.IsVerdict():
 		s.output(p, line.Test, strings.TrimLeft(line.Text, " "))
@@ -111,15 +115,15 @@ func (s *EventStream) logLine(p *gotest.Package, line gotest.LogLine, took time.
 func seconds(d time.Duration) *float64 { return new(float64(d.Milliseconds()) / 1000) }
 
 // Started reports that a test runs, unless that is known already.
-func (s *EventStream) Started(t gotest.Test) {
+func (s *EventStream) Started(t runner.Test) {
 	if _, running := s.running[idOf(t)]; !running && !s.failed[idOf(t)] {
 		s.run(t.Package, t.Name)
 	}
 }
 
-func (s *EventStream) run(p *gotest.Package, test string) {
+func (s *EventStream) run(p *build.Package, test string) {
 	s.running[testID{p, test}] = time.Now()
-	s.logLine(p, gotest.LogLine{Test: test, Action: gotest.ActionRun, Text: runLine(test)}, 0)
+	s.logLine(p, diagnose.LogLine{Test: test, Action: diagnose.ActionRun, Text: runLine(test)}, 0)
 }
 
 // Found writes the events for a failure that the search has just found: its explanation as output of the test, and then
@@ -128,7 +132,7 @@ func (s *EventStream) run(p *gotest.Package, test string) {
 //
 // A failure that is tolerated, such as a known one or one that is about to be accepted, is only explained, since its
 // test may still pass.
-func (s *EventStream) Found(f *gotest.Failure) {
+func (s *EventStream) Found(f *investigate.Failure) {
 	var explanation strings.Builder
 	s.command.Failure(&explanation, f)
 	if explanation.Len() == 0 { // An earlier failure of the same run has said it all.
@@ -150,23 +154,23 @@ func (s *EventStream) Found(f *gotest.Failure) {
 	s.writeSubtests(f)
 	s.output(f.Package, f.Name, explanation.String())
 	started := s.running[id]
-	s.emit(f.Package, testEvent{Action: gotest.ActionFail, Test: f.Name, Elapsed: seconds(time.Since(started))})
+	s.emit(f.Package, testEvent{Action: diagnose.ActionFail, Test: f.Name, Elapsed: seconds(time.Since(started))})
 	delete(s.running, id)
 	s.failed[id] = true
 }
 
 // writeSubtests writes the events that go test has for a failing test between its first and its last. The first time,
 // these come from its run under the default schedule, except that the subtests fail that have failed in f.
-func (s *EventStream) writeSubtests(f *gotest.Failure) {
+func (s *EventStream) writeSubtests(f *investigate.Failure) {
 	failed := f.FailedSubtests()
 	if !s.failed[idOf(f.Test)] {
 		for _, line := range f.Log() {
-			isIt := func(verdict gotest.LogLine) bool { return verdict.Test == line.Test }
+			isIt := func(verdict diagnose.LogLine) bool { return verdict.Test == line.Test }
 			if line.Action.IsVerdict() && slices.ContainsFunc(failed, isIt) {
-				if line.Action != gotest.ActionFail {
+				if line.Action != diagnose.ActionFail {
 					s.pointToExplanation(f, line.Test)
 				}
-				line, failed = line.WithVerdict(gotest.ActionFail), slices.DeleteFunc(failed, isIt)
+				line, failed = line.WithVerdict(diagnose.ActionFail), slices.DeleteFunc(failed, isIt)
 			}
 			s.logLine(f.Package, line, 0)
 		}
@@ -178,7 +182,7 @@ func (s *EventStream) writeSubtests(f *gotest.Failure) {
 	}
 }
 
-func (s *EventStream) pointToExplanation(f *gotest.Failure, subtest string) {
+func (s *EventStream) pointToExplanation(f *investigate.Failure, subtest string) {
 	s.output(f.Package, subtest, "    gyre: the output of "+f.Name+" explains the failure\n")
 }
 
@@ -223,15 +227,15 @@ func (s *EventStream) finishTest(t *testVerdict) {
 	for _, line := range t.body() {
 		s.logLine(t.Package, line, 0)
 	}
-	s.logLine(t.Package, gotest.LogLine{Test: t.Name, Action: t.action, Text: t.line(false)}, t.Took)
+	s.logLine(t.Package, diagnose.LogLine{Test: t.Name, Action: t.action, Text: t.line(false)}, t.Took)
 }
 
 // writeFindings writes an event for each finding whose first test is in p.
-func (s *EventStream) writeFindings(r *gotest.Result, p *gotest.Package) {
+func (s *EventStream) writeFindings(r *gotest.Result, p *build.Package) {
 	for _, f := range r.Details {
 		if f.Tests[0].Package == p {
 			s.emit(p, testEvent{
-				Action: gotest.ActionOutput, Output: fmt.Sprintf("%s: %s\n", f.State, f.Title()),
+				Action: diagnose.ActionOutput, Output: fmt.Sprintf("%s: %s\n", f.State, f.Title()),
 				Finding: new(s.command.withCommand(f)),
 			})
 		}

@@ -8,6 +8,9 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/source"
 )
 
 // readEvents returns the events other than plain output, in a few words each, and the text of all output.
@@ -21,7 +24,7 @@ func readEvents(t *testing.T, stream string) (events []string, output string) {
 		output += e.Output
 		if e.Finding != nil {
 			events = append(events, strings.TrimSpace(string(e.Finding.State)+" "+e.Finding.Command))
-		} else if e.Action != gotest.ActionOutput {
+		} else if e.Action != diagnose.ActionOutput {
 			events = append(events, strings.TrimSpace(string(e.Action)+" "+e.Test+e.FailedBuild))
 		}
 	}
@@ -91,7 +94,8 @@ func TestEventsPairRunsWithVerdicts(t *testing.T) {
 
 func TestEventsOfAPackageThatDoesNotBuild(t *testing.T) {
 	var b strings.Builder
-	p := gotest.PackageResult{Package: &gotest.Package{Path: "p"}, HasTestFiles: true, BuildErr: errors.New("a.go:1: no")}
+	p := gotest.PackageResult{Package: &build.Package{Tree: source.Tree{Path: "p"}}, HasTestFiles: true,
+		BuildErr: errors.New("a.go:1: no")}
 	if err := new(Command).NewEventStream(&b).Finish(&gotest.Result{Packages: []gotest.PackageResult{p}}); err != nil {
 		t.Fatal(err)
 	}

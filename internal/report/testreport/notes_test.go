@@ -10,6 +10,11 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/source"
 )
 
 func TestTestsWithFewSeedsAreExceptionsToTheEstimate(t *testing.T) {
@@ -18,20 +23,20 @@ func TestTestsWithFewSeedsAreExceptionsToTheEstimate(t *testing.T) {
 	}
 	const fewer = "\nFewer seeds, which can miss more: TestA "
 	for _, c := range []struct {
-		test        gotest.Test
+		test        runner.Test
 		seeds, most uint64
 		want        string
 	}{
-		{gotest.Test{Seeds: 9}, 9, 9, ""},
-		{gotest.Test{Seeds: 9}, 9, 50, estimate("6%") + fewer + "(9)."},
-		{gotest.Test{Seeds: 29}, 29, 300, estimate("1%") + fewer + "(29)."},
-		{gotest.Test{Seeds: 30}, 30, 300, estimate("10%")},
-		{gotest.Test{Seeds: 30}, 50, 50, estimate("10%")},
-		{gotest.Test{Seeds: 30, RealTime: true}, 50, 50, estimate("6%") + fewer + "(30)."},
-		{gotest.Test{Seeds: 50, RealTime: true}, 50, 50, estimate("6%")},
+		{runner.Test{Seeds: 9}, 9, 9, ""},
+		{runner.Test{Seeds: 9}, 9, 50, estimate("6%") + fewer + "(9)."},
+		{runner.Test{Seeds: 29}, 29, 300, estimate("1%") + fewer + "(29)."},
+		{runner.Test{Seeds: 30}, 30, 300, estimate("10%")},
+		{runner.Test{Seeds: 30}, 50, 50, estimate("10%")},
+		{runner.Test{Seeds: 30, RealTime: true}, 50, 50, estimate("6%") + fewer + "(30)."},
+		{runner.Test{Seeds: 50, RealTime: true}, 50, 50, estimate("6%")},
 	} {
 		c.test.Name = "TestA"
-		r := &gotest.Result{Passed: []gotest.Test{c.test, {Seeds: c.most}}, Seeds: c.seeds, MostSeeds: c.most,
+		r := &gotest.Result{Passed: []runner.Test{c.test, {Seeds: c.most}}, Seeds: c.seeds, MostSeeds: c.most,
 			Searched: 30 * time.Second}
 		if got := missedBugs(r); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
@@ -57,14 +62,14 @@ func TestTestsWithoutAVerdictFollowTheirRemedy(t *testing.T) {
 
 func TestAtMostTwentyLeaksAndLockInversionsAreShown(t *testing.T) {
 	for _, n := range []int{maxFindings, maxFindings + 1} {
-		test := gotest.Test{Name: "TestA"}
+		test := runner.Test{Name: "TestA"}
 		for i := range n {
-			at := gotest.Location{Position: fmt.Sprint("a.go:", i)}
-			test.Leaked = append(test.Leaked, gotest.Leak{At: at})
-			test.LockInversions = append(test.LockInversions, gotest.LockInversion{at})
+			at := source.Location{Position: fmt.Sprint("a.go:", i)}
+			test.Leaked = append(test.Leaked, diagnose.Leak{At: at})
+			test.LockInversions = append(test.LockInversions, diagnose.LockInversion{at})
 		}
 		var b strings.Builder
-		new(Command).printNotes(&b, &gotest.Result{Passed: []gotest.Test{test}})
+		new(Command).printNotes(&b, &gotest.Result{Passed: []runner.Test{test}})
 		more := n - maxFindings
 		for text, want := range map[string]int{
 			"TestA leaks a goroutine": maxFindings, "TestA acquires two locks": maxFindings, "With --leaks": 1,
@@ -90,8 +95,8 @@ func TestAdviceDependsOnTheResult(t *testing.T) {
 		{*withFindings(gotest.Result{Verdict: campaign.Verdict{AcceptErr: errors.New("full")}}, fails...), ""},
 		{*withFindings(gotest.Result{}, fixed...), keep},
 		{*withFindings(gotest.Result{}, stale...), ""},
-		{gotest.Result{CutByTime: []gotest.Test{{Name: "TestA"}}}, cut},
-		{gotest.Result{Separations: []gotest.Separation{{Package: &gotest.Package{}, Reason: "why"}}}, apart},
+		{gotest.Result{CutByTime: []runner.Test{{Name: "TestA"}}}, cut},
+		{gotest.Result{Separations: []gotest.Separation{{Package: &build.Package{}, Reason: "why"}}}, apart},
 	} {
 		var b strings.Builder
 		new(Command).Rest(&b, &c.result)
@@ -104,11 +109,11 @@ func TestAdviceDependsOnTheResult(t *testing.T) {
 }
 
 func TestFailureSaysWhatBecameOfItsFile(t *testing.T) {
-	for want, f := range map[string]*gotest.Failure{
+	for want, f := range map[string]*investigate.Failure{
 		"": {}, "Saved to f": {NewlySaved: true}, "Replayed from f": {Replayed: true},
 		"Refreshed f to fit the code": {Replayed: true, Refreshed: true},
 	} {
-		f.Package, f.SavedTo = &gotest.Package{}, "f"
+		f.Package, f.SavedTo = &build.Package{}, "f"
 		var b strings.Builder
 		printFile(&b, f)
 		if got := strings.TrimSpace(b.String()); got != want {

@@ -10,24 +10,28 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/triage"
 )
 
 // This file states the results of tests and packages in the words and the layout of go test, which tools parse.
 
 // A testID tells the tests of a search apart.
 type testID struct {
-	pkg  *gotest.Package
+	pkg  *build.Package
 	name string
 }
 
-func idOf(t gotest.Test) testID { return testID{t.Package, t.Name} }
+func idOf(t runner.Test) testID { return testID{t.Package, t.Name} }
 
 // A testVerdict is the result of one test.
 type testVerdict struct {
-	gotest.Test
-	action   gotest.Action // pass, fail or skip
-	notes    []string      // what Gyre has to say about it, one line each
-	showsLog bool          // it was run, so that its output under the default schedule means something
+	runner.Test
+	action   diagnose.Action // pass, fail or skip
+	notes    []string        // what Gyre has to say about it, one line each
+	showsLog bool            // it was run, so that its output under the default schedule means something
 }
 
 // A packageVerdict is the result of one package.
@@ -73,7 +77,7 @@ func (c *Command) verdicts(r *gotest.Result) (all []packageVerdict) {
 func (v *testVerdict) addProblem(p campaign.Problem) {
 	v.notes = append(v.notes, "no verdict: "+p.String())
 	if p.Waived == "" {
-		v.action = gotest.ActionFail
+		v.action = diagnose.ActionFail
 	}
 }
 
@@ -82,13 +86,13 @@ func (v *testVerdict) addProblem(p campaign.Problem) {
 func testVerdicts(r *gotest.Result) map[testID]*testVerdict {
 	all := map[testID]*testVerdict{}
 	for _, t := range r.Passed {
-		all[idOf(t)] = &testVerdict{Test: t, action: gotest.ActionPass, notes: []string{describePass(t)}, showsLog: true}
+		all[idOf(t)] = &testVerdict{Test: t, action: diagnose.ActionPass, notes: []string{describePass(t)}, showsLog: true}
 	}
 	for _, t := range r.NotReached {
-		all[idOf(t)] = &testVerdict{Test: t, action: gotest.ActionSkip}
+		all[idOf(t)] = &testVerdict{Test: t, action: diagnose.ActionSkip}
 	}
 	for _, t := range r.Skipped {
-		all[idOf(t.Test)] = &testVerdict{Test: t.Test, action: gotest.ActionSkip, showsLog: t.Reason == gotest.SkipsItself}
+		all[idOf(t.Test)] = &testVerdict{Test: t.Test, action: diagnose.ActionSkip, showsLog: t.Reason == triage.SkipsItself}
 	}
 	for _, f := range r.Details {
 		if f.Failure == nil { // It was saved earlier, and did not occur in this run.
@@ -96,12 +100,12 @@ func testVerdicts(r *gotest.Result) map[testID]*testVerdict {
 		}
 		for i, t := range f.Tests {
 			if all[idOf(t)] == nil {
-				all[idOf(t)] = &testVerdict{Test: t, action: gotest.ActionPass, showsLog: true}
+				all[idOf(t)] = &testVerdict{Test: t, action: diagnose.ActionPass, showsLog: true}
 			}
 			v := all[idOf(t)]
 			v.notes = append(v.notes, fmt.Sprintf("%s: %s", f.States[i].State, f.Title()))
 			if f.States[i].Fails {
-				v.action = gotest.ActionFail
+				v.action = diagnose.ActionFail
 			}
 		}
 	}
@@ -109,7 +113,7 @@ func testVerdicts(r *gotest.Result) map[testID]*testVerdict {
 }
 
 // describePass says with how many seeds a test has passed, and whether it leaks goroutines or is nondeterministic.
-func describePass(t gotest.Test) string {
+func describePass(t runner.Test) string {
 	text := "passed with " + cli.Plural(int(t.Seeds), "seed")
 	if t.RealTime {
 		text += " in real time"
@@ -125,18 +129,18 @@ func describePass(t gotest.Test) string {
 
 // body returns what go test -v prints for the test between its first line and its verdict, and the verdicts of its
 // subtests.
-func (v *testVerdict) body() (lines []gotest.LogLine) {
+func (v *testVerdict) body() (lines []diagnose.LogLine) {
 	if v.showsLog {
 		lines = v.Log()
 	}
 	// A subtest whose failure is excused passes, like its test.
 	for i, line := range lines {
-		if line.Action == gotest.ActionFail && v.action != gotest.ActionFail {
-			lines[i] = line.WithVerdict(gotest.ActionPass)
+		if line.Action == diagnose.ActionFail && v.action != diagnose.ActionFail {
+			lines[i] = line.WithVerdict(diagnose.ActionPass)
 		}
 	}
 	for _, note := range v.notes {
-		lines = append(lines, gotest.LogLine{Test: v.Name, Action: gotest.ActionOutput, Text: "    gyre: " + note + "\n"})
+		lines = append(lines, diagnose.LogLine{Test: v.Name, Action: diagnose.ActionOutput, Text: "    gyre: " + note + "\n"})
 	}
 	return lines
 }
@@ -149,15 +153,15 @@ func (v *testVerdict) line(color bool) string {
 	return fmt.Sprintf("--- %s: %s (%.2fs)\n", word, v.Name, v.Took.Seconds())
 }
 
-func (p *packageVerdict) action() gotest.Action {
-	fails := func(t *testVerdict) bool { return t.action == gotest.ActionFail }
+func (p *packageVerdict) action() diagnose.Action {
+	fails := func(t *testVerdict) bool { return t.action == diagnose.ActionFail }
 	switch {
 	case p.BuildErr != nil || p.unverified > 0 || slices.ContainsFunc(p.tests, fails):
-		return gotest.ActionFail
+		return diagnose.ActionFail
 	case !p.HasTestFiles && p.Coverage == nil:
-		return gotest.ActionSkip
+		return diagnose.ActionSkip
 	}
-	return gotest.ActionPass
+	return diagnose.ActionPass
 }
 
 // elapsed returns the time that workers have spent on the package's tests.
@@ -177,7 +181,7 @@ func (c *Command) packageLine(p *packageVerdict) string {
 	case p.unverified > 0:
 		suffix := " [" + cli.Plural(p.unverified, "test") + " without a verdict]\n"
 		return paint(c.Color, "FAIL") + "\t" + p.Path + "\t" + took + c.coverageSuffix(p) + suffix
-	case p.action() == gotest.ActionFail:
+	case p.action() == diagnose.ActionFail:
 		return paint(c.Color, "FAIL") + "\t" + p.Path + "\t" + took + c.coverageSuffix(p) + "\n"
 	case !p.HasTestFiles && p.Coverage != nil:
 		return "\t" + p.Path + "\t" + c.coverageSuffix(p) + "\n"
@@ -237,7 +241,7 @@ func (c *Command) printTest(w io.Writer, t *testVerdict) {
 		case line.Action.IsVerdict():
 			verdicts += line.Text
 			continue
-		case line.Action == gotest.ActionOutput && line.Test != current:
+		case line.Action == diagnose.ActionOutput && line.Test != current:
 			fmt.Fprintf(w, "=== NAME  %s\n", line.Test)
 		}
 		fmt.Fprint(w, line.Text)

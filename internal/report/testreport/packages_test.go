@@ -12,33 +12,39 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/gosim/gotest/triage"
 )
 
 func TestPackageLineHasTheFormOfGoTest(t *testing.T) {
 	passed := []*testVerdict{
-		{Test: gotest.Test{Took: time.Second}, action: gotest.ActionPass},
-		{Test: gotest.Test{Took: time.Second / 2}, action: gotest.ActionSkip},
+		{Test: runner.Test{Took: time.Second}, action: diagnose.ActionPass},
+		{Test: runner.Test{Took: time.Second / 2}, action: diagnose.ActionSkip},
 	}
-	failed := []*testVerdict{{action: gotest.ActionFail}}
-	profile := &gotest.Profile{}
+	failed := []*testVerdict{{action: diagnose.ActionFail}}
+	profile := &build.Profile{}
 	for _, c := range []struct {
 		result     gotest.PackageResult
 		tests      []*testVerdict
 		statements int
-		action     gotest.Action
+		action     diagnose.Action
 		want       string
 	}{
-		{gotest.PackageResult{HasTestFiles: true}, passed, 0, gotest.ActionPass, "ok  \tp\t1.500s"},
-		{gotest.PackageResult{HasTestFiles: true, Cached: true}, passed, 0, gotest.ActionPass, "ok  \tp\t(cached)"},
-		{gotest.PackageResult{HasTestFiles: true}, nil, 0, gotest.ActionPass, "ok  \tp\t0.000s [no tests to run]"},
-		{gotest.PackageResult{}, nil, 0, gotest.ActionSkip, "?   \tp\t[no test files]"},
-		{gotest.PackageResult{Coverage: profile}, nil, 4, gotest.ActionPass, "\tp\t\tcoverage: 0.0% of statements"},
-		{gotest.PackageResult{HasTestFiles: true, Coverage: profile}, passed, 0, gotest.ActionPass,
+		{gotest.PackageResult{HasTestFiles: true}, passed, 0, diagnose.ActionPass, "ok  \tp\t1.500s"},
+		{gotest.PackageResult{HasTestFiles: true, Cached: true}, passed, 0, diagnose.ActionPass, "ok  \tp\t(cached)"},
+		{gotest.PackageResult{HasTestFiles: true}, nil, 0, diagnose.ActionPass, "ok  \tp\t0.000s [no tests to run]"},
+		{gotest.PackageResult{}, nil, 0, diagnose.ActionSkip, "?   \tp\t[no test files]"},
+		{gotest.PackageResult{Coverage: profile}, nil, 4, diagnose.ActionPass, "\tp\t\tcoverage: 0.0% of statements"},
+		{gotest.PackageResult{HasTestFiles: true, Coverage: profile}, passed, 0, diagnose.ActionPass,
 			"ok  \tp\t1.500s\tcoverage: [no statements]"},
-		{gotest.PackageResult{HasTestFiles: true, Coverage: profile}, failed, 4, gotest.ActionFail,
+		{gotest.PackageResult{HasTestFiles: true, Coverage: profile}, failed, 4, diagnose.ActionFail,
 			"FAIL\tp\t0.000s\tcoverage: 0.0% of statements in a, b"},
 	} {
-		c.result.Package = &gotest.Package{Path: "p"}
+		c.result.Package = &build.Package{Tree: source.Tree{Path: "p"}}
 		p := &packageVerdict{PackageResult: c.result, tests: c.tests, statements: c.statements}
 		if got := (&Command{CoverPackages: "a,b"}).packageLine(p); got != c.want+"\n" || p.action() != c.action {
 			t.Errorf("got %s and %q, want %s and %q", p.action(), got, c.action, c.want)
@@ -53,8 +59,8 @@ func problemOf(test, waived string) campaign.Problem {
 }
 
 func TestVerdictOfATestThatHadNoSeeds(t *testing.T) {
-	p := &gotest.Package{Path: "p"}
-	test := func(name string) gotest.Test { return gotest.Test{Package: p, Name: name} }
+	p := &build.Package{Tree: source.Tree{Path: "p"}}
+	test := func(name string) runner.Test { return runner.Test{Package: p, Name: name} }
 	want := map[string]string{
 		"late":    "fail [no verdict: late: why. Fix it.]",
 		"itself":  "skip []",
@@ -66,16 +72,16 @@ func TestVerdictOfATestThatHadNoSeeds(t *testing.T) {
 	}
 	r := withFindings(gotest.Result{
 		Packages:   []gotest.PackageResult{{Package: p, HasTestFiles: true, Selected: slices.Sorted(maps.Keys(want))}},
-		NotReached: []gotest.Test{test("late")},
-		Skipped: []gotest.SkippedTest{
-			{Test: test("itself"), Reason: gotest.SkipsItself}, {Test: test("needy"), Reason: gotest.NeedsUnavailable},
-			{Test: test("waived"), Reason: gotest.NeedsUnavailable},
+		NotReached: []runner.Test{test("late")},
+		Skipped: []triage.SkippedTest{
+			{Test: test("itself"), Reason: triage.SkipsItself}, {Test: test("needy"), Reason: triage.NeedsUnavailable},
+			{Test: test("waived"), Reason: triage.NeedsUnavailable},
 		},
 	},
-		gotest.Finding{Finding: finding.Finding{State: finding.Known, Cause: "a"}, Failure: &gotest.Failure{},
-			Tests: []gotest.Test{test("known"), test("both")}},
-		gotest.Finding{Finding: finding.Finding{State: finding.New, Cause: "b", Fails: true}, Failure: &gotest.Failure{},
-			Tests: []gotest.Test{test("both"), test("excused")}},
+		gotest.Finding{Finding: finding.Finding{State: finding.Known, Cause: "a"}, Failure: &investigate.Failure{},
+			Tests: []runner.Test{test("known"), test("both")}},
+		gotest.Finding{Finding: finding.Finding{State: finding.New, Cause: "b", Fails: true}, Failure: &investigate.Failure{},
+			Tests: []runner.Test{test("both"), test("excused")}},
 	)
 	r.Details[1].States[1] = finding.Finding{State: finding.Known}
 	r.Problems = []campaign.Problem{problemOf("late", ""), problemOf("needy", ""), problemOf("waived", "later")}
@@ -92,7 +98,7 @@ func TestVerdictOfATestThatHadNoSeeds(t *testing.T) {
 }
 
 func TestListHasTheFormOfGoTest(t *testing.T) {
-	p := &gotest.Package{Path: "p"}
+	p := &build.Package{Tree: source.Tree{Path: "p"}}
 	for _, c := range []struct {
 		result       gotest.PackageResult
 		text, action string

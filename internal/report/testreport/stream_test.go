@@ -9,11 +9,14 @@ import (
 
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/source"
 )
 
 func TestNoticesComeOnceAndTheSummaryInTheLastPackage(t *testing.T) {
-	p := gotest.PackageResult{Package: &gotest.Package{Path: "p"}}
-	covered := gotest.PackageResult{Package: &gotest.Package{Path: "p"}, HasTestFiles: true, Coverage: &gotest.Profile{}}
+	p := gotest.PackageResult{Package: &build.Package{Tree: source.Tree{Path: "p"}}}
+	covered := gotest.PackageResult{Package: &build.Package{Tree: source.Tree{Path: "p"}}, HasTestFiles: true,
+		Coverage: &build.Profile{}}
 	var b strings.Builder
 	stream := (&Command{Shuffle: new(int64(7))}).NewEventStream(&b)
 	stream.Notify("one\n")

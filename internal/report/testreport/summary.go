@@ -13,6 +13,9 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/progress"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/triage"
 )
 
 // A Command holds the flags of gyre test that affect what is printed or how a failure is reproduced.
@@ -66,7 +69,7 @@ func printSummary(w io.Writer, r *gotest.Result) {
 }
 
 // Progress returns the status line of a search in progress.
-func Progress(p gotest.Progress) string {
+func Progress(p progress.Status) string {
 	if p.Activity != "" {
 		return p.Activity
 	}
@@ -81,7 +84,7 @@ func Progress(p gotest.Progress) string {
 // maxRunning limits the number of tests that the status line names.
 const maxRunning = 8
 
-func names(tests []gotest.Test) (all []string) {
+func names(tests []runner.Test) (all []string) {
 	for _, t := range tests {
 		all = append(all, t.Name)
 	}
@@ -109,7 +112,7 @@ func summary(r *gotest.Result) string {
 		line += " with " + cli.Plural(int(r.Seeds), "seed")
 	}
 	line += fmt.Sprintf(": %d failed", r.Failed)
-	skipThemselves := r.CountSkipped(gotest.SkipsItself)
+	skipThemselves := r.CountSkipped(triage.SkipsItself)
 	for _, count := range []struct {
 		n    int
 		text string
@@ -141,7 +144,7 @@ func missedBugs(r *gotest.Result) string {
 	const minSeeds, maxRatio = 10, 10
 	var exceptions []string
 	fewestSeeds := uint64(math.MaxUint64) // among the other tests
-	fewestFirst := func(a, b gotest.Test) int { return cmp.Compare(a.Seeds, b.Seeds) }
+	fewestFirst := func(a, b runner.Test) int { return cmp.Compare(a.Seeds, b.Seeds) }
 	for _, t := range slices.SortedStableFunc(slices.Values(r.Passed), fewestFirst) {
 		tooFewSeeds := t.Seeds < max(minSeeds, r.MostSeeds/maxRatio)
 		slowedByRealTime := t.RealTime && t.Seeds < r.Seeds

@@ -9,25 +9,31 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/gosim/dpor"
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/exhaustive"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/report/ci"
 )
 
 // sampleResult returns a result with two passing tests that invert a lock order, and two skipped tests.
 func sampleResult() *gotest.Result {
-	inversions := []gotest.LockInversion{{
+	inversions := []diagnose.LockInversion{{
 		{Position: "a.go:1", Code: "a.Lock()"}, {Position: "a.go:2", Code: "b.Lock()"},
 		{Position: "a.go:11", Code: "b.Lock()"}, {Position: "a.go:12", Code: "a.Lock()"},
 	}}
-	p := &gotest.Package{Path: "example.com/cache", Args: []string{"example.com/cache"}}
+	p := &build.Package{Tree: source.Tree{Path: "example.com/cache"}, Args: []string{"example.com/cache"}}
 	return &gotest.Result{
 		Seeds: 100, MostSeeds: 120, Runs: 260, Failed: 1,
-		Passed: []gotest.Test{
+		Passed: []runner.Test{
 			{Package: p, Name: "TestA", Seeds: 100, Took: time.Second, LockInversions: inversions},
 			{Package: p, Name: "TestB", Seeds: 120, LockInversions: inversions},
 		},
-		Skipped: []gotest.SkippedTest{
-			{Test: gotest.Test{Package: p, Name: "TestC"}, Reason: gotest.FailsOnlyInGyre},
-			{Test: gotest.Test{Package: p, Name: "TestD"}, Reason: gotest.SkipsItself},
+		Skipped: []triage.SkippedTest{
+			{Test: runner.Test{Package: p, Name: "TestC"}, Reason: triage.FailsOnlyInGyre},
+			{Test: runner.Test{Package: p, Name: "TestD"}, Reason: triage.SkipsItself},
 		},
 		Verdict: campaign.Verdict{Problems: []campaign.Problem{
 			{Name: "TestC", Reason: "they fail only here", Remedy: "Fix them.", Detail: "c_test.go:3: wrong"},
@@ -77,10 +83,10 @@ func TestMissedBugsAfterLongSearch(t *testing.T) {
 // Only a finished search without an obstacle is "ok", and the verdicts come with what they do not cover.
 func TestExhaustiveVerdicts(t *testing.T) {
 	var b strings.Builder
-	new(Command).printExhaustive(&b, &gotest.Result{Passed: []gotest.Test{
-		{Name: "TestA", Exhaustive: &gotest.Exhaustive{Result: dpor.Result{Complete: true, Distinct: 40}}},
-		{Name: "TestB", Exhaustive: &gotest.Exhaustive{Result: dpor.Result{Bound: 1, NextPercent: 60, Runs: 900}}},
-		{Name: "TestC", Exhaustive: &gotest.Exhaustive{Result: dpor.Result{Complete: true}, Obstacle: errors.New("why")}},
+	new(Command).printExhaustive(&b, &gotest.Result{Passed: []runner.Test{
+		{Name: "TestA", Exhaustive: &exhaustive.Result{Result: dpor.Result{Complete: true, Distinct: 40}}},
+		{Name: "TestB", Exhaustive: &exhaustive.Result{Result: dpor.Result{Bound: 1, NextPercent: 60, Runs: 900}}},
+		{Name: "TestC", Exhaustive: &exhaustive.Result{Result: dpor.Result{Complete: true}, Obstacle: errors.New("why")}},
 	}})
 	const want = `ok         TestA: all 40 interleavings pass
 INCOMPLETE TestB: all schedules with at most 1 preemption pass, and 60% of those

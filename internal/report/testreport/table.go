@@ -7,13 +7,13 @@ import (
 	"unicode/utf8"
 
 	"gyre/internal/cli"
-	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/source"
 )
 
 // A paragraph is a sentence, which may be wrapped, and the table that it introduces, if any.
 type paragraph struct {
 	text string
-	rows []gotest.Row
+	rows []source.Row
 }
 
 // pageWidth returns the width at which text is wrapped.
@@ -27,15 +27,15 @@ func (p paragraph) print(w io.Writer, indent int) {
 	}
 }
 
-var sideLabels = [...]string{gotest.Both: "", gotest.FailingRun: "failing", gotest.PassingRun: "passing"}
+var sideLabels = [...]string{source.Both: "", source.FailingRun: "failing", source.PassingRun: "passing"}
 
 // formatTable lays out rows in the columns goroutine, run, position and code, and omits a column that is empty in all
 // rows. A position is never cut or wrapped, so that a terminal can open it. Code is cut to fit the width. A note
 // follows the code in parentheses, or gets a line of its own if it does not fit there.
-func formatTable(rows []gotest.Row, indent, width int) (lines []string) {
+func formatTable(rows []source.Row, indent, width int) (lines []string) {
 	const minCode = 20
 	gaps := [...]int{2, 2, 3} // the spaces after each of the columns before the code
-	cells := func(r gotest.Row) [3]string { return [...]string{r.Who, sideLabels[r.Side], r.Position} }
+	cells := func(r source.Row) [3]string { return [...]string{r.Who, sideLabels[r.Side], r.Position} }
 	var widths [3]int
 	for _, r := range rows {
 		for i, cell := range cells(r) {
@@ -58,7 +58,7 @@ func formatTable(rows []gotest.Row, indent, width int) (lines []string) {
 		switch {
 		case r.Note == "":
 			lines = append(lines, strings.TrimRight(line+code, " "))
-		case r.Location == gotest.Location{}: // The note takes the place of the missing position.
+		case r.Location == source.Location{}: // The note takes the place of the missing position.
 			emptyPosition := strings.Repeat(" ", positionWidth)
 			lines = append(lines, strings.TrimSuffix(line, emptyPosition)+note)
 		case utf8.RuneCountInString(withNote) <= codeWidth:

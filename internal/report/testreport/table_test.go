@@ -4,11 +4,12 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/source"
 )
 
 func TestNoteStaysOnItsLineIfItFits(t *testing.T) {
-	rows := []gotest.Row{row("g1", "a.go:1", "x++", "why"), row("timer", "", "", "fires")}
+	rows := []source.Row{row("g1", "a.go:1", "x++", "why"), row("timer", "", "", "fires")}
 	for width, want := range map[int][]string{
 		26: {"g1     a.go:1   x++  (why)", "timer  (fires)"},
 		25: {"g1     a.go:1   x++", "                (why)", "timer  (fires)"},
@@ -28,16 +29,16 @@ func TestTruncateCountsCharacters(t *testing.T) {
 }
 
 func TestTriggersAreCountedInWordsUpToNine(t *testing.T) {
-	of := func(kind gotest.TriggerKind, n int) []gotest.Trigger {
-		return slices.Repeat([]gotest.Trigger{{Kind: kind}}, n)
+	of := func(kind investigate.TriggerKind, n int) []investigate.Trigger {
+		return slices.Repeat([]investigate.Trigger{{Kind: kind}}, n)
 	}
-	for want, triggers := range map[string][]gotest.Trigger{
-		"One delay triggers it:":                             of(gotest.Delay, 1),
-		"Eight delays trigger it:":                           of(gotest.Delay, 8),
-		"Nine delays trigger it. The last 8 (-v shows all):": of(gotest.Delay, 9),
-		"10 delays trigger it. The last 8 (-v shows all):":   of(gotest.Delay, 10),
+	for want, triggers := range map[string][]investigate.Trigger{
+		"One delay triggers it:":                             of(investigate.Delay, 1),
+		"Eight delays trigger it:":                           of(investigate.Delay, 8),
+		"Nine delays trigger it. The last 8 (-v shows all):": of(investigate.Delay, 9),
+		"10 delays trigger it. The last 8 (-v shows all):":   of(investigate.Delay, 10),
 		"Two preemptions, one reordering and one delay trigger it:": slices.Concat(
-			of(gotest.Delay, 1), of(gotest.Preemption, 2), of(gotest.Reordering, 1)),
+			of(investigate.Delay, 1), of(investigate.Preemption, 2), of(investigate.Reordering, 1)),
 	} {
 		if got := listTriggers(triggers, false); got.text != want || len(got.rows) != min(len(triggers), 8) {
 			t.Errorf("got %q with %d rows, want %q", got.text, len(got.rows), want)
@@ -46,9 +47,9 @@ func TestTriggersAreCountedInWordsUpToNine(t *testing.T) {
 }
 
 func TestVerboseTriggerHasItsCallerAndOriginIfTheyAreKnown(t *testing.T) {
-	caller, origin, own := gotest.Location{Position: "a.go:1"}, gotest.Location{Position: "a.go:2"}, gotest.Row{Who: "g1"}
-	triggers := []gotest.Trigger{{Row: own, Caller: caller}, {Row: own, Origin: origin}}
-	for verbose, want := range map[bool][]gotest.Row{
+	caller, origin, own := source.Location{Position: "a.go:1"}, source.Location{Position: "a.go:2"}, source.Row{Who: "g1"}
+	triggers := []investigate.Trigger{{Row: own, Caller: caller}, {Row: own, Origin: origin}}
+	for verbose, want := range map[bool][]source.Row{
 		false: {own, own},
 		true:  {own, {Location: caller, Note: "caller"}, own, {Location: origin, Note: "starts g1"}},
 	} {

@@ -4,14 +4,15 @@ import (
 	"cmp"
 	"slices"
 
-	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/report/ci"
 )
 
 // sideBySide splits the merged trace of a failing and a passing run into two columns, and marks the steps that trigger
 // the failure. It keeps up to maxRows rows, from shortly before the first difference. It returns nil if there is no
 // trace.
-func sideBySide(trace []gotest.Row, triggers []gotest.Trigger) *ci.Traces {
+func sideBySide(trace []source.Row, triggers []investigate.Trigger) *ci.Traces {
 	const contextRows, maxRows = 20, 400
 	if len(trace) == 0 {
 		return nil
@@ -20,18 +21,18 @@ func sideBySide(trace []gotest.Row, triggers []gotest.Trigger) *ci.Traces {
 	var failing []*ci.Step
 	for i, r := range trace {
 		step := ci.Step{Who: r.Who, Position: r.Position, Code: r.Code, Note: r.Note}
-		if r.Side != gotest.PassingRun {
+		if r.Side != source.PassingRun {
 			rows[i].Failing = new(step)
 			failing = append(failing, rows[i].Failing)
 		}
-		if r.Side != gotest.FailingRun {
+		if r.Side != source.FailingRun {
 			rows[i].Passing = new(step)
 		}
 	}
 	for _, t := range triggers {
 		markTrigger(failing, t)
 	}
-	firstDifference := slices.IndexFunc(trace, func(r gotest.Row) bool { return r.Side != gotest.Both })
+	firstDifference := slices.IndexFunc(trace, func(r source.Row) bool { return r.Side != source.Both })
 	cutBefore := max(firstDifference-contextRows, 0)
 	cutAfter := max(len(rows)-cutBefore-maxRows, 0)
 	return &ci.Traces{
@@ -41,14 +42,14 @@ func sideBySide(trace []gotest.Row, triggers []gotest.Trigger) *ci.Traces {
 
 // markTrigger marks the step at which a preemption or a delay stops its goroutine. A trigger names only a line. So if
 // the goroutine's turn ends at that line more than once, the step is not known, and none is marked.
-func markTrigger(steps []*ci.Step, t gotest.Trigger) {
+func markTrigger(steps []*ci.Step, t investigate.Trigger) {
 	var candidates []*ci.Step
 	for i, s := range steps[:max(len(steps)-1, 0)] {
 		if s.Who == t.Who && s.Position == t.Position && steps[i+1].Who != s.Who {
 			candidates = append(candidates, s)
 		}
 	}
-	if len(candidates) == 1 && (t.Kind == gotest.Preemption || t.Kind == gotest.Delay) {
+	if len(candidates) == 1 && (t.Kind == investigate.Preemption || t.Kind == investigate.Delay) {
 		candidates[0].Trigger = cmp.Or(t.Note, "preempted here")
 	}
 }

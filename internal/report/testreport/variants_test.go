@@ -7,37 +7,42 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/progress"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/source"
 )
 
 func TestFailureIsExplainedByItsOrigin(t *testing.T) {
 	const run = "-run '^TestA$' ./a"
 	for _, c := range []struct {
-		change                     func(*gotest.Failure)
+		change                     func(*investigate.Failure)
 		origin, explanation, flags string
 	}{
-		{func(*gotest.Failure) {}, "seed 7", "It needs no preemption.", "--seeds 7..7 " + run},
-		{func(f *gotest.Failure) { f.ByDefault, f.Test.Sub = true, "b" }, "default schedule",
+		{func(*investigate.Failure) {}, "seed 7", "It needs no preemption.", "--seeds 7..7 " + run},
+		{func(f *investigate.Failure) { f.ByDefault, f.Test.Sub = true, "b" }, "default schedule",
 			"It fails under the default schedule, which has no preemptions.", "-run '^TestA$/b' ./a"},
-		{func(f *gotest.Failure) { f.SavedTo, f.Replayed, f.Sampled, f.DataRace = "file", true, 2, true }, "saved schedule",
+		{func(f *investigate.Failure) { f.SavedTo, f.Replayed, f.Sampled, f.DataRace = "file", true, 2, true }, "saved schedule",
 			"The saved schedule fails; 2 random schedules passed.|It needs no preemption.", run},
-		{func(f *gotest.Failure) {
+		{func(f *investigate.Failure) {
 			f.SavedTo, f.NewlySaved, f.FromSeed, f.Reproducible = "file", true, true, false
 		},
 			"seed 7", "The schedule could not be shrunk.", run},
-		{func(f *gotest.Failure) { f.RealTime, f.RealTimeReason = true, "why" }, "seed 7",
+		{func(f *investigate.Failure) { f.RealTime, f.RealTimeReason = true, "why" }, "seed 7",
 			"It ran in real time, where a seed does not always reproduce a run. It fails in virtual time: why",
 			"--count 20 --seeds 7..7 " + run},
-		{func(f *gotest.Failure) { f.Reproducible, f.After, f.SaveErr = false, "TestB", errors.New("full") }, "seed 7",
+		{func(f *investigate.Failure) { f.Reproducible, f.After, f.SaveErr = false, "TestB", errors.New("full") }, "seed 7",
 			"It needs no preemption.|A replay ran differently: the test depends on something that the seed does not " +
 				"control.|It " + needsEarlierTests + "|The schedule could not be saved: full",
 			"--seeds 7..7 -run '^(TestB|TestA)$' ./a"},
-		{func(f *gotest.Failure) { f.ByDefault, f.UnderGoTest = true, true }, "default schedule",
+		{func(f *investigate.Failure) { f.ByDefault, f.UnderGoTest = true, true }, "default schedule",
 			"It fails under the default schedule, and under plain go test too.", run},
-		{func(f *gotest.Failure) { f.RealTime, f.UnderGoTest = true, true }, "as under go test",
+		{func(f *investigate.Failure) { f.RealTime, f.UnderGoTest = true, true }, "as under go test",
 			"It passes alone in virtual time, but fails in real time and under plain go test.", run},
 	} {
-		f := &gotest.Failure{Reproducible: true}
-		f.Name, f.Seed, f.Package = "TestA", 7, &gotest.Package{Args: []string{"./a"}}
+		f := &investigate.Failure{Reproducible: true}
+		f.Name, f.Seed, f.Package = "TestA", 7, &build.Package{Args: []string{"./a"}}
 		c.change(f)
 		have := [3]string{scheduleOrigin(f), strings.Join(explanationLines(f), "|"), new(Command).reproduceCommand(f)}
 		if want := [3]string{c.origin, c.explanation, "gyre test " + c.flags}; have != want {
@@ -47,8 +52,8 @@ func TestFailureIsExplainedByItsOrigin(t *testing.T) {
 }
 
 func TestReproduceCommandKeepsFlagsThatAffectTheRun(t *testing.T) {
-	f := &gotest.Failure{ByDefault: true}
-	f.Name, f.Package = "TestA", &gotest.Package{Flags: []string{"-race"}}
+	f := &investigate.Failure{ByDefault: true}
+	f.Name, f.Package = "TestA", &build.Package{Flags: []string{"-race"}}
 	c := Command{Short: true, Leaks: true, Skip: "A/b", Args: []string{"-x"}}
 	if have, want := c.reproduceCommand(f), "gyre test -race -short --leaks -skip A/b -run '^TestA$' -args -x"; have != want {
 		t.Errorf("have %s\nwant %s", have, want)
@@ -66,11 +71,11 @@ func TestTraceStartsNearTheFirstDifferenceAndIsCut(t *testing.T) {
 		{20, 10, merged + ":", "g0", "g19"},
 		{20, 11, merged + ", after 1 common step:", "g1", "g19"},
 	} {
-		rows := make([]gotest.Row, c.steps)
+		rows := make([]source.Row, c.steps)
 		for i := range rows {
 			rows[i].Who = fmt.Sprint("g", i)
 			if i == c.differs {
-				rows[i].Side = gotest.FailingRun
+				rows[i].Side = source.FailingRun
 			}
 		}
 		var b strings.Builder
@@ -83,19 +88,19 @@ func TestTraceStartsNearTheFirstDifferenceAndIsCut(t *testing.T) {
 }
 
 func TestRestNamesCaveatsOfPassingTests(t *testing.T) {
-	p := &gotest.Package{Path: "p"}
+	p := &build.Package{Tree: source.Tree{Path: "p"}}
 	broken := errors.New("q does not build")
 	r := &gotest.Result{
 		Packages: []gotest.PackageResult{
 			{Package: p, HasTestFiles: true, Selected: []string{"TestA", "TestC"}},
-			{Package: &gotest.Package{Path: "q"}, HasTestFiles: true, BuildErr: broken},
+			{Package: &build.Package{Tree: source.Tree{Path: "q"}}, HasTestFiles: true, BuildErr: broken},
 		},
-		Passed: []gotest.Test{
+		Passed: []runner.Test{
 			{Package: p, Name: "TestA", AlwaysLeaks: true, Nondeterministic: true},
 			{Package: p, Name: "TestB", After: "TestA"},
 			{Package: p, Name: "TestC", RealTime: true, RealTimeReason: "why", Seeds: 1},
 		},
-		Broken: []error{broken}, NotReached: []gotest.Test{{Package: p, Name: "TestD"}, {Package: p, Name: "TestE"}},
+		Broken: []error{broken}, NotReached: []runner.Test{{Package: p, Name: "TestD"}, {Package: p, Name: "TestE"}},
 	}
 	for _, test := range r.NotReached {
 		r.Problems = append(r.Problems, problemOf(test.Name, ""))
@@ -123,7 +128,7 @@ FAIL	q [build failed]
 	if have := summary(&gotest.Result{Broken: r.Broken}); have != "1 package failed to build" {
 		t.Errorf("without tests: %q", have)
 	}
-	have := Progress(gotest.Progress{Tests: 3, Finished: 1, Runs: 2, Findings: 1, Running: []string{"TestA", "TestB"}})
+	have := Progress(progress.Status{Tests: 3, Finished: 1, Runs: 2, Findings: 1, Running: []string{"TestA", "TestB"}})
 	if have != "1 of 3 tests done  1 finding  2 runs  running TestA  TestB" {
 		t.Errorf("progress: %q", have)
 	}

@@ -1,0 +1,290 @@
+// Package build turns patterns into test binaries: it lists packages, selects their tests as go test does, compiles
+// them with the overlay, and collects what their processes cover and read.
+package build
+
+import (
+	"context"
+	"debug/buildinfo"
+	"errors"
+	"fmt"
+	"go/version"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+
+	"gyre/internal/gosim/gotest/progress"
+	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/gosim/overlay"
+)
+
+// A Config says which packages to build, how, and which of their tests are selected.
+type Config struct {
+	Patterns  []string // packages, as for go test
+	Flags     []string // for go list and go build, such as -tags
+	Run, Skip string   // as for go test
+	Shuffle   *int64   // the value of -test.shuffle, or nil
+	Vet       string   // the value of go test's -vet
+	Full      bool     // also build the binaries for an exhaustive search
+	FullPaths bool     // printed paths are absolute
+	dir       string   // where the go command runs; empty for the working directory
+}
+
+// A Package is a Go package that the user has named, and its test binaries.
+type Package struct {
+	source.Tree
+	// what names the package on a command line: its directory, its import path or its files
+	Args              []string
+	Flags             []string        // the build flags
+	goDir             string          // where the go command runs for it
+	ExcludedTestFiles []string        // by build constraints
+	listErr           error           // what go list has against it
+	synctest          map[string]bool // testing/synctest and the packages that import it
+	Ginkgo            bool            // its tests import Ginkgo, which refuses some flags of go test
+
+	Selected    []string          // the tests that -run and -skip select
+	Skipped     []string          // those that -skip excludes
+	Subtests    map[string]string // for each selected test, the subtests to run, as in -run
+	OpensBubble map[string]bool   // the tests whose source suggests that they use testing/synctest
+
+	Binary       string // the test binary with the overlay; empty if it does not build
+	Err          error  // why it does not build
+	FullBinary   string // the test binary for an exhaustive search, see buildFully; empty if there is none
+	FullBuildErr error  // why there is none, although it is needed
+	native       nativeBinary
+
+	Coverage *Profile  // of all runs; nil without -cover
+	Inputs   *inputLog // what its tests read; nil unless its results may be cached
+}
+
+// DetectsRaces reports whether the tests are built with the race detector.
+func (p *Package) DetectsRaces() bool { return slices.Contains(p.Flags, "-race") }
+
+// Packages lists the packages, selects their tests, and builds the test binaries in dir. A package that does not
+// build is among the results, with its error.
+func Packages(ctx context.Context, c *Config, dir string, reporter *progress.Reporter) ([]*Package, error) {
+	reporter.Report(progress.Status{Activity: "looking for tests"})
+	packages, err := listPackages(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	overlayFile, err := overlay.Cached()
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range packages {
+		if slices.Contains(c.Flags, "-cover") {
+			p.Coverage = &Profile{}
+		}
+		if err := p.selectTests(c); err != nil {
+			return nil, err
+		}
+	}
+
+	activity := "compiling the tests; the first run also compiles the standard library"
+	if c.Full {
+		activity = "compiling the tests; the first run with --all also compiles the standard library"
+	}
+	defer reporter.StartActivity(activity)()
+	buildTests(ctx, packages, overlayFile, dir, c.Flags, c.Vet)
+	coverUntested(ctx, packages, dir, c.Flags)
+	for _, p := range packages {
+		// An exhaustive search needs a second binary, in which the variables of all modules are instrumented.
+		if c.Full && p.Err == nil && len(p.Selected) > 0 {
+			p.buildFully(ctx, overlayFile)
+		}
+	}
+	return packages, ctx.Err()
+}
+
+// At builds the tests of the package in dir, which belongs to another checkout, into a new directory in tempDir.
+// It takes the flags and the selection of tests from c.
+func At(ctx context.Context, c Config, dir, tempDir string) (*Package, error) {
+	c.Patterns, c.FullPaths, c.dir = []string{"."}, true, dir
+	packages, err := listPackages(ctx, &c)
+	if err != nil || len(packages) != 1 {
+		return nil, fmt.Errorf("its package cannot be listed: %s", FirstError(fmt.Sprint(err)))
+	}
+	p := packages[0]
+	overlayFile, err := overlay.Cached()
+	if err != nil {
+		return nil, err
+	}
+	outDir, err := os.MkdirTemp(tempDir, "base")
+	if err != nil {
+		return nil, err
+	}
+	_ = p.selectTests(&c) // the compiler reports a file that cannot be parsed
+	buildTests(ctx, packages, overlayFile, outDir, c.Flags, "off")
+	if p.Err != nil {
+		return nil, fmt.Errorf("it does not build: %s", firstBuildError(p.Err))
+	}
+	return p, nil
+}
+
+// buildTests compiles the test binaries into dir, with as few go commands as possible, and sets Package.binary.
+// overlayFile describes the patched standard library that makes them deterministic. A package that does not build
+// gets a Err instead. As under go test, packages without tests are compiled too, and all are vetted; vet is the
+// value of -vet.
+func buildTests(ctx context.Context, packages []*Package, overlayFile, dir string, flags []string, vet string) {
+	if len(packages) == 0 {
+		return
+	}
+	overlayJSON, overlayFlags := overlay.Instrumented(overlayFile, instrumentedModules(packages, flags)...)
+	// Dependencies are not instrumented even if the module cache is inside the project, or a seed would give another
+	// schedule there.
+	if dir, ok := moduleCacheInProject(ctx, packages); ok {
+		overlayFlags = append(overlayFlags, overlay.ExceptBelow(dir))
+	}
+	args := slices.Concat(inDir("test", packages[0].goDir), []string{"-c", "-overlay", overlayJSON}, overlayFlags, flags)
+	if vet != "" {
+		args = append(args, "-vet="+vet)
+	}
+	for outDir, set := range assignBinaries(packages, dir) {
+		buildInto(ctx, outDir, set, args)
+	}
+	for _, p := range packages {
+		if len(p.TestFiles) == 0 {
+			p.Binary = ""
+		}
+	}
+}
+
+// inDir returns the first arguments of a go command that runs in dir, or in the working directory if that is empty.
+func inDir(command, dir string) []string {
+	if dir == "" {
+		return []string{command}
+	}
+	return []string{command, "-C", dir}
+}
+
+// assignBinaries sets Package.binary to a path in a numbered subdirectory of dir, and returns the packages by that
+// directory. One go command can build all binaries of a directory, provided that their names differ. So each package
+// goes into the first directory in which its binary's name is still free.
+func assignBinaries(packages []*Package, dir string) map[string][]*Package {
+	sets := map[string][]*Package{}
+	for _, p := range packages {
+		hasSameName := func(o *Package) bool { return o.Executable() == p.Executable() }
+		for n := 0; p.Binary == ""; n++ {
+			outDir := filepath.Join(dir, fmt.Sprint(n))
+			if !slices.ContainsFunc(sets[outDir], hasSameName) {
+				sets[outDir] = append(sets[outDir], p)
+				p.Binary = filepath.Join(outDir, p.Executable())
+			}
+		}
+	}
+	return sets
+}
+
+// buildInto runs the go command with args to compile the test binaries of packages into outDir. It tries one command
+// for all of them. One broken package fails that command, so it then builds each alone, and sets Err where needed.
+func buildInto(ctx context.Context, outDir string, packages []*Package, args []string) {
+	_ = os.MkdirAll(outDir, 0o777) // if this fails, the go command reports it
+	if len(packages) > 1 {
+		all := slices.Concat(args, []string{"-o", outDir + "/"})
+		for _, p := range packages {
+			all = append(all, p.Path)
+		}
+		if _, err := Go(ctx, all); err == nil {
+			return
+		}
+	}
+	for _, p := range packages {
+		if _, err := Go(ctx, slices.Concat(args, []string{"-o", p.Binary}, p.Args)); err != nil {
+			p.Binary, p.Err = "", err
+		}
+	}
+}
+
+// instrumentedModules returns the directories of the packages' modules, relative to the working directory. The compiler
+// instruments plain memory accesses in these modules, so that the scheduler can preempt there. With -race the result is
+// empty, because the race detector needs the same compiler hooks.
+func instrumentedModules(packages []*Package, flags []string) (dirs []string) {
+	here, err := filepath.Abs(packages[0].goDir)
+	if err != nil || slices.Contains(flags, "-race") {
+		return nil
+	}
+	for _, p := range packages {
+		dir, err := filepath.Rel(here, p.ModuleDir)
+		dir = "./" + filepath.ToSlash(dir)
+		if err == nil && p.ModuleDir != "" && !slices.Contains(dirs, dir) {
+			dirs = append(dirs, dir)
+		}
+	}
+	return dirs
+}
+
+// moduleCacheInProject returns the module cache, relative to the working directory, if it is inside the module of one
+// of the packages. That is where GitLab's jobs must keep it.
+func moduleCacheInProject(ctx context.Context, packages []*Package) (dir string, ok bool) {
+	out, goErr := Go(ctx, []string{"env", "GOMODCACHE"})
+	cache := strings.TrimSpace(string(out))
+	here, hereErr := filepath.Abs(packages[0].goDir)
+	dir, relErr := filepath.Rel(here, cache)
+	holdsCache := func(p *Package) bool { return IsBelow(cache, p.ModuleDir) }
+	ok = errors.Join(goErr, hereErr, relErr) == nil && slices.ContainsFunc(packages, holdsCache)
+	return "./" + filepath.ToSlash(dir), ok
+}
+
+// IsBelow reports whether an absolute path is dir or lies in it.
+func IsBelow(path, dir string) bool {
+	rel, err := filepath.Rel(dir, path)
+	return err == nil && filepath.IsLocal(rel)
+}
+
+// Executable returns the name that go test gives the binary of the package's tests.
+func (p *Package) Executable() string {
+	if runtime.GOOS == "windows" {
+		return p.ShortName() + ".test.exe"
+	}
+	return p.ShortName() + ".test"
+}
+
+// ShortName returns the last element of the package's import path, or the one before it if that is a major version.
+func (p *Package) ShortName() string {
+	name := path.Base(p.Path)
+	if regexp.MustCompile(`^v[0-9]+$`).MatchString(name) && name != p.Path {
+		return path.Base(path.Dir(p.Path))
+	}
+	return name
+}
+
+// buildFully compiles the binary in which an exhaustive search sees the variables of all modules and of the standard
+// library. overlayFile is as for buildTests. Without that binary the search still looks for failures, but proves
+// nothing.
+func (p *Package) buildFully(ctx context.Context, overlayFile string) {
+	switch {
+	case p.DetectsRaces():
+		p.FullBuildErr = errRaceFlag
+	case slices.ContainsFunc(p.Flags, func(f string) bool { return strings.HasPrefix(f, "-gcflags") }):
+		p.FullBuildErr = errGCFlags
+	case p.Binary != "":
+		overlayJSON, flags := overlay.FullyInstrumented(overlayFile)
+		binary := p.Binary + ".full"
+		args := []string{"test", "-c", "-vet=off", "-overlay", overlayJSON, "-o", binary}
+		if _, err := Go(ctx, slices.Concat(args, flags, p.Flags, p.Args)); err != nil {
+			p.FullBuildErr = fmt.Errorf("its dependencies do not compile with instrumentation: %w", err)
+			return
+		}
+		p.FullBinary = binary
+	}
+}
+
+// The build flags that keep an exhaustive search from proving anything.
+var (
+	errRaceFlag = errors.New("-race hides atomic operations from the search")
+	errGCFlags  = errors.New("-gcflags hides atomic operations and variables from the search")
+)
+
+// GoVersion returns the release of Go that built the package's tests, such as go1.26, or "" if that is not known.
+func (p *Package) GoVersion() string {
+	info, err := buildinfo.ReadFile(p.Binary)
+	if err != nil {
+		return ""
+	}
+	name, _, _ := strings.Cut(info.GoVersion, " ") // experiments follow
+	return version.Lang(name)
+}

@@ -1,0 +1,54 @@
+package build
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"regexp"
+	"strings"
+	"time"
+
+	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/gosim/overlay"
+)
+
+// Go runs the go command and returns its standard output. If it fails, the error holds its standard error.
+// Canceling ctx kills it.
+func Go(ctx context.Context, args []string) ([]byte, error) {
+	c := exec.CommandContext(ctx, "go", args...)
+	c.WaitDelay = time.Second // a compiler that outlives the go command holds its output open
+	var out, problems bytes.Buffer
+	c.Stdout, c.Stderr = &out, &problems
+	if err := overlay.Go(c); err != nil {
+		text := strings.TrimSpace(problems.String())
+		if text == "" {
+			return nil, fmt.Errorf("go %s: %w", args[0], err)
+		}
+		return nil, errors.New(text + overlay.CgoHint(text))
+	}
+	return out.Bytes(), nil
+}
+
+// firstBuildError returns the first error in the output of the go command.
+func firstBuildError(err error) string {
+	for line := range strings.Lines(err.Error()) {
+		if !strings.HasPrefix(line, "#") {
+			return source.Printable(strings.TrimSpace(line))
+		}
+	}
+	return err.Error()
+}
+
+var errorLine = regexp.MustCompile(`(?m)^\s+\S+\.go:\d+: .*|^(panic|fatal error): .*`)
+
+// FirstError returns the first line of a test's output that reports an error, or else its first line, cut to 150
+// characters.
+func FirstError(output string) string {
+	line := strings.TrimSpace(errorLine.FindString(output))
+	if line == "" {
+		line, _, _ = strings.Cut(strings.TrimSpace(output), "\n")
+	}
+	return source.Printable(fmt.Sprintf("%.150s", line))
+}

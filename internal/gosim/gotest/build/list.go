@@ -1,0 +1,129 @@
+package build
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"gyre/internal/gosim/gotest/source"
+)
+
+// listPackages returns the packages that match c.Patterns, in the order of go test. It lists their dependencies too,
+// to learn which of them import testing/synctest.
+func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
+	const fields = "-json=ImportPath,Dir,Match,ForTest,Imports,TestImports,XTestImports,TestGoFiles,XTestGoFiles,Module," +
+		"Name,IgnoredGoFiles,Error"
+	workDir, err := filepath.Abs(c.dir)
+	if err != nil {
+		return nil, err
+	}
+	args := slices.Concat(inDir("list", c.dir), []string{"-e", "-test", "-deps", fields}, c.Flags, c.Patterns)
+	out, err := Go(ctx, args)
+	if err != nil {
+		return nil, err
+	}
+	var packages []*Package
+	patternIndex := map[*Package]int{} // the first of c.Patterns that matches the package
+	// synctest has testing/synctest and the packages that import it. All results share it while it is being filled.
+	synctest := map[string]bool{"testing/synctest": true}
+	for d := json.NewDecoder(bytes.NewReader(out)); ; {
+		var p goListEntry
+		if err := d.Decode(&p); errors.Is(err, io.EOF) {
+			break
+		} else if err != nil {
+			return nil, fmt.Errorf("go list: %w", err)
+		}
+		if p.ForTest != "" { // a variant of a package that go list adds for tests
+			continue
+		}
+		if slices.Contains(p.Imports, "testing/synctest") {
+			synctest[p.ImportPath] = true
+		}
+		if len(p.Match) == 0 { // a mere dependency
+			continue
+		}
+		pkg := p.toPackage(c, workDir)
+		pkg.synctest, pkg.native.interrupted = synctest, ctx.Done()
+		patternIndex[pkg] = slices.Index(c.Patterns, p.Match[0])
+		packages = append(packages, pkg)
+	}
+	slices.SortFunc(packages, func(a, b *Package) int {
+		return cmp.Or(cmp.Compare(patternIndex[a], patternIndex[b]), cmp.Compare(a.Path, b.Path))
+	})
+	return packages, nil
+}
+
+// A goListEntry is what go list -json says about one package.
+type goListEntry struct {
+	ImportPath, Dir, ForTest           string
+	Name                               string
+	IgnoredGoFiles                     []string
+	Error                              *struct{ Err string }
+	Match                              []string
+	Imports, TestGoFiles, XTestGoFiles []string
+	TestImports, XTestImports          []string
+	Module                             struct {
+		Dir, Path string
+		Main      bool
+	}
+}
+
+// toPackage returns the Package that p describes. WorkDir is the directory in which go list has run.
+func (p *goListEntry) toPackage(c *Config, workDir string) *Package {
+	pkg := &Package{
+		Tree: source.Tree{
+			Path: p.ImportPath, Dir: p.Dir, ModuleDir: p.Module.Dir, ModulePath: p.Module.Path, WorkDir: workDir, Name: p.Name,
+		},
+		Args: []string{p.ImportPath}, Flags: c.Flags, goDir: c.dir,
+	}
+	if p.Error != nil {
+		pkg.listErr = errors.New(p.Error.Err)
+	}
+	for _, f := range p.IgnoredGoFiles {
+		if strings.HasSuffix(f, "_test.go") {
+			pkg.ExcludedTestFiles = append(pkg.ExcludedTestFiles, filepath.Join(p.Dir, f))
+		}
+	}
+	if c.FullPaths {
+		pkg.WorkDir = ""
+	}
+	pkg.Ginkgo = slices.ContainsFunc(slices.Concat(p.TestImports, p.XTestImports), func(path string) bool {
+		return strings.HasPrefix(path, "github.com/onsi/ginkgo")
+	})
+	// Args names the package on a command line. A package that was given as a list of files is named by those, and one of
+	// the main module below the working directory by its relative directory.
+	if givenAsFiles := p.ImportPath == "command-line-arguments"; givenAsFiles {
+		pkg.Args = c.Patterns
+	} else if rel, err := filepath.Rel(workDir, p.Dir); err == nil && p.Module.Main && filepath.IsLocal(rel) {
+		pkg.Args = []string{strings.TrimSuffix("./"+filepath.ToSlash(rel), "/.")}
+	}
+	for _, f := range slices.Concat(p.TestGoFiles, p.XTestGoFiles) {
+		pkg.TestFiles = append(pkg.TestFiles, filepath.Join(p.Dir, f))
+	}
+	return pkg
+}
+
+// List returns the packages that match c.Patterns without building them, and selects the tests whose names
+// match a pattern.
+func List(ctx context.Context, c *Config, pattern *regexp.Regexp) ([]*Package, error) {
+	packages, err := listPackages(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range packages {
+		files, err := parseFiles(p.TestFiles)
+		if err := cmp.Or(p.listErr, err); err != nil {
+			return nil, err
+		}
+		p.Selected = slices.DeleteFunc(testNames(files), func(name string) bool { return !pattern.MatchString(name) })
+	}
+	return packages, nil
+}

@@ -1,0 +1,12 @@
+package build
+
+import "syscall"
+
+// OwnProcessGroup returns the attributes of a process that Ctrl-C in the terminal does not reach, and that
+// dies with Gyre.
+func OwnProcessGroup() *syscall.SysProcAttr {
+	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+}
+
+// KillProcessGroup kills the children that a test process has left behind. They may hold ports that the next run needs.
+func KillProcessGroup(pid int) { _ = syscall.Kill(-pid, syscall.SIGKILL) } // usually there are none

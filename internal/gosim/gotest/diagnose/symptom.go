@@ -1,0 +1,262 @@
+package diagnose
+
+import (
+	"cmp"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/gosim/overlay"
+)
+
+// A Symptom is one thing that went wrong in a run.
+type Symptom struct {
+	// Cause lacks only whether the failure needs a delay, which takes shrinking to tell.
+	Cause finding.Cause
+	Test  string // the test or subtest in which it happened
+	// Name stands for cause and test together. Two runs fail in the same way if they have a symptom of the same name.
+	Name string
+
+	Rank        finding.Rank // Crash or Violation
+	At          string       // the first place of the cause as file:line; empty if it is not in the module under test
+	stacks      [][]string   // for each place of the cause, its position and those of its callers
+	Message     string       // one line for people
+	MayBeTiming bool         // it is a check of the test, which a delay alone can make fail
+}
+
+// The kinds of causes.
+const (
+	KindFailure  = "failure"
+	KindPanic    = "panic"
+	KindDeadlock = "deadlock"
+	KindLeak     = "goroutine leak"
+	KindRace     = "data race"
+	KindHang     = "hang"
+)
+
+// newSymptom returns a symptom in the named test or subtest, or in t if the name is empty. Each stack has the positions
+// of a place and its callers, innermost first, of which those in the module under test count. Without any, the test
+// itself is the place.
+func (t Test) newSymptom(kind, test, message string, stacks ...[]string) Symptom {
+	p := t.Package
+	s := Symptom{
+		Cause: finding.Cause{Notation: finding.OfTest, Kind: kind}, Test: cmp.Or(test, t.Name), Rank: finding.Crash,
+		Message: message, MayBeTiming: kind == KindFailure,
+	}
+	if kind == KindFailure || kind == KindLeak {
+		s.Rank = finding.Violation
+	}
+	// The message of the other kinds only says how the runtime has noticed them.
+	if kind == KindFailure || kind == KindPanic {
+		s.Cause.Message = withoutData(message)
+	}
+	for _, stack := range stacks {
+		if own := p.OwnPositions(stack); len(own) > 0 {
+			s.stacks = append(s.stacks, own)
+		}
+	}
+	// The order of two places must not depend on which was reached first.
+	text := func(stack []string) string { return p.PlaceAt(stack).String() }
+	slices.SortStableFunc(s.stacks, func(a, b []string) int { return strings.Compare(text(a), text(b)) })
+	s.stacks = slices.CompactFunc(s.stacks, func(a, b []string) bool { return text(a) == text(b) })
+	for _, stack := range s.stacks {
+		s.Cause.Places = append(s.Cause.Places, p.PlaceAt(stack))
+	}
+	if len(s.stacks) > 0 {
+		s.At = s.stacks[0][0]
+	} else {
+		name := source.TopLevel(s.Test)
+		s.Cause.Places = []finding.Place{{Function: p.Name + "." + name, Legacy: p.Path + "." + name}}
+	}
+	s.Name = s.Cause.Symptom() + " in " + s.Test
+	return s
+}
+
+// symptomsOf returns the distinct symptoms of a failed run, of which there is at least one. What has ended the process
+// comes first.
+func (t Test) symptomsOf(o *Outcome) (all []Symptom) {
+	switch {
+	case o.Stopped():
+		all = append(all, t.newSymptom(KindHang, "", "Gyre stopped the test: "+o.StopReason.Error()))
+	case o.Crash != NoCrash:
+		all = append(all, t.crashSymptom(o))
+	}
+	if t.Ginkgo {
+		all = append(all, t.ginkgoSymptoms(o)...)
+	} else {
+		all = append(all, t.checkSymptoms(o)...)
+	}
+	if o.DataRace {
+		all = append(all, t.raceSymptoms(o)...)
+	}
+	// A process may also exit in the middle of a test, after some checks have failed.
+	if len(all) == 0 || o.ExitErr != nil && o.Crash == NoCrash && !o.DataRace {
+		all = append(all, t.guessSymptom(o))
+	}
+	seen := map[string]bool{}
+	return slices.DeleteFunc(all, func(s Symptom) bool {
+		repeated := seen[s.Name]
+		seen[s.Name] = true
+		return repeated
+	})
+}
+
+// checkSymptoms returns a symptom for each failed check, that is, for each call of t.Error or the like.
+func (t Test) checkSymptoms(o *Outcome) (all []Symptom) {
+	failedBefore := map[string]bool{}
+	for _, f := range o.Reports.Failures {
+		if f.Consequence || !t.runs(f.Test) {
+			continue
+		}
+		// Assertion libraries and testing/synctest follow a failure with FailNow, which adds nothing.
+		if f.Message != "" || !failedBefore[f.Test] || callsDirectly(t.Package, f.Stack) {
+			all = append(all, t.checkSymptom(f))
+		}
+		failedBefore[f.Test] = true
+	}
+	return all
+}
+
+// callsDirectly reports whether the module under test has itself called the methods of package testing with which a
+// stack begins.
+func callsDirectly(p *source.Tree, stack []string) bool {
+	i := slices.IndexFunc(stack, func(at string) bool { return !strings.Contains(at, "testing/testing.go:") })
+	return i >= 0 && p.InModule(stack[i])
+}
+
+// checkSymptom returns the symptom of a failed check. Its place is the line under which package testing has logged the
+// message, and so respects t.Helper. Without a message it is the innermost line in the module under test.
+func (t Test) checkSymptom(f overlay.TestFailure) Symptom {
+	stack := t.Package.OwnPositions(f.Stack)
+	position, message := cutLogPosition(f.Message)
+	isLogged := func(at string) bool { return filepath.Base(at) == filepath.Base(position) }
+	stack = stack[max(0, slices.IndexFunc(stack, isLogged)):]
+	return t.newSymptom(KindFailure, f.Test, cmp.Or(message, "the test fails"), stack)
+}
+
+// ginkgoSymptoms returns a symptom for each spec that has failed. A suite fails its test only once, at its end.
+func (t Test) ginkgoSymptoms(o *Outcome) (all []Symptom) {
+	for _, f := range ginkgoFailures(o.Output) {
+		all = append(all, t.newSymptom(KindFailure, "", f.message, []string{f.at}))
+	}
+	return all
+}
+
+// guessSymptom returns the symptom of a failure of which package testing has reported no stack, as in an example or
+// after a call of os.Exit.
+func (t Test) guessSymptom(o *Outcome) Symptom {
+	if o.ExitErr == nil {
+		return t.newSymptom(KindFailure, "", cmp.Or(exampleOutput(o.Output), build.FirstError(o.Output), "the test fails"))
+	}
+	message := strings.TrimSuffix("the test process ended: "+o.ExitErr.Error()+": "+lastLine(o.Output), ": ")
+	return t.newSymptom(KindFailure, "", message)
+}
+
+// crashSymptom returns the symptom of a run that the runtime has ended. Tracebacks before that were only logged.
+func (t Test) crashSymptom(o *Outcome) Symptom {
+	_, stacks := SplitStacks(o.Ending)
+	kind, message, culprit := KindPanic, o.crashLine, (*stack)(nil)
+	switch {
+	case o.Crash == CrashLeak:
+		kind, message, culprit = KindLeak, KindLeak, blockedCulprit(t.Package, stacks)
+	case o.Crash == CrashHang:
+		kind, culprit = KindDeadlock, blockedCulprit(t.Package, stacks)
+	case len(stacks) > 0:
+		culprit = &stacks[0] // The runtime prints the goroutine that panicked first.
+	}
+	if culprit == nil {
+		return t.newSymptom(kind, "", message)
+	}
+	return t.newSymptom(kind, t.testOf(culprit, o), message, positionsOf(t.Package, culprit))
+}
+
+// testOf returns the test or subtest that has started the goroutines of a stack, or "" if that is not known.
+func (t Test) testOf(s *stack, o *Outcome) string {
+	var tests []string
+	for _, id := range s.Ids {
+		if test := o.Reports.TestOf[id]; t.runs(test) {
+			tests = append(tests, test)
+		}
+	}
+	if len(tests) == 0 {
+		return ""
+	}
+	return slices.Min(tests)
+}
+
+// positionsOf returns the positions of a stack in the module under test, innermost first. If there are none, as after
+// go mu.Lock(), the go statement takes their place.
+func positionsOf(p *source.Tree, s *stack) (positions []string) {
+	for _, f := range s.frames {
+		positions = append(positions, f.at)
+	}
+	if own := p.OwnPositions(positions); len(own) > 0 {
+		return own
+	}
+	return p.OwnPositions([]string{s.createdBy.at})
+}
+
+// blockedCulprit chooses the goroutine that stands for a deadlock or a leak: the one that most likely caused it, or nil
+// if there is none. The set of all blocked goroutines would not do, because it varies with what bystanders happened to
+// be doing.
+func blockedCulprit(p *source.Tree, stacks []stack) *stack {
+	stacks = slices.DeleteFunc(slices.Clone(stacks), func(s stack) bool { return len(positionsOf(p, &s)) == 0 })
+	if len(stacks) == 0 {
+		return nil
+	}
+	// Take the most suspicious one. Names break ties, for a stable result. Earlier releases ignored the callers.
+	return new(slices.MinFunc(stacks, func(a, b stack) int {
+		x, y := p.PlaceAt(positionsOf(p, &a)), p.PlaceAt(positionsOf(p, &b))
+		return cmp.Or(b.suspicion()-a.suspicion(), strings.Compare(x.Function+": "+x.Code, y.Function+": "+y.Code),
+			slices.Compare(x.Callers, y.Callers))
+	}))
+}
+
+// suspicion ranks a goroutine by how likely it is to be the cause of a deadlock or a leak. Higher is likelier.
+func (s *stack) suspicion() int {
+	const (
+		unrelated = iota
+		victim    // it only waits for other goroutines to finish
+		idleWorker
+		waitingTest
+		stuckOnSendOrCond
+		stuckOnLock
+	)
+	switch s.Reason {
+	case WaitLock:
+		return stuckOnLock
+	case WaitSend, WaitCond:
+		return stuckOnSendOrCond
+	case WaitGroup:
+		return victim
+	case WaitOther, WaitSleep:
+		return unrelated
+	}
+	// It receives, selects or waits for the network. That is normal for a worker, and less so for a test's goroutine.
+	if s.createdBy.hasPrefix("testing.") {
+		return waitingTest
+	}
+	return idleWorker
+}
+
+// raceSymptoms returns a symptom for each report of the race detector. Its cause has the places of both accesses.
+func (t Test) raceSymptoms(o *Outcome) (all []Symptom) {
+	// Package testing blames the test that was running when it noticed the first report.
+	test := ""
+	if i := slices.IndexFunc(o.Reports.Failures, func(f overlay.TestFailure) bool {
+		return f.Consequence && f.Message != "" && t.runs(f.Test)
+	}); i >= 0 {
+		test = o.Reports.Failures[i].Test
+	}
+	for _, accesses := range parseRaceReports(o.Output) {
+		s := t.newSymptom(KindRace, test, KindRace, accesses[0], accesses[1])
+		if len(s.stacks) > 1 && s.stacks[1][0] != s.At {
+			s.Message += " with " + t.Package.DisplayPath(s.stacks[1][0])
+		}
+		all = append(all, s)
+	}
+	return all
+}

@@ -1,0 +1,216 @@
+package investigate
+
+import (
+	"slices"
+	"time"
+
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/schedule"
+	"gyre/internal/gosim/overlay"
+)
+
+// withDelay returns a switch that delays or pauses like s, but for d. That is rounded up to whole microseconds.
+func withDelay(s overlay.Switch, d time.Duration) overlay.Switch {
+	_, wholeProcess := s.Delay()
+	s.Next = overlay.EncodeDelay(min(d+time.Microsecond-1, overlay.MaxDelay).Truncate(time.Microsecond), wholeProcess)
+	return s
+}
+
+func isDelay(s overlay.Switch) bool {
+	d, _ := s.Delay()
+	return d > 0
+}
+
+// trySwitches makes the switches those of f if the test still fails in the same way with them.
+func trySwitches(w *runner.Worker, t runner.Test, f *Failure, switches []overlay.Switch) bool {
+	candidate := f.Schedule
+	candidate.Switches = switches
+	o := w.Run(t, candidate.RunConfig())
+	if o.Symptom != f.Symptom {
+		return false
+	}
+	candidate.Switches = o.Switches
+	f.Schedule, f.Outcome = candidate, o
+	return true
+}
+
+// ReplaceDelays tries to reproduce f with preemptions instead of its delays, because a failure that needs no delay must
+// not be reported as a timing assumption. If that succeeds, it gives f the new schedule and returns true.
+//
+// It steers a run towards the interleaving of the failing one. Starting from the default schedule, it finds the first
+// point at which the two runs execute different goroutines, adds the switch that corrects this, and runs again.
+// That ends when the test fails, or when the goroutine that should run cannot, because it waits for time to pass.
+func ReplaceDelays(w *runner.Worker, t runner.Test, f *Failure, outOfTime func() bool) bool {
+	const maxSwitches = 40
+	// Rerun the failure, and log which goroutine runs at each scheduling point. Plain memory accesses are logged only if
+	// the schedule switches at one. The log is in the worker's shared memory (w.board).
+	config := f.RunConfig()
+	config.PointLog = overlay.LogSyncPoints
+	if slices.ContainsFunc(f.Switches, overlay.Switch.IsPlain) {
+		config.PointLog = overlay.LogAllPoints
+	}
+	w.Run(t, config)
+	want := orderWithoutDelays(w.Board.PointLog(), f.Switches)
+	config.Switches = nil
+	for tries := 0; tries <= maxSwitches && !outOfTime(); tries++ {
+		if o := w.Run(t, config); o.Symptom == f.Symptom {
+			return trySwitches(w, t, f, o.Switches)
+		}
+		correction, ok := correctingSwitch(w.Board.PointLog(), want)
+		if !ok || slices.Contains(config.Switches, correction) {
+			return false
+		}
+		config.Switches = append(config.Switches, correction)
+	}
+	return false
+}
+
+// orderWithoutDelays returns the order in which the goroutines of a run pass their scheduling points, for a run without
+// delays to imitate. log has the points, and switches the delays. It leaves out the points of the goroutine that fires
+// timers, and the extra point that a goroutine passes when it wakes from a delay.
+func orderWithoutDelays(log []overlay.Point, switches []overlay.Switch) (order []uint32) {
+	asleep := map[uint32]bool{} // the goroutines that were delayed at their latest point
+	for _, p := range log {
+		if p.Kind != overlay.PointChoice || p.Goroutine == schedule.ClockGoroutine {
+			continue
+		}
+		if wakesHere := asleep[p.Goroutine]; wakesHere {
+			delete(asleep, p.Goroutine)
+			continue
+		}
+		order = append(order, p.Goroutine)
+		delaysHere := func(s overlay.Switch) bool {
+			return s.Goroutine == p.Goroutine && s.Operation == p.Operation && isDelay(s)
+		}
+		asleep[p.Goroutine] = slices.ContainsFunc(switches, delaysHere)
+	}
+	return order
+}
+
+// correctingSwitch steers a run towards a wanted interleaving. log has the scheduling points of the run, and want the
+// goroutine that should be at each. It finds the first point at which they differ, and returns the switch that runs the
+// wanted goroutine after the point before. ok is false if they do not differ, or if no such switch is possible.
+func correctingSwitch(log []overlay.Point, want []uint32) (s overlay.Switch, ok bool) {
+	var previous overlay.Point
+	for _, p := range log {
+		switch {
+		case p.Kind != overlay.PointChoice:
+			continue
+		case len(want) == 0:
+			return s, false
+		// want omits the goroutine that fires timers, but a switch can follow it.
+		case p.Goroutine == schedule.ClockGoroutine:
+		case p.Goroutine == want[0]:
+			want = want[1:]
+		default:
+			s = overlay.Switch{Goroutine: previous.Goroutine, Operation: previous.Operation, Next: want[0]}
+			// Operation is 0 if there is no previous point, or if the runtime does not consult the schedule there.
+			return s, previous.Operation != 0 && previous.MayRun(want[0])
+		}
+		previous = p
+	}
+	return s, false
+}
+
+// mergeDelays tries a single long delay in the place of several, and reports whether that still fails. A seed that
+// starves a goroutine delays it often and briefly, so none of its delays can be removed alone.
+func mergeDelays(w *runner.Worker, t runner.Test, f *Failure, outOfTime func() bool) bool {
+	const maxTries = 12
+	original, delays := f.Switches, indicesOfDelays(f.Switches)
+	if len(delays) < 2 {
+		return false
+	}
+	// Try keeping each of the last delays, which are the closest to the failure. The one that is kept is stretched to
+	// twice the total of all, and the others are dropped.
+	for _, kept := range slices.Backward(delays[max(0, len(delays)-maxTries):]) {
+		var merged []overlay.Switch
+		for i, s := range original {
+			if i == kept {
+				merged = append(merged, withDelay(s, 2*runner.TotalDelay(original)))
+			} else if !isDelay(s) {
+				merged = append(merged, s)
+			}
+		}
+		if outOfTime() {
+			break
+		}
+		if trySwitches(w, t, f, merged) {
+			return true
+		}
+	}
+	return false
+}
+
+func indicesOfDelays(switches []overlay.Switch) (indices []int) {
+	for i, s := range switches {
+		if isDelay(s) {
+			indices = append(indices, i)
+		}
+	}
+	return indices
+}
+
+// shortenDelays makes the delays of f as short as the failure allows. It first scales all of them, and then each alone
+// if there are few.
+func shortenDelays(w *runner.Worker, t runner.Test, f *Failure, outOfTime func() bool) {
+	const maxSeparate = 3
+	bisectDelays(w, t, f, func(int) bool { return true }, outOfTime)
+	delays := indicesOfDelays(f.Switches)
+	if len(delays) > 1 && len(delays) <= maxSeparate {
+		for _, index := range delays {
+			bisectDelays(w, t, f, func(i int) bool { return i == index }, outOfTime)
+		}
+	}
+}
+
+// bisectDelays scales down the delays of f at the selected indices, until the longest of them is the shortest of
+// roundDelays with which the test still fails.
+func bisectDelays(w *runner.Worker, t runner.Test, f *Failure, selected func(index int) bool, outOfTime func() bool) {
+	original, longest := f.Switches, time.Duration(0)
+	for i, s := range original {
+		if d, _ := s.Delay(); selected(i) {
+			longest = max(longest, d)
+		}
+	}
+	for candidates := roundDelays(longest); len(candidates) > 0 && !outOfTime(); {
+		middle := len(candidates) / 2
+		if trySwitches(w, t, f, scaleDelays(original, selected, float64(candidates[middle])/float64(longest))) {
+			candidates = candidates[:middle]
+		} else {
+			candidates = candidates[middle+1:]
+		}
+	}
+}
+
+// roundDelays returns the whole numbers of microseconds below limit that have at most two significant digits,
+// ascending.
+func roundDelays(limit time.Duration) (all []time.Duration) {
+	for d, step := time.Microsecond, time.Microsecond; d < limit; d += step {
+		all = append(all, d)
+		if d == 100*step {
+			step *= 10
+		}
+	}
+	return all
+}
+
+// scaleDelays returns a copy of the switches in which the delays at the selected indices are multiplied by factor.
+func scaleDelays(switches []overlay.Switch, selected func(index int) bool, factor float64) []overlay.Switch {
+	scaled := slices.Clone(switches)
+	for i, s := range switches {
+		if d, _ := s.Delay(); d > 0 && selected(i) {
+			scaled[i] = withDelay(s, max(time.Duration(float64(d)*factor), 1))
+		}
+	}
+	return scaled
+}
+
+// WithMargin returns the failure whose schedule is saved for f. Its delays are twice as long, if the test still fails
+// then. With the shortest delays, any edit that takes a microsecond of virtual time could make the schedule pass.
+func WithMargin(w *runner.Worker, t runner.Test, f *Failure) *Failure {
+	saved := *f
+	if runner.TotalDelay(f.Switches) > 0 {
+		trySwitches(w, t, &saved, scaleDelays(f.Switches, func(int) bool { return true }, 2))
+	}
+	return &saved
+}

@@ -1,0 +1,120 @@
+// Package investigate shrinks a failed run to the tests, preemptions and delays that it needs, and explains it.
+package investigate
+
+import (
+	"fmt"
+	"time"
+
+	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/schedule"
+	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/gosim/overlay"
+)
+
+// A Failure is a test that fails under some schedule, with the results of investigating why.
+type Failure struct {
+	runner.Test
+	schedule.Schedule
+	diagnose.Outcome // of Schedule, which is the shortest failing schedule that was found
+
+	Finding      finding.Finding   // as it stood when the failure was reported
+	original     schedule.Schedule // the schedule before shrinking, as its seed
+	Sampled      uint64            // the number of seeds that were run to measure the failure rate
+	Failing      uint64            // how many of them failed in this way
+	Reproducible bool              // replaying Schedule gave the same interleaving and symptom
+	ByDefault    bool              // the default schedule fails, so reproducing the failure needs no seed
+	UnderGoTest  bool              // the test fails under plain go test too
+	Hinted       bool              // it was found by trying the place at which another test fails, and not by a seed
+	Starved      bool              // it was found by delaying the start of a goroutine, and not by a seed
+
+	SavedTo    string // the file that holds the schedule, or empty
+	NewlySaved bool   // this search wrote that file
+	Replayed   bool   // the failure came from that file
+	Refreshed  bool   // this search has replaced the schedule in that file
+	SaveErr    error  // why the file could not be written or refreshed
+	// If a new file could not be written, these are its name and content, for the user to save.
+	UnsavedFile, UnsavedText string
+
+	ScheduleText string // the schedule as it is saved
+
+	failingTrace []event
+	passingTrace []event                      // the trace of a similar schedule that passes, if one was found
+	lockWaits    map[string]diagnose.LockWait // by goroutine ID, at the end of the failing run
+}
+
+// Cause returns what identifies the finding of which f is an occurrence. That of a timing assumption says that it needs
+// a delay, so that accepting it does not accept a later bug that makes the same line fail without one.
+func (f *Failure) Cause() finding.Cause {
+	cause := f.Described().Cause
+	if f.Rank() == finding.Timing {
+		cause.Needs = []string{finding.NeedsDelay}
+	}
+	return cause
+}
+
+// Rank says what it takes to provoke the failure. A crash is a bug even if it needs a delay, and so is a leak.
+func (f *Failure) Rank() finding.Rank {
+	if s := f.Described(); !s.MayBeTiming || runner.TotalDelay(f.Outcome.Switches) == 0 {
+		return s.Rank
+	}
+	return finding.Timing
+}
+
+// Delay returns the sum of the delays that a timing assumption needs to fail. It is 0 for any other failure.
+func (f *Failure) Delay() time.Duration {
+	if f.Rank() != finding.Timing {
+		return 0
+	}
+	return runner.TotalDelay(f.Outcome.Switches)
+}
+
+// Site returns the file and the line at which the test fails. The file is empty if that is not known.
+func (f *Failure) Site() (file string, line int) {
+	return source.SplitPosition(f.Package.DisplayPath(f.Described().At))
+}
+
+// Summary describes the failure in one line.
+func (f *Failure) Summary() string {
+	message := fmt.Sprintf("%.150s", source.Printable(f.Package.RewritePaths(f.Described().Message)))
+	if file, line := f.Site(); file != "" {
+		return fmt.Sprintf("%s:%d: %s", file, line, message)
+	}
+	return message
+}
+
+// RecordOrigin notes in f which part of the search has produced its failed run r.
+func (f *Failure) RecordOrigin(r *runner.FailedRun) {
+	f.Hinted, f.Starved, f.UnderGoTest = r.Hinted, r.Starved, r.UnderGoTest
+	// A fixed schedule without preemptions is the default one, unless it came from a file or the exhaustive search.
+	neverPreempts := r.Schedule.Replay && len(r.Schedule.Switches) == 0
+	f.ByDefault = neverPreempts && !r.Saved && !f.FoundExhaustively()
+}
+
+// FailureRate runs a test with seeds 1 to 50, and returns how many it ran and how many showed the symptom t.focus. Each
+// seed has its own process, so that runs are independent.
+func FailureRate(w *runner.Worker, t runner.Test, outOfTime func() bool) (sampled, failing uint64) {
+	const maxSeeds = 50
+	for sampled < maxSeeds && !outOfTime() {
+		sampled++
+		if o := w.Run(t, t.SeededSchedule(sampled)); o.Symptom == t.Focus {
+			failing++
+		}
+	}
+	return sampled, failing
+}
+
+// FoundExhaustively reports whether reversing races found the failure, in the exhaustive search or in feedback.go, and
+// not a seed.
+func (f *Failure) FoundExhaustively() bool { return f.Modes&overlay.Exhaustive != 0 }
+
+// Reproducer returns what it takes to save f.
+func (f *Failure) Reproducer() *schedule.Reproducer {
+	return &schedule.Reproducer{Test: f.Test, Schedule: f.Schedule, Original: f.original, Symptom: f.Symptom}
+}
+
+// FailedSubtests returns the verdicts of the subtests that have failed, each before that of its parent.
+func (f *Failure) FailedSubtests() []diagnose.LogLine {
+	return diagnose.FailedSubtests(f.Name, f.Output)
+}

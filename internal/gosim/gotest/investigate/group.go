@@ -1,0 +1,92 @@
+package investigate
+
+import (
+	"slices"
+	"strings"
+
+	"gyre/harness"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/overlay"
+)
+
+// memberList is a group's members as a candidate for harness.Search.
+type memberList struct{ names []string }
+
+func (m *memberList) String() string { return strings.Join(m.names, " ") }
+
+// ShrinkGroup finds out which members of a group (tests that run together in one process) are needed for its failed run
+// r. It returns the member that fails and a failed run of it. If that member needs others in order to fail, its field
+// Together lists them all.
+func ShrinkGroup(
+	w *runner.Worker, group runner.Test, r *runner.FailedRun, outOfTime func() bool,
+) (runner.Test, *runner.FailedRun) {
+	search := harness.Search[*memberList]{
+		Best:  &memberList{group.Together},
+		Clone: func(m *memberList) *memberList { return &memberList{slices.Clone(m.names)} },
+		Fails: func(m *memberList) (*memberList, bool) {
+			fewer := group
+			fewer.Together = m.names
+			found := findSameFailure(w, fewer, r, outOfTime)
+			if found != nil {
+				r = found // keep the run of the smallest group that fails
+			}
+			return m, found != nil
+		},
+		Over: outOfTime,
+	}
+	// Try the failing member by itself first, since it often needs no others. Otherwise remove members in ever smaller
+	// chunks.
+	victim := group.AsVictim(&r.Outcome).Name
+	if !search.Try(func(m *memberList) { m.names = []string{victim} }) {
+		search.Drop(func(m *memberList) int { return len(m.names) }, func(m *memberList, from, to int) {
+			m.names = slices.Delete(m.names, from, to)
+		})
+	}
+	group.Together = search.Best.names
+	t := group.AsVictim(&r.Outcome)
+	if failsAlone := len(t.Together) == 1; failsAlone {
+		t.Together = nil
+	}
+	return t, r
+}
+
+// findSameFailure looks for a run of a group of tests that fails with the same symptom as r, a run of a larger group.
+// It returns nil if it finds none. With fewer tests the schedule of r may mean something else, so it also tries other
+// seeds. Small groups get more of them, because they are cheap, and because their verdict is the one that is reported.
+func findSameFailure(
+	w *runner.Worker, group runner.Test, r *runner.FailedRun, outOfTime func() bool,
+) *runner.FailedRun {
+	const processes, testsPerProcess = 8, 100
+	if len(group.Together) == 0 {
+		return nil
+	}
+	// try returns the run under a schedule if it shows the symptom, and otherwise nil.
+	try := func(schedule overlay.RunConfig) *runner.FailedRun {
+		if !runner.InjectsDelays(r.Schedule) { // a race condition must not turn into a timing assumption
+			schedule.Modes &^= runner.DelayModes
+		}
+		if o := w.Run(group, schedule); o.Symptom == r.Outcome.Symptom {
+			return &runner.FailedRun{Schedule: schedule, Outcome: o}
+		}
+		return nil
+	}
+	if found := try(r.Schedule); found != nil || group.RealTime {
+		return found
+	}
+
+	// Run the following seeds in batches, each in one process that stops at the first failure. That failure counts only
+	// if its seed shows the symptom by itself too.
+	seed := r.Schedule.Seed + 1
+	seedsPerProcess := uint64(max(1, testsPerProcess/len(group.Together)))
+	for i := 0; i < processes && !outOfTime(); i++ {
+		passed, last := w.RunInOneProcess(group, seed, seedsPerProcess)
+		seed += passed
+		if last.Failed {
+			if found := try(group.SeededSchedule(seed)); found != nil {
+				return found
+			}
+			seed++
+		}
+	}
+	return nil
+}

@@ -1,0 +1,208 @@
+package investigate
+
+import (
+	"slices"
+
+	"gyre/harness"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/schedule"
+	"gyre/internal/gosim/overlay"
+)
+
+// Shrink searches for the schedule with the fewest switches (departures from the default scheduling choice) that fails
+// in the same way as r, until outOfTime reports true. It then checks whether the result is reproducible. If the
+// switches of r cannot be replayed, the result has only the seed of r.
+func Shrink(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime func() bool) *Failure {
+	f := NewFailure(t, r)
+	if t.RealTime { // schedules cannot be replayed in real time
+		f.Schedule = f.original
+		return f
+	}
+	// Check that the recorded switches reproduce the failure. If not, only the seed can, and there is nothing to shrink.
+	symptom := r.Outcome.Symptom
+	if again := w.Run(t, f.RunConfig()); again.Symptom == symptom {
+		f.Outcome = again
+	} else if len(r.Outcome.Switches) > 0 { // the run may have made more switches than the runtime records
+		f.Schedule = f.original
+		return f
+	}
+
+	minimize(w, t, f, symptom, outOfTime)
+	f.Reproducible = replaysAlike(w, t, f, symptom, outOfTime)
+	return f
+}
+
+// NewFailure returns the Failure of the run r before shrinking. Its Schedule lists the switches that r has made. Its
+// original schedule generates them from the seed instead.
+func NewFailure(t runner.Test, r *runner.FailedRun) *Failure {
+	seed, modes, start := r.Schedule.Seed, r.Schedule.Modes, r.Schedule.StandaloneStart
+	return &Failure{
+		Test:    t,
+		Outcome: r.Outcome,
+		Schedule: schedule.Schedule{Seed: seed, Modes: modes, Start: start, Switches: r.Outcome.Switches,
+			Reseeds: r.Schedule.Reseeds},
+		original: schedule.Schedule{Seed: seed, Modes: modes, Start: start, FromSeed: true},
+	}
+}
+
+// minimize simplifies the schedule of f as far as the test still fails with symptom. A failure that needs no delay must
+// not be reported as a timing assumption, so it first tries to do without delays, and only then shortens those that
+// remain. Each change of the delays may make further switches needless.
+func minimize(w *runner.Worker, t runner.Test, f *Failure, symptom string, outOfTime func() bool) {
+	hasDelays := func() bool { return runner.TotalDelay(f.Switches) > 0 }
+	removeSwitches(w, t, f, symptom, outOfTime)
+	if hasDelays() {
+		if replaced := ReplaceDelays(w, t, f, outOfTime); replaced { // Preemptions have replaced the delays.
+			removeSwitches(w, t, f, symptom, outOfTime)
+		}
+	}
+	shrinkFromOtherSeeds(w, t, f, symptom, outOfTime)
+	if hasDelays() {
+		if merged := mergeDelays(w, t, f, outOfTime); merged { // One long delay has replaced several.
+			removeSwitches(w, t, f, symptom, outOfTime)
+		}
+		shortenDelays(w, t, f, outOfTime)
+	}
+}
+
+// shrinkFromOtherSeeds starts afresh from a few other seeds, since shrinking one schedule can get stuck. A failure that
+// they find has no delays, so it replaces f's schedule if it is shorter or if f still needs a delay.
+func shrinkFromOtherSeeds(w *runner.Worker, t runner.Test, f *Failure, symptom string, outOfTime func() bool) {
+	const attempts = 3
+	for attempt := range uint64(attempts) {
+		if f.FoundExhaustively() || isSimple(f.Switches) || outOfTime() {
+			return
+		}
+		other := findSparserFailure(w, t, *f, attempt, symptom, outOfTime)
+		if other == nil {
+			continue
+		}
+		removeSwitches(w, t, other, symptom, outOfTime)
+		if len(other.Switches) < len(f.Switches) || runner.TotalDelay(f.Switches) > 0 {
+			f.Schedule, f.Outcome = other.Schedule, other.Outcome
+		}
+	}
+}
+
+// replaysAlike reports whether f's schedule gives the same interleaving and symptom when it is replayed. It replays the
+// schedule twice, or only once if time has run out.
+func replaysAlike(w *runner.Worker, t runner.Test, f *Failure, symptom string, outOfTime func() bool) bool {
+	replay := func() bool {
+		again := w.Run(t, f.RunConfig())
+		return again.Hash == f.Hash && again.Symptom == symptom
+	}
+	first := replay()
+	if outOfTime() {
+		return first
+	}
+	second := replay()
+	return first && second
+}
+
+// isSimple reports whether a schedule is so short that looking for another one is not worthwhile.
+func isSimple(switches []overlay.Switch) bool {
+	return len(switches) <= 1 && runner.TotalDelay(switches) == 0
+}
+
+// removeSwitches removes from f's schedule every switch (departure from the default scheduling choice) without which
+// the test still fails with the given symptom: first in chunks, and then one at a time with the roles of two goroutines
+// swapped. It updates f.Schedule and f.Outcome.
+func removeSwitches(w *runner.Worker, t runner.Test, f *Failure, symptom string, outOfTime func() bool) {
+	// The shrinker keeps the smallest failing schedule in Best. Fails returns the switches that the run really made.
+	search := harness.Search[*schedule.Schedule]{
+		Best: &f.Schedule,
+		Clone: func(s *schedule.Schedule) *schedule.Schedule {
+			return s.WithSwitches(slices.Clone(s.Switches))
+		},
+		Fails: func(s *schedule.Schedule) (*schedule.Schedule, bool) {
+			o := w.Run(t, s.RunConfig())
+			if o.Symptom != symptom {
+				return nil, false
+			}
+			f.Outcome = o
+			return s.WithSwitches(o.Switches), true
+		},
+		Over: outOfTime,
+	}
+	// Drop needs to know how to count the switches, and how to delete a range of them.
+	search.Drop(func(s *schedule.Schedule) int { return len(s.Switches) }, func(s *schedule.Schedule, from, to int) {
+		s.Switches = append(s.Switches[:from], s.Switches[to:]...)
+	})
+	for i := len(search.Best.Switches) - 1; i >= 0; i-- {
+		// A successful try may have shortened the schedule by more than one switch.
+		if i < len(search.Best.Switches) {
+			search.Try(func(s *schedule.Schedule) { s.Switches = dropAndSwap(s.Switches, i) })
+		}
+	}
+	f.Schedule = *search.Best
+}
+
+// findSparserFailure looks for another schedule that fails with the same symptom as f, but with few preemptions and no
+// delays. It tries some seeds at ever lower probabilities of a preemption, until none of them fails, and returns the
+// last failure that it found, or nil. Shrinking that one may get further than shrinking f did. Each value of attempt
+// selects different seeds.
+func findSparserFailure(
+	w *runner.Worker, t runner.Test, f Failure, attempt uint64, symptom string, outOfTime func() bool,
+) (best *Failure) {
+	const minChance = 0.0005
+	for chance := 0.1; chance > minChance; chance /= 4 {
+		found := findFailureAtChance(w, t, &f, chance, attempt, symptom, outOfTime)
+		if found == nil {
+			break
+		}
+		best = found
+	}
+	return best
+}
+
+// findFailureAtChance looks for a run that fails with symptom, has no delays, and preempts with the probability chance.
+// It tries a few seeds from f.Seed on; each attempt has its own range of them. It returns the first such failure that a
+// replay reproduces, or nil.
+//
+// f is the caller's scratch copy. It takes on the schedule of each failing run, so that the next call continues from
+// that seed.
+func findFailureAtChance(
+	w *runner.Worker, t runner.Test, f *Failure, chance float64, attempt uint64, symptom string, outOfTime func() bool,
+) *Failure {
+	const tries = 6
+	modes := f.Modes &^ runner.DelayModes
+	first := f.Seed + attempt*tries
+	for seed := first; seed < first+tries && !outOfTime(); seed++ {
+		// MostlyFIFO keeps to the default order of goroutines, except with the given probability.
+		o := w.Run(t, overlay.RunConfig{Seed: seed, PreemptProb: chance, Modes: modes | overlay.MostlyFIFO})
+		if o.Symptom != symptom {
+			continue
+		}
+		f.Schedule = schedule.Schedule{Seed: seed, Modes: modes, Switches: o.Switches}
+		if replayed := w.Run(t, f.RunConfig()); replayed.Symptom == symptom {
+			f.Outcome = replayed
+			return &Failure{Test: t, Schedule: f.Schedule, Outcome: replayed}
+		}
+	}
+	return nil
+}
+
+// dropAndSwap returns a schedule without its i-th switch (a departure from the default scheduling choice). Without that
+// switch another goroutine runs, so the two goroutines trade places in all later switches. Goroutines often do the same
+// work, and then the result fails just like the original.
+func dropAndSwap(switches []overlay.Switch, i int) []overlay.Switch {
+	chosen, byDefault := switches[i].Next, switches[i].Instead
+	// A delay chooses no goroutine, so there is nothing to swap.
+	if d, _ := switches[i].Delay(); d > 0 {
+		return slices.Delete(slices.Clone(switches), i, i+1)
+	}
+	swap := func(g uint32) uint32 {
+		switch g {
+		case chosen:
+			return byDefault
+		case byDefault:
+			return chosen
+		}
+		return g
+	}
+	result := slices.Clone(switches[:i])
+	for _, s := range switches[i+1:] {
+		result = append(result, overlay.Switch{Goroutine: swap(s.Goroutine), Operation: s.Operation, Next: swap(s.Next)})
+	}
+	return result
+}

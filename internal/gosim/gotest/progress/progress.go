@@ -1,0 +1,57 @@
+// Package progress tells the user what gyre test is doing, one report at a time.
+package progress
+
+import (
+	"fmt"
+	"sync"
+	"time"
+)
+
+// Status says how far a search has come.
+type Status struct {
+	Activity string   // what Gyre is doing while no test runs, such as compiling; the other fields are then zero
+	Tests    int      // the number of tests
+	Finished int      // how many of them have had their seeds
+	Running  []string // the names of those that run now
+	Runs     uint64   // the number of runs, including those for shrinking
+	Findings int      // the number of findings that have occurred
+}
+
+// A Reporter serializes the calls of Config.Show. Its mutex is also held while a failure is printed.
+type Reporter struct {
+	sync.Mutex
+	Show func(Status)
+}
+
+// Report shows p. A nil reporter shows nothing.
+func (r *Reporter) Report(p Status) {
+	if r != nil && r.Show != nil {
+		r.Lock()
+		defer r.Unlock()
+		r.Show(p)
+	}
+}
+
+// EverySecond calls report once a second, until the returned function is called.
+func EverySecond(report func()) (done func()) {
+	stop := make(chan bool)
+	go func() {
+		for tick := time.Tick(time.Second); ; {
+			select {
+			case <-stop:
+				return
+			case <-tick:
+				report()
+			}
+		}
+	}()
+	return func() { stop <- true }
+}
+
+// StartActivity reports an activity and its elapsed time once a second, until the returned function is called.
+func (r *Reporter) StartActivity(activity string) (done func()) {
+	start := time.Now()
+	return EverySecond(func() {
+		r.Report(Status{Activity: fmt.Sprintf("%s  %s", activity, time.Since(start).Round(time.Second))})
+	})
+}

@@ -1,0 +1,158 @@
+// Package runner runs one test under one schedule: it starts and watches the processes, and counts what they cost.
+package runner
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/gosim/overlay"
+)
+
+// A Test is a test function, fuzz test or example, together with what the search has learned about it.
+type Test struct {
+	Package      *build.Package
+	Name         string
+	Sub          string   // the subtests to run, as in -run; empty for all
+	WholeProcess bool     // the test opens no synctest bubble, so its whole process is simulated
+	After        string   // the earlier tests whose side effects it needs, as in -run; they run first in its process
+	Together     []string // the tests that run in its process as under go test, itself included; nil if it runs alone
+	FailOnLeak   bool     // a leak is a failure even if it occurs under every schedule
+	Focus        string   // the name of the symptom that is being investigated; see Outcome.symptom
+
+	Plain bool // it runs as in the plain run of its package; see plainrun.go
+	Count int  // the value of -test.count in that run
+
+	RealTime       bool   // the test cannot be simulated, and runs in real time
+	RealTimeReason string // how it fails in virtual time, for the report
+
+	AlwaysLeaks      bool                     // the test leaks goroutines under every schedule, which is tolerated
+	Leaked           []diagnose.Leak          // where those goroutines are blocked
+	LockInversions   []diagnose.LockInversion // seen under the default schedule
+	Nondeterministic bool                     // the same seed gave different runs
+	Exhaustive       proof                    // the result of the exhaustive search; nil without Config.All
+	RawLog           string                   // the output under the default schedule, if that passed; see Log
+
+	Seeds uint64        // the number of seeds that it has completed
+	Took  time.Duration // the time that workers have spent on it
+}
+
+// A proof is what an exhaustive search has shown about a test in which it found no failure.
+type proof interface {
+	// Proven reports whether every interleaving of the test passes.
+	Proven() bool
+	fmt.Stringer
+}
+
+// TestsOf returns the selected tests of a package, or nil if it does not build.
+func TestsOf(p *build.Package) (tests []Test) {
+	if p.Binary == "" {
+		return nil
+	}
+	for _, name := range p.Selected {
+		// A test that does not use testing/synctest has its whole process simulated.
+		tests = append(tests, Test{Package: p, Name: name, Sub: p.Subtests[name], WholeProcess: !p.OpensBubble[name]})
+	}
+	return tests
+}
+
+// IsRepeatable reports whether -test.count can run the test many times in one process, each time under a new schedule.
+// That excludes examples, fuzz tests and Ginkgo suites.
+func (t Test) IsRepeatable() bool { return strings.HasPrefix(t.Name, "Test") && !t.Package.Ginkgo }
+
+// GroupName stands for the tests of a package that run together.
+const GroupName = "(together)"
+
+// IsGroup reports whether t stands for several tests that run together.
+func (t Test) IsGroup() bool { return len(t.Together) > 0 }
+
+// Companions returns the other tests that must run in the same process for t to fail.
+func (t Test) Companions() []string {
+	return slices.DeleteFunc(slices.Clone(t.Together), func(name string) bool { return name == t.Name })
+}
+
+// Target describes t for reading its output.
+func (t Test) Target() diagnose.Test {
+	p := t.Package
+	return diagnose.Test{
+		Package: &p.Tree, Name: t.Name, After: t.After, Together: t.Together, Plain: t.Plain, Focus: t.Focus,
+		Ginkgo: p.Ginkgo, DetectsRaces: p.DetectsRaces(),
+	}
+}
+
+// AsVictim returns a group under the name of the member that has failed in the run o.
+func (t Test) AsVictim(o *diagnose.Outcome) Test {
+	t.Name = t.Target().Victim(o)
+	return t
+}
+
+// Log returns what the test and its subtests printed under the default schedule, if that was kept. The lines with which
+// the test itself begins and ends are left out.
+func (t Test) Log() []diagnose.LogLine { return t.Target().ParseLog(t.RawLog) }
+
+// MatchedNothing reports whether -run has asked for subtests that the test does not have.
+func (t Test) MatchedNothing() bool {
+	return t.Sub != "" && strings.Contains(t.RawLog, "testing: warning: no tests to run\n")
+}
+
+// Declaration returns the file, as it is printed, and the line at which the test is declared. If there is no such
+// function, as when a saved schedule has outlived its test, the file is empty.
+func (t Test) Declaration() (file string, line int) {
+	file, line = source.SplitPosition(t.Package.PositionOfTest(t.Name))
+	return t.Package.DisplayPath(file), line
+}
+
+// EarlierTests returns the selected tests that go test runs before t, separated by | as in a -run pattern.
+func (t Test) EarlierTests() string { return TestsBefore(t.Name, t.Package.Selected) }
+
+// TestsBefore returns the tests that precede the named one, separated by | as in a -run pattern.
+func TestsBefore(name string, tests []string) string {
+	return strings.Join(tests[:max(0, slices.Index(tests, name))], "|")
+}
+
+// RunPattern returns the -run pattern that selects the test, with its subtests or the other tests that it needs.
+func (t Test) RunPattern() string {
+	switch {
+	case t.IsGroup():
+		return patternFor(t.Package, t.Together)
+	case t.After != "":
+		return "^(" + t.After + "|" + t.Name + ")$"
+	case t.Sub != "":
+		return "^" + t.Name + "$/" + t.Sub
+	}
+	return "^" + t.Name + "$"
+}
+
+// patternFor returns the -run pattern that selects some tests, or those of their subtests that the user has selected.
+func patternFor(p *build.Package, tests []string) string {
+	var whole, partial []string
+	for _, name := range tests {
+		if sub := p.Subtests[name]; sub != "" {
+			partial = append(partial, "^"+name+"$/"+sub)
+		} else {
+			whole = append(whole, name)
+		}
+	}
+	// The names of thousands of tests could exceed the system's limit on the length of an argument.
+	const manyTests = 500
+	if len(whole) == len(p.TestNames) && len(whole) > manyTests {
+		return "."
+	}
+	return strings.Join(append([]string{"^(" + strings.Join(whole, "|") + ")$"}, partial...), "|")
+}
+
+// A FailedRun is a run of a test that failed, with what is needed to repeat it.
+type FailedRun struct {
+	Schedule    overlay.RunConfig
+	Outcome     diagnose.Outcome
+	Saved       bool // the schedule came from a file
+	ByDefault   bool // it is the first run of the test, under the default schedule
+	Constant    bool // the test has failed with every seed, too
+	UnderGoTest bool // the test fails under plain go test too
+	Hinted      bool // the schedule came from a hint
+	Starved     bool // it came from starveGoroutines
+}

@@ -1,0 +1,235 @@
+package runner
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/progress"
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/sandbox"
+)
+
+// gorace holds the options of the race detector. It must not sleep at exit, and must report a race again in every run
+// of a process.
+const gorace = "GORACE=atexit_sleep_ms=0 suppress_equal_stacks=0 suppress_equal_addresses=0 "
+
+// A Worker runs one test process at a time.
+type Worker struct {
+	Board    *overlay.SharedMem
+	Timeout  time.Duration
+	Args     []string  // extra arguments for the test binary
+	Number   int       // unique among the workers
+	Repeat   int       // how often to run each seed
+	Deadline time.Time // when to stop any run; zero for never
+	Pool     *Pool
+	Reporter *progress.Reporter
+	Coverage build.CoverageSlot
+	Probing  bool // stop a run early if the test appears to need real time
+
+	// OverBudget reports whether a run must be stopped that has used this much CPU time. It is nil if there is no limit.
+	OverBudget func(running time.Duration) bool
+	Account    *atomic.Int64 // if set, it is charged for CPU time in the place of the package
+	Steps      uint64        // the cost of all its simulated processes so far
+	CPU        time.Duration // the CPU time of all its processes so far
+}
+
+// OutOfTime reports whether the worker's deadline has passed, or its budget of CPU time is used up.
+func (w *Worker) OutOfTime() bool {
+	return !w.Deadline.IsZero() && time.Now().After(w.Deadline) || w.OverBudget != nil && w.OverBudget(0)
+}
+
+// Run runs a test once under a schedule, in a new process. args are extra arguments for the test binary.
+func (w *Worker) Run(t Test, o overlay.RunConfig, args ...string) diagnose.Outcome {
+	if t.RealTime {
+		return w.RunInRealTime(t, o.Seed, w.Timeout)
+	}
+	const exclusive = false
+	wasAlone, unlock := w.Pool.LockDir(t.Package, exclusive)
+	defer unlock()
+	out := w.runProcess(t, o, args...)
+	out.Alone = wasAlone()
+	return out
+}
+
+// ConfirmAlone rules out that a run has failed only because concurrent tests used the same files. out is the outcome of
+// that run under schedule. If it is a failure, ConfirmAlone repeats the run while no other test of the package runs,
+// and returns the new outcome. If that passes, the package's tests run one at a time from then on.
+func (w *Worker) ConfirmAlone(
+	t Test, schedule overlay.RunConfig, out diagnose.Outcome, args ...string,
+) diagnose.Outcome {
+	// A test that only leaked has otherwise passed, so shared files have not disturbed it.
+	if !out.Failed || out.Alone || out.OnlyLeaked() {
+		return out
+	}
+	// Running alone would not help a test that was stopped because it appears to need real time.
+	if needsRealTime := out.Stopped() && out.MayTalkToChild() || StoppedAsSlow(&out); needsRealTime {
+		return out
+	}
+	const exclusive = true
+	_, unlock := w.Pool.LockDir(t.Package, exclusive)
+	defer unlock()
+	out = w.runProcess(t, schedule, args...)
+	if !out.Failed {
+		w.Pool.dirOf(t.Package).serial.Store(true)
+	}
+	return out
+}
+
+// runProcess starts the test binary under a schedule, waits for it and classifies the result. The caller must hold the
+// lock on the package's directory.
+func (w *Worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) diagnose.Outcome {
+	if t.WholeProcess {
+		schedule.StandaloneStart = StartTime(schedule)
+	}
+	c, output := w.testCommand(t, args...)
+	w.Board.Attach(c, schedule) // the board is the memory that the worker shares with the process
+	w.Pool.Runs.Add(1)
+	err := w.supervise(c)
+	w.chargeCPU(t.Package, c)
+	const runsInProcess = 1
+	w.chargeSteps(t.Package, runsInProcess)
+	if errors.Is(err, errOutOfTime) {
+		return diagnose.Outcome{OutOfTime: true}
+	}
+	o := t.Target().Outcome(output.String(), err)
+	// usedAfterEnd means that a goroutine used its testing.T after the test had completed.
+	if o.UsedAfterEnd && schedule.Modes&overlay.CheckLeaks != 0 {
+		// The leak check keeps goroutines running that would have ended with the process, so it may have caused this.
+		schedule.Modes &^= overlay.CheckLeaks
+		return w.runProcess(t, schedule, args...)
+	}
+	// Add what the runtime has recorded about the run, and classify the features that it could not simulate.
+	o.Record = w.Board.Record()
+	for _, line := range o.Unsupported {
+		o.Notes = append(o.Notes, diagnose.ParseNote(line))
+	}
+	return o
+}
+
+// testCommand returns the command that runs a test with extraArgs, and the buffer that receives its output.
+func (w *Worker) testCommand(t Test, extraArgs ...string) (*exec.Cmd, *LimitedBuffer) {
+	// A test that uses testing/synctest runs its subtests one at a time, under the timeout of package testing. If the
+	// whole process is simulated, that timeout would fire in virtual time, so the worker's watchdog enforces it instead.
+	parallel, timeout := "1", w.Timeout.String()
+	if t.WholeProcess {
+		parallel, timeout = "8", "0"
+	}
+	args := []string{
+		"-test.run", t.RunPattern(), "-test.paniconexit0", "-test.timeout", timeout,
+		"-test.benchtime", "100x", // otherwise testing.Benchmark would run for a second of virtual time
+	}
+	if !t.Package.Ginkgo { // Ginkgo rejects this flag
+		args = append(args, "-test.parallel", parallel)
+	}
+	c := exec.Command(t.Package.Binary, slices.Concat(args, extraArgs, w.Args)...)
+	c.Dir = t.Package.Dir
+	c.Env = append(os.Environ(), "PWD="+c.Dir, gorace+os.Getenv("GORACE"), "GOTRACEBACK=all", "GINKGO_NO_COLOR=1")
+	if t.WholeProcess {
+		// Give the process an empty temporary directory, and make it use Go's own DNS resolver instead of the C library's.
+		c.Env = append(c.Env, sandbox.TempEnv+"="+w.resetTempDir(),
+			"GODEBUG="+strings.TrimPrefix(os.Getenv("GODEBUG")+",netdns=go", ","))
+	}
+	c.SysProcAttr = build.OwnProcessGroup()
+	c.WaitDelay = time.Second // a child of the test may hold its output open
+	out := &LimitedBuffer{}
+	c.Stdout, c.Stderr = out, out
+	// Make the process record its coverage and, for the result cache, the inputs that it reads, if these are wanted.
+	w.Coverage.Attach(c, t.Package, w.Number)
+	t.Package.Inputs.Attach(c)
+	return c, out
+}
+
+// resetTempDir empties the worker's temporary directory and returns it. The name is the same in every run, for
+// determinism, and short, because the path of a Unix socket has at most 107 bytes.
+func (w *Worker) resetTempDir() string {
+	dir := filepath.Join(os.TempDir(), fmt.Sprintf("%03d", w.Number))
+	_ = os.RemoveAll(dir)
+	_ = os.MkdirAll(dir, 0o777) // if this fails, the test reports it
+	return dir
+}
+
+// RunCompiled runs a test binary that has the schedule of t compiled in, with args as its only arguments. It gets
+// shared memory only for the watchdog and for the stacks of its failures. start is the virtual time at which it starts.
+func (w *Worker) RunCompiled(t Test, binary string, start time.Time, args ...string) diagnose.Outcome {
+	c, output := w.testCommand(t)
+	c.Path, c.Args = binary, append([]string{binary, "-test.paniconexit0"}, args...)
+	w.Board.Attach(c, overlay.RunConfig{StandaloneStart: start})
+	err := w.supervise(c)
+	return t.Target().Outcome(output.String(), err)
+}
+
+// RunInOneProcess runs the test with up to n seeds, starting at from, in a single process that exits at the first
+// failure. It returns how many seeds passed, and the outcome of the last run. If all passed, that has only the hash of
+// the last schedule. After a failure it has the output of the whole process.
+func (w *Worker) RunInOneProcess(t Test, from, n uint64) (passed uint64, last diagnose.Outcome) {
+	var schedules []overlay.RunConfig
+	for seed := from; seed < from+n; seed++ {
+		o := t.SeededSchedule(seed)
+		if t.WholeProcess {
+			o.StandaloneStart = StartTime(o)
+		}
+		schedules = append(schedules, o)
+	}
+	c, output := w.testCommand(t, "-test.failfast", "-test.count", fmt.Sprint(len(schedules)))
+	w.Board.AttachBatch(c, schedules)
+	const exclusive = false // other tests may use the package's directory meanwhile
+	_, unlock := w.Pool.LockDir(t.Package, exclusive)
+	defer unlock()
+	err := w.supervise(c)
+	// The process has written the result of each run to the shared memory.
+	runs := w.Board.Runs()
+	for passed < uint64(len(runs)) && !runs[passed].Failed {
+		passed++
+	}
+	// Charge the runs, including one that did not pass, to the budgets of the search.
+	started := min(passed+1, n)
+	w.Pool.Runs.Add(started)
+	w.chargeCPU(t.Package, c)
+	w.chargeSteps(t.Package, started)
+	switch {
+	case passed == n:
+		last.Hash = runs[n-1].Hash
+	case errors.Is(err, errOutOfTime):
+		last.OutOfTime = true
+	default:
+		last = t.Target().Outcome(output.String(), err)
+	}
+	return passed, last
+}
+
+// A test that cannot be simulated runs in real time, with the machine's clock, sockets and scheduler. A seed then only
+// injects delays, and does not reproduce a run.
+
+// RunInRealTime runs a test once with the real clock, sockets and scheduler. The seed only injects short delays.
+// No other test of the package runs meanwhile, because they may use the same ports.
+func (w *Worker) RunInRealTime(t Test, seed uint64, timeout time.Duration) diagnose.Outcome {
+	const exclusive = true
+	_, unlock := w.Pool.LockDir(t.Package, exclusive)
+	defer unlock()
+	w.Pool.Runs.Add(1)
+	output, err := w.runBinary(t, t.Package.Binary, timeout, overlay.RealDelayEnv(seed), gorace+os.Getenv("GORACE"),
+		"GINKGO_NO_COLOR=1")
+	if !diagnose.ExitedByItself(err) {
+		if w.OutOfTime() {
+			return diagnose.Outcome{OutOfTime: true}
+		}
+		// The process was stopped by a signal. Drop the register dump that came with its stacks.
+		output = registers.ReplaceAllString(output, "")
+	}
+	o := t.Target().Outcome(output, err)
+	o.Alone = true
+	return o
+}
+
+// registers matches the signal and register dump that a process prints along with its stacks.
+var registers = regexp.MustCompile(`(?m)^(SIG\w+: .*|PC=.*|\w+ +0x[0-9a-f]+)\n`)

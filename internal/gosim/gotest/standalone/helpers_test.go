@@ -1,0 +1,34 @@
+package standalone
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest/schedule"
+	"gyre/internal/gosim/gotest/source"
+)
+
+// sendingPackage returns a package with the file a.go, which sends in lines 5 and 7.
+func sendingPackage(t *testing.T) *source.Tree {
+	const src = "package m\n\nfunc F() {\n\tgo func() {\n\t\tc <- 1\n\t}()\n\tc <- 1\n}\n\nfunc G() { F() }\n"
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "a.go"), []byte(src), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	return &source.Tree{Path: "m", ModulePath: "m", Dir: dir, ModuleDir: dir, WorkDir: dir}
+}
+
+func fileOf(t *testing.T, cause finding.Cause, sched string) *schedule.File {
+	return &schedule.File{Saved: finding.Saved{Record: finding.Record{Cause: cause}}, Schedule: mustParseSchedule(t, sched)}
+}
+
+func mustParseSchedule(t *testing.T, text string) schedule.Saved {
+	t.Helper()
+	s, err := schedule.Parse(text)
+	if err != nil {
+		t.Fatalf("%v in\n%s", err, text)
+	}
+	return s
+}

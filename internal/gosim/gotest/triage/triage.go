@@ -1,0 +1,314 @@
+// Package triage gives a test its first run, and decides whether the test or the simulation is to blame for a failure.
+package triage
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/overlay"
+)
+
+// A Triager gives tests their first runs on a worker.
+type Triager struct {
+	*runner.Worker
+	// ChecksGoTest makes it find out whether a failure under the default schedule always occurs under go test too, because
+	// a flag would excuse it otherwise.
+	ChecksGoTest bool
+	// The seeds that the search will run. A count of 0 means no limit.
+	FirstSeed, SeedCount uint64
+}
+
+// A Result says whether a test passes, fails or must be skipped, and how it must be run.
+type Result struct {
+	Test      runner.Test       // the test, updated with what its runs have shown
+	Skipped   *SkippedTest      // set if the test must be skipped; it takes precedence over failure
+	Failure   *runner.FailedRun // set if the test has failed
+	OutOfTime bool              // the deadline passed before there was an answer
+	Seeds     uint64            // the number of seeds, from the first on, that it has passed meanwhile
+
+	// These describe the run under the default schedule.
+	Cpu        time.Duration
+	Quick      bool          // it took less than a second of CPU time
+	FirstSteps uint64        // its cost without that of the process
+	Waits      time.Duration // how long it took on its own clock
+	Uses       overlay.Uses
+	Starvation []overlay.Switch // see starvationDelays
+}
+
+// A SkippedTest is a test that is not run with seeds, because its result does not depend on the schedule.
+type SkippedTest struct {
+	runner.Test
+	Reason SkipReason
+	Detail string // a few words for the report, or empty
+}
+
+// A SkipReason says why a test is not run with seeds.
+type SkipReason int
+
+// The reasons for skipping a test.
+const (
+	SkipsItself       SkipReason = iota // the test calls Skip
+	NeedsUnavailable                    // it needs a host, a service or a feature that the sandbox lacks
+	FailsOnlyInGyre                     // it fails under every schedule, but passes under go test
+	NeedsEarlierTests                   // it fails alone, and passes after the tests before it
+	Inconclusive                        // it fails under every schedule, and go test gave no clear answer
+	NeedsRealMachine                    // it needs real time, a real socket or a child process, and there is no sandbox
+)
+
+// FirstRun runs a test with the default schedule and, if it fails, finds out why. If the test turns out to depend on
+// the tests before it, FirstRun starts over and runs those first.
+func (w *Triager) FirstRun(t runner.Test) *Result {
+	r := w.runUnseeded(t, true)
+	if r.Skipped != nil && r.Skipped.Reason == NeedsEarlierTests {
+		t.After = t.EarlierTests()
+		r = w.runUnseeded(t, true)
+	}
+	if f := r.Failure; f != nil && r.Skipped == nil {
+		f.ByDefault = true
+		if w.ChecksGoTest && !f.UnderGoTest && !f.Outcome.OnlyLeaked() {
+			f.UnderGoTest = alwaysFailsUnderGoTest(w.Worker, r.Test, &f.Outcome)
+		}
+	}
+	return r
+}
+
+// runUnseeded gives a test its first run, under the default schedule. The result says whether the test passes, fails or
+// must be skipped, and has the measurements with which the search plans further runs.
+//
+// If probing is set, the run is stopped early when the test appears to need real time.
+func (w *Triager) runUnseeded(t runner.Test, probing bool) *Result {
+	var profile defaultRunProfile
+	o := runAndProfile(w.Worker, &t, probing, &profile)
+	// The source suggested that the test uses testing/synctest, but it did not. Simulate its whole process instead.
+	if !t.WholeProcess && o.Bubbles == 0 && !o.OutOfTime {
+		t.WholeProcess = true
+		o = runAndProfile(w.Worker, &t, probing, &profile)
+	}
+
+	r := w.judgeFirstRun(t, o)
+
+	if t.WholeProcess { // a test that uses testing/synctest must not be delayed
+		r.Starvation = profile.starvation
+	}
+	r.Waits, r.Uses = cmp.Or(r.Waits, o.Took(t.Name)), o.Uses
+	r.Cpu, r.Quick = profile.cpu, profile.cpu < time.Second
+	startupSteps := min(profile.steps, runner.ProcessSteps(t.Package))
+	r.FirstSteps = profile.steps - startupSteps
+	return r
+}
+
+// judgeFirstRun decides from o, the outcome of a test under the default schedule, whether the test passes, fails or
+// must be skipped. That may take further runs. A goroutine leak that occurs under every schedule is tolerated, unless
+// the user has asked for a strict check.
+func (w *Triager) judgeFirstRun(t runner.Test, o diagnose.Outcome) *Result {
+	r := &Result{Test: t, OutOfTime: o.OutOfTime}
+	if mayBeTolerated := o.OnlyLeaked() && !t.FailOnLeak; mayBeTolerated && !o.Skipped(t.Name) {
+		r.Test.AlwaysLeaks, r.Seeds = w.leaksWithSeeds(t, diagnose.ParseLeaks(&t.Package.Tree, o.Ending))
+	}
+	passedButForLeak := !o.Failed || o.OnlyLeaked()
+	switch {
+	case r.Test.AlwaysLeaks:
+		r.Test.Leaked = diagnose.ParseLeaks(&t.Package.Tree, o.Ending)
+	case passedButForLeak && o.Skipped(t.Name):
+		r.Skipped = &SkippedTest{t, SkipsItself, ""}
+	case o.Failed:
+		return w.triage(t, &runner.FailedRun{Schedule: t.DefaultSchedule(), Outcome: o})
+	}
+	return r
+}
+
+// A defaultRunProfile is what a run under the default schedule has shown about a test, apart from its outcome.
+type defaultRunProfile struct {
+	cpu        time.Duration
+	steps      uint64           // the cost of the run, including that of starting a process
+	starvation []overlay.Switch // see starvationDelays
+}
+
+// runAndProfile runs a test under the default schedule and returns the outcome. A failure is repeated if concurrent
+// tests may have caused it. If probing is set, the run is stopped early when the test appears to need real time.
+//
+// It stores the cost of the run in profile, and keeps the test's log. If the test passes or only leaks, it also
+// analyzes the trace: for locks that are taken in both orders, and for goroutines that later runs should hold back.
+func runAndProfile(w *runner.Worker, t *runner.Test, probing bool, profile *defaultRunProfile) diagnose.Outcome {
+	const verbose = "-test.v" // makes the output say whether the test skips itself
+	schedule := t.DefaultSchedule()
+	schedule.Trace = true
+	cpuBefore, stepsBefore := w.CPU, w.Steps
+	w.Probing = probing
+	o := w.Run(*t, schedule, verbose)
+	w.Probing = false
+	profile.cpu, profile.steps = w.CPU-cpuBefore, w.Steps-stepsBefore
+
+	if !o.Failed || o.OnlyLeaked() {
+		trace := w.Board.Trace()
+		t.LockInversions = diagnose.LockInversions(&t.Package.Tree, trace)
+		profile.starvation = starvationDelays(&t.Package.Tree, trace, w.Board.Points())
+	}
+
+	// Find out whether a deadlock is due to a cycle of locks now, because a repeated run would overwrite the trace.
+	lockCycle := o.BlockedForever && !o.OnlyLeaked() && diagnose.HasLockCycle(w.Board.Trace())
+	o = w.ConfirmAlone(*t, t.DefaultSchedule(), o, verbose)
+	t.RawLog = o.Verbose
+	o.LockCycle = lockCycle && o.BlockedForever // only if the deadlock is confirmed
+	return o
+}
+
+// leaksWithSeeds finds out whether a test that leaks goroutines under the default schedule does so under any schedule,
+// in which case the leak is tolerated. usual lists the goroutines that it leaked.
+//
+// It runs the first few seeds of the search, and reports whether the test leaks or fails with each. So that the search
+// need not repeat them, passed says how many in a row, from the first on, showed nothing but the tolerated leak.
+func (w *Triager) leaksWithSeeds(t runner.Test, usual []diagnose.Leak) (always bool, passed uint64) {
+	seeds := uint64(3)
+	if w.SeedCount > 0 { // 0 means no limit
+		seeds = min(seeds, w.SeedCount)
+	}
+	allPassed := w.Repeat == 1 // a seed that is to be repeated does not pass with a single run
+	for i := range seeds {
+		o := w.Run(t, t.SeededSchedule(w.FirstSeed+i))
+		if !o.Failed && !o.OutOfTime {
+			return false, 0
+		}
+		allPassed = allPassed && showsOnlyUsualLeak(t, &o, usual)
+		if allPassed {
+			passed++
+		}
+	}
+	return true, passed
+}
+
+// showsOnlyUsualLeak reports whether a run failed only by a leak that can be tolerated. A leak cannot be if some
+// goroutine is stuck on a lock and is not among the usual ones.
+func showsOnlyUsualLeak(t runner.Test, o *diagnose.Outcome, usual []diagnose.Leak) bool {
+	isNewLockWait := func(l diagnose.Leak) bool { return l.Reason == diagnose.WaitLock && !slices.Contains(usual, l) }
+	return o.OnlyLeaked() && !slices.ContainsFunc(diagnose.ParseLeaks(&t.Package.Tree, o.Ending), isNewLockWait)
+}
+
+// triage finds out whether the test or the simulation is to blame for first, a failure under the default schedule. If
+// some seed passes, it is an ordinary failure. If none does, or Gyre had to stop the run, the simulation may be at
+// fault. The test is then tried in real time and under plain go test, and the result may say to skip it.
+func (w *Triager) triage(t runner.Test, first *runner.FailedRun) *Result {
+	o := &first.Outcome
+	// A definite bug, such as a data race, needs no passing seed, unless the test used something that is not simulated.
+	isReportedAnyway := IsDefiniteBug(o, t) && len(o.Unsupported) == 0
+	if !o.Stopped() {
+		if isOrdinary := isReportedAnyway || !failsWithEverySeed(w.Worker, t); isOrdinary {
+			return ConfirmFailure(w.Worker, t, first)
+		}
+	}
+
+	// The simulation may be at fault. If the test passes in real time, it keeps running that way.
+	if r := tryRealTime(w.Worker, t, o); r != nil {
+		return r
+	}
+	// The run was cut short to try real time, which did not help. Simulate it again, this time to its end.
+	if runner.StoppedAsSlow(o) {
+		const probing = false
+		return w.runUnseeded(t, probing)
+	}
+	skipped, underGoTest := ClassifyConstantFailure(w.Worker, t, o) // may run plain go test
+	first.Constant, first.UnderGoTest = true, underGoTest
+	return &Result{Test: t, Failure: first, Skipped: skipped}
+}
+
+// failsWithEverySeed reports whether a test fails with seeds 1 to 20. If the test is slow, it tries fewer, but at least
+// three. The seeds run without delays, with which a test that expects its work to take time would sometimes pass.
+func failsWithEverySeed(w *runner.Worker, t runner.Test) bool {
+	const minSeeds, maxSeeds, budget = 3, 20, 2 * time.Second
+	start := w.CPU
+	for seed := uint64(1); seed <= minSeeds || seed <= maxSeeds && w.CPU-start < budget; seed++ {
+		schedule := t.SeededSchedule(seed)
+		schedule.Modes &^= runner.DelayModes
+		if o := w.Run(t, schedule); !o.Failed && !o.OutOfTime {
+			return false
+		}
+	}
+	return true
+}
+
+// IsDefiniteBug reports whether the failure is a bug even if it occurs under every schedule, whatever go test
+// says: a data race, misuse of a channel or of package sync, a cycle of locks, or a leak with --leaks.
+func IsDefiniteBug(o *diagnose.Outcome, t runner.Test) bool {
+	return o.DataRace || o.SyncMisuse || o.LockCycle || t.FailOnLeak && o.OnlyLeaked()
+}
+
+// RealTimeLimit returns how long to wait in real time for a test that failed in virtual time. The limit is short
+// if the test probably hangs there too.
+func RealTimeLimit(w *runner.Worker, o *diagnose.Outcome) time.Duration {
+	const soon = 5 * time.Second // go test itself would wait for ten minutes
+	if o.MayHangEverywhere() || runner.StoppedAsSlow(o) {
+		return min(w.Timeout, soon)
+	}
+	return w.Timeout
+}
+
+// ClassifyConstantFailure explains why a test fails under every schedule, if necessary by running it under plain
+// go test. skipped is nil if the failure counts, and underGoTest then says whether go test has failed or hung too.
+func ClassifyConstantFailure(
+	w *runner.Worker, t runner.Test, o *diagnose.Outcome,
+) (skipped *SkippedTest, underGoTest bool) {
+	// The runtime knows whether the test has needed something that the simulation does not offer.
+	if o.NeedsRemoteHost() || len(o.Unsupported) > 0 && !o.MayTalkToChild() {
+		return &SkippedTest{t, NeedsUnavailable, "it needs " + strings.Join(o.Unsupported, ", ")}, false
+	}
+	if IsDefiniteBug(o, t) {
+		return nil, false
+	}
+	verdict, detail := w.RunUnderGoTest(t, RealTimeLimit(w, o))
+	detail = t.Package.RewritePaths(detail)
+	switch verdict {
+	case runner.NativeRefused: // go test failed only because it ran offline, which says nothing about the simulation
+		return nil, false
+	case runner.NativeFails:
+		return nil, true
+	case runner.NativeNeedsEarlier:
+		return &SkippedTest{t, NeedsEarlierTests, detail}, false
+	case runner.NativePasses:
+		detail = SimulationProblem(o, t)
+		if dependency := t.Package.CgoDependency(); dependency != "" {
+			detail = fmt.Sprintf("go test builds %s with cgo. Set CGO_ENABLED=1 (%s)", dependency, detail)
+		}
+		return &SkippedTest{t, FailsOnlyInGyre, detail}, false
+	}
+	// Goroutines were blocked forever, and plain go test gives no answer: that is a real deadlock.
+	if o.MayHangEverywhere() {
+		return nil, true
+	}
+	return &SkippedTest{t, Inconclusive, detail}, false
+}
+
+// SomeSeedAvoids reports whether each of the symptoms that t has shown is absent under one of the first few seeds. It
+// injects no delays.
+func SomeSeedAvoids(w *runner.Worker, t runner.Test, symptoms []diagnose.Symptom) bool {
+	const seeds = 10
+	constant := slices.Clone(symptoms)
+	for seed := uint64(1); seed <= seeds && len(constant) > 0; seed++ {
+		schedule := t.SeededSchedule(seed)
+		schedule.Modes &^= runner.DelayModes
+		o := w.Run(t, schedule)
+		constant = slices.DeleteFunc(constant, func(sym diagnose.Symptom) bool {
+			return !o.FocusOn(func(other diagnose.Symptom) bool { return other.Name == sym.Name })
+		})
+	}
+	return len(constant) == 0
+}
+
+// PlainRunRepeats is how often a failure in real time must occur in a row before it counts.
+const PlainRunRepeats = 3
+
+// alwaysFailsUnderGoTest reports whether a test fails in each of a few runs of plain go test. o is its failure under
+// the default schedule.
+func alwaysFailsUnderGoTest(w *runner.Worker, t runner.Test, o *diagnose.Outcome) bool {
+	for range PlainRunRepeats {
+		verdict, _ := w.RunUnderGoTest(t, RealTimeLimit(w, o))
+		if verdict != runner.NativeFails && (verdict != runner.NativeUnknown || !o.MayHangEverywhere()) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,335 @@
+package triage
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/fakerun"
+)
+
+func TestRealTimeLimitIsShortIfTheTestMayHangThere(t *testing.T) {
+	blocked := diagnose.Diagnosis{BlockedForever: true}
+	for name, c := range map[string]struct {
+		outcome       diagnose.Outcome
+		timeout, want time.Duration
+	}{
+		"failed":          {diagnose.Outcome{Failed: true}, time.Minute, time.Minute},
+		"spins":           {diagnose.Outcome{StopReason: runner.ErrSpins}, time.Minute, time.Minute},
+		"slow":            {diagnose.Outcome{StopReason: runner.ErrSlow}, time.Minute, 5 * time.Second},
+		"blocked":         {diagnose.Outcome{Diagnosis: blocked}, time.Minute, 5 * time.Second},
+		"shorter timeout": {diagnose.Outcome{Diagnosis: blocked}, time.Second, time.Second},
+		"waits for child": {diagnose.Outcome{Diagnosis: blocked, Record: fakebin.ChildAndSockets}, time.Minute, time.Minute},
+	} {
+		if got := RealTimeLimit(&runner.Worker{Timeout: c.timeout}, &c.outcome); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestDefiniteBugIsReportedWithoutAnotherRun(t *testing.T) {
+	for _, c := range []struct {
+		diagnose.Diagnosis
+		failOnLeak, want bool
+	}{
+		{diagnose.Diagnosis{DataRace: true}, false, true},
+		{diagnose.Diagnosis{SyncMisuse: true}, false, true},
+		{diagnose.Diagnosis{LockCycle: true}, false, true},
+		{diagnose.Diagnosis{Crash: diagnose.CrashLeak}, true, true},
+		{diagnose.Diagnosis{Crash: diagnose.CrashLeak}, false, false},
+		{diagnose.Diagnosis{BlockedForever: true}, true, false},
+	} {
+		test, first := runner.Test{FailOnLeak: c.failOnLeak}, &runner.FailedRun{Outcome: diagnose.Outcome{Diagnosis: c.Diagnosis}}
+		if got := IsDefiniteBug(&first.Outcome, test); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+		if !c.want {
+			continue
+		}
+		// With a refusal it may be an artifact, but real time is not tried. Nor is go test if the run was stopped.
+		refused, stopped := *first, *first
+		refused.Outcome.Refused, stopped.Outcome.StopReason = "a socket", runner.ErrIdle
+		for _, run := range []*runner.FailedRun{first, &refused, &stopped} {
+			if r := new(Triager).triage(test, run); r.Failure != run || r.Skipped != nil {
+				t.Errorf("%+v: got %+v", run.Outcome, r)
+			}
+		}
+	}
+}
+
+func TestWhatIsNotSimulatedSkipsTheTest(t *testing.T) {
+	missing := &diagnose.Outcome{Record: overlay.Record{Unsupported: []string{"a", "b"}}}
+	for want, o := range map[string]*diagnose.Outcome{"a, b": missing,
+		"": {Notes: []diagnose.Note{{Kind: diagnose.NoteRemoteHost}}}} {
+		s, _ := ClassifyConstantFailure(new(runner.Worker), runner.Test{}, o)
+		if s == nil || s.Reason != NeedsUnavailable || s.Detail != "it needs "+want {
+			t.Errorf("got %+v, want the detail %q", s, want)
+		}
+	}
+	for want, o := range map[string]*diagnose.Outcome{"a, b": missing, "a socket": {Refused: "a socket"}} {
+		s := skipIfNeedsRealMachine(new(runner.Worker), runner.Test{}, o).Skipped
+		if s.Reason != NeedsRealMachine || s.Detail != "it needs "+want {
+			t.Errorf("offline: got %+v, want the detail %q", s, want)
+		}
+	}
+}
+
+func TestSimulationProblemNamesTheMostSpecificCause(t *testing.T) {
+	exit := errors.New("exit status 3")
+	for want, o := range map[string]diagnose.Outcome{
+		runner.ErrChildSockets.Error(): {Record: fakebin.ChildAndSockets, StopReason: runner.ErrIdle},
+		"it needs a, b":                {Record: overlay.Record{Unsupported: []string{"a", "b"}}, StopReason: runner.ErrIdle},
+		runner.ErrSlow.Error():         {StopReason: runner.ErrSlow, ExitErr: exit},
+		"exit status 3":                {ExitErr: exit},
+		"exit status 3: oh":            {ExitErr: exit, Output: "oh\nno"},
+		"crashed":                      {ExitErr: exit, Output: "crashed", Diagnosis: diagnose.Diagnosis{Crash: diagnose.CrashLeak}},
+		"failed":                       {Output: "failed"},
+	} {
+		if got := SimulationProblem(&o, runner.Test{Package: &build.Package{}}); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestRefusalIsAnArtifactOnlyInVirtualTime(t *testing.T) {
+	refused := &runner.FailedRun{Outcome: diagnose.Outcome{Refused: "a socket"}}
+	if w := new(runner.Worker); !MayBeArtifact(w, runner.Test{}, refused) || MayBeArtifact(w, runner.Test{RealTime: true}, refused) {
+		t.Error("the refusal is misjudged")
+	}
+}
+
+func TestFirstRunsDecideHowATestIsSearched(t *testing.T) {
+	f := fakerun.New(t, fakebin.Passes)
+	skips := fakebin.Result{Output: fakebin.ReportResult("TestA", "skip")}
+	for name, c := range map[string]struct {
+		behavior        fakebin.Behavior
+		processes, want string
+	}{
+		"prints that it skips": {fakebin.Always(fakebin.Result{Output: "--- SKIP: TestA (0.00s)\n"}), "replay", ""},
+		"passes":               {fakebin.Passes, "replay", ""},
+		"skips":                {fakebin.Always(skips), "replay", "skips"},
+		"skips and leaks":      {fakebin.Always(fakebin.FailsWith(skips.Output + fakebin.LeaksIn("select").Output)), "replay", "skips"},
+		"skips and fails":      {fakebin.InTurn(fakebin.FailsWith(skips.Output + fakebin.MisusesSync.Output)), "replay", "fails"},
+		"a seed passes":        {fakebin.FailsWithSeeds(0, 1), "replay 1 2", "fails"},
+		"a definite bug":       {fakebin.Always(fakebin.MisusesSync), "replay", "fails"},
+		"always leaks":         {fakebin.Always(fakebin.LeaksIn("select")), "replay 1 2 3", "leaks 1 with 3 seeds"},
+		"leaks only at first":  {fakebin.InTurn(fakebin.LeaksIn("select")), "replay 1 1", "fails"},
+		"passes in real time": {fakebin.FailsIf(func(r fakebin.Run) bool { return r.Kind != "real" }), "",
+			"real time: " + fakebin.WrongInFirst},
+	} {
+		f.Set(c.behavior)
+		r, got := triagerOf(f, 0).FirstRun(f.Test), ""
+		switch {
+		case r.Skipped != nil && r.Skipped.Reason == SkipsItself:
+			got = "skips"
+		case r.Failure != nil:
+			got = "fails"
+		case r.Test.AlwaysLeaks:
+			got = fmt.Sprintf("leaks %d with %d seeds", len(r.Test.Leaked), r.Seeds)
+		case r.Test.RealTime:
+			got = "real time: " + r.Test.RealTimeReason
+		}
+		check.Equal(t, name, got, c.want)
+		if c.processes != "" {
+			check.Equal(t, name+": processes", f.History(), c.processes)
+		}
+	}
+	f.Set(fakebin.Always(fakebin.LeaksIn("select")))
+	f.Test.FailOnLeak = true
+	check.Equal(t, "with --leaks, a constant leak fails", triagerOf(f, 0).FirstRun(f.Test).Failure != nil, true)
+}
+
+func TestTestThatOpensNoBubbleIsSimulatedAsAWhole(t *testing.T) {
+	f := fakerun.New(t, fakebin.Passes)
+	for bubbles, processes := range map[uint64]string{0: "replay replay", 1: "replay"} {
+		log := "starts\t1\t1\t2\t\t" + fakebin.LineAt(10) + "\n"
+		f.Set(fakebin.Always(fakebin.Result{Record: overlay.Record{Bubbles: bubbles}, Points: spinPoints, Output: "hello\n", Log: log}))
+		r := triagerOf(f, 0).FirstRun(runner.Test{Package: f.Test.Package, Name: "TestA"})
+		check.Equal(t, "whole process", r.Test.WholeProcess, bubbles == 0)
+		check.Equal(t, "processes", f.History(), processes)
+		check.Equal(t, "goroutines to starve", len(r.Starvation), int(1-bubbles))
+		check.Equal(t, "log", r.Test.RawLog, "hello\n")
+		check.Equal(t, "steps without those of the process", r.FirstSteps, runner.StepsPerRun+spinPoints)
+		check.Equal(t, "quick", r.Quick, true)
+		check.Equal(t, "later runs are probes", f.Probing, false)
+	}
+}
+
+func TestTestThatNeedsEarlierOnesRunsAfterThem(t *testing.T) {
+	f := fakerun.New(t, fakebin.Passes)
+	f.Test.Name = "TestB"
+	afterA := func(r fakebin.Run) bool { return strings.Contains(r.Args, "^(TestA|TestB)$") }
+	f.Set(func(r fakebin.Run) fakebin.Result {
+		return map[bool]fakebin.Result{false: fakebin.FailsIn("TestB", 10)}[afterA(r)]
+	})
+	if r := triagerOf(f, 0).FirstRun(f.Test); r.Skipped != nil || r.Failure != nil || r.Test.After != "TestA" {
+		t.Errorf("got %+v", r)
+	}
+
+	passedOnce := false
+	f.Set(func(r fakebin.Run) fakebin.Result {
+		if afterA(r) && !passedOnce {
+			passedOnce = true
+			return fakebin.Result{}
+		}
+		return fakebin.FailsIn("TestB", 10)
+	})
+	check.Equal(t, "go test contradicts itself", triagerOf(f, 0).FirstRun(f.Test).Failure.UnderGoTest, true)
+}
+
+func TestSeedsThatShowOnlyTheUsualLeakCount(t *testing.T) {
+	f := fakerun.New(t, fakebin.Passes)
+	usual, onLock := fakebin.LeaksIn("select"), fakebin.LeaksIn("sync.Mutex.Lock")
+	for name, c := range map[string]struct {
+		usual        fakebin.Result
+		behavior     fakebin.Behavior
+		repeat       int
+		count, seeds uint64
+	}{
+		"another harmless leak": {usual, fakebin.Always(fakebin.LeaksIn("chan receive")), 1, 0, 3},
+		"few seeds":             {usual, fakebin.Always(usual), 1, 2, 2},
+		"repeated seeds":        {usual, fakebin.Always(usual), 2, 0, 0},
+		"a failure":             {usual, fakebin.InTurn(usual, fakebin.FailsAt(4), usual), 1, 0, 1},
+		"a new wait for a lock": {usual, fakebin.InTurn(usual, usual, onLock), 1, 0, 2},
+		"the usual wait":        {onLock, fakebin.Always(onLock), 1, 9, 3},
+	} {
+		f.Set(c.behavior)
+		f.Repeat = c.repeat
+		always, seeds := triagerOf(f, c.count).leaksWithSeeds(f.Test, diagnose.ParseLeaks(&f.Test.Package.Tree, c.usual.Output))
+		check.Equal(t, name+": always", always, true)
+		check.Equal(t, name+": seeds", seeds, c.seeds)
+	}
+}
+
+func TestConstantFailureIsTriedWithTwentySeedsWithoutDelays(t *testing.T) {
+	f := fakerun.New(t, fakebin.FailsIf(func(r fakebin.Run) bool { return r.Modes&runner.DelayModes == 0 }))
+	check.Equal(t, "fails with every seed", failsWithEverySeed(f.Worker, f.Test), true)
+	check.Equal(t, "runs", len(f.Asked()), 20)
+}
+
+func TestGoTestExplainsAConstantFailure(t *testing.T) {
+	f := fakerun.New(t, fakebin.Passes)
+	f.Test.Name = "TestB"
+	const wrong = "a_test.go:10: wrong"
+	fails, noNetwork := fakebin.FailsIn("TestB", 10), fakebin.FailsWith("lookup h: no such host")
+	type answer struct {
+		skipped     *SkippedTest
+		underGoTest bool
+	}
+	skip := func(reason SkipReason, detail string) answer {
+		return answer{skipped: &SkippedTest{f.Test, reason, detail}}
+	}
+	classify := func(o *diagnose.Outcome) (a answer) {
+		a.skipped, a.underGoTest = ClassifyConstantFailure(f.Worker, f.Test, o)
+		return a
+	}
+	failsThere := answer{underGoTest: true}
+	for name, c := range map[string]struct {
+		simulated fakebin.Result
+		native    fakebin.Behavior
+		want      answer
+	}{
+		"passes":                    {fails, fakebin.Passes, skip(FailsOnlyInGyre, wrong)},
+		"fails":                     {fakebin.FailsAt(4), fakebin.Always(fails), failsThere},
+		"passes after TestA":        {fakebin.FailsAt(4), fakebin.InTurn(fails), skip(NeedsEarlierTests, wrong)},
+		"passes after TestA failed": {fakebin.FailsAt(4), fakebin.InTurn(fails, fakebin.FailsAt(4)), skip(NeedsEarlierTests, wrong)},
+		"prints a network error":    {fakebin.FailsAt(4), fakebin.Always(noNetwork), failsThere},
+		"is refused something":      {fakebin.FailsAt(4), fakebin.Always(fakebin.RefusedSocket), answer{}},
+		"a real deadlock":           {fakebin.Deadlocks, fakebin.Always(fails), failsThere},
+		"a simulated deadlock": {
+			fakebin.Deadlocks, fakebin.Passes, skip(FailsOnlyInGyre, "fatal error: all goroutines are asleep - deadlock!"),
+		},
+	} {
+		f.Set(c.native)
+		o := fakerun.OutcomeFor(c.simulated, f.Test)
+		check.Equal(t, name, classify(&o), c.want)
+	}
+
+	f.Test.Package.UseNative("", fmt.Errorf("no compiler"))
+	failed, blocked := fakerun.OutcomeFor(fakebin.FailsAt(4), f.Test), fakerun.OutcomeFor(fakebin.Deadlocks, f.Test)
+	check.Equal(t, "no answer", classify(&failed), skip(Inconclusive, "no compiler"))
+	check.Equal(t, "no answer to a deadlock", classify(&blocked), failsThere)
+	failed.Record = overlay.Record{Unsupported: []string{"a"}, Uses: fakebin.ChildAndSockets.Uses}
+	check.Equal(t, "a child may explain it", classify(&failed), skip(Inconclusive, "no compiler"))
+}
+
+func TestRealTimeIsTriedWithoutTheLeaksOfVirtualTime(t *testing.T) {
+	f := fakerun.New(t, fakebin.InTurn(fakebin.Result{}, fakebin.FailsAt(4)))
+	f.Test.AlwaysLeaks, f.Test.Leaked = true, []diagnose.Leak{{}}
+	o := fakerun.OutcomeFor(fakebin.FailsAt(4), f.Test)
+	want := runner.Test{Package: f.Test.Package, Name: "TestA", WholeProcess: true, RealTime: true,
+		RealTimeReason: fakebin.WrongInFirst}
+	r := tryRealTime(f.Worker, f.Test, &o)
+	check.Equal(t, "passes", r, &Result{Test: want, Waits: r.Waits})
+	check.Equal(t, "it is timed", r.Waits > 0, true)
+	check.Equal(t, "fails", tryRealTime(f.Worker, f.Test, &o), nil)
+	check.Equal(t, "runs", f.Pool.Runs.Load(), 2)
+	f.Run(want, overlay.Seeded(5))
+	check.Equal(t, "processes", f.History(), "real real real")
+	check.Equal(t, "seed", f.Asked()[2].Seed, 5)
+}
+
+func TestOfflineTestIsSkippedOnlyWithEvidence(t *testing.T) {
+	f := fakerun.New(t, fakebin.Passes)
+	fakebin.SetOffline(t, true)
+	noNetwork := fakebin.FailsWith("lookup h: no such host")
+	for name, c := range map[string]struct {
+		simulated, real fakebin.Result
+		needs           string
+	}{
+		"passes in real time":          {fakebin.FailsAt(4), fakebin.Result{}, "real time (" + fakebin.WrongInFirst + ")"},
+		"is refused the network":       {noNetwork, fakebin.RefusedSocket, "a socket"},
+		"is refused something else":    {fakebin.FailsAt(4), fakebin.RefusedSocket, ""},
+		"lacks a network, not refused": {noNetwork, fakebin.FailsAt(4), ""},
+	} {
+		f.Set(fakebin.Always(c.real))
+		o, needs := fakerun.OutcomeFor(c.simulated, f.Test), ""
+		if r := tryRealTime(f.Worker, f.Test, &o); r != nil {
+			needs = strings.TrimPrefix(r.Skipped.Detail, "it needs ")
+		}
+		check.Equal(t, name, needs, c.needs)
+	}
+}
+
+func TestFailureWithAChildCountsIfTheScheduleDecidesIt(t *testing.T) {
+	f := fakerun.New(t, fakebin.Passes)
+	r := &runner.FailedRun{Schedule: overlay.Seeded(1), Outcome: diagnose.Outcome{Record: overlay.Record{Uses: overlay.UsedChild}}}
+	for name, c := range map[string]struct {
+		fails    func(fakebin.Run) bool
+		artifact bool
+	}{
+		"only the seed fails":      {func(r fakebin.Run) bool { return !r.Replay }, false},
+		"all runs fail":            {func(fakebin.Run) bool { return true }, true},
+		"the seed fails two times": {func(r fakebin.Run) bool { return !r.Replay && r.Number < 4 }, true},
+	} {
+		f.Set(fakebin.FailsIf(c.fails))
+		check.Equal(t, name, MayBeArtifact(f.Worker, f.Test, r), c.artifact)
+	}
+}
+
+func TestProfiledRunIsAProbeOnlyOnRequest(t *testing.T) {
+	f := fakerun.New(t, fakebin.Passes)
+	for _, probing := range []bool{true, false} {
+		f.Set(func(fakebin.Run) fakebin.Result {
+			f.Pool.Runs.Load() // synchronizes with the worker, which counts a run just before it starts the process
+			check.Equal(t, "the run is a probe", f.Probing, probing)
+			return fakebin.Result{}
+		})
+		runAndProfile(f.Worker, &f.Test, probing, new(defaultRunProfile))
+		check.Equal(t, "runs", len(f.Asked()), 1)
+		check.Equal(t, "later runs are probes", f.Probing, false)
+	}
+}
+
+// triagerOf returns a triager with the worker of f, for a search with so many seeds.
+func triagerOf(f *fakerun.Binary, seeds uint64) *Triager {
+	return &Triager{Worker: f.Worker, FirstSeed: 1, SeedCount: seeds}
+}
