@@ -84,7 +84,14 @@ func countBugs(t *testing.T, found map[string][]finding.Finding, state finding.S
 func TestOldBugsArePreexistingAfterEdits(t *testing.T) {
 	endToEnd(t)
 	buggy, fixed := readBugs(t, false), readBugs(t, true)
-	for _, e := range longtest.Or([]harmlessEdit{severalEdits}, harmlessEdits) {
+	// The sample has edits that add hardly any scheduling points. Those can raise a bug's rate, which makes it new.
+	sample := harmlessEdit{name: "four edits at once", apply: func(s sources) {
+		wrapInSubtest(s)
+		renameFunctions(s)
+		extractLocking(s)
+		moveLines(s)
+	}}
+	for _, e := range longtest.Or([]harmlessEdit{sample}, harmlessEdits) {
 		t.Run(e.name, func(t *testing.T) {
 			edited := maps.Clone(buggy)
 			if e.apply != nil {
