@@ -17,10 +17,14 @@ import (
 //
 //	{"antithesis_assert": {"hit": true, "condition": false, "assert_type": "always", "must_hit": true}}
 
+// Where a program's SDK writes these lines.
+const (
+	OutputEnv = "ANTITHESIS_SDK_LOCAL_OUTPUT=/proc/gyre/assertions" // see gyreAssertsAt in package syscall
+	OutputFD  = 99                                                  // the descriptor with which a program starts
+)
+
 const (
 	sdkModule       = "github.com/antithesishq/antithesis-sdk-go"
-	OutputEnv       = "ANTITHESIS_SDK_LOCAL_OUTPUT=/proc/gyre/assertions" // see gyreAssertsAt in package syscall
-	OutputFD        = 99                                                  // the descriptor with which a program starts
 	sdkOwnAssertion = "Go application under test compiled with CGO enabled"
 )
 

@@ -93,7 +93,7 @@ func TestHostThatStaysDownOwesNothing(t *testing.T) {
 func TestFailedCheckCommandQuotesItsLastLines(t *testing.T) {
 	w := newStubWorld(t, programtest.TwoServers)
 	check := w.host("c")
-	check.check = &scenario.Expectation{scenario.KindSucceeds, "./check"}
+	check.check = &scenario.Expectation{Kind: scenario.KindSucceeds, Text: "./check"}
 	script := ""
 	for i := 1; i <= 12; i++ {
 		script += fmt.Sprintf("1s c | %d; 1s a | %d; ", i, i)

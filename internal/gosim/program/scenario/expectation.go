@@ -33,6 +33,7 @@ const (
 	KindOne   = "one"
 )
 
+// The expectation that operations are answered while faults go on.
 const (
 	KindProgress  = "progress"
 	progressUsage = "progress within SPAN while N of NODES [says REGEXP]"

@@ -53,3 +53,22 @@ func TestRoleBelongsToTheLastHostThatClaimedItWhileThatRuns(t *testing.T) {
 		programtest.WantList(t, c.script+" "+c.faults, w.received, c.want)
 	}
 }
+
+// Package expect tests the verdicts. This tests that the world passes on each kind of event.
+func TestJudgeLearnsWhatHappensToTheHosts(t *testing.T) {
+	const progress = "expect progress within 2s while 1 of a"
+	for _, c := range []struct{ lines, script, want string }{
+		{"", "3s a signal: terminated", scenario.Failed + ": 3s a: signal: terminated"},
+		{"1s stop a", "3s a signal: terminated", ""},
+		{"1s stop a\n2s crash a for=1s", "4s a signal: terminated", scenario.Failed + ": 4s a: signal: terminated"},
+		{"expect says up", "5s a | up", ""},
+		{"expect never bad", "1s a | bad", "expect never bad: 1s a: bad"},
+		{"expect one leads\n2s crash a for=1s", "1s a | state leads; 4s b | state leads", ""},
+		{"0s full-disk a for=5s\n" + progress, "",
+			progress + "  deadline: 7s: no progress since 0s, although a had no fault for 2s"},
+	} {
+		if got := newStubWorld(t, "host a,b runs ./kv\n"+c.lines+"\n5s heal\nsettle 10s").play(c.script); got != c.want {
+			t.Errorf("%q with %q:\nhave %s\nwant %s", c.lines, c.script, got, c.want)
+		}
+	}
+}

@@ -454,7 +454,7 @@ func TestAbortedOperationIsNoProgress(t *testing.T) {
 func TestViolationNamesTheMomentsOfItsOperations(t *testing.T) {
 	o, _ := runScenario(t, programtest.Toy(t), "client a runs ./toy says 'call put x 1' return\n"+
 		"client b at 1s runs ./toy says 'call get x' return\nsettle 2s\nexpect linearizable")
-	if v := o.Violation; v == nil || !slices.Contains(v.Involved, expect.Moment{"a", 0}) {
+	if v := o.Violation; v == nil || !slices.Contains(v.Involved, expect.Moment{Host: "a"}) {
 		t.Errorf("%+v", v)
 	}
 }
