@@ -29,11 +29,28 @@ var (
 	}
 )
 
-func TestTidyGeneralToolImportsNoOpenZiti(t *testing.T) {
+// The general reports render findings and recordings, and know no subject. The packages that run cases know no report.
+// Only an adapter may depend on both: a subject's own report, or a command. A package below internal/report is a
+// general report unless it is listed as an adapter.
+var (
+	subjectPackages = append([]string{"gyre/internal/gosim", "gyre/simtest", "gyre/gyretest"}, zitiPackages...)
+	adapterPackages = []string{
+		"gyre/cmd", "gyre/internal/report/testreport", "gyre/internal/report/programreport", "gyre/internal/ziti/report",
+		"gyre/internal/ziti/clusterlog/check",
+	}
+)
+
+const (
+	reportsRoot = "gyre/internal/report"
+	testkitRoot = "gyre/internal/testkit"
+)
+
+// importsByPackage returns the direct imports of each package below the root, from the files that keep accepts.
+func importsByPackage(t *testing.T, keep func(name string) bool) map[string][]string {
 	imports := map[string][]string{}
 	for _, name := range textFiles(t) {
 		dir := path.Dir(filepath.ToSlash(name))
-		if path.Ext(name) != ".go" || dir == "." {
+		if path.Ext(name) != ".go" || dir == "." || !keep(name) {
 			continue
 		}
 		f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ImportsOnly)
@@ -47,20 +64,46 @@ func TestTidyGeneralToolImportsNoOpenZiti(t *testing.T) {
 		}
 		imports["gyre/"+dir] = list
 	}
-	if imports["gyre/simtest"] == nil {
-		t.Error("found no imports of simtest: the rule would pass by looking at nothing")
+	if imports["gyre/simtest"] == nil || imports[reportsRoot+"/ci"] == nil {
+		t.Error("found no imports of simtest or of the reports: the rules would pass by looking at nothing")
 	}
-	for _, violation := range layeringViolations(imports) {
+	return imports
+}
+
+func TestTidyGeneralToolImportsNoOpenZiti(t *testing.T) {
+	for _, violation := range layeringViolations(importsByPackage(t, func(string) bool { return true })) {
 		t.Error(violation)
 	}
 }
 
-func TestTidyOnlyTestsImportTestkit(t *testing.T) {
-	for dir, files := range goFiles(t) {
-		for name, text := range files {
-			if !within(dir, []string{"internal/testkit"}) && strings.Contains(text, `"gyre/internal/testkit/`) {
-				t.Errorf("%s is no test, and must not import a package of internal/testkit", name)
-			}
+func TestTidyProductKeepsSubjectsReportsAndTestkitApart(t *testing.T) {
+	isProduct := func(name string) bool { return !strings.HasSuffix(name, "_test.go") }
+	for _, violation := range productViolations(importsByPackage(t, isProduct)) {
+		t.Error(violation)
+	}
+}
+
+func TestTidyProductRuleReportsEachKindOfViolation(t *testing.T) {
+	for _, c := range []struct{ chain, want string }{ // Each package of a chain imports the next.
+		{"report/page gosim/program", "report/page must not depend on a subject"},
+		{"report/new ziti/corpus", "report/new must not depend on a subject"},
+		{"report/ci report/testreport gosim/gotest", "report/ci must not depend on a subject"},
+		{"gosim/program/world report/recording", "world must not depend on a general report"},
+		{"ziti/replay ziti/report/fuzzreport report/ci", "ziti/replay must not depend on a general report"},
+		{"campaign report/ci", "campaign must not depend on a general report"},
+		{"report/testreport testkit/longtest", "testreport must not depend on a helper of tests"},
+		{"gosim/gotest testkit", "gotest must not depend on a helper of tests"},
+		{"report/testreport report/ci campaign", ""},
+		{"ziti/report/runpage ziti/corpus trace", ""},
+		{"testkit/gatetest testkit/longtest report/ci", ""},
+	} {
+		imports, chain := map[string][]string{}, strings.Fields(c.chain)
+		for i, imported := range chain[1:] {
+			imports["gyre/internal/"+chain[i]] = []string{"gyre/internal/" + imported}
+		}
+		got := strings.Join(productViolations(imports), "\n")
+		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("%s: got %q, want %q", c.chain, got, c.want)
 		}
 	}
 }
@@ -100,6 +143,47 @@ func layeringViolations(imports map[string][]string) (violations []string) {
 		}
 	}
 	return violations
+}
+
+// productViolations checks the direct and indirect imports of each package, given those of its files that are no tests.
+func productViolations(imports map[string][]string) (violations []string) {
+	isHelper := func(pkg string) bool { return within(pkg, []string{testkitRoot}) }
+	isSubject := func(pkg string) bool { return within(pkg, subjectPackages) }
+	isReport := func(pkg string) bool { return within(pkg, []string{reportsRoot}) && !within(pkg, adapterPackages) }
+	for _, pkg := range slices.Sorted(maps.Keys(imports)) {
+		if isHelper(pkg) {
+			continue
+		}
+		forbid := func(what string, is func(string) bool) {
+			if chain := importChain(imports, pkg, is, map[string]bool{}); chain != "" {
+				violations = append(violations, pkg+" must not depend on "+what+": "+chain)
+			}
+		}
+		forbid("a helper of tests", isHelper)
+		if isReport(pkg) {
+			forbid("a subject", isSubject)
+		} else if !within(pkg, adapterPackages) {
+			forbid("a general report", isReport)
+		}
+	}
+	return violations
+}
+
+// importChain returns the imports that lead from pkg to a package that isGoal accepts, or "" if there are none.
+func importChain(imports map[string][]string, pkg string, isGoal func(string) bool, seen map[string]bool) string {
+	for _, imported := range imports[pkg] {
+		if isGoal(imported) {
+			return "it imports " + imported
+		}
+		if seen[imported] {
+			continue
+		}
+		seen[imported] = true
+		if rest := importChain(imports, imported, isGoal, seen); rest != "" {
+			return "it imports " + imported + ", which" + strings.TrimPrefix(rest, "it")
+		}
+	}
+	return ""
 }
 
 // within reports whether pkg is one of the roots or lies below one.

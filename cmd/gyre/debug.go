@@ -18,6 +18,7 @@ import (
 	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/debugger"
+	"gyre/internal/report/programreport"
 )
 
 // debugCommand returns the command gyre debug, which opens the schedule of a test in Delve, or steps through the
@@ -96,7 +97,7 @@ func (ps *programsSubject) debug(cmd *cobra.Command, _ *openziti.Overrides) erro
 		return err
 	}
 	if sandbox.Inside() {
-		screen, err := debugger.RecordPrograms(ps.plan, runPrograms)
+		screen, err := programreport.Record(ps.plan, runPrograms)
 		if err != nil {
 			return err
 		}

@@ -57,7 +57,7 @@ func TestExport(t *testing.T) {
 
 // TestExportFormats: readers that are not ours read what is exported, and find the same number of events.
 func TestExportFormats(t *testing.T) {
-	longtest.Only(t, "internal/ziti/report/export runs a sample")
+	longtest.Only(t, "internal/ziti/clusterlog/modellog runs a sample")
 	t.Parallel()
 	dir := t.TempDir()
 	args := []string{"run", "spin-high-latency", "-a", "ziti-1.0.0"}

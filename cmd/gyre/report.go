@@ -8,6 +8,7 @@ import (
 	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
 	"gyre/internal/report/reportfile"
+	"gyre/internal/ziti/report/sweeppage"
 	"gyre/internal/ziti/sweep"
 )
 
@@ -45,7 +46,7 @@ how the campaign's coverage grew. Given a second directory, it compares the two 
 				return cli.Usage("gyre report %s %s: only the directories of two campaigns can be compared", args[0], args[1])
 			}
 			if sweep.IsMap(args[0]) {
-				return sweep.Report(args[0], f.output)
+				return sweeppage.Report(args[0], f.output)
 			}
 			s, err := openSubject(args[0], &f.model)
 			if err != nil {

@@ -7,15 +7,16 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/campaign"
 	"gyre/internal/report/ci"
 )
 
 // Cases is the result of a campaign, a replay or a search in tests.
 type Cases struct {
 	*ci.Report
-	Rules   []ci.Rule   // what each property says
-	History *ci.History // how the campaign went; nil if there was none
-	Earlier *ci.History // another campaign to compare with, or nil
+	Rules   []ci.Rule         // what each property says
+	History *campaign.History // how the campaign went; nil if there was none
+	Earlier *campaign.History // another campaign to compare with, or nil
 }
 
 // propertyGroup has the violations of one property.

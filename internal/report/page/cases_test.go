@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"gyre/harness/evidence"
+	"gyre/internal/campaign"
 	"gyre/internal/report/ci"
 )
 
@@ -45,11 +46,11 @@ func TestUpToThreeFailuresStartExpanded(t *testing.T) {
 
 // The picture is 720 by 160 pixels with a margin of 4, and its axes end where the longer campaign does.
 func TestCoverageCurveSharesItsAxesWithTheEarlierCampaign(t *testing.T) {
-	c := &Cases{History: &ci.History{Reached: []int{5, 10}}}
+	c := &Cases{History: &campaign.History{Reached: []int{5, 10}}}
 	if got := c.Curve(c.History); got != "360,80 716,4 716,4" {
 		t.Errorf("alone: %s", got)
 	}
-	c.Earlier = &ci.History{Reached: []int{1, 2, 3, 20}}
+	c.Earlier = &campaign.History{Reached: []int{1, 2, 3, 20}}
 	if got := c.Curve(c.History); got != "182,118 360,80 360,80" {
 		t.Errorf("beside a longer one: %s", got)
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/report/ci"
+	"gyre/internal/campaign"
 )
 
 // Sizes of the picture of a campaign.
@@ -16,7 +16,7 @@ const (
 )
 
 // Curve returns the points of the SVG polyline that plots coverage, in transitions, against the number of seeds.
-func (c *Cases) Curve(h *ci.History) string {
+func (c *Cases) Curve(h *campaign.History) string {
 	var b strings.Builder
 	step := max(1, len(h.Reached)/growthWidth)
 	for i := 0; i < len(h.Reached); i += step {
@@ -27,12 +27,13 @@ func (c *Cases) Curve(h *ci.History) string {
 }
 
 // Dot returns where a finding lies on the line of its campaign.
-func (c *Cases) Dot(h *ci.History, f ci.First) [2]int {
+func (c *Cases) Dot(h *campaign.History, f campaign.FirstFinding) [2]int {
 	return [2]int{c.x(f.Seed), c.y(h.Reached[f.Seed-1])}
 }
 
 func (c *Cases) x(seeds int) int {
-	return growthMargin + seeds*(growthWidth-2*growthMargin)/c.axisMax(func(h *ci.History) int { return len(h.Reached) })
+	mostSeeds := c.axisMax(func(h *campaign.History) int { return len(h.Reached) })
+	return growthMargin + seeds*(growthWidth-2*growthMargin)/mostSeeds
 }
 
 func (c *Cases) y(reached int) int {
@@ -40,7 +41,7 @@ func (c *Cases) y(reached int) int {
 }
 
 // axisMax returns the larger value of a measure in the two campaigns, and at least 1.
-func (c *Cases) axisMax(of func(*ci.History) int) int {
+func (c *Cases) axisMax(of func(*campaign.History) int) int {
 	n := max(1, of(c.History))
 	if c.Earlier != nil {
 		n = max(n, of(c.Earlier))
@@ -49,10 +50,10 @@ func (c *Cases) axisMax(of func(*ci.History) int) int {
 }
 
 // FinalCoverage returns how many transitions a campaign saw.
-func (*Cases) FinalCoverage(h *ci.History) int { return h.Reached[len(h.Reached)-1] }
+func (*Cases) FinalCoverage(h *campaign.History) int { return h.Reached[len(h.Reached)-1] }
 
 // LateCoverage returns how many transitions the last tenth of the seeds added.
-func (*Cases) LateCoverage(h *ci.History) int {
+func (*Cases) LateCoverage(h *campaign.History) int {
 	n := len(h.Reached)
 	return h.Reached[n-1] - h.Reached[n-1-n/10]
 }
@@ -61,7 +62,7 @@ func (*Cases) LateCoverage(h *ci.History) int {
 type Trend struct {
 	Seeds       int // that both have run
 	Now, Before int // transitions that each knew after so many seeds
-	New, Gone   []ci.First
+	New, Gone   []campaign.FirstFinding
 }
 
 // Trend compares this fuzzing campaign with the earlier one: their coverage after the same number of seeds, and the
@@ -73,8 +74,8 @@ func (c *Cases) Trend() Trend {
 }
 
 // foundOnlyBy returns the findings of the campaign h whose buckets the other campaign lacks.
-func foundOnlyBy(h, other *ci.History) []ci.First {
-	return slices.DeleteFunc(slices.Clone(h.Found), func(f ci.First) bool {
-		return slices.ContainsFunc(other.Found, func(g ci.First) bool { return g.Bucket == f.Bucket })
+func foundOnlyBy(h, other *campaign.History) []campaign.FirstFinding {
+	return slices.DeleteFunc(slices.Clone(h.Found), func(f campaign.FirstFinding) bool {
+		return slices.ContainsFunc(other.Found, func(g campaign.FirstFinding) bool { return g.Bucket == f.Bucket })
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"gyre/harness/evidence"
+	"gyre/internal/campaign"
 	"gyre/internal/report/ci"
 	"gyre/internal/report/page"
 	"gyre/internal/report/recording"
@@ -82,9 +83,9 @@ func TestCasesPageHasFindingsAndEscapesNames(t *testing.T) {
 			Repeat: "gyre replay it" + name}
 		held := ci.Case{Bucket: evidence.Bucket{Algorithm: "reference" + name, Property: "no-orphan"}}
 		report := &ci.Report{Tool: "gyre fuzz", Command: "gyre fuzz" + name, Cases: []ci.Case{held, found}}
-		h := &ci.History{Reached: []int{3, 5}, Found: []ci.First{{Bucket: bucket, Seed: 1, Runs: 2}},
-			Strategies: []ci.Share{{Name: "uniform", Seeds: 2, Reached: 5, Found: 1}}}
-		earlier := &ci.History{Reached: []int{2}}
+		h := &campaign.History{Reached: []int{3, 5}, Found: []campaign.FirstFinding{{Bucket: bucket, Seed: 1, Runs: 2}},
+			Strategies: []campaign.StrategyShare{{Name: "uniform", Seeds: 2, Reached: 5, Found: 1}}}
+		earlier := &campaign.History{Reached: []int{2}}
 		err := page.WriteCases(&b, &page.Cases{Report: report, History: h, Earlier: earlier})
 		if err != nil {
 			t.Fatal(err)

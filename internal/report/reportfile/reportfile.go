@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/report/ci"
 	"gyre/internal/report/page"
@@ -21,9 +22,10 @@ import (
 type Files struct {
 	JUnit, SARIF, Summary, HTML string
 
-	Rules            []ci.Rule   // Rules are the properties that a report may refer to, besides its own rules.
-	Cause            string      // Cause is the FILE:LINE that SARIF alerts point to; by default, the failing scenario.
-	History, Earlier *ci.History // These describe a campaign and an earlier one for the HTML report, or are nil.
+	Rules []ci.Rule // Rules are the properties that a report may refer to, besides its own rules.
+	Cause string    // Cause is the FILE:LINE that SARIF alerts point to; by default, the failing scenario.
+
+	History, Earlier *campaign.History // These describe a campaign and an earlier one for the HTML report, or are nil.
 }
 
 // Asked reports whether any report file is asked for.

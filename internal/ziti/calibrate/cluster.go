@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"gyre/internal/ziti/clusterlog/eventlog"
-	"gyre/internal/ziti/report/export"
+	"gyre/internal/ziti/clusterlog/modellog"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -161,7 +161,7 @@ func simulateLives(scenario *plan.Plan, a model.Algorithm, seed sim.Seed) ([]Lif
 	write := func(_ sim.NodeID, line []byte) { log.Write(line) }
 	out, err := play.Run(scenario, play.Options{
 		Algorithm: a, Seed: &seed, NoChecks: true, NoDigest: true,
-		Observers: []sim.Observer[model.Msg]{export.Events(scenario, a.Release, write)},
+		Observers: []sim.Observer[model.Msg]{modellog.Events(scenario, a.Release, write)},
 	})
 	switch {
 	case err != nil:

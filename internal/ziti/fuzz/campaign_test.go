@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"gyre/harness"
-	"gyre/internal/report/ci"
+	"gyre/internal/campaign"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/corpus"
 	"gyre/model"
@@ -141,11 +141,11 @@ func checkHistory(t *testing.T, dir string, r *Result) {
 	if err != nil || h == nil {
 		t.Fatal(h, err)
 	}
-	var sum ci.Share
+	var sum campaign.StrategyShare
 	for _, s := range h.Strategies {
-		sum = ci.Share{Seeds: sum.Seeds + s.Seeds, Reached: sum.Reached + s.Reached, Found: sum.Found + s.Found}
+		sum = campaign.StrategyShare{Seeds: sum.Seeds + s.Seeds, Reached: sum.Reached + s.Reached, Found: sum.Found + s.Found}
 	}
-	if want := (ci.Share{Seeds: int(r.Seeds), Reached: r.Coverage[0], Found: len(r.Findings)}); sum != want {
+	if want := (campaign.StrategyShare{Seeds: int(r.Seeds), Reached: r.Coverage[0], Found: len(r.Findings)}); sum != want {
 		t.Errorf("the journal tells of %+v, want %+v", sum, want)
 	}
 	if len(h.Reached) != sum.Seeds || h.Reached[sum.Seeds-1] != sum.Reached || len(h.Found) != sum.Found {

@@ -7,14 +7,14 @@ import (
 	"path/filepath"
 	"slices"
 
-	"gyre/internal/report/ci"
+	"gyre/internal/campaign"
 	"gyre/internal/safefile"
 	"gyre/sim"
 )
 
 // ReadHistory merges the journals (progress logs) of all shards of the campaign in a corpus directory into one history,
 // in seed order. It returns nil if no seed has finished.
-func ReadHistory(dir string) (*ci.History, error) {
+func ReadHistory(dir string) (*campaign.History, error) {
 	paths, err := filepath.Glob(filepath.Join(dir, "campaign*.journal"))
 	if err != nil || len(paths) == 0 {
 		return nil, err
@@ -43,10 +43,10 @@ func ReadHistory(dir string) (*ci.History, error) {
 // buildHistory summarizes a campaign's journal records, given in seed order, for its report: how coverage (the
 // number of state transitions reached) grew, which seed first hit each cause, and how many
 // seeds, new transitions and findings each generation strategy contributed.
-func buildHistory(strategy string, seeds []seedRecord) *ci.History {
-	h := &ci.History{}
+func buildHistory(strategy string, seeds []seedRecord) *campaign.History {
+	h := &campaign.History{}
 	for _, nameAndText := range Strategies()[1:] { // the first, portfolio, only delegates to the others
-		h.Strategies = append(h.Strategies, ci.Share{Name: nameAndText[0]})
+		h.Strategies = append(h.Strategies, campaign.StrategyShare{Name: nameAndText[0]})
 	}
 	reached, indexByCause := map[int]bool{}, map[string]int{}
 	for n, record := range seeds {
@@ -73,23 +73,23 @@ func buildHistory(strategy string, seeds []seedRecord) *ci.History {
 			if !known {
 				at = len(h.Found)
 				indexByCause[v.Cause()] = at
-				h.Found = append(h.Found, ci.First{Bucket: v.Labelled(), Seed: n + 1})
+				h.Found = append(h.Found, campaign.FirstFinding{Bucket: v.Labelled(), Seed: n + 1})
 				share.Found++
 			}
 			h.Found[at].Runs++
 		}
 	}
-	h.Strategies = slices.DeleteFunc(h.Strategies, func(share ci.Share) bool { return share.Seeds == 0 })
+	h.Strategies = slices.DeleteFunc(h.Strategies, func(share campaign.StrategyShare) bool { return share.Seeds == 0 })
 	return h
 }
 
 // shareOfStrategy returns the entry of h.Strategies with the given name. It adds one if the journal names a strategy
 // that this release does not have.
-func shareOfStrategy(h *ci.History, name string) *ci.Share {
-	i := slices.IndexFunc(h.Strategies, func(share ci.Share) bool { return share.Name == name })
+func shareOfStrategy(h *campaign.History, name string) *campaign.StrategyShare {
+	i := slices.IndexFunc(h.Strategies, func(share campaign.StrategyShare) bool { return share.Name == name })
 	if i < 0 {
 		i = len(h.Strategies)
-		h.Strategies = append(h.Strategies, ci.Share{Name: name})
+		h.Strategies = append(h.Strategies, campaign.StrategyShare{Name: name})
 	}
 	return &h.Strategies[i]
 }

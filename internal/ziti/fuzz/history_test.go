@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gyre/checker/verdict"
-	"gyre/internal/report/ci"
+	"gyre/internal/campaign"
 	"gyre/internal/ziti/attribution"
 )
 
@@ -23,7 +23,7 @@ func TestHistoryMergesShardsInSeedOrder(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		check := func(want *ci.History) {
+		check := func(want *campaign.History) {
 			t.Helper()
 			got, err := ReadHistory(dir)
 			if diff := cmp.Diff(want, got); diff != "" || err != nil {
@@ -35,10 +35,10 @@ func TestHistoryMergesShardsInSeedOrder(t *testing.T) {
 		check(nil)
 		write(1, seedRecord{Seed: 1, New: []int{1, 2}}, seedRecord{Seed: 3, Violations: []attribution.Violation{{Bucket: missing}, {Bucket: spin}}})
 		write(2, seedRecord{Seed: 2, New: []int{2, 3}, Violations: []attribution.Violation{{Bucket: spin}}})
-		check(&ci.History{
+		check(&campaign.History{
 			Reached:    []int{2, 3, 3},
-			Found:      []ci.First{{Bucket: spin, Seed: 2, Runs: 2}, {Bucket: missing, Seed: 3, Runs: 1}},
-			Strategies: []ci.Share{{Name: strategy, Seeds: 3, Reached: 3, Found: 2}},
+			Found:      []campaign.FirstFinding{{Bucket: spin, Seed: 2, Runs: 2}, {Bucket: missing, Seed: 3, Runs: 1}},
+			Strategies: []campaign.StrategyShare{{Name: strategy, Seeds: 3, Reached: 3, Found: 2}},
 		})
 		if err := os.WriteFile(filepath.Join(dir, "campaign.journal"), nil, 0o666); err != nil {
 			t.Fatal(err)

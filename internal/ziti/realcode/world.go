@@ -12,8 +12,8 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/internal/ziti/clusterlog/modellog"
 	"gyre/internal/ziti/clusterlog/oscillation"
-	"gyre/internal/ziti/report/export"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -71,7 +71,7 @@ func RunModel(p *plan.Plan, o play.Options, dir string) (*World, error) {
 		}
 		logs[controller].Write(line)
 	}
-	o.Observers = append(o.Observers, export.Events(p, o.Algorithm.Release, write))
+	o.Observers = append(o.Observers, modellog.Events(p, o.Algorithm.Release, write))
 	outcome, err := play.Run(p, o)
 	switch {
 	case err != nil:

@@ -82,7 +82,7 @@ func TestStaleFileSaysWhatItsValidPartShows(t *testing.T) {
 	} {
 		var r File
 		r.replayStale(&corpusfile.StaleError{Err: io.EOF, Entry: e, Applied: 1, Of: 2})
-		if got := strings.Join(r.Text, "|"); r.Status != Stale || r.entry != e || !strings.HasPrefix(got, want) {
+		if got := strings.Join(r.Text, "|"); r.Status != Stale || r.Entry != e || !strings.HasPrefix(got, want) {
 			t.Errorf("%s: %q, want %q", r.Status, got, want)
 		}
 	}

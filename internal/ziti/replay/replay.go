@@ -70,13 +70,15 @@ type File struct {
 	// Others has the findings of the other violations in a run that has changed since the file was saved.
 	Others []finding.Finding `json:"others,omitempty"`
 
-	entry   *corpusfile.Entry      // nil if the file cannot be read
+	// These are for the reports.
+	Entry   *corpusfile.Entry `json:"-"` // nil if the file cannot be read
+	Finding finding.Finding   `json:"-"`
+	Diagram string            `json:"-"`
+	Wall    time.Duration     `json:"-"`
+
 	stale   *corpusfile.StaleError // nil if all of the scenario is valid
 	changed bool                   // the run is not the recorded one
 	others  []other
-	finding finding.Finding
-	diagram string
-	wall    time.Duration
 
 	// These are for a file that holds now.
 	doubt  string // why it is not fixed
@@ -200,13 +202,14 @@ func (r *File) problem() *campaign.Problem {
 	return &p
 }
 
-func (r *File) bucket() verdict.Bucket {
+// Bucket returns the kind of violation that the file is about.
+func (r *File) Bucket() verdict.Bucket {
 	return verdict.Bucket{Property: r.Property, Rung: r.Rung, Class: r.Class, Algorithm: r.Algorithm}
 }
 
 // copyHeader copies the identifying fields of a corpus entry into the result.
 func (r *File) copyHeader(e *corpusfile.Entry) {
-	r.entry, r.Cause = e, corpus.Cause(e)
+	r.Entry, r.Cause = e, corpus.Cause(e)
 	r.Algorithm, r.Property, r.Rung, r.Class, r.Seed = e.Algorithm, e.Property, e.Rung, e.Class, e.Seed
 	r.Digest = fmt.Sprintf("%016x", e.Digest)
 }

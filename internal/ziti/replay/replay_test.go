@@ -4,13 +4,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
-	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
-	"gyre/internal/report/ci"
 	"gyre/internal/ziti/corpus"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
@@ -67,7 +66,7 @@ func TestSummaryListsFilesThatNeedAttention(t *testing.T) {
 func TestSummaryExplainsAndCountsFiles(t *testing.T) {
 	var s Summary
 	var out strings.Builder
-	lost := &File{Status: Lost, File: "a.trace", Text: []string{"one", "two"}, finding: finding.Finding{State: finding.Fixed}}
+	lost := &File{Status: Lost, File: "a.trace", Text: []string{"one", "two"}, Finding: finding.Finding{State: finding.Fixed}}
 	s.Files = []*File{lost, {Status: AsRecorded}, {Status: AsRecorded}}
 	s.Print(&out, false, false)
 	want := "\na.trace: holds now\n  one\n  two\n\n3 files: 2 as recorded, 1 holds now\n"
@@ -90,24 +89,6 @@ func TestManyKnownFindingsAreOnlyCounted(t *testing.T) {
 		if !has("surprise") || has("familiar") == tooMany || has("are not listed") != tooMany {
 			t.Errorf("%d known findings:\n%s", known, &out)
 		}
-	}
-}
-
-func TestCaseFollowsTheComparisonWithTheRecording(t *testing.T) {
-	for status, want := range map[string]ci.Status{
-		AsRecorded: ci.Recorded, Updated: ci.Recorded, Drifted: ci.Changed, Lost: ci.Changed, Stale: ci.Changed,
-		Faulty: ci.Bad, Unreadable: ci.Bad, Unwritten: ci.Bad, Unknown: ci.Bad,
-	} {
-		r := File{Status: status, Property: "no-spin", Seed: "7", Text: []string{"one", "two"}}
-		c := r.Case()
-		if c.Status != want || c.Detail != status || c.Text != "one two" || c.Seed != "7" || c.Finding != nil ||
-			c.Bucket != (verdict.Bucket{Property: "no-spin"}) {
-			t.Errorf("%s: got %+v", status, c)
-		}
-	}
-	r := File{Status: Stale, State: finding.Stale, finding: finding.Finding{State: finding.Stale}}
-	if c := r.Case(); c.Detail != "" || c.Finding == nil {
-		t.Errorf("the finding must say that it is stale, and nothing else: %+v", c)
 	}
 }
 
@@ -185,10 +166,9 @@ func TestFileThatNowViolatesAnotherPropertyIsNotFixed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, report := s.Files[0], &ci.Report{}
-	s.AddTo(report)
-	spin := s.lookup(spinCause)
-	if r.State != finding.Stale || !spin.Fails || len(r.Others) == 0 || !hasFinding(report, spin.ID) {
+	r, spin := s.Files[0], s.lookup(spinCause)
+	isSpin := func(u Unsaved) bool { return u.Finding.ID == spin.ID }
+	if r.State != finding.Stale || !spin.Fails || len(r.Others) == 0 || !slices.ContainsFunc(s.Unsaved(), isSpin) {
 		t.Errorf("it is %s, with the findings %+v", r.State, s.Verdict.Findings)
 	}
 }

@@ -68,7 +68,7 @@ func (s *subject) Replay(_ context.Context, r *File) (result runResult) {
 	if r.stale == nil {
 		result = s.compare(r)
 	} else if r.replayStale(r.stale) {
-		s.addOwn(&result, r, attribution.Violation{Bucket: r.bucket()})
+		s.addOwn(&result, r, attribution.Violation{Bucket: r.Bucket()})
 	}
 	if r.Status != Lost && r.Status != Unreadable && len(result.Failures) == 0 {
 		result.Doubt = "it has not run to its end"
@@ -77,13 +77,13 @@ func (s *subject) Replay(_ context.Context, r *File) (result runResult) {
 	if r.Status != Drifted || len(s.options.Known) == 0 {
 		r.Problem = r.problem()
 	}
-	r.wall = time.Since(start)
+	r.Wall = time.Since(start)
 	return result
 }
 
 // compare runs the scenario of a file, and compares the result with the recorded one.
 func (s *subject) compare(r *File) (result runResult) {
-	e := r.entry
+	e := r.Entry
 	run, err := e.Replay(play.Options{})
 	if err != nil {
 		r.Status = Unreadable
@@ -95,7 +95,7 @@ func (s *subject) compare(r *File) (result runResult) {
 		r.addText("not carried out: %s", skipped)
 	}
 	r.compareWithRecording(e, run)
-	r.diagram = fuzz.Diagram(run.Outcome, e.Property)
+	r.Diagram = fuzz.Diagram(run.Outcome, e.Property)
 	r.changed = run.Digest != e.Digest
 	if r.Status == Drifted && s.options.Update {
 		r.updateFile(e, run)
@@ -119,7 +119,7 @@ func (s *subject) compare(r *File) (result runResult) {
 func (s *subject) attribute(r *File, failed *play.Outcome) attribution.Violation {
 	// Attribution takes several runs. In a plain replay it serves only to recognize a documented bug.
 	if len(s.options.Known) == 0 && (failed.Algorithm.Bugs != 0 || !attribution.Covers(failed.Algorithm)) {
-		return attribution.Violation{Bucket: r.bucket()}
+		return attribution.Violation{Bucket: r.Bucket()}
 	}
 	_, violations := attribution.Violations(failed, []string{r.Property}, play.Run)
 	// The file is about the bug that it records, if it takes several fixes, and else about one that is not excused.
@@ -133,7 +133,7 @@ func (s *subject) attribute(r *File, failed *play.Outcome) attribution.Violation
 // addOwn adds the failure of a file whose property is violated, and settles the cause of the file.
 func (s *subject) addOwn(result *runResult, r *File, v attribution.Violation) {
 	match, known := s.index.Lookup(v)
-	record := corpus.Record(r.entry)
+	record := corpus.Record(r.Entry)
 	// A file that records no cause is about its bucket.
 	isAccepted := record.Accepted != "" && slices.Contains([]string{v.Cause(), v.Bucket.String()}, r.Cause)
 	compared := len(s.options.Known) > 0
@@ -187,7 +187,7 @@ func (s *subject) Around(_ context.Context, r *File) campaign.Round[*File] {
 	}
 	cause := File{Cause: r.Cause, Algorithm: r.Algorithm, Property: r.Property, Rung: r.Rung, Class: r.Class}
 	return campaign.Round[*File]{Count: corpus.SeedsAround, Run: func(n uint64) runResult {
-		o, doubt := corpus.RunAround(r.entry, a, n)
+		o, doubt := corpus.RunAround(r.Entry, a, n)
 		var own attribution.Violation
 		var others []attribution.Violation
 		if o != nil && r.changed {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/checker/verdict"
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
@@ -32,8 +33,8 @@ func (s *Summary) lookup(cause string) finding.Finding {
 // setState gives a file the state of its finding. If the files are compared with known ones, that is also the status of
 // a file that still fails.
 func (s *Summary) setState(r *File, compared bool) {
-	r.finding = s.lookup(r.Cause)
-	r.State, r.Reason = r.finding.State, r.finding.Reason
+	r.Finding = s.lookup(r.Cause)
+	r.State, r.Reason = r.Finding.State, r.Finding.Reason
 	if r.State == finding.Stale && r.around > 0 && r.doubt == "" { // The doubt comes from another file.
 		r.State = finding.Fixed
 	}
@@ -48,9 +49,28 @@ func (s *Summary) setState(r *File, compared bool) {
 	}
 }
 
-// withoutVerdict returns the problems, except those of files whose verdict differs from their recording. The text of
+// An Unsaved is a violation that the scenario of a file has now, and for whose finding no file stands.
+type Unsaved struct {
+	File    string
+	Bucket  verdict.Bucket
+	Finding finding.Finding
+}
+
+// Unsaved returns such violations in the order of the files. Several may have the same finding.
+func (s *Summary) Unsaved() (all []Unsaved) {
+	for _, r := range s.Files {
+		for _, other := range r.others {
+			if f := s.lookup(other.cause); len(f.Files) == 0 {
+				all = append(all, Unsaved{File: r.File, Bucket: other.Labelled(), Finding: f})
+			}
+		}
+	}
+	return all
+}
+
+// WithoutVerdict returns the problems, except those of files whose verdict differs from their recording. The text of
 // such a file says all.
-func (s *Summary) withoutVerdict() []campaign.Problem {
+func (s *Summary) WithoutVerdict() []campaign.Problem {
 	hasVerdict := func(p campaign.Problem) bool { return p.Outcome == cli.Violated }
 	return slices.DeleteFunc(slices.Clone(s.Verdict.Problems), hasVerdict)
 }
@@ -89,7 +109,7 @@ func (s *Summary) Print(w io.Writer, color, listAll bool) {
 		for _, line := range r.Text {
 			fmt.Fprintf(w, "  %s\n", line)
 		}
-		if state := r.finding.State; r.Status == Lost && !r.fails && r.doubt == "" && state != finding.Fixed {
+		if state := r.Finding.State; r.Status == Lost && !r.fails && r.doubt == "" && state != finding.Fixed {
 			fmt.Fprintf(w, "  its finding is %s, not fixed, because of another file with the same cause\n", state)
 		}
 		fmt.Fprintln(w)
@@ -103,7 +123,7 @@ func (s *Summary) Print(w io.Writer, color, listAll bool) {
 	}
 	fmt.Fprintf(w, "%s: %s\n", cli.Plural(total, "file"), strings.Join(parts, ", "))
 	s.printFindings(w)
-	if problems := campaign.Summary(s.withoutVerdict(), cli.Width(cli.PageWidth)); problems != "" {
+	if problems := campaign.Summary(s.WithoutVerdict(), cli.Width(cli.PageWidth)); problems != "" {
 		fmt.Fprintf(w, "\n%s", problems)
 	}
 }

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"context"
 	"encoding/csv"
 	"encoding/json"
 	"errors"
@@ -144,4 +145,16 @@ func (s *Map) WriteCSV(path string) error {
 		return cli.Usage("--csv: %w", err)
 	}
 	return nil
+}
+
+// Read returns the map that gyre sweep saved to path, and the letter of each point, without running anything.
+func Read(path string) (*Map, map[Point]byte, error) {
+	s, err := readMap(path)
+	if err != nil {
+		return nil, nil, err
+	}
+	canceled, stop := context.WithCancel(context.Background())
+	stop() // With a canceled context, Run uses only the saved points.
+	marks, err := s.Run(canceled, cli.NewLive(nil, false))
+	return s, marks, err
 }

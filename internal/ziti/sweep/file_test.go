@@ -37,9 +37,8 @@ func TestCSVHasGossipColumnsOnlyIfGossipWasRun(t *testing.T) {
 
 func TestOutputsAreOptionalButMustBeWritable(t *testing.T) {
 	s := smallMap()
-	writeHTML := func(path string) error { return s.WriteHTML(path, nil, "") }
 	for name, write := range map[string]func(string) error{
-		"Save": s.Save, "Resume": s.Resume, "WriteCSV": s.WriteCSV, "WriteHTML": writeHTML,
+		"Save": s.Save, "Resume": s.Resume, "WriteCSV": s.WriteCSV,
 	} {
 		if err := write(""); err != nil {
 			t.Errorf("%s without a path: %v", name, err)

@@ -107,15 +107,3 @@ func TestResumeKeepsOnlyCompletePointsOfTheSameSweep(t *testing.T) {
 		}
 	}
 }
-
-func TestPageTitleNamesTheFailingReleases(t *testing.T) {
-	for want, failing := range map[string][]string{
-		"All properties hold everywhere on this map":                nil,
-		"Violations in old. The others pass everywhere on this map": {"old"},
-		"Violations in old, new":                                    {"old", "new"},
-	} {
-		if got := pageTitle(failing, 2); got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	}
-}

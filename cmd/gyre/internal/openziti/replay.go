@@ -13,6 +13,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/replay"
+	"gyre/internal/ziti/report/replayreport"
 )
 
 // Replay is gyre replay for corpus files of the model. Each field has the value of the flag of its name.
@@ -81,7 +82,7 @@ func (f *Replay) Run(cmd *cobra.Command, args []string) error {
 	}
 	report := command.ReplayReport(start, len(files))
 	if f.CI.Asked() {
-		summary.AddTo(report)
+		replayreport.AddTo(report, summary)
 	}
 	return f.CI.Finish(report, summary.Verdict.Exit())
 }

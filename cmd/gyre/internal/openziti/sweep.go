@@ -12,6 +12,7 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/report/reportfile"
+	"gyre/internal/ziti/report/sweeppage"
 	"gyre/internal/ziti/sweep"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -117,7 +118,7 @@ func (f *sweepFlags) run(cmd *cobra.Command, scenario string) error {
 	}
 	// The HTML report shows how Gyre was called. Each of the three writers does nothing if its path is empty.
 	commandLine := reportfile.New("", time.Now()).Command
-	err = errors.Join(grid.Save(f.output), grid.WriteCSV(f.csv), grid.WriteHTML(f.html, marks, commandLine))
+	err = errors.Join(grid.Save(f.output), grid.WriteCSV(f.csv), sweeppage.Save(f.html, grid, marks, commandLine))
 	if err != nil {
 		return err
 	}

@@ -13,9 +13,9 @@ import (
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/known"
+	"gyre/internal/ziti/clusterlog/modellog"
 	"gyre/internal/ziti/clusterlog/oscillation"
 	"gyre/internal/ziti/plantest"
-	"gyre/internal/ziti/report/export"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -102,7 +102,7 @@ func finding(t *testing.T, b known.Bug, seed sim.Seed) *oscillation.Finding {
 	j := oscillation.New()
 	var log []byte
 	write := func(_ sim.NodeID, line []byte) { log = append(log, line...) }
-	o.Observers = []sim.Observer[model.Msg]{export.Events(p, a.Release, write)}
+	o.Observers = []sim.Observer[model.Msg]{modellog.Events(p, a.Release, write)}
 	plantest.Play(t, p, b.Release, o)
 	for e := range eventlog.Open([]string{"-"}, bytes.NewReader(log)).Events() {
 		j.Add(e)

@@ -8,10 +8,10 @@ import (
 
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/internal/ziti/clusterlog/modellog"
 	"gyre/internal/ziti/clusterlog/oscillation"
 	"gyre/internal/ziti/clusterlog/reproduce"
 	"gyre/internal/ziti/plantest"
-	"gyre/internal/ziti/report/export"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -79,7 +79,7 @@ func exported(t *testing.T, p *plan.Plan, algorithm string) string {
 	logs := map[sim.NodeID][]byte{}
 	write := func(controller sim.NodeID, line []byte) { logs[controller] = append(logs[controller], line...) }
 	plantest.Play(t, p, algorithm, play.Options{NoChecks: true,
-		Observers: []sim.Observer[model.Msg]{export.Events(p, plantest.Algorithm(t, algorithm).Release, write)}})
+		Observers: []sim.Observer[model.Msg]{modellog.Events(p, plantest.Algorithm(t, algorithm).Release, write)}})
 	for id, log := range logs {
 		if err := os.WriteFile(filepath.Join(dir, p.Names().Nodes[id]+".log"), log, 0o644); err != nil {
 			t.Fatal(err)

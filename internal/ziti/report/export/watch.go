@@ -15,6 +15,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/report/recording"
 	"gyre/internal/safefile"
+	"gyre/internal/ziti/clusterlog/modellog"
 	"gyre/internal/ziti/report/clusterrecording"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
@@ -114,7 +115,7 @@ func toDirectory(dir string, p *plan.Plan, runOptions []play.Options) (finishFun
 			}
 		}
 		write := func(controller sim.NodeID, line []byte) { _, _ = logs[controller].Write(line) }
-		runOptions[i].Observers = append(runOptions[i].Observers, Events(p, runOptions[i].Algorithm.Release, write))
+		runOptions[i].Observers = append(runOptions[i].Observers, modellog.Events(p, runOptions[i].Algorithm.Release, write))
 	}
 	return func([]runreport.Run) error {
 		var errs []error

@@ -1,4 +1,4 @@
-package debugger
+package programreport
 
 import (
 	"slices"
@@ -7,16 +7,17 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
+	"gyre/internal/report/debugger"
 	"gyre/internal/report/recording"
 	"gyre/sim"
 )
 
-// ProgramRunner is a function that runs a scenario of real programs with observers.
-type ProgramRunner func(*scenario.Plan, ...sim.Observer[world.Message]) (*expect.Outcome, error)
+// Runner is a function that runs a scenario of real programs with observers.
+type Runner func(*scenario.Plan, ...sim.Observer[world.Message]) (*expect.Outcome, error)
 
-// RecordPrograms runs a scenario of real programs with runPrograms, and returns a screen with the recording. The
+// Record runs a scenario of real programs with runPrograms, and returns a screen with the recording. The
 // state of a host is the last line "state TEXT" that its program has printed.
-func RecordPrograms(p *scenario.Plan, runPrograms ProgramRunner) (*Screen, error) {
+func Record(p *scenario.Plan, runPrograms Runner) (*debugger.Screen, error) {
 	names := p.Cast()
 	// Node IDs begin at 1, so the list of hosts begins with an empty name. The zero Detail keeps all events.
 	namesByID := slices.Concat([]string{""}, names)
@@ -30,10 +31,10 @@ func RecordPrograms(p *scenario.Plan, runPrograms ProgramRunner) (*Screen, error
 		return nil, err
 	}
 	recorded := recorder.Finish(sim.Time(outcome.Virtual))
-	screen := &Screen{Title: p.Name + "  seed " + p.Seed.String(), Run: recorded, Width: 80, Height: 24}
+	screen := &debugger.Screen{Title: p.Name + "  seed " + p.Seed.String(), Run: recorded, Width: 80, Height: 24}
 	screen.Run.Tracks = append(screen.Run.Tracks, states.tracks...)
 	if v := outcome.Violation; v != nil {
-		screen.Violations = []Violation{{At: v.At, Text: v.Property + ": " + v.Text}}
+		screen.Violations = []debugger.Violation{{At: v.At, Text: v.Property + ": " + v.Text}}
 	}
 	return screen, nil
 }

@@ -1,4 +1,4 @@
-package export
+package modellog
 
 import (
 	"fmt"
@@ -12,8 +12,8 @@ import (
 	"gyre/sim"
 )
 
-// runStart is the time of day at which every run begins.
-var runStart = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+// Start is the time of day at which every run begins.
+var Start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // kindsSince140 are the events that controllers before ziti-1.4.0-pre do not write.
 var kindsSince140 = []eventlog.Kind{
@@ -27,7 +27,7 @@ func (x *eventLogger) logEvent(at sim.Time, c *controller, e eventlog.Event) {
 	if oldFormat && slices.Contains(kindsSince140, e.Kind) {
 		return
 	}
-	e.Time = runStart.Add(time.Duration(at) * time.Microsecond)
+	e.Time = Start.Add(time.Duration(at) * time.Microsecond)
 	if !oldFormat {
 		e.Controller = x.name(c.node)
 	}

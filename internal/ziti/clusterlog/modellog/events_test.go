@@ -1,4 +1,4 @@
-package export_test
+package modellog_test
 
 import (
 	"bytes"
@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"gyre/internal/ziti/clusterlog/modellog"
 	"gyre/internal/ziti/plantest"
-	"gyre/internal/ziti/report/export"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -39,7 +39,7 @@ settle 20s
 		logs := map[sim.NodeID][]byte{}
 		write := func(controller sim.NodeID, line []byte) { logs[controller] = append(logs[controller], line...) }
 		a := plantest.Algorithm(t, release)
-		plantest.Play(t, p, release, play.Options{Observers: []sim.Observer[model.Msg]{export.Events(p, a.Release, write)}})
+		plantest.Play(t, p, release, play.Options{Observers: []sim.Observer[model.Msg]{modellog.Events(p, a.Release, write)}})
 		for id, name := range p.Names().Nodes[:4] {
 			file := "testdata/" + release + "-" + name + ".log"
 			have := fraction.ReplaceAll(logs[sim.NodeID(id)], []byte("Z"))
@@ -59,7 +59,7 @@ settle 20s
 func TestTwinIsLoggedAsTheRouterItImitates(t *testing.T) {
 	p := plantest.Parse(t, "# twins\ncluster controllers=1 routers=2\nservice web on rtr1\ntwin rtr2 of rtr1\nsettle 1s\n")
 	var log []byte
-	events := export.Events(p, model.Ziti210, func(_ sim.NodeID, line []byte) { log = append(log, line...) })
+	events := modellog.Events(p, model.Ziti210, func(_ sim.NodeID, line []byte) { log = append(log, line...) })
 	controller := sim.Stamp{Node: p.Node("ctl1")}
 	events.Input(controller, &sim.Input[model.Msg]{Kind: sim.Boot})
 	events.Input(controller, &sim.Input[model.Msg]{Kind: sim.Up, Conn: 1, From: p.Node("rtr2")})

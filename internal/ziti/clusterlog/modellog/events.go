@@ -1,4 +1,5 @@
-package export
+// Package modellog writes the event logs that OpenZiti's controllers would write in a run of the model.
+package modellog
 
 import (
 	"gyre/checker/ledger"

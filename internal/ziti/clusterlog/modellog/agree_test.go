@@ -1,4 +1,4 @@
-package export_test
+package modellog_test
 
 import (
 	"bytes"
@@ -9,9 +9,9 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/internal/ziti/clusterlog/modellog"
 	"gyre/internal/ziti/clusterlog/oscillation"
 	"gyre/internal/ziti/plantest"
-	"gyre/internal/ziti/report/export"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/generate"
@@ -120,7 +120,7 @@ func judge(t *testing.T, p *plan.Plan, a model.Algorithm) (*play.Outcome, []osci
 	var log []byte
 	write := func(_ sim.NodeID, line []byte) { log = append(log, line...) }
 	o, err := play.Run(p, play.Options{Algorithm: a, NoDigest: true,
-		Observers: []sim.Observer[model.Msg]{export.Events(p, a.Release, write)}})
+		Observers: []sim.Observer[model.Msg]{modellog.Events(p, a.Release, write)}})
 	if err != nil {
 		t.Fatal(err)
 	}
