@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"gyre/checker/verdict"
+	"gyre/harness/evidence"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
@@ -14,7 +14,6 @@ import (
 	"gyre/internal/report/programreport"
 	"gyre/internal/report/recording"
 	"gyre/internal/report/reportfile"
-	"gyre/internal/ziti/report/runpage"
 	"gyre/sim"
 )
 
@@ -45,20 +44,20 @@ func runProgramsWithReport(p *scenario.Plan, path, reproduce string,
 		programreport.Mark(&result, v, playback)
 		result.Proof = proofOfEvidence(v.Rung)
 	case outcome.Unknown() != "":
-		result = page.Verdict{Status: verdict.Unknown.String(), Text: outcome.Unknown()}
+		result = page.Verdict{Status: evidence.Unknown.String(), Text: outcome.Unknown()}
 	}
 	result.More = programreport.Caveats(outcome)
-	return outcome, runpage.Save(path, &page.Report{
+	return outcome, reportfile.SavePage(path, &page.Report{
 		Title: p.Name, Story: "real programs in virtual time", Command: reproduce,
 		Runs: []page.Run{{Name: "seed " + p.Seed.String(), Verdicts: []page.Verdict{result},
 			Playback: playback}},
 	})
 }
 
-// proofOfEvidence says what the kind of evidence (verdict.Rung) with the given name proves. It returns "" for an
+// proofOfEvidence says what the kind of evidence (evidence.Rung) with the given name proves. It returns "" for an
 // unknown name.
 func proofOfEvidence(name string) string {
-	for rung := verdict.None; rung <= verdict.Witness; rung++ {
+	for rung := evidence.None; rung <= evidence.Witness; rung++ {
 		if rung.String() == name {
 			return rung.Proof()
 		}

@@ -15,8 +15,8 @@ import (
 // Runner is a function that runs a scenario of real programs with observers.
 type Runner func(*scenario.Plan, ...sim.Observer[world.Message]) (*expect.Outcome, error)
 
-// Record runs a scenario of real programs with runPrograms, and returns a screen with the recording. The
-// state of a host is the last line "state TEXT" that its program has printed.
+// Record runs a scenario of real programs with runPrograms, and returns a screen with the recording. The state of a
+// host is the last line "state TEXT" that its program has printed.
 func Record(p *scenario.Plan, runPrograms Runner) (*debugger.Screen, error) {
 	names := p.Cast()
 	// Node IDs begin at 1, so the list of hosts begins with an empty name. The zero Detail keeps all events.

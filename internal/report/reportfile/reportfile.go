@@ -2,6 +2,7 @@
 package reportfile
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -133,4 +134,16 @@ func New(tool string, start time.Time) *ci.Report {
 	return &ci.Report{
 		Tool: tool, Version: cli.Version(), Command: strings.Join(words, " "), Start: start, Wall: time.Since(start),
 	}
+}
+
+// SavePage writes the HTML report of some runs to a file.
+func SavePage(path string, p *page.Report) error {
+	var b bytes.Buffer
+	if err := page.Write(&b, p); err != nil {
+		return err
+	}
+	if err := safefile.Replace(path, b.String()); err != nil {
+		return cli.Usage("%s: %w", path, err)
+	}
+	return nil
 }

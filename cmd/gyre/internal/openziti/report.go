@@ -35,7 +35,7 @@ func (s *Scenario) Report(cmd *cobra.Command, f *Overrides, output string) error
 		outcomes = append(outcomes, run)
 	}
 	reproduce := f.reproduceCommand("run", s.name, &outcomes[0].Seed, runreport.AlgorithmsOf(outcomes)...)
-	if err := runpage.Save(output, runpage.Build(outcomes, reproduce)); err != nil {
+	if err := reportfile.SavePage(output, runpage.Build(outcomes, reproduce)); err != nil {
 		return err
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "written to %s\n", output)
@@ -73,5 +73,5 @@ func ReportSaved(path, output string) error {
 		return cli.Usage("%s: %w", path, err)
 	}
 	runs := []runreport.Run{{Outcome: replayed.Explain().Outcome}}
-	return runpage.Save(output, runpage.Build(runs, "gyre replay "+cli.Quote(path)))
+	return reportfile.SavePage(output, runpage.Build(runs, "gyre replay "+cli.Quote(path)))
 }

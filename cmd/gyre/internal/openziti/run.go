@@ -247,7 +247,7 @@ func (f *RunFlags) writeFiles(scenario string, r *runreport.Report, recorders []
 		err = writeSVG(r, f.svg, recorders)
 	}
 	if f.HTML != "" && err == nil {
-		err = runpage.Save(f.HTML, runpage.Build(r.Runs, r.Repeat()))
+		err = reportfile.SavePage(f.HTML, runpage.Build(r.Runs, r.Repeat()))
 	}
 	if f.update && err == nil && r.Sound() {
 		err = note(f.updateExpectations(scenario, r))

@@ -2,33 +2,18 @@
 package runpage
 
 import (
-	"bytes"
 	"slices"
 
 	"gyre/checker/ledger"
 	"gyre/checker/verdict"
-	"gyre/internal/cli"
 	"gyre/internal/report/page"
 	"gyre/internal/report/recording"
-	"gyre/internal/safefile"
 	"gyre/internal/ziti/report/clusterrecording"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
-
-// Save writes a report into a file.
-func Save(path string, p *page.Report) error {
-	var b bytes.Buffer
-	if err := page.Write(&b, p); err != nil {
-		return err
-	}
-	if err := safefile.Replace(path, b.String()); err != nil {
-		return cli.Usage("%s: %w", path, err)
-	}
-	return nil
-}
 
 // Build builds the HTML report for the runs of one scenario, replaying each to record it. If one run violates a
 // property, the runs that pass show their verdict on that property for comparison. repeat is the command that
