@@ -19,6 +19,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/report/testreport"
 )
 
@@ -89,7 +90,7 @@ build or a saved file is damaged, 3 a test has no verdict, 130 interrupted.`,
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.seeds, "seeds", "", fmt.Sprintf("seeds to run, A..B inclusive (default: up to %d for each test, "+
-		"within %s of CPU time for each package)", gotest.DefaultSeeds, gotest.DefaultBudget))
+		"within %s of CPU time for each package)", search.DefaultSeeds, search.DefaultBudget))
 	flags.StringVar(&f.shard, "shard", "", "run only the i-th of n shards of the seeds: i/n, i from 1")
 	flags.StringVar(&f.accept, "accept", "",
 		"mark the findings of this run as known, and waive the tests that Gyre cannot run, for this `REASON`")
@@ -282,7 +283,7 @@ func (f *testFlags) selectSeeds(c *gotest.Config) error {
 	if f.seeds == "" {
 		c.First += shard * shardDistance
 		if f.duration == 0 {
-			c.Count, c.Budget = gotest.DefaultSeeds, gotest.DefaultBudget
+			c.Count, c.Budget = search.DefaultSeeds, search.DefaultBudget
 		}
 		return nil
 	}

@@ -20,8 +20,8 @@ import (
 // A baseVersion is the packages of a search as they are at the base of the change. It builds a package when the first
 // of its failures is compared.
 type baseVersion struct {
-	search *search
-	builds sync.Map // for each *Package of the search, a func() (*Package, error)
+	subject *subject
+	builds  sync.Map // for each *Package of the search, a func() (*Package, error)
 }
 
 // fetchBase downloads the modules that the base needs, if they may differ from those of the change. It ignores errors,
@@ -37,7 +37,7 @@ func fetchBase(ctx context.Context, c *Config) {
 
 // build compiles the tests of the package that is in the directory of p at the base.
 func (b *baseVersion) build(ctx context.Context, p *build.Package) (*build.Package, error) {
-	s := b.search
+	s := b.subject
 	defer s.reporter.StartActivity("compiling " + p.Path + " as it is at the base")()
 	dir, err := s.Base.Dir(ctx, p.Dir)
 	if err != nil {
@@ -64,11 +64,10 @@ func (b *baseVersion) Open(ctx context.Context, f *runFailure) (campaign.Compari
 			return nil, errors.New("it has no test " + name)
 		}
 	}
-	c := &comparison{failure: failure, baseTest: failure.Test, firstSeed: b.search.First}
+	c := &comparison{failure: failure, baseTest: failure.Test, firstSeed: b.subject.First}
 	c.baseTest.Package = base
-	c.worker, c.release = b.search.acquireWorker(f.Case.state, time.Time{})
 	// Old bugs must not use up the budget with which the search would find a new one.
-	c.worker.Account = &b.search.comparisonCPU
+	c.worker, c.release = b.subject.search.AcquireOutsideBudget(f.Case.state)
 	c.worker.OverBudget = func(time.Duration) bool { return ctx.Err() != nil }
 	return c, nil
 }

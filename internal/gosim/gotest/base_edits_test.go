@@ -12,7 +12,9 @@ import (
 
 	"gyre/internal/finding"
 	"gyre/internal/gitbase"
+	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/longtest"
 )
@@ -47,7 +49,7 @@ func compareVersions(t *testing.T, base, change sources, e harmlessEdit) map[str
 	change.write(t)
 	r, _ := runSearch(t, func(c *Config) {
 		c.Run, c.Build, c.Args, c.Base = cmp.Or(*someBugs, longtest.Or("DoubleLoad|LostUpdate", "")), e.build, e.args, commit
-		c.Count, c.Budget, c.Workers = longtest.Or[uint64](50, DefaultSeeds), DefaultBudget, runtime.GOMAXPROCS(0)
+		c.Count, c.Budget, c.Workers = longtest.Or[uint64](50, search.DefaultSeeds), search.DefaultBudget, runtime.GOMAXPROCS(0)
 	})
 	found := map[string][]finding.Finding{}
 	for _, f := range r.Details {
@@ -82,7 +84,7 @@ func countBugs(t *testing.T, found map[string][]finding.Finding, state finding.S
 // the base. 90% of the bugs that it finds must have no new finding. If the base has the fixes, no finding may be
 // pre-existing. It runs a sample unless -gyre.long is given.
 func TestOldBugsArePreexistingAfterEdits(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	buggy, fixed := readBugs(t, false), readBugs(t, true)
 	// The sample has edits that add hardly any scheduling points. Those can raise a bug's rate, which makes it new.
 	sample := harmlessEdit{name: "four edits at once", apply: func(s sources) {

@@ -13,6 +13,7 @@ import (
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/fakerun"
 )
@@ -46,7 +47,7 @@ func count(t *testing.T) {
 }
 
 func TestFindingStaysNewUnlessTheBaseShowsItToo(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	const alwaysFails = "\nfunc TestAlways(t *testing.T) { t.Error(\"wrong\") }\n"
 	fakebin.EnterModule(t, "m", map[string]string{
 		"old/a_test.go": counterTests("TestOld") + alwaysFails, "broken/a_test.go": counterTests("TestA") + "var _ = x\n",
@@ -123,18 +124,18 @@ func TestSampleRunsOneSeedOnBothVersions(t *testing.T) {
 
 func TestComparisonLeavesTheBudgetToTheSearch(t *testing.T) {
 	f := fakerun.New(t, fakebin.Passes)
-	s, _ := searchOn(f, Config{}, "TestA")
-	p, base := f.Test.Package, &baseVersion{search: s}
+	s, _ := subjectOn(f, Config{}, "TestA")
+	p, base := f.Test.Package, &baseVersion{subject: s.subject}
 	base.builds.Store(p, func() (*build.Package, error) { return p, nil })
-	c, err := base.Open(t.Context(), &runFailure{Case: &testCase{state: s.tests[0], failure: failureOf(f.Test)}})
+	c, err := base.Open(t.Context(), &runFailure{Case: &testCase{state: s.test(0), failure: failureOf(f.Test)}})
 	check.Must(t, err)
 	for n := 0; f.CPU == 0; n++ { // The clock may be too coarse for one process.
 		_, _, err := c.Sample(t.Context(), n)
 		check.Must(t, err)
 	}
 	c.Close()
-	check.Equal(t, "the CPU time of the package", s.pool.CPU(p).Load(), 0)
-	w, release := s.acquireWorker(s.tests[0], time.Time{})
+	check.Equal(t, "the CPU time of the package", f.Pool.CPU(p).Load(), 0)
+	w, release := s.search.Acquire(s.test(0), time.Time{})
 	defer release()
 	check.Equal(t, "later runs are charged to the package", w.Account, nil)
 }

@@ -18,14 +18,15 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/runner"
-	"gyre/internal/gosim/gotest/triage"
+	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/safefile"
 )
 
 // A search is deterministic, so it need not be repeated for a package whose binary, configuration, saved schedules and
-// inputs are unchanged. An entry of the cache is named by a hash of the first three, and lists the inputs (inputs.go).
+// inputs are unchanged. An entry of the cache is named by a hash of the first three, and lists the inputs (see
+// build.ReadInputState).
 //
 // A cached result must not hide a failure. So a package is cached only if nothing failed in it, not even in a known
 // way, and if a second search could not get further: see isCacheable.
@@ -37,18 +38,9 @@ const cacheLife = 48 * time.Hour
 type cacheEntry struct {
 	Inputs       []overlay.Input
 	InputsDigest string
-	Tests        map[string]cachedTest   // by name
-	Replays      map[string]passedReplay // by the path of the saved schedule
+	Tests        map[string]search.Record // by name
+	Replays      map[string]passedReplay  // by the path of the saved schedule
 	Coverage     string
-}
-
-// A cachedTest is a test that has passed or was skipped.
-type cachedTest struct {
-	runner.Test
-	Quick      bool
-	Skipped    bool
-	SkipReason triage.SkipReason
-	SkipDetail string
 }
 
 // usesCache reports whether the results of the search may be cached. With a time limit, as the exhaustive search has
@@ -58,7 +50,7 @@ func (c *Config) usesCache() bool { return c.CacheDir != "" && c.For == 0 && !c.
 // loadCache looks up the results of each package in the cache. The tests of a package that it finds are marked as
 // closed, so that the search does not run them. The other packages get a log of the inputs that their tests read, which
 // is needed to cache them later. Without a usable cache, all tests just run.
-func (s *search) loadCache(ctx context.Context) {
+func (s *subject) loadCache(ctx context.Context) {
 	if !s.usesCache() {
 		return
 	}
@@ -66,7 +58,7 @@ func (s *search) loadCache(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	for _, p := range s.packages() {
+	for _, p := range s.search.Packages() {
 		key, err := cacheKey(p, common)
 		if err != nil {
 			continue
@@ -75,17 +67,16 @@ func (s *search) loadCache(ctx context.Context) {
 		s.of(p).cached = readCacheEntry(s.of(p).cacheFile)
 		if s.of(p).cached == nil {
 			p.Inputs = build.NewInputLog(p)
+		} else {
+			s.search.Omit(p)
 		}
-	}
-	for _, t := range s.tests {
-		t.closed.Store(s.of(t.Package).cached != nil)
 	}
 }
 
 // describeSearch returns the part of the cache key that all packages share. It is a hash of what decides their results:
 // Gyre's own executable, the time of the last go clean -testcache, today's date, the state of the sandbox, and the
 // configuration.
-func (s *search) describeSearch(ctx context.Context) (string, error) {
+func (s *subject) describeSearch(ctx context.Context) (string, error) {
 	gyre, err := os.Executable()
 	if err != nil {
 		return "", err
@@ -150,39 +141,23 @@ func readCacheEntry(file string) *cacheEntry {
 }
 
 // restoreCached gives the tests of the cached packages their results and their coverage.
-func (s *search) restoreCached() {
-	for _, t := range s.tests {
+func (s *subject) restoreCached() {
+	for _, t := range s.search.Tests() {
 		if s.of(t.Package).cached != nil {
-			s.restoreTest(t, s.of(t.Package).cached.Tests[t.Name])
+			s.search.Restore(t, s.of(t.Package).cached.Tests[t.Name])
 		}
 	}
-	for _, p := range s.packages() {
+	for _, p := range s.search.Packages() {
 		if s.of(p).cached != nil && p.Coverage != nil {
 			p.Coverage.Merge(s.of(p).cached.Coverage)
 		}
 	}
 }
 
-// restoreTest gives a test the result that the cache has for it, as if the search had just run it. It is the inverse of
-// toCached.
-func (s *search) restoreTest(t *testState, saved cachedTest) {
-	saved.Package = t.Package
-
-	s.mu.Lock()
-	t.Test, t.quick, t.ready = saved.Test, saved.Quick, true
-	t.completed, t.assigned = saved.Seeds, s.Count // it wants no more seeds
-	s.mu.Unlock()
-	t.closed.Store(saved.Skipped) // a skipped test gets no more jobs of any kind
-	if saved.Skipped {
-		s.Skipped = append(s.Skipped, triage.SkippedTest{Test: t.Test, Reason: saved.SkipReason, Detail: saved.SkipDetail})
-	}
-
-}
-
 // storeCache writes an entry for each package that may have one, after a search that ran to its end, and then trims the
 // cache. It ignores errors, which only mean that the next search runs the tests again.
-func (s *search) storeCache() {
-	for _, p := range s.packages() {
+func (s *subject) storeCache() {
+	for _, p := range s.search.Packages() {
 		if p.Inputs == nil || !s.isCacheable(p) {
 			continue
 		}
@@ -192,11 +167,11 @@ func (s *search) storeCache() {
 		if !known || state.LastChange.After(s.began) {
 			continue
 		}
-		entry := cacheEntry{Inputs: inputs, InputsDigest: state.Digest, Tests: map[string]cachedTest{},
+		entry := cacheEntry{Inputs: inputs, InputsDigest: state.Digest, Tests: map[string]search.Record{},
 			Replays: s.of(p).replays}
-		for _, t := range s.tests {
+		for _, t := range s.search.Tests() {
 			if t.Package == p {
-				entry.Tests[t.Name] = s.toCached(t)
+				entry.Tests[t.Name] = s.search.Record(t)
 			}
 		}
 		if p.Coverage != nil && !p.Coverage.IsEmpty() {
@@ -213,33 +188,11 @@ func (s *search) storeCache() {
 
 // isCacheable reports whether the results of package p may be cached: no run of it has failed, and another search would
 // make the same runs.
-func (s *search) isCacheable(p *build.Package) bool {
-	inPackage := func(t *testState) bool { return t.Package == p }
-	if len(s.of(p).messages) > 0 || !s.of(p).ranPlainly { // Each failure leaves its message.
-		return false
-	}
-	mayDiffer := func(t *testState) bool {
-		return inPackage(t) && (t.nondeterministic.Load() || !t.ready && !t.runsOnce || s.wasCutByTime(t))
-	}
+func (s *subject) isCacheable(p *build.Package) bool {
 	// The problem of a test that was skipped is derived again from the cache. The others would be lost.
 	concernsPackage := func(problem campaign.Problem) bool { return problem.Waiver.File == waiverFile(p) }
-	couldNotRunTogether := func(x Separation) bool { return x.Package == p }
-	return !slices.ContainsFunc(slices.Concat(s.tests, s.groups), mayDiffer) &&
-		!slices.ContainsFunc(s.problems, concernsPackage) &&
-		!slices.ContainsFunc(s.Separations, couldNotRunTogether)
-}
-
-// toCached returns the result of a test in the form that the cache stores.
-func (s *search) toCached(t *testState) cachedTest {
-	saved := cachedTest{Test: t.Test, Quick: t.quick}
-	saved.Package = nil
-
-	for _, skipped := range s.Skipped {
-		if skipped.Package == t.Package && skipped.Name == t.Name {
-			saved.Skipped, saved.SkipReason, saved.SkipDetail = true, skipped.Reason, skipped.Detail
-		}
-	}
-	return saved
+	hasFailed := len(s.of(p).messages) > 0 // Each failure leaves its message.
+	return !hasFailed && !slices.ContainsFunc(s.problems, concernsPackage) && s.search.WouldRepeat(p)
 }
 
 // trimCache removes the entries that are older than cacheLife.

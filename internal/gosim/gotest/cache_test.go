@@ -8,12 +8,123 @@ import (
 	"time"
 
 	"gyre/internal/cli"
+	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/schedule"
+	"gyre/internal/gosim/gotest/search"
+	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/gosim/gotest/triage"
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/fakerun"
 	"gyre/internal/testkit/longtest"
 )
+
+func TestCacheIsNotUsedIfSpeedDecidesTheResult(t *testing.T) {
+	for name, c := range map[string]Config{
+		"cached": {CacheDir: "d"}, "no directory": {},
+		"time limit": {CacheDir: "d", For: 1}, "all": {CacheDir: "d", All: true},
+	} {
+		check.Equal(t, name, c.usesCache(), name == "cached")
+	}
+}
+
+func TestPackageIsCacheableOnlyIfNothingInItFailedOrMayDiffer(t *testing.T) {
+	for name, change := range map[string]func(*fakeSubject, runner.Test){
+		"skips itself": func(s *fakeSubject, t runner.Test) {
+			s.search.Skipped = []triage.SkippedTest{{Test: t, Reason: triage.SkipsItself}}
+		},
+		"has a problem": func(s *fakeSubject, t runner.Test) { s.addProblem(t, unclearTogether, "") },
+		"has failed":    func(s *fakeSubject, t runner.Test) { s.admits(t.Package, diagnose.Symptom{}) },
+		"may differ":    func(s *fakeSubject, t runner.Test) { s.search.Separations = []search.Separation{{Package: t.Package}} },
+	} {
+		p, other := &build.Package{}, &build.Package{Tree: source.Tree{Dir: "other"}}
+		s := cachingSearch(p)
+		s.search.Omit(other)
+		change(s, s.test(0).Test)
+		check.Equal(t, name, s.isCacheable(p), name == "skips itself")
+		check.Equal(t, name+": another package", s.isCacheable(other), true)
+	}
+}
+
+// cachingSearch returns a search of TestA and TestB whose results may be written to its cache file.
+func cachingSearch(p *build.Package) *fakeSubject {
+	s, _ := newFakeSubject(Config{CacheDir: "cache", Count: 9}, p, "TestA", "TestB")
+	s.began, p.Binary = time.Now().Add(time.Hour), "m.test"
+	s.search.Omit(p)
+	s.skipFirstRuns()
+	s.of(p).cacheFile, p.Inputs = filepath.Join("cache", "entry"), build.NewInputLog(p)
+	p.Inputs.Add(fakebin.Input(overlay.InputOpen, "a_test.go"))
+	return s
+}
+
+func TestCachedTestsComeBackAsTheyWere(t *testing.T) {
+	const profile = "mode: set\nm/a.go:1.1,2.2 3 1\n"
+	p := fakerun.Package(t)
+	path := saveSchedule(t, "TestA", finding.Record{Cause: fakerun.CheckAt(4)}, fakebin.EmptySchedule)
+	s := cachingSearch(p)
+	a, b := s.test(0), s.test(1)
+	a.RawLog, a.Seeds, a.Leaked, a.FailOnLeak = "log", 5, []diagnose.Leak{{At: fakerun.ShownAt(4), Reason: diagnose.WaitSend}}, true
+	s.of(p).replays[path] = passedReplay{schedule.Passes, "why"}
+	other := runner.Test{Package: &build.Package{}, Name: "TestA"}
+	s.search.Skipped = []triage.SkippedTest{{Test: b.Test, Reason: triage.NeedsUnavailable, Detail: "a host"}, {Test: other}}
+	s.search.AddTest(other)
+	p.Coverage = &build.Profile{}
+	p.Coverage.Merge(profile)
+	s.storeCache()
+
+	later := cachingSearch(p)
+	later.of(p).cached, p.Coverage, later.test(0).FailOnLeak = readCacheEntry(s.of(p).cacheFile), &build.Profile{}, true
+	later.replayOnly(t)
+	check.Equal(t, "findings", listFindings(later), []string{"fixed: " + fakebin.FirstCause + ", TestA"})
+	check.Equal(t, "detail", later.Details[0].Detail, "why")
+	check.Equal(t, "passed", later.Passed, []runner.Test{a.Test})
+	check.Equal(t, "skipped", later.Skipped, s.search.Skipped[:1])
+	check.Equal(t, "problems", len(later.Problems), 1)
+	check.Equal(t, "coverage", later.Coverage().String(), profile)
+	check.Equal(t, "cached", later.Cached(), 1)
+}
+
+func TestNothingIsCachedIfInputsAreUnknownOrHaveJustChanged(t *testing.T) {
+	p := fakerun.Package(t)
+	for name, change := range map[string]func(*fakeSubject){
+		"unknown": func(*fakeSubject) { p.Inputs.AddUnknown() },
+		"changed": func(s *fakeSubject) { s.began = time.Now().Add(-time.Hour) },
+		"no log":  func(*fakeSubject) { p.Inputs = nil },
+	} {
+		s := cachingSearch(p)
+		change(s)
+		s.storeCache()
+		check.Equal(t, name, readCacheEntry(s.of(p).cacheFile), nil)
+	}
+}
+
+func TestCacheKeyCoversTheBinaryThePlaceAndTheSchedules(t *testing.T) {
+	p, search, seen := fakerun.Package(t), "", map[string]bool{}
+	p.Binary = "a_test.go"
+	const file = "testdata/gyre/TestA/saved"
+	for i, change := range []func(){
+		func() {},
+		func() { search = "other" },
+		func() { p.Binary = "go.mod" },
+		func() { p.Path = "n" },
+		func() { saveSchedule(t, "TestA", finding.Record{}, fakebin.EmptySchedule) },
+		func() { check.Must(t, os.WriteFile(file, nil, 0o666)) },
+		func() { check.Must(t, os.Rename(file, file+"2")) },
+	} {
+		change()
+		key, err := cacheKey(p, search)
+		if err != nil || seen[key] {
+			t.Errorf("change %d gives %s, %v", i, key, err)
+		}
+		seen[key] = true
+	}
+}
 
 // readingTests reads each of its inputs in another way. It fails if the file named "init" says so.
 const readingTests = `package a
@@ -77,7 +188,7 @@ func rewrite(name, text string) error {
 }
 
 func TestCachedResultLastsUntilAnInputChanges(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	cache := t.TempDir()
 	fakebin.EnterModule(t, "a", map[string]string{
 		"a_test.go": readingTests, "data/init": "pass", "data/rare": "old", "data/unread": "old", "listed/file": "old",
@@ -131,7 +242,7 @@ func TestCachedResultLastsUntilAnInputChanges(t *testing.T) {
 }
 
 func TestCacheHidesNoFailure(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	longtest.Only(t, "it links many binaries")
 	cache := t.TempDir()
 	test := func(imports, body string) string {
@@ -162,7 +273,7 @@ func TestCacheHidesNoFailure(t *testing.T) {
 
 // A preemption that breaks one package is not tried in another, whose verdict would then depend on what else is named.
 func TestCachedPackageKeepsItsVerdictBesideAFailure(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	longtest.Only(t, "it links three binaries")
 	cache := t.TempDir()
 	test := func(tries string) string {

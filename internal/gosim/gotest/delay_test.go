@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/longtest"
 )
@@ -106,7 +107,7 @@ func TestSemaphore(t *testing.T) {
 // failure of one subtest is replayed with that subtest only, and that a port on which the test itself listened
 // does not count as a missing service.
 func TestDelaysExposeTimingBugs(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	longtest.Only(t, "it shrinks schedules with hundreds of switches")
 	fakebin.EnterModule(t, "late", map[string]string{"late_test.go": lateTests})
 	run := func(pattern string, seeds uint64) map[string]*investigate.Failure {

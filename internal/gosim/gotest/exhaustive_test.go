@@ -17,6 +17,7 @@ import (
 	"gyre/internal/gosim/gotest/exhaustive"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -27,14 +28,14 @@ var (
 
 // buildModule builds the tests of a copy of a module, and returns the search that holds them and a
 // worker. With fully set, it also builds the fully instrumented binaries, which compiles the standard library again.
-func buildModule(t *testing.T, module string, fully bool) (*search, *runner.Worker) {
+func buildModule(t *testing.T, module string, fully bool) (*subject, *runner.Worker) {
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(module)); err != nil {
 		t.Fatal(err)
 	}
 	t.Chdir(dir)
 	t.Setenv("TMPDIR", t.TempDir())
-	s := &search{Config: &Config{Patterns: []string{"./..."}, Run: "^Test", Skip: "Stress", Vet: "off", All: fully}}
+	s := newSubject(&Config{Patterns: []string{"./..."}, Run: "^Test", Skip: "Stress", Vet: "off", All: fully})
 	if err := s.prepare(t.Context(), t.TempDir()); err != nil || len(s.Broken) > 0 {
 		t.Fatal(err, s.Broken)
 	}
@@ -43,7 +44,7 @@ func buildModule(t *testing.T, module string, fully bool) (*search, *runner.Work
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { board.Close() })
-	return s, &runner.Worker{Board: board, Timeout: time.Minute, Repeat: 1, Pool: &s.pool}
+	return s, &runner.Worker{Board: board, Timeout: time.Minute, Repeat: 1, Pool: new(runner.Pool)}
 }
 
 // runLimit returns a function that reports whether the worker has used more than that many further runs.
@@ -55,9 +56,9 @@ func runLimit(w *runner.Worker, runs uint64) func() bool {
 // TestExhaustiveVerdicts explores the tests in testdata/every and compares each verdict with the comment above the
 // test. For each complete search it also cross-checks DPOR against the bounded search.
 func TestExhaustiveVerdicts(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	s, w := buildModule(t, "testdata/every", false)
-	for _, test := range s.tests {
+	for _, test := range s.search.Tests() {
 		t.Run(test.Name, func(t *testing.T) {
 			checkVerdict(t, w, test.Test)
 			if test.Name == "TestInterpreter" {
@@ -70,10 +71,10 @@ func TestExhaustiveVerdicts(t *testing.T) {
 // TestExhaustiveSearchSeesLibraries is TestExhaustiveVerdicts for tests whose goroutines or runs share state inside
 // another module or the standard library.
 func TestExhaustiveSearchSeesLibraries(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	longtest.Only(t, "it compiles the standard library with instrumentation")
 	s, w := buildModule(t, "testdata/libraries", true)
-	for _, test := range s.tests {
+	for _, test := range s.search.Tests() {
 		t.Run(test.Name, func(t *testing.T) { checkVerdict(t, w, test.Test) })
 	}
 }
@@ -138,7 +139,7 @@ func TestEveryOf(t *testing.T) {
 	}
 	s, p := buildModule(t, *everyOf, true)
 	counts := map[string]int{}
-	for _, test := range s.tests {
+	for _, test := range s.search.Tests() {
 		p.Deadline = time.Now().Add(time.Minute)
 		end := cpuTime() + time.Second
 		e, failed := exhaustive.Search(p, test.Test, func() bool { return cpuTime() > end })
@@ -175,7 +176,7 @@ func TestEveryOf(t *testing.T) {
 			counts[map[bool]string{true: "the same interleavings", false: "none missed so far"}[whole]]++
 		}
 	}
-	t.Log(len(s.tests), "tests:", counts)
+	t.Log(len(s.search.Tests()), "tests:", counts)
 }
 
 // docComments returns the doc comment of each function in a file.

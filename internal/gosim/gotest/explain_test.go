@@ -8,6 +8,7 @@ import (
 
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 )
 
@@ -82,7 +83,7 @@ func summarize(rows []source.Row) (s string) {
 
 // Every path in the explanation of a failure is relative to the working directory, not to the package.
 func TestFailuresAreExplainedWithOpenablePaths(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	fakebin.EnterModule(t, "example.com/m", map[string]string{"pool/pool_test.go": poolTests})
 	failed := map[string]*investigate.Failure{}
 	r, err := Run(t.Context(), &Config{

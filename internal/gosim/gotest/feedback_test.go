@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 )
 
@@ -48,7 +49,7 @@ func TestCorrect(t *testing.T) { run(t, [2]int{3, 1}) }
 
 // The default search finds by reversing races what its seeds miss. With explicit seeds it runs only those.
 func TestDefaultSearchReversesRaces(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	for budget, wantPassed := range map[time.Duration]int{0: 3, 30 * time.Second: 1} {
 		fakebin.EnterModule(t, "example.com/deep", map[string]string{"deep_test.go": deepTests})
 		r, err := Run(t.Context(), &Config{

@@ -11,9 +11,8 @@ import (
 
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/investigate"
-	"gyre/internal/gosim/gotest/schedule"
-	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/fakerun"
 	"gyre/internal/testkit/longtest"
@@ -112,7 +111,7 @@ func editFile(t *testing.T, file string, oldNew ...string) {
 }
 
 func TestFindingsGoThroughTheirLifeCycle(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	fakebin.EnterModule(t, "seats", map[string]string{"seats_test.go": seatsTests})
 	r, found := runSearch(t, func(c *Config) { c.Timing = finding.TimingWarn })
 	checkFindings(t, "first search", r, "new!: "+overbooked, "new: "+slow)
@@ -171,66 +170,11 @@ func TestFindingsGoThroughTheirLifeCycle(t *testing.T) {
 func TestScheduleThatCannotBeSavedIsKept(t *testing.T) {
 	fake := fakerun.New(t, fakebin.Needs())
 	check.Must(t, os.WriteFile("testdata", nil, 0o666))
-	s, found := searchOn(fake, Config{}, "TestA")
-	recordOnly(s, t, fakebin.FailsAt(4))
+	s, found := subjectOn(fake, Config{}, "TestA")
+	s.recordOnly(t, fakebin.FailsAt(4))
 	f := (*found)[0]
 	if f.SaveErr == nil || f.NewlySaved || f.UnsavedText != accepting(fakerun.CheckAt(4), "", "TestA").Insert(f.ScheduleText) ||
 		f.UnsavedFile != filepath.Join("testdata", "gyre", "TestA", finding.ID(fakebin.FirstCause)) {
 		t.Errorf("%+v", f)
 	}
-}
-
-// relayTests fails only if its goroutine waits while a message passes through a chain of others. One delay does that,
-// but a single preemption does not, and random seeds rarely make all that it takes.
-const relayTests = `package relay
-
-import (
-	"sync/atomic"
-	"testing"
-	"time"
-)
-
-func TestRelay(t *testing.T) {
-	var arrived atomic.Bool
-	first := make(chan int)
-	in := first
-	for range 12 {
-		from, to := in, make(chan int, 1)
-		go func() { to <- <-from }()
-		in = to
-	}
-	done := make(chan bool)
-	go func() { <-in; arrived.Store(true); close(done) }()
-	time.Sleep(time.Second)
-	first <- 1
-	if arrived.Load() {
-		t.Error("too early")
-	}
-	<-done
-}
-`
-
-func TestDelayIsReplacedByPreemptions(t *testing.T) {
-	endToEnd(t)
-	fakebin.EnterModule(t, "relay", map[string]string{"relay_test.go": relayTests})
-	s, w := buildModule(t, ".", false)
-	test := s.tests[0].Test
-	// Delay the test's goroutine at each of its operations in turn.
-	for operation := range uint32(50) {
-		f := &investigate.Failure{Test: test, Schedule: schedule.Schedule{Modes: test.DefaultSchedule().Modes}}
-		f.Switches = []overlay.Switch{
-			{Goroutine: 2, Operation: operation, Next: overlay.EncodeDelay(time.Millisecond, false)},
-		}
-		if f.Outcome = w.Run(test, f.RunConfig()); !f.Failed {
-			continue
-		}
-		if f.Rank() != finding.Timing || !investigate.ReplaceDelays(w, test, f, func() bool { return false }) {
-			t.Fatalf("the delay stays: %+v", f.Triggers())
-		}
-		if f.Rank() != finding.Violation || !f.Failed {
-			t.Errorf("rank %s with %+v", f.Rank(), f.Triggers())
-		}
-		return
-	}
-	t.Fatal("no delay makes the test fail")
 }

@@ -20,6 +20,8 @@ import (
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/search"
+	"gyre/internal/testkit/endtoend"
 )
 
 var (
@@ -57,13 +59,13 @@ func BenchmarkFirstFailure(b *testing.B) {
 	if *benchModule == "" {
 		b.Skip("it needs -gyre.module")
 	}
-	if sandboxErr != nil {
-		b.Fatal(sandboxErr)
+	if endtoend.SandboxErr != nil {
+		b.Fatal(endtoend.SandboxErr)
 	}
 	built := buildBenchModule(b)
 	var byGyre, byGoTest int
 	var cpuSpeedups, realSpeedups []float64
-	for _, test := range built.tests {
+	for _, test := range built.search.Tests() {
 		gyre := searchUntilFailure(b, built.Config, test.Test)
 		b.Logf("%s.%s\ngyre test:     %v", test.Package.Path, test.Name, gyre)
 		var goTest attempt
@@ -83,7 +85,7 @@ func BenchmarkFirstFailure(b *testing.B) {
 		}
 	}
 	b.ReportMetric(0, "ns/op") // this hides the metric, which would include the builds
-	b.ReportMetric(float64(len(built.tests)), "tests")
+	b.ReportMetric(float64(len(built.search.Tests())), "tests")
 	b.ReportMetric(float64(byGyre), "fail-in-gyre")
 	b.ReportMetric(float64(byGoTest), "fail-in-go-test")
 	if len(cpuSpeedups) > 0 {
@@ -98,23 +100,23 @@ func median(values []float64) float64 {
 }
 
 // buildBenchModule builds the selected tests in a copy of the module, since a search saves schedules there.
-func buildBenchModule(b *testing.B) *search {
+func buildBenchModule(b *testing.B) *subject {
 	dir := b.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(*benchModule)); err != nil {
 		b.Fatal(err)
 	}
 	b.Chdir(dir)
-	s := &search{Config: &Config{
-		Patterns: strings.Fields(*benchPackages), Run: *benchTests, Leaks: *benchLeaks, First: 1, Count: DefaultSeeds,
-		Budget: DefaultBudget, Workers: 1, Timeout: time.Minute, FailFast: true, Found: func(*investigate.Failure) {},
-	}}
+	s := newSubject(&Config{
+		Patterns: strings.Fields(*benchPackages), Run: *benchTests, Leaks: *benchLeaks, First: 1, Count: search.DefaultSeeds,
+		Budget: search.DefaultBudget, Workers: 1, Timeout: time.Minute, FailFast: true, Found: func(*investigate.Failure) {},
+	})
 	if *benchRace {
 		s.Build = []string{"-race"}
 	}
 	if err := s.prepare(b.Context(), b.TempDir()); err != nil || len(s.Broken) > 0 {
 		b.Fatal(err, s.Broken)
 	}
-	if len(s.tests) == 0 {
+	if len(s.search.Tests()) == 0 {
 		b.Fatalf("no test matches -gyre.tests %s", *benchTests)
 	}
 	return s
@@ -127,7 +129,7 @@ func searchUntilFailure(b *testing.B, c *Config, test runner.Test) (a attempt) {
 	}
 	ctx, cancel := context.WithCancel(b.Context())
 	defer cancel()
-	s := searchOf(c, test)
+	s := subjectOf(c, test)
 	wasBuilt := hasNativeBinary(test.Package)
 	startCPU, start := cpuTime(), time.Now()
 	s.divertFailure = func(o *diagnose.Outcome) {

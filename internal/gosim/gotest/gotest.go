@@ -16,12 +16,15 @@
 //	schedule     saves a schedule, and follows it after edits
 //	investigate  shrinks and explains a failure
 //	standalone   builds a binary that replays a schedule for a debugger
+//	search       decides which test runs next, and with which seeds
 package gotest
 
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -35,7 +38,8 @@ import (
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/progress"
 	"gyre/internal/gosim/gotest/runner"
-	"gyre/internal/gosim/gotest/triage"
+	"gyre/internal/gosim/gotest/search"
+	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -84,77 +88,58 @@ type Config struct {
 	skipFullBuild bool // spares a test of this package the second compilation of the standard library that All needs
 }
 
-// A search is one call of Run in progress.
-type search struct {
+// A subject is one call of Run in progress, and the subject of its campaign.
+type subject struct {
 	*Config
 	Result
 
-	campaign *campaign.Campaign[*testCase]
-	propose  func(round)        // has the campaign run a round, and returns when that is done
-	ended    bool               // the campaign wants no more rounds
-	problems []campaign.Problem // those that Unfinished cannot derive; guarded by mu
-	tempDir  string
-	ends     atomic.Pointer[time.Time] // see deadline
+	campaign  *campaign.Campaign[*testCase]
+	search    *search.Search
+	listed    []*build.Package // all that match the patterns
+	byPackage sync.Map         // see of
+	reporter  progress.Reporter
+	published atomic.Int64 // counts the findings that have been reported
+	tempDir   string
+	began     time.Time // when Run was called
+	ended     bool      // the campaign has wanted no more rounds
 
-	// if set, it receives the failed runs, which then become no findings; for benchmarks
+	// If divertFailure is set, it receives the failed runs, which then become no findings. It is for benchmarks.
 	divertFailure func(*diagnose.Outcome)
-	idle          chan *runner.Worker // the workers that have no job
-	listed        []*build.Package    // all that match the patterns
-	tests         []*testState
-	groups        []*testState // see together.go
-	began         time.Time    // when Run was called
-	opening       bool         // see runOpeningSeeds; guarded by mu
-	started       time.Time    // when the build had finished
-	pool          runner.Pool  // what the workers share
-	byPackage     sync.Map     // see of
-	published     atomic.Int64 // counts the findings that have been reported
-	mu            sync.Mutex   // guards the timeShare of each test, and its Test against progress reports
-	reporter      progress.Reporter
 
-	cpuAtStart      time.Duration // Gyre's own CPU time when the build had finished
-	overheadPercent atomic.Int64  // see measureOverhead
-	comparisonCPU   atomic.Int64  // that of the processes which compare failures with the base, in nanoseconds
+	mu       sync.Mutex
+	problems []campaign.Problem // those that Unfinished cannot derive
 }
 
-// A testState is what the search knows about one test. Workers read the atomic fields while they run it.
-type testState struct {
-	runner.Test
-	closed           atomic.Bool // the test gets no more jobs: it was skipped, or it hangs
-	isolated         atomic.Bool // each seed needs its own process
-	nondeterministic atomic.Bool // the same seed gave different runs
-	firstRunDiffers  atomic.Bool // the first run in a process differs from later ones
-	runsOnce         bool        // it is a group that gets no seeds
-	quick            bool        // a run takes less than a second
-	// the real-time version of the test, once a seed has shown that it needs one
-	moved      atomic.Pointer[runner.Test]
-	starvation []overlay.Switch // see starvationDelays
-	timeShare
-
-	sightings sync.Map // the set of its sightings
-
-	// These describe its run under the default schedule, for its plain run.
-	waits, firstCPU  time.Duration
-	uses             overlay.Uses
-	unfitForPlainRun atomic.Bool // it has crashed, hung or exited
-	skipsItself      bool
-
-	hasFinding, fails bool // filled in at the end
+// newSubject returns a subject without tests.
+func newSubject(c *Config) *subject {
+	s := &subject{Config: c, began: time.Now(), reporter: progress.Reporter{Show: c.Show}}
+	s.search = search.New(search.Config{
+		First: c.First, Count: c.Count, For: c.For, Budget: c.Budget, Workers: c.Workers, Repeat: c.Repeat,
+		Timeout: c.Timeout, TimeoutGiven: c.TimeoutGiven, All: c.All, FailFast: c.FailFast, KeepLogs: c.KeepLogs,
+		Accepts: c.Accept != "", ChecksGoTest: c.Base != nil || c.Timing == finding.TimingWarn,
+		Started: s.announce, Unclear: s.addUnclear,
+	})
+	return s
 }
 
-// current returns the test as it is run now, which differs from t.Test after a move to real time.
-func (t *testState) current() runner.Test {
-	if moved := t.moved.Load(); moved != nil {
-		return *moved
-	}
-	return t.Test
+// A packageRecord is what the subject knows about one package.
+type packageRecord struct {
+	replays   map[string]passedReplay // what became of its saved schedules, by path
+	messages  map[string][]string     // those with which each check has failed; guarded by subject.mu
+	cacheFile string                  // its entry in the cache, which need not exist; empty if the cache is not used
+	cached    *cacheEntry             // the content of that file, if it is up to date
+}
+
+func (s *subject) of(p *build.Package) *packageRecord {
+	record, _ := s.byPackage.LoadOrStore(p, &packageRecord{replays: map[string]passedReplay{}})
+	return record.(*packageRecord)
 }
 
 // Run builds the test binaries and runs each test: first with the default schedule and its saved schedules, then
 // exhaustively if c.All is set, and then with seeds. It calls c.Found for each finding, after shrinking it. If ctx
 // is canceled during the search, it returns the result so far together with the context's error.
 func Run(ctx context.Context, c *Config) (*Result, error) {
-	s := &search{Config: c, idle: make(chan *runner.Worker, c.Workers), reporter: progress.Reporter{Show: c.Show}}
-	s.began = time.Now()
+	s := newSubject(c)
 	defer func() { s.Wall = time.Since(s.began) }()
 	dir, err := os.MkdirTemp("", "gyre-test")
 	if err != nil {
@@ -171,7 +156,7 @@ func Run(ctx context.Context, c *Config) (*Result, error) {
 // runTests is the part of Run that follows the build. It creates the workers, loads the cached results and the saved
 // findings, searches the tests, and returns the summarized result. It updates the cache only if the search ran to its
 // end.
-func (s *search) runTests(ctx context.Context) (*Result, error) {
+func (s *subject) runTests(ctx context.Context) (*Result, error) {
 	c := s.Config
 	for i := range c.Workers {
 		// Each worker talks to its test processes through its own shared memory.
@@ -180,10 +165,9 @@ func (s *search) runTests(ctx context.Context) (*Result, error) {
 			return nil, err
 		}
 		defer b.Close()
-		s.idle <- &runner.Worker{
-			Board: b, Timeout: c.Timeout, Args: c.Args, Number: i, Repeat: max(1, c.Repeat), Pool: &s.pool,
-			Reporter: &s.reporter,
-		}
+		s.search.AddWorker(&runner.Worker{
+			Board: b, Timeout: c.Timeout, Args: c.Args, Number: i, Repeat: max(1, c.Repeat), Reporter: &s.reporter,
+		})
 	}
 	if s.CheckArgs {
 		if err := s.checkArgs(); err != nil {
@@ -191,16 +175,12 @@ func (s *search) runTests(ctx context.Context) (*Result, error) {
 		}
 	}
 	s.loadCache(ctx)
-	s.started, s.cpuAtStart = time.Now(), overlay.CPUTime(os.Getpid())
+	started := time.Now()
 	s.campaign = s.newCampaign()
-	stopReporting := progress.EverySecond(func() {
-		s.measureOverhead()
-		s.reportProgress()
-	})
+	stopReporting := progress.EverySecond(s.reportProgress)
 	report, err := s.campaign.Run(ctx)
 	stopReporting()
-	s.Searched = time.Since(s.started)
-	s.collectCoverage()
+	s.Searched = time.Since(started)
 	s.summarize(report)
 	if ctx.Err() == nil && err == nil && !(s.FailFast && s.ended) {
 		s.storeCache()
@@ -208,148 +188,74 @@ func (s *search) runTests(ctx context.Context) (*Result, error) {
 	return &s.Result, cmp.Or(ctx.Err(), err)
 }
 
-// runStages proposes the rounds of all stages of the search. The campaign replays the saved schedules after the first
-// runs, which show how each test must be run.
-func (s *search) runStages(ctx context.Context) {
-	s.propose(s.firstRuns())
-	s.formGroups()
-	s.propose(s.firstRunsOfGroups())
-	// A plain run is best made last, without the tests that can hang. But it is owed, and a time limit would cut it off.
-	if s.For > 0 {
-		r := s.plainRuns()
-		r.First = true
-		s.propose(r)
+// forBuild returns the part of c that concerns the build.
+func (c *Config) forBuild() *build.Config {
+	return &build.Config{
+		Patterns: c.Patterns, Flags: c.Build, Run: c.Run, Skip: c.Skip, Shuffle: c.Shuffle, Vet: c.Vet,
+		Full: c.All && !c.skipFullBuild, FullPaths: c.FullPaths,
 	}
-	s.propose(round{}) // the replays, after which the clock of the search runs
-	s.ends.Store(new(s.campaign.Deadline()))
-	if s.All {
-		s.propose(s.exhaustiveRuns(ctx))
-	}
-	s.allot() // Divide each package's budget among its tests.
-	s.runOpeningSeeds(ctx)
-	// The first seeds have found the easy bugs. Next, run racing operations in the opposite order. Those failures are
-	// recorded after the remaining seeds, because a failure that a seed finds as well has a better trace.
-	recordReversals := s.reverseRaces(ctx)
-	s.runAllSeeds(ctx)
-	recordReversals()
-	s.propose(s.plainRuns())
 }
 
-// packages returns the packages whose tests are run.
-func (s *search) packages() (all []*build.Package) {
+// Fetch downloads the modules that the packages need. After that, Run needs no network.
+func Fetch(c *Config) error {
+	defer (&progress.Reporter{Show: c.Show}).StartActivity("downloading the modules that the tests need")()
+	fetchBase(context.Background(), c)
+	// With -e, a broken package does not stop the others. Its error recurs when it is built.
+	_, err := build.Go(context.Background(), slices.Concat([]string{"list", "-e", "-test", "-deps"}, c.Build, c.Patterns))
+	return err
+}
+
+// prepare builds the test binaries in dir, and adds their selected tests to the search. A package that does not build
+// is recorded in s.Broken.
+func (s *subject) prepare(ctx context.Context, dir string) (err error) {
+	if s.listed, err = build.Packages(ctx, s.forBuild(), dir, &s.reporter); err != nil {
+		return err
+	}
 	for _, p := range s.listed {
-		if len(s.of(p).states) > 0 {
-			all = append(all, p)
+		if p.Err != nil {
+			s.Broken = append(s.Broken, p.Err)
 		}
+		tests := runner.TestsOf(p)
+		for i := range tests {
+			tests[i].FailOnLeak = s.Config.Leaks
+		}
+		s.search.AddPackage(p, tests...)
 	}
-	return all
+	return nil
 }
 
-// deadline returns the time at which the search ends. It is zero if there is no time limit, or none yet.
-func (s *search) deadline() time.Time {
-	if end := s.ends.Load(); end != nil {
-		return *end
+// List returns the packages that match c.Patterns, with the tests whose names match a pattern as the selected ones. It
+// reads their source, and builds nothing.
+func List(ctx context.Context, c *Config, pattern *regexp.Regexp) (results []PackageResult, err error) {
+	packages, err := build.List(ctx, c.forBuild(), pattern)
+	for _, p := range packages {
+		results = append(results, packageResult(p, false))
 	}
-	return time.Time{}
+	return results, err
 }
 
-// acquireWorker waits for an idle worker to run t, and sets its deadline. The caller must call the returned function to
-// release it.
-func (s *search) acquireWorker(t *testState, deadline time.Time) (*runner.Worker, func()) {
-	w := <-s.idle
-	w.Deadline, w.OverBudget, w.Account = deadline, nil, nil
-	occupy := func(workers int) {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		t.occupied += workers
-	}
-	occupy(1)
-	return w, func() {
-		occupy(-1)
-		s.idle <- w
-	}
+// An UndefinedFlagError says that the tests of a package do not define a flag that was passed on to them.
+type UndefinedFlagError struct {
+	Package string
+	Flag    string // without dashes
 }
 
-// firstRuns returns the round that runs each test under the default schedule, except for those that are cached.
-func (s *search) firstRuns() round {
-	tests := slices.DeleteFunc(slices.Clone(s.tests), func(t *testState) bool { return t.closed.Load() })
-	return round{First: true, Count: uint64(len(tests)), Run: func(n uint64) runResult {
-		t := tests[n]
-		w, release := s.acquireWorker(t, time.Time{})
-		defer release()
-		start := time.Now()
-		s.announce(t.Test)
-		checksGoTest := s.Base != nil || s.Timing == finding.TimingWarn
-		first := &triage.Triager{Worker: w, ChecksGoTest: checksGoTest, FirstSeed: s.First, SeedCount: s.Count}
-		r := first.FirstRun(t.Test)
-		// Drop the test's output unless it was asked for, or shows that -run matched no subtest, which is checked later.
-		if !s.KeepLogs && !r.Test.MatchedNothing() {
-			r.Test.RawLog = ""
-		}
-		took := time.Since(start)
-		job := &jobResult{test: r.Test, skipped: r.Skipped, failure: r.Failure}
-		return s.resultOf(t, job, func() { s.recordInitialJob(t, r, took) })
-	}}
+func (e *UndefinedFlagError) Error() string {
+	return fmt.Sprintf("neither gyre test nor the tests of %s have a flag -%s", e.Package, e.Flag)
 }
 
-// recordInitialJob stores in t what its first runs, r, have shown about the test and its cost. The search plans the
-// test's seeds from that.
-func (s *search) recordInitialJob(t *testState, r *triage.Result, took time.Duration) {
-	s.of(t.Package).firstRunsCPU.Add(int64(r.Cpu))
-	// The clock of a bubble is fake under go test too, and package testing does not count it.
-	if s.TimeoutGiven && r.Waits > s.Timeout && r.Skipped == nil && !r.Test.RealTime {
-		s.addProblem(r.Test, outlastsTimeout, "it takes "+r.Waits.Round(time.Millisecond).String())
+var undefinedFlag = regexp.MustCompile(`(?m)^flag provided but not defined: -(\S+)$`)
+
+// checkArgs starts the test binary of each package without selecting a test, to see whether it accepts s.Args.
+// Otherwise a mistyped flag would make every test fail.
+func (s *subject) checkArgs() error {
+	w, release := s.search.Acquire(new(search.State), time.Time{})
+	defer release()
+	for _, p := range s.search.Packages() {
+		none := runner.Test{Package: p, WholeProcess: true}
+		if m := undefinedFlag.FindStringSubmatch(w.Run(none, none.DefaultSchedule()).Output); m != nil {
+			return &UndefinedFlagError{p.Path, source.Printable(m[1])}
+		}
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	t.Test, t.starvation, t.ready = r.Test, r.Starvation, !r.OutOfTime
-	t.quick, t.took, t.cpu, t.firstSteps = r.Quick, took, r.Cpu, r.FirstSteps
-	t.waits, t.firstCPU, t.uses = r.Waits, r.Cpu, r.Uses
-	t.skipsItself = r.Skipped != nil && r.Skipped.Reason == triage.SkipsItself
-	t.assigned, t.completed = r.Seeds, r.Seeds // examining a goroutine leak may have run some seeds already
-}
-
-// seedRuns returns a round of the random search, which goes on until the seeds or the time are used up. Each job runs
-// one test, or a group of tests that share a process, with its next seeds or with hints. A hint is a place in the code
-// at which a preemption or a delay has made another test fail.
-func (s *search) seedRuns(ctx context.Context) round {
-	return round{Count: campaign.Unlimited, Run: func(uint64) runResult {
-		job, ok := s.nextSeeds()
-		if !ok {
-			return runResult{Last: true}
-		}
-		t := job.test
-		w, release := s.acquireWorker(t, s.deadline())
-		defer release()
-		start := time.Now()
-		// Seeds must leave some CPU time for investigating failures. Hints fail far more often, and may use that too.
-		if job.kind != applyHints {
-			w.OverBudget = func(running time.Duration) bool { return s.exceedsBudget(t.Package, running) }
-		}
-		r := runJob(w, ctx, job)
-		s.vetFailures(w, t, r)
-		r.took = time.Since(start)
-		s.recordUsage(r) // not when it is merged, which waits for all earlier jobs
-		return s.resultOf(t, r, nil)
-	}}
-}
-
-// vetFailures removes from r, the result of a job of test t, the failures that are artifacts of the simulation. If
-// there is one, the test is either skipped or continues with the real clock and scheduler.
-func (s *search) vetFailures(w *runner.Worker, t *testState, r *jobResult) {
-	if t.IsGroup() {
-		s.vetGroupFailures(w, t, r)
-		return
-	}
-	r.seedFailures = slices.DeleteFunc(r.seedFailures, func(failure *runner.FailedRun) bool {
-		confirmed := triage.ConfirmFailure(w, r.test, failure) // may run the test again, in real time
-		if confirmed.Failure != nil || confirmed.OutOfTime {   // What could not be cleared in time stands.
-			return false
-		}
-		r.skipped = cmp.Or(r.skipped, confirmed.Skipped)
-		if confirmed.Test.RealTime {
-			s.moveToRealTime(t, confirmed.Test)
-		}
-		return true
-	})
+	return nil
 }

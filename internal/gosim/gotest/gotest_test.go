@@ -4,18 +4,70 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/endtoend"
+	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/fakerun"
 	"gyre/internal/testkit/longtest"
 )
+
+func TestMistypedFlagIsReportedBeforeTheSearch(t *testing.T) {
+	f := fakerun.New(t, fakebin.InTurn(fakebin.Result{}, fakebin.FailsWith("flag provided but not defined: -x\n")))
+	s, _ := subjectOn(f, Config{}, "TestA")
+	check.Equal(t, "accepted", s.checkArgs(), nil)
+	check.Equal(t, "refused", s.checkArgs(), error(&UndefinedFlagError{"m", "x"}))
+}
+
+func TestSearchRunsDefaultSchedulesThenTheGroupThenSeedsThenInRealTime(t *testing.T) {
+	f := fakerun.New(t, fakebin.Passes)
+	for _, keepLogs := range []bool{false, true} {
+		var started []string
+		c := Config{First: 1, Count: 1, Repeat: 2, KeepLogs: keepLogs}
+		c.Started = func(t runner.Test) { started = append(started, t.Name) }
+		s, _ := subjectOn(f, c, "TestA", "TestB")
+		f.Set(fakebin.Always(fakebin.Result{Output: "hello\n"}))
+		s.drive(t, nil)
+		check.Equal(t, "processes", f.History(), "replay replay replay 1 1 1 real")
+		check.Equal(t, "started", started, []string{"TestA", "TestB"})
+		check.Equal(t, "passed, seeds", []uint64{uint64(len(s.Passed)), s.Seeds}, []uint64{2, 1})
+		check.Equal(t, "the log is kept", s.Passed[0].RawLog != "", keepLogs)
+	}
+}
+
+func TestOnlyWhatIsOwedIsRunAfterTheTimeLimit(t *testing.T) {
+	f := fakerun.New(t, fakebin.Racing(fakebin.AtSend))
+	saveSchedule(t, "TestA", accepting(fakerun.CheckAt(4), "later", "TestA"), fakebin.RacingSchedule)
+	s, _ := subjectOn(f, Config{For: 1, First: 1}, "TestA")
+	s.drive(t, nil)
+	check.Equal(t, "findings", listFindings(s), []string{"known: " + fakebin.FirstCause + ", TestA"})
+	check.Equal(t, "processes", regexp.MustCompile(`^replay real( replay)+$`).MatchString(f.History()), true)
+	check.Equal(t, "outcome", s.Outcome(), cli.Holds)
+}
+
+func TestFailFastEndsTheSearchAtAFinding(t *testing.T) {
+	f := fakerun.New(t, fakebin.Passes)
+	for _, failFast := range []bool{false, true} {
+		forgetSchedules(t)
+		f.Set(fakebin.FailsIf(func(r fakebin.Run) bool { return r.Replay && strings.Contains(r.Args, "TestA") }))
+		s, _ := subjectOn(f, Config{First: 1, Count: 1, Repeat: 2, FailFast: failFast}, "TestA", "TestB")
+		s.drive(t, nil)
+		check.Equal(t, "outcome", s.Outcome(), cli.Violated)
+		check.Equal(t, "no seed was run", s.test(1).Seeds == 0, failFast)
+	}
+}
 
 // TestRaceIsShrunkSavedAndReplayed checks that a race is found, shrunk and saved, that the next search replays it
 // first, and that the fixed program passes.
 func TestRaceIsShrunkSavedAndReplayed(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	dir := t.TempDir()
 	put := func(name, text string) {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {

@@ -2,15 +2,15 @@ package gotest
 
 import (
 	"context"
+	"fmt"
 	"iter"
 	"testing"
-	"time"
 
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
-	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/fakebin"
@@ -23,77 +23,83 @@ func failureOf(t runner.Test, switches ...overlay.Switch) *investigate.Failure {
 		Outcome: fakerun.OutcomeFor(fakebin.FailsAt(4).After(switches...), t)}
 }
 
-// newSearch returns a search of the named tests of p. The failures that it reports are appended to found.
-func newSearch(c Config, p *build.Package, names ...string) (s *search, found *[]*investigate.Failure) {
+// A fakeSubject is a subject whose rounds a test proposes.
+type fakeSubject struct {
+	*subject
+	stages  func(context.Context) // nil for those of the search
+	propose func(search.Round)
+}
+
+// newFakeSubject returns a subject with the named tests of p. The failures that it reports are appended to found.
+func newFakeSubject(c Config, p *build.Package, names ...string) (s *fakeSubject, found *[]*investigate.Failure) {
 	found = new([]*investigate.Failure)
 	c.Workers, c.Found = 1, func(f *investigate.Failure) { *found = append(*found, f) }
-	var tests []runner.Test
+	return &fakeSubject{subject: subjectOf(&c, namedTests(p, names)...)}, found
+}
+
+func namedTests(p *build.Package, names []string) (tests []runner.Test) {
 	for _, name := range names {
 		tests = append(tests, runner.Test{Package: p, Name: name, WholeProcess: true})
 	}
-	return searchOf(&c, tests...), found
+	return tests
 }
 
-// searchOf returns a search of some tests of one package.
-func searchOf(c *Config, tests ...runner.Test) *search {
-	p := tests[0].Package
-	s := &search{Config: c, idle: make(chan *runner.Worker, c.Workers), listed: []*build.Package{p}, started: time.Now()}
-	p.Selected = nil
+// subjectOf returns a subject with some tests of one package.
+func subjectOf(c *Config, tests ...runner.Test) *subject {
+	s, p := newSubject(c), tests[0].Package
+	s.listed, p.Selected = []*build.Package{p}, nil
 	for _, t := range tests {
 		p.Selected = append(p.Selected, t.Name)
-		s.addTest(t)
 	}
+	s.search.AddPackage(p, tests...)
 	return s
 }
 
-// searchOn is newSearch for the package and the worker of f.
-func searchOn(f *fakerun.Binary, c Config, names ...string) (s *search, found *[]*investigate.Failure) {
-	s, found = newSearch(c, f.Test.Package, names...)
-	f.Pool = &s.pool
-	s.idle <- f.Worker
+// subjectOn is newFakeSubject for the package and the worker of f.
+func subjectOn(f *fakerun.Binary, c Config, names ...string) (s *fakeSubject, found *[]*investigate.Failure) {
+	s, found = newFakeSubject(c, f.Test.Package, names...)
+	s.search.AddWorker(f.Worker)
 	return s, found
 }
 
-// A partialSearch is a search with other stages than those of runStages.
-type partialSearch struct {
-	*search
-	stages func(context.Context)
-}
-
-func (s partialSearch) Rounds(ctx context.Context) iter.Seq[round] {
+func (s *fakeSubject) Rounds(ctx context.Context) iter.Seq[round] {
+	if s.stages == nil {
+		return s.subject.Rounds(ctx)
+	}
 	return func(yield func(round) bool) {
-		s.propose = func(r round) { s.ended = s.ended || !yield(r) }
+		s.propose = func(r search.Round) { s.ended = s.ended || !yield(s.roundOf(r)) }
 		s.stages(ctx)
 	}
 }
 
 // drive runs the campaign of s with the given stages, and summarizes its report. It replays the saved schedules of
 // those tests that are ready by then.
-func drive(s *search, t *testing.T, stages func(context.Context)) {
+func (s *fakeSubject) drive(t *testing.T, stages func(context.Context)) {
 	t.Helper()
-	s.campaign = s.newCampaign()
-	s.campaign.Subject = partialSearch{s, stages}
+	s.stages, s.campaign = stages, s.newCampaign()
+	s.campaign.Subject = s
 	report, err := s.campaign.Run(t.Context())
 	check.Must(t, err)
 	s.summarize(report)
 }
 
-// runRound has the campaign of s run one round.
-func runRound(s *search, t *testing.T, r round) {
-	t.Helper()
-	drive(s, t, func(context.Context) { s.propose(r) })
-}
+// test returns the state of the nth test.
+func (s *fakeSubject) test(n int) *search.State { return s.search.Tests()[n] }
 
-// startClock gives a search that has a time limit its deadline, as the campaign does after the replays.
-func startClock(s *search) {
-	if s.For > 0 {
-		s.ends.Store(new(time.Now().Add(s.For - time.Nanosecond)))
+// skipFirstRuns makes all tests ready, as if they had passed.
+func (s *fakeSubject) skipFirstRuns() {
+	for _, t := range s.search.Tests() {
+		s.search.Restore(t, search.Record{Test: t.Test})
 	}
 }
 
-// anchorAt returns the anchor of the nth time that TestA of fakebin.Source does an operation in a line.
-func anchorAt(operation string, line, n int) schedule.Anchor {
-	return schedule.Anchor{Site: source.Site{Op: operation, Function: "m.TestA", Code: fakerun.ShownAt(line).Code}, Occurrence: n}
+// preemptionAt returns a saved schedule that preempts TestA when it first does an operation in a line.
+func preemptionAt(operation string, line int) string {
+	return fakebin.GoroutineA + fmt.Sprintf("preempt A for A at %s[1] in m.TestA %q\n", operation, fakerun.ShownAt(line).Code)
+}
+
+func hintsAt(t *testing.T, operation string, line int) []schedule.Hint {
+	return mustParseSchedule(t, preemptionAt(operation, line)).AppendHints(nil)
 }
 
 func mustParseSchedule(t *testing.T, text string) schedule.Saved {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/longtest"
 )
@@ -17,7 +18,7 @@ import (
 // within a map update, that a loop on a plain variable and a long computation both end, and that correct programs
 // pass.
 func TestPreemptionBetweenPlainAccesses(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	fakebin.EnterModule(t, "plain", map[string]string{"plain_test.go": `package plain
 
 import (

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 )
 
@@ -36,7 +37,7 @@ func TestOther(t *testing.T) {
 // TestNondeterminismIsDetected checks that a test that counts its runs in a file is marked as nondeterministic,
 // and that another test is not.
 func TestNondeterminismIsDetected(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	fakebin.EnterModule(t, "vary", map[string]string{"vary_test.go": varyingTests})
 	r, err := Run(t.Context(), &Config{Patterns: []string{"."}, First: 1, Count: 8, Repeat: 2, Workers: 1,
 		Timeout: time.Minute, Found: func(*investigate.Failure) {}})

@@ -10,12 +10,13 @@ import (
 
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/triage"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 )
 
 // The sandbox's loopback interface stands for the real network, which the tests try to reach in every way.
 func TestOfflineTestsReachNoNetwork(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	service, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		t.Fatal(err)

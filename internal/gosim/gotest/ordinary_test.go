@@ -6,18 +6,19 @@ import (
 	"time"
 
 	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/testkit/endtoend"
 )
 
 // TestOrdinary checks that tests which pass on any idle machine pass with the first seeds, which inject no delays.
 func TestOrdinary(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	expectAllPass(t, "./testdata/ordinary", 12)
 }
 
 // TestOldModuleKeepsOldTimers checks that a module that asks for an old version of Go gets the timers of that
 // version.
 func TestOldModuleKeepsOldTimers(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	t.Chdir("testdata/old")
 	expectAllPass(t, ".", 1)
 }

@@ -1,53 +1,26 @@
 package gotest
 
 import (
+	"context"
 	"errors"
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
-	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/fakerun"
 )
 
-func TestPlainRunHasTheTestsThatMayPassInTime(t *testing.T) {
-	s := readyTests(Config{}, 8)
-	s.tests[0].waits, s.tests[1].waits, s.tests[2].waits = 4*time.Second, 2*time.Second, time.Second
-	s.tests[2].firstCPU, s.tests[3].ready, s.tests[6].uses = time.Millisecond, false, overlay.UsedPort
-	s.tests[4].closed.Store(true)
-	s.tests[5].unfitForPlainRun.Store(true)
-	for _, c := range []struct {
-		offline bool
-		repeat  int
-		members string
-		took    time.Duration
-	}{
-		{false, 0, "Test1 Test2 Test6 Test7", 3001 * time.Millisecond},
-		{true, 1, "Test1 Test2 Test7", 3001 * time.Millisecond},
-		{false, 9, "Test2 Test6 Test7", 2002 * time.Millisecond},
-	} {
-		fakebin.SetOffline(t, c.offline)
-		s.Repeat = c.repeat
-		group, took := s.plainRunOf(s.listed[0])
-		check.Equal(t, "members, time, count", []any{strings.Join(group.Together, " "), took, group.Count},
-			[]any{c.members, c.took, min(max(c.repeat, 1), 2)})
-	}
-	s = readyTests(Config{}, 0)
-	group, _ := s.plainRunOf(s.listed[0])
-	check.Equal(t, "without tests", group.Name, mainTest)
-}
-
 // runOnlyPlainly runs a campaign that has nothing but the plain run of TestA and TestB.
-func runOnlyPlainly(t *testing.T, f *fakerun.Binary, c Config) *search {
+func runOnlyPlainly(t *testing.T, f *fakerun.Binary, c Config) *fakeSubject {
 	t.Helper()
-	s, _ := searchOn(f, c, "TestA", "TestB")
-	s.tests[0].ready, s.tests[1].ready = true, true
-	runRound(s, t, s.plainRuns())
+	s, _ := subjectOn(f, c, "TestA", "TestB")
+	s.skipFirstRuns()
+	s.drive(t, func(context.Context) { s.propose(s.search.PlainRuns()) })
 	return s
 }
 
@@ -115,7 +88,7 @@ func TestBystander(t *testing.T) {}
 `
 
 func TestWhatFailsOnlyInRealTimeIsFound(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	fakebin.EnterModule(t, "m", map[string]string{
 		"late/late_test.go": realTimeTests,
 		"main/main_test.go": "package main\nimport (\"os\"; \"testing\")\nfunc TestMain(*testing.M) { os.Exit(3) }\n",

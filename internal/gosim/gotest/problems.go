@@ -8,6 +8,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/gosim/gotest/triage"
 )
 
@@ -65,29 +66,22 @@ func (r *Result) ProblemsOf(p *build.Package) (problems []campaign.Problem, test
 func waiverFile(p *build.Package) string { return filepath.Join(scheduleRoot(p), "waivers") }
 
 // problem returns the problem of a test that has no verdict.
-func (s *search) problem(t runner.Test, o obstacle, detail string) campaign.Problem {
+func (s *subject) problem(t runner.Test, o obstacle, detail string) campaign.Problem {
 	return campaign.Problem{
-		Outcome: cli.Inconclusive, Name: s.subject(t), Reason: o.reason, Remedy: o.remedy, Detail: detail,
+		Outcome: cli.Inconclusive, Name: s.nameOf(t), Reason: o.reason, Remedy: o.remedy, Detail: detail,
 		Waiver: campaign.Waiver{File: waiverFile(t.Package), Name: t.Name, Kind: o.kind},
 	}
 }
 
 // addProblem notes that a test has no verdict. Workers may call it.
-func (s *search) addProblem(t runner.Test, o obstacle, detail string) {
+func (s *subject) addProblem(t runner.Test, o obstacle, detail string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.problems = append(s.problems, s.problem(t, o, detail))
 }
 
-// wasSkipped reports whether t is among s.Skipped.
-func (s *search) wasSkipped(t *testState) bool {
-	return slices.ContainsFunc(s.Skipped, func(other triage.SkippedTest) bool {
-		return other.Package == t.Package && other.Name == t.Name
-	})
-}
-
 // Unfinished returns the packages that do not build, and the tests that have no verdict.
-func (s *search) Unfinished() (problems []campaign.Problem) {
+func (s *subject) Unfinished() (problems []campaign.Problem) {
 	s.restoreCached()
 	for _, p := range s.listed {
 		for _, name := range p.CgoOnlyTests(s.forBuild()) {
@@ -100,20 +94,27 @@ func (s *search) Unfinished() (problems []campaign.Problem) {
 			})
 		}
 	}
-	for _, t := range s.Skipped {
+	for _, t := range s.search.Skipped {
 		if t.Reason != triage.SkipsItself {
 			problems = append(problems, s.problem(t.Test, skipObstacles[t.Reason], t.Detail))
 		}
 	}
-	for _, t := range s.tests {
-		if !t.ready && !t.closed.Load() {
+	for _, t := range s.search.Tests() {
+		if !t.IsReady() && !t.IsStopped() {
 			problems = append(problems, s.problem(t.Test, notReached, ""))
 		}
 	}
 	for _, p := range s.listed {
-		if s.owesPlainRun(p) && !slices.ContainsFunc(s.tests, func(t *testState) bool { return t.Package == p && !t.ready }) {
+		if s.search.OwesPlainRun(p) && !slices.ContainsFunc(s.search.Tests(),
+			func(t *search.State) bool { return t.Package == p && !t.IsReady() }) {
 			problems = append(problems, s.problem(runner.Test{Package: p, Name: runner.GroupName}, notReached, ""))
 		}
 	}
 	return append(problems, s.problems...)
+}
+
+// addUnclear notes that the search has reason to doubt that a test passes under go test.
+func (s *subject) addUnclear(t runner.Test, why search.Doubt, detail string) {
+	s.addProblem(t, map[search.Doubt]obstacle{search.DoubtTimeout: outlastsTimeout,
+		search.DoubtTogether: unclearTogether}[why], detail)
 }

@@ -20,7 +20,7 @@ import (
 )
 
 // listProblems describes each problem of a search by its name, its kind of waiver and its detail.
-func listProblems(s *search) (list []string) {
+func listProblems(s *fakeSubject) (list []string) {
 	for _, p := range s.Problems {
 		list = append(list, fmt.Sprintf("%s %s: %s", p.Name, p.Waiver.Kind, p.Detail))
 	}
@@ -28,11 +28,11 @@ func listProblems(s *search) (list []string) {
 }
 
 // searchBriefly runs all stages of a search of TestA, with one seed.
-func searchBriefly(t *testing.T, f *fakerun.Binary, c Config) *search {
+func searchBriefly(t *testing.T, f *fakerun.Binary, c Config) *fakeSubject {
 	t.Helper()
 	c.First, c.Count = 1, 1
-	s, _ := searchOn(f, c, "TestA")
-	drive(s, t, s.runStages)
+	s, _ := subjectOn(f, c, "TestA")
+	s.drive(t, nil)
 	return s
 }
 
@@ -103,9 +103,11 @@ func TestWaiverHoldsForOneKindOfObstacle(t *testing.T) {
 func TestWhatTheSearchHasNotReachedCannotBeWaived(t *testing.T) {
 	f := fakerun.New(t, fakebin.Passes)
 	for ready, want := range map[bool]string{false: "TestA : ", true: "(together) : "} {
-		s, _ := searchOn(f, Config{Accept: "later"}, "TestA")
-		s.tests[0].ready = ready
-		drive(s, t, func(context.Context) {})
+		s, _ := subjectOn(f, Config{Accept: "later"}, "TestA")
+		if ready {
+			s.skipFirstRuns()
+		}
+		s.drive(t, func(context.Context) {})
 		check.Equal(t, "problems", listProblems(s), []string{want})
 		check.Equal(t, "outcome", s.Outcome(), cli.Inconclusive)
 	}
@@ -113,9 +115,9 @@ func TestWhatTheSearchHasNotReachedCannotBeWaived(t *testing.T) {
 
 func TestBrokenPackageOutranksTheFindingsOfOthers(t *testing.T) {
 	f := fakerun.New(t, fakebin.Needs())
-	s, _ := searchOn(f, Config{First: 1, Count: 1}, "TestA")
+	s, _ := subjectOn(f, Config{First: 1, Count: 1}, "TestA")
 	s.listed = append(s.listed, &build.Package{Tree: source.Tree{Path: "broken"}, Err: errors.New("no")})
-	drive(s, t, s.runStages)
+	s.drive(t, nil)
 	check.Equal(t, "findings", listFindings(s), []string{"new: " + fakebin.FirstCause + ", TestA"})
 	check.Equal(t, "outcome", s.Outcome(), cli.BadUsage)
 }

@@ -6,16 +6,15 @@ import (
 	"testing"
 	"time"
 
-	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/investigate"
-	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/longtest"
 )
 
 // TestChildSocketsMoveTestToRealTime checks that tests which talk to a child process run in real time, and that
 // seeds find a race there too.
 func TestChildSocketsMoveTestToRealTime(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	longtest.Only(t, "it waits in real time")
 	t.Cleanup(func() { _ = os.RemoveAll("testdata/machine/testdata") })
 	var found []*investigate.Failure
@@ -33,18 +32,5 @@ func TestChildSocketsMoveTestToRealTime(t *testing.T) {
 	}
 	if f := found[0]; !strings.Contains(f.Messages(), "an update is lost") || !f.RealTime || !f.NewlySaved {
 		t.Errorf("%+v", f)
-	}
-}
-
-// TestMoveToRealTimeRestartsSeeds checks that the seeds that a test had in virtual time do not count in real
-// time.
-func TestMoveToRealTimeRestartsSeeds(t *testing.T) {
-	test := &testState{Test: runner.Test{Name: "TestX", Package: &build.Package{}}, quick: true, timeShare: timeShare{ready: true}}
-	s := &search{Config: &Config{First: 1, Count: 10}, tests: []*testState{test}}
-	first, _ := s.nextSeeds()
-	s.moveToRealTime(test, runner.Test{RealTime: true, Package: test.Package})
-	s.recordUsage(&jobResult{state: test, test: test.Test, seeds: first.n})
-	if next, _ := s.nextSeeds(); next.test != test || next.from != 1 || next.n != 1 || test.completed != 0 {
-		t.Errorf("%d seeds from %d, after %d", next.n, next.from, test.completed)
 	}
 }

@@ -12,15 +12,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
-	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/fakerun"
 	"gyre/internal/testkit/longtest"
@@ -30,26 +30,6 @@ var (
 	allEdits = flag.Bool("gyre.edits", false, "run TestSavedSchedulesSurviveEdits with all bugs and edits")
 	nextGo   = flag.String("gyre.nextgo", "", "the toolchain for its edit \"the next Go\", such as go1.27.3")
 )
-
-// buildPackage builds the package in the working directory, and returns the selected tests and a worker to run them.
-func buildPackage(t *testing.T, c Config) ([]runner.Test, *runner.Worker) {
-	t.Helper()
-	c.Patterns, c.Vet = []string{"."}, "off"
-	s := &search{Config: &c}
-	if err := s.prepare(t.Context(), t.TempDir()); err != nil || len(s.tests) == 0 {
-		t.Fatal(err, s.Broken)
-	}
-	board, err := overlay.NewSharedMem()
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(board.Close)
-	var tests []runner.Test
-	for _, state := range s.tests {
-		tests = append(tests, state.Test)
-	}
-	return tests, &runner.Worker{Board: board, Timeout: time.Minute, Args: c.Args, Repeat: 1, Pool: new(runner.Pool)}
-}
 
 // nextFailingSeed returns the first seed in [from, to] with which a test fails in a process of its own, and the run.
 func nextFailingSeed(w *runner.Worker, t runner.Test, from, to uint64) (uint64, *runner.FailedRun) {
@@ -90,7 +70,8 @@ func saveFirstFailure(t *testing.T, w *runner.Worker, test runner.Test) (rare bo
 // replayAll builds the package and replays the saved schedule of each selected test, without any other search.
 func replayAll(t *testing.T, c Config) map[string]schedule.Result {
 	t.Helper()
-	tests, w := buildPackage(t, c)
+	tests, w := endtoend.Build(t, *c.forBuild())
+	w.Args = c.Args
 	replays := map[string]schedule.Result{}
 	for _, test := range tests {
 		saved, err := finding.Read(filepath.Join(scheduleDir(test), "saved"))
@@ -136,7 +117,7 @@ func tallyOf(replays map[string]schedule.Result, selected func(name string) bool
 // saved schedules must still fail, and none may count as fixed. After the fixes none may fail, and most must count as
 // fixed. It runs a sample unless -gyre.edits is given.
 func TestSavedSchedulesSurviveEdits(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	selection := longtest.Or("DoubleLoad|Backoff", "DoubleLoad|Backoff|LostUpdate|TightTimeout|StartOrder|SlowPath")
 	edits := []harmlessEdit{severalEdits}
 	if *allEdits {
@@ -146,7 +127,7 @@ func TestSavedSchedulesSurviveEdits(t *testing.T) {
 	isHeldOut := func(name string) bool { return strings.Contains(buggy["heldout.go"], name[len("Test"):]+"(") }
 	fakebin.EnterModule(t, "bugs", map[string]string{})
 	buggy.write(t)
-	tests, w := buildPackage(t, Config{Run: selection})
+	tests, w := endtoend.Build(t, build.Config{Run: selection})
 	rare := map[string]bool{}
 	for _, test := range tests {
 		rare[test.Name] = saveFirstFailure(t, w, test)
@@ -206,13 +187,13 @@ func useToolchain(t *testing.T, version string) {
 
 // TestReplayVerdicts checks the verdicts on schedule files that do not fit the code exactly.
 func TestReplayVerdicts(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	code, err := os.ReadFile("testdata/saved/saved_test.go")
 	if err != nil {
 		t.Fatal(err)
 	}
 	fakebin.EnterModule(t, "saved", map[string]string{"saved_test.go": string(code)})
-	tests, w := buildPackage(t, Config{})
+	tests, w := endtoend.Build(t, build.Config{})
 	const header = "gyre.schedule/4\nseed 1\nmodes 23494673\nprocess whole\n"
 	const goroutines = `goroutine A at WaitGroup.Go[1] in saved.twice "wg.Go(load)"
 		goroutine B at WaitGroup.Go[2] in saved.twice "wg.Go(load)"
@@ -263,7 +244,7 @@ func TestReplayVerdicts(t *testing.T) {
 // edited.
 func TestOnlyAnUnacceptedFindingFollowsARename(t *testing.T) {
 	longtest.Only(t, "it builds three times")
-	endToEnd(t)
+	endtoend.Test(t)
 	code, err := os.ReadFile("testdata/saved/saved_test.go")
 	if err != nil {
 		t.Fatal(err)

@@ -9,18 +9,20 @@ import (
 	"time"
 
 	"gyre/internal/cli"
+	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 )
 
 // TestRuntimeReportsWhatWentWrongAndWhere covers each insertion of package overlay that overlay.CutReports depends on.
 func TestRuntimeReportsWhatWentWrongAndWhere(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	source, err := os.ReadFile("testdata/reports/reports_test.go")
 	check.Must(t, err)
 	fakebin.EnterModule(t, "reports", map[string]string{"reports_test.go": string(source)})
-	tests, w := buildPackage(t, Config{})
+	tests, w := endtoend.Build(t, build.Config{})
 	wanted, traceback := docComments(t, "reports_test.go"), regexp.MustCompile(`(?m)^goroutine \d+ `)
 	for _, test := range tests {
 		o := w.Run(test, test.DefaultSchedule(), "-test.v")

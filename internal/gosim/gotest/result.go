@@ -10,6 +10,7 @@ import (
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/gotest/triage"
 )
@@ -25,7 +26,7 @@ type Result struct {
 	Tolerated   int                  // the number of other tests with a finding, which is known or only a warning
 	Passed      []runner.Test        // the tests in which no finding occurred
 	Skipped     []triage.SkippedTest // the tests that were not run with seeds
-	Separations []Separation         // the packages whose tests could not be searched together
+	Separations []search.Separation  // the packages whose tests could not be searched together
 	Broken      []error              // one error for each package that does not build
 	NotReached  []runner.Test        // the tests for which no time was left
 	// the tests whose seeds were limited by the CPU time of Config.Budget, and not by steps
@@ -69,41 +70,43 @@ func packageResult(p *build.Package, cached bool) PackageResult {
 
 // summarize fills in s.Result from the report of the campaign. It completes the findings, sorts each test into failed,
 // tolerated, skipped, passed or not reached, and adds the totals.
-func (s *search) summarize(report *campaign.Report[*testCase]) {
-	for _, t := range s.tests {
-		// Copy what the search has learned about the test into the fields that reports read.
-		t.Test = t.current()
-		t.Nondeterministic, t.Seeds, t.Took = t.nondeterministic.Load(), t.completed, t.took
-	}
+func (s *subject) summarize(report *campaign.Report[*testCase]) {
+	s.Runs = s.search.Conclude()
+	s.Skipped, s.Separations = s.search.Skipped, s.search.Separations
+	fails := map[*search.State]bool{} // for each test with a finding, whether one of them fails the run
 	s.Verdict = report.Verdict
 	for _, f := range report.Findings {
-		s.Details = append(s.Details, s.detailsOf(f, report))
+		s.Details = append(s.Details, s.detailsOf(f, report, fails))
 	}
-	for _, t := range s.tests {
-		switch {
-		case t.fails:
+	for _, t := range s.search.Tests() {
+		switch failed, hasFinding := fails[t]; {
+		case failed:
 			s.Failed++
-		case t.hasFinding: // it has findings, but none that counts as a failure
+		case hasFinding: // it has findings, but none that counts as a failure
 			s.Tolerated++
-		case t.closed.Load(): // it is among s.Skipped
-		case t.ready:
+		case t.IsStopped(): // it is among s.Skipped
+		case t.IsReady():
 			s.Passed = append(s.Passed, t.Test)
 		default:
 			s.NotReached = append(s.NotReached, t.Test)
 		}
-		if s.wasCutByTime(t) {
+		if s.search.WasCutByTime(t) {
 			s.CutByTime = append(s.CutByTime, t.Test)
 		}
 	}
-	s.Seeds, s.MostSeeds = s.seedRange()
-	s.Runs = s.pool.Runs.Load()
+	s.Seeds, s.MostSeeds = s.search.SeedRange(func(t *search.State) bool {
+		_, hasFinding := fails[t]
+		return hasFinding
+	})
 	for _, p := range s.listed {
 		s.Packages = append(s.Packages, packageResult(p, s.of(p).cached != nil))
 	}
 }
 
-// detailsOf returns a finding with its tests and its failure, and marks those tests.
-func (s *search) detailsOf(found finding.Finding, report *campaign.Report[*testCase]) Finding {
+// detailsOf returns a finding with its tests and its failure, and enters those tests into fails.
+func (s *subject) detailsOf(
+	found finding.Finding, report *campaign.Report[*testCase], fails map[*search.State]bool,
+) Finding {
 	d := Finding{Finding: found}
 	example := report.Examples[found.ID]
 	if example == nil {
@@ -119,7 +122,7 @@ func (s *search) detailsOf(found finding.Finding, report *campaign.Report[*testC
 			example = f
 		}
 		t := s.stateOrMain(runner.Test{Package: f.Case.test.Package, Name: source.TopLevel(f.Scope.Test)})
-		t.hasFinding, t.fails = true, t.fails || f.Finding.Fails
+		fails[t] = fails[t] || f.Finding.Fails
 		i := slices.IndexFunc(d.Tests, func(other runner.Test) bool {
 			return other.Package == t.Package && other.Name == t.Name
 		})
@@ -133,13 +136,13 @@ func (s *search) detailsOf(found finding.Finding, report *campaign.Report[*testC
 	return d
 }
 
-// stateOrMain returns the state of a test that has failed. If that is mainTest, it joins the selected tests.
-func (s *search) stateOrMain(t runner.Test) *testState {
-	if s.stateOf(t) == nil {
-		s.addTest(t)
+// stateOrMain returns the state of a test that has failed. If that is search.MainTest, it joins the selected tests.
+func (s *subject) stateOrMain(t runner.Test) *search.State {
+	if s.search.StateOf(t) == nil {
+		s.search.AddTest(t)
 		t.Package.Selected = append(t.Package.Selected, t.Name)
 	}
-	return s.stateOf(t)
+	return s.search.StateOf(t)
 }
 
 // Tests returns the number of tests that were run, whatever their result.

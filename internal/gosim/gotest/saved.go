@@ -13,6 +13,7 @@ import (
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
+	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/gosim/gotest/source"
 )
 
@@ -27,7 +28,7 @@ func scheduleDir(t runner.Test) string { return filepath.Join(scheduleRoot(t.Pac
 // savedFiles lists the saved schedules of the packages that are tested. It includes those of the tests that are not
 // selected, since an acceptance may list several tests, and the acceptances of earlier releases in the rest of their
 // modules.
-func (s *search) savedFiles() (files []finding.Source) {
+func (s *subject) savedFiles() (files []finding.Source) {
 	tested, modules := map[string]bool{}, map[string]*build.Package{}
 	for _, p := range s.listed {
 		if p.Binary == "" {
@@ -105,7 +106,7 @@ func legacyAcceptances(p *build.Package, tested map[string]bool) (files []findin
 }
 
 // Decode parses a saved schedule. Its directory names its test.
-func (s *search) Decode(saved *finding.Saved) (*testCase, error) {
+func (s *subject) Decode(saved *finding.Saved) (*testCase, error) {
 	p := s.packageIn(saved.Package)
 	if p == nil || p.Binary == "" {
 		return nil, campaign.ErrNotSelected
@@ -115,23 +116,21 @@ func (s *search) Decode(saved *finding.Saved) (*testCase, error) {
 		return nil, fmt.Errorf("%s:%w", saved.Path, err)
 	}
 	test := runner.Test{Package: p, Name: filepath.Base(filepath.Dir(saved.Path))}
-	c := &testCase{file: &schedule.File{Saved: *saved, Schedule: sched}, state: s.stateOf(test), test: test,
-		subject: s.subject(test)}
+	c := &testCase{file: &schedule.File{Saved: *saved, Schedule: sched}, state: s.search.StateOf(test), test: test,
+		subject: s.nameOf(test)}
 	switch {
 	case c.state != nil && c.file.AppliesTo(c.state.Test):
 	// The test may have been renamed or deleted. That is reported only if -run does not select among the tests.
-	case s.Run == "" && !slices.Contains(p.TestNames, test.Name) && !p.HasExcludedTest(test.Name) && test.Name != mainTest:
+	case s.Run == "" && !slices.Contains(p.TestNames, test.Name) && !p.HasExcludedTest(test.Name) &&
+		test.Name != search.MainTest:
 	default:
 		return nil, campaign.ErrNotSelected
 	}
 	return c, nil
 }
 
-// stateOf returns the state of a test of the search, or nil if the test is not selected.
-func (s *search) stateOf(test runner.Test) *testState { return s.of(test.Package).states[test.Name] }
-
 // Replay follows a saved schedule and, if that passes, searches the schedules near it.
-func (s *search) Replay(_ context.Context, c *testCase) runResult {
+func (s *subject) Replay(_ context.Context, c *testCase) runResult {
 	t := c.state
 	switch {
 	case t == nil:
@@ -142,12 +141,12 @@ func (s *search) Replay(_ context.Context, c *testCase) runResult {
 		return r
 	case s.of(t.Package).cached != nil:
 		return s.of(t.Package).cached.Replays[c.file.Path].result()
-	case !t.ready || s.wasSkipped(t): // Unfinished says so.
+	case !t.IsReady() || s.search.WasSkipped(t): // Unfinished says so.
 		return runResult{NotRun: true}
 	}
-	w, release := s.acquireWorker(t, s.deadline())
+	w, release := s.search.Acquire(t, s.search.Deadline())
 	defer release()
-	replayed := schedule.ReplayFile(w, t.current(), c.file, s.of(t.Package).cannotShareProcess)
+	replayed := schedule.ReplayFile(w, t.Current(), c.file, s.search.RunsApart(t.Package))
 	return runResult{Merge: func(r *runResult) error {
 		passed := passedReplay{replayed.Verdict, replayed.Detail}
 		s.of(t.Package).replays[c.file.Path] = passed
@@ -158,9 +157,9 @@ func (s *search) Replay(_ context.Context, c *testCase) runResult {
 }
 
 // failuresOfReplay returns all failures that a replay has met. That of the saved schedule, if any, comes first.
-func (s *search) failuresOfReplay(saved *testCase, r schedule.Result) (failures []*runFailure) {
+func (s *subject) failuresOfReplay(saved *testCase, r schedule.Result) (failures []*runFailure) {
 	if r.Failure != nil {
-		s.addHints(saved.state.Package, saved.file.Schedule)
+		s.search.AddHints(saved.state.Package, saved.file.Schedule)
 		for _, f := range s.failuresOf(saved.state, r.Test, r.Failure) {
 			if f.Case.test.Focus != r.Failure.Outcome.Symptom {
 				failures = append(failures, f)
@@ -178,7 +177,7 @@ func (s *search) failuresOfReplay(saved *testCase, r schedule.Result) (failures 
 }
 
 // Around proposes nothing, since Replay has searched near the schedule. Each of those runs depends on earlier ones.
-func (s *search) Around(context.Context, *testCase) round { return round{} }
+func (s *subject) Around(context.Context, *testCase) round { return round{} }
 
 // A passedReplay is the result of a saved schedule that has not reproduced its failure.
 type passedReplay struct {

@@ -10,6 +10,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/schedule"
+	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/fakerun"
@@ -23,9 +24,9 @@ func TestBadScheduleDoesNotHideTheOthers(t *testing.T) {
 	check.Equal(t, "schedule files", []bool{schedule.IsFile(good), schedule.IsFile(bad), schedule.IsFile("testdata")},
 		[]bool{true, false, false})
 
-	s, _ := searchOn(f, Config{}, "TestA")
-	s.of(f.Test.Package).ranPlainly = true
-	replayOnly(s, t)
+	s, _ := subjectOn(f, Config{}, "TestA")
+	s.search.Omit(f.Test.Package)
+	s.replayOnly(t)
 	check.Equal(t, "findings", listFindings(s), []string{"still failing: " + fakebin.FirstCause + ", TestA"})
 	if p := s.Problems; len(p) != 1 || p[0].Outcome != cli.BadUsage || !strings.HasPrefix(p[0].Detail, bad+":1: ") {
 		t.Errorf("problems: %+v", p)
@@ -59,8 +60,8 @@ func TestOnlyAnAcceptanceOfAnEarlierReleaseCountsInOtherPackages(t *testing.T) {
 			f := fakerun.New(t, fakebin.Needs())
 			check.Must(t, errors.Join(os.Mkdir("nested", 0o777), os.WriteFile("nested/go.mod", nil, 0o666)))
 			saveIn(t, c.dir, c.record)
-			s, _ := searchOn(f, Config{}, "TestA")
-			recordOnly(s, t, fakebin.FailsAt(4))
+			s, _ := subjectOn(f, Config{}, "TestA")
+			s.recordOnly(t, fakebin.FailsAt(4))
 			check.Equal(t, "findings, state", []any{len(s.Findings), s.Findings[0].State}, []any{1, c.want})
 		})
 	}
@@ -79,8 +80,8 @@ func TestAcceptanceCoversOnlyItsTests(t *testing.T) {
 		saveIn(t, ".", accepting(fakerun.CheckAt(4), "later", "TestA/x"))
 		result := fakebin.FailsWith(fakebin.FailsIn(test, 4).Output + fakebin.ReportResult("TestA", "fail"))
 		f.Set(fakebin.Always(result))
-		s, _ := searchOn(f, Config{}, "TestA")
-		recordOnly(s, t, result)
+		s, _ := subjectOn(f, Config{}, "TestA")
+		s.recordOnly(t, result)
 		check.Equal(t, test, s.Findings[0].State, want)
 	}
 }
@@ -98,7 +99,7 @@ func TestScheduleOfATestThatIsGoneIsAProblem(t *testing.T) {
 		"gone, with -run":       {"TestGone", "", "TestA", 0, 0},
 		"not selected":          {"TestB", "", "", 0, 0},
 		"excluded by build tag": {"TestTagged", "", "", 0, 0},
-		"of TestMain":           {mainTest, "later", "", 0, 0},
+		"of TestMain":           {search.MainTest, "later", "", 0, 0},
 	} {
 		forgetSchedules(t)
 		path := saveSchedule(t, c.test, accepting(fakerun.CheckAt(4), c.accepted, c.test), fakebin.EmptySchedule)
@@ -111,8 +112,8 @@ func TestScheduleOfATestThatIsGoneIsAProblem(t *testing.T) {
 func TestReplayReportsEveryFailureOfItsRun(t *testing.T) {
 	f := fakerun.New(t, fakebin.Always(fakebin.FailsWith(fakebin.FailsAt(5).Output+fakebin.FailsAt(4).Output)))
 	saveIn(t, ".", accepting(fakerun.CheckAt(4), "later", "TestA"))
-	s, _ := searchOn(f, Config{}, "TestA")
-	replayOnly(s, t)
+	s, _ := subjectOn(f, Config{}, "TestA")
+	s.replayOnly(t)
 	check.Equal(t, "findings", listFindings(s),
 		[]string{"new: " + fakebin.SecondCause + ", TestA", "known: " + fakebin.FirstCause + ", TestA"})
 	check.Equal(t, "replayed", []bool{s.Details[0].Failure.Replayed, s.Details[1].Failure.Replayed}, []bool{false, true})

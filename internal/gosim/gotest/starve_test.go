@@ -6,6 +6,8 @@ import (
 
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/search"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 )
 
@@ -60,11 +62,11 @@ func TestWaits(t *testing.T) {
 `
 
 func TestGoroutineCanStartAfterALongLoop(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	fakebin.EnterModule(t, "example.com/starved", map[string]string{"starved_test.go": starvedTests})
-	s := &search{idle: make(chan *runner.Worker, 1), Config: &Config{
-		Patterns: []string{"."}, First: 1, Count: 1, Budget: DefaultBudget, Workers: 1, Timeout: time.Minute,
-	}}
+	s := newSubject(&Config{
+		Patterns: []string{"."}, First: 1, Count: 1, Budget: search.DefaultBudget, Workers: 1, Timeout: time.Minute,
+	})
 	if err := s.prepare(t.Context(), t.TempDir()); err != nil {
 		t.Fatal(err)
 	}

@@ -7,8 +7,10 @@ import (
 	"slices"
 	"testing"
 
+	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -37,7 +39,7 @@ func enterStdlibModule(t *testing.T, goLine string, more sources) {
 // line of a module selects old behavior through GODEBUG, above all the timers from before Go 1.23. With -gyre.golines
 // it runs the fixed bugs of testdata/bugs too, under every go line from 1.16 on.
 func TestCorrectCodePassesUnderGoLines(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	minors, seeds, more := []int{21}, uint64(60), sources{}
 	if *allGoLines {
 		minors, seeds, more = []int{16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26}, 300, readBugs(t, true)
@@ -46,7 +48,7 @@ func TestCorrectCodePassesUnderGoLines(t *testing.T) {
 	for _, minor := range minors {
 		t.Run(fmt.Sprint("go1.", minor), func(t *testing.T) {
 			enterStdlibModule(t, fmt.Sprint("1.", minor), more)
-			tests, w := buildPackage(t, Config{Skip: "TestReliesOnPool"})
+			tests, w := endtoend.Build(t, build.Config{Skip: "TestReliesOnPool"})
 			for _, setting := range []string{"", "asynctimerchan=2"} {
 				t.Setenv("GODEBUG", setting)
 				for _, test := range tests {
@@ -65,9 +67,9 @@ func TestCorrectCodePassesUnderGoLines(t *testing.T) {
 
 func TestSeedsReachAllOperations(t *testing.T) {
 	longtest.Only(t, "it builds a package")
-	endToEnd(t)
+	endtoend.Test(t)
 	enterStdlibModule(t, "1.26", nil)
-	tests, w := buildPackage(t, Config{Run: "TestOperations|TestReliesOnPool"})
+	tests, w := endtoend.Build(t, build.Config{Run: "TestOperations|TestReliesOnPool"})
 	operations := func(modes overlay.Modes) (names []string) {
 		run := schedule.RunAnchored(w, tests[0], schedule.Schedule{Modes: modes}, overlay.LogSyncPoints)
 		for _, p := range run.Points {

@@ -15,17 +15,18 @@ import (
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
+	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/gosim/gotest/source"
 )
 
-// A search is the subject of a campaign. This file has the methods that deal with the search and its failures, and
+// This file has the methods of the subject that deal with the search and its failures, and
 // saved.go those that deal with saved schedules.
 
 // A testCase is a run of a test: either a saved schedule, or a run that has failed.
 type testCase struct {
 	file *schedule.File // the saved schedule, if any
 
-	state   *testState           // the test or the group that was run
+	state   *search.State        // the test or the group that was run
 	test    runner.Test          // how it was run
 	run     *runner.FailedRun    // nil for a saved schedule
 	failure *investigate.Failure // what is known about run; nil until it is investigated
@@ -45,17 +46,17 @@ type (
 )
 
 // newCampaign returns the campaign that drives s.
-func (s *search) newCampaign() *campaign.Campaign[*testCase] {
+func (s *subject) newCampaign() *campaign.Campaign[*testCase] {
 	c := &campaign.Campaign[*testCase]{
 		Subject: s, Files: s.savedFiles(), Workers: s.Workers, For: s.For, Timing: s.Timing, Accept: s.Accept,
 		ExplainKnown: s.ExplainKnown, Refresh: true, DeferTiming: true, Found: s.announceFinding,
-		Shrunk: func(f *runFailure) { s.addHintsOf(f.Case.failure) },
+		Shrunk: func(f *runFailure) { s.search.AddHintsOf(f.Case.failure) },
 	}
 	if s.FailFast {
 		c.StopsAt = func(finding.Finding) bool { return true }
 	}
 	if s.Base != nil {
-		c.Base = &baseVersion{search: s}
+		c.Base = &baseVersion{subject: s}
 	}
 	if s.AcceptCommand != nil {
 		c.AcceptCommand = func(o *finding.Occurrence, reason string) string {
@@ -66,7 +67,7 @@ func (s *search) newCampaign() *campaign.Campaign[*testCase] {
 }
 
 // packageIn returns the package that has the directory dir, or nil.
-func (s *search) packageIn(dir string) *build.Package {
+func (s *subject) packageIn(dir string) *build.Package {
 	if i := slices.IndexFunc(s.listed, func(p *build.Package) bool { return p.Dir == dir }); i >= 0 {
 		return s.listed[i]
 	}
@@ -74,46 +75,41 @@ func (s *search) packageIn(dir string) *build.Package {
 }
 
 // Rounds proposes the runs of all stages.
-func (s *search) Rounds(ctx context.Context) iter.Seq[round] {
+func (s *subject) Rounds(ctx context.Context) iter.Seq[round] {
 	return func(yield func(round) bool) {
-		s.propose = func(r round) {
-			if !s.ended && !yield(r) {
+		for r := range s.search.Rounds(ctx, s.campaign.Deadline) {
+			if !yield(s.roundOf(r)) {
 				s.ended = true
+				return
 			}
 		}
-		s.runStages(ctx)
 	}
 }
 
-// resultOf returns the result of a job of the test t. learn, which may be nil, updates t before the job is collected.
-func (s *search) resultOf(t *testState, job *jobResult, learn func()) runResult {
-	return runResult{Merge: func(r *runResult) error {
-		if learn != nil {
-			learn()
+// roundOf returns a round of the search as one of the campaign.
+func (s *subject) roundOf(r search.Round) round {
+	return round{First: r.First, Count: r.Count, Run: func(n uint64) runResult {
+		step := r.Run(n)
+		if step.Merge == nil {
+			return runResult{Last: step.Last}
 		}
-		r.Failures = s.collect(t, job)
-		s.reportProgress()
-		return nil
+		return runResult{Merge: func(result *runResult) error {
+			for _, f := range step.Merge() {
+				result.Failures = append(result.Failures, s.failuresOf(f.State, f.Test, f.Run)...)
+			}
+			s.reportProgress()
+			return nil
+		}}
 	}}
 }
 
-// collect merges r, the result of one job, into the state t of its test, and returns its failures. A result that skips
-// the test closes it, so that it gets no more jobs.
-func (s *search) collect(t *testState, r *jobResult) (failures []*runFailure) {
-	if r.nondeterministic {
-		t.nondeterministic.Store(true)
+// reportProgress tells the user which tests are running, how many have finished, and the numbers of runs and findings.
+func (s *subject) reportProgress() {
+	if s.Show != nil {
+		p := s.search.Status()
+		p.Findings = int(s.published.Load())
+		s.reporter.Report(p)
 	}
-	runs := r.seedFailures
-	switch {
-	case r.skipped == nil && r.failure != nil:
-		runs = append(runs, r.failure)
-	case r.skipped != nil && !t.closed.Swap(true): // several jobs of one test may find a reason
-		s.Skipped = append(s.Skipped, *r.skipped)
-	}
-	for _, run := range runs {
-		failures = append(failures, s.failuresOf(t, r.test, run)...)
-	}
-	return failures
 }
 
 // maxMessages is the number of different messages that one check may have in a package.
@@ -121,19 +117,13 @@ const maxMessages = 20
 
 // failuresOf returns a failure for each symptom of a failed run. t is the state of the test in the search, and test
 // describes how it was run.
-func (s *search) failuresOf(t *testState, test runner.Test, r *runner.FailedRun) (failures []*runFailure) {
+func (s *subject) failuresOf(t *search.State, test runner.Test, r *runner.FailedRun) (failures []*runFailure) {
 	if s.divertFailure != nil { // Benchmarks take the failed runs themselves.
 		s.divertFailure(&r.Outcome)
 		return nil
 	}
+	s.search.NoteFailure(test, r)
 	for _, sym := range r.Outcome.Symptoms {
-		endsProcess := sym.Rank == finding.Crash || r.Outcome.ExitErr != nil && r.Outcome.Crash == diagnose.NoCrash
-		if victim := s.of(test.Package).states[source.TopLevel(sym.Test)]; victim != nil && endsProcess {
-			victim.unfitForPlainRun.Store(true)
-		}
-		if r.ByDefault {
-			s.of(test.Package).defaultSymptoms.Store(sym.Name, true)
-		}
 		if !s.admits(test.Package, sym) {
 			continue
 		}
@@ -150,7 +140,7 @@ func (s *search) failuresOf(t *testState, test runner.Test, r *runner.FailedRun)
 		// until it is fixed or accepted.
 		isPointless := r.Outcome.Stopped() || r.UnderGoTest && r.Constant && s.Accept == ""
 		if isPointless && s.campaign.Judge(f.Occurrence).Fails {
-			t.closed.Store(true)
+			t.Stop()
 		}
 	}
 	return failures
@@ -158,7 +148,7 @@ func (s *search) failuresOf(t *testState, test runner.Test, r *runner.FailedRun)
 
 // admits reports whether a symptom is passed on to the campaign. A check that prints random words has a new cause with
 // every seed, so only its first few count, and the rest are a problem.
-func (s *search) admits(p *build.Package, sym diagnose.Symptom) bool {
+func (s *subject) admits(p *build.Package, sym diagnose.Symptom) bool {
 	check := sym.Cause
 	check.Message = ""
 	s.mu.Lock()
@@ -179,19 +169,19 @@ func (s *search) admits(p *build.Package, sym diagnose.Symptom) bool {
 }
 
 // occurrence describes a failure, which has come from the run r, to the campaign.
-func (s *search) occurrence(f *investigate.Failure, r *runner.FailedRun) finding.Occurrence {
+func (s *subject) occurrence(f *investigate.Failure, r *runner.FailedRun) finding.Occurrence {
 	sym := f.Described()
 	inTest := runner.Test{Package: f.Package, Name: source.TopLevel(sym.Test)}
 	return finding.Occurrence{
-		Cause: f.Cause(), Subject: s.subject(inTest), Summary: f.Summary(), Rank: f.Rank(), Delay: f.Delay(),
+		Cause: f.Cause(), Subject: s.nameOf(inTest), Summary: f.Summary(), Rank: f.Rank(), Delay: f.Delay(),
 		Package: f.Package.Dir, Scope: finding.Scope{Test: sym.Test, ByDefault: r.ByDefault}, UnderGoTest: r.UnderGoTest,
 		// Earlier releases had no finding for a test that always fails, unless it was certainly a concurrency bug.
 		BeyondLegacy: r.UnderGoTest && r.Constant && !r.Outcome.MayHangEverywhere(),
 	}
 }
 
-// subject returns the name of a test in the list of findings, which includes its package if there are several.
-func (s *search) subject(t runner.Test) string {
+// nameOf returns the name of a test in the list of findings, which includes its package if there are several.
+func (s *subject) nameOf(t runner.Test) string {
 	if slices.ContainsFunc(s.listed, func(p *build.Package) bool { return p != t.Package && len(p.Selected) > 0 }) {
 		return t.Package.ShortName() + "." + t.Name
 	}
@@ -200,16 +190,16 @@ func (s *search) subject(t runner.Test) string {
 
 // HasCause takes a failure with delays for any that has had its symptom in the same package. If the symptom can occur
 // there without a delay, the seeds that inject none show that.
-func (s *search) HasCause(context.Context, *runFailure, finding.Cause) bool { return true }
+func (s *subject) HasCause(context.Context, *runFailure, finding.Cause) bool { return true }
 
 // Shrink finds the fewest tests, preemptions and delays that a failure needs.
-func (s *search) Shrink(ctx context.Context, f *runFailure, _ func()) {
+func (s *subject) Shrink(ctx context.Context, f *runFailure, _ func()) {
 	s.shrinkCase(ctx, f.Case)
 	f.Occurrence = s.occurrence(f.Case.failure, f.Case.run)
 }
 
 // Explain traces a failure, and measures how many seeds show it.
-func (s *search) Explain(ctx context.Context, f *runFailure) {
+func (s *subject) Explain(ctx context.Context, f *runFailure) {
 	if f.Case.failure == nil { // It is the replay of a saved schedule, which is small already.
 		s.shrinkCase(ctx, f.Case)
 	}
@@ -218,12 +208,12 @@ func (s *search) Explain(ctx context.Context, f *runFailure) {
 
 // Path returns the path for the schedule of a failure, in the directory of its test. The file is named after the cause,
 // so that two shards or branches that find the same bug choose the same name.
-func (s *search) Path(f *runFailure) string {
+func (s *subject) Path(f *runFailure) string {
 	return filepath.Join(scheduleDir(f.Case.failure.Test), f.Cause.ID())
 }
 
 // Encode returns the text of the schedule file of a failure. What people wrote into an older one stays.
-func (s *search) Encode(f *runFailure, file campaign.File) (string, error) {
+func (s *subject) Encode(f *runFailure, file campaign.File) (string, error) {
 	if f.Case.failure == nil {
 		return "", fmt.Errorf("the schedule for %s is not known", file.Path)
 	}
@@ -233,7 +223,7 @@ func (s *search) Encode(f *runFailure, file campaign.File) (string, error) {
 }
 
 // announceFinding passes the first failure of a finding to s.Found.
-func (s *search) announceFinding(f *runFailure) {
+func (s *subject) announceFinding(f *runFailure) {
 	s.published.Add(1)
 	s.reporter.Lock()
 	defer s.reporter.Unlock()
@@ -253,4 +243,63 @@ func export(f *runFailure) *investigate.Failure {
 	failure.NewlySaved, failure.Refreshed = f.Saving == campaign.NewlySaved, f.Saving == campaign.Refreshed
 	failure.Replayed = c.file != nil && f.File == c.file.Path
 	return failure
+}
+
+// shrinkCase shrinks the schedule of a failed run, and formats the result for saving. It sets c.failure.
+func (s *subject) shrinkCase(ctx context.Context, c *testCase) {
+	w, release := s.search.Acquire(c.state, time.Time{})
+	defer release()
+	c.shrinkEnd = s.shrinkDeadline()
+	t, r, outOfTime := c.test, c.run, s.investigationEnds(ctx, c.test.Package, c.shrinkEnd)
+	// If several tests ran together, first drop those that the failure does not need.
+	if t.IsGroup() && !r.Saved {
+		t, r = investigate.ShrinkGroup(w, t, r, outOfTime)
+		t = s.search.AsMember(t)
+	}
+	c.failure = investigate.Shrink(w, t, r, outOfTime)
+	c.failure.RecordOrigin(c.run)
+	c.failure.ScheduleText = schedule.Format(w, investigate.WithMargin(w, t, c.failure).Reproducer())
+}
+
+// explainCase records traces of a failure that has been shrunk, and measures how many seeds show it.
+func (s *subject) explainCase(ctx context.Context, c *testCase) {
+	const minSampleTime = 2 * time.Second
+	f := c.failure
+	if c.run.UnderGoTest && (c.run.Constant || f.RealTime) && f.Crash != diagnose.CrashHang { // no schedule is to blame
+		return
+	}
+	w, release := s.search.Acquire(c.state, time.Time{})
+	defer release()
+	investigate.RecordTraces(w, f.Test, f)
+	// A hinted failure was found by preempting or delaying the test where another one fails. One such place can break
+	// dozens of tests, whose rates would cost more than the search.
+	if !f.Hinted {
+		sampleEnd := time.Now().Add(max(time.Until(c.shrinkEnd), minSampleTime))
+		f.Sampled, f.Failing = investigate.FailureRate(w, f.Test, s.investigationEnds(ctx, f.Package, sampleEnd))
+	}
+}
+
+// investigationEnds returns a function that reports whether the investigation of a failure in p must end.
+func (s *subject) investigationEnds(ctx context.Context, p *build.Package, end time.Time) func() bool {
+	return func() bool { return time.Now().After(end) || ctx.Err() != nil || s.search.ExceedsShrinkBudget(p) }
+}
+
+// shrinkDeadline returns the time at which an investigation that begins now must end. If the search has a time limit,
+// it gets only one test's share of that.
+func (s *subject) shrinkDeadline() time.Time {
+	const minTime = 3 * time.Second // even if the search is nearly out of time
+	limit := s.Config.Shrink
+	if !s.search.Deadline().IsZero() {
+		limit = min(limit, max(time.Until(s.search.ShareDeadline(len(s.search.Tests()))), minTime))
+	}
+	return time.Now().Add(limit)
+}
+
+// announce tells Config.Started that a test is about to run.
+func (s *subject) announce(t runner.Test) {
+	if s.Started != nil {
+		s.reporter.Lock()
+		defer s.reporter.Unlock()
+		s.Started(t)
+	}
 }

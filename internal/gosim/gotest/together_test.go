@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/longtest"
 )
@@ -57,7 +58,7 @@ func TestMiss(t *testing.T) {
 `
 
 func TestTestsThatMeetAreShrunkToThoseInvolved(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	longtest.Only(t, "it shrinks two groups")
 	fakebin.EnterModule(t, "meet", map[string]string{"meet_test.go": meetingTests})
 	const idle = `failure in meet.TestIdle: t.Error("busy"): busy`
@@ -93,7 +94,7 @@ func TestClean(t *testing.T) {
 `
 
 func TestConstantFailureOfAGroupCountsIfGoTestHasItToo(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	fakebin.EnterModule(t, "dirty", map[string]string{"dirty_test.go": dirtyTests})
 	r, _ := runSearch(t, func(c *Config) { c.Count = 1 })
 	checkFindings(t, "search", r, `new!: failure in dirty.TestClean: t.Error("dirty"): dirty`)
@@ -145,7 +146,7 @@ func TestLong(t *testing.T) {
 `
 
 func TestPlaceThatBreaksOneTestIsTriedInOthers(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	fakebin.EnterModule(t, "place", map[string]string{"place_test.go": placeTests})
 	r, _ := runSearch(t, func(c *Config) { c.Count = 20 })
 	checkFindings(t, "search", r,

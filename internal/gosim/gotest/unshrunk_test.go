@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/longtest"
 )
 
 // The test fails only after more preemptions than the runtime records, so that only its seed reproduces the failure.
 func TestUnshrunkFailureHasATrace(t *testing.T) {
-	endToEnd(t)
+	endtoend.Test(t)
 	longtest.Only(t, "each run makes 100,000 switches")
 	fakebin.EnterModule(t, "a", map[string]string{"a_test.go": `package a
 

@@ -14,6 +14,7 @@ import (
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/gosim/gotest/source"
 )
 
@@ -96,7 +97,7 @@ func TestAdviceDependsOnTheResult(t *testing.T) {
 		{*withFindings(gotest.Result{}, fixed...), keep},
 		{*withFindings(gotest.Result{}, stale...), ""},
 		{gotest.Result{CutByTime: []runner.Test{{Name: "TestA"}}}, cut},
-		{gotest.Result{Separations: []gotest.Separation{{Package: &build.Package{}, Reason: "why"}}}, apart},
+		{gotest.Result{Separations: []search.Separation{{Package: &build.Package{}, Reason: "why"}}}, apart},
 	} {
 		var b strings.Builder
 		new(Command).Rest(&b, &c.result)

@@ -228,6 +228,9 @@ func Logging(lines ...string) Behavior { return Always(Result{Log: strings.Join(
 // EmptySchedule is a saved schedule without steps.
 const EmptySchedule = "gyre.schedule/4\nseed 0\nmodes 0\nprocess whole\n"
 
+// GoroutineA is the beginning of a saved schedule, up to its steps, which may name the main goroutine A.
+const GoroutineA = EmptySchedule + "goroutine A at main[1]\n"
+
 // Input returns an input of a test.
 func Input(kind overlay.InputKind, name string) overlay.Input {
 	return overlay.Input{Kind: kind, Name: name}

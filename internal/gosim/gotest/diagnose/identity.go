@@ -10,6 +10,9 @@ import (
 	"gyre/internal/gosim/gotest/source"
 )
 
+// This file describes a failure without the values that the test has printed, and recognizes it after its own code was
+// edited.
+
 var (
 	// messageToken matches a quoted string, a list or a struct, a path, or a word, which may have a sign, dots and dashes.
 	messageToken = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|` + "`[^`]*`" + `|\B'[^']*'\B|` +

@@ -9,6 +9,9 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
+// A delay lets other goroutines run and lets time pass. A failure that needs only the former is a race condition, and
+// one that needs the latter is a timing assumption. This file tells the two apart.
+
 // withDelay returns a switch that delays or pauses like s, but for d. That is rounded up to whole microseconds.
 func withDelay(s overlay.Switch, d time.Duration) overlay.Switch {
 	_, wholeProcess := s.Delay()
@@ -34,13 +37,13 @@ func trySwitches(w *runner.Worker, t runner.Test, f *Failure, switches []overlay
 	return true
 }
 
-// ReplaceDelays tries to reproduce f with preemptions instead of its delays, because a failure that needs no delay must
+// replaceDelays tries to reproduce f with preemptions instead of its delays, because a failure that needs no delay must
 // not be reported as a timing assumption. If that succeeds, it gives f the new schedule and returns true.
 //
 // It steers a run towards the interleaving of the failing one. Starting from the default schedule, it finds the first
 // point at which the two runs execute different goroutines, adds the switch that corrects this, and runs again.
 // That ends when the test fails, or when the goroutine that should run cannot, because it waits for time to pass.
-func ReplaceDelays(w *runner.Worker, t runner.Test, f *Failure, outOfTime func() bool) bool {
+func replaceDelays(w *runner.Worker, t runner.Test, f *Failure, outOfTime func() bool) bool {
 	const maxSwitches = 40
 	// Rerun the failure, and log which goroutine runs at each scheduling point. Plain memory accesses are logged only if
 	// the schedule switches at one. The log is in the worker's shared memory (w.board).

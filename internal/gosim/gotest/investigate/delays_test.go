@@ -5,10 +5,13 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/fakerun"
 )
@@ -73,8 +76,8 @@ func TestDelayBecomesAPreemptionAtTheSameOperation(t *testing.T) {
 	for name, operation := range map[string]uint32{"send": fakebin.AtSend, "plain access": fakebin.AtPlain} {
 		f.Set(fakebin.Racing(operation))
 		failure := failureOf(f.Test, fakebin.DelayAt(operation, time.Second))
-		check.Equal(t, name+": out of time", ReplaceDelays(f.Worker, f.Test, failure, already), false)
-		check.Equal(t, name+": replaced", ReplaceDelays(f.Worker, f.Test, failure, never), true)
+		check.Equal(t, name+": out of time", replaceDelays(f.Worker, f.Test, failure, already), false)
+		check.Equal(t, name+": replaced", replaceDelays(f.Worker, f.Test, failure, never), true)
 		check.Equal(t, name, failure.Switches, fakebin.Switches{fakebin.SwitchAt(1, operation, 2)})
 		check.Equal(t, name+": plain accesses are logged", f.Asked()[0].PointLog == overlay.LogAllPoints, operation == fakebin.AtPlain)
 	}
@@ -85,7 +88,7 @@ func TestDelayStaysIfPreemptionsHaveNoEffect(t *testing.T) {
 		r.Switches = slices.DeleteFunc(r.Switches, func(s overlay.Switch) bool { return !isDelay(s) })
 		return fakebin.Racing(fakebin.AtSend)(r)
 	})
-	check.Equal(t, "replaced", ReplaceDelays(f.Worker, f.Test,
+	check.Equal(t, "replaced", replaceDelays(f.Worker, f.Test,
 		failureOf(f.Test, fakebin.DelayAt(fakebin.AtSend, time.Second)), never), false)
 	check.Equal(t, "the runs with the delay, without it, and with one correction", len(f.Asked()), 3)
 }
@@ -138,4 +141,59 @@ func TestSavedDelaysAreTwiceAsLongIfTheTestStillFails(t *testing.T) {
 	check.Equal(t, "reported", failure.Switches, fakebin.Switches{short})
 	f.Set(fakebin.Needs(short))
 	check.Equal(t, "saved if the longer one passes", WithMargin(f.Worker, f.Test, failure).Switches, fakebin.Switches{short})
+}
+
+// relayTests fails only if its goroutine waits while a message passes through a chain of others. One delay does that,
+// but a single preemption does not, and random seeds rarely make all that it takes.
+const relayTests = `package relay
+
+import (
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+func TestRelay(t *testing.T) {
+	var arrived atomic.Bool
+	first := make(chan int)
+	in := first
+	for range 12 {
+		from, to := in, make(chan int, 1)
+		go func() { to <- <-from }()
+		in = to
+	}
+	done := make(chan bool)
+	go func() { <-in; arrived.Store(true); close(done) }()
+	time.Sleep(time.Second)
+	first <- 1
+	if arrived.Load() {
+		t.Error("too early")
+	}
+	<-done
+}
+`
+
+func TestDelayIsReplacedByPreemptions(t *testing.T) {
+	endtoend.Test(t)
+	fakebin.EnterModule(t, "relay", map[string]string{"relay_test.go": relayTests})
+	tests, w := endtoend.Build(t, build.Config{})
+	test := tests[0]
+	// Delay the test's goroutine at each of its operations in turn.
+	for operation := range uint32(50) {
+		f := &Failure{Test: test, Schedule: schedule.Schedule{Modes: test.DefaultSchedule().Modes}}
+		f.Switches = []overlay.Switch{
+			{Goroutine: 2, Operation: operation, Next: overlay.EncodeDelay(time.Millisecond, false)},
+		}
+		if f.Outcome = w.Run(test, f.RunConfig()); !f.Failed {
+			continue
+		}
+		if f.Rank() != finding.Timing || !replaceDelays(w, test, f, func() bool { return false }) {
+			t.Fatalf("the delay stays: %+v", f.Triggers())
+		}
+		if f.Rank() != finding.Violation || !f.Failed {
+			t.Errorf("rank %s with %+v", f.Rank(), f.Triggers())
+		}
+		return
+	}
+	t.Fatal("no delay makes the test fail")
 }

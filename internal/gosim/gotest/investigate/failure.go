@@ -105,8 +105,8 @@ func FailureRate(w *runner.Worker, t runner.Test, outOfTime func() bool) (sample
 	return sampled, failing
 }
 
-// FoundExhaustively reports whether reversing races found the failure, in the exhaustive search or in feedback.go, and
-// not a seed.
+// FoundExhaustively reports whether reversing races found the failure, in the exhaustive search or before the
+// seeds, and not a seed.
 func (f *Failure) FoundExhaustively() bool { return f.Modes&overlay.Exhaustive != 0 }
 
 // Reproducer returns what it takes to save f.

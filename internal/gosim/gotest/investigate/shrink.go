@@ -52,7 +52,7 @@ func minimize(w *runner.Worker, t runner.Test, f *Failure, symptom string, outOf
 	hasDelays := func() bool { return runner.TotalDelay(f.Switches) > 0 }
 	removeSwitches(w, t, f, symptom, outOfTime)
 	if hasDelays() {
-		if replaced := ReplaceDelays(w, t, f, outOfTime); replaced { // Preemptions have replaced the delays.
+		if replaced := replaceDelays(w, t, f, outOfTime); replaced { // Preemptions have replaced the delays.
 			removeSwitches(w, t, f, symptom, outOfTime)
 		}
 	}

@@ -106,9 +106,6 @@ func hashSeed(seed uint64) uint64 {
 	return (z ^ z>>32) * goldenRatio
 }
 
-// A delay lets other goroutines run and lets time pass. A failure that needs only the former is a race condition, and
-// one that needs the latter is a timing assumption. This file tells the two apart.
-
 // DelayModes are the modes in which a seed injects delays.
 const DelayModes = overlay.DelayGoroutines | overlay.PauseProcess
 

@@ -24,7 +24,7 @@ type Test struct {
 	FailOnLeak   bool     // a leak is a failure even if it occurs under every schedule
 	Focus        string   // the name of the symptom that is being investigated; see Outcome.symptom
 
-	Plain bool // it runs as in the plain run of its package; see plainrun.go
+	Plain bool // it runs in real time and with the other tests, as under go test
 	Count int  // the value of -test.count in that run
 
 	RealTime       bool   // the test cannot be simulated, and runs in real time

@@ -10,11 +10,11 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
-// An Anchor is a moment of a run: the nth time that a goroutine is at a site. The anchor of a goroutine is the nth
+// An anchor is a moment of a run: the nth time that a goroutine is at a site. The anchor of a goroutine is the nth
 // time that a site starts one.
-type Anchor struct {
+type anchor struct {
 	source.Site
-	Occurrence int // from 1
+	occurrence int // from 1
 }
 
 // The origins of goroutines that are not in the source.
@@ -37,7 +37,7 @@ const (
 // An anchoredPoint is a point of a run, both as the runtime numbers it and as a schedule file describes it.
 type anchoredPoint struct {
 	overlay.Point
-	Anchor
+	anchor
 	Role pointRole
 }
 
@@ -46,7 +46,7 @@ type anchoredRun struct {
 	schedule   Schedule
 	outcome    diagnose.Outcome
 	Points     []anchoredPoint   // in chronological order
-	origins    map[uint32]Anchor // where each goroutine was started
+	origins    map[uint32]anchor // where each goroutine was started
 	goroutines []uint32          // the keys of origins, sorted
 }
 
@@ -57,7 +57,7 @@ const ClockGoroutine = 0
 func RunAnchored(w *runner.Worker, t runner.Test, s Schedule, logging overlay.PointLogging) *anchoredRun {
 	config := s.RunConfig()
 	config.PointLog = logging
-	r := &anchoredRun{schedule: s, outcome: w.Run(t, config), origins: map[uint32]Anchor{}}
+	r := &anchoredRun{schedule: s, outcome: w.Run(t, config), origins: map[uint32]anchor{}}
 	if !r.outcome.OutOfTime {
 		log := locatePoints(w.Board.PointLog(), &t.Package.Tree)
 		r.anchorGoroutines(log)
@@ -105,16 +105,16 @@ func locatePoints(log []overlay.Point, pkg *source.Tree) []locatedPoint {
 // anchorGoroutines identifies each goroutine of the log as the n-th that a certain go statement has started. Unlike the
 // runtime's numbers, that stays valid when other code is edited.
 func (r *anchoredRun) anchorGoroutines(log []locatedPoint) {
-	r.origins[ClockGoroutine] = Anchor{siteClock, 1}
+	r.origins[ClockGoroutine] = anchor{siteClock, 1}
 	starts := map[source.Site]int{}
 	for _, p := range log {
 		_, isKnown := r.origins[p.Goroutine]
 		switch {
 		case p.Kind == overlay.PointStart:
 			starts[p.site]++
-			r.origins[p.Goroutine] = Anchor{p.site, starts[p.site]}
+			r.origins[p.Goroutine] = anchor{p.site, starts[p.site]}
 		case !isKnown: // Only the start of the main goroutine is not in the log.
-			r.origins[p.Goroutine] = Anchor{siteMain, 1}
+			r.origins[p.Goroutine] = anchor{siteMain, 1}
 		}
 	}
 	r.goroutines = slices.Sorted(maps.Keys(r.origins))
@@ -134,7 +134,7 @@ func (r *anchoredRun) anchorPoints(log []locatedPoint) {
 		}
 		v := visitor{p.Goroutine, p.place}
 		visits[v]++
-		r.Points = append(r.Points, anchoredPoint{p.Point, Anchor{p.site, visits[v]}, p.role})
+		r.Points = append(r.Points, anchoredPoint{p.Point, anchor{p.site, visits[v]}, p.role})
 	}
 }
 

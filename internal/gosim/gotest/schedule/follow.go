@@ -16,7 +16,7 @@ import (
 type follower struct {
 	worker  *runner.Worker
 	test    runner.Test
-	origins map[string]Anchor // by the goroutine's name in the file
+	origins map[string]anchor // by the goroutine's name in the file
 	logging overlay.PointLogging
 
 	known  map[string]*anchoredRun // by schedule, because the schedules of a search share their beginnings
@@ -29,7 +29,7 @@ type follower struct {
 // many, so they are logged only if s has a step at one.
 func newFollower(w *runner.Worker, t runner.Test, s Saved) *follower {
 	f := &follower{
-		worker: w, test: t, origins: map[string]Anchor{}, logging: overlay.LogSyncPoints,
+		worker: w, test: t, origins: map[string]anchor{}, logging: overlay.LogSyncPoints,
 		known: map[string]*anchoredRun{},
 	}
 	for _, g := range s.goroutines {
@@ -192,7 +192,7 @@ func (f *follower) placements(st step, run *anchoredRun, state placementState) (
 				m = matchSite(st.at.Site, p.Site)
 				sites[p.Site] = m
 			}
-			m.distance += source.OccurrenceDistance(st.at.Occurrence, p.Occurrence)
+			m.distance += source.OccurrenceDistance(st.at.occurrence, p.occurrence)
 			consultsSchedule := p.Operation != 0 // elsewhere the runtime would ignore the step
 			places = append(places, placement{match: m.and(g.match), point: i, possible: consultsSchedule})
 		}
@@ -263,7 +263,7 @@ func (f *follower) candidates(name string, run *anchoredRun, state placementStat
 			m = matchSite(saved.Site, origin.Site)
 			sites[origin.Site] = m
 		}
-		m.distance += source.OccurrenceDistance(saved.Occurrence, origin.Occurrence)
+		m.distance += source.OccurrenceDistance(saved.occurrence, origin.occurrence)
 		list = append(list, candidate{m, number})
 	}
 	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Compare(a.distance, b.distance) })

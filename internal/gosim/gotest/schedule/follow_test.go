@@ -76,13 +76,13 @@ func TestPointsAreCountedByGoroutineRoleAndSite(t *testing.T) {
 	run := RunAnchored(f.Worker, f.Test, Schedule{}, overlay.LogSyncPoints)
 	var got []string
 	for _, p := range run.Points {
-		got = append(got, fmt.Sprint(p.Goroutine, " ", p.Role, " ", p.Op, p.Occurrence))
+		got = append(got, fmt.Sprint(p.Goroutine, " ", p.Role, " ", p.Op, p.occurrence))
 	}
 	want := []string{"1 0 send1", "2 0 send1", "1 1 send1", "1 0 send2", "1 2 send1", "0 1 clock1"}
 	check.Equal(t, "goroutine, role, operation and occurrence", got, want)
 	started := source.Site{Op: "go", Function: "m.TestB", Code: "go other()"}
 	check.Equal(t, "origins", run.origins,
-		map[uint32]Anchor{0: {siteClock, 1}, 1: {siteMain, 1}, 2: {started, 1}, 3: {started, 2}})
+		map[uint32]anchor{0: {siteClock, 1}, 1: {siteMain, 1}, 2: {started, 1}, 3: {started, 2}})
 }
 
 func TestStepsAreMadeWhereTheCodeFitsThemBest(t *testing.T) {
@@ -120,11 +120,11 @@ func TestStepsAreMadeWhereTheCodeFitsThemBest(t *testing.T) {
 
 func TestNameStandsForOneGoroutineWithASimilarOrigin(t *testing.T) {
 	started := source.Site{Op: "go", Function: "m.F", Code: "go f()"}
-	run := &anchoredRun{origins: map[uint32]Anchor{0: {siteClock, 1}, 1: {siteMain, 1}}, goroutines: []uint32{0, 1}}
+	run := &anchoredRun{origins: map[uint32]anchor{0: {siteClock, 1}, 1: {siteMain, 1}}, goroutines: []uint32{0, 1}}
 	for g := uint32(2); g < 8; g++ {
-		run.origins[g], run.goroutines = Anchor{started, int(g)}, append(run.goroutines, g)
+		run.origins[g], run.goroutines = anchor{started, int(g)}, append(run.goroutines, g)
 	}
-	f := &follower{origins: map[string]Anchor{"A": {started, 4}, "clock": {siteClock, 1}}}
+	f := &follower{origins: map[string]anchor{"A": {started, 4}, "clock": {siteClock, 1}}}
 	state := placementState{goroutines: map[string]uint32{}}
 	numbers := func(name string) (list []uint32) {
 		for _, c := range f.candidates(name, run, state) {
@@ -220,7 +220,7 @@ func TestReplayNeedsTheSameKindOfSimulationAndItsCompanions(t *testing.T) {
 }
 
 func TestLostStepIsDescribed(t *testing.T) {
-	origins := map[string]Anchor{"B": {source.Site{Op: "go", Function: "m.F", Code: "go f()"}, 1}}
+	origins := map[string]anchor{"B": {source.Site{Op: "go", Function: "m.F", Code: "go f()"}, 1}}
 	for want, st := range map[string]step{
 		"the goroutines that it names no longer meet":                {goroutine: "B"},
 		"no goroutine from m.F gets to its step in m.TestA any more": {goroutine: "B", at: anchorAt("send", 4, 1)},

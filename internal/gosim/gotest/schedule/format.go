@@ -63,7 +63,7 @@ const (
 	processUnknown processKind = "" // before version 4
 	processWhole   processKind = "whole"
 	processBubble  processKind = "bubble"
-	processPlain   processKind = "plain" // nothing; see plainrun.go
+	processPlain   processKind = "plain" // nothing: the tests ran in real time, as under go test
 )
 
 var processKinds = []processKind{processWhole, processBubble, processPlain}
@@ -81,14 +81,14 @@ func processOf(t runner.Test) processKind {
 // A namedGoroutine is a goroutine that steps refer to.
 type namedGoroutine struct {
 	name   string
-	origin Anchor
+	origin anchor
 }
 
 // A step is a switch or a reseed that is anchored in the source.
 type step struct {
 	kind      stepKind
 	goroutine string // the name of the goroutine that gets to the anchor
-	at        Anchor
+	at        anchor
 
 	next       string        // for stepPreempt and stepReorder, the name of the goroutine that runs next
 	delay      time.Duration // for stepDelay and stepPause
@@ -175,8 +175,8 @@ func (st step) argument() string {
 	return st.next
 }
 
-func (a Anchor) format() string {
-	text := fmt.Sprintf("at %s[%d]", a.Op, a.Occurrence)
+func (a anchor) format() string {
+	text := fmt.Sprintf("at %s[%d]", a.Op, a.occurrence)
 	if a.Function != "" {
 		text += " in " + a.Function
 	}
@@ -337,7 +337,7 @@ var anchorSyntax = regexp.MustCompile(`^at (\S+)\[([1-9]\d{0,8})\](?: in (\S+)(?
 
 // parseAnchor parses an anchor, which names a moment of a run by a place in the source. Its form is at OPERATION[N] in
 // FUNCTION "CODE", for the Nth time that the operation is reached. The function and the code may be missing.
-func parseAnchor(words []string) (a Anchor, err error) {
+func parseAnchor(words []string) (a anchor, err error) {
 	m := anchorSyntax.FindStringSubmatch(strings.Join(words, " "))
 	if m == nil {
 		return a, errBadLine
@@ -348,7 +348,7 @@ func parseAnchor(words []string) (a Anchor, err error) {
 		return a, errBadLine
 	}
 	a.Op, a.Function = operation, function
-	a.Occurrence, _ = strconv.Atoi(occurrence) // the pattern allows only numbers that fit
+	a.occurrence, _ = strconv.Atoi(occurrence) // the pattern allows only numbers that fit
 	if quotedCode != "" {
 		if a.Code, err = strconv.Unquote(quotedCode); err != nil {
 			return a, errBadLine

@@ -71,7 +71,7 @@ func TestScheduleFileRoundTrip(t *testing.T) {
 		}
 	}
 	want := step{kind: stepDelay, goroutine: "A", delay: 17 * time.Microsecond}
-	want.at = Anchor{source.Site{Op: "send", Function: "http.conn.serve"}, 1}
+	want.at = anchor{source.Site{Op: "send", Function: "http.conn.serve"}, 1}
 	if got := mustParseSchedule(t, anchoredText).steps[2]; got != want {
 		t.Errorf("the third step is %+v, want %+v", got, want)
 	}

@@ -4,20 +4,13 @@ import (
 	"testing"
 
 	"gyre/internal/finding"
-	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/fakebin"
-	"gyre/internal/testkit/fakerun"
 )
 
 // logDraw returns the log of a random number that goroutine 1 draws in a line.
 func logDraw(draw uint32, state uint64, line int) string {
 	return fakebin.LogPoint(overlay.PointDraw, 1, draw, state, "rand.Int@math/rand/a.go:1 m.TestA@"+fakebin.LineAt(line))
-}
-
-// anchorAt returns the anchor of the nth time that TestA of fakebin.Source does an operation in a line.
-func anchorAt(operation string, line, n int) Anchor {
-	return Anchor{source.Site{Op: operation, Function: "m.TestA", Code: fakerun.ShownAt(line).Code}, n}
 }
 
 func fileOf(t *testing.T, cause finding.Cause, sched string) *File {

@@ -16,8 +16,8 @@ import (
 
 // A Hint is a place at which a switch has made some test fail.
 type Hint struct {
-	Anchor
-	Delay time.Duration // 0 if a preemption was enough
+	anchor
+	delay time.Duration // 0 if a preemption was enough
 }
 
 // AppendHints appends to hints the lines outside the standard library at which s preempts or delays a goroutine, unless
@@ -33,7 +33,7 @@ func (s Saved) AppendHints(hints []Hint) []Hint {
 	}
 	for _, st := range steps {
 		// A place needs at most two hints: one for a preemption, and one for a delay of any length.
-		isSimilar := func(h Hint) bool { return h.Anchor == st.at && (h.Delay == 0) == (st.delay == 0) }
+		isSimilar := func(h Hint) bool { return h.anchor == st.at && (h.delay == 0) == (st.delay == 0) }
 		if !slices.ContainsFunc(hints, isSimilar) {
 			hints = append(hints, Hint{st.at, st.delay})
 		}
@@ -74,12 +74,12 @@ func (h Hint) switchesIn(run *anchoredRun, mayDelay bool) (switches []overlay.Sw
 			switches = append(switches, overlay.Switch{Goroutine: p.Goroutine, Operation: p.Operation, Next: next})
 		}
 		// If the other test needed no delay, preempt in favor of the first goroutine that may be runnable.
-		if i := slices.IndexFunc(run.goroutines, p.MayRun); i >= 0 && h.Delay == 0 {
+		if i := slices.IndexFunc(run.goroutines, p.MayRun); i >= 0 && h.delay == 0 {
 			add(run.goroutines[i])
 		}
 		if mayDelay {
 			const wholeProcess = false // delay only this goroutine
-			add(overlay.EncodeDelay(max(h.Delay, shortDelay), wholeProcess))
+			add(overlay.EncodeDelay(max(h.delay, shortDelay), wholeProcess))
 		}
 	}
 	return switches
@@ -95,8 +95,8 @@ func (h Hint) visitsIn(run *anchoredRun) (points []anchoredPoint) {
 		}
 	}
 	slices.SortStableFunc(points, func(a, b anchoredPoint) int {
-		return cmp.Compare(source.OccurrenceDistance(a.Occurrence, h.Occurrence),
-			source.OccurrenceDistance(b.Occurrence, h.Occurrence))
+		return cmp.Compare(source.OccurrenceDistance(a.occurrence, h.occurrence),
+			source.OccurrenceDistance(b.occurrence, h.occurrence))
 	})
 	return points
 }

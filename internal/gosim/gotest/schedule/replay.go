@@ -190,7 +190,7 @@ func (f *follower) judgePass(s Saved, closest followedRun) Result {
 }
 
 // describeLoss tells the user that the present code has no place for the step.
-func (st step) describeLoss(origins map[string]Anchor) string {
+func (st step) describeLoss(origins map[string]anchor) string {
 	if st.at.Function == "" {
 		return "the goroutines that it names no longer meet"
 	}

@@ -92,7 +92,7 @@ func (s *Saved) replaceSwitchesBySteps(run *anchoredRun, draws []overlay.Reseed)
 		switch {
 		case p.Role == roleDraw:
 			if slices.Contains(draws, reseedAt(p)) {
-				s.steps = append(s.steps, step{kind: stepRandom, goroutine: name(p.Goroutine), at: p.Anchor, state: p.State()})
+				s.steps = append(s.steps, step{kind: stepRandom, goroutine: name(p.Goroutine), at: p.anchor, state: p.State()})
 			}
 		case len(switches) > 0 && p.Goroutine == switches[0].Goroutine && p.Operation == switches[0].Operation:
 			s.steps = append(s.steps, stepAt(p, switches[0], name))
@@ -104,7 +104,7 @@ func (s *Saved) replaceSwitchesBySteps(run *anchoredRun, draws []overlay.Reseed)
 
 // stepAt describes the switch that was made at a point. name returns the name of a goroutine in the file.
 func stepAt(p anchoredPoint, s overlay.Switch, name func(uint32) string) step {
-	st := step{goroutine: name(s.Goroutine), at: p.Anchor}
+	st := step{goroutine: name(s.Goroutine), at: p.anchor}
 	switch delay, wholeProcess := s.Delay(); {
 	case wholeProcess:
 		st.kind, st.delay = stepPause, delay
@@ -198,7 +198,7 @@ func neededDraws(
 // maxSavedDraws of them, and the distinct sites of those draws.
 func (r *anchoredRun) firstDraws() (draws []anchoredPoint, sites []source.Site) {
 	for _, p := range r.Points {
-		isFirstDraw, inModule := p.Role == roleDraw && p.Occurrence == 1, p.Code != ""
+		isFirstDraw, inModule := p.Role == roleDraw && p.occurrence == 1, p.Code != ""
 		if isFirstDraw && inModule && len(draws) < maxSavedDraws {
 			draws = append(draws, p)
 			if !slices.Contains(sites, p.Site) {

@@ -10,8 +10,8 @@ import (
 	"gyre/internal/finding"
 )
 
-// This file describes a failure so that the description survives edits of other code: without line numbers,
-// directories, or the values that the test has printed. It also recognizes a failure after its own code was edited.
+// This file describes a line so that the description survives edits of other code: without line numbers or
+// directories.
 
 // maxCallers is the number of calling functions that identify a place.
 const maxCallers = 8
@@ -108,7 +108,7 @@ func (t Vicinity) fileHas(file string, place finding.Place) bool {
 
 // Resembles reports whether two places are in the same function, or have much the same code.
 func Resembles(a, b finding.Place) bool {
-	return a.Function == b.Function || Similarity(a.Code, b.Code) >= 0.75
+	return a.Function == b.Function || similarity(a.Code, b.Code) >= 0.75
 }
 
 // SameLine reports whether two places are the same line, whoever has called it.

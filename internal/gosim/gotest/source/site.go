@@ -18,8 +18,8 @@ type Site struct {
 	Code     string // the text of the line; empty in the standard library
 }
 
-// SiteExit is where a goroutine exits.
-var SiteExit = Site{Op: "exit"}
+// siteExit is where a goroutine exits.
+var siteExit = Site{Op: "exit"}
 
 // Distance says how unlike two sites (places in the source) are: 0 if they are equal, and about 10 if they have nothing
 // in common. It adds a penalty for each of the operation, the function and the line of code that differs.
@@ -37,7 +37,7 @@ func (s Site) Distance(other Site) float64 {
 		d += perName
 	}
 	if s.Code != other.Code {
-		d += max(leastForCode, perCode*(1-Similarity(s.Code, other.Code)))
+		d += max(leastForCode, perCode*(1-similarity(s.Code, other.Code)))
 	}
 	return d
 }
@@ -52,13 +52,13 @@ func (s Site) CouldBecome(other Site) bool {
 	if s.Function == other.Function {
 		return s.Function != "" || s.Op == other.Op
 	}
-	return s.Op == other.Op && Similarity(s.Code, other.Code) >= 0.5
+	return s.Op == other.Op && similarity(s.Code, other.Code) >= 0.5
 }
 
 var codeWord = regexp.MustCompile(`[\pL\pN_]+`)
 
-// Similarity returns the share of their words that two pieces of code have in common (the Dice coefficient).
-func Similarity(a, b string) float64 {
+// similarity returns the share of their words that two pieces of code have in common (the Dice coefficient).
+func similarity(a, b string) float64 {
 	wordsA, wordsB := codeWord.FindAllString(a, -1), codeWord.FindAllString(b, -1)
 	total, common := len(wordsA)+len(wordsB), 0
 	if total == 0 {
@@ -81,7 +81,7 @@ func Similarity(a, b string) float64 {
 // the goroutines that begin with "go func() {".
 func (p *Tree) SiteOf(frames []overlay.Frame, wholeCall bool) Site {
 	if len(frames) == 0 {
-		return SiteExit
+		return siteExit
 	}
 	owner, isStandard := p.OwnerFrame(frames)
 	// The operation is what the frame calls. If it calls nothing, the goroutine is at its start.

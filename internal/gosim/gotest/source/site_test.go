@@ -1,11 +1,45 @@
 package source
 
 import (
+	"math"
 	"strings"
 	"testing"
 
 	"gyre/internal/testkit/fakebin"
 )
+
+func TestSitesAreComparedByOperationFunctionAndCode(t *testing.T) {
+	original := Site{"send", "p.F", "c <- x"}
+	for _, c := range []struct {
+		other       Site
+		distance    float64
+		couldBecome bool
+	}{
+		{original, 0, true},
+		{Site{"send", "p.F", "x <- c"}, 0.1, true},
+		{Site{"receive", "p.F", "y"}, 7, true},
+		{Site{"send", "p.G", "c <- y"}, 5, true},
+		{Site{"send", "p.G", "c <- y + z + z + z + z"}, 6, false},
+		{Site{"receive", "p.G", "c <- x"}, 6, false},
+		{Site{"receive", "p.G", "y"}, 10, false},
+	} {
+		d, could := original.Distance(c.other), original.CouldBecome(c.other)
+		if math.Abs(d-c.distance) > 1e-9 || could != c.couldBecome {
+			t.Errorf("%q: distance %v, could become %v", c.other, d, could)
+		}
+	}
+	if !siteExit.CouldBecome(siteExit) || siteExit.CouldBecome(Site{Op: "clock"}) {
+		t.Error("a site outside the source can become only itself")
+	}
+	if empty, repeated := similarity("{", "}"), similarity("a a a", "a"); empty != 1 || repeated != 0.5 {
+		t.Errorf("the similarity is %v without words, and %v with a repeated one", empty, repeated)
+	}
+	for operation, want := range map[string]bool{"read": true, "write": true, "copy": true, "send": false} {
+		if got := (Site{Op: operation}).IsPlainAccess(); got != want {
+			t.Errorf("%s is a plain access: %v", operation, got)
+		}
+	}
+}
 
 func TestSiteIsTheInnermostFrameOutsideTheStandardLibrary(t *testing.T) {
 	const send, trimmed = "runtime.chansend1@/go/src/runtime/chan.go:1 ", "runtime.chansend1@runtime/chan.go:1 "
@@ -15,7 +49,7 @@ func TestSiteIsTheInnermostFrameOutsideTheStandardLibrary(t *testing.T) {
 		wholeCall bool
 		want      Site
 	}{
-		{"", false, SiteExit},
+		{"", false, siteExit},
 		{send + "m.G.F.func1@m/a.go:5", false, Site{"send", "m.F", "c <- 1"}},
 		{trimmed + "m.F@m/a.go:7", true, Site{"send", "m.F", "c <- 1"}},
 		{"m.inlined@m/a.go:10", false, Site{"start", "m.G", "func G() { F() }"}},
@@ -32,6 +66,12 @@ func TestSiteIsTheInnermostFrameOutsideTheStandardLibrary(t *testing.T) {
 	}
 	if got := Abbreviate(strings.Repeat("é", 161)); got != strings.Repeat("é", 160) {
 		t.Errorf("a long line becomes %s", got)
+	}
+}
+
+func TestDistanceOfOccurrencesGrowsSlowly(t *testing.T) {
+	if same, far := OccurrenceDistance(4, 4), OccurrenceDistance(1, 8); same != 0 || far != 3 {
+		t.Errorf("the distances of occurrences are %v and %v", same, far)
 	}
 }
 

@@ -211,7 +211,7 @@ func (w *Triager) triage(t runner.Test, first *runner.FailedRun) *Result {
 		const probing = false
 		return w.runUnseeded(t, probing)
 	}
-	skipped, underGoTest := ClassifyConstantFailure(w.Worker, t, o) // may run plain go test
+	skipped, underGoTest := classifyConstantFailure(w.Worker, t, o) // may run plain go test
 	first.Constant, first.UnderGoTest = true, underGoTest
 	return &Result{Test: t, Failure: first, Skipped: skipped}
 }
@@ -247,9 +247,9 @@ func RealTimeLimit(w *runner.Worker, o *diagnose.Outcome) time.Duration {
 	return w.Timeout
 }
 
-// ClassifyConstantFailure explains why a test fails under every schedule, if necessary by running it under plain
+// classifyConstantFailure explains why a test fails under every schedule, if necessary by running it under plain
 // go test. skipped is nil if the failure counts, and underGoTest then says whether go test has failed or hung too.
-func ClassifyConstantFailure(
+func classifyConstantFailure(
 	w *runner.Worker, t runner.Test, o *diagnose.Outcome,
 ) (skipped *SkippedTest, underGoTest bool) {
 	// The runtime knows whether the test has needed something that the simulation does not offer.

@@ -3,6 +3,9 @@ package triage
 import (
 	"errors"
 	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -10,10 +13,13 @@ import (
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/fakerun"
+	"gyre/internal/testkit/longtest"
 )
 
 func TestRealTimeLimitIsShortIfTheTestMayHangThere(t *testing.T) {
@@ -69,7 +75,7 @@ func TestWhatIsNotSimulatedSkipsTheTest(t *testing.T) {
 	missing := &diagnose.Outcome{Record: overlay.Record{Unsupported: []string{"a", "b"}}}
 	for want, o := range map[string]*diagnose.Outcome{"a, b": missing,
 		"": {Notes: []diagnose.Note{{Kind: diagnose.NoteRemoteHost}}}} {
-		s, _ := ClassifyConstantFailure(new(runner.Worker), runner.Test{}, o)
+		s, _ := classifyConstantFailure(new(runner.Worker), runner.Test{}, o)
 		if s == nil || s.Reason != NeedsUnavailable || s.Detail != "it needs "+want {
 			t.Errorf("got %+v, want the detail %q", s, want)
 		}
@@ -228,7 +234,7 @@ func TestGoTestExplainsAConstantFailure(t *testing.T) {
 		return answer{skipped: &SkippedTest{f.Test, reason, detail}}
 	}
 	classify := func(o *diagnose.Outcome) (a answer) {
-		a.skipped, a.underGoTest = ClassifyConstantFailure(f.Worker, f.Test, o)
+		a.skipped, a.underGoTest = classifyConstantFailure(f.Worker, f.Test, o)
 		return a
 	}
 	failsThere := answer{underGoTest: true}
@@ -332,4 +338,74 @@ func TestProfiledRunIsAProbeOnlyOnRequest(t *testing.T) {
 // triagerOf returns a triager with the worker of f, for a search with so many seeds.
 func triagerOf(f *fakerun.Binary, seeds uint64) *Triager {
 	return &Triager{Worker: f.Worker, FirstSeed: 1, SeedCount: seeds}
+}
+
+// TestLongComputationIsSkippedNotFailed checks that a test that Gyre stopped for computing too long is skipped if
+// it passes under go test.
+func TestLongComputationIsSkippedNotFailed(t *testing.T) {
+	endtoend.Test(t)
+	longtest.Only(t, "it uses ten seconds of CPU time")
+	dir := t.TempDir()
+	binary := filepath.Join(dir, "long.test")
+	text := `package long
+
+import (
+	"syscall"
+	"testing"
+)
+
+func TestLong(t *testing.T) {
+	for used := (syscall.Rusage{}); used.Utime.Sec < 10; {
+		for range 1_000_000 {
+		}
+		_ = syscall.Getrusage(syscall.RUSAGE_SELF, &used)
+	}
+}
+`
+	if err := os.WriteFile(filepath.Join(dir, "long_test.go"), []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := exec.Command("go", "test", "-c", "-o", binary, filepath.Join(dir, "long_test.go")).CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	board, err := overlay.NewSharedMem()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer board.Close()
+	p := &runner.Worker{Board: board, Timeout: time.Minute, Pool: new(runner.Pool)}
+	test := runner.Test{Package: &build.Package{Tree: source.Tree{Dir: dir}}, Name: "TestLong", WholeProcess: true}
+	test.Package.UseNative(binary, nil)
+	a, _ := classifyConstantFailure(p, test, &diagnose.Outcome{Failed: true, StopReason: runner.ErrSpins})
+	if a == nil || a.Reason != FailsOnlyInGyre || a.Detail != runner.ErrSpins.Error() {
+		t.Errorf("%+v", a)
+	}
+}
+
+// A test that deadlocks under every schedule is not excused by passing in real time, if locks form the cycle.
+func TestLockCycleIsNoArtifact(t *testing.T) {
+	endtoend.Test(t)
+	fakebin.EnterModule(t, "example.com/cycle", map[string]string{"cycle_test.go": `package cycle
+
+import (
+	"sync"
+	"testing"
+	"time"
+)
+
+func TestRelock(t *testing.T) {
+	var mu sync.Mutex
+	mu.Lock()
+	start := time.Now()
+	for i := 0; i < 1e8; i++ {
+	}
+	if time.Since(start) < 5*time.Millisecond {
+		mu.Lock()
+	}
+}
+`})
+	tests, w := endtoend.Build(t, build.Config{})
+	if r := (&Triager{Worker: w}).FirstRun(tests[0]); r.Failure == nil || r.Skipped != nil || r.Test.RealTime {
+		t.Errorf("failure %v, skipped %v, real time %v", r.Failure != nil, r.Skipped, r.Test.RealTime)
+	}
 }

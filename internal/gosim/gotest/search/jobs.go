@@ -1,24 +1,26 @@
-package gotest
+package search
 
 import (
 	"context"
 	"slices"
 	"time"
 
+	"gyre/internal/gosim/dpor"
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/gosim/overlay"
 )
 
 // A jobResult is the result of one job of the search, which runs one test one or more times.
 type jobResult struct {
-	state         *testState
+	state         *State
 	kind          jobKind
 	leftovers     leftoverVerdict     // the result of a probe
 	test          runner.Test         // the test, updated with what the job has learned
 	seeds         uint64              // the number of seeds that were completed
-	steps         uint64              // their cost; see budget.go
+	steps         uint64              // their cost
 	shared        bool                // they shared processes
 	becamePreview bool                // they were meant to count, but a batchUnconfirmed has made them a preview
 	took          time.Duration       // the duration of the job
@@ -45,7 +47,7 @@ type sighting struct {
 }
 
 // hasSeen reports whether the test has already shown all that a failed run shows.
-func (t *testState) hasSeen(schedule overlay.RunConfig, o *diagnose.Outcome) bool {
+func (t *State) hasSeen(schedule overlay.RunConfig, o *diagnose.Outcome) bool {
 	return !slices.ContainsFunc(o.Symptoms, func(s diagnose.Symptom) bool {
 		_, seen := t.sightings.Load(sighting{s.Name, runner.InjectsDelays(schedule)})
 		return !seen
@@ -53,7 +55,7 @@ func (t *testState) hasSeen(schedule overlay.RunConfig, o *diagnose.Outcome) boo
 }
 
 // addFailure adds a failed seed to the result r of a job, unless the test has already shown all that it shows.
-func (t *testState) addFailure(r *jobResult, schedule overlay.RunConfig, o diagnose.Outcome) {
+func (t *State) addFailure(r *jobResult, schedule overlay.RunConfig, o diagnose.Outcome) {
 	if !t.hasSeen(schedule, &o) {
 		r.seedFailures = append(r.seedFailures, &runner.FailedRun{Schedule: schedule, Outcome: o})
 	}
@@ -92,7 +94,7 @@ func runJob(w *runner.Worker, ctx context.Context, job seedJob) (r *jobResult) {
 // which is faster. Otherwise, or if those runs turn out to influence each other, each seed gets a process of its own.
 func runSeeds(w *runner.Worker, ctx context.Context, job seedJob) *jobResult {
 	t := job.test
-	r := &jobResult{test: t.current(), kind: job.kind}
+	r := &jobResult{test: t.Current(), kind: job.kind}
 	sharingPays := job.kind == sharedSeeds && job.n >= minBatch && t.canBatch()
 	if job.kind == previewSeeds || sharingPays {
 		if finished := runShared(w, ctx, job, r); finished {
@@ -132,7 +134,7 @@ func runShared(w *runner.Worker, ctx context.Context, job seedJob, r *jobResult)
 
 // runFresh runs a seed w.repeat times, each in a new process, and adds the cost and any new failure to r. If the hashes
 // of the runs differ, it marks the test as nondeterministic in r. It reports false if time ran out first.
-func runFresh(w *runner.Worker, t *testState, seed uint64, r *jobResult) bool {
+func runFresh(w *runner.Worker, t *State, seed uint64, r *jobResult) bool {
 	schedule, previousHash := r.test.SeededSchedule(seed), uint64(0)
 	for i := range w.Repeat {
 		before := w.Steps
@@ -251,4 +253,68 @@ func checkBatch(w *runner.Worker, t runner.Test, seed, hash uint64) batchResult 
 		return batchFirstDiffers
 	}
 	return batchDiffers
+}
+
+// tryHints tries to make a test fail by preempting or delaying it at the source lines where that made other tests fail
+// (the hints). It returns the failures that it finds.
+func tryHints(w *runner.Worker, t *State, hints []schedule.Hint) *jobResult {
+	result := &jobResult{test: t.Current()}
+	base, candidates := schedule.PlaceHints(w, result.test, hints)
+	for _, switches := range candidates {
+		tryEachSwitch(w, t, base, switches, result)
+	}
+	for _, failure := range result.seedFailures {
+		failure.Hinted = true
+	}
+	return result
+}
+
+// tryEachSwitch runs a test once for each of the switches (preemptions or delays), with only that one added to base. It
+// stops at the first failure, which it adds to r if it is new, or when the runs have cost too much.
+func tryEachSwitch(w *runner.Worker, t *State, base schedule.Schedule, switches []overlay.Switch, r *jobResult) {
+	const maxSteps = 3_000_000 // the limit on the cost of these runs, in scheduling steps
+	limit := w.Steps + maxSteps
+	for _, s := range switches {
+		if w.Steps > limit || r.hangs || w.OutOfTime() {
+			return
+		}
+		schedule := base.WithSwitches([]overlay.Switch{s}).RunConfig()
+		o := w.Run(r.test, schedule)
+		// A new failure may be due to another test that used the same files at the same time.
+		if o.Failed && !t.hasSeen(schedule, &o) {
+			o = w.ConfirmAlone(r.test, schedule, o)
+		}
+		t.addFailure(r, schedule, o)
+		if o.Failed {
+			return
+		}
+	}
+}
+
+// probeLeftovers finds out whether a run of a test leaves state behind that could hide a bug from later runs in the
+// same process. It records and compares a few runs in one process: the default schedule, and some in which two racing
+// operations are swapped (reversals). If that cannot be done, the test is assumed to leave state behind.
+func probeLeftovers(w *runner.Worker, t *State) *jobResult {
+	const (
+		maxReversals  = 8
+		reversalSteps = 400_000 // the limit on their total cost, in scheduling steps
+		maxSlowdown   = 20      // how many times as long as a seed one of these runs may take
+	)
+	r := &jobResult{test: t.Current(), leftovers: leftoverPossible, steps: runner.ProcessSteps(t.Package)}
+	runner := w.NewSession(r.test, overlay.FairYield)
+	// An address that the collector has freed and reused would look like an object that has survived.
+	runner.Env = []string{"GOGC=off", "GOMEMLIMIT=512MiB"}
+	// A reversal may make the test spin. Give up soon then, since this check is only meant to save time.
+	runner.Timeout = min(w.Timeout, time.Second+maxSlowdown*t.timePerSeed())
+	defer runner.Stop()
+	stepsPerRun := max(2*t.firstSteps, 1) // recording doubles the cost
+	runAndCharge := func(schedule []dpor.Switch) (*dpor.Run, error) {
+		r.steps += stepsPerRun
+		return runner.RunOnce(schedule)
+	}
+	reversals := min(maxReversals, reversalSteps/(2*stepsPerRun)) // each is run twice
+	if mayLeave, err := dpor.MayLeaveState(runAndCharge, int(reversals)); err == nil && !mayLeave {
+		r.leftovers = leftoverNone
+	}
+	return r
 }

@@ -1,13 +1,11 @@
-package gotest
+package search
 
 import (
-	"context"
 	"fmt"
 	"testing"
 	"time"
 
 	"gyre/internal/gosim/gotest/build"
-	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/exhaustive"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/overlay"
@@ -20,7 +18,7 @@ func TestOnlyRepeatableSimulatedTestsAreSearchedExhaustively(t *testing.T) {
 	s := readyTests(Config{}, 4)
 	s.tests[0].closed.Store(true)
 	s.tests[1].Name, s.tests[2].Package, s.tests[3].RealTime = "Example", &build.Package{Ginkgo: true}, true
-	runRound(s, t, s.exhaustiveRuns(t.Context()))
+	runRound(s.exhaustiveRuns(t.Context()))
 	for i, want := range []error{errSeedsOnly, errSeedsOnly, errSeedsOnly, errRealTime} {
 		check.Equal(t, fmt.Sprint("test ", i), s.tests[i].Exhaustive.(*exhaustive.Result), &exhaustive.Result{Obstacle: want})
 	}
@@ -52,12 +50,11 @@ func TestReversedRaceCountsIfItFailsAgainByItself(t *testing.T) {
 }
 
 func TestReversedRaceIsDroppedAfterAMoveToRealTime(t *testing.T) {
-	s, recorded := readyTests(Config{Workers: 1}, 2), 0
-	s.divertFailure = func(*diagnose.Outcome) { recorded++ }
+	s := readyTests(Config{Workers: 1}, 2)
 	s.moveToRealTime(s.tests[0], runner.Test{RealTime: true})
 	failed := []*jobResult{{state: s.tests[0], failure: &runner.FailedRun{}}, {state: s.tests[1], failure: &runner.FailedRun{}}}
-	runRound(s, t, round{Count: 2, Run: func(n uint64) runResult { return s.resultOfReversal(failed[n]) }})
-	check.Equal(t, "recorded", recorded, 1)
+	recorded := runRound(Round{Count: 2, Run: func(n uint64) Step { return s.resultOfReversal(failed[n]) }})
+	check.Equal(t, "recorded", len(recorded), 1)
 }
 
 func TestStarvingFailureIsRecordedLateUnlessTheSearchMayEndBefore(t *testing.T) {
@@ -73,15 +70,13 @@ func TestStarvingFailureIsRecordedLateUnlessTheSearchMayEndBefore(t *testing.T) 
 		"no limit":   {Config{}, 0, 0},
 		"exhaustive": {Config{Budget: time.Hour, All: true}, 0, 0},
 	} {
-		s, _ := searchOn(f, c.config, "TestA")
+		s := searchOn(f, c.config, "TestA")
 		recorded := 0
-		s.divertFailure = func(*diagnose.Outcome) { recorded++ }
+		s.propose = func(r Round) { recorded += len(runRound(r)) }
 		s.tests[0].ready, s.tests[0].starvation = true, fakebin.Switches{delay}
-		drive(s, t, func(ctx context.Context) {
-			record := s.reverseRaces(ctx)
-			check.Equal(t, name+": before", recorded, c.before)
-			record()
-		})
+		record := s.reverseRaces(t.Context())
+		check.Equal(t, name+": before", recorded, c.before)
+		record()
 		check.Equal(t, name+": after", recorded, c.after)
 	}
 }
@@ -89,18 +84,18 @@ func TestStarvingFailureIsRecordedLateUnlessTheSearchMayEndBefore(t *testing.T) 
 func TestGoroutinesAreStarvedAsFarAsTheAllowanceGoes(t *testing.T) {
 	f := fakerun.New(t, fakebin.Passes)
 	for name, c := range map[string]struct {
-		change    func(*testState)
+		change    func(*State)
 		allowance uint64
 		runs      int
 	}{
-		"affordable":    {func(*testState) {}, 9 * runner.StepsPerProcess, 3},
-		"too expensive": {func(t *testState) { t.firstSteps = 1 }, 3 * runner.StepsPerProcess, 2},
-		"not ready":     {func(t *testState) { t.ready = false }, 9 * runner.StepsPerProcess, 0},
-		"closed":        {func(t *testState) { t.closed.Store(true) }, 9 * runner.StepsPerProcess, 0},
-		"real time":     {func(t *testState) { t.RealTime = true }, 9 * runner.StepsPerProcess, 0},
+		"affordable":    {func(*State) {}, 9 * runner.StepsPerProcess, 3},
+		"too expensive": {func(t *State) { t.firstSteps = 1 }, 3 * runner.StepsPerProcess, 2},
+		"not ready":     {func(t *State) { t.ready = false }, 9 * runner.StepsPerProcess, 0},
+		"closed":        {func(t *State) { t.closed.Store(true) }, 9 * runner.StepsPerProcess, 0},
+		"real time":     {func(t *State) { t.RealTime = true }, 9 * runner.StepsPerProcess, 0},
 	} {
 		f.Set(fakebin.InTurn(fakebin.Result{}, fakebin.RefusedSocket, fakebin.FailsAt(4)))
-		s, _ := searchOn(f, Config{}, "TestA")
+		s := searchOn(f, Config{}, "TestA")
 		test := s.tests[0]
 		test.ready, test.starvation = true, make(fakebin.Switches, 4)
 		c.change(test)

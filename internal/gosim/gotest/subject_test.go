@@ -12,8 +12,10 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/progress"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
+	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/fakebin"
@@ -30,7 +32,7 @@ func saveSchedule(t *testing.T, test string, record finding.Record, schedule str
 func forgetSchedules(t *testing.T) { check.Must(t, os.RemoveAll("testdata")) }
 
 // listFindings describes each finding of a search that has ended by its state, its cause and its tests.
-func listFindings(s *search) (list []string) {
+func listFindings(s *fakeSubject) (list []string) {
 	for _, f := range s.Details {
 		text := fmt.Sprintf("%s: %s,", f.State, f.Cause)
 		for _, test := range f.Tests {
@@ -43,26 +45,24 @@ func listFindings(s *search) (list []string) {
 
 // record passes a run of the search's nth test to the campaign, as a job does. The run counts as hinted, which spares
 // the 50 seeds that measure a failure rate.
-func record(s *search, n int, result fakebin.Result) {
-	test := s.tests[n]
+func (s *fakeSubject) record(n int, result fakebin.Result) {
+	test := s.test(n)
 	failure := &runner.FailedRun{Outcome: fakerun.OutcomeFor(result, test.Test), Hinted: true}
-	job := &jobResult{test: test.Test, failure: failure}
-	s.propose(round{Count: 1, Run: func(uint64) runResult { return s.resultOf(test, job, nil) }})
+	merge := func() []search.Failure { return []search.Failure{{State: test, Test: test.Test, Run: failure}} }
+	s.propose(search.Round{Count: 1, Run: func(uint64) search.Step { return search.Step{Merge: merge} }})
 }
 
 // recordOnly runs a campaign that meets nothing but one run of the first test.
-func recordOnly(s *search, t *testing.T, result fakebin.Result) {
+func (s *fakeSubject) recordOnly(t *testing.T, result fakebin.Result) {
 	t.Helper()
-	drive(s, t, func(context.Context) { record(s, 0, result) })
+	s.drive(t, func(context.Context) { s.record(0, result) })
 }
 
 // replayOnly runs a campaign that only replays the saved schedules.
-func replayOnly(s *search, t *testing.T) {
+func (s *fakeSubject) replayOnly(t *testing.T) {
 	t.Helper()
-	for _, test := range s.tests {
-		test.ready = true
-	}
-	drive(s, t, func(context.Context) {})
+	s.skipFirstRuns()
+	s.drive(t, func(context.Context) {})
 }
 
 // accepting returns the record of a file that accepts a cause in some tests. With an empty reason it accepts nothing.
@@ -77,20 +77,20 @@ func accepting(cause finding.Cause, reason string, tests ...string) finding.Reco
 func TestSymptomIsInvestigatedOnceInEachTestAndReportedOnce(t *testing.T) {
 	both := fakebin.FailsWith(fakebin.FailsAt(4).Output + fakebin.FailsAt(5).Output)
 	f := fakerun.New(t, fakebin.Always(both))
-	s, found := searchOn(f, Config{}, "TestA", "TestB")
-	drive(s, t, func(context.Context) {
-		record(s, 0, both)
+	s, found := subjectOn(f, Config{}, "TestA", "TestB")
+	s.drive(t, func(context.Context) {
+		s.record(0, both)
 		f.Set(fakebin.Always(fakebin.FailsIn("TestB", 5)))
-		record(s, 0, fakebin.FailsAt(5))
+		s.record(0, fakebin.FailsAt(5))
 		check.Equal(t, "processes for the repetition", f.History(), "")
-		record(s, 1, fakebin.FailsIn("TestB", 5))
+		s.record(1, fakebin.FailsIn("TestB", 5))
 	})
 	check.Equal(t, "findings", listFindings(s),
 		[]string{"new: " + fakebin.FirstCause + ", TestA", "new: " + fakebin.SecondCause + ", TestA TestB"})
 	check.Equal(t, "counts", []int{len(*found), int(s.published.Load()), s.Failed}, []int{2, 2, 2})
 	check.Equal(t, "subjects", s.Findings[1].Subjects, []string{"TestA", "TestB"})
 	check.Equal(t, "files", len(s.Findings[1].Files), 2)
-	check.Equal(t, "the test gets no more jobs", s.tests[0].closed.Load(), false)
+	check.Equal(t, "the test gets no more jobs", s.test(0).IsStopped(), false)
 }
 
 func TestFailureThatNeedsADelayWaitsForTheEnd(t *testing.T) {
@@ -111,11 +111,11 @@ func TestFailureThatNeedsADelayWaitsForTheEnd(t *testing.T) {
 		if c.accepted != "" {
 			saveSchedule(t, "TestB", accepting(fakerun.CheckAt(4, finding.NeedsDelay), c.accepted, "TestA"), fakebin.EmptySchedule)
 		}
-		s, found := searchOn(f, Config{Timing: c.timing}, "TestA")
+		s, found := subjectOn(f, Config{Timing: c.timing}, "TestA")
 		name := fmt.Sprintf("%+v", c)
-		drive(s, t, func(context.Context) {
-			record(s, 0, fakebin.FailsAt(4).After(delay))
-			record(s, 0, fakebin.FailsAt(4).After(delay))
+		s.drive(t, func(context.Context) {
+			s.record(0, fakebin.FailsAt(4).After(delay))
+			s.record(0, fakebin.FailsAt(4).After(delay))
 			check.Equal(t, name+": reported during the search", len(*found), 0)
 		})
 		check.Equal(t, name+": failing", finding.AnyFails(s.Findings), c.failing)
@@ -126,11 +126,11 @@ func TestFailureThatNeedsADelayWaitsForTheEnd(t *testing.T) {
 func TestSymptomWithoutADelaySupersedesTheTimingAssumption(t *testing.T) {
 	delay := fakebin.DelayAt(1, time.Second)
 	f := fakerun.New(t, fakebin.Needs(delay))
-	s, _ := searchOn(f, Config{}, "TestA", "TestB")
-	drive(s, t, func(context.Context) {
-		record(s, 0, fakebin.FailsAt(4).After(delay))
+	s, _ := subjectOn(f, Config{}, "TestA", "TestB")
+	s.drive(t, func(context.Context) {
+		s.record(0, fakebin.FailsAt(4).After(delay))
 		f.Set(fakebin.Always(fakebin.FailsIn("TestB", 4)))
-		record(s, 1, fakebin.FailsIn("TestB", 4))
+		s.record(1, fakebin.FailsIn("TestB", 4))
 	})
 	check.Equal(t, "findings", listFindings(s), []string{"new: " + fakebin.FirstCause + ", TestB TestA"})
 }
@@ -138,12 +138,12 @@ func TestSymptomWithoutADelaySupersedesTheTimingAssumption(t *testing.T) {
 func TestShortestDelayStandsForItsCause(t *testing.T) {
 	f := fakerun.New(t, fakebin.Passes)
 	f.Test.Package.TestNames = []string{"TestA", "TestB", "TestC"}
-	s, found := searchOn(f, Config{}, f.Test.Package.TestNames...)
-	drive(s, t, func(context.Context) {
+	s, found := subjectOn(f, Config{}, f.Test.Package.TestNames...)
+	s.drive(t, func(context.Context) {
 		for i, d := range []time.Duration{time.Second, time.Millisecond, time.Minute} {
-			result := fakebin.FailsIn(s.tests[i].Name, 4).After(fakebin.DelayAt(1, d))
+			result := fakebin.FailsIn(s.test(i).Name, 4).After(fakebin.DelayAt(1, d))
 			f.Set(fakebin.Always(result))
-			record(s, i, result)
+			s.record(i, result)
 		}
 	})
 	check.Equal(t, "findings", listFindings(s), []string{"new: " + fakebin.FirstCause + fakebin.NeedsDelay + ", TestB TestA TestC"})
@@ -158,10 +158,10 @@ func TestHangClosesItsTestUnlessItIsAccepted(t *testing.T) {
 	for _, accepted := range []string{"", "later"} {
 		forgetSchedules(t)
 		saveSchedule(t, "TestA", accepting(hang.Described().Cause, accepted, "TestA"), fakebin.EmptySchedule)
-		s, _ := searchOn(f, Config{}, "TestA")
-		test := s.tests[0]
-		drive(s, t, func(context.Context) { s.failuresOf(test, test.Test, &runner.FailedRun{Outcome: hang}) })
-		check.Equal(t, "closed if accepted with "+accepted, test.closed.Load(), accepted == "")
+		s, _ := subjectOn(f, Config{}, "TestA")
+		test := s.test(0)
+		s.drive(t, func(context.Context) { s.failuresOf(test, test.Test, &runner.FailedRun{Outcome: hang}) })
+		check.Equal(t, "closed if accepted with "+accepted, test.IsStopped(), accepted == "")
 	}
 }
 
@@ -187,12 +187,12 @@ func TestFailureSavesOrRefreshesOneFileInItsTest(t *testing.T) {
 	} {
 		forgetSchedules(t)
 		path := saveSchedule(t, c.test, finding.Record{Cause: c.cause}, "My title\n"+c.schedule)
-		s, found := searchOn(f, Config{}, "TestA")
-		s.tests[0].ready = true
+		s, found := subjectOn(f, Config{}, "TestA")
+		s.skipFirstRuns()
 		if name == "saved for other subtests" {
-			s.tests[0].Sub = "y"
+			s.test(0).Sub = "y"
 		}
-		recordOnly(s, t, fakebin.FailsAt(4).After(preemption))
+		s.recordOnly(t, fakebin.FailsAt(4).After(preemption))
 		failure := (*found)[0]
 		got := string(failure.Finding.State) + strings.Repeat(" saved", int(fakebin.OneIf(failure.NewlySaved))) +
 			strings.Repeat(" refreshed", int(fakebin.OneIf(failure.Refreshed))) +
@@ -217,8 +217,8 @@ func TestKnownFindingIsReportedOnlyOnRequest(t *testing.T) {
 	saveSchedule(t, "TestB", finding.Record{Cause: fakerun.CheckAt(4)}, fakebin.EmptySchedule) // One file that accepts it is enough.
 	saveSchedule(t, "TestGone", finding.Record{Cause: fakerun.CheckAt(4)}, fakebin.EmptySchedule)
 	for _, explain := range []bool{false, true} {
-		s, found := searchOn(f, Config{ExplainKnown: explain, Run: "TestA"}, "TestA")
-		recordOnly(s, t, fakebin.FailsAt(4))
+		s, found := subjectOn(f, Config{ExplainKnown: explain, Run: "TestA"}, "TestA")
+		s.recordOnly(t, fakebin.FailsAt(4))
 		check.Equal(t, "reported", len(*found) == 1, explain)
 		check.Equal(t, "failing", finding.AnyFails(s.Findings), false)
 		check.Equal(t, "findings", listFindings(s), []string{"known: " + fakebin.FirstCause + ", TestA"})
@@ -230,11 +230,11 @@ func TestSchedulesThatDoNotFailAreFixedOrStale(t *testing.T) {
 	saveSchedule(t, "TestA", finding.Record{Cause: fakebin.LegacyCause("a")}, fakebin.EmptySchedule)
 	saveSchedule(t, "TestA", finding.Record{Cause: fakebin.LegacyCause("b")}, fakebin.EmptySchedule+"together TestA TestC\n")
 	gone := saveSchedule(t, "TestGone", finding.Record{}, fakebin.EmptySchedule)
-	s, _ := searchOn(f, Config{Run: "TestB"}, "TestB")
-	replayOnly(s, t)
+	s, _ := subjectOn(f, Config{Run: "TestB"}, "TestB")
+	s.replayOnly(t)
 	check.Equal(t, "findings with -run", listFindings(s), nil)
-	s, _ = searchOn(f, Config{}, "TestA")
-	replayOnly(s, t)
+	s, _ = subjectOn(f, Config{}, "TestA")
+	s.replayOnly(t)
 	check.Equal(t, "findings", listFindings(s), []string{
 		"stale: b, TestA", "stale: the failure saved in " + gone + ", TestGone", "fixed: a, TestA",
 	})
@@ -247,13 +247,13 @@ func TestSchedulesThatDoNotFailAreFixedOrStale(t *testing.T) {
 func TestSubjectNamesThePackageIfThereAreSeveral(t *testing.T) {
 	a, b := runner.Test{Package: &build.Package{Tree: source.Tree{Path: "x/a/v2"}}, Name: "TestA"},
 		runner.Test{Package: &build.Package{}, Name: "TestA"}
-	s, _ := newSearch(Config{}, a.Package, "TestA")
+	s, _ := newFakeSubject(Config{}, a.Package, "TestA")
 	s.listed = append(s.listed, b.Package)
-	check.Equal(t, "one package with tests", s.subject(a), "TestA")
+	check.Equal(t, "one package with tests", s.nameOf(a), "TestA")
 	b.Package.Selected = []string{"TestA"}
-	s.addTest(b)
-	check.Equal(t, "two packages", s.subject(a), "a.TestA")
-	check.Equal(t, "the state of the second", s.stateOf(b) == s.tests[1], true)
+	s.search.AddTest(b)
+	check.Equal(t, "two packages", s.nameOf(a), "a.TestA")
+	check.Equal(t, "the state of the second", s.search.StateOf(b) == s.test(1), true)
 }
 
 func TestInvestigationDoesOnlyWhatTheReportNeeds(t *testing.T) {
@@ -273,8 +273,8 @@ func TestInvestigationDoesOnlyWhatTheReportNeeds(t *testing.T) {
 	} {
 		forgetSchedules(t)
 		saveSchedule(t, "TestA", accepting(fakerun.CheckAt(4), c.accepted, "TestA"), c.schedule)
-		s, _ := searchOn(f, Config{Shrink: time.Hour, ExplainKnown: c.explain}, "TestA")
-		replayOnly(s, t)
+		s, _ := subjectOn(f, Config{Shrink: time.Hour, ExplainKnown: c.explain}, "TestA")
+		s.replayOnly(t)
 		got := s.Details[0].Failure
 		check.Equal(t, name+": switches, refreshed, traced, sampled",
 			[]any{len(got.Switches), got.Refreshed, got.HasTrace(), got.Sampled > 0},
@@ -289,11 +289,26 @@ func TestShrinkingGetsAShareOfTheTimeLimit(t *testing.T) {
 		{2 * time.Hour, time.Minute, time.Minute},
 		{1, time.Hour, 3 * time.Second},
 	} {
-		s := readyTests(Config{For: c.limit, Shrink: c.shrink, Workers: 1}, 2)
-		s.started = time.Now()
-		startClock(s)
-		if got := s.shrinkDeadline().Sub(s.started); got < c.want*9/10 || got > c.want+30*time.Second {
+		s, _ := subjectOn(fakerun.New(t, fakebin.Passes), Config{For: c.limit, Shrink: c.shrink}, "TestA", "TestB")
+		started, end := time.Now(), time.Time{}
+		if c.limit > 0 {
+			end = started.Add(c.limit)
+		}
+		for r := range s.search.Rounds(t.Context(), func() time.Time { return end }) { // The clock starts after the first rounds.
+			if !r.First && r.Count > 0 {
+				break
+			}
+		}
+		if got := s.shrinkDeadline().Sub(started); got < c.want*9/10 || got > c.want+30*time.Second {
 			t.Errorf("%+v: got %v", c, got)
 		}
 	}
+}
+
+func TestProgressCountsTheFindings(t *testing.T) {
+	var shown progress.Status
+	s, _ := newFakeSubject(Config{Show: func(p progress.Status) { shown = p }}, &build.Package{}, "TestA")
+	s.published.Store(3)
+	s.reportProgress()
+	check.Equal(t, "progress", shown, progress.Status{Tests: 1, Findings: 3})
 }

@@ -1,10 +1,12 @@
-package gotest
+package search
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"gyre/internal/gosim/dpor"
+	"gyre/internal/gosim/gotest/exhaustive"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/gosim/overlay"
@@ -12,14 +14,14 @@ import (
 
 // Seeds preempt blindly, so they rarely hit a bug that needs two or three particular orders among thousands of steps.
 // This stage uses feedback instead: it records which operations race in a run, and reverses them (dpor.Sample).
-// It also starves the goroutines of a test that has long loops (starve.go).
+// It also starves the goroutines of a test that has long loops.
 
 const (
 	feedbackShare   = 10 // the stage may use one part in so many of the budget, or of the time limit
 	feedbackMinRuns = 8  // a test that cannot afford so many runs is left to the seeds
 	feedbackMaxRuns = 48 // for each default budget, so that a longer search goes deeper
 
-	recordedStepCost = 10               // recording and analyzing a step, in the steps of budget.go
+	recordedStepCost = 10               // recording and analyzing a step, in the steps of the budget
 	feedbackTimeout  = 10 * time.Second // for each default budget; it ends the stage for a test that hangs or computes
 )
 
@@ -28,7 +30,7 @@ const (
 //
 // The failures are not recorded until the caller calls record. It should run the seeds first, because a failure that a
 // seed finds as well has a better trace.
-func (s *search) reverseRaces(ctx context.Context) (record func()) {
+func (s *Search) reverseRaces(ctx context.Context) (record func()) {
 	budget := max(s.Budget, s.For)
 	if s.All || budget == 0 {
 		return func() {}
@@ -36,27 +38,27 @@ func (s *search) reverseRaces(ctx context.Context) (record func()) {
 	// With -failfast the user wants the first failure, not the best trace. After a time limit nothing more is recorded.
 	atOnce := s.FailFast || s.For > 0
 	var failed []*jobResult
-	s.propose(round{Count: uint64(len(s.tests)), Run: func(n uint64) runResult {
+	s.propose(Round{Count: uint64(len(s.tests)), Run: func(n uint64) Step {
 		r := s.findRaceFailure(ctx, s.tests[n], budget)
 		if r.failure == nil {
-			return runResult{}
+			return Step{}
 		}
 		if atOnce {
 			return s.resultOfReversal(r)
 		}
-		return runResult{Merge: func(*runResult) error {
+		return Step{Merge: func() []Failure {
 			failed = append(failed, r)
 			return nil
 		}}
 	}})
 	return func() {
-		s.propose(round{Count: uint64(len(failed)), Run: func(n uint64) runResult { return s.resultOfReversal(failed[n]) }})
+		s.propose(Round{Count: uint64(len(failed)), Run: func(n uint64) Step { return s.resultOfReversal(failed[n]) }})
 	}
 }
 
 // findRaceFailure does the search of reverseRaces for one test. budget is that of the whole search, of which this stage
 // gets a fixed fraction that the tests split evenly.
-func (s *search) findRaceFailure(ctx context.Context, t *testState, budget time.Duration) *jobResult {
+func (s *Search) findRaceFailure(ctx context.Context, t *State, budget time.Duration) *jobResult {
 	sharers := uint64(len(s.of(t.Package).states))
 	if s.For > 0 { // a time limit is for all packages together
 		sharers = uint64(len(s.tests))
@@ -70,9 +72,9 @@ func (s *search) findRaceFailure(ctx context.Context, t *testState, budget time.
 }
 
 // resultOfReversal returns the result for a failure that reverseRaces has found.
-func (s *search) resultOfReversal(r *jobResult) runResult {
-	if r.state.current().RealTime { // the test has since moved to real time, so its simulated runs do not count
-		return runResult{}
+func (s *Search) resultOfReversal(r *jobResult) Step {
+	if r.state.Current().RealTime { // the test has since moved to real time, so its simulated runs do not count
+		return Step{}
 	}
 	return s.resultOf(r.state, r, nil)
 }
@@ -81,7 +83,7 @@ func (s *search) resultOfReversal(r *jobResult) runResult {
 // spends about allowance steps at most, and skips a test that is unsuitable or cannot afford a few runs. budget is that
 // of the whole search; a larger one raises the limits on runs and on time. The result has a failure only if a replay
 // confirms it.
-func (s *search) reverseRacesOf(ctx context.Context, t *testState, budget time.Duration, allowance uint64) *jobResult {
+func (s *Search) reverseRacesOf(ctx context.Context, t *State, budget time.Duration, allowance uint64) *jobResult {
 	r := &jobResult{state: t, test: t.Test}
 	if !t.suitsRaceReversal() {
 		return r
@@ -91,10 +93,10 @@ func (s *search) reverseRacesOf(ctx context.Context, t *testState, budget time.D
 	}
 	scale := max(1, int(budget/DefaultBudget)) // the factor for the limits on time and on runs
 	deadline := time.Now().Add(time.Duration(scale) * feedbackTimeout)
-	if end := s.deadline(); !end.IsZero() && end.Before(deadline) {
-		deadline = s.deadline()
+	if end := s.Deadline(); !end.IsZero() && end.Before(deadline) {
+		deadline = s.Deadline()
 	}
-	w, release := s.acquireWorker(t, deadline)
+	w, release := s.Acquire(t, deadline)
 	defer release()
 	runner := w.NewSession(t.Test, overlay.FairYield) // as under a seed, runtime.Gosched really yields
 	found := s.sampleReversals(ctx, w, t, runner, scale*feedbackMaxRuns, allowance)
@@ -102,7 +104,7 @@ func (s *search) reverseRacesOf(ctx context.Context, t *testState, budget time.D
 	// Ignore a failure of the first run. It has the default schedule, which the test has passed before, so the cause is
 	// the clock of recorded runs, which stands nearly still.
 	if found.Failed && found.Runs > 1 {
-		w.Deadline = s.deadline() // confirming may take longer than this stage
+		w.Deadline = s.Deadline() // confirming may take longer than this stage
 		r.failure = confirmedRaceFailure(w, t.Test, runner)
 	}
 	return r
@@ -110,8 +112,8 @@ func (s *search) reverseRacesOf(ctx context.Context, t *testState, budget time.D
 
 // sampleReversals has runner run t under schedules that swap racing operations, until a run fails or no schedule is
 // left. It also stops after maxRuns runs, when their estimated cost exceeds allowance steps, or when time is up.
-func (s *search) sampleReversals(
-	ctx context.Context, w *runner.Worker, t *testState, session *runner.Session, maxRuns int, allowance uint64,
+func (s *Search) sampleReversals(
+	ctx context.Context, w *runner.Worker, t *State, session *runner.Session, maxRuns int, allowance uint64,
 ) *dpor.Result {
 	runs, spent := 0, uint64(0)
 	runAndCharge := func(schedule []dpor.Switch) (*dpor.Run, error) {
@@ -136,7 +138,7 @@ func (s *search) sampleReversals(
 
 // suitsRaceReversal reports whether the runs of the test can be recorded and varied. It must have completed a quick
 // first run, be still open for jobs, be repeatable in simulated time, and need no other test before it.
-func (t *testState) suitsRaceReversal() bool {
+func (t *State) suitsRaceReversal() bool {
 	return t.ready && t.quick && !t.closed.Load() && t.IsRepeatable() && !t.RealTime && t.After == ""
 }
 
@@ -150,3 +152,80 @@ func confirmedRaceFailure(w *runner.Worker, t runner.Test, r *runner.Session) *r
 	}
 	return failure
 }
+
+// starveGoroutines looks for failures that need one goroutine to start very late. It runs the test once for each delay
+// in t.starvation, each of which holds back one goroutine, and otherwise follows the default schedule. allowance limits
+// the total cost of these runs, in steps. It returns the first run that fails, or nil.
+func (s *Search) starveGoroutines(t *State, allowance uint64) *runner.FailedRun {
+	// Skip a test that has not completed its default schedule, gets no more jobs, or is not simulated.
+	if !t.ready || t.closed.Load() || t.RealTime || len(t.starvation) == 0 {
+		return nil
+	}
+	// This stage of the search gets one part in feedbackShare of the time, and all tests share that part.
+	deadline := s.ShareDeadline(len(s.tests) * feedbackShare)
+	w, release := s.Acquire(t, deadline)
+	defer release()
+	w.OverBudget = func(running time.Duration) bool { return s.exceedsBudget(t.Package, running) }
+	stepsPerRun := runner.ProcessSteps(t.Package) + t.firstSteps // starting a process, and running the default schedule
+	affordable := min(uint64(len(t.starvation)), allowance/stepsPerRun)
+	for _, delay := range t.starvation[:affordable] {
+		schedule := t.DefaultSchedule()
+		schedule.Switches = []overlay.Switch{delay}
+		o := w.Run(t.Test, schedule)
+		o = w.ConfirmAlone(t.Test, schedule, o) // repeats a failed run, in case concurrent tests have disturbed it
+		failure := &runner.FailedRun{Schedule: schedule, Outcome: o, Starved: true}
+		// A failure does not count if Gyre had to stop the run, or if the simulation itself may have caused it.
+		if o.Failed && !o.Stopped() && !triage.MayBeArtifact(w, t.Test, failure) {
+			return failure
+		}
+	}
+	return nil
+}
+
+// exhaustiveRuns returns the round that searches the interleavings of each test. A test gets ten seconds or, if the
+// search has a time limit, an equal share of half of that. The other half is left to seeds.
+func (s *Search) exhaustiveRuns(ctx context.Context) Round {
+	perTest := 10 * time.Second
+	if s.For > 0 && len(s.tests) > 0 {
+		// Several tests are searched at once, one on each worker.
+		perTest = s.For / 2 * time.Duration(min(s.Workers, len(s.tests))) / time.Duration(len(s.tests))
+	}
+	explore := func(t *State) *jobResult {
+		r := &jobResult{test: t.Test}
+		// A closed test has been skipped.
+		if t.closed.Load() || !t.IsRepeatable() {
+			r.test.Exhaustive = &exhaustive.Result{Obstacle: errSeedsOnly}
+			return r
+		}
+		if t.RealTime {
+			r.test.Exhaustive = &exhaustive.Result{Obstacle: errRealTime}
+			return r
+		}
+		w, release := s.Acquire(t, s.Deadline())
+		defer release()
+		end := time.Now().Add(perTest)
+		outOfTime := func() bool { return time.Now().After(end) || w.OutOfTime() || ctx.Err() != nil }
+		r.test.Exhaustive, r.failure = exhaustive.Search(w, t.Test, outOfTime)
+		// Do not report a failure that the simulation itself may have caused. The search with seeds looks into that.
+		if r.failure != nil && triage.MayBeArtifact(w, r.test, r.failure) {
+			r.test.Exhaustive, r.failure = &exhaustive.Result{Obstacle: errMaybeArtifact}, nil
+		}
+		return r
+	}
+	return Round{Count: uint64(len(s.tests)), Run: func(n uint64) Step {
+		t := s.tests[n]
+		r := explore(t)
+		return s.resultOf(t, r, func() {
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			t.Test = r.test
+		})
+	}}
+}
+
+// Obstacles that the search finds before or after exploring a test.
+var (
+	errSeedsOnly     = errors.New("examples, fuzz tests and Ginkgo suites run with seeds only")
+	errRealTime      = errors.New("it runs in real time")
+	errMaybeArtifact = errors.New("a schedule fails, but the simulation may be the cause")
+)

@@ -1,4 +1,4 @@
-package gotest
+package search
 
 import (
 	"fmt"
@@ -14,27 +14,145 @@ import (
 	"gyre/internal/testkit/fakerun"
 )
 
+// spendBudget hands out jobs until none is left, and completes them without running anything. A seed of each test costs
+// its firstSteps, and each step takes stepTime.
+func spendBudget(s *Search, stepTime time.Duration) {
+	for range 3 {
+		s.allot()
+		for job, ok := s.nextSeeds(); ok; job, ok = s.nextSeeds() {
+			steps := job.n*job.test.firstSteps + runner.StepsPerProcess
+			if job.kind == freshSeeds {
+				steps += (job.n - 1) * runner.StepsPerProcess
+			}
+			took := time.Duration(steps) * stepTime
+			s.pool.CPU(job.test.Package).Add(int64(took))
+			s.recordUsage(&jobResult{
+				state: job.test, kind: job.kind, test: job.test.Test, seeds: job.n, steps: steps, took: took, cpu: took,
+				shared: job.kind == sharedSeeds || job.kind == previewSeeds, leftovers: leftoverNone,
+			})
+		}
+	}
+}
+
+// newBudgetSearch returns a search of a package with a small test and a heavy one.
+func newBudgetSearch(budget time.Duration) (s *Search, small, heavy *State) {
+	p := &build.Package{}
+	s = New(Config{First: 1, Count: 2000, Budget: budget})
+	s.AddPackage(p, runner.Test{Package: p, Name: "TestSmall"}, runner.Test{Package: p, Name: "TestHeavy"})
+	small, heavy = s.tests[0], s.tests[1]
+	small.quick, heavy.quick = true, true
+	small.ready, small.firstSteps, heavy.ready, heavy.firstSteps = true, 400, true, 10_000_000
+	return s, small, heavy
+}
+
+func TestBudgetGivesTheSameSeedsOnEveryMachine(t *testing.T) {
+	for _, stepTime := range []time.Duration{10, 60, 160} {
+		s, small, heavy := newBudgetSearch(30 * time.Second)
+		spendBudget(s, stepTime)
+		// The heavy test gets what the small one leaves of 120 million steps.
+		if small.completed != 2000 || heavy.completed != 12 || s.WasCutByTime(small) || s.WasCutByTime(heavy) {
+			t.Errorf("with %s for a step: %d and %d seeds", stepTime, small.completed, heavy.completed)
+		}
+		if small.freshSeeds < 30 || small.freshSeeds > 50 {
+			t.Errorf("%d seeds had a fresh process", small.freshSeeds)
+		}
+	}
+}
+
+func TestCPUTimeCutsOnlyTheDefaultRun(t *testing.T) {
+	const slow = 400 * time.Nanosecond
+	s, small, heavy := newBudgetSearch(30 * time.Second)
+	spendBudget(s, slow)
+	if used := time.Duration(s.pool.CPU(heavy.Package).Load()); used > s.Budget || !s.WasCutByTime(heavy) || s.WasCutByTime(small) {
+		t.Errorf("%s for %d and %d seeds", used, small.completed, heavy.completed)
+	}
+	s, _, heavy = newBudgetSearch(30 * time.Second)
+	s.Accepts = true
+	spendBudget(s, slow)
+	if s.WasCutByTime(heavy) {
+		t.Errorf("a search that accepts its findings was cut after %d seeds", heavy.completed)
+	}
+	s, small, heavy = newBudgetSearch(0)
+	spendBudget(s, slow)
+	if small.completed != 2000 || heavy.completed != 2000 || s.WasCutByTime(heavy) {
+		t.Errorf("without a budget: %d and %d seeds", small.completed, heavy.completed)
+	}
+}
+
+func TestLongSearchKeepsUsingFreshProcesses(t *testing.T) {
+	s, small, _ := newBudgetSearch(0)
+	s.tests, s.Count = s.tests[:1], 1_000_000
+	spendBudget(s, 1)
+	if share := float64(small.freshSeeds*runner.StepsPerProcess) / float64(small.steps); share < 0.2 || share > 0.3 {
+		t.Errorf("fresh processes had %.2f of the effort", share)
+	}
+}
+
+func TestOnlyFreshSeedsCountIfStateIsLeftBehind(t *testing.T) {
+	for _, c := range []struct {
+		budget               time.Duration
+		completed, previewed uint64
+	}{
+		{0, 2000, 0},
+		{30 * time.Second, 420, 2000}, // the previews leave 19 million of ampleSteps
+	} {
+		s, small, _ := newBudgetSearch(c.budget)
+		s.tests, small.leftovers = s.tests[:1], leftoverPossible
+		spendBudget(s, 1)
+		if small.completed != c.completed || small.freshSeeds != c.completed || small.previewed != c.previewed {
+			t.Errorf("budget %v: %+v", c.budget, small.timeShare)
+		}
+	}
+}
+
+func TestSeedsAfterAFailureAreNotLost(t *testing.T) {
+	s, small, _ := newBudgetSearch(0)
+	s.tests, s.Count = s.tests[:1], 10
+	job, _ := s.nextSeeds()
+	rest := seedJob{test: small, kind: job.kind, from: 4, n: 7}
+	s.recordUsage(&jobResult{state: small, kind: job.kind, test: small.Test, seeds: 3, rest: &rest})
+	if next, ok := s.nextSeeds(); job.n != 10 || !ok || next.from != 4 || next.n != 7 {
+		t.Errorf("after %+v comes %+v", job, next)
+	}
+	if next, ok := s.nextSeeds(); ok {
+		t.Errorf("one job too many: %+v", next)
+	}
+}
+
+// TestMoveToRealTimeRestartsSeeds checks that the seeds that a test had in virtual time do not count in real
+// time.
+func TestMoveToRealTimeRestartsSeeds(t *testing.T) {
+	test := &State{Test: runner.Test{Name: "TestX", Package: &build.Package{}}, quick: true, timeShare: timeShare{ready: true}}
+	s := &Search{Config: Config{First: 1, Count: 10}, tests: []*State{test}}
+	first, _ := s.nextSeeds()
+	s.moveToRealTime(test, runner.Test{RealTime: true, Package: test.Package})
+	s.recordUsage(&jobResult{state: test, test: test.Test, seeds: first.n})
+	if next, _ := s.nextSeeds(); next.test != test || next.from != 1 || next.n != 1 || test.completed != 0 {
+		t.Errorf("%d seeds from %d, after %d", next.n, next.from, test.completed)
+	}
+}
+
 // readyTests returns a search of n quick tests of one package, each of which has had its first run.
-func readyTests(c Config, n int) *search {
-	s := &search{Config: &c}
+func readyTests(c Config, n int) *Search {
+	s := New(c)
 	startClock(s)
-	addPackage(s, n)
+	addReady(s, n)
 	return s
 }
 
-// addPackage adds a package with n tests as for readyTests.
-func addPackage(s *search, n int) {
+// addReady adds a package with n tests as for readyTests.
+func addReady(s *Search, n int) {
 	p := &build.Package{}
 	s.listed = append(s.listed, p)
 	for i := range n {
-		s.addTest(runner.Test{Name: fmt.Sprint("Test", i), Package: p, WholeProcess: true})
+		s.AddTest(runner.Test{Name: fmt.Sprint("Test", i), Package: p, WholeProcess: true})
 		t := s.tests[len(s.tests)-1]
 		t.quick, t.ready, p.Selected = true, true, append(p.Selected, t.Name)
 	}
 }
 
 // oneTest returns a search of one ready test that has had the given share.
-func oneTest(c Config, share timeShare) (*search, *testState) {
+func oneTest(c Config, share timeShare) (*Search, *State) {
 	s := readyTests(c, 1)
 	share.ready = true
 	s.tests[0].timeShare = share
@@ -88,7 +206,7 @@ func TestAllowanceEndsAtItsLimits(t *testing.T) {
 func TestStepsAreAllottedToTheTestsThatCanUseThem(t *testing.T) {
 	const million = stepsPerSecond / 4
 	s := readyTests(Config{Budget: 11 * time.Second, Count: 1000}, 7)
-	s.groups = []*testState{{Test: runner.Test{Package: s.tests[0].Package, Together: []string{"A", "B"}}}}
+	s.groups = []*State{{Test: runner.Test{Package: s.tests[0].Package, Together: []string{"A", "B"}}}}
 	s.groups[0].ready, s.groups[0].steps = true, million
 	s.tests[0].steps = 3 * million
 	s.tests[2].ready = false
@@ -96,7 +214,7 @@ func TestStepsAreAllottedToTheTestsThatCanUseThem(t *testing.T) {
 	s.tests[4].RealTime = true
 	s.tests[5].assigned = 1000
 	s.tests[6].completed, s.tests[6].steps = ampleSeeds, ampleSteps
-	addPackage(s, 1)
+	addReady(s, 1)
 	s.allot()
 	// Of 44 million steps 20 are left. The group gets a quarter, and two tests share the rest.
 	want := []uint64{10_500_000, 7_500_000, 0, 0, 0, 0, 0, 44 * million, 6 * million}
@@ -122,13 +240,13 @@ func TestCPULimitLeavesTimeForShrinking(t *testing.T) {
 		{Config{Budget: 100 * s}, 0, 95*s + 1, 0, 0, true, true},
 		{Config{Budget: 100 * s}, 0, 60 * s, 0, 50, true, false},
 		{Config{Budget: s}, 100 * s, 241 * s, 0, 0, true, false},
-		{Config{Budget: 100 * s, Accept: "known"}, 0, 321 * s, 0, 0, true, false},
+		{Config{Budget: 100 * s, Accepts: true}, 0, 321 * s, 0, 0, true, false},
 	} {
 		search, p := readyTests(c.config, 0), &build.Package{}
 		search.pool.CPU(p).Store(int64(c.used))
 		search.of(p).firstRunsCPU.Store(int64(c.firstRuns))
 		search.overheadPercent.Store(c.overhead)
-		seeds, shrinking := search.exceedsBudget(p, c.active), search.exceedsShrinkBudget(p)
+		seeds, shrinking := search.exceedsBudget(p, c.active), search.ExceedsShrinkBudget(p)
 		if seeds != c.seedsEnd || shrinking != c.shrinkingEnds {
 			t.Errorf("%v of %v: seeds end %v, shrinking ends %v", c.used, c.config.Budget, seeds, shrinking)
 		}
@@ -137,24 +255,24 @@ func TestCPULimitLeavesTimeForShrinking(t *testing.T) {
 
 func TestCutByTimeMeansThatAFasterMachineHadDoneMore(t *testing.T) {
 	for name, c := range map[string]struct {
-		change func(*search, *testState)
+		change func(*Search, *State)
 		want   bool
 	}{
-		"steps are left":      {func(*search, *testState) {}, true},
-		"no steps are left":   {func(_ *search, t *testState) { t.steps = 10 }, false},
-		"a job was cut short": {func(_ *search, t *testState) { t.steps, t.assigned = 10, 1 }, true},
-		"time is left":        {func(s *search, t *testState) { s.pool.CPU(t.Package).Store(0) }, false},
-		"a batch was reduced": {func(_ *search, t *testState) { t.steps, t.slowed = 10, true }, true},
-		"no budget":           {func(s *search, t *testState) { s.Budget, t.slowed = 0, true }, false},
-		"closed":              {func(_ *search, t *testState) { t.closed.Store(true) }, false},
-		"not ready":           {func(_ *search, t *testState) { t.ready = false }, false},
-		"real time":           {func(_ *search, t *testState) { t.RealTime = true }, false},
-		"all seeds":           {func(_ *search, t *testState) { t.completed = 5 }, false},
+		"steps are left":      {func(*Search, *State) {}, true},
+		"no steps are left":   {func(_ *Search, t *State) { t.steps = 10 }, false},
+		"a job was cut short": {func(_ *Search, t *State) { t.steps, t.assigned = 10, 1 }, true},
+		"time is left":        {func(s *Search, t *State) { s.pool.CPU(t.Package).Store(0) }, false},
+		"a batch was reduced": {func(_ *Search, t *State) { t.steps, t.slowed = 10, true }, true},
+		"no budget":           {func(s *Search, t *State) { s.Budget, t.slowed = 0, true }, false},
+		"closed":              {func(_ *Search, t *State) { t.closed.Store(true) }, false},
+		"not ready":           {func(_ *Search, t *State) { t.ready = false }, false},
+		"real time":           {func(_ *Search, t *State) { t.RealTime = true }, false},
+		"all seeds":           {func(_ *Search, t *State) { t.completed = 5 }, false},
 	} {
 		s, test := oneTest(Config{Budget: time.Second, Count: 5}, timeShare{allowance: 10})
 		s.pool.CPU(test.Package).Store(int64(time.Second))
 		c.change(s, test)
-		if got := s.wasCutByTime(test); got != c.want {
+		if got := s.WasCutByTime(test); got != c.want {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}
@@ -202,11 +320,11 @@ func TestKindOfJobFollowsWhatIsKnownOfLeftovers(t *testing.T) {
 			t.Errorf("case %d: got kind %d, want %d", i, s.nextJobKind(test), c.want)
 		}
 	}
-	for name, change := range map[string]func(*testState){
-		"slow": func(t *testState) { t.quick = false }, "example": func(t *testState) { t.Name = "Example" },
-		"after": func(t *testState) { t.After = "TestW" }, "real time": func(t *testState) { t.RealTime = true },
-		"isolated":          func(t *testState) { t.isolated.Store(true) },
-		"first run differs": func(t *testState) { t.firstRunDiffers.Store(true) },
+	for name, change := range map[string]func(*State){
+		"slow": func(t *State) { t.quick = false }, "example": func(t *State) { t.Name = "Example" },
+		"after": func(t *State) { t.After = "TestW" }, "real time": func(t *State) { t.RealTime = true },
+		"isolated":          func(t *State) { t.isolated.Store(true) },
+		"first run differs": func(t *State) { t.firstRunDiffers.Store(true) },
 	} {
 		s, test := oneTest(Config{}, timeShare{leftovers: none, freshSeeds: 99})
 		change(test)
@@ -254,10 +372,10 @@ func TestTestsTakeTurns(t *testing.T) {
 		t.Error("the seeds are not used up")
 	}
 	previewed, counted := timeShare{seedTime: 9, previewed: 25}, timeShare{seedTime: 1, completed: 25}
-	if compareTurns(&testState{timeShare: previewed}, &testState{timeShare: counted}) >= 0 {
+	if compareTurns(&State{timeShare: previewed}, &State{timeShare: counted}) >= 0 {
 		t.Error("a test gets more seeds while another has none that count")
 	}
-	group := &testState{Test: runner.Test{Together: make([]string, 6)}, timeShare: timeShare{seedTime: 10}}
+	group := &State{Test: runner.Test{Together: make([]string, 6)}, timeShare: timeShare{seedTime: 10}}
 	if group.usage() != 5 {
 		t.Errorf("a group of six is entitled to the time of two tests, but its usage is %d of 10", group.usage())
 	}
@@ -283,10 +401,11 @@ func TestSeedRangePrefersSimulatedTestsThatPass(t *testing.T) {
 	for i, completed := range []uint64{50, 60, 5, 6, 1, 2, 3} {
 		s.tests[i].completed = completed
 	}
-	s.tests[2].RealTime, s.tests[3].RealTime, s.tests[4].ready, s.tests[5].hasFinding = true, true, false, true
+	s.tests[2].RealTime, s.tests[3].RealTime, s.tests[4].ready = true, true, false
+	failed := s.tests[5]
 	s.tests[6].closed.Store(true)
 	for _, want := range [][2]uint64{{50, 60}, {5, 6}, {0, 0}} {
-		if least, most := s.seedRange(); [2]uint64{least, most} != want {
+		if least, most := s.SeedRange(func(t *State) bool { return t == failed }); [2]uint64{least, most} != want {
 			t.Errorf("got %d to %d, want %d", least, most, want)
 		}
 		s.tests = s.tests[2:]
@@ -316,7 +435,7 @@ func TestOnlyLightSimulatedTestsFormAGroup(t *testing.T) {
 	s.tests[4].ready, s.tests[5].WholeProcess, s.tests[6].RealTime = false, false, true
 	s.tests[7].After, s.tests[8].Sub, s.tests[9].Name = "TestA", "sub", "Example"
 	s.tests[10].closed.Store(true)
-	addPackage(s, 1)
+	addReady(s, 1)
 	s.formGroups()
 	if len(s.groups) != 2 {
 		t.Fatalf("%d groups", len(s.groups))
@@ -358,4 +477,57 @@ func TestHintsWaitForTheFirstSeedsOfADefaultRun(t *testing.T) {
 			t.Errorf("case %d: %d hints, want %d", i, got, c.want)
 		}
 	}
+}
+
+func TestFirstRunAndSeedsAreTimed(t *testing.T) {
+	s := searchOn(fakerun.New(t, fakebin.Passes), Config{First: 1, Count: 1}, "TestA")
+	runAll(s, t)
+	check.Equal(t, "the first run is timed", s.tests[0].took > s.tests[0].seedTime && s.tests[0].seedTime > 0, true)
+}
+
+func TestConclusionFillsInWhatReportsRead(t *testing.T) {
+	s := readyTests(Config{}, 2)
+	s.tests[0].completed, s.tests[0].took = 4, time.Minute
+	s.tests[0].nondeterministic.Store(true)
+	s.moveToRealTime(s.tests[1], runner.Test{Name: "Moved", RealTime: true})
+	s.pool.Runs.Store(8)
+	check.Equal(t, "runs", s.Conclude(), 8)
+	check.Equal(t, "tests", []runner.Test{s.tests[0].Test, s.tests[1].Test}, []runner.Test{
+		{Package: s.listed[0], Name: "Test0", WholeProcess: true, Seeds: 4, Took: time.Minute, Nondeterministic: true},
+		{Name: "Moved", RealTime: true},
+	})
+}
+
+func TestSearchWouldRepeatOnlyIfNothingInThePackageMayDiffer(t *testing.T) {
+	for name, change := range map[string]func(*Search, *State){
+		"unchanged":        func(*Search, *State) {},
+		"no plain run":     func(s *Search, t *State) { s.of(t.Package).ranPlainly = false },
+		"nondeterministic": func(_ *Search, t *State) { t.nondeterministic.Store(true) },
+		"not reached":      func(_ *Search, t *State) { t.ready = false },
+		"cut by time":      func(_ *Search, t *State) { t.slowed = true },
+		"unready group":    func(s *Search, t *State) { s.groups = []*State{{Test: t.Test}} },
+		"separated":        func(s *Search, t *State) { s.Separations = []Separation{{Package: t.Package}} },
+	} {
+		s, test := oneTest(Config{Budget: time.Second, Count: 1}, timeShare{})
+		other := &build.Package{}
+		s.of(test.Package).ranPlainly, s.of(other).ranPlainly = true, true
+		change(s, test)
+		check.Equal(t, name, s.WouldRepeat(test.Package), name == "unchanged")
+		check.Equal(t, name+": another package", s.WouldRepeat(other), true)
+	}
+}
+
+func TestRestoredTestIsAsItWasSaved(t *testing.T) {
+	s, test := oneTest(Config{Count: 9}, timeShare{})
+	test.Seeds = 5
+	later, restored := oneTest(Config{Count: 9}, timeShare{})
+	restored.quick, restored.ready = false, false
+	later.Restore(restored, s.Record(test))
+	check.Equal(t, "quick, ready, seeds", []any{restored.quick, restored.ready, restored.completed}, []any{true, true, uint64(5)})
+	check.Equal(t, "it wants seeds", later.wantsSeeds(restored), false)
+}
+
+func TestGinkgoSuiteIsNotRepeatedInOneProcess(t *testing.T) {
+	suite := &State{Test: runner.Test{Package: &build.Package{Ginkgo: true}, Name: "TestSuite", WholeProcess: true}, quick: true}
+	check.Equal(t, "it can share a process", suite.canBatch(), false)
 }

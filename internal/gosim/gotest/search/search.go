@@ -1,0 +1,378 @@
+// Package search decides which test runs next and under which schedule, within a budget: first runs, seeds, hints,
+// reversed races, groups and the plain run. It returns the runs that fail, and knows nothing of findings or files.
+package search
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+	"os"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"gyre/internal/campaign"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/progress"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/triage"
+	"gyre/internal/gosim/overlay"
+)
+
+// A Config says how far a search goes.
+type Config struct {
+	First   uint64        // the first seed
+	Count   uint64        // the number of seeds for each test; 0 if only For ends the search
+	For     time.Duration // the time limit; 0 for none
+	Budget  time.Duration // the CPU time for each package, which decides how many of the Count seeds are run; 0 for all
+	Workers int           // the number of test processes that run at a time
+	Repeat  int           // how often to run each seed; 0 means once
+	Timeout time.Duration // the limit for one run, in real time
+
+	TimeoutGiven bool // the user has set Timeout, so that go test would apply it to the time that a test waits
+	All          bool // search the interleavings of each test exhaustively before running seeds
+	FailFast     bool // the first failure is worth more than the best one
+	KeepLogs     bool // keep what Test.Log returns
+	Accepts      bool // the findings will be accepted, so a later search must not get further
+	ChecksGoTest bool // find out whether a failure under the default schedule always occurs under go test too
+
+	// Workers call these functions, which may be nil.
+	Started func(runner.Test)                             // is called before the first run of a test
+	Unclear func(t runner.Test, why Doubt, detail string) // is called for a test that may pass only under Gyre
+}
+
+// A Doubt is a reason why a test may fail under go test, although the search has no failure to show.
+type Doubt int
+
+// The reasons for doubt.
+const (
+	DoubtTimeout  Doubt = iota // the test waits for longer than the timeout that the user has given
+	DoubtTogether              // it fails or hangs among the other tests, and go test gave no answer
+)
+
+// A Search decides which test runs next and how, and runs it. It knows nothing of findings or saved files.
+type Search struct {
+	Config
+	Skipped     []triage.SkippedTest // the tests that were not run with seeds
+	Separations []Separation         // the packages whose tests could not be searched together
+
+	tests     []*State
+	groups    []*State            // see together.go
+	listed    []*build.Package    // those whose binaries have been built
+	byPackage sync.Map            // see of
+	idle      chan *runner.Worker // the workers that have no job
+	pool      runner.Pool         // what the workers share
+
+	propose func(Round)               // has the caller run a round, and returns when that is done
+	ended   bool                      // the caller wants no more rounds
+	ends    atomic.Pointer[time.Time] // see deadline
+
+	mu      sync.Mutex // guards the timeShare of each test, and its Test against progress reports
+	opening bool       // see runOpeningSeeds
+
+	cpuAtStart      time.Duration // Gyre's own CPU time when the search began
+	overheadPercent atomic.Int64  // see measureOverhead
+	comparisonCPU   atomic.Int64  // see AcquireOutsideBudget; in nanoseconds
+}
+
+// A Round is some jobs that may run at the same time.
+type Round struct {
+	First bool   // the jobs are owed, and come before the saved schedules and the time limit
+	Count uint64 // the number of jobs, or campaign.Unlimited
+	Run   func(n uint64) Step
+}
+
+// A Step is a job that has been done.
+type Step struct {
+	Last bool // there was no job left, so the round ends
+	// Merge, if not nil, adds what the job has shown to the search and returns its failed runs. The calls must be made one
+	// at a time, in the order of the jobs.
+	Merge func() []Failure
+}
+
+// A Failure is a run that has failed.
+type Failure struct {
+	State *State      // the test or the group that was run
+	Test  runner.Test // how it was run
+	Run   *runner.FailedRun
+}
+
+// New returns a search that has neither tests nor workers yet.
+func New(c Config) *Search {
+	return &Search{Config: c, idle: make(chan *runner.Worker, c.Workers)}
+}
+
+// AddWorker gives the search one of its workers.
+func (s *Search) AddWorker(w *runner.Worker) {
+	w.Pool = &s.pool
+	s.idle <- w
+}
+
+// AddPackage adds a package that has been built, with some of its tests.
+func (s *Search) AddPackage(p *build.Package, tests ...runner.Test) {
+	s.listed = append(s.listed, p)
+	for _, t := range tests {
+		s.AddTest(t)
+	}
+}
+
+// AddTest adds a selected test to the search.
+func (s *Search) AddTest(t runner.Test) {
+	state := &State{Test: t}
+	s.of(t.Package).states[t.Name], s.tests = state, append(s.tests, state)
+}
+
+// Tests returns the tests in the order in which they were added.
+func (s *Search) Tests() []*State { return s.tests }
+
+// StateOf returns the state of a test of the search, or nil if the test is not selected.
+func (s *Search) StateOf(test runner.Test) *State { return s.of(test.Package).states[test.Name] }
+
+// Packages returns the packages whose tests are run.
+func (s *Search) Packages() (all []*build.Package) {
+	for _, p := range s.listed {
+		if len(s.of(p).states) > 0 {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+// Rounds returns the rounds of all stages. Each must be done before the next is requested. deadline returns the time at
+// which the search ends, or zero. It is called after a round without jobs, in whose place the saved schedules are run.
+func (s *Search) Rounds(ctx context.Context, deadline func() time.Time) iter.Seq[Round] {
+	return func(yield func(Round) bool) {
+		s.propose = func(r Round) { s.ended = s.ended || !yield(r) }
+		s.cpuAtStart = overlay.CPUTime(os.Getpid())
+		defer progress.EverySecond(s.measureOverhead)()
+		s.runStages(ctx, deadline)
+	}
+}
+
+// runStages proposes the rounds of all stages of the search. The campaign replays the saved schedules after the first
+// runs, which show how each test must be run.
+func (s *Search) runStages(ctx context.Context, deadline func() time.Time) {
+	s.propose(s.firstRuns())
+	s.formGroups()
+	s.propose(s.firstRunsOfGroups())
+	// A plain run is best made last, without the tests that can hang. But it is owed, and a time limit would cut it off.
+	if s.For > 0 {
+		r := s.PlainRuns()
+		r.First = true
+		s.propose(r)
+	}
+	s.propose(Round{}) // the replays, after which the clock of the search runs
+	s.ends.Store(new(deadline()))
+	if s.All {
+		s.propose(s.exhaustiveRuns(ctx))
+	}
+	s.allot() // Divide each package's budget among its tests.
+	s.runOpeningSeeds(ctx)
+	// The first seeds have found the easy bugs. Next, run racing operations in the opposite order. Those failures are
+	// recorded after the remaining seeds, because a failure that a seed finds as well has a better trace.
+	recordReversals := s.reverseRaces(ctx)
+	s.runAllSeeds(ctx)
+	recordReversals()
+	s.propose(s.PlainRuns())
+}
+
+// Conclude copies what the search has learned about each test into the fields that reports read, and completes the
+// coverage of the packages. No test may be running. It returns the number of runs.
+func (s *Search) Conclude() (runs uint64) {
+	for _, t := range s.tests {
+		t.Test = t.Current()
+		t.Nondeterministic, t.Seeds, t.Took = t.nondeterministic.Load(), t.completed, t.took
+	}
+	for range len(s.idle) {
+		w := <-s.idle
+		w.Coverage.Collect()
+		s.idle <- w
+	}
+	return s.pool.Runs.Load()
+}
+
+// Deadline returns the time at which the search ends. It is zero if there is no time limit, or none yet.
+func (s *Search) Deadline() time.Time {
+	if end := s.ends.Load(); end != nil {
+		return *end
+	}
+	return time.Time{}
+}
+
+// Acquire waits for an idle worker to run t, and sets its deadline. The caller must call the returned function to
+// release it.
+func (s *Search) Acquire(t *State, deadline time.Time) (*runner.Worker, func()) {
+	w := <-s.idle
+	w.Deadline, w.OverBudget, w.Account = deadline, nil, nil
+	occupy := func(workers int) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		t.occupied += workers
+	}
+	occupy(1)
+	return w, func() {
+		occupy(-1)
+		s.idle <- w
+	}
+}
+
+// AcquireOutsideBudget is like Acquire, for runs that have no deadline and are not charged to their package.
+func (s *Search) AcquireOutsideBudget(t *State) (*runner.Worker, func()) {
+	w, release := s.Acquire(t, time.Time{})
+	w.Account = &s.comparisonCPU
+	return w, release
+}
+
+// firstRuns returns the round that runs each test under the default schedule, except for those that are cached.
+func (s *Search) firstRuns() Round {
+	tests := slices.DeleteFunc(slices.Clone(s.tests), func(t *State) bool { return t.closed.Load() })
+	return Round{First: true, Count: uint64(len(tests)), Run: func(n uint64) Step {
+		t := tests[n]
+		w, release := s.Acquire(t, time.Time{})
+		defer release()
+		start := time.Now()
+		if s.Started != nil {
+			s.Started(t.Test)
+		}
+		first := &triage.Triager{Worker: w, ChecksGoTest: s.ChecksGoTest, FirstSeed: s.First, SeedCount: s.Count}
+		r := first.FirstRun(t.Test)
+		// Drop the test's output unless it was asked for, or shows that -run matched no subtest, which is checked later.
+		if !s.KeepLogs && !r.Test.MatchedNothing() {
+			r.Test.RawLog = ""
+		}
+		took := time.Since(start)
+		job := &jobResult{test: r.Test, skipped: r.Skipped, failure: r.Failure}
+		return s.resultOf(t, job, func() { s.recordInitialJob(t, r, took) })
+	}}
+}
+
+// recordInitialJob stores in t what its first runs, r, have shown about the test and its cost. The search plans the
+// test's seeds from that.
+func (s *Search) recordInitialJob(t *State, r *triage.Result, took time.Duration) {
+	s.of(t.Package).firstRunsCPU.Add(int64(r.Cpu))
+	// The clock of a bubble is fake under go test too, and package testing does not count it.
+	if s.TimeoutGiven && r.Waits > s.Timeout && r.Skipped == nil && !r.Test.RealTime {
+		s.addDoubt(r.Test, DoubtTimeout, "it takes "+r.Waits.Round(time.Millisecond).String())
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	t.Test, t.starvation, t.ready = r.Test, r.Starvation, !r.OutOfTime
+	t.quick, t.took, t.cpu, t.firstSteps = r.Quick, took, r.Cpu, r.FirstSteps
+	t.waits, t.firstCPU, t.uses = r.Waits, r.Cpu, r.Uses
+	t.skipsItself = r.Skipped != nil && r.Skipped.Reason == triage.SkipsItself
+	t.assigned, t.completed = r.Seeds, r.Seeds // examining a goroutine leak may have run some seeds already
+}
+
+// seedRuns returns a round of the random search, which goes on until the seeds or the time are used up. Each job runs
+// one test, or a group of tests that share a process, with its next seeds or with hints. A hint is a place in the code
+// at which a preemption or a delay has made another test fail.
+func (s *Search) seedRuns(ctx context.Context) Round {
+	return Round{Count: campaign.Unlimited, Run: func(uint64) Step {
+		job, ok := s.nextSeeds()
+		if !ok {
+			return Step{Last: true}
+		}
+		t := job.test
+		w, release := s.Acquire(t, s.Deadline())
+		defer release()
+		start := time.Now()
+		// Seeds must leave some CPU time for investigating failures. Hints fail far more often, and may use that too.
+		if job.kind != applyHints {
+			w.OverBudget = func(running time.Duration) bool { return s.exceedsBudget(t.Package, running) }
+		}
+		r := runJob(w, ctx, job)
+		s.vetFailures(w, t, r)
+		r.took = time.Since(start)
+		s.recordUsage(r) // not when it is merged, which waits for all earlier jobs
+		return s.resultOf(t, r, nil)
+	}}
+}
+
+// vetFailures removes from r, the result of a job of test t, the failures that are artifacts of the simulation. If
+// there is one, the test is either skipped or continues with the real clock and scheduler.
+func (s *Search) vetFailures(w *runner.Worker, t *State, r *jobResult) {
+	if t.IsGroup() {
+		s.vetGroupFailures(w, t, r)
+		return
+	}
+	r.seedFailures = slices.DeleteFunc(r.seedFailures, func(failure *runner.FailedRun) bool {
+		confirmed := triage.ConfirmFailure(w, r.test, failure) // may run the test again, in real time
+		if confirmed.Failure != nil || confirmed.OutOfTime {   // What could not be cleared in time stands.
+			return false
+		}
+		r.skipped = cmp.Or(r.skipped, confirmed.Skipped)
+		if confirmed.Test.RealTime {
+			s.moveToRealTime(t, confirmed.Test)
+		}
+		return true
+	})
+}
+
+// resultOf returns the step for a job of the test t. learn, which may be nil, updates t before the job is collected.
+func (s *Search) resultOf(t *State, job *jobResult, learn func()) Step {
+	return Step{Merge: func() []Failure {
+		if learn != nil {
+			learn()
+		}
+		return s.collect(t, job)
+	}}
+}
+
+// collect merges r, the result of one job, into the state t of its test, and returns its failures. A result that skips
+// the test closes it, so that it gets no more jobs.
+func (s *Search) collect(t *State, r *jobResult) (failures []Failure) {
+	if r.nondeterministic {
+		t.nondeterministic.Store(true)
+	}
+	runs := r.seedFailures
+	switch {
+	case r.skipped == nil && r.failure != nil:
+		runs = append(runs, r.failure)
+	case r.skipped != nil && !t.closed.Swap(true): // several jobs of one test may find a reason
+		s.Skipped = append(s.Skipped, *r.skipped)
+	}
+	for _, run := range runs {
+		failures = append(failures, Failure{t, r.test, run})
+	}
+	return failures
+}
+
+func (s *Search) addDoubt(t runner.Test, why Doubt, detail string) {
+	if s.Unclear != nil {
+		s.Unclear(t, why, detail)
+	}
+}
+
+// Status says which tests are running, how many have finished, and how many runs there have been.
+func (s *Search) Status() progress.Status {
+	p := progress.Status{Runs: s.pool.Runs.Load(), Tests: len(s.tests)}
+	s.mu.Lock()
+	for _, t := range s.tests {
+		switch {
+		case t.occupied > 0: // Some worker is busy with it.
+			p.Running = append(p.Running, t.Name)
+		case s.needsNoMoreRuns(t):
+			p.Finished++
+		}
+	}
+	for _, group := range s.groups {
+		if group.occupied > 0 {
+			p.Running = append(p.Running, fmt.Sprintf("%d tests together", len(group.Together)))
+		}
+	}
+	s.mu.Unlock()
+	return p
+}
+
+// needsNoMoreRuns reports whether t was skipped, hangs, or has used up its seeds or its time. The caller holds s.mu.
+func (s *Search) needsNoMoreRuns(t *State) bool {
+	if skippedOrHangs := t.closed.Load(); skippedOrHangs {
+		return true
+	}
+	// Two kinds of tests want no seeds only because they have not got that far.
+	awaitsFirstRun := !t.ready
+	awaitsShareOfBudget := s.Budget > 0 && t.allowance == 0 && t.assigned == 0
+	return !awaitsFirstRun && !awaitsShareOfBudget && !s.wantsSeeds(t)
+}

@@ -1,0 +1,171 @@
+package search
+
+import (
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/gotest/schedule"
+	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/gosim/gotest/triage"
+	"gyre/internal/gosim/overlay"
+)
+
+// A State is what the search knows about one test. Workers read the atomic fields while they run it.
+type State struct {
+	runner.Test
+	closed           atomic.Bool // the test gets no more jobs: it was skipped, or it hangs
+	isolated         atomic.Bool // each seed needs its own process
+	nondeterministic atomic.Bool // the same seed gave different runs
+	firstRunDiffers  atomic.Bool // the first run in a process differs from later ones
+	runsOnce         bool        // it is a group that gets no seeds
+	quick            bool        // a run takes less than a second
+	// the real-time version of the test, once a seed has shown that it needs one
+	moved      atomic.Pointer[runner.Test]
+	starvation []overlay.Switch // see starvationDelays
+	timeShare
+
+	sightings sync.Map // the set of its sightings
+
+	// These describe its run under the default schedule, for its plain run.
+	waits, firstCPU  time.Duration
+	uses             overlay.Uses
+	unfitForPlainRun atomic.Bool // it has crashed, hung or exited
+	skipsItself      bool
+}
+
+// Current returns the test as it is run now, which differs from t.Test after a move to real time.
+func (t *State) Current() runner.Test {
+	if moved := t.moved.Load(); moved != nil {
+		return *moved
+	}
+	return t.Test
+}
+
+// Stop ends the search of the test: it gets no more jobs.
+func (t *State) Stop() { t.closed.Store(true) }
+
+// IsStopped reports whether the test gets no more jobs, because it was skipped or hangs.
+func (t *State) IsStopped() bool { return t.closed.Load() }
+
+// IsReady reports whether the test has completed its run under the default schedule.
+func (t *State) IsReady() bool { return t.ready }
+
+// A packageState is what a search knows about one package.
+type packageState struct {
+	states          map[string]*State // of the selected tests, by name
+	hints           []schedule.Hint   // guarded by search.mu
+	defaultSymptoms sync.Map          // the names of the symptoms that its tests have shown in their first runs
+	ranPlainly      bool
+	firstRunsCPU    atomic.Int64 // the CPU time that one run of each test under the default schedule took
+
+}
+
+// of returns what the search knows about a package.
+func (s *Search) of(p *build.Package) *packageState {
+	state, ok := s.byPackage.Load(p)
+	if !ok {
+		state, _ = s.byPackage.LoadOrStore(p, &packageState{states: map[string]*State{}})
+	}
+	return state.(*packageState)
+}
+
+// NoteFailure tells the search of a failed run of t, whether one of its jobs or a saved schedule has led to that.
+func (s *Search) NoteFailure(t runner.Test, r *runner.FailedRun) {
+	for _, sym := range r.Outcome.Symptoms {
+		endsProcess := sym.Rank == finding.Crash || r.Outcome.ExitErr != nil && r.Outcome.Crash == diagnose.NoCrash
+		if victim := s.of(t.Package).states[source.TopLevel(sym.Test)]; victim != nil && endsProcess {
+			victim.unfitForPlainRun.Store(true)
+		}
+		if r.ByDefault {
+			s.of(t.Package).defaultSymptoms.Store(sym.Name, true)
+		}
+	}
+}
+
+// WasSkipped reports whether t is among s.Skipped.
+func (s *Search) WasSkipped(t *State) bool {
+	return slices.ContainsFunc(s.Skipped, func(other triage.SkippedTest) bool {
+		return other.Package == t.Package && other.Name == t.Name
+	})
+}
+
+// AddHintsOf adds the hints of a failure that has been shrunk.
+func (s *Search) AddHintsOf(f *investigate.Failure) {
+	if schedule, err := schedule.Parse(f.ScheduleText); err == nil {
+		s.AddHints(f.Package, schedule)
+	}
+}
+
+// AddHints records the lines outside the standard library at which a failing schedule preempts or delays a goroutine.
+// The search later preempts or delays the other tests of p there too.
+func (s *Search) AddHints(p *build.Package, schedule schedule.Saved) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.of(p).hints = schedule.AppendHints(s.of(p).hints)
+}
+
+// HintsOf returns the hints that the tests of a package try. No job may be running.
+func (s *Search) HintsOf(p *build.Package) []schedule.Hint { return s.of(p).hints }
+
+// A Record is a test that has passed or was skipped.
+type Record struct {
+	runner.Test
+	Quick      bool
+	Skipped    bool
+	SkipReason triage.SkipReason
+	SkipDetail string
+}
+
+// Record returns the result of a test in the form that the cache stores.
+func (s *Search) Record(t *State) Record {
+	saved := Record{Test: t.Test, Quick: t.quick}
+	saved.Package = nil
+
+	for _, skipped := range s.Skipped {
+		if skipped.Package == t.Package && skipped.Name == t.Name {
+			saved.Skipped, saved.SkipReason, saved.SkipDetail = true, skipped.Reason, skipped.Detail
+		}
+	}
+	return saved
+}
+
+// Omit keeps the search from running anything in a package, because its results are known; see Restore.
+func (s *Search) Omit(p *build.Package) {
+	s.of(p).ranPlainly = true
+	for _, t := range s.of(p).states {
+		t.closed.Store(true)
+	}
+}
+
+// Restore gives a test the result that the cache has for it, as if the search had just run it. It is the inverse of
+// Record.
+func (s *Search) Restore(t *State, saved Record) {
+	saved.Package = t.Package
+
+	s.mu.Lock()
+	t.Test, t.quick, t.ready = saved.Test, saved.Quick, true
+	t.completed, t.assigned = saved.Seeds, s.Count // it wants no more seeds
+	s.mu.Unlock()
+	t.closed.Store(saved.Skipped) // a skipped test gets no more jobs of any kind
+	if saved.Skipped {
+		s.Skipped = append(s.Skipped, triage.SkippedTest{Test: t.Test, Reason: saved.SkipReason, Detail: saved.SkipDetail})
+	}
+
+}
+
+// WouldRepeat reports whether the search of a package is complete, and another one would make the same runs.
+func (s *Search) WouldRepeat(p *build.Package) bool {
+	mayDiffer := func(t *State) bool {
+		return t.Package == p && (t.nondeterministic.Load() || !t.ready && !t.runsOnce || s.WasCutByTime(t))
+	}
+	couldNotRunTogether := func(x Separation) bool { return x.Package == p }
+	return s.of(p).ranPlainly && !slices.ContainsFunc(slices.Concat(s.tests, s.groups), mayDiffer) &&
+		!slices.ContainsFunc(s.Separations, couldNotRunTogether)
+}

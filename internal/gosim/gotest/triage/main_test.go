@@ -1,0 +1,9 @@
+package triage
+
+import (
+	"testing"
+
+	"gyre/internal/testkit/endtoend"
+)
+
+func TestMain(m *testing.M) { endtoend.Main(m) }
