@@ -29,6 +29,10 @@ const beGyre = "GYRE_TEST_AS_GYRE"
 
 func TestMain(m *testing.M) {
 	if os.Getenv(beGyre) != "" {
+		// Entering the sandbox starts the same command line again. As gyre it could exit with 0, and hide all later tests.
+		if len(os.Args) > 1 && strings.HasPrefix(os.Args[1], "-test.") {
+			panic("a test has entered the sandbox in the process of the tests: use pipedRun")
+		}
 		main()
 	}
 	os.Setenv(beGyre, "yes")

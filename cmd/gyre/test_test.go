@@ -59,7 +59,6 @@ func TestTestCommandRejectsBadFlags(t *testing.T) {
 		"test --for 0s":                 "--for 0s: write a positive duration",
 		"test -j 0":                     "--workers 0: write a number from 1",
 		"test -timeout=-1s":             "--timeout -1s: write a positive duration",
-		"test ./there-is-no-such":       "directory not found",
 		"test -run=( -short -v=true":    "--run (: error parsing regexp",
 		"test -tag x":                   `unknown flag "--tag"`,
 		"test -test.bench=.":            "gyre test has no -bench: computing takes no virtual time",
@@ -83,5 +82,13 @@ func TestTestCommandRejectsBadFlags(t *testing.T) {
 		if code != exitBadUsage || stdout != "" || !strings.Contains(stderr, want) {
 			t.Errorf("gyre %s: exit %d\n%s%s", args, code, stdout, stderr)
 		}
+	}
+}
+
+// The build finds this mistake, in the sandbox, so the command needs a process of its own.
+func TestMissingPackageIsBadUsage(t *testing.T) {
+	stdout, stderr, code := pipedRun(t, "", "test", "./there-is-no-such")
+	if code != exitBadUsage || !strings.Contains(stdout+stderr, "directory not found") {
+		t.Errorf("exit %d\n%s%s", code, stdout, stderr)
 	}
 }
