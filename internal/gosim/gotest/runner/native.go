@@ -69,6 +69,8 @@ func (w *Worker) RunTogetherUnderGoTest(t Test, timeout time.Duration) (nativeVe
 	output, err := w.runBinary(t, binary, timeout)
 	output, refused := overlay.CutRefusal(output)
 	switch {
+	case errors.Is(err, errOutputHeldOpen):
+		return NativeUnknown, err.Error()
 	case err != nil && !diagnose.ExitedByItself(err):
 		return NativeUnknown, fmt.Sprintf("go test did not finish within %s", timeout.Round(time.Millisecond))
 	case err == nil || t.Name != GroupName && t.Target().PrintedOnlyEarlierFailures(output):
@@ -94,6 +96,8 @@ func (w *Worker) runAfterEarlierTests(t Test, binary, failure string) (nativeVer
 	return NativeFails, failure
 }
 
+var errOutputHeldOpen = errors.New("a child process outlives the tests and holds their output open")
+
 // runBinary runs a test in real time, with the flags and environment of go test plus env, and returns its output. The
 // error is nil for success, an *exec.ExitError if the process failed by itself, and otherwise the reason why it was
 // stopped or did not start. At the timeout the process is asked for its stacks, and killed a second later.
@@ -115,6 +119,9 @@ func (w *Worker) runBinary(t Test, binary string, timeout time.Duration, env ...
 	c.Env = slices.Concat(os.Environ(), []string{"PWD=" + c.Dir, sandbox.TempEnv + "=" + sandbox.Temporary()}, env)
 	c.SysProcAttr = build.OwnProcessGroup()
 	c.WaitDelay = time.Second // a child of the test may hold its output open
+	if t.Plain {              // go test fails if that goes on for a tenth of its timeout
+		c.WaitDelay = min(max(w.Timeout/10, 5*time.Second), time.Minute)
+	}
 	out := &LimitedBuffer{}
 	c.Stdout, c.Stderr = out, out
 	w.Coverage.Attach(c, t.Package, w.Number)
@@ -133,6 +140,8 @@ func (w *Worker) runBinary(t Test, binary string, timeout time.Duration, env ...
 	w.chargeCPU(t.Package, c)
 	inTime := dumpStacks.Stop() // the timer has not fired
 	switch {
+	case t.Plain && errors.Is(err, exec.ErrWaitDelay):
+		return out.String(), errOutputHeldOpen
 	case err == nil || errors.Is(err, exec.ErrWaitDelay):
 		return out.String(), nil
 	case !inTime:
