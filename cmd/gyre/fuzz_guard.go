@@ -12,6 +12,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/report/reportfile"
 )
 
 // checkModelIsIntended guards against a forgotten argument: without one, gyre fuzz runs the model of OpenZiti and
@@ -41,7 +42,7 @@ func checkModelIsIntended(cmd *cobra.Command) error {
 
 // hasModelOnlyFlag reports whether the user gave a flag that does not apply to real programs.
 func hasModelOnlyFlag(cmd *cobra.Command) (found bool) {
-	alsoForPrograms := []string{"for", "seeds", "seed", "workers", "junit", "sarif", "summary", "accept", "base"}
+	alsoForPrograms := reportfile.WithFlags("for", "seeds", "seed", "workers", "accept", "base")
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		found = found || !slices.Contains(alsoForPrograms, f.Name)
 	})

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"gyre/internal/cli"
+	"gyre/internal/report/reportfile"
 )
 
 // These are the headings of the flags in a command's help. Flags that apply to all subjects of the command come first.
@@ -52,7 +53,7 @@ func flagHeading(command, flag string) string {
 		return commonHeading
 	case in("disk-states history full"):
 		return programsHeading
-	case in("code keep junit sarif sarif-at summary"):
+	case slices.Contains(reportfile.WithFlags("code", "keep"), flag):
 		return realCodeHeading
 	}
 	return modelHeading

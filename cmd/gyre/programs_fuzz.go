@@ -27,13 +27,11 @@ import (
 )
 
 // programFuzzFlags are the flags of gyre fuzz that apply to real programs.
-var programFuzzFlags = []string{
-	"seed", "seeds", "for", "workers", "corpus", "known", "accept", "resume", "shard", "stop-at-first", "json", "junit",
-	"sarif", "sarif-at", "summary", "html", "base", "build",
-}
+var programFuzzFlags = reportfile.WithFlags("seed", "seeds", "for", "workers", "corpus", "known", "accept", "resume",
+	"shard", "stop-at-first", "json", "html", "base", "build")
 
 // programReplayFlags are the flags of gyre replay that apply to real programs.
-var programReplayFlags = []string{"known", "json", "verbose", "color", "junit", "sarif", "sarif-at", "summary", "html"}
+var programReplayFlags = reportfile.WithFlags("known", "json", "verbose", "color", "html")
 
 // programSubject validates the flags and returns the subject of a campaign on the real programs of s.
 func (f *fuzzFlags) programSubject(cmd *cobra.Command, s *programsSubject) (c *program.Subject, err error) {

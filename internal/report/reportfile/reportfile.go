@@ -29,6 +29,12 @@ type Files struct {
 	History, Earlier *campaign.History // These describe a campaign and an earlier one for the HTML report, or are nil.
 }
 
+// WithFlags returns the given names of flags, followed by those of the files that CI systems read. Commands use it to
+// say which flags apply to a subject, so that a new format applies to all.
+func WithFlags(names ...string) []string {
+	return append(slices.Clip(names), "junit", "sarif", "sarif-at", "summary")
+}
+
 // Asked reports whether any report file is asked for.
 func (c *Files) Asked() bool {
 	return c.JUnit != "" || c.SARIF != "" || c.Summary != "" || c.HTML != ""

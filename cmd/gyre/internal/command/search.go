@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"gyre/internal/cli"
+	"gyre/internal/report/reportfile"
 	"gyre/sim"
 )
 
@@ -94,8 +95,8 @@ func ParseShard(text string) (i, n int, err error) {
 
 // unjournaledFlags lists the flags that the journal omits, because they do not affect which scenarios a campaign
 // runs.
-var unjournaledFlags = []string{"resume", "corpus", "json", "verbose", "color", "workers", "junit", "sarif", "sarif-at",
-	"summary", "html", "accept", "base", "build"}
+var unjournaledFlags = reportfile.WithFlags("resume", "corpus", "json", "verbose", "color", "workers", "html", "accept",
+	"base", "build")
 
 // JournaledFlags returns the given flags in command-line form, so that the journal can save them for --resume.
 func JournaledFlags(cmd *cobra.Command) []string {

@@ -15,6 +15,7 @@ import (
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/world"
 	"gyre/internal/gosim/sandbox"
+	"gyre/internal/report/reportfile"
 	"gyre/internal/ziti/realcode"
 	"gyre/internal/ziti/report/codereport"
 	"gyre/internal/ziti/report/runreport"
@@ -41,8 +42,7 @@ func (f *codeFlags) register(cmd *cobra.Command) {
 // fails if the real code violates a property, or ends with other terminators than the model.
 func (s *Scenario) runOnCode(cmd *cobra.Command, f *RunFlags) error {
 	p := s.plan
-	allowed := []string{"code", "keep", "algorithm", "bug", "without", "seed", "set", "twice", "color",
-		"junit", "sarif", "sarif-at", "summary"}
+	allowed := reportfile.WithFlags("code", "keep", "algorithm", "bug", "without", "seed", "set", "twice", "color")
 	refused := command.AllowOnlyFlags(cmd, "cannot be combined with --code", allowed)
 	if err := errors.Join(refused, f.CI.Check()); err != nil {
 		return err
