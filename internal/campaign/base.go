@@ -28,9 +28,11 @@ type Comparison interface {
 // The parameters of the test of whether a rate has risen. See docs/findings.md.
 const (
 	significance = 0.01 // for all looks together
-	minRatio     = 1.5  // a smaller rise is not clear, however significant
-	enoughHits   = 30   // with so many failures on the base, more seeds would not change the answer
-	minSeeds     = 25   // the first look, which is always owed
+	// An edit that only adds scheduling points, such as a log line, can triple the odds of hitting a bug. So a smaller
+	// ratio of the odds is no clear rise, however significant.
+	minOddsRatio = 4
+	enoughHits   = 30 // with so many failures on the base, more seeds would not change the answer
+	minSeeds     = 25 // the first look, which is always owed
 	samplingTime = 30 * time.Second
 )
 
@@ -84,19 +86,37 @@ func sampleRates(ctx context.Context, c Comparison, reproduced bool) (r rates, e
 			}
 			r.change, r.base = r.change+count(change), r.base+count(base)
 		}
-		// If the change has not failed once in the last but one look, the last could hardly show a rise.
-		tooRare := r.change == 0 && look == looks[len(looks)-2] && reproduced
-		if r.haveRisen() || r.base >= enoughHits || tooRare {
+		if r.isSettled(reproduced) {
 			break
 		}
 	}
 	return r, nil
 }
 
+// isSettled reports whether more seeds could hardly change the answer. reproduced says whether the base is known to
+// have the failure.
+func (r rates) isSettled(reproduced bool) bool {
+	switch {
+	case r.base >= enoughHits:
+		return true
+	case r.haveRisen(): // A ratio near the limit is measured again, with more seeds.
+		return r.oddsExceed(2 * minOddsRatio)
+	case !reproduced && r.base == 0:
+		return false
+	}
+	// The ratio is far from the limit, and rests on some failures or on many seeds.
+	return !r.oddsExceed(minOddsRatio/2) && (r.base >= enoughHits/3 || r.seeds >= looks[len(looks)-2])
+}
+
+// oddsExceed reports whether the odds of a failure of the change are more than so many times those of the base.
+func (r rates) oddsExceed(ratio int) bool {
+	return r.change*(r.seeds-r.base) > ratio*r.base*(r.seeds-r.change)
+}
+
 // haveRisen reports whether the change fails clearly more often than the base, by a one-sided Fisher's exact test. The
 // level of significance is divided among the looks.
 func (r rates) haveRisen() bool {
-	return float64(r.change) > minRatio*float64(r.base) && r.pValue() < significance/float64(len(looks))
+	return r.oddsExceed(minOddsRatio) && r.pValue() < significance/float64(len(looks))
 }
 
 // pValue returns the probability that the change would get at least as many of the failures as it has, if both had the

@@ -53,7 +53,7 @@ func compareVersions(t *testing.T, base, change sources, e harmlessEdit) map[str
 	})
 	found := map[string][]finding.Finding{}
 	for _, f := range r.Details {
-		if f.Failure.UnderGoTest {
+		if slices.Contains(f.Notes, "it fails under plain go test too") {
 			t.Logf("%s fails under plain go test too, and is %s", f.Failure.Name, f.State)
 			check.Equal(t, f.Failure.Name+" fails the run", f.Fails, true)
 			continue
