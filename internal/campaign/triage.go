@@ -152,19 +152,20 @@ func (q *inquiry[C]) close() {
 
 // triage records a failure at once if it adds little, and otherwise has it investigated.
 func (c *Campaign[C]) triage(q *inquiry[C]) {
-	if q.file == nil && !c.replaysDone && c.awaitsReplay(q.Failure) {
+	key := c.queueOf(q)
+	_, busy := c.parked[key]
+	mayBeDropped := busy && c.StopsAt != nil // the failure that is being investigated may end the search
+	if q.file == nil && !c.replaysDone && !mayBeDropped && c.awaitsReplay(q.Failure) {
 		c.waiting = append(c.waiting, q)
 		return
 	}
-	key := c.queueOf(q)
-	_, busy := c.parked[key]
 	if q.file == nil && q.Cause.Unshrunk && !busy {
 		c.attribute(q.Failure)
 	}
 	// The failure that is being investigated must be recorded first, and a draft already is.
 	hasDraft := c.Drafts && c.isRecorded[topic{cause: q.Cause.String(), pkg: q.Package, test: q.Scope.Test}]
 	switch {
-	case busy && (!hasDraft || q.file != nil):
+	case mayBeDropped, busy && (!hasDraft || q.file != nil):
 		c.parked[key] = append(c.parked[key], q)
 	case !c.needsInvestigation(q):
 		c.settle(q)
