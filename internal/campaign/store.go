@@ -171,7 +171,7 @@ func (c *Campaign[C]) refresh(f *Failure[C], s *savedCase[C], record finding.Rec
 func (c *Campaign[C]) rewrite(f *Failure[C], path string, record finding.Record) error {
 	old, _ := finding.Read(path) // without it there are no notes to keep
 	text, err := c.Subject.Encode(f, File{Path: path, Record: record, Old: old.Text})
-	if err != nil {
+	if err != nil || text == old.Text {
 		return err
 	}
 	return safefile.Replace(path, text)
