@@ -454,8 +454,10 @@ func TestReplayMany(t *testing.T) {
 	}
 	stdout, _, code := gyreRun(t, "replay", dir)
 	totals := fmt.Sprintf("%d files: %d as recorded, 1 not readable\n\nFindings: 1 known\n", many, many-1)
-	if code != exitBadUsage || !strings.Contains(stdout, "0070.trace") || strings.Contains(stdout, "0071.trace") ||
-		!strings.Contains(stdout, totals) || !strings.HasSuffix(stdout, fmt.Sprintf("0000.trace and %d more\n", many-2)) {
+	list, problems, _ := strings.Cut(stdout, "\nRestore these saved files")
+	if code != exitBadUsage || !strings.Contains(list, "0070.trace") || strings.Contains(stdout, "0071.trace") ||
+		!strings.Contains(list, totals) || !strings.HasSuffix(list, fmt.Sprintf("0000.trace and %d more\n", many-2)) ||
+		!strings.Contains(problems, "0070.trace") {
 		t.Errorf("exit code %d\n%s", code, stdout)
 	}
 }
