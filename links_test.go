@@ -16,7 +16,7 @@ var (
 )
 
 // TestLinks checks the links of all pages, with their anchors, and every path below docs that code or a workflow names.
-// docs/README.md must list each page.
+// Each page of the manual must be listed in the nearest README.md above it.
 func TestLinks(t *testing.T) {
 	have, pages := map[string]bool{}, map[string]string{}
 	for _, name := range textFiles(t) {
@@ -40,7 +40,7 @@ func TestLinks(t *testing.T) {
 	}
 }
 
-// brokenLinks returns what the pages link to and what does not exist. have has all files and folders.
+// brokenLinks returns what the pages link to and what does not exist. have has all files and directories.
 func brokenLinks(have map[string]bool, pages map[string]string) (broken []string) {
 	for name, text := range pages {
 		if path.Ext(name) != ".md" {
@@ -64,12 +64,22 @@ func brokenLinks(have map[string]bool, pages map[string]string) (broken []string
 				broken = append(broken, name+" links to "+l[1]+", which does not exist")
 			}
 		}
-		if dir, page := path.Split(name); dir == "docs/" && page != "README.md" &&
-			!strings.Contains(pages["docs/README.md"], "]("+page+")") {
-			broken = append(broken, "docs/README.md does not list "+page)
+		if index, page := indexOf(name, have); index != "" && !strings.Contains(pages[index], "]("+page+")") {
+			broken = append(broken, index+" does not list "+page)
 		}
 	}
 	return broken
+}
+
+// indexOf returns the nearest README.md above a page of the manual, and the path from there to the page. It returns
+// empty strings for docs/README.md and for what is not in the manual.
+func indexOf(name string, have map[string]bool) (index, page string) {
+	for dir := path.Dir(name); strings.HasPrefix(dir+"/", "docs/"); dir = path.Dir(dir) {
+		if index := dir + "/README.md"; have[index] && index != name {
+			return index, strings.TrimPrefix(name, dir+"/")
+		}
+	}
+	return "", ""
 }
 
 // anchors returns the names that GitHub gives to the headings of a page.
@@ -101,5 +111,27 @@ func TestBrokenLinks(t *testing.T) {
 	code := map[string]string{"a.go": "// See docs/b.md and docs/a.md.", "docs/README.md": "[a](a.md)"}
 	if got := brokenLinks(have, code); len(got) != 1 || got[0] != "a.go names docs/b.md, which does not exist" {
 		t.Errorf("%q", got)
+	}
+}
+
+// TestPagesInSubdirectoriesAreListed has a directory of pages with an index of its own, and one without.
+func TestPagesInSubdirectoriesAreListed(t *testing.T) {
+	for unlisted, want := range map[string]string{
+		"none":        "",
+		"a/README.md": "docs/README.md does not list a/README.md",
+		"b/two.md":    "docs/README.md does not list b/two.md",
+		"one.md":      "docs/a/README.md does not list one.md",
+	} {
+		pages := map[string]string{
+			"docs/README.md": "[a](a/README.md) [b](b/two.md)", "docs/a/README.md": "[one](one.md)",
+			"docs/a/one.md": "", "docs/b/two.md": "",
+		}
+		have := map[string]bool{}
+		for name, text := range pages {
+			have[name], pages[name] = true, strings.ReplaceAll(text, "]("+unlisted+")", "]")
+		}
+		if got := strings.Join(brokenLinks(have, pages), "\n"); got != want {
+			t.Errorf("without a link to %s: %q, want %q", unlisted, got, want)
+		}
 	}
 }

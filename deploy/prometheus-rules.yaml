@@ -9,7 +9,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} terminators are created and deleted over and over"
-          description: "gyre check says which, since when and by whom. See docs/symptoms.md for what helps."
+          description: "gyre check says which, since when and by whom. See docs/openziti/symptoms.md for what helps."
       - alert: TerminatorsMissing
         expr: gyre_terminators_missing > 0
         for: 1m

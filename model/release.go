@@ -105,7 +105,7 @@ func Algorithms() []Algorithm {
 		{
 			Release: Reference,
 			Name:    "reference",
-			Source:  "ours: docs/reference.md",
+			Source:  "ours: docs/openziti/reference-algorithm.md",
 			Belief:  "each terminator has one owner, its router, and the log keeps the newest decision",
 			Known:   "keeping every property; each of its four cures can be switched off",
 		},

@@ -84,7 +84,7 @@ func TestReportedBugsFailUntilFixed(t *testing.T) {
 }
 
 const (
-	reportsPage  = "../docs/reports.md"
+	reportsPage  = "../docs/openziti/reported-bugs.md"
 	reportsStart = "<!-- the reports, from scenarios/reports.table: go test ./scenarios -run TestReportsPage -update -->\n"
 )
 
@@ -111,7 +111,7 @@ func TestReportsPage(t *testing.T) {
 	}
 }
 
-// reportsTable renders the reports that have a scenario as the Markdown table of docs/reports.md.
+// reportsTable renders the reports that have a scenario as the Markdown table of docs/openziti/reported-bugs.md.
 func reportsTable() string {
 	all := scenarios.Reports()
 	at := slices.IndexFunc(all, func(r scenarios.Report) bool { return r.Name == "" })

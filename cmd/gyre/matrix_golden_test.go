@@ -7,7 +7,8 @@ import (
 )
 
 // TestMatrixMatchesGoldenFiles runs every built-in scenario in every release, every known bug, and the weaknesses that
-// docs/suspects.md explains, and compares what the reference costs. It fails if a cell of one of these tables changes.
+// docs/openziti/open-bugs.md explains, and compares what the reference costs. It fails if a cell of one of these
+// tables changes.
 func TestMatrixMatchesGoldenFiles(t *testing.T) {
 	longtest.Only(t, "it runs every scenario with ten seeds in every release")
 	for file, args := range map[string][]string{

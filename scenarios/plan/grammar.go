@@ -87,7 +87,8 @@ func headerLines() []headerLine {
 			Text: "A link that is slower or faster than the others; A<->B is both directions."}, (*parser).readLink},
 		{Help{Usage: "twin ROUTER of ROUTER",
 			Text:   "The first has the identity of the second, as a copied container has.",
-			Reason: "it is a misconfiguration, which no release survives: see docs/suspects.md"}, (*parser).readTwin},
+			Reason: "it is a misconfiguration, which no release survives: see docs/openziti/open-bugs.md"},
+			(*parser).readTwin},
 		{Help{Usage: "version NODES RELEASE",
 			Text: "The nodes run this release or version, whatever the algorithm; controllers of two of them refuse every " +
 				"write."},

@@ -73,18 +73,18 @@ func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 }
 
 func TestEveryKnownBugIsDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/suspects.md")
+	page, err := os.ReadFile("../../../docs/openziti/open-bugs.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, s := range suspects {
 		if !strings.Contains(string(page), s.id.String()) || model.Suspects(0).With(s.id).List() == nil {
-			t.Errorf("%s needs an entry in docs/suspects.md and a fix in model.SuspectCures", s.id)
+			t.Errorf("%s needs an entry in docs/openziti/open-bugs.md and a fix in model.SuspectCures", s.id)
 		}
 	}
 	for _, limit := range limits {
 		if !strings.Contains(string(page), "`"+limit.Name+"`") {
-			t.Errorf("docs/suspects.md does not explain %s", limit.Name)
+			t.Errorf("docs/openziti/open-bugs.md does not explain %s", limit.Name)
 		}
 	}
 }

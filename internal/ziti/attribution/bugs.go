@@ -31,8 +31,8 @@ const (
 	storm       = "no-storm no-missing converges " + delayed // endless deletes fill the limiter, so creates wait too
 )
 
-// suspects lists the bugs that docs/suspects.md documents. If several fixes remove a violation, the first one counts,
-// so narrow fixes come before those that include them.
+// suspects lists the bugs that docs/openziti/open-bugs.md documents. If several fixes remove a violation, the first
+// one counts, so narrow fixes come before those that include them.
 var suspects = []suspect{
 	{3, missing, "a terminator that an operator has deleted stays away"},
 	{11, storm + " " + leftOver, "a refused delete is sent again at once"},
@@ -100,7 +100,8 @@ func Named(name string) Bug {
 	}
 	for _, s := range suspects {
 		if s.id.String() == name {
-			return Bug{Name: name, Title: s.title, Known: "the release is documented to have it, in docs/suspects.md"}
+			return Bug{Name: name, Title: s.title,
+				Known: "the release is documented to have it, in docs/openziti/open-bugs.md"}
 		}
 	}
 	for _, limit := range limits {

@@ -80,7 +80,7 @@ func (b *Baseline) Put(e Entry) {
 
 const (
 	magic    = "gyre baseline 1"
-	preamble = `# How often the model fails: see docs/campaigns.md. Only gyre corpus baseline writes this file.
+	preamble = `# How often the model fails: see docs/openziti/campaigns.md. Only gyre corpus baseline writes this file.
 # Review it like code: a number that goes up is a regression that campaigns will no longer report.
 `
 	tooLarge = "  # too large to be run often" // in place of the counts of a scenario

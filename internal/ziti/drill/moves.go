@@ -12,7 +12,7 @@ type move struct {
 	recovery sim.Duration
 	deletes  scope // the terminators that it may delete
 	again    int   // how many more times it may delete them
-	// provokes names the documented bugs (docs/suspects.md) that it can set off.
+	// provokes names the documented bugs (docs/openziti/open-bugs.md) that it can set off.
 	provokes string
 	loses    string // a node that stays down for good
 	last     bool   // it leaves the cluster in a state for which the other moves have no limits

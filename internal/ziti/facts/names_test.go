@@ -21,7 +21,8 @@ func shown(t *testing.T) map[string]string {
 	comment, joint := regexp.MustCompile(`(?m)(^|\s)// .*`), regexp.MustCompile(`" \+\s+"`)
 	texts := map[string]string{}
 	for _, pattern := range []string{
-		"docs/*.md", "cmd/gyre/internal/openziti/check.go", "internal/ziti/clusterlog/*/*.go", "internal/ziti/report/runreport/*.go", "checker/outage/*.go",
+		"docs/*.md", "docs/*/*.md", "cmd/gyre/internal/openziti/check.go",
+		"internal/ziti/clusterlog/*/*.go", "internal/ziti/report/runreport/*.go", "checker/outage/*.go",
 		"model/controller/*.go", "model/router/*.go", "model/sdk/*.go",
 	} {
 		files, _ := filepath.Glob("../../../" + pattern)

@@ -33,7 +33,7 @@ type codeFlags struct {
 
 func (f *codeFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&f.paths, "code", nil, "also run it on real controllers and routers, built from this "+
-		"`CHECKOUT` of OpenZiti; a second one is for some of them, as in rtr1=../old (docs/openziti-code.md)")
+		"`CHECKOUT` of OpenZiti; a second one is for some of them, as in rtr1=../old (docs/openziti/real-code.md)")
 	cmd.Flags().StringVar(&f.keep, "keep", "", "with --code: a `DIR` for the files of all hosts, and for the "+
 		"scenario of real programs, which gyre trace accepts")
 }

@@ -42,7 +42,7 @@ func TestBugs(t *testing.T) {
 				Why: "OpenZiti assumes that " + i.Belief})
 		}
 	}
-	symptoms := read(t, "docs/symptoms.md")
+	symptoms := read(t, "docs/openziti/symptoms.md")
 	var list []known.Bug
 	for _, b := range bugs {
 		f := finding(t, b, 0)
@@ -114,7 +114,7 @@ func finding(t *testing.T, b known.Bug, seed sim.Seed) *oscillation.Finding {
 	return nil
 }
 
-// advice copies what docs/symptoms.md says of a bug.
+// advice copies what docs/openziti/symptoms.md says of a bug.
 func advice(symptoms string, b *known.Bug) {
 	for _, entry := range strings.Split(symptoms, "\n**")[1:] {
 		if !regexp.MustCompile(`\b` + b.Name + `\b`).MatchString(entry) {

@@ -131,7 +131,8 @@ func TestMetricNames(t *testing.T) {
 	for d := range descriptions {
 		have = append(have, regexp.MustCompile(`fqName: "(\w+)"`).FindStringSubmatch(d.String())[1])
 	}
-	for _, file := range []string{"deploy/prometheus-rules.yaml", "deploy/grafana.json", "docs/check.md"} {
+	files := []string{"deploy/prometheus-rules.yaml", "deploy/grafana.json", "docs/openziti/checking-logs.md"}
+	for _, file := range files {
 		text, err := os.ReadFile("../../../../" + file)
 		if err != nil {
 			t.Fatal(err)

@@ -32,5 +32,6 @@ func Reported(name string) string {
 				r.Left)
 		}
 	}
-	return id + " has no scenario yet: docs/scenarios.md writes one from a report, and gyre list scenarios has all"
+	return id + " has no scenario yet: docs/openziti/writing-scenarios.md writes one from a report, " +
+		"and gyre list scenarios has all"
 }

@@ -13,7 +13,7 @@ func TestIssueNameLeadsToScenario(t *testing.T) {
 		site + "openziti/ziti/issues/4160": "(write gyre run ziti-4160)",
 		"openziti/zrok#1259":               "(write gyre run zrok-1259)",
 		"ziti#4206":                        "What Gyre does not model: the table of connected identities",
-		"ziti-99999":                       "ziti#99999 has no scenario yet: docs/scenarios.md",
+		"ziti-99999":                       "ziti#99999 has no scenario yet: docs/openziti/writing-scenarios.md",
 		"leader-spin":                      "",
 		"raft-7":                           "",
 		"ziti-2.1.0":                       "",
