@@ -2,17 +2,13 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
-
-	"go.yaml.in/yaml/v3"
 
 	"gyre/internal/testkit/longtest"
 )
@@ -92,144 +88,5 @@ func TestClusterFilesRunEachSubject(t *testing.T) {
 				run("grep -x 0 campaign/shard-1/exit-code", 0)
 			}
 		})
-	}
-}
-
-// A shell runs scripts in a directory of its own, where a script takes the place of gyre.
-type shell struct {
-	t   *testing.T
-	dir string
-}
-
-func newShell(t *testing.T, gyre string) shell {
-	t.Helper()
-	if runtime.GOOS != "linux" {
-		t.Skip("the scripts are for Linux")
-	}
-	s := shell{t, t.TempDir()}
-	err := errors.Join(os.Mkdir(s.dir+"/bin", 0o777), os.WriteFile(s.dir+"/bin/gyre", []byte("#!/bin/sh\n"+gyre), 0o777))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
-}
-
-// run runs a script, which stops at the first error as the steps of a job do. It returns the output.
-func (s shell) run(script string, wantCode int) string {
-	s.t.Helper()
-	cmd := exec.Command("bash", "-e", "-c", script)
-	// The test may itself run in a job, whose variables the scripts must not see.
-	cmd.Dir, cmd.Env = s.dir, []string{"PATH=" + s.dir + "/bin:" + os.Getenv("PATH"), "HOME=" + s.dir, "TOP=" + s.dir}
-	out, _ := cmd.CombinedOutput()
-	if code := cmd.ProcessState.ExitCode(); code != wantCode {
-		s.t.Fatalf("%s\nexit code %d, want %d\n%s", script, code, wantCode, out)
-	}
-	return string(out)
-}
-
-func TestMergeOfShardsKeepsTheWorstExitCode(t *testing.T) {
-	s := newShell(t, `case $1 in
-		list | corpus) exit ;;
-		fuzz) echo >"$GYRE_OUT/found/campaign.journal" ;;
-		esac
-		for name in junit.xml gyre.sarif summary.md; do echo "code $CODE" >"$GYRE_OUT/$name"; done
-		exit $CODE`)
-	err := errors.Join(os.CopyFS(s.dir+"/deploy", os.DirFS("../../deploy")), os.CopyFS(s.dir+"/.ci", os.DirFS("../../.ci")))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, subject := range []string{"tests", "programs", "model"} {
-		for _, c := range []struct{ first, second, merged int }{{0, 0, 0}, {3, 0, 3}, {1, 3, 1}, {3, 1, 1}, {4, 0, 2}} {
-			if subject == "model" && c.merged == 1 {
-				continue // Its merge replays the files of the findings, and there are none here.
-			}
-			env := "export GYRE=gyre GYRE_ALGORITHM=reference GYRE_TARGET=x GYRE_SUBJECT=" + subject + "; "
-			for i, code := range []int{c.first, c.second} {
-				want := code
-				if code == exitViolated { // The merge reports findings.
-					want = exitOK
-				}
-				s.run(env+fmt.Sprintf("CODE=%d GYRE_OUT=shard-%d deploy/campaign shard", code, i), want)
-			}
-			s.run(env+"GYRE_OUT=merged deploy/campaign merge shard-*", c.merged)
-			if c.merged == exitViolated || c.merged == exitInconclusive {
-				s.run(fmt.Sprintf("grep -x 'code %d' merged/junit.xml", c.merged), 0)
-			}
-			s.run("rm -r shard-* merged", 0)
-		}
-	}
-}
-
-// jobScripts returns the commands with which the templates fetch the base and run the tests. GitHub fetches only if
-// $GITHUB_BASE_REF is set, as it is for a pull request.
-func jobScripts(t *testing.T) (github, gitlab string) {
-	t.Helper()
-	read := func(name string, into any) {
-		text, err := os.ReadFile("../../deploy/" + name)
-		if err := errors.Join(err, yaml.Unmarshal(text, into)); err != nil {
-			t.Fatal(err)
-		}
-		if waiver := regexp.MustCompile(`--accept|allow_failure|continue-on-error`).Find(text); waiver != nil {
-			t.Errorf("%s has %s", name, waiver)
-		}
-	}
-	var workflow struct {
-		Jobs map[string]struct {
-			Steps []struct{ Name, If, Run string }
-		}
-	}
-	read("gyre-test-github.yml", &workflow)
-	github = `go() { echo "$TOP"; }; export GITHUB_RUN_NUMBER=7 GITHUB_ENV=$TOP/env; : >"$GITHUB_ENV"` + "\n"
-	for _, step := range workflow.Jobs["test"].Steps {
-		switch {
-		case step.Name == "Fetch the base" && step.If == "github.event_name == 'pull_request'":
-			github += "if [ -n \"$GITHUB_BASE_REF\" ]; then (\n" + step.Run + ") fi; . \"$GITHUB_ENV\"\n"
-		case step.Name == "Run the tests":
-			github += step.Run
-		}
-	}
-	var pipeline map[string]struct{ Script []string }
-	read("gyre-test-gitlab.yml", &pipeline)
-	const installing = 2 // the number of commands that install Gyre
-	return github, "CI_PIPELINE_IID=7\n" + strings.Join(pipeline["gyre-test"].Script[installing:], "\n")
-}
-
-func TestTemplatesFindTheBaseFromAShallowClone(t *testing.T) {
-	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip(err)
-	}
-	s := newShell(t, `echo "$*"
-		while [ $# -gt 0 ]; do
-			if [ "$1" = --base ]; then echo "merge base: $(git log -1 --format=%s "$(git merge-base HEAD "$2")")"; fi
-			shift
-		done
-		exit 3`)
-	// Since the fork, both branches have more commits than the first fetch gets.
-	s.run(`git init -q -b main origin; cd origin
-		commit() { printf 'commit %s\ncommitter a <a@example.com> 1 +0000\ndata <<.\n%s\n.\n%b\n' "$@"; }
-		{
-			commit refs/heads/main root ''; commit refs/heads/main fork ''; commit refs/tags/fork fork 'from refs/heads/main\n'
-			commit refs/heads/main a 'from refs/tags/fork\n'; commit refs/pull/1/head b 'from refs/tags/fork\n'
-			for i in $(seq 120); do commit refs/heads/main "a$i" ''; commit refs/pull/1/head "b$i" ''; done
-			commit refs/pull/1/merge merge 'from refs/heads/main\nmerge refs/pull/1/head\n'
-		} | git fast-import --quiet`, 0)
-	github, gitlab := jobScripts(t)
-	const forked = "CI_MERGE_REQUEST_DIFF_BASE_SHA=$(git -C ../origin rev-parse fork) "
-	for _, c := range []struct{ job, ref, variables, want string }{
-		{github, "pull/1/merge", "GITHUB_BASE_REF=main", ` --base \S+ ./...\nmerge base: a120\n`},
-		{github, "pull/1/head", "GITHUB_BASE_REF=main", ` --base \S+ ./...\nmerge base: fork\n`},
-		{github, "heads/main", "", `gyre.md ./...\n`},
-		{github, "heads/main", "GYRE_FOR=1h", `gyre.md --for 1h --seeds 7000000..7999999 ./...\n`},
-		{gitlab, "pull/1/head", forked, ` --base \S+ ./...\nmerge base: fork\n`},
-		{gitlab, "pull/1/merge", forked + "CI_MERGE_REQUEST_TARGET_BRANCH_SHA=$(git -C ../origin rev-parse main)",
-			` --base \S+ ./...\nmerge base: a120\n`},
-		{gitlab, "heads/main", "", `gyre.xml ./...\n`},
-		{gitlab, "heads/main", "GYRE_FOR=1h", `gyre.xml --for 1h --seeds 7000000..7999999 ./...\n`},
-	} {
-		clone := `rm -rf clone; git init -q clone; cd clone; git remote add origin "file://$TOP/origin"
-			git fetch -q --depth 1 origin refs/` + c.ref + "; git checkout -q FETCH_HEAD\n"
-		if out := s.run(clone+c.variables+"\n"+c.job, exitInconclusive); !regexp.MustCompile(c.want + "$").MatchString(out) {
-			t.Errorf("%s with %q: the output does not end in %q:\n%s", c.ref, c.variables, c.want, out)
-		}
 	}
 }

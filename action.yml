@@ -1,0 +1,184 @@
+name: Gyre
+description: >-
+  Installs Gyre, runs it, caches its builds and uploads its reports. It needs Go, and a checkout of your repository.
+  docs/ci.md has examples.
+
+# Inputs reach the scripts only as environment variables, so that the shell never takes them for commands.
+inputs:
+  address:
+    description: The git URL from which to install Gyre. The default is the copy of Gyre that this action comes from.
+    default: ""
+  ref:
+    description: The branch, tag or full commit hash to install from that address.
+    default: HEAD
+  args:
+    description: The arguments of gyre, as in "fuzz kv.txt". Quotes group words, and nothing is expanded.
+    default: test --timing=warn ./...
+  build:
+    description: The arguments of gyre build, as in "-o kv .", on one line for each program of a scenario.
+    default: ""
+  directory:
+    description: The directory in which to run these commands.
+    default: .
+  for:
+    description: How long to search, as in 1h. Each run of the workflow then has seeds of its own.
+    default: ""
+  base:
+    description: The branch whose bugs do not fail the job. The default is the target of the pull request.
+    default: ${{ github.base_ref }}
+  token:
+    description: The token with which to fetch that branch. The code under test does not get it.
+    default: ${{ github.token }}
+  name:
+    description: The name of the artifact and of the cache. Each use of the action in a workflow needs its own.
+    default: gyre-test
+
+outputs:
+  reports:
+    description: The directory with gyre.xml (JUnit), gyre.sarif, gyre.md and the failures that Gyre has saved.
+    value: ${{ steps.paths.outputs.reports }}
+
+runs:
+  using: composite
+  steps:
+    - name: Find the caches
+      id: paths
+      shell: bash
+      run: |
+        if ! command -v go >/dev/null; then
+          echo "::error::Gyre needs Go. Add a step with actions/setup-go before this one."
+          exit 2
+        fi
+        case $RUNNER_OS in
+        macOS) cache=$HOME/Library/Caches ;;
+        Windows) cache=$LOCALAPPDATA ;;
+        *) cache=${XDG_CACHE_HOME:-$HOME/.cache} ;;
+        esac
+        reports=$RUNNER_TEMP/gyre-reports
+        rm -rf "$reports"
+        mkdir "$reports"
+        printf '%s\n' "reports=$reports" "go=$(go env GOVERSION)" \
+          "caches<<END" "$(go env GOCACHE GOMODCACHE)" "$cache/gyre" END >>"$GITHUB_OUTPUT"
+
+    - name: Restore the builds
+      id: cache
+      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      with:
+        path: ${{ steps.paths.outputs.caches }}
+        key: ${{ inputs.name }}-${{ runner.os }}-${{ runner.arch }}-${{ steps.paths.outputs.go }}-${{ github.run_id }}-${{ github.run_attempt }}
+        restore-keys: ${{ inputs.name }}-${{ runner.os }}-${{ runner.arch }}-${{ steps.paths.outputs.go }}-
+
+    - name: Install Gyre
+      id: install
+      shell: bash
+      env:
+        ADDRESS: ${{ inputs.address }}
+        REF: ${{ inputs.ref }}
+      run: |
+        source=$GITHUB_ACTION_PATH
+        if [ -n "$ADDRESS" ]; then
+          source=$RUNNER_TEMP/gyre-source
+          rm -rf "$source"
+          git init --quiet "$source"
+          git -C "$source" fetch --quiet --depth 1 -- "$ADDRESS" "$REF"
+          git -C "$source" checkout --quiet FETCH_HEAD
+        elif [ "$REF" != HEAD ]; then
+          echo "::error::The input ref needs the input address."
+          exit 2
+        fi
+        # The job's settings for Go are meant for the module under test.
+        GOBIN=$RUNNER_TEMP/gyre-bin GOWORK=off GOFLAGS=-trimpath CGO_ENABLED=0 go install -C "$source" ./cmd/gyre
+        echo "$RUNNER_TEMP/gyre-bin" >>"$GITHUB_PATH"
+        "$RUNNER_TEMP/gyre-bin/gyre" version
+
+    - name: Allow the namespaces of Gyre's sandbox
+      if: runner.environment == 'github-hosted' && runner.os == 'Linux' # your own runners keep their settings
+      shell: bash
+      run: sudo sysctl --ignore kernel.apparmor_restrict_unprivileged_userns=0
+
+    - name: Fetch the base
+      if: inputs.base != ''
+      shell: bash
+      working-directory: ${{ inputs.directory }}
+      env:
+        BASE: ${{ inputs.base }}
+        TOKEN: ${{ inputs.token }}
+      run: |
+        # If the checkout has kept its credentials, a second header would be refused.
+        if ! git config --get-regexp '^http\..*extraheader$' >/dev/null; then
+          export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=http.$GITHUB_SERVER_URL/.extraHeader
+          GIT_CONFIG_VALUE_0="Authorization: Basic $(printf 'x-access-token:%s' "$TOKEN" | base64 | tr -d '\n')"
+          export GIT_CONFIG_VALUE_0
+        fi
+        base=refs/remotes/origin/$BASE
+        for depth in 100 10000 2147483647; do
+          [ "$(git rev-parse --is-shallow-repository)" = true ] || depth= # a complete history stays complete
+          git fetch --quiet --no-tags ${depth:+--depth "$depth"} origin "$(git rev-parse HEAD)" "+refs/heads/$BASE:$base"
+          if git merge-base HEAD "$base"; then break; fi
+        done
+
+    - name: Run Gyre
+      shell: bash
+      working-directory: ${{ inputs.directory }}
+      env:
+        GYRE_ACTION_ARGS: ${{ inputs.args }}
+        GYRE_ACTION_BUILD: ${{ inputs.build }}
+        GYRE_ACTION_FOR: ${{ inputs.for }}
+        GYRE_ACTION_BASE: ${{ inputs.base }}
+      run: |
+        # split sets words to the words of its argument. xargs removes quotes as a shell does, but expands nothing.
+        split() {
+          xargs printf '%s\n' <<<"$1" >"$RUNNER_TEMP/gyre-words"
+          words=()
+          while IFS= read -r word; do words+=("$word"); done <"$RUNNER_TEMP/gyre-words"
+        }
+        reports=$RUNNER_TEMP/gyre-reports
+        flags=(--junit "$reports/gyre.xml" --sarif "$reports/gyre.sarif" --summary "$reports/gyre.md")
+        if [ -n "$GYRE_ACTION_FOR" ]; then
+          first=${GITHUB_RUN_NUMBER}000000
+          flags+=(--for "$GYRE_ACTION_FOR" --seeds "$first..$((first + 999999))")
+        fi
+
+        build_base=
+        while IFS= read -r line; do
+          [[ $line = *[![:space:]]* ]] || continue
+          split "$line"
+          gyre build "${words[@]}" </dev/null
+          build_base+="${build_base:+ && }gyre build$(printf ' %q' "${words[@]}")"
+        done <<<"$GYRE_ACTION_BUILD"
+        if [ -n "$GYRE_ACTION_BASE" ]; then
+          flags+=(--base "refs/remotes/origin/$GYRE_ACTION_BASE" ${build_base:+--build "$build_base"})
+        fi
+
+        split "$GYRE_ACTION_ARGS"
+        touch "$RUNNER_TEMP/gyre-began"
+        gyre "${words[0]}" "${flags[@]}" "${words[@]:1}"
+
+    - name: Collect the summary and the saved failures
+      if: always() && steps.install.outcome == 'success'
+      shell: bash
+      run: |
+        reports=$RUNNER_TEMP/gyre-reports
+        [ -f "$reports/gyre.md" ] || exit 0
+        cat "$reports/gyre.md" >>"$GITHUB_STEP_SUMMARY"
+        find . -name .git -prune -o -type f -newer "$RUNNER_TEMP/gyre-began" \
+          \( -path '*/testdata/gyre/*' -o -name '*-found*.txt' -o -path '*/corpus/*' \) -print |
+          while IFS= read -r file; do
+            mkdir -p "$reports/${file%/*}"
+            cp "$file" "$reports/$file"
+          done
+
+    - name: Upload the reports
+      if: always() && steps.install.outcome == 'success'
+      uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+      with:
+        name: ${{ inputs.name }}
+        path: ${{ steps.paths.outputs.reports }}
+
+    # This is a step of its own, because actions/cache saves nothing after a job that has found a bug.
+    - name: Save the builds
+      if: always() && steps.install.outcome == 'success'
+      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      with:
+        path: ${{ steps.paths.outputs.caches }}
+        key: ${{ steps.cache.outputs.cache-primary-key }}

@@ -1,0 +1,41 @@
+package deploy_test
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"testing"
+)
+
+func TestMergeOfShardsKeepsTheWorstExitCode(t *testing.T) {
+	s := newShell(t, `case $1 in
+		list | corpus) exit ;;
+		fuzz) echo >"$GYRE_OUT/found/campaign.journal" ;;
+		esac
+		for name in junit.xml gyre.sarif summary.md; do echo "code $CODE" >"$GYRE_OUT/$name"; done
+		exit $CODE`)
+	err := errors.Join(os.CopyFS(s.dir+"/deploy", os.DirFS(".")), os.CopyFS(s.dir+"/.ci", os.DirFS("../.ci")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, subject := range []string{"tests", "programs", "model"} {
+		for _, c := range []struct{ first, second, merged int }{{0, 0, 0}, {3, 0, 3}, {1, 3, 1}, {3, 1, 1}, {4, 0, 2}} {
+			if subject == "model" && c.merged == 1 {
+				continue // Its merge replays the files of the findings, and there are none here.
+			}
+			env := "export GYRE=gyre GYRE_ALGORITHM=reference GYRE_TARGET=x GYRE_SUBJECT=" + subject + "; "
+			for i, code := range []int{c.first, c.second} {
+				want := code
+				if code == 1 { // The merge reports findings.
+					want = 0
+				}
+				s.run(env+fmt.Sprintf("CODE=%d GYRE_OUT=shard-%d deploy/campaign shard", code, i), want)
+			}
+			s.run(env+"GYRE_OUT=merged deploy/campaign merge shard-*", c.merged)
+			if c.merged == 1 || c.merged == 3 {
+				s.run(fmt.Sprintf("grep -x 'code %d' merged/junit.xml", c.merged), 0)
+			}
+			s.run("rm -r shard-* merged", 0)
+		}
+	}
+}
