@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -16,12 +17,19 @@ import (
 func initCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "init [DIR]",
-		Short: "Write the first scenario of a Kubernetes operator",
-		Long: `Init reads the config directory of a kubebuilder or operator-sdk project, and writes the scenario
-operator.txt. That installs what make deploy does, runs the operator as its Deployment says, and applies and deletes its
-samples. Init then prints the commands that build the operator and test it.
+		Short: "Write a first scenario and the workflow for CI",
+		Long: `Init reads the Go module in DIR, writes the files with which it uses Gyre, and prints the commands to run
+next. It never overwrites a file, and runs none of your code.
 
-It never overwrites a file.`,
+For a service, it writes the scenario service.txt and a client in gyreclient. It finds in the source how the service is
+configured, whether it uses Postgres or Redis, its migrations and its HTTP routes. The scenario checks that the service
+answers again after faults, and its comments say how to check your data too.
+
+For a kubebuilder or operator-sdk project, it writes the scenario operator.txt. That installs what make deploy does,
+runs the operator as its Deployment says, and applies and deletes its samples.
+
+For every module, it writes a workflow for GitHub, or for GitLab if the repository is there. The workflow runs
+gyre test, and the scenario if there is one.`,
 		Example: `  gyre init`,
 		Args:    command.AtMostArgs(1, "one directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -43,23 +51,29 @@ It never overwrites a file.`,
 
 // applyProposal creates those files of a proposal that the project in dir lacks, and prints them and what to do next.
 func applyProposal(w io.Writer, dir string, p *scaffold.Proposal) error {
-	for _, f := range p.Files {
+	width := cli.Width(cli.PageWidth)
+	for i, f := range p.Files {
 		created, err := f.Create(dir)
 		if err != nil {
 			return err
 		}
-		if path := cli.Printable(filepath.Join(dir, f.Path)); created {
-			fmt.Fprintf(w, "Wrote %s:\n\n", path)
-		} else {
-			fmt.Fprintf(w, "%s exists, and stays as it is. A new one would be:\n\n", path)
+		path := cli.Printable(filepath.Join(dir, f.Path))
+		switch {
+		case f.Summary != "" && created:
+			fmt.Fprintln(w, strings.Join(cli.Wrap("Wrote "+path+", which "+f.Summary+".", width), "\n"))
+		case f.Summary != "":
+			fmt.Fprintf(w, "%s exists, and stays as it is.\n", path)
+		case created:
+			fmt.Fprintf(w, "Wrote %s:\n\n%s", path, indented(f.Text))
+		default:
+			fmt.Fprintf(w, "%s exists, and stays as it is. A new one would be:\n\n%s", path, indented(f.Text))
 		}
-		for line := range strings.Lines(f.Text) {
-			fmt.Fprint(w, "  ", line)
+		if f.Summary == "" || i == len(p.Files)-1 {
+			fmt.Fprintln(w)
 		}
-		fmt.Fprintln(w)
 	}
 	for _, note := range p.Notes {
-		fmt.Fprintf(w, "%s\n\n", strings.Join(cli.Wrap(cli.Printable(note), cli.Width(cli.PageWidth)), "\n"))
+		fmt.Fprintf(w, "%s\n\n", strings.Join(cli.Wrap(cli.Printable(note), width), "\n"))
 	}
 	fmt.Fprint(w, "Next, run:\n\n")
 	if filepath.Clean(dir) != "." {
@@ -70,3 +84,6 @@ func applyProposal(w io.Writer, dir string, p *scaffold.Proposal) error {
 	}
 	return nil
 }
+
+// indented returns a text with two spaces before each line that is not empty.
+func indented(text string) string { return regexp.MustCompile(`(?m)^.`).ReplaceAllString(text, "  $0") }

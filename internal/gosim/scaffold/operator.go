@@ -80,7 +80,7 @@ func (o *operatorProject) propose() (*Proposal, error) {
 		return nil, err
 	}
 	o.addWorkload(definedKinds(manifests))
-	o.Files = []File{{operatorScenario, strings.Join(o.lines, "\n") + "\n"}}
+	o.Files = []File{{Path: operatorScenario, Text: strings.Join(o.lines, "\n") + "\n"}}
 	o.Commands = append(o.Commands, "gyre fuzz "+operatorScenario+" --for 10m")
 	return &o.Proposal, nil
 }

@@ -14,7 +14,7 @@ import (
 
 // A Proposal is what Gyre would add to a project.
 type Proposal struct {
-	Files    []File
+	Files    []File   // the scenario, if there is one, comes first
 	Notes    []string // what Gyre has had to guess or leave out
 	Commands []string // to run next, in the project's directory
 }
@@ -23,6 +23,8 @@ type Proposal struct {
 type File struct {
 	Path string // relative to the project's directory, with slashes
 	Text string
+	// Summary says what the file does, if its text is too long to be shown or of no interest.
+	Summary string
 }
 
 // A kind recognizes one kind of project in dir, and proposes its files. It returns nil for any other project. It may
@@ -34,13 +36,16 @@ func Propose(dir string, w io.Writer) (*Proposal, error) {
 	if _, err := os.ReadDir(dir); err != nil {
 		return nil, fmt.Errorf("%s: %w", dir, safefile.Bare(err))
 	}
-	for _, propose := range []kind{proposeForOperator} {
-		if p, err := propose(dir, w); p != nil || err != nil {
-			return p, err
+	for _, propose := range []kind{proposeForOperator, proposeForModule} {
+		p, err := propose(dir, w)
+		if err != nil {
+			return nil, err
+		}
+		if p != nil {
+			return p, p.addWorkflow(dir)
 		}
 	}
-	return nil, errors.New("found no kubebuilder or operator-sdk project, which has a directory config/default or " +
-		"config/manager (for other programs, gyre build --help shows a scenario)")
+	return nil, fmt.Errorf("%s has no go.mod: run gyre init in the root of a Go module, or name that directory", dir)
 }
 
 // Create writes the file into the project in dir. It reports false, and changes nothing, if the name is taken.

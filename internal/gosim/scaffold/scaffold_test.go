@@ -109,13 +109,13 @@ gyre fuzz operator.txt --for 10m`},
 
 func TestOtherProjectsAreRefused(t *testing.T) {
 	_, err := Propose(t.TempDir(), io.Discard)
-	programtest.WantError(t, "an empty directory", err, "found no kubebuilder or operator-sdk project")
+	programtest.WantError(t, "an empty directory", err, "has no go.mod")
 }
 
 func TestFileIsNeverOverwritten(t *testing.T) {
 	dir := t.TempDir()
 	for _, text := range []string{"first", "second"} {
-		if created, err := (File{"a/b.txt", text}).Create(dir); err != nil || created != (text == "first") {
+		if created, err := (File{Path: "a/b.txt", Text: text}).Create(dir); err != nil || created != (text == "first") {
 			t.Errorf("%s: got %v and the error %v", text, created, err)
 		}
 	}

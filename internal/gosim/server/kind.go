@@ -45,7 +45,7 @@ type Kind struct {
 	// takes precedence, but not all servers set these options on a Unix socket.
 	keepAlive func(user []string) keepAlive
 	// prepare readies the host's working directory, which is at home, for a start. It may be nil.
-	prepare func(ctx context.Context, executable, home string) error
+	prepare func(ctx context.Context, cmd *exec.Cmd, home string, schema []Script) error
 	// isReady reports whether the server answers requests.
 	isReady func(s *Server) bool
 }

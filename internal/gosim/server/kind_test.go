@@ -3,6 +3,7 @@ package server
 import (
 	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -88,7 +89,7 @@ func TestPostgresIsNotReadyBecauseOfAnOldLockFile(t *testing.T) {
 	if !postgres.isReady(s) {
 		t.Error("the status in the lock file is not read")
 	}
-	if err := preparePostgres(t.Context(), "postgres", s.home); err != nil || postgres.isReady(s) {
+	if err := preparePostgres(t.Context(), exec.Command("postgres"), s.home, nil); err != nil || postgres.isReady(s) {
 		t.Errorf("the lock file is left: %v", err)
 	}
 	if info, err := os.Stat(data); err != nil || os.PathSeparator == '/' && info.Mode().Perm() != 0o700 {

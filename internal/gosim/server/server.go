@@ -42,6 +42,7 @@ type Config struct {
 	// Polled makes it behave as in earlier releases, whose findings depend on that. Its timers fire only at fixed
 	// intervals, and it cannot change the keep-alive of its connections.
 	Polled bool
+	Schema []Script // with which a new database of Postgres begins
 }
 
 // Clocks are the readings of a host's clocks.
@@ -63,7 +64,7 @@ func (k *Kind) Start(ctx context.Context, cmd *exec.Cmd, c Config, now Clocks) (
 	dir := c.Root.Own + runDir
 	err = errors.Join(proctree.Available(), os.RemoveAll(dir), os.Mkdir(dir, 0o755))
 	if err == nil && k.prepare != nil {
-		err = k.prepare(ctx, cmd.Path, s.home)
+		err = k.prepare(ctx, cmd, s.home, c.Schema)
 	}
 	if err == nil {
 		s.shared, err = preload(cmd, dir, runDir)

@@ -39,7 +39,7 @@ func declarations() []declaration {
 		d.read = func(p *Plan, rest string) error { return p.parseGroup(d.verb(), usage, rest) }
 		return d
 	}
-	return append([]declaration{
+	return slices.Concat([]declaration{
 		group("host NODES [at TIME] [every SPAN] runs COMMAND",
 			"Servers. Exiting with an error is a failure, unless every restarts them."),
 		group("client NODES [at TIME] [every SPAN] runs COMMAND", "Programs that may fail. With every, they are restarted."),
@@ -47,7 +47,6 @@ func declarations() []declaration {
 		{"omit NODES", "These hosts never start. Shrinking writes it for hosts that a finding does not need.",
 			(*Plan).parseOmit},
 		{"role NAME says REGEXP", "An alias for the host whose program last printed a matching line.", (*Plan).parseRole},
-		{"files DIR", "Each host starts with a copy of the subdirectory of DIR that has its name.", (*Plan).parseFiles},
 		{"link A->B latency=SPAN [jitter=SPAN]",
 			"Sets the latency of a link; A<->B is both directions.", (*Plan).parseLink},
 		{"seed N", "The source of all randomness: decimal, hexadecimal, or a commit hash.",
@@ -104,7 +103,7 @@ func declarations() []declaration {
 		{"scenario PATH", "In a saved finding: the scenario in which it was found, and beside which its programs are.",
 			(*Plan).parseOrigin},
 		{"expect", "", (*Plan).parseExpect}, // see Expectations
-	}, clusterDeclarations()...)
+	}, fileDeclarations(), clusterDeclarations())
 }
 
 // Directives returns the usage and description of every kind of line that a scenario can contain, for help output.

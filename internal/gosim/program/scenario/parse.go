@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -415,14 +414,6 @@ func (p *Plan) parseClock(how string) error {
 	p.Clock = how
 	if how != ClockMoves && how != ClockStands {
 		return errors.New("clock: write clock moves (the default) or clock stands")
-	}
-	return nil
-}
-
-func (p *Plan) parseFiles(dir string) error {
-	p.Files = dir
-	if info, err := os.Stat(p.Path(dir)); err != nil || !info.IsDir() {
-		return fmt.Errorf("files: no such directory %q (it needs a subdirectory for each host that has files)", dir)
 	}
 	return nil
 }

@@ -23,7 +23,9 @@ type Plan struct {
 	Dir   string // of the scenario's file; programs are found from here
 	Story []string
 	// directory, relative to Dir, with a subdirectory of initial files per host
-	Files string
+	Files     string
+	HostFiles []HostPaths // further initial files
+	Schemas   []Schema
 	// directory that receives the hosts' files after the run; empty to discard them
 	Keep   string
 	Groups []Group
@@ -153,9 +155,7 @@ func (p *Plan) String() string {
 	for _, g := range p.Groups {
 		b.WriteString(g.String() + "\n")
 	}
-	if p.Files != "" {
-		fmt.Fprintf(&b, "files %s\n", p.Files)
-	}
+	b.WriteString(p.formatFiles())
 	for _, r := range p.Roles {
 		fmt.Fprintln(&b, r)
 	}

@@ -190,8 +190,8 @@ func (p *Plan) Executable(name string) string {
 }
 
 // Fingerprint returns a hash of the files that a run depends on besides its scenario: the executables, the hosts'
-// initial files and the manifests. It depends on their contents alone, so that it survives a fresh checkout and a build
-// that changes nothing.
+// initial files and schemas, and the manifests. It depends on their contents alone, so that it survives a fresh
+// checkout and a build that changes nothing.
 func (p *Plan) Fingerprint() string {
 	sum := sha256.New()
 	for _, name := range p.ProgramNames() {
@@ -201,6 +201,14 @@ func (p *Plan) Fingerprint() string {
 	}
 	if p.Files != "" {
 		hashTree(sum, p.Path(p.Files))
+	}
+	for _, host := range p.Hosts() {
+		for _, path := range p.FilesOf(host) {
+			hashTree(sum, p.Path(path))
+		}
+		for _, script := range p.SchemaOf(host) {
+			fmt.Fprintf(sum, "%q\n", script.SQL)
+		}
 	}
 	if p.HasCluster() {
 		for _, c := range p.Cluster().copies {

@@ -267,6 +267,11 @@ func (w *world) resetDisk(h *host) {
 	if w.plan.Files != "" {
 		err = errors.Join(err, disk.CopyFiles(dir, filepath.Join(w.plan.Path(w.plan.Files), h.name)))
 	}
+	for _, path := range w.plan.FilesOf(h.name) {
+		source, missing := filepath.EvalSymlinks(w.plan.Path(path))
+		target := filepath.Join(dir, path)
+		err = errors.Join(err, missing, os.MkdirAll(filepath.Dir(target), 0o777), disk.CopyFiles(target, source))
+	}
 	w.normalizeModTimes(h)
 	if h.disk != nil {
 		err = errors.Join(err, h.disk.Load())

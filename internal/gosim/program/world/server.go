@@ -136,6 +136,7 @@ func (n serverNode) start(ctx context.Context, now server.Clocks) (err error) {
 	}
 	n.cmd.Stdout, n.cmd.Stderr = n.output.file, n.output.file
 	config := server.Config{Root: n.host.fs, Seed: n.config.Seed, Polled: n.world.plan.Timers == scenario.TimersPolled}
+	config.Schema = n.world.plan.SchemaOf(n.host.name)
 	n.server, err = n.kind.Start(ctx, n.cmd, config, now)
 	return err
 }

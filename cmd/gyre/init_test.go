@@ -1,0 +1,101 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"gyre/internal/testkit/check"
+)
+
+// A userProject is a directory in which a test types commands of gyre.
+type userProject struct {
+	t   *testing.T
+	dir string
+}
+
+func (p userProject) write(name, text string) {
+	path := filepath.Join(p.dir, name)
+	check.Must(p.t, os.MkdirAll(filepath.Dir(path), 0o777))
+	check.Must(p.t, os.WriteFile(path, []byte(text), 0o666))
+}
+
+// gyre runs a command line, which must exit with a code and print a text. It returns all that was printed.
+func (p userProject) gyre(line string, wantCode int, want string) string {
+	p.t.Helper()
+	cmd := exec.Command(binary, strings.Fields(line)...)
+	cmd.Dir = p.dir
+	out, _ := cmd.CombinedOutput()
+	unwrapped := strings.Join(strings.Fields(string(out)), " ")
+	if code := cmd.ProcessState.ExitCode(); code != wantCode || !strings.Contains(unwrapped, want) {
+		p.t.Fatalf("gyre %s: exit code %d, want %d and %q:\n%s", line, code, wantCode, want, out)
+	}
+	return string(out)
+}
+
+// initAndBuild runs gyre init, and the builds that it prints.
+func (p userProject) initAndBuild() {
+	p.t.Helper()
+	for line := range strings.Lines(p.gyre("init", exitOK, "gyre run service.txt")) {
+		if flags, isBuild := strings.CutPrefix(line, "  gyre build "); isBuild {
+			p.gyre("build -ldflags=-w "+flags, exitOK, "")
+		}
+	}
+}
+
+// This service reads its answer from a file, so that one build shows each verdict.
+const serviceOfFile = `package main
+
+import (
+	"log"
+	"net/http"
+	"os"
+	"strconv"
+)
+
+func main() {
+	http.HandleFunc("GET /status", func(w http.ResponseWriter, r *http.Request) {
+		text, _ := os.ReadFile("etc/status")
+		status, _ := strconv.Atoi(string(text))
+		w.WriteHeader(status)
+	})
+	log.Fatal(http.ListenAndServe("127.0.0.1:9000", nil))
+}
+`
+
+func TestScenarioOfInitPassesOnlyIfTheServiceAnswers(t *testing.T) {
+	needSandbox(t)
+	t.Parallel()
+	p := userProject{t, t.TempDir()}
+	p.write("go.mod", "module shop\n\ngo 1.22\n")
+	p.write(".git/HEAD", "")
+	p.write("main.go", serviceOfFile)
+	p.write("etc/status", "200")
+	p.initAndBuild()
+	p.gyre("run service.txt", exitOK, "holds")
+	for status, want := range map[string]string{
+		"500": "GET /status: 500 Internal Server Error", "404": "no request succeeds", "0": "panic serving",
+	} {
+		p.write("etc/status", status)
+		p.gyre("run service.txt --no-explain", exitViolated, want)
+	}
+
+	p.write("service.txt", "mine")
+	p.gyre("init", exitOK, "service.txt exists, and stays as it is")
+	if text, _ := os.ReadFile(filepath.Join(p.dir, "service.txt")); string(text) != "mine" {
+		t.Errorf("gyre init has overwritten the scenario with:\n%s", text)
+	}
+}
+
+func TestScenarioOfInitHasNoVerdictWithoutAClient(t *testing.T) {
+	needSandbox(t)
+	t.Parallel()
+	p := userProject{t, t.TempDir()}
+	p.write("go.mod", "module shop\n\ngo 1.22\n")
+	p.write(".git/HEAD", "")
+	p.write("main.go", "package main\n\nimport \"net\"\n\nfunc main() {\n\tl, _ := net.Listen(\"tcp\", \":70\")\n\tl.Accept()\n}\n")
+	p.initAndBuild()
+	p.gyre("run service.txt", exitInconclusive, "unknown")
+}

@@ -1,0 +1,229 @@
+package scaffold
+
+import (
+	"cmp"
+	"io/fs"
+	"net/url"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"gyre/internal/cli"
+)
+
+// This file adds the servers that a service depends on to its scenario.
+
+var (
+	postgresDriver = regexp.MustCompile(`lib/pq$|jackc/pgx|gorm.io/driver/postgres|go-pg/pg|bun/driver/pgdriver`)
+	redisClient    = regexp.MustCompile(`go-redis|redigo|rueidis|valkey-go|mediocregopher/radix|hibiken/asynq`)
+	postgresDSN    = regexp.MustCompile(`postgres(?:ql)?://[^\s"']+|^[\w=. -]*\bdbname=[\w-]+[\w=. -]*$`)
+	dsnKeyword     = regexp.MustCompile(`\b(host|user|dbname)=(\S+)`)
+	isPlainName    = regexp.MustCompile(`^[a-zA-Z][\w-]*$`).MatchString
+	isHostName     = regexp.MustCompile(`^[a-z][a-z0-9.-]*$`).MatchString
+)
+
+// A database says how a service reaches Postgres.
+type database struct{ host, user, name string }
+
+// usualDatabase returns the database of the first connection string in the service's source or files, with Gyre's
+// defaults for what that lacks. The service then finds it even if Gyre misses the setting that names it.
+func (s *serviceProject) usualDatabase() (d database, isNamed bool) {
+	texts := s.command.literals(postgresDSN)
+	for _, root := range s.ownFiles {
+		s.module.walk(root, func(name string) {
+			if regexp.MustCompile(`\.(ya?ml|json|toml|ini|conf|env)$`).MatchString(name) {
+				text, _ := fs.ReadFile(s.module.files, name)
+				texts = append(texts, string(text))
+			}
+		})
+	}
+	parts := map[string]string{}
+	for _, text := range texts {
+		dsn := postgresDSN.FindString(text)
+		if u, err := url.Parse(dsn); err == nil && u.Hostname() != "" {
+			parts["host"], parts["dbname"] = u.Hostname(), strings.TrimPrefix(u.Path, "/")
+			parts["user"] = cmp.Or(u.User.Username(), u.Query().Get("user"))
+		} else {
+			for _, pair := range dsnKeyword.FindAllStringSubmatch(dsn, -1) {
+				parts[pair[1]] = pair[2]
+			}
+		}
+		if len(parts) > 0 {
+			break
+		}
+	}
+	d = database{"db", "postgres", "postgres"}
+	// A connection to localhost reaches the only host that listens on the port.
+	if host := parts["host"]; isHostName(host) && host != "localhost" && host != serviceHost {
+		d.host = host
+	}
+	if isPlainName(parts["user"]) {
+		d.user = parts["user"]
+	}
+	if isPlainName(parts["dbname"]) {
+		d.name = parts["dbname"]
+	}
+	return d, len(parts) > 0
+}
+
+func (s *serviceProject) addPostgres() {
+	if !s.command.importsAny(postgresDriver) {
+		return
+	}
+	d, isNamed := s.usualDatabase()
+	address := "postgres://" + d.user + "@" + d.host + "/" + d.name + "?sslmode=disable"
+	const owner = `(^|_)(DB|DATABASE|POSTGRES|POSTGRESQL|PG|PSQL|SQL)_?`
+	urls := slices.Concat(
+		s.takeFunc(func(one setting) bool { return postgresDSN.MatchString(one.byDefault) }),
+		s.take(owner+`(URL|URI|DSN|SOURCE|CONN|CONN_?STR(ING)?|CONNECTION(_STRING)?)$|(^|_)DSN$`),
+		s.takeFunc(func(one setting) bool {
+			isBare := slices.Contains([]string{"DB", "DATABASE", "POSTGRES", "PG"}, one.key())
+			return isBare && one.isCertain && one.byDefault == ""
+		}),
+	)
+	isSet := s.set(urls, address)
+	for _, part := range [][2]string{
+		{`HOST(NAME)?`, d.host}, {`PORT`, "5432"}, {`ADDR(ESS)?`, d.host + ":5432"}, {`USER(NAME)?`, d.user},
+		{`PASS(WORD)?`, "unused"}, {`(NAME|DB|DATABASE|DBNAME)`, d.name}, {`SSL_?MODE`, "disable"},
+	} {
+		isSet = s.set(s.take(owner+part[0]+"$"), part[1]) || isSet
+	}
+	if !isSet && !isNamed {
+		// The drivers take from these variables whatever a connection string leaves out.
+		s.variables = append(s.variables, "PGHOST="+d.host, "PGUSER="+d.user, "PGSSLMODE=disable")
+		s.note("The source does not show which setting names the database. Give the service %s.", address)
+	}
+	command := "postgres"
+	if d.name != d.user {
+		command = "POSTGRES_DB=" + d.name + " " + command
+	}
+	if d.user != "postgres" {
+		command = "POSTGRES_USER=" + d.user + " " + command
+	}
+	s.add("host %s runs %s", d.host, command)
+	s.addSchema(d.host)
+	s.add("")
+}
+
+var (
+	migrationLibrary = regexp.MustCompile(`golang-migrate/migrate|pressly/goose|sql-migrate|jackc/tern|dbmate|bun/migrate`)
+	createsTable     = regexp.MustCompile(`(?i)\bCREATE\s+TABLE\b`)
+	otherSQL         = regexp.MustCompile(`(?i)mysql|sqlite|mssql|clickhouse|(^|/)(examples?|docs?|tests?|e2e)/`)
+	embedsSQL        = regexp.MustCompile(`^//go:embed .*(\.sql|migrat|schema)`)
+)
+
+// migratesItself reports whether a command appears to create its own tables.
+func (c *command) migratesItself() bool {
+	for _, f := range c.files {
+		for _, group := range f.Comments {
+			for _, comment := range group.List {
+				if embedsSQL.MatchString(comment.Text) {
+					return true
+				}
+			}
+		}
+	}
+	return c.importsAny(migrationLibrary) || len(c.literals(createsTable)) > 0 ||
+		len(c.literals(regexp.MustCompile(`^[\w./-]+\.sql$`))) > 0 || c.calls(regexp.MustCompile(`^AutoMigrate$`))
+}
+
+// addSchema makes sure that the database has its tables: either the service creates them, or a schema line does.
+func (s *serviceProject) addSchema(host string) {
+	schema := s.module.findSchema()
+	switch {
+	case s.command.migratesItself():
+		s.set(s.take(`(^|_)(RUN_MIGRATIONS?|AUTO_?MIGRATE|MIGRATE_ON_START(UP)?)$`), "true")
+		s.comment("The service appears to create its own tables. If it does not, add:")
+		s.add("# schema %s on %s", cmp.Or(schema, "schema.sql"), host)
+	case schema != "":
+		s.add("schema %s on %s", schema, host)
+	default:
+		s.comment("The database is empty. Name an SQL file or a directory of migrations:")
+		s.add("# schema schema.sql on %s", host)
+		s.note("Gyre has found no SQL file that creates tables, so the database is empty. Add a schema line.")
+	}
+}
+
+// findSchema returns the directory of migrations or else the SQL file that creates the module's tables, or "".
+func (m *module) findSchema() string {
+	var migrations, files []string
+	m.walk(".", func(name string) {
+		if path.Ext(name) != ".sql" || !isWord(name) || otherSQL.MatchString(name) {
+			return
+		}
+		if text, _ := fs.ReadFile(m.files, name); !createsTable.Match(text) {
+			return
+		}
+		isNumbered := regexp.MustCompile(`^V?\d`).MatchString
+		switch dir := path.Dir(name); {
+		case dir != "." && isNumbered(path.Base(name)):
+			migrations = append(migrations, dir)
+		case path.Dir(dir) != "." && isNumbered(path.Base(dir)): // a directory for each migration
+			migrations = append(migrations, path.Dir(dir))
+		default:
+			files = append(files, name)
+		}
+	})
+	if len(migrations) > 0 {
+		return migrations[0]
+	}
+	if i := slices.IndexFunc(files, func(name string) bool { return path.Base(name) == "schema.sql" }); i >= 0 {
+		return files[i]
+	}
+	return strings.Join(files, ",")
+}
+
+func (s *serviceProject) addRedis() {
+	if !s.command.importsAny(redisClient) {
+		return
+	}
+	host := "redis"
+	named := s.command.literals(regexp.MustCompile(`^(redis://)?[a-z][a-z0-9.-]*:6379`))
+	if len(named) > 0 && !strings.Contains(named[0], "localhost") {
+		host, _, _ = strings.Cut(strings.TrimPrefix(named[0], "redis://"), ":")
+	}
+	const owner = `(^|_)(REDIS|VALKEY)_?`
+	hasAddress := func(one setting) bool { return strings.HasSuffix(one.byDefault, ":6379") }
+	hasURL := func(one setting) bool { return strings.HasPrefix(one.byDefault, "redis://") }
+	urls, addresses := s.takeFunc(hasURL), s.takeFunc(hasAddress)
+	urls = append(urls, s.take(owner+`(URL|URI|DSN)$`)...)
+	addresses = append(addresses, s.take(owner+`(ADDR|ADDRESS|SERVER)$|^REDIS$`)...)
+	ports, hosts := s.take(owner+`PORT$`), s.take(owner+`HOST$`)
+	if len(ports) == 0 { // The host is then the whole address.
+		addresses, hosts = append(addresses, hosts...), nil
+	}
+	if !s.command.calls(regexp.MustCompile(`^(Must)?ParseURL$|^DialURL|^ParseRedisURI$`)) {
+		urls, addresses = nil, append(addresses, urls...)
+	}
+	s.set(urls, "redis://"+host+":6379")
+	s.set(addresses, host+":6379")
+	s.set(hosts, host)
+	s.set(ports, "6379")
+	if len(urls)+len(addresses)+len(hosts) == 0 && len(named) == 0 {
+		s.note("The source does not show which setting names Redis. Give the service %s:6379.", host)
+	}
+	s.add("host %s runs redis-server --appendonly yes", host)
+	s.add("")
+}
+
+// noteOtherServers names the servers that the service uses and that Gyre cannot run.
+func (s *serviceProject) noteOtherServers() {
+	var names []string
+	for _, server := range [][2]string{
+		{"MySQL", `go-sql-driver/mysql|driver/mysql`}, {"MongoDB", `mongo-driver`}, {"Kafka", `sarama|kafka-go|franz-go`},
+		{"RabbitMQ", `amqp`}, {"NATS", `nats-io/nats\.go`}, {"Elasticsearch", `go-elasticsearch|olivere/elastic`},
+		{"AWS", `aws-sdk-go`}, {"Google Cloud", `^cloud\.google\.com/go`},
+	} {
+		if s.command.importsAny(regexp.MustCompile(server[1])) {
+			names = append(names, server[0])
+		}
+	}
+	if len(names) > 0 {
+		s.note("The service also has a client for %s. A host runs only Go programs, Postgres and Redis, so turn that "+
+			"part off, or add a host with a server or a fake that is written in Go.", cli.Few(names))
+	}
+	if s.command.importsAny(regexp.MustCompile(`^C$|mattn/go-sqlite3`)) {
+		s.note("The service uses cgo. Set CGO_ENABLED=1 for gyre build.")
+	}
+}

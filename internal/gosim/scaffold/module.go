@@ -1,0 +1,194 @@
+package scaffold
+
+import (
+	"go/ast"
+	"go/build"
+	"go/parser"
+	"go/token"
+	"io"
+	"io/fs"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// A module is the parsed source of a Go module. It has no types, so that reading it needs neither its dependencies nor
+// a build.
+type module struct {
+	files    fs.FS
+	path     string
+	packages map[string][]*ast.File // by directory, without tests
+	hasTests bool
+}
+
+var modulePath = regexp.MustCompile(`(?m)^module\s+"?([^\s"]+)`)
+
+// readModule parses the files that a build for Linux would use. It returns nil if there is no go.mod. A file that does
+// not parse is left to the compiler to report.
+func readModule(files fs.FS) *module {
+	goMod, _ := fs.ReadFile(files, "go.mod")
+	found := modulePath.FindSubmatch(goMod)
+	if found == nil {
+		return nil
+	}
+	m := &module{files: files, path: string(found[1]), packages: map[string][]*ast.File{}}
+	linux := build.Default
+	linux.GOOS, linux.JoinPath = "linux", path.Join
+	linux.OpenFile = func(name string) (io.ReadCloser, error) { return files.Open(name) }
+	m.walk(".", func(name string) {
+		dir := path.Dir(name)
+		if isBuilt, _ := linux.MatchFile(dir, path.Base(name)); !isBuilt || path.Ext(name) != ".go" {
+			return
+		}
+		if strings.HasSuffix(name, "_test.go") {
+			m.hasTests = true
+			return
+		}
+		text, _ := fs.ReadFile(files, name)
+		f, err := parser.ParseFile(token.NewFileSet(), name, text, parser.ParseComments|parser.SkipObjectResolution)
+		if err == nil {
+			m.packages[dir] = append(m.packages[dir], f)
+		}
+	})
+	return m
+}
+
+// walk calls visit for each regular file at or below root that belongs to the module and is no test data.
+func (m *module) walk(root string, visit func(name string)) {
+	_ = fs.WalkDir(m.files, root, func(name string, e fs.DirEntry, err error) error {
+		switch {
+		case err != nil: // What cannot be read is not proposed.
+		case e.Type().IsRegular():
+			visit(name)
+		case e.IsDir() && name != root && (foreignDir.MatchString(e.Name()) || m.has(name+"/go.mod")):
+			return fs.SkipDir
+		}
+		return nil
+	})
+}
+
+var foreignDir = regexp.MustCompile(`^([._].*|testdata|vendor|node_modules)$`)
+
+func (m *module) has(name string) bool {
+	_, err := fs.Stat(m.files, name)
+	return err == nil
+}
+
+// A command is a main package, together with the packages of the module that it imports.
+type command struct {
+	dir       string
+	files     []*ast.File
+	imports   []string          // from other modules and the standard library
+	constants map[string]string // the values of names that are declared with a literal
+}
+
+var auxiliaryDir = regexp.MustCompile(`(^|/)(examples?|docs?|tools|hack|scripts|tests?|e2e|` + clientDir + `)(/|$)`)
+
+// commands returns the module's main packages in the order of their directories, without examples and tools.
+func (m *module) commands() (commands []*command) {
+	for _, dir := range slices.Sorted(maps.Keys(m.packages)) {
+		if m.packages[dir][0].Name.Name == "main" && isWord(dir) && !auxiliaryDir.MatchString(dir) {
+			commands = append(commands, m.command(dir))
+		}
+	}
+	return commands
+}
+
+func (m *module) command(dir string) *command {
+	c := &command{dir: dir, constants: map[string]string{}}
+	for dirs, i := []string{dir}, 0; i < len(dirs); i++ {
+		for _, f := range m.packages[dirs[i]] {
+			c.files = append(c.files, f)
+			for _, spec := range f.Imports {
+				imported, _ := strconv.Unquote(spec.Path.Value)
+				below, isOwn := strings.CutPrefix(imported+"/", m.path+"/")
+				below = path.Clean(below)
+				if !isOwn {
+					c.imports = append(c.imports, imported)
+				} else if !slices.Contains(dirs, below) {
+					dirs = append(dirs, below)
+				}
+			}
+		}
+	}
+	for spec := range nodes[*ast.ValueSpec](c) {
+		for i, value := range spec.Values {
+			if _, isTaken := c.constants[spec.Names[i].Name]; !isTaken && c.text(value) != "" {
+				c.constants[spec.Names[i].Name] = c.text(value)
+			}
+		}
+	}
+	return c
+}
+
+// nodes iterates over the syntax nodes of one type in a command's source.
+func nodes[T ast.Node](c *command) func(yield func(T) bool) {
+	return func(yield func(T) bool) {
+		for _, f := range c.files {
+			for n := range ast.Preorder(f) {
+				if t, ok := n.(T); ok && !yield(t) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// text returns the value of a string or an integer that is a literal or names one, or else "".
+func (c *command) text(e ast.Expr) string {
+	switch e := e.(type) {
+	case *ast.BasicLit:
+		if e.Kind == token.INT {
+			return e.Value
+		}
+		text, _ := strconv.Unquote(e.Value)
+		return text
+	case *ast.Ident:
+		return c.constants[e.Name]
+	case *ast.SelectorExpr:
+		return c.constants[e.Sel.Name]
+	case *ast.BinaryExpr:
+		if x, y := c.text(e.X), c.text(e.Y); e.Op == token.ADD && x != "" && y != "" {
+			return x + y
+		}
+	}
+	return ""
+}
+
+// literals returns the command's literals that match a pattern.
+func (c *command) literals(pattern *regexp.Regexp) (texts []string) {
+	for literal := range nodes[*ast.BasicLit](c) {
+		if text := c.text(literal); pattern.MatchString(text) {
+			texts = append(texts, text)
+		}
+	}
+	return texts
+}
+
+func (c *command) importsAny(pattern *regexp.Regexp) bool {
+	return slices.ContainsFunc(c.imports, pattern.MatchString)
+}
+
+// calls reports whether the command calls a function or a method whose name matches a pattern.
+func (c *command) calls(pattern *regexp.Regexp) bool {
+	for call := range nodes[*ast.CallExpr](c) {
+		if pattern.MatchString(lastName(call.Fun)) {
+			return true
+		}
+	}
+	return false
+}
+
+// lastName returns the name of an identifier, or the last name of a selector, or else "".
+func lastName(e ast.Expr) string {
+	switch e := e.(type) {
+	case *ast.Ident:
+		return e.Name
+	case *ast.SelectorExpr:
+		return e.Sel.Name
+	}
+	return ""
+}

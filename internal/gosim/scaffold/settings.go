@@ -1,0 +1,186 @@
+package scaffold
+
+import (
+	"cmp"
+	"go/ast"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A setting is an environment variable or a flag that a command appears to read.
+type setting struct {
+	name      string
+	isFlag    bool
+	byDefault string // "" if it has no default, or that is unknown
+	isCertain bool   // the source shows that it is read, and not only its name
+}
+
+// key returns the setting's name in the form of a variable, so that -db-url and DB_URL match the same patterns.
+func (s setting) key() string {
+	return strings.ToUpper(strings.NewReplacer("-", "_", ".", "_").Replace(s.name))
+}
+
+var (
+	variableName   = regexp.MustCompile(`^[A-Z][A-Z0-9_]*[A-Z0-9]$`)
+	variablePrefix = regexp.MustCompile(`^[A-Z]+_$`)
+	flagName       = regexp.MustCompile(`^[a-zA-Z][\w.-]*$`)
+	definesFlag    = regexp.MustCompile(`^(String|Int|Int64|Uint|Uint16|Bool)(Var)?(P)?$`)
+)
+
+// settings returns the variables and the flags of a command. Each name occurs once.
+func (c *command) settings() (all []setting) {
+	add := func(s setting) {
+		if i := slices.IndexFunc(all, func(old setting) bool { return old.name == s.name }); i >= 0 {
+			all[i].byDefault = cmp.Or(all[i].byDefault, s.byDefault)
+		} else if s.isFlag && flagName.MatchString(s.name) || variableName.MatchString(s.name) {
+			all = append(all, s)
+		}
+	}
+	for call := range nodes[*ast.CallExpr](c) {
+		add(c.settingOfCall(call))
+	}
+	// Libraries that fill in a struct are given the prefix of its variables elsewhere.
+	prefix := ""
+	if prefixes := c.literals(variablePrefix); len(prefixes) == 1 {
+		prefix = prefixes[0]
+	}
+	for field := range nodes[*ast.Field](c) {
+		if field.Tag != nil {
+			tag := reflect.StructTag(c.text(field.Tag))
+			name, _, _ := strings.Cut(cmp.Or(tag.Get("env"), tag.Get("envconfig"), tag.Get("mapstructure")), ",")
+			byDefault := cmp.Or(tag.Get("envDefault"), tag.Get("default"), tag.Get("env-default"))
+			if name != "" {
+				add(setting{name: prefix + name, byDefault: byDefault, isCertain: true})
+			}
+		}
+	}
+	// A table of options has the variables as its keys, and usually their defaults as the first literal of a value.
+	for entry := range nodes[*ast.KeyValueExpr](c) {
+		if key, isLiteral := entry.Key.(*ast.BasicLit); isLiteral {
+			add(setting{name: c.text(key), byDefault: c.firstLiteral(entry.Value)})
+		}
+	}
+	for _, name := range c.literals(variableName) {
+		add(setting{name: name})
+	}
+	return all
+}
+
+// settingOfCall returns the setting that a call such as flag.String or os.Getenv reads, or the zero setting.
+func (c *command) settingOfCall(call *ast.CallExpr) setting {
+	function, args := lastName(call.Fun), call.Args
+	if form := definesFlag.FindStringSubmatch(function); form != nil {
+		// The arguments are the pointer of a Var, the name, the shorthand of a P, the default and the usage.
+		name := min(len(form[2]), 1)
+		if byDefault := name + 1 + len(form[3]); len(args) == byDefault+2 {
+			s := setting{name: c.text(args[name]), isFlag: true, byDefault: c.text(args[byDefault]), isCertain: true}
+			if inner, isCall := args[byDefault].(*ast.CallExpr); isCall {
+				s.byDefault = c.settingOfCall(inner).byDefault
+			}
+			return s
+		}
+	}
+	switch {
+	case function == "Or" && len(args) == 2: // cmp.Or(os.Getenv(name), byDefault)
+		if inner, isCall := args[0].(*ast.CallExpr); isCall {
+			s := c.settingOfCall(inner)
+			s.byDefault = c.text(args[1])
+			return s
+		}
+	case strings.Contains(strings.ToLower(function), "env") && function != "Setenv" && len(args) > 0:
+		s := setting{name: c.text(args[0]), isCertain: true}
+		if len(args) > 1 {
+			s.byDefault = c.text(args[1])
+		}
+		return s
+	}
+	return setting{}
+}
+
+func (c *command) firstLiteral(in ast.Node) string {
+	for n := range ast.Preorder(in) {
+		if literal, ok := n.(*ast.BasicLit); ok {
+			return c.text(literal)
+		}
+	}
+	return ""
+}
+
+// An invocation is the command line of a program in the making.
+type invocation struct {
+	unset     []setting
+	variables []string
+	flags     []string
+}
+
+// isUnrelated matches the settings of tests, of systemd and of tools that watch the service.
+var isUnrelated = regexp.MustCompile(
+	`TEST|SENTRY|METRIC|PPROF|DEBUG|OTEL|_FILE$|^(NOTIFY_SOCKET|LISTEN_(PID|FDS)|WATCHDOG_USEC)$`).MatchString
+
+// take removes and returns the settings that are not set yet and whose keys match a pattern.
+func (in *invocation) take(pattern string) []setting {
+	matches := regexp.MustCompile(pattern).MatchString
+	return in.takeFunc(func(s setting) bool { return matches(s.key()) })
+}
+
+func (in *invocation) takeFunc(matches func(setting) bool) (taken []setting) {
+	in.unset = slices.DeleteFunc(in.unset, func(s setting) bool {
+		isTaken := matches(s) && !isUnrelated(s.key())
+		if isTaken {
+			taken = append(taken, s)
+		}
+		return isTaken
+	})
+	return taken
+}
+
+// set gives a value to some settings, and reports whether there are any.
+func (in *invocation) set(settings []setting, value string) bool {
+	for _, s := range settings {
+		switch {
+		case !s.isFlag:
+			in.variables = append(in.variables, s.name+"="+value)
+		case len(s.name) == 1:
+			in.flags = append(in.flags, "-"+s.name+"="+value)
+		default: // Package flag accepts two dashes, and pflag demands them.
+			in.flags = append(in.flags, "--"+s.name+"="+value)
+		}
+	}
+	return len(settings) > 0
+}
+
+// variablesWithoutValue returns the variables that the program reads, and that have neither a value nor a known
+// default.
+func (in *invocation) variablesWithoutValue() (names []string) {
+	for _, s := range in.unset {
+		if s.isCertain && !s.isFlag && s.byDefault == "" && !isUnrelated(s.name) {
+			names = append(names, s.name)
+		}
+	}
+	return names
+}
+
+var servingSubcommand = regexp.MustCompile(`^(serve|server|start|run)\b`)
+
+// subcommand returns the subcommand of cobra or urfave/cli that starts the server, or "".
+func (c *command) subcommand() string {
+	if !c.importsAny(regexp.MustCompile(`spf13/cobra|urfave/cli`)) {
+		return ""
+	}
+	var names []string
+	for literal := range nodes[*ast.CompositeLit](c) {
+		for _, element := range literal.Elts {
+			entry, isEntry := element.(*ast.KeyValueExpr)
+			if isEntry && (lastName(entry.Key) == "Use" || lastName(entry.Key) == "Name") &&
+				(literal.Type == nil || lastName(literal.Type) == "Command") {
+				names = append(names, c.text(entry.Value))
+			}
+		}
+	}
+	if i := slices.IndexFunc(names, servingSubcommand.MatchString); i >= 0 && len(names) > 1 {
+		return servingSubcommand.FindString(names[i])
+	}
+	return ""
+}
