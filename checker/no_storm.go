@@ -56,7 +56,7 @@ type meter struct {
 func (*noStorm) about() verdict.Property {
 	return verdict.Property{Name: "no-storm", Mode: verdict.Always,
 		Why: "routers and programs do not repeat without a pause, in a tight loop, what is refused; a router sends no more " +
-			"requests than its limiter allows, and none once all has come to rest"}
+			"requests than its limiter allows, and none once all has converged"}
 }
 
 // follow watches for request storms. It passes each request, reply and bind (a program's request to host a

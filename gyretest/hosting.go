@@ -12,6 +12,7 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/trace"
 	"gyre/internal/ziti/corpus"
 	"gyre/model"
@@ -203,8 +204,8 @@ func (f *HostingFinding) String() string {
 	if f.Seed == 0 {
 		where = "scenario " + f.Plan.Name
 	}
-	fmt.Fprintf(&b, "%s, %s: %s\n", where, f.Bucket, f.Text)
-	indented := strings.ReplaceAll(strings.TrimSuffix(f.Plan.String(), "\n"), "\n", "\n    ")
+	fmt.Fprintf(&b, "%s, %s: %s\n", where, display.Bucket(f.Bucket), f.Text)
+	indented := strings.ReplaceAll(strings.TrimSuffix(display.Scenario(f.Plan.String()), "\n"), "\n", "\n    ")
 	fmt.Fprintf(&b, "%s\n\n    %s\n", cli.Shrunk(f.From, len(f.Plan.Steps)), indented)
 	fmt.Fprintf(&b, "\n# %s\n%s\n", trace.Legend, strings.Join(f.Trace, "\n"))
 	if f.Repeat != "" {

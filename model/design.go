@@ -245,8 +245,8 @@ func (d *Design) knobs() []Knob {
 	}
 	everyFix := ^Mends(0)
 	return append(list,
-		Knob{Name: "mends", What: prefix + "our changes (all, all-reap, or some of " + everyFix.String() + ")",
-			words: &d.Mends},
+		Knob{Name: "mends", words: &d.Mends,
+			What: prefix + "our fixes; also written fixes= (all, all-reap, or some of " + everyFix.String() + ")"},
 		Knob{Name: "gossip-cost", What: prefix + "a controller's worker needs up to this long for a message",
 			duration: &d.Cost},
 		Knob{Name: "started-within", What: prefix + "the controllers were started up to this far apart",

@@ -273,12 +273,20 @@ func (k Knob) minCount() int64 {
 // countMax is the maximum of most counts.
 const countMax = 1 << 20
 
+// SettingName returns the name under which a setting is stored. That is name itself, unless it is a synonym.
+func SettingName(name string) string {
+	if name == "fixes" {
+		return "mends"
+	}
+	return name
+}
+
 // Set parses value and assigns it to the named parameter. It fails if the value is out of the parameter's range.
 // If the name is unknown, the error lists all names.
 func (p *Params) Set(name, value string) error {
 	var names []string
 	for _, knob := range p.AllKnobs() {
-		if knob.Name == name {
+		if knob.Name == SettingName(name) {
 			if err := knob.assign(value); err != nil {
 				return fmt.Errorf("%s: %w", name, err)
 			}

@@ -16,6 +16,7 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/expect"
@@ -169,7 +170,8 @@ func (s *clusterSubject) Totals() string {
 	for _, gone := range s.result.Gone { // The test says itself why these are stale.
 		notes = slices.DeleteFunc(notes, func(note string) bool { return note == gone.File.Path+": "+gone.Why })
 	}
-	totals := fmt.Sprintf("%s in %s of virtual time", cli.Plural(int(s.result.Seeds), "plan"), s.result.Virtual)
+	totals := fmt.Sprintf("%s in %s of virtual time", cli.Plural(int(s.result.Seeds), "scenario"),
+		display.Time(s.result.Virtual))
 	return strings.Join(append([]string{totals}, notes...), "\nnote: ")
 }
 

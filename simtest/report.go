@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/explain"
 	"gyre/internal/trace"
 	"gyre/sim"
@@ -36,7 +37,8 @@ func (r *Report) String() string {
 		lossy = fmt.Sprintf(", %d rerun with lost datagrams", r.Lossy)
 	}
 	return fmt.Sprintf("%s, %d events in %s of virtual time, %d converged, %d run twice%s\ninjected: %s",
-		cli.Plural(r.Seeds, "seed"), r.Events, r.Virtual, r.Resting, r.Twice, lossy, strings.Join(drawn, ", "))
+		cli.Plural(r.Seeds, "seed"), r.Events, display.Time(r.Virtual), r.Resting, r.Twice, lossy,
+		strings.Join(drawn, ", "))
 }
 
 // Finding is a plan that makes a check fail.
@@ -70,18 +72,18 @@ func (f *Finding) format(plan string, steps int) string {
 	var b strings.Builder
 	evidence := ""
 	if f.Rung != "" { // the kind of evidence for the violation, such as a missed deadline
-		evidence = " (" + f.Rung + ")"
+		evidence = " (" + display.Evidence(f.Rung) + ")"
 	}
 	fmt.Fprintf(&b, "seed %s, %s%s: %s\n", f.Seed, f.Property, evidence, f.Text)
 	// A run that hung is neither shrunk nor rerun, so it has no such details.
 	if f.Property != Stuck {
-		fmt.Fprintf(&b, "at %s, event %d, digest %016x", f.At, f.Event, f.Digest)
+		fmt.Fprintf(&b, "at %s, event %d", display.Time(f.At), f.Event)
 		if wasShrunk := f.Plays > 0; wasShrunk {
 			fmt.Fprintf(&b, "; %s in %s", cli.Shrunk(f.From, steps), cli.Plural(f.Plays, "run"))
 		}
 		b.WriteByte('\n')
 	}
-	b.WriteString("\n" + indent(plan))
+	b.WriteString("\n" + indent(display.Scenario(plan)))
 	if f.explanation != nil {
 		b.WriteString("\n" + f.explanation.Text("", cli.PageWidth))
 	}

@@ -11,6 +11,7 @@ import (
 	"gyre/harness"
 	"gyre/harness/evidence"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/sim"
 )
 
@@ -440,7 +441,7 @@ func (r *runner[M]) judgeCycle(here harness.Mark) {
 		}
 		remark := fmt.Sprintf(
 			", %s: livelock: from %s on the same state recurs every %s (%s), with no randomness or external input",
-			how, r.loop.From.At, r.loop.Period, cli.Plural(events, "event"))
+			how, display.Time(r.loop.From.At), display.Time(r.loop.Period), cli.Plural(events, "event"))
 		for _, e := range slices.Backward(r.liveness[i].errors) {
 			if e.failures <= cycleStart.Counts[i] {
 				break

@@ -159,9 +159,9 @@ func (s *subject[M]) describeDivergence(p *Plan) string {
 		return nil
 	})
 	if d != nil {
-		return fmt.Sprintf("two runs of one plan diverge at line %d of the trace:\n    %s\n    %s\n"+
+		return fmt.Sprintf("two runs of one scenario diverge at line %d of the trace:\n    %s\n    %s\n"+
 			"(look for map iteration, a real clock, or randomness that is not from b.Seed)", d.Line, d.One, d.Other)
 	}
-	return "two runs of one plan have equal traces, but the state of some node differs " +
+	return "two runs of one scenario have equal traces, but the state of some node differs " +
 		"(look for map iteration, a real clock, or randomness that is not from b.Seed)"
 }

@@ -60,7 +60,8 @@ func (s *planSubject[M]) Decode(file *finding.Saved) (*planCase, error) {
 	}
 	for _, need := range file.Cause.Needs {
 		if !slices.Contains(p.faultClasses(), faultClass(need)) {
-			return nil, fmt.Errorf("%s: its cause needs a fault of the class %s, and its plan has none", file.Path, need)
+			return nil, fmt.Errorf("%s: its cause needs a fault of the class %s, and its scenario has none", file.Path,
+				need)
 		}
 	}
 	if file.Cause.IsLegacy() {

@@ -153,7 +153,7 @@ func TestReplayCI(t *testing.T) {
 func TestCIBadInput(t *testing.T) {
 	dir := t.TempDir()
 	for _, c := range []struct{ args, want string }{
-		{"--junit " + dir, "--junit: cannot write " + dir + ": it is a folder (name a file in it)"},
+		{"--junit " + dir, "--junit: cannot write " + dir + ": it is a directory (name a file in it)"},
 		{"--sarif " + dir + "/no/s.sarif", "--sarif: cannot write " + dir + "/no/s.sarif: no such file or directory"},
 		{"--sarif-at router.go", `--sarif-at is "router.go": write FILE:LINE, as in model/router/router.go:12`},
 		{"--sarif-at router.go:0", `--sarif-at is "router.go:0": write FILE:LINE, as in model/router/router.go:12`},

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"testing"
 
+	"gyre/internal/display"
 	"gyre/internal/parallel"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/corpus"
@@ -111,7 +112,7 @@ func TestTrackRecord(t *testing.T) {
 			continue
 		}
 		delete(all, cells[6])
-		if want := []string{e.Algorithm, e.Property, e.Rung}; !slices.Equal(cells[2:5], want) {
+		if want := []string{e.Algorithm, e.Property, display.Evidence(e.Rung)}; !slices.Equal(cells[2:5], want) {
 			t.Errorf("%s: the row says %q, the file %q", cells[6], cells[2:5], want)
 		}
 		if !strings.Contains(e.Found, "the scenario "+cells[5]+",") && !strings.Contains(e.Found, cells[5]) {

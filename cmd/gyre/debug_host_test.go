@@ -54,9 +54,9 @@ func TestDelveStopsAHostAtAMoment(t *testing.T) {
 	needDelve(t)
 	longtest.Only(t, "it starts Delve a dozen times")
 	s := newBank(t)
-	report := s.debugBank("gyre run bank.txt", "", exitViolated, "digest")
+	report := s.debugBank("gyre run bank.txt", "", exitViolated, "run hash")
 	unchanged := "has not changed the run: its " + strings.Replace(
-		regexp.MustCompile(`digest \w+`).FindString(report), " ", " is ", 1)
+		regexp.MustCompile(`hash \w+`).FindString(report), " ", " is ", 1)
 
 	// Optimized code has lost the variable amount at this line.
 	s.debugBank(debugBank+"--host bank --at 2.5s --break main.go:17", "print before + amount + 1000"+detach, exitOK,

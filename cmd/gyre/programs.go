@@ -13,6 +13,7 @@ import (
 
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program"
@@ -158,7 +159,7 @@ func (s *programsSubject) printVerdict(w io.Writer, outcome *expect.Outcome, e *
 ) error {
 	p := s.plan
 	// Note the unsupported features that the programs used, the directives without effect, and what was not checked.
-	for _, line := range slices.Concat(outcome.Missing, outcome.Idle, outcome.Unjudged) {
+	for _, line := range slices.Concat(outcome.Missing, display.Directives(outcome.Idle), outcome.Unjudged) {
 		fmt.Fprintln(w, "note:", line)
 	}
 	if err := programreport.History(w, outcome, f.history); err != nil {
@@ -167,7 +168,8 @@ func (s *programsSubject) printVerdict(w io.Writer, outcome *expect.Outcome, e *
 	if v := outcome.Violation; v != nil {
 		fmt.Fprintf(w, "%s  violated  %s\n  %s\n", p.Name, v.Proven(), v)
 		programreport.Because(w, v, e)
-		fmt.Fprintf(w, "  digest %016x; see: gyre trace %s --seed %s\n", outcome.Digest, program.QuotePath(s.name), p.Seed)
+		fmt.Fprintf(w, "  run hash %016x; see: gyre trace %s --seed %s\n", outcome.Digest, program.QuotePath(s.name),
+			p.Seed)
 		if f.diskStates > 0 {
 			fmt.Fprintln(w, "  --disk-states: no other state was tried, since this one already fails")
 		}
@@ -178,8 +180,8 @@ func (s *programsSubject) printVerdict(w io.Writer, outcome *expect.Outcome, e *
 		programreport.Exercised(w, outcome)
 		return cli.Exit(cli.Inconclusive, nil)
 	}
-	fmt.Fprintf(w, "%s  holds  %s in %d events, seed %s, digest %016x\n",
-		p.Name, outcome.Virtual, outcome.Events, p.Seed, outcome.Digest)
+	fmt.Fprintf(w, "%s  holds  %s in %d events, seed %s, run hash %016x\n",
+		p.Name, display.Time(outcome.Virtual), outcome.Events, p.Seed, outcome.Digest)
 	programreport.Exercised(w, outcome)
 	return nil
 }
@@ -254,7 +256,7 @@ func (s *programsSubject) trace(cmd *cobra.Command, f *traceFlags) error {
 	if err := tracer.Flush(); err != nil {
 		return err
 	}
-	fmt.Fprintf(w, "# %s, %d events, digest %016x\n", outcome.Virtual, outcome.Events, outcome.Digest)
+	fmt.Fprintf(w, "# %s, %d events, run hash %016x\n", display.Time(outcome.Virtual), outcome.Events, outcome.Digest)
 	if outcome.Violation != nil {
 		fmt.Fprintf(w, "# violated: %s: %s\n", outcome.Violation.Proven(), outcome.Violation)
 		for _, line := range outcome.Violation.Because {

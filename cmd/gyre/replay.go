@@ -72,7 +72,7 @@ reached); 4 internal error; 130 interrupted.`,
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&f.json, "json", false, "print one JSON object per file and line, schema "+replay.Schema)
-	flags.BoolVar(&f.update, "update", false, "accept a changed digest or trace, and stronger evidence")
+	flags.BoolVar(&f.update, "update", false, "accept a changed run hash or trace, and stronger evidence")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "a line for every file, however many there are")
 	flags.BoolVar(&f.noExplain, "no-explain", false, noExplainUsage)
 	flags.StringSliceVar(&f.known, "known", nil, "treat the files as findings, new unless one of these corpora has them")

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/display"
 )
 
 // Count summarizes findings by state, as in "2 new, 1 known". It returns "no findings" if there are none.
@@ -53,7 +54,7 @@ func List(findings []Finding, width int) string {
 const minTextWidth = 20
 
 // Title returns the line that names the finding for people.
-func (f *Finding) Title() string { return cmp.Or(f.Summary, f.Cause) }
+func (f *Finding) Title() string { return cmp.Or(f.Summary, display.Cause(f.Cause)) }
 
 // Remarks returns what a reader needs to know besides the title and the state. All reports use these words.
 func (f *Finding) Remarks() (remarks []string) {

@@ -57,7 +57,7 @@ func Writable(path string) error {
 	info, err := os.Stat(path)
 	switch {
 	case err == nil && info.IsDir():
-		return wrapWriteError(path, errors.New("it is a folder (name a file in it)"))
+		return wrapWriteError(path, errors.New("it is a directory (name a file in it)"))
 	case err == nil && !info.Mode().IsRegular(): // a pipe or a device: opening it may have an effect
 		return nil
 	}

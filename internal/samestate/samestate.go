@@ -6,6 +6,7 @@ package samestate
 import (
 	"fmt"
 
+	"gyre/internal/display"
 	"gyre/sim"
 )
 
@@ -24,8 +25,8 @@ type Difference struct {
 }
 
 func (d Difference) String() string {
-	return fmt.Sprintf("at %s and at %s its state was the same, and so was the input, but it did something else", d.First,
-		d.Again)
+	return fmt.Sprintf("at %s and at %s its state was the same, and so was the input, but it did something else",
+		display.Time(d.First), display.Time(d.Again))
 }
 
 // stepResult records what a step did, and when.

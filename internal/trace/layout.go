@@ -26,6 +26,9 @@ func (t *Tracer[M]) writeLine(at sim.Time, node sim.NodeID, mark byte, text, pee
 		t.opts.OnLine(Line{at, node, mark, text, peer})
 		return
 	}
+	if !t.opts.Stored {
+		text = Plain(text)
+	}
 	name := t.name(node)
 	if outsideWorld := node == 0; outsideWorld {
 		name = ""

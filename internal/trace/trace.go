@@ -47,6 +47,7 @@ type Options struct {
 	To           sim.Time     // only up to this time; 0 is the end
 	Match        *regexp.Regexp
 	Color        bool
+	Stored       bool   // keep the words of Line, as the trace in a corpus file does; see Plain
 	OnPastEnd    func() // is called when the run has passed To, so that it can be stopped
 
 	// OnLine gets each line instead of the writer, before it is laid out.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
+	"gyre/internal/display"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
@@ -268,7 +269,8 @@ func (e *Entry) Accept(r *Replayed) error {
 	case !r.Violated:
 		return errors.New("it does not violate its property any more")
 	case parseRung(r.Now.Rung) < parseRung(e.Rung):
-		return fmt.Errorf("the proof is weaker: the rung is %s, it was %s", orNone(r.Now.Rung), orNone(e.Rung))
+		return fmt.Errorf("the proof is weaker: the evidence is %s, it was %s",
+			orNone(display.Evidence(r.Now.Rung)), orNone(display.Evidence(e.Rung)))
 	}
 	e.Rung, e.Class, e.Digest, e.Why = r.Now.Rung, r.Now.Class, r.Digest, r.Why
 	return nil

@@ -99,7 +99,7 @@ func isGenerated(verb string) bool {
 // String renders the distribution as a table of percentages, followed by the directives that never occurred.
 func (d *Distribution) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "plans        %d: several controllers %s, high or mixed latency %s, frequent changes %s\n",
+	fmt.Fprintf(&b, "scenarios    %d: several controllers %s, high or mixed latency %s, frequent changes %s\n",
 		d.Plans, d.percent(d.Several), d.percent(d.Latency), d.percent(d.Toggles))
 	b.WriteString("controllers ")
 	for _, n := range slices.Sorted(maps.Keys(d.Controllers)) {

@@ -98,10 +98,10 @@ func headerLines() []headerLine {
 			(*parser).readManual},
 		{Help{Usage: "shuffle",
 			Text:   "Events of one instant come in an order that the seed chooses, instead of first come, first served.",
-			Reason: "it is for generated plans: what a person writes down has an order"}, (*parser).readShuffle},
+			Reason: "it is for generated scenarios: what a person writes down has an order"}, (*parser).readShuffle},
 		{Help{Usage: "[TIME] settle SPAN [without=NODES]",
-			Text: "Ends every fault and half an upgrade, brings everything up, and judges after at most this long. " +
-				"What is broken at the nodes of without= stays broken: the others must come to rest beside them."}, nil},
+			Text: "Ends every fault and half an upgrade, brings everything up, and checks after at most this long. " +
+				"What is broken at the nodes of without= stays broken: the others must converge beside them."}, nil},
 		{Help{Usage: "expect PROPERTY",
 			Text: "What the property comes to: a line ---- and a line per algorithm follow, up to an empty line."}, nil},
 	}

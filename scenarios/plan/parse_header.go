@@ -197,7 +197,7 @@ func (p *parser) readSettings(args []string) {
 			continue
 		}
 		p.checkUnique("set", "set "+name, name)
-		p.plan.Settings = append(p.plan.Settings, Setting{name, value})
+		p.plan.Settings = append(p.plan.Settings, Setting{model.SettingName(name), value})
 	}
 }
 

@@ -22,6 +22,7 @@ func (p *Plan) Options() []string {
 // With returns a copy of the scenario in which a model parameter, or else an option of its lines (such as every=),
 // has another value. An option is changed in every line that has it, and the result is validated again.
 func (p *Plan) With(name, value string) (*Plan, error) {
+	name = model.SettingName(name)
 	params := model.DefaultParams()
 	isParameter := slices.ContainsFunc(params.AllKnobs(), func(k model.Knob) bool { return k.Name == name })
 	if !isParameter {

@@ -125,7 +125,7 @@ func (s *shrinker) initialize(p *plan.Plan) error {
 	original := s.selfContained(p)
 	parsed, err := plan.Parse(original.Name, original.String())
 	if err != nil {
-		return fmt.Errorf("the plan cannot be shrunk, for it cannot be read back: %w", err)
+		return fmt.Errorf("the scenario cannot be shrunk, for it cannot be read back: %w", err)
 	}
 	// Holds is an algorithm that must keep passing. Drop that requirement if it fails from the start.
 	if !s.passesWithBaseline(parsed, s.runOptions) {

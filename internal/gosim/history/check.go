@@ -8,6 +8,7 @@ import (
 	"sort"
 	"strings"
 
+	"gyre/internal/display"
 	"gyre/sim"
 )
 
@@ -297,7 +298,7 @@ func (c *Checker) noEvidence(readVerb string) Result {
 		return Result{Unknown: "no " + readVerb + " operation completed after a write"}
 	}
 	const format = "no %s operation began %s after a write and after the last fault"
-	return Result{Unknown: fmt.Sprintf(format, readVerb, c.within)}
+	return Result{Unknown: fmt.Sprintf(format, readVerb, display.Time(c.within))}
 }
 
 // byReturn orders operations by their returns.

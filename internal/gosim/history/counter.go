@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sort"
 	"strconv"
+
+	"gyre/internal/display"
 )
 
 // maxIncrement keeps the sum of MaxOps increments within an int64.
@@ -62,7 +64,7 @@ func checkCounters(c *Checker, ops []*Op) (Result, error) {
 			v, gaveUpAt = checkOrder(all)
 			if gaveUpAt != nil {
 				result.Note = fmt.Sprintf("too many operations on %s overlap or are unanswered, so from %s on only the bounds "+
-					"of its reads were checked", gaveUpAt.Args[0], gaveUpAt.Return.At)
+					"of its reads were checked", gaveUpAt.Args[0], display.Time(gaveUpAt.Return.At))
 			}
 		}
 		result.add(v)

@@ -14,6 +14,7 @@ import (
 	"math"
 	"strings"
 
+	"gyre/internal/display"
 	"gyre/internal/explain"
 	"gyre/sim"
 )
@@ -257,8 +258,8 @@ func (o *Op) errorf(format string, args ...any) error {
 	if o.Place != "" {
 		return fmt.Errorf("%s: %q: %s", o.Place, o.call(), fmt.Sprintf(format, args...))
 	}
-	return fmt.Errorf("%s printed %q at %s: %s", o.Client.Name, strings.TrimSpace("call "+o.call()), o.Call.At,
-		fmt.Sprintf(format, args...))
+	return fmt.Errorf("%s printed %q at %s: %s", o.Client.Name, strings.TrimSpace("call "+o.call()),
+		display.Time(o.Call.At), fmt.Sprintf(format, args...))
 }
 
 // resultError returns the error for a result that is not one of those wanted.

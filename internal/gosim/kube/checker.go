@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"gyre/harness/evidence"
+	"gyre/internal/display"
 	"gyre/internal/gosim/kube/protocol"
 	"gyre/sim"
 )
@@ -386,7 +387,8 @@ func (c *Checker) CheckEndState(now sim.Time) *Violation {
 		}
 		return &Violation{
 			Property: DeletionsFinish, Evidence: evidence.Deadline, Class: o.id.Resource + " " + waits,
-			Text:   fmt.Sprintf("%s was deleted %s ago, and still %s", o.id, roughly(now.Sub(o.deletion.At)), waits),
+			Text: fmt.Sprintf("%s was deleted %s ago, and still %s", o.id,
+				display.Time(roughly(now.Sub(o.deletion.At))), waits),
 			Writes: c.lastWritesSince(o.deletion, func(w *Write) bool { return w.Writer.Role != protocol.Cluster }),
 			Notes:  c.describeLastRefusal(o.deletion.At),
 		}

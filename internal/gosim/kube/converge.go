@@ -9,6 +9,7 @@ import (
 
 	"gyre/harness"
 	"gyre/harness/evidence"
+	"gyre/internal/display"
 	"gyre/internal/gosim/kube/protocol"
 	"gyre/sim"
 )
@@ -151,7 +152,7 @@ func (c *Checker) describeLivelock(recurrence harness.Return) *Violation {
 	cycle := burst[len(burst)-writesPerCycle:]
 	v.Writes = cycle[:min(len(cycle), maxShownWrites)]
 	v.Notes = []string{fmt.Sprintf("livelock, unless chance ends it: all objects returned to the same state %d times, "+
-		"last after %s", recurrence.Times, roughly(recurrence.Period))}
+		"last after %s", recurrence.Times, display.Time(roughly(recurrence.Period)))}
 	return v
 }
 
@@ -163,7 +164,7 @@ func (c *Checker) CheckConverged(now sim.Time) *Violation {
 	}
 	v := c.describeBurst()
 	v.Notes = []string{fmt.Sprintf("%d writes in %s without a pause of %s; whether they would ever stop is not known",
-		len(burst), roughly(now.Sub(burst[0].At)), QuietPeriod)}
+		len(burst), display.Time(roughly(now.Sub(burst[0].At))), QuietPeriod)}
 	return v
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"gyre/harness/evidence"
+	"gyre/internal/display"
 	"gyre/internal/gosim/kube/protocol"
 )
 
@@ -132,7 +133,7 @@ func (c *Checker) CheckReversals() *Violation {
 	return &Violation{
 		Property: Converges, Evidence: evidence.Witness, Class: s.object.Resource + " " + s.path + " flips",
 		Text: fmt.Sprintf("%s %s flips: %s undid its own write %d times in %s, last from %s to %s", s.object, s.path,
-			writersOf(s.writes, Updates), len(s.writes), roughly(last.At.Sub(first.At)), from, to),
+			writersOf(s.writes, Updates), len(s.writes), display.Time(roughly(last.At.Sub(first.At))), from, to),
 		Writes: s.writes[len(s.writes)-shownWrites:],
 		Notes: []string{"the writes then stopped, perhaps by chance; no fault or step of the workload came between them " +
 			"(does the value depend on the order of a map, or of a list from the cache?)"},

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"gyre/harness/evidence"
+	"gyre/internal/display"
 	"gyre/internal/gosim/kube/protocol"
 	"gyre/sim"
 )
@@ -42,7 +43,7 @@ func (c *Checker) checkUndo(w *Write, old *object, s *protocol.Stored) *Violatio
 		return &Violation{
 			Property: NoStaleUndo, Evidence: evidence.Witness, Class: w.Object.Resource + " " + class,
 			Text: fmt.Sprintf("%s %s, while its watch had not yet shown it the write of %s from %s earlier", w.Writer.Name,
-				action, newer.Writer.Name, roughly(w.At.Sub(newer.At))),
+				action, newer.Writer.Name, display.Time(roughly(w.At.Sub(newer.At)))),
 			Writes: []*Write{newer, w},
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/history"
 	"gyre/internal/gosim/program/expect"
@@ -182,7 +183,7 @@ func (s *Subject) describe(f *finding.Finding) {
 	case r.File != "":
 		f.Command = RunCommand(r.File)
 	case c.varied: // No command reproduces a variant that has no file.
-		s.notef("%s passes, but fails with this timeline:\n%s", c.file, c.Plan.Timeline())
+		s.notef("%s passes, but fails with this timeline:\n%s", c.file, display.Scenario(c.Plan.Timeline()))
 	case c.file != "" && s.campaign.ReplayOnly:
 		f.Command = "gyre replay " + QuotePath(c.file)
 	}
@@ -201,7 +202,7 @@ func (s *Subject) addNotes() {
 		s.notef("%s", s.answered)
 	}
 	if s.longestOutage > 0 {
-		s.notef("the longest outage lasted %s", s.longestOutage)
+		s.notef("the longest outage lasted %s", display.Time(s.longestOutage))
 	}
 	if s.learned != nil {
 		if note := s.learned.Note(r.Seeds, s.First == 1 && s.Shard.Count <= 1); note != "" {

@@ -8,6 +8,7 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
@@ -133,7 +134,7 @@ func (t trial) whyInconclusive() string {
 	case t.Unknown() != "":
 		return "its run has no verdict: " + t.Unknown()
 	case len(t.Idle) > 0:
-		return "a fault had no effect: " + t.Idle[0]
+		return "a fault had no effect: " + display.Directive(t.Idle[0])
 	case t.CutShort || hasExited(t.Outcome):
 		return "another failure cut its run short"
 	}

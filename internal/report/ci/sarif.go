@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/finding"
 )
 
@@ -388,7 +389,7 @@ func sarifMessage(r *Report, c *Case) sarifText {
 	parts = append(parts, c.More...)
 	// Rung is the kind of evidence for the violation, and Class its kind of cause. They are left out for Go tests, where
 	// Class is only the test's name.
-	proof := strings.TrimSpace(c.Bucket.Rung + " " + c.Bucket.Class)
+	proof := strings.TrimSpace(display.Evidence(c.Bucket.Rung) + " " + c.Bucket.Class)
 	if proof != "" && c.Detail == "" && !r.Tests {
 		parts = append(parts, "Evidence: "+proof+".")
 	}

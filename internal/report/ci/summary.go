@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/display"
 )
 
 // SummaryMax is the maximum length of a summary in bytes. GitHub drops the summary of a step that is over 1 MiB. The
@@ -162,7 +163,7 @@ const findingsHead = "| | algorithm | violates | evidence | class | runs | direc
 
 func (c *Case) findingsRow() string {
 	b := c.Bucket
-	return tableRow(c.Label(), b.Algorithm, b.Property, b.Rung, b.Class, countOrBlank(c.Runs),
+	return tableRow(c.Label(), b.Algorithm, b.Property, display.Evidence(b.Rung), b.Class, countOrBlank(c.Runs),
 		countOrBlank(uint64(c.Size)), c.File)
 }
 
@@ -186,7 +187,7 @@ func countOrBlank(n uint64) string {
 // reproduces it, the scenario and a diagram. Long parts are truncated, and an oversized diagram is omitted.
 func (r *Report) renderDetails(c *Case) string {
 	var b strings.Builder
-	name := strings.TrimSpace(c.Bucket.String())
+	name := display.Bucket(c.Bucket)
 	if r.Tests {
 		// For Go tests, Class holds the name of the test and Algorithm its package.
 		name = c.Bucket.Class + " (" + c.Bucket.Algorithm + ")"
@@ -208,7 +209,7 @@ func (r *Report) renderDetails(c *Case) string {
 		b.WriteString(codeBlock("sh", truncate(c.Repeat, textMax)))
 	}
 	if c.Plan != "" {
-		b.WriteString(codeBlock("text", truncate(c.Plan, planMax)))
+		b.WriteString(codeBlock("text", truncate(display.Scenario(c.Plan), planMax)))
 	}
 	if diagram := c.diagram(); diagram != "" && len(diagram) <= diagramMax {
 		b.WriteString(codeBlock("mermaid", diagram))

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"gyre/internal/report/recording"
+	"gyre/internal/trace"
 	"gyre/sim"
 )
 
@@ -116,7 +117,7 @@ func (s *Screen) moveTo(to int) { s.cursor = min(max(to, 0), len(s.Run.Events)-1
 func (s *Screen) findMatch(step int) {
 	for i := s.cursor + step; s.search != "" && i >= 0 && i < len(s.Run.Events); i += step {
 		e := &s.Run.Events[i]
-		if strings.Contains(e.Text, s.search) || s.Run.Hosts[e.Node] == s.search {
+		if strings.Contains(trace.Plain(e.Text), s.search) || s.Run.Hosts[e.Node] == s.search {
 			s.cursor = i
 			return
 		}

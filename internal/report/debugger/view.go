@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"gyre/internal/report/recording"
+	"gyre/internal/trace"
 	"gyre/sim"
 )
 
@@ -105,7 +106,7 @@ func (s *Screen) renderEvent(i, laneWidth int) string {
 		}
 		row[from] = 'o'
 	}
-	text := e.Text
+	text := trace.Plain(e.Text)
 	if headingsTruncated := laneWidth < laneMax; headingsTruncated && hasLane && !e.IsMessage() {
 		text = s.Run.Hosts[e.Node] + " " + text
 	}

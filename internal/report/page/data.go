@@ -11,6 +11,7 @@ import (
 
 	"gyre/harness/evidence"
 	"gyre/internal/report/recording"
+	"gyre/internal/trace"
 	"gyre/sim"
 )
 
@@ -187,15 +188,10 @@ func (v *Verdict) cycleWindow() (from, to sim.Time) {
 	return from.Add(-length / 5), from.Add(length + length*2/5)
 }
 
-// expandTraceText rewords two terse kinds of trace lines for the HTML report: "boot life N", the Nth start of a
-// process, and "why X", with which a node explains a refusal. Other lines are unchanged.
+// expandTraceText words a line of the trace for the HTML report. Beyond what trace.Plain does, it expands "why X", with
+// which a node explains a refusal.
 func expandTraceText(text string) string {
-	if life, ok := strings.CutPrefix(text, "boot life "); ok {
-		if life == "1" {
-			return "starts"
-		}
-		return "starts again, life " + life
-	}
+	text = trace.Plain(text)
 	if what, ok := strings.CutPrefix(text, "why "); ok {
 		return "refuses " + what
 	}

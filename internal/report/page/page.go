@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"gyre/internal/display"
 	"gyre/internal/explain"
 	"gyre/internal/report/recording"
 	"gyre/sim"
@@ -128,5 +129,7 @@ func (p *Report) opening() *Verdict {
 }
 
 var layout = template.Must(template.New("page.html").Funcs(template.FuncMap{
-	"storyOf": func(e *explain.Explanation) *story { return newStory(e, -1, -1) },
+	"evidence": display.Evidence,
+	"scenario": display.Scenario,
+	"storyOf":  func(e *explain.Explanation) *story { return newStory(e, -1, -1) },
 }).ParseFS(files, "assets/*.html"))

@@ -9,6 +9,7 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
 )
@@ -34,7 +35,7 @@ func (p *Printer) Totals(r *program.Result) string {
 	if r.Seeds == 0 {
 		return "before the first generated scenario had finished  " + cli.Wall(time.Since(p.Start))
 	}
-	return fmt.Sprintf("%s  %s of virtual time  %s", cli.Plural(int(r.Seeds), "run"), r.Virtual,
+	return fmt.Sprintf("%s  %s of virtual time  %s", cli.Plural(int(r.Seeds), "run"), display.Time(r.Virtual),
 		cli.Wall(time.Since(p.Start)))
 }
 

@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/gosim/program"
 	"gyre/internal/safefile"
 )
@@ -49,7 +50,7 @@ func printShrunk(w io.Writer, f *program.Finding, end string) {
 	if len(f.Plan.Steps) == f.From {
 		result = fmt.Sprintf("%s kept after %s of shrinking", before, runs)
 	}
-	fmt.Fprintf(w, "\n%s\n%s; %s\n", f.Text(), result, end)
+	fmt.Fprintf(w, "\n%s\n%s; %s\n", display.Scenario(f.Text()), result, end)
 }
 
 // Recovered prints, for each simulated power loss, how many disk states (choices of which unsynced writes survive) were
@@ -57,7 +58,7 @@ func printShrunk(w io.Writer, f *program.Finding, end string) {
 func Recovered(w io.Writer, recoveries []program.Recovery) (failed bool) {
 	const maxShown = 10
 	for _, r := range recoveries {
-		fmt.Fprintf(w, "%s  %s", r.What, cli.Plural(r.Tried, "disk state"))
+		fmt.Fprintf(w, "%s  %s", display.Directive(r.What), cli.Plural(r.Tried, "disk state"))
 		// The power loss was also postponed, by up to r.After disk operations.
 		if r.After > 0 {
 			fmt.Fprintf(w, ", up to %s later", cli.Plural(r.After, "operation"))

@@ -91,7 +91,7 @@ func (c *Printer) formatText(file *File, results []Result, sum Summary) string {
 	outright := sum.Agreed - sum.Supposed
 	fmt.Fprintf(&b, "\n%d %s without any supposition, %d only with one about what the recording leaves open\n",
 		outright, conjugate("agree", outright), sum.Supposed)
-	fmt.Fprintf(&b, "%d of %s %s, %d of them to the millisecond; %d %s, %d could not be judged\n",
+	fmt.Fprintf(&b, "%d of %s %s, %d of them to the millisecond; %d %s, %d could not be checked\n",
 		sum.Agreed, cli.Plural(sum.Timelines, "timeline"), conjugate("agree", sum.Agreed), sum.Exact,
 		sum.Differed, conjugate("differ", sum.Differed), sum.NotJudged)
 	return b.String()
@@ -124,7 +124,7 @@ func (c *Printer) timelineRows(r *Result) [][]string {
 			if how != "" {
 				how = ": " + how
 			}
-			add("%s: %d recorded, %d agreed, %d differed, %d not judged%s", k.Event, k.Recorded, k.Agreed, k.Differed,
+			add("%s: %d recorded, %d agreed, %d differed, %d not checked%s", k.Event, k.Recorded, k.Agreed, k.Differed,
 				k.Unchecked, how)
 		}
 	}

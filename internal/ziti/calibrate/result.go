@@ -94,7 +94,7 @@ func (r *Result) setVerdict() {
 		}
 	}
 	if r.Verdict == NotJudged {
-		r.Why = "nothing in it could be judged"
+		r.Why = "nothing in it could be checked"
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -61,7 +62,8 @@ func Verify(c *Certificate) (Result, error) {
 // a terminator, since an idle system is periodic too.
 func (c *Certificate) check(recording *recorder) (Result, error) {
 	if recording.start.at != c.At {
-		return Result{}, fmt.Errorf("event %d is at %v, not at %v", c.Event, recording.start.at, c.At)
+		return Result{}, fmt.Errorf("event %d is at %v, not at %v", c.Event, display.Time(recording.start.at),
+			display.Time(c.At))
 	}
 	if recording.start.state != c.State {
 		return Result{}, fmt.Errorf("the state after event %d is %016x, not %016x", c.Event, recording.start.state, c.State)
@@ -98,7 +100,8 @@ func (c *Certificate) check(recording *recorder) (Result, error) {
 func (c *Certificate) checkPeriod(from boundaryState, p *period) error {
 	switch {
 	case p.end.at.Sub(from.at) != c.Period:
-		return fmt.Errorf("%d events take %v, not %v", c.Events, p.end.at.Sub(from.at), c.Period)
+		return fmt.Errorf("%d events take %v, not %v", c.Events, display.Time(p.end.at.Sub(from.at)),
+			display.Time(c.Period))
 	case p.end.externalEvents != from.externalEvents:
 		return fmt.Errorf("it has %s from outside", cli.Plural(int(p.end.externalEvents-from.externalEvents), "event"))
 	case p.end.randomNumbers != from.randomNumbers:

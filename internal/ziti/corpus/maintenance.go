@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/parallel"
 	"gyre/internal/safefile"
 	"gyre/scenarios/corpusfile"
@@ -25,7 +26,7 @@ const StatsSchema = "gyre.corpus/1"
 // group of failures with the same algorithm, property, kind of evidence and class) with its number of files and
 // its smallest file.
 func Stats(w io.Writer, files []File, asJSON bool) error {
-	rows := [][]string{{"files", "size", "algorithm", "violates", "rung", "class", "smallest file"}}
+	rows := [][]string{{"files", "size", "algorithm", "violates", "evidence", "class", "smallest file"}}
 	groups := Group(files)
 	for _, group := range groups {
 		b, smallest := group[0].Entry.Bucket(), group[0]
@@ -40,8 +41,8 @@ func Stats(w io.Writer, files []File, asJSON bool) error {
 			}
 			continue
 		}
-		rows = append(rows, []string{strconv.Itoa(len(group)), strconv.Itoa(directives), b.Algorithm, b.Property, b.Rung,
-			b.Class, smallest.Path})
+		rows = append(rows, []string{strconv.Itoa(len(group)), strconv.Itoa(directives), b.Algorithm, b.Property,
+			display.Evidence(b.Rung), b.Class, smallest.Path})
 	}
 	if asJSON {
 		return nil
@@ -67,7 +68,7 @@ func Minimise(w io.Writer, files []File, dryRun bool) error {
 				}
 			}
 			deleted++
-			fmt.Fprintf(w, "%s %s (%s)\n", verb, f.Path, f.Entry.Bucket())
+			fmt.Fprintf(w, "%s %s (%s)\n", verb, f.Path, display.Bucket(f.Entry.Bucket()))
 		}
 	}
 	fmt.Fprintf(w, "%s, %s %d, %d left\n", cli.Plural(len(files), "file"), verb, deleted, len(files)-deleted)

@@ -109,7 +109,7 @@ type excerpt struct {
 func newExcerpt(o *play.Outcome, anchor traceAnchor, from sim.Time) *excerpt {
 	const total = linesBefore + linesAfter
 	r := &excerpt{at: max(1, anchor.at), past: window{limit: anchor.before}, next: window{limit: total - anchor.before}}
-	r.Text = clustertrace.New(r, trace.Options{Names: o.Plan.Names(), From: from})
+	r.Text = clustertrace.New(r, trace.Options{Names: o.Plan.Names(), From: from, Stored: true})
 	return r
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"gyre/checker/verdict"
+	"gyre/internal/display"
 	"gyre/internal/ziti/attribution"
 	"gyre/model"
 	"gyre/scenarios/play"
@@ -94,16 +95,17 @@ func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
 	switch busy := w.lastWork.Sub(r.Quiet); {
 	case took > d.recovery:
 		return failure("recovers-in-time", "the terminators were right %v after the last step, want at most %v",
-			took, d.recovery)
+			display.Time(took), display.Time(d.recovery))
 	case busy > d.recovery+guard:
-		return failure("comes-to-rest", "there was a %s %v after the last step, want none after %v", w.lastKind, busy,
-			d.recovery+guard)
+		return failure("comes-to-rest", "there was a %s %v after the last step, want none after %v", w.lastKind,
+			display.Time(busy), display.Time(d.recovery+guard))
 	case r.Deletes > uint64(d.deletes):
 		return failure("keeps-terminators", "%d terminators were deleted, want at most %d", r.Deletes, d.deletes)
 	case w.repeated != 0:
-		return failure("asks-once", "a router repeated a request at %v, although nothing had failed", w.repeated)
+		return failure("asks-once", "a router repeated a request at %v, although nothing had failed",
+			display.Time(w.repeated))
 	case failedCall >= 0:
-		return failure("answers-calls", "a call at %v failed", w.calls[failedCall].at)
+		return failure("answers-calls", "a call at %v failed", display.Time(w.calls[failedCall].at))
 	case len(o.Skipped) > 0 && !d.maySkip:
 		return failure("obeys-operator", "a directive had no effect: %s", o.Skipped[0])
 	}

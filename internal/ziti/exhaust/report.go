@@ -10,9 +10,9 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
-	"gyre/sim"
 )
 
 // Schema names the JSON that a Command prints.
@@ -79,8 +79,8 @@ func (c Command) Run(releases []play.Options) error {
 		return cli.Exit(cli.BadUsage, refused)
 	}
 	if !c.JSON {
-		fmt.Fprintf(c.Out, "\nExplored message orders from %s to %s, and crashes until %s.\n", sim.Duration(last.From),
-			sim.Duration(last.Until), sim.Duration(last.Crashes))
+		fmt.Fprintf(c.Out, "\nExplored message orders from %s to %s, and crashes until %s.\n", display.Time(last.From),
+			display.Time(last.Until), display.Time(last.Crashes))
 	}
 	if !c.JSON && comparisons > 0 {
 		fmt.Fprintf(c.Out, "Equal states had equal futures in %s.\n", cli.Plural(comparisons, "comparison"))

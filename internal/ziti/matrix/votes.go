@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"gyre/checker/verdict"
+	"gyre/internal/display"
 	"gyre/internal/ziti/doubt"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -62,7 +63,7 @@ func (t *Votes) Add(o *play.Outcome, doubts ...doubt.Doubt) {
 			t.Violated[v.Property]++
 			name := v.Property
 			if v.Rung != verdict.None { // the kind of evidence for the violation
-				name += " (" + v.Rung.String() + ")"
+				name += " (" + display.Evidence(v.Rung.String()) + ")"
 			}
 			t.byEvidence[name]++
 		}

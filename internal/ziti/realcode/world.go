@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"gyre/checker/verdict"
+	"gyre/internal/display"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/modellog"
 	"gyre/internal/ziti/clusterlog/oscillation"
@@ -225,7 +226,7 @@ func (c *change) String() string {
 	words := map[eventlog.Kind]string{eventlog.Created: "created", eventlog.Deleted: "deleted"}
 	by := map[string]string{"router": "its router", "identity": "an operator"}[c.author]
 	at := sim.Time(c.at.Sub(startTime) / time.Millisecond * 1000)
-	text := fmt.Sprintf("%s at %s by %s", words[c.kind], at, cmp.Or(by, "a controller"))
+	text := fmt.Sprintf("%s at %s by %s", words[c.kind], display.Time(at), cmp.Or(by, "a controller"))
 	if c.method != "" {
 		text += " (" + c.method + ")"
 	}

@@ -5,6 +5,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/safefile"
 	"gyre/internal/ziti/corpus"
 	"gyre/scenarios/corpusfile"
@@ -25,7 +26,8 @@ func (r *File) compareWithRecording(e *corpusfile.Entry, replayed *corpusfile.Re
 		r.addText("%s", replayed.Limit.Error())
 	case !replayed.Violated:
 		r.Status = Lost
-		r.addText("%s was violated (%s), now: %s", e.Property, strings.TrimSpace(e.Rung+" "+e.Class), replayed.Why)
+		r.addText("%s was violated (%s), now: %s", e.Property,
+			strings.TrimSpace(display.Evidence(e.Rung)+" "+e.Class), replayed.Why)
 		r.addText("%s", explainLostViolation(e, replayed))
 		r.reportFirstDifference(e, replayed)
 	case len(drift) > 0:
@@ -120,7 +122,7 @@ func (r *File) replayStale(old *corpusfile.StaleError) (violated bool) {
 	case err != nil:
 		r.addText("they cannot be run: %v", err)
 	case replayed.Violated:
-		r.addText("they violate %s anyway (%s): %s", e.Property, replayed.Now.Rung, replayed.Why)
+		r.addText("they violate %s anyway (%s): %s", e.Property, display.Evidence(replayed.Now.Rung), replayed.Why)
 	default:
 		r.addText("their result is: %s %s", e.Property, replayed.Why)
 	}

@@ -9,6 +9,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/baseline"
 )
@@ -81,11 +82,11 @@ func (s *Summary) WithoutVerdict() []campaign.Problem {
 // status, the list of findings and the problems. Unless listAll is set, the table has only the files that need
 // attention.
 func (s *Summary) Print(w io.Writer, color, listAll bool) {
-	rows, counts := [][]string{{"result", "algorithm", "violates", "evidence", "digest", "file"}}, map[string]int{}
+	rows, counts := [][]string{{"result", "algorithm", "violates", "evidence", "run hash", "file"}}, map[string]int{}
 	for _, r := range s.Files {
 		counts[r.Status]++
 		if listAll || r.Status != AsRecorded && r.Status != Known {
-			rows = append(rows, []string{r.Status, r.Algorithm, r.Property, r.Rung, r.Digest, r.File})
+			rows = append(rows, []string{r.Status, r.Algorithm, r.Property, display.Evidence(r.Rung), r.Digest, r.File})
 		}
 	}
 	// The header is faint. A status is green if it is fine, and bold red otherwise.

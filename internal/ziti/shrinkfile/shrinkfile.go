@@ -14,6 +14,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/finding"
 	"gyre/internal/safefile"
 	"gyre/internal/textfile"
@@ -110,7 +111,7 @@ func (s *Job) prepare(w io.Writer) error {
 	// This line goes into the saved file, so that resume can recognise a file that belongs to this job.
 	s.origin = fmt.Sprintf(originPrefix+"%s from the scenario with the digest %016x.", s.Options.Algorithm.Name,
 		sim.HashString(fmt.Sprint(s.Plan.WithoutExpectations(), s.Options.Set, s.Options.Seed)))
-	fmt.Fprintf(w, "shrinking %s for %s\n", s.Plan.Name, s.Bucket)
+	fmt.Fprintf(w, "shrinking %s for %s\n", s.Plan.Name, display.Bucket(s.Bucket))
 	return s.resume(w)
 }
 
@@ -180,7 +181,8 @@ func (s *Job) resume(w io.Writer) error {
 		s.Plan, s.Options = p, o
 		return nil
 	}
-	return cli.Usage("%s exists and does not violate %q (remove it, or save elsewhere with -o)", s.To, s.Bucket)
+	return cli.Usage("%s exists and does not violate %q (remove it, or save elsewhere with -o)", s.To,
+		display.Bucket(s.Bucket))
 }
 
 // originPrefix begins the line of a description that says from what the scenario was shrunk.

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/trace"
 	"gyre/sim"
 )
@@ -86,7 +87,7 @@ func (f *TraceFilter) timeWindow(cmd *cobra.Command) (start, end sim.Time, err e
 		from, to = max(at-near, 0), at+near
 	}
 	if to > 0 && to < from {
-		return 0, 0, cli.Usage("--to %s is before --from %s", to, from)
+		return 0, 0, cli.Usage("--to %s is before --from %s", display.Time(to), display.Time(from))
 	}
 	return sim.Time(from), sim.Time(to), nil
 }

@@ -33,7 +33,8 @@ whether the two agree, where they first differ, or why they cannot be compared. 
 millisecond. Timelines that depend on scheduling, map order or jitter agree if their figures lie in the range of the
 model's runs with 100 seeds.
 
-With --story, FILE is a recording of a whole cluster: the event logs of its controllers, or a table of its terminators.
+With --scenario, FILE is a recording of a whole cluster: the event logs of its controllers, or a table of its
+terminators.
 Calibrate runs the given scenario with 20 seeds, and compares how often terminators were created and deleted.
 
 Without FILE it uses the built-in timelines. docs/openziti/calibration.md describes both kinds of files
@@ -44,7 +45,7 @@ Exit codes: 0 everything that can be compared agrees, 1 something differs, 2 bad
 		Example: `  gyre calibrate
   gyre calibrate --brief
   gyre calibrate recorded.json --json
-  gyre calibrate events/ --story upgrade.txt -a ziti-2.1.0`,
+  gyre calibrate events/ --scenario upgrade.txt -a ziti-2.1.0`,
 		Args: command.AtMostArgs(1, "one file"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if c.story != "" {
@@ -60,8 +61,10 @@ Exit codes: 0 everything that can be compared agrees, 1 something differs, 2 bad
 	f := cmd.Flags()
 	f.BoolVar(&c.JSON, "json", false, "print one JSON object per timeline, then one with the totals")
 	f.BoolVar(&c.Brief, "brief", false, "print only the totals")
-	f.StringVar(&c.story, "story", "", "the scenario that describes what happened to the cluster of FILE")
-	f.StringVarP(&c.algorithm, "algorithm", "a", "ziti-2.1.0", "what the cluster ran, for --story")
+	f.StringVar(&c.story, "scenario", "", "the scenario that describes what happened to the cluster of FILE")
+	f.StringVar(&c.story, "story", "", "the earlier name of --scenario")
+	f.Lookup("story").Hidden = true
+	f.StringVarP(&c.algorithm, "algorithm", "a", "ziti-2.1.0", "what the cluster ran, for --scenario")
 	f.BoolVarP(&c.Verbose, "verbose", "v", false, "a line for each kind of event of each timeline")
 	return cmd
 }
@@ -73,13 +76,14 @@ func loadTimelines(args []string) (*calibrate.File, error) {
 		return calibrate.LoadBuiltin()
 	}
 	text, err := readFile("timelines", args[0], timelinesMax,
-		"give a readable file, or none for those that come with Gyre; a recording of a cluster needs --story SCENARIO")
+		"give a readable file, or none for those that come with Gyre; "+
+			"a recording of a cluster needs --scenario SCENARIO")
 	if err != nil {
 		return nil, err
 	}
 	file, err := calibrate.Parse(args[0], []byte(text))
 	if err != nil && !strings.HasSuffix(args[0], ".json") {
-		return nil, cli.Usage("%w; if it is a recording of a cluster, add --story SCENARIO", err)
+		return nil, cli.Usage("%w; if it is a recording of a cluster, add --scenario SCENARIO", err)
 	}
 	if err != nil {
 		return nil, cli.Exit(cli.BadUsage, err)
@@ -102,10 +106,10 @@ func (c *calibrateFlags) compareTimelines(w io.Writer, file *calibrate.File) err
 }
 
 // compareCluster compares the terminator lifetimes in the recording of a real cluster with those in the model's
-// runs of the --story scenario. The outcome is a violation if they differ.
+// runs of the --scenario scenario. The outcome is a violation if they differ.
 func (c *calibrateFlags) compareCluster(w io.Writer, args []string) error {
 	if len(args) == 0 {
-		return cli.Usage("--story: name the recording, too (gyre calibrate events.log --story %s)", c.story)
+		return cli.Usage("--scenario: name the recording, too (gyre calibrate events.log --scenario %s)", c.story)
 	}
 	lifetimes, err := calibrate.ReadLives(args[0])
 	if err != nil {

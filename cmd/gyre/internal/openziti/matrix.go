@@ -79,7 +79,7 @@ Exit codes: 0 the matrix was made, whatever it shows; 2 bad usage; 4 internal er
 	}
 	cmd.Flags().IntVar(&releases.Seeds, "seeds", matrixSeeds, "number of seeds to run, starting at 1")
 	cmd.Flags().StringVarP(&algorithms, "algorithm", "a", "all", "algorithms to run: NAME[,NAME] or all")
-	cmd.Flags().StringArrayVar(&releases.Set, "set", nil, "change a setting, as in mends=all; may be repeated")
+	cmd.Flags().StringArrayVar(&releases.Set, "set", nil, "change a setting, as in fixes=all; may be repeated")
 	cmd.Flags().BoolVar(&releases.Long, "long", false, "name every violated property, a line per release")
 	command.RegisterColor(cmd, &color)
 	cmd.Flags().BoolVar(&bugs, "bugs", false, "bugs by properties instead of scenarios by releases")

@@ -312,7 +312,7 @@ func checkSettings(set []string) error {
 		if !ok {
 			return cli.Usage("--set %q: write name=value, as in latency=40ms", s)
 		}
-		if !slices.Contains(settingNames(), name) {
+		if !slices.Contains(settingNames(), model.SettingName(name)) {
 			return cli.Usage("--set: unknown setting %q%s", name, cli.Near(name, settingNames(), "all: gyre list settings"))
 		}
 		if err := params.Set(name, value); err != nil {

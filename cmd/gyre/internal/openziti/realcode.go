@@ -12,6 +12,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/world"
 	"gyre/internal/gosim/sandbox"
@@ -98,8 +99,8 @@ func printModelAndCode(out io.Writer, p *plan.Plan, both *realcode.Pair, release
 	rows = append(rows, codereport.VerdictRows("code, "+version, code.World)...)
 	io.WriteString(out, cli.LayOut(rows, cli.Width(cli.PageWidth), nil))
 	codereport.Notes(out, realcode.Differences(both.Model, code.World), code)
-	fmt.Fprintf(out, "\n%s of virtual time in %s, seed %s, digest %016x\n", code.Virtual, cli.Wall(time.Since(start)),
-		both.Seed, code.Digest)
+	fmt.Fprintf(out, "\n%s of virtual time in %s, seed %s, run hash %016x\n", display.Time(code.Virtual),
+		cli.Wall(time.Since(start)), both.Seed, code.Digest)
 }
 
 // defaultToReleaseOf sets the algorithm to the release of the model that represents the version of the real code,
@@ -156,7 +157,7 @@ func (f *RunFlags) runModelAndCode(cmd *cobra.Command, p *plan.Plan, o play.Opti
 type programProgress struct{ live *cli.Live }
 
 func (o *programProgress) Input(s sim.Stamp, _ *sim.Input[world.Message]) {
-	o.live.Show(func() string { return "running the real code: " + s.At.String() })
+	o.live.Show(func() string { return "running the real code: " + display.Time(s.At) })
 }
 func (o *programProgress) Effect(sim.Stamp, *sim.Effect[world.Message]) {}
 func (o *programProgress) Event(sim.Time, sim.Outside)                  {}

@@ -12,6 +12,7 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/ziti/realcode"
 	"gyre/scenarios/play"
@@ -90,7 +91,7 @@ func (f *FuzzFlags) printCodeFinding(out io.Writer, failure *campaign.Failure[*r
 	fmt.Fprintf(out, "new  %s     shrunk from %s to %d in %s\n", cli.Hang(found.Failure.Text, cli.Width(cli.PageWidth), 5),
 		cli.Plural(found.OriginalSteps, "directive"), len(found.Scenario.Steps), cli.Plural(found.ShrinkRuns, "run"))
 	if failure.File == "" {
-		fmt.Fprintf(out, "not saved:\n%s", found.Scenario)
+		fmt.Fprintf(out, "not saved:\n%s", display.Scenario(found.Scenario.String()))
 		return
 	}
 	fmt.Fprintf(out, "     gyre run %s --code %s\n", cli.Quote(failure.File), cli.Quote(f.code[0]))

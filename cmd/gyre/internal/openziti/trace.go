@@ -9,6 +9,7 @@ import (
 
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/trace"
 	"gyre/internal/ziti/report/clustertrace"
 	"gyre/internal/ziti/report/runreport"
@@ -81,12 +82,12 @@ func runUntilTraceEnds(plan *plan.Plan, options play.Options) (*play.Outcome, er
 func traceSummary(text *clustertrace.Text, out *play.Outcome) string {
 	var parts []string
 	if out != nil {
-		parts = append(parts, fmt.Sprintf("%s, %s, digest %016x", out.Virtual, cli.Plural(int(out.Events), "event"),
-			out.Digest))
+		parts = append(parts, fmt.Sprintf("%s, %s, run hash %016x", display.Time(out.Virtual),
+			cli.Plural(int(out.Events), "event"), out.Digest))
 	}
 	parts = append(parts, cli.Plural(int(text.Shown), "line"))
 	if text.Shown == 0 && out != nil {
-		parts = append(parts, "nothing to show: the run ends at "+out.Virtual.String())
+		parts = append(parts, "nothing to show: the run ends at "+display.Time(out.Virtual))
 	}
 	if text.Hidden > 0 {
 		parts = append(parts, fmt.Sprintf("%d more with --all (%s)", text.Hidden, clustertrace.Noise))

@@ -10,6 +10,7 @@ import (
 
 	"gyre/checker/linear"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/safefile"
 	"gyre/internal/ziti/certificate"
 	"gyre/internal/ziti/report/runreport"
@@ -65,8 +66,8 @@ func verifyCertificate(w io.Writer, path string) error {
 		return cli.Exit(cli.Violated, fmt.Errorf("%s: not as certified: %w", path, err))
 	}
 	fmt.Fprintf(w, "%s: as certified: from %s on, %s, seed %s, repeats every %s: %s and %s in %s; "+
-		"state %016x recurred %d times, with no randomness or external input in between\n", c.Name, c.At,
-		c.Algorithm, c.Seed, c.Period, cli.Plural(r.Creates, "create"), cli.Plural(r.Deletes, "delete"),
+		"state %016x recurred %d times, with no randomness or external input in between\n", c.Name, display.Time(c.At),
+		c.Algorithm, c.Seed, display.Time(c.Period), cli.Plural(r.Creates, "create"), cli.Plural(r.Deletes, "delete"),
 		cli.Plural(int(c.Events), "event"), c.State, r.Periods+1)
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
 	"gyre/internal/gosim/program/expect"
@@ -133,7 +134,7 @@ func (c *clusterRun) awaitConvergence() (bool, error) {
 		return false, nil
 	case checker.IsProgressing(now):
 		w.Judge.Outcome.Undecided = fmt.Sprintf("the operator is still at work after %s; give it more time with settle, "+
-			"or ignore a field that it changes regularly", now)
+			"or ignore a field that it changes regularly", display.Time(now))
 		return false, nil
 	case !checker.IdlesBetweenWrites(now.Add(-loopTime), now):
 		w.Judge.Outcome.Undecided = "the operator rewrites many objects in turn without a pause, which may be timers or a " +

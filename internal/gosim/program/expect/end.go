@@ -6,6 +6,7 @@ import (
 
 	"gyre/harness"
 	"gyre/harness/evidence"
+	"gyre/internal/display"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
@@ -216,14 +217,14 @@ func (j *Judge) checkQuiescence(e scenario.Expectation) error {
 			return nil
 		case check.lines == linesBefore: // There were late lines in an earlier round, but none in this one.
 			j.violateQuiescence(e, evidence.Deadline, fmt.Sprintf("%q: such lines stopped, but not within %s",
-				check.latest[len(check.latest)-1], settle))
+				check.latest[len(check.latest)-1], display.Time(settle)))
 			return nil
 		}
 	}
 	// The lines went on in every round.
 	j.violateQuiescence(e, evidence.Deadline, fmt.Sprintf(
 		"%q: %d such lines since the last fault, and they had not stopped after 16 times %s",
-		check.latest[len(check.latest)-1], check.lines, settle))
+		check.latest[len(check.latest)-1], check.lines, display.Time(settle)))
 	return nil
 }
 

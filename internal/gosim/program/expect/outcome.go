@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/display"
 	"gyre/internal/explain"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/history"
@@ -138,7 +139,7 @@ func (v *Violation) Proven() string {
 	if v.Rung == "" {
 		return v.Property
 	}
-	return v.Property + "  " + v.Rung
+	return v.Property + " (" + display.Evidence(v.Rung) + ")"
 }
 
 // leaveUndecided records why the run has no verdict, unless it has a reason already.

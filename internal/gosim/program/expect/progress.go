@@ -7,6 +7,7 @@ import (
 
 	"gyre/harness"
 	"gyre/harness/evidence"
+	"gyre/internal/display"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
@@ -210,7 +211,7 @@ func (j *Judge) watchProgress(e scenario.Expectation, until sim.Time) {
 				excuse = "could use new connections"
 			}
 			j.violate(e.String(), "", fmt.Sprintf("no progress since %s, although %s %s for %s",
-				explain.At(lastMatch), harness.Join(quorum), excuse, rule.Within))
+				explain.At(lastMatch), harness.Join(quorum), excuse, display.Time(rule.Within)))
 			j.Outcome.Violation.Rung = evidence.Deadline.String()
 			return
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"gyre/harness"
+	"gyre/internal/display"
 	"gyre/sim"
 )
 
@@ -64,5 +65,5 @@ func (l *livelock) String() string {
 		cycle, more = cycle[:most], fmt.Sprintf(", and %d more lines", len(l.cycle)-most)
 	}
 	return fmt.Sprintf("livelock, unless chance ends it: the programs' reported state recurred %d times, "+
-		"most recently after %s with: %s%s", l.Times, l.Period, strings.Join(cycle, "; "), more)
+		"most recently after %s with: %s%s", l.Times, display.Time(l.Period), strings.Join(cycle, "; "), more)
 }

@@ -90,7 +90,7 @@ func (p *Process) HangUp(id sim.ConnID) {
 	}
 	if a, c := p.nextSender(), p.run.conns[id]; c != nil {
 		d := c.from(p)
-		part := d.newPart(p, Close, "hang up", a)
+		part := d.newPart(p, Close, "closes the connection", a)
 		part.HangsUp, part.Noise = true, d.end != nil
 		d.finish(part.Event)
 		p.parts = append(p.parts, part)

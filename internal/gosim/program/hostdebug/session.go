@@ -172,7 +172,7 @@ func (s *Session) Run(ctx context.Context) error {
 	}
 	delveEnded()
 	if end := <-finished; end != nil && end.Digest == s.digest {
-		s.say("The debugger has not changed the run: its digest is %016x.", s.digest)
+		s.say("The debugger has not changed the run: its hash is %016x.", s.digest)
 	} else if ctx.Err() == nil {
 		s.say("The run has ended differently, as it does if the program is killed or changed.")
 	}

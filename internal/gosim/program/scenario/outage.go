@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"gyre/harness"
+	"gyre/internal/display"
 	"gyre/sim"
 )
 
@@ -118,7 +119,7 @@ func (p *Plan) OutageAdvice() []string {
 	// Other faults, or the same at another time, may do with somewhat less.
 	safe := harness.Roundings(length/2 + 1)[0]
 	return []string{
-		fmt.Sprintf("It needs an outage of about %s. If the programs need not survive that,", length),
-		fmt.Sprintf("limit the search with a line in the scenario, such as: outages up to %s", safe),
+		fmt.Sprintf("It needs an outage of about %s. If the programs need not survive that,", display.Time(length)),
+		fmt.Sprintf("limit the search with a line in the scenario, such as: outages up to %s", display.Time(safe)),
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"gyre/harness"
+	"gyre/internal/display"
 	"gyre/internal/finding"
 	"gyre/sim"
 )
@@ -304,7 +305,8 @@ func (p *Plan) parseStep(n int, when string, words []string) error {
 		return err
 	}
 	if last := len(p.Steps) - 1; last >= 0 && d.At < p.Steps[last].At {
-		return fmt.Errorf("%s is earlier than the previous directive (%s)", d.At, p.Steps[last].At)
+		return fmt.Errorf("%s is earlier than the previous directive (%s)", display.Time(d.At),
+			display.Time(p.Steps[last].At))
 	}
 	p.Steps = append(p.Steps, d)
 	return nil

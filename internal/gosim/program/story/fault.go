@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"gyre/harness"
+	"gyre/internal/display"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/program/flow"
 	"gyre/internal/gosim/program/scenario"
@@ -62,7 +63,7 @@ func (t *teller) pickDirective(d harness.Directive, rank rank) {
 	if len(hosts) == 0 || !slices.ContainsFunc(d.Nodes, isRole) {
 		hosts = d.Nodes
 	}
-	p := t.pickNew(explain.Fault, d.At, "", scenario.FormatDirective(&d), rank)
+	p := t.pickNew(explain.Fault, d.At, "", display.Directive(scenario.FormatDirective(&d)), rank)
 	if len(hosts) == 1 {
 		p.Host = hosts[0]
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/program/flow"
 	"gyre/internal/gosim/program/nearest"
@@ -92,7 +93,8 @@ func (t *teller) pickNew(kind explain.Kind, at sim.Time, host, text string, rank
 func (t *teller) summary() string {
 	switch {
 	case t.found.Fault >= 0:
-		return fmt.Sprintf("The deciding fault is %q", scenario.FormatDirective(&t.Plan.Steps[t.found.Fault]))
+		return fmt.Sprintf("The deciding fault is %q",
+			display.Directive(scenario.FormatDirective(&t.Plan.Steps[t.found.Fault])))
 	case t.Violation.Probe != "":
 		return "Gyre's probe " + t.Violation.Probe + ". These steps lead to the violation"
 	case t.faults == 0 && !t.Plan.HasFaults():

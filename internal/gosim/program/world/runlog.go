@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"gyre/harness"
+	"gyre/internal/display"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
@@ -64,7 +65,7 @@ func (l *RunLog) Input(s sim.Stamp, in *sim.Input[Message]) {
 func (l *RunLog) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 	what := effectWords[e.Kind]
 	if e.Kind == sim.Arm {
-		what += " for " + e.After.String()
+		what += " for " + display.Time(e.After)
 	}
 	l.add(loggedEvent{s.At, s.Node, what, e.Msg})
 }
@@ -94,7 +95,7 @@ func (l *RunLog) format(e *loggedEvent) string {
 		return "(the run has ended)"
 	}
 	payload := e.msg.format(true)
-	return strings.TrimSpace(fmt.Sprintf("%s %s %s %s", e.at, l.names[e.node-1], e.what, payload))
+	return strings.TrimSpace(fmt.Sprintf("%s %s %s %s", display.Time(e.at), l.names[e.node-1], e.what, payload))
 }
 
 // Again checks determinism by running p a second time. l is the log of the first run, and first is its outcome. It

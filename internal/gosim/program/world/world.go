@@ -93,7 +93,7 @@ func Run(p *scenario.Plan, observers ...sim.Observer[Message]) (*expect.Outcome,
 // RunContext is like Run, but gives up when ctx ends.
 func RunContext(ctx context.Context, p *scenario.Plan, observers ...sim.Observer[Message]) (*expect.Outcome, error) {
 	if p.HasCluster() {
-		return nil, errors.New("a plan with a cluster needs package operator")
+		return nil, errors.New("a scenario with a cluster needs package operator")
 	}
 	return RunExtended(ctx, p, nil, observers...)
 }

@@ -9,6 +9,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/report/ci"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/ziti/realcode"
@@ -22,7 +23,7 @@ func CI(p *plan.Plan, both *realcode.Pair, ziti realcode.Program, start time.Tim
 	r := reportfile.New("gyre run --code", start)
 	r.Facts = [][2]string{
 		{"OpenZiti version", ziti.Version}, {"seed", both.Seed.String()},
-		{"virtual time", both.Code.Virtual.String()},
+		{"virtual time", display.Time(both.Code.Virtual)},
 	}
 	add := func(status ci.Status, property, text string) {
 		r.Cases = append(r.Cases, ci.Case{
@@ -80,7 +81,7 @@ func Notes(out io.Writer, differences []realcode.Remark, real *realcode.Outcome)
 	if real.Violation != nil {
 		add("failed", real.Violation.String())
 	}
-	add("not done", slices.Concat(real.Skipped, real.Idle)...)
+	add("not done", display.Directives(slices.Concat(real.Skipped, real.Idle))...)
 	add("not simulated", real.Missing...)
 	if len(rows) > 0 {
 		fmt.Fprintf(out, "\n%s", cli.LayOut(rows, cli.Width(cli.PageWidth), nil))

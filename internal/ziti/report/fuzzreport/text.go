@@ -12,6 +12,7 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
@@ -98,8 +99,8 @@ func (p *Printer) Found(f *fuzz.Finding) {
 	if f.Gone { // The list at the end says so.
 		return
 	}
-	text := fmt.Sprintf("%s, seed %s, %s %s", f.Labelled(), f.Seed, cli.Plural(len(f.Plan.Steps), "directive"),
-		cmp.Or(f.File, "not saved"))
+	text := fmt.Sprintf("%s, seed %s, %s %s", display.Bucket(f.Labelled()), f.Seed,
+		cli.Plural(len(f.Plan.Steps), "directive"), cmp.Or(f.File, "not saved"))
 	label := string(f.State)
 	fmt.Fprintf(p.Out, "%s %s", cli.Paint(p.Color && f.State == finding.New, cli.BoldRed, label),
 		cli.Hang(text, cli.Width(cli.Unlimited), len(label)+1))
@@ -246,13 +247,13 @@ func (p *Printer) printFindings(r *fuzz.Result) {
 			size += " not shrunk"
 			unshrunk++
 		}
-		rows = append(rows, []string{state(f.Cause()), fmt.Sprint(f.Count), b.Algorithm, b.Property, b.Rung, size,
-			f.Seed.String(), b.Class, f.File})
+		rows = append(rows, []string{state(f.Cause()), fmt.Sprint(f.Count), b.Algorithm, b.Property,
+			display.Evidence(b.Rung), size, f.Seed.String(), b.Class, f.File})
 	}
 	for _, k := range r.Known {
 		b := k.First.Labelled()
-		rows = append(rows, []string{state(k.Cause), fmt.Sprint(k.Count), b.Algorithm, b.Property, b.Rung, "",
-			k.Seed.String(), b.Class, k.File})
+		rows = append(rows, []string{state(k.Cause), fmt.Sprint(k.Count), b.Algorithm, b.Property,
+			display.Evidence(b.Rung), "", k.Seed.String(), b.Class, k.File})
 	}
 	if len(rows) == 1 { // There is only the heading.
 		if len(r.Verdict.Problems)+len(r.Regressions) == 0 {
@@ -293,7 +294,8 @@ func (p *Printer) printFollowUpCommands(r *fuzz.Result, unshrunk int) {
 func (p *Printer) printUnsaved(r *fuzz.Result) {
 	for _, f := range r.Findings {
 		if f.File == "" {
-			fmt.Fprintf(p.Out, "\nnot saved: %s, seed %s: %s\n%s", f.Bucket, f.Seed, f.Text, f.Plan)
+			fmt.Fprintf(p.Out, "\nnot saved: %s, seed %s: %s\n%s", display.Bucket(f.Bucket), f.Seed, f.Text,
+				display.Scenario(f.Plan.String()))
 		}
 	}
 }

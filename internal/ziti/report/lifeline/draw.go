@@ -5,6 +5,7 @@ import (
 	"html"
 	"strings"
 
+	"gyre/internal/display"
 	"gyre/internal/ziti/report/clusterrecording"
 	"gyre/model"
 	"gyre/sim"
@@ -127,7 +128,8 @@ func (p *picture) drawAxis(y int) {
 	firstTick := sim.Time((sim.Duration(p.from) + step - 1) / step * step) // p.from, rounded up to a multiple of step
 	for t := firstTick; t <= p.until; t = t.Add(step) {
 		fmt.Fprintf(p, `<line class="line" x1="%g" x2="%g" y1="%d" y2="%d"/>`+"\n", p.x(t), p.x(t), y, y+5)
-		fmt.Fprintf(p, `<text class="small" x="%g" y="%d" text-anchor="middle">%s</text>`+"\n", p.x(t), y+19, t)
+		fmt.Fprintf(p, `<text class="small" x="%g" y="%d" text-anchor="middle">%s</text>`+"\n", p.x(t), y+19,
+			display.Time(t))
 	}
 }
 

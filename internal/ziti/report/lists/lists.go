@@ -11,6 +11,7 @@ import (
 
 	"gyre/checker"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/ziti/catalogue"
 	"gyre/internal/ziti/report/runreport"
@@ -268,7 +269,7 @@ func describeBug(bug *model.BugInfo) string {
 	case bug.Rung == catalogue.Score: // The bug violates no property, but makes a measurement worse.
 		text += fmt.Sprintf("; %s: %s", bug.Scenario, catalogue.Measured(bug))
 	default: // The scenario violates a property, and Rung is the kind of evidence for that.
-		text += fmt.Sprintf("; %s: %s (%s)", bug.Scenario, bug.Property, bug.Rung)
+		text += fmt.Sprintf("; %s: %s (%s)", bug.Scenario, bug.Property, display.Evidence(bug.Rung))
 	}
 	return text
 }

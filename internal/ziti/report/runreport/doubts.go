@@ -59,7 +59,7 @@ func (r *Report) outageDoubts(run int) []doubt.Doubt {
 	if services == nil {
 		return nil
 	}
-	why := fmt.Sprintf("no client reaches %s at the end, and no property judges that. If it is intended, add: expect "+
+	why := fmt.Sprintf("no client reaches %s at the end, and no property checks that. If it is intended, add: expect "+
 		"reachable", cli.Few(services))
 	return []doubt.Doubt{{RunAs: "as written", Why: why, Breaks: []string{"reachable"}}}
 }

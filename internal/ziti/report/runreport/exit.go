@@ -8,11 +8,11 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/ziti/doubt"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
-	"gyre/sim"
 )
 
 // Sound reports whether the verdicts are reliable, that is, no run hit an internal error or was nondeterministic.
@@ -179,5 +179,5 @@ func (r *Report) mismatches() []play.Mismatch {
 func FaultError(o *play.Outcome, reproduce string) error {
 	return cli.Exit(cli.InternalError,
 		fmt.Errorf("internal error: %s, seed %s, event %d, at %s: %s\nreproduce it with: %s",
-			o.Algorithm.Name, o.Seed, o.Events, sim.Time(o.Virtual), o.Fault.Text, reproduce))
+			o.Algorithm.Name, o.Seed, o.Events, display.Time(o.Virtual), o.Fault.Text, reproduce))
 }

@@ -5,6 +5,7 @@ import (
 
 	"gyre/checker/gauge"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -91,7 +92,7 @@ func (r *Report) printMeasures() {
 func formatSpan(s gauge.Span) string {
 	const tenth = 100 * sim.Millisecond
 	if s.Length < tenth {
-		return s.Length.String()
+		return display.Time(s.Length)
 	}
-	return (s.Length / tenth * tenth).String()
+	return display.Time(s.Length / tenth * tenth)
 }

@@ -10,6 +10,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
+	"gyre/internal/display"
 	"gyre/internal/trace"
 	"gyre/internal/ziti/doubt"
 	"gyre/model"
@@ -140,8 +141,8 @@ func (r *Report) printTable() {
 	io.WriteString(r.W, cli.LayOut(rows, cli.Width(cli.PageWidth), r.paintVerdict))
 	runs := [][]string{{"", "virtual", "wall", "events", "digest"}}
 	for _, o := range r.Runs {
-		runs = append(runs, []string{o.Algorithm.Label(), o.Virtual.String(), cli.Wall(o.Wall), fmt.Sprint(o.Events),
-			fmt.Sprintf("%016x", o.Digest)})
+		runs = append(runs, []string{o.Algorithm.Label(), display.Time(o.Virtual), cli.Wall(o.Wall),
+			fmt.Sprint(o.Events), fmt.Sprintf("%016x", o.Digest)})
 	}
 	fmt.Fprintf(r.W, "\n%s\n", cli.Align(runs, r.paintHead))
 }
@@ -149,8 +150,8 @@ func (r *Report) printTable() {
 // printCaveats prints what limits the results: skipped or ineffective directives, unchecked properties,
 // differences between a version and its model, client bugs, and algorithms that could not run.
 func (r *Report) printCaveats() {
-	r.printPerRun("skipped", func(o Run) []string { return o.Skipped })
-	r.printPerRun("idle", func(o Run) []string { return o.Idle })
+	r.printPerRun("skipped", func(o Run) []string { return display.Directives(o.Skipped) })
+	r.printPerRun("idle", func(o Run) []string { return display.Directives(o.Idle) })
 	r.printPerRun("unjudged", r.uncheckedWarning)
 	r.printPerRun("checked", r.secondOpinion) // what a second checker makes of a violation of linearizability
 	r.printFixed()                            // versions that have fixed a bug which the model still has
@@ -333,7 +334,7 @@ func verdictRow(o Run, v *verdict.Verdict, doubts []doubt.Doubt) []string {
 	if v.Status == verdict.Violated {
 		row[whenColumn] = trace.Clock(v.At)
 		if v.Rung != verdict.None {
-			row[evidenceColumn] = v.Rung.String()
+			row[evidenceColumn] = display.Evidence(v.Rung.String())
 		}
 	}
 	return row
