@@ -19,7 +19,7 @@ var (
 		"gyre/sim", "gyre/harness", "gyre/simtest", "gyre/internal/gosim", "gyre/internal/report", "gyre/internal/cli",
 		"gyre/internal/parallel", "gyre/internal/safefile", "gyre/internal/textfile", "gyre/internal/testkit",
 		"gyre/internal/finding", "gyre/internal/campaign", "gyre/internal/gitbase", "gyre/internal/shard",
-		"gyre/internal/samestate", "gyre/internal/trace", "gyre/internal/explain",
+		"gyre/internal/samestate", "gyre/internal/trace", "gyre/internal/explain", "gyre/internal/display",
 		"gyre/examples", "gyre/docs", "gyre/deploy",
 	}
 	zitiPackages = []string{"gyre/model", "gyre/checker", "gyre/scenarios", "gyre/internal/ziti", "go.etcd.io/raft"}

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
-	"gyre/internal/display"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
@@ -269,8 +268,7 @@ func (e *Entry) Accept(r *Replayed) error {
 	case !r.Violated:
 		return errors.New("it does not violate its property any more")
 	case parseRung(r.Now.Rung) < parseRung(e.Rung):
-		return fmt.Errorf("the proof is weaker: the evidence is %s, it was %s",
-			orNone(display.Evidence(r.Now.Rung)), orNone(display.Evidence(e.Rung)))
+		return fmt.Errorf("the proof is weaker: the evidence is %q, it was %q", orNone(r.Now.Rung), orNone(e.Rung))
 	}
 	e.Rung, e.Class, e.Digest, e.Why = r.Now.Rung, r.Now.Class, r.Digest, r.Why
 	return nil
