@@ -30,7 +30,7 @@ inputs:
     description: The token with which to fetch that branch. The code under test does not get it.
     default: ${{ github.token }}
   name:
-    description: The name of the artifact and of the cache. Each use of the action in a workflow needs its own.
+    description: The name of the artifact. Each use of the action in a workflow needs its own.
     default: gyre-test
 
 outputs:
@@ -55,18 +55,19 @@ runs:
         *) cache=${XDG_CACHE_HOME:-$HOME/.cache} ;;
         esac
         reports=$RUNNER_TEMP/gyre-reports
+        [ -d "$reports" ] || echo first=true >>"$GITHUB_OUTPUT"
         rm -rf "$reports"
         mkdir "$reports"
-        printf '%s\n' "reports=$reports" "go=$(go env GOVERSION)" \
+        printf '%s\n' "reports=$reports" "key=gyre-$GITHUB_JOB-$RUNNER_OS-$RUNNER_ARCH-$(go env GOVERSION)" \
           "caches<<END" "$(go env GOCACHE GOMODCACHE)" "$cache/gyre" END >>"$GITHUB_OUTPUT"
 
     - name: Restore the builds
-      id: cache
+      if: steps.paths.outputs.first == 'true' # a job may use the action several times
       uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: ${{ steps.paths.outputs.caches }}
-        key: ${{ inputs.name }}-${{ runner.os }}-${{ runner.arch }}-${{ steps.paths.outputs.go }}-${{ github.run_id }}-${{ github.run_attempt }}
-        restore-keys: ${{ inputs.name }}-${{ runner.os }}-${{ runner.arch }}-${{ steps.paths.outputs.go }}-
+        key: ${{ steps.paths.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}-${{ inputs.name }}
+        restore-keys: ${{ steps.paths.outputs.key }}-
 
     - name: Install Gyre
       id: install
@@ -181,4 +182,4 @@ runs:
       uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: ${{ steps.paths.outputs.caches }}
-        key: ${{ steps.cache.outputs.cache-primary-key }}
+        key: ${{ steps.paths.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}-${{ inputs.name }}

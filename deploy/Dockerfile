@@ -1,5 +1,11 @@
 # An image that runs campaigns: docker build -f deploy/Dockerfile -t gyre .
-FROM golang:1.26 AS build
+#
+# .ci/release replaces the stage "build" with the binary of an archive. The other stages have no RUN, so that they can be
+# built for any architecture without emulation.
+ARG GO_IMAGE=golang:1.26
+ARG BASE_IMAGE=debian:stable-slim
+
+FROM $GO_IMAGE AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download
@@ -11,16 +17,17 @@ RUN CGO_ENABLED=0 go build -o /gyre ./cmd/gyre
 #   FROM gyre:go
 #   COPY --chown=65532:65532 . .
 #   RUN go mod download && gyre build -o kv .
-FROM golang:1.26 AS go
+FROM $GO_IMAGE AS go
 COPY --from=build /gyre /usr/local/bin/gyre
 COPY deploy/campaign /gyre/deploy/campaign
-RUN install -d -o 65532 -g 65532 /cache /src
 ENV HOME=/cache GOPATH=/cache/go
-WORKDIR /src
 USER 65532:65532
+# WORKDIR creates these directories, and gives them to that user.
+WORKDIR /cache
+WORKDIR /src
 ENTRYPOINT ["/gyre/deploy/campaign"]
 
-FROM debian:stable-slim
+FROM $BASE_IMAGE AS model
 COPY --from=build /gyre /usr/local/bin/gyre
 COPY .ci/campaign /gyre/.ci/campaign
 COPY deploy/campaign /gyre/deploy/campaign

@@ -1,5 +1,5 @@
-# Runs the Go tests of your repository under many schedules. Put this file into .github/workflows, and the address of
-# your copy of Gyre below. The job is red if a finding is new or still failing, or if a test has no verdict.
+# Runs the Go tests of your repository under many schedules. Put this file into .github/workflows. GYRE below is the
+# git URL of Gyre. The job is red if a finding is new or still failing, or if a test has no verdict.
 #
 # A pull request is compared with its base, so that a bug which the base has too does not turn it red. A push gets the
 # same search without that excuse, and each night gets an hour of new seeds.

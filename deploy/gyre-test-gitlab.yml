@@ -1,5 +1,5 @@
-# Runs the Go tests of your repository under many schedules. Put this into .gitlab-ci.yml, and the address of your copy
-# of Gyre below. The job is red if a finding is new or still failing, or if a test has no verdict.
+# Runs the Go tests of your repository under many schedules. Put this into .gitlab-ci.yml. GYRE below is the git URL
+# of Gyre. The job is red if a finding is new or still failing, or if a test has no verdict.
 #
 # A merge request is compared with its base, so that a bug which the base has too does not turn it red. A push gets the
 # same search without that excuse, and a scheduled pipeline gets an hour of new seeds.

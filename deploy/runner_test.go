@@ -84,6 +84,7 @@ func (j *job) runAction(dir string, inputs map[string]string) {
 		}
 		j.context["inputs."+name] = value
 	}
+	maps.DeleteFunc(j.context, func(name, _ string) bool { return strings.HasPrefix(name, "steps.") })
 	j.env["GITHUB_ACTION_PATH"] = dir
 	j.runSteps(a.Runs.Steps)
 }

@@ -177,6 +177,22 @@ func TestActionUploadsReportsAndSavesBuildsAfterAFailure(t *testing.T) {
 	}
 }
 
+func TestSecondUseInAJobKeepsTheBuildsOfTheFirst(t *testing.T) {
+	s := newRepositories(t)
+	j := s.checkOut("heads/main")
+	j.runAction(s.dir+"/gyre", map[string]string{"args": "version"})
+	first, prefix := j.used["actions/cache/save"]["key"], j.used["actions/cache/restore"]["restore-keys"]
+	clear(j.used)
+	j.runAction(s.dir+"/gyre", map[string]string{"name": "second"})
+	j.expect(3)
+	if second := j.used["actions/cache/save"]["key"]; second == first || !strings.HasPrefix(second, prefix) {
+		t.Errorf("it saves %q after %q, and the next job restores %q", second, first, prefix)
+	}
+	if j.used["actions/cache/restore"] != nil {
+		t.Error("it restores the cache over the builds of the first use")
+	}
+}
+
 var realAddress = flag.String("gyre.address", "", "the git URL of a copy of Gyre for the GitHub action to install")
 
 func TestActionFindsBugsWithTheRealGyre(t *testing.T) {

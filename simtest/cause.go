@@ -271,11 +271,10 @@ func panickingFunction() string {
 	// The stack begins with the deferred call and runtime.gopanic. The first frame of the user's after those has
 	// panicked.
 	pastGopanic := false
+	libraries := []string{"runtime.", "internal/", "gyre/sim."}
 	for frame, more := frames.Next(); more; frame, more = frames.Next() {
 		name := frame.Function
-		isLibrary := slices.ContainsFunc([]string{"runtime.", "internal/", "gyre/sim."}, func(prefix string) bool {
-			return strings.HasPrefix(name, prefix)
-		})
+		isLibrary := slices.ContainsFunc(libraries, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 		if pastGopanic && !isLibrary {
 			return closureSuffix.ReplaceAllString(name[strings.LastIndex(name, "/")+1:], "")
 		}

@@ -32,7 +32,8 @@ func checkModelIsIntended(cmd *cobra.Command) error {
 		}
 	}
 	text, err := os.ReadFile("go.mod")
-	isZitiOrGyre := strings.Contains(string(text), "openziti") || strings.HasPrefix(string(text), "module gyre")
+	isGyre := strings.HasPrefix(string(text), "module gyre")
+	isZitiOrGyre := isGyre || strings.Contains(string(text), "openziti")
 	if err == nil && !isZitiOrGyre {
 		fmt.Fprintf(cmd.ErrOrStderr(), "note: this runs the model of OpenZiti, not the programs in this directory. "+
 			"These need a\nscenario: gyre fuzz SCENARIO\n")

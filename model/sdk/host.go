@@ -1,6 +1,6 @@
 // Package sdk models a program that hosts a service with an OpenZiti SDK. It logs in at a controller, learns from
 // it through which routers it can host, and asks these to send it the dials of the service. The routers' side is
-// gyre/model/hosting/binds, the controllers' side is in gyre/model/controller.
+// model/hosting/binds, the controllers' side is in model/controller.
 //
 // Its rules are those of sdk-golang, ziti-sdk-c or ziti-sdk-jvm, and model.ClientCatalogue has the bugs of their
 // versions. A program never asks whether its terminator exists: it reacts to channels and binds that close.

@@ -40,7 +40,8 @@ func Program(packages []*types.Package) []byte {
 
 // importName returns the name by which the program imports a package. The last elements of two paths may be equal.
 func importName(name string) string {
-	return strings.NewReplacer("/", "_", ".", "_", "-", "_").Replace(strings.TrimPrefix(name, "gyre/"))
+	name = strings.TrimPrefix(name, "gyre/")
+	return strings.NewReplacer("/", "_", ".", "_", "-", "_").Replace(name)
 }
 
 // printer prints uses of exported names.

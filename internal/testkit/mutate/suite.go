@@ -36,7 +36,8 @@ func (w *workspace) listSuites(ctx context.Context) ([]suite, error) {
 				dirs = append(dirs, dir)
 			}
 		}
-		if isTestBinary := strings.HasPrefix(line, "gyre/") && strings.HasSuffix(dirs[0], ".test"); isTestBinary {
+		isOurs := strings.HasPrefix(line, "gyre/")
+		if isTestBinary := isOurs && strings.HasSuffix(dirs[0], ".test"); isTestBinary {
 			suites = append(suites, suite{strings.TrimSuffix(dirs[0], ".test"), dirs[1:]})
 		}
 	}

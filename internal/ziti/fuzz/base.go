@@ -68,7 +68,8 @@ func findCheckout() (dir string, ok bool) {
 func isCheckout(dir string) bool {
 	module, _ := os.ReadFile(filepath.Join(dir, "go.mod"))
 	_, err := os.Stat(filepath.Join(dir, "cmd", "gyre"))
-	return err == nil && slices.Contains(strings.Split(strings.ReplaceAll(string(module), "\r", ""), "\n"), "module gyre")
+	lines := strings.Split(strings.ReplaceAll(string(module), "\r", ""), "\n")
+	return err == nil && slices.Contains(lines, "module gyre")
 }
 
 // firstProblem returns the first line of a failed command's output that is neither a heading nor a report of progress.

@@ -1,4 +1,4 @@
-// Package hostingtest has a scripted edge router for tests of hosting registries (gyre/model/hosting).
+// Package hostingtest has a scripted edge router for tests of hosting registries (model/hosting).
 //
 // A test makes a Router, says with At what happens when, lets virtual time pass with Run, and then looks at the
 // requests and at the log. The router has three controllers, the control limiter and the worker pool. Controllers

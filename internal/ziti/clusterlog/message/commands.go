@@ -12,7 +12,7 @@ import (
 // Harm is damage that a command of OpenZiti can do.
 type Harm struct {
 	What string  // continues a sentence that begins with the command
-	Fact string  // in gyre/model/facts, which has the versions; empty if the command is meant to do it
+	Fact string  // in model/facts, which has the versions; empty if the command is meant to do it
 	In   Program // whose version decides
 }
 
