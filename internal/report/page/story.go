@@ -41,7 +41,8 @@ type column struct {
 // A row is a step with its place in the diagram.
 type row struct {
 	explain.Step
-	X, PeerX int // 0 for none
+	X, PeerX    int  // 0 for none
+	sameCallers bool // the callers of its innermost frame are those of the row above
 }
 
 // newStory lays out an explanation, which may be nil. failing and passing are the values of column.Run.
@@ -57,8 +58,8 @@ func newStory(e *explain.Explanation, failing, passing int) *story {
 		}
 	}
 	add := func(c column, steps []explain.Step) {
-		for _, step := range steps {
-			c.Rows = append(c.Rows, row{step, x[step.Actor], x[step.Peer]})
+		for i, step := range steps {
+			c.Rows = append(c.Rows, row{step, x[step.Actor], x[step.Peer], i > 0 && haveSameCallers(steps[i-1], step)})
 			s.Timed = s.Timed || step.At != 0
 		}
 		if len(c.Rows) > 0 {
@@ -90,9 +91,13 @@ func (r row) Barb() int {
 }
 
 // FoldsStack reports whether the callers of the step's innermost frame are a click away. They matter for a goroutine's
-// operation, whose innermost frames are often those of a helper.
+// operation, whose innermost frames are often those of a helper, unless the row above has the same ones.
 func (r row) FoldsStack() bool {
-	return len(r.Stack) > 1 && r.Kind != explain.Operation && r.Kind != explain.Timer
+	return len(r.Stack) > 1 && (r.sameCallers || r.Kind != explain.Operation && r.Kind != explain.Timer)
+}
+
+func haveSameCallers(a, b explain.Step) bool {
+	return a.Kind == b.Kind && len(a.Stack) > 1 && len(b.Stack) > 1 && slices.Equal(a.Stack[1:], b.Stack[1:])
 }
 
 func timeOf(s explain.Step) sim.Time { return sim.Time(s.At / time.Microsecond) }

@@ -30,6 +30,26 @@ func TestEachColumnOfAStoryLinksToItsOwnRun(t *testing.T) {
 	}
 }
 
+func TestStoryFoldsOnlyCallersThatTheRowAboveHas(t *testing.T) {
+	operation := func(functions ...string) explain.Step {
+		step := explain.Step{Kind: explain.Operation, Actor: "g8"}
+		for _, name := range functions {
+			step.Stack = append(step.Stack, explain.Frame{Function: name})
+		}
+		return step
+	}
+	steps := []explain.Step{
+		operation("lock", "Get"), operation("unlock", "Get"), operation("unlock", "Put"), operation("unlock"),
+	}
+	var folded []bool
+	for _, r := range newStory(&explain.Explanation{Steps: steps}, 0, 1).Columns[0].Rows {
+		folded = append(folded, r.FoldsStack())
+	}
+	if want := []bool{false, true, false, false}; !slices.Equal(folded, want) {
+		t.Errorf("the rows fold their callers: %v, want %v", folded, want)
+	}
+}
+
 func TestMarkedEventsAreThoseOfTheStepAlone(t *testing.T) {
 	const ann, bob, shop = 1, 2, 3
 	run := &recording.Run{Hosts: []string{"", "ann", "bob", "shop"}, Events: []recording.Event{
