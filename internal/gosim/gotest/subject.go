@@ -303,13 +303,15 @@ func (s *subject) explainCase(ctx context.Context, c *testCase) {
 }
 
 // findDecidingOrder sets the explanation of a failure. It gets a little time even if shrinking has used up all, since a
-// report needs it more than it needs the shortest schedule. Only the cutoff of the worker is final.
+// report needs it more than it needs the shortest schedule, unless the schedule is still too long for that to succeed.
+// Only the cutoff of the worker is final.
 func (s *subject) findDecidingOrder(ctx context.Context, w *runner.Worker, c *testCase) {
 	const minCPU, minTime = 3 * time.Second, 10 * time.Second
 	f, usedBefore := c.failure, w.CPU
 	investigationEnds := s.investigationEnds(ctx, f.Package, c.time.ShrinkEnd)
 	outOfTime := func() bool {
-		return ctx.Err() != nil || w.OutOfTime() || w.CPU-usedBefore > minCPU && investigationEnds()
+		hasHadMinimum := w.CPU-usedBefore > minCPU || len(f.Switches) > schedule.MaxSavedSwitches
+		return ctx.Err() != nil || w.OutOfTime() || hasHadMinimum && investigationEnds()
 	}
 	// A changed schedule can make the test spin, so the deadline must also stop a run.
 	defer func(previous time.Time) { w.Deadline = previous }(w.Deadline)

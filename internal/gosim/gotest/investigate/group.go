@@ -57,6 +57,8 @@ func findSameFailure(
 	w *runner.Worker, group runner.Test, r *runner.FailedRun, outOfTime func() bool,
 ) *runner.FailedRun {
 	const processes, testsPerProcess = 8, 100
+	// A single test may use this many steps. If it fails by itself, all further runs are far cheaper than the group's.
+	const stepsAlone = 4_000_000
 	if len(group.Together) == 0 {
 		return nil
 	}
@@ -78,7 +80,11 @@ func findSameFailure(
 	// if its seed shows the symptom by itself too.
 	seed := r.Schedule.Seed + 1
 	seedsPerProcess := uint64(max(1, testsPerProcess/len(group.Together)))
-	for i := 0; i < processes && !outOfTime(); i++ {
+	end := w.Steps
+	if len(group.Together) == 1 {
+		end += stepsAlone
+	}
+	for i := 0; (i < processes || w.Steps < end) && !outOfTime(); i++ {
 		passed, last := w.RunInOneProcess(group, seed, seedsPerProcess)
 		seed += passed
 		if last.Failed {

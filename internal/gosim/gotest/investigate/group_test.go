@@ -48,3 +48,14 @@ func TestSmallerGroupIsTriedWithTheFollowingSeeds(t *testing.T) {
 	findSameFailure(f.Worker, group, first, never)
 	check.Equal(t, "processes", f.History(), "0 0 1-50 51-100 101-150 151-200 201-250 251-300 301-350 351-400")
 }
+
+func TestSingleMemberGetsMoreSeedsThanAGroup(t *testing.T) {
+	f := fakerun.New(t, func(r fakebin.Run) fakebin.Result {
+		return map[uint64]fakebin.Result{850: fakebin.FailsAt(4)}[r.Seed]
+	})
+	alone := fakerun.GroupOf(f.Test.Package, "TestA")
+	first := &runner.FailedRun{Schedule: overlay.Seeded(0), Outcome: fakerun.OutcomeFor(fakebin.FailsAt(4), alone)}
+	if found := findSameFailure(f.Worker, alone, first, never); found == nil || found.Schedule.Seed != 850 {
+		t.Errorf("got %+v after the processes %s", found, f.History())
+	}
+}
