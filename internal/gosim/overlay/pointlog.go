@@ -79,13 +79,16 @@ func (b *SharedMem) PointLog() (points []Point) {
 		return nil
 	}
 	stacks := map[string]*Stack{"0": {}} // by ID; 0 is that of a goroutine that has exited
-	for line := range strings.Lines(b.traceText()) {
+	text := b.traceText()
+	points = slices.Grow(points, strings.Count(text, "\n"))
+	var columns []string
+	for line := range strings.Lines(text) {
 		line, complete := strings.CutSuffix(line, "\n")
-		columns := strings.Split(line, "\t")
+		columns = slices.AppendSeq(columns[:0], strings.SplitSeq(line, "\t"))
 		switch {
 		case !complete: // the last line is cut off
 		case columns[0] == "stack":
-			stack := &Stack{}
+			stack := &Stack{Frames: make([]Frame, 0, len(columns)/2)}
 			for i := 2; i+1 < len(columns); i += 2 {
 				stack.Frames = append(stack.Frames, Frame{columns[i], columns[i+1]})
 			}

@@ -40,22 +40,22 @@ type Diagnosis struct {
 }
 
 var (
-	crashLine = regexp.MustCompile(`(?m)(fatal error|^panic|^goroutine leak): .*`)
+	crashLine = inLinesWith(`(fatal error|^panic|^goroutine leak): .*`, "fatal error: ", "panic: ", "goroutine leak: ")
 	hangWords = regexp.MustCompile(`^(fatal error: (all goroutines are asleep|deadlock|the test has not ended)|` +
 		`panic: deadlock: (all goroutines in bubble|main bubble goroutine))`)
-	dataRace       = regexp.MustCompile(`(?m)^WARNING: DATA RACE`)
-	othersRunnable = regexp.MustCompile(`(?m)^goroutine \d+ .*\[(runnable|sleep)`)
+	dataRace       = inLinesWith(`^WARNING: DATA RACE`, "WARNING: DATA RACE")
+	othersRunnable = inLinesWith(`^goroutine \d+ .*\[(runnable|sleep)`, "[runnable", "[sleep")
 	usedAfterEnd   = regexp.MustCompile(`(?m)^panic: \w+ in goroutine after \S+ has completed`)
-	longSocketPath = regexp.MustCompile(`unix\w* \S{108,}: (bind|connect): invalid argument`)
+	longSocketPath = inLinesWith(`unix\w* \S{108,}: (bind|connect): invalid argument`, ": invalid argument")
 
 	syncMisuse = regexp.MustCompile(
 		`(?m)^(fatal error: concurrent map |(panic|fatal error): (send on closed|close of |sync: ))`)
 	blockedForever = regexp.MustCompile(
 		`(?m)^(fatal error: all goroutines are asleep|goroutine leak: |(panic|fatal error): deadlock)`)
 
-	// verboseLines matches the lines that -test.v, -test.shuffle and -cover add to the output.
-	verboseLines = regexp.MustCompile(
-		`(?m)^((=== (RUN|PAUSE|CONT|NAME|ATTR)|--- PASS:|-test\.shuffle) .*|coverage: .*statements.*)\n`)
+	// verboseLine matches a line that -test.v, -test.shuffle or -cover adds to the output.
+	verboseLine = inLinesWith(`^((=== (RUN|PAUSE|CONT|NAME|ATTR)|--- PASS:|-test\.shuffle) |coverage: .*statements)`,
+		"=== ", "--- PASS: ", "-test.shuffle ", "coverage: ")
 
 	// networkError matches the errors of a test that may need a network. It is a hint for a run that was refused one.
 	networkError = regexp.MustCompile(`network is unreachable|no such host|server misbehaving|name resolution|` +
@@ -64,14 +64,14 @@ var (
 
 // diagnose classifies the output of a test process that failed, with the reports that were in it.
 func diagnose(output string, reports *overlay.Reports) Diagnosis {
-	d := Diagnosis{DataRace: dataRace.MatchString(output), LongSocketPath: longSocketPath.MatchString(output)}
+	d := Diagnosis{DataRace: dataRace.occursIn(output), LongSocketPath: longSocketPath.occursIn(output)}
 	if reports.End == overlay.NoEnd {
 		return d
 	}
 	before, ending := output[:reports.EndAt], output[reports.EndAt:]
 	// The runtime reports the end after it has printed a fatal error, but before it prints a panic.
-	d.Crash, d.crashLine = CrashPanic, crashLine.FindString(ending)
-	if fatal := crashLine.FindAllString(before, -1); !strings.HasPrefix(ending, d.crashLine) || d.crashLine == "" {
+	d.Crash, d.crashLine = CrashPanic, crashLine.first(ending)
+	if fatal := slices.Collect(crashLine.all(before)); !strings.HasPrefix(ending, d.crashLine) || d.crashLine == "" {
 		d.crashLine, _, _ = strings.Cut(strings.TrimSpace(ending), "\n") // a signal
 		if last := len(fatal) - 1; last >= 0 && strings.HasPrefix(fatal[last], "fatal error: ") {
 			d.crashLine = fatal[last]
@@ -85,7 +85,7 @@ func diagnose(output string, reports *overlay.Reports) Diagnosis {
 	}
 	d.SyncMisuse, d.UsedAfterEnd = syncMisuse.MatchString(d.crashLine), usedAfterEnd.MatchString(d.crashLine)
 	d.BlockedForever = d.Crash != CrashPanic && blockedForever.MatchString(d.crashLine)
-	d.OthersRunnable = othersRunnable.MatchString(ending)
+	d.OthersRunnable = othersRunnable.occursIn(ending)
 	return d
 }
 
@@ -189,7 +189,7 @@ func (t Test) onlyEarlierFailed(o *Outcome) bool {
 
 // PrintedOnlyEarlierFailures is like onlyEarlierFailed for plain go test, of which there is only the output.
 func (t Test) PrintedOnlyEarlierFailures(output string) bool {
-	return strings.Contains(output, "--- FAIL: ") && !crashLine.MatchString(output) &&
+	return strings.Contains(output, "--- FAIL: ") && !crashLine.occursIn(output) &&
 		!strings.Contains(output, "--- FAIL: "+t.Name+" ")
 }
 

@@ -74,7 +74,7 @@ func (t Test) Outcome(output string, err error) Outcome {
 	// Separate what Gyre's runtime has printed from the output of the test.
 	output, refused := overlay.CutRefusal(output)
 	output, reports := overlay.CutReports(output)
-	o := Outcome{Output: verboseLines.ReplaceAllString(output, ""), Verbose: output, Refused: refused, Reports: reports}
+	o := Outcome{Output: verboseLine.removeLines(output), Verbose: output, Refused: refused, Reports: reports}
 	if err == nil || t.onlyEarlierFailed(&o) && ExitedByItself(err) {
 		return o
 	}

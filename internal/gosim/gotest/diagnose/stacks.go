@@ -24,13 +24,12 @@ type frame struct{ function, at string }
 var (
 	stackHeader   = regexp.MustCompile(`^goroutine (\d+)(?: gp=\S+ m=\S+(?: mp=\S+)?)? \[(.*)\]:$`)
 	stateDetails  = regexp.MustCompile(`(, )?(synctest bubble \d+|\d+ minutes|locked to thread| ?\(durable\))`)
-	frameArgs     = regexp.MustCompile(`\((?:[{}, ]*(?:0x[0-9a-f]+|\.\.\.|_)\??[{}, ]*)*\)$`)
+	frameArgs     = regexp.MustCompile(`^\((?:[{}, ]*(?:0x[0-9a-f]+|\.\.\.|_)\??[{}, ]*)*\)$`)
 	framePosition = regexp.MustCompile(`^\t.*:\d+( |$)`)
 	elidedFrames  = regexp.MustCompile(`^\.\.\..* frames elided\.\.\.$`)
-	frameOffset   = regexp.MustCompile(`(?: \+0x[0-9a-f]+)?(?: fp=.*)?$`)
 
 	// simulatedNetFile matches a position in the files that the overlay adds to package net, with or without -trimpath.
-	simulatedNetFile = regexp.MustCompile(`(^|/src/)net/gyre\w*\.go:`)
+	simulatedNetFile = inLinesWith(`(^|/src/)net/gyre\w*\.go:`, "net/gyre")
 )
 
 // SplitStacks separates the tracebacks in a test's output from the rest of the text. It merges equal tracebacks, and
@@ -87,13 +86,19 @@ func readTraceback(id, state string, lines []string) (s stack, rest []string) {
 
 // addFrame parses the two lines of a frame, without its arguments and offsets, which differ between equal stacks.
 func (s *stack) addFrame(function, position string) {
-	at := frameOffset.ReplaceAllString(strings.TrimSpace(position), "")
+	at, _, _ := strings.Cut(strings.TrimSpace(position), " fp=")
+	if offset := strings.LastIndex(at, " +0x"); offset > strings.LastIndex(at, ":") {
+		at = at[:offset]
+	}
 	if creator, ok := strings.CutPrefix(function, "created by "); ok {
 		creator, _, _ = strings.Cut(creator, " in goroutine ")
 		s.createdBy = frame{creator, at}
 		return
 	}
-	s.frames = append(s.frames, frame{frameArgs.ReplaceAllString(function, "()"), at})
+	if args := strings.LastIndex(function, "("); args >= 0 && frameArgs.MatchString(function[args:]) {
+		function = function[:args] + "()"
+	}
+	s.frames = append(s.frames, frame{function, at})
 }
 
 // hasUserCode reports whether the stack has a frame of the test or the code under test, or was created there, as by
@@ -108,7 +113,7 @@ func (s *stack) waitsForSubtests() bool {
 	return len(s.frames) > 0 && s.Reason == WaitReceive && s.frames[0].hasPrefix("testing.", "testing/")
 }
 
-func (f frame) inSimulatedNet() bool { return simulatedNetFile.MatchString(f.at) }
+func (f frame) inSimulatedNet() bool { return simulatedNetFile.occursIn(f.at) }
 
 // isInfrastructure reports whether the frame belongs to the runtime, package sync or time, or the test framework, and
 // so says nothing about the code under test.

@@ -89,3 +89,20 @@ func TestLeakIsAtTheInnermostFrameOfUserCode(t *testing.T) {
 		}
 	}
 }
+
+func TestFrameLosesItsArgumentsAndOffsets(t *testing.T) {
+	for _, c := range []struct {
+		function, position string
+		want               frame
+	}{
+		{"m.(*T).F(0x1, {0x2?, _})", "\t/a.go:5 +0x1d fp=0xc0 sp=0xb0 pc=0x4", frame{"m.(*T).F()", "/a.go:5"}},
+		{"m.F[...](...)", "\t/a +0x/a.go:5", frame{"m.F[...]()", "/a +0x/a.go:5"}},
+		{"m.(*T).F", "\tC:/a.go:5 +0x1d", frame{"m.(*T).F", "C:/a.go:5"}},
+	} {
+		var s stack
+		s.addFrame(c.function, c.position)
+		if s.frames[0] != c.want {
+			t.Errorf("got %q, want %q", s.frames[0], c.want)
+		}
+	}
+}

@@ -75,6 +75,10 @@ func replaceDelays(w *runner.Worker, t runner.Test, f *Failure, outOfTime func()
 // delays to imitate. log has the points, and switches the delays. It leaves out the points of the goroutine that fires
 // timers, and the extra point that a goroutine passes when it wakes from a delay.
 func orderWithoutDelays(log []overlay.Point, switches []overlay.Switch) (order []uint32) {
+	delayed := map[[2]uint32]bool{} // by goroutine and operation
+	for _, i := range indicesOfDelays(switches) {
+		delayed[[2]uint32{switches[i].Goroutine, switches[i].Operation}] = true
+	}
 	asleep := map[uint32]bool{} // the goroutines that were delayed at their latest point
 	for _, p := range log {
 		if p.Kind != overlay.PointChoice || p.Goroutine == schedule.ClockGoroutine {
@@ -85,10 +89,7 @@ func orderWithoutDelays(log []overlay.Point, switches []overlay.Switch) (order [
 			continue
 		}
 		order = append(order, p.Goroutine)
-		delaysHere := func(s overlay.Switch) bool {
-			return s.Goroutine == p.Goroutine && s.Operation == p.Operation && isDelay(s)
-		}
-		asleep[p.Goroutine] = slices.ContainsFunc(switches, delaysHere)
+		asleep[p.Goroutine] = delayed[[2]uint32{p.Goroutine, p.Operation}]
 	}
 	return order
 }

@@ -1,6 +1,11 @@
 package runner
 
-import "fmt"
+import (
+	"errors"
+	"fmt"
+	"io"
+	"time"
+)
 
 // outputMax is the number of bytes that are kept of the output of a process.
 const outputMax = 8 << 20
@@ -24,6 +29,26 @@ func (l *LimitedBuffer) Write(p []byte) (int, error) {
 		l.tail = l.tail[:copy(l.tail, l.tail[len(l.tail)-outputHalf:])]
 	}
 	return len(p), nil
+}
+
+// ReadFrom appends what it reads from a pipe. A reader that waits at a pipe is woken for each line of a log, which
+// costs more than to produce the line. So once there have been some lines, it lets the next ones accumulate.
+func (l *LimitedBuffer) ReadFrom(pipe io.Reader) (total int64, err error) {
+	const promptReads, pause = 16, time.Millisecond
+	chunk := make([]byte, 16<<10)
+	for reads := 1; ; reads++ {
+		n, err := pipe.Read(chunk)
+		_, _ = l.Write(chunk[:n]) // it cannot fail
+		total += int64(n)
+		switch {
+		case errors.Is(err, io.EOF):
+			return total, nil
+		case err != nil:
+			return total, err
+		case reads > promptReads && n < len(chunk)/4:
+			time.Sleep(pause)
+		}
+	}
 }
 
 // String returns the output, with a line in the place of what was dropped.

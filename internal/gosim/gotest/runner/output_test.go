@@ -1,12 +1,15 @@
 package runner
 
 import (
+	"errors"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"testing/iotest"
 
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/source"
@@ -110,7 +113,7 @@ func TestSymptomNamesTheKindAndTheSite(t *testing.T) {
 }
 
 func TestLongOutputKeepsItsBeginningAndEnd(t *testing.T) {
-	// Package exec copies with io.Copy, which would bypass Write if the buffer had a method ReadFrom.
+	// Package exec copies with io.Copy, which calls ReadFrom.
 	var b LimitedBuffer
 	c := exec.Command("cat")
 	c.Stdin, c.Stdout = strings.NewReader("first"+strings.Repeat("x", 3*outputMax)+"last"), &b
@@ -121,5 +124,14 @@ func TestLongOutputKeepsItsBeginningAndEnd(t *testing.T) {
 	if len(b.head)+len(b.tail) > 2*outputMax || len(text) > outputMax+100 || !strings.HasPrefix(text, "firstx") ||
 		!strings.HasSuffix(text, "xlast") || !strings.Contains(text, "x\n[Gyre dropped 16777225 bytes of output here.]\nx") {
 		t.Errorf("%d bytes, from %q to %q", len(text), text[:9], text[len(text)-9:])
+	}
+}
+
+func TestOutputThatComesInSmallPiecesIsKeptUpToAnError(t *testing.T) {
+	var b LimitedBuffer
+	text := strings.Repeat("line\n", 5)
+	n, err := b.ReadFrom(io.MultiReader(iotest.OneByteReader(strings.NewReader(text)), iotest.ErrReader(os.ErrClosed)))
+	if b.String() != text || n != int64(len(text)) || !errors.Is(err, os.ErrClosed) {
+		t.Errorf("got %q, %d, %v", b.String(), n, err)
 	}
 }

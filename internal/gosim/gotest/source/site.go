@@ -84,15 +84,36 @@ func (p *Tree) SiteOf(frames []overlay.Frame, wholeCall bool) Site {
 		return siteExit
 	}
 	owner, isStandard := p.OwnerFrame(frames)
-	// The operation is what the frame calls. If it calls nothing, the goroutine is at its start.
-	s := Site{Op: "start", Function: shortFunctionName(frames[owner].Function)}
+	c := call{Frame: frames[owner], isStandard: isStandard, whole: wholeCall}
 	if owner > 0 {
-		s.Op = operationName(frames[owner-1].Function)
+		c.callee = frames[owner-1].Function
 	}
-	if isStandard {
+	cached, ok := p.sites.Load(c)
+	if !ok {
+		// The strings are parts of the log of a run, which the cache must not keep alive.
+		c.Function, c.At, c.callee = strings.Clone(c.Function), strings.Clone(c.At), strings.Clone(c.callee)
+		cached, _ = p.sites.LoadOrStore(c, p.siteOfCall(c))
+	}
+	return cached.(Site)
+}
+
+// A call is the part of a stack that determines its site.
+type call struct {
+	overlay.Frame
+	callee     string // empty if the goroutine is at its start
+	isStandard bool   // the frame is in the standard library
+	whole      bool   // see SiteOf
+}
+
+func (p *Tree) siteOfCall(c call) Site {
+	s := Site{Op: "start", Function: shortFunctionName(c.Function)}
+	if c.callee != "" {
+		s.Op = operationName(c.callee)
+	}
+	if c.isStandard {
 		return s
 	}
-	file, line := SplitPosition(p.AbsPath(frames[owner].At))
+	file, line := SplitPosition(p.AbsPath(c.At))
 	source := p.source(file)
 	for _, f := range source.functions {
 		// The compiler's name for a closure depends on inlining and on the closures before it.
@@ -101,7 +122,7 @@ func (p *Tree) SiteOf(frames []overlay.Frame, wholeCall bool) Site {
 		}
 	}
 	s.Code = source.code(line)
-	if wholeCall {
+	if c.whole {
 		s.Code = source.callAt(line)
 	}
 	s.Code = Abbreviate(s.Code)

@@ -25,6 +25,7 @@ type Tree struct {
 	TestNames  []string // all its tests, in the order in which go test runs them
 
 	sources sync.Map // the *sourceText of each file that has been read, by its absolute path
+	sites   sync.Map // the Site of each call that SiteOf has seen
 }
 
 // Locate returns the Location of a position that the test binary has reported as file:line.

@@ -19,7 +19,11 @@ func (s *search) searchDelays() {
 	delays := slices.DeleteFunc(slices.Clone(f.schedule.Switches), func(sw overlay.Switch) bool { return !isDelay(sw) })
 	var prompt *run
 	last := bisect(len(delays), func(n int) bool {
-		isDropped := func(sw overlay.Switch) bool { return slices.Contains(delays[n:], sw) }
+		dropped := map[overlay.Switch]bool{}
+		for _, sw := range delays[n:] {
+			dropped[sw] = true
+		}
+		isDropped := func(sw overlay.Switch) bool { return dropped[sw] }
 		r := s.run(*f.schedule.WithSwitches(slices.DeleteFunc(slices.Clone(f.schedule.Switches), isDropped)))
 		if r.passes() {
 			prompt = r
