@@ -26,5 +26,8 @@ func isolateTests(stderr io.Writer, allowNetwork bool) (cleanup func(), err erro
 	notice := fmt.Sprintf("gyre: running without a sandbox (%v). Tests that need real time, a real socket or a "+
 		"child process get no verdict; --network runs them too.", whyUnavailable)
 	fmt.Fprintln(stderr, strings.Join(cli.Wrap(notice, width), "\n"))
+	if advice := sandbox.Advice(); advice != "" {
+		fmt.Fprintln(stderr, advice)
+	}
 	return sandbox.Forgo(sandbox.NoNetwork)
 }

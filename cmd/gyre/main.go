@@ -20,6 +20,7 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
+	"gyre/internal/install"
 )
 
 func main() {
@@ -43,7 +44,7 @@ func gyre(args []string, stdout, stderr io.Writer) int {
 	}
 	outcome, err := cli.OutcomeOf(err)
 	if err != nil {
-		for line := range strings.Lines(err.Error()) { // only a file with several errors gives several lines
+		for line := range strings.Lines(install.Explain(err).Error()) {
 			fmt.Fprintf(stderr, "gyre: %s\n", strings.TrimSpace(line))
 		}
 	}

@@ -13,10 +13,16 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"gyre/internal/install"
 )
 
 // ErrNotInstalled is the error of Find.
-var ErrNotInstalled = errors.New("Delve is not installed: go install github.com/go-delve/delve/cmd/dlv@latest")
+var ErrNotInstalled = errors.New("Delve is not installed. To install it:\n" +
+	"on any system: go install github.com/go-delve/delve/cmd/dlv@latest" +
+	install.Package{
+		Fedora: "delve", MacOS: "brew install delve", Container: "it also needs --cap-add SYS_PTRACE",
+	}.Advice())
 
 // Find returns the path of dlv. It looks in the PATH and then where go install, and so VS Code, puts programs.
 func Find() (string, error) {

@@ -24,9 +24,12 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
+
+	"gyre/internal/install"
 )
 
 //go:embed all:_std
@@ -66,9 +69,15 @@ func buildEnv(flags []string) []string {
 	return os.Environ()
 }
 
-// CgoHint returns advice for the user if the compiler's output suggests that a build failed for lack of cgo or of
-// a build tag, and "" otherwise.
+var lacksCCompiler = regexp.MustCompile(`C compiler ".*" not found|running \S*(cc|clang) failed: exec: |` +
+	`fatal error: '?(stdlib|stdio|errno|stddef|pthread)\.h`)
+
+// CgoHint returns advice for the user if the compiler's output suggests that a build failed for lack of cgo, of
+// a C compiler or of a build tag, and "" otherwise.
 func CgoHint(problems string) string {
+	if lacksCCompiler.MatchString(problems) {
+		return "\n-race and cgo need a C compiler and the C library's headers. To install them:" + install.CCompiler.Advice()
+	}
 	if os.Getenv(cgo) != "" || !strings.Contains(problems, "undefined: ") &&
 		!strings.Contains(problems, "build constraints exclude all Go files") {
 		return ""
@@ -91,15 +100,18 @@ const anyVersionEnv = "GYRE_ANY_GO"
 // GYRE_ANY_GO.
 func checkGoVersion(goVersion string) error {
 	name, _, _ := strings.Cut(goVersion, " ") // experiments follow
-	if version.IsValid(name) && version.Compare(version.Lang(name), supportedVersions[0]) < 0 {
-		return fmt.Errorf("Gyre supports %s, but your Go is %s: set GOTOOLCHAIN=%s.0",
-			strings.Join(supportedVersions, " or "), name, supportedVersions[0])
-	}
-	if slices.Contains(supportedVersions, version.Lang(name)) || os.Getenv(anyVersionEnv) != "" {
+	isOlder := version.IsValid(name) && version.Compare(version.Lang(name), supportedVersions[0]) < 0
+	if slices.Contains(supportedVersions, version.Lang(name)) || !isOlder && os.Getenv(anyVersionEnv) != "" {
 		return nil
 	}
-	return fmt.Errorf("Gyre supports %s, but your Go is %s: set GOTOOLCHAIN=%s.0 to use a supported version, or %s=1 to "+
-		"try yours", strings.Join(supportedVersions, " or "), name, supportedVersions[0], anyVersionEnv)
+	text := fmt.Sprintf("Gyre supports %s, but your Go is %s.\n"+
+		"Set GOTOOLCHAIN=%s.0, and the go command downloads that version.\n"+
+		"Or install one from https://go.dev/dl; in a container, use golang:%s.",
+		strings.Join(supportedVersions, " or "), name, supportedVersions[0], strings.TrimPrefix(supportedVersions[0], "go"))
+	if !isOlder {
+		text += "\nTo try your version, set " + anyVersionEnv + "=1."
+	}
+	return errors.New(text)
 }
 
 // Write patches the standard library of the go command in the PATH and returns the file to pass to its -overlay
@@ -108,7 +120,7 @@ func checkGoVersion(goVersion string) error {
 func Write(dir string) (string, error) {
 	out, err := exec.Command("go", "env", "GOROOT", "GOVERSION", "GOOS", "GOARCH", "GOMODCACHE").Output()
 	if err != nil {
-		return "", fmt.Errorf("go env: %w (is go in the PATH?)", err)
+		return "", fmt.Errorf("go env: %w", err)
 	}
 	env := strings.Split(strings.TrimSpace(string(out)), "\n")
 	goroot, version, goos, goarch, moduleCache := env[0], env[1], env[2], env[3], env[4]

@@ -21,15 +21,6 @@ import (
 // marker is the environment variable that tells a process that it was started in the sandbox.
 const marker = "GYRE_SANDBOX"
 
-const advice = `Gyre runs real programs in Linux namespaces, and this system refuses them.
-In a Docker container, add --cap-add SYS_ADMIN --cap-add NET_ADMIN --security-opt apparmor=unconfined.
-For ordinary users, the system needs the settings
-user.max_user_namespaces above 0, kernel.unprivileged_userns_clone=1 and kernel.apparmor_restrict_unprivileged_userns=0,
-as far as it has them`
-
-// Refused explains why a Command did not start.
-func Refused(err error) error { return fmt.Errorf("%s: %w", advice, err) }
-
 // Enter makes sure that the caller runs in the sandbox. Outside, it re-executes the command inside, forwards
 // signals to it and exits with its exit code. Inside, it sets up the namespaces and returns nil. An error says why
 // there is no sandbox, as on systems other than Linux; nothing may be simulated then.

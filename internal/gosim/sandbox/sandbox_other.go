@@ -14,6 +14,9 @@ import (
 // capabilities that Enter needs. Off Linux it returns an ordinary command, in which Enter fails.
 func Command(name string, args ...string) *exec.Cmd { return exec.Command(name, args...) }
 
+// Advice returns "", since no setting gives this system namespaces.
+func Advice() string { return "" }
+
 // Refused returns the error that Enter returns.
 func Refused(error) error { return Enter() }
 

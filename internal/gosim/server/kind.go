@@ -19,6 +19,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"gyre/internal/install"
 )
 
 // A Kind is a server program that Gyre knows how to start.
@@ -26,11 +28,11 @@ type Kind struct {
 	Name string
 	Port uint16 // the simulated port on which it listens
 
-	programs   []string // the names of its executable
-	elsewhere  []string // patterns of the directories, outside the PATH, to which distributions install it
-	apt, conda string   // the names of its packages
-	socket     string   // the name of its Unix socket in runDir
-	portFlags  []string // the arguments that would change its port
+	programs   []string                   // the names of its executable
+	elsewhere  []string                   // patterns of the directories outside the PATH where distributions put it
+	packages   map[string]install.Package // by the name of the executable
+	socket     string                     // the name of its Unix socket in runDir
+	portFlags  []string                   // the arguments that would change its port
 	stopSignal syscall.Signal
 
 	// HasSessions says that it serves clients concurrently, in transactions. Otherwise it runs one command at a time, and
@@ -80,17 +82,10 @@ func (k *Kind) Locate(program string) (string, error) {
 			return slices.MaxFunc(found, compareVersions), nil
 		}
 	}
-	return "", fmt.Errorf("%s is not installed: there is no %s in the PATH. Install it with one of:\n"+
-		"  apt-get install %s\n  conda install -c conda-forge %s",
-		k.Name, program, k.packageName(k.apt, program), k.packageName(k.conda, program))
-}
-
-// packageName returns the package that has a program. A fork of the server is packaged under the name of its program.
-func (k *Kind) packageName(usual, program string) string {
-	if program == k.programs[0] {
-		return usual
-	}
-	return program
+	p := k.packages[program]
+	p.Container = "install the package there, since Gyre starts the server"
+	return "", fmt.Errorf("%s is not installed: there is no %s in the PATH.\nTo install it:%s",
+		k.Name, program, p.Advice())
 }
 
 // compareVersions orders paths that differ in a major version, which may be as old as 9.6.

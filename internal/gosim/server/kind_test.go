@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"gyre/internal/install"
 )
 
 func TestKindIsKnownByTheNameOfItsProgram(t *testing.T) {
@@ -61,7 +63,8 @@ func TestLocatePrefersThePathAndThenTheNewestVersion(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	k := Kind{Name: "DB", programs: []string{"db", "fork"}, elsewhere: []string{"none/*", "v/*"}, apt: "deb", conda: "con"}
+	k := Kind{Name: "DB", programs: []string{"db", "fork"}, elsewhere: []string{"none/*", "v/*"}}
+	k.packages = map[string]install.Package{"db": {Debian: "deb", Fedora: "rpm"}, "fork": {Conda: "fork"}}
 	for path, want := range map[string]string{dir: "v/16/db", dir + "/v/12": dir + "/v/12/db"} {
 		t.Setenv("PATH", path)
 		if got, err := k.Locate("db"); got != want || err != nil {
@@ -71,10 +74,10 @@ func TestLocatePrefersThePathAndThenTheNewestVersion(t *testing.T) {
 	t.Setenv("PATH", dir)
 	k.elsewhere = nil
 	for program, want := range map[string]string{
-		"db":   "apt-get install deb\n  conda install -c conda-forge con",
-		"fork": "apt-get install fork\n  conda install -c conda-forge fork",
+		"db":   "apt-get install deb\non Fedora: sudo dnf install rpm\n",
+		"fork": "it:\nwithout root: conda install -c conda-forge fork\n",
 	} {
-		if _, err := k.Locate(program); err == nil || !strings.HasSuffix(err.Error(), want) {
+		if _, err := k.Locate(program); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", program, err, want)
 		}
 	}

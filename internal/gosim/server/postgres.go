@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/hostfs"
+	"gyre/internal/install"
 )
 
 // The files of Postgres, relative to its host's working directory.
@@ -30,7 +31,9 @@ const (
 var postgres = Kind{
 	Name: "Postgres", Port: 5432,
 	programs: []string{"postgres"}, elsewhere: []string{"/usr/lib/postgresql/*/bin", "/usr/pgsql-*/bin"},
-	apt: "postgresql", conda: "postgresql",
+	packages: map[string]install.Package{
+		"postgres": {Debian: "postgresql", Fedora: "postgresql-server", Conda: "postgresql"},
+	},
 	socket: ".s.PGSQL.5432", portFlags: []string{"-p", "--port", "port"},
 	// SIGTERM would wait for all clients to leave. Service managers ask for a fast shutdown, too.
 	stopSignal:  syscall.SIGINT,
@@ -186,5 +189,6 @@ func runWithFixedClock(cmd *exec.Cmd, dir string, seed uint64) ([]byte, error) {
 	}
 	defer unmapShared(shared)
 	shared.runsFreely, shared.seed, shared.wall = 1, seed, time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC).UnixNano()
-	return cmd.CombinedOutput()
+	out, err := cmd.CombinedOutput()
+	return out, explainRefusal(err)
 }

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+
+	"gyre/internal/install"
 )
 
 // Virtual time runs hundreds of times as fast as real time. With real timers, a key or a lease would never expire, and
@@ -24,11 +26,16 @@ const (
 	sharedFile  = "shared"
 )
 
+// installCompiler ends the reason for a run without a verdict. Real servers run only on Linux.
+var installCompiler = ". To install one:" +
+	install.Package{Debian: install.CCompiler.Debian, Fedora: install.CCompiler.Fedora,
+		Container: install.CCompiler.Container}.Advice()
+
 // preloadLibrary returns the contents of the compiled library.
 var preloadLibrary = sync.OnceValues(func() ([]byte, error) {
 	compiler, err := exec.LookPath("cc")
 	if err != nil {
-		return nil, errors.New("there is no C compiler (cc) in the PATH")
+		return nil, errors.New("there is no C compiler (cc) in the PATH" + installCompiler)
 	}
 	dir, err := os.MkdirTemp("", "preload")
 	if err != nil {
@@ -42,7 +49,7 @@ var preloadLibrary = sync.OnceValues(func() ([]byte, error) {
 	c.Dir = dir
 	if out, err := c.CombinedOutput(); err != nil {
 		firstLine, _, _ := bytes.Cut(out, []byte("\n"))
-		return nil, fmt.Errorf("cc fails (%w: %s)", err, firstLine)
+		return nil, fmt.Errorf("cc fails (%w: %s)%s", err, firstLine, installCompiler)
 	}
 	return os.ReadFile(filepath.Join(dir, preloadFile))
 })

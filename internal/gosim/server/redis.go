@@ -5,13 +5,19 @@ import (
 	"strconv"
 	"syscall"
 	"time"
+
+	"gyre/internal/install"
 )
 
 const redisSocket = "redis.sock"
 
 var redis = Kind{
 	Name: "Redis", Port: 6379,
-	programs: []string{"redis-server", "valkey-server"}, apt: "redis-server", conda: "redis-server",
+	programs: []string{"redis-server", "valkey-server"},
+	packages: map[string]install.Package{
+		"redis-server":  {Debian: "redis-server", Fedora: "valkey-compat-redis", Conda: "redis-server"},
+		"valkey-server": {Debian: "valkey-server", Fedora: "valkey", Conda: "valkey-server"},
+	},
 	socket: redisSocket, portFlags: []string{"--port"},
 	stopSignal: syscall.SIGTERM,
 	// The library keeps Redis from using the counter of an x86 processor, but cannot do that for others.

@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"syscall"
 	"time"
 
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/proctree"
+	"gyre/internal/gosim/sandbox"
 	"gyre/sim"
 )
 
@@ -79,7 +81,7 @@ func (k *Kind) Start(ctx context.Context, cmd *exec.Cmd, c Config, now Clocks) (
 	cmd.Args = append([]string{cmd.Path}, k.arguments(cmd.Args[1:])...)
 	cmd.SysProcAttr = isolate(cmd.SysProcAttr)
 	if s.runDir, err = os.Open(dir); err == nil {
-		err = cmd.Start()
+		err = explainRefusal(cmd.Start())
 	}
 	if err != nil {
 		s.Close()
@@ -87,6 +89,15 @@ func (k *Kind) Start(ctx context.Context, cmd *exec.Cmd, c Config, now Clocks) (
 	}
 	s.pid = cmd.Process.Pid
 	return s, nil
+}
+
+// explainRefusal returns the error of a start in new namespaces, with advice if the system has refused them. The
+// sandbox of root has no user namespace, so a server may be the first to need one.
+func explainRefusal(err error) error {
+	if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.ENOSPC) {
+		return sandbox.Refused(err)
+	}
+	return err
 }
 
 // Close releases the resources of a server whose process has ended.

@@ -141,7 +141,7 @@ func TestServerThatDoesNotStartSaysWhy(t *testing.T) {
 func TestServersAreCheckedBeforeTheRun(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
 	for command, want := range map[string]string{
-		"redis-server":          "apt-get install redis-server\n  conda install -c conda-forge redis-server",
+		"redis-server":          "apt-get install redis-server\n",
 		"valkey-server":         "apt-get install valkey-server",
 		"redis-server --port 1": "Redis listens on port 6379 of its own host: leave out --port",
 		"postgres -c port=5433": "Postgres listens on port 5432 of its own host: leave out port=5433",
