@@ -18,7 +18,7 @@ var (
 	// storedQuote matches what may have such words: a name in code style, a link's target, a path, an attribute of
 	// HTML or XML, a line of JSON, a line of a saved file or of an expect block, and the name of a setting or scenario.
 	storedQuote = regexp.MustCompile("`[a-z-]+`" + `|\]\([^)]*\)|\S*(/stories|/play|story/)\S*|\b(class|name)="[^"]*"|^\s*[{"].*|` +
-		`^(rung|digest|bucket) .*|^ziti-\S+ +violated  .*|^mends[ =].*|spin-lasso|^\d.*boot life \d$|` +
+		`^(rung|digest|bucket) .*|^ziti-\S+ +violated  .*|^mends[ =].*|spin-lasso|priority, stories|^\d.*boot life \d$|` +
 		`# Shrunk for .*`)
 )
 

@@ -77,6 +77,7 @@ func TestHosting(t testing.TB, h Hosting, maker router.Maker) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	search.Budget = options.ShrinkBudget(search.Budget)
 	if intest.SeedsGiven() {
 		search.builtin = nil
 	}

@@ -11,7 +11,9 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
+	"gyre/internal/explain/handover"
 	"gyre/internal/finding"
+	"gyre/internal/ziti/report/clustertrace"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -167,6 +169,31 @@ func (s *hostingSubject) Explain(_ context.Context, f *hostingFailure) {
 func (s *hostingSubject) Scenario(f *hostingFailure) string { return f.Case.Plan.WithoutExpectations() }
 
 func (s *hostingSubject) Details(f *hostingFailure) string { return f.Case.String() }
+
+// Record implements intest.Recorder.
+func (s *hostingSubject) Record(f *hostingFailure) *handover.Run {
+	p, property, names := f.Case.Plan, f.Case.Bucket.Property, f.Case.Plan.Names()
+	run := &handover.Run{
+		Seed: p.Seed.String(), Plan: s.Scenario(f), Property: property, Text: f.Case.Text,
+		Hosts: names.Nodes[1:], // Node 0 is the outside world.
+	}
+	options := s.options
+	options.Observers = append(slices.Clip(options.Observers), handover.Observe(run, names, clustertrace.OpenZiti))
+	out, err := play.Run(p, options)
+	if err != nil {
+		run.Text += fmt.Sprintf(" (the rerun for the trace failed: %v)", err)
+		return run
+	}
+	if n := len(run.Calls); n > 0 { // A failed assertion has no verdict, and ends the run.
+		run.At = run.Calls[n-1].Stamp.At
+	}
+	for _, v := range out.Report.Verdicts {
+		if v.Property == property && v.Status == verdict.Violated {
+			run.At, run.Rung = v.At, v.Rung.String()
+		}
+	}
+	return run
+}
 
 func (s *hostingSubject) Totals() string { return s.report.String() }
 

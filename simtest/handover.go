@@ -1,21 +1,41 @@
 package simtest
 
-import "gyre/internal/explain/handover"
+import (
+	"gyre/internal/explain/handover"
+	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/world"
+	"gyre/internal/trace"
+)
 
-// handOver runs the plan of a finding again, and writes that run to path for gyre report. v is its violation.
-func (s *subject[M]) handOver(path string, f *Finding, v *violation) error {
+// Record implements intest.Recorder.
+func (s *planSubject[M]) Record(failure *planFailure) *handover.Run {
+	f := failure.Case.finding
 	run := &handover.Run{
 		Seed: f.Seed.String(), Plan: f.Plan.String(), Property: f.Property, Rung: f.Rung, Text: f.Text, At: f.At,
 		Explanation: f.explanation,
 	}
 	if f.Property != Stuck { // That run would hang again.
-		options := s.runUntil(v)
+		options := s.runUntil(failure.Case.violation)
 		options.watch = func(b *Bed[M]) func() {
 			run.Hosts = b.hostNames()
-			b.Observe(handover.Observe[M](run, b))
+			b.Observe(handover.Observe(run, b, trace.Words[M]{}))
 			return func() {}
 		}
 		s.runOnce(f.Plan, options)
 	}
-	return run.Save(path)
+	return run
+}
+
+// Record implements intest.Recorder.
+func (s *clusterSubject) Record(failure *clusterFailure) *handover.Run {
+	f := failure.Case.Finding
+	v, hosts := f.Violation, f.Plan.Cast()
+	run := &handover.Run{
+		Seed: f.Plan.Seed.String(), Plan: f.Plan.Timeline(), Property: v.Property, Rung: v.Rung, Text: v.Text, At: v.At,
+		Explanation: f.Explanation, Hosts: hosts,
+	}
+	if _, err := program.Run(f.Plan, handover.Observe(run, hosts, world.Words())); err != nil {
+		run.Text += " (the rerun for the trace failed: " + err.Error() + ")"
+	}
+	return run
 }

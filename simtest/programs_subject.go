@@ -58,7 +58,8 @@ func searchPrograms(c *Config, hosts, dir string) ([]intest.Message, error) {
 	s := &clusterSubject{config: c, options: options, hostLines: hostLines(options.Test, hosts, dir, roleHost)}
 	// The host named "test", which runs the test function, is immune to faults.
 	s.Subject = &program.Subject{Waivers: options.WaiversFile(), AcceptFlag: "-gyre.accept REASON", Search: program.Search{
-		Base: base, First: c.First, Count: uint64(c.Seeds), Workers: runtime.NumCPU(), Budget: c.Budget,
+		Base: base, First: c.First, Count: uint64(c.Seeds), Workers: runtime.NumCPU(),
+		Budget: options.ShrinkBudget(c.Budget),
 		Faults: c.Faults, Immune: append(c.Immune, "test"), Directives: c.Directives, Span: c.Span, Longest: c.Longest,
 		OnlyRandom: true, // The command that reproduces a failure names only its seed.
 	}}
@@ -149,7 +150,7 @@ func (s *clusterSubject) Rounds(ctx context.Context) iter.Seq[campaign.Round[*pr
 }
 
 func (s *clusterSubject) Unfinished() []campaign.Problem {
-	if s.options.ReplayOnly != "" { // No seeds are owed.
+	if s.options.OnlyReplays() { // No seeds are owed.
 		return nil
 	}
 	return s.Subject.Unfinished()

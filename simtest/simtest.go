@@ -27,6 +27,7 @@ func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 		t.Fatal(err)
 	}
 	c = c.withDefaults()
+	c.Budget = options.ShrinkBudget(c.Budget)
 	if *loseFlag { // -gyre.lose adds the loss of datagrams to the faults
 		c.Faults = append(slices.Clone(c.Faults), loseVerb)
 	}

@@ -4,14 +4,12 @@ import (
 	"context"
 	"fmt"
 	"iter"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
-	"gyre/internal/explain/handover"
 	"gyre/internal/finding"
 	"gyre/sim"
 )
@@ -239,15 +237,10 @@ func (s *planSubject[M]) Explain(_ context.Context, f *planFailure) {
 
 func (s *planSubject[M]) Scenario(f *planFailure) string { return f.Case.plan.String() }
 
-// Details also hands the run over to gyre report, if that has started the test.
 func (s *planSubject[M]) Details(f *planFailure) string {
 	text := f.Case.finding.String()
-	if path := os.Getenv(handover.Env); path != "" && f.Saving == campaign.Replayed {
-		if err := s.handOver(path, f.Case.finding, f.Case.violation); err != nil {
-			return fmt.Sprintf("%s\nhanding the run over: %v\n", text, err)
-		}
-	}
-	if f.File != "" && filepath.IsLocal(f.File) { // Otherwise gyre report could not find the package.
+	// gyre report finds the package only from a local file. If gyre has started the test, it names the commands itself.
+	if f.File != "" && filepath.IsLocal(f.File) && s.options.Request == nil {
 		text += "\nas a page: gyre report " + cli.Quote(filepath.Join(s.options.Package, f.File)) + "\n"
 	}
 	return text

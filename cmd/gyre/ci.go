@@ -21,22 +21,21 @@ type ciFlags struct {
 	cmd *cobra.Command // the command that has registered the flags, or nil
 }
 
-// register adds the flags of all report files, including --html.
-func (c *ciFlags) register(cmd *cobra.Command) {
-	c.registerCIFiles(cmd, "")
-	cmd.Flags().StringVar(&c.HTML, "html", "", "write an HTML report to this file")
-}
+// partFlag is the hidden flag with which runApart asks a child process for its report.
+const partFlag = "partial-report"
 
-// registerCIFiles adds the flags of the files that CI systems read. when is a prefix for their descriptions, such
-// as "with --code: ".
-func (c *ciFlags) registerCIFiles(cmd *cobra.Command, when string) {
+// register adds the flags of all report files.
+func (c *ciFlags) register(cmd *cobra.Command) {
 	f := cmd.Flags()
 	c.cmd = cmd
-	f.StringVar(&c.JUnit, "junit", "", when+"write JUnit XML to this file, for any CI system")
-	f.StringVar(&c.SARIF, "sarif", "", when+"write SARIF 2.1.0 to this file, for code scanning")
-	f.StringVar(&c.Cause, "sarif-at", "", when+"where new alerts point, as `FILE:LINE` (default: what fails). "+
+	f.StringVar(&c.JUnit, "junit", "", "write JUnit XML to this file, for any CI system")
+	f.StringVar(&c.SARIF, "sarif", "", "write SARIF 2.1.0 to this file, for code scanning")
+	f.StringVar(&c.Cause, "sarif-at", "", "where new alerts point, as `FILE:LINE` (default: what fails). "+
 		"Pull requests show only alerts on lines that they change")
-	f.StringVar(&c.Summary, "summary", "", when+"write Markdown with Mermaid to this file, for the summary of a job")
+	f.StringVar(&c.Summary, "summary", "", "write Markdown with Mermaid to this file, for the summary of a job")
+	f.StringVar(&c.HTML, "html", "", "write an HTML report to this file")
+	f.StringVar(&c.Part, partFlag, "", "")
+	f.Lookup(partFlag).Hidden = true
 }
 
 // Finish writes the requested report files at the end of a command whose result is end, and returns the command's

@@ -257,15 +257,17 @@ func TestCorpusBadInput(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ args, want string }{
-		{"replay", "corpus corpus: no such file or directory (give a corpus file or a directory of them)"},
-		{"replay " + empty, "corpus " + empty + ": no file in it ends in .trace"},
-		{"replay --colour", `unknown flag "--colour" for gyre replay (did you mean --color? have: --accept, --color, --help, --html, ` +
-			`--json, --junit, --known, --no-explain, --sarif, --sarif-at, --summary, --update, --verbose)`},
+		{"replay corpus", "corpus corpus: no such file or directory (give a corpus file or a directory of them)"},
+		{"replay " + empty, "there is no saved failure in " + empty + " (gyre test and gyre fuzz save what they find)"},
+		{"replay --colour", `unknown flag "--colour" for gyre replay (did you mean --color? have: --accept, --color, --failfast, ` +
+			`--gcflags, --help, --html, --json, --junit, --known, --ldflags, --leaks, --mod, --modfile, --network, --no-explain, ` +
+			`--race, --sarif, --sarif-at, --short, --skip, --stop-at-first, --summary, --tags, --update, --verbose)`},
 		{"corpus stat", `unknown command "stat" for gyre corpus (did you mean stats? have: baseline, merge, minimise, stats)`},
 		{"corpus stats none", "corpus none: no such file or directory (give a corpus file or a directory of them)"},
 		{"corpus merge", "gyre corpus merge needs directories or files to merge (see gyre corpus merge --help)"},
 		{"corpus merge --into " + taken + " " + fine, "corpus " + taken + ": cannot create the directory: not a directory"},
-		{"shrink", "gyre shrink needs one file: a scenario or a corpus file"},
+		{"shrink", "gyre shrink needs a saved failure or a scenario: a file, - for standard input, or a name from: " +
+			"gyre list scenarios"},
 		{"shrink " + half, half + ":62: it is cut short: the last line must be -- end -- (delete it, or restore it from where " +
 			"it came)"},
 		{"shrink spin-high-latency -a ziti-2.1.0", "spin-high-latency does not violate anything in ziti-2.1.0: there is nothing to shrink"},

@@ -13,7 +13,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/delve"
 	"gyre/internal/gosim/program/hostdebug"
@@ -71,14 +70,7 @@ func isLoopback(address string) bool {
 
 // debugHost opens Delve in a program of the scenario. For each run it starts the same command line again in the
 // sandbox.
-func (f *hostFlags) debugHost(cmd *cobra.Command, s *programsSubject, listen string) error {
-	allowed := append([]string{"seed", "directory", "listen"}, hostFlagNames...)
-	if err := command.AllowOnlyFlags(cmd, "cannot be combined with --host", allowed); err != nil {
-		return err
-	}
-	if err := applyProgramFlags(cmd, s.plan, allowed...); err != nil {
-		return err
-	}
+func (f *hostFlags) debugHost(cmd *cobra.Command, s *programsScenario, listen string) error {
 	if sandbox.Inside() {
 		if err := sandbox.Enter(); err != nil {
 			return cli.Exit(cli.BadUsage, err)

@@ -156,8 +156,8 @@ func TestDebugRejectsBadUseOfHost(t *testing.T) {
 		bank + "--host bank --at 1s --break a\nquit":       "write a location",
 		bank + "--host bank --at 1s --listen :2345":        "write a loopback address",
 		bank + "--host bank --at 1s --listen 0.0.0.0:2345": "write a loopback address",
-		bank + "--host bank --at 1s --race":                "--race cannot be combined with --host",
-		"leader-spin --host ctl1 --at 1s":                  "are for real programs",
+		bank + "--host bank --at 1s --race":                "--race is for Go tests and simtest, not for real programs",
+		"leader-spin --host ctl1 --at 1s":                  "--at is for real programs",
 	} {
 		stdout, stderr, code := pipedRun(t, "", strings.Split("debug "+args, " ")...)
 		if code != exitBadUsage || stdout != "" || !strings.Contains(stderr, want) {

@@ -16,7 +16,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/delve"
 	"gyre/internal/gosim/gotest/progress"
@@ -31,16 +30,7 @@ type scheduleFlags struct {
 	dir      string
 	listen   string
 	settings string
-	network  bool
-	short    bool
-	race     bool
-	skip     string
-	build    map[string]*string
 }
-
-// scheduleFlagNames are the names of the flags in scheduleFlags.
-var scheduleFlagNames = append([]string{"directory", "listen", "settings", "network", "short", "race", "skip"},
-	testreport.DebugBuildFlags...)
 
 var settingsForms = []string{"shell", "vscode", "goland"}
 
@@ -52,21 +42,11 @@ func (f *scheduleFlags) register(cmd *cobra.Command) {
 		"as in 127.0.0.1:2345")
 	flags.StringVar(&f.settings, "settings", "", "print the settings with which go test replays the schedule, in this "+
 		"`FORM`: shell, vscode or goland")
-	flags.BoolVar(&f.network, "network", false, "let the test open real sockets and start processes")
-	flags.BoolVar(&f.short, "short", false, "as for gyre test")
-	flags.BoolVar(&f.race, "race", false, "as for gyre test")
-	flags.StringVar(&f.skip, "skip", "", "as for gyre test")
-	f.build = map[string]*string{}
-	for _, name := range testreport.DebugBuildFlags {
-		f.build[name] = flags.String(name, "", "as for gyre test")
-	}
+	registerGoTestFlags(cmd)
 }
 
 // config validates the flags, and returns the configuration for a schedule file. args are for the test binary.
 func (f *scheduleFlags) config(cmd *cobra.Command, file string, args []string) (*standalone.Config, error) {
-	if err := command.AllowOnlyFlags(cmd, "is for scenarios, and "+file+" is a schedule", scheduleFlagNames); err != nil {
-		return nil, err
-	}
 	switch printsSettings := cmd.Flags().Changed("settings"); {
 	case printsSettings && !slices.Contains(settingsForms, f.settings):
 		return nil, cli.Usage("--settings %s: write shell, vscode or goland", f.settings)
@@ -76,20 +56,15 @@ func (f *scheduleFlags) config(cmd *cobra.Command, file string, args []string) (
 	if _, _, err := net.SplitHostPort(f.listen); err != nil && cmd.Flags().Changed("listen") {
 		return nil, cli.Usage("--listen %s: write a host and a port, as in 127.0.0.1:2345", f.listen)
 	}
-	replay := &standalone.Config{File: file}
-	for _, name := range testreport.DebugBuildFlags {
-		if value := *f.build[name]; value != "" {
-			replay.Build = append(replay.Build, "-"+name+"="+value)
-		}
-	}
-	if f.race {
+	replay := &standalone.Config{File: file, Build: givenGoFlags(cmd, buildFlagNames)}
+	if isOn(cmd, "race") {
 		replay.Build = append(replay.Build, "-race")
 	}
-	if f.short {
+	if isOn(cmd, "short") {
 		replay.Args = append(replay.Args, "-test.short")
 	}
-	if f.skip != "" {
-		replay.Args = append(replay.Args, "-test.skip="+f.skip)
+	if skip := cmd.Flag("skip").Value.String(); skip != "" {
+		replay.Args = append(replay.Args, "-test.skip="+skip)
 	}
 	replay.Args = append(replay.Args, args...)
 	return replay, nil
@@ -108,7 +83,7 @@ func (f *scheduleFlags) debugSchedule(cmd *cobra.Command, file string, args []st
 	}
 
 	network := sandbox.NoNetwork
-	if f.network {
+	if isOn(cmd, "network") {
 		network = sandbox.RealNetwork
 	}
 	// In place of the sandbox, the test gets a private temporary directory and, unless allowed, no real sockets.

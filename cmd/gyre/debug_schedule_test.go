@@ -329,10 +329,10 @@ func TestDebugRejectsBadUseOfSchedule(t *testing.T) {
 		"is from another version of Gyre":              {"--settings", "shell", newer},
 		"write shell, vscode or goland":                {"--settings", "emacs", stray},
 		"cannot be combined with --listen":             {"--settings", "shell", "--listen", "127.0.0.1:0", stray},
-		"is no saved schedule":                         {"testdata/gyre/TestGone/1234"},
+		"gyre replay ./... lists the saved failures":   {"testdata/gyre/TestGone/1234"},
 		"write a host and a port":                      {"--listen", "2345", stray},
-		"--seed is for scenarios":                      {"--seed", "3", stray},
-		"--listen is for the saved schedule":           {"--listen", "127.0.0.1:0", "leader-spin"},
+		"--seed is for real programs and the model":    {"--seed", "3", stray},
+		"--listen is for Go tests and real programs":   {"--listen", "127.0.0.1:0", "leader-spin"},
 	} {
 		stdout, stderr, code := pipedRun(t, "", append([]string{"debug"}, args...)...)
 		if code != exitBadUsage || stdout != "" || !strings.Contains(stderr, want) {

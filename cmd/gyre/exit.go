@@ -51,5 +51,17 @@ func exitCode(outcome cli.Outcome) int {
 	return exitInternalError
 }
 
+// outcomeOfExit is the inverse of exitCode, for a child process. One that a signal has killed was interrupted.
+func outcomeOfExit(code int) cli.Outcome {
+	for _, outcome := range []cli.Outcome{
+		cli.Holds, cli.Violated, cli.BadUsage, cli.Inconclusive, cli.InternalError, cli.Nondeterministic, cli.ClosedPipe,
+	} {
+		if exitCode(outcome) == code {
+			return outcome
+		}
+	}
+	return cli.Interrupted
+}
+
 // terminate ends the process with the exit code of the outcome.
 func terminate(outcome cli.Outcome) { os.Exit(exitCode(outcome)) }

@@ -1,10 +1,15 @@
 package main
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
+	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
@@ -43,6 +48,48 @@ func expandSingleDashFlags(root *cobra.Command, args []string) []string {
 		out = append(out, a)
 	}
 	return out
+}
+
+// offerOtherVerb handles the error of a flag that cmd, which was started with args, does not have. If another verb
+// takes the whole command line, it returns an error that offers that, and cmd without the flags that it lacks.
+// Otherwise it returns nil.
+func offerOtherVerb(cmd *cobra.Command, args []string, err error) error {
+	_, isUnknown := errors.AsType[*pflag.NotExistError](err)
+	if !isUnknown || !slices.Contains(verbs, args[0]) {
+		return nil
+	}
+	for _, verb := range []string{"run", "fuzz", "test"} {
+		root := rootCommand(io.Discard)
+		other := findVerb(root, verb)
+		other.SetContext(cmd.Context())
+		words, err := translateFlags(root, append([]string{verb}, args[1:]...))
+		if err != nil || other.ParseFlags(words[1:]) != nil || other.Flags().Changed(ownFlagOfTests) {
+			continue
+		}
+		names, _ := command.Operands(other)
+		if len(names) == 0 || verb == "run" && len(names) > 1 {
+			continue
+		}
+		s, isPackage := goTestsSubject, namesPackages(other, names[0])
+		if !isPackage {
+			s = cmp.Or(ownerOf(verb, names[0]), modelSubject)
+		}
+		has := func(flag string) bool { return cmd.Flags().Lookup(flag) != nil }
+		lacking := command.GivenFlags(other, func(flag string) bool { return !has(flag) })
+		if len(lacking) == 0 || verb == "test" && !isPackage || !takesAll(other, verb, s) {
+			continue
+		}
+		flag, _, _ := strings.Cut(lacking[0], "=")
+		return command.Refuse(fmt.Sprintf("gyre %s has no flag %s, but gyre %s has", args[0], flag, verb),
+			command.Line([]string{verb}, args[1:]), command.Rewritten(other, args[0], has))
+	}
+	return nil
+}
+
+// isOn reports whether cmd has a boolean flag of this name that is set.
+func isOn(cmd *cobra.Command, flag string) bool {
+	on, err := cmd.Flags().GetBool(flag)
+	return err == nil && on
 }
 
 // versionCommand returns the command gyre version.

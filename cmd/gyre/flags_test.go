@@ -44,7 +44,7 @@ func TestBrokenProgramScenarioIsNotTakenForOpenZiti(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, c := range []struct{ command, text, want string }{
 		{"fuzz missing.txt", "", "missing.txt: no such file"},
-		{"trace a.txt", "gyre.schedule/2\nseed 32\n", "gyre test -v"},
+		{"trace a.txt", "gyre.schedule/2\nseed 32\n", "move it to testdata/gyre/TEST"},
 		{"fuzz a.txt", "disk strict\nhost\tn1\truns\t./kv\n", "no settle"},
 		{"fuzz a.txt", "hots n1 runs ./kv\nsettle 1m\n", "a.txt:1: "},
 	} {

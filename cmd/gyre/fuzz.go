@@ -1,14 +1,14 @@
 package main
 
 import (
+	"cmp"
+
 	"github.com/spf13/cobra"
 
 	"gyre/cmd/gyre/internal/command"
 	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
-	"gyre/internal/report/programreport"
 	"gyre/internal/ziti/corpus"
-	"gyre/internal/ziti/report/fuzzreport"
 )
 
 type fuzzFlags struct {
@@ -23,8 +23,8 @@ type fuzzFlags struct {
 func fuzzCommand() *cobra.Command {
 	var f fuzzFlags
 	cmd := &cobra.Command{
-		Use:   "fuzz [SCENARIO OF REAL PROGRAMS]",
-		Short: "Inject faults until something fails, and shrink the failure",
+		Use:   "fuzz [SCENARIO | FILE | PACKAGE...]",
+		Short: "Search for faults or schedules that fail, and shrink the failure",
 		Long: `Fuzz injects generated faults into a scenario of real programs (see gyre build --help). It first replays the
 scenario's saved findings. Then it shrinks each failure with a new cause to a minimal case, and saves it beside the
 scenario, or in --corpus if that is given. A finding that is new or still failing fails the run, unless it was accepted
@@ -34,7 +34,11 @@ Runs without a verdict give exit code 3, unless --accept has waived their kind.
 With --base, a new finding does not fail the run if the merge base of HEAD and REF has it too, about as often. Gyre
 checks that in a temporary copy of the base, in which it runs the shell command --build to build the programs.
 
-Without a scenario, fuzz runs a campaign on the model of OpenZiti. It generates scenarios from seeds, and groups the
+With packages, fuzz is gyre test. In a package whose tests import simtest, it runs go test instead, and divides --for
+among those tests. A saved failure of a test stands for that test. Arguments after -- go to the test binaries.
+
+Without an argument, fuzz runs a campaign on the model of OpenZiti, and with a scenario of the model it varies that one.
+It generates scenarios from seeds, and groups the
 violations by cause. Each cause is a finding. In the newest release, a violation belongs to the bug whose fix removes
 it, such as S11, and is known if the release is documented to have that bug. Other violations have the same cause if
 they agree in algorithm, property, evidence and causal class. The findings depend only on the seeds and flags, not on
@@ -54,6 +58,7 @@ something that is not simulated, or saved findings have lost their scenario), 4 
 130 interrupted.`,
 		Example: `  gyre fuzz SCENARIO --for 10m
   gyre fuzz SCENARIO --base origin/main --build 'gyre build -o kv .'
+  gyre fuzz ./... --for 10m --failfast
   gyre fuzz --algorithm all --for 10m
   gyre fuzz --seeds 1..1000 --algorithm ziti-2.1.0 --strategy coverage
   gyre fuzz --for 6h --shard 2/8 --corpus shard-2
@@ -62,19 +67,18 @@ something that is not simulated, or saved findings have lost their scenario), 4 
   gyre fuzz --algorithm ziti-2.1.0 --bug B24
   gyre fuzz --known corpus --corpus found --junit junit.xml
   gyre fuzz --resume --corpus found`,
-		Args: command.AtMostArgs(1, "one scenario of real programs"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 && cmd.Flags().Changed("build") {
+		Args: cobra.ArbitraryArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if names, _ := command.Operands(cmd); len(names) > 0 {
+				return runOrFuzz(cmd, names, &f.ci, new(openziti.Overrides), func(s searcher) error { return s.fuzz(cmd, &f) })
+			}
+			if cmd.Flags().Changed("build") {
 				return cli.Usage("--build is for real programs: name their scenario, as in gyre fuzz SCENARIO")
 			}
-			if len(args) == 0 { // Fuzz the model of OpenZiti, and with --code its real code too.
-				return f.fuzzOpenZiti(cmd)
-			}
-			s, err := openSubject(args[0], &openziti.Overrides{})
-			if err != nil {
+			if err := cmp.Or(checkFlags(cmd, "it", modelSubject), checkModelIsIntended(cmd)); err != nil {
 				return err
 			}
-			return s.fuzz(cmd, &f)
+			return f.fuzzOpenZiti(cmd)
 		},
 	}
 	f.registerFlags(cmd)
@@ -86,8 +90,8 @@ func (f *fuzzFlags) registerFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.Corpus, "corpus", corpus.Dir, "directory of known findings, to which new ones are saved; "+
 		"the default is only for the model")
-	flags.BoolVar(&f.JSON, "json", false, "JSON lines: each finding, then the campaign, schema "+programreport.Schema+
-		" or, for the model, "+fuzzreport.Schema)
+	flags.String("run", "", runUsage)
+	registerGoTestFlags(cmd)
 	flags.BoolVar(&f.noExplain, "no-explain", false, noExplainUsage)
 	flags.StringVar(&f.build, "build", "", buildUsage)
 	f.Register(cmd)
@@ -97,9 +101,6 @@ func (f *fuzzFlags) registerFlags(cmd *cobra.Command) {
 
 // fuzzOpenZiti runs a campaign on the model of OpenZiti, and with --code on its real code too.
 func (f *fuzzFlags) fuzzOpenZiti(cmd *cobra.Command) error {
-	if err := checkModelIsIntended(cmd); err != nil {
-		return err
-	}
 	f.model.SearchFlags, f.model.CI = &f.SearchFlags, f.ci.reports()
 	return openziti.Fuzz(cmd, &f.model)
 }

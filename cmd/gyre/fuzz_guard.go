@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -11,7 +10,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"gyre/internal/cli"
-	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/report/reportfile"
 )
 
@@ -24,35 +22,26 @@ func checkModelIsIntended(cmd *cobra.Command) error {
 		return nil
 	}
 	const model = "the model of OpenZiti: gyre fuzz --algorithm all"
-	files, _ := filepath.Glob("*.txt")
-	for _, file := range files {
-		if text, err := os.ReadFile(file); err == nil && declaresHosts(file, string(text)) {
-			return cli.Usage("%s is a scenario of real programs. To search for faults that make it fail: gyre fuzz %s\nFor %s",
-				file, cli.Quote(file), model)
-		}
+	if files := scenariosIn("."); len(files) > 0 {
+		return cli.Usage("%s is a scenario of real programs. To search for faults that make it fail: gyre fuzz %s\nFor %s",
+			files[0], cli.Quote(files[0]), model)
 	}
 	text, err := os.ReadFile("go.mod")
 	isGyre := strings.HasPrefix(string(text), "module gyre")
 	isZitiOrGyre := isGyre || strings.Contains(string(text), "openziti")
 	if err == nil && !isZitiOrGyre {
-		fmt.Fprintf(cmd.ErrOrStderr(), "note: this runs the model of OpenZiti, not the programs in this directory. "+
-			"These need a\nscenario: gyre fuzz SCENARIO\n")
+		fmt.Fprintf(cmd.ErrOrStderr(), "note: this runs the model of OpenZiti, not the programs in this directory.\n"+
+			"For its tests: gyre fuzz ./...\nIts programs need a scenario: gyre fuzz SCENARIO\n")
 	}
 	return nil
 }
 
 // hasModelOnlyFlag reports whether the user gave a flag that does not apply to real programs.
 func hasModelOnlyFlag(cmd *cobra.Command) (found bool) {
-	alsoForPrograms := reportfile.WithFlags("for", "seeds", "seed", "workers", "accept", "base")
+	alsoForPrograms := reportfile.WithFlags("for", "seeds", "seed", "workers", "accept", "base",
+		"failfast", "stop-at-first")
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		found = found || !slices.Contains(alsoForPrograms, f.Name)
 	})
 	return found
-}
-
-// declaresHosts reports whether a text parses as a scenario with at least one host. It is stricter than
-// program.Real, since any text file may have a line that begins with "host".
-func declaresHosts(file, text string) bool {
-	p, _ := scenario.Parse(file, text)
-	return p != nil && len(p.Groups) > 0
 }

@@ -58,7 +58,6 @@ func TestFuzzBadInput(t *testing.T) {
 		{"--seeds 1..2 --resume --corpus " + blank, "there is no campaign to resume (omit --resume)"},
 		{"--resume --corpus " + dir + "/no", "there is no campaign to resume"},
 		{"more", `unknown scenario "more"`},
-		{"leader-spin", "leader-spin is not a scenario of real programs"},
 	} {
 		stdout, stderr, code := gyreRun(t, append([]string{"fuzz"}, strings.Fields(c.args)...)...)
 		lines := strings.Split(strings.TrimSpace(stderr), "\n")

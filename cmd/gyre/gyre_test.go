@@ -113,7 +113,10 @@ func TestBadInput(t *testing.T) {
 		{"saved failure", "run ../../corpus/" + spinFile + " --update", "--update: ../../corpus/" + spinFile + " is a saved failure " +
 			"(gyre replay --update accepts what has changed)"},
 		{"flag", "run --jsn", `unknown flag "--jsn" for gyre run (did you mean --json? have: --algorithm, ` +
-			`--all, --bug, --certificate, --code, --color, --disk-states, --events, --export, --for, --forks, --help, --history, --html, --json, --junit, --keep, --linear-html, --measure, --no-explain, --order, --sarif, --sarif-at, --seed, --set, --summary, --svg, --twice, ` +
+			`--all, --bug, --certificate, --code, --color, --disk-states, --events, --export, --failfast, --for, ` +
+			`--forks, --gcflags, --help, --history, --html, --json, --junit, --keep, --ldflags, --leaks, --linear-html, --measure, ` +
+			`--mod, --modfile, --network, --no-explain, --order, --race, --run, --sarif, --sarif-at, --seed, --set, --short, ` +
+			`--skip, --stop-at-first, --summary, --svg, --tags, --twice, ` +
 			`--update, --verbose, --without)`},
 		{"no seed", "run --seed=", `--seed: bad seed "": write a decimal number below 2^64, 0x and hex digits, or a ` +
 			`commit hash`},
@@ -125,7 +128,7 @@ func TestBadInput(t *testing.T) {
 		{"flag value", "run --events many", `--events many: write a whole number from 0 (see gyre run --help)`},
 		{"list", "list scenarois", `unknown command "scenarois" for gyre list (did you mean scenarios? ` +
 			`have: algorithms, bugs, clients, faults, properties, reports, scenarios, settings, suspects, versions)`},
-		{"too many", "run a b", `gyre run takes one scenario, not 2 arguments (see gyre run --help)`},
+		{"too many", "run a b", "gyre run takes one scenario or file, not 2\ngyre: Use: gyre run a\ngyre: Or:  gyre run b"},
 		{"scenario", "run leder-spin", `unknown scenario "leder-spin" (did you mean leader-spin? all: gyre list scenarios)`},
 		{"no file", "run ./none.txt", `scenario ./none.txt: no such file or directory ` +
 			`(give a readable file, or a name from: gyre list scenarios)`},
@@ -152,7 +155,7 @@ func TestBadInput(t *testing.T) {
 		{"sweep name", "sweep leader-spin --x evry=1s..2s", `"evry" is not a setting, and no line of the scenario has the ` +
 			`option evry= (did you mean every? settings: gyre list settings; options: controllers, routers, latency, jitter, ` +
 			`every, until)`},
-		{"trace nothing", "trace", `gyre trace needs one scenario: a file, - for standard input, or a name from: gyre list scenarios`},
+		{"trace nothing", "trace", `gyre trace needs a saved failure or a scenario: a file, - for standard input, or a name from: gyre list scenarios`},
 		{"trace two", "trace " + mute + " -a all", `--algorithm all: a trace shows one algorithm (have: ` + releases + `)`},
 		{"trace node", "trace " + mute + " -n ctl2", `--node: unknown node "ctl2" (did you mean ctl1? have: ctl1, rtr1)`},
 		{"trace time", "trace " + mute + " --from 5", `--from: bad duration "5": it lacks a unit (h, m, s, ms, us)`},
@@ -446,6 +449,9 @@ func TestListsAndTheirCompletions(t *testing.T) {
 	for _, l := range lists.All() {
 		stdout, stderr, code := gyreRun(t, "list", l.Name)
 		rows := strings.Count(stdout, "\n")
+		if l.Name == "faults" { // Its descriptions are wrapped, and indented below their rows.
+			rows -= strings.Count(stdout, "\n    ")
+		}
 		if code != exitOK || stderr != "" || rows == 0 {
 			t.Errorf("list %s: exit code %d\n%s%s", l.Name, code, stdout, stderr)
 		}

@@ -11,68 +11,52 @@ import (
 	"github.com/spf13/pflag"
 
 	"gyre/internal/cli"
-	"gyre/internal/report/reportfile"
 )
 
-// These are the headings of the flags in a command's help. Flags that apply to all subjects of the command come first.
-const (
-	commonHeading   = "Flags:"
-	scheduleHeading = "Flags for the schedule of a test:"
-	programsHeading = "Flags for real programs:"
-	modelHeading    = "Flags for the model of OpenZiti:"
-	realCodeHeading = "Flags for OpenZiti's real code:"
-)
+// A flagGroup is the flags of a command that the same subjects take.
+type flagGroup struct {
+	owners []*subject // none for the general flags
+	flags  *pflag.FlagSet
+}
 
-// flagHeading returns the heading under which the help of a command lists a flag. Some commands can run several
-// subjects: the user's programs, the model of OpenZiti, or its real code. Their flags are grouped by the subject that
-// they apply to, except for those that are common to the subjects.
-func flagHeading(command, flag string) string {
-	in := func(names string) bool { return slices.Contains(strings.Fields(names), flag) }
-	var common bool
-	switch command {
-	case "gyre run":
-		common = in("seed twice html export")
-	case "gyre fuzz":
-		common = slices.Contains(programFuzzFlags, flag)
-	case "gyre shrink", "gyre report":
-		common = in("seed output budget")
-	case "gyre trace":
-		common = in("seed all node from to at near grep color")
-	case "gyre replay":
-		common = slices.Contains(programReplayFlags, flag)
-	case "gyre debug":
-		if slices.Contains(scheduleFlagNames, flag) {
-			return scheduleHeading
+// heading returns the title of the group in help.
+func (g flagGroup) heading() string {
+	if len(g.owners) == 0 {
+		return "Flags"
+	}
+	return "Flags for " + namesOf(g.owners)
+}
+
+// flagGroups returns the visible flags of a command: first the general ones, then those that several subjects share,
+// and then those of each subject.
+func flagGroups(cmd *cobra.Command) (groups []flagGroup) {
+	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		if f.Hidden {
+			return
 		}
-		common = in("seed")
-	default: // The command has only one subject.
-		common = true
+		all := owners(strings.TrimPrefix(cmd.CommandPath(), "gyre "), f.Name)
+		i := slices.IndexFunc(groups, func(g flagGroup) bool { return slices.Equal(g.owners, all) })
+		if i < 0 {
+			i, groups = len(groups), append(groups, flagGroup{all, pflag.NewFlagSet("", pflag.ContinueOnError)})
+		}
+		groups[i].flags.AddFlag(f)
+	})
+	rank := func(g flagGroup) []int {
+		order := []int{len(subjects) - cmp.Or(len(g.owners), len(subjects))}
+		for _, s := range g.owners {
+			order = append(order, slices.Index(subjects, s))
+		}
+		return order
 	}
-	switch {
-	case common || flag == "help":
-		return commonHeading
-	case in("disk-states history full causes no-explain"),
-		command == "gyre debug" && slices.Contains(hostFlagNames, flag):
-		return programsHeading
-	case slices.Contains(reportfile.WithFlags("code", "keep"), flag):
-		return realCodeHeading
-	}
-	return modelHeading
+	slices.SortFunc(groups, func(a, b flagGroup) int { return slices.Compare(rank(a), rank(b)) })
+	return groups
 }
 
 // groupedFlagUsages formats the flags of a command under their headings, wrapped to width.
 func groupedFlagUsages(cmd *cobra.Command, width int) string {
 	var sections []string
-	for _, heading := range []string{commonHeading, scheduleHeading, programsHeading, modelHeading, realCodeHeading} {
-		group := pflag.NewFlagSet(heading, pflag.ContinueOnError)
-		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
-			if flagHeading(cmd.CommandPath(), f.Name) == heading {
-				group.AddFlag(f)
-			}
-		})
-		if group.HasAvailableFlags() {
-			sections = append(sections, heading+"\n"+group.FlagUsagesWrapped(width))
-		}
+	for _, g := range flagGroups(cmd) {
+		sections = append(sections, g.heading()+":\n"+g.flags.FlagUsagesWrapped(width))
 	}
 	return strings.Join(sections, "\n")
 }

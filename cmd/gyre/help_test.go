@@ -45,9 +45,10 @@ func flagsUnder(t *testing.T, command, heading string) (names []string) {
 func TestHelpGroupsFlagsBySubject(t *testing.T) {
 	const model, programs = "Flags for the model of OpenZiti:", "Flags for real programs:"
 	for _, c := range []struct{ command, heading, flag string }{
-		{"fuzz", model, "strategy"}, {"run", model, "forks"}, {"run", programs, "disk-states"}, {"run", "Flags:", "twice"},
-		{"run", "Flags for OpenZiti's real code:", "junit"}, {"trace", programs, "full"}, {"shrink", model, "holds"},
-		{"report", model, "algorithm"}, {"replay", model, "update"}, {"debug", "Flags for the schedule of a test:", "listen"},
+		{"fuzz", model, "strategy"}, {"run", model, "forks"}, {"run", programs, "disk-states"}, {"run", "Flags:", "junit"},
+		{"run", "Flags for real programs and the model of OpenZiti:", "twice"}, {"trace", programs, "full"},
+		{"shrink", model, "holds"}, {"report", model, "algorithm"}, {"replay", model, "update"},
+		{"debug", "Flags for Go tests:", "settings"}, {"replay", "Flags for Go tests and simtest:", "tags"},
 	} {
 		if have := flagsUnder(t, c.command, c.heading); !slices.Contains(have, c.flag) {
 			t.Errorf("gyre %s --help: %s %q, want %s among them", c.command, c.heading, have, c.flag)
@@ -55,17 +56,23 @@ func TestHelpGroupsFlagsBySubject(t *testing.T) {
 	}
 }
 
-// Real programs accept exactly those flags that the help does not reserve for another subject.
-func TestHelpAgreesWithWhatRealProgramsAccept(t *testing.T) {
-	for _, command := range []string{"run", "fuzz", "trace", "shrink", "report"} {
-		_, stderr, _ := pipedRun(t, "host n1 runs ./absent\nsettle 1s\n", command, "-", "--bug", "B24")
-		_, list, _ := strings.Cut(strings.TrimSpace(stderr), "(have --")
-		accepted := append(strings.Split(strings.TrimSuffix(list, ")"), ", --"), "help")
-		shown := append(flagsUnder(t, command, "Flags:"), flagsUnder(t, command, "Flags for real programs:")...)
-		slices.Sort(accepted)
-		slices.Sort(shown)
-		if !slices.Equal(accepted, shown) {
-			t.Errorf("gyre %s accepts %q, and its help shows %q", command, accepted, shown)
+func TestHelpShowsGeneralFlagsFirst(t *testing.T) {
+	for _, verb := range verbs {
+		stdout, _, _ := gyreRun(t, verb, "--help")
+		if first := regexp.MustCompile(`(?m)^Flags.*:$`).FindString(stdout); first != "Flags:" {
+			t.Errorf("the flags of gyre %s begin with %q", verb, first)
+		}
+	}
+}
+
+func TestListOfFaultsFitsThePage(t *testing.T) {
+	stdout, _, code := gyreRun(t, "list", "faults")
+	if code != exitOK || !strings.Contains(stdout, "crash") {
+		t.Fatalf("exit code %d\n%s", code, stdout)
+	}
+	for line := range strings.SplitSeq(stdout, "\n") {
+		if len([]rune(line)) > cli.PageWidth {
+			t.Errorf("too wide: %s", line)
 		}
 	}
 }

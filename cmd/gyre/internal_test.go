@@ -1,13 +1,9 @@
 package main
 
 import (
-	"os"
-	"path/filepath"
-	"reflect"
 	"strings"
 	"testing"
 
-	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
 	"gyre/internal/trace"
 )
@@ -19,27 +15,6 @@ func TestLegendWrapsBetweenMarks(t *testing.T) {
 	}
 	if have := trace.LegendComment(80); !strings.HasSuffix(have, "  ! from outside\n# . timers and tasks") {
 		t.Errorf("80 wide:\n%s", have)
-	}
-}
-
-func TestOpenSubjectDecidesTheKind(t *testing.T) {
-	programs := filepath.Join(t.TempDir(), "kv.txt")
-	if err := os.WriteFile(programs, []byte("host n1 runs ./kv\nsettle 1m\n"), 0o666); err != nil {
-		t.Fatal(err)
-	}
-	saved := "../../corpus/" + spinFile
-	for _, c := range []struct {
-		name string
-		want subject
-	}{
-		{"leader-spin", zitiSubject{}},
-		{programs, &programsSubject{}},
-		{saved, savedFailure("")},
-	} {
-		s, err := openSubject(c.name, &openziti.Overrides{})
-		if err != nil || reflect.TypeOf(s) != reflect.TypeOf(c.want) {
-			t.Errorf("%s: got %T, %v; want %T", c.name, s, err, c.want)
-		}
 	}
 }
 

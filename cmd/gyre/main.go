@@ -40,6 +40,9 @@ func gyre(args []string, stdout, stderr io.Writer) int {
 	args, err := translateFlags(cmd, args)
 	if err == nil {
 		cmd.SetArgs(args)
+		cmd.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
+			return cmp.Or(offerOtherVerb(c, args, err), explainFlagError(c, err))
+		})
 		err = cmd.Execute()
 	}
 	outcome, err := cli.OutcomeOf(err)
@@ -82,9 +85,9 @@ func isClosedPipe(err error) bool {
 // groupCommands puts the commands under headings in the root help. Commands without a group are listed last.
 func groupCommands(root *cobra.Command) {
 	for _, group := range []struct{ title, commands string }{
-		{"Your Go code:", "test build init"}, {"Scenarios, of your programs or of OpenZiti:", "run fuzz shrink"},
-		{"Inspect a run:", "trace debug report history"},
-		{"OpenZiti:", "check calibrate matrix sweep replay corpus verify"},
+		{"Your Go code:", "test build init history"},
+		{"Tests, programs, operators, simtest and the model of OpenZiti:", strings.Join(verbs, " ")},
+		{"OpenZiti:", "check calibrate matrix sweep corpus verify"},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
 		for name := range strings.FieldsSeq(group.commands) {
@@ -125,7 +128,6 @@ generates or that you write down. Every failure can be reproduced from its seed.
 	referHistories(root)
 	groupCommands(root)
 	layOutHelp(root, cli.Width(cli.PageWidth))
-	root.SetFlagErrorFunc(explainFlagError)
 	root.SetOut(stdout) // Set this first, because the completion command captures the writer.
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
@@ -165,7 +167,11 @@ func explainFlagError(cmd *cobra.Command, err error) error {
 			cmp.Or(form, "another value"), cmd.CommandPath())
 	case errors.As(err, &unknown):
 		var names []string
-		cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
+		cmd.Flags().VisitAll(func(f *pflag.Flag) {
+			if !f.Hidden {
+				names = append(names, "--"+f.Name)
+			}
+		})
 		given := "--" + unknown.GetSpecifiedName()
 		return cli.Usage("unknown flag %q for %s%s", given, cmd.CommandPath(), cli.Hint(given, names))
 	}

@@ -103,93 +103,10 @@ func runPrograms(p *scenario.Plan, observers ...sim.Observer[world.Message]) (*e
 	return o, nil
 }
 
-// run runs the real programs once and prints the verdict. With --twice it also checks that the run is deterministic.
-// With --disk-states it goes on to check recovery from every state that a power loss can leave on disk.
-func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
-	p := s.plan
-	err := applyProgramFlags(cmd, p, "seed", "twice", "html", "export", "disk-states", "history", "no-explain")
-	if err != nil {
-		return err
-	}
-	p.KeepHistory = f.history != ""
-	files, err := s.runFiles(f.html, f.model.Export)
-	if err != nil {
-		return err
-	}
-	observers := files.observers()
-	runLog := world.NewRunLog(p) // With --twice, the second run is compared with this log of the first.
-	if f.twice {
-		observers = append(observers, runLog)
-	}
-	outcome, err := runPrograms(p, observers...)
-	if err != nil {
-		return err
-	}
-	var e *explain.Explanation
-	if !f.noExplain {
-		e = s.explain(cmd, outcome)
-	}
-	if err := files.write(outcome, e); err != nil {
-		return err
-	}
-	if f.twice {
-		divergence, err := runLog.Again(program.Run, p, outcome)
-		if err != nil {
-			return err
-		}
-		if divergence != "" {
-			return cli.Exit(cli.Nondeterministic,
-				fmt.Errorf("nondeterminism: two runs of %s, seed %s, diverge here:\n%s", p.Name, p.Seed, divergence))
-		}
-	}
-
-	if err := s.printVerdict(cmd.OutOrStdout(), outcome, e, f); err != nil {
-		return err
-	}
-	if cmd.Flags().Changed("disk-states") {
-		return checkCrashRecovery(cmd, p, f.diskStates)
-	}
-	return nil
-}
-
-// printVerdict prints the notes on a run, its history if f asks for it, and its verdict. Unless the verdict is "holds",
-// it returns an error that carries the exit code.
-func (s *programsSubject) printVerdict(w io.Writer, outcome *expect.Outcome, e *explain.Explanation,
-	f *runFlags,
-) error {
-	p := s.plan
-	// Note the unsupported features that the programs used, the directives without effect, and what was not checked.
-	for _, line := range slices.Concat(outcome.Missing, display.Directives(outcome.Idle), outcome.Unjudged) {
-		fmt.Fprintln(w, "note:", line)
-	}
-	if err := programreport.History(w, outcome, f.history); err != nil {
-		return cli.Exit(cli.BadUsage, err)
-	}
-	if v := outcome.Violation; v != nil {
-		fmt.Fprintf(w, "%s  violated  %s\n  %s\n", p.Name, v.Proven(), v)
-		programreport.Because(w, v, e)
-		fmt.Fprintf(w, "  run hash %016x; see: gyre trace %s --seed %s\n", outcome.Digest, program.QuotePath(s.name),
-			p.Seed)
-		if f.diskStates > 0 {
-			fmt.Fprintln(w, "  --disk-states: no other state was tried, since this one already fails")
-		}
-		return cli.Exit(cli.Violated, nil)
-	}
-	if why := outcome.Unknown(); why != "" {
-		fmt.Fprintf(w, "%s  unknown  %s\n", p.Name, why)
-		programreport.Exercised(w, outcome)
-		return cli.Exit(cli.Inconclusive, nil)
-	}
-	fmt.Fprintf(w, "%s  holds  %s in %d events, seed %s, run hash %016x\n",
-		p.Name, display.Time(outcome.Virtual), outcome.Events, p.Seed, outcome.Digest)
-	programreport.Exercised(w, outcome)
-	return nil
-}
-
-const noExplainUsage = "for real programs: do not explain a failure, which takes up to 60 more runs"
+const noExplainUsage = "do not explain a failure, which takes up to 60 more runs"
 
 // explain returns the explanation of a run's violation, or nil. Ctrl-C cuts it short.
-func (s *programsSubject) explain(cmd *cobra.Command, outcome *expect.Outcome) *explain.Explanation {
+func (s *programsScenario) explain(cmd *cobra.Command, outcome *expect.Outcome) *explain.Explanation {
 	if outcome.Violation == nil {
 		return nil
 	}
@@ -207,25 +124,10 @@ func (s *programsSubject) explain(cmd *cobra.Command, outcome *expect.Outcome) *
 	return programreport.WithDebug(e, s.plan, s.name)
 }
 
-// applyProgramFlags refuses all flags except the listed ones, since the others apply only to the model, and
-// applies --seed to the scenario.
-func applyProgramFlags(cmd *cobra.Command, p *scenario.Plan, flags ...string) error {
-	refused := command.AllowOnlyFlags(cmd, "is for the model of OpenZiti, and "+p.Name+" runs real programs", flags)
-	if text := cmd.Flags().Lookup("seed").Value.String(); text != "" && refused == nil {
-		seed, err := sim.ParseSeed(text)
-		if err != nil {
-			return cli.Usage("--seed: %w", err)
-		}
-		p.Seed = seed
-	}
-	return refused
-}
-
 // trace runs the real programs and prints one line for each event that the flags select, followed by the verdict.
-func (s *programsSubject) trace(cmd *cobra.Command, f *traceFlags) error {
+func (s *programsScenario) trace(cmd *cobra.Command, f *traceFlags) error {
 	p := s.plan
-	allowed := []string{"seed", "all", "node", "from", "to", "at", "near", "grep", "color", "full", "causes"}
-	if err := applyProgramFlags(cmd, p, allowed...); err != nil {
+	if err := s.applySeed(cmd); err != nil {
 		return err
 	}
 	hosts := p.Cast()

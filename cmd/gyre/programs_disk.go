@@ -1,6 +1,8 @@
 package main
 
 import (
+	"io"
+
 	"github.com/spf13/cobra"
 
 	"gyre/cmd/gyre/internal/command"
@@ -13,9 +15,9 @@ import (
 
 // checkCrashRecovery runs the scenario once for each state in which a power loss can leave the disk, up to
 // maxStates of them, and prints the states from which the programs do not recover.
-func checkCrashRecovery(cmd *cobra.Command, p *scenario.Plan, maxStates int) error {
+func checkCrashRecovery(cmd *cobra.Command, w io.Writer, p *scenario.Plan, maxStates int) ([]program.Recovery, error) {
 	if maxStates < 1 || maxStates > disk.StatesMax {
-		return cli.Usage("--disk-states %d: write a number from 1 to %d", maxStates, disk.StatesMax)
+		return nil, cli.Usage("--disk-states %d: write a number from 1 to %d", maxStates, disk.StatesMax)
 	}
 	const logWithoutTerminal = true
 	progress := cli.NewLive(cmd.ErrOrStderr(), logWithoutTerminal)
@@ -26,11 +28,11 @@ func checkCrashRecovery(cmd *cobra.Command, p *scenario.Plan, maxStates int) err
 	})
 	progress.Clear()
 	if err != nil {
-		return command.ClassifyRunError(err)
+		return nil, command.ClassifyRunError(err)
 	}
-	anyFailed := programreport.Recovered(cmd.OutOrStdout(), recoveries)
+	anyFailed := programreport.Recovered(w, recoveries)
 	if anyFailed {
-		return cli.Exit(cli.Violated, nil)
+		return recoveries, cli.Exit(cli.Violated, nil)
 	}
-	return nil
+	return recoveries, nil
 }

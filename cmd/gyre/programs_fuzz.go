@@ -5,10 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"runtime"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -23,18 +20,10 @@ import (
 	"gyre/internal/report/programreport"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/shard"
-	"gyre/internal/ziti/corpus"
 )
 
-// programFuzzFlags are the flags of gyre fuzz that apply to real programs.
-var programFuzzFlags = reportfile.WithFlags("seed", "seeds", "for", "workers", "corpus", "known", "accept", "resume",
-	"shard", "stop-at-first", "json", "html", "base", "build", "no-explain")
-
-// programReplayFlags are the flags of gyre replay that apply to real programs.
-var programReplayFlags = reportfile.WithFlags("known", "json", "verbose", "color", "html", "no-explain")
-
 // programSubject validates the flags and returns the subject of a campaign on the real programs of s.
-func (f *fuzzFlags) programSubject(cmd *cobra.Command, s *programsSubject) (c *program.Subject, err error) {
+func (f *fuzzFlags) programSubject(cmd *cobra.Command, s *programsScenario) (c *program.Subject, err error) {
 	hasCorpus := cmd.Flags().Changed("corpus")
 	emptyCorpus, nothingToResume := hasCorpus && f.Corpus == "", f.Resume && !hasCorpus
 	if emptyCorpus || nothingToResume {
@@ -45,7 +34,7 @@ func (f *fuzzFlags) programSubject(cmd *cobra.Command, s *programsSubject) (c *p
 			return nil, err
 		}
 	}
-	if err := applyProgramFlags(cmd, s.plan, programFuzzFlags...); err != nil {
+	if err := s.applySeed(cmd); err != nil {
 		return nil, err
 	}
 	if err := cmp.Or(f.checkCampaignValues(cmd), f.checkBaseFlags(cmd)); err != nil {
@@ -65,7 +54,7 @@ func (f *fuzzFlags) programSubject(cmd *cobra.Command, s *programsSubject) (c *p
 			return nil, err
 		}
 	case f.Seed != "":
-		c.First = s.plan.Seed // applyProgramFlags has stored --seed there
+		c.First = s.plan.Seed // applySeed has stored --seed there
 	}
 	if c.Shard, err = f.parsedShard(); err != nil {
 		return nil, err
@@ -81,9 +70,7 @@ func (f *fuzzFlags) applyLimits(c *campaign.Campaign[*program.Case]) {
 	if f.Duration == 0 && f.Seeds == "" {
 		c.For, c.Aftermath = command.DefaultFuzzTime, aftermath
 	}
-	if f.StopAtFirst {
-		c.StopsAt = func(found finding.Finding) bool { return found.State == finding.New }
-	}
+	c.StopsAt = f.Rule().Func()
 }
 
 // checkCampaignValues returns a usage error if --workers, --for or --accept has an invalid value.
@@ -121,8 +108,12 @@ func (f *fuzzFlags) restoreProgramFlags(cmd *cobra.Command, p *scenario.Plan) er
 
 // fuzz runs a campaign on the scenario. It prints each new finding as soon as it is saved. At the end it lists them
 // all, writes the requested CI reports, and returns an error that carries the exit code.
-func (s *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
+func (s *programsScenario) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	subject, err := f.programSubject(cmd, s)
+	if err != nil {
+		return err
+	}
+	color, err := f.Colorful()
 	if err != nil {
 		return err
 	}
@@ -145,6 +136,7 @@ func (s *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 		return command.ClassifyRunError(err)
 	}
 	c.Accept, c.Replayed, c.Found = f.Accept, printer.Replayed, printer.Found
+	c.ExplainKnown, printer.Color = c.ExplainKnown || f.Verbose, color
 	f.applyLimits(c)
 	if base != nil {
 		c.Base = subject.BaseAt(*base)
@@ -174,37 +166,10 @@ func (s *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	return f.ci.Finish(programreport.CI(report, searched, result), exitErr)
 }
 
-// findProgramFindings returns the saved findings of real programs among the paths given to gyre replay, or nil if these
-// are meant for the model.
-func findProgramFindings(paths []string) ([]string, error) {
-	if len(paths) == 0 {
-		paths = []string{corpus.Dir}
-	}
-	files, _ := program.FindSaved(paths) // replaying for the model reports the paths that cannot be read
-	if len(files) == 0 {
-		return nil, nil
-	}
-	corpusFiles, _ := corpus.Find(paths)
-	isOfModel := func(path string) bool { return strings.HasSuffix(path, corpus.Extension) }
-	if i := slices.IndexFunc(corpusFiles, isOfModel); i >= 0 {
-		return nil, cli.Usage("%s is a finding of real programs, and %s one of the model: replay them separately",
-			files[0], corpusFiles[i])
-	}
-	for _, path := range paths { // A file that the user has named must not be passed over.
-		if info, err := os.Stat(path); err == nil && !info.IsDir() && !slices.Contains(files, filepath.Clean(path)) {
-			return nil, cli.Usage("%s is no finding of real programs, as %s is", path, files[0])
-		}
-	}
-	return files, nil
-}
-
 // replayPrograms runs saved findings of real programs and reports the state of each.
 func (f *replayFlags) replayPrograms(cmd *cobra.Command, files []string) error {
-	const why = "is for corpus files of the model, and these are real programs"
-	if err := command.AllowOnlyFlags(cmd, why, programReplayFlags); err != nil {
-		return err
-	}
-	if err := f.ci.Check(); err != nil {
+	color, err := f.Colorful()
+	if err := cmp.Or(err, f.ci.Check()); err != nil {
 		return err
 	}
 	if err := buildControlPlaneFor(files); err != nil {
@@ -221,19 +186,20 @@ func (f *replayFlags) replayPrograms(cmd *cobra.Command, files []string) error {
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	printer := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), f.json)
-	c.Replayed, c.Found = printer.Replayed, printer.Found
+	printer := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), f.JSON)
+	c.Replayed, c.Found, printer.Color = printer.Replayed, printer.Found, color
+	c.Accept, c.StopsAt = f.accept, f.stop.Rule().Func()
 	subject.NoExplain, subject.Explaining = f.noExplain, printer.Explaining
 	// An explanation takes dozens of runs, which the known findings of a whole corpus are not worth.
 	const maxExplained = 3
-	c.ExplainKnown = f.verbose || len(files) <= maxExplained
+	c.ExplainKnown = f.Verbose || len(files) <= maxExplained
 	result, err := subject.Run(ctx)
 	printer.Live.Clear()
 	if err != nil {
 		return command.ClassifyRunError(err)
 	}
 	exitErr := result.Exit()
-	if f.json {
+	if f.JSON {
 		outcome, _ := cli.OutcomeOf(exitErr)
 		err = programreport.JSON(cmd.OutOrStdout(), result, outcome, time.Since(start))
 	} else {

@@ -21,7 +21,7 @@ import (
 
 // runFiles are the files that show one run of real programs: its page, and its exports.
 type runFiles struct {
-	subject  *programsSubject
+	subject  *programsScenario
 	html     string
 	exports  []requestedExport
 	recorder *programreport.Recorder // nil if no file is asked for
@@ -34,7 +34,7 @@ type requestedExport struct {
 }
 
 // runFiles checks the values of --html and --export, before any time is spent on the run.
-func (s *programsSubject) runFiles(html string, exports []string) (*runFiles, error) {
+func (s *programsScenario) runFiles(html string, exports []string) (*runFiles, error) {
 	files, formats := &runFiles{subject: s, html: html}, export.Formats()
 	var names []string
 	for _, f := range formats {
@@ -100,8 +100,8 @@ func (f *runFiles) write(outcome *expect.Outcome, e *explain.Explanation) error 
 }
 
 // report runs the real programs and writes the HTML report of that run.
-func (s *programsSubject) report(cmd *cobra.Command, f *reportFlags) error {
-	if err := applyProgramFlags(cmd, s.plan, "seed", "output"); err != nil {
+func (s *programsScenario) report(cmd *cobra.Command, f *reportFlags) error {
+	if err := s.applySeed(cmd); err != nil {
 		return err
 	}
 	files, err := s.runFiles(f.output, nil)
@@ -112,10 +112,13 @@ func (s *programsSubject) report(cmd *cobra.Command, f *reportFlags) error {
 	if err != nil {
 		return err
 	}
-	return files.write(outcome, s.explain(cmd, outcome))
+	if err := files.write(outcome, s.explain(cmd, outcome)); err != nil {
+		return err
+	}
+	return f.announce(cmd)
 }
 
 // runCommand returns the shell command that runs the scenario with its present seed.
-func (s *programsSubject) runCommand() string {
+func (s *programsScenario) runCommand() string {
 	return program.RunCommand(s.name) + " --seed " + s.plan.Seed.String()
 }

@@ -17,10 +17,9 @@ import (
 
 // shrink reduces a failing scenario of real programs to a minimal case, and saves it. If it is interrupted, the same
 // command resumes from what was saved.
-func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
+func (ps *programsScenario) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 	path, p := ps.name, ps.plan
-	// These are the only flags that apply to real programs.
-	if err := applyProgramFlags(cmd, p, "seed", "output", "budget"); err != nil {
+	if err := ps.applySeed(cmd); err != nil {
 		return err
 	}
 	if path == textfile.StandardInput {

@@ -1,37 +1,44 @@
 package main
 
 import (
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"gyre/cmd/gyre/internal/command"
-	"gyre/cmd/gyre/internal/openziti"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
 	"gyre/internal/ziti/corpus"
-	"gyre/internal/ziti/replay"
 )
 
 type replayFlags struct {
-	json      bool
+	command.OutputFlags
+	stop      command.StopFlags
 	update    bool
-	verbose   bool
 	noExplain bool
-	color     string
 	known     []string
 	accept    string
 	ci        ciFlags
 }
 
-// replayCommand returns the command gyre replay, which checks that corpus files still reproduce their failures.
+// replayCommand returns the command gyre replay, which checks what has become of saved failures.
 func replayCommand() *cobra.Command {
 	var f replayFlags
 	cmd := &cobra.Command{
 		Use:   "replay [PATH...]",
-		Short: "Replay corpus files and compare with the recorded results",
-		Long: `Replay runs corpus files again, by default all in ` + corpus.Dir + `/, and compares each result with the
-recorded one. The path - is standard input. Each scenario must still violate its property. Replay also reports a changed
-trace or changed evidence, and shows the first trace line that differs. --update accepts such changes, but never weaker
-evidence or a property that now holds.
+		Short: "Replay saved failures, and list which still occur",
+		Long: `Replay runs saved failures again, without a search. A path is a file, a directory with files of any
+subjects, or a pattern such as ./..., which leaves out other modules. The default is ` + corpus.Dir + `/ if that exists,
+and otherwise the pattern. Arguments after -- go to the test binaries.
 
-Replay ends with the list of findings. A file that reproduces is known. One that holds now is fixed if neighbouring
+Each finding of a test or of real programs is listed as still failing, known, fixed or stale. The exit code is 1 if one
+is still failing, or new. With --known, a finding of real programs is new unless those directories have it.
+
+A corpus file of the model records a result, and replay compares the present one with it. The path - is standard input.
+Each scenario must still violate its property. Replay also reports a changed trace or changed evidence, and shows the
+first trace line that differs. --update accepts such changes, but never weaker evidence or a property that now holds.
+
+A corpus file that reproduces is listed as known. One that holds now is fixed if neighbouring
 seeds hold as well, and stale if that cannot be decided. Both change the exit code, until the file is deleted. What
 else its scenario violates now is a finding of its own.
 
@@ -43,41 +50,58 @@ baseline of --known again.
 If the scenario language has changed and a directive is no longer valid, replay names it and runs the directives that
 come before it.
 
-Findings of real programs are replayed too, as files or in directories. Each is listed as still failing, known, fixed or
-stale, or with --known as new or known. The exit code is 1 if one is new or still failing.
-
-Exit codes: 0 all as recorded; 1 something is not; 2 bad usage, or an unreadable file; 3 inconclusive (a limit was
-reached); 4 internal error; 130 interrupted.`,
+Exit codes: 0 every failure is excused or as recorded; 1 one is not; 2 bad usage, or an unreadable file;
+3 inconclusive (a limit was reached); 4 internal error; 130 interrupted.`,
 		Example: `  gyre replay
-  gyre replay FINDING.trace
+  gyre replay ./...
+  gyre replay FILE -v
   gyre replay --json | jq -r 'select(.status != "as recorded") | .file'
   gyre replay --update
   gyre replay --junit junit.xml --summary summary.md
   gyre replay --known corpus found --sarif gyre.sarif`,
 		Args: cobra.ArbitraryArgs,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			files, err := findProgramFindings(args)
-			if err != nil {
-				return err
-			}
-			if len(files) > 0 {
-				return f.replayPrograms(cmd, files)
-			}
-			model := openziti.Replay{
-				JSON: f.json, Update: f.update, Verbose: f.verbose, Color: f.color, Known: f.known, Accept: f.accept,
-				CI: f.ci.reports(),
-			}
-			return model.Run(cmd, args)
-		},
+		RunE: func(cmd *cobra.Command, _ []string) error { return f.replay(cmd) },
 	}
 	flags := cmd.Flags()
-	flags.BoolVar(&f.json, "json", false, "print one JSON object per file and line, schema "+replay.Schema)
+	f.OutputFlags.Register(cmd, "explain known findings too, and print a line for every file of the model")
+	f.stop.Register(cmd)
+	registerGoTestFlags(cmd)
 	flags.BoolVar(&f.update, "update", false, "accept a changed run hash or trace, and stronger evidence")
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "a line for every file, however many there are")
 	flags.BoolVar(&f.noExplain, "no-explain", false, noExplainUsage)
 	flags.StringSliceVar(&f.known, "known", nil, "treat the files as findings, new unless one of these corpora has them")
 	flags.StringVar(&f.accept, "accept", "", "mark the findings as known, with this `REASON`")
-	command.RegisterColor(cmd, &f.color)
 	f.ci.register(cmd)
 	return cmd
+}
+
+// replay finds the saved files that the arguments stand for, and has their subjects replay them.
+func (f *replayFlags) replay(cmd *cobra.Command) error {
+	paths, _ := command.Operands(cmd)
+	switch {
+	case len(paths) > 0:
+	case isDirectory(corpus.Dir):
+		paths = []string{corpus.Dir}
+	default:
+		paths = []string{"./..."}
+	}
+	if err := finding.CheckReason(f.accept); err != nil && cmd.Flags().Changed("accept") {
+		return cli.Usage("--accept: %w", err)
+	}
+	if err := checkNotMistaken(cmd, paths[0]); err != nil && len(paths) == 1 { // Other files must still be replayed.
+		return err
+	}
+	all, err := savedBatches(paths)
+	if err != nil {
+		return err
+	}
+	if len(all) == 0 { // A check of nothing must not pass.
+		return nothingSaved(paths...)
+	}
+	if err := checkFlags(cmd, strings.Join(paths, " "), all.subjects()...); err != nil {
+		return err
+	}
+	if len(all) == 1 {
+		return all[0].subject.replay(cmd, f, all[0])
+	}
+	return all.runApart(cmd, "replay", &f.ci)
 }

@@ -1,10 +1,12 @@
 package main
 
 import (
-	"os"
+	"cmp"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
 	"gyre/internal/report/reportfile"
@@ -21,48 +23,82 @@ type reportFlags struct {
 func reportCommand() *cobra.Command {
 	var f reportFlags
 	cmd := &cobra.Command{
-		Use:   "report SCENARIO|FILE|DIR [EARLIER DIR]",
+		Use:   "report SCENARIO | FILE | DIR [EARLIER DIR]",
 		Short: "Write an HTML report of a run",
 		Long: `Report runs a scenario and writes a self-contained HTML file with the verdict, the command that reproduces the
-run, and charts of what happened. It also takes a corpus file, a map that gyre sweep has saved, or a finding of
-package simtest, which it has go test replay.
+run, and charts of what happened. It also takes a saved failure of any subject, and a map that gyre sweep has saved.
 
-Given a directory, it replays all findings in it. If the directory has the journal of a campaign, the report also shows
-how the campaign's coverage grew. Given a second directory, it compares the two campaigns.`,
+Given a directory, it replays all findings in it, and exits as gyre replay does. If the directory has the journal of a
+campaign, the report also shows how the campaign's coverage grew. Given a second directory, it compares the two
+campaigns.`,
 		Example: `  gyre report leader-spin -o spin.html
   gyre report FINDING.trace
   gyre report leader-spin -a ziti-1.0.0,ziti-2.1.0
   gyre report found found-last-week`,
 		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: openziti.CompleteScenario,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 || len(args) > 2 {
-				return cli.Usage("gyre report needs one scenario: a file, a corpus, or a name from: gyre list scenarios")
-			}
-			if info, err := os.Stat(args[0]); err == nil && info.IsDir() {
-				files := ciFlags{Files: reportfile.Files{HTML: f.output}}
-				return openziti.ReportCampaign(cmd, args, files.reports())
-			}
-			if len(args) > 1 {
-				return cli.Usage("gyre report %s %s: only the directories of two campaigns can be compared", args[0], args[1])
-			}
-			if sweep.IsMap(args[0]) {
-				return sweeppage.Report(args[0], f.output)
-			}
-			s, err := openSubject(args[0], &f.model)
-			// Package gyretest saves files with the same heading, but they have scenarios of the model.
-			if test := simtestOf(args[0]); test != "" && err != nil {
-				return reportSimtest(cmd, args[0], test, f.output)
-			}
-			if err != nil {
-				return err
-			}
-			return s.report(cmd, &f)
-		},
+		RunE:              func(cmd *cobra.Command, _ []string) error { return f.report(cmd) },
 	}
+	registerGoTestFlags(cmd)
 	f.model.Register(cmd, "")
 	flags := cmd.Flags()
 	flags.Lookup("algorithm").Usage = "releases to run, NAME[,NAME] (default: the oldest)"
 	flags.StringVarP(&f.output, "output", "o", "report.html", "file to write")
 	return cmd
+}
+
+// report writes the page of a directory, of a map, or of one scenario or saved file.
+func (f *reportFlags) report(cmd *cobra.Command) error {
+	names, _ := command.Operands(cmd)
+	if len(names) == 1 || len(names) == 2 {
+		if dir, _ := splitPattern(names[0]); isDirectory(dir) {
+			return f.reportDirectory(cmd, names)
+		}
+	}
+	switch {
+	case len(names) == 2:
+		return cli.Usage("gyre report %s %s: only the directories of two campaigns can be compared", names[0], names[1])
+	case len(names) == 1 && sweep.IsMap(names[0]):
+		return sweeppage.Report(names[0], f.output)
+	}
+	t, err := openOperand(cmd, &f.model)
+	if err != nil {
+		return err
+	}
+	return t.report(cmd, f)
+}
+
+// reportDirectory replays the saved files in the first of dirs, and writes a page about them. Only the campaigns of the
+// model have a history, and can be compared.
+func (f *reportFlags) reportDirectory(cmd *cobra.Command, dirs []string) error {
+	files := ciFlags{Files: reportfile.Files{HTML: f.output}}
+	all, err := savedBatches(dirs[:1])
+	_, isPattern := splitPattern(dirs[0])
+	switch {
+	case err != nil:
+		return err
+	case len(all) == 0:
+		return nothingSaved(dirs[0])
+	}
+	if err := checkFlags(cmd, dirs[0], all.subjects()...); err != nil {
+		return err
+	}
+	switch {
+	case len(all) == 1 && all[0].subject == modelSubject && !isPattern:
+		return openziti.ReportCampaign(cmd, dirs, files.reports())
+	case len(dirs) > 1:
+		return command.Refuse("only two campaigns of the model can be compared",
+			command.Line([]string{"replay", dirs[0], "--known", dirs[1], "--html", f.output}))
+	}
+	err = all.runApart(cmd, "replay", &files)
+	if _, cause := cli.OutcomeOf(err); cause == nil { // The page is written whatever the verdict is.
+		err = cmp.Or(f.announce(cmd), err)
+	}
+	return err
+}
+
+// announce says where the page is.
+func (f *reportFlags) announce(cmd *cobra.Command) error {
+	_, err := fmt.Fprintf(cmd.OutOrStdout(), "written to %s\n", f.output)
+	return err
 }

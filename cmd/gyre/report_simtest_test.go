@@ -40,7 +40,7 @@ func TestReportHasGoTestReplayAFindingOfSimtest(t *testing.T) {
 	if out, code := s.run(s.command(binary, "report", printed[1])); code != exitOK {
 		t.Fatal(out)
 	}
-	for _, want := range []string{"3 replicas run, at most 2 were wanted", "server &gt; controller", "-gyre.replay"} {
+	for _, want := range []string{"3 replicas run, at most 2 were wanted", "server &gt; controller", "gyre run testdata/simtest/"} {
 		if !strings.Contains(read(s.dir, "report.html"), want) {
 			t.Errorf("the page lacks %q", want)
 		}

@@ -8,13 +8,21 @@ import (
 )
 
 type runFlags struct {
+	command.OutputFlags
+	stop       command.StopFlags
 	twice      bool
 	noExplain  bool
-	html       string
 	diskStates int
 	history    string
 	ci         ciFlags
 	model      openziti.RunFlags
+}
+
+// takePage returns the value of --html for a subject that writes the page of its run itself, in place of the list of
+// cases that the other reports have.
+func (f *runFlags) takePage() (path string) {
+	path, f.ci.HTML = f.ci.HTML, ""
+	return path
 }
 
 // leaderSpin is the default scenario of gyre run.
@@ -24,9 +32,13 @@ const leaderSpin = "leader-spin"
 func runCommand() *cobra.Command {
 	var f runFlags
 	cmd := &cobra.Command{
-		Use:   "run [SCENARIO]",
-		Short: "Run a scenario and check its properties",
-		Long: `Run runs a scenario and prints the verdicts. For scenarios of your own programs, see gyre build --help.
+		Use:   "run [SCENARIO | FILE | PACKAGE...]",
+		Short: "Run a scenario, a saved failure or tests once",
+		Long: `Run runs something once, and prints the verdict. A saved failure of a test or of real programs fails the run if
+it occurs, even if it is accepted. For scenarios of your own programs, see gyre build --help.
+
+The tests of packages replay their saved failures, and run with one seed, by default 1; gyre fuzz and gyre test try
+many. With --seed, a saved failure of a test stands for that test. Arguments after -- go to the test binaries.
 
 A scenario of OpenZiti, by default ` + leaderSpin + `, runs in the model of every release. If it has expectations for
 only one release, it runs in that one. SCENARIO is a built-in name (see gyre list scenarios), a file, a failure that
@@ -37,24 +49,26 @@ or --forks change the run, the exit code says whether a property was violated.
 
 ` + exitText,
 		Example: `  gyre run
+  gyre run SCENARIO --seed 7 --junit junit.xml
+  gyre run FILE -v
+  gyre run ./... --seed 7
   gyre run leader-spin --algorithm ziti-1.0.0,ziti-2.1.0 --seed 0x2a
   gyre run leader-spin --set latency=80ms -v
   gyre run leader-spin --json | jq .status
   gyre run ./mine.txt --update
   gyre run leader-spin --twice
   gyre run hosting-register --linear-html spin.html`,
-		Args:              command.AtMostArgs(1, "one scenario"),
+		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: openziti.CompleteScenario,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			name := leaderSpin
-			if len(args) > 0 {
-				name = args[0]
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			names, _ := command.Operands(cmd)
+			if len(names) == 0 {
+				names = []string{leaderSpin}
 			}
-			s, err := openSubject(name, &f.model.Overrides)
-			if err != nil {
+			if err := f.ci.Check(); err != nil {
 				return err
 			}
-			return s.run(cmd, &f)
+			return runOrFuzz(cmd, names, &f.ci, &f.model.Overrides, func(s searcher) error { return s.run(cmd, &f) })
 		},
 	}
 	flags := cmd.Flags()
@@ -63,8 +77,11 @@ or --forks change the run, the exit code says whether a property was violated.
 	flags.StringVar(&f.history, "history", "", "write the clients' operations to this file, as JSON")
 	flags.IntVar(&f.diskStates, "disk-states", 0, "run again for up to this many "+
 		"states in which a power loss can leave the disk")
-	flags.StringVar(&f.html, "html", "", "write an HTML report of the runs to this file (see gyre report)")
-	f.ci.registerCIFiles(cmd, "with --code: ")
+	flags.String("run", "", runUsage)
+	f.OutputFlags.Register(cmd, "show more: the trace of a test or of programs, every property of the model")
+	f.stop.Register(cmd)
+	f.ci.register(cmd)
+	registerGoTestFlags(cmd)
 	f.model.Register(cmd)
 	return cmd
 }

@@ -1,10 +1,20 @@
 package main
 
 import (
+	"cmp"
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
+	"gyre/internal/display"
+	"gyre/internal/finding"
+	"gyre/internal/report/reportfile"
+	"gyre/internal/safefile"
 )
 
 type shrinkFlags struct {
@@ -17,8 +27,8 @@ type shrinkFlags struct {
 func shrinkCommand() *cobra.Command {
 	var f shrinkFlags
 	cmd := &cobra.Command{
-		Use:   "shrink FILE",
-		Short: "Shrink a failing scenario to a minimal case",
+		Use:   "shrink SCENARIO | FILE",
+		Short: "Shrink a failure to a minimal case",
 		Long: `Shrink removes directives, nodes, services and settings from a failing scenario, and makes its times earlier
 and rounder. It keeps a change only if the scenario still violates the same property, with evidence as strong and the
 same causal class, and still belongs to the same bug. Comments are kept. FILE is a built-in scenario, a scenario file
@@ -27,32 +37,78 @@ same causal class, and still belongs to the same bug. Comments are kept. FILE is
 The smallest scenario so far is saved after every step, beside FILE or to the path of -o. So Ctrl-C loses nothing, and
 the same command resumes from there. A path that ends in .trace is written as a corpus file, any other as a scenario.
 
-Exit codes: 0 shrunk, or already minimal; 2 bad usage or input, or nothing is violated; 130 interrupted.`,
+A file that gyre test or package simtest has saved is shrunk again, for example after the code has changed. The result
+replaces it, unless -o names another file.
+
+Exit codes: 0 shrunk, or already minimal; 2 bad usage or input, or nothing is violated; 3 the file of a test no longer
+fails; 130 interrupted.`,
 		Example: `  gyre shrink minority-leader --algorithm ziti-1.1.8 --property no-orphan
   gyre shrink mine.txt -a ziti-1.0.0 -o corpus/ziti-1.0.0-no-spin-mine.trace
   gyre shrink FINDING.trace`,
 		Args: cobra.ArbitraryArgs,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) != 1 {
-				return cli.Usage("gyre shrink needs one file: a scenario or a corpus file")
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if cmd.Flags().Changed("budget") && f.budget < 1 {
+				return cli.Usage("--budget %d: write a number from 1", f.budget)
 			}
-			s, err := openSubject(args[0], &f.model.Overrides)
+			t, err := openOperand(cmd, &f.model.Overrides)
 			if err != nil {
 				return err
 			}
-			return s.shrink(cmd, &f)
+			return t.shrink(cmd, &f)
 		},
 		ValidArgsFunction: openziti.CompleteScenario,
 	}
 	flags := cmd.Flags()
-	flags.StringVarP(&f.out, "output", "o", "", "where to save (default: beside the file, as in NAME.shrunk.txt)")
-	flags.IntVar(&f.budget, "budget", 0, "maximum number of runs (default 2000)")
+	flags.StringVarP(&f.out, "output", "o", "",
+		"where to save (default: in place for a finding, or else as in NAME.shrunk.txt)")
+	flags.IntVar(&f.budget, "budget", 0, "maximum number of runs (default: 2000, or the limit of the test)")
 	f.model.Register(cmd)
+	registerGoTestFlags(cmd)
 	return cmd
 }
 
-// forModel returns the flags of the model, completed by those that all subjects have.
-func (f *shrinkFlags) forModel() *openziti.ShrinkFlags {
-	f.model.Output, f.model.Budget = f.out, f.budget
-	return &f.model
+// shrinkSaved shrinks a file that a test has saved. shrunk returns its smaller text, which replaces the file unless
+// --output names another one.
+func (f *shrinkFlags) shrinkSaved(cmd *cobra.Command, path string, shrunk func(finding.Saved) (string, error)) error {
+	old, err := finding.Read(path)
+	if err != nil {
+		return cli.Exit(cli.BadUsage, err)
+	}
+	out := cmp.Or(f.out, path)
+	if _, err := os.Stat(out); err == nil && !finding.SameFile(out, path) {
+		return cli.Usage("%s exists (remove it, or save elsewhere with -o)", out)
+	}
+	if err := reportfile.Writable([][2]string{{"--output", out}}); err != nil {
+		return err
+	}
+	text, err := shrunk(old)
+	if err != nil {
+		return err
+	}
+	_, body, _ := finding.Split(text) // Gyre has just written it.
+	before, after := countLines(old.Body), countLines(body)
+	result := fmt.Sprintf("%s shrunk to %d", cli.Plural(before, "line"), after)
+	if after >= before && len(body) >= len(old.Body) {
+		text, body, result = old.Text, old.Body, "shrinking found nothing smaller"
+	}
+	if text != old.Text || !finding.SameFile(out, path) {
+		if err := safefile.Replace(out, text); err != nil {
+			return cli.Usage("%w\nThe shrunk file is:\n%s", err, text)
+		}
+	}
+	body = blankLines.ReplaceAllString(strings.TrimSpace(body), "\n\n") // They stand where the record was.
+	fmt.Fprintf(cmd.OutOrStdout(), "%s\n\n%s; it is in %s\n", display.Scenario(body), result, out)
+	return nil
+}
+
+var blankLines = regexp.MustCompile(`\n{3,}`)
+
+// countLines counts the lines of a text that are neither blank nor comments.
+func countLines(text string) (n int) {
+	for line := range strings.Lines(text) {
+		if line := strings.TrimSpace(line); line != "" && line[0] != '#' {
+			n++
+		}
+	}
+	return n
 }

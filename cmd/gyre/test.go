@@ -24,6 +24,7 @@ import (
 )
 
 type testFlags struct {
+	seed     string
 	seeds    string
 	duration time.Duration
 	workers  int
@@ -32,7 +33,7 @@ type testFlags struct {
 	short    bool
 	race     bool
 	cover    bool
-	failFast bool
+	stop     command.StopFlags
 	verbose  bool
 	count    int
 	leaks    bool
@@ -54,14 +55,35 @@ type testFlags struct {
 	ownFlags                  []string // the words of the command line that belong to the tests, before -args
 
 	coverMode, coverPackages, coverProfile, outputDir string
+
+	// The other verbs set these when they run Go tests.
+	tool           string   // the command's name in reports
+	saved          []string // the only schedules to replay, instead of a search
+	shrinkRuns     uint64
+	explainKnown   bool
+	excusesNothing bool           // a finding that occurs fails the run even if it is accepted
+	result         *gotest.Result // what the search has ended with
 }
 
+// These describe the flags that the other verbs share with gyre test.
+const (
+	runUsage   = "run only tests that match this regular expression"
+	skipUsage  = "skip tests that match this regular expression"
+	shortUsage = "pass -test.short to the tests"
+	raceUsage  = "enable the race detector; needs a C compiler"
+	leaksUsage = "fail a test that always leaks goroutines that are blocked forever"
+)
+
 // testCommand returns the command gyre test, which runs Go tests under many schedules.
-func testCommand() *cobra.Command { return new(testFlags).command() }
+func testCommand() *cobra.Command {
+	cmd := new(testFlags).command()
+	cmd.Args = refuseFiles
+	return cmd
+}
 
 // command returns a command gyre test that stores its flags in f.
 func (f *testFlags) command() *cobra.Command {
-	f.timing = finding.TimingFail
+	f.timing, f.tool = finding.TimingFail, "gyre test"
 	cmd := &cobra.Command{
 		Use:   "test [PACKAGE...]",
 		Short: "Run your Go tests under many goroutine schedules",
@@ -86,12 +108,12 @@ build or a saved file is damaged, 3 a test has no verdict, 130 interrupted.`,
   gyre test --for 10m --timing=warn ./...
   gyre test --base origin/main ./...
   gyre test --accept 'found before Gyre was a gate' ./...`,
-		Args: cobra.ArbitraryArgs,
-		RunE: func(cmd *cobra.Command, args []string) error { return f.runTests(cmd, args) },
+		RunE: f.runTests,
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.seeds, "seeds", "", fmt.Sprintf("seeds to run, A..B inclusive (default: up to %d for each test, "+
 		"within %s of CPU time for each package)", search.DefaultSeeds, search.DefaultBudget))
+	flags.StringVar(&f.seed, "seed", "", "first seed (default 1); write it before the packages, or it goes to the tests")
 	flags.StringVar(&f.shard, "shard", "", "run only the i-th of n shards of the seeds: i/n, i from 1")
 	flags.StringVar(&f.accept, "accept", "",
 		"mark the findings of this run as known, and waive the tests that Gyre cannot run, for this `REASON`")
@@ -100,20 +122,21 @@ build or a saved file is damaged, 3 a test has no verdict, 130 interrupted.`,
 	flags.BoolVar(&f.json, "json", false, "print the events of go test -json, and one for each finding")
 	flags.DurationVar(&f.duration, "for", 0, "try seeds for this long, as in 10m, not counting the build")
 	flags.IntVarP(&f.workers, "workers", "j", runtime.NumCPU(), "number of tests to run in parallel")
-	flags.StringVar(&f.run, "run", "", "run only tests that match this regular expression")
-	flags.StringVar(&f.skip, "skip", "", "skip tests that match this regular expression")
-	flags.BoolVar(&f.short, "short", false, "pass -test.short to the tests")
-	flags.BoolVar(&f.race, "race", false, "enable the race detector; needs a C compiler")
+	flags.StringVar(&f.run, "run", "", runUsage)
+	flags.StringVar(&f.skip, "skip", "", skipUsage)
+	flags.BoolVar(&f.short, "short", false, shortUsage)
+	flags.BoolVar(&f.race, "race", false, raceUsage)
 	flags.DurationVar(&f.timeout, "timeout", time.Minute,
 		"stop a single run after this time; while it computes, only its CPU time counts; 0 means no limit")
-	flags.BoolVar(&f.failFast, "failfast", false, "stop at the first finding that fails the run")
+	f.stop.Register(cmd)
 	flags.BoolVarP(&f.verbose, "verbose", "v", false,
 		"print the trace of each finding, known ones too, and the log of each test")
 	flags.IntVar(&f.count, "count", 1, "run each test `N` times with each seed, and do not use the cache")
-	flags.BoolVar(&f.leaks, "leaks", false, "fail a test that always leaks goroutines that are blocked forever")
+	flags.BoolVar(&f.leaks, "leaks", false, leaksUsage)
 	flags.BoolVar(&f.network, "network", false, networkUsage)
 	flags.BoolVar(&f.all, "all", false, "first run every interleaving of locks, channels, select, atomic "+
 		"operations and timers (model checking), with one seed's random values and without scheduling delays")
+	command.RegisterColor(cmd, &f.color)
 	f.registerGoFlags(cmd.Flags())
 	f.ci.register(cmd)
 	return cmd
@@ -125,7 +148,6 @@ func (f *testFlags) registerGoFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.list, "list", "", "only list the tests that match this regular expression")
 	flags.StringVar(&f.shuffle, "shuffle", "off", "shuffle the tests that run together: off, on or a number")
 	flags.BoolVar(&f.fullPath, "fullpath", false, "print absolute paths")
-	flags.StringVar(&f.color, "color", "auto", "use colours: auto, always or never")
 	flags.BoolVar(&f.cover, "cover", false, "report the coverage of all schedules together")
 	flags.StringVar(&f.coverProfile, "coverprofile", "", "write that coverage to `FILE`, for go tool cover")
 	flags.StringVar(&f.coverMode, "covermode", "", "as for go test: set, count or atomic")
@@ -180,8 +202,10 @@ func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, e
 	}
 	c := &gotest.Config{
 		Run: f.run, For: f.duration, Workers: f.workers, Timeout: cmp.Or(f.timeout, noLimit), First: 1,
-		Shrink: 30 * time.Second, FailFast: f.failFast, Skip: f.skip, Repeat: f.count, Leaks: f.leaks, All: f.all,
-		Timing: f.timing, Accept: f.accept, ExplainKnown: f.verbose,
+		Shrink: 30 * time.Second, Skip: f.skip, Repeat: f.count, Leaks: f.leaks, All: f.all,
+		Timing: f.timing, Accept: f.accept, ExplainKnown: f.verbose || f.explainKnown,
+		FailFast: f.stop.FailFast || f.stop.StopAtFirst, OnlyNew: f.stop.StopAtFirst && !f.stop.FailFast,
+		Files: f.saved, ShrinkRuns: f.shrinkRuns,
 		Vet: cmd.Flags().Lookup("vet").Value.String(), TimeoutGiven: cmd.Flags().Changed("timeout"),
 		FullPaths: f.fullPath || f.dir != "", KeepLogs: f.verbose || f.json, CheckArgs: len(f.ownFlags) > 0,
 	}
@@ -297,38 +321,34 @@ func (f *testFlags) coverFile() string {
 	return filepath.Join(f.outputDir, f.coverProfile)
 }
 
-// selectSeeds stores in c which seeds the tests get, according to --seeds, --for and --shard. A shard is a range of
-// consecutive seeds, because only those cover all scheduling strategies evenly.
+// selectSeeds stores in c which seeds the tests get, according to --seed, --seeds, --for and --shard.
 func (f *testFlags) selectSeeds(c *gotest.Config) error {
-	const shardDistance = 1_000_000_000_000 // between the first seeds of shards that have no last seed
-	shard, shards := uint64(0), uint64(1)
-	if f.shard != "" {
-		i, n, err := command.ParseShard(f.shard)
-		if err != nil {
-			return err
+	first, count, err := command.SelectSeeds(f.seed, f.seeds, f.shard)
+	c.First, c.Count = uint64(first), count
+	if count == 0 && f.duration == 0 {
+		c.Count, c.Budget = search.DefaultSeeds, search.DefaultBudget
+	}
+	return err
+}
+
+// refuseFiles returns an error if gyre test has got a scenario or a saved file in place of a package.
+func refuseFiles(cmd *cobra.Command, _ []string) error {
+	names, _ := command.Operands(cmd)
+	for _, name := range names {
+		verb := "fuzz"
+		switch {
+		case cmd.ArgsLenAtDash() == 0 || strings.HasSuffix(name, ".go") || isDirectory(name):
+			continue
+		case isSaved(name):
+			verb = "replay"
+		case ownerOf(verb, name) == nil && !isModelScenario(name):
+			continue
 		}
-		shard, shards = uint64(i-1), uint64(n)
-	}
-	if f.seeds == "" {
-		c.First += shard * shardDistance
-		if f.duration == 0 {
-			c.Count, c.Budget = search.DefaultSeeds, search.DefaultBudget
-		}
-		return nil
-	}
-	first, count, err := command.ParseSeedRange(f.seeds)
-	if err != nil {
-		return err
-	}
-	if count < shards {
-		return cli.Usage("--seeds %s cannot be divided among %d shards: give more seeds", f.seeds, shards)
-	}
-	// The seeds that are left over go to the first shards, one each.
-	perShard, leftOver := count/shards, count%shards
-	inEarlierShards := shard*perShard + min(shard, leftOver)
-	c.First, c.Count = uint64(first)+inEarlierShards, perShard
-	if shard < leftOver {
-		c.Count++
+		flags := command.GivenFlags(cmd, func(flag string) bool {
+			return findVerb(cmd, verb).Flags().Lookup(flag) != nil && len(owners(verb, flag)) == 0
+		})
+		return command.Refuse(name+" is not a package",
+			command.Line([]string{verb, name}, flags))
 	}
 	return nil
 }

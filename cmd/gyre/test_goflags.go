@@ -140,6 +140,10 @@ func translateGoTestFlags(cmd *cobra.Command, args []string) (out []string, err 
 		}
 		name, value, hasValue := splitFlag(arg)
 		flag := lookupFlag(cmd, name)
+		// Many tests have a flag -seed of their own, and keep it wherever go test would pass it to them.
+		if name == "seed" && (sawPackage || !strings.HasPrefix(arg, "--")) {
+			flag = nil
+		}
 		needsValue := flag != nil && flag.NoOptDefVal == "" // Boolean flags have a default for a missing value.
 		if needsValue && !hasValue && len(args) > 0 {
 			value, hasValue, args = args[0], true, args[1:]

@@ -76,7 +76,8 @@ func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 		if result == nil {
 			return exitErr
 		}
-		report := reportfile.New("gyre test", start)
+		f.result = result
+		report := reportfile.New(f.tool, start)
 		reporter.Fill(report, result)
 		return f.ci.Finish(report, exitErr)
 	})
@@ -121,8 +122,10 @@ func (f *testFlags) search(
 			fmt.Fprintln(out, "-test.shuffle", *c.Shuffle)
 		}
 		c.Found = func(failure *investigate.Failure) { reporter.Failure(out, failure) }
-		c.Failing = func(test, summary string) {
-			testreport.Failing(clearingWriter{cmd.ErrOrStderr(), progress}, test, summary)
+		if len(c.Files) == 0 { // That a saved schedule fails is no news.
+			c.Failing = func(test, summary string) {
+				testreport.Failing(clearingWriter{cmd.ErrOrStderr(), progress}, test, summary)
+			}
 		}
 	}
 	r, err := gotest.Run(ctx, c)
@@ -131,6 +134,8 @@ func (f *testFlags) search(
 	switch {
 	case r == nil && ctx.Err() != nil:
 		return nil, cli.Exit(cli.Interrupted, nil)
+	case isUndefinedFlag && undefined.Flag == "seed":
+		return nil, cli.Usage("%w (for Gyre's own, write --seed before the packages)", err)
 	case isUndefinedFlag:
 		return nil, cli.Usage("%w%s", err, suggestTestFlag(cmd, undefined.Flag, "see gyre test --help"))
 	case r == nil:
@@ -173,6 +178,8 @@ func (f *testFlags) outcome(r *gotest.Result, err error) error {
 		return cli.Exit(cli.BadUsage, fmt.Errorf("--accept: %w", r.AcceptErr))
 	case r.Outcome() != cli.Holds:
 		return cli.Exit(r.Outcome(), nil)
+	case f.excusesNothing && r.Tolerated > 0:
+		return cli.Exit(cli.Violated, nil)
 	case hasTests, len(r.Packages) > 0 && f.run == "" && !slices.ContainsFunc(r.Packages, hasTestFunctions):
 		return nil
 	case f.run != "":

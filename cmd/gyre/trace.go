@@ -5,7 +5,6 @@ import (
 
 	"gyre/cmd/gyre/internal/command"
 	"gyre/cmd/gyre/internal/openziti"
-	"gyre/internal/cli"
 	"gyre/internal/trace"
 	"gyre/internal/ziti/report/clustertrace"
 )
@@ -21,37 +20,37 @@ type traceFlags struct {
 func traceCommand() *cobra.Command {
 	var f traceFlags
 	cmd := &cobra.Command{
-		Use:   "trace SCENARIO",
+		Use:   "trace SCENARIO | FILE",
 		Short: "Print a run as text, one line per event",
-		Long: `Trace runs a scenario and prints one line per event: the virtual time, the node, a mark for its kind,
-the message or state change in its canonical form, and the peer.
+		Long: `Trace runs a scenario or a saved failure, and prints one line per event: the virtual time, the node,
+a mark for its kind, the message or state change in its canonical form, and the peer.
 
 Marks: ` + trace.Legend + `
 
-Hidden without --all: ` + clustertrace.Noise + `.`,
+Hidden without --all: ` + clustertrace.Noise + `.
+
+The trace of a Go test has no times. It has a line for each step of a goroutine in your code, with its source.`,
 		Example: `  gyre trace leader-spin | less
   gyre trace leader-spin --node rtr1 --from 5s --to 6s
   gyre trace leader-spin --at 5.2s --near 20ms --all
   gyre trace leader-spin -a ziti-2.1.0 --grep 'state|leader'`,
 		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: openziti.CompleteScenario,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) != 1 {
-				return cli.Usage("gyre trace needs one scenario: a file, - for standard input, or a name from: gyre list scenarios")
-			}
-			s, err := openSubject(args[0], &f.model)
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			t, err := openOperand(cmd, &f.model)
 			if err != nil {
 				return err
 			}
-			return s.trace(cmd, &f)
+			return t.trace(cmd, &f)
 		},
 	}
+	registerGoTestFlags(cmd)
 	f.model.Register(cmd, "") // --algorithm has no fixed default.
 	f.model.RegisterOrder(cmd)
 	flags := cmd.Flags()
 	flags.Lookup("algorithm").Usage = "release to run (default: the oldest)"
 	flags.BoolVar(&f.full, "full", false, "show whole messages, however long")
-	flags.BoolVar(&f.causes, "causes", false, "of real programs: show what has led to the last event that is selected")
+	flags.BoolVar(&f.causes, "causes", false, "show what has led to the last event that is selected")
 	f.Register(cmd)
 	command.RegisterCompletion(cmd, "node", openziti.CompleteNodes)
 	return cmd

@@ -416,7 +416,7 @@ func (c *Campaign[C]) react(q *inquiry[C], f finding.Finding) {
 	if f.State == finding.New {
 		c.news[f.ID] = true
 	}
-	if c.stopped || c.ReplayOnly {
+	if c.stopped || c.ReplayOnly && c.StopsAt == nil {
 		return
 	}
 	tooMany := c.MaxNew > 0 && len(c.news) >= c.MaxNew

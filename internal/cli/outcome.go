@@ -5,6 +5,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // An Outcome says how a command ended. Only the main package maps outcomes to exit codes.
@@ -59,3 +60,11 @@ func OutcomeOf(err error) (Outcome, error) {
 // Terminate ends the process at once with the given outcome. It is for code that cannot return an error to the command,
 // such as a signal handler. The main package sets it at startup.
 var Terminate = func(outcome Outcome) { panic("cli.Terminate is not set; the outcome is: " + outcome) }
+
+// Worse returns the outcome of a command whose parts have ended with a and b.
+func Worse(a, b Outcome) Outcome {
+	worstFirst := []Outcome{
+		ClosedPipe, InternalError, Nondeterministic, Violated, BadUsage, Interrupted, Inconclusive, Holds,
+	}
+	return worstFirst[max(0, min(slices.Index(worstFirst, a), slices.Index(worstFirst, b)))]
+}

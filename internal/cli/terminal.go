@@ -60,3 +60,14 @@ func Width(fallback int) int {
 	}
 	return fallback
 }
+
+// PaintVerdict gives a verdict such as "holds" or "violated" its colour, if on is set.
+func PaintVerdict(on bool, verdict string) string {
+	switch verdict {
+	case string(Holds), "nothing new":
+		return Paint(on, Green, verdict)
+	case string(Violated), "error":
+		return Paint(on, BoldRed, verdict)
+	}
+	return Paint(on, Yellow, verdict)
+}

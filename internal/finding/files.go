@@ -135,3 +135,10 @@ func updateRecord(path string, change func(*Record)) (Record, error) {
 	change(&s.Record)
 	return s.Record, safefile.Replace(path, s.Insert(s.Text))
 }
+
+// SameFile reports whether two paths name one file, which must exist.
+func SameFile(a, b string) bool {
+	x, errA := os.Stat(a)
+	y, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(x, y)
+}

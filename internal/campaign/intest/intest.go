@@ -3,15 +3,14 @@
 package intest
 
 import (
-	"cmp"
 	"context"
-	"fmt"
 	"iter"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"gyre/internal/campaign"
+	"gyre/internal/campaign/viatest"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 )
@@ -52,6 +51,9 @@ func Configure[C any](c *campaign.Campaign[C], o *Options, s Subject[C]) Campaig
 	c.Subject, c.Files = subject, subject.listFiles()
 	c.Timing, c.Accept, c.MaxNew = o.Timing, o.Accept, maxNew
 	c.ExplainKnown = o.OneSeed || o.ReplayOnly != "" // the user has asked for this very run
+	if r := o.Request; r != nil {
+		c.For, c.StopsAt, c.ExplainKnown = r.For, r.Stop.Func(), c.ExplainKnown || r.ExplainKnown
+	}
 	c.AcceptCommand = func(_ *finding.Occurrence, reason string) string {
 		return o.command() + " -gyre.accept " + cli.Quote(reason)
 	}
@@ -77,38 +79,39 @@ type testSubject[C any] struct {
 	problems []campaign.Problem // of the test's files
 }
 
-// listFiles returns the files of the test, and the one that -gyre.replay names. It notes what keeps files from being
+// listFiles returns the files of the test, and those that the user has named. It notes what keeps files from being
 // replayed.
 func (s *testSubject[C]) listFiles() (files []finding.Source) {
-	paths, err := finding.Files(s.Dir, extension)
+	paths, err := finding.Files(s.Dir, viatest.Extension)
 	if err != nil {
 		s.problems = append(s.problems, campaign.BadFile(s.Dir, err))
 	}
-	if _, err := os.Stat(s.ReplayOnly); s.ReplayOnly != "" && err != nil {
-		s.problems = append(s.problems, campaign.Problem{
-			Outcome: cli.BadUsage, Name: s.ReplayOnly, Reason: "there are no such files",
-			Remedy: "Give -gyre.replay a path that is relative to the directory of the package.",
-		})
-	} else if s.ReplayOnly != "" && !slices.ContainsFunc(paths, s.selects) {
-		paths = append(paths, s.ReplayOnly)
+	for _, named := range s.namedFiles() {
+		if _, err := os.Stat(named); err != nil {
+			s.problems = append(s.problems, campaign.Problem{
+				Outcome: cli.BadUsage, Name: named, Reason: "there are no such files",
+				Remedy: "Give -gyre.replay a path that is relative to the directory of the package.",
+			})
+		} else if !slices.ContainsFunc(paths, func(path string) bool { return finding.SameFile(path, named) }) {
+			paths = append(paths, named)
+		}
 	}
-	if !s.OneSeed && s.ReplayOnly == "" {
+	if !s.OneSeed && !s.OnlyReplays() {
 		s.problems = append(s.problems, s.orphans()...)
 	}
+	readOnly := s.Request != nil && s.Request.ReplayOnly && s.Accept == ""
 	for _, path := range paths {
-		files = append(files, finding.Source{Path: path})
+		files = append(files, finding.Source{Path: path, ReadOnly: readOnly})
 	}
 	return files
 }
 
 // selects reports whether the command line asks for a replay of the file at path.
 func (o *Options) selects(path string) bool {
-	if o.ReplayOnly == "" {
+	if !o.OnlyReplays() {
 		return !o.OneSeed
 	}
-	file, err := os.Stat(path)
-	named, namedErr := os.Stat(o.ReplayOnly)
-	return cmp.Or(err, namedErr) == nil && os.SameFile(file, named)
+	return slices.ContainsFunc(o.namedFiles(), func(named string) bool { return finding.SameFile(path, named) })
 }
 
 func (s *testSubject[C]) Decode(file *finding.Saved) (C, error) {
@@ -120,7 +123,7 @@ func (s *testSubject[C]) Decode(file *finding.Saved) (C, error) {
 }
 
 func (s *testSubject[C]) Rounds(ctx context.Context) iter.Seq[campaign.Round[C]] {
-	if s.ReplayOnly != "" {
+	if s.OnlyReplays() {
 		return func(func(campaign.Round[C]) bool) {}
 	}
 	return s.Subject.Rounds(ctx)
@@ -131,8 +134,7 @@ func (s *testSubject[C]) Path(f *campaign.Failure[C]) string {
 }
 
 func (s *testSubject[C]) Encode(f *campaign.Failure[C], file campaign.File) (string, error) {
-	header := fmt.Sprintf("# %s replays this scenario before it tries seeds.\n", s.Test)
-	return finding.KeepNotes(file.Old, file.Record.Insert(header)+"\n"+s.Scenario(f), nil), nil
+	return finding.KeepNotes(file.Old, file.Record.Insert(viatest.Header(s.Test))+"\n"+s.Scenario(f), nil), nil
 }
 
 func (s *testSubject[C]) Unfinished() []campaign.Problem {

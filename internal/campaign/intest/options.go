@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"gyre/internal/campaign"
+	"gyre/internal/campaign/viatest"
 	"gyre/internal/finding"
 )
 
@@ -23,12 +24,6 @@ var (
 	replayFlag = flag.String("gyre.replay", "", "run only the scenario saved in this `file`")
 )
 
-// defaultRoot holds the saved scenarios of a package's tests. It is not testdata/gyre, where gyre test saves schedules.
-const defaultRoot = "testdata/simtest"
-
-// The name of a file begins with "fail", because one that begins like a README is not loaded.
-const filePrefix, extension = "fail-", ".txt"
-
 // Options say where a test saves its findings, and what the user asked for.
 type Options struct {
 	Test       string // the name of the test
@@ -39,16 +34,18 @@ type Options struct {
 	Timing     finding.TimingPolicy
 	ReplayOnly string // a file to replay instead of all files and seeds; may be empty
 	OneSeed    bool   // the user asked for a single seed, so no file is replayed
+
+	Request *viatest.Request // what the gyre command asks for, if that has started the test
 }
 
 // ReadOptions returns the options of a test, from the flags and the environment. root is the directory for all tests
-// of the package; if it is empty, it is defaultRoot.
+// of the package; if it is empty, it is viatest.DefaultRoot.
 func ReadOptions(t testing.TB, root string) (*Options, error) {
 	t.Helper()
 	o := &Options{
 		Test:       t.Name(),
 		Package:    packageDir(),
-		Root:       cmp.Or(root, defaultRoot),
+		Root:       cmp.Or(root, viatest.DefaultRoot),
 		Accept:     cmp.Or(*acceptFlag, os.Getenv("GYRE_ACCEPT")),
 		ReplayOnly: *replayFlag,
 		OneSeed:    oneSeed(),
@@ -66,7 +63,10 @@ func ReadOptions(t testing.TB, root string) (*Options, error) {
 	if err := o.Timing.Set(cmp.Or(*timingFlag, os.Getenv("GYRE_TIMING"), string(finding.TimingFail))); err != nil {
 		return nil, fmt.Errorf("-gyre.timing: %w", err)
 	}
-	return o, nil
+	var err error
+	o.Request, err = viatest.Received()
+	o.OneSeed = o.OneSeed && o.Request == nil // The gyre command replays saved failures before any seed.
+	return o, err
 }
 
 // calls counts, by directory, the campaigns that the running tests have begun.
@@ -129,7 +129,7 @@ func testDir(test string) string {
 // fileName returns the name of the file for a finding.
 func fileName(cause finding.Cause) string {
 	check := finding.Cause{Kind: cause.Kind, Places: cause.Places}
-	return filePrefix + portableName(check.Symptom()) + "-" + cause.ID()[:8] + extension
+	return viatest.FilePrefix + portableName(check.Symptom()) + "-" + cause.ID()[:8] + viatest.Extension
 }
 
 func portableName(name string) string {

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"gyre/internal/campaign"
+	"gyre/internal/campaign/viatest"
 	"gyre/internal/cli"
 )
 
@@ -75,7 +76,7 @@ func othersWithFindings(parent, own string) (names []string) {
 // hasFindings reports whether a test has saved a file in dir, or below it.
 func hasFindings(dir string) (found bool) {
 	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
-		if err == nil && strings.HasPrefix(e.Name(), filePrefix) && strings.HasSuffix(e.Name(), extension) {
+		if err == nil && strings.HasPrefix(e.Name(), viatest.FilePrefix) && strings.HasSuffix(e.Name(), viatest.Extension) {
 			found = true
 			return fs.SkipAll
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -49,7 +50,8 @@ func (c Campaign[C]) Test(t testing.TB) {
 		t.Helper()
 		Print(t, append(c.describeAll(found), ending...))
 	}()
-	ending = c.conclusion(c.Run(context.Background()))
+	report, err := c.Run(context.Background())
+	ending = append(c.conclusion(report, err), c.sendAnswer(found, report, err)...)
 }
 
 // Messages runs the campaign, and returns what Test would report. It is for a process that has no test to report to.
@@ -57,8 +59,8 @@ func (c Campaign[C]) Test(t testing.TB) {
 func (c Campaign[C]) Messages(run func(context.Context) (*campaign.Report[C], error)) []Message {
 	var found []*campaign.Failure[C]
 	c.Found = func(f *campaign.Failure[C]) { found = append(found, f) }
-	ending := c.conclusion(run(context.Background()))
-	return append(c.describeAll(found), ending...)
+	report, err := run(context.Background())
+	return slices.Concat(c.describeAll(found), c.conclusion(report, err), c.sendAnswer(found, report, err))
 }
 
 // describeAll returns a message for each failure, with its file and the command that reproduces it.
@@ -99,7 +101,7 @@ func (c Campaign[C]) conclusion(r *campaign.Report[C], err error) (messages []Me
 			add(gone.File.Path+" is stale:\n"+cli.Hang(cli.Printable(gone.Why), width, 0), false)
 		}
 	}
-	if c.subject.ReplayOnly == "" {
+	if !c.subject.OnlyReplays() {
 		add(c.subject.Totals(), false)
 	}
 	text := finding.List(r.Findings, width)

@@ -1,18 +1,14 @@
-// Package handover carries a failing run of state machines from go test, where simtest runs it, to the gyre command,
+// Package handover carries a failing run from go test, where simtest runs it, to the gyre command,
 // which renders it. The test binary thus needs none of the reports.
 package handover
 
 import (
-	"encoding/json"
-	"os"
 	"strings"
 
 	"gyre/internal/explain"
+	"gyre/internal/trace"
 	"gyre/sim"
 )
-
-// Env is the environment variable that names the file to which simtest is to write a [Run].
-const Env = "GYRE_HANDOVER"
 
 // A Run is a run that fails.
 type Run struct {
@@ -34,28 +30,17 @@ type Call struct {
 }
 
 // A Text is a message in its canonical form.
-type Text string
-
-// Canon implements sim.Canonical.
-func (t Text) Canon(c *sim.Canon) { c.Str("", string(t)) }
-
-// Save writes the run to a file.
-func (r *Run) Save(path string) error {
-	data, err := json.Marshal(r)
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(path, data, 0o666)
+type Text struct {
+	Line  string
+	Noise bool // traces hide it by default
 }
 
-// Load reads the file that Save has written.
-func Load(path string) (*Run, error) {
-	data, err := os.ReadFile(path)
-	if err != nil {
-		return nil, err
-	}
-	r := new(Run)
-	return r, json.Unmarshal(data, r)
+// Canon implements sim.Canonical.
+func (t Text) Canon(c *sim.Canon) { c.Str("", t.Line) }
+
+// Words says how the messages of a Run are shown.
+func Words() trace.Words[Text] {
+	return trace.Words[Text]{IsNoise: func(t *Text) bool { return t.Noise }}
 }
 
 // Replay shows the run to an observer.
@@ -72,24 +57,30 @@ func (r *Run) Replay(o sim.Observer[Text]) {
 	}
 }
 
-// Observe returns an observer that adds its calls to r. names resolves the IDs in messages.
-func Observe[M sim.Canonical](r *Run, names sim.Namer) sim.Observer[M] {
-	return observer[M]{r, sim.NewText(names)}
+// Observe returns an observer that adds its calls to r. names resolves the IDs in messages. words says how to
+// word them, and which are noise.
+func Observe[M sim.Canonical](r *Run, names sim.Namer, words trace.Words[M]) sim.Observer[M] {
+	return observer[M]{r, sim.NewText(names), words}
 }
 
 type observer[M sim.Canonical] struct {
 	run   *Run
 	canon *sim.Canon
+	words trace.Words[M]
 }
 
 // text returns the text of a message, if the input or effect has one. Another may be a nil pointer.
 func (o observer[M]) text(m M, isSet bool) Text {
 	if !isSet {
-		return ""
+		return Text{}
 	}
 	o.canon.Reset(0)
 	m.Canon(o.canon)
-	return Text(strings.TrimSpace(o.canon.Text()))
+	text := strings.TrimSpace(o.canon.Text())
+	if o.words.Reword != nil {
+		text = o.words.Reword(&m, text)
+	}
+	return Text{text, o.words.IsNoise != nil && o.words.IsNoise(&m)}
 }
 
 // Input implements sim.Observer.

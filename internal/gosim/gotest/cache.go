@@ -45,7 +45,9 @@ type cacheEntry struct {
 
 // usesCache reports whether the results of the search may be cached. With a time limit, as the exhaustive search has
 // too, they depend on the speed of the machine.
-func (c *Config) usesCache() bool { return c.CacheDir != "" && c.For == 0 && !c.All }
+func (c *Config) usesCache() bool {
+	return c.CacheDir != "" && c.For == 0 && !c.All && len(c.Files) == 0
+}
 
 // loadCache looks up the results of each package in the cache. The tests of a package that it finds are marked as
 // closed, so that the search does not run them. The other packages get a log of the inputs that their tests read, which

@@ -58,8 +58,14 @@ type Config struct {
 	Repeat   int           // how often to run each seed; 0 means once
 	Shrink   time.Duration // the time limit for shrinking one failure
 	FailFast bool          // stop at the first finding that fails the run
+	OnlyNew  bool          // with FailFast, go on after findings that were saved before
 	All      bool          // search the interleavings of each test exhaustively before running seeds
 	Leaks    bool          // a goroutine leak is a failure even if it occurs under every schedule
+
+	// Files, unless it is empty, has the absolute paths of the only saved schedules to replay. No seeds are run then, and
+	// these files do not change, except for Accept.
+	Files      []string
+	ShrinkRuns uint64 // the limit on the runs for shrinking one failure; 0 for none
 
 	Vet string // the value of go test's -vet
 	// TimeoutGiven means that the user has set Timeout, so that go test would apply it to the time that a test waits.
@@ -103,6 +109,7 @@ type subject struct {
 	published atomic.Int64 // counts the findings that have been reported
 	tempDir   string
 	began     time.Time // when Run was called
+	taken     []string  // the saved schedules that the campaign is to replay
 	ended     bool      // the campaign has wanted no more rounds
 
 	// If divertFailure is set, it receives the failed runs, which then become no findings. It is for benchmarks.
@@ -117,7 +124,8 @@ func newSubject(c *Config) *subject {
 	s := &subject{Config: c, began: time.Now(), reporter: progress.Reporter{Show: c.Show}}
 	s.search = search.New(search.Config{
 		First: c.First, Count: c.Count, For: c.For, Budget: c.Budget, Workers: c.Workers, Repeat: c.Repeat,
-		Timeout: c.Timeout, TimeoutGiven: c.TimeoutGiven, All: c.All, FailFast: c.FailFast, KeepLogs: c.KeepLogs,
+		Timeout: c.Timeout, TimeoutGiven: c.TimeoutGiven, All: c.All, KeepLogs: c.KeepLogs,
+		FailFast: c.FailFast, ReplaysOnly: len(c.Files) > 0,
 		Accepts: c.Accept != "", ChecksGoTest: c.Base != nil || c.Timing == finding.TimingWarn,
 		Started: s.announce, Unclear: s.addUnclear,
 	})

@@ -110,7 +110,7 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 			problems = append(problems, s.problem(runner.Test{Package: p, Name: runner.GroupName}, notReached, ""))
 		}
 	}
-	return append(problems, s.problems...)
+	return slices.Concat(problems, s.problems, s.notTaken())
 }
 
 // addUnclear notes that the search has reason to doubt that a test passes under go test.

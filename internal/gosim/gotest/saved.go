@@ -9,8 +9,10 @@ import (
 	"slices"
 
 	"gyre/internal/campaign"
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/gotest/search"
@@ -39,7 +41,7 @@ func (s *subject) savedFiles() (files []finding.Source) {
 			s.problems = append(s.problems, campaign.BadFile(scheduleRoot(p), err))
 		}
 		for _, path := range paths {
-			files = append(files, finding.Source{Path: path, Package: p.Dir})
+			files = append(files, finding.Source{Path: path, Package: p.Dir, ReadOnly: len(s.Files) > 0 && s.Accept == ""})
 		}
 		tested[p.Dir] = true
 		if p.ModuleDir != "" && modules[p.ModuleDir] == nil {
@@ -108,7 +110,8 @@ func legacyAcceptances(p *build.Package, tested map[string]bool) (files []findin
 // Decode parses a saved schedule. Its directory names its test.
 func (s *subject) Decode(saved *finding.Saved) (*testCase, error) {
 	p := s.packageIn(saved.Package)
-	if p == nil || p.Binary == "" {
+	isIt := func(path string) bool { return finding.SameFile(path, saved.Path) }
+	if p == nil || p.Binary == "" || len(s.Files) > 0 && !slices.ContainsFunc(s.Files, isIt) {
 		return nil, campaign.ErrNotSelected
 	}
 	sched, err := schedule.Parse(saved.Body)
@@ -126,7 +129,28 @@ func (s *subject) Decode(saved *finding.Saved) (*testCase, error) {
 	default:
 		return nil, campaign.ErrNotSelected
 	}
+	s.taken = append(s.taken, saved.Path)
 	return c, nil
+}
+
+// notTaken returns a problem for each of Config.Files that is intact, but fits none of the tests that were built.
+func (s *subject) notTaken() (problems []campaign.Problem) {
+	for _, file := range s.Files {
+		dir, _, _ := schedule.TestOf(file) // Without a directory there is no package.
+		p := s.packageIn(dir)
+		isTaken := slices.ContainsFunc(s.taken, func(path string) bool { return finding.SameFile(path, file) })
+		if isTaken || p != nil && p.Err != nil {
+			continue
+		}
+		if p != nil {
+			file = p.DisplayPath(file)
+		}
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Name: file, Reason: "their tests are gone, or these flags leave them out",
+			Remedy: "Give the flags with which gyre test has saved these schedules, such as -tags, or delete them.",
+		})
+	}
+	return problems
 }
 
 // Replay follows a saved schedule and, if that passes, searches the schedules near it.
@@ -193,4 +217,29 @@ func (r passedReplay) result() runResult {
 		return runResult{Doubt: "the test fails in another way under it"}
 	}
 	return runResult{Doubt: r.Detail}
+}
+
+// A SavedSchedule says how to get a saved schedule replayed.
+type SavedSchedule struct {
+	Path, Dir string // of the file and of its package, both absolute
+	Test      string
+	NeedsRace bool // only the race detector sees its failure
+}
+
+// Locate reads a saved schedule, and derives its test and package from its path, which must have the form
+// PACKAGE/testdata/gyre/TEST/FILE.
+func Locate(path string) (s SavedSchedule, err error) {
+	saved, err := finding.Read(path)
+	if err != nil {
+		return s, err
+	}
+	if _, err := schedule.Parse(saved.Body); err != nil {
+		return s, fmt.Errorf("%s:%w", path, err)
+	}
+	if s.Path, err = filepath.Abs(path); err != nil {
+		return s, err
+	}
+	s.NeedsRace = saved.Cause.IsKind(diagnose.KindRace)
+	s.Dir, s.Test, err = schedule.TestOf(path)
+	return s, err
 }

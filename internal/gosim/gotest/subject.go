@@ -53,8 +53,11 @@ func (s *subject) newCampaign() *campaign.Campaign[*testCase] {
 		ExplainKnown: s.ExplainKnown, Refresh: true, DeferTiming: true, Found: s.announceFinding,
 		Shrunk: func(f *runFailure) { s.search.AddHintsOf(f.Case.failure) },
 	}
-	if s.FailFast {
-		c.StopsAt = func(finding.Finding) bool { return true }
+	switch {
+	case s.FailFast && s.OnlyNew:
+		c.StopsAt = campaign.StopAtNew.At
+	case s.FailFast:
+		c.StopsAt = campaign.StopAtFailure.At
 	}
 	if s.Base != nil {
 		c.Base = &baseVersion{subject: s}
@@ -219,9 +222,14 @@ func (s *subject) Encode(f *runFailure, file campaign.File) (string, error) {
 	if f.Case.failure == nil {
 		return "", fmt.Errorf("the schedule for %s is not known", file.Path)
 	}
-	_, oldBody, _ := finding.Split(file.Old)
-	text := finding.KeepNotes(file.Old, schedule.TitleAsComments(oldBody)+f.Case.failure.ScheduleText, nil)
-	return file.Record.Insert(text), nil
+	return FileText(f.Case.failure, file.Record, file.Old), nil
+}
+
+// FileText returns the text of a file with the schedule of f and the given record. It keeps the notes in old, the text
+// that it replaces.
+func FileText(f *investigate.Failure, record finding.Record, old string) string {
+	_, oldBody, _ := finding.Split(old)
+	return record.Insert(finding.KeepNotes(old, schedule.TitleAsComments(oldBody)+f.ScheduleText, nil))
 }
 
 // announceFinding passes the first failure of a finding to s.Found.
@@ -258,8 +266,9 @@ func (s *subject) shrinkCase(ctx context.Context, c *testCase, shrink investigat
 	t, r, isOver := c.test, c.run, s.investigationEnds(ctx, c.test.Package, c.time.ShrinkEnd)
 	// A schedule that is tried may spin, and must be cut off. The replays that confirm the failure must not.
 	w.Cutoff = time.Time{}
+	runsBefore := w.Pool.Runs.Load()
 	outOfTime := func() bool {
-		if isOver() {
+		if isOver() || s.ShrinkRuns > 0 && w.Pool.Runs.Load()-runsBefore >= s.ShrinkRuns {
 			w.Cutoff = time.Time{}
 			return true
 		}

@@ -204,3 +204,16 @@ func (r *Report) Outcome() string {
 	}
 	return "nothing is violated"
 }
+
+// Merge adds the results of another report to r. The cases stay Go tests only if those of both reports are.
+func (r *Report) Merge(other *Report) {
+	if len(other.Cases) > 0 {
+		r.Tests = other.Tests && (r.Tests || len(r.Cases) == 0)
+	}
+	r.Cases, r.Notices = append(r.Cases, other.Cases...), append(r.Notices, other.Notices...)
+	for _, rule := range other.Rules {
+		if !slices.Contains(r.Rules, rule) {
+			r.Rules = append(r.Rules, rule)
+		}
+	}
+}

@@ -18,6 +18,7 @@ import (
 type Printer struct {
 	Live  *cli.Live
 	Start time.Time
+	Color bool
 
 	out    io.Writer
 	asJSON bool
@@ -79,7 +80,8 @@ func (p *Printer) Found(f *campaign.Failure[*program.Case]) {
 	defer p.mu.Unlock()
 	p.Live.Clear()
 	found := f.Case.Finding
-	fmt.Fprintf(p.out, "%s  violated  %s\n  %s\n", found.Plan.Name, found.Violation.Proven(), found.Violation)
+	fmt.Fprintf(p.out, "%s  %s  %s\n  %s\n", found.Plan.Name, cli.PaintVerdict(p.Color, "violated"),
+		found.Violation.Proven(), found.Violation)
 	e := WithDebug(found.Explanation, found.Plan, f.File)
 	switch {
 	case f.Saving == campaign.Replayed:
@@ -109,7 +111,7 @@ func (p *Printer) Campaign(s *program.Search, r *program.Result, outcome cli.Out
 	case outcome == cli.BadUsage || outcome == cli.InternalError:
 		verdict = "error"
 	}
-	fmt.Fprintf(p.out, "%s  %s  %s\n", s.Base.Name, verdict, p.Totals(r))
+	fmt.Fprintf(p.out, "%s  %s  %s\n", s.Base.Name, cli.PaintVerdict(p.Color, verdict), p.Totals(r))
 	printUnmet(p.out, s)
 	fmt.Fprint(p.out, Findings(r))
 	if outcome == cli.Holds && !anyOccurred(r.Findings) {

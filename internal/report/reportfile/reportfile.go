@@ -3,6 +3,7 @@ package reportfile
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -22,6 +23,8 @@ import (
 // Files names the report files of a command. An empty path means that the file is not wanted.
 type Files struct {
 	JUnit, SARIF, Summary, HTML string
+	// Part is where a process that does a part of another's work leaves its report for that one. See ReadPart.
+	Part string
 
 	Rules []ci.Rule // Rules are the properties that a report may refer to, besides its own rules.
 	Cause string    // Cause is the FILE:LINE that SARIF alerts point to; by default, the failing scenario.
@@ -60,7 +63,7 @@ func WithFlags(names ...string) []string {
 
 // Asked reports whether any report file is asked for.
 func (c *Files) Asked() bool {
-	return c.HTML != "" || slices.ContainsFunc(c.formats(), func(f format) bool { return f.path != "" })
+	return c.HTML != "" || c.Part != "" || slices.ContainsFunc(c.formats(), func(f format) bool { return f.path != "" })
 }
 
 // Check validates the flags before any run starts: --sarif-at must be well formed and every file writable.
@@ -124,6 +127,11 @@ func (c *Files) writeAll(r *ci.Report) error {
 	for _, f := range c.formats() {
 		write("--"+f.flag, f.path, func() string { return f.render(r) })
 	}
+	write("the partial report", c.Part, func() string {
+		text, err := json.Marshal(r)
+		errs = append(errs, err)
+		return string(text)
+	})
 	write("--html", c.HTML, func() string {
 		var b strings.Builder
 		cases := page.Cases{Report: r, Rules: slices.Concat(c.Rules, r.Rules), History: c.History, Earlier: c.Earlier}
@@ -178,4 +186,14 @@ func SavePage(path string, p *page.Report) error {
 		return cli.Usage("%s: %w", path, err)
 	}
 	return nil
+}
+
+// ReadPart reads the report that another process has written to Files.Part.
+func ReadPart(path string) (*ci.Report, error) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	part := new(ci.Report)
+	return part, json.Unmarshal(text, part)
 }

@@ -111,6 +111,7 @@ type Options struct {
 	// Regressions are the paths of files of regressions, which are checked against Baseline unless that is nil.
 	Regressions []string
 	Baseline    *baseline.Baseline
+	Stop        campaign.StopRule // with StopAtFailure, a file that is not as recorded ends the replay too
 	// Progress, if set, is called after each replay.
 	Progress func(done, total int)
 }
@@ -123,6 +124,7 @@ func All(ctx context.Context, paths []string, o Options) (*Summary, error) {
 	}
 	s := &subject{options: o, files: map[string]*File{}, known: map[string]corpus.File{}, algorithms: map[string]bool{}}
 	c := campaign.Campaign[*File]{Subject: s, Workers: runtime.GOMAXPROCS(0), ReplayOnly: true, Accept: o.Accept}
+	c.StopsAt = o.Stop.Func()
 	summary := &Summary{}
 	for _, path := range paths {
 		s.files[path] = &File{Schema: Schema, File: path, Text: []string{}, Replay: "gyre replay " + cli.Quote(path)}

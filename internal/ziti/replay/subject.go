@@ -78,6 +78,7 @@ func (s *subject) Replay(_ context.Context, r *File) (result runResult) {
 	if r.Status != Drifted || len(s.options.Known) == 0 {
 		r.Problem = r.problem()
 	}
+	result.Halt = s.options.Stop == campaign.StopAtFailure && r.Problem != nil && r.Problem.Outcome == cli.Violated
 	r.Wall = time.Since(start)
 	return result
 }

@@ -54,11 +54,13 @@ func NeedsArgs(what string) cobra.PositionalArgs {
 }
 
 // AllowOnlyFlags returns a usage error if a flag was given that is not in allowed. why completes the sentence that
-// begins with that flag.
+// begins with that flag. The error has the command without such flags.
 func AllowOnlyFlags(cmd *cobra.Command, why string, allowed []string) (err error) {
+	isAllowed := func(flag string) bool { return slices.Contains(allowed, flag) }
 	cmd.Flags().Visit(func(f *pflag.Flag) {
-		if !slices.Contains(allowed, f.Name) {
-			err = cli.Usage("--%s %s (have --%s)", f.Name, why, strings.Join(allowed, ", --"))
+		if !isAllowed(f.Name) {
+			verb := strings.TrimPrefix(cmd.CommandPath(), "gyre ")
+			err = Refuse("--"+f.Name+" "+why, Rewritten(cmd, verb, isAllowed))
 		}
 	})
 	return err
@@ -96,7 +98,7 @@ func RegisterCompletion(cmd *cobra.Command, flag string, f cobra.CompletionFunc)
 
 // RegisterColor adds the flag --color, whose value is for cli.Colorful.
 func RegisterColor(cmd *cobra.Command, color *string) {
-	cmd.Flags().StringVar(color, "color", "auto", "auto, always or never")
+	cmd.Flags().StringVar(color, "color", "auto", "use colours: auto, always or never")
 	RegisterCompletion(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
 }
 

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"math"
 	"runtime"
 	"slices"
@@ -24,19 +25,18 @@ const WorkersMax = 1024
 
 // SearchFlags are the flags of gyre fuzz that mean the same for every subject.
 type SearchFlags struct {
-	Duration    time.Duration
-	Seeds       string
-	Seed        string
-	Workers     int
-	StopAtFirst bool
-	Shard       string
-	Resume      bool
-	Known       []string
-	Accept      string
-	Base        string
-	// The caller registers these two, because their help speaks of the subjects.
-	Corpus string
-	JSON   bool
+	OutputFlags
+	StopFlags
+	Duration time.Duration
+	Seeds    string
+	Seed     string
+	Workers  int
+	Shard    string
+	Resume   bool
+	Known    []string
+	Accept   string
+	Base     string
+	Corpus   string // The caller registers it, because its default is that of one subject.
 
 	asked map[string]bool
 }
@@ -44,12 +44,13 @@ type SearchFlags struct {
 // Register adds the flags to cmd.
 func (f *SearchFlags) Register(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.DurationVar(&f.Duration, "for", 0, "stop after this time, as in 10m (default 1m, "+
-		"unless --seeds is given or a scenario is swept)")
+	flags.DurationVar(&f.Duration, "for", 0, "stop after this time, as in 10m (default without --seeds: 1m, "+
+		"but tests have their own number of seeds)")
 	flags.StringVar(&f.Seeds, "seeds", "", "seeds to run, A..B inclusive")
 	flags.StringVar(&f.Seed, "seed", "", "first seed: decimal, 0x hex or a commit hash (default 1)")
 	flags.IntVarP(&f.Workers, "workers", "j", runtime.GOMAXPROCS(0), "number of parallel runs")
-	flags.BoolVar(&f.StopAtFirst, "stop-at-first", false, "stop at the first new finding")
+	f.StopFlags.Register(cmd)
+	f.OutputFlags.Register(cmd, "explain known findings too; for the model, print statistics of the scenarios")
 	flags.StringVar(&f.Shard, "shard", "", "run only the i-th of n shards of the seeds: i/n, i from 1")
 	flags.BoolVar(&f.Resume, "resume", false, "continue the campaign in --corpus with its original flags")
 	flags.StringSliceVar(&f.Known, "known", nil, "more corpora of known findings, which are only read")
@@ -81,6 +82,44 @@ func ParseSeedRange(text string) (first sim.Seed, count uint64, err error) {
 	return first, min(uint64(last-first), math.MaxUint64-1) + 1, nil
 }
 
+// SelectSeeds returns the consecutive seeds that the values of --seed, --seeds and --shard select for a test. count is
+// 0 if they do not end. A shard is a range too, because only that covers all scheduling strategies evenly.
+func SelectSeeds(seedText, seedsText, shardText string) (first sim.Seed, count uint64, err error) {
+	const shardDistance = 1_000_000_000_000 // between the first seeds of shards that have no last seed
+	shard, shards := uint64(0), uint64(1)
+	if shardText != "" {
+		i, n, err := ParseShard(shardText)
+		if err != nil {
+			return 0, 0, err
+		}
+		shard, shards = uint64(i-1), uint64(n)
+	}
+	switch {
+	case seedText != "" && seedsText != "":
+		return 0, 0, cli.Usage("--seed and --seeds both name the first seed: give only one")
+	case strings.Contains(seedText, ".."):
+		return 0, 0, cli.Usage("--seed %s is a range (did you mean --seeds?)", seedText)
+	case seedsText == "":
+		if first, err = sim.ParseSeed(cmp.Or(seedText, "1")); err != nil {
+			return 0, 0, cli.Usage("--seed: %w", err)
+		}
+		return first + sim.Seed(shard*shardDistance), 0, nil
+	}
+	if first, count, err = ParseSeedRange(seedsText); err != nil {
+		return 0, 0, err
+	}
+	if count < shards {
+		return 0, 0, cli.Usage("--seeds %s cannot be divided among %d shards: give more seeds", seedsText, shards)
+	}
+	// The seeds that are left over go to the first shards, one each.
+	perShard, leftOver := count/shards, count%shards
+	first += sim.Seed(shard*perShard + min(shard, leftOver))
+	if shard < leftOver {
+		perShard++
+	}
+	return first, perShard, nil
+}
+
 // ParseShard parses the value i/n of --shard, where i counts from 1.
 func ParseShard(text string) (i, n int, err error) {
 	indexText, countText, _ := strings.Cut(text, "/")
@@ -96,7 +135,7 @@ func ParseShard(text string) (i, n int, err error) {
 // unjournaledFlags lists the flags that the journal omits, because they do not affect which scenarios a campaign
 // runs.
 var unjournaledFlags = reportfile.WithFlags("resume", "corpus", "json", "verbose", "color", "workers", "html", "accept",
-	"base", "build")
+	"base", "build", "partial-report")
 
 // JournaledFlags returns the given flags in command-line form, so that the journal can save them for --resume.
 func JournaledFlags(cmd *cobra.Command) []string {

@@ -26,8 +26,8 @@ type TraceFilter struct {
 // Register adds the flags to cmd.
 func (f *TraceFilter) Register(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.BoolVar(&f.all, "all", false, "show everything")
-	flags.StringSliceVarP(&f.nodes, "node", "n", nil, "only these nodes: NAME[,NAME]")
+	flags.BoolVar(&f.all, "all", false, "also show timers and other noise; for a test, the nearest run that passes")
+	flags.StringSliceVarP(&f.nodes, "node", "n", nil, "only these nodes or goroutines: NAME[,NAME]")
 	flags.StringVar(&f.from, "from", "", "from this virtual time on, as in 5s or 1m30s")
 	flags.StringVar(&f.to, "to", "", "up to this virtual time")
 	flags.StringVar(&f.at, "at", "", "around this virtual time (see --near)")
@@ -35,6 +35,9 @@ func (f *TraceFilter) Register(cmd *cobra.Command) {
 	flags.StringVarP(&f.grep, "grep", "g", "", "only lines that match this regular expression")
 	RegisterColor(cmd, &f.color)
 }
+
+// Nodes returns the names that --node has.
+func (f *TraceFilter) Nodes() []string { return f.nodes }
 
 // Options validates the filter flags and converts them to options for the tracer. nodes holds the node names
 // in the order of their IDs, which start at 1.

@@ -27,11 +27,9 @@ type FuzzFlags struct {
 	scenario  string
 	baseline  string
 	strategy  string
-	verbose   bool
 	noShrink  bool
 	leaveOut  []string
 	faultFree bool
-	color     string
 	code      []string
 	current   bool          // current is set if --known limits the campaign to the newest release and the reference.
 	earlier   *fuzz.Journal // earlier is the journal of the campaign that --resume continues.
@@ -50,12 +48,10 @@ func (f *FuzzFlags) Register(cmd *cobra.Command) {
 	flags.StringVar(&f.baseline, "baseline", "",
 		"`FILE` with the rates to compare with, or "+noBaseline+" (default: that in a --known directory)")
 	flags.StringVar(&f.strategy, "strategy", defaultStrategy(), "how scenarios are generated: "+strategyNames())
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print statistics of the generated scenarios")
 	flags.BoolVar(&f.noShrink, "no-shrink", false, "save findings without shrinking them")
 	flags.StringSliceVar(&f.leaveOut, "leave-out", nil, "directives that are never generated, as in delete,deny")
 	flags.BoolVar(&f.faultFree, "fault-free", false, "inject no faults, only changes by the operator")
 	f.registerCode(cmd)
-	command.RegisterColor(cmd, &f.color)
 	command.RegisterCompletion(cmd, "strategy", completeStrategies)
 	command.RegisterCompletion(cmd, "scenario", CompleteScenario)
 }
@@ -94,7 +90,7 @@ func Fuzz(cmd *cobra.Command, f *FuzzFlags) error {
 		return err
 	}
 	config.Flags = command.JournaledFlags(cmd) // saved for --resume
-	color, err := cli.Colorful(f.color)
+	color, err := cli.Colorful(f.Color)
 	if err != nil {
 		return err
 	}
@@ -118,7 +114,7 @@ func (f *FuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, color bo
 	defer stop()
 	start := time.Now()
 	printer := &fuzzreport.Printer{
-		Config: &config, Color: color, JSON: f.JSON, Verbose: f.verbose, Newest: f.current,
+		Config: &config, Color: color, JSON: f.JSON, Verbose: f.Verbose, Newest: f.current,
 		Variant: len(f.bugs)+len(f.without) > 0, Out: cmd.OutOrStdout(), Live: cli.NewLive(cmd.ErrOrStderr(), true),
 	}
 	config.Progress = printer.Progress

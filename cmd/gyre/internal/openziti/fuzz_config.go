@@ -20,7 +20,8 @@ import (
 func (f *FuzzFlags) campaignConfig(cmd *cobra.Command) (fuzz.Config, error) {
 	config := fuzz.Config{
 		First: 1, For: f.Duration, Workers: f.Workers, Strategy: f.strategy, Corpus: f.Corpus, Resume: f.Resume,
-		StopFirst: f.StopAtFirst, Known: f.Known, Twice: true, Accept: f.Accept,
+		StopFirst: f.StopAtFirst || f.FailFast, // Only new findings fail a campaign of the model.
+		Known:     f.Known, Twice: true, Accept: f.Accept,
 	}
 	if err := finding.CheckReason(f.Accept); err != nil && cmd.Flags().Changed("accept") {
 		return config, cli.Usage("--accept: %w", err)

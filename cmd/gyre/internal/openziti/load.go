@@ -49,7 +49,7 @@ func loadScenario(name string) (*plan.Plan, error) {
 // the error says so instead of listing syntax errors.
 func parseScenario(file scenarios.File) (*plan.Plan, error) {
 	if strings.HasPrefix(file.Text, "gyre.schedule/") {
-		return nil, cli.Usage("%s is a saved schedule of a test: gyre test -v in its package shows it step by step",
+		return nil, cli.Usage("%s is a saved schedule of a test, which runs only from its file in testdata/gyre",
 			file.Name)
 	}
 	if corpusfile.Is(file.Text) {

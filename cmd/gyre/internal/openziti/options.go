@@ -184,7 +184,7 @@ type Overrides struct {
 func (o *Overrides) Register(cmd *cobra.Command, algorithms string) {
 	f := cmd.Flags()
 	o.algorithmFlags.register(cmd, algorithms)
-	f.StringVar(&o.seed, "seed", "", "seed instead of the scenario's: decimal, 0x hex or a commit hash")
+	f.StringVar(&o.seed, "seed", "", "run with this seed: decimal, 0x hex or a commit hash")
 	f.StringArrayVar(&o.set, "set", nil, "change a setting, as in latency=40ms, or an option that the "+
 		"scenario has, as in controllers=5 or every=2s; may be repeated")
 	f.Uint64Var(&o.events, "events", 0, fmt.Sprintf(

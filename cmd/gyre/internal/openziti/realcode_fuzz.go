@@ -100,13 +100,14 @@ func (f *FuzzFlags) printCodeFinding(out io.Writer, failure *campaign.Failure[*r
 // codeSearch validates the flags of gyre fuzz --code, builds the checkouts, enters the sandbox and returns the
 // configured search. The build comes first because it may need the network.
 func (f *FuzzFlags) codeSearch(cmd *cobra.Command) (*realcode.Search, error) {
-	allowed := []string{"code", "algorithm", "for", "seed", "seeds", "workers", "corpus", "stop-at-first", "no-shrink"}
+	allowed := []string{"code", "algorithm", "for", "seed", "seeds", "workers", "corpus", "no-shrink",
+		"stop-at-first", "failfast"}
 	if err := command.AllowOnlyFlags(cmd, "cannot be combined with --code", allowed); err != nil {
 		return nil, err
 	}
 	search := &realcode.Search{
 		FirstSeed: 1, TimeLimit: f.Duration, ShrinkLimit: codeShrinkTime, Workers: f.Workers,
-		Corpus: f.Corpus, StopFirst: f.StopAtFirst,
+		Corpus: f.Corpus, StopFirst: f.StopAtFirst || f.FailFast,
 	}
 	var err error
 	switch {

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/baseline"
@@ -19,11 +20,12 @@ import (
 
 // Replay is gyre replay for corpus files of the model. Each field has the value of the flag of its name.
 type Replay struct {
-	JSON, Update, Verbose bool
-	Color                 string
-	Known                 []string
-	Accept                string
-	CI                    command.Reports
+	command.OutputFlags
+	Update bool
+	Stop   campaign.StopRule
+	Known  []string
+	Accept string
+	CI     command.Reports
 }
 
 // findCorpus returns the paths of the corpus files that args names, by default those in the corpus directory.
@@ -117,5 +119,5 @@ func (f *Replay) options(cmd *cobra.Command, files []string) (o replay.Options, 
 	if err := finding.CheckReason(f.Accept); err != nil && cmd.Flags().Changed("accept") {
 		return o, cli.Usage("--accept: %w", err)
 	}
-	return replay.Options{Update: f.Update, Known: f.Known, Accept: f.Accept}, nil
+	return replay.Options{Update: f.Update, Known: f.Known, Accept: f.Accept, Stop: f.Stop}, nil
 }

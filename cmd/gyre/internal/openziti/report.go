@@ -45,7 +45,7 @@ func (s *Scenario) Report(cmd *cobra.Command, f *Overrides, output string) error
 // ReportCampaign replays the findings in dirs[0] and writes a report on them, including the campaign's history if
 // the directory has a journal. A second directory is an earlier campaign to compare with.
 func ReportCampaign(cmd *cobra.Command, dirs []string, files command.Reports) error {
-	replayer := Replay{Color: "auto", CI: files}
+	replayer := Replay{OutputFlags: command.OutputFlags{Color: "auto"}, CI: files}
 	var err error
 	if files.History, err = fuzz.ReadHistory(dirs[0]); err != nil {
 		return cli.Usage("%w", err)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -26,18 +27,16 @@ import (
 
 // RunFlags are the flags of gyre run for OpenZiti.
 type RunFlags struct {
-	// Twice, HTML and CI are for other subjects too, so the caller registers and sets them.
+	// These are for other subjects too, so the caller registers and sets them.
+	command.OutputFlags
 	Twice bool
 	HTML  string
 	CI    command.Reports
 
 	Overrides
 	Export  []string // It applies to real programs too.
-	json    bool
-	verbose bool
 	measure bool
 	update  bool
-	color   string
 
 	certificate string
 	forks       uint64
@@ -51,6 +50,8 @@ type RunFlags struct {
 // exhaustiveFlags lists the flags that can be combined with --all.
 const exhaustiveFlags = "all for algorithm bug without seed set events json color"
 
+const allReleasesRun = "a run of the model compares its releases, and so needs all of them"
+
 // forksMax bounds --forks.
 const forksMax = 10_000
 
@@ -58,8 +59,6 @@ const forksMax = 10_000
 func (f *RunFlags) Register(cmd *cobra.Command) {
 	f.Overrides.Register(cmd, "all")
 	flags := cmd.Flags()
-	flags.BoolVar(&f.json, "json", false, "print one line of JSON per algorithm, schema "+runreport.Schema)
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "show every property, and what led to each violation")
 	flags.BoolVar(&f.measure, "measure", false, "also count requests, log entries, and how long clients had no service")
 	flags.BoolVar(&f.update, "update", false, "write the results to the scenario file as its expectations")
 	flags.StringVar(&f.certificate, "certificate", "", "write the proof of an endless spin to this file (see gyre verify)")
@@ -73,7 +72,6 @@ func (f *RunFlags) Register(cmd *cobra.Command) {
 	flags.DurationVar(&f.search.TimeLimit, "for", exhaust.DefaultTimeLimit,
 		"with --all: give up after this time, in each release")
 	f.RegisterOrder(cmd)
-	command.RegisterColor(cmd, &f.color)
 }
 
 // checkExhaustiveFlags refuses flags that conflict with --all, and --for without --all.
@@ -82,7 +80,11 @@ func (f *RunFlags) checkExhaustiveFlags(cmd *cobra.Command) error {
 		return command.AllowOnlyFlags(cmd, "cannot be combined with --all", strings.Fields(exhaustiveFlags))
 	}
 	if cmd.Flags().Changed("for") {
-		return cli.Usage("--for needs --all")
+		keep := func(flag string) bool {
+			return slices.Contains(strings.Fields("for algorithm bug without seed set"), flag)
+		}
+		return command.Refuse("in gyre run, --for needs --all", command.Rewritten(cmd, "run", keep)+" --all",
+			command.Rewritten(cmd, "fuzz", keep))
 	}
 	return nil
 }
@@ -98,11 +100,10 @@ func (s *Scenario) Run(cmd *cobra.Command, f *RunFlags) error {
 	}
 	command.WarnIgnored(cmd, "history", "it applies only to real programs")
 	command.WarnIgnored(cmd, "disk-states", "it applies only to real programs")
+	command.WarnIgnored(cmd, "failfast", allReleasesRun)
+	command.WarnIgnored(cmd, "stop-at-first", allReleasesRun)
 	command.WarnIgnored(cmd, "keep", "it applies only with --code")
 	scenario, plan := s.name, s.plan
-	if f.CI.Asked() {
-		return cli.Usage("reports for CI need --code here (for scenarios without it: gyre replay, gyre fuzz)")
-	}
 	if userChose := cmd.Flags().Changed("algorithm") || len(f.bugs)+len(f.without) > 0; !userChose {
 		f.algorithm = s.impliedAlgorithms(f.algorithm)
 	}
@@ -112,7 +113,7 @@ func (s *Scenario) Run(cmd *cobra.Command, f *RunFlags) error {
 	}
 	if f.exhaustive {
 		search := f.search
-		search.Plan, search.JSON, search.Out, search.Err = plan, f.json, cmd.OutOrStdout(), cmd.ErrOrStderr()
+		search.Plan, search.JSON, search.Out, search.Err = plan, f.JSON, cmd.OutOrStdout(), cmd.ErrOrStderr()
 		search.CommandLine = func(o play.Options) string { return f.reproduceCommand("run", scenario, o.Seed, o.Algorithm) }
 		return search.Run(options)
 	}
@@ -136,7 +137,7 @@ func (s *Scenario) impliedAlgorithms(fallback string) string {
 // The returned error carries the outcome of the command.
 func (f *RunFlags) runAndCheck(cmd *cobra.Command, s *Scenario, runs []play.Options) error {
 	scenario, plan := s.name, s.plan
-	color, err := cli.Colorful(f.color)
+	color, err := cli.Colorful(f.Color)
 	if err != nil {
 		return err
 	}
@@ -149,7 +150,7 @@ func (f *RunFlags) runAndCheck(cmd *cobra.Command, s *Scenario, runs []play.Opti
 		return err
 	}
 
-	report := f.newReport(cmd, s, runs, color)
+	start, report := time.Now(), f.newReport(cmd, s, runs, color)
 
 	// Drop the releases that cannot run the scenario, and make the others record what the flags ask for.
 	runs = report.Playable(runs)
@@ -176,10 +177,15 @@ func (f *RunFlags) runAndCheck(cmd *cobra.Command, s *Scenario, runs []play.Opti
 	if err := errors.Join(report.Print(notes), err); err != nil {
 		return err
 	}
+	exitErr := report.Exit()
 	if f.update && report.Sound() { // The expectations have just been rewritten to match the results.
-		return nil
+		exitErr = nil
 	}
-	return report.Exit()
+	forCI := reportfile.New("gyre run", start)
+	if f.CI.Asked() {
+		report.AddTo(forCI)
+	}
+	return f.CI.Finish(forCI, exitErr)
 }
 
 // newReport returns the report, still without results, that will print the verdicts of the given runs of s.
@@ -190,7 +196,7 @@ func (f *RunFlags) newReport(cmd *cobra.Command, s *Scenario, runs []play.Option
 		Plan: s.plan, Scenario: s.name, Recorded: s.recorded,
 		Set: f.set, Settings: f.settingsOf, Chosen: f.algorithm, Forks: f.forks > 0, Update: f.update,
 		Plain: hasNoFlags, AsWritten: onlyChoosesReleases,
-		W: cmd.OutOrStdout(), Color: color, Verbose: f.verbose, JSON: f.json,
+		W: cmd.OutOrStdout(), Color: color, Verbose: f.Verbose, JSON: f.JSON,
 		Command: func(seed *sim.Seed, algorithms ...model.Algorithm) string {
 			return f.reproduceCommand("run", s.name, seed, algorithms...)
 		},
@@ -203,7 +209,7 @@ func (f *RunFlags) newReport(cmd *cobra.Command, s *Scenario, runs []play.Option
 func (f *RunFlags) executeRuns(cmd *cobra.Command, r *runreport.Report, all []play.Options) error {
 	requested := len(all)
 	allReleasesUnchanged := f.algorithm == "all" && len(f.bugs) == 0 && len(f.without) == 0
-	if allReleasesUnchanged && !f.json && len(all) > 1 {
+	if allReleasesUnchanged && !f.JSON && len(all) > 1 {
 		all = append(all, r.WithVersions(all)...)
 	}
 	stop := showProgress(cmd.ErrOrStderr(), r.Plan, all)

@@ -76,9 +76,6 @@ func ShrinkSaved(cmd *cobra.Command, path string, f *ShrinkFlags) error {
 // runJob completes a shrink job from the flags and runs it. file is the input, beside which the result is saved unless
 // --output names another place.
 func (f *ShrinkFlags) runJob(cmd *cobra.Command, file string, job *shrinkfile.Job) error {
-	if cmd.Flags().Changed("budget") && f.Budget < 1 {
-		return cli.Usage("--budget %d: write a number from 1", f.Budget)
-	}
 	if err := f.findViolation(cmd, job); err != nil {
 		return err
 	}

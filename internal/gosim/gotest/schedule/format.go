@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"go/version"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -428,4 +429,20 @@ func IsFile(path string) bool {
 	}
 	saved, _ := finding.Read(path) // a damaged one is a schedule too, and gets its error later
 	return scheduleHeader.MatchString(saved.Body)
+}
+
+// TestOf returns the absolute directory of the package, and the test, to which a saved schedule belongs. Its path must
+// have the form PACKAGE/testdata/gyre/TEST/FILE.
+func TestOf(path string) (packageDir, test string, err error) {
+	absolute, err := filepath.Abs(path)
+	if err != nil {
+		return "", "", err
+	}
+	testDir := filepath.Dir(absolute)
+	packageDir, test = filepath.Dir(filepath.Dir(filepath.Dir(testDir))), filepath.Base(testDir)
+	if testDir != filepath.Join(packageDir, "testdata", "gyre", test) {
+		return "", "", fmt.Errorf("%s names no test: move it to testdata/gyre/TEST in the directory of the test's package",
+			path)
+	}
+	return packageDir, test, nil
 }

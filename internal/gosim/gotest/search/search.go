@@ -33,6 +33,7 @@ type Config struct {
 
 	TimeoutGiven bool // the user has set Timeout, so that go test would apply it to the time that a test waits
 	All          bool // search the interleavings of each test exhaustively before running seeds
+	ReplaysOnly  bool // the search ends after the first runs, which the replays of saved schedules need
 	FailFast     bool // the first failure is worth more than the best one
 	KeepLogs     bool // keep what Test.Log returns
 	Accepts      bool // the findings will be accepted, so a later search must not get further
@@ -157,6 +158,9 @@ func (s *Search) Rounds(ctx context.Context, deadline func() time.Time) iter.Seq
 // runs, which show how each test must be run.
 func (s *Search) runStages(ctx context.Context, deadline func() time.Time) {
 	s.propose(s.firstRuns())
+	if s.ReplaysOnly {
+		return
+	}
 	s.formGroups()
 	s.propose(s.firstRunsOfGroups())
 	// A plain run is best made last, without the tests that can hang. But it is owed, and a time limit would cut it off.

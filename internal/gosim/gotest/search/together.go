@@ -209,7 +209,7 @@ const MainTest = "TestMain"
 
 // OwesPlainRun reports whether the package is still to have its plain run.
 func (s *Search) OwesPlainRun(p *build.Package) bool {
-	return p.Binary != "" && !s.of(p).ranPlainly
+	return p.Binary != "" && !s.of(p).ranPlainly && !s.ReplaysOnly
 }
 
 // PlainRuns returns the round with the plain run of each package.

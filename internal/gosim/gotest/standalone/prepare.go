@@ -116,11 +116,8 @@ func (p *preparer) locate(ctx context.Context) error {
 	if p.absFile, err = filepath.Abs(p.File); err != nil {
 		return err
 	}
-	testDir := filepath.Dir(p.absFile)
-	testdataDir := filepath.Dir(filepath.Dir(testDir))
-	p.testName, p.packageDir = filepath.Base(testDir), filepath.Dir(testdataDir)
-	if testDir != filepath.Join(p.packageDir, "testdata", "gyre", p.testName) {
-		return fmt.Errorf("%s names no test: move it to testdata/gyre/TEST in the directory of the test's package", p.File)
+	if p.packageDir, p.testName, err = schedule.TestOf(p.File); err != nil {
+		return err
 	}
 	if p.file.Cause.IsKind(diagnose.KindRace) && !slices.Contains(p.Build, "-race") {
 		p.Build = append(slices.Clip(p.Build), "-race")

@@ -30,6 +30,7 @@ type Item struct {
 
 	issues   []string    // further names by which it can be selected, as in ziti#1936
 	versions facts.Range // the versions that it stands for, if it is a range of them
+	isHelp   bool        // it is text to read, and so is wrapped even in a pipe
 }
 
 // A List is one of the lists that gyre list can print.
@@ -77,7 +78,11 @@ func Print(w io.Writer, items []Item, asJSON bool) error {
 		}
 		rows = append(rows, row)
 	}
-	_, err := io.WriteString(w, cli.LayOut(rows, cli.Width(cli.Unlimited), nil))
+	pipeWidth := cli.Unlimited
+	if slices.ContainsFunc(items, func(item Item) bool { return item.isHelp }) {
+		pipeWidth = cli.PageWidth
+	}
+	_, err := io.WriteString(w, cli.LayOut(rows, cli.Width(pipeWidth), nil))
 	return err
 }
 
@@ -196,10 +201,10 @@ func listDirectives() []Item {
 			text = "Real programs. " + text
 		}
 		verb := strings.Fields(strings.TrimPrefix(usage, "TIME "))[0]
-		items = append(items, Item{Name: verb, Form: usage, Text: text})
+		items = append(items, Item{Name: verb, Form: usage, Text: text, isHelp: true})
 	}
 	for _, d := range modelOnly {
-		items = append(items, Item{Name: d.Verb, Form: d.Usage, Text: "OpenZiti. " + d.Text})
+		items = append(items, Item{Name: d.Verb, Form: d.Usage, Text: "OpenZiti. " + d.Text, isHelp: true})
 	}
 	return items
 }

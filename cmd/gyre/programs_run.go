@@ -1,0 +1,147 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"gyre/internal/cli"
+	"gyre/internal/display"
+	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/world"
+	"gyre/internal/report/programreport"
+	"gyre/internal/report/reportfile"
+	"gyre/internal/textfile"
+	"gyre/internal/trace"
+	"gyre/sim"
+)
+
+// run runs the real programs once and prints the verdict. With --disk-states it goes on to check recovery from every
+// state that a power loss can leave on disk. A run ends at its first violation, so --failfast has nothing to add.
+func (s *programsScenario) run(cmd *cobra.Command, f *runFlags) error {
+	start := time.Now()
+	color, err := f.Colorful()
+	if err := cmp.Or(err, s.applySeed(cmd)); err != nil {
+		return err
+	}
+	text := cmd.OutOrStdout()
+	if f.JSON {
+		text = io.Discard
+	}
+	var events bytes.Buffer
+	var observers []sim.Observer[world.Message]
+	hosts := s.plan.Cast()
+	tracer := trace.Trace(&events, trace.Options{Names: hosts, Hosts: len(hosts), Color: color},
+		world.HideTraffic(s.plan, world.Words()))
+	if f.Verbose {
+		observers = append(observers, tracer)
+	}
+	run, err := s.runOnce(cmd, f, observers)
+	if run == nil {
+		return err
+	}
+	if err == nil {
+		_ = tracer.Flush() // Writing to a buffer never fails.
+		printLastLines(text, events.String())
+		err = s.printVerdict(text, run, f, color)
+	}
+	if err == nil && cmd.Flags().Changed("disk-states") {
+		run.Recoveries, err = checkCrashRecovery(cmd, text, s.plan, f.diskStates)
+	}
+	if f.JSON {
+		outcome, _ := cli.OutcomeOf(err)
+		err = cmp.Or(run.JSON(cmd.OutOrStdout(), outcome), err)
+	}
+	report := reportfile.New("gyre run", start)
+	run.AddTo(report)
+	return f.ci.Finish(report, err)
+}
+
+// runOnce runs the programs, explains a violation, and writes the files that show the run. With --twice it also checks
+// that the run is deterministic, and returns it with an error if it is not.
+func (s *programsScenario) runOnce(cmd *cobra.Command, f *runFlags, observers []sim.Observer[world.Message],
+) (*programreport.Run, error) {
+	p := s.plan
+	p.KeepHistory = f.history != ""
+	files, err := s.runFiles(f.takePage(), f.model.Export)
+	if err != nil {
+		return nil, err
+	}
+	observers = append(observers, files.observers()...)
+	runLog := world.NewRunLog(p) // With --twice, the second run is compared with this log of the first.
+	if f.twice {
+		observers = append(observers, runLog)
+	}
+	run := &programreport.Run{Plan: p, Command: s.runCommand()}
+	if s.name != textfile.StandardInput {
+		run.File = s.name
+	}
+	if run.Outcome, err = runPrograms(p, observers...); err != nil {
+		return nil, err
+	}
+	if !f.noExplain {
+		run.Explanation = s.explain(cmd, run.Outcome)
+	}
+	if err := files.write(run.Outcome, run.Explanation); err != nil {
+		return nil, err
+	}
+	if !f.twice {
+		return run, nil
+	}
+	divergence, err := runLog.Again(program.Run, p, run.Outcome)
+	if err == nil && divergence != "" {
+		err = cli.Exit(cli.Nondeterministic,
+			fmt.Errorf("nondeterminism: two runs of %s, seed %s, diverge here:\n%s", p.Name, p.Seed, divergence))
+	}
+	return run, err
+}
+
+// printLastLines prints the end of a trace, if there is one.
+func printLastLines(w io.Writer, events string) {
+	const maxLines = 40
+	if events == "" {
+		return
+	}
+	lines := strings.Split(strings.TrimSuffix(events, "\n"), "\n")
+	if omitted := len(lines) - maxLines; omitted > 0 {
+		fmt.Fprintf(w, "# after %s, which gyre trace shows\n", cli.Plural(omitted, "line"))
+		lines = lines[omitted:]
+	}
+	fmt.Fprintf(w, "%s\n%s\n\n", trace.LegendComment(cli.Width(cli.PageWidth)), strings.Join(lines, "\n"))
+}
+
+// printVerdict prints the notes on a run, its history if f asks for it, and its verdict. Unless the verdict is "holds",
+// it returns an error that carries the exit code.
+func (s *programsScenario) printVerdict(w io.Writer, run *programreport.Run, f *runFlags, color bool) error {
+	p, outcome := s.plan, run.Outcome
+	for _, line := range run.Notes() {
+		fmt.Fprintln(w, "note:", line)
+	}
+	if err := programreport.History(w, outcome, f.history); err != nil {
+		return cli.Exit(cli.BadUsage, err)
+	}
+	if v := outcome.Violation; v != nil {
+		fmt.Fprintf(w, "%s  %s  %s\n  %s\n", p.Name, cli.PaintVerdict(color, "violated"), v.Proven(), v)
+		programreport.Because(w, v, run.Explanation)
+		fmt.Fprintf(w, "  run hash %016x; see: gyre trace %s --seed %s\n", outcome.Digest, program.QuotePath(s.name),
+			p.Seed)
+		if f.diskStates > 0 {
+			fmt.Fprintln(w, "  --disk-states: no other state was tried, since this one already fails")
+		}
+		return cli.Exit(cli.Violated, nil)
+	}
+	if why := outcome.Unknown(); why != "" {
+		fmt.Fprintf(w, "%s  %s  %s\n", p.Name, cli.PaintVerdict(color, "unknown"), why)
+		programreport.Exercised(w, outcome)
+		return cli.Exit(cli.Inconclusive, nil)
+	}
+	fmt.Fprintf(w, "%s  %s  %s in %d events, seed %s, run hash %016x\n",
+		p.Name, cli.PaintVerdict(color, "holds"), display.Time(outcome.Virtual), outcome.Events, p.Seed, outcome.Digest)
+	programreport.Exercised(w, outcome)
+	return nil
+}

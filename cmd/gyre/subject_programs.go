@@ -1,0 +1,77 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"gyre/cmd/gyre/internal/openziti"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/scenario"
+	"gyre/scenarios"
+	"gyre/sim"
+)
+
+// programsSubject is the real programs that gyre build makes, which includes Kubernetes operators. The files whose
+// names begin with "programs" have its verbs.
+var programsSubject = &subject{
+	name: "real programs",
+	flags: map[string]string{
+		"run":    "disk-states history no-explain export twice",
+		"fuzz":   "build no-explain base workers corpus known resume",
+		"replay": "known no-explain",
+		"shrink": "seed",
+		"trace":  "seed causes full from to at near",
+		"report": "seed",
+		"debug":  "seed host at break listen",
+	},
+	owns: func(_, path string) bool {
+		found, _ := program.FindSaved([]string{path}) // A file that cannot be read is left to the last subject.
+		return len(found) > 0
+	},
+	findSaved: func(dir string) ([]string, error) { return program.FindSaved([]string{dir}) },
+	open: func(name string, file scenarios.File, _ *openziti.Overrides) (target, error) {
+		p, err := scenario.Parse(file.Name, file.Text)
+		if err == nil {
+			err = buildControlPlane(p) // only if the scenario uses Kubernetes
+		}
+		if err != nil {
+			return nil, cli.Exit(cli.BadUsage, err)
+		}
+		return &programsScenario{name: name, plan: p}, nil
+	},
+	replay: func(cmd *cobra.Command, f *replayFlags, b batch) error { return f.replayPrograms(cmd, b.args) },
+}
+
+// A programsScenario is a scenario of real programs, which may be a saved finding.
+type programsScenario struct {
+	name string // as the user typed it
+	plan *scenario.Plan
+}
+
+// applySeed gives the scenario the seed of --seed.
+func (s *programsScenario) applySeed(cmd *cobra.Command) error {
+	if text := cmd.Flags().Lookup("seed").Value.String(); text != "" {
+		seed, err := sim.ParseSeed(text)
+		if err != nil {
+			return cli.Usage("--seed: %w", err)
+		}
+		s.plan.Seed = seed
+	}
+	return nil
+}
+
+// scenariosIn returns the paths of the scenarios of real programs in dir, without the findings. A text counts only if
+// it declares a host, since any file may have a line that begins with "host".
+func scenariosIn(dir string) []string {
+	paths, _ := finding.Files(filepath.Clean(dir), ".txt") // A directory that cannot be read offers none.
+	return slices.DeleteFunc(paths, func(path string) bool {
+		text, err := os.ReadFile(path)
+		p, _ := scenario.Parse(path, string(text))
+		return err != nil || p == nil || len(p.Groups) == 0 || p.IsFinding()
+	})
+}

@@ -1,0 +1,77 @@
+package viatest
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"gyre/internal/textfile"
+)
+
+// DefaultRoot holds the saved scenarios of a package's tests. It is not testdata/gyre, where gyre test saves schedules.
+const DefaultRoot = "testdata/simtest"
+
+// The name of a file begins with "fail", because one that begins like a README is not loaded.
+const (
+	FilePrefix = "fail-"
+	Extension  = ".txt"
+)
+
+// Header returns the comment with which the file of a finding begins.
+func Header(test string) string {
+	return fmt.Sprintf("# %s replays this scenario before it tries seeds.\n", test)
+}
+
+var header = regexp.MustCompile(`(?m)^# (\S+) replays this scenario before it tries seeds\.\r?$`)
+
+// TestOf returns the test that replays the scenario in a file, or "" if there is none. The directory of the file says
+// which function that is, because it is renamed with the function. The header knows the subtest, and the test of a file
+// that lies elsewhere.
+func TestOf(path string) string {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // Reading would drain a pipe.
+		return ""
+	}
+	named := ""
+	text, _ := textfile.Begin(path) // Whoever reads it next reports the error.
+	if m := header.FindStringSubmatch(text); m != nil {
+		named = m[1]
+	}
+	function := functionOfDir(path)
+	if inHeader, _, _ := strings.Cut(named, "/"); function == "" || function == inHeader {
+		return named
+	}
+	return function
+}
+
+var dirOfFunction = regexp.MustCompile(`/` + DefaultRoot + `/((?:Test|Fuzz)\w*)(?:\+\d+)?/.*\` + Extension + `$`)
+
+// functionOfDir returns the test function in whose directory a file lies, or "".
+func functionOfDir(path string) string {
+	absolute, _ := filepath.Abs(path) // Without it nothing matches.
+	if m := dirOfFunction.FindStringSubmatch(filepath.ToSlash(absolute)); m != nil {
+		return m[1]
+	}
+	return ""
+}
+
+// PackageOf returns the nearest directory above a file that has Go tests, and the file as a request names it.
+func PackageOf(path string) (dir string, file File, err error) {
+	absolute, err := filepath.Abs(path)
+	if err != nil {
+		return "", file, err
+	}
+	dir, file = filepath.Dir(path), File{Path: filepath.Base(path), Test: TestOf(path)}
+	for above := filepath.Dir(absolute); above != filepath.Dir(above); above = filepath.Dir(above) {
+		entries, _ := os.ReadDir(dir) // One that cannot be read has no tests that could run.
+		if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return strings.HasSuffix(e.Name(), "_test.go") }) {
+			return dir, file, nil
+		}
+		dir, file.Path = filepath.Join(dir, ".."), filepath.Join(filepath.Base(above), file.Path)
+	}
+	return "", file, fmt.Errorf("%s is a finding of %s, but lies in no package with tests: move it to %s in the "+
+		"directory of that test's package", path, file.Test, DefaultRoot+"/"+file.Test)
+}

@@ -1,0 +1,111 @@
+package programreport
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+
+	"gyre/harness/evidence"
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/display"
+	"gyre/internal/explain"
+	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/program/expect"
+	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/report/ci"
+)
+
+// A Run is the result of gyre run.
+type Run struct {
+	Plan *scenario.Plan
+	*expect.Outcome
+	Explanation *explain.Explanation // of its violation, or nil
+	Recoveries  []program.Recovery   // those of --disk-states
+	File        string               // the scenario's; empty for standard input
+	Command     string               // reproduces the run
+}
+
+// Notes returns the unsupported features that the programs used, the directives without effect, and what was not
+// checked.
+func (r *Run) Notes() []string {
+	return slices.Concat(r.Missing, display.Directives(r.Idle), r.Unjudged)
+}
+
+// failedRecoveries describes each state of a disk from which the programs do not recover.
+func (r *Run) failedRecoveries() (lines []string) {
+	for _, recovery := range r.Recoveries {
+		for _, f := range recovery.Failed {
+			lines = append(lines, fmt.Sprintf("%s after=%d state=%d: %s", recovery.What, f.After, f.State, f.Violation))
+		}
+	}
+	return lines
+}
+
+type runJSON struct {
+	Schema    string      `json:"schema"`
+	Kind      string      `json:"kind"` // always "run"
+	Outcome   cli.Outcome `json:"outcome"`
+	Scenario  string      `json:"scenario"`
+	Seed      string      `json:"seed"`
+	Digest    string      `json:"digest"`
+	Events    uint64      `json:"events"`
+	VirtualMS int64       `json:"virtual_ms"`
+	Property  string      `json:"property,omitempty"` // the one that is violated
+	Text      string      `json:"text,omitempty"`     // the violation, or why there is no verdict
+	Because   []string    `json:"because,omitempty"`
+	Notes     []string    `json:"notes,omitempty"`
+	Command   string      `json:"command"`
+
+	FailedRecoveries []string             `json:"failed_recoveries,omitempty"`
+	Explanation      *explain.Explanation `json:"explanation,omitempty"`
+}
+
+// JSON prints the run, with which the command has ended in outcome, as one line.
+func (r *Run) JSON(w io.Writer, outcome cli.Outcome) error {
+	line := runJSON{
+		Schema: Schema, Kind: "run", Outcome: outcome, Scenario: r.Plan.Name, Seed: r.Plan.Seed.String(),
+		Digest: fmt.Sprintf("%016x", r.Digest), Events: r.Events, VirtualMS: r.Virtual.Milliseconds(), Text: r.Unknown(),
+		Notes: r.Notes(), Command: r.Command, FailedRecoveries: r.failedRecoveries(), Explanation: r.Explanation,
+	}
+	if v := r.Violation; v != nil {
+		line.Property, line.Text, line.Because = v.Property, v.String(), v.Because
+	}
+	return json.NewEncoder(w).Encode(line)
+}
+
+// AddTo adds the run to a CI report. It ends at its first violation, so its properties pass only if it has none.
+func (r *Run) AddTo(report *ci.Report) {
+	p := r.Plan
+	report.Facts = [][2]string{{"seed", p.Seed.String()}, {"virtual time", display.Time(r.Virtual)}}
+	addRules(report, p.Properties())
+	for _, note := range r.Notes() {
+		report.Notices = append(report.Notices, ci.Notice{Text: note})
+	}
+	fail := func(property, text string, more []string) {
+		addRules(report, [][2]string{{property, "A check in the programs themselves."}})
+		report.Cases = append(report.Cases, ci.Case{
+			Bucket: evidence.Bucket{Algorithm: p.Name, Property: property}, Status: ci.New, Detail: "violated",
+			Seed: p.Seed.String(), File: r.File, First: 1, Size: len(p.Steps), Text: text, More: more, Plan: p.String(),
+			Repeat: r.Command, Explanation: r.Explanation,
+		})
+	}
+	switch v, failed := r.Violation, r.failedRecoveries(); {
+	case v != nil:
+		fail(v.Property, v.String(), v.Because)
+	case r.Unknown() != "":
+		report.AddProblems([]campaign.Problem{{
+			Outcome: cli.Inconclusive, Name: p.Name, Detail: r.Unknown(), Reason: "their runs cannot tell",
+			Remedy: "Read the reason, and change the scenario or the programs.",
+		}})
+	case len(failed) > 0:
+		addRules(report, [][2]string{{"recovers", "The programs recover from every state of the disk."}})
+		fail("recovers", "The programs do not recover from "+cli.Plural(len(failed), "disk state"), failed)
+	default:
+		for _, property := range p.Properties() {
+			bucket := evidence.Bucket{Algorithm: p.Name, Property: property[0]}
+			report.Cases = append(report.Cases, ci.Case{Bucket: bucket, Status: ci.Holds})
+		}
+	}
+}
