@@ -45,7 +45,8 @@ func (w *world) Event(_ sim.Time, e sim.Outside) {
 		if !w.plan.IsFromEarlierRelease() {
 			w.network.MarkHalfOpen(e.Node, e.Peer)
 		}
-	case sim.Started:
+	// A restart that was due before a power loss ends that loss. Otherwise the program would run, and stay unreachable.
+	case sim.Started, sim.Restarted:
 		w.network.PowerOn(e.Node)
 	case sim.Wiped:
 		w.resetDisk(w.hosts[e.Node-1])

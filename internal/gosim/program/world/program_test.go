@@ -131,6 +131,11 @@ func TestScenarioOutputAndVerdict(t *testing.T) {
 			2s unplug n1 for=1s
 			settle 10s
 			expect succeeds ./toy ask n1:7000 get k`, "1 n1 has 1 values", ""},
+		{"a server whose restart is due during a power loss is reachable", `host n1 every 3s runs ./toy serve
+			1s stop n1
+			2500ms unplug n1 for=2s
+			settle 1m
+			expect succeeds ./toy ask n1:7000 put k v`, "2 answer v", ""},
 		{"there are several ways to sync a file", `host a runs ./toy store fsync
 			host b runs ./toy store O_DSYNC
 			host c runs ./toy store msync
