@@ -197,11 +197,14 @@ code=$?
 [ $code -eq 124 ] || exit $code
 `
 
+// tutorialsDir has the pages that TestTutorials follows. It also checks their output, and makes their edits.
+const tutorialsDir = "docs/tutorials"
+
 // TestDocumentedCommandsRun types the commands of each page, in their order, into a copy of the repository. It omits
-// synopses, what is marked as needing something that CI lacks, and the commands that run this test.
+// the tutorials, synopses, what is marked as needing something that CI lacks, and the commands that run this test.
 func TestDocumentedCommandsRun(t *testing.T) {
 	longtest.Only(t, "it runs over a hundred commands")
-	pages := pagesWithCommands(t)
+	pages := slices.DeleteFunc(pagesWithCommands(t), func(page string) bool { return filepath.Dir(page) == tutorialsDir })
 	root, bin := t.TempDir(), t.TempDir()
 	if output, err := exec.Command("go", "build", "-o", bin, "./cmd/gyre").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, output)

@@ -1,0 +1,268 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
+)
+
+// TestTutorials follows each tutorial as its reader does, beginning in a directory that has only the clone "gyre".
+// With -update, output that differs is replaced by all that the command prints, for you to abridge again.
+func TestTutorials(t *testing.T) {
+	longtest.Only(t, "it builds programs and searches")
+	needSandbox(t)
+	root, err := filepath.Abs("../..")
+	check.Must(t, err)
+	pages, err := filepath.Glob(filepath.Join(root, tutorialsDir, "*.md"))
+	if err != nil || len(pages) == 0 {
+		t.Fatal("there are no tutorials", err)
+	}
+	for _, page := range pages {
+		t.Run(strings.TrimSuffix(filepath.Base(page), ".md"), func(t *testing.T) {
+			text, err := os.ReadFile(page)
+			check.Must(t, err)
+			r := newTutorialReader(t)
+			r.updates = *update
+			check.Must(t, os.Symlink(root, filepath.Join(r.dir, "gyre")))
+			updated, err := r.follow(string(text))
+			check.Must(t, err)
+			if updated != string(text) {
+				check.Must(t, os.WriteFile(page, []byte(updated), 0o644))
+			}
+		})
+	}
+}
+
+// A tutorialReader does what the blocks of a tutorial say. The comment above a block tells its kind:
+//
+//	<!-- write: PATH -->  the block is a new file
+//	<!-- edit: PATH -->   it is a diff of that file, whose hunks are separated by lines "@@"
+//	<!-- shows: PATH -->  it is a part of that file
+//	<!-- exit: N -->      its last command exits with N, and not with 0
+//
+// Any other block consists of commands after the prompt "$ ", each followed by its standard output. In output and in
+// parts of files, a line "..." stands for any number of lines.
+type tutorialReader struct {
+	dir     string // the working directory
+	dirFile string // where each shell leaves its last working directory
+	env     []string
+	updates bool // whether to correct the output that a page shows
+}
+
+func newTutorialReader(t *testing.T) *tutorialReader {
+	bin := t.TempDir()
+	check.Must(t, os.Symlink(binary, filepath.Join(bin, "gyre")))
+	gitConfig := filepath.Join(bin, "gitconfig")
+	check.Must(t, os.WriteFile(gitConfig, []byte("[user]\nname = reader\nemail = reader@example.com\n"), 0o666))
+	env := append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "GIT_CONFIG_GLOBAL="+gitConfig, "COLUMNS=80")
+	return &tutorialReader{dir: t.TempDir(), dirFile: filepath.Join(bin, "dir"), env: env}
+}
+
+var blockMark = regexp.MustCompile(`<!-- (write|edit|shows|exit): (\S+) -->`)
+
+// follow carries out the blocks of a page up to the first that fails. It returns the page, with corrected output if
+// the reader updates.
+func (r *tutorialReader) follow(page string) (string, error) {
+	var updated strings.Builder
+	done := 0
+	for _, at := range pageSection.FindAllStringSubmatchIndex(page, -1) {
+		begin, end := at[4], at[5]
+		if begin < 0 {
+			continue // It is no block.
+		}
+		block, kind, operand := page[begin:end], "exit", "0"
+		if mark := blockMark.FindStringSubmatch(page[at[0]:begin]); mark != nil {
+			kind, operand = mark[1], mark[2]
+		}
+		var err error
+		if kind == "exit" {
+			block, err = r.typeCommands(block, operand)
+		} else if strings.Contains(page[done:at[0]], "`"+operand+"`") {
+			err = useFile(kind, filepath.Join(r.dir, operand), block)
+		} else {
+			err = fmt.Errorf("the text above the block does not name %s, and readers do not see comments", operand)
+		}
+		if err != nil {
+			return "", fmt.Errorf("line %d: %w", strings.Count(page[:begin], "\n"), err)
+		}
+		updated.WriteString(page[done:begin] + block)
+		done = end
+	}
+	return updated.String() + page[done:], nil
+}
+
+// useFile writes a file, edits it, or checks that it has what a block shows.
+func useFile(kind, path, block string) error {
+	if kind == "write" {
+		return os.WriteFile(path, []byte(block), 0o666)
+	}
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	text := string(content)
+	if kind == "shows" {
+		if !isAbridged("...\n"+block+"...\n", text) {
+			return fmt.Errorf("the file does not have these lines, but:\n%s", text)
+		}
+		return nil
+	}
+	for hunk := range strings.SplitSeq(block, "@@\n") {
+		before, after := "\n", "\n"
+		for line := range strings.Lines(hunk) {
+			rest := cmp.Or(line[1:], "\n") // An empty line of context has no space.
+			if line[0] != '+' {
+				before += rest
+			}
+			if line[0] != '-' {
+				after += rest
+			}
+		}
+		text = "\n" + text
+		if i := strings.Index(text, before); i < 0 || i != strings.LastIndex(text, before) {
+			return fmt.Errorf("the file does not have these lines exactly once:%s", before)
+		}
+		text = strings.Replace(text, before, after, 1)[1:]
+	}
+	return os.WriteFile(path, []byte(text), 0o666)
+}
+
+// tutorialMasks hide what depends on the date or on the machine.
+var tutorialMasks = append([]mask{
+	{`\b[0-9a-f]{16}\b`, "HASH"}, {`(?m)^((?:ok  |FAIL)\t\S+\t)[0-9.]+s`, "${1}WALL"},
+}, clockMasks...)
+
+// typeCommands runs the commands of a block, and compares their output and exit codes with it. It returns the block,
+// with corrected output if the reader updates.
+func (r *tutorialReader) typeCommands(block, lastCode string) (string, error) {
+	if !strings.HasPrefix(block, "$ ") {
+		return "", errors.New("the block has neither commands nor a comment that names its file, so nothing checks it")
+	}
+	commands := regexp.MustCompile(`(?m)^\$ `).Split(block, -1)[1:]
+	for i, command := range commands {
+		line, shown, _ := strings.Cut(command, "\n")
+		var stderr strings.Builder
+		shell := exec.Command("bash", "-o", "pipefail", "-c", `trap 'pwd >"$0"' EXIT; `+line, r.dirFile)
+		shell.Dir, shell.Env, shell.Stderr = r.dir, r.env, &stderr
+		out, err := shell.Output()
+		wantCode := "0"
+		if i == len(commands)-1 {
+			wantCode = lastCode
+		}
+		if code := strconv.Itoa(shell.ProcessState.ExitCode()); code != wantCode {
+			return "", fmt.Errorf("%s: exit code %s (%v), want %s:\n%s%s", line, code, err, wantCode, out, &stderr)
+		}
+		if !isAbridged(applyMasks(shown, tutorialMasks), applyMasks(string(out), tutorialMasks)) {
+			if !r.updates {
+				return "", fmt.Errorf("%s: the page shows\n%s\nbut it prints\n%s", line, shown, out)
+			}
+			commands[i] = line + "\n" + string(out)
+		}
+		dir, err := os.ReadFile(r.dirFile)
+		if err != nil {
+			return "", err
+		}
+		r.dir = strings.TrimSpace(string(dir))
+	}
+	return "$ " + strings.Join(commands, "$ "), nil
+}
+
+// isAbridged reports whether shown is text, in which lines "..." may have replaced any number of lines.
+func isAbridged(shown, text string) bool {
+	pattern := ""
+	for line := range strings.Lines(shown) {
+		if strings.TrimSpace(line) == "..." {
+			pattern += `(?:.*\n)*`
+		} else {
+			pattern += regexp.QuoteMeta(line)
+		}
+	}
+	return regexp.MustCompile(`\A` + pattern + `\z`).MatchString(text)
+}
+
+func TestTutorialThatLiesFails(t *testing.T) {
+	t.Parallel()
+	page := strings.ReplaceAll(`'''text
+$ mkdir d && cd d
+'''
+
+Create 'a':
+
+<!-- write: a -->
+'''text
+one
+two
+
+three
+three
+'''
+
+Edit 'a':
+
+<!-- edit: a -->
+'''diff
+-one
++1
+@@
+ two
+
++2.5
+'''
+
+Now 'a' has:
+
+<!-- shows: a -->
+'''text
+2.5
+three
+'''
+
+<!-- exit: 1 -->
+'''text
+$ cat ../d/a
+1
+...
+2.5
+...
+$ false
+'''
+`, "'", "`")
+	if updated, err := newTutorialReader(t).follow(page); err != nil || updated != page {
+		t.Fatalf("the true page: %v\n%s", err, updated)
+	}
+	for _, lie := range []struct{ old, new, want string }{
+		{"+1\n", "+uno\n", "but it prints"},
+		{"1\n...\n2.5\n", "2.5\n...\n1\n", "but it prints"},
+		{"1\n...\n2.5\n", "1\n2.5\n", "but it prints"},
+		{"...\n$ false", "$ false", "but it prints"},
+		{"$ false", "$ true", "exit code 0"},
+		{"<!-- exit: 1 -->\n", "", "exit code 1"},
+		{"../d/a", "../d/b", "exit code 1"},
+		{"-one", "-on", "exactly once"},
+		{" two\n\n", " three\n", "exactly once"},
+		{"2.5\nthree", "2.5\nfour", "does not have these lines"},
+		{"Edit `a`", "Edit `b`", "does not name a"},
+		{"<!-- write: a -->\n", "", "nothing checks it"},
+	} {
+		_, err := newTutorialReader(t).follow(strings.Replace(page, lie.old, lie.new, 1))
+		if err == nil || !strings.Contains(err.Error(), lie.want) {
+			t.Errorf("with %q for %q: %v, want %q", lie.new, lie.old, err, lie.want)
+		}
+	}
+	r := newTutorialReader(t)
+	r.updates = true
+	updated, err := r.follow("```text\n$ echo a\nb\n$ seq 9\n...\n```\n")
+	if want := "```text\n$ echo a\na\n$ seq 9\n...\n```\n"; updated != want || err != nil {
+		t.Errorf("the updated page is %q (%v), want %q", updated, err, want)
+	}
+}
