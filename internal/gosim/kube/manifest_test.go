@@ -50,6 +50,14 @@ func install(t *testing.T, trustAll bool, objects ...string) *Installation {
 	return in
 }
 
+func TestNullFieldsAreNotApplied(t *testing.T) {
+	in := install(t, false, "{'kind': 'Pod', 'spec': {'a': null, 'b': [null, {'c': null}], 'd': 9007199254740993}}")
+	const want = `{"kind":"Pod","spec":{"b":[null,{}],"d":9007199254740993}}`
+	if got := string(Encode(in.Manifests, "")[0].Object); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func TestAddOnsAreSkippedUnlessTheyAreDefined(t *testing.T) {
 	in := install(t, false,
 		"{'apiVersion': 'cert-manager.io/v1', 'kind': 'Issuer', 'metadata': {'name': 'skipped'}}",

@@ -1,9 +1,12 @@
 package kube
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/base64"
+	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 
 	"gyre/internal/gosim/kube/protocol"
@@ -105,9 +108,38 @@ func Encode(manifests []Manifest, defaultNamespace string) (list []protocol.Mani
 	}
 	byRank := func(a, b Manifest) int { return cmp.Compare(rank[a.Kind], rank[b.Kind]) }
 	for _, m := range slices.SortedStableFunc(slices.Values(manifests), byRank) {
-		list = append(list, protocol.Manifest{ID: m.id(), DefaultNamespace: defaultNamespace, Object: m.Content})
+		object := withoutNulls(m.Content)
+		list = append(list, protocol.Manifest{ID: m.id(), DefaultNamespace: defaultNamespace, Object: object})
 	}
 	return list
+}
+
+// withoutNulls returns an object without the fields that are null, such as a key in YAML that has only a comment below
+// it. To a plain kubectl apply they are absent, but server-side apply refuses them in custom objects.
+func withoutNulls(object json.RawMessage) json.RawMessage {
+	var tree any
+	decoder := json.NewDecoder(bytes.NewReader(object))
+	decoder.UseNumber()
+	if !bytes.Contains(object, []byte("null")) || decoder.Decode(&tree) != nil {
+		return object
+	}
+	deleteNulls(tree)
+	pruned, _ := json.Marshal(tree) // what was decoded can be encoded
+	return pruned
+}
+
+func deleteNulls(value any) {
+	switch value := value.(type) {
+	case map[string]any:
+		maps.DeleteFunc(value, func(_ string, field any) bool { return field == nil })
+		for _, field := range value {
+			deleteNulls(field)
+		}
+	case []any:
+		for _, element := range value {
+			deleteNulls(element)
+		}
+	}
 }
 
 // Padding returns manifests that only use up resource versions, which then differ from those of a run with other
