@@ -106,8 +106,8 @@ func Example() {
 	r = simtest.Run(c, shop(true))
 	fmt.Println("with the remedy:", r.Finding == nil)
 	// Output:
-	// seed 3, nobody pays twice (witness): paid 2 times, asked for 1
-	// at 1s5ms, event 6, digest 305a3a886914ac61; 4 directives shrunk to 2 in 43 runs
+	// seed 3, nobody pays twice (single event): paid 2 times, asked for 1
+	// at 1.005s, event 6; 4 directives shrunk to 2 in 43 runs
 	//
 	//     seed 3
 	//     0s       slow till->bank by=1s for=10ms

@@ -77,7 +77,7 @@ func run(dir string, args ...string) (string, error) {
 
 // story returns the part of a message from the finding to its trace, on one line.
 func story(out string) string {
-	_, finding, _ := strings.Cut(out, "never more than anybody wanted (witness)")
+	_, finding, _ := strings.Cut(out, "never more than anybody wanted (single event)")
 	finding, _, _ = strings.Cut(finding, "# <")
 	return strings.Join(strings.Fields(finding), " ")
 }

@@ -8,11 +8,11 @@ import (
 )
 
 func TestFindingPrintsOnlyThePartsThatItHas(t *testing.T) {
-	const plan, where = "\n    seed 7\n    1s       crash a\n", "at 2s, event 3, digest 00000000000000ff"
+	const plan, where = "\n    seed 7\n    1s       crash a\n", "at 2s, event 3"
 	for want, f := range map[string]Finding{
 		"seed 7, p: oops\n" + where + "\n" + plan: {Property: "p"},
 		"seed 7, " + Stuck + ": oops\n" + plan:    {Property: Stuck},
-		"seed 7, p (witness): oops\n" + where + "; 4 directives shrunk to 1 in 1 run\n" + plan: {
+		"seed 7, p (single event): oops\n" + where + "; 4 directives shrunk to 1 in 1 run\n" + plan: {
 			Property: "p", Rung: "witness", From: 4, Plays: 1,
 		},
 		"seed 7, p: oops\n" + where + "\n" + plan + "\n# " + trace.Legend + "\nx\ny\n\nstack\n\nreproduce: go test\n": {

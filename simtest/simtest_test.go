@@ -461,7 +461,7 @@ func TestFailureMessageShowsHowToReproduce(t *testing.T) {
 	failing := &recorder{TB: t}
 	simtest.Test(failing, simtest.Config{Dir: t.TempDir(), Faults: []string{"slow"}, Seeds: 6, Tail: 3}, shop(false))
 	for _, part := range []string{
-		"6 seeds, ", "injected: pay ", "slow ", "seed 6, nobody pays twice (witness): paid 2 times, asked for 1", "shrunk to 2",
+		"6 seeds, ", "injected: pay ", "slow ", "seed 6, nobody pays twice (single event): paid 2 times, asked for 1", "shrunk to 2",
 		"    seed 6\n    0s       slow bank<->till by=500ms for=1s\n    0s       pay 0\n", "bank  < payment=1",
 		"reproduce: go test ./simtest -run '^TestX$/^with space$' -gyre.seed 6",
 	} {

@@ -131,8 +131,8 @@ func TestSingleSeedShowsASavedFailureWithoutSavingItAgain(t *testing.T) {
 	buggy.test(t, dir)
 	buggy.test(t, dir, "gyre.seed", "7").expect(t, true, "saved before in "+dir, "-gyre.seed 7", "1 still failing")
 	buggy.test(t, dir, "gyre.accept", "later")
-	buggy.test(t, dir, "gyre.seed", "7").expect(t, false, "seed 7, sane (witness)", "saved before in "+dir, "1 known")
-	if r := buggy.test(t, dir); strings.Contains(r.output, "(witness)") {
+	buggy.test(t, dir, "gyre.seed", "7").expect(t, false, "seed 7, sane (single event)", "saved before in "+dir, "1 known")
+	if r := buggy.test(t, dir); strings.Contains(r.output, "(single event)") {
 		t.Errorf("a known finding is explained:\n%s", r.output)
 	}
 	if files := savedFiles(t, dir); len(files) != 1 {

@@ -191,7 +191,7 @@ func TestReplayReportsEachResult(t *testing.T) {
 			"the run is the same as when the file was saved, so Gyre has lost a known failure"}, exitViolated},
 		{"stale", change(t, dir, "stale.trace", "settle", "31s      teleport rtr1\nsettle"), []string{"stale",
 			"stale.trace:21: teleport: unknown directive", "1 of 2 directives still apply, those before it",
-			"they violate no-spin anyway (closure): rtr1 web.0"}, exitViolated},
+			"they violate no-spin anyway (relapse): rtr1 web.0"}, exitViolated},
 		{"newer", change(t, dir, "newer.trace", "corpus 1", "corpus 2"), []string{"not readable",
 			"newer.trace:1: it has format 2, which is newer than this gyre, which reads up to 1: use a newer gyre"}, exitBadUsage},
 		{"half", change(t, dir, "half.trace", "-- end --\n", ""), []string{"not readable", "it is cut short"}, exitBadUsage},

@@ -411,7 +411,7 @@ func TestTraceShowsPartOfARun(t *testing.T) {
 			t.Errorf("not of rtr1: %s", line)
 		}
 	}
-	if !strings.Contains(stdout, "  rtr1  < boot life 1\n") {
+	if !strings.Contains(stdout, "  rtr1  < starts\n") {
 		t.Errorf("no boot:\n%s", stdout)
 	}
 	around, _, _ := gyreRun(t, "trace", "testdata/quiet.txt", "--at", "3s", "--near", "10ms", "--all")

@@ -14,7 +14,7 @@ import (
 // effects has pairs of scenarios that differ in one directive. line must match the trace of the second scenario and not
 // that of the first. It shows the effect of the directive, not that the directive was given.
 var effects = []struct{ verb, head, without, with, line string }{
-	{"cluster", "", "cluster controllers=2 routers=1\n", "cluster controllers=3 routers=1\n", `ctl3  < boot life 1`},
+	{"cluster", "", "cluster controllers=2 routers=1\n", "cluster controllers=3 routers=1\n", `ctl3  < starts`},
 	{"service", "cluster controllers=1 routers=1\n", "", "service web on rtr1 terminators=2\n", `applied ok .* create rtr1#2 web`},
 	{"services", "cluster controllers=1 routers=2\n", "", "services 3 on routers each=2\n", `applied ok .* create rtr2#2 svc[13] `},
 	{"sdk", web, "", "sdk api via rtr2 x=2\n", `ctl1  ~ applied ok .* create rtr2#s2 api`},
@@ -23,9 +23,9 @@ var effects = []struct{ verb, head, without, with, line string }{
 	{"link", web + "set jitter=0s\n", "", "link rtr1<->ctl2 latency=70ms\n", `^ *0\.140s  rtr1  < connected +to ctl2`},
 	{"connect manual", web, "", "connect manual\n5s connect rtr2->ctl1\n", `^    5\.0\d\ds  rtr2  < connected +to ctl1`},
 	{"twin", web, "", "twin rtr2 of rtr1\n", `ctl\d  ~ applied ok .* create rtr2#1 web on=rtr1`},
-	{"shuffle", web, "", "shuffle\n", `rtr1  < boot life 1(\n.*){0,60}\n.*ctl3  < boot life 1`},
+	{"shuffle", web, "", "shuffle\n", `rtr1  < starts(\n.*){0,60}\n.*ctl3  < starts`},
 	{"version", web, "", "version rtr1,ctl3 ziti-1.8.0\n", `^    0\.\d*s  ctl1  < peer-hello aux=180 +from ctl3`},
-	{"settle", web, "30s cut rtr1->ctl1\n50s settle 10s\n", "30s cut rtr1->ctl1\n40s settle 10s\n", `^   40\.000s  rtr1  ! mend`},
+	{"settle", web, "30s cut rtr1->ctl1\n50s settle 10s\n", "30s cut rtr1->ctl1\n40s settle 10s\n", `^   40\.000s  rtr1  ! heal`},
 
 	{"connect", web + "connect manual\n", "", "30s connect rtr1->ctl2\n", `^   30\.0\d\ds  rtr1  < connected +to ctl2`},
 	{"disconnect", web, "", "30s disconnect rtr1->ctl2\n", `^   30\.0\d\ds  ctl2  < disconnected +by rtr1`},
@@ -49,7 +49,7 @@ var effects = []struct{ verb, head, without, with, line string }{
 	{"crash", web, "", "30s crash ctl2\n", `^   30\.0\d\ds  rtr1  < disconnected +by ctl2`},
 	{"crash", web, "30s crash ctl2\n", "30s crash ctl2 after=3\n", `^   30\.01\ds  ctl2  ! crash$`},
 	{"start", web, "30s crash ctl2\n", "30s crash ctl2\n40s start ctl2\n", `^   4\d\.\d*s  rtr1  < connected +to ctl2`},
-	{"restart", web, "30s restart ctl2\n", "30s restart ctl2 down=9s\n", `^   39\.000s  ctl2  < boot life 2`},
+	{"restart", web, "30s restart ctl2\n", "30s restart ctl2 down=9s\n", `^   39\.000s  ctl2  < starts again \(start 2\)`},
 	{"upgrade", web, "30s restart ctl2\n", "30s upgrade ctl2 ziti-1.8.0\n", `^   31\.\d*s  ctl1  < peer-hello aux=180 +from ctl2`},
 	{"upgrade", web, "30s restart ctl2\n40s delete web on rtr1\n",
 		"30s upgrade ctl2 ziti-1.8.0\n40s delete web on rtr1\n45s upgrade ctl2 ziti-2.1.0\n", `op-done read-only`},
@@ -60,7 +60,7 @@ var effects = []struct{ verb, head, without, with, line string }{
 		`^   52\.\d*s  rtr1  < data-state full .* web n=1`},
 	{"clone", web + "version rtr1,rtr2 ziti-1.4.0\n", "40s restart rtr2\n50s host web on rtr2\n",
 		"40s clone rtr1->rtr2\n50s host web on rtr2\n", `rtr2  > create-request rtr1#1 web`},
-	{"skew", web, "", "30s skew rtr1 by=1h\n", `rtr1  > hang up`},
+	{"skew", web, "", "30s skew rtr1 by=1h\n", `rtr1  > closes the connection`},
 	{"overload", web, "31s host api on rtr2\n", "30s overload ctl1,ctl2,ctl3 x=1000\n31s host api on rtr2\n",
 		`^   3[4-9]\.\d*s  ctl1  ~ applied ok .* create rtr2#1 api`},
 	{"lag", web, "31s host api on rtr2\n", "30s lag ctl2 by=5s\n31s host api on rtr2\n", `^   36\.\d*s  ctl2  ~ applied ok .* allow api`},

@@ -153,7 +153,7 @@ settle 5s
 		if v := out.Report.Verdict("replicated"); v.Status == verdict.Violated {
 			t.Errorf("after %d effects: %s\n%s", after+1, v.Text, text)
 		}
-		before, then, _ := strings.Cut(text, "boot life 2")
+		before, then, _ := strings.Cut(text, "starts again (start 2)")
 		if !strings.Contains(before, "restore") && strings.Contains(then, "restore") {
 			told++
 		}

@@ -353,7 +353,7 @@ func TestUndoIsReportedOnlyIfTheNewerWriteWasUnseen(t *testing.T) {
 		want      string
 	}{
 		{neverReverts, 2 * time.Second, NoStaleUndo + ": op1 set widgets/a .spec.size back from 2 to 1, while its watch " +
-			"had not yet shown it the write of user from 1s5ms earlier"},
+			"had not yet shown it the write of user from 1.005s earlier"},
 		{neverReverts, 500 * time.Millisecond, ""},
 		{neverReverts, 0, ""},
 		{enforcesTheValue, 2 * time.Second, ""},

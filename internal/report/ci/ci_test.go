@@ -266,7 +266,7 @@ func TestSummaryEscapesMarkdown(t *testing.T) {
 	text := Summary(sample())
 	for _, want := range []string{
 		"## ❌ gyre fuzz: 2 new, 1 not as recorded, 1 without a verdict, 1 known, 1 as recorded\n",
-		"| new | ziti-1.0.0 | no-spin | closure | learned&gt;dropped&gt;deleted | 3 | 2 | found/a b\\#.trace |\n",
+		"| new | ziti-1.0.0 | no-spin | relapse | learned&gt;dropped&gt;deleted | 3 | 2 | found/a b\\#.trace |\n",
 		"a &lt;b&gt; &amp; \"c\" \\]\\]&gt; \\| \\`x\\`", "````text\na <b>", "```mermaid\nsequenceDiagram\n```\n",
 		"shrunk from 9 to 2 directives",
 	} {

@@ -71,7 +71,7 @@ func TestSARIFMessageBeginsWithTheMostSpecificSummary(t *testing.T) {
 		want  string
 	}{
 		{Case{Bucket: bucket, Text: "text", More: []string{"more"}, Repeat: "again"}, false,
-			"kv violates no-spin.\ntext\nmore\nEvidence: lasso echo.\nReproduce: again"},
+			"kv violates no-spin.\ntext\nmore\nEvidence: livelock echo.\nReproduce: again"},
 		{Case{Bucket: bucket}, true, "kv violates no-spin."},
 		{Case{Bucket: bucket, Detail: "holds now", File: "saved"}, false, "saved: holds now."},
 		{caseWith(finding.New, true), false, "new: title\nin TestA"},

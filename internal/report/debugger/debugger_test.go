@@ -48,8 +48,8 @@ func TestKeysChangeTheScreen(t *testing.T) {
 		{"", "o-----x      create-reply"},
 		{"c", "event 2 of 4"},
 		{"tab", "ctl1  knows of nothing"},
-		{"home / b o o x backspace", "search: boo_"},
-		{"enter", `no further "boo"`},
+		{"home / s t a r x backspace", "search: star_"},
+		{"enter", `no further "star"`},
 		{"end N", "event 1 of 4"},
 		{"v v", "no further violation"},
 	} {

@@ -41,7 +41,7 @@ func TestInitialWindowShowsWhatMatters(t *testing.T) {
 // TestTraceShorthandIsSpelledOut: the page has no words that only gyre trace needs.
 func TestTraceShorthandIsSpelledOut(t *testing.T) {
 	for text, want := range map[string]string{
-		"boot life 1": "starts", "boot life 2": "starts again, life 2",
+		"boot life 1": "starts", "boot life 2": "starts again (start 2)",
 		"why rtr1#1 db access-denied": "refuses rtr1#1 db access-denied", "leads": "leads",
 	} {
 		if have := expandTraceText(text); have != want {

@@ -66,7 +66,7 @@ func write(t *testing.T, r *page.Report) (file, text string) {
 // TestPageHasVerdictAndEscapesNames: the verdict and the command are in the HTML itself, and no name can add markup.
 func TestPageHasVerdictAndEscapesNames(t *testing.T) {
 	_, plain := write(t, report(""))
-	for _, want := range []string{"created and deleted 100 times", "no-spin", "closure", "gyre run spin"} {
+	for _, want := range []string{"created and deleted 100 times", "no-spin", "relapse", "gyre run spin"} {
 		if !strings.Contains(plain, want) {
 			t.Errorf("the page lacks %q", want)
 		}

@@ -81,7 +81,7 @@ func (c *Printer) formatText(file *File, results []Result, sum Summary) string {
 		}
 		b.WriteString(cli.LayOut(rows, cli.Width(cli.Unlimited), nil) + "\n")
 	}
-	rows := [][]string{{"event", "recorded", "agreed", "differed", "not judged", ""}}
+	rows := [][]string{{"event", "recorded", "agreed", "differed", "not checked", ""}}
 	for _, k := range sum.Kinds {
 		rows = append(rows, []string{k.Event, strconv.Itoa(k.Recorded), strconv.Itoa(k.Agreed), strconv.Itoa(k.Differed),
 			strconv.Itoa(k.Unchecked), strings.Join(k.Why, "; ")})
@@ -97,6 +97,14 @@ func (c *Printer) formatText(file *File, results []Result, sum Summary) string {
 	return b.String()
 }
 
+// text returns the verdict as people read it. Its value is what JSON has.
+func (v Verdict) text() string {
+	if v == NotJudged {
+		return "not checked"
+	}
+	return string(v)
+}
+
 // conjugate returns the form of a regular verb whose subject is n things.
 func conjugate(verb string, n int) string {
 	if n == 1 {
@@ -108,7 +116,7 @@ func conjugate(verb string, n int) string {
 // timelineRows returns the table rows for one timeline: its verdict, any assumptions, the counts by kind if
 // Verbose is set, and its first difference.
 func (c *Printer) timelineRows(r *Result) [][]string {
-	rows := [][]string{{r.Name, string(r.Verdict), r.Script}}
+	rows := [][]string{{r.Name, r.Verdict.text(), r.Script}}
 	add := func(format string, args ...any) { rows = append(rows, []string{"", "", fmt.Sprintf(format, args...)}) }
 	if r.Why != "" {
 		add("%s", r.Why)
@@ -177,7 +185,7 @@ func fateRows(fates []Fate) [][]string {
 	}
 	rows := [][]string{{"router", "services", "verdict", "", "created", "by router", "by controller", "absent"}}
 	for _, f := range fates {
-		group := []string{f.Router, strconv.Itoa(f.Services), string(f.Verdict), "recorded"}
+		group := []string{f.Router, strconv.Itoa(f.Services), f.Verdict.text(), "recorded"}
 		rows = append(rows, append(group, cells(f.Recorded)...))
 		if f.Verdict != Agreed {
 			rows = append(rows, append([]string{"", "", "", "model"}, cells(f.Model)...))

@@ -198,7 +198,7 @@ func TestUnknownEventsAreCounted(t *testing.T) {
 	r = replayEdited(t, "S1", func(t *Timeline) {
 		t.Events = slices.DeleteFunc(t.Events, func(e Event) bool { return e.Event != action })
 	})
-	if r.Verdict != NotJudged || r.Why != "nothing in it could be judged" {
+	if r.Verdict != NotJudged || r.Why != "nothing in it could be checked" {
 		t.Errorf("only actions: %s %s", r.Verdict, r.Why)
 	}
 }

@@ -35,7 +35,8 @@ func TestMinimiseKeepsOneFileOfABucket(t *testing.T) {
 	}{{"would delete", 2}, {"deleted", 1}, {"deleted", 1}} { // the last finds the file gone
 		var out strings.Builder
 		err := Minimise(&out, files, c.left == 2)
-		want := fmt.Sprintf("%[1]s %[2]s (%[3]s)\n2 files, %[1]s 1, 1 left\n", c.verb, surplus.Path, surplus.Entry.Bucket())
+		want := fmt.Sprintf("%[1]s %[2]s (%[3]s)\n2 files, %[1]s 1, 1 left\n", c.verb, surplus.Path,
+			"ziti-1.0.0 no-spin (relapse) learned>dropped>deleted")
 		if left, _ := os.ReadDir(dir); err != nil || out.String() != want || len(left) != c.left {
 			t.Errorf("got %q (%v) and %d files, want %q and %d", &out, err, len(left), want, c.left)
 		}

@@ -23,7 +23,7 @@ func TestVotesCountViolationsByEvidence(t *testing.T) {
 		got.Add(&o)
 	}
 	want := Votes{runs: 6, Unknown: 2, Violated: map[string]int{"no-spin": 2},
-		byEvidence: map[string]int{"no-spin": 1, "no-spin (lasso)": 1}}
+		byEvidence: map[string]int{"no-spin": 1, "no-spin (livelock)": 1}}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

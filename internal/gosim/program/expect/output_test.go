@@ -216,7 +216,7 @@ func TestWeakerExpectationIsSuggestedUnlessASearchFoundTheFailure(t *testing.T) 
 func TestLinesOfATestProgram(t *testing.T) {
 	const logged = "1s t |     kv_test.go:7: no server;"
 	for _, c := range []struct{ script, want, trace string }{
-		{`1s t | violated "no loss" witness: key 7: gone`, "no loss  witness: 1s t: key 7: gone", ""},
+		{`1s t | violated "no loss" witness: key 7: gone`, "no loss (single event): 1s t: key 7: gone", ""},
 		{`1s a | violated "no loss" witness: gone`, "", ""},
 		{"1s t | violated nothing; 1s t | op without a number", "", ""},
 		{"1s t | op put 1", "", ""},

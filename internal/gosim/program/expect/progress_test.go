@@ -63,7 +63,7 @@ func TestProgressIsDueOnePeriodAfterTheLatestAnswer(t *testing.T) {
 		{"0s pause a,b for=1100ms\nsettle 9s", "", "", "3.2s: no progress since 0s"}, // checked every 200ms
 	} {
 		if c.want != "" {
-			c.want = needsTwo + c.says + "  " + evidence.Deadline.String() + ": " + c.want + ", although a,b had no fault for 2s"
+			c.want = needsTwo + c.says + " (deadline): " + c.want + ", although a,b had no fault for 2s"
 		}
 		w := newStubWorld(t, "host a,b,c runs ./kv\n"+c.lines+"\n"+needsTwo+c.says)
 		if got := w.play(c.script); got != c.want || len(w.Outcome.Unjudged) > 0 {
@@ -89,7 +89,7 @@ func TestWhichFaultsExcuseALackOfProgress(t *testing.T) {
 		{"backoff up to 5s\n1s cut a->b for=9s", "", "17s: no progress since 0s, although a,b had no fault for 2s"},
 	} {
 		w := newStubWorld(t, "host a,b runs ./kv\n"+c.lines+"\nsettle 1m\n"+expectation+c.form)
-		if got := w.play(""); got != expectation+c.form+"  "+evidence.Deadline.String()+": "+c.want {
+		if got := w.play(""); got != expectation+c.form+" (deadline): "+c.want {
 			t.Errorf("%q with%s:\nhave %s\nwant %s", c.lines, c.form, got, c.want)
 		}
 	}

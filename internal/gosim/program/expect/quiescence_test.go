@@ -13,7 +13,7 @@ import (
 )
 
 func TestRestsTellsLateLinesFromEndlessOnes(t *testing.T) {
-	violated := "expect rests work  " + evidence.Deadline.String() + ": "
+	violated := "expect rests work (deadline): "
 	for _, c := range []struct{ script, want, end string }{
 		{"1s a | work; 15s a | work", "", "25s"},
 		{"16s a | work 1; 20s b | work 2", violated + `20s b: "work 2": such lines stopped, but not within 10s`, "45s"},
@@ -42,7 +42,7 @@ func TestRecurringStateIsALivelockOnlyIfItOutlastsTheSettleTime(t *testing.T) {
 	}
 	w := newStubWorld(t, programtest.TwoServers+"expect rests work")
 	got := w.play(cycles(6, 24))
-	if !strings.Contains(got, evidence.AdversarialLasso.String()+": 16s a: livelock") || w.Now() != programtest.TimeOf("16s") {
+	if !strings.Contains(got, "(recurring state): 16s a: livelock") || w.Now() != programtest.TimeOf("16s") {
 		t.Errorf("the run must end with the first late line, at 16s. It ends at %s with: %s", w.Now(), got)
 	}
 

@@ -65,7 +65,7 @@ func TestJudgeLearnsWhatHappensToTheHosts(t *testing.T) {
 		{"expect never bad", "1s a | bad", "expect never bad: 1s a: bad"},
 		{"expect one leads\n2s crash a for=1s", "1s a | state leads; 4s b | state leads", ""},
 		{"0s full-disk a for=5s\n" + progress, "",
-			progress + "  deadline: 7s: no progress since 0s, although a had no fault for 2s"},
+			progress + " (deadline): 7s: no progress since 0s, although a had no fault for 2s"},
 	} {
 		if got := newStubWorld(t, "host a,b runs ./kv\n"+c.lines+"\n5s heal\nsettle 10s").play(c.script); got != c.want {
 			t.Errorf("%q with %q:\nhave %s\nwant %s", c.lines, c.script, got, c.want)

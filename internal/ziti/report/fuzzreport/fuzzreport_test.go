@@ -76,7 +76,7 @@ func TestHeadNamesOnlyTheDefaultReleases(t *testing.T) {
 }
 
 func TestFoundPrintsOnlyOpenFindings(t *testing.T) {
-	const line = "new new no-spin lasso echo, seed 7, 1 directive "
+	const line = "new new no-spin (livelock) echo, seed 7, 1 directive "
 	for _, c := range []struct {
 		change func(*fuzz.Finding)
 		want   string
@@ -148,15 +148,15 @@ func TestSummarySaysWhatIsLeftToDo(t *testing.T) {
 		change     func(s state)
 		has, lacks string
 	}{
-		{func(state) {}, "new 3 new no-spin lasso 1 not shrunk 7 echo a.trace\n", "done before"},
+		{func(state) {}, "new 3 new no-spin livelock 1 not shrunk 7 echo a.trace\n", "done before"},
 		{func(state) {}, "1 finding not shrunk: time ran out", "not saved"},
 		{func(state) {}, run, "shared"},
 		{func(s state) { s.p.Variant = true }, "not shrunk", run},
 		{func(s state) { s.p.Config.Shrink = -1 }, run, "not shrunk"},
 		{func(s state) { s.f.Shrunk = true }, run, "not shrunk"},
 		{func(s state) { s.r.Verdict.Findings[0].Fails = false }, run, "not shrunk"},
-		{func(s state) { s.f.Gone, s.r.Verdict.Findings[0].Fails = true, false }, "lasso 1 7", run},
-		{func(s state) { s.f.File = "" }, "not saved: new no-spin lasso echo, seed 7: it spins", "not shrunk"},
+		{func(s state) { s.f.Gone, s.r.Verdict.Findings[0].Fails = true, false }, "livelock 1 7", run},
+		{func(s state) { s.f.File = "" }, "not saved: new no-spin (livelock) echo, seed 7: it spins", "not shrunk"},
 		{func(s state) { s.r.Verdict.Interrupted = true }, "not shrunk: it was interrupted", "time ran out"},
 		{func(s state) { s.r.Verdict.Interrupted = true }, "interrupted: resume with gyre fuzz --resume --corpus dir", nothingSaved},
 		{func(s state) { s.r.Verdict.Interrupted, s.p.Config.Corpus = true, "" }, nothingSaved, "--resume"},

@@ -38,9 +38,9 @@ func TestEveryListHasNamedItems(t *testing.T) {
 
 func TestBugSaysWhatShowsIt(t *testing.T) {
 	for want, bug := range map[string]model.BugInfo{
-		"; a cure: why":          {Cure: true, Reason: "why"},
-		"; not shown: why":       {Reason: "why"},
-		"; web: no-spin (lasso)": {Scenario: "web", Property: "no-spin", Rung: "lasso"},
+		"; a cure: why":             {Cure: true, Reason: "why"},
+		"; not shown: why":          {Reason: "why"},
+		"; web: no-spin (livelock)": {Scenario: "web", Property: "no-spin", Rung: "lasso"},
 	} {
 		bug.Belief, bug.Issue = "belief", "ziti#1"
 		if got := describeBug(&bug); got != "belief (ziti#1)"+want {

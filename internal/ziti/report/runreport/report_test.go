@@ -29,7 +29,7 @@ func TestRowsOfARunShowItsProblemsOrElseTheMainProperty(t *testing.T) {
 		{verdicts{holds("a"), advisory(lasso)}, false, nil, []string{"reference|a|holds|||0.0|fine"}},
 		{verdicts{holds("a"), holds("main"), holds("z")}, false, nil, []string{"reference|main|holds|||0.0|fine"}},
 		{verdicts{holds("a"), lasso, unknown}, false, nil,
-			[]string{"reference|b|violated|lasso|1.000s|0.0|", "|c|unknown||||"}},
+			[]string{"reference|b|violated|livelock|1.000s|0.0|", "|c|unknown||||"}},
 		{verdicts{holds("a"), violated("b")}, true, nil,
 			[]string{"reference|a|holds|||0.0|fine", "|b|violated||0.000s||wrong"}},
 		{verdicts{holds("a")}, false, &sim.Limit{Name: "events", Max: 3},

@@ -174,7 +174,7 @@ func TestNumbersAreRoundedForDisplay(t *testing.T) {
 			t.Errorf("%d thousandths: %s, want %s", n, have, want)
 		}
 	}
-	for ms, want := range map[sim.Duration]string{99: "99ms", 199: "100ms", 2399: "2s300ms"} {
+	for ms, want := range map[sim.Duration]string{99: "99ms", 199: "100ms", 2399: "2.3s"} {
 		if have := formatSpan(gauge.Span{Length: ms * sim.Millisecond}); have != want {
 			t.Errorf("%d ms: %s, want %s", ms, have, want)
 		}
