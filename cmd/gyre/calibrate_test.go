@@ -100,7 +100,7 @@ func TestCalibrateCluster(t *testing.T) {
 		{logs + "upgrade --story " + stories + "edits.txt --brief", "100 of 200 services", "", exitViolated},
 		{"--story " + stories + "edits.txt", "", "name the recording, too", exitBadUsage},
 		{logs + "services.json --story " + stories + "edits.txt", "", "has no terminators", exitBadUsage},
-		{logs + "upgrade", "", "needs --story SCENARIO", exitBadUsage},
+		{logs + "upgrade", "", "needs --scenario SCENARIO", exitBadUsage},
 	}) {
 		stdout, stderr, code := gyreRun(t, append([]string{"calibrate"}, strings.Fields(c.args)...)...)
 		if code != c.code || !strings.Contains(stdout, c.out) || !strings.Contains(stderr, c.err) {

@@ -72,7 +72,7 @@ func TestFuzzCI(t *testing.T) {
 	if totals.Failed == 0 || totals.Skipped != 0 || totals.Passed == 0 || levels["no-spin"] != "error" {
 		t.Errorf("%+v, %v", totals, levels)
 	}
-	for _, want := range []string{"❌ gyre fuzz: ", " new", "| no-spin | closure |", "```mermaid\nsequenceDiagram\n", "loop stale revert"} {
+	for _, want := range []string{"❌ gyre fuzz: ", " new", "| no-spin | relapse |", "```mermaid\nsequenceDiagram\n", "loop stale revert"} {
 		if !strings.Contains(summary, want) {
 			t.Errorf("the summary does not have %q:\n%s", want, summary)
 		}

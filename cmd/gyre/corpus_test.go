@@ -185,7 +185,7 @@ func TestReplayReportsEachResult(t *testing.T) {
 			[]string{"first line of the trace that differs, number 1:", "  was     0.001s  other"}, exitViolated},
 		{"rung", change(t, dir, "rung.trace", "closure", "lasso"), []string{"rung was lasso, is closure"}, exitViolated},
 		{"lost", change(t, dir, "lost.trace", lostSpin...), []string{"holds now",
-			"no-spin was violated (closure learned>dropped>deleted), now: ",
+			"no-spin was violated (relapse learned>dropped>deleted), now: ",
 			"the run has changed since the file was saved: the model of ziti-1.0.0 was corrected, or the scenario was edited"}, exitViolated},
 		{"lost in the same run", change(t, dir, "blind.trace", "violates   no-spin", "violates   no-stuck"), []string{"holds now",
 			"the run is the same as when the file was saved, so Gyre has lost a known failure"}, exitViolated},

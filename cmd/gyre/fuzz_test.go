@@ -82,11 +82,14 @@ func TestFuzzFindsTheSpinAndThenKnowsIt(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "corpus")
 	args := []string{"fuzz", "--scenario", spinScenario(t), "-a", "ziti-1.0.0", "--seeds", "1..3", "--corpus", dir, "--no-shrink"}
 	stdout, stderr, code := gyreRun(t, args...)
-	if code != exitViolated || !regexp.MustCompile(`(?m)^new +\d+ +ziti-1.0.0 +no-spin +closure`).MatchString(stdout) {
+	if code != exitViolated || !regexp.MustCompile(`(?m)^new +\d+ +ziti-1.0.0 +no-spin +relapse`).MatchString(stdout) {
 		t.Fatalf("exit code %d\n%s%s", code, stdout, stderr)
 	}
+	if want := "new  ziti-1.0.0 no-spin (relapse) "; !strings.Contains(stdout, want) {
+		t.Errorf("the list of findings lacks %q:\n%s", want, stdout)
+	}
 	stdout, stderr, code = gyreRun(t, args...)
-	if code != exitOK || !regexp.MustCompile(`(?m)^known +\d+ +ziti-1.0.0 +no-spin +closure`).MatchString(stdout) {
+	if code != exitOK || !regexp.MustCompile(`(?m)^known +\d+ +ziti-1.0.0 +no-spin +relapse`).MatchString(stdout) {
 		t.Fatalf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 	stdout, stderr, code = gyreRun(t, append(args, "--json")...)

@@ -96,10 +96,19 @@ func Evidence(keyword string) string {
 }
 
 // Bucket formats a bucket in one line, such as "ziti-1.0.0 no-spin (relapse) learned>dropped>deleted".
-func Bucket(b evidence.Bucket) string { return Cause(b.String()) }
+func Bucket(b evidence.Bucket) string { return nameEvidence(b.String()) }
 
-// Cause formats the stored cause of a finding. If it begins with a bucket, its kind of evidence gets its name.
+// Cause formats the stored cause of a finding. If it begins with a bucket of the model of OpenZiti, its kind of
+// evidence gets its name. Any other cause has the words of a user, and stays as it is.
 func Cause(text string) string {
+	if strings.HasPrefix(text, "ziti-") || strings.HasPrefix(text, "reference ") {
+		return nameEvidence(text)
+	}
+	return text
+}
+
+// nameEvidence replaces the keyword of the evidence in a text that begins with a bucket.
+func nameEvidence(text string) string {
 	words := strings.SplitN(text, " ", 4)
 	if len(words) >= 3 && evidenceNames[words[2]] != "" {
 		words[2] = "(" + evidenceNames[words[2]] + ")"

@@ -63,3 +63,16 @@ func TestBucketsNameTheirEvidence(t *testing.T) {
 		}
 	}
 }
+
+func TestCauseKeepsTheWordsOfUsers(t *testing.T) {
+	for cause, want := range map[string]string{
+		"ziti-1.0.0 no-spin closure learned>dropped": "ziti-1.0.0 no-spin (relapse) learned>dropped",
+		"reference no-spin lasso":                    "reference no-spin (livelock)",
+		"panic: nil closure in the pool":             "panic: nil closure in the pool",
+		"quorum: the witness has not voted":          "quorum: the witness has not voted",
+	} {
+		if got := display.Cause(cause); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

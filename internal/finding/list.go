@@ -54,7 +54,7 @@ func List(findings []Finding, width int) string {
 const minTextWidth = 20
 
 // Title returns the line that names the finding for people.
-func (f *Finding) Title() string { return cmp.Or(f.Summary, display.Cause(f.Cause)) }
+func (f *Finding) Title() string { return display.Cause(cmp.Or(f.Summary, f.Cause)) }
 
 // Remarks returns what a reader needs to know besides the title and the state. All reports use these words.
 func (f *Finding) Remarks() (remarks []string) {

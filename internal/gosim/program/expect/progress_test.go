@@ -3,7 +3,6 @@ package expect
 import (
 	"testing"
 
-	"gyre/harness/evidence"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 )

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"gyre/harness"
-	"gyre/harness/evidence"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
