@@ -1,0 +1,6 @@
+apiVersion: example.com/v1
+kind: Backup
+metadata:
+  name: shop
+spec:
+  database: orders
