@@ -186,8 +186,9 @@ func (t *table) describe(s *Step) (lines []string) {
 		for _, f := range s.Stack {
 			lines = append(lines, t.frame(f))
 		}
-	case t.place < min(minSource, length(path.Base(s.Stack[0].Position()))):
-		lines = append(wrap(s.Text, t.rest, t.textLines), position(s.Stack[0], t.rest))
+	case t.place < length(printable(path.Base(s.Stack[0].Position()))):
+		place := cutFront(printable(path.Base(s.Stack[0].Position())), t.rest)
+		lines = t.withPosition(wrap(s.Text, t.rest, t.textLines), place)
 	default:
 		room := t.rest - len(gap) - t.place
 		lines = wrap(s.Text, room, t.textLines)
@@ -200,6 +201,17 @@ func (t *table) describe(s *Step) (lines []string) {
 	if len(lines) == 0 {
 		return []string{""}
 	}
+	return lines
+}
+
+// withPosition adds a position that is too wide for its column to the lines of a step's text. It stands at the right
+// end of the last line if there is room, and otherwise below.
+func (t *table) withPosition(lines []string, place string) []string {
+	room, last := t.rest-length(place), len(lines)-1
+	if last < 0 || length(lines[last])+len(gap) > room {
+		return append(lines, place)
+	}
+	lines[last] = fmt.Sprintf("%-*s%s", room, lines[last], place)
 	return lines
 }
 
@@ -228,13 +240,15 @@ func wrap(text string, width, limit int) (lines []string) {
 		if len(rest) <= width || len(lines) == limit-1 {
 			return append(lines, cut(string(rest), width))
 		}
-		// A word that would leave half of the line empty is split, since much of this text is SQL, JSON or a URL.
 		end := width
-		for end > width/2 && rest[end] != ' ' {
+		for end > 0 && rest[end] != ' ' {
 			end--
 		}
 		next := end + 1
-		if rest[end] != ' ' {
+		// Much of this text is SQL, JSON or a URL. A word is split if it fits on no line, and would leave half of this
+		// one empty.
+		word, _, _ := strings.Cut(string(rest[next:]), " ")
+		if end == 0 || end < width/2 && length(word) > width {
 			end, next = width, width
 		}
 		lines, rest = append(lines, string(rest[:end])), rest[next:]

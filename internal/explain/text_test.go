@@ -131,3 +131,21 @@ func TestAnyExplanationFitsAndCannotControlATerminal(t *testing.T) {
 		}
 	})
 }
+
+func TestNamesAndPositionsStayWhole(t *testing.T) {
+	at := []Frame{{File: "internal/backup_controller.go", Line: 37}}
+	e := &Explanation{Steps: []Step{
+		{Kind: Message, At: 15216038 * time.Microsecond, Actor: "op1", Text: "creates jobs/monday-fl275", Stack: at},
+		{Kind: Message, At: 16 * time.Second, Actor: "op1", Text: "exits", Stack: at},
+		{Kind: Message, At: 17 * time.Second, Actor: "job-controller", Text: "creates pods/a-rather-long-name-of-a-backup-fl275-mq4k5"},
+	}}
+	want := `    15.216038s  op1             creates jobs/monday-fl275
+                                backup_controller.go:37
+    16s         op1             exits                    backup_controller.go:37
+    17s         job-controller  creates
+                                pods/a-rather-long-name-of-a-backup-fl275-mq4k5
+`
+	if diff := cmp.Diff(want, e.Text("  ", 80)); diff != "" {
+		t.Error(diff)
+	}
+}
