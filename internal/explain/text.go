@@ -108,10 +108,38 @@ type table struct {
 	place             int // of the position beside a step's text
 	position, name    int // of the first two columns of a frame
 	textLines         int
+
+	sharedNames map[string]bool // the base names that several files have
+}
+
+// shortPosition returns the position of a frame without its directories, except for the last if that is needed to tell
+// the file from another.
+func (t *table) shortPosition(f Frame) string {
+	name := path.Base(f.File)
+	if t.sharedNames[name] {
+		name = path.Join(path.Base(path.Dir(f.File)), name)
+	}
+	f.File = name
+	return printable(f.Position())
+}
+
+// sharedNames returns the base names that stand for several files beside the texts of some steps.
+func sharedNames(steps []Step) map[string]bool {
+	files, shared := map[string]string{}, map[string]bool{}
+	for _, s := range steps {
+		if len(s.Stack) == 0 || showsFrames(&s) {
+			continue
+		}
+		file := s.Stack[0].File
+		name := path.Base(file)
+		shared[name] = shared[name] || files[name] != "" && files[name] != file
+		files[name] = file
+	}
+	return shared
 }
 
 func newTable(steps []Step, width int) *table {
-	t := new(table)
+	t := &table{sharedNames: sharedNames(steps)}
 	for i := range steps {
 		s := &steps[i]
 		if s.Number != 0 {
@@ -124,8 +152,7 @@ func newTable(steps []Step, width int) *table {
 				t.position = max(t.position, length(printable(f.Position())))
 				t.name = max(t.name, length(printable(f.Function)))
 			} else if i == 0 {
-				f.File = path.Base(f.File) // The text needs the room more than a directory does.
-				t.place = max(t.place, length(printable(f.Position())))
+				t.place = max(t.place, length(t.shortPosition(f))) // The text needs the room more than a directory does.
 			}
 		}
 	}
@@ -186,8 +213,8 @@ func (t *table) describe(s *Step) (lines []string) {
 		for _, f := range s.Stack {
 			lines = append(lines, t.frame(f))
 		}
-	case t.place < length(printable(path.Base(s.Stack[0].Position()))):
-		place := cutFront(printable(path.Base(s.Stack[0].Position())), t.rest)
+	case t.place < length(t.shortPosition(s.Stack[0])):
+		place := cutFront(t.shortPosition(s.Stack[0]), t.rest)
 		lines = t.withPosition(wrap(s.Text, t.rest, t.textLines), place)
 	default:
 		room := t.rest - len(gap) - t.place
@@ -195,7 +222,7 @@ func (t *table) describe(s *Step) (lines []string) {
 		if len(lines) == 0 {
 			lines = []string{""}
 		}
-		lines[0] = fmt.Sprintf("%-*s%s%s", room, lines[0], gap, position(s.Stack[0], t.place))
+		lines[0] = fmt.Sprintf("%-*s%s%s", room, lines[0], gap, t.fitPosition(s.Stack[0], t.place))
 	}
 	lines = append(lines, wrap(s.Note, t.rest, t.textLines)...)
 	if len(lines) == 0 {
@@ -216,7 +243,7 @@ func (t *table) withPosition(lines []string, place string) []string {
 }
 
 func (t *table) frame(f Frame) string {
-	line := fmt.Sprintf("%-*s", t.position, position(f, t.position))
+	line := fmt.Sprintf("%-*s", t.position, t.fitPosition(f, t.position))
 	if t.name > 0 && length(line)+len(gap)+t.name <= t.rest {
 		line += fmt.Sprintf("%s%-*s", gap, t.name, cutFront(printable(f.Function), t.name))
 	}
@@ -226,12 +253,12 @@ func (t *table) frame(f Frame) string {
 	return line
 }
 
-// position returns the position of a frame in at most width columns. It gives up the directory first.
-func position(f Frame, width int) string {
-	if length(printable(f.Position())) > width {
-		f.File = path.Base(f.File)
+// fitPosition returns the position of a frame in at most width columns. It gives up the directory first.
+func (t *table) fitPosition(f Frame, width int) string {
+	if whole := printable(f.Position()); length(whole) <= width {
+		return whole
 	}
-	return cutFront(printable(f.Position()), width)
+	return cutFront(t.shortPosition(f), width)
 }
 
 // wrap breaks text into at most limit lines. An ellipsis shows where something is missing.
@@ -249,11 +276,25 @@ func wrap(text string, width, limit int) (lines []string) {
 		// one empty.
 		word, _, _ := strings.Cut(string(rest[next:]), " ")
 		if end == 0 || end < width/2 && length(word) > width {
-			end, next = width, width
+			end = width
+			if comma := lastComma(rest[:width]); comma >= width/2 { // A number should stay whole.
+				end = comma + 1
+			}
+			next = end
 		}
 		lines, rest = append(lines, string(rest[:end])), rest[next:]
 	}
 	return lines
+}
+
+// lastComma returns the index of the last comma in text, or -1.
+func lastComma(text []rune) int {
+	for i, r := range slices.Backward(text) {
+		if r == ',' {
+			return i
+		}
+	}
+	return -1
 }
 
 // printable returns text as one line that cannot control a terminal.

@@ -149,3 +149,21 @@ func TestNamesAndPositionsStayWhole(t *testing.T) {
 		t.Error(diff)
 	}
 }
+
+func TestFilesOfOneNameAndNumbersCanBeToldApart(t *testing.T) {
+	e := &Explanation{Steps: []Step{
+		{Kind: Message, Actor: "c1", Text: "GET /", Stack: []Frame{{File: "tools/client/main.go", Line: 5}}},
+		{Kind: Message, Actor: "svc", Text: "GET /a", Stack: []Frame{{File: "cmd/server/main.go", Line: 7}}},
+		{Kind: Message, Actor: "svc", Text: "GET /b", Stack: []Frame{{File: "internal/store/store.go", Line: 9}}},
+		{Kind: Message, Actor: "svc", Text: `{"id":1,"owner":"somebody-with-a-long-name","balance":999}`},
+	}}
+	want := `  c1   GET /                                    client/main.go:5
+  svc  GET /a                                   server/main.go:7
+  svc  GET /b                                   store.go:9
+  svc  {"id":1,"owner":"somebody-with-a-long-name",
+       "balance":999}
+`
+	if diff := cmp.Diff(want, e.Text("", 64)); diff != "" {
+		t.Error(diff)
+	}
+}

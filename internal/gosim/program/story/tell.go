@@ -32,6 +32,7 @@ type pick struct {
 	rank    rank
 	order   int // among the picks of its rank
 	decides bool
+	client  string // for whose operation a server has sent it, if the story must tell operations apart
 }
 
 // A teller collects the picks of a failing run.
@@ -42,6 +43,9 @@ type teller struct {
 	since    sim.Time        // when the deciding fault, or else the first, begins; 0 without faults
 	faults   int             // how many the story shows
 	picks    map[*act]*pick
+
+	operations []operation // those that the violation names
+	race       string      // the sentence about a race between them, if the story is about one
 }
 
 // Tell returns the story of a failing run. found is what the search for a passing run has seen. passing and difference
@@ -50,6 +54,7 @@ func Tell(r *Run, found nearest.Result, passing *explain.Passing, difference *Di
 	t := &teller{Run: r, found: found, involved: involvedHosts(r.Violation), picks: map[*act]*pick{}}
 	t.pickFaults()
 	t.pickViolation()
+	t.pickRace()
 	if difference != nil {
 		x := r.index(r.Violation.At)
 		for _, k := range difference.marks {
@@ -91,18 +96,19 @@ func (t *teller) pickNew(kind explain.Kind, at sim.Time, host, text string, rank
 }
 
 func (t *teller) summary() string {
+	steps := cmp.Or(t.race, "These steps lead to the violation")
 	switch {
 	case t.found.Fault >= 0:
 		return fmt.Sprintf("The deciding fault is %q",
 			display.Directive(scenario.FormatDirective(&t.Plan.Steps[t.found.Fault])))
 	case t.Violation.Probe != "":
-		return "Gyre's probe " + t.Violation.Probe + ". These steps lead to the violation"
+		return "Gyre's probe " + t.Violation.Probe + ". " + steps
 	case t.faults == 0 && !t.Plan.HasFaults():
-		return "There is no fault. These steps lead to the violation"
+		return "There is no fault. " + steps
 	case t.found.NeedsNoFault && !t.Plan.HasTest():
-		return "It also fails without faults. These steps lead to the violation"
+		return "It also fails without faults. " + steps
 	}
-	return "These steps lead to the violation"
+	return steps
 }
 
 // fill gives an explanation as many of the picks as fit on a terminal. Of acts that repeat, it takes the one that was
@@ -151,6 +157,9 @@ func (t *teller) steps(picks []*pick) (steps []explain.Step) {
 	for _, p := range slices.SortedStableFunc(slices.Values(picks), inOrder) {
 		s := p.step()
 		s.Decides = p.decides
+		if p.client != "" {
+			s.Note = strings.TrimPrefix(s.Note+"; for "+p.client, "; ")
+		}
 		if slices.Contains(delayed, p) {
 			s.Note = strings.TrimPrefix(s.Note+"; "+t.delayNote(p.act), "; ")
 		}

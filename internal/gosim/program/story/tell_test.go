@@ -213,3 +213,15 @@ func TestWhatAServerPushesToABystanderIsLeftOut(t *testing.T) {
 	s.Violation.Involved = []expect.Moment{{Host: "ann"}}
 	checkSteps(t, s.tell(undecided).Steps, "1s message shop>ann: news", "2s violation shop: wrong")
 }
+
+func TestBodyInJSONLosesItsQuotes(t *testing.T) {
+	for text, want := range map[string]string{
+		`200 OK, 14 bytes "{\"balance\":999}\n"`: `200 OK {"balance":999}`,
+		`POST /a, 3 bytes "{a}"`:                 `POST /a "{a}"`,
+		`POST /a, 9 bytes "{\n\"a\":1}"`:         `POST /a "{\n\"a\":1}"`,
+	} {
+		if got := contentOf(&flow.Event{Text: text}); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

@@ -7,9 +7,11 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/program/flow"
 	"gyre/internal/textfile"
@@ -48,7 +50,20 @@ func contentOf(e *flow.Event) string {
 	if head, _, ok := strings.Cut(text, ` "{`); ok && head != "" && strings.HasSuffix(text, `"...`) {
 		return head
 	}
-	return strings.TrimSpace(lineEnd.ReplaceAllString(text, `$1"`))
+	return unquoteJSON(strings.TrimSpace(lineEnd.ReplaceAllString(text, `$1"`)))
+}
+
+// unquoteJSON removes the quotes from a body at the end of a text if that is a JSON object, which delimits itself.
+func unquoteJSON(text string) string {
+	start := strings.Index(text, `"{`)
+	if start < 0 {
+		return text
+	}
+	body, err := strconv.Unquote(text[start:])
+	if err != nil || !json.Valid([]byte(body)) || cli.Printable(body) != body {
+		return text
+	}
+	return text[:start] + body
 }
 
 // logText returns a line of output without its time, which the step has anyway. Of a line in JSON it keeps the message

@@ -108,12 +108,13 @@ func (t *teller) pickOperation(call *act) {
 	for _, a := range slices.Backward(requests) {
 		t.pick(a, direct)
 	}
-	t.pickEffects(requests, call.Host, end)
+	t.operations = append(t.operations, operation{call.Host, t.pickEffects(requests, call.Host, end)})
 }
 
 // pickEffects offers what some requests of a host have caused on other hosts. What comes after the given end, or is
-// more than one request away, matters less. What a fault has delayed matters more.
-func (t *teller) pickEffects(requests []*act, host string, end sim.Time) {
+// more than one request away, matters less. What a fault has delayed matters more. It returns the messages among these
+// effects, up to the end.
+func (t *teller) pickEffects(requests []*act, host string, end sim.Time) (messages []*act) {
 	const maxComplaints = 2
 	hops, complaints := map[*flow.Event]int{}, 0
 	for _, a := range requests {
@@ -137,9 +138,12 @@ func (t *teller) pickEffects(requests []*act, host string, end sim.Time) {
 		if !isAct || !t.isRequest(a) && !a.isLog() && a.Kind != flow.Exit {
 			continue
 		}
+		if a.Kind == flow.Message && e.At <= end {
+			messages = append(messages, a)
+		}
 		rank := indirect
 		switch {
-		case n > 2, e.At > end && a.Kind == flow.Dial:
+		case n > 2, e.At > end && a.Kind == flow.Dial, a.isPreparation() && !t.isHeld(a):
 			continue
 		case e.At > end:
 			rank = background
@@ -152,6 +156,7 @@ func (t *teller) pickEffects(requests []*act, host string, end sim.Time) {
 		}
 		t.pick(a, rank)
 	}
+	return messages
 }
 
 // pickCauses offers the latest causes of an act, and what the first of those requests have caused besides.
