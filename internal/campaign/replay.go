@@ -26,6 +26,7 @@ type savedCase[C any] struct {
 	replayed bool   // the subject has answered for it
 	notRun   bool   // see Result.NotRun
 	shown    bool   // its replay has a failure that may be its own
+	cutShort bool   // an interruption has left its replay, or the search around it, without a verdict
 	doubt    string // why the runs so far are no evidence that its finding is gone
 	evidence string
 }
@@ -74,6 +75,7 @@ func (c *Campaign[C]) replayAll() {
 	for _, s := range c.saved {
 		if s.replayed && !s.notRun && !s.shown && !c.ledger.Occurred(s.Saved) {
 			c.searchAround(s)
+			s.cutShort = s.doubt != "" && c.ctx.Err() != nil
 		}
 	}
 }
@@ -165,7 +167,7 @@ func (c *Campaign[C]) reportReplayed(what string, done, total int) {
 func (c *Campaign[C]) closeReplays() {
 	for _, s := range c.saved {
 		switch {
-		case !s.replayed:
+		case !s.replayed, s.cutShort && !s.shown:
 			c.report.Problems = append(c.report.Problems, Problem{
 				Outcome: cli.Inconclusive, Name: s.Path,
 				Reason: "the campaign ended before they were replayed", Remedy: "Run it again to its end.",

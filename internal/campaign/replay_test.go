@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -59,6 +60,31 @@ func TestFindingIsFixedOnlyWithEvidence(t *testing.T) {
 			s.bugs, s.onReplay = nil, func(r *Result[trial]) { *r = c.replay }
 			s.expect(c.outcome, c.want)
 		})
+	}
+}
+
+func TestInterruptedReplayLeavesAFindingWithoutAState(t *testing.T) {
+	for name, replay := range map[string]Result[trial]{"in the replay": {Doubt: "it was canceled"}, "after it": {}} {
+		s := newFake(t, bug{name: "a", seeds: on(3)})
+		s.run()
+		ctx, cancel := context.WithCancel(t.Context())
+		s.onReplay = func(r *Result[trial]) { *r = replay; cancel() }
+		r, err := s.campaign().Run(ctx)
+		if err != nil || len(r.Findings) > 0 || len(r.Problems) != 1 || r.Problems[0].Name != s.paths()[0] {
+			t.Errorf("%s: %v, the findings are %v and the problems %v", name, err, r.Findings, r.Problems)
+		}
+		cancel()
+	}
+}
+
+func TestFileThatStaysTheSameIsNotCalledRefreshed(t *testing.T) {
+	s := newFake(t, bug{name: "a", seeds: on(3)})
+	s.run()
+	var replayed *Failure[trial]
+	s.seeds, s.onReplay = 0, func(r *Result[trial]) { replayed, r.Failures[0].Outdated = r.Failures[0], true }
+	s.expect(cli.Violated, "a: still failing", refresh)
+	if replayed.Saving != Replayed {
+		t.Errorf("its state is %v, want %v", replayed.Saving, Replayed)
 	}
 }
 

@@ -45,7 +45,7 @@ func (c *Campaign[C]) saveDraft(q *inquiry[C]) {
 // checkpoint saves the progress of shrinking. It ignores errors, which recur when the result is saved.
 func (c *Campaign[C]) checkpoint(q *inquiry[C]) {
 	if q.draft != "" {
-		_ = c.rewrite(q.Failure, q.draft, recordOf(q.Failure))
+		_, _ = c.rewrite(q.Failure, q.draft, recordOf(q.Failure))
 	}
 }
 
@@ -161,20 +161,25 @@ func (c *Campaign[C]) hasUnselectedFile(f *Failure[C]) bool {
 // refresh replaces the case in a saved file with that of f.
 func (c *Campaign[C]) refresh(f *Failure[C], s *savedCase[C], record finding.Record) {
 	f.File, s.shown = s.Path, true
-	f.SaveErr = c.rewrite(f, s.Path, record)
-	if f.SaveErr == nil {
+	var changed bool
+	changed, f.SaveErr = c.rewrite(f, s.Path, record)
+	switch {
+	case changed:
 		f.Saving = Refreshed
+	case f.SaveErr == nil:
+		f.Saving = Replayed
 	}
 }
 
 // rewrite writes f to a file that exists. It reads that file first, since people may have added notes.
-func (c *Campaign[C]) rewrite(f *Failure[C], path string, record finding.Record) error {
+func (c *Campaign[C]) rewrite(f *Failure[C], path string, record finding.Record) (changed bool, err error) {
 	old, _ := finding.Read(path) // without it there are no notes to keep
 	text, err := c.Subject.Encode(f, File{Path: path, Record: record, Old: old.Text})
 	if err != nil || text == old.Text {
-		return err
+		return false, err
 	}
-	return safefile.Replace(path, text)
+	err = safefile.Replace(path, text)
+	return err == nil, err
 }
 
 // create writes f to a new file. If that fails, f gets the text, so that the finding is not lost.
@@ -198,7 +203,7 @@ func (c *Campaign[C]) create(f *Failure[C]) {
 func (c *Campaign[C]) replaceDraft(q *inquiry[C]) {
 	if c.isRecorded[topic{cause: q.Cause.String(), pkg: q.Package, test: q.Scope.Test}] ||
 		c.Subject.Path(q.Failure) == q.draftName {
-		q.SaveErr = c.rewrite(q.Failure, q.draft, recordOf(q.Failure))
+		_, q.SaveErr = c.rewrite(q.Failure, q.draft, recordOf(q.Failure))
 		c.noteSaved(q.Failure)
 		return
 	}

@@ -26,7 +26,7 @@ const (
 	Preexisting  State = "pre-existing"  // it is not saved, but the base of the change has it too, and about as often
 	Known        State = "known"         // it occurred again, and was accepted with a reason
 	Fixed        State = "fixed"         // its reproducer ran to the end and passes, as does a search around it
-	Stale        State = "stale"         // its reproducer no longer fits the code, and a search around it passes
+	Stale        State = "stale"         // it did not occur, but its reproducer or the search around it leaves doubt
 )
 
 // States lists all states in the order in which reports show them.

@@ -177,11 +177,13 @@ func (l *Ledger) merged(o *Occurrence) *sighting {
 }
 
 // compareOccurrences puts the occurrence that takes less to provoke first. Among equals it prefers one that has a
-// command, and then the alphabet decides.
+// command, then one that has a file, since that is the one that reports explain, and then the alphabet decides.
 func compareOccurrences(a, b *Occurrence) int {
 	hasCommand := func(o *Occurrence) int { return min(len(o.Command), 1) }
+	hasFile := func(o *Occurrence) int { return min(len(o.File), 1) }
 	return cmp.Or(cmp.Compare(a.Rank, b.Rank), cmp.Compare(a.Delay, b.Delay), hasCommand(b)-hasCommand(a),
-		cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Summary, b.Summary), cmp.Compare(a.Command, b.Command))
+		hasFile(b)-hasFile(a), cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Summary, b.Summary),
+		cmp.Compare(a.Command, b.Command))
 }
 
 // addSorted adds a non-empty name to a sorted set.

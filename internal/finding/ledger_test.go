@@ -136,6 +136,7 @@ func TestEasiestOccurrenceDescribesTheFinding(t *testing.T) {
 	easiestFirst := []Occurrence{
 		{Rank: Crash, Delay: 2, Subject: "z", Summary: "rank"},
 		{Delay: 1, Subject: "z", Summary: "delay"},
+		{Delay: 2, Subject: "z", Summary: "with a file", Command: "z", File: "f"},
 		{Delay: 2, Subject: "a", Summary: "subject", Command: "z"},
 		{Delay: 2, Subject: "b", Summary: "a", Command: "z"},
 		{Delay: 2, Subject: "b", Summary: "b", Command: "a"},

@@ -28,9 +28,10 @@ func TestListIsRankedWhateverTheOrderOfDiscovery(t *testing.T) {
                  accepted: see the tracker
                  k
   stale          moved
-                 its reproducer no longer fits the code, and
-                 a search around it found nothing; whether
-                 it is fixed is not known
+                 it did not occur, but whether it is fixed
+                 is not known: its reproducer no longer fits
+                 the code, or the search around it is
+                 incomplete
                  s
   fixed          gone
                  its reproducer passes, and so does a search
