@@ -173,7 +173,8 @@ func explainFlagError(cmd *cobra.Command, err error) error {
 			}
 		})
 		given := "--" + unknown.GetSpecifiedName()
-		return cli.Usage("unknown flag %q for %s%s", given, cmd.CommandPath(), cli.Hint(given, names))
+		return cli.Usage("unknown flag %q for %s%s", given, cmd.CommandPath(),
+			cli.Near(given, names, "all: "+cmd.CommandPath()+" --help"))
 	}
 	return cli.Usage("%w (see %s --help)", err, cmd.CommandPath())
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -49,8 +50,8 @@ func (ps *programsScenario) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 	search.Smaller = showAndSave
 	search.Reduce(ctx, found) // shrinks found in place
 	progress.Clear()
-	if saveErr == nil {
-		saveErr = safefile.Replace(outPath, found.TextAt(outPath))
+	if text := found.TextAt(outPath); saveErr == nil && !hasScenario(outPath, text) {
+		saveErr = safefile.Replace(outPath, text)
 	}
 	if saveErr != nil {
 		programreport.Shrunk(w, found, "") // without a file name, since it was not saved
@@ -64,6 +65,12 @@ func (ps *programsScenario) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 		return cli.Exit(cli.Interrupted, nil)
 	}
 	return nil
+}
+
+// hasScenario reports whether the file at path has the given text, apart from comments.
+func hasScenario(path, text string) bool {
+	old, err := os.ReadFile(path)
+	return err == nil && slices.Equal(significantLines(string(old)), significantLines(text))
 }
 
 // resumeShrinking returns the scenario from which to shrink p, which was read from path: the result that an earlier

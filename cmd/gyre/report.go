@@ -31,7 +31,8 @@ run, and charts of what happened. It also takes a saved failure of any subject, 
 Given a directory, it replays all findings in it, and exits as gyre replay does. If the directory has the journal of a
 campaign, the report also shows how the campaign's coverage grew. Given a second directory, it compares the two
 campaigns.`,
-		Example: `  gyre report leader-spin -o spin.html
+		Example: `  gyre report testdata/gyre/TestOnce/5d17f8ec578cd81b
+  gyre report leader-spin -o spin.html
   gyre report FINDING.trace
   gyre report leader-spin -a ziti-1.0.0,ziti-2.1.0
   gyre report found found-last-week`,

@@ -42,7 +42,8 @@ replaces it, unless -o names another file.
 
 Exit codes: 0 shrunk, or already minimal; 2 bad usage or input, or nothing is violated; 3 the file of a test no longer
 fails; 130 interrupted.`,
-		Example: `  gyre shrink minority-leader --algorithm ziti-1.1.8 --property no-orphan
+		Example: `  gyre shrink testdata/gyre/TestOnce/5d17f8ec578cd81b
+  gyre shrink minority-leader --algorithm ziti-1.1.8 --property no-orphan
   gyre shrink mine.txt -a ziti-1.0.0 -o corpus/ziti-1.0.0-no-spin-mine.trace
   gyre shrink FINDING.trace`,
 		Args: cobra.ArbitraryArgs,
@@ -86,29 +87,33 @@ func (f *shrinkFlags) shrinkSaved(cmd *cobra.Command, path string, shrunk func(f
 		return err
 	}
 	_, body, _ := finding.Split(text) // Gyre has just written it.
-	before, after := countLines(old.Body), countLines(body)
+	before, after := len(significantLines(old.Body)), len(significantLines(body))
 	result := fmt.Sprintf("%s shrunk to %d", cli.Plural(before, "line"), after)
-	if after >= before && len(body) >= len(old.Body) {
-		text, body, result = old.Text, old.Body, "shrinking found nothing smaller"
+	isSmaller := after < before || len(body) < len(old.Body)
+	if !isSmaller {
+		text, result = old.Text, "shrinking found nothing smaller"
 	}
 	if text != old.Text || !finding.SameFile(out, path) {
 		if err := safefile.Replace(out, text); err != nil {
 			return cli.Usage("%w\nThe shrunk file is:\n%s", err, text)
 		}
 	}
-	body = blankLines.ReplaceAllString(strings.TrimSpace(body), "\n\n") // They stand where the record was.
-	fmt.Fprintf(cmd.OutOrStdout(), "%s\n\n%s; it is in %s\n", display.Scenario(body), result, out)
+	if isSmaller {
+		body = blankLines.ReplaceAllString(strings.TrimSpace(body), "\n\n") // They stand where the record was.
+		fmt.Fprintf(cmd.OutOrStdout(), "%s\n\n", display.Scenario(body))
+	}
+	fmt.Fprintf(cmd.OutOrStdout(), "%s; it is in %s\n", result, out)
 	return nil
 }
 
 var blankLines = regexp.MustCompile(`\n{3,}`)
 
-// countLines counts the lines of a text that are neither blank nor comments.
-func countLines(text string) (n int) {
+// significantLines returns the lines of a text that are neither blank nor comments.
+func significantLines(text string) (lines []string) {
 	for line := range strings.Lines(text) {
 		if line := strings.TrimSpace(line); line != "" && line[0] != '#' {
-			n++
+			lines = append(lines, line)
 		}
 	}
-	return n
+	return lines
 }

@@ -280,6 +280,7 @@ func TestEveryVerbTakesEverySavedFile(t *testing.T) {
 	for i, x := range samples {
 		t.Run(x.name, func(t *testing.T) {
 			s := shop{t, module.dir}
+			before := contentOf(t, filepath.Join(s.dir, x.file))
 			s.gyre("trace "+x.file, exitOK, x.event)
 			s.gyre("report "+x.file+" -o page.html", exitOK, "page.html")
 			if page := pageContent(t, contentOf(t, filepath.Join(s.dir, "page.html"))); !strings.Contains(page, x.failure) {
@@ -287,10 +288,22 @@ func TestEveryVerbTakesEverySavedFile(t *testing.T) {
 			}
 			if x.name == "test" {
 				s.gyre("debug --settings shell "+x.file, exitOK, "^TestAtomic$")
+				s.gyre("trace "+x.file, exitOK, "(preempted before this)")
+				s.write("kept.html", "an earlier report")
+				s.gyre("report "+x.file+" -o kept.html --skip TestAtomic", exitInconclusive, "no verdict")
+				if page := contentOf(t, filepath.Join(s.dir, "kept.html")); page != "an earlier report" {
+					t.Error("a report without the failure has replaced an earlier one")
+				}
 			} else {
 				s.gyre("debug "+x.file, exitBadUsage, "Use: gyre trace "+x.file) // The test has no terminal.
 			}
 			s.gyre("shrink --budget 20 "+x.file, exitOK, strings.TrimSuffix(x.file, ".trace"))
+			if x.name == "programs" { // It was as small as can be.
+				s.gyre("fuzz bank/bnak.txt", exitBadUsage, "did you mean bank/bank.txt?")
+				if after := contentOf(t, filepath.Join(s.dir, x.file)); after != before {
+					t.Errorf("shrinking has changed\n%s\nto\n%s", before, after)
+				}
+			}
 			for k, verb := range []string{"run", "replay", "fuzz"} {
 				for _, asJSON := range longtest.Or([]bool{(i+k)%2 == 1}, []bool{false, true}) {
 					s.checkOutput(verb, x, asJSON)

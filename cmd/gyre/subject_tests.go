@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,7 +20,9 @@ import (
 	"gyre/internal/gosim/gotest"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/schedule"
+	"gyre/internal/report/reportfile"
 	"gyre/internal/report/testreport"
+	"gyre/internal/safefile"
 	"gyre/scenarios"
 	"gyre/sim"
 )
@@ -292,12 +295,25 @@ func (s savedSchedule) trace(cmd *cobra.Command, f *traceFlags) error {
 }
 
 func (s savedSchedule) report(cmd *cobra.Command, f *reportFlags) error {
-	output, err := filepath.Abs(f.output)
+	if err := reportfile.Writable([][2]string{{"--output", f.output}}); err != nil {
+		return err
+	}
+	// gyre test writes its page however it ends. One without the failure must not replace an earlier report.
+	dir, err := os.MkdirTemp("", "gyre-report")
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	if _, err := s.reproduce(cmd, func(t *testFlags) { t.ci.HTML = output }); err != nil {
+	defer os.RemoveAll(dir)
+	draft := filepath.Join(dir, "report.html")
+	if _, err := s.reproduce(cmd, func(t *testFlags) { t.ci.HTML = draft }); err != nil {
 		return err
+	}
+	page, err := os.ReadFile(draft)
+	if err == nil {
+		err = safefile.Replace(f.output, string(page))
+	}
+	if err != nil {
+		return cli.Usage("--output: %w", err)
 	}
 	return f.announce(cmd)
 }

@@ -13,7 +13,7 @@ func TestClosestNameToleratesTypos(t *testing.T) {
 	for name, want := range map[string]string{
 		"leder-spin": "leader-spin", "leader": "leader-spin", "LATE-POLICY": "late-policy", "zebra": "", "": "",
 	} {
-		if got := closestName(name, have); got != want {
+		if got := Closest(name, have); got != want {
 			t.Errorf("nearest(%q) = %q, want %q", name, got, want)
 		}
 	}

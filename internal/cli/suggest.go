@@ -13,16 +13,16 @@ func Hint(name string, have []string) string {
 
 // Near is like Hint for long lists: all says where to find the valid names.
 func Near(name string, have []string, all string) string {
-	if like := closestName(name, have); like != "" {
+	if like := Closest(name, have); like != "" {
 		return fmt.Sprintf(" (did you mean %s? %s)", like, all)
 	}
 	return fmt.Sprintf(" (%s)", all)
 }
 
-// closestName returns the candidate with the smallest edit distance from name, ignoring case. A transposition or a
+// Closest returns the candidate with the smallest edit distance from name, ignoring case. A transposition or a
 // prefix counts as one edit. It returns "" if every candidate differs by more than a third of the name's length,
-// and by more than one edit.
-func closestName(name string, candidates []string) string {
+// and by more than one edit. Of equally close ones it prefers one that is as long as name.
+func Closest(name string, candidates []string) string {
 	best, bestDistance := "", max(1, len(name)/3)+1
 	for _, candidate := range candidates {
 		d := editDistance(strings.ToLower(name), strings.ToLower(candidate))
@@ -32,7 +32,7 @@ func closestName(name string, candidates []string) string {
 		if strings.HasPrefix(candidate, name) && name != "" {
 			d = min(d, 1)
 		}
-		if d < bestDistance {
+		if d < bestDistance || d == bestDistance && best != "" && len(best) != len(name) && len(candidate) == len(name) {
 			best, bestDistance = candidate, d
 		}
 	}

@@ -25,6 +25,12 @@ func TestHintSuggestsOnlyACloseName(t *testing.T) {
 	}
 }
 
+func TestClosestPrefersAWrongLetterToAMissingOne(t *testing.T) {
+	if got := Closest("--seedz", []string{"--seed", "--seeds"}); got != "--seeds" {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestEditDistanceIsLevenshteins(t *testing.T) {
 	for words, want := range map[[2]string]int{
 		{"", "abc"}: 3, {"abc", "abc"}: 0, {"kitten", "sitting"}: 3, {"flaw", "lawn"}: 2, {"xxab", "ab"}: 2,

@@ -67,8 +67,12 @@ func waiverFile(p *build.Package) string { return filepath.Join(scheduleRoot(p),
 
 // problem returns the problem of a test that has no verdict.
 func (s *subject) problem(t runner.Test, o obstacle, detail string) campaign.Problem {
+	name := s.nameOf(t)
+	if t.Name == runner.GroupName && o == notReached {
+		name = "the tests of " + t.Package.ShortName() + " in one process"
+	}
 	return campaign.Problem{
-		Outcome: cli.Inconclusive, Name: s.nameOf(t), Reason: o.reason, Remedy: o.remedy, Detail: detail,
+		Outcome: cli.Inconclusive, Name: name, Reason: o.reason, Remedy: o.remedy, Detail: detail,
 		Waiver: campaign.Waiver{File: waiverFile(t.Package), Name: t.Name, Kind: o.kind},
 	}
 }

@@ -47,7 +47,9 @@ const copyAdvice = "To reproduce it, copy the lines above into a file beside the
 func printShrunk(w io.Writer, f *program.Finding, end string) {
 	before, runs := cli.Plural(f.From, "directive"), cli.Plural(f.Runs, "run")
 	result := fmt.Sprintf("%s shrunk to %d in %s", before, len(f.Plan.Steps), runs)
-	if len(f.Plan.Steps) == f.From {
+	if f.From == 0 {
+		result = "it has no fault to shrink"
+	} else if len(f.Plan.Steps) == f.From {
 		result = fmt.Sprintf("%s kept after %s of shrinking", before, runs)
 	}
 	fmt.Fprintf(w, "\n%s\n%s; %s\n", display.Scenario(f.Text()), result, end)

@@ -110,6 +110,8 @@ func summary(r *gotest.Result) string {
 	line := cli.Plural(r.Tests(), "test") + " run"
 	switch {
 	case len(r.Passed) == r.Deterministic(): // The numbers of seeds are those of the other tests that passed.
+	case r.Seeds == 0 && r.Tests() == 1:
+		line += " without new seeds"
 	case r.Seeds == 0:
 		line += ", some only with the default schedule"
 	case r.Seeds < r.MostSeeds:

@@ -36,6 +36,9 @@ func Trace(w io.Writer, f *investigate.Failure, o trace.Options) {
 		if !o.ShowNoise && r.Side == source.FailingRun {
 			r.Side = source.Both
 		}
+		if r.Preempted && r.Note == "" {
+			r.Note = "preempted before this"
+		}
 		isSelected := len(o.Nodes) == 0 || slices.Contains(o.Nodes, sim.NodeID(slices.Index(goroutines, who)+1))
 		matches := o.Match == nil || o.Match.MatchString(who+" "+r.Position+" "+r.Code+" "+r.Note)
 		if isSelected && matches && (o.ShowNoise || r.Side != source.PassingRun) {

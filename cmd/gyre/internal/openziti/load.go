@@ -113,6 +113,9 @@ func readScenarioFile(path string) (string, error) {
 		if isBareName := !strings.ContainsAny(path, "/."); isBareName {
 			return "", cli.Usage("unknown scenario %q%s", path, cli.Near(path, builtinNames(), "all: gyre list scenarios"))
 		}
+		if beside, _ := filepath.Glob(filepath.Join(filepath.Dir(path), "*")); cli.Closest(path, beside) != "" {
+			return "", cli.Usage("scenario %s: there is no such file (did you mean %s?)", path, cli.Closest(path, beside))
+		}
 	}
 	return readFile("scenario", path, maxScenarioSize, "give a readable file, or a name from: gyre list scenarios")
 }

@@ -33,6 +33,8 @@ type event struct {
 	number string // the goroutine's number in the schedule, which is the same in both of two compared runs
 	id     string // the goroutine's ID in tracebacks
 	blocks bool   // the goroutine blocks in the operation
+
+	preempted bool // another goroutine runs before this one executes the operation
 }
 
 // sameAs reports whether the same goroutine does the same thing in both events.
@@ -40,7 +42,7 @@ func (e event) sameAs(o event) bool { return e.number == o.number && e.action ==
 
 // row returns the event as a row of a table.
 func (e event) row(side source.Side) source.Row {
-	r := source.Row{Who: source.GoroutineName(e.id), Side: side, Location: e.at}
+	r := source.Row{Who: source.GoroutineName(e.id), Side: side, Location: e.at, Preempted: e.preempted}
 	switch {
 	case e.kind == eventTimer:
 		r.Who, r.Note = "timer", fmt.Sprintf("fires after %s", e.timeout)
@@ -86,7 +88,7 @@ func RecordTraces(w *runner.Worker, t runner.Test, f *Failure) {
 func events(p *source.Tree, steps []overlay.Step) (trace []event) {
 	timers := map[uint64]action{}             // the action for the firing of each timer, by its address
 	nextTimeout := map[string]time.Duration{} // of the timer that each goroutine is about to set
-	for _, s := range steps {
+	for i, s := range steps {
 		e := event{number: s.Number, id: s.ID}
 		moduleFrame := slices.IndexFunc(s.At, p.InModule)
 		switch {
@@ -116,6 +118,8 @@ func events(p *source.Tree, steps []overlay.Step) (trace []event) {
 		default:
 			e.at = p.Locate(s.At[moduleFrame])
 			e.blocks = s.Event == overlay.EventBlock
+			// The runtime records each time that a goroutine blocks, so any other end of its turn is a preemption.
+			e.preempted = s.Event == overlay.EventOperation && i+1 < len(steps) && steps[i+1].Number != s.Number
 			if s.Event == overlay.EventTimerSet {
 				timers[s.Object] = action{eventTimer, e.at, roundTimeout(nextTimeout[s.Number])}
 				delete(nextTimeout, s.Number)
@@ -129,7 +133,7 @@ func events(p *source.Tree, steps []overlay.Step) (trace []event) {
 // appendOrMergeEvent appends e to trace, or merges it into the last event if it repeats that.
 func appendOrMergeEvent(trace []event, e event) []event {
 	if last := len(trace) - 1; last >= 0 && trace[last].sameAs(e) {
-		trace[last].blocks = trace[last].blocks || e.blocks
+		trace[last].blocks, trace[last].preempted = trace[last].blocks || e.blocks, e.preempted
 		return trace
 	}
 	return append(trace, e)

@@ -37,7 +37,7 @@ func TestStepsBecomeEventsInTheModule(t *testing.T) {
 	f := &Failure{failingTrace: events(&fakerun.Package(t).Tree, []overlay.Step{
 		step(does, 0, "io/io.go:1"),
 		step(does, 0, "io/io.go:1", fakebin.LineAt(4), fakebin.LineAt(10)), step(overlay.EventBlock, 0, fakebin.LineAt(4)),
-		step(does, 0, fakebin.LineAt(4)),
+		step(does, 0, fakebin.LineAt(4)), step(overlay.EventBlock, 0, "io/io.go:1"),
 		other,
 		{Event: overlay.EventDuration, Number: "1", After: time.Second - 3},
 		step(does, 2, fakebin.LineAt(5)), step(sets, 1, fakebin.LineAt(5)),
@@ -47,7 +47,7 @@ func TestStepsBecomeEventsInTheModule(t *testing.T) {
 	})}
 	check.Equal(t, "trace", f.Trace(), []source.Row{
 		{Who: "g8", Side: source.Both, Location: fakerun.ShownAt(4), Note: "blocks"},
-		{Who: "g9", Side: source.Both, Location: fakerun.ShownAt(4), Note: ""},
+		{Who: "g9", Side: source.Both, Location: fakerun.ShownAt(4), Preempted: true},
 		{Who: "g8", Side: source.Both, Location: fakerun.ShownAt(5), Note: ""},
 		{Who: "g8", Side: source.Both, Location: fakerun.ShownAt(6), Note: ""},
 		{Who: "timer", Side: source.Both, Location: fakerun.ShownAt(5), Note: "fires after 1s"},

@@ -22,6 +22,8 @@ type Row struct {
 	Side Side
 	Location
 	Note string // what happens there, if the table's heading does not say so
+
+	Preempted bool // another goroutine runs before this one executes the line
 }
 
 // GoroutineName returns the short name of the goroutine that has this ID in tracebacks.
