@@ -92,7 +92,7 @@ type Checker struct {
 	// See exercise.go and obstacle.go.
 	exercise      exercise
 	blockages     map[requestTarget]blockage
-	lacks         map[string]lack // by its description
+	lacks         map[string]*lack // by its description
 	errors        errorStreak
 	lastError     string // the operator's last line of output that logs an error
 	pastObstacles []obstacle
@@ -132,7 +132,7 @@ func NewChecker(reference *Reference, ignores []Ignore) *Checker {
 		reference: reference, ignores: ignores, objects: map[protocol.Object]*object{},
 		deleted: map[protocol.Object]bool{}, generated: generatedNames{},
 		broods: map[brood]int{}, sizes: map[protocol.Object]int{}, blockages: map[requestTarget]blockage{},
-		lacks: map[string]lack{},
+		lacks: map[string]*lack{},
 		exercise: exercise{
 			byID: map[protocol.Object]*workloadObject{}, byUID: map[string]*workloadObject{}, writes: map[string]int{},
 		},

@@ -123,21 +123,15 @@ func (c *Checker) Idle() string {
 }
 
 // Untested returns why a run without faults has left the operator's main work untested, or "". Either the operator is
-// idle, or an object of the workload is not ready and something is in its way, or none has ever been ready.
+// idle, or something is in its way, or no object of the workload has ever been ready.
 func (c *Checker) Untested(now sim.Time) string {
 	if why := c.Idle(); why != "" {
 		return why
 	}
-	laggard := c.laggard()
-	for _, in := range c.obstacles(now) {
-		held := laggard
-		if owner := c.exercise.byUID[in.ownerUID]; owner != nil {
-			held = owner
-		}
-		if held.state == silent || held.state == notReady || held.state == unclear && in.isStrong {
-			return cli.Printable("the operator may still be waiting: " + in.text)
-		}
+	if waits := c.waits(now); len(waits) > 0 {
+		return cli.Printable(mayBeWaiting + waits[0].text)
 	}
+	laggard := c.laggard()
 	wasReady := func(o *workloadObject) bool { return o.isManaged && o.wasReady }
 	switch {
 	case slices.ContainsFunc(c.exercise.objects, wasReady) || laggard.state != notReady:
@@ -146,6 +140,23 @@ func (c *Checker) Untested(now sim.Time) string {
 		return cli.Printable(fmt.Sprintf("%s was deleted before it became ready: %s", laggard.id, laggard.why))
 	}
 	return cli.Printable(fmt.Sprintf("%s never became ready: %s", laggard.id, laggard.why))
+}
+
+const mayBeWaiting = "the operator may still be waiting: "
+
+// waits returns the obstacles that count, given how far the objects of the workload have come.
+func (c *Checker) waits(now sim.Time) (waits []obstacle) {
+	laggard := c.laggard()
+	for _, in := range c.obstacles(now) {
+		held := laggard
+		if owner := c.exercise.byUID[in.ownerUID]; owner != nil {
+			held = owner
+		}
+		if held.state == silent || held.state == notReady || held.state == unclear && in.isStrong || in.isNeeded {
+			waits = append(waits, in)
+		}
+	}
+	return waits
 }
 
 // laggard returns the managed object of the workload that has come least far. Objects of a resource that never has a

@@ -20,6 +20,9 @@ type obstacle struct {
 	// isStrong is set if it nearly always stops an operator. Other obstacles count only where the status of an object
 	// says that it is not ready, or where there is no status at all.
 	isStrong bool
+	// isNeeded is set if the operator has shown that it cannot do without what is lacking. That counts even where the
+	// status says ready, which often describes only the pods.
+	isNeeded bool
 }
 
 // minWait is how long something must last to be an obstacle. The cluster takes a few seconds for what it does complete.
@@ -79,7 +82,7 @@ func (c *Checker) incompletion(o *object, now sim.Time) *obstacle {
 	if k.isDone(o.fields) {
 		return nil
 	}
-	return &obstacle{o.id.String() + " " + k.lack, o.ownerUID(), k.isStrong}
+	return &obstacle{text: o.id.String() + " " + k.lack, ownerUID: o.ownerUID(), isStrong: k.isStrong}
 }
 
 // minRetries is how many failures in a row show that an operator needs what fails.
@@ -113,22 +116,50 @@ func (c *Checker) noteAnswer(at sim.Time, r *protocol.Request) {
 	case r.Code == http.StatusNotFound && r.Subresource != "" && o == nil:
 	case r.NeedsContainer():
 		text := fmt.Sprintf("it needs %s of %s, but no container runs", r.Subresource, r.Object)
-		c.lacks[text] = lack{last: at, isStrong: true}
+		l := c.noteLack(at, text)
+		l.isStrong, l.isNeeded = true, l.isNeeded || l.isPersistent()
 	case isGoing(protocol.Object{Resource: "namespaces", Name: r.Namespace}), c.isIgnored(r.Resource, ""):
 	default:
 		c.blockages[target] = blockage{r, c.blockages[target].count + 1}
 	}
 }
 
+// attempts are the repetitions of one failure.
+type attempts struct {
+	first, last sim.Time
+	count       int
+}
+
+func (s *attempts) add(at sim.Time) {
+	if s.count == 0 {
+		s.first = at
+	}
+	s.last, s.count = at, s.count+1
+}
+
+// isPersistent reports whether the operator has kept trying.
+func (s *attempts) isPersistent() bool {
+	return s.count >= minRetries && s.last.Sub(s.first) >= minWait
+}
+
 // A lack is something that the operator has asked for, and that only a real cluster has.
 type lack struct {
-	last     sim.Time
-	isStrong bool
+	attempts
+	isStrong, isNeeded bool // see obstacle
+}
+
+// noteLack records another attempt to get what a text describes, and returns the lack.
+func (c *Checker) noteLack(at sim.Time, text string) *lack {
+	if c.lacks[text] == nil {
+		c.lacks[text] = &lack{}
+	}
+	c.lacks[text].add(at)
+	return c.lacks[text]
 }
 
 // Unreachable records that a connection of the operator was refused, because no container runs and the scenario names
 // no fake. Many operators only report the health of what they connect to, so that alone need not stop them.
-func (c *Checker) Unreachable(at sim.Time, description string) { c.lacks[description] = lack{last: at} }
+func (c *Checker) Unreachable(at sim.Time, description string) { c.noteLack(at, description) }
 
 // Lacking returns something that the operator waits for in vain because the cluster is simulated, or "". That is an
 // object which nobody completes, or what it has asked for within the given period.
@@ -146,10 +177,27 @@ func (c *Checker) Lacking(now sim.Time, period sim.Duration) string {
 	return ""
 }
 
+// Incomparable returns why it proves nothing if this run ends in another state than the runs without faults, or "".
+// Either those have not come to their end, or this one has asked within the given period for something that the
+// cluster lacks and that they did not need.
+func (c *Checker) Incomparable(now sim.Time, period sim.Duration) string {
+	if c.reference == nil {
+		return ""
+	}
+	if c.reference.waitsFor != "" {
+		return "without faults " + mayBeWaiting + c.reference.waitsFor
+	}
+	for _, text := range unionOfKeys(c.lacks, nil) {
+		if now.Sub(c.lacks[text].last) <= period && !c.reference.lacks[c.mask(text)] {
+			return mayBeWaiting + text
+		}
+	}
+	return ""
+}
+
 // An errorStreak is the errors that the operator has logged since its last write.
 type errorStreak struct {
-	first, last sim.Time
-	count       int
+	attempts
 	line        string // the last one
 	isReconcile bool   // that line says that a reconciler has failed
 }
@@ -157,17 +205,20 @@ type errorStreak struct {
 // LoggedError records a line in which the operator reports an error. isReconcile says that it is from a reconciler.
 func (c *Checker) LoggedError(at sim.Time, line string, isReconcile bool) {
 	s := &c.errors
-	if s.count == 0 {
-		s.first = at
-	}
-	s.last, s.count, c.lastError = at, s.count+1, line
+	s.add(at)
+	c.lastError = line
 	if isReconcile || !s.isReconcile {
 		s.line, s.isReconcile = line, isReconcile
+	}
+	if isReconcile && s.isPersistent() { // What it keeps asking for meanwhile is the likely cause.
+		for _, l := range c.lacks {
+			l.isNeeded = l.isNeeded || l.last >= s.first
+		}
 	}
 }
 
 func (s errorStreak) obstacle() *obstacle {
-	if s.count < minRetries || s.last.Sub(s.first) < minWait {
+	if !s.isPersistent() {
 		return nil
 	}
 	return &obstacle{text: fmt.Sprintf("it keeps failing, last with: %.1000s", s.line), isStrong: s.isReconcile}
@@ -205,16 +256,16 @@ func (c *Checker) noteObstacles(w *Write, old, updated *object) {
 
 // obstacles returns all that are there now, or were until a deletion. The most definite come first.
 func (c *Checker) obstacles(now sim.Time) (all []obstacle) {
-	attempts := map[string]int{} // Each attempt to create an object with a generated name is for another target.
+	counts := map[string]int{} // Each attempt to create an object with a generated name is for another target.
 	for _, b := range c.blockages {
-		attempts[b.last.Verb+" "+b.last.Target()] += b.count
+		counts[b.last.Verb+" "+b.last.Target()] += b.count
 	}
 	for _, b := range c.blockages {
-		isStrong := attempts[b.last.Verb+" "+b.last.Target()] >= minRetries
+		isStrong := counts[b.last.Verb+" "+b.last.Target()] >= minRetries
 		all = append(all, obstacle{text: "the API server refuses " + DescribeRequest(b.last), isStrong: isStrong})
 	}
 	for text, l := range c.lacks {
-		all = append(all, obstacle{text: text, isStrong: l.isStrong})
+		all = append(all, obstacle{text: text, isStrong: l.isStrong, isNeeded: l.isNeeded})
 	}
 	slices.SortFunc(all, func(a, b obstacle) int { return cmp.Compare(a.text, b.text) })
 	for _, o := range c.sortedObjects() {

@@ -21,6 +21,8 @@ type Summary struct {
 	writes      []*Write
 	isReady     map[string]bool // at the end, for each managed object of the workload, by name
 	isIdle      bool
+	lacks       map[string]bool // what the operator has asked for in vain, masked
+	waitsFor    string          // an obstacle that has almost certainly stopped the operator, or ""
 }
 
 // IsIdle reports whether the operator has stored nothing in response to the workload.
@@ -42,6 +44,15 @@ func (c *Checker) Summary() *Summary {
 			s.isReady[o.id.String()] = o.state == ready
 		}
 	}
+	s.lacks = map[string]bool{}
+	for text := range c.lacks {
+		s.lacks[c.mask(text)] = true
+	}
+	for _, in := range c.waits(s.LastWrite().Add(QuietPeriod)) {
+		if in.isStrong || in.isNeeded {
+			s.waitsFor = cmp.Or(s.waitsFor, in.text)
+		}
+	}
 	return &s
 }
 
@@ -60,7 +71,9 @@ type Reference struct {
 	lowestPeaks map[siblingGroup]int // of the runs that have such children at all
 	transitions map[transition]bool
 	ends        []snapshot
-	readyRuns   map[string]int // in how many of the runs an object of the workload ends ready, by name
+	readyRuns   map[string]int  // in how many of the runs an object of the workload ends ready, by name
+	lacks       map[string]bool // see Summary
+	waitsFor    string          // in any of the runs
 	// lastCreation is when the operator last created an object in any of the runs.
 	lastCreation sim.Time
 }
@@ -71,7 +84,7 @@ type Reference struct {
 func NewReference(runs []*Summary) *Reference {
 	r := &Reference{
 		peaks: map[siblingGroup]int{}, lowestPeaks: map[siblingGroup]int{}, transitions: map[transition]bool{},
-		readyRuns: map[string]int{},
+		readyRuns: map[string]int{}, lacks: map[string]bool{},
 	}
 	for _, s := range runs {
 		for group, peak := range s.peaks {
@@ -81,7 +94,8 @@ func NewReference(runs []*Summary) *Reference {
 			}
 		}
 		maps.Copy(r.transitions, s.transitions)
-		r.ends = append(r.ends, s.end)
+		maps.Copy(r.lacks, s.lacks)
+		r.ends, r.waitsFor = append(r.ends, s.end), cmp.Or(r.waitsFor, s.waitsFor)
 		for name, isReady := range s.isReady {
 			if isReady {
 				r.readyRuns[name]++

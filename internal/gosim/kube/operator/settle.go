@@ -162,6 +162,19 @@ func (c *clusterRun) violateUnlessWaiting(v *kube.Violation, period sim.Duration
 	c.world.Judge.Outcome.Undecided = cli.Printable(v.Text + ", but the operator may still be waiting: " + lack)
 }
 
+// violateUnlessIncomparable records v, which says that the run ends in another state than those without faults. But if
+// the simulation has kept either side from its end, the run has no verdict.
+func (c *clusterRun) violateUnlessIncomparable(v *kube.Violation) {
+	why := c.checker.Incomparable(c.world.Now(), longestWait)
+	if why == "" {
+		c.violate(v)
+		return
+	}
+	outcome := &c.world.Judge.Outcome
+	outcome.Undecided = cli.Printable("the end state cannot be compared, since " + why)
+	outcome.UndecidedKind = expect.Untested
+}
+
 // checkEnd checks the objects of a Kubernetes cluster whose writes have stopped. It records a violation, or why the run
 // has no verdict. A run without faults that passes goes on to checkFaultFreeEnd.
 func (c *clusterRun) checkEnd() error {
@@ -176,7 +189,7 @@ func (c *clusterRun) checkEnd() error {
 	case v != nil && v.Property == kube.DeletionsFinish:
 		c.violateUnlessWaiting(v, longestWait)
 	case v != nil && !isStuck:
-		c.violate(v)
+		c.violateUnlessIncomparable(v)
 	case isRefused && !c.plan.HasFaults(): // No fault is to blame, so this is an error.
 		return kube.Explain(c.obstacle, c.allManifests)
 	case isRefused:
