@@ -114,7 +114,7 @@ func (c *Checker) noteAnswer(at sim.Time, r *protocol.Request) {
 		delete(c.blockages, target)
 	case r.Code == http.StatusConflict, r.Code == http.StatusNotFound && r.Verb != "create" && o == nil:
 	case r.Code == http.StatusNotFound && r.Subresource != "" && o == nil:
-	case r.NeedsContainer():
+	case r.NeedsContainer() && !r.IsSimulated:
 		text := fmt.Sprintf("it needs %s of %s, but no container runs", r.Subresource, r.Object)
 		l := c.noteLack(at, text)
 		l.isStrong, l.isNeeded = true, l.isNeeded || l.isPersistent()

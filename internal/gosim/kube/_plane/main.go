@@ -73,6 +73,7 @@ func run(ctx context.Context) error {
 		return fmt.Errorf("API server: %w", err)
 	}
 	p := proxy.New(withoutGracePeriods(api), report)
+	p.Execs = setup.Execs
 	if !isFirstStart && !setup.Full { // With setup.Full, the real watch cache does that.
 		p.ExpireAll()
 	}

@@ -161,6 +161,11 @@ func serverConfig(ctx context.Context, setup *protocol.Setup) (*app.Config, erro
 	builtIn.RESTOptionsGetter = reportingOptions{builtIn.RESTOptionsGetter}
 	custom.CRDRESTOptionsGetter = reportingOptions{custom.CRDRESTOptionsGetter}
 	injectStorageFaults(c)
+	if len(setup.Execs) > 0 {
+		if err := serveExecs(c); err != nil {
+			return nil, err
+		}
+	}
 	if !setup.Full {
 		builtIn.SkipOpenAPIInstallation = true
 		c.ApiExtensions.GenericConfig.SkipOpenAPIInstallation = true

@@ -335,7 +335,7 @@ func (c *clusterRun) handleFailure(f *protocol.Failure) (string, error) {
 const writerDowntime = 5 * sim.Second
 
 // handleRequest passes an API request of the operator to the checker, and notes the injected fault that struck it, if
-// any. It returns a line for the trace if the request was struck or has failed, and otherwise "".
+// any. It returns a line for the trace if the request was struck, has failed or is an exec, and otherwise "".
 func (c *clusterRun) handleRequest(r *protocol.Request) string {
 	failed, struck := r.Code >= http.StatusBadRequest, r.Fault != nil
 	c.noteRetry(r)
@@ -349,12 +349,27 @@ func (c *clusterRun) handleRequest(r *protocol.Request) string {
 	if struck {
 		c.handleStruckFault(r)
 	}
+	if r.NeedsContainer() && !failed {
+		return fmt.Sprintf("%s executes in %s: %q", r.Writer, r.Object, r.Message)
+	}
+	if r.NeedsContainer() && !r.IsSimulated && r.Code >= http.StatusInternalServerError {
+		c.noteMissingContainer(r)
+	}
 	if failed || struck {
 		outcome := &c.world.Judge.Outcome
 		outcome.Refusals = append(outcome.Refusals, expect.Refusal{At: c.world.Now(), Request: r})
 		return kube.DescribeRequest(r)
 	}
 	return ""
+}
+
+// noteMissingContainer tells the user of a request that has failed because no container runs.
+func (c *clusterRun) noteMissingContainer(r *protocol.Request) {
+	note := "requests for " + r.Target() + " fail, since no container runs"
+	if r.Subresource == "exec" {
+		note += " (write: " + scenario.ExecUsage + ")"
+	}
+	c.world.Judge.AddCaveat(note)
 }
 
 // handleStruckFault records that the injected fault r.Fault has struck request r, and so is not pending any more.

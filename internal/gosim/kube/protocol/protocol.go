@@ -32,6 +32,7 @@ type Setup struct {
 	Sources map[string][]Manifest // what Apply and Delete commands can name
 	// Replicas has the hosts that run an operator, in the order in which a Service tries them.
 	Replicas []Replica
+	Execs    []Pattern // the pods in which the operator's commands succeed
 }
 
 // A Replica is a host that runs an operator.
@@ -167,17 +168,18 @@ type Stored struct {
 	Behind time.Duration `json:",omitempty"`
 }
 
-// A Request is a write request of the operator, or any of its requests that was forbidden or has failed to reach a
-// container.
+// A Request is a write request of the operator, or any of its requests that was forbidden or is for a container.
 type Request struct {
 	Object
 	Subresource string `json:",omitempty"`
 	Verb        string
 	Writer      string
 	Code        int         // the HTTP status that the writer gets
-	Message     string      `json:",omitempty"` // of a refusal
+	Message     string      `json:",omitempty"` // of a refusal, or the command of an exec
 	Denied      bool        `json:",omitempty"` // RBAC has refused it
 	Fault       *WriteFault `json:",omitempty"` // that has struck it
+	// IsSimulated is set for an exec in a pod of Setup.Execs. If it fails, it would in a real cluster, too.
+	IsSimulated bool `json:",omitempty"`
 	// Delay is how long the writer has yet to wait for the reply.
 	Delay time.Duration `json:",omitempty"`
 }

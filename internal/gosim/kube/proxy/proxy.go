@@ -20,6 +20,9 @@ import (
 
 // A Proxy passes requests on to an API server.
 type Proxy struct {
+	// Execs selects the pods in which commands succeed. It must be set before the first request.
+	Execs []protocol.Pattern
+
 	api    http.Handler
 	report func(protocol.Record)
 
@@ -40,13 +43,14 @@ func New(api http.Handler, report func(protocol.Record)) *Proxy {
 	}
 }
 
-// An Origin describes the sender of a request, and what the server's storage is to do to that request.
+// An Origin describes the sender of a request, and what the server is to do to that request.
 type Origin struct {
 	Writer protocol.Writer
 	Behind time.Duration // see protocol.Stored
 
 	Rejected bool   // etcd fails
 	Touches  bool   // the object that is read gets a new resource version
+	Executes bool   // the kubelet answers an exec
 	Expired  string // if not empty, the watch ends at once with an event that has this message and the code 410
 }
 
@@ -78,12 +82,14 @@ func (p *Proxy) Serve(w http.ResponseWriter, r *http.Request, writer protocol.Wr
 	switch {
 	case request.Verb == "watch":
 		p.serveWatch(w, r, request)
+	case request.NeedsContainer():
+		p.serveContainerRequest(w, r, request)
 	case r.Method == http.MethodGet: // a direct read brings the sender's view up to date
 		p.mu.Lock()
 		p.lastRead[v] = time.Now()
 		p.mu.Unlock()
 		p.serveQuietly(w, r, request)
-	case protocol.IsBookkeeping(request.Resource), request.NeedsContainer(): // these are spared faults
+	case protocol.IsBookkeeping(request.Resource): // these are spared faults
 		p.serveQuietly(w, r, request)
 	default:
 		p.serveWrite(w, r, request)
@@ -91,13 +97,13 @@ func (p *Proxy) Serve(w http.ResponseWriter, r *http.Request, writer protocol.Wr
 }
 
 // serveQuietly passes on a request of the operator that no fault applies to, such as a read. It reports the request
-// only if RBAC denies it, or if it fails for lack of a container. A successful write of a lease by another replica than
-// before is reported as a change of leader.
+// only if RBAC denies it. A successful write of a lease by another replica than before is reported as a change of
+// leader.
 func (p *Proxy) serveQuietly(w http.ResponseWriter, r *http.Request, request protocol.Request) {
 	reply := httptest.NewRecorder()
 	p.api.ServeHTTP(reply, r)
 	setResult(&request, reply.Code, reply.Body.Bytes())
-	if request.Denied || request.NeedsContainer() && reply.Code >= http.StatusBadRequest {
+	if request.Denied {
 		p.report(protocol.Record{Request: &request})
 	}
 	if request.Resource == "leases" && request.Name != "" && r.Method != http.MethodGet &&

@@ -21,11 +21,12 @@ import (
 // A scenario with a kubernetes line has a host that runs the control plane of a cluster, and replicas of an operator.
 // This file has its lines, and package kube/operator runs it.
 
-// A Cluster is what the kubernetes, ignore and copy lines of a scenario declare. The copies of a plan share it.
+// A Cluster is what the kubernetes, ignore, exec and copy lines of a scenario declare. The copies of a plan share it.
 type Cluster struct {
 	Full    bool
 	Install []string // paths of the manifests that exist from the start
 	Ignores []kube.Ignore
+	Execs   []protocol.Pattern // the pods in which commands succeed
 	copies  []imageCopy
 
 	// Read reads the manifests at a path. Tests replace it, since the real one has to be built first.
@@ -55,6 +56,9 @@ const (
 	copyUsage       = "copy PATH /PATH"
 )
 
+// ExecUsage is the form of the line that lets commands in pods succeed.
+const ExecUsage = "exec PODS succeeds"
+
 // clusterDeclarations returns the lines without a time that scenarios of a cluster have.
 func clusterDeclarations() []declaration {
 	return []declaration{
@@ -66,6 +70,8 @@ func clusterDeclarations() []declaration {
 		{copyUsage, "Gives the operator a file or directory at an absolute path, as COPY in its Dockerfile does.",
 			(*Plan).parseCopy},
 		{fakeUsage, "A host that answers at the names and addresses of these Services and pods.", (*Plan).parseFake},
+		{ExecUsage, "Each command that the operator executes in these pods prints nothing and succeeds.",
+			(*Plan).parseExec},
 	}
 }
 
@@ -140,6 +146,9 @@ func (c *Cluster) String() string {
 	}
 	for _, i := range c.Ignores {
 		text += strings.TrimRight("\nignore "+i.Resource+" "+i.Field, " ")
+	}
+	for _, pods := range c.Execs {
+		text += "\nexec pods/" + string(pods) + " succeeds"
 	}
 	for _, image := range c.copies {
 		text += "\ncopy " + image.source + " " + image.target
@@ -230,6 +239,27 @@ func (p *Plan) parseIgnore(rest string) error {
 	}
 	c := p.Cluster()
 	c.Ignores = append(c.Ignores, kube.Ignore{Resource: resource, Field: field})
+	return nil
+}
+
+// parseExec parses the rest of an exec line, "PODS succeeds". The pods are named as for a fake.
+func (p *Plan) parseExec(rest string) error {
+	errUsage := errors.New("exec: write " + ExecUsage + ", as in exec pods/db-* succeeds")
+	words := strings.Fields(rest)
+	switch {
+	case len(words) < 2 || words[len(words)-1] != "succeeds":
+		return errUsage
+	case !p.HasCluster():
+		return fmt.Errorf("exec: %w", errNoCluster)
+	}
+	c := p.Cluster()
+	for word := range strings.SplitSeq(strings.Join(words[:len(words)-1], " "), ",") {
+		name, isPod := strings.CutPrefix(strings.TrimSpace(word), "pods/")
+		if !isPod || !protocol.Pattern(name).IsValid() {
+			return errUsage
+		}
+		c.Execs = append(c.Execs, protocol.Pattern(name))
+	}
 	return nil
 }
 

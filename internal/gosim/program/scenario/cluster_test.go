@@ -13,6 +13,7 @@ func TestClusterScenarioIsPrintedAsItIsParsed(t *testing.T) {
 	const text = `kubernetes 1.37 full with crd.yaml,a.yaml
 ignore widgets .status.lastSync
 ignore events
+exec pods/shop/db-* succeeds
 copy a.yaml /etc/a.yaml
 operator op1,op2 runs ./manager --leader-elect
 operator other at 20s runs ./other
@@ -51,6 +52,9 @@ func TestMistakesInAClusterScenarioAreExplained(t *testing.T) {
 		programtest.ClusterHead + "1s expire-watch pods/status for=1s\n": `"pods/status" is no resource`,
 		programtest.ClusterHead + "ignore widgets status\n":              "operator.txt:3: ignore: write ignore RESOURCE [FIELD]",
 		programtest.ClusterHead + "operator leader runs ./manager\n":     "the name leader is taken",
+		programtest.ClusterHead + "exec pods/a\n":                        "operator.txt:3: exec: write exec PODS succeeds",
+		programtest.ClusterHead + "exec pods/a,services/a succeeds\n":    "operator.txt:3: exec: write exec PODS succeeds",
+		"exec pods/a succeeds\n":                                         "operator.txt:1: exec: it needs a cluster",
 		programtest.ClusterHead + "copy gone /gone\n":                    "operator.txt:3: copy gone: ",
 		programtest.ClusterHead + "copy a.yaml a.yaml\n":                 "operator.txt:3: copy: write copy PATH /PATH",
 		programtest.ClusterHead + "kubernetes 1.37\n":                    "there is a host named kube already",

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/tls"
 	"encoding/json"
+	"io"
 	"net/http"
 	"os"
 	"strings"
@@ -21,6 +22,8 @@ const (
 	pods       = "/api/v1/namespaces/default/pods"
 )
 
+var server = "https://" + os.Getenv("KUBERNETES_SERVICE_HOST") + ":" + os.Getenv("KUBERNETES_SERVICE_PORT")
+
 var client = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 
 func open(method, path string, body object) (*http.Response, error) {
@@ -28,13 +31,28 @@ func open(method, path string, body object) (*http.Response, error) {
 	if body == nil {
 		content = nil
 	}
-	url := "https://" + os.Getenv("KUBERNETES_SERVICE_HOST") + ":" + os.Getenv("KUBERNETES_SERVICE_PORT") + path
-	request, _ := http.NewRequest(method, url, bytes.NewReader(content))
+	request, _ := http.NewRequest(method, server+path, bytes.NewReader(content))
 	request.Header.Set("Content-Type", "application/json")
 	if method == http.MethodPatch {
 		request.Header.Set("Content-Type", "application/merge-patch+json")
 	}
 	return client.Do(request)
+}
+
+// readWebSocket opens a stream as client-go does for exec, and returns all frames that the server sends.
+func readWebSocket(path string) string {
+	request, _ := http.NewRequest(http.MethodGet, server+path, nil)
+	request.Header = http.Header{
+		"Connection": {"Upgrade"}, "Upgrade": {"websocket"}, "Sec-Websocket-Version": {"13"},
+		"Sec-Websocket-Key": {"AAAAAAAAAAAAAAAAAAAAAA=="}, "Sec-Websocket-Protocol": {"v5.channel.k8s.io"},
+	}
+	response, err := client.Do(request)
+	if err != nil {
+		return ""
+	}
+	defer response.Body.Close()
+	frames, _ := io.ReadAll(response.Body)
+	return string(frames)
 }
 
 // do makes one request. The code is 0 if there is no reply.
