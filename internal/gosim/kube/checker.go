@@ -50,6 +50,8 @@ type Violation struct {
 	Text     string   // names the object, the field and the writers
 	Writes   []*Write // the writes that show it, oldest first
 	Notes    []string // further evidence
+	// Surplus is the resource of which too many objects are left at the end, if that is the failure.
+	Surplus string
 	// Runaway is set if the operator writes as fast as it can, so that going on would only burn CPU time.
 	Runaway bool
 }

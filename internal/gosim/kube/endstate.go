@@ -117,6 +117,7 @@ func agreed[R any, T comparable](runs []R, get func(R) T) (T, bool) {
 type difference struct {
 	family, class, text string
 	write               *Write // the last one that concerns it, or nil
+	surplus             string // see Violation
 }
 
 // differences compares the objects with those at the end of the runs without faults.
@@ -173,6 +174,9 @@ func poolRandomNames(ends []snapshot, now snapshot) (pooled []snapshot) {
 func (c *Checker) describeNumber(name string, have, want family) difference {
 	resource := slices.Concat(have, want)[0].resource
 	d := difference{family: name, class: resource + " differ in number", write: c.lastWriteOf(name)}
+	if len(have) > len(want) {
+		d.surplus = resource
+	}
 	switch {
 	case name == resource:
 		d.text = fmt.Sprintf("there are %d %s with varying names; without faults there are %d", len(have), name, len(want))
@@ -236,7 +240,7 @@ func compareFields(name string, now family, references []family) (found []differ
 			expected = "set"
 		}
 		text := fmt.Sprintf("%s %s is %s; without faults it is %s", name, path, actual, expected)
-		d := difference{name, now[0].resource + " " + path, text, write}
+		d := difference{family: name, class: now[0].resource + " " + path, text: text, write: write}
 		if !ok || strings.HasPrefix(want, maskedTime) || strings.HasPrefix(have, maskedTime) {
 			minor = append(minor, d)
 		} else {
@@ -316,7 +320,8 @@ func compareCombinations(name string, now family, references []family, paths []s
 			}
 			text := fmt.Sprintf("%s has %d with %s; without faults it has %d", name, have[combination],
 				strings.Join(shown, " and "), want[combination])
-			return []difference{{name, m.resource + " combine their fields otherwise", text, m.creation}}
+			class := m.resource + " combine their fields otherwise"
+			return []difference{{family: name, class: class, text: text, write: m.creation}}
 		}
 	}
 	return nil
@@ -354,6 +359,7 @@ func (c *Checker) compareEndState() *Violation {
 		return nil
 	}
 	v := &Violation{Property: SameEndState, Evidence: evidence.Deadline, Class: found[0].class, Text: found[0].text}
+	v.Surplus = found[0].surplus
 	// As evidence, show the write behind the first difference, the later writes to the same objects, and the operator's
 	// last failed request since then.
 	since := sim.Time(0)

@@ -394,6 +394,11 @@ func (c *clusterRun) violate(v *kube.Violation) {
 		Property: v.Property, Rung: v.Evidence.String(), Host: kube.Host, Text: v.Text + c.circumstance, Class: v.Class,
 		Probe: c.probing,
 	}
+	if v.Surplus != "" { // A duplicate that stays is one bug, not two.
+		violation.FollowsFrom = func(earlier *expect.Violation) bool {
+			return earlier.Property == kube.NoExtraChildren && earlier.Class == v.Surplus
+		}
+	}
 	for _, write := range v.Writes {
 		violation.Because = append(violation.Because, fmt.Sprintf("%s  %s", write.At.Clock(), write))
 		violation.Involved = append(violation.Involved, expect.Moment{Host: kube.Host, At: write.At})

@@ -79,6 +79,19 @@ func TestClusterRunsWithAFakeControlPlane(t *testing.T) {
 		}
 	})
 
+	t.Run("a duplicate that stays is one violation, unless its end state was saved", func(t *testing.T) {
+		p := planOf(t, "9s late-watch pods by=2s for=5s\n10s apply a.yaml\n")
+		p.CollectAll = true
+		o, err := program.Run(p)
+		if err != nil || len(o.Violations) != 1 || o.Violation.Property != kube.NoExtraChildren {
+			t.Fatalf("got the violations %v and the error %v", o.Violations, err)
+		}
+		o, err = program.Run(p.WithTarget(finding.Cause{Kind: kube.SameEndState, Message: "pods differ in number"}))
+		if err != nil || o.Violation == nil || o.Violation.Property != kube.SameEndState {
+			t.Errorf("got the violations %v and the error %v", o.Violations, err)
+		}
+	})
+
 	t.Run("a hot loop is excused only while the cache is stale", func(t *testing.T) {
 		for fault, wantExcused := range map[string]bool{
 			"9s late-watch pods by=2s for=5s": true, "8s late-watch pods by=2s for=1s": true, "7s expire-watch pods for=1s": true,

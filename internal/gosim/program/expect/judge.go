@@ -197,7 +197,11 @@ func stopsAt(p *scenario.Plan, v *Violation) bool {
 // error and exits has one bug, not two, and a cluster whose server has died owes no progress.
 func causesOf(p *scenario.Plan, v *Violation) func(earlier *Violation) bool {
 	IsLiveness := p.IsLiveness(v.Property)
+	isSought := !p.Target.IsZero() && p.Target.SameSymptom(v.Cause) // A saved finding must stay reproducible.
 	return func(earlier *Violation) bool {
+		if v.FollowsFrom != nil && !isSought && v.FollowsFrom(earlier) {
+			return true
+		}
 		exitsAtOnce := v.Property == scenario.Failed && earlier.At == v.At
 		testGivesUp := v.Property == scenario.TestPasses
 		return earlier.Host == v.Host && (exitsAtOnce || testGivesUp) || earlier.Property == scenario.Failed && IsLiveness

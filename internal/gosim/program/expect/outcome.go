@@ -77,6 +77,8 @@ type Violation struct {
 	OfHistory bool `json:"-"`
 	// Probe says what the probe of an operator was doing to provoke it, as in "delays all watches by 1.1s", or is empty.
 	Probe string `json:"-"`
+	// FollowsFrom, if it is set, reports whether this violation is only a consequence of an earlier one.
+	FollowsFrom func(earlier *Violation) bool `json:"-"`
 
 	Cause finding.Cause `json:"-"` // see CauseOf
 }
