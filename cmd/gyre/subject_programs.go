@@ -7,13 +7,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/cmd/gyre/internal/command"
 	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/scenarios"
-	"gyre/sim"
 )
 
 // programsSubject is the real programs that gyre build makes, which includes Kubernetes operators. The files whose
@@ -56,9 +56,9 @@ type programsScenario struct {
 // applySeed gives the scenario the seed of --seed.
 func (s *programsScenario) applySeed(cmd *cobra.Command) error {
 	if text := cmd.Flags().Lookup("seed").Value.String(); text != "" {
-		seed, err := sim.ParseSeed(text)
+		seed, _, err := command.SelectSeeds(text, "", "")
 		if err != nil {
-			return cli.Usage("--seed: %w", err)
+			return err
 		}
 		s.plan.Seed = seed
 	}

@@ -98,7 +98,18 @@ func TestFieldWhoseValueVariesMustStillBeThere(t *testing.T) {
 	wantEndState(t, counted, func(s *script, _ int) { s.put("user", "orders/a", `{'spec':{'replicas':2}}`) },
 		"orders/a .status.readyReplicas is not set; without faults it is set")
 	notes := referenceOf(t, counted).Doubts()
-	if len(notes) != 1 || !strings.HasPrefix(notes[0], "only some runs without faults end with orders/a ready") {
+	if len(notes) != 2 || !strings.HasPrefix(notes[0], "only some runs without faults end with orders/a ready") ||
+		!strings.HasSuffix(notes[1], ": orders/a .status.readyReplicas") {
+		t.Errorf("got the notes %q", notes)
+	}
+}
+
+func TestNoteNamesTheValuesThatAreNotCompared(t *testing.T) {
+	notes := referenceOf(t, func(s *script, run int) {
+		s.put("op1", "secrets/a", `{'data':{'user':'admin','password':'p%d'}}`, run)
+		s.put("op1", "deployments/a", `{'spec':{'replicas':1,'hash':'h%d'}}`, run)
+	}).Doubts()
+	if len(notes) != 1 || !strings.HasSuffix(notes[0], "right: deployments/a .spec.hash, secrets/a .data.password") {
 		t.Errorf("got the notes %q", notes)
 	}
 }

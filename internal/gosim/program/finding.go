@@ -19,6 +19,9 @@ import (
 // Text formats the finding as a scenario file that lies beside its programs.
 func (f *Finding) Text() string { return f.TextAt(filepath.Join(f.Plan.Dir, f.Plan.Name)) }
 
+// Scenario is like Text, but lacks the lines that record the cause and the acceptance.
+func (f *Finding) Scenario() string { return f.bodyAt(filepath.Join(f.Plan.Dir, f.Plan.Name)) }
+
 // TextAt formats the finding as a scenario file that is to be saved at path. The file begins with people's notes and a
 // description of the violation. Programs are looked up beside the scenario, so a file that is saved in another
 // directory also records the relative path of the original scenario (its origin).

@@ -88,7 +88,7 @@ func (p *Printer) Found(f *campaign.Failure[*program.Case]) {
 		Because(p.out, found.Violation, e)
 	case f.Finding.State == finding.Preexisting:
 		printExplanation(p.out, e)
-		printShrunk(p.out, found, "the base has it too, so it is not saved\n"+copyAdvice)
+		printShrunk(p.out, found, found.Text(), "the base has it too, so it is not saved\n"+copyAdvice)
 	default:
 		printExplanation(p.out, e)
 		Shrunk(p.out, found, f.File)

@@ -32,19 +32,19 @@ func showShrinking(l *cli.Live, f *program.Finding) {
 // Shrunk prints a shrunk finding, and the command that reproduces it or continues shrinking. file is where it was
 // saved, or empty if that failed.
 func Shrunk(w io.Writer, f *program.Finding, file string) {
-	end := "reproduce it with: " + program.RunCommand(file)
+	text, end := f.Scenario(), "reproduce it with: "+program.RunCommand(file)
 	if file == "" {
-		end = "it could not be saved\n" + copyAdvice
+		text, end = f.Text(), "it could not be saved\n" + copyAdvice
 	} else if f.Stopped {
 		end = "shrinking stopped early\ncontinue with: gyre shrink " + program.QuotePath(file)
 	}
-	printShrunk(w, f, end)
+	printShrunk(w, f, text, end)
 }
 
 const copyAdvice = "To reproduce it, copy the lines above into a file beside the programs."
 
-// printShrunk prints the scenario of a finding and what shrinking has achieved, followed by end.
-func printShrunk(w io.Writer, f *program.Finding, end string) {
+// printShrunk prints the text of a finding and what shrinking has achieved, followed by end.
+func printShrunk(w io.Writer, f *program.Finding, text, end string) {
 	before, runs := cli.Plural(f.From, "directive"), cli.Plural(f.Runs, "run")
 	result := fmt.Sprintf("%s shrunk to %d in %s", before, len(f.Plan.Steps), runs)
 	if f.From == 0 {
@@ -52,7 +52,7 @@ func printShrunk(w io.Writer, f *program.Finding, end string) {
 	} else if len(f.Plan.Steps) == f.From {
 		result = fmt.Sprintf("%s kept after %s of shrinking", before, runs)
 	}
-	fmt.Fprintf(w, "\n%s\n%s; %s\n", display.Scenario(f.Text()), result, end)
+	fmt.Fprintf(w, "\n%s\n%s; %s\n", display.Scenario(text), result, end)
 }
 
 // Recovered prints, for each simulated power loss, how many disk states (choices of which unsynced writes survive) were

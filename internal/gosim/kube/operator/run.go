@@ -192,7 +192,8 @@ func (c *clusterRun) excuseLoop(v *kube.Violation) {
 	for _, d := range c.watchFaults {
 		c.soon(func() { c.endWatchFault(d) })
 	}
-	c.world.Judge.AddCaveat("a hot loop is no violation while a fault keeps the operator's cache stale: " + v.Class)
+	c.world.Judge.AddCaveat("there was a hot loop (" + v.Class + "), which is no violation while a fault keeps the " +
+		"operator's cache stale: it may recreate what the garbage collector deletes")
 }
 
 // sendWatchFault tells the control plane the combined effect of the faults of a resource's watches.

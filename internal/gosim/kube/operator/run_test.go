@@ -101,7 +101,7 @@ func TestClusterRunsWithAFakeControlPlane(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			isNoted := strings.Contains(strings.Join(o.Unjudged, "\n"), "cache stale: services is created and deleted")
+			isNoted := strings.Contains(strings.Join(o.Unjudged, "\n"), "hot loop (services is created and deleted)")
 			if isNoted != wantExcused || (o.Violation == nil) != wantExcused {
 				t.Errorf("%s: got the violation %v and the notes %q", fault, o.Violation, o.Unjudged)
 			}

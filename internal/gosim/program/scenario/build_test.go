@@ -145,7 +145,7 @@ func TestProgramThatGyreDidNotBuildIsRefused(t *testing.T) {
 	for name, want := range map[string]string{
 		"./script":  "is not a Go program",
 		"./dir":     "is a directory (build it with: gyre build)",
-		"./missing": "no such file or directory (build it with: gyre build)",
+		"./missing": "no such file or directory (build it with: gyre build -o ",
 	} {
 		p := planIn(dir, name)
 		p.Bin = ""

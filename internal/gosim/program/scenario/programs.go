@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/assertion"
@@ -163,6 +164,9 @@ func checkProgram(path string) error {
 	err := overlay.CheckBinary(path)
 	if err == nil {
 		return nil
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%w (build it with: gyre build -o %s PACKAGE)", errors.Unwrap(err), cli.Quote(path))
 	}
 	// err advises building the program with Gyre, which does not help if it is written in another language.
 	info, statErr := os.Stat(path)

@@ -2,6 +2,7 @@ package story
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -18,15 +19,16 @@ import (
 func (r *Run) replaceClusterTraffic() {
 	var requests []*act
 	r.acts = slices.DeleteFunc(r.acts, func(a *act) bool {
-		if a.Peer == kube.Host && a.Kind == flow.Message && !strings.HasPrefix(a.Text, "GET ") {
+		switch {
+		case a.Peer != kube.Host || a.Kind != flow.Message:
+		case strings.HasPrefix(a.Text, "GET "):
+			r.clusterReads = append(r.clusterReads, a)
+		default:
 			requests = append(requests, a)
 		}
-		isOfControlPlane := (a.Host == kube.Host || a.Peer == kube.Host) && a.Kind != flow.Fault && a.Kind != flow.Start
-		if isOfControlPlane {
-			delete(r.actOf, a.Event)
-		}
-		return isOfControlPlane
+		return isOfControlPlane(a)
 	})
+	maps.DeleteFunc(r.actOf, func(_ *flow.Event, a *act) bool { return isOfControlPlane(a) })
 	add := func(at sim.Time, writer string, object protocol.Object, text string) *act {
 		e := &flow.Event{At: at, Host: writer, Index: len(r.callers)}
 		r.callers = append(r.callers, nil)
@@ -50,6 +52,29 @@ func (r *Run) replaceClusterTraffic() {
 		}
 	}
 	slices.SortStableFunc(r.acts, func(a, b *act) int { return cmp.Compare(a.At, b.At) })
+}
+
+func isOfControlPlane(a *act) bool {
+	return (a.Host == kube.Host || a.Peer == kube.Host) && a.Kind != flow.Fault && a.Kind != flow.Start
+}
+
+// pickWritesBehind offers the operator's latest writes and failed requests for the objects that a host has read before
+// an act. If that host is a check, these have made the state that it rejects.
+func (t *teller) pickWritesBehind(of *act) {
+	const most = 6
+	if slices.ContainsFunc(t.Writes, func(w *kube.Write) bool { return w.Writer.Name == of.Host }) {
+		return // An operator reads everything.
+	}
+	reads := slices.DeleteFunc(slices.Clone(t.clusterReads), func(a *act) bool { return a.Host != of.Host || a.At > of.At })
+	picked := 0
+	for _, a := range slices.Backward(t.between(0, of.At)) {
+		isRead := func(read *act) bool { return isFor(read.Text, a.object) }
+		isOfProgram := t.Plan.GroupOf(a.Host).Names != nil
+		if picked < most && a.object.Resource != "" && isOfProgram && slices.ContainsFunc(reads, isRead) {
+			t.pick(a, direct)
+			picked++
+		}
+	}
 }
 
 // requestFor returns the request of a host for an object that the control plane is serving at the given time. It

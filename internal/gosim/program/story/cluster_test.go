@@ -88,3 +88,24 @@ func TestWriteHasNoStackIfTwoRequestsMayHaveMadeIt(t *testing.T) {
 		}
 	}
 }
+
+func TestStoryOfACheckShowsTheWritesToWhatItHasRead(t *testing.T) {
+	s := clusterScript(t)
+	secret := s.create("1s", "secrets", "a")
+	s.create("2s", "secrets", "unread")
+	s.Refusals = []expect.Refusal{{At: at("3s"), Request: &protocol.Request{
+		Object: secret.Object, Verb: "create", Writer: "op1", Code: 409, Message: "exists",
+	}}}
+	s.create("4s", "deployments", "a")
+	s.create("5s", "deployments", "b").Writer = protocol.Writer{Name: "deployment-controller", Role: protocol.Cluster}
+	var cause *flow.Event
+	for _, path := range []string{"/apis", "/apis/apps/v1/deployments", "/api/v1/namespaces/default/secrets/a"} {
+		cause = s.respond("10s", s.request("10s", "check1", kube.Host, "GET "+path, cause), "200")
+	}
+	s.violate(s.log("11s", "check1", "wrong password", cause))
+	checkSteps(t, s.tell(undecided).Steps,
+		"1s write op1: creates secrets/a",
+		"3s log op1: create secrets/a: 409 exists",
+		"4s write op1: creates deployments/a",
+		"11s violation check1: wrong password")
+}

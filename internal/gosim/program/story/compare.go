@@ -140,7 +140,7 @@ func describe(bad, good *act, ours, theirs *index) *Difference {
 	s.Decides = true
 	switch {
 	case bad == nil:
-		s.Note = strings.TrimPrefix(s.Note+"; the failing run lacks this", "; ")
+		s.Note = strings.TrimPrefix(s.Note+"; the failing run lacks this here", "; ")
 	case bad.text != good.text:
 		s.Note = strings.TrimPrefix(s.Note+"; instead of "+bad.fullText(), "; ")
 	case s.Text == good.fullText():

@@ -30,7 +30,7 @@ func TestCompareFindsTheFirstDifferenceThatIsNoBystanders(t *testing.T) {
 			s.exchange("2s", "2010ms", "ann", "GET /z", "200")
 		},
 		"2s message ann>shop: missing: GET /a -> 404 *": func(*script) {},
-		"1.5s log db: flushed [the failing run lacks this] *": func(s *script) {
+		"1.5s log db: flushed [the failing run lacks this here] *": func(s *script) {
 			s.log("1500ms", "db", "flushed", nil)
 		},
 	} {

@@ -31,6 +31,8 @@ type Run struct {
 	callers []*flow.Event // by the index of an event: the nearest among it and its causes that is of a client, or nil
 	clients map[string]bool
 	closed  map[end]bool // so far, while the acts are made
+
+	clusterReads []*act // the GET requests to the control plane, which are not among the acts
 }
 
 // An end is the side of a connection that one host has.

@@ -40,6 +40,7 @@ func (t *teller) pickViolation() {
 		}
 	}
 	if last != nil && !isOfHistory && last.wrote == 0 {
+		t.pickWritesBehind(last)
 		t.pickMentions(last)
 		others = append([]*act{last}, others...)
 	}
