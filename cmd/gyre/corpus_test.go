@@ -259,9 +259,7 @@ func TestCorpusBadInput(t *testing.T) {
 	for _, c := range []struct{ args, want string }{
 		{"replay corpus", "corpus corpus: no such file or directory (give a corpus file or a directory of them)"},
 		{"replay " + empty, "there is no saved failure in " + empty + " (gyre test and gyre fuzz save what they find)"},
-		{"replay --colour", `unknown flag "--colour" for gyre replay (did you mean --color? have: --accept, --color, --failfast, ` +
-			`--gcflags, --help, --html, --json, --junit, --known, --ldflags, --leaks, --mod, --modfile, --network, --no-explain, ` +
-			`--race, --sarif, --sarif-at, --short, --skip, --stop-at-first, --summary, --tags, --update, --verbose)`},
+		{"replay --colour", `unknown flag "--colour" for gyre replay (did you mean --color? all: gyre replay --help)`},
 		{"corpus stat", `unknown command "stat" for gyre corpus (did you mean stats? have: baseline, merge, minimise, stats)`},
 		{"corpus stats none", "corpus none: no such file or directory (give a corpus file or a directory of them)"},
 		{"corpus merge", "gyre corpus merge needs directories or files to merge (see gyre corpus merge --help)"},

@@ -112,12 +112,7 @@ func TestBadInput(t *testing.T) {
 			"(have: gyre list faults)"},
 		{"saved failure", "run ../../corpus/" + spinFile + " --update", "--update: ../../corpus/" + spinFile + " is a saved failure " +
 			"(gyre replay --update accepts what has changed)"},
-		{"flag", "run --jsn", `unknown flag "--jsn" for gyre run (did you mean --json? have: --algorithm, ` +
-			`--all, --bug, --certificate, --code, --color, --disk-states, --events, --export, --failfast, --for, ` +
-			`--forks, --gcflags, --help, --history, --html, --json, --junit, --keep, --ldflags, --leaks, --linear-html, --measure, ` +
-			`--mod, --modfile, --network, --no-explain, --order, --race, --run, --sarif, --sarif-at, --seed, --set, --short, ` +
-			`--skip, --stop-at-first, --summary, --svg, --tags, --twice, ` +
-			`--update, --verbose, --without)`},
+		{"flag", "run --jsn", `unknown flag "--jsn" for gyre run (did you mean --json? all: gyre run --help)`},
 		{"no seed", "run --seed=", `--seed: bad seed "": write a decimal number below 2^64, 0x and hex digits, or a ` +
 			`commit hash`},
 		{"no events", "run --events 0", "--events 0: write a number from 1"},

@@ -68,7 +68,11 @@ func TestFoundPrintsTheScenarioAndWhatToDoNext(t *testing.T) {
 		var text, asJSON strings.Builder
 		NewPrinter(&text, cli.NewLive(nil, false), false).Found(f)
 		NewPrinter(&asJSON, cli.NewLive(nil, false), true).Found(f)
-		end := r.Text() + "\n3 directives shrunk to 0 in 2 runs; " + c.want + "\n\n"
+		shown := r.Scenario()
+		if c.file == "" { // The user has to save it, and needs its cause for that.
+			shown = r.Text()
+		}
+		end := shown + "\n3 directives shrunk to 0 in 2 runs; " + c.want + "\n\n"
 		if got := text.String(); !strings.HasPrefix(got, r.Plan.Name+"  violated  ") || !strings.HasSuffix(got, end) ||
 			asJSON.Len() > 0 {
 			t.Errorf("got %q, and %q among JSON; want it to end in %q", got, &asJSON, end)
