@@ -139,7 +139,8 @@ func useFile(kind, path, block string) error {
 
 // tutorialMasks hide what depends on the date or on the machine.
 var tutorialMasks = append([]mask{
-	{`\b[0-9a-f]{16}\b`, "HASH"}, {`(?m)^((?:ok  |FAIL)\t\S+\t)[0-9.]+s`, "${1}WALL"},
+	{`\b[0-9a-f]{16}\b`, "HASH"}, {`in \d+ events`, "in N events"},
+	{`(?m)^((?:ok  |FAIL)\t\S+\t)[0-9.]+s`, "${1}WALL"},
 }, clockMasks...)
 
 // typeCommands runs the commands of a block, and compares their output and exit codes with it. It returns the block,
