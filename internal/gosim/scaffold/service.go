@@ -107,7 +107,9 @@ func (s *serviceProject) propose(others []*command) *Proposal {
 	} else {
 		s.addPlaceForClient()
 	}
-	files = append(files, File{Path: programDir + "/.gitignore", Text: "*\n!.gitignore\n", Summary: "keeps the programs out of git"})
+	files = append(files, File{
+		Path: programDir + "/.gitignore", Text: "*\n!.gitignore\n", Summary: "keeps the programs out of git",
+	})
 	s.Files = append([]File{{Path: serviceScenario, Text: strings.Join(s.lines, "\n") + "\n"}}, files...)
 	s.Commands = append(s.Commands, "gyre run "+serviceScenario, "gyre fuzz "+serviceScenario+" --for 1m")
 	return &s.Proposal

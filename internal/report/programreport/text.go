@@ -34,7 +34,7 @@ func showShrinking(l *cli.Live, f *program.Finding) {
 func Shrunk(w io.Writer, f *program.Finding, file string) {
 	text, end := f.Scenario(), "reproduce it with: "+program.RunCommand(file)
 	if file == "" {
-		text, end = f.Text(), "it could not be saved\n" + copyAdvice
+		text, end = f.Text(), "it could not be saved\n"+copyAdvice
 	} else if f.Stopped {
 		end = "shrinking stopped early\ncontinue with: gyre shrink " + program.QuotePath(file)
 	}

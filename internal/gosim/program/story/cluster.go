@@ -65,7 +65,8 @@ func (t *teller) pickWritesBehind(of *act) {
 	if slices.ContainsFunc(t.Writes, func(w *kube.Write) bool { return w.Writer.Name == of.Host }) {
 		return // An operator reads everything.
 	}
-	reads := slices.DeleteFunc(slices.Clone(t.clusterReads), func(a *act) bool { return a.Host != of.Host || a.At > of.At })
+	isUnrelated := func(read *act) bool { return read.Host != of.Host || read.At > of.At }
+	reads := slices.DeleteFunc(slices.Clone(t.clusterReads), isUnrelated)
 	picked := 0
 	for _, a := range slices.Backward(t.between(0, of.At)) {
 		isRead := func(read *act) bool { return isFor(read.Text, a.object) }
