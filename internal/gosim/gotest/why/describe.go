@@ -256,10 +256,16 @@ func (s *search) relate(a *step, verb string, b *step) string {
 
 // who names the goroutine of a step.
 func (s *search) who(st *step) string {
-	if function := s.activity(st); function != "" {
-		return fmt.Sprintf("%s (%s)", st.actor.name, function)
+	function := s.activity(st)
+	frames := slices.DeleteFunc(slices.Clone(st.shown().own), isGoWrapper)
+	switch {
+	case function == "":
+		return st.actor.name
+	case isClosure(frames[len(frames)-1]) && s.function(frames[len(frames)-1]) == function:
+		// The function that contains it, such as a constructor that starts workers, may have returned long ago.
+		return fmt.Sprintf("%s (func literal in %s)", st.actor.name, function)
 	}
-	return st.actor.name
+	return fmt.Sprintf("%s (%s)", st.actor.name, function)
 }
 
 // activity returns the outermost function of the code under test in which a step is. Failing that, it is the innermost
@@ -280,6 +286,9 @@ func (s *search) activity(st *step) string {
 	}
 	return ""
 }
+
+// isClosure reports whether a frame is that of a function literal.
+func isClosure(f overlay.Frame) bool { return strings.Contains(f.Function, ".func") }
 
 // isGoWrapper reports whether a frame is the one that the compiler generates for the call in a go statement.
 func isGoWrapper(f overlay.Frame) bool { return strings.Contains(f.Function, ".gowrap") }

@@ -95,7 +95,9 @@ func TestExplain(t *testing.T) {
 	endtoend.Test(t)
 	source, err := os.ReadFile("testdata/traps/traps_test.go")
 	check.Must(t, err)
-	fakebin.EnterModule(t, "traps", map[string]string{"traps_test.go": string(source)})
+	worker, err := os.ReadFile("testdata/traps/worker.go")
+	check.Must(t, err)
+	fakebin.EnterModule(t, "traps", map[string]string{"traps_test.go": string(source), "worker.go": string(worker)})
 	p := &traps{source: string(source)}
 	p.tests, p.worker = endtoend.Build(t, build.Config{})
 
@@ -124,6 +126,7 @@ func (p *traps) testNamesDecidingLines(t *testing.T) {
 		"Select":           `select decides.*passes if 1 takes another case`,
 		"MapOrder":         `order of a map decides.*passes if 1 gives the map another order`,
 		"RandomNumber":     `random number decides.*passes if 1 draws another number`,
+		"Worker":           `g\d+ \(func literal in NewWorker\) gets ahead of g\d+.*` + swap,
 	} {
 		// Each failing seed shrinks to another schedule, with another way to go wrong.
 		for _, seed := range longtest.Or([]uint64{1}, []uint64{1, 50, 100, 150, 200, 250}) {

@@ -13,13 +13,13 @@ type operation struct {
 	requests []*act
 }
 
-// subjectPattern matches the word after a verb, without quotes, columns or the query of a URL.
-const subjectPattern = `\s+"?([^\s"(?]+)`
+// operand matches the word after a verb, without quotes, columns or the query of a URL.
+const operand = `\s+"?([^\s"(?]+)`
 
 // These find what a request reads or writes: a table, a key of Redis, or the path of a URL.
 var (
-	readRequest  = regexp.MustCompile(`(?i)^(?:SELECT\s.*?\bFROM|(?:M|H)?GET|HGETALL|EXISTS)` + subjectPattern)
-	writeRequest = regexp.MustCompile(`(?i)^(?:UPDATE|INSERT\s+INTO|DELETE(?:\s+FROM)?|H?SET|DEL|PUT|PATCH)` + subjectPattern)
+	readRequest  = regexp.MustCompile(`(?i)^(?:SELECT\s.*?\bFROM|(?:M|H)?GET|HGETALL|EXISTS)` + operand)
+	writeRequest = regexp.MustCompile(`(?i)^(?:UPDATE|INSERT INTO|DELETE(?: FROM)?|H?SET|DEL|PUT|PATCH)` + operand)
 )
 
 // subjectOf returns what a request is about if it matches the pattern, and otherwise "".

@@ -308,3 +308,20 @@ func TestManyRaces(t *testing.T) {
 		t.Error("many updates were lost")
 	}
 }
+
+// The goroutine that gets ahead is in a function literal of a constructor, which has long returned.
+func TestWorker(t *testing.T) {
+	var state atomic.Int32
+	tasks, done := make(chan func(), 1), make(chan bool)
+	defer close(tasks)
+	NewWorker(tasks)
+	tasks <- func() {
+		state.Store(2) // step
+		close(done)
+	}
+	state.Store(1) // step
+	<-done
+	if state.Load() != 2 {
+		t.Error("the task is still queued")
+	}
+}
