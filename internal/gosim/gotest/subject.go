@@ -261,9 +261,9 @@ func (s *subject) shrinkCase(ctx context.Context, c *testCase, shrink investigat
 	if c.run.Saved { // What a saved file takes comes on top of the time limit.
 		c.time = search.Investigation{ShrinkEnd: time.Now().Add(s.Config.Shrink)}
 	}
-	w, release := s.search.AcquireToInvestigate(c.state, c.test, c.time.SaveCutoff)
+	w, release := s.search.AcquireToInvestigate(c.state, c.test, search.Shrinking, c.time.SaveCutoff)
 	defer release()
-	t, r, isOver := c.test, c.run, s.investigationEnds(ctx, c.test.Package, c.time.ShrinkEnd)
+	t, r, isOver := c.test, c.run, s.investigationEnds(ctx, c.test.Package, search.Shrinking, c.time.ShrinkEnd)
 	// A schedule that is tried may spin, and must be cut off. The replays that confirm the failure must not.
 	w.Cutoff = time.Time{}
 	runsBefore := w.Pool.Runs.Load()
@@ -296,7 +296,7 @@ func (s *subject) explainCase(ctx context.Context, c *testCase) {
 	if c.run.UnderGoTest && (c.run.Constant || f.RealTime) && f.Crash != diagnose.CrashHang { // no schedule is to blame
 		return
 	}
-	w, release := s.search.AcquireToInvestigate(c.state, c.test, c.time.ExplainCutoff)
+	w, release := s.search.AcquireToInvestigate(c.state, c.test, search.Explaining, c.time.ExplainCutoff)
 	defer release()
 	if f.Reproducible {
 		s.findDecidingOrder(ctx, w, c)
@@ -306,7 +306,7 @@ func (s *subject) explainCase(ctx context.Context, c *testCase) {
 	// dozens of tests, whose rates would cost more than the search.
 	if !f.Hinted {
 		sampleEnd := time.Now().Add(max(time.Until(c.time.ShrinkEnd), minSampleTime))
-		isOver := s.investigationEnds(ctx, f.Package, sampleEnd)
+		isOver := s.investigationEnds(ctx, f.Package, search.Explaining, sampleEnd)
 		f.Sampled, f.Failing = investigate.FailureRate(w, f.Test, func() bool { return isOver() || w.OutOfTime() })
 	}
 }
@@ -317,7 +317,7 @@ func (s *subject) explainCase(ctx context.Context, c *testCase) {
 func (s *subject) findDecidingOrder(ctx context.Context, w *runner.Worker, c *testCase) {
 	const minCPU, minTime = 3 * time.Second, 10 * time.Second
 	f, usedBefore := c.failure, w.CPU
-	investigationEnds := s.investigationEnds(ctx, f.Package, c.time.ShrinkEnd)
+	investigationEnds := s.investigationEnds(ctx, f.Package, search.Explaining, c.time.ShrinkEnd)
 	outOfTime := func() bool {
 		hasHadMinimum := w.CPU-usedBefore > minCPU || len(f.Switches) > schedule.MaxSavedSwitches
 		return ctx.Err() != nil || w.OutOfTime() || hasHadMinimum && investigationEnds()
@@ -331,9 +331,13 @@ func (s *subject) findDecidingOrder(ctx context.Context, w *runner.Worker, c *te
 	f.Explanation, f.Evidence = why.Explain(w, f.Test, f.Schedule, f.Symptom, outOfTime)
 }
 
-// investigationEnds returns a function that reports whether the investigation of a failure in p must end.
-func (s *subject) investigationEnds(ctx context.Context, p *build.Package, end time.Time) func() bool {
-	return func() bool { return time.Now().After(end) || ctx.Err() != nil || s.search.ExceedsShrinkBudget(p) }
+// investigationEnds returns a function that reports whether a phase of investigating a failure in p must end.
+func (s *subject) investigationEnds(
+	ctx context.Context, p *build.Package, phase search.Phase, end time.Time,
+) func() bool {
+	return func() bool {
+		return time.Now().After(end) || ctx.Err() != nil || s.search.ExceedsInvestigationBudget(p, phase)
+	}
 }
 
 // announceFailure tells Config.Failing of the first failure with each symptom in a package, unless that is excused.

@@ -24,7 +24,7 @@ const (
 
 // stepsOf returns the cost of what a process does between its scheduling points.
 func stepsOf(w overlay.Work) uint64 {
-	return w.Allocations + w.Allocated/400 + w.Scanned/100 + w.Syscalls*15 + w.Accesses/50 + w.Secrets*100
+	return w.Allocations/2 + w.Allocated/300 + w.Scanned/100 + w.Syscalls*80 + w.Accesses/50 + w.Secrets*100
 }
 
 // slowdown returns the factor by which the package's build flags multiply the cost of a run.
@@ -39,10 +39,15 @@ func slowdown(p *build.Package) uint64 {
 func ProcessSteps(p *build.Package) uint64 { return StepsPerProcess * slowdown(p) }
 
 // chargeSteps adds the cost of the simulated process that has just ended, after the given number of runs, to w.Steps.
+// It charges the package too, unless w.Account is set.
 func (w *Worker) chargeSteps(p *build.Package, runs uint64) {
 	b := w.Board
-	w.Steps += slowdown(p) *
+	steps := slowdown(p) *
 		(StepsPerProcess + runs*StepsPerRun + b.Points() + stepsPerSwitch*b.Progress() + stepsOf(b.Work()))
+	w.Steps += steps
+	if w.Account == nil {
+		w.Pool.Steps(p).Add(steps)
+	}
 }
 
 // chargeCPU adds the CPU time of a process that has ended to that of the worker, and of the package or w.account.

@@ -20,6 +20,7 @@ type packageDir struct {
 	serial              atomic.Bool   // its tests use the same files, so only one may run at a time
 	dirEntered, dirLeft atomic.Uint64 // how often dirLock has been acquired and released as a shared lock
 	cpu                 atomic.Int64
+	steps               atomic.Uint64
 }
 
 // LockDir waits until a test may run in the directory of a package; see packageDir.lock.
@@ -37,6 +38,9 @@ func (p *Pool) dirOf(pkg *build.Package) *packageDir {
 
 // CPU returns the account of the CPU time that the test processes of a package have used, in nanoseconds.
 func (p *Pool) CPU(pkg *build.Package) *atomic.Int64 { return &p.dirOf(pkg).cpu }
+
+// Steps returns the account of the steps that go with that CPU time. Sessions and runs in real time count none.
+func (p *Pool) Steps(pkg *build.Package) *atomic.Uint64 { return &p.dirOf(pkg).steps }
 
 // lock waits until a test may run in the package's directory. Tests share the directory, unless exclusive is set or
 // the package's tests must run one at a time (p.serial). It returns two functions: wasAlone reports whether the caller

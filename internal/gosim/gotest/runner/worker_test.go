@@ -98,6 +98,7 @@ func TestRunIsChargedAndItsNotesAreClassified(t *testing.T) {
 	o := f.Run(bubble, overlay.Seeded(1))
 	check.Equal(t, "notes", o.Notes, []diagnose.Note{{Kind: diagnose.NoteRemoteHost, Text: "the host h"}})
 	check.Equal(t, "steps", f.Steps, StepsPerProcess+StepsPerRun+7)
+	check.Equal(t, "the steps of the package", f.Pool.Steps(bubble.Package).Load(), f.Steps)
 	check.Equal(t, "the CPU time of the package", time.Duration(f.Pool.CPU(bubble.Package).Load()), f.CPU)
 	f.RunInOneProcess(bubble, 1, 2)
 	for _, r := range f.Asked() {

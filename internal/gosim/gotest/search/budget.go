@@ -58,11 +58,35 @@ func (t *State) hasAllowance() bool {
 	if t.Current().RealTime {
 		return t.assigned == 0 || t.assigned < realTimeSeeds && t.took < realTimeLimit
 	}
-	// The last eighth is not worth a process. But a test must have one seed that counts.
-	return t.allowance > 0 && (t.steps < t.allowance-t.allowance/8 || t.assigned == 0) && !t.hasHadPlenty()
+	// The last eighth is not worth a process.
+	return t.allowance > 0 && (t.steps < t.allowance-t.allowance/8 || t.assigned < t.leastSeeds()) && !t.hasHadPlenty()
+}
+
+// leastSeeds returns the number of seeds that a test gets whatever they cost. One seed of a group reaches all its
+// members, so a group goes on to the third, which is the first that injects delays; see runner.Test.SeededSchedule.
+func (t *State) leastSeeds() uint64 {
+	if t.IsGroup() {
+		return 3
+	}
+	return 1
 }
 
 func (t *State) hasHadPlenty() bool { return t.completed >= ampleSeeds && t.steps >= ampleSteps }
+
+// packageSteps returns the budget of a package in steps, or 0 if there is none.
+func (s *Search) packageSteps() uint64 { return uint64(s.Budget / headroom / runner.StepTime) }
+
+// hintSteps returns the steps that a test of p may spend on hints, or 0 if there is no budget. A package has as many
+// for hints as for seeds, and its concurrent tests share them equally.
+func (s *Search) hintSteps(p *build.Package) uint64 {
+	sharers := uint64(0)
+	for _, t := range s.of(p).states {
+		if !t.sequential {
+			sharers++
+		}
+	}
+	return s.packageSteps() / max(sharers, 1)
+}
 
 // allot divides one of so many parts of what is left of each package's steps among the tests that can use more. A
 // test's allowance is the steps that it has used plus its share. allot is called when no test runs.
@@ -83,7 +107,7 @@ func (s *Search) allot(parts uint64) {
 // their weights.
 func (s *Search) allotAmong(tests []*State, parts uint64) {
 	const sequentialShare = 8 // one part in so many
-	total := uint64(s.Budget / headroom / runner.StepTime)
+	total := s.packageSteps()
 	left, weights := total, uint64(0)
 	var sequential, concurrent []*State
 	var group *State
@@ -128,7 +152,7 @@ func (s *Search) canUseMoreSteps(t *State) bool {
 func (s *Search) measureOverhead() {
 	tests := s.comparisonCPU.Load()
 	for _, p := range s.Packages() {
-		tests += s.pool.CPU(p).Load() + s.of(p).investigatedCPU.Load()
+		tests += s.pool.CPU(p).Load() + s.of(p).investigatedUpTo(Explaining)
 	}
 	own := overlay.CPUTime(os.Getpid()) - s.cpuAtStart
 	// The ratio of the first moments says little.
@@ -150,15 +174,28 @@ func (s *Search) stretch() time.Duration {
 	return 1
 }
 
-// cpuLimit returns the CPU time that the search of a package may use: the budget, or three times its first runs.
+// cpuLimit returns the CPU time that the search of a package may use, however few steps it takes: the budget, or three
+// times its first runs.
 func (s *Search) cpuLimit(p *build.Package) time.Duration {
 	return s.stretch() * max(s.Budget, 3*time.Duration(s.of(p).firstRunsCPU.Load()))
 }
 
 // packageExceedsBudget reports whether the search of a package must end, if a process that has not ended yet has used
 // running of CPU time.
+//
+// A package with many tests takes more steps than its budget, because each test is owed a first run, its first seeds
+// and some hints. Those steps are the same on every machine, so they raise the limit. Once it has been exceeded, the
+// steps of the runs that were under way do not lift it again.
 func (s *Search) packageExceedsBudget(p *build.Package, running time.Duration) bool {
-	return s.Budget > 0 && s.withOverhead(s.pool.CPU(p).Load())+running > s.cpuLimit(p)
+	if s.Budget == 0 {
+		return false
+	}
+	suggested := time.Duration(s.pool.Steps(p).Load()) * runner.StepTime
+	limit := max(s.cpuLimit(p), s.stretch()*headroom*suggested)
+	if s.withOverhead(s.pool.CPU(p).Load())+running > limit {
+		s.of(p).outOfCPU.Store(true)
+	}
+	return s.of(p).outOfCPU.Load()
 }
 
 // exceedsBudget is like packageExceedsBudget for the seeds of one test. A test that computes for much longer than its
@@ -173,15 +210,30 @@ func (s *Search) exceedsBudget(t *State, running time.Duration) bool {
 	return t.cpu+running > limit || s.packageExceedsBudget(t.Package, running)
 }
 
-// ExceedsShrinkBudget reports whether the investigation of failures in a package must end. That has a limit of its own,
-// so that failures do not change the search of the other tests.
-func (s *Search) ExceedsShrinkBudget(p *build.Package) bool {
-	return s.Budget > 0 && s.withOverhead(s.of(p).investigatedCPU.Load()) > s.cpuLimit(p)*2/3
+// ExceedsInvestigationBudget reports whether a phase of the investigation of failures in a package must end. That has a
+// limit of its own, so that failures do not change the search of the other tests. Explanations do not count against
+// shrinking, because only a shrunk schedule gives hints, which find further failures.
+func (s *Search) ExceedsInvestigationBudget(p *build.Package, phase Phase) bool {
+	return s.Budget > 0 && s.withOverhead(s.of(p).investigatedUpTo(phase)) > s.cpuLimit(p)*2/3
 }
 
-// WasCutByTime reports whether a test would have had more seeds on a faster machine.
+// investigatedUpTo returns the CPU time of a phase and of those before it, in nanoseconds.
+func (p *packageState) investigatedUpTo(last Phase) (cpu int64) {
+	for phase := range last + 1 {
+		cpu += p.investigatedCPU[phase].Load()
+	}
+	return cpu
+}
+
+// WasCutByTime reports whether a test would have had more seeds or hints on a faster machine.
 func (s *Search) WasCutByTime(t *State) bool {
-	if s.Budget == 0 || t.closed.Load() || !t.ready || t.Current().RealTime || t.completed >= s.Count {
+	if s.Budget == 0 || t.closed.Load() || !t.ready || t.Current().RealTime {
+		return false
+	}
+	if t.takesHints() && t.hintsTried < len(s.of(t.Package).hints) && s.packageExceedsBudget(t.Package, 0) {
+		return true
+	}
+	if t.completed >= s.Count {
 		return false
 	}
 	wantsMore := s.hasMoreSeeds(t) && t.hasAllowance() || t.completed < t.assigned

@@ -73,7 +73,7 @@ func runJob(w *runner.Worker, ctx context.Context, job seedJob) (r *jobResult) {
 	before := w.CPU
 	switch job.kind {
 	case applyHints:
-		r = tryHints(w, job.test, job.hints)
+		r = tryHints(w, job.test, job.hints, job.hintSteps)
 		r.kind = applyHints
 	case probeState:
 		r = probeLeftovers(w, job.test)
@@ -258,13 +258,22 @@ func checkBatch(w *runner.Worker, t runner.Test, seed, hash uint64) batchResult 
 	return batchDiffers
 }
 
+// maxHintSteps is the most that one test spends on one hint.
+const maxHintSteps = 3_000_000
+
 // tryHints tries to make a test fail by preempting or delaying it at the source lines where that made other tests fail
-// (the hints). It returns the failures that it finds.
-func tryHints(w *runner.Worker, t *State, hints []schedule.Hint) *jobResult {
-	result := &jobResult{test: t.Current()}
+// (the hints). It returns the failures that it finds. If steps is not 0, the hints whose lines the test passes share so
+// many steps equally.
+func tryHints(w *runner.Worker, t *State, hints []schedule.Hint, steps uint64) *jobResult {
+	result := &jobResult{state: t, test: t.Current()}
 	base, candidates := schedule.PlaceHints(w, result.test, hints)
+	candidates = slices.DeleteFunc(candidates, func(switches []overlay.Switch) bool { return len(switches) == 0 })
+	stepsPerHint := uint64(maxHintSteps)
+	if steps > 0 && len(candidates) > 0 {
+		stepsPerHint = min(stepsPerHint, roundDown(steps/uint64(len(candidates))))
+	}
 	for _, switches := range candidates {
-		tryEachSwitch(w, t, base, switches, result)
+		tryEachSwitch(w, base, switches, stepsPerHint, result)
 	}
 	for _, failure := range result.seedFailures {
 		failure.Hinted = true
@@ -273,10 +282,9 @@ func tryHints(w *runner.Worker, t *State, hints []schedule.Hint) *jobResult {
 }
 
 // tryEachSwitch runs a test once for each of the switches (preemptions or delays), with only that one added to base. It
-// stops at the first failure, which it adds to r if it is new, or when the runs have cost too much.
-func tryEachSwitch(w *runner.Worker, t *State, base schedule.Schedule, switches []overlay.Switch, r *jobResult) {
-	const maxSteps = 3_000_000 // the limit on the cost of these runs, in scheduling steps
-	limit := w.Steps + maxSteps
+// stops at the first failure, which it adds to r if it is new, or when the runs have cost more than steps.
+func tryEachSwitch(w *runner.Worker, base schedule.Schedule, switches []overlay.Switch, steps uint64, r *jobResult) {
+	t, limit := r.state, w.Steps+steps
 	for _, s := range switches {
 		if w.Steps > limit || r.hangs || w.OutOfTime() {
 			return

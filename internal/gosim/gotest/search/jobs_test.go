@@ -3,6 +3,7 @@ package search
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -26,6 +27,8 @@ func TestOnlyQuickSimulatedTestsTryHints(t *testing.T) {
 		"slow":        func(_ *Search, t *State) { t.quick = false },
 		"group":       func(_ *Search, t *State) { t.Together = []string{"TestA"} },
 		"real time":   func(_ *Search, t *State) { t.RealTime = true },
+		"sequential":  func(_ *Search, t *State) { t.sequential, t.choices = true, overlay.ChoseRandom },
+		"timed":       func(_ *Search, t *State) { t.sequential, t.choices = true, overlay.ChoseClock },
 		"has tried":   func(_ *Search, t *State) { t.hintsTried = 1 },
 		"out of time": func(s *Search, _ *State) { s.For = 1; startClock(s) },
 		"out of CPU":  func(s *Search, t *State) { s.Budget = 1; s.pool.CPU(t.Package).Store(2) },
@@ -33,7 +36,7 @@ func TestOnlyQuickSimulatedTestsTryHints(t *testing.T) {
 		s, test := oneTest(Config{}, timeShare{})
 		s.of(test.Package).hints = []schedule.Hint{{}}
 		change(s, test)
-		check.Equal(t, name, len(s.untriedHints(test)) == 1, name == "tries")
+		check.Equal(t, name, len(s.untriedHints(test)) == 1, name == "tries" || name == "timed")
 	}
 }
 
@@ -53,8 +56,29 @@ func TestHintIsDoneOnceTheTestFails(t *testing.T) {
 	}
 	f.Set(fakebin.Racing(fakebin.AtSend))
 	f.OverBudget = func(time.Duration) bool { return true }
-	tryHints(f.Worker, &State{Test: f.Test}, hintsAt(t, "send", 5))
+	tryHints(f.Worker, &State{Test: f.Test}, hintsAt(t, "send", 5), 0)
 	check.Equal(t, "it is tried without time", len(f.Asked()) > 1, false)
+}
+
+func TestHintsThatApplyShareTheStepsOfTheirTest(t *testing.T) {
+	// The test passes two of the lines. Each has a preemption and a delay to try, and the first is tried at any cost.
+	hints := slices.Concat(hintsAt(t, "send", 4), hintsAt(t, "send", 5), hintsAt(t, "send", 7), hintsAt(t, "send", 8))
+	f := fakerun.New(t, fakebin.Passes)
+	for steps, tries := range map[uint64]int{0: 4, 1: 2, 2 * runner.StepsPerProcess: 2, 4 * runner.StepsPerProcess: 4} {
+		f.Set(fakebin.Logging(
+			fakebin.LogStart(2), fakebin.LogCall(1, 1, "chansend", 4), fakebin.LogCall(1, 2, "chansend", 5)))
+		runJob(f.Worker, t.Context(), seedJob{test: &State{Test: f.Test}, kind: applyHints, hints: hints, hintSteps: steps})
+		check.Equal(t, fmt.Sprint("the tries with ", steps, " steps"), len(f.Asked())-1, tries)
+	}
+}
+
+func TestConcurrentTestsShareTheStepsForHints(t *testing.T) {
+	for budget, want := range map[time.Duration]uint64{0: 0, 32 * time.Second: 32_000_000} {
+		s := readyTests(Config{Budget: budget}, 3)
+		s.tests[2].sequential = true
+		s.of(s.tests[0].Package).hints, s.seedsDone = []schedule.Hint{{}}, true
+		check.Equal(t, fmt.Sprint("with a budget of ", budget), s.assignJob(s.tests[0]).hintSteps, want)
+	}
 }
 
 func TestShrunkFailureGivesHintsUnlessItsScheduleIsDamaged(t *testing.T) {

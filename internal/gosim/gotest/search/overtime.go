@@ -44,11 +44,23 @@ func (s *Search) PlanInvestigation(limit time.Duration) Investigation {
 	return Investigation{now.Add(min(limit, max(share, minTime), left/2)), now.Add(left * 4 / 5), now.Add(left)}
 }
 
+// A Phase is a part of the investigation of a failure.
+type Phase int
+
+// The phases.
+const (
+	Shrinking Phase = iota
+	Explaining
+	numPhases
+)
+
 // AcquireToInvestigate is like Acquire, for runs that shrink or explain a failure of t in the package of test. If they
 // are bounded by cutoff and the clock of the search does not run yet, their time is deducted from it.
-func (s *Search) AcquireToInvestigate(t *State, test runner.Test, cutoff time.Time) (*runner.Worker, func()) {
+func (s *Search) AcquireToInvestigate(
+	t *State, test runner.Test, phase Phase, cutoff time.Time,
+) (*runner.Worker, func()) {
 	w, release := s.Acquire(t, time.Time{})
-	w.Cutoff, w.Account = cutoff, &s.of(test.Package).investigatedCPU
+	w.Cutoff, w.Account = cutoff, &s.of(test.Package).investigatedCPU[phase]
 	start := time.Now()
 	return w, func() {
 		if !cutoff.IsZero() && s.Deadline().IsZero() {

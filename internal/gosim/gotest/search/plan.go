@@ -44,7 +44,9 @@ type seedJob struct {
 	test    *State
 	kind    jobKind
 	from, n uint64
-	hints   []schedule.Hint
+
+	hints     []schedule.Hint
+	hintSteps uint64 // what trying them may cost; 0 without a budget
 
 	// mayBecomePreview is set if the test has no other job meanwhile, so that the seeds can be assigned again.
 	mayBecomePreview bool
@@ -126,7 +128,7 @@ func (s *Search) nextSeeds() (job seedJob, ok bool) {
 func (s *Search) assignJob(t *State) seedJob {
 	if hints := s.untriedHints(t); len(hints) > 0 {
 		t.hintsTried += len(hints)
-		return seedJob{test: t, kind: applyHints, hints: hints}
+		return seedJob{test: t, kind: applyHints, hints: hints, hintSteps: s.hintSteps(t.Package)}
 	}
 	if len(t.resumable) > 0 {
 		job := t.resumable[0]
@@ -367,9 +369,7 @@ func (s *Search) SeedRange(hasFailed func(*State) bool) (least, most uint64) {
 // untriedHints returns the hints (lines at which a preemption or delay has made some test fail) that t has not tried
 // yet. It returns nil if t cannot try them, or has no time for them now. The caller holds s.mu.
 func (s *Search) untriedHints(t *State) []schedule.Hint {
-	takesJobs := !t.closed.Load() && t.ready
-	isQuickSimulatedTest := t.quick && !t.IsGroup() && !t.Current().RealTime
-	if !takesJobs || !isQuickSimulatedTest || t.Deterministic {
+	if !t.takesHints() {
 		return nil
 	}
 	// A hint is far more likely to fail than a seed, so it does not count against the allowance. But placing hints takes
@@ -378,4 +378,13 @@ func (s *Search) untriedHints(t *State) []schedule.Hint {
 		return nil
 	}
 	return slices.Clip(s.of(t.Package).hints[t.hintsTried:])
+}
+
+// takesHints reports whether t is a quick, simulated test in which a preemption or a delay can change something.
+// Neither can if it has one goroutine and does not use the clock.
+func (t *State) takesHints() bool {
+	takesJobs := !t.closed.Load() && t.ready
+	isQuickSimulatedTest := t.quick && !t.IsGroup() && !t.Current().RealTime
+	ignoresHints := t.Deterministic || t.sequential && t.choices&overlay.ChoseClock == 0
+	return takesJobs && isQuickSimulatedTest && !ignoresHints
 }

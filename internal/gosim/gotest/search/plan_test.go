@@ -245,13 +245,49 @@ func TestSeedsAndShrinkingHaveTheirOwnLimitsOnCPUTime(t *testing.T) {
 		search, p := readyTests(c.config, 0), &build.Package{}
 		search.pool.CPU(p).Store(int64(c.used))
 		search.of(p).firstRunsCPU.Store(int64(c.firstRuns))
-		search.of(p).investigatedCPU.Store(int64(c.shrinking))
+		search.of(p).investigatedCPU[Shrinking].Store(int64(c.shrinking))
 		search.overheadPercent.Store(c.overhead)
-		seeds, shrinking := search.packageExceedsBudget(p, c.active), search.ExceedsShrinkBudget(p)
+		seeds, shrinking := search.packageExceedsBudget(p, c.active), search.ExceedsInvestigationBudget(p, Shrinking)
 		if seeds != c.seedsEnd || shrinking != c.shrinkingEnds {
 			t.Errorf("%+v: seeds end %v, shrinking ends %v", c, seeds, shrinking)
 		}
 	}
+}
+
+func TestExplanationsLeaveShrinkingItsTime(t *testing.T) {
+	s, test := oneTest(Config{Budget: 30 * time.Second}, timeShare{})
+	s.idle = make(chan *runner.Worker, 1)
+	s.AddWorker(&runner.Worker{})
+	for _, phase := range []Phase{Shrinking, Explaining} {
+		w, release := s.AcquireToInvestigate(test, test.Test, phase, time.Time{})
+		w.Account.Add(int64(15 * time.Second))
+		release()
+	}
+	check.Equal(t, "shrinking ends", s.ExceedsInvestigationBudget(test.Package, Shrinking), false)
+	check.Equal(t, "explaining ends", s.ExceedsInvestigationBudget(test.Package, Explaining), true)
+}
+
+func TestLimitOfAPackageGrowsWithItsSteps(t *testing.T) {
+	const second = uint64(time.Second / runner.StepTime)
+	s, p := readyTests(Config{Budget: 30 * time.Second}, 0), &build.Package{}
+	s.pool.CPU(p).Store(int64(60 * time.Second))
+	s.pool.Steps(p).Store(15 * second)
+	check.Equal(t, "cut at four times its steps", s.packageExceedsBudget(p, 0), false)
+	check.Equal(t, "cut after that", s.packageExceedsBudget(p, 1), true)
+	s.pool.Steps(p).Add(second)
+	check.Equal(t, "cut after more steps have come in", s.packageExceedsBudget(p, 0), true)
+}
+
+func TestGroupIsOwedASeedWithDelays(t *testing.T) {
+	s, group := oneTest(Config{First: 1, Count: DefaultSeeds, Budget: DefaultBudget}, timeShare{firstSteps: 1e9})
+	group.Together = []string{"TestA", "TestB"}
+	spendBudget(s, 0)
+	for seed := range group.completed {
+		if runner.InjectsDelays(group.SeededSchedule(s.First+seed)) != (seed == group.completed-1) {
+			t.Fatalf("the group has had %d seeds, but should stop after the first with delays", group.completed)
+		}
+	}
+	check.Equal(t, "has had seeds", group.completed > 0, true)
 }
 
 func TestTestThatOnlyComputesIsCutAlone(t *testing.T) {
@@ -278,6 +314,7 @@ func TestCutByTimeMeansThatAFasterMachineHadDoneMore(t *testing.T) {
 		"closed":              {func(_ *Search, t *State) { t.closed.Store(true) }, false},
 		"not ready":           {func(_ *Search, t *State) { t.ready = false }, false},
 		"real time":           {func(_ *Search, t *State) { t.RealTime = true }, false},
+		"hints are left":      {func(s *Search, t *State) { t.completed, s.of(t.Package).hints = 5, []schedule.Hint{{}} }, true},
 		"all seeds":           {func(_ *Search, t *State) { t.completed = 5 }, false},
 	} {
 		s, test := oneTest(Config{Budget: time.Second, Count: 5}, timeShare{allowance: 10})

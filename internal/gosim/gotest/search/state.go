@@ -64,8 +64,9 @@ type packageState struct {
 	hints           []schedule.Hint   // guarded by search.mu
 	defaultSymptoms sync.Map          // the names of the symptoms that its tests have shown in their first runs
 	ranPlainly      bool
-	firstRunsCPU    atomic.Int64 // the CPU time that one run of each test under the default schedule took
-	investigatedCPU atomic.Int64 // that of the runs which have shrunk and explained its failures
+	firstRunsCPU    atomic.Int64            // the CPU time that one run of each test under the default schedule took
+	investigatedCPU [numPhases]atomic.Int64 // that of the runs which have shrunk and explained its failures
+	outOfCPU        atomic.Bool             // see packageExceedsBudget
 }
 
 // of returns what the search knows about a package.
