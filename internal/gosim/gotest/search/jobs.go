@@ -23,7 +23,7 @@ type jobResult struct {
 	steps         uint64          // their cost
 	seen          runner.Observations
 	shared        bool                // they shared processes
-	becamePreview bool                // they were meant to count, but a batchUnconfirmed has made them a preview
+	becamePreview bool                // they were meant to count, but sharing a process has changed them
 	took          time.Duration       // the duration of the job
 	cpu           time.Duration       // the CPU time of its seeds, or of its run under the default schedule
 	skipped       *triage.SkippedTest // set if the test must be skipped; it takes precedence over failures
@@ -127,6 +127,9 @@ func runShared(w *runner.Worker, ctx context.Context, job seedJob, r *jobResult)
 	case batch == batchUnconfirmed && job.mayBecomePreview: // a seed failed only while it shared a process
 		r.kind, r.shared, r.becamePreview = previewSeeds, true, true
 		r.seeds++ // that seed
+	case batch == batchDiffers && job.mayBecomePreview && job.kind == sharedSeeds:
+		// The runs influence each other. To repeat them all in processes of their own would cost many times their budget.
+		r.kind, r.shared, r.becamePreview = previewSeeds, true, true
 	default: // The runs influence each other. Discard them, and stop sharing processes for this test.
 		job.test.isolated.Store(true)
 		r.seeds = 0

@@ -310,7 +310,7 @@ func TestSeedsShareAProcessUnlessThatChangesThem(t *testing.T) {
 		"shared seed fails": {shared, fakebin.FailsWithSeeds(3), "1-3 3", "3 seeds, shared, seed 3 fails, 1 left from 4"},
 		"unconfirmed":       {shared, wearsOut, "1-2 2 1 2 3 4", "4 seeds, isolated"},
 		"becomes a preview": {convertible, wearsOut, "1-2 2", "2 seeds, shared, preview, became one"},
-		"becomes isolated":  {convertible, allDiffer, "1-4 4 3-4 1 2 3 4", "4 seeds, isolated"},
+		"differing preview": {convertible, allDiffer, "1-4 4 3-4", "4 seeds, shared, preview, became one"},
 		"often unconfirmed": {preview, wearsOut, "1-2 2 3-4 4 5-6 6", "0 seeds, preview, isolated"},
 	} {
 		f.Set(c.behavior)

@@ -335,7 +335,7 @@ func (t *State) updateLeftovers(r *jobResult) {
 			t.previewed = 0
 		}
 	}
-	if r.becamePreview { // a seed failed in the shared process but passed in its own, so runs do affect each other
+	if r.becamePreview { // a seed ran differently in the shared process than in its own, so runs do affect each other
 		t.leftovers = leftoverPossible
 		// Count the seeds of this job as previews, and take them back so that they are handed out again.
 		t.previewed = t.completed + r.seeds
