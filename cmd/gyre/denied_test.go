@@ -95,7 +95,7 @@ func TestPermissionErrorsChangeNothing(t *testing.T) {
 		{"corpus minimise " + sealed, "cannot delete " + b + denied, false},
 		{"corpus stats " + secret, x + denied, false},
 		{"corpus stats " + dark, "corpus " + dark + denied, false},
-		{"replay " + dark, "corpus " + dark + denied, false},
+		{"replay " + dark, dark + denied, false},
 		{"replay " + secret, x + denied, true},
 		{"replay --update " + sealed, "--update: cannot write " + b + denied, true},
 		{"shrink " + a, "cannot write " + strings.TrimSuffix(a, ".trace") + ".shrunk.trace" + denied, false},

@@ -94,7 +94,7 @@ func findFiles(dir string, keep func(path string) bool) (paths []string, err err
 	err = filepath.WalkDir(dir+string(filepath.Separator), func(path string, e fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
-			return fmt.Errorf("%s: %w", path, safefile.Reason(err))
+			return fmt.Errorf("%s: %w", filepath.Clean(path), safefile.Reason(err))
 		case e.IsDir() && e.Name() == ".git":
 			return fs.SkipDir
 		case !e.IsDir() && !finding.IsStray(e.Name()) && keep(path):

@@ -96,7 +96,8 @@ func TestMistypedFlagsAndSubtestsAreErrors(t *testing.T) {
 	m.run("gyre test ./... -list 'Lo|Counter'", 0,
 		`\ATestCounter\nok  \tshop/race\t.*\nTestLoad\nTestLong\nok  \tshop/store\t.*\n\?   \tshop/untested\t\[no test files\]\n\z`)
 	longtest.Only(t, "it links two binaries")
-	m.run("gyre test ./store -seed=1", exitBadUsage, `tests of shop/store have a flag -seed \(did you mean --seeds\?`)
+	m.run("gyre test ./store -seed=1", exitBadUsage, `tests of shop/store have a flag -seed \(.* --seed before the packages`)
+	m.run("gyre test ./store -seedz=1", exitBadUsage, `tests of shop/store have a flag -seedz \(did you mean --seeds\?`)
 	m.run("gyre test ./store -run Table/c --seeds 1..1", exitBadUsage, `\[no tests to run\]$`, "matches -run Table/c$")
 }
 
