@@ -102,7 +102,7 @@ func TestWaiverHoldsForOneKindOfObstacle(t *testing.T) {
 
 func TestWhatTheSearchHasNotReachedCannotBeWaived(t *testing.T) {
 	f := fakerun.New(t, fakebin.Passes)
-	for ready, want := range map[bool]string{false: "TestA : ", true: "(together) : "} {
+	for ready, want := range map[bool]string{false: "TestA : ", true: "the tests of m in one process : "} {
 		s, _ := subjectOn(f, Config{Accept: "later"}, "TestA")
 		if ready {
 			s.skipFirstRuns()
