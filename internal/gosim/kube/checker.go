@@ -81,7 +81,7 @@ type Checker struct {
 	reversals reversals
 	summary   Summary
 	refusals  []refusal // the operator's failed requests, other than those that a fault has struck
-	// errorsInjected is set once a write fault has struck. The operator then has reasons of its own to change its mind.
+	// errorsInjected is set once a fault has struck a request. The operator then has reasons to change its mind.
 	errorsInjected bool
 	replicaNames   *regexp.Regexp // nil unless SetReplicas was called
 	broods         map[brood]int  // the number of members of each
@@ -327,6 +327,8 @@ func (c *Checker) Request(at sim.Time, r *protocol.Request) *Violation {
 		c.Disturb(at) // The writes that follow are a reaction to the fault, and no sign of a loop.
 	case r.NeedsContainer(): // It is no write, so no fault can be placed on it.
 		c.noteAnswer(at, r)
+	case r.IsRead(): // Failing to find an object is no obstacle.
+		c.summary.reads = append(c.summary.reads, timedRequest{at, r.Target(), r.Verb, r.Code})
 	default:
 		c.noteAnswer(at, r)
 		c.summary.requests = append(c.summary.requests, timedRequest{at, r.Target(), r.Verb, r.Code})

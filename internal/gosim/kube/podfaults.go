@@ -52,7 +52,7 @@ func (run *Summary) podFaults(s stage) (faults []harness.Directive) {
 		resource := w.Object.Resource
 		pattern := strings.ReplaceAll(strings.TrimPrefix(w.family, resource+"/"), "<id>", "*")
 		if len(s.workload) == 0 || !s.contains(w.At) || w.Effect != Creates ||
-			len(patterns[resource]) == maxWritesPerStage || slices.Contains(patterns[resource], pattern) {
+			len(patterns[resource]) == maxPerStage || slices.Contains(patterns[resource], pattern) {
 			continue
 		}
 		for _, kind := range kinds[protocol.Object{Group: w.Object.Group, Resource: resource}] {

@@ -17,6 +17,7 @@ type Summary struct {
 	transitions map[transition]bool
 	end         snapshot
 	requests    []timedRequest // the operator's write requests
+	reads       []timedRequest // those of its reads that need etcd
 	watched     []string       // resources, in the order in which the operator began to watch them
 	writes      []*Write
 	isReady     map[string]bool // at the end, for each managed object of the workload, by name

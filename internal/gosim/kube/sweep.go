@@ -39,10 +39,10 @@ func (t Trial) Steps() []harness.Directive {
 
 // Parameters of the faults in a sweep.
 const (
-	maxWritesPerStage = 8 // to one resource; later ones repeat what the first few do
-	burstLength       = 5 // requests in a row; retry.DefaultRetry of client-go gives up after as many
-	watchDelay        = 2 * sim.Second
-	outage            = 5 * sim.Second
+	maxPerStage = 8 // faults of one kind and resource; later ones repeat what the first few do
+	burstLength = 5 // requests in a row; retry.DefaultRetry of client-go gives up after as many
+	watchDelay  = 2 * sim.Second
+	outage      = 5 * sim.Second
 )
 
 // A stage is the time from one step of the workload to the next.
@@ -83,7 +83,7 @@ func Sweep(workload []harness.Directive, run *Summary) (trials []Trial) {
 		run.watchFaults(harness.Directive{Verb: LateWatch, Span: watchDelay, For: 2 * outage}),
 		run.writeFaults(protocol.CrashWriter, 1), run.writeFaults(protocol.Conflict, burstLength),
 		run.writeFaults(protocol.Reject, 1), run.writeFaults(protocol.LoseReply, 1), hostFaults,
-		run.watchFaults(harness.Directive{Verb: ExpireWatch, For: outage}), run.podFaults,
+		run.watchFaults(harness.Directive{Verb: ExpireWatch, For: outage}), run.podFaults, run.readFaults,
 	} {
 		for _, s := range stages {
 			for _, d := range faultsOf(s) {
@@ -115,27 +115,43 @@ func (run *Summary) watchFaults(fault harness.Directive) func(stage) []harness.D
 // workload to the next. There is one for each write request that the operator made successfully in that stage. Each
 // hits that request and, if times is more than 1, so many requests in a row.
 func (run *Summary) writeFaults(kind protocol.FaultKind, times int) func(stage) []harness.Directive {
-	return func(s stage) (faults []harness.Directive) {
-		requestTimes := map[string][]sim.Time{} // of the stage so far, by target
-		for _, r := range run.requests {
-			if !s.contains(r.at) {
-				continue
-			}
-			earlier := requestTimes[r.target]
-			requestTimes[r.target] = append(earlier, r.at)
-			succeeded := r.code < http.StatusBadRequest
-			suitsVerb := kind != protocol.Conflict || r.verb == "update" || r.verb == "patch"
-			if succeeded && suitsVerb && len(earlier) < maxWritesPerStage {
-				d := harness.Directive{Verb: string(kind), Word: r.target}
-				d.At, d.Count = s.aimAt(r.at, earlier)
-				if times > 1 {
-					d.Times = times
-				}
-				faults = append(faults, d)
-			}
+	return func(s stage) []harness.Directive {
+		fault := harness.Directive{Verb: string(kind)}
+		if times > 1 {
+			fault.Times = times
 		}
-		return faults
+		return s.aimAtEach(fault, run.requests, func(r timedRequest) bool {
+			suitsVerb := kind != protocol.Conflict || r.verb == "update" || r.verb == "patch"
+			return r.code < http.StatusBadRequest && suitsVerb
+		})
 	}
+}
+
+// readFaults lists a fault for each read that the operator made in a stage, whether or not it found the object.
+func (run *Summary) readFaults(s stage) []harness.Directive {
+	return s.aimAtEach(harness.Directive{Verb: string(protocol.FailRead)}, run.reads, func(r timedRequest) bool {
+		return r.code < http.StatusBadRequest || r.code == http.StatusNotFound
+	})
+}
+
+// aimAtEach returns a copy of fault for each of the requests that is in the stage and suits it. The times are relative
+// to the beginning of the stage.
+func (s stage) aimAtEach(fault harness.Directive, requests []timedRequest, suits func(timedRequest) bool,
+) (faults []harness.Directive) {
+	requestTimes := map[string][]sim.Time{} // of the stage so far, by target
+	for _, r := range requests {
+		if !s.contains(r.at) {
+			continue
+		}
+		earlier := requestTimes[r.target]
+		requestTimes[r.target] = append(earlier, r.at)
+		if suits(r) && len(earlier) < maxPerStage {
+			fault.Word = r.target
+			fault.At, fault.Count = s.aimAt(r.at, earlier)
+			faults = append(faults, fault)
+		}
+	}
+	return faults
 }
 
 // aimAt returns how a fault hits the request made at the given time: when it must begin, relative to the stage, and how
@@ -203,7 +219,7 @@ func vary(rng *sim.Stream, d harness.Directive) harness.Directive {
 		d.For = between(sim.Second, 20*sim.Second)
 	case string(protocol.CrashWriter): // it has nothing to vary
 	case string(protocol.FailPod), string(protocol.EvictPod), string(protocol.FailJob): // nor have these
-	default: // another fault of writes
+	default: // another fault of requests
 		repetitions := []int{0, 0, 2, burstLength, 2 * burstLength} // 0 is the default, once
 		d.Times = repetitions[rng.Below(uint64(len(repetitions)))]
 	}

@@ -24,7 +24,10 @@ func exampleSweep(t *testing.T) (workload []harness.Directive, sweep []Trial) {
 	s.Watched("secrets")
 	s.now = workload[0].At
 	s.put("op1", "pods/a", `{}`)
+	request("get", "pods", 404)
 	request("create", "pods", 201)
+	request("list", "pods", 400)
+	request("list", "pods", 200)
 	request("create", "pods", 409)
 	request("update", "pods", 200)
 	s.now = workload[1].At
@@ -32,7 +35,7 @@ func exampleSweep(t *testing.T) (workload []harness.Directive, sweep []Trial) {
 	return workload, Sweep(workload, s.Summary())
 }
 
-func TestSweepStrikesEachSuccessfulWriteAndEndsWithItsStage(t *testing.T) {
+func TestSweepStrikesEachSuccessfulRequestAndEndsWithItsStage(t *testing.T) {
 	_, sweep := exampleSweep(t)
 	var got []string
 	for _, trial := range sweep {
@@ -53,6 +56,7 @@ func TestSweepStrikesEachSuccessfulWriteAndEndsWithItsStage(t *testing.T) {
 		"2 steps, 30s crash leader after=0", "2 steps, 30s10ms crash kube after=0",
 		"1 steps, 10s expire-watch pods after=0",
 		"1 steps, 10s fail-pod a after=0", "1 steps, 10s evict-pod a after=0",
+		"1 steps, 10s fail-read pods after=0", "1 steps, 10s fail-read pods after=2",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got  %q\nwant %q", got, want)

@@ -21,12 +21,20 @@ import (
 
 // serveExecs starts the kubelet's endpoint for exec, and leads the API server to it for those requests that the proxy
 // has selected. The server itself authorizes and validates them, and translates WebSockets to SPDY.
-func serveExecs(c *app.Config) error {
+func serveExecs(c *app.Config, execs protocol.Execs) error {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return err
 	}
-	server := &http.Server{Handler: http.HandlerFunc(execute), ErrorLog: log.New(io.Discard, "", 0)}
+	mux := http.NewServeMux()
+	mux.HandleFunc("/exec/{namespace}/{pod}/{container}", func(w http.ResponseWriter, r *http.Request) {
+		if e := execs.Find(r.PathValue("namespace"), r.PathValue("pod"), r.URL.Query()[corev1.ExecCommandParam]); e != nil {
+			execute(w, r, e.Output)
+		} else {
+			http.NotFound(w, r)
+		}
+	})
+	server := &http.Server{Handler: mux, ErrorLog: log.New(io.Discard, "", 0)}
 	go func() { log.Fatal("control plane: ", server.ServeTLS(listener, protocol.CertFile, protocol.KeyFile)) }()
 	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
 		if origin, _ := proxy.OriginOf(ctx); origin.Executes {
@@ -40,8 +48,8 @@ func serveExecs(c *app.Config) error {
 	return nil
 }
 
-// execute acts as a command that reads all its input, prints nothing and exits with code 0.
-func execute(w http.ResponseWriter, r *http.Request) {
+// execute acts as a command that reads all its input, prints output and exits with code 0.
+func execute(w http.ResponseWriter, r *http.Request, output string) {
 	versions := []string{remotecommand.StreamProtocolV4Name}
 	if _, err := httpstream.Handshake(r, w, versions); err != nil { // It has replied.
 		return
@@ -78,6 +86,9 @@ func execute(w http.ResponseWriter, r *http.Request) {
 	}
 	if input := streams[corev1.StreamTypeStdin]; input != nil {
 		_, _ = io.Copy(io.Discard, input) // the client may be gone
+	}
+	if out := streams[corev1.StreamTypeStdout]; out != nil && output != "" {
+		_, _ = io.WriteString(out, output) // likewise
 	}
 	if result := streams[corev1.StreamTypeError]; result != nil {
 		_, _ = io.WriteString(result, `{"metadata":{},"status":"Success"}`) // likewise

@@ -80,8 +80,17 @@ func (s *faultyStorage) GuaranteedUpdate(ctx context.Context, key string, out ru
 	return s.Interface.GuaranteedUpdate(ctx, key, out, ignoreNotFound, preconditions, update, cached)
 }
 
-// Get is the first step of every deletion, and carries out a touch. That stores the same bytes again, as a migration of
-// the storage does, so that nothing but the resource version changes.
+// GetList fails like Get. A server with a watch cache asks etcd for its revision before it lists from that cache.
+func (s *faultyStorage) GetList(ctx context.Context, key string, options storage.ListOptions, out runtime.Object,
+) error {
+	if isRejected(ctx) {
+		return rpctypes.ErrLeaderChanged
+	}
+	return s.Interface.GetList(ctx, key, options, out)
+}
+
+// Get is also the first step of every deletion, and carries out a touch. That stores the same bytes again, as a
+// migration of the storage does, so that nothing but the resource version changes.
 func (s *faultyStorage) Get(ctx context.Context, key string, options storage.GetOptions, out runtime.Object) error {
 	switch origin, _ := proxy.OriginOf(ctx); {
 	case origin.Rejected:

@@ -162,7 +162,7 @@ func serverConfig(ctx context.Context, setup *protocol.Setup) (*app.Config, erro
 	custom.CRDRESTOptionsGetter = reportingOptions{custom.CRDRESTOptionsGetter}
 	injectStorageFaults(c)
 	if len(setup.Execs) > 0 {
-		if err := serveExecs(c); err != nil {
+		if err := serveExecs(c, setup.Execs); err != nil {
 			return nil, err
 		}
 	}

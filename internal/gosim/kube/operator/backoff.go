@@ -2,7 +2,6 @@ package operator
 
 import (
 	"maps"
-	"net/http"
 
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
@@ -55,26 +54,27 @@ func (c *clusterRun) mayBeBackingOff() bool {
 	return !c.checker.HasEndState(now) || !c.plan.HasFaults() && len(c.queue) == 0 && c.checker.MayBeBackingOff(now)
 }
 
-// A retryKey is what the operator's repeated attempts at one write have in common.
+// A retryKey is what the operator's repeated attempts at one request have in common.
 type retryKey struct {
 	protocol.Object
 	subresource string
+	isRead      bool
 }
 
-// A retry is the state of a write that has failed.
+// A retry is the state of a request that has failed.
 type retry struct {
 	errors int      // in a row
 	due    sim.Time // when the operator tries again at the latest; 0 unless a fault is among the errors
 }
 
-// noteRetry counts the failures in a row of a write. A retry after a fault can still do harm when all objects are in
-// order, so the run must not end before it.
+// noteRetry counts the failures in a row of a request. A retry after a fault can still do harm when all objects are
+// in order, so the run must not end before it.
 func (c *clusterRun) noteRetry(r *protocol.Request) {
-	key := retryKey{r.Object, r.Subresource}
+	key := retryKey{r.Object, r.Subresource, r.IsRead()}
 	if r.Verb == "create" && r.Subresource == "" { // Only some replies have the name.
 		key.Name = ""
 	}
-	if r.Code < http.StatusBadRequest {
+	if !r.Failed() {
 		delete(c.retries, key)
 		return
 	}
@@ -91,7 +91,7 @@ func (c *clusterRun) replyTime(r *protocol.Request) sim.Time {
 	return c.world.Now().Add(sim.Duration(r.Delay.Microseconds()))
 }
 
-// lastRetry returns when the last retry of a write that a fault has struck is due, or 0.
+// lastRetry returns when the last retry of a request that a fault has struck is due, or 0.
 func (c *clusterRun) lastRetry() (last sim.Time) {
 	for _, state := range c.retries {
 		last = max(last, state.due)

@@ -29,6 +29,10 @@ var verdictCases = []struct{ name, operator, timeline, want string }{
 	{"exec", "exec", "10s apply a.yaml", "^unknown: .*needs exec of pods/a, but no container runs"},
 	{"exec for an order that is ready", "setup", "10s apply a.yaml", "^unknown: .*needs exec of pods/a.*exec PODS succeeds"},
 	{"exec that succeeds", "exec", "exec pods/a succeeds; 10s apply a.yaml", "^holds.*became ready: orders/a; ..$"},
+	{"exec that prints", "exec", "exec pods/a prints a.yaml for false; exec pods/a prints map.yaml for true; " +
+		"exec pods/a succeeds; 10s apply a.yaml; expect each op1 says the stream is .*kind: ConfigMap.*Success", "^holds"},
+	{"exec of another command", "exec", "exec pods/a prints a.yaml for false; 10s apply a.yaml",
+		"^unknown: .*needs exec of pods/a"},
 	{"exec in another pod", "exec", "exec pods/b* succeeds; 10s apply a.yaml", "^unknown: .*needs exec of pods/a"},
 	{"exec under a fault", "setup",
 		`exec pods/a succeeds; 10s reject pods; 10s apply a.yaml; expect each kube says op1 executes in pods/a: "true"`, "^holds"},
@@ -37,6 +41,10 @@ var verdictCases = []struct{ name, operator, timeline, want string }{
 	{"an operand that refuses", "connect", "10s apply a.yaml", "^unknown: .*port 5432 of pods/a refuses connections"},
 	{"an uneven spread", "zones", "10s crash-writer configmaps; 10s apply a.yaml",
 		`^violated: configmaps/a-\* .data.zone is "z0 \(3 times\) and z1"`},
+	{"a failed list is taken for an empty one", "password", "10s fail-read configmaps after=1; 10s apply a.yaml",
+		`^violated: op1 created configmaps/a-.* has 2 configmaps`},
+	{"the same, with the watch cache", "password", "full; 10s fail-read configmaps after=1; 10s apply a.yaml",
+		`^violated: op1 created configmaps/a-.* has 2 configmaps`},
 
 	{"1,000 children", "children", "10s apply large.yaml", "^holds.*configmaps 1000, orders 1001; became ready: orders/a"},
 	{"1,000 objects", "children", "10s apply many.yaml", "^holds.*became ready: orders/o0, .* 997 more"},
@@ -50,6 +58,8 @@ var verdictCases = []struct{ name, operator, timeline, want string }{
 	{"a conflict", "inherit", `10s conflict orders/status; 10s apply a.yaml; expect each op1 says ^409 "Conflict"`, "^holds"},
 	{"a rejection", "inherit",
 		`10s reject orders/status; 10s apply a.yaml; expect each op1 says ^500 "" after 0s: etcdserver: leader changed$`, "^holds"},
+	{"a failed get", "exec", "exec pods/a succeeds; 10s fail-read pods; 10s apply a.yaml; " +
+		`expect each kube says op1: get pods/a: 500 \(fail-read\); expect never get pods/a: 404`, "^holds"},
 	{"a lost reply", "inherit",
 		`10s lose-reply orders/status; 10s apply a.yaml; expect each op1 says ^504 "Timeout" after 34s`, "^holds"},
 	{"an expired watch", "watch", "10s expire-watch orders for=5s; 10s apply a.yaml; " + staysExpired, "^holds"},

@@ -89,7 +89,7 @@ func (c *clusterRun) prepare() error {
 		return err
 	}
 	setup := protocol.Setup{Full: c.Full, Clients: clusterClients(p), Sources: map[string][]protocol.Manifest{}}
-	setup.Execs = c.Execs
+	setup.Execs = c.Execs()
 	c.account, c.allManifests = in.Account, in.Manifests
 	if err := c.addReplicas(in, &setup); err != nil {
 		return err

@@ -64,10 +64,10 @@ type clusterRun struct {
 	busy        bool                 // the control plane is working on queue[0]
 	obstacle    *protocol.Failure    // why queue[0] has failed so far, or nil
 	watchFaults []*harness.Directive // those in force
-	armed       []*harness.Directive // all write faults so far, by ID; nil once one has struck
+	armed       []*harness.Directive // all faults of requests so far, by ID; nil once one has struck
 	watched     map[string]bool      // by resource
 	hasLease    bool                 // some replica has held a lease
-	lastFault   sim.Time             // when the operator has the reply to the last write that a fault has struck
+	lastFault   sim.Time             // when the operator has the reply to the last request that a fault has struck
 	lastTimeout sim.Time             // likewise, of the last lost reply
 	staleUntil  sim.Time             // when the operator has caught up with the watch faults that have ended
 	lastDown    sim.Time             // when a replica or the control plane was last seen down, other than at its start
@@ -208,10 +208,10 @@ func (c *clusterRun) sendWatchFault(resource string) {
 	c.checker.Disturb(c.world.Now())
 }
 
-// arm tells the control plane to apply a fault to coming write requests of the operator. It returns why that is
+// arm tells the control plane to apply a fault to coming requests of the operator. It returns why that is
 // impossible, or "". A crash of the control plane cancels the fault.
 func (c *clusterRun) arm(d *harness.Directive) string {
-	f := protocol.WriteFault{
+	f := protocol.RequestFault{
 		ID: len(c.armed), Kind: protocol.FaultKind(d.Verb), Resource: d.Word, Skip: d.Count, Times: max(d.Times, 1),
 	}
 	why := c.send(protocol.Command{Arm: &f})
@@ -338,13 +338,13 @@ const writerDowntime = 5 * sim.Second
 // handleRequest passes an API request of the operator to the checker, and notes the injected fault that struck it, if
 // any. It returns a line for the trace if the request was struck, has failed or is an exec, and otherwise "".
 func (c *clusterRun) handleRequest(r *protocol.Request) string {
-	failed, struck := r.Code >= http.StatusBadRequest, r.Fault != nil
+	failed, struck := r.Failed(), r.Fault != nil
 	c.noteRetry(r)
 	if v := c.checker.Request(c.world.Now(), r); v != nil {
 		c.violate(v)
 	}
 	// Without leader election, the replica that wrote last counts as the leader.
-	if !c.hasLease {
+	if !c.hasLease && !r.IsRead() {
 		c.setLeader(r.Writer)
 	}
 	if struck {
@@ -422,5 +422,5 @@ func (c *clusterRun) Direct(d *harness.Directive) string {
 	if kube.IsPodFault(d.Verb) {
 		return c.armPodFault(d)
 	}
-	return c.arm(d) // All others are faults of writes.
+	return c.arm(d) // All others are faults of requests.
 }

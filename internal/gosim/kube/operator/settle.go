@@ -18,7 +18,7 @@ const (
 	// failoverTime is how long a new leader may take to begin its work. With the defaults of client-go, a lease expires
 	// after 15 seconds, and candidates try every 2.
 	failoverTime = 20 * sim.Second
-	// armedTime is how long after the timeline a write fault may still strike.
+	// armedTime is how long after the timeline the fault of a request may still strike.
 	armedTime = 30 * sim.Second
 	// loopTime is how long writes must go on without a pause to count as a loop.
 	loopTime = 3 * kube.QuietPeriod
@@ -54,9 +54,13 @@ func (c *clusterRun) Finish(end sim.Time) error {
 		return err
 	}
 
-	// Report the write faults that never struck. The entries of the others are nil.
+	// Report the faults of requests that never struck. The entries of the others are nil.
 	for _, d := range c.armed {
-		if d != nil {
+		switch {
+		case d == nil:
+		case d.Verb == string(protocol.FailRead):
+			w.Timeline.Skip(scenario.FormatDirective(d), "the operator made no such read, other than from its cache")
+		default:
 			w.Timeline.Skip(scenario.FormatDirective(d), "the operator made no such write")
 		}
 	}
@@ -74,7 +78,7 @@ func (c *clusterRun) Finish(end sim.Time) error {
 	return c.checkEnd()
 }
 
-// disarmAfter cancels the write faults that still wait for a request armedTime after the given time. The time in which
+// disarmAfter cancels the faults that still wait for a request armedTime after the given time. The time in which
 // the operator waits for a lost reply does not count.
 func (c *clusterRun) disarmAfter(since sim.Time) {
 	c.world.Timeline.Add(since.Add(armedTime), func() {

@@ -41,6 +41,27 @@ func (p Pattern) split() (namespace, name string) {
 	return "default", string(p)
 }
 
+// An Exec selects commands that succeed when the operator executes them in a pod.
+type Exec struct {
+	Pods   Pattern
+	Words  string // a part of the command, with single blanks between its arguments; empty for every command
+	Output string
+}
+
+// Execs is a list in which the first match counts.
+type Execs []Exec
+
+// Find returns the entry for a command in a pod, or nil.
+func (execs Execs) Find(namespace, name string, command []string) *Exec {
+	text := strings.Join(strings.Fields(strings.Join(command, " ")), " ")
+	for i, e := range execs {
+		if e.Pods.Matches(namespace, name) && strings.Contains(text, e.Words) {
+			return &execs[i]
+		}
+	}
+	return nil
+}
+
 // A PodFault strikes the first pod, or Job, that matches its pattern and is running or begins to.
 type PodFault struct {
 	ID      int

@@ -7,6 +7,7 @@ package protocol
 
 import (
 	"encoding/json"
+	"net/http"
 	"strings"
 	"time"
 )
@@ -32,7 +33,7 @@ type Setup struct {
 	Sources map[string][]Manifest // what Apply and Delete commands can name
 	// Replicas has the hosts that run an operator, in the order in which a Service tries them.
 	Replicas []Replica
-	Execs    []Pattern // the pods in which the operator's commands succeed
+	Execs    Execs
 }
 
 // A Replica is a host that runs an operator.
@@ -74,12 +75,12 @@ const (
 
 // A Command is an instruction to the control plane. Exactly one field is set.
 type Command struct {
-	Apply  string      `json:",omitempty"` // a key of Setup.Sources; a Done or a Failure answers it
-	Delete string      `json:",omitempty"` // likewise
-	Touch  string      `json:",omitempty"` // the URL path of an object
-	Watch  *WatchFault `json:",omitempty"`
-	Arm    *WriteFault `json:",omitempty"`
-	Disarm bool        `json:",omitempty"` // drop what is left of the faults of writes and of pods
+	Apply  string        `json:",omitempty"` // a key of Setup.Sources; a Done or a Failure answers it
+	Delete string        `json:",omitempty"` // likewise
+	Touch  string        `json:",omitempty"` // the URL path of an object
+	Watch  *WatchFault   `json:",omitempty"`
+	Arm    *RequestFault `json:",omitempty"`
+	Disarm bool          `json:",omitempty"` // drop what is left of the faults of requests and of pods
 
 	PodFault *PodFault `json:",omitempty"`
 }
@@ -95,8 +96,8 @@ type WatchFault struct {
 	Silent bool
 }
 
-// A WriteFault strikes some of the operator's next write requests.
-type WriteFault struct {
+// A RequestFault strikes some of the operator's next writes or, if its kind is FailRead, reads.
+type RequestFault struct {
 	ID       int
 	Kind     FaultKind
 	Resource string // as Request.Target returns it, or AllResources
@@ -104,15 +105,16 @@ type WriteFault struct {
 	Times    int    // how many it strikes then
 }
 
-// A FaultKind is what a WriteFault does to a request. Its value is the verb in a scenario.
+// A FaultKind is what a RequestFault does to a request. Its value is the verb in a scenario.
 type FaultKind string
 
-// The kinds of write faults.
+// The kinds of faults of requests.
 const (
 	Conflict    FaultKind = "conflict"     // somebody else changes the object first
 	Reject      FaultKind = "reject"       // the request fails with 500 and has no effect
 	LoseReply   FaultKind = "lose-reply"   // the request takes effect, but fails with 504
 	CrashWriter FaultKind = "crash-writer" // the request takes effect, and its sender is killed before the reply
+	FailRead    FaultKind = "fail-read"    // a get or a list fails with 500
 )
 
 // A Record is an event in the control plane. Exactly one field is set.
@@ -168,17 +170,17 @@ type Stored struct {
 	Behind time.Duration `json:",omitempty"`
 }
 
-// A Request is a write request of the operator, or any of its requests that was forbidden or is for a container.
+// A Request is a request of the operator that needs etcd or a container, or that was forbidden.
 type Request struct {
 	Object
 	Subresource string `json:",omitempty"`
 	Verb        string
 	Writer      string
-	Code        int         // the HTTP status that the writer gets
-	Message     string      `json:",omitempty"` // of a refusal, or the command of an exec
-	Denied      bool        `json:",omitempty"` // RBAC has refused it
-	Fault       *WriteFault `json:",omitempty"` // that has struck it
-	// IsSimulated is set for an exec in a pod of Setup.Execs. If it fails, it would in a real cluster, too.
+	Code        int           // the HTTP status that the writer gets
+	Message     string        `json:",omitempty"` // of a refusal, or the command of an exec
+	Denied      bool          `json:",omitempty"` // RBAC has refused it
+	Fault       *RequestFault `json:",omitempty"` // that has struck it
+	// IsSimulated is set for an exec that Setup.Execs selects. If it fails, it would in a real cluster, too.
 	IsSimulated bool `json:",omitempty"`
 	// Delay is how long the writer has yet to wait for the reply.
 	Delay time.Duration `json:",omitempty"`
@@ -193,9 +195,17 @@ func (r *Request) NeedsContainer() bool {
 	return false
 }
 
+// IsRead reports whether the request gets or lists objects.
+func (r *Request) IsRead() bool { return (r.Verb == "get" || r.Verb == "list") && !r.NeedsContainer() }
+
+// Failed reports whether the server has answered with an error, other than that the object of a read does not exist.
+func (r *Request) Failed() bool {
+	return r.Code >= http.StatusBadRequest && !(r.IsRead() && r.Code == http.StatusNotFound)
+}
+
 // Target returns the resource and subresource of the request, as in widgets/status.
 func (r *Request) Target() string { return strings.TrimSuffix(r.Resource+"/"+r.Subresource, "/") }
 
-// IsBookkeeping reports whether a resource changes all the time in a cluster that has converged. Writes to it are
+// IsBookkeeping reports whether a resource changes all the time in a cluster that has converged. Requests for it are
 // neither logged nor struck by faults.
 func IsBookkeeping(resource string) bool { return resource == "events" || resource == "leases" }

@@ -13,16 +13,16 @@ import (
 )
 
 // serveContainerRequest passes on a request that the API server hands to a kubelet or to a container, and reports it.
-// No fault applies to it. It fails, unless it executes a command in a running pod that p.Execs selects.
+// No fault applies to it. It fails, unless it executes a command that p.Execs selects in a running pod.
 func (p *Proxy) serveContainerRequest(w http.ResponseWriter, r *http.Request, request protocol.Request) {
-	selects := func(pods protocol.Pattern) bool { return pods.Matches(request.Namespace, request.Name) }
-	request.IsSimulated = request.Target() == "pods/exec" && slices.ContainsFunc(p.Execs, selects)
+	command := r.URL.Query()["command"]
+	request.IsSimulated = request.Target() == "pods/exec" && p.Execs.Find(request.Namespace, request.Name, command) != nil
 	reply := &upgradableReply{ResponseRecorder: httptest.NewRecorder(), client: w}
 	if request.IsSimulated && p.isRunning(request.Object) {
 		origin, _ := OriginOf(r.Context())
 		origin.Executes = true
 		reply.onUpgrade = func() {
-			request.Code, request.Message = http.StatusSwitchingProtocols, strings.Join(r.URL.Query()["command"], " ")
+			request.Code, request.Message = http.StatusSwitchingProtocols, strings.Join(command, " ")
 			p.report(protocol.Record{Request: &request})
 		}
 		p.api.ServeHTTP(reply, withOrigin(r, origin))

@@ -32,13 +32,15 @@ func serveContainers(w http.ResponseWriter, r *http.Request) {
 func TestOnlyExecInASelectedRunningPodSucceeds(t *testing.T) {
 	reports := make(chan *protocol.Request, 1)
 	p := New(http.HandlerFunc(serveContainers), func(r protocol.Record) { reports <- r.Request })
-	p.Execs = []protocol.Pattern{"db-*"}
+	p.Execs = protocol.Execs{{Pods: "db-*"}, {Pods: "web", Words: "ls -l"}}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { p.Serve(w, r, operator) }))
 	defer server.Close()
 	for path, want := range map[string]string{
 		"/db-0/exec?command=ls&command=/": "101 true ls /",
 		"/db-1/exec":                      "500 true ",
-		"/web/exec":                       "500 false ",
+		"/web/exec?command=ls":            "500 false ",
+		"/web/exec?command=ls&command=-l": "101 true ls -l",
+		"/web/exec?command=ls%0A+-l":      "101 true ls\n -l",
 		"/db-0/attach":                    "500 false ",
 		"/db-0/portforward":               "500 false ",
 		"/db-0/log":                       "500 false ",

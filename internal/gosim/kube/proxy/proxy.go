@@ -20,14 +20,14 @@ import (
 
 // A Proxy passes requests on to an API server.
 type Proxy struct {
-	// Execs selects the pods in which commands succeed. It must be set before the first request.
-	Execs []protocol.Pattern
+	// Execs selects the commands that succeed. It must be set before the first request.
+	Execs protocol.Execs
 
 	api    http.Handler
 	report func(protocol.Record)
 
 	mu          sync.Mutex
-	armed       []*protocol.WriteFault
+	armed       []*protocol.RequestFault
 	watchFaults map[string]protocol.WatchFault // by resource
 	watches     []*watch
 	oldest      map[string]uint64           // by resource, the oldest version from which a watch can begin
@@ -68,7 +68,7 @@ func withOrigin(r *http.Request, o Origin) *http.Request {
 }
 
 // Serve passes a request on to the API server. writer is the client that sent it. Only the operator's requests for
-// resources are subject to faults: its watches may be delayed or silenced, and its writes may fail.
+// resources are subject to faults: its watches may be delayed or silenced, and its reads and writes may fail.
 func (p *Proxy) Serve(w http.ResponseWriter, r *http.Request, writer protocol.Writer) {
 	request, isResource := parseRequest(r)
 	request.Writer = writer.Name
@@ -84,25 +84,30 @@ func (p *Proxy) Serve(w http.ResponseWriter, r *http.Request, writer protocol.Wr
 		p.serveWatch(w, r, request)
 	case request.NeedsContainer():
 		p.serveContainerRequest(w, r, request)
-	case r.Method == http.MethodGet: // a direct read brings the sender's view up to date
-		p.mu.Lock()
-		p.lastRead[v] = time.Now()
-		p.mu.Unlock()
-		p.serveQuietly(w, r, request)
-	case protocol.IsBookkeeping(request.Resource): // these are spared faults
+	case protocol.IsBookkeeping(request.Resource), request.IsRead() && !needsEtcd(r.URL.Query()):
 		p.serveQuietly(w, r, request)
 	default:
-		p.serveWrite(w, r, request)
+		p.serveFallibly(w, r, request)
 	}
 }
 
-// serveQuietly passes on a request of the operator that no fault applies to, such as a read. It reports the request
-// only if RBAC denies it. A successful write of a lease by another replica than before is reported as a change of
-// leader.
+// noteRead records that a request, if it is a read that the server has answered, has brought its sender's view of the
+// resource up to date as of the given time.
+func (p *Proxy) noteRead(request *protocol.Request, at time.Time) {
+	if request.IsRead() && request.Code < http.StatusInternalServerError {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.lastRead[protocol.View{Replica: request.Writer, Resource: request.Resource}] = at
+	}
+}
+
+// serveQuietly passes on a request of the operator that no fault applies to. It reports the request only if RBAC denies
+// it. A successful write of a lease by another replica than before is reported as a change of leader.
 func (p *Proxy) serveQuietly(w http.ResponseWriter, r *http.Request, request protocol.Request) {
-	reply := httptest.NewRecorder()
+	reply, began := httptest.NewRecorder(), time.Now()
 	p.api.ServeHTTP(reply, r)
 	setResult(&request, reply.Code, reply.Body.Bytes())
+	p.noteRead(&request, began)
 	if request.Denied {
 		p.report(protocol.Record{Request: &request})
 	}
@@ -119,9 +124,10 @@ func (p *Proxy) serveQuietly(w http.ResponseWriter, r *http.Request, request pro
 	send(w, reply)
 }
 
-// serveWrite passes on a write request of the operator, and reports it to the simulator. If a pending fault selects the
-// request, it makes it conflict, rejects it, loses its reply, or withholds the reply until the sender is killed.
-func (p *Proxy) serveWrite(w http.ResponseWriter, r *http.Request, request protocol.Request) {
+// serveFallibly passes on a request of the operator that needs etcd, and reports it to the simulator. If a pending
+// fault selects the request, it makes it conflict or fail, loses its reply, or withholds the reply until the sender is
+// killed.
+func (p *Proxy) serveFallibly(w http.ResponseWriter, r *http.Request, request protocol.Request) {
 	fault := p.takeFault(&request)
 	kind := protocol.FaultKind("")
 	if fault != nil {
@@ -133,14 +139,15 @@ func (p *Proxy) serveWrite(w http.ResponseWriter, r *http.Request, request proto
 		p.Touch(strings.TrimSuffix(r.URL.Path, "/"+request.Subresource))
 	}
 	origin, _ := OriginOf(r.Context())
-	origin.Rejected = kind == protocol.Reject
-	reply := httptest.NewRecorder()
+	origin.Rejected = kind == protocol.Reject || kind == protocol.FailRead
+	reply, began := httptest.NewRecorder(), time.Now()
 	p.api.ServeHTTP(reply, withOrigin(r, origin))
 	setResult(&request, reply.Code, reply.Body.Bytes())
+	p.noteRead(&request, began)
 
 	switch {
 	// The server has answered before the point at which the fault occurs, so that waits for the next request.
-	case kind == protocol.Reject && reply.Code != http.StatusInternalServerError,
+	case origin.Rejected && reply.Code != http.StatusInternalServerError,
 		kind == protocol.LoseReply && request.Denied:
 		fault.Times = 1
 		p.Arm(*fault)
@@ -193,29 +200,29 @@ func sleep(ctx context.Context, d time.Duration) bool {
 }
 
 // Arm makes a fault wait for its requests.
-func (p *Proxy) Arm(f protocol.WriteFault) {
+func (p *Proxy) Arm(f protocol.RequestFault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.armed = append(p.armed, &f)
 }
 
-// Disarm drops all write faults.
+// Disarm drops all faults of requests.
 func (p *Proxy) Disarm() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.armed = nil
 }
 
-// takeFault returns a copy of the injected fault that the write request r must suffer, or nil. A pending fault lets
-// Skip requests for its resource pass, applies to the next Times, and is then removed. r counts towards the Skip of all
-// such faults, but only the first that is due applies to it.
-func (p *Proxy) takeFault(r *protocol.Request) (taken *protocol.WriteFault) {
+// takeFault returns a copy of the injected fault that the request r must suffer, or nil. A pending fault lets Skip
+// writes or reads of its resource pass, applies to the next Times, and is then removed. r counts towards the Skip of
+// all such faults, but only the first that is due applies to it.
+func (p *Proxy) takeFault(r *protocol.Request) (taken *protocol.RequestFault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	canConflict := r.Verb == "update" || r.Verb == "patch"
 	for _, f := range p.armed {
 		matchesResource := f.Resource == protocol.AllResources || f.Resource == r.Target()
-		if !matchesResource {
+		if !matchesResource || r.IsRead() != (f.Kind == protocol.FailRead) {
 			continue
 		}
 		if f.Skip > 0 {
@@ -229,7 +236,7 @@ func (p *Proxy) takeFault(r *protocol.Request) (taken *protocol.WriteFault) {
 			taken = &fault
 		}
 	}
-	p.armed = slices.DeleteFunc(p.armed, func(f *protocol.WriteFault) bool { return f.Times <= 0 })
+	p.armed = slices.DeleteFunc(p.armed, func(f *protocol.RequestFault) bool { return f.Times <= 0 })
 	return taken
 }
 

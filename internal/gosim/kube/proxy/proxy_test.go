@@ -115,7 +115,7 @@ func testWriteFaults(t *testing.T) {
 		served int // of the four requests
 	}{{protocol.Reject, []int{200, 500, 500, 200}, 2}, {protocol.LoseReply, []int{200, 504, 504, 200}, 4}} {
 		f := newFixture()
-		f.Arm(protocol.WriteFault{Kind: c.kind, Resource: "pods/status", Skip: 1, Times: 2})
+		f.Arm(protocol.RequestFault{Kind: c.kind, Resource: "pods/status", Skip: 1, Times: 2})
 		var codes []int
 		for range c.codes {
 			f.do(http.MethodPut, "/a", operator)
@@ -129,9 +129,47 @@ func testWriteFaults(t *testing.T) {
 	}
 }
 
+func TestFailedReadStrikesOnlyReadsThatNeedEtcd(t *testing.T) {
+	f := newFixture()
+	f.Arm(protocol.RequestFault{Kind: protocol.Reject, Resource: "pods", Skip: 1, Times: 1})
+	f.Arm(protocol.RequestFault{Kind: protocol.FailRead, Resource: "pods", Skip: 1, Times: 2})
+	for i, c := range []struct {
+		method, path string
+		want         int
+	}{
+		{http.MethodGet, "/a", 200}, {http.MethodPut, "/a", 200}, // each fault lets one request of its own kind pass
+		{http.MethodGet, "?resourceVersion=0", 200}, {http.MethodGet, "/a?resourceVersion=7", 200},
+		{http.MethodGet, "?continue=abc", 200}, {http.MethodGet, "/a/log", 200},
+		{http.MethodGet, "/a", 500}, {http.MethodGet, "?labelSelector=a", 500}, {http.MethodGet, "/a", 200},
+		{http.MethodPut, "/a", 500},
+	} {
+		if got := f.do(c.method, c.path, operator); got != c.want {
+			t.Errorf("request %d, %s %s: got status %d, want %d", i, c.method, c.path, got, c.want)
+		}
+	}
+}
+
+func TestFailedReadLeavesTheViewStale(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture()
+		delivered := f.watch(t.Context(), "")
+		f.SetWatchFault(protocol.WatchFault{Resource: "pods", Delay: time.Minute})
+		f.events <- "a"
+		delivered()
+		time.Sleep(time.Second)
+		f.Arm(protocol.RequestFault{Kind: protocol.FailRead, Resource: "pods", Times: 1})
+		for _, want := range []time.Duration{time.Second, 0} {
+			code := f.do(http.MethodGet, "/a", operator)
+			if f.do(http.MethodPut, "/a", operator); f.behind != want {
+				t.Errorf("after a read with status %d, the operator is %s behind, want %s", code, f.behind, want)
+			}
+		}
+	})
+}
+
 func TestConflictIsARealChangeBeforeAnUpdate(t *testing.T) {
 	f := newFixture()
-	f.Arm(protocol.WriteFault{Kind: protocol.Conflict, Resource: protocol.AllResources, Times: 1})
+	f.Arm(protocol.RequestFault{Kind: protocol.Conflict, Resource: protocol.AllResources, Times: 1})
 	f.do(http.MethodDelete, "/b", operator)
 	f.do(http.MethodPut, "/a/status", operator)
 	if want := []string{"op1 DELETE /b", "gyre touches /a", "op1 PUT /a/status"}; !slices.Equal(f.served, want) {
@@ -204,7 +242,7 @@ func TestLostReplyTakesAsLongAsTheServerWaitsForEtcd(t *testing.T) {
 			"": 34 * time.Second, "?timeout=5s": 5 * time.Second, "?timeout=1m": 34 * time.Second,
 		} {
 			f, began := newFixture(), time.Now()
-			f.Arm(protocol.WriteFault{Kind: protocol.LoseReply, Resource: "pods", Times: 1})
+			f.Arm(protocol.RequestFault{Kind: protocol.LoseReply, Resource: "pods", Times: 1})
 			if code := f.do(http.MethodPut, "/a"+query, operator); code != 504 || time.Since(began) != want {
 				t.Errorf("%q: got %d after %s", query, code, time.Since(began))
 			}
@@ -216,7 +254,7 @@ func TestFaultOfTheStorageSparesARequestThatIsDenied(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for kind, want := range map[protocol.FaultKind]int{protocol.Reject: 500, protocol.LoseReply: 504} {
 			f := newFixture()
-			f.Arm(protocol.WriteFault{Kind: kind, Resource: "pods", Times: 1})
+			f.Arm(protocol.RequestFault{Kind: kind, Resource: "pods", Times: 1})
 			f.refusal = `{"message": "pods is forbidden: User \"op\" cannot update resource \"pods\""}`
 			codes := []int{f.do(http.MethodPut, "/a", operator)}
 			f.refusal = ""

@@ -43,6 +43,12 @@ func parseRequest(r *http.Request) (request protocol.Request, isResource bool) {
 	return request, true
 }
 
+// needsEtcd reports whether a get or a list with the given query fails when etcd does. One that names a resource
+// version, as the lists of an informer do, is answered by the watch cache of a real server (cacher.CacheDelegator).
+func needsEtcd(query url.Values) bool {
+	return query.Get("resourceVersion") == "" && query.Get("continue") == ""
+}
+
 // isSet returns a boolean parameter as the server reads it (runtime.Convert_Slice_string_To_bool).
 func isSet(query url.Values, name string) bool {
 	return query.Has(name) && query.Get(name) != "0" && !strings.EqualFold(query.Get(name), "false")

@@ -24,6 +24,7 @@ var nouns = map[string]string{
 	"late-watch": "lag", "expire-watch": "gap in the watch", "reject": "rejection", "lose-reply": "lost reply",
 	"crash-writer": "crash", "half-open": "reset", "read-only-disk": "disk fault", "failing-reads": "disk fault",
 	"failing-writes": "disk fault", "failing-syncs": "disk fault", "wrong-bits": "disk fault",
+	"fail-read":            "failed read",
 	scenario.CrashOnCommit: "crash",
 	scenario.LoseMessage:   "lost message",
 }

@@ -26,7 +26,7 @@ type Cluster struct {
 	Full    bool
 	Install []string // paths of the manifests that exist from the start
 	Ignores []kube.Ignore
-	Execs   []protocol.Pattern // the pods in which commands succeed
+	execs   []execLine
 	copies  []imageCopy
 
 	// Read reads the manifests at a path. Tests replace it, since the real one has to be built first.
@@ -56,9 +56,6 @@ const (
 	copyUsage       = "copy PATH /PATH"
 )
 
-// ExecUsage is the form of the line that lets commands in pods succeed.
-const ExecUsage = "exec PODS succeeds"
-
 // clusterDeclarations returns the lines without a time that scenarios of a cluster have.
 func clusterDeclarations() []declaration {
 	return []declaration{
@@ -71,6 +68,8 @@ func clusterDeclarations() []declaration {
 			(*Plan).parseCopy},
 		{fakeUsage, "A host that answers at the names and addresses of these Services and pods.", (*Plan).parseFake},
 		{ExecUsage, "Each command that the operator executes in these pods prints nothing and succeeds.",
+			(*Plan).parseExec},
+		{execPrintsUsage, "Each such command, or each that contains these words, prints the file and succeeds.",
 			(*Plan).parseExec},
 	}
 }
@@ -147,8 +146,8 @@ func (c *Cluster) String() string {
 	for _, i := range c.Ignores {
 		text += strings.TrimRight("\nignore "+i.Resource+" "+i.Field, " ")
 	}
-	for _, pods := range c.Execs {
-		text += "\nexec pods/" + string(pods) + " succeeds"
+	for _, line := range c.execs {
+		text += "\n" + line.String()
 	}
 	for _, image := range c.copies {
 		text += "\ncopy " + image.source + " " + image.target
@@ -242,27 +241,6 @@ func (p *Plan) parseIgnore(rest string) error {
 	return nil
 }
 
-// parseExec parses the rest of an exec line, "PODS succeeds". The pods are named as for a fake.
-func (p *Plan) parseExec(rest string) error {
-	errUsage := errors.New("exec: write " + ExecUsage + ", as in exec pods/db-* succeeds")
-	words := strings.Fields(rest)
-	switch {
-	case len(words) < 2 || words[len(words)-1] != "succeeds":
-		return errUsage
-	case !p.HasCluster():
-		return fmt.Errorf("exec: %w", errNoCluster)
-	}
-	c := p.Cluster()
-	for word := range strings.SplitSeq(strings.Join(words[:len(words)-1], " "), ",") {
-		name, isPod := strings.CutPrefix(strings.TrimSpace(word), "pods/")
-		if !isPod || !protocol.Pattern(name).IsValid() {
-			return errUsage
-		}
-		c.Execs = append(c.Execs, protocol.Pattern(name))
-	}
-	return nil
-}
-
 // parseCopy parses the rest of a copy line, "PATH /PATH", which gives the operator's replicas a file or directory. It
 // reads the files at once, so that an error names this line.
 func (p *Plan) parseCopy(rest string) error {
@@ -293,24 +271,26 @@ func (p *Plan) roles() []Role {
 }
 
 // clusterDirectives returns the timed directives that only Kubernetes scenarios have: those that apply and delete
-// manifests, and the faults of the operator's watches and writes.
+// manifests, and the faults of the operator's watches, writes and reads.
 func clusterDirectives[W harness.World]() []harness.Row[W] {
 	row := func(verb, operands, help string) harness.Row[W] {
 		return harness.Row[W]{Usage: harness.Usage("TIME " + verb + " " + operands), Text: help}
 	}
-	const someWrites = "WORD [after=N] [times=N]" // the resource, how many writes to it pass, and how many are hit
+	const someRequests = "WORD [after=N] [times=N]" // the resource, how many requests for it pass, and how many are hit
 	return []harness.Row[W]{
 		row(kube.Apply, "WORD", "Applies the manifests in this file or directory to the cluster."),
 		row(kube.Delete, "WORD", "Deletes the objects of these manifests from the cluster."),
 		row(kube.LateWatch, "WORD by=SPAN for=SPAN", "Delays the operator's watch events of this resource, or of all."),
 		row(kube.ExpireWatch, "WORD for=SPAN", "The operator misses the events of this resource, and then gets 410 Gone."),
-		row(string(protocol.Conflict), someWrites,
+		row(string(protocol.Conflict), someRequests,
 			"Somebody changes the object just before the operator's next update of this resource."),
-		row(string(protocol.Reject), someWrites, "The operator's next write to this resource fails with 500."),
-		row(string(protocol.LoseReply), someWrites,
+		row(string(protocol.Reject), someRequests, "The operator's next write to this resource fails with 500."),
+		row(string(protocol.LoseReply), someRequests,
 			"The operator's next write to this resource takes effect, but fails with 504."),
 		row(string(protocol.CrashWriter), "WORD [after=N]",
 			"Kills the operator after its next write to this resource, before the reply."),
+		row(string(protocol.FailRead), someRequests,
+			"The operator's next get or list of this resource at the API server fails with 500."),
 		row(string(protocol.FailPod), "WORD", "The containers of a pod with this name exit with an error."),
 		row(string(protocol.EvictPod), "WORD", "A pod with this name is evicted, and fails for good."),
 		row(string(protocol.FailJob), "WORD", "The pods of a Job with this name fail until it gives up."),
@@ -347,7 +327,7 @@ func (p *Plan) checkClusterDirective(d *harness.Directive) error {
 	return nil
 }
 
-// namesResource reports whether the operand of a fault could be the name of a Kubernetes resource. A fault of writes
+// namesResource reports whether the operand of a fault could be the name of a Kubernetes resource. A fault of requests
 // may also name a subresource, as in pods/status, but a fault of watches may not.
 func namesResource(fault *harness.Directive) bool {
 	resource, subresource, hasSubresource := strings.Cut(fault.Word, "/")

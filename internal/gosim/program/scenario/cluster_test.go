@@ -13,6 +13,8 @@ func TestClusterScenarioIsPrintedAsItIsParsed(t *testing.T) {
 	const text = `kubernetes 1.37 full with crd.yaml,a.yaml
 ignore widgets .status.lastSync
 ignore events
+exec pods/shop/db-* prints a.yaml for cat /etc/a.yaml
+exec pods/web prints a.yaml
 exec pods/shop/db-* succeeds
 copy a.yaml /etc/a.yaml
 operator op1,op2 runs ./manager --leader-elect
@@ -40,6 +42,25 @@ settle 2m
 	}
 }
 
+func TestExecLinesGiveEachCommandItsOutput(t *testing.T) {
+	p, err := programtest.ParseCluster(t, programtest.ClusterHead+
+		"exec pods/db-*, pods/web prints a.yaml for cat   /a  # a comment\nexec pods/db-* succeeds # another\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for command, want := range map[string]string{
+		"db-0 sh -c cat /a.yaml": "{apiVersion: v1, kind: B, metadata: {name: b}}", "db-0 cat /b": "", "web cat /b": "fails",
+	} {
+		words, got := strings.Fields(command), "fails"
+		if e := p.Cluster().Execs().Find("default", words[0], words[1:]); e != nil {
+			got = e.Output
+		}
+		if got != want {
+			t.Errorf("%s: got %q, want %q", command, got, want)
+		}
+	}
+}
+
 func TestMistakesInAClusterScenarioAreExplained(t *testing.T) {
 	for text, want := range map[string]string{
 		"kubernetes 1.20\n":                                              "operator.txt:1: kubernetes: this release of Gyre has version 1.37",
@@ -54,6 +75,9 @@ func TestMistakesInAClusterScenarioAreExplained(t *testing.T) {
 		programtest.ClusterHead + "operator leader runs ./manager\n":     "the name leader is taken",
 		programtest.ClusterHead + "exec pods/a\n":                        "operator.txt:3: exec: write exec PODS succeeds",
 		programtest.ClusterHead + "exec pods/a,services/a succeeds\n":    "operator.txt:3: exec: write exec PODS succeeds",
+		programtest.ClusterHead + "exec pods/a prints a.yaml for\n":      "operator.txt:3: exec: write exec PODS succeeds or",
+		programtest.ClusterHead + "exec pods/a prints gone.txt\n":        "operator.txt:3: exec: gone.txt: ",
+		programtest.ClusterHead + "exec pods/a prints .\n":               "operator.txt:3: exec: .: is a directory",
 		"exec pods/a succeeds\n":                                         "operator.txt:1: exec: it needs a cluster",
 		programtest.ClusterHead + "copy gone /gone\n":                    "operator.txt:3: copy gone: ",
 		programtest.ClusterHead + "copy a.yaml a.yaml\n":                 "operator.txt:3: copy: write copy PATH /PATH",

@@ -27,7 +27,7 @@ func (h declaration) verb() string {
 func (h declaration) hasVerbatimText() bool {
 	normalized := []string{
 		"link", "seed", "date", "disk", "clock", "settle", "faults", "down", "omit", "kubernetes", "ignore", "copy",
-		"outages", "backoff", "timers", "disk-model",
+		"exec", "outages", "backoff", "timers", "disk-model",
 	}
 	return !slices.Contains(normalized, h.verb())
 }

@@ -218,6 +218,11 @@ func (p *Plan) Fingerprint() string {
 		for _, c := range p.Cluster().copies {
 			hashTree(sum, p.Path(c.source))
 		}
+		for _, line := range p.Cluster().execs {
+			if line.file != "" {
+				fmt.Fprintf(sum, "%q\n", line.Output)
+			}
+		}
 		p.hashManifests(sum)
 	}
 	return hex.EncodeToString(sum.Sum(nil)[:16])

@@ -29,7 +29,7 @@ func (r *Run) replaceClusterTraffic() {
 		return isOfControlPlane(a)
 	})
 	maps.DeleteFunc(r.actOf, func(_ *flow.Event, a *act) bool { return isOfControlPlane(a) })
-	add := func(at sim.Time, writer string, object protocol.Object, text string) *act {
+	add := func(requests []*act, at sim.Time, writer string, object protocol.Object, text string) *act {
 		e := &flow.Event{At: at, Host: writer, Index: len(r.callers)}
 		r.callers = append(r.callers, nil)
 		if request := requestFor(requests, at, writer, object); request != nil {
@@ -40,12 +40,16 @@ func (r *Run) replaceClusterTraffic() {
 		return a
 	}
 	for i, w := range r.Writes {
-		a := add(w.At, w.Writer.Name, w.Object, strings.TrimPrefix(w.String(), w.Writer.Name+" "))
+		a := add(requests, w.At, w.Writer.Name, w.Object, strings.TrimPrefix(w.String(), w.Writer.Name+" "))
 		a.wrote, a.object, a.note = w.At, w.Object, r.unseenBy(i)
 	}
 	for _, refusal := range r.Refusals {
 		text := strings.TrimPrefix(kube.DescribeRequest(refusal.Request), refusal.Writer+": ")
-		a := add(refusal.At, refusal.Writer, refusal.Object, text)
+		candidates := requests
+		if refusal.IsRead() {
+			candidates = slices.DeleteFunc(slices.Clone(r.clusterReads), isWatch)
+		}
+		a := add(candidates, refusal.At, refusal.Writer, refusal.Object, text)
 		a.kind, a.object = explain.Log, refusal.Object
 		if refusal.Fault != nil {
 			a.kind = explain.Fault
@@ -53,6 +57,8 @@ func (r *Run) replaceClusterTraffic() {
 	}
 	slices.SortStableFunc(r.acts, func(a, b *act) int { return cmp.Compare(a.At, b.At) })
 }
+
+func isWatch(request *act) bool { return strings.Contains(request.Text, "watch=true") }
 
 func isOfControlPlane(a *act) bool {
 	return (a.Host == kube.Host || a.Peer == kube.Host) && a.Kind != flow.Fault && a.Kind != flow.Start

@@ -30,6 +30,33 @@ func (s *script) create(when, resource, name string) *kube.Write {
 	return w
 }
 
+func TestFailedReadHasTheLineThatMadeIt(t *testing.T) {
+	s := clusterScript(t)
+	first := s.create("1s", "pods", "a")
+	for line, text := range []string{"GET /api/v1/pods?watch=true", "GET /api/v1/pods", "POST /api/v1/pods"} {
+		request := s.request("1690ms", "op1", kube.Host, text, nil)
+		request.Stack = []flow.Frame{{Function: "main.reconcile", File: "main.go", Line: line}}
+	}
+	s.Refusals = []expect.Refusal{{At: at("1700ms"), Request: &protocol.Request{
+		Object: protocol.Object{Resource: "pods"}, Verb: "list", Writer: "op1", Code: 500,
+		Fault: &protocol.RequestFault{Kind: protocol.FailRead},
+	}}}
+	second := s.create("3s", "pods", "b")
+	s.Violation = &expect.Violation{
+		Property: "expect at most 1 pods", Host: kube.Host, At: at("4s"), Text: "too many pods",
+		Involved: []expect.Moment{{Host: "op1", At: first.At}, {Host: "op1", At: second.At}},
+	}
+	steps := s.tell(undecided).Steps
+	checkSteps(t, steps,
+		"1s write op1: creates pods/a",
+		"1.69s fault op1: list pods: 500 (fail-read)",
+		"3s write op1: creates pods/b",
+		"4s violation: violates at most 1 pods")
+	if !t.Failed() && (len(steps[1].Stack) != 1 || steps[1].Stack[0].Line != 1) {
+		t.Errorf("the read has the stack %v", steps[1].Stack)
+	}
+}
+
 func TestStoryOfAnOperatorShowsWritesInsteadOfTraffic(t *testing.T) {
 	s := clusterScript(t)
 	first := s.create("1s", "pods", "a")
