@@ -5,12 +5,14 @@ import (
 	"debug/gosym"
 	"debug/macho"
 	"debug/pe"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"runtime"
 	"slices"
+	"strings"
 )
 
 // textStart is the address of a program's first instruction in the event logs of macOS and Windows. It must match
@@ -38,6 +40,29 @@ func Symbols(program string) (*gosym.Table, error) {
 		return nil, fmt.Errorf("%s: %w", program, err)
 	}
 	return gosym.NewTable(nil, lines)
+}
+
+// SourceFiles returns the paths of the files from which a 64-bit ELF executable of Go was compiled. It reads only that
+// part of the line table, while Symbols reads tens of megabytes.
+func SourceFiles(program string) ([]string, error) {
+	f, err := elf.Open(program)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	lines := f.Section(".gopclntab")
+	if lines == nil || f.Class != elf.ELFCLASS64 {
+		return nil, errNoLineTable
+	}
+	var header struct { // runtime.pcHeader, in which filetabOffset and pctabOffset enclose the names
+		_          [6]uint64
+		Begin, End int64
+	}
+	if err := binary.Read(lines.Open(), f.ByteOrder, &header); err != nil {
+		return nil, err
+	}
+	names, err := io.ReadAll(io.NewSectionReader(lines, header.Begin, header.End-header.Begin))
+	return strings.FieldsFunc(string(names), func(r rune) bool { return r == 0 }), err
 }
 
 // elfLineTable reads Go's table of program counters and lines from an ELF executable.

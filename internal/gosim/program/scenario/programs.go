@@ -114,6 +114,7 @@ type Programs struct {
 	Version         string   // changes when one of them is rebuilt
 	HasSDK          bool     // some program links the Antithesis SDK
 	DisabledAsserts []string // a warning for each program whose assertions are compiled out
+	Outdated        []string // a warning for each program that is older than its source
 }
 
 // CheckPrograms verifies that every program of the scenario was built by Gyre, or is an installed Postgres or Redis
@@ -123,7 +124,7 @@ func (p *Plan) CheckPrograms() error {
 		return nil
 	}
 	errs := []error{p.checkServerArguments()}
-	p.Programs.DisabledAsserts = nil
+	p.Programs.DisabledAsserts, p.Programs.Outdated = nil, nil
 	for _, name := range p.ProgramNames() {
 		if kind := p.ServerKind(name); kind != nil {
 			_, err := p.locateServer(name, kind)
@@ -131,6 +132,9 @@ func (p *Plan) CheckPrograms() error {
 			continue
 		}
 		errs = append(errs, checkProgram(p.Executable(name)))
+		if warning := p.warnIfOutdated(name); warning != "" {
+			p.Programs.Outdated = append(p.Programs.Outdated, warning)
+		}
 		// remedy is set if the SDK's assertions are disabled in this program, and says how to enable them.
 		linked, remedy := assertion.UsesSDK(p.Executable(name))
 		p.Programs.HasSDK = p.Programs.HasSDK || linked

@@ -245,9 +245,9 @@ func (w *world) run() error {
 	faultsEnd := w.scheduleDirectives()
 
 	err := w.advanceToEnd(faultsEnd)
-	// Report the directives that had no effect, and the assertions that a build has compiled out.
+	// Report the directives that had no effect, and what is wrong with the builds of the programs.
 	w.judge.Outcome.Idle = append(w.timeline.Idle, w.timeline.Skipped...)
-	w.judge.Outcome.Unjudged = append(w.judge.Outcome.Unjudged, p.Programs.DisabledAsserts...)
+	w.judge.Outcome.Unjudged = slices.Concat(w.judge.Outcome.Unjudged, p.Programs.DisabledAsserts, p.Programs.Outdated)
 	if err != nil {
 		return err
 	}
