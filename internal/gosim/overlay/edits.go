@@ -76,6 +76,11 @@ var otherEdits = []edit{
 		"if gyre.active > 0 { trigger = 2*gcController.heapMarked + 64<<20 };"},
 	{"runtime/mgc.go", "clearpools", "", "if gyre.active > 0 { return };"},
 
+	// Looking at a stack must not change a run. cheaprand also decides when a type assertion allocates its cache, and so
+	// which addresses later objects get, and the order of a map with pointers as keys.
+	{"runtime/symtab.go", "pcvalue", "ci := cheaprandn(uint32(len(cache.entries[ck])))",
+		"cheaprandn := func(n uint32) uint32 { return uint32(gyreMix(uint64(targetpc)^uint64(off))) % n };"},
+
 	// synctest assumes that time stands still while a goroutine runs. So it runs a timer at once if that is overdue when
 	// it is set, and does not queue it again. A ticker whose goroutine was delayed must go through the heap instead.
 	{"runtime/time.go", "timer.modify", "if add && t.isFake {", "if add && t.isFake && period > 0 { when = maxWhen };"},

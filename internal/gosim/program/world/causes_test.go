@@ -270,6 +270,16 @@ func TestFollowingCausesDoesNotChangeARun(t *testing.T) {
 	}
 }
 
+// The garbage collector of Kubernetes, for one, deletes objects in the order of a map whose keys are pointers.
+func TestFollowingCausesDoesNotMoveTheHeap(t *testing.T) {
+	const text = "client h runs ./toy heap\nsettle 1s"
+	dir := programtest.Toy(t)
+	followed, _ := runLogged(t, dir, text)
+	if plain, _ := runScenario(t, dir, text); plain.Digest != followed.Digest {
+		t.Errorf("the digest is %x, and %x with causes", plain.Digest, followed.Digest)
+	}
+}
+
 // The clients of gRPC leave their requests in a queue for one goroutine, which writes all that it finds.
 func TestCausesThroughGRPCIncludeNoBystander(t *testing.T) {
 	longtest.Only(t, "it compiles gRPC and etcd")

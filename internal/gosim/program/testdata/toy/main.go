@@ -26,7 +26,7 @@ func main() {
 		"rests": rests, "kernel": kernel, "starts": starts, "draws": draws,
 		"descriptor": descriptor, "reads": reads, "whisper": whisper, "reserve": reserve, "anywhere": anywhere,
 		"quorum": quorum, "echo": echo, "prints": prints, "route": route, "daemon": daemon, "busy-child": busyChild,
-		"redis": redis, "postgres": postgres, "datagram": datagram, "knock": knock, "stats": stats,
+		"redis": redis, "postgres": postgres, "datagram": datagram, "knock": knock, "stats": stats, "heap": heap,
 	}
 	parts[os.Args[1]](os.Args[2:])
 }
