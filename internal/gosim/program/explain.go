@@ -20,15 +20,19 @@ const (
 )
 
 // Explain says why the run of p, whose outcome is o, has its violation. It reruns p and variants of it, and calls
-// progress, unless that is nil, after each run. It returns nil if the violation does not recur, or if ctx ends before
-// it has. If ctx ends later, the explanation says less.
+// progress, unless that is nil, after each run. It returns nil if the first of them has no outcome, as when ctx ends.
+// If ctx ends later, the explanation says less.
 func Explain(ctx context.Context, p *scenario.Plan, o *expect.Outcome, progress func(runs int)) *explain.Explanation {
 	p = p.WithTarget(o.Violation.Cause)
 	p.Keep, p.Baseline, p.KeepHistory = "", nil, false
 	x := &explainer{ctx: ctx, progress: progress}
 	failing := x.record(p)
-	if failing == nil || failing.Violation == nil || !p.Target.SameSymptom(failing.Violation.Cause) {
+	if failing == nil {
 		return nil
+	}
+	if failing.Violation == nil || !p.Target.SameSymptom(failing.Violation.Cause) {
+		const summary = "The cause is not known: the failure did not recur in a recorded run, so a trace may lack it too"
+		return &explain.Explanation{Summary: summary, Reruns: x.runs}
 	}
 
 	const reserve = 6 // for the two runs that are compared, and for the last one of the search, which may all be repeated

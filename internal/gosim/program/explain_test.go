@@ -152,3 +152,14 @@ func TestInterruptedExplanationClaimsNothing(t *testing.T) {
 		t.Errorf("after one run, the explanation is %+v", e)
 	}
 }
+
+func TestExplanationSaysSoIfTheFailureDoesNotRecur(t *testing.T) {
+	f := failingRun(t, "host store runs P store\nclient c runs P user store\n1s crash store for=1ms\nsettle 2s\n"+
+		"expect linearizable")
+	passing := f.Plan.Clone()
+	passing.Steps = nil
+	e := Explain(t.Context(), passing, f.Outcome, nil)
+	if e == nil || !strings.HasPrefix(e.Summary, "The cause is not known") || e.Steps != nil || e.Passing != nil {
+		t.Errorf("the explanation is %+v", e)
+	}
+}
