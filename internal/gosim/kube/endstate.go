@@ -3,6 +3,7 @@ package kube
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -105,6 +106,23 @@ func (f family) writeOf(path string) *Write {
 // has reports whether some member has a field at or below a path, even an ignored one.
 func (f family) has(path string) bool {
 	return slices.ContainsFunc(f, func(m member) bool { return m.fields.has(path) })
+}
+
+// conditionPath matches the part of a path that names a condition.
+var conditionPath = regexp.MustCompile(`^\.status\b.*?\.conditions\[[^\]]+\]`)
+
+// isTraceOfPhase reports whether a path is of a condition that has gone from True to False in f, and that other lacks.
+// Such a condition, as Progressing or Degraded, only tells that one of the runs went through a phase that is over.
+func (f family) isTraceOfPhase(path string, other family) bool {
+	condition := conditionPath.FindString(path)
+	if condition == "" || !f.has(condition) || other.has(condition) {
+		return false
+	}
+	ended := Change{condition + ".status", "True", "False"}
+	return !slices.ContainsFunc(f, func(m member) bool {
+		w := m.writes[ended.Path]
+		return m.fields.has(condition) && (w == nil || !slices.Contains(w.Changes, ended))
+	})
 }
 
 // agreed returns the value that all runs have. It reports false if they differ.
@@ -225,6 +243,8 @@ func compareFields(name string, now family, references []family) (found []differ
 			equal = append(equal, path)
 			continue
 		case want == "" && isRandomKey(path, runs):
+			continue
+		case now.isTraceOfPhase(path, references[0]), references[0].isTraceOfPhase(path, now):
 			continue
 		// An empty object differs from a filled one by the fields of that.
 		case have == "" && now.has(path), want == "" && references[0].has(path):

@@ -89,6 +89,29 @@ func TestEmptyObjectDiffersFromAnAbsentOne(t *testing.T) {
 	}
 }
 
+func TestConditionOfAPhaseThatIsOverMayBeAbsent(t *testing.T) {
+	// through returns a run in which a condition has the given statuses in turn.
+	through := func(statuses ...string) func(*script, int) {
+		return func(s *script, _ int) {
+			s.put("user", "orders/a", `{'status':{'conditions':[{'type':'Ready','status':'True'}]}}`)
+			for _, status := range statuses {
+				s.put("op1", "orders/a",
+					`{'status':{'conditions':[{'type':'Ready','status':'True'},{'type':'Busy','status':'%s'}]}}`, status)
+			}
+		}
+	}
+	const busy = "orders/a .status.conditions[Busy].status is "
+	wantEndState(t, through("True", "False"), through(), "")
+	wantEndState(t, through(), through("True", "False"), "")
+	wantEndState(t, through("False"), through("False", "True", "False"), "")
+
+	wantEndState(t, through("False"), through(), busy+"not set; without faults it is False")
+	wantEndState(t, through(), through("False"), busy+"False, as op1 wrote it; without faults it is (none)")
+	wantEndState(t, through(), through("False", "True"), busy+"True, as op1 wrote it; without faults it is (none)")
+	wantEndState(t, through("True", "False"), through("True"), busy+"True, as op1 wrote it; without faults it is False")
+	wantEndState(t, through("True"), through("True", "False"), busy+"False, as op1 wrote it; without faults it is True")
+}
+
 func TestFieldWhoseValueVariesMustStillBeThere(t *testing.T) {
 	counted := func(s *script, run int) {
 		s.put("user", "orders/a", `{}`)
