@@ -49,7 +49,7 @@ func SourceFiles(program string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer f.Close()
+	defer func() { _ = f.Close() }()
 	lines := f.Section(".gopclntab")
 	if lines == nil || f.Class != elf.ELFCLASS64 {
 		return nil, errNoLineTable
