@@ -31,6 +31,8 @@ var verdictCases = []struct{ name, operator, timeline, want string }{
 	{"exec that succeeds", "exec", "exec pods/a succeeds; 10s apply a.yaml", "^holds.*became ready: orders/a; ..$"},
 	{"exec that prints", "exec", "exec pods/a prints a.yaml for false; exec pods/a prints map.yaml for true; " +
 		"exec pods/a succeeds; 10s apply a.yaml; expect each op1 says the stream is .*kind: ConfigMap.*Success", "^holds"},
+	{"exec that prints much", "exec",
+		"exec pods/a prints many.yaml; 10s apply a.yaml; expect each op1 says o0.*o999.*Success", "^holds"},
 	{"exec of another command", "exec", "exec pods/a prints a.yaml for false; 10s apply a.yaml",
 		"^unknown: .*needs exec of pods/a"},
 	{"exec in another pod", "exec", "exec pods/b* succeeds; 10s apply a.yaml", "^unknown: .*needs exec of pods/a"},

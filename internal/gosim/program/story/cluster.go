@@ -43,11 +43,12 @@ func (r *Run) replaceClusterTraffic() {
 		a := add(requests, w.At, w.Writer.Name, w.Object, strings.TrimPrefix(w.String(), w.Writer.Name+" "))
 		a.wrote, a.object, a.note = w.At, w.Object, r.unseenBy(i)
 	}
+	reads := slices.DeleteFunc(slices.Clone(r.clusterReads), isWatch)
 	for _, refusal := range r.Refusals {
 		text := strings.TrimPrefix(kube.DescribeRequest(refusal.Request), refusal.Writer+": ")
 		candidates := requests
 		if refusal.IsRead() {
-			candidates = slices.DeleteFunc(slices.Clone(r.clusterReads), isWatch)
+			candidates = reads
 		}
 		a := add(candidates, refusal.At, refusal.Writer, refusal.Object, text)
 		a.kind, a.object = explain.Log, refusal.Object
