@@ -27,8 +27,10 @@ const (
 
 // deployedCases are scenarios for the manifests in testdata/deployed. want is a pattern for the verdict or the error.
 var deployedCases = []struct{ name, install, lines, want string }{
-	{"three programs with three accounts", "default", manager + hooks + certs + anOrder + isServed +
-		"20s apply settings.yaml; expect each m1 says own pod: 200 true; expect each m1 says config at 0m3s: hello; " +
+	// At 3s the manager may still have to wait for its pod, since the time of etcd's first election depends on the seed.
+	{"three programs with three accounts", "default", "operator m1 at 6s as x-manager runs ./op; " +
+		hooks + certs + anOrder + isServed +
+		"20s apply settings.yaml; expect each m1 says own pod: 200 true; expect each m1 says config at 0m6s: hello; " +
 		"expect each m1 says config at 0m21s: bye", "^holds"},
 	{"after crashes", "default", manager + hooks + certs + "8s crash h1 for=20s; 8s crash m1 for=5s; " + anOrder +
 		"15s crash kube for=5s; expect each h2 says served /validate", "^holds"},

@@ -45,7 +45,7 @@ type imageCopy struct{ source, target string }
 // Timing of a cluster's scenario.
 const (
 	defaultClusterSettle = 2 * sim.Minute
-	operatorStart        = sim.Time(3 * sim.Second) // the control plane is ready by then
+	operatorStart        = sim.Time(3 * sim.Second) // the control plane is ready about then
 	operatorRestart      = 10 * sim.Second          // the first step of a kubelet's back-off
 )
 
