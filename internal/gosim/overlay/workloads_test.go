@@ -120,8 +120,8 @@ func toyTestCommand(t *testing.T, dir string, disabled int, args ...string) (*ex
 	return c, shared
 }
 
-// durationPattern matches how long a test took.
-var durationPattern = regexp.MustCompile(`\d+\.\d+s`)
+// durationPattern matches how long a test took: as package testing prints it, and at the end of Gyre's own report.
+var durationPattern = regexp.MustCompile(`(?m)\d+\.\d+s|(gyre: result\t.*\t)\d+$`)
 
 // observe runs a test binary, and returns its output and what it has recorded in the shared memory.
 func observe(c *exec.Cmd, shared *overlay.SharedMem, timeout time.Duration) string {
@@ -137,5 +137,5 @@ func observe(c *exec.Cmd, shared *overlay.SharedMem, timeout time.Duration) stri
 	for _, step := range shared.Trace() {
 		fmt.Fprintln(&out, step.Number, step.Event, step.After.Nanoseconds())
 	}
-	return durationPattern.ReplaceAllString(out.String(), "")
+	return durationPattern.ReplaceAllString(out.String(), "$1")
 }
