@@ -245,9 +245,10 @@ func (w *world) run() error {
 	faultsEnd := w.scheduleDirectives()
 
 	err := w.advanceToEnd(faultsEnd)
-	// Report the directives that had no effect, and what is wrong with the builds of the programs.
+	// Report the directives that had no effect, and what is wrong with the builds of the programs. An outdated
+	// program comes first, since a campaign shows only a few notes.
 	w.judge.Outcome.Idle = append(w.timeline.Idle, w.timeline.Skipped...)
-	w.judge.Outcome.Unjudged = slices.Concat(w.judge.Outcome.Unjudged, p.Programs.DisabledAsserts, p.Programs.Outdated)
+	w.judge.Outcome.Unjudged = slices.Concat(p.Programs.Outdated, w.judge.Outcome.Unjudged, p.Programs.DisabledAsserts)
 	if err != nil {
 		return err
 	}
