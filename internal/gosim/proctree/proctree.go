@@ -19,6 +19,7 @@ import (
 type Process struct {
 	PID, Parent, Group int
 	Exited             bool // it is a zombie
+	Sleeps             bool // its main thread waits for nothing but the real clock; only AwaitIdle sets this
 
 	busy        bool // one of its threads is runnable or waits for the disk
 	hasChildren bool
@@ -116,7 +117,8 @@ func (p Process) threadDirs() (dirs []string) {
 // as they are.
 //
 // A pass over /proc is not atomic: a process that was seen blocked may be woken by another, which blocks before it is
-// seen. So a pass counts only if no process has used any CPU time from before its beginning until after its end.
+// seen. So a pass counts only if no process has used any CPU time from before its beginning until after its end, and
+// if confirmBlocked agrees.
 func AwaitIdle(ctx context.Context, pid int, earlier []Process) ([]Process, error) {
 	const firstPause, longestPause = 20 * time.Microsecond, 2 * time.Millisecond
 	tree := earlier
@@ -124,11 +126,40 @@ func AwaitIdle(ctx context.Context, pid int, earlier []Process) ([]Process, erro
 		Pause(pause)
 		before := cpuTimes(tree)
 		tree = appendTree(nil, pid, tree)
-		if !slices.ContainsFunc(tree, func(p Process) bool { return p.busy }) && slices.Equal(before, cpuTimes(tree)) {
+		looksIdle := !slices.ContainsFunc(tree, func(p Process) bool { return p.busy })
+		if looksIdle && confirmBlocked(tree, earlier) && slices.Equal(before, cpuTimes(tree)) {
 			return tree, nil
 		}
 	}
 	return List(pid), ctx.Err()
+}
+
+// confirmBlocked reports whether the processes of tree, whose state says that they are blocked, really are, and notes
+// which of them sleep. It skips those that have not run since the earlier result of AwaitIdle.
+//
+// The state is not enough, because a system call sets it before it checks whether it has to wait. A shell that reaps a
+// child does all that work in state S. If it is preempted meanwhile, it looks blocked and uses no CPU time for as long
+// as others keep the CPU. Reading a thread's file "syscall" waits until the thread has left the run queue. Where the
+// right to trace the process is missing, the file is unreadable, and the state has to do.
+func confirmBlocked(tree, earlier []Process) bool {
+	for i := range tree {
+		p := &tree[i]
+		unchanged := slices.IndexFunc(earlier, func(e Process) bool { return e.PID == p.PID && e.cpuTime == p.cpuTime })
+		if unchanged >= 0 {
+			p.Sleeps = earlier[unchanged].Sleeps
+			continue
+		}
+		for thread, dir := range p.threadDirs() {
+			call := readFile(dir + "/syscall")
+			if call == "running\n" {
+				return false
+			}
+			if thread == 0 {
+				p.Sleeps = isSleep(call)
+			}
+		}
+	}
+	return true
 }
 
 type usage struct {
@@ -141,6 +172,11 @@ func cpuTimes(tree []Process) (all []usage) {
 		all = append(all, usage{p.PID, overlay.CPUTime(p.PID)})
 	}
 	return all
+}
+
+// Name returns the name of p's command, or "" if p is gone.
+func (p Process) Name() string {
+	return strings.TrimSpace(readFile(fmt.Sprintf("/proc/%d/comm", p.PID)))
 }
 
 // InnerPID returns the PID that p has in its own PID namespace, or 0 if p is gone.

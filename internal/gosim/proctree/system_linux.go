@@ -1,6 +1,8 @@
 package proctree
 
 import (
+	"strconv"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -31,4 +33,20 @@ func readFile(path string) string {
 			return text
 		}
 	}
+}
+
+// isSleep reports whether a system call, as /proc/PID/syscall shows it, waits for nothing but the clock.
+func isSleep(call string) bool {
+	const number, descriptors, timeout = 0, 1, 5 // the fields, of which the last two are arguments of pselect6
+	fields := strings.Fields(call)
+	if len(fields) <= timeout {
+		return false
+	}
+	switch trap, _ := strconv.Atoi(fields[number]); trap {
+	case syscall.SYS_NANOSLEEP, syscall.SYS_CLOCK_NANOSLEEP:
+		return true
+	case syscall.SYS_PSELECT6:
+		return fields[descriptors] == "0x0" && fields[timeout] != "0x0"
+	}
+	return false
 }

@@ -46,6 +46,8 @@ type Outcome struct {
 	UndecidedKind   string `json:"-"` // one word for the kind of reason that Undecided gives; it may be empty
 	CutShort        bool   `json:"-"` // the run stopped before its end
 	MatchedTooEarly bool   `json:"-"` // "expect says" failed only because its line came before the last fault
+
+	HadNativeChildren bool `json:"-"` // some program has started a process that Gyre does not simulate
 }
 
 // Untested is the UndecidedKind of a run in which an operator has not come far enough for the checks to mean much.
@@ -181,6 +183,15 @@ type Loss struct {
 type Op struct {
 	Host, Name string
 	Below      int
+}
+
+// WithholdVerdict leaves the run undecided, and drops its violations, because of something that Gyre does not control.
+func (o *Outcome) WithholdVerdict(kind, why string) {
+	o.UndecidedKind, o.Undecided = kind, why
+	if v := o.Violation; v != nil {
+		o.Undecided += fmt.Sprintf("; that may be why the run violated %q (%s)", v.Property, v)
+	}
+	o.Violation, o.Violations = nil, nil
 }
 
 // KeepViolationsOf removes the violations that a second run does not show, and chooses the verdict anew as for a plan

@@ -13,6 +13,7 @@ import (
 
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/proctree"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -58,24 +59,17 @@ func (p *process) registerChild(pid int) int {
 	if err := proctree.Available(); err != nil { // children are tracked through /proc
 		abortRun("starting a program", err)
 	}
-	if w.awaitJoinRequest(pid) {
-		w.addChildHost(p, pid)
-	} else {
+	// What the child is can be decided only once it is blocked, since a shell may be about to exec a simulated program.
+	w.awaitIdle(machine)
+	if !w.joinListener.IsWaiting(pid) {
+		w.hadNativeChildren = true
 		p.awaitNativeChildren()
+		return number
 	}
+	w.normalizeModTimes(machine) // such a shell may have written files
+	w.addChildHost(p, pid)
+	w.syncNativeChildren(machine) // and it may have started other programs
 	return number
-}
-
-// awaitJoinRequest waits until the OS process pid has connected to the simulator, and reports whether it has. It gives
-// up if the process has ended or was not built by Gyre, or after stepTimeout.
-func (w *world) awaitJoinRequest(pid int) bool {
-	for began := time.Now(); w.isSimulated(pid) && time.Since(began) < stepTimeout; proctree.Pause(joinPoll) {
-		w.abortIfCanceled()
-		if slices.Contains(w.joinListener.Pending(), pid) {
-			return true
-		}
-	}
-	return false
 }
 
 // number returns the number of the program on its machine. The main program is 0.
@@ -84,19 +78,6 @@ func (p *process) number() int {
 		return 0
 	}
 	return p.host.children
-}
-
-// isSimulated reports whether the OS process pid is alive and runs an executable built by Gyre.
-func (w *world) isSimulated(pid int) bool {
-	exe := fmt.Sprintf("/proc/%d/exe", pid)
-	name, err := os.Readlink(exe)
-	if err != nil {
-		return false
-	}
-	if _, known := w.builtByGyre[name]; !known {
-		w.builtByGyre[name] = overlay.CheckBinary(exe) == nil
-	}
-	return w.builtByGyre[name]
 }
 
 // addChildHost adds a simulator node for pid, a child process of p that has connected to the simulator. It links the
@@ -274,6 +255,23 @@ func (w *world) awaitIdle(machine *host) {
 	w.abortIfCanceled()
 	if err != nil {
 		panic(systemError{busyError{machine.name}})
+	}
+	for _, p := range machine.native {
+		if p.Sleeps && w.realSleep == "" {
+			w.realSleep = fmt.Sprintf("%s on %s sleeps in real time, since Gyre has not built it", p.Name(), machine.name)
+		}
+	}
+}
+
+// reportRealSleep says that a native child has slept in real time, if one has. When it woke depended on the speed of
+// the machine, so a violation is no evidence against the programs.
+func (w *world) reportRealSleep(o *expect.Outcome) {
+	switch {
+	case w.realSleep == "" || w.plan.IsFromEarlierRelease(): // In those, even sleep(1) was real.
+	case o.Violation == nil:
+		o.Unjudged = append(o.Unjudged, w.realSleep+", so the run may not reproduce")
+	default:
+		o.WithholdVerdict("real-sleep", w.realSleep)
 	}
 }
 

@@ -3,6 +3,7 @@ package world
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/proctree"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
@@ -47,6 +49,55 @@ func TestHostsWithChildrenReproduceExactly(t *testing.T) {
 			}
 			runs.Wait()
 		})
+	}
+}
+
+// runScript runs a shell script five times on a host, with the toy as $0.
+func runScript(t *testing.T, script, expectations string) (*expect.Outcome, []string) {
+	t.Helper()
+	text := fmt.Sprintf("client c runs ./toy family script '%s'\nsettle 1m\n%s", script, expectations)
+	return runScenario(t, programtest.Toy(t), text)
+}
+
+func TestShellThatIsPreemptedWhileItReapsDoesNotCountAsBlocked(t *testing.T) {
+	o, lines := runScript(t, `for i in 1 2 3; do $0 family "is slow to reap"; done | wc -l`, "expect says done")
+	if o.Violation != nil || o.Undecided != "" || !strings.HasPrefix(lines[4], `1 "3" <nil>`) {
+		t.Errorf("violation %v, undecided %q, output %q", o.Violation, o.Undecided, lines)
+	}
+}
+
+func TestProgramThatAShellExecsAtOnceKeepsItsPID(t *testing.T) {
+	for range 4 {
+		_, lines := runScript(t, `exec $0 family "names its pid"`, "")
+		for _, line := range lines[:5] {
+			var own, parents string
+			if _, err := fmt.Sscanf(line, "1 %q <nil> %s", &own, &parents); err != nil || own != parents {
+				t.Fatalf("the child and its parent should print the same PID: %s", line)
+			}
+		}
+	}
+}
+
+func TestNativeChildThatSleepsInRealTimeIsNamedAndNoProgramIsBlamed(t *testing.T) {
+	const why = "sleep on c sleeps in real time, since Gyre has not built it"
+	o, _ := runScript(t, "/bin/sleep 1000", "expect says done")
+	if o.Violation != nil || !strings.HasPrefix(o.Undecided, why) || !strings.Contains(o.Undecided, "expect says done") {
+		t.Errorf("violation %v, undecided %q", o.Violation, o.Undecided)
+	}
+	o, _ = runScript(t, "/bin/sleep 1000 >&- &", "")
+	if o.Undecided != "" || !slices.Contains(o.Unjudged, why+", so the run may not reproduce") {
+		t.Errorf("in the background: undecided %q, notes %q", o.Undecided, o.Unjudged)
+	}
+	if o, _ = runScript(t, "sleep 1000", "expect says done"); o.Violation == nil {
+		t.Errorf("a sleep in virtual time has hidden the violation: %q", o.Undecided)
+	}
+}
+
+// The symptom of a violation has the line that was printed, which here differs in each run.
+func TestViolationThatANativeChildCausesByChanceIsNoVerdict(t *testing.T) {
+	o, _ := runScript(t, "echo drew $(tr -dc g-z </dev/urandom | head -c 20) >&2", "expect never drew")
+	if o.Violation != nil || o.UndecidedKind != "unconfirmed" {
+		t.Errorf("violation %v, undecided %q", o.Violation, o.Undecided)
 	}
 }
 

@@ -37,12 +37,8 @@ func (w *world) withholdVerdict(o *expect.Outcome) {
 		return
 	}
 	h := w.hosts[i]
-	o.UndecidedKind = "real-timers"
-	o.Undecided = fmt.Sprintf("the timers of %s cannot follow virtual time, because %v", h.name, h.server.whyRealTimers)
-	if v := o.Violation; v != nil {
-		o.Undecided += fmt.Sprintf("; that may be why the run violated %q (%s)", v.Property, v)
-	}
-	o.Violation, o.Violations = nil, nil
+	o.WithholdVerdict("real-timers",
+		fmt.Sprintf("the timers of %s cannot follow virtual time, because %v", h.name, h.server.whyRealTimers))
 }
 
 // A serverNode is one life of a real server, as the kernel sees it.

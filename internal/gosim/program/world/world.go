@@ -32,7 +32,6 @@ type world struct {
 	network      *network.Network
 	links        map[[2]sim.NodeID]sim.Link
 	joinListener *overlay.JoinListener // admits child processes to the simulation
-	builtByGyre  map[string]bool       // by path: whether an executable was built by Gyre
 	roles        map[string]sim.NodeID // the current holder of each role; 0 is nobody
 	judge        *expect.Judge
 	losses       losses
@@ -40,6 +39,9 @@ type world struct {
 
 	ctx        context.Context // cancels the run
 	outputSize int             // bytes that the programs have printed
+
+	hadNativeChildren bool   // some program has started a process that Gyre does not simulate
+	realSleep         string // says which of them was first seen to sleep in real time, if any
 
 	extension Extension // nil if the run has none
 	debugger  Debugger  // one of the observers, or nil
@@ -106,13 +108,15 @@ func RunExtended(ctx context.Context, p *scenario.Plan, extend Extender,
 	observers ...sim.Observer[Message],
 ) (*expect.Outcome, error) {
 	o, err := runOnce(ctx, p, extend, observers)
-	if err != nil || !p.HasRealServers() {
-		return o, err
+	if err != nil {
+		return nil, err
 	}
-	// Real servers make a run nondeterministic. Tell the user so, and keep only the violations that a second run shows
-	// too.
-	o.Unjudged = append(o.Unjudged, realServersNote)
-	if o.Violation != nil {
+	if p.HasRealServers() {
+		o.Unjudged = append(o.Unjudged, realServersNote)
+	}
+	// Real servers make a run nondeterministic, and so does a native child that reads the real clock or random numbers.
+	// Keep only the violations that a second run shows too.
+	if o.Violation != nil && (p.HasRealServers() || o.HadNativeChildren) {
 		if err := confirm(ctx, p, extend, o); err != nil {
 			return nil, err
 		}
@@ -166,6 +170,8 @@ func runOnce(ctx context.Context, p *scenario.Plan, extend Extender,
 	}
 	o = w.judge.Finish(runErr != nil)
 	w.withholdVerdict(o)
+	w.reportRealSleep(o)
+	o.HadNativeChildren = w.hadNativeChildren
 	o.Digest, o.Events, o.Virtual = w.Digest(), w.Events(), w.Now().Sub(0)
 	return o, nil
 }
@@ -174,7 +180,7 @@ func runOnce(ctx context.Context, p *scenario.Plan, extend Extender,
 func newWorld(ctx context.Context, p *scenario.Plan, dir string, observers []sim.Observer[Message]) *world {
 	w := &world{
 		ctx: ctx, plan: p, dir: dir, began: time.Now(),
-		roles: map[string]sim.NodeID{}, links: map[[2]sim.NodeID]sim.Link{}, builtByGyre: map[string]bool{},
+		roles: map[string]sim.NodeID{}, links: map[[2]sim.NodeID]sim.Link{},
 		losses: losses{pending: map[route]*pendingLoss{}, breaking: map[sim.ConnID]bool{}},
 	}
 

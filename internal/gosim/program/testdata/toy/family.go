@@ -69,6 +69,17 @@ var relatives = map[string]func(args []string){
 			fmt.Println("echo", lines.Text())
 		}
 	},
+	// Linux forgets the names that were looked up in /proc when the parent reaps this process, which then takes long.
+	"is slow to reap": func([]string) {
+		for range 900 {
+			fd := try(syscall.Dup(2))
+			for _, dir := range []string{"self/fd", "self/fdinfo", "thread-self/fd", "thread-self/fdinfo"} {
+				os.Lstat(fmt.Sprint("/proc/", dir, "/", fd))
+			}
+		}
+		fmt.Println("step")
+	},
+	"names its pid":  func([]string) { fmt.Print(os.Getpid()) },
 	"names its host": func([]string) { fmt.Print(try(os.Hostname())) },
 	"inherits":       func([]string) { fmt.Fprint(os.NewFile(3, "three"), "over ", os.Getenv("WORD")) },
 	"panics":         func([]string) { panic("on purpose") },
@@ -125,11 +136,26 @@ func family(args []string) {
 		"talks": familyTalks, "ends": familyEnds, "late": familyIsLate, "shells": familyShells, "reaps": familyReaps,
 		"races": familyRaces, "forgets": familyForgets,
 	}
+	if args[0] == "script" {
+		familyScript(args[1])
+		return
+	}
 	if parent := parents[args[0]]; parent != nil {
 		parent()
 		return
 	}
 	relatives[args[0]](args[1:])
+}
+
+// familyScript lets a shell run a script five times, with this program as $0. It prints the output and the shell's PID.
+func familyScript(script string) {
+	for range 5 {
+		c := exec.Command("sh", "-c", script, try(os.Executable()))
+		c.Stderr = os.Stderr
+		out, err := c.Output()
+		fmt.Printf("%q %v %d\n", strings.TrimSpace(string(out)), err, c.Process.Pid)
+	}
+	fmt.Println("done")
 }
 
 // familyForgets clears its environment, and still knows its host, as its child does.
