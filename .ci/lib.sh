@@ -8,9 +8,47 @@ step() { printf '\n=== %s (%s s so far)\n' "$*" "$SECONDS"; }
 note() { printf '    %s\n' "$*"; }
 die() { printf '%s: %s\n' "${0##*/}" "$*" >&2 && exit 1; }
 
-# slow_packages prints the packages whose tests take the flag -gyre.long.
+# run_tests STAGE PACKAGE... runs the tests up to a stage, merge or night; see internal/testkit/longtest. It fails if
+# one of them is skipped, so call prepare_tests first.
+run_tests() {
+	local -x GYRE_TESTS=$1
+	go test -json -timeout 300m "${@:2}" | go run ./internal/testkit/noskip
+}
+
+# prepare_tests installs and builds what the tests before a merge need, beyond Go and git.
+prepare_tests() {
+	need_package cc gcc libc6-dev
+	compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || need_package postgres postgresql
+	need_package redis-server
+	need_package chromium
+	need_package cmark-gfm
+	need_tool github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+	download_test_modules
+	build_widgets
+}
+
+# build_gyre builds the command as $scratch/gyre, once.
+build_gyre() { [ -x "$scratch/gyre" ] || go build -o "$scratch/gyre" ./cmd/gyre; }
+
+# build_widgets builds the example operator as $scratch/manager. The first time, that also builds the control plane of
+# Kubernetes, which takes 10 to 15 CPU minutes.
+build_widgets() {
+	build_gyre
+	"$scratch/gyre" build -C examples/widgets -ldflags=-w -o "$scratch/manager" ./cmd
+}
+
+# slow_packages prints the packages that have more to run at a later stage.
 slow_packages() {
-	grep -rl --include='*_test.go' '"gyre/internal/testkit/longtest"' . | xargs -n1 dirname | sort -u
+	go list -test -f '{{range .Deps}}{{if eq . "gyre/internal/testkit/longtest"}}{{$.ImportPath}}{{end}}{{end}}' ./... |
+		sed -n 's/\.test$//p'
+}
+
+# tested_modules DIR prints the modules below DIR that have tests. go test ./... leaves them out.
+tested_modules() {
+	local module
+	for module in $(git ls-files "$1/*/go.mod"); do
+		[ -z "$(git ls-files "${module%go.mod}*_test.go")" ] || dirname "$module"
+	done
 }
 
 # download_test_modules downloads the dependencies of the programs that slow tests build in the sandbox, which has no
@@ -24,7 +62,8 @@ download_test_modules() {
 
 # digests runs the default scenario with the given environment, and compares the result with that of the first call.
 digests() { # the run's JSON has nothing in it that depends on the machine, so all of it must be equal
-	env "$@" "$scratch/gyre" run --json >"$scratch/now.json" || [ $? -eq 1 ]
+	env "$@" "$scratch/gyre" run --json >"$scratch/now.json"
+	grep -q '"digest":"' "$scratch/now.json"
 	if [ ! -s "$scratch/first.json" ]; then
 		cp "$scratch/now.json" "$scratch/first.json"
 	fi
@@ -41,20 +80,34 @@ concurrent_packages() {
 		xargs -n1 dirname | sort -u | sed 's|^|./|'
 }
 
-# need_tool NAME PACKAGE@VERSION installs a Go program for this script, unless PATH has it.
+# need_tool PACKAGE@VERSION puts that version of a Go program into PATH. It stays in Gyre's cache for the next run.
 need_tool() {
-	command -v "$1" >/dev/null && return
-	note "installing $2"
-	GOBIN=$scratch/tools go install "$2"
-	PATH=$scratch/tools:$PATH
+	local bin=${GYRE_GOBIN:-${XDG_CACHE_HOME:-$HOME/.cache}/gyre-tools}/${1//\//_}
+	if [ ! -d "$bin" ]; then
+		note "installing $1"
+		GOBIN=$bin.partial go install "$1"
+		mv "$bin.partial" "$bin"
+	fi
+	PATH=$bin:$PATH
 }
 
-# need_package NAME installs a program from the Debian package of that name, unless PATH has it.
+# need_package PROGRAM [PACKAGE...] installs Debian packages, by default the one of that name, unless PATH has the program.
 need_package() {
 	command -v "$1" >/dev/null && return
-	local sudo=sudo
+	local sudo=sudo program=$1
 	[ "$(id -u)" -ne 0 ] || sudo=
-	{ $sudo apt-get update -qq && $sudo apt-get install -qq "$1"; } >/dev/null || die "install $1"
+	[ $# -eq 1 ] || shift
+	note "installing $*"
+	{ $sudo apt-get update -qq && $sudo env DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends "$@"; } \
+		>/dev/null || die "cannot install $program"
+}
+
+# keep_busy N starts so many processes that use all the CPU time that they get, until the script ends.
+keep_busy() {
+	local _
+	for _ in $(seq "$1"); do
+		sh -c "while kill -0 $$ 2>/dev/null; do i=0; while [ \$i -lt 100000 ]; do i=\$((i + 1)); done; done" &
+	done
 }
 
 # copy_repository DIR makes a clone whose branch main has the working tree, with the changes that are not committed yet.

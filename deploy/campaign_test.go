@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"os"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 func TestMergeOfShardsKeepsTheWorstExitCode(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs the script for many shards")
 	s := newShell(t, `case $1 in
 		list | corpus) exit ;;
 		fuzz) echo >"$GYRE_OUT/found/campaign.journal" ;;

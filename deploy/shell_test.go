@@ -6,6 +6,8 @@ import (
 	"os/exec"
 	"runtime"
 	"testing"
+
+	"gyre/internal/testkit/need"
 )
 
 // A shell runs scripts in a directory of its own, where a script takes the place of gyre.
@@ -19,6 +21,7 @@ func newShell(t *testing.T, gyre string) shell {
 	if runtime.GOOS != "linux" {
 		t.Skip("the scripts are for Linux")
 	}
+	need.Programs(t, "bash")
 	s := shell{t, t.TempDir()}
 	err := errors.Join(os.Mkdir(s.dir+"/bin", 0o777), os.WriteFile(s.dir+"/bin/gyre", []byte("#!/bin/sh\n"+gyre), 0o777))
 	if err != nil {

@@ -1,13 +1,14 @@
 package deploy_test
 
 import (
-	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // fakeGyre prints its arguments and the merge base, writes the reports, saves two failures and exits with 3.
@@ -66,6 +67,7 @@ func (s shell) checkOut(ref string) *job {
 }
 
 func TestGitHubTemplateSearchesAsTheEventRequires(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs the workflow for each event")
 	s := newRepositories(t)
 	for _, c := range []struct{ event, ref, base, want string }{
 		{"pull_request", "pull/1/merge", "main", `<--base><\S+><--timing=warn><./...> in clone\nmerge base: a120$`},
@@ -84,6 +86,7 @@ func TestGitHubTemplateSearchesAsTheEventRequires(t *testing.T) {
 }
 
 func TestGitLabTemplateSearchesAsTheEventRequires(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs the workflow for each event")
 	s := newRepositories(t)
 	var pipeline map[string]struct{ Script []string }
 	readYAML(t, "gyre-test-gitlab.yml", &pipeline)
@@ -128,6 +131,7 @@ func TestActionKeepsInputsOutOfScriptsAndPinsOtherActions(t *testing.T) {
 }
 
 func TestActionInstallsFromTheAddress(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs the workflow for each event")
 	s := newRepositories(t)
 	address, first := "file://"+s.dir+"/gyre", strings.TrimSpace(s.run("git -C gyre rev-parse v1", 0))
 	for _, c := range []struct {
@@ -193,13 +197,10 @@ func TestSecondUseInAJobKeepsTheBuildsOfTheFirst(t *testing.T) {
 	}
 }
 
-var realAddress = flag.String("gyre.address", "", "the git URL of a copy of Gyre for the GitHub action to install")
-
 func TestActionFindsBugsWithTheRealGyre(t *testing.T) {
-	if *realAddress == "" {
-		t.Skip("it needs -gyre.address; see .ci/module")
-	}
+	longtest.AtNight(t, "it installs Gyre from a clone of this repository")
 	root, _ := filepath.Abs("..")
+	address := "file://" + root
 	// newRealJob returns a job in a clone of a repository that has a copy of the directory.
 	newRealJob := func(source string) *job {
 		s := newShell(t, "")
@@ -218,12 +219,12 @@ func TestActionFindsBugsWithTheRealGyre(t *testing.T) {
 	}
 
 	j := newRealJob("examples/cache")
-	j.runTemplate(*realAddress)
+	j.runTemplate(address)
 	j.expect(1, `^gyre .*[0-9a-f]{12}`, "FAIL: TestOnce")
 	j.expectUploaded("gyre.xml", "gyre.sarif", "gyre.md", "testdata/gyre/TestOnce/*")
 
 	inputs := map[string]string{
-		"address": *realAddress, "build": "-o store .", "args": "fuzz crash.txt --seeds 1..5 --stop-at-first",
+		"address": address, "build": "-o store .", "args": "fuzz crash.txt --seeds 1..5 --stop-at-first",
 	}
 	j = newRealJob("cmd/gyre/testdata/transcripts/programs")
 	j.runAction(root, inputs)

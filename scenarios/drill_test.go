@@ -7,6 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"gyre/internal/cli"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/planted"
 	"gyre/internal/ziti/drill"
 	"gyre/internal/ziti/plantest"
@@ -44,7 +45,7 @@ func (s rapidSource) Some(most int, label string, draw func(drill.Source)) {
 // internal/ziti/mutants measures which mistakes it finds, and reads the first line of its failure.
 func TestRapidNewestRelease(t *testing.T) {
 	planted.FixSeed(t)
-	plantest.Few(t, 600)
+	plantest.Few(t, longtest.Or(200, 600))
 	release := plantest.Algorithm(t, "ziti-2.1.0")
 	checked := map[string]*drill.Failure{} // Most attempts at shrinking give a scenario that has run before.
 	rapid.Check(t, func(t *rapid.T) {

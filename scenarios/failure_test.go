@@ -105,7 +105,7 @@ func TestSeedSmall(t *testing.T) {
 	if err != nil {
 		t.Fatalf("-gyre.seed: %v", err)
 	}
-	for i := range min(*seedCount, 1) {
+	for i := range max(*seedCount, 1) {
 		seed := first + sim.Seed(i)
 		again := fmt.Sprintf("go test ./scenarios -run 'TestSeedSmall$' -gyre.seed=%s -gyre.seeds=1", seed)
 		for _, a := range generate.Plan(seed, smallPlans()).Algorithms() {

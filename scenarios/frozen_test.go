@@ -26,6 +26,9 @@ var (
 // Whether clients waited too long is left out: that is for the checker to say, and no behaviour of the release.
 const frozenFile = "testdata/frozen.txt"
 
+// frozenPlans is the number of scenarios in frozenFile.
+const frozenPlans = 24
+
 // The model of a past release must not change by accident. Generated scenarios must be the same byte for byte, and each
 // release must do the same with them. To change one on purpose, use -update and explain the change in the commit.
 //
@@ -41,9 +44,9 @@ func TestReleasesAreFrozen(t *testing.T) {
 	seeds := *frozenSeeds
 	switch {
 	case seeds == 0 && *update:
-		seeds = 24
+		seeds = frozenPlans
 	case seeds == 0:
-		seeds = longtest.Or[uint64](1, 24)
+		seeds = longtest.Or[uint64](1, frozenPlans)
 	}
 	got := []string{}
 	for seed := range sim.Seed(seeds) {
@@ -65,7 +68,14 @@ func TestReleasesAreFrozen(t *testing.T) {
 	if *frozenOut != "" || *update {
 		return
 	}
-	for i := range min(len(got), len(golden)) {
+	lines := 0
+	for seed := range sim.Seed(frozenPlans) {
+		lines += 1 + len(generate.Plan(seed+1, frozenConfig(seed+1)).Algorithms())
+	}
+	if len(golden) != lines {
+		t.Fatalf("%s has %d lines, want %d: one for each scenario and each run", frozenFile, len(golden), lines)
+	}
+	for i := range min(len(got), lines) {
 		if got[i] != golden[i] {
 			t.Errorf("%s:%d:\n\twant %s\n\tgot  %s", frozenFile, i+1, golden[i], got[i])
 		}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -28,8 +29,9 @@ var goldenOut = flag.String("gyre.golden.out", "", "write what the golden tests 
 // verdict with its evidence and explanation, the outages, the gauges and the recorded histories. The runs were chosen
 // so that together they reach as much of the model and the checker as possible in little time.
 //
-// Each line of the file is "SCENARIO ALGORITHM MODE [SETTING...] => RESULT". To add a run, write the left side and use
-// -update. To see why a hash differs, use -gyre.golden.out in both revisions and compare the directories.
+// Each line of the file is "SCENARIO ALGORITHM MODE [SETTING...] => RESULT". To add a run, write the left side above
+// the last line and use -update. To see why a hash differs, use -gyre.golden.out in both revisions and compare the
+// directories.
 func TestRunsMatchGoldenResults(t *testing.T) {
 	checkGolden(t, "testdata/runs.txt", func(t *testing.T, words []string) string {
 		result, err := goldenRun(words)
@@ -41,14 +43,20 @@ func TestRunsMatchGoldenResults(t *testing.T) {
 }
 
 // checkGolden computes the result of each line "INPUT => RESULT" of a file and compares it, or rewrites the file if
-// -update is set. Under the race detector it checks every tenth line.
+// -update is set. Under the race detector it checks every tenth line. The last line counts the others, so that a file
+// that has lost some does not pass.
 func checkGolden(t *testing.T, file string, compute func(t *testing.T, words []string) string) {
 	t.Helper()
 	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
+	cases := regexp.MustCompile(`\n# \d+ cases\n$`).ReplaceAllString(string(text), "")
+	lines := strings.Split(strings.TrimSpace(cases), "\n")
+	lastLine := fmt.Sprintf("\n# %d cases\n", len(lines))
+	if !strings.HasSuffix(string(text), lastLine) && !*update {
+		t.Fatalf("%s does not end with %q: restore what it has lost, or use -update", file, strings.TrimSpace(lastLine))
+	}
 	for i, line := range lines {
 		if raceEnabled && !*update && i%10 != 0 {
 			continue
@@ -61,7 +69,7 @@ func checkGolden(t *testing.T, file string, compute func(t *testing.T, words []s
 		lines[i] = input + " => " + got
 	}
 	if *update {
-		if err := os.WriteFile(file, []byte(strings.Join(lines, "\n")+"\n"), 0o644); err != nil {
+		if err := os.WriteFile(file, []byte(strings.Join(lines, "\n")+lastLine), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}

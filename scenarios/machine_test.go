@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"gyre/checker/linear"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/planted"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -183,6 +184,9 @@ func TestRapidFindsAndShrinksTheSpin(t *testing.T) {
 		"reference without cures": {algorithm: lookUpAlgorithm(t, "reference", model.AllCures), settleFor: longSettle},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if test.settleFor == longSettle {
+				longtest.BeforeMerge(t, "its runs are long")
+			}
 			var smallest *play.Outcome
 			test.check = func(t *rapid.T, o *play.Outcome) {
 				if slices.Contains(o.Violated(), "no-spin") {

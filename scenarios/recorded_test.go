@@ -16,7 +16,7 @@ import (
 // begins. It ends at a whole minute since the start. Controllers and routers of the recordings ran on one machine, so
 // the controllers are next to each other.
 func TestModelMatchesRecordedSpin(t *testing.T) {
-	longtest.Only(t, "it runs spins of six minutes")
+	longtest.BeforeMerge(t, "it runs spins of six minutes")
 	const ms, s = sim.Millisecond, sim.Second
 	type recording struct {
 		name, leader string

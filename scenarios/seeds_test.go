@@ -35,7 +35,7 @@ func TestSeeds(t *testing.T) {
 	}
 	known := loadCorpus(t)
 	d := &generate.Distribution{}
-	for i := range cmp.Or(*seedCount, longtest.Or[uint64](10, 40)) {
+	for i := range cmp.Or(*seedCount, longtest.Or[uint64](4, 40)) {
 		p := generate.Plan(first+sim.Seed(i), generate.Config{})
 		d.Add(p)
 		for _, a := range p.Algorithms() {

@@ -2,10 +2,11 @@ package sim
 
 import (
 	"fmt"
-	"gyre/internal/testkit/longtest"
 	"slices"
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // word is the message type of these tests.
@@ -160,6 +161,9 @@ func TestConnectionDeliversInOrder(t *testing.T) {
 	s.Command(s.a, "burst 20")
 	s.log = nil
 	s.run(Second)
+	if len(s.log) != 2+20 {
+		t.Fatalf("want 20 deliveries: %q", s.log)
+	}
 	for i, line := range s.log[2:] {
 		if want := fmt.Sprint("deliver m", i); !strings.HasSuffix(line, want) {
 			t.Errorf("message %d: %q", i, line)
@@ -475,7 +479,7 @@ func TestLimitOnEvents(t *testing.T) {
 
 // TestLimitOnBacklog floods a paused host: that is a limit of the run, not a mistake of ours.
 func TestLimitOnBacklog(t *testing.T) {
-	longtest.Only(t, "it makes a million inputs")
+	longtest.BeforeMerge(t, "it makes a million inputs")
 	s := newStage(t, tenMillis)
 	s.Pause(s.b)
 	for range BacklogMax / 1024 {

@@ -7,7 +7,9 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -61,7 +63,7 @@ func (l *listener) Error(args ...any) { l.text += fmt.Sprintln(args...) }
 
 // needsSimulation skips a test of programs unless it is asked for and this machine can run it.
 func needsSimulation(t *testing.T) {
-	longtest.Only(t, "it compiles the standard library")
+	longtest.BeforeMerge(t, "it compiles the standard library")
 	if os.Getenv("GYRE_TEST") != "" {
 		return
 	}
@@ -160,6 +162,19 @@ func TestTimelineIsDamagedOrStale(t *testing.T) {
 	}
 }
 
+// A skipRecorder ends its goroutine in place of skipping the test.
+type skipRecorder struct {
+	testing.TB
+	skipped bool
+}
+
+func (r *skipRecorder) Skipped() bool { return r.skipped }
+
+func (r *skipRecorder) Skip(...any) {
+	r.skipped = true
+	runtime.Goexit()
+}
+
 // A Go that Gyre cannot find stands for any machine that cannot simulate programs.
 func TestMachineThatCannotSimulateFailsUnlessItIsWaived(t *testing.T) {
 	c := simtest.Config{Dir: t.TempDir()}
@@ -169,21 +184,17 @@ func TestMachineThatCannotSimulateFailsUnlessItIsWaived(t *testing.T) {
 		fails  bool
 	}{{"", true}, {"a laptop", false}, {"", false}} {
 		t.Setenv("GYRE_ACCEPT", step.accept)
-		var r *testRun
-		skipped := false
-		t.Run("", func(t *testing.T) {
-			defer func() { skipped = t.Skipped() }()
-			r = &testRun{TB: t}
-			defer func() {
-				for _, cleanup := range r.cleanups {
-					cleanup()
-				}
-			}()
-			simtest.TestPrograms(r, c, server, store("put"))
-		})
+		skip := &skipRecorder{TB: t}
+		r := &testRun{TB: skip}
+		var test sync.WaitGroup
+		test.Go(func() { simtest.TestPrograms(r, c, server, store("put")) })
+		test.Wait()
+		for _, cleanup := range r.cleanups {
+			cleanup()
+		}
 		r.expect(t, step.fails, map[bool]string{true: "this machine cannot simulate programs", false: "waived"}[step.fails])
-		if skipped == step.fails {
-			t.Errorf("skipped is %t:\n%s", skipped, r.output)
+		if skip.skipped == step.fails {
+			t.Errorf("skipped is %t:\n%s", skip.skipped, r.output)
 		}
 	}
 }

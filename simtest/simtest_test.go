@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"pgregory.net/rapid"
@@ -434,17 +434,20 @@ func TestPlanErrors(t *testing.T) {
 }
 
 // TestEndlessStepIsAFinding: a step that never ends is a finding. It has the seed, the plan, the command that repeats
-// it, and the stack.
+// it, and the stack. The step blocks in a bubble, so that the patience ends only once the run has reached it.
 func TestEndlessStepIsAFinding(t *testing.T) {
-	var free atomic.Bool
-	defer free.Store(true)
 	failing := &recorder{TB: t}
 	c := simtest.Config{Dir: t.TempDir(), Patience: 100 * time.Millisecond}
-	simtest.Test(failing, c, func(b *simtest.Bed[word]) {
-		host(b, "a", every(sim.Second, func(now sim.Time, _ *sim.Outbox[word]) {
-			for now >= sim.Time(5*sim.Second) && !free.Load() {
-			}
-		}))
+	synctest.Test(t, func(*testing.T) {
+		free := make(chan struct{})
+		defer close(free)
+		simtest.Test(failing, c, func(b *simtest.Bed[word]) {
+			host(b, "a", every(sim.Second, func(now sim.Time, _ *sim.Outbox[word]) {
+				if now >= sim.Time(5*sim.Second) {
+					<-free
+				}
+			}))
+		})
 	})
 	for _, part := range []string{
 		"seed 1, stuck: a step, or a check after it, did not return within 100ms\n\n    seed 1\n", "TestEndlessStepIsAFinding.func",

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"testing"
 	"unicode/utf8"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // printed is the output of a command and its exit code.
@@ -25,6 +27,7 @@ var firstScreen = sync.OnceValue(func() printed {
 
 // TestDefaultRunFitsASmallTerminal: gyre run says first which released versions spin. All of it fits a small terminal.
 func TestDefaultRunFitsASmallTerminal(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a long spin in every release")
 	run := firstScreen()
 	stdout := run.stdout
 	if run.code != exitOK || run.stderr != "" || !strings.Contains(stdout, `
@@ -50,6 +53,7 @@ OpenZiti spins      up to 1.2.2 (from 1.1.8 on only without ha.enabled)
 
 // TestRunNamesTheVersionsThatFail runs scenarios that some released versions fail which no algorithm alone stands for.
 func TestRunNamesTheVersionsThatFail(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a long spin in every release")
 	const (
 		alone = "# alone: one of each.\n\ncluster controllers=1 routers=1\nset ha=1\n"
 		dead  = alone + "service web on rtr1\n\n20s half-open rtr1->ctl1\nsettle 32m\n"

@@ -5,10 +5,13 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // TestRiseFailsEveryCommandUntilItIsRecorded makes a baseline say that a scenario never failed, although it does.
 func TestRiseFailsEveryCommandUntilItIsRecorded(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several campaigns")
 	t.Parallel()
 	known, found, reports := t.TempDir(), t.TempDir(), t.TempDir()
 	path := filepath.Join(known, "baseline")

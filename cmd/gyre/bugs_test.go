@@ -15,7 +15,7 @@ import (
 // TestBlamedBugIsNeededForTheViolation checks the corpus files that blame a bug: without the bug, the scenario does not
 // violate the property.
 func TestBlamedBugIsNeededForTheViolation(t *testing.T) {
-	longtest.Only(t, "it runs the whole corpus")
+	longtest.BeforeMerge(t, "it runs the whole corpus")
 	oneGoroutine(t, "it runs one scenario after the other")
 	for name, e := range entries(t) {
 		if e.Bugs == "" {
@@ -64,7 +64,10 @@ func TestListBugs(t *testing.T) {
 	if !strings.Contains(stdout, "(ziti#3609); versions of ziti: v1.4.0 to") || !strings.Contains(stdout, "early-remove: no-orphan (deadline)") {
 		t.Error(stdout)
 	}
-	stdout, _, _ = gyreRun(t, "list", "bugs", "--json")
+	stdout, stderr, code = gyreRun(t, "list", "bugs", "--json")
+	if code != exitOK || strings.Count(stdout, "\n") != len(model.Catalogue()) {
+		t.Errorf("exit code %d, want a line for each bug:\n%s%s", code, stdout, stderr)
+	}
 	for line := range strings.Lines(stdout) {
 		var i struct {
 			Name, Belief, Scenario, Reason string

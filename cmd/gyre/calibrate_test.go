@@ -12,7 +12,7 @@ import (
 
 // TestCalibrateMatchesGoldenFile compares the table of agreement with recorded timelines with its golden file.
 func TestCalibrateMatchesGoldenFile(t *testing.T) {
-	longtest.Only(t, "internal/ziti/calibrate runs a sample")
+	longtest.BeforeMerge(t, "internal/ziti/calibrate runs a sample")
 	t.Parallel()
 	oneGoroutine(t, "it runs one timeline after the other")
 	const path = "testdata/calibrate.golden"
@@ -86,6 +86,7 @@ func TestCalibrateFile(t *testing.T) {
 
 // TestCalibrateCluster compares recordings of real clusters with their stories, and one with the story of another.
 func TestCalibrateCluster(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a long spin")
 	t.Parallel()
 	const logs, stories = "../../internal/ziti/clusterlog/oscillation/testdata/", "../../docs/calibration/"
 	type row struct {

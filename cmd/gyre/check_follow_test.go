@@ -33,7 +33,7 @@ func follower(t *testing.T, stdout io.Writer, args ...string) (cmd *exec.Cmd, st
 // TestFollowResumesAfterKill: the monitor is killed again and again, also when it has reported only a part of what it
 // found. It reports everything once.
 func TestFollowResumesAfterKill(t *testing.T) {
-	longtest.Only(t, "it waits a lot, and TestFollowResumesAfterStop stops the monitor after each line")
+	longtest.BeforeMerge(t, "it waits a lot, and TestFollowResumesAfterStop stops the monitor after each line")
 	t.Parallel()
 	dir := t.TempDir()
 	file, state := filepath.Join(dir, "events.log"), filepath.Join(dir, "state")
@@ -99,7 +99,7 @@ func TestFollowResumesAfterStop(t *testing.T) {
 	dir := t.TempDir()
 	file, state := filepath.Join(dir, "events.log"), filepath.Join(dir, "state")
 	text := savedLog(t, "twins/events-ctrl1")
-	told, late := map[string]bool{}, time.After(time.Minute)
+	told := map[string]bool{}
 	const lines = 5
 	for round := 1; round <= lines; round++ {
 		if err := os.WriteFile(file, []byte(text[:len(text)*(lines+round)/(2*lines)]), 0o644); err != nil {
@@ -113,7 +113,7 @@ func TestFollowResumesAfterStop(t *testing.T) {
 		select {
 		case line := <-out.line:
 			told[strings.Join(strings.Fields(line)[2:6], " ")] = true
-		case <-late:
+		case <-ended:
 		}
 		if len(told) != round {
 			t.Fatalf("%d monitors have told %v", round, told)
@@ -126,7 +126,6 @@ func TestFollowResumesAfterStop(t *testing.T) {
 		case <-out.line:
 			more = true
 		case <-ended:
-		case <-late:
 		}
 		if more != (round < lines) {
 			t.Fatalf("after %d lines there is another: %v", round, more)

@@ -15,6 +15,7 @@ import (
 	"github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
 
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/need"
 	"gyre/internal/ziti/replay"
 )
 
@@ -203,7 +204,7 @@ func running(t *testing.T, path string, ready func([]byte) bool, args ...string)
 // was not killed.
 func TestFuzzKill(t *testing.T) {
 	t.Parallel()
-	longtest.Only(t, "it runs the same seeds several times")
+	longtest.BeforeMerge(t, "it runs the same seeds several times")
 	dir := t.TempDir()
 	whole, killed := filepath.Join(dir, "whole"), filepath.Join(dir, "killed")
 	args := []string{"fuzz", "-a", "ziti-1.0.0", "--seeds", "1..4", "--no-shrink", "-j", "1", "--corpus"}
@@ -258,7 +259,7 @@ func contents(t *testing.T, dir string) map[string]string {
 // TestShrinkInterrupt: Ctrl-C ends a shrink. The best scenario so far is saved completely and still fails, no other
 // file is left, and the same command continues.
 func TestShrinkInterrupt(t *testing.T) {
-	longtest.Only(t, "it runs one scenario for minutes")
+	longtest.BeforeMerge(t, "it runs one scenario for minutes")
 	t.Parallel()
 	dir := t.TempDir()
 	out := filepath.Join(dir, "out.trace")
@@ -285,9 +286,8 @@ func TestShrinkInterrupt(t *testing.T) {
 // TestCampaignScript runs the script of the CI workflows. It runs two shards, numbered as Kubernetes and as Slurm do
 // it, and merges them. The canary must fail if a campaign finds nothing.
 func TestCampaignScript(t *testing.T) {
-	if _, err := exec.LookPath("bash"); err != nil || !longtest.On() {
-		t.Skip("it needs bash, and -gyre.long")
-	}
+	longtest.BeforeMerge(t, "it runs several campaigns")
+	need.Programs(t, "bash")
 	out := t.TempDir()
 	script := func(env []string, args ...string) (string, int) {
 		cmd := exec.Command("../../.ci/campaign", args...)

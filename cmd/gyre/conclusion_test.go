@@ -3,11 +3,14 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // TestLastLineAgreesWithTheExitCode runs scenarios that touch a gap of the model or end in an outage, each beside a
 // similar one that does not and keeps its definite answer.
 func TestLastLineAgreesWithTheExitCode(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds and runs tests")
 	t.Parallel()
 	const (
 		router      = "cluster controllers=3 routers=1\nservice web on rtr1\n"

@@ -291,6 +291,7 @@ func TestCorpusBadInput(t *testing.T) {
 
 // TestShrinkCommand: gyre shrink saves beside the file, in the same format, and continues from there.
 func TestShrinkCommand(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a long spin")
 	t.Parallel()
 	oneGoroutine(t, "it runs one scenario after the other, as TestShrinkInterrupt does")
 	dir := t.TempDir()
@@ -440,7 +441,7 @@ func TestStaleTemporaryFilesAreDeleted(t *testing.T) {
 // TestReplayMany replays many files. The results are in order, and only changed files are listed.
 func TestReplayMany(t *testing.T) {
 	t.Parallel()
-	longtest.Only(t, "it runs many files")
+	longtest.BeforeMerge(t, "it runs many files")
 	dir := t.TempDir()
 	text := entries(t)[spinFile].String()
 	many := longtest.Or(replay.TableMax+1, 1000)

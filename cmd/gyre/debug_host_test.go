@@ -52,7 +52,7 @@ const (
 
 func TestDelveStopsAHostAtAMoment(t *testing.T) {
 	needDelve(t)
-	longtest.Only(t, "it starts Delve a dozen times")
+	longtest.BeforeMerge(t, "it starts Delve a dozen times")
 	s := newBank(t)
 	report := s.debugBank("gyre run bank.txt", "", exitViolated, "run hash")
 	unchanged := "has not changed the run: its " + strings.Replace(
@@ -82,7 +82,7 @@ func TestDelveStopsAHostAtAMoment(t *testing.T) {
 
 func TestDelveCannotStopAHostThatIsNotRunning(t *testing.T) {
 	needDelve(t)
-	longtest.Only(t, "it builds a program")
+	longtest.BeforeMerge(t, "it builds a program")
 	s := newBank(t)
 	for flags, want := range map[string]string{
 		"--host bank --at 8.5s":                   "bank is not running at 8.5s: it is down from 8s to 9s",
@@ -98,7 +98,7 @@ func TestDelveCannotStopAHostThatIsNotRunning(t *testing.T) {
 // An editor attaches to a host. After Ctrl-C, no process and no file is left.
 func TestEditorAttachesToDelveInAHost(t *testing.T) {
 	needDelve(t)
-	longtest.Only(t, "it starts Delve twice")
+	longtest.BeforeMerge(t, "it starts Delve twice")
 	s, temp := newBank(t), t.TempDir()
 	debug := s.command(binary, "debug", "bank.txt", "--host", "bank", "--at", "2.5s", "--break", "main.go:17",
 		"--listen", "127.0.0.1:0")
@@ -136,6 +136,7 @@ func processesIn(dir string) (names []string) {
 }
 
 func TestDebugRejectsBadUseOfHost(t *testing.T) {
+	longtest.BeforeMerge(t, "it starts the command many times")
 	needSandbox(t)
 	// Nothing but the go command is to be found, and so no Delve.
 	dir := t.TempDir()

@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/json"
 	"errors"
-	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,19 +16,15 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-var allDebugging = flag.Bool("gyre.debugging", false, "run all tests of gyre debug; they compile the standard "+
-	"library twice more")
-
-// onlyWithAllDebugging skips a test unless -gyre.debugging is given.
+// onlyWithAllDebugging marks the tests of gyre debug that need further builds.
 func onlyWithAllDebugging(t *testing.T) {
 	t.Helper()
-	if !*allDebugging {
-		t.Skip("it needs -gyre.debugging")
-	}
+	longtest.AtNight(t, "it compiles the standard library twice more")
 }
 
 func needDelve(t *testing.T) string {
 	t.Helper()
+	longtest.AtNight(t, "it needs Delve, and a build without optimisations")
 	dlv, err := delve.Find()
 	if err != nil {
 		t.Skip(err)
@@ -133,6 +128,7 @@ func (s shop) write(file, text string) {
 
 // TestGoTestReplaysSchedule follows a user who replays a race on a plain variable, adds a log line, and fixes the bug.
 func TestGoTestReplaysSchedule(t *testing.T) {
+	longtest.BeforeMerge(t, "it links the tests several times")
 	s := newShop(t)
 	command := s.settings("shell", s.schedule("TestPlain"))
 	s.goTest(command, "", "gyre: preemption at shop.go:", "an amount is lost")
@@ -141,7 +137,6 @@ func TestGoTestReplaysSchedule(t *testing.T) {
 	// Without the compiler's calls at plain accesses, the preemption cannot happen and the test would pass.
 	s.goTest(command, "-gcflags=example.com/shop/...=", notReproduced, "could not follow", "--- FAIL: TestPlain")
 
-	longtest.Only(t, "the rest links twice more")
 	s.goTest(command, "-run TestLock", "built to replay", "run TestPlain")
 	s.edit("shop_test.go", "total != 10", "total == 0")
 	s.goTest(command, "", notReproduced, "it followed the schedule, but the test passed", "--- FAIL: TestPlain")
@@ -241,7 +236,7 @@ func TestDelveStopsInUserCode(t *testing.T) {
 			if i > 1 {
 				onlyWithAllDebugging(t)
 			} else if i == 1 {
-				longtest.Only(t, "one kind is a sample")
+				longtest.BeforeMerge(t, "one kind is a sample")
 			}
 			s := newShop(t)
 			debug := s.command(binary, "debug", s.schedule(c.test))
@@ -261,7 +256,7 @@ func TestDelveStopsInUserCode(t *testing.T) {
 // An editor attaches to gyre debug --listen with the Debug Adapter Protocol, and lands at the preemption.
 func TestEditorAttachesToDelve(t *testing.T) {
 	needDelve(t)
-	longtest.Only(t, "it starts Delve twice")
+	longtest.BeforeMerge(t, "it starts Delve twice")
 	s := newShop(t)
 	debug := s.command(binary, "debug", "--listen", "127.0.0.1:0", s.schedule("TestLock"))
 	editor := startDebugAdapter(t, debug, `Delve listens at (\S+)\. `)
@@ -308,6 +303,7 @@ func TestEditorSettingsReplay(t *testing.T) {
 }
 
 func TestDebugRejectsBadUseOfSchedule(t *testing.T) {
+	longtest.BeforeMerge(t, "it starts the command many times")
 	dir := t.TempDir()
 	stray, newer := filepath.Join(dir, "stray"), filepath.Join(dir, "newer")
 	for file, text := range map[string]string{stray: "gyre.schedule/4\nseed 1\n", newer: "gyre.schedule/99\n"} {

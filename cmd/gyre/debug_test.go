@@ -13,7 +13,7 @@ import (
 // In the sandbox, gyre debug records the run of real programs for the process that has the terminal.
 func TestDebugAppliesSeedToPrograms(t *testing.T) {
 	needSandbox(t)
-	longtest.Only(t, "it builds a program")
+	longtest.BeforeMerge(t, "it builds a program")
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("testdata/transcripts/programs")); err != nil {
 		t.Fatal(err)

@@ -57,6 +57,7 @@ var openBinary = func() func(t *testing.T) string {
 // TestPermissionErrorsChangeNothing runs each command where it may not read or write. It must say what is wrong, where,
 // and what to do, and change nothing.
 func TestPermissionErrorsChangeNothing(t *testing.T) {
+	longtest.BeforeMerge(t, "it starts the command many times")
 	t.Parallel()
 	oneGoroutine(t, "what is refused is refused before anything runs at a time")
 	top, err := os.MkdirTemp("", "denied") // the directory of t.TempDir is closed to other users

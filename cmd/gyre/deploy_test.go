@@ -37,9 +37,7 @@ func clusterCommands(t *testing.T) (shards, merges []string) {
 }
 
 func TestClusterFilesRunEachSubject(t *testing.T) {
-	if !longtest.On() {
-		t.Skip("it needs -gyre.long")
-	}
+	longtest.AtNight(t, "it runs the shards of each subject for each kind of cluster")
 	needSandbox(t)
 	shards, merges := clusterCommands(t)
 	for _, c := range []struct {

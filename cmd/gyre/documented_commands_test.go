@@ -1,6 +1,8 @@
 package main
 
 import (
+	"errors"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -172,38 +174,58 @@ func unknownWord(args []string) string {
 	return ""
 }
 
-// shellPrelude makes gyre and go test succeed if they reach a verdict, or if they are still at work after ten seconds.
-// Builds get the time that they need, because the commands after them use their results.
+// shellPrelude limits gyre, and the tests and programs that the go command runs, to LIMIT seconds each. Builds get the
+// time that they need, because the commands after them use their results.
 const shellPrelude = `set -o pipefail
 gyre() {
-	local limit=10
-	[ "$1" = build ] && limit=0
-	timeout --preserve-status --signal INT --kill-after 60 $limit gyre "$@"
-	case $? in 0 | 1 | 3 | 130 | 141) ;; *) return 2 ;; esac
+	if [ "$1" = build ]; then command gyre "$@"; else "$LIMITED" gyre "$@"; fi
 }
 go() {
 	case $1 in
-	test) command go test -exec "$LIMITED" "${@:2}" ;;
-	run) command go run -exec "$LIMITED" "${@:2}" ;;
+	test | run) command go "$1" -exec "$LIMITED" "${@:2}" ;;
 	*) command go "$@" ;;
 	esac
 }
 `
 
-// limitedExec is the script through which the go command runs a test or a program.
+// limitedExec is the script that interrupts a command at the limit. If the command then ends, the script creates the
+// file STOPPED and succeeds. It also succeeds if the reader of a pipe has left.
 const limitedExec = `#!/bin/sh
-timeout 10 "$@"
+timeout --signal INT --kill-after 60 "$LIMIT" "$@"
 code=$?
-[ $code -eq 124 ] || exit $code
+case $code in
+124) touch "$STOPPED" ;;
+141) ;;
+*) exit $code ;;
+esac
 `
+
+// outcomesFile has a line "DIRECTORY: COMMAND => OUTCOME" for each documented command that does not exit with 0.
+const outcomesFile = "cmd/gyre/testdata/documented-commands.txt"
+
+// stillRunning is the outcome of a command that takes too long to wait for. It must only start, and stop on Ctrl-C.
+const stillRunning = "still running"
+
+// limitFor returns the seconds for which a command with the given outcome may run. They are far from those with which
+// -update has found the outcome, so that the speed of the machine does not matter.
+func limitFor(outcome string) string {
+	switch {
+	case *update:
+		return "15"
+	case outcome == stillRunning:
+		return "2"
+	}
+	return "1200"
+}
 
 // tutorialsDir has the pages that TestTutorials follows. It also checks their output, and makes their edits.
 const tutorialsDir = "docs/tutorials"
 
-// TestDocumentedCommandsRun types the commands of each page, in their order, into a copy of the repository. It omits
-// the tutorials, synopses, what is marked as needing something that CI lacks, and the commands that run this test.
+// TestDocumentedCommandsRun types the commands of each page, in their order, into a copy of the repository, and checks
+// the exit code of each. It omits the tutorials, synopses, what is marked as needing something that CI lacks, and the
+// commands that run this test.
 func TestDocumentedCommandsRun(t *testing.T) {
-	longtest.Only(t, "it runs over a hundred commands")
+	longtest.AtNight(t, "it runs over a hundred commands")
 	pages := slices.DeleteFunc(pagesWithCommands(t), func(page string) bool { return filepath.Dir(page) == tutorialsDir })
 	root, bin := t.TempDir(), t.TempDir()
 	if output, err := exec.Command("go", "build", "-o", bin, "./cmd/gyre").CombinedOutput(); err != nil {
@@ -216,30 +238,55 @@ func TestDocumentedCommandsRun(t *testing.T) {
 	if err := os.WriteFile(limited, []byte(limitedExec), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	env := append(os.Environ(), "LIMITED="+limited, "TMPDIR="+t.TempDir(),
+	stopped := filepath.Join(bin, "stopped")
+	env := append(os.Environ(), "LIMITED="+limited, "STOPPED="+stopped, "TMPDIR="+t.TempDir(), longtest.Variable+"=",
 		"PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	recorded := contentOf(t, outcomesFile)
+	var outcomes strings.Builder
 	done := map[documentedCommand]bool{{line: "go test ./...", dir: "."}: true}
 	for _, page := range pages {
-		t.Run(page, func(t *testing.T) {
-			for _, documented := range readCommands(t, page) {
-				if done[documented] || documented.needs != "" || isSynopsis(documented.line) {
-					continue
-				}
-				done[documented] = true
-				// The time limit leaves campaigns unfinished, and the journal of one would make Gyre refuse the next.
-				if err := os.RemoveAll(filepath.Join(root, "corpus", "campaign.journal")); err != nil {
-					t.Fatal(err)
-				}
-				shell := exec.Command("bash", "-c", shellPrelude+documented.line)
-				shell.Dir, shell.Env = filepath.Join(root, documented.dir), env
-				output, err := shell.CombinedOutput()
-				t.Log(documented.line)
-				ranNothing := strings.Contains(string(output), "no tests to run") &&
-					!strings.Contains(documented.line, "-bench")
-				if err != nil || ranNothing {
-					t.Errorf("%s: %v\n%s", documented.line, err, output[max(0, len(output)-1000):])
-				}
+		for _, documented := range readCommands(t, page) {
+			if done[documented] || documented.needs != "" || isSynopsis(documented.line) {
+				continue
 			}
-		})
+			done[documented] = true
+			// The time limit leaves campaigns unfinished, and the journal of one would make Gyre refuse the next.
+			err := errors.Join(os.RemoveAll(filepath.Join(root, "corpus", "campaign.journal")), os.RemoveAll(stopped))
+			if err != nil {
+				t.Fatal(err)
+			}
+			key := fmt.Sprintf("%s: %s => ", documented.dir, documented.line)
+			_, want, _ := strings.Cut("\n"+recorded, "\n"+key)
+			want, _, _ = strings.Cut(want, "\n")
+			shell := exec.Command("bash", "-c", shellPrelude+documented.line)
+			shell.Dir, shell.Env = filepath.Join(root, documented.dir), append(env, "LIMIT="+limitFor(want))
+			have, output := outcomeOf(shell, stopped)
+			t.Log(key, have)
+			isAllowed := slices.Contains([]string{"", "exit status 1", "exit status 3", stillRunning}, have)
+			if !isAllowed || have != want && !*update {
+				t.Errorf("%s: %s: got %q, want %q\n%s", page, documented.line, have, want, output[max(0, len(output)-1000):])
+			}
+			if have != "" {
+				outcomes.WriteString(key + have + "\n")
+			}
+		}
 	}
+	golden(t, outcomesFile, outcomes.String())
+}
+
+// outcomeOf runs a documented command and says how it has ended, which is "" for exit code 0.
+func outcomeOf(shell *exec.Cmd, stopped string) (outcome, output string) {
+	printed, err := shell.CombinedOutput()
+	output = string(printed)
+	_, notStopped := os.Stat(stopped)
+	isBenchmark := strings.Contains(shell.Args[2], "-bench")
+	switch {
+	case err != nil:
+		return err.Error(), output
+	case notStopped == nil:
+		return stillRunning, output
+	case strings.Contains(output, "no tests to run") && !isBenchmark:
+		return "no tests to run", output
+	}
+	return "", output
 }

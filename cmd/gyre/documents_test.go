@@ -46,7 +46,7 @@ func documents(t *testing.T) []string {
 
 // TestDocuments runs every example of the README and of docs, so that they stay correct. With -update it writes the
 // new output into them. The sample is the README and every eighth example of docs. A matrix or a sweep takes a
-// minute, so only -gyre.long runs it.
+// minute, so it runs only before a merge.
 func TestDocuments(t *testing.T) {
 	oneGoroutine(t, "TestRun, TestFuzz and others run the same commands")
 	played := 0
@@ -121,6 +121,7 @@ var (
 // TestCommandsInDocsAreValid checks the links in all documents, and runs each command that they mention for one event.
 // Words in capitals are placeholders. What needs a checkout of OpenZiti is omitted.
 func TestCommandsInDocsAreValid(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs the command many times")
 	oneGoroutine(t, "it runs one command after the other")
 	tried := map[string]bool{}
 	for _, file := range append(documents(t), "CONTRIBUTING.md", "corpus/README.md") {
@@ -142,7 +143,7 @@ func TestCommandsInDocsAreValid(t *testing.T) {
 			if args[0] == "run" {
 				args = append(args, "--events", "1")
 			}
-			if _, stderr, code := gyreRun(t, args...); code == exitBadUsage {
+			if _, stderr, code := gyreRun(t, args...); !isVerdict(code) {
 				t.Errorf("%s: %s: %s", file, m[1], stderr)
 			}
 		}
@@ -154,7 +155,7 @@ func TestCommandsInDocsAreValid(t *testing.T) {
 
 // TestReadmePictureIsCurrent compares the picture in the README with a newly drawn one.
 func TestReadmePictureIsCurrent(t *testing.T) {
-	longtest.Only(t, "it is a document, and TestDocuments runs a sample of those")
+	longtest.BeforeMerge(t, "it is a document, and TestDocuments runs a sample of those")
 	t.Parallel()
 	const golden = "../../docs/spin.svg"
 	drawn := filepath.Join(t.TempDir(), "spin.svg")

@@ -20,10 +20,11 @@ import (
 // TestExport: gyre check says of an exported run what gyre run says, and --reproduce leads back to a scenario. Each
 // release has a directory of its own.
 func TestExport(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a long spin")
 	t.Parallel()
 	dir := t.TempDir()
 	spin := shorter(t, leaderSpin, longtest.Or("1m", "45m"))
-	if _, stderr, code := gyreRun(t, "run", spin, "-a", "ziti-1.0.0,ziti-2.1.0", "--export", "events="+dir); code == exitBadUsage {
+	if _, stderr, code := gyreRun(t, "run", spin, "-a", "ziti-1.0.0,ziti-2.1.0", "--export", "events="+dir); !isVerdict(code) {
 		t.Fatal(stderr)
 	}
 	if out, stderr, code := gyreRun(t, "check", dir+"/ziti-2.1.0"); code != exitOK || !strings.Contains(out, "No terminator oscillates") {
@@ -57,7 +58,7 @@ func TestExport(t *testing.T) {
 
 // TestExportFormats: readers that are not ours read what is exported, and find the same number of events.
 func TestExportFormats(t *testing.T) {
-	longtest.Only(t, "internal/ziti/clusterlog/modellog runs a sample")
+	longtest.BeforeMerge(t, "internal/ziti/clusterlog/modellog runs a sample")
 	t.Parallel()
 	dir := t.TempDir()
 	args := []string{"run", "spin-high-latency", "-a", "ziti-1.0.0"}
@@ -125,7 +126,7 @@ func TestExportFormats(t *testing.T) {
 }
 
 func TestExportOfRealPrograms(t *testing.T) {
-	longtest.Only(t, "it builds a program")
+	longtest.BeforeMerge(t, "it builds a program")
 	s := newBank(t)
 	s.edit("bank.txt", "each bob says balance 60", "never balance 30")
 	want := map[string]string{

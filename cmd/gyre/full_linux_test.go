@@ -24,7 +24,7 @@ func TestUncreatableCorpusDirectoryIsReported(t *testing.T) {
 // cannot be saved are printed with their scenarios. Once there is room again, the resumed campaign has the same
 // findings.
 func TestCampaignResumesAfterFullDisk(t *testing.T) {
-	longtest.Only(t, "it fills a disk three times")
+	longtest.BeforeMerge(t, "it fills a disk three times")
 	oneGoroutine(t, "TestFuzz has the same workers")
 	disk, wide := t.TempDir(), filepath.Join(t.TempDir(), "corpus")
 	if err := syscall.Mount("tmpfs", disk, "tmpfs", 0, "size=24k"); err != nil { // six pages

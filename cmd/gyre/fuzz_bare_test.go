@@ -14,7 +14,7 @@ import (
 // A bare gyre fuzz says that it runs the model of OpenZiti, and saves what it finds to the default corpus.
 func TestFuzzWithoutAFlagSavesItsFindings(t *testing.T) {
 	t.Parallel()
-	longtest.Only(t, "it waits until a finding is shrunk")
+	longtest.BeforeMerge(t, "it waits until a finding is shrunk")
 	cmd := exec.Command(binary, "fuzz")
 	cmd.Dir = t.TempDir()
 	out, err := cmd.StdoutPipe()

@@ -102,6 +102,7 @@ func TestFuzzFindsTheSpinAndThenKnowsIt(t *testing.T) {
 
 // With --known a campaign asks for news, and the failures of releases that have shipped are none.
 func TestFuzzKnownSkipsOldReleases(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several campaigns")
 	run := func(args ...string) string {
 		args = append([]string{"fuzz", "--seeds", "1..1", "--no-shrink", "--json", "--corpus", t.TempDir()}, args...)
 		out, errs, code := gyreRun(t, args...)
@@ -146,7 +147,7 @@ func TestFuzzInterrupt(t *testing.T) {
 		t.Fatal(err)
 	}
 	journal := filepath.Join(dir, "campaign.journal")
-	for range 600 { // until some seeds are done
+	for { // until some seeds are done
 		time.Sleep(100 * time.Millisecond)
 		if text, _ := os.ReadFile(journal); bytes.Count(text, []byte("\n")) > 3 {
 			break
@@ -200,7 +201,7 @@ func interruptUntilEnd(t *testing.T, dir string) string {
 // TestFuzzInterruptTwice: a second Ctrl-C ends a campaign at once, prints what that means, and leaves no half-written
 // file.
 func TestFuzzInterruptTwice(t *testing.T) {
-	longtest.Only(t, "TestFuzzInterrupt is the sample")
+	longtest.BeforeMerge(t, "TestFuzzInterrupt is the sample")
 	t.Parallel()
 	var dir, said string
 	for range 20 { // a signal that comes before the first scenario ends the campaign at once: then once more

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/need"
 )
 
 // TestGateCases runs the files in testdata/gate. Each is about one way in which an exit code or a report could mislead.
@@ -20,9 +21,11 @@ import (
 //	1 gyre test ./...     the exit code, and a shell command
 //		+ ^--- FAIL       a regular expression that must match its output
 //		- ^ok             one that must not
-//	long                  the rest runs only with -gyre.long
+//	long                  the rest runs only at night
 func TestGateCases(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds tests dozens of times")
 	needSandbox(t)
+	need.Programs(t, "bash", "git")
 	oneGoroutine(t, "the commands run in processes of their own, and package campaign tests the search")
 	files, err := filepath.Glob("testdata/gate/*.txtar")
 	if err != nil || len(files) == 0 {
@@ -70,7 +73,7 @@ func runGateScript(t *testing.T, script, dir string, env []string) {
 		switch first {
 		case "", "#":
 		case "long":
-			if !longtest.On() {
+			if !longtest.IsNight() {
 				return
 			}
 		case "+", "-":

@@ -16,6 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"gyre/internal/testkit/need"
 	"gyre/internal/ziti/report/lists"
 	"gyre/model"
 )
@@ -61,6 +62,11 @@ func gyreRun(t *testing.T, args ...string) (stdout, stderr string, code int) {
 	var out, errs bytes.Buffer
 	code = gyre(args, &out, &errs)
 	return out.String(), errs.String(), code
+}
+
+// isVerdict reports whether an exit code is about what was tested, and not about the command line or Gyre itself.
+func isVerdict(code int) bool {
+	return code == exitOK || code == exitViolated || code == exitInconclusive
 }
 
 // pipedRun runs a command line in a process of its own, with text on standard input.
@@ -176,11 +182,12 @@ func TestBadInput(t *testing.T) {
 		}
 	})
 	t.Run("unreadable", func(t *testing.T) {
-		if os.Geteuid() == 0 {
-			t.Skip("root reads everything")
+		need.NonRoot(t)
+		locked := filepath.Join(t.TempDir(), "locked.txt")
+		if err := os.WriteFile(locked, nil, 0); err != nil {
+			t.Fatal(err)
 		}
-		os.Chmod(mute, 0)
-		_, stderr, code := gyreRun(t, "run", mute)
+		_, stderr, code := gyreRun(t, "run", locked)
 		if !strings.Contains(stderr, "permission denied") || code != exitBadUsage {
 			t.Errorf("exit code %d, %s", code, stderr)
 		}
@@ -409,10 +416,13 @@ func TestTraceShowsPartOfARun(t *testing.T) {
 	if !strings.Contains(stdout, "  rtr1  < starts\n") {
 		t.Errorf("no boot:\n%s", stdout)
 	}
-	around, _, _ := gyreRun(t, "trace", "testdata/quiet.txt", "--at", "3s", "--near", "10ms", "--all")
+	around, stderr, code := gyreRun(t, "trace", "testdata/quiet.txt", "--at", "2.035s", "--near", "10ms", "--all")
+	if code != exitOK || !strings.Contains(around, "2.035s") {
+		t.Errorf("exit code %d, want the events at 2.035s:\n%s%s", code, around, stderr)
+	}
 	for line := range strings.Lines(around) {
 		clock, _, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if clock != "#" && (clock < "2.990s" || clock > "3.010s") {
+		if clock != "#" && (clock < "2.025s" || clock > "2.045s") {
 			t.Errorf("outside of the window: %s", line)
 		}
 	}

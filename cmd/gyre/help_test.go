@@ -18,7 +18,10 @@ func TestEveryHelpFitsThePage(t *testing.T) {
 		if c.Hidden || c.Name() == "completion" { // cobra writes the help of the latter
 			return
 		}
-		stdout, _, _ := gyreRun(t, append([]string{"help"}, strings.Fields(c.CommandPath())[1:]...)...)
+		stdout, stderr, code := gyreRun(t, append([]string{"help"}, strings.Fields(c.CommandPath())[1:]...)...)
+		if code != exitOK || stdout == "" {
+			t.Errorf("%s has no help: exit code %d, %s", c.CommandPath(), code, stderr)
+		}
 		for line := range strings.SplitSeq(stdout, "\n") {
 			if len([]rune(line)) > cli.PageWidth {
 				t.Errorf("the help of %s is too wide: %s", c.CommandPath(), line)

@@ -5,11 +5,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // TestUnknownVersionOrClientIsInconclusive: what holds in a version or client that Gyre does not know is not known to
 // hold.
 func TestUnknownVersionOrClientIsInconclusive(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs the command many times")
 	scenario := func(client string) string {
 		file := filepath.Join(t.TempDir(), "client.txt")
 		text := "# client\n\ncluster controllers=1 routers=1\nsdk web via rtr1 client=" + client +
@@ -42,6 +45,7 @@ func TestUnknownVersionOrClientIsInconclusive(t *testing.T) {
 
 // TestNoCommandPassesARouterThatExits asks each command that gives a verdict about a router that restarts in a loop.
 func TestNoCommandPassesARouterThatExits(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs the command many times")
 	const scenario = "testdata/half-upgraded.txt"
 	page := filepath.Join(t.TempDir(), "report.html")
 	for _, c := range []struct {

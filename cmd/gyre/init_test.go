@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
 )
 
 // A userProject is a directory in which a test types commands of gyre.
@@ -66,6 +67,7 @@ func main() {
 `
 
 func TestScenarioOfInitPassesOnlyIfTheServiceAnswers(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds and runs programs")
 	needSandbox(t)
 	t.Parallel()
 	p := userProject{t, t.TempDir()}
@@ -90,6 +92,7 @@ func TestScenarioOfInitPassesOnlyIfTheServiceAnswers(t *testing.T) {
 }
 
 func TestScenarioOfInitHasNoVerdictWithoutAClient(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds and runs programs")
 	needSandbox(t)
 	t.Parallel()
 	p := userProject{t, t.TempDir()}

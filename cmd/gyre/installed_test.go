@@ -7,11 +7,14 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // TestAdvisedScenariosRunWithoutAClone runs, in an empty directory, each scenario of the manual that a message or a
 // help text names.
 func TestAdvisedScenariosRunWithoutAClone(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs the command many times")
 	oneGoroutine(t, "it runs one command after the other")
 	manualScenario := regexp.MustCompile(`docs/[\w-]+/[\w-]+\.txt`)
 	named := map[string]bool{}
@@ -37,7 +40,7 @@ func TestAdvisedScenariosRunWithoutAClone(t *testing.T) {
 
 	t.Chdir(t.TempDir())
 	for name := range named {
-		if _, stderr, code := gyreRun(t, "run", name, "--events", "1"); code == exitBadUsage {
+		if _, stderr, code := gyreRun(t, "run", name, "--events", "1"); !isVerdict(code) {
 			t.Errorf("gyre run %s: %s", name, stderr)
 		}
 	}

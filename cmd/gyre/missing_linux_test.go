@@ -50,6 +50,7 @@ func TestA(t *testing.T) {
 `
 
 func TestWhatIsMissingComesWithAWayToGetIt(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds tests several times")
 	needSandbox(t)
 	t.Parallel()
 	p := userProject{t, t.TempDir()}
@@ -82,7 +83,7 @@ func TestWhatIsMissingComesWithAWayToGetIt(t *testing.T) {
 		"Delve": {onlyGo + ` GOBIN=/nowhere GOPATH=/nowhere "$GYRE" debug fails/testdata/gyre/TestA/*`, false, exitBadUsage,
 			"cmd/dlv@latest|dnf install delve|brew install delve"},
 		"cc for cgo":      {onlyGo + ` CGO_ENABLED=1 CC=no-cc "$GYRE" build`, false, exitBadUsage, compiler + "|xcode-select"},
-		"cc for -race":    {onlyGo + ` "$GYRE" test -race ./fails`, !longtest.On(), exitBadUsage, compiler},
+		"cc for -race":    {onlyGo + ` "$GYRE" test -race ./fails`, false, exitBadUsage, compiler},
 		"cc for Postgres": {onlyGo + ` "$GYRE" run postgres.txt`, lacksServer, exitInconclusive, compiler},
 		"Redis":           {nothing + ` "$GYRE" run redis.txt`, false, exitBadUsage, "apt-get install redis-server|dnf install"},
 		"Postgres": {isolated + "'" + hidePostgres + nothing + ` "$GYRE" run postgres.txt'`, cannotIsolate, exitBadUsage,
@@ -96,7 +97,7 @@ func TestWhatIsMissingComesWithAWayToGetIt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if c.skip {
-				t.Skip("this machine cannot show it, or it needs -gyre.long")
+				t.Skip("it needs user namespaces, or Postgres and a C compiler")
 			}
 			shell := exec.Command("sh", "-c", c.script)
 			shell.Dir, shell.Env = p.dir, append(os.Environ(), "GYRE="+binary)

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // TestVersionRunsWithItsBugsAndSettings runs versions with the bugs and settings that they need. The command that
@@ -86,7 +88,7 @@ func TestRunReportsWhatWasNotChecked(t *testing.T) {
 			t.Fatal(err)
 		}
 		stdout, stderr, _ := gyreRun(t, "run", path, "-a", "ziti-1.1.8,ziti-2.1.0,reference")
-		if !strings.Contains(strings.Join(strings.Fields(stdout), " "), want) || want == "" && strings.Contains(stdout, "unjudged") {
+		if stdout == "" || !strings.Contains(strings.Join(strings.Fields(stdout), " "), want) || want == "" && strings.Contains(stdout, "unjudged") {
 			t.Errorf("%s\nno %q:\n%s%s", text, want, stdout, stderr)
 		}
 	}
@@ -94,6 +96,7 @@ func TestRunReportsWhatWasNotChecked(t *testing.T) {
 
 // Version 1.1.9 has one more bug than its release, but is still checked against that release's expectations.
 func TestVersionThatViolatesAsExpectedExitsWithZero(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs the command many times")
 	stdout, stderr, code := gyreRun(t, "run", "leader-spin", "-a", "1.1.9")
 	if code != exitOK || !strings.Contains(stdout, "\nas expected\n") {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)

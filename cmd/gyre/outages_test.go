@@ -4,11 +4,14 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // TestReportedVersion: a scenario without expectations fails if it fails in any version that the answer names, and JSON
 // says why clients cannot reach the service.
 func TestReportedVersion(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a long spin")
 	stdout, _, code := gyreRun(t, "run", "ziti-4011")
 	if code != exitViolated || !strings.Contains(stdout, "2.0.0\n") {
 		t.Errorf("exit %d: %s", code, stdout)

@@ -44,7 +44,7 @@ func TestBaseNeedsBuild(t *testing.T) {
 func TestProgramsAreComparedWithTheirBase(t *testing.T) {
 	oneGoroutine(t, "package program tests the comparison")
 	needSandbox(t)
-	longtest.Only(t, "it builds a program four times")
+	longtest.BeforeMerge(t, "it builds a program four times")
 	temp := t.TempDir()
 	t.Chdir(t.TempDir())
 	sh := func(script string) string {

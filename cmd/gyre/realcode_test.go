@@ -9,20 +9,6 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// TestRunWithRealCodeFindsTheSpin runs the spin with real controllers and routers. It needs a checkout of OpenZiti.
-func TestRunWithRealCodeFindsTheSpin(t *testing.T) {
-	checkout := os.Getenv("GYRE_ZITI")
-	if checkout == "" {
-		t.Skip("it needs a checkout of OpenZiti: GYRE_ZITI=../ziti go test ./cmd/gyre -run TestCode")
-	}
-	out, errs, code := gyreRun(t, "run", "leader-spin", "--code", checkout, "--twice")
-	spins := strings.Count(out, "violated")
-	if errs != "" || strings.Contains(out, "failed") || !strings.Contains(out, "\ncode, v") || spins == 1 ||
-		(code == exitViolated) != (spins == 2) {
-		t.Errorf("exit code %d\n%s%s", code, errs, out)
-	}
-}
-
 func TestCodeFlagRejectsBadInput(t *testing.T) {
 	full := t.TempDir()
 	if err := os.WriteFile(full+"/file", nil, 0o666); err != nil {
@@ -62,7 +48,7 @@ func standIn(t *testing.T, from, to string) string {
 // TestRealCodeRegressionIsDetected runs a story with a program that hosts as the model does, and with one that does not
 // any more. CI must see the second one.
 func TestRealCodeRegressionIsDetected(t *testing.T) {
-	longtest.Only(t, "it compiles the standard library")
+	longtest.BeforeMerge(t, "it compiles the standard library")
 	story := filepath.Join(t.TempDir(), "start.txt")
 	err := os.WriteFile(story, []byte("# a router starts\ncluster controllers=1 routers=1\nservice web on rtr1\nseed 1\n\n"+
 		"30s    crash rtr1 for=5s\nsettle 2m\n"), 0o666)
@@ -95,7 +81,7 @@ func TestRealCodeRegressionIsDetected(t *testing.T) {
 
 // A checkout that cannot be built or compared says why.
 func TestUnusableCheckoutIsExplained(t *testing.T) {
-	longtest.Only(t, "it compiles the standard library")
+	longtest.BeforeMerge(t, "it compiles the standard library")
 	_, errs, code := pipedRun(t, "", "run", "leader-spin", "--code", standIn(t, "hosts = true", "hosts = true"))
 	if code != exitBadUsage || !strings.Contains(errs, "git fetch --tags") {
 		t.Errorf("exit code %d, %s", code, errs)

@@ -51,6 +51,7 @@ func offered(message string) (commands [][]string) {
 }
 
 func TestEachFlagIsTakenOrRefusedWithACommandThatIs(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds and runs tests")
 	t.Parallel()
 	values := map[string]string{"bool": "true", "duration": "1s", "order": "12m1"}
 	for _, verb := range verbs {
@@ -263,6 +264,7 @@ func (s shop) checkOutput(verb string, x sample, asJSON bool) {
 // TestEveryVerbTakesEverySavedFile goes through the table of verbs, subjects and general flags. The sample has either
 // text or JSON in each cell.
 func TestEveryVerbTakesEverySavedFile(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds tests dozens of times")
 	t.Parallel()
 	module, samples := newSamples(t)
 	t.Run("together", func(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 
 // frameworksModule returns a copy of the module that uses the real Ginkgo, testify and rapid.
 func frameworksModule(t *testing.T) *testModule {
-	longtest.Only(t, "it downloads and compiles the frameworks")
+	longtest.AtNight(t, "it downloads and compiles the frameworks")
 	needSandbox(t)
 	oneGoroutine(t, "package gotest tests the search itself")
 	m := &testModule{t: t, dir: t.TempDir()}

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"encoding/xml"
 	"errors"
-	"flag"
 	"io"
 	"maps"
 	"os"
@@ -17,6 +16,7 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/need"
 )
 
 // A testModule is a directory with a copy of testdata/gotest, in which commands run.
@@ -77,6 +77,7 @@ func (m *testModule) read(name string) []byte {
 }
 
 func TestCoverageIsThatOfAllSchedules(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds and runs tests")
 	m := newTestModule(t, nil)
 	const command = "gyre test ./store ./untested -coverprofile c.out --seeds 1..50 -v -greeting=hi"
 	m.env = []string{"GOFLAGS=" + os.Getenv("GOFLAGS") + " -short"}
@@ -95,14 +96,14 @@ func TestMistypedFlagsAndSubtestsAreErrors(t *testing.T) {
 	m := newTestModule(t, nil)
 	m.run("gyre test ./... -list 'Lo|Counter'", 0,
 		`\ATestCounter\nok  \tshop/race\t.*\nTestLoad\nTestLong\nok  \tshop/store\t.*\n\?   \tshop/untested\t\[no test files\]\n\z`)
-	longtest.Only(t, "it links two binaries")
+	longtest.BeforeMerge(t, "it links two binaries")
 	m.run("gyre test ./store -seed=1", exitBadUsage, `tests of shop/store have a flag -seed \(.* --seed before the packages`)
 	m.run("gyre test ./store -seedz=1", exitBadUsage, `tests of shop/store have a flag -seedz \(did you mean --seeds\?`)
 	m.run("gyre test ./store -run Table/c --seeds 1..1", exitBadUsage, `\[no tests to run\]$`, "matches -run Table/c$")
 }
 
 func TestShuffleFindsATestThatDependsOnItsPlace(t *testing.T) {
-	longtest.Only(t, "it also builds the tests for plain go test")
+	longtest.BeforeMerge(t, "it also builds the tests for plain go test")
 	m := newTestModule(t, map[string]string{"order/a_test.go": `package a
 import "testing"
 var spoilt bool
@@ -116,6 +117,7 @@ func TestSpoils(t *testing.T) { spoilt = true }
 
 // The failure cannot be saved, because testdata is a link to nowhere. -C makes the printed paths absolute.
 func TestUnsavedScheduleIsPrintedAndReported(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds and runs tests")
 	m := newTestModule(t, nil)
 	m.run("ln -s nowhere/at/all race/testdata", 0)
 	out := m.run("gyre test -C race --seeds 1..50 --sarif ../r.sarif --html ../r.html", exitViolated,
@@ -141,7 +143,7 @@ func TestUnsavedScheduleIsPrintedAndReported(t *testing.T) {
 }
 
 func TestJUnitTellsExhaustiveFromIncomplete(t *testing.T) {
-	longtest.Only(t, "it compiles the standard library once more")
+	longtest.BeforeMerge(t, "it compiles the standard library once more")
 	m := newTestModule(t, map[string]string{"store/example_test.go": "package store\nfunc Example() {\n// Output:\n}\n"})
 	m.run("gyre test ./store -run 'Load|Example' --all --seeds 1..1 --junit r.xml --summary r.md && cat r.md", 0,
 		`^\| Example \| shop/store \| examples, `)
@@ -168,6 +170,7 @@ func TestJUnitTellsExhaustiveFromIncomplete(t *testing.T) {
 
 // Each run leaves the first random number of its seed in a file.
 func TestShardsTogetherRunTheSeedsOfTheWhole(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several campaigns")
 	m := newTestModule(t, map[string]string{"seeds/a_test.go": `package a
 import ("fmt"; "math/rand"; "os"; "testing")
 func TestA(t *testing.T) {
@@ -188,6 +191,7 @@ func TestA(t *testing.T) {
 
 // The linker is replaced by a program that holds a named pipe open and never ends.
 func TestInterruptStopsTheBuild(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds and runs tests")
 	m := newTestModule(t, map[string]string{"hang": `#!/bin/sh
 case "$1 $2" in */link\ -V=full) ;; */link\ *) exec sleep 3600 >"$(dirname "$0")/linking" ;; esac
 exec "$@"
@@ -220,7 +224,7 @@ exec "$@"
 
 // The search would go on for an hour, so the events can only have been written during it.
 func TestJSONReportsAFailureWhileTheSearchGoesOn(t *testing.T) {
-	longtest.Only(t, "the tests of package testreport check the order of events")
+	longtest.BeforeMerge(t, "the tests of package testreport check the order of events")
 	m := newTestModule(t, nil)
 	cmd := m.command("exec gyre test -json --for 1h --seeds 1..1000000000 ./race")
 	out, err := cmd.StdoutPipe()
@@ -247,14 +251,11 @@ func TestJSONReportsAFailureWhileTheSearchGoesOn(t *testing.T) {
 	}
 }
 
-var jsonReaders = flag.String("gyre.readers", "", "a directory with the programs gotestsum and tparse")
-
 func TestGotestsumAndTparseReadTheEvents(t *testing.T) {
-	if *jsonReaders == "" {
-		t.Skip("it needs -gyre.readers; see .ci/nightly")
-	}
+	longtest.AtNight(t, "it needs gotestsum and tparse")
+	need.Programs(t, "gotestsum", "tparse")
 	m := newTestModule(t, map[string]string{"broken/a_test.go": "package a\nimport \"testing\"\nfunc TestA(*testing.T) { no() }\n"})
-	m.env = []string{"PATH=" + *jsonReaders + string(filepath.ListSeparator) + os.Getenv("PATH"), "NO_COLOR=1"}
+	m.env = []string{"NO_COLOR=1"}
 	m.env = append(m.env, "GOFLAGS="+os.Getenv("GOFLAGS")+" -cpu=2") // the warning must not count as an error
 	const flags = "-json -cover --seeds 1..50 ./race ./store ./untested"
 	m.run("gotestsum --junitfile r.xml --raw-command -- gyre test "+flags, exitViolated,
@@ -269,14 +270,11 @@ func TestGotestsumAndTparseReadTheEvents(t *testing.T) {
 		`=== FAIL: race TestCounter/two \(re-run 1\)`)
 }
 
-var selectedGo = flag.String("gyre.toolchain", "", "a newer version of Go for the module to select, as in 1.27.3")
-
 // The job's variables put the module cache, and so the downloaded toolchain, inside the project.
 func TestGitLabJobWorksWithTheToolchainThatGoModSelects(t *testing.T) {
-	if *selectedGo == "" {
-		t.Skip("it needs -gyre.toolchain; see .ci/nightly")
-	}
-	m := newTestModule(t, map[string]string{"go.mod": "module shop\n\ngo " + *selectedGo + "\n"})
+	longtest.AtNight(t, "it downloads a toolchain, and compiles its library")
+	selectedGo := strings.TrimPrefix(longtest.NextGo, "go")
+	m := newTestModule(t, map[string]string{"go.mod": "module shop\n\ngo " + selectedGo + "\n"})
 	t.Cleanup(func() { m.run("chmod -R u+w .", 0) }) // the module cache is read-only
 	job, err := os.ReadFile("../../deploy/gyre-test-gitlab.yml")
 	if err != nil {
@@ -295,10 +293,11 @@ func TestGitLabJobWorksWithTheToolchainThatGoModSelects(t *testing.T) {
 		t.Fatal("the job's commands were not found")
 	}
 	m.run(script[1]+"\n"+script[2], exitViolated, `^ok  \tshop/store\t`, `^FAIL\tshop/race\t`, "The test passes if")
-	m.run("ls -d .cache/mod/golang.org/toolchain@*"+*selectedGo+"* gyre.xml race/testdata/gyre/*/*", 0)
+	m.run("ls -d .cache/mod/golang.org/toolchain@*"+selectedGo+"* gyre.xml race/testdata/gyre/*/*", 0)
 }
 
 func TestPackagesWithoutTestsPassIfTheyBuild(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds and runs tests")
 	m := newTestModule(t, map[string]string{"broken/a.go": "package broken\n\nvar n int = \"\"\n"})
 	m.run("gyre test -parallel 2 -cpu 1,4 -timeout 30s ./untested", 0, `^\?   \tshop/untested\t\[no test files\]$`)
 	m.run("gyre test -run A ./untested", exitBadUsage, "matches -run A$")

@@ -14,7 +14,7 @@ import (
 // TestSchedulesPageShowsRealOutput runs the example of docs/schedules.md and compares the output with the page. With
 // -update it rewrites the page.
 func TestSchedulesPageShowsRealOutput(t *testing.T) {
-	longtest.Only(t, "it compiles the standard library")
+	longtest.BeforeMerge(t, "it compiles the standard library")
 	const document, block = "../../docs/schedules.md", "(?s)(<!-- schedules -->\n```text\n)(.*?)(```)"
 	gyre, dir := filepath.Join(t.TempDir(), "gyre"), t.TempDir()
 	if out, err := exec.Command("go", "build", "-o", gyre, ".").CombinedOutput(); err != nil {
@@ -62,7 +62,7 @@ func TestTestCommandRejectsBadFlags(t *testing.T) {
 		"test -run=( -short -v=true":    "--run (: error parsing regexp",
 		"test -tag x":                   `unknown flag "--tag"`,
 		"test -test.bench=.":            "gyre test has no -bench: computing takes no virtual time",
-		"test . --base no-such-commit":  "--base no-such-commit: git knows no such commit",
+		"test . --base no-such-commit":  "--base ", // The rest depends on whether there are git and a repository.
 		"test --seed 1..2":              "did you mean --seeds?",
 		"test -update ./a":              "flags of your tests go after the packages",
 		"test -shuffle=maybe":           "write off, on or a number",

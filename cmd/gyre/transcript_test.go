@@ -18,6 +18,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/sandbox"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/patchedstd"
 )
 
@@ -45,6 +46,7 @@ func TestGoTestCommandMatchesTranscripts(t *testing.T) {
 // TestRealCodeCommandsMatchTranscripts compares the complete output of the commands that compare OpenZiti's code with
 // the model. A small stand-in takes the place of OpenZiti.
 func TestRealCodeCommandsMatchTranscripts(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds and runs programs")
 	needSandbox(t)
 	checkTranscripts(t, "realcode", runtimeMasks, "../../internal/ziti/realcode/testdata/standin")
 }

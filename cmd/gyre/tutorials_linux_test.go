@@ -14,12 +14,13 @@ import (
 
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/need"
 )
 
 // TestTutorials follows each tutorial as its reader does, beginning in a directory that has only the clone "gyre".
 // With -update, output that differs is replaced by all that the command prints, for you to abridge again.
 func TestTutorials(t *testing.T) {
-	longtest.Only(t, "it builds programs and searches")
+	longtest.BeforeMerge(t, "it builds programs and searches")
 	needSandbox(t)
 	root, err := filepath.Abs("../..")
 	check.Must(t, err)
@@ -60,6 +61,7 @@ type tutorialReader struct {
 }
 
 func newTutorialReader(t *testing.T) *tutorialReader {
+	need.Programs(t, "bash")
 	bin := t.TempDir()
 	check.Must(t, os.Symlink(binary, filepath.Join(bin, "gyre")))
 	gitConfig := filepath.Join(bin, "gitconfig")

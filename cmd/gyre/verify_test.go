@@ -28,6 +28,7 @@ func shorter(t *testing.T, name, settle string) string {
 // TestVerifyAcceptsOnlyUntamperedCertificates writes a certificate and verifies it, then verifies copies that were
 // tampered with.
 func TestVerifyAcceptsOnlyUntamperedCertificates(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a long spin")
 	t.Parallel()
 	oneGoroutine(t, "it runs one run after the other")
 	dir := t.TempDir()

@@ -2,7 +2,6 @@ package controller
 
 import (
 	"testing"
-	"time"
 
 	"gyre/internal/testkit/longtest"
 	"gyre/model"
@@ -254,21 +253,24 @@ func TestClusterRunIsDeterministic(t *testing.T) {
 	}
 }
 
-// TestClusterNeedsFewEvents: an idle hour needs few events, and 15,000 creates take less than a second.
+// TestClusterNeedsFewEvents: a create and an idle second each need a bounded number of events.
 func TestClusterNeedsFewEvents(t *testing.T) {
-	longtest.Only(t, "it creates 15,000 rows")
+	longtest.BeforeMerge(t, "it creates 15,000 rows")
 	w, stubs, _ := cluster(model.Ziti210, 6, 2500, nil)
-	start := time.Now()
 	run(t, w, 3*sim.Minute)
 	made := 0
 	for _, s := range stubs {
 		made += s.made
 	}
-	t.Logf("%d creates: %d events, %v", made, w.Events(), time.Since(start))
+	const rows, perCreate, perIdleSecond = 15_000, 1, 1
 	before := w.Events()
-	start = time.Now()
+	if made != rows || before > rows*perCreate {
+		t.Errorf("%d creates in %d events, want %d in at most %d", made, before, rows, rows*perCreate)
+	}
 	run(t, w, 63*sim.Minute)
-	t.Logf("a quiet hour: %d events, %v", w.Events()-before, time.Since(start))
+	if idle := w.Events() - before; idle > 3600*perIdleSecond {
+		t.Errorf("an idle hour has %d events, want at most %d", idle, 3600*perIdleSecond)
+	}
 }
 
 // TestLaggingControllerRestoresSnapshot: a controller was away until the log no longer had the entries it lacks. It

@@ -151,8 +151,8 @@ func TestLeadershipTransferCompletesOrTimesOut(t *testing.T) {
 		t.Fatal(code)
 	}
 	c.run(sim.Second)
-	if got := c.leader(); got == l || got == to {
-		t.Logf("leader is %d", got)
+	if got := c.leader(); got == 0 || got == l || got == to {
+		t.Errorf("the leader is %d, want the node that is neither %d nor %d", got, l, to)
 	}
 }
 

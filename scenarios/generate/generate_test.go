@@ -16,7 +16,7 @@ import (
 
 // A generated scenario reads back as itself, depends on the seed only, and has no directive that is skipped.
 func TestGeneratedScenarioIsValidAndDeterministic(t *testing.T) {
-	seeds, played := longtest.Or(500, 5000), longtest.Or(10, 100)
+	seeds, played := longtest.OrAtNight(500, 5000), longtest.OrAtNight(10, 100)
 	skipped := 0
 	for i := range seeds {
 		seed := sim.Seed(i)
@@ -97,7 +97,7 @@ func TestEveryDirectiveIsGenerated(t *testing.T) {
 // Mutate returns a valid scenario.
 func TestMutateReturnsValidScenario(t *testing.T) {
 	pool := []*plan.Plan{generate.Plan(1, generate.Config{}), generate.Plan(2, generate.Config{}), generate.Plan(3, generate.Config{})}
-	same, times := 0, longtest.Or(200, 2000)
+	same, times := 0, longtest.OrAtNight(200, 2000)
 	for i := range times {
 		p, other := pool[i%len(pool)], pool[(i+1)%len(pool)]
 		q := generate.Mutate(p, other, sim.Seed(i), "m")

@@ -87,14 +87,14 @@ func (d *disturbed) checkEffect() string {
 // message is lost. Each is a valid scenario.
 func TestSweepInjectsIntendedFault(t *testing.T) {
 	p := plantest.Parse(t, little)
-	for _, a := range longtest.Or([]model.Algorithm{plantest.Algorithm(t, "ziti-2.1.0")}, model.Algorithms()) {
+	for _, a := range longtest.OrAtNight([]model.Algorithm{plantest.Algorithm(t, "ziti-2.1.0")}, model.Algorithms()) {
 		survey := generate.NewSurvey(p)
 		plantest.Play(t, p, a.Name, play.Options{NoChecks: true, Observers: []sim.Observer[model.Msg]{survey}})
 		sites := survey.Sites()
 		count := map[generate.SiteKind]int{}
 		for _, site := range sites {
 			count[site.Kind]++
-			if !longtest.On() && count[site.Kind]%4 != 1 {
+			if !longtest.IsNight() && count[site.Kind]%4 != 1 {
 				continue // the sample is every fourth site of each kind
 			}
 			q := site.Disturb(p, 0, "test")

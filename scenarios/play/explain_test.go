@@ -13,7 +13,7 @@ import (
 	"gyre/scenarios/play"
 )
 
-// eachFailure runs a sample of the corpus, without runs that are long. With -gyre.long it runs all of it.
+// eachFailure runs a sample of the corpus, without runs that are long. At night it runs the long ones too.
 func eachFailure(t *testing.T, check func(e *corpusfile.Entry, o *play.Outcome)) {
 	t.Helper()
 	checked := 0
@@ -22,7 +22,7 @@ func eachFailure(t *testing.T, check func(e *corpusfile.Entry, o *play.Outcome))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if o := plantest.Play(t, e.Plan, e.Algorithm, play.Options{Events: longtest.Or[uint64](10_000, 0)}); o.Limit == nil {
+		if o := plantest.Play(t, e.Plan, e.Algorithm, play.Options{Events: longtest.OrAtNight[uint64](10_000, 0)}); o.Limit == nil {
 			check(e, o)
 			checked++
 		}

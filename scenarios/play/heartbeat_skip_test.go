@@ -24,15 +24,15 @@ var shortCuts = flag.Uint64("gyre.shortcuts", 0, "how many generated plans TestS
 func TestShortCuts(t *testing.T) {
 	releases := []string{"ziti-2.1.0", "ziti-1.8.0", "ziti-2.1.0", "ziti-1.4.0", "ziti-2.1.0", "reference", "ideal"}
 	whole, part := uint64(0), uint64(0)
-	for seed := range max(*shortCuts, longtest.Or[uint64](3, 100)) {
-		p := generate.Plan(sim.Seed(seed), generate.Config{Controllers: longtest.Or(3, 0), Routers: longtest.Or(3, 0),
+	for seed := range max(*shortCuts, longtest.OrAtNight[uint64](3, 100)) {
+		p := generate.Plan(sim.Seed(seed), generate.Config{Controllers: longtest.OrAtNight(3, 0), Routers: longtest.OrAtNight(3, 0),
 			SDKs: seed%2 == 0})
 		if release := releases[seed%uint64(len(releases))]; p.Plays(plantest.Algorithm(t, release)) == nil {
 			rest, hushed := compareOptimizations(t, p, release)
 			whole, part = whole+rest, part+hushed
 		}
 	}
-	if part > whole*longtest.Or[uint64](19, 15)/20 {
+	if part > whole*longtest.OrAtNight[uint64](19, 15)/20 {
 		t.Errorf("%d of %d events were run", part, whole)
 	}
 }

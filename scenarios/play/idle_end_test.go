@@ -17,10 +17,10 @@ import (
 // TestSkippingIdleEndKeepsVerdicts: a run without its quiet end has the verdicts of the whole run, and most runs have a
 // long one.
 func TestSkippingIdleEndKeepsVerdicts(t *testing.T) {
-	releases := longtest.Or([]string{"ziti-2.1.0"},
+	releases := longtest.OrAtNight([]string{"ziti-2.1.0"},
 		[]string{"ziti-2.1.0", "ziti-1.8.0", "ziti-1.4.0", "ziti-1.1.8", "reference"})
 	whole, part := uint64(0), uint64(0)
-	for seed := sim.Seed(39); seed < longtest.Or[sim.Seed](54, 500); seed++ { // in 39, 47 and 53 something happens late
+	for seed := sim.Seed(39); seed < longtest.OrAtNight[sim.Seed](54, 500); seed++ { // in 39, 47 and 53 something happens late
 		p := generate.Plan(seed, generate.Config{Controllers: 3, Routers: 3, Services: 3, Cards: 8, SDKs: seed%2 == 0})
 		release := releases[uint64(seed)%uint64(len(releases))]
 		if p.Plays(plantest.Algorithm(t, release)) == nil {
@@ -30,7 +30,7 @@ func TestSkippingIdleEndKeepsVerdicts(t *testing.T) {
 			}
 		}
 	}
-	if part > longtest.Or(whole*2/3, whole/2) {
+	if part > longtest.OrAtNight(whole*2/3, whole/2) {
 		t.Errorf("%d of %d events were run", part, whole)
 	}
 	// requests are refused for ever, and nobody notes it

@@ -33,7 +33,7 @@ func runRecorded(t *testing.T, name, text string, a model.Algorithm) (*play.Outc
 // TestPorcupineAgreesWithWitness lets porcupine check what the witness has checked in every scenario and release.
 // Histories are cut after a thousand operations, so a violation that comes later is the witness's alone.
 func TestPorcupineAgreesWithWitness(t *testing.T) {
-	longtest.Only(t, "it runs every scenario in every release")
+	longtest.AtNight(t, "it runs every scenario in every release")
 	keys, ops, illegal := 0, 0, 0
 	for _, f := range scenarios.Builtin() {
 		p, err := plan.Parse(f.Name, f.Text)

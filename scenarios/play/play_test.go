@@ -18,7 +18,7 @@ import (
 // run.
 func TestRunIsDeterministic(t *testing.T) {
 	names, algorithms := []string{"leader-spin", "rolling-restart", "minority-leader"}, model.Algorithms()
-	if !longtest.On() {
+	if !longtest.IsNight() {
 		names, algorithms = names[:2], algorithms[len(algorithms)-2:]
 	}
 	for _, name := range names {

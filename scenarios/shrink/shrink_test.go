@@ -67,6 +67,9 @@ func TestShrinkReachesFewDirectives(t *testing.T) {
 	for seed := range longtest.Or[uint64](1, 4) {
 		padded := pad(plantest.Builtin(t, longtest.Or("spin-high-latency", "leader-spin")), longtest.Or(9, 30), lcg(seed))
 		o := plantest.Play(t, padded, "ziti-1.0.0", play.Options{})
+		if !o.Breaks("no-spin") {
+			t.Errorf("seed %d: the padded scenario does not spin:\n%s", seed, padded)
+		}
 		for _, b := range play.Buckets(o) {
 			if b.Property != "no-spin" {
 				continue
@@ -89,7 +92,7 @@ func TestShrinkReachesFewDirectives(t *testing.T) {
 // The shrunk scenario still fails in the same way, is no larger, skips no more directives, reads back to itself, is the
 // same each time, and can be shrunk further from any intermediate scenario.
 func TestShrinkKeepsFailing(t *testing.T) {
-	longtest.Only(t, "it shrinks many plans")
+	longtest.BeforeMerge(t, "it shrinks many plans")
 	plantest.Few(t, 3)
 	flagships := []struct{ scenario, algorithm string }{
 		{"leader-spin", "ziti-1.0.0"}, {"spin-high-latency", "ziti-1.0.0"}, {"minority-leader", "ziti-1.1.8"},
@@ -102,7 +105,7 @@ func TestShrinkKeepsFailing(t *testing.T) {
 		first := plantest.Play(t, p, f.algorithm, play.Options{})
 		found := play.Buckets(first)
 		if len(found) == 0 {
-			return // it does not fail: nothing to shrink for
+			rt.Skip("it does not fail, so there is nothing to shrink")
 		}
 		b := rapid.SampledFrom(found).Draw(rt, "bucket")
 		o := Options{Bucket: b, Budget: rapid.IntRange(1, 30).Draw(rt, "budget")}

@@ -215,8 +215,8 @@ func (j Job) goTest(ctx context.Context, dir string, result *Result, flags ...st
 	}
 	args := slices.Concat([]string{"test", "-count=1", "-timeout=0"}, j.Flags, flags, []string{"."}, j.Args)
 	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Dir, cmd.WaitDelay = dir, time.Second
-	cmd.Cancel = func() error { return j.Kill(cmd.Process) }
+	cmd.Dir = dir
+	cli.WaitForOutput(cmd, func() error { return j.Kill(cmd.Process) })
 	cmd.Env = append(cmd.Environ(), requestVariable+"="+string(request), "GYRE_ACCEPT="+j.Accept)
 	output, testErr := cmd.CombinedOutput()
 

@@ -1,6 +1,7 @@
 package dpor
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -8,11 +9,13 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 var (
 	seed  = flag.Uint64("gyre.seed", 1, "first seed of the random programs")
-	count = flag.Int("gyre.seeds", 60, "number of random programs")
+	count = flag.Int("gyre.seeds", 0, "number of random programs (default 20, or 60 before a merge)")
 )
 
 // explore runs a strategy on the program to its end. It returns a schedule for each outcome, the equivalence
@@ -49,7 +52,7 @@ func never() bool { return false }
 func TestReductionsReachEveryOutcome(t *testing.T) {
 	const maxRuns = 6_000
 	compared, schedules, prunedRuns, dporRuns, interleavings := 0, 0, 0, 0, 0
-	for n := range uint64(*count) {
+	for n := range uint64(programCount()) {
 		toy := randomToy(rand.New(rand.NewPCG(*seed+n, 0)))
 		unpruned := newBoundedSearch(maxRuns)
 		unpruned.noPruning = true
@@ -86,8 +89,8 @@ func TestReductionsReachEveryOutcome(t *testing.T) {
 	if dporRuns > interleavings+interleavings/100 {
 		t.Errorf("DPOR is not optimal: %d runs for %d interleavings", dporRuns, interleavings)
 	}
-	if compared < *count/2 {
-		t.Errorf("only %d of %d programs were small enough", compared, *count)
+	if compared < programCount()/2 {
+		t.Errorf("only %d of %d programs were small enough", compared, programCount())
 	}
 }
 
@@ -244,3 +247,5 @@ func TestEnumerationEndsAtItsLimitOrTheFirstFailure(t *testing.T) {
 		}
 	}
 }
+
+func programCount() int { return cmp.Or(*count, longtest.Or(20, 60)) }

@@ -48,8 +48,8 @@ func compareVersions(t *testing.T, base, change sources, e harmlessEdit) map[str
 	commit := commitAsBase(t)
 	change.write(t)
 	r, _ := runSearch(t, func(c *Config) {
-		c.Run, c.Build, c.Args, c.Base = cmp.Or(*someBugs, longtest.Or("DoubleLoad|LostUpdate", "")), e.build, e.args, commit
-		c.Count, c.Budget, c.Workers = longtest.Or[uint64](50, search.DefaultSeeds), search.DefaultBudget, runtime.GOMAXPROCS(0)
+		c.Run, c.Build, c.Args, c.Base = cmp.Or(*someBugs, longtest.OrAtNight("DoubleLoad|LostUpdate", "")), e.build, e.args, commit
+		c.Count, c.Budget, c.Workers = longtest.OrAtNight[uint64](50, search.DefaultSeeds), search.DefaultBudget, runtime.GOMAXPROCS(0)
 	})
 	found := map[string][]finding.Finding{}
 	for _, f := range r.Details {
@@ -82,8 +82,9 @@ func countBugs(t *testing.T, found map[string][]finding.Finding, state finding.S
 
 // TestOldBugsArePreexistingAfterEdits searches the bugs in testdata/bugs after each harmless edit, with the original as
 // the base. 90% of the bugs that it finds must have no new finding. If the base has the fixes, no finding may be
-// pre-existing. It runs a sample unless -gyre.long is given.
+// pre-existing. It runs a sample, except at night.
 func TestOldBugsArePreexistingAfterEdits(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds several versions of a module")
 	endtoend.Test(t)
 	buggy, fixed := readBugs(t, false), readBugs(t, true)
 	// The sample has edits that add hardly any scheduling points. Those can raise a bug's rate, which makes it new.
@@ -93,14 +94,14 @@ func TestOldBugsArePreexistingAfterEdits(t *testing.T) {
 		extractLocking(s)
 		moveLines(s)
 	}}
-	for _, e := range longtest.Or([]harmlessEdit{sample}, harmlessEdits) {
+	for _, e := range longtest.OrAtNight([]harmlessEdit{sample}, harmlessEdits) {
 		t.Run(e.name, func(t *testing.T) {
 			edited := maps.Clone(buggy)
 			if e.apply != nil {
 				e.apply(edited)
 			}
 			if e.nextGo {
-				useToolchain(t, *nextGo)
+				useNextGo(t)
 			}
 			found := compareVersions(t, buggy, edited, e)
 			old := len(found) - countBugs(t, found, finding.New)

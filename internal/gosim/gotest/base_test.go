@@ -16,6 +16,7 @@ import (
 	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/fakerun"
+	"gyre/internal/testkit/longtest"
 )
 
 // counterTests returns a file whose tests lose an update under some schedules.
@@ -47,6 +48,7 @@ func count(t *testing.T) {
 }
 
 func TestFindingStaysNewUnlessTheBaseShowsItToo(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds several versions of a module")
 	endtoend.Test(t)
 	const alwaysFails = "\nfunc TestAlways(t *testing.T) { t.Error(\"wrong\") }\n"
 	fakebin.EnterModule(t, "m", map[string]string{

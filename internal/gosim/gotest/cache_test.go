@@ -188,6 +188,7 @@ func rewrite(name, text string) error {
 }
 
 func TestCachedResultLastsUntilAnInputChanges(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds several versions of a module")
 	endtoend.Test(t)
 	cache := t.TempDir()
 	fakebin.EnterModule(t, "a", map[string]string{
@@ -243,7 +244,7 @@ func TestCachedResultLastsUntilAnInputChanges(t *testing.T) {
 
 func TestCacheHidesNoFailure(t *testing.T) {
 	endtoend.Test(t)
-	longtest.Only(t, "it links many binaries")
+	longtest.BeforeMerge(t, "it links many binaries")
 	cache := t.TempDir()
 	test := func(imports, body string) string {
 		return "package a\nimport (\"testing\"; " + imports + ")\nfunc TestA(t *testing.T) { " + body + " }\n"
@@ -274,7 +275,7 @@ func TestCacheHidesNoFailure(t *testing.T) {
 // A preemption that breaks one package is not tried in another, whose verdict would then depend on what else is named.
 func TestCachedPackageKeepsItsVerdictBesideAFailure(t *testing.T) {
 	endtoend.Test(t)
-	longtest.Only(t, "it links three binaries")
+	longtest.BeforeMerge(t, "it links three binaries")
 	cache := t.TempDir()
 	test := func(tries string) string {
 		return "package a\nimport (\"testing\"; \"m/lib\")\n" +

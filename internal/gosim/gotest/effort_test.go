@@ -15,6 +15,7 @@ import (
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/longtest"
 )
 
 // buildChoices builds testdata/choices, and returns its tests with a worker for them.
@@ -48,6 +49,7 @@ func TestRuntimeKnowsWhatASeedDecides(t *testing.T) {
 
 // A run that logs its points skips no test, and so shows what skipping must preserve.
 func TestUnselectedTestsCostNothingAndChangeNoSchedule(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	tests, w := buildChoices(t)
 	test := tests[slices.IndexFunc(tests, func(t runner.Test) bool { return t.Name == "TestGoroutineUnawaited" })]
 	run := func(schedule overlay.RunConfig, logging overlay.PointLogging) ([]overlay.Switch, uint64) {
@@ -70,6 +72,7 @@ func TestUnselectedTestsCostNothingAndChangeNoSchedule(t *testing.T) {
 }
 
 func TestBudgetGoesToTheTestThatHasChoices(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	crowd := ""
 	for i := range 30 {
@@ -108,6 +111,7 @@ func TestRare(t *testing.T) {
 }
 
 func TestSetupCanMakeATestDependOnTheSeed(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "setup", map[string]string{
 		"random/a_test.go": `package a

@@ -21,10 +21,7 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-var (
-	everyOf = flag.String("gyre.every", "", "directory of the module that TestEveryOf explores")
-	large   = flag.Bool("gyre.large", false, "also explore the tests that have thousands of interleavings")
-)
+var everyOf = flag.String("gyre.every", "testdata/every", "directory of the module that TestEveryOf explores")
 
 // buildModule builds the tests of a copy of a module, and returns the search that holds them and a
 // worker. With fully set, it also builds the fully instrumented binaries, which compiles the standard library again.
@@ -56,6 +53,7 @@ func runLimit(w *runner.Worker, runs uint64) func() bool {
 // TestExhaustiveVerdicts explores the tests in testdata/every and compares each verdict with the comment above the
 // test. For each complete search it also cross-checks DPOR against the bounded search.
 func TestExhaustiveVerdicts(t *testing.T) {
+	longtest.BeforeMerge(t, "it explores eighty tests; package dpor tests the search itself")
 	endtoend.Test(t)
 	s, w := buildModule(t, "testdata/every", false)
 	for _, test := range s.search.Tests() {
@@ -72,7 +70,7 @@ func TestExhaustiveVerdicts(t *testing.T) {
 // another module or the standard library.
 func TestExhaustiveSearchSeesLibraries(t *testing.T) {
 	endtoend.Test(t)
-	longtest.Only(t, "it compiles the standard library with instrumentation")
+	longtest.AtNight(t, "it compiles the standard library with instrumentation")
 	s, w := buildModule(t, "testdata/libraries", true)
 	for _, test := range s.search.Tests() {
 		t.Run(test.Name, func(t *testing.T) { checkVerdict(t, w, test.Test) })
@@ -84,9 +82,7 @@ func TestExhaustiveSearchSeesLibraries(t *testing.T) {
 func checkVerdict(t *testing.T, w *runner.Worker, test runner.Test) {
 	maxRuns := uint64(2700)
 	if strings.HasPrefix(test.Name, "TestLarge") {
-		if !*large {
-			t.Skip("it needs -gyre.large")
-		}
+		longtest.AtNight(t, "it has thousands of interleavings")
 		maxRuns = 20_000
 	}
 	want := ""
@@ -134,9 +130,8 @@ func cpuTime() (used time.Duration) {
 // verdicts, and cross-checks DPOR against the bounded search. Tests that panic are not cross-checked, because a
 // panic ends the run before the other goroutines have made their accesses.
 func TestEveryOf(t *testing.T) {
-	if *everyOf == "" {
-		t.Skip("it needs -gyre.every")
-	}
+	longtest.AtNight(t, "it explores each test of a module")
+	endtoend.Test(t)
 	s, p := buildModule(t, *everyOf, true)
 	counts := map[string]int{}
 	for _, test := range s.search.Tests() {

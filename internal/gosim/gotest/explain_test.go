@@ -10,6 +10,7 @@ import (
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/longtest"
 )
 
 const poolTests = `package pool
@@ -83,6 +84,7 @@ func summarize(rows []source.Row) (s string) {
 
 // Every path in the explanation of a failure is relative to the working directory, not to the package.
 func TestFailuresAreExplainedWithOpenablePaths(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "example.com/m", map[string]string{"pool/pool_test.go": poolTests})
 	failed := map[string]*investigate.Failure{}

@@ -7,6 +7,7 @@ import (
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/longtest"
 )
 
 // In deepTests, a reader must come between two writes, and then wait for a third that is thousands of steps later.
@@ -49,8 +50,9 @@ func TestCorrect(t *testing.T) { run(t, [2]int{3, 1}) }
 
 // The default search finds by reversing races what its seeds miss. With explicit seeds it runs only those.
 func TestDefaultSearchReversesRaces(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
-	for budget, wantPassed := range map[time.Duration]int{0: 3, 30 * time.Second: 1} {
+	for budget, wantPassed := range map[time.Duration]int{0: 3, 5 * time.Minute: 1} {
 		fakebin.EnterModule(t, "example.com/deep", map[string]string{"deep_test.go": deepTests})
 		r, err := Run(t.Context(), &Config{
 			Patterns: []string{"."}, First: 1, Count: 2, Budget: budget, Workers: 1, Timeout: time.Minute,

@@ -111,6 +111,7 @@ func editFile(t *testing.T, file string, oldNew ...string) {
 }
 
 func TestFindingsGoThroughTheirLifeCycle(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds several versions of a module")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "seats", map[string]string{"seats_test.go": seatsTests})
 	r, found := runSearch(t, func(c *Config) { c.Timing = finding.TimingWarn })

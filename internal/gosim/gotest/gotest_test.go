@@ -67,6 +67,7 @@ func TestFailFastEndsTheSearchAtAFinding(t *testing.T) {
 // TestRaceIsShrunkSavedAndReplayed checks that a race is found, shrunk and saved, that the next search replays it
 // first, and that the fixed program passes.
 func TestRaceIsShrunkSavedAndReplayed(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	dir := t.TempDir()
 	put := func(name, text string) {

@@ -8,6 +8,7 @@ import (
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/longtest"
 )
 
 // In rareHiddenTest, few seeds look too early, and no process but a fresh one can notice. Every run has the same steps
@@ -36,6 +37,7 @@ func TestRare(t *testing.T) {
 
 // A range of seeds fails if one of its seeds fails alone, also if that is not among the first.
 func TestEarlierRunsDoNotHideABug(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "example.com/rare", map[string]string{"rare_test.go": rareHiddenTest})
 	tests, w := endtoend.Build(t, build.Config{})

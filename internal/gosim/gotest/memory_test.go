@@ -18,6 +18,7 @@ import (
 // within a map update, that a loop on a plain variable and a long computation both end, and that correct programs
 // pass.
 func TestPreemptionBetweenPlainAccesses(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "plain", map[string]string{"plain_test.go": `package plain
 

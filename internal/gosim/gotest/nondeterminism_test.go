@@ -7,6 +7,7 @@ import (
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/longtest"
 )
 
 const varyingTests = `package vary
@@ -37,6 +38,7 @@ func TestOther(t *testing.T) {
 // TestNondeterminismIsDetected checks that a test that counts its runs in a file is marked as nondeterministic,
 // and that another test is not.
 func TestNondeterminismIsDetected(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "vary", map[string]string{"vary_test.go": varyingTests})
 	r, err := Run(t.Context(), &Config{Patterns: []string{"."}, First: 1, Count: 8, Repeat: 2, Workers: 1,

@@ -12,10 +12,12 @@ import (
 	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/longtest"
 )
 
 // The sandbox's loopback interface stands for the real network, which the tests try to reach in every way.
 func TestOfflineTestsReachNoNetwork(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	service, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {

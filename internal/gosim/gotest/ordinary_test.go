@@ -7,10 +7,12 @@ import (
 
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/testkit/endtoend"
+	"gyre/internal/testkit/longtest"
 )
 
 // TestOrdinary checks that tests which pass on any idle machine pass with the first seeds, which inject no delays.
 func TestOrdinary(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	expectAllPass(t, "./testdata/ordinary", 12)
 }
@@ -18,6 +20,7 @@ func TestOrdinary(t *testing.T) {
 // TestOldModuleKeepsOldTimers checks that a module that asks for an old version of Go gets the timers of that
 // version.
 func TestOldModuleKeepsOldTimers(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	t.Chdir("testdata/old")
 	expectAllPass(t, ".", 1)

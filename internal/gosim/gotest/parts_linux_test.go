@@ -14,6 +14,7 @@ import (
 )
 
 func TestFailureIsShrunkInTheSmallestPartThatHasIt(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	enterFixture(t, "parts")
 	tests, w := endtoend.Build(t, build.Config{Run: "Odd|Siblings|Steps"})
 	got := map[string]string{}
@@ -26,6 +27,7 @@ func TestFailureIsShrunkInTheSmallestPartThatHasIt(t *testing.T) {
 }
 
 func TestSubtestThatNeedsRealTimeLeavesTheOthersSimulated(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	enterFixture(t, "parts")
 	r, found := runSearch(t, func(c *Config) { c.Run, c.Count = "Apart", 20 })
 	checkFindings(t, "search", r, `new!: failure in parts.TestApart: t.Error("apart"): apart`)
@@ -35,7 +37,7 @@ func TestSubtestThatNeedsRealTimeLeavesTheOthersSimulated(t *testing.T) {
 }
 
 func TestSavedSubtestIsReplayedWheneverItIsSelected(t *testing.T) {
-	longtest.Only(t, "it links the tests five times")
+	longtest.BeforeMerge(t, "it links the tests five times")
 	enterFixture(t, "parts")
 	runSearch(t, func(c *Config) { c.Run = "Odd" })
 	states := func(run string) (states []finding.State) {
@@ -54,13 +56,14 @@ func TestSavedSubtestIsReplayedWheneverItIsSelected(t *testing.T) {
 }
 
 func TestSubtestsThatNeedEachOtherStayTogetherInRealTime(t *testing.T) {
-	longtest.Only(t, "it also builds the tests for plain go test")
+	longtest.BeforeMerge(t, "it also builds the tests for plain go test")
 	enterFixture(t, "parts")
 	r, _ := runSearch(t, func(c *Config) { c.Run, c.Count = "Inseparable", 1 })
 	check.Equal(t, "findings, tests in real time", []int{len(r.Findings), r.InRealTime()}, []int{0, 1})
 }
 
 func TestShortSubtestOfALongTestGetsSeedsOfItsOwn(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	enterFixture(t, "parts")
 	r, _ := runSearch(t, func(c *Config) { c.Run, c.Count, c.Budget, c.Shrink = "Long", 2000, 4*time.Second, 0 })
 	checkFindings(t, "search", r, `new!: failure in parts.TestLong: t.Error("rare"): rare`)

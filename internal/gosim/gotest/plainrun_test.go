@@ -13,6 +13,7 @@ import (
 	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/fakerun"
+	"gyre/internal/testkit/longtest"
 )
 
 // runOnlyPlainly runs a campaign that has nothing but the plain run of TestA and TestB.
@@ -88,6 +89,7 @@ func TestBystander(t *testing.T) {}
 `
 
 func TestWhatFailsOnlyInRealTimeIsFound(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "m", map[string]string{
 		"late/late_test.go": realTimeTests,

@@ -2,7 +2,6 @@ package gotest
 
 import (
 	"cmp"
-	"flag"
 	"fmt"
 	"go/version"
 	"maps"
@@ -24,11 +23,6 @@ import (
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/fakerun"
 	"gyre/internal/testkit/longtest"
-)
-
-var (
-	allEdits = flag.Bool("gyre.edits", false, "run TestSavedSchedulesSurviveEdits with all bugs and edits")
-	nextGo   = flag.String("gyre.nextgo", "", "the toolchain for its edit \"the next Go\", such as go1.27.3")
 )
 
 // nextFailingSeed returns the first seed in [from, to] with which a test fails in a process of its own, and the run.
@@ -54,7 +48,7 @@ func saveFirstFailure(t *testing.T, w *runner.Worker, test runner.Test) (rare bo
 		t.Fatalf("%s passes %d seeds", test.Name, maxSeed)
 	}
 	failures := 0
-	for again := run; again != nil && seed <= sampled && failures <= rareFailures && *allEdits; failures++ {
+	for again := run; again != nil && seed <= sampled && failures <= rareFailures && longtest.IsNight(); failures++ {
 		seed, again = nextFailingSeed(w, test, seed+1, sampled)
 	}
 	test.Focus = run.Outcome.Symptom
@@ -117,10 +111,11 @@ func tallyOf(replays map[string]schedule.Result, selected func(name string) bool
 // saved schedules must still fail, and none may count as fixed. After the fixes none may fail, and most must count as
 // fixed. It runs a sample unless -gyre.edits is given.
 func TestSavedSchedulesSurviveEdits(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds several versions of a module")
 	endtoend.Test(t)
-	selection := longtest.Or("DoubleLoad|Backoff", "DoubleLoad|Backoff|LostUpdate|TightTimeout|StartOrder|SlowPath")
+	selection := "DoubleLoad|Backoff"
 	edits := []harmlessEdit{severalEdits}
-	if *allEdits {
+	if longtest.IsNight() {
 		selection, edits = "", harmlessEdits
 	}
 	buggy, fixed := readBugs(t, false), readBugs(t, true)
@@ -136,7 +131,7 @@ func TestSavedSchedulesSurviveEdits(t *testing.T) {
 		s.write(t)
 		replays := replayAll(t, Config{Run: selection, Build: e.build, Args: e.args})
 		all := tallyOf(replays, func(string) bool { return true })
-		if *allEdits {
+		if longtest.IsNight() {
 			t.Logf("all:      %s", all)
 			t.Logf("rare:     %s", tallyOf(replays, func(name string) bool { return rare[name] }))
 			t.Logf("held out: %s", tallyOf(replays, isHeldOut))
@@ -156,7 +151,7 @@ func TestSavedSchedulesSurviveEdits(t *testing.T) {
 				e.apply(s)
 			}
 			if e.nextGo {
-				useToolchain(t, *nextGo)
+				useNextGo(t)
 			}
 			if c := measure(t, s, e, isLost); 100*(c.exact+c.outdated) < 95*c.total || c.fixed > 0 {
 				t.Errorf("%s, want 95%% failing and none fixed", c)
@@ -164,9 +159,7 @@ func TestSavedSchedulesSurviveEdits(t *testing.T) {
 		})
 	}
 	t.Run("the fixes", func(t *testing.T) {
-		if !*allEdits {
-			longtest.Only(t, "TestReplayVerdicts has a fix")
-		}
+		longtest.AtNight(t, "TestReplayVerdicts has a fix")
 		c := measure(t, fixed, harmlessEdit{}, func(r schedule.Result) bool { return r.Verdict != schedule.Passes })
 		if c.exact+c.outdated > 0 || c.fixed <= c.stale {
 			t.Errorf("%s, want none failing and most fixed", c)
@@ -174,19 +167,18 @@ func TestSavedSchedulesSurviveEdits(t *testing.T) {
 	})
 }
 
-// useToolchain makes the go commands of a test use another version of Go, which must have been downloaded.
-func useToolchain(t *testing.T, version string) {
-	if version == "" {
-		t.Skip("-gyre.nextgo is not given")
-	}
+// useNextGo makes the go commands of a test use the next version of Go, which must have been downloaded.
+func useNextGo(t *testing.T) {
+	longtest.AtNight(t, "it compiles the library of another toolchain")
 	// overlay.Cached changes these, and t.Setenv restores them.
 	t.Setenv("GOROOT", "")
 	t.Setenv("PATH", os.Getenv("PATH"))
-	t.Setenv("GOTOOLCHAIN", version)
+	t.Setenv("GOTOOLCHAIN", longtest.NextGo)
 }
 
 // TestReplayVerdicts checks the verdicts on schedule files that do not fit the code exactly.
 func TestReplayVerdicts(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds several versions of a module")
 	endtoend.Test(t)
 	code, err := os.ReadFile("testdata/saved/saved_test.go")
 	if err != nil {
@@ -243,7 +235,7 @@ func TestReplayVerdicts(t *testing.T) {
 // TestOnlyAnUnacceptedFindingFollowsARename checks what becomes of a file whose function is renamed and whose line is
 // edited.
 func TestOnlyAnUnacceptedFindingFollowsARename(t *testing.T) {
-	longtest.Only(t, "it builds three times")
+	longtest.BeforeMerge(t, "it builds three times")
 	endtoend.Test(t)
 	code, err := os.ReadFile("testdata/saved/saved_test.go")
 	if err != nil {

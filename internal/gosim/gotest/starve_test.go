@@ -8,6 +8,7 @@ import (
 	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/longtest"
 )
 
 // Each of starvedTests but the last fails if its goroutine starts only after a long loop has ended.
@@ -61,6 +62,7 @@ func TestWaits(t *testing.T) {
 `
 
 func TestGoroutineCanStartAfterALongLoop(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "example.com/starved", map[string]string{"starved_test.go": starvedTests})
 	s := newSubject(&Config{

@@ -1,7 +1,6 @@
 package gotest
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"slices"
@@ -13,8 +12,6 @@ import (
 	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/longtest"
 )
-
-var allGoLines = flag.Bool("gyre.golines", false, "run TestCorrectCodePassesUnderGoLines with every go line")
 
 // enterStdlibModule copies testdata/stdlib into a module with the given go line, and makes that the working directory.
 func enterStdlibModule(t *testing.T, goLine string, more sources) {
@@ -39,9 +36,10 @@ func enterStdlibModule(t *testing.T, goLine string, more sources) {
 // line of a module selects old behavior through GODEBUG, above all the timers from before Go 1.23. With -gyre.golines
 // it runs the fixed bugs of testdata/bugs too, under every go line from 1.16 on.
 func TestCorrectCodePassesUnderGoLines(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds several versions of a module")
 	endtoend.Test(t)
 	minors, seeds, more := []int{21}, uint64(60), sources{}
-	if *allGoLines {
+	if longtest.IsNight() {
 		minors, seeds, more = []int{16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26}, 300, readBugs(t, true)
 		more.replaceAll(`(?m)^package bugs$`, "package stdlib")
 	}
@@ -66,7 +64,7 @@ func TestCorrectCodePassesUnderGoLines(t *testing.T) {
 }
 
 func TestSeedsReachAllOperations(t *testing.T) {
-	longtest.Only(t, "it builds a package")
+	longtest.BeforeMerge(t, "it builds a package")
 	endtoend.Test(t)
 	enterStdlibModule(t, "1.26", nil)
 	tests, w := endtoend.Build(t, build.Config{Run: "TestOperations|TestReliesOnPool"})

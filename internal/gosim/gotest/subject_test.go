@@ -299,7 +299,8 @@ func TestShrinkingGetsAShareOfTheTimeLimit(t *testing.T) {
 				break
 			}
 		}
-		if got := s.search.PlanInvestigation(c.shrink).ShrinkEnd.Sub(started); got < c.want*9/10-time.Second || got > c.want+30*time.Second {
+		shrinkEnd := s.search.PlanInvestigation(c.shrink).ShrinkEnd
+		if got := shrinkEnd.Sub(started); got < c.want*9/10-time.Second || time.Until(shrinkEnd) > c.want+time.Second {
 			t.Errorf("%+v: got %v", c, got)
 		}
 	}

@@ -59,7 +59,7 @@ func TestMiss(t *testing.T) {
 
 func TestTestsThatMeetAreShrunkToThoseInvolved(t *testing.T) {
 	endtoend.Test(t)
-	longtest.Only(t, "it shrinks two groups")
+	longtest.BeforeMerge(t, "it shrinks two groups")
 	fakebin.EnterModule(t, "meet", map[string]string{"meet_test.go": meetingTests})
 	const idle = `failure in meet.TestIdle: t.Error("busy"): busy`
 	const miss = `failure in meet.TestMiss: t.Error("a hit"): a hit`
@@ -94,6 +94,7 @@ func TestClean(t *testing.T) {
 `
 
 func TestConstantFailureOfAGroupCountsIfGoTestHasItToo(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "dirty", map[string]string{"dirty_test.go": dirtyTests})
 	r, _ := runSearch(t, func(c *Config) { c.Count = 1 })
@@ -146,6 +147,7 @@ func TestLong(t *testing.T) {
 `
 
 func TestPlaceThatBreaksOneTestIsTriedInOthers(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "place", map[string]string{"place_test.go": placeTests})
 	r, _ := runSearch(t, func(c *Config) { c.Count = 20 })

@@ -8,11 +8,13 @@ import (
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/longtest"
 )
 
 // TestOnlyScheduleDependentLeaksFail checks that a goroutine that leaks under every schedule is tolerated, as with
 // go test, and that one that leaks under some schedules is a failure.
 func TestOnlyScheduleDependentLeaksFail(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "leaves", map[string]string{"leaves_test.go": `package leaves
 

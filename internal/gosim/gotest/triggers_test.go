@@ -18,6 +18,7 @@ import (
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/longtest"
 )
 
 // enterFixture makes a module with the one file of a directory in testdata the working directory.
@@ -44,6 +45,7 @@ func firstFailingSeed(t *testing.T, w *runner.Worker, test runner.Test) *runner.
 func never() bool { return false }
 
 func TestHoldReplacesWhatKeepsAGoroutineWaiting(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	enterFixture(t, "triggers")
 	tests, w := endtoend.Build(t, build.Config{Run: "Hold"})
 	for _, test := range tests {
@@ -62,6 +64,7 @@ func TestHoldReplacesWhatKeepsAGoroutineWaiting(t *testing.T) {
 }
 
 func TestFailureIsRankedByItsTrueTrigger(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	enterFixture(t, "triggers")
 	_, found := runSearch(t, func(c *Config) { c.Run, c.Count, c.Shrink = "Cleanup|Contention|NotStarted", 60, 0 })
 	got := map[string]string{}
@@ -80,6 +83,7 @@ func TestFailureIsRankedByItsTrueTrigger(t *testing.T) {
 }
 
 func TestFlagsOfGoTestReachTheTests(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	enterFixture(t, "triggers")
 	tests, w := endtoend.Build(t, build.Config{Run: "Limit|Flags"})
 	limit, flags := tests[0], tests[1]

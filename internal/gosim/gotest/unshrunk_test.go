@@ -14,7 +14,7 @@ import (
 // The test fails only after more preemptions than the runtime records, so that only its seed reproduces the failure.
 func TestUnshrunkFailureHasATrace(t *testing.T) {
 	endtoend.Test(t)
-	longtest.Only(t, "each run makes 100,000 switches")
+	longtest.BeforeMerge(t, "each run makes 100,000 switches")
 	fakebin.EnterModule(t, "a", map[string]string{"a_test.go": `package a
 
 import (

@@ -22,8 +22,9 @@ import (
 // TestClaimsAreTrue checks the explanations of the bugs in testdata/bugs against new runs, without the code that has
 // made them. The failures come from saved schedules.
 func TestClaimsAreTrue(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
-	selection := longtest.Or("LostUpdate|FileSeenEmpty|SleepInsteadOfWait", "")
+	selection := longtest.OrAtNight("LostUpdate|FileSeenEmpty|SleepInsteadOfWait", "")
 	bugs := readBugs(t, false)
 	fakebin.EnterModule(t, "bugs", map[string]string{})
 	bugs.write(t)

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // check runs the checker that an expect line names.
@@ -153,6 +155,7 @@ func TestTransactionsAreDecidedExactlyAfterAFinalRead(t *testing.T) {
 // TestPlantedBugsAreFoundAndNamed runs long histories with timeouts and aborts. An empty class means that the model
 // holds.
 func TestPlantedBugsAreFoundAndNamed(t *testing.T) {
+	longtest.BeforeMerge(t, "it checks hundreds of long histories")
 	registerClasses := []string{classStaleRead, classLostWrite, classLostUpdate, classRefusedCAS}
 	// This server appends to the latest state, but reads from the snapshot unless it has written.
 	readCommitted := func(s store, call []string, snapshot store) string {

@@ -14,6 +14,9 @@ import (
 func TestModuleHasAllSourcesAndTheVersionThatGyreClaims(t *testing.T) {
 	files := moduleFiles()
 	shared, _ := filepath.Glob("pro*/*.go")
+	if len(shared) == 0 {
+		t.Fatal("the shared sources have moved")
+	}
 	for _, name := range shared {
 		if !strings.HasSuffix(name, "_test.go") && files["internal/gosim/kube/"+filepath.ToSlash(name)] == "" {
 			t.Errorf("%s is not embedded", name)

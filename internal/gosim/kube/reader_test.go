@@ -27,7 +27,7 @@ func writeFiles(t *testing.T, files map[string]string) (dir string) {
 }
 
 func readFiles(t *testing.T, path string, files map[string]string) ([]Manifest, error) {
-	longtest.Only(t, "the reader of manifests takes a minute to build")
+	longtest.BeforeMerge(t, "the reader of manifests takes a minute to build")
 	if err := BuildReader(io.Discard); err != nil {
 		t.Fatal(err)
 	}

@@ -1,23 +1,21 @@
 package overlay
 
 import (
-	"flag"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-)
 
-var crossPlatforms = flag.String("gyre.cross", "", "link patched tests for these `platforms`, separated by commas")
+	"gyre/internal/testkit/longtest"
+)
 
 // Only the linker finds a missing linkname target, or a chain of nosplit functions that is too deep.
 func TestPatchedTestsLinkForOtherSystems(t *testing.T) {
-	if *crossPlatforms == "" {
-		t.Skip("it compiles the standard library for each platform of -gyre.cross")
-	}
+	longtest.BeforeMerge(t, "it compiles the standard library for each platform")
 	dir := overlayDir(t)
-	for platform := range strings.SplitSeq(*crossPlatforms, ",") {
+	platforms := []string{"darwin/arm64", "darwin/amd64"}
+	for _, platform := range longtest.OrAtNight(platforms[:1], platforms) {
 		goos, goarch, _ := strings.Cut(platform, "/")
 		t.Setenv("GOOS", goos)
 		t.Setenv("GOARCH", goarch)

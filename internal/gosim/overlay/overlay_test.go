@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/sandbox"
+	"gyre/internal/testkit/longtest"
 )
 
 // overlayDir returns a new directory for Write, and undoes Write's changes to the environment after the test.
@@ -139,6 +140,7 @@ func TestSameSeedGivesSameRun(t *testing.T) {
 
 // Goroutines may wait for something outside the bubble, or busy-wait, and the schedule stays the same.
 func TestExternalWaitsAreDeterministic(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a program of its own")
 	bin := buildToy(t)
 	b, err := NewSharedMem()
 	if err != nil {
@@ -162,6 +164,7 @@ func TestExternalWaitsAreDeterministic(t *testing.T) {
 
 // Some seed finds a race condition that needs a preemption at one place, and its replay names that place.
 func TestFindsAndReplaysRaceCondition(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a test of its own")
 	bin := buildToy(t)
 	b, err := NewSharedMem()
 	if err != nil {

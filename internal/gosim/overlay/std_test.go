@@ -20,7 +20,7 @@ import (
 // compiles every patched package, and the files that only instrumented builds or the other architecture use.
 func TestPatchedLibraryCompiles(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Skip(".ci/cross compiles the overlay for other systems")
+		t.Skip("another test compiles the overlay for other systems")
 	}
 	list, err := Write(overlayDir(t))
 	if err != nil {

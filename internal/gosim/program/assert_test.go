@@ -17,7 +17,7 @@ import (
 // A program's assertions are checked without any line in the scenario. They appear neither in its output nor on
 // its disk.
 func TestAntithesisAssertionsAreChecked(t *testing.T) {
-	longtest.Only(t, "it downloads the Antithesis SDK")
+	longtest.BeforeMerge(t, "it downloads the Antithesis SDK")
 	dir := programtest.Toy(t)
 	if err := scenario.Go("testdata/asserts", "build", "-o", filepath.Join(dir, "asserts")); err != nil {
 		t.Fatal(err)

@@ -9,10 +9,12 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
 )
 
 func TestFindingIsBlamedOnTheChangeUnlessTheBaseHasItAsOften(t *testing.T) {
+	longtest.BeforeMerge(t, "it searches with real programs")
 	executable := filepath.Join(programtest.Toy(t), "toy")
 	inSeeds := func(pick func(seed uint64) bool) []bug {
 		return []bug{{restartBug.message, func(p *scenario.Plan) bool { return restartBug.triggers(p) && pick(uint64(p.Seed)) }}}

@@ -12,6 +12,7 @@ import (
 	"gyre/internal/explain"
 	"gyre/internal/gosim/program/nearest"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/longtest"
 )
 
 // markedLine returns the position of the line in the working directory that has the comment "line: name".
@@ -57,6 +58,7 @@ func wantInOrder(t *testing.T, text string, patterns []string) {
 }
 
 func TestExplanationsTellTheStoryAndNothingOfBystanders(t *testing.T) {
+	longtest.BeforeMerge(t, "it searches with real programs")
 	const bystanders = "client b1,b2 at 300ms runs P "
 	for name, c := range map[string]struct {
 		scenario       string
@@ -144,6 +146,7 @@ func TestExplanationsTellTheStoryAndNothingOfBystanders(t *testing.T) {
 }
 
 func TestInterruptedExplanationClaimsNothing(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a program of its own")
 	f := failingRun(t, "host store runs P store\nclient c runs P user store\n1s crash store for=1ms\nsettle 2s\n"+
 		"expect linearizable")
 	ctx, cancel := context.WithCancel(t.Context())

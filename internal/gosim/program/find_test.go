@@ -32,7 +32,7 @@ var planted = []struct{ name, hosts, expect string }{
 // TestGeneratedPlansFindPlantedBugs sees that plans still find the bug of one service. With -gyre.find 150 it counts
 // how many of 150 find each: to compare ways of drawing them.
 func TestGeneratedPlansFindPlantedBugs(t *testing.T) {
-	longtest.Only(t, "it runs dozens of generated plans")
+	longtest.BeforeMerge(t, "it runs dozens of generated plans")
 	programtest.NeedSandbox(t)
 	bin := t.TempDir()
 	for _, service := range planted {
@@ -86,7 +86,7 @@ var services = []struct{ name, hosts, expect string }{
 // TestServices sees that plans find the bugs of these services, and nothing without them. With -gyre.find 60 it says
 // which of 60 plans is the first: of those that Gyre draws, and of plans with faults at any time in a minute.
 func TestServices(t *testing.T) {
-	longtest.Only(t, "it runs dozens of generated plans")
+	longtest.BeforeMerge(t, "it runs dozens of generated plans")
 	programtest.NeedSandbox(t)
 	bin, most := t.TempDir(), max(*findPlans, 40)
 	for _, service := range services {

@@ -9,6 +9,7 @@ import (
 
 	"gyre/harness"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
 )
 
@@ -40,6 +41,7 @@ func failingRun(t *testing.T, text string) *Finding {
 }
 
 func TestShrinkingOmitsOnlyHostsThatTheFailureDoesNotNeed(t *testing.T) {
+	longtest.BeforeMerge(t, "it searches with real programs")
 	const users = "host store runs P store\nclient c1..c6 at 100ms runs P user store\n"
 	for name, c := range map[string]struct{ scenario, left string }{
 		"idle clients": {users + "1s crash store for=1ms\nsettle 2s\nexpect linearizable", "store,c"},

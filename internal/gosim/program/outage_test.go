@@ -90,6 +90,7 @@ func searchCheckout(t *testing.T, dir, name, lines string) (findings []string) {
 }
 
 func TestTheFaultsOfProductionFindTheBugsOfCheckout(t *testing.T) {
+	longtest.BeforeMerge(t, "it searches with real programs")
 	dir := buildCheckout(t)
 	has := func(findings []string, parts ...string) bool {
 		return slices.ContainsFunc(findings, func(text string) bool {
@@ -106,7 +107,7 @@ func TestTheFaultsOfProductionFindTheBugsOfCheckout(t *testing.T) {
 			t.Errorf("no finding has %q:\n%s", want, strings.Join(findings, "\n"))
 		}
 	}
-	if longtest.On() {
+	if longtest.IsNight() {
 		if bounded := searchCheckout(t, dir, "checkout.txt", "outages up to 1m\n"); has(bounded, "cause: expect never unpaid") {
 			t.Errorf("with a limit on outages:\n%s", strings.Join(bounded, "\n"))
 		}

@@ -33,6 +33,7 @@ func TestPrintedCommandsPassThePathAsOneArgument(t *testing.T) {
 
 // A program that writes a file again in place may find it empty. One that replaces the file does not.
 func TestRecoverFindsBadCrashStates(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a program for each state of its disk")
 	const older = "write:a:1 sync:a sync:. "
 	for _, c := range []struct {
 		does           string

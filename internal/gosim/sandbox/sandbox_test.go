@@ -85,7 +85,15 @@ func users() []uint32 {
 	return []uint32{uint32(os.Getuid())}
 }
 
+func needNamespaces(t *testing.T) {
+	t.Helper()
+	if err := Available(); err != nil {
+		t.Skip(err)
+	}
+}
+
 func TestNoPacketLeavesSandbox(t *testing.T) {
+	needNamespaces(t)
 	for _, user := range users() {
 		out, err := command("look", user, "one", "two words").Output()
 		exit := (*exec.ExitError)(nil)
@@ -103,6 +111,7 @@ func TestNoPacketLeavesSandbox(t *testing.T) {
 }
 
 func TestSignalsArePassedOn(t *testing.T) {
+	needNamespaces(t)
 	cmd := command("signal", uint32(os.Getuid()))
 	out := start(t, cmd)
 	cmd.Process.Signal(syscall.SIGTERM)
@@ -120,6 +129,7 @@ func TestSignalsArePassedOn(t *testing.T) {
 
 // The output ends when the last process that could write to it is gone.
 func TestKillRemovesProcessesAndFiles(t *testing.T) {
+	needNamespaces(t)
 	for _, user := range users() {
 		temporary, err := os.MkdirTemp("", "sandbox") // other users cannot reach t.TempDir
 		if err := errors.Join(err, os.Chmod(temporary, 0o777)); err != nil {

@@ -15,6 +15,8 @@ import (
 
 	"gyre/deploy"
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/need"
 )
 
 func TestWorkflowGoesWhereTheRepositoryNeedsIt(t *testing.T) {
@@ -69,6 +71,7 @@ func TestGitLabPipelineSearchesTheScenario(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("the script is for Linux")
 	}
+	need.Programs(t, "bash")
 	var pipeline map[string]struct {
 		Script    []string
 		Artifacts struct{ Paths []string }
@@ -101,6 +104,7 @@ func TestGitLabPipelineSearchesTheScenario(t *testing.T) {
 }
 
 func TestWorkflowPassesActionlint(t *testing.T) {
+	longtest.BeforeMerge(t, "it needs actionlint")
 	actionlint, err := exec.LookPath("actionlint")
 	if err != nil {
 		t.Skip(err)

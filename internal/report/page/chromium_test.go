@@ -34,10 +34,10 @@ type message struct {
 	Error  *struct{ Message string }
 }
 
-// start starts a browser. It skips the test if the machine has none, and without -gyre.long.
+// start starts a browser. It skips the test if the machine has none, and in a plain go test.
 func start(t *testing.T) *chromium {
 	t.Helper()
-	longtest.Only(t, "a browser takes long")
+	longtest.BeforeMerge(t, "a browser takes long")
 	program := ""
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome", "chrome"} {
 		if path, err := exec.LookPath(name); err == nil && program == "" {

@@ -23,6 +23,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/report/ci"
 	"gyre/internal/report/page"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/planted"
 )
 
@@ -214,6 +215,7 @@ func renderMarkdown(t *rapid.T, markdown, elements string) string {
 }
 
 func TestMarkdownShowsAnyTextAsText(t *testing.T) {
+	longtest.BeforeMerge(t, "it needs cmark-gfm")
 	if _, err := exec.LookPath("cmark-gfm"); err != nil {
 		t.Skip("it needs cmark-gfm")
 	}
@@ -289,6 +291,7 @@ func readMessage(t *rapid.T, message string, syntax *regexp.Regexp) string {
 }
 
 func TestSARIFShowsAnyTextAsText(t *testing.T) {
+	longtest.BeforeMerge(t, "it validates each report against the schema")
 	planted.FixSeed(t)
 	rapid.Check(t, func(t *rapid.T) {
 		r, f := drawReport(t)

@@ -8,9 +8,11 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/need"
 )
 
 func goTest(dir string, args ...string) exit {
@@ -28,6 +30,7 @@ func (e exit) isRed() bool {
 
 // writeModule writes a module with the specimens as its packages p0, p1 and so on, and commits it for --base.
 func writeModule(t *testing.T, specimens []specimen) (dir string) {
+	need.Programs(t, "git")
 	dir = t.TempDir()
 	writeFiles(dir, map[string]string{"go.mod": "module m\n\ngo 1.26\n"})
 	for i, s := range specimens {
@@ -42,12 +45,13 @@ func writeModule(t *testing.T, specimens []specimen) (dir string) {
 
 // Each package has a command of its own, so that the failure of one cannot make up for a false green of another.
 func TestWhatFailsUnderGoTestIsNotGreen(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds tests dozens of times")
 	needSandbox(t)
 	t.Parallel()
 	random := rand.New(rand.NewPCG(*seed, 0))
 	var specimens []specimen
-	for range longtest.Or(1, 3) {
-		for _, o := range longtest.Or(failing, slices.Concat(failing, alsoFailing)) {
+	for range longtest.OrAtNight(1, 3) {
+		for _, o := range longtest.OrAtNight(failing, slices.Concat(failing, alsoFailing)) {
 			specimens = append(specimens, generate(random, o))
 		}
 	}
@@ -57,14 +61,15 @@ func TestWhatFailsUnderGoTestIsNotGreen(t *testing.T) {
 			t.Parallel()
 			args := slices.Concat(s.args, []string{fmt.Sprint("./p", i)})
 			// Later runs have the files and the cache of the first.
-			for n := range longtest.Or(1, 2) {
+			for n := range longtest.OrAtNight(1, 2) {
 				got := gyreTest(dir, slices.Concat(s.budget, args)...)
 				red := got.isRed() && (got.code == 2) == s.unbuilt // A mistake in the flags would prove nothing.
-				if red && !longtest.On() {
+				if red && !longtest.IsNight() {
 					return // What go test says cannot matter, so only the long test asks it.
 				}
 				if want := goTest(dir, args...); want.code == 0 {
-					t.Skipf("in this setting, it passes:\n%s\n%s", s.files, want)
+					t.Logf("in this setting, it passes under go test too:\n%s\n%s", s.files, want)
+					return
 				} else if !red {
 					t.Fatalf("run %d of\n%s\n%s\n\n%s", n+1, s.files, want, got)
 				}
@@ -74,9 +79,10 @@ func TestWhatFailsUnderGoTestIsNotGreen(t *testing.T) {
 }
 
 func TestWhatPlainlyPassesIsGreen(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds tests dozens of times")
 	needSandbox(t)
 	t.Parallel()
-	for n := range uint64(longtest.Or(1, 16)) {
+	for n := range uint64(longtest.OrAtNight(1, 16)) {
 		random := rand.New(rand.NewPCG(*seed, n+1))
 		specimens := []specimen{
 			generate(random, outcome{code: "func F() {}"}),
@@ -94,7 +100,7 @@ func TestWhatPlainlyPassesIsGreen(t *testing.T) {
 
 // Go's installation tests go test with scripts, each of which ends with the files that it needs.
 func TestWhatFailsInGosOwnScriptsIsNotGreen(t *testing.T) {
-	longtest.Only(t, "it runs a hundred commands")
+	longtest.AtNight(t, "it runs a hundred commands")
 	needSandbox(t)
 	t.Parallel()
 	root := strings.TrimSpace(execute(checkout, "go", "env", "GOROOT").output)
@@ -102,6 +108,12 @@ func TestWhatFailsInGosOwnScriptsIsNotGreen(t *testing.T) {
 	if len(scripts) == 0 {
 		t.Skip("this installation of Go lacks its tests")
 	}
+	var compared atomic.Int64
+	t.Cleanup(func() {
+		if compared.Load() < 20 {
+			t.Errorf("only %d commands of the scripts have failed under go test: has their form changed?", compared.Load())
+		}
+	})
 	for _, path := range scripts {
 		script, files := splitArchive(string(must(os.ReadFile(path))))
 		for _, c := range failingCommands(script) {
@@ -112,12 +124,13 @@ func TestWhatFailsInGosOwnScriptsIsNotGreen(t *testing.T) {
 				writeFiles(dir, files)
 				dir = filepath.Join(dir, c.dir)
 				if _, err := os.Stat(dir); err != nil {
-					t.Skip("the script makes its directory itself")
+					return // The script makes its directory itself.
 				}
 				want := goTest(dir, c.args...)
 				if want.code == 0 {
-					t.Skip("it fails only after other commands of the script")
+					return // It fails only after other commands of the script.
 				}
+				compared.Add(1)
 				if got := gyreTest(dir, append([]string{"--seeds=1..3"}, c.args...)...); !got.isRed() {
 					t.Errorf("%s\n\n%s", want, got)
 				}

@@ -7,9 +7,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 func TestLedgerOfGoTests(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds tests dozens of times")
 	needSandbox(t)
 	checkLedger(t, &subject{
 		bugs: []bug{

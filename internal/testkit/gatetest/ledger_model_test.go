@@ -5,9 +5,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 func TestLedgerOfTheModel(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs dozens of campaigns")
 	if testing.Short() {
 		t.Skip("it builds and runs gyre")
 	}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // The projects in this file get their bugs from a data file or a flag, so that no step needs a build.
@@ -52,6 +54,7 @@ func (w *workspace) glob(pattern string) []string {
 }
 
 func TestLedgerOfSimtest(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs dozens of campaigns")
 	checkLibrary(t, &subject{
 		bugs: []bug{
 			{"TestShop", "lost"}, {"TestShop", "other message"}, {"TestShop", "other fault"}, {"TestShop", "second failure"},
@@ -62,6 +65,7 @@ func TestLedgerOfSimtest(t *testing.T) {
 }
 
 func TestLedgerOfGyretest(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs dozens of campaigns")
 	checkLibrary(t, &subject{
 		bugs:      []bug{{"TestRegistry", "never hosts"}, {"TestRegistry", "never closes"}},
 		exclusive: true,
@@ -103,6 +107,7 @@ func (l *library) run(r request) exit {
 func (l *library) saved(unit string) []string { return l.glob("testdata/simtest/" + unit + "/*") }
 
 func TestLedgerOfPrograms(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs dozens of campaigns")
 	needSandbox(t)
 	checkLedger(t, &subject{
 		bugs: []bug{
@@ -145,11 +150,11 @@ expect never money is \w+
 func (c *cluster) saved(unit string) []string { return c.glob(unit + "-found*.txt") }
 
 func TestLedgerOfOperators(t *testing.T) {
-	example := os.Getenv("GYRE_WIDGETS")
-	if example == "" {
-		t.Skip("it needs the control plane of Kubernetes: .ci/kubernetes sets GYRE_WIDGETS to the built example")
-	}
+	longtest.AtNight(t, "it runs the control plane of Kubernetes dozens of times")
 	needSandbox(t)
+	example := t.TempDir()
+	execute(checkout, gyre(), "build", "-C", "examples/widgets", "-ldflags=-w", "-o", example+"/manager", "./cmd").mustPass()
+	check(os.CopyFS(example, os.DirFS(filepath.Join(checkout, "examples/widgets"))))
 	checkLedger(t, &subject{
 		bugs:       []bug{{"operator", "timestamp"}, {"operator", "fight"}},
 		exclusive:  true,

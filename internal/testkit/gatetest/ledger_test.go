@@ -181,7 +181,7 @@ var stories = []func(m *model){
 		for _, b := range m.bugs[1:] {
 			m.plant(b)
 			m.run(request{units: []string{b.unit}})
-			if longtest.On() || b == m.bugs[1] {
+			if longtest.IsNight() || b == m.bugs[1] {
 				m.run(request{units: []string{b.unit}, cut: true})
 			}
 			m.fix(b)
@@ -196,7 +196,7 @@ var stories = []func(m *model){
 		m.run(request{units: m.units()[:1]})
 	},
 	func(m *model) { // It needs an intact file.
-		for how := range longtest.Or(2, len(damages)) {
+		for how := range longtest.OrAtNight(2, len(damages)) {
 			m.damage(m.bugs[0].unit, 0, how)
 		}
 	},
@@ -253,7 +253,7 @@ func checkLedger(t *testing.T, s *subject) {
 			check(flag.Set("rapid.seed", fmt.Sprint(*seed)))
 		}
 		for name, value := range map[string]any{
-			"checks": longtest.Or(1, 10), "steps": longtest.Or(s.steps[0], s.steps[1]), "nofailfile": true,
+			"checks": longtest.OrAtNight(1, 10), "steps": longtest.OrAtNight(s.steps[0], s.steps[1]), "nofailfile": true,
 		} {
 			check(flag.Set("rapid."+name, fmt.Sprint(value)))
 		}
@@ -261,7 +261,7 @@ func checkLedger(t *testing.T, s *subject) {
 			m := newModel(r, s, t.TempDir())
 			m.plant(rapid.SampledFrom(s.bugs).Draw(r, "first"))
 			r.Repeat(m.actions())
-			for !longtest.On() && len(m.history) < s.steps[0] { // The only sequence of the sample must not be empty.
+			for !longtest.IsNight() && len(m.history) < s.steps[0] { // The only sequence of the sample must not be empty.
 				r.Repeat(m.actions())
 			}
 			m.run(request{units: m.units(), cut: true})

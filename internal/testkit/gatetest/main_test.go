@@ -113,7 +113,7 @@ func execute(dir string, args ...string) exit {
 	ctx, cancel := context.WithTimeout(context.Background(), 15*time.Minute) // a cold cache needs minutes
 	defer cancel()
 	c := exec.CommandContext(ctx, args[0], args[1:]...)
-	c.Dir, c.WaitDelay = dir, time.Second
+	c.Dir, c.WaitDelay = dir, time.Minute
 	c.Env = append(c.Environ(), "NO_COLOR=1", "GOWORK=off", "GYRE_ACCEPT=", "GYRE_TIMING=")
 	if dir != checkout {
 		c.Env = append(c.Env, "GOFLAGS=", "GOPROXY=off")

@@ -1,42 +1,121 @@
-// Package longtest lets slow tests run a sample by default, and everything with -gyre.long. Importing it also
-// makes the garbage collector trade memory for speed.
+// Package longtest lets a test say when it runs: always, before a merge, or at night.
+//
+// A test that does not use this package always runs. A slow one calls [BeforeMerge] or [AtNight] first, or chooses the
+// size of its sample with [Or] or [Every]. Each stage includes the earlier ones, and the environment selects it:
+//
+//	go test ./...
+//	GYRE_TESTS=merge go test ./...
+//	GYRE_TESTS=night go test ./...
+//
+// For a single package, the flag -gyre.long is the same as GYRE_TESTS=night. In CI, the command noskip fails if a test
+// is skipped for any other reason than that its stage has not come.
+//
+// Importing this package also makes the garbage collector trade memory for speed.
 package longtest
 
 import (
 	"flag"
+	"fmt"
 	"os"
 	"runtime/debug"
+	"strings"
 	"testing"
 )
 
-var long = flag.Bool("gyre.long", false, "run the slow tests in full, not a sample")
+// NextGo is the newest toolchain that Gyre supports. Nightly tests download it.
+const NextGo = "go1.27.3"
+
+// Variable is the environment variable that selects the stage.
+const Variable = "GYRE_TESTS"
+
+// A Stage says how many of the tests run.
+type Stage int
+
+// The stages, in order.
+const (
+	Always Stage = iota
+	Merge
+	Night
+)
+
+// String returns the value of [Variable] that selects s.
+func (s Stage) String() string { return [...]string{"", "merge", "night"}[s] }
 
 func init() {
+	flag.BoolFunc("gyre.long", "run all tests in full, as "+Variable+"=night does", func(string) error {
+		return os.Setenv(Variable, Night.String())
+	})
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(400) // as the command does: runs are small and allocate much
 	}
 }
 
-// On reports whether -gyre.long is given.
-func On() bool { return *long }
+// Current returns the stage that is selected. It reads the environment each time, since the cache of go test notices
+// only what a running test reads.
+func Current() Stage {
+	value := os.Getenv(Variable)
+	for s := Always; s <= Night; s++ {
+		if value == s.String() {
+			return s
+		}
+	}
+	panic(fmt.Sprintf("%s is %q: write merge or night, or leave it empty", Variable, value))
+}
 
-// Only skips the test unless -gyre.long is given. why says what is slow, or which other test runs a sample.
-func Only(t testing.TB, why string) {
+// BeforeMerge skips a test in a plain go test. why says what is slow, or which other test runs a sample.
+func BeforeMerge(t testing.TB, why string) {
 	t.Helper()
-	if !*long {
-		t.Skip(why + ": run it with -gyre.long")
+	skipUntil(t, Merge, why)
+}
+
+// AtNight skips a test except at night.
+func AtNight(t testing.TB, why string) {
+	t.Helper()
+	skipUntil(t, Night, why)
+}
+
+func skipUntil(t testing.TB, s Stage, why string) {
+	t.Helper()
+	if Current() < s {
+		t.Skip(why + s.hint())
 	}
 }
 
-// Or returns few for the sample, and all with -gyre.long.
+func (s Stage) hint() string { return "; it runs with " + Variable + "=" + s.String() }
+
+// Postponed reports whether the last line of a skipped test says that it runs at a later stage than the current one.
+func Postponed(line string) bool {
+	for s := Current() + 1; s <= Night; s++ {
+		if strings.HasSuffix(strings.TrimSpace(line), s.hint()) {
+			return true
+		}
+	}
+	return false
+}
+
+// On reports whether tests run in full, and not only a sample. They do from the merge on.
+func On() bool { return Current() >= Merge }
+
+// IsNight reports whether the slowest variants of a test run too.
+func IsNight() bool { return Current() == Night }
+
+// Or returns few for the sample, and all from the merge on.
 func Or[T any](few, all T) T {
-	if *long {
+	if On() {
 		return all
 	}
 	return few
 }
 
-// Every returns every n-th element of a list, beginning with the first, or all of them with -gyre.long.
+// OrAtNight returns few, except at night.
+func OrAtNight[T any](few, all T) T {
+	if IsNight() {
+		return all
+	}
+	return few
+}
+
+// Every returns every n-th element of a list, beginning with the first, or all of them from the merge on.
 func Every[T any](n int, list []T) []T {
 	var some []T
 	for i := 0; i < len(list); i += Or(n, 1) {

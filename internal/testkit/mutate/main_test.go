@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // Each function has exactly one mutant.
@@ -43,6 +45,7 @@ func TestAlwaysFails(t *testing.T) { t.Error(Broken(5)) }
 `
 
 func TestOnlyAMutantThatAloneBreaksAPassingTestIsCaught(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module")
 	repo := t.TempDir()
 	if err := os.CopyFS(repo, fstest.MapFS{
 		"go.mod":      {Data: []byte("module gyre\n\ngo 1.26\n")},

@@ -93,6 +93,7 @@ func toySource(t *testing.T) string {
 // the toy.
 func NeedServer(t *testing.T, program string) string {
 	t.Helper()
+	longtest.BeforeMerge(t, "it needs "+program)
 	dir := Toy(t)
 	if _, err := server.KindOf(program).Locate(program); err != nil {
 		t.Skip(err)

@@ -102,7 +102,7 @@ func TestSwitchedOnBugIsRegressionEvenIfAKnownFixHidesIt(t *testing.T) {
 
 // The routers repeat refused deletes at once, which keeps the leader too busy to accept any of them.
 func TestRowsLeftByADeleteStormBelongToS11(t *testing.T) {
-	longtest.Only(t, "it runs a storm of 45 routers several times")
+	longtest.BeforeMerge(t, "it runs a storm of 45 routers several times")
 	got := attribute(t, "ziti-2.1.0", `# test: a storm that sustains itself.
 
 cluster controllers=3 routers=45
@@ -245,6 +245,7 @@ func TestGuardsAgainstShiftedTiming(t *testing.T) {
 
 // Long campaigns have generated these scenarios.
 func TestRareViolationsBelongToKnownBugs(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs 18 long scenarios with and without fixes")
 	for name, want := range map[string]string{
 		"slot-of-closed-terminator":   "reachable=S15",
 		"narrow-window-after-restart": "reachable=S38",

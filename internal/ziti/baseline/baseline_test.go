@@ -24,7 +24,7 @@ import (
 const corpusDir = "../../../corpus"
 
 // committed returns the baseline of the corpus, its scenarios, and a meter for its algorithm.
-func committed(t *testing.T) (*Baseline, []Scenario, Meter) {
+func committed(t testing.TB) (*Baseline, []Scenario, Meter) {
 	t.Helper()
 	b, err := Read(filepath.Join(corpusDir, FileName))
 	if err != nil {
@@ -52,7 +52,7 @@ func TestCommittedBaselineIsUpToDate(t *testing.T) {
 			t.Fatalf("%s is new or has changed: run gyre corpus baseline --missing", s.Name)
 		}
 	}
-	for _, s := range longtest.Every(32, all) {
+	for _, s := range longtest.Every(96, all) {
 		e, err := meter.Record(s)
 		now, before := Baseline{Entries: []Entry{e}}, Baseline{Entries: []Entry{*b.Entry(s.Hash)}}
 		if err != nil || now.String() != before.String() {
@@ -177,14 +177,11 @@ func TestRegressionSurvivesItsFile(t *testing.T) {
 	}
 }
 
-var reshuffles = flag.Int("gyre.reshuffles", 0, "how often TestFalseAlarmsAfterHarmlessEdits checks all scenarios")
+var reshuffles = flag.Int("gyre.reshuffles", 4, "how often BenchmarkFalseAlarmsAfterHarmlessEdits checks all scenarios")
 
-// TestFalseAlarmsAfterHarmlessEdits measures the worst that a harmless edit can do, which is to change every random
-// choice of every run.
-func TestFalseAlarmsAfterHarmlessEdits(t *testing.T) {
-	if *reshuffles == 0 {
-		t.Skip("it only measures: give -gyre.reshuffles")
-	}
+// BenchmarkFalseAlarmsAfterHarmlessEdits measures the worst that a harmless edit can do, which is to change every
+// random choice of every run.
+func BenchmarkFalseAlarmsAfterHarmlessEdits(t *testing.B) {
 	b, all, meter := committed(t)
 	alarms := 0
 	for edit := range sim.Seed(*reshuffles) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/testkit/longtest"
 	"gyre/model"
 )
 
@@ -92,6 +93,7 @@ func TestUnexplainedDifferenceRemains(t *testing.T) {
 
 // TestAssumptionsAreReported: a timeline that agrees only because something is supposed says so, and is counted apart.
 func TestAssumptionsAreReported(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs long timelines")
 	var results []Result
 	for _, tl := range loadTestdata(t, "timelines.json").Timelines {
 		if tl.Name != "S1" && tl.Name != "S9" {

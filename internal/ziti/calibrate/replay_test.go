@@ -33,6 +33,7 @@ func loadTestdata(t testing.TB, name string) *File {
 // recordings of random scripts, and scripts with mechanisms that the recordings lack, for which the source was read.
 // The golden file says how many events were compared and what was assumed, so that agreement cannot come cheaper.
 func TestModelAgreesWithAllTimelines(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs every timeline")
 	var compared strings.Builder
 	for _, name := range []string{"timelines.json", "recorded.json", "random.json", "reasoned.json"} {
 		for _, tl := range loadTestdata(t, name).Timelines {
@@ -127,6 +128,7 @@ func (t *Timeline) event(kind string) *Event {
 
 // TestEditedRecordingDiffers edits recordings and wants each edit to be seen, where it is, with both sides.
 func TestEditedRecordingDiffers(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs long timelines")
 	for _, c := range []struct {
 		what, name, event, recorded, model string
 		edit                               func(t *Timeline)

@@ -142,7 +142,7 @@ func FuzzParse(f *testing.F) {
 // TestEqualStatesActAlike runs spins without randomness under many settings. Whenever the canonical state is the same,
 // the next actions and the times between them must be the same.
 func TestEqualStatesActAlike(t *testing.T) {
-	longtest.Only(t, "it runs a spin for each set of parameters")
+	longtest.BeforeMerge(t, "it runs a spin for each set of parameters")
 	const next = 40
 	f, _ := scenarios.Load("spin-lasso")
 	p, err := plan.Parse(f.Name, f.Text)

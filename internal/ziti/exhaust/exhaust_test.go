@@ -43,7 +43,7 @@ func searched(t *testing.T, c *Config) *Result {
 
 // TestEqualStatesHaveEqualFutures runs every run to its end that reaches a known state.
 func TestEqualStatesHaveEqualFutures(t *testing.T) {
-	longtest.Only(t, "it runs a thousand runs")
+	longtest.BeforeMerge(t, "it runs a thousand runs")
 	for _, release := range []string{"ziti-1.0.0", "ziti-2.1.0", "reference"} {
 		for calm, timeline := range map[bool]string{true: "20s host web on routers\n",
 			false: hosting + "20s pause rtr1 for=3s\n21s restart rtr2 down=2s\n22s cut rtr1<->ctl1 for=2s\n"} {

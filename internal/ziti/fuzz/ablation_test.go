@@ -100,14 +100,12 @@ func violates(o *play.Outcome, property string) bool {
 }
 
 // TestAblation: every strategy finds the spin of ziti-1.0.0 within a few million events. The default strategy is
-// tried by TestCanary, the others with -gyre.long only. With -gyre.ablation 20 the strategies are compared for every
+// tried by TestCanary, the others before a merge. With -gyre.ablation 20 the strategies are compared for every
 // bug, which takes an hour or two (-timeout 0): a campaign has found a bug when a plan violates its property and
 // holds without the bug.
 func TestAblation(t *testing.T) {
 	if *ablation == 0 {
-		if !longtest.On() {
-			t.Skip("it takes a minute: -gyre.long plays it")
-		}
+		longtest.BeforeMerge(t, "TestCanary tries the default strategy")
 		q := targets(t)[0]
 		for _, s := range Strategies() {
 			if spent := seedsToFind(t, q, s[0], 1, 20e6); spent == 20e6 {

@@ -13,6 +13,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
@@ -86,6 +87,7 @@ func alwaysSpinning(t *testing.T) Config {
 }
 
 func TestNewFindingIsExcusedOnlyIfTheBaseHasItAboutAsOften(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several campaigns")
 	var violations []attribution.Violation
 	for _, f := range run(t, alwaysSpinning(t)).Findings {
 		violations = append(violations, f.Violation)

@@ -71,6 +71,7 @@ func TestBugsThatComeBackAreRegressions(t *testing.T) {
 }
 
 func TestRegressionIsNewAlthoughADocumentedFixCoversIt(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several campaigns")
 	c := guarded(t, "early-remove", 8)
 	c.Corpus, c.runPlan = t.TempDir(), withBugs(model.BugsOf(model.B24))
 	r := run(t, c)
@@ -116,6 +117,7 @@ func inventedBaseline(t *testing.T) *baseline.Baseline {
 }
 
 func TestRatesOfTheSearchAreComparedAlsoWhenResumed(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several campaigns")
 	c := config(t, Newest().Name, 60)
 	c.Baseline, c.Corpus = inventedBaseline(t), t.TempDir()
 	whole := run(t, c)
@@ -131,6 +133,7 @@ func TestRatesOfTheSearchAreComparedAlsoWhenResumed(t *testing.T) {
 }
 
 func TestBaselineThatDoesNotFitIsNotGreen(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several campaigns")
 	for want, change := range map[string]func(c *Config){
 		"":                  func(*Config) {},
 		"another generator": func(c *Config) { c.Baseline.Generator = "0" },
@@ -181,6 +184,7 @@ func TestShardsCheckEachFixedScenarioOnce(t *testing.T) {
 }
 
 func TestRegressionIsPreexistingOnlyIfTheBaseHasItToo(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several campaigns")
 	c := guarded(t, "early-remove", 1)
 	c.Corpus, c.runPlan, c.StopFirst = t.TempDir(), withBugs(model.BugsOf(model.B24)), true
 	run(t, c)

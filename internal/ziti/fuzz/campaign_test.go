@@ -2,6 +2,7 @@ package fuzz
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"gyre/harness"
 	"gyre/internal/campaign"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/need"
 	"gyre/internal/ziti/corpus"
 	"gyre/model"
 	"gyre/scenarios/generate"
@@ -107,7 +109,7 @@ func TestCanary(t *testing.T) {
 // TestKnownViolationsAreCountedNotReported: violations that the corpus has are counted but not reported. So are those in the directories of Config.Known,
 // and nothing is written there.
 func TestKnownViolationsAreCountedNotReported(t *testing.T) {
-	longtest.Only(t, "it plays the same seeds three times")
+	longtest.BeforeMerge(t, "it plays the same seeds three times")
 	c := config(t, "ziti-1.1.8", longtest.Or[uint64](3, 20))
 	c.Corpus = t.TempDir()
 	first, there := run(t, c), c.Corpus
@@ -160,6 +162,7 @@ func checkHistory(t *testing.T, dir string, r *Result) {
 
 // TestResumeAfterKillGivesSameResult: a campaign that was killed at any moment can be resumed, and gives the same result.
 func TestResumeAfterKillGivesSameResult(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several campaigns")
 	c := config(t, "ziti-1.4.0", longtest.Or[uint64](harness.Epoch+16, 2*harness.Epoch))
 	c.Corpus, c.Strategy = t.TempDir(), "coverage"
 	c.runPlan = quick
@@ -253,7 +256,7 @@ func TestDivergenceStopsCampaign(t *testing.T) {
 
 // TestShrunkFindingReplacesItsFile: a finding is shrunk, still violates the same property, and replaces its own file.
 func TestShrunkFindingReplacesItsFile(t *testing.T) {
-	longtest.Only(t, "TestCanary finds, and scenarios/shrink shrinks")
+	longtest.BeforeMerge(t, "TestCanary finds, and scenarios/shrink shrinks")
 	c := config(t, "ziti-1.0.0", 200)
 	c.Corpus, c.Shrink, c.StopFirst = t.TempDir(), longtest.Or(10, 200), true
 	r := run(t, c)
@@ -302,12 +305,12 @@ func TestBadCorpusIsReportedAndUnchanged(t *testing.T) {
 			write(t, dir, "campaign.journal", "gyre campaign 9 | x\n")
 		}, true, "unsupported journal version"},
 		{"read-only", func(t *testing.T, dir string) {
-			if os.Getuid() == 0 {
-				t.Skip("nothing is read-only for root")
-			}
-			if err := os.Chmod(dir, 0o500); err != nil {
+			parent := filepath.Dir(dir) // Another user must be able to reach the corpus.
+			err := errors.Join(os.Chmod(filepath.Dir(parent), 0o755), os.Chmod(parent, 0o755), os.Chmod(dir, 0o555))
+			if err != nil {
 				t.Fatal(err)
 			}
+			need.NonRoot(t)
 		}, false, "cannot write: permission denied (ask for access, or name another place)"},
 	} {
 		t.Run(b.name, func(t *testing.T) {
@@ -336,7 +339,7 @@ func write(t *testing.T, dir, name, text string) {
 // TestBaselineViolationsAreIgnored: violations that another algorithm shares in the same scenario are ignored. Each remaining plan, shrunk or not,
 // violates the property in one algorithm only.
 func TestBaselineViolationsAreIgnored(t *testing.T) {
-	longtest.Only(t, "it plays each seed twice")
+	longtest.BeforeMerge(t, "it plays each seed twice")
 	c, budgets := config(t, "ziti-1.0.0", 20), []int{-1, 60}
 	if !longtest.On() {
 		c.First, c.Count, budgets = 13, 8, []int{30}

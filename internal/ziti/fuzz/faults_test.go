@@ -17,7 +17,7 @@ import (
 // TestFailedSaveRerunsSeedOnResume: if findings cannot be saved, the campaign ends with an error. It reports every finding of the seed with
 // its plan, and runs the seed again when it is resumed.
 func TestFailedSaveRerunsSeedOnResume(t *testing.T) {
-	longtest.Only(t, "it plays the same seeds several times, with the goroutines of TestWorkers")
+	longtest.BeforeMerge(t, "it plays the same seeds several times, with the goroutines of TestWorkers")
 	c := config(t, "ziti-1.1.8", 60)
 	c.Corpus = filepath.Join(t.TempDir(), "corpus")
 	aside := c.Corpus + "-aside"
@@ -67,7 +67,7 @@ func TestFailedSaveRerunsSeedOnResume(t *testing.T) {
 // TestKilledBeforeJournal kills a campaign after it has saved a finding and before the seed is in the journal. The
 // resumed campaign counts the finding as its own, and shrinks it.
 func TestKilledBeforeJournal(t *testing.T) {
-	longtest.Only(t, "it plays the same seeds several times, with the goroutines of TestWorkers")
+	longtest.BeforeMerge(t, "it plays the same seeds several times, with the goroutines of TestWorkers")
 	c := config(t, "ziti-1.0.0", 8)
 	c.Corpus, c.StopFirst = t.TempDir(), true
 	first := run(t, c)

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"gyre/internal/finding"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/corpus"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -18,6 +19,7 @@ import (
 // had found. The model has been corrected since: one finding no longer shows with its own seed. It
 // is not fixed, because a neighbouring seed still has it.
 func TestResumeFromLegacyJournal(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several campaigns")
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("testdata/journal-2")); err != nil {
 		t.Fatal(err)

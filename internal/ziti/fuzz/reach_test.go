@@ -13,30 +13,27 @@ import (
 	"gyre/sim"
 )
 
-var reach = flag.Uint64("gyre.reach", 0, "plans of each campaign in TestReach")
+var reach = flag.Uint64("gyre.reach", 1000, "plans of each campaign in BenchmarkReach")
 
-// TestReach measures which share of all states of a small scenario campaigns reach. Their runs have other times and
-// ids, so states count as equal if their outlines are.
-func TestReach(t *testing.T) {
-	if *reach == 0 {
-		t.Skip("-gyre.reach says how many plans are played")
-	}
+// BenchmarkReach measures which share of all states of a small scenario campaigns reach. Their runs have other times
+// and ids, so states count as equal if their outlines are.
+func BenchmarkReach(b *testing.B) {
 	text, err := os.ReadFile("../exhaust/testdata/small.txt")
 	if err != nil {
-		t.Fatal(err)
+		b.Fatal(err)
 	}
 	p, err := plan.Parse("small", string(text))
 	if err != nil {
-		t.Fatal(err)
+		b.Fatal(err)
 	}
 	a, _ := model.LookupAlgorithm("ziti-1.0.0")
 	states := map[uint64]int{} // by outline
 	all, err := exhaust.Search(&exhaust.Config{Plan: p, Options: play.Options{Algorithm: a},
 		NewWatcher: func() exhaust.Watcher { return newOutline(states) }})
 	if err != nil || !all.Exhaustive {
-		t.Fatal(all, err)
+		b.Fatal(all, err)
 	}
-	t.Logf("%d states with %d outlines", all.States, len(states))
+	b.Logf("%d states with %d outlines", all.States, len(states))
 	for _, strategy := range []string{"portfolio", "coverage", "sweep"} {
 		seen := map[uint64]int{}
 		c := Config{Algorithms: []model.Algorithm{a}, First: 1, Count: *reach, Workers: 1, Strategy: strategy,
@@ -47,8 +44,8 @@ func TestReach(t *testing.T) {
 			defer func() { watch.seen = map[uint64]int{} }() // a finding runs again
 			return play.Run(p, o)
 		}
-		if _, err := Run(t.Context(), c); err != nil {
-			t.Fatal(err)
+		if _, err := Run(b.Context(), c); err != nil {
+			b.Fatal(err)
 		}
 		outlines, covered := 0, 0
 		for o, n := range states {
@@ -56,7 +53,7 @@ func TestReach(t *testing.T) {
 				outlines, covered = outlines+1, covered+n
 			}
 		}
-		t.Logf("%s: %d %% of the outlines, which stand for %d %% of the states", strategy, 100*outlines/len(states),
+		b.Logf("%s: %d %% of the outlines, which stand for %d %% of the states", strategy, 100*outlines/len(states),
 			100*covered/all.States)
 	}
 }

@@ -24,7 +24,9 @@ var checks = map[string]check{
 	"campaign": {build: []string{"build"}, pkg: "./cmd/gyre", args: campaignArgs, finding: campaignFinding},
 	"rapid": {
 		build: []string{"test", "-c", "-vet=off"}, pkg: "./scenarios", dir: "scenarios", finding: rapidFinding,
-		args: func(string) []string { return []string{"-test.run=^TestRapidNewestRelease$", "-rapid.nofailfile"} },
+		args: func(string) []string {
+			return []string{"-test.run=^TestRapidNewestRelease$", "-gyre.long", "-rapid.nofailfile"}
+		},
 	},
 }
 

@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"gyre/internal/testkit/longtest"
 )
 
 // TestCommittedMutantsApply fails when an edit of the model has moved the code of a mutant. Only the nights compile and
@@ -85,6 +87,7 @@ func toyMutant(name, from, to string) string {
 }
 
 func TestOnlyANewFindingCatchesAMutant(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds programs")
 	const add = "\t\ttotal += term"
 	out, _, err := measureToy(t, toyProgram, strings.Join([]string{
 		toyMutant("body", add, "total -= term"),
@@ -116,6 +119,7 @@ func TestUpdateRecordsASurvivor(t *testing.T) {
 }
 
 func TestTrialThatProvesNothingIsAnError(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds programs")
 	valid := toyMutant("m", "\t_ = ok", "_ = !ok")
 	for want, c := range map[string]struct{ program, text string }{
 		"fails without a mutant": {strings.Replace(toyProgram, "want = 6", "want = 5", 1), valid},

@@ -168,14 +168,19 @@ func TestBuiltinScenariosTranslate(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(dir, "files"), 0o777); err != nil {
 		t.Fatal(err)
 	}
+	translated := 0
 	for _, f := range append(scenarios.Builtin(), scenarios.BugStories()...) {
 		story := plantest.Parse(t, f.Text)
 		if CheckSupported(story) != nil {
 			continue
 		}
+		translated++
 		_, text := staged(story)
 		if _, err := scenario.Parse(filepath.Join(dir, f.Name+".txt"), text); err != nil {
 			t.Errorf("%s\n%s", err, text)
 		}
+	}
+	if translated == 0 {
+		t.Error("no scenario is supported")
 	}
 }

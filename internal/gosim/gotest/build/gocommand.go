@@ -8,8 +8,8 @@ import (
 	"os/exec"
 	"regexp"
 	"strings"
-	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
 )
@@ -18,7 +18,7 @@ import (
 // Canceling ctx kills it.
 func Go(ctx context.Context, args []string) ([]byte, error) {
 	c := exec.CommandContext(ctx, "go", args...)
-	c.WaitDelay = time.Second // a compiler that outlives the go command holds its output open
+	cli.WaitForOutput(c, func() error { return c.Process.Kill() })
 	var out, problems bytes.Buffer
 	c.Stdout, c.Stderr = &out, &problems
 	if err := overlay.Go(c); err != nil {

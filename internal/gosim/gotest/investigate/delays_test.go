@@ -14,6 +14,7 @@ import (
 	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/fakerun"
+	"gyre/internal/testkit/longtest"
 )
 
 func TestScaledDelaysAreRoundedUpToMicroseconds(t *testing.T) {
@@ -174,6 +175,7 @@ func TestRelay(t *testing.T) {
 `
 
 func TestDelayIsReplacedByPreemptions(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "relay", map[string]string{"relay_test.go": relayTests})
 	tests, w := endtoend.Build(t, build.Config{})

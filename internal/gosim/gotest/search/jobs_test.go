@@ -17,6 +17,7 @@ import (
 	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/fakerun"
+	"gyre/internal/testkit/longtest"
 )
 
 func TestOnlyQuickSimulatedTestsTryHints(t *testing.T) {
@@ -201,6 +202,7 @@ func TestCleanWithoutRaces(t *testing.T) {
 `
 
 func TestProbeFindsStateThatCouldHideABug(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "example.com/leftover", map[string]string{"leftover_test.go": leftoverTests})
 	tests, w := endtoend.Build(t, build.Config{})
@@ -238,6 +240,7 @@ func TestWearsOut(t *testing.T) {
 `
 
 func TestUnconfirmedFailureTurnsSeedsIntoAPreview(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
 	endtoend.Test(t)
 	fakebin.EnterModule(t, "example.com/worn", map[string]string{"worn_test.go": wornOutTest})
 	tests, w := endtoend.Build(t, build.Config{})

@@ -76,7 +76,7 @@ const staysExpired = "expect each op1 says expiry 2 has status 200 and code 410 
 
 // TestVerdicts runs small operators against the real control plane, which must have been built.
 func TestVerdicts(t *testing.T) {
-	longtest.Only(t, "it needs the control plane of Kubernetes")
+	longtest.BeforeMerge(t, "it needs the control plane of Kubernetes")
 	programtest.NeedSandbox(t)
 	if path, err := kube.ControlPlane(); err != nil || !kube.IsControlPlane(path) {
 		t.Skip("the control plane has not been built: run .ci/kubernetes")

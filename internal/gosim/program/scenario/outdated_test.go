@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
 )
 
 func TestProgramThatIsOlderThanItsSourceGetsAWarning(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds a program twice")
 	if runtime.GOOS != "linux" {
 		t.Skip("programs run only on Linux")
 	}

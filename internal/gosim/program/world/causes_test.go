@@ -111,10 +111,11 @@ var userName = regexp.MustCompile(`user\d`)
 func userOf(e *flow.Event) string { return userName.FindString(e.Host + e.Peer + e.Text) }
 
 func TestCausesIncludeTheSenderAndNoBystander(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	dir := buildRelay(t)
 	seeds := *relaySeeds
 	if seeds == 0 {
-		seeds = longtest.Or(len(relayStyles), 500)
+		seeds = longtest.OrAtNight(len(relayStyles), 500)
 	}
 	lines, traced := 0, 0 // of the back, and those of them whose causes lead to their client
 	for seed := range uint64(seeds) {
@@ -255,6 +256,7 @@ func TestResponseOfARealServerIsCausedByItsRequest(t *testing.T) {
 
 // The log of observations fills up many times in these runs, and their programs use all that is simulated.
 func TestFollowingCausesDoesNotChangeARun(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	dir := programtest.Toy(t)
 	text := "host s runs ./toy stress\nclient o runs ./toy ondisk\nclient f runs ./toy family talks\nsettle 1s"
 	if longtest.On() {
@@ -282,7 +284,7 @@ func TestFollowingCausesDoesNotMoveTheHeap(t *testing.T) {
 
 // The clients of gRPC leave their requests in a queue for one goroutine, which writes all that it finds.
 func TestCausesThroughGRPCIncludeNoBystander(t *testing.T) {
-	longtest.Only(t, "it compiles gRPC and etcd")
+	longtest.AtNight(t, "it compiles gRPC and etcd")
 	programtest.NeedSandbox(t)
 	dir := t.TempDir()
 	if exec.Command("go", "-C", "../testdata/clusters", "list", "-deps").Run() != nil {

@@ -22,11 +22,10 @@ import (
 
 // The runs compete for the CPUs, so their processes are scheduled differently each time.
 func TestHostsWithChildrenReproduceExactly(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	dir := programtest.Toy(t)
-	parts := []string{"family races"}
-	if longtest.On() {
-		parts = append(parts, "parent", "become", "family talks", "family ends", "family late", "family shells",
-			"family reaps")
+	parts := []string{
+		"family races", "parent", "become", "family talks", "family ends", "family late", "family shells", "family reaps",
 	}
 	for _, part := range parts {
 		t.Run(part, func(t *testing.T) {
@@ -60,6 +59,7 @@ func runScript(t *testing.T, script, expectations string) (*expect.Outcome, []st
 }
 
 func TestShellThatIsPreemptedWhileItReapsDoesNotCountAsBlocked(t *testing.T) {
+	longtest.BeforeMerge(t, "it looks up thousands of names in /proc")
 	o, lines := runScript(t, `for i in 1 2 3; do $0 family "is slow to reap"; done | wc -l`, "expect says done")
 	if o.Violation != nil || o.Undecided != "" || !strings.HasPrefix(lines[4], `1 "3" <nil>`) {
 		t.Errorf("violation %v, undecided %q, output %q", o.Violation, o.Undecided, lines)
@@ -67,6 +67,7 @@ func TestShellThatIsPreemptedWhileItReapsDoesNotCountAsBlocked(t *testing.T) {
 }
 
 func TestProgramThatAShellExecsAtOnceKeepsItsPID(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	for range 4 {
 		_, lines := runScript(t, `exec $0 family "names its pid"`, "")
 		for _, line := range lines[:5] {
@@ -122,6 +123,7 @@ func TestHostHasADefaultRoute(t *testing.T) {
 
 // Without the cancellation, these runs would not end within the test's time limit.
 func TestCancellationEndsAStepThatIsStuck(t *testing.T) {
+	longtest.BeforeMerge(t, "it lets programs spin")
 	dir := programtest.Toy(t)
 	defer func(d time.Duration) { stepTimeout = d }(stepTimeout)
 	stepTimeout = time.Hour

@@ -6,12 +6,14 @@ import (
 
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
 )
 
 // Hosts that start together see different times, with other last digits, and get other ports than before. However often
 // they start, their clocks differ by less than a message takes.
 func TestHostsStartWithDistinctClocksAndPorts(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	const hosts, period, latency = 12, 10_000_000, 30_000 // nanoseconds
 	_, lines := runScenario(t, programtest.Toy(t), "client c1..c12 every 10ms runs ./toy starts\nlink c1<->c2 latency=30us\nsettle 55ms")
 	moments, digits, ports := map[int64]bool{}, map[int64]bool{}, map[[2]int64]bool{}

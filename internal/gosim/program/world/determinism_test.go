@@ -20,6 +20,7 @@ import (
 
 // Two runs of a seed are equal to the last packet, and another seed gives another run.
 func TestSameSeedGivesSameDigest(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	dir := programtest.Toy(t)
 	for text, says := range map[string]string{
 		"host n1 runs ./toy stress":  "1 saw ",
@@ -66,6 +67,7 @@ func TestAgeOfFilesDoesNotChangeDigest(t *testing.T) {
 
 // With -gcflags of its own, a program has atomic instructions where it otherwise calls the patched runtime.
 func TestCompilerFlagsDoNotChangeDigest(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds the toy once more")
 	const text = "host n1 runs ./toy stress\nsettle 5s"
 	usual, _ := runScenario(t, programtest.Toy(t), text)
 	dir := t.TempDir()
@@ -77,6 +79,7 @@ func TestCompilerFlagsDoNotChangeDigest(t *testing.T) {
 
 // A program does ahead of time what it would do anyway, so the run is the same if it may not.
 func TestLookaheadDoesNotChangeDigest(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	dir := programtest.Toy(t)
 	defer func() { lookahead = true }()
 	for _, text := range []string{
@@ -154,7 +157,7 @@ func (c *clocks) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 // A program that uses everything that could differ gives the same run each time, while both processors are busy. So
 // does a test that does the same in a bubble.
 func TestRunsAreDeterministicUnderLoad(t *testing.T) {
-	longtest.Only(t, "it repeats a stress test 200 times")
+	longtest.BeforeMerge(t, "it repeats a stress test 200 times")
 	dir := programtest.Toy(t)
 	p, err := scenario.Parse(filepath.Join(dir, "test.txt"), "host n1 runs ./toy stress\nsettle 1s")
 	if err != nil {
@@ -211,7 +214,7 @@ func TestRunsAreDeterministicUnderLoad(t *testing.T) {
 
 // The race detector finds the races of a program, and none in the simulated network. Its runs repeat, too.
 func TestRaceDetectorIsAccurateAndDeterministic(t *testing.T) {
-	longtest.Only(t, "it compiles the standard library with -race")
+	longtest.BeforeMerge(t, "it compiles the standard library with -race")
 	dir := programtest.Toy(t)
 	if _, err := exec.LookPath("gcc"); err != nil {
 		t.Skip("the race detector needs a C compiler")

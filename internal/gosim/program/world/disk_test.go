@@ -50,6 +50,7 @@ var linuxFaults = []struct{ fault, operations, says string }{
 }
 
 func TestDiskFaultsAreThoseOfLinux(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	for _, c := range linuxFaults {
 		if says := diskSays(t, c.operations+" exit", "500ms "+c.fault+" c for=1s"); says != c.says {
 			t.Errorf("%s: %s\nhave %s\nwant %s", c.fault, c.operations, says, c.says)
@@ -59,7 +60,7 @@ func TestDiskFaultsAreThoseOfLinux(t *testing.T) {
 
 // The same operations run on a small ext4 file system, which is really filled up or remounted.
 func TestDiskFaultsOnLinux(t *testing.T) {
-	longtest.Only(t, "it mounts a file system")
+	longtest.AtNight(t, "it mounts a file system")
 	const script = `truncate -s 16M image && mkfs.ext4 -qF -b 4096 -m 0 image && mkdir disk && mount -o loop image disk &&
 		cd disk && rmdir lost+found && exec "$@"`
 	faults := map[string]string{
@@ -86,6 +87,7 @@ func TestDiskFaultsOnLinux(t *testing.T) {
 }
 
 func TestEveryKindOfSyncFails(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	const mapped = "write:a:12 sync:a map:a "
 	for _, c := range []struct{ operations, says string }{
 		{"osync:a:12 fault osync:a:345", "offset 2 size 2; offset 0 size 3; osync:a:345 write a: " + ioError + "; done; has a=12"},
@@ -115,6 +117,7 @@ func TestCopiesFailLikeReadsAndWrites(t *testing.T) {
 }
 
 func TestPowerLossKeepsWhatLinuxKeeps(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	const synced, twoPages = "write:a:12 sync:a sync:. ", "fill:a:x fill:a:y sync:a sync:. map:a poke:a:0 poke:a:1 "
 	for _, c := range []struct{ operations, timeline, has string }{
 		{synced + "fchmod:a:04755 sync:a", "", "a(urwxr-xr-x)=12"},

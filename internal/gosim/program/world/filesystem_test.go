@@ -9,6 +9,7 @@ import (
 
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
 )
 
@@ -76,6 +77,7 @@ func TestNextRunDoesNotSeeWhatAHostWrote(t *testing.T) {
 }
 
 func TestPowerLossAppliesToEveryPath(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	for _, c := range []struct{ disk, before, want string }{
 		{"ext4", "'write @/new 1'", "a=old b=old new=-"},
 		{"ext4", "'write @/new 1' 'sync @/new' 'append @/new 2'", "a=old b=old new=1"},

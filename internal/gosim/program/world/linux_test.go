@@ -18,7 +18,7 @@ import (
 // Each call on a socket returns what it returns on Linux: the same program runs natively on loopback, and is simulated,
 // alone and on two hosts.
 func TestSocketsAsOnLinux(t *testing.T) {
-	longtest.Only(t, "the native run waits in real time")
+	longtest.BeforeMerge(t, "the native run waits in real time")
 	dir := programtest.Toy(t)
 	c := exec.Command(filepath.Join(dir, "toy"), "sockets")
 	c.Dir = t.TempDir()
@@ -39,6 +39,9 @@ func TestSocketsAsOnLinux(t *testing.T) {
 		return names, says
 	}
 	names, linux := cases(strings.Split(string(out), "\n"))
+	if len(names) == 0 {
+		t.Fatalf("the native run has no cases:\n%s", out)
+	}
 	for _, plan := range []string{
 		"client c runs ./toy sockets\nsettle 1m",
 		"host n1 runs ./toy sockets listen :7000\nclient c runs ./toy sockets n1:7000\nsettle 1m",
@@ -75,6 +78,7 @@ func TestUnusualDatagramsArrive(t *testing.T) {
 // A host that has lost its power, or a network that is cut, says nothing. How long Linux waits then is known from its
 // documentation, and from runs by hand: there is no quick way to cut the power of a real one here.
 func TestUnreachablePeerTimesOutAsOnLinux(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	dir := programtest.Toy(t)
 	for _, c := range []struct{ name, client, fault, says string }{
 		{"no power, idle", "", "1s unplug n1 for=1h", "2m31s, read: read: connection timed out"},
@@ -117,6 +121,7 @@ func TestUnreachablePeerTimesOutAsOnLinux(t *testing.T) {
 // A half-open fault may hit while the server has accepted a connection but the client has not seen its dial complete.
 // The simulator must remember that connection, or the client would wait forever.
 func TestHalfOpenWhileDialling(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	for at := 1200; at < 4000; at += 400 {
 		_, lines := runScenario(t, programtest.Toy(t), fmt.Sprintf("host n1 runs ./toy sockets listen :7000\n"+
 			"client c runs ./toy wait n1:7000 write\nlink n1<->c latency=1ms\n%dus half-open n1->c\nsettle 5m", at))
@@ -128,7 +133,7 @@ func TestHalfOpenWhileDialling(t *testing.T) {
 
 // Programs that others start, and files, do what they do on Linux.
 func TestProcessesAndFilesBehaveAsOnLinux(t *testing.T) {
-	longtest.Only(t, "the native runs wait in real time")
+	longtest.BeforeMerge(t, "the native runs wait in real time")
 	dir := programtest.Toy(t)
 	for _, part := range []string{
 		"parent", "ondisk", "family talks", "family ends", "family late",
@@ -150,7 +155,7 @@ func TestReservesNoMemory(t *testing.T) {
 
 // A module that asks for an old version of Go has the timers of that version.
 func TestOldTimers(t *testing.T) {
-	longtest.Only(t, "the native run waits in real time")
+	longtest.BeforeMerge(t, "the native run waits in real time")
 	dir := programtest.Toy(t)
 	if err := scenario.Go("testdata/old", "build", "-o", filepath.Join(dir, "old"), "."); err != nil {
 		t.Fatal(err)

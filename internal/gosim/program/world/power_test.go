@@ -15,6 +15,7 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/server"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
 )
@@ -62,6 +63,7 @@ func TestPowerLossKeepsOnlySyncedData(t *testing.T) {
 
 // Linux writes by itself what has waited long enough: names first, and data later.
 func TestWritebackPersistsNamesBeforeData(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	for at, want := range map[string]string{
 		"4s": "", "6s": "a=", "29s": "a=", "31s": "a=1", "41s": "a=1", "71s": "a=12", // the second data are from 40s on
 	} {
@@ -74,6 +76,7 @@ func TestWritebackPersistsNamesBeforeData(t *testing.T) {
 
 // The power may fail in the middle of what a program does at one moment.
 func TestPowerLossDuringNthDiskOperation(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	const does = "write:a:1 sync:a wait:1s write:b:2 sync:b move:b:a sync:."
 	for i, want := range []string{"a=1", "a=1", "a=1", "a=1 b=2", "a=1 b=2", "a=2"} {
 		_, lines := runScenario(t, programtest.Toy(t), fmt.Sprintf("client c runs ./toy disk {n} %s\n500ms unplug c after=%d for=2s\nsettle 1s", does,

@@ -102,7 +102,7 @@ func TestProgramsCannotReachRealSockets(t *testing.T) {
 
 // A program that waits for time in vain is ended, with the place where it does.
 func TestSpinningProgramIsReportedAsStuck(t *testing.T) {
-	longtest.Only(t, "its one-second timeout in real time is too tight for a busy machine")
+	longtest.BeforeMerge(t, "its one-second timeout in real time is too tight for a busy machine")
 	dir := programtest.Toy(t)
 	defer func(d time.Duration) { stepTimeout = d }(stepTimeout)
 	stepTimeout = time.Second
@@ -323,6 +323,7 @@ func TestUpgradeKeepsTheDisk(t *testing.T) {
 }
 
 func TestHistoriesOfProgramsAreChecked(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	const swaps = "'call put x 1' return 'call cas x 1 2' 'return ok' 'call cas x 1 3' "
 	for _, c := range []struct{ scenario, want string }{
 		{"client c runs ./toy says " + swaps + "'return fail'\nexpect linearizable", "holds; 3 of 3 operations answered"},
@@ -396,6 +397,7 @@ func TestTellSendsJSONAsItIsWritten(t *testing.T) {
 }
 
 func TestProgressIsCheckedDuringFaults(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	const expect = "\nexpect progress within 5s while 2 of n1..n3 says committed"
 	for _, c := range []struct{ needed, timeline, want string }{
 		{"2", "10s crash n3 for=20s\nsettle 10s", ""},
@@ -417,6 +419,7 @@ func TestProgressIsCheckedDuringFaults(t *testing.T) {
 }
 
 func TestHostStaysDownWhileTheOthersSettle(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs programs many times")
 	for timeline, violated := range map[string]bool{
 		"5s crash n3\nsettle 10s": false, "5s crash n3\nsettle 10s without=n3": true, "settle 10s without=n3": true,
 	} {

@@ -18,7 +18,7 @@ func TestContentionInPostgresReproduces(t *testing.T) {
 	const add = " BEGIN 'INSERT INTO t VALUES (1, 1) ON CONFLICT (id) DO UPDATE SET n = t.n + 1 RETURNING n' COMMIT"
 	hosts := "host db runs postgres\nclient a runs ./toy postgres db:5432 'CREATE TABLE t (id int PRIMARY KEY, n int)'\n" +
 		"client c1..c4 at 100ms runs ./toy postgres db:5432" + strings.Repeat(add, 5) + "\n"
-	for seed := range longtest.Or(2, 100) {
+	for seed := range longtest.OrAtNight(2, 100) {
 		overlap := []string{"", "0s overlap db by=5ms for=1s\n"}[seed%2]
 		lines := expectReproducible(t, dir, fmt.Sprintf("%sseed %d\n%ssettle 1s", hosts, seed+1, overlap))
 		if !strings.Contains(strings.Join(lines, "\n"), "[20]") {
@@ -99,7 +99,7 @@ func raceCases() []raceCase {
 }
 
 func TestStatementsRaceInPostgres(t *testing.T) {
-	longtest.Only(t, "it builds a program with two drivers, and starts Postgres 40 times")
+	longtest.BeforeMerge(t, "it builds a program with two drivers, and starts Postgres 40 times")
 	dir := programtest.NeedServer(t, "postgres")
 	if err := scenario.Go("testdata/sql", "build", "-o", filepath.Join(dir, "sql"), "."); err != nil {
 		t.Fatal(err)

@@ -33,7 +33,7 @@ var besides = []known.Bug{
 
 // TestBugs runs the bugs that make terminators oscillate, and compares their patterns with bugs.json.
 func TestBugs(t *testing.T) {
-	longtest.Only(t, "it runs every bug")
+	longtest.BeforeMerge(t, "it runs every bug")
 	bugs := besides
 	for _, i := range model.Catalogue() {
 		if i.Rung == "closure" {

@@ -1,6 +1,7 @@
 package known
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -21,6 +22,9 @@ func TestExplainUnserved(t *testing.T) {
 
 // TestFixedBugIsNotNamed: a bug is not named for a version in which it is fixed.
 func TestFixedBugIsNotNamed(t *testing.T) {
+	if !slices.ContainsFunc(Bugs(), func(b Bug) bool { return b.Scenario == "leader-spin" }) {
+		t.Fatal("no bug has the scenario leader-spin")
+	}
 	for version, want := range map[string]string{"": "B01", "v0.0.0": "B01", "v1.1.7": "B01", "v1.3.0": "", "v2.1.0": ""} {
 		for _, bug := range Bugs() {
 			if bug.Scenario != "leader-spin" {

@@ -107,8 +107,9 @@ const memoryMax = 200 << 20
 
 // TestMemory: 10 GB of a log need no more memory than 200 MB, although each of 10,000 terminators oscillates.
 func TestMemory(t *testing.T) {
+	longtest.BeforeMerge(t, "it reads a large log")
 	debug.SetGCPercent(100) // as gyre check does
-	size := longtest.Or(100_000_000, 10_000_000_000)
+	size := longtest.OrAtNight(100_000_000, 10_000_000_000)
 	log, j := eventlog.Open([]string{"-"}, newTape(size)), oscillation.New()
 	events, most := 0, uint64(0)
 	for e := range log.Events() {

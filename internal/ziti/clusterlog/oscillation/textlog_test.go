@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"gyre/checker/verdict"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
@@ -53,6 +54,7 @@ func textLogOf(recording string, format func(*entry) string) string {
 // TestOrdinaryLogs: the text logs of the controllers prove the same oscillations as their event logs, in whatever form
 // people have them, and accuse no other terminator.
 func TestOrdinaryLogs(t *testing.T) {
+	longtest.BeforeMerge(t, "it reads each recording in each form")
 	for recording, want := range map[string]int{"base": 0, "edits": 0, "upgrade": 0, "twins": 5, "spin": 4} {
 		for form, tell := range tellers {
 			t.Run(recording+" in "+form, func(t *testing.T) {

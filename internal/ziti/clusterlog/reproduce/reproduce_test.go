@@ -43,7 +43,7 @@ func reproduced(t *testing.T, dir string) *reproduce.Result {
 // TestRecordedOscillationsReproduce: the model oscillates in the scenarios of real clusters, in the release that
 // they ran.
 func TestRecordedOscillationsReproduce(t *testing.T) {
-	longtest.Only(t, "it searches for scenarios")
+	longtest.BeforeMerge(t, "it searches for scenarios")
 	for _, c := range [][2]string{{"spin", "ziti-1.0.0+B03+B21+B53"}, {"twins", "ziti-2.1.0"}} {
 		r := reproduced(t, "../oscillation/testdata/"+c[0])
 		if !r.Violated() || r.Outcome.Algorithm.Name != c[1] {
@@ -90,7 +90,7 @@ func exported(t *testing.T, p *plan.Plan, algorithm string) string {
 
 // TestLoggedFaultsKeepTheirTiming: what the log shows comes back in the scenario, at the same distance in time.
 func TestLoggedFaultsKeepTheirTiming(t *testing.T) {
-	longtest.Only(t, "it runs a long spin twice")
+	longtest.BeforeMerge(t, "it runs a long spin twice")
 	p := plantest.Parse(t, `# a spin with everything that the scenario can repeat
 cluster controllers=3 routers=2
 service web on routers

@@ -122,10 +122,11 @@ func TestRestoreReplacesRows(t *testing.T) {
 	old, kept := model.NewTermID(2, 1, 1), model.NewTermID(2, 1, 2)
 	note(model.Msg{Kind: model.NoteApplied, Index: 1, Code: model.OK, Body: &model.Entry{Verb: model.CreateTerm, Router: 2, Service: 1, Term: old}})
 	note(model.Msg{Kind: model.NoteRestore, Index: 9, Body: &model.Rows{Rows: []model.Row{{Router: 2, Service: 2, Term: kept}}}})
+	rows := map[string]string{}
 	for _, track := range r.Run(2).Tracks {
-		want, known := map[string]bool{"web on rtr1": false, "db on rtr1": true}[track.About]
-		if known && (track.Value(2) != "") != want {
-			t.Errorf("%s is %q", track.About, track.Value(2))
-		}
+		rows[track.About] = track.Value(2)
+	}
+	if rows["web on rtr1"] != "" || rows["db on rtr1"] == "" {
+		t.Errorf("only db should have a row after the restore: %q", rows)
 	}
 }

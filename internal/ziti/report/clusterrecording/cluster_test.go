@@ -94,7 +94,9 @@ func TestSDKTerminatorIsMissingUntilCreated(t *testing.T) {
 		if end := track.Value(sim.Time(o.Virtual)); highest != "1" || end != "0" {
 			t.Errorf("at most %s, at the end %s, want 1 and 0: %v", highest, end, track.Changes)
 		}
+		return
 	}
+	t.Error("no track counts the missing terminators")
 }
 
 // TestReadOnlyClusterShowsRetryLoad: while the controllers are of two versions, they refuse writes, and rtr1 repeats

@@ -1,0 +1,172 @@
+// Noskip checks that every test has run, or will run at a later stage. It reads the output of go test -json:
+//
+//	go test -json ./... | go run ./internal/testkit/noskip
+//
+// It prints what go test would, and then the slowest tests. It fails if a test has failed, if one was skipped although
+// its stage has come (see package longtest), or if a tested directory declares a test that go test has not started, as
+// happens with a build constraint that does not hold. So go test must not have been given -run or -skip.
+//
+// An argument names the directory of the tested module, if that is not the working directory.
+package main
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"gyre/internal/testkit/longtest"
+)
+
+func main() {
+	flag.Parse()
+	ok, err := check(os.Stdin, os.Stdout, cmp.Or(flag.Arg(0), "."))
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "noskip:", err)
+	}
+	if !ok {
+		os.Exit(1)
+	}
+}
+
+// An event is a line of go test -json; see go doc test2json.
+type event struct {
+	Action, Package, Test, Output string
+	Elapsed                       float64 // seconds
+}
+
+// A testID names a test or a subtest. Without a name, it stands for the package.
+type testID struct{ pkg, name string }
+
+// A tally is what is known about a run of go test.
+type tally struct {
+	out      io.Writer
+	output   map[testID][]string // of the tests that have not ended
+	started  map[testID]bool
+	packages []string
+	passed   []event
+	problems []string
+
+	failed, postponed int
+}
+
+// check reads the events of go test for the module in the directory root, and reports whether all is well.
+func check(events io.Reader, out io.Writer, root string) (ok bool, err error) {
+	t := &tally{out: out, output: map[testID][]string{}, started: map[testID]bool{}}
+	lines := bufio.NewScanner(events)
+	lines.Buffer(nil, 1<<20) // test2json splits longer lines of output
+	for lines.Scan() {
+		var e event
+		if err := json.Unmarshal(lines.Bytes(), &e); err != nil {
+			return false, fmt.Errorf("%q is no line of go test -json: %w", lines.Text(), err)
+		}
+		t.add(e)
+	}
+	if err := lines.Err(); err != nil {
+		return false, err
+	}
+	if err := t.findUnstarted(root); err != nil {
+		return false, err
+	}
+	if len(t.passed) == 0 {
+		t.problems = append(t.problems, "no test has passed")
+	}
+	t.printSummary()
+	return len(t.problems) == 0, nil
+}
+
+func (t *tally) add(e event) {
+	id := testID{e.Package, e.Test}
+	switch e.Action {
+	case "build-output":
+		fmt.Fprint(t.out, e.Output)
+	case "output":
+		if !strings.HasPrefix(e.Output, "=== ") {
+			t.output[id] = append(t.output[id], e.Output)
+		}
+	case "run":
+		t.started[id] = true
+	case "pass", "fail", "skip":
+		if e.Test == "" {
+			t.endPackage(e)
+		} else {
+			t.endTest(e, t.output[id])
+		}
+		delete(t.output, id)
+	}
+}
+
+func (t *tally) endTest(e event, output []string) {
+	switch {
+	case e.Action == "pass":
+		t.passed = append(t.passed, e)
+		return
+	case e.Action == "fail":
+		t.failed++
+		t.problems = append(t.problems, fmt.Sprintf("%s: %s has failed", e.Package, e.Test))
+	case slices.ContainsFunc(output, longtest.Postponed):
+		t.postponed++
+		return
+	default:
+		t.problems = append(t.problems, fmt.Sprintf("%s: %s was skipped: install what it needs", e.Package, e.Test))
+	}
+	fmt.Fprint(t.out, strings.Join(output, ""))
+}
+
+func (t *tally) endPackage(e event) {
+	t.packages = append(t.packages, e.Package)
+	output := t.output[testID{e.Package, ""}]
+	if e.Action != "fail" {
+		fmt.Fprint(t.out, strings.Join(output[max(0, len(output)-1):], ""))
+		return
+	}
+	// A panic or a timeout is in the output of a test that never ends.
+	for id, unfinished := range t.output {
+		if id.pkg == e.Package && id.name != "" {
+			fmt.Fprint(t.out, strings.Join(unfinished, ""))
+		}
+	}
+	fmt.Fprint(t.out, strings.Join(output, ""))
+	t.problems = append(t.problems, e.Package+" has failed")
+}
+
+// findUnstarted adds a problem for each test that a tested directory declares, and that has not been started.
+func (t *tally) findUnstarted(root string) error {
+	module, err := modulePath(root)
+	if err != nil {
+		return err
+	}
+	for _, pkg := range t.packages {
+		names, err := declaredTests(filepath.Join(root, strings.TrimPrefix(pkg, module)))
+		if err != nil {
+			return err
+		}
+		for _, name := range names {
+			if !t.started[testID{pkg, name}] {
+				t.problems = append(t.problems, fmt.Sprintf("%s: %s has not been started", pkg, name))
+			}
+		}
+	}
+	return nil
+}
+
+func (t *tally) printSummary() {
+	const shown = 10
+	slowest := slices.DeleteFunc(slices.Clone(t.passed), func(e event) bool { return strings.Contains(e.Test, "/") })
+	slices.SortStableFunc(slowest, func(a, b event) int { return cmp.Compare(b.Elapsed, a.Elapsed) })
+	fmt.Fprintln(t.out, "\nThe slowest tests:")
+	for _, e := range slowest[:min(shown, len(slowest))] {
+		fmt.Fprintf(t.out, "%8.1fs  %s of %s\n", e.Elapsed, e.Test, e.Package)
+	}
+	fmt.Fprintln(t.out)
+	for _, problem := range t.problems {
+		fmt.Fprintln(t.out, problem)
+	}
+	fmt.Fprintf(t.out, "%d passed, %d failed, %d skipped\n", len(t.passed), t.failed, t.postponed)
+}
