@@ -18,7 +18,7 @@ require (
 	go.opentelemetry.io/proto/otlp v1.9.0 // tests: a reader of exported traces
 	go.yaml.in/yaml/v3 v3.0.4 // the manifests of Kubernetes scenarios, with their line numbers
 	golang.org/x/net v0.57.0 // the frames of HTTP/2 in traces
-	golang.org/x/sys v0.50.0 // on Windows, ends test processes with gyre test
+	golang.org/x/sys v0.50.0 // on Windows, ends test processes with gyre test; in tests, drops the capabilities of root
 	golang.org/x/term v0.47.0 // is it a terminal, and how wide
 	golang.org/x/text v0.41.0 // event logs in UTF-16, as PowerShell writes them
 	google.golang.org/protobuf v1.36.11 // raft's messages, and those of gRPC in traces

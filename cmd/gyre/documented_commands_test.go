@@ -36,7 +36,7 @@ var (
 	inlineCode  = regexp.MustCompile("`([^`]+)`")
 	commandLine = regexp.MustCompile(`^(cd \S+ && )?(\w+=\S+ )*(gyre |go test |go run )`)
 	// A placeholder is a word in capitals. The name of a variable is none.
-	placeholder = regexp.MustCompile(`(^|[ =/.])([A-Z]{3,}|N)($|[ ./'])| \.\.\.( |$)`)
+	placeholder = regexp.MustCompile(`(^|[ =/.[^])([A-Z]{3,}|N)($|[ ./'$\]])| \.\.\.( |$)`)
 )
 
 // commandsOf returns the commands of a Markdown page, in their order.
@@ -121,6 +121,7 @@ func TestCommandsOfFindsEachForm(t *testing.T) {
 	}
 	for line, want := range map[string]bool{
 		"gyre fuzz": true, "go test -race": true, "gyre run FILE --update": true, "gyre report corpus/NAME.trace": true,
+		"gyre init [DIR]": true, "gyre replay [PATH...]": true, "gyre test -run '^TEST$'": true,
 		"gyre list faults": false, "gyre run docs/gossip/T2.txt": false, "GYRE_ANY_GO=1 go test ./sim": false,
 	} {
 		if got := isSynopsis(line); got != want {
@@ -204,18 +205,16 @@ esac
 const outcomesFile = "cmd/gyre/testdata/documented-commands.txt"
 
 // stillRunning is the outcome of a command that takes too long to wait for. It must only start, and stop on Ctrl-C.
+// Write such a line by hand.
 const stillRunning = "still running"
 
-// limitFor returns the seconds for which a command with the given outcome may run. They are far from those with which
-// -update has found the outcome, so that the speed of the machine does not matter.
+// limitFor returns the seconds for which a command with the given outcome may run. Both limits are far from the times
+// that the commands take, so the speed of the machine does not matter.
 func limitFor(outcome string) string {
-	switch {
-	case *update:
-		return "15"
-	case outcome == stillRunning:
-		return "2"
+	if outcome == stillRunning {
+		return "5"
 	}
-	return "1200"
+	return "900"
 }
 
 // tutorialsDir has the pages that TestTutorials follows. It also checks their output, and makes their edits.

@@ -182,7 +182,7 @@ func TestBadInput(t *testing.T) {
 		}
 	})
 	t.Run("unreadable", func(t *testing.T) {
-		need.NonRoot(t)
+		need.FilePermissions(t)
 		locked := filepath.Join(t.TempDir(), "locked.txt")
 		if err := os.WriteFile(locked, nil, 0); err != nil {
 			t.Fatal(err)

@@ -2,7 +2,6 @@ package fuzz
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -305,12 +304,10 @@ func TestBadCorpusIsReportedAndUnchanged(t *testing.T) {
 			write(t, dir, "campaign.journal", "gyre campaign 9 | x\n")
 		}, true, "unsupported journal version"},
 		{"read-only", func(t *testing.T, dir string) {
-			parent := filepath.Dir(dir) // Another user must be able to reach the corpus.
-			err := errors.Join(os.Chmod(filepath.Dir(parent), 0o755), os.Chmod(parent, 0o755), os.Chmod(dir, 0o555))
-			if err != nil {
+			need.FilePermissions(t)
+			if err := os.Chmod(dir, 0o500); err != nil {
 				t.Fatal(err)
 			}
-			need.NonRoot(t)
 		}, false, "cannot write: permission denied (ask for access, or name another place)"},
 	} {
 		t.Run(b.name, func(t *testing.T) {

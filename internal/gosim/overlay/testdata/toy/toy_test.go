@@ -131,6 +131,26 @@ func TestLock(t *testing.T) {
 	})
 }
 
+// TestContendedMutex lets goroutines wait so long for a mutex that Unlock hands it over and yields. It prints who goes on.
+func TestContendedMutex(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var mu sync.Mutex
+		var all sync.WaitGroup
+		for id := range 3 {
+			all.Go(func() {
+				for range 10 {
+					mu.Lock()
+					fmt.Println(id, "locks")
+					time.Sleep(2 * time.Millisecond)
+					mu.Unlock()
+					fmt.Println(id, "has unlocked")
+				}
+			})
+		}
+		all.Wait()
+	})
+}
+
 // TestThreads lets threads begin and end, and prints where a stack of their size is each time.
 func TestThreads(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
