@@ -63,7 +63,9 @@ func (l *listener) Error(args ...any) { l.text += fmt.Sprintln(args...) }
 
 // needsSimulation skips a test of programs unless it is asked for and this machine can run it.
 func needsSimulation(t *testing.T) {
-	longtest.BeforeMerge(t, "it compiles the standard library")
+	if os.Getenv("GYRE_HOST") == "" { // The test also runs on a simulated host, whose environment has no stage.
+		longtest.BeforeMerge(t, "it compiles the standard library")
+	}
 	if os.Getenv("GYRE_TEST") != "" {
 		return
 	}

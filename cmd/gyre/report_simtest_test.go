@@ -12,7 +12,7 @@ import (
 
 // The failure of a simtest prints a command, which writes its page until the bug is fixed.
 func TestReportHasGoTestReplayAFindingOfSimtest(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds a module")
+	longtest.AtNight(t, "it builds a module")
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)

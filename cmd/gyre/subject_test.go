@@ -307,7 +307,7 @@ func TestEveryVerbTakesEverySavedFile(t *testing.T) {
 				}
 			}
 			for k, verb := range []string{"run", "replay", "fuzz"} {
-				for _, asJSON := range longtest.Or([]bool{(i+k)%2 == 1}, []bool{false, true}) {
+				for _, asJSON := range longtest.OrAtNight([]bool{(i+k)%2 == 1}, []bool{false, true}) {
 					s.checkOutput(verb, x, asJSON)
 				}
 			}

@@ -32,6 +32,9 @@ func TestTutorials(t *testing.T) {
 		t.Run(strings.TrimSuffix(filepath.Base(page), ".md"), func(t *testing.T) {
 			text, err := os.ReadFile(page)
 			check.Must(t, err)
+			if filepath.Base(page) == "operators.md" {
+				longtest.AtNight(t, "it runs the control plane of Kubernetes dozens of times")
+			}
 			r := newTutorialReader(t)
 			r.updates = *update
 			check.Must(t, os.Symlink(root, filepath.Join(r.dir, "gyre")))

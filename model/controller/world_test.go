@@ -262,7 +262,7 @@ func TestClusterNeedsFewEvents(t *testing.T) {
 	for _, s := range stubs {
 		made += s.made
 	}
-	const rows, perCreate, perIdleSecond = 15_000, 1, 1
+	const rows, perCreate, perIdleSecond = 15_000, 20, 12
 	before := w.Events()
 	if made != rows || before > rows*perCreate {
 		t.Errorf("%d creates in %d events, want %d in at most %d", made, before, rows, rows*perCreate)

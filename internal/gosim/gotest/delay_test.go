@@ -108,7 +108,7 @@ func TestSemaphore(t *testing.T) {
 // does not count as a missing service.
 func TestDelaysExposeTimingBugs(t *testing.T) {
 	endtoend.Test(t)
-	longtest.BeforeMerge(t, "it shrinks schedules with hundreds of switches")
+	longtest.AtNight(t, "it shrinks schedules with hundreds of switches")
 	fakebin.EnterModule(t, "late", map[string]string{"late_test.go": lateTests})
 	run := func(pattern string, seeds uint64) map[string]*investigate.Failure {
 		failed := map[string]*investigate.Failure{}

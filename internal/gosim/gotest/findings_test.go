@@ -132,7 +132,7 @@ func TestFindingsGoThroughTheirLifeCycle(t *testing.T) {
 	r, _ = runSearch(t, func(c *Config) { c.Count, c.Timing, c.Accept = 1, finding.TimingOff, "see the tracker" })
 	checkFindings(t, "accepting", r, "known: "+overbooked)
 
-	if !longtest.On() { // each further step compiles the module again
+	if !longtest.IsNight() { // each further step compiles the module again
 		return
 	}
 	// Neither a log line nor moved lines change a cause. A new bug shows beside the known one.

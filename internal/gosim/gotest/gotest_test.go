@@ -92,7 +92,7 @@ func TestRaceIsShrunkSavedAndReplayed(t *testing.T) {
 		var failures []*investigate.Failure
 		r, err := Run(context.Background(), &Config{
 			Patterns: []string{"."}, First: 1, Count: count, For: wall, Workers: 2, Timeout: time.Minute, Shrink: time.Minute,
-			Run:   longtest.Or("TestOnce", ""),
+			Run:   longtest.OrAtNight("TestOnce", ""),
 			Skip:  "TestThreads", // each run starts a thousand threads
 			Found: func(f *investigate.Failure) { failures = append(failures, f) },
 		})
@@ -117,7 +117,7 @@ func TestRaceIsShrunkSavedAndReplayed(t *testing.T) {
 	if r, failures := run(200); len(failures) != 0 || r.Seeds != 200 {
 		t.Errorf("after the repair: %+v, %+v", r, failures)
 	}
-	if !longtest.On() { // on a busy machine, a short time limit may not be enough for one seed
+	if !longtest.IsNight() { // on a busy machine, a short time limit may not be enough for one seed
 		return
 	}
 	wall = 2 * time.Second // the build does not count

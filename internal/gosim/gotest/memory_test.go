@@ -89,7 +89,7 @@ func TestCompute(t *testing.T) {
 	var failed []string
 	r, err := Run(context.Background(), &Config{
 		Patterns: []string{"."}, First: 1, Count: 100, Workers: 1, Timeout: time.Minute, Shrink: 5 * time.Second,
-		Skip:  longtest.Or("TestCompute|TestLoop", ""),
+		Skip:  longtest.OrAtNight("TestCompute|TestLoop", ""),
 		Found: func(f *investigate.Failure) { failed = append(failed, fmt.Sprint(f.Name, ": ", f.Triggers())) },
 	})
 	if err != nil {
@@ -97,7 +97,7 @@ func TestCompute(t *testing.T) {
 	}
 	slices.Sort(failed)
 	if len(failed) != 2 || !strings.HasPrefix(failed[0], "TestLostUpdate: ") || !strings.HasPrefix(failed[1], "TestMap: ") ||
-		!strings.Contains(failed[0], "plain_test.go:22") || len(r.Passed) != longtest.Or(2, 4) {
+		!strings.Contains(failed[0], "plain_test.go:22") || len(r.Passed) != longtest.OrAtNight(2, 4) {
 		t.Errorf("%d passed, %d were skipped, failed:\n%s", len(r.Passed), len(r.Skipped), strings.Join(failed, "\n"))
 	}
 }

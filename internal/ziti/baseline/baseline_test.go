@@ -52,7 +52,8 @@ func TestCommittedBaselineIsUpToDate(t *testing.T) {
 			t.Fatalf("%s is new or has changed: run gyre corpus baseline --missing", s.Name)
 		}
 	}
-	for _, s := range longtest.Every(96, all) {
+	for chunk := range slices.Chunk(all, longtest.OrAtNight(longtest.Or(96, 8), 1)) {
+		s := chunk[0]
 		e, err := meter.Record(s)
 		now, before := Baseline{Entries: []Entry{e}}, Baseline{Entries: []Entry{*b.Entry(s.Hash)}}
 		if err != nil || now.String() != before.String() {

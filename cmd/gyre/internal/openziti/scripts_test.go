@@ -36,7 +36,7 @@ func TestScripts(t *testing.T) {
 			t.Error(err)
 			continue
 		}
-		if !longtest.On() && (plan.Routers > 100 || len(plan.SDKs) > 0) {
+		if !longtest.IsNight() && (plan.Routers > 100 || len(plan.SDKs) > 0) {
 			continue
 		}
 		names := defaultAlgorithms(plan, "ziti-2.1.0")

@@ -344,7 +344,7 @@ func triagerOf(f *fakerun.Binary, seeds uint64) *Triager {
 // it passes under go test.
 func TestLongComputationIsSkippedNotFailed(t *testing.T) {
 	endtoend.Test(t)
-	longtest.BeforeMerge(t, "it uses ten seconds of CPU time")
+	longtest.AtNight(t, "it uses ten seconds of CPU time")
 	dir := t.TempDir()
 	binary := filepath.Join(dir, "long.test")
 	text := `package long

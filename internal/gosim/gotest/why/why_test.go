@@ -129,7 +129,7 @@ func (p *traps) testNamesDecidingLines(t *testing.T) {
 		"Worker":           `g\d+ \(func literal in NewWorker\) gets ahead of g\d+.*` + swap,
 	} {
 		// Each failing seed shrinks to another schedule, with another way to go wrong.
-		for _, seed := range longtest.Or([]uint64{1}, []uint64{1, 50, 100, 150, 200, 250}) {
+		for _, seed := range longtest.OrAtNight([]uint64{1}, []uint64{1, 50, 100, 150, 200, 250}) {
 			t.Run(fmt.Sprint(name, "/", seed), func(t *testing.T) {
 				p.checkExplanation(t, p.failure(t, "Test"+name, seed, never), pattern)
 			})

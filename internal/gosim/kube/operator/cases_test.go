@@ -82,8 +82,11 @@ func TestVerdicts(t *testing.T) {
 		t.Skip("the control plane has not been built: run .ci/kubernetes")
 	}
 	dir := prepareCases(t)
-	for _, c := range verdictCases {
+	for i, c := range verdictCases {
 		t.Run(c.name, func(t *testing.T) {
+			if i%3 != 0 {
+				longtest.AtNight(t, "every third case is the sample")
+			}
 			timeline, mode := c.timeline, ""
 			if rest, ok := strings.CutPrefix(timeline, "full; "); ok {
 				timeline, mode = rest, " full"

@@ -157,7 +157,7 @@ func (c *clocks) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 // A program that uses everything that could differ gives the same run each time, while both processors are busy. So
 // does a test that does the same in a bubble.
 func TestRunsAreDeterministicUnderLoad(t *testing.T) {
-	longtest.BeforeMerge(t, "it repeats a stress test 200 times")
+	longtest.AtNight(t, "it repeats a stress test 200 times")
 	dir := programtest.Toy(t)
 	p, err := scenario.Parse(filepath.Join(dir, "test.txt"), "host n1 runs ./toy stress\nsettle 1s")
 	if err != nil {
@@ -214,7 +214,7 @@ func TestRunsAreDeterministicUnderLoad(t *testing.T) {
 
 // The race detector finds the races of a program, and none in the simulated network. Its runs repeat, too.
 func TestRaceDetectorIsAccurateAndDeterministic(t *testing.T) {
-	longtest.BeforeMerge(t, "it compiles the standard library with -race")
+	longtest.AtNight(t, "it compiles the standard library with -race")
 	dir := programtest.Toy(t)
 	if _, err := exec.LookPath("gcc"); err != nil {
 		t.Skip("the race detector needs a C compiler")

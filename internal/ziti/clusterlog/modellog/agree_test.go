@@ -96,7 +96,7 @@ func TestLogCheckAgreesWithSimulation(t *testing.T) {
 	generated(720, plantest.Algorithm(t, "ziti-1.0.0")) // an operator edits policies while a terminator spins
 	all := append(model.Algorithms(), plantest.Algorithm(t, "ziti-2.1.0+B05+B06"),
 		plantest.Algorithm(t, "ziti-2.1.0+B29+B30"))
-	for seed := range longtest.Or[sim.Seed](10, 1000) {
+	for seed := range longtest.OrAtNight(longtest.Or[sim.Seed](10, 100), 1000) {
 		generated(seed, all[int(seed)%len(all)])
 	}
 	t.Logf("%d runs, %d with an oscillation in both, %d with one that the log hides", n, both, missed)

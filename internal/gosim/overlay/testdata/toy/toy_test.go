@@ -131,7 +131,7 @@ func TestLock(t *testing.T) {
 	})
 }
 
-// TestContendedMutex lets goroutines wait so long for a mutex that Unlock hands it over and yields. It prints who goes on.
+// TestContendedMutex lets goroutines wait so long for a mutex that Unlock hands it over and yields.
 func TestContendedMutex(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var mu sync.Mutex
