@@ -108,13 +108,21 @@ func escapeGFM(text string) string {
 	return text
 }
 
-// emoji matches a name between colons, as in main.go:100:, after it has been escaped.
-var emoji = regexp.MustCompile(`:(100|1234|[+-]1|\d*[a-z][\w\\+-]*):`)
+// emojiName matches the name of an emoji, after it has been escaped.
+const emojiName = `(100|1234|[+-]1|\d*[a-z](?:[\w+-]|\\_)*)`
+
+var (
+	// emoji matches a name between colons, as in main.go:100:.
+	emoji = regexp.MustCompile(`:` + emojiName + `:`)
+	// emojiInURL matches one whose second colon escapeGFM has escaped. No element may come between the two characters.
+	emojiInURL = regexp.MustCompile(`:` + emojiName + `\\://`)
+)
 
 // isolateSigns puts the signs of formulas, mentions and emoji into elements of their own. GitHub looks for these in the
 // HTML that it has rendered, where a backslash no longer protects them.
 func isolateSigns(escaped string) string {
 	escaped = emoji.ReplaceAllString(escaped, "<span>:</span>$1<span>:</span>")
+	escaped = emojiInURL.ReplaceAllString(escaped, `<span>:</span>$1\://`)
 	return strings.NewReplacer("$", "<span>$</span>", "@", "<span>@</span>").Replace(escaped)
 }
 

@@ -4,6 +4,6 @@
 //     go test must not be green under gyre test.
 //   - The tests of the ledger plant, fix and accept bugs in each subject, and compare the exit codes with a model.
 //
-// They are seeded by -gyre.gateseed, and run before a merge, and longer at night. To test another revision, set GYRE_CHECKOUT to its
-// directory. GYRE may name a gyre command that is already built.
+// They are seeded by -gyre.gateseed, and run before a merge, and longer at night. To test another revision, set
+// GYRE_CHECKOUT to its directory. GYRE may name a gyre command that is already built.
 package gatetest
