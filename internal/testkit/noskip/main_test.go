@@ -71,11 +71,11 @@ func TestOnlyATestWhoseStageHasNotComeMayBeSkipped(t *testing.T) {
 }
 
 func TestRunWithoutAVerdictFails(t *testing.T) {
-	const passes = `{"Action":"pass","Package":"gyre/none","Test":"TestA"}` + "\n"
+	const passes = `{"Action":"pass","Package":"none","Test":"TestA"}` + "\n"
 	for name, events := range map[string]string{
 		"no events":        "",
 		"no JSON":          passes + "ok  \tgyre/sim\n",
-		"a failed package": passes + `{"Action":"fail","Package":"gyre/none"}`,
+		"a failed package": passes + `{"Action":"fail","Package":"none"}`,
 	} {
 		if ok, _ := check(strings.NewReader(events), &strings.Builder{}, "../../.."); ok {
 			t.Errorf("%s: the run counts as good", name)
