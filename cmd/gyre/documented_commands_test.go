@@ -249,8 +249,9 @@ func TestDocumentedCommandsRun(t *testing.T) {
 				continue
 			}
 			done[documented] = true
-			// The time limit leaves campaigns unfinished, and the journal of one would make Gyre refuse the next.
-			err := errors.Join(os.RemoveAll(filepath.Join(root, "corpus", "campaign.journal")), os.RemoveAll(stopped))
+			// An unfinished campaign leaves a journal, and whatever it had time to find. Neither may affect the next command.
+			corpus := filepath.Join(root, "corpus")
+			err := errors.Join(os.RemoveAll(corpus), os.CopyFS(corpus, os.DirFS("corpus")), os.RemoveAll(stopped))
 			if err != nil {
 				t.Fatal(err)
 			}
