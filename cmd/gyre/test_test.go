@@ -8,7 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/need"
 )
 
 // TestSchedulesPageShowsRealOutput runs the example of docs/schedules.md and compares the output with the page. With
@@ -52,6 +54,16 @@ func TestSchedulesPageShowsRealOutput(t *testing.T) {
 	}
 }
 
+func TestUnknownBaseIsBadUsage(t *testing.T) {
+	need.Programs(t, "git")
+	t.Chdir(t.TempDir())
+	check.Must(t, exec.Command("git", "init").Run())
+	_, stderr, code := pipedRun(t, "", "test", ".", "--base", "no-such-commit")
+	if code != exitBadUsage || !strings.Contains(stderr, "--base no-such-commit: git knows no such commit") {
+		t.Errorf("exit code %d: %s", code, stderr)
+	}
+}
+
 // gyre test rejects bad flags with a helpful message, whether they have one dash, as in go test, or two.
 func TestTestCommandRejectsBadFlags(t *testing.T) {
 	for args, want := range map[string]string{
@@ -62,7 +74,6 @@ func TestTestCommandRejectsBadFlags(t *testing.T) {
 		"test -run=( -short -v=true":    "--run (: error parsing regexp",
 		"test -tag x":                   `unknown flag "--tag"`,
 		"test -test.bench=.":            "gyre test has no -bench: computing takes no virtual time",
-		"test . --base no-such-commit":  "--base ", // The rest depends on whether there are git and a repository.
 		"test --seed 1..2":              "did you mean --seeds?",
 		"test -update ./a":              "flags of your tests go after the packages",
 		"test -shuffle=maybe":           "write off, on or a number",
