@@ -24,6 +24,7 @@ type episode struct {
 	ratios            sample       // of each period to the previous one, in thousandths
 	lastPeriod        sim.Duration // period
 	undo              verdict.Undo // of the first delete
+	resumedAt         sim.Time     // when the spin began again after this episode and a pause; 0 if it did not
 }
 
 // worseThan reports whether e is a better example of a spin: a proven episode wins, and then the one with more
@@ -38,6 +39,13 @@ func (e *episode) worseThan(than *episode) bool {
 // stillGoing reports whether the spin was still going on: the time since the last change is no longer than its periods.
 func (e *episode) stillGoing(now sim.Time) bool {
 	return now.Sub(e.lastChange) <= 2*max(e.longestPeriod, e.lastChange.Sub(e.firstDelete)/sim.Duration(e.deletes))
+}
+
+// hasPaused reports whether a proven spin has been at rest for so long that what follows is another episode. Figures
+// that span the pause would contradict each other.
+func (e *episode) hasPaused(now sim.Time) bool {
+	const periods, least = 100, sim.Minute
+	return e.proven && e.creates > 1 && now.Sub(e.lastChange) > max(periods*e.longestPeriod, least)
 }
 
 // sampleSize is how many spans a sample keeps.
@@ -128,6 +136,8 @@ func (e *episode) describe(c *Checker, endedWrong bool) string {
 
 	text += fmt.Sprintf(", from %s for %s", formatTime(e.firstDelete), formatSpan(e.lastChange.Sub(e.firstDelete)))
 	switch {
+	case e.resumedAt != 0:
+		text += ", then it stopped, and began again at " + formatTime(e.resumedAt)
 	case e.stillGoing(c.now):
 		text += ", and it was still going at the end"
 	// An outside event came after the last delete, and may have ended the spin.

@@ -172,6 +172,10 @@ func (x *noSpin) ensureState(place int32) *spinState {
 // separately the deletes that were not caused by the answer to the row's create.
 func (p *spinState) recordDelete(c *Checker, s sim.Stamp, t *view.Term) {
 	current := &p.current
+	if current.hasPaused(s.At) { // The cycles still count as a series, so this does not change the verdict.
+		current.resumedAt = s.At
+		p.keepIfWorst()
+	}
 	if current.deletes == 0 {
 		current.firstDelete = s.At
 		current.undo = c.undoEvidence(s, t, verdict.RowDeleted) // the steps that created and deleted the row
@@ -196,13 +200,17 @@ func (c *Checker) undoEvidence(s sim.Stamp, t *view.Term, how verdict.Departure)
 	}
 }
 
-// endEpisode ends an episode and keeps it if it is the worst of the terminator.
+// endEpisode ends an episode and its series of cycles, and keeps it if it is the worst of the terminator.
 func (p *spinState) endEpisode() {
+	p.keepIfWorst()
+	p.cycles, p.viaTicker = 0, false
+}
+
+func (p *spinState) keepIfWorst() {
 	if p.current.worseThan(&p.worstEnded) {
 		p.worstEnded = p.current
 	}
 	p.current = episode{}
-	p.cycles, p.viaTicker = 0, false
 }
 
 // proves reports whether the cycles in a row are enough.
@@ -218,8 +226,8 @@ func (p *spinState) proves(cycles uint64) bool {
 // whether the cycles are slowing down.
 func (p *spinState) recordCreate(at sim.Time) {
 	series := &p.current
-	// A series begins with its first delete.
-	if series.deletes == 0 {
+	// A series begins with its first delete, and a create after a long pause belongs to the next.
+	if series.deletes == 0 || series.hasPaused(at) {
 		return
 	}
 	series.creates++

@@ -256,10 +256,12 @@ func (x *noStorm) lateVerdict(c *Checker, report *Report, lastRequest sim.Time, 
 		if m.afterDeadline.place == noPlace {
 			v.Subject = c.sender(i)
 		}
-		kind := request(i % int(routerRequestKinds))
-		v.Text = fmt.Sprintf("%s sent %d %s requests more than %s after the last outside event, the first at %s and the "+
-			"newest at %s", c.nodeName(m.afterDeadline.node), m.afterDeadline.count, kind,
-			formatSpan(report.Bound.Length), formatTime(m.afterDeadline.at), formatTime(m.lastAt))
+		kind, when := request(i%int(routerRequestKinds)), "at "+formatTime(m.afterDeadline.at)
+		if m.afterDeadline.count > 1 {
+			when = "the first " + when + " and the newest at " + formatTime(m.lastAt)
+		}
+		v.Text = fmt.Sprintf("%s sent %s more than %s after the last outside event, %s", c.nodeName(m.afterDeadline.node),
+			count(m.afterDeadline.count, kind.String()+" request"), formatSpan(report.Bound.Length), when)
 		return withBound(&report.Bound, v)
 	}
 	quietFor := c.quietFor()

@@ -62,6 +62,10 @@ type HostingFinding struct {
 // built-in scenarios and scenarios generated from seeds. Findings are shrunk, saved, printed and accepted as in
 // simtest.Test. The flags -gyre.seed and -gyre.seeds override h, and skip the built-in scenarios.
 //
+// The release's documented bugs are known, if its own registry violates the same property in the same scenario and the
+// fix of the bug removes the violation. The test also fails if the registry repeats requests or deletes terminators far
+// more often than the release's own, even if it stops in time for every property.
+//
 // A scenario that reaches a limit, or leaves a property without a verdict, fails the test too, unless -gyre.accept has
 // waived that.
 func TestHosting(t testing.TB, h Hosting, maker router.Maker) {
@@ -95,14 +99,14 @@ func RunHosting(h Hosting, maker router.Maker) (*HostingReport, error) {
 	}
 	report := &HostingReport{}
 	for p, seed := range search.scenarios() {
-		out, err := search.run(p, report)
+		r, err := search.run(p, report)
 		if err != nil {
 			return report, err
 		}
-		if violated := search.untolerated(out); len(violated) > 0 {
-			report.Finding = &HostingFinding{Bucket: out.Explain(violated[0]).Buckets[0], Plan: out.Plan, Seed: seed}
-			report.Finding.shrink(search.options, search.Budget)
-			return report, report.Finding.trace(search.options)
+		if findings := r.findings(seed); len(findings) > 0 {
+			report.Finding = &findings[0]
+			search.shrink(report.Finding)
+			return report, search.describe(report.Finding)
 		}
 	}
 	return report, nil
@@ -122,7 +126,7 @@ func newHostingSearch(h Hosting, maker router.Maker) (*hostingSearch, error) {
 	if !ok {
 		return nil, fmt.Errorf("hosting: there is no release %q (gyre list algorithms has them)", h.Release)
 	}
-	s := &hostingSearch{Hosting: h, options: play.Options{Algorithm: a, Registry: maker}}
+	s := &hostingSearch{Hosting: h, options: play.Options{Algorithm: a, Registry: maker, Lean: true, Hush: true}}
 	for _, f := range scenarios.Builtin() {
 		p, err := plan.Parse(f.Name, f.Text)
 		if err != nil {
@@ -154,41 +158,49 @@ func (s *hostingSearch) scenarios() iter.Seq2[*plan.Plan, sim.Seed] {
 }
 
 // run runs one of the scenarios, and counts it in r.
-func (s *hostingSearch) run(p *plan.Plan, r *HostingReport) (*play.Outcome, error) {
+func (s *hostingSearch) run(p *plan.Plan, report *HostingReport) (*review, error) {
 	if slices.Contains(s.builtin, p) {
-		r.Scenarios++
+		report.Scenarios++
 	} else {
-		r.Seeds++
+		report.Seeds++
 	}
-	out, err := play.Run(p, s.options)
+	r, err := s.review(p)
 	if err == nil {
-		r.Events += out.Events
+		report.Events += r.Events
 	}
-	return out, err
+	return r, err
 }
 
-// untolerated returns the properties that an outcome violates and that are not tolerated.
-func (s *hostingSearch) untolerated(o *play.Outcome) []string {
-	return slices.DeleteFunc(o.Violated(), func(property string) bool { return slices.Contains(s.Tolerate, property) })
-}
-
-// shrink reduces the failing scenario to a minimal one, using at most budget runs.
-func (f *HostingFinding) shrink(o play.Options, budget int) {
-	f.From = len(f.Plan.Steps)
-	small, _, err := shrink.Plan(f.Plan, shrink.Options{Options: o, Bucket: f.Bucket, Budget: budget})
-	if err == nil { // otherwise keep the plan as it is
+// shrink reduces the scenario of f to a minimal one in which the registry is still to blame.
+func (s *hostingSearch) shrink(f *HostingFinding) {
+	isOwn := func(o *play.Outcome) bool {
+		r, err := s.review(o.Plan)
+		if err != nil {
+			return false
+		}
+		_, ok := r.find(f.Bucket)
+		return ok
+	}
+	options := shrink.Options{Options: s.options, Bucket: f.Bucket, Budget: s.Budget, Keep: isOwn}
+	options.OnlyKeep = excessOf(f.Bucket) != ""
+	if small, _, err := shrink.Plan(f.Plan, options); err == nil { // otherwise keep the plan as it is
 		f.Plan = small
 	}
 }
 
-// trace reruns the failing scenario to fill in the checker's explanation and the trace.
-func (f *HostingFinding) trace(o play.Options) error {
-	out, err := play.Run(f.Plan, o)
+// describe reruns the scenario of f to fill in its text and its trace.
+func (s *hostingSearch) describe(f *HostingFinding) error {
+	r, err := s.review(f.Plan)
 	if err != nil {
 		return err
 	}
-	f.Text = out.Explain(f.Bucket.Property).Why(f.Bucket.Property)
-	f.Trace, _, err = corpus.Trace(out, f.Bucket.Property, o)
+	property := f.Bucket.Property
+	if own, ok := r.find(f.Bucket); ok && own.excess != "" {
+		f.Text, property = own.text, own.excess
+	} else if excessOf(f.Bucket) == "" {
+		f.Text = r.Explain(property).Why(property)
+	}
+	f.Trace, _, err = corpus.Trace(r.Outcome, property, s.options)
 	return err
 }
 

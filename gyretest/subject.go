@@ -49,10 +49,10 @@ func (s *hostingSubject) Replay(_ context.Context, saved *hostingCase) hostingRe
 	if err := saved.Plan.Plays(s.options.Algorithm); err != nil {
 		return hostingResult{Doubt: err.Error()}
 	}
-	out, err := play.Run(saved.Plan, s.options)
+	out, err := s.review(saved.Plan)
 	r := s.result(saved.Plan.Name, 0, out, err)
 	if r.Doubt == "" {
-		r.Doubt, r.Evidence = doubt(out, saved.cause), "its property holds"
+		r.Doubt, r.Evidence = doubt(out.Outcome, saved.cause), "its property holds"
 	}
 	return r
 }
@@ -66,7 +66,7 @@ func (s *hostingSubject) Around(_ context.Context, saved *hostingCase) campaign.
 	return campaign.Round[*hostingCase]{Count: variantsPerFinding, Run: func(n uint64) hostingResult {
 		variant := saved.Plan.Clone()
 		variant.Seed, variant.Steps = sim.Seed(rng.Below(1_000_000)), intest.VarySteps(&rng, variant.Steps, 0)
-		out, err := play.Run(variant, s.options)
+		out, err := s.review(variant)
 		return s.result(fmt.Sprintf("%s-variant-%d", saved.Plan.Name, n+1), 0, out, err)
 	}}
 }
@@ -90,12 +90,21 @@ func (s *hostingSubject) search(p *plan.Plan, seed sim.Seed) hostingResult {
 	}
 	out, err := s.run(p, &s.report)
 	r := s.result(name, seed, out, err)
+	if err != nil {
+		return r
+	}
+	for _, bug := range out.known {
+		r.Failures = append(r.Failures, &hostingFailure{
+			Occurrence: bug.Occurrence(bug.Cause()), NeedsNoFile: true,
+			Case: &hostingCase{HostingFinding: HostingFinding{Bucket: out.Explain(bug.Property).Buckets[0], Plan: p, Seed: seed}},
+		})
+	}
 	if r.Doubt != "" || len(s.unjudged(name, out)) == 0 {
 		return r
 	}
 	longer := p.Clone()
 	longer.Settle = 2 * max(p.Settle, out.Report.Bound.Length)
-	out, err = play.Run(longer, s.options)
+	out, err = s.review(longer)
 	again := s.result(name, seed, out, err)
 	if again.Doubt == "" {
 		again.Problems = s.unjudged(name, out)
@@ -105,10 +114,10 @@ func (s *hostingSubject) search(p *plan.Plan, seed sim.Seed) hostingResult {
 }
 
 // unjudged returns a problem for each property on which the run of the named scenario has no verdict.
-func (s *hostingSubject) unjudged(name string, out *play.Outcome) (problems []campaign.Problem) {
+func (s *hostingSubject) unjudged(name string, out *review) (problems []campaign.Problem) {
 	for _, v := range out.Report.Verdicts {
 		// Without a quorum nothing can be written, so no registry could have converged.
-		excused := out.Fault != nil || v.Advisory || v.NoQuorum || slices.Contains(s.Tolerate, v.Property)
+		excused := out.Fault != nil || v.Advisory || v.NoQuorum || out.isLikeRelease || s.tolerates(v.Property)
 		if v.Status == verdict.Unknown && !excused {
 			problems = append(problems, campaign.Problem{
 				Outcome: cli.Inconclusive, Name: name, Detail: name + ", " + v.Property + ": " + v.Sentence().Brief(),
@@ -120,30 +129,26 @@ func (s *hostingSubject) unjudged(name string, out *play.Outcome) (problems []ca
 	return problems
 }
 
-// result converts what play.Run has returned for the named scenario. seed is the seed from which that was generated, or
+// result converts the review of the named scenario. seed is the seed from which that was generated, or
 // 0. The result has a Doubt if the run could not be completed.
-func (s *hostingSubject) result(name string, seed sim.Seed, out *play.Outcome, err error) (r hostingResult) {
+func (s *hostingSubject) result(name string, seed sim.Seed, out *review, err error) (r hostingResult) {
 	if err != nil {
 		return hostingResult{Doubt: err.Error(), Problems: []campaign.Problem{{
 			Outcome: cli.BadUsage, Name: name, Detail: err.Error(),
 			Reason: "they cannot be run", Remedy: "Choose a release that can run these scenarios.",
 		}}}
 	}
-	if out.Limit != nil {
+	if out.Limit != nil && out.isLikeRelease {
+		r.Doubt = "the run ended early"
+	} else if out.Limit != nil {
 		r.Doubt, r.Problems = "the run ended early", []campaign.Problem{{
 			Outcome: cli.Inconclusive, Name: name, Detail: out.Limit.Error(), Waiver: s.test.Waiver(name, "limit"),
 			Reason: "their runs reached a limit",
 			Remedy: "Look for a runaway loop in the registry, or run the test with -gyre.accept REASON.",
 		}}
 	}
-	violated := s.untolerated(out)
-	if len(violated) == 0 {
-		return r
-	}
-	// A bucket groups the violations of one property that look alike.
-	for _, bucket := range out.Explain(violated...).Buckets {
-		found := HostingFinding{Bucket: bucket, Plan: out.Plan, From: len(out.Plan.Steps), Seed: seed}
-		f := &hostingFailure{Occurrence: occurrence(bucket), Case: &hostingCase{HostingFinding: found}}
+	for _, found := range out.findings(seed) {
+		f := &hostingFailure{Occurrence: occurrence(found.Bucket), Case: &hostingCase{HostingFinding: found}}
 		f.Subject = s.test.Test
 		if seed != 0 {
 			f.Command = s.test.SeedCommand(seed)
@@ -157,11 +162,11 @@ func (s *hostingSubject) result(name string, seed sim.Seed, out *play.Outcome, e
 func (s *hostingSubject) HasCause(context.Context, *hostingFailure, finding.Cause) bool { return false }
 
 func (s *hostingSubject) Shrink(_ context.Context, f *hostingFailure, _ func()) {
-	f.Case.shrink(s.options, s.Budget)
+	s.shrink(&f.Case.HostingFinding)
 }
 
 func (s *hostingSubject) Explain(_ context.Context, f *hostingFailure) {
-	if err := f.Case.trace(s.options); err != nil {
+	if err := s.describe(&f.Case.HostingFinding); err != nil {
 		f.Case.Text += fmt.Sprintf(" (the rerun for the trace failed: %v)", err)
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"gyre/model/hosting"
 	"gyre/model/hosting/releases"
 	"gyre/scenarios/plan"
-	"gyre/scenarios/play"
 )
 
 // newSubject returns the subject of a test that runs one short scenario, with the given name and settle time.
@@ -49,7 +48,7 @@ func TestRunThatReachesALimitFailsUnlessItIsWaived(t *testing.T) {
 
 func TestScenarioThatIsTooShortForAVerdictGetsMoreTime(t *testing.T) {
 	s := newSubject(t, &intest.Options{}, "one", "20s")
-	out, err := play.Run(s.builtin[0], s.options)
+	out, err := s.review(s.builtin[0])
 	if err != nil || len(s.unjudged("one", out)) == 0 {
 		t.Fatalf("the scenario is long enough (%v)", err)
 	}

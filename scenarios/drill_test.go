@@ -11,6 +11,8 @@ import (
 	"gyre/internal/testkit/planted"
 	"gyre/internal/ziti/drill"
 	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/regression"
+	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
 )
 
@@ -41,13 +43,23 @@ func (s rapidSource) Some(most int, label string, draw func(drill.Source)) {
 	rapid.SliceOfN(one, 1, most).Draw(s.t, label)
 }
 
-// TestRapidNewestRelease runs drills on the newest release, with routers and programs as hosts. The command in
-// internal/ziti/mutants measures which mistakes it finds, and reads the first line of its failure.
+// TestRapidNewestRelease runs drills on the newest release, with routers and programs as hosts. It saves a failure in
+// the corpus as a regression test, in place of rapid's own file. The command in internal/ziti/mutants measures which
+// mistakes it finds, and reads the first line of its failure.
 func TestRapidNewestRelease(t *testing.T) {
 	planted.FixSeed(t)
 	plantest.Few(t, longtest.Or(200, 600))
 	release := plantest.Algorithm(t, "ziti-2.1.0")
 	checked := map[string]*drill.Failure{} // Most attempts at shrinking give a scenario that has run before.
+	planted.NoFailFile(t)
+	var smallest *drill.Drill // rapid runs that last
+	t.Cleanup(func() {
+		if smallest != nil {
+			saveTest(t, func(m *regression.Maker) (*corpusfile.Entry, error) {
+				return m.OfDrill(smallest, "go test, "+t.Name())
+			})
+		}
+	})
 	rapid.Check(t, func(t *rapid.T) {
 		d := drill.Draw(rapidSource{t})
 		text := d.Plan.String()
@@ -60,7 +72,8 @@ func TestRapidNewestRelease(t *testing.T) {
 			checked[text] = failure
 		}
 		if failure != nil {
-			t.Fatalf("%s, with %s\n%s\n%s", failure.Name, cli.Plural(len(d.Plan.Steps), "directive"), failure.Text, text)
+			smallest = d
+			t.Fatalf("%s, with %s", failure.Name, cli.Plural(len(d.Plan.Steps), "directive"))
 		}
 	})
 }

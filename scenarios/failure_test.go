@@ -6,12 +6,16 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/finding"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/attribution"
+	"gyre/internal/ziti/explanation"
 	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/regression"
+	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
-	"gyre/scenarios/shrink"
 	"gyre/sim"
 )
 
@@ -36,10 +40,6 @@ func dropDirectives(p *plan.Plan, fails func(p *plan.Plan) bool) *plan.Plan {
 // again repeats the original failure and may be empty. The other command repeats the smaller scenario.
 func shrinkAndReport(p *plan.Plan, o play.Options, again string, fails func(p *plan.Plan) bool) string {
 	small := dropDirectives(p, fails)
-	return formatFailure(p, small, o, again)
-}
-
-func formatFailure(p, small *plan.Plan, o play.Options, again string) string {
 	var b strings.Builder
 	if again != "" {
 		fmt.Fprintf(&b, "repeat: %s\n", again)
@@ -49,26 +49,55 @@ func formatFailure(p, small *plan.Plan, o play.Options, again string) string {
 	return b.String()
 }
 
+// saveTest saves a regression test that build returns, and fails the test with its description.
+func saveTest(t *testing.T, build func(*regression.Maker) (*corpusfile.Entry, error)) {
+	t.Helper()
+	maker, err := regression.NewMaker(corpusDir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	e, err := build(maker)
+	if err != nil {
+		t.Fatalf("the failure cannot be saved: %v", err)
+	}
+	if e.Algorithm == maker.Algorithm.Name {
+		maker.AddDifference(e)
+	}
+	path, err := regression.Save(*saveTo, e)
+	if err != nil {
+		t.Fatalf("%v\n%s", err, e)
+	}
+	reportFailures(t, explanation.OfEntry(e, path, finding.New))
+}
+
+// failIfNew saves and reports the first violation of the given properties in a run that no bug explains.
+func failIfNew(t *testing.T, o *play.Outcome, properties []string) {
+	t.Helper()
+	_, violations := attribution.Violations(o, properties, play.Run)
+	if i := slices.IndexFunc(violations, func(v attribution.Violation) bool { return !v.IsDocumented() }); i >= 0 {
+		saveTest(t, func(m *regression.Maker) (*corpusfile.Entry, error) {
+			return m.OfViolation(o.Plan, violations[i], "go test, "+t.Name())
+		})
+		t.FailNow()
+	}
+}
+
 // checkDeterministicRun runs a scenario twice and reports what no scenario may cause, whatever the algorithm does: a
-// failed assertion, or two runs that differ.
-func checkDeterministicRun(t *testing.T, p *plan.Plan, o play.Options, again string) {
+// failed assertion, or two runs that differ. It returns the run.
+func checkDeterministicRun(t *testing.T, p *plan.Plan, o play.Options, again string) *play.Outcome {
 	t.Helper()
 	one, err := play.Run(p, o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if one.Fault != nil {
-		b := play.Buckets(one)[0]
-		small, _, err := shrink.Plan(p, shrink.Options{Options: o, Bucket: b, Budget: 300})
-		if err != nil {
-			small = p
-		}
-		t.Fatalf("%s, step %d: %s\n%s", o.Algorithm.Name, one.Events, one.Fault.Text, formatFailure(p, small, o, again))
+		failIfNew(t, one, one.Violated())
 	}
 	if two, err := play.Run(p, o); err != nil || two.Digest != one.Digest {
 		t.Fatalf("%s: nondeterminism: digests %016x and %016x (%v)\n%s", o.Algorithm.Name, one.Digest, two.Digest, err,
 			shrinkAndReport(p, o, again, func(p *plan.Plan) bool { return runsDiffer(p, o) }))
 	}
+	return one
 }
 
 func runsDiffer(p *plan.Plan, o play.Options) bool {
@@ -82,8 +111,8 @@ func smallPlans() generate.Config {
 	return generate.Config{Controllers: 3, Routers: 3, Services: 6, Cards: 6}
 }
 
-// FuzzSeed checks that no seed gives a scenario that fails an assertion, skips a directive, or runs differently the
-// second time.
+// FuzzSeed checks that no seed gives a scenario that fails an assertion, runs differently the second time, or has a
+// violation that would be new in a campaign. Like TestSeeds, it saves a failure in the corpus.
 func FuzzSeed(f *testing.F) {
 	for i, text := range longtest.Every(10, plantest.Texts(f)) {
 		if p, err := plan.Parse("seed", text); err == nil {
@@ -95,16 +124,15 @@ func FuzzSeed(f *testing.F) {
 		can := p.Algorithms() // the reference cannot run a scenario with several releases
 		o := play.Options{Algorithm: can[int(which)%len(can)], Events: 200_000}
 		again := fmt.Sprintf("go test ./scenarios -run 'TestSeedSmall$' -gyre.seed=%d -gyre.seeds=1", seed)
-		checkDeterministicRun(t, p, o, again)
+		if run := checkDeterministicRun(t, p, o, again); attribution.Covers(o.Algorithm) && run.Limit == nil {
+			failIfNew(t, run, run.Violated())
+		}
 	})
 }
 
 // TestSeedSmall is FuzzSeed for -gyre.seed, in every release.
 func TestSeedSmall(t *testing.T) {
-	first, err := sim.ParseSeed(*firstSeed)
-	if err != nil {
-		t.Fatalf("-gyre.seed: %v", err)
-	}
+	first := parseFirstSeed(t)
 	for i := range max(*seedCount, 1) {
 		seed := first + sim.Seed(i)
 		again := fmt.Sprintf("go test ./scenarios -run 'TestSeedSmall$' -gyre.seed=%s -gyre.seeds=1", seed)

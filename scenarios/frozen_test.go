@@ -4,12 +4,16 @@ import (
 	"crypto/sha256"
 	"flag"
 	"fmt"
+	"iter"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/decision"
+	"gyre/internal/ziti/plantest"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -26,11 +30,14 @@ var (
 // Whether clients waited too long is left out: that is for the checker to say, and no behaviour of the release.
 const frozenFile = "testdata/frozen.txt"
 
+// frozenRuns has the decisions of the same runs. They only serve to say where a run has changed.
+const frozenRuns = "testdata/frozen.runs.gz"
+
 // frozenPlans is the number of scenarios in frozenFile.
 const frozenPlans = 24
 
 // The model of a past release must not change by accident. Generated scenarios must be the same byte for byte, and each
-// release must do the same with them. To change one on purpose, use -update and explain the change in the commit.
+// release must do the same with them. To change one on purpose, run .ci/update and explain the change in the commit.
 //
 // To compare two revisions over many scenarios, write the runs of both to files and compare those:
 //
@@ -56,16 +63,15 @@ func TestReleasesAreFrozen(t *testing.T) {
 			got = append(got, frozenRun(t, p, a))
 		}
 	}
-	switch {
-	case *frozenOut != "":
-		err = os.WriteFile(*frozenOut, []byte(strings.Join(got, "\n")+"\n"), 0o644)
-	case *update:
-		err = os.WriteFile(frozenFile, []byte(strings.Join(got, "\n")+"\n"), 0o644)
+	if *frozenOut != "" {
+		writeLines(t, *frozenOut, got)
+		return
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	if *frozenOut != "" || *update {
+	changes := describeFrozenChanges(t, golden, got)
+	if *update {
+		fmt.Print(changes) // go test shows it with -v.
+		writeLines(t, frozenFile, got)
+		recordFrozenRuns(t, sim.Seed(seeds))
 		return
 	}
 	lines := 0
@@ -75,10 +81,84 @@ func TestReleasesAreFrozen(t *testing.T) {
 	if len(golden) != lines {
 		t.Fatalf("%s has %d lines, want %d: one for each scenario and each run", frozenFile, len(golden), lines)
 	}
-	for i := range min(len(got), lines) {
-		if got[i] != golden[i] {
-			t.Errorf("%s:%d:\n\twant %s\n\tgot  %s", frozenFile, i+1, golden[i], got[i])
+	if changes != "" {
+		t.Errorf("the model of a release has changed.\n%sIf that is intended, run .ci/update.", changes)
+	}
+}
+
+func writeLines(t *testing.T, path string, lines []string) {
+	t.Helper()
+	if err := os.WriteFile(path, []byte(strings.Join(lines, "\n")+"\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// describeFrozenChanges says which runs have other verdicts or another cost than they had, and where one of them first
+// differs. It returns "" if nothing has changed.
+func describeFrozenChanges(t *testing.T, golden, got []string) string {
+	var b strings.Builder
+	var changed []string
+	for i := range min(len(got), len(golden)) {
+		// A line has the scenario, the release, the digest, the number of events, and the verdicts.
+		was, is := strings.Fields(golden[i]), strings.Fields(got[i])
+		switch {
+		case golden[i] == got[i]:
+			continue
+		case len(was) < 4 || len(is) < 4 || !slices.Equal(was[:2], is[:2]):
+			fmt.Fprintf(&b, "line %d is %s, was %s\n", i+1, got[i], golden[i])
+			continue
+		case !slices.Equal(was[4:], is[4:]):
+			fmt.Fprintf(&b, "%s in %s: the verdicts are %v, were %v\n", is[0], is[1], is[4:], was[4:])
+		case was[3] != is[3]:
+			fmt.Fprintf(&b, "%s in %s: %s events, was %s, with the same verdicts\n", is[0], is[1], is[3], was[3])
+		default:
+			fmt.Fprintf(&b, "%s in %s: another run, with the same verdicts and as many events\n", is[0], is[1])
 		}
+		changed = append(changed, is[0]+" in "+is[1])
+	}
+	if changed == nil {
+		return b.String()
+	}
+	recorded, err := decision.Read(frozenRuns)
+	if err != nil {
+		return b.String() + err.Error() + "\n"
+	}
+	for name, run := range frozenDecisions(t, frozenPlans, changed) {
+		if d := recorded.Compare(name, run); d != nil {
+			return b.String() + "\n" + strings.Join(d.Lines(name), "\n") + "\n\n"
+		}
+	}
+	return b.String()
+}
+
+// frozenDecisions yields the decisions of the named runs of the first scenarios, or of all their runs if only is nil.
+func frozenDecisions(t *testing.T, seeds sim.Seed, only []string) iter.Seq2[string, []decision.Step] {
+	return func(yield func(string, []decision.Step) bool) {
+		for seed := range seeds {
+			p := generate.Plan(seed+1, frozenConfig(seed+1))
+			for _, a := range p.Algorithms() {
+				name, log := p.Name+" in "+a.Name, &decision.Log{}
+				if only != nil && !slices.Contains(only, name) {
+					continue
+				}
+				plantest.Play(t, p, a.Name, play.Options{
+					Observers: []sim.Observer[model.Msg]{log}, Enough: log.IsFull, NoChecks: true, NoDigest: true, Lean: true,
+				})
+				if !yield(name, log.Steps()) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func recordFrozenRuns(t *testing.T, seeds sim.Seed) {
+	var all decision.Archive
+	for name, run := range frozenDecisions(t, seeds, nil) {
+		all.Put(name, run)
+	}
+	if err := all.Write(frozenRuns); err != nil {
+		t.Fatal(err)
 	}
 }
 

@@ -42,10 +42,7 @@ func (k alarmFreeKind) plan(seed sim.Seed) *plan.Plan {
 // Nine in ten scenarios have up to three controllers, three routers and five services. The others are as large as
 // package generate makes them. Use -gyre.alarms for more scenarios.
 func TestNoFalseAlarm(t *testing.T) {
-	first, err := sim.ParseSeed(*firstSeed)
-	if err != nil {
-		t.Fatalf("-gyre.seed: %v", err)
-	}
+	first := parseFirstSeed(t)
 	if *alarmCount == 0 {
 		*alarmCount = longtest.Or[uint64](5, 300)
 	}

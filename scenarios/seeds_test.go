@@ -3,124 +3,96 @@ package scenarios_test
 import (
 	"cmp"
 	"flag"
-	"fmt"
-	"slices"
+	"path/filepath"
+	"runtime"
+	"strings"
 	"testing"
 
-	"gyre/checker/verdict"
-	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/attribution"
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/explanation"
+	"gyre/internal/ziti/fuzz"
+	"gyre/internal/ziti/plantest"
 	"gyre/model"
-	"gyre/scenarios/generate"
-	"gyre/scenarios/plan"
-	"gyre/scenarios/play"
-	"gyre/scenarios/shrink"
 	"gyre/sim"
 )
 
+// corpusDir is the corpus of the repository.
+const corpusDir = "../" + corpus.Dir
+
 var (
-	firstSeed = flag.String("gyre.seed", "1", "first seed of TestSeeds: decimal, 0x hex or a commit hash")
-	seedCount = flag.Uint64("gyre.seeds", 0, "how many seeds TestSeeds runs with every release (0: a sample)")
+	firstSeed = flag.String("gyre.seed", "", "first seed of TestSeeds: decimal, 0x hex or a commit hash")
+	seedCount = flag.Uint64("gyre.seeds", 0, "how many seeds TestSeeds runs (0: one with -gyre.seed, or else a sample)")
+	saveTo    = flag.String("gyre.corpus", corpusDir, "directory in which failures are saved as regression tests")
 )
 
-// TestSeeds runs generated scenarios with every release. No assertion may fail, no limit may be hit, no directive may
-// be skipped, every property must get a verdict, and a second run must be the same. As in a campaign with --known, the
-// newest release and the reference may have no new finding; TestReleasesAreFrozen guards the older releases. Use
-// -gyre.seeds for more scenarios, and -gyre.seed to reproduce one.
-func TestSeeds(t *testing.T) {
-	first, err := sim.ParseSeed(*firstSeed)
+func parseFirstSeed(t *testing.T) sim.Seed {
+	t.Helper()
+	first, err := sim.ParseSeed(cmp.Or(*firstSeed, "1"))
 	if err != nil {
 		t.Fatalf("-gyre.seed: %v", err)
 	}
-	known := loadCorpus(t)
-	d := &generate.Distribution{}
-	for i := range cmp.Or(*seedCount, longtest.Or[uint64](4, 40)) {
-		p := generate.Plan(first+sim.Seed(i), generate.Config{})
-		d.Add(p)
-		for _, a := range p.Algorithms() {
-			// The sample runs the older releases with one seed only.
-			if *seedCount > 0 || i == 0 || attribution.Covers(a) {
-				runSeed(t, p, a, known, i%4 == 0)
-			}
-		}
-	}
-	t.Logf("\n%s", d)
+	return first
 }
 
-func loadCorpus(t *testing.T) *corpus.Index {
-	t.Helper()
-	files, err := corpus.ReadAll([]string{"../" + corpus.Dir})
+// sampleSeeds is the number of seeds that TestSeeds runs without flags.
+const sampleSeeds = 64
+
+// TestSeeds is the campaign "gyre fuzz --known corpus --seeds A..B" on the newest release and the reference. It shrinks
+// and explains each new failure, and saves it in the corpus as a regression test.
+//
+//	go test ./scenarios -run TestSeeds -gyre.seed=47                  # one seed
+//	go test ./scenarios -run TestSeeds -gyre.seed=1 -gyre.seeds=2000  # a range
+//
+// A range that is asked for also checks the fixed scenarios of the baseline, which takes half a minute.
+func TestSeeds(t *testing.T) {
+	count := *seedCount
+	if count == 0 && *firstSeed == "" {
+		count = sampleSeeds
+	}
+	b, err := baseline.Read(filepath.Join(corpusDir, baseline.FileName))
 	if err != nil {
 		t.Fatal(err)
 	}
-	known := &corpus.Index{}
-	for _, f := range files {
-		known.Add(f)
-	}
-	return known
-}
-
-// newViolations returns the violations of a run that would fail a campaign.
-func newViolations(o *play.Outcome, known *corpus.Index) []attribution.Violation {
-	if o.Fault == nil && !attribution.Covers(o.Algorithm) {
-		return nil
-	}
-	_, violations := attribution.Violations(o, o.Violated(), play.Run)
-	return slices.DeleteFunc(violations, func(v attribution.Violation) bool {
-		_, isKnown := known.Lookup(v)
-		return isKnown
+	r, err := fuzz.Run(t.Context(), fuzz.Config{
+		Algorithms: []model.Algorithm{baseline.Newest(), plantest.Algorithm(t, "reference")},
+		First:      parseFirstSeed(t), Count: max(count, 1), Workers: runtime.GOMAXPROCS(0), Twice: true,
+		Known: []string{corpusDir}, Corpus: *saveTo, NoJournal: true, Baseline: b, OnlySearch: *seedCount <= 1,
+		Note: func(text string) { t.Log(text) },
 	})
-}
-
-// runSeed runs a generated scenario with one algorithm, and fails the test with a shrunk scenario if it hits a
-// limit, skips a directive or has a new finding. With twice it also checks that a second run is the same.
-func runSeed(t *testing.T, p *plan.Plan, a model.Algorithm, known *corpus.Index, twice bool) {
-	t.Helper()
-	options := play.Options{Algorithm: a}
-	o, err := play.Run(p, options)
 	if err != nil {
-		t.Fatal(err)
+		t.Error(err)
 	}
-	repeat := fmt.Sprintf("go test ./scenarios -run TestSeeds -gyre.seed=%s -gyre.seeds=1", p.Seed)
-	while := func(what func(o *play.Outcome) bool) string { // the smallest scenario for which that is still true
-		if t.Failed() {
-			return "repeat: " + repeat // which shrinks the scenario; here the first failure is enough
-		}
-		return shrinkAndReport(p, options, repeat, func(p *plan.Plan) bool {
-			o, err := play.Run(p, options)
-			return err == nil && what(o)
-		})
-	}
-	limited := func(o *play.Outcome) bool { return o.Limit != nil || len(o.Skipped) > 0 }
-	if limited(o) {
-		t.Errorf("seed %s, %s: limit %v, skipped %v\n%s", p.Seed, a.Name, o.Limit, o.Skipped, while(limited))
-	}
-	for _, v := range newViolations(o, known) {
-		b := v.Bucket
-		if t.Failed() {
-			t.Errorf("seed %s: %s\n%s\nrepeat: %s", p.Seed, b, o.Why(b.Property), repeat)
-			continue
-		}
-		small, _, err := shrink.Plan(p, shrink.Options{
-			Options: options, Bucket: b, Budget: 300, Keep: attribution.SameCause(b.Property, play.Run),
-		})
-		if err != nil {
-			small = p
-		}
-		t.Errorf("seed %s: %s\n%s\n%s", p.Seed, b, o.Why(b.Property), formatFailure(p, small, options, repeat))
-	}
-	for i := range o.Report.Verdicts {
-		if v := &o.Report.Verdicts[i]; v.Status == verdict.Unknown && !limited(o) {
-			unknown := func(o *play.Outcome) bool { return o.Report.Verdict(v.Property).Status == verdict.Unknown }
-			t.Errorf("seed %s, %s: %s is unknown: %s\n%s", p.Seed, a.Name, v.Property, v.Text, while(unknown))
-		}
-	}
-	if !twice {
+	if r == nil {
 		return
 	}
-	if again, err := play.Run(p, options); err != nil || again.Digest != o.Digest || again.Events != o.Events {
-		t.Errorf("seed %s, %s: digest %x after %d events, then %x after %d (%v)\n%s", p.Seed, a.Name, o.Digest, o.Events,
-			again.Digest, again.Events, err, shrinkAndReport(p, options, repeat, func(p *plan.Plan) bool { return runsDiffer(p, options) }))
+	t.Logf("%s, %s: %s", cli.Plural(int(r.Seeds), "seed"), cli.Plural(int(r.Plays), "run"), finding.Count(r.Verdict.Findings))
+	if failures := r.Failures(); len(failures) > 0 {
+		reportFailures(t, failures...)
+	} else if outcome := r.Verdict.Outcome(); outcome != cli.Holds {
+		t.Errorf("the campaign has ended as %s\n%s", outcome, campaign.Summary(r.Verdict.Problems, cli.PageWidth))
 	}
+}
+
+// reportFailures fails the test with a description of saved failures. Paths and commands are for the root of the
+// repository.
+func reportFailures(t *testing.T, failures ...*explanation.Failure) {
+	t.Helper()
+	for _, f := range failures {
+		if f.File == "" {
+			continue
+		}
+		if filepath.Dir(f.File) == filepath.Clean(corpusDir) {
+			f.File = strings.TrimPrefix(filepath.ToSlash(f.File), "../")
+			f.Command = corpus.TestCommand(f.File)
+		} else if path, err := filepath.Abs(f.File); err == nil {
+			f.File, f.Command = path, "go run ./cmd/gyre replay "+cli.Quote(path)
+		}
+		f.Notes = append(f.Notes, "It is saved as "+f.File+".")
+	}
+	const goTestIndent = 8
+	t.Error("\n" + strings.TrimSpace(explanation.Text(explanation.Group(failures), cli.PageWidth-goTestIndent, false, false)))
 }

@@ -112,6 +112,7 @@ type Outbox[M Canonical] struct {
 	rooms      Rooms
 	conn       ConnID // the connection of the newest Send of this step
 	sentOnConn int    // how many sends of this step went there
+	tracer     EffectTracer
 }
 
 // NewOutbox returns an empty outbox. With nil rooms every send queue is endless, which suits unit tests.
@@ -128,10 +129,13 @@ func (o *Outbox[M]) Reset() {
 }
 
 // Put adds an effect as it is. It lets a wrapper around a node forward, drop or reorder effects.
-func (o *Outbox[M]) Put(e Effect[M]) { o.effects = append(o.effects, e) }
+func (o *Outbox[M]) Put(e Effect[M]) { *o.next(e.Kind) = e }
 
 // next returns a fresh effect of the given kind at the end of the list.
 func (o *Outbox[M]) next(kind EffectKind) *Effect[M] {
+	if o.tracer != nil {
+		o.tracer.Requested()
+	}
 	n := len(o.effects)
 	if n == cap(o.effects) {
 		o.effects = slices.Grow(o.effects, 1)

@@ -33,6 +33,12 @@ type Observer[M Canonical] interface {
 	Event(at Time, e Outside)
 }
 
+// An EffectTracer is an observer that finds out which code asks for each effect. A world has at most one.
+type EffectTracer interface {
+	// Requested is called on the stack of the node, once for each effect of a step and in the same order.
+	Requested()
+}
+
 // observers are those of a world, in the order in which they were added.
 type observers[M Canonical] struct {
 	all     []Observer[M]
@@ -54,6 +60,9 @@ func (w *World[M]) Observe(o Observer[M]) { w.ObserveOnly(o, Interest{}) }
 func (w *World[M]) ObserveOnly(o Observer[M], interest Interest) {
 	lists := &w.observers
 	lists.all = append(lists.all, o)
+	if tracer, ok := o.(EffectTracer); ok {
+		w.out.tracer = tracer
+	}
 	for kind := range lists.inputs {
 		if len(interest.Inputs) == 0 || slices.Contains(interest.Inputs, InputKind(kind)) {
 			lists.inputs[kind] = append(lists.inputs[kind], o)

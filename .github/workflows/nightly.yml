@@ -1,7 +1,8 @@
-# A campaign every night. Red if the corpus does not have what was found, until it is fixed. By default one machine runs
-# for twenty minutes, which is some 900 minutes a month. For more, set the repository's variables GYRE_SHARDS, as in
-# [1,2,3,4,5,6,7,8], and GYRE_FOR, as in 4h. With the variable GYRE_ISSUES, true, a night that finds something files an
-# issue, unless its last one is open. An alert closes with the first night that no longer has the failure.
+# A campaign every night. What it finds keeps it red until that is fixed or accepted, also once its file is in the
+# corpus. By default one machine runs for twenty minutes, which is some 900 minutes a month. For more, set the
+# repository's variables GYRE_SHARDS, as in [1,2,3,4,5,6,7,8], and GYRE_FOR, as in 4h. With the variable GYRE_ISSUES,
+# true, a night that finds something files an issue, unless its last one is open. An alert closes with the first night
+# that no longer has the failure.
 name: nightly
 
 on:

@@ -1,4 +1,4 @@
-# Once a week: the findings of the last night go into the corpus, what adds nothing goes out, and people decide.
+# Once a week, a pull request adds the findings of the last night to the corpus and removes files that add nothing.
 # It needs the setting "Allow GitHub Actions to create and approve pull requests" (Actions, General).
 name: prune
 
@@ -37,7 +37,7 @@ jobs:
             gh run download "$run" --name nightly --dir nights || echo "that night has no findings to download"
           fi
       - name: Prune
-        run: .ci/campaign prune nights
+        run: .ci/campaign prune nights || [ $? -eq 1 ] # The pull request shows the regression tests that fail.
       - name: Pull request
         run: |
           git add corpus
@@ -52,7 +52,7 @@ jobs:
           git commit -m "corpus: what the nights found, without what adds nothing"
           git push origin "$branch"
           {
-            echo "Each new file needs its row in corpus/README.md before the tests pass: say what it is and where it comes from."
+            echo "Each new file is a regression test, and fails until its bug is fixed or accepted (gyre replay --accept REASON FILE)."
             echo
             head -c 60000 campaign/summary.md
           } >body.md

@@ -34,14 +34,14 @@ const (
 
 // actWords are the acts as part of a sentence. Acts without words are not reported.
 var actWords = [...]string{ //tidy:ok constant table
-	actAskedCreate: "asked to create", actAskedRemove: "asked to remove", actCreateConfirmed: "learned of the create of",
-	actRemoveConfirmed: "learned of the end of", actRefused: "refused", actQueued: "queued the delete of",
+	actAskedCreate: "asked to create", actAskedRemove: "asked to remove", actCreateConfirmed: "heard of the create of",
+	actRemoveConfirmed: "heard of the delete of", actRefused: "refused", actQueued: "queued the delete of",
 	actGaveUp:       "gave up",
-	actEstablishing: "took up", actEstablished: "took for established", actDeleting: "set out to delete",
-	actDropped: "dropped its entry", actDied: "died with", actCreated: "applied the create of",
+	actEstablishing: "began to create", actEstablished: "finished creating", actDeleting: "began to delete",
+	actDropped: "forgot", actDied: "crashed while it hosted", actCreated: "applied the create of",
 	actDeleted: "applied the delete of", actOperatorDeleted: "applied the operator's delete of",
-	actValidationDeleted: "applied the delete after a validation of", actWanted: "made it wanted",
-	actUnwanted: "made it unwanted",
+	actValidationDeleted: "applied the delete after a validation of", actWanted: "called for the terminator",
+	actUnwanted: "withdrew the terminator",
 	actOutside:  "",
 }
 

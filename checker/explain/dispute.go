@@ -2,7 +2,6 @@ package explain
 
 import (
 	"cmp"
-	"fmt"
 
 	"gyre/checker/verdict"
 	"gyre/model"
@@ -222,18 +221,17 @@ func (r *Recording) describeAct(spinCycle *cycle, a *act) verdict.Deed {
 	case model.ValidateReply:
 		return verdict.Deed{What: "answered the validation", Aside: true}
 	case model.SessionRemoved:
-		return verdict.Deed{What: "told that sessions are gone"}
+		return verdict.Deed{What: "announced that sessions had ended"}
 	case model.NoteSession:
-		return verdict.Deed{What: "took its session for removed", Plain: "believed that its session had ended"}
+		return verdict.Deed{What: "believed that its session had ended"}
 	case model.NoteValidation:
 		return verdict.Deed{What: "found", Term: id, Rest: " not hosted and queued its delete"}
 	case model.NoteState:
-		state := fmt.Sprintf(" %s (%s)", a.state, a.code)
 		// If each cycle has the same terminator, there is no need to name it.
 		if previous := spinCycle.Row; previous == spinCycle.Term {
-			return verdict.Deed{What: "made it" + state, Aside: true}
+			return verdict.Deed{What: actWords[stateActs[a.state]] + " it", Aside: true}
 		}
-		return verdict.Deed{What: "made", Term: id, Rest: state}
+		return verdict.Deed{What: actWords[stateActs[a.state]], Term: id}
 	case model.NoteApplied:
 		d := verdict.Deed{What: "applied the delete of", Term: id, Index: uint64(a.index)}
 		if a.entry.Verb == model.CreateTerm {

@@ -41,12 +41,12 @@ func (r *Recording) eventText(e *outside) string {
 	return text
 }
 
-// actText says who did what to which terminator, such as "rtr1 dropped its entry rtr1#1". A refusal includes its
+// actText says who did what to which terminator, such as "rtr1 forgot rtr1#1". A refusal includes its
 // code.
 func (r *Recording) actText(a *act) string {
 	text := r.node(a.node) + " " + actWords[a.action]
 	if a.action == actWanted || a.action == actUnwanted {
-		text = "policy " + actWords[a.action]
+		text = "a policy " + actWords[a.action]
 	}
 	if a.term != 0 {
 		text += " " + r.term(a.term)
@@ -84,6 +84,9 @@ func (r *Recording) linkText(l *link) string {
 		return trigger
 	}
 	text := trigger + ": " + actWords[l.action]
+	if l.action == actWanted || l.action == actUnwanted {
+		text = trigger + ": a policy " + actWords[l.action]
+	}
 	if l.term != 0 {
 		text += " " + r.term(l.term)
 	}

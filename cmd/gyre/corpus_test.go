@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	"gyre/internal/display"
-	"gyre/internal/parallel"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/replay"
@@ -26,31 +25,6 @@ const (
 	corpusDir = "../../corpus"
 	spinFile  = "ziti-1.0.0-no-spin-reconnect.trace"
 )
-
-// TestCorpus replays the files of the corpus. Each must violate the recorded property, with the same evidence and
-// digest. The sample is every third file. With -update, drifted files are updated and no others.
-func TestCorpus(t *testing.T) {
-	files, err := corpus.Find([]string{corpusDir})
-	if err != nil || len(files) == 0 {
-		t.Fatal(len(files), err)
-	}
-	if !*update {
-		files = longtest.Every(6, files)
-	}
-	options := replay.Options{Update: *update}
-	for r := range parallel.Each(len(files), func(i int) replay.File { return replay.Run(files[i], options) }) {
-		if r.Status != replay.AsRecorded && r.Status != replay.Updated || r.Status == replay.AsRecorded && len(r.Text) > 0 {
-			t.Errorf("%s: %s\n  %s", r.File, r.Status, strings.Join(r.Text, "\n  "))
-		}
-		e, err := corpus.Read(r.File)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !strings.HasPrefix(filepath.Base(r.File), e.Algorithm+"-"+e.Property+"-") {
-			t.Errorf("%s is of %s", r.File, e.Bucket())
-		}
-	}
-}
 
 // TestCorpusCoversScenarios: every violation that a built-in scenario expects has a file in the corpus.
 func TestCorpusCoversScenarios(t *testing.T) {
@@ -74,7 +48,7 @@ func TestCorpusCoversScenarios(t *testing.T) {
 	}
 }
 
-// entries returns the entries of the corpus by file name.
+// entries returns the recordings of the corpus by file name.
 func entries(t *testing.T) map[string]*corpusfile.Entry {
 	files, err := corpus.Find([]string{corpusDir})
 	if err != nil {
@@ -86,12 +60,14 @@ func entries(t *testing.T) map[string]*corpusfile.Entry {
 		if err != nil {
 			t.Fatal(err)
 		}
-		all[filepath.Base(f)] = e
+		if !e.IsTest() {
+			all[filepath.Base(f)] = e
+		}
 	}
 	return all
 }
 
-// TestTrackRecord: the track record has a row for each file of the corpus, which agrees with the header of the file.
+// TestTrackRecord: the track record has a row for each recording of the corpus, which agrees with the header of the file.
 func TestTrackRecord(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join(corpusDir, "README.md"))
 	if err != nil {

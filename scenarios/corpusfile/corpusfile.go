@@ -1,5 +1,6 @@
 // Package corpusfile is the file format for a saved failure: a header that says what is violated, the scenario, and the
-// lines of the trace around the violation. Package internal/ziti/corpus manages the directory of such files.
+// lines of the trace around the violation. A file is either a recording, which must go on showing its bug, or a
+// regression test, which must pass. Package internal/ziti/corpus manages the directory of such files.
 package corpusfile
 
 import (
@@ -13,11 +14,16 @@ import (
 	"gyre/scenarios/play"
 )
 
-// Version is the format of corpus files that this code writes. It reads this format and all earlier ones.
-const Version = 1
+// The formats of corpus files.
+const (
+	// Version is the format of recordings. A recording shows a bug that is known, such as one of an old release.
+	Version = 1
+	// TestVersion is the format of regression tests. A regression test fails for as long as its bug exists.
+	TestVersion = 2
+)
 
-// Entry is a file of the corpus: a failure with a shrunk scenario. A replay must violate Property again. A different
-// digest is only a warning, and the trace is for people.
+// Entry is a file of the corpus: a failure with a shrunk scenario. The replay of a recording must violate Property
+// again, and that of a regression test must not. The trace is for people.
 type Entry struct {
 	Name      string // of the file, without directory and extension
 	Version   int    // of the format
@@ -37,13 +43,27 @@ type Entry struct {
 	// Notes are the lines that are not part of the format: a title, comments, and the record of the finding's cause and
 	// acceptance. They may stand above, in or below the entry, and are written above it.
 	Notes []string
+
+	// The rest is only for regression tests, and may be empty.
+
+	// Limits says what the run must keep to, if the checker's properties are not what it has failed. Property then names
+	// the limit or the cost that it has exceeded.
+	Limits string
+	// Difference describes the first decision in which the model differed from a recorded run when the file was saved,
+	// and Site names the function that made it.
+	Difference []string
+	Site       string
 }
+
+// IsTest reports whether the entry is a regression test, and not a recording.
+func (e *Entry) IsTest() bool { return e.Version == TestVersion }
 
 // Lines of a corpus file that separate its sections. The last one shows that the file is complete.
 const (
 	corpusMagic = "gyre corpus "
 	markPlan    = "-- plan --"
 	markTrace   = "-- trace --"
+	markDiffers = "-- difference --"
 	markEnd     = "-- end --"
 )
 
@@ -127,6 +147,9 @@ func (e *Entry) String() string {
 		b.WriteString(note + "\n")
 	}
 	fmt.Fprintf(&b, "%s%d\n", corpusMagic, e.Version)
+	if e.IsTest() {
+		fmt.Fprintf(&b, "%-*s%s\n", keyWidth, kindKey, kindTest)
+	}
 	for _, f := range e.headerFields() {
 		lines := wrapWords(*f.value, textMax-keyWidth)
 		if !f.multiline {
@@ -146,11 +169,18 @@ func (e *Entry) String() string {
 	for _, line := range e.Trace {
 		b.WriteString(strings.TrimRight(line, " \t\r\n") + "\n")
 	}
+	if e.IsTest() && len(e.Difference) > 0 {
+		b.WriteString(markDiffers + "\n" + strings.Join(e.Difference, "\n") + "\n")
+	}
 	b.WriteString(markEnd + "\n")
 	return b.String()
 }
 
-const digestKey = "digest"
+const (
+	digestKey = "digest"
+	kindKey   = "kind"
+	kindTest  = "regression test"
+)
 
 // field is a key of the header with a text as its value.
 type field struct {
@@ -163,16 +193,20 @@ type field struct {
 // headerFields returns the text fields of a corpus file's header in file order. The digest is a number, so
 // callers handle it separately, after "class".
 func (e *Entry) headerFields() []field {
-	return []field{
+	fields := []field{
 		{key: "algorithm", value: &e.Algorithm, required: true},
 		{key: "bugs", value: &e.Bugs},
 		{key: "seed", value: &e.Seed, required: true},
 		{key: "violates", value: &e.Property, required: true},
-		{key: "rung", value: &e.Rung, required: e.Property != verdict.Fault},
+		{key: "rung", value: &e.Rung, required: e.Property != verdict.Fault && e.Limits == ""},
 		{key: "class", value: &e.Class},
 		{key: "found", value: &e.Found, required: true, multiline: true},
 		{key: "why", value: &e.Why, multiline: true},
 	}
+	if e.IsTest() {
+		fields = append(fields, field{key: "limits", value: &e.Limits, multiline: true}, field{key: "site", value: &e.Site})
+	}
+	return fields
 }
 
 // textMax is how long a line of prose may be.

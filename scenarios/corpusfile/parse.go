@@ -148,10 +148,10 @@ func (r *entryReader) readMagic() error {
 	switch {
 	case !ok || err != nil || version < 1:
 		return r.errorf(r.firstLine, "it is no corpus file: the first line of one is %s%d", corpusMagic, Version)
-	case version > Version:
+	case version > TestVersion:
 		return r.errorf(r.firstLine,
 			"it has format %d, which is newer than this gyre, which reads up to %d: use a newer gyre",
-			version, Version)
+			version, TestVersion)
 	}
 	r.entry.Version, r.next = version, r.firstLine+1
 	// Keep any text that precedes the entry as its notes.
@@ -180,6 +180,9 @@ func (r *entryReader) checkEndMarker() error {
 // readHeader reads the key-value lines, which must come in the order of headerFields with the digest after class,
 // and checks that no required value is empty.
 func (r *entryReader) readHeader() error {
+	if err := r.readKind(); err != nil {
+		return err
+	}
 	lastLine := map[string]int{} // of each field
 	for _, f := range r.entry.headerFields() {
 		if err := r.readField(f.key, f.value, f.multiline); err != nil {
@@ -199,6 +202,21 @@ func (r *entryReader) readHeader() error {
 		}
 	}
 	return nil
+}
+
+// readKind reads the line with which a regression test says that it is one.
+func (r *entryReader) readKind() error {
+	if !r.entry.IsTest() {
+		return nil
+	}
+	const multiline = false
+	kind := ""
+	err := r.readField(kindKey, &kind, multiline)
+	if err == nil && kind != kindTest {
+		err = r.errorf(r.next-1, "kind: it is %q, want %q", kind, kindTest)
+	}
+	r.firstLine++ // The other fields are one line further down than in a recording.
+	return err
 }
 
 // readDigest reads the line with the hash of the recorded run, which has 16 hexadecimal digits.
@@ -229,8 +247,12 @@ func (r *entryReader) readField(key string, value *string, multiline bool) error
 		foundKey, rest = line[:blank], line[blank:]
 	}
 	if foundKey != key {
-		return r.errorf(min(r.next, len(r.lines)-1), "the key %s must come here, not %q (the order is: "+
-			"algorithm, bugs, seed, violates, rung, class, digest, found, why)", key, foundKey)
+		order := "algorithm, bugs, seed, violates, rung, class, digest, found, why"
+		if r.entry.IsTest() {
+			order = "kind, " + order + ", limits, site"
+		}
+		return r.errorf(min(r.next, len(r.lines)-1), "the key %s must come here, not %q (the order is: %s)", key, foundKey,
+			order)
 	}
 	r.next++
 	*value = oneLine(rest)
@@ -316,12 +338,16 @@ func findTimeline(lines []string) (steps []int, settle int) {
 	return steps, len(lines)
 }
 
-// readTrace reads the section of the trace, which is the rest.
+// readTrace reads the rest, which is the trace and, in a regression test, the difference.
 func (r *entryReader) readTrace() error {
 	if n := len(r.lines) - r.next; n > TraceMax {
 		return r.errorf(r.next+TraceMax, "the trace has %d lines, which are too many (at most %d)", n, TraceMax)
 	}
-	r.entry.Trace = append(r.entry.Trace, r.lines[r.next:]...)
+	lines := r.lines[r.next:]
+	if i := slices.Index(lines, markDiffers); i >= 0 && r.entry.IsTest() {
+		lines, r.entry.Difference = lines[:i], append(r.entry.Difference, lines[i+1:]...)
+	}
+	r.entry.Trace = append(r.entry.Trace, lines...)
 	return nil
 }
 
@@ -335,6 +361,9 @@ func (r *entryReader) validateHeader() error {
 	}
 	if seed := e.Plan.Seed.String(); e.Seed != seed {
 		return r.errorf(r.firstLine+seedLine, "seed: it says %s, and its plan %s", e.Seed, seed)
+	}
+	if e.Limits != "" { // Whoever checks the limits knows their names.
+		return nil
 	}
 	if err := checkProperty(e.Property); err != nil {
 		return r.errorf(r.firstLine+propertyLine, "violates: %v", err)

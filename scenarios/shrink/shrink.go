@@ -26,6 +26,8 @@ type Options struct {
 	// Keep, if it is not nil, is a further condition for a scenario that fails in the bucket. It is first shown the run
 	// of the original scenario, which it must accept.
 	Keep func(o *play.Outcome) bool
+	// OnlyKeep makes Keep the only condition, for a failure that violates no property.
+	OnlyKeep bool
 
 	// Progress is called with each new best scenario. Shrinking can continue from any of them.
 	Progress func(tried, kept int, p *plan.Plan)
@@ -138,7 +140,7 @@ func (s *shrinker) initialize(p *plan.Plan) error {
 	s.stats.Tried++
 	s.stats.Events += outcome.Events
 	// keeps applies the caller's own condition, Options.Keep.
-	if !play.Reproduces(outcome, s.options.Bucket) || !s.keeps(outcome) {
+	if !s.isInBucket(outcome) || !s.keeps(outcome) {
 		return fmt.Errorf("%s does not violate %q: there is nothing to shrink for (%s)", p.Name, s.options.Bucket,
 			verdict.ListBuckets(outcome.Explain().Buckets))
 	}
@@ -204,7 +206,7 @@ func (s *shrinker) stillFails(p *plan.Plan) (*plan.Plan, bool) {
 		return nil, false
 	}
 	// It must fail in the same way, pass with the comparison algorithm if there is one, and meet the caller's condition.
-	if !play.Reproduces(outcome, s.options.Bucket) || !s.passesWithBaseline(parsed, runOptions) || !s.keeps(outcome) {
+	if !s.isInBucket(outcome) || !s.passesWithBaseline(parsed, runOptions) || !s.keeps(outcome) {
 		return nil, false
 	}
 	s.recordBest(parsed, outcome)
@@ -234,6 +236,10 @@ func (s *shrinker) recordBest(p *plan.Plan, outcome *play.Outcome) {
 	if s.options.Progress != nil {
 		s.options.Progress(s.stats.Tried, s.stats.Kept, p)
 	}
+}
+
+func (s *shrinker) isInBucket(o *play.Outcome) bool {
+	return s.options.OnlyKeep || play.Reproduces(o, s.options.Bucket)
 }
 
 func (s *shrinker) keeps(o *play.Outcome) bool { return s.options.Keep == nil || s.options.Keep(o) }

@@ -102,6 +102,8 @@ type Report struct {
 	Command string      // the command line
 	Facts   [][2]string // figures, name and value
 	Cases   []Case
+	// Causes sums up the cases that fail, if several of them may have one cause. Reports for people begin with it.
+	Causes  []Cause
 	Rules   []Rule   // properties of this command's own
 	Notices []Notice // problems of the command itself
 	Start   time.Time
@@ -110,6 +112,13 @@ type Report struct {
 	Cause   *Place // the change that is to blame for what is new, if the caller knows it
 	Home    string // a file of the repository, such as the scenario, for alerts that have no file of their own
 	Tests   bool   // the cases are Go tests: the class of a bucket is the test, and its algorithm the package
+}
+
+// A Cause describes one or more cases that fail for the same reason.
+type Cause struct {
+	State finding.State
+	Title string
+	Text  string // laid out for a terminal
 }
 
 // Place is a line of a file.
@@ -211,6 +220,7 @@ func (r *Report) Merge(other *Report) {
 		r.Tests = other.Tests && (r.Tests || len(r.Cases) == 0)
 	}
 	r.Cases, r.Notices = append(r.Cases, other.Cases...), append(r.Notices, other.Notices...)
+	r.Causes = append(r.Causes, other.Causes...)
 	for _, rule := range other.Rules {
 		if !slices.Contains(r.Rules, rule) {
 			r.Rules = append(r.Rules, rule)

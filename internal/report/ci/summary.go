@@ -59,8 +59,17 @@ func Summary(r *Report) string {
 		}
 	}
 
+	for _, c := range r.Causes {
+		w.add(fmt.Sprintf("### %s: %s\n\n%s", c.State, escapeMarkdown(c.Title), codeBlock("text", truncate(c.Text, planMax))))
+	}
+	if r.Causes != nil {
+		w.add("<details><summary>Each finding</summary>\n\n")
+	}
 	writeProblems(w, r)
 	writeFailures(w, r)
+	if r.Causes != nil {
+		w.b.WriteString("</details>\n\n") // The limit leaves room for this.
+	}
 	writeTolerated(w, r)
 	writeIncomplete(w, r)
 	writeFacts(w, r)

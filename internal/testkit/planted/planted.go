@@ -50,6 +50,9 @@ func Shrunk(t *testing.T, property func(*rapid.T)) {
 // FixSeed makes rapid try the same examples in every run of the test, unless -rapid.seed asks for others.
 func FixSeed(t *testing.T) { setFlagIfDefault(t, "rapid.seed", "0", "1") }
 
+// NoFailFile keeps rapid from saving a failure of the test, for a test that saves it in another way.
+func NoFailFile(t *testing.T) { setFlagIfDefault(t, "rapid.nofailfile", "false", "true") }
+
 // setFlagIfDefault changes a flag for the duration of a test, unless the user has changed it.
 func setFlagIfDefault(t *testing.T, name, usual, value string) {
 	v := flag.Lookup(name).Value

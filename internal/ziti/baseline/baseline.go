@@ -42,6 +42,8 @@ type Entry struct {
 	Usual      map[string]int // for each cost, the most that is no sign
 	Seeds      Tally
 	Variations Tally
+
+	failedVariations []int // the numbers of those with a sign, in an entry that has just been recorded
 }
 
 // A Tally counts the runs that have each sign.

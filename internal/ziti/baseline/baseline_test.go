@@ -5,7 +5,6 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +13,7 @@ import (
 	"gyre/internal/parallel"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/decision"
 	"gyre/internal/ziti/plantest"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -52,14 +52,34 @@ func TestCommittedBaselineIsUpToDate(t *testing.T) {
 			t.Fatalf("%s is new or has changed: run gyre corpus baseline --missing", s.Name)
 		}
 	}
+	recorded, err := b.ReadRuns()
+	if recorded == nil {
+		t.Fatalf("the baseline has no recorded runs: run .ci/update (%v)", err)
+	}
+	now, runs, sample := &Baseline{}, &decision.Archive{}, []Scenario{}
 	for chunk := range slices.Chunk(all, longtest.OrAtNight(longtest.Or(96, 8), 1)) {
-		s := chunk[0]
+		s := chunk[len(chunk)-1] // The first scenarios are series of drills, which take longest.
 		e, err := meter.Record(s)
-		now, before := Baseline{Entries: []Entry{e}}, Baseline{Entries: []Entry{*b.Entry(s.Hash)}}
-		if err != nil || now.String() != before.String() {
-			t.Errorf("the model has changed: run gyre corpus baseline, and review the difference (%v)\n%+v\nwas\n%+v",
-				err, e, before.Entries[0])
+		if err != nil {
+			t.Fatal(err)
 		}
+		ofScenario, err := meter.RecordRuns(s, &e)
+		if err != nil {
+			t.Fatal(err)
+		}
+		now.Put(e)
+		runs.Take(ofScenario, "")
+		sample = append(sample, s)
+	}
+	isRecorded := func(e Entry) bool {
+		return (&Baseline{Entries: []Entry{e}}).String() == (&Baseline{Entries: []Entry{*b.Entry(e.Hash)}}).String()
+	}
+	differing := runs.Changed(recorded)
+	if len(differing) > 0 || slices.ContainsFunc(now.Entries, func(e Entry) bool { return !isRecorded(e) }) {
+		changes := now.ChangesSince(b)
+		t.Errorf("the model has changed. Of a sample of %d scenarios, %d changed in verdict or cost:\n%s\n\n%s\n\n"+
+			"If that is intended, run .ci/update and review the difference.", len(sample), len(changes),
+			strings.Join(changes, "\n"), strings.Join(meter.FirstChange(recorded, ShortestFirst(recorded, sample)).Lines(), "\n"))
 	}
 }
 
@@ -128,7 +148,7 @@ func TestRiseMustBeBothLargeAndSignificant(t *testing.T) {
 func TestOneViolationIsARiseIfNoNeighbourHasHadIt(t *testing.T) {
 	e := Entry{Seeds: Tally{Runs: 128}, Variations: Tally{Runs: 64, Hits: map[string]int{"agree": 1}}}
 	var s Sample
-	s.Add(plantest.Parse(t, "# idle\ncluster controllers=1 routers=1\nsettle 1s\n"), []string{"agree", "no-spin", undecided, "more-creates"})
+	s.Add(plantest.Parse(t, "# idle\ncluster controllers=1 routers=1\nsettle 1s\n"), []string{"agree", "no-spin", Undecided, "more-creates"})
 	if rises := e.seedRises(&s); len(rises) != 1 || rises[0].Sign != "no-spin" {
 		t.Errorf("%+v", rises)
 	}
@@ -157,24 +177,41 @@ func TestFalseAlarmsOfOneComparisonAreRare(t *testing.T) {
 	}
 }
 
-func TestRegressionSurvivesItsFile(t *testing.T) {
-	s := Sample{Group: Group{Scenario: "web", Varied: true}}
-	for range 30 {
-		s.Add(plantest.Parse(t, "# idle\ncluster controllers=1 routers=1\nseed 7\nsettle 1s\n"), []string{"more-creates"})
+func TestFileOfAnEarlierReleaseIsRead(t *testing.T) {
+	const counts = `# risen: {"algorithm":"new","scenario":"web","varied":true,"sign":"more-creates",` +
+		`"now":{"hits":30,"runs":30},"before":{"hits":0,"runs":30}}` + "\n"
+	const scenario = "# idle\ncluster controllers=1 routers=1\nseed 7\nsettle 1s\n"
+	r, err := ParseRegression("a"+Extension, counts+scenario)
+	if err != nil {
+		t.Fatal(err)
 	}
-	r := Regressions("new", s.Rises(Tally{Runs: 30}))[0]
-	r.File = filepath.Join(t.TempDir(), "a"+Extension)
-	for text, damaged := range map[string]bool{r.Encode(): false, r.Encode()[:30]: true, r.Example.String(): true} {
-		if err := os.WriteFile(r.File, []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
-		read, err := ReadRegression(r.File)
-		if (err != nil) != damaged || !damaged && (!reflect.DeepEqual(read.Finding(), r.Finding()) || read.Example.Seed != 7) {
-			t.Errorf("%v, %+v from:\n%s", err, read, text)
+	want := "variations of web: 30 of 30 runs, against 0 of 30 in the baseline"
+	if f := r.Finding(); f.Notes[0] != want || f.Cause != "new baseline more-creates" || r.Example.Seed != 7 {
+		t.Errorf("got %+v, want the note %q", f, want)
+	}
+	for _, damaged := range []string{counts[:30], scenario} {
+		if _, err := ParseRegression("a"+Extension, damaged); err == nil {
+			t.Errorf("no error for %q", damaged)
 		}
 	}
-	if want := "variations of web: 30 of 30 runs, against 0 of 30 in the baseline"; r.Finding().Notes[0] != want {
-		t.Errorf("got %q, want %q", r.Finding().Notes, want)
+}
+
+func TestThresholdIsTheMostThatIsNoRise(t *testing.T) {
+	r := Rise{Now: rate.Count{Hits: 32, Runs: 32}, Before: rate.Count{Hits: 20, Runs: 128}}
+	at := func(hits int) bool { return hasRisen(rate.Count{Hits: hits, Runs: 32}, r.Before) }
+	if most := r.Threshold(); at(most) || !at(most+1) {
+		t.Errorf("the threshold is %d", most)
+	}
+}
+
+func TestChangesNameVerdictsAndCosts(t *testing.T) {
+	entry := func(orphans, creates int) *Baseline {
+		seeds := Tally{Runs: 16, Hits: map[string]int{"no-orphan": orphans, "agree": 1, "more-creates": creates}}
+		return &Baseline{Entries: []Entry{{Name: "web", Hash: "1", Usual: map[string]int{"creates": creates}, Seeds: seeds}}}
+	}
+	want := []string{"web: no-orphan in 9 of 16 runs, was 0 of 16", "web: usual creates 12, was 3"}
+	if got := entry(9, 12).ChangesSince(entry(0, 3)); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -35,9 +35,10 @@ func (m Meter) runDrills(s Scenario, before *Entry) (*Sample, error) {
 			sample.Add(d.Plan, nil)
 			continue
 		}
-		// The scenario alone does not show which limit it exceeds.
-		d.Plan.Story = []string{fmt.Sprintf("Drill %d violates %s: %s", s.firstDrill+n, failure.Name, failure.Text)}
 		sample.Add(d.Plan, []string{failure.Name})
+		if sample.examples[failure.Name].Plan == d.Plan {
+			sample.examples[failure.Name] = Example{Plan: d.Plan, Drill: d}
+		}
 		if before != nil && len(before.seedRises(sample)) > 0 {
 			break
 		}

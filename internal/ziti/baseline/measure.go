@@ -68,14 +68,18 @@ func (m Meter) Record(s Scenario) (Entry, error) {
 	}
 	e.Usual = usualCosts(readings)
 	for _, o := range outcomes {
-		e.Seeds.Add(signsOf(o, e.Usual))
+		e.Seeds.Add(SignsOf(o, e.Usual))
 	}
 	for n := 0; n < variations && first.Events <= variedEvents; n++ {
 		o, err := m.run(s.variation(n), false)
 		if err != nil {
 			return e, err
 		}
-		e.Variations.Add(signsOf(o, nil))
+		signs := SignsOf(o, nil)
+		e.Variations.Add(signs)
+		if len(signs) > 0 {
+			e.failedVariations = append(e.failedVariations, n)
+		}
 	}
 	return e, nil
 }
@@ -109,7 +113,7 @@ func (m Meter) Check(s Scenario, e *Entry) (c Check, err error) {
 	}
 	c.Rises = e.seedRises(&seeds)
 	for _, sign := range slices.Sorted(maps.Keys(e.Seeds.Hits)) {
-		if isViolation(sign) && hasRisen(seeds.count(sign).Misses(), e.Seeds.count(sign).Misses()) {
+		if IsViolation(sign) && hasRisen(seeds.count(sign).Misses(), e.Seeds.count(sign).Misses()) {
 			c.Fallen = append(c.Fallen, sign)
 		}
 	}
@@ -129,7 +133,7 @@ func (m Meter) sample(s *Sample, before Tally, runs int, nth func(int) *plan.Pla
 			if err != nil {
 				return err
 			}
-			s.Add(p, signsOf(o, usual))
+			s.Add(p, SignsOf(o, usual))
 		}
 		mayHaveRisen := func(sign string) bool { return s.count(sign).PValue(before.count(sign)) < suspicion }
 		if !slices.ContainsFunc(s.signs(), mayHaveRisen) || len(s.Rises(before)) > 0 {

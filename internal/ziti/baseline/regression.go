@@ -12,10 +12,11 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/corpus"
+	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 )
 
-// Extension ends the name of the file of a regression. It is no corpus file, so that no corpus can make it known.
+// Extension ends the name of a file in which an earlier release has saved a regression.
 const Extension = ".risen"
 
 // Rule takes the place of the property in the reports of a regression.
@@ -25,8 +26,12 @@ const Rule = "baseline"
 type Regression struct {
 	Algorithm string
 	Rises     []Rise     // the most telling one first
-	Example   *plan.Plan // a run of the first that has the sign
+	Example   *plan.Plan // a run that has the sign
 	File      string     // empty if it is not saved
+	// Test is the regression test in File. It is nil if there is none, and for a file that ends in Extension.
+	Test *corpusfile.Entry
+	// WasSaved means that File is from an earlier campaign, and nobody has accepted it.
+	WasSaved bool
 
 	// Base says what a comparison with the base of the change has shown, and OnBase that the base has all the rises too.
 	Base   string
@@ -41,7 +46,7 @@ func Regressions(algorithm string, rises []Rise) (all []*Regression) {
 	}
 	for _, sign := range slices.Sorted(maps.Keys(bySign)) {
 		slices.SortStableFunc(bySign[sign], compareRises)
-		all = append(all, &Regression{Algorithm: algorithm, Rises: bySign[sign], Example: bySign[sign][0].example})
+		all = append(all, &Regression{Algorithm: algorithm, Rises: bySign[sign], Example: bySign[sign][0].Example.Plan})
 	}
 	return all
 }
@@ -60,11 +65,10 @@ func (r *Regression) Cause() string { return r.Bucket().String() }
 // Title says what has got worse.
 func (r *Regression) Title() string {
 	what := "violates " + r.Sign()
-	i := slices.IndexFunc(costs, func(c cost) bool { return costPrefix+c.name == r.Sign() })
 	switch {
-	case i >= 0:
-		what = costs[i].what
-	case r.Sign() == undecided:
+	case CostOf(r.Sign()) != nil:
+		what = CostOf(r.Sign()).what
+	case r.Sign() == Undecided:
 		what = "leaves a property undecided"
 	case r.Sign() == verdict.Fault:
 		what = "fails an assertion"
@@ -79,6 +83,9 @@ func (r *Regression) Command() string {
 	if r.File == "" {
 		return ""
 	}
+	if r.Test != nil {
+		return "gyre replay " + cli.Quote(r.File)
+	}
 	return fmt.Sprintf("gyre run %s -a %s --measure", cli.Quote(r.File), cli.Quote(r.Algorithm))
 }
 
@@ -88,6 +95,9 @@ func (r *Regression) Finding() finding.Finding {
 	f := finding.Finding{
 		ID: finding.ID(r.Cause()), State: finding.New, Fails: true, Cause: r.Cause(), Summary: r.Title(),
 		Command: r.Command(),
+	}
+	if r.WasSaved {
+		f.State = finding.StillFailing
 	}
 	if r.OnBase {
 		f.State, f.Fails = finding.Preexisting, false
@@ -120,7 +130,7 @@ func Prepend(regressions, others []finding.Finding) []finding.Finding {
 	return append([]finding.Finding{}, all...) // JSON has [] for none.
 }
 
-// The file of a regression is its example, so that gyre run takes it. Its first comments have the counts, as JSON.
+// A file that ends in Extension is a scenario whose first comments have the counts, as JSON.
 const risePrefix = "# risen: "
 
 type riseLine struct {
@@ -128,23 +138,18 @@ type riseLine struct {
 	Rise
 }
 
-// Encode returns the text of the regression's file.
-func (r *Regression) Encode() string {
-	var b strings.Builder
-	for _, rise := range r.Rises {
-		line, _ := json.Marshal(riseLine{r.Algorithm, rise}) // It has only strings, numbers and booleans.
-		fmt.Fprintf(&b, "%s%s\n", risePrefix, line)
-	}
-	return b.String() + r.Example.String()
-}
-
-// ReadRegression reads the file of a regression.
+// ReadRegression reads a file that ends in Extension.
 func ReadRegression(path string) (*Regression, error) {
 	text, err := corpus.Text(path)
 	if err != nil {
 		return nil, err
 	}
-	r := &Regression{File: path}
+	return ParseRegression(path, text)
+}
+
+// ParseRegression parses the text of a file that ends in Extension.
+func ParseRegression(path, text string) (r *Regression, err error) {
+	r = &Regression{File: path}
 	for strings.HasPrefix(text, risePrefix) {
 		var line string
 		var read riseLine
@@ -161,12 +166,12 @@ func ReadRegression(path string) (*Regression, error) {
 		return nil, err
 	}
 	for i := range r.Rises {
-		r.Rises[i].example = r.Example
+		r.Rises[i].Example.Plan = r.Example
 	}
 	return r, nil
 }
 
-// FindRegressions returns the files of regressions in paths, which are files or directories.
+// FindRegressions returns the files that end in Extension in paths, which are files or directories.
 func FindRegressions(paths []string) []string {
 	found, _ := corpus.FindExtension(paths, Extension) // Looking for corpus files reports the same errors.
 	return slices.DeleteFunc(found, func(path string) bool { return !strings.HasSuffix(path, Extension) })

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"gyre/internal/campaign/rate"
+	"gyre/internal/ziti/drill"
 	"gyre/scenarios/plan"
 )
 
@@ -21,6 +22,15 @@ const (
 // hasRisen reports whether something happens clearly more often now than before.
 func hasRisen(now, before rate.Count) bool {
 	return now.OddsExceed(before, minOddsRatio) && now.PValue(before) < significance
+}
+
+// Threshold returns the most hits among the runs of the rise that would not have been a rise.
+func (r Rise) Threshold() int {
+	allowed := r.Now.Hits - 1
+	for allowed > 0 && hasRisen(rate.Count{Hits: allowed, Runs: r.Now.Runs}, r.Before) {
+		allowed--
+	}
+	return allowed
 }
 
 // A Group is a set of runs that are independent and come from one distribution, so that their rates can be compared.
@@ -57,18 +67,24 @@ func (b *Baseline) Recorded(g Group) Tally {
 type Sample struct {
 	Group
 	Tally
-	examples map[string]*plan.Plan
+	examples map[string]Example
+}
+
+// An Example is a run that has a sign.
+type Example struct {
+	Plan  *plan.Plan
+	Drill *drill.Drill // nil unless the run is one
 }
 
 // Add counts a run of p with the given signs.
 func (s *Sample) Add(p *plan.Plan, signs []string) {
 	s.Tally.Add(signs)
 	if s.examples == nil {
-		s.examples = map[string]*plan.Plan{}
+		s.examples = map[string]Example{}
 	}
 	for _, sign := range signs {
-		if old := s.examples[sign]; old == nil || len(p.Steps) < len(old.Steps) {
-			s.examples[sign] = p
+		if old := s.examples[sign].Plan; old == nil || len(p.Steps) < len(old.Steps) {
+			s.examples[sign] = Example{Plan: p}
 		}
 	}
 }
@@ -86,7 +102,7 @@ func (s *Sample) Rises(before Tally) (all []Rise) {
 }
 
 func (s *Sample) rise(sign string, before rate.Count) Rise {
-	return Rise{Group: s.Group, Sign: sign, Now: s.count(sign), Before: before, example: s.examples[sign]}
+	return Rise{Group: s.Group, Sign: sign, Now: s.count(sign), Before: before, Example: s.examples[sign]}
 }
 
 // A Rise says that a group of runs has a sign which the baseline lacks, or has clearly less often.
@@ -97,7 +113,7 @@ type Rise struct {
 	Before   rate.Count `json:"before"`
 	Searched bool       `json:"searched,omitempty"` // the runs are those of a campaign's search, and not of a Check
 
-	example *plan.Plan
+	Example Example `json:"-"`
 }
 
 // String gives the counts.
@@ -131,7 +147,7 @@ func (b *Baseline) RisesSince(old *Baseline) (all []Rise) {
 func (e *Entry) seedRises(s *Sample) (all []Rise) {
 	for _, sign := range s.signs() {
 		before := e.Seeds.count(sign)
-		isUnheardOf := isViolation(sign) && before.Runs > 0 && before.Hits+e.Variations.Hits[sign] == 0
+		isUnheardOf := IsViolation(sign) && before.Runs > 0 && before.Hits+e.Variations.Hits[sign] == 0
 		if isUnheardOf || hasRisen(s.count(sign), before) {
 			all = append(all, s.rise(sign, before))
 		}
@@ -139,9 +155,15 @@ func (e *Entry) seedRises(s *Sample) (all []Rise) {
 	return all
 }
 
-// compareRises puts first the rise whose example is most likely to show the regression, and not a documented bug.
+// compareRises puts first the rise whose example makes the best regression test: a drill, which can be shrunk, and then
+// a small scenario that has seldom had the sign.
 func compareRises(a, b Rise) int {
-	share := func(c rate.Count) int { return 1000 * c.Hits / max(c.Runs, 1) }
-	return cmp.Or(cmp.Compare(share(a.Before), share(b.Before)), cmp.Compare(share(b.Now), share(a.Now)),
-		cmp.Compare(a.Group.String(), b.Group.String()))
+	key := func(r Rise) []int {
+		isOther, share := 1, func(c rate.Count) int { return 1000 * c.Hits / max(c.Runs, 1) }
+		if r.Example.Drill != nil {
+			isOther = 0
+		}
+		return []int{isOther, share(r.Before), len(r.Example.Plan.Steps), -share(r.Now)}
+	}
+	return cmp.Or(slices.Compare(key(a), key(b)), cmp.Compare(a.Group.String(), b.Group.String()))
 }

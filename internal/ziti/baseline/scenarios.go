@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"gyre/docs"
 	"gyre/internal/ziti/corpus"
@@ -31,7 +32,7 @@ func NewScenario(path string, p *plan.Plan) Scenario {
 }
 
 // Scenarios returns the fixed scenarios: the drills, the built-in ones, which include that of every catalogued bug and
-// of every report, those of the suspects, and those of the given corpus files. It leaves out repetitions.
+// of every report, those of the suspects, and those of the given recordings. It leaves out repetitions.
 func Scenarios(saved []corpus.File) (all []Scenario, err error) {
 	all = drillScenarios()
 	files := slices.Concat(scenarios.Builtin(), scenarios.BugStories())
@@ -65,6 +66,9 @@ func Scenarios(saved []corpus.File) (all []Scenario, err error) {
 		}
 	}
 	for _, f := range saved {
+		if f.Entry.IsTest() { // It has a verdict of its own, and recording its failures would excuse them.
+			continue
+		}
 		s := NewScenario(f.Path, f.Entry.Plan)
 		s.Saved = true
 		add(s)
@@ -112,6 +116,14 @@ func (s *Scenario) variation(n int) *plan.Plan {
 	return generate.Mutate(withSeed(s.Plan, seed), other, seed, s.Name+"-varied")
 }
 
+// Run returns the n-th recorded run of one of the scenario's two groups.
+func (s *Scenario) Run(g Group, n int) *plan.Plan {
+	if g.Varied {
+		return s.variation(n)
+	}
+	return s.seeded(n)
+}
+
 // IsFor reports whether the baseline was recorded with the given algorithm and the present generator.
 func (b *Baseline) IsFor(algorithm string) bool {
 	return b.Algorithm == algorithm && b.Generator == Generator()
@@ -129,3 +141,15 @@ func Generator() string {
 	}
 	return shortHash(hashes)
 }
+
+// releases returns the modelled releases, the oldest first.
+var releases = sync.OnceValue(func() []model.Algorithm {
+	all := model.Algorithms()
+	return all[:slices.IndexFunc(all, func(a model.Algorithm) bool { return a.Release == model.Reference })]
+})
+
+// Newest returns the newest release, which is the one that baselines are about.
+func Newest() model.Algorithm { return releases()[len(releases())-1] }
+
+// Previous returns the release before the newest.
+func Previous() model.Algorithm { return releases()[len(releases())-2] }

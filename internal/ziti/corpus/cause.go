@@ -16,6 +16,22 @@ import (
 // InCorpus is the reason for which a finding is known if its corpus file gives none.
 const InCorpus = "a corpus has it"
 
+// KnownBecause returns why the finding of a file is known without an acceptance. For a regression test it is not.
+func KnownBecause(e *corpusfile.Entry) string {
+	if e.IsTest() {
+		return ""
+	}
+	return InCorpus
+}
+
+// SetKind makes e, the entry for the violation v, a regression test unless its bug is there to stay: because it is
+// documented, has been switched on, or is one of an algorithm that can no longer change.
+func SetKind(e *corpusfile.Entry, v attribution.Violation) {
+	if v.Property == verdict.Fault || isAttributable(e) && v.Bug == "" && e.Bugs == "" {
+		e.Version = corpusfile.TestVersion
+	}
+}
+
 // Record returns the cause of an entry and its acceptance, which are written among its notes. Most entries have no line
 // for the cause, because it is their bucket.
 func Record(e *corpusfile.Entry) finding.Record {
@@ -68,7 +84,7 @@ func (x *Index) Add(f File) bool {
 		x.byCause, x.byBucket = map[string]File{}, map[verdict.Bucket]File{}
 	}
 	switch bucket, cause := f.Entry.Bucket(), Cause(f.Entry); {
-	case cause != bucket.String():
+	case cause != bucket.String() || f.Entry.IsTest():
 		x.byCause[cause] = preferred(x.byCause[cause], f)
 	case isAttributable(f.Entry) && slices.ContainsFunc(Attribute(f.Entry), attribution.Violation.IsDocumented):
 		return false

@@ -12,10 +12,12 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"gyre/checker/verdict"
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/safefile"
 	"gyre/internal/textfile"
@@ -217,7 +219,11 @@ func candidateName(plain, hashed string, attempt int) string {
 
 // Key identifies a finding: two entries with the same scenario, violation and digest have the same key.
 func Key(e *corpusfile.Entry) string {
-	return fmt.Sprintf("%s %016x\n%s", e.Bucket(), e.Digest, e.Plan)
+	key := fmt.Sprintf("%s %016x\n%s", e.Bucket(), e.Digest, e.Plan)
+	if e.IsTest() {
+		return "test " + e.Limits + "\n" + key
+	}
+	return key
 }
 
 // File is a corpus file that was read.
@@ -249,4 +255,13 @@ func Group(files []File) [][]File {
 		return strings.Compare(a[0].Entry.Bucket().String(), b[0].Entry.Bucket().String())
 	})
 	return groups
+}
+
+// TestName returns the name of the subtest of TestCorpus that replays the file at path.
+func TestName(path string) string { return strings.TrimSuffix(filepath.Base(path), Extension) }
+
+// TestCommand returns the command that replays a file of the repository's corpus under go test.
+func TestCommand(path string) string {
+	pattern := strings.ReplaceAll(regexp.QuoteMeta(TestName(path)), `\.`, ".") // A dot matches itself, too.
+	return "go test ./" + Dir + " -run " + cli.Quote("/"+pattern+"$")
 }

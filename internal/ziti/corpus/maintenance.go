@@ -79,16 +79,24 @@ func Minimise(w io.Writer, files []File, dryRun bool) error {
 // smallest one that still reproduces. A file stays if it has notes that the smallest lacks, or shows another bug.
 func redundantFiles(group []File) []File {
 	for i, f := range group[:len(group)-1] {
-		r, err := f.Entry.Replay(play.Options{})
-		if err == nil && r.Violated && r.Now == f.Entry.Bucket() {
+		if reproduces(f.Entry) {
 			return slices.DeleteFunc(slices.Clone(group[i+1:]), func(g File) bool { return addsTo(g.Entry, f.Entry) })
 		}
 	}
 	return nil
 }
 
+func reproduces(e *corpusfile.Entry) bool {
+	r, err := e.Replay(play.Options{})
+	return err == nil && r.Violated && r.Now == e.Bucket()
+}
+
 // addsTo reports whether an entry says something that another one of the same bucket does not.
 func addsTo(e, other *corpusfile.Entry) bool {
+	// A regression test that passes guards against a bug that the other file does not show.
+	if e.Version != other.Version || e.IsTest() && !reproduces(e) {
+		return true
+	}
 	if slices.ContainsFunc(e.Notes, func(note string) bool { return !slices.Contains(other.Notes, note) }) {
 		return true
 	}

@@ -49,6 +49,8 @@ type traceAnchor struct {
 // last external event for a missed deadline, and otherwise at the violation.
 func anchorFor(o *play.Outcome, property string) traceAnchor {
 	switch v := o.Report.Verdict(property); {
+	case o.Fault == nil && v.Property == "": // It names a limit, and what matters is the response to the last event.
+		return traceAnchor{o.Report.Quiet, linesAfter}
 	case o.Fault != nil || v.Status != verdict.Violated:
 		return traceAnchor{sim.Time(o.Virtual), linesBefore + linesAfter}
 	case v.Rung == verdict.Deadline:

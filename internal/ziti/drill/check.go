@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"gyre/checker/verdict"
+	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/ziti/attribution"
 	"gyre/model"
@@ -17,14 +18,16 @@ import (
 type Failure struct {
 	Name string // of the property or the limit
 	Text string
+	// Subject is the terminator that it is about, or zero if that is not known.
+	Subject verdict.Subject
 }
 
 func failure(name, format string, args ...any) *Failure {
-	return &Failure{name, fmt.Sprintf(format, args...)}
+	return &Failure{Name: name, Text: fmt.Sprintf(format, args...)}
 }
 
-// maxEvents ends a run in which requests storm.
-const maxEvents = 300_000
+// MaxEvents ends a run in which requests storm.
+const MaxEvents = 300_000
 
 // lasting are the properties that no mere delay violates.
 var lasting = []string{"converges", "no-missing", "no-orphan", "no-duplicate", "no-stuck", "agree"}
@@ -58,7 +61,7 @@ func (d *Drill) runOnce(run attribution.RunFunc, a model.Algorithm, seed sim.See
 	w := &watch{calmFrom: d.calmFrom}
 	w.Restart()
 	o, err := run(d.Plan, play.Options{
-		Algorithm: a, Seed: &seed, Observers: []sim.Observer[model.Msg]{w}, Events: maxEvents,
+		Algorithm: a, Seed: &seed, Observers: []sim.Observer[model.Msg]{w}, Events: MaxEvents,
 		NoDigest: true, Lean: true, Hush: true, // shortcuts that make the run faster
 	})
 	if err != nil {
@@ -71,7 +74,8 @@ func (d *Drill) checkProperties(o *play.Outcome) *Failure {
 	for _, property := range o.Violated() {
 		// That property allows a minute, and a round may be entitled to more.
 		if property != "reachable" || o.Report.Verdict(property).Length > d.longest {
-			return &Failure{property, o.Why(property)}
+			v := o.Report.Verdict(property)
+			return &Failure{Name: property, Text: cmp.Or(v.Sentence().Brief(), o.Why(property)), Subject: v.Subject}
 		}
 	}
 	if o.Limit != nil {
@@ -95,12 +99,12 @@ func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
 	switch busy := w.lastWork.Sub(r.Quiet); {
 	case took > d.recovery:
 		return failure("recovers-in-time", "the terminators were right %v after the last step, want at most %v",
-			display.Time(took), display.Time(d.recovery))
+			display.Time(took/sim.Millisecond*sim.Millisecond), display.Time(d.recovery))
 	case busy > d.recovery+guard:
 		return failure("comes-to-rest", "there was a %s %v after the last step, want none after %v", w.lastKind,
-			display.Time(busy), display.Time(d.recovery+guard))
+			display.Time(busy/sim.Millisecond*sim.Millisecond), display.Time(d.recovery+guard))
 	case r.Deletes > uint64(d.deletes):
-		return failure("keeps-terminators", "%d terminators were deleted, want at most %d", r.Deletes, d.deletes)
+		return failure("keeps-terminators", "there were %s, want at most %d", cli.Plural(int(r.Deletes), "delete"), d.deletes)
 	case w.repeated != 0:
 		return failure("asks-once", "a router repeated a request at %v, although nothing had failed",
 			display.Time(w.repeated))

@@ -24,7 +24,11 @@ type Source interface {
 }
 
 // FromSeed returns the drill of a seed.
-func FromSeed(seed sim.Seed) *Drill { return Draw(&seeded{seed.Stream("drill")}) }
+func FromSeed(seed sim.Seed) *Drill {
+	d := Draw(&seeded{seed.Stream("drill")})
+	d.Seed = seed
+	return d
+}
 
 type seeded struct{ rng sim.Stream }
 
@@ -39,6 +43,9 @@ func (s *seeded) Some(most int, _ string, draw func(Source)) {
 // A Drill is a scenario with its limits.
 type Drill struct {
 	Plan *plan.Plan
+	Seed sim.Seed // from which it was made; 0 if it was made otherwise
+
+	choices *choices // nil if it was read from a file
 
 	recovery  sim.Duration   // from the last step until the terminators are right
 	deletes   int            // rows that may be deleted
@@ -59,6 +66,13 @@ const maxMoves = 4
 // and changes that overlap with it. Only the recovery from the last round is timed, but that also shows any lasting
 // harm that an earlier one has done.
 func Draw(s Source) *Drill {
+	r := &recorder{Source: s, choices: &choices{}}
+	d := draw(r)
+	d.choices = r.choices
+	return d
+}
+
+func draw(s Source) *Drill {
 	var moves []drawnMove
 	var needs feature
 	s.Some(maxMoves, "moves", func(s Source) {

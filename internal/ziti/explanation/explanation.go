@@ -1,4 +1,5 @@
-// Package explanation turns what the checker knows about the causes of a violation into the type that reports render.
+// Package explanation says why a run of the model has failed: what a user of the cluster would notice, and which events
+// have led to that.
 package explanation
 
 import (
@@ -63,4 +64,16 @@ func Cycle(v *verdict.Verdict, names *model.Names) *explain.Explanation {
 		e.Steps[n-1].Note = "the rest of the cycle could not be traced"
 	}
 	return e
+}
+
+// Diagram returns a Mermaid diagram of one cycle of a spin (an endless loop that creates and deletes a terminator). It
+// returns "" for other violations, and if the cycle is unknown.
+func Diagram(o *play.Outcome, property string) string {
+	if o.Fault != nil {
+		return ""
+	}
+	if d := o.Report.Verdict(property).Dispute; d != nil {
+		return d.Mermaid()
+	}
+	return ""
 }

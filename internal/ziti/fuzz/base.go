@@ -199,7 +199,7 @@ func (c *comparer) sampleBatch(ctx context.Context, first sim.Seed, count int) e
 func (c *comparer) fuzzBase(ctx context.Context, first sim.Seed, count int) ([]seedRecord, error) {
 	// All batches share a corpus, so that the base saves each of its findings only once.
 	dir := filepath.Join(c.dir, "found")
-	if err := c.runCampaign(ctx, dir, first, count); err != nil {
+	if _, err := c.runCampaign(ctx, dir, first, count); err != nil {
 		return nil, err
 	}
 	j, err := FindJournal(dir, "")
@@ -209,8 +209,11 @@ func (c *comparer) fuzzBase(ctx context.Context, first sim.Seed, count int) ([]s
 	return j.seeds, nil
 }
 
-// runCampaign has the base run seeds with the flags of this campaign and the given ones, and with the corpus dir.
-func (c *comparer) runCampaign(ctx context.Context, dir string, first sim.Seed, count int, flags ...string) error {
+// runCampaign has the base run seeds with the flags of this campaign and the given ones, and with the corpus dir. It
+// returns the output, which is JSON.
+func (c *comparer) runCampaign(
+	ctx context.Context, dir string, first sim.Seed, count int, flags ...string,
+) ([]byte, error) {
 	config, h := c.config, c.config.header()
 	args := []string{"fuzz", "--json", "--no-shrink", "--corpus", dir, "--workers", strconv.Itoa(config.Workers),
 		"--seeds", fmt.Sprintf("%s..%s", first, first+sim.Seed(count-1)), "--strategy", config.Strategy,
@@ -219,7 +222,7 @@ func (c *comparer) runCampaign(ctx context.Context, dir string, first sim.Seed, 
 	if config.Scenario != nil {
 		scenario = filepath.Join(c.dir, "scenario.txt")
 		if err := os.WriteFile(scenario, []byte(h.Text), 0o666); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	for _, flag := range [][2]string{
@@ -230,8 +233,7 @@ func (c *comparer) runCampaign(ctx context.Context, dir string, first sim.Seed, 
 			args = append(args, flag[:]...)
 		}
 	}
-	_, err := c.run(ctx, append(args, flags...)...)
-	return err
+	return c.run(ctx, append(args, flags...)...)
 }
 
 // A comparison compares one finding with the base.
@@ -268,6 +270,7 @@ func (c *comparison) replayOnBase(ctx context.Context, seed sim.Seed) (bool, err
 	}
 	e := *c.entry
 	e.Plan, e.Seed, e.Notes = reseed(e.Plan, seed), seed.String(), nil
+	e.Version = corpusfile.Version // Every base reads recordings.
 	path, nothingKnown := filepath.Join(dir, "finding"+corpus.Extension), filepath.Join(dir, "known")
 	if err := errors.Join(os.WriteFile(path, []byte(e.String()), 0o666), os.Mkdir(nothingKnown, 0o777)); err != nil {
 		return false, err

@@ -1,7 +1,9 @@
 package fuzz
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
@@ -64,15 +66,15 @@ func (c *comparer) risesOfBase(ctx context.Context, seeds int) (rises []baseline
 		}
 		flags, flag = append(flags, flag+path), "--known="
 	}
-	if err := c.runCampaign(ctx, dir, c.config.First, seeds, flags...); err != nil {
+	output, err := c.runCampaign(ctx, dir, c.config.First, seeds, flags...)
+	if err != nil {
 		return nil, err
 	}
-	for _, path := range baseline.FindRegressions([]string{dir}) {
-		r, err := baseline.ReadRegression(path)
-		if err != nil {
-			return nil, err
+	for line := range bytes.Lines(output) { // The last line has the totals.
+		var totals struct{ Risen []baseline.Rise }
+		if json.Unmarshal(line, &totals) == nil {
+			rises = append(rises, totals.Risen...)
 		}
-		rises = append(rises, r.Rises...)
 	}
 	c.rises = map[int][]baseline.Rise{seeds: rises}
 	return rises, nil

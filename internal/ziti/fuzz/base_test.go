@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -31,7 +30,7 @@ type fakeBase struct {
 	Replays    bool
 	Every      sim.Seed
 	Broken     bool
-	Risen      string // a directory with the files of its regressions
+	Risen      []baseline.Rise
 }
 
 func TestMain(m *testing.M) {
@@ -69,10 +68,8 @@ func (b *fakeBase) run(args []string) error {
 			j.seeds[seed-first].Violations = b.Violations
 		}
 	}
-	for _, path := range baseline.FindRegressions([]string{b.Risen}) {
-		if err := os.Link(path, filepath.Join(c.Corpus, filepath.Base(path))); err != nil {
-			return err
-		}
+	if err := json.NewEncoder(os.Stdout).Encode(map[string]any{"risen": b.Risen}); err != nil {
+		return err
 	}
 	head, _ := c.header().encode()
 	return errors.Join(os.MkdirAll(c.Corpus, 0o777), os.WriteFile(c.journalPath(), []byte(head+j.encodeRecords()), 0o666))

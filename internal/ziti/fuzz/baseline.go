@@ -4,19 +4,20 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
-	"gyre/internal/safefile"
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/regression"
+	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )
@@ -33,7 +34,35 @@ type watch struct {
 	samples  map[baseline.Group]*baseline.Sample
 	rises    []baseline.Rise // of the fixed scenarios
 	problems []campaign.Problem
+
+	mu      sync.Mutex // guards maker and hasRead
+	maker   regression.Maker
+	hasRead bool // the recorded runs
+	warnf   func(format string, args ...any)
 }
+
+// addDifference adds to a regression test of the search where the model first differs from its recorded runs.
+func (w *watch) addDifference(e *corpusfile.Entry) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.readRuns()
+	w.maker.AddDifference(e)
+}
+
+// readRuns reads the recorded runs when they are first needed. They only explain findings, so a campaign can do without.
+func (w *watch) readRuns() {
+	if w.hasRead {
+		return
+	}
+	var err error
+	if w.maker.Runs, err = w.ReadRuns(); err != nil {
+		w.warnf("%v", err)
+	}
+	w.hasRead = true
+}
+
+// FallenRemedy is the remedy of the problem that a fixed scenario fails clearly less often than the baseline says.
+const FallenRemedy = "If a bug was fixed, run gyre corpus baseline, and review the difference."
 
 const recordRemedy = "Run gyre corpus baseline --missing, and review the difference."
 
@@ -41,13 +70,13 @@ const recordRemedy = "Run gyre corpus baseline --missing, and review the differe
 // are the files of Config.Known.
 func (s *subject) openBaseline(known []corpus.File) error {
 	c, b := s.config, s.config.Baseline
-	a, ok := c.algorithm(Newest().Name)
+	a, ok := c.algorithm(baseline.Newest().Name)
 	if b == nil || !ok {
 		return nil
 	}
 	w := &watch{
 		Baseline: b, meter: baseline.Meter{Algorithm: a, Run: c.runPlan},
-		entries: map[*plan.Plan]string{}, samples: map[baseline.Group]*baseline.Sample{},
+		entries: map[*plan.Plan]string{}, samples: map[baseline.Group]*baseline.Sample{}, warnf: c.warnf,
 	}
 	s.watch, s.result.Baseline = w, &Compared{Path: b.Path}
 	if !b.IsFor(a.Name) {
@@ -58,6 +87,11 @@ func (s *subject) openBaseline(known []corpus.File) error {
 		})
 		return nil
 	}
+	all, err := baseline.Scenarios(known)
+	if err != nil {
+		return err
+	}
+	w.maker = regression.Maker{Meter: w.meter, Baseline: b, Scenarios: all, Generated: c.recordedRun}
 	for _, p := range append(slices.Clone(c.baseScenarios), c.Scenario) {
 		if p != nil && b.Entry(baseline.Hash(p)) != nil {
 			w.entries[p] = b.Entry(baseline.Hash(p)).Name
@@ -66,6 +100,7 @@ func (s *subject) openBaseline(known []corpus.File) error {
 	if c.Scenario != nil {
 		if name, ok := w.entries[c.Scenario]; ok {
 			w.fixed = []baseline.Scenario{{Name: name, Hash: baseline.Hash(c.Scenario), Plan: c.Scenario}}
+			w.maker.Scenarios = slices.Concat(w.fixed, all)
 		}
 		return nil
 	}
@@ -73,9 +108,8 @@ func (s *subject) openBaseline(known []corpus.File) error {
 		c.warnf("the baseline has no rates for scenarios that are generated with these flags: " +
 			"only the fixed scenarios are compared")
 	}
-	all, err := baseline.Scenarios(known)
 	w.chooseFixed(c, all)
-	return err
+	return nil
 }
 
 // chooseFixed deals the fixed scenarios to the shards, and notes what the baseline lacks. Campaigns add corpus files
@@ -94,7 +128,7 @@ func (w *watch) chooseFixed(c *Config, all []baseline.Scenario) {
 			unrecorded = append(unrecorded, scenario.Name)
 		case e == nil:
 			lacks(scenario.Name)
-		case e.Seeds.Runs > 0 && i%c.Shards == c.Shard-1:
+		case e.Seeds.Runs > 0 && i%c.Shards == c.Shard-1 && !c.OnlySearch:
 			w.fixed = append(w.fixed, scenario)
 		}
 	}
@@ -134,7 +168,7 @@ func (s *subject) checkRound() round {
 				w.problems = append(w.problems, campaign.Problem{
 					Outcome: cli.Inconclusive, Name: scenario.Name, Detail: strings.Join(check.Fallen, ", "),
 					Reason: "they fail clearly less often than " + w.Path + " says, which would hide a relapse",
-					Remedy: "If a bug was fixed, run gyre corpus baseline, and review the difference.",
+					Remedy: FallenRemedy,
 				})
 			}
 			return nil
@@ -251,7 +285,7 @@ func (s *subject) concludeBaseline(ctx context.Context) error {
 		return nil
 	}
 	r.Regressions = s.regressions(ctx)
-	err := c.saveRegressions(r.Regressions)
+	err := s.saveRegressions(ctx)
 	var findings []finding.Finding
 	for _, regression := range r.Regressions {
 		findings = append(findings, regression.Finding())
@@ -272,9 +306,10 @@ func (s *subject) concludeBaseline(ctx context.Context) error {
 	return err
 }
 
-// saveRegressions replaces the files of regressions that an earlier run of this shard has saved with those of the new
-// ones among all.
-func (c *Config) saveRegressions(all []*baseline.Regression) error {
+// saveRegressions saves a regression test for each new regression, unless one has failed for the same reason. It removes
+// the files in which an earlier release has saved the regressions of this shard, since those cannot be told from these.
+func (s *subject) saveRegressions(ctx context.Context) error {
+	c, w := s.config, s.watch
 	if c.Corpus == "" {
 		return nil
 	}
@@ -285,16 +320,26 @@ func (c *Config) saveRegressions(all []*baseline.Regression) error {
 			err = errors.Join(err, os.Remove(filepath.Join(c.Corpus, f.Name())))
 		}
 	}
-	for _, r := range all {
-		if !isNew(r) {
-			continue
+	w.maker.Stop = func() bool { return c.Shrink < 0 || ctx.Err() != nil }
+	for _, r := range s.result.Regressions {
+		if test := s.failingTest(r); test != nil && isNew(r) {
+			r.File, r.Test, r.WasSaved = test.File, test.Entry, test.Finding.Fails
+		} else if isNew(r) {
+			w.readRuns()
+			err = errors.Join(err, w.save(r, c.Corpus))
 		}
-		path := filepath.Join(c.Corpus, prefix+r.Sign()+baseline.Extension)
-		if saveErr := safefile.Replace(path, r.Encode()); saveErr != nil {
-			err = errors.Join(err, fmt.Errorf("corpus %s: %w", c.Corpus, saveErr))
-			continue
-		}
-		r.File = path
+	}
+	return err
+}
+
+func (w *watch) save(r *baseline.Regression, dir string) error {
+	e, err := w.maker.Test(r)
+	if err != nil {
+		return err
+	}
+	path, err := regression.Save(dir, e)
+	if err == nil {
+		r.File, r.Test, r.Example = path, e, e.Plan
 	}
 	return err
 }

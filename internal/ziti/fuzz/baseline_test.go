@@ -2,9 +2,8 @@ package fuzz
 
 import (
 	"context"
+	"encoding/json"
 	"os"
-	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -12,7 +11,9 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/baseline"
+	"gyre/internal/ziti/corpus"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/generate"
@@ -38,7 +39,7 @@ func withBugs(bugs model.Bugs) func(*plan.Plan, play.Options) (*play.Outcome, er
 // guarded returns a campaign on variations of a built-in scenario that is compared with the committed baseline.
 func guarded(t *testing.T, scenario string, seeds uint64) Config {
 	t.Helper()
-	c := config(t, Newest().Name, seeds)
+	c := config(t, baseline.Newest().Name, seeds)
 	f, _ := scenarios.Load(scenario)
 	var err error
 	if c.Scenario, err = plan.Parse(scenario, f.Text); err != nil {
@@ -54,7 +55,7 @@ func guarded(t *testing.T, scenario string, seeds uint64) Config {
 // TestBugsThatComeBackAreRegressions brings back each catalogued bug, hidden from attribution.
 func TestBugsThatComeBackAreRegressions(t *testing.T) {
 	bugs := slices.DeleteFunc(model.Catalogue(), func(b model.BugInfo) bool {
-		return !b.HasSwitch(Newest().Release) || b.Cure || b.Scenario == ""
+		return !b.HasSwitch(baseline.Newest().Release) || b.Cure || b.Scenario == ""
 	})
 	sample := model.BugsOf(model.B11, model.B18, model.B26) // one only costs requests, and one is about an SDK
 	for _, bug := range bugs {
@@ -78,33 +79,41 @@ func TestRegressionIsNewAlthoughADocumentedFixCoversIt(t *testing.T) {
 	if len(r.Known) == 0 || len(r.Findings) > 0 {
 		t.Fatalf("attribution no longer covers B24 up, so this test needs another bug: %s", digest(r))
 	}
-	f := r.Lookup(Newest().Name + " baseline no-orphan")
+	f := r.Lookup(baseline.Newest().Name + " baseline no-orphan")
 	if f.State != finding.New || !f.Fails || len(f.Files) != 1 || !strings.HasPrefix(f.Notes[0], "early-remove: ") {
 		t.Fatalf("%+v", f)
 	}
-	saved, err := baseline.ReadRegression(f.Files[0])
+	saved, err := corpus.Read(f.Files[0])
+	if err != nil || !saved.IsTest() || saved.Property != "no-orphan" || !strings.Contains(saved.Site, "remove.go") {
+		t.Fatalf("%v in:\n%s", err, saved)
+	}
+
+	// The file fails while the bug exists, also without the baseline.
+	buggy, files := c.runPlan, corpusFiles(t, c.Corpus)
+	if again := run(t, c); again.Lookup(f.Cause).State != finding.StillFailing || len(corpusFiles(t, c.Corpus)) != len(files) {
+		t.Errorf("the second campaign: %+v, with the files %v", again.Lookup(f.Cause), corpusFiles(t, c.Corpus))
+	}
+	c.Baseline = nil
+	for i, want := range []cli.Outcome{cli.Violated, cli.Holds, cli.Violated} {
+		c.runPlan = map[cli.Outcome]attribution.RunFunc{cli.Violated: buggy}[want]
+		if r := run(t, c); r.Verdict.Outcome() != want {
+			t.Errorf("campaign %d without the baseline: %s, want %s", i, r.Verdict.Outcome(), want)
+		}
+	}
+}
+
+func corpusFiles(t *testing.T, dir string) []string {
+	t.Helper()
+	paths, err := corpus.Find([]string{dir})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if out, _ := c.runPlan(saved.Example, play.Options{Algorithm: Newest()}); !out.Breaks("no-orphan") {
-		t.Errorf("the example holds:\n%s", saved.Example)
-	}
-
-	// Unlike a corpus file, the saved file makes nothing known.
-	c.Resume = true
-	if again := run(t, c); !reflect.DeepEqual(again.Lookup(f.Cause), f) {
-		t.Errorf("after resuming: %+v", again.Lookup(f.Cause))
-	}
-	c.Resume, c.runPlan = false, nil
-	r = run(t, c)
-	if left := baseline.FindRegressions([]string{c.Corpus}); r.Verdict.Outcome() != cli.Holds || len(left) > 0 {
-		t.Errorf("without the bug: %s, with the files %v", r.Verdict.Outcome(), left)
-	}
+	return paths
 }
 
 // inventedBaseline has no runs of fixed scenarios, and says that no generated scenario has failed.
 func inventedBaseline(t *testing.T) *baseline.Baseline {
-	b := &baseline.Baseline{Path: "invented", Algorithm: Newest().Name, Generator: baseline.Generator()}
+	b := &baseline.Baseline{Path: "invented", Algorithm: baseline.Newest().Name, Generator: baseline.Generator()}
 	b.Generated = map[string]baseline.Tally{"all": {Runs: 1e6}, kindSDK: {Runs: 1e6}, kindUpgrade: {Runs: 1e6}}
 	all, err := baseline.Scenarios(nil)
 	if err != nil {
@@ -118,7 +127,7 @@ func inventedBaseline(t *testing.T) *baseline.Baseline {
 
 func TestRatesOfTheSearchAreComparedAlsoWhenResumed(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several campaigns")
-	c := config(t, Newest().Name, 60)
+	c := config(t, baseline.Newest().Name, 60)
 	c.Baseline, c.Corpus = inventedBaseline(t), t.TempDir()
 	whole := run(t, c)
 	isOfSearch := func(r *baseline.Regression) bool { return r.Rises[0].Searched && r.Rises[0].Kind != "" }
@@ -127,7 +136,7 @@ func TestRatesOfTheSearchAreComparedAlsoWhenResumed(t *testing.T) {
 	}
 	c.Resume = true
 	if resumed := run(t, c); resumed.Resumed != c.Count || *resumed.Baseline != *whole.Baseline ||
-		resumed.Regressions[0].Encode() != whole.Regressions[0].Encode() {
+		resumed.Regressions[0].Rises[0].String() != whole.Regressions[0].Rises[0].String() {
 		t.Errorf("resumed: %+v, at first: %+v", resumed.Baseline, whole.Baseline)
 	}
 }
@@ -151,7 +160,7 @@ func TestBaselineThatDoesNotFitIsNotGreen(t *testing.T) {
 			e.Seeds.Hits["no-orphan"] = e.Seeds.Runs
 		},
 	} {
-		c := config(t, Newest().Name, 1)
+		c := config(t, baseline.Newest().Name, 1)
 		c.Baseline = inventedBaseline(t)
 		change(&c)
 		v := run(t, c).Verdict
@@ -187,16 +196,19 @@ func TestRegressionIsPreexistingOnlyIfTheBaseHasItToo(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several campaigns")
 	c := guarded(t, "early-remove", 1)
 	c.Corpus, c.runPlan, c.StopFirst = t.TempDir(), withBugs(model.BugsOf(model.B24)), true
-	run(t, c)
-	risen := c.Corpus
+	var same fakeBase
+	for _, r := range run(t, c).Regressions {
+		same.Risen = append(same.Risen, r.Rises...)
+	}
+	risen, _ := json.Marshal(same)
 	c.Base = &Base{Build: func(context.Context, string) (string, error) { return os.Executable() }}
 	for base, want := range map[string]cli.Outcome{
-		`{"Risen": "` + filepath.ToSlash(risen) + `"}`: cli.Holds, `{}`: cli.Violated, `{"Broken": true}`: cli.Violated,
+		string(risen): cli.Holds, `{}`: cli.Violated, `{"Broken": true}`: cli.Violated,
 	} {
 		t.Setenv(baseVariable, base)
 		c.Corpus = t.TempDir()
 		r := run(t, c)
-		saved := baseline.FindRegressions([]string{c.Corpus})
+		saved := corpusFiles(t, c.Corpus)
 		// A regression that is excused neither ends the search nor is saved.
 		if r.Verdict.Outcome() != want || r.Regressions[0].Base == "" || (want == cli.Holds) != (r.Seeds == 1) ||
 			(want == cli.Holds) != (len(saved) == 0) {
@@ -206,7 +218,7 @@ func TestRegressionIsPreexistingOnlyIfTheBaseHasItToo(t *testing.T) {
 }
 
 func TestReferenceSkipsWhatOnlyTheNewestReleaseCanRun(t *testing.T) {
-	c := config(t, Newest().Name, 100)
+	c := config(t, baseline.Newest().Name, 100)
 	c.Algorithms = append(c.Algorithms, config(t, "reference", 0).Algorithms...)
 	c.runPlan = quick
 	r := run(t, c)

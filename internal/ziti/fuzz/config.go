@@ -40,6 +40,7 @@ type Config struct {
 	// Accept, unless it is empty, is the reason with which the findings in Corpus are accepted at the end.
 	Accept    string
 	Resume    bool
+	NoJournal bool     // Corpus gets only the findings, so the campaign cannot be resumed
 	Flags     []string // flags of the command, which the journal keeps for Resume
 	StopFirst bool     // stop at the first new finding
 	// Shrink limits the runs spent on shrinking one finding. 0 means the shrinker's default; negative disables
@@ -50,6 +51,8 @@ type Config struct {
 	Twice bool
 	// Baseline, if set, says how often the newest release used to fail. What fails clearly more often is a new finding.
 	Baseline *baseline.Baseline
+	// OnlySearch leaves out the fixed scenarios of Baseline.
+	OnlySearch bool
 	// Base, if set, excuses the new findings that the base of a change has too.
 	Base *Base
 
@@ -112,7 +115,7 @@ func (c *Config) validate() error {
 	if c.runPlan == nil {
 		c.runPlan = pooledRun(new(sync.Pool))
 	}
-	if c.build == "" && c.Corpus != "" {
+	if c.build == "" && c.Corpus != "" && !c.NoJournal {
 		c.build = ownBuild()
 	}
 	if c.Scenario != nil {

@@ -91,18 +91,6 @@ func violationText(o *play.Outcome, b verdict.Bucket) string {
 	return v.Text
 }
 
-// Diagram returns a Mermaid diagram of one cycle of a spin (an endless loop that creates and deletes a terminator). It
-// returns "" for other violations, and if the cycle is unknown.
-func Diagram(o *play.Outcome, property string) string {
-	if o.Fault != nil {
-		return ""
-	}
-	if d := o.Report.Verdict(property).Dispute; d != nil {
-		return d.Mermaid()
-	}
-	return ""
-}
-
 // foundBy begins the field Found of entries that campaigns have saved.
 const foundBy = "gyre fuzz"
 
@@ -122,8 +110,9 @@ func (c *Config) entryOf(f *Finding) (*corpusfile.Entry, error) {
 	if err != nil {
 		return nil, fmt.Errorf("seed %s: %w", f.Seed, err)
 	}
+	corpus.SetKind(e, f.Violation)
 	f.Explanation = explanation.Of(f.witness.Outcome, f.Property)
-	f.Entry, f.Diagram, f.witness = e, Diagram(f.witness.Outcome, f.Property), nil
+	f.Entry, f.Diagram, f.witness = e, explanation.Diagram(f.witness.Outcome, f.Property), nil
 	return e, nil
 }
 
@@ -168,8 +157,17 @@ func (s *subject) Shrink(ctx context.Context, failed *failure, _ func()) {
 	_, f.err = c.entryOf(f) // This takes runs, so a worker does it, and not Encode.
 }
 
-// Explain implements campaign.Subject. Attribution has explained the violation already.
-func (*subject) Explain(context.Context, *failure) {}
+// Explain implements campaign.Subject. Attribution has explained the violation already, so it only adds to a regression
+// test what has changed in the model.
+func (s *subject) Explain(ctx context.Context, failed *failure) {
+	f := failed.Case
+	if s.watch == nil || s.config.Corpus == "" || ctx.Err() != nil || f.Algorithm != s.watch.meter.Algorithm.Name {
+		return
+	}
+	if e, err := s.config.entryOf(f); err == nil && e.IsTest() {
+		s.watch.addDifference(e)
+	}
+}
 
 // Path implements campaign.Subject.
 func (s *subject) Path(failed *failure) string {

@@ -2,8 +2,8 @@ package fuzz
 
 import (
 	"slices"
-	"sync"
 
+	"gyre/internal/ziti/baseline"
 	"gyre/model"
 	"gyre/scenarios/plan"
 )
@@ -28,7 +28,7 @@ func kindsOf(p *plan.Plan) (kinds []string) {
 		kinds = append(kinds, kindSDK)
 	}
 	// An upgrade counts only if it changes the release.
-	if len(p.OtherReleases(Newest().Release, &model.Params{})) == 0 {
+	if len(p.OtherReleases(baseline.Newest().Release, &model.Params{})) == 0 {
 		return kinds
 	}
 	if hasDirective(p, "upgrade") {
@@ -40,12 +40,3 @@ func kindsOf(p *plan.Plan) (kinds []string) {
 func hasDirective(p *plan.Plan, verb string) bool {
 	return slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == verb })
 }
-
-// releases returns the modelled releases, the oldest first.
-var releases = sync.OnceValue(func() []model.Algorithm {
-	all := model.Algorithms()
-	return all[:slices.IndexFunc(all, func(a model.Algorithm) bool { return a.Release == model.Reference })]
-})
-
-// Newest returns the newest release, which is the one that baselines are about.
-func Newest() model.Algorithm { return releases()[len(releases())-1] }

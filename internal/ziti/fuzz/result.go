@@ -11,6 +11,7 @@ import (
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/replay"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -38,6 +39,9 @@ type Result struct {
 	// Unaccepted has the files that earlier campaigns have saved in the corpus, and that nobody has accepted. Their
 	// findings count as known all the same.
 	Unaccepted []string
+
+	// Tests are the regression tests in the corpora, which the campaign has replayed. Verdict has their findings.
+	Tests []*replay.File
 
 	Baseline    *Compared              // nil if the campaign was not compared with one
 	Regressions []*baseline.Regression // once the campaign has ended; Verdict has their findings

@@ -2,6 +2,7 @@ package fuzz
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -30,7 +31,7 @@ func (e *earlier) hasFinding(cause string) bool {
 // resume restores the campaign that text, the contents of the journal, records, provided that its flags match. It then
 // drops whatever follows the last valid line, or rewrites the journal if it has an older format. known and own are as
 // for addFiles.
-func (s *subject) resume(text []byte, known, own []corpus.File) error {
+func (s *subject) resume(ctx context.Context, text []byte, known, own []corpus.File) error {
 	c, path := s.config, s.config.journalPath()
 	j, err := parseJournal(path, text)
 	if err != nil {
@@ -44,7 +45,9 @@ func (s *subject) resume(text []byte, known, own []corpus.File) error {
 		c.warnf("%s:%d: damaged line: the seeds from there on will run again", path, j.damagedLine)
 	}
 	j.recoverLegacyFindings(own)
-	s.addFiles(known, s.restoreFindings(j, own))
+	if err := s.addFiles(ctx, known, s.restoreFindings(j, own)); err != nil {
+		return err
+	}
 	s.restoreSeeds(j)
 
 	if j.version < journalVersion {

@@ -37,11 +37,12 @@ type subject struct {
 	index   corpus.Index           // the same, by what they are about
 	causes  map[string]bool        // those that have occurred, and were not known
 
-	limits      map[sim.Seed][]string // see seedRecord.Limits
-	decided     bool                  // a run of this build has reached a verdict
-	unsaved     bool                  // a finding could not be saved, which ends the search
-	endedAtRise bool                  // the fixed scenarios have shown a regression, so that there is no search
-	err         error                 // of writing the journal from a callback that cannot return it
+	limits     map[sim.Seed][]string // see seedRecord.Limits
+	decided    bool                  // a run of this build has reached a verdict
+	unsaved    bool                  // a finding could not be saved, which ends the search
+	endedEarly bool                  // a regression test or a fixed scenario has failed, so that there is no search
+	tests      campaign.Verdict      // of the regression tests
+	err        error                 // of writing the journal from a callback that cannot return it
 }
 
 // Run runs a campaign on the model. It returns an error if something is wrong with the configuration or the corpus, and
@@ -52,7 +53,7 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 	}
 	s := newSubject(&c)
 	defer func() { s.journal.close() }()
-	if err := s.open(); err != nil {
+	if err := s.open(ctx); err != nil {
 		return nil, err
 	}
 	if c.Base != nil {
@@ -63,6 +64,7 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 	report, err := s.campaign.Run(ctx)
 	err, report.SaveErrors = errors.Join(err, errors.Join(report.SaveErrors...)), nil
 	s.complete(report)
+	s.concludeTests()
 	if err = errors.Join(err, s.err, s.concludeBaseline(ctx)); err == nil && !report.Interrupted {
 		err = s.journal.markEnded()
 	}
@@ -94,15 +96,17 @@ func newSubject(c *Config) *subject {
 
 // open reads the corpora and prepares the journal. A damaged file is an error, so that no search is spent on a campaign
 // that cannot be green.
-func (s *subject) open() error {
+func (s *subject) open(ctx context.Context) error {
 	c := s.config
 	known, err := corpus.ReadAll(c.Known)
 	if err == nil {
 		err = s.openBaseline(known)
 	}
-	if err != nil || c.Corpus == "" {
-		s.addFiles(known, nil)
+	if err != nil {
 		return err
+	}
+	if c.Corpus == "" {
+		return s.addFiles(ctx, known, nil)
 	}
 	if err := c.prepareDir(); err != nil {
 		return err
@@ -111,14 +115,16 @@ func (s *subject) open() error {
 	if err != nil {
 		return err
 	}
+	if c.NoJournal {
+		return s.addFiles(ctx, known, own)
+	}
 	var text []byte
 	if s.journal, text, err = c.openJournal(); err != nil {
 		return err
 	}
 	if c.Resume {
-		err = s.resume(text, known, own)
-	} else {
-		s.addFiles(known, own)
+		err = s.resume(ctx, text, known, own)
+	} else if err = s.addFiles(ctx, known, own); err == nil {
 		h := c.header()
 		for _, f := range own {
 			if _, byCampaign := recordFromFile(f); byCampaign {
@@ -133,18 +139,28 @@ func (s *subject) open() error {
 	return err
 }
 
-// addFiles lets the files of other campaigns excuse violations: known, which are only read, and those in the corpus.
-func (s *subject) addFiles(known, own []corpus.File) {
+// addFiles tells the campaign of the files of others: known, which are only read, and those in the corpus. Recordings
+// excuse violations. Regression tests are replayed, and those that fail stand for their causes.
+func (s *subject) addFiles(ctx context.Context, known, own []corpus.File) error {
+	known = slices.DeleteFunc(slices.Clone(known), func(f corpus.File) bool {
+		return f.Entry.IsTest() && slices.ContainsFunc(own, func(g corpus.File) bool { return finding.SameFile(f.Path, g.Path) })
+	})
+	if err := s.replayTests(ctx, known, own); err != nil {
+		return err
+	}
 	excused := map[string]bool{} // the causes that need no further acceptance
 	for _, f := range slices.Concat(known, own) {
 		excused[corpus.Cause(f.Entry)] = excused[corpus.Cause(f.Entry)] || corpus.Record(f.Entry).Accepted != "" ||
-			slices.Contains(known, f)
+			slices.Contains(known, f) || f.Entry.IsTest()
 	}
 	for i, f := range slices.Concat(known, own) {
+		if f.Entry.IsTest() && !s.standsForCause(f) {
+			continue
+		}
 		if _, ok := s.config.algorithm(f.Entry.Algorithm); !ok || !s.index.Add(f) {
 			continue
 		}
-		source := finding.Source{Path: f.Path, Known: corpus.InCorpus, ReadOnly: i < len(known)}
+		source := finding.Source{Path: f.Path, Known: corpus.KnownBecause(f.Entry), ReadOnly: i < len(known)}
 		if _, byCampaign := recordFromFile(f); byCampaign && !excused[corpus.Cause(f.Entry)] {
 			source.Known += ", but only because an earlier campaign saved it there"
 			s.result.Unaccepted = append(s.result.Unaccepted, f.Path)
@@ -152,6 +168,7 @@ func (s *subject) addFiles(known, own []corpus.File) {
 		s.entries[f.Path] = f
 		s.campaign.Files = append(s.campaign.Files, source)
 	}
+	return nil
 }
 
 // saved notes a new file in the result and in the journal.
@@ -168,7 +185,7 @@ func (s *subject) found(failed *failure) {
 	f.File, f.State = failed.File, failed.Finding.State
 	s.unsaved = s.unsaved || failed.SaveErr != nil
 	if f.witness != nil && f.Entry == nil {
-		f.Diagram = Diagram(f.witness.Outcome, f.Property)
+		f.Diagram = explanation.Diagram(f.witness.Outcome, f.Property)
 		f.Explanation = explanation.Of(f.witness.Outcome, f.Property)
 	}
 	s.result.adopt(f)

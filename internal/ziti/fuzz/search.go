@@ -23,12 +23,16 @@ type (
 // Rounds implements campaign.Subject. A resumed campaign first makes up for what its journal cannot vouch for.
 func (s *subject) Rounds(ctx context.Context) iter.Seq[round] {
 	return func(yield func(round) bool) {
+		if s.stopsAtTest() {
+			s.endedEarly = true
+			return
+		}
 		if s.watch != nil {
 			if !yield(s.checkRound()) {
 				return
 			}
-			s.endedAtRise = s.stopsAtRise() && slices.ContainsFunc(s.regressions(ctx), isNew)
-			if s.endedAtRise {
+			s.endedEarly = s.stopsAtRise() && slices.ContainsFunc(s.regressions(ctx), isNew)
+			if s.endedEarly {
 				return
 			}
 		}
@@ -139,7 +143,7 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		})
 	}
 	switch r := s.result; {
-	case s.decided || problems != nil || s.endedAtRise:
+	case s.decided || problems != nil || s.endedEarly:
 	case r.Seeds > r.Foreign:
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Reason: "every run has left a property undecided",

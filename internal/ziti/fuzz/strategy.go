@@ -114,7 +114,7 @@ func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
 func (c *Config) fromScratch(seed sim.Seed, config generate.Config) *plan.Plan {
 	p := generate.Plan(seed, config)
 	if hasDirective(p, "upgrade") && c.guardsNewest() {
-		return baseline.StartingWith(p, releases()[len(releases())-2])
+		return baseline.StartingWith(p, baseline.Previous())
 	}
 	return p
 }
@@ -146,7 +146,7 @@ func (c *Config) algorithmsFor(p *plan.Plan) []model.Algorithm {
 
 // guardsNewest reports whether the campaign runs the newest release, and otherwise only the reference.
 func (c *Config) guardsNewest() bool {
-	newest := Newest().Release
+	newest := baseline.Newest().Release
 	isOther := func(a model.Algorithm) bool { return a.Release != newest && a.Release != model.Reference }
 	return !slices.ContainsFunc(c.Algorithms, isOther) &&
 		slices.ContainsFunc(c.Algorithms, func(a model.Algorithm) bool { return a.Release == newest })

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"strings"
 )
 
 // A check is a program that is supposed to notice mutants.
@@ -18,44 +19,67 @@ type check struct {
 	// finding describes the failure that the output of a run with exit code 1 reports. It returns "" if the program has
 	// failed for another reason than what it is there to find.
 	finding func(output []byte) string
+	// commands, unless it is nil, returns the arguments of the commands that such an output prints for its findings. Each
+	// must fail with the mutant and pass without it.
+	commands func(output []byte) [][]string
 }
 
 var checks = map[string]check{
-	"campaign": {build: []string{"build"}, pkg: "./cmd/gyre", args: campaignArgs, finding: campaignFinding},
+	"campaign": {
+		build: []string{"build"}, pkg: "./cmd/gyre", args: campaignArgs, finding: campaignFinding, commands: campaignCommands,
+	},
 	"rapid": {
 		build: []string{"test", "-c", "-vet=off"}, pkg: "./scenarios", dir: "scenarios", finding: rapidFinding,
-		args: func(string) []string {
-			return []string{"-test.run=^TestRapidNewestRelease$", "-gyre.long", "-rapid.nofailfile"}
+		args: func(scratch string) []string {
+			return []string{"-test.run=^TestRapidNewestRelease$", "-gyre.long", "-gyre.corpus=" + scratch}
 		},
 	},
 }
 
-// campaignArgs returns the flags of ".ci/campaign seeds 1..2000", and --json.
+// campaignArgs returns the flags of ".ci/campaign seeds 1..2000", with --json and with shrinking.
 func campaignArgs(scratch string) []string {
 	return []string{
 		"fuzz", "--algorithm", "ziti-2.1.0,reference", "--known", "corpus", "--baseline", "corpus/baseline",
 		"--corpus", filepath.Join(scratch, "found"),
-		"--seeds", "1..2000", "--stop-at-first", "--no-shrink", "--json",
+		"--seeds", "1..2000", "--stop-at-first", "--json",
 	}
+}
+
+// campaignTotals is what matters of the last line of gyre fuzz --json.
+type campaignTotals struct {
+	Seeds    int
+	Findings []struct{ State, Cause, Command string }
+}
+
+func parseTotals(output []byte) (totals campaignTotals) {
+	for line := range bytes.Lines(output) {
+		var read campaignTotals
+		if json.Unmarshal(line, &read) == nil && read.Findings != nil {
+			totals = read
+		}
+	}
+	return totals
 }
 
 // campaignFinding returns the first new finding of gyre fuzz --json.
 func campaignFinding(output []byte) string {
-	for line := range bytes.Lines(output) {
-		var campaign struct {
-			Seeds    int
-			Findings []struct{ State, Cause string }
-		}
-		if json.Unmarshal(line, &campaign) != nil {
-			continue
-		}
-		for _, f := range campaign.Findings {
-			if f.State == "new" {
-				return fmt.Sprintf("after %d seeds: %s", campaign.Seeds, f.Cause)
-			}
+	totals := parseTotals(output)
+	for _, f := range totals.Findings {
+		if f.State == "new" {
+			return fmt.Sprintf("after %d seeds: %s", totals.Seeds, f.Cause)
 		}
 	}
 	return ""
+}
+
+// campaignCommands returns the command of each new finding, without the name of the program.
+func campaignCommands(output []byte) (all [][]string) {
+	for _, f := range parseTotals(output).Findings {
+		if f.State == "new" {
+			all = append(all, strings.Fields(strings.TrimPrefix(f.Command, "gyre ")))
+		}
+	}
+	return all
 }
 
 var rapidFailure = regexp.MustCompile(`\[rapid\] failed after (\d+) tests: (.*)`)

@@ -77,7 +77,7 @@ func measureToy(t *testing.T, program, text string, update bool) (out, after str
 		}
 	}
 	var b strings.Builder
-	err = measure(t.Context(), &b, options{"campaign", regexp.MustCompile(""), update}, []string{"set.txt"})
+	err = measure(t.Context(), &b, options{check: "campaign", only: regexp.MustCompile(""), update: update}, []string{"set.txt"})
 	data, _ := os.ReadFile("set.txt")
 	return b.String(), string(data), err
 }

@@ -44,7 +44,7 @@ func (t *trial) prepare(ctx context.Context, sets []*set) error {
 // control checks that the program passes with all mutants off. Otherwise it would seem to catch every one of them.
 func (t *trial) control(ctx context.Context) error {
 	start := time.Now()
-	output, code, err := t.run(ctx, t.shared, 0)
+	output, code, err := t.run(ctx, t.shared, 0, t.check.args(t.scratch))
 	if err == nil && code != 0 {
 		err = fmt.Errorf("the check fails without a mutant (exit code %d):\n%s", code, output)
 	}
@@ -57,6 +57,9 @@ func (t *trial) control(ctx context.Context) error {
 type verdict struct {
 	caught bool
 	detail string
+	// wrong says which of the printed commands does not tell the mutant from the unchanged source, or is empty.
+	wrong string
+	shown []byte // what the first of these commands prints with the mutant
 }
 
 // try runs the check with one mutant. A mutant that does not compile is an error.
@@ -78,7 +81,13 @@ func (t *trial) try(ctx context.Context, m *mutant) (verdict, error) {
 	}
 	limited, cancel := context.WithTimeout(ctx, t.limit)
 	defer cancel()
-	output, code, err := t.run(limited, program, t.numbers[m])
+	// What one mutant has saved must not be known to the run with the next.
+	dir, err := os.MkdirTemp(t.scratch, "run")
+	if err != nil {
+		return verdict{}, err
+	}
+	defer os.RemoveAll(dir)
+	output, code, err := t.run(limited, program, t.numbers[m], t.check.args(dir))
 	switch finding := t.check.finding(output); {
 	case ctx.Err() != nil:
 		return verdict{}, ctx.Err()
@@ -89,8 +98,33 @@ func (t *trial) try(ctx context.Context, m *mutant) (verdict, error) {
 	case code != 1 || finding == "":
 		return verdict{detail: fmt.Sprintf("exit code %d without a finding", code)}, nil
 	default:
-		return verdict{caught: true, detail: finding}, nil
+		v := verdict{caught: true, detail: finding}
+		return v, t.follow(ctx, &v, output, program, t.numbers[m])
 	}
+}
+
+// follow runs the commands in the output of a check that has caught a mutant, with the mutant and without it.
+func (t *trial) follow(ctx context.Context, v *verdict, output []byte, program string, number int) error {
+	if t.check.commands == nil {
+		return nil
+	}
+	for _, args := range t.check.commands(output) {
+		shown, with, err := t.run(ctx, program, number, args)
+		if err != nil {
+			return err
+		}
+		clean, without, err := t.run(ctx, t.shared, 0, args)
+		if err != nil {
+			return err
+		}
+		if v.shown == nil {
+			v.shown = shown
+		}
+		if with != 1 || without != 0 {
+			v.wrong = fmt.Sprintf("%q exits with %d with the mutant and %d without, want 1 and 0:\n%s", args, with, without, clean)
+		}
+	}
+	return nil
 }
 
 // build compiles the check's program with some files replaced or added. The repository stays as it is.
@@ -118,16 +152,10 @@ func (t *trial) build(ctx context.Context, sources map[string]string, program st
 }
 
 // run runs a program with the mutant of the given number switched on, and returns its output and exit code.
-func (t *trial) run(ctx context.Context, program string, number int) (output []byte, code int, err error) {
-	// What one mutant has saved must not be known to the run with the next.
-	dir, err := os.MkdirTemp(t.scratch, "run")
-	if err != nil {
-		return nil, 0, err
-	}
-	defer os.RemoveAll(dir)
+func (t *trial) run(ctx context.Context, program string, number int, args []string) (output []byte, code int, err error) {
 	// A mutant may allocate without end, so the program gets 4 GB of data.
 	cmd := exec.CommandContext(ctx, "sh", "-c", `ulimit -d 4000000; exec "$0" "$@"`, program)
-	cmd.Args = append(cmd.Args, t.check.args(dir)...)
+	cmd.Args = append(cmd.Args, args...)
 	cmd.Dir = filepath.Join(t.root, t.check.dir)
 	cmd.Env = append(os.Environ(), switchVariable+"="+strconv.Itoa(number))
 	output, err = cmd.CombinedOutput()

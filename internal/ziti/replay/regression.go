@@ -7,7 +7,6 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
-	"gyre/internal/ziti/fuzz"
 	"gyre/scenarios/play"
 )
 
@@ -41,7 +40,7 @@ func (s *Summary) addRegressions(paths []string, b *baseline.Baseline, known []c
 	var findings []finding.Finding
 	for _, r := range s.Regressions {
 		f := r.Finding()
-		if r.Algorithm == fuzz.Newest().Name && !slices.ContainsFunc(r.Rises, c.stands) {
+		if r.Algorithm == baseline.Newest().Name && !slices.ContainsFunc(r.Rises, c.stands) {
 			f.State, f.Fails, f.Notes = finding.Fixed, false, []string{"its scenarios are within the baseline now"}
 		}
 		findings = append(findings, f)
@@ -60,7 +59,7 @@ type rechecker struct {
 // stands reports whether a rise is still there, or cannot be checked.
 func (c *rechecker) stands(rise baseline.Rise) bool {
 	i := slices.IndexFunc(c.fixed, func(s baseline.Scenario) bool { return s.Name == rise.Scenario })
-	if rise.Searched || i < 0 || c.baseline == nil || !c.baseline.IsFor(fuzz.Newest().Name) {
+	if rise.Searched || i < 0 || c.baseline == nil || !c.baseline.IsFor(baseline.Newest().Name) {
 		return true
 	}
 	e := c.baseline.Entry(c.fixed[i].Hash)
@@ -68,7 +67,7 @@ func (c *rechecker) stands(rise baseline.Rise) bool {
 		return true
 	}
 	if _, done := c.rises[rise.Scenario]; !done {
-		check, err := baseline.Meter{Algorithm: fuzz.Newest(), Run: play.Run}.Check(c.fixed[i], e)
+		check, err := baseline.Meter{Algorithm: baseline.Newest(), Run: play.Run}.Check(c.fixed[i], e)
 		if err != nil {
 			return true
 		}

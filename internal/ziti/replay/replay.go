@@ -1,5 +1,5 @@
-// Package replay runs corpus files again and compares each result with the recorded one. It is a subject of package
-// campaign that has no search.
+// Package replay runs corpus files again. A recording must give the recorded result, and a regression test must pass.
+// The package is a subject of package campaign that has no search.
 package replay
 
 import (
@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,9 +20,12 @@ import (
 	"gyre/internal/explain"
 	"gyre/internal/finding"
 	"gyre/internal/textfile"
+	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/explanation"
 	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/play"
 )
 
 // Results of a replay.
@@ -36,12 +40,15 @@ const (
 	Unreadable = "not readable"  // not a corpus file, or incomplete
 	Unwritten  = "not updatable" // the file cannot be written
 
-	// With Options.Known, the status of a file that is violated is the state of its finding.
-	New   = string(finding.New)
-	Known = string(finding.Known)
+	// The status of a regression test is the state of its finding. With Options.Known, so is that of a recording that is
+	// violated.
+	New          = string(finding.New)
+	StillFailing = string(finding.StillFailing)
+	Known        = string(finding.Known)
+	Fixed        = string(finding.Fixed)
 )
 
-var statuses = []string{AsRecorded, Updated, Known, New, Drifted, Lost, Stale, Unknown, Faulty,
+var statuses = []string{AsRecorded, Updated, Fixed, Known, New, StillFailing, Drifted, Lost, Stale, Unknown, Faulty,
 	Unreadable, Unwritten}
 
 // Schema is the version of the format of gyre replay --json. Fields may be added, but never change their meaning.
@@ -73,16 +80,18 @@ type File struct {
 	Others []finding.Finding `json:"others,omitempty"`
 
 	// These are for the reports.
-	Entry   *corpusfile.Entry `json:"-"` // nil if the file cannot be read
-	Finding finding.Finding   `json:"-"`
-	Diagram string            `json:"-"`
-	Wall    time.Duration     `json:"-"`
+	Entry   *corpusfile.Entry    `json:"-"` // nil if the file cannot be read
+	Finding finding.Finding      `json:"-"`
+	Diagram string               `json:"-"`
+	Wall    time.Duration        `json:"-"`
+	Failure *explanation.Failure `json:"-"` // of a regression test that does not pass, accepted or not
 
 	Explanation *explain.Explanation `json:"explanation,omitempty"` // of the violation, if it occurs
 
 	stale   *corpusfile.StaleError // nil if all of the scenario is valid
 	changed bool                   // the run is not the recorded one
 	others  []other
+	failed  []string // the causes of the failures of a regression test
 
 	// These are for a file that holds now.
 	doubt  string // why it is not fixed
@@ -114,6 +123,16 @@ type Options struct {
 	Stop        campaign.StopRule // with StopAtFailure, a file that is not as recorded ends the replay too
 	// Progress, if set, is called after each replay.
 	Progress func(done, total int)
+	// ReadOnly lists files among those that are replayed which Accept must leave alone.
+	ReadOnly []string
+	Run      attribution.RunFunc // runs regression tests; nil is play.Run
+}
+
+func (o *Options) run() attribution.RunFunc {
+	if o.Run != nil {
+		return o.Run
+	}
+	return play.Run
 }
 
 // All replays the corpus files at paths in parallel. An error means that Options.Known cannot be read.
@@ -122,22 +141,26 @@ func All(ctx context.Context, paths []string, o Options) (*Summary, error) {
 	if err != nil {
 		return nil, cli.Usage("--known: %w", err)
 	}
-	s := &subject{options: o, files: map[string]*File{}, known: map[string]corpus.File{}, algorithms: map[string]bool{}}
+	s := &subject{
+		options: o, files: map[string]*File{}, decoded: map[string]bool{}, known: map[string]corpus.File{},
+		algorithms: map[string]bool{},
+	}
 	c := campaign.Campaign[*File]{Subject: s, Workers: runtime.GOMAXPROCS(0), ReplayOnly: true, Accept: o.Accept}
 	c.StopsAt = o.Stop.Func()
 	summary := &Summary{}
 	for _, path := range paths {
 		s.files[path] = &File{Schema: Schema, File: path, Text: []string{}, Replay: "gyre replay " + cli.Quote(path)}
 		summary.Files = append(summary.Files, s.files[path])
-		source := finding.Source{Path: path, Unreported: true}
-		if len(o.Known) == 0 { // In a plain replay, a violation is known just because it has been saved.
-			source.Known = corpus.InCorpus
-		}
-		c.Files = append(c.Files, source)
+		c.Files = append(c.Files, finding.Source{Path: path, ReadOnly: slices.Contains(o.ReadOnly, path)})
 	}
 	for _, f := range known { // These come last, when it is clear which algorithms matter.
+		isReplayed := func(path string) bool { return finding.SameFile(path, f.Path) }
+		if f.Entry.IsTest() && slices.ContainsFunc(paths, isReplayed) {
+			s.known[paths[slices.IndexFunc(paths, isReplayed)]] = f
+			continue
+		}
 		s.known[f.Path] = f
-		c.Files = append(c.Files, finding.Source{Path: f.Path, Known: corpus.InCorpus, ReadOnly: true})
+		c.Files = append(c.Files, finding.Source{Path: f.Path, Known: corpus.KnownBecause(f.Entry), ReadOnly: true})
 	}
 	c.Replayed = func(_ string, done, total int) {
 		if o.Progress != nil {
@@ -153,7 +176,11 @@ func All(ctx context.Context, paths []string, o Options) (*Summary, error) {
 		}
 	}
 	for _, r := range summary.Files {
-		summary.setState(r, len(o.Known) > 0)
+		if r.isTest() {
+			summary.setTestState(r)
+		} else {
+			summary.setState(r, len(o.Known) > 0)
+		}
 	}
 	return summary, errors.Join(err, summary.addRegressions(o.Regressions, o.Baseline, known))
 }

@@ -15,7 +15,6 @@ import (
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/explanation"
-	"gyre/internal/ziti/fuzz"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -30,6 +29,7 @@ type (
 type subject struct {
 	options    Options
 	files      map[string]*File       // those to replay, by path
+	decoded    map[string]bool        // those of them that Decode has seen
 	algorithms map[string]bool        // of these
 	known      map[string]corpus.File // those of Options.Known, by path
 	index      corpus.Index           // the same, by what they are about
@@ -43,7 +43,7 @@ type other struct {
 
 // Decode implements campaign.Subject.
 func (s *subject) Decode(file *finding.Saved) (*File, error) {
-	if file.ReadOnly {
+	if s.decoded[file.Path] || s.files[file.Path] == nil { // It is one of Options.Known.
 		f := s.known[file.Path]
 		if !s.algorithms[f.Entry.Algorithm] || !s.index.Add(f) {
 			return nil, campaign.ErrForeign
@@ -52,6 +52,7 @@ func (s *subject) Decode(file *finding.Saved) (*File, error) {
 		return nil, campaign.ErrNotSelected
 	}
 	r := s.files[file.Path]
+	s.decoded[file.Path] = true
 	e, err := corpus.Parse(file.Path, file.Text)
 	if stale, ok := corpusfile.Stale(err); ok {
 		e, r.stale = stale.Entry, stale
@@ -60,12 +61,25 @@ func (s *subject) Decode(file *finding.Saved) (*File, error) {
 	}
 	r.copyHeader(e)
 	file.Record, s.algorithms[e.Algorithm] = corpus.Record(e), true
+	// In a plain replay a recording is known just because it has been saved, and a regression test is still failing. In
+	// a comparison with Options.Known, a file that is not among those is new.
+	_, isKnown := s.known[file.Path]
+	isCompared := len(s.options.Known) > 0
+	file.Unreported = !e.IsTest() || isCompared && !isKnown
+	if !isCompared {
+		file.Known = corpus.KnownBecause(e)
+	}
 	return r, nil
 }
 
 // Replay implements campaign.Subject.
 func (s *subject) Replay(_ context.Context, r *File) (result runResult) {
 	start := time.Now()
+	if r.isTest() {
+		result = s.replayTest(r)
+		r.Wall = time.Since(start)
+		return result
+	}
 	if r.stale == nil {
 		result = s.compare(r)
 	} else if r.replayStale(r.stale) {
@@ -97,7 +111,7 @@ func (s *subject) compare(r *File) (result runResult) {
 		r.addText("not carried out: %s", skipped)
 	}
 	r.compareWithRecording(e, run)
-	r.Diagram, r.Explanation = fuzz.Diagram(run.Outcome, e.Property), explanation.Of(run.Outcome, e.Property)
+	r.Diagram, r.Explanation = explanation.Diagram(run.Outcome, e.Property), explanation.Of(run.Outcome, e.Property)
 	r.changed = run.Digest != e.Digest
 	if r.Status == Drifted && s.options.Update {
 		r.updateFile(e, run)
@@ -183,6 +197,9 @@ func (s *subject) addOthers(result *runResult, r *File, o *play.Outcome, violati
 
 // Around implements campaign.Subject. It runs a file that holds now with neighbouring seeds.
 func (s *subject) Around(_ context.Context, r *File) campaign.Round[*File] {
+	if r.isTest() {
+		return s.aroundTest(r)
+	}
 	a, err := plan.Algorithm(r.Algorithm)
 	if r.Status != Lost || err != nil {
 		return campaign.Round[*File]{}

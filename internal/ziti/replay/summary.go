@@ -12,6 +12,7 @@ import (
 	"gyre/internal/display"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/baseline"
+	"gyre/internal/ziti/explanation"
 )
 
 // A Summary has the results of many replays.
@@ -78,14 +79,25 @@ func (s *Summary) WithoutVerdict() []campaign.Problem {
 	return slices.DeleteFunc(slices.Clone(s.Verdict.Problems), hasVerdict)
 }
 
+// Failures returns the regression tests that fail the replay.
+func (s *Summary) Failures() (all []*explanation.Failure) {
+	for _, r := range s.Files {
+		if r.Failure != nil && r.Finding.Fails {
+			all = append(all, r.Failure)
+		}
+	}
+	return all
+}
+
 // Print writes the table of results, the explanation of each file that has one, the number of files with each
 // status, the list of findings and the problems. Unless listAll is set, the table has only the files that need
-// attention.
-func (s *Summary) Print(w io.Writer, color, listAll bool) {
+// attention. Regression tests that fail are described by cause, and are in the table and the list only if verbose is
+// set.
+func (s *Summary) Print(w io.Writer, color, listAll, verbose bool) {
 	rows, counts := [][]string{{"result", "algorithm", "violates", "evidence", "run hash", "file"}}, map[string]int{}
 	for _, r := range s.Files {
 		counts[r.Status]++
-		if listAll || r.Status != AsRecorded && r.Status != Known {
+		if verbose || !r.isTest() && (listAll || r.Status != AsRecorded && r.Status != Known) {
 			rows = append(rows, []string{r.Status, r.Algorithm, r.Property, display.Evidence(r.Rung), r.Digest, r.File})
 		}
 	}
@@ -96,7 +108,7 @@ func (s *Summary) Print(w io.Writer, color, listAll bool) {
 			return cli.Paint(color, cli.Dim, cell)
 		case column != 0:
 			return cell
-		case cell == AsRecorded || cell == Updated || cell == Known:
+		case cell == AsRecorded || cell == Updated || cell == Known || cell == Fixed:
 			return cli.Paint(color, cli.Green, cell)
 		}
 		return cli.Paint(color, cli.BoldRed, cell)
@@ -117,6 +129,7 @@ func (s *Summary) Print(w io.Writer, color, listAll bool) {
 		}
 		fmt.Fprintln(w)
 	}
+	fmt.Fprint(w, explanation.Text(explanation.Group(s.Failures()), cli.Width(cli.PageWidth), color, verbose))
 	total, parts := 0, []string{}
 	for _, status := range statuses {
 		total += counts[status]
@@ -128,7 +141,7 @@ func (s *Summary) Print(w io.Writer, color, listAll bool) {
 		total, parts = total+n, append(parts, fmt.Sprintf("%d with rates above the baseline", n))
 	}
 	fmt.Fprintf(w, "%s: %s\n", cli.Plural(total, "file"), strings.Join(parts, ", "))
-	s.printFindings(w)
+	s.printFindings(w, verbose)
 	if problems := campaign.Summary(s.WithoutVerdict(), cli.Width(cli.PageWidth)); problems != "" {
 		fmt.Fprintf(w, "\n%s", problems)
 	}
@@ -138,8 +151,12 @@ func (s *Summary) Print(w io.Writer, color, listAll bool) {
 const knownListMax = 20
 
 // printFindings writes the closing list. A large corpus is mostly known, and those findings are only counted.
-func (s *Summary) printFindings(w io.Writer) {
-	listed := slices.Clone(s.Verdict.Findings)
+func (s *Summary) printFindings(w io.Writer, verbose bool) {
+	isDescribed := func(f finding.Finding) bool {
+		isOfTest := func(r *File) bool { return r.isTest() && slices.Contains(f.Files, r.File) }
+		return !verbose && f.State != finding.Known && slices.ContainsFunc(s.Files, isOfTest)
+	}
+	listed := slices.DeleteFunc(slices.Clone(s.Verdict.Findings), isDescribed)
 	total := len(listed)
 	if total > knownListMax {
 		listed = slices.DeleteFunc(listed, func(f finding.Finding) bool { return f.State == finding.Known })

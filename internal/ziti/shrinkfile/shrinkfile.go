@@ -19,7 +19,9 @@ import (
 	"gyre/internal/safefile"
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/attribution"
+	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/regression"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/corpusfile"
@@ -243,11 +245,54 @@ func (s *Job) saveCorpusFile(p *plan.Plan) error {
 	}
 	output.Notes = s.Notes
 	if input != nil {
+		output.Difference, output.Site = input.Difference, input.Site
 		output.Bugs = input.Bugs
 		// If the input was saved for another violation, drop the notes that describe that one.
 		if input.Bucket() != s.Bucket {
 			output.Notes = slices.DeleteFunc(slices.Clone(s.Notes), finding.IsRecordLine)
 		}
 	}
+	if input == nil || input.IsTest() {
+		s.setKind(output, out)
+	}
 	return safefile.Replace(s.To, output.String())
+}
+
+// setKind makes e, the entry for the run o, a regression test unless its bug is there to stay.
+func (s *Job) setKind(e *corpusfile.Entry, o *play.Outcome) {
+	_, violations := attribution.Violations(o, []string{s.Bucket.Property}, play.Run)
+	corpus.SetKind(e, violations[0])
+	if e.IsTest() && corpus.Record(e).Accepted == "" {
+		corpus.SetCause(e, violations[0].Cause())
+	}
+}
+
+// ShrinkLimited shrinks e, the regression test at path, which has limits, and saves the result to the file to.
+func ShrinkLimited(w io.Writer, path string, e *corpusfile.Entry, to string) error {
+	checked, err := regression.Check(e, play.Run)
+	switch {
+	case err != nil:
+		return cli.Usage("%s: %w", path, err)
+	case checked.Sign == "":
+		return cli.Usage("%s does not fail in %s: there is nothing to shrink", path, e.Algorithm)
+	}
+	fmt.Fprintf(w, "shrinking %s for %s %s\n", e.Name, e.Algorithm, checked.Sign)
+	a, _ := plan.Algorithm(e.Algorithm) // Check has run it.
+	small, err := (&regression.Maker{Meter: baseline.Meter{Algorithm: a, Run: play.Run}}).Shrink(e)
+	if err != nil {
+		return cli.Usage("%s: %w", path, err)
+	}
+	if small == nil {
+		fmt.Fprintf(w, "%s\n%s", cli.Hang("It stays as it is. Its limits are known only for this scenario, and a smaller "+
+			"one might exceed them without any bug.", cli.Width(cli.PageWidth), 0), e.Plan)
+		return nil
+	}
+	// An acceptance is for one scenario, and people's notes for any.
+	small.Notes = append(slices.DeleteFunc(slices.Clone(e.Notes), finding.IsRecordLine), small.Notes...)
+	if to, err = finding.Save(to, small.String()); err != nil {
+		return cli.Usage("%w", err)
+	}
+	fmt.Fprintf(w, "%s became %d\nsaved to %s\n\n%s", cli.Plural(len(e.Plan.Steps), "directive"), len(small.Plan.Steps), to,
+		small.Plan)
+	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -17,6 +18,7 @@ import (
 	"gyre/internal/safefile"
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/decision"
 	"gyre/internal/ziti/fuzz"
 	"gyre/scenarios/play"
 )
@@ -47,6 +49,8 @@ type recorder struct {
 	missing bool
 
 	old, fresh *baseline.Baseline // old has no counts if it is missing, or not comparable
+	oldRuns    *decision.Archive  // nil if there are none
+	runs       decision.Archive
 	live       *cli.Live
 	done, all  int
 }
@@ -59,7 +63,8 @@ func baselineCommand() *cobra.Command {
 		Short: "Record how often the newest release fails, for campaigns to compare with",
 		Long: `Baseline runs the built-in scenarios, those of the suspects and those of the corpus with many seeds, variations
 of them, and generated scenarios. It writes how often each property is violated to the corpus's file
-baseline, and lists the rates that have risen since the last recording. That takes about three CPU minutes.
+baseline, and the decisions of some runs to baseline.runs.gz. It lists the verdicts and costs that have changed since the
+last recording, and shows the first decision in which a run differs. That takes about four CPU minutes.
 
 gyre fuzz --known reports what fails clearly more often than the baseline says. So record only after a change whose
 effect is intended, and review the difference. With scenarios as arguments, only these are recorded, or added until the
@@ -93,12 +98,15 @@ func (r *recorder) run(cmd *cobra.Command, args []string) error {
 		return cli.Exit(cli.Interrupted, nil)
 	}
 	if err == nil {
+		err = r.runs.Write(r.fresh.RunsPath())
+	}
+	if err == nil {
 		err = safefile.Replace(r.fresh.Path, r.fresh.String())
 	}
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	r.printChanges(cmd.OutOrStdout(), len(todo))
+	r.printChanges(cmd.OutOrStdout(), todo)
 	return nil
 }
 
@@ -109,7 +117,7 @@ func (r *recorder) prepare(names []string) (todo []baseline.Scenario, err error)
 		return nil, err
 	}
 	path := filepath.Join(r.dir, baseline.FileName)
-	r.fresh = &baseline.Baseline{Path: path, Algorithm: fuzz.Newest().Name, Generator: baseline.Generator()}
+	r.fresh = &baseline.Baseline{Path: path, Algorithm: baseline.Newest().Name, Generator: baseline.Generator()}
 	isPartial := r.missing || len(names) > 0
 	r.old, err = baseline.Read(path)
 	if err != nil && isPartial && !errors.Is(err, fs.ErrNotExist) {
@@ -119,12 +127,17 @@ func (r *recorder) prepare(names []string) (todo []baseline.Scenario, err error)
 		return nil, fmt.Errorf("%s was recorded with another release or generator (record all of it again)", path)
 	}
 	if err != nil || !r.old.IsFor(r.fresh.Algorithm) {
-		r.old = &baseline.Baseline{}
+		r.old = &baseline.Baseline{Path: path}
+	}
+	if r.oldRuns, err = r.old.ReadRuns(); err != nil && isPartial {
+		return nil, err
 	}
 	if isPartial {
 		r.fresh.Generated = r.old.Generated
+		r.runs.Take(r.oldRuns, baseline.GeneratedRuns)
 	}
 	if len(names) > 0 {
+		r.runs.Take(r.oldRuns, "")
 		r.fresh.Entries = slices.Clone(r.old.Entries)
 		return r.named(names)
 	}
@@ -134,6 +147,7 @@ func (r *recorder) prepare(names []string) (todo []baseline.Scenario, err error)
 			kept := *e
 			kept.Name = s.Name
 			r.fresh.Put(kept)
+			r.runs.Take(r.oldRuns, s.Hash)
 		} else {
 			todo = append(todo, s)
 		}
@@ -164,27 +178,50 @@ func (r *recorder) record(ctx context.Context, todo []baseline.Scenario, generat
 	if generated {
 		r.all += fuzz.RecordedSeeds
 	}
-	meter := baseline.Meter{Algorithm: fuzz.Newest(), Run: play.Run}
-	for e, err := range parallel.Try(len(todo), func(i int) (baseline.Entry, error) { return meter.Record(todo[i]) }) {
+	type recorded struct {
+		entry baseline.Entry
+		runs  *decision.Archive
+	}
+	for s, err := range parallel.Try(len(todo), func(i int) (s recorded, err error) {
+		if s.entry, err = newestMeter().Record(todo[i]); err == nil {
+			s.runs, err = newestMeter().RecordRuns(todo[i], &s.entry)
+		}
+		return s, err
+	}) {
 		if err := errors.Join(err, ctx.Err()); err != nil {
 			return err
 		}
-		r.fresh.Put(e)
+		r.fresh.Put(s.entry)
+		r.runs.Take(s.runs, "")
 		r.advance(runsPerScenario)
 	}
 	if generated {
-		r.fresh.Generated, err = fuzz.RecordGenerated(ctx, fuzz.RecordedSeeds, func() { r.advance(1) })
+		var failed []int
+		r.fresh.Generated, failed, err = fuzz.RecordGenerated(ctx, fuzz.RecordedSeeds, func() { r.advance(1) })
+		r.runs.PutFailed(baseline.GeneratedRuns, failed)
 	}
 	return err
 }
+
+func newestMeter() baseline.Meter { return baseline.Meter{Algorithm: baseline.Newest(), Run: play.Run} }
 
 func (r *recorder) advance(steps int) {
 	r.done += steps
 	r.live.Show(func() string { return cli.Bar(float64(r.done) / float64(r.all)) })
 }
 
-// printChanges says what campaigns will no longer report.
-func (r *recorder) printChanges(w io.Writer, recorded int) {
+// maxChanges is the number of changed scenarios that are listed. The diff of the file has them all.
+const maxChanges = 20
+
+// printChanges says what has changed in the recorded scenarios, and what campaigns will no longer report.
+func (r *recorder) printChanges(w io.Writer, recorded []baseline.Scenario) {
+	changes := r.fresh.ChangesSince(r.old)
+	for _, change := range changes[:min(len(changes), maxChanges)] {
+		fmt.Fprint(w, "changed  ", cli.Hang(cli.Printable(change), cli.Width(cli.Unlimited), 9))
+	}
+	if more := len(changes) - maxChanges; more > 0 {
+		fmt.Fprintf(w, "changed  and %d more (see git diff %s)\n", more, cli.Quote(r.fresh.Path))
+	}
 	for _, rise := range r.fresh.RisesSince(r.old) {
 		fmt.Fprint(w, "risen    ", cli.Hang(cli.Printable(rise.Sign+" in "+rise.String()), cli.Width(cli.Unlimited), 9))
 	}
@@ -194,5 +231,12 @@ func (r *recorder) printChanges(w io.Writer, recorded int) {
 			fmt.Fprintf(w, "dropped  %s\n", cli.Printable(e.Name))
 		}
 	}
-	fmt.Fprintf(w, "%s: %d of %s recorded\n", r.fresh.Path, recorded, cli.Plural(len(r.fresh.Entries), "scenario"))
+	differing := r.runs.Changed(r.oldRuns)
+	runs := slices.DeleteFunc(baseline.ShortestFirst(r.oldRuns, recorded), func(run baseline.RecordedRun) bool {
+		return !slices.Contains(differing, run.Key)
+	})
+	if change := newestMeter().FirstChange(r.oldRuns, runs); change != nil {
+		fmt.Fprintf(w, "\n%s\n\n", strings.Join(change.Lines(), "\n"))
+	}
+	fmt.Fprintf(w, "%s: %d of %s recorded\n", r.fresh.Path, len(recorded), cli.Plural(len(r.fresh.Entries), "scenario"))
 }

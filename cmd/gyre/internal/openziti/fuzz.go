@@ -31,14 +31,15 @@ type FuzzFlags struct {
 	leaveOut  []string
 	faultFree bool
 	code      []string
-	current   bool          // current is set if --known limits the campaign to the newest release and the reference.
+	current   bool          // current is set if the campaign runs the newest release and the reference by default.
 	earlier   *fuzz.Journal // earlier is the journal of the campaign that --resume continues.
 }
 
 // Register adds the flags, and their completions, to cmd.
 func (f *FuzzFlags) Register(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	f.algorithmFlags.register(cmd, "all")
+	f.algorithmFlags.register(cmd, "")
+	flags.Lookup("algorithm").Usage += " (default: the newest release and the reference)"
 	flags.StringSliceVar(&f.set, "set", nil, "change a setting in every scenario, as in latency=40ms")
 	command.RegisterCompletion(cmd, "set", completeSettings)
 	flags.StringVar(&f.holds, "holds", "",
@@ -142,7 +143,11 @@ func (f *FuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, color bo
 	if f.CI.HTML != "" {
 		f.CI.History, _ = fuzz.ReadHistory(config.Corpus) // it has just been written
 	}
-	return f.CI.Finish(fuzzreport.CI(reportfile.New("gyre fuzz", start), result, &config), exitErr)
+	report := reportfile.New("gyre fuzz", start)
+	if f.CI.Asked() {
+		fuzzreport.CI(report, result, &config)
+	}
+	return f.CI.Finish(report, exitErr)
 }
 
 // campaignExit returns the error that sets the exit code. The findings decide it, unless err has ended the campaign.

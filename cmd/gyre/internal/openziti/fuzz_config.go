@@ -10,6 +10,7 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/fuzz"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -57,10 +58,15 @@ func (f *FuzzFlags) campaignConfig(cmd *cobra.Command) (fuzz.Config, error) {
 	return config, err
 }
 
-// chooseAlgorithms stores in c the algorithms that the flags select, and their settings. With --known, the default is
-// to run only the releases that can still change.
+// chooseAlgorithms stores in c the algorithms that the flags select, and their settings. The default is to run only the
+// releases that can still change. A scenario or a switch may be about any release, unless --known makes the campaign a
+// gate.
 func (f *FuzzFlags) chooseAlgorithms(cmd *cobra.Command, c *fuzz.Config) (err error) {
-	if len(f.Known) > 0 && !cmd.Flags().Changed("algorithm") {
+	switch isAboutAny := f.scenario != "" || len(f.bugs)+len(f.without) > 0; {
+	case cmd.Flags().Changed("algorithm"):
+	case isAboutAny && len(f.Known) == 0:
+		f.algorithm = "all"
+	default:
 		f.algorithm = maintainedAlgorithms()
 		resumes := f.earlier != nil
 		f.current = !resumes // makes the report's header mention this default
@@ -222,4 +228,4 @@ func (f *FuzzFlags) restoreFlags(cmd *cobra.Command) error {
 
 // maintainedAlgorithms returns the newest release and the reference, as a value for --algorithm. Only these can
 // still change, so failures of older releases are not worth reporting as new.
-func maintainedAlgorithms() string { return fuzz.Newest().Name + ",reference" }
+func maintainedAlgorithms() string { return baseline.Newest().Name + ",reference" }

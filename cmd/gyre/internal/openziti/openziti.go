@@ -5,6 +5,7 @@ package openziti
 import (
 	"github.com/spf13/cobra"
 
+	"gyre/internal/ziti/baseline"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/corpusfile"
@@ -27,6 +28,10 @@ type Scenario struct {
 	release string // release is the default for commands that show a single release.
 	// recorded is the property whose violation a corpus file records. It is empty for any other scenario.
 	recorded string
+	// test is the entry of a regression test, and nil for any other scenario.
+	test *corpusfile.Entry
+	// risen is the rise above the baseline that an earlier release has saved with the scenario, or nil.
+	risen *baseline.Regression
 }
 
 // Open parses the file that FindScenario has returned for name, and applies the values of --set in o to it.
@@ -39,6 +44,12 @@ func Open(name string, file scenarios.File, o *Overrides) (*Scenario, error) {
 	// A saved failure also says in which release it violated which property.
 	if failure, err := corpusfile.Parse(file.Name, file.Text); err == nil {
 		m.release, m.recorded = failure.Algorithm, failure.Property
+		if failure.IsTest() {
+			m.test = failure
+		}
+	} else if risen, err := baseline.ParseRegression(file.Name, file.Text); err == nil {
+		m.release, m.risen = risen.Algorithm, risen
+		p.Story = risen.Example.Story // without the counts
 	}
 	return m, nil
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
@@ -103,6 +104,9 @@ func (s *Scenario) Run(cmd *cobra.Command, f *RunFlags) error {
 	command.WarnIgnored(cmd, "failfast", allReleasesRun)
 	command.WarnIgnored(cmd, "stop-at-first", allReleasesRun)
 	command.WarnIgnored(cmd, "keep", "it applies only with --code")
+	if s.test != nil && f.asksOnlyForVerdict(cmd) && s.name != standardInput {
+		return s.runTest(cmd, f)
+	}
 	scenario, plan := s.name, s.plan
 	if userChose := cmd.Flags().Changed("algorithm") || len(f.bugs)+len(f.without) > 0; !userChose {
 		f.algorithm = s.impliedAlgorithms(f.algorithm)
@@ -120,14 +124,29 @@ func (s *Scenario) Run(cmd *cobra.Command, f *RunFlags) error {
 	return f.runAndCheck(cmd, s, options)
 }
 
+// asksOnlyForVerdict reports whether no flag changes the run, or asks for more than a replay can tell.
+func (f *RunFlags) asksOnlyForVerdict(cmd *cobra.Command) (only bool) {
+	only = true
+	cmd.Flags().Visit(func(flag *pflag.Flag) {
+		only = only && slices.Contains(reportfile.WithFlags("color"), flag.Name) && flag.Name != "html"
+	})
+	return only
+}
+
+// runTest runs a regression test as gyre replay does.
+func (s *Scenario) runTest(cmd *cobra.Command, f *RunFlags) error {
+	replayer := Replay{OutputFlags: f.OutputFlags, CI: f.CI}
+	return replayer.Run(cmd, []string{s.name})
+}
+
 // impliedAlgorithms returns the releases in which to run the scenario if the user has chosen none. It returns fallback
 // if the scenario does not imply any either.
 func (s *Scenario) impliedAlgorithms(fallback string) string {
 	// A failure that was saved for a variant (a release with extra bugs or fixes, such as ziti-2.1.0+B24) occurs in no
-	// plain release, so run that variant.
+	// plain release, so run that variant. A regression test is about one release, too.
 	isSavedFailure := s.recorded != ""
 	isItsRelease := func(a model.Algorithm) bool { return a.Name == s.release }
-	if isSavedFailure && !slices.ContainsFunc(model.Algorithms(), isItsRelease) {
+	if s.test != nil || isSavedFailure && !slices.ContainsFunc(model.Algorithms(), isItsRelease) {
 		return s.release
 	}
 	return defaultAlgorithms(s.plan, fallback)

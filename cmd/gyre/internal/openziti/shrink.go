@@ -54,6 +54,12 @@ func propertyNames() []string {
 // Shrink reduces a scenario of the model to a minimal case that violates the same property.
 func (s *Scenario) Shrink(cmd *cobra.Command, f *ShrinkFlags) error {
 	job := &shrinkfile.Job{Plan: s.plan}
+	if s.risen != nil {
+		f.algorithm = cmp.Or(f.algorithm, s.release)
+		if slices.Contains(propertyNames(), s.risen.Sign()) {
+			f.property = cmp.Or(f.property, s.risen.Sign())
+		}
+	}
 	// The description of a built-in scenario is no note, and would not be true of the shrunk one.
 	if _, builtin := scenarios.Load(s.name); !builtin {
 		job.Notes = shrinkfile.NotesOf(s.plan, s.text)
@@ -67,8 +73,13 @@ func ShrinkSaved(cmd *cobra.Command, path string, f *ShrinkFlags) error {
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
+	if entry.Limits != "" && f.algorithm == "" && f.property == "" {
+		return shrinkfile.ShrinkLimited(cmd.OutOrStdout(), path, entry, cmp.Or(f.Output, shrinkfile.Beside(path)))
+	}
 	f.algorithm = cmp.Or(f.algorithm, entry.Algorithm)
-	f.property = cmp.Or(f.property, entry.Property)
+	if entry.Limits == "" {
+		f.property = cmp.Or(f.property, entry.Property)
+	}
 	notes := slices.Concat(entry.Notes, shrinkfile.NotesOf(entry.Plan, ""))
 	return f.runJob(cmd, path, &shrinkfile.Job{Plan: entry.Plan, Entry: entry, Notes: notes})
 }

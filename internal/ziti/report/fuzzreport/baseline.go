@@ -31,7 +31,7 @@ func compared(r *fuzz.Result, c *fuzz.Config) string {
 		return fmt.Sprintf("%s: compared %s of %s, and %s of the search", b.Path, cli.Plural(b.Runs, "run"),
 			cli.Plural(b.Scenarios, "fixed scenario"), cli.Plural(int(b.Searched), "seed"))
 	}
-	isNewest := func(a model.Algorithm) bool { return a.Name == fuzz.Newest().Name }
+	isNewest := func(a model.Algorithm) bool { return a.Name == baseline.Newest().Name }
 	if len(c.Known) > 0 && slices.ContainsFunc(c.Algorithms, isNewest) {
 		return "none, so documented bugs are known however often they occur"
 	}

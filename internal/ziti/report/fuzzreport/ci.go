@@ -2,12 +2,14 @@ package fuzzreport
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"gyre/checker"
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/report/ci"
+	"gyre/internal/ziti/explanation"
 	"gyre/internal/ziti/fuzz"
 )
 
@@ -29,6 +31,13 @@ func CI(report *ci.Report, r *fuzz.Result, c *fuzz.Config) *ci.Report {
 		const scenarioLine = 1
 		add(ci.Case{Bucket: k.First.Labelled(), Runs: k.Count, File: k.File, First: scenarioLine}, k.Cause)
 	}
+	for _, test := range r.Tests {
+		isListed := func(c ci.Case) bool { return c.Finding != nil && c.Finding.ID == test.Finding.ID }
+		if !slices.ContainsFunc(report.Cases, isListed) {
+			report.Cases = append(report.Cases, ReplayCase(test))
+		}
+	}
+	AddCauses(report, r.Failures())
 	for _, a := range c.Algorithms {
 		for _, p := range checker.PropertiesOf(a.Release) {
 			if r.Seeds > r.Foreign && !r.Violated(a.Name, p.Name) {
@@ -40,6 +49,17 @@ func CI(report *ci.Report, r *fuzz.Result, c *fuzz.Config) *ci.Report {
 	report.AddProblems(r.Verdict.Problems)
 	addCampaignFacts(report, r, c)
 	return report
+}
+
+// maxCauses is the number of causes that a report describes. Each takes a run.
+const maxCauses = 10
+
+// AddCauses describes the causes of the failures in a report, as the terminal does.
+func AddCauses(report *ci.Report, failures []*explanation.Failure) {
+	causes := explanation.Group(failures)
+	for _, c := range causes[:min(len(causes), maxCauses)] {
+		report.Causes = append(report.Causes, ci.Cause{State: c.State(), Title: c.Title(), Text: c.Text(cli.PageWidth)})
+	}
 }
 
 // addCampaignFacts adds the statistics of a campaign to a CI report, as pairs of label and value, and a notice if the

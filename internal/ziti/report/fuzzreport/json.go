@@ -103,6 +103,9 @@ func (p *Printer) Encode(r *fuzz.Result) error {
 	}
 	byText := func(a, b verdict.Bucket) int { return strings.Compare(a.String(), b.String()) }
 	for _, k := range r.Known {
+		if r.Lookup(k.Cause).Fails { // It has a regression test.
+			continue
+		}
 		for _, b := range slices.SortedFunc(maps.Keys(k.Buckets), byText) {
 			j.Known = append(j.Known, findingJSON{
 				Schema: Schema, Kind: "known", Cause: k.Cause, Bug: k.First.Bug, Algorithm: b.Algorithm,

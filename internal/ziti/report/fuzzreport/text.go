@@ -9,13 +9,14 @@ import (
 	"io"
 	"slices"
 	"strconv"
+	"strings"
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/finding"
-	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/explanation"
 	"gyre/internal/ziti/fuzz"
 	"gyre/sim"
 )
@@ -35,6 +36,8 @@ type Printer struct {
 	events      uint64
 	plays       uint64
 	baselineSet bool
+
+	announced string // the symptoms that Found has printed, a line each
 }
 
 // Head prints the header of a campaign: which scenarios and releases it runs, when it ends, and where it saves
@@ -58,17 +61,22 @@ func (p *Printer) Head() {
 	case hasTimeLimit:
 		limit = c.For.String()
 	}
-	if hasTimeLimit && shrinkingIsOn {
+	if hasTimeLimit && shrinkingIsOn && p.Verbose {
 		limit += fmt.Sprintf(" and up to %s more for shrinking", cli.Wall(c.Grace()))
 	}
-	p.printField("fuzz", "%s from seed %s, %s, strategy %s, %s", scenarios, c.First, limit, c.Strategy,
-		cli.Plural(c.Workers, "worker"))
-	// By default two algorithms run: the newest release and the reference. With --bug or --without only one is left.
-	if p.Newest && !p.Variant {
-		p.printField("releases", "%s and %s (-a all runs the older releases, too)",
-			c.Algorithms[0].Name, c.Algorithms[1].Name)
+	var algorithms []string
+	for _, a := range c.Algorithms {
+		algorithms = append(algorithms, a.Name)
 	}
-	p.printField("model", "OpenZiti (gyre fuzz SCENARIO runs your own program: see gyre build --help)")
+	releases := strings.Join(algorithms, ", ")
+	if p.Newest && !p.Variant {
+		releases += " (-a all adds older releases)"
+	}
+	p.printField("model", "OpenZiti: %s", releases)
+	if p.Verbose || c.Strategy != fuzz.Strategies()[0][0] {
+		limit += ", strategy " + c.Strategy
+	}
+	p.printField("search", "%s from seed %s, %s, %s", scenarios, c.First, limit, cli.Plural(c.Workers, "worker"))
 	p.printField("corpus", "%s", cmp.Or(c.Corpus, nothingSaved))
 }
 
@@ -83,13 +91,13 @@ func Saved(dir string) string {
 	return "the findings are saved; resume with " + Resume(dir)
 }
 
-// printField prints a label and its text, which is wrapped on a terminal.
+// printField prints a label and its text, which is wrapped.
 func (p *Printer) printField(keyword, format string, args ...any) {
-	fmt.Fprintf(p.Out, "%-8s %s", keyword, cli.Hang(fmt.Sprintf(format, args...), cli.Width(cli.Unlimited), 9))
+	fmt.Fprintf(p.Out, "%-8s %s", keyword, cli.Hang(fmt.Sprintf(format, args...), cli.Width(cli.PageWidth), 9))
 }
 
-// Found prints a new finding as soon as the campaign reports it, as JSON or as one line with the kind of violation, the
-// seed, the size of the scenario and its file.
+// Found prints a new finding as soon as the campaign reports it, as JSON or as one line. Unless p.Verbose is set,
+// that line is printed only for the first finding with each symptom.
 func (p *Printer) Found(f *fuzz.Finding) {
 	p.Live.Clear()
 	if p.JSON {
@@ -101,7 +109,14 @@ func (p *Printer) Found(f *fuzz.Finding) {
 	}
 	text := fmt.Sprintf("%s, seed %s, %s %s", display.Bucket(f.Labelled()), f.Seed,
 		cli.Plural(len(f.Plan.Steps), "directive"), cmp.Or(f.File, "not saved"))
-	label := string(f.State)
+	if symptom := fmt.Sprintln(f.State, explanation.Symptom(f.Property)); !p.Verbose {
+		if strings.Contains(p.announced, symptom) {
+			return
+		}
+		p.announced += symptom
+		text = fmt.Sprintf("seed %s violates %s in %s", f.Seed, f.Property, f.Algorithm)
+	}
+	label := fmt.Sprintf("%-8s", f.State)
 	fmt.Fprintf(p.Out, "%s %s", cli.Paint(p.Color && f.State == finding.New, cli.BoldRed, label),
 		cli.Hang(text, cli.Width(cli.Unlimited), len(label)+1))
 }
@@ -160,11 +175,57 @@ func abbreviate(x float64) string {
 
 func hours(d sim.Duration) string { return strconv.FormatInt(int64(d/sim.Hour), 10) + "h" }
 
-// Summary prints the totals of a campaign, the table and the list of its findings, and says how to resume it if it
-// was interrupted.
+// Summary prints the result of a campaign: each cause of its failures, the known bugs that have occurred, the totals,
+// and what to do next. With p.Verbose it adds the statistics, and the table and the list of all findings.
 func (p *Printer) Summary(r *fuzz.Result) {
-	seconds := max(r.Wall.Seconds(), 0.001)
 	fmt.Fprintln(p.Out)
+	fmt.Fprint(p.Out, explanation.Text(p.causes(r), cli.Width(cli.PageWidth), p.Color, p.Verbose))
+	listed := r.Verdict.Findings
+	if p.Verbose {
+		p.printStatistics(r)
+		p.printFindings(r)
+	} else {
+		p.printKnown(r)
+		p.printTotals(r)
+		listed = slices.DeleteFunc(slices.Clone(listed), func(f finding.Finding) bool {
+			return f.State != finding.Preexisting && f.State != finding.Stale
+		})
+	}
+	p.printUnshrunk(r)
+	if p.Config.Corpus == "" {
+		fmt.Fprintf(p.Out, "\n%s\n", nothingSaved)
+	} else {
+		p.printUnsaved(r)
+	}
+	if len(r.Verdict.Findings) > 0 {
+		_, list, _ := strings.Cut(finding.List(listed, cli.Width(cli.PageWidth)), "\n") // Its first line counts only these.
+		fmt.Fprintf(p.Out, "\nFindings: %s\n%s", finding.Count(r.Verdict.Findings), list)
+	}
+	if text := unaccepted(r, p.Config); text != "" {
+		fmt.Fprintf(p.Out, "\n%s\n", text)
+	}
+	if problems := campaign.Summary(p.problems(r), cli.Width(cli.PageWidth)); problems != "" {
+		fmt.Fprintf(p.Out, "\n%s", problems)
+	}
+	p.printNext(r)
+}
+
+// causes groups the failures of the campaign.
+func (p *Printer) causes(r *fuzz.Result) []explanation.Cause { return explanation.Group(r.Failures()) }
+
+// problems returns those that are worth printing. A change that makes some rates rise makes others fall, and the
+// advice for these, to record the baseline again, would hide the regression.
+func (p *Printer) problems(r *fuzz.Result) []campaign.Problem {
+	if p.Verbose || r.News() == 0 {
+		return r.Verdict.Problems
+	}
+	return slices.DeleteFunc(slices.Clone(r.Verdict.Problems), func(p campaign.Problem) bool {
+		return p.Remedy == fuzz.FallenRemedy
+	})
+}
+
+// seeds returns the number of seeds, and says which of them an earlier run of the campaign has done.
+func seeds(r *fuzz.Result) string {
 	before := ""
 	if r.Resumed > 0 {
 		before = fmt.Sprintf(", %d of them done before", r.Resumed)
@@ -175,7 +236,12 @@ func (p *Printer) Summary(r *fuzz.Result) {
 	if r.Foreign > 0 {
 		before += fmt.Sprintf(", %d of these only by another build of Gyre", r.Foreign)
 	}
-	p.printField("seeds", "%d%s", r.Seeds, before)
+	return fmt.Sprint(r.Seeds, before)
+}
+
+func (p *Printer) printStatistics(r *fuzz.Result) {
+	seconds := max(r.Wall.Seconds(), 0.001)
+	p.printField("seeds", "%s", seeds(r))
 	// p.plays and p.events are the runs and events from before the campaign was resumed, which the rates exclude.
 	p.printField("runs", "%d, %.1f/s, %s events/s, %s virtual in %s", r.Plays, float64(r.Plays-p.plays)/seconds,
 		abbreviate(float64(r.Events-p.events)/seconds), hours(r.Virtual), cli.Wall(r.Wall))
@@ -192,31 +258,8 @@ func (p *Printer) Summary(r *fuzz.Result) {
 	if text := compared(r, p.Config); text != "" {
 		p.printField("baseline", "%s", text)
 	}
-	if p.Verbose {
-		p.printField("kinds", "%s", kinds(r))
-		fmt.Fprintf(p.Out, "\n%s", &r.Drawn)
-	}
-	p.printFindings(r)
-	if p.Config.Corpus == "" {
-		fmt.Fprintf(p.Out, "\n%s\n", nothingSaved)
-	} else {
-		p.printUnsaved(r)
-	}
-	if list := finding.List(r.Verdict.Findings, cli.Width(cli.PageWidth)); list != "" {
-		fmt.Fprintf(p.Out, "\n%s", list)
-	}
-	if i := slices.IndexFunc(r.Regressions, func(r *baseline.Regression) bool { return r.File != "" }); i >= 0 {
-		fmt.Fprintf(p.Out, "\nto see a run: %s\nif the rise is intended: gyre corpus baseline\n", r.Regressions[i].Command())
-	}
-	if text := unaccepted(r, p.Config); text != "" {
-		fmt.Fprintf(p.Out, "\n%s\n", text)
-	}
-	if problems := campaign.Summary(r.Verdict.Problems, cli.Width(cli.PageWidth)); problems != "" {
-		fmt.Fprintf(p.Out, "\n%s", problems)
-	}
-	if r.Verdict.Interrupted && p.Config.Corpus != "" {
-		fmt.Fprintf(p.Out, "\ninterrupted: resume with %s\n", Resume(p.Config.Corpus))
-	}
+	p.printField("kinds", "%s", kinds(r))
+	fmt.Fprintf(p.Out, "\n%s", &r.Drawn)
 }
 
 // unaccepted says that the corpus excuses findings which nobody has accepted. It returns "" if it has none.
@@ -233,19 +276,14 @@ func unaccepted(r *fuzz.Result, c *fuzz.Config) string {
 		cli.Quote(c.Corpus))
 }
 
-// printFindings prints the table of findings, new ones before known ones, followed by the commands to run the
-// first and to shrink those that are not shrunk yet.
+// printFindings prints the table of findings, new ones before known ones.
 func (p *Printer) printFindings(r *fuzz.Result) {
 	rows := [][]string{{"", "runs", "algorithm", "property", "evidence", "size", "seed", "class", "file"}}
 	state := func(cause string) string { return string(r.Lookup(cause).State) }
-	unshrunk := 0
 	for _, f := range r.Findings {
 		b, size := f.Labelled(), fmt.Sprint(len(f.Plan.Steps))
-		openAndSaved := r.Lookup(f.Cause()).Fails && f.File != ""
-		shrinkingIsOn := p.Config.Shrink >= 0
-		if openAndSaved && shrinkingIsOn && !f.Shrunk {
+		if p.isUnshrunk(r, f) {
 			size += " not shrunk"
-			unshrunk++
 		}
 		rows = append(rows, []string{state(f.Cause()), fmt.Sprint(f.Count), b.Algorithm, b.Property,
 			display.Evidence(b.Rung), size, f.Seed.String(), b.Class, f.File})
@@ -256,9 +294,6 @@ func (p *Printer) printFindings(r *fuzz.Result) {
 			display.Evidence(b.Rung), "", k.Seed.String(), b.Class, k.File})
 	}
 	if len(rows) == 1 { // There is only the heading.
-		if len(r.Verdict.Problems)+len(r.Regressions) == 0 {
-			fmt.Fprintf(p.Out, "\n%s\n", cli.Paint(p.Color, cli.Green, "nothing is violated"))
-		}
 		return
 	}
 	// The heading is dim, and the state of each finding, in the first column, is bold.
@@ -269,16 +304,19 @@ func (p *Printer) printFindings(r *fuzz.Result) {
 		return cli.Paint(p.Color && column == 0, cli.Bold, cell)
 	}
 	fmt.Fprintf(p.Out, "\n%s", cli.LayOut(rows, cli.Width(cli.Unlimited), paint))
-	p.printFollowUpCommands(r, unshrunk)
 }
 
-// printFollowUpCommands prints the command that runs the first saved finding against every version, unless the campaign
-// ran modified algorithms (p.Variant). If some findings are not shrunk yet, it also says why, and how to shrink them.
-func (p *Printer) printFollowUpCommands(r *fuzz.Result, unshrunk int) {
-	// A finding is Gone if an earlier run found it and the model does not violate it any more.
-	firstSaved := slices.IndexFunc(r.Findings, func(f *fuzz.Finding) bool { return !f.Gone && f.File != "" })
-	if !p.Variant && firstSaved >= 0 {
-		fmt.Fprintf(p.Out, "\nto run the first against every version: gyre run %s\n", cli.Quote(r.Findings[firstSaved].File))
+func (p *Printer) isUnshrunk(r *fuzz.Result, f *fuzz.Finding) bool {
+	return r.Lookup(f.Cause()).Fails && f.File != "" && p.Config.Shrink >= 0 && !f.Shrunk
+}
+
+// printUnshrunk says why some findings are not shrunk yet, and how to shrink them.
+func (p *Printer) printUnshrunk(r *fuzz.Result) {
+	unshrunk := 0
+	for _, f := range r.Findings {
+		if p.isUnshrunk(r, f) {
+			unshrunk++
+		}
 	}
 	if unshrunk > 0 && p.Config.Corpus != "" {
 		why := "time ran out"
@@ -293,7 +331,7 @@ func (p *Printer) printFollowUpCommands(r *fuzz.Result, unshrunk int) {
 // printUnsaved prints the plans of findings that could not be saved, so that they are not lost.
 func (p *Printer) printUnsaved(r *fuzz.Result) {
 	for _, f := range r.Findings {
-		if f.File == "" {
+		if f.File == "" && (p.Verbose || r.Lookup(f.Cause()).State != finding.Preexisting) {
 			fmt.Fprintf(p.Out, "\nnot saved: %s, seed %s: %s\n%s", display.Bucket(f.Bucket), f.Seed, f.Text,
 				display.Scenario(f.Plan.String()))
 		}

@@ -11,6 +11,7 @@ import (
 	"gyre/internal/report/ci"
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/replay"
+	"gyre/internal/ziti/report/fuzzreport"
 )
 
 func TestCaseFollowsTheComparisonWithTheRecording(t *testing.T) {
@@ -19,14 +20,14 @@ func TestCaseFollowsTheComparisonWithTheRecording(t *testing.T) {
 		replay.Faulty: ci.Bad, replay.Unreadable: ci.Bad, replay.Unwritten: ci.Bad, replay.Unknown: ci.Bad,
 	} {
 		r := replay.File{Status: status, Property: "no-spin", Seed: "7", Text: []string{"one", "two"}}
-		c := caseOf(&r)
+		c := fuzzreport.ReplayCase(&r)
 		if c.Status != want || c.Detail != status || c.Text != "one two" || c.Seed != "7" || c.Finding != nil ||
 			c.Bucket != (verdict.Bucket{Property: "no-spin"}) {
 			t.Errorf("%s: got %+v", status, c)
 		}
 	}
 	r := replay.File{Status: replay.Stale, State: finding.Stale, Finding: finding.Finding{State: finding.Stale}}
-	if c := caseOf(&r); c.Detail != "" || c.Finding == nil {
+	if c := fuzzreport.ReplayCase(&r); c.Detail != "" || c.Finding == nil {
 		t.Errorf("the finding must say that it is stale, and nothing else: %+v", c)
 	}
 }

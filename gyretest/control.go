@@ -1,0 +1,161 @@
+package gyretest
+
+import (
+	"fmt"
+	"slices"
+
+	"gyre/checker/verdict"
+	"gyre/internal/ziti/attribution"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// This file tells the failures of a registry from those of the release around it. The control is the same scenario with
+// the release's own registry.
+
+// controlSeeds is the number of seeds of the control. Another registry shifts the timing of a run, as another seed does.
+const controlSeeds = 3
+
+// A trial is a run of a scenario, with what its registry has repeated.
+type trial struct {
+	*play.Outcome
+	repeats *repeatCounter
+}
+
+// A review is what the run of a scenario says about the registry under test.
+type review struct {
+	trial
+	own   []ownFailure
+	known []attribution.Violation // documented bugs of the release
+	// isLikeRelease means that the run is the same as with the release's own registry.
+	isLikeRelease bool
+
+	search   *hostingSearch
+	controls []trial // by the offset of their seeds
+}
+
+// An ownFailure is a failure that is blamed on the registry.
+type ownFailure struct {
+	property string
+	excess   string // the class and the text of an excess; empty for the verdict on the property
+	text     string
+}
+
+func (s *hostingSearch) runTrial(p *plan.Plan, o play.Options) (trial, error) {
+	t := trial{repeats: newRepeatCounter()}
+	o.Observers = []sim.Observer[model.Msg]{t.repeats}
+	var err error
+	t.Outcome, err = play.Run(p, o)
+	return t, err
+}
+
+// review runs a scenario with the registry under test, and decides what is to blame for its failures.
+func (s *hostingSearch) review(p *plan.Plan) (*review, error) {
+	t, err := s.runTrial(p, s.options)
+	if err != nil {
+		return nil, err
+	}
+	r := &review{trial: t, search: s}
+	violated := slices.DeleteFunc(t.Violated(), s.tolerates)
+	isUndecided := func(v verdict.Verdict) bool { return v.Status == verdict.Unknown }
+	needsControl := len(violated) > 0 || t.Limit != nil || slices.ContainsFunc(t.Report.Verdicts, isUndecided)
+	// Only the newest release has documented bugs. Those of an older one are what its registry is tested for.
+	canExcuse := attribution.Covers(t.Algorithm) && t.Fault == nil
+	if canExcuse && needsControl {
+		r.isLikeRelease = r.control(0).Digest == t.Digest && r.control(0).Events == t.Events
+	}
+	for _, property := range violated {
+		var bugs []attribution.Violation
+		if canExcuse {
+			bugs = r.documentedBugs(property)
+		}
+		r.known = append(r.known, bugs...)
+		if bugs == nil && !r.isLikeRelease {
+			r.own = append(r.own, ownFailure{property: property})
+		}
+	}
+	r.addExcesses()
+	return r, nil
+}
+
+func (s *hostingSearch) tolerates(property string) bool { return slices.Contains(s.Tolerate, property) }
+
+// control returns the run with the release's own registry and the n-th seed from the scenario's.
+func (r *review) control(n int) trial {
+	for len(r.controls) <= n {
+		o, seed := r.search.options, r.Seed+sim.Seed(len(r.controls))
+		o.Registry, o.Seed = nil, &seed
+		t, err := r.search.runTrial(r.Plan, o)
+		sim.Assert(err == nil, "a scenario that has just run: %v", err)
+		r.controls = append(r.controls, t)
+	}
+	return r.controls[n]
+}
+
+// documentedBugs returns the documented bugs that explain the violation of a property, or nil. The fix of a bug may be
+// broad enough to cover up a mistake of the registry too, so the control must also violate the property.
+func (r *review) documentedBugs(property string) []attribution.Violation {
+	isShared := false
+	for n := 0; n < controlSeeds && !isShared; n++ {
+		isShared = r.control(n).Breaks(property)
+	}
+	if !isShared {
+		return nil
+	}
+	_, bugs := attribution.Violations(r.Outcome, []string{property}, func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+		o.Registry = r.search.options.Registry
+		return play.Run(p, o)
+	})
+	if slices.ContainsFunc(bugs, func(v attribution.Violation) bool { return !v.IsDocumented() }) {
+		return nil
+	}
+	return bugs
+}
+
+// addExcesses adds the kinds of needless work that the registry does far more of than the control.
+func (r *review) addExcesses() {
+	for kind, e := range excesses {
+		count, usual := r.repeats.most[kind], 0
+		isExcess := func() bool { return count > 3*usual+e.slack && !r.search.tolerates(e.property) }
+		for n := 0; n < controlSeeds && isExcess(); n++ {
+			usual = max(usual, r.control(n).repeats.most[kind])
+		}
+		if isExcess() {
+			text := fmt.Sprintf(e.text+"; with the registry of %s, at most %d", count, r.Algorithm.Name, usual)
+			r.own = append(r.own, ownFailure{e.property, e.class, text})
+		}
+	}
+}
+
+// findings returns the failures of the registry, not yet shrunk. seed is the one that has generated the scenario, or 0.
+func (r *review) findings(seed sim.Seed) (all []HostingFinding) {
+	for _, f := range r.own {
+		b := verdict.Bucket{Algorithm: r.Algorithm.Name, Property: f.property, Class: f.excess}
+		if f.excess == "" {
+			b = r.Explain(f.property).Buckets[0]
+		}
+		all = append(all, HostingFinding{Bucket: b, Text: f.text, Plan: r.Plan, From: len(r.Plan.Steps), Seed: seed})
+	}
+	return all
+}
+
+// find returns the failure of the registry that has the property and the excess of a bucket.
+func (r *review) find(b verdict.Bucket) (f ownFailure, ok bool) {
+	i := slices.IndexFunc(r.own, func(f ownFailure) bool { return f.property == b.Property && f.excess == excessOf(b) })
+	if i < 0 {
+		return f, false
+	}
+	return r.own[i], true
+}
+
+// excessOf returns the class of a bucket if that is the class of an excess, and otherwise "".
+func excessOf(b verdict.Bucket) string {
+	for _, e := range excesses {
+		if e.class == b.Class {
+			return e.class
+		}
+	}
+	return ""
+}

@@ -1,0 +1,143 @@
+package gyretest
+
+import (
+	"gyre/model"
+	"gyre/model/hosting"
+	"gyre/sim"
+)
+
+// An excess is a way in which a registry can do needless work for one terminator, and stop before any property notices.
+type excess int
+
+const (
+	confirmedCreates excess = iota
+	confirmedDeletes
+	promptCreates
+	promptDeletes
+	recreations
+	numExcesses
+)
+
+// excesses describes them. A registry has one if its count is more than three times that of the release's own registry
+// in the same scenario, plus the slack.
+var excesses = [numExcesses]struct {
+	property, class string
+	text            string // takes the count
+	slack           int
+}{
+	confirmedCreates: {"no-storm", "repeats-confirmed-creates", "%d creates of one terminator were confirmed", 20},
+	confirmedDeletes: {"no-storm", "repeats-confirmed-deletes", "%d deletes of one terminator were confirmed", 20},
+	promptCreates:    {"no-storm", "repeats-creates-at-once", "one create was repeated %d times without a pause", 20},
+	promptDeletes:    {"no-storm", "repeats-deletes-at-once", "one delete was repeated %d times without a pause", 20},
+	recreations:      {"no-spin", "recreates-terminators", "one terminator was deleted %d times", 5},
+}
+
+// pause is the least time after a request or its answer from which a repetition is not prompt.
+const pause = 500 * sim.Millisecond
+
+// A repeatCounter is an observer that counts each excess for each terminator of a hosting registry.
+type repeatCounter struct {
+	most [numExcesses]int // over all terminators
+
+	requests map[request]*history
+	places   map[model.TermID]place
+	deletes  map[place]int
+}
+
+type request struct {
+	term     model.TermID
+	isDelete bool
+}
+
+type place struct {
+	router sim.NodeID
+	hosting.Key
+}
+
+type history struct {
+	last              sim.Time // of the latest request or answer
+	wasBusy           bool     // that was an answer which asks for a prompt retry
+	confirmed, prompt int
+}
+
+func newRepeatCounter() *repeatCounter {
+	return &repeatCounter{
+		requests: map[request]*history{}, places: map[model.TermID]place{}, deletes: map[place]int{},
+	}
+}
+
+// Restart implements play.Restarter.
+func (c *repeatCounter) Restart() { *c = *newRepeatCounter() }
+
+// Event implements sim.Observer.
+func (*repeatCounter) Event(sim.Time, sim.Outside) {}
+
+// Input implements sim.Observer.
+func (c *repeatCounter) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
+	m := &in.Msg
+	if in.Kind != sim.Deliver || m.Kind != model.CreateReply && m.Kind != model.RemoveReply {
+		return
+	}
+	kind := confirmedCreates
+	if m.Kind == model.RemoveReply {
+		kind = confirmedDeletes
+	}
+	for _, id := range termsOf(m) {
+		if h := c.requests[request{id, m.Kind == model.RemoveReply}]; h != nil {
+			h.last, h.wasBusy = s.At, m.Code == model.Busy
+			if m.Code == model.OK {
+				c.count(kind, &h.confirmed)
+			}
+		}
+	}
+}
+
+// Effect implements sim.Observer.
+func (c *repeatCounter) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+	m := &e.Msg
+	if e.Kind != sim.Send || m.Kind != model.CreateRequest && m.Kind != model.RemoveRequest {
+		return
+	}
+	isDelete, kind := m.Kind == model.RemoveRequest, promptCreates
+	if isDelete {
+		kind = promptDeletes
+	}
+	for _, id := range termsOf(m) {
+		if id.SDK() { // Another registry has these.
+			continue
+		}
+		h := c.requests[request{id, isDelete}]
+		switch {
+		case h == nil:
+			h = &history{}
+			c.requests[request{id, isDelete}] = h
+		case !h.wasBusy && s.At.Sub(h.last) < pause:
+			c.count(kind, &h.prompt)
+		}
+		h.last, h.wasBusy = s.At, false
+		c.notePlace(s.Node, id, m)
+	}
+}
+
+// notePlace counts the first delete after each create of a place, whose terminators may have different ids.
+func (c *repeatCounter) notePlace(router sim.NodeID, id model.TermID, m *model.Msg) {
+	if m.Kind == model.CreateRequest {
+		c.places[id] = place{router, hosting.Key{Service: m.Service, Index: m.N}}
+	} else if p, ok := c.places[id]; ok {
+		delete(c.places, id)
+		c.deletes[p]++
+		c.most[recreations] = max(c.most[recreations], c.deletes[p])
+	}
+}
+
+func (c *repeatCounter) count(kind excess, n *int) {
+	*n++
+	c.most[kind] = max(c.most[kind], *n)
+}
+
+func termsOf(m *model.Msg) []model.TermID {
+	if list, ok := m.Body.(*model.TermList); ok {
+		return list.Terms
+	}
+	return []model.TermID{m.Term}
+}

@@ -1,0 +1,343 @@
+// Package decision finds the first step in which a run of the model differs from a recorded one.
+//
+// A decision is a step of a node: what it has received, and what it does in response. It is described without times,
+// identifiers or peers, so that thousands of runs fit into a small file, and raft's traffic and heartbeats are left
+// out. Each action has the lines of the model's source that have led to it.
+package decision
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"gyre/internal/display"
+	"gyre/model"
+	"gyre/model/controller"
+	"gyre/model/router"
+	"gyre/sim"
+)
+
+// A Decision is what a node does in response to one input.
+type Decision struct {
+	Role    string   `json:"role"`  // a controller, a router or a program
+	Input   string   `json:"input"` // follows the name of the node, as in "receives create-reply (ok)"
+	Actions []Action `json:"actions,omitempty"`
+}
+
+// An Action is an effect of a step, or several that are alike.
+type Action struct {
+	Text  string  `json:"text"`
+	Count int     `json:"count"`
+	Stack []Place `json:"stack,omitempty"` // of the first, innermost frame first
+}
+
+// String returns the text of the action, with its count.
+func (a Action) String() string {
+	if a.Count > 1 {
+		return fmt.Sprintf("%s (%d times)", a.Text, a.Count)
+	}
+	return a.Text
+}
+
+func (a Action) isLike(b Action) bool { return a.Text == b.Text && a.Count == b.Count }
+
+// isLike reports whether two decisions are the same, wherever the code is that has made them.
+func (d *Decision) isLike(other *Decision) bool {
+	return d.hasInputOf(other) && slices.EqualFunc(d.Actions, other.Actions, Action.isLike)
+}
+
+func (d *Decision) hasInputOf(other *Decision) bool {
+	return d.Role == other.Role && d.Input == other.Input
+}
+
+// A Step is a decision in a run.
+type Step struct {
+	Decision
+	At   sim.Time
+	Node string
+	// isNovel means that no like decision has been made since the last fault or change from outside. Only such steps are
+	// recorded, since most of a run repeats a few decisions.
+	isNovel bool
+}
+
+// maxSteps is the number of decisions after which a log ignores the rest of its run. Only storms have more.
+const maxSteps = 20_000
+
+// A Log is an observer that collects the decisions of one run.
+type Log struct {
+	steps  []Step
+	config *model.Config
+	seen   map[string]bool // the decisions since the last fault or change from outside
+
+	current Step
+	isNoise bool     // the current step counts only if it has an action
+	callers []caller // for the effects of the current step that are still to come
+}
+
+// Steps returns the decisions so far.
+func (l *Log) Steps() []Step {
+	l.endStep()
+	return l.steps
+}
+
+// Restart implements play.Restarter.
+func (l *Log) Restart() { *l = Log{} }
+
+// NewProcess implements play.ProcessObserver.
+func (l *Log) NewProcess(_ sim.NodeID, cfg *model.Config) { l.config = cfg }
+
+// Event implements sim.Observer.
+func (l *Log) Event(_ sim.Time, e sim.Outside) {
+	l.endStep()
+	if e.Kind() != sim.Invoked { // A client that only asks changes nothing.
+		clear(l.seen)
+	}
+}
+
+// Requested implements sim.EffectTracer.
+func (l *Log) Requested() {
+	if !l.IsFull() {
+		l.callers = append(l.callers, currentCaller())
+	}
+}
+
+// IsFull reports whether the log ignores the rest of its run.
+func (l *Log) IsFull() bool { return len(l.steps) >= maxSteps }
+
+// Input implements sim.Observer.
+func (l *Log) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
+	l.endStep()
+	if l.IsFull() {
+		return
+	}
+	l.callers = l.callers[:0]
+	l.current = Step{At: s.At, Node: l.config.Names.Nodes[s.Node], Decision: Decision{Role: l.roleOf(s.Node)}}
+	l.current.Input, l.isNoise = l.describeInput(s.Node, in)
+}
+
+func (l *Log) endStep() {
+	if l.current.Input != "" && (!l.isNoise || l.current.Actions != nil) {
+		key := l.current.Role + l.current.Input
+		for _, a := range l.current.Actions {
+			key += "\n" + a.String()
+		}
+		if l.seen == nil {
+			l.seen = map[string]bool{}
+		}
+		l.current.isNovel, l.seen[key] = !l.seen[key], true
+		l.steps = append(l.steps, l.current)
+	}
+	l.current = Step{}
+}
+
+// Effect implements sim.Observer.
+func (l *Log) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+	if l.IsFull() {
+		return
+	}
+	from := l.callers[0]
+	l.callers = l.callers[1:]
+	text, actions := l.describeEffect(s.Node, e), l.current.Actions
+	switch i := slices.IndexFunc(actions, func(a Action) bool { return a.Text == text }); {
+	case text == "":
+	case i >= 0:
+		actions[i].Count++
+	default:
+		l.current.Actions = append(actions, Action{Text: text, Count: 1, Stack: from.places()})
+	}
+}
+
+const (
+	aController = "a controller"
+	aRouter     = "a router"
+	aProgram    = "a program"
+)
+
+func (l *Log) roleOf(node sim.NodeID) string {
+	switch name := l.config.Names.Nodes[node]; {
+	case strings.HasPrefix(name, "ctl"):
+		return aController
+	case strings.HasPrefix(name, "rtr"):
+		return aRouter
+	}
+	return aProgram
+}
+
+// timerName returns what a timer is for, or "" for one that only drives raft or heartbeats.
+func (l *Log) timerName(node sim.NodeID, timer sim.TimerID) string {
+	word := ""
+	switch l.roleOf(node) {
+	case aController:
+		word = controller.TimerWord(timer)
+	case aRouter:
+		word = router.TimerWord(timer, len(l.config.Controllers)+len(l.config.Spares))
+	}
+	switch word {
+	case "raft", "heartbeat", "silence", "mesh":
+		return ""
+	case "":
+		return "a timer"
+	}
+	return "a timer (" + word + ")"
+}
+
+func isNoise(m *model.Msg) bool {
+	switch m.Kind {
+	case model.RaftPacket, model.Heartbeat, model.HeartbeatReply, model.NoteAppended:
+		return true
+	}
+	return false
+}
+
+// describeInput says why a node takes a step. noise reports that the input itself is of no interest.
+func (l *Log) describeInput(node sim.NodeID, in *sim.Input[model.Msg]) (text string, noise bool) {
+	switch in.Kind {
+	case sim.Boot:
+		return "starts", false
+	case sim.Deliver:
+		return "receives " + describeMessage(&in.Msg), isNoise(&in.Msg)
+	case sim.Command:
+		return "is given the command " + describeMessage(&in.Msg), false
+	case sim.Up:
+		return "gains a connection", false
+	case sim.Down:
+		return "loses a connection", false
+	case sim.DialFailed:
+		return "fails to connect", false
+	case sim.Overflow:
+		return "has no room for " + describeMessage(&in.Msg), false
+	case sim.Work:
+		return "takes up " + describeMessage(&in.Msg), isNoise(&in.Msg)
+	}
+	if name := l.timerName(node, in.Timer); name != "" {
+		return "is woken by " + name, false
+	}
+	return "is woken by the timer for raft or heartbeats", true
+}
+
+// describeEffect says what a node does, or returns "" if that is of no interest.
+func (l *Log) describeEffect(node sim.NodeID, e *sim.Effect[model.Msg]) string {
+	if isNoise(&e.Msg) {
+		return ""
+	}
+	switch e.Kind {
+	case sim.Send, sim.Datagram:
+		return "sends " + describeMessage(&e.Msg)
+	case sim.Refused:
+		return "fails to send " + describeMessage(&e.Msg)
+	case sim.Reply:
+		return "answers the operator (" + e.Msg.Code.String() + ")"
+	case sim.Note:
+		return describeNote(&e.Msg)
+	case sim.Defer:
+		return "queues " + describeMessage(&e.Msg)
+	case sim.Dial:
+		return "dials"
+	case sim.Close:
+		return "closes a connection"
+	case sim.Exit:
+		return "exits"
+	case sim.Save, sim.Erase:
+		if l.roleOf(node) != aController { // A controller saves only its raft log.
+			return "writes to its disk"
+		}
+	case sim.Arm:
+		if name := l.timerName(node, e.Timer); name != "" {
+			return "sets " + name + " to about " + display.Time(roughly(e.After))
+		}
+	case sim.Disarm:
+		if name := l.timerName(node, e.Timer); name != "" {
+			return "stops " + name
+		}
+	}
+	return ""
+}
+
+// roughly rounds a duration to one significant digit.
+func roughly(d sim.Duration) sim.Duration {
+	unit := sim.Millisecond
+	for _, next := range []sim.Duration{
+		10 * sim.Millisecond, 100 * sim.Millisecond, sim.Second, 10 * sim.Second, sim.Minute, 10 * sim.Minute, sim.Hour,
+	} {
+		if d >= next {
+			unit = next
+		}
+	}
+	return (d + unit/2) / unit * unit
+}
+
+// describeMessage names a message as traces do, with its result or the change that it carries.
+func describeMessage(m *model.Msg) string {
+	var details []string
+	switch body := m.Body.(type) {
+	case *model.Entry:
+		details = append(details, body.Verb.String())
+	case *model.TermList:
+		details = append(details, fmt.Sprint("ids: ", len(body.Terms)))
+	case *model.DesiredList:
+		details = append(details, fmt.Sprint("services: ", len(body.Wanted)))
+	case *model.CheckList:
+		valid := 0
+		for _, check := range body.Checks {
+			if check.Valid {
+				valid++
+			}
+		}
+		details = append(details, fmt.Sprint("ids: ", len(body.Checks)))
+		if m.Kind == model.ValidateReply {
+			details = append(details, fmt.Sprint("hosted: ", valid))
+		}
+	}
+	if m.Kind == model.Task { // Its code is private to the package that has queued it.
+		return "a task"
+	}
+	if m.Code != model.None {
+		details = append(details, m.Code.String())
+	}
+	if details == nil {
+		return m.Kind.String()
+	}
+	return m.Kind.String() + " (" + strings.Join(details, ", ") + ")"
+}
+
+// describeNote puts a change of a node's state into words.
+func describeNote(m *model.Msg) string {
+	either := func(on, off string) string {
+		if m.Flags&model.On != 0 {
+			return on
+		}
+		return off
+	}
+	switch m.Kind {
+	case model.NoteApplied:
+		return "applies the log entry" + strings.TrimPrefix(describeMessage(m), m.Kind.String())
+	case model.NoteState, model.NoteObject:
+		return fmt.Sprintf("moves a terminator from %s to %s (%s)", m.From, m.State, m.Code)
+	case model.NoteDesired:
+		return fmt.Sprintf("learns that it should host %d of a service's terminators", m.N)
+	case model.NoteLeader:
+		return either("becomes the leader", "stops being the leader")
+	case model.NoteFollows:
+		if m.Peer == 0 {
+			return "forgets the leader"
+		}
+		return "learns who leads"
+	case model.NoteChannel:
+		return either("considers a control channel up", "considers a control channel down")
+	case model.NoteResponsive:
+		return either("considers a controller responsive", "considers a controller unresponsive")
+	case model.NoteWindow:
+		return fmt.Sprintf("sets the window of its rate limiter to %d", m.N)
+	case model.NoteGaveUp:
+		return "gives up a terminator"
+	case model.NoteReestablish:
+		return "begins to create its terminators again"
+	case model.NoteValidation:
+		return "queues the delete of a terminator that has failed a validation"
+	case model.NoteListener:
+		return either("begins to listen at a router", "stops listening at a router")
+	case model.NoteWhy:
+		return "notes the reason " + m.Code.String()
+	}
+	return "notes " + describeMessage(m)
+}

@@ -1,0 +1,169 @@
+package decision
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/internal/cli"
+)
+
+// A Difference is the first decision in which a run differs from its recording.
+type Difference struct {
+	Now *Step // nil if the run has ended
+	// Recorded is nil if the recorded run had ended, or had repeated a decision of which nothing else is known.
+	Recorded *Decision
+}
+
+// A recording has the novel decisions of a run at the positions of their steps, and nil at those of the others.
+type recording []*Decision
+
+func record(run []Step) recording {
+	r := make(recording, len(run))
+	for i := range run {
+		if run[i].isNovel {
+			r[i] = new(run[i].Decision) // A copy lets the other steps be freed.
+		}
+	}
+	return r
+}
+
+// firstDifference returns nil if the run and the recording have the same decisions.
+func firstDifference(run []Step, r recording) *Difference {
+	for i := range run {
+		now := &run[i]
+		switch {
+		case i >= len(r):
+			return &Difference{Now: now}
+		case r[i] != nil && !now.isLike(r[i]):
+			return &Difference{Now: now, Recorded: r[i]}
+		case r[i] == nil && now.isNovel:
+			return &Difference{Now: now, Recorded: r[:i].lastWithInputOf(&now.Decision)}
+		}
+	}
+	for _, next := range r[len(run):] {
+		if next != nil {
+			return &Difference{Recorded: next}
+		}
+	}
+	return nil
+}
+
+// lastWithInputOf returns the latest decision that has responded to the input of d, or nil.
+func (r recording) lastWithInputOf(d *Decision) *Decision {
+	for _, earlier := range slices.Backward(r) {
+		if earlier != nil && earlier.hasInputOf(d) {
+			return earlier
+		}
+	}
+	return nil
+}
+
+// IsDirect reports whether a node has responded to the same input in another way. Otherwise an earlier step must have
+// differed in something that decisions leave out, such as the exact time of a timer.
+func (d *Difference) IsDirect() bool {
+	return d.Now != nil && d.Recorded != nil && d.Now.hasInputOf(d.Recorded)
+}
+
+// sides returns the actions that only the run has, and those that only the recording has. If nothing but their order
+// differs, it returns all.
+func (d *Difference) sides() (now, recorded []Action) {
+	if d.Now != nil {
+		now = d.Now.Actions
+	}
+	if d.Recorded != nil {
+		recorded = d.Recorded.Actions
+	}
+	without := func(all, others []Action) []Action {
+		return slices.DeleteFunc(slices.Clone(all), func(a Action) bool { return slices.ContainsFunc(others, a.isLike) })
+	}
+	if added, lost := without(now, recorded), without(recorded, now); d.IsDirect() && len(added)+len(lost) > 0 {
+		return added, lost
+	}
+	return now, recorded
+}
+
+// Site names the function that has made the decision, as in "sendCreate in model/hosting/loop/run.go". Runs that first
+// differ at the same site most likely do so for the same reason. It returns "" if the site is not known.
+func (d *Difference) Site() string {
+	now, recorded := d.sides()
+	for _, a := range slices.Concat(now, recorded) {
+		if d.IsDirect() && len(a.Stack) > 0 {
+			return a.Stack[0].Function + " in " + a.Stack[0].File
+		}
+	}
+	return ""
+}
+
+// Width is the number of columns that the lines of a difference take at most.
+const Width = 78
+
+// maxActions is the number of actions that each side of a difference shows.
+const maxActions = 3
+
+// Lines describes the difference. name is that of the run, as in "drill 12".
+func (d *Difference) Lines(name string) []string {
+	now, recorded := d.sides()
+	var lines []string
+	say := func(format string, args ...any) {
+		lines = append(lines, cli.Wrap(fmt.Sprintf(format, args...), Width)...)
+	}
+	switch {
+	case d.Now == nil:
+		say("The run of %s ends where, in its recording, %s %s.", name, d.Recorded.Role, d.Recorded.Input)
+		return append(lines, actionLines("it", recorded, true)...)
+	case d.IsDirect():
+		say("The run of %s first differs from its recording at %v, when %s %s.", name, d.at(), d.Now.Node, d.Now.Input)
+		return slices.Concat(lines, actionLines("now it", now, false), actionLines("it no longer", recorded, true))
+	}
+	say("The run of %s first differs from its recording at %v, when %s %s.", name, d.at(), d.Now.Node, d.Now.Input)
+	lines = append(lines, actionLines("it", now, false)...)
+	if d.Recorded == nil {
+		say("The recording has no such step.")
+		return lines
+	}
+	say("In the recording, the next step is that %s %s.", d.Recorded.Role, d.Recorded.Input)
+	return append(lines, actionLines("it", recorded, true)...)
+}
+
+func (d *Difference) at() time.Duration {
+	return (time.Duration(d.Now.At) * time.Microsecond).Truncate(time.Millisecond)
+}
+
+// actionLines returns a sentence for each action, followed by its source lines.
+func actionLines(subject string, actions []Action, isRecorded bool) (lines []string) {
+	var above []Place
+	for _, a := range actions[:min(len(actions), maxActions)] {
+		for _, line := range cli.Wrap(subject+" "+a.String(), Width-2) {
+			lines = append(lines, "  "+line)
+		}
+		for _, p := range a.Stack {
+			if slices.Contains(above, p) { // The callers are those of an earlier action.
+				break
+			}
+			above = append(above, p)
+			if isRecorded {
+				p = p.moved()
+			}
+			lines = append(lines, p.String())
+		}
+	}
+	if more := len(actions) - maxActions; more > 0 {
+		lines = append(lines, "  and "+cli.Plural(more, "more action"))
+	}
+	return lines
+}
+
+// String returns the place as an indented line, with as much of its code as fits.
+func (p Place) String() string {
+	code := p.Code
+	if code == "" {
+		code = "in " + p.Function
+	}
+	line := []rune(fmt.Sprintf("    %s:%d  %s", p.File, p.Line, strings.TrimSuffix(code, " {")))
+	if len(line) > Width {
+		return string(line[:Width-3]) + "..."
+	}
+	return string(line)
+}

@@ -1,0 +1,106 @@
+package decision
+
+import (
+	"os"
+	"path"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// A Place is a line of the model's source.
+type Place struct {
+	File     string `json:"file"` // relative to the root of the module
+	Line     int    `json:"line"`
+	Function string `json:"function"`       // without its package and its receiver
+	Code     string `json:"code,omitempty"` // the text of the line, if the source was at hand
+}
+
+// maxPlaces is the number of frames that an action keeps.
+const maxPlaces = 3
+
+// A caller is the stack on which a node has asked for an effect.
+type caller [16]uintptr
+
+func currentCaller() (c caller) {
+	const skip = 3 // Callers, this function and Log.Requested
+	runtime.Callers(skip, c[:])
+	return c
+}
+
+var resolved sync.Map // the []Place of each caller
+
+// places returns the innermost frames of the stack that have made a decision, as opposed to passing it on.
+func (c caller) places() []Place {
+	if cached, ok := resolved.Load(c); ok {
+		return cached.([]Place)
+	}
+	var places []Place
+	frames := runtime.CallersFrames(c[:])
+	for more := true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		file, _ := strings.CutPrefix(f.File, moduleRoot())
+		switch {
+		case file == "model/router/env.go": // The router only carries out what its hosting registry asks for.
+			places = nil
+		case strings.HasPrefix(file, "model/"):
+			name := f.Function[strings.LastIndex(f.Function, ".")+1:]
+			places = append(places, Place{File: file, Line: f.Line, Function: name, Code: lineOf(file, f.Line)})
+		}
+	}
+	places = slices.Clip(places[:min(len(places), maxPlaces)])
+	resolved.Store(c, places)
+	return places
+}
+
+// moduleRoot returns the directory in which this program was compiled, with a final slash. With -trimpath, that is the
+// path of the module.
+var moduleRoot = sync.OnceValue(func() string {
+	_, file, _, _ := runtime.Caller(0)
+	return strings.TrimSuffix(path.Dir(file), "internal/ziti/decision")
+})
+
+var sources sync.Map // the []string of each file
+
+// linesOf returns the lines of a file of the module, without their indentation. It returns nil unless the program runs
+// where it was compiled, or in or directly below the root of a checkout.
+func linesOf(file string) []string {
+	if cached, ok := sources.Load(file); ok {
+		return cached.([]string)
+	}
+	var text []byte
+	for _, root := range []string{moduleRoot(), "", "../"} {
+		if len(text) == 0 {
+			text, _ = os.ReadFile(root + file)
+		}
+	}
+	var lines []string
+	for line := range strings.Lines(string(text)) {
+		lines = append(lines, strings.TrimSpace(line))
+	}
+	sources.Store(file, lines)
+	return lines
+}
+
+func lineOf(file string, line int) string {
+	if lines := linesOf(file); line >= 1 && line <= len(lines) {
+		return lines[line-1]
+	}
+	return ""
+}
+
+// moved returns a recorded place with the line at which its code is today: the nearest one that has the same text. If
+// the line has been removed, its number stays.
+func (p Place) moved() Place {
+	for distance := range len(linesOf(p.File)) {
+		for _, line := range []int{p.Line - distance, p.Line + distance} {
+			if p.Code != "" && lineOf(p.File, line) == p.Code {
+				p.Line = line
+				return p
+			}
+		}
+	}
+	return p
+}

@@ -1,0 +1,280 @@
+package explanation
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"gyre/checker/verdict"
+	"gyre/internal/display"
+	"gyre/internal/explain"
+	"gyre/internal/trace"
+	"gyre/model"
+	"gyre/sim"
+)
+
+// An event is a step of a run, in the words of somebody who runs a cluster.
+type event struct {
+	explain.Step
+	about   place // zero for an event that concerns the whole cluster
+	repeats int
+}
+
+// A place is a service on a router.
+type place struct {
+	router  sim.NodeID
+	service model.ServiceID
+}
+
+// An eventLog is an observer that collects what happens to terminators, and the faults of the run. An event that
+// repeats one of the last few about its place only adds to the count of that one.
+type eventLog struct {
+	names *model.Names
+	until sim.Time // later events are ignored
+
+	cluster  []event
+	byPlace  map[place][]event
+	places   map[model.TermID]place
+	applied  uint64 // the highest index that a controller has applied
+	latest   place  // that of the last change of a terminator
+	activity map[place]int
+}
+
+// Restart implements play.Restarter.
+func (l *eventLog) Restart() {
+	*l = eventLog{
+		names: l.names, until: l.until,
+		byPlace: map[place][]event{}, places: map[model.TermID]place{}, activity: map[place]int{},
+	}
+}
+
+// cycleLength is the number of events after which one may come again and still count as a repetition.
+const cycleLength = 6
+
+func (l *eventLog) add(at sim.Time, node sim.NodeID, about place, kind explain.Kind, text string) {
+	if at > l.until {
+		return
+	}
+	step := explain.Step{Kind: kind, At: explain.At(at).Truncate(time.Millisecond), Text: text}
+	if node != 0 {
+		step.Actor = l.node(node)
+	}
+	events, since := l.byPlace[about], time.Duration(0)
+	if about == (place{}) {
+		events = l.cluster
+	} else if n := len(l.cluster); n > 0 {
+		since = l.cluster[n-1].At // What follows a fault is news, even if it has happened before.
+	}
+	l.activity[about]++
+	for i := len(events) - 1; i >= max(0, len(events)-cycleLength) && events[i].At >= since; i-- {
+		if events[i].Text == text && events[i].Actor == step.Actor {
+			events[i].repeats++
+			return
+		}
+	}
+	events = append(events, event{Step: step, about: about})
+	if about == (place{}) {
+		l.cluster = events
+	} else {
+		l.byPlace[about] = events
+	}
+}
+
+func (l *eventLog) node(id sim.NodeID) string { return l.names.Name(sim.Nodes, uint64(id)) }
+
+func (l *eventLog) term(id model.TermID) string { return l.names.Name(model.ClassTerm, uint64(id)) }
+
+func (l *eventLog) service(id model.ServiceID) string {
+	return l.names.Name(model.ClassService, uint64(id))
+}
+
+// Event implements sim.Observer.
+func (l *eventLog) Event(at sim.Time, e sim.Outside) {
+	text := display.Directive(trace.Plain(trace.FaultText(e)))
+	switch e.Kind() {
+	case sim.Commanded, sim.Invoked:
+		return
+	case sim.Started, sim.Restarted:
+		if at == 0 {
+			return
+		}
+		text = "starts"
+	case sim.Crashed:
+		text = "crashes"
+	}
+	if e.Peer != 0 {
+		text = "link to " + l.node(e.Peer) + ": " + text
+	}
+	l.add(at, e.Node, place{}, explain.Fault, text)
+}
+
+// Input implements sim.Observer.
+func (l *eventLog) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
+	if in.Kind != sim.Deliver {
+		return
+	}
+	m, from := &in.Msg, l.node(in.From)
+	say := func(format string) {
+		l.eachTerm(m, func(id model.TermID) {
+			l.add(s.At, s.Node, l.places[id], explain.Event, fmt.Sprintf(format, from, l.term(id)))
+		})
+	}
+	request := map[model.Kind]string{model.CreateReply: "create", model.RemoveReply: "delete"}[m.Kind]
+	switch {
+	case request == "":
+	case m.Code == model.OK:
+		say("hears from %s that the " + request + " of %s has succeeded")
+	case m.Code == model.Busy:
+		say("hears that %s is too busy for the " + request + " of %s")
+	case m.Code == model.Failed:
+		say("hears from %s that the " + request + " of %s has failed")
+	default:
+		say("hears from %s that the " + request + " of %s has failed (" + m.Code.String() + ")")
+	}
+}
+
+// eachTerm visits the terminators of a message whose places are known.
+func (l *eventLog) eachTerm(m *model.Msg, visit func(model.TermID)) {
+	ids := []model.TermID{m.Term}
+	switch body := m.Body.(type) {
+	case *model.TermList:
+		ids = body.Terms
+	case *model.Entry:
+		ids = append([]model.TermID{body.Term}, body.Terms...)
+	}
+	for _, id := range ids {
+		if _, ok := l.places[id]; ok {
+			visit(id)
+		}
+	}
+}
+
+// Effect implements sim.Observer.
+func (l *eventLog) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+	if e.Kind != sim.Send && e.Kind != sim.Note {
+		return
+	}
+	m := &e.Msg
+	if m.Term != 0 && m.Service != 0 {
+		l.places[m.Term] = place{m.Term.Router(), m.Service}
+	}
+	say := func(format string) {
+		l.eachTerm(m, func(id model.TermID) {
+			l.add(s.At, s.Node, l.places[id], explain.Event, fmt.Sprintf(format, l.term(id)))
+		})
+	}
+	switch m.Kind {
+	case model.CreateRequest:
+		say("asks to create %s")
+	case model.RemoveRequest:
+		say("asks to delete %s")
+	case model.NoteGaveUp:
+		say("gives up %s")
+	case model.NoteValidation:
+		say("finds that the router does not host %s")
+	case model.NoteState:
+		if text := stateChange(m, l.service(m.Service)); text != "" {
+			say(text)
+		}
+	case model.NoteLeader:
+		if m.Flags&model.On != 0 {
+			l.add(s.At, s.Node, place{}, explain.Event, "becomes the leader")
+		}
+	case model.NoteApplied:
+		if entry, ok := m.Body.(*model.Entry); ok && m.Index > l.applied && m.Code == model.OK {
+			l.applied = m.Index
+			l.noteCommit(s, m, entry)
+		}
+	}
+}
+
+// stateChange returns the format for a change in a router's registry, or "" if another event says the same.
+func stateChange(m *model.Msg, service string) string {
+	switch {
+	case m.State == model.Establishing && m.From == model.Absent:
+		return "begins to host " + service + " as %s"
+	case m.State == model.Establishing:
+		return "decides to create %s again (" + m.Code.String() + ")"
+	case m.State == model.Established && m.Code != model.WhyCreated:
+		return "concludes that %s exists (" + m.Code.String() + ")"
+	case m.State == model.Deleting:
+		return "stops hosting %s (" + m.Code.String() + ")"
+	case m.State == model.Absent && m.Code != model.WhyRemoved:
+		return "forgets %s (" + m.Code.String() + ")"
+	}
+	return ""
+}
+
+// noteCommit adds the first application of a log entry.
+func (l *eventLog) noteCommit(s sim.Stamp, m *model.Msg, entry *model.Entry) {
+	policy := map[model.Verb]string{
+		model.Bind: "lets %s host %s", model.Unbind: "no longer lets %s host %s",
+		model.Allow: "allows %s to serve %s", model.Deny: "forbids %s to serve %s",
+	}[entry.Verb]
+	if policy != "" {
+		text := "commits a policy that " + fmt.Sprintf(policy, l.node(entry.Router), l.service(entry.Service))
+		l.add(s.At, s.Node, place{entry.Router, entry.Service}, explain.Event, text)
+		return
+	}
+	what := "the delete"
+	switch {
+	case entry.Verb == model.CreateTerm:
+		what = "the create"
+	case entry.Origin == model.ByOperator:
+		what = "the operator's delete"
+	}
+	l.eachTerm(m, func(id model.TermID) {
+		l.latest = l.places[id]
+		l.add(s.At, s.Node, l.latest, explain.Event, "commits "+what+" of "+l.term(id))
+	})
+}
+
+// maxEvents is the number of events that a failure shows.
+const maxEvents = 10
+
+// about returns the last events of a place, with the faults between and shortly before them.
+func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) *explain.Explanation {
+	p := l.placeOf(subject, isAboutRequests)
+	events := l.byPlace[p]
+	if len(events) == 0 {
+		return nil
+	}
+	// Too many faults would crowd out the terminator. The scenario has them all.
+	const maxFaults = 3
+	faults := slices.DeleteFunc(slices.Clone(l.cluster), func(e event) bool {
+		return e.Kind != explain.Fault && e.At > events[len(events)-1].At
+	})
+	events = slices.Concat(faults[max(0, len(faults)-maxFaults):], events)
+	slices.SortStableFunc(events, func(a, b event) int { return cmp.Compare(a.At, b.At) })
+	e := &explain.Explanation{Summary: fmt.Sprintf("What happened to %s on %s", l.service(p.service), l.node(p.router))}
+	if len(events) > maxEvents {
+		e.Summary, events = e.Summary+", at the end", events[len(events)-maxEvents:]
+	}
+	for _, event := range events {
+		if event.repeats > 0 {
+			event.Text += fmt.Sprintf(", %d times in all", event.repeats+1)
+		}
+		e.Steps = append(e.Steps, event.Step)
+	}
+	return e
+}
+
+// placeOf returns the place of a subject. If that is not known, it guesses: the busiest place for a failure that is
+// about requests, and otherwise the last to change.
+func (l *eventLog) placeOf(subject verdict.Subject, isAboutRequests bool) place {
+	if p := (place{subject.Router, subject.Service}); len(l.byPlace[p]) > 0 {
+		return p
+	}
+	if !isAboutRequests && l.latest != (place{}) {
+		return l.latest
+	}
+	var busiest place
+	key := func(p place) []int { return []int{l.activity[p], -int(p.router), -int(p.service)} }
+	for p := range l.byPlace {
+		if busiest == (place{}) || slices.Compare(key(p), key(busiest)) > 0 {
+			busiest = p
+		}
+	}
+	return busiest
+}
