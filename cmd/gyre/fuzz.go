@@ -44,11 +44,12 @@ it, such as S11, and is known if the release is documented to have that bug. Oth
 they agree in algorithm, property, evidence and causal class. The findings depend only on the seeds and flags, not on
 the number of workers. One run in twenty is executed twice to check determinism.
 
-New findings are saved immediately to the directory --corpus, and then shrunk. Findings that are already there, or in a
---known directory, are known. --accept writes its reason into the files in --corpus whose findings occurred. With
---known, only the newest release and the reference run, unless -a names others. If a --known directory has a baseline
-(see gyre corpus baseline --help), the campaign first checks its fixed scenarios. Whatever occurs clearly more often
-than the baseline says is new, even if it belongs to a documented bug.
+New findings are saved immediately to the directory --corpus, and then shrunk. Those of the newest release and the
+reference, which run by default, are regression tests: later campaigns replay the ones in --corpus and --known, and fail
+until the bug is fixed or accepted. Those of other releases are recordings, which make their findings known. --accept
+writes its reason into the files in --corpus whose findings occurred. If a --known directory has a baseline (see gyre
+corpus baseline --help), the campaign first checks its fixed scenarios. Whatever occurs clearly more often than the
+baseline says is new, even if it belongs to a documented bug. -v lists every finding, and the statistics of the search.
 Ctrl-C ends a campaign once the current runs finish, and a second Ctrl-C ends it immediately. --resume continues the
 campaign in --corpus with its original flags. --base builds Gyre as it is at the merge base, so for the model it needs a
 checkout of Gyre.

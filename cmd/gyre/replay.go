@@ -34,18 +34,17 @@ and otherwise the pattern. Arguments after -- go to the test binaries.
 Each finding of a test or of real programs is listed as still failing, known, fixed or stale. The exit code is 1 if one
 is still failing, or new. With --known, a finding of real programs is new unless those directories have it.
 
-A corpus file of the model records a result, and replay compares the present one with it. The path - is standard input.
-Each scenario must still violate its property. Replay also reports a changed trace or changed evidence, and shows the
-first trace line that differs. --update accepts such changes, but never weaker evidence or a property that now holds.
+A file of the model is a regression test or a recording. The path - is standard input. A regression test fails while
+its bug exists, and is fixed once neither its seed nor the next eight show a bug that is not documented.
 
-A corpus file that reproduces is listed as known. One that holds now is fixed if neighbouring
-seeds hold as well, and stale if that cannot be decided. Both change the exit code, until the file is deleted. What
-else its scenario violates now is a finding of its own.
+A recording shows a known bug, and its scenario must still violate its property. Replay also reports a changed trace or
+changed evidence, and shows the first trace line that differs. --update accepts such changes, but never weaker evidence
+or a property that now holds. What else its scenario violates now is a finding of its own.
 
 With --known, a finding is new unless those corpora have its cause, it belongs to a documented bug (see gyre fuzz
 --help), or it is accepted. Use this to combine findings from several machines. --accept writes a reason into the files
-that have none. A file ending in .risen is a rate above the baseline. It is new until its scenarios are within the
-baseline of --known again.
+that have none. A file ending in .risen is a rate above the baseline that an earlier release has saved. It is new until
+its scenarios are within the baseline of --known again.
 
 If the scenario language has changed and a directive is no longer valid, replay names it and runs the directives that
 come before it.

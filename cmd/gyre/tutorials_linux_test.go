@@ -37,7 +37,12 @@ func TestTutorials(t *testing.T) {
 			}
 			r := newTutorialReader(t)
 			r.updates = *update
-			check.Must(t, os.Symlink(root, filepath.Join(r.dir, "gyre")))
+			if filepath.Base(page) == "openziti.md" {
+				longtest.AtNight(t, "it compiles the model twice in a clone of its own")
+				r.cloneTree(t, root)
+			} else {
+				check.Must(t, os.Symlink(root, filepath.Join(r.dir, "gyre")))
+			}
 			updated, err := r.follow(string(text))
 			check.Must(t, err)
 			if updated != string(text) {
@@ -71,6 +76,17 @@ func newTutorialReader(t *testing.T) *tutorialReader {
 	check.Must(t, os.WriteFile(gitConfig, []byte("[user]\nname = reader\nemail = reader@example.com\n"), 0o666))
 	env := append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "GIT_CONFIG_GLOBAL="+gitConfig, "COLUMNS=80")
 	return &tutorialReader{dir: t.TempDir(), dirFile: filepath.Join(bin, "dir"), env: env}
+}
+
+// cloneTree gives the reader a repository with the files below root, for a tutorial that edits Gyre itself.
+func (r *tutorialReader) cloneTree(t *testing.T, root string) {
+	need.Programs(t, "git", "tar")
+	clone := exec.Command("bash", "-o", "pipefail", "-ec", `mkdir gyre && cd gyre
+		tar -C "$0" --exclude .git --exclude ./bin -c . | tar -x && git init -q && git add -A && git commit -qm clone`, root)
+	clone.Dir, clone.Env = r.dir, r.env
+	if output, err := clone.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, output)
+	}
 }
 
 var blockMark = regexp.MustCompile(`<!-- (write|edit|shows|exit): (\S+) -->`)
@@ -145,7 +161,7 @@ func useFile(kind, path, block string) error {
 // tutorialMasks hide what depends on the date or on the machine.
 var tutorialMasks = append([]mask{
 	{`\b[0-9a-f]{16}\b`, "HASH"}, {`in \d+ events`, "in N events"},
-	{`(?m)^((?:ok  |FAIL)\t\S+\t)[0-9.]+s`, "${1}WALL"},
+	{`(?m)^((?:ok  |FAIL)\t\S+\t)[0-9.]+s`, "${1}WALL"}, {`(?m)^(--- FAIL: \w+ \()[0-9.]+s`, "${1}WALL"},
 }, clockMasks...)
 
 // typeCommands runs the commands of a block, and compares their output and exit codes with it. It returns the block,

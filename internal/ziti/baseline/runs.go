@@ -49,7 +49,7 @@ type RecordedRun struct {
 // RecordedRuns returns those of the scenario.
 func (s *Scenario) RecordedRuns() (runs []RecordedRun) {
 	if s.firstDrill == 0 {
-		return []RecordedRun{{s.Hash + "/0", s.Name, func() *plan.Plan { return s.seeded(0) }}}
+		return []RecordedRun{{s.Hash + "/0", "the scenario " + s.Name, func() *plan.Plan { return s.seeded(0) }}}
 	}
 	for n := range sim.Seed(drillsPerSeries) {
 		seed := s.firstDrill + n
@@ -143,13 +143,18 @@ func (m Meter) FirstChange(recorded *decision.Archive, runs []RecordedRun) (firs
 	return first
 }
 
-// ShortestFirst returns the recorded runs of the scenarios, ordered by their length.
+// ShortestFirst returns the recorded runs of the scenarios, ordered by their length. Those of corpus files come last,
+// because their names would suggest that the files have to do with the change.
 func ShortestFirst(recorded *decision.Archive, all []Scenario) (runs []RecordedRun) {
+	isSaved := map[string]int{}
 	for i := range all {
 		runs = append(runs, all[i].RecordedRuns()...)
+		if all[i].Saved {
+			isSaved[runs[len(runs)-1].Key] = 1
+		}
 	}
 	slices.SortStableFunc(runs, func(a, b RecordedRun) int {
-		return cmp.Compare(recorded.Steps(a.Key), recorded.Steps(b.Key))
+		return cmp.Or(isSaved[a.Key]-isSaved[b.Key], recorded.Steps(a.Key)-recorded.Steps(b.Key))
 	})
 	return runs
 }

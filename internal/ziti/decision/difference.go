@@ -90,7 +90,7 @@ func (d *Difference) Site() string {
 	now, recorded := d.sides()
 	for _, a := range slices.Concat(now, recorded) {
 		if d.IsDirect() && len(a.Stack) > 0 {
-			return a.Stack[0].Function + " in " + a.Stack[0].File
+			return a.deciding()[0].Function + " in " + a.deciding()[0].File
 		}
 	}
 	return ""
@@ -138,7 +138,7 @@ func actionLines(subject string, actions []Action, isRecorded bool) (lines []str
 		for _, line := range cli.Wrap(subject+" "+a.String(), Width-2) {
 			lines = append(lines, "  "+line)
 		}
-		for _, p := range a.Stack {
+		for _, p := range a.deciding() {
 			if slices.Contains(above, p) { // The callers are those of an earlier action.
 				break
 			}

@@ -18,7 +18,7 @@ type Place struct {
 }
 
 // maxPlaces is the number of frames that an action keeps.
-const maxPlaces = 3
+const maxPlaces = 5
 
 // A caller is the stack on which a node has asked for an effect.
 type caller [16]uintptr
@@ -53,6 +53,22 @@ func (c caller) places() []Place {
 	places = slices.Clip(places[:min(len(places), maxPlaces)])
 	resolved.Store(c, places)
 	return places
+}
+
+// helpers are the functions of the model that only carry out what their callers have decided.
+var helpers = []string{
+	"send", "reply", "transmit", "Tell", "Arm", "Disarm", "armAt", "armClock", "armJobTimer", "setState", "noteState",
+	"noteTransition",
+}
+
+// deciding returns the few frames of an action that are worth showing.
+func (a Action) deciding() []Place {
+	const shown = 3
+	stack := a.Stack
+	for len(stack) > 1 && slices.Contains(helpers, stack[0].Function) {
+		stack = stack[1:]
+	}
+	return stack[:min(len(stack), shown)]
 }
 
 // moduleRoot returns the directory in which this program was compiled, with a final slash. With -trimpath, that is the

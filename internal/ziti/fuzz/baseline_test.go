@@ -14,27 +14,14 @@ import (
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/plantest"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
-	"gyre/scenarios/play"
 )
 
 const committedBaseline = "../../../corpus/" + baseline.FileName
-
-// withBugs runs the newest release as if its source had the bugs: neither its name nor attribution knows of them.
-func withBugs(bugs model.Bugs) func(*plan.Plan, play.Options) (*play.Outcome, error) {
-	return func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-		innocent := o.Algorithm
-		o.Algorithm.Bugs |= bugs
-		out, err := play.Run(p, o)
-		if err == nil {
-			out.Algorithm = innocent
-		}
-		return out, err
-	}
-}
 
 // guarded returns a campaign on variations of a built-in scenario that is compared with the committed baseline.
 func guarded(t *testing.T, scenario string, seeds uint64) Config {
@@ -63,7 +50,7 @@ func TestBugsThatComeBackAreRegressions(t *testing.T) {
 			continue
 		}
 		c := guarded(t, bug.Scenario, 1)
-		c.runPlan, c.StopFirst = withBugs(bug.With.With(bug.Bug)), true
+		c.runPlan, c.StopFirst = plantest.WithHiddenBugs(bug.With.With(bug.Bug)), true
 		r := run(t, c)
 		if len(r.Regressions) == 0 || r.Verdict.Outcome() != cli.Violated {
 			t.Errorf("%s in %s: %s, with %d regressions", bug.Bug, bug.Scenario, r.Verdict.Outcome(), len(r.Regressions))
@@ -74,7 +61,7 @@ func TestBugsThatComeBackAreRegressions(t *testing.T) {
 func TestRegressionIsNewAlthoughADocumentedFixCoversIt(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several campaigns")
 	c := guarded(t, "early-remove", 8)
-	c.Corpus, c.runPlan = t.TempDir(), withBugs(model.BugsOf(model.B24))
+	c.Corpus, c.runPlan = t.TempDir(), plantest.WithHiddenBugs(model.BugsOf(model.B24))
 	r := run(t, c)
 	if len(r.Known) == 0 || len(r.Findings) > 0 {
 		t.Fatalf("attribution no longer covers B24 up, so this test needs another bug: %s", digest(r))
@@ -195,7 +182,7 @@ func TestShardsCheckEachFixedScenarioOnce(t *testing.T) {
 func TestRegressionIsPreexistingOnlyIfTheBaseHasItToo(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several campaigns")
 	c := guarded(t, "early-remove", 1)
-	c.Corpus, c.runPlan, c.StopFirst = t.TempDir(), withBugs(model.BugsOf(model.B24)), true
+	c.Corpus, c.runPlan, c.StopFirst = t.TempDir(), plantest.WithHiddenBugs(model.BugsOf(model.B24)), true
 	var same fakeBase
 	for _, r := range run(t, c).Regressions {
 		same.Risen = append(same.Risen, r.Rises...)

@@ -331,3 +331,17 @@ func fillPlaceholder(t *rapid.T, p *plan.Plan, at sim.Time, word string) string 
 		"C", "controllers,rtr1",
 	).Replace(word)
 }
+
+// WithHiddenBugs returns a function that runs a release as if its source had the bugs: neither its name nor attribution
+// knows of them.
+func WithHiddenBugs(bugs model.Bugs) func(*plan.Plan, play.Options) (*play.Outcome, error) {
+	return func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+		innocent := o.Algorithm
+		o.Algorithm.Bugs |= bugs
+		out, err := play.Run(p, o)
+		if err == nil {
+			out.Algorithm = innocent
+		}
+		return out, err
+	}
+}

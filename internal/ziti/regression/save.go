@@ -67,7 +67,7 @@ func (m *Maker) Test(r *baseline.Regression) (e *corpusfile.Entry, err error) {
 	}
 	var failing []baseline.RecordedRun
 	for _, rise := range r.Rises {
-		if s := m.scenario(rise.Group); s != nil {
+		if s := m.scenario(rise.Group); s != nil && !s.Saved { // See baseline.ShortestFirst.
 			failing = append(failing, s.RecordedRunOf(rise.Example))
 		}
 	}
