@@ -22,10 +22,13 @@ var (
 		"gyre/internal/samestate", "gyre/internal/trace", "gyre/internal/explain", "gyre/internal/display",
 		"gyre/internal/install", "gyre/examples", "gyre/docs", "gyre/deploy",
 	}
-	zitiPackages = []string{"gyre/model", "gyre/checker", "gyre/scenarios", "gyre/internal/ziti", "go.etcd.io/raft"}
+	zitiPackages = []string{
+		"gyre/model", "gyre/checker", "gyre/scenarios", "gyre/corpus", "gyre/internal/ziti", "go.etcd.io/raft",
+	}
 	// These serve both products. The programs in "released" use the whole public API.
 	joiningPackages = []string{
 		"gyre/cmd", "gyre/gyretest", "gyre/internal/testkit/apicompat/released", "gyre/internal/testkit/gatetest",
+		"gyre/examples/hosting",
 	}
 )
 

@@ -40,7 +40,7 @@ func TestOldCausesAreExplained(t *testing.T) {
 			b.apply(arrived, model.Entry{Verb: model.CreateTerm, Router: rtr1, Service: web, Term: id(rtr1, 1),
 				Origin: model.ByRouter, Source: ctl1}, model.OK)
 		}},
-		{"no-orphan", "the router crashed", "unhosted-row", "created>learned>died", "from outside: crash rtr1: died with", func(b *tale) {
+		{"no-orphan", "the router crashed", "unhosted-row", "created>learned>died", "from outside: crash rtr1: crashed while it hosted", func(b *tale) {
 			b.up()
 			b.event("crash", rtr1)
 			b.start(rtr1)

@@ -49,6 +49,6 @@ func TestRequestsMustEndByTheDeadline(t *testing.T) {
 	equal(t, "subject", b.says(t, "no-storm", Violated, "rtr2 sent 3 create requests more than").Subject,
 		Subject{Router: rtr2})
 	b.ask(b.step, id(rtr1, 1))
-	equal(t, "subject", b.says(t, "no-storm", Violated, "rtr1 sent 1 remove requests more than").Subject,
+	equal(t, "subject", b.says(t, "no-storm", Violated, "rtr1 sent 1 remove request more than").Subject,
 		Subject{Router: rtr1, Service: web, Term: id(rtr1, 1)})
 }

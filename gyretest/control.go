@@ -15,7 +15,7 @@ import (
 // This file tells the failures of a registry from those of the release around it. The control is the same scenario with
 // the release's own registry.
 
-// controlSeeds is the number of seeds of the control. Another registry shifts the timing of a run, as another seed does.
+// controlSeeds is the number of seeds of the control. Another registry shifts the timing of a run, as a seed does.
 const controlSeeds = 3
 
 // A trial is a run of a scenario, with what its registry has repeated.
@@ -104,10 +104,11 @@ func (r *review) documentedBugs(property string) []attribution.Violation {
 	if !isShared {
 		return nil
 	}
-	_, bugs := attribution.Violations(r.Outcome, []string{property}, func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+	withRegistry := func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 		o.Registry = r.search.options.Registry
 		return play.Run(p, o)
-	})
+	}
+	_, bugs := attribution.Violations(r.Outcome, []string{property}, withRegistry)
 	if slices.ContainsFunc(bugs, func(v attribution.Violation) bool { return !v.IsDocumented() }) {
 		return nil
 	}

@@ -94,9 +94,9 @@ func (s *hostingSubject) search(p *plan.Plan, seed sim.Seed) hostingResult {
 		return r
 	}
 	for _, bug := range out.known {
+		known := &hostingCase{HostingFinding: HostingFinding{Bucket: bug.Bucket, Plan: p, Seed: seed}}
 		r.Failures = append(r.Failures, &hostingFailure{
-			Occurrence: bug.Occurrence(bug.Cause()), NeedsNoFile: true,
-			Case: &hostingCase{HostingFinding: HostingFinding{Bucket: out.Explain(bug.Property).Buckets[0], Plan: p, Seed: seed}},
+			Occurrence: bug.Occurrence(bug.Cause()), NeedsNoFile: true, Case: known,
 		})
 	}
 	if r.Doubt != "" || len(s.unjudged(name, out)) == 0 {

@@ -42,7 +42,7 @@ func Example() {
 	// Output:
 	// timer (raft): applied the operator's delete of rtr1#1
 	// command op-entry delete
-	// got create-reply rtr1#1: took for established rtr1#1
+	// got create-reply rtr1#1: finished creating rtr1#1
 	// got create-request rtr1#1
 	// timer (hosting), a ticker: asked to create rtr1#1
 }

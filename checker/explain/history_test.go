@@ -102,7 +102,7 @@ func TestFinalStateIsExplainedByItsHistory(t *testing.T) {
 	r.Explain(verdicts)
 
 	how, _, hasRoot := strings.Cut(verdicts[0].Text, "; the last of it goes back to ")
-	expect(t, "history", how, "missing; how: rtr1 took for established rtr1#1 at 3.000s, ctl1 applied the delete of "+
+	expect(t, "history", how, "missing; how: rtr1 finished creating rtr1#1 at 3.000s, ctl1 applied the delete of "+
 		"rtr1#1 at 5.000s")
 	expect(t, "a root cause is named", hasRoot, true)
 	expect(t, "class and step", []any{verdicts[0].Class, verdicts[0].Step}, []any{"established>deleted", uint64(5)})

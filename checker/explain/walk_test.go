@@ -307,7 +307,7 @@ func TestInputsAndRefusalsAreDescribed(t *testing.T) {
 	refused := act{node: rtr1, action: actRefused, code: model.Busy}
 	expect(t, "a refusal", g.actText(&refused), "rtr1 refused ("+model.Busy.String()+")")
 	expect(t, "another act with a code", g.actText(&act{node: rtr1, action: actGaveUp, code: model.Busy}), "rtr1 gave up")
-	expect(t, "a policy", g.actText(&act{node: ctl1, action: actUnwanted}), "policy made it unwanted")
+	expect(t, "a policy", g.actText(&act{node: ctl1, action: actUnwanted}), "a policy withdrew the terminator")
 	futile := applies(actCreated, createMine)
 	futile.code = model.Duplicate
 	expect(t, "an apply without effect", g.describeAct(&cycle{Undo: &verdict.Undo{}}, &futile).Rest,

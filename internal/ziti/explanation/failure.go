@@ -146,7 +146,8 @@ func (c Cause) Text(width int) string {
 	b.WriteString("\n")
 	paragraph("Scenario:")
 	for line := range strings.Lines(display.Scenario(f.Plan.WithoutExpectations())) {
-		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
+		line = strings.TrimSpace(line)
+		if line != "" && line[0] != '#' {
 			b.WriteString(indent + indent + cli.Printable(line) + "\n")
 		}
 	}

@@ -49,7 +49,7 @@ func (w *watch) addDifference(e *corpusfile.Entry) {
 	w.maker.AddDifference(e)
 }
 
-// readRuns reads the recorded runs when they are first needed. They only explain findings, so a campaign can do without.
+// readRuns reads the recorded runs when they are first needed. They only explain findings, so an error is a warning.
 func (w *watch) readRuns() {
 	if w.hasRead {
 		return
@@ -306,8 +306,8 @@ func (s *subject) concludeBaseline(ctx context.Context) error {
 	return err
 }
 
-// saveRegressions saves a regression test for each new regression, unless one has failed for the same reason. It removes
-// the files in which an earlier release has saved the regressions of this shard, since those cannot be told from these.
+// saveRegressions saves a regression test for each new regression, unless one has failed for the same reason. They
+// replace the files in which an earlier release has saved the regressions of this shard.
 func (s *subject) saveRegressions(ctx context.Context) error {
 	c, w := s.config, s.watch
 	if c.Corpus == "" {

@@ -143,7 +143,8 @@ func (s *subject) open(ctx context.Context) error {
 // excuse violations. Regression tests are replayed, and those that fail stand for their causes.
 func (s *subject) addFiles(ctx context.Context, known, own []corpus.File) error {
 	known = slices.DeleteFunc(slices.Clone(known), func(f corpus.File) bool {
-		return f.Entry.IsTest() && slices.ContainsFunc(own, func(g corpus.File) bool { return finding.SameFile(f.Path, g.Path) })
+		isSame := func(other corpus.File) bool { return finding.SameFile(f.Path, other.Path) }
+		return f.Entry.IsTest() && slices.ContainsFunc(own, isSame)
 	})
 	if err := s.replayTests(ctx, known, own); err != nil {
 		return err

@@ -121,7 +121,8 @@ func (t *trial) follow(ctx context.Context, v *verdict, output []byte, program s
 			v.shown = shown
 		}
 		if with != 1 || without != 0 {
-			v.wrong = fmt.Sprintf("%q exits with %d with the mutant and %d without, want 1 and 0:\n%s", args, with, without, clean)
+			v.wrong = fmt.Sprintf("%q exits with %d with the mutant and %d without, want 1 and 0:\n%s",
+				args, with, without, clean)
 		}
 	}
 	return nil
@@ -152,13 +153,13 @@ func (t *trial) build(ctx context.Context, sources map[string]string, program st
 }
 
 // run runs a program with the mutant of the given number switched on, and returns its output and exit code.
-func (t *trial) run(ctx context.Context, program string, number int, args []string) (output []byte, code int, err error) {
+func (t *trial) run(ctx context.Context, program string, number int, args []string) ([]byte, int, error) {
 	// A mutant may allocate without end, so the program gets 4 GB of data.
 	cmd := exec.CommandContext(ctx, "sh", "-c", `ulimit -d 4000000; exec "$0" "$@"`, program)
 	cmd.Args = append(cmd.Args, args...)
 	cmd.Dir = filepath.Join(t.root, t.check.dir)
 	cmd.Env = append(os.Environ(), switchVariable+"="+strconv.Itoa(number))
-	output, err = cmd.CombinedOutput()
+	output, err := cmd.CombinedOutput()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		return output, exit.ExitCode(), nil
 	}

@@ -292,7 +292,7 @@ func ShrinkLimited(w io.Writer, path string, e *corpusfile.Entry, to string) err
 	if to, err = finding.Save(to, small.String()); err != nil {
 		return cli.Usage("%w", err)
 	}
-	fmt.Fprintf(w, "%s became %d\nsaved to %s\n\n%s", cli.Plural(len(e.Plan.Steps), "directive"), len(small.Plan.Steps), to,
-		small.Plan)
+	fmt.Fprintf(w, "%s became %d\nsaved to %s\n\n%s", cli.Plural(len(e.Plan.Steps), "directive"),
+		len(small.Plan.Steps), to, small.Plan)
 	return nil
 }

@@ -63,8 +63,8 @@ func baselineCommand() *cobra.Command {
 		Short: "Record how often the newest release fails, for campaigns to compare with",
 		Long: `Baseline runs the built-in scenarios, those of the suspects and those of the corpus with many seeds, variations
 of them, and generated scenarios. It writes how often each property is violated to the corpus's file
-baseline, and the decisions of some runs to baseline.runs.gz. It lists the verdicts and costs that have changed since the
-last recording, and shows the first decision in which a run differs. That takes about five CPU minutes.
+baseline, and the decisions of some runs to baseline.runs.gz. It lists the verdicts and costs that have changed since
+the last recording, and shows the first decision in which a run differs. That takes about five CPU minutes.
 
 gyre fuzz --known reports what fails clearly more often than the baseline says. So record only after a change whose
 effect is intended, and review the difference. With scenarios as arguments, only these are recorded, or added until the
