@@ -65,16 +65,16 @@ func TestCheckOrdinary(t *testing.T) {
 		{"other things", "[ 1.200] INFO ziti/router.(*xlinkAccepter).Accept: accepted new link [l/x]\n",
 			`does not mention terminators`, exitBadUsage},
 		{"enrollment", "(7)[ 0.178] ERROR ziti-sdk:ziti_enroll.c:66 verify_controller_jwt() failed to verify JWT signature\n",
-			`may or may not matter: failed to verify JWT signature`, exitBadUsage},
+			`may or may not matter: failed to verify JWT signature`, exitInconclusive},
 		{"a tunneler under journald", "Nov 10 11:22:50 host ziti-edge-tunnel[28]: (28)[ 0.000] ERROR ziti-edge-tunnel:x.c:61 load() no " +
-			"permission\n", `matter: no permission`, exitBadUsage},
+			"permission\n", `matter: no permission`, exitInconclusive},
 		{"a program that uses OpenZiti", "[449248.524]   ERROR zrok/controller.(*enableHandler).Handle: Post \"https://c\" failed\n",
-			`matter: Post "https://c" failed`, exitBadUsage},
+			`matter: Post "https://c" failed`, exitInconclusive},
 		{"another SDK", "[ 0.566] ERROR sdk-golang/edge-apis.(*BaseClient[...]).x: {error=[[GET /controllers][401] Unauthorized {}]} " +
-			"could not list ziti controllers\n", `matter: could not list ziti controllers: [GET /controllers][401] Unauthorized {}`, exitBadUsage},
+			"could not list ziti controllers\n", `matter: could not list ziti controllers: [GET /controllers][401] Unauthorized {}`, exitInconclusive},
 		{"a controller that ends", `{"level":"info","msg":"starting ziti-controller","version":"v1.7.2"}` + "\n" +
 			`{"error":"address in use","func":"ziti.x","level":"fatal","msg":"cannot listen"}` + "\n",
-			`The log does not show what happens to terminators. These lines are unknown to Gyre, and may or may not matter: cannot listen: address in use`, exitInconclusive},
+			`so the cause is not known. These lines are unknown to Gyre, and may or may not matter: cannot listen: address in use`, exitInconclusive},
 		{"a router that crashes", "panic: runtime error: invalid memory address\n\ngoroutine 7 [running]:\n" +
 			"ziti/router/state.(*ManagerImpl).Handle(0xc0, 0xc1)\n\tmanager.go:628 +0x240\n",
 			`A program of OpenZiti has crashed`, exitInconclusive},

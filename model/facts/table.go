@@ -198,7 +198,8 @@ func All() []Fact {
 			Fixed:      []string{"v1.6.6"},
 			Introduced: "2025-02-25",
 			Source: "from ec57c80ff (v1.4.0) to 10f4ad046 (v1.6.6), in " +
-				"create_tunnel_terminator_v2.go:CreateTerminator",
+				"create_tunnel_terminator_v2.go:CreateTerminator; with the " +
+				"older tunnelers: ziti up to v1.6.5",
 		},
 		{
 			ID: "B27", In: "ziti", Issue: "ziti#3420", Evidence: "commit", Open: false,
@@ -300,8 +301,9 @@ func All() []Fact {
 			Introduced: "2025-02-25",
 			Source: "from ec57c80ff (v1.4.0) to d838e209a (v2.1.0-pre2), " +
 				"c0bf5b712 (v2.0.3), in " +
-				"create_tunnel_terminator_v2.go:CreateTerminator; the first " +
-				"version is that for services that routers host",
+				"create_tunnel_terminator_v2.go:CreateTerminator; for " +
+				"services that routers host; for those of programs: ziti up " +
+				"to v2.0.2 and v2.1.0-pre1",
 		},
 		{
 			ID: "B40", In: "ziti", Issue: "ziti#4193", Evidence: "commit", Open: false,
@@ -356,7 +358,8 @@ func All() []Fact {
 			Introduced: "2026-01-16",
 			Source: "from 90112219a (v2.0.0-pre1) to 62fbc6357 (v2.1.0-pre2), in " +
 				"env/ctrls.go:connectToController, " +
-				"router.go:startControlPlane",
+				"router.go:startControlPlane; for a lost connection; the " +
+				"check itself: ziti up to v2.1.0-pre1",
 		},
 		{
 			ID: "B47", In: "ziti", Issue: "ziti#4141", Evidence: "commit", Open: false,
@@ -384,8 +387,9 @@ func All() []Fact {
 			Source: "from ec57c80ff (v1.4.0) to 46cd641c7 (v2.0.0-pre3), " +
 				"f5091982b (v1.6.15), in " +
 				"tunnel_v2/hosted.go:evaluateEstablishQueue, " +
-				"rate_limiter.go:adaptiveRateLimitTracker.backoff; the first " +
-				"version is that for services that routers host",
+				"rate_limiter.go:adaptiveRateLimitTracker.backoff; for " +
+				"services that routers host; for those of programs: ziti " +
+				"v0.33.0 to v1.6.14 and v1.7.0 to v2.0.0-pre2",
 		},
 		{
 			ID: "B50", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
@@ -472,9 +476,9 @@ func All() []Fact {
 		},
 		{
 			ID: "S05", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v1.4.0", "v2.1.0-pre2"}},
-			Introduced: "2025-02-25",
-			Source:     "since ec57c80ff (v1.4.0), in tunnel_v2/fabric.go:HostService",
+			Ranges: []Range{{"", "v2.1.0-pre2"}},
+			Source: "in every version that was read, in " +
+				"router_messaging.go:sendTerminatorValidationRequest",
 		},
 		{
 			ID: "S06", In: "ziti", Issue: "none", Evidence: "text", Open: true,
@@ -563,6 +567,36 @@ func All() []Fact {
 			Introduced: "2026-06-01",
 			Source: "since 0aefe599c (v2.1.0-pre1), in run/root.go:PreRun; " +
 				"NewHcLogrusLogger lacks the new hook",
+		},
+		{
+			ID: "stale-yes", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "v1.6.5"}},
+			Fixed:  []string{"v1.6.6"},
+			Source: "until 10f4ad046 (v1.6.6), in " +
+				"create_tunnel_terminator_v2.go:CreateTerminator; B26",
+		},
+		{
+			ID: "ziti-4160", In: "ziti", Issue: "ziti#4160", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+			Fixed:  []string{"v2.0.3", "v2.1.0-pre2"},
+			Source: "until d838e209a (v2.1.0-pre2), c0bf5b712 (v2.0.3), in " +
+				"create_terminator_v2.go:CreateTerminatorV2; B39",
+		},
+		{
+			ID: "ziti-4248", In: "ziti", Issue: "ziti#4248", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "v2.1.0-pre1"}},
+			Fixed:  []string{"v2.1.0-pre2"},
+			Source: "until 62fbc6357 (v2.1.0-pre2), in " +
+				"router.go:startControlPlane; B46",
+		},
+		{
+			ID: "ziti-3636", In: "ziti", Issue: "ziti#3636", Evidence: "commit", Open: false,
+			Ranges:     []Range{{"v0.33.0", "v1.6.14"}, {"v1.7.0", "v2.0.0-pre2"}},
+			Fixed:      []string{"v1.6.15", "v2.0.0-pre3"},
+			Introduced: "2024-02-16",
+			Source: "from fab81e4cd (v0.33.0) to 46cd641c7 (v2.0.0-pre3), " +
+				"f5091982b (v1.6.15), in " +
+				"rate_limiter.go:adaptiveRateLimitTracker.backoff; B49",
 		},
 		{
 			ID: "ziti-4018", In: "ziti", Issue: "ziti#4018", Evidence: "text", Open: false,
@@ -662,6 +696,21 @@ func All() []Fact {
 				"handler_edge_ctrl/common.go:loadSession; in clusters",
 		},
 		{
+			ID: "ziti-2272", In: "ziti", Issue: "ziti#2272", Evidence: "commit", Open: false,
+			Ranges:     []Range{{"v0.34.0", "v1.1.8"}},
+			Fixed:      []string{"v1.1.9"},
+			Introduced: "2024-02-23",
+			Source: "from 09542c772 (v0.34.0) to 15f5ecc75 (v1.1.9), in " +
+				"env/appenv.go:ValidateAccessToken",
+		},
+		{
+			ID: "ziti-4116", In: "ziti", Issue: "ziti#4116", Evidence: "text", Open: true,
+			Ranges:     []Range{{"v1.6.8", "v2.1.0-pre2"}},
+			Introduced: "2025-08-26",
+			Source: "since f116212ed (v1.6.8), in " +
+				"env/appenv.go:GetRootTlsJwtSigner",
+		},
+		{
 			ID: "ziti-2813", In: "ziti", Issue: "ziti#2813", Evidence: "reported", Open: false,
 			Unknown: true,
 			Source:  "not known",
@@ -685,11 +734,11 @@ func All() []Fact {
 				"old tunneler",
 		},
 		{
-			ID: "startup-timeout", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
-			Ranges:     []Range{{"v0.30.4", "v2.1.0-pre2"}},
-			Introduced: "2023-03-02",
-			Source: "since 23c55b6bf (v0.30.4), in router.go:startControlPlane; " +
-				"by design",
+			ID: "startup-timeout", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+			Ranges: []Range{{"", "v2.1.0-pre2"}},
+			Source: "in every version that was read, in " +
+				"router.go:startControlPlane; by design; before 23c55b6bf it " +
+				"exited at the first failure",
 		},
 		{
 			ID: "ziti-2694", In: "ziti", Issue: "ziti#2694", Evidence: "commit", Open: false,
@@ -742,11 +791,20 @@ func All() []Fact {
 		},
 		{
 			ID: "ziti-2374", In: "ziti", Issue: "ziti#2374", Evidence: "commit", Open: false,
+			Ranges:     []Range{{"v0.34.0", "v1.1.9"}},
+			Fixed:      []string{"v1.1.10"},
+			Introduced: "2024-02-23",
+			Source: "from 09542c772 (v0.34.0) to f82525ab9 (v1.1.10), in " +
+				"state/manager.go:GetApiSession; also reported as ziti#2584",
+		},
+		{
+			ID: "both-audiences", In: "ziti", Issue: "ziti#2374", Evidence: "commit", Open: false,
 			Ranges:     []Range{{"v1.1.9", "v1.1.9"}},
 			Fixed:      []string{"v1.1.10"},
 			Introduced: "2024-08-07",
 			Source: "from 15f5ecc75 (v1.1.9) to f82525ab9 (v1.1.10), in " +
-				"state/manager.go:GetApiSession",
+				"state/manager.go:GetApiSession; these versions reject every " +
+				"signed login",
 		},
 		{
 			ID: "no-ack-sender", In: "ziti", Issue: "ziti#2920", Evidence: "commit", Open: false,
@@ -876,11 +934,10 @@ func All() []Fact {
 		},
 		{
 			ID: "waits-a-day", In: "sdk-golang", Issue: "sdk-golang#777", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v0.23.0", "v1.2.0"}},
+			Ranges:     []Range{{"v0.22.30", "v1.2.0"}},
 			Fixed:      []string{"v1.2.1"},
-			Introduced: "2024-02-21",
-			Source: "from 80c40d7 (v0.23.0) to d2e05dc35 (v1.2.1), in " +
-				"authwrapper.go:RefreshApiSession, " +
+			Introduced: "2024-02-22",
+			Source: "from 36243927c (v0.22.30) to d2e05dc35 (v1.2.1), in " +
 				"ziti/ziti.go:RefreshApiSessionWithBackoff",
 		},
 		{
@@ -991,11 +1048,20 @@ func All() []Fact {
 		},
 		{
 			ID: "keeps-token", In: "ziti-sdk-c", Issue: "none", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"1.6.5", "1.10.5"}},
+			Ranges:     []Range{{"1.1.0", "1.10.5"}},
 			Fixed:      []string{"1.10.6"},
-			Introduced: "2025-05-22",
-			Source: "from adbf816f (1.6.5) to 7014fa7f (1.10.6), in " +
-				"bind.c:bind_reply_cb",
+			Introduced: "2024-06-04",
+			Source: "from 53c54feb (1.1.0) to 7014fa7f (1.10.6), in " +
+				"bind.c:get_service_cb, bind.c:bind_reply_cb",
+		},
+		{
+			ID: "switches-login", In: "ziti-sdk-c", Issue: "ziti-sdk-c#1106", Evidence: "commit", Open: false,
+			Ranges:     []Range{{"1.9.19", "1.18.3"}},
+			Fixed:      []string{"1.18.4"},
+			Introduced: "2025-12-06",
+			Source: "from 6d2c4e03 (1.9.19) to cb02fef8 (1.18.4), in " +
+				"library/ziti.c:version_pre_auth_cb; with controllers that " +
+				"announce OIDC and lack it",
 		},
 		{
 			ID: "hosts-twice", In: "ziti-edge-tunnel", Issue: "ziti-tunnel-sdk-c#1024", Evidence: "commit", Open: false,

@@ -24,6 +24,9 @@ type fault struct {
 // startupTimeout is how long a starting router waits for its first controller (ctrl.startupTimeout).
 const startupTimeout = 30 * sim.Second
 
+// firstRenewal is when programs renew a signed login, which lasts for 30 minutes, at the earliest.
+const firstRenewal = 15 * sim.Minute
+
 // manyPrograms is the number of hosting programs from which races between them count. Their windows are a few
 // instructions wide, so no scenario can aim at them, and they were reported from large networks. It is a choice.
 const manyPrograms = 100
@@ -80,10 +83,17 @@ var faults = []fault{{
 	id: "ziti-2343", concerns: func(p *plan.Plan) bool { return uses(p, "transfer") },
 	inController: always("does not reopen a raft stream that its peer has closed, so a transfer of leadership can fail"),
 }, {
-	id: "ziti-2374", concerns: func(p *plan.Plan) bool {
-		return isCluster(p) && slices.ContainsFunc(p.SDKs, func(s plan.SDKs) bool { return s.Legacy == "" })
-	},
+	id: "both-audiences", concerns: hasSignedLogins,
 	inRouter: always("rejects the signed logins of programs, because it asks for two audiences at once"),
+}, {
+	// The first login from a controller of the same age has the audience that these routers ask for.
+	id:       "ziti-2374",
+	concerns: func(p *plan.Plan) bool { return hasSignedLogins(p) && (mixesVersions(p) || actsAfterRenewal(p)) },
+	inRouter: func(h *history, r *process) string {
+		isNewer := func(c *process) bool { return c.version != "" && !c.predates("both-audiences") }
+		return when(!r.has("both-audiences") && (actsAfterRenewal(h.plan) || slices.ContainsFunc(r.peers, isNewer)),
+			"rejects a signed login that was renewed, or that comes from a newer controller, because of its audience")
+	},
 }, {
 	id: "no-ack-sender", concerns: func(p *plan.Plan) bool { return uses(p, "call") },
 	inRouter: always("can panic when it acknowledges the data of a call"),
@@ -193,6 +203,15 @@ func mixesVersions(p *plan.Plan) bool { return len(releasesIn(p)) > 0 }
 func hasTimeline(p *plan.Plan) bool { return len(p.Steps)+len(p.Links)+len(p.Settings) > 0 }
 
 func isCluster(p *plan.Plan) bool { return p.Controllers+p.Spares > 1 }
+
+func hasSignedLogins(p *plan.Plan) bool {
+	return isCluster(p) && slices.ContainsFunc(p.SDKs, func(s plan.SDKs) bool { return s.Legacy == "" })
+}
+
+// actsAfterRenewal reports whether a directive is still at work when programs have renewed their first login.
+func actsAfterRenewal(p *plan.Plan) bool {
+	return slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return endOf(&d) >= sim.Time(firstRenewal) })
+}
 
 func uses(p *plan.Plan, verbs ...string) bool {
 	return slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return slices.Contains(verbs, d.Verb) })

@@ -61,13 +61,15 @@ func historyOf(o *play.Outcome, tested string) *history {
 	}
 	end := o.Plan.SettleAt
 	for i := range o.Plan.Steps {
-		d := &o.Plan.Steps[i]
-		end = max(end, d.Until, d.At.Add(max(d.For, d.Span)))
+		end = max(end, endOf(&o.Plan.Steps[i]))
 	}
 	play.Watch(o, func(*model.Config) sim.Observer[model.Msg] { return h },
 		func() bool { return h.now > end.Add(aftermath) })
 	return h
 }
+
+// endOf returns when a directive ends.
+func endOf(d *plan.Directive) sim.Time { return max(d.Until, d.At.Add(max(d.For, d.Span))) }
 
 // versionResolver returns a function that tells from the configuration of a process which version of OpenZiti it runs.
 func versionResolver(o *play.Outcome, tested string) func(*model.Config) string {

@@ -24,6 +24,20 @@ func TestGeneratedFilesAreUpToDate(t *testing.T) {
 	}
 }
 
+// TestEveryIntroducedFaultSaysWhyEarlierVersionsLackIt keeps a row from covering only the version that was reported.
+func TestEveryIntroducedFaultSaysWhyEarlierVersionsLackIt(t *testing.T) {
+	rows, err := Rows()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, r := range rows {
+		if r.In != "model" && len(r.Introduced) > 0 && r.Before == "" {
+			t.Errorf("%s: read the code before %s, and say at the end of facts.table why it does not have the fault",
+				r.ID, r.Introduced[0])
+		}
+	}
+}
+
 // TestPagesHaveNoHandwrittenVersions: nobody has written a version into these pages. Commands name versions to play,
 // and may.
 func TestPagesHaveNoHandwrittenVersions(t *testing.T) {

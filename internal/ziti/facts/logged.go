@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	_ "embed"
 	"errors"
 	"fmt"
@@ -66,7 +67,11 @@ func (c Clone) findLogged(scopes []loggingScope, tags []string) ([]Logged, error
 			return nil, err
 		}
 		for i, source := range sources {
-			found, err := textsIn(source, scope.functions)
+			find := textsIn
+			if strings.HasSuffix(scope.file, ".c") {
+				find = textsInC
+			}
+			found, err := find(source, scope.functions)
 			if err != nil {
 				return nil, fmt.Errorf("%s: %s at %s: %w", c.Name, scope.file, tags[i], err)
 			}
@@ -119,6 +124,31 @@ func textsIn(source string, functions *regexp.Regexp) (found []Logged, err error
 	return found, nil
 }
 
+var (
+	// cFunctionOrLog matches the head of a function in C, or a call of a logging macro with a warning or an error. The
+	// format of the call may consist of several literals, with macros such as PRIu64 between them.
+	cFunctionOrLog = regexp.MustCompile(`(?m)^\w[\w *]*[ *](\w+)\([^;{]*\)\s*\{|` +
+		`_LOG\(\s*(?:WARN|ERROR),\s*((?:"(?:[^"\\]|\\.)*"\s*|PRI\w+\s*)+)`)
+	cFormatPart = regexp.MustCompile(`"((?:[^"\\]|\\.)*)"|PRI(\w)\w*`)
+)
+
+// textsInC returns the formats of the warnings and errors that the matching functions of a C file log, if they have
+// several words besides their verbs.
+func textsInC(source string, functions *regexp.Regexp) (found []Logged, _ error) {
+	function := ""
+	for _, m := range cFunctionOrLog.FindAllStringSubmatch(source, -1) {
+		function = cmp.Or(m[1], function)
+		format := ""
+		for _, part := range cFormatPart.FindAllStringSubmatch(m[2], -1) {
+			format += part[1] + part[2]
+		}
+		if len(strings.Fields(formatVerb.ReplaceAllString(format, ""))) > 1 && functions.MatchString(function) {
+			found = append(found, Logged{function, strings.Join(strings.Fields(format), " ")})
+		}
+	}
+	return found, nil
+}
+
 // qualifiedName returns the name of a function, or TYPE.METHOD.
 func qualifiedName(f *ast.FuncDecl) string {
 	if f.Recv == nil {
@@ -127,7 +157,7 @@ func qualifiedName(f *ast.FuncDecl) string {
 	return strings.TrimPrefix(types.ExprString(f.Recv.List[0].Type), "*") + "." + f.Name.Name
 }
 
-var formatVerb = regexp.MustCompile(`%[+#]?[a-zA-Z]`)
+var formatVerb = regexp.MustCompile(`%[+#.*\d]*z?[a-zA-Z]`)
 
 // Message returns the text as a log has it, with the same word for every verb. It is the word for a session to host and
 // for a policy that allows hosting, which some formats leave open.

@@ -43,6 +43,31 @@ func dial() { log.Error("another function") }
 	}
 }
 
+func TestWarningsAndErrorsOfCFunctionsAreCollected(t *testing.T) {
+	const source = `static void bind_cb(void *ctx);
+
+static void bind_cb(void *ctx,
+                    int code) {
+    CONN_LOG(DEBUG, "a routine line");
+    CONN_LOG(WARN,
+             "refused after %" PRIu64 " ms "
+             "by[%.*s]", ms, len, name);
+    CONN_LOG(ERROR, "%s: %s", a, b);
+}
+
+void dial_cb(void *ctx) {
+    ZITI_LOG(ERROR, "another function");
+}
+`
+	found, _ := textsInC(source, regexp.MustCompile("^bind"))
+	if diff := cmp.Diff([]Logged{{"bind_cb", "refused after %u ms by[%.*s]"}}, found); diff != "" {
+		t.Fatal(diff)
+	}
+	if got, want := found[0].Message(), "refused after bind ms by[bind]"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestEveryExemptionIsNeeded(t *testing.T) {
 	_, exempt, err := parseLoggedTable(loggedTable)
 	if err != nil {

@@ -26,8 +26,9 @@ type Row struct {
 	Partly            []Part
 	Code              []string // where the behaviour is, each as FILE:FUNCTION
 	Evidence, Notes   string
-	Always            bool // the first version that was read has it
-	Unknown           bool // nobody has looked which commits introduced or fixed it
+	Before            string // why the code before the commits that introduced it does not have it
+	Always            bool   // the first version that was read has it
+	Unknown           bool   // nobody has looked which commits introduced or fixed it
 }
 
 // Part is a commit that fixed a part of a bug.
@@ -39,7 +40,8 @@ var evidence = []string{"commit", "text", "said", "model", "reported"}
 // Rows returns the table.
 func Rows() ([]Row, error) { return parseRows(factsTable) }
 
-// parseRows parses facts.table, which describes one bug per line. It rejects duplicate ids and invalid rows.
+// parseRows parses facts.table, which describes one bug per line. It rejects duplicate ids and invalid rows. A line of
+// two columns gives Row.Before for the rows above that it names.
 func parseRows(text string) ([]Row, error) {
 	var rows []Row
 	seen := map[string]bool{}
@@ -49,6 +51,12 @@ func parseRows(text string) ([]Row, error) {
 		lineNumber++
 		line = strings.TrimSpace(line)
 		if line == "" || line[0] == '#' {
+			continue
+		}
+		if ids, before, _ := strings.Cut(line, " | "); strings.Count(line, "|") == 1 {
+			if err := setBefore(rows, strings.Fields(ids), before); err != nil {
+				return nil, atLine(err)
+			}
 			continue
 		}
 		r, err := parseRow(line)
@@ -65,6 +73,18 @@ func parseRows(text string) ([]Row, error) {
 		rows = append(rows, r)
 	}
 	return rows, nil
+}
+
+// setBefore sets Row.Before in the rows with the given ids.
+func setBefore(rows []Row, ids []string, before string) error {
+	for _, id := range ids {
+		i := slices.IndexFunc(rows, func(r Row) bool { return r.ID == id })
+		if i < 0 || len(rows[i].Introduced) == 0 {
+			return fmt.Errorf("no row above says which commit introduced %s", id)
+		}
+		rows[i].Before = before
+	}
+	return nil
 }
 
 // parseRow parses one line of facts.table, which has nine columns separated by |.

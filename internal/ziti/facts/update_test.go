@@ -167,7 +167,7 @@ func TestUpdateRefusesWhatItCannotRead(t *testing.T) {
 		clone                       Clone
 		rows, names, upstream, want string
 	}{
-		{tagged, "a | b\n", "", "", "facts.table, line 1: 2 columns, want 9"},
+		{tagged, "a | b | c\n", "", "", "facts.table, line 1: 3 columns, want 9"},
 		{tagged, "", "\na\n", "", "names.table, line 2: 1 column, want 2 or 3"},
 		{tagged, "", "", "nonsense\n", "upstream.table, line 1: cannot be read"},
 		{Clone{"other", ""}, "", "", "", `unknown repository "other" (have ziti, edge,`},
@@ -227,7 +227,8 @@ func TestUpstreamTableSurvivesParsingAndFormatting(t *testing.T) {
 func TestMalformedTablesAreRejectedWithTheirLine(t *testing.T) {
 	const row, head = "a | ziti | none | - | - | - | a.go:f | commit |\n", "read ziti 2025-01-01\ntags ziti v1.0.0 v1.1.0\n"
 	for text, want := range map[string]string{
-		row + row: "line 2: there is another a",
+		row + row:                "line 2: there is another a",
+		row + "a | it was right": "line 2: no row above says which commit introduced a",
 		"a | what | none | - | - | - | a.go:f | commit |":   `line 1: unknown program "what"`,
 		"a | ziti | none | - | - | - | a.go:f | rumour |":   `line 1: "rumour" is no evidence`,
 		"a | ziti | none | - | - | abc | a.go:f | commit |": `line 1: "abc" is not WHERE=COMMIT`,

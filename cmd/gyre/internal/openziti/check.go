@@ -24,7 +24,8 @@ contain whatever docker, Kubernetes, journald or a log store wraps around the ev
 A log has the name of a service only if the service was edited while the log was written. --names reads the other names
 from a list that ziti prints. If the controllers do not write an event log yet, --print-config shows the configuration
 that they need. Ordinary logs and pasted errors also work, but they can never prove that nothing is wrong. Lines that
-Gyre does not know are quoted as unknown.
+Gyre does not know are quoted as unknown. An unknown error that could explain a problem comes first, and the cause is
+then not known.
 
 With --algorithm, check rules out the bugs that your version of OpenZiti does not have. A version that the log itself
 shows for a program takes precedence.

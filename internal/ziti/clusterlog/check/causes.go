@@ -18,14 +18,14 @@ import (
 type explainer struct {
 	versions  message.Versions
 	clues     []oscillation.Clue // the earliest first
-	mentioned map[string]bool    // causes, by their text
-	explained map[string]bool    // clues that have a paragraph or are part of another's, by their text
+	suspects  []suspect
+	mentioned map[string]bool // causes, by their text
+	explained map[string]bool // clues that have a paragraph or are part of another's, by their text
 }
 
-func newExplainer(detector *oscillation.Detector) *explainer {
-	clues := detector.Clues()
+func newExplainer(versions message.Versions, clues []oscillation.Clue, suspects []suspect) *explainer {
 	slices.SortStableFunc(clues, func(a, b oscillation.Clue) int { return a.From.Compare(b.From) })
-	return &explainer{detector.Versions(), clues, map[string]bool{}, map[string]bool{}}
+	return &explainer{versions, clues, suspects, map[string]bool{}, map[string]bool{}}
 }
 
 // knownBugsText returns a paragraph for each finding in which a terminator is created and deleted over and over. It
@@ -59,12 +59,15 @@ func (e *explainer) knownBugsText(findings []oscillation.Finding) string {
 
 // likelyCausesText returns a paragraph with the likely cause of each missing or orphaned terminator, and advice. If a
 // diagnostic message in the log (a clue) can explain a finding, it is preferred to a cause that is only a general
-// guess. No cause is given twice.
+// guess. No cause is given twice, and no general one for a finding that an unknown error could explain.
 func (e *explainer) likelyCausesText(findings []oscillation.Finding) string {
 	var b strings.Builder
 	for i := range findings {
 		f := &findings[i]
 		bug := known.Explain(f)
+		if isSuspected(e.suspects, f.Names.String()) && (bug == nil || bug.General) {
+			continue
+		}
 		if clue := e.clueBehind(f); clue != nil && (bug == nil || bug.General) {
 			// The wording is cautious, because a text log does not say which program should host a service.
 			lead := "%s, likely cause, if this concerns its host: "
@@ -149,9 +152,9 @@ func (e *explainer) writeClue(b *strings.Builder, c *oscillation.Clue, lead stri
 }
 
 // unmentionedCauses returns the possible causes of the message c that the report has not mentioned yet. If the log
-// excludes all known causes, c has only a stand-in that says so, and that may be repeated.
+// excludes all known causes or puts them in doubt, c has only a stand-in that says so, and that may be repeated.
 func (e *explainer) unmentionedCauses(c *oscillation.Clue) []message.Cause {
-	if c.Basis == message.Excluded {
+	if c.Basis == message.Excluded || c.Basis == message.Doubted {
 		return c.Causes
 	}
 	return slices.DeleteFunc(slices.Clone(c.Causes), func(cause message.Cause) bool { return e.mentioned[cause.Why] })
@@ -179,7 +182,7 @@ func writeCauseAdvice(b *strings.Builder, c *oscillation.Clue, cause message.Cau
 //
 // The wording follows c.Basis, the strength of the evidence. The cause is Certain if OpenZiti's sources show no other,
 // Indicated if the rest of the log points to it, and otherwise only Possible. Excluded means that the log rules out all
-// known causes.
+// known causes, and Doubted that an unknown error could explain the message.
 func (e *explainer) writeClueParagraph(b *strings.Builder, c *oscillation.Clue, lead, why string) {
 	// Say what the message means in any case (c.Sure), quote it and its possible consequences, and name the causes that
 	// the log excludes.
@@ -194,7 +197,7 @@ func (e *explainer) writeClueParagraph(b *strings.Builder, c *oscillation.Clue, 
 	switch {
 	case c.Basis == message.Certain:
 		writeParagraph(b, lead+why+" "+says, 0)
-	case c.Basis == message.Excluded:
+	case c.Basis == message.Excluded || c.Basis == message.Doubted:
 		writeParagraph(b, lead+says+" "+why, 0)
 	case len(c.Causes) > 1: // The caller lists them.
 		writeParagraph(b, lead+says+" The message has several known causes, the most likely first:", 0)
@@ -290,14 +293,22 @@ func (c *command) unknownLines(log *eventlog.Log) (lines []string) {
 	return lines
 }
 
-// unknownLinesText quotes the first lines that Gyre cannot explain, or returns "".
-func (c *command) unknownLinesText(log *eventlog.Log) string {
+// unknownLinesText quotes the first lines that Gyre cannot explain, or returns "". It leaves out the suspects that the
+// report has quoted already, and says where an error is from.
+func (c *command) unknownLinesText(log *eventlog.Log, suspects []suspect) string {
 	var b strings.Builder
+	failures := log.Failures()
 	for _, line := range c.unknownLines(log) {
+		if slices.ContainsFunc(c.shownSuspects(suspects), func(s suspect) bool { return s.Text == line }) {
+			continue
+		}
 		if b.Len() == 0 {
 			b.WriteString("These lines are unknown to Gyre, and may or may not matter:\n")
 		}
 		b.WriteString("  " + cli.Hang(line, cli.Width(endless), 4))
+		if i := slices.IndexFunc(failures, func(l eventlog.Line) bool { return l.Text == line }); i >= 0 {
+			b.WriteString("    " + origin(&failures[i]) + "\n")
+		}
 	}
 	return b.String()
 }

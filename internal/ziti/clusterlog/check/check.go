@@ -117,8 +117,8 @@ func (c *command) checkOnce(w, errs io.Writer, stdin io.Reader, args []string, d
 	}
 	events := printWarnings(errs, log)
 	c.warnOfOtherVersion(errs, detector)
-	if events == 0 {
-		io.WriteString(errs, eventlog.Clean(c.unknownLinesText(log)))
+	if events == 0 && !hasErrors(log) {
+		io.WriteString(errs, eventlog.Clean(c.unknownLinesText(log, nil)))
 		return cli.Usage("there is no event of a controller in %s, and no message that Gyre knows (gyre check "+
 			"--print-config shows how to get events)", strings.Join(args, " "))
 	}
@@ -186,6 +186,11 @@ func overallStatus(detector *oscillation.Detector, log *eventlog.Log) verdict.St
 	return status
 }
 
+// hasErrors reports whether the log has errors of OpenZiti that Gyre cannot explain.
+func hasErrors(log *eventlog.Log) bool {
+	return slices.ContainsFunc(log.Files, (*eventlog.File).HasErrors)
+}
+
 // printWarnings warns about unreadable lines, files without events and changes out of order. It returns the number
 // of events that were read.
 func printWarnings(errs io.Writer, log *eventlog.Log) (events uint64) {
@@ -193,8 +198,8 @@ func printWarnings(errs io.Writer, log *eventlog.Log) (events uint64) {
 		events += f.Events
 		printFileWarnings(errs, f)
 		switch {
-		// The file has events, or the warnings above already explain why not.
-		case f.Err != nil || f.Events > 0 || f.Lost():
+		// The file has events or errors to report, or the warnings above already explain why not.
+		case f.Err != nil || f.Events > 0 || f.Lost() || f.HasErrors():
 		case f.Ordinary: // a program's text log, not an event log
 			fmt.Fprintf(errs, "gyre: %s does not mention terminators\n", eventlog.Clean(f.Title()))
 		default:

@@ -67,6 +67,17 @@ type summaryJSON struct {
 	Unread  []unreadJSON  `json:"unread,omitempty"`       // events
 	Clues   []clueJSON    `json:"clues,omitempty"`        // in ordinary logs
 	Unknown []string      `json:"unknown,omitempty"`      // the first errors that Gyre cannot explain
+
+	Suspects []suspectJSON `json:"suspects,omitempty"` // unknown errors that could explain a clue or a finding
+}
+
+// suspectJSON is an error that Gyre does not know, and because of which a cause is not known.
+type suspectJSON struct {
+	Text     string   `json:"text"`
+	File     string   `json:"file"`
+	Line     uint64   `json:"line,omitempty"`
+	Source   string   `json:"source,omitempty"` // the function that logged it
+	Symptoms []string `json:"symptoms"`         // the texts of clues, and the places of findings
 }
 
 // clueJSON is a message that explains why something went wrong.
@@ -188,8 +199,15 @@ func (c *command) printJSON(
 		summary.Missing = append(summary.Missing, missingJSON{m.Leader, m.From, m.To})
 	}
 	// Clues are known diagnostic messages that were found in text logs.
-	for _, clue := range detector.Clues() {
-		summary.Clues = append(summary.Clues, toClueJSON(&clue))
+	clues, suspects := c.weigh(detector, findings, log)
+	for i := range clues {
+		summary.Clues = append(summary.Clues, toClueJSON(&clues[i]))
+	}
+	for _, s := range c.shownSuspects(suspects) {
+		if s.File.Unwrapped {
+			s.Number = 0
+		}
+		summary.Suspects = append(summary.Suspects, suspectJSON{s.Text, s.File.Title(), s.Number, s.Source, s.symptoms})
 	}
 	return encoder.Encode(summary)
 }

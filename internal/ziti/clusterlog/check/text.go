@@ -17,29 +17,34 @@ import (
 const (
 	findingsShown = 10      // lines
 	servicesShown = 5       // names in a line
+	suspectsShown = 5       // unknown errors before the answer
 	passedShown   = 5       // files without events
 	endless       = 1 << 20 // width of a line that does not go to a terminal, so that programs can search it
 )
 
-// textReport renders the report for people: oscillations with a timeline and similar bugs, missing or orphaned
-// terminators, explained replacements, diagnostic messages, gaps in the logs, and totals.
+// textReport renders the report for people: unknown errors that could explain the rest, oscillations with a timeline
+// and similar bugs, missing or orphaned terminators, explained replacements, diagnostic messages, gaps in the logs, and
+// totals.
 func (c *command) textReport(detector *oscillation.Detector, findings []oscillation.Finding, log *eventlog.Log) string {
 	var b strings.Builder
 	spins, nonSpins, explained := groupFindings(findings)
 	stillWrong := slices.ContainsFunc(nonSpins, func(f oscillation.Finding) bool { return f.StillMissingOrOrphaned() })
 
-	explainer := newExplainer(detector)
+	clues, suspects := c.weigh(detector, findings, log)
+	explainer := newExplainer(detector.Versions(), clues, suspects)
 	// The order matters: likelyCausesText uses up the log messages that explain a finding, and the rest stand alone.
 	likelyCauses := explainer.likelyCausesText(nonSpins)
 	messages := otherMessagesText(explainer, log)
 
 	hasChanges := detector.Seen.Creates+detector.Seen.Deletes > 0
-	onlyMessages := messages != "" && len(findings) == 0 && !hasChanges && !log.Lost()
+	onlyText := len(findings) == 0 && !hasChanges && !log.Lost()
 	switch {
 	case len(spins) > 0 || stillWrong: // These findings need no headline.
-	case onlyMessages: // They take the place of the headline, and are not repeated at the end.
+	case onlyText && messages != "": // They take the place of the headline, and are not repeated at the end.
 		b.WriteString(strings.TrimPrefix(messages, "\n"))
 		messages = ""
+	case onlyText && hasErrors(log):
+		b.WriteString("The log has errors that Gyre cannot explain, so the cause is not known.\n")
 	default:
 		b.WriteString(noOscillationText(detector, log) + "\n")
 	}
@@ -56,8 +61,8 @@ func (c *command) textReport(detector *oscillation.Detector, findings []oscillat
 		b.WriteString("\nReplaced for a reason, or only a few times:\n")
 		c.writeFindings(&b, explained)
 	}
-	c.writeLogRemarks(&b, detector, log, messages, stillWrong)
-	return b.String()
+	c.writeLogRemarks(&b, detector, log, messages, suspects, stillWrong)
+	return c.suspectsText(suspects) + b.String()
 }
 
 // otherMessagesText explains the diagnostic messages of the log that e has not used for a finding. It warns first if
@@ -105,18 +110,22 @@ func groupFindings(findings []oscillation.Finding) (spins, nonSpins, explained [
 // writeLogRemarks ends the report with remarks on the log as a whole, and the totals. explanations is the text about
 // the log's diagnostic messages, and stillWrong says whether a terminator is still missing or orphaned.
 func (c *command) writeLogRemarks(b *strings.Builder, detector *oscillation.Detector, log *eventlog.Log,
-	explanations string, stillWrong bool) {
+	explanations string, suspects []suspect, stillWrong bool) {
 	if text := unreadText(log); text != "" {
 		b.WriteString("\n" + cli.Hang(text, cli.Width(endless), 0))
 	}
 	b.WriteString(explanations)
-	if text := c.unknownLinesText(log); text != "" {
+	if text := c.unknownLinesText(log, suspects); text != "" {
 		b.WriteString("\n" + text)
 	}
 	b.WriteString(flappingText(detector))
 	// Advise on getting better logs, unless a log without terminator changes has shown a problem anyway.
 	needsAdvice := detector.ShowsTerminators() || !stillWrong
-	for _, text := range []string{missingLogsText(detector), omissionsText(detector)} {
+	advice := []string{missingLogsText(detector), omissionsText(detector)}
+	if !slices.ContainsFunc(log.Files, func(f *eventlog.File) bool { return f.Events > 0 }) { // only unknown errors
+		advice = []string{textLogAdvice}
+	}
+	for _, text := range advice {
 		if text != "" && needsAdvice {
 			b.WriteString("\n" + cli.Hang(text, min(cli.Width(cli.PageWidth), cli.PageWidth), 0))
 		}
@@ -180,12 +189,14 @@ func unreadText(log *eventlog.Log) string {
 	return "Not read: " + strings.Join(locations, "; ") + "."
 }
 
+const textLogAdvice = "A program's text log shows only its own actions. The controllers' event logs show more, " +
+	"including who changes what: gyre check --print-config."
+
 // missingLogsText returns advice on which further logs the user must supply for a verdict, or "" if none are
 // needed. Only the leading controller logs changes of terminators, so the log of every leader is required.
 func missingLogsText(detector *oscillation.Detector) string {
 	if detector.OnlyTextLogs() { // there are only text logs, no event logs
-		return "A program's text log shows only its own actions. The controllers' event logs show more, including " +
-			"who changes what: gyre check --print-config."
+		return textLogAdvice
 	}
 	during := func(m oscillation.Blind) string {
 		return fmt.Sprintf("between %s and %s", m.From.Format(detector.TimeLayout()), m.To.Format(detector.TimeLayout()))

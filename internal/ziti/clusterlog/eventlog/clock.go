@@ -49,6 +49,16 @@ func (c *timeParser) clockFor(prefix string) *processClock {
 	return clock
 }
 
+// clone returns a parser that goes on like c, and independently of it.
+func (c *timeParser) clone() *timeParser {
+	other := *c
+	other.programs = make(map[string]*processClock, len(c.programs))
+	for prefix, clock := range c.programs {
+		other.programs[prefix] = new(*clock)
+	}
+	return &other
+}
+
 // Undated reports whether a time comes from a log without dates, and so counts from the start of a program.
 func Undated(at time.Time) bool { return at.Year() == 1 }
 

@@ -19,11 +19,14 @@ const (
 	excerptMax = 200 // characters
 )
 
-// errorSigns finds what marks a line as an error.
-var errorSigns = message.NewSearch([]string{
-	"ERROR", "FATAL", "PANIC", `"level":"error"`, `"level":"fatal"`, `"level":"panic"`, "level=error", "level=fatal",
-	"level=panic", message.Panic, "Exception in thread",
-})
+// errorLevels has what marks a line as an error, and errorSigns finds it.
+var (
+	errorLevels = []string{
+		"ERROR", "FATAL", "PANIC", `"level":"error"`, `"level":"fatal"`, `"level":"panic"`, "level=error", "level=fatal",
+		"level=panic", message.Panic, "Exception in thread",
+	}
+	errorSigns = message.NewSearch(errorLevels)
+)
 
 var (
 	errorField = regexp.MustCompile(`"error":"([^"]*)"|\berror="([^"]*)"|\berror=\[(.*?)\](?:}| [\w-]+=\[)`)

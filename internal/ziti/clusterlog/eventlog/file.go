@@ -21,6 +21,8 @@ type File struct {
 	Ordinary bool // it has lines from the text log of an OpenZiti program
 	Unnamed  bool // it has messages that OpenZiti writes, but other programs do too, and it does not name OpenZiti
 
+	Unwrapped bool // its wrapped lines were rejoined, so the numbers of lines are not those in the file
+
 	fromDir  bool // it was found in a directory, so nobody has said that it is a log
 	readOnce bool // its log includes a stream, and so cannot be opened again
 
@@ -202,6 +204,8 @@ func (f *File) acceptPaste() bool {
 // there are none: its other lines are counted in Bad.
 func (f *File) UnknownLines() []string {
 	switch {
+	case f.Events == 0 && f.HasErrors() && f.text.unknown.quotes(mentionsFailure) == nil: // only late warnings
+		return f.text.sample.quotes()
 	case f.Events == 0:
 		return f.text.unknown.quotes(routine)
 	case !f.Ordinary:
@@ -243,6 +247,7 @@ func (f *File) scanLine(line []byte) {
 	// If there are none, try the line as part of a text log.
 	isZiti := false
 	if !hasEmbeddedEvent && f.line.isWhole() {
+		f.text.number = f.Lines
 		f.pending, isZiti = f.text.parseLine(line)
 		f.Ordinary = f.Ordinary || isZiti // Remember that the file has lines of OpenZiti's text log.
 	}

@@ -157,10 +157,10 @@ func (l *Log) addFile(name string, fromDir bool) {
 }
 
 // addEventless lists a file that has been read to its end without yielding an event. One that was merely found in a
-// directory is listed as skipped, unless it seems to have events that could not be read.
+// directory is listed as skipped, unless it has errors of OpenZiti, or seems to have events that could not be read.
 func (l *Log) addEventless(f *File) {
 	f.saveOffset() // If the log is followed, the next poll resumes from here.
-	if f.fromDir && !f.Lost() {
+	if f.fromDir && !f.Lost() && !f.HasErrors() {
 		l.Passed = append(l.Passed, f.Name)
 	} else {
 		l.Files = append(l.Files, f)

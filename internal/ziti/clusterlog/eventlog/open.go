@@ -44,7 +44,7 @@ func (f *File) open(stdin io.Reader) error {
 	}
 	if f.follow == nil {
 		if text := newUnwrapper(f.lines); text != nil {
-			f.lines = bufio.NewReaderSize(text, lineMax)
+			f.lines, f.Unwrapped = bufio.NewReaderSize(text, lineMax), true
 		}
 	}
 	return f.seekToResume(seekable)

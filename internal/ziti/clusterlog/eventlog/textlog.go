@@ -47,6 +47,8 @@ type textParser struct {
 	pretty   prettyJoiner
 	writer   Writer // the program that last logged its start
 	unknown  unknownLines
+	sample   failureLog
+	number   uint64 // of the current line in its file
 
 	period    Period // of the lines whose time has been parsed
 	lastTimed []byte // the last line that may have a time, unless an event came after it
@@ -65,10 +67,12 @@ const servicesMax = 100_000
 // how long a message is held back.
 const pasteMax = 50
 
-// zitiWords show that a line comes from OpenZiti. A shortened stack trace has only the names of packages.
+// zitiWords show that a line comes from OpenZiti. A shortened stack trace has only the names of packages, and the
+// console format leaves out the name of the organization.
 var zitiWords = message.NewSearch([]string{
 	"ziti", "Ziti", "ZITI", "zrok", "xgress", "handler_ctrl", "handler_edge_ctrl", "sdk-golang",
-	"tunnel-cbs", "tunnel-sdk",
+	"tunnel-cbs", "tunnel-sdk", " tlsuv:", " channel/v", " transport/v2", " foundation/v2", " storage/boltz",
+	" fabric/router", " fabric/controller", " edge/router", " edge/controller", " edge/tunnel",
 })
 
 // parseLine returns the timestamped events in a line of a text log. It also reports whether the line comes from
@@ -118,6 +122,9 @@ func (s *textParser) stamp(events []Event, line []byte) []Event {
 	for i := range events {
 		events[i].Time, events[i].Spoken = at, true
 	}
+	if e := &events[0]; e.Kind == Clue || e.Kind == CircuitFailed {
+		s.sample.addSymptom(e, line, s.number, &s.clock)
+	}
 	return events
 }
 
@@ -131,6 +138,9 @@ func (s *textParser) noteUnexplained(line []byte) {
 	}
 	isHeld := s.holdAmbiguousMessage(line)
 	s.unknown.add(line, isHeld)
+	if !isHeld {
+		s.sample.addUnknown(line, s.number, &s.clock)
+	}
 	s.noteTime(line)
 }
 

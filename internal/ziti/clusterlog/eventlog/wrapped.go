@@ -24,6 +24,9 @@ var entryStarts = []*regexp.Regexp{
 // quoteMarks matches the quote prefix of an email, or the border of a terminal pane.
 var quoteMarks = regexp.MustCompile(`^(?:[>│] ?)+`)
 
+// midSentence matches a word or a field that cannot begin an entry or a line of a panic.
+var midSentence = regexp.MustCompile(`^[a-z][a-zA-Z]*(=.*)?$`)
+
 // Wrapping is detected in the first sampleMax bytes, for widths from widthMin to widthMax.
 const (
 	sampleMax = 1 << 16
@@ -70,13 +73,17 @@ func detectWrapping(text []byte) *wrapping {
 	return w
 }
 
-// commonQuoteMark returns the quotation mark, such as "> ", with which all lines begin, or nil.
+// commonQuoteMark returns the quotation mark, such as "> ", with which all lines begin, or nil. The first line may lack
+// it, because a selection with the mouse begins inside the frame.
 func commonQuoteMark(lines [][]byte) []byte {
-	if len(lines) == 0 {
+	if len(lines) < 2 {
 		return nil
 	}
 	mark := quoteMarks.Find(lines[0])
-	for _, line := range lines {
+	if mark == nil {
+		mark = quoteMarks.Find(lines[1])
+	}
+	for _, line := range lines[1:] {
 		if !bytes.HasPrefix(line, mark) {
 			return nil
 		}
@@ -127,10 +134,14 @@ func (w *wrapping) stripMarks(line []byte) []byte {
 }
 
 // isContinuation reports whether line continues the line before it: it begins no entry, and its first word would
-// not have fitted there.
+// not have fitted there. A frame may wrap lines at other places too, so in a frame any word in lower case continues.
 func (w *wrapping) isContinuation(before, line []byte) bool {
 	word, _, _ := bytes.Cut(line, []byte(" "))
-	return len(line) > 0 && !w.entryStart.Match(line) && utf8.RuneCount(before)+1+utf8.RuneCount(word) > w.width
+	if len(line) == 0 || w.entryStart.Match(line) {
+		return false
+	}
+	inFrame := bytes.HasPrefix(w.mark, []byte("│")) && len(before) > 0
+	return utf8.RuneCount(before)+1+utf8.RuneCount(word) > w.width || inFrame && midSentence.Match(word)
 }
 
 // An unwrapper is a reader that rejoins wrapped lines.

@@ -52,11 +52,11 @@ var causes = []struct {
 		Until:    rehostAdvice,
 	}},
 	{func(f *oscillation.Finding) bool {
-		return stillMissing(f) && f.Host == f.Router && f.Deletes != nil && mayHave("B26", f.Version)
+		return stillMissing(f) && f.Host == f.Router && f.Deletes != nil && mayHave("stale-yes", f.Version)
 	}, Bug{
 		Name: "B26", Scenario: "stale-yes", Release: "ziti-1.4.0",
 		Why:      "A controller with old data told the router that the terminator exists.",
-		Versions: versions("B26"),
+		Versions: versions("stale-yes"),
 		Until:    rehostAdvice,
 	}},
 	{func(f *oscillation.Finding) bool {

@@ -27,6 +27,9 @@ type Cause struct {
 	In      Program // for bugs of OpenZiti itself: whether the controller or the router must have them
 	Partial bool    // Facts are only some of the ways in which it comes about, so they rule nothing out
 
+	// Bug names the bug of the catalogue behind the cause, as in B46, if Facts has a wider row in its place.
+	Bug string
+
 	// Suspect names the weakness of the newest version behind the cause, as in S19, if Facts cannot, because it is not
 	// known which older versions have it.
 	Suspect string
@@ -110,6 +113,7 @@ const (
 	Indicated              // other messages, or the repetition of this one, point to them
 	Certain                // there is one, and the sources show no other
 	Excluded               // the log rules out every known cause
+	Doubted                // an error that Gyre does not know could explain the message, so the known causes are a guess
 )
 
 // unknownCause stands in when a log rules out every known cause.
@@ -143,6 +147,17 @@ func (m *Message) Explain(log Evidence) Explanation {
 		result.Causes, result.Basis = confirmed, Indicated
 	}
 	return result
+}
+
+// Doubt replaces the causes by the statement that the cause is not known, because an unknown error could explain the
+// message. A cause that is certain stays, since it says no more than the message does.
+func (e *Explanation) Doubt() {
+	if e.Basis != Certain {
+		*e = Explanation{Basis: Doubted, Causes: []Cause{{
+			Impact: Unrelated, Why: unknownCause.Why,
+			Until: "search OpenZiti's issues for the unknown error. --all lists the known causes of this message.",
+		}}}
+	}
 }
 
 // confirmed reports whether the log has another message that points to the cause, or repeats the message with this
@@ -219,7 +234,7 @@ var bugName = regexp.MustCompile(`^[BS]\d\d$`)
 
 // Bugs returns the names of the known bugs and suspects behind the cause, such as B39 or S09.
 func (c *Cause) Bugs() (names []string) {
-	for _, id := range append(slices.Clip(c.Facts), c.Suspect) {
+	for _, id := range append(slices.Clip(c.Facts), c.Bug, c.Suspect) {
 		if bugName.MatchString(id) {
 			names = append(names, id)
 		}

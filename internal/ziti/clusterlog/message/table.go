@@ -4,7 +4,8 @@ import "slices"
 
 // table has the most telling messages first: a line may have several. The rows below them say in general words that
 // something was refused.
-var table = slices.Concat(processes, specific, controllers, routers, calls, programs, reasons, mishaps, refusals)
+var table = slices.Concat(processes, specific, controllers, routers, calls, unverifiedLogins, logins, programs, reasons,
+	mishaps, refusals, failedLogins)
 
 // processes has messages about programs that do not run.
 var processes = []Message{
@@ -191,7 +192,7 @@ var routers = []Message{
 		Scenario: "unlucky-instant",
 		Impact:   OnRouter,
 		Why:      "It was connected, but not at the one moment at which it checks that (ziti#4248).",
-		Facts:    []string{"B46"}, In: Router,
+		Facts:    []string{"ziti-4248"}, In: Router, Bug: "B46",
 		Until: "start it again. A longer timeout does not help.",
 		If:    "it has none",
 	}}},

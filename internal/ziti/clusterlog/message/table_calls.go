@@ -23,14 +23,9 @@ var calls = []Message{
 		Impact: OnCalls,
 	}}},
 	{Text: "error creating route for", With: []string{"connection refused"}, Causes: refusing},
-	{Text: "error creating route for", With: []string{"no such host", "server misbehaving"}, Causes: []Cause{{
-		Certain: true,
-		Why: "The service has a terminator, and the machine that hosts the service does not find the address of the " +
-			"application by its name. Terminators are not the cause.",
-		Until: "correct the name in the service's configuration, or the name server of that machine: ziti edge list " +
-			"configs.",
-		Impact: OnCalls,
-	}}},
+	{Text: "error creating route for", With: []string{"no such host", "server misbehaving"}, Causes: unresolved},
+	{Text: "getaddrinfo(", With: []string{"on_hosted_client_connect"}, Quote: true,
+		Causes: unresolved},
 	{Text: "error creating route for", With: []string{"i/o timeout", "connection timed out", "no route to host",
 		"network is unreachable"}, Causes: []Cause{{
 		Certain: true,
@@ -109,6 +104,14 @@ var (
 			"Terminators are not the cause.",
 		Until: "check that the application runs, and that the machine which hosts the service reaches the address in the " +
 			"service's configuration: ziti edge list configs.",
+		Impact: OnCalls,
+	}}
+	unresolved = []Cause{{
+		Certain: true,
+		Why: "The service has a terminator, and the machine that hosts the service does not find the address of the " +
+			"application by its name. Terminators are not the cause.",
+		Until: "correct the name in the service's configuration, or the name server of that machine: ziti edge list " +
+			"configs.",
 		Impact: OnCalls,
 	}}
 	unlinked = []Cause{{

@@ -120,15 +120,7 @@ var reasons = []Message{
 	{Text: "no policies provide access", With: aboutHosting, Quote: true, Sure: routerRefuses, Causes: unknownToRouter},
 	{Text: "identity not found by id", With: aboutHosting, Quote: true, Sure: routerRefuses, Causes: unknownToRouter},
 	{Text: "service not found by id", With: aboutHosting, Quote: true, Sure: routerRefuses, Causes: unknownToRouter},
-	{Text: "public key not found", With: aboutHosting, Quote: true, Sure: unverified, Causes: []Cause{{
-		Why:   "The router does not have the key of the controller that has signed the session yet.",
-		Until: "wait. If it lasts, check that the router is connected: ziti edge list edge-routers.",
-		If:    "the router or that controller has just started or joined",
-	}, {
-		Why:   "The session comes from another network than the router, or from before the controller got a new certificate.",
-		Until: "restart the program.",
-		If:    "other programs host through this router",
-	}}},
+	{Text: "public key not found", With: aboutHosting, Quote: true, Sure: unverified, Causes: unknownSigner},
 	{Text: "token is expired", With: aboutHosting, Quote: true, Sure: unverified, Causes: []Cause{{
 		Why:   "The session or the login of the program has expired, or the clock of a machine is wrong.",
 		Until: "compare the clocks. Restart the program if it does not get another session by itself.",
@@ -159,6 +151,9 @@ var reasons = []Message{
 	{Text: "unable to decode server config of type", Quote: true, Causes: misconfigured},
 	{Text: "configuration specifies 'Forward", Quote: true, Causes: misconfigured},
 	{Text: "' address translation '", Quote: true, Causes: misconfigured},
+	{Text: "] specifies 'forward", Quote: true, Causes: misconfigured},
+	{Text: "as `allowed_source_address`", Quote: true, Causes: misconfigured},
+	{Text: "could not parse host.v1 proxy address", Quote: true, Causes: misconfigured},
 	{Text: "failed adding routes for allowed source addresses", Quote: true, Causes: misconfigured},
 	{Text: "failed to setup options", By: Anybody, Quote: true, Causes: misconfigured},
 	{Text: "error setting up health checks", By: Anybody, Quote: true, Causes: []Cause{{
@@ -189,6 +184,10 @@ var mishaps = []Message{
 		Until:  "give gyre check the log of that router.",
 	}}},
 	{Text: "failed to establish listener", By: Anybody, Quote: true, Causes: bindFailed},
+	{Text: "] details, scheduling re-try", Quote: true, Causes: unasked},
+	{Text: "failed to list routers: ", By: Anybody, Quote: true, Causes: unasked},
+	{Text: "unable to unbind session for conn", With: stalledWrite, Quote: true, Causes: stalled},
+	{Text: "failed to close listener", With: stalledWrite, Quote: true, Causes: stalled},
 	{Text: "error listening for service", Quote: true, Causes: bindFailed},
 	{Text: "responded with error", With: aboutHosting, Quote: true, Causes: refused},
 	{Text: "failed to send error response", With: aboutHosting, Quote: true, Causes: unsent},
@@ -235,6 +234,8 @@ var mishaps = []Message{
 	{Text: "connId not set. unable to process bind message", Causes: garbled},
 	{Text: "unexpected response to connect attempt", With: []string{".listen", "establish listener", "creating listener "},
 		Quote: true, Causes: garbled},
+	{Text: "] for bound conn[", Quote: true, Causes: garbled},
+	{Text: "failed to initialize e2ee for mode", Quote: true, Causes: internal},
 	{Text: "session was not found after load", With: aboutHosting, Quote: true, Causes: internal},
 	{Text: "failed to create listener, ", By: Anybody, Quote: true, Causes: internal},
 	{Text: "multi-listener expects only listeners", Causes: internal},
@@ -264,6 +265,14 @@ var (
 	// notFound has the ways in which versions of the Go SDK print that answer of a controller.
 	notFound = []string{"NOT_FOUND", "status code: 404", "SessionNotFound", "service not found"}
 
+	// stalledWrite has the errors of a message that could not be sent on a connection that is still open.
+	stalledWrite = []string{"timeout waiting for message to be written to wire", "timeout waiting to put message"}
+
+	stalled = []Cause{{
+		Why: "The connection of the program to its router has stalled, and the program has closed its listener there. The " +
+			"router may keep the terminator until it notices.",
+		Until: "check the network between the two. Restart the program if it does not host again.",
+	}}
 	dataModelChanged = []Cause{{
 		Impact: OnRouter, Facts: []string{"ziti-2694"}, In: Router, Again: true,
 		Why:   "Its controllers disagree about the router data model, so it restarts in a loop (ziti#2694).",

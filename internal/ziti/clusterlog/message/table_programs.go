@@ -144,6 +144,12 @@ var programs = []Message{
 	{Text: "no edge routers available", Causes: routerless},
 	{Text: "no edge routers connected in time", Causes: unreached},
 	{Text: "waiting for edge router connections", Causes: unreached},
+	{Text: "] is not available for ztx[", Quote: true, Causes: unnamed},
+	{Text: "] is not available", With: []string{"service["}, By: Anybody, Quote: true,
+		Sure: "The program cannot host the service, because it does not see it.", Causes: []Cause{{
+			Why:   "The service is gone, its name is wrong, or no service policy grants it to the identity of the program.",
+			Until: advisor + " The C SDK does not try again, so restart the program afterwards if it does not host.",
+		}}},
 	{Text: "not authorized to Bind", Causes: unbound},
 	{Text: "bind access lost on posture update", Causes: unfit},
 	{Text: "bind access to service", With: []string{"lost"}, Causes: unboundOrUnfit},
@@ -239,7 +245,7 @@ var (
 		Facts: []string{"keeps-first-login"},
 		Until: "restart the program.",
 		If:    "it is a Java program, and has connected again after half an hour or more",
-	}}
+	}, unverifiedLogin}
 	unauthorized = []Cause{{
 		Why:   unreachable.Why,
 		Until: unreachable.Until,
