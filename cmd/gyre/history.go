@@ -171,7 +171,11 @@ func (f *historyFlags) check(file *historyfile.File, checkers []*history.Checker
 		if err != nil {
 			return nil, err
 		}
-		checks = append(checks, programreport.HistoryCheck{Model: c.String(), Result: result})
+		check := programreport.HistoryCheck{Model: c.String(), Result: result}
+		if f.initial == "" {
+			check.Hint = file.Hint(c, result)
+		}
+		checks = append(checks, check)
 	}
 	return checks, nil
 }

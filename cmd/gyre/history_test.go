@@ -2,6 +2,8 @@ package main
 
 import (
 	"bytes"
+	"os"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
@@ -12,6 +14,20 @@ func TestHistoryCommandMatchesTranscripts(t *testing.T) {
 		t.Skip("the transcripts have the error messages of Unix")
 	}
 	checkTranscripts(t, "history", nil)
+}
+
+func TestHistoryNamesTheInitialValueThatWouldExplainIt(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "history.edn")
+	const text = "{:type :invoke :f :cas :value [0 1]}\n{:type :ok :f :cas :value [0 1]}\n"
+	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for flag, want := range map[string]bool{"--json=false": true, "--json": true, "--initial=2": false} {
+		stdout, _, code := gyreRun(t, "history", file, flag)
+		if code != exitViolated || strings.Contains(stdout, "add --initial 0 ") != want {
+			t.Errorf("%s: exit code %d, want a hint: %t\n%s", flag, code, want, stdout)
+		}
+	}
 }
 
 // The read of run.jsonl begins at 2s, and lacks an element that was acknowledged at 1.002s.

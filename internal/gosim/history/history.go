@@ -52,7 +52,22 @@ type Op struct {
 	Result       string // the words after "return", separated by single spaces
 	Call, Return Moment // the return of an unanswered operation is later than every other moment
 	Place        string // such as "line 12", if the history comes from a file
+
+	// Only Jepsen's dequeues have these.
+	Turn    int     // counts from 1 the elements of a drain that has an order; they share its call and its return
+	Failure Failure // why it is reported as failed
 }
+
+// A Failure is the reason of a dequeue that has failed. Jepsen's clients report an empty queue in that way, also when
+// they merely do not reach a waiting element. So a failure says something only about elements that never come out.
+type Failure uint8
+
+// The reasons of a failed dequeue.
+const (
+	NoFailure    Failure = iota
+	FoundEmpty           // the operation counts as completed
+	OtherFailure         // the operation is aborted
+)
 
 // A Client runs one operation at a time.
 type Client struct {

@@ -22,6 +22,10 @@ type queue struct {
 	elements   map[string]*queueElement
 	dequeues   []*Op // completed ones, in the order of their calls
 	unanswered []*Op // dequeues, in the order of their calls; each may have taken one element
+	lastFailed *Op   // of the dequeues that failed for a reason other than an empty queue, the last; may be nil
+
+	// youngest has, by the call of a drain, the element so far in it whose enqueue was called last.
+	youngest map[Moment]*queueElement
 
 	// acknowledged is in the order of the enqueues' returns. The other two describe its first i elements, for each i.
 	acknowledged  []*queueElement
@@ -30,7 +34,8 @@ type queue struct {
 }
 
 // checkQueues checks the operations on each queue, and returns the violation that was revealed first. There is no
-// verdict if no dequeue completed. Elements that never came out are only noted, since they may still be in the queue.
+// verdict if no dequeue completed. Elements that never came out are only noted, since they may still be in the queue,
+// unless a dequeue has failed after them, which may mean that the queue was empty.
 func checkQueues(c *Checker, ops []*Op) (Result, error) {
 	var result Result
 	anyDequeued, undrained := false, 0
@@ -40,12 +45,22 @@ func checkQueues(c *Checker, ops []*Op) (Result, error) {
 			return Result{}, err
 		}
 		result.add(q.firstViolation())
+		if o := q.lastFailed; o != nil {
+			if waiting, _ := q.neverCameOut(q.visibleTo(o), len(q.unanswered)); waiting != "" {
+				result.Unknown = fmt.Sprintf("%s, and it is not known whether the dequeue of %s failed because the queue was "+
+					"empty (give such a failure the :value :empty)", waiting, o.Place)
+			}
+		}
 		anyDequeued = anyDequeued || len(q.dequeues) > 0
 		undrained += q.neverDequeued[len(q.acknowledged)] // Entry n counts among the first n acknowledged elements.
 	}
-	if !anyDequeued {
+	switch {
+	case result.Violation != nil:
+		result.Unknown = ""
+	case result.Unknown != "":
+	case !anyDequeued:
 		result.Unknown = "no dequeue operation completed"
-	} else if undrained > 0 && result.Violation == nil {
+	case undrained > 0:
 		result.Note = fmt.Sprintf("%d of the enqueued elements never came out, and the history does not show whether they "+
 			"are lost (dequeue until the queue is empty)", undrained)
 	}
@@ -55,7 +70,7 @@ func checkQueues(c *Checker, ops []*Op) (Result, error) {
 // newQueue indexes the operations on one queue, which are in the order of their calls. It returns an error if an
 // enqueue is malformed.
 func newQueue(c *Checker, ops []*Op) (*queue, error) {
-	q := &queue{Checker: c, elements: map[string]*queueElement{}}
+	q := &queue{Checker: c, elements: map[string]*queueElement{}, youngest: map[Moment]*queueElement{}}
 	for _, o := range ops {
 		switch {
 		case o.Verb == verbEnqueue:
@@ -66,6 +81,8 @@ func newQueue(c *Checker, ops []*Op) (*queue, error) {
 			q.dequeues = append(q.dequeues, o)
 		case o.Status == Unanswered:
 			q.unanswered = append(q.unanswered, o)
+		case o.Failure == OtherFailure:
+			q.lastFailed = o
 		}
 	}
 
@@ -119,7 +136,7 @@ func (q *queue) addEnqueue(o *Op) error {
 
 // firstViolation checks the completed dequeues in the order of their returns, and returns the first violation or nil.
 func (q *queue) firstViolation() *Violation {
-	for _, o := range slices.SortedFunc(slices.Values(q.dequeues), byReturn) {
+	for _, o := range slices.SortedStableFunc(slices.Values(q.dequeues), byReturn) {
 		if v := q.checkDequeue(o); v != nil {
 			return v
 		}
@@ -133,8 +150,11 @@ func (q *queue) firstViolation() *Violation {
 func (q *queue) checkDequeue(o *Op) *Violation {
 	acknowledgedAt := func(i int) Moment { return q.acknowledged[i].enqueue.Return }
 	if foundEmpty := o.Result == ""; foundEmpty {
-		visible := q.countVisible(len(q.acknowledged), acknowledgedAt, o)
-		if waiting, ops := q.stillWaiting(visible, o); waiting != "" {
+		waiting, ops := q.stillWaiting(q.visibleTo(o), o)
+		if o.Failure == FoundEmpty {
+			waiting, ops = q.neverCameOut(q.visibleTo(o), len(q.unanswered))
+		}
+		if waiting != "" {
 			return newViolation("missing element", fmt.Sprintf("%s found nothing, but %s", o.call(), waiting), o, ops...)
 		}
 		return nil
@@ -158,7 +178,29 @@ func (q *queue) checkDequeue(o *Op) *Violation {
 	if waiting, ops := q.stillWaiting(ahead, o); waiting != "" {
 		return newViolation("out of order", returned+", but ahead of it "+waiting, o, append(ops, e.enqueue)...)
 	}
+	return q.checkTurn(o, e)
+}
+
+// checkTurn checks that the element e, which the dequeue o returned as a part of a drain, does not follow one in that
+// drain that was enqueued after it. An element that may be delivered again has no certain place.
+func (q *queue) checkTurn(o *Op, e *queueElement) *Violation {
+	if o.Turn == 0 || q.atLeastOnce && (e.dequeue != o || len(q.unanswered) > 0) {
+		return nil
+	}
+	switch before := q.youngest[o.Call]; {
+	case before == nil || before.enqueue.Call.Line < e.enqueue.Call.Line:
+		q.youngest[o.Call] = e
+	case e.enqueue.Return.Line < before.enqueue.Call.Line:
+		text := fmt.Sprintf("a drain returned %s before %s, which was ahead of it", abbreviate(before.enqueue.Args[1]),
+			abbreviate(o.Result))
+		return newViolation("out of order", text, o, e.enqueue, before.enqueue)
+	}
 	return nil
+}
+
+// visibleTo returns how many of the acknowledged elements the dequeue o must see.
+func (q *queue) visibleTo(o *Op) int {
+	return q.countVisible(len(q.acknowledged), func(i int) Moment { return q.acknowledged[i].enqueue.Return }, o)
 }
 
 // stillWaiting finds out whether one of the first n acknowledged elements must have been in the queue until dequeue o

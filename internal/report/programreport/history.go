@@ -34,6 +34,7 @@ func History(w io.Writer, o *expect.Outcome, path string) error {
 type HistoryCheck struct {
 	Model string // with its options
 	history.Result
+	Hint string // an option that would explain the violation; see historyfile.File.Hint
 }
 
 // Outcome returns what the check means for the exit code.
@@ -74,6 +75,9 @@ func HistoryChecks(w io.Writer, path string, file *historyfile.File, checks []Hi
 		if remark := cmp.Or(c.Unknown, c.Note); remark != "" && c.Violation == nil {
 			paragraph(remark)
 		}
+		if c.Hint != "" {
+			paragraph(c.Hint)
+		}
 	}
 }
 
@@ -100,10 +104,13 @@ func HistoryChecksJSON(w io.Writer, path string, file *historyfile.File, checks 
 		Operations history.Share `json:"operations"`
 		Note       string        `json:"note,omitempty"`
 		Violations []violation   `json:"violations,omitempty"`
+		Hint       string        `json:"hint,omitempty"`
 	}
 	encoder := json.NewEncoder(w)
 	for _, c := range checks {
-		line := verdict{HistorySchema, path, c.Model, c.Outcome(), file.History.Share(), cmp.Or(c.Unknown, c.Note), nil}
+		line := verdict{
+			HistorySchema, path, c.Model, c.Outcome(), file.History.Share(), cmp.Or(c.Unknown, c.Note), nil, c.Hint,
+		}
 		for _, v := range c.All() {
 			shown := violation{Anomaly: v.Class, Text: v.Text, Because: v.Lines}
 			for _, o := range v.Ops {

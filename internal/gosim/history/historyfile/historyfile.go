@@ -108,6 +108,9 @@ func Recognize(text string) bool {
 	return false
 }
 
+// initialLines is the number of lines that the calls and the returns of the writes of WithInitial take.
+const initialLines = 2
+
 // WithInitial returns the history, preceded by a write of the given value to each register. If that is empty, as
 // registers are at first, it returns the history itself.
 func (f *File) WithInitial(initial string) *history.History {
@@ -117,14 +120,13 @@ func (f *File) WithInitial(initial string) *history.History {
 	if f.escapes {
 		initial = value{isAtom: true, atom: initial}.word()
 	}
-	const taken = 2 // lines, by the calls and the returns of the writes
 	var writes, later []*history.Op
 	isWritten := map[string]bool{}
 	for _, o := range f.History.Ops {
 		moved := *o
-		moved.Call.Line += taken
+		moved.Call.Line += initialLines
 		if o.Status != history.Unanswered {
-			moved.Return.Line += taken
+			moved.Return.Line += initialLines
 		}
 		later = append(later, &moved)
 		if len(o.Args) == 0 || isWritten[o.Args[0]] {

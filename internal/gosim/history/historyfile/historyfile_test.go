@@ -28,14 +28,23 @@ func did(f, value string) string {
 	return "0 invoke " + f + " " + value + "; 0 ok " + f + " " + value + "; "
 }
 
+// checkerOf returns the checker for a model with its options.
+func checkerOf(model string) *history.Checker {
+	name, options, _ := strings.Cut(model, " ")
+	m, _ := history.FindModel(name)
+	c, _ := m.NewChecker(options)
+	return c
+}
+
 // verdictOf returns the anomaly of a history, or "holds", "unknown" or an error.
 func verdictOf(text, model string) string {
-	m, _ := history.FindModel(model)
+	c := checkerOf(model)
+	m := c.Model
 	file, err := Parse(text, Options{Model: &m})
 	if err != nil {
 		return err.Error()
 	}
-	result, err := (&history.Checker{Model: m}).Check(file.History)
+	result, err := c.Check(file.History)
 	switch {
 	case err != nil:
 		return err.Error()
@@ -49,6 +58,8 @@ func verdictOf(text, model string) string {
 
 func TestJepsenOperationsKeepTheirMeaning(t *testing.T) {
 	const read, drain = "1 invoke read nil; 1 ok read ", "1 invoke drain nil; 1 "
+	const dequeue = "1 invoke dequeue nil; 1 "
+	two := did("enqueue", "1") + did("enqueue", "2")
 	const skew = "0 invoke txn [[:r :x nil] [:append :y 1]]; 1 invoke txn [[:r :y nil] [:append :x 2]]; " +
 		"0 ok txn [[:r :x nil] [:append :y 1]]; 1 ok txn [[:r :y []] [:append :x 2]]"
 	for _, c := range []struct{ model, entries, want string }{
@@ -75,12 +86,56 @@ func TestJepsenOperationsKeepTheirMeaning(t *testing.T) {
 		{"queue", did("enqueue", "1") + did("enqueue", "2") + drain + "ok drain [1 2]", "holds"},
 		{"queue", did("enqueue", "1") + did("enqueue", "2") + drain + "ok drain [2]", "missing element"},
 		{"queue", did("enqueue", "1") + did("enqueue", "2") + drain + "info drain nil; " + drain + "ok drain []", "holds"},
+		{"queue", two + dequeue + "ok dequeue 1; " + dequeue + "fail dequeue :exhausted", "missing element"},
+		{"queue", two + dequeue + "fail dequeue nil, :error :empty", "missing element"},
+		{"queue", two + dequeue + "ok dequeue :empty", "missing element"},
+		{"queue", two + drain + "ok drain :exhausted", "missing element"},
+		{"queue", did("enqueue", "[:q 1]") + "1 invoke dequeue [:q nil]; 1 fail dequeue [:q :empty]", "missing element"},
+		{"queue", did("enqueue", ":empty") + dequeue + "ok dequeue :empty", "holds"},
+		{"queue", two + dequeue + "fail dequeue :exhausted; " + drain + "ok drain [1 2]", "holds"},
+		{"queue", did("enqueue", "1") + dequeue + "fail dequeue :exhausted; " + dequeue + "info dequeue nil", "holds"},
+		{"queue", two + dequeue + "ok dequeue 1; " + dequeue + "fail dequeue :gone", "unknown"},
+		{"queue", two + dequeue + "fail dequeue :timeout; " + drain + "ok drain [1 2]", "holds"},
+		{"queue", two + drain + "ok drain [2 1]", "holds"},
+		{"queue fifo", two + drain + "ok drain [1 2]", "holds"},
+		{"queue fifo", two + drain + "ok drain [2 1]", "out of order"},
+		{"queue fifo", did("enqueue", "2") + did("enqueue", "1") + drain + "ok drain #{2 1}", "holds"},
+		{"queue fifo", "2 invoke enqueue 1; " + did("enqueue", "2") + "2 ok enqueue 1; " + drain + "ok drain [2 1]", "holds"},
+		{"queue fifo at-least-once", two + drain + "ok drain [1 2 1]", "holds"},
 		{"snapshot-isolation", skew, "holds"},
 		{"serializable", skew, "G2-item"},
 		{"strict-serializable", did("txn", "[1 [[:append 1 1]]]") + did("txn", "[2 [[:r 1 nil]]]"), "holds"},
 		{"strict-serializable", did("txn", "[[:append 1 1] [:r 2 nil]]") + did("txn", "[[:r 1 nil] [:r 2 nil]]"), "G-single-realtime"},
 	} {
 		if got := verdictOf(ednOf(strings.TrimSuffix(c.entries, "; ")), c.model); got != c.want {
+			t.Errorf("%s of %s:\nhave %s\nwant %s", c.model, c.entries, got, c.want)
+		}
+	}
+}
+
+func TestHintNamesTheOptionThatWouldExplainAViolation(t *testing.T) {
+	const initial = " if registers begin with that value, and are not empty: "
+	for _, c := range []struct{ model, entries, want string }{
+		{"linearizable", did("read", "0") + did("write", "1"), "add --initial 0" + initial + "the history then holds"},
+		{"linearizable", did("cas", `["a b" 1]`), "add --initial 'a b'" + initial + "the history then holds"},
+		{"linearizable", did("read", "0") + did("write", "1") + did("read", "0"),
+			"add --initial 0" + initial + "a later operation then violates the model"},
+		{"linearizable", did("write", "1") + did("read", "0"), ""},
+		{"linearizable", did("write", "1") + did("read", "1"), ""},
+		{"queue fifo", did("enqueue", "1") + did("dequeue", "1") + did("dequeue", "1"),
+			"add --expect 'queue fifo at-least-once' if the queue may deliver an element again: the history then holds"},
+		{"queue", did("enqueue", "1") + did("dequeue", "2"), ""},
+		{"set", did("add", "1") + did("read", "[]") + did("read", "[1]"),
+			"add --expect 'set within=10s' if reads may be stale for that long: the last read is right"},
+		{"set", did("add", "1") + did("read", "[1]") + did("read", "[]"), ""},
+	} {
+		checker := checkerOf(c.model)
+		file, err := Parse(ednOf(strings.TrimSuffix(c.entries, "; ")), Options{Model: &checker.Model})
+		if err != nil {
+			t.Fatal(err)
+		}
+		result, _ := checker.Check(file.History)
+		if got := file.Hint(checker, result); got != c.want {
 			t.Errorf("%s of %s:\nhave %s\nwant %s", c.model, c.entries, got, c.want)
 		}
 	}

@@ -21,6 +21,7 @@ type event struct {
 	key, value value
 	nanos      int64
 	hasTime    bool
+	saysEmpty  bool // it is a failure whose :value or :error says that the queue is empty
 }
 
 // A call is an invocation with its completion.
@@ -29,6 +30,7 @@ type call struct {
 	f             string
 	key           value
 	input, output value // the values of the two entries
+	foundEmpty    bool  // it has failed because a queue is empty
 }
 
 // A jepsenReader pairs invocations with their completions.
@@ -73,7 +75,7 @@ func (r *jepsenReader) read(e entry) error {
 	case ev.kind == "ok":
 		c.Status, c.Return, c.output = history.Completed, now, ev.value
 	case ev.kind == "fail":
-		c.Status, c.Return = history.Aborted, now
+		c.Status, c.Return, c.foundEmpty = history.Aborted, now, ev.saysEmpty
 	}
 	return nil
 }
@@ -164,6 +166,12 @@ func parseEvent(text string) (ev event, err error) {
 	// The value of a failed operation may be anything, such as an exception.
 	if ev.isClient && (ev.kind == "invoke" || ev.kind == "ok") {
 		ev.key, ev.value = get("key"), get("value")
+	}
+	if ev.kind == "fail" && queues[ev.f] != "" && err == nil {
+		ev.saysEmpty = slices.ContainsFunc([]string{"value", "error"}, func(name string) bool {
+			reason, _ := field(name) // What cannot be decoded says nothing.
+			return reason.saysEmpty()
+		})
 	}
 	return ev, err
 }

@@ -39,7 +39,7 @@ func guessWorkload(calls []*call) workload {
 	switch {
 	case has("txn") || has(""):
 		return transactions
-	case has("enqueue") || has("dequeue"):
+	case has("enqueue") || has("dequeue") || has("drain"):
 		return queues
 	case has("incr") || has("add") && slices.ContainsFunc(calls, readsNumber):
 		return counters
@@ -73,6 +73,7 @@ func translate(calls []*call, o Options) (ops []*history.Op, err error) {
 	if w == nil {
 		return nil, errors.New("the operations do not show which model is meant (name one with --expect)")
 	}
+	markEmptyResults(calls)
 	var errs []error
 	for _, c := range calls {
 		if err := c.translate(w); err != nil {
@@ -90,6 +91,26 @@ func translate(calls []*call, o Options) (ops []*history.Op, err error) {
 		return nil, errors.Join(errs...)
 	}
 	return expandDrains(ops)
+}
+
+// markEmptyResults interprets the ways in which dequeues and drains report an empty queue: as a failure, or as a result
+// such as :exhausted that nobody has enqueued.
+func markEmptyResults(calls []*call) {
+	enqueued := map[string]bool{}
+	for _, c := range calls {
+		if c.f == "enqueue" {
+			enqueued[c.input.atom] = true
+		}
+	}
+	for _, c := range calls {
+		switch {
+		case c.f != "dequeue" && c.f != "drain":
+		case c.foundEmpty, c.output.isAtom && c.output.saysEmpty() && !enqueued[c.output.atom]:
+			c.Status, c.Failure, c.output = history.Completed, history.FoundEmpty, value{}
+		case c.Status == history.Aborted:
+			c.Failure = history.OtherFailure
+		}
+	}
 }
 
 // isKeyed reports whether the values are tuples of a key and a value, as jepsen.independent makes them. They are
@@ -157,6 +178,9 @@ func (c *call) translate(w workload) error {
 			return fmt.Errorf("the result of this :%s must be a collection", c.f)
 		}
 		c.Result = c.output.elements()
+		if c.Verb == "drain" && !c.output.isSet {
+			c.Turn = 1
+		}
 	case "txn":
 		return c.translateTransaction()
 	case "delete":
@@ -251,8 +275,11 @@ func expandDrains(ops []*history.Op) (expanded []*history.Op, err error) {
 		if len(expanded)+len(results) > history.MaxOps {
 			return nil, fmt.Errorf("%s: %w", o.Place, errTooLong)
 		}
-		for _, element := range results {
+		for i, element := range results {
 			dequeue := *o
+			if o.Turn > 0 {
+				dequeue.Turn += i
+			}
 			dequeue.Verb, dequeue.Result = "dequeue", element
 			expanded = append(expanded, &dequeue)
 		}

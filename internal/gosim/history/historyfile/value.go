@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/big"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -18,10 +19,23 @@ type value struct {
 	list   []value // the elements of a vector, a list or a set, or the pairs of a map
 	atom   string  // a number, or the text of a string, a keyword or a symbol
 	isAtom bool
+	isSet  bool // the list is a set or a map, so its order means nothing
 }
 
 func (v value) isNil() bool  { return !v.isList && !v.isAtom }
 func (v value) isPair() bool { return len(v.list) == 2 }
+
+// emptyQueue matches the words with which clients report that a queue has no element.
+var emptyQueue = regexp.MustCompile(
+	`(?i)^((queue[-_ ](is[-_ ])?)?(empty|exhausted)([-_ ]queue)?|no[-_ ](message|element)s?)$`)
+
+// saysEmpty reports whether the value, or the last element of a tuple, is a word for an empty queue.
+func (v value) saysEmpty() bool {
+	if v.isPair() {
+		v = v.list[1]
+	}
+	return emptyQueue.MatchString(v.atom)
+}
 
 // word returns the value as one word without commas or brackets, as the checkers need it. Different values have
 // different words, except that an atom loses its type. The word of two joined strings is their words joined.
@@ -124,7 +138,7 @@ func unordered[K comparable, V any](m map[K]V, element func(K, V) any) value {
 		}
 		return strings.Compare(a.key, b.key)
 	})
-	v := value{isList: true}
+	v := value{isList: true, isSet: true}
 	for _, s := range all {
 		v.list = append(v.list, s.value)
 	}
