@@ -21,6 +21,7 @@ import (
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
 	"gyre/internal/gosim/sandbox"
+	"gyre/internal/redact"
 	"gyre/internal/report/programreport"
 	"gyre/internal/textfile"
 	"gyre/internal/trace"
@@ -162,7 +163,7 @@ func (s *programsScenario) trace(cmd *cobra.Command, f *traceFlags) error {
 	if outcome.Violation != nil {
 		fmt.Fprintf(w, "# violated: %s: %s\n", outcome.Violation.Proven(), outcome.Violation)
 		for _, line := range outcome.Violation.Because {
-			fmt.Fprintln(w, "#  ", line)
+			fmt.Fprintln(w, "#  ", redact.Text(line))
 		}
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 	"gyre/internal/gosim/program/flow"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
+	"gyre/internal/redact"
 	"gyre/internal/trace"
 	"gyre/sim"
 )
@@ -47,7 +48,7 @@ func printCauses(w io.Writer, last *flow.Event, o trace.Options) {
 		}
 	}
 	for _, e := range slices.Backward(chain) {
-		text := cli.Printable(e.Text)
+		text := cli.Printable(redact.Text(e.Text))
 		if e.Kind == flow.Output {
 			text = "| " + text
 		}

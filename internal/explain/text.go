@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"gyre/internal/cli"
+	"gyre/internal/redact"
 )
 
 // MaxLines is the number of lines to which [Explanation.Lines] abridges an explanation.
@@ -297,8 +298,10 @@ func lastComma(text []rune) int {
 	return -1
 }
 
-// printable returns text as one line that cannot control a terminal.
-func printable(text string) string { return cli.Printable(strings.Join(strings.Fields(text), " ")) }
+// printable returns text as one line that has no credentials and cannot control a terminal.
+func printable(text string) string {
+	return cli.Printable(strings.Join(strings.Fields(redact.Text(text)), " "))
+}
 
 func length(text string) int { return utf8.RuneCountInString(text) }
 

@@ -5,10 +5,13 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httputil"
 	"regexp"
 	"slices"
+
+	"gyre/internal/redact"
 )
 
 // A pendingRequest is what the decoder of a response needs to know about its request.
@@ -23,7 +26,6 @@ const maxPending = 1 << 12
 var (
 	requestLine       = regexp.MustCompile(`^[A-Z-]+ \S+ HTTP/1\.\d\r?\n$`)
 	requestLinePrefix = regexp.MustCompile(`^[A-Z-]+( (\S+( (H|HT|HTT|HTTP|HTTP/|HTTP/1|HTTP/1\.|HTTP/1\.\d\r?)?)?)?)?$`)
-	secretHeader      = regexp.MustCompile(`(?im)^((proxy-)?authorization|(set-)?cookie)(:|$)`)
 )
 
 // isHTTP1 reports whether the stream begins with a request line. Many ad hoc protocols begin with GET too, so it looks
@@ -76,7 +78,7 @@ func (s *stream) decodeRequest(head []byte, exchange int) bool {
 		return false
 	}
 	s.conn.requests = append(s.conn.requests, pendingRequest{r.Method, exchange})
-	s.emit(Piece{Text: r.Method + " " + r.RequestURI, Exchange: exchange, Secret: secretHeader.Match(head)})
+	s.emit(Piece{Text: r.Method + " " + r.RequestURI, Exchange: exchange, Secret: hasSecretHeader(r.Header)})
 	return s.decodeBody(exchange, r.ContentLength, r.TransferEncoding)
 }
 
@@ -91,7 +93,7 @@ func (s *stream) decodeResponse(head []byte) bool {
 	if err != nil {
 		return false
 	}
-	s.emit(Piece{Text: r.Status, Exchange: request.exchange, Secret: secretHeader.Match(head)})
+	s.emit(Piece{Text: r.Status, Exchange: request.exchange, Secret: hasSecretHeader(r.Header)})
 	switch {
 	case r.StatusCode == http.StatusSwitchingProtocols, request.method == http.MethodConnect && r.StatusCode/100 == 2:
 		c.Close(Client) // What follows is another protocol.
@@ -102,6 +104,10 @@ func (s *stream) decodeResponse(head []byte) bool {
 	}
 	c.requests = c.requests[min(1, len(c.requests)):]
 	return r.Body == http.NoBody || s.decodeBody(request.exchange, r.ContentLength, r.TransferEncoding)
+}
+
+func hasSecretHeader(h http.Header) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(h)), redact.IsSecretName)
 }
 
 // decodeBody reports a body as it passes, and whether it has ended. A negative length means the rest of the stream.

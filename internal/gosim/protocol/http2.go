@@ -7,12 +7,15 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
 	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"gyre/internal/redact"
 )
 
 // HTTP2 is the name of the protocol in which the exchanges of a connection overlap. It includes gRPC.
@@ -53,9 +56,10 @@ func decodeHTTP2(s *stream) {
 				isGRPC[id] = true
 			}
 			piece.Text, ends = describeHeaders(f, isGRPC[id]), f.StreamEnded()
-			for _, h := range f.Fields {
-				piece.Secret = piece.Secret || secretHeader.MatchString(h.Name)
-			}
+			// The bytes are compressed, so a credential in a value such as the path cannot be masked in them.
+			piece.Secret = slices.ContainsFunc(f.Fields, func(h hpack.HeaderField) bool {
+				return redact.IsSecretName(h.Name) || redact.Text(h.Value) != h.Value
+			})
 		case *http2.DataFrame:
 			piece.Text, ends = describeProto(f.Data(), isGRPC[id]), f.StreamEnded()
 			if piece.Text == "" {

@@ -1,5 +1,5 @@
 // Package protocol decodes the traffic of a connection into short lines for people. It knows HTTP/1, HTTP/2, gRPC,
-// Postgres and Redis, and tells them apart by the first bytes. It never shows the credentials of their authentication.
+// Postgres and Redis, and tells them apart by the first bytes. It masks credentials; see package redact.
 package protocol
 
 import (

@@ -128,6 +128,10 @@ func httpConversations() map[string]conversation {
 			`>1 PUT /a?b=1, 2 bytes "17"`, ">2 HEAD /b", `>3 POST /c, 3 bytes "xyz"`,
 			"<1 100 Continue, 204 No Content", "<2 200 OK", `<3 500 \x1b[2J, 13 bytes "until the end"`,
 		}},
+		"credentials in HTTP/1": {[]turn{
+			{Client, "GET /a?api_key=" + password + "&b=1 HTTP/1.1\r\nHost: h\r\nX-Api-Key: " + password + "\r\n\r\n"},
+			{Server, "HTTP/1.1 200 OK\r\nX-Auth-Token: " + password + "\r\nContent-Length: 15\r\n\r\n" + `{"token":"abc"}`},
+		}, []string{">1 GET /a?api_key=***&b=1", `<1 200 OK, 15 bytes "{\"token\":\"***\"}"`}},
 		"an upgrade": {[]turn{
 			{Client, "GET /ws HTTP/1.1\r\nHost: h\r\n\r\n"},
 			{Server, "HTTP/1.1 101 Switching Protocols\r\n\r\n"},
@@ -187,6 +191,23 @@ func eachConversation(t *testing.T, test func(*testing.T, conversation)) {
 	for _, all := range []map[string]conversation{httpConversations(), databaseConversations()} {
 		for name, c := range all {
 			t.Run(name, func(t *testing.T) { test(t, c) })
+		}
+	}
+}
+
+func TestCompressedHeadersWithACredentialAreSecret(t *testing.T) {
+	for want, paths := range map[bool][][]string{
+		true:  {{"/a?token=abc"}, {"/a", "x-api-key", "abc"}, {"/a", "referer", "http://u:p@h/"}},
+		false: {{"/a", "accept", "*/*"}},
+	} {
+		for _, fields := range paths {
+			var c Conn
+			head := new(h2Writer).headers(1, true, append([]string{":method", "GET", ":path"}, fields...)...)
+			pieces := c.Feed(Client, []byte(http2.ClientPreface+head))
+			if got := pieces[len(pieces)-1]; got.Secret != want || strings.Contains(got.Text, "abc") {
+				t.Errorf("%q: got %+v, want secret %t", fields, got, want)
+			}
+			c.Close(Client)
 		}
 	}
 }

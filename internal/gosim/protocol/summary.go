@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"gyre/internal/cli"
+	"gyre/internal/redact"
 )
 
 // Limits of a line.
@@ -78,12 +79,12 @@ func excerpt(data []byte, n int) string {
 	return " " + quote(data)
 }
 
-// quote returns the beginning of data as a string literal.
+// quote returns the beginning of data as a string literal, without credentials.
 func quote(data []byte) string {
 	if len(data) > sampleSize {
-		return strconv.QuoteToASCII(string(data[:sampleSize])) + "..."
+		return strconv.QuoteToASCII(redact.Text(string(data[:sampleSize]))) + "..."
 	}
-	return strconv.QuoteToASCII(string(data))
+	return strconv.QuoteToASCII(redact.Text(string(data)))
 }
 
 // isText reports whether data is UTF-8 without control characters other than white space.
@@ -93,10 +94,11 @@ func isText(data []byte) bool {
 	})
 }
 
-// printable shortens text to maxText bytes, and escapes all that a terminal would not show as it is.
+// printable masks the credentials in text, shortens it to maxText bytes, and escapes all that a terminal would not show
+// as it is.
 func printable(text string) string {
 	var b strings.Builder
-	for _, r := range text {
+	for _, r := range redact.Text(text) {
 		if b.Len() >= maxText {
 			return b.String() + "..."
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"gyre/internal/redact"
 	"gyre/internal/report/recording"
 	"gyre/internal/safefile"
 )
@@ -27,10 +28,10 @@ func Formats() []Format {
 	}
 }
 
-// Save writes a run to a file. If that fails, a file that was there stays as it is.
+// Save writes a run to a file, without credentials. If that fails, a file that was there stays as it is.
 func (f Format) Save(path string, run *recording.Run) error {
 	var b strings.Builder
-	if err := f.Write(&b, run); err != nil {
+	if err := f.Write(&b, redact.Value(run)); err != nil {
 		return err
 	}
 	return safefile.Replace(path, b.String())

@@ -17,6 +17,7 @@ import (
 
 	"gyre/internal/display"
 	"gyre/internal/explain"
+	"gyre/internal/redact"
 	"gyre/internal/report/recording"
 	"gyre/sim"
 )
@@ -67,8 +68,9 @@ var scripts = []string{
 	"main.js",
 }
 
-// Write writes the report as one HTML file, with its styles, scripts and data inlined.
+// Write writes the report as one HTML file, with its styles, scripts and data inlined, and without credentials.
 func Write(w io.Writer, p *Report) error {
+	p = redact.Value(p)
 	data, err := encodeRuns(p)
 	if err != nil {
 		return err

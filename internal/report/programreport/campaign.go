@@ -12,6 +12,7 @@ import (
 	"gyre/internal/display"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
+	"gyre/internal/redact"
 )
 
 // A Printer shows a campaign on the terminal, or as JSON.
@@ -137,11 +138,11 @@ func anyOccurred(findings []finding.Finding) bool {
 // Findings formats the notes of a campaign or a replay, the list of its findings, and its problems.
 func Findings(r *program.Result) string {
 	var b strings.Builder
-	for _, note := range r.Notes {
+	for _, note := range redact.Value(r.Notes) {
 		fmt.Fprintln(&b, "note:", strings.TrimSpace(note))
 	}
 	width := cli.Width(cli.PageWidth)
-	return b.String() + finding.List(r.Findings, width) + campaign.Summary(r.Problems, width)
+	return b.String() + finding.List(redact.Value(r.Findings), width) + campaign.Summary(redact.Value(r.Problems), width)
 }
 
 // printUnmet prints the assertions of the programs that no run satisfied.

@@ -11,6 +11,7 @@ import (
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/redact"
 )
 
 // Because prints the supporting lines of a violation, and then its explanation, which may be nil. It leaves out the
@@ -22,7 +23,7 @@ func Because(w io.Writer, v *expect.Violation, e *explain.Explanation) {
 			return s.Kind == explain.Write && strings.HasSuffix(write, s.Actor+" "+s.Text) && strings.HasPrefix(s.Note, changes)
 		}
 		if e == nil || e.Omitted > 0 || !slices.ContainsFunc(e.Steps, repeats) {
-			fmt.Fprintln(w, "   ", line)
+			fmt.Fprintln(w, "   ", redact.Text(line))
 		}
 	}
 	printExplanation(w, e)

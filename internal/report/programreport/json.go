@@ -10,6 +10,7 @@ import (
 	"gyre/internal/explain"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
+	"gyre/internal/redact"
 )
 
 // Schema is the version of the format that gyre fuzz --json and gyre replay --json print for real programs.
@@ -59,9 +60,9 @@ func JSON(w io.Writer, r *program.Result, outcome cli.Outcome, wall time.Duratio
 		if c.File == "" { // The scenario was not saved, so include its text.
 			line.Plan = c.Plan
 		}
-		if err := encoder.Encode(line); err != nil {
+		if err := encoder.Encode(redact.Value(line)); err != nil {
 			return err
 		}
 	}
-	return encoder.Encode(totals)
+	return encoder.Encode(redact.Value(totals))
 }

@@ -14,6 +14,7 @@ import (
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/redact"
 	"gyre/internal/report/ci"
 )
 
@@ -72,7 +73,7 @@ func (r *Run) JSON(w io.Writer, outcome cli.Outcome) error {
 	if v := r.Violation; v != nil {
 		line.Property, line.Text, line.Because = v.Property, v.String(), v.Because
 	}
-	return json.NewEncoder(w).Encode(line)
+	return json.NewEncoder(w).Encode(redact.Value(line))
 }
 
 // AddTo adds the run to a CI report. It ends at its first violation, so its properties pass only if it has none.

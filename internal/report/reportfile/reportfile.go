@@ -15,6 +15,7 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
+	"gyre/internal/redact"
 	"gyre/internal/report/ci"
 	"gyre/internal/report/page"
 	"gyre/internal/safefile"
@@ -112,8 +113,8 @@ func Writable(files [][2]string) error {
 	return nil
 }
 
-// writeAll renders and writes each requested report file. A failure does not stop the other files, and all errors
-// are returned together.
+// writeAll renders and writes each requested report file, without credentials. A failure does not stop the other files,
+// and all errors are returned together.
 func (c *Files) writeAll(r *ci.Report) error {
 	var errs []error
 	write := func(flag, path string, render func() string) {
@@ -125,7 +126,7 @@ func (c *Files) writeAll(r *ci.Report) error {
 		}
 	}
 	for _, f := range c.formats() {
-		write("--"+f.flag, f.path, func() string { return f.render(r) })
+		write("--"+f.flag, f.path, func() string { return f.render(redact.Value(r)) })
 	}
 	write("the partial report", c.Part, func() string {
 		text, err := json.Marshal(r)
@@ -135,7 +136,7 @@ func (c *Files) writeAll(r *ci.Report) error {
 	write("--html", c.HTML, func() string {
 		var b strings.Builder
 		cases := page.Cases{Report: r, Rules: slices.Concat(c.Rules, r.Rules), History: c.History, Earlier: c.Earlier}
-		errs = append(errs, page.WriteCases(&b, &cases))
+		errs = append(errs, page.WriteCases(&b, redact.Value(&cases)))
 		return b.String()
 	})
 	return errors.Join(errs...)

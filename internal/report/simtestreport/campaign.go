@@ -15,6 +15,7 @@ import (
 	"gyre/internal/campaign/viatest"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/redact"
 	"gyre/internal/report/ci"
 )
 
@@ -138,7 +139,7 @@ func JSON(w io.Writer, r *viatest.Result, wall time.Duration) error {
 				totals.States[f.State]++
 				failure := failureOf(a, f)
 				line := findingJSON{Schema, "finding", f, p.Dir, a.Test, failure.Details, failure.Scenario}
-				if err := encoder.Encode(line); err != nil {
+				if err := encoder.Encode(redact.Value(line)); err != nil {
 					return err
 				}
 			}

@@ -12,6 +12,7 @@ import (
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/redact"
 )
 
 // Failure prints a failure: how often the test fails, its own messages, its explanation, and the command that
@@ -27,7 +28,7 @@ func (c *Command) Failure(w io.Writer, f *investigate.Failure) {
 		c.printed = map[string]bool{}
 	}
 	c.printed[key] = true
-	fmt.Fprintln(w, headerAndMessages(f, c.Color))
+	fmt.Fprintln(w, redact.Text(headerAndMessages(f, c.Color)))
 	fmt.Fprint(w, f.Explanation.Text("    ", cli.Width(cli.PageWidth)))
 	for _, p := range circumstances(f, c.Verbose) {
 		p.print(w, 4)

@@ -15,6 +15,7 @@ import (
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/redact"
 )
 
 // A testEvent is a line of go test -json; see go doc cmd/test2json and go help buildjson. Programs that read those
@@ -68,7 +69,7 @@ func (s *EventStream) Notify(text string) { s.notices += text }
 
 func (s *EventStream) write(e testEvent) {
 	if s.err == nil {
-		s.err = s.encoder.Encode(e)
+		s.err = s.encoder.Encode(redact.Value(e))
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/source"
+	"gyre/internal/redact"
 	"gyre/internal/trace"
 	"gyre/sim"
 )
@@ -49,7 +50,7 @@ func Trace(w io.Writer, f *investigate.Failure, o trace.Options) {
 	for _, line := range formatTable(rows, 0, cli.Width(cli.Unlimited)) {
 		fmt.Fprintln(w, line)
 	}
-	fmt.Fprintf(w, "# %s: %s\n", paint(o.Color, "FAIL"), f.Summary())
+	fmt.Fprintf(w, "# %s: %s\n", paint(o.Color, "FAIL"), redact.Text(f.Summary()))
 	if hasPassing && !o.ShowNoise {
 		fmt.Fprintln(w, "# --all merges this with the nearest schedule that passes")
 	}

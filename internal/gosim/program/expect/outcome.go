@@ -12,6 +12,7 @@ import (
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
 	"gyre/internal/gosim/program/assertion"
+	"gyre/internal/redact"
 	"gyre/sim"
 )
 
@@ -135,7 +136,7 @@ func (o *Outcome) Unknown() string {
 }
 
 func (v *Violation) String() string {
-	return strings.TrimSpace(fmt.Sprintf("%s %s", explain.At(v.At), v.Host)) + ": " + v.Text
+	return strings.TrimSpace(fmt.Sprintf("%s %s", explain.At(v.At), v.Host)) + ": " + redact.Text(v.Text)
 }
 
 // Proven returns the violated property, followed by the kind of evidence if there is one.

@@ -11,6 +11,7 @@ import (
 	"gyre/internal/gosim/program/flow"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/protocol"
+	"gyre/internal/redact"
 	"gyre/internal/trace"
 	"gyre/sim"
 )
@@ -52,8 +53,11 @@ func (m Message) Canon(c *sim.Canon) {
 // String renders the message for people.
 func (m Message) String() string { return m.format(false) }
 
-// format renders the message for the trace, with the whole payload or with its beginning.
+// format renders the message for the trace, with the whole payload or with its beginning, and without credentials.
 func (m Message) format(whole bool) string {
+	if isBinary := m.Kind == Records || m.Kind == Packet; !isBinary && (whole || m.Kind != Decoded) {
+		m.Text = redact.Text(m.Text)
+	}
 	switch m.Kind {
 	case Output:
 		return "| " + cli.Printable(m.Text)
@@ -124,7 +128,7 @@ func (m Message) data() (data []byte) {
 // excerpt returns a space followed by data, quoted. Unless whole is set, it abbreviates text and omits binary data.
 func excerpt(data []byte, whole bool) string {
 	if whole {
-		return " " + strconv.QuoteToASCII(string(data))
+		return " " + strconv.QuoteToASCII(redact.Text(string(data)))
 	}
 	return protocol.Excerpt(data)
 }

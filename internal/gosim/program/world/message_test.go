@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/flow"
 	"gyre/sim"
 )
 
@@ -16,6 +17,20 @@ func record(kind overlay.Kind, arg uint64, body string) string {
 func tagFor(host sim.NodeID, port byte) string {
 	const sourcePort = 99
 	return string([]byte{byte(host), 0, 0, 0, port, 0, sourcePort, 0, 0, 0, 0, 0})
+}
+
+func TestTraceMasksCredentials(t *testing.T) {
+	const text = `POST /a?token=abc {"password":"abc"}`
+	for _, m := range []Message{
+		{Kind: Output, Text: text}, {Kind: Typed, Text: text}, {Kind: Packet, Text: tagFor(1, 2) + text},
+		{Kind: Records, Text: record(overlay.Data, 1, text)}, {Kind: Decoded, Text: text, Event: &flow.Event{Text: "***"}},
+	} {
+		for _, whole := range []bool{false, true} {
+			if got := m.format(whole); strings.Contains(got, "abc") || !strings.Contains(got, "***") {
+				t.Errorf("kind %d, whole %t: %s", m.Kind, whole, got)
+			}
+		}
+	}
 }
 
 func TestMessagesInATrace(t *testing.T) {

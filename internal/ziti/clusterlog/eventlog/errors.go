@@ -8,6 +8,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"gyre/internal/redact"
 	"gyre/internal/ziti/clusterlog/message"
 )
 
@@ -110,7 +111,7 @@ func (u *unknownLines) quotes(least severity) (texts []string) {
 }
 
 // excerpt returns a line's message without its time, level and source, followed by the value of its error field.
-// The result is cut to excerptMax characters.
+// Credentials are masked, and the result is cut to excerptMax characters.
 func excerpt(line []byte) string {
 	text := bareMessage(line)
 	if m := errorField.FindSubmatch(line); m != nil {
@@ -119,6 +120,7 @@ func excerpt(line []byte) string {
 			text += ": " + why
 		}
 	}
+	text = redact.Text(text)
 	if letters := []rune(text); len(letters) > excerptMax {
 		text = string(letters[:excerptMax]) + "..."
 	}

@@ -203,6 +203,7 @@ func TestExcerptHasTheMessageAndItsError(t *testing.T) {
 	for line, want := range map[string]string{
 		`{"error":"no route","msg":"dial failed"}`:          "dial failed: no route",
 		`level=error msg="dial: no route" error="no route"`: "dial: no route",
+		`ERROR pkg.Func: refused [eyJhbGciOiJ9.e30.c2ln]`:   "refused [***]",
 		`[  1.000]   ERROR pkg.Func: {id=[1]} dial failed`:  "dial failed",
 		strings.Repeat("ä", excerptMax):                     strings.Repeat("ä", excerptMax),
 		strings.Repeat("ä", excerptMax+1):                   strings.Repeat("ä", excerptMax) + "...",
