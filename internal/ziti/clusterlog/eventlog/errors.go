@@ -8,6 +8,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"gyre/internal/redact"
 	"gyre/internal/ziti/clusterlog/message"
 )
 
@@ -19,11 +20,14 @@ const (
 	excerptMax = 200 // characters
 )
 
-// errorSigns finds what marks a line as an error.
-var errorSigns = message.NewSearch([]string{
-	"ERROR", "FATAL", "PANIC", `"level":"error"`, `"level":"fatal"`, `"level":"panic"`, "level=error", "level=fatal",
-	"level=panic", message.Panic, "Exception in thread",
-})
+// errorLevels has what marks a line as an error, and errorSigns finds it.
+var (
+	errorLevels = []string{
+		"ERROR", "FATAL", "PANIC", `"level":"error"`, `"level":"fatal"`, `"level":"panic"`, "level=error", "level=fatal",
+		"level=panic", message.Panic, "Exception in thread",
+	}
+	errorSigns = message.NewSearch(errorLevels)
+)
 
 var (
 	errorField = regexp.MustCompile(`"error":"([^"]*)"|\berror="([^"]*)"|\berror=\[(.*?)\](?:}| [\w-]+=\[)`)
@@ -107,7 +111,7 @@ func (u *unknownLines) quotes(least severity) (texts []string) {
 }
 
 // excerpt returns a line's message without its time, level and source, followed by the value of its error field.
-// The result is cut to excerptMax characters.
+// Credentials are masked, and the result is cut to excerptMax characters.
 func excerpt(line []byte) string {
 	text := bareMessage(line)
 	if m := errorField.FindSubmatch(line); m != nil {
@@ -116,6 +120,7 @@ func excerpt(line []byte) string {
 			text += ": " + why
 		}
 	}
+	text = redact.Text(text)
 	if letters := []rune(text); len(letters) > excerptMax {
 		text = string(letters[:excerptMax]) + "..."
 	}
