@@ -168,8 +168,8 @@ func TestReplayReportsEachResult(t *testing.T) {
 		{"stale", change(t, dir, "stale.trace", "settle", "31s      teleport rtr1\nsettle"), []string{"stale",
 			"stale.trace:21: teleport: unknown directive", "1 of 2 directives still apply, those before it",
 			"they violate no-spin anyway (relapse): rtr1 web.0"}, exitViolated},
-		{"newer", change(t, dir, "newer.trace", "corpus 1", "corpus 2"), []string{"not readable",
-			"newer.trace:1: it has format 2, which is newer than this gyre, which reads up to 1: use a newer gyre"}, exitBadUsage},
+		{"newer", change(t, dir, "newer.trace", "corpus 1", "corpus 3"), []string{"not readable",
+			"newer.trace:1: it has format 3, which is newer than this gyre, which reads up to 2: use a newer gyre"}, exitBadUsage},
 		{"half", change(t, dir, "half.trace", "-- end --\n", ""), []string{"not readable", "it is cut short"}, exitBadUsage},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -112,10 +112,10 @@ func TestParseErrorNamesTheLine(t *testing.T) {
 		{"binary", "gyre corpus 1\n\x00", "x.trace: it is no text: a corpus file is UTF-8 (delete it, or restore it from where it came)"},
 		{"too long", strings.Repeat("x", plan.TextMax+1), "x.trace: 4194305 bytes are too many (at most 4194304)"},
 		{"a scenario", "# a: b\n", "x.trace:1: it is no corpus file: the first line of one is gyre corpus 1"},
-		{"newer", swap("corpus 1", "corpus 2"), "x.trace:1: it has format 2, which is newer than this gyre, which reads up to " +
-			"1: use a newer gyre"},
+		{"newer", swap("corpus 1", "corpus 3"), "x.trace:1: it has format 3, which is newer than this gyre, which reads up to " +
+			"2: use a newer gyre"},
 		{"newer and other", "gyre corpus 7\nwhat: ever\n", "x.trace:1: it has format 7, which is newer than this gyre, which " +
-			"reads up to 1: use a newer gyre"},
+			"reads up to 2: use a newer gyre"},
 		{"half a header", cut("digest"), "x.trace:7: it is cut short: the last line must be -- end -- (delete it, or restore " +
 			"it from where it came)"},
 		{"half a trace", cut("-- end"), "x.trace:23: it is cut short: the last line must be -- end -- (delete it, or restore " +

@@ -122,25 +122,32 @@ func (c *Change) Site() string {
 // maxSearchedSteps limits the work of FirstChange to a few seconds.
 const maxSearchedSteps = 250_000
 
-// FirstChange repeats recorded runs until one responds to an input in another way than it did. If the runs differ only
-// indirectly, it returns the first that does. It returns nil if none differs.
-func (m Meter) FirstChange(recorded *decision.Archive, runs []RecordedRun) (first *Change) {
+// IsClear reports whether c, which may be nil, is as good a hint as any.
+func (c *Change) IsClear() bool { return c != nil && c.Difference.IsClear() }
+
+// Better returns the change that says more, and c if they are equal. Both may be nil.
+func (c *Change) Better(other *Change) *Change {
+	if c == nil || other != nil && !c.IsClear() && (other.IsClear() || other.IsDirect() && !c.IsDirect()) {
+		return other
+	}
+	return c
+}
+
+// FirstChange repeats recorded runs until one clearly responds to an input in another way than it did. If there is no
+// such run, it returns the best difference that it has seen, or nil.
+func (m Meter) FirstChange(recorded *decision.Archive, runs []RecordedRun) (best *Change) {
 	work := 0
 	for _, r := range runs {
-		if !recorded.Has(r.Key) || work > maxSearchedSteps {
+		if !recorded.Has(r.Key) || work > maxSearchedSteps || best.IsClear() {
 			continue
 		}
 		steps, err := m.Decisions(r)
 		work += len(steps)
-		switch d := recorded.Compare(r.Key, steps); {
-		case err != nil || d == nil:
-		case d.IsDirect():
-			return &Change{d, r.Name}
-		case first == nil:
-			first = &Change{d, r.Name}
+		if d := recorded.Compare(r.Key, steps); err == nil && d != nil {
+			best = best.Better(&Change{d, r.Name})
 		}
 	}
-	return first
+	return best
 }
 
 // ShortestFirst returns the recorded runs of the scenarios, ordered by their length. Those of corpus files come last,

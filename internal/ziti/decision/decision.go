@@ -58,6 +58,7 @@ type Step struct {
 	// isNovel means that no like decision has been made since the last fault or change from outside. Only such steps are
 	// recorded, since most of a run repeats a few decisions.
 	isNovel bool
+	isVague bool // the input is a packet or a timer of raft, a heartbeat, or a task that only its package knows
 }
 
 // maxSteps is the number of decisions after which a log ignores the rest of its run. Only storms have more.
@@ -113,6 +114,7 @@ func (l *Log) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	l.callers = l.callers[:0]
 	l.current = Step{At: s.At, Node: l.config.Names.Nodes[s.Node], Decision: Decision{Role: l.roleOf(s.Node)}}
 	l.current.Input, l.isNoise = l.describeInput(s.Node, in)
+	l.current.isVague = l.isNoise || in.Kind == sim.Work && in.Msg.Kind == model.Task
 }
 
 func (l *Log) endStep() {

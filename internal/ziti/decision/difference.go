@@ -66,6 +66,10 @@ func (d *Difference) IsDirect() bool {
 	return d.Now != nil && d.Recorded != nil && d.Now.hasInputOf(d.Recorded)
 }
 
+// IsClear reports whether the difference is direct, and its input a particular one. Two steps in which raft wakes a
+// controller may have nothing to do with each other.
+func (d *Difference) IsClear() bool { return d.IsDirect() && !d.Now.isVague }
+
 // sides returns the actions that only the run has, and those that only the recording has. If nothing but their order
 // differs, it returns all.
 func (d *Difference) sides() (now, recorded []Action) {

@@ -3,8 +3,11 @@ package explanation
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
@@ -136,7 +139,7 @@ func (c Cause) Text(width int) string {
 			b.WriteString(indent + line + "\n")
 		}
 	}
-	paragraph(strings.TrimSuffix(text, ".") + ".")
+	paragraph(Sentence(text))
 	if f.Bug != "" {
 		paragraph("It is the catalogued bug " + f.Bug + ".")
 	}
@@ -166,6 +169,16 @@ func (c Cause) Text(width int) string {
 	}
 	fmt.Fprintf(&b, "\n%sreproduce: %s\n", indent, cli.Printable(f.Command))
 	return b.String()
+}
+
+var beginsWithName = regexp.MustCompile(`^\S*[0-9:]`)
+
+// Sentence gives a clause a full stop and, unless it begins with the name of a node or a service, a capital letter.
+func Sentence(clause string) string {
+	if first, size := utf8.DecodeRuneInString(clause); size > 0 && !beginsWithName.MatchString(clause) {
+		clause = string(unicode.ToUpper(first)) + clause[size:]
+	}
+	return strings.TrimSuffix(clause, ".") + "."
 }
 
 // others sums up the failures besides the first.

@@ -45,6 +45,7 @@ type Finding struct {
 	Explanation *explain.Explanation // nil if its causes are not known
 
 	witness    *corpus.Witness // the run of Plan; nil if Entry describes that
+	events     uint64          // of the run in which it was found; 0 if an earlier run of the campaign has found it
 	story      []string        // the description with which its scenario was generated
 	journaled  findingRecord   // what the journal says about it
 	restored   bool            // an earlier run of the campaign has reported it, and nothing has changed since
@@ -59,7 +60,7 @@ type failure = campaign.Failure[*Finding]
 func newFinding(v attribution.Violation, seed sim.Seed, p *plan.Plan, w *corpus.Witness) *Finding {
 	return &Finding{
 		Violation: v, Seed: seed, Plan: p, Drawn: len(p.Steps), Text: violationText(w.Outcome, v.Bucket),
-		witness: w, story: p.Story,
+		witness: w, events: w.Events, story: p.Story,
 	}
 }
 
@@ -131,7 +132,7 @@ func (s *subject) Shrink(ctx context.Context, failed *failure, _ func()) {
 	small, stats, err := shrink.Plan(f.Plan, shrink.Options{
 		// Shrinking needs many runs, so they use the lightweight raft (Lean) and skip idle heartbeats (Hush).
 		Options: play.Options{Algorithm: a, Events: c.Events, Lean: true, Hush: true},
-		Bucket:  f.Bucket, Budget: c.Shrink, Holds: c.Holds,
+		Bucket:  f.Bucket, Budget: c.shrinkBudget(f), Holds: c.Holds,
 		Keep: attribution.SameCause(f.Property, c.runTrial), Stop: func() bool { return ctx.Err() != nil },
 	})
 	if err != nil { // keep this scenario as it is; the other findings are still shrunk
@@ -155,6 +156,17 @@ func (s *subject) Shrink(ctx context.Context, failed *failure, _ func()) {
 	}
 	f.witness = corpus.NewWitness(out)
 	_, f.err = c.entryOf(f) // This takes runs, so a worker does it, and not Encode.
+}
+
+// shrinkBudget returns the number of runs for shrinking f, or 0 for the shrinker's default. A regression test gets
+// fewer runs the longer they are, so that a mistake which makes requests storm is still reported within seconds.
+func (c *Config) shrinkBudget(f *Finding) int {
+	const events, fewest, most = 8_000_000, 100, 2000
+	a, _ := c.algorithm(f.Algorithm)
+	if c.Shrink != 0 || f.events == 0 || f.Bug != "" || !attribution.Covers(a) {
+		return c.Shrink
+	}
+	return int(min(max(events/f.events, fewest), most))
 }
 
 // Explain implements campaign.Subject. Attribution has explained the violation already, so it only adds to a regression

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
@@ -123,7 +122,7 @@ func (f *Finding) describe(state finding.Finding) *explanation.Failure {
 	}
 	d.Notes = []string{"Seed " + f.Seed.String() + " has found it."}
 	for _, note := range state.Notes {
-		d.Notes = append(d.Notes, sentence(note))
+		d.Notes = append(d.Notes, explanation.Sentence(note))
 	}
 	return d
 }
@@ -143,10 +142,7 @@ func describeRegression(r *baseline.Regression) *explanation.Failure {
 		d.Notes = []string{"It is a drill that passed when the baseline was recorded."}
 	}
 	if r.Base != "" {
-		d.Notes = append(d.Notes, sentence(r.Base))
+		d.Notes = append(d.Notes, explanation.Sentence(r.Base))
 	}
 	return d
 }
-
-// sentence turns a clause of Gyre's own, which begins with an ASCII letter, into a sentence.
-func sentence(clause string) string { return strings.ToUpper(clause[:1]) + clause[1:] + "." }

@@ -79,14 +79,10 @@ func (m *Maker) Test(r *baseline.Regression) (e *corpusfile.Entry, err error) {
 // AddDifference adds to e where the model first differs from one of the given recorded runs, or else from any other.
 func (m *Maker) AddDifference(e *corpusfile.Entry, preferred ...baseline.RecordedRun) {
 	change := m.FirstChange(m.Runs, preferred)
-	if change.Site() == "" {
-		if !m.hasLooked {
-			m.anyChange, m.hasLooked = m.FirstChange(m.Runs, baseline.ShortestFirst(m.Runs, m.Scenarios)), true
-		}
-		if change == nil || m.anyChange.Site() != "" {
-			change = m.anyChange
-		}
+	if !change.IsClear() && !m.hasLooked {
+		m.anyChange, m.hasLooked = m.FirstChange(m.Runs, baseline.ShortestFirst(m.Runs, m.Scenarios)), true
 	}
+	change = change.Better(m.anyChange)
 	e.Difference, e.Site = change.Lines(), change.Site()
 }
 
