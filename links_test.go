@@ -13,6 +13,9 @@ var (
 	codeBlock = regexp.MustCompile("(?ms)^ *```.*?^ *```")
 	heading   = regexp.MustCompile(`(?m)^#+ (.*)$`)
 	docsPath  = regexp.MustCompile(`\bdocs/[\w./-]*\w`)
+
+	// declarationLink is a link to a Go file whose text begins with the name of a function or type.
+	declarationLink = regexp.MustCompile("\\[`(\\w+)`[^\\]]*\\]\\(([^()\\s]+\\.go)\\)")
 )
 
 // TestLinks checks the links of all pages, with their anchors, and every path below docs that code or a workflow names.
@@ -64,6 +67,12 @@ func brokenLinks(have map[string]bool, pages map[string]string) (broken []string
 				broken = append(broken, name+" links to "+l[1]+", which does not exist")
 			}
 		}
+		for _, l := range declarationLink.FindAllStringSubmatch(text, -1) {
+			declaration := regexp.MustCompile(`(?m)^(type|func( \(.*?\))?) ` + l[1] + `\b`)
+			if source, ok := pages[path.Join(path.Dir(name), l[2])]; ok && !declaration.MatchString(source) {
+				broken = append(broken, name+" links to "+l[2]+", which does not declare "+l[1])
+			}
+		}
 		if index, page := indexOf(name, have); index != "" && !strings.Contains(pages[index], "]("+page+")") {
 			broken = append(broken, index+" does not list "+page)
 		}
@@ -106,6 +115,16 @@ func TestBrokenLinks(t *testing.T) {
 		pages := map[string]string{"docs/README.md": text, "docs/a.md": "```sh\n# No heading\n```\n## Two *words*!"}
 		if got := strings.Join(brokenLinks(have, pages), "\n"); got != want {
 			t.Errorf("%q: %q, want %q", text, got, want)
+		}
+	}
+	have["a.go"] = true
+	for declared, want := range map[string]string{
+		"func (w *World[M]) Step()": "", "type Step int": "",
+		"func Steps()": "README.md links to a.go, which does not declare Step",
+	} {
+		pages := map[string]string{"README.md": "[`Step` in a.go](a.go)", "a.go": "// Step\n" + declared}
+		if got := strings.Join(brokenLinks(have, pages), "\n"); got != want {
+			t.Errorf("%q: %q, want %q", declared, got, want)
 		}
 	}
 	code := map[string]string{"a.go": "// See docs/b.md and docs/a.md.", "docs/README.md": "[a](a.md)"}

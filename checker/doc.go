@@ -1,12 +1,43 @@
 // Package checker checks the safety and liveness properties of a simulated OpenZiti cluster while it runs. It only
 // observes, and never influences the run.
 //
-// A property holds, is violated, is unknown (the run was too short), or is not judged (nothing in the run concerns
-// it). Each violation has a rung, which is the strength of its evidence. The checker keeps only what a proof needs.
-// The root cause of a violation is found afterwards by replaying the run: see package explain.
+// # Reading the verdicts
 //
-// Each property is a small type in a file with its name, listed in property.go. This page explains the terms that
-// they share. A row is a terminator in the controllers' database; an entry is a terminator in a router's registry.
+// Package play attaches a checker to every run, so most programs only read its [Report]:
+//
+//	outcome, err := play.Run(scenario, play.Options{Algorithm: algorithm})
+//	...
+//	if v := outcome.Report.Verdict("no-spin"); v.Status == verdict.Violated {
+//		fmt.Println(play.Summary(outcome, "no-spin"))
+//	}
+//
+// [Properties] lists the names. A property holds, is violated, is unknown (the run was too short), or does not apply
+// (nothing in the run concerns it). Each violation has a rung, which is the strength of its evidence. The checker keeps
+// only what a proof needs. The root cause of a violation is found afterwards by replaying the run: see package explain.
+//
+// # Driving a checker
+//
+// A runner of your own creates a checker for each run, and tells it when the faults are over:
+//
+//	c := checker.New(config)
+//	world.ObserveOnly(c, checker.Interest())
+//	... // Start the nodes, inject the faults, and repair them.
+//	c.Settle(world.Now())
+//	... // Run on, for at least the time that Converge returns.
+//	report := c.Finish(world.Now())
+//
+// To get the proof that a spin never ends, it also calls [Checker.State] after each event for which
+// [Checker.WantsState] is true.
+//
+// # Adding a property
+//
+// Each property is a small type in a file of its own, listed in property.go. Its method verdict looks at the end of the
+// run. If it has a method follow, it also sees each event on the way, such as the create of a row. no_orphan.go is a
+// short example of the first kind, and own_delete.go of the second. Package linear checks linearizability, with
+// porcupine.
+//
+// The rest of this page explains the terms that the properties share. A row is a terminator in the controllers'
+// database; an entry is a terminator in a router's registry.
 //
 // # What should be there, and what is
 //
@@ -57,11 +88,13 @@
 //
 // # Proofs that a spin never ends
 //
-// A place spins if it undoes itself several times in a row: see no_spin.go. A spin may stop, for example when a cache
-// entry expires. It never stops if the state of the whole world repeats: the world is deterministic, so it goes on as
-// it did before. The checker compares hashes of the state whenever the worst place is created again. If there was a
-// delete in between, no outside event and no random draw, the loop is a lasso. The checker then watches the periods
-// that follow. If one of them differs, the hash left something out, and the claim is dropped.
+// A place spins if it undoes itself several times in a row: see oscillation.go. A spin may stop, for example when a
+// cache entry expires. It never stops if the state of the whole world repeats: the world is deterministic, so it goes
+// on as it did before.
+//
+// The checker compares hashes of the state whenever the worst place is created again. If there was a delete in between,
+// no outside event and no random draw, the loop is a lasso. The checker then watches the periods that follow. If one of
+// them differs, the hash left something out, and the claim is dropped.
 //
 // If random numbers were drawn in between, the loop goes on only as long as they come out alike. That is the weaker
 // rung adversarial-lasso.

@@ -7,7 +7,7 @@ import (
 	"gyre/sim"
 )
 
-// property checks one property of one run. Each is a type of its own, in the file that has the property's name.
+// property checks one property of one run. Each is a type of its own, in a file of its own.
 type property interface {
 	about() verdict.Property
 	// verdict checks the property at the end of the run. It may be called again after the run has continued.

@@ -1,10 +1,3 @@
-// Package scenarios embeds the scenarios that come with Gyre. Those in stories/ state the expected verdicts of
-// every release. Each of those in bugs/ shows one or a few bugs of model.Catalogue. Those in reports/ reproduce
-// users' reports: see Reports.
-//
-// The subdirectories have the code for scenarios, whose parsed form is a plan.Plan. Package plan is the language,
-// play runs a scenario, generate generates scenarios from seeds, shrink reduces a failing one to a minimal case,
-// cluster is the simulated OpenZiti cluster, and corpusfile is the file format for a saved failure.
 package scenarios
 
 import (

@@ -16,7 +16,8 @@ const (
 	cyclesToProveBusy  = 3 // between any two outside events
 )
 
-// noSpin finds terminators that are created and deleted over and over, because each create causes the next delete.
+// noSpin is the check for oscillation, which OpenZiti calls a spin. It finds terminators that are created and deleted
+// over and over, because each create causes the next delete.
 //
 // It counts cycles. In a cycle a wanted row is created and then deleted. The delete must be caused by the create, or
 // come at a time when all reactions to outside events are over. A new cycle begins only after the previous one has
