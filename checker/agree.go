@@ -10,10 +10,7 @@ import (
 // agree finds terminators that a router takes for established although the leader has no row for them.
 type agree struct{}
 
-func (agree) about() verdict.Property {
-	return verdict.Property{Name: "agree", Mode: verdict.AtRest,
-		Why: "what a connected router takes for established has a row on the leader"}
-}
+func (agree) name() string { return "agree" }
 
 // verdict reports entries that stayed established without a usable row for longer than the bound.
 func (agree) verdict(c *Checker, e *endState) verdict.Verdict {

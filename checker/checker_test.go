@@ -35,7 +35,8 @@ func TestCanaries(t *testing.T) {
 	}
 	for _, p := range checker.Properties() {
 		if caught[p.Name] < 2 || spared[p.Name] < 2 {
-			t.Errorf("%s: %d mutants and %d legal histories, want two of each", p.Name, caught[p.Name], spared[p.Name])
+			t.Errorf("add histories for %s to canaries_test.go: %d violate it and %d do not, want two of each",
+				p.Name, caught[p.Name], spared[p.Name])
 		}
 	}
 }

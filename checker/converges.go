@@ -11,10 +11,7 @@ import (
 // outside event.
 type converges struct{}
 
-func (converges) about() verdict.Property {
-	return verdict.Property{Name: "converges", Mode: verdict.AtRest,
-		Why: "once nothing comes from outside, the registry reaches the desired set within a computed bound"}
-}
+func (converges) name() string { return "converges" }
 
 // verdict reports whether the cluster reached the desired state within the time allowed (e.Bound) after the last
 // outside event, such as a fault. The verdict is unknown if the run ended before that deadline, unless a livelock

@@ -31,10 +31,10 @@
 //
 // # Adding a property
 //
-// Each property is a small type in a file of its own, listed in property.go. Its method verdict looks at the end of the
-// run. If it has a method follow, it also sees each event on the way, such as the create of a row. no_orphan.go is a
-// short example of the first kind, and own_delete.go of the second. Package linear checks linearizability, with
-// porcupine.
+// A property is declared by a row in verdict/property.go. Its code is a small type in a file of its own, listed in
+// property.go. The method verdict looks at the end of the run. If the type has a method follow, it also sees each event
+// on the way, such as the create of a row. no_orphan.go is a short example of the first kind, and own_delete.go of the
+// second. Package linear checks linearizability, with porcupine.
 //
 // The rest of this page explains the terms that the properties share. A row is a terminator in the controllers'
 // database; an entry is a terminator in a router's registry.

@@ -61,7 +61,7 @@ func (c *Checker) Finish(now sim.Time) Report {
 	report.Dark = c.view.Dark()             // the services that some clients cannot reach
 	for _, property := range c.properties {
 		v := property.verdict(c, end)
-		v.Property = property.about().Name
+		v.Property = property.name()
 		missedDeadline := v.Status == verdict.Violated && v.Rung == verdict.Deadline
 		// This also excuses a controller that lags, because only a leader can tell it what has been committed.
 		if missedDeadline && c.lostQuorum(now, report) {

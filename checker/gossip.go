@@ -23,7 +23,7 @@ func PropertiesOf(release model.Release) []verdict.Property {
 		return Properties()
 	}
 	return slices.DeleteFunc(AllProperties(), func(p verdict.Property) bool {
-		return p.Name == linearizable{}.about().Name || p.Name == sessionReads{}.about().Name
+		return p.Name == linearizable{}.name() || p.Name == sessionReads{}.name()
 	})
 }
 

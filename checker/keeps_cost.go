@@ -14,10 +14,7 @@ type keepsCost struct {
 	drained map[model.TermID][]sim.NodeID // what was ever shown as drained, and the controllers that still do
 }
 
-func (*keepsCost) about() verdict.Property {
-	return verdict.Property{Name: "keeps-cost", Mode: verdict.AtRest,
-		Why: "with gossip, a precedence that an operator gave a terminator stays at every controller while its id is hosted"}
-}
+func (*keepsCost) name() string { return "keeps-cost" }
 
 // follow tracks which controllers list each terminator as drained, that is, with the precedence "failed" that an
 // operator gave it. Whenever a controller lists, hides or re-ranks a terminator, it is removed from that terminator's

@@ -9,10 +9,7 @@ import (
 // linearizable compares every answer of a controller with the log. Package linear does the work.
 type linearizable struct{}
 
-func (linearizable) about() verdict.Property {
-	return verdict.Property{Name: "linearizable", Mode: verdict.Always,
-		Why: "every answer about a terminator or a service fits one order of all operations, that of the log"}
-}
+func (linearizable) name() string { return "linearizable" }
 
 // verdict returns the result of package linear. Gossip does not promise linearizability.
 func (linearizable) verdict(c *Checker, e *endState) verdict.Verdict {

@@ -14,10 +14,7 @@ type neverGivesUp struct {
 	policyWasMissing bool // the policies did not allow the first one
 }
 
-func (*neverGivesUp) about() verdict.Property {
-	return verdict.Property{Name: "never-gives-up", Mode: verdict.Always,
-		Why: "no router abandons a terminator that it should still host"}
-}
+func (*neverGivesUp) name() string { return "never-gives-up" }
 
 func (x *neverGivesUp) follow(c *Checker, e *event) {
 	if e.kind == gaveUp && c.view.Places[e.place].Want != ledger.Unwanted {

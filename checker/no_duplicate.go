@@ -5,10 +5,7 @@ import "gyre/checker/verdict"
 // noDuplicate finds terminators that were created twice.
 type noDuplicate struct{}
 
-func (noDuplicate) about() verdict.Property {
-	return verdict.Property{Name: "no-duplicate", Mode: verdict.AtRest,
-		Why: "no terminator of a connected router has two rows"}
-}
+func (noDuplicate) name() string { return "no-duplicate" }
 
 func (noDuplicate) verdict(c *Checker, e *endState) verdict.Verdict {
 	return c.endStateVerdict(e, e.withRows, e.duplicates, "in several rows", "no connected router ever had a row")

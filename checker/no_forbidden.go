@@ -12,10 +12,7 @@ type noForbidden struct {
 	forbidden map[model.TermID]bool
 }
 
-func (*noForbidden) about() verdict.Property {
-	return verdict.Property{Name: "no-forbidden", Mode: verdict.AtRest,
-		Why: "with gossip, no controller keeps showing a terminator that policies forbade when it appeared, and still do"}
-}
+func (*noForbidden) name() string { return "no-forbidden" }
 
 // follow tracks the terminators that controllers learn by gossip and list although the policies forbid them. One that
 // was created while it was allowed may stay, so only those count that were forbidden each time they appeared.

@@ -53,11 +53,7 @@ type meter struct {
 	afterDeadline violation // requests sent when the system should have come to rest
 }
 
-func (*noStorm) about() verdict.Property {
-	return verdict.Property{Name: "no-storm", Mode: verdict.Always,
-		Why: "routers and programs do not repeat without a pause, in a tight loop, what is refused; a router sends no more " +
-			"requests than its limiter allows, and none once all has converged"}
-}
+func (*noStorm) name() string { return "no-storm" }
 
 // follow watches for request storms. It passes each request, reply and bind (a program's request to host a
 // service) to the rate meters and to the detector of retry loops. It also measures the lowest message latency,

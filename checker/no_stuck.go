@@ -24,10 +24,7 @@ type openValidation struct {
 	step uint64
 }
 
-func (*noStuck) about() verdict.Property {
-	return verdict.Property{Name: "no-stuck", Mode: verdict.AtRest,
-		Why: "no terminator of a connected router remains half created or half deleted"}
-}
+func (*noStuck) name() string { return "no-stuck" }
 
 // follow tracks the validation requests (a controller asks a router which terminators it hosts) that each router has
 // yet to answer. A request is closed by its answer, by the loss of its connection, or by the end of either process.

@@ -29,10 +29,7 @@ type noSpin struct {
 	churn         churn
 }
 
-func (*noSpin) about() verdict.Property {
-	return verdict.Property{Name: "no-spin", Mode: verdict.Always,
-		Why: "no terminator is created and deleted over and over because it was created"}
-}
+func (*noSpin) name() string { return "no-spin" }
 
 // spinState tracks a place whose row has been undone at least once because it was created.
 type spinState struct {

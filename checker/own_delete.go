@@ -13,10 +13,7 @@ type ownDelete struct {
 	violation violation
 }
 
-func (*ownDelete) about() verdict.Property {
-	return verdict.Property{Name: "own-delete", Mode: verdict.Always,
-		Why: "no router's request deletes the row of another"}
-}
+func (*ownDelete) name() string { return "own-delete" }
 
 // follow checks each delete that a router asked for, and records a violation if the deleted terminator belongs to
 // another router.

@@ -9,7 +9,8 @@ import (
 
 // property checks one property of one run. Each is a type of its own, in a file of its own.
 type property interface {
-	about() verdict.Property
+	// name is that of the declaration in checker/verdict/property.go.
+	name() string
 	// verdict checks the property at the end of the run. It may be called again after the run has continued.
 	verdict(c *Checker, e *endState) verdict.Verdict
 }
@@ -52,10 +53,7 @@ func AllProperties() []verdict.Property { return append(Properties(), describe(g
 func describe(properties []property) []verdict.Property {
 	var list []verdict.Property
 	for _, p := range properties {
-		about := p.about()
-		known := verdict.About(about.Name)
-		about.Rank, about.Fails, about.Mark = known.Rank, known.Fails, known.Mark
-		list = append(list, about)
+		list = append(list, verdict.About(p.name()))
 	}
 	return list
 }

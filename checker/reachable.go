@@ -21,11 +21,7 @@ type reachable struct{}
 // defaultOutageLimit is how long a service may be unreachable after an outside event.
 const defaultOutageLimit = 1 * sim.Minute
 
-func (reachable) about() verdict.Property {
-	return verdict.Property{Name: "reachable", Mode: verdict.Always,
-		Why: "while a router is up that should host a service, a call of any client reaches the program that hosts it: " +
-			"always within the time that reachable-within names; without that, within a minute once no fault stands in the way"}
-}
+func (reachable) name() string { return "reachable" }
 
 // outages is what is known of the worst outages of one service.
 type outages struct {

@@ -59,10 +59,7 @@ var divergenceText = [...]string{ //tidy:ok constant table
 	badSnapshot:     "restored a snapshot that is not what the log says",
 }
 
-func (*replicated) about() verdict.Property {
-	return verdict.Property{Name: "replicated", Mode: verdict.AtRest,
-		Why: "every live controller applies the same entries with the same results, and catches up"}
-}
+func (*replicated) name() string { return "replicated" }
 
 // follow checks that controllers replicate the same log. It compares each entry that one applies with what the first to
 // apply it saw, and each snapshot that one restores with x.sum, a running checksum of the database. Entries that

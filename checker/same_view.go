@@ -18,11 +18,7 @@ type sameView struct {
 // maxDisagreement is how long they may differ. A round asks one peer by chance, so no time is certain to be enough.
 const maxDisagreement = 20 * gossip.RoundEvery
 
-func (*sameView) about() verdict.Property {
-	return verdict.Property{Name: "same-view", Mode: verdict.Quiet,
-		Why: "with gossip, once nothing comes from outside, all controllers show the same terminators within " +
-			formatSpan(maxDisagreement)}
-}
+func (*sameView) name() string { return "same-view" }
 
 func (x *sameView) follow(c *Checker, e *event) {
 	switch e.kind {

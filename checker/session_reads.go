@@ -5,10 +5,7 @@ import "gyre/checker/verdict"
 // sessionReads compares the answers that each router gets with one another. Package linear does the work.
 type sessionReads struct{}
 
-func (sessionReads) about() verdict.Property {
-	return verdict.Property{Name: "session-reads", Mode: verdict.Always,
-		Why: "no controller answers a router from a state older than what that router has written or read"}
-}
+func (sessionReads) name() string { return "session-reads" }
 
 func (sessionReads) verdict(c *Checker, e *endState) verdict.Verdict {
 	if c.view.Gossip != nil {

@@ -19,10 +19,7 @@ type staysConverged struct {
 	undo      verdict.Undo
 }
 
-func (*staysConverged) about() verdict.Property {
-	return verdict.Property{Name: "stays-converged", Mode: verdict.Quiet,
-		Why: "a terminator that is right does not go wrong without a cause from outside"}
-}
+func (*staysConverged) name() string { return "stays-converged" }
 
 // follow watches for the first terminator of a connected router that leaves the desired state by itself, and records it
 // in x. A change is spontaneous if the terminator's own create set it off, or if the last outside event (a fault or a

@@ -18,11 +18,7 @@ type storeRests struct {
 // restsWithin is the time for controllers to agree, and then the longest life of a tombstone.
 const restsWithin = maxDisagreement + 2*gossip.ReapEvery
 
-func (*storeRests) about() verdict.Property {
-	return verdict.Property{Name: "store-rests", Mode: verdict.AtRest,
-		Why: "with gossip, " + formatSpan(restsWithin) +
-			" after the last change no controller takes entries or has tombstones"}
-}
+func (*storeRests) name() string { return "store-rests" }
 
 // follow records a violation when a store accepts entries more than restsWithin after the last outside event or
 // change in a router's registry.

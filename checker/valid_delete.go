@@ -14,10 +14,7 @@ type validDelete struct {
 	violation violation
 }
 
-func (*validDelete) about() verdict.Property {
-	return verdict.Property{Name: "valid-delete", Mode: verdict.Always,
-		Why: "no validation deletes a row that is hosted and wanted when the delete is applied"}
-}
+func (*validDelete) name() string { return "valid-delete" }
 
 // follow checks each delete that results from a controller's validation of a router's terminators. It records a
 // violation if the router hosts the terminator and the policies want it.
