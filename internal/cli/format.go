@@ -5,7 +5,16 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 )
+
+// Truncate cuts text to at most n characters. If it has to cut, the last of them are mark.
+func Truncate(text string, n int, mark string) string {
+	if utf8.RuneCountInString(text) <= n {
+		return text
+	}
+	return string([]rune(text)[:max(n-utf8.RuneCountInString(mark), 0)]) + mark
+}
 
 // Plural renders a number of things: 1 file, 2 files.
 func Plural(n int, what string) string {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/cli"
 	"gyre/internal/report/recording"
 	"gyre/internal/trace"
 	"gyre/sim"
@@ -42,7 +43,7 @@ func (s *Screen) String() string {
 	lines = append(lines, s.renderState()...)
 	lines = append(lines, foot...)
 	for i := range lines {
-		lines[i] = truncate(lines[i], s.Width)
+		lines[i] = cli.Truncate(lines[i], s.Width, "")
 	}
 	const headerLines, reverseVideo, reset = 2, "\x1b[7m", "\x1b[0m"
 	selected := &lines[headerLines+s.cursor-first]
@@ -158,12 +159,4 @@ func (s *Screen) stateAt(at sim.Time, host string) (faults, beliefs []string) {
 		}
 	}
 	return faults, beliefs
-}
-
-// truncate shortens a line to a width.
-func truncate(line string, width int) string {
-	if runes := []rune(line); len(runes) > width {
-		return string(runes[:max(width, 0)])
-	}
-	return line
 }

@@ -53,7 +53,7 @@ func formatTable(rows []source.Row, indent, width int) (lines []string) {
 		for i, cell := range cells(r) {
 			line += fmt.Sprintf("%-*s", widths[i], cell)
 		}
-		code, note := truncate(r.Code, max(codeWidth, minCode)), "("+r.Note+")"
+		code, note := cli.Truncate(r.Code, max(codeWidth, minCode), "..."), "("+r.Note+")"
 		withNote := strings.TrimLeft(code+"  "+note, " ")
 		switch {
 		case r.Note == "":
@@ -69,14 +69,6 @@ func formatTable(rows []source.Row, indent, width int) (lines []string) {
 		}
 	}
 	return lines
-}
-
-// truncate cuts text to at most n characters, and marks the cut with three dots.
-func truncate(text string, n int) string {
-	if runes := []rune(text); len(runes) > n {
-		return string(runes[:n-3]) + "..."
-	}
-	return text
 }
 
 // printLines prints formatted text. It wraps lines only on a terminal, so that scripts find them whole.

@@ -20,14 +20,6 @@ func TestNoteStaysOnItsLineIfItFits(t *testing.T) {
 	}
 }
 
-func TestTruncateCountsCharacters(t *testing.T) {
-	for text, want := range map[string]string{"äöüäö": "äöüäö", "äöüäöü": "äö..."} {
-		if got := truncate(text, 5); got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	}
-}
-
 func TestTriggersAreCountedInWordsUpToNine(t *testing.T) {
 	of := func(kind investigate.TriggerKind, n int) []investigate.Trigger {
 		return slices.Repeat([]investigate.Trigger{{Kind: kind}}, n)

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"gyre/internal/cli"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -64,7 +65,7 @@ func Parse(text string) (*Certificate, error) {
 	}
 	r := lineReader{rest: text, seen: map[string]bool{}}
 	if first := r.line(); first != magic {
-		return nil, fmt.Errorf("line 1: %q is not a Gyre certificate (want %q)", clip(first), magic)
+		return nil, fmt.Errorf("line 1: %q is not a Gyre certificate (want %q)", excerpt(first), magic)
 	}
 	c := &Certificate{}
 	for r.err == nil {
@@ -138,7 +139,7 @@ func (c *Certificate) parseField(r *lineReader, word, value string) {
 			c.Actions = append(c.Actions, r.line())
 		}
 	default:
-		r.fail("unknown word %q", clip(word))
+		r.fail("unknown word %q", excerpt(word))
 	}
 }
 
@@ -169,12 +170,13 @@ func (r *lineReader) number(s string, base int) uint64 {
 		n, err = strconv.ParseUint(s, base, 64)
 	}
 	if err != nil {
-		r.fail("bad number %q", clip(s))
+		r.fail("bad number %q", excerpt(s))
 	}
 	return n
 }
 
-func clip(s string) string { return s[:min(len(s), 40)] }
+// excerpt returns as much of a damaged line as an error quotes.
+func excerpt(s string) string { return cli.Truncate(s, 40, "") }
 
 // parsePlan returns the certificate's scenario and the options to replay it with.
 func (c *Certificate) parsePlan() (*plan.Plan, play.Options, error) {
@@ -184,7 +186,7 @@ func (c *Certificate) parsePlan() (*plan.Plan, play.Options, error) {
 	}
 	a, ok := model.LookupAlgorithm(c.Algorithm)
 	if !ok {
-		return nil, play.Options{}, fmt.Errorf("the certificate is about the unknown algorithm %q", clip(c.Algorithm))
+		return nil, play.Options{}, fmt.Errorf("the certificate is about the unknown algorithm %q", excerpt(c.Algorithm))
 	}
 	return plan, play.Options{Algorithm: a, Seed: &c.Seed, Set: c.Set, NoChecks: true, NoDigest: true}, nil
 }

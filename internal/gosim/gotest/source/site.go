@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/overlay"
 )
 
@@ -196,8 +197,7 @@ func (s *sourceText) callAt(line int) string {
 // Abbreviate puts code on one line and keeps its beginning.
 func Abbreviate(code string) string {
 	const maxRunes = 160
-	runes := []rune(strings.Join(strings.Fields(code), " "))
-	return string(runes[:min(len(runes), maxRunes)])
+	return cli.Truncate(strings.Join(strings.Fields(code), " "), maxRunes, "")
 }
 
 // symbolDecoration matches what a symbol has beyond package.Type.Method: the import path, type arguments, the

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/cli"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/program/flow"
 	"gyre/sim"
@@ -146,8 +147,8 @@ func describe(bad, good *act, ours, theirs *index) *Difference {
 	case s.Text == good.fullText():
 		s.Note = "instead of " + bad.response()
 	default:
-		s.Text = abbreviate(s.Text, shortText)
-		s.Note = "-> " + abbreviate(good.response(), longText) + " instead of " + bad.response()
+		s.Text = cli.Truncate(s.Text, shortText, "...")
+		s.Note = "-> " + cli.Truncate(good.response(), longText, "...") + " instead of " + bad.response()
 	}
 	if bad != nil {
 		d.marks = []key{ours.keyOf[bad]}

@@ -162,14 +162,6 @@ func addSources(steps []explain.Step) {
 	}
 }
 
-// abbreviate cuts a text to at most n characters.
-func abbreviate(text string, n int) string {
-	if runes := []rune(text); len(runes) > n {
-		return string(runes[:n-len("...")]) + "..."
-	}
-	return text
-}
-
 // displayPath returns a path relative to the working directory, if it is below that.
 func displayPath(file string) string {
 	dir, _ := os.Getwd() // Without one, Rel fails.

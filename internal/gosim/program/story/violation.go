@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/cli"
 	"gyre/internal/explain"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/flow"
@@ -91,7 +92,7 @@ func (t *teller) pickOperation(call *act) {
 		if a.isOperation() {
 			end = a.At
 			if result, ok := strings.CutPrefix(a.text, "return"); ok && a.kind == explain.Violation {
-				result = abbreviate(cmp.Or(strings.TrimSpace(result), `""`), shortText)
+				result = cli.Truncate(cmp.Or(strings.TrimSpace(result), `""`), shortText, "...")
 				a.text = strings.TrimPrefix(call.text, "call ") + " returns " + result
 			}
 			break
