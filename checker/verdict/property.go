@@ -62,19 +62,19 @@ func declared() []Property {
 		{Name: "session-reads", Mode: Always, Fails: "gives routers old answers", Mark: Other,
 			Why: "no controller answers a router from a state older than what that router has written or read"},
 		{Name: "reachable", Mode: Always, Fails: "leaves clients without service", Mark: Unreachable,
-			Why: "while a router is up that should host a service, a call of any client reaches the program that hosts it:" +
-				" always within the time that reachable-within names; without that, within a minute once no fault stands " +
+			Why: "while a router is up that should host a service, a call of any client reaches the program that hosts it: " +
+				"always within the time that reachable-within names; without that, within a minute once no fault stands " +
 				"in the way"},
 		{Name: "same-view", Mode: Quiet, Fails: "shows other terminators at each controller", Mark: Behind,
 			Why: "with gossip, once nothing comes from outside, all controllers show the same terminators within 10m0s"},
 		{Name: "no-forbidden", Mode: AtRest, Fails: "offers a terminator that policies forbid", Mark: Other,
-			Why: "with gossip, no controller keeps showing a terminator that policies forbade when it appeared, and still " +
-				"do"},
+			Why: "with gossip, no controller keeps showing a terminator that policies forbade when it appeared, " +
+				"and still do"},
 		{Name: "store-rests", Mode: AtRest, Fails: "keeps its tombstones", Mark: Other,
 			Why: "with gossip, 20m0s after the last change no controller takes entries or has tombstones"},
 		{Name: "keeps-cost", Mode: AtRest, Fails: "forgets an operator's precedence", Mark: Other,
-			Why: "with gossip, a precedence that an operator gave a terminator stays at every controller while its id is " +
-				"hosted"},
+			Why: "with gossip, a precedence that an operator gave a terminator stays at every controller " +
+				"while its id is hosted"},
 	}
 }
 
