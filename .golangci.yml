@@ -1,4 +1,4 @@
-# golangci-lint v2. What tidy_test.go enforces (imports, clocks, goroutines, map order, globals, lengths) is not
+# golangci-lint v2. What the house rules enforce (imports, clocks, goroutines, map order, globals, lengths) is not
 # repeated here: the test is the law, this is what it does not see.
 version: "2"
 

@@ -14,5 +14,5 @@ race: ## the parts that use goroutines
 update: ## rewrite golden files and expectations, then look at git diff
 	go test ./scenarios ./internal/ziti/report/clustertrace ./cmd/gyre -update
 
-lint: ## what tidy_test.go does not see
+lint: ## what the house rules do not see
 	golangci-lint run

@@ -1,4 +1,4 @@
-package gyre_test
+package houserules
 
 import (
 	"io/fs"
@@ -92,7 +92,7 @@ func TestTidy(t *testing.T) {
 	excused := h.listExceptions()
 	t.Logf("%d exceptions to the rules:\n%s", len(excused), strings.Join(excused, "\n"))
 	if len(excused) != exceptions {
-		t.Errorf("%d exceptions (//tidy:ok), the golden number is %d: look at what changed (go test -run TestTidy -v .), "+
+		t.Errorf("%d exceptions (//tidy:ok), the golden number is %d: look at what changed (run this test with -v), "+
 			"then set it in tidy_test.go", len(excused), exceptions)
 	}
 }

@@ -1,4 +1,4 @@
-package gyre_test
+package houserules
 
 import (
 	"go/parser"
@@ -53,7 +53,7 @@ func importsByPackage(t *testing.T, keep func(name string) bool) map[string][]st
 	imports := map[string][]string{}
 	for _, name := range textFiles(t) {
 		dir := path.Dir(filepath.ToSlash(name))
-		if path.Ext(name) != ".go" || dir == "." || !keep(name) {
+		if path.Ext(name) != ".go" || !keep(name) {
 			continue
 		}
 		f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ImportsOnly)

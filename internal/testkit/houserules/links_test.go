@@ -1,4 +1,4 @@
-package gyre_test
+package houserules
 
 import (
 	"os"
@@ -26,7 +26,7 @@ func TestLinks(t *testing.T) {
 		for p := name; p != "."; p = path.Dir(p) {
 			have[p] = true
 		}
-		if name == "links_test.go" { // it has broken links on purpose
+		if path.Base(name) == "links_test.go" { // it has broken links on purpose
 			continue
 		}
 		switch path.Ext(name) {

@@ -1,4 +1,4 @@
-package gyre_test
+package houserules
 
 import (
 	"bytes"
