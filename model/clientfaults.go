@@ -42,6 +42,7 @@ const (
 	CountsChannels
 	KeepsFirstLogin
 	LegacyLoginHangs
+	KeepsResetConnection
 )
 
 // ClientVersions are versions of a client: from the first up to the one that fixes the fault, or "" if none does.
@@ -130,5 +131,7 @@ func baseClientCatalogue() []ClientFaultInfo {
 		{Fault: NeverReturns, ID: "never-returns", What: "does not bind again after its channel was lost"},
 		{Fault: KeepsFirstLogin, ID: "keeps-first-login",
 			What: "shows routers the login of its start, which ends, and not the renewed one"},
+		{Fault: KeepsResetConnection, ID: "keeps-reset-connection",
+			What: "cannot renew its login or log in again once the network has reset its connection to the controller"},
 	}
 }

@@ -1033,6 +1033,14 @@ func All() []Fact {
 				"no OIDC",
 		},
 		{
+			ID: "keeps-reset-connection", In: "ziti-sdk-c", Issue: "ziti-sdk-c#990", Evidence: "commit", Open: false,
+			Ranges:     []Range{{"1.1.0", "1.14.3"}},
+			Fixed:      []string{"1.15.0"},
+			Introduced: "2024-06-04",
+			Source: "from 53c54feb (1.1.0) to 7cd27870 (1.15.0), in " +
+				"library/oidc.c:refresh_cb; where controllers have OIDC",
+		},
+		{
 			ID: "drops-unlisted", In: "ziti-sdk-c", Issue: "ziti-sdk-c#861", Evidence: "commit", Open: false,
 			Ranges: []Range{{"", "1.6.2"}},
 			Fixed:  []string{"1.6.3"},

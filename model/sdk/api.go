@@ -37,7 +37,8 @@ type api struct {
 	req            uint64
 	failures       uint32
 	retryAt        sim.Time
-	hung           bool     // LoginHangs
+	hung           bool     // LoginHangs, KeepsResetConnection
+	loginReset     bool     // KeepsResetConnection: the connection that logins use is dead
 	requestTimerAt sim.Time // when timerRequest fires
 }
 
@@ -100,6 +101,9 @@ func (h *Host) maybeStartRequest() {
 		return
 	}
 	kind, l, dueAt := h.nextRequest()
+	if state.loginReset && kind != model.AskSession && dueAt <= h.now {
+		state.hung, dueAt = true, sim.Never
+	}
 	if dueAt > h.now {
 		// The same timer closes the channels to routers when the login expires, so it may have to fire earlier.
 		if expiresAt := h.loginEnd(); expiresAt > h.now {
@@ -183,6 +187,11 @@ func (h *Host) handleControllerInput(in *sim.Input[model.Msg]) {
 	case sim.Down:
 		if state.conn == in.Conn {
 			state.conn = 0
+			// library/oidc.c before 7cd27870, refresh_cb: a failed renewal is repeated every five seconds on the same
+			// HTTP client, which does not recover from a reset, and nothing starts a new login. Legacy logins do not use it.
+			if in.Network && h.config.Issuer == 0 && h.hasBug(model.KeepsResetConnection) {
+				state.loginReset = true
+			}
 			if state.inflight {
 				h.failRequest()
 			}
@@ -373,6 +382,9 @@ func (a *api) canon(c *sim.Canon, now sim.Time) {
 	c.Flag("connected", a.conn != 0)
 	c.Flag("asking", a.inflight)
 	c.Flag("hung", a.hung)
+	if a.loginReset { // A flag that is always written would change the hash of every stored run.
+		c.Flag("reset", true)
+	}
 	c.Int("what", int64(a.requestKind))
 	const maxCounted = 20 // The backoff has stopped growing by then.
 	c.Int("failures", int64(min(a.failures, maxCounted)))
