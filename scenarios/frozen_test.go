@@ -108,7 +108,8 @@ func describeFrozenChanges(t *testing.T, golden, got []string) string {
 			fmt.Fprintf(&b, "line %d is %s, was %s\n", i+1, got[i], golden[i])
 			continue
 		case !slices.Equal(was[4:], is[4:]):
-			fmt.Fprintf(&b, "%s in %s: the verdicts are %v, were %v\n", is[0], is[1], is[4:], was[4:])
+			fmt.Fprintf(&b, "%s in %s: the verdicts now have %v in place of %v\n", is[0], is[1],
+				without(is[4:], was[4:]), without(was[4:], is[4:]))
 		case was[3] != is[3]:
 			fmt.Fprintf(&b, "%s in %s: %s events, was %s, with the same verdicts\n", is[0], is[1], is[3], was[3])
 		default:
@@ -129,6 +130,11 @@ func describeFrozenChanges(t *testing.T, golden, got []string) string {
 		}
 	}
 	return b.String()
+}
+
+// without returns the words of a list that are not among the others.
+func without(list, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(list), func(word string) bool { return slices.Contains(others, word) })
 }
 
 // frozenDecisions yields the decisions of the named runs of the first scenarios, or of all their runs if only is nil.
