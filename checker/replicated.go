@@ -56,7 +56,7 @@ var divergenceText = [...]string{ //tidy:ok constant table
 	differentEntry:  "applied another entry under an index than the controller before it",
 	skippedEntry:    "left out an entry of the log",
 	reappliedEntry:  "applied an entry again",
-	badSnapshot:     "restored a snapshot that is not what the log says",
+	badSnapshot:     "restored a snapshot whose terminators or policies are not those of the log",
 }
 
 func (*replicated) name() string { return "replicated" }

@@ -133,18 +133,29 @@ func (c *Change) Better(other *Change) *Change {
 	return c
 }
 
-// FirstChange repeats recorded runs until one clearly responds to an input in another way than it did. If there is no
-// such run, it returns the best difference that it has seen, or nil.
+// FirstChange repeats recorded runs and returns the most telling of their first differences, or nil. The direct effect
+// of an edit is the same in many runs, and its side effects are not. So it stops when a few runs clearly differ at the
+// same site, and otherwise takes the site at which most do.
 func (m Meter) FirstChange(recorded *decision.Archive, runs []RecordedRun) (best *Change) {
-	work := 0
+	const enough = 3
+	work, most, bySite := 0, 0, map[string][]*Change{}
 	for _, r := range runs {
-		if !recorded.Has(r.Key) || work > maxSearchedSteps || best.IsClear() {
+		if !recorded.Has(r.Key) || work > maxSearchedSteps || most >= enough {
 			continue
 		}
 		steps, err := m.Decisions(r)
 		work += len(steps)
-		if d := recorded.Compare(r.Key, steps); err == nil && d != nil {
-			best = best.Better(&Change{d, r.Name})
+		d := recorded.Compare(r.Key, steps)
+		if err != nil || d == nil {
+			continue
+		}
+		change := &Change{d, r.Name}
+		best = best.Better(change)
+		if site := change.Site(); change.IsClear() {
+			bySite[site] = append(bySite[site], change)
+			if len(bySite[site]) > most {
+				best, most = bySite[site][0], len(bySite[site])
+			}
 		}
 	}
 	return best

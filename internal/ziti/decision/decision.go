@@ -13,6 +13,7 @@ import (
 	"gyre/internal/display"
 	"gyre/model"
 	"gyre/model/controller"
+	"gyre/model/raftlog"
 	"gyre/model/router"
 	"gyre/sim"
 )
@@ -240,8 +241,11 @@ func (l *Log) describeEffect(node sim.NodeID, e *sim.Effect[model.Msg]) string {
 	case sim.Exit:
 		return "exits"
 	case sim.Save, sim.Erase:
-		if l.roleOf(node) != aController { // A controller saves only its raft log.
+		if l.roleOf(node) != aController {
 			return "writes to its disk"
+		}
+		if isRaft := e.File < raftlog.FileEnd; !isRaft && e.Msg.Term != 0 {
+			return "writes a terminator to its disk"
 		}
 	case sim.Arm:
 		if name := l.timerName(node, e.Timer); name != "" {
@@ -268,6 +272,8 @@ func roughly(d sim.Duration) sim.Duration {
 	return (d + unit/2) / unit * unit
 }
 
+const aTask = "a task"
+
 // describeMessage names a message as traces do, with its result or the change that it carries.
 func describeMessage(m *model.Msg) string {
 	var details []string
@@ -291,7 +297,7 @@ func describeMessage(m *model.Msg) string {
 		}
 	}
 	if m.Kind == model.Task { // Its code is private to the package that has queued it.
-		return "a task"
+		return aTask
 	}
 	if m.Code != model.None {
 		details = append(details, m.Code.String())

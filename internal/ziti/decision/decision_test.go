@@ -119,3 +119,21 @@ func TestDamagedArchiveIsAnError(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAParticularDifferenceIsClear(t *testing.T) {
+	a := &Archive{}
+	a.Put("run", run("a:x", "b:queues a task", "b:queues a task"))
+	for _, c := range []struct {
+		steps []Step
+		want  bool
+	}{
+		{run("a:y"), true},
+		{run("c:x"), false},
+		{run("a:x", "b:takes a task"), false},
+		{append(run("a:x", "b:queues a task"), run("a:x")...), false}, // The response is the recorded one.
+	} {
+		if d := a.Compare("run", c.steps); d.IsClear() != c.want {
+			t.Errorf("IsClear() = %v for\n%s", !c.want, strings.Join(d.Lines("run"), "\n"))
+		}
+	}
+}

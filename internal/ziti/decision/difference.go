@@ -39,7 +39,11 @@ func firstDifference(run []Step, r recording) *Difference {
 		case r[i] != nil && !now.isLike(r[i]):
 			return &Difference{Now: now, Recorded: r[i]}
 		case r[i] == nil && now.isNovel:
-			return &Difference{Now: now, Recorded: r[:i].lastWithInputOf(&now.Decision)}
+			earlier := r[:i].lastWithInputOf(&now.Decision)
+			if earlier != nil && earlier.isLike(&now.Decision) { // The recording has repeated some other decision here.
+				earlier = nil
+			}
+			return &Difference{Now: now, Recorded: earlier}
 		}
 	}
 	for _, next := range r[len(run):] {
@@ -66,9 +70,13 @@ func (d *Difference) IsDirect() bool {
 	return d.Now != nil && d.Recorded != nil && d.Now.hasInputOf(d.Recorded)
 }
 
-// IsClear reports whether the difference is direct, and its input a particular one. Two steps in which raft wakes a
-// controller may have nothing to do with each other.
-func (d *Difference) IsClear() bool { return d.IsDirect() && !d.Now.isVague }
+// IsClear reports whether the difference is direct, and both its input and one of its actions are particular ones. Two
+// steps in which raft wakes a controller may have nothing to do with each other.
+func (d *Difference) IsClear() bool {
+	now, recorded := d.sides()
+	isParticular := func(a Action) bool { return !strings.HasSuffix(a.Text, aTask) }
+	return d.IsDirect() && !d.Now.isVague && slices.ContainsFunc(slices.Concat(now, recorded), isParticular)
+}
 
 // sides returns the actions that only the run has, and those that only the recording has. If nothing but their order
 // differs, it returns all.
@@ -113,15 +121,16 @@ func (d *Difference) Lines(name string) []string {
 	say := func(format string, args ...any) {
 		lines = append(lines, cli.Wrap(fmt.Sprintf(format, args...), Width)...)
 	}
+	const firstDiffers = "What has changed: the recorded run of %s first differs at %v, when %s %s."
 	switch {
 	case d.Now == nil:
-		say("The run of %s ends where, in its recording, %s %s.", name, d.Recorded.Role, d.Recorded.Input)
+		say("What has changed: the run of %s ends where, in its recording, %s %s.", name, d.Recorded.Role, d.Recorded.Input)
 		return append(lines, actionLines("it", recorded, true)...)
 	case d.IsDirect():
-		say("The run of %s first differs from its recording at %v, when %s %s.", name, d.at(), d.Now.Node, d.Now.Input)
+		say(firstDiffers, name, d.at(), d.Now.Node, d.Now.Input)
 		return slices.Concat(lines, actionLines("now it", now, false), actionLines("it no longer", recorded, true))
 	}
-	say("The run of %s first differs from its recording at %v, when %s %s.", name, d.at(), d.Now.Node, d.Now.Input)
+	say(firstDiffers, name, d.at(), d.Now.Node, d.Now.Input)
 	lines = append(lines, actionLines("it", now, false)...)
 	if d.Recorded == nil {
 		say("The recording has no such step.")

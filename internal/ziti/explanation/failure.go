@@ -40,6 +40,8 @@ type Failure struct {
 	Notes      []string // sentences
 	Difference []string // as in corpusfile.Entry
 	Site       string
+
+	outcome *play.Outcome // of the scenario, once it has run
 }
 
 // OfEntry returns the failure in a saved file.
@@ -115,7 +117,24 @@ func (c Cause) Title() string {
 			algorithms = append(algorithms, f.Algorithm)
 		}
 	}
-	return fmt.Sprintf("%s (%s in %s)", Symptom(c[0].Sign), c[0].Sign, cli.Few(algorithms))
+	return fmt.Sprintf("%s (%s in %s)", c[0].symptom(), c[0].Sign, cli.Few(algorithms))
+}
+
+// symptom says what a user would notice. That a cluster does not converge says little, so for that it runs the scenario
+// and looks for a violation that says more.
+func (f *Failure) symptom() string {
+	sign := f.Sign
+	if sign != "converges" {
+		return Symptom(sign)
+	}
+	if o, err := f.run(); err == nil {
+		for _, property := range o.Violated() {
+			if rankOf(property) < rankOf(sign) {
+				sign = property
+			}
+		}
+	}
+	return Symptom(sign)
 }
 
 // State returns the state of the cause, which is new if any of its failures is.
@@ -199,14 +218,23 @@ func (c Cause) others() string {
 // describedEvents limits the run that describes a failure. A storm has shown itself long before.
 const describedEvents = 3_000_000
 
+// run returns the outcome of the scenario, which it runs only once.
+func (f *Failure) run() (*play.Outcome, error) {
+	if f.outcome != nil {
+		return f.outcome, nil
+	}
+	a, err := plan.Algorithm(f.Algorithm)
+	if err != nil {
+		return nil, err
+	}
+	options := play.Options{Algorithm: a, Events: describedEvents, NoDigest: true, Lean: true, Hush: true}
+	f.outcome, err = play.Run(f.Plan, options)
+	return f.outcome, err
+}
+
 // describe runs the scenario, and returns what has gone wrong and the events that have led to it. These may be nil.
 func (f *Failure) describe() (text string, events *explain.Explanation) {
-	a, err := plan.Algorithm(f.Algorithm)
-	options := play.Options{Algorithm: a, Events: describedEvents, NoDigest: true, Lean: true, Hush: true}
-	var o *play.Outcome
-	if err == nil {
-		o, err = play.Run(f.Plan, options)
-	}
+	o, err := f.run()
 	if err != nil {
 		return cmp.Or(f.Text, err.Error()), nil
 	}

@@ -67,3 +67,14 @@ func TestFailureIsDescribedInPlainWords(t *testing.T) {
 		}
 	}
 }
+
+func TestFailureToConvergeIsNamedByWhatIsWrong(t *testing.T) {
+	e, err := corpus.Read("../../../corpus/ziti-1.1.0-converges-late-policy.trace")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = "A service stays without one of its terminators (converges in ziti-1.1.0)"
+	if got := (Cause{OfEntry(e, "file", finding.New)}).Title(); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
