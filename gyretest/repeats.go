@@ -2,7 +2,6 @@ package gyretest
 
 import (
 	"gyre/model"
-	"gyre/model/hosting"
 	"gyre/sim"
 )
 
@@ -29,7 +28,7 @@ var excesses = [numExcesses]struct {
 	confirmedDeletes: {"no-storm", "repeats-confirmed-deletes", "%d deletes of one terminator were confirmed", 20},
 	promptCreates:    {"no-storm", "repeats-creates-at-once", "one create was repeated %d times without a pause", 20},
 	promptDeletes:    {"no-storm", "repeats-deletes-at-once", "one delete was repeated %d times without a pause", 20},
-	recreations:      {"no-spin", "recreates-terminators", "one terminator was deleted %d times", 5},
+	recreations:      {"no-spin", "recreates-terminators", "one terminator was deleted %d times for no reason", 5},
 }
 
 // pause is the least time after a request or its answer from which a repetition is not prompt.
@@ -40,8 +39,21 @@ type repeatCounter struct {
 	most [numExcesses]int // over all terminators
 
 	requests map[request]*history
-	places   map[model.TermID]place
+	places   map[model.TermID]creation
 	deletes  map[place]int
+	changes  map[hosted]int // how often the router has learned of a change of the service
+}
+
+type hosted struct {
+	router  sim.NodeID
+	service model.ServiceID
+}
+
+// A creation is the latest create request for a terminator.
+type creation struct {
+	place
+	changes   int // of its service, until then
+	isDeleted bool
 }
 
 type request struct {
@@ -50,8 +62,8 @@ type request struct {
 }
 
 type place struct {
-	router sim.NodeID
-	hosting.Key
+	hosted
+	index uint16
 }
 
 type history struct {
@@ -62,7 +74,8 @@ type history struct {
 
 func newRepeatCounter() *repeatCounter {
 	return &repeatCounter{
-		requests: map[request]*history{}, places: map[model.TermID]place{}, deletes: map[place]int{},
+		requests: map[request]*history{}, places: map[model.TermID]creation{}, deletes: map[place]int{},
+		changes: map[hosted]int{},
 	}
 }
 
@@ -95,6 +108,9 @@ func (c *repeatCounter) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 // Effect implements sim.Observer.
 func (c *repeatCounter) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
+	if e.Kind == sim.Note && m.Kind == model.NoteDesired {
+		c.changes[hosted{s.Node, m.Service}]++
+	}
 	if e.Kind != sim.Send || m.Kind != model.CreateRequest && m.Kind != model.RemoveRequest {
 		return
 	}
@@ -106,6 +122,11 @@ func (c *repeatCounter) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		if id.SDK() { // Another registry has these.
 			continue
 		}
+		if isDelete {
+			c.noteDelete(id)
+		} else {
+			c.noteCreate(id, place{hosted{s.Node, m.Service}, m.N})
+		}
 		h := c.requests[request{id, isDelete}]
 		switch {
 		case h == nil:
@@ -115,19 +136,30 @@ func (c *repeatCounter) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 			c.count(kind, &h.prompt)
 		}
 		h.last, h.wasBusy = s.At, false
-		c.notePlace(s.Node, id, m)
 	}
 }
 
-// notePlace counts the first delete after each create of a place, whose terminators may have different ids.
-func (c *repeatCounter) notePlace(router sim.NodeID, id model.TermID, m *model.Msg) {
-	if m.Kind == model.CreateRequest {
-		c.places[id] = place{router, hosting.Key{Service: m.Service, Index: m.N}}
-	} else if p, ok := c.places[id]; ok {
-		delete(c.places, id)
-		c.deletes[p]++
-		c.most[recreations] = max(c.most[recreations], c.deletes[p])
+// noteCreate starts the counts of an id again if its service has changed, since a registry may use the same id each
+// time that it hosts a service.
+func (c *repeatCounter) noteCreate(id model.TermID, p place) {
+	if last, ok := c.places[id]; ok && last.changes != c.changes[p.hosted] {
+		delete(c.requests, request{id, false})
+		delete(c.requests, request{id, true})
 	}
+	c.places[id] = creation{place: p, changes: c.changes[p.hosted]}
+}
+
+// noteDelete counts the first delete after each create of a place, whose terminators may have different ids. A delete
+// that follows a change of the service is a reaction to that, and does not count.
+func (c *repeatCounter) noteDelete(id model.TermID) {
+	last, ok := c.places[id]
+	if !ok || last.isDeleted || last.changes != c.changes[last.hosted] {
+		return
+	}
+	last.isDeleted = true
+	c.places[id] = last
+	c.deletes[last.place]++
+	c.most[recreations] = max(c.most[recreations], c.deletes[last.place])
 }
 
 func (c *repeatCounter) count(kind excess, n *int) {

@@ -14,7 +14,8 @@ import (
 
 // newSubject returns the subject of a test that runs one short scenario, with the given name and settle time.
 func newSubject(t *testing.T, o *intest.Options, name, settle string) *hostingSubject {
-	search, err := newHostingSearch(Hosting{}, releases.New)
+	maker := func(r model.Release, env hosting.Env) hosting.Registry { return busy{releases.New(r, env), env} }
+	search, err := newHostingSearch(Hosting{}, maker)
 	p, parseErr := plan.Parse(name, "# One.\n\ncluster controllers=1 routers=1\nservice web on rtr1\n\nsettle "+settle)
 	if err != nil || parseErr != nil {
 		t.Fatal(err, parseErr)
@@ -66,3 +67,20 @@ func TestScenarioThatIsTooShortForAVerdictGetsMoreTime(t *testing.T) {
 type idle struct{ hosting.Registry }
 
 func (idle) Host(hosting.Key) {}
+
+// busy is a correct registry whose runs differ from those of the release: it starts a task that does nothing.
+type busy struct {
+	hosting.Registry
+	env hosting.Env
+}
+
+func (e busy) Boot(ids map[hosting.Key]model.TermID) {
+	e.Registry.Boot(ids)
+	e.env.Go(model.Msg{Kind: model.Task, Code: model.NotFound})
+}
+
+func (e busy) Task(task model.Msg) {
+	if task.Code != model.NotFound {
+		e.Registry.Task(task)
+	}
+}

@@ -46,7 +46,8 @@ func TestFuzzNamesDocumentedBugInEveryReport(t *testing.T) {
 	fuzz := []string{"fuzz", "--scenario", "../../docs/suspects/S03-deleted-for-ever.txt", "-a", "ziti-2.1.0",
 		"--seeds", "1..3", "--corpus", found}
 	const title = "ziti-2.1.0 S03: a terminator that an operator has deleted stays away"
-	expectOutput(t, append(append(fuzz, reports...), "--html", page), exitOK, "known "+title)
+	expectOutput(t, append(append(fuzz, reports...), "--html", page), exitOK,
+		"known S03 of ziti-2.1.0: a terminator that an operator has deleted stays away")
 	for _, path := range []string{files.junit, files.sarif, files.summary, page} {
 		expectFileHas(t, path, "known", title)
 	}
@@ -69,10 +70,10 @@ func TestFuzzRegressionIsNewUntilAccepted(t *testing.T) {
 	found := t.TempDir()
 	fuzz := []string{"fuzz", "--scenario", "early-remove", "--bug", "B24", "--seeds", "1..4", "--no-shrink",
 		"--known", corpusDir, "--corpus", found}
-	expectOutput(t, fuzz, exitViolated, "Findings: 1 new", "new ziti-2.1.0+B24 B24: it assumes that")
+	expectOutput(t, fuzz, exitViolated, "Findings: 1 new", "It is the catalogued bug B24: it assumes that")
 	expectOutput(t, []string{"replay", "--known", corpusDir, found}, exitViolated, "1 file: 1 new")
 	expectOutput(t, append(fuzz, "--accept", " "), exitBadUsage, "--accept: the reason is empty")
-	expectOutput(t, append(fuzz, "--accept", "see ticket 7"), exitOK, "accepted: see ticket 7")
+	expectOutput(t, append(fuzz, "--accept", "see ticket 7", "-v"), exitOK, "accepted: see ticket 7")
 	saved, err := corpus.Find([]string{found})
 	if err != nil || len(saved) != 1 {
 		t.Fatal(saved, err)

@@ -47,7 +47,7 @@ func TestFuzzBadInput(t *testing.T) {
 		{"--strategy unifrom", `unknown --strategy "unifrom" (did you mean uniform? have: portfolio, uniform, coverage, priority, stories, sweep)`},
 		{"--algorithm zitti", `unknown algorithm "zitti"`},
 		{"--holds zitti-1.1.8", `--holds: unknown algorithm "zitti-1.1.8" (did you mean ziti-1.1.8?`},
-		{"--holds ziti-1.1.8", "--holds ziti-1.1.8: the algorithm cannot be compared with itself (choose others with --algorithm)"},
+		{"-a all --holds ziti-1.1.8", "--holds ziti-1.1.8: the algorithm cannot be compared with itself (choose others with --algorithm)"},
 		{"--scenario nothing", `unknown scenario "nothing"`},
 		{"--leave-out craash", `--leave-out: unknown directive "craash" (did you mean crash?`},
 		{"--fault-free --scenario leader-crash", "--fault-free applies only to generated scenarios: omit --scenario"},
@@ -80,7 +80,7 @@ func spinScenario(t *testing.T) string {
 // --json.
 func TestFuzzFindsTheSpinAndThenKnowsIt(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "corpus")
-	args := []string{"fuzz", "--scenario", spinScenario(t), "-a", "ziti-1.0.0", "--seeds", "1..3", "--corpus", dir, "--no-shrink"}
+	args := []string{"fuzz", "--scenario", spinScenario(t), "-a", "ziti-1.0.0", "--seeds", "1..3", "--corpus", dir, "--no-shrink", "-v"}
 	stdout, stderr, code := gyreRun(t, args...)
 	if code != exitViolated || !regexp.MustCompile(`(?m)^new +\d+ +ziti-1.0.0 +no-spin +relapse`).MatchString(stdout) {
 		t.Fatalf("exit code %d\n%s%s", code, stdout, stderr)
@@ -100,8 +100,8 @@ func TestFuzzFindsTheSpinAndThenKnowsIt(t *testing.T) {
 	}
 }
 
-// With --known a campaign asks for news, and the failures of releases that have shipped are none.
-func TestFuzzKnownSkipsOldReleases(t *testing.T) {
+// The failures of releases that have shipped are no news, so these run only on request.
+func TestFuzzSkipsOldReleasesByDefault(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several campaigns")
 	run := func(args ...string) string {
 		args = append([]string{"fuzz", "--seeds", "1..1", "--no-shrink", "--json", "--corpus", t.TempDir()}, args...)
@@ -111,14 +111,14 @@ func TestFuzzKnownSkipsOldReleases(t *testing.T) {
 		}
 		return out
 	}
-	if out := run(); !strings.Contains(out, "ziti-1.0.0") {
+	if out := run("-a", "all"); !strings.Contains(out, "ziti-1.0.0") {
 		t.Errorf("seed 1 says nothing about releases that have shipped:\n%s", out)
 	}
-	if out := run("--known", corpusDir, "--baseline", "none"); strings.Contains(out, "ziti-1.") {
+	if out := run() + run("--known", corpusDir, "--baseline", "none"); strings.Contains(out, "ziti-1.") {
 		t.Errorf("failures of releases that have shipped are new:\n%s", out)
 	}
 	out, errs, _ := gyreRun(t, "fuzz", "--seeds", "1..1", "--no-shrink", "--known", t.TempDir(), "--corpus", t.TempDir())
-	if !strings.Contains(out, "\nreleases ziti-2.1.0 and reference (-a all runs the older releases, too)\n") {
+	if !strings.Contains(out, "ziti-2.1.0, reference (-a all adds older releases)\n") {
 		t.Errorf("it does not say what it plays:\n%s%s", out, errs)
 	}
 }
@@ -128,7 +128,7 @@ func TestFuzzKnownSkipsOldReleases(t *testing.T) {
 func TestFuzzHoldsIgnoresSharedViolations(t *testing.T) {
 	t.Parallel()
 	stdout, stderr, code := gyreRun(t, "fuzz", "-a", "ziti-1.0.0", "--holds", "ziti-1.1.8", "--seeds", "1..4", "--no-shrink",
-		"--strategy", "uniform", "--corpus", t.TempDir())
+		"--strategy", "uniform", "--corpus", t.TempDir(), "-v")
 	shared := regexp.MustCompile(`(?m)^shared   [1-9]\d* violations that cannot be told from those of ziti-1.1.8$`)
 	if code != exitViolated || !shared.MatchString(stdout) || !strings.Contains(stdout, "ziti-1.0.0  session-reads") {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
@@ -169,7 +169,7 @@ func TestFuzzInterrupt(t *testing.T) {
 		t.Errorf("another campaign in the same folder: exit code %d, %s", code, errs)
 	}
 	out, errs, code := gyreRun(t, "fuzz", "--resume", "--corpus", dir, "--for", "1ms")
-	if !strings.Contains(out, "of them done before") || !strings.Contains(out, " of ziti-2.1.0\n") || code > exitViolated {
+	if !strings.Contains(out, "of them done before") || !strings.Contains(out, "OpenZiti: ziti-2.1.0\n") || code > exitViolated {
 		t.Fatalf("exit code %d\n%s%s", code, out, errs)
 	}
 	if out, errs, code := gyreRun(t, "fuzz", "--seeds", "1..1", "-a", "ziti-2.1.0", "--corpus", dir); code > exitViolated {

@@ -170,7 +170,7 @@ func (c Cause) Text(width int) string {
 	for line := range strings.Lines(display.Scenario(f.Plan.WithoutExpectations())) {
 		line = strings.TrimSpace(line)
 		if line != "" && line[0] != '#' {
-			b.WriteString(indent + indent + cli.Printable(line) + "\n")
+			b.WriteString(indent + indent + cli.Printable(alignDirective(line)) + "\n")
 		}
 	}
 	if events != nil {
@@ -188,6 +188,14 @@ func (c Cause) Text(width int) string {
 	}
 	fmt.Fprintf(&b, "\n%sreproduce: %s\n", indent, cli.Printable(f.Command))
 	return b.String()
+}
+
+// alignDirective pads the time with which a line of a scenario begins, if it has one.
+func alignDirective(line string) string {
+	if at, rest, _ := strings.Cut(line, " "); unicode.IsDigit(rune(at[0])) {
+		return fmt.Sprintf("%-8s %s", at, strings.TrimSpace(rest))
+	}
+	return line
 }
 
 var beginsWithName = regexp.MustCompile(`^\S*[0-9:]`)

@@ -58,7 +58,7 @@ func setCaseStatus(c *ci.Case, r *replay.File) {
 	case replay.Faulty, replay.Unreadable, replay.Unwritten, replay.Unknown:
 		c.Status, c.Detail = ci.Bad, r.Status
 	default:
-		if r.Problem != nil { // A regression test that is stale has none.
+		if r.Entry == nil || !r.Entry.IsTest() { // A regression test has no recording that could change.
 			c.Status, c.Detail = ci.Changed, r.Status
 		}
 	}

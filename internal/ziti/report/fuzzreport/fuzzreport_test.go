@@ -58,18 +58,19 @@ func TestHeadSaysWhatEndsTheCampaign(t *testing.T) {
 		{fuzz.Config{Count: 5, Scenario: web, First: 3}, "variations of web from seed 3, 5 seeds"},
 		{fuzz.Config{Scenario: web, Strategy: "sweep"}, "disturbances of web from seed 0, each once"},
 	} {
-		if got := printed(Printer{Config: &c.config}, (*Printer).Head); !strings.HasPrefix(got, "fuzz "+c.want+", strategy") {
+		got := strings.Join(strings.Fields(printed(Printer{Config: &c.config, Verbose: true}, (*Printer).Head)), " ")
+		if !strings.Contains(got, " search "+c.want+", strategy") {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
 	}
 }
 
-func TestHeadNamesOnlyTheDefaultReleases(t *testing.T) {
+func TestHeadSaysWhenOlderReleasesAreLeftOut(t *testing.T) {
 	config := &fuzz.Config{Algorithms: []model.Algorithm{{Name: "new"}, {Name: "reference"}}, Corpus: "dir"}
 	for p, want := range map[Printer]bool{{Newest: true}: true, {Newest: true, Variant: true}: false, {}: false} {
 		p.Config = config
 		got := printed(p, (*Printer).Head)
-		if strings.Contains(got, "releases new and reference") != want || !strings.HasSuffix(got, "\ncorpus dir\n") {
+		if strings.Contains(got, "new, reference (-a all adds older releases)") != want || !strings.HasSuffix(got, "\ncorpus dir\n") {
 			t.Errorf("%+v:\n%s", p, got)
 		}
 	}
@@ -88,9 +89,25 @@ func TestFoundPrintsOnlyOpenFindings(t *testing.T) {
 	} {
 		_, f := resultWithFinding(t)
 		c.change(f)
-		if got := printed(Printer{}, func(p *Printer) { p.Found(f) }); got != c.want {
+		if got := printed(Printer{Verbose: true}, func(p *Printer) { p.Found(f) }); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
+	}
+}
+
+func TestFoundIsBriefByDefault(t *testing.T) {
+	_, f := resultWithFinding(t)
+	got := printed(Printer{}, func(p *Printer) {
+		p.Found(f)
+		f.Property = "no-orphan" // of the same run
+		p.Found(f)
+		f.Seed, f.Property = 8, "no-spin"
+		p.Found(f)
+		f.Seed, f.Property = 9, "no-orphan"
+		p.Found(f)
+	})
+	if want := "new seed 7 violates no-spin in new\nnew seed 9 violates no-orphan in new\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
@@ -143,7 +160,7 @@ func TestSummarySaysWhatIsLeftToDo(t *testing.T) {
 		r *fuzz.Result
 		f *fuzz.Finding
 	}
-	const run = "every version: gyre run a.trace"
+	const run = "reproduce: gyre run a.trace"
 	for i, c := range []struct {
 		change     func(s state)
 		has, lacks string
@@ -151,10 +168,10 @@ func TestSummarySaysWhatIsLeftToDo(t *testing.T) {
 		{func(state) {}, "new 3 new no-spin livelock 1 not shrunk 7 echo a.trace\n", "done before"},
 		{func(state) {}, "1 finding not shrunk: time ran out", "not saved"},
 		{func(state) {}, run, "shared"},
-		{func(s state) { s.p.Variant = true }, "not shrunk", run},
+		{func(s state) { s.p.Verbose = false }, "new: A terminator is created and deleted over and over", "echo"},
 		{func(s state) { s.p.Config.Shrink = -1 }, run, "not shrunk"},
 		{func(s state) { s.f.Shrunk = true }, run, "not shrunk"},
-		{func(s state) { s.r.Verdict.Findings[0].Fails = false }, run, "not shrunk"},
+		{func(s state) { s.r.Verdict.Findings[0].Fails = false }, "Findings: 1 new", "not shrunk"},
 		{func(s state) { s.f.Gone, s.r.Verdict.Findings[0].Fails = true, false }, "livelock 1 7", run},
 		{func(s state) { s.f.File = "" }, "not saved: new no-spin (livelock) echo, seed 7: it spins", "not shrunk"},
 		{func(s state) { s.r.Verdict.Interrupted = true }, "not shrunk: it was interrupted", "time ran out"},
@@ -162,13 +179,13 @@ func TestSummarySaysWhatIsLeftToDo(t *testing.T) {
 		{func(s state) { s.r.Verdict.Interrupted, s.p.Config.Corpus = true, "" }, nothingSaved, "--resume"},
 		{func(s state) { s.r.Seeds, s.r.Resumed = 5, 1 }, "seeds 5, 1 of them done before", "interrupted"},
 		{func(s state) { s.r.Shared, s.p.Config.Holds.Name = 2, "old" }, "shared 2 violations", "nothing is violated"},
-		{func(s state) { s.r.Findings = nil }, "nothing is violated", "evidence"},
-		{func(s state) { s.r.Findings, s.r.Verdict.Problems = nil, noSeed }, "because no seed", "nothing is violated"},
+		{func(s state) { s.r.Findings, s.r.Verdict.Findings = nil, nil }, "nothing is violated", "evidence"},
+		{func(s state) { s.r.Findings, s.r.Verdict = nil, campaign.Verdict{Problems: noSeed} }, "because no seed", "nothing is violated"},
 		{func(s state) { s.r.Resumed, s.r.Foreign = 3, 2 }, "2 of these only by another build", "run again"},
 		{func(s state) { s.r.Unaccepted = []string{"b.trace"} }, "dir has 1 finding from earlier campaigns", "--known"},
 	} {
 		r, f := resultWithFinding(t)
-		p := Printer{Config: &fuzz.Config{Corpus: "dir"}}
+		p := Printer{Config: &fuzz.Config{Corpus: "dir"}, Verbose: true}
 		c.change(state{&p, r, f})
 		got := printed(p, func(p *Printer) { p.Summary(r) })
 		if !strings.Contains(got, c.has) || strings.Contains(got, c.lacks) {

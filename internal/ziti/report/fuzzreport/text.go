@@ -37,7 +37,7 @@ type Printer struct {
 	plays       uint64
 	baselineSet bool
 
-	announced string // the symptoms that Found has printed, a line each
+	announced string // the symptoms and the runs that Found has printed, a line each
 }
 
 // Head prints the header of a campaign: which scenarios and releases it runs, when it ends, and where it saves
@@ -97,7 +97,7 @@ func (p *Printer) printField(keyword, format string, args ...any) {
 }
 
 // Found prints a new finding as soon as the campaign reports it, as JSON or as one line. Unless p.Verbose is set,
-// that line is printed only for the first finding with each symptom.
+// that line is printed only for the first finding with each symptom, and for one of each run.
 func (p *Printer) Found(f *fuzz.Finding) {
 	p.Live.Clear()
 	if p.JSON {
@@ -110,10 +110,11 @@ func (p *Printer) Found(f *fuzz.Finding) {
 	text := fmt.Sprintf("%s, seed %s, %s %s", display.Bucket(f.Labelled()), f.Seed,
 		cli.Plural(len(f.Plan.Steps), "directive"), cmp.Or(f.File, "not saved"))
 	if symptom := fmt.Sprintln(f.State, explanation.Symptom(f.Property)); !p.Verbose {
-		if strings.Contains(p.announced, symptom) {
+		run := fmt.Sprintln(f.State, f.Algorithm, f.Seed)
+		if strings.Contains(p.announced, symptom) || strings.Contains(p.announced, run) {
 			return
 		}
-		p.announced += symptom
+		p.announced += symptom + run
 		text = fmt.Sprintf("seed %s violates %s in %s", f.Seed, f.Property, f.Algorithm)
 	}
 	label := fmt.Sprintf("%-8s", f.State)
