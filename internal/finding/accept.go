@@ -59,7 +59,7 @@ func (l *Ledger) filesOf(o *Occurrence) (files []*Saved) {
 		if !s.isWiderThan(o) || !s.Cause.Covers(o.Cause) {
 			continue
 		}
-		if s.Package == o.Package || s.Accepted != "" && o.Cause.hasLegacySymptom(s.Cause.legacy, sameImportPath) {
+		if s.Package == o.Package || s.Accepted != "" && o.Cause.hasLegacySymptom(s.Cause.legacy) {
 			files = append(files, s)
 		}
 	}

@@ -30,6 +30,8 @@ func TestAcceptanceCoversNothingWider(t *testing.T) {
 	row := inTest("TestA/1", "full")
 	accepted, old := fileOf(row, "later"), fileOf(row, "later")
 	old.Cause, old.Scope = parseLegacy(legacyText), nil
+	oldInV2 := old
+	oldInV2.Cause = old.Cause.WithPlacesMoved(strings.NewReplacer("/m/", "/m/v2/").Replace)
 	noScope := accepted
 	noScope.Scope = nil
 	for _, c := range []struct {
@@ -52,7 +54,8 @@ func TestAcceptanceCoversNothingWider(t *testing.T) {
 
 		{"old, the same", old, row, true, "to narrow it, run: accept later"},
 		{"old, another test and message", old, inTest("TestB", "empty"), true, "narrow"},
-		{"old, a new module path", old, with(row, toV2), true, "narrow"},
+		{"old, a new module path", oldInV2, with(row, toV2), true, "narrow"},
+		{"old, a namesake that its own package tests", old, with(row, toV2), false, ""},
 		{"old, from a test of another package", old, with(row, elsewhere), true, "narrow"},
 		{"old, a namesake in another package", old, with(with(row, elsewhere), toV2), false, ""},
 		{"old, could not be accepted then", old, with(row, func(o *Occurrence) { o.BeyondLegacy = true }), false, ""},

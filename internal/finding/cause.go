@@ -20,6 +20,8 @@ type Cause struct {
 
 	// legacy is the symptom of a cause that was read from a file of an earlier release, which has only its text.
 	legacy string
+	// moved is that text with the import paths of today, if a package that it names has moved. See WithPlacesMoved.
+	moved string
 }
 
 // A Place is a line of source code, and the way in which a goroutine got there.
@@ -118,10 +120,10 @@ func (c Cause) Covers(other Cause) bool {
 
 // SameSymptom is like Covers, but ignores what the causes need.
 func (c Cause) SameSymptom(other Cause) bool {
-	if c.IsZero() {
-		return false
+	if c.IsLegacy() && !other.IsLegacy() {
+		return other.hasLegacySymptom(cmp.Or(c.moved, c.legacy))
 	}
-	return c.Symptom() == other.Symptom() || c.legacy != "" && other.hasLegacySymptom(c.legacy, anyImportPath)
+	return !c.IsZero() && c.Symptom() == other.Symptom()
 }
 
 // IsKind reports whether c is a failure of the given kind, or a violation of the property with that name.

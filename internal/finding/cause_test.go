@@ -1,6 +1,9 @@
 package finding
 
-import "testing"
+import (
+	"path"
+	"testing"
+)
 
 // legacyText is what earlier releases wrote for every failure that inTest returns.
 const legacyText = "failure in example.com/m/seats.book: t.Fatal(err)"
@@ -68,11 +71,14 @@ func TestEveryPartOfACauseTellsFindingsApart(t *testing.T) {
 
 func TestLegacyCauseCoversWhatItDidThen(t *testing.T) {
 	at := func(kind string, places ...Place) Cause { return Cause{Notation: OfTest, Kind: kind, Places: places} }
+	place := func(function, code string) Place {
+		return Place{Function: path.Base(function), Legacy: function, Code: code}
+	}
 	book, moved, v2 := inTest("TestA", "full").Cause, inTest("TestA", "full").Cause, inTest("TestA", "empty").Cause
 	moved.Places[0].Legacy, v2.Places[0].Legacy = "example.com/m/internal/seats.book", "example.com/m/v2/seats.book"
 	delayed := book
 	delayed.Needs = []string{NeedsDelay}
-	read, write := Place{Function: "a.get", Code: "return n"}, Place{Function: "b.put", Code: "n++"}
+	read, write := place("m/a.get", "return n"), place("m/b.put", "n++")
 	program := Cause{Notation: OfFaults, Kind: "expect linearizable", Class: "lost write", Needs: []string{"crash"}}
 	check := Cause{Notation: OfChecks, Kind: "sum", Message: "got N", Class: "x"}
 	for _, c := range []struct {
@@ -81,17 +87,19 @@ func TestLegacyCauseCoversWhatItDidThen(t *testing.T) {
 		want  bool
 	}{
 		{legacyText, book, true},
-		{legacyText, moved, true},
-		{legacyText, v2, true},
+		{legacyText, moved, false},
+		{legacyText, v2, false},
 		{legacyText, delayed, false},
 		{legacyText + " (needs a delay)", delayed, true},
 		{legacyText + " (needs a delay)", book, false},
 		{legacyText, at("panic", book.Places...), false},
 		{legacyText, at("failure"), false},
-		{legacyText, at("failure", Place{Function: "seats.book", Code: "t.Fatal"}), false},
-		{legacyText, at("failure", Place{Function: "seats.ook", Code: "t.Fatal(err)"}), false},
-		{"panic in m/a.(*T).Close: close(c)", at("panic", Place{Function: "a.(*T).Close", Code: "close(c)"}), true},
-		{"panic in m/a.(*T).Close: close(c)", at("panic", Place{Function: "a.Close", Code: "close(c)"}), false},
+		{legacyText, at("failure", place("example.com/m/seats.book", "t.Fatal")), false},
+		{legacyText, at("failure", place("example.com/m/seats.ook", "t.Fatal(err)")), false},
+		{"panic in m/a.(*T).Close: close(c)", at("panic", place("m/a.(*T).Close", "close(c)")), true},
+		{"panic in m/a.(*T).Close: close(c)", at("panic", place("m/b.(*T).Close", "close(c)")), false},
+		{"hang in a.f: <-c", at("hang", place("a/x/a.f", "<-c")), false}, // The texts are the same.
+		{"panic in m/a.(*T).Close: close(c)", at("panic", place("m/a.Close", "close(c)")), false},
 		{"data race in m/a.get: return n and m/b.put: n++", at("data race", read, write), true},
 		{"data race in m/a.get: return n and m/b.put: n++", at("data race", write, read), true},
 		{"data race in m/a.get: return n and m/b.put: n++", at("data race", write, write), false},

@@ -43,42 +43,41 @@ func parseLegacy(text string) Cause {
 // Unshrunk are then known. Use the methods to ask for more.
 func (c Cause) IsLegacy() bool { return c.legacy != "" }
 
-// A pathRule says how the import paths in a legacy cause are compared.
-type pathRule int
+// legacyPlace matches the beginning of a place in the symptom of a Go test, which ends before its code.
+var legacyPlace = regexp.MustCompile(`(^[a-z ]+? in | and )(\S*[^\s:])`)
 
-const (
-	anyImportPath pathRule = iota // the package may have moved, together with the file
-	sameImportPath
-)
+// WithPlacesMoved returns a cause that has the text and the ID of c, and covers the failures in the packages to which
+// those of c have moved. Only a cause of an earlier release names import paths. now returns today's name of a function
+// or file with its import path, as in example.com/m/cache.(*Cache).Close.
+func (c Cause) WithPlacesMoved(now func(place string) string) Cause {
+	if !c.IsLegacy() || c.Notation != OfTest {
+		return c
+	}
+	places := 0
+	c.moved = legacyPlace.ReplaceAllStringFunc(c.legacy, func(match string) string {
+		m := legacyPlace.FindStringSubmatch(match)
+		places++
+		if places > 1 && c.Kind != "data race" { // It is a part of the code.
+			return match
+		}
+		return m[1] + now(m[2])
+	})
+	return c
+}
 
 // hasLegacySymptom reports whether an earlier release would have described the symptom of c with the given text.
-func (c Cause) hasLegacySymptom(text string, paths pathRule) bool {
+func (c Cause) hasLegacySymptom(text string) bool {
 	if c.Notation != OfTest {
 		c.Class = ""
 		return c.Symptom() == text
 	}
-	if !strings.HasPrefix(text, c.Kind+" in ") || len(c.Places) == 0 {
+	if len(c.Places) == 0 {
 		return false
 	}
-	patterns := make([]string, len(c.Places))
-	for i, p := range c.Places {
-		patterns[i] = regexp.QuoteMeta(p.Legacy)
-		if paths == anyImportPath {
-			// The name of the package ends at the first dot, or at the slash in front of the name of a file.
-			patterns[i] = `[^\s(]+` + regexp.QuoteMeta(p.Function[max(0, strings.IndexAny(p.Function, "./")):])
-		}
-		if p.Code != "" {
-			patterns[i] += regexp.QuoteMeta(": " + oneLine(p.Code))
-		}
-	}
-	// The two places of a data race were sorted by their import paths.
-	first, last := patterns[0], patterns[len(patterns)-1]
-	places := first
-	if first != last {
-		places = first + " and " + last + "|" + last + " and " + first
-	} else if len(patterns) > 1 {
-		places = first + "(?: and " + last + ")?"
-	}
-	matched, _ := regexp.MatchString("^"+regexp.QuoteMeta(c.Kind)+" in (?:"+places+")$", text) // all of it is quoted
-	return matched
+	describe := func(p Place) string { return Place{Function: p.Legacy, Code: oneLine(p.Code)}.String() }
+	first, last := describe(c.Places[0]), describe(c.Places[len(c.Places)-1])
+	places, ok := strings.CutPrefix(text, c.Kind+" in ")
+	// The two places of a data race were sorted by their import paths, and two that read alike were one.
+	return ok && (first == last && places == first ||
+		len(c.Places) > 1 && (places == first+" and "+last || places == last+" and "+first))
 }

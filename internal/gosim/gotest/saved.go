@@ -3,7 +3,6 @@ package gotest
 import (
 	"context"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -81,28 +80,17 @@ func schedulesBelow(root string) (paths []string, err error) {
 // legacyAcceptances returns the accepted files of earlier releases in the module of p, outside the directories in
 // tested. Such an acceptance covers the tests of all packages, and must do so whichever of them the user has named.
 func legacyAcceptances(p *build.Package, tested map[string]bool) (files []finding.Source) {
-	// A directory that cannot be read has no acceptances, which can only make a finding new.
-	_ = filepath.WalkDir(p.ModuleDir, func(dir string, e fs.DirEntry, err error) error {
-		if err != nil || !e.IsDir() || dir == p.ModuleDir {
-			return nil
+	p.WalkDirs(func(dir string) {
+		if tested[dir] {
+			return
 		}
-		if name := e.Name(); name != "testdata" {
-			_, err := os.Stat(filepath.Join(dir, "go.mod"))
-			if err == nil || name[0] == '.' || name[0] == '_' || name == "vendor" || name == "node_modules" {
-				return fs.SkipDir
-			}
-			return nil
-		}
-		if tested[filepath.Dir(dir)] {
-			return fs.SkipDir
-		}
-		paths, _ := schedulesBelow(p.DisplayPath(filepath.Join(dir, "gyre")))
+		// A directory that cannot be read has no acceptances, which can only make a finding new.
+		paths, _ := schedulesBelow(p.DisplayPath(filepath.Join(dir, "testdata", "gyre")))
 		for _, path := range paths {
 			if saved, err := finding.Read(path); err == nil && saved.Cause.IsLegacy() && saved.Accepted != "" {
-				files = append(files, finding.Source{Path: path, Package: filepath.Dir(dir)})
+				files = append(files, finding.Source{Path: path, Package: dir})
 			}
 		}
-		return fs.SkipDir
 	})
 	return files
 }
@@ -110,6 +98,10 @@ func legacyAcceptances(p *build.Package, tested map[string]bool) (files []findin
 // Decode parses a saved schedule. Its directory names its test.
 func (s *subject) Decode(saved *finding.Saved) (*testCase, error) {
 	p := s.packageIn(saved.Package)
+	test := runner.Test{Package: p, Name: filepath.Base(filepath.Dir(saved.Path))}
+	if p != nil {
+		saved.Cause = p.FollowMoves(saved.Cause, test.Name)
+	}
 	isIt := func(path string) bool { return finding.SameFile(path, saved.Path) }
 	if p == nil || p.Binary == "" || len(s.Files) > 0 && !slices.ContainsFunc(s.Files, isIt) {
 		return nil, campaign.ErrNotSelected
@@ -118,7 +110,6 @@ func (s *subject) Decode(saved *finding.Saved) (*testCase, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s:%w", saved.Path, err)
 	}
-	test := runner.Test{Package: p, Name: filepath.Base(filepath.Dir(saved.Path))}
 	c := &testCase{file: &schedule.File{Saved: *saved, Schedule: sched}, state: s.search.StateOf(test), test: test,
 		subject: s.nameOf(test)}
 	switch {

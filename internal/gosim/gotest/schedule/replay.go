@@ -50,7 +50,7 @@ func ReplayFile(w *runner.Worker, t runner.Test, file *File, cannotShareProcess 
 			return Result{Verdict: NotFollowed, Test: t, Detail: "the package has no test " + source.Printable(name)}
 		}
 	}
-	saved := file.Cause
+	saved := t.Package.FollowMoves(file.Cause, t.Name)
 	isSaved := func(s diagnose.Symptom) bool { return saved.IsZero() || saved.SameSymptom(s.Cause) }
 	inScope := func(s diagnose.Symptom) bool {
 		return isSaved(s) && slices.ContainsFunc(file.Scope, func(scope finding.Scope) bool { return scope.Test == s.Test })
