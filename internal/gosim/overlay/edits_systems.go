@@ -77,8 +77,8 @@ var windowsEdits = []edit{
 	{"syscall/syscall_windows.go", "ConnectEx", "", refuseRawNetwork},
 	{"syscall/syscall_windows.go", "WSASendto", "", refuseRawNetwork},
 	{"os/file_windows.go", "Remove", "", afterPathCall},
-	{"os/file_windows.go", "Link", "", afterPathCall},
-	{"os/file_windows.go", "Symlink", "", afterPathCall},
+	{"os/file_windows.go", "Link", "", noteLink + afterPathCall},
+	{"os/file_windows.go", "Symlink", "", noteSymlink + afterPathCall},
 
 	// Pipes are blocking.
 	{"syscall/syscall_windows.go", "Pipe", "", "CreatePipe := gyreCreatePipe;"},

@@ -16,10 +16,20 @@ var inputEdits = []edit{
 	{"os/exec.go", "StartProcess", "", `gyreNoteInput("unknown", name);`},
 	{"os/file.go", "Chdir", "", `gyreNoteInput("chdir", dir);`},
 	{"os/file.go", "Readlink", "", `gyreNoteInput("stat", name);`},
+	{"os/file.go", "Rename", "", `gyreNoteInput("open", oldpath);`},
 	{"os/file_posix.go", "File.Chdir", "return nil", `gyreNoteInput("chdir", f.name);`},
+	{"os/file_unix.go", "Link", "", noteLink},
+	{"os/file_unix.go", "Symlink", "", noteSymlink},
+	{"os/root.go", "Root.Symlink", "", noteSymlink},
 	{"os/root.go", "Root.logOpen", "", `gyreNoteInput("open", joinPath(r.Name(), name));`},
 	{"os/root.go", "Root.logStat", "", `gyreNoteInput("stat", joinPath(r.Name(), name));`},
 }
+
+// A test that links a file into a temporary directory reads it there under a name that is no input.
+const (
+	noteLink    = `gyreNoteInput("open", oldname);`
+	noteSymlink = `gyreNoteInput("symlink", oldname);`
+)
 
 // ReportInputsEnv is the setting of the environment with which a simulated test process reports its inputs. Its
 // standard error must go through an InputFilter.
@@ -35,6 +45,7 @@ const (
 	InputOpen    InputKind = "open"    // it has tried to open this file or directory
 	InputStat    InputKind = "stat"    // it has asked for the metadata of this file
 	InputChdir   InputKind = "chdir"   // it has tried to make this its working directory
+	InputSymlink InputKind = "symlink" // it has tried to create a symbolic link with this target
 	InputUnknown InputKind = "unknown" // it may have read anything, for example through a child process
 )
 

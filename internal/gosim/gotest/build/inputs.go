@@ -62,6 +62,12 @@ func (l *inputLog) AddUnknown() {
 func (l *inputLog) Add(in overlay.Input) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if in.Kind == overlay.InputSymlink {
+		if filepath.IsLocal(in.Name) { // The target lies beside the link, and is an input if the link is one.
+			return
+		}
+		in.Kind = l.kindOfTarget(in.Name)
+	}
 	switch {
 	case in.Kind == overlay.InputUnknown || len(l.seen) >= inputsMax:
 		l.unknown = true
@@ -69,6 +75,16 @@ func (l *inputLog) Add(in overlay.Input) {
 	default:
 		l.seen[in] = true
 	}
+}
+
+// kindOfTarget says what a test may read through a symbolic link. The log has neither the directory of the link, to
+// which a target may be relative, nor the files that are read below a linked directory.
+func (l *inputLog) kindOfTarget(path string) overlay.InputKind {
+	info, err := os.Stat(path)
+	if l.isVolatile(path) || filepath.IsAbs(path) && err == nil && !info.IsDir() {
+		return overlay.InputOpen
+	}
+	return overlay.InputUnknown
 }
 
 func isFileInput(in overlay.Input) bool {

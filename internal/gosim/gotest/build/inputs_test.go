@@ -128,3 +128,23 @@ func TestLastChangeIsThatOfTheNewestInput(t *testing.T) {
 		check.Equal(t, fmt.Sprint(c.inputs), ReadInputState(c.inputs).LastChange.Year(), c.year)
 	}
 }
+
+func TestTargetOfASymbolicLinkIsAnInput(t *testing.T) {
+	module, temp := t.TempDir(), t.TempDir()
+	file := filepath.Join(module, "limit.txt")
+	check.Must(t, os.WriteFile(file, nil, 0o666))
+	t.Setenv(sandbox.TempEnv, temp)
+	for target, want := range map[string]string{
+		file:                             "input",
+		module:                           "unknown",
+		filepath.Join(module, "missing"): "unknown",
+		filepath.Join("..", "limit.txt"): "unknown",
+		filepath.Join(temp, "file"):      "",
+		"beside":                         "",
+	} {
+		l := NewInputLog(&Package{Tree: source.Tree{ModuleDir: module, Dir: module}})
+		l.Add(fakebin.Input(overlay.InputSymlink, target))
+		check.Equal(t, target+": is an input, is unknown", []bool{l.seen[fakebin.Input(overlay.InputOpen, target)], l.unknown},
+			[]bool{want == "input", want == "unknown"})
+	}
+}
