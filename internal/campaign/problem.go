@@ -21,6 +21,8 @@ type Problem struct {
 	// Outranks makes a problem of bad input take precedence over findings, as a package that does not build does.
 	Outranks bool   `json:"-"`
 	Waiver   Waiver `json:"-"` // zero if the problem cannot be waived
+	// Fails names the checks that fail for this reason, one on each line. A waiver covers those that it lists.
+	Fails string `json:"-"`
 }
 
 // BadFile returns the problem of a saved file that cannot be read or run. err names the file.

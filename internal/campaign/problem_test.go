@@ -81,6 +81,25 @@ func TestWaiverCoversOneTestAndOneKind(t *testing.T) {
 	s.expect(cli.Violated, "a: new")
 }
 
+func TestWaiverCoversOnlyTheChecksThatItLists(t *testing.T) {
+	s := newFake(t)
+	failing := func(checks ...string) {
+		s.unfinished = []Problem{s.waivable("TestA", "environment")}
+		s.unfinished[0].Fails = strings.Join(checks, "\n")
+	}
+	s.write("waivers", "gyre.waivers/1\nTestA environment: as f58e5726 wrote it\n")
+	failing("dial", "sum")
+	s.expect(cli.Holds, "")
+	failing("dial", "query: a  b")
+	s.expect(cli.Holds, "", accept)
+	failing("query: a  b")
+	s.expect(cli.Holds, "")
+	failing("dial", "sum")
+	s.expect(cli.Inconclusive, "")
+	s.expect(cli.Holds, "", accept)
+	s.expect(cli.Holds, "")
+}
+
 func TestAcceptAddsToTheWaiversAndKeepsTheRest(t *testing.T) {
 	s := newFake(t)
 	const old = "gyre.waivers/1\r\n# mine\r\nTestA environment: first\r\n"

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/safefile"
 	"gyre/internal/textfile"
@@ -20,7 +21,13 @@ import (
 //	gyre.waivers/1
 //	# a comment
 //	TestOrders environment: CI has no database
-const waiversHeader = "gyre.waivers/1"
+//	TestOrders fails: failure in orders.TestOrders: t.Fatal(err)
+//
+// If a test has lines of the kind "fails", its waivers hold only while no other check fails.
+const (
+	waiversHeader = "gyre.waivers/1"
+	kindFails     = "fails"
+)
 
 // A Waiver says how a problem is waived: by a line in File with its name and its kind. A test that was waived for one
 // kind of problem is not waived for another.
@@ -29,85 +36,117 @@ type Waiver struct {
 	Name, Kind string // one word each; without a Kind, the problem cannot be waived
 }
 
+// A waiverFile is the content of a file of waivers.
+type waiverFile struct {
+	path, text string
+	reasons    map[Waiver]string
+	fails      map[string][]string // the checks that may fail, by the name of the test
+}
+
 // applyWaivers marks the problems that are waived. With Accept, it first writes a waiver for each that can have one.
 func (c *Campaign[C]) applyWaivers() error {
-	byFile := map[string][]int{}
+	byFile := map[string][]*Problem{}
 	for i, p := range c.report.Problems {
 		if p.Waiver.File != "" && p.Waiver.Kind != "" {
-			byFile[p.Waiver.File] = append(byFile[p.Waiver.File], i)
+			byFile[p.Waiver.File] = append(byFile[p.Waiver.File], &c.report.Problems[i])
 		}
 	}
 	var errs []error
+	var damaged []Problem
 	for _, path := range slices.Sorted(maps.Keys(byFile)) {
-		text, reasons, err := readWaivers(path)
+		file, err := readWaivers(path)
 		if err != nil {
-			c.report.Problems = append(c.report.Problems, BadFile(path, err))
+			damaged = append(damaged, BadFile(path, err))
 			continue
 		}
-		var added []int
-		for _, i := range byFile[path] {
-			p := &c.report.Problems[i]
-			p.Waived = reasons[p.Waiver]
-			if p.Waived == "" && c.Accept != "" {
-				added = append(added, i)
-			}
+		if finding.CheckReason(c.Accept) == nil { // The ledger reports a bad reason.
+			errs = append(errs, file.add(byFile[path], c.Accept))
 		}
-		errs = append(errs, c.addWaivers(path, text, added))
+		for _, p := range byFile[path] {
+			file.apply(p)
+		}
 	}
+	c.report.Problems = append(c.report.Problems, damaged...)
 	return errors.Join(errs...)
 }
 
-// addWaivers waives the problems with the given indexes. text is the present content of their file.
-func (c *Campaign[C]) addWaivers(path, text string, problems []int) error {
-	if len(problems) == 0 || finding.CheckReason(c.Accept) != nil { // The ledger reports a bad reason.
-		return nil
+// unlisted returns the checks that fail for the problem p, and for which the file has no line.
+func (f *waiverFile) unlisted(p *Problem) (checks []string) {
+	for check := range strings.Lines(p.Fails) {
+		check = strings.Join(strings.Fields(fmt.Sprintf("%.300s", check)), " ")
+		if !slices.Contains(f.fails[p.Waiver.Name], check) && !slices.Contains(checks, check) {
+			checks = append(checks, check)
+		}
 	}
+	return checks
+}
+
+// apply marks p as waived if the file covers it, or else says why its waiver does not hold.
+func (f *waiverFile) apply(p *Problem) {
+	reason, unlisted := f.reasons[p.Waiver], f.unlisted(p)
+	if reason != "" && len(f.fails[p.Waiver.Name]) > 0 && len(unlisted) > 0 {
+		p.Detail = strings.TrimPrefix(p.Detail+"; its waiver does not cover the "+cli.Few(unlisted), "; ")
+		return
+	}
+	p.Waived = reason
+}
+
+// add writes the lines that the file lacks to waive the problems. A waiver that names no checks thereby gets narrower.
+func (f *waiverFile) add(problems []*Problem, reason string) error {
+	text, newline := f.text, "\n"
 	if text == "" {
 		text = waiversHeader + "\n# Gyre cannot check these tests. Each line has a test, the kind of obstacle and a reason.\n"
 	}
-	newline, reason := "\n", strings.Join(strings.Fields(c.Accept), " ")
 	if strings.Contains(text, "\r\n") {
 		newline = "\r\n"
 	}
 	var lines []string
-	for _, i := range problems {
-		w := c.report.Problems[i].Waiver
-		lines = append(lines, w.Name+" "+w.Kind+": "+reason+newline)
+	for _, p := range problems {
+		if w := p.Waiver; f.reasons[w] == "" {
+			lines = append(lines, w.Name+" "+w.Kind+": "+strings.Join(strings.Fields(reason), " ")+newline)
+		}
+		for _, check := range f.unlisted(p) {
+			lines = append(lines, p.Waiver.Name+" "+kindFails+": "+check+newline)
+		}
+	}
+	if len(lines) == 0 {
+		return nil
 	}
 	slices.Sort(lines)
 	text = strings.TrimRight(text, "\r\n") + newline + strings.Join(slices.Compact(lines), "")
-	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
-		return fmt.Errorf("cannot write %s: %w", path, safefile.Reason(err))
+	if err := os.MkdirAll(filepath.Dir(f.path), 0o777); err != nil {
+		return fmt.Errorf("cannot write %s: %w", f.path, safefile.Reason(err))
 	}
-	if err := safefile.Replace(path, text); err != nil {
+	if err := safefile.Replace(f.path, text); err != nil {
 		return err
 	}
-	for _, i := range problems {
-		c.report.Problems[i].Waived = reason
-	}
-	return nil
+	return f.parse(text)
 }
 
-// readWaivers returns the text of a file of waivers, and the reason of each. A missing file has none.
-func readWaivers(path string) (text string, reasons map[Waiver]string, err error) {
-	text, err = textfile.Read(path, finding.MaxFileSize)
-	if errors.Is(err, fs.ErrNotExist) {
-		return "", nil, nil
+// readWaivers reads a file of waivers. A missing file has none.
+func readWaivers(path string) (*waiverFile, error) {
+	text, err := textfile.Read(path, finding.MaxFileSize)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("cannot read %s: %w", path, safefile.Reason(err))
 	}
-	if err != nil {
-		return "", nil, fmt.Errorf("cannot read %s: %w", path, safefile.Reason(err))
-	}
-	reasons = map[Waiver]string{}
+	f := &waiverFile{path: path}
+	return f, f.parse(text)
+}
+
+func (f *waiverFile) parse(text string) error {
+	f.text, f.reasons, f.fails = text, map[Waiver]string{}, map[string][]string{}
 	for i, line := range strings.Split(text, "\n") {
 		line = strings.TrimSpace(line)
 		head, reason, _ := strings.Cut(line, ": ") // The name of a subtest may have a colon, but no space.
 		switch words := strings.Fields(head); {
 		case line == "" || line[0] == '#' || line == waiversHeader:
-		case len(words) == 2 && finding.CheckReason(reason) == nil:
-			reasons[Waiver{path, words[0], words[1]}] = strings.TrimSpace(reason)
+		case len(words) != 2 || finding.CheckReason(reason) != nil:
+			return fmt.Errorf("%s:%d: %.60q is not a waiver of the form TEST KIND: REASON", f.path, i+1, line)
+		case words[1] == kindFails:
+			f.fails[words[0]] = append(f.fails[words[0]], strings.TrimSpace(reason))
 		default:
-			return "", nil, fmt.Errorf("%s:%d: %.60q is not a waiver of the form TEST KIND: REASON", path, i+1, line)
+			f.reasons[Waiver{f.path, words[0], words[1]}] = strings.TrimSpace(reason)
 		}
 	}
-	return text, reasons, nil
+	return nil
 }

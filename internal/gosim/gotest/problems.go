@@ -3,6 +3,7 @@ package gotest
 import (
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
@@ -100,7 +101,9 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 	}
 	for _, t := range s.search.Skipped {
 		if t.Reason != triage.SkipsItself {
-			problems = append(problems, s.problem(t.Test, skipObstacles[t.Reason], t.Detail))
+			problem := s.problem(t.Test, skipObstacles[t.Reason], t.Detail)
+			problem.Fails = strings.Join(t.Fails, "\n")
+			problems = append(problems, problem)
 		}
 	}
 	for _, t := range s.search.Tests() {

@@ -92,12 +92,51 @@ func TestWaiverHoldsForOneKindOfObstacle(t *testing.T) {
 	f := fakerun.New(t, needsHost)
 	check.Equal(t, "with --accept", searchBriefly(t, f, Config{Accept: "no host in CI"}).Outcome(), cli.Holds)
 	text, _ := os.ReadFile("testdata/gyre/waivers")
-	check.Equal(t, string(text), strings.HasSuffix(string(text), "\nTestA environment: no host in CI\n"), true)
+	check.Equal(t, string(text), strings.HasSuffix(string(text),
+		"\nTestA environment: no host in CI\nTestA fails: failure in m.TestA: first()\n"), true)
 	check.Equal(t, "later", searchBriefly(t, f, Config{}).Outcome(), cli.Holds)
 	f.Set(only(fakebin.FailsAt(4), "simulated real"))
 	check.Equal(t, "with another obstacle", searchBriefly(t, f, Config{}).Outcome(), cli.Inconclusive)
 	f.Set(only(fakebin.FailsAt(4), "simulated real native"))
 	check.Equal(t, "with a failure", searchBriefly(t, f, Config{}).Outcome(), cli.Violated)
+}
+
+func TestWaiverHidesNoFailureThatItsObstacleCannotHaveCaused(t *testing.T) {
+	obstacle := func(test string) string { return "\x00gyre: obstacle\t" + test + "\n" }
+	fails := func(test string, line int) string { return fakebin.FailsIn(test, line).Output }
+	database := obstacle("TestA/db") + fails("TestA/db", 4)
+	f := fakerun.New(t, fakebin.Passes)
+	for name, c := range map[string]struct {
+		always, withSeed string
+		want, wantOld    cli.Outcome // with a waiver of today, and with one that lists no checks
+	}{
+		"the same":             {database, "", cli.Holds, cli.Holds},
+		"before it":            {fails("TestA/db", 5) + database, "", cli.Violated, cli.Violated},
+		"in a later sibling":   {database + fails("TestA/sum", 5), "", cli.Violated, cli.Violated},
+		"only with a seed":     {database, fails("TestA/sum", 5), cli.Violated, cli.Violated},
+		"after it":             {database + fails("TestA/db", 5), "", cli.Inconclusive, cli.Holds},
+		"later in the parent":  {database + fails("TestA", 5), "", cli.Inconclusive, cli.Holds},
+		"after one in a setup": {obstacle("") + fails("TestA/sum", 5), "", cli.Inconclusive, cli.Holds},
+	} {
+		behave := func(always, withSeed string) {
+			f.Set(func(r fakebin.Run) fakebin.Result {
+				result := fakebin.FailsWith(always + fakebin.ReportResult("TestA", "fail"))
+				if r.Seed == 1 {
+					result.Output = withSeed + result.Output
+				}
+				result.Unsupported = []string{"the service 127.0.0.1:5432"}
+				return only(result, "simulated real native")(r)
+			})
+		}
+		forgetSchedules(t)
+		behave(database, "")
+		check.Equal(t, name+": with --accept", searchBriefly(t, f, Config{Accept: "later"}).Outcome(), cli.Holds)
+		behave(c.always, c.withSeed)
+		s := searchBriefly(t, f, Config{})
+		check.Equal(t, name, []any{s.Outcome(), len(s.Passed), len(s.Problems)}, []any{c.want, 0, 1})
+		check.Must(t, os.WriteFile("testdata/gyre/waivers", []byte("gyre.waivers/1\nTestA environment: later\n"), 0o666))
+		check.Equal(t, name+": with a waiver of f58e5726", searchBriefly(t, f, Config{}).Outcome(), c.wantOld)
+	}
 }
 
 func TestWhatTheSearchHasNotReachedCannotBeWaived(t *testing.T) {

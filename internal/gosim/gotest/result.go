@@ -84,7 +84,7 @@ func (s *subject) summarize(report *campaign.Report[*testCase]) {
 			s.Failed++
 		case hasFinding: // it has findings, but none that counts as a failure
 			s.Tolerated++
-		case t.IsStopped(): // it is among s.Skipped
+		case t.IsStopped() || t.Obstructed: // it is among s.Skipped
 		case t.IsReady():
 			s.Passed = append(s.Passed, t.Test)
 		default:

@@ -164,6 +164,9 @@ func (s *subject) Replay(_ context.Context, c *testCase) runResult {
 	replayed := schedule.ReplayFile(w, t.Current(), c.file, s.search.RunsApart(t.Package))
 	return runResult{Merge: func(r *runResult) error {
 		passed := passedReplay{replayed.Verdict, replayed.Detail}
+		if t.Obstructed && passed.Verdict == schedule.Passes {
+			passed = passedReplay{schedule.NotFollowed, "it passes, but Gyre can run only a part of the test here"}
+		}
 		s.of(t.Package).replays[c.file.Path] = passed
 		*r = passed.result()
 		r.Failures = s.failuresOfReplay(c, replayed)

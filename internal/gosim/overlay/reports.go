@@ -15,6 +15,14 @@ type Reports struct {
 	End      End
 	EndAt    int               // the offset in the output at which the runtime began to end the process
 	TestOf   map[string]string // the test of each goroutine whose traceback the runtime has printed, by its ID
+
+	Obstacles []Obstacle // in order
+}
+
+// An Obstacle is the first attempt of a test to use something that is not simulated, or that it is refused offline.
+type Obstacle struct {
+	Test  string // with the subtest; empty for the initialization and TestMain
+	After int    // the number of failures that were reported before it
 }
 
 // An End says why the runtime has ended a process.
@@ -43,7 +51,7 @@ type TestResult struct {
 }
 
 // reportLine matches what _std/runtime/gyre_report.go describes. It may begin within a line of the test's own output.
-var reportLine = regexp.MustCompile("\x00gyre: (failure|result|end|goroutine)\t(.*)\n")
+var reportLine = regexp.MustCompile("\x00gyre: (failure|result|end|goroutine|obstacle)\t(.*)\n")
 
 // CutReports separates the output of a test process from the reports in it.
 func CutReports(output string) (rest string, r Reports) {
@@ -75,5 +83,7 @@ func (r *Reports) add(kind string, fields []string, offset int) {
 		r.End, r.EndAt = End(fields[0]), offset
 	case kind == "goroutine" && len(fields) == 2:
 		r.TestOf[fields[0]] = fields[1]
+	case kind == "obstacle":
+		r.Obstacles = append(r.Obstacles, Obstacle{fields[0], len(r.Failures)})
 	}
 }

@@ -36,6 +36,10 @@ func TestReportsAreCutOutOfTheOutput(t *testing.T) {
 		"the first crash counts": {
 			"@end\tleak\na\n@end\tcrash\nb\n@end\tcrash\n@end\tleak\n", "a\nb\n", Reports{End: Crashed, EndAt: 2},
 		},
+		"obstacles": {
+			"@obstacle\t\n@failure\tTestA\trace\t\"\"\n@obstacle\tTestA/b\n", "",
+			Reports{Failures: []TestFailure{{"TestA", "", []string{}, true}}, Obstacles: []Obstacle{{"", 0}, {"TestA/b", 1}}},
+		},
 		"fields are missing": {"@failure\tTestA\n@result\tTestA\tfail\n@goroutine\t7\n", "", Reports{}},
 	} {
 		expand := strings.NewReplacer("@", "\x00gyre: ").Replace

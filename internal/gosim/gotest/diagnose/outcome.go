@@ -21,6 +21,7 @@ type Test struct {
 	Focus        string   // the name of the symptom that is being investigated; see Outcome.symptom
 	Ginkgo       bool     // it is a Ginkgo suite
 	DetectsRaces bool     // it is built with the race detector
+	Obstructed   bool     // its symptoms do not count if they are Obstructed
 }
 
 // runs reports whether the test or subtest with the given name belongs to t, and not to the tests that prepare it.
@@ -91,6 +92,12 @@ func (t Test) Outcome(output string, err error) Outcome {
 		o.ExitErr = err
 	}
 	o.Symptoms = t.symptomsOf(&o)
+	if t.Obstructed {
+		o.Symptoms, o.Refused = slices.DeleteFunc(o.Symptoms, func(s Symptom) bool { return s.Obstructed }), ""
+		if len(o.Symptoms) == 0 {
+			return Outcome{Output: o.Output, Verbose: output, Reports: reports}
+		}
+	}
 	// Runs are compared by one symptom: the one under investigation (t.focus) if it is present, or else the first.
 	o.Symptom = o.Symptoms[0].Name
 	if slices.ContainsFunc(o.Symptoms, func(s Symptom) bool { return s.Name == t.Focus }) {

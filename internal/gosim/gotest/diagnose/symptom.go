@@ -27,6 +27,8 @@ type Symptom struct {
 	MayBeTiming bool         // it is a check of the test, which a delay alone can make fail
 	// Consequence means that it is a hang in the cleanup of a test that has given up, and so no finding of its own.
 	Consequence bool
+	// Obstructed means that it may be due to an earlier attempt to use something that Gyre does not offer.
+	Obstructed bool
 
 	specReport string // what Ginkgo has printed about the spec that has failed
 }
@@ -92,11 +94,13 @@ func (t Test) symptomsOf(o *Outcome) (all []Symptom) {
 		all = append(all, t.ginkgoSymptoms(o)...)
 	}
 	checks := t.checkSymptoms(o)
+	markObstructed(all, o, len(o.Reports.Failures))
 	all = append(all, checks...)
 	if len(checks) > 0 && !o.Stopped() && t.hangsInCleanup(o) {
 		all[0].Consequence = true
 		all = append(all[1:], all[0])
 	}
+	known := len(all)
 	if o.DataRace {
 		all = append(all, t.raceSymptoms(o)...)
 	}
@@ -104,6 +108,7 @@ func (t Test) symptomsOf(o *Outcome) (all []Symptom) {
 	if len(all) == 0 || o.ExitErr != nil && o.Crash == NoCrash && !o.DataRace {
 		all = append(all, t.guessSymptom(o))
 	}
+	markObstructed(all[known:], o, len(o.Reports.Failures))
 	seen := map[string]bool{}
 	return slices.DeleteFunc(all, func(s Symptom) bool {
 		repeated := seen[s.Name]
@@ -112,10 +117,35 @@ func (t Test) symptomsOf(o *Outcome) (all []Symptom) {
 	})
 }
 
+// markObstructed sets Obstructed for symptoms that have come after so many failed checks of the run. An obstacle
+// concerns its own test with the parents and the subtests of that, but no sibling.
+func markObstructed(symptoms []Symptom, o *Outcome, checks int) {
+	for i, s := range symptoms {
+		symptoms[i].Obstructed = slices.ContainsFunc(o.Reports.Obstacles, func(obstacle overlay.Obstacle) bool {
+			isOfOtherTest := source.TopLevel(obstacle.Test) != source.TopLevel(s.Test) // It has prepared this one.
+			return obstacle.After <= checks && (isOfOtherTest || areNested(obstacle.Test, s.Test))
+		})
+	}
+}
+
+// areNested reports whether two tests are the same, or one is a subtest of the other.
+func areNested(a, b string) bool {
+	return strings.HasPrefix(a+"/", b+"/") || strings.HasPrefix(b+"/", a+"/")
+}
+
+// Check returns the kind and the line of the symptom, which stay the same if another obstacle leads to it.
+func (s Symptom) Check() string {
+	check := finding.Cause{Kind: s.Cause.Kind}
+	for _, p := range s.Cause.Places {
+		check.Places = append(check.Places, finding.Place{Function: p.Function, Code: p.Code})
+	}
+	return check.String()
+}
+
 // checkSymptoms returns a symptom for each failed check, that is, for each call of t.Error or the like.
 func (t Test) checkSymptoms(o *Outcome) (all []Symptom) {
 	failedBefore := map[string]bool{}
-	for _, f := range o.Reports.Failures {
+	for i, f := range o.Reports.Failures {
 		// A suite fails its test at its end, without a message.
 		if f.Consequence || !t.runs(f.Test) || t.Ginkgo && f.Message == "" && slices.ContainsFunc(f.Stack, isInRunSpecs) {
 			continue
@@ -123,6 +153,7 @@ func (t Test) checkSymptoms(o *Outcome) (all []Symptom) {
 		// Assertion libraries and testing/synctest follow a failure with FailNow, which adds nothing.
 		if f.Message != "" || !failedBefore[f.Test] || callsDirectly(t.Package, f.Stack) {
 			all = append(all, t.checkSymptom(f))
+			markObstructed(all[len(all)-1:], o, i)
 		}
 		failedBefore[f.Test] = true
 	}

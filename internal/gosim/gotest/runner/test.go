@@ -32,6 +32,10 @@ type Test struct {
 	RealTimeReason string // how it fails in virtual time, for the report
 	Apart          []Part // the parts that alone need real time, and that its other runs leave out
 
+	// Obstructed means that the test needs something that Gyre does not offer, and so has no verdict. Only the failures
+	// that cannot be due to that count: those before it, and those of its other subtests.
+	Obstructed bool
+
 	RapidShrinks bool     // package rapid may shrink the input of a property that fails
 	Serial       []string // the names of the symptoms that it shows only for lack of real parallelism
 
@@ -68,8 +72,10 @@ func TestsOf(p *build.Package) (tests []Test) {
 }
 
 // IsRepeatable reports whether -test.count can run the test many times in one process, each time under a new schedule.
-// That excludes examples, fuzz tests and Ginkgo suites.
-func (t Test) IsRepeatable() bool { return strings.HasPrefix(t.Name, "Test") && !t.IsSuite() }
+// That excludes examples, fuzz tests, Ginkgo suites, and a test whose obstacle would end the process.
+func (t Test) IsRepeatable() bool {
+	return strings.HasPrefix(t.Name, "Test") && !t.IsSuite() && !t.Obstructed
+}
 
 // IsSuite reports whether the test may run a Ginkgo suite.
 func (t Test) IsSuite() bool { return t.Package.Ginkgo && !t.Package.Ordinary[t.Name] }
@@ -90,7 +96,7 @@ func (t Test) Target() diagnose.Test {
 	p := t.Package
 	return diagnose.Test{
 		Package: &p.Tree, Name: t.Name, After: t.After, Together: t.Together, Plain: t.Plain, Focus: t.Focus,
-		Ginkgo: t.IsSuite() || t.IsGroup() && p.Ginkgo, DetectsRaces: p.DetectsRaces(),
+		Ginkgo: t.IsSuite() || t.IsGroup() && p.Ginkgo, DetectsRaces: p.DetectsRaces(), Obstructed: t.Obstructed,
 	}
 }
 

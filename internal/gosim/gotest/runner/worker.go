@@ -124,6 +124,9 @@ func (w *Worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) 
 	if !schedule.Replay {
 		w.Seen.Interleavings = append(w.Seen.Interleavings, Interleaving{schedule.Seed, o.Interleaving})
 	}
+	if t.Obstructed { // That explains none of the symptoms that count.
+		o.Unsupported = nil
+	}
 	for _, line := range o.Unsupported {
 		o.Notes = append(o.Notes, diagnose.ParseNote(line))
 	}

@@ -349,7 +349,7 @@ func (t *State) updateLeftovers(r *jobResult) {
 func (s *Search) SeedRange(hasFailed func(*State) bool) (least, most uint64) {
 	var simulated, all []uint64
 	for _, t := range s.tests {
-		skippedOrHung, failed := t.closed.Load(), hasFailed(t)
+		skippedOrHung, failed := t.closed.Load() || t.Obstructed, hasFailed(t)
 		if t.ready && !skippedOrHung && !failed && !s.NeedsNoSeeds(t) {
 			all = append(all, t.completed)
 			if !t.Current().RealTime {

@@ -56,7 +56,7 @@ const (
 // A Search decides which test runs next and how, and runs it. It knows nothing of findings or saved files.
 type Search struct {
 	Config
-	Skipped     []triage.SkippedTest // the tests that were not run with seeds
+	Skipped     []triage.SkippedTest // the tests that have no verdict, or skip themselves
 	Separations []Separation         // the packages whose tests could not be searched together
 
 	tests     []*State
@@ -266,6 +266,9 @@ func (s *Search) firstRuns() Round {
 // test's seeds from that.
 func (s *Search) recordInitialJob(t *State, r *triage.Result, seen *runner.Observations, took time.Duration) {
 	s.of(t.Package).firstRunsCPU.Add(int64(r.Cpu))
+	if r.Obstacle != nil {
+		s.Skipped = append(s.Skipped, *r.Obstacle)
+	}
 	// The clock of a bubble is fake under go test too, and package testing does not count it.
 	if s.TimeoutGiven && r.Waits > s.Timeout && r.Skipped == nil && !r.Test.RealTime {
 		s.addDoubt(r.Test, DoubtTimeout, "it takes "+r.Waits.Round(time.Millisecond).String())
@@ -348,7 +351,7 @@ func (s *Search) collect(t *State, r *jobResult) (failures []Failure) {
 	switch {
 	case r.skipped == nil && r.failure != nil:
 		runs = append(runs, r.failure)
-	case r.skipped != nil && !t.closed.Swap(true): // several jobs of one test may find a reason
+	case r.skipped != nil && !t.closed.Swap(true) && !t.Obstructed: // several jobs of one test may find a reason
 		s.Skipped = append(s.Skipped, *r.skipped)
 	}
 	for _, run := range runs {

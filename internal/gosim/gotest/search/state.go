@@ -91,9 +91,9 @@ func (s *Search) NoteFailure(t runner.Test, r *runner.FailedRun) {
 	}
 }
 
-// WasSkipped reports whether t is among s.Skipped.
+// WasSkipped reports whether t is among s.Skipped, and not even a part of it can be run.
 func (s *Search) WasSkipped(t *State) bool {
-	return slices.ContainsFunc(s.Skipped, func(other triage.SkippedTest) bool {
+	return !t.Obstructed && slices.ContainsFunc(s.Skipped, func(other triage.SkippedTest) bool {
 		return other.Package == t.Package && other.Name == t.Name
 	})
 }
@@ -123,6 +123,7 @@ type Record struct {
 	Skipped    bool
 	SkipReason triage.SkipReason
 	SkipDetail string
+	SkipFails  []string
 }
 
 // Record returns the result of a test in the form that the cache stores.
@@ -133,6 +134,7 @@ func (s *Search) Record(t *State) Record {
 	for _, skipped := range s.Skipped {
 		if skipped.Package == t.Package && skipped.Name == t.Name {
 			saved.Skipped, saved.SkipReason, saved.SkipDetail = true, skipped.Reason, skipped.Detail
+			saved.SkipFails = skipped.Fails
 		}
 	}
 	return saved
@@ -157,9 +159,10 @@ func (s *Search) Restore(t *State, saved Record) {
 	s.mu.Unlock()
 	t.closed.Store(saved.Skipped) // a skipped test gets no more jobs of any kind
 	if saved.Skipped {
-		s.Skipped = append(s.Skipped, triage.SkippedTest{Test: t.Test, Reason: saved.SkipReason, Detail: saved.SkipDetail})
+		s.Skipped = append(s.Skipped, triage.SkippedTest{
+			Test: t.Test, Reason: saved.SkipReason, Detail: saved.SkipDetail, Fails: saved.SkipFails,
+		})
 	}
-
 }
 
 // WouldRepeat reports whether the search of a package is complete, and another one would make the same runs.

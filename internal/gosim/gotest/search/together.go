@@ -42,7 +42,7 @@ func (t *State) canJoinGroup() bool {
 // canRunWithAll reports whether a test takes part when all tests of its package run in one process. One that skips
 // itself or fails does, since what it has done until then can break a later test.
 func (t *State) canRunWithAll() bool {
-	return t.ready && (t.skipsItself || !t.closed.Load()) && !t.unfitForPlainRun.Load()
+	return t.ready && (t.skipsItself || !t.closed.Load()) && !t.unfitForPlainRun.Load() && !t.Obstructed
 }
 
 // RunsApart returns a function that reports whether the first run of the named test of p has shown that it is not

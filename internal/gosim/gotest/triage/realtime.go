@@ -31,7 +31,12 @@ func tryRealTime(w *runner.Worker, t runner.Test, o *diagnose.Outcome) *Result {
 	// Leaks are not checked in real time.
 	t.AlwaysLeaks, t.Leaked = false, nil
 	start := time.Now()
-	if again := w.RunInRealTime(t, 0, RealTimeLimit(w, o)); !again.Failed {
+	again := w.RunInRealTime(t, 0, RealTimeLimit(w, o))
+	isSame := func(s diagnose.Symptom) bool { return s.Name == o.Symptom }
+	switch {
+	case t.Obstructed && !again.OutOfTime && !again.FocusOn(isSame): // It fails in real time anyway, for its obstacle.
+		return &Result{Test: t, Skipped: skip(t, FailsOnlyInGyre, t.RealTimeReason, o)}
+	case !again.Failed:
 		return &Result{Test: t, OutOfTime: again.OutOfTime, Waits: time.Since(start)}
 	}
 	return nil
@@ -41,22 +46,22 @@ func tryRealTime(w *runner.Worker, t runner.Test, o *diagnose.Outcome) *Result {
 // evidence that the failure o is no fault of the test: it was refused something, or it passes in real time. That one
 // run is offline too. Without evidence it returns nil, so that a broken test never goes unnoticed.
 func skipIfNeedsRealMachine(w *runner.Worker, t runner.Test, o *diagnose.Outcome) *Result {
-	skip := func(needs string) *Result {
-		return &Result{Test: t, Skipped: &SkippedTest{t, NeedsRealMachine, "it needs " + source.Printable(needs)}}
+	needs := func(what string) *Result {
+		return &Result{Test: t, Skipped: skip(t, NeedsRealMachine, "it needs "+source.Printable(what), o)}
 	}
 	switch {
 	case o.Refused != "":
-		return skip(o.Refused)
+		return needs(o.Refused)
 	case len(o.Unsupported) > 0:
-		return skip(strings.Join(o.Unsupported, ", "))
+		return needs(strings.Join(o.Unsupported, ", "))
 	}
 	switch again := w.RunInRealTime(t, 0, RealTimeLimit(w, o)); {
 	case again.OutOfTime:
 		return &Result{Test: t, OutOfTime: true}
 	case !again.Failed:
-		return skip("real time (" + SimulationProblem(o, t) + ")")
+		return needs("real time (" + SimulationProblem(o, t) + ")")
 	case again.Refused != "" && o.MayNeedNetwork(): // a bubble does not note what it could not reach
-		return skip(again.Refused)
+		return needs(again.Refused)
 	}
 	return nil
 }

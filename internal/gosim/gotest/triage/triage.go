@@ -29,6 +29,7 @@ type Triager struct {
 type Result struct {
 	Test      runner.Test       // the test, updated with what its runs have shown
 	Skipped   *SkippedTest      // set if the test must be skipped; it takes precedence over failure
+	Obstacle  *SkippedTest      // set if the test has no verdict, but is searched as far as it gets; see Test.Obstructed
 	Failure   *runner.FailedRun // set if the test has failed
 	OutOfTime bool              // the deadline passed before there was an answer
 	Seeds     uint64            // the number of seeds, from the first on, that it has passed meanwhile
@@ -42,13 +43,26 @@ type Result struct {
 	Starvation []overlay.Switch // see starvationDelays
 	Subtests   []string         // see diagnose.Outcome.Subtests
 	ranNoPart  bool             // nothing was left to do without the parts in Test.Apart
+	obstructed bool             // it has met an obstacle and failed, but has ended by itself
 }
 
 // A SkippedTest is a test that is not run with seeds, because its result does not depend on the schedule.
 type SkippedTest struct {
 	runner.Test
 	Reason SkipReason
-	Detail string // a few words for the report, or empty
+	Detail string   // a few words for the report, or empty
+	Fails  []string // the checks that fail for this reason; see diagnose.Symptom.Check
+}
+
+// skip returns a test that is skipped because of its run o.
+func skip(t runner.Test, reason SkipReason, detail string, o *diagnose.Outcome) *SkippedTest {
+	skipped := &SkippedTest{Test: t, Reason: reason, Detail: detail}
+	for _, s := range o.Symptoms {
+		if s.Obstructed || len(o.Reports.Obstacles) == 0 || o.Stopped() { // The others are findings; see checkTheRest.
+			skipped.Fails = append(skipped.Fails, s.Check())
+		}
+	}
+	return skipped
 }
 
 // A SkipReason says why a test is not run with seeds.
@@ -72,15 +86,31 @@ func (w *Triager) FirstRun(t runner.Test) *Result {
 		t.After = t.EarlierTests()
 		r = w.runUnseeded(t, true)
 	}
+	if r.Skipped != nil && r.obstructed {
+		r = w.checkTheRest(r)
+	}
 	if f := r.Failure; f != nil && r.Skipped == nil {
 		f.ByDefault = true
 		if !f.Constant {
 			r.Test.Serial = serialSymptoms(w.Worker, r.Test, &f.Outcome)
 		}
-		if w.ChecksGoTest && !f.UnderGoTest && !f.Outcome.OnlyLeaked() {
+		if w.ChecksGoTest && !f.UnderGoTest && !r.Test.Obstructed && !f.Outcome.OnlyLeaked() {
 			f.UnderGoTest = alwaysFailsUnderGoTest(w.Worker, r.Test, &f.Outcome)
 		}
 	}
+	return r
+}
+
+// checkTheRest gives a test that would be skipped for an obstacle another first run, in which only the failures count
+// that the obstacle cannot have caused. A waiver must not hide those.
+func (w *Triager) checkTheRest(skipped *Result) *Result {
+	t := skipped.Test
+	t.Obstructed = true
+	r := w.runUnseeded(t, true)
+	if r.Skipped != nil || r.OutOfTime || r.Test.RealTime {
+		return skipped
+	}
+	r.Obstacle = skipped.Skipped
 	return r
 }
 
@@ -102,6 +132,7 @@ func (w *Triager) runUnseeded(t runner.Test, probing bool) *Result {
 		return r
 	}
 	r.Subtests = o.Subtests(t.Name)
+	r.obstructed = r.obstructed || o.Failed && len(o.Reports.Obstacles) > 0 && !o.Stopped()
 	r.ranNoPart = len(t.Apart) > 0 && !o.Failed && !ranOtherPart(t, &o)
 	if t.WholeProcess { // a test that uses testing/synctest must not be delayed
 		r.Starvation = profile.starvation
@@ -126,7 +157,7 @@ func (w *Triager) judgeFirstRun(t runner.Test, o diagnose.Outcome) *Result {
 	case r.Test.AlwaysLeaks:
 		r.Test.Leaked = diagnose.ParseLeaks(&t.Package.Tree, o.Ending)
 	case passedButForLeak && o.Skipped(t.Name):
-		r.Skipped = &SkippedTest{t, SkipsItself, ""}
+		r.Skipped = &SkippedTest{Test: t, Reason: SkipsItself}
 	case o.Failed:
 		return w.triage(t, &runner.FailedRun{Schedule: t.DefaultSchedule(), Outcome: o})
 	}
@@ -268,7 +299,7 @@ func classifyConstantFailure(
 ) (skipped *SkippedTest, underGoTest bool) {
 	// The runtime knows whether the test has needed something that the simulation does not offer.
 	if o.NeedsRemoteHost() || len(o.Unsupported) > 0 && !o.MayTalkToChild() {
-		return &SkippedTest{t, NeedsUnavailable, "it needs " + strings.Join(o.Unsupported, ", ")}, false
+		return skip(t, NeedsUnavailable, "it needs "+strings.Join(o.Unsupported, ", "), o), false
 	}
 	if IsDefiniteBug(o, t) {
 		return nil, false
@@ -281,19 +312,19 @@ func classifyConstantFailure(
 	case runner.NativeFails:
 		return nil, true
 	case runner.NativeNeedsEarlier:
-		return &SkippedTest{t, NeedsEarlierTests, detail}, false
+		return skip(t, NeedsEarlierTests, detail, o), false
 	case runner.NativePasses:
 		detail = SimulationProblem(o, t)
 		if dependency := t.Package.CgoDependency(); dependency != "" {
 			detail = fmt.Sprintf("go test builds %s with cgo. Set CGO_ENABLED=1 (%s)", dependency, detail)
 		}
-		return &SkippedTest{t, FailsOnlyInGyre, detail}, false
+		return skip(t, FailsOnlyInGyre, detail, o), false
 	}
 	// Goroutines were blocked forever, and plain go test gives no answer: that is a real deadlock.
 	if o.MayHangEverywhere() {
 		return nil, true
 	}
-	return &SkippedTest{t, Inconclusive, detail}, false
+	return skip(t, Inconclusive, detail, o), false
 }
 
 // SomeSeedAvoids reports whether each of the symptoms that t has shown is absent under one of the first few seeds, or

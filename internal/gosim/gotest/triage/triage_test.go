@@ -231,10 +231,14 @@ func TestGoTestExplainsAConstantFailure(t *testing.T) {
 		underGoTest bool
 	}
 	skip := func(reason SkipReason, detail string) answer {
-		return answer{skipped: &SkippedTest{f.Test, reason, detail}}
+		return answer{skipped: &SkippedTest{Test: f.Test, Reason: reason, Detail: detail}}
 	}
 	classify := func(o *diagnose.Outcome) (a answer) {
 		a.skipped, a.underGoTest = classifyConstantFailure(f.Worker, f.Test, o)
+		if a.skipped != nil {
+			check.Equal(t, "the checks that fail", a.skipped.Fails, []string{o.Symptoms[0].Check()})
+			a.skipped.Fails = nil
+		}
 		return a
 	}
 	failsThere := answer{underGoTest: true}

@@ -22,6 +22,7 @@ var gyreOfflineReported atomic.Uint32
 //
 //go:linkname gyreReportOffline
 func gyreReportOffline(what string) {
+	gyreReportObstacle()
 	if gyreOfflineReported.CompareAndSwap(0, 1) {
 		print("\x00gyre: offline\t" + what + "\n")
 	}

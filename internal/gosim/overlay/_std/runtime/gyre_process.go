@@ -337,6 +337,7 @@ func gyreSend(kind uint32, conn uint64, body []byte) {
 		}
 		if kind == unsupported {
 			gyreNote(body)
+			gyreReportObstacle()
 		}
 		return
 	}

@@ -32,6 +32,32 @@ func gyreReportGoroutine(gp *g) {
 	}
 }
 
+// gyreObstructed has the tests for which an obstacle was reported last, so that a loop of retries does not flood the
+// output. The print lock guards it.
+var gyreObstructed struct {
+	tests [64]string
+	count int
+}
+
+// gyreReportObstacle reports that the test of the calling goroutine needs something that it cannot have here. Its
+// later failures may be due to that.
+func gyreReportObstacle() {
+	if !gyreReports() {
+		return
+	}
+	printlock()
+	seen, test, isNew := &gyreObstructed, getg().gyreTest, true
+	for _, earlier := range seen.tests[:min(seen.count, len(seen.tests))] {
+		isNew = isNew && earlier != test
+	}
+	if isNew {
+		seen.tests[seen.count%len(seen.tests)] = test
+		seen.count++
+		print("\x00gyre: obstacle\t", test, "\n")
+	}
+	printunlock()
+}
+
 // gyreEnterTest makes the calling goroutine, and those that it starts, belong to a test.
 //
 //go:linkname gyreEnterTest
