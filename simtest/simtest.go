@@ -40,7 +40,7 @@ func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 		return
 	}
 	driver := &campaign.Campaign[*planCase]{}
-	plans := &planSubject[M]{subject: s, options: options, judge: driver.Judge, report: newReport()}
+	plans := &planSubject[M]{subject: s, options: options, campaign: driver, report: newReport()}
 	intest.Configure(driver, options, plans).Test(t)
 }
 

@@ -20,8 +20,8 @@ const variantsPerFinding = 100
 // A planSubject is the subject of the campaign that Test runs. It implements intest.Subject.
 type planSubject[M sim.Canonical] struct {
 	*subject[M]
-	options *intest.Options
-	judge   func(finding.Occurrence) finding.Finding
+	options  *intest.Options
+	campaign *campaign.Campaign[*planCase]
 
 	legacy []finding.Cause // those of the files that earlier releases have saved
 
@@ -159,7 +159,7 @@ func (s *planSubject[M]) result(p *Plan, o *outcome, saved *planCase) (r planRes
 		f.Subject = s.options.Test
 		// A file without a cause stands for its first failure.
 		isOfFile := saved != nil && (saved.cause.Covers(f.Cause) || saved.cause.IsZero() && i == 0)
-		if v.dependsOnFaults() && !isOfFile && s.judge(f.Occurrence).State != finding.Known {
+		if v.dependsOnFaults() && !isOfFile && s.campaign.Judge(f.Occurrence).State != finding.Known {
 			f.Cause.Needs, f.Cause.Unshrunk = nil, true
 		}
 		r.Failures = append(r.Failures, f)
@@ -255,6 +255,9 @@ func (s *planSubject[M]) Unfinished() (problems []campaign.Problem) {
 			Outcome: cli.Inconclusive, Reason: "every run reached a limit",
 			Remedy: "Raise Config.Events, or look for a runaway loop.",
 		})
+	}
+	if s.report.Seeds == 0 && !s.options.OnlyReplays() && s.campaign.TimeIsUp() {
+		problems = append(problems, campaign.NoSeedInTime)
 	}
 	if s.overflowed {
 		problems = append(problems, campaign.Problem{

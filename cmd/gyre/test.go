@@ -121,7 +121,7 @@ build or a saved file is damaged, 3 a test has no verdict, 130 interrupted.`,
 	flags.Var(&f.timing, "timing", "what becomes of failures that need a delay")
 	flags.BoolVar(&f.json, "json", false, "print the events of go test -json, and one for each finding")
 	flags.DurationVar(&f.duration, "for", 0, "try seeds for this long, as in 10m, not counting the build")
-	flags.IntVarP(&f.workers, "workers", "j", runtime.NumCPU(), "number of tests to run in parallel")
+	flags.IntVarP(&f.workers, "workers", "j", runtime.GOMAXPROCS(0), "number of tests to run in parallel")
 	flags.StringVar(&f.run, "run", "", runUsage)
 	flags.StringVar(&f.skip, "skip", "", skipUsage)
 	flags.BoolVar(&f.short, "short", false, shortUsage)
@@ -327,6 +327,11 @@ func (f *testFlags) selectSeeds(c *gotest.Config) error {
 	c.First, c.Count = uint64(first), count
 	if count == 0 && f.duration == 0 {
 		c.Count, c.Budget = search.DefaultSeeds, search.DefaultBudget
+	}
+	if err == nil && f.shard != "" { // So these can be parsed.
+		first, count, _ = command.SelectSeeds(f.seed, f.seeds, "")
+		c.Whole.First, c.Whole.Count = uint64(first), count
+		c.Whole.Shard.Index, c.Whole.Shard.Count, _ = command.ParseShard(f.shard)
 	}
 	return err
 }

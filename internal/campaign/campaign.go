@@ -144,6 +144,9 @@ func (c *Campaign[C]) endSearchAfter(d time.Duration) {
 // what it owes. The subject may call it from any of its methods.
 func (c *Campaign[C]) Deadline() time.Time { return c.deadline }
 
+// TimeIsUp reports whether the deadline has passed.
+func (c *Campaign[C]) TimeIsUp() bool { return !c.deadline.IsZero() && !time.Now().Before(c.deadline) }
+
 // Judge returns the finding that a failure would be. The subject may call it from any of its methods, to spend less on
 // a failure that is known.
 func (c *Campaign[C]) Judge(o finding.Occurrence) finding.Finding { return c.ledger.Judge(o) }

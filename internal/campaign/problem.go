@@ -25,6 +25,11 @@ type Problem struct {
 	Fails string `json:"-"`
 }
 
+// NoSeedInTime is the problem of a campaign that has searched nothing. It cannot be waived.
+var NoSeedInTime = Problem{
+	Outcome: cli.Inconclusive, Reason: "no seed was run in time", Remedy: "Give more time with --for.",
+}
+
 // BadFile returns the problem of a saved file that cannot be read or run. err names the file.
 func BadFile(path string, err error) Problem {
 	return Problem{

@@ -35,6 +35,17 @@ func (s Shard) Size(seeds uint64) uint64 {
 	return (seeds-s.offset()-1)/s.stride() + 1
 }
 
+// Range returns the shard's part of count seeds that begin with first, for a campaign that needs consecutive seeds. The
+// seeds that are left over go to the first shards, one each.
+func (s Shard) Range(first, count uint64) (from, n uint64) {
+	n, leftOver := count/s.stride(), count%s.stride()
+	from = first + s.offset()*n + min(s.offset(), leftOver)
+	if s.offset() < leftOver {
+		n++
+	}
+	return from, n
+}
+
 // JournalName returns the name of the file in which the shard records its progress, as in campaign-2-of-8.journal.
 func (s Shard) JournalName(campaign string) string {
 	if s.Count <= 1 {

@@ -64,7 +64,7 @@ func (b *baseVersion) Open(ctx context.Context, f *runFailure) (campaign.Compari
 			return nil, errors.New("it has no test " + name)
 		}
 	}
-	c := &comparison{failure: failure, baseTest: failure.Test, firstSeed: b.subject.First}
+	c := &comparison{failure: failure, baseTest: failure.Test, firstSeed: b.subject.search.Undivided().First}
 	c.baseTest.Package = base
 	// Old bugs must not use up the budget with which the search would find a new one.
 	c.worker, c.release = b.subject.search.AcquireOutsideBudget(f.Case.state)

@@ -51,6 +51,7 @@ type Config struct {
 	Args     []string      // extra arguments for the test binaries
 	First    uint64        // the first seed
 	Count    uint64        // the number of seeds for each test; 0 if only For ends the search
+	Whole    search.Whole  // the search of which this one is a shard; zero if it is none
 	For      time.Duration // the time limit of the search, without the build; 0 for none
 	Budget   time.Duration // the CPU time for each package, which decides how many of the Count seeds are run; 0 for all
 	Workers  int           // the number of test processes that run at a time
@@ -124,7 +125,7 @@ func newSubject(c *Config) *subject {
 	s := &subject{Config: c, began: time.Now(), reporter: progress.Reporter{Show: c.Show}}
 	s.search = search.New(search.Config{
 		First: c.First, Count: c.Count, For: c.For, Budget: c.Budget, Workers: c.Workers, Repeat: c.Repeat,
-		Timeout: c.Timeout, TimeoutGiven: c.TimeoutGiven, All: c.All, KeepLogs: c.KeepLogs,
+		Whole: c.Whole, Timeout: c.Timeout, TimeoutGiven: c.TimeoutGiven, All: c.All, KeepLogs: c.KeepLogs,
 		FailFast: c.FailFast, ReplaysOnly: len(c.Files) > 0,
 		Accepts: c.Accept != "", ChecksGoTest: c.Base != nil || c.Timing == finding.TimingWarn,
 		Started: s.announce, Unclear: s.addUnclear,

@@ -117,6 +117,9 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 			problems = append(problems, s.problem(runner.Test{Package: p, Name: runner.GroupName}, notReached, ""))
 		}
 	}
+	if s.campaign.TimeIsUp() && s.search.HadNoTime() {
+		problems = append(problems, campaign.NoSeedInTime)
+	}
 	return slices.Concat(problems, s.problems, s.notTaken())
 }
 

@@ -152,6 +152,12 @@ func TestWhatTheSearchHasNotReachedCannotBeWaived(t *testing.T) {
 	}
 }
 
+func TestSearchThatRanNoneOfItsSeedsIsNotGreen(t *testing.T) {
+	f := fakerun.New(t, fakebin.Passes)
+	check.Equal(t, "without time", searchBriefly(t, f, Config{For: 1, Accept: "later"}).Outcome(), cli.Inconclusive)
+	check.Equal(t, "with time", searchBriefly(t, f, Config{For: time.Hour}).Outcome(), cli.Holds)
+}
+
 func TestBrokenPackageOutranksTheFindingsOfOthers(t *testing.T) {
 	f := fakerun.New(t, fakebin.Needs())
 	s, _ := subjectOn(f, Config{First: 1, Count: 1}, "TestA")

@@ -125,7 +125,7 @@ func (f *Process) Asked() []Run {
 }
 
 // History has a word for each process since the behavior was set: its seed, a range such as "1-5" if it was started for
-// a batch of seeds, "replay" for a fixed schedule, "real" or "native".
+// a batch of seeds, "replay" for a fixed schedule, "session", "real" or "native".
 func (f *Process) History() string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -143,6 +143,8 @@ func (f *Process) answer(request string) string {
 	case run.Kind != "simulated":
 		run.Seed, _ = strconv.ParseUint(fields[1], 10, 64)
 		result, f.processes = f.do(run), append(f.processes, name)
+	case f.word(memRuns) > overlay.RunsMax: // It cannot record runs for a session, and exits.
+		f.processes = append(f.processes, "session")
 	case f.word(memRuns) > 0:
 		result = f.doBatch(run)
 	default:

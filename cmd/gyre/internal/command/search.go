@@ -14,6 +14,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/report/reportfile"
+	"gyre/internal/shard"
 	"gyre/sim"
 )
 
@@ -86,13 +87,11 @@ func ParseSeedRange(text string) (first sim.Seed, count uint64, err error) {
 // 0 if they do not end. A shard is a range too, because only that covers all scheduling strategies evenly.
 func SelectSeeds(seedText, seedsText, shardText string) (first sim.Seed, count uint64, err error) {
 	const shardDistance = 1_000_000_000_000 // between the first seeds of shards that have no last seed
-	shard, shards := uint64(0), uint64(1)
+	part := shard.Shard{Index: 1, Count: 1}
 	if shardText != "" {
-		i, n, err := ParseShard(shardText)
-		if err != nil {
+		if part.Index, part.Count, err = ParseShard(shardText); err != nil {
 			return 0, 0, err
 		}
-		shard, shards = uint64(i-1), uint64(n)
 	}
 	switch {
 	case seedText != "" && seedsText != "":
@@ -103,21 +102,22 @@ func SelectSeeds(seedText, seedsText, shardText string) (first sim.Seed, count u
 		if first, err = sim.ParseSeed(cmp.Or(seedText, "1")); err != nil {
 			return 0, 0, cli.Usage("--seed: %w", err)
 		}
-		return first + sim.Seed(shard*shardDistance), 0, nil
+		return first + sim.Seed(part.Index-1)*shardDistance, 0, nil
 	}
 	if first, count, err = ParseSeedRange(seedsText); err != nil {
 		return 0, 0, err
 	}
-	if count < shards {
-		return 0, 0, cli.Usage("--seeds %s cannot be divided among %d shards: give more seeds", seedsText, shards)
+	from, n := part.Range(uint64(first), count)
+	return sim.Seed(from), n, CheckShards(seedsText, count, part)
+}
+
+// CheckShards returns a usage error if the count seeds that --seeds names leave some shard without any. It would be
+// green although it has searched nothing.
+func CheckShards(seedsText string, count uint64, part shard.Shard) error {
+	if count > 0 && count < uint64(part.Count) {
+		return cli.Usage("--seeds %s cannot be divided among %d shards: give more seeds", seedsText, part.Count)
 	}
-	// The seeds that are left over go to the first shards, one each.
-	perShard, leftOver := count/shards, count%shards
-	first += sim.Seed(shard*perShard + min(shard, leftOver))
-	if shard < leftOver {
-		perShard++
-	}
-	return first, perShard, nil
+	return nil
 }
 
 // ParseShard parses the value i/n of --shard, where i counts from 1.

@@ -20,7 +20,7 @@ func (s *Search) runsApart(ctx context.Context) Round {
 		w, release := s.Acquire(t, s.ShareDeadline(len(s.tests)))
 		defer release()
 		seeds, start := s.Count, time.Now()
-		if s.Count == 0 || s.Budget > 0 {
+		if !s.namesSeeds() && (seeds == 0 || seeds > maxSeeds) {
 			seeds = maxSeeds
 		}
 		isOver := func() bool { return ctx.Err() != nil || w.OutOfTime() || s.Budget > 0 && time.Since(start) > maxTime }

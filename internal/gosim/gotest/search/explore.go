@@ -66,7 +66,7 @@ func (s *Search) classifyGroup(group *State, seen *runner.Observations) {
 
 // NeedsNoSeeds reports whether a test gets no seeds of its own, because all would give the same run.
 func (s *Search) NeedsNoSeeds(t *State) bool {
-	return t.Deterministic && !t.Current().RealTime && (s.Count == 0 || s.Budget > 0)
+	return t.Deterministic && !t.Current().RealTime && !s.namesSeeds()
 }
 
 // explore adds what the runs of a job have shown. The caller holds Search.mu.

@@ -162,10 +162,36 @@ func (s *Search) newSeedJob(t *State) seedJob {
 // seedsAfter returns the next range of seeds for a test that has had handedOut of them. The range has the wanted size,
 // or less if that would exceed the test's limit.
 func (s *Search) seedsAfter(t *State, handedOut, wanted uint64) (from, n uint64) {
+	first, count := s.seedsOf(t)
 	if s.Count > 0 { // 0 means no limit
-		wanted = min(wanted, s.seedLimit(t)-handedOut)
+		wanted = min(wanted, count-handedOut)
 	}
-	return s.First + handedOut, wanted
+	return first + handedOut, wanted
+}
+
+// obstructedSeeds is the most seeds that a test gets if it cannot run to its end. Each needs a process.
+const obstructedSeeds = 100
+
+// seedsOf returns the seeds that a test or a group may get. If it gets only the first seeds of a range, then those are
+// divided among the shards too. count means nothing unless s.Count is set.
+func (s *Search) seedsOf(t *State) (first, count uint64) {
+	whole := s.Undivided()
+	if whole.Count == 0 {
+		whole = Whole{First: s.First, Count: s.Count}
+	}
+	switch {
+	case t.IsGroup():
+		whole.Count = max(min(whole.Count, groupSeeds), whole.Count/groupShare)
+	case t.Obstructed:
+		whole.Count = min(whole.Count, obstructedSeeds)
+	}
+	return whole.Shard.Range(whole.First, whole.Count)
+}
+
+// seedLimit returns the count of seedsOf.
+func (s *Search) seedLimit(t *State) uint64 {
+	_, count := s.seedsOf(t)
+	return count
 }
 
 // compareTurns orders tests by whose turn it is. Each gets some seeds that count before any gets more. Among those that
@@ -198,9 +224,9 @@ func (s *Search) wantsSeeds(t *State) bool {
 // hasMoreSeeds reports whether further seeds are named for a test, or could show something new.
 func (s *Search) hasMoreSeeds(t *State) bool {
 	switch {
-	case s.Count > 0 && t.assigned >= s.seedLimit(t):
+	case s.Count > 0 && t.assigned >= s.seedLimit(t), t.Obstructed && t.assigned >= obstructedSeeds:
 		return false
-	case s.Count > 0 && s.Budget == 0, t.Current().RealTime:
+	case s.namesSeeds(), t.Current().RealTime:
 		return true
 	case t.Deterministic: // One seed is enough to repeat the test as often as the user has asked.
 		return s.Repeat > 1 && t.assigned == 0
@@ -235,18 +261,26 @@ func (s *Search) freshJobSize(t *State) uint64 {
 		return 1
 	case s.Budget > 0:
 		return roundDown(min(min(jobSteps, t.allowance/4)/cost, maxSeeds))
+	case s.namesSeeds():
+		return min(roundDown(jobSteps/cost), maxSeeds)
 	default:
 		return max(min(jobSteps/cost, maxSeeds, uint64(2*batchTime/t.timePerSeed())), 1)
 	}
 }
 
 // batchSize returns the number of seeds that the next process of a test should run: enough for about half a second, but
-// at most eight times soFar, the number of seeds that the test has had. With a CPU budget the size is computed from
-// steps, which unlike times are reproducible, and must fit into the steps that the test has left.
+// at most eight times soFar, the number of seeds that the test has had. Without a time limit the size is computed
+// from steps, which unlike times are reproducible. With a CPU budget it must fit into the steps that the test has left.
 func (s *Search) batchSize(t *State, soFar uint64) uint64 {
 	const batchSteps, firstBatch, maxGrowth = 4_000_000, 25, 8
 	const leastOpeningSeeds, maxBorrowing = 32, 4
 	limit := min(max(firstBatch, maxGrowth*soFar), overlay.RunsMax)
+	if s.namesSeeds() {
+		// A test may compute much between its steps, so a long range gives each of many workers a job.
+		const jobsOfRange, largeBatch = 32, 256
+		return min(max(limit, maxGrowth*t.assigned), overlay.RunsMax, roundDown(batchSteps/t.stepsPerSeed()),
+			max(s.Count/jobsOfRange, largeBatch))
+	}
 	if s.Budget == 0 {
 		fitInTime := max(uint64(batchTime/t.timePerSeed()), 1)
 		return min(limit, fitInTime)

@@ -19,12 +19,14 @@ import (
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/triage"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/shard"
 )
 
 // A Config says how far a search goes.
 type Config struct {
 	First   uint64        // the first seed
 	Count   uint64        // the number of seeds for each test; 0 if only For ends the search
+	Whole   Whole         // the search of which this one is a shard; zero if it is none
 	For     time.Duration // the time limit; 0 for none
 	Budget  time.Duration // the CPU time for each package, which decides how many of the Count seeds are run; 0 for all
 	Workers int           // the number of test processes that run at a time
@@ -43,6 +45,24 @@ type Config struct {
 	Started func(runner.Test)                             // is called before the first run of a test
 	Unclear func(t runner.Test, why Doubt, detail string) // is called for a test that may pass only under Gyre
 }
+
+// A Whole is a search that is divided into shards. Whatever depends on its first seeds is decided by them in each
+// shard, so that the shards together have its verdict.
+type Whole struct {
+	First, Count uint64 // Count is 0 if the user has named no last seed
+	Shard        shard.Shard
+}
+
+// Undivided returns the search of which this one is a shard, or else this one.
+func (c *Config) Undivided() Whole {
+	if c.Whole.Shard.Count > 0 {
+		return c.Whole
+	}
+	return Whole{First: c.First, Count: c.Count}
+}
+
+// namesSeeds reports whether the user has asked for exactly the seeds from First to Count, however long they take.
+func (c *Config) namesSeeds() bool { return c.Count > 0 && c.Budget == 0 && c.For == 0 }
 
 // A Doubt is a reason why a test may fail under go test, although the search has no failure to show.
 type Doubt int
@@ -250,8 +270,12 @@ func (s *Search) firstRuns() Round {
 		if s.Started != nil {
 			s.Started(t.Test)
 		}
-		first := &triage.Triager{Worker: w, ChecksGoTest: s.ChecksGoTest, FirstSeed: s.First, SeedCount: s.Count}
+		whole := s.Undivided()
+		first := &triage.Triager{Worker: w, ChecksGoTest: s.ChecksGoTest, FirstSeed: whole.First, SeedCount: whole.Count}
 		r := first.FirstRun(t.Test)
+		if whole.First != s.First { // The seeds that it has passed are those of another shard.
+			r.Seeds = 0
+		}
 		// Drop the test's output unless it was asked for, or shows that -run matched no subtest, which is checked later.
 		if !s.KeepLogs && !r.Test.MatchedNothing() {
 			r.Test.RawLog = ""
@@ -289,26 +313,34 @@ func (s *Search) recordInitialJob(t *State, r *triage.Result, seen *runner.Obser
 // one test, or a group of tests that share a process, with its next seeds or with hints. A hint is a place in the code
 // at which a preemption or a delay has made another test fail.
 func (s *Search) seedRuns(ctx context.Context) Round {
+	if s.namesSeeds() {
+		return s.nextWave(ctx)
+	}
 	return Round{Count: campaign.Unlimited, Run: func(uint64) Step {
 		job, ok := s.nextSeeds()
 		if !ok {
 			return Step{Last: true}
 		}
-		t := job.test
-		w, release := s.Acquire(t, s.Deadline())
-		defer release()
-		start := time.Now()
-		// Seeds must leave some CPU time for investigating failures. Hints fail far more often, and may use that too.
-		if job.kind != applyHints {
-			w.OverBudget = func(running time.Duration) bool { return s.exceedsBudget(t, running) }
-		}
-		r := runJob(w, ctx, job)
-		r.seen = w.Seen
-		s.vetFailures(w, t, r)
-		r.took = time.Since(start)
+		r := s.runOnWorker(ctx, job.test, job)
 		s.recordUsage(r) // not when it is merged, which waits for all earlier jobs
-		return s.resultOf(t, r, nil)
+		return s.resultOf(job.test, r, nil)
 	}}
+}
+
+// runOnWorker does a job of the test t, and vets its failures.
+func (s *Search) runOnWorker(ctx context.Context, t *State, job seedJob) *jobResult {
+	w, release := s.Acquire(t, s.Deadline())
+	defer release()
+	start := time.Now()
+	// Seeds must leave some CPU time for investigating failures. Hints fail far more often, and may use that too.
+	if job.kind != applyHints {
+		w.OverBudget = func(running time.Duration) bool { return s.exceedsBudget(t, running) }
+	}
+	r := runJob(w, ctx, job)
+	r.seen = w.Seen
+	s.vetFailures(w, t, r)
+	r.took = time.Since(start)
+	return r
 }
 
 // vetFailures removes from r, the result of a job of test t, the failures that are artifacts of the simulation. If

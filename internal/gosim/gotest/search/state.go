@@ -62,6 +62,7 @@ func (t *State) IsReady() bool { return t.ready }
 type packageState struct {
 	states          map[string]*State // of the selected tests, by name
 	hints           []schedule.Hint   // guarded by search.mu
+	sortedHints     int               // see sortNewHints
 	defaultSymptoms sync.Map          // the names of the symptoms that its tests have shown in their first runs
 	ranPlainly      bool
 	firstRunsCPU    atomic.Int64            // the CPU time that one run of each test under the default schedule took
@@ -163,6 +164,19 @@ func (s *Search) Restore(t *State, saved Record) {
 			Test: t.Test, Reason: saved.SkipReason, Detail: saved.SkipDetail, Fails: saved.SkipFails,
 		})
 	}
+}
+
+// HadNoTime reports whether the time limit has ended the search before it ran any of the seeds that the user has named
+// or divided, although some test needs them. A time limit alone asks for no more seeds than fit.
+func (s *Search) HadNoTime() bool {
+	needsSeeds := func(t *State) bool {
+		isProven := t.Exhaustive != nil && t.Exhaustive.Proven()
+		return t.ready && !t.closed.Load() && !isProven && s.hasMoreSeeds(t)
+	}
+	hadSeeds := func(t *State) bool { return t.seedTime > 0 }
+	all := slices.Concat(s.tests, s.groups)
+	owesSeeds := s.For > 0 && !s.ReplaysOnly && (s.Count > 0 || s.Whole.Shard.Count > 0)
+	return owesSeeds && slices.ContainsFunc(all, needsSeeds) && !slices.ContainsFunc(all, hadSeeds)
 }
 
 // WouldRepeat reports whether the search of a package is complete, and another one would make the same runs.

@@ -87,14 +87,6 @@ func (s *Search) formGroups() {
 	s.groups = groups
 }
 
-// seedLimit returns the most seeds that a test or a group may get, or 0 if there is no limit.
-func (s *Search) seedLimit(t *State) uint64 {
-	if t.IsGroup() {
-		return max(min(s.Count, groupSeeds), s.Count/groupShare)
-	}
-	return s.Count
-}
-
 // firstRunsOfGroups returns the round that runs each group under the default schedule.
 func (s *Search) firstRunsOfGroups() Round {
 	return Round{First: true, Count: uint64(len(s.groups)), Run: func(n uint64) Step {

@@ -1,0 +1,85 @@
+package search
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"gyre/internal/gosim/gotest/schedule"
+)
+
+// A range of seeds must give the same search with any number of workers and under any load, although one test may
+// occupy all workers. So its jobs are planned in waves. No job sees what another of its wave has found, and their
+// results are merged in the order of the plan.
+
+// waveDepth is the most jobs that one test gets in a wave.
+const waveDepth = 64
+
+// nextWave returns the round with the next jobs of all tests.
+func (s *Search) nextWave(ctx context.Context) Round {
+	jobs := s.planWave()
+	copies := make([]*State, len(jobs))
+	for i, job := range jobs {
+		copies[i] = job.test.copyForJob()
+	}
+	return Round{Count: uint64(len(jobs)), Run: func(n uint64) Step {
+		job, t, own := jobs[n], jobs[n].test, copies[n]
+		r := &jobResult{kind: job.kind, test: own.Test}
+		if !t.closed.Load() && t.Current().RealTime == own.RealTime { // Otherwise an earlier job has made this one futile.
+			job.test = own
+			r = s.runOnWorker(ctx, t, job)
+		}
+		r.state = t
+		if r.rest != nil {
+			r.rest.test = t
+		}
+		return s.resultOf(t, r, func() {
+			t.learnFrom(own)
+			s.recordUsage(r)
+		})
+	}}
+}
+
+// planWave assigns the jobs of a wave. The tests take turns, so that each has its first seeds early.
+func (s *Search) planWave() (jobs []seedJob) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, p := range s.listed {
+		s.of(p).sortNewHints()
+	}
+	for range waveDepth {
+		for _, t := range slices.Concat(s.tests, s.groups) {
+			if t.leftovers != leftoverProbing && s.hasWork(t) { // The probe decides how the later seeds are run.
+				t.running++
+				jobs = append(jobs, s.assignJob(t))
+			}
+		}
+	}
+	return jobs
+}
+
+// sortNewHints sorts the hints that the last wave has brought, which have come in the order in which their failures
+// were shrunk.
+func (p *packageState) sortNewHints() {
+	slices.SortFunc(p.hints[p.sortedHints:], func(a, b schedule.Hint) int {
+		return strings.Compare(fmt.Sprint(a), fmt.Sprint(b))
+	})
+	p.sortedHints = len(p.hints)
+}
+
+// copyForJob returns what a job needs to know of t, as it is now. No job of t may be running.
+func (t *State) copyForJob() *State {
+	own := &State{Test: t.Current(), quick: t.quick, timeShare: t.timeShare}
+	own.learnFrom(t)
+	return own
+}
+
+// learnFrom adds to t what the jobs of other, which stands for the same test, have noted there.
+func (t *State) learnFrom(other *State) {
+	t.isolated.Store(t.isolated.Load() || other.isolated.Load())
+	t.firstRunDiffers.Store(t.firstRunDiffers.Load() || other.firstRunDiffers.Load())
+	for seen := range other.sightings.Range {
+		t.sightings.Store(seen, true)
+	}
+}
