@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"gyre/internal/testkit/longtest"
@@ -41,4 +43,33 @@ func TestMergeOfShardsKeepsTheWorstExitCode(t *testing.T) {
 			s.run("rm -r shard-* merged", 0)
 		}
 	}
+}
+
+func TestMergeNeedsEveryShardOfOneCampaign(t *testing.T) {
+	s := newShell(t, `echo "$@" >>"$TOP/commands"; echo >"$GYRE_OUT/found/kv.journal"`)
+	script, _ := filepath.Abs("campaign")
+	for _, subject := range []string{"tests", "programs"} {
+		run := func(variables, args string, want int) string {
+			t.Helper()
+			return s.run(fmt.Sprintf("GYRE_TARGET=kv.txt GYRE_SUBJECT=%s %s bash %s %s", subject, variables, script, args), want)
+		}
+		shard := func(index int, job string) {
+			t.Helper()
+			run(fmt.Sprintf("SLURM_ARRAY_TASK_ID=%d SLURM_ARRAY_TASK_COUNT=2 SLURM_ARRAY_JOB_ID=%s GYRE_OUT=%s-%[1]d",
+				index, job, subject), "shard", 0)
+		}
+		merge := func(dirs string, code int, want string) {
+			t.Helper()
+			if out := run("GYRE_OUT=merged", "merge "+strings.ReplaceAll(dirs, "@", subject), code); !strings.Contains(out, want) {
+				t.Errorf("the merge of %s does not say %q:\n%s", dirs, want, out)
+			}
+		}
+		shard(0, "7")
+		merge("@-0 @-0", 2, "shard 2 of 2 is missing")
+		shard(1, "7")
+		merge("@-*", 0, "0 of 2 shards")
+		shard(0, "8")
+		merge("@-*", 2, "and not of")
+	}
+	s.run("! grep -e --resume commands", 0) // The second campaign has found a finished one in its directory.
 }

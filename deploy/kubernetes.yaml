@@ -1,8 +1,10 @@
 # Two Jobs: a campaign, split over eight pods, and the merge of what they found.
 #
 #   kubectl apply -f deploy/kubernetes.yaml -l part=campaign
-#   kubectl wait --for=condition=complete --timeout=5h job/gyre-campaign
+#   until kubectl get job/gyre-campaign -o jsonpath='{.status.conditions[*].type}' | grep -qwE 'Complete|Failed'; do sleep 60; done
 #   kubectl apply -f deploy/kubernetes.yaml -l part=merge      # fails if they found something new: kubectl logs job/gyre-merge
+#
+# The first Job fails if a shard has no verdict. Merge all the same: the other shards may have found something.
 #
 # deploy/Dockerfile builds the image. All pods write to one volume, each into a directory of its own. A pod that is killed
 # is started again and continues where it was, because its journal is on the volume.
@@ -80,9 +82,13 @@ spec:
                   fieldPath: metadata.annotations['batch.kubernetes.io/job-completion-index']
             - name: GYRE_OUT
               value: /campaign/shard-$(JOB_COMPLETION_INDEX)
+            - name: GYRE_RUN # the volume may have the shards of an earlier Job
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['batch.kubernetes.io/controller-uid']
           resources:
             requests: {cpu: "2", memory: 512Mi}
-            limits: {memory: 1Gi}
+            limits: {cpu: "2", memory: 1Gi} # Gyre starts a worker for each CPU of the limit, or else of the node
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -128,7 +134,7 @@ spec:
               value: /campaign/merged
           resources:
             requests: {cpu: "1", memory: 512Mi}
-            limits: {memory: 1Gi}
+            limits: {cpu: "1", memory: 1Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

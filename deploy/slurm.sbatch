@@ -9,7 +9,7 @@
 # A campaign as a Slurm job array. For the model of OpenZiti, start it from the root of Gyre's repository:
 #
 #   go build -o gyre ./cmd/gyre
-#   export GYRE=$PWD/gyre
+#   export GYRE=$PWD/gyre GYRE_SHARDS=8 # as many as --array has, so that the merge notices one that never ran
 #   job=$(GYRE_SEED=1 sbatch --parsable deploy/slurm.sbatch)
 #   sbatch --dependency="afterany:$job" --wrap "GYRE_OUT=campaign/merged deploy/campaign merge campaign/shard-*"
 #

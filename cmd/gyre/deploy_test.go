@@ -81,7 +81,8 @@ func TestClusterFilesRunEachSubject(t *testing.T) {
 			if files, _ := filepath.Glob(filepath.Join(dir, c.found)); len(files) == 0 {
 				t.Errorf("no file matches %s", c.found)
 			}
-			if c.subject == "programs" { // Started again, the shard resumes, and by now its finding is known.
+			if c.subject == "programs" { // Started again after a kill, the shard resumes, and by now its finding is known.
+				run("cd campaign/shard-1; rm exit-code; sed -i /ended/d found/*.journal", 0)
 				run("mkdir corpus; cp "+c.found+" corpus 2>/dev/null; "+shards[1]+" | grep resumed", 0)
 				run("grep -x 0 campaign/shard-1/exit-code", 0)
 			}

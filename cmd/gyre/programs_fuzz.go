@@ -59,7 +59,7 @@ func (f *fuzzFlags) programSubject(cmd *cobra.Command, s *programsScenario) (c *
 	if c.Shard, err = f.parsedShard(); err != nil {
 		return nil, err
 	}
-	return c, f.ci.Check()
+	return c, cmp.Or(command.CheckShards(f.Seeds, c.Count, c.Shard), f.ci.Check())
 }
 
 // applyLimits gives a campaign on real programs the limits that the flags set. Without --for and --seeds the user is

@@ -322,15 +322,13 @@ func (s *Subject) Unfinished() []campaign.Problem {
 	hasSeeds := s.finished+s.result.Resumed > 0
 	// A search that has ended before its time has done so for a finding or an error, which says more. But a finding that
 	// is then accepted does not.
-	deadline := s.campaign.Deadline()
-	outOfTime := !deadline.IsZero() && !time.Now().Before(deadline)
 	switch {
 	case hasSeeds && !s.decided: // No waiver covers this, because nothing has been checked.
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Reason: "no seed could be checked", Remedy: "Change the scenario or the programs.",
 		})
 	case s.began && (hasSeeds || s.Shard.Size(s.Count) == 0):
-	case outOfTime:
+	case s.campaign.TimeIsUp():
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Reason: "no run ended in time",
 			Remedy: "Give more time with --for, or shorten the scenario.",

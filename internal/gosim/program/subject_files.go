@@ -147,7 +147,7 @@ func readPlan(path string) (*scenario.Plan, error) {
 }
 
 // listFiles returns the findings that earlier campaigns have saved for the scenario. They come from the paths in
-// s.Known, and from the corpus or the scenario's own directory.
+// s.Known, and from the corpus and the scenario's own directory.
 func (s *Subject) listFiles() ([]finding.Source, error) {
 	if s.Scenario == "" {
 		return nil, nil
@@ -161,7 +161,8 @@ func (s *Subject) listFiles() ([]finding.Source, error) {
 		return nil, err
 	}
 	for _, path := range own {
-		if !hasSource(sources, path) {
+		isListed := func(source finding.Source) bool { return source.Path == path || sameFile(source.Path, path) }
+		if !slices.ContainsFunc(sources, isListed) {
 			sources = append(sources, finding.Source{Path: path})
 		}
 	}
@@ -175,15 +176,22 @@ func (s *Subject) listFiles() ([]finding.Source, error) {
 	}), nil
 }
 
-// ownFiles returns the paths of the findings in the corpus directory, which it creates if necessary. Without a corpus
-// they lie beside the scenario, and are named like kv-found-2.txt.
-func (s *Subject) ownFiles() (files []string, err error) {
-	if s.Corpus != "" {
-		if err := os.MkdirAll(s.Corpus, 0o777); err != nil {
-			return nil, fmt.Errorf("corpus %s: %w", s.Corpus, safefile.Reason(err))
-		}
-		return FindSaved([]string{s.Corpus})
+// ownFiles returns the paths of the findings beside the scenario, and of those in the corpus directory, which it
+// creates if necessary. Where new findings are saved must not decide which old ones count.
+func (s *Subject) ownFiles() ([]string, error) {
+	files, err := s.filesBeside()
+	if s.Corpus == "" || err != nil {
+		return files, err
 	}
+	if err := os.MkdirAll(s.Corpus, 0o777); err != nil {
+		return nil, fmt.Errorf("corpus %s: %w", s.Corpus, safefile.Reason(err))
+	}
+	inCorpus, err := FindSaved([]string{s.Corpus})
+	return append(inCorpus, files...), err
+}
+
+// filesBeside returns the paths of the findings in the directory of the scenario, which are named like kv-found-2.txt.
+func (s *Subject) filesBeside() (files []string, err error) {
 	if info, err := os.Stat(filepath.Dir(s.Scenario)); err != nil || !info.IsDir() {
 		return nil, nil //nolint:nilerr // there is no directory, so there are no findings
 	}
@@ -245,7 +253,7 @@ func (s *Subject) ownerOf(path string) owner {
 // noteLeftBehind notes the findings that stayed in another directory when the scenario was moved. It looks among the
 // files that git tracks, except for sources.
 func (s *Subject) noteLeftBehind(sources []finding.Source) {
-	if s.Corpus != "" || s.Base.IsFinding() {
+	if s.Base.IsFinding() {
 		return
 	}
 	dir := filepath.Dir(s.Scenario)

@@ -158,15 +158,22 @@ func (s *Subject) resumeJournal(path string, text []byte) error {
 	if have.First != want.First || have.Scenario != want.Scenario {
 		return fmt.Errorf("--resume: the scenario or the first seed has changed (remove %s to start over)", path)
 	}
-	if have.Programs == want.Programs {
+	var seeds uint64
+	for _, p := range lines {
+		seeds += p.Seeds
+	}
+	// Seeds that ran on other programs say nothing about these. Only the saved findings stay.
+	var why string
+	switch {
+	case have.Programs == "":
+		why = "the journal is from an earlier release, and does not say which programs it ran"
+	case have.Programs != want.Programs:
+		why = "the programs have changed since the campaign began"
+	case seeds >= s.Shard.Size(s.Count) && len(lines) > 0 && lines[len(lines)-1].Ended:
+		why = "the campaign has finished" // Programs may read more than the journal knows of.
+	default:
 		s.restore(lines)
 		return s.journal.file.Truncate(int64(validBytes)) // drop a damaged last line
-	}
-
-	// Seeds that ran on other programs say nothing about these. Only the saved findings stay.
-	why := "the programs have changed since the campaign began"
-	if have.Programs == "" {
-		why = "the journal is from an earlier release, and does not say which programs it ran"
 	}
 	s.notef("%s, so its seeds are run again", why)
 	lines = slices.DeleteFunc(lines, func(p progress) bool { return p.Saved == "" })

@@ -1,6 +1,8 @@
 package program
 
 import (
+	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -128,19 +130,40 @@ func TestDamagedFilesAreBadInput(t *testing.T) {
 	}
 }
 
+// interrupt makes the journal of a finished campaign that of one which was killed after its last seed.
+func (p *project) interrupt() {
+	p.write("found/kv.journal", strings.TrimSuffix(p.read("found/kv.journal"), `{"ended":true}`+"\n"))
+}
+
 func TestResumeRunsTheSeedsAgainOnOtherPrograms(t *testing.T) {
 	resume := func(c *testCampaign) { c.Resume = true }
+	edit := func(name string) func(*project) {
+		return func(p *project) { p.write(name, "another"); p.interrupt() }
+	}
 	for name, change := range map[string]func(p *project){
-		"rebuilt": func(p *project) { p.write("kv", "another build") },
+		"rebuilt":                 edit("kv"),
+		"a file in the command":   edit("n2.conf"),
+		"a file in a variable":    edit("etc/limits"),
+		"an absolute path":        edit("elsewhere"),
+		"finished, and no change": func(*project) {},
 		"earlier release": func(p *project) {
 			header, rest, _ := strings.Cut(p.read("found/kv.journal"), "\n")
 			p.write("found/kv.journal", header[:strings.Index(header, `,"programs"`)]+"}\n"+rest)
+			p.interrupt()
 		},
 	} {
+		if name == "an absolute path" && runtime.GOOS == "windows" {
+			continue // Programs run only on Linux.
+		}
 		p := newProject(t)
-		p.write("kv", "a build")
+		command := "ETC={dir}/etc ./kv --conf={dir}/{host}.conf {dir}/ " + filepath.ToSlash(p.path("elsewhere"))
+		p.write("kv.txt", strings.Replace(kvScenario, "./kv", command, 1))
+		for _, file := range []string{"kv", "n2.conf", "etc/limits", "elsewhere"} {
+			p.write(file, "the first")
+		}
 		p.fuzz("", p.corpus("found"))
-		p.write("kv", "a build")
+		p.interrupt()
+		p.write("kv", "the first")
 		if r := p.fuzz("", p.corpus("found"), resume); r.Resumed != 20 {
 			t.Errorf("%s: the same programs resumed after %d seeds", name, r.Resumed)
 		}
@@ -157,7 +180,20 @@ func TestResumeRemembersWhatItsSeedsHaveShown(t *testing.T) {
 	undecided := p.spoil(func(p *scenario.Plan) bool { return p.Seed == 20 && p.Target.IsZero() }, func(o *expect.Outcome) { o.Undecided = "?" })
 	r := p.fuzz("new: "+lockCause+"; problem: undecided", p.corpus("found"), undecided)
 	remove(t, r.Findings[0].Files[0])
+	p.interrupt()
 	p.fuzz("new: "+lockCause+"; problem: undecided", p.corpus("found"), resume)
+}
+
+func TestFindingBesideTheScenarioCountsWithACorpusToo(t *testing.T) {
+	p := newProject(t, restartBug)
+	p.fuzz("new: " + lockCause)
+	p.fuzz("still failing: "+lockCause, p.corpus("found"))
+	p.fuzz("still failing: "+lockCause, p.corpus("."))
+	p.fuzz("known: "+lockCause, p.corpus("found"), accept)
+	p.fuzz("known: " + lockCause)
+	if files, _ := FindSaved([]string{p.dir}); len(files) != 1 {
+		t.Errorf("the finding has the files %q", files)
+	}
 }
 
 func TestAcceptingTheFirstFindingDoesNotPassASearchThatNeverBegan(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -210,6 +211,9 @@ func (p *Plan) Fingerprint() string {
 	if p.Files != "" {
 		hashTree(sum, p.Path(p.Files))
 	}
+	for _, path := range p.namedFiles() {
+		hashTree(sum, path)
+	}
 	for _, host := range p.Hosts() {
 		for _, path := range p.FilesOf(host) {
 			hashTree(sum, p.Path(path))
@@ -230,6 +234,29 @@ func (p *Plan) Fingerprint() string {
 		p.hashManifests(sum)
 	}
 	return hex.EncodeToString(sum.Sum(nil)[:16])
+}
+
+// commandPath matches a path in a command that is absolute, or begins with the directory of the scenario.
+var commandPath = regexp.MustCompile(`(\{dir\}|\B)/[^\s"',:;]+`)
+
+// namedFiles returns the files that the commands of the hosts name, and the directories that they name below {dir}.
+// That directory itself is none of them, since it may have the findings and the journal.
+func (p *Plan) namedFiles() (paths []string) {
+	for _, g := range p.Groups {
+		for _, word := range commandPath.FindAllString(g.Command, -1) {
+			for _, host := range g.Names {
+				path := filepath.Clean(strings.NewReplacer("{dir}", p.Dir, "{host}", host).Replace(word))
+				info, err := os.Stat(path)
+				if err != nil || slices.Contains(paths, path) || strings.HasPrefix(path, "/proc/") {
+					continue
+				}
+				if info.Mode().IsRegular() || word[0] == '{' && path != filepath.Clean(p.Dir) {
+					paths = append(paths, path)
+				}
+			}
+		}
+	}
+	return paths
 }
 
 // hashTree writes the names and the contents of the files at or below root to sum. It skips what it cannot read, which
