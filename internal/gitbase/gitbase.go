@@ -1,14 +1,17 @@
 // Package gitbase finds the commit on which a change is based, and copies its files without touching the working tree.
+// The copy has the submodules of that commit, and no path in it leads to a file of the change.
 package gitbase
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -23,6 +26,7 @@ type Base struct {
 	checkout    sync.Once
 	temp        string
 	checkoutErr error
+	lacks       []string // see Lacks
 }
 
 // Find returns the merge base of HEAD and ref in the repository that has the working directory. It is an error if there
@@ -67,39 +71,62 @@ func (b *Base) Dir(ctx context.Context, path string) (string, error) {
 	if b.checkoutErr != nil {
 		return "", b.checkoutErr
 	}
-	abs, err := filepath.Abs(path)
-	if err != nil {
-		return "", err
-	}
-	if real, err := filepath.EvalSymlinks(abs); err == nil { // git names the root without symbolic links
-		abs = real
-	}
-	rel, err := filepath.Rel(b.root, abs)
-	if err != nil || !filepath.IsLocal(rel) {
+	rel, ok := b.relative(path)
+	if !ok {
 		return "", fmt.Errorf("%s is outside the repository", path)
 	}
-	return filepath.Join(b.temp, "tree", rel), nil
+	return filepath.Join(b.tree(), rel), nil
 }
 
-// copyFiles writes the files of the base through an index of its own. Unlike git archive, that ignores no file, and
-// unlike git worktree it leaves nothing in the repository.
-func (b *Base) copyFiles(ctx context.Context) (err error) {
-	if b.missing != nil {
-		return b.missing
-	}
-	if b.temp, err = os.MkdirTemp("", "gyre-base"); err != nil {
-		return err
-	}
-	env := []string{"GIT_INDEX_FILE=" + filepath.Join(b.temp, "index")}
-	if _, err = git(ctx, b.root, env, "-c", "core.splitIndex=false", "read-tree", b.Commit); err == nil {
-		prefix := "--prefix=" + filepath.ToSlash(filepath.Join(b.temp, "tree")) + "/"
-		_, err = git(ctx, b.root, env, "checkout-index", "--all", prefix)
-	}
-	if err != nil {
-		return fmt.Errorf("it cannot be checked out: %w", err)
-	}
-	return nil
+// tree returns the top of the copy.
+func (b *Base) tree() string { return filepath.Join(b.temp, "tree") }
+
+// relative returns a path relative to the top of the working tree, and whether it is a part of that.
+func (b *Base) relative(path string) (rel string, ok bool) {
+	rel, err := filepath.Rel(b.root, resolve(path)) // git names the root without symbolic links
+	return rel, err == nil && filepath.IsLocal(rel)
 }
+
+// resolve returns an absolute path without symbolic links, as far as it exists.
+func resolve(path string) string {
+	path, _ = filepath.Abs(path) // Without a working directory, git has failed already.
+	if real, err := filepath.EvalSymlinks(path); err == nil || path == filepath.Dir(path) {
+		return cmp.Or(real, path)
+	}
+	return filepath.Join(resolve(filepath.Dir(path)), filepath.Base(path))
+}
+
+// InWorkingTree reports whether a path leads to the working tree, and not to the copy. Call it after Dir.
+func (b *Base) InWorkingTree(path string) bool {
+	_, ok := b.relative(path)
+	return ok && !strings.HasPrefix(resolve(path), resolve(b.temp)+string(filepath.Separator))
+}
+
+// Ignored returns those of the files that git ignores in the working tree. No commit has them.
+func (b *Base) Ignored(ctx context.Context, files []string) []string {
+	// After an error, nothing is known to be ignored.
+	out, _ := git(ctx, b.root, nil, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
+	ignored := map[string]bool{}
+	for name := range strings.SplitSeq(out, "\x00") {
+		ignored[filepath.FromSlash(strings.TrimSuffix(name, "/"))] = true
+	}
+	return slices.DeleteFunc(slices.Clone(files), func(file string) bool {
+		rel, ok := b.relative(file)
+		for ok && rel != "." && !ignored[rel] {
+			rel = filepath.Dir(rel)
+		}
+		return !ok || rel == "."
+	})
+}
+
+// IsPartial reports whether git may need the network to copy the base, as in a clone with a filter.
+func (b *Base) IsPartial(ctx context.Context) bool {
+	out, _ := git(ctx, b.root, nil, "config", "--get-regexp", `^remote\..*\.promisor$`) // It fails if there is none.
+	return out != ""
+}
+
+// Lacks returns a clause for each submodule that the copy lacks. Call it after Dir.
+func (b *Base) Lacks() []string { return b.lacks }
 
 // Close removes the copy of the base.
 func (b *Base) Close() {
