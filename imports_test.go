@@ -20,7 +20,7 @@ var (
 		"gyre/internal/parallel", "gyre/internal/safefile", "gyre/internal/textfile", "gyre/internal/testkit",
 		"gyre/internal/finding", "gyre/internal/campaign", "gyre/internal/gitbase", "gyre/internal/shard",
 		"gyre/internal/samestate", "gyre/internal/trace", "gyre/internal/explain", "gyre/internal/display",
-		"gyre/internal/install", "gyre/examples", "gyre/docs", "gyre/deploy",
+		"gyre/internal/install", "gyre/internal/surroundings", "gyre/examples", "gyre/docs", "gyre/deploy",
 	}
 	zitiPackages = []string{"gyre/model", "gyre/checker", "gyre/scenarios", "gyre/internal/ziti", "go.etcd.io/raft"}
 	// These serve both products. The programs in "released" use the whole public API.

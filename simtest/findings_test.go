@@ -144,6 +144,23 @@ func savedFiles(t *testing.T, dir string) []string {
 	return files
 }
 
+// pretendEdit makes the files in dir those of another version of this package.
+func pretendEdit(t *testing.T, dir string) {
+	t.Helper()
+	for _, file := range savedFiles(t, dir) {
+		text, err := os.ReadFile(file)
+		if err == nil {
+			err = os.WriteFile(file, []byte(strings.Replace(string(text), `"code":"`, `"code":"old`, 1)), 0o666)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// A saved file records the variables that the package of its test reads.
+var _ = os.Getenv("SIMTEST_EXAMPLE")
+
 const lostReply = "converged: have N, want N (needs: network)"
 
 func TestFindingGoesThroughItsLifeCycle(t *testing.T) {
@@ -153,7 +170,11 @@ func TestFindingGoesThroughItsLifeCycle(t *testing.T) {
 	buggy.test(t, dir, "gyre.accept", "issue 12").expect(t, false, "Findings: 1 known")
 	buggy.test(t, dir).expect(t, false, "Findings: 1 known", "accepted: issue 12", "40 seeds")
 	buggy.test(t, dir, "gyre.seed", "5000", "gyre.seeds", "100", "gyre.lose", "true").expect(t, false, "Findings: 1 known")
+	volumes{}.test(t, dir).expect(t, false, "Findings: 1 stale", "the code has not changed")
+	pretendEdit(t, dir)
 	volumes{}.test(t, dir).expect(t, false, "Findings: 1 fixed")
+	t.Setenv("SIMTEST_EXAMPLE", "1")
+	volumes{}.test(t, dir).expect(t, false, "Findings: 1 stale", "$SIMTEST_EXAMPLE was not set")
 	if files := savedFiles(t, dir); len(files) != 1 {
 		t.Errorf("saved %v, want one file", files)
 	}

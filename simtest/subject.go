@@ -11,6 +11,7 @@ import (
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/surroundings"
 	"gyre/sim"
 )
 
@@ -244,6 +245,16 @@ func (s *planSubject[M]) Details(f *planFailure) string {
 		text += "\nas a page: gyre report " + cli.Quote(filepath.Join(s.options.Package, f.File)) + "\n"
 	}
 	return text
+}
+
+// SurroundingsOf implements campaign.Surrounded.
+func (*planSubject[M]) SurroundingsOf(*planFailure) *surroundings.Record {
+	return surroundings.OfThisTest()
+}
+
+// SurroundingsNow implements campaign.Surrounded. The process is the user's, so nothing in it is restored.
+func (*planSubject[M]) SurroundingsNow(*planCase, *surroundings.Record) *surroundings.Record {
+	return surroundings.OfThisTest()
 }
 
 func (s *planSubject[M]) Totals() string { return s.report.String() }

@@ -33,6 +33,7 @@ type batch struct {
 type batchKey struct {
 	module  string // the directory in which the go command must run; empty for the working directory
 	race    bool   // they need the race detector
+	tags    string // the build tags with which they were saved
 	damaged string // a file that cannot be run, and must not keep the others from it
 }
 

@@ -85,7 +85,7 @@ func buildBase(ctx context.Context, base *gitbase.Base, file, command string) (s
 		const maxLines = 5
 		lines := strings.Split(strings.TrimSpace(string(out)), "\n")
 		last := cli.Printable(strings.Join(lines[max(0, len(lines)-maxLines):], "; "))
-		return "", fmt.Errorf("it does not build (%w): %s", err, last)
+		return "", fmt.Errorf("it does not build (%w): %s", err, strings.Join(append([]string{last}, base.Lacks()...), "; "))
 	}
 	if p, err := scenario.Parse(path, string(text)); err == nil { // The comparison reports mistakes in the scenario.
 		return path, buildControlPlane(p)

@@ -108,7 +108,7 @@ func batchOfTests(arg string) batchKey {
 	if err != nil {
 		return batchKey{damaged: arg}
 	}
-	return batchKey{module: otherModule(s.Dir), race: s.NeedsRace}
+	return batchKey{module: otherModule(s.Dir), race: s.NeedsRace, tags: s.Tags}
 }
 
 // A testCommandLine is the command gyre test that carries out another verb.
@@ -130,6 +130,9 @@ func newTestCommandLine(cmd *cobra.Command, key batchKey, packages []string) (t 
 			err = cmp.Or(err, t.cmd.Flags().Set(f.Name, f.Value.String()))
 		}
 	})
+	if key.tags != "" && !cmd.Flags().Changed("tags") {
+		err = cmp.Or(err, t.cmd.Flags().Set("tags", key.tags))
+	}
 	_, t.ownFlags = command.Operands(cmd)
 	t.tool, t.dir, t.race = cmd.CommandPath(), key.module, t.race || key.race
 	for _, path := range []*string{&t.ci.JUnit, &t.ci.SARIF, &t.ci.Summary, &t.ci.HTML} {

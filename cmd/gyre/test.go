@@ -19,6 +19,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/report/testreport"
 )
@@ -173,7 +174,6 @@ func (f *testFlags) registerGoFlags(flags *pflag.FlagSet) {
 
 // setTestingFlags stores -parallel, -timeout and -cpu in c.Flags.
 func (f *testFlags) setTestingFlags(c *gotest.Config) error {
-	const maxCPUs = 1024
 	c.Flags.Parallel = f.parallel
 	if c.TimeoutGiven {
 		c.Flags.Timeout = &f.timeout
@@ -184,8 +184,8 @@ func (f *testFlags) setTestingFlags(c *gotest.Config) error {
 			continue
 		}
 		n, err := strconv.Atoi(text)
-		if err != nil || n < 1 || n > maxCPUs {
-			return cli.Usage("-cpu %s: write numbers from 1 to %d, as in 1,2,4", f.cpu, maxCPUs)
+		if err != nil || n < 1 || n > runner.MaxCPUs {
+			return cli.Usage("-cpu %s: write numbers from 1 to %d, as in 1,2,4", f.cpu, runner.MaxCPUs)
 		}
 		c.Flags.CPU = append(c.Flags.CPU, n)
 	}

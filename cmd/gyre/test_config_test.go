@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/search"
+	"gyre/internal/shard"
 )
 
 // parseTestFlags returns the configuration for the arguments of gyre test, and what it has made of GOFLAGS.
@@ -49,9 +51,9 @@ func TestTestFlagsBecomeTheRunnersConfig(t *testing.T) {
 	for args, change := range map[string]func(*config){
 		"-vet off -shuffle=off":      func(c *config) { c.Vet = "off" },
 		"-seeds 5..7":                seeds(5, 3),
-		"--seeds=11..20 -shard 1/3":  seeds(11, 4),
-		"--seeds 11..20 --shard 3/3": seeds(18, 3),
-		"--shard 3/3":                func(c *config) { c.First = 2_000_000_000_001 },
+		"--seeds=11..20 -shard 1/3":  func(c *config) { seeds(11, 4)(c); c.Whole = thirdOf(1, 11, 10) },
+		"--seeds 11..20 --shard 3/3": func(c *config) { seeds(18, 3)(c); c.Whole = thirdOf(3, 11, 10) },
+		"--shard 3/3":                func(c *config) { c.First, c.Whole = 2_000_000_000_001, thirdOf(3, 1, 0) },
 		"--for 1h -j7":               func(c *config) { c.For, c.Workers, c.Count, c.Budget = time.Hour, 7, 0, 0 },
 		"-p 3":                       func(c *config) { c.Workers = 3 },
 		"-p 3 -j=5":                  func(c *config) { c.Workers = 5 },
@@ -172,4 +174,8 @@ func TestBadRunPatternIsReportedBeforeBadSkipPattern(t *testing.T) {
 			t.Fatalf("the error is %v", err)
 		}
 	}
+}
+
+func thirdOf(index int, first, count uint64) search.Whole {
+	return search.Whole{First: first, Count: count, Shard: shard.Shard{Index: index, Count: 3}}
 }

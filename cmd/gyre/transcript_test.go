@@ -205,6 +205,7 @@ var clockMasks = []mask{
 
 // runtimeMasks hide what depends on the version of Go that has built a program, or on how long it has run.
 var runtimeMasks = []mask{
+	{`(surroundings: \{).*?\}(\n|&#xA;|\\n)`, "$1...}$2"},
 	{`\b[0-9a-f]{16}\b`, "HASH"},
 	{`\bg\d+ +`, "gN "}, {`\bg\d+([:,])`, "gN$1"},
 	{`(?m)^ +passing `, "         passing "},

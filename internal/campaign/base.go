@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -25,6 +26,10 @@ type Comparison interface {
 	// Close releases what the comparison holds.
 	Close()
 }
+
+// ErrBaseAlwaysFails says that the failures of the base are no evidence of one that needs certain schedules or faults.
+// They have another cause, and make the same check fail.
+var ErrBaseAlwaysFails = errors.New("it fails in every run, unlike the change, perhaps for lack of an ignored file")
 
 // The parameters of the test of whether a rate has risen. See docs/findings.md.
 const (
@@ -61,6 +66,8 @@ func compareWithBase[C any](ctx context.Context, base Base[C], f *Failure[C]) (e
 	switch {
 	case !reproduced && r.base == 0:
 		return "the base does not fail in this way: " + counts, false
+	case r.base == r.seeds && r.ofBase().PValue(r.ofChange()) < significance:
+		return cannot(ErrBaseAlwaysFails)
 	case r.haveRisen():
 		return "the base has it too, but clearly less often: " + counts, false
 	}

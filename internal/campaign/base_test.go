@@ -58,6 +58,7 @@ func TestPreexistingFindingIsShownButNotSaved(t *testing.T) {
 
 func TestFindingStaysNewUnlessTheBaseHasItAsOften(t *testing.T) {
 	for note, b := range map[string]fakeBase{
+		"it fails in every run":     {change: 0.5, base: 1, reproduces: true},
 		"does not fail in this way": {change: 0.2},
 		"clearly less often":        {change: 0.5, base: 0.01, reproduces: true},
 		"it has no test TestA/2":    {change: 0.2, base: 0.2, reproduces: true, lacks: "TestA/2"},

@@ -68,6 +68,8 @@ type Campaign[C any] struct {
 	saved  []*savedCase[C]
 	triager[C]
 
+	goneNotes map[string][]string // for the findings that are fixed or stale, by their IDs
+
 	ctx       context.Context // that of Run
 	searchCtx context.Context // it also ends with the search
 	endSearch context.CancelCauseFunc

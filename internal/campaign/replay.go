@@ -8,6 +8,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/surroundings"
 )
 
 // These are the errors with which Subject.Decode declines an intact file.
@@ -165,6 +166,7 @@ func (c *Campaign[C]) reportReplayed(what string, done, total int) {
 // closeReplays tells the ledger of the files that have not shown their findings, and notes those that were never
 // replayed.
 func (c *Campaign[C]) closeReplays() {
+	c.goneNotes = map[string][]string{}
 	for _, s := range c.saved {
 		switch {
 		case !s.replayed, s.cutShort && !s.shown:
@@ -173,16 +175,34 @@ func (c *Campaign[C]) closeReplays() {
 				Reason: "the campaign ended before they were replayed", Remedy: "Run it again to its end.",
 			})
 		case !s.notRun && !s.shown:
+			note := c.compareSurroundings(s)
 			result := finding.Passed
 			if s.doubt != "" {
 				result = finding.Diverged
 			}
 			id := c.ledger.NotReproduced(s.Saved, c.subjectOf(s), result)
+			if note != "" && !slices.Contains(c.goneNotes[id], note) {
+				c.goneNotes[id] = append(c.goneNotes[id], note)
+			}
 			if _, listed := c.report.Gone[id]; !listed || s.doubt != "" {
 				c.report.Gone[id] = Gone[C]{File: s.Saved, Case: s.c, Why: cmp.Or(s.doubt, s.evidence)}
 			}
 		}
 	}
+}
+
+// compareSurroundings returns a note on how the surroundings of a file differ that has not shown its finding, or "". If
+// they may be the reason, it adds that doubt.
+func (c *Campaign[C]) compareSurroundings(s *savedCase[C]) (note string) {
+	subject, ok := c.Subject.(Surrounded[C])
+	if !ok || s.Surroundings == nil {
+		return ""
+	}
+	doubt, remark := surroundings.Compare(s.Surroundings, subject.SurroundingsNow(s.c, s.Surroundings))
+	if doubt != "" {
+		s.doubt = cmp.Or(s.doubt, "it passes here, but may well fail where it was saved")
+	}
+	return cli.Printable(cmp.Or(doubt, remark))
 }
 
 // subjectOf returns the name of the test or scenario to which a saved case belongs, if the case has one.

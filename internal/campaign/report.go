@@ -85,6 +85,11 @@ func (c *Campaign[C]) listFailures() {
 		}
 	}
 	c.report.Failures = c.recorded
+	for i, f := range c.report.Findings {
+		if !f.State.Occurred() {
+			c.report.Findings[i].Notes = c.goneNotes[f.ID]
+		}
+	}
 	for id := range c.report.Gone {
 		isGone := func(f finding.Finding) bool { return f.ID == id && !f.State.Occurred() }
 		if !slices.ContainsFunc(c.report.Findings, isGone) {

@@ -174,7 +174,7 @@ func (c *Campaign[C]) refresh(f *Failure[C], s *savedCase[C], record finding.Rec
 // rewrite writes f to a file that exists. It reads that file first, since people may have added notes.
 func (c *Campaign[C]) rewrite(f *Failure[C], path string, record finding.Record) (changed bool, err error) {
 	old, _ := finding.Read(path) // without it there are no notes to keep
-	text, err := c.Subject.Encode(f, File{Path: path, Record: record, Old: old.Text})
+	text, err := c.encode(f, File{Path: path, Record: record, Old: old.Text})
 	if err != nil || text == old.Text {
 		return false, err
 	}
@@ -182,10 +182,18 @@ func (c *Campaign[C]) rewrite(f *Failure[C], path string, record finding.Record)
 	return err == nil, err
 }
 
+// encode returns the text of the file for f, which records the surroundings of that run.
+func (c *Campaign[C]) encode(f *Failure[C], file File) (string, error) {
+	if s, ok := c.Subject.(Surrounded[C]); ok {
+		file.Record.Surroundings = s.SurroundingsOf(f)
+	}
+	return c.Subject.Encode(f, file)
+}
+
 // create writes f to a new file. If that fails, f gets the text, so that the finding is not lost.
 func (c *Campaign[C]) create(f *Failure[C]) {
 	path := c.Subject.Path(f)
-	text, err := c.Subject.Encode(f, File{Path: path, Record: recordOf(f)})
+	text, err := c.encode(f, File{Path: path, Record: recordOf(f)})
 	f.File, f.Saving, f.UnsavedFile, f.UnsavedText = "", NotSaved, "", ""
 	if err == nil {
 		f.File, err = finding.Save(path, text)

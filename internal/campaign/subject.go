@@ -6,6 +6,7 @@ import (
 	"math"
 
 	"gyre/internal/finding"
+	"gyre/internal/surroundings"
 )
 
 // A Subject is what a campaign tests. C is its type of case: all that is needed to repeat one run, such as a scenario
@@ -45,6 +46,15 @@ type Subject[C any] interface {
 
 	// Unfinished returns what the subject owed and has not done. It is called once, after the search.
 	Unfinished() []Problem
+}
+
+// Surrounded is implemented by subjects whose runs depend on more than their case. Their files record on what, and a
+// file that passes in other surroundings is stale. Both methods may return nil.
+type Surrounded[C any] interface {
+	// SurroundingsOf returns those of a failure that has been investigated.
+	SurroundingsOf(f *Failure[C]) *surroundings.Record
+	// SurroundingsNow returns those in which a saved case has been replayed, in the terms of its record.
+	SurroundingsNow(saved C, then *surroundings.Record) *surroundings.Record
 }
 
 // A File says what a subject must write besides the case.

@@ -251,7 +251,7 @@ func (l *Ledger) write(a *acceptance) error {
 // extending returns the record of a file that had the record old and gets the acceptance a. What the file has accepted
 // for the same cause stays accepted.
 func (a *acceptance) extending(old Record) Record {
-	r := Record{Cause: a.Cause, Scope: slices.Clone(a.Scope), Accepted: a.Accepted}
+	r := Record{Cause: a.Cause, Scope: slices.Clone(a.Scope), Accepted: a.Accepted, Surroundings: old.Surroundings}
 	if old.Accepted != "" && !old.Cause.IsLegacy() && old.Cause.Covers(a.Cause) {
 		for _, scope := range old.Scope {
 			if !slices.ContainsFunc(r.Scope, func(s Scope) bool { return s.covers(scope) }) {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"gyre/internal/surroundings"
 )
 
 // fileOf returns the file that this release saves for o.
@@ -167,6 +169,20 @@ func TestAcceptNarrowsAnAcceptanceOfAnEarlierRelease(t *testing.T) {
 		empty.File = s.add(fileOf(empty, "").Record)
 		s.accept(full, empty)
 		s.checkReasons(map[*Occurrence]string{&full: "then", &empty: "then", &unseen: ""})
+	}
+}
+
+func TestAcceptKeepsTheSurroundings(t *testing.T) {
+	s, o := shelf{t, t.TempDir()}, inTest("TestA", "full")
+	record := fileOf(o, "").Record
+	record.Surroundings = &surroundings.Record{Zone: "CET"}
+	o.File = s.add(record)
+	s.accept(o)
+	if got := s.read(o.File); got.Accepted == "" || got.Surroundings == nil || got.Surroundings.Zone != "CET" {
+		t.Errorf("got\n%s", got.Text)
+	}
+	if _, _, err := Split("surroundings: {\n"); err == nil {
+		t.Error("a damaged line is no error")
 	}
 }
 

@@ -73,8 +73,11 @@ func (f *Finding) Remarks() (remarks []string) {
 			remarks = append(remarks, "it is still accepted, so the run would not fail if it came back")
 		}
 	case Stale:
-		remarks = append(remarks, "it did not occur, but whether it is fixed is not known: "+
-			"its reproducer no longer fits the code, or the search around it is incomplete")
+		remark := "it did not occur, but whether it is fixed is not known"
+		if len(f.Notes) == 0 {
+			remark += ": its reproducer no longer fits the code, or the search around it is incomplete"
+		}
+		remarks = append(remarks, remark)
 	case New, StillFailing, Preexisting: // these need no explanation, or have it in their notes
 	}
 	return append(remarks, f.Notes...)

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"gyre/internal/surroundings"
 )
 
 // A Record is the part of a reproducer that belongs to the life cycle. In the file it has these lines:
@@ -17,6 +19,7 @@ import (
 //	identity: {"notation":"test","kind":"panic", ...}
 //	scope: TestClose/twice
 //	accepted: Close is never called twice in production
+//	surroundings: {"code":"3f9a0c1e77b2","go":"go1.26 linux/amd64","zone":"UTC"}
 //
 // The first is the cause for people, and the second the same for Gyre. They are not comments, because no comment may
 // change the result of a run.
@@ -24,6 +27,8 @@ type Record struct {
 	Cause    Cause   // zero in a file that was written by hand or by an early release
 	Scope    []Scope // the Go tests to which an acceptance applies
 	Accepted string  // the reason for accepting the finding; empty if it is not accepted
+
+	Surroundings *surroundings.Record // those of the run that failed; nil if they are not known
 }
 
 // A Scope says where a failure of a Go test occurs. It is zero for the other subjects, whose files belong to one
@@ -51,6 +56,8 @@ const (
 	identityKey = "identity:"
 	scopeKey    = "scope:"
 	acceptedKey = "accepted:"
+
+	surroundingsKey = "surroundings:"
 
 	byDefaultSuffix = " even under the default schedule"
 )
@@ -102,6 +109,9 @@ func Split(text string) (r Record, body string, err error) {
 	if err == nil && len(r.Scope) > 0 && values[identityKey] == "" { // It would pass for the wider one of an old release.
 		err = fmt.Errorf("%d: the line %q is missing: restore the file, or remove it", numbers[scopeKey], identityKey)
 	}
+	if text := values[surroundingsKey]; err == nil && text != "" && json.Unmarshal([]byte(text), &r.Surroundings) != nil {
+		err = fmt.Errorf("%d: the line %q is damaged: restore it, or remove it", numbers[surroundingsKey], surroundingsKey)
+	}
 	if err != nil {
 		r = Record{}
 	}
@@ -125,7 +135,7 @@ func parseCause(text, identity string, line int) (c Cause, err error) {
 
 // cutRecordLine returns the key and the value of a line of a record. The key is empty for any other line.
 func cutRecordLine(line string) (key, value string) {
-	for _, key := range []string{causeKey, identityKey, scopeKey, acceptedKey} {
+	for _, key := range []string{causeKey, identityKey, scopeKey, acceptedKey, surroundingsKey} {
 		if value, ok := strings.CutPrefix(strings.TrimSpace(line), key); ok {
 			return key, strings.TrimSpace(value)
 		}
@@ -154,11 +164,7 @@ func (r Record) lines() (lines []string) {
 	}
 	// A cause that is only a name, as those of the model are, needs no second line.
 	if !r.Cause.IsZero() && !r.Cause.IsLegacy() && (r.Cause.String() != oneLine(r.Cause.Kind) || len(r.Scope) > 0) {
-		var identity strings.Builder
-		encoder := json.NewEncoder(&identity)
-		encoder.SetEscapeHTML(false)
-		_ = encoder.Encode(r.Cause) // it has only strings
-		lines = append(lines, identityKey+" "+strings.TrimSpace(identity.String()))
+		lines = append(lines, identityKey+" "+asJSON(r.Cause))
 		for _, s := range r.Scope {
 			lines = append(lines, scopeKey+" "+oneLine(s.String()))
 		}
@@ -166,7 +172,19 @@ func (r Record) lines() (lines []string) {
 	if reason := oneLine(r.Accepted); reason != "" {
 		lines = append(lines, acceptedKey+" "+reason)
 	}
+	if r.Surroundings != nil {
+		lines = append(lines, surroundingsKey+" "+asJSON(r.Surroundings))
+	}
 	return lines
+}
+
+// asJSON encodes a value that has only strings, on one line.
+func asJSON(value any) string {
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(value)
+	return strings.TrimSpace(text.String())
 }
 
 // KeepNotes preserves people's notes when a saved file is rewritten. It returns the new text, replacement, preceded by

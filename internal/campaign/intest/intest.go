@@ -13,6 +13,7 @@ import (
 	"gyre/internal/campaign/viatest"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/surroundings"
 )
 
 // A Subject is a campaign.Subject without the methods that place and frame files, which are the same for all tests, and
@@ -135,6 +136,20 @@ func (s *testSubject[C]) Path(f *campaign.Failure[C]) string {
 
 func (s *testSubject[C]) Encode(f *campaign.Failure[C], file campaign.File) (string, error) {
 	return finding.KeepNotes(file.Old, file.Record.Insert(viatest.Header(s.Test))+"\n"+s.Scenario(f), nil), nil
+}
+
+func (s *testSubject[C]) SurroundingsOf(f *campaign.Failure[C]) *surroundings.Record {
+	if subject, ok := s.Subject.(campaign.Surrounded[C]); ok {
+		return subject.SurroundingsOf(f)
+	}
+	return nil
+}
+
+func (s *testSubject[C]) SurroundingsNow(saved C, then *surroundings.Record) *surroundings.Record {
+	if subject, ok := s.Subject.(campaign.Surrounded[C]); ok {
+		return subject.SurroundingsNow(saved, then)
+	}
+	return nil
 }
 
 func (s *testSubject[C]) Unfinished() []campaign.Problem {

@@ -3,7 +3,6 @@ package gotest
 import (
 	"context"
 	"errors"
-	"os"
 	"slices"
 	"sync"
 	"time"
@@ -16,38 +15,6 @@ import (
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/schedule"
 )
-
-// A baseVersion is the packages of a search as they are at the base of the change. It builds a package when the first
-// of its failures is compared.
-type baseVersion struct {
-	subject *subject
-	builds  sync.Map // for each *Package of the search, a func() (*Package, error)
-}
-
-// fetchBase downloads the modules that the base needs, if they may differ from those of the change. It ignores errors,
-// which recur when the base is built, if it ever is.
-func fetchBase(ctx context.Context, c *Config) {
-	if c.Base == nil || !c.Base.Differs(ctx, "go.mod", "go.sum", "go.work") {
-		return
-	}
-	if dir, err := c.Base.Dir(ctx, "."); err == nil {
-		_, _ = build.Go(ctx, slices.Concat([]string{"list", "-C", dir, "-e", "-test", "-deps"}, c.Build, c.Patterns))
-	}
-}
-
-// build compiles the tests of the package that is in the directory of p at the base.
-func (b *baseVersion) build(ctx context.Context, p *build.Package) (*build.Package, error) {
-	s := b.subject
-	defer s.reporter.StartActivity("compiling " + p.Path + " as it is at the base")()
-	dir, err := s.Base.Dir(ctx, p.Dir)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := os.Stat(dir); err != nil {
-		return nil, errors.New("it does not have the package")
-	}
-	return build.At(ctx, *s.forBuild(), dir, s.tempDir)
-}
 
 // Open prepares the comparison of a failure with the base. It occupies a worker until it is closed.
 func (b *baseVersion) Open(ctx context.Context, f *runFailure) (campaign.Comparison, error) {
@@ -64,7 +31,7 @@ func (b *baseVersion) Open(ctx context.Context, f *runFailure) (campaign.Compari
 			return nil, errors.New("it has no test " + name)
 		}
 	}
-	c := &comparison{failure: failure, baseTest: failure.Test, firstSeed: b.subject.search.Undivided().First}
+	c := &comparison{version: b, failure: failure, baseTest: failure.Test, firstSeed: b.subject.search.Undivided().First}
 	c.baseTest.Package = base
 	// Old bugs must not use up the budget with which the search would find a new one.
 	c.worker, c.release = b.subject.search.AcquireOutsideBudget(f.Case.state)
@@ -74,6 +41,7 @@ func (b *baseVersion) Open(ctx context.Context, f *runFailure) (campaign.Compari
 
 // A comparison runs the schedules of one failure on the base and on the change.
 type comparison struct {
+	version   *baseVersion
 	failure   *investigate.Failure
 	baseTest  runner.Test
 	firstSeed uint64
@@ -105,11 +73,32 @@ func (c *comparison) Reproduce(context.Context) (bool, error) {
 	c.baseTest.Sub, c.baseTest.Specs = c.baseTest.Package.Subtests[c.baseTest.Name], nil // The schedule names its own.
 	r := schedule.ReplaySaved(c.worker, c.baseTest, sched, c.failsOnBase)
 	c.baseTest.Sub, c.baseTest.Specs = r.Test.Sub, r.Test.Specs
+	if r.Failure != nil && c.onlyBaseAlwaysFails() {
+		return false, because(campaign.ErrBaseAlwaysFails, c.version.subject.Base.Lacks())
+	}
 	return r.Failure != nil, nil
 }
 
+// onlyBaseAlwaysFails reports whether the change passes under the default schedule, while the base fails under that
+// and with each of some seeds. The rates cannot show that if every seed hits a race in a long loop.
+func (c *comparison) onlyBaseAlwaysFails() bool {
+	const seeds = 20
+	t := c.failure.Test
+	for n := range uint64(seeds + 1) {
+		schedule := t.DefaultSchedule()
+		if n > 0 {
+			schedule = t.SeededSchedule(n)
+			schedule.Modes &^= runner.DelayModes
+		}
+		if base := c.worker.Run(c.baseTest, schedule); !c.failsOnBase(&base) || base.Stopped() {
+			return false
+		}
+	}
+	return c.worker.Run(t, t.DefaultSchedule()).Symptom != c.failure.Symptom
+}
+
 // Sample runs one seed on the change and on the base.
-func (c *comparison) Sample(_ context.Context, n int) (changeFails, baseFails bool, err error) {
+func (c *comparison) Sample(ctx context.Context, n int) (changeFails, baseFails bool, err error) {
 	t := c.failure.Test
 	schedule := t.SeededSchedule(c.firstSeed + uint64(n))
 	if c.failure.Described().MayBeTiming && c.failure.Rank() != finding.Timing {
@@ -119,7 +108,7 @@ func (c *comparison) Sample(_ context.Context, n int) (changeFails, baseFails bo
 	if base.Stopped() && !c.failure.Stopped() { // Each further run could take as long as the timeout.
 		return false, false, errors.New("the test does not end there: " + base.StopReason.Error())
 	}
-	return change.Symptom == c.failure.Symptom, c.failsOnBase(&base), nil
+	return change.Symptom == c.failure.Symptom, c.failsOnBase(&base), c.version.checkInputs(ctx, c.baseTest.Package)
 }
 
 // Close releases the worker.

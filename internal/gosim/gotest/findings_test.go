@@ -11,6 +11,7 @@ import (
 
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/surroundings"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/endtoend"
 	"gyre/internal/testkit/fakebin"
@@ -174,7 +175,9 @@ func TestScheduleThatCannotBeSavedIsKept(t *testing.T) {
 	s, found := subjectOn(fake, Config{}, "TestA")
 	s.recordOnly(t, fakebin.FailsAt(4))
 	f := (*found)[0]
-	if f.SaveErr == nil || f.NewlySaved || f.UnsavedText != accepting(fakerun.CheckAt(4), "", "TestA").Insert(f.ScheduleText) ||
+	record := accepting(fakerun.CheckAt(4), "", "TestA")
+	record.Surroundings = &surroundings.Record{Zone: surroundings.Zone(os.Environ())}
+	if f.SaveErr == nil || f.NewlySaved || f.UnsavedText != record.Insert(f.ScheduleText) ||
 		f.UnsavedFile != filepath.Join("testdata", "gyre", "TestA", finding.ID(fakebin.FirstCause)) {
 		t.Errorf("%+v", f)
 	}

@@ -17,6 +17,7 @@ import (
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/fakebin"
 	"gyre/internal/testkit/fakerun"
+	"gyre/internal/testkit/longtest"
 )
 
 // listProblems describes each problem of a search by its name, its kind of waiver and its detail.
@@ -102,6 +103,7 @@ func TestWaiverHoldsForOneKindOfObstacle(t *testing.T) {
 }
 
 func TestWaiverHidesNoFailureThatItsObstacleCannotHaveCaused(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs twenty searches")
 	obstacle := func(test string) string { return "\x00gyre: obstacle\t" + test + "\n" }
 	fails := func(test string, line int) string { return fakebin.FailsIn(test, line).Output }
 	database := obstacle("TestA/db") + fails("TestA/db", 4)

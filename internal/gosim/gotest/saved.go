@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 
 	"gyre/internal/campaign"
@@ -145,7 +146,7 @@ func (s *subject) notTaken() (problems []campaign.Problem) {
 }
 
 // Replay follows a saved schedule and, if that passes, searches the schedules near it.
-func (s *subject) Replay(_ context.Context, c *testCase) runResult {
+func (s *subject) Replay(ctx context.Context, c *testCase) runResult {
 	t := c.state
 	switch {
 	case t == nil:
@@ -155,6 +156,7 @@ func (s *subject) Replay(_ context.Context, c *testCase) runResult {
 		}
 		return r
 	case s.of(t.Package).cached != nil:
+		s.restoreSetting(ctx, c)
 		return s.of(t.Package).cached.Replays[c.file.Path].result()
 	case !t.IsReady() || s.search.WasSkipped(t): // Unfinished says so.
 		return runResult{NotRun: true}
@@ -162,6 +164,9 @@ func (s *subject) Replay(_ context.Context, c *testCase) runResult {
 	w, release := s.search.Acquire(t, s.search.Deadline())
 	defer release()
 	replayed := schedule.ReplayFile(w, t.Current(), c.file, s.search.RunsApart(t.Package))
+	if replayed.Verdict == schedule.Passes || replayed.Verdict == schedule.NotFollowed {
+		replayed = s.replayAsSaved(ctx, w, c, replayed)
+	}
 	return runResult{Merge: func(r *runResult) error {
 		passed := passedReplay{replayed.Verdict, replayed.Detail}
 		if t.Obstructed && passed.Verdict == schedule.Passes {
@@ -172,6 +177,42 @@ func (s *subject) Replay(_ context.Context, c *testCase) runResult {
 		r.Failures = s.failuresOfReplay(c, replayed)
 		return nil
 	}}
+}
+
+// restoreSetting returns the setting that is nearest to the surroundings in a saved schedule, and notes in c what those
+// are then. It returns nil if that is the user's setting.
+func (s *subject) restoreSetting(ctx context.Context, c *testCase) *runner.Setting {
+	then, t := c.file.Surroundings, c.test
+	if then == nil {
+		return nil
+	}
+	t.Together = c.file.Schedule.Together()
+	given := runner.Setting{Env: os.Environ(), Args: s.Args, Flags: s.Flags}
+	restored := given.Restore(then)
+	c.surroundings = restored.Describe(ctx, t, then)
+	if reflect.DeepEqual(c.surroundings, given.Describe(ctx, t, then)) {
+		return nil
+	}
+	return &restored
+}
+
+// replayAsSaved replays a schedule that has not failed in the user's setting again, in the one in which it was saved.
+// Other failures do not count there, since the user has not asked for it.
+func (s *subject) replayAsSaved(
+	ctx context.Context, w *runner.Worker, c *testCase, first schedule.Result,
+) schedule.Result {
+	t := c.state.Current()
+	t.Setting = s.restoreSetting(ctx, c)
+	if t.Setting == nil {
+		return first
+	}
+	r := schedule.ReplayFile(w, t, c.file, s.search.RunsApart(t.Package))
+	if r.Failure == nil {
+		first.Verdict, first.Detail = r.Verdict, r.Detail
+		return first
+	}
+	r.Others = first.Others
+	return r
 }
 
 // failuresOfReplay returns all failures that a replay has met. That of the saved schedule, if any, comes first.
@@ -188,6 +229,7 @@ func (s *subject) failuresOfReplay(saved *testCase, r schedule.Result) (failures
 			failures = slices.Insert(failures, 0, f)
 		}
 	}
+	r.Test.Setting = nil // See replayAsSaved.
 	for _, other := range r.Others {
 		failures = append(failures, s.failuresOf(saved.state, r.Test, other)...)
 	}
@@ -217,7 +259,8 @@ func (r passedReplay) result() runResult {
 type SavedSchedule struct {
 	Path, Dir string // of the file and of its package, both absolute
 	Test      string
-	NeedsRace bool // only the race detector sees its failure
+	NeedsRace bool   // only the race detector sees its failure
+	Tags      string // the build tags with which it was saved
 }
 
 // Locate reads a saved schedule, and derives its test and package from its path, which must have the form
@@ -234,6 +277,9 @@ func Locate(path string) (s SavedSchedule, err error) {
 		return s, err
 	}
 	s.NeedsRace = saved.Cause.IsKind(diagnose.KindRace)
+	if saved.Surroundings != nil {
+		s.Tags = saved.Surroundings.Tags
+	}
 	s.Dir, s.Test, err = schedule.TestOf(path)
 	return s, err
 }

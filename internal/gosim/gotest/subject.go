@@ -18,6 +18,7 @@ import (
 	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/gotest/why"
+	"gyre/internal/surroundings"
 )
 
 // This file has the methods of the subject that deal with the search and its failures, and
@@ -32,6 +33,8 @@ type testCase struct {
 	run     *runner.FailedRun    // nil for a saved schedule
 	failure *investigate.Failure // what is known about run; nil until it is investigated
 	subject string
+
+	surroundings *surroundings.Record // of the run that has failed, or in which the saved schedule is replayed
 
 	time search.Investigation // when its investigation must end
 }
@@ -60,7 +63,7 @@ func (s *subject) newCampaign() *campaign.Campaign[*testCase] {
 		c.StopsAt = campaign.StopAtFailure.At
 	}
 	if s.Base != nil {
-		c.Base = &baseVersion{subject: s}
+		c.Base = &baseVersion{subject: s, commands: map[string]error{}}
 	}
 	if s.AcceptCommand != nil {
 		c.AcceptCommand = func(o *finding.Occurrence, reason string) string {
@@ -179,10 +182,19 @@ func (s *subject) occurrence(f *investigate.Failure, r *runner.FailedRun) findin
 	inTest := runner.Test{Package: f.Package, Name: source.TopLevel(sym.Test)}
 	return finding.Occurrence{
 		Cause: f.Cause(), Subject: s.nameOf(inTest), Summary: f.Summary(), Rank: f.Rank(), Delay: f.Delay(),
+		Note:    restoredNote(f.Test),
 		Package: f.Package.Dir, Scope: finding.Scope{Test: sym.Test, ByDefault: r.ByDefault}, UnderGoTest: r.UnderGoTest,
 		// Earlier releases had no finding for a test that always fails, unless it was certainly a concurrency bug.
 		BeyondLegacy: r.UnderGoTest && r.Constant && !r.Outcome.MayHangEverywhere(),
 	}
+}
+
+// restoredNote says why a test fails that would pass as the user has started it, or returns "".
+func restoredNote(t runner.Test) string {
+	if t.Setting == nil {
+		return ""
+	}
+	return `it fails only with the time zone, the flags and the unset variables in the line "surroundings" of its file`
 }
 
 // nameOf returns the name of a test in the list of findings, which includes its package if there are several.
@@ -223,6 +235,14 @@ func (s *subject) Encode(f *runFailure, file campaign.File) (string, error) {
 		return "", fmt.Errorf("the schedule for %s is not known", file.Path)
 	}
 	return FileText(f.Case.failure, file.Record, file.Old), nil
+}
+
+// SurroundingsOf implements campaign.Surrounded.
+func (s *subject) SurroundingsOf(f *runFailure) *surroundings.Record { return f.Case.surroundings }
+
+// SurroundingsNow implements campaign.Surrounded.
+func (s *subject) SurroundingsNow(saved *testCase, _ *surroundings.Record) *surroundings.Record {
+	return saved.surroundings
 }
 
 // FileText returns the text of a file with the schedule of f and the given record. It keeps the notes in old, the text
@@ -286,6 +306,7 @@ func (s *subject) shrinkCase(ctx context.Context, c *testCase, shrink investigat
 	reproducer := investigate.WithMargin(w, c.failure.Test, c.failure).Reproducer()
 	reproducer.OutOfTime = isOver
 	c.failure.ScheduleText = schedule.Format(w, reproducer)
+	c.surroundings = w.SurroundingsOf(ctx, c.failure.Test, c.failure.Schedule.RunConfig(), &c.failure.Outcome)
 	investigate.ShrinkInput(w, c.failure, c.time.ShrinkEnd)
 }
 

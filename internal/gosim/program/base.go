@@ -24,8 +24,9 @@ type baseOfChange struct {
 	checkout     Checkout
 	change, base Search
 
-	prepare sync.Once
-	err     error
+	prepare       sync.Once
+	withoutFaults trial // the run of the base
+	err           error
 }
 
 // Open implements campaign.Base.
@@ -37,6 +38,9 @@ func (b *baseOfChange) Open(ctx context.Context, f *campaign.Failure[*Case]) (ca
 	onBase := refit(b.base.Base, f.Case.Plan)
 	if onBase.obsolete {
 		return nil, errors.New("its scenario lacks these hosts, or does not allow these faults")
+	}
+	if len(f.Cause.Needs) > 0 && b.withoutFaults.shows(f.Cause) {
+		return nil, errors.New("it fails in this way without any fault, unlike the change")
 	}
 	return &comparison{b, onBase.Plan, f.Cause}, nil
 }
@@ -65,6 +69,7 @@ func (b *baseOfChange) prepareSearches(ctx context.Context) error {
 		if t.err == nil {
 			s.ops = t.Ops
 		}
+		b.withoutFaults = t
 	}
 	return ctx.Err()
 }

@@ -29,6 +29,7 @@ func TestFindingIsBlamedOnTheChangeUnlessTheBaseHasItAsOften(t *testing.T) {
 		"fixed":        {nil, kvScenario, "new", "does not fail in this way"},
 		"rarer":        {inSeeds(func(seed uint64) bool { return seed%10 == 1 }), kvScenario, "new", "clearly less often"},
 		"other faults": {[]bug{{restartBug.message, needs("pause")}}, kvScenario, "new", "does not fail in this way"},
+		"no faults":    {[]bug{{restartBug.message, needsNothing}}, kvScenario, "new", "without any fault"},
 		"forbidden":    {[]bug{restartBug}, kvScenario + "faults pause\n", "new", "does not allow these faults"},
 		"not built":    {[]bug{restartBug}, strings.Replace(kvScenario, "./kv", "./db", 1), "new", "has not built"},
 		"same program": {[]bug{restartBug}, strings.Replace(kvScenario, "./kv", executable, 1), "new", "is outside"},

@@ -25,7 +25,11 @@ func (f *Finding) Scenario() string { return f.bodyAt(filepath.Join(f.Plan.Dir, 
 // TextAt formats the finding as a scenario file that is to be saved at path. The file begins with people's notes and a
 // description of the violation. Programs are looked up beside the scenario, so a file that is saved in another
 // directory also records the relative path of the original scenario (its origin).
-func (f *Finding) TextAt(path string) string { return f.Record().Insert(f.bodyAt(path)) }
+func (f *Finding) TextAt(path string) string {
+	record := f.Record()
+	record.Surroundings = surroundingsOf(f.Plan)
+	return record.Insert(f.bodyAt(path))
+}
 
 // Record returns the cause and the acceptance that a file of the finding gets. If it comes from a saved file, it keeps
 // what that records until shrinking shows another cause. The acceptance does not follow to that one.

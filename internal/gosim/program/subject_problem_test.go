@@ -1,6 +1,7 @@
 package program
 
 import (
+	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -182,6 +183,21 @@ func TestResumeRemembersWhatItsSeedsHaveShown(t *testing.T) {
 	remove(t, r.Findings[0].Files[0])
 	p.interrupt()
 	p.fuzz("new: "+lockCause+"; problem: undecided", p.corpus("found"), resume)
+}
+
+func TestFindingIsStaleIfItsProgramsWereBuiltWithOtherTags(t *testing.T) {
+	p := newProject(t, restartBug)
+	self, err := os.Executable() // Any program of Go says how it was built.
+	if err != nil || os.Symlink(self, p.path("kv")) != nil {
+		t.Skip("there are no symbolic links")
+	}
+	p.fuzz("new: " + lockCause)
+	p.bugs = nil
+	p.fuzz("fixed: " + lockCause)
+	p.write("kv-found.txt", strings.Replace(p.read("kv-found.txt"), `surroundings: {`, `surroundings: {"tags":"ci",`, 1))
+	if f := p.fuzz("stale: " + lockCause).Findings[0]; !strings.Contains(strings.Join(f.Notes, ""), "tags: ci then") {
+		t.Errorf("the notes are %q", f.Notes)
+	}
 }
 
 func TestFindingBesideTheScenarioCountsWithACorpusToo(t *testing.T) {

@@ -60,9 +60,10 @@ type Package struct {
 	FullBinary   string // the test binary for an exhaustive search, see buildFully; empty if there is none
 	FullBuildErr error  // why there is none, although it is needed
 	native       nativeBinary
+	code         codeDigest
 
 	Coverage *Profile  // of all runs; nil without -cover
-	Inputs   *inputLog // what its tests read; nil unless its results may be cached
+	Inputs   *InputLog // what its tests read; nil unless its results may be cached
 }
 
 // DetectsRaces reports whether the tests are built with the race detector.

@@ -25,9 +25,9 @@ const (
 	workingDirsMax = 100    // directories in which its tests may have worked
 )
 
-// An inputLog collects the files and environment variables that the test processes of a package read, under any
-// schedule. A nil inputLog collects nothing.
-type inputLog struct {
+// An InputLog collects the files and environment variables that the test processes of a package read, under any
+// schedule. A nil InputLog collects nothing.
+type InputLog struct {
 	pkg *Package
 
 	mu      sync.Mutex
@@ -35,17 +35,22 @@ type inputLog struct {
 	unknown bool // the tests may have read anything
 }
 
+var runtimeVariables = []string{"GODEBUG", "GOGC", "GOMAXPROCS", "GOMEMLIMIT", "GORACE", "TZ", "ZONEINFO"}
+
+// IsReadByRuntime reports whether every log has an environment variable, whatever the tests do.
+func IsReadByRuntime(name string) bool { return slices.Contains(runtimeVariables, name) }
+
 // NewInputLog returns a log that begins with what the standard library reads without package os.
-func NewInputLog(p *Package) *inputLog {
-	l := &inputLog{pkg: p, seen: map[overlay.Input]bool{{Kind: overlay.InputOpen, Name: "/etc/localtime"}: true}}
-	for name := range strings.FieldsSeq("GODEBUG GOGC GOMAXPROCS GOMEMLIMIT GORACE TZ ZONEINFO") {
+func NewInputLog(p *Package) *InputLog {
+	l := &InputLog{pkg: p, seen: map[overlay.Input]bool{{Kind: overlay.InputOpen, Name: "/etc/localtime"}: true}}
+	for _, name := range runtimeVariables {
 		l.seen[overlay.Input{Kind: overlay.InputGetenv, Name: name}] = true
 	}
 	return l
 }
 
 // Attach makes the simulated process c report to the log. Its standard output and error must be the same writer.
-func (l *inputLog) Attach(c *exec.Cmd) {
+func (l *InputLog) Attach(c *exec.Cmd) {
 	if l != nil {
 		filter := &overlay.InputFilter{Output: c.Stdout, Found: l.Add}
 		c.Stdout, c.Stderr, c.Env = filter, filter, append(c.Env, overlay.ReportInputsEnv)
@@ -53,13 +58,14 @@ func (l *inputLog) Attach(c *exec.Cmd) {
 }
 
 // AddUnknown notes that a process has run that does not report its inputs.
-func (l *inputLog) AddUnknown() {
+func (l *InputLog) AddUnknown() {
 	if l != nil {
 		l.Add(overlay.Input{Kind: overlay.InputUnknown})
 	}
 }
 
-func (l *inputLog) Add(in overlay.Input) {
+// Add notes an input, unless it is new in every search.
+func (l *InputLog) Add(in overlay.Input) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if in.Kind == overlay.InputSymlink {
@@ -79,7 +85,7 @@ func (l *inputLog) Add(in overlay.Input) {
 
 // kindOfTarget says what a test may read through a symbolic link. The log has neither the directory of the link, to
 // which a target may be relative, nor the files that are read below a linked directory.
-func (l *inputLog) kindOfTarget(path string) overlay.InputKind {
+func (l *InputLog) kindOfTarget(path string) overlay.InputKind {
 	info, err := os.Stat(path)
 	if l.isVolatile(path) || filepath.IsAbs(path) && err == nil && !info.IsDir() {
 		return overlay.InputOpen
@@ -92,7 +98,7 @@ func isFileInput(in overlay.Input) bool {
 }
 
 // isVolatile reports whether a path is outside the module, and is a temporary file or one that the kernel provides.
-func (l *inputLog) isVolatile(path string) bool {
+func (l *InputLog) isVolatile(path string) bool {
 	holdsPath := func(dir string) bool { return IsBelow(path, dir) }
 	return filepath.IsAbs(path) && !holdsPath(cmp.Or(l.pkg.ModuleDir, l.pkg.Dir)) &&
 		slices.ContainsFunc([]string{os.TempDir(), "/dev", "/proc", "/sys"}, holdsPath)
@@ -100,7 +106,7 @@ func (l *inputLog) isVolatile(path string) bool {
 
 // Resolve returns the inputs, sorted and with absolute paths, or false if they are not known. No process may be
 // running. The log does not say in which directory a test used a relative path, so it counts in all that are possible.
-func (l *inputLog) Resolve() (inputs []overlay.Input, known bool) {
+func (l *InputLog) Resolve() (inputs []overlay.Input, known bool) {
 	dirs := l.workingDirs()
 	if l.unknown || len(dirs) > workingDirsMax {
 		return nil, false
@@ -120,9 +126,25 @@ func (l *inputLog) Resolve() (inputs []overlay.Input, known bool) {
 	}), len(resolved) < inputsMax
 }
 
+// Seen returns the names of the inputs of one kind so far, sorted and as the tests have written them.
+func (l *InputLog) Seen(kind overlay.InputKind) (names []string) {
+	if l == nil {
+		return nil
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for in := range l.seen {
+		if in.Kind == kind {
+			names = append(names, in.Name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
 // workingDirs returns the directories that a test process can have reached from that of its package, with any sequence
 // of the logged calls of os.Chdir. It stops when it has more than workingDirsMax.
-func (l *inputLog) workingDirs() []string {
+func (l *InputLog) workingDirs() []string {
 	dirs := []string{l.pkg.Dir}
 	for i := 0; i < len(dirs) && len(dirs) <= workingDirsMax; i++ {
 		for in := range l.seen {

@@ -41,7 +41,7 @@ func TestRelativeInputCountsInEveryWorkingDirectory(t *testing.T) {
 	check.Must(t, err)
 	sub := filepath.Join(dir, "sub")
 	check.Must(t, os.Mkdir(sub, 0o777))
-	l := &inputLog{pkg: &Package{Tree: source.Tree{Dir: dir}}, seen: map[overlay.Input]bool{}}
+	l := &InputLog{pkg: &Package{Tree: source.Tree{Dir: dir}}, seen: map[overlay.Input]bool{}}
 	l.Add(fakebin.Input(overlay.InputStat, "sub"))
 	check.Equal(t, "without Chdir", l.workingDirs(), []string{dir})
 	clear(l.seen)
@@ -60,7 +60,7 @@ func TestRelativeInputCountsInEveryWorkingDirectory(t *testing.T) {
 }
 
 func TestTooManyInputsAreUnknown(t *testing.T) {
-	l := &inputLog{pkg: &Package{}, seen: map[overlay.Input]bool{}}
+	l := &InputLog{pkg: &Package{}, seen: map[overlay.Input]bool{}}
 	for i := range inputsMax {
 		l.Add(fakebin.Input(overlay.InputGetenv, fmt.Sprint(i)))
 	}

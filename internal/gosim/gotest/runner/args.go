@@ -2,11 +2,14 @@ package runner
 
 import (
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"gyre/internal/surroundings"
 )
 
 // Flags are the flags of go test that cannot be passed to a test binary as they are. Those that the user has not given
@@ -15,6 +18,27 @@ type Flags struct {
 	Parallel int
 	CPU      []int
 	Timeout  *time.Duration // what T.Deadline is based on; Worker.Timeout enforces it
+}
+
+// A Setting is what a test process is started with.
+type Setting struct {
+	Env   []string
+	Args  []string // extra arguments for the test binary
+	Flags Flags
+}
+
+// SettingOf returns the setting in which w runs t.
+func (w *Worker) SettingOf(t Test) Setting {
+	if t.Setting != nil {
+		return *t.Setting
+	}
+	return Setting{os.Environ(), w.Args, w.Flags}
+}
+
+// getenv is like os.Getenv for a test process.
+func (s Setting) getenv(name string) string {
+	value, _ := surroundings.Lookup(s.Env, name)
+	return value
 }
 
 // Simulated returns the arguments that apply f to a simulated run of t.

@@ -3,7 +3,6 @@ package runner
 import (
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"slices"
 	"time"
@@ -106,8 +105,9 @@ func (w *Worker) runBinary(t Test, binary string, timeout time.Duration, env ...
 	if !w.Deadline.IsZero() {
 		limit = min(limit, time.Until(w.Deadline))
 	}
+	s := w.SettingOf(t)
 	c := exec.Command(binary, slices.Concat([]string{"-test.paniconexit0"},
-		w.Flags.inRealTime(t, limit, binary == t.Package.Binary), []string{"-test.run=" + t.RunPattern()}, t.Args(w.Args))...)
+		s.Flags.inRealTime(t, limit, binary == t.Package.Binary), []string{"-test.run=" + t.RunPattern()}, t.Args(s.Args))...)
 	if t.Count > 1 && !t.Package.Ginkgo { // Ginkgo rejects this flag
 		c.Args = slices.Insert(c.Args, 1, fmt.Sprint("-test.count=", t.Count))
 	}
@@ -115,7 +115,7 @@ func (w *Worker) runBinary(t Test, binary string, timeout time.Duration, env ...
 		c.Args = slices.Insert(c.Args, 1, "-test.v")
 	}
 	c.Dir = t.Package.Dir
-	c.Env = slices.Concat(os.Environ(), []string{"PWD=" + c.Dir, sandbox.TempEnv + "=" + sandbox.Temporary()}, env)
+	c.Env = slices.Concat(s.Env, []string{"PWD=" + c.Dir, sandbox.TempEnv + "=" + sandbox.Temporary()}, env)
 	c.SysProcAttr = build.OwnProcessGroup()
 	c.WaitDelay = time.Second // a child of the test may hold its output open
 	if t.Plain {              // go test fails if that goes on for a tenth of its timeout

@@ -36,6 +36,8 @@ type Test struct {
 	// that cannot be due to that count: those before it, and those of its other subtests.
 	Obstructed bool
 
+	Setting *Setting // that in which a saved schedule has failed; nil for the one that the user has given
+
 	RapidShrinks bool     // package rapid may shrink the input of a property that fails
 	Serial       []string // the names of the symptoms that it shows only for lack of real parallelism
 

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -38,7 +39,8 @@ type Worker struct {
 	Pool     *Pool
 	Reporter *progress.Reporter
 	Coverage build.CoverageSlot
-	Probing  bool // stop a run early if the test appears to need real time
+	Inputs   *build.InputLog // if set, it learns what simulated runs read, in the place of the log of their package
+	Probing  bool            // stop a run early if the test appears to need real time
 
 	// OverBudget reports whether a run must be stopped that has used this much CPU time. It is nil if there is no limit.
 	OverBudget func(running time.Duration) bool
@@ -145,13 +147,14 @@ func (w *Worker) testCommand(t Test, extraArgs ...string) (*exec.Cmd, *LimitedBu
 		"-test.run", t.RunPattern(), "-test.paniconexit0", "-test.timeout", timeout,
 		"-test.benchtime", "100x", // otherwise testing.Benchmark would run for a second of virtual time
 	}
-	c := exec.Command(t.Package.Binary, slices.Concat(args, w.Flags.Simulated(t), extraArgs, t.Args(w.Args))...)
+	s := w.SettingOf(t)
+	c := exec.Command(t.Package.Binary, slices.Concat(args, s.Flags.Simulated(t), extraArgs, t.Args(s.Args))...)
 	c.Dir = t.Package.Dir
-	c.Env = append(os.Environ(), "PWD="+c.Dir, gorace+os.Getenv("GORACE"), "GOTRACEBACK=all", "GINKGO_NO_COLOR=1")
+	c.Env = append(slices.Clip(s.Env), "PWD="+c.Dir, gorace+s.getenv("GORACE"), "GOTRACEBACK=all", "GINKGO_NO_COLOR=1")
 	if t.WholeProcess {
 		// Give the process an empty temporary directory, and make it use Go's own DNS resolver instead of the C library's.
 		c.Env = append(c.Env, sandbox.TempEnv+"="+w.resetTempDir(),
-			"GODEBUG="+strings.TrimPrefix(os.Getenv("GODEBUG")+",netdns=go", ","))
+			"GODEBUG="+strings.TrimPrefix(s.getenv("GODEBUG")+",netdns=go", ","))
 	}
 	c.SysProcAttr = build.OwnProcessGroup()
 	c.WaitDelay = time.Second // a child of the test may hold its output open
@@ -159,7 +162,7 @@ func (w *Worker) testCommand(t Test, extraArgs ...string) (*exec.Cmd, *LimitedBu
 	c.Stdout, c.Stderr = out, out
 	// Make the process record its coverage and, for the result cache, the inputs that it reads, if these are wanted.
 	w.Coverage.Attach(c, t.Package, w.Number)
-	t.Package.Inputs.Attach(c)
+	cmp.Or(w.Inputs, t.Package.Inputs).Attach(c)
 	return c, out
 }
 

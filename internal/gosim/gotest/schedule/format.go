@@ -62,6 +62,9 @@ type Saved struct {
 	steps      []step // in chronological order
 }
 
+// Together returns the tests that the schedule runs in one process, or nil if its test runs alone.
+func (s Saved) Together() []string { return s.together }
+
 // A processKind says what was simulated when a schedule was saved.
 type processKind string
 

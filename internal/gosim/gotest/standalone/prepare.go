@@ -21,6 +21,7 @@ import (
 	"gyre/internal/gosim/gotest/schedule"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/surroundings"
 )
 
 // This file prepares a test binary that replays a saved schedule by itself, for go test and for debuggers. It follows
@@ -122,6 +123,10 @@ func (p *preparer) locate(ctx context.Context) error {
 	if p.file.Cause.IsKind(diagnose.KindRace) && !slices.Contains(p.Build, "-race") {
 		p.Build = append(slices.Clip(p.Build), "-race")
 	}
+	namesTags := func(flag string) bool { return strings.HasPrefix(flag, "-tags=") }
+	if then := p.file.Surroundings; then != nil && then.Tags != "" && !slices.ContainsFunc(p.Build, namesTags) {
+		p.Build = append(slices.Clip(p.Build), "-tags="+then.Tags)
+	}
 	const nameAndModule = "{{.Name}} {{with .Module}}{{.Path}}{{end}}"
 	out, err := build.Go(ctx, slices.Concat([]string{"list", "-f", nameAndModule}, p.Build, []string{p.packageDir}))
 	p.packageName, p.modulePath, _ = strings.Cut(strings.TrimSpace(string(out)), " ")
@@ -144,7 +149,7 @@ func (p *preparer) prepare(ctx context.Context, optimized bool) (*Replay, error)
 	progress := &progress.Reporter{Show: p.Show}
 	endActivity := progress.StartActivity("following the schedule")
 	defer endActivity()
-	t, failure, err := p.follow(t)
+	t, failure, err := p.follow(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -232,7 +237,7 @@ func (p *preparer) build(ctx context.Context, flags []string) (runner.Test, erro
 // follow replays the schedule file as a search does. It returns the run that shows the saved failure, and the test as
 // it had to be run for that, possibly after other tests. If the failure does not recur, the error is a
 // NotReproducedError that says why.
-func (p *preparer) follow(t runner.Test) (runner.Test, *runner.FailedRun, error) {
+func (p *preparer) follow(ctx context.Context, t runner.Test) (runner.Test, *runner.FailedRun, error) {
 	isAlone := func(name string) bool { return name == t.Name && !t.WholeProcess }
 	r := schedule.ReplayFile(p.worker, t, p.file, isAlone)
 	// The file does not say whether the test needs those before it. If so, it fails differently without them.
@@ -243,6 +248,13 @@ func (p *preparer) follow(t runner.Test) (runner.Test, *runner.FailedRun, error)
 		}
 	}
 	if r.Failure == nil {
+		if p.file.Surroundings != nil {
+			then := *p.file.Surroundings
+			then.Unset = nil // Some of these were set, so it is no difference if they are now.
+			if doubt, _ := surroundings.Compare(&then, p.worker.SettingOf(t).Describe(ctx, r.Test, &then)); doubt != "" {
+				return t, nil, &NotReproducedError{p.File, "the failure does not occur, and " + source.Printable(doubt)}
+			}
+		}
 		return t, nil, &NotReproducedError{p.File, whyNotReproduced(&r)}
 	}
 	r.Test.Focus = r.Failure.Outcome.Symptom // Later runs are compared by this symptom.

@@ -43,12 +43,12 @@ func TestReplayRunsEarlierTestsOnlyIfItFailsOtherwiseWithoutThem(t *testing.T) {
 	}
 	for after, alone := range map[string]fakebin.Result{"": saved, "TestA": other} {
 		f.Set(aloneAndAfter(alone, saved))
-		test, _, err := p.follow(f.Test)
+		test, _, err := p.follow(t.Context(), f.Test)
 		check.Must(t, err)
 		check.Equal(t, "earlier tests and focus", []string{test.After, test.Focus}, []string{after, fakebin.FirstCause + " in TestB"})
 	}
 	f.Set(aloneAndAfter(other, fakebin.FailsIn("TestB", 6)))
-	if _, _, err := p.follow(f.Test); err == nil || !strings.Contains(err.Error(), "another way: "+fakebin.SecondCause) {
+	if _, _, err := p.follow(t.Context(), f.Test); err == nil || !strings.Contains(err.Error(), "another way: "+fakebin.SecondCause) {
 		t.Errorf("got %v", err)
 	}
 }
