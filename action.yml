@@ -56,7 +56,7 @@ runs:
         esac
         reports=$RUNNER_TEMP/gyre-reports
         [ -d "$reports" ] || echo first=true >>"$GITHUB_OUTPUT"
-        rm -rf "$reports"
+        rm -rf "$reports" "$RUNNER_TEMP/gyre-began"
         mkdir "$reports"
         printf '%s\n' "reports=$reports" "key=gyre-$GITHUB_JOB-$RUNNER_OS-$RUNNER_ARCH-$(go env GOVERSION)" \
           "caches<<END" "$(go env GOCACHE GOMODCACHE)" "$cache/gyre" END >>"$GITHUB_OUTPUT"
@@ -93,7 +93,8 @@ runs:
         "$RUNNER_TEMP/gyre-bin/gyre" version
 
     - name: Allow the namespaces of Gyre's sandbox
-      if: runner.environment == 'github-hosted' && runner.os == 'Linux' # your own runners keep their settings
+      # Your own runners keep their settings. A container cannot change them, and seldom has sudo.
+      if: runner.environment == 'github-hosted' && runner.os == 'Linux' && job.container.id == ''
       shell: bash
       run: sudo sysctl --ignore kernel.apparmor_restrict_unprivileged_userns=0
 
@@ -153,15 +154,17 @@ runs:
 
         split "$GYRE_ACTION_ARGS"
         touch "$RUNNER_TEMP/gyre-began"
-        gyre "${words[0]}" "${flags[@]}" "${words[@]:1}"
+        # If the job is canceled, only this process gets the signal with which Gyre saves what it has found.
+        exec gyre "${words[0]}" "${flags[@]}" "${words[@]:1}"
 
     - name: Collect the summary and the saved failures
       if: always() && steps.install.outcome == 'success'
       shell: bash
       run: |
         reports=$RUNNER_TEMP/gyre-reports
-        [ -f "$reports/gyre.md" ] || exit 0
-        cat "$reports/gyre.md" >>"$GITHUB_STEP_SUMMARY"
+        [ -f "$RUNNER_TEMP/gyre-began" ] || exit 0
+        # A search that was killed has written no reports, but its failures are saved.
+        [ ! -f "$reports/gyre.md" ] || cat "$reports/gyre.md" >>"$GITHUB_STEP_SUMMARY"
         find . -name .git -prune -o -type f -newer "$RUNNER_TEMP/gyre-began" \
           \( -path '*/testdata/gyre/*' -o -name '*-found*.txt' -o -path '*/corpus/*' \) -print |
           while IFS= read -r file; do

@@ -17,8 +17,8 @@ permissions:
   contents: read
 
 concurrency:
-  group: gyre-test-${{ github.event_name }}-${{ github.ref }}
-  cancel-in-progress: true
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }} # no later run has the seeds of a night
 
 env:
   GYRE: https://git.example.com/you/gyre.git
@@ -33,10 +33,10 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: "1.26"
+          go-version-file: go.mod # if that names a Go before 1.26, write go-version: "1.26" instead
           cache: false # Gyre's action keeps more
       - name: Get Gyre and its action
-        run: git clone --quiet --depth 1 -- "$GYRE" .git/gyre # where your tests and tools do not see it
+        run: rm -rf .git/gyre && git clone --quiet --depth 1 -- "$GYRE" .git/gyre # where your tests and tools do not see it
       - uses: ./.git/gyre
         with:
           args: test --timing=warn ./...

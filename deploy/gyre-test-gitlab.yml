@@ -1,41 +1,46 @@
 # Runs the Go tests of your repository under many schedules. Put this into .gitlab-ci.yml. GYRE below is the git URL
 # of Gyre. The job is red if a finding is new or still failing, or if a test has no verdict.
 #
-# A merge request is compared with its base, so that a bug which the base has too does not turn it red. A push gets the
-# same search without that excuse, and a scheduled pipeline gets an hour of new seeds.
+# A branch is compared with its base, so that a bug which the base has too does not turn it red. The default branch gets
+# the same search without that excuse, and a scheduled pipeline gets an hour of new seeds.
+#
+# The job has no rules, and so runs in the pipelines that you have. A rule for merge requests would create a pipeline
+# with only this job, which then decides alone whether a request may be merged. Add one only if your own jobs have it.
 #
 # Without namespaces, tests that need real time or a child process have no verdict. The runners of gitlab.com allow them.
 # Your own runner needs, in config.toml below [runners.docker]: cap_add = ["SYS_ADMIN", "NET_ADMIN"] and
 # security_opt = ["apparmor:unconfined", "seccomp:unconfined"].
 gyre-test:
+  stage: test # it must be one of your stages, if you list them
   image: golang:1.26
   timeout: 90 minutes
-  rules:
-    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
-    - if: $CI_PIPELINE_SOURCE == "schedule"
-      variables:
-        GYRE_FOR: 1h
-    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   variables:
     GYRE: https://git.example.com/you/gyre.git
     XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache # the first run compiles the standard library
     GOMODCACHE: $CI_PROJECT_DIR/.cache/mod
     GOTOOLCHAIN: auto # lets go.mod select the toolchain, which the image forbids
+    RUNNER_SCRIPT_TIMEOUT: 85m # a job that runs into its own timeout uploads nothing
   cache:
     key: gyre-test
     paths: [.cache]
   script:
-    - git clone --quiet --depth 1 "$GYRE" /tmp/gyre
+    - rm -rf /tmp/gyre && git clone --quiet --depth 1 "$GYRE" /tmp/gyre
     - (cd /tmp/gyre && go install ./cmd/gyre)
-    # Only a merge request has a base. A fork has that commit too, even if its copy of the target branch is old.
+    # A fork has the base of a merge request too, even if its copy of the target branch is old.
     - base=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}
     - |
+      if [ "$CI_PIPELINE_SOURCE" = schedule ]; then
+        GYRE_FOR=${GYRE_FOR:-1h}
+      elif [ -z "$base" ] && [ -n "$CI_COMMIT_BRANCH" ] && [ "$CI_COMMIT_BRANCH" != "$CI_DEFAULT_BRANCH" ]; then
+        base=$(git ls-remote origin "refs/heads/$CI_DEFAULT_BRANCH" | cut -f1)
+      fi
       for depth in ${base:+100 10000 2147483647}; do
-        git fetch --quiet --no-tags --depth "$depth" origin "$(git rev-parse HEAD)" "$base"
+        [ "$(git rev-parse --is-shallow-repository)" = true ] || depth= # a complete history stays complete
+        git fetch --quiet --no-tags ${depth:+--depth "$depth"} origin "$(git rev-parse HEAD)" "$base"
         if git merge-base HEAD "$base"; then break; fi
       done
     - first=${CI_PIPELINE_IID}000000 # each scheduled pipeline has seeds of its own
-    - gyre test --timing=warn --junit gyre.xml ${base:+--base "$base"} ${GYRE_FOR:+--for "$GYRE_FOR" --seeds "$first..$((first + 999999))"} ./...
+    - gyre test --timing=warn --junit "$CI_PROJECT_DIR/gyre.xml" ${base:+--base "$base"} ${GYRE_FOR:+--for "$GYRE_FOR" --seeds "$first..$((first + 999999))"} ./...
   artifacts:
     when: always
     paths:

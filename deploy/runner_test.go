@@ -62,11 +62,14 @@ func newJob(t *testing.T, workspace string, env map[string]string) *job {
 }
 
 // runTemplate runs the workflow that users copy, with the given address of Gyre.
-func (j *job) runTemplate(address string) {
+func (j *job) runTemplate(address string) { j.runWorkflow("gyre-test-github.yml", address) }
+
+// runWorkflow is like runTemplate for a file that gyre init has made of the template.
+func (j *job) runWorkflow(file, address string) {
 	var workflow struct {
 		Jobs map[string]struct{ Steps []step }
 	}
-	readYAML(j.t, "gyre-test-github.yml", &workflow)
+	readYAML(j.t, file, &workflow)
 	j.env["GYRE"] = address
 	j.runSteps(workflow.Jobs["test"].Steps)
 }

@@ -91,15 +91,16 @@ func TestGitLabTemplateSearchesAsTheEventRequires(t *testing.T) {
 	var pipeline map[string]struct{ Script []string }
 	readYAML(t, "gyre-test-gitlab.yml", &pipeline)
 	const installing = 2 // the number of commands that install Gyre
-	script := "CI_PIPELINE_IID=7\n" + strings.Join(pipeline["gyre-test"].Script[installing:], "\n")
+	script := "CI_PIPELINE_IID=7 CI_PROJECT_DIR=$PWD CI_DEFAULT_BRANCH=main\n" + strings.Join(pipeline["gyre-test"].Script[installing:], "\n")
 	s.run("mv fake bin/gyre", 0)
 	const forked = "CI_MERGE_REQUEST_DIFF_BASE_SHA=$(git -C ../origin rev-parse fork) "
 	for _, c := range []struct{ ref, variables, want string }{
 		{"pull/1/head", forked, `<--base><\S+><./...> in clone\nmerge base: fork\n`},
 		{"pull/1/merge", forked + "CI_MERGE_REQUEST_TARGET_BRANCH_SHA=$(git -C ../origin rev-parse main)",
 			`<--base><\S+><./...> in clone\nmerge base: a120\n`},
-		{"heads/main", "", `<gyre.xml><./...> in clone\n`},
-		{"heads/main", "GYRE_FOR=1h", `<gyre.xml><--for><1h><--seeds><7000000..7999999><./...> in clone\n`},
+		{"pull/1/head", "CI_COMMIT_BRANCH=topic", `<--base><\S+><./...> in clone\nmerge base: fork\n`},
+		{"heads/main", "CI_COMMIT_BRANCH=main", `/clone/gyre.xml><./...> in clone\n`},
+		{"heads/main", "CI_PIPELINE_SOURCE=schedule CI_COMMIT_BRANCH=topic", `/clone/gyre.xml><--for><1h><--seeds><7000000..7999999><./...> in clone\n`},
 	} {
 		s.checkOut(c.ref)
 		if out := s.run("cd clone\n"+c.variables+"\n"+script, 3); !regexp.MustCompile(c.want + "$").MatchString(out) {
@@ -178,6 +179,26 @@ func TestActionUploadsReportsAndSavesBuildsAfterAFailure(t *testing.T) {
 		if have, want := j.used[name]["path"], "/GOCACHE\n/GOMODCACHE\n"+s.dir+"/.cache/gyre"; have != want {
 			t.Errorf("%s has the paths %q, want %q", name, have, want)
 		}
+	}
+}
+
+func TestActionUploadsTheFailuresOfASearchThatWasKilled(t *testing.T) {
+	s := newRepositories(t)
+	s.run(`printf '#!/bin/sh\n[ $1 = version ] && exit\ntouch -d tomorrow kv-found.txt; kill -9 $$\n' >fake`, 0)
+	j := s.checkOut("heads/main")
+	j.runAction(s.dir+"/gyre", nil)
+	j.expectUploaded("kv-found.txt")
+}
+
+func TestTemplateRunsTwiceInOneCheckoutAndInAContainer(t *testing.T) {
+	s := newRepositories(t)
+	s.run(`printf '#!/bin/sh\nexit 127\n' >bin/sudo; chmod +x bin/sudo`, 0)
+	j := s.checkOut("heads/main")
+	j.context["runner.environment"], j.context["job.container.id"] = "github-hosted", "abc"
+	for range 2 {
+		j.code = 0
+		j.runTemplate("file://" + s.dir + "/gyre")
+		j.expect(3)
 	}
 }
 

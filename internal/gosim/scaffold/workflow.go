@@ -1,11 +1,12 @@
 package scaffold
 
 import (
+	"cmp"
 	"fmt"
-	"os"
 	"path"
-	"path/filepath"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 
 	"gyre/deploy"
@@ -13,22 +14,25 @@ import (
 )
 
 const (
-	githubWorkflow = ".github/workflows/gyre-test.yml"
+	jobName        = "gyre-test"
+	githubWorkflow = ".github/workflows/" + jobName + ".yml"
 	gitlabPipeline = ".gitlab-ci.yml"
-	gitlabInclude  = ".gitlab/gyre-test.yml" // for a project that has a pipeline already
+	gitlabInclude  = ".gitlab/" + jobName + ".yml" // for a project that has a pipeline already
 )
 
-// A job is what CI has to run for a project besides gyre test.
+// A job is what CI has to run for a project.
 type job struct {
-	dir      string   // of the project, relative to the root of its repository, with slashes
-	scenario string   // "" if there is none
-	builds   []string // the commands that build its programs
-	packages []string // of Debian, for its real servers
+	repository repository
+	dir        string   // of the project, relative to the root of its repository, with slashes
+	suffix     string   // of the names of its file and its job, if another module has the plain ones
+	scenario   string   // "" if there is none
+	builds     []string // the commands that build its programs
+	packages   []string // of Debian, for its real servers
 }
 
 // addWorkflow adds the workflow for the CI system of the project in dir. It runs the proposal's scenario too.
 func (p *Proposal) addWorkflow(dir string) error {
-	root, below, err := repositoryOf(dir)
+	r, below, err := repositoryOf(dir)
 	if err != nil {
 		return err
 	}
@@ -36,28 +40,66 @@ func (p *Proposal) addWorkflow(dir string) error {
 		p.Notes = append(p.Notes, "Gyre writes no workflow for a directory with such a name. See docs/ci.md.")
 		return nil
 	}
-	j := p.job(below)
-	f := File{Path: githubWorkflow, Text: j.github(), Summary: "runs gyre test"}
+	j, f := p.job(below), File{Path: githubWorkflow, Summary: "runs gyre test"}
+	j.repository = r
+	if r.usesGitLab() {
+		f.Path = gitlabPipeline
+		if r.has(gitlabPipeline) && !(r.pipeline().has(jobName) && j.isIn(gitlabPipeline)) {
+			f.Path = gitlabInclude
+		}
+	}
+	if r.has(f.Path) && !j.isIn(f.Path) || f.Path == gitlabInclude && r.pipeline().has(jobName) {
+		j.suffix = "-" + strings.ReplaceAll(cmp.Or(strings.TrimSuffix(below, "."), "root"), "/", "-")
+		f.Path = strings.TrimSuffix(f.Path, ".yml") + j.suffix + ".yml"
+	}
+	if r.usesGitLab() {
+		f.Text = j.gitlab()
+	} else {
+		f.Text = j.github()
+	}
 	if j.scenario != "" {
 		f.Summary += " and the scenario"
 	}
-	if usesGitLab(root) {
-		f.Path, f.Text = gitlabPipeline, j.gitlab()
-		if text, err := os.ReadFile(filepath.Join(root, gitlabPipeline)); err == nil && !definesJob.Match(text) {
-			f.Path = gitlabInclude
-			p.Notes = append(p.Notes, fmt.Sprintf(`Add "include: %s" to %s.`, gitlabInclude, gitlabPipeline))
-		}
+	if r.has(f.Path) && !strings.Contains(r.read(f.Path), j.scenario) { // The user must see the steps that it lacks.
+		f.Summary = ""
 	}
+	p.Notes = append(p.Notes, j.notes(f.Path)...)
 	if below != "." {
 		f.Path = strings.Repeat("../", strings.Count(below, "/")+1) + f.Path
 	}
 	p.Files = append(p.Files, f)
-	p.Notes = append(p.Notes, fmt.Sprintf("Before you commit %s, put the address of your copy of Gyre in place of the "+
-		"one at example.com.", path.Base(f.Path)))
 	return nil
 }
 
-var definesJob = regexp.MustCompile(`(?m)^gyre-test:`)
+// testedDir matches what names the directory of a job in a workflow.
+var testedDir = regexp.MustCompile(`(?m)(?:^\s+directory: |gyre test -C )(\S+)`)
+
+// isIn reports whether a workflow that Gyre has written tests the directory of j.
+func (j job) isIn(file string) bool {
+	dirs := testedDir.FindAllStringSubmatch(j.repository.read(file), -1)
+	return len(dirs) == 0 && j.dir == "." || slices.ContainsFunc(dirs, func(m []string) bool { return m[1] == j.dir })
+}
+
+// notes returns what the user has to do for the workflow in a file.
+func (j job) notes(file string) (notes []string) {
+	r := j.repository
+	switch isIncluded := file == gitlabPipeline || strings.Contains(r.read(gitlabPipeline), file); {
+	case !r.usesGitLab() || isIncluded:
+	case r.pipeline().has("include"): // A second such key would replace the first.
+		notes = append(notes, fmt.Sprintf("Add %s to the files that %s includes.", file, gitlabPipeline))
+	default:
+		notes = append(notes, fmt.Sprintf(`Add "include: %s" to %s.`, file, gitlabPipeline))
+	}
+	if missing := r.missingInCI(j.dir); len(missing) > 0 {
+		notes = append(notes, fmt.Sprintf("Your module is built with %s, which a checkout lacks. Add a step to %s that "+
+			"provides that.", cli.Few(missing), path.Base(file)))
+	}
+	if others := r.otherModules(j.dir); len(others) > 0 {
+		notes = append(notes, fmt.Sprintf("The workflow tests only this module. Run gyre init for %s too.", cli.Few(others)))
+	}
+	return append(notes, fmt.Sprintf("Before you commit %s, put the address of your copy of Gyre in place of the "+
+		"one at example.com.", path.Base(file)))
+}
 
 // job returns what CI has to do for the proposal's scenario, which is its first file.
 func (p *Proposal) job(dir string) job {
@@ -77,34 +119,6 @@ func (p *Proposal) job(dir string) job {
 		}
 	}
 	return j
-}
-
-// repositoryOf returns the root of the git repository that has dir, and the path of dir below it. Without a
-// repository, dir is the root.
-func repositoryOf(dir string) (root, below string, err error) {
-	if dir, err = filepath.Abs(dir); err == nil {
-		dir, err = filepath.EvalSymlinks(dir)
-	}
-	if err != nil {
-		return "", "", err
-	}
-	for root = dir; root != filepath.Dir(root); root = filepath.Dir(root) {
-		if _, err := os.Lstat(filepath.Join(root, ".git")); err == nil {
-			below, err = filepath.Rel(root, dir)
-			return root, filepath.ToSlash(below), err
-		}
-	}
-	return dir, ".", nil
-}
-
-// usesGitLab reports whether a repository has a pipeline of GitLab, or else a remote there and no workflow of GitHub.
-func usesGitLab(root string) bool {
-	exists := func(name string) bool {
-		_, err := os.Stat(filepath.Join(root, name))
-		return err == nil
-	}
-	config, _ := os.ReadFile(filepath.Join(root, ".git", "config")) // There may be no repository yet.
-	return exists(gitlabPipeline) || !exists(".github/workflows") && regexp.MustCompile(`url = .*gitlab`).Match(config)
 }
 
 func (j job) install(sudo string) string {
@@ -130,7 +144,7 @@ func (j job) github() string {
 	if j.dir != "." {
 		directory = indent(10, "directory: "+j.dir)
 	}
-	text := deploy.GitHubWorkflow + directory
+	text := j.fitGitHub(deploy.GitHubWorkflow) + directory
 	if j.scenario == "" {
 		return text
 	}
@@ -149,10 +163,65 @@ func (j job) github() string {
 		"for: ${{ "+isNight+" && '"+searchOfNight+"' || '' }}")
 }
 
+// replaceLine returns a template in which some lines take the place of the first that begins with prefix, after its
+// indentation. In these lines, $0 stands for the old one.
+func replaceLine(template, prefix string, lines ...string) string {
+	m := regexp.MustCompile(`(?m)^( *)(` + regexp.QuoteMeta(prefix) + `.*)\n`).FindStringSubmatch(template)
+	return strings.Replace(template, m[0], strings.ReplaceAll(indent(len(m[1]), lines...), "$0", m[2]), 1)
+}
+
+// scalar returns a name as YAML takes it for a string.
+func scalar(name string) string {
+	if regexp.MustCompile(`^\.?[a-zA-Z][\w./-]*$`).MatchString(name) {
+		return name
+	}
+	return strconv.Quote(name)
+}
+
+// fitGitHub fits the template for GitHub to the repository.
+func (j job) fitGitHub(text string) string {
+	r := j.repository
+	text = replaceLine(text, "name: "+jobName, "$0"+j.suffix)
+	text = replaceLine(text, "branches: ", "branches: ["+scalar(r.defaultBranch())+"]")
+	version := `go-version: "` + oldestGo + `" # once go.mod asks for a later one, write go-version-file`
+	if file := r.goFile(j.dir); file != "" {
+		version = "go-version-file: " + file
+	}
+	text = replaceLine(text, "go-version-file: ", version)
+	if r.has(".gitmodules") {
+		text = replaceLine(text, "persist-credentials: ", "$0", "submodules: recursive")
+	}
+	if r.generates(j.dir) {
+		text = replaceLine(text, "- name: Get Gyre", "- run: go generate -C "+j.dir+" ./...", "$0")
+	}
+	return text
+}
+
+// fitGitLab fits the template for GitLab to the repository, and to the pipeline that it has.
+func (j job) fitGitLab(text string) string {
+	r, own := j.repository, j.repository.pipeline()
+	text = replaceLine(text, jobName+":", jobName+j.suffix+":")
+	if stage := own.stage(); stage != "test" {
+		text = replaceLine(text, "stage: ", "stage: "+scalar(stage), "needs: []")
+	}
+	if own.hasJobsForMergeRequests() {
+		text = replaceLine(text, "timeout: ", "$0", "rules: # your own jobs run in the pipelines of merge requests too",
+			`  - if: $CI_PIPELINE_SOURCE == "merge_request_event"`, `  - if: $CI_PIPELINE_SOURCE == "schedule"`,
+			"  - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH")
+	}
+	if r.has(".gitmodules") {
+		text = replaceLine(text, "GOTOOLCHAIN: ", "$0", "GIT_SUBMODULE_STRATEGY: recursive")
+	}
+	if r.generates(j.dir) {
+		text = replaceLine(text, "- first=", "- go generate -C "+j.dir+" ./...", "$0")
+	}
+	return text
+}
+
 // gitlab returns the pipeline for GitLab. The script of the template's job is followed by its artifacts, and sets the
 // variables base and first.
 func (j job) gitlab() string {
-	text := deploy.GitLabPipeline
+	text := j.fitGitLab(deploy.GitLabPipeline)
 	var script []string
 	if len(j.packages) > 0 {
 		script = append(script, j.install(""))

@@ -36,8 +36,80 @@ func TestWorkflowGoesWhereTheRepositoryNeedsIt(t *testing.T) {
 	}
 }
 
+// A layout is a repository that a shell script makes, with the function module, which writes a module in a directory.
+func layout(t *testing.T, script string) (root string) {
+	need.Programs(t, "bash", "git")
+	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
+	root = t.TempDir()
+	shell := exec.Command("bash", "-ec", `git init -q -b main
+		commit() { git add -A; git -c user.name=a -c user.email=a@b commit -qm a; }
+		module() { mkdir -p "$1"; printf 'module m\ngo %s\n' "${2:-1.26}" >"$1/go.mod"; echo package a >"$1/a_test.go"; }
+		`+script)
+	shell.Dir = root
+	if out, err := shell.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	return root
+}
+
+func TestWorkflowFitsItsRepository(t *testing.T) {
+	longtest.BeforeMerge(t, "it makes many repositories")
+	const gitlab, forRequests = "module .; printf >.gitlab-ci.yml ", `- if: $CI_PIPELINE_SOURCE == "merge_request_event"`
+	const onRequests = `lint:\n  rules:\n    ` + forRequests + `\n`
+	for _, c := range []struct {
+		script, dirs string // gyre init runs in each of the directories
+		want, not    string // in the last proposal
+	}{
+		{"module .", ".", "branches: [main]|go-version-file: go.mod\n", "submodules|generate|lacks|only this module"},
+		{"git checkout -qb master; module .; commit; git checkout -qb topic", ".", "branches: [master]", ""},
+		{"git checkout -qb 1.x; module .", ".", `branches: ["1.x"]`, ""},
+		{"module .; commit; git checkout -qb stable; git clone -q . c", "c", "branches: [stable]", ""},
+		{"module . 1.21", ".", `go-version: "1.26"`, "go-version-file:"},
+		{"module a 1.27", "a", "go-version-file: a/go.mod|directory: a", ""},
+		{"module a; printf 'go 1.27\\nuse ./a\\n' >go.work", "a", "go-version-file: go.work", "lacks"},
+		{"module a; echo use ./a >go.work; echo go.work >.gitignore", "a", "file: a/go.mod|with go.work, which", ""},
+		{"module a; echo 'replace b => ../b' >>a/go.mod", "a", "", "lacks"},
+		{"module .; echo 'replace b => ../b' >>go.mod", ".", "with ../b, which", ""},
+		{"module .; echo 'replace b => ../b' >>go.mod; mkdir vendor; touch vendor/modules.txt", ".", "", "lacks"},
+		{"module .; touch .gitmodules", ".", "submodules: recursive", ""},
+		{"module a; echo '//go:generate x' >>a/a_test.go; touch a/x.go; echo x.go >.gitignore", "a", "generate -C a ./...", ""},
+		{"module .; module b/c; module testdata", ".", "Run gyre init for b/c too", ""},
+		{"module a; module b/c", "a b/c", "workflows/gyre-test-b-c.yml|name: gyre-test-b-c|directory: b/c", ""},
+		{"module .; module a", "a . .", "workflows/gyre-test-root.yml", "directory:"},
+		{"module a", "a a", "workflows/gyre-test.yml", ""},
+
+		{"module .; commit; git remote add origin gitlab.test:a; git worktree add -q w", "w", gitlabPipeline, "  rules:"},
+		{"module a; module b; git remote add origin gitlab.test:a", "a b",
+			`"include: .gitlab/gyre-test-b.yml"|gyre-test-b:|-C b `, ""},
+		{gitlab + `'lint: {script: [x]}'; touch .gitmodules`, ".", "stage: test|STRATEGY: recursive", "  rules:|needs:"},
+		{gitlab + `'stages: [build, check]'`, ".", "stage: check\n  needs: []", ""},
+		{gitlab + `'include: other.yml'`, ".", "stage: .post|to the files that", `"include:`},
+		{gitlab + "'" + onRequests + "'", ".", forRequests, ""},
+		{gitlab + `'lint: {only: [merge_requests]}'`, ".", forRequests, ""},
+		{gitlab + "'" + onRequests + `      when: never'`, ".", "", "  rules:"},
+		{gitlab + "'" + onRequests + `      changes: [docs]'`, ".", "", "  rules:"},
+		{gitlab + "'." + onRequests + "'", ".", "", "  rules:"},
+		{gitlab + `'lint: {except: [merge_requests]}'`, ".", "", "  rules:"},
+	} {
+		root, got := layout(t, c.script), ""
+		for dir := range strings.FieldsSeq(c.dirs) {
+			p, err := Propose(filepath.Join(root, dir), io.Discard)
+			check.Must(t, err)
+			_, err = p.Files[0].Create(filepath.Join(root, dir))
+			check.Must(t, errors.Join(err, yaml.Unmarshal([]byte(p.Files[0].Text), new(any))))
+			got = p.Files[0].Path + "\n" + p.Files[0].Text + strings.Join(p.Notes, "\n")
+		}
+		has := func(part string) bool { return part != "" && strings.Contains(got, part) }
+		lacks := func(part string) bool { return !strings.Contains(got, part) }
+		if slices.ContainsFunc(strings.Split(c.want, "|"), lacks) || slices.ContainsFunc(strings.Split(c.not, "|"), has) {
+			t.Errorf("%s: want %q and not %q in\n%s", c.script, c.want, c.not, got)
+		}
+	}
+}
+
 var shopJob = job{
-	dir: "shop", scenario: "service.txt", builds: []string{"gyre build -o a .", "gyre build -o b ./b"},
+	repository: "missing",
+	dir:        "shop", scenario: "service.txt", builds: []string{"gyre build -o a .", "gyre build -o b ./b"},
 	packages: []string{"postgresql"},
 }
 

@@ -110,6 +110,10 @@ type Report struct {
 	Cause   *Place // the change that is to blame for what is new, if the caller knows it
 	Home    string // a file of the repository, such as the scenario, for alerts that have no file of their own
 	Tests   bool   // the cases are Go tests: the class of a bucket is the test, and its algorithm the package
+
+	// GitHubDir is set in a job of GitHub. It leads from the root of the repository to the directory to which the paths
+	// of the report are relative.
+	GitHubDir string
 }
 
 // Place is a line of a file.

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -142,6 +143,15 @@ func SARIF(r *Report, properties []Rule) string {
 	invocation := toSARIFInvocation(r)
 	// Statuses are ordered best first, so this omits the cases that hold, were skipped or are fixed.
 	cases := r.casesWhere(func(c *Case) bool { return c.Status > Fixed })
+	if r.GitHubDir != "" { // GitHub ignores suppressions, and closes an alert only if its result is absent.
+		cases = slices.DeleteFunc(cases, func(c *Case) bool {
+			result := toSARIFResult(r, c, run.Tool.Driver.Rules)
+			if result.Suppressions != nil {
+				invocation.Notices = append(invocation.Notices, sarifNotice{"note", result.Message})
+			}
+			return result.Suppressions != nil
+		})
+	}
 	if excess := len(cases) - resultsMax; excess > 0 {
 		cases = cases[:resultsMax]
 		invocation.Notices = append(invocation.Notices, sarifNotice{"warning",
@@ -153,6 +163,7 @@ func SARIF(r *Report, properties []Rule) string {
 		locations := sarifLocations(r, c)
 		result.Locations, result.Related = locations[:1], locations[1:]
 		result.addExplanation(c.Explanation)
+		result.moveBelow(r.GitHubDir)
 		run.Results = append(run.Results, result)
 	}
 	run.Invocations = []sarifInvocation{invocation}
@@ -349,6 +360,30 @@ func (s *sarifResult) describeFinding(f *finding.Finding) {
 	}
 	if f.State == finding.Known {
 		s.Suppressions = []sarifSuppression{{Kind: "external", Justification: f.Reason}}
+	}
+}
+
+// moveBelow puts dir, which may be empty, in front of the relative paths of a result.
+func (s *sarifResult) moveBelow(dir string) {
+	move := func(l *sarifLocation) {
+		if a := &l.Physical.Artifact; dir != "" && a.Base != "" {
+			a.URI = path.Join(fileURI(dir), a.URI)
+		}
+	}
+	for _, locations := range [][]sarifLocation{s.Locations, s.Related} {
+		for i := range locations {
+			move(&locations[i])
+		}
+	}
+	for _, flow := range s.Flows {
+		for _, thread := range flow.Threads {
+			for i, step := range thread.Steps {
+				move(&thread.Steps[i].Location)
+				for j := 0; step.Stack != nil && j < len(step.Stack.Frames); j++ {
+					move(&step.Stack.Frames[j].Location)
+				}
+			}
+		}
 	}
 }
 

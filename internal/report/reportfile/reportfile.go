@@ -173,7 +173,25 @@ func New(tool string, start time.Time) *ci.Report {
 	}
 	return &ci.Report{
 		Tool: tool, Version: cli.Version(), Command: strings.Join(words, " "), Start: start, Wall: time.Since(start),
+		GitHubDir: gitHubDir(startDir),
 	}
+}
+
+// startDir is the directory in which Gyre was started, to which the paths in reports are relative.
+var startDir, _ = os.Getwd()
+
+// gitHubDir returns the path of dir in its repository if this is a job of GitHub, and otherwise "".
+func gitHubDir(dir string) string {
+	if os.Getenv("GITHUB_ACTIONS") != "true" {
+		return ""
+	}
+	for root := dir; root != filepath.Dir(root); root = filepath.Dir(root) {
+		if _, err := os.Lstat(filepath.Join(root, ".git")); err == nil {
+			rel, _ := filepath.Rel(root, dir) // One is below the other.
+			return rel
+		}
+	}
+	return "."
 }
 
 // SavePage writes the HTML report of some runs to a file.
