@@ -36,11 +36,16 @@ func writeModule(t *testing.T, specimens []specimen) (dir string) {
 	for i, s := range specimens {
 		writeFiles(filepath.Join(dir, fmt.Sprint("p", i)), s.files)
 	}
+	commitAll(dir)
+	return dir
+}
+
+// commitAll makes dir a repository with one commit.
+func commitAll(dir string) {
 	for _, command := range []string{"init", "add .", "commit --no-verify --no-gpg-sign --message=base"} {
 		git := []string{"git", "-c", "user.name=a", "-c", "user.email=a@b", "-c", "maintenance.auto=false"}
 		execute(dir, append(git, strings.Fields(command)...)...).mustPass()
 	}
-	return dir
 }
 
 // Each package has a command of its own, so that the failure of one cannot make up for a false green of another.

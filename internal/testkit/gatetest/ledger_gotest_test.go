@@ -20,6 +20,7 @@ func TestLedgerOfGoTests(t *testing.T) {
 			{"depot", "row"},
 		},
 		newProject: func(dir string) project { return &goModule{dir: dir} },
+		excuses:    []excuse{byWaiver, byBase, byCache},
 		steps:      [2]int{3, 20},
 	})
 }
@@ -75,6 +76,14 @@ func TestRows(t *testing.T) {
 func TestOther(t *testing.T) { expect(t, otherTest, "an order is lost") }
 `
 
+const dialsDatabase = `
+func dial(t *testing.T) {
+	if _, err := net.Dial("tcp", "127.0.0.1:25432"); err != nil {
+		t.Fatal(err)
+	}
+}
+`
+
 func (g *goModule) packageDir(unit string) string {
 	return filepath.Join(g.dir, strings.Repeat("internal/", g.moves), unit)
 }
@@ -95,6 +104,10 @@ func (g *goModule) plant(bugs []bug) {
 			}
 			name := strings.NewReplacer(" r", "R", " f", "F", " t", "T").Replace(function)
 			code += fmt.Sprintf("func %s(n *atomic.Int32) {\n\t%s\n}\n\n", name, body)
+		}
+		if slices.Contains(bugs, bug{unit, obstacle}) {
+			tests = strings.NewReplacer("	}\n}\n\nfunc TestOther", "	}\n	dial(t)\n}\n\nfunc TestOther",
+				`lost") }`, `lost"); dial(t) }`).Replace(tests) + dialsDatabase
 		}
 		for i := range g.edits {
 			code = fmt.Sprintf("// Unrelated%d is new.\nfunc Unrelated%[1]d() {}\n\n", i) + code

@@ -114,6 +114,7 @@ func TestLedgerOfPrograms(t *testing.T) {
 			{"shop", "forgets"}, {"shop", "invents"}, {"shop", "lost"}, {"shop", "other message"}, {"depot", "forgets"},
 		},
 		newProject: func(dir string) project { return &cluster{workspace{root: dir}} },
+		excuses:    []excuse{byWaiver, byBase},
 		steps:      [2]int{6, 20},
 	})
 }
@@ -131,15 +132,22 @@ var bank = sync.OnceValue(func() string {
 type cluster struct{ workspace }
 
 func (c *cluster) run(r request) (worst exit) {
+	// The base of a change needs its own program and its own bugs.
+	writeFiles(c.dir(), map[string]string{"bugs": string(must(os.ReadFile(c.bugsFile()))), ".gitignore": "bank\n"})
+	build := "cp " + bank() + " ."
+	execute(c.dir(), strings.Fields(build)...).mustPass()
 	for _, unit := range r.units {
 		writeFiles(c.dir(), map[string]string{unit + ".txt": fmt.Sprintf(`%s
-host a,b runs %s %s %s {host}
+host a,b runs ./bank {dir}/bugs %s {host}
 faults crash until 5s
 settle 2s
 expect linearizable
 expect never money is \w+
-`, strings.Repeat("# A remark.\n", c.edits), bank(), c.bugsFile(), unit)})
+`, strings.Repeat("# A remark.\n", c.edits), unit)})
 		flags := r.flags([]string{"--seeds=1..12"}, []string{"--seeds=1..1"}, "--accept=later")
+		if r.base {
+			flags = append(flags, "--build="+build)
+		}
 		if e := execute(c.dir(), append([]string{gyre(), "fuzz", unit + ".txt"}, flags...)...); e.code >= worst.code {
 			worst = e
 		}

@@ -36,6 +36,7 @@ type request struct {
 	units  []string
 	cut    bool // there is hardly any budget
 	accept bool
+	base   bool // compare with the last commit
 }
 
 // A subject describes a kind of project.
@@ -44,7 +45,8 @@ type subject struct {
 	exclusive  bool  // a unit can have only one bug at a time
 	forgets    bool  // its runs save nothing, so one with a cut budget may miss a bug that was reported
 	newProject func(dir string) project
-	steps      [2]int // the average length of a random sequence, in the sample and in the long test
+	excuses    []excuse // those that it has besides acceptances, which the stories check
+	steps      [2]int   // the average length of a random sequence, in the sample and in the long test
 }
 
 func (s *subject) units() (all []string) {
@@ -247,6 +249,12 @@ func checkLedger(t *testing.T, s *subject) {
 			story(m)
 		})
 	}
+	for _, e := range s.excuses {
+		t.Run(e.name, func(t *testing.T) {
+			t.Parallel()
+			checkExcuse(t, s, e)
+		})
+	}
 	// Package rapid has only flags, so this subtest runs before any that is parallel.
 	t.Run("random", func(t *testing.T) {
 		if flag.Lookup("rapid.seed").Value.String() == "0" {
@@ -277,6 +285,8 @@ func (r request) flags(whole, cut []string, accept string) []string {
 		return cut
 	case r.accept:
 		return append(whole, accept)
+	case r.base:
+		return append(whole, "--base=HEAD")
 	}
 	return whole
 }
