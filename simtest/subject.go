@@ -11,6 +11,7 @@ import (
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/surroundings"
 	"gyre/sim"
 )
 
@@ -20,8 +21,8 @@ const variantsPerFinding = 100
 // A planSubject is the subject of the campaign that Test runs. It implements intest.Subject.
 type planSubject[M sim.Canonical] struct {
 	*subject[M]
-	options *intest.Options
-	judge   func(finding.Occurrence) finding.Finding
+	options  *intest.Options
+	campaign *campaign.Campaign[*planCase]
 
 	legacy []finding.Cause // those of the files that earlier releases have saved
 
@@ -159,7 +160,7 @@ func (s *planSubject[M]) result(p *Plan, o *outcome, saved *planCase) (r planRes
 		f.Subject = s.options.Test
 		// A file without a cause stands for its first failure.
 		isOfFile := saved != nil && (saved.cause.Covers(f.Cause) || saved.cause.IsZero() && i == 0)
-		if v.dependsOnFaults() && !isOfFile && s.judge(f.Occurrence).State != finding.Known {
+		if v.dependsOnFaults() && !isOfFile && s.campaign.Judge(f.Occurrence).State != finding.Known {
 			f.Cause.Needs, f.Cause.Unshrunk = nil, true
 		}
 		r.Failures = append(r.Failures, f)
@@ -246,6 +247,16 @@ func (s *planSubject[M]) Details(f *planFailure) string {
 	return text
 }
 
+// SurroundingsOf implements campaign.Surrounded.
+func (*planSubject[M]) SurroundingsOf(*planFailure) *surroundings.Record {
+	return surroundings.OfThisTest()
+}
+
+// SurroundingsNow implements campaign.Surrounded. The process is the user's, so nothing in it is restored.
+func (*planSubject[M]) SurroundingsNow(*planCase, *surroundings.Record) *surroundings.Record {
+	return surroundings.OfThisTest()
+}
+
 func (s *planSubject[M]) Totals() string { return s.report.String() }
 
 // Unfinished returns the problems that no acceptance of a finding can excuse.
@@ -255,6 +266,9 @@ func (s *planSubject[M]) Unfinished() (problems []campaign.Problem) {
 			Outcome: cli.Inconclusive, Reason: "every run reached a limit",
 			Remedy: "Raise Config.Events, or look for a runaway loop.",
 		})
+	}
+	if s.report.Seeds == 0 && !s.options.OnlyReplays() && s.campaign.TimeIsUp() {
+		problems = append(problems, campaign.NoSeedInTime)
 	}
 	if s.overflowed {
 		problems = append(problems, campaign.Problem{

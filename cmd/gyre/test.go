@@ -19,6 +19,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/search"
 	"gyre/internal/report/testreport"
 )
@@ -121,7 +122,7 @@ build or a saved file is damaged, 3 a test has no verdict, 130 interrupted.`,
 	flags.Var(&f.timing, "timing", "what becomes of failures that need a delay")
 	flags.BoolVar(&f.json, "json", false, "print the events of go test -json, and one for each finding")
 	flags.DurationVar(&f.duration, "for", 0, "try seeds for this long, as in 10m, not counting the build")
-	flags.IntVarP(&f.workers, "workers", "j", runtime.NumCPU(), "number of tests to run in parallel")
+	flags.IntVarP(&f.workers, "workers", "j", runtime.GOMAXPROCS(0), "number of tests to run in parallel")
 	flags.StringVar(&f.run, "run", "", runUsage)
 	flags.StringVar(&f.skip, "skip", "", skipUsage)
 	flags.BoolVar(&f.short, "short", false, shortUsage)
@@ -173,7 +174,6 @@ func (f *testFlags) registerGoFlags(flags *pflag.FlagSet) {
 
 // setTestingFlags stores -parallel, -timeout and -cpu in c.Flags.
 func (f *testFlags) setTestingFlags(c *gotest.Config) error {
-	const maxCPUs = 1024
 	c.Flags.Parallel = f.parallel
 	if c.TimeoutGiven {
 		c.Flags.Timeout = &f.timeout
@@ -184,8 +184,8 @@ func (f *testFlags) setTestingFlags(c *gotest.Config) error {
 			continue
 		}
 		n, err := strconv.Atoi(text)
-		if err != nil || n < 1 || n > maxCPUs {
-			return cli.Usage("-cpu %s: write numbers from 1 to %d, as in 1,2,4", f.cpu, maxCPUs)
+		if err != nil || n < 1 || n > runner.MaxCPUs {
+			return cli.Usage("-cpu %s: write numbers from 1 to %d, as in 1,2,4", f.cpu, runner.MaxCPUs)
 		}
 		c.Flags.CPU = append(c.Flags.CPU, n)
 	}
@@ -327,6 +327,11 @@ func (f *testFlags) selectSeeds(c *gotest.Config) error {
 	c.First, c.Count = uint64(first), count
 	if count == 0 && f.duration == 0 {
 		c.Count, c.Budget = search.DefaultSeeds, search.DefaultBudget
+	}
+	if err == nil && f.shard != "" { // So these can be parsed.
+		first, count, _ = command.SelectSeeds(f.seed, f.seeds, "")
+		c.Whole.First, c.Whole.Count = uint64(first), count
+		c.Whole.Shard.Index, c.Whole.Shard.Count, _ = command.ParseShard(f.shard)
 	}
 	return err
 }

@@ -68,6 +68,8 @@ type Campaign[C any] struct {
 	saved  []*savedCase[C]
 	triager[C]
 
+	goneNotes map[string][]string // for the findings that are fixed or stale, by their IDs
+
 	ctx       context.Context // that of Run
 	searchCtx context.Context // it also ends with the search
 	endSearch context.CancelCauseFunc
@@ -143,6 +145,9 @@ func (c *Campaign[C]) endSearchAfter(d time.Duration) {
 // Deadline returns the time at which the search ends. It is zero if there is no limit, and while the campaign does
 // what it owes. The subject may call it from any of its methods.
 func (c *Campaign[C]) Deadline() time.Time { return c.deadline }
+
+// TimeIsUp reports whether the deadline has passed.
+func (c *Campaign[C]) TimeIsUp() bool { return !c.deadline.IsZero() && !time.Now().Before(c.deadline) }
 
 // Judge returns the finding that a failure would be. The subject may call it from any of its methods, to spend less on
 // a failure that is known.

@@ -3,9 +3,9 @@ package gotest
 import (
 	"context"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 
 	"gyre/internal/campaign"
@@ -81,28 +81,17 @@ func schedulesBelow(root string) (paths []string, err error) {
 // legacyAcceptances returns the accepted files of earlier releases in the module of p, outside the directories in
 // tested. Such an acceptance covers the tests of all packages, and must do so whichever of them the user has named.
 func legacyAcceptances(p *build.Package, tested map[string]bool) (files []finding.Source) {
-	// A directory that cannot be read has no acceptances, which can only make a finding new.
-	_ = filepath.WalkDir(p.ModuleDir, func(dir string, e fs.DirEntry, err error) error {
-		if err != nil || !e.IsDir() || dir == p.ModuleDir {
-			return nil
+	p.WalkDirs(func(dir string) {
+		if tested[dir] {
+			return
 		}
-		if name := e.Name(); name != "testdata" {
-			_, err := os.Stat(filepath.Join(dir, "go.mod"))
-			if err == nil || name[0] == '.' || name[0] == '_' || name == "vendor" || name == "node_modules" {
-				return fs.SkipDir
-			}
-			return nil
-		}
-		if tested[filepath.Dir(dir)] {
-			return fs.SkipDir
-		}
-		paths, _ := schedulesBelow(p.DisplayPath(filepath.Join(dir, "gyre")))
+		// A directory that cannot be read has no acceptances, which can only make a finding new.
+		paths, _ := schedulesBelow(p.DisplayPath(filepath.Join(dir, "testdata", "gyre")))
 		for _, path := range paths {
 			if saved, err := finding.Read(path); err == nil && saved.Cause.IsLegacy() && saved.Accepted != "" {
-				files = append(files, finding.Source{Path: path, Package: filepath.Dir(dir)})
+				files = append(files, finding.Source{Path: path, Package: dir})
 			}
 		}
-		return fs.SkipDir
 	})
 	return files
 }
@@ -110,6 +99,10 @@ func legacyAcceptances(p *build.Package, tested map[string]bool) (files []findin
 // Decode parses a saved schedule. Its directory names its test.
 func (s *subject) Decode(saved *finding.Saved) (*testCase, error) {
 	p := s.packageIn(saved.Package)
+	test := runner.Test{Package: p, Name: filepath.Base(filepath.Dir(saved.Path))}
+	if p != nil {
+		saved.Cause = p.FollowMoves(saved.Cause, test.Name)
+	}
 	isIt := func(path string) bool { return finding.SameFile(path, saved.Path) }
 	if p == nil || p.Binary == "" || len(s.Files) > 0 && !slices.ContainsFunc(s.Files, isIt) {
 		return nil, campaign.ErrNotSelected
@@ -118,7 +111,6 @@ func (s *subject) Decode(saved *finding.Saved) (*testCase, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s:%w", saved.Path, err)
 	}
-	test := runner.Test{Package: p, Name: filepath.Base(filepath.Dir(saved.Path))}
 	c := &testCase{file: &schedule.File{Saved: *saved, Schedule: sched}, state: s.search.StateOf(test), test: test,
 		subject: s.nameOf(test)}
 	switch {
@@ -154,7 +146,7 @@ func (s *subject) notTaken() (problems []campaign.Problem) {
 }
 
 // Replay follows a saved schedule and, if that passes, searches the schedules near it.
-func (s *subject) Replay(_ context.Context, c *testCase) runResult {
+func (s *subject) Replay(ctx context.Context, c *testCase) runResult {
 	t := c.state
 	switch {
 	case t == nil:
@@ -164,6 +156,7 @@ func (s *subject) Replay(_ context.Context, c *testCase) runResult {
 		}
 		return r
 	case s.of(t.Package).cached != nil:
+		s.restoreSetting(ctx, c)
 		return s.of(t.Package).cached.Replays[c.file.Path].result()
 	case !t.IsReady() || s.search.WasSkipped(t): // Unfinished says so.
 		return runResult{NotRun: true}
@@ -171,13 +164,55 @@ func (s *subject) Replay(_ context.Context, c *testCase) runResult {
 	w, release := s.search.Acquire(t, s.search.Deadline())
 	defer release()
 	replayed := schedule.ReplayFile(w, t.Current(), c.file, s.search.RunsApart(t.Package))
+	if replayed.Verdict == schedule.Passes || replayed.Verdict == schedule.NotFollowed {
+		replayed = s.replayAsSaved(ctx, w, c, replayed)
+	}
 	return runResult{Merge: func(r *runResult) error {
 		passed := passedReplay{replayed.Verdict, replayed.Detail}
+		if t.Obstructed && passed.Verdict == schedule.Passes {
+			passed = passedReplay{schedule.NotFollowed, "it passes, but Gyre can run only a part of the test here"}
+		}
 		s.of(t.Package).replays[c.file.Path] = passed
 		*r = passed.result()
 		r.Failures = s.failuresOfReplay(c, replayed)
 		return nil
 	}}
+}
+
+// restoreSetting returns the setting that is nearest to the surroundings in a saved schedule, and notes in c what those
+// are then. It returns nil if that is the user's setting.
+func (s *subject) restoreSetting(ctx context.Context, c *testCase) *runner.Setting {
+	then, t := c.file.Surroundings, c.test
+	if then == nil {
+		return nil
+	}
+	t.Together = c.file.Schedule.Together()
+	given := runner.Setting{Env: os.Environ(), Args: s.Args, Flags: s.Flags}
+	restored := given.Restore(then)
+	c.surroundings = restored.Describe(ctx, t, then)
+	if reflect.DeepEqual(c.surroundings, given.Describe(ctx, t, then)) {
+		return nil
+	}
+	return &restored
+}
+
+// replayAsSaved replays a schedule that has not failed in the user's setting again, in the one in which it was saved.
+// Other failures do not count there, since the user has not asked for it.
+func (s *subject) replayAsSaved(
+	ctx context.Context, w *runner.Worker, c *testCase, first schedule.Result,
+) schedule.Result {
+	t := c.state.Current()
+	t.Setting = s.restoreSetting(ctx, c)
+	if t.Setting == nil {
+		return first
+	}
+	r := schedule.ReplayFile(w, t, c.file, s.search.RunsApart(t.Package))
+	if r.Failure == nil {
+		first.Verdict, first.Detail = r.Verdict, r.Detail
+		return first
+	}
+	r.Others = first.Others
+	return r
 }
 
 // failuresOfReplay returns all failures that a replay has met. That of the saved schedule, if any, comes first.
@@ -194,6 +229,7 @@ func (s *subject) failuresOfReplay(saved *testCase, r schedule.Result) (failures
 			failures = slices.Insert(failures, 0, f)
 		}
 	}
+	r.Test.Setting = nil // See replayAsSaved.
 	for _, other := range r.Others {
 		failures = append(failures, s.failuresOf(saved.state, r.Test, other)...)
 	}
@@ -223,7 +259,8 @@ func (r passedReplay) result() runResult {
 type SavedSchedule struct {
 	Path, Dir string // of the file and of its package, both absolute
 	Test      string
-	NeedsRace bool // only the race detector sees its failure
+	NeedsRace bool   // only the race detector sees its failure
+	Tags      string // the build tags with which it was saved
 }
 
 // Locate reads a saved schedule, and derives its test and package from its path, which must have the form
@@ -240,6 +277,9 @@ func Locate(path string) (s SavedSchedule, err error) {
 		return s, err
 	}
 	s.NeedsRace = saved.Cause.IsKind(diagnose.KindRace)
+	if saved.Surroundings != nil {
+		s.Tags = saved.Surroundings.Tags
+	}
 	s.Dir, s.Test, err = schedule.TestOf(path)
 	return s, err
 }

@@ -41,7 +41,7 @@ func TestRelativeInputCountsInEveryWorkingDirectory(t *testing.T) {
 	check.Must(t, err)
 	sub := filepath.Join(dir, "sub")
 	check.Must(t, os.Mkdir(sub, 0o777))
-	l := &inputLog{pkg: &Package{Tree: source.Tree{Dir: dir}}, seen: map[overlay.Input]bool{}}
+	l := &InputLog{pkg: &Package{Tree: source.Tree{Dir: dir}}, seen: map[overlay.Input]bool{}}
 	l.Add(fakebin.Input(overlay.InputStat, "sub"))
 	check.Equal(t, "without Chdir", l.workingDirs(), []string{dir})
 	clear(l.seen)
@@ -60,7 +60,7 @@ func TestRelativeInputCountsInEveryWorkingDirectory(t *testing.T) {
 }
 
 func TestTooManyInputsAreUnknown(t *testing.T) {
-	l := &inputLog{pkg: &Package{}, seen: map[overlay.Input]bool{}}
+	l := &InputLog{pkg: &Package{}, seen: map[overlay.Input]bool{}}
 	for i := range inputsMax {
 		l.Add(fakebin.Input(overlay.InputGetenv, fmt.Sprint(i)))
 	}
@@ -126,5 +126,25 @@ func TestLastChangeIsThatOfTheNewestInput(t *testing.T) {
 		{[]overlay.Input{fakebin.Input(open, "dir/gone/a")}, 2002},
 	} {
 		check.Equal(t, fmt.Sprint(c.inputs), ReadInputState(c.inputs).LastChange.Year(), c.year)
+	}
+}
+
+func TestTargetOfASymbolicLinkIsAnInput(t *testing.T) {
+	module, temp := t.TempDir(), t.TempDir()
+	file := filepath.Join(module, "limit.txt")
+	check.Must(t, os.WriteFile(file, nil, 0o666))
+	t.Setenv(sandbox.TempEnv, temp)
+	for target, want := range map[string]string{
+		file:                             "input",
+		module:                           "unknown",
+		filepath.Join(module, "missing"): "unknown",
+		filepath.Join("..", "limit.txt"): "unknown",
+		filepath.Join(temp, "file"):      "",
+		"beside":                         "",
+	} {
+		l := NewInputLog(&Package{Tree: source.Tree{ModuleDir: module, Dir: module}})
+		l.Add(fakebin.Input(overlay.InputSymlink, target))
+		check.Equal(t, target+": is an input, is unknown", []bool{l.seen[fakebin.Input(overlay.InputOpen, target)], l.unknown},
+			[]bool{want == "input", want == "unknown"})
 	}
 }
