@@ -14,6 +14,7 @@ shard:
 
 merge: # red if the shards found something that the corpus does not have
   stage: merge
+  when: always # also if a shard has no verdict
   image: golang:1.26
   script: .ci/campaign merge shard-*
   artifacts:

@@ -2,7 +2,10 @@
 # branch fails where the model does not, or no longer hosts a service. Put it into .github/workflows of OpenZiti.
 name: gyre
 
-on: pull_request
+on:
+  pull_request:
+  push:
+    branches: [main] # Pull requests can use only a cache that their target branch has saved.
 
 permissions:
   contents: read

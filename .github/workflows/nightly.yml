@@ -76,18 +76,20 @@ jobs:
         with:
           pattern: shard-*
           path: shards
-      - name: Findings of the last night
+      - name: Findings of the last night # and of the cancelled ones since, back to one whose merge has run
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          run=$(gh run list --workflow nightly.yml --branch "$GITHUB_REF_NAME" --status completed --limit 1 --json databaseId --jq '.[0].databaseId // empty')
-          if [ -n "$run" ]; then
-            gh run download "$run" --name nightly --dir earlier || echo "that night has no findings to download"
-          fi
+          gh run list --workflow nightly.yml --branch "$GITHUB_REF_NAME" --status completed --limit 30 \
+            --json databaseId,conclusion --jq '.[] | "\(.databaseId) \(.conclusion)"' >nights
+          while read -r run conclusion; do
+            gh run download "$run" --dir "earlier/$run" </dev/null || echo "the night $run has nothing to download"
+            if [ -d "earlier/$run/nightly" ] && [ "$conclusion" != cancelled ]; then break; fi
+          done <nights
       - name: Merge
         env:
           GYRE_EARLIER: earlier
-        run: .ci/campaign merge shards/*/
+        run: .ci/campaign merge shards
       - name: Findings
         if: always()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0

@@ -324,6 +324,16 @@ func TestCampaignScript(t *testing.T) {
 			t.Errorf("%s: %v\n%s", file, err, text)
 		}
 	}
+	if text, code := script(merged, "merge", filepath.Join(out, "a")); code != exitBadUsage || !strings.Contains(text, "shard 2 of 2 is missing") {
+		t.Errorf("exit code %d\n%s", code, text)
+	}
+	killed := t.TempDir()
+	if err := os.WriteFile(filepath.Join(killed, "campaign.journal"), nil, 0o666); err != nil {
+		t.Fatal(err)
+	}
+	if text, code := script([]string{"GYRE_OUT=" + t.TempDir()}, "merge", killed); code != exitInconclusive || !strings.Contains(text, "has not finished") {
+		t.Errorf("exit code %d\n%s", code, text)
+	}
 	// A shard that has only a rate above the baseline, and an earlier finding that now fails in another way.
 	const rise = `# risen: {"algorithm":"ziti-2.1.0","kind":"sdk","sign":"S40","searched":true}` +
 		"\n# idle\ncluster controllers=1 routers=1\nsettle 1s\n"

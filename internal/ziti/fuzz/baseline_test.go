@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -212,5 +213,39 @@ func TestReferenceSkipsWhatOnlyTheNewestReleaseCanRun(t *testing.T) {
 	skipped := 2*r.Seeds - r.Plays
 	if r.Kinds[kindSDK] == 0 || r.Kinds[kindUpgrade] == 0 || skipped < r.Kinds[kindSDK] || skipped > r.Seeds/2 {
 		t.Errorf("%d runs of %d seeds, of the kinds %v", r.Plays, r.Seeds, r.Kinds)
+	}
+}
+
+func TestShardsTogetherHaveTheRisesOfTheWholeCampaign(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several campaigns")
+	rises := func(all []*baseline.Regression) (texts []string) {
+		for _, r := range all {
+			texts = append(texts, r.Sign()+" "+r.Rises[0].String())
+		}
+		return texts
+	}
+	c := config(t, baseline.Newest().Name, 60)
+	c.Baseline, c.Generate, c.Shrink = inventedBaseline(t), generate.Config{}, -1
+	want := rises(run(t, c).Regressions)
+	var journals []string
+	for c.Shard, c.Shards = 1, 4; c.Shard <= c.Shards; c.Shard++ {
+		c.Corpus = t.TempDir()
+		run(t, c)
+		journals = append(journals, c.journalPath())
+	}
+	merged := Config{Baseline: c.Baseline, Corpus: filepath.Join(t.TempDir(), "found")}
+	all, err := CompareShards(t.Context(), merged, append(journals, journals[0]))
+	if got := rises(all); err != nil || len(want) == 0 || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+	if len(corpusFiles(t, merged.Corpus)) == 0 {
+		t.Error("no regression test was saved")
+	}
+
+	c.First, c.Shard, c.Corpus = 1000, 1, t.TempDir()
+	run(t, c)
+	all, err = CompareShards(t.Context(), merged, append(journals, c.journalPath()))
+	if got := rises(all); err != nil || !slices.Equal(got[:min(len(got), len(want))], want) {
+		t.Errorf("beside the shard of another campaign: got %q, %v; want %q first", got, err, want)
 	}
 }
