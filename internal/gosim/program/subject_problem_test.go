@@ -185,14 +185,20 @@ func TestResumeRemembersWhatItsSeedsHaveShown(t *testing.T) {
 	p.fuzz("new: "+lockCause+"; problem: undecided", p.corpus("found"), resume)
 }
 
-func TestFindingIsStaleIfItsProgramsWereBuiltWithOtherTags(t *testing.T) {
+func TestFindingIsStaleIfItsProgramsAreUnchangedOrHaveOtherTags(t *testing.T) {
 	p := newProject(t, restartBug)
+	p.write("kv.txt", strings.Replace(kvScenario, "./kv", "./kv {dir}/config", 1))
+	p.write("config", "old")
 	self, err := os.Executable() // Any program of Go says how it was built.
 	if err != nil || os.Symlink(self, p.path("kv")) != nil {
 		t.Skip("there are no symbolic links")
 	}
 	p.fuzz("new: " + lockCause)
 	p.bugs = nil
+	if f := p.fuzz("stale: " + lockCause).Findings[0]; !strings.Contains(strings.Join(f.Notes, ""), "has not changed") {
+		t.Errorf("the notes are %q", f.Notes)
+	}
+	p.write("config", "new")
 	p.fuzz("fixed: " + lockCause)
 	p.write("kv-found.txt", strings.Replace(p.read("kv-found.txt"), `surroundings: {`, `surroundings: {"tags":"ci",`, 1))
 	if f := p.fuzz("stale: " + lockCause).Findings[0]; !strings.Contains(strings.Join(f.Notes, ""), "tags: ci then") {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/finding"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/surroundings"
@@ -29,7 +30,16 @@ func surroundingsOf(p *scenario.Plan) *surroundings.Record {
 		return nil
 	}
 	distinct := func(all []string) string { return strings.Join(slices.Compact(slices.Sorted(slices.Values(all))), ",") }
-	return &surroundings.Record{Go: distinct(versions), Tags: distinct(tags)}
+	return &surroundings.Record{Code: codeOf(p), Go: distinct(versions), Tags: distinct(tags)}
+}
+
+// codeOf returns a digest of what a fix changes: the programs, their files and the commands that start them.
+func codeOf(p *scenario.Plan) string {
+	text := p.Fingerprint()
+	for _, g := range p.Groups {
+		text += "\n" + g.String()
+	}
+	return finding.ID(text)
 }
 
 // SurroundingsOf implements campaign.Surrounded.
