@@ -104,8 +104,8 @@ func (c *Checker) transientVerdict(e *endState, problems []transient, holdsText 
 	case firstOverdue != nil:
 		v := withBound(bound, verdict.Verdict{
 			Status: verdict.Violated, Rung: verdict.Deadline, At: since.Add(bound.Length), Problem: firstOverdue.problem,
-			Text: fmt.Sprintf("%d for the last %s: %s", len(overdueTexts), formatSpan(c.now.Sub(since)),
-				joinFirstFew(overdueTexts))})
+			Text: fmt.Sprintf("%s for the last %s: %s", count(uint64(len(overdueTexts)), "problem"),
+				formatSpan(c.now.Sub(since)), joinFirstFew(overdueTexts))})
 		c.attachTransientEvidence(&v, firstOverdue)
 		return v
 	case len(problems) == 0:

@@ -249,11 +249,11 @@ func (l *Log) describeEffect(node sim.NodeID, e *sim.Effect[model.Msg]) string {
 		}
 	case sim.Arm:
 		if name := l.timerName(node, e.Timer); name != "" {
-			return "sets " + name + " to about " + display.Time(roughly(e.After))
+			return "sets " + name + toAbout + display.Time(roughly(e.After))
 		}
 	case sim.Disarm:
 		if name := l.timerName(node, e.Timer); name != "" {
-			return "stops " + name
+			return stops + strings.TrimPrefix(name, "a timer")
 		}
 	}
 	return ""
@@ -272,7 +272,12 @@ func roughly(d sim.Duration) sim.Duration {
 	return (d + unit/2) / unit * unit
 }
 
-const aTask = "a task"
+// Parts of the texts of actions.
+const (
+	aTask   = "a task"
+	stops   = "stops a timer"
+	toAbout = " to about "
+)
 
 // describeMessage names a message as traces do, with its result or the change that it carries.
 func describeMessage(m *model.Msg) string {

@@ -137,3 +137,19 @@ func TestOnlyAParticularDifferenceIsClear(t *testing.T) {
 		}
 	}
 }
+
+func TestDifferenceShowsOnlyWhatHasChanged(t *testing.T) {
+	flush, send := Action{Text: "sets a timer to about 0s", Count: 1}, Action{Text: "sends x", Count: 1}
+	closes := func(n int) Action { return Action{Text: "closes", Count: n} }
+	for want, now := range map[string][]Action{
+		"now it closes 1 time instead of 3":     {closes(1), send},
+		"it does the same in another order":     {send, flush, closes(3)},
+		"it no longer sets a timer to about 0s": {closes(3), send},
+	} {
+		d := Difference{Now: &Step{Decision: Decision{Actions: now}}, Recorded: &Decision{Actions: []Action{flush, closes(3), send}}}
+		lines := d.Lines("run")
+		if got := strings.TrimSpace(lines[len(lines)-1]); got != want || d.IsClear() != strings.HasPrefix(want, "now") {
+			t.Errorf("got %q, want %q; IsClear() = %v", got, want, d.IsClear())
+		}
+	}
+}

@@ -70,16 +70,22 @@ func (d *Difference) IsDirect() bool {
 	return d.Now != nil && d.Recorded != nil && d.Now.hasInputOf(d.Recorded)
 }
 
-// IsClear reports whether the difference is direct, and both its input and one of its actions are particular ones. Two
-// steps in which raft wakes a controller may have nothing to do with each other.
+// IsClear reports whether the difference is direct, its input is a particular one, and more has changed than
+// bookkeeping or the order of the actions. Two steps in which raft wakes a controller may have nothing to do with each
+// other.
 func (d *Difference) IsClear() bool {
 	now, recorded := d.sides()
-	isParticular := func(a Action) bool { return !strings.HasSuffix(a.Text, aTask) }
-	return d.IsDirect() && !d.Now.isVague && slices.ContainsFunc(slices.Concat(now, recorded), isParticular)
+	isTelling := func(a Action) bool { return !a.isBookkeeping() }
+	return d.IsDirect() && !d.Now.isVague && slices.ContainsFunc(slices.Concat(now, recorded), isTelling)
 }
 
-// sides returns the actions that only the run has, and those that only the recording has. If nothing but their order
-// differs, it returns all.
+// isBookkeeping reports whether an action only arranges for later steps, in a way that says little about them.
+func (a Action) isBookkeeping() bool {
+	return strings.HasSuffix(a.Text, aTask) || strings.HasPrefix(a.Text, stops) || strings.HasSuffix(a.Text, toAbout+"0s")
+}
+
+// sides returns the actions of the run and of the recording. If the difference is direct, it leaves out those that both
+// have, and bookkeeping unless there is nothing else.
 func (d *Difference) sides() (now, recorded []Action) {
 	if d.Now != nil {
 		now = d.Now.Actions
@@ -87,13 +93,33 @@ func (d *Difference) sides() (now, recorded []Action) {
 	if d.Recorded != nil {
 		recorded = d.Recorded.Actions
 	}
-	without := func(all, others []Action) []Action {
-		return slices.DeleteFunc(slices.Clone(all), func(a Action) bool { return slices.ContainsFunc(others, a.isLike) })
+	if !d.IsDirect() {
+		return now, recorded
 	}
-	if added, lost := without(now, recorded), without(recorded, now); d.IsDirect() && len(added)+len(lost) > 0 {
+	without := func(all []Action, isLeftOut func(Action) bool) []Action {
+		return slices.DeleteFunc(slices.Clone(all), isLeftOut)
+	}
+	isShared := func(a Action) bool {
+		return slices.ContainsFunc(d.Now.Actions, a.isLike) && slices.ContainsFunc(d.Recorded.Actions, a.isLike)
+	}
+	now, recorded = without(now, isShared), without(recorded, isShared)
+	added, lost := without(now, Action.isBookkeeping), without(recorded, Action.isBookkeeping)
+	if len(added)+len(lost) > 0 {
 		return added, lost
 	}
 	return now, recorded
+}
+
+// mergeCounts joins each action that both sides have, with different counts, into one of now.
+func mergeCounts(now, recorded []Action) (merged, lost []Action) {
+	merged, lost = slices.Clone(now), slices.Clone(recorded)
+	for i, a := range merged {
+		if k := slices.IndexFunc(lost, func(old Action) bool { return old.Text == a.Text }); k >= 0 {
+			merged[i].Text = fmt.Sprintf("%s %s instead of %d", a.Text, cli.Plural(a.Count, "time"), lost[k].Count)
+			merged[i].Count, lost = 1, slices.Delete(lost, k, k+1)
+		}
+	}
+	return merged, lost
 }
 
 // Site names the function that has made the decision, as in "sendCreate in model/hosting/loop/run.go". Runs that first
@@ -128,6 +154,10 @@ func (d *Difference) Lines(name string) []string {
 		return append(lines, actionLines("it", recorded, true)...)
 	case d.IsDirect():
 		say(firstDiffers, name, d.at(), d.Now.Node, d.Now.Input)
+		if len(now)+len(recorded) == 0 {
+			return append(lines, "  it does the same in another order")
+		}
+		now, recorded = mergeCounts(now, recorded)
 		return slices.Concat(lines, actionLines("now it", now, false), actionLines("it no longer", recorded, true))
 	}
 	say(firstDiffers, name, d.at(), d.Now.Node, d.Now.Input)
@@ -174,9 +204,5 @@ func (p Place) String() string {
 	if code == "" {
 		code = "in " + p.Function
 	}
-	line := []rune(fmt.Sprintf("    %s:%d  %s", p.File, p.Line, strings.TrimSuffix(code, " {")))
-	if len(line) > Width {
-		return string(line[:Width-3]) + "..."
-	}
-	return string(line)
+	return cli.Truncate(fmt.Sprintf("    %s:%d  %s", p.File, p.Line, strings.TrimSuffix(code, " {")), Width, "...")
 }

@@ -101,7 +101,7 @@ func (d *Drill) checkLimits(o *play.Outcome, w *watch) *Failure {
 		return failure("recovers-in-time", "the terminators were right %v after the last step, want at most %v",
 			display.Time(took/sim.Millisecond*sim.Millisecond), display.Time(d.recovery))
 	case busy > d.recovery+guard:
-		return failure("comes-to-rest", "there was a %s %v after the last step, want none after %v", w.lastKind,
+		return failure("comes-to-rest", "%s %v after the last step, want rest after %v", w.describeLastWork(o.Names),
 			display.Time(busy/sim.Millisecond*sim.Millisecond), display.Time(d.recovery+guard))
 	case r.Deletes > uint64(d.deletes):
 		return failure("keeps-terminators", "there were %s, want at most %d", cli.Plural(int(r.Deletes), "delete"), d.deletes)

@@ -2,6 +2,7 @@ package drill
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"gyre/internal/testkit/longtest"
@@ -91,8 +92,10 @@ func TestEachLimitCanBeExceeded(t *testing.T) {
 			t.Errorf("%s: the failure is %q, want %q", c.steps, have, c.want)
 		}
 	}
-	if f := new(Drill).checkLimits(&play.Outcome{}, &watch{lastWork: sim.Time(long)}); f == nil {
-		t.Error("a request may come at any time")
+	late := &watch{lastWork: sim.Time(long), lastKind: model.NoteChannel, lastNode: 1}
+	f := new(Drill).checkLimits(&play.Outcome{Names: &model.Names{Nodes: []string{1: "rtr1"}}}, late)
+	if f == nil || !strings.HasPrefix(f.Text, "rtr1 opened or closed a control channel") {
+		t.Errorf("work long after the last step gives %+v", f)
 	}
 }
 

@@ -13,6 +13,7 @@ type watch struct {
 
 	lastWork sim.Time // of the last message that a cluster at rest does not send
 	lastKind model.Kind
+	lastNode sim.NodeID
 	asked    map[model.TermID]model.Kind // the latest request since calmFrom
 	repeated sim.Time                    // when one was repeated; 0 if none was
 	calls    []call
@@ -70,7 +71,20 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	default:
 		return
 	}
-	w.lastWork, w.lastKind = s.At, m.Kind
+	w.lastWork, w.lastKind, w.lastNode = s.At, m.Kind, s.Node
+}
+
+// describeLastWork says what was done at lastWork, and by whom.
+func (w *watch) describeLastWork(names *model.Names) string {
+	what := " sent a " + w.lastKind.String()
+	switch w.lastKind {
+	case model.NoteChannel:
+		what = " opened or closed a control channel"
+	case model.NoteLeader:
+		what = " gained or lost the leadership"
+	default:
+	}
+	return names.Nodes[w.lastNode] + what
 }
 
 func (w *watch) noteRequest(at sim.Time, m *model.Msg) {

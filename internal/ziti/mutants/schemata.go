@@ -113,8 +113,11 @@ func switchBodies(name string, c change, number int) (*schemaFile, error) {
 		if original == nil || mutated == nil || before.header(original) != after.header(mutated) {
 			return nil, nil
 		}
-		file.insertions[before.offset(original.Body.Lbrace)+1] = fmt.Sprintf("\nif activeMutant == %d {\n%s\n}\n",
-			number, after.callAndReturn(mutated))
+		// The line directives keep the source lines that Gyre prints right.
+		begin := before.offset(original.Body.Lbrace) + 1
+		line := 1 + strings.Count(c.before[:begin], "\n")
+		file.insertions[begin] = fmt.Sprintf("\nif activeMutant == %d {\n/*line :%d:1*/%s\n}\n/*line :%[2]d:1*/",
+			number, line, after.callAndReturn(mutated))
 	}
 	return file, nil
 }
