@@ -54,7 +54,7 @@ func importsByPackage(t *testing.T, keep func(name string) bool) map[string][]st
 	imports := map[string][]string{}
 	for _, name := range textFiles(t) {
 		dir := path.Dir(filepath.ToSlash(name))
-		if path.Ext(name) != ".go" || !keep(name) {
+		if path.Ext(name) != ".go" || dir == "." || !keep(name) {
 			continue
 		}
 		f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ImportsOnly)
