@@ -202,6 +202,8 @@ func (c *Checker) handleEffect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		// or closes the connection.
 		case model.ValidateReply:
 			c.dispatch(event{kind: validationClosed, stamp: s, conn: e.Conn})
+		case model.CtrlAddresses:
+			c.view.Listed(m)
 		case model.CreateRequest:
 			c.dispatch(event{kind: requestSent, stamp: s, msg: m})
 		case model.SDKBind:

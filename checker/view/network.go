@@ -19,9 +19,12 @@ type network struct {
 	ctls    []sim.NodeID
 	up      controllers
 	members controllers
-	paused  map[sim.NodeID]bool
-	links   map[[2]sim.NodeID]linkState // links has an element for each direction of a link that is faulty.
-	faults  map[fault]bool              // in force
+	// left has the controllers that the operator has ever removed, and rejoining those of them that it has added again.
+	left, rejoining controllers
+	listIndex       uint64 // of the newest list of members that a leader has sent
+	paused          map[sim.NodeID]bool
+	links           map[[2]sim.NodeID]linkState // links has an element for each direction of a link that is faulty.
+	faults          map[fault]bool              // in force
 	// unaware has the pairs of controllers of which the first may still hold a half-open connection to the second.
 	unaware [][2]sim.NodeID
 	// calmSince is since when there has been a leader, no fault and no outside event, or Never.
@@ -198,12 +201,14 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 	case model.OpMember:
 		joins := m.Flags&model.On != 0
 		net.members.put(net.bitOf(m.Peer), joins)
+		net.rejoining.put(net.bitOf(m.Peer)&net.left, joins)
 		v.updateServingControllers()
 		if joins {
 			// A router's channel to a controller outside the cluster counts as a fault, which ends when that joins.
 			v.endNonMemberChannels(m.Peer)
 			break
 		}
+		net.left |= net.bitOf(m.Peer)
 		for i := range v.Routers {
 			v.Routers[i].retired |= net.bitOf(m.Peer)
 		}

@@ -1,6 +1,11 @@
 package view
 
-import "gyre/sim"
+import (
+	"slices"
+
+	"gyre/model"
+	"gyre/sim"
+)
 
 // A controller outside the cluster gets no updates, so a router that an operator has connected to one may hear of no
 // change of policy. Such a channel is a fault, which the settle phase ends like any other.
@@ -25,5 +30,23 @@ func (v *View) endNonMemberChannels(node sim.NodeID) {
 	}
 	for i := range v.Routers {
 		v.trackNonMemberChannel(v.Routers[i].Node, node, false)
+	}
+}
+
+// Listed handles the list of members that a controller sends to a router. A leader loses the changes of membership that
+// it has queued when it steps down. So a controller that was added again before its removal had taken effect is a member
+// only while the leader lists it.
+func (v *View) Listed(m *model.Msg) {
+	list, ok := m.Body.(*model.NodeList)
+	if !ok || m.Flags&model.IsLeader == 0 || m.Index <= v.net.listIndex {
+		return
+	}
+	v.net.listIndex = m.Index
+	before := v.net.members
+	for _, ctl := range v.net.ctls {
+		v.net.members.put(v.net.bitOf(ctl)&v.net.rejoining, slices.Contains(list.Nodes, ctl))
+	}
+	if v.net.members != before {
+		v.updateServingControllers()
 	}
 }
