@@ -139,7 +139,7 @@ func describeRegression(r *baseline.Regression) *explanation.Failure {
 	d.Notes = []string{fmt.Sprintf("In %s, %s runs fail like that, and %s did in the baseline.", rise.Group, rise.Now,
 		rise.Before)}
 	if rise.Example.Drill != nil {
-		d.Notes = []string{"It is a drill that passed when the baseline was recorded."}
+		d.Notes = []string{"It comes from a drill, one of the short scenarios that passed in the baseline."}
 	}
 	if r.Base != "" {
 		d.Notes = append(d.Notes, explanation.Sentence(r.Base))
