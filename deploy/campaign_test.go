@@ -15,7 +15,7 @@ func TestMergeOfShardsKeepsTheWorstExitCode(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs the script for many shards")
 	s := newShell(t, `case $1 in
 		list | corpus) exit ;;
-		fuzz) echo >"$GYRE_OUT/found/campaign.journal" ;;
+		fuzz) echo \"ended\" >"$GYRE_OUT/found/campaign.journal" ;;
 		esac
 		for name in junit.xml gyre.sarif summary.md; do echo "code $CODE" >"$GYRE_OUT/$name"; done
 		exit $CODE`)
