@@ -32,23 +32,26 @@ func TestRiseFailsEveryCommandUntilItIsRecorded(t *testing.T) {
 	expectOutput(t, record, exitOK, "1 of 1 scenario recorded")
 
 	edit(` no-duplicate=\d+`, "")
-	const title = "ziti-2.1.0 violates no-duplicate more often than in the baseline"
+	const title = "A terminator that nobody hosts stays"
+	file := filepath.Join(found, "ziti-2.1.0-no-duplicate-regression.trace")
 	formats := []string{"junit", "sarif", "summary"}
-	for _, args := range [][]string{append(fuzz, "--accept", "no way"), replay} {
+	for _, args := range [][]string{fuzz, replay} {
 		for _, format := range formats {
 			args = append(args, "--"+format, filepath.Join(reports, args[0]+format))
 		}
-		expectOutput(t, args, exitViolated, title, "new-ids: ", "against 0 of ")
+		expectOutput(t, args, exitViolated, title, "reproduce: gyre replay "+file)
 		for _, format := range formats {
-			expectFileHas(t, filepath.Join(reports, args[0]+format), "more often than in the baseline")
+			expectFileHas(t, filepath.Join(reports, args[0]+format), "no-duplicate")
 		}
-		expectOutput(t, append(args, "--json"), exitViolated, `"cause":"ziti-2.1.0 baseline no-duplicate"`)
+		expectOutput(t, append(args, "--json"), exitViolated, `"cause":"ziti-2.1.0 baseline no-duplicate`)
 	}
-	expectOutput(t, []string{"run", filepath.Join(found, "campaign.no-duplicate.risen"), "-a", "ziti-2.1.0"}, exitViolated)
+	expectOutput(t, []string{"run", file}, exitViolated, title)
 	expectOutput(t, append(fuzz, "--baseline", "none", "--corpus", t.TempDir()), exitOK)
 
+	// An acceptance excuses the file, but only the baseline can excuse the rate.
+	expectOutput(t, append(fuzz, "--accept", "no way"), exitViolated, "0 of 64 did in the baseline")
+	expectOutput(t, replay, exitOK, "accepted: no way")
 	expectOutput(t, record, exitOK, "risen no-duplicate in new-ids: ")
-	expectOutput(t, replay, exitOK, "Findings: 1 fixed")
 	expectOutput(t, fuzz, exitOK, "of 1 fixed scenario")
 	edit(`end\n`, "")
 	expectOutput(t, fuzz, exitBadUsage, "the baseline is cut short")

@@ -207,7 +207,7 @@ func TestFuzzKill(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs the same seeds several times")
 	dir := t.TempDir()
 	whole, killed := filepath.Join(dir, "whole"), filepath.Join(dir, "killed")
-	args := []string{"fuzz", "-a", "ziti-1.0.0", "--seeds", "1..4", "--no-shrink", "-j", "1", "--corpus"}
+	args := []string{"fuzz", "-a", "ziti-1.0.0", "--seeds", "1..4", "--no-shrink", "-j", "1", "-v", "--corpus"}
 	want, stderr, code := gyreRun(t, append(args, whole)...)
 	if code != exitViolated {
 		t.Fatal(code, stderr)
@@ -224,7 +224,7 @@ func TestFuzzKill(t *testing.T) {
 	if code != exitViolated {
 		t.Fatal(code, stderr)
 	}
-	table := func(s string) string { return strings.ReplaceAll(s[strings.Index(s, "\n    "):], killed, whole) }
+	table := func(s string) string { return strings.ReplaceAll(s[strings.Index(s, " evidence "):], killed, whole) }
 	if fields := strings.Fields; strings.Join(fields(table(have)), " ") != strings.Join(fields(table(want)), " ") {
 		t.Errorf("have\n%s\nwant\n%s", have, want)
 	}

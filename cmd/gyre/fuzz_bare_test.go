@@ -1,8 +1,6 @@
 package main
 
 import (
-	"bufio"
-	"errors"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -11,28 +9,29 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// A bare gyre fuzz says that it runs the model of OpenZiti, and saves what it finds to the default corpus.
-func TestFuzzWithoutAFlagSavesItsFindings(t *testing.T) {
+// The first gyre fuzz, in an empty directory, fits on a screen. It says that it runs the model of OpenZiti, names the
+// documented bugs, and says what to do next. New findings go to the default corpus.
+func TestFirstFuzzFitsOnAScreen(t *testing.T) {
 	t.Parallel()
-	longtest.BeforeMerge(t, "it waits until a finding is shrunk")
-	cmd := exec.Command(binary, "fuzz")
-	cmd.Dir = t.TempDir()
-	out, err := cmd.StdoutPipe()
-	if err = errors.Join(err, cmd.Start()); err != nil {
-		t.Fatal(err)
+	longtest.BeforeMerge(t, "it runs two campaigns")
+	dir := t.TempDir()
+	fuzz := func(args ...string) (string, error) {
+		cmd := exec.Command(binary, append([]string{"fuzz"}, args...)...)
+		cmd.Dir = dir
+		out, err := cmd.Output()
+		return string(out), err
 	}
-	said := ""
-	for lines := bufio.NewScanner(out); !strings.Contains(said, "\nnew ") && lines.Scan(); {
-		said += lines.Text() + "\n"
+	said, err := fuzz("--seeds", "1..30")
+	if err != nil || strings.Count(said, "\n") > 24 {
+		t.Errorf("%v, or more than 24 lines:\n%s", err, said)
 	}
-	_ = cmd.Process.Kill()
-	_ = cmd.Wait()
-	for _, want := range []string{"OpenZiti", "gyre fuzz SCENARIO", "\nnew "} {
+	for _, want := range []string{"OpenZiti", " of ziti-2.1.0: ", "Nothing is new", "gyre fuzz --for", "gyre fuzz SCENARIO"} {
 		if !strings.Contains(said, want) {
 			t.Errorf("no %q in:\n%s", want, said)
 		}
 	}
-	if saved, err := filepath.Glob(filepath.Join(cmd.Dir, "corpus", "*.trace")); err != nil || len(saved) == 0 {
+	said, _ = fuzz("--seeds", "1..1", "-a", "1.0.0", "--no-shrink")
+	if saved, err := filepath.Glob(filepath.Join(dir, "corpus", "*.trace")); err != nil || len(saved) == 0 {
 		t.Errorf("no finding was saved: %v\n%s", err, said)
 	}
 }

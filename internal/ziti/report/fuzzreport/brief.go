@@ -96,7 +96,8 @@ func (p *Printer) printNext(r *fuzz.Result) {
 	case p.Newest && !p.Variant && len(c.Known) == 0:
 		fmt.Fprintf(p.Out, "%s docs/openziti/open-bugs.md explains the known bugs.\n\n"+
 			"search for longer:  gyre fuzz --for 10m --seed 1000000\n"+
-			"see the old spin:   gyre run leader-spin -a 1.0.0\n", cli.Paint(p.Color, cli.Green, "Nothing is new."))
+			"see the old spin:   gyre run leader-spin -a 1.0.0\n"+
+			"test your own code: gyre test ./... or gyre fuzz SCENARIO\n", cli.Paint(p.Color, cli.Green, "Nothing is new."))
 	}
 }
 
