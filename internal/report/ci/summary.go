@@ -60,7 +60,8 @@ func Summary(r *Report) string {
 	}
 
 	for _, c := range r.Causes {
-		w.add(fmt.Sprintf("### %s: %s\n\n%s", c.State, escapeMarkdown(c.Title), codeBlock("text", truncate(c.Text, planMax))))
+		title := escapeMarkdown(fmt.Sprintf("%s: %s", c.State, c.Title))
+		w.add(fmt.Sprintf("### %s\n\n%s", title, codeBlock("text", truncate(c.Text, planMax))))
 	}
 	if r.Causes != nil {
 		w.add("<details><summary>Each finding</summary>\n\n")

@@ -100,6 +100,7 @@ func drawReport(t *rapid.T) (*ci.Report, filling) {
 	fill(reflect.ValueOf(r).Elem(), f.String())
 	// As text, an explanation is cut to fit its columns. So it gets no marker, and must only do no harm.
 	fill(reflect.ValueOf(r.Cases[0].Explanation).Elem(), f.text)
+	r.GitHubDir = "" // It is put in front of each path, and is no text for a reader.
 	r.Tests = rapid.Bool().Draw(t, "tests")
 	plain := r.Cases[0]
 	plain.Finding, plain.Problem = nil, nil
@@ -227,7 +228,7 @@ func TestMarkdownShowsAnyTextAsText(t *testing.T) {
 			link = " a"
 		}
 		checkShown(t, f, renderMarkdown(t, ci.Summary(r),
-			"h2 blockquote p ul li table thead tbody tr th td details summary b strong pre code span"+link))
+			"h2 h3 blockquote p ul li table thead tbody tr th td details summary b strong pre code span"+link))
 
 		var log sarifLog
 		if err := json.Unmarshal([]byte(ci.SARIF(r, r.Rules)), &log); err != nil {
