@@ -33,12 +33,15 @@ func kernel([]string) {
 	fmt.Println("ports", low >= 32768, high <= 60999, high > 50_000)
 	l := try(net.Listen("tcp4", "LOCALHOST:0"))
 	defer l.Close()
-	next := l.Addr().(*net.TCPAddr).Port + 1
-	if taken, err := net.Listen("tcp4", fmt.Sprint("127.0.0.1:", next)); err == nil {
-		other := try(net.Listen("tcp4", "127.0.0.1:0"))
-		fmt.Println("another port", other.Addr().(*net.TCPAddr).Port != next)
-		other.Close()
-		taken.Close()
+	// On a busy machine, another process may have the next port.
+	for next := l.Addr().(*net.TCPAddr).Port + 1; next <= math.MaxUint16; next++ {
+		if taken, err := net.Listen("tcp4", fmt.Sprint("127.0.0.1:", next)); err == nil {
+			other := try(net.Listen("tcp4", "127.0.0.1:0"))
+			fmt.Println("another port", other.Addr().(*net.TCPAddr).Port != next)
+			other.Close()
+			taken.Close()
+			break
+		}
 	}
 	pair := func(from net.Addr) (near, far *net.TCPConn) {
 		d := net.Dialer{LocalAddr: from}
