@@ -34,8 +34,8 @@ func (v *View) endNonMemberChannels(node sim.NodeID) {
 }
 
 // Listed handles the list of members that a controller sends to a router. A leader loses the changes of membership that
-// it has queued when it steps down. So a controller that was added again before its removal had taken effect is a member
-// only while the leader lists it.
+// it has queued when it steps down. So a controller that was added again before its removal had taken effect is a
+// member only while the leader lists it.
 func (v *View) Listed(m *model.Msg) {
 	list, ok := m.Body.(*model.NodeList)
 	if !ok || m.Flags&model.IsLeader == 0 || m.Index <= v.net.listIndex {
