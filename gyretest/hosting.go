@@ -67,7 +67,7 @@ type HostingFinding struct {
 // more often than the release's own, even if it stops in time for every property.
 //
 // A scenario that reaches a limit, or leaves a property without a verdict, fails the test too, unless -gyre.accept has
-// waived that.
+// waived that or the run is the same as with the release's own registry.
 func TestHosting(t testing.TB, h Hosting, maker router.Maker) {
 	t.Helper()
 	if err := intest.ApplySeeds(&h.First, &h.Seeds); err != nil {

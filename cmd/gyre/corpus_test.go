@@ -239,6 +239,7 @@ func TestCorpusBadInput(t *testing.T) {
 		{"corpus stat", `unknown command "stat" for gyre corpus (did you mean stats? have: baseline, merge, minimise, stats)`},
 		{"corpus stats none", "corpus none: no such file or directory (give a corpus file or a directory of them)"},
 		{"corpus merge", "gyre corpus merge needs directories or files to merge (see gyre corpus merge --help)"},
+		{"corpus merge --known none " + fine, "corpus none: no such file or directory (give a corpus file or a directory of them)"},
 		{"corpus merge --into " + taken + " " + fine, "corpus " + taken + ": cannot create the directory: not a directory"},
 		{"shrink", "gyre shrink needs a saved failure or a scenario: a file, - for standard input, or a name from: " +
 			"gyre list scenarios"},

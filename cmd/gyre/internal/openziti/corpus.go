@@ -160,6 +160,9 @@ then reports.`,
 // compareShards saves a regression test in the directory into for each rate that has risen in the sum of the shards
 // below dirs. The baseline is in one of the directories known.
 func compareShards(cmd *cobra.Command, dirs, known []string, into string) error {
+	if _, err := corpus.Find(known); err != nil { // A mistyped directory must not pass for one without a baseline.
+		return cli.Exit(cli.BadUsage, err)
+	}
 	b, err := readBaseline("", known)
 	if err != nil || b == nil {
 		return err
