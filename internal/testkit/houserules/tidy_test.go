@@ -189,8 +189,14 @@ func goFiles(t *testing.T) map[string]map[string]string {
 	return files
 }
 
-// textFiles returns the files of the tree, in order, without what git and the tools keep for themselves.
+// repository is the root of the tree.
+var repository, _ = filepath.Abs("../../..")
+
+// textFiles changes to the root of the tree and returns its files, in order, without what git and the tools keep for
+// themselves. TestMain must not change the directory instead: go test would not notice, and would cache a result
+// although the files have changed.
 func textFiles(t *testing.T) []string {
+	t.Chdir(repository)
 	var names []string
 	err := filepath.WalkDir(".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
