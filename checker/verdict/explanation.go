@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/mermaid"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -113,24 +114,18 @@ func (t *Turn) Words(names *model.Names) string {
 // created and deleted over and over, as a list of turns in which nodes read and write. The diagram has one loop,
 // labelled with the kind of feedback (d.Class).
 func (d *Dispute) Mermaid() string {
-	var b strings.Builder
-	b.WriteString("sequenceDiagram\n")
-	seen := map[sim.NodeID]string{}
+	var diagram mermaid.Sequence
+	seen := map[sim.NodeID]bool{}
 	for i := range d.Turns {
-		t := &d.Turns[i]
-		if _, ok := seen[t.Node]; !ok {
-			seen[t.Node] = t.Party
-			fmt.Fprintf(&b, "  participant %s\n", t.Party)
+		if t := &d.Turns[i]; !seen[t.Node] {
+			seen[t.Node] = true
+			diagram.Participant(t.Party, "")
 		}
 	}
-	fmt.Fprintf(&b, "  loop %s\n", mermaidText(d.Class))
-	d.Each(func(party, text string) {
-		fmt.Fprintf(&b, "  Note over %s: %s\n", party, mermaidText(text))
-	}, func(from, to, text string) {
-		fmt.Fprintf(&b, "  %s->>%s: %s\n", from, to, mermaidText(text))
+	diagram.Loop(d.Class, func() {
+		d.Each(func(party, text string) { diagram.Note(party, party, text) }, diagram.Message)
 	})
-	b.WriteString("  end\n")
-	return b.String()
+	return diagram.Source()
 }
 
 // Each walks one create-and-delete cycle of a terminator in the order of a sequence diagram. It calls onAction for
@@ -148,9 +143,4 @@ func (d *Dispute) Each(onAction func(party, text string), onMessage func(from, t
 		next := &d.Turns[(i+1)%len(d.Turns)]
 		onMessage(t.Party, next.Party, cmp.Or(next.Read, "the log")) // A turn without a message has read the raft log.
 	}
-}
-
-// mermaidText escapes the characters that mean something to Mermaid: a semicolon ends a statement, # begins an entity.
-func mermaidText(s string) string {
-	return strings.NewReplacer("#", "#35;", ";", "#59;").Replace(s)
 }

@@ -1,10 +1,11 @@
 package ci
 
 import (
+	"cmp"
 	"fmt"
-	"strings"
 
 	"gyre/internal/explain"
+	"gyre/internal/mermaid"
 )
 
 // Mermaid returns the failing run of an explanation as a sequence diagram, with the condition on which it passes. It
@@ -15,42 +16,37 @@ func Mermaid(e *explain.Explanation) string {
 		return ""
 	}
 	// Names may be any text, so each participant has a number as its identifier.
-	var b strings.Builder
+	var diagram mermaid.Sequence
 	ids := map[string]string{}
 	for _, s := range e.Steps {
 		for _, name := range []string{s.Actor, s.Peer} {
 			if name != "" && ids[name] == "" {
 				ids[name] = fmt.Sprint("p", len(ids)+1)
-				fmt.Fprintf(&b, "  participant %s as %s\n", ids[name], escapeMermaid(name))
+				diagram.Participant(ids[name], oneLine(name))
 			}
 		}
 	}
 	if len(ids) == 0 {
 		return ""
 	}
-	everybody := "p1"
-	if len(ids) > 1 {
-		everybody = fmt.Sprint("p1,p", len(ids))
-	}
+	first, last := "p1", fmt.Sprint("p", len(ids))
 	for _, s := range e.Steps {
 		actor, peer := ids[s.Actor], ids[s.Peer]
 		s.Actor, s.Peer = "", "" // The diagram shows them.
-		label := escapeMermaid(truncate(describeStep(s), labelMax))
+		label := oneLine(truncate(describeStep(s), labelMax))
 		switch {
 		case actor == "":
-			fmt.Fprintf(&b, "  Note over %s: %s\n", everybody, label)
-		case peer == "":
-			fmt.Fprintf(&b, "  Note over %s: %s\n", actor, label)
-		case s.Kind == explain.Fault:
-			fmt.Fprintf(&b, "  Note over %s,%s: %s\n", actor, peer, label)
+			diagram.Note(first, last, label)
+		case peer == "" || s.Kind == explain.Fault:
+			diagram.Note(actor, cmp.Or(peer, actor), label)
 		default:
-			fmt.Fprintf(&b, "  %s->>%s: %s\n", actor, peer, label)
+			diagram.Message(actor, peer, label)
 		}
 	}
 	if e.Passing != nil {
-		fmt.Fprintf(&b, "  Note over %s: %s\n", everybody, escapeMermaid(truncate(e.Passing.Condition, 2*labelMax)))
+		diagram.Note(first, last, oneLine(truncate(e.Passing.Condition, 2*labelMax)))
 	}
-	return "sequenceDiagram\n" + b.String()
+	return diagram.Source()
 }
 
 // diagram returns the Mermaid diagram of a case, or "". An explanation is worth one only if it has messages.

@@ -145,23 +145,3 @@ func codeBlock(language, code string) string {
 	}
 	return "<pre>" + htmlMarkup.Replace(code) + "</pre>\n\n"
 }
-
-var (
-	// In Mermaid, %% begins a comment or a directive, and $$ a formula.
-	mermaidMarkup = strings.NewReplacer("#", "#35;", ";", "#59;", "<", "#lt;", ">", "#gt;", "&", "#38;",
-		"%%", "#37;#37;", "$$", "#36;#36;", "wrap:", "wrap#58;")
-	// endWord matches the word end, which Mermaid treats as a keyword anywhere.
-	endWord = regexp.MustCompile(`\bend\b`)
-	// notAName matches the words that Mermaid does not take for the name of a participant.
-	notAName = regexp.MustCompile(`(?i)^(\d+|(de)?activate|actor|alt|and|autonumber|box|break|create|critical|destroy|` +
-		`details|else|end|links?|loop|note|off|opt|option|over|par|par_over|participant|properties|rect|title|` +
-		`sequenceDiagram)$`)
-)
-
-// escapeMermaid escapes the text of a message or a note in a sequence diagram.
-func escapeMermaid(text string) string {
-	return endWord.ReplaceAllString(mermaidMarkup.Replace(oneLine(text)), "(end)")
-}
-
-// mermaidName returns the name of the participant for a node, whose name has only letters, digits and underscores.
-func mermaidName(node string) string { return notAName.ReplaceAllString(node, "_$0") }

@@ -3,9 +3,9 @@ package ci
 import (
 	"fmt"
 	"regexp"
-	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/mermaid"
 )
 
 // describeCount describes n cases with status s, as in "2 new".
@@ -33,26 +33,27 @@ const arrowsMax = 24
 // Sequence converts the last arrowsMax sends, state changes and faults of a trace to a Mermaid sequence diagram.
 // It returns "" if the trace has no message to another node.
 func Sequence(trace []string) string {
-	var lines []string
+	var diagram mermaid.Sequence
 	arrows := 0
 	for _, t := range trace {
 		m := traceLine.FindStringSubmatch(t)
 		if m == nil {
 			continue
 		}
-		at, node, mark, direction, peer := m[1], mermaidName(m[2]), m[3], m[5], mermaidName(m[6])
-		text := escapeMermaid(at + " " + strings.TrimSpace(m[4]))
+		at, node, mark, direction, peer := m[1], m[2], m[3], m[5], m[6]
+		text := oneLine(at + " " + m[4])
 		switch {
 		// The mark > is a send, ~ a state change and ! a fault. A recipient that begins with "the" is not a node.
 		case mark == ">" && direction == "to" && peer != "the":
-			lines = append(lines, fmt.Sprintf("  %s->>%s: %s\n", node, peer, text))
+			diagram.Message(node, peer, text)
 			arrows++
 		case mark == "~" || mark == "!":
-			lines = append(lines, fmt.Sprintf("  Note over %s: %s\n", node, text))
+			diagram.Note(node, node, text)
 		}
 	}
 	if arrows == 0 {
 		return ""
 	}
-	return "sequenceDiagram\n" + strings.Join(lines[max(0, len(lines)-arrowsMax):], "")
+	diagram = diagram[max(0, len(diagram)-arrowsMax):]
+	return diagram.Source()
 }
