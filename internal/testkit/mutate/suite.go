@@ -4,12 +4,13 @@ import (
 	"bufio"
 	"context"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"gyre/internal/mutantrun"
 )
 
 // A suite is the tests of one package.
@@ -87,8 +88,8 @@ func (o *outcome) observe(line string) bool {
 	return true
 }
 
-// run runs some tests of the suite that was built last, one at a time, until the first failure. A mutant may loop or
-// allocate without end, so the binary gets 8 GB of data, and is killed if no test starts or ends within stallLimit.
+// run runs some tests of the suite that was built last, one at a time, until the first failure. A mutant may loop
+// without end, so the binary is killed if no test starts or ends within stallLimit.
 func (w *workspace) run(ctx context.Context, s suite, tests, env []string, stallLimit time.Duration) (outcome, error) {
 	var o outcome
 	if err := w.reset(ctx); err != nil {
@@ -96,10 +97,9 @@ func (w *workspace) run(ctx context.Context, s suite, tests, env []string, stall
 	}
 	running, kill := context.WithCancel(ctx)
 	defer kill()
-	cmd := exec.CommandContext(running, "sh", "-c", `ulimit -d 8000000; exec "$0" "$@"`, w.testBinary(),
+	cmd := mutantrun.Command(running, w.testBinary(),
 		"-test.v=test2json", "-test.parallel=1", "-test.paniconexit0", "-test.run=^("+strings.Join(tests, "|")+")$")
 	cmd.Dir, cmd.Env = filepath.Join(w.clone, s.pkg), env
-	cancelWithChildren(cmd)
 	stdout, err := cmd.StdoutPipe()
 	if err != nil {
 		return o, err

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"time"
+
+	"gyre/internal/mutantrun"
 )
 
 // A trial builds and runs one check with mutants. It writes only below scratch.
@@ -154,9 +156,7 @@ func (t *trial) build(ctx context.Context, sources map[string]string, program st
 
 // run runs a program with the mutant of the given number switched on, and returns its output and exit code.
 func (t *trial) run(ctx context.Context, program string, number int, args []string) ([]byte, int, error) {
-	// A mutant may allocate without end, so the program gets 4 GB of data.
-	cmd := exec.CommandContext(ctx, "sh", "-c", `ulimit -d 4000000; exec "$0" "$@"`, program)
-	cmd.Args = append(cmd.Args, args...)
+	cmd := mutantrun.Command(ctx, program, args...)
 	cmd.Dir = filepath.Join(t.root, t.check.dir)
 	cmd.Env = append(os.Environ(), switchVariable+"="+strconv.Itoa(number))
 	output, err := cmd.CombinedOutput()

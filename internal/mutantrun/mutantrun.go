@@ -1,0 +1,16 @@
+// Package mutantrun runs a check that has been built with mutants, for both tools that do mutation testing.
+package mutantrun
+
+import (
+	"context"
+	"os/exec"
+)
+
+// Command is like exec.CommandContext, for a program that may loop or allocate without end. The program gets 8 GB of
+// data, and when ctx ends, the processes that it has started are killed with it.
+func Command(ctx context.Context, program string, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, "sh", "-c", `ulimit -d 8000000; exec "$0" "$@"`, program)
+	cmd.Args = append(cmd.Args, args...)
+	cancelWithChildren(cmd)
+	return cmd
+}
