@@ -51,7 +51,7 @@ func longestSingleWait(cfg *model.Config, lastEvent sim.Time) sim.Duration {
 		return sim.Duration(sim.Never)
 	}
 	wait := sim.Duration(0)
-	if isVariant := cfg.Bugs != 0; isVariant || len(cfg.SDKs) > 0 {
+	if isVariant := !cfg.Switches().OfKind(model.KnownBug, model.UpstreamFix).Empty(); isVariant || len(cfg.SDKs) > 0 {
 		wait = model.APISessionTimeout
 	}
 	for _, release := range append([]model.Release{cfg.Release}, cfg.Others...) {

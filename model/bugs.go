@@ -2,42 +2,53 @@ package model
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
+	"gyre/model/facts"
 	"gyre/sim"
 )
 
 // Bug is the number of a bug in the catalogue: 24 is B24.
 type Bug uint8
 
-// BugsMax is the highest possible number.
-const BugsMax = 63
-
 // String renders a bug as B24, or by its name if the catalogue gives it one.
-func (b Bug) String() string { return b.baseInfo().label() }
+func (b Bug) String() string { return rowOf(b).Name }
 
-func (i BugInfo) label() string { return cmp.Or(i.Name, fmt.Sprintf("B%02d", uint8(i.Bug))) }
-
-// matchesName reports whether a word means the bug: B05, b5, or its name.
-func (i BugInfo) matchesName(word string) bool {
-	return strings.EqualFold(word, i.label()) || i.Name == "" && strings.EqualFold(word, fmt.Sprintf("B%d", uint8(i.Bug)))
+// Catalogue returns the known bugs in OpenZiti's handling of terminators, and OpenZiti's fixes that can be switched on.
+// These are the rows of SwitchTable whose switch is a Bug, with their issues and commits from package facts.
+func Catalogue() []BugInfo {
+	var list []BugInfo
+	all := facts.All()
+	for _, row := range SwitchTable(KnownBug, UpstreamFix) {
+		list = append(list, row.bugInfo(all))
+	}
+	return list
 }
 
 // Info returns the row of a bug. A bug without a row gets one with nothing but the number.
-func (b Bug) Info() BugInfo { return findBugInfo(Catalogue(), b) }
-
-// baseInfo is like Info, but without the issue and the commits, which come from package facts.
-func (b Bug) baseInfo() BugInfo { return findBugInfo(baseCatalogue(), b) }
-
-func findBugInfo(rows []BugInfo, b Bug) BugInfo {
-	for _, i := range rows {
-		if i.Bug == b {
-			return i
-		}
+func (b Bug) Info() BugInfo {
+	if row := rowOf(b); row.Kind != 0 {
+		return row.bugInfo(facts.All())
 	}
 	return BugInfo{Bug: b}
+}
+
+func (i *SwitchInfo) bugInfo(all []facts.Fact) BugInfo {
+	with, _, _, _ := SwitchesOf(i.with...).Split()
+	info := BugInfo{
+		Bug: i.Switch.(Bug), Belief: i.What, Releases: slices.Clone(i.Releases), Inherent: slices.Clone(i.inherent),
+		With: with, Scenario: i.scenario, Property: i.property, Rung: i.rung, Contrast: i.contrast,
+		Cure: i.Kind == UpstreamFix, Race: i.race, Reason: i.reason,
+	}
+	if !i.isNumbered() {
+		info.Name = i.Name
+	}
+	id := cmp.Or(i.fact, i.Name)
+	if at := slices.IndexFunc(all, func(f facts.Fact) bool { return f.ID == id }); at >= 0 {
+		info.Issue, info.Source = all[at].Issue, all[at].Source
+	}
+	return info
 }
 
 // BugInfo is a row of the catalogue. Some releases have a switch for the bug, and some always have it.
@@ -67,9 +78,7 @@ func (i BugInfo) ShownIn() string {
 		return ""
 	case len(i.Releases) > 0:
 		// Take the first release in which the bug can be switched on. Switch it on, with the bugs that it needs (i.With).
-		const noneDisabled, noneFixed = 0, 0
-		bugs := i.With.With(i.Bug)
-		v, err := algorithmOf(i.Releases[0]).Variant(bugs, noneDisabled, noneFixed)
+		v, err := algorithmOf(i.Releases[0]).WithSwitches(i.With.Switches().With(rowOf(i.Bug).with...).With(i.Bug))
 		sim.Assert(err == nil, "catalogue: %v", err)
 		return v.Name
 	default: // Take the first release that always has the bug.
@@ -116,65 +125,4 @@ func joinReleaseNames(releases []Release, ifEmpty string) string {
 		return ifEmpty
 	}
 	return strings.Join(names, ", ")
-}
-
-// Bugs is a set of bugs.
-type Bugs uint64
-
-// Has reports whether a bug is in the set.
-func (s Bugs) Has(b Bug) bool { return s>>b&1 == 1 }
-
-// BugsOf returns a set of bugs.
-func BugsOf(list ...Bug) Bugs {
-	var s Bugs
-	for _, b := range list {
-		s = s.With(b)
-	}
-	return s
-}
-
-// With returns the set with a bug in it.
-func (s Bugs) With(b Bug) Bugs { return s | 1<<b }
-
-// List returns the bugs of the set in order.
-func (s Bugs) List() []Bug {
-	var list []Bug
-	for b := Bug(1); b <= BugsMax; b++ {
-		if s.Has(b) {
-			list = append(list, b)
-		}
-	}
-	return list
-}
-
-// String renders the set as B24,B26.
-func (s Bugs) String() string {
-	var names []string
-	for _, b := range s.List() {
-		names = append(names, b.String())
-	}
-	return strings.Join(names, ",")
-}
-
-// ParseBugs parses a comma-separated list of ids of modelled OpenZiti bugs, as in B24,B26, in upper or lower case.
-// An empty text is the empty set. For an unknown id, the error lists the valid ones.
-func ParseBugs(text string) (Bugs, error) {
-	var bugs Bugs
-	if text == "" {
-		return bugs, nil
-	}
-	// Only bugs that some release can switch on are accepted.
-	rows := slices.DeleteFunc(baseCatalogue(), func(i BugInfo) bool { return i.Releases == nil })
-	for word := range strings.SplitSeq(text, ",") {
-		at := slices.IndexFunc(rows, func(i BugInfo) bool { return i.matchesName(strings.TrimSpace(word)) })
-		if at < 0 {
-			var have []string
-			for _, i := range rows {
-				have = append(have, i.label())
-			}
-			return 0, fmt.Errorf("unknown bug %q (have %s)", word, strings.Join(have, ", "))
-		}
-		bugs = bugs.With(rows[at].Bug)
-	}
-	return bugs, nil
 }

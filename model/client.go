@@ -26,11 +26,21 @@ const (
 type Client struct {
 	Name     string // as the user has written it
 	Kind     ClientKind
-	Tunneler bool // it follows its services: a changed one is hosted anew, and one that is back is hosted again
-	Faults   ClientFaults
+	Tunneler bool         // it follows its services: a changed one is hosted anew, and one that is back is hosted again
+	Faults   ClientFaults // see Switches
+	rest     Switches     // the faults that do not fit into Faults
 
 	Program, Version string // as package facts knows them
 	Max              int    // at how many routers it hosts, unless the application says otherwise
+}
+
+// Switches returns the faults of the client.
+func (c Client) Switches() Switches { return c.rest.Union(c.Faults.Switches()) }
+
+// SetSwitches gives the client exactly these faults.
+func (c *Client) SetSwitches(faults Switches) {
+	c.Faults = ClientFaults(faults.words[typeClientFault][0])
+	c.rest = faults.Minus(c.Faults.Switches())
 }
 
 // clientName is a name by which a scenario can choose a client.
@@ -95,7 +105,7 @@ func ParseClient(text string) (Client, error) {
 			}
 		}
 		found.Version = version
-		found.Faults = faultsOf(found.Program, version)
+		found.SetSwitches(faultsOf(found.Program, version))
 		found.Max = known.defaultMaxRouters(version)
 		return found, nil
 	}
@@ -105,8 +115,8 @@ func ParseClient(text string) (Client, error) {
 
 // faultsOf returns the set of known bugs of a version of a client program: its own, and those of the SDK that it is
 // built with.
-func faultsOf(name, version string) ClientFaults {
-	var faults ClientFaults
+func faultsOf(name, version string) Switches {
+	var faults Switches
 	all := facts.All()
 	versions := map[string]string{name: version}
 	// Looking the SDK up for each bug, as Fact.HasProgram does, would take as long as a small run.
@@ -114,10 +124,10 @@ func faultsOf(name, version string) ClientFaults {
 		versions[sdk] = built
 	}
 	// Package facts says which versions have a bug, under the same ID as the catalogue.
-	for _, row := range baseClientCatalogue() {
+	for _, row := range SwitchTable(ClientBug) {
 		for i := range all {
-			if f := &all[i]; f.ID == row.ID && versions[f.In] != "" && f.Has(versions[f.In]) {
-				faults |= 1 << row.Fault // The set has one bit for each fault.
+			if f := &all[i]; f.ID == row.Name && versions[f.In] != "" && f.Has(versions[f.In]) {
+				faults = faults.With(row.Switch)
 			}
 		}
 	}

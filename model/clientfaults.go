@@ -9,11 +9,8 @@ import (
 // ClientFault is a known fault of some versions of a client. Each switches one rule of the client in package sdk.
 type ClientFault uint8
 
-// ClientFaults is a set of them.
-type ClientFaults uint64
-
-// Has reports whether a fault is in the set.
-func (s ClientFaults) Has(f ClientFault) bool { return s>>f&1 == 1 }
+// String returns the fault's name, as in binds-once.
+func (f ClientFault) String() string { return rowOf(f).Name }
 
 // Faults of clients.
 const (
@@ -63,9 +60,10 @@ type ClientFaultInfo struct {
 // ClientCatalogue returns the known bugs of OpenZiti's SDKs and tunnelers, with each bug's issue and affected
 // versions filled in from package facts.
 func ClientCatalogue() []ClientFaultInfo {
-	rows, all := baseClientCatalogue(), facts.All()
-	for i := range rows {
-		row := &rows[i]
+	var rows []ClientFaultInfo
+	all := facts.All()
+	for _, s := range clientBugs() {
+		row := ClientFaultInfo{Fault: s.Switch.(ClientFault), ID: s.Name, What: s.What, Lacking: s.lacking}
 		for _, fact := range all {
 			if fact.ID != row.ID {
 				continue
@@ -81,57 +79,58 @@ func ClientCatalogue() []ClientFaultInfo {
 				row.In = append(row.In, versions)
 			}
 		}
+		rows = append(rows, row)
 	}
 	return rows
 }
 
-// baseClientCatalogue returns the table of known client bugs, without the issues and versions that ClientCatalogue
-// adds.
-func baseClientCatalogue() []ClientFaultInfo {
-	return []ClientFaultInfo{
-		{Fault: BindsOnce, ID: "binds-once", What: "binds when it starts, and never again after a router was lost"},
-		{Fault: NoLogin, ID: "no-login",
+// clientBugs returns the rows of the known bugs of clients. Package facts has their issues and versions, under their
+// names.
+func clientBugs() []SwitchInfo {
+	return []SwitchInfo{
+		{Switch: BindsOnce, Name: "binds-once", What: "binds when it starts, and never again after a router was lost"},
+		{Switch: NoLogin, Name: "no-login",
 			What: "does not log in again when the controller says that its API session has ended"},
-		{Fault: KeepsDeadSession, ID: "keeps-dead-session", What: "does not ask about its session when a bind fails"},
-		{Fault: LogsInAfterErrors, ID: "logs-in-after-errors",
+		{Switch: KeepsDeadSession, Name: "keeps-dead-session", What: "does not ask about its session when a bind fails"},
+		{Switch: LogsInAfterErrors, Name: "logs-in-after-errors",
 			What: "gives its API session up after any error of a controller, and closes all its channels"},
-		{Fault: LosesRouters, ID: "loses-routers",
+		{Switch: LosesRouters, Name: "loses-routers",
 			What: "finds no routers in the answer when it asks about a signed session again"},
-		{Fault: WaitsADay, ID: "waits-a-day",
+		{Switch: WaitsADay, Name: "waits-a-day",
 			What: "renews an API session that has ended for up to a day before it logs in again"},
-		{Fault: BindsForEver, ID: "binds-for-ever", What: "goes on binding a service that is gone, without a pause"},
-		{Fault: IgnoresHints, ID: "ignores-hints", What: "does not hear why a router ends a bind"},
-		{Fault: WaitsLong, ID: "waits-long",
+		{Switch: BindsForEver, Name: "binds-for-ever", What: "goes on binding a service that is gone, without a pause"},
+		{Switch: IgnoresHints, Name: "ignores-hints", What: "does not hear why a router ends a bind"},
+		{Switch: WaitsLong, Name: "waits-long",
 			What: "waits up to five minutes before it asks a controller again that did not answer"},
-		{Fault: CountsChannels, ID: "counts-channels", Lacking: true,
+		{Switch: CountsChannels, Name: "counts-channels", lacking: true,
 			What: "counts its channels and not its listeners, so it may miss the number of terminators that it wants"},
-		{Fault: KeepsUnconfirmed, ID: "keeps-unconfirmed", What: "waits for ever for the confirmation of a bind"},
-		{Fault: LeavesLateBinds, ID: "leaves-late-binds",
+		{Switch: KeepsUnconfirmed, Name: "keeps-unconfirmed", What: "waits for ever for the confirmation of a bind"},
+		{Switch: LeavesLateBinds, Name: "leaves-late-binds",
 			What: "leaves a bind open that was not answered yet when the application closed its listener"},
-		{Fault: MissesServices, ID: "misses-services",
+		{Switch: MissesServices, Name: "misses-services",
 			What: "does not see a service that it may host since it has started"},
-		{Fault: GivesUpEarly, ID: "gives-up-early",
+		{Switch: GivesUpEarly, Name: "gives-up-early",
 			What: "gives up for good if it gets no session within a minute of its start"},
-		{Fault: AnswersOldWay, ID: "answers-old-way",
+		{Switch: AnswersOldWay, Name: "answers-old-way",
 			What: "answers a router's question in a way that some routers do not take"},
-		{Fault: AsksOnce, ID: "asks-once", What: "does not ask for a session again after a request has failed"},
-		{Fault: KeepsOldChannel, ID: "keeps-old-channel",
+		{Switch: AsksOnce, Name: "asks-once", What: "does not ask for a session again after a request has failed"},
+		{Switch: KeepsOldChannel, Name: "keeps-old-channel",
 			What: "keeps to the channel that is lost, and does not bind on the new one"},
-		{Fault: LoginHangs, ID: "login-hangs",
+		{Switch: LoginHangs, Name: "login-hangs",
 			What: "waits for ever for the answer to a request that renews its login, if the network lost it"},
-		{Fault: LegacyLoginHangs, ID: "legacy-login-hangs", Lacking: true,
+		{Switch: LegacyLoginHangs, Name: "legacy-login-hangs", lacking: true,
 			What: "waits for ever for the lost answer to a request that renews its login, if the controller has no OIDC"},
-		{Fault: DropsUnlisted, ID: "drops-unlisted",
+		{Switch: DropsUnlisted, Name: "drops-unlisted",
 			What: "closes its channel to a router that a controller lists without an address, as after its restart"},
-		{Fault: ForgetsRefused, ID: "forgets-refused", What: "does nothing more after a bind was refused"},
-		{Fault: KeepsToken, ID: "keeps-token",
+		{Switch: ForgetsRefused, Name: "forgets-refused", What: "does nothing more after a bind was refused"},
+		{Switch: KeepsToken, Name: "keeps-token",
 			What: "binds again with the same session after a bind was refused, for ever"},
-		{Fault: HostsTwice, ID: "hosts-twice",
+		{Switch: HostsTwice, Name: "hosts-twice",
 			What: "hosts a changed service again without closing the listener that it has"},
-		{Fault: NeverReturns, ID: "never-returns", What: "does not bind again after its channel was lost"},
-		{Fault: KeepsFirstLogin, ID: "keeps-first-login",
+		{Switch: NeverReturns, Name: "never-returns", What: "does not bind again after its channel was lost"},
+		{Switch: KeepsFirstLogin, Name: "keeps-first-login",
 			What: "shows routers the login of its start, which ends, and not the renewed one"},
-		{Fault: KeepsResetConnection, ID: "keeps-reset-connection",
+		{Switch: KeepsResetConnection, Name: "keeps-reset-connection",
 			What: "cannot renew its login or log in again once the network has reset its connection to the controller"},
 	}
 }

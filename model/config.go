@@ -14,11 +14,12 @@ type Config struct {
 	Version     uint64    // of OpenZiti, if a scenario has named it for this node: see RunAs
 	From        Release   // the release that the node ran before an upgrade; 0: there was none
 	FromSigned  bool      // SignsSessions was true before that upgrade
-	Supposed    Bugs      // races that go wrong in every node whose version has them
-	Bugs        Bugs      // that are switched on
+	Supposed    Bugs      // races that go wrong in every node whose version has them: see SetSupposed
+	Bugs        Bugs      // that are switched on: see On
 	Without     Cures     // cures of the reference that are switched off
 	Cured       Suspects  // suspects of ziti-2.1.0 that are cured
-	FixesRan    *Suspects // if not nil, Applies adds the fixes that have acted; it is the only part that changes
+	FixesRan    *Suspects // like Acted, for the suspects that fit
+	Acted       *Switches // if not nil, Applies adds the fixes that have acted; it is the only part that changes
 	Params      Params
 	Seed        sim.Seed
 	Names       *Names
@@ -31,13 +32,43 @@ type Config struct {
 	Hosted      []SDKHost    // by SDK host: what it hosts
 	Genesis     []Entry      // entries that every controller has applied before the run, as indexes 1, 2, ...
 	LeanRaft    bool         // controllers do without etcd's raft library: the same run, but faster
+
+	rest, restSupposed Switches // those that do not fit into the fields above
 }
 
-// Applies reports whether the fix of a suspect is switched on, and if so records that it has acted. Call it last in a
-// condition, at the point where the fix departs from the release: a violation is attributed only to fixes that acted.
+// On reports whether a switch is on in a node with this configuration. The faults of a client belong to the program
+// that uses it: see Client.Switches.
+func (c *Config) On(s Switch) bool {
+	switch s := s.(type) {
+	case Bug:
+		return c.Bugs.Has(s) || s > BugsMax && c.rest.Has(s)
+	case Suspect:
+		return c.Cured.Has(s) || s > BugsMax && c.rest.Has(s)
+	case Cure:
+		return c.Without.Has(s)
+	case Mends:
+		return c.Mended(s)
+	}
+	return false
+}
+
+// Switches returns the switches that the node has from its algorithm, and the supposed races that it has.
+func (c *Config) Switches() Switches { return join(c.Bugs, c.Without, c.Cured, c.rest) }
+
+// SetSwitches replaces the set that Switches returns.
+func (c *Config) SetSwitches(on Switches) { c.Bugs, c.Without, c.Cured, c.rest = on.Split() }
+
+// SetSupposed sets the races that go wrong in every node whose version has them. Suppose turns them on.
+func (c *Config) SetSupposed(races Switches) { c.Supposed, _, _, c.restSupposed = races.Split() }
+
+// Applies is On for the fix of a suspect, and also records that the fix has acted. Call it last in a condition, at the
+// point where the fix departs from the release: a violation is attributed only to fixes that acted.
 func (c *Config) Applies(s Suspect) bool {
-	if !c.Cured.Has(s) {
+	if !c.On(s) {
 		return false
+	}
+	if c.Acted != nil && !c.Acted.Has(s) {
+		*c.Acted = c.Acted.With(s)
 	}
 	if c.FixesRan != nil {
 		*c.FixesRan = c.FixesRan.With(s)
@@ -78,7 +109,7 @@ func (c *Config) Identities() []sim.NodeID { return slices.Concat(c.Routers, c.S
 
 // SignsSessions reports whether a controller signs the token of every session. The commit that began with that also
 // brought B55.
-func (c *Config) SignsSessions() bool { return c.Release >= Ziti210 || c.Bugs.Has(B55) }
+func (c *Config) SignsSessions() bool { return c.Release >= Ziti210 || c.On(B55) }
 
 // ClosesExpiredLogins reports whether the channels of a program end when its login expires. Routers close those of
 // signed logins (CheckConnections in router/state/manager.go, since 31450b371). Older routers do not, and the model

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -84,36 +85,56 @@ const (
 // Mends is a set of fixes to ziti-gossip. They are Gyre's proposals, and not part of OpenZiti.
 type Mends uint32
 
-// The fixes, in the order of MendNames.
+// The fixes, in the order of MendNames. SwitchTable says what each does.
 const (
-	MendReap    Mends = 1 << iota // a repair between controllers brings no tombstone for a key that is not there
-	MendMarks                     // a digest says which keys are tombstones
-	MendOutbid                    // a router sends a live entry with a new version if a digest has one that beats it
-	MendRecount                   // a router that is told of a canary above its own counts on from there
-	MendSpare                     // controllers make no tombstones when a router restarts or disconnects
-
-	// These fix what the design inherits from ziti-2.1.0 and its SDKs.
-	MendWait     // a controller drops no message for a router whose queue is full
-	MendOrder    // a controller ignores a subscription to the data model that a newer one has overtaken
-	MendBackoff  // a router waits a second before it repeats a remove that the log has refused
-	MendPing     // a router sends programs heartbeats, and closes a channel that stays silent
-	MendList     // a controller names all routers of a program, also those that are not connected to it
-	MendPause    // a program waits a second before it repeats a bind that was refused
-	MendCap      // a program waits at most ten seconds before it dials, asks or binds again
-	MendRelisten // a program whose listener has ended asks about its service, and listens again
-	MendClients  // programs have none of the known faults of their SDKs
-	MendSigned   // programs have signed sessions, and none that only one controller knows
+	MendReap Mends = 1 << iota
+	MendMarks
+	MendOutbid
+	MendRecount
+	MendSpare
+	MendWait
+	MendOrder
+	MendBackoff
+	MendPing
+	MendList
+	MendPause
+	MendCap
+	MendRelisten
+	MendClients
+	MendSigned
 )
 
-// MendNames returns the names of the fixes, in the order of their bits.
-func MendNames() []string {
-	return []string{
-		"reap", "marks", "outbid", "recount", "spare",
-		"wait", "order", "backoff", "ping", "list", "pause", "cap", "relisten", "clients", "signed",
+// designFixes returns the rows of the fixes to ziti-gossip.
+func designFixes() []SwitchInfo {
+	fix := func(m Mends, name, what string) SwitchInfo { return SwitchInfo{Switch: m, Name: name, What: what} }
+	return []SwitchInfo{
+		fix(MendReap, "reap", "a repair between controllers brings no tombstone for a key that is not there"),
+		fix(MendMarks, "marks", "a digest says which keys are tombstones"),
+		fix(MendOutbid, "outbid", "a router sends a live entry with a new version if a digest has one that beats it"),
+		fix(MendRecount, "recount", "a router that is told of a canary above its own counts on from there"),
+		fix(MendSpare, "spare", "controllers make no tombstones when a router restarts or disconnects"),
+
+		// These fix what the design inherits from ziti-2.1.0 and its SDKs.
+		fix(MendWait, "wait", "a controller drops no message for a router whose queue is full"),
+		fix(MendOrder, "order", "a controller ignores a subscription to the data model that a newer one has overtaken"),
+		fix(MendBackoff, "backoff", "a router waits a second before it repeats a remove that the log has refused"),
+		fix(MendPing, "ping", "a router sends programs heartbeats, and closes a channel that stays silent"),
+		fix(MendList, "list", "a controller names all routers of a program, also those that are not connected to it"),
+		fix(MendPause, "pause", "a program waits a second before it repeats a bind that was refused"),
+		fix(MendCap, "cap", "a program waits at most ten seconds before it dials, asks or binds again"),
+		fix(MendRelisten, "relisten", "a program whose listener has ended asks about its service, and listens again"),
+		fix(MendClients, "clients", "programs have none of the known faults of their SDKs"),
+		fix(MendSigned, "signed", "programs have signed sessions, and none that only one controller knows"),
 	}
 }
 
-// Mended reports whether a controller or router has a fix. Only nodes that run ziti-gossip have any.
+// MendNames returns the names of the fixes, in the order of their bits.
+func MendNames() []string { return (^Mends(0)).Switches().Names() }
+
+// Switches returns the set as Switches.
+func (s Mends) Switches() Switches { return fromWord(typeMends, uint64(s)).OfKind(DesignFix) }
+
+// Mended is On for a set of fixes, and reports whether any of them is on. Only nodes that run ziti-gossip have any.
 func (c *Config) Mended(m Mends) bool { return c.Release == ZitiGossip && c.Params.Design.Mends.Has(m) }
 
 // Program returns the configuration of the i-th SDK host (a program that hosts a service through an OpenZiti SDK), with
@@ -125,7 +146,7 @@ func (c *Config) Program(i int) (SDKHost, Mends) {
 		return host, 0
 	}
 	if mends.Has(MendClients) {
-		host.Client.Faults = 0 // The SDK has none of its known bugs.
+		host.Client.SetSwitches(Switches{}) // The SDK has none of its known bugs.
 	}
 	if mends.Has(MendSigned) {
 		host.Issuer = 0 // The session is signed, so every controller accepts it, and not only its issuer.
@@ -137,18 +158,7 @@ func (c *Config) Program(i int) (SDKHost, Mends) {
 func (s Mends) Has(m Mends) bool { return s&m != 0 }
 
 // String formats the set as the names of its fixes joined by plus signs, as in reap+marks, or as none.
-func (s Mends) String() string {
-	var names []string
-	for i, name := range MendNames() {
-		if s.Has(1 << i) {
-			names = append(names, name)
-		}
-	}
-	if names == nil {
-		return "none"
-	}
-	return strings.Join(names, "+")
-}
+func (s Mends) String() string { return cmp.Or(strings.Join(s.Switches().Names(), "+"), "none") }
 
 // Set parses a set of optional fixes and stores it in s. The text is "none", "all", names joined by plus signs
 // ("reap+marks"), or "all" followed by names to leave out ("all-reap-marks").

@@ -31,8 +31,11 @@
 //	model.LookupAlgorithm("ziti-2.1.0-S11") // with Gyre's fix for a bug that it still has
 //	model.LookupAlgorithm("reference-sync") // Gyre's own algorithm, without one of its cures
 //
-// Pass it to play.Run, as the documentation of package scenarios shows. The nodes of a run share a [Config], whose
-// [Params] are OpenZiti's timeouts and limits.
+// Each such difference is a [Switch]: a row of [SwitchTable], and a condition in the code of a node that asks
+// [Config.On] about it. So are the faults of clients.
+//
+// Pass the algorithm to play.Run, as the documentation of package scenarios shows. The nodes of a run share a
+// [Config], whose [Params] are OpenZiti's timeouts and limits.
 //
 // # Reading the code
 //

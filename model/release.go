@@ -3,6 +3,7 @@ package model
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"gyre/sim"
@@ -34,10 +35,12 @@ type Algorithm struct {
 	Source  string   // the version, commit and files that the model is based on
 	Belief  string   // the typical wrong assumption in its design, in one sentence
 	Known   string   // the problems it is known for
-	Bugs    Bugs     // that are switched on
+	Bugs    Bugs     // that are switched on: see Switches
 	Without Cures    // cures of the reference that are switched off
 	Cured   Suspects // suspects of ziti-2.1.0 that are cured
 	Version string   // the OpenZiti version that it stands for, as v1.3.3, if the user has named one
+
+	rest Switches // those that do not fit into Bugs and Cured
 }
 
 // Label is the name for tables: the version that the user has named, or else the algorithm's name.
@@ -129,56 +132,54 @@ func LookupAlgorithm(name string) (Algorithm, bool) {
 		return base, found
 	}
 
-	// Rewrite the modifiers, as in +B24+B26-S11, into the comma-separated lists that the parsers take.
-	bugs, without, _ := strings.Cut(name[len(base.Name):], "-")
-	bugSet, err := ParseBugs(strings.ReplaceAll(strings.TrimPrefix(bugs, "+"), "+", ","))
+	modifiers := strings.FieldsFunc(name[len(base.Name):], func(r rune) bool { return r == '+' || r == '-' })
+	on, err := ParseSwitches(strings.Join(modifiers, ","), KnownBug, UpstreamFix, MissingCure, SuspectFix)
 	if err != nil {
 		return base, false
 	}
-	cures, suspects, err := ParseWithout(strings.ReplaceAll(without, "-", ","))
-	if err != nil {
-		return base, false
-	}
-	variant, err := base.Variant(bugSet, cures, suspects)
-	// Variant builds the canonical name, so this rejects any other spelling or order.
+	variant, err := base.WithSwitches(on)
+	// WithSwitches builds the canonical name, so this rejects any other spelling or order.
 	return variant, err == nil && variant.Name == name
 }
 
-// Variant returns a modified copy of the algorithm, with the modifications appended to its name: +NAME for each bug
-// that is switched on, and -NAME for each safeguard (cure) that is disabled and each suspected weakness that is fixed.
-// Only the algorithm "reference" has safeguards, and only ziti-2.1.0 has suspected weaknesses. Variant fails if the
-// algorithm does not support a modification.
-func (a Algorithm) Variant(bugs Bugs, disabled Cures, fixed Suspects) (Algorithm, error) {
-	for _, b := range bugs.List() {
-		if !b.baseInfo().HasSwitch(a.Release) {
-			return a, fmt.Errorf("%s: not a bug of %s (it belongs to %s)", b, a.Name, b.baseInfo().SwitchedIn())
+// Switches returns the switches that are on in the algorithm.
+func (a Algorithm) Switches() Switches { return join(a.Bugs, a.Without, a.Cured, a.rest) }
+
+// WithSwitches returns the variant of the algorithm's release in which exactly the given switches are on. They are
+// appended to its name: +NAME for a bug or a fix of OpenZiti's, and -NAME for a missing cure or a fixed suspect. It
+// fails if the release does not have one of them.
+func (a Algorithm) WithSwitches(on Switches) (Algorithm, error) {
+	for _, s := range on.Minus(a.Switches()).List() {
+		if err := a.checkSwitch(rowOf(s)); err != nil {
+			return a, err
 		}
 	}
-	if disabled != 0 && a.Release != Reference {
-		return a, fmt.Errorf("%s has no cures to be without (reference has)", a.Name)
-	}
-	if fixed != 0 && a.Release != Ziti210 {
-		return a, fmt.Errorf("%s has no suspects to be without (ziti-2.1.0 has)", a.Name)
-	}
-	// Go back to the plain name of the release, and append all differences to it below.
-	for _, plain := range Algorithms() {
-		if plain.Release == a.Release {
-			a.Name = plain.Name
+	a.Bugs, a.Without, a.Cured, a.rest = on.Split()
+	a.Name = cmp.Or(algorithmOf(a.Release).Name, a.Name)
+	for _, s := range on.List() {
+		if _, isBug := s.(Bug); isBug {
+			a.Name += "+" + s.String()
+		} else {
+			a.Name += "-" + s.String()
 		}
-	}
-	a.Bugs |= bugs
-	a.Without |= disabled
-	a.Cured |= fixed
-	for _, b := range a.Bugs.List() {
-		a.Name += "+" + b.String()
-	}
-	for _, c := range a.Without.List() {
-		a.Name += "-" + c.String()
-	}
-	for _, s := range a.Cured.List() {
-		a.Name += "-" + s.String()
 	}
 	return a, nil
+}
+
+// checkSwitch returns an error if a switch cannot be part of a variant of the algorithm.
+func (a Algorithm) checkSwitch(row *SwitchInfo) error {
+	has, others := slices.Contains(row.Releases, a.Release), joinReleaseNames(row.Releases, "no release")
+	switch of := row.Switch.position().of; {
+	case of == typeMends || of == typeClientFault:
+		return fmt.Errorf("%s: not a switch of an algorithm", row.Name)
+	case has:
+		return nil
+	case row.Kind == MissingCure:
+		return fmt.Errorf("%s has no cures to be without (%s has)", a.Name, others)
+	case row.Kind == SuspectFix:
+		return fmt.Errorf("%s has no suspects to be without (%s has)", a.Name, others)
+	}
+	return fmt.Errorf("%s: not a bug of %s (it belongs to %s)", row.Name, a.Name, others)
 }
 
 // NextAlgorithm is the release after ziti-2.1.0, as far as its code can be read. It differs in how routers create and

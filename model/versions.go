@@ -17,22 +17,26 @@ type Versions struct {
 	Fixed       Bugs     // bugs that the model's release has and these versions have fixed
 	Set         []string // settings in which these versions differ from the model's release
 	HA          bool     // a router's file decides which tunneler it runs
+
+	restExtra, restFixed Switches // those that do not fit into Extra and Fixed
 }
+
+func (v Versions) extra() Switches { return v.restExtra.Union(v.Extra.Switches()) }
+func (v Versions) fixed() Switches { return v.restFixed.Union(v.Fixed.Switches()) }
 
 // AllVersions returns the OpenZiti versions that the model represents, oldest first. Which bugs they have follows from
 // commits: see package facts.
 func AllVersions() []Versions {
 	var list []Versions
-	rows := baseCatalogue()
 	for _, r := range facts.Releases() {
-		list = append(list, mapToRelease(r, rows))
+		list = append(list, mapToRelease(r))
 	}
 	return list
 }
 
 // mapToRelease finds the release of the model that stands for a range of OpenZiti versions, and computes how those
 // versions differ from it: in the bugs that they have, and in their settings.
-func mapToRelease(upstream facts.Release, catalogue []BugInfo) Versions {
+func mapToRelease(upstream facts.Release) Versions {
 	versions := Versions{First: upstream.First, Last: upstream.Last, Release: Ziti100}
 	// upstream.Facts lists what is true of these versions: ids of bugs, names of features, and names of the model's
 	// releases that they have reached. The newest of those releases is the match.
@@ -45,7 +49,7 @@ func mapToRelease(upstream facts.Release, catalogue []BugInfo) Versions {
 			versions.Release = a.Release
 		}
 	}
-	versions.compareBugs(has, catalogue)
+	versions.compareBugs(has)
 	versions.compareSettings(has)
 	return versions
 }
@@ -53,24 +57,23 @@ func mapToRelease(upstream facts.Release, catalogue []BugInfo) Versions {
 // compareBugs finds the bugs in which the real versions differ from the simulated release v.Release. Those that only
 // the versions have go into v.Extra, and those that only the release has into v.Fixed. The keys of has include the ids
 // of the versions' bugs.
-func (v *Versions) compareBugs(has map[string]bool, catalogue []BugInfo) {
-	releaseBugs := v.Release.SDKBugs()
-	for i := range catalogue {
-		row := &catalogue[i]
-		if unnumbered := row.Name != ""; unnumbered {
-			continue // Only numbered bugs are tracked by version.
+func (v *Versions) compareBugs(has map[string]bool) {
+	var inVersions Switches
+	inRelease := v.Release.SDKBugs().Switches()
+	for i := range switchTable {
+		row := &switchTable[i]
+		if row.Kind != KnownBug || row.fact != "" {
+			continue // Only a bug with a fact of its own is tracked by version.
 		}
-		if slices.Contains(row.Inherent, v.Release) {
-			releaseBugs = releaseBugs.With(row.Bug)
+		if has[row.Name] {
+			inVersions = inVersions.With(row.Switch)
 		}
-		inVersions, inRelease := has[row.label()], releaseBugs.Has(row.Bug)
-		switch {
-		case inVersions && !inRelease:
-			v.Extra = v.Extra.With(row.Bug)
-		case inRelease && !inVersions:
-			v.Fixed = v.Fixed.With(row.Bug)
+		if slices.Contains(row.inherent, v.Release) {
+			inRelease = inRelease.With(row.Switch)
 		}
 	}
+	v.Extra, _, _, v.restExtra = inVersions.Minus(inRelease).Split()
+	v.Fixed, _, _, v.restFixed = inRelease.Minus(inVersions).Split()
 }
 
 // compareSettings finds the settings that make the simulated release v.Release behave like the real versions, whose
@@ -99,15 +102,18 @@ func (v *Versions) compareSettings(has map[string]bool) {
 	}
 }
 
+// SurplusBugs returns the bugs that the release has and these versions have fixed.
+func (v Versions) SurplusBugs() []Bug { return membersOf[Bug](v.fixed()) }
+
 // Algorithm returns the model's release that represents these versions.
 func (v Versions) Algorithm() Algorithm { return algorithmOf(v.Release) }
 
 // switchableBugs returns the bugs of these versions that can be switched on in the model's release. A race is not,
 // because its switch makes it go wrong every time.
-func (v Versions) switchableBugs() Bugs {
-	var on Bugs
-	for _, b := range v.Extra.List() {
-		if row := b.baseInfo(); row.HasSwitch(v.Release) && row.Race == "" {
+func (v Versions) switchableBugs() Switches {
+	var on Switches
+	for _, b := range v.extra().List() {
+		if row := rowOf(b); slices.Contains(row.Releases, v.Release) && row.race == "" {
 			on = on.With(b)
 		}
 	}
@@ -119,7 +125,7 @@ func (v Versions) switchableBugs() Bugs {
 // settings is a name=value pair, and is shown as a --set flag.
 func (v Versions) Differences(settings []string) string {
 	var parts, flags []string
-	if on := v.switchableBugs(); on != 0 {
+	if on := v.switchableBugs(); !on.Empty() {
 		flags = append(flags, "--bug "+on.String())
 	}
 	for _, s := range settings {
@@ -128,11 +134,11 @@ func (v Versions) Differences(settings []string) string {
 	if flags != nil {
 		parts = append(parts, "with "+strings.Join(flags, " "))
 	}
-	if missing := v.Extra &^ v.switchableBugs(); missing != 0 {
+	if missing := v.extra().Minus(v.switchableBugs()); !missing.Empty() {
 		parts = append(parts, "the model lacks "+missing.String())
 	}
-	if v.Fixed != 0 {
-		parts = append(parts, "the model still has "+v.Fixed.String())
+	if fixed := v.fixed(); !fixed.Empty() {
+		parts = append(parts, "the model still has "+fixed.String())
 	}
 	if v.HA {
 		parts = append(parts, "add --set ha=1 if its routers have ha.enabled")
@@ -157,10 +163,9 @@ func ForVersion(name string, userSettings ...string) (a Algorithm, note string, 
 	if d := versions.differencesForNote(name, userSettings); d != "" {
 		note += " (" + d + ")"
 	}
-	if on := versions.switchableBugs(); on != 0 {
+	if on := versions.switchableBugs(); !on.Empty() {
 		var err error
-		const noneDisabled, noneFixed = 0, 0
-		a, err = a.Variant(on, noneDisabled, noneFixed)
+		a, err = a.WithSwitches(on)
 		sim.Assert(err == nil, "versions: %v", err)
 	}
 	a.Version = name
@@ -173,7 +178,7 @@ func (v Versions) differencesForNote(name string, userSettings []string) string 
 	if hasSetting(userSettings, "ha") {
 		v.HA = false // Do not suggest that setting.
 	}
-	v.Extra = v.switchableBugs()
+	v.Extra, _, _, v.restExtra = v.switchableBugs().Split()
 	return v.Differences(SettingsOf(name, userSettings...))
 }
 
@@ -242,7 +247,7 @@ func versionsContaining(name string) Versions {
 		lost := func(id string) bool { return slices.Contains(strings.Fields(unread.Without), id) }
 		row.Facts = strings.Join(slices.DeleteFunc(strings.Fields(row.Facts), lost), " ")
 	}
-	return mapToRelease(row, baseCatalogue())
+	return mapToRelease(row)
 }
 
 // Older reports whether a version of OpenZiti is older than another, both written as in 1.6.8 or 2.0.0-pre4.
@@ -289,24 +294,28 @@ func (c *Config) Has(id string) bool {
 
 // Suppose switches on those of the supposed bugs that the version of this node has.
 func (c *Config) Suppose(version string) {
-	if c.Supposed != 0 {
-		c.Bugs |= c.Supposed & (Lacking(version) | BugsOf(B52)) // B52 is one of programs
+	if races := c.restSupposed.Union(c.Supposed.Switches()); !races.Empty() {
+		inVersion := SwitchesOf(B52) // B52 is one of programs
+		for _, b := range LackingBugs(version) {
+			inVersion = inVersion.With(b)
+		}
+		c.SetSwitches(c.Switches().Union(races.Intersect(inVersion)))
 	}
 }
 
-// Lacking returns the bugs that a version has but that its simulation lacks.
-func Lacking(version string) Bugs {
+// LackingBugs returns the bugs that a version has but that its simulation lacks.
+func LackingBugs(version string) []Bug {
 	if facts.Numbers(version) == nil {
-		return 0
+		return nil
 	}
 	row := versionsContaining(version)
-	return row.Extra &^ row.switchableBugs()
+	return membersOf[Bug](row.extra().Minus(row.switchableBugs()))
 }
 
-// Surplus returns the bugs that the simulation of a version has although the version has fixed them.
-func Surplus(version string) Bugs {
+// SurplusBugs returns the bugs that the simulation of a version has although the version has fixed them.
+func SurplusBugs(version string) []Bug {
 	if facts.Numbers(version) == nil {
-		return 0
+		return nil
 	}
-	return versionsContaining(version).Fixed
+	return versionsContaining(version).SurplusBugs()
 }

@@ -120,7 +120,8 @@ func TestVersionsMatchGoldenResults(t *testing.T) {
 			}
 		} else {
 			client, err := model.ParseClient(program + "-" + version)
-			r.addf("%+v %v", client, err)
+			r.addf("{Name:%s Kind:%d Tunneler:%t Faults:%d Program:%s Version:%s Max:%d} %v", client.Name, client.Kind,
+				client.Tunneler, client.Faults, client.Program, client.Version, client.Max, err)
 		}
 		var answers []any
 		for _, f := range all {

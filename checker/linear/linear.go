@@ -105,7 +105,7 @@ func (f *Finding) Violated() bool { return f.Count > 0 }
 func New(cfg *model.Config) *Judge {
 	// ordered means that routers ignore answers about decisions that they have replaced. Only the reference algorithm has
 	// that safeguard, and it can be switched off.
-	j := &Judge{names: cfg.Names, ordered: cfg.Release == model.Reference && !cfg.Without.Has(model.Order)}
+	j := &Judge{names: cfg.Names, ordered: cfg.Release == model.Reference && !cfg.On(model.Order)}
 	if j.names == nil {
 		j.names = &model.Names{}
 	}

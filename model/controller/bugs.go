@@ -46,7 +46,7 @@ const (
 	fixDropExpiredForwards  model.Suspect = 45
 )
 
-func (c *controller) has(bug model.Bug) bool { return c.cfg.Bugs.Has(bug) }
+func (c *controller) has(s model.Switch) bool { return c.cfg.On(s) }
 
 // applies reports whether a fix is on, and records that it acts: see model.Config.Applies.
 func (c *controller) applies(fix model.Suspect) bool { return c.cfg.Applies(fix) }

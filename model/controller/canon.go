@@ -103,7 +103,7 @@ func (c *controller) canonOps(v *sim.Canon) {
 		forwarded := &c.forwards.queue[i]
 		v.Node("from", forwarded.from)
 		forwarded.body.Canon(v)
-		if c.cfg.Cured.Has(fixDropExpiredForwards) {
+		if c.has(fixDropExpiredForwards) {
 			v.When("expires", forwarded.expires)
 		}
 	}

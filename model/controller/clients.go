@@ -194,7 +194,7 @@ func (c *controller) usableRouters(host sim.NodeID) []sim.NodeID {
 	if c.has(bugListsFirstTenRouters) {
 		candidates = candidates[:min(len(candidates), maxListedRoutersOld)]
 	}
-	includeOffline := c.now < sim.Time(bootTime) || c.cfg.Mended(model.MendList)
+	includeOffline := c.now < sim.Time(bootTime) || c.has(model.MendList)
 	for _, router := range candidates {
 		ch := c.channel(router)
 		usable := ch != nil && (ch.connected() || includeOffline || c.applies(fixListOfflineRouters))

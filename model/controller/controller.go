@@ -71,7 +71,7 @@ func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 // peers and routers from cfg, and selects the behaviour of the release.
 func newController(cfg *model.Config, self sim.NodeID) *controller {
 	c := &controller{
-		cfg: cfg, params: &cfg.Params, release: cfg.Release, profile: profileOf(cfg.Release).withBugs(cfg.Bugs), self: self,
+		cfg: cfg, params: &cfg.Params, release: cfg.Release, profile: profileOf(cfg.Release).withBugs(cfg), self: self,
 		tickets: map[raftlog.Ticket]uint64{}, deadlineTimerAt: sim.Never, silenceAt: sim.Never,
 		channels: make([]channel, len(cfg.Routers)),
 		models:   make([]routerModel, len(cfg.Routers)),

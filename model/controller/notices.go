@@ -20,7 +20,7 @@ type deleteNotice struct {
 
 // trackOperatorDeletes updates the notices for a log entry that has succeeded, and sends the new ones.
 func (c *controller) trackOperatorDeletes(e *model.Entry) {
-	if !c.cfg.Cured.Has(fixTellOfDeletes) {
+	if !c.has(fixTellOfDeletes) {
 		return
 	}
 

@@ -72,17 +72,17 @@ func profileOf(r model.Release) profile {
 
 // withBugs returns a release's feature flags with the fixes of the given bugs undone, so that the controller behaves
 // as it did before them.
-func (p profile) withBugs(bugs model.Bugs) profile {
-	if bugs.Has(bugSerialForwards) {
+func (p profile) withBugs(cfg *model.Config) profile {
+	if cfg.On(bugSerialForwards) {
 		// One change (ziti#3318) did two things: the leader handles forwarded writes in parallel, and a request that it does
 		// not answer counts as busy rather than failed.
 		p.parallelForwards = false
 		p.silentLeaderFails = true
 	}
-	if bugs.Has(bugLeaderlessFails) {
+	if cfg.On(bugLeaderlessFails) {
 		p.leaderlessIsBusy = false
 	}
-	if bugs.Has(bugKeepsSilentChannel) {
+	if cfg.On(bugKeepsSilentChannel) {
 		p.closesSilent = false
 	}
 	return p

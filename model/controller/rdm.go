@@ -192,7 +192,7 @@ func (c *controller) handleSubscribe(m model.Msg) {
 	}
 	// An optional fix ignores a request that a newer one has overtaken.
 	overtaken := history.sub.conn == ch.conn && m.Req < history.sub.id
-	if overtaken && c.cfg.Mended(model.MendOrder) {
+	if overtaken && c.has(model.MendOrder) {
 		return
 	}
 	history.sub = subscription{conn: ch.conn, id: m.Req, expiresAt: c.now.Add(c.params.LeaseTime),

@@ -144,7 +144,7 @@ func (f fences) canon(v *sim.Canon) {
 // waitsToCatchUp reports whether a router that is ahead of this controller must wait until the controller has caught
 // up. This may concern the leader too: it has the whole log, but may apply it late.
 func (c *controller) waitsToCatchUp() bool {
-	return c.db.ideal || c.release == model.Reference && !c.cfg.Without.Has(model.Sync)
+	return c.db.ideal || c.release == model.Reference && !c.has(model.Sync)
 }
 
 // createReference handles a request to create a terminator in "reference", Gyre's own corrected algorithm. It

@@ -175,7 +175,7 @@ func (c *controller) send(ch *channel, m model.Msg) {
 // optional fix MendWait, and keepsWaiting may exempt changes of the data model. If messages remain, it schedules the
 // next retry.
 func (c *controller) flushBacklogs() {
-	neverDrop := c.db.ideal || c.cfg.Mended(model.MendWait)
+	neverDrop := c.db.ideal || c.has(model.MendWait)
 	for i := range c.channels {
 		ch := &c.channels[i]
 		done := 0 // the messages at the front that were sent or dropped

@@ -23,11 +23,11 @@ func (e env) Life() uint32 { return e.r.bootCount }
 // Params implements hosting.Env.
 func (e env) Params() *model.Params { return e.r.params }
 
-func (e env) Bug(b model.Bug) bool { return e.r.cfg.Bugs.Has(b) }
+func (e env) Bug(b model.Bug) bool { return e.r.cfg.On(b) }
 
 func (e env) Without() model.Cures { return e.r.cfg.Without }
 
-func (e env) Cured(s model.Suspect) bool { return e.r.cfg.Cured.Has(s) }
+func (e env) Cured(s model.Suspect) bool { return e.r.cfg.On(s) }
 
 // Applies implements core.FixRecorder.
 func (e env) Applies(s model.Suspect) bool { return e.r.cfg.Applies(s) }

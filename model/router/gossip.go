@@ -120,7 +120,7 @@ func (g gossipHost) Answer(m model.Msg) { g.r.dispatchReply(0, &m) }
 // setting of the gossip-based design, or with an optional fix (S36).
 func (e env) StableID(key hosting.Key) model.TermID {
 	byDesign := e.r.gossip != nil && e.r.params.Design.IDs == model.IDsStable
-	if !byDesign && !e.r.cfg.Cured.Has(fixComputeIDs) {
+	if !byDesign && !e.r.has(fixComputeIDs) {
 		return 0
 	}
 	// If the fix is on, record that it has had an effect, which it has only after a restart.

@@ -60,23 +60,23 @@ func (p profile) omitsTimeline() bool { return p.comparesIndex }
 
 // withBugs returns a copy of a release's feature flags in which each bug that is switched on has restored the older,
 // faulty behaviour.
-func (p profile) withBugs(bugs model.Bugs) profile {
-	if bugs.Has(bugFullStateLooksChanged) {
+func (p profile) withBugs(cfg *model.Config) profile {
+	if cfg.On(bugFullStateLooksChanged) {
 		p.comparesIndex = true
 	}
-	if bugs.Has(bugPrefersDeadController) {
+	if cfg.On(bugPrefersDeadController) {
 		p.prefersConnected, p.ignoresSilence = false, true
 	}
-	if bugs.Has(bugAcceptsOldLease) {
+	if cfg.On(bugAcceptsOldLease) {
 		p.checksLease = false
 	}
-	if bugs.Has(bugMissesLostChanges) {
+	if cfg.On(bugMissesLostChanges) {
 		p.noticesGaps = false
 	}
-	if bugs.Has(bugKeepsSilentChannel) {
+	if cfg.On(bugKeepsSilentChannel) {
 		p.closesSilent = false
 	}
-	if bugs.Has(bugOneRefusalShrinks) {
+	if cfg.On(bugOneRefusalShrinks) {
 		p.backsOffByPosition = true
 	}
 	return p

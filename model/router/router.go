@@ -109,7 +109,7 @@ func NewWith(cfg *model.Config, self sim.NodeID, maker Maker) *Router {
 // connected, for each controller and spare controller, in order of node id.
 func NewWithSDK(cfg *model.Config, self sim.NodeID, maker Maker, sdkMaker SDKMaker) *Router {
 	r := &Router{
-		cfg: cfg, params: &cfg.Params, profile: profileOf(cfg.Release).withBugs(cfg.Bugs), self: self,
+		cfg: cfg, params: &cfg.Params, profile: profileOf(cfg.Release).withBugs(cfg), self: self,
 		maker: maker, sdkMaker: sdkMaker,
 	}
 	nodes := slices.Concat(cfg.Controllers, cfg.Spares)

@@ -62,14 +62,14 @@ func (e *edge) boot(r *Router) {
 	e.registry = r.sdkMaker(r.cfg.Release, sdkEnv{env{r}})
 	e.registry.Boot()
 	// With this proposed fix, the router pings SDKs and closes the connections of those that do not answer.
-	if r.cfg.Mended(model.MendPing) {
+	if r.has(model.MendPing) {
 		e.unansweredPings = map[sim.ConnID]int{}
 		r.out.Arm(r.pingTimer(), pingEvery)
 	}
 }
 
 // hasBug reports whether the router has a bug of the hosting for SDKs.
-func (e *edge) hasBug(b model.Bug) bool { return (e.r.cfg.Bugs | e.r.cfg.Release.SDKBugs()).Has(b) }
+func (e *edge) hasBug(b model.Bug) bool { return e.r.has(b) || e.r.cfg.Release.SDKBugs().Has(b) }
 
 // isSDKHost reports whether a node is an SDK host.
 func (e *edge) isSDKHost(node sim.NodeID) bool {

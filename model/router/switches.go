@@ -35,7 +35,7 @@ const (
 	fixBelieveLeader          model.Suspect = 46
 )
 
-func (r *Router) has(bug model.Bug) bool { return r.cfg.Bugs.Has(bug) }
+func (r *Router) has(s model.Switch) bool { return r.cfg.On(s) }
 
 // applies reports whether a fix is on, and records that it acts: see model.Config.Applies.
 func (r *Router) applies(fix model.Suspect) bool { return r.cfg.Applies(fix) }

@@ -189,7 +189,7 @@ func (h *Host) handleControllerInput(in *sim.Input[model.Msg]) {
 			state.conn = 0
 			// library/oidc.c before 7cd27870, refresh_cb: a failed renewal is repeated every five seconds on the same
 			// HTTP client, which does not recover from a reset, and nothing starts a new login. Legacy logins do not use it.
-			if in.Network && h.config.Issuer == 0 && h.hasBug(model.KeepsResetConnection) {
+			if in.Network && h.config.Issuer == 0 && h.has(model.KeepsResetConnection) {
 				state.loginReset = true
 			}
 			if state.inflight {
@@ -236,22 +236,22 @@ func (h *Host) applyRequestFailureBugs(requester *listener) {
 	// request that fails sooner than lostAfter was refused, and not lost.
 	if !askedForSession {
 		renewalLost := state.requestKind == model.AskRenewal && h.now.Sub(state.requestSentAt) >= lostAfter
-		state.hung = renewalLost && h.hasBug(model.LoginHangs)
+		state.hung = renewalLost && h.has(model.LoginHangs)
 	}
 	// AsksOnce: the listener never asks for a session again.
-	if askedForSession && requester != nil && h.hasBug(model.AsksOnce) {
+	if askedForSession && requester != nil && h.has(model.AsksOnce) {
 		requester.refreshAt, requester.session = sim.Never, 0
 	}
 	// GivesUpEarly: the client ends each listener that has waited too long for a session.
 	for i := range h.listeners {
 		l := &h.listeners[i]
 		sessionOverdue := l.active() && !l.hasSession() && h.now.Sub(l.openedAt) > bindTimeout
-		if sessionOverdue && h.hasBug(model.GivesUpEarly) {
+		if sessionOverdue && h.has(model.GivesUpEarly) {
 			h.endListener(l, model.Timeout)
 		}
 	}
 	// LogsInAfterErrors: the client discards its login after any failure.
-	if state.loggedIn && h.hasBug(model.LogsInAfterErrors) {
+	if state.loggedIn && h.has(model.LogsInAfterErrors) {
 		h.logOut()
 	}
 }
@@ -293,11 +293,11 @@ func (h *Host) handleServiceGone(l *listener) {
 	if h.hasRelistenFix() { // With this proposed fix, every client asks again as soon as the C SDK does.
 		l.refreshAt = h.now.Add(cServicePoll)
 	}
-	if h.hasBug(model.MissesServices) { // Such a client never asks again.
+	if h.has(model.MissesServices) { // Such a client never asks again.
 		l.refreshAt = sim.Never
 	}
 
-	keepsBinding := h.hasBug(model.BindsForEver) && l.hasSession()
+	keepsBinding := h.has(model.BindsForEver) && l.hasSession()
 	if !keepsBinding && !l.endedBySDK {
 		h.endListener(l, model.InvalidService)
 	}
@@ -307,7 +307,7 @@ func (h *Host) handleServiceGone(l *listener) {
 // that is a signed token (see GetSessionFromJwt in ziti/client.go). A legacy session is not affected.
 func (h *Host) losesRoutersOnRefresh(l *listener) bool {
 	isLegacySession := h.config.Issuer != 0
-	return l.hasSession() && !isLegacySession && h.hasBug(model.LosesRouters)
+	return l.hasSession() && !isLegacySession && h.has(model.LosesRouters)
 }
 
 // applyRouterList handles a controller's reply to a session request, which lists the routers that the listener may
@@ -338,7 +338,7 @@ func (h *Host) handleUnlisted(r *router) {
 	switch {
 	case h.isGoSDK():
 		r.listed = false
-	case h.hasBug(model.DropsUnlisted):
+	case h.has(model.DropsUnlisted):
 		r.listed = false
 		h.closeChannel(r)
 	}
@@ -346,7 +346,7 @@ func (h *Host) handleUnlisted(r *router) {
 
 // hasRelistenFix reports whether a program whose listener has ended asks about its service soon, and listens again.
 func (h *Host) hasRelistenFix() bool {
-	return h.fixes.Has(model.MendRelisten) || h.applies(fixListenAgain)
+	return h.has(model.MendRelisten) || h.applies(fixListenAgain)
 }
 
 // relistens reports whether the program listens again after the SDK has ended a listener.
@@ -367,7 +367,7 @@ func (h *Host) maybeReopenListener(l *listener, version uint64) {
 	}
 	old := *l
 	h.open(l)
-	if h.hasBug(model.HostsTwice) && !old.endedBySDK {
+	if h.has(model.HostsTwice) && !old.endedBySDK {
 		h.listeners = append(h.listeners, old)
 	} else {
 		h.unbindAll(old.id)

@@ -152,7 +152,7 @@ func (h *Host) sendBind(l *listener, r *router) {
 	// The bind says when the SDK's login was last renewed, so that the router can refuse one that has expired. With the
 	// bug KeepsFirstLogin, the SDK keeps showing its first login.
 	loginTime := h.api.renewedAt
-	if h.hasBug(model.KeepsFirstLogin) {
+	if h.has(model.KeepsFirstLogin) {
 		loginTime = h.api.firstLoginAt
 	}
 	m := model.Msg{
@@ -168,7 +168,7 @@ func (h *Host) sendBind(l *listener, r *router) {
 // inspectionFlags returns the flags with which a bind tells the router whether it may ask if the SDK still listens.
 func (h *Host) inspectionFlags() model.Flags {
 	switch {
-	case h.hasBug(model.AnswersOldWay): // Full marks an SDK that answers with a type of message that some routers ignore.
+	case h.has(model.AnswersOldWay): // Full marks an SDK that answers with a type of message that some routers ignore.
 		return model.Inspectable | model.Full
 	case h.config.Client.Kind == model.JVMClient: // It does not say that it can be asked.
 		return 0
@@ -186,7 +186,7 @@ func (h *Host) unbind(b bind) {
 // says that it listens.
 func (h *Host) unbindAll(listener uint64) {
 	h.binds = slices.DeleteFunc(h.binds, func(b bind) bool {
-		gone := b.listener == listener && (b.connected || !h.hasBug(model.LeavesLateBinds))
+		gone := b.listener == listener && (b.connected || !h.has(model.LeavesLateBinds))
 		if gone {
 			h.unbind(b)
 		}
@@ -236,7 +236,7 @@ func (h *Host) forgetChannel(r *router) {
 	before := len(h.binds)
 	h.binds = slices.DeleteFunc(h.binds, func(b bind) bool { return b.router == r.node })
 	if len(h.binds) < before {
-		r.givenUp = h.hasBug(model.BindsOnce) || h.hasBug(model.KeepsOldChannel) || h.hasBug(model.NeverReturns)
+		r.givenUp = h.has(model.BindsOnce) || h.has(model.KeepsOldChannel) || h.has(model.NeverReturns)
 		h.refreshSessionsSoon()
 	}
 }

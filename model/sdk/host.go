@@ -43,8 +43,7 @@ type Host struct {
 
 	self            sim.NodeID
 	config          model.SDKHost
-	bugs            model.Bugs
-	fixes           model.Mends // in a run with ziti-gossip
+	switches        model.Switches // those of the run, and the faults of its client
 	names           *model.Names
 	rng             sim.Stream
 	out             *sim.Outbox[model.Msg]
@@ -86,9 +85,11 @@ type listener struct {
 func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 	i := slices.Index(cfg.SDKs, self)
 	sim.Assert(i >= 0 && i < len(cfg.Hosted), "node %d is no SDK host", self)
-	h := &Host{self: self, bugs: cfg.Bugs, names: cfg.Names, retryBindsAt: sim.Never, bindCheckAt: sim.Never,
+	h := &Host{self: self, names: cfg.Names, retryBindsAt: sim.Never, bindCheckAt: sim.Never,
 		startOverAt: sim.Never}
-	h.config, h.fixes = cfg.Program(i)
+	var fixes model.Mends // in a run with ziti-gossip
+	h.config, fixes = cfg.Program(i)
+	h.switches = cfg.Switches().Union(fixes.Switches()).Union(h.config.Client.Switches())
 	h.applies = cfg.Applies // tells whether an optional fix is switched on
 	h.closesExpiredLogin = cfg.ClosesExpiredLogins(h.config)
 	h.api.init(cfg, i, h.config.Issuer)
@@ -157,8 +158,7 @@ func (h *Host) routerOf(node sim.NodeID) *router {
 	return nil
 }
 
-// hasBug reports whether this version of the client has the bug f.
-func (h *Host) hasBug(f model.ClientFault) bool { return h.config.Client.Faults.Has(f) }
+func (h *Host) has(s model.Switch) bool { return h.switches.Has(s) }
 
 func (h *Host) isGoSDK() bool { return h.config.Client.Kind == model.GoClient }
 
@@ -183,7 +183,7 @@ func (h *Host) listen() {
 // open opens a listener anew. It keeps the session, because a controller would give the same one again, unless it has
 // B54.
 func (h *Host) open(l *listener) {
-	if h.bugs.Has(model.B54) && l.hasSession() {
+	if h.has(model.B54) && l.hasSession() {
 		l.session, l.refreshAt = 0, h.now
 	}
 	h.listenersOpened++
@@ -295,7 +295,7 @@ func (h *Host) armTimers() {
 		h.retryBindsAt = at
 		h.out.Arm(timerRetryBinds, max(0, at.Sub(h.now)))
 	}
-	givesUpUnconfirmed := h.isGoSDK() && !h.hasBug(model.KeepsUnconfirmed)
+	givesUpUnconfirmed := h.isGoSDK() && !h.has(model.KeepsUnconfirmed)
 	checkScheduled := h.bindCheckAt != sim.Never
 	if givesUpUnconfirmed && !checkScheduled {
 		h.scheduleBindCheck()

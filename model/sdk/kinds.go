@@ -32,13 +32,13 @@ func (h *Host) handleBindClosed(r *router, b *bind, m *model.Msg) {
 // session.
 func (h *Host) rebindLikeC(l *listener, r *router, b *bind) {
 	refusedOutright := !b.connected // the router never accepted this bind
-	if refusedOutright && h.hasBug(model.ForgetsRefused) {
+	if refusedOutright && h.has(model.ForgetsRefused) {
 		r.givenUp = true
 		return
 	}
 	maxWait := sim.Second << min(r.refusals-1, 5) // 1, 2, 4, ... 32 seconds
 	r.bindAt = h.now.Add(h.capBackoff(h.rng.Between(0, maxWait)))
-	alreadyReplaced, keepsSession := b.session != l.session, refusedOutright && h.hasBug(model.KeepsToken)
+	alreadyReplaced, keepsSession := b.session != l.session, refusedOutright && h.has(model.KeepsToken)
 	if !alreadyReplaced && !keepsSession {
 		l.session, l.refreshAt = 0, h.now // forget the session, and ask for a new one at once
 	}
@@ -53,10 +53,10 @@ const (
 // rebindLikeGo is the reaction of sdk-golang to the end of a bind: it binds again at once, and refreshes its session.
 // If the router says that the current session has ended, the SDK replaces it after startOverWait.
 func (h *Host) rebindLikeGo(r *router, sessionEnded bool) {
-	if h.fixes.Has(model.MendPause) || h.applies(fixPauseBeforeRebind) {
+	if h.has(model.MendPause) || h.applies(fixPauseBeforeRebind) {
 		r.bindAt = h.now.Add(tick)
 	}
-	missesHint := h.hasBug(model.IgnoresHints) || h.bugs.Has(model.B52)
+	missesHint := h.has(model.IgnoresHints) || h.has(model.B52)
 	if sessionEnded && !missesHint && h.startOverAt == sim.Never {
 		h.startOverAt = h.now.Add(startOverWait)
 		h.out.Arm(timerStartOver, startOverWait)
@@ -67,7 +67,7 @@ func (h *Host) rebindLikeGo(r *router, sessionEnded bool) {
 // refreshSessionsSoon makes an SDK ask about its sessions after it has lost a bind: sdk-golang unless it has done so
 // within half a minute, ziti-sdk-c always.
 func (h *Host) refreshSessionsSoon() {
-	if h.hasBug(model.KeepsDeadSession) {
+	if h.has(model.KeepsDeadSession) {
 		return
 	}
 	for i := range h.listeners {
@@ -80,7 +80,7 @@ func (h *Host) refreshSessionsSoon() {
 
 // capBackoff limits a wait to 10 seconds if the proposed fix MendCap is on.
 func (h *Host) capBackoff(wait sim.Duration) sim.Duration {
-	if h.fixes.Has(model.MendCap) {
+	if h.has(model.MendCap) {
 		return min(wait, 10*sim.Second)
 	}
 	return wait
@@ -107,7 +107,7 @@ func (h *Host) requestBackoff(requestKind model.Code, failures uint32) sim.Durat
 	wait, limit := sim.Second, 10*sim.Second
 	if requestKind != model.AskSession { // a login, or its renewal
 		wait, limit = 5*sim.Second, sim.Minute
-		if h.hasBug(model.WaitsLong) {
+		if h.has(model.WaitsLong) {
 			limit = 5 * sim.Minute
 		}
 	}
@@ -143,7 +143,7 @@ func (h *Host) nextRefreshDelay(l *listener) sim.Duration {
 	}
 	// The C and JVM SDKs use fixed intervals, of which only the C SDK has a short one.
 	client := h.config.Client
-	if client.Kind == model.CClient && (client.Tunneler || h.hasBug(model.DropsUnlisted) || tooFew) {
+	if client.Kind == model.CClient && (client.Tunneler || h.has(model.DropsUnlisted) || tooFew) {
 		return cServicePoll
 	}
 	return goServicePoll
@@ -156,7 +156,7 @@ func (h *Host) goRefreshDelay(l *listener, tooFew, countChanged bool) sim.Durati
 	// Since v1.5.0 the SDK stops looking once it has two routers and their number is stable, even if it wants more
 	// (sessionRefreshed in ziti/ziti.go, f02693a). Older versions, which have the bug CountsChannels, keep looking.
 	hasTwoStableRouters := l.knownRouters >= 2 && !countChanged
-	keepsLooking := !hasTwoStableRouters || h.hasBug(model.CountsChannels)
+	keepsLooking := !hasTwoStableRouters || h.has(model.CountsChannels)
 	switch {
 	case l.knownRouters == 0:
 		return h.rng.Between(32*sim.Second, 56*sim.Second)

@@ -27,7 +27,7 @@ func (h *Host) handleUnauthorized(l *listener) {
 	}
 	switch {
 	// These clients do not log in again, and repeat the request at the next poll.
-	case h.hasBug(model.NoLogin), h.hasBug(model.WaitsADay) && h.now.Sub(state.refusedSince) < daylong:
+	case h.has(model.NoLogin), h.has(model.WaitsADay) && h.now.Sub(state.refusedSince) < daylong:
 		state.retryAt = h.now.Add(goServicePoll)
 		if l != nil {
 			l.refreshAt = state.retryAt

@@ -27,7 +27,7 @@ func TestEachFaultOfAClientIsComplete(t *testing.T) {
 	for n, name := range append([]string{"BindsOnce"}, strings.Fields(constants[1])...) {
 		i := slices.IndexFunc(rows, func(row model.ClientFaultInfo) bool { return int(row.Fault) == n })
 		if i < 0 {
-			t.Errorf("add a row for %s to baseClientCatalogue, in model/clientfaults.go", name)
+			t.Errorf("add a row for %s to clientBugs, in model/clientfaults.go", name)
 			continue
 		}
 		row := rows[i]
@@ -38,7 +38,7 @@ func TestEachFaultOfAClientIsComplete(t *testing.T) {
 			continue
 		}
 		if !regexp.MustCompile(`\bmodel\.` + name + `\b`).MatchString(code) {
-			t.Errorf("add the rule for %s to model/sdk: nothing there asks hasBug(model.%s)", row.ID, name)
+			t.Errorf("add the rule for %s to model/sdk: nothing there asks has(model.%s)", row.ID, name)
 		}
 		if !strings.Contains(reports, "| "+row.ID+" |") && !slices.Contains(withoutReport, row.Fault) {
 			t.Errorf("add a scenario that shows %s to scenarios/reports, and its line to scenarios/reports.table", row.ID)

@@ -41,12 +41,12 @@ func (c *Cluster) configForRelease(release string) *model.Config {
 	}
 
 	config.Release, config.Version = algorithm.Release, version
-	// Take over the bugs of the release, its disabled safeguards (Without) and its optional fixes (Cured).
-	config.Bugs, config.Without, config.Cured = algorithm.Bugs, algorithm.Without, algorithm.Cured
+	on := algorithm.Switches()
 	// An upgrade to the release under test also gets the fixes under test.
 	if isUnderTest := algorithm.Release == c.config.Release && algorithm.Version == ""; isUnderTest {
-		config.Cured |= c.config.Cured
+		on = on.Union(c.config.Switches().OfKind(model.SuspectFix))
 	}
+	config.SetSwitches(on)
 	// A run may assume that certain bugs strike. Switch on those of them that this version has.
 	config.Suppose(algorithm.Version)
 	return &config

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
+	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
@@ -85,7 +86,7 @@ func New(outcome *play.Outcome, bucket verdict.Bucket, howFound string) (*Entry,
 		Why: oneLine(explained.Why(bucket.Property)), Plan: p,
 	}
 	if a, err := plan.Algorithm(bucket.Algorithm); err == nil {
-		e.Bugs = a.Bugs.String()
+		e.Bugs = a.Switches().OfKind(model.KnownBug, model.UpstreamFix).String()
 	}
 	if e.Found == "" {
 		e.Found = "unknown"

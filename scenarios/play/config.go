@@ -20,12 +20,12 @@ func buildConfig(p *plan.Plan, algorithm model.Algorithm, params model.Params, s
 		services[name] = model.ServiceID(id)
 	}
 	c := &model.Config{
-		Release: algorithm.Release, Bugs: algorithm.Bugs, Without: algorithm.Without, Cured: algorithm.Cured,
-		Others: p.OtherReleases(algorithm.Release, &params),
+		Release: algorithm.Release, Others: p.OtherReleases(algorithm.Release, &params),
 		Params: params, Seed: seed, Names: names, Voters: p.Voters,
-		FixesRan: new(model.Suspects), Genesis: initialPolicies(p, services),
+		FixesRan: new(model.Suspects), Acted: new(model.Switches), Genesis: initialPolicies(p, services),
 		Hosted: sdkHosts(p, services, algorithm.Release),
 	}
+	c.SetSwitches(algorithm.Switches())
 	// If the scenario names OpenZiti versions for some nodes, the others get the algorithm's version, as a number that can
 	// be compared with theirs.
 	if algorithm.Version != "" && p.NamesVersions() {
@@ -126,10 +126,13 @@ func findSilentFaults(p *plan.Plan) (awhile, forGood bool) {
 // Supposed lists bugs that a version has but that trigger only under conditions outside the model. A run can
 // assume that they do.
 type Supposed struct {
-	Version     string // of the nodes for which the scenario names none
-	Bugs        model.Bugs
-	LegacyLogin bool               // model.LegacyLoginHangs
-	Mended      model.ClientFaults // the opposite: no client has these
+	Version     string         // of the nodes for which the scenario names none
+	Races       model.Switches // bugs that are races, and that go wrong every time
+	LegacyLogin bool           // model.LegacyLoginHangs
+	Fixed       model.Switches // the opposite: no client has these faults
+
+	Bugs   model.Bugs         // more Races
+	Mended model.ClientFaults // more Fixed
 
 	// SlowElections makes followers as slow to miss their leader as those of hashicorp/raft can be. They look at
 	// intervals of one to two timeouts, and so may take three. In the model they take at most two.
@@ -141,8 +144,8 @@ type Supposed struct {
 // apply writes the assumptions s into the configuration of a run. They switch on bugs whose triggers the model does not
 // simulate, slow down elections and the start of routers, and add or remove bugs of the SDK clients.
 func (s Supposed) apply(c *model.Config) {
-	c.Supposed = s.Bugs
-	c.Suppose(s.Version) // switches on those of c.Supposed that this version has
+	c.SetSupposed(s.Races.Union(s.Bugs.Switches()))
+	c.Suppose(s.Version) // switches on those that this version has
 	// A real follower may take three timeouts to miss its leader, and a simulated one only two. Longer ones make up for
 	// it.
 	if s.SlowElections {
@@ -153,13 +156,13 @@ func (s Supposed) apply(c *model.Config) {
 	}
 	for i := range c.Hosted {
 		host := &c.Hosted[i]
-		host.Client.Faults &^= s.Mended // Remove the client bugs that are assumed to be fixed.
+		faults := host.Client.Switches().Minus(s.Fixed).Minus(s.Mended.Switches())
 		// Some clients hang only with a legacy login, the kind that a single controller (the Issuer) stores.
 		hasLegacyLogin := s.LegacyLogin && host.Issuer != 0
-		hangsWithLegacyLogin := host.Client.Faults.Has(model.LegacyLoginHangs)
-		if hasLegacyLogin && hangsWithLegacyLogin {
-			host.Client.Faults |= 1 << model.LoginHangs
+		if hasLegacyLogin && faults.Has(model.LegacyLoginHangs) {
+			faults = faults.With(model.LoginHangs)
 		}
+		host.Client.SetSwitches(faults)
 	}
 }
 

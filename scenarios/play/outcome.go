@@ -113,7 +113,8 @@ type Outcome struct {
 	Window    Window           // of Options.Order
 	// Porcupine is the second opinion on a violation of linearizable. It is zero until CrossCheck has found one.
 	Porcupine linear.Ruling
-	FixesRan  model.Suspects // those of Algorithm.Cured that have acted
+	Acted     model.Switches // the fixes of suspects that have acted
+	FixesRan  model.Suspects // those of Acted that fit
 
 	options Options // options are those of the run, for replays.
 	// endedEarly is set if the idle end of the run was skipped; see Options.UntilRest.

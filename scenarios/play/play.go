@@ -396,7 +396,8 @@ func (r *runner) outcome() *Outcome {
 	o := &Outcome{
 		Plan: r.plan, Algorithm: r.options.Algorithm, Seed: r.config.Seed, Report: r.report, Names: r.config.Names,
 		Limit: r.limit, Fault: r.fault, Recorder: r.recorder, Reading: r.reading, Window: r.window,
-		Digest: r.final.digest, Events: r.final.events, Virtual: r.final.virtual, FixesRan: *r.config.FixesRan,
+		Digest: r.final.digest, Events: r.final.events, Virtual: r.final.virtual,
+		Acted: *r.config.Acted, FixesRan: *r.config.FixesRan,
 		options: r.options, endedEarly: r.stoppedIdle || heartbeatsMuted, params: r.config.Params,
 	}
 	o.options.Memory = nil // Another run may reuse that memory, so a replay must not.

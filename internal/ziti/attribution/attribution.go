@@ -15,7 +15,6 @@
 package attribution
 
 import (
-	"fmt"
 	"slices"
 
 	"gyre/checker/verdict"
@@ -47,11 +46,11 @@ type experiment struct {
 
 // A trialKey says how a trial differs from the run that failed.
 type trialKey struct {
-	fixes       model.Suspects // switched on
-	bugsOff     model.Bugs
-	clientFixes model.ClientFaults // no program has these
-	lifted      *designLimit       // the scenario does without it, unless it is nil
-	neighbour   sim.Seed           // added to the seed
+	fixes       model.Switches // switched on
+	bugsOff     model.Switches
+	clientFixes model.Switches // no program has these
+	lifted      *designLimit   // the scenario does without it, unless it is nil
+	neighbour   sim.Seed       // added to the seed
 }
 
 // newExperiment returns the experiment for a run that did not use play.Options.Set. It makes its trials with run.
@@ -73,22 +72,22 @@ func (e *experiment) bugs(property string) []string {
 	// provoked a documented bug.
 	noFixes := trialKey{}
 	regressions := e.switchedBugsBehind(property, noFixes)
-	if regressions != 0 && e.failsForMostNeighbours(property) {
-		return namesOf(regressions.List())
+	if !regressions.Empty() && e.failsForMostNeighbours(property) {
+		return regressions.Names()
 	}
 	// 2. A documented bug, as this seed shows or, if this seed cannot tell, a neighbouring one.
-	if fixes := e.fixesThatRemove(property); fixes != 0 {
-		return namesOf(fixes.List())
+	if fixes := e.fixesThatRemove(property); !fixes.Empty() {
+		return fixes.Names()
 	}
-	if fixes := e.fixesForOtherSeed(property); fixes != 0 {
-		return namesOf(fixes.List())
+	if fixes := e.fixesForOtherSeed(property); !fixes.Empty() {
+		return fixes.Names()
 	}
 	// 3. A regression after all. If step 1 found none, a documented bug may have failed its trials, so fix those too.
-	if regressions == 0 {
+	if regressions.Empty() {
 		regressions = e.switchedBugsBehind(property, e.allFixes())
 	}
-	if regressions != 0 {
-		return namesOf(regressions.List())
+	if !regressions.Empty() {
+		return regressions.Names()
 	}
 	// 4. With OpenZiti's bugs ruled out, what remains is a bug of a client or a limit of the design.
 	faults, fixedClientsHold := e.clientFaults(property)
@@ -98,7 +97,7 @@ func (e *experiment) bugs(property string) []string {
 	// The neighbouring seeds may have spoken against a fix of the release only because they meet a bug of a client.
 	if fixedClientsHold {
 		if fix, ok := e.fixForThisSeed(property, e.available(fixesFor(property))); ok {
-			return namesOf(fix.List())
+			return fix.Names()
 		}
 	}
 	return e.designLimits(property)
@@ -111,11 +110,11 @@ func Covers(a model.Algorithm) bool {
 }
 
 // available returns those of the fixes that the algorithm has as switches, and that are not on already.
-func (e *experiment) available(fixes model.Suspects) model.Suspects {
+func (e *experiment) available(fixes model.Switches) model.Switches {
 	if a := e.failed.Algorithm; a.Release == model.Ziti210 {
-		return fixes &^ a.Cured
+		return fixes.Minus(a.Switches())
 	}
-	return 0
+	return model.Switches{}
 }
 
 // allFixes returns the trial with every fix that may bear on the violations of the run.
@@ -126,22 +125,17 @@ func (e *experiment) allFixes() trialKey {
 // switchedBugsBehind finds out which of the bugs that were switched on for the run cause the violation. It returns a
 // minimal set of them that must be switched off for the property to hold, or the empty set if even switching all off
 // does not help. Every trial run has the fixes of base.
-func (e *experiment) switchedBugsBehind(property string, base trialKey) model.Bugs {
-	holdsWithout := func(off model.Bugs) bool {
+func (e *experiment) switchedBugsBehind(property string, base trialKey) model.Switches {
+	holdsWithout := func(off model.Switches) bool {
 		return e.holdsForAllSeeds(property, trialKey{fixes: base.fixes, bugsOff: off})
 	}
-	var blamed model.Bugs
-	for _, b := range e.failed.Algorithm.Bugs.List() {
-		if !b.Info().Cure { // Some switches in the catalogue of bugs are really parts of a fix.
-			blamed = blamed.With(b)
-		}
-	}
-	if blamed == 0 || !holdsWithout(blamed) {
-		return 0
+	blamed := e.failed.Algorithm.Switches().OfKind(model.KnownBug)
+	if blamed.Empty() || !holdsWithout(blamed) {
+		return model.Switches{}
 	}
 	// Drop each bug that can stay on.
 	for _, b := range blamed.List() {
-		if others := blamed &^ model.BugsOf(b); others != 0 && holdsWithout(others) {
+		if others := blamed.Without(b); !others.Empty() && holdsWithout(others) {
 			blamed = others
 		}
 	}
@@ -162,15 +156,15 @@ func (e *experiment) failsForMostNeighbours(property string) bool {
 // fixesThatRemove returns a minimal set of fixes that removes the violation, or the empty set if it finds none. The
 // result has only candidates, which are fixes of bugs that are documented to break the property. It prefers a fix that
 // suffices alone to a combination.
-func (e *experiment) fixesThatRemove(property string) model.Suspects {
+func (e *experiment) fixesThatRemove(property string) model.Switches {
 	candidates := e.available(fixesFor(property))
-	if candidates == 0 {
-		return 0
+	if candidates.Empty() {
+		return model.Switches{}
 	}
 	// One run with many fixes at once shows which candidates the scenario reaches. Try each of those alone.
-	var reached model.Suspects
+	var reached model.Switches
 	if all := e.allFixes(); e.holds(property, all) {
-		reached = e.trial(all).FixesRan & candidates
+		reached = e.trial(all).Acted.Intersect(candidates)
 	}
 	if fix, ok := e.singleFix(property, reached); ok {
 		return fix
@@ -180,12 +174,12 @@ func (e *experiment) fixesThatRemove(property string) model.Suspects {
 		if !e.holdsForAllSeeds(property, start) {
 			continue
 		}
-		if fixes := e.reduceToCandidates(property, start.fixes, candidates); fixes != 0 {
+		if fixes := e.reduceToCandidates(property, start.fixes, candidates); !fixes.Empty() {
 			return fixes
 		}
 	}
 	// Another fix may have made things worse in all of these sets, so try the remaining candidates alone too.
-	fix, _ := e.singleFix(property, candidates&^reached)
+	fix, _ := e.singleFix(property, candidates.Minus(reached))
 	return fix
 }
 
@@ -193,30 +187,30 @@ func (e *experiment) fixesThatRemove(property string) model.Suspects {
 // happens if the cluster loses its quorum in the run with the fixes, which leaves the property undecided. It then looks
 // for a following seed that violates the property too, and returns the fixes that remove that violation. In all other
 // cases it returns the empty set.
-func (e *experiment) fixesForOtherSeed(property string) model.Suspects {
+func (e *experiment) fixesForOtherSeed(property string) model.Switches {
 	candidates := e.available(fixesFor(property))
-	undecided := candidates != 0 && e.lacksQuorum(property, trialKey{fixes: candidates})
+	undecided := !candidates.Empty() && e.lacksQuorum(property, trialKey{fixes: candidates})
 	if !undecided {
-		return 0
+		return model.Switches{}
 	}
 	for n := sim.Seed(1); n <= farthestNeighbour; n++ {
 		o := e.trial(trialKey{neighbour: n})
 		if failsToo := o != nil && o.Fault == nil && o.Breaks(property); !failsToo {
 			continue
 		}
-		if fixes := newExperiment(o, e.run).fixesThatRemove(property); fixes != 0 {
+		if fixes := newExperiment(o, e.run).fixesThatRemove(property); !fixes.Empty() {
 			return fixes
 		}
 	}
-	return 0
+	return model.Switches{}
 }
 
 // reduceToCandidates finds out which of the candidates, the fixes of bugs that are documented to break the property,
 // are needed to make it hold. start is a larger set of fixes with which it holds for the failed seed and its
 // neighbours. The result is empty if no candidate is needed. Three methods are tried, the cheapest first.
-func (e *experiment) reduceToCandidates(property string, start, candidates model.Suspects) model.Suspects {
+func (e *experiment) reduceToCandidates(property string, start, candidates model.Switches) model.Switches {
 	// Drop fixes from start, checking only the failed seed.
-	if fixes := e.neededFixes(property, start, e.holds) & candidates; fixes != 0 {
+	if fixes := e.neededFixes(property, start, e.holds).Intersect(candidates); !fixes.Empty() {
 		return fixes
 	}
 	// No candidate was left, so another fix hides the violation by shifting that seed's timing. Try each candidate alone.
@@ -224,7 +218,7 @@ func (e *experiment) reduceToCandidates(property string, start, candidates model
 		return fix
 	}
 	// Drop fixes again, checking the neighbouring seeds too, which a mere shift of timing is unlikely to satisfy.
-	return e.neededFixes(property, start, e.holdsForAllSeeds) & candidates
+	return e.neededFixes(property, start, e.holdsForAllSeeds).Intersect(candidates)
 }
 
 // fixSets returns trials with ever more fixes: those for the property, those for all violations of the run, and all
@@ -237,30 +231,30 @@ func (e *experiment) fixSets(property string) []trialKey {
 }
 
 // singleFix returns the first of the candidates that removes the violation on its own, as a set of one.
-func (e *experiment) singleFix(property string, candidates model.Suspects) (fix model.Suspects, ok bool) {
+func (e *experiment) singleFix(property string, candidates model.Switches) (fix model.Switches, ok bool) {
 	for _, s := range inOrderOfPreference(candidates) {
 		key := trialKey{fixes: fix.With(s)}
 		if e.actsAndHolds(property, key, s) && e.holdsForAllSeeds(property, key) {
 			return key.fixes, true
 		}
 	}
-	return 0, false
+	return model.Switches{}, false
 }
 
 // fixForThisSeed is like singleFix, but lets the neighbouring seeds fail. The caller has seen that more fixes make them
 // hold, so they fail for other known bugs.
-func (e *experiment) fixForThisSeed(property string, candidates model.Suspects) (fix model.Suspects, ok bool) {
+func (e *experiment) fixForThisSeed(property string, candidates model.Switches) (fix model.Switches, ok bool) {
 	for _, s := range inOrderOfPreference(candidates) {
 		if key := (trialKey{fixes: fix.With(s)}); e.actsAndHolds(property, key, s) {
 			return key.fixes, true
 		}
 	}
-	return 0, false
+	return model.Switches{}, false
 }
 
 // actsAndHolds reports whether the property holds in a trial in which the fix for s has acted.
 func (e *experiment) actsAndHolds(property string, key trialKey, s model.Suspect) bool {
-	return e.holds(property, key) && e.trial(key).FixesRan.Has(s)
+	return e.holds(property, key) && e.trial(key).Acted.Has(s)
 }
 
 // neededFixes reduces a set of fixes with which the property holds to those that it needs. It switches off one fix
@@ -269,32 +263,32 @@ func (e *experiment) actsAndHolds(property string, key trialKey, s model.Suspect
 // Only fixes whose code ran in the latest accepted trial are tried and returned. The others stay on, because one of
 // them may take over when another is switched off.
 func (e *experiment) neededFixes(
-	property string, fixes model.Suspects, holds func(property string, key trialKey) bool,
-) model.Suspects {
-	var needed model.Suspects // like all sets of fixes, a bit set
+	property string, fixes model.Switches, holds func(property string, key trialKey) bool,
+) model.Switches {
+	var needed model.Switches
 	for {
-		ran := e.trial(trialKey{fixes: fixes}).FixesRan & fixes
-		untried := ran &^ needed
-		if untried == 0 {
+		ran := e.trial(trialKey{fixes: fixes}).Acted.Intersect(fixes)
+		untried := ran.Minus(needed)
+		if untried.Empty() {
 			return ran
 		}
 		next := leastPreferred(untried, property)
-		if without := fixes &^ next; holds(property, trialKey{fixes: without}) {
+		if without := fixes.Without(next); holds(property, trialKey{fixes: without}) {
 			fixes = without
 		} else {
-			needed |= next
+			needed = needed.With(next)
 		}
 	}
 }
 
-// leastPreferred returns the fix that should be dropped first, as a set of one: the broadest of those whose bug cannot
-// break the property, or else the broadest of all.
-func leastPreferred(fixes model.Suspects, property string) model.Suspects {
-	if unrelated := fixes &^ fixesFor(property); unrelated != 0 {
+// leastPreferred returns the fix that should be dropped first: the broadest of those whose bug cannot break the
+// property, or else the broadest of all.
+func leastPreferred(fixes model.Switches, property string) model.Suspect {
+	if unrelated := fixes.Minus(fixesFor(property)); !unrelated.Empty() {
 		fixes = unrelated
 	}
 	list := inOrderOfPreference(fixes)
-	return model.Suspects(0).With(list[len(list)-1])
+	return list[len(list)-1]
 }
 
 // holdsWithSomeFixSet returns the first of the property's fixSets with which the property holds for all seeds, if the
@@ -354,13 +348,6 @@ func Holds(o *play.Outcome, property string) bool {
 	return status == verdict.Holds || status == verdict.NotJudged || property == verdict.Fault
 }
 
-func namesOf[T fmt.Stringer](list []T) (names []string) {
-	for _, x := range list {
-		names = append(names, x.String())
-	}
-	return names
-}
-
 // trial returns the outcome of the failed scenario when it is run with the changes that key describes, or nil if it
 // cannot be run like that. Outcomes are cached.
 func (e *experiment) trial(key trialKey) *play.Outcome {
@@ -369,16 +356,14 @@ func (e *experiment) trial(key trialKey) *play.Outcome {
 		return o
 	}
 	algorithm, seed := e.failed.Algorithm, e.failed.Seed+key.neighbour
-	algorithm.Bugs &^= key.bugsOff
-	const noMoreBugs, noSafeguardsOff = 0, 0
-	algorithm, err := algorithm.Variant(noMoreBugs, noSafeguardsOff, key.fixes)
+	algorithm, err := algorithm.WithSwitches(algorithm.Switches().Minus(key.bugsOff).Union(key.fixes))
 	scenario := e.failed.Plan
 	if key.lifted != nil { // Change the scenario so that it avoids this limit of the design.
 		scenario = key.lifted.lift(scenario)
 	}
 	if err == nil {
 		o, _ = e.run(scenario, play.Options{
-			Algorithm: algorithm, Seed: &seed, Supposed: play.Supposed{Mended: key.clientFixes},
+			Algorithm: algorithm, Seed: &seed, Supposed: play.Supposed{Fixed: key.clientFixes},
 			NoDigest: true, Lean: true, Hush: true, // shortcuts that make the run faster
 		})
 	}

@@ -210,7 +210,7 @@ func TestGuardsAgainstShiftedTiming(t *testing.T) {
 	s05, s06, s37 := model.Suspects(0).With(5), model.Suspects(0).With(6), model.Suspects(0).With(37)
 	outcome := func(status verdict.Status, ran model.Suspects) *play.Outcome {
 		report := checker.Report{Verdicts: []verdict.Verdict{{Property: property, Status: status}}}
-		return &play.Outcome{Report: report, FixesRan: ran, Plan: &plan.Plan{}, Seed: 1}
+		return &play.Outcome{Report: report, Acted: ran.Switches(), Plan: &plan.Plan{}, Seed: 1}
 	}
 	for _, c := range []struct {
 		name     string

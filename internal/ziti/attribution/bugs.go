@@ -67,7 +67,7 @@ var suspects = []suspect{
 }
 
 // fixesFor returns the fixes of the suspects that can violate one of the properties.
-func fixesFor(properties ...string) (fixes model.Suspects) {
+func fixesFor(properties ...string) (fixes model.Switches) {
 	for _, s := range suspects {
 		if slices.ContainsFunc(strings.Fields(s.breaks), func(p string) bool { return slices.Contains(properties, p) }) {
 			fixes = fixes.With(s.id)
@@ -76,14 +76,14 @@ func fixesFor(properties ...string) (fixes model.Suspects) {
 	return fixes
 }
 
-func everyFix() (fixes model.Suspects) {
+func everyFix() (fixes model.Switches) {
 	for _, s := range suspects {
 		fixes = fixes.With(s.id)
 	}
 	return fixes
 }
 
-func inOrderOfPreference(fixes model.Suspects) (list []model.Suspect) {
+func inOrderOfPreference(fixes model.Switches) (list []model.Suspect) {
 	for _, s := range suspects {
 		if fixes.Has(s.id) {
 			list = append(list, s.id)
@@ -114,9 +114,10 @@ func Named(name string) Bug {
 			return Bug{Name: name, Title: "a program " + row.What, Known: "its SDK has this fault: " + row.Versions}
 		}
 	}
-	if modelBugs, err := model.ParseBugs(name); err == nil && modelBugs != 0 {
-		wrongAssumption := modelBugs.List()[0].Info().Belief
-		return Bug{Name: name, Title: "it assumes that " + wrongAssumption}
+	for _, row := range model.SwitchTable(model.KnownBug, model.UpstreamFix) {
+		if row.Name == name && row.Releases != nil {
+			return Bug{Name: name, Title: "it assumes that " + row.What}
+		}
 	}
 	return Bug{}
 }

@@ -13,10 +13,10 @@ func (e *experiment) clientFaults(property string) (names []string, ok bool) {
 	var key trialKey
 	for _, program := range e.failed.Plan.SDKs {
 		if client, err := model.ParseClient(program.Client); err == nil {
-			key.clientFixes |= client.Faults
+			key.clientFixes = key.clientFixes.Union(client.Switches())
 		}
 	}
-	if key.clientFixes == 0 {
+	if key.clientFixes.Empty() {
 		return nil, false
 	}
 	key, ok = e.holdsWithSomeFixSet(property, key)
@@ -29,7 +29,7 @@ func (e *experiment) clientFaults(property string) (names []string, ok bool) {
 			continue
 		}
 		fewer := key
-		fewer.clientFixes &^= 1 << row.Fault
+		fewer.clientFixes = key.clientFixes.Without(row.Fault)
 		if e.holds(property, fewer) {
 			key = fewer
 		} else {

@@ -69,7 +69,7 @@ var faults = []fault{{
 	id: "startup-timeout", concerns: hasTimeline,
 	inRouter: func(h *history, r *process) string {
 		waited := min(r.connected, r.ended, h.now).Sub(r.started)
-		simulated := r.cfg.Bugs.Has(model.B46)
+		simulated := r.cfg.On(model.B46)
 		return when(r.dialed && waited > startupTimeout && !simulated, "exits if it reaches no controller in its first "+
 			"30 seconds, and hosts only if something starts it again")
 	},

@@ -67,7 +67,7 @@ var gaps = []gap{{
 	touches: func(s *situation) bool {
 		return len(s.plan.Steps) > 0 && slices.ContainsFunc(s.clients, func(c model.Client) bool {
 			isLimited := func(sdks plan.SDKs) bool { return sdks.Client == c.Name && sdks.Max > 0 }
-			return c.Faults.Has(model.CountsChannels) && slices.ContainsFunc(s.plan.SDKs, isLimited)
+			return c.Switches().Has(model.CountsChannels) && slices.ContainsFunc(s.plan.SDKs, isLimited)
 		})
 	},
 }, {
@@ -75,7 +75,7 @@ var gaps = []gap{{
 	why:     "terminators stayed away after all controllers were restarted (ziti-sdk-c#861), and the cause is unknown",
 	breaks:  hostingProperties,
 	touches: func(s *situation) bool {
-		drops := func(c model.Client) bool { return c.Faults.Has(model.DropsUnlisted) }
+		drops := func(c model.Client) bool { return c.Switches().Has(model.DropsUnlisted) }
 		return s.hasCClient(drops) && s.plan.Controllers > 1 && s.restartsController(0)
 	},
 }, {

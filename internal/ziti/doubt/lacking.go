@@ -16,7 +16,7 @@ func Lacking(o *play.Outcome, tested string) (doubts []Doubt) {
 	if len(o.Plan.Steps) == 0 || o.Plan.OwnVersion() != "" || o.Fault != nil {
 		return nil
 	}
-	for _, b := range model.Lacking(tested).List() {
+	for _, b := range model.LackingBugs(tested) {
 		info := b.Info()
 		if info.Race != "" || info.Releases == nil {
 			continue

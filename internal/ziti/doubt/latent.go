@@ -27,12 +27,12 @@ type latentBug struct {
 // version, the result is nil.
 func latentBugs(p *plan.Plan, tested string) []latentBug {
 	var list []latentBug
-	var seen model.Bugs
+	var seen model.Switches
 	// addRace adds bug b of a version or client (who) if it is a race that is not listed yet.
 	addRace := func(who string, b model.Bug) {
 		if info := b.Info(); info.Race != "" && !seen.Has(b) {
 			seen = seen.With(b)
-			list = append(list, latentBug{play.Supposed{Bugs: model.BugsOf(b)},
+			list = append(list, latentBug{play.Supposed{Races: model.SwitchesOf(b)},
 				fmt.Sprintf("%s has a race (%s): %s", who, bugAndReport(b), info.Race)})
 		}
 	}
@@ -41,8 +41,8 @@ func latentBugs(p *plan.Plan, tested string) []latentBug {
 		return nil
 	}
 	for _, version := range versions {
-		// Lacking lists the bugs that the version has and its simulation lacks.
-		for _, b := range model.Lacking(version).List() {
+		// LackingBugs lists the bugs that the version has and its simulation lacks.
+		for _, b := range model.LackingBugs(version) {
 			addRace(version, b)
 		}
 	}
@@ -54,7 +54,7 @@ func latentBugs(p *plan.Plan, tested string) []latentBug {
 		}
 		// The other is a login that hangs only if the controller has no OIDC, which a scenario does not specify.
 		for _, f := range model.ClientCatalogue() {
-			if f.Fault == model.LegacyLoginHangs && c.Faults.Has(f.Fault) {
+			if f.Fault == model.LegacyLoginHangs && c.Switches().Has(f.Fault) {
 				list = append(list, latentBug{play.Supposed{LegacyLogin: true},
 					fmt.Sprintf("%s %s (%s)", c.Name, f.What, f.Issue)})
 			}
@@ -82,7 +82,7 @@ func Races(p *plan.Plan, o *play.Outcome, version string) []Doubt {
 	// Try all bugs together first. Usually they break nothing, and this one rerun is enough.
 	var all play.Supposed
 	for _, bug := range bugs {
-		all.Bugs |= bug.Bugs
+		all.Races = all.Races.Union(bug.Races)
 		all.LegacyLogin = all.LegacyLogin || bug.LegacyLogin
 	}
 	if len(newlyViolatedWith(o, all, version)) == 0 {
@@ -109,7 +109,7 @@ func newlyViolatedWith(o *play.Outcome, assumed play.Supposed, version string) [
 	// With bug B42 a controller takes a connected router for offline and routes no call to it. No checker
 	// sees that, so any change of the run counts as a violation of "reachable".
 	runChanged := rerun.Events != o.Events
-	if assumed.Bugs.Has(model.B42) && runChanged && !slices.Contains(broken, "reachable") {
+	if assumed.Races.Has(model.B42) && runChanged && !slices.Contains(broken, "reachable") {
 		broken = append(broken, "reachable")
 	}
 	violatedBefore := func(property string) bool { return o.Report.Verdict(property).Status == verdict.Violated }

@@ -50,7 +50,7 @@ func TestLatentBugsOfClients(t *testing.T) {
 			case bug.LegacyLogin:
 				have = append(have, "legacy login")
 			default:
-				have = append(have, bug.Bugs.String())
+				have = append(have, bug.Races.String())
 			}
 		}
 		if !slices.Equal(have, want) {

@@ -43,9 +43,9 @@ func (d *Drill) Check(a model.Algorithm, run attribution.RunFunc) (*Failure, err
 	}
 	fixes := d.provokes
 	if slices.Contains(lasting, found.Name) {
-		fixes &^= suspects(onlyDelay)
+		fixes = fixes.Minus(suspects(onlyDelay))
 	}
-	fixed, err := a.Variant(0, 0, fixes)
+	fixed, err := a.WithSwitches(a.Switches().Union(fixes))
 	if err != nil {
 		return nil, err
 	}

@@ -49,7 +49,7 @@ type Drill struct {
 
 	recovery  sim.Duration   // from the last step until the terminators are right
 	deletes   int            // rows that may be deleted
-	provokes  model.Suspects // documented bugs
+	provokes  model.Switches // documented bugs
 	lost      []string       // nodes that stay down
 	calmFrom  sim.Time       // from then on no request is lost or refused
 	maySkip   bool           // a call may fail, or a fault outlast the patience of the operator

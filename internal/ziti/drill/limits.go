@@ -66,9 +66,9 @@ func (d *Drill) setLimit(name, value string) (err error) {
 		span, err = sim.ParseDuration(value)
 		d.goodCalls = append(d.goodCalls, sim.Time(span))
 	case "provokes":
-		var bug model.Suspects
-		_, bug, err = model.ParseWithout(value)
-		d.provokes |= bug
+		var bug model.Switches
+		bug, err = model.ParseSwitches(value, model.SuspectFix)
+		d.provokes = d.provokes.Union(bug)
 	case "lost":
 		d.lost = append(d.lost, value)
 	case "may-skip":

@@ -64,7 +64,7 @@ func (t *timeline) add(m drawnMove) {
 	t.recovery += m.recovery
 	t.longest = max(t.longest, t.end-t.start+t.limit())
 	t.scopes = append(t.scopes, slices.Repeat([]scope{m.deletes}, 1+m.again)...)
-	t.provokes |= suspects(m.provokes)
+	t.provokes = t.provokes.Union(suspects(m.provokes))
 	if m.loses != "" && !slices.Contains(t.lost, m.loses) {
 		t.lost = append(t.lost, m.loses)
 	}
@@ -178,8 +178,8 @@ func parseSpan(text string) sim.Duration {
 }
 
 // suspects parses names of documented bugs that are separated by spaces.
-func suspects(names string) model.Suspects {
-	_, set, err := model.ParseWithout(strings.Join(strings.Fields(names), ","))
+func suspects(names string) model.Switches {
+	set, err := model.ParseSwitches(strings.Join(strings.Fields(names), ","), model.SuspectFix)
 	sim.Assert(err == nil, "%v", err)
 	return set
 }

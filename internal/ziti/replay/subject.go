@@ -15,6 +15,7 @@ import (
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/explanation"
+	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -134,7 +135,8 @@ func (s *subject) compare(r *File) (result runResult) {
 // attribute returns the violation of the file's property in a run that has it.
 func (s *subject) attribute(r *File, failed *play.Outcome) attribution.Violation {
 	// Attribution takes several runs. In a plain replay it serves only to recognize a documented bug.
-	if len(s.options.Known) == 0 && (failed.Algorithm.Bugs != 0 || !attribution.Covers(failed.Algorithm)) {
+	hasAddedBugs := !failed.Algorithm.Switches().OfKind(model.KnownBug, model.UpstreamFix).Empty()
+	if len(s.options.Known) == 0 && (hasAddedBugs || !attribution.Covers(failed.Algorithm)) {
 		return attribution.Violation{Bucket: r.Bucket()}
 	}
 	_, violations := attribution.Violations(failed, []string{r.Property}, play.Run)

@@ -76,7 +76,7 @@ func (r *registry) insertOrTakeOver(t *terminator) (tookOver, stale bool) {
 	// The binds of a connection are numbered in order. A release that assumes no races does not check that.
 	old := earlier[0]
 	outdated := old.Conn == t.Conn && t.Serial < old.Serial
-	if outdated && !r.env.Bug(bugAssumesNoRaces) {
+	if outdated && !r.has(bugAssumesNoRaces) {
 		t.id = old.id
 		r.setState(t, model.Deleting, model.WhyStaleBind)
 		return false, true
@@ -88,7 +88,7 @@ func (r *registry) insertOrTakeOver(t *terminator) (tookOver, stale bool) {
 // liveBindsOfListener returns the terminators in the registry that have the same listener as t and are not being
 // deleted. There are none if the SDK sends no listener id, or if a modeled bug makes the router ignore it.
 func (r *registry) liveBindsOfListener(t *terminator) []*terminator {
-	if r.env.Bug(bugIgnoresListenerID) || t.Listener == noListenerID {
+	if r.has(bugIgnoresListenerID) || t.Listener == noListenerID {
 		return nil
 	}
 	var list []*terminator
@@ -139,17 +139,17 @@ func (r *registry) Closed(conn sim.ConnID) {
 	r.channelClosed = true // Pending questions to SDKs must check whether their connections are still open.
 
 	// Two of the bugs forget terminators before they can be deleted, so that their rows may stay in the database.
-	if r.env.Bug(bugAssumesNoRaces) {
+	if r.has(bugAssumesNoRaces) {
 		r.Turn() // The event loop runs too early, and drops the queued creates of this connection.
 	}
-	if r.env.Bug(bugLeaksInflightCreates) {
+	if r.has(bugLeaksInflightCreates) {
 		r.leakInflightCreates(conn)
 	}
 
 	for _, t := range r.terms {
 		if t.Conn == conn {
 			r.deleteAs(t, model.WhyChannel)
-			t.removeTwice = r.env.Bug(bugRemovesTwice) // The third bug sends a redundant second remove.
+			t.removeTwice = r.has(bugRemovesTwice) // The third bug sends a redundant second remove.
 		}
 	}
 	r.Turn() // Run the event loop, which sends the remove requests.
@@ -213,7 +213,7 @@ func (r *registry) notifyClosed(t *terminator, why model.Code) { r.notifyRefused
 // notifyRefused is notifyClosed with the retry hint of the controller that refused a create.
 func (r *registry) notifyRefused(t *terminator, why model.Code, hint model.Flags) {
 	n := closeNotice{t.Conn, t.Serial, why, hint}
-	if !r.trySendNotice(n) && !r.env.Bug(bugAssumesNoRaces) {
+	if !r.trySendNotice(n) && !r.has(bugAssumesNoRaces) {
 		r.unsentNotices = append(r.unsentNotices, n)
 	}
 }

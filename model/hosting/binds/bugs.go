@@ -43,7 +43,7 @@ func (r *registry) queueSecondRemove(list []*terminator) {
 // two objects: the returned copy is removed, and the create keeps t; see idForCreate. Without the race it returns
 // t.
 func (r *registry) splitOnClose(t *terminator) *terminator {
-	if !r.env.Bug(bugCloseClearsID) || r.current(t.id) != t || !slices.Contains(r.establishSet, t) {
+	if !r.has(bugCloseClearsID) || r.current(t.id) != t || !slices.Contains(r.establishSet, t) {
 		return t
 	}
 	closed := *t

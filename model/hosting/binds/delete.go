@@ -98,7 +98,7 @@ func (r *registry) onDeleteResult(job *core.DeleteJob[*terminator], code model.C
 	case code == model.OK:
 		r.finishRemove(job.Terms)
 		r.End(job)
-	case code != model.Busy && core.Applies(r.env, fixRefusedRemoveWaits):
+	case code != model.Busy && r.applies(fixRefusedRemoveWaits):
 		r.leaveToScan(job)
 	default:
 		r.Retry(job)
@@ -112,7 +112,7 @@ func (r *registry) finishRemove(list []*terminator) {
 	for _, t := range list {
 		t.requestInFlight = false
 		removed := r.remove(t, model.WhyRemoved)
-		if removed || r.env.Bug(bugAssumesNoRaces) {
+		if removed || r.has(bugAssumesNoRaces) {
 			continue
 		}
 		if successor := r.current(t.id); successor != nil {

@@ -48,7 +48,7 @@ func (r *registry) queueDueRetries() {
 			continue
 		}
 		// An unanswered request is repeated only with the fix that makes creates time out.
-		if !t.requestInFlight || core.Applies(r.env, fixCreateTimesOut) {
+		if !t.requestInFlight || r.applies(fixCreateTimesOut) {
 			r.env.Limiter().Failed(t.takeSlot()) // Give up the previous attempt, and free its slot if it still has one.
 			r.queueEstablish(t)
 		}
@@ -59,7 +59,7 @@ func (r *registry) queueDueRetries() {
 // nobody may answer them. The create of a terminator that has been closed meanwhile only gives back its slot of the
 // rate limiter.
 func (r *registry) ChannelLost() {
-	if !r.env.Cured(fixResendLostCreates) {
+	if !r.has(fixResendLostCreates) {
 		return
 	}
 	for _, t := range r.terms {
@@ -67,10 +67,10 @@ func (r *registry) ChannelLost() {
 		closedWithSlot := t.state == model.Deleting && t.slot != 0
 		// Applies also records that the fix has acted, so it is asked last.
 		switch {
-		case awaitsCreate && core.Applies(r.env, fixResendLostCreates):
+		case awaitsCreate && r.applies(fixResendLostCreates):
 			r.env.Limiter().Backoff(t.takeSlot())
 			r.Post(core.QueueEstablish, t, model.None)
-		case closedWithSlot && core.Applies(r.env, fixResendLostCreates):
+		case closedWithSlot && r.applies(fixResendLostCreates):
 			r.env.Limiter().Failed(t.takeSlot())
 		}
 	}
@@ -89,7 +89,7 @@ func (r *registry) leaveToScan(j *core.DeleteJob[*terminator]) {
 // acceptLateRemoval handles a successful reply to a remove request that has already timed out. OpenZiti ignores such a
 // reply. With an optional fix (S37), the terminators leave the registry. It reports whether any did.
 func (r *registry) acceptLateRemoval(reply *model.Msg) (accepted bool) {
-	fixIsOn := r.env.Cured(fixAcceptLateRemoval)
+	fixIsOn := r.has(fixAcceptLateRemoval)
 	if reply.Code != model.OK || !fixIsOn {
 		return false
 	}
@@ -97,7 +97,7 @@ func (r *registry) acceptLateRemoval(reply *model.Msg) (accepted bool) {
 		t := r.current(id)
 		stillDeleting := t != nil && t.state == model.Deleting
 		// Applies records that the fix has changed this run, so it is called only for a terminator that the fix removes.
-		if stillDeleting && core.Applies(r.env, fixAcceptLateRemoval) {
+		if stillDeleting && r.applies(fixAcceptLateRemoval) {
 			r.remove(t, model.WhyRemoved)
 			accepted = true
 		}

@@ -140,7 +140,7 @@ func (r *registry) endProbeWithAnswer(conn sim.ConnID, sequence uint64, listens 
 	}
 	t := r.probes[i].term
 	hasOldAnswerType := !t.Typed
-	if r.env.Bug(bugMissesOldAnswerType) && hasOldAnswerType {
+	if r.has(bugMissesOldAnswerType) && hasOldAnswerType {
 		return // With this modelled bug the router overlooks the answer, so the probe stays open.
 	}
 	r.probes = slices.Delete(r.probes, i, i+1)
@@ -173,7 +173,7 @@ func (r *registry) Validate(id model.TermID, postCreate bool, ticket uint64) {
 		return
 	}
 	// OpenZiti takes the question for proof that the terminator exists. An optional fix (S04) does not.
-	if t.state != model.Establishing || !core.Applies(r.env, fixValidationOnlyAsks) {
+	if t.state != model.Establishing || !r.applies(fixValidationOnlyAsks) {
 		r.Post(core.MarkEstablished, t, model.WhyValidated)
 		r.Turn()
 	}

@@ -153,7 +153,7 @@ const maxRefusals = 3
 // all, its validation will find that.
 func (r *registry) handleRefusal(t *terminator, m *model.Msg) {
 	needsNewSession := m.Flags&model.StartOver != 0
-	giveUp := needsNewSession || r.env.Bug(bugFirstRefusalEndsBind)
+	giveUp := needsNewSession || r.has(bugFirstRefusalEndsBind)
 	if !giveUp {
 		t.refusals++
 		giveUp = t.refusals == maxRefusals
@@ -169,7 +169,7 @@ func (r *registry) handleRefusal(t *terminator, m *model.Msg) {
 // except with a modelled bug, which says that the session has ended if a controller has issued it.
 func (r *registry) refusalReason(t *terminator, needsNewSession bool) model.Code {
 	issuedByController := t.Session.Issuer() != t.Host // In the model, a signed session names its host as the issuer.
-	if needsNewSession && issuedByController && r.env.Bug(bugRefusalEndsSession) {
+	if needsNewSession && issuedByController && r.has(bugRefusalEndsSession) {
 		return model.WhySession
 	}
 	return model.WhyRefused
@@ -179,7 +179,7 @@ func (r *registry) refusalReason(t *terminator, needsNewSession bool) model.Code
 // established terminator becomes Establishing at once. After a delay, those that no controller has validated
 // meanwhile are created again; see resumePasses.
 func (r *registry) Reconnected() {
-	if r.env.Cured(fixWakeRemovesOnConnect) { // an optional fix (S30)
+	if r.has(fixWakeRemovesOnConnect) { // an optional fix (S30)
 		r.WakeJobs()
 	}
 

@@ -58,14 +58,14 @@ func (r *registry) markEstablished(t *terminator, why model.Code) {
 	if t.state == model.Establishing {
 		r.setState(t, model.Established, why)
 		sdkAnswersProbes := t.Inspect
-		routerSendsProbes := r.inspectsAfterCreate && !r.env.Bug(bugAssumesNoRaces)
+		routerSendsProbes := r.inspectsAfterCreate && !r.has(bugAssumesNoRaces)
 		if slow && sdkAnswersProbes && routerSendsProbes {
 			r.addProbe(t)
 		}
 	}
 	t.requestInFlight = false
 	// Only the model of this bug needs to know that a create was answered, so the flag stays false without it.
-	t.createAnswered = r.env.Bug(bugLeaksInflightCreates)
+	t.createAnswered = r.has(bugLeaksInflightCreates)
 }
 
 // createTime returns how long the create of t has taken so far. Most releases measure from the SDK's bind, and
@@ -172,7 +172,7 @@ func (r *registry) attemptCreate(t *terminator, slot core.Slot) (sent bool) {
 	r.queueEstablish(t)
 	r.env.Limiter().Failed(slot)
 	// OpenZiti sets no timer for the next attempt. An optional fix (S14) does.
-	if core.Applies(r.env, fixRetryUnsentCreate) {
+	if r.applies(fixRetryUnsentCreate) {
 		r.pollBy(r.env.Now().Add(r.env.Params().SettleCheck))
 	}
 	return false
@@ -182,7 +182,7 @@ func (r *registry) attemptCreate(t *terminator, slot core.Slot) (sent bool) {
 func (r *registry) abandonCreate(t *terminator) {
 	switch {
 	case t.idCleared: // a copy of t is being removed already; see splitOnClose
-	case r.env.Bug(bugAssumesNoRaces):
+	case r.has(bugAssumesNoRaces):
 		r.remove(t, model.WhyChannel) // without a remove request
 	default:
 		r.deleteAs(t, model.WhyChannel)
@@ -197,7 +197,7 @@ func (r *registry) sendCreateRequest(t *terminator) (sent bool) {
 		return false
 	}
 	// With this optional fix, a create that gets no answer is repeated after a timeout.
-	if r.env.Cured(fixCreateTimesOut) {
+	if r.has(fixCreateTimesOut) {
 		r.retryIn(t, core.CreateTimeout)
 	}
 	return r.env.Send(ctrl, model.Msg{
@@ -209,7 +209,7 @@ func (r *registry) sendCreateRequest(t *terminator) (sent bool) {
 // chooseController chooses whom to ask for a create (SelectModelUpdateCtrlCh): the controller that alone knows the
 // session, or the one for every change of the data model.
 func (r *registry) chooseController(t *terminator) sim.NodeID {
-	if issuer := t.Session.Issuer(); issuer != t.Host && issuer != 0 && !r.env.Bug(bugIgnoresSessionIssuer) {
+	if issuer := t.Session.Issuer(); issuer != t.Host && issuer != 0 && !r.has(bugIgnoresSessionIssuer) {
 		return issuer
 	}
 	return r.env.ModelController()

@@ -1,6 +1,9 @@
 package binds
 
-import "gyre/model"
+import (
+	"gyre/model"
+	"gyre/model/hosting/core"
+)
 
 // The bugs of model.Catalogue that can be switched on in this registry, named for their effect.
 const (
@@ -25,3 +28,8 @@ const (
 	fixCreateTimesOut       model.Suspect = 34
 	fixAcceptLateRemoval    model.Suspect = 37
 )
+
+func (r *registry) has(s model.Switch) bool { return core.On(r.env, s) }
+
+// applies reports whether a fix is on, and records that it acts: see model.Config.Applies.
+func (r *registry) applies(fix model.Suspect) bool { return core.Applies(r.env, fix) }

@@ -5,12 +5,25 @@ import (
 	"gyre/sim"
 )
 
+// On is model.Config.On for a registry, which sees its router's configuration only through env.
+func On(env Env, s model.Switch) bool {
+	switch s := s.(type) {
+	case model.Bug:
+		return env.Bug(s)
+	case model.Suspect:
+		return env.Cured(s)
+	case model.Cure:
+		return env.Without().Has(s)
+	}
+	return false
+}
+
 // FixRecorder is an Env that records which fixes have acted. See model.Config.Applies.
 type FixRecorder interface {
 	Applies(s model.Suspect) bool
 }
 
-// Applies is like env.Cured, but also records that the fix has acted, if env keeps such a record.
+// Applies is like On, but also records that the fix has acted, if env keeps such a record.
 func Applies(env Env, s model.Suspect) bool {
 	if recorder, ok := env.(FixRecorder); ok {
 		return recorder.Applies(s)

@@ -136,10 +136,9 @@ type Env interface {
 	Self() sim.NodeID
 	Life() uint32
 	Params() *model.Params
-	// Bug reports whether a bug is switched on. Without returns the cures of the reference that are off.
+	// Bug, Without and Cured say which switches are on, each for one type. The function On asks the right one.
 	Bug(b model.Bug) bool
 	Without() model.Cures
-	// Cured reports whether a suspect of ziti-2.1.0 is cured.
 	Cured(s model.Suspect) bool
 	// Draw returns the router's random stream for hosting decisions (map order, backoff jitter).
 	Draw() *sim.Stream

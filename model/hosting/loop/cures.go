@@ -45,6 +45,13 @@ func (r *registry) retryIn(t *term, pause sim.Duration) {
 	}
 }
 
+// startCreateTimeout cures S34: a create that has just been sent is repeated if no reply comes in time.
+func (r *registry) startCreateTimeout(t *term) {
+	if r.has(fixCreateTimesOut) {
+		r.retryIn(t, core.CreateTimeout)
+	}
+}
+
 // queueDueRetries queues the create of each terminator whose retry time has come, and arms the timer for the others.
 // Only optional fixes set such times; without them, a failed create waits for the periodic scan.
 func (r *registry) queueDueRetries() {
@@ -59,7 +66,7 @@ func (r *registry) queueDueRetries() {
 			continue
 		}
 		// An unanswered request is repeated only with the fix that makes creates time out.
-		if !t.requestInFlight || core.Applies(r.env, fixCreateTimesOut) {
+		if !t.requestInFlight || r.applies(fixCreateTimesOut) {
 			r.env.Limiter().Failed(t.takeSlot()) // Give up the previous attempt, and free its slot if it still has one.
 			r.queueEstablish(t)
 		}
@@ -75,10 +82,10 @@ func (r *registry) resendInflightCreates() {
 		closedWithSlot := t.state == model.Deleting && t.slot != 0
 		// Applies also records that the fix has acted, so it is asked last.
 		switch {
-		case awaitsCreate && core.Applies(r.env, fixResendLostCreates):
+		case awaitsCreate && r.applies(fixResendLostCreates):
 			r.env.Limiter().Backoff(t.takeSlot()) // This frees the slot as a timeout does.
 			r.Post(core.QueueEstablish, t, model.None)
-		case closedWithSlot && core.Applies(r.env, fixResendLostCreates):
+		case closedWithSlot && r.applies(fixResendLostCreates):
 			r.env.Limiter().Failed(t.takeSlot()) // This frees the slot, and leaves the limit as it is.
 		}
 	}
@@ -89,7 +96,7 @@ func (r *registry) resendInflightCreates() {
 func (r *registry) acceptLateRemoval(reply *model.Msg) {
 	for _, id := range core.TermsOf(reply) {
 		i, found := r.find(id)
-		if found && r.terms[i].state == model.Deleting && core.Applies(r.env, fixAcceptLateRemoval) {
+		if found && r.terms[i].state == model.Deleting && r.applies(fixAcceptLateRemoval) {
 			r.remove(r.terms[i])
 		}
 	}
@@ -140,7 +147,7 @@ func (r *registry) reopen(key core.Key) bool {
 
 // canonRemoveFixes writes the state that only the fixes for repeated removes (ziti#4156) use to the state fingerprint.
 func (r *registry) canonRemoveFixes(c *sim.Canon) {
-	if !r.env.Bug(model.SkipAbsent) && !r.env.Bug(model.Backoff) {
+	if !r.has(model.SkipAbsent) && !r.has(model.Backoff) {
 		return
 	}
 	for _, t := range r.terms {

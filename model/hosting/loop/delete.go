@@ -76,7 +76,7 @@ func (r *registry) queueDelete(list []*term) bool {
 	}
 	flags := model.Flags(0)
 	// With the fix SkipAbsent, the flag On tells the leader that all were created, so it may skip those that are gone.
-	if allWereEstablished && r.env.Bug(model.SkipAbsent) {
+	if allWereEstablished && r.has(model.SkipAbsent) {
 		flags = model.On
 	}
 	if r.QueueDelete(list, r.idBuffer, flags) {
@@ -101,7 +101,7 @@ func (r *registry) putBackInDeleteSet(t *term) {
 
 // RemoveReply implements Registry. A success does not wake the loop.
 func (r *registry) RemoveReply(_ sim.NodeID, m *model.Msg) {
-	if awaited := r.Reply(m); !awaited && m.Code == model.OK && r.env.Cured(fixAcceptLateRemoval) {
+	if awaited := r.Reply(m); !awaited && m.Code == model.OK && r.has(fixAcceptLateRemoval) {
 		r.acceptLateRemoval(m)
 	}
 }
@@ -120,9 +120,9 @@ func (r *registry) onDeleteResult(job *deleteJob, code model.Code) {
 	}
 	refused := code != model.Busy
 	switch {
-	case refused && core.Applies(r.env, fixRefusedRemoveWaits):
+	case refused && r.applies(fixRefusedRemoveWaits):
 		r.leaveToScan(job)
-	case r.env.Bug(model.Backoff): // This fix is switched on in the same way as a bug.
+	case r.has(model.Backoff):
 		r.backOffJob(job)
 	default:
 		r.Retry(job)

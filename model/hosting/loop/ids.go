@@ -21,7 +21,7 @@ func (r *registry) Boot(idCache map[core.Key]model.TermID) {
 	}
 	// If the optional fix that saves ids is on, record that it has had an effect, which it has only after a restart.
 	if len(idCache) > 0 {
-		core.Applies(r.env, fixSaveIDs)
+		r.applies(fixSaveIDs)
 	}
 	for _, key := range core.SortedKeys(idCache) {
 		r.idCache[key] = idCache[key]
@@ -50,7 +50,7 @@ func (r *registry) idFor(key core.Key) model.TermID {
 
 // IDCache implements Registry.
 func (r *registry) IDCache() map[core.Key]model.TermID {
-	if r.ids == idPerService || r.env.Cured(fixSaveIDs) {
+	if r.ids == idPerService || r.has(fixSaveIDs) {
 		return r.idCache
 	}
 	return nil

@@ -40,11 +40,11 @@ func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
 // retryOnCtrlEvent runs two optional fixes that OpenZiti does not have. One repeats the creates in flight when a
 // connection is lost, and the other wakes the waiting delete jobs when a controller connects.
 func (r *registry) retryOnCtrlEvent(ev core.Event) {
-	if ev == core.Disconnected && r.env.Cured(fixResendLostCreates) {
+	if ev == core.Disconnected && r.has(fixResendLostCreates) {
 		r.resendInflightCreates()
 	}
 	connected := ev == core.Added || ev == core.Reconnected
-	if connected && r.env.Cured(fixWakeRemovesOnConnect) {
+	if connected && r.has(fixWakeRemovesOnConnect) {
 		r.WakeJobs()
 	}
 }
@@ -57,7 +57,7 @@ func (r *registry) trackLeader(ev core.Event) {
 	case ev == core.Disconnected && !leaderIsUp:
 		r.leaderConnected = false
 	case leaderWasLost && leaderIsUp:
-		if !r.env.Bug(bugNoReestablish) {
+		if !r.has(bugNoReestablish) {
 			r.tryReestablish()
 		}
 		// As in OpenZiti, r.leaderConnected is set only a moment later, by this task. That can overwrite a disconnect in

@@ -42,6 +42,7 @@ type registry struct {
 	idBuffer       []model.TermID // scratch of queueDelete
 	slots          []core.Slot    // that evaluateEstablish has taken ahead of time
 	slotsUsed      int            // how many of them it has used
+	allFit         bool           // it has got a slot for each terminator in sendOrder
 }
 
 // term is a tunnelTerminator.
@@ -103,13 +104,12 @@ func New(release model.Release, env core.Env) core.Registry {
 	for c := range r.timerAt {
 		r.timerAt[c] = sim.Never
 	}
-	if env.Bug(bugOneIDPerService) {
+	if r.has(bugOneIDPerService) {
 		r.ids = idPerService
 	}
 	firstJobTimer := 1 + uint32(len(r.clocks)) // after the event loop's timer and the registry's own
 	r.RunLoop = core.NewRunLoop(env, firstJobTimer, r.handleEvent, r.evaluateSets, r.onDeleteResult)
-	// AsyncRemove is a fix that is switched on like a bug: workers do not wait for the replies to removes.
-	r.FreesWorkers = env.Bug(model.AsyncRemove)
+	r.FreesWorkers = r.has(model.AsyncRemove) // They do not wait for the replies to removes.
 	return r
 }
 
@@ -178,7 +178,7 @@ func (r *registry) Close(key core.Key) {
 	}
 	t.closed = true
 	delete(r.hosted, key)
-	if core.Applies(r.env, fixDelayRemoveAfterClose) {
+	if r.applies(fixDelayRemoveAfterClose) {
 		r.closeLater(t)
 		return
 	}
@@ -225,7 +225,7 @@ func (r *registry) Valid(id model.TermID) bool {
 	if !found {
 		return false
 	}
-	if r.terms[i].state != model.Establishing || !core.Applies(r.env, fixValidationOnlyAsks) {
+	if r.terms[i].state != model.Establishing || !r.applies(fixValidationOnlyAsks) {
 		r.Post(core.MarkEstablished, r.terms[i], model.WhyValidated)
 		r.Turn() // Run the event loop, so that the event is handled at once.
 	}

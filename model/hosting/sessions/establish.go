@@ -126,7 +126,7 @@ func (r *registry) jittered(span sim.Duration) sim.Duration {
 // startWithoutPool models B14: it starts a create at once, without waiting for a worker of the pool. It reports
 // whether the bug is on.
 func (r *registry) startWithoutPool(f *fiber) bool {
-	if !r.env.Bug(model.B14) {
+	if !core.On(r.env, model.B14) {
 		return false
 	}
 	r.spawn(f)

@@ -24,29 +24,17 @@ func completeAlgorithms(_ *cobra.Command, _ []string, typed string) ([]cobra.Com
 	return offers, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
 }
 
-// completeBugs offers the IDs of the bugs that some release has, each with the wrong assumption behind it.
-func completeBugs(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	var offers []cobra.Completion
-	for _, i := range model.Catalogue() {
-		if i.Releases == nil {
-			continue
+// completeSwitches offers the switches of the given kinds that some release can turn on, each with what it does.
+func completeSwitches(kinds ...model.SwitchKind) cobra.CompletionFunc {
+	return func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		var offers []cobra.Completion
+		for _, row := range model.SwitchTable(kinds...) {
+			if row.Releases != nil {
+				offers = append(offers, cobra.CompletionWithDesc(row.Name, row.What))
+			}
 		}
-		offers = append(offers, cobra.CompletionWithDesc(i.Bug.String(), i.Belief))
+		return offers, cobra.ShellCompDirectiveNoFileComp
 	}
-	return offers, cobra.ShellCompDirectiveNoFileComp
-}
-
-// completeCures offers the values of --without. These are the cures (the mechanisms with which the reference algorithm
-// avoids failures) and the suspected weaknesses of ziti-2.1.0.
-func completeCures(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	var offers []cobra.Completion
-	for _, c := range model.AllCures.List() {
-		offers = append(offers, c.String())
-	}
-	for _, c := range model.SuspectCures() {
-		offers = append(offers, cobra.CompletionWithDesc(c.Suspect.String(), c.Cure))
-	}
-	return offers, cobra.ShellCompDirectiveNoFileComp
 }
 
 // CompleteScenario offers the built-in scenarios, and files.

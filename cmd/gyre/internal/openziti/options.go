@@ -36,8 +36,8 @@ func (v *algorithmFlags) register(cmd *cobra.Command, algorithms string) {
 	f.StringSliceVar(&v.without, "without", nil, "disable cures of the reference (sync, order, reliability, "+
 		"idempotency), or weaknesses of ziti-2.1.0, as in S11")
 	command.RegisterCompletion(cmd, "algorithm", completeAlgorithms)
-	command.RegisterCompletion(cmd, "bug", completeBugs)
-	command.RegisterCompletion(cmd, "without", completeCures)
+	command.RegisterCompletion(cmd, "bug", completeSwitches(model.KnownBug, model.UpstreamFix))
+	command.RegisterCompletion(cmd, "without", completeSwitches(model.MissingCure, model.SuspectFix))
 }
 
 // algorithms returns the releases of the model that --algorithm names, with the bugs of --bug switched on and the
@@ -48,22 +48,22 @@ func (v *algorithmFlags) algorithms(cmd *cobra.Command) ([]model.Algorithm, erro
 	if err != nil {
 		return nil, err
 	}
-	bugs, err := model.ParseBugs(strings.Join(v.bugs, ","))
+	bugs, err := model.ParseSwitches(strings.Join(v.bugs, ","), model.KnownBug, model.UpstreamFix)
 	if err != nil {
 		return nil, cli.Usage("--bug: %w; see: gyre list bugs", err)
 	}
-	// --without names safeguards to switch off (without), and suspected weaknesses to fix (cured).
-	without, cured, err := model.ParseWithout(strings.Join(v.without, ","))
+	without, err := model.ParseSwitches(strings.Join(v.without, ","), model.MissingCure, model.SuspectFix)
 	if err != nil {
 		return nil, cli.Usage("--without: %w", err)
 	}
-	if bugs == 0 && without == 0 && cured == 0 {
+	on := bugs.Union(without)
+	if on.Empty() {
 		return chosen, nil
 	}
 	var variants []model.Algorithm
 	var firstErr error
 	for _, a := range chosen {
-		variant, err := a.Variant(bugs, without, cured)
+		variant, err := a.WithSwitches(a.Switches().Union(on))
 		if err == nil {
 			variants = append(variants, variant)
 		} else if firstErr == nil {

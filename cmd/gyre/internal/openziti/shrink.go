@@ -104,7 +104,7 @@ func (f *ShrinkFlags) runJob(cmd *cobra.Command, file string, job *shrinkfile.Jo
 // none.
 func (f *ShrinkFlags) baseline(a model.Algorithm) (model.Algorithm, error) {
 	name := f.holds
-	if name == "" && a.Bugs != 0 {
+	if name == "" && strings.Contains(a.Name, "+") {
 		name, _, _ = strings.Cut(a.Name, "+")
 	}
 	if name == "" {

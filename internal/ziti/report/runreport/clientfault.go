@@ -50,16 +50,15 @@ func (r *Report) diagnoseClients(o Run) []string {
 // fixing each bug that is still unfixed upstream.
 func (r *Report) diagnoseClient(o Run, property string, c model.Client) []string {
 	// holdsWith reruns the scenario with the named client in place of c, and with the given set of bugs fixed.
-	holdsWith := func(client string, fixed model.ClientFaults) bool {
+	holdsWith := func(client string, fixed ...model.Switch) bool {
 		again, err := play.Run(replaceClient(r.Plan, c.Name, client), play.Options{
 			Algorithm: o.Algorithm, Set: r.Settings(o.Algorithm), Seed: &o.Seed, NoDigest: true,
-			Supposed: play.Supposed{Mended: fixed},
+			Supposed: play.Supposed{Fixed: model.SwitchesOf(fixed...)},
 		})
 		return err == nil && again.Report.Verdict(property).Status == verdict.Holds
 	}
-	const noBugs = 0 // A set of bugs has one bit for each.
-	upgradeSuffices := func(n newerClient) bool { return holdsWith(n.name, noBugs) }
-	fixingSuffices := func(f model.ClientFaultInfo) bool { return holdsWith(c.Name, 1<<f.Fault) }
+	upgradeSuffices := func(n newerClient) bool { return holdsWith(n.name) }
+	fixingSuffices := func(f model.ClientFaultInfo) bool { return holdsWith(c.Name, f.Fault) }
 
 	newer := newerClients(c)
 	if i := slices.IndexFunc(newer, upgradeSuffices); i >= 0 {
@@ -69,7 +68,7 @@ func (r *Report) diagnoseClient(o Run, property string, c model.Client) []string
 	var list []string
 	for _, f := range model.ClientCatalogue() {
 		fact := facts.Of(f.ID)
-		simulatedInClient := c.Faults.Has(f.Fault) && !f.Lacking
+		simulatedInClient := c.Switches().Has(f.Fault) && !f.Lacking
 		unfixedUpstream := simulatedInClient && fact.MendedFor(c.Program, c.Version) == ""
 		if unfixedUpstream && fixingSuffices(f) {
 			list = append(list, fmt.Sprintf("%s %s (%s). Without that %s holds, but no %s up to %s fixes it", c.Name, f.What,
@@ -116,7 +115,7 @@ func newerClients(client model.Client) []newerClient {
 	var list []newerClient
 	for _, f := range model.ClientCatalogue() {
 		fact := facts.Of(f.ID)
-		if !client.Faults.Has(f.Fault) {
+		if !client.Switches().Has(f.Fault) {
 			continue
 		}
 		fixedIn := fact.MendedFor(client.Program, client.Version)

@@ -148,13 +148,13 @@ func (r *Report) hasExpectationsFor(algorithm string) bool {
 // bugsKeepingExpectations are bugs that a version may have in addition to those of its release, and still be held to
 // that release's expectations. Scripts rely on the exit code of gyre run -a VERSION. So if the table of versions adds a
 // bug to a version that had none beyond its release, the bug belongs here.
-var bugsKeepingExpectations = model.BugsOf(model.B22)
+var bugsKeepingExpectations = model.SwitchesOf(model.B22)
 
 // expectationName returns the name under which the scenario lists the expectations for an algorithm. That is its own
 // name, except for a version that differs from its release only by bugsKeepingExpectations and has no expectations of
 // its own.
 func (r *Report) expectationName(a model.Algorithm) string {
-	isVariant := a.Bugs&^bugsKeepingExpectations != 0 || a.Without != 0 || a.Cured != 0
+	isVariant := !a.Switches().Minus(bugsKeepingExpectations).Empty()
 	if a.Version == "" || isVariant || r.hasExpectationsFor(a.Name) {
 		return a.Name
 	}

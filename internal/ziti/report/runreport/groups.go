@@ -258,7 +258,7 @@ func (r *Report) printFixed() {
 	groups, versionsByBugs, order := r.groupByOutcome(), map[string][]string{}, []string{}
 	for _, v := range r.Versions {
 		var bugs []string
-		for _, b := range v.Fixed.List() {
+		for _, b := range v.SurplusBugs() {
 			// v.Off is the version's run without the setting ha.enabled.
 			mayShowBug := func(g *runGroup) bool { return slices.Contains(g.runs, v.Off) && g.violates(b.Info().Property) }
 			if slices.ContainsFunc(groups, mayShowBug) {

@@ -16,14 +16,14 @@ import (
 func (r *Report) notes(o Run) []string {
 	var list []string
 	for _, version := range doubt.VersionsIn(r.Plan, o.Algorithm.Version) {
-		var bugs model.Bugs
-		// Surplus lists the bugs that only the model has. One whose evidence is a "score" just makes a measurement worse.
-		for _, b := range model.Surplus(version).List() {
+		var bugs model.Switches
+		// These are the bugs that only the model has. One whose evidence is a "score" just makes a measurement worse.
+		for _, b := range model.SurplusBugs(version) {
 			if i := b.Info(); i.Rung != "score" && o.Report.Verdict(i.Property).Status == verdict.Violated {
 				bugs = bugs.With(b)
 			}
 		}
-		if bugs != 0 {
+		if !bugs.Empty() {
 			list = append(list, fmt.Sprintf("%s may do better: it has no %s, the model has", version, bugs))
 		}
 	}

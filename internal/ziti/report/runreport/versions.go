@@ -88,8 +88,7 @@ func splitByExposure(p *plan.Plan, ranges []model.Versions) (split []model.Versi
 
 // withoutSDKBugs returns a without the bugs that only a scenario with SDKs can show, named after the remaining bugs.
 func withoutSDKBugs(a model.Algorithm) model.Algorithm {
-	a.Bugs &^= model.OnlySDKs()
-	renamed, _ := a.Variant(0, 0, 0) // A variant without modifications only recomputes the name.
+	renamed, _ := a.WithSwitches(a.Switches().Minus(model.OnlySDKs().Switches())) // Turning switches off cannot fail.
 	return renamed
 }
 

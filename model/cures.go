@@ -1,0 +1,87 @@
+package model
+
+// Cure is one of the four safeguards of the reference algorithm that prevent the create/delete spin. Each can be
+// switched off.
+type Cure uint8
+
+// The four cures.
+const (
+	Sync Cure = iota
+	Order
+	Reliability
+	Idempotency
+	cures
+)
+
+// referenceCures returns the rows of the cures. A cure's switch is on if the reference lacks it.
+func referenceCures() []SwitchInfo {
+	return []SwitchInfo{
+		{Switch: Sync, Name: "sync", What: "a router may act on outdated state"},
+		{Switch: Order, Name: "order", What: "operations on a terminator may take effect out of order"},
+		{Switch: Reliability, Name: "reliability", What: "a request is not repeated until it is answered"},
+		{Switch: Idempotency, Name: "idempotency", What: "repeating a request may change something"},
+	}
+}
+
+// String returns the cure's name.
+func (c Cure) String() string { return rowOf(c).Name }
+
+// Suspect is the number of a suspected weakness of ziti-2.1.0: 11 is S11. Each has a small fix (its "cure"), which
+// is Gyre's and not part of OpenZiti.
+type Suspect uint8
+
+// String renders a suspect as S11.
+func (s Suspect) String() string { return numberedName(s.position()) }
+
+// SuspectCure describes the cure of a suspect.
+type SuspectCure struct {
+	Suspect Suspect
+	Cure    string // what the cure changes, in one line
+}
+
+// SuspectCures returns the suspected weaknesses for which the model has a fix, in order of their numbers.
+func SuspectCures() []SuspectCure {
+	var list []SuspectCure
+	for _, row := range SwitchTable(SuspectFix) {
+		list = append(list, SuspectCure{row.Switch.(Suspect), row.What})
+	}
+	return list
+}
+
+// suspectFixes returns the rows of Gyre's fixes for the suspects.
+func suspectFixes() []SwitchInfo {
+	fix := func(s Suspect, what string) SwitchInfo { return SwitchInfo{Switch: s, What: what} }
+	return []SwitchInfo{
+		fix(1, "a leader that is not connected, or does not answer, is chosen like any other controller"),
+		fix(3, "a router is told when an operator deletes its terminator, and creates it again"),
+		fix(4, "a validation establishes nothing: the controller asks, it does not tell"),
+		fix(5, "a new leader validates the rows of every router that is connected"),
+		fix(6, "the ids of terminators are saved with the router data model, by service and index"),
+		fix(9, "a create that fails for a change of leadership is answered busy; other failed writes are repeated soon"),
+		fix(11, "a removal that is refused waits for the scan"),
+		fix(12, "a create whose write has failed is not confirmed from the controller's own row"),
+		fix(14, "a create that finds no controller, or no room, arms the settle timer"),
+		fix(15, "a create that was on its way when a channel was lost is sent again"),
+		fix(16, "a router is told of a controller only when its channel counts as connected"),
+		fix(19, "a create is repeated soon if its controller does not know the service"),
+		fix(24, "a newcomer does not displace a router that was heard of lately"),
+		fix(27, "a repeated create gives back the slot of its earlier attempt"),
+		fix(30, "a controller that is back wakes the removals that sleep"),
+		fix(31, "a terminator that is closed stays for the settle time, and is kept if it is hosted again"),
+		fix(32, "a follower does not answer for a terminator of an SDK from its own row"),
+		fix(33, "a create that the edge-router policies forbid is repeated every ten seconds"),
+		fix(34, "a create that gets no answer is repeated after fifteen seconds"),
+		fix(35, "a leader that is behind a router does not reset it to an older data model"),
+		fix(36, "the id of a terminator is computed, and a router answers no validation before it has its data model"),
+		fix(37, "the answer to a removal counts even if it comes after the timeout"),
+		fix(38, "a shrunken window opens again after twenty seconds of successes"),
+		fix(39, "a change of the data model waits for room in the send queue, however long that takes"),
+		fix(40, "a controller names all routers of a program, also those that are not connected to it"),
+		fix(41, "a program with sdk-golang waits a second before it repeats a bind that has ended"),
+		fix(42, "a create of a terminator that exists goes through the log, also at the leader"),
+		fix(43, "a follower validates all terminators of its routers, and not only those that it has created"),
+		fix(44, "a program whose listener has ended asks about its service, and listens again"),
+		fix(45, "the leader drops a forwarded write that has waited for longer than its follower does"),
+		fix(46, "a router believes a controller that says it leads, even if its list of members has an older index"),
+	}
+}
