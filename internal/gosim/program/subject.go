@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"gyre/internal/campaign"
+	"gyre/internal/campaign/journal"
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/finding"
@@ -45,11 +46,13 @@ type Subject struct {
 	Progress   func(r *Result) // called after each seed; may be nil
 	Explaining func(runs int)  // called after each run for an explanation, on the workers; may be nil
 
-	campaign *campaign.Campaign[*Case]
-	journal  *journal
-	result   Result
-	problems []campaign.Problem // those that were found among the files
-	unnamed  map[string]bool    // the files that a replay only reads
+	campaign      *campaign.Campaign[*Case]
+	journal       *journal.File
+	savedEarlier  []string   // the findings that the campaign saved before it was resumed
+	failedEarlier []sim.Seed // of the seeds that had finished by then, the first that showed each finding
+	result        Result
+	problems      []campaign.Problem // those that were found among the files
+	unnamed       map[string]bool    // the files that a replay only reads
 
 	began    bool              // the runs before the first seed have finished
 	finished uint64            // the seeds that have run to their end since the campaign was started or resumed
@@ -119,17 +122,17 @@ func (s *Subject) NewCampaign() (*campaign.Campaign[*Case], error) {
 		return nil, err
 	}
 	if err := s.openJournal(); err != nil {
-		s.journal.close()
+		s.journal.Close()
 		return nil, err
 	}
 	for i := range files { // The user has yet to see what the campaign saved before it was interrupted.
-		files[i].Unreported = s.journal.hasSaved(files[i].Path)
+		files[i].Unreported = slices.Contains(s.savedEarlier, files[i].Path)
 	}
 	s.seedsOf = map[string]uint64{}
 	s.campaign = &campaign.Campaign[*Case]{
 		Subject: s, Files: files, Workers: s.Workers, MaxNew: maxNewFindings, Drafts: true,
 		Saved: func(f *campaign.Failure[*Case]) error {
-			return s.journal.append(progress{Saved: filepath.Base(f.File)})
+			return s.journal.Append(progress{Saved: filepath.Base(f.File)})
 		},
 		AcceptCommand: func(_ *finding.Occurrence, reason string) string { return s.acceptCommand(reason) },
 	}
@@ -147,10 +150,10 @@ func (s *Subject) acceptCommand(reason string) string {
 // Run runs the campaign. Canceling ctx ends it early. The result has what was learned until the end, even if there is
 // an error.
 func (s *Subject) Run(ctx context.Context) (*Result, error) {
-	defer s.journal.close()
+	defer s.journal.Close()
 	report, err := s.campaign.Run(ctx)
 	if err == nil && ctx.Err() == nil { // There is nothing to resume.
-		err = s.journal.append(progress{Ended: true})
+		err = s.journal.Append(progress{Ended: true})
 	}
 	s.result.Report, s.result.Reproducers = *report, map[string]*Reproducer{}
 	for i := range s.result.Findings {

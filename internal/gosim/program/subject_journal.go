@@ -5,29 +5,19 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
+	"gyre/internal/campaign/journal"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/gosim/program/scenario"
-	"gyre/internal/safefile"
 	"gyre/internal/shard"
 	"gyre/sim"
 )
 
-// A journal records how far a campaign has come, so that it can be resumed after it was killed. Each line is JSON:
-// first a journalHeader, and then a progress for each seed and each saved finding. A nil journal records nothing.
-type journal struct {
-	file    *os.File
-	resumed []string   // the findings that the campaign saved before it was resumed
-	failed  []sim.Seed // of the seeds that had finished by then, the first that showed each finding
-}
-
+// journalSchema names the format of a campaign's journal. Each line is JSON: first a journalHeader, and then a progress
+// for each seed and each saved finding.
 const journalSchema = "gyre.programs.journal/1"
 
 // A journalHeader identifies the plans that a campaign generates.
@@ -71,31 +61,12 @@ func (p progress) since(before progress) progress {
 // of its journal in the directory corpus. If part is the zero Shard and the corpus has the journal of a single shard,
 // that one is meant.
 func JournaledFlags(corpus string, p *scenario.Plan, part shard.Shard) (flags []string, path string, err error) {
-	path = filepath.Join(corpus, part.JournalName(p.Name))
-	if part == (shard.Shard{}) && !exists(path) {
-		entries, _ := os.ReadDir(corpus)
-		entries = slices.DeleteFunc(entries, func(e os.DirEntry) bool { return !isShardJournal(e.Name(), p.Name) })
-		if len(entries) > 1 {
-			return nil, "", fmt.Errorf("%s has the journals of %d shards (select one with --shard)", corpus, len(entries))
-		}
-		if len(entries) == 1 {
-			path = filepath.Join(corpus, entries[0].Name())
-		}
-	}
-	text, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, "", fmt.Errorf("%s is missing: there is no campaign to resume (omit --resume)", path)
-	} else if err != nil {
-		return nil, "", fmt.Errorf("%s: %w", path, safefile.Reason(err))
+	path, text, err := journal.Read(corpus, p.Name, part)
+	if err != nil {
+		return nil, "", err
 	}
 	header, _, _, err := parseJournal(path, text)
 	return header.Flags, path, err
-}
-
-func isShardJournal(file, scenario string) bool {
-	var s shard.Shard
-	_, err := fmt.Sscanf(strings.TrimPrefix(file, scenario), "-%d-of-%d.journal", &s.Index, &s.Count)
-	return err == nil && s.JournalName(scenario) == file
 }
 
 // parseJournal parses the JSON lines of a campaign's journal: a header, followed by progress records. It stops at the
@@ -129,18 +100,11 @@ func (s *Subject) openJournal() error {
 		return nil
 	}
 	path := filepath.Join(s.Corpus, s.Shard.JournalName(s.Base.Name))
-	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o666)
+	file, text, err := journal.Open(path, s.Resume)
 	if err != nil {
-		return fmt.Errorf("corpus %s: cannot write: %w", path, safefile.Reason(err))
+		return err
 	}
-	s.journal = &journal{file: file}
-	if shard.Lock(file) != nil {
-		return fmt.Errorf("corpus %s: in use by another campaign (use another --corpus, or --shard)", path)
-	}
-	text, err := io.ReadAll(file)
-	if err != nil {
-		return fmt.Errorf("corpus %s: %w", path, safefile.Reason(err))
-	}
+	s.journal = file
 	if s.Resume {
 		return s.resumeJournal(path, text)
 	}
@@ -173,14 +137,14 @@ func (s *Subject) resumeJournal(path string, text []byte) error {
 		why = "the campaign has finished" // Programs may read more than the journal knows of.
 	default:
 		s.restore(lines)
-		return s.journal.file.Truncate(int64(validBytes)) // drop a damaged last line
+		return s.journal.Truncate(validBytes, "") // drop a damaged last line
 	}
 	s.notef("%s, so its seeds are run again", why)
 	lines = slices.DeleteFunc(lines, func(p progress) bool { return p.Saved == "" })
 	s.restore(lines)
-	err = errors.Join(s.journal.file.Truncate(0), s.journal.append(want))
+	err = errors.Join(s.journal.Truncate(0, ""), s.journal.Append(want))
 	for _, p := range lines {
-		err = errors.Join(err, s.journal.append(p))
+		err = errors.Join(err, s.journal.Append(p))
 	}
 	return err
 }
@@ -196,7 +160,7 @@ func (s *Subject) restartJournal(path string, text []byte) error {
 		return fmt.Errorf("corpus %s: an unfinished campaign is here\nto resume it, run: %s\nto start over, remove %s",
 			s.Corpus, s.ResumeCommand(), path)
 	}
-	return errors.Join(s.journal.file.Truncate(0), s.journal.append(s.newJournalHeader()))
+	return errors.Join(s.journal.Truncate(0, ""), s.journal.Append(s.newJournalHeader()))
 }
 
 // newJournalHeader returns the header that identifies the campaign. It leaves out the scenario's comments, so that
@@ -225,38 +189,12 @@ func (s *Subject) restore(lines []progress) {
 		s.addUnjudged(p.Unjudged)
 		s.gaps, s.decided = append(s.gaps, p.Gaps...), s.decided || p.Decided
 		if p.Failed != nil {
-			s.journal.failed = append(s.journal.failed, *p.Failed)
+			s.failedEarlier = append(s.failedEarlier, *p.Failed)
 		}
 		s.merge(p.Asserts, p.Missing)
 		if p.Saved != "" {
-			s.journal.resumed = append(s.journal.resumed, filepath.Join(s.Corpus, p.Saved))
+			s.savedEarlier = append(s.savedEarlier, filepath.Join(s.Corpus, p.Saved))
 		}
 	}
 	s.result.Resumed = s.result.Seeds
-}
-
-// hasSaved reports whether the campaign saved the file at path before it was resumed.
-func (j *journal) hasSaved(path string) bool { return j != nil && slices.Contains(j.resumed, path) }
-
-func (j *journal) failedSeeds() []sim.Seed {
-	if j == nil {
-		return nil
-	}
-	return j.failed
-}
-
-func (j *journal) append(line any) error {
-	if j == nil {
-		return nil
-	}
-	if err := json.NewEncoder(j.file).Encode(line); err != nil {
-		return fmt.Errorf("cannot write %s: %w", j.file.Name(), safefile.Reason(err))
-	}
-	return nil
-}
-
-func (j *journal) close() {
-	if j != nil {
-		j.file.Close()
-	}
 }

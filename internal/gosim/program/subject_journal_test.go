@@ -66,7 +66,7 @@ func TestOnlyAnEndedOrEmptyJournalIsOverwritten(t *testing.T) {
 		p.write(name, text)
 		c := p.campaign(p.corpus("."))
 		programtest.WantError(t, text, c.openJournal(), want)
-		c.journal.close()
+		c.journal.Close()
 		if got := p.read(name); (got == text) != (want != "") || want == "" && strings.Count(got, "\n") != 1 {
 			t.Errorf("%q has become %q", text, got)
 		}
@@ -86,8 +86,8 @@ func TestResumeRestoresTheTotalsOfTheSameScenarioAndSeed(t *testing.T) {
 	}
 	added := later.since(total)
 	added.Seeds, added.Virtual = 2, 2
-	programtest.WantError(t, "append", errors.Join(c.journal.append(total), c.journal.append(added)), "")
-	c.journal.close()
+	programtest.WantError(t, "append", errors.Join(c.journal.Append(total), c.journal.Append(added)), "")
+	c.journal.Close()
 	valid := p.read(name)
 	p.write(name, valid+`{"see`)
 
@@ -102,9 +102,9 @@ func TestResumeRestoresTheTotalsOfTheSameScenarioAndSeed(t *testing.T) {
 		c = p.campaign(p.corpus("."), x.change)
 		c.Resume = true
 		programtest.WantError(t, "resume", c.openJournal(), x.err)
-		c.journal.close()
+		c.journal.Close()
 	}
-	if !reflect.DeepEqual(c.totals(), later) || c.result.Resumed != 5 || c.result.Virtual != 9 || len(c.journal.resumed) > 0 ||
+	if !reflect.DeepEqual(c.totals(), later) || c.result.Resumed != 5 || c.result.Virtual != 9 || len(c.savedEarlier) > 0 ||
 		p.read(name) != valid {
 		t.Errorf("have %+v\nwant %+v\nfrom %s", c.totals(), later, p.read(name))
 	}

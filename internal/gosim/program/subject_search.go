@@ -35,7 +35,7 @@ func (s *Subject) Rounds(ctx context.Context) iter.Seq[caseRound] {
 		rounds = append(rounds, once(s.runAsWritten))
 	}
 	// A finding of the resumed seeds may have no file, as when it was pre-existing. It must occur again to be counted.
-	failed := s.journal.failedSeeds()
+	failed := s.failedEarlier
 	rounds = append(rounds, caseRound{Count: uint64(len(failed)), Run: func(n uint64) caseResult {
 		return s.runAgain(ctx, failed[n])
 	}})
@@ -191,7 +191,7 @@ func (s *Subject) commit(seed sim.Seed, added progress, failures []*failure) err
 	if s.Progress != nil {
 		s.Progress(&s.result)
 	}
-	return s.journal.append(added)
+	return s.journal.Append(added)
 }
 
 // failuresOf returns a failure for each violation of a run.

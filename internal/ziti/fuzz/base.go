@@ -16,6 +16,7 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/parallel"
+	"gyre/internal/shard"
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
@@ -202,7 +203,7 @@ func (c *comparer) fuzzBase(ctx context.Context, first sim.Seed, count int) ([]s
 	if _, err := c.runCampaign(ctx, dir, first, count); err != nil {
 		return nil, err
 	}
-	j, err := FindJournal(dir, "")
+	j, err := FindJournal(dir, shard.Shard{})
 	if err != nil || j.Seeds != count || j.header.First != first {
 		return nil, errors.New("its gyre fuzz has not finished the seeds that it was given")
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"gyre/internal/shard"
 	"gyre/internal/ziti/plantest"
 	"gyre/model"
 	"gyre/scenarios/play"
@@ -82,15 +83,17 @@ func TestRepeatedRunMustHaveSameDigestAndEventCount(t *testing.T) {
 
 func TestFindJournalSelectsTheShard(t *testing.T) {
 	dir := t.TempDir()
-	check := func(shard, want string) {
+	check := func(name, want string) {
 		t.Helper()
-		j, err := FindJournal(dir, shard)
+		var part shard.Shard
+		_, _ = fmt.Sscanf(name, "%d/%d", &part.Index, &part.Count)
+		j, err := FindJournal(dir, part)
 		got := fmt.Sprint(err)
 		if err == nil {
 			got = filepath.Base(j.Path)
 		}
 		if !strings.Contains(got, want) {
-			t.Errorf("shard %q: got %s, want %s", shard, got, want)
+			t.Errorf("shard %q: got %s, want %s", name, got, want)
 		}
 	}
 	add := func(shard int) {
@@ -106,7 +109,7 @@ func TestFindJournalSelectsTheShard(t *testing.T) {
 	check("1/1", "campaign-1-of-3.journal")
 	check("2/3", "campaign-2-of-3.journal is missing")
 	add(2)
-	check("", "the journals of 2 campaigns")
+	check("", "the journals of 2 shards")
 	check("2/3", "campaign-2-of-3.journal")
 }
 

@@ -7,15 +7,15 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
 
+	"gyre/internal/campaign/journal"
 	"gyre/internal/cli"
-	"gyre/internal/safefile"
+	"gyre/internal/shard"
 	"gyre/internal/ziti/attribution"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -28,7 +28,8 @@ import (
 const (
 	journalMagic   = "gyre campaign "
 	journalVersion = 3
-	endedLine      = `"ended"` + "\n"
+	endedRecord    = "ended"
+	endedLine      = `"` + endedRecord + `"` + "\n"
 )
 
 var errVersion = errors.New("unsupported journal version")
@@ -193,28 +194,14 @@ func (j *Journal) Scenario() (*plan.Plan, error) {
 	return plan.Parse(j.header.Scenario, j.header.Text)
 }
 
-// FindJournal reads the journal in a corpus directory. Each shard has its own journal, which shard selects, as in
-// "2/8". shard may be empty if there is only one.
-func FindJournal(dir, shard string) (*Journal, error) {
-	paths, err := filepath.Glob(filepath.Join(dir, "campaign*.journal"))
-	// The journal of a campaign that is not split ("1/1") has no shard in its name.
-	if part, of, ok := strings.Cut(shard, "/"); ok && of != "1" {
-		paths = []string{filepath.Join(dir, "campaign-"+part+"-of-"+of+".journal")}
+// FindJournal reads the journal in a corpus directory. Each shard has its own journal, which part selects. It may be
+// the zero Shard if there is only one.
+func FindJournal(dir string, part shard.Shard) (*Journal, error) {
+	path, text, err := journal.Read(dir, "campaign", part)
+	if err != nil {
+		return nil, err
 	}
-	switch {
-	case err != nil || len(paths) == 0:
-		return nil, fmt.Errorf("corpus %s: there is no campaign to resume (omit --resume)", dir)
-	case len(paths) > 1:
-		return nil, fmt.Errorf("corpus %s: it has the journals of %d campaigns (select one with --shard, as in 2/8)", dir,
-			len(paths))
-	}
-	text, err := os.ReadFile(paths[0])
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%s is missing: there is no campaign to resume (omit --resume)", paths[0])
-	} else if err != nil {
-		return nil, fmt.Errorf("%s: %w", paths[0], safefile.Reason(err))
-	}
-	return parseJournal(paths[0], text)
+	return parseJournal(path, text)
 }
 
 // parseJournal parses a campaign's journal (its progress log), of the current or an earlier version. It ignores an
@@ -229,7 +216,7 @@ func parseJournal(path string, text []byte) (*Journal, error) {
 
 	headerLines := bytes.Count(text[:j.validBytes], []byte("\n"))
 	for lineNumber := headerLines + 1; ; lineNumber++ {
-		line, complete := j.nextLine(text)
+		line, complete := journal.NextLine(text, j.validBytes)
 		if !complete {
 			return j, nil
 		}
@@ -245,20 +232,13 @@ func parseJournal(path string, text []byte) (*Journal, error) {
 	}
 }
 
-// nextLine returns the line of text that follows the part that j has accepted, without its newline. complete is false
-// if it has no newline.
-func (j *Journal) nextLine(text []byte) (line []byte, complete bool) {
-	line, _, complete = bytes.Cut(text[j.validBytes:], []byte("\n"))
-	return line, complete
-}
-
 // parseHeader parses the beginning of a journal into j.version and j.header, and advances j.validBytes past it. The
 // first line gives the version, and the rest depends on it:
 //   - In version 1, the header follows on the same line.
 //   - Version 2 adds a second line, with the flags as JSON.
 //   - From version 3 on, the second line has the whole header as JSON.
 func (j *Journal) parseHeader(text []byte) error {
-	first, complete := j.nextLine(text)
+	first, complete := journal.NextLine(text, j.validBytes)
 	if !complete {
 		return fmt.Errorf("%s:1: truncated journal: no seed had finished (omit --resume)", j.Path)
 	}
@@ -276,7 +256,7 @@ func (j *Journal) parseHeader(text []byte) error {
 		return nil
 	}
 
-	second, complete := j.nextLine(text)
+	second, complete := journal.NextLine(text, j.validBytes)
 	var target any = &j.header
 	if j.version == 2 {
 		target = &j.header.Flags

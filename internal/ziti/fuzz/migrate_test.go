@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"gyre/internal/finding"
+	"gyre/internal/shard"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/corpus"
 	"gyre/scenarios/plan"
@@ -25,7 +26,7 @@ func TestResumeFromLegacyJournal(t *testing.T) {
 		t.Fatal(err)
 	}
 	for again := range 2 {
-		j, err := FindJournal(dir, "")
+		j, err := FindJournal(dir, shard.Shard{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -53,12 +53,12 @@ func (s *subject) resume(ctx context.Context, text []byte, known, own []corpus.F
 	if j.version < journalVersion {
 		h := c.header()
 		h.Build = ""
-		err = s.journal.rewrite(h, j)
+		err = s.upgradeJournal(h, j)
 	} else {
-		err = s.journal.writeError(s.journal.truncate(j.validBytes))
+		err = s.journal.Truncate(j.validBytes, "")
 	}
 	if err == nil && j.build.ID != c.build {
-		err = s.journal.record(buildLine{&buildRecord{ID: c.build, From: j.Seeds}})
+		err = s.journal.Append(buildLine{&buildRecord{ID: c.build, From: j.Seeds}})
 	}
 	return err
 }
@@ -129,7 +129,7 @@ func (s *subject) catchUp(record *seedRecord) error {
 		f := r.Findings[i]
 		r.Findings = append(slices.Delete(r.Findings, i, i+1), f)
 		f.awaitsSeed, f.journaled = false, findingRecord{}
-		if err := s.journal.recordFinding(f); err != nil {
+		if err := s.recordFinding(f); err != nil {
 			return err
 		}
 	}
@@ -229,5 +229,5 @@ func (s *subject) countRerun() error {
 	if s.result.Foreign > 0 || s.earlier.changed {
 		return nil
 	}
-	return s.journal.record(buildLine{&buildRecord{ID: s.config.build}})
+	return s.journal.Append(buildLine{&buildRecord{ID: s.config.build}})
 }

@@ -10,6 +10,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/campaign"
+	"gyre/internal/campaign/journal"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/safefile"
@@ -25,7 +26,7 @@ type subject struct {
 	config   *Config
 	campaign *campaign.Campaign[*Finding]
 	result   *Result
-	journal  *store
+	journal  *journal.File
 	start    time.Time
 	feedback feedback
 	earlier  earlier // what a resumed campaign has done before
@@ -52,7 +53,7 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 		return nil, err
 	}
 	s := newSubject(&c)
-	defer func() { s.journal.close() }()
+	defer func() { s.journal.Close() }()
 	if err := s.open(ctx); err != nil {
 		return nil, err
 	}
@@ -66,7 +67,7 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 	s.complete(report)
 	s.concludeTests()
 	if err = errors.Join(err, s.err, s.concludeBaseline(ctx)); err == nil && !report.Interrupted {
-		err = s.journal.markEnded()
+		err = s.journal.Append(endedRecord)
 	}
 	return s.result, err
 }
@@ -119,7 +120,7 @@ func (s *subject) open(ctx context.Context) error {
 		return s.addFiles(ctx, known, own)
 	}
 	var text []byte
-	if s.journal, text, err = c.openJournal(); err != nil {
+	if s.journal, text, err = journal.Open(c.journalPath(), c.Resume); err != nil {
 		return err
 	}
 	if c.Resume {
@@ -131,7 +132,7 @@ func (s *subject) open(ctx context.Context) error {
 				h.Had = append(h.Had, filepath.Base(f.Path))
 			}
 		}
-		err = s.journal.reset(h, text)
+		err = s.restartJournal(h, text)
 	}
 	if err == nil {
 		safefile.Sweep(c.Corpus, corpus.Extension) // what a killed campaign has left behind
@@ -177,7 +178,7 @@ func (s *subject) saved(f *failure) error {
 	f.Case.File = f.File
 	f.Command = f.Case.Command()
 	s.result.adopt(f.Case)
-	return s.journal.recordFinding(f.Case)
+	return s.recordFinding(f.Case)
 }
 
 // found passes on a finding that was not known, unless an earlier run of the campaign has.
@@ -195,7 +196,7 @@ func (s *subject) found(failed *failure) {
 
 func (s *subject) report(f *Finding) {
 	if f.File != "" {
-		s.err = errors.Join(s.err, s.journal.recordFinding(f))
+		s.err = errors.Join(s.err, s.recordFinding(f))
 	}
 	if s.config.Found != nil && !f.restored {
 		s.config.Found(f)

@@ -61,7 +61,7 @@ func (s *subject) searchSeed(n uint64) runResult {
 			if err := s.catchUp(&record); err != nil {
 				return err
 			}
-			if err := s.journal.record(&record); err != nil {
+			if err := s.journal.Append(&record); err != nil {
 				return err
 			}
 			s.progress()

@@ -1,6 +1,7 @@
 package openziti
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/shard"
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/fuzz"
 	"gyre/model"
@@ -218,7 +220,11 @@ func (f *FuzzFlags) checkLeaveOut() error {
 
 // restoreFlags sets the flags that the journal of the resumed campaign has saved.
 func (f *FuzzFlags) restoreFlags(cmd *cobra.Command) error {
-	j, err := fuzz.FindJournal(f.Corpus, f.Shard)
+	index, count, err := command.ParseShard(cmp.Or(f.Shard, "1/1"))
+	if err != nil {
+		return err
+	}
+	j, err := fuzz.FindJournal(f.Corpus, shard.Shard{Index: index, Count: count})
 	if err != nil {
 		return cli.Usage("--resume: %w", err)
 	}
