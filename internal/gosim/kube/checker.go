@@ -1,5 +1,6 @@
 // Package kube has what Gyre knows about Kubernetes: it reads manifests, builds the control plane, checks the writes of
-// an operator, and places faults by the operator's API traffic. Package operator runs the scenarios.
+// an operator, and places faults by the operator's API traffic. It knows nothing of scenarios, which package
+// program/operator runs.
 //
 // Nothing here imports Kubernetes. The control plane is a separate program, whose sources are in the directory _plane.
 // It reports each write (see package protocol), and a Checker derives every verdict from those reports.

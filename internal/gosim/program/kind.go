@@ -3,8 +3,8 @@
 //
 // The work is done below it. Package scenario parses a plan, generate varies and shrinks it, and world runs it, with
 // the models in network and disk, while expect judges the run. Packages nearest and story explain a failure.
-// Operators are written as scenarios too, but are run,
-// searched and shrunk in their own way, which package kube/operator defines.
+// Operators are written as scenarios too, but are run, searched and shrunk in their own way, which package operator
+// defines with the help of package kube.
 package program
 
 import (
@@ -12,9 +12,9 @@ import (
 	"context"
 	"errors"
 
-	"gyre/internal/gosim/kube/operator"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/generate"
+	"gyre/internal/gosim/program/operator"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
 	"gyre/sim"

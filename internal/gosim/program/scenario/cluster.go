@@ -19,7 +19,7 @@ import (
 )
 
 // A scenario with a kubernetes line has a host that runs the control plane of a cluster, and replicas of an operator.
-// This file has its lines, and package kube/operator runs it.
+// This file has its lines, and package operator runs it.
 
 // A Cluster is what the kubernetes, ignore, exec and copy lines of a scenario declare. The copies of a plan share it.
 type Cluster struct {
