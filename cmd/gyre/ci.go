@@ -12,7 +12,6 @@ import (
 	"gyre/internal/report/ci"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/report/testreport"
-	"gyre/internal/ziti/report/fuzzreport"
 )
 
 // ciFlags name the report files for CI systems.
@@ -64,7 +63,7 @@ func (c *ciFlags) homeFile() string {
 // allRules returns the SARIF rules of Go tests and of the model.
 func allRules() []ci.Rule {
 	anyOrder := ci.Rule{ID: testreport.AnyOrder, Text: "A test passes under every schedule of its goroutines."}
-	return append([]ci.Rule{anyOrder}, fuzzreport.Rules()...)
+	return append([]ci.Rule{anyOrder}, modelRules()...)
 }
 
 // reports returns the files and their writer, for the commands of another package.

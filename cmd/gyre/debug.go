@@ -11,7 +11,6 @@ import (
 	"golang.org/x/term"
 
 	"gyre/cmd/gyre/internal/command"
-	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/debugger"
@@ -21,7 +20,7 @@ import (
 type debugFlags struct {
 	schedule scheduleFlags
 	host     hostFlags
-	model    openziti.Overrides
+	model    modelFlags
 }
 
 // debugCommand returns the command gyre debug, which opens the schedule of a test or a program of a scenario in Delve,
@@ -50,7 +49,7 @@ Keys: ` + debugger.Help + `.`,
   gyre debug leader-spin
   gyre debug FINDING.trace`,
 		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: openziti.CompleteScenario,
+		ValidArgsFunction: completeScenario,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			// A child process in the sandbox has the same flags, but begins in that directory.
 			if f.schedule.dir != "" && !sandbox.Inside() {
@@ -58,17 +57,16 @@ Keys: ` + debugger.Help + `.`,
 					return cli.Usage("-C: %w", err)
 				}
 			}
-			t, err := openOperand(cmd, &f.model)
+			t, err := openOperand(cmd)
 			if err != nil {
 				return err
 			}
 			return t.debug(cmd, &f)
 		},
 	}
-	f.model.Register(cmd, "")
+	f.model.register(cmd)
 	f.schedule.register(cmd)
 	f.host.register(cmd)
-	cmd.Flags().Lookup("algorithm").Usage = "release to run (default: the oldest, or that of the corpus file)"
 	return cmd
 }
 

@@ -6,9 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/cmd/gyre/internal/command"
-	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
-	"gyre/internal/ziti/corpus"
 )
 
 type fuzzFlags struct {
@@ -16,7 +14,7 @@ type fuzzFlags struct {
 	build     string
 	noExplain bool
 	ci        ciFlags
-	model     openziti.FuzzFlags
+	model     modelFlags
 }
 
 // fuzzCommand returns the command gyre fuzz, which searches for faults that make the subject fail.
@@ -71,7 +69,7 @@ something that is not simulated, or saved findings have lost their scenario), 4 
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if names, _ := command.Operands(cmd); len(names) > 0 {
-				return runOrFuzz(cmd, names, &f.ci, new(openziti.Overrides), func(s searcher) error { return s.fuzz(cmd, &f) })
+				return runOrFuzz(cmd, names, &f.ci, func(s searcher) error { return s.fuzz(cmd, &f) })
 			}
 			if cmd.Flags().Changed("build") {
 				return cli.Usage("--build is for real programs: name their scenario, as in gyre fuzz SCENARIO")
@@ -89,7 +87,7 @@ something that is not simulated, or saved findings have lost their scenario), 4 
 // registerFlags adds the flags of gyre fuzz to cmd.
 func (f *fuzzFlags) registerFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&f.Corpus, "corpus", corpus.Dir, "directory of known findings, to which new ones are saved; "+
+	flags.StringVar(&f.Corpus, "corpus", defaultCorpus, "directory of known findings, to which new ones are saved; "+
 		"the default is only for the model")
 	flags.String("run", "", runUsage)
 	registerGoTestFlags(cmd)
@@ -97,11 +95,5 @@ func (f *fuzzFlags) registerFlags(cmd *cobra.Command) {
 	flags.StringVar(&f.build, "build", "", buildUsage)
 	f.Register(cmd)
 	f.ci.register(cmd)
-	f.model.Register(cmd)
-}
-
-// fuzzOpenZiti runs a campaign on the model of OpenZiti, and with --code on its real code too.
-func (f *fuzzFlags) fuzzOpenZiti(cmd *cobra.Command) error {
-	f.model.SearchFlags, f.model.CI = &f.SearchFlags, f.ci.reports()
-	return openziti.Fuzz(cmd, &f.model)
+	f.model.register(cmd)
 }

@@ -18,7 +18,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"gyre/cmd/gyre/internal/command"
-	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
 	"gyre/internal/install"
 )
@@ -124,7 +123,7 @@ generates or that you write down. Every failure can be reproduced from its seed.
 	root.AddCommand(testCommand(), buildCommand(), runCommand(), fuzzCommand(), replayCommand(), shrinkCommand())
 	root.AddCommand(initCommand())
 	root.AddCommand(traceCommand(), debugCommand(), reportCommand(), historyCommand(), versionCommand(), toolexecCommand())
-	root.AddCommand(openziti.Commands()...)
+	root.AddCommand(modelCommands()...)
 	referHistories(root)
 	groupCommands(root)
 	layOutHelp(root, cli.Width(cli.PageWidth))

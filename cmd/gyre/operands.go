@@ -12,13 +12,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/cmd/gyre/internal/command"
-	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/campaign/viatest"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/safefile"
-	"gyre/scenarios"
 )
 
 // This file turns the arguments that stand for several things, directories and package patterns, into batches.
@@ -109,7 +107,7 @@ func findFiles(dir string, keep func(path string) bool) (paths []string, err err
 // below it, if there is only one.
 func fileOfDirectory(cmd *cobra.Command, name string) (string, error) {
 	dir, _ := splitPattern(name)
-	if _, isBuiltin := scenarios.Load(name); isBuiltin || !isDirectory(dir) {
+	if isBuiltinScenario(name) || !isDirectory(dir) {
 		return name, nil
 	}
 	found, err := savedBatches([]string{name})
@@ -203,7 +201,7 @@ func isWorkspace(e fs.DirEntry) bool { return e.Name() == "go.work" }
 
 // namesPackages reports whether an argument of run or fuzz stands for Go packages, by their directory or import path.
 func namesPackages(cmd *cobra.Command, arg string) bool {
-	if _, isBuiltin := scenarios.Load(arg); isBuiltin {
+	if isBuiltinScenario(arg) {
 		return false
 	}
 	if dir, _ := splitPattern(arg); isDirectory(dir) {
@@ -301,15 +299,13 @@ func packageBatches(cmd *cobra.Command, args []string) (all batches, err error) 
 }
 
 // runOrFuzz carries out run or fuzz on what names stand for: packages, or one scenario or saved file. files are the
-// reports that the user has asked for, and o is as for openTarget.
-func runOrFuzz(cmd *cobra.Command, names []string, files *ciFlags, o *openziti.Overrides,
-	do func(searcher) error,
-) error {
+// reports that the user has asked for.
+func runOrFuzz(cmd *cobra.Command, names []string, files *ciFlags, do func(searcher) error) error {
 	if slices.ContainsFunc(names, func(name string) bool { return !namesPackages(cmd, name) }) {
 		if len(names) > 1 {
 			return refuseSeveral(cmd, names)
 		}
-		t, err := openTarget(cmd, names[0], o)
+		t, err := openTarget(cmd, names[0])
 		if err != nil {
 			return err
 		}
@@ -343,14 +339,14 @@ func isSaved(path string) bool {
 	return ownerOf("replay", path) != nil && !slices.Contains(scenariosIn(filepath.Dir(path)), filepath.Clean(path))
 }
 
-// openOperand returns the only argument of a verb that takes one scenario or saved file. o is as for openTarget.
-func openOperand(cmd *cobra.Command, o *openziti.Overrides) (target, error) {
+// openOperand returns the only argument of a verb that takes one scenario or saved file.
+func openOperand(cmd *cobra.Command) (target, error) {
 	switch names, _ := command.Operands(cmd); len(names) {
 	case 0:
 		return nil, cli.Usage("gyre %s needs a saved failure or a scenario: a file, - for standard input, or a name "+
 			"from: gyre list scenarios", cmd.Name())
 	case 1:
-		return openTarget(cmd, names[0], o)
+		return openTarget(cmd, names[0])
 	default:
 		return nil, refuseSeveral(cmd, names)
 	}

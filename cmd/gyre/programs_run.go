@@ -68,7 +68,7 @@ func (s *programsScenario) runOnce(cmd *cobra.Command, f *runFlags, observers []
 ) (*programreport.Run, error) {
 	p := s.plan
 	p.KeepHistory = f.history != ""
-	files, err := s.runFiles(f.takePage(), f.model.Export)
+	files, err := s.runFiles(f.takePage(), f.model.run.Export)
 	if err != nil {
 		return nil, err
 	}

@@ -8,7 +8,6 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
-	"gyre/internal/ziti/corpus"
 )
 
 type replayFlags struct {
@@ -28,7 +27,8 @@ func replayCommand() *cobra.Command {
 		Use:   "replay [PATH...]",
 		Short: "Replay saved failures, and list which still occur",
 		Long: `Replay runs saved failures again, without a search. A path is a file, a directory with files of any
-subjects, or a pattern such as ./..., which leaves out other modules. The default is ` + corpus.Dir + `/ if that exists,
+subjects, or a pattern such as ./..., which leaves out other modules. The default is ` +
+			defaultCorpus + `/ if that exists,
 and otherwise the pattern. Arguments after -- go to the test binaries.
 
 Each finding of a test or of real programs is listed as still failing, known, fixed or stale. The exit code is 1 if one
@@ -78,8 +78,8 @@ func (f *replayFlags) replay(cmd *cobra.Command) error {
 	paths, _ := command.Operands(cmd)
 	switch {
 	case len(paths) > 0:
-	case isDirectory(corpus.Dir):
-		paths = []string{corpus.Dir}
+	case isDirectory(defaultCorpus):
+		paths = []string{defaultCorpus}
 	default:
 		paths = []string{"./..."}
 	}

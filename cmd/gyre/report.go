@@ -7,16 +7,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/cmd/gyre/internal/command"
-	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
 	"gyre/internal/report/reportfile"
-	"gyre/internal/ziti/report/sweeppage"
-	"gyre/internal/ziti/sweep"
 )
 
 type reportFlags struct {
 	output string
-	model  openziti.Overrides
+	model  modelFlags
 }
 
 // reportCommand returns the command gyre report, which writes an HTML report of a run, a sweep or a campaign.
@@ -37,13 +34,12 @@ campaigns.`,
   gyre report leader-spin -a ziti-1.0.0,ziti-2.1.0
   gyre report found found-last-week`,
 		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: openziti.CompleteScenario,
+		ValidArgsFunction: completeScenario,
 		RunE:              func(cmd *cobra.Command, _ []string) error { return f.report(cmd) },
 	}
 	registerGoTestFlags(cmd)
-	f.model.Register(cmd, "")
+	f.model.register(cmd)
 	flags := cmd.Flags()
-	flags.Lookup("algorithm").Usage = "releases to run, NAME[,NAME] (default: the oldest)"
 	flags.StringVarP(&f.output, "output", "o", "report.html", "file to write")
 	return cmd
 }
@@ -59,10 +55,10 @@ func (f *reportFlags) report(cmd *cobra.Command) error {
 	switch {
 	case len(names) == 2:
 		return cli.Usage("gyre report %s %s: only the directories of two campaigns can be compared", names[0], names[1])
-	case len(names) == 1 && sweep.IsMap(names[0]):
-		return sweeppage.Report(names[0], f.output)
+	case len(names) == 1 && isSweepMap(names[0]):
+		return reportSweepMap(names[0], f.output)
 	}
-	t, err := openOperand(cmd, &f.model)
+	t, err := openOperand(cmd)
 	if err != nil {
 		return err
 	}
@@ -86,7 +82,7 @@ func (f *reportFlags) reportDirectory(cmd *cobra.Command, dirs []string) error {
 	}
 	switch {
 	case len(all) == 1 && all[0].subject == modelSubject && !isPattern:
-		return openziti.ReportCampaign(cmd, dirs, files.reports())
+		return reportModelCampaign(cmd, dirs, files.reports())
 	case len(dirs) > 1:
 		return command.Refuse("only two campaigns of the model can be compared",
 			command.Line([]string{"replay", dirs[0], "--known", dirs[1], "--html", f.output}))

@@ -4,7 +4,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/cmd/gyre/internal/command"
-	"gyre/cmd/gyre/internal/openziti"
 )
 
 type runFlags struct {
@@ -15,7 +14,7 @@ type runFlags struct {
 	diskStates int
 	history    string
 	ci         ciFlags
-	model      openziti.RunFlags
+	model      modelFlags
 }
 
 // takePage returns the value of --html for a subject that writes the page of its run itself, in place of the list of
@@ -59,7 +58,7 @@ or --forks change the run, the exit code says whether a property was violated.
   gyre run leader-spin --twice
   gyre run hosting-register --linear-html spin.html`,
 		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: openziti.CompleteScenario,
+		ValidArgsFunction: completeScenario,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			names, _ := command.Operands(cmd)
 			if len(names) == 0 {
@@ -68,7 +67,7 @@ or --forks change the run, the exit code says whether a property was violated.
 			if err := f.ci.Check(); err != nil {
 				return err
 			}
-			return runOrFuzz(cmd, names, &f.ci, &f.model.Overrides, func(s searcher) error { return s.run(cmd, &f) })
+			return runOrFuzz(cmd, names, &f.ci, func(s searcher) error { return s.run(cmd, &f) })
 		},
 	}
 	flags := cmd.Flags()
@@ -82,6 +81,6 @@ or --forks change the run, the exit code says whether a property was violated.
 	f.stop.Register(cmd)
 	f.ci.register(cmd)
 	registerGoTestFlags(cmd)
-	f.model.Register(cmd)
+	f.model.register(cmd)
 	return cmd
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/finding"
@@ -20,7 +19,7 @@ import (
 type shrinkFlags struct {
 	out    string
 	budget int
-	model  openziti.ShrinkFlags
+	model  modelFlags
 }
 
 // shrinkCommand returns the command gyre shrink, which reduces a failing scenario to a minimal case.
@@ -51,19 +50,19 @@ fails; 130 interrupted.`,
 			if cmd.Flags().Changed("budget") && f.budget < 1 {
 				return cli.Usage("--budget %d: write a number from 1", f.budget)
 			}
-			t, err := openOperand(cmd, &f.model.Overrides)
+			t, err := openOperand(cmd)
 			if err != nil {
 				return err
 			}
 			return t.shrink(cmd, &f)
 		},
-		ValidArgsFunction: openziti.CompleteScenario,
+		ValidArgsFunction: completeScenario,
 	}
 	flags := cmd.Flags()
 	flags.StringVarP(&f.out, "output", "o", "",
 		"where to save (default: in place for a finding, or else as in NAME.shrunk.txt)")
 	flags.IntVar(&f.budget, "budget", 0, "maximum number of runs (default: 2000, or the limit of the test)")
-	f.model.Register(cmd)
+	f.model.register(cmd)
 	registerGoTestFlags(cmd)
 	return cmd
 }

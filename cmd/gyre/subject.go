@@ -11,10 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"gyre/cmd/gyre/internal/command"
-	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/gosim/program/scenario"
-	"gyre/internal/ziti/corpus"
-	"gyre/scenarios"
 )
 
 // verbs are the commands that take every subject.
@@ -39,7 +36,7 @@ type subject struct {
 	batchOf func(path string) batchKey
 
 	// open returns the scenario or saved file with this name. file has its text, unless owns has recognized it.
-	open func(name string, file scenarios.File, o *openziti.Overrides) (target, error)
+	open func(name string, file scenarioFile) (target, error)
 	// openPackages is nil unless the subject consists of tests, whose binaries also take the arguments after --.
 	openPackages func(b batch) searcher
 	replay       func(cmd *cobra.Command, f *replayFlags, b batch) error
@@ -65,17 +62,17 @@ type target interface {
 
 // identify returns the subject of a name, which is that of a built-in scenario, a path, or - for standard input. It
 // also returns the text of a scenario, since a pipe can be read only once.
-func identify(verb, name string) (*subject, scenarios.File, error) {
-	if _, isBuiltin := scenarios.Load(name); !isBuiltin {
+func identify(verb, name string) (*subject, scenarioFile, error) {
+	if !isBuiltinScenario(name) {
 		if s := ownerOf(verb, name); s != nil && s.openPackages != nil {
-			return s, scenarios.File{}, nil
+			return s, scenarioFile{}, nil
 		}
 	}
-	isCorpusFile := strings.HasSuffix(name, corpus.Extension)
+	isCorpusFile := hasCorpusExtension(name)
 	if isCorpusFile && (verb == "shrink" || verb == "report") { // These read its record, and not only its scenario.
-		return modelSubject, scenarios.File{}, nil
+		return modelSubject, scenarioFile{}, nil
 	}
-	file, err := openziti.FindScenario(name)
+	file, err := findScenario(name)
 	if scenario.Real(file.Text) && !isCorpusFile {
 		return programsSubject, file, err
 	}
@@ -96,8 +93,8 @@ func ownerOf(verb, path string) *subject {
 }
 
 // openTarget returns the scenario or saved file with this name, once it has checked that its subject takes the flags. A
-// directory stands for the only saved file below it. o has the values of --set for the model.
-func openTarget(cmd *cobra.Command, name string, o *openziti.Overrides) (target, error) {
+// directory stands for the only saved file below it.
+func openTarget(cmd *cobra.Command, name string) (target, error) {
 	name, err := fileOfDirectory(cmd, name)
 	if err != nil {
 		return nil, err
@@ -112,7 +109,7 @@ func openTarget(cmd *cobra.Command, name string, o *openziti.Overrides) (target,
 	if err := checkFlags(cmd, name, s); err != nil {
 		return nil, err
 	}
-	return s.open(name, file, o)
+	return s.open(name, file)
 }
 
 // owners returns the subjects that take a flag of a verb. It returns none if the flag is general.

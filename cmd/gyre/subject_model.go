@@ -12,6 +12,10 @@ import (
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/report/clustertrace"
+	"gyre/internal/ziti/report/fuzzreport"
+	"gyre/internal/ziti/report/sweeppage"
+	"gyre/internal/ziti/sweep"
 	"gyre/scenarios"
 	"gyre/scenarios/corpusfile"
 )
@@ -40,10 +44,74 @@ var modelSubject = &subject{
 		paths, err := corpus.Find([]string{dir})
 		return append(paths, baseline.FindRegressions([]string{dir})...), err
 	},
-	open: func(name string, file scenarios.File, o *openziti.Overrides) (target, error) {
-		return modelScenario{name, file, o}, nil
+	open: func(name string, file scenarioFile) (target, error) {
+		return modelScenario{name, file}, nil
 	},
 	replay: replayModel,
+}
+
+// The verbs import nothing of OpenZiti. This is what they need of it, besides modelSubject.
+var (
+	modelCommands       = openziti.Commands
+	modelRules          = fuzzreport.Rules
+	findScenario        = openziti.FindScenario
+	completeScenario    = openziti.CompleteScenario
+	completeNodes       = openziti.CompleteNodes
+	isSweepMap          = sweep.IsMap
+	reportSweepMap      = sweeppage.Report
+	reportModelCampaign = openziti.ReportCampaign
+)
+
+const (
+	defaultCorpus = corpus.Dir
+	hiddenEvents  = clustertrace.Noise // what gyre trace shows only with --all
+)
+
+// A scenarioFile is the name and the text of a scenario.
+type scenarioFile = scenarios.File
+
+func isBuiltinScenario(name string) bool {
+	_, ok := scenarios.Load(name)
+	return ok
+}
+
+func hasCorpusExtension(name string) bool { return strings.HasSuffix(name, corpus.Extension) }
+
+// modelFlags has the values of the model's flags. Each verb uses one field.
+type modelFlags struct {
+	run       openziti.RunFlags
+	fuzz      openziti.FuzzFlags
+	shrink    openziti.ShrinkFlags
+	overrides openziti.Overrides // of the other verbs
+}
+
+// register adds the flags that the model has for the verb cmd.
+func (f *modelFlags) register(cmd *cobra.Command) {
+	registerOverrides := func(algorithmUsage string) {
+		f.overrides.Register(cmd, "") // --algorithm has no fixed default.
+		cmd.Flags().Lookup("algorithm").Usage = algorithmUsage
+	}
+	switch cmd.Name() {
+	case "run":
+		f.run.Register(cmd)
+	case "fuzz":
+		f.fuzz.Register(cmd)
+	case "shrink":
+		f.shrink.Register(cmd)
+	case "trace":
+		registerOverrides("release to run (default: the oldest)")
+		f.overrides.RegisterOrder(cmd)
+	case "report":
+		registerOverrides("releases to run, NAME[,NAME] (default: the oldest)")
+	case "debug":
+		registerOverrides("release to run (default: the oldest, or that of the corpus file)")
+	}
+}
+
+// fuzzOpenZiti runs a campaign on the model of OpenZiti, and with --code on its real code too.
+func (f *fuzzFlags) fuzzOpenZiti(cmd *cobra.Command) error {
+	f.model.fuzz.SearchFlags, f.model.fuzz.CI = &f.SearchFlags, f.ci.reports()
+	return openziti.Fuzz(cmd, &f.model.fuzz)
 }
 
 func replayModel(cmd *cobra.Command, f *replayFlags, b batch) error {
@@ -62,7 +130,7 @@ func replayModel(cmd *cobra.Command, f *replayFlags, b batch) error {
 
 // isModelScenario reports whether name stands for a scenario of the model, as opposed to a corpus file.
 func isModelScenario(name string) bool {
-	if _, isBuiltin := scenarios.Load(name); isBuiltin || !strings.HasSuffix(name, ".txt") {
+	if isBuiltin := isBuiltinScenario(name); isBuiltin || !strings.HasSuffix(name, ".txt") {
 		return isBuiltin
 	}
 	text, _ := textfile.Begin(name) // The replay reports the error.
@@ -83,16 +151,15 @@ func isOtherTrace(path string) bool {
 // A modelScenario is a scenario of the model, or a corpus file. Of the latter, run, shrink and report use the violation
 // that it records, and the other verbs only its scenario.
 type modelScenario struct {
-	name      string // as the user typed it
-	file      scenarios.File
-	overrides *openziti.Overrides
+	name string // as the user typed it
+	file scenarios.File
 }
 
-func (s modelScenario) isCorpusFile() bool { return strings.HasSuffix(s.name, corpus.Extension) }
+func (s modelScenario) isCorpusFile() bool { return hasCorpusExtension(s.name) }
 
 // with parses the scenario, and calls do with it.
-func (s modelScenario) with(do func(*openziti.Scenario) error) error {
-	parsed, err := openziti.Open(s.name, s.file, s.overrides)
+func (s modelScenario) with(o *openziti.Overrides, do func(*openziti.Scenario) error) error {
+	parsed, err := openziti.Open(s.name, s.file, o)
 	if err != nil {
 		return err
 	}
@@ -100,9 +167,10 @@ func (s modelScenario) with(do func(*openziti.Scenario) error) error {
 }
 
 func (s modelScenario) run(cmd *cobra.Command, f *runFlags) error {
-	f.model.OutputFlags, f.model.Twice, f.model.HTML = f.OutputFlags, f.twice, f.takePage()
-	f.model.CI = f.ci.reports()
-	return s.with(func(m *openziti.Scenario) error { return m.Run(cmd, &f.model) })
+	flags := &f.model.run
+	flags.OutputFlags, flags.Twice, flags.HTML = f.OutputFlags, f.twice, f.takePage()
+	flags.CI = f.ci.reports()
+	return s.with(&flags.Overrides, func(m *openziti.Scenario) error { return m.Run(cmd, flags) })
 }
 
 // fuzz runs variations of the scenario.
@@ -118,20 +186,22 @@ func (s modelScenario) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 }
 
 func (s modelScenario) shrink(cmd *cobra.Command, f *shrinkFlags) error {
-	f.model.Output, f.model.Budget = f.out, f.budget
+	flags := &f.model.shrink
+	flags.Output, flags.Budget = f.out, f.budget
 	if s.isCorpusFile() {
-		return openziti.ShrinkSaved(cmd, s.name, &f.model)
+		return openziti.ShrinkSaved(cmd, s.name, flags)
 	}
-	return s.with(func(m *openziti.Scenario) error { return m.Shrink(cmd, &f.model) })
+	return s.with(&flags.Overrides, func(m *openziti.Scenario) error { return m.Shrink(cmd, flags) })
 }
 
 func (s modelScenario) trace(cmd *cobra.Command, f *traceFlags) error {
-	return s.with(func(m *openziti.Scenario) error { return m.Trace(cmd, &f.model, &f.TraceFilter) })
+	o := &f.model.overrides
+	return s.with(o, func(m *openziti.Scenario) error { return m.Trace(cmd, o, &f.TraceFilter) })
 }
 
 func (s modelScenario) report(cmd *cobra.Command, f *reportFlags) error {
-	if !s.isCorpusFile() {
-		return s.with(func(m *openziti.Scenario) error { return m.Report(cmd, &f.model, f.output) })
+	if o := &f.model.overrides; !s.isCorpusFile() {
+		return s.with(o, func(m *openziti.Scenario) error { return m.Report(cmd, o, f.output) })
 	}
 	if err := openziti.ReportSaved(s.name, f.output); err != nil {
 		return err
@@ -140,10 +210,11 @@ func (s modelScenario) report(cmd *cobra.Command, f *reportFlags) error {
 }
 
 func (s modelScenario) debug(cmd *cobra.Command, f *debugFlags) error {
-	return s.with(func(m *openziti.Scenario) error {
+	o := &f.model.overrides
+	return s.with(o, func(m *openziti.Scenario) error {
 		if err := needTerminal(cmd); err != nil {
 			return err
 		}
-		return m.Debug(cmd, &f.model)
+		return m.Debug(cmd, o)
 	})
 }

@@ -8,12 +8,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/cmd/gyre/internal/command"
-	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/scenario"
-	"gyre/scenarios"
 )
 
 // programsSubject is the real programs that gyre build makes, which includes Kubernetes operators. The files whose
@@ -34,7 +32,7 @@ var programsSubject = &subject{
 		return len(found) > 0
 	},
 	findSaved: func(dir string) ([]string, error) { return program.FindSaved([]string{dir}) },
-	open: func(name string, file scenarios.File, _ *openziti.Overrides) (target, error) {
+	open: func(name string, file scenarioFile) (target, error) {
 		p, err := scenario.Parse(file.Name, file.Text)
 		if err == nil {
 			err = buildControlPlane(p) // only if the scenario uses Kubernetes

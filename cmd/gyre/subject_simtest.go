@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/cmd/gyre/internal/command"
-	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/campaign/viatest"
 	"gyre/internal/cli"
 	"gyre/internal/explain/handover"
@@ -21,7 +20,6 @@ import (
 	"gyre/internal/report/reportfile"
 	"gyre/internal/report/simtestreport"
 	"gyre/internal/textfile"
-	"gyre/scenarios"
 	"gyre/sim"
 )
 
@@ -59,7 +57,7 @@ var simtestSubject = &subject{
 		}
 		return batchKey{}
 	},
-	open: func(name string, _ scenarios.File, _ *openziti.Overrides) (target, error) {
+	open: func(name string, _ scenarioFile) (target, error) {
 		return savedPlan(name), nil
 	},
 	openPackages: func(b batch) searcher { return simtestPackages{dirs: b.args} },

@@ -14,7 +14,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"gyre/cmd/gyre/internal/command"
-	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
@@ -23,7 +22,6 @@ import (
 	"gyre/internal/report/reportfile"
 	"gyre/internal/report/testreport"
 	"gyre/internal/safefile"
-	"gyre/scenarios"
 	"gyre/sim"
 )
 
@@ -52,7 +50,7 @@ var goTestsSubject = &subject{
 		})
 	},
 	batchOf: batchOfTests,
-	open: func(name string, _ scenarios.File, _ *openziti.Overrides) (target, error) {
+	open: func(name string, _ scenarioFile) (target, error) {
 		return savedSchedule(name), nil
 	},
 	openPackages: func(b batch) searcher { return testPackages(b) },

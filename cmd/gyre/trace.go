@@ -4,16 +4,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/cmd/gyre/internal/command"
-	"gyre/cmd/gyre/internal/openziti"
 	"gyre/internal/trace"
-	"gyre/internal/ziti/report/clustertrace"
 )
 
 type traceFlags struct {
 	command.TraceFilter
 	full   bool
 	causes bool
-	model  openziti.Overrides
+	model  modelFlags
 }
 
 // traceCommand returns the command gyre trace, which prints the events of a run.
@@ -27,7 +25,7 @@ a mark for its kind, the message or state change in its canonical form, and the 
 
 Marks: ` + trace.Legend + `
 
-Hidden without --all: ` + clustertrace.Noise + `.
+Hidden without --all: ` + hiddenEvents + `.
 
 The trace of a Go test has no times. It has a line for each step of a goroutine in your code, with its source.`,
 		Example: `  gyre trace testdata/gyre/TestOnce/5d17f8ec578cd81b
@@ -36,9 +34,9 @@ The trace of a Go test has no times. It has a line for each step of a goroutine 
   gyre trace leader-spin --at 5.2s --near 20ms --all
   gyre trace leader-spin -a ziti-2.1.0 --grep 'state|leader'`,
 		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: openziti.CompleteScenario,
+		ValidArgsFunction: completeScenario,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			t, err := openOperand(cmd, &f.model)
+			t, err := openOperand(cmd)
 			if err != nil {
 				return err
 			}
@@ -46,13 +44,11 @@ The trace of a Go test has no times. It has a line for each step of a goroutine 
 		},
 	}
 	registerGoTestFlags(cmd)
-	f.model.Register(cmd, "") // --algorithm has no fixed default.
-	f.model.RegisterOrder(cmd)
+	f.model.register(cmd)
 	flags := cmd.Flags()
-	flags.Lookup("algorithm").Usage = "release to run (default: the oldest)"
 	flags.BoolVar(&f.full, "full", false, "show whole messages, however long")
 	flags.BoolVar(&f.causes, "causes", false, "show what has led to the last event that is selected")
 	f.Register(cmd)
-	command.RegisterCompletion(cmd, "node", openziti.CompleteNodes)
+	command.RegisterCompletion(cmd, "node", completeNodes)
 	return cmd
 }

@@ -21,7 +21,7 @@ var (
 		"gyre/internal/finding", "gyre/internal/campaign", "gyre/internal/gitbase", "gyre/internal/shard",
 		"gyre/internal/samestate", "gyre/internal/trace", "gyre/internal/explain", "gyre/internal/display",
 		"gyre/internal/install", "gyre/internal/redact", "gyre/internal/surroundings", "gyre/examples",
-		"gyre/docs", "gyre/deploy",
+		"gyre/internal/mermaid", "gyre/internal/mutantrun", "gyre/docs", "gyre/deploy",
 	}
 	zitiPackages = []string{
 		"gyre/model", "gyre/checker", "gyre/scenarios", "gyre/corpus", "gyre/internal/ziti", "go.etcd.io/raft",
@@ -57,16 +57,7 @@ func importsByPackage(t *testing.T, keep func(name string) bool) map[string][]st
 		if path.Ext(name) != ".go" || dir == "." || !keep(name) {
 			continue
 		}
-		f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ImportsOnly)
-		if err != nil {
-			t.Fatal(err)
-		}
-		list := imports["gyre/"+dir]
-		for _, spec := range f.Imports {
-			imported, _ := strconv.Unquote(spec.Path.Value)
-			list = append(list, imported)
-		}
-		imports["gyre/"+dir] = list
+		imports["gyre/"+dir] = append(imports["gyre/"+dir], importsOf(t, name)...)
 	}
 	if imports["gyre/simtest"] == nil || imports[reportsRoot+"/ci"] == nil {
 		t.Error("found no imports of simtest or of the reports: the rules would pass by looking at nothing")
@@ -97,6 +88,7 @@ func TestTidyProductRuleReportsEachKindOfViolation(t *testing.T) {
 		{"campaign report/ci", "campaign must not depend on a general report"},
 		{"report/testreport testkit/longtest", "testreport must not depend on a helper of tests"},
 		{"gosim/gotest testkit", "gotest must not depend on a helper of tests"},
+		{"gosim/kube/pod gosim/program/world", "pod must not depend on the subject of programs"},
 		{"report/testreport report/ci campaign", ""},
 		{"ziti/report/runpage ziti/corpus trace", ""},
 		{"testkit/gatetest testkit/longtest report/ci", ""},
@@ -164,6 +156,9 @@ func productViolations(imports map[string][]string) (violations []string) {
 			}
 		}
 		forbid("a helper of tests", isHelper)
+		if within(pkg, []string{"gyre/internal/gosim/kube"}) {
+			forbid("the subject of programs", func(p string) bool { return within(p, []string{"gyre/internal/gosim/program"}) })
+		}
 		if isReport(pkg) {
 			forbid("a subject", isSubject)
 		} else if !within(pkg, adapterPackages) {
@@ -193,4 +188,33 @@ func importChain(imports map[string][]string, pkg string, isGoal func(string) bo
 // within reports whether pkg is one of the roots or lies below one.
 func within(pkg string, roots []string) bool {
 	return slices.ContainsFunc(roots, func(root string) bool { return pkg == root || strings.HasPrefix(pkg, root+"/") })
+}
+
+// The verbs know no subject, so what they need of OpenZiti goes through one file.
+func TestOnlyOneFileOfTheCommandImportsOpenZiti(t *testing.T) {
+	var importers []string
+	for _, name := range textFiles(t) {
+		if path.Dir(filepath.ToSlash(name)) != "cmd/gyre" || path.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		imports := importsOf(t, name)
+		if slices.ContainsFunc(imports, func(p string) bool { return within(p, zitiPackages) || path.Base(p) == "openziti" }) {
+			importers = append(importers, filepath.Base(name))
+		}
+	}
+	if !slices.Equal(importers, []string{"subject_model.go"}) {
+		t.Errorf("these files of cmd/gyre import OpenZiti: %v; want only subject_model.go", importers)
+	}
+}
+
+func importsOf(t *testing.T, name string) (list []string) {
+	f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ImportsOnly)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, spec := range f.Imports {
+		imported, _ := strconv.Unquote(spec.Path.Value)
+		list = append(list, imported)
+	}
+	return list
 }

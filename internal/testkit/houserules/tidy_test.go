@@ -38,7 +38,8 @@ var (
 		"harness":       {"gyre/sim", "gyre/harness/..."},
 		"model":         {"gyre/sim", "gyre/model/..."},
 		"model/raftlog": {"gyre/sim", "gyre/model", "go.etcd.io/raft/v3/...", "google.golang.org/protobuf/proto"},
-		"checker":       {"gyre/sim", "gyre/harness/...", "gyre/model/...", "gyre/checker/...", "github.com/anishathalye/porcupine"},
+		"checker": {"gyre/sim", "gyre/harness/...", "gyre/model/...", "gyre/checker/...",
+			"gyre/internal/mermaid", "github.com/anishathalye/porcupine"},
 
 		"scenarios":         {"gyre/sim", "gyre/harness", "gyre/model", "gyre/model/facts", "gyre/checker/verdict", "gyre/scenarios/...", "embed"},
 		"scenarios/cluster": {"gyre/sim", "gyre/model", "gyre/model/raftlog", "gyre/harness"},
@@ -47,7 +48,7 @@ var (
 		"scenarios/generate": {"gyre/sim", "gyre/model", "gyre/checker/...", "gyre/harness",
 			"gyre/scenarios/cluster", "gyre/scenarios/plan"},
 		"scenarios/shrink":     {"gyre/sim", "gyre/checker/verdict", "gyre/model", "gyre/harness", "gyre/scenarios/plan", "gyre/scenarios/play"},
-		"scenarios/corpusfile": {"gyre/checker/...", "gyre/scenarios/plan", "gyre/scenarios/play"},
+		"scenarios/corpusfile": {"gyre/model", "gyre/checker/...", "gyre/scenarios/plan", "gyre/scenarios/play"},
 	}
 )
 
