@@ -39,5 +39,5 @@ jobs:
         run: rm -rf .git/gyre && git clone --quiet --depth 1 -- "$GYRE" .git/gyre # where your tests and tools do not see it
       - uses: ./.git/gyre
         with:
-          args: test --timing=warn ./...
+          args: test -race --timing=warn ./...
           for: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '1h' || '' }}

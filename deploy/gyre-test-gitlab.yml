@@ -40,7 +40,7 @@ gyre-test:
         if git merge-base HEAD "$base"; then break; fi
       done
     - first=${CI_PIPELINE_IID}000000 # each scheduled pipeline has seeds of its own
-    - gyre test --timing=warn --junit "$CI_PROJECT_DIR/gyre.xml" ${base:+--base "$base"} ${GYRE_FOR:+--for "$GYRE_FOR" --seeds "$first..$((first + 999999))"} ./...
+    - gyre test -race --timing=warn --junit "$CI_PROJECT_DIR/gyre.xml" ${base:+--base "$base"} ${GYRE_FOR:+--for "$GYRE_FOR" --seeds "$first..$((first + 999999))"} ./...
   artifacts:
     when: always
     paths:

@@ -364,7 +364,7 @@ func (f *testFlags) reporter(c *gotest.Config) (*testreport.Command, error) {
 	root, _ := os.Getwd() // without it, absolute paths stay as they are
 	return &testreport.Command{
 		Verbose: f.verbose, Short: f.short, Leaks: f.leaks, Skip: f.skip, Args: f.args, Network: f.network,
-		Root: root, Dir: f.dir, Vet: c.Vet, Flags: c.Flags,
+		Root: root, Dir: f.dir, Vet: c.Vet, Flags: c.Flags, NamesSeeds: c.Budget+c.For == 0 || len(c.Files) > 0,
 		Shuffle: c.Shuffle, CoverPackages: f.coverPackages, Accepts: f.accept != "", Color: color && !f.json,
 	}, err
 }

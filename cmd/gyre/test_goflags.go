@@ -47,7 +47,7 @@ var goFlags = []goFlag{
 	{"p", implemented, "limits the compilers and, unless -j is given, the test processes that run at a time"},
 	{"args", implemented, "passes the rest of the command line to the test binaries"},
 	{"vet", implemented, "as in go test"},
-	{"gcflags", implemented, "replaces the flags that let Gyre preempt at atomic operations and plain memory accesses"},
+	{"gcflags", implemented, "as in go test, but the standard library stays optimized"},
 	{"asmflags installsuffix ldflags mod modfile pgo tags toolexec", buildValue, "passed to the go command"},
 	{"buildvcs modcacherw trimpath", buildSwitch, "passed to the go command"},
 

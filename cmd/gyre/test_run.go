@@ -109,7 +109,7 @@ func (f *testFlags) prepare(cmd *cobra.Command, c *gotest.Config) (err error) {
 func (f *testFlags) search(
 	cmd *cobra.Command, c *gotest.Config, reporter *testreport.Command, progress *cli.Live, notices string,
 ) (r *gotest.Result, exitErr error) {
-	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current tests", "what was found is saved")
+	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "saving what was found", "what was found is saved")
 	defer stop()
 	out := clearingWriter{cmd.OutOrStdout(), progress}
 	events := reporter.NewEventStream(out)

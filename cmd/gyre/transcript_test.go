@@ -207,7 +207,7 @@ var clockMasks = []mask{
 var runtimeMasks = []mask{
 	{`(surroundings: \{).*?\}(\n|&#xA;|\\n)`, "$1...}$2"},
 	{`\b[0-9a-f]{16}\b`, "HASH"},
-	{`\bg\d+ +`, "gN "}, {`\bg\d+([:,])`, "gN$1"},
+	{`\bg\d+ +`, "gN "}, {`\bg\d+([:,])`, "gN$1"}, {`\(g\d+\)( ?) *`, "(gN)$1"},
 	{`(?m)^ +passing `, "         passing "},
 	{`\d+ (of \d+ schedules)`, "N $1"},
 	{`(name="runs" value="|;seed +)\d+`, "${1}N"},

@@ -221,4 +221,5 @@ func (c *Campaign[C]) finish() {
 	}
 	c.report.Findings = c.ledger.Findings()
 	c.listFailures()
+	c.mergeGroups()
 }

@@ -32,6 +32,8 @@ type bug struct {
 	needs string // if it is set, only shrinking finds it out
 	test  string // if it is set, the failure is that of a Go test
 	delay time.Duration
+
+	deciding []string
 }
 
 func (b bug) cause() finding.Cause {
@@ -152,7 +154,14 @@ func (s *fake) Shrink(ctx context.Context, f *Failure[trial], checkpoint func())
 	}
 }
 
-func (s *fake) Explain(context.Context, *Failure[trial]) { jitter() }
+func (s *fake) Explain(_ context.Context, f *Failure[trial]) {
+	jitter()
+	for _, b := range s.bugs {
+		if b.name == f.Cause.Kind {
+			f.Deciding = b.deciding
+		}
+	}
+}
 
 func (s *fake) Path(f *Failure[trial]) string {
 	test, _, _ := strings.Cut(f.Scope.Test, "/")

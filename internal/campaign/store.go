@@ -24,7 +24,10 @@ func recordOf[C any](f *Failure[C]) finding.Record {
 // saveDraft saves a failure before it is shrunk, if it is new whatever shrinking shows. One whose cause is settled
 // counts as recorded from then on.
 func (c *Campaign[C]) saveDraft(q *inquiry[C]) {
-	if !c.Drafts || c.ReplayOnly || c.Base != nil || q.file != nil || c.outdatedFileOf(q.Failure) != nil {
+	if !c.Drafts || c.ReplayOnly || c.Base != nil || q.file != nil || q.NeedsNoFile {
+		return
+	}
+	if c.outdatedFileOf(q.Failure) != nil || c.hasUnselectedFile(q.Failure) {
 		return
 	}
 	if q.Cause.Unshrunk && c.knowsSymptom(q.Failure) || c.ledger.Judge(q.Occurrence).State != finding.New {
@@ -36,7 +39,7 @@ func (c *Campaign[C]) saveDraft(q *inquiry[C]) {
 	}
 	q.draft, q.draftName = q.File, c.Subject.Path(q.Failure)
 	c.noteSaved(q.Failure)
-	if !q.Cause.Unshrunk {
+	if isHeldBack := c.DeferTiming && q.Rank == finding.Timing; !q.Cause.Unshrunk && !isHeldBack {
 		c.observe(q)
 		q.close()
 	}
@@ -83,6 +86,7 @@ func (c *Campaign[C]) store(q *inquiry[C]) {
 	isExcused := state == finding.Known || state == finding.Preexisting
 	switch outdated := c.outdatedFileOf(q.Failure); {
 	case c.ReplayOnly && c.Accept == "":
+	case c.sharesFile(q):
 	case q.draft != "":
 		c.replaceDraft(q)
 	case q.NeedsNoFile && (c.Accept == "" || !c.ledger.NeedsAcceptance(q.Occurrence)):
@@ -211,6 +215,7 @@ func (c *Campaign[C]) create(f *Failure[C]) {
 func (c *Campaign[C]) replaceDraft(q *inquiry[C]) {
 	if c.isRecorded[topic{cause: q.Cause.String(), pkg: q.Package, test: q.Scope.Test}] ||
 		c.Subject.Path(q.Failure) == q.draftName {
+		q.File = q.draft
 		_, q.SaveErr = c.rewrite(q.Failure, q.draft, recordOf(q.Failure))
 		c.noteSaved(q.Failure)
 		return

@@ -115,12 +115,16 @@ type Failure[C any] struct {
 	// NeedsNoFile means that every campaign meets the failure without a search, so that it is saved only to be accepted.
 	NeedsNoFile bool
 
+	// Deciding names the operations whose order decides the failure, if Explain has found them.
+	Deciding []string
+
 	// These are for the failure of a replay.
 	Outdated bool // the file no longer fits the code exactly, and should get this case
 	Renamed  bool // it is probably the file's finding, although an edit of the code has changed its cause
 
 	// The campaign sets the rest.
 	Finding finding.Finding // as it stood when the failure was recorded
+	SameAs  *Failure[C]     // an earlier failure that the same operations decide, and that is listed with this one; or nil
 	Saving  Saving
 	SaveErr error
 	// If a new file could not be written, these are its path and its text, for the user to save.

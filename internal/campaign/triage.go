@@ -25,16 +25,17 @@ type triager[C any] struct {
 	// endsAtFinding means that such a finding has ended the search, or is about to.
 	endsAtFinding bool
 
-	runs         []*run                    // those that have not been committed, in order
-	waiting      []*inquiry[C]             // failures of first runs that wait for the replay of their file
-	parked       map[symptom][]*inquiry[C] // it has an entry for each symptom that is being investigated
-	held         []*inquiry[C]             // see Campaign.DeferTiming
-	examining    map[*Failure[C]]bool      // those that belong to a worker
-	investigated map[topic]bool
-	shown        map[string]bool // the IDs of the findings that have been passed to Found
-	news         map[string]bool // the IDs of the new findings
-	recorded     []*Failure[C]   // one for each cause in each test
-	isRecorded   map[topic]bool
+	runs          []*run                    // those that have not been committed, in order
+	waiting       []*inquiry[C]             // failures of first runs that wait for the replay of their file
+	parked        map[symptom][]*inquiry[C] // it has an entry for each symptom that is being investigated
+	held          []*inquiry[C]             // see Campaign.DeferTiming
+	examining     map[*Failure[C]]bool      // those that belong to a worker
+	investigated  map[topic]bool
+	shown         map[string]bool // the IDs of the findings that have been passed to Found
+	news          map[string]bool // the IDs of the new findings
+	recorded      []*Failure[C]   // one for each cause in each test
+	isRecorded    map[topic]bool
+	removedDrafts []string // the ledger may still list them
 
 	seen *causes
 }
@@ -382,6 +383,7 @@ func (c *Campaign[C]) releaseHeld() {
 // publish saves a failure, enters it into the ledger, and shows it if it is the first of its finding.
 func (c *Campaign[C]) publish(q *inquiry[C]) {
 	if q.investigated {
+		c.joinGroup(q)
 		c.store(q)
 	}
 	c.observe(q)

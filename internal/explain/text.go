@@ -141,6 +141,7 @@ func sharedNames(steps []Step) map[string]bool {
 
 func newTable(steps []Step, width int) *table {
 	t := &table{sharedNames: sharedNames(steps)}
+	longestSource, needsNames := 0, false
 	for i := range steps {
 		s := &steps[i]
 		if s.Number != 0 {
@@ -152,6 +153,8 @@ func newTable(steps []Step, width int) *table {
 			if showsFrames(s) {
 				t.position = max(t.position, length(printable(f.Position())))
 				t.name = max(t.name, length(printable(f.Function)))
+				longestSource = max(longestSource, length(printable(f.Source)))
+				needsNames = needsNames || !namesFunction(s.Actor, f) && !strings.HasPrefix(f.Function, "Test")
 			} else if i == 0 {
 				t.place = max(t.place, length(t.shortPosition(f))) // The text needs the room more than a directory does.
 			}
@@ -167,8 +170,14 @@ func newTable(steps []Step, width int) *table {
 	t.place = min(t.place, t.rest-len(gap)-minText, t.rest/2)
 	t.position = min(t.position, t.rest*3/5)
 	t.name = min(t.name, t.rest/3)
+	if !needsNames && t.position+t.name+longestSource+2*len(gap) > t.rest { // The source needs the room more.
+		t.name = 0
+	}
 	return t
 }
+
+// namesFunction reports whether an actor is named after the function of a frame, as in "Get (g7)".
+func namesFunction(actor string, f Frame) bool { return strings.HasPrefix(actor, f.Function+" (") }
 
 func showsFrames(s *Step) bool { return s.Kind == Operation || s.Kind == Timer }
 
@@ -194,14 +203,30 @@ func (t *table) lead(s *Step) string {
 }
 
 func (t *table) rows(steps []Step) (lines []string) {
-	for i := range steps {
-		lead := t.lead(&steps[i])
-		for _, line := range t.describe(&steps[i]) {
+	for i, s := range steps {
+		s.Stack = withoutKnownCallers(&s, steps[:i])
+		lead := t.lead(&s)
+		for _, line := range t.describe(&s) {
 			lines = append(lines, strings.TrimRight(lead+line, " "))
 			lead = strings.Repeat(" ", length(lead))
 		}
 	}
 	return lines
+}
+
+// withoutKnownCallers returns the stack of s without the outer frames that an earlier step has shown: any of the same
+// actor, and those in test files of any actor.
+func withoutKnownCallers(s *Step, earlier []Step) []Frame {
+	keep := len(s.Stack)
+	for _, e := range earlier {
+		n, other := len(s.Stack), len(e.Stack)
+		for n > 1 && other > 1 && s.Stack[n-1] == e.Stack[other-1] &&
+			(s.Actor == e.Actor || strings.HasSuffix(s.Stack[n-1].File, "_test.go")) {
+			n, other = n-1, other-1
+		}
+		keep = min(keep, n)
+	}
+	return s.Stack[:keep]
 }
 
 // describe returns what stands in the last column for a step, which is at least one line.

@@ -286,6 +286,16 @@ func combine(sum *Finding, f Finding) *Finding {
 	return worse
 }
 
+// Absorb adds to f another finding that is the same bug, and is excused no more and no less.
+func (f *Finding) Absorb(other Finding) {
+	if other.State == StillFailing {
+		f.State = StillFailing
+	}
+	other.Notes = append([]string{"it also causes " + other.Title()}, other.Notes...)
+	other.State = f.State
+	*f = *combine(f, other)
+}
+
 // position returns the place of a state in reports.
 func position(s State) int { return slices.Index(States, s) }
 

@@ -179,7 +179,7 @@ func (s *subject) runTests(ctx context.Context) (*Result, error) {
 		defer b.Close()
 		s.search.AddWorker(&runner.Worker{
 			Board: b, Timeout: c.Timeout, Args: c.Args, Number: i, Repeat: max(1, c.Repeat), Reporter: &s.reporter,
-			Flags: c.Flags,
+			Flags: c.Flags, Interrupted: ctx,
 		})
 	}
 	if s.CheckArgs {

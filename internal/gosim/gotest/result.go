@@ -2,9 +2,11 @@ package gotest
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"gyre/internal/campaign"
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/diagnose"
@@ -75,8 +77,9 @@ func (s *subject) summarize(report *campaign.Report[*testCase]) {
 	s.Skipped, s.Separations = s.search.Skipped, s.search.Separations
 	fails := map[*search.State]bool{} // for each test with a finding, whether one of them fails the run
 	s.Verdict = report.Verdict
-	for _, f := range report.Findings {
+	for i, f := range report.Findings {
 		s.Details = append(s.Details, s.detailsOf(f, report, fails))
+		s.Findings[i] = s.Details[i].Finding
 	}
 	for _, t := range s.search.Tests() {
 		switch failed, hasFinding := fails[t]; {
@@ -114,9 +117,13 @@ func (s *subject) detailsOf(
 		d.Tests, d.Detail = []runner.Test{gone.Case.test}, gone.Why
 		return d
 	}
+	var subtests []string
 	for _, f := range report.Failures {
 		if f.Finding.ID != found.ID {
 			continue
+		}
+		if strings.Contains(f.Scope.Test, "/") && !slices.Contains(subtests, f.Scope.Test) {
+			subtests = append(subtests, source.Printable(f.Scope.Test))
 		}
 		if example.Case.failure == nil && f.Case.failure != nil {
 			example = f
@@ -131,6 +138,9 @@ func (s *subject) detailsOf(
 		} else if f.Finding.Fails {
 			d.States[i] = f.Finding
 		}
+	}
+	if len(subtests) > 1 {
+		d.Notes = append(slices.Clip(d.Notes), "in the subtests "+cli.Few(slices.Sorted(slices.Values(subtests))))
 	}
 	d.Failure = export(example)
 	return d
@@ -147,6 +157,11 @@ func (s *subject) stateOrMain(t runner.Test) *search.State {
 
 // Tests returns the number of tests that were run, whatever their result.
 func (r *Result) Tests() int { return r.Failed + r.Tolerated + len(r.Passed) }
+
+// LacksRaceDetector reports whether tests have passed in which data races would have gone unnoticed.
+func (r *Result) LacksRaceDetector() bool {
+	return r.countPassed(func(t runner.Test) bool { return !t.Package.DetectsRaces() && !t.Deterministic }) > 0
+}
 
 // Leaking returns the number of tests that passed although they leak goroutines under every schedule.
 func (r *Result) Leaking() int {

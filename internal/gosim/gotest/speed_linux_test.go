@@ -23,6 +23,7 @@ func BenchmarkSmallTests(b *testing.B) {
 		{"gyre", Config{Skip: "InBubble"}, tests},
 		{"gyreOneTest", Config{Run: "Account$"}, 1},
 		{"gyreInBubble", Config{Run: "InBubble"}, tests},
+		{"gyreRace", Config{Skip: "InBubble", Build: []string{"-race"}}, tests},
 	} {
 		b.Run(line.name, func(b *testing.B) {
 			var built time.Duration

@@ -2,7 +2,6 @@ package gotest
 
 import (
 	"context"
-	"fmt"
 	"iter"
 	"path/filepath"
 	"slices"
@@ -36,6 +35,8 @@ type testCase struct {
 
 	surroundings *surroundings.Record // of the run that has failed, or in which the saved schedule is replayed
 
+	explained bool // findDecidingOrder has been called
+
 	time search.Investigation // when its investigation must end
 }
 
@@ -53,7 +54,7 @@ type (
 func (s *subject) newCampaign() *campaign.Campaign[*testCase] {
 	c := &campaign.Campaign[*testCase]{
 		Subject: s, Files: s.savedFiles(), Workers: s.Workers, For: s.For, Timing: s.Timing, Accept: s.Accept,
-		ExplainKnown: s.ExplainKnown, Refresh: true, DeferTiming: true, Found: s.announceFinding,
+		ExplainKnown: s.ExplainKnown, Refresh: true, DeferTiming: true, Drafts: true, Found: s.announceFinding,
 		Shrunk: func(f *runFailure) { s.search.AddHintsOf(f.Case.failure) },
 	}
 	switch {
@@ -212,7 +213,31 @@ func (s *subject) HasCause(context.Context, *runFailure, finding.Cause) bool { r
 // Shrink finds the fewest tests, preemptions and delays that a failure needs.
 func (s *subject) Shrink(ctx context.Context, f *runFailure, _ func()) {
 	s.shrinkCase(ctx, f.Case, investigate.ShrinkPart)
+	s.tellRaceFromTiming(ctx, f)
 	f.Occurrence = s.occurrence(f.Case.failure, f.Case.run)
+	// What was not shrunk to the end may need no delay.
+	if ctx.Err() != nil && len(f.Cause.Needs) > 0 && f.Case.file == nil {
+		f.Cause.Needs, f.Cause.Unshrunk = nil, true
+	}
+}
+
+// tellRaceFromTiming finds out whether a failure that needs a delay is a race in the code under test. That takes its
+// explanation.
+func (s *subject) tellRaceFromTiming(ctx context.Context, f *runFailure) {
+	c, failure := f.Case, f.Case.failure
+	wasTiming := c.file != nil && slices.Contains(c.file.Cause.Needs, finding.NeedsDelay)
+	if failure.Delay() == 0 || wasTiming && c.file.Accepted != "" { // An acceptance keeps its finding.
+		return
+	}
+	w, release := s.search.AcquireToInvestigate(c.state, c.test, search.Shrinking, c.time.ExplainCutoff)
+	defer release()
+	s.findDecidingOrder(ctx, w, c)
+	failure.InBetween = slices.ContainsFunc(failure.Evidence, func(e why.Evidence) bool { return e.InBetween })
+	if wasRace := c.file != nil && !wasTiming && !c.file.Cause.Unshrunk; wasRace && failure.Explanation == nil {
+		failure.InBetween = !f.Outdated && !c.file.Cause.IsLegacy()
+	}
+	// The file of an earlier release then gets the new cause.
+	f.Renamed = f.Renamed || wasTiming && failure.InBetween
 }
 
 // Explain finds the operations that decide a failure, traces it, and measures how many seeds show it.
@@ -221,20 +246,31 @@ func (s *subject) Explain(ctx context.Context, f *runFailure) {
 		s.shrinkCase(ctx, f.Case, investigate.Shrink)
 	}
 	s.explainCase(ctx, f.Case)
+	f.Deciding = f.Case.failure.DecidingOperations()
 }
 
 // Path returns the path for the schedule of a failure, in the directory of its test. The file is named after the cause,
 // so that two shards or branches that find the same bug choose the same name.
 func (s *subject) Path(f *runFailure) string {
-	return filepath.Join(scheduleDir(f.Case.failure.Test), f.Cause.ID())
+	return filepath.Join(scheduleDir(f.Case.latest().Test), f.Cause.ID())
 }
 
 // Encode returns the text of the schedule file of a failure. What people wrote into an older one stays.
 func (s *subject) Encode(f *runFailure, file campaign.File) (string, error) {
-	if f.Case.failure == nil {
-		return "", fmt.Errorf("the schedule for %s is not known", file.Path)
+	return FileText(f.Case.latest(), file.Record, file.Old), nil
+}
+
+// latest returns the shrunk failure of c or, before that is known, a draft that takes no further runs.
+func (c *testCase) latest() *investigate.Failure {
+	if c.failure != nil {
+		return c.failure
 	}
-	return FileText(f.Case.failure, file.Record, file.Old), nil
+	draft := investigate.NewFailure(c.test, c.run)
+	if draft.IsGroup() {
+		draft.Test = c.test.AsVictim(&c.run.Outcome)
+	}
+	draft.ScheduleText = schedule.Draft(draft.Reproducer())
+	return draft
 }
 
 // SurroundingsOf implements campaign.Surrounded.
@@ -271,6 +307,9 @@ func export(f *runFailure) *investigate.Failure {
 	failure.Finding, failure.SavedTo, failure.SaveErr = f.Finding, f.File, f.SaveErr
 	failure.UnsavedFile, failure.UnsavedText = f.UnsavedFile, f.UnsavedText
 	failure.NewlySaved, failure.Refreshed = f.Saving == campaign.NewlySaved, f.Saving == campaign.Refreshed
+	if f.SameAs != nil {
+		failure.SameAs = f.SameAs.Subject
+	}
 	failure.Replayed = c.file != nil && f.File == c.file.Path
 	return failure
 }
@@ -319,9 +358,7 @@ func (s *subject) explainCase(ctx context.Context, c *testCase) {
 	}
 	w, release := s.search.AcquireToInvestigate(c.state, c.test, search.Explaining, c.time.ExplainCutoff)
 	defer release()
-	if f.Reproducible {
-		s.findDecidingOrder(ctx, w, c)
-	}
+	s.findDecidingOrder(ctx, w, c)
 	investigate.RecordTraces(w, f.Test, f)
 	// A hinted failure was found by preempting or delaying the test where another one fails. One such place can break
 	// dozens of tests, whose rates would cost more than the search.
@@ -338,6 +375,10 @@ func (s *subject) explainCase(ctx context.Context, c *testCase) {
 func (s *subject) findDecidingOrder(ctx context.Context, w *runner.Worker, c *testCase) {
 	const minCPU, minTime = 3 * time.Second, 10 * time.Second
 	f, usedBefore := c.failure, w.CPU
+	if !f.Reproducible || c.explained {
+		return
+	}
+	c.explained = true
 	investigationEnds := s.investigationEnds(ctx, f.Package, search.Explaining, c.time.ShrinkEnd)
 	outOfTime := func() bool {
 		hasHadMinimum := w.CPU-usedBefore > minCPU || len(f.Switches) > schedule.MaxSavedSwitches

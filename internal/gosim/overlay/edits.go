@@ -121,6 +121,7 @@ var otherEdits = []edit{
 	// A test may run many times in one process.
 	{"testing/testing.go", "tRunner", "t.start = highPrecisionTimeNow()",
 		"if t.parent != nil && t.parent.parent == nil { gyreBeginTest(); t.gyreStart = gyreTestStart() };"},
+	{"sync/pool.go", "Pool.Put", "if runtime_randn(4) == 0 {", "runtime_randn := gyreRacePoolDraw;"},
 	{"sync/pool.go", "Pool.pinSlow", "", "if gyrePinsLazyInit() { runtime_procPin(); defer runtime_procUnpin() };"},
 	{"testing/testing.go", "runTests", "if shouldFailFast() {", "gyreBeginRun();"},
 	{"testing/testing.go", "tRunner", "fn(t)", "if t.level == 1 { gyreStartLog() };"},

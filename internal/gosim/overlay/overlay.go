@@ -204,7 +204,9 @@ func patchedFiles(goroot, goos string) ([]file, error) {
 		errs = append(errs, err)
 		files = append(files, file{name, patched})
 	}
-	err := fs.WalkDir(stdFiles, "_std", func(name string, d fs.DirEntry, err error) error {
+	renamed, err := renameRaceHooks(goroot)
+	files, errs = append(files, renamed...), append(errs, err)
+	err = fs.WalkDir(stdFiles, "_std", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}

@@ -14,9 +14,10 @@ type Uses uint64
 
 // The bits of Uses, as in _std/runtime/gyre_realtime_delay.go.
 const (
-	UsedChild Uses = 1 << iota // it has started a child process
-	UsesChild                  // a child process has not been waited for
-	UsedPort                   // it has listened on a port, or needed something that is not simulated
+	UsedChild    Uses = 1 << iota // it has started a child process
+	UsesChild                     // a child process has not been waited for
+	UsedPort                      // it has listened on a port, or needed something that is not simulated
+	UsedAllIdles                  // it was aborted at RunConfig.IdleLimit
 )
 
 // Has reports whether all of these bits are set.

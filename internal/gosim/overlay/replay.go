@@ -171,8 +171,8 @@ func ReplayDiverged(output string) bool {
 
 // ForDebugging returns the overlay file and the go build flags with which a debugger can replay a schedule in the
 // module with the given path. list is the overlay file that Write returned. The flags are valid in any directory.
-// Goroutines can be preempted at atomic operations and, unless race says that the race detector is on, at the module's
-// plain memory accesses.
+// Goroutines can be preempted at atomic operations and at the module's plain memory accesses. race says whether the
+// race detector is on.
 //
 // Unless optimized is set, the module is compiled without optimizations and inlining. The standard library stays
 // optimized: otherwise the patched system calls would need more stack than the linker allows.
@@ -180,7 +180,7 @@ func ForDebugging(list, modulePath string, race, optimized bool) (overlayFile st
 	overlayFile, flags = Instrumented(list, modulePath)
 	isForModule := func(flag string) bool { return strings.HasPrefix(flag, "-gcflags="+modulePath+"/...=") }
 	moduleFlag := &flags[slices.IndexFunc(flags, isForModule)]
-	if race { // the race detector needs the same compiler hooks as the scheduling points at plain accesses
+	if race { // the calls for the race detector serve as scheduling points
 		*moduleFlag = strings.TrimSuffix(*moduleFlag, " "+memoryFlag())
 	}
 	if !optimized {

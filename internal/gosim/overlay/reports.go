@@ -15,6 +15,7 @@ type Reports struct {
 	End      End
 	EndAt    int               // the offset in the output at which the runtime began to end the process
 	TestOf   map[string]string // the test of each goroutine whose traceback the runtime has printed, by its ID
+	Ticking  []string          // the IDs of those that timers have kept running while the test hung
 
 	Obstacles []Obstacle // in order
 }
@@ -51,7 +52,7 @@ type TestResult struct {
 }
 
 // reportLine matches what _std/runtime/gyre_report.go describes. It may begin within a line of the test's own output.
-var reportLine = regexp.MustCompile("\x00gyre: (failure|result|end|goroutine|obstacle)\t(.*)\n")
+var reportLine = regexp.MustCompile("\x00gyre: (failure|result|end|goroutine|ticking|obstacle)\t(.*)\n")
 
 // CutReports separates the output of a test process from the reports in it.
 func CutReports(output string) (rest string, r Reports) {
@@ -83,6 +84,8 @@ func (r *Reports) add(kind string, fields []string, offset int) {
 		r.End, r.EndAt = End(fields[0]), offset
 	case kind == "goroutine" && len(fields) == 2:
 		r.TestOf[fields[0]] = fields[1]
+	case kind == "ticking":
+		r.Ticking = append(r.Ticking, fields[0])
 	case kind == "obstacle":
 		r.Obstacles = append(r.Obstacles, Obstacle{fields[0], len(r.Failures)})
 	}

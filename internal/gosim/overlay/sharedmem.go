@@ -46,6 +46,12 @@ const (
 	offChoices
 	offSetupChoices
 	offInterleaving
+	offIdleLimit
+	offIdles
+	offLateIdles
+	offWindowFrom
+	offWindowTo
+	offLastSwitchAt
 	offWork
 
 	offSetupWork  = offWork + workSize
@@ -84,7 +90,17 @@ type RunConfig struct {
 	Modes    Modes
 	Trace    bool         // record a trace of what the goroutines do
 	PointLog PointLogging // in a replay, log points instead of a trace
+
+	// IdleLimit, unless it is 0, is about how often virtual time may advance to a timer before the run is aborted as one
+	// that hangs. See Record.Idles.
+	IdleLimit uint64
+	// Window, unless it is zero, is the only part of the run in which a seed departs from the default schedule, and in
+	// which a replay keeps its log or trace.
+	Window Window
 }
+
+// A Window is a range of the scheduling points of a run, which are counted across all goroutines. To is exclusive.
+type Window struct{ From, To uint64 }
 
 // Modes select what else a seed controls. They change how operations are counted, so a schedule can be replayed
 // only with the modes that it was recorded with.
@@ -104,6 +120,9 @@ const (
 	Exhaustive                        // an exhaustive search, which preempts only before shared accesses
 	UniformSteps                      // with Exhaustive, use today's scheduling points and not those of earlier releases
 	LogLibraries                      // with Exhaustive, log the standard library's variables; see FullyInstrumented
+	// EarlierRuntime is for schedules that f58e5726 and earlier releases may have saved. With the race detector, atomic
+	// operations and plain accesses are no scheduling points, and the leak check never lets timers fire late.
+	EarlierRuntime
 
 	PoolsDrop Modes = 1 << 14 // sync.Pool drops half of the items that code outside the standard library puts
 	AllPoints Modes = 1 << 15 // with PreemptAllSync, also preempt at the points that earlier releases lacked
@@ -167,12 +186,16 @@ func Seeded(seed uint64) RunConfig {
 
 // A Record is the outcome of a simulated process: its schedule and what it used.
 type Record struct {
-	Bubbles     uint64   // the number of synctest bubbles opened
-	Hash        uint64   // a hash of the interleaving
-	Switches    []Switch // the switches made, in chronological order
-	Stops       []Stop   // in a replay, where the goroutines were at each switch
-	Unsupported []string // what a standalone program needed that is not simulated
-	Uses        Uses
+	Bubbles      uint64   // the number of synctest bubbles opened
+	Hash         uint64   // a hash of the interleaving
+	Switches     []Switch // the switches made, in chronological order
+	Stops        []Stop   // in a replay, where the goroutines were at each switch
+	Unsupported  []string // what a standalone program needed that is not simulated
+	Uses         Uses
+	Idles        uint64 // how often virtual time has advanced to a timer during the tests
+	LateIdles    uint64 // and after them, while the leak check waited
+	Points       uint64 // the number of scheduling points
+	LastSwitchAt uint64 // the number of those up to the last switch
 
 	// Interleaving is a hash of where each goroutine was when another ran. Unlike Hash, it leaves out delays that change
 	// no order, and what happens before and after the tests.
@@ -252,6 +275,9 @@ func (b *SharedMem) configure(config RunConfig) {
 	if config.Replay {
 		b.set(offReplay, 1)
 	}
+	b.set(offIdleLimit, config.IdleLimit)
+	b.set(offWindowFrom, config.Window.From)
+	b.set(offWindowTo, config.Window.To)
 	b.set(offPointLog, uint64(config.PointLog))
 	// The log of points and the reseeds both refer to a goroutine's random numbers by position, so the runtime must count
 	// them.
@@ -304,12 +330,16 @@ func (b *SharedMem) Hash() uint64 { return b.word(offHash) }
 // Record returns what the last process recorded in the shared memory. It is valid however the process ended.
 func (b *SharedMem) Record() Record {
 	return Record{
-		Bubbles:     b.word(offBubbles),
-		Hash:        cmp.Or(b.word(offFinalHash), b.word(offHash)), // the running hash, if the test did not finish
-		Uses:        b.Uses(),
-		Switches:    b.recordedSwitches(),
-		Stops:       b.recordedStops(),
-		Unsupported: b.recordedNotes(),
+		Bubbles:      b.word(offBubbles),
+		Hash:         cmp.Or(b.word(offFinalHash), b.word(offHash)), // the running hash, if the test did not finish
+		Uses:         b.Uses(),
+		Idles:        b.word(offIdles),
+		LateIdles:    b.word(offLateIdles),
+		Points:       b.Points(),
+		LastSwitchAt: b.word(offLastSwitchAt),
+		Switches:     b.recordedSwitches(),
+		Stops:        b.recordedStops(),
+		Unsupported:  b.recordedNotes(),
 
 		Interleaving: b.word(offInterleaving),
 		Choices:      b.Choices(),

@@ -16,7 +16,11 @@ import (
 
 // atomicFiles turn the operations of sync/atomic into function calls. They work only with the compiler flags for
 // instrumented builds, so the basic overlay leaves them out.
-var atomicFiles = []string{"runtime/gyre_atomic.go", "sync/atomic/asm.s"}
+var atomicFiles = []string{
+	"runtime/gyre_atomic.go", "sync/atomic/asm.s",
+	"runtime/gyre_race.go", "runtime/gyre_race_atomic.go",
+	"runtime/race.go", "runtime/race_amd64.s", "runtime/race_arm64.s",
+}
 
 // noIntrinsics follows the pattern in a value of -gcflags.
 const noIntrinsics = "=-d=ssa/intrinsics/off"
@@ -36,6 +40,41 @@ func Instrumented(list string, memoryDirs ...string) (overlayFile string, flags 
 	// keeps its caches in the project.
 	flags = append(flags, "-gcflags=std=", "-gcflags=sync/atomic"+noIntrinsics)
 	return filepath.Join(filepath.Dir(list), "functions.json"), flags
+}
+
+// KeepInstrumented returns the flags that have the effect of a user's -gcflags=value, and follow those of Instrumented
+// without undoing them: the go command gives each package only the last -gcflags whose pattern matches it.
+// isInModule reports whether a pattern names packages below memoryDirs.
+func KeepInstrumented(value string, isInModule func(pattern string) bool, memoryDirs ...string) (flags []string) {
+	pattern, args := "", strings.TrimSpace(value)
+	if !strings.HasPrefix(args, "-") {
+		pattern, args, _ = strings.Cut(args, "=")
+	}
+	// Without optimizations, the patched system calls would need more stack than the linker allows.
+	isUnoptimized := func(arg string) bool { return arg == "-N" || arg == "-l" }
+	forStd := strings.Join(slices.DeleteFunc(strings.Fields(args), isUnoptimized), " ")
+	std := []string{"-gcflags=std=" + forStd, "-gcflags=sync/atomic" + noIntrinsics + " " + forStd}
+	inModule := noIntrinsics + " " + args
+	if len(memoryDirs) > 0 {
+		inModule += " " + memoryFlag()
+	}
+	switch first, _, _ := strings.Cut(pattern, "/"); {
+	case pattern == "": // the packages on the command line
+		return []string{"-gcflags" + inModule}
+	case pattern == "all", pattern == "...":
+		flags = []string{"-gcflags=all" + noIntrinsics + " " + args}
+		for _, dir := range memoryDirs {
+			flags = append(flags, "-gcflags="+dir+"/..."+inModule)
+		}
+		return append(flags, std...)
+	case pattern == "std":
+		return std
+	case isInModule(pattern):
+		return []string{"-gcflags=" + pattern + inModule}
+	case strings.Contains(first, "."): // a dependency
+		return []string{"-gcflags=" + pattern + noIntrinsics + " " + args}
+	}
+	return []string{"-gcflags=" + value}
 }
 
 // ProgramFlags returns the flags with which the go command builds a program for the hosts of a scenario. list is the

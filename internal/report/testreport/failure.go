@@ -21,7 +21,7 @@ func (c *Command) Failure(w io.Writer, f *investigate.Failure) {
 	const maxStacks = 8
 	// One run can have several findings. If no schedule is to blame, its output says all there is to say about them.
 	key := f.Package.Path + "." + f.Name + "\n" + string(f.Finding.State) + "\n" + f.Messages()
-	if c.printed[key] && f.UnderGoTest && f.ByDefault && f.SavedTo+f.UnsavedText == "" {
+	if c.printed[key] && (f.UnderGoTest && f.ByDefault || f.SameAs != "") && f.SavedTo+f.UnsavedText == "" {
 		return
 	}
 	if c.printed == nil {
@@ -29,7 +29,16 @@ func (c *Command) Failure(w io.Writer, f *investigate.Failure) {
 	}
 	c.printed[key] = true
 	fmt.Fprintln(w, redact.Text(headerAndMessages(f, c.Color)))
-	fmt.Fprint(w, f.Explanation.Text("    ", cli.Width(cli.PageWidth)))
+	if f.SameAs != "" {
+		fmt.Fprintf(w, "    The same operations decide it as the failure of %s above.\n", f.SameAs)
+		printFile(w, f)
+		fmt.Fprintf(w, "    Reproduce: %s\n\n", c.reproduceCommand(f))
+		return
+	}
+	// Of a data race, the order of operations only tells why the detector has noticed it in this run.
+	if c.Verbose || len(f.RacingAccesses()) == 0 {
+		fmt.Fprint(w, f.Explanation.Text("    ", cli.Width(cli.PageWidth)))
+	}
 	for _, p := range circumstances(f, c.Verbose) {
 		p.print(w, 4)
 	}
@@ -96,6 +105,10 @@ func scheduleOrigin(f *investigate.Failure) string {
 // goroutines, what triggers the failure, and any caveats about reproducing it.
 func circumstances(f *investigate.Failure, verbose bool) (all []paragraph) {
 	add := func(format string, args ...any) { all = append(all, paragraph{text: fmt.Sprintf(format, args...)}) }
+	accesses := f.RacingAccesses()
+	if len(accesses) > 0 {
+		all = append(all, paragraph{"These accesses race:", accesses})
+	}
 	if rows := f.Blocked(); len(rows) > 0 {
 		heading := "Blocked goroutines:"
 		if slices.ContainsFunc(f.Symptoms, func(s diagnose.Symptom) bool { return s.Consequence }) {
@@ -117,7 +130,8 @@ func circumstances(f *investigate.Failure, verbose bool) (all []paragraph) {
 	// The triggers are where the schedule happens to switch, which says less than the operations that then race.
 	// A single hold is the cause itself.
 	triggers := f.Triggers()
-	if f.Explanation == nil || verbose || f.ByDefault || len(triggers) == 1 && triggers[0].Kind == investigate.Hold {
+	needsTriggers := f.Explanation == nil || len(triggers) == 1 && triggers[0].Kind == investigate.Hold
+	if verbose || f.ByDefault || needsTriggers && (len(accesses) == 0 || len(triggers) == 0) {
 		all = append(all, explainCause(f, verbose))
 	}
 	if f.DemandsParallelism() {
@@ -125,6 +139,9 @@ func circumstances(f *investigate.Failure, verbose bool) (all []paragraph) {
 			"without preemptions, and passes if goroutines overlap.")
 	} else if f.Rank() == finding.Timing {
 		add("This is a timing assumption: Gyre found no schedule that fails without a delay.")
+	}
+	if f.InBetween {
+		add("This is a race, and no timing assumption: the test passes if the delayed operation comes early or late.")
 	}
 	if !f.Reproducible && !f.FromSeed {
 		add("A replay ran differently: the test depends on something that the seed does not control.")

@@ -215,7 +215,7 @@ func (s *EventStream) Finish(r *gotest.Result) error {
 		if i == len(packages)-1 {
 			var text strings.Builder
 			s.command.printNotes(&text, r)
-			printSummary(&text, r)
+			s.command.printSummary(&text, r)
 			s.output(p.Package, "", text.String())
 		}
 		s.emit(p.Package, end)

@@ -24,7 +24,7 @@ func TestTestsWithFewSeedsAreExceptionsToTheEstimate(t *testing.T) {
 	estimate := func(percent string) string {
 		return "A bug that fewer than " + percent + " of seeds trigger may have been missed."
 	}
-	const fewer = "\nFewer seeds, which can miss more: TestA "
+	const fewer = "\nexcept TestA "
 	for _, c := range []struct {
 		test        runner.Test
 		seeds, most uint64
@@ -41,7 +41,7 @@ func TestTestsWithFewSeedsAreExceptionsToTheEstimate(t *testing.T) {
 		c.test.Name = "TestA"
 		r := &gotest.Result{Passed: []runner.Test{c.test, {Seeds: c.most}}, Seeds: c.seeds, MostSeeds: c.most,
 			Searched: 30 * time.Second}
-		if got := missedBugs(r); got != c.want {
+		if got := estimateOf(r); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
 	}
@@ -128,9 +128,37 @@ func TestFailureSaysWhatBecameOfItsFile(t *testing.T) {
 func TestDeterministicTestsAreCountedApartFromSeeds(t *testing.T) {
 	plain, seeded := runner.Test{Name: "TestA", Deterministic: true}, runner.Test{Name: "TestB", Seeds: 30, Interleavings: 7}
 	r := &gotest.Result{Passed: []runner.Test{plain}}
-	check.Equal(t, "alone", []string{summary(r), missedBugs(r)}, []string{"1 test run: 0 failed, 1 deterministic (0 runs, " + cli.Wall(0) + ")", ""})
+	check.Equal(t, "alone", []string{summary(r), estimateOf(r)}, []string{"1 test run: 0 failed, 1 deterministic (0 runs, " + cli.Wall(0) + ")", ""})
 	r = &gotest.Result{Passed: []runner.Test{plain, seeded}, Seeds: 30, MostSeeds: 30, Searched: time.Hour}
-	check.Equal(t, "beside another", missedBugs(r), "A bug that fewer than 10% of seeds trigger may have been missed.")
+	check.Equal(t, "beside another", estimateOf(r), "A bug that fewer than 10% of seeds trigger may have been missed.")
 	check.Equal(t, "verdicts", []string{describePass(plain), describePass(seeded)},
 		[]string{"passed, and is deterministic", "passed with 30 seeds and 7 interleavings"})
+}
+
+// estimateOf returns what the summary says about missed bugs, and the tests that it excepts.
+func estimateOf(r *gotest.Result) string {
+	text, exceptions := missedBugs(r)
+	for _, t := range exceptions {
+		if text != "" {
+			text += fmt.Sprintf("\nexcept %s (%d).", t.Name, t.Seeds)
+		}
+	}
+	return text
+}
+
+func TestSummarySaysWhatWasNotChecked(t *testing.T) {
+	const few = "Too few seeds to mean much: TestA (3). To run more:\n  gyre test -race --for 5m -run '^TestA$' ./p\n"
+	const noRaces = "Data races were not checked. Add -race for that.\n"
+	for _, c := range []struct {
+		flags      []string
+		namesSeeds bool
+		want       string
+	}{{[]string{"-race"}, false, few}, {[]string{"-race"}, true, ""}, {nil, true, noRaces}} {
+		p := &build.Package{Flags: c.flags, Args: []string{"./p"}}
+		r := &gotest.Result{Passed: []runner.Test{{Package: p, Name: "TestA", Seeds: 3}}, Seeds: 3, MostSeeds: 3}
+		var b strings.Builder
+		(&Command{NamesSeeds: c.namesSeeds}).printSummary(&b, r)
+		_, got, _ := strings.Cut(b.String(), "\n")
+		check.Equal(t, "after the totals", got, c.want)
+	}
 }

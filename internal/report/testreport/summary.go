@@ -31,6 +31,7 @@ type Command struct {
 	Shuffle       *int64 // the seed of -shuffle, or nil
 	CoverPackages string // the value of -coverpkg
 	Accepts       bool   // the findings are accepted at the end, so a test that fails now will pass
+	NamesSeeds    bool   // the user has said which seeds to run, or which files to replay
 	Color         bool
 
 	printed map[string]bool // the messages of the failures so far, each after the name of its test
@@ -41,7 +42,7 @@ type Command struct {
 func (c *Command) Rest(w io.Writer, r *gotest.Result) {
 	c.printNotes(w, r)
 	c.printPackages(w, r)
-	printSummary(w, r)
+	c.printSummary(w, r)
 }
 
 // printNotes prints the verdicts of the exhaustive search (--all), and warnings about tests that did not fail.
@@ -54,12 +55,19 @@ func (c *Command) printNotes(w io.Writer, r *gotest.Result) {
 }
 
 // printSummary prints the totals, what the search may have missed, the findings, and the tests without a verdict.
-func printSummary(w io.Writer, r *gotest.Result) {
+func (c *Command) printSummary(w io.Writer, r *gotest.Result) {
 	if s := summary(r); s != "" {
 		printLines(w, "%s", s)
 	}
-	if s := missedBugs(r); s != "" {
-		printLines(w, "%s", s)
+	missed, barelySearched := missedBugs(r)
+	if missed != "" {
+		printLines(w, "%s", missed)
+	}
+	if missed != "" || !c.NamesSeeds { // Whoever asks for a few seeds knows that they are few.
+		c.printBarelySearched(w, barelySearched)
+	}
+	if r.Outcome() == cli.Holds && r.LacksRaceDetector() {
+		printLines(w, "Data races were not checked. Add -race for that.")
 	}
 	if len(r.CutByTime) > 0 {
 		printLines(w, "The limit on CPU time cut the search of %s, so another machine may get further. "+
@@ -142,16 +150,15 @@ func summary(r *gotest.Result) string {
 	return line + fmt.Sprintf(" (%s, %s)", cli.Plural(int(r.Runs), "run"), cli.Wall(r.Wall))
 }
 
-// missedBugs says how rare a bug must be to have escaped the tests that passed. It names the tests for which that does
-// not hold, because they had far fewer seeds than others or ran in real time. It returns "" if all had too few seeds.
+// missedBugs says how rare a bug must be to have escaped the tests that passed. It also returns the tests for which
+// that does not hold, because they had far fewer seeds than others or ran in real time. If that is all, text is "".
 //
 // This is the rule of three: n seeds miss a bug that a fraction p of all seeds trigger with probability (1-p)^n, which
 // is below 5% for p = 3/n. Consecutive seeds cover the scheduling strategies evenly, which only lowers that
 // probability.
-func missedBugs(r *gotest.Result) string {
+func missedBugs(r *gotest.Result) (text string, exceptions []runner.Test) {
 	// A test is an exception with fewer than minSeeds seeds, or if another test had over maxRatio times as many.
 	const minSeeds, maxRatio = 10, 10
-	var exceptions []string
 	fewestSeeds := uint64(math.MaxUint64) // among the other tests
 	fewestFirst := func(a, b runner.Test) int { return cmp.Compare(a.Seeds, b.Seeds) }
 	seeded := slices.DeleteFunc(slices.Clone(r.Passed), func(t runner.Test) bool { return t.Deterministic })
@@ -159,25 +166,37 @@ func missedBugs(r *gotest.Result) string {
 		tooFewSeeds := t.Seeds < max(minSeeds, r.MostSeeds/maxRatio)
 		slowedByRealTime := t.RealTime && t.Seeds < r.Seeds
 		if tooFewSeeds || slowedByRealTime {
-			exceptions = append(exceptions, fmt.Sprintf("%s (%d)", t.Name, t.Seeds))
+			exceptions = append(exceptions, t)
 		} else {
 			fewestSeeds = min(fewestSeeds, t.Seeds)
 		}
 	}
 	if len(exceptions) == len(seeded) {
-		return ""
+		return "", exceptions
 	}
 	percent := 300 / float64(fewestSeeds)                         // 3/n, as a percentage
 	scale := math.Pow10(1 - int(math.Floor(math.Log10(percent)))) // rounds to two significant digits
-	text := fmt.Sprintf("A bug that fewer than %s%% of seeds trigger may have been missed.",
+	text = fmt.Sprintf("A bug that fewer than %s%% of seeds trigger may have been missed.",
 		strconv.FormatFloat(math.Round(percent*scale)/scale, 'f', -1, 64))
 	if r.Searched < time.Minute/2 {
 		text += " Try --for 1m."
 	}
-	if len(exceptions) > 0 {
-		text += "\nFewer seeds, which can miss more: " + cli.Few(exceptions) + "."
+	return text, exceptions
+}
+
+// printBarelySearched names the tests whose passing means little, and the command that gives the first more seeds.
+func (c *Command) printBarelySearched(w io.Writer, tests []runner.Test) {
+	if len(tests) == 0 {
+		return
 	}
-	return text
+	var list []string
+	for _, t := range tests {
+		list = append(list, fmt.Sprintf("%s (%d)", t.Name, t.Seeds))
+	}
+	printLines(w, "Too few seeds to mean much: %s. To run more:", cli.Few(list))
+	first := tests[0]
+	words := append(c.beginCommand(first.Package), "--for", "5m", "-run", "^"+first.Name+"$")
+	fmt.Fprintf(w, "  %s\n", finishCommand(words, first.Package, c.Args))
 }
 
 // printExhaustive prints the verdict of the exhaustive search (--all) for each test that passed, and then what such a

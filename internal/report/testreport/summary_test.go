@@ -63,7 +63,7 @@ Fix them. These have no verdict, because they fail only here:
 	}
 	r := sampleResult()
 	r.Seeds, r.Passed = 0, nil
-	if s := summary(r) + missedBugs(r); strings.Contains(s, "seed") {
+	if s := summary(r) + estimateOf(r); strings.Contains(s, "seed") {
 		t.Error(s)
 	}
 }
@@ -74,7 +74,7 @@ func TestMissedBugsAfterLongSearch(t *testing.T) {
 		r := sampleResult()
 		r.Seeds, r.MostSeeds, r.Searched = seeds, seeds+20, time.Minute
 		r.Passed[0].Seeds, r.Passed[1].Seeds = r.Seeds, r.MostSeeds
-		if got, want := missedBugs(r), "A bug that fewer than "+percent+" of seeds trigger may have been missed."; got != want {
+		if got, want := estimateOf(r), "A bug that fewer than "+percent+" of seeds trigger may have been missed."; got != want {
 			t.Errorf("%d seeds: %s", seeds, got)
 		}
 	}

@@ -3,6 +3,8 @@ package testreport
 import (
 	"fmt"
 	"io"
+	"path/filepath"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -36,10 +38,13 @@ func formatTable(rows []source.Row, indent, width int) (lines []string) {
 	const minCode = 20
 	gaps := [...]int{2, 2, 3} // the spaces after each of the columns before the code
 	cells := func(r source.Row) [3]string { return [...]string{r.Who, sideLabels[r.Side], r.Position} }
+	// A long path outside the module would push the code of all other rows aside.
+	hasOwn := slices.ContainsFunc(rows, func(r source.Row) bool { return r.Position != "" && !filepath.IsAbs(r.Position) })
+	standsAlone := func(cell string) bool { return hasOwn && filepath.IsAbs(cell) && len(cell) > width/2 }
 	var widths [3]int
 	for _, r := range rows {
 		for i, cell := range cells(r) {
-			if cell != "" {
+			if cell != "" && !standsAlone(cell) {
 				widths[i] = max(widths[i], utf8.RuneCountInString(cell)+gaps[i])
 			}
 		}
@@ -52,6 +57,9 @@ func formatTable(rows []source.Row, indent, width int) (lines []string) {
 		line := strings.Repeat(" ", indent)
 		for i, cell := range cells(r) {
 			line += fmt.Sprintf("%-*s", widths[i], cell)
+		}
+		if standsAlone(r.Position) {
+			lines, line = append(lines, line), strings.Repeat(" ", codeColumn)
 		}
 		code, note := cli.Truncate(r.Code, max(codeWidth, minCode), "..."), "("+r.Note+")"
 		withNote := strings.TrimLeft(code+"  "+note, " ")

@@ -121,6 +121,7 @@ q does not build
 FAIL	q [build failed]
 3 tests run, some only with the default schedule: 0 failed, 1 in real time, 2 not reached, ` +
 		"1 leaked goroutines, 1 ran differently with the same seed, 1 package failed to build (0 runs, 0s)\n" +
+		"Too few seeds to mean much: TestA (0), TestB (0), TestC (1). To run more:\n  gyre test --for 5m -run '^TestA$'\n" +
 		"\nFix it. These have no verdict, because why:\n  TestD\n  TestE\n"
 	if b.String() != want {
 		t.Errorf("have\n%swant\n%s", &b, want)

@@ -190,7 +190,7 @@ const (
 	memTraceLen, memUses, memPointLog, memPoints   = 8 * 15, 8 * 19, 8 * 20, 8 * 22
 	memChoices, memSetupChoices, memInterleaving   = 8 * 23, 8 * 24, 8 * 25
 
-	memList   = 8 * 38
+	memList   = 8 * 44
 	memRecord = memList + 1<<20
 	memTrace  = memRecord + 2<<20
 	memNotes  = memTrace - 1<<12

@@ -139,7 +139,15 @@ func buildTests(ctx context.Context, packages []*Package, overlayFile, dir strin
 	if len(packages) == 0 {
 		return
 	}
-	overlayJSON, overlayFlags := overlay.Instrumented(overlayFile, instrumentedModules(packages, flags)...)
+	modules := instrumentedModules(packages, flags)
+	overlayJSON, overlayFlags := overlay.Instrumented(overlayFile, modules...)
+	flags = slices.DeleteFunc(slices.Clone(flags), func(flag string) bool {
+		value, isForCompiler := strings.CutPrefix(flag, "-gcflags=")
+		if isForCompiler {
+			overlayFlags = append(overlayFlags, overlay.KeepInstrumented(value, packages[0].isInModule, modules...)...)
+		}
+		return isForCompiler
+	})
 	// Dependencies are not instrumented even if the module cache is inside the project, or a seed would give another
 	// schedule there.
 	if dir, ok := moduleCacheInProject(ctx, packages); ok {
@@ -158,6 +166,13 @@ func buildTests(ctx context.Context, packages []*Package, overlayFile, dir strin
 			p.Binary = ""
 		}
 	}
+}
+
+// isInModule reports whether a pattern of the go command names packages in the module of p.
+func (p *Package) isInModule(pattern string) bool {
+	dir, err := filepath.Rel(p.ModuleDir, p.Dir)
+	module := strings.TrimSuffix(p.Path, "/"+filepath.ToSlash(dir))
+	return strings.HasPrefix(pattern, ".") || err == nil && strings.HasPrefix(pattern+"/", module+"/")
 }
 
 // inDir returns the first arguments of a go command that runs in dir, or in the working directory if that is empty.
@@ -208,7 +223,7 @@ func buildInto(ctx context.Context, outDir string, packages []*Package, args []s
 
 // instrumentedModules returns the directories of the packages' modules, relative to the working directory. The compiler
 // instruments plain memory accesses in these modules, so that the scheduler can preempt there. With -race the result is
-// empty, because the race detector needs the same compiler hooks.
+// empty, because the detector's own calls serve for that.
 func instrumentedModules(packages []*Package, flags []string) (dirs []string) {
 	here, err := filepath.Abs(packages[0].goDir)
 	if err != nil || slices.Contains(flags, "-race") {
@@ -282,8 +297,8 @@ func (p *Package) buildFully(ctx context.Context, overlayFile string) {
 
 // The build flags that keep an exhaustive search from proving anything.
 var (
-	errRaceFlag = errors.New("-race hides atomic operations from the search")
-	errGCFlags  = errors.New("-gcflags hides atomic operations and variables from the search")
+	errRaceFlag = errors.New("-race hides the variables of libraries from the search")
+	errGCFlags  = errors.New("-gcflags hides the variables of libraries from the search")
 )
 
 // GoVersion returns the release of Go that built the package's tests, such as go1.26, or "" if that is not known.

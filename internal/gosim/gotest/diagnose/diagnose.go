@@ -94,7 +94,7 @@ var (
 	exampleFailure = regexp.MustCompile(`(?m)^--- FAIL: Example.*\ngot:\n(.*)`)
 	// assertionError matches the messages of testify.
 	assertionError = regexp.MustCompile(`^\n\s+Error Trace:.*\n(?:.*\.go:\d+\n)*\s+Error:\s+(.*)(?:\n\s+(.*))?`)
-	raceReport     = regexp.MustCompile(`(?ms)^WARNING: DATA RACE\n(.*?)^={18}$`)
+	raceReport     = regexp.MustCompile(`(?ms)^(?:={18}\n)?WARNING: DATA RACE\n(.*?)^={18}$\n?`)
 	racePosition   = regexp.MustCompile(`(?m)^ {6}(.+\.go:\d+)`)
 )
 

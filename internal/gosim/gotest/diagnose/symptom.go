@@ -31,6 +31,7 @@ type Symptom struct {
 	Obstructed bool
 
 	specReport string // what Ginkgo has printed about the spec that has failed
+	raceReport string // what the race detector has printed about it
 }
 
 // The kinds of causes.
@@ -133,6 +134,9 @@ func areNested(a, b string) bool {
 	return strings.HasPrefix(a+"/", b+"/") || strings.HasPrefix(b+"/", a+"/")
 }
 
+// Stacks returns the positions of each place of the cause and of its callers, as far as they are in the module.
+func (s Symptom) Stacks() [][]string { return s.stacks }
+
 // Check returns the kind and the line of the symptom, which stay the same if another obstacle leads to it.
 func (s Symptom) Check() string {
 	check := finding.Cause{Kind: s.Cause.Kind}
@@ -144,20 +148,30 @@ func (s Symptom) Check() string {
 
 // checkSymptoms returns a symptom for each failed check, that is, for each call of t.Error or the like.
 func (t Test) checkSymptoms(o *Outcome) (all []Symptom) {
-	failedBefore := map[string]bool{}
+	previous := map[string]*overlay.TestFailure{} // the latest failure of each test
 	for i, f := range o.Reports.Failures {
+		earlier := previous[f.Test]
+		previous[f.Test] = &f
 		// A suite fails its test at its end, without a message.
 		if f.Consequence || !t.runs(f.Test) || t.Ginkgo && f.Message == "" && slices.ContainsFunc(f.Stack, isInRunSpecs) {
 			continue
 		}
-		// Assertion libraries and testing/synctest follow a failure with FailNow, which adds nothing.
-		if f.Message != "" || !failedBefore[f.Test] || callsDirectly(t.Package, f.Stack) {
+		// Assertion libraries, testing/synctest and tests themselves follow a failure with FailNow, which adds nothing.
+		addsNothing := f.Message == "" && earlier != nil &&
+			(!callsDirectly(t.Package, f.Stack) || followsAtOnce(t.Package, earlier.Stack, f.Stack))
+		if !addsNothing {
 			all = append(all, t.checkSymptom(f))
 			markObstructed(all[len(all)-1:], o, i)
 		}
-		failedBefore[f.Test] = true
 	}
 	return all
+}
+
+// followsAtOnce reports whether the test fails at the stack later only because it has failed at the stack earlier.
+func followsAtOnce(p *source.Tree, earlier, later []string) bool {
+	at := p.OwnPositions(later)[0]
+	return p.IsConditionalOnFailure(at) ||
+		slices.ContainsFunc(p.OwnPositions(earlier), func(before string) bool { return p.FollowsInBlock(before, at) })
 }
 
 // callsDirectly reports whether the module under test has itself called the methods of package testing with which a
@@ -195,7 +209,11 @@ func (t Test) crashSymptom(o *Outcome) Symptom {
 	case o.Crash == CrashLeak:
 		kind, message, culprit = KindLeak, KindLeak, blockedCulprit(t.Package, stacks)
 	case o.Crash == CrashHang:
-		kind, culprit = KindDeadlock, blockedCulprit(t.Package, stacks)
+		kind, culprit = KindDeadlock, blockedCulprit(t.Package, withoutBystanders(stacks, o))
+		// A run that is cut short has waited for less time than the one that the report shows.
+		if strings.HasSuffix(message, onlyTimers) {
+			message = "the test does not end, " + onlyTimers
+		}
 	case len(stacks) > 0:
 		culprit = &stacks[0] // The runtime prints the goroutine that panicked first.
 	}
@@ -203,6 +221,36 @@ func (t Test) crashSymptom(o *Outcome) Symptom {
 		return t.newSymptom(kind, "", message)
 	}
 	return t.newSymptom(kind, t.testOf(culprit, o), message, positionsOf(t.Package, culprit))
+}
+
+// onlyTimers ends the runtime's message about a test that hangs beside a ticker.
+const onlyTimers = "and only timers keep it running"
+
+// withoutBystanders returns the stacks of a hang without the goroutines of tests that had ended by then, and without
+// those that merely tick in the background.
+func withoutBystanders(stacks []stack, o *Outcome) []stack {
+	running := map[string]bool{}
+	for _, s := range stacks {
+		for _, id := range s.Ids {
+			if s.createdBy.hasPrefix("testing.") {
+				running[source.TopLevel(o.Reports.TestOf[id])] = true
+			}
+		}
+	}
+	isLeftover := func(id string) bool {
+		test := source.TopLevel(o.Reports.TestOf[id])
+		return len(running) > 0 && test != "" && !running[test]
+	}
+	var rest []stack
+	for _, s := range stacks {
+		s.Ids = slices.DeleteFunc(slices.Clone(s.Ids), func(id string) bool {
+			return isLeftover(id) || slices.Contains(o.Reports.Ticking, id) && !s.createdBy.hasPrefix("testing")
+		})
+		if len(s.Ids) > 0 {
+			rest = append(rest, s)
+		}
+	}
+	return rest
 }
 
 // hangsInCleanup reports whether the run has ended in a hang after a test had called FailNow, in that test's deferred
@@ -297,12 +345,41 @@ func (t Test) raceSymptoms(o *Outcome) (all []Symptom) {
 	}); i >= 0 {
 		test = o.Reports.Failures[i].Test
 	}
-	for _, accesses := range parseRaceReports(o.Output) {
+	texts := raceReport.FindAllString(o.Output, -1)
+	for i, accesses := range parseRaceReports(o.Output) {
 		s := t.newSymptom(KindRace, test, KindRace, accesses[0], accesses[1])
+		s.raceReport = texts[i]
 		if len(s.stacks) > 1 && s.stacks[1][0] != s.At {
 			s.Message += " with " + t.Package.DisplayPath(s.stacks[1][0])
 		}
 		all = append(all, s)
 	}
 	return all
+}
+
+// WithoutOtherRaces returns the output of a run without the reports of the race detector, except the first one about s.
+// The others repeat that, or are findings of their own, and a stress test may print thousands.
+func (s Symptom) WithoutOtherRaces(output string) string {
+	wanted := s.raceReport
+	return raceReport.ReplaceAllStringFunc(output, func(report string) string {
+		if report != wanted {
+			return ""
+		}
+		wanted = ""
+		return report
+	})
+}
+
+// RaceAt returns the data race of the run that has an access at the place of s, which is s itself if that is one.
+func (o *Outcome) RaceAt(s Symptom) (race Symptom, ok bool) {
+	if s.Cause.Kind == KindRace {
+		return s, true
+	}
+	for _, race := range o.Symptoms {
+		isThere := func(stack []string) bool { return stack[0] == s.At }
+		if race.Cause.Kind == KindRace && s.Cause.Kind == KindPanic && slices.ContainsFunc(race.stacks, isThere) {
+			return race, true
+		}
+	}
+	return Symptom{}, false
 }

@@ -20,7 +20,7 @@ var ginkgoProgress = regexp.MustCompile(`(?m)^[•S-]+\n+`)
 // Messages returns what the test printed, without tracebacks and without its own "--- FAIL" line. Of a Ginkgo suite it
 // returns only the reports of the failed specs. If the output does not say why the process ended, a last line does.
 func (f *Failure) Messages() string {
-	text, _ := diagnose.SplitStacks(f.Output)
+	text, _ := diagnose.SplitStacks(f.Described().WithoutOtherRaces(f.Output))
 	text = source.Printable(diagnose.RapidMessage(f.Target().UnprintedMessages(&f.Outcome) + text))
 	if len(f.Outcome.Switches) > 0 {
 		text = diagnose.WithoutRapidsAdvice(text)
@@ -84,6 +84,9 @@ func (f *Failure) blockedInTracebacks() (rows []source.Row) {
 		}
 		at, _ := s.BlockedAt(&f.Package.Tree)
 		row := source.Row{Who: source.GoroutineName(s.Ids[0]), Location: at, Note: s.Reason.String()}
+		if slices.Contains(f.Reports.Ticking, s.Ids[0]) {
+			row.Note = "keeps running"
+		}
 		if len(s.Ids) > 1 {
 			row.Note += fmt.Sprintf(", like %d more", len(s.Ids)-1)
 		}

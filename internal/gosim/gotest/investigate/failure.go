@@ -4,6 +4,7 @@ package investigate
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"gyre/internal/explain"
@@ -44,6 +45,9 @@ type Failure struct {
 
 	Explanation *explain.Explanation // the operations whose order decides; nil if no rerun has confirmed any
 	Evidence    []why.Evidence       // for each of its claims
+	// InBetween means that its delay only lets one operation of the code under test come in the middle of another.
+	InBetween bool
+	SameAs    string // the test of a failure that has been reported, and has the same deciding operations; or empty
 
 	failingTrace []event
 	passingTrace []event                      // that of the first passing schedule in Evidence
@@ -60,9 +64,11 @@ func (f *Failure) Cause() finding.Cause {
 	return cause
 }
 
-// Rank says what it takes to provoke the failure. A crash is a bug even if it needs a delay, and so is a leak.
+// Rank says what it takes to provoke the failure. A crash is a bug even if it needs a delay, and so are a leak and a
+// race in the code under test.
 func (f *Failure) Rank() finding.Rank {
-	if s := f.Described(); !s.MayBeTiming || runner.TotalDelay(f.Outcome.Switches) == 0 && !f.DemandsParallelism() {
+	needsTime := runner.TotalDelay(f.Outcome.Switches) > 0 && !f.InBetween || f.DemandsParallelism()
+	if s := f.Described(); !s.MayBeTiming || !needsTime {
 		return s.Rank
 	}
 	return finding.Timing
@@ -78,6 +84,51 @@ func (f *Failure) Delay() time.Duration {
 		return 0
 	}
 	return runner.TotalDelay(f.Outcome.Switches)
+}
+
+// DecidingOperations returns the operations whose order decides the failure, or nil if they are not known. Each is
+// named by its stack, without the lines of the tests if it is in the code under test.
+func (f *Failure) DecidingOperations() (operations []string) {
+	var stacks [][]string
+	if race, ok := f.RaceAt(f.Described()); ok {
+		for _, stack := range race.Stacks() {
+			stacks = append(stacks, nil)
+			for _, at := range stack {
+				stacks[len(stacks)-1] = append(stacks[len(stacks)-1], f.Package.Locate(at).Position)
+			}
+		}
+	} else if f.Explanation != nil {
+		for _, step := range f.Explanation.Steps {
+			stacks = append(stacks, nil)
+			for _, frame := range step.Stack {
+				stacks[len(stacks)-1] = append(stacks[len(stacks)-1], frame.Position())
+			}
+		}
+	}
+	for _, stack := range stacks {
+		if len(stack) == 0 {
+			return nil
+		}
+		if i := slices.IndexFunc(stack, func(at string) bool { return strings.Contains(at, "_test.go:") }); i > 0 {
+			stack = stack[:i]
+		}
+		operations = append(operations, strings.Join(slices.Compact(stack), " "))
+	}
+	slices.Sort(operations)
+	return slices.Compact(operations)
+}
+
+// RacingAccesses returns the accesses of the data race that is the failure, or that has led to its panic. Each is
+// followed by its caller.
+func (f *Failure) RacingAccesses() (rows []source.Row) {
+	race, _ := f.RaceAt(f.Described())
+	for _, stack := range race.Stacks() {
+		rows = append(rows, source.Row{Location: f.Package.Locate(stack[0])})
+		if len(stack) > 1 && stack[1] != stack[0] {
+			rows = append(rows, source.Row{Location: f.Package.Locate(stack[1]), Note: "caller"})
+		}
+	}
+	return rows
 }
 
 // Site returns the file and the line at which the test fails. The file is empty if that is not known.

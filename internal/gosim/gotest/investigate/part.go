@@ -13,7 +13,8 @@ import (
 // ShrinkPart is like Shrink, but first looks for the subtest or spec that fails in the same way by itself. If there is
 // one, the test of the result runs only that.
 func ShrinkPart(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime func() bool) *Failure {
-	if t.RealTime || t.IsGroup() || t.After != "" || r.Outcome.Stopped() {
+	// Of a test that always fails, the report shows all subtests, as go test does.
+	if t.RealTime || t.IsGroup() || t.After != "" || r.Outcome.Stopped() || r.UnderGoTest && r.Constant && !t.IsSuite() {
 		return Shrink(w, t, r, outOfTime)
 	}
 	var parts []runner.Test

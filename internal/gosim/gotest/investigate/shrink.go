@@ -22,6 +22,10 @@ func Shrink(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime func
 		f.Schedule = f.original
 		return f
 	}
+	if near := findInWindow(w, t, r, outOfTime); near != nil {
+		short := NewFailure(t, near)
+		f.Schedule, f.Outcome = short.Schedule, short.Outcome
+	}
 	// Check that the recorded switches reproduce the failure. If not, only the seed can, and there is nothing to shrink.
 	symptom := r.Outcome.Symptom
 	if again := w.Run(t, f.RunConfig()); again.Symptom == symptom {
@@ -33,9 +37,26 @@ func Shrink(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime func
 
 	// A saved timing assumption stays one, since it may have been accepted as such.
 	mayHold := !r.Saved || f.Rank() != finding.Timing
+	unshrunk := *f
 	minimize(w, t, f, mayHold, outOfTime)
+	if !stillHangs(w, t, f) {
+		f.Schedule, f.Outcome = unshrunk.Schedule, unshrunk.Outcome
+	}
 	f.Reproducible = replaysAlike(w, t, f, symptom, outOfTime)
 	return f
+}
+
+// stillHangs reports false if the run of f was cut short as a hang, but ends when it is given more time. Otherwise f
+// gets the output of the longer run, which says how long the test has waited.
+func stillHangs(w *runner.Worker, t runner.Test, f *Failure) bool {
+	if !runner.WasCutShort(&f.Outcome) {
+		return true
+	}
+	long := w.Run(t.Patient(), f.RunConfig())
+	if long.Symptom == f.Symptom {
+		f.Output, f.Ending, f.Symptoms, f.Reports = long.Output, long.Ending, long.Symptoms, long.Reports
+	}
+	return long.OutOfTime || long.Symptom == f.Symptom
 }
 
 // NewFailure returns the Failure of the run r before shrinking. Its Schedule lists the switches that r has made. Its

@@ -135,10 +135,13 @@ func (w *Worker) runBinary(t Test, binary string, timeout time.Duration, env ...
 	kill := time.AfterFunc(limit+time.Second, func() { _ = c.Process.Kill() })
 	defer kill.Stop()
 	dumpStacks := time.AfterFunc(limit, func() { _ = c.Process.Signal(overlay.StackDumpSignal) })
+	spare := w.killWhenInterrupted(c)
 	err = c.Wait()
 	w.chargeCPU(t.Package, c)
 	inTime := dumpStacks.Stop() // the timer has not fired
 	switch {
+	case !spare():
+		return out.String(), errOutOfTime
 	case t.Plain && errors.Is(err, exec.ErrWaitDelay):
 		return out.String(), errOutputHeldOpen
 	case err == nil || errors.Is(err, exec.ErrWaitDelay):

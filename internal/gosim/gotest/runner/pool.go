@@ -21,6 +21,7 @@ type packageDir struct {
 	dirEntered, dirLeft atomic.Uint64 // how often dirLock has been acquired and released as a shared lock
 	cpu                 atomic.Int64
 	steps               atomic.Uint64
+	hangs               sync.Map // the names of the symptoms that runProcess has proven
 }
 
 // LockDir waits until a test may run in the directory of a package; see packageDir.lock.

@@ -31,6 +31,7 @@ type Session struct {
 func (w *Worker) NewSession(t Test, modes overlay.Modes) *Session {
 	schedule := t.DefaultSchedule()
 	schedule.Modes = schedule.Modes&^overlay.PreemptAllSync | overlay.Exhaustive | overlay.UniformSteps | modes
+	schedule.IdleLimit = t.IdleLimit
 	if t.WholeProcess {
 		schedule.StandaloneStart = StartTime(schedule)
 	}
@@ -118,6 +119,8 @@ func (r *Session) RunOnce(schedule []dpor.Switch) (*dpor.Run, error) {
 		r.Stop()
 	}
 	switch {
+	case r.worker.isInterrupted():
+		return nil, errRunTooLong
 	case round.Failed:
 		return &round.Run, nil
 	case len(missing) > 0:
@@ -146,7 +149,9 @@ func (r *Session) startProcess() error {
 	// A new process has no state from earlier runs.
 	r.written, r.runsEarlier = dpor.WrittenMemory{}, 0
 	// r.wait waits for the process to exit, kills it after a grace period, and releases the lock.
+	spare := func() bool { return true }
 	r.wait = func() {
+		defer spare()
 		if c.Process != nil {
 			kill := time.AfterFunc(grace, func() { _ = c.Process.Kill() })
 			_ = c.Wait() // the runs have already reported their results
@@ -159,8 +164,10 @@ func (r *Session) startProcess() error {
 	r.process = process
 	if err != nil {
 		r.wait()
+		return err
 	}
-	return err
+	spare = r.worker.killWhenInterrupted(c)
+	return nil
 }
 
 // Stop ends the test process, if there is one, and waits for it.

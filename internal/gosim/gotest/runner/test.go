@@ -38,6 +38,10 @@ type Test struct {
 
 	Setting *Setting // that in which a saved schedule has failed; nil for the one that the user has given
 
+	IdleLimit     uint64 // see hang.go; 0 for none
+	isPatient     bool
+	LeftoverTicks uint64 // how many timers fire in the seconds after its end, under the default schedule
+
 	RapidShrinks bool     // package rapid may shrink the input of a property that fails
 	Serial       []string // the names of the symptoms that it shows only for lack of real parallelism
 

@@ -51,9 +51,13 @@ func (w *Worker) supervise(c *exec.Cmd) error {
 			kill.Stop()
 		}
 	}()
+	spare := w.killWhenInterrupted(c)
 	err := c.Wait()
 	close(exited)
 	<-watchDone
+	if !spare() {
+		return errOutOfTime
+	}
 	// If the test started child processes, kill those that it left behind.
 	if w.Board.Uses().Has(overlay.UsedChild) {
 		build.KillProcessGroup(c.Process.Pid)

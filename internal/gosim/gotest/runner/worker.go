@@ -2,6 +2,7 @@ package runner
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -35,12 +36,14 @@ type Worker struct {
 	Deadline time.Time // when to stop any run; zero for never
 	// Cutoff, unless it is zero, is the time at which a run is stopped at once, and after which none begins. Deadline
 	// spares short runs, so that a failure can still be confirmed.
-	Cutoff   time.Time
-	Pool     *Pool
-	Reporter *progress.Reporter
-	Coverage build.CoverageSlot
-	Inputs   *build.InputLog // if set, it learns what simulated runs read, in the place of the log of their package
-	Probing  bool            // stop a run early if the test appears to need real time
+	Cutoff time.Time
+	// Interrupted, unless it is nil, has the effect of Cutoff once it ends.
+	Interrupted context.Context
+	Pool        *Pool
+	Reporter    *progress.Reporter
+	Coverage    build.CoverageSlot
+	Inputs      *build.InputLog // if set, it learns what simulated runs read, in the place of the log of their package
+	Probing     bool            // stop a run early if the test appears to need real time
 
 	// OverBudget reports whether a run must be stopped that has used this much CPU time. It is nil if there is no limit.
 	OverBudget func(running time.Duration) bool
@@ -52,7 +55,21 @@ type Worker struct {
 
 // OutOfTime reports whether the worker's deadline has passed, or its budget of CPU time is used up.
 func (w *Worker) OutOfTime() bool {
-	return hasPassed(w.Deadline) || hasPassed(w.Cutoff) || w.OverBudget != nil && w.OverBudget(0)
+	return hasPassed(w.Deadline) || hasPassed(w.Cutoff) || w.isInterrupted() || w.OverBudget != nil && w.OverBudget(0)
+}
+
+func (w *Worker) isInterrupted() bool { return w.Interrupted != nil && w.Interrupted.Err() != nil }
+
+// killWhenInterrupted kills the started process of c if the worker is interrupted, until stop is called. stop reports
+// false if that has happened.
+func (w *Worker) killWhenInterrupted(c *exec.Cmd) (stop func() bool) {
+	if w.Interrupted == nil {
+		return func() bool { return true }
+	}
+	return context.AfterFunc(w.Interrupted, func() {
+		build.KillProcessGroup(c.Process.Pid)
+		_ = c.Process.Kill()
+	})
 }
 
 func hasPassed(limit time.Time) bool { return !limit.IsZero() && time.Now().After(limit) }
@@ -94,12 +111,13 @@ func (w *Worker) ConfirmAlone(
 	return out
 }
 
-// runProcess starts the test binary under a schedule, waits for it and classifies the result. The caller must hold the
+// runOnce starts the test binary under a schedule, waits for it and classifies the result. The caller must hold the
 // lock on the package's directory.
-func (w *Worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) diagnose.Outcome {
-	if hasPassed(w.Cutoff) {
+func (w *Worker) runOnce(t Test, schedule overlay.RunConfig, args ...string) diagnose.Outcome {
+	if hasPassed(w.Cutoff) || w.isInterrupted() {
 		return diagnose.Outcome{OutOfTime: true}
 	}
+	schedule.IdleLimit = t.IdleLimit
 	if t.WholeProcess {
 		schedule.StandaloneStart = StartTime(schedule)
 	}
@@ -118,7 +136,7 @@ func (w *Worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) 
 	if o.UsedAfterEnd && schedule.Modes&overlay.CheckLeaks != 0 {
 		// The leak check keeps goroutines running that would have ended with the process, so it may have caused this.
 		schedule.Modes &^= overlay.CheckLeaks
-		return w.runProcess(t, schedule, args...)
+		return w.runOnce(t, schedule, args...)
 	}
 	// Add what the runtime has recorded about the run, and classify the features that it could not simulate.
 	o.Record = w.Board.Record()
@@ -192,6 +210,7 @@ func (w *Worker) RunInOneProcess(t Test, from, n uint64) (passed uint64, last di
 	var schedules []overlay.RunConfig
 	for seed := from; seed < from+n; seed++ {
 		o := t.SeededSchedule(seed)
+		o.IdleLimit = t.IdleLimit
 		if t.WholeProcess {
 			o.StandaloneStart = StartTime(o)
 		}
@@ -201,8 +220,8 @@ func (w *Worker) RunInOneProcess(t Test, from, n uint64) (passed uint64, last di
 	w.Board.AttachBatch(c, schedules)
 	const exclusive = false // other tests may use the package's directory meanwhile
 	_, unlock := w.Pool.LockDir(t.Package, exclusive)
-	defer unlock()
 	err := w.supervise(c)
+	unlock()
 	// The process has written the result of each run to the shared memory.
 	runs := w.Board.Runs()
 	for passed < uint64(len(runs)) && !runs[passed].Failed {
@@ -220,6 +239,8 @@ func (w *Worker) RunInOneProcess(t Test, from, n uint64) (passed uint64, last di
 		last.Hash = runs[n-1].Hash
 	case errors.Is(err, errOutOfTime):
 		last.OutOfTime = true
+	case w.Board.Uses().Has(overlay.UsedAllIdles):
+		return w.resumeAfterCut(t, from, n, passed)
 	default:
 		last = t.Target().Outcome(output.String(), err)
 	}

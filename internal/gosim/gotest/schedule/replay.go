@@ -11,6 +11,7 @@ import (
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/gotest/triage"
+	"gyre/internal/gosim/overlay"
 )
 
 // A Verdict says what became of a saved schedule.
@@ -73,6 +74,10 @@ func ReplayFile(w *runner.Worker, t runner.Test, file *File, cannotShareProcess 
 		r.searched = true
 	default:
 		r = ReplaySaved(w, t, file.Schedule, mayBeSaved)
+		mayNeedEarlierRuntime := file.Surroundings == nil && (t.Package.DetectsRaces() || saved.IsKind(diagnose.KindLeak))
+		if r.Failure == nil && mayNeedEarlierRuntime {
+			r = replayWithEarlierRuntime(w, r, file.Schedule, mayBeSaved)
+		}
 	}
 
 	if r.Failure != nil && !isSaved(r.Failure.Outcome.Described()) {
@@ -94,6 +99,17 @@ func ReplayFile(w *runner.Worker, t runner.Test, file *File, cannotShareProcess 
 		other.Outcome = w.ConfirmAlone(r.Test, other.Schedule, other.Outcome)
 		return !other.Outcome.Failed || triage.MayBeArtifact(w, r.Test, other)
 	})
+	return r
+}
+
+// replayWithEarlierRuntime follows a schedule that has not failed in the result r once more, as earlier releases would
+// have. It returns r unless that fails. The files of those releases record no surroundings.
+func replayWithEarlierRuntime(w *runner.Worker, r Result, s Saved, sameCause func(*diagnose.Outcome) bool) Result {
+	s.Modes |= overlay.EarlierRuntime
+	if run := newFollower(w, r.Test, s).follow(s.Schedule, s.steps, detour{}); sameCause(&run.outcome) {
+		failure := &runner.FailedRun{Schedule: run.schedule.RunConfig(), Outcome: run.outcome}
+		return Result{Verdict: Reproduced, Test: r.Test, Failure: failure, Others: r.Others}
+	}
 	return r
 }
 

@@ -34,6 +34,19 @@ const maxSavedDraws = 100
 // source, its anchor. Finding those takes further runs of the test. If the anchors do not reproduce the failure, as in
 // a run that is too long for the runtime's log, the file lists the switches by number.
 func Format(w *runner.Worker, f *Reproducer) string {
+	saved := numbered(f)
+	if !saved.FromSeed {
+		if anchored, ok := anchorSchedule(w, f, saved); ok {
+			return anchored.format()
+		}
+	}
+	return saved.format()
+}
+
+// Draft is like Format, but makes no runs, and so lists the switches by number.
+func Draft(f *Reproducer) string { return numbered(f).format() }
+
+func numbered(f *Reproducer) Saved {
 	saved := Saved{Schedule: f.Schedule, version: currentVersion, process: processOf(f.Test)}
 	if len(saved.Switches) > MaxSavedSwitches {
 		saved.Schedule = f.Original // Save the seed that generates the schedule instead.
@@ -42,12 +55,7 @@ func Format(w *runner.Worker, f *Reproducer) string {
 	if saved.process == processWhole {
 		saved.Start = runner.StartTime(saved.RunConfig())
 	}
-	if !saved.FromSeed {
-		if anchored, ok := anchorSchedule(w, f, saved); ok {
-			return anchored.format()
-		}
-	}
-	return saved.format()
+	return saved
 }
 
 // anchorSchedule rewrites s so that it survives edits of the source. s identifies each switch (a departure from the

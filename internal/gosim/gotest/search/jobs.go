@@ -232,7 +232,7 @@ func runBatched(w *runner.Worker, ctx context.Context, job seedJob, r *jobResult
 // nextBatchSize returns how many seeds the next process of a job should run, given its result r so far. Each failure
 // ends a process. After the first, preparing thousands of runs for each process would cost more than running them.
 func nextBatchSize(job seedJob, r *jobResult) uint64 {
-	remaining := job.n - r.seeds
+	remaining := min(job.n-r.seeds, job.test.maxBatch())
 	if hadFailure := r.seeds > 0; hadFailure {
 		return min(remaining, batchAfterFailure)
 	}

@@ -1,5 +1,12 @@
 package search
 
+import (
+	"math"
+
+	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/overlay"
+)
+
 // Starting a process costs as much as a hundred runs of a small test, so seeds share processes. But what one run leaves
 // in a global variable can hide a bug from all later ones, without changing their interleavings. The functions below
 // decide which seeds get a process of their own.
@@ -69,7 +76,18 @@ func (s *Search) nextJobKind(t *State) jobKind {
 func (t *State) canBatch() bool {
 	isLight := t.quick && t.firstSteps < 10*t.processSteps()
 	isRepeatable := t.IsRepeatable() || t.IsGroup() // as each of its members is
-	return isLight && isRepeatable && t.After == "" && !t.Current().RealTime && !t.isolated.Load()
+	return isLight && isRepeatable && t.After == "" && !t.Current().RealTime && !t.isolated.Load() &&
+		t.maxBatch() >= minBatch
+}
+
+// maxBatch returns the most seeds that one process should run. If each run leaves a ticker behind, the n-th pays for n
+// of them, and at some point a new process is cheaper.
+func (t *State) maxBatch() uint64 {
+	const ownTimers, stepsPerTick = 3, 25 // the leak check itself sleeps
+	if t.LeftoverTicks <= ownTimers {
+		return overlay.RunsMax
+	}
+	return max(1, uint64(math.Sqrt(2*runner.StepsPerProcess/float64(stepsPerTick*t.LeftoverTicks))))
 }
 
 // wantsPreview reports whether a test that leaves state behind should run its next seeds in a shared process all the

@@ -179,7 +179,7 @@ type defaultRunProfile struct {
 func runAndProfile(w *runner.Worker, t *runner.Test, probing bool, profile *defaultRunProfile) diagnose.Outcome {
 	const verbose = "-test.v" // makes the output say whether the test skips itself
 	schedule := t.DefaultSchedule()
-	schedule.Trace = true
+	schedule.Trace, t.IdleLimit = true, 0
 	cpuBefore, stepsBefore := w.CPU, w.Steps
 	w.Probing = probing
 	o := w.Run(*t, schedule, verbose)
@@ -195,7 +195,7 @@ func runAndProfile(w *runner.Worker, t *runner.Test, probing bool, profile *defa
 	// Find out whether a deadlock is due to a cycle of locks now, because a repeated run would overwrite the trace.
 	lockCycle := o.BlockedForever && !o.OnlyLeaked() && diagnose.HasLockCycle(w.Board.Trace())
 	o = w.ConfirmAlone(*t, t.DefaultSchedule(), o, verbose)
-	t.RawLog = o.Verbose
+	t.RawLog, t.IdleLimit, t.LeftoverTicks = o.Verbose, runner.IdleLimitAfter(&o), o.LateIdles
 	o.LockCycle = lockCycle && o.BlockedForever // only if the deadlock is confirmed
 	return o
 }

@@ -26,6 +26,7 @@ func newCatalog(tree *source.Tree) *catalog {
 type actor struct {
 	parent *actor // nil for the first goroutine, and for those that timers start
 	origin *place
+	nth    int    // how many goroutines its parent has started there before
 	name   string // as in tracebacks, once a trace has shown it
 }
 
@@ -33,7 +34,7 @@ const unnamed = "another goroutine"
 
 func (c *catalog) actor(start stepID) *actor {
 	if c.actors[start] == nil {
-		c.actors[start] = &actor{parent: start.actor, origin: start.begin, name: unnamed}
+		c.actors[start] = &actor{parent: start.actor, origin: start.begin, nth: start.occurrence, name: unnamed}
 	}
 	return c.actors[start]
 }

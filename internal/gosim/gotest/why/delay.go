@@ -16,7 +16,9 @@ import (
 // makes the test fail when added to those before it.
 func (s *search) searchDelays() {
 	f := s.failure
-	delays := slices.DeleteFunc(slices.Clone(f.schedule.Switches), func(sw overlay.Switch) bool { return !isDelay(sw) })
+	delays := slices.DeleteFunc(slices.Clone(f.schedule.Switches), func(sw overlay.Switch) bool {
+		return !isDelay(sw) || !s.mayChange(sw)
+	})
 	var prompt *run
 	last := bisect(len(delays), func(n int) bool {
 		dropped := map[overlay.Switch]bool{}
@@ -193,7 +195,7 @@ func (s *search) findOvertaker(l lateStep) {
 		timePasses++
 	}
 	s.holdOthers(l, timePasses, wakes)
-	if len(s.claims) == 0 {
+	if len(s.claims) == 0 && !s.hasWindow() { // It counts the operations in a trace from the start.
 		s.findTimer(l)
 	}
 	if len(s.claims) == 0 {
@@ -233,6 +235,7 @@ func (s *search) holdOthers(l lateStep, from, to int) {
 		bisect(len(own)-1, func(n int) bool { return passes(n + 1) })
 		c.late = c.overtaken(late)
 		if c.late != nil {
+			c.inBetween = s.comesInBetween(l, c)
 			s.confirm(c)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 // explanation returns the explanation that consists of the claims, and their evidence.
 func (s *search) explanation() (*explain.Explanation, []Evidence) {
 	first := s.claims[0]
+	s.nameActors()
 	var e *explain.Explanation
 	var evidence []Evidence
 	switch {
@@ -32,7 +33,7 @@ func (s *search) explanation() (*explain.Explanation, []Evidence) {
 }
 
 func (c claim) evidence(early, late int) Evidence {
-	return Evidence{early, late, c.failing.schedule, c.passing.schedule}
+	return Evidence{early, late, c.failing.schedule, c.passing.schedule, c.inBetween}
 }
 
 // completed returns a step of c as the passing run takes it, if the process ends during it in the failing run. Where it
@@ -75,6 +76,7 @@ func (s *search) explainRaces() (*explain.Explanation, []Evidence) {
 	e := &explain.Explanation{Summary: s.summary(steps), Passing: new(explain.Passing)}
 	for _, st := range steps {
 		described := describe(st)
+		described.Note = s.originOfLookalike(st, steps)
 		asking := step{stepID: st.stepID}
 		asking.asks = true
 		if s.failure.index(&asking) < 0 {
@@ -179,7 +181,8 @@ var accesses = map[string]string{"read": "reads", "write": "writes", "copy": "co
 func (s *search) describe(st *step, number int) explain.Step {
 	at := st.shown()
 	frames, started := stackOf(st.actor, at)
-	d := explain.Step{Number: number, Kind: explain.Operation, Actor: st.actor.name, Stack: s.frames(frames)}
+	d := explain.Step{Number: number, Kind: explain.Operation, Actor: s.who(st), Stack: s.frames(frames)}
+	s.showProtectedStatement(st, &d)
 	switch {
 	case at.inTesting:
 		d.Text = "is in package testing, before or after the test function"
@@ -246,45 +249,116 @@ func (s *search) function(f overlay.Frame) string {
 	return place.Function[strings.LastIndex(place.Function, ".")+1:]
 }
 
+// showProtectedStatement makes a step that takes a lock point at the statement for which it does so, since that is what
+// races. In a deadlock the locks themselves matter.
+func (s *search) showProtectedStatement(st *step, d *explain.Step) {
+	at := st.shown()
+	takesLock := strings.HasSuffix(at.op, "Lock") && at == st.begin && len(at.own) > 0 && !at.inTesting
+	if !takesLock || len(s.failure.stuckAt) > 0 {
+		return
+	}
+	file, _ := source.SplitPosition(at.own[0].At)
+	if line := s.catalog.tree.ProtectedLine(at.own[0].At); line > 0 {
+		d.Stack[0].Line, d.Stack[0].Source = line, s.catalog.tree.Locate(fmt.Sprint(file, ":", line)).Code
+	}
+}
+
+// originOfLookalike says where the goroutine of st was started, if st is its first step and another goroutine takes one
+// that looks the same. Otherwise it returns "".
+func (s *search) originOfLookalike(st *step, steps []*step) string {
+	isOwn := func(other *step) bool { return other.actor == st.actor }
+	i := slices.IndexFunc(steps, func(other *step) bool { return !isOwn(other) && other.shown() == st.shown() })
+	if i < 0 || steps[slices.IndexFunc(steps, isOwn)] != st {
+		return ""
+	}
+	own, other := st.actor, steps[i].actor
+	for own.origin == other.origin && own.nth == other.nth && own.parent != nil && other.parent != nil {
+		own, other = own.parent, other.parent
+	}
+	for _, f := range s.frames(own.origin.own) {
+		isSame := func(o explain.Frame) bool { return o == f || o.Source == f.Source && len(steps) > 2 }
+		if !slices.ContainsFunc(s.frames(other.origin.own), isSame) {
+			return fmt.Sprintf("(started by %s: %s)", f.Position(), f.Source)
+		}
+	}
+	// A loop has started both. That needs saying only if nothing else tells them apart.
+	if frames := s.frames(own.origin.own); len(steps) == 2 && len(frames) > 0 && own.nth != other.nth {
+		return fmt.Sprintf("(goroutine %d of those started by %s)", own.nth+1, frames[0].Position())
+	}
+	return ""
+}
+
 // relate joins the goroutines of two steps with a verb.
 func (s *search) relate(a *step, verb string, b *step) string {
-	if function := s.activity(a); function != "" && function == s.activity(b) {
-		return fmt.Sprintf("%s %s %s, both in %s", a.actor.name, verb, b.actor.name, function)
-	}
 	return s.who(a) + " " + verb + " " + s.who(b)
 }
 
 // who names the goroutine of a step.
 func (s *search) who(st *step) string {
-	function := s.activity(st)
-	frames := slices.DeleteFunc(slices.Clone(st.shown().own), isGoWrapper)
-	switch {
-	case function == "":
-		return st.actor.name
-	case isClosure(frames[len(frames)-1]) && s.function(frames[len(frames)-1]) == function:
-		// The function that contains it, such as a constructor that starts workers, may have returned long ago.
-		return fmt.Sprintf("%s (func literal in %s)", st.actor.name, function)
+	if function := s.runs[st.actor]; function != "" {
+		return fmt.Sprintf("%s (%s)", function, st.actor.name)
 	}
-	return fmt.Sprintf("%s (%s)", st.actor.name, function)
+	return st.actor.name
 }
 
-// activity returns the outermost function of the code under test in which a step is. Failing that, it is the innermost
-// one of the tests, unless that is the test itself.
-func (s *search) activity(st *step) string {
-	frames := slices.DeleteFunc(slices.Clone(st.shown().own), isGoWrapper)
-	if len(frames) == 0 {
-		return ""
-	}
-	outermost := frames[0]
-	for _, f := range frames {
-		if !strings.Contains(f.At, "_test.go:") {
-			outermost = f
+// nameActors finds out what the goroutines of the claims run. That is the function in which all their steps are, or
+// else the outermost one of the module.
+func (s *search) nameActors() {
+	s.runs = map[*actor]string{}
+	for _, c := range s.claims {
+		for _, st := range []*step{c.early, c.late} {
+			if st == nil {
+				continue
+			}
+			function := s.activity(st)
+			frames := slices.DeleteFunc(slices.Clone(st.shown().own), isGoWrapper)
+			if earlier, seen := s.runs[st.actor]; len(frames) > 0 && (function == "" || seen && earlier != function) {
+				function = s.outermost(frames[len(frames)-1])
+			}
+			if len(frames) > 0 {
+				s.runs[st.actor] = function
+			}
 		}
 	}
-	if function := s.function(outermost); function != s.test.Name {
+}
+
+// outermost names the function with which a goroutine has begun. The function that contains a function literal, such as
+// a constructor that starts workers, may have returned long ago.
+func (s *search) outermost(f overlay.Frame) string {
+	switch function := s.function(f); {
+	case isInTestFile(f) && isClosure(f):
+		return ""
+	case function == s.test.Name:
+		return "test"
+	case isClosure(f) && function != "":
+		return function + ".func"
+	default:
 		return function
 	}
-	return ""
+}
+
+// activity returns the outermost function of the code under test in which a step is. Failing that, it is the outermost
+// helper through which a function literal or the test itself has reached the step.
+func (s *search) activity(st *step) (function string) {
+	frames := slices.DeleteFunc(slices.Clone(st.shown().own), isGoWrapper)
+	for i, f := range frames {
+		// A function literal says less than the function that it calls.
+		if !isInTestFile(f) && (!isClosure(f) || i == 0 && len(frames) > 1) {
+			function = s.function(f)
+		}
+	}
+	if function != "" {
+		return function
+	}
+	for _, f := range frames {
+		if s.function(f) == s.test.Name {
+			break
+		}
+		if !isClosure(f) {
+			function = s.function(f)
+		}
+	}
+	return function
 }
 
 // isClosure reports whether a frame is that of a function literal.

@@ -19,7 +19,7 @@ func (s *search) searchSwitches() {
 		if s.done() {
 			return
 		}
-		if isDelay(sw) || sw.Selects() {
+		if isDelay(sw) || sw.Selects() || !s.mayChange(sw) {
 			continue
 		}
 		without := s.run(f.without(pointOf(sw)))
@@ -62,6 +62,9 @@ func (s *search) searchWaits() {
 func (s *search) searchRandomly() {
 	sched := s.failure.schedule
 	if s.delay > 0 || sched.Modes&overlay.Exhaustive != 0 { // A seed makes neither these delays nor these steps.
+		return
+	}
+	if slices.ContainsFunc(sched.Switches, func(sw overlay.Switch) bool { return !s.mayChange(sw) }) {
 		return
 	}
 	for _, chance := range []float64{0, 0.05, 0.1, 0.2, 0.3, 0.5} {

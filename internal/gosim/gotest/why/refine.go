@@ -15,6 +15,9 @@ func (s *search) refine(coarse *run) *run {
 	if sched.Modes&fineModes == fineModes || sched.Modes&overlay.Exhaustive != 0 || len(sched.Switches) > maxSwitches {
 		return coarse
 	}
+	if s.hasWindow() { // More points would move it.
+		return coarse
+	}
 	// More points renumber the operations, so each switch is looked up in a run that has made those before it.
 	sched.Modes, sched.Switches = sched.Modes|fineModes, nil
 	fine := s.run(sched)

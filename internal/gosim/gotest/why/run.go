@@ -25,11 +25,12 @@ const (
 
 // A run is one execution of the test. It has either steps or a trace.
 type run struct {
-	schedule schedule.Schedule
-	verdict  verdict
-	hash     uint64 // of the interleaving
-	tooLong  bool
-	stuckAt  []string // the positions at which goroutines wait for a lock for ever
+	schedule             schedule.Schedule
+	verdict              verdict
+	hash                 uint64 // of the interleaving
+	tooLong              bool
+	points, lastSwitchAt uint64   // as in overlay.Record
+	stuckAt              []string // the positions at which goroutines wait for a lock for ever
 
 	steps   []step // in the order of execution
 	choices []step // the random numbers that are drawn, and the selects whose case a switch can choose
@@ -84,7 +85,8 @@ func (s *search) execute(sched schedule.Schedule, logging overlay.PointLogging) 
 	config := sched.RunConfig()
 	config.PointLog, config.Trace = logging, logging == overlay.LogNoPoints
 	o := s.start(config)
-	r := &run{schedule: sched, hash: o.Hash, stuckAt: stuckAtLocks(&o, s.catalog.tree)}
+	r := &run{schedule: sched, hash: o.Hash, points: o.Points, lastSwitchAt: o.LastSwitchAt}
+	r.stuckAt = stuckAtLocks(&o, s.catalog.tree)
 	switch {
 	case o.OutOfTime:
 		return r
@@ -108,6 +110,7 @@ func (s *search) execute(sched schedule.Schedule, logging overlay.PointLogging) 
 // start is the only place that runs the test, so that each run is counted.
 func (s *search) start(config overlay.RunConfig) diagnose.Outcome {
 	s.reruns++
+	config.Window = s.window
 	return s.worker.Run(s.test, config)
 }
 

@@ -6,6 +6,7 @@
 package why
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -27,6 +28,9 @@ type Evidence struct {
 	// claim is that Early makes another random choice.
 	Early, Late      int
 	Failing, Passing schedule.Schedule
+	// InBetween is for a claim that takes a delay. It means that the test also passes if the operation to which Late
+	// belongs comes wholly after Early.
+	InBetween bool
 }
 
 // Explain says why t shows the symptom under a schedule whose switches are listed, and returns the evidence for each
@@ -72,11 +76,13 @@ type search struct {
 	catalog   *catalog
 
 	logging overlay.PointLogging
+	window  overlay.Window // the part of a long run that is explained, or zero
 	reruns  int
 	failure *run          // the run that is explained
 	traced  *run          // the same with a trace
 	delay   time.Duration // the total of its delays, before any margin was added
 	claims  []claim
+	runs    map[*actor]string // see nameActors
 }
 
 // A claim says that the test passes if late comes before early. In a claim about a choice, late is nil, and the test
@@ -85,10 +91,11 @@ type claim struct {
 	early, late      *step
 	timer            *timer // if set, it stands in the place of early
 	delayed          bool   // it takes a delay for early to come first
+	inBetween        bool   // see Evidence
 	failing, passing *run
 }
 
-// begin records the failing run, and reports whether it fails and is short enough to be explained.
+// begin records the failing run, and reports whether it fails and can be explained.
 func (s *search) begin(failing schedule.Schedule) bool {
 	s.delay = runner.TotalDelay(failing.Switches)
 	// The default schedule shows which goroutines a test always leaves behind. If that fails, any leak may be usual.
@@ -99,12 +106,12 @@ func (s *search) begin(failing schedule.Schedule) bool {
 			failing = unchecked
 		}
 	}
-	// Plain accesses make the steps finer, but a test that computes much has too many of them.
-	for _, s.logging = range []overlay.PointLogging{overlay.LogAllPoints, overlay.LogSyncPoints} {
-		s.failure = s.run(failing)
-		if !s.failure.tooLong {
-			break
-		}
+	s.record(failing)
+	if s.failure.tooLong { // Explain the steps around the last switch, or else those before the end.
+		const before, after = 2000, 18_000
+		at := cmp.Or(s.failure.lastSwitchAt, s.failure.points)
+		s.window = overlay.Window{From: at - min(at, before), To: at + after}
+		s.record(failing)
 	}
 	if !s.failure.fails() {
 		return false
@@ -114,6 +121,26 @@ func (s *search) begin(failing schedule.Schedule) bool {
 	s.failure.nameGoroutines(s.traced.trace)
 	return s.traced.fails() && s.traced.hash == s.failure.hash
 }
+
+// record runs the failing schedule, with as fine a log as fits. Plain accesses make the steps finer, but a test that
+// computes much has too many of them.
+func (s *search) record(failing schedule.Schedule) {
+	s.logging = overlay.LogAllPoints
+	s.failure = s.run(failing)
+	if s.failure.tooLong && (s.failure.points <= maxPoints || s.hasWindow()) {
+		s.logging = overlay.LogSyncPoints
+		s.failure = s.run(failing)
+	}
+}
+
+// mayChange reports whether the search may drop or move a switch of the failing schedule. Steps are counted from the
+// start of the window, so all runs must be the same up to there.
+func (s *search) mayChange(sw overlay.Switch) bool {
+	isThere := func(st step) bool { return isAt(sw, st.decision) || isAt(sw, st.at) }
+	return !s.hasWindow() || slices.ContainsFunc(s.failure.steps, isThere)
+}
+
+func (s *search) hasWindow() bool { return s.window != overlay.Window{} }
 
 // spent reports whether the search must end. One run is kept back, to confirm what it has found by then.
 func (s *search) spent() bool { return s.reruns >= MaxReruns-1 || s.outOfTime() }

@@ -85,6 +85,7 @@ func (p *traps) checkExplanation(t *testing.T, f *investigate.Failure, pattern s
 		named = append(named, step.Stack[i].Line)
 	}
 	slices.Sort(named)
+	pattern = strings.ReplaceAll(pattern, `g\d+`, `(\w+ \()?g\d+\)?`) // with or without the function that it runs
 	if !slices.Equal(slices.Compact(named), marked) || !regexp.MustCompile("(?s)"+pattern).MatchString(text) {
 		t.Errorf("want the lines %v and %q for %v:\n%s", marked, pattern, &f.Schedule, text)
 	}
@@ -126,7 +127,7 @@ func (p *traps) testNamesDecidingLines(t *testing.T) {
 		"Select":           `select decides.*passes if 1 takes another case`,
 		"MapOrder":         `order of a map decides.*passes if 1 gives the map another order`,
 		"RandomNumber":     `random number decides.*passes if 1 draws another number`,
-		"Worker":           `g\d+ \(func literal in NewWorker\) gets ahead of g\d+.*` + swap,
+		"Worker":           `NewWorker\.func \(g[0-9]+\) gets ahead of g\d+.*` + swap,
 	} {
 		// Each failing seed shrinks to another schedule, with another way to go wrong.
 		for _, seed := range longtest.OrAtNight([]uint64{1}, []uint64{1, 50, 100, 150, 200, 250}) {

@@ -48,6 +48,10 @@ type gyreSharedMem struct {
 
 	choices, setupChoices uint64   // out: what a seed could decide in the tests and before them, see gyreChoseGoroutine
 	interleaving          uint64   // out: see gyreNoteStop
+	idleLimit, idles      uint64   // in, out: see gyreCountIdle
+	lateIdles             uint64   // out: like idles, after the test has ended
+	windowFrom, windowTo  uint64   // in: see gyreOutsideWindow
+	lastSwitchAt          uint64   // out: the value of points at the last switch
 	work, setupWork       gyreWork // out: that of the whole process, and the part before the first test
 
 	list   [gyreListMax]gyreSwitch // in: sorted by goroutine and operation; a batch has gyreRun values here
@@ -81,6 +85,8 @@ const (
 	gyreModeExhaustive               // the run is part of an exhaustive search, see gyre_dpor.go
 	gyreModeUniformSteps             // see gyreUniformSteps
 	gyreModeLogLibraries             // see gyreLogsLibraries
+
+	gyreModeEarlierRuntime // no scheduling points from gyre_race.go, and no gyreSettleStep
 
 	gyreModePoolsDrop = 1 << 14 // sync.Pool drops items, see gyre_pool.go
 	gyreModeAllPoints = 1 << 15 // the scheduling points of gyreExtraPoint are active
@@ -160,6 +166,9 @@ func gyreUseSharedMem(shared *gyreSharedMem) {
 func gyreOpenBubble(b *synctestBubble) {
 	if gyre.shared == nil {
 		return
+	}
+	if gyre.shared.bubbles == 0 { // With the race detector, the runtime has already drawn some numbers.
+		gyreBaseline.beforeScheduler = getg().gyreRandom - gyreStream(gyreMix(gyre.shared.seed))
 	}
 	gyre.shared.bubbles++
 	gyre.active++
@@ -387,6 +396,9 @@ func (d *gyreSched) pickNext(gp *g, fallback int) int {
 	const queueHead = 0
 	shared := gyre.shared
 	if isSeeded := shared.replay == 0; isSeeded {
+		if gyreOutsideWindow() {
+			return fallback
+		}
 		// If gp seems to wait for a spin lock, favour the goroutine that can release it.
 		if i := d.likelyLockHolder(); i >= 0 {
 			return i
@@ -409,4 +421,14 @@ func (d *gyreSched) pickNext(gp *g, fallback int) int {
 		}
 	}
 	return fallback
+}
+
+// gyreOutsideWindow reports whether the run has a window, which is a range of its scheduling points, and is not in it.
+// There a seed follows the default schedule, and a replay logs and traces nothing. That lets the driver search and
+// explain one part of a long run.
+//
+//go:nosplit
+func gyreOutsideWindow() bool {
+	shared := gyre.shared
+	return shared.windowTo != 0 && (shared.points < shared.windowFrom || shared.points >= shared.windowTo)
 }

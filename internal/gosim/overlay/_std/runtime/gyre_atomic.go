@@ -9,8 +9,8 @@ import (
 )
 
 // This file implements the functions of package sync/atomic with a scheduling point before each operation. Only user
-// code calls them: in the standard library the compiler still emits the instructions, and with the race detector user
-// code calls the detector's functions.
+// code calls them: in the standard library the compiler still emits the instructions. gyre_race_atomic.go takes its
+// place in a build with the race detector.
 //
 // The functions that modify a pointer call those for uintptr after the write barrier. There must be no preemption
 // between the two, so StoreUintptr, SwapUintptr and CompareAndSwapUintptr check who calls them.

@@ -18,6 +18,7 @@ type gyreRun struct {
 // gyreBaseline is the state of the process when its first run began, and the number of failures so far.
 var gyreBaseline struct {
 	goroutineRandom, schedulerRandom gyreStream // how far the streams had advanced from their seeds
+	beforeScheduler                  gyreStream // and how far the former had when it seeded the latter
 	lastID, operations               uint32
 	hash, bubbles                    uint64
 	elapsed                          int64 // the virtual time since the start
@@ -52,6 +53,7 @@ func gyreBeginRun() {
 		return
 	}
 	gyreBeginChoices()
+	shared.idles, shared.lateIdles = 0, 0
 	defer gyreResetCounters(gp) // last, because it depends on the new seed
 	if b := gyreHost.bubble; b != nil {
 		// The budget for injected delays starts afresh.
@@ -102,7 +104,7 @@ func gyreBeginRun() {
 // gyreSchedStream returns the initial state of the scheduler's random stream in a whole program with the given
 // seed.
 func gyreSchedStream(seed uint64) gyreStream {
-	first := gyreStream(gyreMix(seed))
+	first := gyreStream(gyreMix(seed)) + gyreBaseline.beforeScheduler
 	return gyreStream(first.next())
 }
 

@@ -29,6 +29,7 @@ func gyreMaybeDelay(gp *g) bool {
 		shared.record[shared.recordLen] = gyreSwitch{goroutine: gp.gyreID, operation: gp.gyreOps, next: delay}
 	}
 	shared.recordLen++ // it also counts the entries that did not fit
+	shared.lastSwitchAt = shared.points
 	if shared.replay != 0 {
 		// For the report of the replay, describe where gp is delayed. No other goroutine is chosen, so it is passed twice.
 		systemstack(func() { gyreDescribeSwitch(gp, gp) })

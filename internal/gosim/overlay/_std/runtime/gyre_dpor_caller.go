@@ -119,7 +119,8 @@ func gyreClassifyPC(pc uintptr) uintptr {
 	}
 	file, _ := funcline1(f, f.entry(), false)
 	switch name, hasPrefix := funcname(f), stringslite.HasPrefix; {
-	case hasPrefix(name, "sync/atomic.") && stringslite.HasSuffix(file, "gyre_atomic.go"):
+	case hasPrefix(name, "sync/atomic.") && (stringslite.HasSuffix(file, "gyre_atomic.go") ||
+		stringslite.HasSuffix(file, "gyre_race_atomic.go")):
 		class = gyreCodeAtomic
 	case hasPrefix(name, "testing."):
 		class = gyreCodeTesting

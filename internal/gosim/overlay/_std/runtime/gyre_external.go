@@ -46,6 +46,11 @@ func gyreAwaitExternal(b *synctestBubble) bool {
 	if scheduler.on && gyreExhaustive() && b.gyreExhaustiveIdle(b.timers.wakeTime()) {
 		return true
 	}
+	if scheduler.on && scheduler.blocked[gyreWaitIO] == 0 && b.timers.wakeTime() > b.now {
+		unlock(&b.mu)
+		gyreCountIdle(b)
+		lock(&b.mu)
+	}
 	mayBeWokenFromOutside := scheduler.on && scheduler.blocked[gyreWaitIO]+scheduler.blocked[gyreWaitLock] != 0
 	if !mayBeWokenFromOutside {
 		return false

@@ -47,6 +47,23 @@ func gyreCheckLeaks() bool {
 	return leaks
 }
 
+// gyreSettleStep returns the least amount by which virtual time now advances. That is 0, except if the leak check has
+// been waiting for many timers already, as it does for a ticker that the test has left running. Timers then fire ever
+// later, so that the wait costs a few hundred ticks. That could make a goroutine seem to work, or to hold a lock, for
+// much longer than it would, so it is not done if the check goes by those times.
+func gyreSettleStep(b *synctestBubble) int64 {
+	const exactIdles, firstStep, maxDoublings = 256, 1_000_000, 9 // steps of 1 ms to half a second
+	isExact := gyre.shared.modes&(gyreModeActiveLeaks|gyreModeEarlierRuntime) != 0 || gyreLegacy()
+	if gyreChoices.phase != gyreInLeakCheck {
+		return 0
+	}
+	gyre.shared.lateIdles++
+	if gyre.shared.lateIdles <= exactIdles || isExact || b.gyre.blocked[gyreWaitLock] > 0 {
+		return 0
+	}
+	return firstStep << min(gyre.shared.lateIdles-exactIdles, maxDoublings)
+}
+
 // gyrePrintLeaks prints the stacks of the goroutines that match and marks them, so that later runs in this process
 // do not report them again.
 func gyrePrintLeaks(why string, match func(*g) bool) {

@@ -105,7 +105,7 @@ func gyreLogPoint(kind string, goroutine, operation uint32, gp *g, value uint64)
 		systemstack(func() { gyreMatchPoint(kind, goroutine, operation, gp, value) })
 		return
 	}
-	if gyre.shared.traceLen > gyreTraceMax-gyreStackLineMax {
+	if gyre.shared.traceLen > gyreTraceMax-gyreStackLineMax || kind != "start" && gyreOutsideWindow() {
 		return
 	}
 	systemstack(func() {

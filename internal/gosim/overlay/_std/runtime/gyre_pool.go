@@ -34,3 +34,25 @@ func gyreIsUserPool() bool {
 func gyrePoolDrops() bool {
 	return gyre.shared.modes&gyreModePoolsDrop != 0 && gyreMeasuring == 0 && gyreRandn(2) == 0
 }
+
+// gyreRacePoolDraw replaces the random number with which Pool.Put decides, under the race detector, to drop its item,
+// which it does for 0. Drawing one would make a run depend on how many items earlier runs have left in the pools. The
+// standard library's pools always drop, because an item that passes between two goroutines would hide their races.
+//
+//go:linkname gyreRacePoolDraw
+func gyreRacePoolDraw(n uint32) uint32 {
+	switch {
+	case !gyreHasRacePoints():
+		return randn(n)
+	case gyreMeasuring == 0 && gyreUserPC() == 0:
+		return 0
+	}
+	return 1
+}
+
+// gyreHasRacePoints reports whether the calls for the race detector are scheduling points in this run.
+//
+//go:nosplit
+func gyreHasRacePoints() bool {
+	return gyre.shared != nil && gyreEnv.wire < 0 && gyre.shared.modes&gyreModeEarlierRuntime == 0
+}

@@ -126,6 +126,9 @@ func gyreMaybePreempt(prob uint64) {
 	scheduler, shared := &gp.bubble.gyre, gyre.shared
 	isSeeded := shared.replay == 0
 	mayStop := gp.gyreCritical == 0
+	if isSeeded && gyreOutsideWindow() {
+		return
+	}
 
 	// A delay takes the place of a preemption.
 	mayHaveDelays := shared.modes != 0 // delays are among the optional features that modes turns on

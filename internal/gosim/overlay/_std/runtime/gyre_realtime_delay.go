@@ -59,4 +59,6 @@ const (
 	gyreUsedChild = 1 << iota
 	gyreUsesChild
 	gyreUsedPort
+
+	gyreUsedAllIdles // this one says that gyreCountIdle has aborted the run
 )

@@ -41,6 +41,7 @@ func gyreRecordSwitch(gp, next, byDefault *g) {
 		shared.record[shared.recordLen] = gyreSwitch{gp.gyreID, gp.gyreOps, choice, byDefault.gyreID}
 	}
 	shared.recordLen++
+	shared.lastSwitchAt = shared.points
 	if shared.replay != 0 && shared.driverFD == 0 {
 		gyreDescribeSwitch(gp, next)
 	}

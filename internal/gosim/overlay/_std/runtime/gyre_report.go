@@ -25,10 +25,13 @@ func gyreReportEnd(why string) {
 }
 
 // gyreReportGoroutine says to which test the goroutine belongs whose traceback follows, unless runtime.Stack has asked
-// for that.
+// for that. In a test that hangs, it also says whether timers have kept the goroutine running.
 func gyreReportGoroutine(gp *g) {
 	if self := getg(); self.writebuf == nil && gp.gyreTest != "" && gyreReports() {
 		print("\x00gyre: goroutine\t", gp.goid, "\t", gp.gyreTest, "\n")
+		if gyreTickingSince != 0 && gp.gyreBlockedAt > gyreTickingSince {
+			print("\x00gyre: ticking\t", gp.goid, "\n")
+		}
 	}
 }
 

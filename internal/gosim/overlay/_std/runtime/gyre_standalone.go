@@ -35,8 +35,9 @@ func gyreAdvanceTime(b *synctestBubble) {
 	case gyreExhaustive() && b.gyreExhaustiveIdle(due):
 		// The search for interleavings has dealt with this idle moment.
 	case due > b.now:
+		gyreCountIdle(b)
 		if !gyreAwaitChildren(b, due-b.now) {
-			b.now = due + gyreWakeLatency()
+			b.now = max(due, b.now+gyreSettleStep(b)) + gyreWakeLatency()
 		}
 	case due > 0:
 		// A timer is already due, and the caller fires it.

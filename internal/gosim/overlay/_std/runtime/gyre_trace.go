@@ -16,7 +16,7 @@ const (
 func gyreTracing() bool {
 	shared := gyre.shared
 	return shared != nil && shared.traceLen != 0 && shared.pointLog == gyreLogsNoPoints &&
-		shared.traceLen < gyreTraceMax-gyreTraceLineMax
+		shared.traceLen < gyreTraceMax-gyreTraceLineMax && !gyreOutsideWindow()
 }
 
 // gyreTraceSelf traces a step of the running goroutine.

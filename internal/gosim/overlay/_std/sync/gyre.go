@@ -24,3 +24,6 @@ func gyrePoolDrops() bool
 
 //go:linkname gyreNoteOrder runtime.gyreNoteOrder
 func gyreNoteOrder()
+
+//go:linkname gyreRacePoolDraw runtime.gyreRacePoolDraw
+func gyreRacePoolDraw(n uint32) uint32

@@ -1,0 +1,68 @@
+package runner
+
+import (
+	"gyre/internal/gosim/gotest/diagnose"
+	"gyre/internal/gosim/overlay"
+)
+
+// A test that waits for ever is not idle for good while a ticker runs beside it, and simulating the ticks until that is
+// beyond doubt takes seconds. So a run is cut short once it has waited for far more timers than the default schedule
+// does. The first run that is cut at some place is repeated with much more patience. Only if that hangs too, such runs
+// count as hangs.
+
+// IdleLimitAfter returns the Test.IdleLimit for a test whose default schedule has had the outcome o.
+func IdleLimitAfter(o *diagnose.Outcome) uint64 {
+	const factor, margin = 8, 1000
+	if o.Crash == diagnose.CrashHang || o.Stopped() || o.OutOfTime {
+		return 0
+	}
+	return factor*o.Idles + margin
+}
+
+// Patient returns t with an IdleLimit that proves a hang.
+func (t Test) Patient() Test {
+	const least, factor = 1 << 19, 64
+	if !t.isPatient {
+		t.IdleLimit, t.isPatient = max(least, factor*t.IdleLimit), true
+	}
+	return t
+}
+
+// WasCutShort reports whether a run has been aborted at its IdleLimit.
+func WasCutShort(o *diagnose.Outcome) bool { return o.Failed && o.Uses.Has(overlay.UsedAllIdles) }
+
+// runProcess is runOnce, but does not take a run that was cut short for a hang without proof.
+func (w *Worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) diagnose.Outcome {
+	o := w.runOnce(t, schedule, args...)
+	if !WasCutShort(&o) || t.isPatient {
+		return o
+	}
+	proven, name := &w.Pool.dirOf(t.Package).hangs, o.Symptoms[0].Name
+	if _, ok := proven.Load(name); ok {
+		return o
+	}
+	// A limit on CPU time must not hide a hang, which uses it up.
+	overBudget := w.OverBudget
+	w.OverBudget = nil
+	defer func() { w.OverBudget = overBudget }()
+	if long := w.runOnce(t.Patient(), schedule, args...); long.Crash != diagnose.CrashHang {
+		return long
+	}
+	proven.Store(name, true)
+	return w.runOnce(t, schedule, args...) // Callers compare runs, and read their logs.
+}
+
+// resumeAfterCut completes a call of RunInOneProcess whose run after so many passed ones was cut short. If that seed
+// does not hang, the limit is too tight for the test, and the remaining seeds get more patience.
+func (w *Worker) resumeAfterCut(t Test, from, n, passed uint64) (uint64, diagnose.Outcome) {
+	last := w.Run(t, t.SeededSchedule(from+passed))
+	if last.Failed || last.OutOfTime {
+		return passed, last
+	}
+	passed++
+	if passed == n {
+		return passed, last
+	}
+	more, last := w.RunInOneProcess(t.Patient(), from+passed, n-passed)
+	return passed + more, last
+}
