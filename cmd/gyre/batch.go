@@ -35,6 +35,7 @@ type batchKey struct {
 	race    bool   // they need the race detector
 	tags    string // the build tags with which they were saved
 	damaged string // a file that cannot be run, and must not keep the others from it
+	types   bool   // the schedules are those of gyre test --types
 }
 
 type batches []batch

@@ -106,7 +106,7 @@ func batchOfTests(arg string) batchKey {
 	if err != nil {
 		return batchKey{damaged: arg}
 	}
-	return batchKey{module: otherModule(s.Dir), race: s.NeedsRace, tags: s.Tags}
+	return batchKey{module: otherModule(s.Dir), race: s.NeedsRace, types: s.OfTypes, tags: s.Tags}
 }
 
 // A testCommandLine is the command gyre test that carries out another verb.
@@ -133,6 +133,7 @@ func newTestCommandLine(cmd *cobra.Command, key batchKey, packages []string) (t 
 	}
 	_, t.ownFlags = command.Operands(cmd)
 	t.tool, t.dir, t.race = cmd.CommandPath(), key.module, t.race || key.race
+	t.types = key.types
 	for _, path := range []*string{&t.ci.JUnit, &t.ci.SARIF, &t.ci.Summary, &t.ci.HTML} {
 		if *path != "" && t.dir != "" { // gyre test would write them in the other directory.
 			*path, _ = filepath.Abs(*path)

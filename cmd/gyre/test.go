@@ -21,6 +21,7 @@ import (
 	"gyre/internal/gosim/gotest"
 	"gyre/internal/gosim/gotest/runner"
 	"gyre/internal/gosim/gotest/search"
+	"gyre/internal/gosim/overlay"
 	"gyre/internal/report/testreport"
 )
 
@@ -40,6 +41,7 @@ type testFlags struct {
 	leaks    bool
 	network  bool
 	all      bool
+	types    bool
 	timeout  time.Duration
 	shard    string
 	accept   string
@@ -137,6 +139,8 @@ build or a saved file is damaged, 3 a test has no verdict, 130 interrupted.`,
 	flags.BoolVar(&f.network, "network", false, networkUsage)
 	flags.BoolVar(&f.all, "all", false, "first run every interleaving of locks, channels, select, atomic "+
 		"operations and timers (model checking), with one seed's random values and without scheduling delays")
+	flags.BoolVar(&f.types, "types", false, "run no tests, but call the methods of the exported types that are meant "+
+		"for concurrent use; implies -race if there is a C compiler")
 	command.RegisterColor(cmd, &f.color)
 	f.registerGoFlags(cmd.Flags())
 	f.ci.register(cmd)
@@ -202,7 +206,7 @@ func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, e
 	}
 	c := &gotest.Config{
 		Run: f.run, For: f.duration, Workers: f.workers, Timeout: cmp.Or(f.timeout, noLimit), First: 1,
-		Shrink: 30 * time.Second, Skip: f.skip, Repeat: f.count, Leaks: f.leaks, All: f.all,
+		Shrink: 30 * time.Second, Skip: f.skip, Repeat: f.count, Leaks: f.leaks, All: f.all, Types: f.types,
 		Timing: f.timing, Accept: f.accept, ExplainKnown: f.verbose || f.explainKnown,
 		FailFast: f.stop.FailFast || f.stop.StopAtFirst, OnlyNew: f.stop.StopAtFirst && !f.stop.FailFast,
 		Files: f.saved, ShrinkRuns: f.shrinkRuns,
@@ -279,7 +283,7 @@ func (f *testFlags) setBuildFlags(cmd *cobra.Command, c *gotest.Config) error {
 			c.Build = append(c.Build, "-"+name+"="+flag.Value.String())
 		}
 	}
-	if f.race {
+	if f.race || f.types && !cmd.Flags().Changed("race") && overlay.HasRaceDetector() {
 		c.Build = append(c.Build, "-race")
 	}
 	if f.cover || f.coverMode != "" || f.coverPackages != "" || f.coverProfile != "" {

@@ -18,6 +18,7 @@ import (
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/progress"
 	"gyre/internal/gosim/gotest/runner"
+	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/report/testreport"
 	"gyre/internal/safefile"
@@ -61,6 +62,12 @@ func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 		return cli.Exit(cli.BadUsage, err)
 	}
 	defer cleanup()
+	if f.types {
+		if err := sandbox.CanConfine(); err != nil {
+			return cli.Usage("--types calls methods that nobody has chosen, and cannot keep them from your files and "+
+				"network here (%w); write a function Concurrent... for each type instead", err)
+		}
+	}
 	for _, warning := range env.warnings {
 		fmt.Fprintf(&notices, "gyre: warning: %s\n", warning)
 	}

@@ -90,7 +90,7 @@ func (l *Ledger) judge(s *sighting) Finding {
 	case o.OnBase && !o.UnderGoTest:
 		f.State = Preexisting
 	}
-	tolerated := o.Rank == Timing && l.Timing == TimingWarn && !o.UnderGoTest
+	tolerated := o.Rank == Timing && l.Timing == TimingWarn && !o.UnderGoTest || o.OnlyWarns
 	f.ID, f.Fails = ID(f.Cause), (f.State == New || f.State == StillFailing) && !tolerated
 	f.Notes = l.notes(o, files, excuse)
 	return f

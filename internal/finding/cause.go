@@ -44,6 +44,7 @@ const (
 	OfTest   Notation = "test"     // "... (needs a delay)"
 	OfFaults Notation = "programs" // "... [faults: crash, cut]"
 	OfChecks Notation = "simtest"  // "... (needs: crash, network)"
+	OfCalls  Notation = "calls"    // "... [methods: Get, Set]"
 )
 
 // NeedsDelay is the need of a Go test's timing assumption.
@@ -106,6 +107,8 @@ func (c Cause) needsText() string {
 		return " [faults: " + needs + "]"
 	case c.Notation == OfFaults:
 		return " [no faults]"
+	case c.Notation == OfCalls && needs != "":
+		return " [methods: " + needs + "]"
 	case c.Notation == OfChecks:
 		return " (needs: " + cmp.Or(needs, "no fault") + ")"
 	}

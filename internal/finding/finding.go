@@ -114,7 +114,7 @@ type Finding struct {
 	Notes    []string `json:"notes,omitempty"`    // what the base has shown, or why an acceptance does not apply
 }
 
-// IsWarning reports whether the finding would fail the run, were it not for TimingWarn.
+// IsWarning reports whether the finding would fail the run, were it not for TimingWarn or Occurrence.OnlyWarns.
 func (f *Finding) IsWarning() bool { return !f.Fails && (f.State == New || f.State == StillFailing) }
 
 // ID returns 16 hexadecimal digits that identify a cause, for file names and for fingerprints in CI reports.

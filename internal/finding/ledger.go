@@ -28,6 +28,7 @@ type Occurrence struct {
 	Package     string // the directory of the test's package; only the files of that package count for the failure
 	Scope       Scope
 	UnderGoTest bool // the test fails under plain go test too, which only an acceptance excuses
+	OnlyWarns   bool // the check is a guess of Gyre's
 	// BeyondLegacy means that an earlier release could not accept this failure, so its acceptances do not apply.
 	BeyondLegacy bool
 }

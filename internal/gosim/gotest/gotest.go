@@ -61,6 +61,7 @@ type Config struct {
 	FailFast bool          // stop at the first finding that fails the run
 	OnlyNew  bool          // with FailFast, go on after findings that were saved before
 	All      bool          // search the interleavings of each test exhaustively before running seeds
+	Types    bool          // generate calls for the exported types, in place of running the tests
 	Leaks    bool          // a goroutine leak is a failure even if it occurs under every schedule
 
 	// Files, unless it is empty, has the absolute paths of the only saved schedules to replay. No seeds are run then, and
@@ -205,7 +206,7 @@ func (s *subject) runTests(ctx context.Context) (*Result, error) {
 func (c *Config) forBuild() *build.Config {
 	return &build.Config{
 		Patterns: c.Patterns, Flags: c.Build, Run: c.Run, Skip: c.Skip, Shuffle: c.Shuffle, Vet: c.Vet,
-		Full: c.All && !c.skipFullBuild, FullPaths: c.FullPaths,
+		Types: c.Types, Full: c.All && !c.skipFullBuild, FullPaths: c.FullPaths,
 	}
 }
 

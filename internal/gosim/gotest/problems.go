@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -38,7 +39,10 @@ var (
 			"Remove what the simulation breaks" + orWaive},
 		triage.Inconclusive: {kindUnfinished, "they fail here under every schedule, and go test gave no answer",
 			"Look for an endless loop, raise --timeout" + orWaive},
+		triage.HasNoCalls: noCalls,
 	}
+	noCalls = obstacle{"calls", "Gyre could generate no calls that end well when they are made one after the other",
+		"Change what the constructors return, skip methods with //gyre:skip" + orWaive}
 	notReached      = obstacle{"", "the search ended before their turn", "Run gyre test to its end."}
 	outlastsTimeout = obstacle{kindUnfinished, "they pass only in virtual time, and would outlast -timeout under go test",
 		"Raise -timeout, shorten their waits" + orWaive}
@@ -100,7 +104,7 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		}
 	}
 	for _, t := range s.search.Skipped {
-		if t.Reason != triage.SkipsItself {
+		if isLeftOut := t.IsGuessed() && t.Reason == triage.HasNoCalls; t.Reason != triage.SkipsItself && !isLeftOut {
 			problem := s.problem(t.Test, skipObstacles[t.Reason], t.Detail)
 			problem.Fails = strings.Join(t.Fails, "\n")
 			problems = append(problems, problem)
@@ -110,6 +114,15 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		if !t.IsReady() && !t.IsStopped() {
 			problems = append(problems, s.problem(t.Test, notReached, ""))
 		}
+		if n := s.search.ProgramsOf(t); n.Checked == 0 && n.Discarded > 0 {
+			problems = append(problems, s.problem(t.Test, noCalls, fmt.Sprint("all ", n.Discarded, " programs were discarded")))
+		}
+	}
+	if s.Types && !slices.ContainsFunc(s.search.Tests(), func(t *search.State) bool { return len(t.Methods) > 0 }) {
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Name: strings.Join(s.Patterns, " "), Reason: "they have no type that --types can test",
+			Remedy: "Write a function Concurrent... for the types that are meant for concurrent use.",
+		})
 	}
 	for _, p := range s.listed {
 		if s.search.OwesPlainRun(p) && !slices.ContainsFunc(s.search.Tests(),

@@ -62,7 +62,7 @@ type PackageResult struct {
 
 func packageResult(p *build.Package, cached bool) PackageResult {
 	r := PackageResult{
-		Package: p, HasTestFiles: len(p.TestFiles) > 0, Selected: p.Selected, BuildErr: p.Err, Cached: cached,
+		Package: p, HasTestFiles: p.HasTests(), Selected: p.Selected, BuildErr: p.Err, Cached: cached,
 	}
 	if p.Coverage != nil && !p.Coverage.IsEmpty() {
 		r.Coverage = p.Coverage

@@ -115,6 +115,8 @@ func (s *subject) Decode(saved *finding.Saved) (*testCase, error) {
 		subject: s.nameOf(test)}
 	switch {
 	case c.state != nil && c.file.AppliesTo(c.state.Test, s.Args):
+	case c.state == nil && sched.OfTypes != s.Types:
+		return nil, campaign.ErrNotSelected
 	// The test may have been renamed or deleted. That is reported only if -run does not select among the tests.
 	case s.Run == "" && !slices.Contains(p.TestNames, test.Name) && !p.HasExcludedTest(test.Name) &&
 		test.Name != search.MainTest:
@@ -259,6 +261,7 @@ func (r passedReplay) result() runResult {
 type SavedSchedule struct {
 	Path, Dir string // of the file and of its package, both absolute
 	Test      string
+	OfTypes   bool   // its test exists only with Config.Types
 	NeedsRace bool   // only the race detector sees its failure
 	Tags      string // the build tags with which it was saved
 }
@@ -270,9 +273,11 @@ func Locate(path string) (s SavedSchedule, err error) {
 	if err != nil {
 		return s, err
 	}
-	if _, err := schedule.Parse(saved.Body); err != nil {
+	sched, err := schedule.Parse(saved.Body)
+	if err != nil {
 		return s, fmt.Errorf("%s:%w", path, err)
 	}
+	s.OfTypes = sched.OfTypes
 	if s.Path, err = filepath.Abs(path); err != nil {
 		return s, err
 	}

@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"context"
 	"iter"
 	"path/filepath"
@@ -139,7 +140,7 @@ func (s *subject) failuresOf(t *search.State, test runner.Test, r *runner.Failed
 		test.Focus, run.Outcome.Symptom = sym.Name, sym.Name
 		f := &runFailure{Case: &testCase{state: t, test: test, run: &run}, NeedsNoFile: r.UnderGoTest}
 		f.Occurrence = s.occurrence(investigate.NewFailure(test, &run), &run)
-		if len(f.Cause.Needs) > 0 { // Shrinking may show that it needs no delay.
+		if len(f.Cause.Needs) > 0 && test.Input.Calls == "" { // Shrinking may show that it needs less.
 			f.Cause.Needs, f.Cause.Unshrunk = nil, true
 		}
 		failures = append(failures, f)
@@ -183,7 +184,7 @@ func (s *subject) occurrence(f *investigate.Failure, r *runner.FailedRun) findin
 	inTest := runner.Test{Package: f.Package, Name: source.TopLevel(sym.Test)}
 	return finding.Occurrence{
 		Cause: f.Cause(), Subject: s.nameOf(inTest), Summary: f.Summary(), Rank: f.Rank(), Delay: f.Delay(),
-		Note:    restoredNote(f.Test),
+		Note: cmp.Or(restoredNote(f.Test), resultsNote(f)), OnlyWarns: f.IsGuessed() && sym.Cause.Kind == diagnose.KindResults,
 		Package: f.Package.Dir, Scope: finding.Scope{Test: sym.Test, ByDefault: r.ByDefault}, UnderGoTest: r.UnderGoTest,
 		// Earlier releases had no finding for a test that always fails, unless it was certainly a concurrency bug.
 		BeyondLegacy: r.UnderGoTest && r.Constant && !r.Outcome.MayHangEverywhere(),
@@ -198,6 +199,17 @@ func restoredNote(t runner.Test) string {
 	return `it fails only with the time zone, the flags and the unset variables in the line "surroundings" of its file`
 }
 
+// resultsNote says what to do if the results of generated calls need not be those of a sequential order, or returns "".
+func resultsNote(f *investigate.Failure) string {
+	switch {
+	case f.Described().Cause.Kind != diagnose.KindResults:
+		return ""
+	case f.IsGuessed():
+		return "it only warns; to make it fail, add a function " + f.Name + " to a test file"
+	}
+	return "if that is intended, put //gyre:weak METHOD above " + f.Name
+}
+
 // nameOf returns the name of a test in the list of findings, which includes its package if there are several.
 func (s *subject) nameOf(t runner.Test) string {
 	if slices.ContainsFunc(s.listed, func(p *build.Package) bool { return p != t.Package && len(p.Selected) > 0 }) {
@@ -208,7 +220,13 @@ func (s *subject) nameOf(t runner.Test) string {
 
 // HasCause takes a failure with delays for any that has had its symptom in the same package. If the symptom can occur
 // there without a delay, the seeds that inject none show that.
-func (s *subject) HasCause(context.Context, *runFailure, finding.Cause) bool { return true }
+//
+// It takes a failure of generated calls for one whose methods it has called concurrently too.
+func (s *subject) HasCause(_ context.Context, f *runFailure, cause finding.Cause) bool {
+	methods := f.Case.run.Outcome.Reports.Calls.ConcurrentMethods
+	isMissing := func(method string) bool { return !slices.Contains(methods, method) }
+	return cause.Notation != finding.OfCalls || !slices.ContainsFunc(cause.Needs, isMissing)
+}
 
 // Shrink finds the fewest tests, preemptions and delays that a failure needs.
 func (s *subject) Shrink(ctx context.Context, f *runFailure, _ func()) {

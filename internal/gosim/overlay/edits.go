@@ -133,6 +133,9 @@ var otherEdits = []edit{
 	{"testing/testing.go", "common", "level int", "gyreStart int64;"},
 	{"testing/testing.go", "T.Deadline", "return deadline, !deadline.IsZero()", "deadline = t.gyreDeadline(deadline);"},
 
+	// The tests whose calls Gyre generates.
+	{"testing/testing.go", "MainStart", "", "tests = append(tests, gyreAddedTests...);"},
+
 	// A test binary can replay a schedule by itself. It must not pass then, and -v must not change the run.
 	{"runtime/proc.go", "schedinit", "if procresize(procs) != nil {",
 		"if gyreWillReplay() { procs, sched.customGOMAXPROCS = 1, true };"},

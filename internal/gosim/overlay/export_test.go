@@ -100,7 +100,8 @@ var unobservable = map[string]bool{
 // testedElsewhere matches the insertions that package gotest tests: those for overdue timers, busy-wait loops, the
 // reports of failures, pools under the race detector, and a schedule that is compiled into a test binary.
 var testedElsewhere = regexp.MustCompile(`t\.isFake &&|&& t\.isFake|gyreCountSpin|gyreRacePool|gyre\w*Replay|` +
-	`gyreReport(Failure|Result|End|Goroutine)|gyreSwapMessage|gyrePrintResult|gyreEnterTest|\.gyreTest =|gyreInitFlags`)
+	`gyreReport(Failure|Result|End|Goroutine)|gyreSwapMessage|gyrePrintResult|gyreEnterTest|\.gyreTest =|gyreInitFlags|` +
+	`gyreAddedTests`)
 
 const switches = `
 var gyreOff int32

@@ -69,6 +69,17 @@ func buildEnv(flags []string) []string {
 	return os.Environ()
 }
 
+// HasRaceDetector reports whether the go command can build with -race, which takes a C compiler.
+func HasRaceDetector() bool {
+	out, _ := exec.Command("go", "env", "CGO_ENABLED", "CC").Output() // If go does not work, the build reports that.
+	words := strings.Fields(string(out))
+	if len(words) < 2 || words[0] != "1" {
+		return false
+	}
+	_, err := exec.LookPath(words[1])
+	return err == nil
+}
+
 var lacksCCompiler = regexp.MustCompile(`C compiler ".*" not found|running \S*(cc|clang) failed: exec: |` +
 	`fatal error: '?(stdlib|stdio|errno|stddef|pthread)\.h`)
 

@@ -18,6 +18,7 @@ type Reports struct {
 	Ticking  []string          // the IDs of those that timers have kept running while the test hung
 
 	Obstacles []Obstacle // in order
+	Calls     CallReports
 }
 
 // An Obstacle is the first attempt of a test to use something that is not simulated, or that it is refused offline.
@@ -52,7 +53,7 @@ type TestResult struct {
 }
 
 // reportLine matches what _std/runtime/gyre_report.go describes. It may begin within a line of the test's own output.
-var reportLine = regexp.MustCompile("\x00gyre: (failure|result|end|goroutine|ticking|obstacle)\t(.*)\n")
+var reportLine = regexp.MustCompile("\x00gyre: (failure|result|end|goroutine|ticking|obstacle|calls)\t(.*)\n")
 
 // CutReports separates the output of a test process from the reports in it.
 func CutReports(output string) (rest string, r Reports) {
@@ -84,6 +85,9 @@ func (r *Reports) add(kind string, fields []string, offset int) {
 		r.End, r.EndAt = End(fields[0]), offset
 	case kind == "goroutine" && len(fields) == 2:
 		r.TestOf[fields[0]] = fields[1]
+	case kind == "calls" && len(fields) == 2:
+		value, _ := strconv.Unquote(fields[1]) // as for a failure
+		r.Calls.add(fields[0], value)
 	case kind == "ticking":
 		r.Ticking = append(r.Ticking, fields[0])
 	case kind == "obstacle":

@@ -50,7 +50,11 @@ func (c *Command) Failure(w io.Writer, f *investigate.Failure) {
 	} else if f.HasTrace() {
 		fmt.Fprintln(w, "    Add -v for the full trace.")
 	}
+	printGoTest(w, f)
 	stacks := f.Stacks()
+	if f.Reports.Calls.Verdict != "" && !c.Verbose { // The table and the blocked goroutines have said it all.
+		stacks = nil
+	}
 	for i, s := range stacks {
 		if i == maxStacks && !c.Verbose {
 			fmt.Fprintf(w, "\nAdd -v for %s.\n", cli.Plural(len(stacks)-maxStacks, "more stack"))
@@ -286,6 +290,9 @@ func (c *Command) beginCommand(p *build.Package) []string {
 	}
 	if c.Short {
 		words = append(words, "-short")
+	}
+	if p.OnlyTypes {
+		words = append(words, "--types")
 	}
 	if c.Leaks {
 		words = append(words, "--leaks")

@@ -48,6 +48,7 @@ func (c *Command) Rest(w io.Writer, r *gotest.Result) {
 // printNotes prints the verdicts of the exhaustive search (--all), and warnings about tests that did not fail.
 func (c *Command) printNotes(w io.Writer, r *gotest.Result) {
 	c.printExhaustive(w, r)
+	printGenerated(w, r)
 	printFallbacks(w, r)
 	printLeaks(w, r)
 	printLockInversions(w, r)

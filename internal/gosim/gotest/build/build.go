@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/gosim/gotest/generated"
 	"gyre/internal/gosim/gotest/progress"
 	"gyre/internal/gosim/gotest/source"
 	"gyre/internal/gosim/overlay"
@@ -28,6 +29,7 @@ type Config struct {
 	Run, Skip string   // as for go test
 	Shuffle   *int64   // the value of -test.shuffle, or nil
 	Vet       string   // the value of go test's -vet
+	Types     bool     // test the exported types, and not the test files
 	Full      bool     // also build the binaries for an exhaustive search
 	FullPaths bool     // printed paths are absolute
 	dir       string   // where the go command runs; empty for the working directory
@@ -54,6 +56,11 @@ type Package struct {
 	Skipped     []string          // those that -skip excludes
 	Subtests    map[string]string // for each selected test, the subtests to run, as in -run
 	OpensBubble map[string]bool   // the tests whose source suggests that they use testing/synctest
+
+	Generated    []generated.Test    // the tests whose calls Gyre generates; they are the last of TestNames
+	OnlyTypes    bool                // those are made from exported constructors, and replace the test files
+	LeftOutTypes []generated.LeftOut // the types that then get no test
+	overlaid     map[string]string   // the text of the files that they need, by path; empty for a file that must go
 
 	Binary       string // the test binary with the overlay; empty if it does not build
 	Err          error  // why it does not build
@@ -148,6 +155,13 @@ func buildTests(ctx context.Context, packages []*Package, overlayFile, dir strin
 		}
 		return isForCompiler
 	})
+	overlayJSON, err := WithGeneratedTests(ctx, overlayJSON, dir, packages...)
+	if err != nil {
+		for _, p := range packages {
+			p.Err = err
+		}
+		return
+	}
 	// Dependencies are not instrumented even if the module cache is inside the project, or a seed would give another
 	// schedule there.
 	if dir, ok := moduleCacheInProject(ctx, packages); ok {
@@ -162,7 +176,7 @@ func buildTests(ctx context.Context, packages []*Package, overlayFile, dir strin
 		buildInto(ctx, outDir, set, args)
 	}
 	for _, p := range packages {
-		if len(p.TestFiles) == 0 {
+		if !p.HasTests() {
 			p.Binary = ""
 		}
 	}

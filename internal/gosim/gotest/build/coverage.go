@@ -135,7 +135,7 @@ func coverUntested(ctx context.Context, packages []*Package, dir string, flags [
 	args := slices.Concat([]string{"test", "-vet=off", "-coverprofile=" + file}, flags)
 	untested := map[string]*Package{}
 	for _, p := range packages {
-		if len(p.TestFiles) == 0 && p.Coverage != nil {
+		if !p.HasTests() && p.Coverage != nil {
 			untested[p.Path], args = p, append(args, p.Args...)
 		}
 	}

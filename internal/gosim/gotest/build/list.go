@@ -126,7 +126,14 @@ func List(ctx context.Context, c *Config, pattern *regexp.Regexp) ([]*Package, e
 		if err := cmp.Or(p.listErr, err); err != nil {
 			return nil, err
 		}
-		p.Selected = slices.DeleteFunc(testNames(files), func(name string) bool { return !pattern.MatchString(name) })
+		names, err := p.findGenerated(c.Types)
+		if err != nil {
+			return nil, err
+		}
+		if !c.Types {
+			names = append(testNames(files), names...)
+		}
+		p.Selected = slices.DeleteFunc(names, func(name string) bool { return !pattern.MatchString(name) })
 	}
 	return packages, nil
 }

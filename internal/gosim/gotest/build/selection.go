@@ -106,9 +106,15 @@ func (p *Package) selectTests(c *Config) error {
 	if c.Shuffle != nil {
 		p.TestNames = shuffled(p.TestNames, *c.Shuffle)
 	}
+	generatedNames, err := p.findGenerated(c.Types)
+	if err != nil {
+		return fmt.Errorf("%s: %w", p.Path, err)
+	}
+	p.TestNames = append(p.TestNames, generatedNames...)
 	for _, name := range p.TestNames {
 		skipped, skippedSubtests := matchTest(skip, name)
 		selected, subtests := matchTest(run, name)
+		selected = selected && (!c.Types || slices.Contains(generatedNames, name))
 		if c.Skip != "" && skipped && skippedSubtests == "" {
 			p.Skipped = append(p.Skipped, name)
 		} else if selected {
@@ -127,7 +133,7 @@ func (p *Package) HasExcludedTest(name string) bool {
 // CgoOnlyTests returns the tests that go test would select, but whose files Gyre has left out because it builds without
 // cgo.
 func (p *Package) CgoOnlyTests(c *Config) (names []string) {
-	if os.Getenv("CGO_ENABLED") != "" || p.DetectsRaces() {
+	if os.Getenv("CGO_ENABLED") != "" || p.DetectsRaces() || c.Types {
 		return nil
 	}
 	with, without := build.Default, build.Default

@@ -42,6 +42,7 @@ const (
 	KindLeak     = "goroutine leak"
 	KindRace     = "data race"
 	KindHang     = "hang"
+	KindResults  = "wrong results" // of generated calls
 )
 
 // newSymptom returns a symptom in the named test or subtest, or in t if the name is empty. Each stack has the positions
@@ -85,7 +86,9 @@ func (t Test) newSymptom(kind, test, message string, stacks ...[]string) Symptom
 // symptomsOf returns the distinct symptoms of a failed run, of which there is at least one. What has ended the process
 // comes first, unless it is a consequence.
 func (t Test) symptomsOf(o *Outcome) (all []Symptom) {
-	switch {
+	switch verdict := o.Reports.Calls.Verdict; {
+	case verdict != "":
+		all = append(all, t.callsSymptom(verdict, o))
 	case o.Stopped():
 		all = append(all, t.newSymptom(KindHang, "", "Gyre stopped the test: "+o.StopReason.Error()))
 	case o.Crash != NoCrash:
@@ -95,6 +98,9 @@ func (t Test) symptomsOf(o *Outcome) (all []Symptom) {
 		all = append(all, t.ginkgoSymptoms(o)...)
 	}
 	checks := t.checkSymptoms(o)
+	if o.Reports.Calls.Verdict != "" { // Package calls has failed the test for that.
+		checks = slices.DeleteFunc(checks, func(s Symptom) bool { return s.At == "" })
+	}
 	markObstructed(all, o, len(o.Reports.Failures))
 	all = append(all, checks...)
 	if len(checks) > 0 && !o.Stopped() && t.hangsInCleanup(o) {
@@ -116,6 +122,21 @@ func (t Test) symptomsOf(o *Outcome) (all []Symptom) {
 		seen[s.Name] = true
 		return repeated
 	})
+}
+
+// callsSymptom returns the symptom of a generated test whose calls do what no sequential order does. Only shrinking tells
+// which methods it needs.
+func (t Test) callsSymptom(verdict string, o *Outcome) Symptom {
+	kind := KindResults
+	if o.Crash != NoCrash {
+		kind = map[bool]string{false: KindDeadlock, true: KindLeak}[strings.Contains(verdict, "left behind")]
+	}
+	s := t.newSymptom(kind, "", verdict)
+	s.Cause.Notation = finding.OfCalls
+	if kind == KindResults {
+		s.Rank = finding.Violation
+	}
+	return s
 }
 
 // markObstructed sets Obstructed for symptoms that have come after so many failed checks of the run. An obstacle

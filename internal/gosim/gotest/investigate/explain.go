@@ -1,6 +1,7 @@
 package investigate
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -34,6 +35,9 @@ func (f *Failure) Messages() string {
 	header := regexp.MustCompile(`(?m)^--- FAIL: ` + regexp.QuoteMeta(f.Name) + `( \(.*\))?\n`)
 	text = strings.TrimSuffix("\n"+header.ReplaceAllString(text+"\n", ""), "\nFAIL\n")
 	text = strings.TrimRight(f.Package.RewritePaths(text), " \n")
+	if calls := f.Reports.Calls; calls.Program != "" {
+		text = withCalls(text, calls)
+	}
 	switch {
 	case f.StopReason != nil:
 		text += fmt.Sprintf("\n    Gyre stopped the test: %v.", f.StopReason)
@@ -41,6 +45,15 @@ func (f *Failure) Messages() string {
 		text += fmt.Sprintf("\n    The test process ended: %v.", f.ExitErr)
 	}
 	return strings.TrimLeft(text, "\n")
+}
+
+// withCalls adds the program of a generated test to its messages.
+func withCalls(messages string, calls overlay.CallReports) string {
+	if calls.Verdict != "" {
+		messages = strings.Replace(messages, "\nfatal error: deadlock: "+calls.Verdict, "", 1) + "\n    " + calls.Verdict + ":"
+	}
+	table := source.Printable(cmp.Or(calls.Table, calls.Program))
+	return messages + "\n    " + strings.ReplaceAll(table, "\n", "\n    ")
 }
 
 // Stacks returns the tracebacks that the test printed. Goroutines with equal tracebacks share one entry.

@@ -61,6 +61,9 @@ func (f *Failure) Cause() finding.Cause {
 	if f.Rank() == finding.Timing && !f.DemandsParallelism() {
 		cause.Needs = []string{finding.NeedsDelay}
 	}
+	if cause.Notation == finding.OfCalls {
+		cause.Needs = f.Reports.Calls.ConcurrentMethods
+	}
 	return cause
 }
 
@@ -139,6 +142,9 @@ func (f *Failure) Site() (file string, line int) {
 // Summary describes the failure in one line.
 func (f *Failure) Summary() string {
 	message := fmt.Sprintf("%.150s", source.Printable(f.Package.RewritePaths(f.Described().Message)))
+	if cause := f.Cause(); cause.Notation == finding.OfCalls && f.Input.Calls != "" {
+		return strings.Join(cause.Needs, ", ") + ": " + message
+	}
 	if file, line := f.Site(); file != "" {
 		return fmt.Sprintf("%s:%d: %s", file, line, message)
 	}

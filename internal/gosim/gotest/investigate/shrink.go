@@ -17,11 +17,13 @@ type Shrinker func(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTi
 // in the same way as r, until outOfTime reports true. It then checks whether the result is reproducible. If the
 // switches of r cannot be replayed, the result has only the seed of r.
 func Shrink(w *runner.Worker, t runner.Test, r *runner.FailedRun, outOfTime func() bool) *Failure {
-	f := NewFailure(t, r)
 	if t.RealTime { // schedules cannot be replayed in real time
+		f := NewFailure(t, r)
 		f.Schedule = f.original
 		return f
 	}
+	t, r = withSmallestInput(w, t, r, outOfTime)
+	f := NewFailure(t, r)
 	if near := findInWindow(w, t, r, outOfTime); near != nil {
 		short := NewFailure(t, near)
 		f.Schedule, f.Outcome = short.Schedule, short.Outcome

@@ -113,8 +113,11 @@ func (f Flags) Words() (words []string) {
 func (t Test) Args(user []string) []string {
 	var args []string
 	// Left to itself, rapid would shrink its input anew in each run, and save it. Later runs would then begin with that.
-	if t.Package.Rapid {
+	if t.Package.Rapid && t.rapidDir == "" {
 		args = append(args, "-rapid.nofailfile")
+	}
+	if t.Input.Calls != "" {
+		args = append(args, "-test.gyre.calls="+t.Input.Calls)
 	}
 	args = append(args, t.FocusOnSpecs(user)...)
 	if t.Package.Rapid && !t.RapidShrinks {

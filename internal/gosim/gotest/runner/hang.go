@@ -34,6 +34,9 @@ func WasCutShort(o *diagnose.Outcome) bool { return o.Failed && o.Uses.Has(overl
 // runProcess is runOnce, but does not take a run that was cut short for a hang without proof.
 func (w *Worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) diagnose.Outcome {
 	o := w.runOnce(t, schedule, args...)
+	if t.IsGenerated() {
+		return w.blameOnlyConcurrency(t, o, func() diagnose.Outcome { return w.runOnce(t, schedule, args...) })
+	}
 	if !WasCutShort(&o) || t.isPatient {
 		return o
 	}
@@ -50,19 +53,4 @@ func (w *Worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) 
 	}
 	proven.Store(name, true)
 	return w.runOnce(t, schedule, args...) // Callers compare runs, and read their logs.
-}
-
-// resumeAfterCut completes a call of RunInOneProcess whose run after so many passed ones was cut short. If that seed
-// does not hang, the limit is too tight for the test, and the remaining seeds get more patience.
-func (w *Worker) resumeAfterCut(t Test, from, n, passed uint64) (uint64, diagnose.Outcome) {
-	last := w.Run(t, t.SeededSchedule(from+passed))
-	if last.Failed || last.OutOfTime {
-		return passed, last
-	}
-	passed++
-	if passed == n {
-		return passed, last
-	}
-	more, last := w.RunInOneProcess(t.Patient(), from+passed, n-passed)
-	return passed + more, last
 }

@@ -46,7 +46,10 @@ func (t Test) SeededSchedule(seed uint64) overlay.RunConfig {
 	delays := [...]overlay.Modes{
 		0, overlay.DelayGoroutines, 0, overlay.PauseProcess, overlay.DelayGoroutines | overlay.PauseProcess,
 	}
-	o.Modes |= overlay.PreemptAllSync | t.leakModes() | delays[seed/3%5]
+	o.Modes |= overlay.PreemptAllSync | t.leakModes()
+	if !t.IsGenerated() { // It would take a goroutine that is delayed for one that rests.
+		o.Modes |= delays[seed/3%5]
+	}
 	return o
 }
 
@@ -57,7 +60,7 @@ func (t Test) leakModes() overlay.Modes {
 	switch {
 	case t.IsGroup(): // the runs of each member alone check for leaks
 		return 0
-	case !t.WholeProcess: // The test uses testing/synctest.
+	case !t.WholeProcess, t.IsGenerated(): // Package synctest or package calls checks for leaks.
 		return 0
 	// a usual leak waits for a lock
 	case slices.ContainsFunc(t.Leaked, func(l diagnose.Leak) bool { return l.Reason == diagnose.WaitLock }):

@@ -36,6 +36,14 @@ type Test struct {
 	// that cannot be due to that count: those before it, and those of its other subtests.
 	Obstructed bool
 
+	Input    Input
+	rapidDir string // if it is set, the test runs there, and package rapid may write to it
+
+	// These describe a generated test.
+	Constructor      string   // the call that makes an instance
+	Methods, LeftOut []string // as in overlay.CallReports
+	Programs         overlay.ProgramCounts
+
 	Setting *Setting // that in which a saved schedule has failed; nil for the one that the user has given
 
 	IdleLimit     uint64 // see hang.go; 0 for none
@@ -72,7 +80,8 @@ func TestsOf(p *build.Package) (tests []Test) {
 	}
 	for _, name := range p.Selected {
 		// A test that does not use testing/synctest has its whole process simulated.
-		tests = append(tests, Test{Package: p, Name: name, Sub: p.Subtests[name], WholeProcess: !p.OpensBubble[name]})
+		wholeProcess := !p.OpensBubble[name] || p.GeneratedTest(name) != nil
+		tests = append(tests, Test{Package: p, Name: name, Sub: p.Subtests[name], WholeProcess: wholeProcess})
 	}
 	return tests
 }
@@ -80,11 +89,13 @@ func TestsOf(p *build.Package) (tests []Test) {
 // IsRepeatable reports whether -test.count can run the test many times in one process, each time under a new schedule.
 // That excludes examples, fuzz tests, Ginkgo suites, and a test whose obstacle would end the process.
 func (t Test) IsRepeatable() bool {
-	return strings.HasPrefix(t.Name, "Test") && !t.IsSuite() && !t.Obstructed
+	return (strings.HasPrefix(t.Name, "Test") || t.IsGenerated()) && !t.IsSuite() && !t.Obstructed
 }
 
 // IsSuite reports whether the test may run a Ginkgo suite.
-func (t Test) IsSuite() bool { return t.Package.Ginkgo && !t.Package.Ordinary[t.Name] }
+func (t Test) IsSuite() bool {
+	return t.Package.Ginkgo && !t.Package.Ordinary[t.Name] && !t.IsGenerated()
+}
 
 // GroupName stands for the tests of a package that run together.
 const GroupName = "(together)"

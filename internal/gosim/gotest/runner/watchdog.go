@@ -9,6 +9,7 @@ import (
 	"gyre/internal/gosim/gotest/build"
 	"gyre/internal/gosim/gotest/diagnose"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/sandbox"
 )
 
 // stallLimit is how much CPU time a run may use without a scheduling step. A run that is idle may last twice as
@@ -31,9 +32,12 @@ func timeoutError(timeout time.Duration) error {
 
 // supervise runs a command under the watchdog. It returns the watchdog's reason if that stopped the process, and
 // otherwise the result of Wait. A process that hangs is asked for its stacks before it is killed.
-func (w *Worker) supervise(c *exec.Cmd) error {
-	start := time.Now()
-	if err := c.Start(); err != nil {
+func (w *Worker) supervise(t Test, c *exec.Cmd) error {
+	start, begin := time.Now(), (*exec.Cmd).Start
+	if t.Package.OnlyTypes { // Nobody has decided that these methods may be called.
+		begin = sandbox.StartConfined
+	}
+	if err := begin(c); err != nil {
 		return err
 	}
 	var stopReason error

@@ -124,7 +124,7 @@ func (w *Worker) runOnce(t Test, schedule overlay.RunConfig, args ...string) dia
 	c, output := w.testCommand(t, args...)
 	w.Board.Attach(c, schedule) // the board is the memory that the worker shares with the process
 	w.Pool.Runs.Add(1)
-	err := w.supervise(c)
+	err := w.supervise(t, c)
 	w.chargeCPU(t.Package, c)
 	const runsInProcess = 1
 	w.chargeSteps(t.Package, runsInProcess)
@@ -167,11 +167,18 @@ func (w *Worker) testCommand(t Test, extraArgs ...string) (*exec.Cmd, *LimitedBu
 	}
 	s := w.SettingOf(t)
 	c := exec.Command(t.Package.Binary, slices.Concat(args, s.Flags.Simulated(t), extraArgs, t.Args(s.Args))...)
-	c.Dir = t.Package.Dir
+	c.Dir = cmp.Or(t.rapidDir, t.Package.Dir)
+	tempDir := w.resetTempDir()
+	if t.IsGuessed() { // It cannot see the package.
+		c.Dir = tempDir
+	}
+	if t.Input.Rapid != "" {
+		c.Args = append(c.Args, t.RapidArgs(tempDir)...)
+	}
 	c.Env = append(slices.Clip(s.Env), "PWD="+c.Dir, gorace+s.getenv("GORACE"), "GOTRACEBACK=all", "GINKGO_NO_COLOR=1")
 	if t.WholeProcess {
 		// Give the process an empty temporary directory, and make it use Go's own DNS resolver instead of the C library's.
-		c.Env = append(c.Env, sandbox.TempEnv+"="+w.resetTempDir(),
+		c.Env = append(c.Env, sandbox.TempEnv+"="+tempDir,
 			"GODEBUG="+strings.TrimPrefix(s.getenv("GODEBUG")+",netdns=go", ","))
 	}
 	c.SysProcAttr = build.OwnProcessGroup()
@@ -199,14 +206,40 @@ func (w *Worker) RunCompiled(t Test, binary string, start time.Time, args ...str
 	c, output := w.testCommand(t)
 	c.Path, c.Args = binary, append([]string{binary, "-test.paniconexit0"}, args...)
 	w.Board.Attach(c, overlay.RunConfig{StandaloneStart: start})
-	err := w.supervise(c)
+	err := w.supervise(t, c)
 	return t.Target().Outcome(output.String(), err)
 }
 
 // RunInOneProcess runs the test with up to n seeds, starting at from, in a single process that exits at the first
 // failure. It returns how many seeds passed, and the outcome of the last run. If all passed, that has only the hash of
 // the last schedule. After a failure it has the output of the whole process.
+//
+// If it is not clear that the run which has ended the process is a failure, it repeats that run alone. If that passes, it
+// goes on in a further process.
 func (w *Worker) RunInOneProcess(t Test, from, n uint64) (passed uint64, last diagnose.Outcome) {
+	for passed < n {
+		more, last, isUnclear := w.runBatch(t, from+passed, n-passed)
+		passed += more
+		if !isUnclear {
+			return passed, last
+		}
+		last = w.Run(t, t.SeededSchedule(from+passed))
+		if last.Failed || last.OutOfTime {
+			return passed, last
+		}
+		passed++
+		if passed == n {
+			return passed, last
+		}
+		if !t.IsGenerated() { // Its IdleLimit is too tight.
+			t = t.Patient()
+		}
+	}
+	return passed, last
+}
+
+// runBatch is RunInOneProcess with one process.
+func (w *Worker) runBatch(t Test, from, n uint64) (passed uint64, last diagnose.Outcome, isUnclear bool) {
 	var schedules []overlay.RunConfig
 	for seed := from; seed < from+n; seed++ {
 		o := t.SeededSchedule(seed)
@@ -220,7 +253,7 @@ func (w *Worker) RunInOneProcess(t Test, from, n uint64) (passed uint64, last di
 	w.Board.AttachBatch(c, schedules)
 	const exclusive = false // other tests may use the package's directory meanwhile
 	_, unlock := w.Pool.LockDir(t.Package, exclusive)
-	err := w.supervise(c)
+	err := w.supervise(t, c)
 	unlock()
 	// The process has written the result of each run to the shared memory.
 	runs := w.Board.Runs()
@@ -239,12 +272,16 @@ func (w *Worker) RunInOneProcess(t Test, from, n uint64) (passed uint64, last di
 		last.Hash = runs[n-1].Hash
 	case errors.Is(err, errOutOfTime):
 		last.OutOfTime = true
-	case w.Board.Uses().Has(overlay.UsedAllIdles):
-		return w.resumeAfterCut(t, from, n, passed)
+	case w.Board.Uses().Has(overlay.UsedAllIdles), t.IsGenerated():
+		isUnclear = true
 	default:
 		last = t.Target().Outcome(output.String(), err)
 	}
-	return passed, last
+	if t.IsGenerated() {
+		_, reports := overlay.CutReports(output.String())
+		w.Pool.programsOf(t).add(t, reports.Calls)
+	}
+	return passed, last, isUnclear
 }
 
 // A test that cannot be simulated runs in real time, with the machine's clock, sockets and scheduler. A seed then only

@@ -38,18 +38,21 @@ type File struct {
 //	preempt A for B at Mutex.Lock[2] in cache.Cache.Get "c.mu.Lock()"
 //
 // Version 1 had the lines "seed" and "switch", which lists a switch by the runtime's numbers. Version 2 added "modes"
-// and "drawn", version 3 "subtests", version 5 "hold", "spec" and "without", and version 4 the rest. A file that
-// needs nothing of version 5 has version 4, so that earlier releases can read it.
+// and "drawn", version 3 "subtests", version 5 "hold", "spec" and "without", version 6 "call", "types" and "rapid",
+// and version 4 the rest. A file has the lowest version from 4 on that it can, so that earlier releases can read it.
 const (
 	headerPrefix   = "gyre.schedule/"
 	currentVersion = 4 // files of earlier versions are outdated
-	latestVersion  = 5
+	partsVersion   = 5
+	latestVersion  = 6
 	maxSteps       = MaxSavedSwitches + maxSavedDraws
 )
 
 // A Saved is the content of a schedule file.
 type Saved struct {
 	Schedule
+	Input      runner.Input
+	OfTypes    bool // its test exists only with --types
 	version    int
 	together   []string // as in Test, like the next two
 	Specs      []string
@@ -141,6 +144,9 @@ func (s Saved) format() string {
 	var b strings.Builder
 	version := currentVersion
 	if slices.ContainsFunc(s.steps, func(st step) bool { return st.kind == stepHold }) || len(s.Specs)+len(s.apart) > 0 {
+		version = partsVersion
+	}
+	if s.Input != (runner.Input{}) || s.OfTypes {
 		version = latestVersion
 	}
 	fmt.Fprintf(&b, "%s%d\nseed %d\nmodes %d\nprocess %s\n", headerPrefix, version, s.Seed, s.Modes, s.process)
@@ -164,6 +170,7 @@ func (s Saved) format() string {
 	if len(s.together) > 0 {
 		fmt.Fprintf(&b, "together %s\n", strings.Join(s.together, " "))
 	}
+	b.WriteString(s.formatInput())
 	if s.FromSeed {
 		b.WriteString("drawn\n")
 	}
@@ -190,6 +197,37 @@ func (s Saved) format() string {
 		fmt.Fprintf(&b, "%s %s %s %s %s\n", st.kind, st.goroutine, argumentWords[st.kind], st.argument(), st.at.format())
 	}
 	return b.String()
+}
+
+// formatInput returns the lines that say what the test runs.
+func (s Saved) formatInput() (text string) {
+	if s.OfTypes {
+		text = "types\n"
+	}
+	for line := range strings.Lines(s.Input.Calls) {
+		text += "call " + strings.TrimSuffix(line, "\n") + "\n"
+	}
+	if s.Input.Rapid != "" {
+		text += "rapid " + s.Input.Rapid + "\n"
+	}
+	return text
+}
+
+// parseInput adds a line of formatInput to s. The test binary checks the rest.
+func (s *Saved) parseInput(keyword, rest string) error {
+	const maxInput = 100_000 // bytes, which must fit into an argument of a process
+	switch keyword {
+	case "call":
+		s.Input.Calls = strings.TrimPrefix(s.Input.Calls+"\n"+rest, "\n")
+	case "rapid":
+		s.Input.Rapid = rest
+	default:
+		s.OfTypes = true
+	}
+	if len(s.Input.Calls) > maxInput || strings.ContainsFunc(rest, unicode.IsControl) {
+		return fmt.Errorf("has a control character, or makes the calls longer than %d bytes", maxInput)
+	}
+	return nil
 }
 
 func (st step) argument() string {
@@ -286,6 +324,8 @@ func (s *Saved) parseLine(words []string) (err error) {
 		s.Sub, err = strconv.Unquote(args[0])
 	case keyword == "spec" && len(args) == 1, keyword == "without" && len(args) == 2:
 		return s.parsePart(words)
+	case (keyword == "call" || keyword == "rapid") && len(args) > 0, keyword == "types" && len(args) == 0:
+		return s.parseInput(keyword, strings.Join(args, " "))
 	case keyword == "together" && len(args) > 1:
 		s.together = args
 	case keyword == "process" && len(args) == 1 && slices.Contains(processKinds, processKind(args[0])):

@@ -120,6 +120,7 @@ func replayWithEarlierRuntime(w *runner.Worker, r Result, s Saved, sameCause fun
 func ReplaySaved(w *runner.Worker, t runner.Test, s Saved, sameCause func(*diagnose.Outcome) bool) Result {
 	whole := t
 	t = s.selectParts(t)
+	t.Input, whole.Input = s.Input, s.Input
 	// Gyre simulates either the synctest bubble of a test or, if it opens none, its whole process. The source can suggest
 	// a bubble where there is none, so unless the schedule was saved for a bubble, run the test once to see.
 	if !t.WholeProcess && s.process != processBubble {
@@ -214,6 +215,8 @@ func (f *follower) judgePass(s Saved, closest followedRun) Result {
 	switch {
 	case f.worker.OutOfTime():
 		result.Verdict = OutOfTime
+	case closest.outcome.Reports.Calls.Unfit != "":
+		result.Detail = source.Printable(closest.outcome.Reports.Calls.Unfit)
 	case closest.outcome.Failed: // That may have cut the run short.
 		result.Detail = "the test fails in another way under it"
 	case !s.Anchored:

@@ -28,6 +28,11 @@ type exploration struct {
 func (t *State) classify(r *triage.Result, seen *runner.Observations) {
 	// A child process and the real clock are beyond what the runtime sees, and a run that fails may end before a choice.
 	isPartlyReal := t.RealTime || len(t.Apart) > 0 || r.Uses.Has(overlay.UsedChild)
+	if t.IsGenerated() { // Each of its runs compares instances of its own.
+		t.leftovers = leftoverNone
+		t.closed.Store(r.Failure != nil) // Its constructor fails.
+		return
+	}
 	if r.Failure != nil || r.Skipped != nil || r.OutOfTime || isPartlyReal {
 		return
 	}

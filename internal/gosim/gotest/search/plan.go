@@ -418,7 +418,7 @@ func (s *Search) untriedHints(t *State) []schedule.Hint {
 // Neither can if it has one goroutine and does not use the clock.
 func (t *State) takesHints() bool {
 	takesJobs := !t.closed.Load() && t.ready
-	isQuickSimulatedTest := t.quick && !t.IsGroup() && !t.Current().RealTime
+	isQuickSimulatedTest := t.quick && !t.IsGroup() && !t.Current().RealTime && !t.IsGenerated()
 	ignoresHints := t.Deterministic || t.sequential && t.choices&overlay.ChoseClock == 0
 	return takesJobs && isQuickSimulatedTest && !ignoresHints
 }

@@ -84,6 +84,9 @@ func (t *State) canBatch() bool {
 // of them, and at some point a new process is cheaper.
 func (t *State) maxBatch() uint64 {
 	const ownTimers, stepsPerTick = 3, 25 // the leak check itself sleeps
+	if t.IsGenerated() {                  // Many end their process early.
+		return batchAfterFailure
+	}
 	if t.LeftoverTicks <= ownTimers {
 		return overlay.RunsMax
 	}

@@ -36,13 +36,14 @@ type Separation struct {
 func (t *State) canJoinGroup() bool {
 	const maxSteps, maxTime = 1_000_000, time.Second / 2 // The steps decide, unless it only computes.
 	return t.ready && !t.closed.Load() && t.IsRepeatable() && isWhollySimulated(t.Test) &&
-		t.After == "" && t.Sub == "" && t.firstSteps <= maxSteps && t.cpu <= maxTime
+		!t.IsGenerated() && t.After == "" && t.Sub == "" && t.firstSteps <= maxSteps && t.cpu <= maxTime
 }
 
 // canRunWithAll reports whether a test takes part when all tests of its package run in one process. One that skips
 // itself or fails does, since what it has done until then can break a later test.
 func (t *State) canRunWithAll() bool {
-	return t.ready && (t.skipsItself || !t.closed.Load()) && !t.unfitForPlainRun.Load() && !t.Obstructed
+	return t.ready && (t.skipsItself || !t.closed.Load()) && !t.unfitForPlainRun.Load() && !t.Obstructed &&
+		!t.IsGenerated()
 }
 
 // RunsApart returns a function that reports whether the first run of the named test of p has shown that it is not
@@ -201,7 +202,7 @@ const MainTest = "TestMain"
 
 // OwesPlainRun reports whether the package is still to have its plain run.
 func (s *Search) OwesPlainRun(p *build.Package) bool {
-	return p.Binary != "" && !s.of(p).ranPlainly && !s.ReplaysOnly
+	return p.Binary != "" && !s.of(p).ranPlainly && !s.ReplaysOnly && !p.OnlyTypes
 }
 
 // PlainRuns returns the round with the plain run of each package.

@@ -114,6 +114,9 @@ func (p *preparer) locate(ctx context.Context) error {
 		return fmt.Errorf("%s:%w", p.File, err)
 	}
 	p.file = &schedule.File{Saved: saved, Schedule: sched}
+	if sched.OfTypes { // Nothing would confine its calls.
+		return fmt.Errorf("%s was found with --types: to debug it, write its constructor and run gyre test", p.File)
+	}
 	if p.absFile, err = filepath.Abs(p.File); err != nil {
 		return err
 	}
@@ -313,6 +316,13 @@ func (p *preparer) compile(ctx context.Context, r *Replay, replay *overlay.Repla
 	dir := filepath.Join(cache, "gyre", "replay", fmt.Sprintf("%x", hash[:6]))
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return err
+	}
+	baseOverlay, err = build.WithGeneratedTests(ctx, baseOverlay, dir, r.Package)
+	if err != nil {
+		return err
+	}
+	if r.Test.Input.Rapid != "" {
+		replay.Args = append(r.Test.Args(p.Args), r.Test.RapidArgs(dir)...)
 	}
 	if r.Overlay, err = replay.Write(dir, baseOverlay, r.Package.Dir, p.packageName); err != nil {
 		return err

@@ -90,7 +90,7 @@ func SimulationProblem(o *diagnose.Outcome, t runner.Test) string {
 // some schedules show.
 func MayBeArtifact(w *runner.Worker, t runner.Test, r *runner.FailedRun) bool {
 	switch o := &r.Outcome; {
-	case t.RealTime:
+	case t.RealTime, t.IsGenerated():
 		return false
 	case o.Refused != "": // the test was denied something because it ran offline
 		return true

@@ -76,11 +76,15 @@ const (
 	NeedsEarlierTests                   // it fails alone, and passes after the tests before it
 	Inconclusive                        // it fails under every schedule, and go test gave no clear answer
 	NeedsRealMachine                    // it needs real time, a real socket or a child process, and there is no sandbox
+	HasNoCalls                          // it is generated, but has no instance or no method to call
 )
 
 // FirstRun runs a test with the default schedule and, if it fails, finds out why. If the test turns out to depend on
 // the tests before it, FirstRun starts over and runs those first.
 func (w *Triager) FirstRun(t runner.Test) *Result {
+	if t.IsGenerated() {
+		return w.survey(t)
+	}
 	r := w.runUnseeded(t, true)
 	if r.Skipped != nil && r.Skipped.Reason == NeedsEarlierTests {
 		t.After = t.EarlierTests()

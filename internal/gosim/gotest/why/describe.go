@@ -312,7 +312,12 @@ func (s *search) nameActors() {
 			}
 			function := s.activity(st)
 			frames := slices.DeleteFunc(slices.Clone(st.shown().own), isGoWrapper)
-			if earlier, seen := s.runs[st.actor]; len(frames) > 0 && (function == "" || seen && earlier != function) {
+			earlier, seen := s.runs[st.actor]
+			if s.test.IsGenerated() && seen && !strings.Contains(earlier, function) { // It makes several calls.
+				function = earlier + ", " + function
+			} else if s.test.IsGenerated() && seen {
+				function = earlier
+			} else if len(frames) > 0 && (function == "" || seen && earlier != function) {
 				function = s.outermost(frames[len(frames)-1])
 			}
 			if len(frames) > 0 {

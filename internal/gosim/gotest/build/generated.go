@@ -1,0 +1,97 @@
+package build
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"gyre/internal/gosim/gotest/generated"
+)
+
+// GeneratedTest returns the test of generated calls that has a name, or nil.
+func (p *Package) GeneratedTest(name string) *generated.Test {
+	if i := slices.IndexFunc(p.Generated, func(t generated.Test) bool { return t.Name == name }); i >= 0 {
+		return &p.Generated[i]
+	}
+	return nil
+}
+
+// findGenerated sets p.Generated and the files that the overlay needs for them, and returns their names. With types,
+// those are made from exported constructors and replace the test files.
+func (p *Package) findGenerated(types bool) (names []string, err error) {
+	source := &generated.Package{Name: p.Name, Path: p.Path}
+	source.TestFiles, _ = parseFiles(p.TestFiles) // The compiler reports the errors.
+	p.Generated, err = source.Written()
+	if len(p.Generated) == 0 && !types {
+		return nil, err
+	}
+	// Few packages have such tests, so only now is the rest worth reading.
+	source.Files, _ = parseFiles(p.goFiles)
+	p.overlaid = map[string]string{}
+	if types {
+		p.Generated, p.LeftOutTypes = source.Guessed()
+		for _, file := range p.TestFiles {
+			p.overlaid[file] = ""
+		}
+		p.TestFiles, p.OnlyTypes, p.Rapid, p.Ginkgo, err = nil, true, false, false, nil
+	} else {
+		p.Generated, err = source.Written()
+	}
+	for name, text := range source.TestFilesFor(p.Generated) {
+		p.overlaid[filepath.Join(p.Dir, name)] = text
+	}
+	for _, t := range p.Generated {
+		names = append(names, t.Name)
+	}
+	return names, err
+}
+
+// HasTests reports whether the package has test files, or tests that need none.
+func (p *Package) HasTests() bool { return len(p.TestFiles)+len(p.Generated) > 0 }
+
+// WithGeneratedTests returns an overlay file that has the entries of overlayFile and the generated tests of the packages.
+// It stores what it writes in dir.
+func WithGeneratedTests(ctx context.Context, overlayFile, dir string, packages ...*Package) (string, error) {
+	files := map[string]string{}
+	for _, p := range packages {
+		maps.Copy(files, p.overlaid)
+	}
+	if len(files) == 0 {
+		return overlayFile, nil
+	}
+	goroot, err := Go(ctx, append(inDir("env", packages[0].goDir), "GOROOT"))
+	if err != nil {
+		return "", err
+	}
+	maps.Copy(files, generated.Library(strings.TrimSpace(string(goroot))))
+	var list struct{ Replace map[string]string }
+	text, err := os.ReadFile(overlayFile)
+	if err != nil {
+		return "", err
+	}
+	if err := json.Unmarshal(text, &list); err != nil {
+		return "", fmt.Errorf("%s: %w", overlayFile, err)
+	}
+	dir = filepath.Join(dir, "generated")
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return "", err
+	}
+	for n, path := range slices.Sorted(maps.Keys(files)) {
+		text := files[path]
+		list.Replace[path] = "" // The go command takes that for a file that does not exist.
+		if text != "" {
+			list.Replace[path] = filepath.Join(dir, fmt.Sprint(n, "_", filepath.Base(path)))
+			if err := os.WriteFile(list.Replace[path], []byte(text), 0o666); err != nil {
+				return "", err
+			}
+		}
+	}
+	text, _ = json.Marshal(list) // It has only strings.
+	overlayFile = filepath.Join(dir, "overlay.json")
+	return overlayFile, os.WriteFile(overlayFile, text, 0o666)
+}

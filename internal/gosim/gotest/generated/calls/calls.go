@@ -1,0 +1,231 @@
+// Package calls tests a type without a test: it generates small concurrent programs of the type's methods, and compares
+// what they do with what the same calls do one after the other.
+//
+// It runs inside the test binary, into which gyre test compiles it as part of the standard library. So it imports
+// nothing else, its own frames appear in no report, and its variables are no scheduling points. The scheduler is
+// Gyre's: this package only starts goroutines, and waits until all of them rest.
+//
+// A run is in one of four modes:
+//
+//   - By default it draws a few programs from the seed. It runs each in all sequential orders, and then several times
+//     concurrently.
+//   - With -test.gyre.calls it runs the given program concurrently once, and only then in its orders. That keeps the
+//     schedule short, for shrinking, explaining and saving it.
+//   - With -test.gyre.orders too, it runs only the orders, many times. gyre test asks for that before it believes a
+//     failure, since a crash leaves this package no chance to.
+//   - With -test.gyre.survey it only says which methods it can call.
+package calls
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+)
+
+// A Test says how to get instances of a type, and what to expect of them.
+type Test struct {
+	Name         string
+	Constructors []Function // the first that returns an instance is used
+	Options      []Function // they make arguments of the types that they return
+
+	Skip      map[string]string // the methods that are not called, each with the reason
+	SetupOnly []string          // the methods that are called only before the concurrent calls
+	Weak      []string          // no results are compared if one of these methods runs concurrently; "*" is any
+	Atomic    bool              // all results must be linearizable
+
+	// Source is an expression with the effect of a constructor that the user has written, and Imports are the import specs
+	// that it needs. A test that called the constructor itself would turn that into a helper.
+	Source  string
+	Imports []string
+
+	Package, Path string // the name and the import path of the package that has the test
+}
+
+// A Function is a function of the package under test, with the expression that names it.
+type Function struct {
+	Name  string
+	Value any
+}
+
+// Runtime has what this package needs from Gyre's runtime and its package testing.
+type Runtime = struct {
+	AddTest func(name string, run func(*testing.T))
+	// NextTimer returns the time until the next timer fires, if one is pending.
+	NextTimer func() (time.Duration, bool)
+	// AllowWait restarts the limit on the virtual time of a test, and extends it.
+	AllowWait func(time.Duration)
+	// Undisturbed turns preemptions off or on again.
+	Undisturbed func(bool)
+	// TakeCleanups cancels the context of a test, gives it a new one, and removes its cleanup functions.
+	TakeCleanups func(*testing.T) []func()
+	// Abort ends the process with the tracebacks of all goroutines.
+	Abort func(message string)
+	// Report passes a fact to gyre test; see overlay.CallReports.
+	Report func(key, value string)
+}
+
+// The verdicts. They are part of the causes in saved files.
+const (
+	verdictResults = "no sequential order gives these results"
+	verdictHang    = "calls hang that return in every sequential order"
+	verdictLeak    = "a goroutine is left behind, but by no sequential order"
+)
+
+var (
+	givenProgram       *string
+	onlyOrders, survey *bool
+	runsInProcess      int
+)
+
+// Add makes a test known to package testing. The file that gyre test generates calls it during initialization.
+func Add(r Runtime, test Test) {
+	if givenProgram == nil {
+		givenProgram = flag.String("test.gyre.calls", "", "run only this program of calls")
+		onlyOrders = flag.Bool("test.gyre.orders", false, "run only the sequential orders of that program")
+		survey = flag.Bool("test.gyre.survey", false, "only report which methods can be called")
+	}
+	r.AddTest(test.Name, func(t *testing.T) {
+		s := &subject{Test: test, Runtime: r, t: t, quiet: flag.Lookup("test.count").Value.String() != "1"}
+		s.leaveCrowdedProcess()
+		s.Undisturbed(true)
+		defer s.Undisturbed(false)
+		s.inspect()
+		switch {
+		case *survey:
+			s.reportSurvey()
+		case *givenProgram != "":
+			s.runGiven(*givenProgram)
+		case len(s.methods) > 0:
+			s.search()
+		}
+	})
+}
+
+// leaveCrowdedProcess ends the process if what earlier runs have left behind would change or slow down this one.
+// gyre test then starts another.
+func (s *subject) leaveCrowdedProcess() {
+	const maxGoroutines, lastYear = 2000, 2150
+	runsInProcess++
+	_, hasTimer := s.NextTimer()
+	if runsInProcess > 1 && (hasTimer || runtime.NumGoroutine() > maxGoroutines || time.Now().Year() > lastYear) {
+		os.Exit(1) //tidy:ok it runs in the test process
+	}
+}
+
+// say passes on a fact that matters only if this run is the only one of its process.
+func (s *subject) say(key, value string) {
+	if !s.quiet {
+		s.Report(key, value)
+	}
+}
+
+func (s *subject) reportSurvey() {
+	s.Report("constructor", s.constructor.text)
+	for _, m := range s.methods {
+		s.Report("method", m.name)
+	}
+	for _, reason := range s.leftOut {
+		s.Report("left out", reason)
+	}
+}
+
+// search runs some programs that it generates, until one fails.
+func (s *subject) search() {
+	const wanted, maxTries, repetitions = 4, 24, 6
+	var checked, discarded, compared int
+	defer func() { s.Report("count", fmt.Sprint(checked, discarded, compared)) }()
+	for checked < wanted && checked+discarded < maxTries && !s.t.Failed() {
+		s.say("phase", "orders")
+		o := s.newOracle(s.generate())
+		if !o.runOrders(1) {
+			discarded++
+			continue
+		}
+		checked++
+		if o.mayCompare() {
+			compared++
+		}
+		s.say("program", o.program.String())
+		s.say("methods", o.program.concurrentMethods())
+		for i := 0; i < repetitions && !s.t.Failed() && !o.isMisuse; i++ {
+			s.conclude(o, s.runConcurrently(o.program, !o.leaks))
+		}
+	}
+}
+
+// runGiven runs one program, or only its orders.
+func (s *subject) runGiven(text string) {
+	p, err := s.parse(text)
+	if err != nil {
+		s.Report("unfit", err.Error())
+		return
+	}
+	o := s.newOracle(p)
+	if *onlyOrders {
+		if o.runOrders(manyRounds) {
+			s.Report("orders", map[bool]string{false: "pass", true: "leak"}[o.leaks])
+		}
+		return
+	}
+	if !s.quiet {
+		s.describe(p)
+	}
+	const awaitsLeaks = true
+	got := s.runConcurrently(p, awaitsLeaks)
+	if !got.hangs {
+		s.say("phase", "orders")
+		if !o.runOrders(1) {
+			return
+		}
+	}
+	s.conclude(o, got)
+}
+
+// describe reports all that is known about a program before it runs, since it may crash.
+func (s *subject) describe(p program) {
+	s.Report("program", p.String())
+	s.Report("methods", p.concurrentMethods())
+	s.Report("table", p.table(nil))
+	s.Report("test", s.goTest(p, nil))
+	for _, smaller := range s.smaller(p) {
+		s.Report("smaller", smaller.String())
+	}
+}
+
+// conclude fails the test if got, the outcome of a concurrent execution, is unlike those of all sequential orders.
+func (s *subject) conclude(o *oracle, got *outcome) {
+	verdict, notes := "", map[int]string{}
+	switch {
+	case got.hangs:
+		verdict = verdictHang
+	case got.leaks && !o.leaks:
+		verdict = verdictLeak
+	case o.mayCompare() && !o.hasSeen(got):
+		s.say("phase", "orders")
+		if wrong := o.compare(got); wrong != nil {
+			verdict, notes = verdictResults, wrong.notes
+			s.say("test", s.goTest(o.program, wrong.printed))
+		}
+	}
+	if o.isMisuse {
+		return
+	}
+	s.say("phase", "concurrent")
+	if verdict == "" {
+		return
+	}
+	results := make([]string, len(o.program))
+	for i := range results {
+		results[i] = strings.TrimSuffix(got.shown(i)+"  "+notes[i], "  ")
+	}
+	s.Report("verdict", verdict)
+	s.Report("table", o.program.table(results))
+	if verdict != verdictResults {
+		s.Abort("deadlock: " + verdict)
+	}
+	s.t.Fail()
+}

@@ -1,0 +1,352 @@
+package calls
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"reflect"
+	"runtime"
+	"slices"
+	"strings"
+	"testing/synctest"
+	"time"
+)
+
+// An execution is one pass through a program, on new instances. Its goroutines share no lock and no channel, which would
+// hide the data races of the type.
+type execution struct {
+	*subject
+	outcome
+	concurrent bool
+	instances  [2]reflect.Value
+	ctx        context.Context
+	cancel     func()
+}
+
+// An outcome is what an execution has shown.
+type outcome struct {
+	program program
+	records []record // for each step
+	results []string // likewise, in the form in which they are compared
+
+	panics, hangs, leaks bool
+	waits                bool // some call has not returned before the next began
+}
+
+// A record is what has become of one step. Its fields may be read once done is closed.
+type record struct {
+	turn, done   chan struct{}
+	out          []reflect.Value
+	panicked     bool
+	began, ended int // see tick
+}
+
+func (r *record) isDone() bool {
+	select {
+	case <-r.done:
+		return true
+	default:
+		return false
+	}
+}
+
+// shown returns the results of step i as they follow it in a table.
+func (o *outcome) shown(i int) string {
+	switch r := &o.records[i]; {
+	case r.isDone() && o.results[i] != "" && o.results[i] != "_" && o.program[i].times == 0:
+		return " = " + o.results[i]
+	case !r.isDone() && r.hasBegun():
+		return "  (hangs)"
+	}
+	return ""
+}
+
+var ticks int
+
+// tick returns the next number of a clock that orders the beginnings and ends of calls. Only one goroutine runs at a
+// time, and synchronization would hide data races.
+//
+//go:norace
+func tick() int {
+	ticks++
+	return ticks
+}
+
+//go:norace
+func (r *record) hasBegun() bool { return r.began != 0 }
+
+// construct returns a new instance, or the zero Value if the constructor returns nil.
+func (e *execution) construct() reflect.Value {
+	v := e.constructor.build(e)
+	if v.Kind() == reflect.Interface {
+		v = v.Elem()
+	}
+	switch k := v.Kind(); {
+	case k == reflect.Invalid, k == reflect.Pointer && v.IsNil():
+		return reflect.Value{}
+	case k == reflect.Struct && e.constructorType.Out(0).Kind() != reflect.Interface:
+		p := reflect.New(v.Type()) // It has more methods.
+		p.Elem().Set(v)
+		return p
+	}
+	return v
+}
+
+// runConcurrently lets the scheduler interleave the goroutines of p. With awaitsLeaks it is patient with goroutines
+// that are left behind.
+func (s *subject) runConcurrently(p program, awaitsLeaks bool) *outcome {
+	s.say("phase", "concurrent")
+	s.Undisturbed(false)
+	defer s.Undisturbed(true)
+	e := &execution{subject: s, concurrent: true}
+	return e.run(p, awaitsLeaks, func() bool { return e.finish(p.goroutines(), nil) })
+}
+
+// runInOrder makes the concurrent steps of p in an order. With rests, each begins when all goroutines rest, and one that
+// blocks stays pending while the later ones run. Without, one goroutine makes them all.
+func (s *subject) runInOrder(p program, order []int, rests bool) *outcome {
+	e := &execution{subject: s}
+	return e.run(p, false, func() bool {
+		if rests {
+			return e.finish(p.goroutines(), order)
+		}
+		return e.finish([][]int{order}, nil)
+	})
+}
+
+// run executes p, whose concurrent steps are left to middle.
+func (e *execution) run(p program, awaitsLeaks bool, middle func() (finished bool)) *outcome {
+	e.AllowWait(0)
+	goroutines := runtime.NumGoroutine()
+	e.program, e.records, e.results = p, make([]record, len(p)), make([]string, len(p))
+	for i := range e.records {
+		e.records[i].done = make(chan struct{})
+	}
+	e.ctx, e.cancel = context.WithCancel(context.Background())
+	for i, name := range instanceNames {
+		if i == 0 || p.uses(name) {
+			e.instances[i] = e.construct()
+		}
+	}
+	leave := e.enterTempDir()
+	defer leave()
+	inTurn := func(l lane) bool { return p.in(l) == nil || e.finish([][]int{p.in(l)}, p.in(l)) }
+	e.hangs = !inTurn(first) || !middle() || !inTurn(then)
+	for i := range p {
+		if r := &e.records[i]; r.isDone() {
+			e.results[i], e.panics = show(0, r.out...), e.panics || r.panicked
+		}
+	}
+	if e.hangs && e.concurrent { // The report shows where.
+		return &e.outcome
+	}
+	e.cancel()
+	e.cleanUp()
+	timers := map[bool]int{false: 10, true: 1000}[awaitsLeaks]
+	e.leaks = !e.await(timers, func() bool { return runtime.NumGoroutine() <= goroutines })
+	return &e.outcome
+}
+
+// enterTempDir keeps calls that take a string for a path out of the package's directory.
+func (e *execution) enterTempDir() (leave func()) {
+	if e.packageDir == "" || os.Chdir(os.TempDir()) != nil {
+		return func() {}
+	}
+	return func() { _ = os.Chdir(e.packageDir) } // If it is gone, the constructor will say so.
+}
+
+// finish starts a goroutine for each list of steps, and reports whether all of them end. If order is not nil, it lets
+// each step begin only when all goroutines rest.
+func (e *execution) finish(lists [][]int, order []int) bool {
+	for _, i := range order {
+		e.records[i].turn = make(chan struct{})
+	}
+	for _, list := range lists {
+		go e.makeSteps(list)
+	}
+	for _, i := range order {
+		if e.program[i].kind == sleep {
+			synctest.Wait()
+			e.sleep(&e.program[i])
+		}
+		close(e.records[i].turn)
+		synctest.Wait()
+		e.waits = e.waits || !e.records[i].isDone()
+	}
+	// Only a concurrent execution must not be taken for a hang by mistake.
+	timers := map[bool]int{false: 100, true: 100_000}[e.concurrent]
+	return e.await(timers, func() bool {
+		return !slices.ContainsFunc(slices.Concat(lists...), func(i int) bool { return !e.records[i].isDone() })
+	})
+}
+
+// await waits until all goroutines rest, and reports whether a condition holds by then or after at most so many timers.
+func (e *execution) await(timers int, condition func() bool) bool {
+	for synctest.Wait(); !condition(); synctest.Wait() {
+		next, pending := e.NextTimer()
+		if !pending || timers == 0 {
+			return false
+		}
+		timers--
+		e.AllowWait(next)
+		time.Sleep(next + time.Microsecond)
+	}
+	return true
+}
+
+// The durations of the sleeps in a program that has not run yet.
+const (
+	withNextTimer time.Duration = -iota
+	untilBeforeTimer
+	pastTimer
+	pastTimers
+)
+
+// sleep lets time pass. The first execution of a program fixes for how long, from the timers that are pending then.
+func (e *execution) sleep(st *step) {
+	if st.duration <= 0 {
+		// Without a timer, let some or all of the durations of arguments and of most constructors elapse.
+		lengths := []time.Duration{time.Nanosecond, 1500 * time.Millisecond, 48 * time.Hour, 48 * time.Hour}
+		if next, pending := e.NextTimer(); pending {
+			if next > time.Millisecond { // The calls before have taken a moment.
+				next = next.Round(time.Millisecond)
+			}
+			lengths = []time.Duration{next, next - next/16, next + next/16, 3*next + next/2}
+		}
+		st.duration = max(lengths[-st.duration], time.Nanosecond)
+	}
+	e.AllowWait(st.duration)
+	time.Sleep(st.duration)
+}
+
+// makeSteps is the body of a goroutine.
+func (e *execution) makeSteps(list []int) {
+	for _, i := range list {
+		r := &e.records[i]
+		if r.turn != nil {
+			<-r.turn
+		}
+		e.makeStep(&e.program[i], r)
+		close(r.done)
+	}
+}
+
+func (e *execution) makeStep(st *step, r *record) {
+	if !e.concurrent { // There a panic ends the process, and gyre test reports it as that of any test.
+		defer func() { r.panicked = recover() != nil }()
+	}
+	r.began = tick()
+	switch st.kind {
+	case sleep:
+		if r.turn == nil {
+			e.sleep(st)
+		}
+	case cancel:
+		e.cancel()
+	default:
+		for n := range max(st.times, 1) {
+			r.out = e.call(st, n)
+		}
+	}
+	r.ended = tick()
+}
+
+// call makes the n-th call of a step. It does nothing if a handle is missing.
+func (e *execution) call(st *step, n int) []reflect.Value {
+	var in []reflect.Value
+	for i, arg := range st.args {
+		if st.times > 0 && slices.Index(st.keys(), i) == 0 {
+			if key, ok := scalar(st.method.param(i), fewValues+n); ok {
+				arg = key
+			}
+		}
+		if arg.build != nil {
+			in = append(in, arg.build(e))
+		} else {
+			in = append(in, e.handle(arg.text))
+		}
+	}
+	receiver := e.instances[max(slices.Index(instanceNames, st.receiver), 0)]
+	if st.isOnHandle() {
+		receiver = e.handle(st.receiver)
+	}
+	switch {
+	case !receiver.IsValid() || slices.ContainsFunc(in, func(v reflect.Value) bool { return !v.IsValid() }):
+		return nil
+	case !st.isOnHandle():
+		return st.method.function.Call(append([]reflect.Value{receiver}, in...))
+	case st.method.name != "":
+		return receiver.MethodByName(st.method.name).Call(in)
+	}
+	return receiver.Call(in)
+}
+
+// handle returns the value of a variable, or the zero Value if its call has returned nil, false or an error.
+func (e *execution) handle(name string) reflect.Value {
+	out := e.records[e.program.index(name)].out
+	if len(out) == 0 || isNil(out[0]) {
+		return reflect.Value{}
+	}
+	last := out[len(out)-1]
+	if len(out) > 1 && (last.Type() == errorType && !last.IsNil() || last.Kind() == reflect.Bool && !last.Bool()) {
+		return reflect.Value{}
+	}
+	return out[0]
+}
+
+func canBeNil(t reflect.Type) bool {
+	return slices.Contains([]reflect.Kind{reflect.Pointer, reflect.Interface, reflect.Func, reflect.Chan}, t.Kind())
+}
+
+func isNil(v reflect.Value) bool { return canBeNil(v.Type()) && v.IsNil() }
+
+// closers are the usual names of the method that stops the goroutines of an instance.
+var closers = []string{"Close", "Stop", "Shutdown", "StopAndWait", "Release"}
+
+// cleanUp runs the cleanup functions that the constructor has registered. Without any it closes the instances, unless the
+// program has. They may panic or block, as if an instance is closed twice.
+func (e *execution) cleanUp() {
+	cleanups := e.TakeCleanups(e.t)
+	if i := slices.IndexFunc(e.methods, e.needsClosing); i >= 0 && len(cleanups) == 0 {
+		st := &step{method: e.methods[i]}
+		for _, t := range st.method.required() {
+			st.args = append(st.args, e.nth(t, 0))
+		}
+		for n, name := range instanceNames {
+			if closing := *st; e.instances[n].IsValid() {
+				closing.receiver = name
+				cleanups = append(cleanups, func() { e.call(&closing, 0) })
+			}
+		}
+	}
+	for _, cleanup := range slices.Backward(cleanups) {
+		go func() {
+			defer func() { _ = recover() }()
+			cleanup()
+		}()
+		synctest.Wait()
+	}
+}
+
+func (e *execution) needsClosing(m *method) bool {
+	isCalled := slices.ContainsFunc(e.program, func(st step) bool {
+		return st.kind == call && !st.isOnHandle() && slices.Contains(closers, st.method.name)
+	})
+	takesData := slices.ContainsFunc(m.required(), func(t reflect.Type) bool { return t != contextType })
+	return slices.Contains(closers, m.name) && !isCalled && !takesData
+}
+
+// printed returns the results of step i as fmt.Sprint gives them, or "" if they would differ in another process.
+func (o *outcome) printed(i int) string {
+	var values []any
+	for _, v := range o.records[i].out {
+		if canBeNil(v.Type()) && !v.IsNil() && v.Type() != errorType && strings.Contains(showOne(0, v), "_") {
+			return ""
+		}
+		values = append(values, v.Interface())
+	}
+	if text := fmt.Sprint(values...); !strings.Contains(text, "0x") {
+		return text
+	}
+	return ""
+}

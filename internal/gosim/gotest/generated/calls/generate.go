@@ -1,0 +1,230 @@
+package calls
+
+import (
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"strconv"
+	"time"
+)
+
+// A generator draws one program. It uses only a few of the methods, and often only one key, so that its calls meet.
+type generator struct {
+	*subject
+	p         program
+	chosen    []*method
+	instances int
+	oneKey    bool
+	cancels   bool // some method takes a context
+}
+
+func pick[T any](list []T) T { return list[rand.IntN(len(list))] }
+
+func oneIn(n int) bool { return rand.IntN(n) == 0 }
+
+// generate returns a program with up to three calls first, two to four in two or three goroutines, and two at the end.
+func (s *subject) generate() program {
+	g := &generator{subject: s, instances: 1, oneKey: oneIn(2)}
+	for range 2 + rand.IntN(3) {
+		m := pick(s.methods)
+		g.chosen = append(g.chosen, m)
+		g.cancels = g.cancels || slices.Contains(m.params, contextType)
+		if slices.ContainsFunc(m.params, s.isSelf) {
+			g.instances = 2
+		}
+	}
+	g.addFirstSteps()
+	lanes := []lane{laneA, laneB}
+	for range rand.IntN(3) {
+		lanes = append(lanes, pick([]lane{laneA, laneB, laneC}))
+	}
+	slices.Sort(lanes)
+	if oneIn(6) { // The first goroutine wakes up together with a timer of the type.
+		g.p = append(g.p, step{lane: laneA, kind: sleep, duration: withNextTimer})
+	}
+	if g.instances == 2 && oneIn(2) {
+		g.addMirroredCalls()
+	} else {
+		for _, l := range lanes {
+			g.add(l, pick(g.chosen))
+		}
+	}
+	// Any method may show the damage.
+	g.add(then, pick(g.chosen))
+	g.add(then, pick(s.methods))
+	return g.p
+}
+
+func (g *generator) addFirstSteps() {
+	const maxFill = 200
+	if oneIn(12) && g.addCall(first, pick(g.chosen)) { // Fill a container, perhaps up to where it must grow.
+		if st := &g.p[len(g.p)-1]; st.keys() != nil {
+			st.times = fewValues + rand.IntN(maxFill>>rand.IntN(4))
+		}
+	}
+	for range rand.IntN(4) {
+		if oneIn(4) {
+			g.add(first, pick(g.methods))
+		} else {
+			g.add(first, pick(g.chosen))
+		}
+	}
+	if oneIn(4) {
+		g.p = append(g.p, step{kind: sleep, duration: pick([]time.Duration{untilBeforeTimer, pastTimer, pastTimers})})
+	}
+}
+
+// addMirroredCalls lets two goroutines make the same call with the roles of the two instances swapped.
+func (g *generator) addMirroredCalls() {
+	takesOther := func(m *method) bool { return slices.ContainsFunc(m.params, g.isSelf) }
+	if !g.addCall(laneA, g.chosen[slices.IndexFunc(g.chosen, takesOther)]) {
+		return
+	}
+	a := &g.p[len(g.p)-1]
+	b := *a
+	b.lane, b.name, b.args = laneB, g.nextName(), slices.Clone(a.args)
+	a.receiver, b.receiver = instanceNames[0], instanceNames[1]
+	for i := range a.args {
+		if t := a.method.param(i); g.isSelf(t) {
+			a.args[i], b.args[i] = g.nth(t, 1), g.nth(t, 0)
+		}
+	}
+	g.p = append(g.p, b)
+	if oneIn(2) {
+		g.add(laneC, pick(g.chosen))
+	}
+}
+
+func (g *generator) nextName() string { return "r" + strconv.Itoa(len(g.p)+1) }
+
+// add adds a call of m to a lane. Sometimes it cancels the context instead, or uses a handle.
+func (g *generator) add(l lane, m *method) {
+	hasCancel := slices.ContainsFunc(g.p, func(st step) bool { return st.kind == cancel })
+	if g.cancels && !hasCancel && l.isConcurrent() && oneIn(3) {
+		g.p = append(g.p, step{lane: l, kind: cancel})
+	} else if !oneIn(2) || !g.addCallOnHandle(l) {
+		g.addCall(l, m)
+	}
+}
+
+// addCall reports false if m cannot be called here.
+func (g *generator) addCall(l lane, m *method) bool {
+	if l != first && slices.Contains(g.SetupOnly, m.name) {
+		return false
+	}
+	// Get the handles that it needs.
+	for _, t := range m.required() {
+		makers := slices.DeleteFunc(slices.Clone(g.methods), func(other *method) bool {
+			return !g.yields(other, t) || slices.Contains(other.params, t)
+		})
+		if len(makers) > 0 && len(g.handles(g.p, l, t)) == 0 {
+			g.addFirst(pick(makers))
+		}
+	}
+	return g.appendCall(step{lane: l, receiver: pick(instanceNames[:g.instances]), method: m})
+}
+
+// addFirst inserts a call of m at the end of the first steps.
+func (g *generator) addFirst(m *method) {
+	if g.appendCall(step{lane: first, receiver: instanceNames[0], method: m}) {
+		slices.SortStableFunc(g.p, func(a, b step) int { return int(a.lane - b.lane) })
+	}
+}
+
+// addCallOnHandle uses a result that no other step has used. Few handles may be shared or released twice.
+func (g *generator) addCallOnHandle(l lane) bool {
+	for _, st := range g.p {
+		if st.kind == call && !st.isOnHandle() && g.p.mayUse(l, st.name) && !g.p.uses(st.name) {
+			if methods := g.methodsOfHandle(st.method); len(methods) > 0 {
+				return g.appendCall(step{lane: l, receiver: st.name, method: pick(methods)})
+			}
+		}
+	}
+	return false
+}
+
+// appendCall gives a call its arguments and appends it. It reports false if one is missing.
+func (g *generator) appendCall(st step) bool {
+	m := st.method
+	count := len(m.required())
+	if m.variadic {
+		count += g.repetitions(m.params[count])
+	}
+	for i := range count {
+		values := g.handles(g.p, st.lane, m.param(i))
+		if len(values) == 0 {
+			values = g.choices(m.param(i))
+		}
+		if len(values) == 0 {
+			return false
+		}
+		st.args = append(st.args, pick(values))
+		if g.oneKey && slices.Contains(st.keys(), i) && !g.isSelf(m.param(i)) {
+			st.args[i] = values[0]
+		}
+	}
+	st.name = g.nextName()
+	g.p = append(g.p, st)
+	return true
+}
+
+// repetitions draws the number of variadic arguments of type t.
+func (g *generator) repetitions(t reflect.Type) int {
+	switch {
+	case len(g.options(t)) > 0:
+		return rand.IntN(2)
+	case len(g.choices(t)) == 0, t.Kind() == reflect.Func && t.Name() != "": // It is an option of unknown meaning.
+		return 0
+	}
+	return 1 + rand.IntN(2)
+}
+
+// smaller returns the programs that are one change simpler than p, the boldest changes first.
+func (s *subject) smaller(p program) (all []program) {
+	change := func(i int, edit func(*step)) {
+		q := slices.Clone(p)
+		q[i].args = slices.Clone(q[i].args)
+		edit(&q[i])
+		slices.SortStableFunc(q, func(a, b step) int { return int(a.lane - b.lane) })
+		all = append(all, q)
+	}
+	for i := range slices.Backward(p) {
+		if q := p.without(i); len(q) > 0 {
+			all = append(all, q)
+		}
+	}
+	for _, steps := range p.goroutines() {
+		change(steps[0], func(st *step) { st.lane = first })
+		if last := steps[len(steps)-1]; len(steps) > 1 {
+			change(last, func(st *step) { st.lane = then })
+		}
+	}
+	for i, st := range p {
+		if st.times > 0 {
+			change(i, func(st *step) { st.times = 0 })
+		}
+		if st.times > 1 {
+			change(i, func(st *step) { st.times /= 2 })
+		}
+		if st.receiver == instanceNames[1] {
+			change(i, func(st *step) { st.receiver = instanceNames[0] })
+		}
+		if st.kind == call && len(st.args) > len(st.method.required()) {
+			change(i, func(st *step) { st.args = st.args[:len(st.args)-1] })
+		}
+		for j, arg := range st.args {
+			if simplest := s.nth(st.method.param(j), 0); arg.build != nil && arg.text != simplest.text {
+				change(i, func(st *step) { st.args[j] = simplest })
+			}
+		}
+	}
+	// The goroutines take the first names.
+	for _, q := range all {
+		for n, steps := range q.goroutines() {
+			for _, i := range steps {
+				q[i].lane = laneA + lane(n)
+			}
+		}
+	}
+	return all
+}

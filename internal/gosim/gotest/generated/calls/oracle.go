@@ -1,0 +1,171 @@
+package calls
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// An oracle knows what a program does in its sequential orders. Those are the type's own specification: only what none
+// of them does can be blamed on concurrency.
+type oracle struct {
+	*subject
+	program  program
+	orders   [][]int
+	expected []*outcome // for each order
+	seen     []string   // see hasSeen
+
+	isMisuse bool // an order panics or ends blocked
+	leaks    bool // an order leaves a goroutine behind
+	waits    bool // in some order a call is pending while another runs
+	varies   bool // an order has given different results, so the type is random or works in the background
+}
+
+// manyRounds is how often each order must do the same before a concurrent execution is blamed for doing otherwise.
+const manyRounds = 16
+
+func (s *subject) newOracle(p program) *oracle {
+	return &oracle{subject: s, program: p, orders: interleavings(p.goroutines())}
+}
+
+// runOrders runs each order so often, alternately with and without rests, and reports whether the program is valid.
+func (o *oracle) runOrders(rounds int) bool {
+	for round := range rounds {
+		rests := round%2 == 0
+		if !rests && o.waits { // One goroutine alone would block.
+			continue
+		}
+		for i, order := range o.orders {
+			got := o.runInOrder(o.program, order, rests)
+			if got.panics || got.hangs && rests {
+				o.isMisuse = true
+				return false
+			}
+			if i == len(o.expected) {
+				o.expected = append(o.expected, got)
+			}
+			o.leaks, o.waits = o.leaks || got.leaks, o.waits || got.waits
+			o.varies = o.varies || !slices.Equal(got.results, o.expected[i].results)
+		}
+	}
+	return true
+}
+
+// mayCompare reports whether the results of the program must be those of some order. Many correct types are atomic
+// only for one key of one instance, and let calls overlap on purpose while a callback runs or time passes.
+func (o *oracle) mayCompare() bool {
+	keys := map[reflect.Type]string{}
+	for _, st := range o.program {
+		if st.lane.isConcurrent() && st.kind == call && (slices.Contains(o.Weak, st.method.name) ||
+			slices.Contains(o.Weak, "*")) {
+			return false
+		}
+		if o.Atomic {
+			continue
+		}
+		if st.lane.isConcurrent() && (st.kind != call || takesCallback(&st)) || st.uses(instanceNames[1]) {
+			return false
+		}
+		for _, i := range st.keys() {
+			t := st.method.param(i)
+			if earlier, ok := keys[t]; ok && earlier != st.args[i].text && st.times == 0 {
+				return false
+			}
+			if st.times == 0 {
+				keys[t] = st.args[i].text
+			}
+		}
+	}
+	return !o.waits && !o.varies
+}
+
+func takesCallback(st *step) bool {
+	return slices.ContainsFunc(st.args, func(c choice) bool { return strings.Contains(c.text, "func{") })
+}
+
+// possible returns the outcomes of the orders that could explain got. For linearizability, a call that has returned
+// before another began must come first.
+func (o *oracle) possible(got *outcome) (outcomes []*outcome) {
+	for n, order := range o.orders {
+		keepsRealTime := true
+		for at, i := range order {
+			endedEarlier := func(j int) bool { return got.records[j].ended < got.records[i].began }
+			keepsRealTime = keepsRealTime && !slices.ContainsFunc(order[at+1:], endedEarlier)
+		}
+		if keepsRealTime || !o.Atomic {
+			outcomes = append(outcomes, o.expected[n])
+		}
+	}
+	return outcomes
+}
+
+// hasSeen reports whether some order has the results of got, or they have been examined before.
+func (o *oracle) hasSeen(got *outcome) bool {
+	isSame := func(other *outcome) bool { return slices.Equal(other.results, got.results) }
+	key := strings.Join(got.results, "\n")
+	if slices.ContainsFunc(o.possible(got), isSame) || slices.Contains(o.seen, key) {
+		return true
+	}
+	o.seen = append(o.seen, key)
+	return false
+}
+
+// A mismatch is why no order explains some results. Both maps are by step.
+type mismatch struct {
+	notes   map[int]string // what all orders give instead
+	printed map[int]string // the results as fmt.Sprint gives them, if a Go test can recognize the mismatch by those
+}
+
+// compare returns nil if some order explains the results of got that count.
+func (o *oracle) compare(got *outcome) *mismatch {
+	var steps []int
+	for i, st := range o.program {
+		if !st.lane.isConcurrent() || o.Atomic || st.kind == call && (st.keys() != nil || o.matters(i)) {
+			steps = append(steps, i)
+		}
+	}
+	isExplained := func(steps []int, result func(*outcome, int) string) bool {
+		return slices.ContainsFunc(o.possible(got), func(want *outcome) bool {
+			return !slices.ContainsFunc(steps, func(i int) bool { return result(want, i) != result(got, i) })
+		})
+	}
+	compared := func(of *outcome, i int) string { return of.results[i] }
+	if isExplained(steps, compared) || !o.runOrders(manyRounds) || !o.mayCompare() {
+		return nil
+	}
+	m := &mismatch{notes: map[int]string{}, printed: map[int]string{}}
+	var printable []int
+	for _, i := range steps {
+		want := o.possible(got)[0].results[i]
+		disagrees := func(other *outcome) bool { return other.results[i] != want }
+		if got.results[i] != want && !slices.ContainsFunc(o.possible(got), disagrees) {
+			m.notes[i] = fmt.Sprintf("(every order: %s)", want)
+		}
+		if st := &o.program[i]; got.printed(i) != "" && st.times == 0 && !o.program.uses(st.name) {
+			printable, m.printed[i] = append(printable, i), got.printed(i)
+		}
+	}
+	if isExplained(printable, (*outcome).printed) || isExplained(printable, compared) {
+		clear(m.printed)
+	}
+	return m
+}
+
+// matters reports whether leaving out step i changes the result of another. That tells Pop, whose result counts, from
+// Len, which may be approximate while other calls are under way.
+func (o *oracle) matters(i int) bool {
+	if o.program.uses(o.program[i].name) {
+		return true
+	}
+	idle := slices.Clone(o.program)
+	idle[i] = step{lane: idle[i].lane, kind: sleep, duration: 1}
+	for n, order := range o.orders {
+		results := o.runInOrder(idle, order, true).results
+		results[i] = o.expected[n].results[i]
+		if !slices.Equal(results, o.expected[n].results) {
+			return true
+		}
+	}
+	return false
+}

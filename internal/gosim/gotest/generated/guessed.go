@@ -1,0 +1,261 @@
+package generated
+
+import (
+	"cmp"
+	"go/ast"
+	"go/types"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// A declaration is a type of the package.
+type declaration struct {
+	*ast.TypeSpec
+	doc *ast.CommentGroup
+}
+
+// A guesser decides which types of a package are meant for concurrent use.
+type guesser struct {
+	*Package
+	types map[string]declaration
+}
+
+// Guessed returns a test for each exported type that is meant for concurrent use and has an exported constructor, and
+// the other exported types that have methods.
+func (p *Package) Guessed() (tests []Test, leftOut []LeftOut) {
+	g := guesser{p, map[string]declaration{}}
+	for _, f := range p.Files {
+		for _, d := range f.Decls {
+			g.addTypes(d)
+		}
+	}
+	written, _ := p.Written() // A wrong directive matters only when those run.
+	for _, name := range slices.Sorted(maps.Keys(g.types)) {
+		constructors, lacksArguments := g.constructorsOf(name)
+		left := LeftOut{Type: name, WantsConstructor: true}
+		hasMethods := slices.ContainsFunc(p.methodsOf(name), func(fn *ast.FuncDecl) bool { return fn.Name.IsExported() })
+		_, isInterface := g.types[name].Type.(*ast.InterfaceType)
+		switch {
+		case !ast.IsExported(name) || !hasMethods && (!isInterface || len(constructors) == 0):
+			continue
+		case says(deniesSafety, g.types[name].doc):
+			left = LeftOut{Type: name, Reason: "its documentation rules out concurrent use"}
+		case !g.isConcurrent(name, constructors):
+			left = LeftOut{Type: name, Reason: "it has no lock, atomic or channel, and does not claim to be safe for concurrent use"}
+		case slices.ContainsFunc(written, func(t Test) bool { return t.Name == Prefix+name }):
+			left = LeftOut{Type: name, Reason: "it has " + Prefix + name + ", which runs without --types"}
+		case len(constructors) > 0:
+			tests = append(tests, g.testOf(name, constructors))
+			continue
+		case lacksArguments:
+			left.Reason = "no type argument is known that satisfies its constraints"
+		default:
+			left.Reason = "no exported function whose name begins with New returns it"
+		}
+		leftOut = append(leftOut, left)
+	}
+	return tests, leftOut
+}
+
+func (g guesser) addTypes(d ast.Decl) {
+	group, ok := d.(*ast.GenDecl)
+	if !ok {
+		return
+	}
+	for _, spec := range group.Specs {
+		if t, ok := spec.(*ast.TypeSpec); ok {
+			g.types[t.Name.Name] = declaration{t, cmp.Or(t.Doc, group.Doc)}
+		}
+	}
+}
+
+// A constructor is a function with its type arguments.
+type constructor struct {
+	*ast.FuncDecl
+	expression string
+}
+
+// constructorsOf returns the exported constructors of a type, those with the fewest parameters first. lacksArguments
+// reports whether there is another that could not be instantiated.
+func (g guesser) constructorsOf(typ string) (list []constructor, lacksArguments bool) {
+	for _, fn := range functionsOf(g.Files...) {
+		name := fn.Name.Name
+		isNamedSo := hasWord(name, "New") || hasWord(name, "Make") || hasWord(name, "Create")
+		if fn.Recv != nil || !isNamedSo || fn.Type.Results.NumFields() == 0 {
+			continue
+		}
+		result := fn.Type.Results.List[0].Type
+		isForeign := strings.Contains(strings.Split(types.ExprString(result), "[")[0], ".")
+		isUnsafe := says(deniesSafety, fn.Doc) || strings.Contains(strings.ToLower(name), "unsafe")
+		if typeName(result) != typ || isForeign || isUnsafe {
+			continue
+		}
+		if c, ok := g.instantiate(fn); ok {
+			list = append(list, c)
+		} else {
+			lacksArguments = true
+		}
+	}
+	slices.SortStableFunc(list, func(a, b constructor) int {
+		return cmp.Or(cmp.Compare(len(a.Name.Name), len(b.Name.Name)), a.Type.Params.NumFields()-b.Type.Params.NumFields())
+	})
+	return list, lacksArguments
+}
+
+func (g guesser) instantiate(fn *ast.FuncDecl) (c constructor, ok bool) {
+	c = constructor{fn, fn.Name.Name}
+	if fn.Type.TypeParams == nil {
+		return c, true
+	}
+	var arguments []string
+	for _, field := range fn.Type.TypeParams.List {
+		for range field.Names {
+			arguments = append(arguments, g.satisfying(field.Type, 0))
+		}
+	}
+	c.expression += "[" + strings.Join(arguments, ", ") + "]"
+	return c, !slices.Contains(arguments, "")
+}
+
+// satisfying returns a predeclared type that satisfies a constraint, or "".
+func (g guesser) satisfying(constraint ast.Expr, depth int) string {
+	const maxDepth = 8
+	switch c := constraint.(type) {
+	case *ast.UnaryExpr:
+		return g.satisfying(c.X, depth)
+	case *ast.BinaryExpr:
+		return cmp.Or(g.satisfying(c.X, depth), g.satisfying(c.Y, depth))
+	case *ast.InterfaceType:
+		if elements := c.Methods.List; len(elements) == 1 && elements[0].Names == nil {
+			return g.satisfying(elements[0].Type, depth)
+		} else if len(elements) == 0 {
+			return "int"
+		}
+	case *ast.SelectorExpr:
+		return map[string]string{
+			"Ordered": "int", "Integer": "int", "Signed": "int", "Unsigned": "uint", "Float": "float64",
+		}[c.Sel.Name]
+	case *ast.Ident:
+		if local, ok := g.types[c.Name]; ok {
+			if _, isInterface := local.Type.(*ast.InterfaceType); isInterface && depth < maxDepth {
+				return g.satisfying(local.Type, depth+1)
+			}
+		} else if c.Name == "any" || c.Name == "comparable" {
+			return "int"
+		} else if object := types.Universe.Lookup(c.Name); object != nil && c.Name != "error" {
+			return c.Name
+		}
+	}
+	return ""
+}
+
+// isConcurrent reports whether a type synchronizes, or says that it is safe for concurrent use.
+func (g guesser) isConcurrent(typ string, constructors []constructor) bool {
+	if says(claimsSafety, g.types[typ].doc) || g.synchronizes(typ, map[string]bool{}) {
+		return true
+	}
+	return slices.ContainsFunc(constructors, func(c constructor) bool {
+		return says(claimsSafety, c.Doc) || slices.ContainsFunc(g.implementations(typ, c), func(name string) bool {
+			return g.synchronizes(name, map[string]bool{})
+		})
+	})
+}
+
+// implementations returns the types that may stand behind the interface typ: those that the constructor, or a function
+// that it calls, makes a value of.
+func (g guesser) implementations(typ string, c constructor) (names []string) {
+	if _, isInterface := g.types[typ].Type.(*ast.InterfaceType); !isInterface {
+		return nil
+	}
+	bodies := []*ast.FuncDecl{c.FuncDecl}
+	for i := 0; i < len(bodies); i++ {
+		ast.Inspect(bodies[i], func(n ast.Node) bool {
+			if literal, ok := n.(*ast.CompositeLit); ok && literal.Type != nil {
+				names = append(names, typeName(literal.Type))
+			}
+			if call, ok := n.(*ast.CallExpr); ok {
+				bodies = append(bodies, slices.DeleteFunc(functionsOf(g.Files...), func(fn *ast.FuncDecl) bool {
+					return fn.Recv != nil || fn.Name.Name != typeName(call.Fun) || slices.Contains(bodies, fn)
+				})...)
+			}
+			return true
+		})
+	}
+	return names
+}
+
+// synchronizes reports whether a type contains a lock, an atomic value or a channel, or its methods use package atomic.
+// What an exported type in one of its fields contains is that type's business.
+func (g guesser) synchronizes(typ string, visited map[string]bool) (found bool) {
+	declared, ok := g.types[typ]
+	if !ok || visited[typ] {
+		return false
+	}
+	visited[typ] = true
+	ast.Inspect(declared.Type, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.FuncType, *ast.InterfaceType:
+			return false
+		case *ast.ChanType:
+			found = found || n.Dir == ast.SEND|ast.RECV
+		case *ast.SelectorExpr:
+			name := types.ExprString(n)
+			found = found || strings.HasPrefix(name, "atomic.") ||
+				slices.Contains([]string{"sync.Mutex", "sync.RWMutex", "sync.Map", "sync.Cond", "sync.Locker"}, name)
+			return false
+		case *ast.Field:
+			isEmbedded := n.Names == nil
+			found = found || isEmbedded && g.synchronizes(typeName(n.Type), visited)
+		case *ast.Ident:
+			found = found || !n.IsExported() && g.synchronizes(n.Name, visited)
+		}
+		return !found
+	})
+	for _, fn := range g.methodsOf(typ) {
+		ast.Inspect(fn, func(n ast.Node) bool {
+			selector, ok := n.(*ast.SelectorExpr)
+			found = found || ok && types.ExprString(selector.X) == "atomic"
+			return !found
+		})
+	}
+	return found
+}
+
+func (g guesser) testOf(typ string, constructors []constructor) Test {
+	t := Test{Name: Prefix + typ, Options: g.options(), Skip: g.unsafeMethods(typ)}
+	for _, c := range constructors {
+		t.Constructors = append(t.Constructors, c.expression)
+	}
+	methods := g.methodsOf(typ)
+	for _, name := range g.implementations(typ, constructors[0]) {
+		methods = append(methods, g.methodsOf(name)...)
+	}
+	for _, fn := range methods {
+		if fn.Name.IsExported() && configures(fn) {
+			t.SetupOnly = append(t.SetupOnly, fn.Name.Name)
+		}
+	}
+	return t
+}
+
+// configures reports whether a method looks like one that prepares an instance before it is shared: a setter or a decoder
+// whose own body has no synchronization.
+func configures(fn *ast.FuncDecl) bool {
+	name := fn.Name.Name
+	for _, prefix := range []string{"Unmarshal", "GobDecode", "Init", "With"} {
+		if hasWord(name, prefix) {
+			return true
+		}
+	}
+	isSetter := (hasWord(name, "Set") || hasWord(name, "On") || hasWord(name, "Use")) && name != "Set"
+	onlyAssigns := fn.Body != nil && !slices.ContainsFunc(fn.Body.List, func(st ast.Stmt) bool {
+		_, assigns := st.(*ast.AssignStmt)
+		_, returns := st.(*ast.ReturnStmt)
+		return !assigns && !returns
+	})
+	return isSetter && onlyAssigns && slices.ContainsFunc(fn.Body.List, func(st ast.Stmt) bool {
+		_, assigns := st.(*ast.AssignStmt)
+		return assigns
+	})
+}

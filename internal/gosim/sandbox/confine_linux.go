@@ -1,0 +1,109 @@
+package sandbox
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"sync"
+	"syscall"
+)
+
+// StartConfined starts a command that sees, of all files, only the sandbox's temporary directory and what any program
+// needs to start. The caller must be in the sandbox.
+func StartConfined(c *exec.Cmd) error {
+	requests, err := confinedThread()
+	if err != nil {
+		return err
+	}
+	started := make(chan error)
+	requests <- func() { started <- c.Start() }
+	return <-started
+}
+
+// CanConfine returns why StartConfined cannot work, or nil.
+func CanConfine() error {
+	_, err := confinedThread()
+	return err
+}
+
+// confinedThread returns a channel whose functions run on a thread with a root directory of its own, which its child
+// processes inherit. No other thread sees its mounts, so nothing can delete the user's files through them.
+var confinedThread = sync.OnceValues(func() (chan<- func(), error) {
+	if !Inside() {
+		return nil, errors.New("there is no sandbox")
+	}
+	requests, ready := make(chan func()), make(chan error)
+	go func() {
+		runtime.LockOSThread() // for good: the thread ends with the goroutine
+		err := changeRoot()
+		ready <- err
+		for err == nil {
+			(<-requests)()
+		}
+	}()
+	return requests, <-ready
+})
+
+var (
+	systemFiles = []string{
+		"/lib", "/lib64", "/usr/lib", "/usr/lib64", "/usr/share/zoneinfo", "/etc/ld.so.cache", "/nix/store",
+	}
+	devices = []string{"/dev/null", "/dev/zero", "/dev/random", "/dev/urandom"}
+)
+
+// changeRoot gives the calling thread a mount namespace and an almost empty root directory.
+func changeRoot() error {
+	if err := syscall.Unshare(syscall.CLONE_NEWNS | syscall.CLONE_FS); err != nil {
+		return os.NewSyscallError("unshare", err)
+	}
+	temp := os.TempDir()
+	root, err := os.MkdirTemp(temp, "root")
+	if err != nil {
+		return err
+	}
+	if err := syscall.Mount("gyre", root, "tmpfs", 0, "size=16m"); err != nil {
+		return os.NewSyscallError("mount", err)
+	}
+	for _, path := range systemFiles {
+		err = errors.Join(err, bind(root, path, syscall.MS_RDONLY))
+	}
+	for _, path := range append(devices, temp) {
+		err = errors.Join(err, bind(root, path, 0))
+	}
+	if err != nil {
+		return err
+	}
+	return errors.Join(os.NewSyscallError("chroot", syscall.Chroot(root)), syscall.Chdir("/"))
+}
+
+// bind makes a file or directory, if it exists, appear at the same path below root.
+func bind(root, path string, flags uintptr) error {
+	info, err := os.Stat(path)
+	if err != nil {
+		return nil //nolint:nilerr // Each system has only some of the paths.
+	}
+	target := filepath.Join(root, path)
+	if info.IsDir() {
+		err = os.MkdirAll(target, 0o777)
+	} else {
+		err = errors.Join(os.MkdirAll(filepath.Dir(target), 0o777), os.WriteFile(target, nil, 0o666))
+	}
+	if err == nil {
+		err = syscall.Mount(path, target, "", syscall.MS_BIND|syscall.MS_REC, "")
+	}
+	if err == nil && flags != 0 {
+		// A user namespace may not drop the restrictions that the mount has.
+		const restrictions = syscall.MS_NOSUID | syscall.MS_NODEV | syscall.MS_NOEXEC
+		var fs syscall.Statfs_t
+		err = syscall.Statfs(target, &fs)
+		flags |= syscall.MS_BIND | syscall.MS_REMOUNT | uintptr(fs.Flags)&restrictions
+		err = errors.Join(err, syscall.Mount("", target, "", flags, ""))
+	}
+	if err != nil {
+		return fmt.Errorf("cannot mount %s: %w", path, err)
+	}
+	return nil
+}
