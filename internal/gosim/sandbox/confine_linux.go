@@ -70,7 +70,7 @@ func changeRoot() error {
 	for _, path := range systemFiles {
 		err = errors.Join(err, bind(root, path, syscall.MS_RDONLY))
 	}
-	for _, path := range append(devices, temp) {
+	for _, path := range append(devices, "/proc", temp) { // The race detector reads its options from /proc.
 		err = errors.Join(err, bind(root, path, 0))
 	}
 	if err != nil {

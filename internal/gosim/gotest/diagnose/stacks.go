@@ -127,8 +127,15 @@ func (f frame) hasPrefix(prefixes ...string) bool {
 }
 
 // Format returns the stack as text with one line for each frame, with paths relative to the working directory. It
-// leaves out the frames of the runtime and of the simulated network.
+// leaves out the frames of the runtime, of the simulated network, and of what makes generated calls.
 func (s *stack) Format(p *source.Tree) string {
+	if i := slices.IndexFunc(s.frames, frame.makesGeneratedCalls); i >= 0 {
+		isReflection := func(f frame) bool { return f.hasPrefix("reflect.") }
+		s = &stack{Ids: s.Ids, state: s.state, frames: slices.DeleteFunc(slices.Clone(s.frames[:i]), isReflection)}
+		if !slices.ContainsFunc(s.frames, func(f frame) bool { return !f.isInfrastructure() }) {
+			return ""
+		}
+	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s [%s]:\n", s.goroutines(), s.state)
 	for _, f := range s.frames {
@@ -141,6 +148,9 @@ func (s *stack) Format(p *source.Tree) string {
 	}
 	return b.String()
 }
+
+// makesGeneratedCalls reports whether the frame is in package calls, which is compiled as a part of testing/iotest.
+func (f frame) makesGeneratedCalls() bool { return f.hasPrefix("testing/iotest.(*execution).") }
 
 // goroutines names the goroutines that have this stack, up to five of them.
 func (s *stack) goroutines() string {

@@ -60,7 +60,9 @@ func withCalls(messages string, calls overlay.CallReports) string {
 func (f *Failure) Stacks() (stacks []string) {
 	_, all := diagnose.SplitStacks(f.Output)
 	for _, s := range all {
-		stacks = append(stacks, s.Format(&f.Package.Tree))
+		if text := s.Format(&f.Package.Tree); text != "" {
+			stacks = append(stacks, text)
+		}
 	}
 	return stacks
 }
