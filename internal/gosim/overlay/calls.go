@@ -1,7 +1,6 @@
 package overlay
 
 import (
-	"fmt"
 	"strings"
 )
 
@@ -58,8 +57,8 @@ func (r *CallReports) add(key, value string) {
 	case key == "methods":
 		r.ConcurrentMethods = strings.Fields(value)
 	case key == "count":
-		var c ProgramCounts
-		_, _ = fmt.Sscan(value, &c.Checked, &c.Discarded, &c.Compared) // A line that was cut short counts as far as it goes.
-		r.Counts.Add(c)
+		r.Counts.Add(map[string]ProgramCounts{
+			"checked": {Checked: 1}, "compared": {Checked: 1, Compared: 1}, "discarded": {Discarded: 1},
+		}[value])
 	}
 }

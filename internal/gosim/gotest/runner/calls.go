@@ -27,11 +27,16 @@ func (w *Worker) Survey(t Test) diagnose.Outcome {
 	return w.runOnce(t, t.DefaultSchedule(), "-test.gyre.survey", "-test.v")
 }
 
-// blameOnlyConcurrency returns o, the outcome of a generated test, unless a sequential order fails too. again repeats the
-// run.
-func (w *Worker) blameOnlyConcurrency(t Test, o diagnose.Outcome, again func() diagnose.Outcome) diagnose.Outcome {
+// blameOnlyConcurrency is runOnce for a generated test. A run passes if a sequential order of its program fails too.
+func (w *Worker) blameOnlyConcurrency(t Test, schedule overlay.RunConfig, args []string) diagnose.Outcome {
+	o := w.runOnce(t, schedule, args...)
 	calls := o.Reports.Calls
-	w.Pool.programsOf(t).add(t, calls)
+	if o.Failed && calls.Phase != overlay.PhaseConcurrent { // That has ended the process.
+		calls.Counts.Discarded++
+	}
+	if !schedule.Replay {
+		w.Pool.countPrograms(t, schedule.Seed, 1, calls.Counts)
+	}
 	if !o.Failed || calls.Phase == "" {
 		return o
 	}
@@ -57,27 +62,34 @@ func (w *Worker) blameOnlyConcurrency(t Test, o diagnose.Outcome, again func() d
 	case isKnown:
 		return o
 	}
-	return again() // Callers read the log of the last run.
+	return w.runOnce(t, schedule, args...) // Callers read the log of the last run.
 }
 
 // generatedPrograms is what the workers have learned about the programs of one test.
 type generatedPrograms struct {
 	orders sync.Map // CallReports.Orders, by program
 
-	mu     sync.Mutex
-	counts overlay.ProgramCounts
+	mu      sync.Mutex
+	counts  overlay.ProgramCounts
+	counted map[uint64]uint64 // a bit for each seed, in words of 64
 }
 
 func (p *Pool) programsOf(t Test) *generatedPrograms {
-	programs, _ := p.dirOf(t.Package).programs.LoadOrStore(t.Name, new(generatedPrograms))
+	programs, _ := p.dirOf(t.Package).programs.LoadOrStore(t.Name, &generatedPrograms{counted: map[uint64]uint64{}})
 	return programs.(*generatedPrograms)
 }
 
-func (g *generatedPrograms) add(t Test, r overlay.CallReports) {
+// countPrograms adds the programs of n seeds, unless those are repeated.
+func (p *Pool) countPrograms(t Test, from, n uint64, counts overlay.ProgramCounts) {
+	g := p.programsOf(t)
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if t.Input.Calls == "" {
-		g.counts.Add(r.Counts)
+	if t.Input.Calls != "" || n == 0 || g.counted[from/64]>>(from%64)&1 != 0 {
+		return
+	}
+	g.counts.Add(counts)
+	for i := range n {
+		g.counted[(from+i)/64] |= 1 << ((from + i) % 64)
 	}
 }
 

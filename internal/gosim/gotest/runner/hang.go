@@ -33,10 +33,10 @@ func WasCutShort(o *diagnose.Outcome) bool { return o.Failed && o.Uses.Has(overl
 
 // runProcess is runOnce, but does not take a run that was cut short for a hang without proof.
 func (w *Worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) diagnose.Outcome {
-	o := w.runOnce(t, schedule, args...)
 	if t.IsGenerated() {
-		return w.blameOnlyConcurrency(t, o, func() diagnose.Outcome { return w.runOnce(t, schedule, args...) })
+		return w.blameOnlyConcurrency(t, schedule, args)
 	}
+	o := w.runOnce(t, schedule, args...)
 	if !WasCutShort(&o) || t.isPatient {
 		return o
 	}

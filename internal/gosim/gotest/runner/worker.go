@@ -279,7 +279,7 @@ func (w *Worker) runBatch(t Test, from, n uint64) (passed uint64, last diagnose.
 	}
 	if t.IsGenerated() {
 		_, reports := overlay.CutReports(output.String())
-		w.Pool.programsOf(t).add(t, reports.Calls)
+		w.Pool.countPrograms(t, from, passed, reports.Calls.Counts)
 	}
 	return passed, last, isUnclear
 }

@@ -196,7 +196,8 @@ func runBatched(w *runner.Worker, ctx context.Context, job seedJob, r *jobResult
 		case last.OutOfTime:
 			return batchMatches
 		// All seeds are done. Repeat the last one to check that the runs before it did not influence its interleaving.
-		case r.seeds == job.n && passed > 1 && !isPreview && w.Seen.Choices&overlay.ChoseGoroutine != 0:
+		case r.seeds == job.n && passed > 1 && !isPreview && !test.IsGenerated() &&
+			w.Seen.Choices&overlay.ChoseGoroutine != 0:
 			stepsBefore := w.Steps
 			result := checkBatch(w, test, job.from+job.n-1, last.Hash)
 			r.steps += w.Steps - stepsBefore

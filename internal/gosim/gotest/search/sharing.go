@@ -121,6 +121,9 @@ func (s *Search) wantsPreview(t *State) bool {
 // its runs leave state behind that has not been detected. A quota of the first seeds get one. After those, such
 // processes get a quarter of the effort, which is measured in scheduling steps.
 func (s *Search) isDueFreshProcess(t *State) bool {
+	if t.IsGenerated() { // It makes hundreds of instances in a process in any case.
+		return false
+	}
 	// Tests most often disturb each other while something is initialized, which happens once in a process.
 	if t.IsGroup() && t.freshSeeds < groupSeeds {
 		return true

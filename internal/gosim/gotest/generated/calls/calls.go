@@ -18,7 +18,6 @@ package calls
 
 import (
 	"flag"
-	"fmt"
 	"os"
 	"runtime"
 	"strings"
@@ -136,19 +135,15 @@ func (s *subject) reportSurvey() {
 // search runs some programs that it generates, until one fails.
 func (s *subject) search() {
 	const wanted, maxTries, repetitions = 4, 24, 6
-	var checked, discarded, compared int
-	defer func() { s.Report("count", fmt.Sprint(checked, discarded, compared)) }()
-	for checked < wanted && checked+discarded < maxTries && !s.t.Failed() {
+	for checked, tries := 0, 0; checked < wanted && tries < maxTries && !s.t.Failed(); tries++ {
 		s.say("phase", "orders")
 		o := s.newOracle(s.generate())
 		if !o.runOrders(1) {
-			discarded++
+			s.Report("count", "discarded")
 			continue
 		}
 		checked++
-		if o.mayCompare() {
-			compared++
-		}
+		s.Report("count", map[bool]string{false: "checked", true: "compared"}[o.mayCompare()])
 		s.say("program", o.program.String())
 		s.say("methods", o.program.concurrentMethods())
 		for i := 0; i < repetitions && !s.t.Failed() && !o.isMisuse; i++ {

@@ -64,7 +64,7 @@ func (o *oracle) mayCompare() bool {
 		if o.Atomic {
 			continue
 		}
-		if st.lane.isConcurrent() && (st.kind != call || takesCallback(&st)) || st.uses(instanceNames[1]) {
+		if st.lane.isConcurrent() && (st.kind != call || mayOverlap(&st)) || st.uses(instanceNames[1]) {
 			return false
 		}
 		for _, i := range st.keys() {
@@ -80,8 +80,11 @@ func (o *oracle) mayCompare() bool {
 	return !o.waits && !o.varies
 }
 
-func takesCallback(st *step) bool {
-	return slices.ContainsFunc(st.args, func(c choice) bool { return strings.Contains(c.text, "func{") })
+// mayOverlap reports whether a call has a callback, or an argument that depends on the moment before it.
+func mayOverlap(st *step) bool {
+	return slices.ContainsFunc(st.args, func(c choice) bool {
+		return strings.Contains(c.text, "func{") || strings.Contains(c.text, "time.Now()")
+	})
 }
 
 // possible returns the outcomes of the orders that could explain got. For linearizability, a call that has returned

@@ -71,8 +71,11 @@ func (s *subject) inspect() {
 			all = append(all, m)
 		}
 	}
+	var locks []string
 	for _, m := range all {
-		if reason := s.whyNotCalled(m, all); reason != "" {
+		if isOfLock := len(m.params) == 0 && slices.Contains(lockMethods, m.name); isOfLock {
+			locks = append(locks, m.name)
+		} else if reason := s.whyNotCalled(m, all); reason != "" {
 			s.leftOut = append(s.leftOut, m.name+": "+reason)
 		} else {
 			s.methods = append(s.methods, m)
@@ -80,6 +83,9 @@ func (s *subject) inspect() {
 		if s.packageDir == "" && slices.ContainsFunc(m.params, func(t reflect.Type) bool { return t.Kind() == reflect.String }) {
 			s.packageDir, _ = os.Getwd() // Without it, the calls stay there.
 		}
+	}
+	if locks != nil {
+		s.leftOut = append(s.leftOut, strings.Join(locks, ", ")+": they are the methods of a lock")
 	}
 	e := &execution{subject: s}
 	e.instances[0] = instance
@@ -93,8 +99,8 @@ func (s *subject) whyNotCalled(m *method, all []*method) string {
 	if reason := s.Skip[m.name]; reason != "" {
 		return reason
 	}
-	if len(m.params) == 0 && slices.Contains(lockMethods, m.name) {
-		return "it is a method of a lock"
+	if strings.HasPrefix(m.name, "Fatal") {
+		return "it probably ends the process"
 	}
 	for _, t := range m.required() {
 		if len(s.choices(t)) == 0 && !slices.ContainsFunc(all, func(other *method) bool { return s.yields(other, t) }) {
