@@ -184,8 +184,9 @@ func (s *subject) occurrence(f *investigate.Failure, r *runner.FailedRun) findin
 	inTest := runner.Test{Package: f.Package, Name: source.TopLevel(sym.Test)}
 	return finding.Occurrence{
 		Cause: f.Cause(), Subject: s.nameOf(inTest), Summary: f.Summary(), Rank: f.Rank(), Delay: f.Delay(),
-		Note: cmp.Or(restoredNote(f.Test), resultsNote(f)), OnlyWarns: f.IsGuessed() && sym.Cause.Kind == diagnose.KindResults,
-		Package: f.Package.Dir, Scope: finding.Scope{Test: sym.Test, ByDefault: r.ByDefault}, UnderGoTest: r.UnderGoTest,
+		Note:      cmp.Or(restoredNote(f.Test), resultsNote(f)),
+		OnlyWarns: f.IsGuessed() && sym.Cause.Kind == diagnose.KindResults,
+		Package:   f.Package.Dir, Scope: finding.Scope{Test: sym.Test, ByDefault: r.ByDefault}, UnderGoTest: r.UnderGoTest,
 		// Earlier releases had no finding for a test that always fails, unless it was certainly a concurrency bug.
 		BeyondLegacy: r.UnderGoTest && r.Constant && !r.Outcome.MayHangEverywhere(),
 	}
@@ -393,7 +394,7 @@ func (s *subject) explainCase(ctx context.Context, c *testCase) {
 func (s *subject) findDecidingOrder(ctx context.Context, w *runner.Worker, c *testCase) {
 	const minCPU, minTime = 3 * time.Second, 10 * time.Second
 	f, usedBefore := c.failure, w.CPU
-	if !f.Reproducible || c.explained {
+	if isPlainRace := f.IsGenerated() && len(f.RacingAccesses()) > 0; !f.Reproducible || c.explained || isPlainRace {
 		return
 	}
 	c.explained = true

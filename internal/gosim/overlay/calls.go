@@ -4,7 +4,8 @@ import (
 	"strings"
 )
 
-// CallReports are what a generated test says about its run; see package calls. Those about a program are about the last.
+// CallReports are what a generated test says about its run; see package calls. Those about a program are about the
+// last.
 type CallReports struct {
 	// These are from a survey.
 	Constructor string   // the call that makes an instance

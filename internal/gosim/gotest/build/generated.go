@@ -54,8 +54,8 @@ func (p *Package) findGenerated(types bool) (names []string, err error) {
 // HasTests reports whether the package has test files, or tests that need none.
 func (p *Package) HasTests() bool { return len(p.TestFiles)+len(p.Generated) > 0 }
 
-// WithGeneratedTests returns an overlay file that has the entries of overlayFile and the generated tests of the packages.
-// It stores what it writes in dir.
+// WithGeneratedTests returns an overlay file that has the entries of overlayFile and the generated tests of the
+// packages. It stores what it writes in dir.
 func WithGeneratedTests(ctx context.Context, overlayFile, dir string, packages ...*Package) (string, error) {
 	files := map[string]string{}
 	for _, p := range packages {

@@ -124,8 +124,8 @@ func (t Test) symptomsOf(o *Outcome) (all []Symptom) {
 	})
 }
 
-// callsSymptom returns the symptom of a generated test whose calls do what no sequential order does. Only shrinking tells
-// which methods it needs.
+// callsSymptom returns the symptom of a generated test whose calls do what no sequential order does. Only shrinking
+// tells which methods it needs.
 func (t Test) callsSymptom(verdict string, o *Outcome) Symptom {
 	kind := KindResults
 	if o.Crash != NoCrash {

@@ -47,8 +47,8 @@ type Package struct {
 	Files, TestFiles []*ast.File
 }
 
-// callsPath is the package of the standard library that gets the files of package calls. It cannot be a new one, because
-// go vet needs its directory to exist.
+// callsPath is the package of the standard library that gets the files of package calls. It cannot be a new one,
+// because go vet needs its directory to exist.
 const callsPath = "testing/iotest"
 
 //go:embed calls/*.go
@@ -77,7 +77,8 @@ func (p *Package) TestFilesFor(tests []Test) map[string]string {
 			name, packageName, importPath = "gyre_generated_external_test.go", p.Name+"_test", p.Path+"_test"
 		}
 		if files[name] == "" {
-			files[name] = fmt.Sprintf("package %s\n\nimport gyretesting \"testing\"\nimport gyrecalls %q\n", packageName, callsPath)
+			files[name] = fmt.Sprintf("package %s\n\nimport gyretesting \"testing\"\nimport gyrecalls %q\n",
+				packageName, callsPath)
 		}
 		qualifier := ""
 		if t.external && len(t.Options) > 0 {

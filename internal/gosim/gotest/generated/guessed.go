@@ -42,7 +42,8 @@ func (p *Package) Guessed() (tests []Test, leftOut []LeftOut) {
 		case says(deniesSafety, g.types[name].doc):
 			left = LeftOut{Type: name, Reason: "its documentation rules out concurrent use"}
 		case !g.isConcurrent(name, constructors):
-			left = LeftOut{Type: name, Reason: "it has no lock, atomic or channel, and does not claim to be safe for concurrent use"}
+			const reason = "it has no lock, atomic or channel, and does not claim to be safe for concurrent use"
+			left = LeftOut{Type: name, Reason: reason}
 		case slices.ContainsFunc(written, func(t Test) bool { return t.Name == Prefix+name }):
 			left = LeftOut{Type: name, Reason: "it has " + Prefix + name + ", which runs without --types"}
 		case len(constructors) > 0:
@@ -239,8 +240,8 @@ func (g guesser) testOf(typ string, constructors []constructor) Test {
 	return t
 }
 
-// configures reports whether a method looks like one that prepares an instance before it is shared: a setter or a decoder
-// whose own body has no synchronization.
+// configures reports whether a method looks like one that prepares an instance before it is shared: a setter or a
+// decoder whose own body has no synchronization.
 func configures(fn *ast.FuncDecl) bool {
 	name := fn.Name.Name
 	for _, prefix := range []string{"Unmarshal", "GobDecode", "Init", "With"} {

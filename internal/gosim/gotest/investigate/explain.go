@@ -21,7 +21,11 @@ var ginkgoProgress = regexp.MustCompile(`(?m)^[•S-]+\n+`)
 // Messages returns what the test printed, without tracebacks and without its own "--- FAIL" line. Of a Ginkgo suite it
 // returns only the reports of the failed specs. If the output does not say why the process ended, a last line does.
 func (f *Failure) Messages() string {
-	text, _ := diagnose.SplitStacks(f.Described().WithoutOtherRaces(f.Output))
+	shown := f.Described()
+	if f.IsGenerated() && len(f.RacingAccesses()) > 0 { // The rest of the detector's stacks is Gyre's own code.
+		shown = diagnose.Symptom{}
+	}
+	text, _ := diagnose.SplitStacks(shown.WithoutOtherRaces(f.Output))
 	text = source.Printable(diagnose.RapidMessage(f.Target().UnprintedMessages(&f.Outcome) + text))
 	if len(f.Outcome.Switches) > 0 {
 		text = diagnose.WithoutRapidsAdvice(text)
@@ -50,7 +54,8 @@ func (f *Failure) Messages() string {
 // withCalls adds the program of a generated test to its messages.
 func withCalls(messages string, calls overlay.CallReports) string {
 	if calls.Verdict != "" {
-		messages = strings.Replace(messages, "\nfatal error: deadlock: "+calls.Verdict, "", 1) + "\n    " + calls.Verdict + ":"
+		messages = strings.Replace(messages, "\nfatal error: deadlock: "+calls.Verdict, "", 1)
+		messages += "\n    " + calls.Verdict + ":"
 	}
 	table := source.Printable(cmp.Or(calls.Table, calls.Program))
 	return messages + "\n    " + strings.ReplaceAll(table, "\n", "\n    ")

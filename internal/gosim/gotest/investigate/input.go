@@ -43,16 +43,20 @@ func (s *inputSearch) try(input runner.Input) bool {
 	t.Input = input
 	// Other failures end a process too. If they are the rule, they hide this one.
 	const maxProcesses = 8
-	for seed, processes := uint64(1), 0; seed <= s.seeds && processes < maxProcesses; seed, processes = seed+1, processes+1 {
+	for seed, processes := uint64(1), 0; seed <= s.seeds && processes < maxProcesses; seed++ {
+		processes++
 		passed, last := s.w.RunInOneProcess(t, seed, s.seeds+1-seed)
 		seed += passed
 		if !last.Failed {
 			return false
 		}
 		schedule := t.SeededSchedule(seed)
-		if o := s.w.Run(t, schedule); o.Symptom == s.run.Outcome.Symptom {
-			s.test, s.run = t, &runner.FailedRun{Schedule: schedule, Outcome: o}
-			s.seeds = min(s.seeds, max(leastInputSeeds, inputSeedsFactor*seed))
+		if !t.IsGenerated() { // That has had a process of its own already.
+			last = s.w.Run(t, schedule)
+		}
+		if last.Symptom == s.run.Outcome.Symptom {
+			s.test, s.run = t, &runner.FailedRun{Schedule: schedule, Outcome: last}
+			s.seeds = min(mostInputSeeds, leastInputSeeds+inputSeedsFactor*seed)
 			return true
 		}
 	}
@@ -60,7 +64,7 @@ func (s *inputSearch) try(input runner.Input) bool {
 }
 
 // The first input gets mostInputSeeds. Later ones get a multiple of what it has taken to find a failure.
-const mostInputSeeds, leastInputSeeds, inputSeedsFactor = 2000, 150, 6
+const mostInputSeeds, leastInputSeeds, inputSeedsFactor = 1000, 25, 6
 
 // shrinkCalls shrinks the program of a generated test, which itself proposes the simpler ones.
 func (s *inputSearch) shrinkCalls() {

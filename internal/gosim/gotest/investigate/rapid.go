@@ -40,7 +40,7 @@ func (s *inputSearch) shrinkRapid() {
 		}
 		return ok
 	}
-	s.seeds = leastInputSeeds
+	s.seeds = mostInputSeeds
 	if version == "" || !try(numbers) {
 		return
 	}

@@ -7,8 +7,9 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
-// A generated test runs programs of a type's methods; see package calls. A program that crashes or hangs in a sequential
-// order too is a misuse of the type, and no failure. The test cannot say so once it has crashed, so this file does.
+// A generated test runs programs of a type's methods; see package calls. A program that crashes or hangs in a
+// sequential order too is a misuse of the type, and no failure. The test cannot say so once it has crashed, so this
+// file does.
 
 // An Input is what a run takes besides its schedule. It is empty if the seed decides that.
 type Input struct {
@@ -48,8 +49,9 @@ func (w *Worker) blameOnlyConcurrency(t Test, schedule overlay.RunConfig, args [
 	known := &w.Pool.programsOf(t).orders
 	orders, isKnown := known.Load(calls.Program)
 	if !isKnown {
-		t.Input.Calls = calls.Program
-		sequential := w.runOnce(t, t.DefaultSchedule(), "-test.gyre.orders")
+		given := t
+		given.Input.Calls = calls.Program
+		sequential := w.runOnce(given, t.DefaultSchedule(), "-test.gyre.orders")
 		if sequential.OutOfTime {
 			return sequential
 		}

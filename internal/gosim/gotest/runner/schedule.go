@@ -47,9 +47,11 @@ func (t Test) SeededSchedule(seed uint64) overlay.RunConfig {
 		0, overlay.DelayGoroutines, 0, overlay.PauseProcess, overlay.DelayGoroutines | overlay.PauseProcess,
 	}
 	o.Modes |= overlay.PreemptAllSync | t.leakModes()
-	if !t.IsGenerated() { // It would take a goroutine that is delayed for one that rests.
-		o.Modes |= delays[seed/3%5]
+	if t.IsGenerated() { // Its programs are short, and it would take a goroutine that is delayed for one that rests.
+		o.PreemptProb = [...]float64{0.2, 0.4, 0.6}[seed%3]
+		return o
 	}
+	o.Modes |= delays[seed/3%5]
 	return o
 }
 

@@ -214,8 +214,8 @@ func (w *Worker) RunCompiled(t Test, binary string, start time.Time, args ...str
 // failure. It returns how many seeds passed, and the outcome of the last run. If all passed, that has only the hash of
 // the last schedule. After a failure it has the output of the whole process.
 //
-// If it is not clear that the run which has ended the process is a failure, it repeats that run alone. If that passes, it
-// goes on in a further process.
+// If it is not clear that the run which has ended the process is a failure, it repeats that run alone. If that passes,
+// it goes on in a further process.
 func (w *Worker) RunInOneProcess(t Test, from, n uint64) (passed uint64, last diagnose.Outcome) {
 	for passed < n {
 		more, last, isUnclear := w.runBatch(t, from+passed, n-passed)

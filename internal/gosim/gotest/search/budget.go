@@ -71,8 +71,11 @@ func (t *State) leastSeeds() uint64 {
 	return 1
 }
 
-// hasHadPlenty reports whether t stops short of its allowance. A generated test does not, since each seed has new calls.
-func (t *State) hasHadPlenty() bool { return t.completed >= ampleSeeds && t.steps >= ampleSteps && !t.IsGenerated() }
+// hasHadPlenty reports whether t stops short of its allowance. A generated test does not, since each seed has new
+// calls.
+func (t *State) hasHadPlenty() bool {
+	return t.completed >= ampleSeeds && t.steps >= ampleSteps && !t.IsGenerated()
+}
 
 // packageSteps returns the budget of a package in steps, or 0 if there is none.
 func (s *Search) packageSteps() uint64 { return uint64(s.Budget / headroom / runner.StepTime) }

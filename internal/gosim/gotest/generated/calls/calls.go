@@ -17,8 +17,9 @@
 package calls
 
 import (
+	"cmp"
 	"flag"
-	"os"
+	"math/rand/v2"
 	"runtime"
 	"strings"
 	"testing"
@@ -77,7 +78,7 @@ const (
 var (
 	givenProgram       *string
 	onlyOrders, survey *bool
-	runsInProcess      int
+	firstGoroutines    int // how many there were when the first run of the process began
 )
 
 // Add makes a test known to package testing. The file that gyre test generates calls it during initialization.
@@ -92,6 +93,7 @@ func Add(r Runtime, test Test) {
 		s.leaveCrowdedProcess()
 		s.Undisturbed(true)
 		defer s.Undisturbed(false)
+		s.random = rand.New(rand.NewPCG(rand.Uint64(), 0))
 		s.inspect()
 		switch {
 		case *survey:
@@ -108,10 +110,11 @@ func Add(r Runtime, test Test) {
 // gyre test then starts another.
 func (s *subject) leaveCrowdedProcess() {
 	const maxGoroutines, lastYear = 2000, 2150
-	runsInProcess++
+	firstGoroutines = cmp.Or(firstGoroutines, runtime.NumGoroutine())
 	_, hasTimer := s.NextTimer()
-	if runsInProcess > 1 && (hasTimer || runtime.NumGoroutine() > maxGoroutines || time.Now().Year() > lastYear) {
-		os.Exit(1) //tidy:ok it runs in the test process
+	if left := runtime.NumGoroutine() - firstGoroutines; hasTimer && left > 0 || left > maxGoroutines ||
+		time.Now().Year() > lastYear {
+		s.Abort("earlier runs have left too much behind")
 	}
 }
 

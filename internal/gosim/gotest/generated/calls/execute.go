@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// An execution is one pass through a program, on new instances. Its goroutines share no lock and no channel, which would
-// hide the data races of the type.
+// An execution is one pass through a program, on new instances. Its goroutines share no lock and no channel, which
+// would hide the data races of the type.
 type execution struct {
 	*subject
 	outcome
@@ -102,8 +102,8 @@ func (s *subject) runConcurrently(p program, awaitsLeaks bool) *outcome {
 	return e.run(p, awaitsLeaks, func() bool { return e.finish(p.goroutines(), nil) })
 }
 
-// runInOrder makes the concurrent steps of p in an order. With rests, each begins when all goroutines rest, and one that
-// blocks stays pending while the later ones run. Without, one goroutine makes them all.
+// runInOrder makes the concurrent steps of p in an order. With rests, each begins when all goroutines rest, and one
+// that blocks stays pending while the later ones run. Without, one goroutine makes them all.
 func (s *subject) runInOrder(p program, order []int, rests bool) *outcome {
 	e := &execution{subject: s}
 	return e.run(p, false, func() bool {
@@ -303,9 +303,11 @@ func isNil(v reflect.Value) bool { return canBeNil(v.Type()) && v.IsNil() }
 // closers are the usual names of the method that stops the goroutines of an instance.
 var closers = []string{"Close", "Stop", "Shutdown", "StopAndWait", "Release"}
 
-// cleanUp runs the cleanup functions that the constructor has registered. Without any it closes the instances, unless the
-// program has. They may panic or block, as if an instance is closed twice.
+// cleanUp runs the cleanup functions that the constructor has registered. Without any it closes the instances, unless
+// the program has. They may panic or block, as if an instance is closed twice.
 func (e *execution) cleanUp() {
+	_, hasTimer := e.NextTimer()
+	e.usesTimers = e.usesTimers || hasTimer
 	cleanups := e.TakeCleanups(e.t)
 	if i := slices.IndexFunc(e.methods, e.needsClosing); i >= 0 && len(cleanups) == 0 {
 		st := &step{method: e.methods[i]}

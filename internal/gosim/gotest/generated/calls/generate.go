@@ -1,11 +1,9 @@
 package calls
 
 import (
-	"math/rand/v2"
 	"reflect"
 	"slices"
 	"strconv"
-	"time"
 )
 
 // A generator draws one program. It uses only a few of the methods, and often only one key, so that its calls meet.
@@ -18,15 +16,19 @@ type generator struct {
 	cancels   bool // some method takes a context
 }
 
-func pick[T any](list []T) T { return list[rand.IntN(len(list))] }
+func pick[T any](g *generator, list ...T) T { return list[g.random.IntN(len(list))] }
 
-func oneIn(n int) bool { return rand.IntN(n) == 0 }
+func (g *generator) oneIn(n int) bool { return g.random.IntN(n) == 0 }
 
 // generate returns a program with up to three calls first, two to four in two or three goroutines, and two at the end.
 func (s *subject) generate() program {
-	g := &generator{subject: s, instances: 1, oneKey: oneIn(2)}
-	for range 2 + rand.IntN(3) {
-		m := pick(s.methods)
+	g := &generator{subject: s, instances: 1}
+	g.oneKey = g.oneIn(2)
+	for range 2 + g.random.IntN(3) {
+		m := pick(g, s.methods...)
+		if slices.Contains(g.chosen, m) { // Try once more for another.
+			m = pick(g, s.methods...)
+		}
 		g.chosen = append(g.chosen, m)
 		g.cancels = g.cancels || slices.Contains(m.params, contextType)
 		if slices.ContainsFunc(m.params, s.isSelf) {
@@ -35,42 +37,43 @@ func (s *subject) generate() program {
 	}
 	g.addFirstSteps()
 	lanes := []lane{laneA, laneB}
-	for range rand.IntN(3) {
-		lanes = append(lanes, pick([]lane{laneA, laneB, laneC}))
+	// Most bugs need only two calls, and a third may repair the damage.
+	for range pick(g, 0, 0, 0, 1, 1, 2) {
+		lanes = append(lanes, pick(g, laneA, laneB, laneC))
 	}
 	slices.Sort(lanes)
-	if oneIn(6) { // The first goroutine wakes up together with a timer of the type.
+	if s.usesTimers && g.oneIn(5) { // The first goroutine wakes up together with a timer of the type.
 		g.p = append(g.p, step{lane: laneA, kind: sleep, duration: withNextTimer})
 	}
-	if g.instances == 2 && oneIn(2) {
+	if g.instances == 2 && g.oneIn(2) {
 		g.addMirroredCalls()
 	} else {
 		for _, l := range lanes {
-			g.add(l, pick(g.chosen))
+			g.add(l, pick(g, g.chosen...))
 		}
 	}
 	// Any method may show the damage.
-	g.add(then, pick(g.chosen))
-	g.add(then, pick(s.methods))
+	g.add(then, pick(g, g.chosen...))
+	g.add(then, pick(g, s.methods...))
 	return g.p
 }
 
 func (g *generator) addFirstSteps() {
 	const maxFill = 200
-	if oneIn(12) && g.addCall(first, pick(g.chosen)) { // Fill a container, perhaps up to where it must grow.
+	if g.oneIn(12) && g.addCall(first, pick(g, g.chosen...)) { // Fill a container, perhaps up to where it must grow.
 		if st := &g.p[len(g.p)-1]; st.keys() != nil {
-			st.times = fewValues + rand.IntN(maxFill>>rand.IntN(4))
+			st.times = fewValues + g.random.IntN(maxFill>>g.random.IntN(4))
 		}
 	}
-	for range rand.IntN(4) {
-		if oneIn(4) {
-			g.add(first, pick(g.methods))
+	for range pick(g, 0, 0, 1, 1, 2, 3) {
+		if g.oneIn(4) {
+			g.add(first, pick(g, g.methods...))
 		} else {
-			g.add(first, pick(g.chosen))
+			g.add(first, pick(g, g.chosen...))
 		}
 	}
-	if oneIn(4) {
-		g.p = append(g.p, step{kind: sleep, duration: pick([]time.Duration{untilBeforeTimer, pastTimer, pastTimers})})
+	if len(g.p) > 0 && g.oneIn(4) || g.usesTimers && g.oneIn(8) {
+		g.p = append(g.p, step{kind: sleep, duration: pick(g, untilBeforeTimer, pastTimer, pastTimers)})
 	}
 }
 
@@ -90,8 +93,8 @@ func (g *generator) addMirroredCalls() {
 		}
 	}
 	g.p = append(g.p, b)
-	if oneIn(2) {
-		g.add(laneC, pick(g.chosen))
+	if g.oneIn(2) {
+		g.add(laneC, pick(g, g.chosen...))
 	}
 }
 
@@ -100,9 +103,9 @@ func (g *generator) nextName() string { return "r" + strconv.Itoa(len(g.p)+1) }
 // add adds a call of m to a lane. Sometimes it cancels the context instead, or uses a handle.
 func (g *generator) add(l lane, m *method) {
 	hasCancel := slices.ContainsFunc(g.p, func(st step) bool { return st.kind == cancel })
-	if g.cancels && !hasCancel && l.isConcurrent() && oneIn(3) {
+	if g.cancels && !hasCancel && l.isConcurrent() && g.oneIn(5) {
 		g.p = append(g.p, step{lane: l, kind: cancel})
-	} else if !oneIn(2) || !g.addCallOnHandle(l) {
+	} else if !g.oneIn(2) || !g.addCallOnHandle(l) {
 		g.addCall(l, m)
 	}
 }
@@ -118,10 +121,10 @@ func (g *generator) addCall(l lane, m *method) bool {
 			return !g.yields(other, t) || slices.Contains(other.params, t)
 		})
 		if len(makers) > 0 && len(g.handles(g.p, l, t)) == 0 {
-			g.addFirst(pick(makers))
+			g.addFirst(pick(g, makers...))
 		}
 	}
-	return g.appendCall(step{lane: l, receiver: pick(instanceNames[:g.instances]), method: m})
+	return g.appendCall(step{lane: l, receiver: pick(g, instanceNames[:g.instances]...), method: m})
 }
 
 // addFirst inserts a call of m at the end of the first steps.
@@ -136,7 +139,7 @@ func (g *generator) addCallOnHandle(l lane) bool {
 	for _, st := range g.p {
 		if st.kind == call && !st.isOnHandle() && g.p.mayUse(l, st.name) && !g.p.uses(st.name) {
 			if methods := g.methodsOfHandle(st.method); len(methods) > 0 {
-				return g.appendCall(step{lane: l, receiver: st.name, method: pick(methods)})
+				return g.appendCall(step{lane: l, receiver: st.name, method: pick(g, methods...)})
 			}
 		}
 	}
@@ -158,7 +161,7 @@ func (g *generator) appendCall(st step) bool {
 		if len(values) == 0 {
 			return false
 		}
-		st.args = append(st.args, pick(values))
+		st.args = append(st.args, pick(g, values...))
 		if g.oneKey && slices.Contains(st.keys(), i) && !g.isSelf(m.param(i)) {
 			st.args[i] = values[0]
 		}
@@ -172,11 +175,11 @@ func (g *generator) appendCall(st step) bool {
 func (g *generator) repetitions(t reflect.Type) int {
 	switch {
 	case len(g.options(t)) > 0:
-		return rand.IntN(2)
+		return g.random.IntN(2)
 	case len(g.choices(t)) == 0, t.Kind() == reflect.Func && t.Name() != "": // It is an option of unknown meaning.
 		return 0
 	}
-	return 1 + rand.IntN(2)
+	return 1 + g.random.IntN(2)
 }
 
 // smaller returns the programs that are one change simpler than p, the boldest changes first.

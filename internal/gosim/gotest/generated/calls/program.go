@@ -66,7 +66,8 @@ func (st *step) isOnHandle() bool {
 
 // uses reports whether the step needs a variable.
 func (st *step) uses(name string) bool {
-	return name != "" && (st.receiver == name || slices.ContainsFunc(st.args, func(c choice) bool { return c.text == name }))
+	isIt := func(c choice) bool { return c.text == name }
+	return name != "" && (st.receiver == name || slices.ContainsFunc(st.args, isIt))
 }
 
 // keys returns the indexes of the arguments that say what the call is about: the first that is data, with its

@@ -2,6 +2,7 @@ package calls
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"reflect"
 	"slices"
@@ -13,8 +14,9 @@ import (
 type subject struct {
 	Test
 	Runtime
-	t     *testing.T
-	quiet bool // the process makes many runs
+	t      *testing.T
+	random *rand.Rand // for the programs; how many numbers others draw depends on the runs before
+	quiet  bool       // the process makes many runs
 
 	constructor     choice // it builds an instance
 	constructorType reflect.Type
@@ -22,6 +24,7 @@ type subject struct {
 	methods         []*method
 	leftOut         []string // the other methods, each with the reason
 	choicesOf       map[reflect.Type][]choice
+	usesTimers      bool   // one was pending at the end of some execution
 	packageDir      string // the working directory, if some argument may be taken for a path
 }
 
@@ -80,7 +83,8 @@ func (s *subject) inspect() {
 		} else {
 			s.methods = append(s.methods, m)
 		}
-		if s.packageDir == "" && slices.ContainsFunc(m.params, func(t reflect.Type) bool { return t.Kind() == reflect.String }) {
+		isString := func(t reflect.Type) bool { return t.Kind() == reflect.String }
+		if s.packageDir == "" && slices.ContainsFunc(m.params, isString) {
 			s.packageDir, _ = os.Getwd() // Without it, the calls stay there.
 		}
 	}

@@ -85,7 +85,8 @@ func (s *subject) wellKnown(t reflect.Type) []choice {
 	case reflect.TypeFor[io.Writer]():
 		return []choice{constant("io.Discard", io.Discard, "io")}
 	case reflect.TypeFor[io.Reader]():
-		return []choice{expression(`strings.NewReader("a")`, func(*execution) any { return strings.NewReader("a") }, "strings")}
+		newReader := func(*execution) any { return strings.NewReader("a") }
+		return []choice{expression(`strings.NewReader("a")`, newReader, "strings")}
 	}
 	if !s.isSelf(t) {
 		return nil
@@ -200,7 +201,8 @@ func (s *subject) composite(t reflect.Type, n int) (c choice, ok bool) {
 		c = constant(strconv.FormatBool(n != 1), reflect.ValueOf(n != 1).Convert(t).Interface())
 	case reflect.Slice:
 		elements := s.choices(t.Elem())
-		c = compose("{", name+"{", "}", elements[:min(n+1, len(elements))], func(_ *execution, v []reflect.Value) reflect.Value {
+		elements = elements[:min(n+1, len(elements))]
+		c = compose("{", name+"{", "}", elements, func(_ *execution, v []reflect.Value) reflect.Value {
 			return reflect.Append(reflect.Zero(t), v...)
 		})
 	case reflect.Map:
@@ -334,8 +336,8 @@ func importsOf(t reflect.Type) (paths []string) {
 	return paths
 }
 
-// show returns results without what may differ between two correct executions: addresses, times, the texts of errors and
-// the order of elements.
+// show returns results without what may differ between two correct executions: addresses, times, the texts of errors
+// and the order of elements.
 func show(depth int, values ...reflect.Value) string {
 	texts := make([]string, len(values))
 	for i, v := range values {

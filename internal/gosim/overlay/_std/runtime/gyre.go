@@ -430,5 +430,6 @@ func (d *gyreSched) pickNext(gp *g, fallback int) int {
 //go:nosplit
 func gyreOutsideWindow() bool {
 	shared := gyre.shared
-	return gyreUndisturbed || shared.windowTo != 0 && (shared.points < shared.windowFrom || shared.points >= shared.windowTo)
+	isOutside := shared.windowTo != 0 && (shared.points < shared.windowFrom || shared.points >= shared.windowTo)
+	return isOutside || gyreUndisturbed
 }

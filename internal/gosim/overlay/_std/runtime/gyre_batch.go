@@ -53,7 +53,7 @@ func gyreBeginRun() {
 		return
 	}
 	gyreBeginChoices()
-	shared.idles, shared.lateIdles = 0, 0
+	shared.idles, shared.lateIdles, gyreDisturbances = 0, 0, 0
 	defer gyreResetCounters(gp) // last, because it depends on the new seed
 	if b := gyreHost.bubble; b != nil {
 		// The budget for injected delays starts afresh.

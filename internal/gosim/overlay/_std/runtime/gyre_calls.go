@@ -8,8 +8,17 @@ import _ "unsafe" // for go:linkname
 // gyreUndisturbed makes the run follow the default schedule, and log nothing; see gyreOutsideWindow.
 var gyreUndisturbed bool
 
+// gyreDisturbances counts the calls of gyreSetUndisturbed in this run.
+var gyreDisturbances uint64
+
+// gyreSetUndisturbed also gives each part a random stream of its own. The caches of the standard library draw numbers
+// when they are first used, and a run must be the same whether or not it is the first of its process.
+//
 //go:linkname gyreSetUndisturbed
-func gyreSetUndisturbed(on bool) { gyreUndisturbed = on }
+func gyreSetUndisturbed(on bool) {
+	gyreUndisturbed, gyreDisturbances = on, gyreDisturbances+1
+	getg().gyreRandom = gyreStream(gyreMix(gyreMix(gyre.shared.seed) + gyreDisturbances))
+}
 
 // gyreNextTimer returns the virtual time until the next timer fires, if one is pending.
 //

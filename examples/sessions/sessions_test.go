@@ -1,0 +1,8 @@
+package sessions
+
+import (
+	"testing"
+	"time"
+)
+
+func ConcurrentTable(*testing.T) *Table { return New(time.Hour) }

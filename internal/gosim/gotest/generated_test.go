@@ -1,0 +1,176 @@
+package gotest
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/investigate"
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/endtoend"
+	"gyre/internal/testkit/fakebin"
+	"gyre/internal/testkit/longtest"
+)
+
+// enterCopy makes a module of some files in testdata/types the working directory.
+func enterCopy(t *testing.T, names ...string) {
+	longtest.BeforeMerge(t, "it builds a module of its own")
+	endtoend.Test(t)
+	files := map[string]string{}
+	for _, name := range names {
+		text, err := os.ReadFile(filepath.Join("testdata/types", name))
+		check.Must(t, err)
+		files[filepath.Base(name)] = string(text)
+	}
+	fakebin.EnterModule(t, "example.com/desk", files)
+}
+
+func searchCalls(t *testing.T, c Config) *Result {
+	t.Helper()
+	c.Patterns, c.First, c.Workers, c.Timeout, c.Shrink = []string{"."}, 1, 2, time.Minute, time.Minute
+	c.Vet, c.Found = "off", func(*investigate.Failure) {}
+	r, err := Run(t.Context(), &c)
+	check.Must(t, err)
+	check.Equal(t, "build errors", fmt.Sprint(r.Broken), "[]")
+	return r
+}
+
+// kindsOf lists the state, the kind and the number of calls of each finding, by test.
+func kindsOf(r *Result) map[string]string {
+	kinds := map[string]string{}
+	for _, f := range r.Details {
+		text := string(f.State)
+		if f.Failure != nil {
+			text += fmt.Sprint(" ", f.Failure.Cause().Kind, " ", 1+strings.Count(f.Failure.Input.Calls, "\n"))
+		}
+		kinds[strings.TrimPrefix(f.Tests[0].Name, "Concurrent")] += text
+	}
+	return kinds
+}
+
+func TestGeneratedCallsAreShrunkSavedAndReplayed(t *testing.T) {
+	enterCopy(t, "desk.go", "desk_test.go")
+	r := searchCalls(t, Config{Count: 100, Skip: "GoodTray|Empty"})
+	check.Equal(t, "findings", kindsOf(r), map[string]string{
+		"Drawers": "new wrong results 2", "Lamp": "new panic 3", "Bell": "new deadlock 2", "Fan": "new goroutine leak 2",
+		"AtomicClock": "new wrong results 3",
+	})
+	// The plain tests must compile beside the constructors, and must not turn those into helpers.
+	for i, f := range r.Details {
+		check.Must(t, os.WriteFile(fmt.Sprint("pasted", i, "_test.go"), []byte(f.Failure.Reports.Calls.Test), 0o666))
+	}
+	if out, err := exec.Command("go", "test", "-run", "^$").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	listed, err := List(t.Context(), &Config{Patterns: []string{"."}}, regexp.MustCompile("^Concurrent"))
+	check.Must(t, err)
+	check.Equal(t, "generated tests", len(listed[0].Selected), 9)
+	for i := range r.Details {
+		check.Must(t, os.Remove(fmt.Sprint("pasted", i, "_test.go")))
+	}
+
+	text, err := os.ReadFile("desk.go")
+	check.Must(t, err)
+	edited := strings.NewReplacer(
+		"d.taken[n] = true\n\treturn true", "was := d.taken[n]\n\td.taken[n] = true\n\treturn !was", // a fix
+		"func (b *Bell) Ring() {", "func (b *Bell) Added() {}\n\nfunc (b *Bell) Ring() {",
+		"func (f *Fan) Start()", "func (f *Fan) Renamed()",
+	).Replace(string(text))
+	check.Must(t, os.WriteFile("desk.go", []byte(edited), 0o666))
+	files, err := filepath.Glob("testdata/gyre/Concurrent[DBF]*/*")
+	check.Must(t, err)
+	for i := range files {
+		files[i], _ = filepath.Abs(files[i])
+	}
+	check.Equal(t, "after edits", kindsOf(searchCalls(t, Config{Count: 1, Files: files, Run: "^Concurrent[DBF]"})),
+		map[string]string{"Drawers": "fixed", "Bell": "still failing deadlock 2", "Fan": "stale"})
+}
+
+func TestMisuseIsNoFailureAndNoVerdict(t *testing.T) {
+	enterCopy(t, "desk.go", "desk_test.go")
+	r := searchCalls(t, Config{Count: 40, Run: "GoodTray"})
+	check.Equal(t, "outcome", r.Outcome(), cli.Holds)
+	n := r.Passed[0].Programs
+	check.Equal(t, "checked, compared, discarded", []bool{n.Checked > 0, n.Compared > 0, n.Discarded > 0},
+		[]bool{true, true, true})
+	check.Equal(t, "if all programs block", searchCalls(t, Config{Count: 4, Run: "Empty"}).Outcome(), cli.Inconclusive)
+}
+
+func TestTypesNeedNoTestAndReachNoFile(t *testing.T) {
+	enterCopy(t, "desk.go")
+	// The calls may use the temporary directory.
+	dir, err := os.MkdirTemp("/var/tmp", "gyre")
+	if err != nil {
+		t.Skip("there is no second temporary directory: ", err)
+	}
+	t.Cleanup(func() { check.Must(t, os.RemoveAll(dir)) })
+	precious := filepath.Join(dir, "file")
+	check.Must(t, os.WriteFile(precious, nil, 0o666))
+	t.Setenv("PRECIOUS", precious)
+
+	r := searchCalls(t, Config{Count: 60, Types: true, Run: "Drawers|Shredder|Notepad"})
+	check.Equal(t, "findings", kindsOf(r), map[string]string{"Drawers": "new wrong results 2"})
+	check.Equal(t, "wrong results only warn", r.Outcome(), cli.Holds)
+	check.Equal(t, "the shredder has run", r.Passed[0].Programs.Checked > 0, true)
+	_, err = os.Stat(precious)
+	check.Must(t, err)
+	check.Equal(t, "a later run without --types", searchCalls(t, Config{Count: 1}).Outcome(), cli.Holds)
+}
+
+func TestCorrectTypesOfTheStandardLibraryPass(t *testing.T) {
+	longtest.AtNight(t, "it tries two dozen types")
+	enterCopy(t, "correct/correct_test.go")
+	r := searchCalls(t, Config{Count: 200})
+	check.Equal(t, "findings", kindsOf(r), map[string]string{})
+	check.Equal(t, "outcome", r.Outcome(), cli.Holds)
+}
+
+func TestRapidInputIsShrunkWithItsSchedule(t *testing.T) {
+	goMod, err := os.ReadFile("../../../go.mod")
+	check.Must(t, err)
+	goSum, err := os.ReadFile("../../../go.sum")
+	check.Must(t, err)
+	enterCopy(t, "rapid/rapid_test.go")
+	lines := strings.Split(string(goMod), "\n")
+	rapid := lines[slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, "/rapid ") })]
+	check.Must(t, os.WriteFile("go.mod", []byte("module p\n\ngo 1.26\n\nrequire "+rapid+"\n"), 0o666))
+	check.Must(t, os.WriteFile("go.sum", goSum, 0o666))
+	for _, state := range []finding.State{finding.New, finding.StillFailing} {
+		r := searchCalls(t, Config{Count: 5, FailFast: true})
+		check.Equal(t, "states", statesOf(r), []finding.State{state})
+		if messages := r.Details[0].Failure.Messages(); !strings.Contains(messages, "lost with [70 70]") {
+			t.Errorf("%s: the input is not the smallest:\n%s", state, messages)
+		}
+	}
+}
+
+// A failure in a shared process counts only if its seed fails alone too.
+func TestGeneratedRunIsTheSameInAnyProcess(t *testing.T) {
+	enterCopy(t, "desk.go", "desk_test.go")
+	tests, w := endtoend.Build(t, build.Config{Run: "ConcurrentDrawers"})
+	const seeds = 80
+	var alone, shared []uint64
+	for seed := uint64(1); seed <= seeds; seed++ {
+		if w.Run(tests[0], tests[0].SeededSchedule(seed)).Failed {
+			alone = append(alone, seed)
+		}
+	}
+	for seed := uint64(1); seed <= seeds; seed++ {
+		passed, last := w.RunInOneProcess(tests[0], seed, seeds+1-seed)
+		seed += passed
+		if last.Failed {
+			shared = append(shared, seed)
+		}
+	}
+	check.Equal(t, "the seeds that fail", shared, alone)
+	check.Equal(t, "some do", len(alone) > 5, true)
+}
