@@ -4,6 +4,7 @@ import (
 	"io"
 	"strings"
 
+	"gyre/internal/redact"
 	"gyre/internal/trace"
 	"gyre/sim"
 )
@@ -31,7 +32,7 @@ func (t *tail) last() []string { return t.lines[max(0, len(t.lines)-t.limit):] }
 // traceTail returns a tail for the trace of a run, and a function that makes a world write its trace there.
 func traceTail[M sim.Canonical](most int) (*tail, func(*Bed[M]) func()) {
 	t := &tail{limit: most}
-	return t, traceTo[M](t)
+	return t, traceTo[M](&redact.Writer{To: t})
 }
 
 // traceTo returns a hook for runOnce that writes the trace of a run to w. Writing to w must not fail.

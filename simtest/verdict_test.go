@@ -243,3 +243,23 @@ func TestInvariantIsCheckedAlthoughNoEventFollowsAnOperation(t *testing.T) {
 		})
 	}
 }
+
+func TestTraceOfAFailureShowsNoCredential(t *testing.T) {
+	c := simtest.Config{Dir: t.TempDir(), Seeds: 1, Faults: []string{}}
+	r := goTest(t, func(tb testing.TB) {
+		simtest.Test(tb, c, func(b *simtest.Bed[word]) {
+			received := false
+			server := host(b, "server", node{step: func(_ sim.Time, in *sim.Input[word], _ *sim.Outbox[word]) {
+				received = received || in.Kind == sim.Deliver
+			}})
+			host(b, "client", every(sim.Second, func(_ sim.Time, out *sim.Outbox[word]) {
+				out.Datagram(server, "GET /?password=hunter2&page=7")
+			}))
+			b.Always("quiet", func() error { return map[bool]error{true: errors.New("a request")}[received] })
+		})
+	})
+	r.expect(t, true, "password=***&page=7")
+	if strings.Contains(r.output, "hunter2") {
+		t.Errorf("the password is shown:\n%s", r.output)
+	}
+}

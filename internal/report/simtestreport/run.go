@@ -10,6 +10,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/explain/handover"
+	"gyre/internal/redact"
 	"gyre/internal/report/debugger"
 	"gyre/internal/report/page"
 	"gyre/internal/report/recording"
@@ -18,6 +19,7 @@ import (
 
 // Trace prints the events of a failing run of a test that the options select, and its violation.
 func Trace(w io.Writer, test string, run *handover.Run, o trace.Options) error {
+	w = &redact.Writer{To: w}
 	o.Names, o.Hosts, o.OnPastEnd = harness.Cast(run.Hosts), len(run.Hosts), nil
 	fmt.Fprintf(w, "# %s  seed %s\n%s\n", test, run.Seed, trace.LegendComment(cli.Width(cli.Unlimited)))
 	tracer := trace.Trace(w, o, handover.Words())
