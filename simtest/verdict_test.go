@@ -255,6 +255,7 @@ func TestTraceOfAFailureShowsNoCredential(t *testing.T) {
 			host(b, "client", every(sim.Second, func(_ sim.Time, out *sim.Outbox[word]) {
 				out.Datagram(server, "GET /?password=hunter2&page=7")
 			}))
+			b.Eventually("asked", func() error { return map[bool]error{false: errors.New("no request")}[received] })
 			b.Always("quiet", func() error { return map[bool]error{true: errors.New("a request")}[received] })
 		})
 	})

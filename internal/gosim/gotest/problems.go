@@ -114,8 +114,9 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		if !t.IsReady() && !t.IsStopped() {
 			problems = append(problems, s.problem(t.Test, notReached, ""))
 		}
-		if n := s.search.ProgramsOf(t); n.Checked == 0 && n.Discarded > 0 {
-			problems = append(problems, s.problem(t.Test, noCalls, fmt.Sprint("all ", n.Discarded, " programs were discarded")))
+		wasSearched := t.IsGenerated() && t.IsReady() && !t.IsStopped() && len(s.Files) == 0 && !s.ended
+		if n := s.search.ProgramsOf(t); wasSearched && n.Checked == 0 {
+			problems = append(problems, s.problem(t.Test, noCalls, fmt.Sprint(n.Discarded, " programs were discarded")))
 		}
 	}
 	if s.Types && !slices.ContainsFunc(s.search.Tests(), func(t *search.State) bool { return len(t.Methods) > 0 }) {

@@ -26,6 +26,7 @@ type Test struct {
 	Options      []string
 	Skip         map[string]string
 	SetupOnly    []string
+	Serial       []string
 	Weak         []string
 	Atomic       bool
 	Source       string
@@ -98,11 +99,11 @@ func init() {
 		Constructors: %s,
 		Options: %s,
 		Skip: map[string]string{%s},
-		SetupOnly: %#v, Weak: %#v, Atomic: %t, Source: %q, Imports: %#v,
+		SetupOnly: %#v, Serial: %#v, Weak: %#v, Atomic: %t, Source: %q, Imports: %#v,
 	})
 }
 `, t.Name, packageName, importPath, p.functions("", t.Constructors), p.functions(qualifier, t.Options),
-			strings.Join(skip, ", "), t.SetupOnly, t.Weak, t.Atomic, t.Source, t.Imports)
+			strings.Join(skip, ", "), t.SetupOnly, t.Serial, t.Weak, t.Atomic, t.Source, t.Imports)
 	}
 	return files
 }

@@ -224,12 +224,13 @@ func (g guesser) synchronizes(typ string, visited map[string]bool) (found bool) 
 }
 
 func (g guesser) testOf(typ string, constructors []constructor) Test {
-	t := Test{Name: Prefix + typ, Options: g.options(), Skip: g.unsafeMethods(typ)}
+	t := Test{Name: Prefix + typ, Options: g.options()}
+	t.Skip, t.Serial = g.unsafeMethods(typ)
 	for _, c := range constructors {
 		t.Constructors = append(t.Constructors, c.expression)
 	}
 	methods := g.methodsOf(typ)
-	for _, name := range g.implementations(typ, constructors[0]) {
+	for _, name := range append(g.implementations(typ, constructors[0]), g.embeddedIn(typ)...) {
 		methods = append(methods, g.methodsOf(name)...)
 	}
 	for _, fn := range methods {
@@ -240,23 +241,39 @@ func (g guesser) testOf(typ string, constructors []constructor) Test {
 	return t
 }
 
-// configures reports whether a method looks like one that prepares an instance before it is shared: a setter or a
-// decoder whose own body has no synchronization.
-func configures(fn *ast.FuncDecl) bool {
-	name := fn.Name.Name
-	for _, prefix := range []string{"Unmarshal", "GobDecode", "Init", "With"} {
-		if hasWord(name, prefix) {
-			return true
+// embeddedIn returns the types that a struct embeds.
+func (g guesser) embeddedIn(typ string) (names []string) {
+	if s, ok := g.types[typ].Type.(*ast.StructType); ok {
+		for _, field := range s.Fields.List {
+			if field.Names == nil {
+				names = append(names, typeName(field.Type))
+			}
 		}
 	}
-	isSetter := (hasWord(name, "Set") || hasWord(name, "On") || hasWord(name, "Use")) && name != "Set"
-	onlyAssigns := fn.Body != nil && !slices.ContainsFunc(fn.Body.List, func(st ast.Stmt) bool {
-		_, assigns := st.(*ast.AssignStmt)
-		_, returns := st.(*ast.ReturnStmt)
-		return !assigns && !returns
+	return names
+}
+
+// configures reports whether a method looks like one that prepares an instance before it is shared: a decoder, or a
+// setter or a method of a builder that assigns and calls no method.
+func configures(fn *ast.FuncDecl) bool {
+	hasPrefix := func(prefixes ...string) bool {
+		return slices.ContainsFunc(prefixes, func(prefix string) bool { return hasWord(fn.Name.Name, prefix) })
+	}
+	if hasPrefix("Unmarshal", "GobDecode", "Init", "With") {
+		return true
+	}
+	assigns, callsMethod := false, false
+	ast.Inspect(fn, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.AssignStmt:
+			assigns = true
+		case *ast.CallExpr:
+			_, isSelector := n.Fun.(*ast.SelectorExpr)
+			callsMethod = callsMethod || isSelector
+		}
+		return true
 	})
-	return isSetter && onlyAssigns && slices.ContainsFunc(fn.Body.List, func(st ast.Stmt) bool {
-		_, assigns := st.(*ast.AssignStmt)
-		return assigns
-	})
+	results := fn.Type.Results
+	isBuilder := results.NumFields() == 1 && typeName(results.List[0].Type) == typeName(fn.Recv.List[0].Type)
+	return (hasPrefix("Set", "On", "Use") && fn.Name.Name != "Set" || isBuilder) && assigns && !callsMethod
 }

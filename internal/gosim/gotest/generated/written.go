@@ -26,8 +26,9 @@ func (p *Package) Written() (tests []Test, err error) {
 			}
 			t := Test{
 				Name: fn.Name.Name, Constructors: []string{fn.Name.Name}, Options: p.options(),
-				external: f.Name.Name != p.Name, Skip: p.unsafeMethods(typeName(fn.Type.Results.List[0].Type)),
+				external: f.Name.Name != p.Name,
 			}
+			t.Skip, t.Serial = p.unsafeMethods(typeName(fn.Type.Results.List[0].Type))
 			t.Source, t.Imports = inline(fn, f)
 			if err := t.readDirectives(fn.Doc); err != nil {
 				return nil, fmt.Errorf("%s: %w", t.Name, err)
@@ -165,7 +166,8 @@ var (
 	claimsSafety = regexp.MustCompile(`(?i)` + concurrentUse)
 	deniesSafety = regexp.MustCompile(`(?i)(\bnot|n't|\bnever|\bnon)[- ](\w+ ){0,3}(` + concurrentUse + `)|` +
 		`(thread|goroutine)[- ]?unsafe|(must|should) (only )?be called (only )?(before|with|while)|` +
-		`callers? must hold|only one goroutine|single (producer|consumer|goroutine)`)
+		`callers? must hold|` + oneGoroutine.String())
+	oneGoroutine = regexp.MustCompile(`(?i:only one goroutine|single (producer|consumer|goroutine))`)
 )
 
 func says(pattern *regexp.Regexp, doc *ast.CommentGroup) bool {
@@ -178,14 +180,19 @@ func (p *Package) methodsOf(typ string) (methods []*ast.FuncDecl) {
 	})
 }
 
-// unsafeMethods returns the methods of a type whose documentation rules out concurrent calls, each with that reason.
-func (p *Package) unsafeMethods(typ string) map[string]string {
-	skip := map[string]string{}
+// unsafeMethods returns the methods of a type whose documentation rules out concurrent calls, each with that reason,
+// and those that it allows in one goroutine.
+func (p *Package) unsafeMethods(typ string) (skip map[string]string, serial []string) {
+	skip = map[string]string{}
 	for _, fn := range p.methodsOf(typ) {
 		text := strings.Join(strings.Fields(fn.Doc.Text()), " ")
-		if phrase := deniesSafety.FindString(text); phrase != "" && fn.Name.IsExported() {
+		switch phrase := deniesSafety.FindString(text); {
+		case phrase == "" || !fn.Name.IsExported():
+		case oneGoroutine.MatchString(phrase):
+			serial = append(serial, fn.Name.Name)
+		default:
 			skip[fn.Name.Name] = fmt.Sprintf("its documentation says %q", phrase)
 		}
 	}
-	return skip
+	return skip, serial
 }

@@ -34,6 +34,7 @@ type Test struct {
 
 	Skip      map[string]string // the methods that are not called, each with the reason
 	SetupOnly []string          // the methods that are called only before the concurrent calls
+	Serial    []string          // the methods that only one of the goroutines calls
 	Weak      []string          // no results are compared if one of these methods runs concurrently; "*" is any
 	Atomic    bool              // all results must be linearizable
 
@@ -111,7 +112,7 @@ func Add(r Runtime, test Test) {
 func (s *subject) leaveCrowdedProcess() {
 	const maxGoroutines, lastYear = 2000, 2150
 	firstGoroutines = cmp.Or(firstGoroutines, runtime.NumGoroutine())
-	_, hasTimer := s.NextTimer()
+	_, hasTimer := s.nextTimer()
 	if left := runtime.NumGoroutine() - firstGoroutines; hasTimer && left > 0 || left > maxGoroutines ||
 		time.Now().Year() > lastYear {
 		s.Abort("earlier runs have left too much behind")

@@ -183,7 +183,7 @@ func (e *execution) finish(lists [][]int, order []int) bool {
 // await waits until all goroutines rest, and reports whether a condition holds by then or after at most so many timers.
 func (e *execution) await(timers int, condition func() bool) bool {
 	for synctest.Wait(); !condition(); synctest.Wait() {
-		next, pending := e.NextTimer()
+		next, pending := e.nextTimer()
 		if !pending || timers == 0 {
 			return false
 		}
@@ -192,6 +192,14 @@ func (e *execution) await(timers int, condition func() bool) bool {
 		time.Sleep(next + time.Microsecond)
 	}
 	return true
+}
+
+// nextTimer is NextTimer, except that it ignores a timer that stands for never. A few of those would overflow the
+// clock.
+func (s *subject) nextTimer() (time.Duration, bool) {
+	const never = 30 * 24 * time.Hour
+	next, pending := s.NextTimer()
+	return next, pending && next < never
 }
 
 // The durations of the sleeps in a program that has not run yet.
@@ -207,7 +215,7 @@ func (e *execution) sleep(st *step) {
 	if st.duration <= 0 {
 		// Without a timer, let some or all of the durations of arguments and of most constructors elapse.
 		lengths := []time.Duration{time.Nanosecond, 1500 * time.Millisecond, 48 * time.Hour, 48 * time.Hour}
-		if next, pending := e.NextTimer(); pending {
+		if next, pending := e.nextTimer(); pending {
 			if next > time.Millisecond { // The calls before have taken a moment.
 				next = next.Round(time.Millisecond)
 			}
@@ -306,7 +314,7 @@ var closers = []string{"Close", "Stop", "Shutdown", "StopAndWait", "Release"}
 // cleanUp runs the cleanup functions that the constructor has registered. Without any it closes the instances, unless
 // the program has. They may panic or block, as if an instance is closed twice.
 func (e *execution) cleanUp() {
-	_, hasTimer := e.NextTimer()
+	_, hasTimer := e.nextTimer()
 	e.usesTimers = e.usesTimers || hasTimer
 	cleanups := e.TakeCleanups(e.t)
 	if i := slices.IndexFunc(e.methods, e.needsClosing); i >= 0 && len(cleanups) == 0 {

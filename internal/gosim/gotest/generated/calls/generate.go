@@ -112,7 +112,7 @@ func (g *generator) add(l lane, m *method) {
 
 // addCall reports false if m cannot be called here.
 func (g *generator) addCall(l lane, m *method) bool {
-	if l != first && slices.Contains(g.SetupOnly, m.name) {
+	if l != first && slices.Contains(g.SetupOnly, m.name) || l > laneA && l < then && slices.Contains(g.Serial, m.name) {
 		return false
 	}
 	// Get the handles that it needs.
@@ -162,6 +162,9 @@ func (g *generator) appendCall(st step) bool {
 			return false
 		}
 		st.args = append(st.args, pick(g, values...))
+		if m.param(i) == reflect.TypeFor[any]() && i == 0 { // A function is no key.
+			st.args[i] = pick(g, values[:fewValues]...)
+		}
 		if g.oneKey && slices.Contains(st.keys(), i) && !g.isSelf(m.param(i)) {
 			st.args[i] = values[0]
 		}
@@ -178,6 +181,8 @@ func (g *generator) repetitions(t reflect.Type) int {
 		return g.random.IntN(2)
 	case len(g.choices(t)) == 0, t.Kind() == reflect.Func && t.Name() != "": // It is an option of unknown meaning.
 		return 0
+	case t.Kind() == reflect.Interface:
+		return g.random.IntN(3)
 	}
 	return 1 + g.random.IntN(2)
 }

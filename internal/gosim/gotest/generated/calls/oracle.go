@@ -124,6 +124,10 @@ type mismatch struct {
 func (o *oracle) compare(got *outcome) *mismatch {
 	var steps []int
 	for i, st := range o.program {
+		// What a handle says is as approximate as the call that has returned it, such as one of Stats.
+		if st.isOnHandle() && !slices.Contains(steps, o.program.index(st.receiver)) {
+			continue
+		}
 		if !st.lane.isConcurrent() || o.Atomic || st.kind == call && (st.keys() != nil || o.matters(i)) {
 			steps = append(steps, i)
 		}
@@ -158,14 +162,17 @@ func (o *oracle) compare(got *outcome) *mismatch {
 // matters reports whether leaving out step i changes the result of another. That tells Pop, whose result counts, from
 // Len, which may be approximate while other calls are under way.
 func (o *oracle) matters(i int) bool {
-	if o.program.uses(o.program[i].name) {
-		return true
+	idle, gone := slices.Clone(o.program), []int{i}
+	for j, st := range o.program {
+		if j == i || slices.ContainsFunc(gone, func(k int) bool { return st.uses(o.program[k].name) }) {
+			idle[j], gone = step{lane: st.lane, kind: sleep, duration: 1}, append(gone, j)
+		}
 	}
-	idle := slices.Clone(o.program)
-	idle[i] = step{lane: idle[i].lane, kind: sleep, duration: 1}
 	for n, order := range o.orders {
 		results := o.runInOrder(idle, order, true).results
-		results[i] = o.expected[n].results[i]
+		for _, j := range gone {
+			results[j] = o.expected[n].results[j]
+		}
 		if !slices.Equal(results, o.expected[n].results) {
 			return true
 		}

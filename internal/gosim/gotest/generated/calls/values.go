@@ -191,6 +191,9 @@ func (s *subject) byKind(t reflect.Type) (list []choice) {
 			list = append(list, c)
 		}
 	}
+	if t == reflect.TypeFor[any]() { // It may be a handler.
+		list = append(list, s.callback(reflect.TypeFor[func()](), 0))
+	}
 	return list
 }
 

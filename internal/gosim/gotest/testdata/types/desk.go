@@ -6,6 +6,7 @@ import (
 	"os"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 // Drawers gives each drawer to one owner, but checks and claims under two locks.
@@ -122,6 +123,9 @@ func (t *GoodTray) Take() string    { defer t.length.Add(-1); return <-t.items }
 func (t *GoodTray) Len() int        { return int(t.length.Load()) }
 func (t *GoodTray) Close()          { close(t.closed) }
 
+// Snooze waits for much longer than anybody will.
+func (t *GoodTray) Snooze() { time.Sleep(100_000 * time.Hour) }
+
 // Crash ends the process from another goroutine, whatever the order.
 func (t *GoodTray) Crash() { go func() { panic("misuse") }() }
 
@@ -131,6 +135,13 @@ type Clock struct{ hours, minutes atomic.Bool }
 func (c *Clock) Set()          { c.hours.Store(true); c.minutes.Store(true) }
 func (c *Clock) Hours() bool   { return c.hours.Load() }
 func (c *Clock) Minutes() bool { return c.minutes.Load() }
+
+// Reading returns what the clock shows, which may be between two settings.
+func (c *Clock) Reading() *Reading { return &Reading{c.hours.Load() != c.minutes.Load()} }
+
+type Reading struct{ isTorn bool }
+
+func (r *Reading) IsTorn() bool { return r.isTorn }
 
 // A GoodShredder is safe for concurrent use, but not for the files of whoever calls it.
 type GoodShredder struct{}

@@ -17,6 +17,7 @@ func ConcurrentFan(t *testing.T) *Fan {
 func ConcurrentWeakDrawers(*testing.T) *Drawers { return NewDrawers() }
 
 //gyre:atomic
+//gyre:skip Reading
 func ConcurrentAtomicClock(*testing.T) *Clock { return new(Clock) }
 
 func ConcurrentClock(*testing.T) *Clock { return new(Clock) }
