@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"slices"
 	"strings"
 	"testing"
 
@@ -84,6 +85,13 @@ type Set interface{ Add() }
 func NewSet() Set { return newSet() }
 func NewUnsafeSet() Set
 func newSet() Set { return &shard{} }
+type Wrapped struct{ *inner }
+type inner struct{ parts []Part }
+type Part struct{ mu sync.RWMutex }
+type Config[T any] struct{}
+func Defaults[T any]() *Config[T]
+func NewWrapped(*Config[int]) *Wrapped
+func (*inner) Do()
 type Zero struct{ n int64 }
 func (z *Zero) Do() { atomic.AddInt64(&z.n, 1) }
 type Odd[T fmt.Stringer] struct{ mu sync.Mutex }
@@ -92,13 +100,14 @@ func (*Odd[T]) Do()`)}
 	tests, leftOut := p.Guessed()
 	var got []string
 	for _, test := range tests {
-		got = append(got, fmt.Sprint(test.Constructors, test.SetupOnly))
+		got = append(got, fmt.Sprint(test.Constructors, slices.Concat(test.SetupOnly, test.Options)))
 	}
 	for _, l := range leftOut {
 		got = append(got, fmt.Sprintf("%s %t %.12s", l.Type, l.WantsConstructor, l.Reason))
 	}
 	check.Equal(t, "types", got, []string{
 		"[NewClaimed NewClaimedWithSize] []", "[NewSet] []", "[NewSharded[int, float64]] [SetHasher]",
+		"[NewWrapped] [Defaults[int]]",
 		"Denied false its document", "Odd true no type argu", "Plain false it has no lo", "Zero true no exported ",
 	})
 }

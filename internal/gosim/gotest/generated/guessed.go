@@ -34,7 +34,9 @@ func (p *Package) Guessed() (tests []Test, leftOut []LeftOut) {
 	for _, name := range slices.Sorted(maps.Keys(g.types)) {
 		constructors, lacksArguments := g.constructorsOf(name)
 		left := LeftOut{Type: name, WantsConstructor: true}
-		hasMethods := slices.ContainsFunc(p.methodsOf(name), func(fn *ast.FuncDecl) bool { return fn.Name.IsExported() })
+		hasMethods := slices.ContainsFunc(append(g.embeddedIn(name), name), func(typ string) bool {
+			return slices.ContainsFunc(p.methodsOf(typ), func(fn *ast.FuncDecl) bool { return fn.Name.IsExported() })
+		})
 		_, isInterface := g.types[name].Type.(*ast.InterfaceType)
 		switch {
 		case !ast.IsExported(name) || !hasMethods && (!isInterface || len(constructors) == 0):
@@ -187,7 +189,7 @@ func (g guesser) implementations(typ string, c constructor) (names []string) {
 }
 
 // synchronizes reports whether a type contains a lock, an atomic value or a channel, or its methods use package atomic.
-// What an exported type in one of its fields contains is that type's business.
+// A field whose type has a constructor of its own does not count, since any type may use a concurrent one.
 func (g guesser) synchronizes(typ string, visited map[string]bool) (found bool) {
 	declared, ok := g.types[typ]
 	if !ok || visited[typ] {
@@ -209,7 +211,10 @@ func (g guesser) synchronizes(typ string, visited map[string]bool) (found bool) 
 			isEmbedded := n.Names == nil
 			found = found || isEmbedded && g.synchronizes(typeName(n.Type), visited)
 		case *ast.Ident:
-			found = found || !n.IsExported() && g.synchronizes(n.Name, visited)
+			if _, isType := g.types[n.Name]; isType && !found {
+				constructors, _ := g.constructorsOf(n.Name)
+				found = len(constructors) == 0 && g.synchronizes(n.Name, visited)
+			}
 		}
 		return !found
 	})
@@ -228,6 +233,7 @@ func (g guesser) testOf(typ string, constructors []constructor) Test {
 	t.Skip, t.Serial = g.unsafeMethods(typ)
 	for _, c := range constructors {
 		t.Constructors = append(t.Constructors, c.expression)
+		t.Options = append(t.Options, g.makersOfArguments(typ, c)...)
 	}
 	methods := g.methodsOf(typ)
 	for _, name := range append(g.implementations(typ, constructors[0]), g.embeddedIn(typ)...) {
@@ -239,6 +245,23 @@ func (g guesser) testOf(typ string, constructors []constructor) Test {
 		}
 	}
 	return t
+}
+
+// makersOfArguments returns the exported functions without parameters that return what a constructor of typ takes, such
+// as a default configuration.
+func (g guesser) makersOfArguments(typ string, c constructor) (expressions []string) {
+	for _, fn := range functionsOf(g.Files...) {
+		if fn.Recv != nil || !fn.Name.IsExported() || fn.Type.Params.NumFields() > 0 || fn.Type.Results.NumFields() != 1 {
+			continue
+		}
+		result := typeName(fn.Type.Results.List[0].Type)
+		isTaken := func(param *ast.Field) bool { return typeName(param.Type) == result }
+		_, isOwn := g.types[result]
+		if maker, ok := g.instantiate(fn); ok && isOwn && result != typ && slices.ContainsFunc(c.Type.Params.List, isTaken) {
+			expressions = append(expressions, maker.expression)
+		}
+	}
+	return expressions
 }
 
 // embeddedIn returns the types that a struct embeds.
