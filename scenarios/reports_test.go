@@ -1,9 +1,7 @@
 package scenarios_test
 
 import (
-	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 
@@ -81,55 +79,4 @@ func TestReportedBugsFailUntilFixed(t *testing.T) {
 			t.Errorf("reports/%s belongs to no report", f.Name())
 		}
 	}
-}
-
-const (
-	reportsPage  = "../docs/openziti/reported-bugs.md"
-	reportsStart = "<!-- the reports, from scenarios/reports.table: go test ./scenarios -run TestReportsPage -update -->\n"
-)
-
-// TestReportsPage: the page has the table of reports as it is now.
-func TestReportsPage(t *testing.T) {
-	page, err := os.ReadFile(reportsPage)
-	if err != nil {
-		t.Fatal(err)
-	}
-	head, _, found := strings.Cut(string(page), reportsStart)
-	if !found {
-		t.Fatalf("%s lacks the line %q", reportsPage, reportsStart)
-	}
-	want := head + reportsStart + reportsTable()
-	if string(page) == want {
-		return
-	}
-	if !*update {
-		t.Errorf("%s is out of date", reportsPage)
-		return
-	}
-	if err := os.WriteFile(reportsPage, []byte(want), 0o644); err != nil {
-		t.Fatal(err)
-	}
-}
-
-// reportsTable renders the reports that have a scenario as the Markdown table of docs/openziti/reported-bugs.md.
-func reportsTable() string {
-	all := scenarios.Reports()
-	at := slices.IndexFunc(all, func(r scenarios.Report) bool { return r.Name == "" })
-	var b strings.Builder
-	b.WriteString("\n| what people see | `gyre run` | fixed in |\n|---|---|---|\n")
-	for _, r := range all[:at] {
-		if r.Played == "1.0.0" { // a client as old as the oldest model: gyre list reports has it
-			continue
-		}
-		mended := r.Mended
-		switch {
-		case mended == "":
-			mended = "not yet"
-		case r.Also != "":
-			fact := facts.Of(r.Also)
-			mended += " (" + fact.Issue + " shows the same up to " + fact.Last() + ")"
-		}
-		fmt.Fprintf(&b, "| %s | `%s` | %s |\n", r.Said, r.Name, mended)
-	}
-	return b.String()
 }

@@ -69,14 +69,18 @@ func entries(t *testing.T) map[string]*corpusfile.Entry {
 
 // TestTrackRecord: the track record has a row for each recording of the corpus, which agrees with the header of the file.
 func TestTrackRecord(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(corpusDir, "README.md"))
+	text, err := os.ReadFile(filepath.Join(corpusDir, "recordings.table"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	all := entries(t)
 	for line := range strings.Lines(string(text)) {
-		cells := strings.Split(strings.Trim(strings.TrimSpace(line), "|"), "|")
-		if len(cells) != 7 || !strings.HasSuffix(strings.TrimSpace(cells[6]), corpus.Extension) {
+		if strings.HasPrefix(line, "#") {
+			continue
+		}
+		cells := strings.Split(line, "|")
+		if len(cells) != 7 {
+			t.Errorf("%d cells, want 7: %s", len(cells), line)
 			continue
 		}
 		for i := range cells {

@@ -31,7 +31,7 @@ type Comparison interface {
 // They have another cause, and make the same check fail.
 var ErrBaseAlwaysFails = errors.New("it fails in every run, unlike the change, perhaps for lack of an ignored file")
 
-// The parameters of the test of whether a rate has risen. See docs/findings.md.
+// The parameters of the test of whether a rate has risen. See README.md.
 const (
 	significance = 0.01 // for all looks together
 	// An edit that only adds scheduling points, such as a log line, can triple the odds of hitting a bug. So a smaller

@@ -3,7 +3,7 @@
 // with a preemption bound, and one that reverses a sample of the races.
 //
 // The package knows nothing of Go's runtime. The caller supplies a [Runner], which executes the test under a given
-// schedule and returns its steps and their accesses as a [Run]. docs/design/dpor.md describes the design.
+// schedule and returns its steps and their accesses as a [Run]. README.md describes the design.
 package dpor
 
 // A Runner executes the test once under a schedule, whose switches are sorted by step. Wherever the schedule has no

@@ -1,5 +1,8 @@
 // Package protocol decodes the traffic of a connection into short lines for people. It knows HTTP/1, HTTP/2, gRPC,
 // Postgres and Redis, and tells them apart by the first bytes. It masks credentials; see package redact.
+//
+// A new protocol needs a file in this package, a row in protocols, a conversation in protocol_test.go, and a row in
+// docs/traces.md.
 package protocol
 
 import (

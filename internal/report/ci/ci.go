@@ -5,6 +5,9 @@
 // In all three formats a finding is one case. Its bucket and its cause identify it: as the name in JUnit, as
 // fingerprints in SARIF. Neither contains a seed, a time or a path, so a CI system recognizes a finding that comes
 // back.
+//
+// A new format needs its writer in this package, a field and a row of formats in package reportfile, and its flag in
+// cmd/gyre/ci.go.
 package ci
 
 import (

@@ -12,7 +12,7 @@ import (
 	"gyre/scenarios/plan"
 )
 
-// The parameters of the test of whether a rate has risen. See docs/openziti/campaigns.md.
+// The parameters of the test of whether a rate has risen. See README.md.
 const (
 	significance = 1e-6 // of one comparison; a campaign makes thousands
 	minOddsRatio = 2

@@ -32,7 +32,7 @@ const firstRenewal = 15 * sim.Minute
 const manyPrograms = 100
 
 // faults lists what upstream's changelogs and the calls of Fatal and os.Exit in its sources have, as far as a scenario
-// can bring it about. docs/openziti/not-simulated.md has the rest.
+// can bring it about. README.md has the rest.
 var faults = []fault{{
 	id: "ziti-2694", concerns: mixesVersions,
 	inRouter: func(_ *history, r *process) string {

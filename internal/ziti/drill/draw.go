@@ -4,6 +4,21 @@
 // bugs violate them often enough to hide another. A drill knows what it does to the cluster, so it can say how long the
 // recovery may take, how many terminators may be deleted, and which documented bugs could be to blame. A mistake that a
 // later retry covers up exceeds these limits.
+//
+// A drill consists of up to four moves from the table in moves.go: faults, changes by the operator or a program, and
+// longer situations such as an upgrade. Its hosts are routers and programs with the Go or C SDK. Every property has
+// to hold, none may stay undecided, and the run must keep these limits:
+//
+//   - recovers-in-time: the terminators are right within the time that the last moves allow, which is five seconds
+//     for a plain change in a small cluster.
+//   - comes-to-rest: requests, validations and reconnects then end.
+//   - keeps-terminators: no more terminators are deleted than the moves account for.
+//   - asks-once: no request is repeated if nothing has failed.
+//   - answers-calls, obeys-operator: calls and writes succeed where nothing stands in their way.
+//   - reconnects: at the end each router has a channel to each controller.
+//
+// To rule out documented bugs, Gyre reruns a failing drill with the fixes of those that its moves can provoke. The
+// failure counts only if the drill still fails, with its own seed and with the next two.
 package drill
 
 import (

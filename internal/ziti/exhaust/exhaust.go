@@ -5,6 +5,12 @@
 // default schedule) than an earlier run. It stops when it reaches a visited state. That is sound only if equal
 // states have equal futures. The state hash therefore covers the whole memory of each process, and a sample of
 // such runs continues to the end to check it.
+//
+// The scenario testdata/small.txt has 21,981 states in ziti-1.0.0. If states are compared only by their processes,
+// terminators and kinds of messages, 109 are distinct. For comparison, a campaign of 1,000 random variations reaches
+// 70% of these 109:
+//
+//	go test ./internal/ziti/fuzz -run '^$' -bench Reach -v
 package exhaust
 
 import (

@@ -1,5 +1,53 @@
 // Package search decides which test runs next and under which schedule, within a budget: first runs, seeds, hints,
 // reversed races, groups and the plain run. It returns the runs that fail, and knows nothing of findings or files.
+//
+// # The budget
+//
+// A test with one goroutine gets an equal share of a small part of the budget. A concurrent test gets a share of the
+// rest, which is up to four times as large while its seeds keep bringing new interleavings. A test that neither reads
+// the clock nor draws random numbers stops once 420 seeds in a row have brought no new interleaving, or 128 if it has
+// one goroutine.
+//
+// Initialization and TestMain may meet such choices too. The runs of all tests together vary those choices, and a
+// test that cannot take part in these runs gets seeds of its own. If initialization or TestMain starts a goroutine in
+// your module, every test counts as concurrent.
+//
+// The budget of a package is counted in steps: scheduling points, allocations, system calls and processes, weighted
+// by what they usually cost. It amounts to 10 to 25 seconds of CPU time, and does not depend on the speed of the
+// machine. A package with a hundred concurrent tests takes more, because each gets its first seeds in any case.
+//
+// CPU time is only a backstop, for code that computes much and allocates little. Gyre stops searching a test or a
+// package that takes four times as long as its steps suggest, and names the tests that were cut short. A package gets
+// at least 30 seconds, and at least three times what the first runs of its tests took.
+//
+// Shrinking and explaining may take another two thirds of that least CPU time of a package. Explaining does not count
+// against shrinking, and each finding gets a few seconds for it in any case. With --accept these limits are four
+// times as high, so that a later run on a faster machine does not get further. Trying a finding in other tests has as
+// many steps again as the seeds, in equal shares for the tests. It leaves out a test that has one goroutine and does
+// not use the clock.
+//
+// # Groups
+//
+// The first 100 seeds that run a package's tests together get a process each, and the later ones share processes.
+// Three are run whatever they cost. Tests that take over a million steps or half a second of CPU time, open a bubble
+// or need real time do not take part, but the heavy ones join the others for one run under the default schedule.
+//
+// # State that a run leaves behind
+//
+// To learn whether the seeds of a test can share a process, the search records some of its runs in one process, and
+// compares them: the default schedule and up to eight reversals of its races, each twice. A test may leave such state
+// if:
+//
+//   - its goroutines race for a lock, a sync.Map, a channel or files that outlive the run, in any module or the
+//     standard library;
+//   - its goroutines race for anything, and a run reads a variable of your module that an earlier one wrote;
+//   - a seed fails in a shared process and passes in its own, or has another interleaving there; or
+//   - its runs cannot be recorded.
+//
+// A seed of such a test counts only once it has had a process of its own. Unless the user names the seeds, up to two
+// thirds of the test's budget go to more seeds in shared processes. The recorded runs cannot show state that only a
+// rarer schedule writes, so in other tests too, 30 seeds and a quarter of the remaining budget get fresh processes,
+// as far as the budget allows.
 package search
 
 import (

@@ -3,6 +3,17 @@
 //
 // The searches in order.go, delay.go, timer.go and choice.go only propose claims. Each goes through search.confirm,
 // which drops it unless its passing run can be repeated.
+//
+// Gyre moves a failing and a passing schedule towards each other until they differ in the order of two operations. It
+// then puts the later operations back into their old order, to see that the test still passes. So it does not blame a
+// goroutine that only wakes another, or the lock of a logger.
+//
+// For a race it names the two operations, or up to six if a goroutine must run between two steps of another. For a
+// delay it names the last operation that may not be late, and the operation or timer that overtakes it. Otherwise it
+// names the select, the map or the random number whose other choice passes.
+//
+// An explanation takes at most 60 reruns and 20 lines. If its stacks do not fit, the outer frames are left out. A
+// stress test is searched again with preemptions only near its failure, and explained there.
 package why
 
 import (

@@ -1,6 +1,6 @@
 // Package flow finds out what has caused each event in a run of real programs. It follows goroutines, not hosts: a
 // goroutine gets its cause from what it reads on a socket, and passes it on through go statements, channels and timers.
-// Where the cause is not known, an event has none. See docs/design/causes.md.
+// Where the cause is not known, an event has none. See README.md.
 package flow
 
 import "gyre/sim"

@@ -1,4 +1,10 @@
 // Package scenario parses and prints the scenarios of real programs and operators, and finds their programs.
+//
+// To add a fault of real programs, write a row in internal/gosim/program/scenario/directive.go, its action in
+// internal/gosim/program/world/directive.go, and a row and an example in docs/program-scenarios.md. Searches inject
+// it by default, which changes the faults of every seed, unless optInFault in scenario/fault.go lists it. A fault
+// that is aimed at an event goes into aimedDirectives instead, with a plan in generate/aimed.go, which leaves the
+// random faults of every seed as they are. go test ./cmd/gyre -update adds it to the recorded help.
 package scenario
 
 import (

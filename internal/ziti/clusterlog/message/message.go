@@ -1,5 +1,24 @@
 // Package message is a knowledge base of the messages in text logs that explain why terminators disappear or are
 // never created, with the possible causes of each. The texts are quoted from OpenZiti's sources.
+//
+// How gyre check uses a line of a log:
+//
+//   - A cause is stated as a fact only if the code writes the message for no other reason. Otherwise the answer lists
+//     the known causes, with what tells them apart.
+//   - A message that can explain a missing terminator or a later error is given as its likely cause. Programs log
+//     some failures only after a timeout, so one that comes up to five minutes after a terminator went missing is
+//     given as a possible cause.
+//   - An unknown error or warning that could explain a message or a finding is quoted first, with its line and the
+//     function that logged it, and the cause is then not known. It could if it names the same connection, session,
+//     terminator or service, up to an hour before or a minute after. It also could if the same program logged it up
+//     to ten seconds before, or five minutes if it is about logins or hosting, unless it is about metrics, calls or
+//     another connection. --all lists the known causes all the same.
+//   - Other unknown lines are listed after the answer: five of each file, errors first, and ten in all without --all.
+//
+// Gyre's messages come from the functions in which the controller, the router, the Go and C SDKs and the tunnelers
+// refuse a terminator or fail to log in, connect or bind, in their newest and newest stable versions. It quotes
+// errors of libraries and of the database as the reason. Where a line names the source file of the Go SDK, Gyre takes
+// the SDK's version from it.
 package message
 
 import (
