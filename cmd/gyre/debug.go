@@ -43,11 +43,10 @@ messages as arrows, and the state of a host at the cursor. The state of a real p
 printed.
 
 Keys: ` + debugger.Help + `.`,
-		Example: `  gyre debug testdata/gyre/TestOnce/5d17f8ec578cd81b
-  gyre debug --settings vscode testdata/gyre/TestOnce/5d17f8ec578cd81b
-  gyre debug SCENARIO --host n1 --at 9.17s --break main.go:73
-  gyre debug leader-spin
-  gyre debug FINDING.trace`,
+		Example: `  gyre debug FILE                        # a failure of a test, in Delve
+  gyre debug --settings vscode FILE      # the same in your editor
+  gyre debug SCENARIO --host n1 --at 9s  # a program of a cluster, in Delve
+  gyre debug leader-spin                 # step through a scenario`,
 		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: completeScenario,
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -85,14 +85,21 @@ func isSynopsis(line string) bool {
 	return placeholder.MatchString(line) || !slices.ContainsFunc(words[min(2, len(words)):], isOperand)
 }
 
-// pagesWithCommands changes to the root of the repository and returns the manual and the other pages for users.
+// designNotes are the pages beside the code that have commands.
+var designNotes = []string{
+	"internal/gosim/dpor/README.md", "internal/gosim/overlay/README.md", "internal/gosim/program/disk/README.md",
+	"internal/gosim/program/flow/README.md", "internal/ziti/README.md", "internal/ziti/baseline/README.md",
+	"internal/ziti/doubt/README.md", "model/gossip/README.md",
+}
+
+// pagesWithCommands changes to the root of the repository and returns the manual and the other pages with commands.
 func pagesWithCommands(t *testing.T) []string {
 	pages := documents(t)
 	examples, err := filepath.Glob("examples/*/README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return slices.Concat(pages, examples, []string{"CONTRIBUTING.md", "corpus/README.md"})
+	return slices.Concat(pages, examples, []string{"CONTRIBUTING.md", "corpus/README.md"}, designNotes)
 }
 
 func readCommands(t *testing.T, page string) []documentedCommand {

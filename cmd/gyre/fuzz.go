@@ -23,49 +23,33 @@ func fuzzCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "fuzz [SCENARIO | FILE | PACKAGE...]",
 		Short: "Search for faults or schedules that fail, and shrink the failure",
-		Long: `Fuzz injects generated faults into a scenario of real programs (see gyre build --help). It first replays the
-scenario's saved findings. Then it shrinks each failure with a new cause to a minimal case, and saves it beside the
-scenario, or in --corpus if that is given. A finding that is new or still failing fails the run, unless it was accepted
-with --accept or is in a --known directory. Without --for and --seeds, the search ends 10s after the first failure.
-Runs without a verdict give exit code 3, unless --accept has waived their kind.
+		Long: `Fuzz runs many seeds. Failures with the same cause are one finding, which it shrinks to a minimal case and
+saves. A finding fails the search until it is fixed, accepted with --accept, or in a --known directory. With --base, a
+new finding does not fail it if the merge base of HEAD and REF has it too, about as often.
 
-With --base, a new finding does not fail the run if the merge base of HEAD and REF has it too, about as often. Gyre
-checks that in a temporary copy of the base, in which it runs the shell command --build to build the programs.
+With a scenario of real programs (see gyre build --help), fuzz replays its saved findings, and then injects generated
+faults. It saves beside the scenario, or in --corpus. Without --for and --seeds, the search ends 10s after the first
+failure. Runs without a verdict give exit code 3, unless --accept has excused their kind. For --base, the shell command
+--build builds the programs in a temporary copy of the base.
 
 With packages, fuzz is gyre test. In a package whose tests import simtest, it runs go test instead, and divides --for
 among those tests. A saved failure of a test stands for that test. Arguments after -- go to the test binaries.
 
-Without an argument, fuzz runs a campaign on the model of OpenZiti, and with a scenario of the model it varies that one.
-It generates scenarios from seeds, and groups the
-violations by cause. Each cause is a finding. In the newest release, a violation belongs to the bug whose fix removes
-it, such as S11, and is known if the release is documented to have that bug. Other violations have the same cause if
-they agree in algorithm, property, evidence and causal class. The findings depend only on the seeds and flags, not on
-the number of workers. One run in twenty is executed twice to check determinism.
-
-New findings are saved immediately to the directory --corpus, and then shrunk. Those of the newest release and the
-reference, which run by default, are regression tests: later campaigns replay the ones in --corpus and --known, and fail
-until the bug is fixed or accepted. Those of other releases are recordings, which make their findings known. --accept
-writes its reason into the files in --corpus whose findings occurred. If a --known directory has a baseline (see gyre
-corpus baseline --help), the campaign first checks its fixed scenarios. Whatever occurs clearly more often than the
-baseline says is new, even if it belongs to a documented bug. -v lists every finding, and the statistics of the search.
-Ctrl-C ends a campaign once the current runs finish, and a second Ctrl-C ends it immediately. --resume continues the
-campaign in --corpus with its original flags. --base builds Gyre as it is at the merge base, so for the model it needs a
-checkout of Gyre.
+Without an argument, fuzz generates scenarios for the model of OpenZiti, and with a scenario of the model it varies that
+one. A violation in the newest release is known if the fix of a documented bug removes it (see gyre list suspects). If a
+--known directory records how often that release fails (see gyre corpus baseline --help), whatever fails clearly more
+often is new. New findings are saved in --corpus. Those of the newest release are regression tests, which later searches
+replay; those of older releases count as known from then on. The findings do not depend on the number of workers.
+Ctrl-C ends the search once the current runs finish, and a second Ctrl-C immediately. --base needs a checkout of Gyre.
 
 Exit codes: 0 nothing new, 1 new findings, 2 bad usage or input, 3 inconclusive (runs had no verdict, a program used
 something that is not simulated, or saved findings have lost their scenario), 4 internal error, 5 nondeterminism,
 130 interrupted.`,
-		Example: `  gyre fuzz SCENARIO --for 10m
-  gyre fuzz SCENARIO --base origin/main --build 'gyre build -o kv .'
-  gyre fuzz ./... --for 10m --failfast
-  gyre fuzz --algorithm all --for 10m
-  gyre fuzz --seeds 1..1000 --algorithm ziti-2.1.0 --strategy coverage
-  gyre fuzz --for 6h --shard 2/8 --corpus shard-2
-  gyre fuzz --seed $(git rev-parse HEAD) --for 10m --stop-at-first
-  gyre fuzz --scenario leader-crash --seeds 1..200
-  gyre fuzz --algorithm ziti-2.1.0 --bug B24
-  gyre fuzz --known corpus --corpus found --junit junit.xml
-  gyre fuzz --resume --corpus found`,
+		Example: `  gyre fuzz SCENARIO --for 10m       # inject faults into your programs
+  gyre fuzz ./... --for 10m          # search the schedules of your tests
+  gyre fuzz --seeds 1..200           # search the model of OpenZiti
+  gyre fuzz --for 6h --shard 2/8     # as the second of eight machines
+  gyre fuzz --resume --corpus found  # continue after an interruption`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if names, _ := command.Operands(cmd); len(names) > 0 {

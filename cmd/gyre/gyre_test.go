@@ -491,7 +491,7 @@ func TestListsAndTheirCompletions(t *testing.T) {
 func TestHelpHasExamplesAndFits(t *testing.T) {
 	for _, args := range []string{"", "run", "trace", "list", "list scenarios"} {
 		stdout, stderr, code := gyreRun(t, append(strings.Fields(args), "--help")...)
-		if code != exitOK || stderr != "" || !strings.Contains(stdout, "Examples:\n  gyre ") {
+		if code != exitOK || stderr != "" || !strings.Contains(stdout, "Common uses:\n  gyre ") {
 			t.Errorf("gyre %s --help: exit code %d\n%s%s", args, code, stdout, stderr)
 		}
 		for line := range strings.Lines(stdout) {

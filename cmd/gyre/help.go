@@ -67,17 +67,42 @@ func commandSummary(cmd *cobra.Command, width int) string {
 	return name + strings.TrimSuffix(cli.Hang(cmd.Short, width, len(name)), "\n")
 }
 
-// addTemplateFuncs makes the functions above available to cobra's templates, which share one table of functions.
+// addTemplateFuncs makes the functions of this file available to cobra's templates, which share one table of functions.
 var addTemplateFuncs = sync.OnceFunc(func() {
 	cobra.AddTemplateFunc("groupedFlagUsages", groupedFlagUsages)
 	cobra.AddTemplateFunc("commandSummary", commandSummary)
+	cobra.AddTemplateFunc("description", description)
+	cobra.AddTemplateFunc("wrapSummary", func(text string, width int) string {
+		return strings.Join(cli.Wrap(text+".", width), "\n")
+	})
 })
+
+// helpTemplate begins the help of a command with its purpose and its common uses, so that the first screen is enough
+// for most readers. The description and the flags follow. Its parameter is the width of the page.
+const helpTemplate = `{{if .HasExample}}{{wrapSummary .Short %d}}
+
+Common uses:
+{{.Example}}
+
+{{end}}{{with description .}}{{.}}
+
+{{end}}{{if or .Runnable .HasSubCommands}}{{.UsageString}}{{end}}`
+
+// description returns the long help text of a command, or "" if the summary above its common uses has said the same.
+func description(cmd *cobra.Command) string {
+	if cmd.HasExample() && slices.Equal(strings.Fields(cmd.Long), strings.Fields(cmd.Short)) {
+		return ""
+	}
+	return strings.TrimSpace(cmp.Or(cmd.Long, cmd.Short))
+}
 
 // layOutHelp makes the help of root and of all its subcommands fit width, and groups their flags by subject.
 func layOutHelp(root *cobra.Command, width int) {
 	addTemplateFuncs()
 	wrapHelp(root, width)
+	root.SetHelpTemplate(fmt.Sprintf(helpTemplate, width))
 	root.SetUsageTemplate(strings.NewReplacer(
+		"{{if .HasExample}}\n\nExamples:\n{{.Example}}{{end}}", "",
 		"Flags:\n{{.LocalFlags.FlagUsages ", fmt.Sprintf("{{groupedFlagUsages . %d ", width),
 		".InheritedFlags.FlagUsages ", fmt.Sprintf(".InheritedFlags.FlagUsagesWrapped %d ", width),
 		"  {{rpad .Name .NamePadding }} {{.Short}}", fmt.Sprintf("{{commandSummary . %d}}", width),

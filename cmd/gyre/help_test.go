@@ -59,6 +59,16 @@ func TestHelpGroupsFlagsBySubject(t *testing.T) {
 	}
 }
 
+func TestHelpBeginsWithCommonUses(t *testing.T) {
+	beginning := regexp.MustCompile(`^.+\n\nCommon uses:\n(  gyre .*\n){1,6}\n`)
+	for _, command := range append([]string{"", "test", "build", "init", "history"}, verbs...) {
+		stdout, _, _ := gyreRun(t, strings.Fields("help "+command)...)
+		if !beginning.MatchString(stdout) || strings.Contains(stdout, "Examples:") {
+			t.Errorf("gyre help %s must begin with one line and at most six uses, and not repeat them:\n%s", command, stdout)
+		}
+	}
+}
+
 func TestHelpShowsGeneralFlagsFirst(t *testing.T) {
 	for _, verb := range verbs {
 		stdout, _, _ := gyreRun(t, verb, "--help")

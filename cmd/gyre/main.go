@@ -103,15 +103,18 @@ func rootCommand(stdout io.Writer) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "gyre",
 		Short: "Deterministic simulation testing for Go",
-		Long: `Gyre is a deterministic simulation testing tool for Go. It runs Go tests, Go programs, Kubernetes
-operators and a model of OpenZiti in virtual time, controls the schedule of goroutines, and injects faults that it
-generates or that you write down. Every failure can be reproduced from its seed.
+		Long: `Gyre runs Go tests, Go programs, Kubernetes operators and a model of OpenZiti in virtual time. It controls
+the order in which goroutines run, and injects faults such as crashes and network partitions. All its random choices
+come from one number, the seed, so every failure can be reproduced. A scenario is a text file that says which hosts
+there are, what happens to them, and what is expected.
 
 ` + exitText,
-		Example: `  gyre test ./...      find a goroutine schedule that fails a test
-  gyre fuzz SCENARIO   find faults that break a service or an operator
-  gyre run             run a known OpenZiti bug in every version
-  gyre check LOGS      find terminators that flap in a real cluster`,
+		Example: `  gyre run            # show a bug of OpenZiti in every version
+  gyre test ./...     # find a goroutine schedule that fails a test
+  gyre init           # set up Gyre for your module and its CI
+  gyre fuzz SCENARIO  # find faults that break a service or an operator
+  gyre replay         # run the saved failures again
+  gyre check LOGS     # diagnose a real cluster of OpenZiti`,
 		Version:       cli.Version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,

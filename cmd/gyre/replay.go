@@ -27,14 +27,15 @@ func replayCommand() *cobra.Command {
 		Use:   "replay [PATH...]",
 		Short: "Replay saved failures, and list which still occur",
 		Long: `Replay runs saved failures again, without a search. A path is a file, a directory with files of any
-subjects, or a pattern such as ./..., which leaves out other modules. The default is ` +
+kind, or a pattern such as ./..., which leaves out other modules. The default is ` +
 			defaultCorpus + `/ if that exists,
 and otherwise the pattern. Arguments after -- go to the test binaries.
 
-Each finding of a test or of real programs is listed as still failing, known, fixed or stale. The exit code is 1 if one
-is still failing, or new. With --known, a finding of real programs is new unless those directories have it.
+Failures with the same cause are one finding. Each finding of a test or of real programs is listed as still failing,
+known (accepted with a reason), fixed, or stale (its file no longer fits the code). The exit code is 1 if one is still
+failing, or new. With --known, a finding of real programs is new unless those directories have it.
 
-A file of the model is a regression test or a recording. The path - is standard input. A regression test fails while
+A file of the model of OpenZiti is a regression test or a recording; - is standard input. A regression test fails while
 its bug exists, and is fixed once neither its seed nor the next eight show a bug that is not documented.
 
 A recording shows a known bug, and its scenario must still violate its property. Replay also reports a changed trace or
@@ -46,18 +47,15 @@ With --known, a finding is new unless those corpora have its cause, it belongs t
 that have none. A file ending in .risen is a rate above the baseline that an earlier release has saved. It is new until
 its scenarios are within the baseline of --known again.
 
-If the scenario language has changed and a directive is no longer valid, replay names it and runs the directives that
-come before it.
+If the scenario language has changed and a line is no longer valid, replay names it and runs the lines before it.
 
 Exit codes: 0 every failure is excused or as recorded; 1 one is not; 2 bad usage, or an unreadable file;
 3 inconclusive (a limit was reached); 4 internal error; 130 interrupted.`,
-		Example: `  gyre replay
-  gyre replay ./...
-  gyre replay FILE -v
-  gyre replay --json | jq -r 'select(.status != "as recorded") | .file'
-  gyre replay --update
-  gyre replay --junit junit.xml --summary summary.md
-  gyre replay --known corpus found --sarif gyre.sarif`,
+		Example: `  gyre replay                       # all saved failures in corpus/
+  gyre replay ./...                 # those of your tests and programs
+  gyre replay FILE -v               # one of them, with more detail
+  gyre replay --junit junit.xml     # with a report for CI
+  gyre replay FILE --accept REASON  # mark a bug that stays as known`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.replay(cmd) },
 	}

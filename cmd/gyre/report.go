@@ -23,16 +23,14 @@ func reportCommand() *cobra.Command {
 		Use:   "report SCENARIO | FILE | DIR [EARLIER DIR]",
 		Short: "Write an HTML report of a run",
 		Long: `Report runs a scenario and writes a self-contained HTML file with the verdict, the command that reproduces the
-run, and charts of what happened. It also takes a saved failure of any subject, and a map that gyre sweep has saved.
+run, and charts of what happened. It also takes any saved failure, and a map that gyre sweep has saved.
 
-Given a directory, it replays all findings in it, and exits as gyre replay does. If the directory has the journal of a
-campaign, the report also shows how the campaign's coverage grew. Given a second directory, it compares the two
-campaigns.`,
-		Example: `  gyre report testdata/gyre/TestOnce/5d17f8ec578cd81b
-  gyre report leader-spin -o spin.html
-  gyre report FINDING.trace
-  gyre report leader-spin -a ziti-1.0.0,ziti-2.1.0
-  gyre report found found-last-week`,
+Given a directory, it replays all failures in it, and exits as gyre replay does. If gyre fuzz has written the directory,
+the report also shows how the coverage of that search grew. Given a second directory, it compares the two searches.`,
+		Example: `  gyre report FILE                      # a saved failure
+  gyre report leader-spin -o spin.html  # a scenario, to this file
+  gyre report DIR                       # all failures that a search has saved
+  gyre report DIR OLDER                 # and what is new since OLDER`,
 		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: completeScenario,
 		RunE:              func(cmd *cobra.Command, _ []string) error { return f.report(cmd) },

@@ -47,16 +47,12 @@ If the scenario has expectations, the exit code says whether they are met. If it
 or --forks change the run, the exit code says whether a property was violated.
 
 ` + exitText,
-		Example: `  gyre run
-  gyre run SCENARIO --seed 7 --junit junit.xml
-  gyre run FILE -v
-  gyre run ./... --seed 7
-  gyre run leader-spin --algorithm ziti-1.0.0,ziti-2.1.0 --seed 0x2a
-  gyre run leader-spin --set latency=80ms -v
-  gyre run leader-spin --json | jq .status
-  gyre run ./mine.txt --update
-  gyre run leader-spin --twice
-  gyre run hosting-register --linear-html spin.html`,
+		Example: `  gyre run                       # a bug of OpenZiti, in every version
+  gyre run leader-spin -a 1.0.0  # why it happens in one version
+  gyre run SCENARIO --seed 7     # a scenario, with other random choices
+  gyre run FILE -v               # a saved failure, with its trace
+  gyre run ./... --seed 7        # your tests, under one schedule
+  gyre run SCENARIO --update     # save the model's results as expected`,
 		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: completeScenario,
 		RunE: func(cmd *cobra.Command, _ []string) error {

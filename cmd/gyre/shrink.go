@@ -28,23 +28,22 @@ func shrinkCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "shrink SCENARIO | FILE",
 		Short: "Shrink a failure to a minimal case",
-		Long: `Shrink removes directives, nodes, services and settings from a failing scenario, and makes its times earlier
-and rounder. It keeps a change only if the scenario still violates the same property, with evidence as strong and the
-same causal class, and still belongs to the same bug. Comments are kept. FILE is a built-in scenario, a scenario file
-(also of real programs), a corpus file, or - for standard input.
+		Long: `Shrink removes faults, nodes, services and settings from a failing scenario, and makes its times earlier
+and rounder. It keeps a change only if the scenario still violates the same property, with a proof as strong and the
+same kind of cause, and still belongs to the same bug. Comments are kept. FILE is a built-in scenario, a scenario file
+(also of real programs), a saved failure, or - for standard input.
 
 The smallest scenario so far is saved after every step, beside FILE or to the path of -o. So Ctrl-C loses nothing, and
-the same command resumes from there. A path that ends in .trace is written as a corpus file, any other as a scenario.
+the same command resumes from there. A path that ends in .trace is written for gyre replay, any other as a scenario.
 
 A file that gyre test or package simtest has saved is shrunk again, for example after the code has changed. The result
 replaces it, unless -o names another file.
 
 Exit codes: 0 shrunk, or already minimal; 2 bad usage or input, or nothing is violated; 3 the file of a test no longer
 fails; 130 interrupted.`,
-		Example: `  gyre shrink testdata/gyre/TestOnce/5d17f8ec578cd81b
-  gyre shrink minority-leader --algorithm ziti-1.1.8 --property no-orphan
-  gyre shrink mine.txt -a ziti-1.0.0 -o corpus/ziti-1.0.0-no-spin-mine.trace
-  gyre shrink FINDING.trace`,
+		Example: `  gyre shrink FILE                        # a saved failure, after an edit
+  gyre shrink SCENARIO -a ziti-1.0.0      # a scenario, in that release
+  gyre shrink SCENARIO -o corpus/a.trace  # and save it for gyre replay`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if cmd.Flags().Changed("budget") && f.budget < 1 {

@@ -95,8 +95,8 @@ The tests need no changes. If one fails, Gyre shrinks the schedule to the fewest
 failure, prints them, and saves the schedule under testdata/gyre in the package. Later runs replay it first.
 
 Failures with the same cause are one finding, and the run ends with a list of them. A finding that is new or still
-failing fails the run. One that is accepted, pre-existing (see --base), fixed or stale does not. A test that Gyre cannot
-run gives the exit code 3, until --accept has waived it.
+failing fails the run. One that is accepted, older than your change (see --base) or fixed does not, nor one whose file
+no longer fits the code (stale). A test that Gyre cannot run gives the exit code 3, until --accept has excused it.
 
 Packages, flags and GOFLAGS follow the rules of go test, so one dash is enough, and your tests' own flags go after the
 packages or after -args. Build flags such as -tags, -mod and -trimpath work, too. A flag of go test that makes no sense
@@ -105,17 +105,16 @@ its flags or its inputs change.
 
 Exit codes: 0 every test has a verdict and every failure is excused, 1 a test fails, 2 bad usage, a package does not
 build or a saved file is damaged, 3 a test has no verdict, 130 interrupted.`,
-		Example: `  gyre test ./...
-  gyre test -run TestCache --seeds 1..10000 ./cache
-  gyre test -json -coverprofile cover.out ./...
-  gyre test --for 10m --timing=warn ./...
-  gyre test --base origin/main ./...
-  gyre test --accept 'found before Gyre was a gate' ./...`,
+		Example: `  gyre test -race ./...               # search all tests
+  gyre test -run TestCache --for 10m  # search one test for longer
+  gyre test -run TestCache --seed 7   # begin with another seed
+  gyre test --base origin/main ./...  # fail only for bugs of your change
+  gyre test --accept REASON ./...     # mark today's failures as known`,
 		RunE: f.runTests,
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.seeds, "seeds", "", fmt.Sprintf("seeds to run, A..B inclusive (default: up to %d for each test, "+
-		"within %s of CPU time for each package)", search.DefaultSeeds, search.DefaultBudget))
+		"as far as the budget of its package allows)", search.DefaultSeeds))
 	flags.StringVar(&f.seed, "seed", "", "first seed (default 1); write it before the packages, or it goes to the tests")
 	flags.StringVar(&f.shard, "shard", "", "run only the i-th of n shards of the seeds: i/n, i from 1")
 	flags.StringVar(&f.accept, "accept", "",

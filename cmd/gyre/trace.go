@@ -28,11 +28,10 @@ Marks: ` + trace.Legend + `
 Hidden without --all: ` + hiddenEvents + `.
 
 The trace of a Go test has no times. It has a line for each step of a goroutine in your code, with its source.`,
-		Example: `  gyre trace testdata/gyre/TestOnce/5d17f8ec578cd81b
-  gyre trace leader-spin | less
-  gyre trace leader-spin --node rtr1 --from 5s --to 6s
-  gyre trace leader-spin --at 5.2s --near 20ms --all
-  gyre trace leader-spin -a ziti-2.1.0 --grep 'state|leader'`,
+		Example: `  gyre trace FILE                               # a saved failure
+  gyre trace leader-spin --node rtr1 --to 2m    # one node, up to a time
+  gyre trace leader-spin --at 5.2s --near 20ms  # around an instant
+  gyre trace leader-spin --grep 'state|leader'  # the lines that match`,
 		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: completeScenario,
 		RunE: func(cmd *cobra.Command, _ []string) error {

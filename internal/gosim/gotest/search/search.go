@@ -8,9 +8,9 @@
 // the clock nor draws random numbers stops once 420 seeds in a row have brought no new interleaving, or 128 if it has
 // one goroutine.
 //
-// Initialization and TestMain may meet such choices too. The runs of all tests together vary those choices, and a
+// Initialization and TestMain may meet choices that a seed decides. The runs of all tests together vary those, and a
 // test that cannot take part in these runs gets seeds of its own. If initialization or TestMain starts a goroutine in
-// your module, every test counts as concurrent.
+// the module, every test counts as concurrent.
 //
 // The budget of a package is counted in steps: scheduling points, allocations, system calls and processes, weighted
 // by what they usually cost. It amounts to 10 to 25 seconds of CPU time, and does not depend on the speed of the
@@ -40,7 +40,7 @@
 //
 //   - its goroutines race for a lock, a sync.Map, a channel or files that outlive the run, in any module or the
 //     standard library;
-//   - its goroutines race for anything, and a run reads a variable of your module that an earlier one wrote;
+//   - its goroutines race for anything, and a run reads a variable of the module that an earlier one wrote;
 //   - a seed fails in a shared process and passes in its own, or has another interleaving there; or
 //   - its runs cannot be recorded.
 //
