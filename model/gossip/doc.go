@@ -1,6 +1,5 @@
 // Package gossip is the design ziti-gossip: terminators spread as links do on the branch gossip-links of openziti/ziti
-// (162150a4e), and not through the log. File names in comments are of that commit. README.md
-// has the results.
+// (162150a4e), and not through the log. File names in comments are of that commit. README.md has the results.
 //
 // A router is the Owner of its terminators. It sends each change to one controller, whose Store passes it on to the
 // others. Of two entries with one key the higher version wins, and a deleted entry stays for a while as a tombstone.

@@ -1,5 +1,13 @@
 // Package delve runs a test binary that replays a schedule under the debugger Delve, with breakpoints in the user's
 // code at the steps of the schedule and at the failure. It also attaches Delve to the process of a simulated host.
+//
+// The stops in a test have these limits:
+//
+//   - Delve stops only at the last ten preemptions and delays. If a schedule has more than 300 steps, or its run more
+//     than about 250,000 operations, Delve stops at none of them, and any edit can break the replay.
+//   - If a line runs 1,000 times before its stop, Delve stops inside the standard library instead. Use stack and
+//     frame there.
+//   - restart loses a stop in the header of a loop.
 package delve
 
 import (

@@ -72,4 +72,19 @@
 //
 // So there is at most one more decision for each terminator between two events from outside. Repeating a decision keeps
 // its generation: applied twice it changes nothing, applied late it is stale.
+//
+// # Outages
+//
+// Two more rules keep outages short. A router limits how many of its requests are under way, and lowers that limit
+// when controllers are busy. The reference lifts it again for a new leader, and when it has held back requests for
+// twenty seconds. Controllers never drop a change of policy that waits for a slow router (S38 and S39).
+//
+// # Without the cures
+//
+// Without the cures reliability and idempotency, the algorithm spins where several controllers meet high latency. In
+// those runs a write takes 1.6 s to reach a follower. The router asks the follower after 0.5 s, does not find its
+// terminator, creates another, and later deletes one of the two.
+//
+// Without the cure order, routers may act on stale answers (session-reads, in up to 4 of 150 scenarios). Without
+// sync, more is written if reliability or idempotency is missing as well.
 package reference
