@@ -128,10 +128,12 @@ func startVolumeController(ctx context.Context, shared informers.SharedInformerF
 	return nil
 }
 
+const collectorName = "garbage-collector"
+
 // startGarbageCollector starts the garbage collector of Kubernetes, which deletes objects whose owners are gone. The
 // caller closes started once it has started the shared informers.
 func startGarbageCollector(ctx context.Context, shared informers.SharedInformerFactory, started chan struct{}) error {
-	const name, workers = "garbage-collector", 2
+	const name, workers = collectorName, 2
 	mapper, err := newMapper(clientConfig(name))
 	if err != nil {
 		return err

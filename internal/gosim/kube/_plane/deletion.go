@@ -6,10 +6,26 @@ import (
 	"io"
 	"net/http"
 	"regexp"
+	"slices"
+	"sync/atomic"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/scheme"
 )
+
+// hasDeletedInForeground is set once an object has waited for the deletion of its children. From then on the garbage
+// collector takes time, since it would otherwise finish before the operator gets its first event.
+var hasDeletedInForeground atomic.Bool
+
+// noteForegroundDeletion looks at an object that is about to be stored.
+func noteForegroundDeletion(object runtime.Object) {
+	m, err := meta.Accessor(object)
+	if err == nil && slices.Contains(m.GetFinalizers(), metav1.FinalizerDeleteDependents) {
+		hasDeletedInForeground.Store(true)
+	}
+}
 
 var podPath = regexp.MustCompile(`^/api/v1/namespaces/[^/]+/pods(/[^/]+)?$`)
 

@@ -20,6 +20,7 @@ import (
 	"net/http"
 	"os"
 	"sync"
+	"time"
 
 	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
@@ -77,10 +78,10 @@ func run(ctx context.Context) error {
 	if !isFirstStart && !setup.Full { // With setup.Full, the real watch cache does that.
 		p.ExpireAll()
 	}
-	if err := serveInternalClients(p); err != nil {
+	if err := serveInternalClients(p, setup); err != nil {
 		return err
 	}
-	u, err := newUser()
+	u, err := newUser(userAgent)
 	if err != nil {
 		return err
 	}
@@ -142,10 +143,10 @@ func serveHosts(listener net.Listener, p *proxy.Proxy, setup *protocol.Setup) {
 }
 
 // userAgent is the name of the client that applies the user's manifests.
-const userAgent = "user"
+const userAgent = protocol.UserName
 
 // serveInternalClients serves the API to the controllers and the user, which it tells apart by their user agents.
-func serveInternalClients(p *proxy.Proxy) error {
+func serveInternalClients(p *proxy.Proxy, setup *protocol.Setup) error {
 	listener, err := net.Listen("tcp", internalAddress)
 	if err != nil {
 		return err
@@ -154,6 +155,9 @@ func serveInternalClients(p *proxy.Proxy) error {
 		writer := protocol.Writer{Name: r.UserAgent(), Role: protocol.Cluster}
 		if writer.Name == userAgent {
 			writer.Role = protocol.User
+		}
+		if writer.Name == collectorName && r.Method != http.MethodGet && hasDeletedInForeground.Load() {
+			time.Sleep(setup.CollectorDelay)
 		}
 		p.Serve(w, r, writer)
 	})
@@ -173,6 +177,10 @@ func clientConfig(name string) *rest.Config {
 // obey carries out the simulator's commands, one line of JSON each, from standard input. They apply or delete
 // manifests, or inject faults. It returns only with an error.
 func obey(ctx context.Context, p *proxy.Proxy, u *user, k *kubelet, setup *protocol.Setup) error {
+	neighbor, err := newUser(protocol.Neighbor)
+	if err != nil {
+		return err
+	}
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
 		var c protocol.Command
@@ -184,6 +192,12 @@ func obey(ctx context.Context, p *proxy.Proxy, u *user, k *kubelet, setup *proto
 			go u.perform(ctx, setup.Sources[c.Apply], u.apply)
 		case c.Delete != "":
 			go u.perform(ctx, setup.Sources[c.Delete], u.delete)
+		case c.Call != nil:
+			go u.performCall(ctx, c.Call)
+		case c.Neighbor != nil:
+			go func() { _ = neighbor.call(ctx, c.Neighbor) }() // it is sent again after the operator's next write
+		case c.Admit != nil:
+			addAdmission(*c.Admit)
 		case c.Touch != "":
 			go p.Touch(c.Touch)
 		case c.Watch != nil:

@@ -53,6 +53,7 @@ type reportingStorage struct {
 }
 
 func (s *reportingStorage) Create(ctx context.Context, key string, object, out runtime.Object, ttl uint64) error {
+	admit(s.resource.Resource, object)
 	err := s.Interface.Create(ctx, key, object, out, ttl)
 	if err == nil {
 		s.reportPut(ctx, key, out, true)
@@ -69,7 +70,12 @@ func (s *reportingStorage) GuaranteedUpdate(ctx context.Context, key string, out
 	var oldRevision uint64
 	observe := func(old runtime.Object, response storage.ResponseMeta) (runtime.Object, *uint64, error) {
 		oldRevision = response.ResourceVersion
-		return update(old, response)
+		updated, ttl, err := update(old, response)
+		if err == nil {
+			admit(s.resource.Resource, updated)
+			noteForegroundDeletion(updated)
+		}
+		return updated, ttl, err
 	}
 	err := s.Interface.GuaranteedUpdate(ctx, key, out, ignoreNotFound, preconditions, observe, cached)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -28,8 +29,8 @@ type user struct {
 	mapper *restmapper.DeferredDiscoveryRESTMapper
 }
 
-func newUser() (*user, error) {
-	config := clientConfig(userAgent)
+func newUser(name string) (*user, error) {
+	config := clientConfig(name)
 	client, err := dynamic.NewForConfig(config)
 	if err != nil {
 		return nil, err
@@ -75,8 +76,8 @@ func (u *user) performEach(ctx context.Context, manifests []protocol.Manifest, d
 			if err == nil {
 				break
 			}
-			failure := &protocol.Failure{Manifest: m.ID, Field: fieldOf(err), Message: err.Error()}
-			failure.Retrying = mayPass(err) || meta.IsNoMatchError(err) && attempt < unknownKindPatience
+			failure := newFailure(m.ID, err)
+			failure.Retrying = failure.Retrying || meta.IsNoMatchError(err) && attempt < unknownKindPatience
 			report(protocol.Record{Failure: failure})
 			if !failure.Retrying {
 				return false
@@ -85,6 +86,15 @@ func (u *user) performEach(ctx context.Context, manifests []protocol.Manifest, d
 		}
 	}
 	return true
+}
+
+// newFailure returns the report of an error for the manifest with the given ID.
+func newFailure(id string, err error) *protocol.Failure {
+	f := &protocol.Failure{Manifest: id, Field: fieldOf(err), Message: err.Error(), Retrying: mayPass(err)}
+	if strings.Contains(f.Message, "webhook") { // The server passes on only the text of such an error.
+		f.ClosedPort, _ = closedPort.Load().(string)
+	}
+	return f
 }
 
 // errTerminating delays the apply of an object that is still being deleted. It would vanish with that deletion.

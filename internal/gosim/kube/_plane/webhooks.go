@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -111,6 +112,9 @@ func (s *serviceResolver) forwarder(backends []string) (string, error) {
 	return s.forwarders[key], nil
 }
 
+// closedPort is the port of the last connection to a webhook if no replica has accepted that, and otherwise "".
+var closedPort atomic.Value
+
 // forward copies data in both directions between a connection from the API server and the first backend that can be
 // reached. If none can, it just closes the connection.
 func forward(server net.Conn, backends []string) {
@@ -118,8 +122,11 @@ func forward(server net.Conn, backends []string) {
 	for _, address := range backends {
 		replica, err := net.DialTimeout("tcp", address, time.Second)
 		if err != nil {
+			_, port, _ := net.SplitHostPort(address)
+			closedPort.Store(port)
 			continue
 		}
+		closedPort.Store("")
 		go func() {
 			_, _ = io.Copy(replica, server)
 			replica.Close()

@@ -34,6 +34,8 @@ type Setup struct {
 	// Replicas has the hosts that run an operator, in the order in which a Service tries them.
 	Replicas []Replica
 	Execs    Execs
+	// CollectorDelay is how long each write of the garbage collector takes, from the first deletion in the foreground on.
+	CollectorDelay time.Duration `json:",omitempty"`
 }
 
 // A Replica is a host that runs an operator.
@@ -83,6 +85,10 @@ type Command struct {
 	Disarm bool          `json:",omitempty"` // drop what is left of the faults of requests and of pods
 
 	PodFault *PodFault `json:",omitempty"`
+
+	Call     *Call      `json:",omitempty"` // by the user; a Done or a Failure answers it
+	Neighbor *Call      `json:",omitempty"` // by another controller; nothing answers it
+	Admit    *Admission `json:",omitempty"`
 }
 
 // AllResources stands for every resource in a fault.
@@ -140,6 +146,10 @@ type Failure struct {
 	Field    string // the path of the offending field, if the server names one
 	Message  string
 	Retrying bool // the control plane tries again, since the reason may pass
+	// IsMissing is set if the object of a Call does not exist.
+	IsMissing bool `json:",omitempty"`
+	// ClosedPort is the port of a webhook on which no replica listens, if that is the reason.
+	ClosedPort string `json:",omitempty"`
 }
 
 // An Object identifies an object of the API.
