@@ -4,10 +4,25 @@
 //
 // Nothing here imports Kubernetes. The control plane is a separate program, whose sources are in the directory _plane.
 // It reports each write (see package protocol), and a Checker derives every verdict from those reports.
+//
+// False alarms must stay rare, so each check allows what a correct operator may do:
+//
+//   - converge.go and progress.go stop a burst of writes at limits that grow with the size of the workload. If the
+//     timers of many objects leave no pause, that is no loop.
+//   - reversal.go and slowloop.go find the loops that end by chance or that have pauses. Both exempt the status.
+//   - endstate.go compares only what three runs without faults agree on. Objects with generated names are multisets,
+//     and a condition that has gone from True to False may be absent, since a run may skip a phase.
+//   - reference.go limits children to the most that any of those runs has had.
+//   - stale.go allows the operator to reset a field of its own as its work goes on.
+//   - shortfall.go needs the longest backoff to be over, and detour.go allows the traces of earlier states.
+//   - exercise.go and obstacle.go withhold the verdict if the simulation may be to blame.
+//
+// A change that makes a saved finding fail to reproduce needs a new version of the checks; see scenario.ClusterRules.
 package kube
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"net/http"
@@ -23,12 +38,15 @@ import (
 
 // The properties that a Checker checks.
 const (
-	Converges       = "converges"
-	DeletionsFinish = "deletions finish"
-	NoExtraChildren = "no extra children"
-	SameEndState    = "ends as without faults"
-	NoStaleUndo     = "no stale write undoes a newer one"
-	Authorized      = "the operator is authorized"
+	Converges        = "converges"
+	DeletionsFinish  = "deletions finish"
+	NoExtraChildren  = "no extra children"
+	SameEndState     = "ends as without faults"
+	NoStaleUndo      = "no stale write undoes a newer one"
+	Authorized       = "the operator is authorized"
+	EndsReady        = "ends ready"
+	NoLastingFailure = "no lasting failure"
+	EndsAsIfFresh    = "ends as if applied directly"
 )
 
 // Properties returns the name and description of each property.
@@ -40,6 +58,9 @@ func Properties() [][2]string {
 		{SameEndState, "The objects end up as they do in runs without faults."},
 		{NoStaleUndo, "The operator never reverts a change that it has not seen yet."},
 		{Authorized, "RBAC denies no request of the operator."},
+		{EndsReady, "No object stays unready or behind its generation without giving a good reason."},
+		{NoLastingFailure, "No reconciler panics, and without faults none fails for good."},
+		{EndsAsIfFresh, "After edits and deletions, the children are those of a fresh object with the same spec."},
 	}
 }
 
@@ -72,6 +93,11 @@ type Checker struct {
 	Writes []*Write // all so far
 	// WorkloadStart is the time of the first apply or delete. It must be set before the first record.
 	WorkloadStart sim.Time
+	// HasFirstChecks makes a stuck deletion be reported as in earlier releases.
+	HasFirstChecks bool
+	// HasDetour is set if the workload has kubectl commands. A fault may then make the operator skip a state, and so the
+	// comparison with runs without faults allows the traces of earlier states to differ.
+	HasDetour bool
 
 	ignores   []Ignore
 	reference *Reference // nil in a run without faults, or if such runs fail
@@ -80,6 +106,7 @@ type Checker struct {
 	generated generatedNames
 	activity  activity
 	reversals reversals
+	slow      slowLoops
 	summary   Summary
 	refusals  []refusal // the operator's failed requests, other than those that a fault has struck
 	// errorsInjected is set once a fault has struck a request. The operator then has reasons to change its mind.
@@ -99,6 +126,7 @@ type Checker struct {
 	errors        errorStreak
 	lastError     string // the operator's last line of output that logs an error
 	pastObstacles []obstacle
+	failures      failureStreak // see shortfall.go
 
 	differedAtDeadline map[string]bool // by family; nil until MarkDeadline
 	hasEndState        bool            // the last result of HasEndState
@@ -112,6 +140,7 @@ type object struct {
 	// family is the object's name in reports that compare runs. Objects with generated names share it, as in pods/a-*.
 	family      string
 	fields      fields
+	content     json.RawMessage
 	revision    uint64
 	creation    *Write
 	replaces    bool              // an earlier object had the same name
@@ -119,6 +148,7 @@ type object struct {
 	lastWrites  map[string]*Write // by path, the write that last set or removed the field
 	fingerprint uint64            // its share of activity.state
 	brood       brood
+	likeness    uint64 // see likenessOf; 0 unless the operator has created it
 	// formerValues has the values that the operator has overwritten.
 	formerValues map[fieldValue]bool
 }
@@ -138,11 +168,13 @@ func NewChecker(reference *Reference, ignores []Ignore) *Checker {
 		lacks: map[string]*lack{},
 		exercise: exercise{
 			byID: map[protocol.Object]*workloadObject{}, byUID: map[string]*workloadObject{}, writes: map[string]int{},
+			tampered: map[protocol.Object]bool{},
 		},
 		reversals: reversals{current: map[fieldOf]*streak{}, unanswered: map[protocol.Object]bool{}},
 		summary:   Summary{peaks: map[siblingGroup]int{}, transitions: map[transition]bool{}},
 	}
 	c.activity.beginBurst()
+	c.slow.reset()
 	return c
 }
 
@@ -182,7 +214,7 @@ func (c *Checker) Store(at sim.Time, s *protocol.Stored) (*Write, []*Violation, 
 		if err != nil {
 			return nil, nil, fmt.Errorf("%s: %w", s.Object, err)
 		}
-		updated = &object{header: meta, id: s.Object, fields: content, revision: s.Revision}
+		updated = &object{header: meta, id: s.Object, fields: content, content: s.Content, revision: s.Revision}
 	}
 	switch {
 	case updated == nil && old == nil: // the deletion of an unknown object
@@ -231,6 +263,7 @@ func initUpdated(old, updated *object, w *Write) {
 	}
 	updated.family, updated.creation, updated.replaces = old.family, old.creation, old.replaces
 	updated.deletion, updated.lastWrites, updated.formerValues = old.deletion, old.lastWrites, old.formerValues
+	updated.likeness = old.likeness
 }
 
 // commitAndCheck applies the write w, which s reports, and returns the violations that it reveals: it reverts a write
@@ -242,7 +275,11 @@ func (c *Checker) commitAndCheck(w *Write, old, updated *object, s *protocol.Sto
 	stateBefore := c.activity.state
 	c.noteObstacles(w, old, updated)
 	c.commit(w, old, updated)
+	if w.At >= c.WorkloadStart {
+		c.noteTried(w, cmp.Or(updated, old))
+	}
 	c.noteExercise(w, updated)
+	c.noteSlowSteps(w, old, updated)
 	if w.Writer.Role == protocol.User && updated != nil {
 		c.noteSize(updated)
 	}
@@ -381,7 +418,11 @@ func (c *Checker) ProbePaths(since sim.Time) (paths []string) {
 // runs without faults. Otherwise it returns nil. An unfinished deletion comes first, because it makes the state differ,
 // too.
 func (c *Checker) CheckEndState(now sim.Time) *Violation {
-	for _, o := range c.sortedObjects() {
+	objects := c.sortedObjects()
+	if !c.HasFirstChecks {
+		slices.SortStableFunc(objects, func(a, b *object) int { return a.waitsForOthers() - b.waitsForOthers() })
+	}
+	for _, o := range objects {
 		if o.deletion == nil {
 			continue
 		}
@@ -399,6 +440,15 @@ func (c *Checker) CheckEndState(now sim.Time) *Violation {
 		}
 	}
 	return c.compareEndState()
+}
+
+// waitsForOthers returns 1 if the deletion of an object waits only for that of others, which are then to blame, and
+// otherwise 0.
+func (o *object) waitsForOthers() int {
+	if slices.ContainsFunc(o.Metadata.Finalizers, func(name string) bool { return name != foregroundFinalizer }) {
+		return 0
+	}
+	return 1
 }
 
 // maxShownWrites is how many writes a violation quotes.

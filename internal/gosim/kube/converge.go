@@ -43,6 +43,8 @@ func (a *activity) beginBurst() {
 // Disturb records an input from outside, such as a fault. Writes that follow it are a reaction, and no loop so far.
 func (c *Checker) Disturb(at sim.Time) {
 	c.reversals.endStreaks()
+	c.slow.reset()
+	c.failures = failureStreak{}
 	c.Touch(at)
 }
 

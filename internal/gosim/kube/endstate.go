@@ -136,14 +136,25 @@ type difference struct {
 	family, class, text string
 	write               *Write // the last one that concerns it, or nil
 	surplus             string // see Violation
+
+	member member // one of the family, in this run or else in the reference
+	// path, have and want are set if a field differs, and not the number of objects.
+	path, have, want string
 }
 
 // differences compares the objects with those at the end of the runs without faults.
-func (c *Checker) differences() (found []difference) {
+func (c *Checker) differences() []difference {
 	if c.reference == nil {
 		return nil
 	}
-	runs := poolRandomNames(c.reference.ends, c.snapshot())
+	return slices.DeleteFunc(c.differencesBetween(c.reference, c.snapshot()), func(d difference) bool {
+		return c.HasDetour && d.member.creation.Writer.Role == protocol.Operator && c.isTraceOfHistory(d)
+	})
+}
+
+// differencesBetween compares some objects with those at the end of the runs of a reference.
+func (c *Checker) differencesBetween(reference *Reference, objects snapshot) (found []difference) {
+	runs := poolRandomNames(reference.ends, objects)
 	ends, now := runs[:len(runs)-1], runs[len(runs)-1]
 	var ofFields []difference
 	for _, name := range unionOfKeys(ends[0], now) {
@@ -192,6 +203,7 @@ func poolRandomNames(ends []snapshot, now snapshot) (pooled []snapshot) {
 func (c *Checker) describeNumber(name string, have, want family) difference {
 	resource := slices.Concat(have, want)[0].resource
 	d := difference{family: name, class: resource + " differ in number", write: c.lastWriteOf(name)}
+	d.member = slices.Concat(have, want)[0]
 	if len(have) > len(want) {
 		d.surplus = resource
 	}
@@ -261,6 +273,7 @@ func compareFields(name string, now family, references []family) (found []differ
 		}
 		text := fmt.Sprintf("%s %s is %s; without faults it is %s", name, path, actual, expected)
 		d := difference{family: name, class: now[0].resource + " " + path, text: text, write: write}
+		d.member, d.path, d.have, d.want = now[0], path, have, want
 		if !ok || strings.HasPrefix(want, maskedTime) || strings.HasPrefix(have, maskedTime) {
 			minor = append(minor, d)
 		} else {
@@ -277,6 +290,9 @@ func compareFields(name string, now family, references []family) (found []differ
 // isRandomKey reports whether a path that no run without faults has leads through a map or a list in which each of
 // them has a key of its own, too. runs has their values by path.
 func isRandomKey(path string, runs []map[string]string) bool {
+	if len(runs) == 1 { // Each of its keys is its own.
+		return false
+	}
 	for end := len(path); end > 0; {
 		end = strings.LastIndexAny(path[:end], ".[")
 		counts, keysByRun := map[string]int{}, make([]map[string]bool, len(runs))
@@ -341,7 +357,7 @@ func compareCombinations(name string, now family, references []family, paths []s
 			text := fmt.Sprintf("%s has %d with %s; without faults it has %d", name, have[combination],
 				strings.Join(shown, " and "), want[combination])
 			class := m.resource + " combine their fields otherwise"
-			return []difference{{family: name, class: class, text: text, write: m.creation}}
+			return []difference{{family: name, class: class, text: text, write: m.creation, member: m}}
 		}
 	}
 	return nil
@@ -378,13 +394,21 @@ func (c *Checker) compareEndState() *Violation {
 	if len(found) == 0 {
 		return nil
 	}
+	return c.describeDifferences(found)
+}
+
+// describeDifferences returns the violation for one or more differences.
+func (c *Checker) describeDifferences(found []difference) *Violation {
 	v := &Violation{Property: SameEndState, Evidence: evidence.Deadline, Class: found[0].class, Text: found[0].text}
 	v.Surplus = found[0].surplus
 	// As evidence, show the write behind the first difference, the later writes to the same objects, and the operator's
 	// last failed request since then.
 	since := sim.Time(0)
 	if w := found[0].write; w != nil {
-		v.Writes = c.lastWritesSince(w, func(later *Write) bool { return later.family == w.family })
+		// In a run without faults, the touches are only those of the probe.
+		v.Writes = c.lastWritesSince(w, func(later *Write) bool {
+			return later.family == w.family && (later.Writer.Role != protocol.Injector || c.reference != nil)
+		})
 		since = w.At
 	}
 	v.Notes = c.describeLastRefusal(since)

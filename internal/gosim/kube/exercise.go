@@ -23,6 +23,7 @@ type workloadObject struct {
 	why       string    // it is not ready
 	wasReady  bool
 	isGone    bool // or being deleted
+	standing
 }
 
 // exercise is what the operator has done since Checker.WorkloadStart.
@@ -33,6 +34,12 @@ type exercise struct {
 	writes  map[string]int // of the operator, by resource
 	// hasReacted is set once the operator has stored more than a heartbeat.
 	hasReacted bool
+
+	// See tried.go.
+	tried        Tried
+	tampered     map[protocol.Object]bool // the children that the user has written after the operator
+	lastChange   *Write                   // the user's last update or deletion
+	hasOtherUser bool                     // a program other than the operator has written
 }
 
 // noteExercise records the write w. updated is the version of its object that results, or nil.
@@ -42,7 +49,8 @@ func (c *Checker) noteExercise(w *Write, updated *object) {
 		return
 	}
 	tracked := e.byID[w.Object]
-	if w.Writer.Role == protocol.User && updated != nil && !c.isIgnored(w.Object.Resource, "") {
+	isChild := updated.ownerUID() != "" && updated.creation.Writer.Role == protocol.Operator
+	if w.Writer.Role == protocol.User && updated != nil && !isChild && !c.isIgnored(w.Object.Resource, "") {
 		if tracked == nil {
 			tracked = &workloadObject{id: w.Object, isManaged: isCustom(w.Object.Group)}
 			e.objects, e.byID[w.Object] = append(e.objects, tracked), tracked
@@ -58,6 +66,7 @@ func (c *Checker) noteExercise(w *Write, updated *object) {
 			}
 		}
 	}
+	c.noteStanding(w, tracked, updated)
 	if tracked == nil {
 		return
 	}
@@ -116,8 +125,8 @@ func (c *Checker) Idle() string {
 	why := "the operator wrote nothing in response to the workload"
 	if refusal := c.describeLastRefusal(c.WorkloadStart); refusal != nil {
 		why = "the operator stored nothing, and the API server refused its writes, last at " + strings.TrimSpace(refusal[0])
-	} else if c.lastError != "" {
-		why += fmt.Sprintf("; its last error is: %.1000s", c.lastError)
+	} else {
+		why += c.LastError()
 	}
 	return cli.Printable(why)
 }
@@ -137,9 +146,10 @@ func (c *Checker) Untested(now sim.Time) string {
 	case slices.ContainsFunc(c.exercise.objects, wasReady) || laggard.state != notReady:
 		return ""
 	case laggard.isGone:
-		return cli.Printable(fmt.Sprintf("%s was deleted before it became ready: %s", laggard.id, laggard.why))
+		return cli.Printable(fmt.Sprintf("%s was deleted before it became ready: %s%s", laggard.id, laggard.why,
+			c.LastError()))
 	}
-	return cli.Printable(fmt.Sprintf("%s never became ready: %s", laggard.id, laggard.why))
+	return cli.Printable(fmt.Sprintf("%s never became ready: %s", laggard.id, laggard.why) + c.LastError())
 }
 
 const mayBeWaiting = "the operator may still be waiting: "

@@ -73,6 +73,8 @@ const (
 	ownershipPath = ".metadata.managedFields"
 	// orderSuffix ends the path of a field that has the keys of a list's elements, in order.
 	orderSuffix = "[order]"
+	// foregroundFinalizer keeps an object until the garbage collector has deleted its children.
+	foregroundFinalizer = "foregroundDeletion"
 	// leaderPath is where old versions of client-go keep the leader's lease, in a ConfigMap or in Endpoints.
 	leaderPath = ".metadata.annotations.control-plane.alpha.kubernetes.io/leader"
 )

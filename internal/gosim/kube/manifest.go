@@ -149,6 +149,9 @@ var schemaPath = regexp.MustCompile(`(?:: |errors:\s+)(\.[^\s:]+): `)
 // that is known.
 func Explain(f *protocol.Failure, manifests []Manifest) error {
 	i := slices.IndexFunc(manifests, func(m Manifest) bool { return m.id() == f.Manifest })
+	if i < 0 && f.Manifest == protocol.CallID {
+		return errors.New("the API server refuses a kubectl command: " + f.Message)
+	}
 	if i < 0 {
 		return errors.New("the API server refuses an object of Gyre's own: " + f.Message)
 	}

@@ -121,6 +121,7 @@ func (c *Checker) noteAnswer(at sim.Time, r *protocol.Request) {
 	case isGoing(protocol.Object{Resource: "namespaces", Name: r.Namespace}), c.isIgnored(r.Resource, ""):
 	default:
 		c.blockages[target] = blockage{r, c.blockages[target].count + 1}
+		c.noteFailure(at, DescribeRequest(r))
 	}
 }
 
@@ -184,6 +185,9 @@ func (c *Checker) Incomparable(now sim.Time, period sim.Duration) string {
 	if c.reference == nil {
 		return ""
 	}
+	if c.reference.unrepaired != "" && !c.HasFirstChecks {
+		return "without faults the operator does not restore " + c.reference.unrepaired + " at once"
+	}
 	if c.reference.waitsFor != "" {
 		return "without faults " + mayBeWaiting + c.reference.waitsFor
 	}
@@ -207,6 +211,9 @@ func (c *Checker) LoggedError(at sim.Time, line string, isReconcile bool) {
 	s := &c.errors
 	s.add(at)
 	c.lastError = line
+	if isReconcile {
+		c.noteFailure(at, line)
+	}
 	if isReconcile || !s.isReconcile {
 		s.line, s.isReconcile = line, isReconcile
 	}

@@ -24,6 +24,11 @@ type Summary struct {
 	isIdle      bool
 	lacks       map[string]bool // what the operator has asked for in vain, masked
 	waitsFor    string          // an obstacle that has almost certainly stopped the operator, or ""
+
+	// See detour.go.
+	children   []Child
+	isInOrder  bool
+	unrepaired string
 }
 
 // IsIdle reports whether the operator has stored nothing in response to the workload.
@@ -39,6 +44,7 @@ type timedRequest struct {
 func (c *Checker) Summary() *Summary {
 	s := c.summary
 	s.end, s.writes, s.isIdle = c.snapshot(), c.Writes, c.Idle() != ""
+	s.children, s.isInOrder, s.unrepaired = c.children(), c.isInOrder(s.LastWrite()), c.unrepaired()
 	s.isReady = map[string]bool{}
 	for _, o := range c.exercise.objects {
 		if o.isManaged && !o.isGone {
@@ -75,6 +81,7 @@ type Reference struct {
 	readyRuns   map[string]int  // in how many of the runs an object of the workload ends ready, by name
 	lacks       map[string]bool // see Summary
 	waitsFor    string          // in any of the runs
+	unrepaired  string          // a child that one of the runs has not restored
 	// lastCreation is when the operator last created an object in any of the runs.
 	lastCreation sim.Time
 }
@@ -97,6 +104,7 @@ func NewReference(runs []*Summary) *Reference {
 		maps.Copy(r.transitions, s.transitions)
 		maps.Copy(r.lacks, s.lacks)
 		r.ends, r.waitsFor = append(r.ends, s.end), cmp.Or(r.waitsFor, s.waitsFor)
+		r.unrepaired = cmp.Or(r.unrepaired, s.unrepaired)
 		for name, isReady := range s.isReady {
 			if isReady {
 				r.readyRuns[name]++

@@ -22,13 +22,23 @@ const (
 	Delete      = "delete"
 	LateWatch   = "late-watch"
 	ExpireWatch = "expire-watch"
+
+	Kubectl   = "kubectl"
+	Neighbor  = "neighbor"
+	Admission = "admission"
 )
+
+// IsCommand reports whether directives with this verb have a kubectl command.
+func IsCommand(verb string) bool { return verb == Kubectl || verb == Neighbor || verb == Admission }
 
 // A Trial is a timeline to run: the workload up to some step, and faults.
 //
 // A later step of the workload often repairs or deletes what a fault has broken. So the trial of a single fault ends
 // with the step during which the fault strikes.
-type Trial struct{ Workload, Faults []harness.Directive }
+type Trial struct {
+	Workload, Faults []harness.Directive
+	IsGenerated      bool // its workload is not the scenario's own
+}
 
 // Steps returns the directives of the trial in order. A fault comes before the workload of the same time.
 func (t Trial) Steps() []harness.Directive {
@@ -88,7 +98,7 @@ func Sweep(workload []harness.Directive, run *Summary) (trials []Trial) {
 		for _, s := range stages {
 			for _, d := range faultsOf(s) {
 				d.At += s.begin
-				trials = append(trials, Trial{s.workload, []harness.Directive{d}})
+				trials = append(trials, Trial{Workload: s.workload, Faults: []harness.Directive{d}})
 			}
 		}
 	}

@@ -20,7 +20,7 @@ import (
 	"gyre/sim"
 )
 
-// A kind is what differs between the subjects that are written as scenarios. Only Plan and Note depend on what Learn
+// A kind is what differs between the subjects that are written as scenarios. Only Plan and Notes depend on what Learn
 // has seen.
 type kind interface {
 	// Run runs a plan, and gives up when ctx ends.
@@ -32,8 +32,10 @@ type kind interface {
 	Learn(ctx context.Context, g *generate.Generator, baseline *scenario.Plan, o *expect.Outcome, err error) error
 	// Plan returns the plan of a seed.
 	Plan(g *generate.Generator, seed sim.Seed) *scenario.Plan
-	// Note says how far a search has come after the given number of seeds, or returns "".
-	Note(seeds uint64, runsAllSeeds bool) string
+	// Tally takes the outcome of a seed's run. Its calls do not overlap.
+	Tally(o *expect.Outcome)
+	// Notes say how far a search has come after the given number of seeds.
+	Notes(seeds uint64, runsAllSeeds bool) []string
 	// Unjudged returns what the run of a seed could not check, beyond what the baseline has shown.
 	Unjudged(o *expect.Outcome) []string
 	// HasTimeline reports whether a scenario as written does more than its baseline.
@@ -97,7 +99,9 @@ func (k *programs) aimed(g *generate.Generator, seed sim.Seed) []*scenario.Plan 
 	return g.Aimed(seed)
 }
 
-func (*programs) Note(uint64, bool) string { return "" }
+func (*programs) Tally(*expect.Outcome) {}
+
+func (*programs) Notes(uint64, bool) []string { return nil }
 
 func (*programs) Unjudged(*expect.Outcome) []string { return nil }
 

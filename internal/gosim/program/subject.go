@@ -208,9 +208,7 @@ func (s *Subject) addNotes() {
 		s.notef("the longest outage lasted %s", display.Time(s.longestOutage))
 	}
 	if s.learned != nil {
-		if note := s.learned.Note(r.Seeds, s.First == 1 && s.Shard.Count <= 1); note != "" {
-			s.notef("%s", note)
-		}
+		r.Notes = append(r.Notes, s.learned.Notes(r.Seeds, s.First == 1 && s.Shard.Count <= 1)...)
 	}
 	if r.Resumed > 0 {
 		s.notef("resumed after %s", cli.Plural(int(r.Resumed), "run"))

@@ -145,6 +145,7 @@ func (s *Subject) tally(seed sim.Seed, trials []trial) progress {
 	for _, t := range trials {
 		virtual += t.virtualTime()
 		if t.err == nil {
+			s.kind().Tally(t.Outcome)
 			s.addUnjudged(s.kind().Unjudged(t.Outcome))
 			s.answered = s.answered.Plus(t.Answered)
 			s.merge(t.Asserts, t.Missing)

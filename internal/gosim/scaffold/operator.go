@@ -186,6 +186,7 @@ func (o *operatorProject) addWorkload(kinds []string) {
 	for _, sample := range slices.Backward(samples) {
 		o.add("40s delete %s", sample)
 	}
+	o.add("vary all")
 }
 
 // samples returns the paths of the workload: the kustomization of the samples, if it has one of the project's kinds, or

@@ -63,6 +63,7 @@ func TestScenarioFollowsTheProject(t *testing.T) {
 operator op1,op2 as shop-controller-manager runs bin/gyre/manager
 10s apply config/samples
 40s delete config/samples
+vary all
 gyre build -o bin/gyre/manager ./cmd
 gyre fuzz operator.txt --for 10m`},
 
@@ -81,6 +82,7 @@ copy templates /app/t
 copy a.txt /etc/a.txt
 10s apply config/samples/example_v1_order.yaml
 40s delete config/samples/example_v1_order.yaml
+vary all
 No program runs as the Deployment redis. If it is one of yours, add an operator line.
 gyre build -o bin/gyre/operator ./cmd/operator
 gyre build -o bin/gyre/webhooks ./cmd/webhooks
@@ -91,6 +93,7 @@ gyre fuzz operator.txt --for 10m`},
 operator op1 as op runs bin/gyre/manager
 # 10s apply sample.yaml
 # 40s delete sample.yaml
+vary all
 config/samples has no object of the project's kinds. Name one in the lines apply and delete.
 gyre build -o bin/gyre/manager .
 gyre fuzz operator.txt --for 10m`},

@@ -3,6 +3,7 @@ package programreport
 import (
 	"fmt"
 	"io"
+	"slices"
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/kube"
@@ -14,7 +15,10 @@ import (
 // Exercised prints, below the verdict of a run, what it has made an operator do. It prints nothing for other programs.
 func Exercised(w io.Writer, o *expect.Outcome) {
 	const indent = 4
-	for _, line := range o.Exercised {
+	if o.Exercised == nil {
+		return
+	}
+	for _, line := range slices.Concat(o.Exercised, o.Tried.Lines()) {
 		fmt.Fprint(w, "  ", cli.Hang(line, cli.Width(cli.PageWidth), indent))
 	}
 }

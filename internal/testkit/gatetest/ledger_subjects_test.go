@@ -183,6 +183,7 @@ func (o *operator) run(r request) exit {
 kubernetes 1.37 with %s/config/crd
 operator op runs %[2]s/manager %s
 faults none
+periods up to 10s
 10s apply %[2]s/config/samples/a.yaml
 `, strings.Repeat("# A remark.\n", o.edits), o.example, o.bugFlag())})
 	flags := r.flags([]string{"--seeds=1..2"}, []string{"--seeds=1..1"}, "--accept=later")

@@ -70,6 +70,17 @@ var verdictCases = []struct{ name, operator, timeline, want string }{
 	{"an idle watch", "watch", "10s apply a.yaml; 20s apply map.yaml; 16m apply few.yaml; expect never expiry", "^holds"},
 	{"a watch after a restart", "watch", "10s apply a.yaml; 15s apply map.yaml; 20s crash kube for=5s; " + staysExpired,
 		"^holds"},
+
+	{"a slow loop", "recreate", "10s apply a.yaml", "^violated: configmaps/a is replaced by an equal one by op1 every 45s"},
+	{"a deleted child that returns", "entries", "10s apply a.yaml; 20s kubectl delete configmaps/a", "^holds"},
+	{"a child that does not exist", "password", "10s apply a.yaml; 20s kubectl delete configmaps/a", "^unknown: .* not found"},
+	{"an edit that leaves a key", "entries", `10s apply a.yaml; 20s kubectl patch orders/a --type=merge -p '{"spec":{"size":3}}'`,
+		"^violated: configmaps/a .data.k3 is set, as op1 wrote it; after a fresh apply it is .none."},
+	{"a refused edit", "entries", `10s apply a.yaml; 20s kubectl label orders/a 'b=no label'`, "^holds"},
+	{"a fight with a neighbor", "replace", "10s apply a.yaml; 20s neighbor kubectl label configmaps/a b=c",
+		"^violated: configmaps/a .metadata.labels.b flips"},
+	{"the same label at admission", "replace", "10s apply a.yaml; 20s admission kubectl label configmaps/a b=c; " +
+		"expect each kube says updates configmaps/a: .metadata.labels.b .none. -> c; expect never labels.b c -> ", "^holds"},
 }
 
 const staysExpired = "expect each op1 says expiry 2 has status 200 and code 410 Expired"
@@ -92,7 +103,7 @@ func TestVerdicts(t *testing.T) {
 				timeline, mode = rest, " full"
 			}
 			p, err := scenario.Parse(filepath.Join(dir, "case.txt"), fmt.Sprintf(
-				"kubernetes 1.37%s with crd.yaml\noperator op1 runs ./op %s\n%s\nsettle 30s\n", mode, c.operator,
+				"kubernetes 1.37%s with crd.yaml\noperator op1 runs ./op %s\n%s\nperiods up to 30s\nsettle 30s\n", mode, c.operator,
 				strings.ReplaceAll(timeline, "; ", "\n")))
 			if err != nil {
 				t.Fatal(err)
@@ -108,7 +119,7 @@ func TestVerdicts(t *testing.T) {
 				got = "unknown: " + why
 			}
 			got = fmt.Sprint(got, "; ", strings.Join(o.Exercised, "; "), "; ", o.Unjudged)
-			if !regexp.MustCompile(c.want).MatchString(got) || len(o.Idle) > 0 {
+			if !regexp.MustCompile(c.want).MatchString(got) || len(o.Idle) > 0 && !strings.Contains(timeline, "kubectl") {
 				t.Errorf("got  %s\nwant %s\nfaults without effect: %q", got, c.want, o.Idle)
 			}
 			t.Log(o.Virtual, got)

@@ -78,8 +78,8 @@ func TestOperatorRunsAsItsDeploymentSays(t *testing.T) {
 	}
 	for _, c := range deployedCases {
 		t.Run(c.name, func(t *testing.T) {
-			p, err := scenario.Parse(filepath.Join(dir, "case.txt"), fmt.Sprintf("kubernetes 1.37 with %s\n%s\nsettle 30s\n",
-				c.install, strings.ReplaceAll(c.lines, "; ", "\n")))
+			p, err := scenario.Parse(filepath.Join(dir, "case.txt"), fmt.Sprintf(
+				"kubernetes 1.37 with %s\n%s\nperiods up to 10s\nsettle 30s\n", c.install, strings.ReplaceAll(c.lines, "; ", "\n")))
 			if err != nil {
 				t.Fatal(err)
 			}

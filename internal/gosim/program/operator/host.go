@@ -77,6 +77,9 @@ func writeFiles(dir string, files map[string][]byte, modified time.Time) error {
 	return nil
 }
 
+// collectorDelay is the time for one request at the rate to which kube-controller-manager limits its clients.
+const collectorDelay = 50 * time.Millisecond
+
 // prepare loads the manifests and files that a run of a Kubernetes scenario needs, and encodes the configuration of its
 // control plane in c.setup.
 func (c *clusterRun) prepare() error {
@@ -90,6 +93,9 @@ func (c *clusterRun) prepare() error {
 	}
 	setup := protocol.Setup{Full: c.Full, Clients: clusterClients(p), Sources: map[string][]protocol.Manifest{}}
 	setup.Execs = c.Execs()
+	if !p.Rules.HasFirstChecks() {
+		setup.CollectorDelay = collectorDelay
+	}
 	c.account, c.allManifests = in.Account, in.Manifests
 	if err := c.addReplicas(in, &setup); err != nil {
 		return err
@@ -105,14 +111,14 @@ func (c *clusterRun) prepare() error {
 
 	// Include the manifests that the timeline applies or deletes.
 	for _, d := range p.Steps {
-		if !scenario.IsClusterWorkload(d.Verb) {
-			continue
-		}
-		manifests, err := c.Load(p.Dir, d.Word)
+		manifests, err := p.ManifestsOf(&d)
 		if err != nil {
 			return err
 		}
-		setup.Sources[d.Word] = kube.Encode(in.InjectAuthority(manifests), "default")
+		if manifests == nil {
+			continue
+		}
+		setup.Sources[sourceKey(&d)] = kube.Encode(in.InjectAuthority(manifests), "default")
 		c.allManifests = append(c.allManifests, manifests...)
 	}
 

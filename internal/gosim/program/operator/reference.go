@@ -3,6 +3,7 @@ package operator
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -21,7 +22,13 @@ const referenceSeeds = 3
 // referenceRuns are the runs of one workload without faults.
 type referenceRuns struct {
 	sync.Mutex
-	finished  bool
+	hasFailed bool   // one of the runs has no summary
+	failure   string // why that has no verdict, or ""
+	referenceResult
+}
+
+// A referenceResult is what those runs have shown so far.
+type referenceResult struct {
 	summaries []*kube.Summary // nil if one of the runs has no verdict, or a violation that prevents a comparison
 	undecided string          // why one of them has no verdict, or ""
 }
@@ -38,7 +45,7 @@ func clusterReference(ctx context.Context, p *scenario.Plan) (comparison, error)
 	if !p.HasFaults() {
 		return comparison{}, nil
 	}
-	runs, err := runWithoutFaults(ctx, p)
+	runs, err := runWithoutFaults(ctx, p, referenceSeeds)
 	switch {
 	case err != nil:
 		return comparison{}, err
@@ -48,10 +55,9 @@ func clusterReference(ctx context.Context, p *scenario.Plan) (comparison, error)
 	return comparison{kube.NewReference(runs.summaries), runs.undecided, expect.Untested}, nil
 }
 
-// runWithoutFaults returns the reference with which runs with faults are compared: a summary of each of several runs,
-// with different seeds, of only the plan's applies and deletes. The result is cached per workload, and does not change
-// any more.
-func runWithoutFaults(ctx context.Context, p *scenario.Plan) (*referenceRuns, error) {
+// runWithoutFaults returns the reference with which runs with faults are compared: a summary of each of count runs,
+// with different seeds, of only the plan's workload. The runs are cached per workload.
+func runWithoutFaults(ctx context.Context, p *scenario.Plan, count int) (referenceResult, error) {
 	faultless := p.WithTarget(finding.Cause{})
 	faultless.Seed, faultless.Steps = 0, p.Workload()
 	// No host stays down, nothing is expected, and no files are kept.
@@ -61,7 +67,7 @@ func runWithoutFaults(ctx context.Context, p *scenario.Plan) (*referenceRuns, er
 	runs := cachedReferenceRuns(p, faultless)
 	runs.Lock()
 	defer runs.Unlock()
-	for !runs.finished {
+	for !runs.hasFailed && len(runs.summaries) < count {
 		// Each run has another date and time of day, so that times in any format are seen to vary.
 		n := len(runs.summaries)
 		const dateStep = 24*time.Hour + time.Hour + time.Minute + time.Second
@@ -73,20 +79,23 @@ func runWithoutFaults(ctx context.Context, p *scenario.Plan) (*referenceRuns, er
 		hitLimit := errors.As(err, new(sim.Limit))
 		switch {
 		case err != nil && !hitLimit:
-			return nil, err
+			return referenceResult{}, err
 		case hitLimit: // This workload has no reference, which is cached too.
-			runs.summaries, runs.finished, runs.undecided = nil, true, err.Error()
+			runs.hasFailed, runs.failure = true, err.Error()
 		case outcome.ClusterSummary == nil:
-			runs.summaries, runs.finished, runs.undecided = nil, true, outcome.Undecided
+			runs.hasFailed, runs.failure = true, outcome.Undecided
 		default:
 			if n == 0 { // The others are cut short, and so see less of what the operator waits for.
 				runs.undecided = outcome.Undecided
 			}
 			runs.summaries = append(runs.summaries, outcome.ClusterSummary)
-			runs.finished = len(runs.summaries) == referenceSeeds
 		}
 	}
-	return runs, nil
+	// The result must not depend on how many runs others have asked for.
+	if len(runs.summaries) < count {
+		return referenceResult{undecided: runs.failure}, nil
+	}
+	return referenceResult{runs.summaries[:count:count], runs.undecided}, nil
 }
 
 // sufficientSettleTime returns how long a run must go on after the last step of a workload, which must not be empty.
@@ -100,13 +109,14 @@ func sufficientSettleTime(workload []harness.Directive, earlier *kube.Summary) s
 // cachedReferenceRuns returns the entry for the timeline of faultless in the cache of p's cluster. It adds an empty one
 // if there is none.
 func cachedReferenceRuns(p, faultless *scenario.Plan) *referenceRuns {
-	runs, _ := p.Cluster().References.LoadOrStore(faultless.Timeline(), &referenceRuns{})
+	key := fmt.Sprint(p.Rules.HasFirstChecks(), faultless.Timeline())
+	runs, _ := p.Cluster().References.LoadOrStore(key, &referenceRuns{})
 	return runs.(*referenceRuns)
 }
 
 // summaryOfSeedOne returns the summary of the run without faults that has seed 1, or nil if there is no reference.
 func summaryOfSeedOne(ctx context.Context, p *scenario.Plan) (*kube.Summary, error) {
-	runs, err := runWithoutFaults(ctx, p)
+	runs, err := runWithoutFaults(ctx, p, 1)
 	if err != nil || runs.summaries == nil {
 		return nil, err
 	}

@@ -16,6 +16,7 @@ import (
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
 	"gyre/internal/gosim/kube/route"
+	"gyre/internal/gosim/kube/workload"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
@@ -39,7 +40,7 @@ func run(ctx context.Context, p *scenario.Plan, observers ...sim.Observer[world.
 		return nil, err
 	}
 	return world.RunExtended(ctx, p, func(w world.Control) (world.Extension, error) {
-		return newClusterRun(w, p, reference)
+		return newClusterRun(ctx, w, p, reference)
 	}, observers...)
 }
 
@@ -47,6 +48,7 @@ func run(ctx context.Context, p *scenario.Plan, observers ...sim.Observer[world.
 // passes the records that this prints to a checker.
 type clusterRun struct {
 	*scenario.Cluster
+	ctx          context.Context // of the run, for the reference runs that it starts
 	plan         *scenario.Plan
 	world        world.Control
 	checker      *kube.Checker
@@ -75,6 +77,11 @@ type clusterRun struct {
 	views   map[protocol.View]sim.Time // the operator's watches; for a broken one, until when it may stay so
 	retries map[retryKey]retry
 
+	neighbors      []neighbor
+	hasAdmitted    bool   // an object of an admission directive has been written
+	hasRefusedStep bool   // the server has refused a kubectl command
+	missing        string // says which one has named an object that does not exist, or is empty
+
 	probing      string // what the probe is doing, as in "delays the watches"; empty if it is not running
 	circumstance string // the same, as the end of a violation's text
 	hidesTouches bool   // the probe makes too many to give each a line of the trace
@@ -82,14 +89,16 @@ type clusterRun struct {
 
 // newClusterRun returns the state of the Kubernetes cluster for a run of p in w.
 // reference is what runs without faults did, for comparison. The first replica starts out as the leader.
-func newClusterRun(w world.Control, p *scenario.Plan, reference comparison) (*clusterRun, error) {
+func newClusterRun(ctx context.Context, w world.Control, p *scenario.Plan, reference comparison) (*clusterRun, error) {
 	declared := p.Cluster()
 	c := &clusterRun{
 		Cluster: declared, plan: p, world: w, checker: kube.NewChecker(reference.Reference, declared.Ignores),
-		reference: reference, watched: map[string]bool{protocol.AllResources: true},
+		ctx: ctx, reference: reference, watched: map[string]bool{protocol.AllResources: true},
 		views: map[protocol.View]sim.Time{}, retries: map[retryKey]retry{},
 	}
 	c.checker.WorkloadStart = workloadStart(p)
+	c.checker.HasFirstChecks = p.Rules.HasFirstChecks()
+	c.checker.HasDetour = slices.ContainsFunc(p.Steps, func(d harness.Directive) bool { return kube.IsCommand(d.Verb) })
 	c.checker.SetReplicas(p.Operators())
 	if reference.Reference != nil {
 		w.Judge.Outcome.Unjudged = append(w.Judge.Outcome.Unjudged, reference.Doubts()...)
@@ -141,14 +150,16 @@ func (c *clusterRun) sendWorkload() {
 		return
 	}
 	d := c.queue[0]
-	command := protocol.Command{Apply: d.Word}
-	if d.Verb == kube.Delete {
-		command = protocol.Command{Delete: d.Word}
-	}
 	c.trace(scenario.FormatDirective(d))
-	whyNotSent := c.send(command)
-	c.busy = whyNotSent == ""
 	c.checker.Disturb(c.world.Now()) // The writes that follow are a reaction to this, and no sign of a loop.
+	if d.Verb == kube.Neighbor || d.Verb == kube.Admission {
+		c.addNeighbor(d) // Nothing answers that.
+		c.queue = c.queue[1:]
+		c.sendWorkload()
+		return
+	}
+	whyNotSent := c.send(userCommand(d))
+	c.busy = whyNotSent == ""
 }
 
 // disturbWatches begins a fault that delays or drops the operator's watch events for the resource d.Word, and schedules
@@ -234,6 +245,9 @@ func (c *clusterRun) Translate(g scenario.Group, line string) (string, bool, err
 	if g.Operator && loggedError.MatchString(line) {
 		c.checker.LoggedError(c.world.Now(), line, strings.Contains(line, reconcileError))
 	}
+	if v := kube.CheckPanic(line); v != nil && g.Operator && !c.plan.Rules.HasFirstChecks() {
+		c.soon(func() { c.violate(v) }) // after the line, so that a trace has it
+	}
 	if g.Cluster == nil || !strings.HasPrefix(line, "{") {
 		return line, true, nil
 	}
@@ -288,6 +302,9 @@ func (c *clusterRun) sendPendingCommands() {
 	for _, d := range c.watchFaults {
 		c.sendWatchFault(d.Word)
 	}
+	for _, n := range c.neighbors {
+		c.startNeighbor(n)
+	}
 	c.sendWorkload()
 }
 
@@ -298,6 +315,10 @@ func (c *clusterRun) handleStored(stored *protocol.Stored) (string, error) {
 		return "", err
 	}
 	write, violations, err := c.checker.Store(c.world.Now(), stored)
+	// The probe's touches are input, and a stale cache excuses a slow loop as it does a hot one.
+	if v := c.checker.TakeSlowLoop(); !c.plan.Rules.HasFirstChecks() && c.probing == "" && !c.isCacheStale() {
+		c.violate(v)
+	}
 	for _, v := range violations {
 		if v.Runaway && c.isCacheStale() {
 			c.excuseLoop(v)
@@ -308,6 +329,7 @@ func (c *clusterRun) handleStored(stored *protocol.Stored) (string, error) {
 	if write == nil {
 		return "", err
 	}
+	c.informNeighbors(write)
 	if stored.Behind > 0 {
 		c.world.Judge.Outcome.WatchLags[write] = sim.Duration(stored.Behind.Microseconds())
 	}
@@ -318,6 +340,9 @@ func (c *clusterRun) handleStored(stored *protocol.Stored) (string, error) {
 // it, the scenario has a mistake, which is returned as an error. Otherwise the run goes on, and the result is a line
 // for the trace, or "" if the same failure was reported last time.
 func (c *clusterRun) handleFailure(f *protocol.Failure) (string, error) {
+	if !f.Retrying && c.busy && c.queue[0].Verb == kube.Kubectl {
+		return c.skipRefusedCommand(f), nil
+	}
 	err := kube.Explain(f, c.allManifests)
 	// An operator that is down may be why a kind is unknown. Nothing is to blame while the control plane is starting.
 	faultMayExplain := c.ready && (c.plan.HasFaults() || c.world.Judge.HasFailedServer() || c.whoWaits() != "")
@@ -415,6 +440,11 @@ func (c *clusterRun) violate(v *kube.Violation) {
 func (c *clusterRun) Direct(d *harness.Directive) string {
 	switch d.Verb {
 	case kube.Apply, kube.Delete:
+		return c.enqueue(d)
+	case kube.Kubectl, kube.Neighbor, kube.Admission:
+		if _, err := workload.CommandOf(d); err != nil { // A test program has asked for it.
+			return err.Error()
+		}
 		return c.enqueue(d)
 	case kube.LateWatch, kube.ExpireWatch:
 		return c.disturbWatches(d)

@@ -2,6 +2,7 @@ package operator
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"gyre/internal/cli"
@@ -42,6 +43,12 @@ func (c *clusterRun) Finish(end sim.Time) error {
 		outcome.Writes = c.checker.Writes
 		if outcome.Exercised == nil { // A run without faults has taken it before the probe.
 			outcome.Exercised = c.checker.Exercised()
+		}
+		c.doubtMissingObject()
+		outcome.Tried.Add(c.checker.Tried())
+		outcome.Tried.Actions[kube.Admitting] = c.hasAdmitted
+		if project, err := c.plan.Project(); err == nil && !c.plan.IsReferenceRun {
+			outcome.Tried.Declared = project.SpecFields(c.plan.Steps)
 		}
 	}()
 	c.disarmAfter(end)
@@ -187,13 +194,20 @@ func (c *clusterRun) checkEnd() error {
 	// The workload is the scenario's requests to apply and delete objects. If one is still pending, violations mean
 	// nothing, except for a deletion that never finishes: an apply waits for the deletion of its predecessor, so that may
 	// be why the workload is stuck.
+	blocked := c.checker.WhyDeletionIsBlocked()
 	isStuck := len(c.queue) > 0
 	isRefused := isStuck && c.obstacle != nil // the API server has refused the pending request
 	switch {
+	case v != nil && v.Property == kube.DeletionsFinish && blocked != "" && !c.plan.Rules.HasFirstChecks():
+		outcome.Undecided = cli.Printable(v.Text + ", but perhaps on purpose: " + blocked)
+		outcome.UndecidedKind = expect.Untested
 	case v != nil && v.Property == kube.DeletionsFinish:
 		c.violateUnlessWaiting(v, longestWait)
 	case v != nil && !isStuck:
 		c.violateUnlessIncomparable(v)
+	case isRefused && c.obstacle.ClosedPort != "": // The manifest is not to blame.
+		outcome.Undecided = cli.Printable("the workload is stuck, since no replica of the operator listens on port " +
+			c.obstacle.ClosedPort + " for its webhook" + c.checker.LastError())
 	case isRefused && !c.plan.HasFaults(): // No fault is to blame, so this is an error.
 		return kube.Explain(c.obstacle, c.allManifests)
 	case isRefused:
@@ -236,15 +250,30 @@ func (c *clusterRun) checkFaultFreeEnd() error {
 	}
 	// A reference run only provides the summary with which runs with faults are compared.
 	if c.plan.IsReferenceRun || outcome.ClusterSummary.IsIdle() {
+		if !c.plan.Rules.HasFirstChecks() {
+			c.checkShortfall(c.checker.Shortfall(w.Now()))
+		}
 		return nil
 	}
-	// Slow periodic writes in the last half of the settle time are no violation, but the user is told of them.
+	// Periodic writes in the last half of the settle time need not be a loop, but the user is told of them.
 	if write := c.checker.PeriodicWrite(w.Now().Add(-c.plan.Settle / 2)); write != nil {
-		outcome.Unjudged = append(outcome.Unjudged, fmt.Sprintf(
-			"writes with pauses of %s or more are not taken for a loop: %s  %s", kube.QuietPeriod, write.At.Clock(), write))
+		outcome.Unjudged = append(outcome.Unjudged,
+			"periodic writes to "+write.Object.Resource+" are not taken for a loop unless they undo each other")
 	}
-	return c.probe()
+	before := outcome.Undecided
+	err := c.probe()
+	c.probing, c.circumstance = "", ""
+	if err != nil || !w.Judge.Running() || c.plan.Rules.HasFirstChecks() || outcome.Undecided != before ||
+		slices.ContainsFunc(outcome.Violations, isLoop) || !c.seeksLateViolation() {
+		return err
+	}
+	if goesOn, err := c.idle(); !goesOn {
+		return err
+	}
+	return c.checkWork()
 }
+
+func isLoop(v *expect.Violation) bool { return v.Property == kube.Converges }
 
 // workloadStart returns the time of the plan's first apply or delete, or 0 if it has none.
 func workloadStart(p *scenario.Plan) sim.Time {

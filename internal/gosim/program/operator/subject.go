@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"gyre/harness"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/kube/workload"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/generate"
 	"gyre/internal/gosim/program/scenario"
@@ -20,7 +22,12 @@ import (
 // search begins with a sweep: a list of single faults, which it derives from the operator's own traffic. The zero value
 // is ready to use, and has an empty sweep until Learn is called.
 type Subject struct {
-	trials []kube.Trial
+	trials            []kube.Trial
+	variations        *workload.Generator // nil if there are none
+	asksForVariations bool
+	tried             kube.Tried
+	untested          int    // the runs in which the operator has not come far enough
+	whyUntested       string // of the first
 }
 
 // Baseline returns the plan that has the workload and no faults.
@@ -59,6 +66,19 @@ func (s *Subject) Learn(ctx context.Context, g *generate.Generator, p *scenario.
 	s.trials = slices.DeleteFunc(kube.Sweep(p.Steps, summary), func(candidate kube.Trial) bool {
 		return slices.ContainsFunc(candidate.Faults, func(d harness.Directive) bool { return !mayInject(g.Base, d) })
 	})
+	s.Tally(o)
+	if err != nil {
+		return err
+	}
+	s.asksForVariations = len(g.Base.Rules.Vary) > 0
+	variations, err := newVariations(ctx, p)
+	switch {
+	case variations != nil && len(variations.Variations) > 0:
+		s.variations = variations
+		s.addVariations()
+	case s.asksForVariations:
+		o.Unjudged = slices.Insert(o.Unjudged, 0, "no workload was generated: the samples fail, or have nothing to vary")
+	}
 	return err
 }
 
@@ -68,18 +88,19 @@ func (*Subject) Unjudged(o *expect.Outcome) []string { return o.Unjudged }
 // HasTimeline reports whether p has more than its workload, which the baseline has too.
 func (*Subject) HasTimeline(p *scenario.Plan) bool { return p.HasFaults() }
 
-// Plan returns the plan for a seed. The first seeds, from 1 on, each try one single fault. They all run with seed 1,
-// like the run from which the sweep was derived, and so match it until the fault strikes. Later seeds combine several
-// faults at random.
+// Plan returns the plan for a seed. The first seeds, from 1 on, each try one single fault or generated workload. They
+// all run with seed 1, like the run from which the sweep was derived, and so match it until the fault strikes. Later
+// seeds combine several at random.
 func (s *Subject) Plan(g *generate.Generator, seed sim.Seed) *scenario.Plan {
-	plan := g.Base.Clone()
 	if seed >= 1 && seed <= sim.Seed(len(s.trials)) {
-		plan.Seed, plan.Steps, plan.Without = 1, s.trials[seed-1].Steps(), nil
-		return plan
+		return planOf(g.Base, 1, s.trials[seed-1])
 	}
 
 	rng := seed.Stream("plan")
 	combined := kube.Combine(&rng, g.Base.Workload(), s.trials)
+	if varied := seed.Stream("workload"); s.variations != nil && varied.Chance(1, 2) {
+		combined = s.variedTrial(&varied)
+	}
 	// Pauses, partitions and skewed clocks can leave two replicas in charge, which few operators promise to survive. So
 	// such general faults, which are not specific to Kubernetes, are added only if the scenario names them.
 	if len(g.Base.FaultRules) > 0 {
@@ -88,25 +109,45 @@ func (s *Subject) Plan(g *generate.Generator, seed sim.Seed) *scenario.Plan {
 		}
 	}
 	combined.Faults = slices.DeleteFunc(combined.Faults, func(d harness.Directive) bool { return !g.Base.Allows(d) })
-	plan.Seed, plan.Steps, plan.Without = seed, combined.Steps(), nil
+	plan := planOf(g.Base, seed, combined)
+	if len(combined.Faults) == 0 { // The sweep has waited for slower loops.
+		plan.Rules.MaxPeriod = variedMaxPeriod
+	}
 	return plan
 }
 
-// Note says how far a campaign has come that has finished the given number of seeds, or "" if the sweep is empty. Such
-// a campaign first tries each single fault, and then combinations. It may run all seeds from 1 on, or only some.
-func (s *Subject) Note(seeds uint64, runsAllSeeds bool) string {
-	size := uint64(len(s.trials))
+// Tally adds what a run has tried to what the search has. A run without a verdict has checked too little to count.
+func (s *Subject) Tally(o *expect.Outcome) {
+	switch {
+	case o.Undecided == "":
+		s.tried.Add(o.Tried)
+	case o.UndecidedKind == expect.Untested: // The campaign reports the other kinds.
+		s.untested, s.whyUntested = s.untested+1, cmp.Or(s.whyUntested, o.Undecided)
+	}
+}
+
+// Notes say what a campaign has tried, and how far it has come after the given number of seeds. It first runs the
+// sweep, and then combinations. It may run all seeds from 1 on, or only some.
+func (s *Subject) Notes(seeds uint64, runsAllSeeds bool) []string {
+	notes, size, sweep := s.tried.Lines(), uint64(len(s.trials)), s.sweepName()
+	if s.untested > 0 {
+		notes = append(notes, fmt.Sprintf("%s had no verdict and did not count, the first because %s",
+			cli.Plural(s.untested, "run"), s.whyUntested))
+	}
+	if !s.asksForVariations {
+		notes = append(notes, "to generate edits, deletions, further objects and neighbors, write: vary all")
+	}
 	switch {
 	case size == 0:
-		return ""
+		return notes
 	case !runsAllSeeds:
-		return fmt.Sprintf("seeds 1 to %d are the sweep of single faults; later ones combine faults", size)
+		return append(notes, fmt.Sprintf("seeds 1 to %d are %s; later ones combine faults", size, sweep))
 	case seeds < size:
-		return fmt.Sprintf("the sweep of single faults stopped after %d of %d runs; finish it with --seeds %d..%d", seeds,
-			size, seeds+1, size)
+		return append(notes, fmt.Sprintf("%s stopped after %d of %d runs; finish it with --seeds %d..%d", sweep, seeds,
+			size, seeds+1, size))
 	}
-	return fmt.Sprintf("the sweep of single faults is complete (%d runs), and %d more runs combined faults", size,
-		seeds-size)
+	return append(notes, fmt.Sprintf("%s is complete (%d runs), and %d more runs combined faults", sweep, size,
+		seeds-size))
 }
 
 // Neighbor returns the i-th plan around that of a cluster. Faults that are placed by traffic do not move with
@@ -123,9 +164,8 @@ func (*Subject) Neighbor(p *scenario.Plan, i int) *scenario.Plan {
 	return near
 }
 
-// MayShrink reports whether a smaller plan has the workload and the hosts of p. Any other would need reference runs of
-// its own.
+// MayShrink reports whether a smaller plan has the hosts of p, and its workload except for some kubectl commands. Each
+// other workload needs reference runs of its own, so the times stay as they are.
 func (*Subject) MayShrink(p, smaller *scenario.Plan) bool {
-	same := func(a, b harness.Directive) bool { return a.At == b.At && a.Verb == b.Verb && a.Word == b.Word }
-	return slices.EqualFunc(p.Workload(), smaller.Workload(), same) && slices.Equal(p.Omitted, smaller.Omitted)
+	return keepsWorkload(p.Workload(), smaller.Workload()) && slices.Equal(p.Omitted, smaller.Omitted)
 }

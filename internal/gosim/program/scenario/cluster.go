@@ -280,6 +280,9 @@ func clusterDirectives[W harness.World]() []harness.Row[W] {
 	return []harness.Row[W]{
 		row(kube.Apply, "WORD", "Applies the manifests in this file or directory to the cluster."),
 		row(kube.Delete, "WORD", "Deletes the objects of these manifests from the cluster."),
+		row(kube.Kubectl, "WORD", "The user runs kubectl apply, patch, delete, label or annotate with these arguments."),
+		row(kube.Neighbor, "WORD", "Another controller repeats this kubectl command after each write of the operator."),
+		row(kube.Admission, "WORD", "Each write to the object gets the label or annotation of this kubectl command."),
 		row(kube.LateWatch, "WORD by=SPAN for=SPAN", "Delays the operator's watch events of this resource, or of all."),
 		row(kube.ExpireWatch, "WORD for=SPAN", "The operator misses the events of this resource, and then gets 410 Gone."),
 		row(string(protocol.Conflict), someRequests,
@@ -303,8 +306,10 @@ func IsClusterVerb(verb string) bool {
 	return slices.ContainsFunc(clusterDirectives[harness.World](), hasVerb)
 }
 
-// IsClusterWorkload reports whether directives with this verb apply or delete manifests.
-func IsClusterWorkload(verb string) bool { return verb == kube.Apply || verb == kube.Delete }
+// IsClusterWorkload reports whether directives with this verb apply or delete manifests, or have a kubectl command.
+func IsClusterWorkload(verb string) bool {
+	return verb == kube.Apply || verb == kube.Delete || kube.IsCommand(verb)
+}
 
 // checkClusterDirective validates the operand of a parsed directive of a Kubernetes scenario: the manifests of an apply
 // or a delete must exist, and a fault must name a resource. It accepts all other directives.
@@ -314,6 +319,7 @@ func (p *Plan) checkClusterDirective(d *harness.Directive) error {
 		return nil
 	case !p.HasCluster():
 		return fmt.Errorf("%s: %w", d.Verb, errNoCluster)
+	case kube.IsCommand(d.Verb): // see parseCommandLine
 	case IsClusterWorkload(d.Verb):
 		return p.checkExist(d.Word)
 	case kube.IsPodFault(d.Verb):

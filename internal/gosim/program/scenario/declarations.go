@@ -27,7 +27,7 @@ func (h declaration) verb() string {
 func (h declaration) hasVerbatimText() bool {
 	normalized := []string{
 		"link", "seed", "date", "disk", "clock", "settle", "faults", "down", "omit", "kubernetes", "ignore", "copy",
-		"exec", "outages", "backoff", "timers", "disk-model",
+		"exec", "outages", "backoff", "timers", "disk-model", "periods", "checks", "vary",
 	}
 	return !slices.Contains(normalized, h.verb())
 }
@@ -103,7 +103,7 @@ func declarations() []declaration {
 		{"scenario PATH", "In a saved finding: the scenario in which it was found, and beside which its programs are.",
 			(*Plan).parseOrigin},
 		{"expect", "", (*Plan).parseExpect}, // see Expectations
-	}, fileDeclarations(), clusterDeclarations())
+	}, fileDeclarations(), clusterDeclarations(), clusterRuleDeclarations())
 }
 
 // Directives returns the usage and description of every kind of line that a scenario can contain, for help output.

@@ -48,7 +48,9 @@ func (p *Plan) DeploymentOf(g Group, in *kube.Installation) (*pod.Deployment, er
 func (p *Plan) manifestPaths() []string {
 	paths := slices.Clone(p.Cluster().Install)
 	for _, d := range p.Workload() {
-		paths = append(paths, d.Word)
+		if !kube.IsCommand(d.Verb) {
+			paths = append(paths, d.Word)
+		}
 	}
 	return paths
 }

@@ -95,6 +95,9 @@ func ParseIn(dir, path, text string) (*Plan, error) {
 	if !p.hasDiskModelLine && p.IsFinding() && p.hasDiskFault() {
 		p.HasFirstDiskModel = true
 	}
+	if p.IsFinding() {
+		p.defaultChecks(FirstChecks)
+	}
 	switch {
 	case len(errs) > 0: // a faulty line may be the one that seems to be missing
 	case len(p.Groups) == 0:
@@ -379,6 +382,9 @@ func SplitCommand(command string) (vars, words []string, err error) {
 // directive may end with JSON, which the parser of directives cannot read. The JSON is replaced by a placeholder for
 // parsing, and put back afterwards.
 func (p *Plan) parseTimedLine(n int, line string) error {
+	if m := commandLine.FindStringSubmatch(line); m != nil {
+		return p.parseCommandLine(n, m)
+	}
 	m := tellJSON.FindStringSubmatch(line)
 	if m == nil {
 		return p.parsePlainTimedLine(n, line)

@@ -55,6 +55,8 @@ type Plan struct {
 	MaxOutage  sim.Duration // the longest outage that a search may inject; 0 leaves that to the search
 	MaxBackoff sim.Duration // see BackoffAfter
 
+	Rules ClusterRules
+
 	// Target is the cause that a saved finding records, or zero. A run continues past violations with other symptoms.
 	Target   finding.Cause
 	Accepted string // the reason for accepting a saved finding
@@ -183,6 +185,7 @@ func (p *Plan) String() string {
 	if p.Timers != "" {
 		fmt.Fprintln(&b, "timers", p.Timers)
 	}
+	b.WriteString(p.Rules.String())
 	for _, r := range p.FaultRules {
 		fmt.Fprintln(&b, r)
 	}

@@ -29,7 +29,7 @@ func readReference(t *testing.T) string {
 // generalDirectives returns the lines of the language, except those for Kubernetes, which have a page of their own.
 func generalDirectives() [][2]string {
 	var kubernetes []string
-	for _, d := range clusterDeclarations() {
+	for _, d := range append(clusterDeclarations(), clusterRuleDeclarations()...) {
 		kubernetes = append(kubernetes, d.usage)
 	}
 	for _, r := range clusterDirectives[harness.World]() {

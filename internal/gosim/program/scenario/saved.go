@@ -131,7 +131,7 @@ func (p *Plan) Refit(old *Plan) (plan *Plan, misfit string, obsolete bool) {
 	plan = p.CollectingAll()
 	// From the finding, take what defines its run, why it failed, and what is needed to write its file again.
 	plan.Seed, plan.Steps, plan.Without, plan.Clock = old.Seed, old.Steps, old.Without, old.Clock
-	plan.HasFirstDiskModel = old.HasFirstDiskModel
+	plan.HasFirstDiskModel, plan.Rules = old.HasFirstDiskModel, old.Rules
 	plan.Omitted, plan.MaxBackoff = nil, cmp.Or(p.MaxBackoff, old.MaxBackoff)
 	plan.Omit(old.Omitted)
 	plan.Target, plan.Accepted, plan.Timers = old.Target, old.Accepted, old.Timers
@@ -183,6 +183,7 @@ func (p *Plan) TextAt(path string, comments []string) string {
 		p.Timers = cmp.Or(p.Timers, TimersExact)
 	}
 	p.hasDiskModelLine = p.hasDiskFault() // for the same reason
+	p.defaultChecks(LatestChecks)
 	p.Story = comments
 
 	dir, _ := filepath.Abs(filepath.Dir(path))

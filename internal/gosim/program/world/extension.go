@@ -36,6 +36,9 @@ type Control struct {
 // Now returns the virtual time.
 func (c Control) Now() sim.Time { return c.w.Now() }
 
+// Events returns the number of events so far.
+func (c Control) Events() uint64 { return c.w.Events() }
+
 // SetRole declares a role, by which directives can name its holder. 0 is nobody.
 func (c Control) SetRole(name string, holder sim.NodeID) { c.w.roles[name] = holder }
 

@@ -1,0 +1,158 @@
+package kube
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"gyre/internal/cli"
+	"gyre/internal/display"
+	"gyre/internal/gosim/kube/protocol"
+	"gyre/sim"
+)
+
+// An Action is something that users and other controllers do to the objects of an operator.
+type Action int
+
+// The actions, in the order in which reports list them.
+const (
+	applying Action = iota
+	editing
+	deleting
+	deletingInForeground
+	deletingNamespace
+	applyingAgain
+	addingObject
+	deletingChild
+	editingChild
+	neighboring
+	Admitting
+	actionCount
+)
+
+var actionNames = [actionCount]string{
+	"apply", "an edit of the spec", "deletion", "foreground deletion", "deletion of a namespace", "applying again",
+	"a second object", "a deleted child", "an edited child", "a neighbor", "mutation at admission",
+}
+
+// Tried says what one or more runs have put an operator through, besides their faults. It is derived from the writes
+// that were stored, so a step that the server has refused does not count.
+type Tried struct {
+	Actions [actionCount]bool
+	// Edited has the fields of specs that have changed, and Declared those that the definitions have, as in
+	// "widgets .spec.replicas". Both are sorted.
+	Edited, Declared []string
+	// Period is the longest period of a loop that would have been seen, or 0 if no run has waited for slow ones.
+	Period sim.Duration
+}
+
+func (t *Tried) hasDeletedObject() bool { return t.Actions[deleting] || t.Actions[deletingNamespace] }
+
+func union(a, b []string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
+}
+
+// Add adds what another run has tried.
+func (t *Tried) Add(other Tried) {
+	for a, isTried := range other.Actions {
+		t.Actions[a] = t.Actions[a] || isTried
+	}
+	t.Edited, t.Declared = union(t.Edited, other.Edited), union(t.Declared, other.Declared)
+	t.Period = max(t.Period, other.Period)
+}
+
+// Tried returns the actions and edits of the run so far.
+func (c *Checker) Tried() Tried { return c.exercise.tried }
+
+// noteTried records the write w, which is from WorkloadStart on. o is either version of its object.
+func (c *Checker) noteTried(w *Write, o *object) {
+	e := &c.exercise
+	did := func(a Action) { e.tried.Actions[a] = true }
+	switch {
+	case w.Writer.Name == protocol.Neighbor:
+		did(neighboring)
+	case w.Writer.Role == protocol.Operator:
+		delete(e.tampered, w.Object)
+	}
+	if w.Writer.Role != protocol.User {
+		return
+	}
+	e.hasOtherUser = e.hasOtherUser || w.Writer.Name != protocol.UserName
+	deletes := w.Effect == Deletes || w.marksForDeletion()
+	if w.Effect != Creates {
+		e.lastChange = w
+	}
+	switch isChild := o.creation.Writer.Role == protocol.Operator; {
+	case isChild && deletes:
+		did(deletingChild)
+		e.tampered[w.Object] = true
+	case isChild:
+		did(editingChild)
+		e.tampered[w.Object] = true
+	case w.Object.Resource == "namespaces":
+		e.tried.Actions[deletingNamespace] = e.tried.Actions[deletingNamespace] || deletes
+	case deletes:
+		did(deleting)
+		if slices.Contains(o.Metadata.Finalizers, foregroundFinalizer) {
+			did(deletingInForeground)
+		}
+	case w.Effect == Creates && o.replaces:
+		did(applyingAgain)
+	case w.Effect == Creates:
+		did(applying)
+		isSibling := func(other *workloadObject) bool { return other.id.Resource == w.Object.Resource && !other.isGone }
+		if isCustom(w.Object.Group) && slices.ContainsFunc(e.objects, isSibling) {
+			did(addingObject)
+		}
+	default:
+		for _, change := range w.Changes {
+			if isAtOrBelow(change.Path, ".spec") {
+				did(editing)
+				field, _, _ := strings.Cut(change.Path, "[")
+				e.tried.Edited = union(e.tried.Edited, []string{w.Object.Resource + " " + field})
+			}
+		}
+	}
+}
+
+// Lines says what was tried and what was left out.
+func (t Tried) Lines() (lines []string) {
+	add := func(label string, names []string) {
+		const most = 20
+		if len(names) > most {
+			names = append(names[:most:most], fmt.Sprintf("and %d more", len(names)-most))
+		}
+		if len(names) > 0 {
+			lines = append(lines, cli.Printable(label+": "+strings.Join(names, ", ")))
+		}
+	}
+	names := map[bool][]string{}
+	for a, isTried := range t.Actions {
+		names[isTried] = append(names[isTried], actionNames[a])
+	}
+	add("tried", names[true])
+	add("not tried", names[false])
+	add("edited", withoutRepetition(t.Edited))
+	add("never edited", withoutRepetition(slices.DeleteFunc(slices.Clone(t.Declared), func(field string) bool {
+		return slices.ContainsFunc(t.Edited, func(edited string) bool { return isAtOrBelow(edited, field) })
+	})))
+	if t.Period == 0 {
+		return append(lines, fmt.Sprintf("would have seen: loops with pauses below %s; slower ones need a run that has "+
+			"no faults and keeps its objects", QuietPeriod))
+	}
+	return append(lines, fmt.Sprintf("would have seen: loops with a period of up to %s (for more, write: periods up "+
+		"to SPAN)", display.Time(t.Period/sim.Second*sim.Second)))
+}
+
+// withoutRepetition returns sorted fields, of which only the first of each resource names that.
+func withoutRepetition(fields []string) (short []string) {
+	previous := ""
+	for _, field := range fields {
+		resource, path, _ := strings.Cut(field, " ")
+		if resource == previous {
+			field = path
+		}
+		short, previous = append(short, field), resource
+	}
+	return short
+}

@@ -1,0 +1,354 @@
+package workload
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"gyre/harness"
+	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/kube/kubectl"
+	"gyre/internal/gosim/kube/protocol"
+	"gyre/sim"
+)
+
+// Kinds returns the kinds of variations, as a scenario names them.
+func Kinds() []string { return []string{"spec", "children", "neighbors", "deletion", "objects"} }
+
+// A Variation is something that happens to the samples once the operator is done with them. It has one or more phases,
+// between which the operator gets time to react.
+type Variation struct {
+	phases  [][]harness.Directive
+	isFinal bool // it deletes the samples
+}
+
+// A Generator varies a workload.
+type Generator struct {
+	Base       []harness.Directive // applies the samples
+	Variations []Variation         // those of different kinds take turns
+
+	begin sim.Time     // of the first variation
+	pause sim.Duration // between phases
+}
+
+// Samples returns the steps of a workload before its first deletion.
+func Samples(steps []harness.Directive) []harness.Directive {
+	if i := slices.IndexFunc(steps, func(d harness.Directive) bool { return d.Verb == kube.Delete }); i >= 0 {
+		return steps[:i]
+	}
+	return steps
+}
+
+// A cluster is the samples, and what a run without faults has made of them.
+type cluster struct {
+	*Project
+	samples  []*object // with the namespace that they really have
+	others   []*object // further samples, which lend their fields
+	children []kube.Child
+}
+
+// NewGenerator returns the generator of some kinds of variations. base applies the samples, and must not be empty. run
+// is the summary of its run, and others has further samples.
+func (p *Project) NewGenerator(kinds []string, base []harness.Directive, run *kube.Summary, others []kube.Manifest,
+) (*Generator, error) {
+	r, err := p.replay(base)
+	if err != nil {
+		return nil, err
+	}
+	c := &cluster{Project: p, samples: r.live, others: p.decode(others), children: run.Children()}
+	for _, o := range c.samples {
+		if run.IsClusterScoped(o.id.Resource) {
+			o.id.Namespace = ""
+		}
+	}
+	const unit, longest = 10 * sim.Second, 2 * sim.Minute
+	last := base[len(base)-1].At
+	g := &Generator{Base: base, pause: min(longest, (run.BusyAfter(last)/unit+1)*unit)}
+	g.begin = last.Add(g.pause)
+
+	byKind := map[string]func() []Variation{
+		"spec": c.editsOfSpecs, "children": c.drifts, "neighbors": c.neighbors, "deletion": c.deletions, "objects": c.copies,
+	}
+	var lists [][]Variation
+	for _, kind := range Kinds() {
+		if slices.Contains(kinds, kind) {
+			lists = append(lists, byKind[kind]())
+		}
+	}
+	g.Variations = interleave(lists)
+	return g, nil
+}
+
+// interleave returns the first element of each list, then the second of each, and so on.
+func interleave[T any](lists [][]T) (all []T) {
+	for i, before := 0, -1; len(all) > before; i++ {
+		before = len(all)
+		for _, list := range lists {
+			if i < len(list) {
+				all = append(all, list[i])
+			}
+		}
+	}
+	return all
+}
+
+// Steps returns the workload in which some variations follow the samples, and the time at which each phase begins.
+func (g *Generator) Steps(variations ...Variation) (steps []harness.Directive, phases []sim.Time) {
+	steps, at := slices.Clone(g.Base), g.begin
+	for _, v := range variations {
+		for _, phase := range v.phases {
+			for _, d := range phase {
+				d.At = at
+				steps = append(steps, d)
+			}
+			phases, at = append(phases, at), at.Add(g.pause)
+		}
+	}
+	return steps, phases
+}
+
+// Pick returns up to count different variations at random. None follows one that deletes the samples.
+func (g *Generator) Pick(rng *sim.Stream, count int) (picked []Variation) {
+	left := slices.Clone(g.Variations)
+	for len(picked) < count && len(left) > 0 {
+		i := int(rng.Below(uint64(len(left))))
+		picked = append(picked, left[i])
+		if left[i].isFinal {
+			break
+		}
+		left = slices.Delete(left, i, i+1)
+	}
+	return picked
+}
+
+func phases(steps ...[]harness.Directive) Variation { return Variation{phases: steps} }
+
+func typed(c kubectl.Command) []harness.Directive { return []harness.Directive{Step(kube.Kubectl, c)} }
+
+func command(verb string, id protocol.Object) kubectl.Command {
+	return kubectl.Command{Verb: verb, Resource: id.Resource, Name: id.Name, Namespace: id.Namespace}
+}
+
+// commandFor returns a command for a sample. Its resource has a version if there are several.
+func (c *cluster) commandFor(verb string, o *object) kubectl.Command {
+	result := command(verb, o.id)
+	if d := c.definitionOf(o.id.Group, o.kind); d != nil && len(d.Versions) > 1 {
+		result.Resource += "." + o.version() + "." + o.id.Group
+	}
+	return result
+}
+
+// subjects returns the first sample of each kind that an installed definition has.
+func (c *cluster) subjects() (subjects []*object) {
+	seen := map[string]bool{}
+	for _, o := range c.samples {
+		if !seen[o.kind] && c.specSchemaOf(o) != nil {
+			subjects = append(subjects, o)
+		}
+		seen[o.kind] = true
+	}
+	return subjects
+}
+
+// editsOfSpecs returns each edit of a spec, and then each with its reversal.
+func (c *cluster) editsOfSpecs() []Variation {
+	var once, reversed [][]Variation
+	for _, o := range c.subjects() {
+		spec, _ := o.tree["spec"].(map[string]any)
+		if spec == nil {
+			spec = map[string]any{}
+		}
+		var specs []any
+		for _, other := range c.others {
+			if otherSpec, ok := other.tree["spec"].(map[string]any); ok && other.id.Resource == o.id.Resource &&
+				other.version() == o.version() {
+				specs = append(specs, borrowed(spec, otherSpec)...)
+			}
+		}
+		patch := func(from, to any) kubectl.Command {
+			result := c.commandFor(kubectl.Patch, o)
+			result.JSON = encode(map[string]any{"spec": mergePatch(from, to)})
+			return result
+		}
+		var forth, back []Variation
+		seen := map[string]bool{}
+		for _, edited := range interleave([][]any{c.specSchemaOf(o).edits("spec", spec), specs}) {
+			edit, reversal := patch(spec, edited), patch(edited, spec)
+			if !seen[edit.JSON] && edit.IsValid() && reversal.IsValid() {
+				forth, back = append(forth, phases(typed(edit))), append(back, phases(typed(edit), typed(reversal)))
+			}
+			seen[edit.JSON] = true
+		}
+		once, reversed = append(once, forth), append(reversed, back)
+	}
+	return append(interleave(once), interleave(reversed)...)
+}
+
+// maxChildren is how many children of one resource are varied. Further ones are usually alike.
+const maxChildren = 3
+
+func (c *cluster) someChildren() (some []kube.Child) {
+	counts := map[string]int{}
+	for _, child := range c.children {
+		counts[child.Resource]++
+		if child.MustReturn && counts[child.Resource] <= maxChildren {
+			some = append(some, child)
+		}
+	}
+	return some
+}
+
+// childCommand returns a command for a child. A custom resource gets its group, since it may share its name.
+func childCommand(verb string, child kube.Child) kubectl.Command {
+	result := command(verb, child.Object)
+	if strings.Contains(child.Group, ".") {
+		result.Resource += "." + child.Group
+	}
+	return result
+}
+
+// drifts returns the deletion of each child, and then a change of a field that the operator must have set.
+func (c *cluster) drifts() []Variation {
+	var deletions, edits []Variation
+	for _, child := range c.someChildren() {
+		deletions = append(deletions, phases(typed(childCommand(kubectl.Delete, child))))
+		edit := childCommand(kubectl.Patch, child)
+		edit.JSON = encode(tampering(child.Resource, decodeTree(child.Content)))
+		if edit.JSON != "null" && edit.IsValid() {
+			edits = append(edits, phases(typed(edit)))
+		}
+	}
+	return append(deletions, edits...)
+}
+
+// tampering returns a merge patch that changes an entry of a ConfigMap or the image of a workload, or nil.
+func tampering(resource string, tree map[string]any) any {
+	if data, _ := tree["data"].(map[string]any); resource == "configmaps" && len(data) > 0 && tree["immutable"] != true {
+		return map[string]any{"data": map[string]any{slices.Min(slices.Collect(maps.Keys(data))): "edited"}}
+	}
+	if !slices.Contains([]string{"deployments", "statefulsets", "daemonsets"}, resource) {
+		return nil
+	}
+	path := []string{"spec", "template", "spec", "containers"}
+	var value any = tree
+	for _, key := range path {
+		parent, _ := value.(map[string]any)
+		value = parent[key]
+	}
+	containers, _ := value.([]any)
+	if len(containers) == 0 {
+		return nil
+	}
+	value = append([]any{merged(containers[0], map[string]any{"image": "edited"})}, containers[1:]...)
+	for _, key := range slices.Backward(path) {
+		value = map[string]any{key: value}
+	}
+	return value
+}
+
+// neighbors returns two variations that keep a foreign label and annotation on the children: by a controller, and at
+// admission.
+func (c *cluster) neighbors() (all []Variation) {
+	for _, verb := range []string{kube.Neighbor, kube.Admission} {
+		var steps []harness.Directive
+		for _, child := range c.someChildren() {
+			for _, how := range []string{kubectl.Annotate, kubectl.Label} {
+				mark := childCommand(how, child)
+				mark.Key, mark.Value = "example.net/"+verb, "true"
+				steps = append(steps, Step(verb, mark))
+			}
+		}
+		if steps != nil {
+			all = append(all, phases(steps))
+		}
+	}
+	return all
+}
+
+// otherNamespace is where the samples are copied to. It is never the operator's own.
+const otherNamespace = "second"
+
+// inOtherNamespace returns the steps that apply a copy of each sample that has a namespace, or nil if no subject has.
+func (c *cluster) inOtherNamespace() (steps []harness.Directive) {
+	isTaken := func(m kube.Manifest) bool { return m.Namespace == otherNamespace || m.Name == otherNamespace }
+	if !slices.ContainsFunc(c.subjects(), func(o *object) bool { return o.id.Namespace != "" }) ||
+		slices.ContainsFunc(c.Installed, isTaken) {
+		return nil
+	}
+	for _, o := range c.samples {
+		if o.id.Namespace != "" {
+			steps = append(steps, o.patched(map[string]any{"metadata": map[string]any{"namespace": otherNamespace}}).applyStep())
+		}
+	}
+	return steps
+}
+
+// deletions returns the other ways to delete the samples: in the foreground, with their namespace, and followed by
+// another apply, at once or later.
+func (c *cluster) deletions() (all []Variation) {
+	var foreground, background []harness.Directive
+	for _, o := range slices.Backward(c.subjects()) {
+		deletion := c.commandFor(kubectl.Delete, o)
+		background = append(background, typed(deletion)...)
+		deletion.Foreground = true
+		foreground = append(foreground, typed(deletion)...)
+	}
+	if background == nil {
+		return nil
+	}
+	all = append(all, Variation{[][]harness.Directive{foreground}, true})
+	if copies := c.inOtherNamespace(); copies != nil {
+		namespace := protocol.Object{Resource: "namespace", Name: otherNamespace}
+		all = append(all, phases(copies, typed(command(kubectl.Delete, namespace))))
+	}
+	var again []harness.Directive
+	for _, o := range c.subjects() {
+		again = append(again, o.applyStep())
+	}
+	return append(all, phases(slices.Concat(background, again)), phases(background, again))
+}
+
+// copies returns the variations with a second object: under another name, which is then deleted, and in another
+// namespace.
+func (c *cluster) copies() (all []Variation) {
+	const suffix = "-2"
+	for _, o := range c.subjects() {
+		second := o.patched(map[string]any{"metadata": map[string]any{"name": o.id.Name + suffix}})
+		second.id.Name += suffix
+		if spec := o.tree["spec"]; spec != nil {
+			second.tree["spec"] = c.renamed(spec, suffix)
+		}
+		apply := []harness.Directive{second.applyStep()}
+		all = append(all, phases(apply), phases(apply, typed(c.commandFor(kubectl.Delete, second))))
+	}
+	if copies := c.inOtherNamespace(); copies != nil {
+		all = append(all, phases(copies))
+	}
+	return all
+}
+
+// renamed returns a value in which each name of a child has a suffix, so that a spec dictates no clash of names.
+func (c *cluster) renamed(value any, suffix string) any {
+	switch value := value.(type) {
+	case map[string]any:
+		result := map[string]any{}
+		for key, field := range value {
+			result[key] = field
+			if _, isText := field.(string); !isText || strings.Contains(strings.ToLower(key), "name") {
+				result[key] = c.renamed(field, suffix)
+			}
+		}
+		return result
+	case []any:
+		result := []any{}
+		for _, element := range value {
+			result = append(result, c.renamed(element, suffix))
+		}
+		return result
+	case string:
+		if slices.ContainsFunc(c.children, func(child kube.Child) bool { return child.Name == value }) {
+			return value + suffix
+		}
+	}
+	return value
+}

@@ -1,0 +1,138 @@
+package operator
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"gyre/harness"
+	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/kube/workload"
+	"gyre/internal/gosim/program/scenario"
+	"gyre/sim"
+)
+
+// This file adds generated workloads to the search of a scenario that has a vary line.
+
+const (
+	// earlyVariations come before the sweep of single faults. The others follow it, since a large schema has hundreds.
+	earlyVariations = 24
+	// variedMaxPeriod is the period of the loops that a generated workload waits for. A longer wait in each would take
+	// most of the search's time.
+	variedMaxPeriod = 30 * sim.Second
+	maxOtherSamples = 20
+)
+
+// newVariations returns the generator of the workloads that the scenario p asks for. It returns nil if p asks for none,
+// or if its samples fail without any variation.
+func newVariations(ctx context.Context, p *scenario.Plan) (*workload.Generator, error) {
+	samples := p.Clone()
+	samples.Steps = workload.Samples(p.Workload())
+	if len(p.Rules.Vary) == 0 || len(samples.Steps) == 0 {
+		return nil, nil
+	}
+	summary, err := summaryOfSeedOne(ctx, samples)
+	if summary == nil {
+		return nil, err
+	}
+	project, err := p.Project()
+	if err != nil {
+		return nil, err
+	}
+	return project.NewGenerator(p.Rules.VariedKinds(), samples.Steps, summary, otherSamples(samples))
+}
+
+// otherSamples returns the manifests of the files that lie beside those which p applies.
+func otherSamples(p *scenario.Plan) (manifests []kube.Manifest) {
+	var paths []string
+	for _, d := range p.Steps {
+		if d.Verb != kube.Apply {
+			continue
+		}
+		dir := d.Word
+		if info, err := os.Stat(p.Path(dir)); err != nil || !info.IsDir() {
+			dir = filepath.Dir(dir)
+		}
+		entries, _ := os.ReadDir(p.Path(dir)) // Without them there are only fewer edits.
+		for _, entry := range entries {
+			if ext := filepath.Ext(entry.Name()); ext == ".yaml" || ext == ".yml" {
+				paths = append(paths, filepath.Join(dir, entry.Name()))
+			}
+		}
+	}
+	slices.Sort(paths)
+	paths = slices.Compact(paths)
+	for _, path := range paths[:min(len(paths), maxOtherSamples)] {
+		more, _ := p.Cluster().Load(p.Dir, path) // The scenario does not name the file, which may be anything.
+		manifests = append(manifests, more...)
+	}
+	return manifests
+}
+
+// addVariations adds a trial without faults for each variation to the sweep.
+func (s *Subject) addVariations() {
+	var trials []kube.Trial
+	for _, v := range s.variations.Variations {
+		steps, _ := s.variations.Steps(v)
+		trials = append(trials, kube.Trial{Workload: steps, IsGenerated: true})
+	}
+	firstFault := slices.IndexFunc(s.trials, func(t kube.Trial) bool { return len(t.Faults) > 0 })
+	if firstFault < 0 {
+		firstFault = len(s.trials)
+	}
+	early := min(len(trials), earlyVariations)
+	s.trials = slices.Concat(s.trials[:firstFault], trials[:early], s.trials[firstFault:], trials[early:])
+}
+
+// variedTrial returns a random generated workload. It has either several variations, or one with faults. Only the
+// latter needs reference runs, which all seeds with that variation share.
+func (s *Subject) variedTrial(rng *sim.Stream) kube.Trial {
+	const maxVariations, maxFaults = 4, 3
+	faults := kube.Combine(rng, nil, s.trials).Faults
+	if len(faults) == 0 || rng.Chance(1, 3) {
+		steps, _ := s.variations.Steps(s.variations.Pick(rng, 2+int(rng.Below(maxVariations-1)))...)
+		return kube.Trial{Workload: steps, IsGenerated: true}
+	}
+	steps, phases := s.variations.Steps(s.variations.Pick(rng, 1)...)
+	faults = faults[:min(len(faults), 1+int(rng.Below(maxFaults)))]
+	for i := range faults { // The operator writes less after a variation than after the first apply.
+		faults[i].At, faults[i].Count = phases[rng.Below(uint64(len(phases)))], min(faults[i].Count, 1)
+	}
+	return kube.Trial{Workload: steps, Faults: faults, IsGenerated: true}
+}
+
+// planOf returns the plan that runs a trial of the scenario base.
+func planOf(base *scenario.Plan, seed sim.Seed, t kube.Trial) *scenario.Plan {
+	p := base.Clone()
+	p.Seed, p.Steps, p.Without, p.Rules.Vary = seed, t.Steps(), nil, nil
+	if t.IsGenerated {
+		p.Rules.MaxPeriod = variedMaxPeriod
+		// These describe the end of the workload as it is written.
+		p.Expect = slices.DeleteFunc(slices.Clone(p.Expect), func(e scenario.Expectation) bool {
+			return e.Kind != scenario.KindNever
+		})
+	}
+	return p
+}
+
+// keepsWorkload reports whether smaller is the workload steps without some of its kubectl commands.
+func keepsWorkload(steps, smaller []harness.Directive) bool {
+	for _, d := range steps {
+		if len(smaller) > 0 && d.At == smaller[0].At && d.Verb == smaller[0].Verb && d.Word == smaller[0].Word {
+			smaller = smaller[1:]
+		} else if !kube.IsCommand(d.Verb) {
+			return false
+		}
+	}
+	return len(smaller) == 0
+}
+
+// sweepName says what the sweep has.
+func (s *Subject) sweepName() string {
+	if s.variations == nil {
+		return "the sweep of single faults"
+	}
+	return fmt.Sprintf("the sweep of single faults and %d generated workloads", len(s.variations.Variations))
+}

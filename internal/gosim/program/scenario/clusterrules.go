@@ -1,0 +1,103 @@
+package scenario
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"gyre/internal/gosim/kube/workload"
+	"gyre/sim"
+)
+
+// ClusterRules say how the runs of a cluster are generated and checked. A saved finding keeps its own.
+type ClusterRules struct {
+	// Checks is the version of the checks: FirstChecks, or else LatestChecks or empty.
+	Checks string
+	// MaxPeriod is the longest period of a loop that a run must see. 0 leaves that to the run.
+	MaxPeriod sim.Duration
+	// Vary has the kinds of workloads that a search generates, or the word all.
+	Vary []string
+}
+
+// The words of a checks line. The first version knows no slow loops, unready objects, panics or fresh objects, and its
+// garbage collector takes no time. The findings of earlier releases have it, since they might not reproduce otherwise.
+const (
+	FirstChecks  = "1"
+	LatestChecks = "2"
+)
+
+// HasFirstChecks reports whether a run is checked as in earlier releases.
+func (r ClusterRules) HasFirstChecks() bool { return r.Checks == FirstChecks }
+
+// String formats the rules as lines of a scenario.
+func (r ClusterRules) String() (text string) {
+	if r.Checks != "" {
+		text += "checks " + r.Checks + "\n"
+	}
+	if r.MaxPeriod > 0 {
+		text += fmt.Sprintln("periods up to", r.MaxPeriod)
+	}
+	if len(r.Vary) > 0 {
+		text += "vary " + strings.Join(r.Vary, ",") + "\n"
+	}
+	return text
+}
+
+func clusterRuleDeclarations() []declaration {
+	return []declaration{
+		{"vary KINDS", "The workloads that gyre fuzz generates for an operator: all, or some of " +
+			strings.Join(workload.Kinds(), ", ") + ".", (*Plan).parseVary},
+		{"periods up to SPAN", "The slowest loop of an operator that a run must see, by default 30m.", (*Plan).parsePeriods},
+		{"checks 1|2", "The version of the checks of operators: 2, except in findings saved by earlier releases.",
+			(*Plan).parseChecks},
+	}
+}
+
+// VariedKinds returns the kinds of workloads that a search generates.
+func (r ClusterRules) VariedKinds() []string {
+	if slices.Contains(r.Vary, "all") {
+		return workload.Kinds()
+	}
+	return r.Vary
+}
+
+func (p *Plan) parseVary(rest string) error {
+	kinds := strings.FieldsFunc(rest, func(r rune) bool { return r == ',' || r == ' ' })
+	isUnknown := func(kind string) bool { return kind != "all" && !slices.Contains(workload.Kinds(), kind) }
+	switch {
+	case !p.HasCluster():
+		return fmt.Errorf("vary: %w", errNoCluster)
+	case len(kinds) == 0 || slices.ContainsFunc(kinds, isUnknown):
+		return errors.New("vary: write vary all, or some of " + strings.Join(workload.Kinds(), ","))
+	}
+	p.Rules.Vary = append(p.Rules.Vary, kinds...)
+	return nil
+}
+
+func (p *Plan) parsePeriods(rest string) (err error) {
+	if !p.HasCluster() {
+		return fmt.Errorf("periods: %w", errNoCluster)
+	}
+	p.Rules.MaxPeriod, err = parseUpTo("periods", rest)
+	return err
+}
+
+func (p *Plan) parseChecks(version string) error {
+	switch {
+	case !p.HasCluster():
+		return fmt.Errorf("checks: %w", errNoCluster)
+	case version != FirstChecks && version != LatestChecks:
+		return errors.New("checks: write checks 2 (the default) or checks 1")
+	}
+	p.Rules.Checks = version
+	return nil
+}
+
+// defaultChecks sets the version of the checks, unless the plan has one or has no cluster.
+func (p *Plan) defaultChecks(version string) {
+	if p.HasCluster() {
+		p.Rules.Checks = cmp.Or(p.Rules.Checks, version)
+	}
+}
