@@ -42,7 +42,8 @@ func (s *standing) hasNewSpec() bool { return !s.goodSpecs[s.spec] }
 
 var (
 	// atRest matches the phase or the reason of an object that is not meant to be ready. It stops before a message.
-	atRest = regexp.MustCompile(`(?i)^[^:]*(suspend|paused|hibernat|stopped|scaled.?(down|to.?zero)|\((completed|finished))`)
+	atRest = regexp.MustCompile(
+		`(?i)^[^:]*(suspend|paused|hibernat|stopped|scaled.?(down|to.?zero)|\((completed|finished))`)
 	// rejection matches the words with which an operator refuses a spec.
 	rejection = regexp.MustCompile(`(?i)invalid|validation|unsupported|not.?(supported|allowed|permitted)|immutable|` +
 		`reject|refusing|cannot.?(be.?)?(change|shrink|decrease|update)|singleton|duplicate|conflict`)
