@@ -172,7 +172,7 @@ func (f *replayFlags) replayPrograms(cmd *cobra.Command, files []string) error {
 	if err := cmp.Or(err, f.ci.Check()); err != nil {
 		return err
 	}
-	if err := buildControlPlaneFor(files); err != nil {
+	if err := cmp.Or(buildRequestClientFor(files), buildControlPlaneFor(files)); err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
 	if err := sandbox.Enter(); err != nil {

@@ -81,6 +81,9 @@ func (s *programsScenario) runOnce(cmd *cobra.Command, f *runFlags, observers []
 	if s.name != textfile.StandardInput {
 		run.File = s.name
 	}
+	if run.Draft, err = dryRun(cmd.Context(), p); err != nil {
+		return nil, err
+	}
 	if run.Outcome, err = runPrograms(p, observers...); err != nil {
 		return nil, err
 	}
@@ -135,13 +138,15 @@ func (s *programsScenario) printVerdict(w io.Writer, run *programreport.Run, f *
 		}
 		return cli.Exit(cli.Violated, nil)
 	}
-	if why := outcome.Unknown(); why != "" {
+	if why := run.Unknown(); why != "" {
 		fmt.Fprintf(w, "%s  %s  %s\n", p.Name, cli.PaintVerdict(color, "unknown"), why)
+		programreport.Requests(w, p, outcome.Requests)
 		programreport.Exercised(w, outcome)
 		return cli.Exit(cli.Inconclusive, nil)
 	}
 	fmt.Fprintf(w, "%s  %s  %s in %d events, seed %s, run hash %016x\n",
 		p.Name, cli.PaintVerdict(color, "holds"), display.Time(outcome.Virtual), outcome.Events, p.Seed, outcome.Digest)
+	programreport.Requests(w, p, outcome.Requests)
 	programreport.Exercised(w, outcome)
 	return nil
 }

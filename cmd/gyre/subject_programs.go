@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"slices"
@@ -35,7 +36,7 @@ var programsSubject = &subject{
 	open: func(name string, file scenarioFile) (target, error) {
 		p, err := scenario.Parse(file.Name, file.Text)
 		if err == nil {
-			err = buildControlPlane(p) // only if the scenario uses Kubernetes
+			err = cmp.Or(buildRequestClient(p), buildControlPlane(p)) // only if the scenario uses them
 		}
 		if err != nil {
 			return nil, cli.Exit(cli.BadUsage, err)

@@ -9,15 +9,11 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
-	"gyre/sim"
 )
 
 // A scenario is written for runs of a few minutes. An outage of an hour can violate its expectations although the
 // programs are correct: they may have backed off for longer than the time to settle, or the clients may have finished
 // long ago. This file keeps both from becoming findings.
-
-// defaultMaxBackoff exceeds the longest delays in common use, such as the 1000s of client-go's work queues.
-const defaultMaxBackoff = 20 * sim.Minute
 
 // tryLongOutage runs a plan with one long outage, and returns the trials whose violations count. The first is that of
 // the outage.
@@ -25,7 +21,7 @@ func (s *Search) tryLongOutage(ctx context.Context, p *scenario.Plan) []trial {
 	t := s.tryWithinBudget(ctx, p)
 	if t.failed() && t.plan.MaxBackoff == 0 && t.plan.HasDeadlines() { // The wait is costly, and most runs need none.
 		patient := t.plan.Clone()
-		patient.MaxBackoff = defaultMaxBackoff
+		patient.MaxBackoff = scenario.DefaultMaxBackoff
 		t = s.try(ctx, patient)
 	}
 	t.isLongOutage = true

@@ -132,8 +132,9 @@ const neighbors = 24
 // less likely to show among fewer clients.
 func (s *Search) neighbor(p *scenario.Plan, i int) *scenario.Plan {
 	near := kindOf(p).Neighbor(p, i)
-	near.Omitted = nil
+	near.Omitted, near.Rounds = nil, 0
 	if s.Base != nil {
+		near.Rounds = s.Base.Rounds
 		near.Omit(s.Base.Omitted)
 	}
 	return near
@@ -240,6 +241,7 @@ func (s *Search) Reduce(ctx context.Context, f *Finding) {
 		before = search.Best.String()
 		generate.ShrinkOnce(&search, s.Reseed, func() sim.Time { return f.Violation.At })
 	}
+	generate.ShrinkRounds(&search, func() sim.Time { return f.Violation.At })
 	f.Plan = search.Best
 	s.omitHosts(ctx, f, outOfBudget)
 	f.Stopped = outOfBudget()

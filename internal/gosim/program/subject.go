@@ -17,6 +17,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/gosim/history"
 	"gyre/internal/gosim/program/expect"
+	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/shard"
 	"gyre/sim"
@@ -62,6 +63,7 @@ type Subject struct {
 	answered history.Share     // of the operations in the runs of the seeds
 	seedsOf  map[string]uint64 // how many seeds have shown each finding, by its ID
 
+	draft         Draft
 	longestOutage sim.Duration // of the long outages whose runs had a verdict
 }
 
@@ -86,6 +88,7 @@ type Result struct {
 	Seeds       uint64                 // finished seeds, including the resumed ones
 	Resumed     uint64                 // seeds that had finished before the campaign was resumed
 	Virtual     sim.Duration
+	Requests    requests.Tally // what the seeds have exercised, if the scenario has files of requests
 	Notes       []string
 }
 
@@ -197,7 +200,7 @@ func (s *Subject) describe(f *finding.Finding) {
 func (s *Subject) addNotes() {
 	const maxUnjudged = 5
 	r := &s.result
-	r.Notes = slices.Concat(r.Notes, s.Missing, s.Unjudged[:min(len(s.Unjudged), maxUnjudged)])
+	r.Notes = slices.Concat(r.Notes, s.draft.Todos, s.Missing, s.Unjudged[:min(len(s.Unjudged), maxUnjudged)])
 	if len(s.Unjudged) > maxUnjudged {
 		s.notef("and %d more", len(s.Unjudged)-maxUnjudged)
 	}
@@ -321,7 +324,7 @@ func (s *Subject) Unfinished() []campaign.Problem {
 	if s.campaign.ReplayOnly {
 		return s.problems
 	}
-	problems := slices.Concat(s.problems, s.problemsOf(s.Base, s.gaps))
+	problems := slices.Concat(s.problems, s.problemsOf(s.Base, s.gaps), s.emptyVerdict())
 	hasSeeds := s.finished+s.result.Resumed > 0
 	// A search that has ended before its time has done so for a finding or an error, which says more. But a finding that
 	// is then accepted does not.

@@ -11,6 +11,7 @@ import (
 	"gyre/internal/campaign/journal"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/assertion"
+	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/shard"
 	"gyre/sim"
@@ -37,6 +38,7 @@ type progress struct {
 	Missing  []string              `json:"missing,omitempty"`
 	Unjudged []string              `json:"unjudged,omitempty"`
 	Asserts  []assertion.Assertion `json:"asserts,omitempty"`
+	Requests *requests.Tally       `json:"requests,omitempty"`
 	Gaps     []gap                 `json:"gaps,omitempty"`
 	Decided  bool                  `json:"decided,omitempty"` // the seed has a verdict
 	Failed   *sim.Seed             `json:"failed,omitempty"`  // the seed, if it is the first to show some finding
@@ -185,6 +187,7 @@ func (s *Subject) restore(lines []progress) {
 	for _, p := range lines {
 		s.result.Seeds += p.Seeds
 		s.result.Virtual += p.Virtual
+		s.result.Requests.Add(p.Requests)
 		s.longestOutage = max(s.longestOutage, p.Outage)
 		s.addUnjudged(p.Unjudged)
 		s.gaps, s.decided = append(s.gaps, p.Gaps...), s.decided || p.Decided

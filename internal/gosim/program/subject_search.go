@@ -11,6 +11,7 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/expect"
+	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/gosim/program/world"
 	"gyre/sim"
@@ -54,14 +55,22 @@ func (s *Subject) Rounds(ctx context.Context) iter.Seq[caseRound] {
 }
 
 func (s *Subject) runWithoutFaults(ctx context.Context) caseResult {
-	t, err := s.runBaseline(ctx)
+	var t trial
+	draft, err := s.dryRun(ctx)
+	if err == nil {
+		t, err = s.runBaseline(ctx)
+	}
 	if errors.Is(err, world.ErrCanceled) {
 		return caseResult{}
 	}
-	if err := cmp.Or(err, s.checkBaseline(t)); err != nil {
+	if err == nil {
+		err = s.checkBaseline(t)
+	}
+	if err != nil {
 		return caseResult{Err: err}
 	}
 	return caseResult{Failures: s.failuresOf(ctx, t), Merge: func(*caseResult) error {
+		s.draft = draft
 		if t.err == nil {
 			s.ops = t.Ops
 			s.addUnjudged(t.Unjudged)
@@ -162,6 +171,8 @@ func (s *Subject) tally(seed sim.Seed, trials []trial) progress {
 	}
 	added := s.totals().since(before)
 	added.Seeds, added.Virtual, added.Outage = 1, virtual, outage
+	added.Requests = requestsOf(trials)
+	s.result.Requests.Add(added.Requests)
 	added.Gaps, added.Decided = gaps, trials[0].err == nil && trials[0].Undecided == ""
 	s.longestOutage = max(s.longestOutage, outage)
 	// A seed may have only a part of the workload, or keep the operator from all of it. Whether the whole workload tests
@@ -170,6 +181,17 @@ func (s *Subject) tally(seed sim.Seed, trials []trial) progress {
 	s.gaps, s.decided = append(s.gaps, added.Gaps...), s.decided || added.Decided
 	s.finished++
 	return added
+}
+
+// requestsOf returns what the files of requests have exercised in some runs, or nil if there are none.
+func requestsOf(trials []trial) (sum *requests.Tally) {
+	for _, t := range trials {
+		if t.err == nil && t.Requests != nil {
+			sum = cmp.Or(sum, &requests.Tally{})
+			sum.Add(t.Requests)
+		}
+	}
+	return sum
 }
 
 // commit counts a seed whose failures have been recorded.

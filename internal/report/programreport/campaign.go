@@ -113,6 +113,7 @@ func (p *Printer) Campaign(s *program.Search, r *program.Result, outcome cli.Out
 		verdict = "error"
 	}
 	fmt.Fprintf(p.out, "%s  %s  %s\n", s.Base.Name, cli.PaintVerdict(p.Color, verdict), p.Totals(r))
+	Requests(p.out, s.Base, &r.Requests)
 	printUnmet(p.out, s)
 	fmt.Fprint(p.out, Findings(r))
 	if outcome == cli.Holds && !anyOccurred(r.Findings) {

@@ -46,11 +46,14 @@ func WithDebug(e *explain.Explanation, p *scenario.Plan, file string, flags ...s
 		return e
 	}
 	var best *explain.Step
-	for i, s := range e.Steps {
+	for _, s := range e.Steps {
+		if p.GroupOf(s.Actor).Requests != nil { // Gyre's own client is of no interest, but the server of its request is.
+			s.Actor, s.Stack = s.Peer, nil
+		}
 		g := p.GroupOf(s.Actor)
 		isOfGoProgram := s.Kind != explain.Fault && g.Names != nil && g.Cluster == nil && p.GroupServer(g) == nil
 		if isOfGoProgram && (best == nil || !best.Decides) {
-			best = &e.Steps[i]
+			best = &s
 		}
 	}
 	if best == nil {

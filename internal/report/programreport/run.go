@@ -13,6 +13,7 @@ import (
 	"gyre/internal/explain"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/expect"
+	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/redact"
 	"gyre/internal/report/ci"
@@ -24,14 +25,15 @@ type Run struct {
 	*expect.Outcome
 	Explanation *explain.Explanation // of its violation, or nil
 	Recoveries  []program.Recovery   // those of --disk-states
-	File        string               // the scenario's; empty for standard input
-	Command     string               // reproduces the run
+	Draft       program.Draft
+	File        string // the scenario's; empty for standard input
+	Command     string // reproduces the run
 }
 
 // Notes returns the unsupported features that the programs used, the directives without effect, and what was not
 // checked.
 func (r *Run) Notes() []string {
-	return slices.Concat(r.Missing, display.Directives(r.Idle), r.Unjudged)
+	return slices.Concat(r.Draft.Todos, r.Draft.Mismatches, r.Missing, display.Directives(r.Idle), r.Unjudged)
 }
 
 // failedRecoveries describes each state of a disk from which the programs do not recover.
@@ -59,6 +61,7 @@ type runJSON struct {
 	Notes     []string    `json:"notes,omitempty"`
 	Command   string      `json:"command"`
 
+	Requests         *requests.Tally      `json:"requests,omitempty"`
 	FailedRecoveries []string             `json:"failed_recoveries,omitempty"`
 	Explanation      *explain.Explanation `json:"explanation,omitempty"`
 }
@@ -69,6 +72,7 @@ func (r *Run) JSON(w io.Writer, outcome cli.Outcome) error {
 		Schema: Schema, Kind: "run", Outcome: outcome, Scenario: r.Plan.Name, Seed: r.Plan.Seed.String(),
 		Digest: fmt.Sprintf("%016x", r.Digest), Events: r.Events, VirtualMS: r.Virtual.Milliseconds(), Text: r.Unknown(),
 		Notes: r.Notes(), Command: r.Command, FailedRecoveries: r.failedRecoveries(), Explanation: r.Explanation,
+		Requests: r.Requests,
 	}
 	if v := r.Violation; v != nil {
 		line.Property, line.Text, line.Because = v.Property, v.String(), v.Because

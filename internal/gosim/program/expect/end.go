@@ -38,7 +38,7 @@ func (j *Judge) Exited(h *Host, kind ExitKind, exitStatus string) {
 // checkServerFailure records a violation for a server that has exited unsuccessfully, unless it was asked to stop, or
 // it has merely exited with an error and will be restarted.
 func (j *Judge) checkServerFailure(h *Host, exitStatus string) {
-	panicked, isRestarted := h.fatal != "", h.group.Every > 0
+	panicked, isRestarted := h.fatal != "" && !j.givesUpOnPeer(h), h.group.Every > 0
 	exitedWithError := !panicked && h.proc.exit == ExitError
 	diedOfSigterm := h.stopRequests > 0 && h.proc.exit == ExitTerminated
 	abortedShutdown := h.stopRequests > 1 && exitedWithError // many servers exit at once on a second signal
@@ -55,6 +55,8 @@ func (j *Judge) checkServerFailure(h *Host, exitStatus string) {
 
 // Finale is what the final checks need of the hosts.
 type Finale interface {
+	// ReadBack lets the clients that send files of requests finish.
+	ReadBack() error
 	StopClients() error
 	// StartCheck starts the command of an "expect succeeds" on a new host with the given name.
 	StartCheck(name string, e scenario.Expectation) (*Host, error)
@@ -64,6 +66,13 @@ type Finale interface {
 // period to recover from the last fault. It may advance virtual time further, to see whether certain output stops
 // ("expect rests") and to run check commands ("expect succeeds").
 func (j *Judge) RunFinalChecks(hosts Finale) error {
+	if err := hosts.ReadBack(); err != nil {
+		return err
+	}
+	if j.plan.IsDryRun {
+		j.finishDryRun()
+		return nil
+	}
 	if j.runningTests > 0 && j.Running() {
 		j.violate(scenario.TestPasses, "", "did not exit within "+j.plan.TimeToSettle().String())
 	}
@@ -73,6 +82,7 @@ func (j *Judge) RunFinalChecks(hosts Finale) error {
 			j.violateByExit(scenario.Failed, h, h.lastFailure)
 		}
 	}
+	j.checkRequests()
 	for _, e := range j.plan.Expect {
 		if e.Kind == scenario.KindRests {
 			if err := j.checkQuiescence(e); err != nil {

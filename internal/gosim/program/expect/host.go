@@ -35,8 +35,9 @@ type Host struct {
 
 // A process is one execution of a program. In a history, each is a client of its own.
 type process struct {
-	began sim.Time
-	exit  ExitKind // set when it has ended
+	began   sim.Time
+	exit    ExitKind // set when it has ended
+	listens bool
 }
 
 // Started notes that a program begins to run on the host, in a new process or after an exec.

@@ -11,6 +11,7 @@ import (
 	"gyre/harness"
 	"gyre/internal/cli"
 	"gyre/internal/explain"
+	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
@@ -51,6 +52,7 @@ type Judge struct {
 	quiescence map[scenario.Expectation]*quiescenceCheck
 	health     health
 	history    historyRecorder
+	senders    []*requests.Checker // one for each file of requests
 }
 
 // New returns the judge of a run that has not begun.
@@ -60,6 +62,9 @@ func New(p *scenario.Plan, k Kernel) *Judge {
 		patterns: map[scenario.Expectation]*regexp.Regexp{}, satisfied: map[scenario.Expectation]bool{},
 		claims: map[scenario.Expectation]map[string]claim{}, lastMatch: map[scenario.Expectation]map[string]sim.Time{},
 		quiescence: map[scenario.Expectation]*quiescenceCheck{},
+	}
+	for _, file := range p.RequestFiles() {
+		j.senders = append(j.senders, requests.NewChecker(file))
 	}
 	for _, e := range p.Expect {
 		if e.HasPattern() {
@@ -116,6 +121,7 @@ func (j *Judge) Stop() { j.stopped = true }
 func (j *Judge) Finish(aborted bool) *Outcome {
 	j.Outcome.chooseViolation(j.plan.Target)
 	j.summarizeHistory()
+	j.tallyRequests()
 	j.Outcome.CutShort = aborted || !j.Running()
 	return &j.Outcome
 }

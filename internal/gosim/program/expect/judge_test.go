@@ -115,6 +115,7 @@ func (w *stubWorld) play(script string) string {
 	return strings.Join(lines, "\n")
 }
 
+func (w *stubWorld) ReadBack() error    { return nil }
 func (w *stubWorld) StopClients() error { return nil }
 
 func (w *stubWorld) StartCheck(string, scenario.Expectation) (*Host, error) {

@@ -12,6 +12,7 @@ import (
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
 	"gyre/internal/gosim/program/assertion"
+	"gyre/internal/gosim/program/requests"
 	"gyre/internal/redact"
 	"gyre/sim"
 )
@@ -40,6 +41,11 @@ type Outcome struct {
 	Refusals []Refusal        `json:"-"` // in a cluster
 	// WatchLags has the age of the oldest event that a fault had kept from the writer, for the writes that have one.
 	WatchLags map[*kube.Write]sim.Duration `json:"-"`
+
+	Requests *requests.Tally `json:"-"` // what the files of requests have exercised; nil if there are none
+	// These are the results of a dry run. NotStarted is the evidence that the service never answers, if it does not.
+	Mismatches []requests.Mismatch `json:"-"`
+	NotStarted string              `json:"-"`
 
 	ClusterSummary *kube.Summary `json:"-"` // of a cluster that has converged without faults; otherwise nil
 	Exercised      []string      `json:"-"` // what an operator has written, and which objects have become ready

@@ -17,7 +17,11 @@ import (
 
 // Printed passes a line that h printed to everything that watches the programs' output.
 func (j *Judge) Printed(h *Host, at sim.Time, line string) {
-	j.recordHistory(h, at, line)
+	if h.group.Requests != nil {
+		j.recordRequests(h, at, line)
+	} else {
+		j.recordHistory(h, at, line)
+	}
 
 	// Keep what a report on a later failure of h needs.
 	if strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ") {

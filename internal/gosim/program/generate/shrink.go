@@ -43,6 +43,18 @@ func ShrinkOnce(search *harness.Search[*scenario.Plan], reseed bool, failsAt fun
 	}
 }
 
+// ShrinkRounds lets the clients repeat their file of requests as few times as the failure needs.
+func ShrinkRounds(search *harness.Search[*scenario.Plan], failsAt func() sim.Time) {
+	if !search.Best.HasRequests() {
+		return
+	}
+	// A round takes at least a second, and those after the faults and the violation do nothing for it.
+	enough := int(min(failsAt(), search.Best.End().Add(search.Best.Settle)).Sub(0)/sim.Second) + 1
+	for n := 1; n <= enough && n < cmp.Or(search.Best.Rounds, n+1); n += 1 + n/2 {
+		search.Try(func(p *scenario.Plan) { p.Rounds = n })
+	}
+}
+
 // simplifyKinds tries to replace each fault by one of a simpler kind.
 func simplifyKinds(search *harness.Search[*scenario.Plan]) {
 	for i, d := range search.Best.Steps {

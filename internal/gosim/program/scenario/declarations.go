@@ -27,7 +27,7 @@ func (h declaration) verb() string {
 func (h declaration) hasVerbatimText() bool {
 	normalized := []string{
 		"link", "seed", "date", "disk", "clock", "settle", "faults", "down", "omit", "kubernetes", "ignore", "copy",
-		"exec", "outages", "backoff", "timers", "disk-model",
+		"exec", "outages", "backoff", "timers", "disk-model", "rounds",
 	}
 	return !slices.Contains(normalized, h.verb())
 }
@@ -36,7 +36,12 @@ func (h declaration) hasVerbatimText() bool {
 func declarations() []declaration {
 	group := func(usage, text string) declaration {
 		d := declaration{usage: usage, text: text}
-		d.read = func(p *Plan, rest string) error { return p.parseGroup(d.verb(), usage, rest) }
+		d.read = func(p *Plan, rest string) error {
+			if d.verb() == "client" && sendsWord.MatchString(rest) {
+				return p.parseSends(rest)
+			}
+			return p.parseGroup(d.verb(), usage, rest)
+		}
 		return d
 	}
 	return slices.Concat([]declaration{
@@ -103,7 +108,7 @@ func declarations() []declaration {
 		{"scenario PATH", "In a saved finding: the scenario in which it was found, and beside which its programs are.",
 			(*Plan).parseOrigin},
 		{"expect", "", (*Plan).parseExpect}, // see Expectations
-	}, fileDeclarations(), clusterDeclarations())
+	}, requestDeclarations(), fileDeclarations(), clusterDeclarations())
 }
 
 // Directives returns the usage and description of every kind of line that a scenario can contain, for help output.

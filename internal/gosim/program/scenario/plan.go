@@ -14,6 +14,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/route"
+	"gyre/internal/gosim/program/requests"
 	"gyre/sim"
 )
 
@@ -44,6 +45,7 @@ type Plan struct {
 	Settle  sim.Duration
 	Without []string // the hosts that are down while the others settle
 	Omitted []string // the hosts that never start
+	Rounds  int      // how often clients repeat a file of requests; 0 is until the time to settle is over
 	Expect  []Expectation
 	Bin     string // has the programs of commands that name a directory, see Build
 
@@ -71,6 +73,7 @@ type Plan struct {
 	CountCrashStates bool      // report the number of crash states of each power loss
 	Baseline         *Activity // collects event times from the run; nil except in a baseline run
 	IsReferenceRun   bool      // runs with faults will be compared with this one
+	IsDryRun         bool      // see DryRun
 	EventBudget      uint64    // give up after so many events; 0 is the limit of the simulator
 
 	Programs Programs // set by CheckPrograms
@@ -88,6 +91,8 @@ type Group struct {
 	Test   bool         // as a client, but the run ends with it, and it must not fail
 	At     sim.Time     // when it starts
 	Every  sim.Duration // time from one start to the next, or longer if it still runs; 0: it starts once
+
+	Requests *Requests // set if the hosts send a file of requests
 
 	Cluster  *Cluster // set if the group is the control plane of Kubernetes
 	Operator bool     // the hosts are replicas of a Kubernetes operator
@@ -211,6 +216,9 @@ func (p *Plan) Timeline() string {
 	if len(p.Omitted) > 0 {
 		fmt.Fprintln(&b, "omit", harness.Join(p.Omitted))
 	}
+	if p.Rounds > 0 {
+		fmt.Fprintln(&b, "rounds", p.Rounds)
+	}
 	fmt.Fprintf(&b, "seed %s\n\n", p.Seed)
 	for i := range p.Steps {
 		d := &p.Steps[i]
@@ -233,6 +241,8 @@ func (g Group) String() string {
 		return g.operatorLine()
 	case g.StandsFor != nil:
 		return g.fakeLine()
+	case g.Requests != nil:
+		return g.sendsLine()
 	case g.Test:
 		text = "test "
 	case g.Client:
@@ -415,6 +425,9 @@ func (p *Plan) Properties() [][2]string {
 	if p.HasCluster() {
 		all = append(all, kube.Properties()...)
 	}
+	if p.HasRequests() {
+		all = append(all, requests.Properties()...)
+	}
 	if p.HasTest() {
 		all = append(all, [2]string{TestPasses, "The test program exits with 0 in time."})
 	}
@@ -432,7 +445,8 @@ func (p *Plan) Properties() [][2]string {
 // IsLiveness reports whether a property is that something good happens, as opposed to that nothing bad does.
 func (p *Plan) IsLiveness(property string) bool {
 	kinds := []string{KindSays, KindEach, KindSome, KindRests, KindSucceeds, KindProgress}
-	return property == TestPasses || slices.ContainsFunc(p.Expect, func(e Expectation) bool {
+	isBuiltIn := property == TestPasses || property == requests.Recovers
+	return isBuiltIn || slices.ContainsFunc(p.Expect, func(e Expectation) bool {
 		return e.String() == property && slices.Contains(kinds, e.Kind)
 	})
 }

@@ -20,6 +20,7 @@ import (
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/assertion"
+	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/server"
 )
 
@@ -49,7 +50,7 @@ func (p *Plan) Build(flags ...string) error {
 			_, _ = os.Stat(file)
 		}
 	}
-	return nil
+	return p.BuildRequestClient()
 }
 
 // listSourceFiles returns the paths of the Go files and embedded files of the package in dir and of its
@@ -89,7 +90,7 @@ func (p *Plan) ProgramNames() []string {
 	var names []string
 	add := func(command string) {
 		_, args, _ := SplitCommand(command) // validated by Parse
-		if !slices.Contains(names, args[0]) {
+		if !slices.Contains(names, args[0]) && args[0] != requestClient {
 			names = append(names, args[0])
 		}
 	}
@@ -187,6 +188,9 @@ func checkProgram(path string) error {
 // Executable returns the path of the executable for a program name. A package directory maps to the file that
 // Build writes to p.Bin.
 func (p *Plan) Executable(name string) string {
+	if name == requestClient {
+		return requests.Executable()
+	}
 	if kind := p.ServerKind(name); kind != nil {
 		path, _ := p.locateServer(name, kind) // validated by CheckPrograms
 		return path
@@ -210,6 +214,11 @@ func (p *Plan) Fingerprint() string {
 	}
 	if p.Files != "" {
 		hashTree(sum, p.Path(p.Files))
+	}
+	for _, g := range p.Groups {
+		if g.Requests != nil {
+			fmt.Fprintf(sum, "%q\n", g.Requests.Text)
+		}
 	}
 	for _, path := range p.namedFiles() {
 		hashTree(sum, path)

@@ -75,6 +75,9 @@ func NewRun(p *scenario.Plan, o *expect.Outcome, events []*flow.Event) *Run {
 		}
 		r.add(e)
 	}
+	if p.HasRequests() {
+		r.pointToRequests()
+	}
 	r.skipHelpers()
 	if p.HasCluster() {
 		r.replaceClusterTraffic()

@@ -31,6 +31,8 @@ func (t *teller) pickViolation() {
 			switch {
 			case a.wrote != 0:
 				t.pick(a, named)
+			case a.At == v.At && last != nil && a.Index > last.Index && t.Plan.GroupOf(a.Host).Requests != nil:
+				// The client has gone on at once.
 			case a.isOperation() && strings.HasPrefix(a.text, "call"):
 				isOfHistory = true
 				t.pickOperation(a)

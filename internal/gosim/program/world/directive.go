@@ -182,6 +182,7 @@ func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
 	h := w.hosts[id-1]
 	h.pendingPowerLoss = nil
 	w.traceEvent("unplug", id)
+	w.tallyPowerLoss(h)
 	w.network.PowerOff(id)
 	w.Crash(id)
 	if h.hasRealDisk() {

@@ -78,6 +78,7 @@ func (w *world) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 		w.recordActivity(h, text)
 		w.judge.Printed(h.judged, s.At, text)
 		w.assignRoles(h.machine.id, text)
+		w.startAfterSetup()
 	case Asserts:
 		w.judge.Asserted(h.judged, text)
 	case Missing: // the program needed something that is not simulated

@@ -79,7 +79,7 @@ func (w *world) addMachine(h *host) sim.NodeID {
 	stream := w.plan.Seed.Stream("program/" + h.name)
 	h.id = w.AddHost(h.name, nil, func(life uint32) sim.Node[Message] {
 		extraEnv, launch := w.bootExtension(h), w.launch(h)
-		argv, env := w.commandLine(h, life, append(extraEnv, launch.Env...))
+		argv, env := w.commandLine(h, life, slices.Concat(extraEnv, launch.Env, w.requestsEnv(h, life)))
 		seed := stream.At(uint64(life)) // life counts the boots of the host, so each boot has its own seed
 		node := w.prepareProcess(h, argv, env, seed)
 		launch.apply(h)
@@ -145,7 +145,7 @@ func (w *world) prepareProcess(h *host, argv, env []string, seed uint64) sim.Nod
 	h.proc = w.newProcess(h, cmd, runConfig(w.plan, seed))
 	h.proc.restartPeriod = h.group.Every
 	// Test programs read their input from the simulator, and the directive tell types a line into any program.
-	h.proc.needsStdin = h.group.Test || mayUse(w.plan, "tell", h.name)
+	h.proc.needsStdin = h.group.Test || h.group.Requests != nil || mayUse(w.plan, "tell", h.name)
 	h.children = 0
 	if kind := w.plan.ServerKind(argv[0]); kind != nil { // the program is a real server
 		return serverNode{h.proc, kind}

@@ -255,7 +255,8 @@ func (p *process) grantLookahead() {
 // extension, which inject faults, a pending loss of power or of a message, or a child process on its machine.
 func (p *process) mayBeDisturbed() bool {
 	injectsFaults := p.world.judge.HasRunningTests() || p.world.extension != nil || len(p.world.losses.pending) > 0
-	return injectsFaults || p.host.pendingPowerLoss != nil || p.host.machine.children > 0
+	startsClients := len(p.world.heldForSetup) > 0
+	return injectsFaults || startsClients || p.host.pendingPowerLoss != nil || p.host.machine.children > 0
 }
 
 // queueInput buffers an input from the simulator for the program, and reports whether the program may run now. After a

@@ -26,6 +26,7 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 			p.dial(body, out)
 		case overlay.Listen, overlay.Unlisten:
 			p.ports[arg] = kind == overlay.Listen
+			p.host.judged.Listens()
 			if socket := overlay.UnixID(body); socket != 0 { // It is a Unix socket.
 				p.unixSockets[arg] = socket
 			}

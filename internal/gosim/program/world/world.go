@@ -40,6 +40,8 @@ type world struct {
 	ctx        context.Context // cancels the run
 	outputSize int             // bytes that the programs have printed
 
+	heldForSetup []*host // clients that start once another has run the setup of their file of requests
+
 	hadNativeChildren bool   // some program has started a process that Gyre does not simulate
 	realSleep         string // says which of them was first seen to sleep in real time, if any
 
@@ -189,7 +191,7 @@ func newWorld(ctx context.Context, p *scenario.Plan, dir string, observers []sim
 	w.LoseDatagrams(w.losesDatagram)
 	w.network, w.judge = network.New(w), expect.New(p, w.World)
 	// The timeline carries out the directives at their times. It asks the resolver which host a name or a role means.
-	w.timeline = expect.NewTimeline(w.judge, w, directives(), resolver{p.Hosts(), w.roles})
+	w.timeline = expect.NewTimeline(w.judge, w, tallyFaults(directives()), resolver{p.Hosts(), w.roles})
 	w.Observe(w)
 	for _, o := range observers {
 		w.addObserver(o)
@@ -299,6 +301,10 @@ func (w *world) scheduleDirectives() (end sim.Time) {
 func (w *world) advanceToEnd(faultsEnd sim.Time) error {
 	if w.extension != nil {
 		return w.extension.Finish(faultsEnd)
+	}
+	if w.plan.IsDryRun { // It lasts as long as its clients need.
+		_, err := w.timeline.Advance(faultsEnd, w.judge.Running)
+		return err
 	}
 	keepRunning := w.judge.Running
 	if w.judge.HasRunningTests() {

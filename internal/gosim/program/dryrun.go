@@ -1,0 +1,94 @@
+package program
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/gosim/program/scenario"
+)
+
+// A Draft is what is left to fill in, in the files of requests of a scenario.
+type Draft struct {
+	Todos      []string // the comments that say so, with their places
+	Mismatches []string // how the entries below such comments fail
+}
+
+// draftRemedy says what to do about Draft.Mismatches.
+const draftRemedy = "Correct or delete these entries, and remove their TODO."
+
+// Unknown returns why the draft keeps a scenario from having a verdict, or "".
+func (d Draft) Unknown() string {
+	if len(d.Mismatches) == 0 {
+		return ""
+	}
+	return "some drafted requests do not work yet. " + draftRemedy
+}
+
+// DryRun tries the plan's files of requests, if it has any, with one client and no faults. It returns an error if one
+// of them does not fit the service, or if the service does not start. It leaves a violation to the runs that follow,
+// which can explain it.
+func DryRun(ctx context.Context, p *scenario.Plan) (Draft, error) {
+	return (&Search{Base: p}).dryRun(ctx)
+}
+
+func (s *Search) dryRun(ctx context.Context) (d Draft, err error) {
+	if !s.Base.HasRequests() {
+		return d, nil
+	}
+	for _, f := range s.Base.RequestFiles() {
+		for _, todo := range f.Todos {
+			d.Todos = append(d.Todos, cli.Printable(fmt.Sprintf("%s: TODO: %s", f.Place(todo.Line), todo.Text)))
+		}
+	}
+	t := s.try(ctx, s.Base.DryRun())
+	if t.err != nil || t.failed() {
+		return d, t.err
+	}
+	if t.NotStarted != "" {
+		return d, cli.Exit(cli.Inconclusive, fmt.Errorf("the service does not answer even without faults, so nothing "+
+			"was checked:\n%s\nGive it the arguments, variables and files that it needs, and check the port in the "+
+			"scenario", strings.Join(append([]string{t.NotStarted}, t.Missing...), "\n")))
+	}
+	var mistakes []error
+	for _, m := range t.Mismatches {
+		if m.Entry.IsDraft {
+			d.Mismatches = append(d.Mismatches, cli.Printable(m.Text))
+		} else {
+			mistakes = append(mistakes, errors.New(cli.Printable(m.Text)))
+		}
+	}
+	if len(mistakes) > 0 {
+		return d, fmt.Errorf("with one client and no faults, the requests do not fit the service:\n%w",
+			errors.Join(mistakes...))
+	}
+	return d, nil
+}
+
+// emptyVerdict returns the problems of a search whose requests say nothing about the service's data.
+func (s *Subject) emptyVerdict() (problems []campaign.Problem) {
+	if len(s.draft.Mismatches) > 0 {
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Name: "draft", Detail: strings.Join(s.draft.Mismatches, "\n"),
+			Reason: "some drafted requests do not work yet", Remedy: draftRemedy, Waiver: s.waiver(s.Base, "draft"),
+		})
+	}
+	if !s.Base.HasRequests() || s.finished+s.result.Resumed == 0 {
+		return problems
+	}
+	if why, remedy := s.result.Requests.Lacks(s.Base.RequestFiles(), true); why != "" {
+		// The waiver of a service that takes no writes must not cover one whose writes have stopped working.
+		kind := "unread-writes"
+		if s.result.Requests.Acknowledged == 0 {
+			kind = "no-writes"
+		}
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Name: kind, Reason: why, Waiver: s.waiver(s.Base, kind),
+			Remedy: remedy + " For a service that stores nothing, waive this with gyre fuzz --accept.",
+		})
+	}
+	return problems
+}

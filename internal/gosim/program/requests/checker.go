@@ -1,0 +1,308 @@
+// Package requests checks a service whose workload is a file of requests, and says what that has exercised.
+//
+// Package hurl reads the file. Package client is the program that sends it, which Build compiles for the simulation. A
+// Checker takes the lines that the clients print.
+//
+// The checks are sound under faults. A write is acknowledged only if its response matches its entry. After any other
+// outcome it may take effect at any later time, or never, but once it has been read it must stay. A read shows a loss
+// only by 404, by 410, or by the expected status with a failing assert. Only idempotent writes are resent.
+package requests
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"gyre/internal/explain"
+	"gyre/internal/gosim/history"
+	"gyre/internal/gosim/program/requests/client"
+	"gyre/internal/gosim/program/requests/hurl"
+	"gyre/sim"
+)
+
+// The properties that a file of requests checks.
+const (
+	WritesStay     = "no write is lost"
+	WritesOnce     = "a write takes effect once"
+	OneClaimWins   = "at most one claim wins"
+	Recovers       = "the service recovers"
+	ResponsesMatch = "responses match without faults"
+)
+
+// Properties returns the name and the description of each.
+func Properties() [][2]string {
+	return [][2]string{
+		{WritesStay, "A write that was acknowledged or read is found by every later read."},
+		{WritesOnce, "The attempts of an idempotent write get the same answer, and no list has an object twice."},
+		{OneClaimWins, "Of the concurrent copies of a claim, at most one is acknowledged."},
+		{Recovers, "After the faults, the service lets its clients log in and serves their requests."},
+		{ResponsesMatch, "In a run without faults, a request that has matched its entry goes on doing so."},
+	}
+}
+
+// A Violation is a property that does not hold.
+type Violation struct {
+	Property string
+	Class    string // what the violations of one bug have in common
+	Text     string
+	Client   string
+	At       sim.Time
+	Ops      []*history.Op // that contradict each other
+}
+
+// A Mismatch is a response that does not fit its entry.
+type Mismatch struct {
+	Entry  *hurl.Entry
+	Client string
+	At     sim.Time
+	Text   string // with the place of the entry
+}
+
+// A Checker follows the clients of one file through one run.
+type Checker struct {
+	File       *hurl.File
+	Setup      string // what the setup has captured, as JSON; empty until it has succeeded
+	Mismatches []Mismatch
+
+	clients    map[string]*clientState
+	histories  map[*hurl.Entry]*history.History // of each read and each complete list, as operations on sets
+	writes     map[objectID]*write
+	faults     []fault
+	recovered  sim.Time // when the last client has seen that the service works again
+	violations []*Violation
+	tally      Tally
+}
+
+type clientState struct {
+	history.Client
+	entry   *hurl.Entry // of the pending call, or nil
+	unique  string
+	called  sim.Time
+	waiting *Mismatch
+	done    bool
+}
+
+type objectID struct{ kind, unique string }
+
+type write struct {
+	op           *history.Op
+	acknowledged bool
+	resent       bool
+	lastRead     sim.Time // when the latest read that has found it began; 0 if none has, or a later one has not
+}
+
+type fault struct {
+	at   sim.Time
+	kind FaultKind
+}
+
+// NewChecker returns the checker for a run that has not begun.
+func NewChecker(file *hurl.File) *Checker {
+	c := &Checker{
+		File: file, clients: map[string]*clientState{}, histories: map[*hurl.Entry]*history.History{},
+		writes: map[objectID]*write{},
+	}
+	for _, e := range file.Entries {
+		if e.Role == hurl.Read || e.Complete {
+			c.histories[e] = &history.History{}
+		}
+	}
+	return c
+}
+
+// Fault notes that a fault has struck.
+func (c *Checker) Fault(at sim.Time, kind FaultKind) { c.faults = append(c.faults, fault{at, kind}) }
+
+// Done reports whether a client has come to its end.
+func (c *Checker) Done(name string) bool { return c.clients[name] != nil && c.clients[name].done }
+
+// Waiting returns what has last kept a client from going on, or nil.
+func (c *Checker) Waiting(name string) *Mismatch {
+	if s := c.clients[name]; s != nil {
+		return s.waiting
+	}
+	return nil
+}
+
+// Record takes a line that a client has printed. Package client describes them.
+func (c *Checker) Record(name string, at sim.Time, line string) {
+	s := c.clients[name]
+	if s == nil {
+		s = &clientState{Client: history.Client{ID: len(c.clients), Name: name}}
+		c.clients[name] = s
+	}
+	verb, rest, _ := strings.Cut(line, " ")
+	words := strings.Fields(rest)
+	switch {
+	case verb == "call" && len(words) > 2:
+		s.entry, s.unique, s.called = c.entry(strings.TrimPrefix(words[len(words)-1], "line=")), words[len(words)-2], at
+		c.recordCall(s)
+	case verb == "return" && s.entry != nil:
+		c.recordReturn(s, at, words)
+		s.entry = nil
+	case verb == "setup":
+		c.Setup = rest
+	case (verb == "mismatch" || verb == "waiting") && len(words) > 1:
+		e := c.entry(words[0])
+		m := Mismatch{Entry: e, Client: name, At: at, Text: c.describe(e) + strings.TrimPrefix(rest, words[0])}
+		if verb == "waiting" {
+			s.waiting = &m
+		} else {
+			c.Mismatches = append(c.Mismatches, m)
+		}
+	case verb == "recovered":
+		c.recovered = at
+	case verb == "sent" && len(words) == 3:
+		n, _ := strconv.Atoi(words[2])
+		c.tally.count(c.entry(words[0]).Route(), words[1], n)
+	case verb == "done":
+		s.done = true
+	}
+}
+
+func (c *Checker) entry(line string) *hurl.Entry {
+	n, _ := strconv.Atoi(line)
+	e := c.File.At(n)
+	sim.Assert(e != nil, "%s has no entry at line %s", c.File.Name, line)
+	return e
+}
+
+func (c *Checker) describe(e *hurl.Entry) string { return c.File.Place(e.Line) + ": " + e.Route() }
+
+// eachHistory calls record for the histories that the pending call of s belongs to. For a read each object is a set of
+// its own, and for a list all are one.
+func (c *Checker) eachHistory(s *clientState, record func(h *history.History, key string)) {
+	for e, h := range c.histories {
+		switch {
+		case e != s.entry && (s.entry.Role != hurl.Write || s.entry.Object != e.Object):
+		case e.Role == hurl.List:
+			record(h, e.Object)
+		default:
+			record(h, s.unique)
+		}
+	}
+}
+
+func (c *Checker) recordCall(s *clientState) {
+	isWrite := s.entry.Role == hurl.Write
+	if isWrite {
+		c.writes[objectID{s.entry.Object, s.unique}] = &write{op: s.op(sim.Never)}
+	}
+	c.eachHistory(s, func(h *history.History, key string) {
+		if isWrite {
+			h.Record(s.Client, s.called, "call add "+key+" "+s.unique)
+		} else {
+			h.Record(s.Client, s.called, "call members "+key)
+		}
+	})
+}
+
+// op returns the pending call of s as an operation that returns at the given time.
+func (s *clientState) op(returned sim.Time) *history.Op {
+	return &history.Op{Client: s.Client, Call: history.Moment{At: s.called}, Return: history.Moment{At: returned}}
+}
+
+func (c *Checker) recordReturn(s *clientState, at sim.Time, words []string) {
+	e, op := s.entry, s.op(at)
+	var members []string
+	switch e.Role {
+	case hurl.Write:
+		w := c.writes[objectID{e.Object, s.unique}]
+		w.op, w.acknowledged, w.resent = op, true, len(words) > 1
+		receipts := slices.Compact(slices.DeleteFunc(words, func(word string) bool { return word == client.Unknown }))
+		if len(receipts) > 1 {
+			c.violate(WritesOnce, e, fmt.Sprintf("was resent for %s, and got %s and then %s", s.unique, receipts[0],
+				receipts[1]), op)
+		}
+	case hurl.Read:
+		if slices.Contains(words, client.Found) {
+			members = []string{s.unique}
+		} else {
+			c.writes[objectID{e.Object, s.unique}].lastRead = 0
+		}
+	case hurl.List:
+		members = c.checkList(e, op, words)
+	default:
+		c.checkClaim(e, op, words)
+	}
+	for _, unique := range members {
+		c.writes[objectID{e.Object, unique}].lastRead = s.called
+	}
+	c.eachHistory(s, func(h *history.History, _ string) { h.Record(s.Client, at, "return "+strings.Join(members, " ")) })
+}
+
+// checkList looks for duplicates, and returns each value once that the clients have tried to write.
+func (c *Checker) checkList(e *hurl.Entry, op *history.Op, values []string) (members []string) {
+	seen := map[string]bool{}
+	for _, unique := range values {
+		switch w := c.writes[objectID{e.Object, unique}]; {
+		case w == nil:
+		case seen[unique]:
+			c.violate(WritesOnce, e, fmt.Sprintf("lists %s %s twice", e.Object, unique), op, w.op)
+		default:
+			seen[unique], members = true, append(members, unique)
+		}
+	}
+	return members
+}
+
+func (c *Checker) checkClaim(e *hurl.Entry, op *history.Op, words []string) {
+	winners := len(slices.DeleteFunc(slices.Clone(words), func(word string) bool { return word != client.Won }))
+	switch {
+	case winners > 1:
+		c.violate(OneClaimWins, e, fmt.Sprintf("is acknowledged to %d of %d claimants", winners, len(words)), op)
+	case winners == 1:
+		c.tally.Claims++
+	}
+}
+
+// violate adds a violation that the first of the operations has revealed, unless the entry has such a one already.
+func (c *Checker) violate(property string, e *hurl.Entry, text string, ops ...*history.Op) {
+	v := &Violation{
+		Property: property, Class: cmp.Or(e.Object, e.Route()), Text: c.describe(e) + " " + text,
+		Client: ops[0].Client.Name, At: ops[0].Return.At, Ops: ops,
+	}
+	isSame := func(old *Violation) bool { return old.Property == v.Property && old.Class == v.Class }
+	if !slices.ContainsFunc(c.violations, isSame) {
+		c.violations = append(c.violations, v)
+	}
+}
+
+// Violations checks the run, which is over, and returns its violations of the properties about data in order of time.
+func (c *Checker) Violations() []*Violation {
+	sets, _ := history.FindModel("set")
+	for _, e := range c.File.Entries {
+		if c.histories[e] == nil {
+			continue
+		}
+		options := ""
+		if e.Within > 0 {
+			options = fmt.Sprintf("within=%dus", e.Within.Microseconds())
+		}
+		checker, err := sets.NewChecker(options)
+		sim.Assert(err == nil, "%s: %v", c.describe(e), err)
+		checker.FaultsEnd = cmp.Or(c.recovered, sim.Never)
+		result, err := checker.Check(c.histories[e])
+		sim.Assert(err == nil, "%s: %v", c.describe(e), err)
+		if v := result.Violation; v != nil {
+			c.violateByLoss(e, v)
+		}
+	}
+	slices.SortStableFunc(c.violations, func(a, b *Violation) int { return cmp.Compare(a.At, b.At) })
+	return c.violations
+}
+
+// violateByLoss reports a missing element. The operations of v begin with its add, and have the read that has shown it
+// first if the add has not.
+func (c *Checker) violateByLoss(e *hurl.Entry, v *history.Violation) {
+	others := slices.DeleteFunc(slices.Clone(v.Ops), func(o *history.Op) bool { return o == v.Op })
+	add := others[slices.IndexFunc(others, func(o *history.Op) bool { return o.Verb == "add" })]
+	evidence := "acknowledged at " + explain.At(add.Return.At).String()
+	if i := slices.IndexFunc(others, func(o *history.Op) bool { return o != add }); i >= 0 {
+		evidence = "read at " + explain.At(others[i].Return.At).String()
+	}
+	c.violate(WritesStay, e, fmt.Sprintf("does not find %s %s, which was %s", e.Object, add.Args[1], evidence),
+		append([]*history.Op{v.Op}, others...)...)
+}

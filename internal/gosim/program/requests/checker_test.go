@@ -1,0 +1,236 @@
+package requests
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"gyre/internal/gosim/program/requests/client"
+	"gyre/internal/gosim/program/requests/hurl"
+	"gyre/internal/testkit/check"
+	"gyre/sim"
+)
+
+const workload = `# gyre: login
+POST {{service}}/login
+HTTP 200
+
+# gyre: write note idempotent
+POST {{service}}/notes?text={{unique}}
+HTTP 201
+[Captures]
+id: body
+
+# gyre: read note
+GET {{service}}/notes/{{id}}
+HTTP 200
+[Asserts]
+body == "{{unique}}"
+
+# gyre: list note
+GET {{service}}/notes
+HTTP 200
+[Captures]
+note: jsonpath "$[*]"
+
+# gyre: claim 3
+POST {{service}}/claims/{{unique}}
+HTTP 200
+# gyre: route DELETE /notes/:id
+# gyre: route GET /notes/:key
+`
+
+// A service keeps notes. Unless it stays up, it crashes at 4.5s, which ends its sessions, and is down until 7s.
+type service struct {
+	trait   string
+	began   time.Time
+	staysUp bool
+
+	mu      sync.Mutex
+	notes   []string
+	written []time.Time
+	claimed map[string]bool
+	crashed bool
+}
+
+func (s *service) RoundTrip(r *http.Request) (*http.Response, error) {
+	time.Sleep(time.Millisecond)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	age := time.Since(s.began)
+	if age > time.Hour { // as when the simulator runs out of patience
+		runtime.Goexit()
+	}
+	if age > 4500*time.Millisecond && !s.crashed && !s.staysUp {
+		s.crashed = true
+		if s.trait == "forgets" {
+			clear(s.notes)
+		}
+	}
+	if s.crashed && (age < 7*time.Second || s.trait == "is slow to recover" && age < 10*time.Minute) {
+		return nil, errors.New("refused")
+	}
+	w := httptest.NewRecorder()
+	status, body := s.serve(w, r)
+	if s.trait == "loses replies" && status == http.StatusCreated && age > 3*time.Second && age < 4*time.Second {
+		return nil, io.EOF
+	}
+	w.WriteHeader(status)
+	fmt.Fprint(w, body)
+	return w.Result(), nil
+}
+
+func (s *service) serve(w http.ResponseWriter, r *http.Request) (status int, body any) {
+	session, text, id := fmt.Sprint("s=", s.crashed), r.FormValue("text"), 0
+	_, notOfNote := fmt.Sscanf(r.URL.Path, "/notes/%d", &id)
+	switch {
+	case r.URL.Path == "/login":
+		w.Header().Set("Set-Cookie", session)
+	case r.Header.Get("Cookie") != session:
+		return http.StatusUnauthorized, ""
+	case text != "" && s.crashed && s.trait == "cannot write again":
+		return http.StatusInternalServerError, "locked"
+	case text != "":
+		if !slices.Contains(s.notes, text) || s.trait == "ignores keys" {
+			s.notes, s.written = append(s.notes, text), append(s.written, time.Now())
+			return http.StatusCreated, len(s.notes) - 1
+		}
+		return http.StatusCreated, slices.Index(s.notes, text)
+	case notOfNote == nil && s.trait == "finds anything":
+	case notOfNote == nil && (id >= len(s.notes) || s.trait == "lags" && time.Since(s.written[id]) < 2*time.Second):
+		return http.StatusNotFound, ""
+	case notOfNote == nil:
+		return http.StatusOK, s.notes[id]
+	case r.URL.Path == "/notes":
+		page, _ := json.Marshal(s.notes[max(0, len(s.notes)-3):])
+		return http.StatusOK, string(page)
+	case s.claimed[r.URL.Path] && s.trait != "sells twice":
+		return http.StatusConflict, ""
+	}
+	s.claimed[r.URL.Path] = true
+	return http.StatusOK, ""
+}
+
+type lineWriter func(line string)
+
+func (w lineWriter) Write(p []byte) (int, error) {
+	w(strings.TrimSuffix(string(p), "\n"))
+	return len(p), nil
+}
+
+// send runs a client against a service with a trait, after replacing some text in the workload.
+func send(t *testing.T, trait, old, replacement string, isDryRun bool) (c *Checker) {
+	synctest.Test(t, func(t *testing.T) {
+		text := strings.Replace(workload, old, replacement, 1)
+		file, err := hurl.Parse("f", text)
+		check.Must(t, err)
+		c = NewChecker(file)
+		c.Fault(sim.Time(4500*sim.Millisecond), Crash)
+		s := &service{trait: trait, began: time.Now(), staysUp: isDryRun, claimed: map[string]bool{}}
+		out := lineWriter(func(line string) { c.Record("c", sim.Time(time.Since(s.began).Microseconds()), line) })
+		settled, done := make(chan struct{}), make(chan struct{})
+		go func() {
+			defer close(done)
+			config := client.Config{File: "f", Text: text, Service: "http://svc", ID: 1, DryRun: isDryRun}
+			check.Equal(t, "error", client.Run(config, s, settled, out), nil)
+		}()
+		time.Sleep(12500 * time.Millisecond)
+		close(settled)
+		<-done
+	})
+	return c
+}
+
+func TestOnlyFaultyServicesViolate(t *testing.T) {
+	const draft = "# TODO: check\n# gyre: read"
+	for _, c := range []struct{ trait, old, replacement, want string }{
+		{trait: "is correct"},
+		{trait: "loses replies"},
+		{trait: "is slow to recover"},
+		{trait: "ignores keys", old: " idempotent"},
+		{trait: "lags", old: "read note", replacement: "read note within=3s"},
+		{trait: "lags", old: "# gyre: read", replacement: draft},
+		{trait: "lags", want: "f:12: GET /notes/{id} does not find note u01r0001x, which was acknowledged at 2ms"},
+		{trait: "forgets", want: "f:12: GET /notes/{id} does not find note u01r0001x"},
+		{trait: "forgets", old: "read note", replacement: "read note within=3s", want: "does not find note u01r0001x"},
+		{trait: "forgets", old: "# gyre: read", replacement: draft, want: "does not find note u01r0001x"},
+		{trait: "is correct", old: "list note", replacement: "list note complete", want: "f:18: GET /notes does not find"},
+		{trait: "ignores keys", want: "f:6: POST /notes was resent for u01r0002x, and got id="},
+		{trait: "ignores keys", old: "id: body", replacement: "id: status", want: "lists note u01r0002x twice"},
+		{trait: "sells twice", want: "f:24: POST /claims/{unique} is acknowledged to 3 of 3 claimants"},
+		{trait: "cannot write again", want: `waits: f:6: POST /notes gets 500 "locked"`},
+	} {
+		checker, got := send(t, c.trait, c.old, c.replacement, false), ""
+		for _, v := range checker.Violations() {
+			got += v.Text + "\n"
+		}
+		if !checker.Done("c") {
+			got += "waits: " + checker.Waiting("c").Text
+		}
+		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("a service that %s, with %q: got %q, want %q", c.trait, c.replacement, got, c.want)
+		}
+	}
+}
+
+func TestDryRunFindsMistakesInTheFile(t *testing.T) {
+	for _, c := range []struct{ trait, old, replacement, want string }{
+		{trait: "is correct"},
+		{trait: "lags", old: "read note", replacement: "read note within=3s"},
+		{"is correct", "HTTP 201", "HTTP 200", `f:6: POST /notes gets 201 "0", but expects HTTP 200`},
+		{"is correct", `== "{{unique}}"`, `== "a"`, `f:12: GET /notes/{id} gets 200 "u01r0001x", but expects body == "a"`},
+		{"finds anything", `body == "{{unique}}"`, "", "f:12: GET /notes/{id} also passes for a value that was never"},
+	} {
+		got := ""
+		for _, m := range send(t, c.trait, c.old, c.replacement, true).Mismatches {
+			got = cmp.Or(got, m.Text)
+		}
+		if !strings.HasPrefix(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("a service that %s, with %q: got %q, want %q", c.trait, c.replacement, got, c.want)
+		}
+	}
+}
+
+func TestTallySaysWhatWasExercised(t *testing.T) {
+	c := send(t, "is correct", " idempotent", "", false)
+	check.Equal(t, "lines", strings.Join(c.Tally().Lines([]*hurl.File{c.File}), "\n"), `POST /login            200: 3
+POST /notes            201: 11  401: 1  unknown: 1
+GET /notes/{id}        200: 22
+GET /notes             200: 12  401: 1  unknown: 1
+POST /claims/{unique}  200: 11  401: 3  409: 22  unknown: 3
+11 writes acknowledged, all read back: 5 after a crash
+11 contested claims had one winner
+not exercised: DELETE /notes/:id`)
+}
+
+func TestTallyWithoutReadWritesIsNoEvidence(t *testing.T) {
+	const load, write = "GET {{service}}", "# gyre: write a\nPUT {{service}}\nHTTP 200"
+	for _, c := range []struct {
+		text  string
+		tally Tally
+		want  string
+	}{
+		{load, Tally{}, "no write was sent, so no data was checked"},
+		{load, Tally{Claims: 1}, ""},
+		{write, Tally{Claims: 1}, "no write succeeded, so no data was checked"},
+		{write, Tally{Acknowledged: 1}, "no write was read back, so no data was checked"},
+		{write, Tally{Acknowledged: 1, ReadBack: 1}, "no write was read back after a fault"},
+		{write, Tally{Acknowledged: 1, ReadBack: 1, After: map[FaultKind]int{Crash: 1}}, ""},
+	} {
+		file, err := hurl.Parse("f", c.text)
+		check.Must(t, err)
+		why, _ := c.tally.Lacks([]*hurl.File{file}, true)
+		check.Equal(t, fmt.Sprint(c.tally), why, c.want)
+	}
+}

@@ -1,0 +1,211 @@
+// Package client is the program that sends a file of requests. It judges nothing: it prints what it does and what it
+// learns, and package requests checks that. The lines are:
+//
+//	call write NAME UNIQUE line=N   then "return" and, for each attempt, what it has captured or Unknown
+//	call read NAME UNIQUE line=N    then "return found" or "return missing"
+//	call list NAME UNIQUE line=N    then "return" and the unique values
+//	call claim UNIQUE line=N        then "return" and, for each copy, Won, Lost or Unknown
+//	setup JSON                      the setup has succeeded, and has captured this
+//	mismatch N TEXT                 the entry at line N has got an unexpected response
+//	waiting N TEXT                  the client cannot go on before that entry succeeds
+//	recovered                       after the faults, the service has served a whole round
+//	sent N STATUS COUNT             totals, before the end
+//	done
+//
+// An operation that has shown nothing has no return.
+//
+// The package is compiled with Gyre's standard library, and may import only that and package hurl.
+package client
+
+import (
+	"bufio"
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log"
+	"maps"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/internal/gosim/program/requests/hurl"
+)
+
+// ConfigEnv is the variable that has the Config of the program, as JSON.
+const ConfigEnv = "GYRE_REQUESTS"
+
+// Words of the output.
+const (
+	Unknown = "unknown"
+	Found   = "found"
+	Missing = "missing"
+	Won     = "won"
+	Lost    = "lost"
+)
+
+// A Config says what one client does.
+type Config struct {
+	File, Text string // the name and the content of the file
+	Service    string
+	Name       string
+	ID         int    // differs for each start of each client
+	Rounds     int    // after so many it only waits for the end; 0 is no limit
+	Setup      string // what the setup has captured, as JSON; empty if this client runs it
+	DryRun     bool   // check that the file fits the service, and exit
+}
+
+// Main runs the program. A line on standard input says that the time to settle is over.
+func Main() {
+	var config Config
+	if err := json.Unmarshal([]byte(os.Getenv(ConfigEnv)), &config); err != nil {
+		log.Fatal(err)
+	}
+	settled, settle := context.WithCancel(context.Background())
+	go func() {
+		bufio.NewScanner(os.Stdin).Scan()
+		settle()
+	}()
+	// net/http resends a request by itself only if it has reused a connection. The certificates are those of a simulation.
+	transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}
+	if err := Run(config, transport, settled.Done(), os.Stdout); err != nil {
+		log.Fatal(err)
+	}
+}
+
+type client struct {
+	Config
+	file      *hurl.File
+	transport http.RoundTripper
+	out       io.Writer
+	timeout   time.Duration
+
+	base     hurl.Vars // Gyre's variables, and what the setup has captured
+	session  hurl.Vars // what the login has captured
+	cookies  map[string]string
+	loggedIn bool
+	rounds   int
+
+	readings []*reading
+	served   map[*hurl.Entry]bool // it has had a status below 500
+	matched  map[*hurl.Entry]bool
+	reported map[*hurl.Entry]bool // it has had a mismatch
+	sent     map[string]int       // by line and status
+}
+
+// Run repeats the file until settled is closed, and then reads its writes back. It does not return while the service
+// fails to answer.
+func Run(config Config, transport http.RoundTripper, settled <-chan struct{}, out io.Writer) error {
+	file, err := hurl.Parse(config.File, config.Text)
+	if err != nil {
+		return err
+	}
+	c := &client{
+		Config: config, file: file, transport: transport, out: out, timeout: patientTimeout,
+		session: hurl.Vars{}, cookies: map[string]string{}, sent: map[string]int{},
+		served: map[*hurl.Entry]bool{}, matched: map[*hurl.Entry]bool{}, reported: map[*hurl.Entry]bool{},
+	}
+	c.base = hurl.Vars{hurl.Service: config.Service, hurl.Client: config.Name, hurl.Unique: c.unique(0)}
+	switch {
+	case !c.setUp():
+	case c.DryRun:
+		c.dryRun()
+	default:
+		c.work(settled)
+		c.awaitRecovery()
+		c.readBack()
+	}
+	for _, key := range slices.Sorted(maps.Keys(c.sent)) {
+		c.say("sent", key, c.sent[key])
+	}
+	c.say("done")
+	return nil
+}
+
+func (c *client) say(words ...any) { fmt.Fprintln(c.out, words...) }
+
+// unique returns the unique value of a round. It is never a part of another, and is valid as most kinds of names.
+func (c *client) unique(round int) string { return fmt.Sprintf("u%02dr%04dx", c.ID, round) }
+
+// setUp runs the setup, or takes its captures from the client that has. It reports false if that fails.
+func (c *client) setUp() bool {
+	if c.Setup != "" {
+		decoder := json.NewDecoder(strings.NewReader(c.Setup))
+		decoder.UseNumber()
+		return decoder.Decode(&c.base) == nil
+	}
+	if !c.file.Has(hurl.Setup) {
+		return true
+	}
+	captured := hurl.Vars{}
+	for _, e := range c.file.Entries {
+		if e.Role != hurl.Setup || e.Lacks(c.base) != "" {
+			continue
+		}
+		r := c.sendOnceUp(e, c.base)
+		if !r.ok() {
+			c.mismatch(e, r.String())
+			if !e.IsDraft {
+				return false
+			}
+		}
+		maps.Copy(captured, r.Captured)
+		maps.Copy(c.base, r.Captured)
+	}
+	clear(c.cookies) // All clients begin alike.
+	text, _ := json.Marshal(captured)
+	c.say("setup", string(text))
+	return true
+}
+
+// work runs a round each second, and fewer while the service does not answer, which keeps long outages cheap. All
+// clients begin their rounds together, so that their requests overlap.
+func (c *client) work(settled <-chan struct{}) {
+	const longestPause = 8 * time.Second
+	c.timeout = usualTimeout
+	for pause := time.Second; c.Rounds == 0 || c.rounds < c.Rounds; {
+		if c.round().answered {
+			pause = time.Second
+		}
+		select {
+		case <-settled:
+			return
+		case <-time.After(time.Until(time.Now().Truncate(time.Second).Add(pause))):
+		}
+		pause = min(2*pause, longestPause)
+	}
+	<-settled
+}
+
+// retry calls attempt until it returns no obstacle. The simulator decides when it has taken too long.
+func (c *client) retry(attempt func() *reply) {
+	const longestPause = 30 * time.Second
+	for pause := time.Second / 4; ; pause = min(2*pause, longestPause) {
+		obstacle := attempt()
+		if obstacle == nil {
+			return
+		}
+		c.say("waiting", obstacle.entry.Line, obstacle)
+		time.Sleep(pause)
+	}
+}
+
+// awaitRecovery runs rounds until the service serves one as it did before.
+func (c *client) awaitRecovery() {
+	c.timeout = patientTimeout
+	c.retry(func() *reply {
+		c.loggedIn = false
+		return c.round().obstacle
+	})
+	c.say("recovered")
+}
+
+func (c *client) mismatch(e *hurl.Entry, text string) {
+	if !c.reported[e] {
+		c.reported[e] = true
+		c.say("mismatch", e.Line, text)
+	}
+}

@@ -1,0 +1,189 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"net/http"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"gyre/internal/gosim/program/requests/hurl"
+)
+
+// The time limits of a request: while faults may strike, and otherwise.
+const (
+	usualTimeout   = 10 * time.Second
+	patientTimeout = time.Minute
+)
+
+// A reply is the outcome of a request.
+type reply struct {
+	entry    *hurl.Entry
+	response *hurl.Response // nil if there is an error
+	err      error
+	hurl.Match
+}
+
+func (r *reply) status() int {
+	if r.response == nil {
+		return 0
+	}
+	return r.response.StatusCode
+}
+
+// isServed reports whether the service has answered, and not with an error of its own.
+func (r *reply) isServed() bool { return r.response != nil && r.status() < 500 }
+
+// ok reports whether the response is as expected. Only a request that adds load can expect a server error.
+func (r *reply) ok() bool {
+	return r.response != nil && r.Mismatch == "" && (r.isServed() || r.entry.Role == hurl.Load)
+}
+
+// showsAbsence reports whether the reply to a read says that the object is not there.
+func (r *reply) showsAbsence() bool {
+	isGone := r.status() == http.StatusNotFound || r.status() == http.StatusGone
+	return !r.ok() && (isGone || r.isServed() && r.HasStatus)
+}
+
+func (r *reply) String() string {
+	if r.response == nil {
+		return "gets no response: " + strings.Join(strings.Fields(r.err.Error()), " ")
+	}
+	text := fmt.Sprintf("gets %d %.200q", r.status(), strings.TrimSpace(r.response.Text))
+	if r.Mismatch != "" {
+		text += ", but expects " + r.Mismatch
+	}
+	return text
+}
+
+func (c *client) send(e *hurl.Entry, vars hurl.Vars) *reply { return c.sendAtOnce(e, vars)[0] }
+
+// sendAtOnce sends an entry concurrently, once with each set of variables.
+func (c *client) sendAtOnce(e *hurl.Entry, copies ...hurl.Vars) []*reply {
+	replies := make([]*reply, len(copies))
+	var senders sync.WaitGroup
+	for i := 1; i < len(copies); i++ {
+		senders.Go(func() { replies[i] = c.exchange(e, copies[i]) })
+	}
+	replies[0] = c.exchange(e, copies[0])
+	senders.Wait()
+	for _, r := range replies {
+		c.learn(r)
+	}
+	return replies
+}
+
+// sendOnceUp is like send, but waits for a service that is still starting.
+func (c *client) sendOnceUp(e *hurl.Entry, vars hurl.Vars) (r *reply) {
+	const attemptsWhileUnavailable = 8
+	unavailable := 0
+	c.retry(func() *reply {
+		r = c.send(e, vars)
+		if !r.ok() && r.status() == http.StatusServiceUnavailable {
+			unavailable++
+			if unavailable < attemptsWhileUnavailable {
+				return r
+			}
+		}
+		if failed := new(net.OpError); errors.As(r.err, &failed) && failed.Op == "dial" {
+			return r
+		}
+		return nil
+	})
+	return r
+}
+
+// exchange makes a request. It changes nothing in c, so that several can run at once.
+func (c *client) exchange(e *hurl.Entry, vars hurl.Vars) *reply {
+	request, err := e.Request(vars)
+	if err != nil {
+		return &reply{entry: e, err: err}
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.cookies)) {
+		if _, err := request.Cookie(name); err != nil {
+			request.AddCookie(&http.Cookie{Name: name, Value: c.cookies[name]})
+		}
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), c.timeout)
+	defer cancel()
+	response, err := c.transport.RoundTrip(request.WithContext(ctx))
+	if err != nil {
+		return &reply{entry: e, err: err}
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	if err != nil {
+		return &reply{entry: e, err: err}
+	}
+	whole := &hurl.Response{Response: response, Text: string(body)}
+	return &reply{entry: e, response: whole, Match: e.Check(whole, vars)}
+}
+
+// learn counts a reply, keeps its cookies, and notices if the session has ended.
+func (c *client) learn(r *reply) {
+	status := Unknown
+	if r.response != nil {
+		status = strconv.Itoa(r.status())
+		for _, cookie := range r.response.Cookies() {
+			c.cookies[cookie.Name] = cookie.Value
+			if cookie.MaxAge < 0 || cookie.Value == "" {
+				delete(c.cookies, cookie.Name)
+			}
+		}
+	}
+	c.sent[fmt.Sprint(r.entry.Line, " ", status)]++
+	c.served[r.entry] = c.served[r.entry] || r.isServed()
+	if !r.ok() && c.asksForLogin(r) {
+		c.loggedIn = false
+	}
+}
+
+var loginPage = regexp.MustCompile(`(?i)(log|sign)[-_]?in`)
+
+func (c *client) asksForLogin(r *reply) bool {
+	if r.status()/100 != 3 {
+		return r.status() == http.StatusUnauthorized || r.status() == http.StatusForbidden
+	}
+	target, _, _ := strings.Cut(r.response.Header.Get("Location"), "?")
+	return loginPage.MatchString(target) || slices.ContainsFunc(c.file.Entries, func(e *hurl.Entry) bool {
+		_, path, _ := strings.Cut(e.Route(), " ")
+		return e.Role == hurl.Login && strings.HasSuffix(target, path)
+	})
+}
+
+// logIn logs in if that is needed. It returns the reply that has prevented it, unless that entry is a draft.
+func (c *client) logIn() (obstacle *reply) {
+	if c.loggedIn {
+		return nil
+	}
+	c.loggedIn = true
+	for _, e := range c.file.Entries {
+		vars := c.vars(nil)
+		if e.Role != hurl.Login || e.Lacks(vars) != "" {
+			continue
+		}
+		r := c.sendInRound(e, vars)
+		maps.Copy(c.session, r.Captured)
+		c.loggedIn = c.loggedIn && r.ok()
+		if !r.ok() && !e.IsDraft {
+			return r
+		}
+	}
+	return nil
+}
+
+// vars returns the variables of the client, together with those of a round.
+func (c *client) vars(ofRound hurl.Vars) hurl.Vars {
+	vars := maps.Clone(c.base)
+	maps.Copy(vars, c.session)
+	maps.Copy(vars, ofRound)
+	return vars
+}

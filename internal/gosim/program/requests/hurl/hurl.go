@@ -1,0 +1,136 @@
+// Package hurl reads the part of the format of Hurl (https://hurl.dev) that workloads use, makes its requests, and
+// checks their responses. Gyre's additions are comments and variables, so a file stays valid for Hurl itself.
+//
+// It is compiled into the simulated client, and may import only the standard library.
+package hurl
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// A File is a parsed file of requests.
+type File struct {
+	Name    string
+	Entries []*Entry
+	Todos   []Todo
+	Routes  []string // of the service, from the comments "gyre: route", as in "DELETE /notes/{id}"
+}
+
+// A Todo is a comment that says what is left to fill in.
+type Todo struct {
+	Line int
+	Text string
+}
+
+// A Role says what an entry means for the checks.
+type Role string
+
+// The roles. docs/programs.md describes them.
+const (
+	Load  Role = ""
+	Setup Role = "setup"
+	Login Role = "login"
+	Write Role = "write"
+	Read  Role = "read"
+	List  Role = "list"
+	Claim Role = "claim"
+)
+
+// The variables that Gyre defines.
+const (
+	Service  = "service"
+	Client   = "client"
+	Unique   = "unique"
+	Claimant = "claimant"
+)
+
+// An Entry is a request with what is expected of its response.
+type Entry struct {
+	Line int // of the method
+	Annotation
+	IsDraft bool // a TODO precedes it, so it is a guess
+
+	Method, URL string
+	Captures    []Capture
+
+	headers, query, form, cookies, basicAuth []pair
+	body, contentType                        string
+	asserts                                  []assert // the status and the headers of the response are among them
+	uses                                     []use
+}
+
+// An Annotation is what the comment "gyre:" before an entry says.
+type Annotation struct {
+	Role       Role
+	Object     string        // the kind of object that is written, read or listed
+	Idempotent bool          // of a write
+	Complete   bool          // of a list
+	Within     time.Duration // of a read or a list
+	Copies     int           // of a claim
+}
+
+// A Capture gives a name to a part of the response.
+type Capture struct {
+	Name  string
+	query query
+}
+
+type pair struct{ key, value string }
+
+// A use is an occurrence of a variable.
+type use struct {
+	name string
+	line int
+}
+
+// Has reports whether some entry has a role.
+func (f *File) Has(role Role) bool {
+	return slices.ContainsFunc(f.Entries, func(e *Entry) bool { return e.Role == role })
+}
+
+// At returns the entry that begins at a line, or nil.
+func (f *File) At(line int) *Entry {
+	if i := slices.IndexFunc(f.Entries, func(e *Entry) bool { return e.Line == line }); i >= 0 {
+		return f.Entries[i]
+	}
+	return nil
+}
+
+// Place returns the name of the file with a line.
+func (f *File) Place(line int) string { return fmt.Sprintf("%s:%d", f.Name, line) }
+
+// Route returns the method and the path of the entry, as in "GET /notes/{id}".
+func (e *Entry) Route() string {
+	path, _, _ := strings.Cut(variable.ReplaceAllString(e.URL, "{$1}"), "?")
+	return e.Method + " " + strings.TrimPrefix(path, "{"+Service+"}")
+}
+
+// Vars has the values of variables. A value is a string or decoded JSON.
+type Vars map[string]any
+
+// Lacks returns a variable that the entry uses and that has no value, or "".
+func (e *Entry) Lacks(vars Vars) string {
+	for _, u := range e.uses {
+		if _, ok := vars[u.name]; !ok {
+			return u.name
+		}
+	}
+	return ""
+}
+
+var variable = regexp.MustCompile(`\{\{\s*([^{}]*?)\s*\}\}`)
+
+// expand replaces the variables in a template. escape, unless it is nil, is applied to their values.
+func (vars Vars) expand(template string, escape func(string) string) string {
+	return variable.ReplaceAllStringFunc(template, func(match string) string {
+		value := Text(vars[variable.FindStringSubmatch(match)[1]])
+		if escape != nil {
+			return escape(value)
+		}
+		return value
+	})
+}

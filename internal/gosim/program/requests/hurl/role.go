@@ -1,0 +1,112 @@
+package hurl
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const (
+	roleUsage = "write one of: setup, login, write NAME [idempotent], read NAME [within=SPAN], " +
+		"list NAME [complete] [within=SPAN], claim N"
+	maxCopies = 64
+)
+
+// parseAnnotation parses the words after "gyre:".
+func parseAnnotation(words []string) (a Annotation, err error) {
+	if len(words) == 0 {
+		return a, errors.New("no role: " + roleUsage)
+	}
+	a.Role, words = Role(words[0]), words[1:]
+	switch {
+	case a.Role == Setup || a.Role == Login:
+	case a.Role == Claim && len(words) > 0:
+		if a.Copies, err = strconv.Atoi(words[0]); err != nil || a.Copies < 2 || a.Copies > maxCopies {
+			return a, fmt.Errorf("claim: %q is no number from 2 to %d", words[0], maxCopies)
+		}
+		words = words[1:]
+	case (a.Role == Write || a.Role == Read || a.Role == List) && len(words) > 0 && variableName.MatchString(words[0]):
+		a.Object, words = words[0], words[1:]
+	default:
+		return a, fmt.Errorf("bad role %q: %s", a.Role, roleUsage)
+	}
+	for _, word := range words {
+		switch span, isWithin := strings.CutPrefix(word, "within="); {
+		case word == "idempotent" && a.Role == Write:
+			a.Idempotent = true
+		case word == "complete" && a.Role == List:
+			a.Complete = true
+		case isWithin && (a.Role == Read || a.Role == List):
+			if a.Within, err = time.ParseDuration(span); err != nil || a.Within < time.Millisecond {
+				return a, fmt.Errorf("bad duration %q (write within=10s)", span)
+			}
+		default:
+			return a, fmt.Errorf("%s has no option %q: %s", a.Role, word, roleUsage)
+		}
+	}
+	return a, nil
+}
+
+// phase returns when entries with the role run: setup first, then the login, and then the rounds.
+func (r Role) phase() int {
+	if i := slices.Index([]Role{Setup, Login}, r); i >= 0 {
+		return i
+	}
+	return 2
+}
+
+// validate checks the entries in the order in which they run.
+func (f *File) validate() error {
+	entries := slices.Clone(f.Entries)
+	slices.SortStableFunc(entries, func(a, b *Entry) int { return a.Role.phase() - b.Role.phase() })
+	defined, written := map[string]bool{Service: true, Client: true, Unique: true}, map[string]bool{}
+	for _, e := range entries {
+		defined[Claimant] = e.Role == Claim
+		// An assert may use what its own entry captures, so such a variable need not be there beforehand.
+		e.uses = slices.DeleteFunc(e.uses, func(u use) bool { return !defined[u.name] && e.assertsOwn(u.name) })
+		for _, u := range e.uses {
+			if !defined[u.name] {
+				return fmt.Errorf("%s: no earlier entry captures %q (Gyre defines service, client, unique and, in a "+
+					"claim, claimant)", f.Place(u.line), u.name)
+			}
+		}
+		if err := e.checkRole(written); err != nil {
+			return fmt.Errorf("%s: %w", f.Place(e.Line), err)
+		}
+		for _, c := range e.Captures {
+			defined[c.Name] = true
+		}
+	}
+	return nil
+}
+
+// assertsOwn reports whether the entry captures a variable that its request does not use.
+func (e *Entry) assertsOwn(name string) bool {
+	request := fmt.Sprint(e.URL, e.headers, e.query, e.form, e.cookies, e.basicAuth, e.body)
+	isUse := func(m []string) bool { return m[1] == name }
+	return e.captures(name) && !slices.ContainsFunc(variable.FindAllStringSubmatch(request, -1), isUse)
+}
+
+func (e *Entry) captures(name string) bool {
+	return slices.ContainsFunc(e.Captures, func(c Capture) bool { return c.Name == name })
+}
+
+// checkRole returns an error if the entry cannot have its role. written has the objects of the earlier writes.
+func (e *Entry) checkRole(written map[string]bool) error {
+	switch {
+	case e.Role != Load && !slices.ContainsFunc(e.asserts, assert.isOfStatus):
+		return fmt.Errorf("a %s needs the status that means success, such as HTTP 200", e.Role)
+	case e.Role == Write && written[e.Object]:
+		return fmt.Errorf("an earlier entry writes %s: give this one another name", e.Object)
+	case e.Role == Write:
+		written[e.Object] = true
+	case e.Object != "" && !written[e.Object]:
+		return fmt.Errorf("no earlier entry has the role: write %s", e.Object)
+	case e.Role == List && !e.captures(e.Object):
+		return fmt.Errorf(`the list must capture the unique values, as in %s: jsonpath "$[*].name"`, e.Object)
+	}
+	return nil
+}

@@ -1,0 +1,39 @@
+package story
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"gyre/internal/gosim/program/flow"
+	"gyre/internal/gosim/program/requests/hurl"
+)
+
+// The source of a client that sends a file of requests is that file, and not Gyre's program that interprets it.
+
+var (
+	entryLine      = regexp.MustCompile(` line=\d+$`)
+	routeParameter = regexp.MustCompile(`\\\{[^/]*?\\\}`)
+)
+
+// pointToRequests gives the acts of such clients the line of their entry in place of their stack.
+func (r *Run) pointToRequests() {
+	patterns := map[*hurl.Entry]*regexp.Regexp{}
+	for _, f := range r.Plan.RequestFiles() {
+		for _, e := range f.Entries {
+			route := routeParameter.ReplaceAllString(regexp.QuoteMeta(strings.ToValidUTF8(e.Route(), "")), `[^ ]*`)
+			patterns[e] = regexp.MustCompile(`^` + route + `([? ]|$)`)
+		}
+	}
+	for _, a := range r.acts {
+		sends := r.Plan.GroupOf(a.Host).Requests
+		if sends == nil {
+			continue
+		}
+		a.Stack, a.text = nil, entryLine.ReplaceAllString(a.text, "")
+		isSource := func(e *hurl.Entry) bool { return patterns[e].MatchString(a.Text) }
+		if i := slices.IndexFunc(sends.File.Entries, isSource); i >= 0 {
+			a.Stack = []flow.Frame{{File: r.Plan.Path(sends.File.Name), Line: sends.File.Entries[i].Line}}
+		}
+	}
+}

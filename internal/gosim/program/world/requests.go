@@ -1,0 +1,125 @@
+package world
+
+import (
+	"encoding/json"
+	"slices"
+
+	"gyre/harness"
+	"gyre/internal/gosim/program/requests"
+	"gyre/internal/gosim/program/requests/client"
+	"gyre/internal/gosim/program/scenario"
+	"gyre/sim"
+)
+
+// This file runs the clients that send a file of requests. The first client of a file runs its setup, and the others
+// start once that has succeeded.
+
+// requestsEnv returns the variable that tells the client on h what to do at its boot number life.
+func (w *world) requestsEnv(h *host, life uint32) []string {
+	r := h.group.Requests
+	if r == nil {
+		return nil
+	}
+	config := client.Config{
+		File: r.File.Name, Text: r.Text, Service: r.URL, Name: h.name, Rounds: w.plan.Rounds, DryRun: w.plan.IsDryRun,
+		ID: int(h.number) + int(life-1)*len(w.plan.Cast()),
+	}
+	config.Setup, _ = w.judge.Setup(h.judged)
+	text, _ := json.Marshal(config) // It has only strings and numbers.
+	return []string{client.ConfigEnv + "=" + string(text)}
+}
+
+// awaitsSetup reports whether h cannot start yet, because another client has yet to run the setup of its file.
+func (w *world) awaitsSetup(h *host) bool {
+	if h.group.Requests == nil {
+		return false
+	}
+	_, isPending := w.judge.Setup(h.judged)
+	return isPending && slices.ContainsFunc(w.hosts, func(other *host) bool {
+		r := other.group.Requests
+		return other != h && r != nil && r.File == h.group.Requests.File && w.Life(other.id) > 0
+	})
+}
+
+// startAfterSetup starts the clients whose setup has just succeeded.
+func (w *world) startAfterSetup() {
+	w.heldForSetup = slices.DeleteFunc(w.heldForSetup, func(h *host) bool {
+		if w.awaitsSetup(h) {
+			return false
+		}
+		w.timeline.Add(w.Now(), func() { w.Start(h.id) })
+		return true
+	})
+}
+
+// ReadBack implements expect.Finale. It tells the clients that send requests to read their writes back, and waits for
+// them as long as the plan's patience lasts.
+func (w *world) ReadBack() error {
+	told := map[*process]bool{}
+	isBusy := func() (busy bool) {
+		for _, h := range w.hosts {
+			if h.group.Requests == nil || w.judge.HasReadBack(h.judged) {
+				continue
+			}
+			if w.Up(h.id) && !told[h.proc] {
+				told[h.proc] = true
+				w.writeStdin(h.id, "read back")
+			}
+			busy = busy || w.Up(h.id) || h.group.At > w.Now()
+		}
+		return busy
+	}
+	begin := w.Now()
+	for _, g := range w.plan.Groups {
+		if g.Requests != nil {
+			begin = max(begin, g.At)
+		}
+	}
+	return w.advanceWhile(begin.Add(w.plan.Patience()), isBusy)
+}
+
+// advanceWhile lets time pass in short steps until a condition is false, at most until limit. A program may run ahead
+// to the end of a step, so only then can the caller do something to it.
+func (w *world) advanceWhile(limit sim.Time, condition func() bool) error {
+	const step = 250 * sim.Millisecond
+	for w.Now() < limit && w.judge.Running() && condition() {
+		if _, err := w.timeline.Advance(min(limit, w.Now().Add(step)), w.judge.Running); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// tallyFaults makes the faults among rows tell the judge when they strike. A power loss does that itself, since it may
+// come later.
+func tallyFaults(rows []harness.Row[*world]) []harness.Row[*world] {
+	for i, row := range rows {
+		verb := row.Usage.Verb()
+		if !scenario.IsFault(verb) || verb == "unplug" || row.On == nil {
+			continue
+		}
+		kind, ok := map[string]requests.FaultKind{"crash": requests.Crash, "stop": requests.Shutdown}[verb]
+		if !ok {
+			kind = requests.OtherFault
+		}
+		rows[i].On = func(w *world, d *harness.Directive, t harness.Target) string {
+			whyNoEffect := row.On(w, d, t)
+			if hitsClient := t.Host != 0 && t.Peer == 0 && w.hosts[t.Host-1].group.Client; whyNoEffect == "" && !hitsClient {
+				w.judge.Struck(kind)
+			}
+			return whyNoEffect
+		}
+	}
+	return rows
+}
+
+// tallyPowerLoss tells the judge that h loses its power. To a real disk that does no more than a crash.
+func (w *world) tallyPowerLoss(h *host) {
+	switch {
+	case h.group.Client:
+	case h.hasRealDisk():
+		w.judge.Struck(requests.Crash)
+	default:
+		w.judge.Struck(requests.PowerLoss)
+	}
+}
