@@ -27,7 +27,7 @@ func (h declaration) verb() string {
 func (h declaration) hasVerbatimText() bool {
 	normalized := []string{
 		"link", "seed", "date", "disk", "clock", "settle", "faults", "down", "omit", "kubernetes", "ignore", "copy",
-		"exec", "outages", "backoff", "timers", "disk-model", "rounds",
+		"exec", "outages", "backoff", "timers", "disk-model", "stop-model", "rounds",
 	}
 	return !slices.Contains(normalized, h.verb())
 }
@@ -83,6 +83,8 @@ func declarations() []declaration {
 				}
 				return nil
 			}},
+		{"stop-model 1|2", "Whether stop acts as a supervisor (2), or is only a signal, as in findings of earlier releases.",
+			(*Plan).parseStopModel},
 		{"clock moves|stands",
 			"Whether time passes while a program runs. It does, except in findings saved by earlier releases.",
 			(*Plan).parseClock},

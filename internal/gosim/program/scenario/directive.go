@@ -51,7 +51,7 @@ func GeneralDirectives[W harness.World]() []harness.Row[W] {
 			Usage: "TIME tell NODES WORD N",
 			Text:  "Writes a line to the programs' standard input: the word and the number, or JSON in their place.",
 		},
-		{Usage: "TIME stop NODES [for=SPAN]", Text: "Sends SIGTERM to the programs.", Starts: true},
+		{Usage: "TIME stop NODES [for=SPAN]", Text: "Sends SIGTERM, and kills the programs after 30s.", Starts: true},
 		{
 			Usage:  "TIME upgrade NODES WORD [down=SPAN]",
 			Text:   "Kills the programs and starts this one with the same arguments and disk, by default 1s later.",

@@ -95,6 +95,9 @@ func ParseIn(dir, path, text string) (*Plan, error) {
 	if !p.hasDiskModelLine && p.IsFinding() && p.hasDiskFault() {
 		p.HasFirstDiskModel = true
 	}
+	if !p.hasStopModelLine && p.IsFinding() && p.HasDirective("stop") && p.SupervisesStops() {
+		p.HasFirstStopModel = true
+	}
 	switch {
 	case len(errs) > 0: // a faulty line may be the one that seems to be missing
 	case len(p.Groups) == 0:

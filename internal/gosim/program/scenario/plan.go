@@ -38,6 +38,8 @@ type Plan struct {
 	// HasFirstDiskModel is set for a finding that an earlier release saved, and that needs its disks to reproduce.
 	HasFirstDiskModel bool
 	hasDiskModelLine  bool
+	HasFirstStopModel bool // likewise, for a finding in which a stop is only a signal
+	hasStopModelLine  bool
 	// "stands", or "moves" or empty if time passes while programs run
 	Clock   string
 	Timers  string              // of real servers: "polled", or "exact" or empty
@@ -181,6 +183,11 @@ func (p *Plan) String() string {
 		fmt.Fprintln(&b, "disk-model 1")
 	} else if p.hasDiskModelLine {
 		fmt.Fprintln(&b, "disk-model 2")
+	}
+	if p.HasFirstStopModel {
+		fmt.Fprintln(&b, "stop-model 1")
+	} else if p.hasStopModelLine {
+		fmt.Fprintln(&b, "stop-model 2")
 	}
 	if p.Clock != "" {
 		fmt.Fprintln(&b, "clock", p.Clock)

@@ -116,6 +116,7 @@ type Programs struct {
 	Version         string   // changes when one of them is rebuilt
 	HasSDK          bool     // some program links the Antithesis SDK
 	DisabledAsserts []string // a warning for each program whose assertions are compiled out
+	SyncInC         []string // the programs for which maySyncInC is true
 	Outdated        []string // a warning for each program that is older than its source
 }
 
@@ -126,7 +127,7 @@ func (p *Plan) CheckPrograms() error {
 		return nil
 	}
 	errs := []error{p.checkServerArguments()}
-	p.Programs.DisabledAsserts, p.Programs.Outdated = nil, nil
+	p.Programs.DisabledAsserts, p.Programs.Outdated, p.Programs.SyncInC = nil, nil, nil
 	for _, name := range p.ProgramNames() {
 		if kind := p.ServerKind(name); kind != nil {
 			_, err := p.locateServer(name, kind)
@@ -136,6 +137,9 @@ func (p *Plan) CheckPrograms() error {
 		errs = append(errs, checkProgram(p.Executable(name)))
 		if warning := p.warnIfOutdated(name); warning != "" {
 			p.Programs.Outdated = append(p.Programs.Outdated, warning)
+		}
+		if maySyncInC(p.Executable(name)) {
+			p.Programs.SyncInC = append(p.Programs.SyncInC, name)
 		}
 		// remedy is set if the SDK's assertions are disabled in this program, and says how to enable them.
 		linked, remedy := assertion.UsesSDK(p.Executable(name))

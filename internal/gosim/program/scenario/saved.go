@@ -131,7 +131,7 @@ func (p *Plan) Refit(old *Plan) (plan *Plan, misfit string, obsolete bool) {
 	plan = p.CollectingAll()
 	// From the finding, take what defines its run, why it failed, and what is needed to write its file again.
 	plan.Seed, plan.Steps, plan.Without, plan.Clock = old.Seed, old.Steps, old.Without, old.Clock
-	plan.HasFirstDiskModel = old.HasFirstDiskModel
+	plan.HasFirstDiskModel, plan.HasFirstStopModel = old.HasFirstDiskModel, old.HasFirstStopModel
 	plan.Omitted, plan.MaxBackoff = nil, cmp.Or(p.MaxBackoff, old.MaxBackoff)
 	plan.Omit(old.Omitted)
 	plan.Rounds = old.Rounds
@@ -184,6 +184,7 @@ func (p *Plan) TextAt(path string, comments []string) string {
 		p.Timers = cmp.Or(p.Timers, TimersExact)
 	}
 	p.hasDiskModelLine = p.hasDiskFault() // for the same reason
+	p.hasStopModelLine = p.HasDirective("stop") && p.SupervisesStops()
 	p.Story = comments
 
 	dir, _ := filepath.Abs(filepath.Dir(path))

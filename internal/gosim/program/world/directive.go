@@ -60,15 +60,6 @@ func tellProgram(w *world, d *harness.Directive, t harness.Target) string {
 	return w.writeStdin(t.Host, scenario.ToldLine(d))
 }
 
-func stopProgram(w *world, _ *harness.Directive, t harness.Target) string {
-	if !w.Up(t.Host) {
-		return "is down"
-	}
-	const sigTerm = "15"
-	w.Command(t.Host, Message{Kind: Signal, Text: sigTerm})
-	return ""
-}
-
 func upgradeProgram(w *world, d *harness.Directive, t harness.Target) string {
 	w.hosts[t.Host-1].program = d.Word
 	if w.Up(t.Host) {
@@ -78,7 +69,7 @@ func upgradeProgram(w *world, d *harness.Directive, t harness.Target) string {
 }
 
 func startProgram(w *world, _ *harness.Directive, t harness.Target) string {
-	if w.Up(t.Host) {
+	if w.Up(t.Host) && !w.isShuttingDown(w.hosts[t.Host-1]) {
 		return "is up"
 	}
 	w.Start(t.Host)
@@ -153,7 +144,7 @@ func unplugAction() action {
 			case !w.network.HasPower(t.Host):
 				return "has no power"
 			// d.Count is the N of after=N.
-			case d.Count > 0 && w.Up(t.Host) && !h.hasRealDisk():
+			case d.Count > 0 && w.Up(t.Host) && !h.keepsUnsyncedData():
 				h.pendingPowerLoss = d
 				h.proc.control.LosePowerAfter(d.Count)
 			default:
@@ -185,7 +176,7 @@ func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
 	w.tallyPowerLoss(h)
 	w.network.PowerOff(id)
 	w.Crash(id)
-	if h.hasRealDisk() {
+	if h.keepsUnsyncedData() {
 		return
 	}
 	// The operating system would have written old changes by now, even without a sync.

@@ -43,6 +43,7 @@ type host struct {
 	group            scenario.Group
 	serverKind       *server.Kind // nil unless it runs a real server
 	server           serverState
+	syncsInC         bool
 	check            *scenario.Expectation // the "expect succeeds" that this host runs, if any
 	judged           *expect.Host          // what the judge knows of it
 	proc             *process              // the latest process
@@ -67,7 +68,12 @@ func (w *world) addMachine(h *host) sim.NodeID {
 	w.openFileSystem(h)
 	h.serverKind = w.plan.GroupServer(h.group)
 	// Track unsynced data only if the power may be cut, or in the run without faults that records the times of syncs.
-	if !h.hasRealDisk() && (mayUse(w.plan, "unplug", "") || w.plan.Baseline != nil) {
+	tracksSyncs := mayUse(w.plan, "unplug", "") || w.plan.Baseline != nil
+	if h.syncsInC = w.plan.SyncsInC(h.group); h.syncsInC && tracksSyncs {
+		w.judge.AddCaveat(h.name + " has C code that can sync files, which is not simulated: a power loss keeps all its " +
+			"writes, so a missing sync is not found")
+	}
+	if !h.keepsUnsyncedData() && tracksSyncs {
 		h.disk = disk.New(disk.Config{
 			LiveDir: h.home(), DurableDir: filepath.Join(w.dir, h.name+"+synced"), FS: h.fs,
 			Strict: w.plan.Disk == scenario.StrictDisk, NoWriteback: w.plan.IsFromEarlierRelease(), Clock: w.Now,
@@ -87,6 +93,10 @@ func (w *world) addMachine(h *host) sim.NodeID {
 	})
 	return h.id
 }
+
+// keepsUnsyncedData reports whether a power loss leaves the files of h as they are, because Gyre cannot tell what has
+// been synced.
+func (h *host) keepsUnsyncedData() bool { return h.hasRealDisk() || h.syncsInC }
 
 // bootExtension lets the run's extension, if it has one, prepare h for a boot. It returns the variables that this adds.
 func (w *world) bootExtension(h *host) []string {

@@ -10,6 +10,8 @@ import (
 func (w *world) Start(id sim.NodeID) {
 	switch h := w.hosts[id-1]; {
 	case slices.Contains(w.plan.Omitted, h.name):
+	case w.isShuttingDown(h):
+		h.proc.shutdown.startOwed = true
 	case w.awaitsSetup(h):
 		w.heldForSetup = append(w.heldForSetup, h)
 	default:

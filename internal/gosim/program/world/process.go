@@ -60,6 +60,7 @@ type process struct {
 	waits          bool          // a Launcher keeps it from starting
 	execs          bool          // it is about to exec another simulated program
 	restartPeriod  sim.Duration  // measured from began; 0 means no restart
+	shutdown       shutdown
 
 	paused     bool      // it is paused, or has just been resumed and is collecting its inputs
 	timerDue   time.Time // when its timer is due
@@ -570,6 +571,9 @@ func (p *process) handleExit(out *sim.Outbox[Message], why string) {
 
 // restartDelay returns the time from now until the program's next periodic start, or -1 if it is not restarted.
 func (p *process) restartDelay() sim.Duration {
+	if p.shutdown.startOwed {
+		return 0
+	}
 	if p.restartPeriod <= 0 {
 		return -1
 	}

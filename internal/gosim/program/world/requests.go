@@ -113,11 +113,11 @@ func tallyFaults(rows []harness.Row[*world]) []harness.Row[*world] {
 	return rows
 }
 
-// tallyPowerLoss tells the judge that h loses its power. To a real disk that does no more than a crash.
+// tallyPowerLoss tells the judge that h loses its power. That may do no more to its data than a crash.
 func (w *world) tallyPowerLoss(h *host) {
 	switch {
 	case h.group.Client:
-	case h.hasRealDisk():
+	case h.keepsUnsyncedData():
 		w.judge.Struck(requests.Crash)
 	default:
 		w.judge.Struck(requests.PowerLoss)

@@ -306,11 +306,15 @@ func (w *world) advanceToEnd(faultsEnd sim.Time) error {
 		_, err := w.timeline.Advance(faultsEnd, w.judge.Running)
 		return err
 	}
+	faultsEnd, err := w.awaitShutdowns(faultsEnd)
+	if err != nil || !w.judge.Running() {
+		return err
+	}
 	keepRunning := w.judge.Running
 	if w.judge.HasRunningTests() {
 		keepRunning = func() bool { return w.judge.Running() && w.judge.HasRunningTests() }
 	}
-	_, err := w.timeline.Advance(faultsEnd.Add(w.plan.TimeToSettle()), keepRunning)
+	_, err = w.timeline.Advance(faultsEnd.Add(w.plan.TimeToSettle()), keepRunning)
 	return err
 }
 
