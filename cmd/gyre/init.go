@@ -21,9 +21,9 @@ func initCommand() *cobra.Command {
 		Long: `Init reads the Go module in DIR, writes the files with which it uses Gyre, and prints the commands to run
 next. It never overwrites a file, and runs none of your code.
 
-For a service, it writes the scenario service.txt and a client in gyreclient. It finds in the source how the service is
-configured, whether it uses Postgres or Redis, its migrations and its HTTP routes. The scenario checks that the service
-answers again after faults, and its comments say how to check your data too.
+For a service, it writes the scenario service.txt and drafts the workload requests.hurl from the HTTP routes. It takes
+the command, variables, port, files and databases from the compose file, the Dockerfile and the source, and copies no
+secret. The first gyre run says what is left to fill in.
 
 For a kubebuilder or operator-sdk project, it writes the scenario operator.txt. That installs what make deploy does,
 runs the operator as its Deployment says, and applies and deletes its samples.

@@ -54,19 +54,20 @@ import (
 	"net/http"
 	"os"
 	"strconv"
+	"strings"
 )
 
 func main() {
 	http.HandleFunc("GET /status", func(w http.ResponseWriter, r *http.Request) {
 		text, _ := os.ReadFile("etc/status")
-		status, _ := strconv.Atoi(string(text))
+		status, _ := strconv.Atoi(strings.Fields(string(text))[0])
 		w.WriteHeader(status)
 	})
 	log.Fatal(http.ListenAndServe("127.0.0.1:9000", nil))
 }
 `
 
-func TestScenarioOfInitPassesOnlyIfTheServiceAnswers(t *testing.T) {
+func TestScenarioOfInitDoesNotPassWithoutWrites(t *testing.T) {
 	longtest.BeforeMerge(t, "it builds and runs programs")
 	needSandbox(t)
 	t.Parallel()
@@ -76,13 +77,17 @@ func TestScenarioOfInitPassesOnlyIfTheServiceAnswers(t *testing.T) {
 	p.write("main.go", serviceOfFile)
 	p.write("etc/status", "200")
 	p.initAndBuild()
-	p.gyre("run service.txt", exitOK, "holds")
-	for status, want := range map[string]string{
-		"500": "GET /status: 500 Internal Server Error", "404": "no request succeeds", "0": "panic serving",
-	} {
+	for _, status := range []string{"200", "404", "500"} {
 		p.write("etc/status", status)
-		p.gyre("run service.txt --no-explain", exitViolated, want)
+		p.gyre("run service.txt", exitInconclusive, "no data was checked. Add requests with")
+		p.gyre("run service.txt --json", exitInconclusive, `"GET /status":{"`+status+`":`)
 	}
+	p.write("etc/status", "")
+	p.gyre("run service.txt --no-explain", exitViolated, "runtime error: index out of range")
+
+	p.write("etc/status", "200")
+	p.write("service.txt", "host svc every 1m runs bin/gyre/service\nclient c sends requests.hurl to http://svc:1\nsettle 1s")
+	p.gyre("run service.txt", exitInconclusive, "the service does not answer even without faults")
 
 	p.write("service.txt", "mine")
 	p.gyre("init", exitOK, "service.txt exists, and stays as it is")

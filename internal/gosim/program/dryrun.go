@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
+	"gyre/internal/gosim/program/requests/hurl"
 	"gyre/internal/gosim/program/scenario"
 )
 
@@ -81,13 +83,13 @@ func (s *Subject) emptyVerdict() (problems []campaign.Problem) {
 	}
 	if why, remedy := s.result.Requests.Lacks(s.Base.RequestFiles(), true); why != "" {
 		// The waiver of a service that takes no writes must not cover one whose writes have stopped working.
-		kind := "unread-writes"
-		if s.result.Requests.Acknowledged == 0 {
-			kind = "no-writes"
+		kind := "unchecked-writes"
+		if !slices.ContainsFunc(s.Base.RequestFiles(), func(f *hurl.File) bool { return f.Has(hurl.Write) }) {
+			kind, remedy = "no-writes", remedy+" If the service stores nothing, waive this with gyre fuzz --accept."
 		}
 		problems = append(problems, campaign.Problem{
-			Outcome: cli.Inconclusive, Name: kind, Reason: why, Waiver: s.waiver(s.Base, kind),
-			Remedy: remedy + " For a service that stores nothing, waive this with gyre fuzz --accept.",
+			Outcome: cli.Inconclusive, Name: "the writes (" + kind + ")", Reason: why, Remedy: remedy,
+			Waiver: s.waiver(s.Base, kind),
 		})
 	}
 	return problems

@@ -29,8 +29,13 @@ type database struct{ host, user, name string }
 // usualDatabase returns the database of the first connection string in the service's source or files, with Gyre's
 // defaults for what that lacks. The service then finds it even if Gyre misses the setting that names it.
 func (s *serviceProject) usualDatabase() (d database, isNamed bool) {
-	texts := s.command.literals(postgresDSN)
+	var texts []string
+	for _, one := range s.given {
+		texts = append(texts, one.byDefault)
+	}
+	texts = append(texts, s.command.literals(postgresDSN)...)
 	for _, root := range s.ownFiles {
+		root, _, _ = strings.Cut(root, "=")
 		s.module.walk(root, func(name string) {
 			if regexp.MustCompile(`\.(ya?ml|json|toml|ini|conf|env)$`).MatchString(name) {
 				text, _ := fs.ReadFile(s.module.files, name)
@@ -71,7 +76,13 @@ func (s *serviceProject) addPostgres() {
 	if !s.command.importsAny(postgresDriver) {
 		return
 	}
-	d, isNamed := s.usualDatabase()
+	d, schema, isNamed := s.composeDatabase()
+	if !isNamed && s.composeName != "" && s.command.importsAny(regexp.MustCompile(`sqlite`)) {
+		return // The service can use either, and its authors run it without Postgres.
+	}
+	if !isNamed {
+		d, isNamed = s.usualDatabase()
+	}
 	address := "postgres://" + d.user + "@" + d.host + "/" + d.name + "?sslmode=disable"
 	const owner = `(^|_)(DB|DATABASE|POSTGRES|POSTGRESQL|PG|PSQL|SQL)_?`
 	urls := slices.Concat(
@@ -102,7 +113,11 @@ func (s *serviceProject) addPostgres() {
 		command = "POSTGRES_USER=" + d.user + " " + command
 	}
 	s.add("host %s runs %s", d.host, command)
-	s.addSchema(d.host)
+	if len(schema) > 0 {
+		s.add("schema %s on %s", strings.Join(schema, ","), d.host)
+	} else {
+		s.addSchema(d.host)
+	}
 	s.add("")
 }
 
@@ -182,6 +197,9 @@ func (s *serviceProject) addRedis() {
 	named := s.command.literals(regexp.MustCompile(`^(redis://)?[a-z][a-z0-9.-]*:6379`))
 	if len(named) > 0 && !strings.Contains(named[0], "localhost") {
 		host, _, _ = strings.Cut(strings.TrimPrefix(named[0], "redis://"), ":")
+	}
+	if name := s.compose.serviceWith(redisImage); name != "" {
+		host, named = hostName(name), []string{name}
 	}
 	const owner = `(^|_)(REDIS|VALKEY)_?`
 	hasAddress := func(one setting) bool { return strings.HasSuffix(one.byDefault, ":6379") }

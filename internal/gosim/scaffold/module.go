@@ -85,7 +85,7 @@ type command struct {
 	constants map[string]string // the values of names that are declared with a literal
 }
 
-var auxiliaryDir = regexp.MustCompile(`(^|/)(examples?|docs?|tools|hack|scripts|tests?|e2e|` + clientDir + `)(/|$)`)
+var auxiliaryDir = regexp.MustCompile(`(^|/)(examples?|docs?|tools|hack|scripts|tests?|e2e|gyreclient)(/|$)`)
 
 // commands returns the module's main packages in the order of their directories, without examples and tools.
 func (m *module) commands() (commands []*command) {

@@ -13,6 +13,7 @@ import (
 // A route is an HTTP endpoint of a service.
 type route struct {
 	method, path string
+	handler      ast.Expr
 }
 
 var (
@@ -51,7 +52,7 @@ func (c *command) routes() []route {
 	slices.SortStableFunc(f.found, func(a, b route) int {
 		return cmp.Or(cmp.Compare(a.path, b.path), cmp.Compare(a.method, b.method))
 	})
-	return slices.Compact(f.found)
+	return slices.CompactFunc(f.found, func(a, b route) bool { return a.method == b.method && a.path == b.path })
 }
 
 type routeFinder struct {
@@ -143,7 +144,7 @@ func (f *routeFinder) add(call *ast.CallExpr, method string, prefixes map[string
 	if parts := routePattern.FindStringSubmatch(text); parts != nil {
 		path := strings.TrimSuffix(prefix, "/") + parts[2]
 		if routePattern.MatchString(path) {
-			f.found = append(f.found, route{method: cmp.Or(parts[1], method, "GET"), path: path})
+			f.found = append(f.found, route{cmp.Or(parts[1], method, "GET"), path, call.Args[len(call.Args)-1]})
 		}
 	}
 }

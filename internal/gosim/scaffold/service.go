@@ -2,7 +2,6 @@ package scaffold
 
 import (
 	"cmp"
-	_ "embed"
 	"fmt"
 	"io"
 	"io/fs"
@@ -12,15 +11,13 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"text/template"
 
 	"gyre/internal/cli"
 )
 
 const (
 	serviceScenario = "service.txt"
-	clientDir       = "gyreclient"
-	clientFile      = clientDir + "/main.go"
+	requestsFile    = "requests.hurl"
 	serviceHost     = "svc"
 )
 
@@ -32,6 +29,11 @@ type serviceProject struct {
 	invocation
 	ownFiles []string // that the command names by a relative path
 	lines    []string // of the scenario
+
+	container   *container
+	compose     *composeFile
+	composeName string   // of the service
+	withheld    []string // the settings of the container whose values the scenario lacks
 }
 
 var (
@@ -68,8 +70,7 @@ func proposeForModule(dir string, _ io.Writer) (*Proposal, error) {
 	slices.SortStableFunc(commands, func(a, b *command) int { return b.rank() - a.rank() })
 	switch {
 	case len(commands) > 0:
-		s := &serviceProject{module: m, command: commands[0]}
-		return s.propose(commands[1:]), nil
+		return (&serviceProject{module: m}).propose(commands), nil
 	case m.hasTests:
 		const note = "No command of this module listens on a port or uses Postgres or Redis, so it needs no scenario. " +
 			"gyre test runs its tests under many schedules."
@@ -79,14 +80,23 @@ func proposeForModule(dir string, _ io.Writer) (*Proposal, error) {
 		"Redis: write a test for gyre test, or a scenario as gyre build --help shows", cli.Printable(m.path))
 }
 
-// propose writes the scenario for the service. others are further commands that may belong into it.
-func (s *serviceProject) propose(others []*command) *Proposal {
+// propose writes the scenario for the command that the module's container runs, or else for the first.
+func (s *serviceProject) propose(commands []*command) *Proposal {
+	s.readContainer()
+	deployed, args, hasArgs := s.findProgram(commands)
+	if !hasArgs {
+		s.note("The container starts the service through a script. Add the arguments that this gives it to the scenario.")
+	}
+	s.command = cmp.Or(deployed, commands[0])
+	others := slices.DeleteFunc(commands, func(c *command) bool { return c == s.command })
 	s.unset, s.ownFiles = s.command.settings(), s.findOwnFiles()
+	s.followContainer(args)
 	s.comment("The service recovers from crashes and from faults of the network.")
 	s.lines = append(s.lines, "")
 	s.addPostgres()
 	s.addRedis()
 	s.noteOtherServers()
+	s.noteOtherContainers()
 	routes := s.command.routes()
 	isHTTP := s.command.isServer() &&
 		(len(routes) > 0 || s.command.calls(speaksHTTP) || s.command.importsAny(httpFramework))
@@ -102,8 +112,8 @@ func (s *serviceProject) propose(others []*command) *Proposal {
 	s.Commands = []string{s.buildCommand(s.command.dir)}
 	var files []File
 	if isHTTP {
-		s.addClient(address)
-		files = append(files, clientFor(routes))
+		s.addClients(address)
+		files = append(files, draftRequests(s.command, routes))
 	} else {
 		s.addPlaceForClient()
 	}
@@ -141,8 +151,23 @@ func (s *serviceProject) program(dir string) string {
 }
 
 func (s *serviceProject) buildCommand(dir string) string {
-	return "gyre build -o " + s.program(dir) + " " + packagePath(dir)
+	line := "gyre build -o " + s.program(dir)
+	i := slices.IndexFunc(s.container.builds, func(b goBuild) bool { return b.dir == dir && buildTags.MatchString(b.tags) })
+	if i >= 0 {
+		line += " -tags " + s.container.builds[i].tags
+	}
+	if s.module.command(dir).importsAny(needsCgo) {
+		line = withCgo + line
+	}
+	return line + " " + packagePath(dir)
 }
+
+const withCgo = "CGO_ENABLED=1 "
+
+var (
+	needsCgo  = regexp.MustCompile(`^C$|mattn/go-sqlite3|gorm.io/driver/sqlite`)
+	buildTags = regexp.MustCompile(`^[\w.,]+$`)
+)
 
 // hostName returns a name for the host that runs the command in dir.
 func hostName(dir string) string {
@@ -156,8 +181,10 @@ func (s *serviceProject) addService() {
 		s.comment("It also reads %s. Put what it needs before the program, as NAME=VALUE.",
 			strings.Join(names[:min(len(names), 12)], ", "))
 	}
-	program := strings.Fields(s.program(s.command.dir) + " " + s.command.subcommand())
-	words := slices.Concat(s.variables, program, s.flags)
+	if len(s.arguments) == 0 {
+		s.arguments = strings.Fields(s.command.subcommand())
+	}
+	words := slices.Concat(s.variables, []string{s.program(s.command.dir)}, s.arguments, s.flags)
 	s.add("host %s every 2s runs %s", serviceHost, strings.Join(words, " "))
 	if len(s.ownFiles) > 0 {
 		s.add("files %s on %s", strings.Join(s.ownFiles, ","), serviceHost)
@@ -167,7 +194,6 @@ func (s *serviceProject) addService() {
 // findOwnFiles returns the files and directories of the module, other than source, that the command's literals name.
 // A host starts in an empty directory, and would lack them.
 func (s *serviceProject) findOwnFiles() (paths []string) {
-	const maxSize = 8 << 20 // Each run copies them.
 	names := s.command.literals(regexp.MustCompile(`^(file://)?[\w.][\w./*-]*$`))
 	if s.command.importsAny(regexp.MustCompile(`joho/godotenv`)) {
 		names = append(names, ".env")
@@ -177,16 +203,7 @@ func (s *serviceProject) findOwnFiles() (paths []string) {
 		for strings.Contains(name, "*") {
 			name = path.Dir(name)
 		}
-		if !fs.ValidPath(name) || name != ".env" && (name[0] == '.' || name == "bin" || name == serviceScenario) {
-			continue
-		}
-		size, hasSource := int64(0), false
-		s.module.walk(name, func(file string) {
-			if info, err := fs.Stat(s.module.files, file); err == nil {
-				size, hasSource = size+info.Size(), hasSource || path.Ext(file) == ".go"
-			}
-		})
-		if size > 0 && size <= maxSize && !hasSource {
+		if s.isData(name) {
 			paths = append(paths, name)
 		}
 	}
@@ -194,6 +211,21 @@ func (s *serviceProject) findOwnFiles() (paths []string) {
 	return slices.DeleteFunc(slices.Compact(slices.Clone(paths)), func(name string) bool {
 		return slices.ContainsFunc(paths, func(dir string) bool { return strings.HasPrefix(name, dir+"/") })
 	})
+}
+
+// isData reports whether a file or a directory of the module has no source, and may be given to a host.
+func (s *serviceProject) isData(name string) bool {
+	const maxSize = 8 << 20 // Each run copies it.
+	if !fs.ValidPath(name) || name != ".env" && (name[0] == '.' || name == "bin" || name == serviceScenario) {
+		return false
+	}
+	size, hasSource := int64(0), false
+	s.module.walk(name, func(file string) {
+		if info, err := fs.Stat(s.module.files, file); err == nil {
+			size, hasSource = size+info.Size(), hasSource || path.Ext(file) == ".go"
+		}
+	})
+	return size > 0 && size <= maxSize && !hasSource
 }
 
 var (
@@ -209,9 +241,10 @@ func (s *serviceProject) chooseAddress() string {
 	if !s.command.isServer() {
 		return ""
 	}
-	ports := s.take(owner + `PORT$|_(HTTP|SERVER|LISTEN)_PORT$`)
-	addresses := s.take(owner + `(ADDR|ADDRESS|LISTEN|BIND|HTTP)$|_(HTTP|LISTEN)_ADDR(ESS)?$`)
-	var known []string
+	const portKey = owner + `PORT$|_(HTTP|SERVER|LISTEN)_PORT$`
+	const addressKey = owner + `(ADDR|ADDRESS|LISTEN|BIND|HTTP)$|_(HTTP|LISTEN)_ADDR(ESS)?$`
+	ports, addresses := s.take(portKey), s.take(addressKey)
+	known := s.containerPorts(regexp.MustCompile(portKey + "|" + addressKey).MatchString)
 	for _, one := range slices.Concat(addresses, ports) {
 		known = append(known, one.byDefault, ":"+one.byDefault)
 	}
@@ -248,19 +281,15 @@ func (s *serviceProject) chooseAddress() string {
 	return serviceHost + ":" + port
 }
 
-// addClient adds the client of an HTTP service, the faults and the expectations.
-func (s *serviceProject) addClient(address string) {
-	client := programDir + "/client -service http://" + address
-	s.Commands = append(s.Commands, "gyre build -o "+programDir+"/client ./"+clientDir)
-	s.add("client c1,c2 at 1s runs %s", client)
-	s.addFaults()
-	s.comment("The service must not panic, and must answer again after the faults.")
-	s.add("expect never http: panic serving|(?i)panic recovered")
-	s.add("expect succeeds %s -check", client)
+// addClients adds the clients of an HTTP service. Their requests bring the checks with them.
+func (s *serviceProject) addClients(address string) {
+	s.add("client c1,c2 sends %s to http://%s", requestsFile, address)
 	s.add("")
-	s.comment("Nothing checks your data yet. Let %s print a history of its operations, and name what must hold for "+
-		"them: set, counter, queue, linearizable or serializable.", clientFile)
-	s.add("# expect set")
+	s.comment("After the faults, the clients wait for the service to recover, and read their writes back.")
+	s.add("settle 5s")
+	s.add("")
+	s.comment("A handler must not crash, even if the server recovers from the panic.")
+	s.add("expect never runtime error:")
 }
 
 // addPlaceForClient ends the scenario of a service for which Gyre cannot write a client. Without a history, its
@@ -270,56 +299,12 @@ func (s *serviceProject) addPlaceForClient() {
 		"submits a job and %q once that is accepted. Now and then it prints %q, and then %q with the finished jobs.",
 		"call add jobs 17", "return", "call members jobs", "return 15 16 17")
 	s.add("# client c1 at 1s runs %s/client", programDir)
-	s.addFaults()
+	s.add("")
+	s.comment("After the faults, the service gets time to recover.")
+	s.add("settle 2m")
+	s.add("")
 	s.comment("Each accepted job must be finished. Until a client prints its operations, the verdict is unknown.")
 	s.add("expect set within=20s")
 	s.note("Gyre has found no HTTP server, and cannot write a client for this service. The scenario reports a panic, " +
 		"but has no verdict (exit code 3) until you add a client, as its comments say.")
-}
-
-func (s *serviceProject) addFaults() {
-	s.add("")
-	s.comment("gyre fuzz injects faults in this period. The service then gets time to recover.")
-	s.add("faults default until 15s")
-	s.add("settle 30s")
-	s.add("")
-}
-
-var healthCheck = regexp.MustCompile(`/(health|read[iy]|ping$)`)
-
-//go:embed client.go.tmpl
-var clientTemplate string
-
-// clientFor returns the source of a client that requests the simple routes, and lists the others as comments.
-func clientFor(routes []route) File {
-	const maxSimple, maxOthers = 8, 12 // Each request costs CPU time in every second of every run.
-	var simple []string
-	var others [][3]string
-	// Health checks and short paths are the most likely to need no login.
-	rank := func(r route) int {
-		if healthCheck.MatchString(r.path) {
-			return 0
-		}
-		return strings.Count(r.path, "/")
-	}
-	slices.SortStableFunc(routes, func(a, b route) int { return rank(a) - rank(b) })
-	for _, r := range routes {
-		if r.isSimple() && len(simple) < maxSimple {
-			simple = append(simple, r.path)
-		} else if len(others) < maxOthers {
-			body := "{}"
-			if r.method == "GET" || r.method == "DELETE" {
-				body = ""
-			}
-			others = append(others, [3]string{r.method, r.path, body})
-		}
-	}
-	if len(simple) == 0 {
-		simple = []string{"/"}
-	}
-	var text strings.Builder
-	data := map[string]any{"Scenario": serviceScenario, "File": clientFile, "Simple": simple, "Others": others}
-	_ = template.Must(template.New("").Parse(clientTemplate)).Execute(&text, data) // a Builder does not fail
-	summary := "requests " + strings.Join(simple, ", ")
-	return File{Path: clientFile, Text: text.String(), Summary: summary}
 }

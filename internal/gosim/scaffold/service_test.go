@@ -1,7 +1,6 @@
 package scaffold
 
 import (
-	"go/format"
 	"io"
 	"os"
 	"path/filepath"
@@ -37,26 +36,25 @@ func mainWith(imports, body string) string {
 
 var (
 	describesProject = regexp.MustCompile(`(?m)^(host|schema|files|client|expect set|# host) .*\n`)
-	activeRequest    = regexp.MustCompile(`(?m)^\t\{"GET", "(.*?)"`)
+	activeRequest    = regexp.MustCompile(`(?m)^([A-Z]+) \{\{service\}\}(.*)`)
 )
 
 // describeService returns the lines of the proposed scenario that depend on the project, and the client's requests.
 func describeService(t *testing.T, dir string) string {
 	p, err := Propose(dir, io.Discard)
 	check.Must(t, err)
+	for _, f := range p.Files {
+		_, err := f.Create(dir)
+		check.Must(t, err)
+	}
 	if _, err := scenario.Parse(filepath.Join(dir, p.Files[0].Path), p.Files[0].Text); err != nil {
 		t.Error(err)
 	}
 	text := strings.Join(describesProject.FindAllString(p.Files[0].Text, -1), "")
-	if client := p.Files[1]; client.Path == clientFile {
-		if formatted, err := format.Source([]byte(client.Text)); err != nil || string(formatted) != client.Text {
-			t.Errorf("the client is not formatted (%v):\n%s", err, client.Text)
-		}
-		for _, request := range activeRequest.FindAllStringSubmatch(client.Text, -1) {
-			text += "GET " + request[1] + "\n"
-		}
+	for _, request := range activeRequest.FindAllStringSubmatch(p.Files[1].Text, -1) {
+		text += request[1] + " " + request[2] + "\n"
 	}
-	text = strings.NewReplacer(" every 2s runs", ":", " at 1s runs bin/gyre/client -service", ":").Replace(text)
+	text = strings.NewReplacer(" every 2s runs", ":", " sends requests.hurl to", ":").Replace(text)
 	return text + p.Commands[0]
 }
 
@@ -76,6 +74,8 @@ func TestScenarioFollowsTheService(t *testing.T) {
 schema db/schema.sql on db
 host svc: DATABASE_URL=postgres://postgres@db/postgres?sslmode=disable bin/gyre/service
 client c1,c2: http://svc:3000
+POST /orders
+GET /orders/{{id}}
 GET /
 gyre build -o bin/gyre/service .`},
 
@@ -96,6 +96,8 @@ host svc: bin/gyre/service serve --store=postgres://app@db/shop?sslmode=disable 
 files web on svc
 # host mail-worker: bin/gyre/mail-worker
 client c1,c2: http://svc:9000
+POST /v1/orders
+GET /v1/orders
 GET /healthz
 GET /v1/orders
 gyre build -o bin/gyre/service ./cmd/shop`},

@@ -3,6 +3,7 @@ package scaffold
 import (
 	"cmp"
 	"go/ast"
+	"go/types"
 	"reflect"
 	"regexp"
 	"slices"
@@ -111,7 +112,9 @@ func (c *command) firstLiteral(in ast.Node) string {
 // An invocation is the command line of a program in the making.
 type invocation struct {
 	unset     []setting
+	given     []setting // by the container, with its values as their defaults
 	variables []string
+	arguments []string
 	flags     []string
 }
 
@@ -164,10 +167,10 @@ func (in *invocation) variablesWithoutValue() (names []string) {
 
 var servingSubcommand = regexp.MustCompile(`^(serve|server|start|run)\b`)
 
-// subcommand returns the subcommand of cobra or urfave/cli that starts the server, or "".
+// subcommand returns the subcommand that starts the server, or "".
 func (c *command) subcommand() string {
 	if !c.importsAny(regexp.MustCompile(`spf13/cobra|urfave/cli`)) {
-		return ""
+		return c.plainSubcommand()
 	}
 	var names []string
 	for literal := range nodes[*ast.CompositeLit](c) {
@@ -181,6 +184,23 @@ func (c *command) subcommand() string {
 	}
 	if i := slices.IndexFunc(names, servingSubcommand.MatchString); i >= 0 && len(names) > 1 {
 		return servingSubcommand.FindString(names[i])
+	}
+	return ""
+}
+
+// plainSubcommand is subcommand for a program that has a switch on its first argument.
+func (c *command) plainSubcommand() string {
+	for choice := range nodes[*ast.SwitchStmt](c) {
+		if choice.Tag == nil || !slices.Contains([]string{"os.Args[1]", "flag.Arg(0)"}, types.ExprString(choice.Tag)) {
+			continue
+		}
+		for n := range ast.Preorder(choice.Body) {
+			if clause, ok := n.(*ast.CaseClause); ok && len(clause.List) > 0 {
+				if name := servingSubcommand.FindString(c.text(clause.List[0])); name != "" {
+					return name
+				}
+			}
+		}
 	}
 	return ""
 }

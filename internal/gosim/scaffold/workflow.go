@@ -109,7 +109,7 @@ func (p *Proposal) job(dir string) job {
 	}
 	j.scenario = p.Files[0].Path
 	for _, line := range p.Commands {
-		if strings.HasPrefix(line, "gyre build ") {
+		if strings.HasPrefix(strings.TrimPrefix(line, withCgo), "gyre build ") {
 			j.builds = append(j.builds, line)
 		}
 	}
@@ -154,9 +154,13 @@ func (j job) github() string {
 		text += indent(6, "- name: Install the servers of the scenario", afterFailureToo, "  run: "+j.install("sudo "))
 	}
 	actions := regexp.MustCompile(`- uses: .*`).FindAllString(deploy.GitHubWorkflow, -1)
-	text += indent(6, actions[len(actions)-1], afterFailureToo, "  with:") + indent(10, "name: gyre-scenario", "build: |")
+	text += indent(6, actions[len(actions)-1], afterFailureToo)
+	if strings.Contains(strings.Join(j.builds, " "), withCgo) {
+		text += indent(8, "env:", "  CGO_ENABLED: 1")
+	}
+	text += indent(8, "with:") + indent(10, "name: gyre-scenario", "build: |")
 	for _, build := range j.builds {
-		text += indent(12, strings.TrimPrefix(build, "gyre build "))
+		text += indent(12, strings.TrimPrefix(strings.TrimPrefix(build, withCgo), "gyre build "))
 	}
 	return text + directory + indent(10,
 		"args: fuzz "+j.scenario+" ${{ !"+isNight+" && '"+searchOfChange+"' || '' }}",

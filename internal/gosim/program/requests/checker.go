@@ -224,6 +224,9 @@ func (c *Checker) recordReturn(s *clientState, at sim.Time, words []string) {
 		}
 	case hurl.List:
 		members = c.checkList(e, op, words)
+		if !e.Complete { // It cannot show a loss, so it reads nothing back.
+			members = nil
+		}
 	default:
 		c.checkClaim(e, op, words)
 	}
@@ -239,6 +242,7 @@ func (c *Checker) checkList(e *hurl.Entry, op *history.Op, values []string) (mem
 	for _, unique := range values {
 		switch w := c.writes[objectID{e.Object, unique}]; {
 		case w == nil:
+		case seen[unique] && e.IsDraft: // Its capture may have several fields of one object.
 		case seen[unique]:
 			c.violate(WritesOnce, e, fmt.Sprintf("lists %s %s twice", e.Object, unique), op, w.op)
 		default:

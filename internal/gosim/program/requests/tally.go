@@ -105,7 +105,7 @@ func (t *Tally) Lacks(files []*hurl.File, needsFault bool) (why, remedy string) 
 		return "no write succeeded, so no data was checked", fmt.Sprintf("Correct the writes and the login in %s.", name)
 	case t.ReadBack == 0:
 		return "no write was read back, so no data was checked",
-			fmt.Sprintf(`Add or correct a request with "# gyre: read NAME" in %s.`, name)
+			fmt.Sprintf(`Add or correct a request with "# gyre: read NAME" or "# gyre: list NAME complete" in %s.`, name)
 	case needsFault && len(t.After) == 0:
 		return "no write was read back after a fault", "Run more seeds, or allow more faults."
 	}

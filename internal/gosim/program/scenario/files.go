@@ -84,6 +84,10 @@ func (p *Plan) parseFiles(rest string) error {
 		return fmt.Errorf("files: %w", err)
 	}
 	for _, path := range h.Paths {
+		path, target := p.SplitFile(path)
+		if !filepath.IsLocal(target) && target != path {
+			return fmt.Errorf("files: %s is not below the host's directory", target)
+		}
 		if !filepath.IsLocal(path) {
 			return fmt.Errorf("files: %s is not below the scenario's directory", path)
 		}
@@ -117,6 +121,15 @@ func (p *Plan) parseSchema(rest string) error {
 	}
 	p.Schemas = append(p.Schemas, s)
 	return nil
+}
+
+// SplitFile returns where the project has a path of a files line, and where the host gets it. They differ if it has the
+// form SOURCE=TARGET, and no file has that name.
+func (p *Plan) SplitFile(path string) (source, target string) {
+	if source, target, ok := strings.Cut(path, "="); ok && !exists(p.Path(path)) {
+		return source, target
+	}
+	return path, path
 }
 
 // FilesOf returns the paths that lines "files PATH on NODES" give to a host.

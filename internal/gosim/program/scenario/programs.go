@@ -229,7 +229,8 @@ func (p *Plan) Fingerprint() string {
 	}
 	for _, host := range p.Hosts() {
 		for _, path := range p.FilesOf(host) {
-			hashTree(sum, p.Path(path))
+			source, _ := p.SplitFile(path)
+			hashTree(sum, p.Path(source))
 		}
 		for _, script := range p.SchemaOf(host) {
 			fmt.Fprintf(sum, "%q\n", script.SQL)

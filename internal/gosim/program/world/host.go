@@ -278,8 +278,9 @@ func (w *world) resetDisk(h *host) {
 		err = errors.Join(err, disk.CopyFiles(dir, filepath.Join(w.plan.Path(w.plan.Files), h.name)))
 	}
 	for _, path := range w.plan.FilesOf(h.name) {
-		source, missing := filepath.EvalSymlinks(w.plan.Path(path))
-		target := filepath.Join(dir, path)
+		from, to := w.plan.SplitFile(path)
+		source, missing := filepath.EvalSymlinks(w.plan.Path(from))
+		target := filepath.Join(dir, to)
 		err = errors.Join(err, missing, os.MkdirAll(filepath.Dir(target), 0o777), disk.CopyFiles(target, source))
 	}
 	w.normalizeModTimes(h)

@@ -1,0 +1,317 @@
+package scaffold
+
+import (
+	"cmp"
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// This file starts a service in its scenario as its Dockerfile and its compose file start it in a container.
+
+var (
+	postgresImage = regexp.MustCompile(`^(postgres(ql)?|postgis|pgvector|timescaledb)$`)
+	redisImage    = regexp.MustCompile(`^(redis|valkey)(-stack(-server)?)?$`)
+)
+
+// readContainer reads how the module is deployed.
+func (s *serviceProject) readContainer() {
+	var err error
+	if s.compose, err = readCompose(s.module.files); err != nil {
+		s.note("%v, so the scenario takes nothing from it.", err)
+	}
+	s.composeName = s.compose.ownService(s.module.path)
+	service, file, target := s.compose.Services[s.composeName], "", ""
+	if service != nil {
+		file, target = field(service.Build, "dockerfile", "context"), field(service.Build, "target", "context")
+	}
+	s.container = readDockerfile(s.module.files, path.Clean(cmp.Or(file, "Dockerfile")), target)
+	if service != nil {
+		s.compose.apply(s.module.files, service, s.container)
+	}
+}
+
+// commandLine returns the words with which the container starts its last program, and the commands before that.
+func (c *container) commandLine() (words []string, before [][]string) {
+	words = slices.Concat(c.entrypoint, c.command)
+	if i := slices.Index(words, "-c"); i > 0 && i+1 < len(words) && strings.HasSuffix(words[i-1], "sh") {
+		words = shellWords(interpolate(words[i+1], c.values()))
+	}
+	commands := slices.DeleteFunc(splitCommands(words), func(command []string) bool { return len(command) == 0 })
+	if len(commands) == 0 {
+		return nil, nil
+	}
+	return commands[len(commands)-1], commands[:len(commands)-1]
+}
+
+var notTheProgram = regexp.MustCompile(`(\.sh|entrypoint|^(ba)?sh|^air|^make|^tini|^dumb-init|^CompileDaemon)$`)
+
+// findProgram returns which of the commands the container runs, or nil if that is not known, and its arguments. The
+// program may follow a wrapper, such as tini or a script that waits for a database.
+func (s *serviceProject) findProgram(commands []*command) (found *command, args []string, ok bool) {
+	words, _ := s.container.commandLine()
+	inDir := func(dir string) *command {
+		i := slices.IndexFunc(commands, func(c *command) bool { return c.dir == dir })
+		if i < 0 {
+			return nil
+		}
+		return commands[i]
+	}
+	for i, word := range words {
+		name := path.Base(word)
+		if word == "go" && i+2 < len(words) && words[i+1] == "run" {
+			return inDir(packageDir(words[i+2])), words[i+3:], true
+		}
+		if isSubcommand := i > 0 && !strings.Contains(word, "/") && !isWrapper(words[0]); isSubcommand {
+			break
+		}
+		if k := slices.IndexFunc(s.container.builds, func(b goBuild) bool { return b.program == name }); k >= 0 {
+			return inDir(s.container.builds[k].dir), words[i+1:], true
+		}
+		k := slices.IndexFunc(commands, func(c *command) bool { return path.Base(path.Join(s.module.path, c.dir)) == name })
+		if k >= 0 {
+			return commands[k], words[i+1:], true
+		}
+		if !isWrapper(words[0]) { // The image has given the program another name.
+			break
+		}
+	}
+	if len(s.container.builds) == 1 {
+		found = inDir(s.container.builds[0].dir)
+	}
+	if len(words) == 0 || isWrapper(words[0]) {
+		return found, nil, len(words) == 0
+	}
+	// The words of a compose file may be only the arguments, for an image that is built elsewhere.
+	if s.container.entrypoint == nil && (strings.HasPrefix(words[0], "-") || servingSubcommand.MatchString(words[0])) {
+		return found, words, true
+	}
+	return found, words[1:], true
+}
+
+func isWrapper(word string) bool {
+	return notTheProgram.MatchString(path.Base(word)) || word == "exec" || strings.Contains(word, "wait")
+}
+
+// followContainer gives the service the arguments, variables and files of its container.
+func (s *serviceProject) followContainer(args []string) {
+	if len(s.container.sources) == 0 {
+		return
+	}
+	s.note("The scenario starts the service as in %s.", strings.Join(s.container.sources, " and "))
+	if _, before := s.container.commandLine(); len(before) > 0 {
+		s.note("The container runs other commands before the service, which the scenario leaves out.")
+	}
+	s.addMounts()
+	for _, v := range s.container.variables {
+		if !environmentName.MatchString(v.name) || ofToolchain.MatchString(v.name) {
+			continue
+		}
+		if word, ok := s.adopt(setting{name: v.name}, v.value, v.isPrivate); ok {
+			s.variables = append(s.variables, v.name+"="+word)
+		}
+	}
+	for i, arg := range args {
+		prefix, name := "", ""
+		if flag, value, ok := strings.Cut(arg, "="); ok && flagName.MatchString(strings.TrimLeft(flag, "-")) && arg[0] == '-' {
+			prefix, name, arg = flag+"=", flag, value
+		} else if i > 0 && !strings.HasPrefix(arg, "-") && strings.HasPrefix(args[i-1], "-") {
+			name = args[i-1]
+		}
+		if strings.Contains(name, "=") {
+			name = ""
+		}
+		word, _ := s.adopt(setting{name: strings.TrimLeft(name, "-"), isFlag: true}, arg, false)
+		s.arguments = append(s.arguments, prefix+cmp.Or(word, `""`))
+	}
+	if len(s.withheld) > 0 {
+		s.note("The scenario has no value, or only a placeholder, for what may be secret or is not known: %s.",
+			strings.Join(s.withheld, ", "))
+	}
+}
+
+// placeholder takes the place of a secret. It has 32 bytes, as keys often must.
+const placeholder = "gyre-placeholder-for-any-secrets"
+
+var (
+	environmentName = regexp.MustCompile(`^[A-Za-z_]\w*$`)
+	ofToolchain     = regexp.MustCompile(`^(PATH|HOME|GO(PATH|OS|ARCH|PROXY|FLAGS|MAXPROCS|DEBUG|111MODULE)|CGO_\w+)$`)
+	secretName      = regexp.MustCompile(
+		`PASS|PWD|(^|_)(PW|PIN|SK|P)$|SECRET|TOKEN|KEY|CRED|PRIVATE|SALT|PEPPER|AUTH|SIGN|HASH|COOKIE|LICEN[CS]E|WEBHOOK`)
+	// measureName matches the settings about a secret that are none themselves.
+	measureName = regexp.MustCompile(`_(TTL|EXPIR\w*|TIMEOUT|DURATION|LIFETIME|AGE|LENGTH|SIZE|COST|PORT)(_\w+)?$`)
+	// harmless matches numbers, durations, switches and addresses to listen on.
+	harmless    = regexp.MustCompile(`^(?i:\d{1,5}[a-z]{0,2}|true|false|on|off|yes|no|[\d.]*:\d+)$`)
+	randomPart  = regexp.MustCompile(`[A-Za-z0-9+_=-]{16,}`)
+	urlPassword = regexp.MustCompile(`(://[^:/@\s]*):\S*@|^([^:/@\s]*):[^/\s]\S*@`)
+	urlUser     = regexp.MustCompile(`(https?://)[^/\s]*@`)
+	innerSecret = regexp.MustCompile(`(?i)([\w-]*(?:pass|pwd|secret|token|key|sig)\w*"?\s*[=:]\s*"?)('[^']*'|[^\s&;"]+)`)
+	databaseURL = regexp.MustCompile(`^(postgres(ql)?|rediss?)://|\bdbname=`)
+	locatorName = regexp.MustCompile(`(^|_)(HOST|PORT|ADDR|ADDRESS|DIR|PATH|ENV|MODE|LEVEL|DB|DRIVER|SSLMODE)$|` +
+		`^(DB|DATABASE|POSTGRES|PG)_?(USER|USERNAME|NAME|DATABASE)$`)
+)
+
+// adopt returns the value that a setting of the container gets in the scenario, as a word of a command. The search in
+// the source then leaves that setting alone. It reports false for a value that must be left out.
+func (s *serviceProject) adopt(one setting, value string, isPrivate bool) (word string, ok bool) {
+	key := one.key()
+	isSwitch := slices.Contains([]string{"true", "false", "0", "1"}, value)
+	isSecret := secretName.MatchString(key) && !isSwitch && (!measureName.MatchString(key) || !harmless.MatchString(value))
+	if local := s.localPath(value); local != value || value != "" && value != "." && s.module.has(path.Clean(value)) {
+		value, isSecret, isPrivate = local, false, false
+	} else if looksRandom(withoutPasswords(value)) {
+		isSecret = true
+	}
+	switch isOfDatabase := databaseURL.MatchString(value); {
+	case isSecret && strings.Contains(key, "REDIS") && !isOfDatabase: // Redis refuses a password if it has none.
+		value = ""
+	case isSecret:
+		value, s.withheld = placeholder, append(s.withheld, cmp.Or(one.name, "an argument"))
+	case value == "", strings.ContainsAny(value, "\r\n"), strings.Contains(value, `"`) && strings.Contains(value, "'"),
+		isPrivate && !isOfDatabase && !harmless.MatchString(value) && !locatorName.MatchString(key):
+		s.withheld = append(s.withheld, cmp.Or(one.name, "an argument"))
+		return "", false
+	default:
+		value = s.renameHosts(withoutPasswords(value))
+	}
+	s.unset = slices.DeleteFunc(s.unset, func(other setting) bool { return other.key() == key })
+	one.byDefault = value
+	s.given = append(s.given, one)
+	switch {
+	case strings.Contains(value, `"`):
+		return "'" + value + "'", true
+	case strings.ContainsAny(value, " \t'"):
+		return `"` + value + `"`, true
+	}
+	return value, true
+}
+
+// withoutPasswords removes the secrets from a URL or a connection string.
+func withoutPasswords(value string) string {
+	value = urlUser.ReplaceAllString(urlPassword.ReplaceAllString(value, "$1$2@"), "$1")
+	return innerSecret.ReplaceAllString(strings.Replace(value, "://@", "://", 1), "${1}unused")
+}
+
+// looksRandom reports whether a value has a long word of both letters and digits, as generated keys do.
+func looksRandom(value string) bool {
+	return slices.ContainsFunc(randomPart.FindAllString(value, -1), func(word string) bool {
+		return len(regexp.MustCompile(`\d[A-Za-z]|[a-z][A-Z]`).FindAllString(word, -1)) > 1
+	})
+}
+
+var hostWord = regexp.MustCompile(`[\w.-]+`)
+
+// renameHosts replaces the names of the compose file's databases by those that they have in the scenario.
+func (s *serviceProject) renameHosts(value string) string {
+	return hostWord.ReplaceAllStringFunc(value, func(word string) string {
+		if word == s.compose.serviceWith(postgresImage) || word == s.compose.serviceWith(redisImage) {
+			return hostName(word)
+		}
+		return word
+	})
+}
+
+var absolutePath = regexp.MustCompile(`^((?:file|sqlite3?):(?://)?)?(/[^?]*)(.*)$`)
+
+// localPath returns where a host has what the container has at an absolute path. Other values stay as they are.
+func (s *serviceProject) localPath(value string) string {
+	m, c := absolutePath.FindStringSubmatch(value), s.container
+	if m == nil {
+		return value
+	}
+	name := path.Clean(m[2])
+	for _, volume := range c.volumes { // A host's own directory is there from the start, as a volume is.
+		if rest, ok := below(name, volume); ok && !slices.ContainsFunc(c.mounts, func(m mount) bool { return m.target == name }) {
+			return m[1] + packagePath(rest) + m[3]
+		}
+	}
+	source := c.projectPath(name)
+	if rest, ok := below(name, c.workDir); ok && (c.workDir != "/" || source != "." && s.module.has(source)) {
+		return m[1] + packagePath(rest) + m[3]
+	}
+	if source != "." && s.module.has(source) {
+		return m[1] + packagePath(source) + m[3]
+	}
+	return value
+}
+
+// addMounts gives the service the files of its container, at the same place relative to its working directory. It gets
+// any others at their paths in the project, to which localPath refers.
+func (s *serviceProject) addMounts() {
+	c := s.container
+	mounts := slices.Clone(c.mounts)
+	// Of a project that is copied whole, the service needs what its settings name.
+	words, _ := c.commandLine()
+	for _, v := range c.variables {
+		words = append(words, v.value)
+	}
+	for _, word := range words {
+		target := within(c.workDir, strings.TrimPrefix(word[strings.Index(word, "=")+1:], "file://"))
+		mounts = append(mounts, mount{c.projectPath(target), target})
+	}
+	for _, m := range mounts {
+		info, err := fs.Stat(s.module.files, m.source)
+		isProgram := err == nil && !info.IsDir() && info.Mode()&0o111 != 0
+		if isProgram || !isWord(m.source) || !s.isData(m.source) || strings.HasPrefix(m.source, "go.") {
+			continue
+		}
+		entry := m.source
+		if rest, ok := below(m.target, c.workDir); ok && rest != m.source && isWord(rest) {
+			entry += "=" + rest
+		} else if !ok {
+			s.note("The container has %s at %s. The host has it at %[1]s instead.", m.source, m.target)
+		}
+		isCovered := func(old string) bool { _, ok := below(entry, old); return ok }
+		if !slices.ContainsFunc(s.ownFiles, isCovered) {
+			s.ownFiles = append(s.ownFiles, entry)
+		}
+	}
+}
+
+// containerPorts returns the addresses on which the container may listen, the most likely first.
+func (s *serviceProject) containerPorts(isAddress func(key string) bool) (addresses []string) {
+	for _, one := range s.given {
+		if isAddress(one.key()) {
+			addresses = append(addresses, one.byDefault, ":"+one.byDefault)
+		}
+	}
+	for _, port := range s.container.ports {
+		addresses = append(addresses, ":"+strings.TrimSuffix(port, "/tcp"))
+	}
+	return addresses
+}
+
+// composeDatabase returns the Postgres of the compose file, and the scripts with which it begins.
+func (s *serviceProject) composeDatabase() (d database, schema []string, ok bool) {
+	name := s.compose.serviceWith(postgresImage)
+	if name == "" {
+		return d, nil, false
+	}
+	c := &container{}
+	s.compose.apply(s.module.files, s.compose.Services[name], c)
+	d = database{hostName(name), "postgres", ""}
+	if user := c.values()["POSTGRES_USER"]; isPlainName(user) {
+		d.user = user
+	}
+	if d.name = c.values()["POSTGRES_DB"]; !isPlainName(d.name) {
+		d.name = d.user
+	}
+	slices.SortStableFunc(c.mounts, func(a, b mount) int { return strings.Compare(a.target, b.target) })
+	for _, m := range c.mounts {
+		if _, ok := below(m.target, "/docker-entrypoint-initdb.d"); ok && isWord(m.source) && path.Ext(m.source) != ".sh" {
+			schema = append(schema, m.source)
+		}
+	}
+	return d, schema, true
+}
+
+// noteOtherContainers names the services of the compose file that the scenario lacks.
+func (s *serviceProject) noteOtherContainers() {
+	simulated := []string{s.composeName, s.compose.serviceWith(postgresImage), s.compose.serviceWith(redisImage)}
+	others := slices.DeleteFunc(s.compose.names(), func(name string) bool { return slices.Contains(simulated, name) })
+	if len(others) > 0 {
+		s.note("The scenario leaves out these services of %s: %s.", s.compose.name, strings.Join(others, ", "))
+	}
+}

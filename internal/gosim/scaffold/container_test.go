@@ -1,0 +1,137 @@
+package scaffold
+
+import (
+	"io"
+	"strings"
+	"testing"
+
+	"gyre/internal/testkit/check"
+)
+
+func TestServiceStartsAsInItsContainer(t *testing.T) {
+	const listens = `http.ListenAndServe(address, nil)`
+	for name, c := range map[string]struct {
+		files map[string]string
+		want  string
+	}{
+		"stages, a renamed program and renamed files": {map[string]string{
+			"cmd/api/main.go": mainWith("", listens), "cmd/board/main.go": mainWith("github.com/mattn/go-sqlite3", listens),
+			"ui/page.html": "x", "conf/live.toml": "x", "conf/rules": "x",
+			"Dockerfile": `ARG PORT=4000
+FROM golang AS build
+WORKDIR /src
+COPY . .
+RUN go mod download && \
+  # a comment
+  go build -ldflags "-s -w" -tags fts5 -o /out/run ./cmd/board
+FROM alpine
+WORKDIR /app
+COPY --from=build /out/run .
+COPY --from=build /src/ui ui
+COPY conf/live.toml config.toml
+COPY conf/rules /etc/rules
+ENV TITLE="My board" STORE=file:/data/b.db?mode=rwc PATH=/app:$PATH
+VOLUME /data
+EXPOSE ${PORT}/tcp
+ENTRYPOINT ["tini", "--", "./run"]
+CMD ["web", "--rules=/etc/rules", "-c", "/app/config.toml"]`,
+		}, `host svc: TITLE="My board" STORE=file:./b.db?mode=rwc bin/gyre/service web --rules=./conf/rules -c ./config.toml
+files ui,conf/live.toml=config.toml,conf/rules on svc
+# host api: bin/gyre/api
+client c1,c2: http://svc:4000
+GET /
+CGO_ENABLED=1 gyre build -o bin/gyre/service -tags fts5 ./cmd/board`},
+
+		"compose with databases": {map[string]string{
+			"main.go":    mainWith("github.com/lib/pq github.com/redis/go-redis/v9", `os.Getenv("DB_URL"); `+listens),
+			"Dockerfile": "FROM x\nENV MODE dev\nCMD [\"/shop\"]\n", "sql/init.sql": "CREATE TABLE a (b int);",
+			"docker-compose.yml": `services:
+  app:
+    build: {context: .}
+    command: sh -c "./wait-for.sh main_db && exec /shop serve --port $$WEB"
+    ports: [{target: 81, published: 80}]
+    environment:
+      - MODE=${MODE:-live}
+      - WEB=81
+      - DB_URL=postgres://shop:pw@main_db/orders?sslmode=disable
+      - CACHE=redis://:pw@cache:6379
+  main_db:
+    image: docker.io/postgres:17
+    environment: {POSTGRES_USER: shop, POSTGRES_DB: orders, POSTGRES_PASSWORD: pw}
+    volumes: ["./sql/init.sql:/docker-entrypoint-initdb.d/1.sql:ro", "pg:/var/lib/postgresql"]
+  cache: {image: "redis:7"}`,
+		}, `host main-db runs POSTGRES_USER=shop POSTGRES_DB=orders postgres
+schema sql/init.sql on main-db
+host cache runs redis-server --appendonly yes
+host svc: MODE=live WEB=81 DB_URL=postgres://shop@main-db/orders?sslmode=disable CACHE=redis://cache:6379 ` +
+			`bin/gyre/service serve --port 81
+client c1,c2: http://svc:81
+GET /
+gyre build -o bin/gyre/service .`},
+
+		"a subcommand without a container, and a broken compose file": {map[string]string{
+			"compose.yaml": "services: [",
+			"main.go":      mainWith("", `switch os.Args[1] { case "version": case "serve": http.ListenAndServe(":81", nil) }`),
+		}, `host svc: bin/gyre/service serve
+client c1,c2: http://svc:81
+GET /
+gyre build -o bin/gyre/service .`},
+	} {
+		if got := describeService(t, writeProject(t, c.files)); got != c.want {
+			t.Errorf("%s: got\n%s\nwant\n%s", name, got, c.want)
+		}
+	}
+}
+
+func TestNoSecretIsCopied(t *testing.T) {
+	t.Setenv("FROM_SHELL", "hush")
+	p, err := Propose(writeProject(t, map[string]string{
+		"main.go":    mainWith("", `http.ListenAndServe(":80", nil)`),
+		"Dockerfile": "FROM x\nENV API_KEY=hush\nCMD /shop --password hush --token=hush --db user:hush@tcp/db",
+		"prod.env":   "ANYTHING=hush\nWORKERS=4\nSTORE=postgres://a:hush@db/a\nADMIN_PIN=1234",
+		"compose.yaml": `services:
+  app:
+    build: .
+    env_file: prod.env
+    environment:
+      JWT_SECRET: hush
+      TOKEN_TTL: 15m
+      INHERITED: ${FROM_SHELL}
+      DSN: host=db password='hush hush' dbname=a
+      QUEUE: amqp://guest:hu@sh/hush@mq/
+      REPORTS: https://hush@example.com/1?access_token=hush
+      STRIPE: hush_4eC39HqLyjWDarjtT1
+      LINES: "a\nhost hush runs b"`,
+	}), io.Discard)
+	check.Must(t, err)
+	text := p.Files[0].Text + strings.Join(p.Notes, "\n")
+	if strings.Contains(text, "hush") || strings.Contains(text, "1234") {
+		t.Errorf("a secret is copied:\n%s", text)
+	}
+	for _, want := range []string{"WORKERS=4", "TOKEN_TTL=15m", "JWT_SECRET=" + placeholder, "STORE=postgres://a@db/a"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("%s is missing:\n%s", want, text)
+		}
+	}
+}
+
+func TestRequestsAreDraftedFromTheHandlers(t *testing.T) {
+	p, err := Propose(writeProject(t, map[string]string{"main.go": mainWith("github.com/golang-jwt/jwt/v5", `
+		r.Post("/login", func(w W, r R) { r.FormValue("email"); r.FormValue("password") })
+		r.Post("/books", auth(h.create)); r.Get("/books/{id}", f); r.Put("/books/{id}", f)
+		r.Post("/jobs/{id}", func(w W, r R) {}); r.Get("/jobs", f); r.Post("/mail", f)
+		http.ListenAndServe(":80", r)`) + "type book struct { ID string; Title string `json:\"title\"`; Pages *int; a int }\n" +
+		"func (h H) create(w W, r R) { in := new(book); json.NewDecoder(r.Body).Decode(in) }",
+	}), io.Discard)
+	check.Must(t, err)
+	for _, want := range []string{
+		"POST {{service}}/login\n[Form]\nemail: gyreuser@example.com\npassword: Placeholder-1\n",
+		"POST {{service}}/books\nAuthorization: Bearer {{token}}\n" + `{"title": "{{unique}}", "Pages": 1}`,
+		"# gyre: read books\n# TODO", "GET {{service}}/books/{{id}}\n", "# gyre: list jobs\n# TODO",
+		"POST {{service}}/jobs/{{unique}}\nAuthorization: Bearer {{token}}\nHTTP *", "# gyre: route POST /mail\n",
+	} {
+		if text := p.Files[1].Text; !strings.Contains(text, want) || strings.Contains(text, "PUT {{") {
+			t.Fatalf("%q is missing, or an update is drafted:\n%s", want, text)
+		}
+	}
+}
