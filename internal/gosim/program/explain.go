@@ -35,6 +35,8 @@ func Explain(ctx context.Context, p *scenario.Plan, o *expect.Outcome, progress 
 		return &explain.Explanation{Summary: summary, Reruns: x.runs}
 	}
 
+	preemption := x.decidingSwitch(p)
+
 	const reserve = 6 // for the two runs that are compared, and for the last one of the search, which may all be repeated
 	search := nearest.Search{
 		Plan: p, Violation: failing.Violation, Run: func(p *scenario.Plan) (*expect.Outcome, error) { return x.run(p) },
@@ -44,7 +46,7 @@ func Explain(ctx context.Context, p *scenario.Plan, o *expect.Outcome, progress 
 	found := search.Find()
 	passing, difference := x.compare(failing, found)
 	e := story.Tell(failing, found, passing, difference)
-	e.Reruns = x.runs
+	e.Summary, e.Reruns = preemption+e.Summary, x.runs
 	return e
 }
 

@@ -49,7 +49,8 @@ type trial struct {
 	plan *scenario.Plan
 	err  error
 
-	isLongOutage bool // it is one of the runs of Search.tryLongOutage
+	isLongOutage  bool // it is one of the runs of Search.tryLongOutage
+	isInterleaved bool // it is that of Search.tryInterleaved
 }
 
 // try runs a plan.
@@ -172,9 +173,12 @@ func (s *Search) trySeed(ctx context.Context, seed sim.Seed, target finding.Caus
 		if !target.IsZero() {
 			p = p.WithTarget(target)
 		}
-		if p.EventBudget > 0 {
+		switch {
+		case p.EventBudget > 0:
 			trials = append(trials, s.tryLongOutage(ctx, p)...)
-		} else {
+		case len(p.Interleaved) > len(s.Base.Interleaved):
+			trials = append(trials, s.tryInterleaved(ctx, p))
+		default:
 			trials = append(trials, s.try(ctx, p))
 		}
 	}

@@ -159,6 +159,7 @@ func (s *Subject) tally(seed sim.Seed, trials []trial) progress {
 			s.merge(t.Asserts, t.Missing)
 		}
 		switch own := t.gaps(name); {
+		case t.isInterleaved: // The other runs of the seed say what cannot be checked.
 		case !t.isLongOutage:
 			gaps = append(gaps, own...)
 		case len(own) == 0:

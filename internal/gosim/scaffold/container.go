@@ -115,7 +115,8 @@ func (s *serviceProject) followContainer(args []string) {
 	}
 	for i, arg := range args {
 		prefix, name := "", ""
-		if flag, value, ok := strings.Cut(arg, "="); ok && flagName.MatchString(strings.TrimLeft(flag, "-")) && arg[0] == '-' {
+		flag, value, hasValue := strings.Cut(arg, "=")
+		if hasValue && arg[0] == '-' && flagName.MatchString(strings.TrimLeft(flag, "-")) {
 			prefix, name, arg = flag+"=", flag, value
 		} else if i > 0 && !strings.HasPrefix(arg, "-") && strings.HasPrefix(args[i-1], "-") {
 			name = args[i-1]
@@ -222,8 +223,9 @@ func (s *serviceProject) localPath(value string) string {
 		return value
 	}
 	name := path.Clean(m[2])
+	isMounted := slices.ContainsFunc(c.mounts, func(m mount) bool { return m.target == name })
 	for _, volume := range c.volumes { // A host's own directory is there from the start, as a volume is.
-		if rest, ok := below(name, volume); ok && !slices.ContainsFunc(c.mounts, func(m mount) bool { return m.target == name }) {
+		if rest, ok := below(name, volume); ok && !isMounted {
 			return m[1] + packagePath(rest) + m[3]
 		}
 	}
@@ -295,7 +297,8 @@ func (s *serviceProject) composeDatabase() (d database, schema []string, ok bool
 	if user := c.values()["POSTGRES_USER"]; isPlainName(user) {
 		d.user = user
 	}
-	if d.name = c.values()["POSTGRES_DB"]; !isPlainName(d.name) {
+	d.name = c.values()["POSTGRES_DB"]
+	if !isPlainName(d.name) {
 		d.name = d.user
 	}
 	slices.SortStableFunc(c.mounts, func(a, b mount) int { return strings.Compare(a.target, b.target) })

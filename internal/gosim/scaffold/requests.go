@@ -118,7 +118,9 @@ func (d *draft) addObject(write route) {
 	name := strings.Trim(regexp.MustCompile(`[^a-z]+`).ReplaceAllString(strings.ToLower(path.Base(collection)), "_"), "_")
 	name = cmp.Or(name, "thing")
 	_, hasCreate := d.find("POST", func(path string) bool { return strings.TrimSuffix(path, "/") == collection })
-	_, hasRead := d.find("GET", func(path string) bool { return lastParameter.MatchString(path) && collectionOf(path) == collection })
+	_, hasRead := d.find("GET", func(path string) bool {
+		return lastParameter.MatchString(path) && collectionOf(path) == collection
+	})
 	list, hasList := d.find("GET", func(path string) bool { return strings.TrimSuffix(path, "/") == collection })
 	if needsMore.MatchString(collection) || loginRoute.MatchString(collection) || registerRoute.MatchString(collection) ||
 		namesObject && hasCreate || !hasRead && !hasList || slices.Contains(d.objects, name) {
@@ -206,8 +208,9 @@ func (d *draft) functionOf(e ast.Expr) ast.Node {
 }
 
 func mentionsHTTP(function ast.Node) bool {
+	packages := []string{"http", "gin", "echo", "fiber"}
 	for n := range ast.Preorder(function) {
-		if name, ok := n.(*ast.SelectorExpr); ok && slices.Contains([]string{"http", "gin", "echo", "fiber"}, lastName(name.X)) {
+		if name, ok := n.(*ast.SelectorExpr); ok && slices.Contains(packages, lastName(name.X)) {
 			return true
 		}
 	}
@@ -276,7 +279,8 @@ func (d *draft) guessFields(of *ast.StructType, word string) (members []string) 
 }
 
 func guessText(key, word string) string {
-	switch key = strings.ToLower(key); {
+	key = strings.ToLower(key)
+	switch {
 	case strings.Contains(key, "mail"):
 		return word + "@example.com"
 	case strings.Contains(key, "url"), strings.Contains(key, "link"):

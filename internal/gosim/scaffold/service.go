@@ -152,8 +152,8 @@ func (s *serviceProject) program(dir string) string {
 
 func (s *serviceProject) buildCommand(dir string) string {
 	line := "gyre build -o " + s.program(dir)
-	i := slices.IndexFunc(s.container.builds, func(b goBuild) bool { return b.dir == dir && buildTags.MatchString(b.tags) })
-	if i >= 0 {
+	hasTags := func(b goBuild) bool { return b.dir == dir && buildTags.MatchString(b.tags) }
+	if i := slices.IndexFunc(s.container.builds, hasTags); i >= 0 {
 		line += " -tags " + s.container.builds[i].tags
 	}
 	if s.module.command(dir).importsAny(needsCgo) {

@@ -11,6 +11,7 @@ import (
 	"gyre/internal/gosim/history"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/redact"
@@ -42,6 +43,8 @@ type Outcome struct {
 	// WatchLags has the age of the oldest event that a fault had kept from the writer, for the writes that have one.
 	WatchLags map[*kube.Write]sim.Duration `json:"-"`
 
+	Schedules map[string]Schedule `json:"-"` // see Plan.Replays
+
 	Requests *requests.Tally `json:"-"` // what the files of requests have exercised; nil if there are none
 	// These are the results of a dry run. NotStarted is the evidence that the service never answers, if it does not.
 	Mismatches []requests.Mismatch `json:"-"`
@@ -55,6 +58,12 @@ type Outcome struct {
 	MatchedTooEarly bool   `json:"-"` // "expect says" failed only because its line came before the last fault
 
 	HadNativeChildren bool `json:"-"` // some program has started a process that Gyre does not simulate
+}
+
+// A Schedule is how the goroutines of a process were interleaved.
+type Schedule struct {
+	overlay.Record
+	Trace []overlay.Step
 }
 
 // Untested is the UndecidedKind of a run in which an operator has not come far enough for the checks to mean much.

@@ -22,6 +22,7 @@ func (g *Generator) Aimed(seed sim.Seed) (plans []*scenario.Plan) {
 		g.longOutagePlan,
 		g.overlapPlan,
 		g.crashOnCommitPlan,
+		g.interleavedPlan,
 	} {
 		if plan := aim(n, seed); plan != nil {
 			plans = append(plans, plan)

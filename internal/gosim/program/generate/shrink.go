@@ -16,6 +16,9 @@ const reseedAttempts = 4
 // ShrinkOnce makes one round of attempts to simplify the smallest failing plan so far, which search holds. Each change
 // is kept if the plan still fails. With reseed, it may get another seed. failsAt returns when the smallest plan fails.
 func ShrinkOnce(search *harness.Search[*scenario.Plan], reseed bool, failsAt func() sim.Time) {
+	if len(search.Best.Interleaved) > 0 {
+		search.Try(func(p *scenario.Plan) { p.Interleaved = nil })
+	}
 	search.DropSteps()
 	shortenOutages(search)
 

@@ -27,7 +27,7 @@ func (h declaration) verb() string {
 func (h declaration) hasVerbatimText() bool {
 	normalized := []string{
 		"link", "seed", "date", "disk", "clock", "settle", "faults", "down", "omit", "kubernetes", "ignore", "copy",
-		"exec", "outages", "backoff", "timers", "disk-model", "stop-model", "rounds",
+		"exec", "outages", "backoff", "timers", "disk-model", "stop-model", "rounds", "interleave",
 	}
 	return !slices.Contains(normalized, h.verb())
 }
@@ -36,12 +36,7 @@ func (h declaration) hasVerbatimText() bool {
 func declarations() []declaration {
 	group := func(usage, text string) declaration {
 		d := declaration{usage: usage, text: text}
-		d.read = func(p *Plan, rest string) error {
-			if d.verb() == "client" && sendsWord.MatchString(rest) {
-				return p.parseSends(rest)
-			}
-			return p.parseGroup(d.verb(), usage, rest)
-		}
+		d.read = func(p *Plan, rest string) error { return p.parseGroup(d.verb(), usage, rest) }
 		return d
 	}
 	return slices.Concat([]declaration{
@@ -83,8 +78,6 @@ func declarations() []declaration {
 				}
 				return nil
 			}},
-		{"stop-model 1|2", "Whether stop acts as a supervisor (2), or is only a signal, as in findings of earlier releases.",
-			(*Plan).parseStopModel},
 		{"clock moves|stands",
 			"Whether time passes while a program runs. It does, except in findings saved by earlier releases.",
 			(*Plan).parseClock},
@@ -110,7 +103,7 @@ func declarations() []declaration {
 		{"scenario PATH", "In a saved finding: the scenario in which it was found, and beside which its programs are.",
 			(*Plan).parseOrigin},
 		{"expect", "", (*Plan).parseExpect}, // see Expectations
-	}, requestDeclarations(), fileDeclarations(), clusterDeclarations())
+	}, requestDeclarations(), processDeclarations(), fileDeclarations(), clusterDeclarations())
 }
 
 // Directives returns the usage and description of every kind of line that a scenario can contain, for help output.

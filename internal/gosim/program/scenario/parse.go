@@ -155,6 +155,9 @@ var runsWord = regexp.MustCompile(`\sruns\s`)
 // parseGroup parses the rest of a host, client or test line, "NODES [at TIME] [every SPAN] runs COMMAND", and adds
 // the group to p.
 func (p *Plan) parseGroup(verb, usage, rest string) error {
+	if verb == "client" && sendsWord.MatchString(rest) {
+		return p.parseSends(rest)
+	}
 	parts := runsWord.Split(rest, 2)
 	head, command, hasRuns := parts[0], parts[len(parts)-1], len(parts) == 2
 	words := strings.Fields(head)

@@ -14,6 +14,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/route"
+	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/requests"
 	"gyre/sim"
 )
@@ -51,6 +52,8 @@ type Plan struct {
 	Expect  []Expectation
 	Bin     string // has the programs of commands that name a directory, see Build
 
+	Interleaved []string // the hosts that are busy, so that their handlers overlap
+
 	KeepHistory bool // fill in Outcome.History
 
 	FaultRules  []FaultRule // the faults that a search may inject; if there are no rules, the usual ones
@@ -77,6 +80,10 @@ type Plan struct {
 	IsReferenceRun   bool      // runs with faults will be compared with this one
 	IsDryRun         bool      // see DryRun
 	EventBudget      uint64    // give up after so many events; 0 is the limit of the simulator
+
+	// Replays has, by host, the Switches, Window and Trace for the first process of an interleaved host. If it
+	// is not nil, the run fills in Outcome.Schedules.
+	Replays map[string]overlay.RunConfig
 
 	Programs Programs // set by CheckPrograms
 }
@@ -222,6 +229,9 @@ func (p *Plan) Timeline() string {
 	var b strings.Builder
 	if len(p.Omitted) > 0 {
 		fmt.Fprintln(&b, "omit", harness.Join(p.Omitted))
+	}
+	if len(p.Interleaved) > 0 {
+		fmt.Fprintln(&b, "interleave", harness.Join(p.Interleaved))
 	}
 	if p.Rounds > 0 {
 		fmt.Fprintln(&b, "rounds", p.Rounds)

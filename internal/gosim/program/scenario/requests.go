@@ -134,8 +134,10 @@ func (p *Plan) Patience() sim.Duration {
 func (p *Plan) DryRun() *Plan {
 	c := p.CollectingAll()
 	c.Steps, c.Without, c.Baseline, c.Keep, c.IsDryRun = p.Workload(), nil, nil, "", true
+	c.Interleaved = nil
+	isOmitted := func(name string) bool { return slices.Contains(p.Omitted, name) }
 	for _, g := range p.Groups {
-		present := slices.DeleteFunc(slices.Clone(g.Names), func(name string) bool { return slices.Contains(p.Omitted, name) })
+		present := slices.DeleteFunc(slices.Clone(g.Names), isOmitted)
 		if g.Requests != nil && len(present) > 0 {
 			c.Omit(present[1:])
 		}

@@ -134,7 +134,7 @@ func (p *Plan) Refit(old *Plan) (plan *Plan, misfit string, obsolete bool) {
 	plan.HasFirstDiskModel, plan.HasFirstStopModel = old.HasFirstDiskModel, old.HasFirstStopModel
 	plan.Omitted, plan.MaxBackoff = nil, cmp.Or(p.MaxBackoff, old.MaxBackoff)
 	plan.Omit(old.Omitted)
-	plan.Rounds = old.Rounds
+	plan.Rounds, plan.Interleaved = old.Rounds, old.Interleaved
 	plan.Target, plan.Accepted, plan.Timers = old.Target, old.Accepted, old.Timers
 	plan.Story, plan.laterComments, plan.hasSeedLine = old.Story, old.laterComments, old.hasSeedLine
 	// An upgrade names a further program, so the executables must be checked again.

@@ -139,7 +139,7 @@ func (a *act) step() explain.Step {
 		s.Text, s.Note = write, strings.TrimSuffix(changes+"; "+a.note, "; ")
 	}
 	for _, f := range a.Stack[a.helpers:] {
-		s.Stack = append(s.Stack, explain.Frame{File: displayPath(f.File), Line: f.Line, Function: shortFunction(f.Function)})
+		s.Stack = append(s.Stack, explain.Frame{File: DisplayPath(f.File), Line: f.Line, Function: shortFunction(f.Function)})
 	}
 	return s
 }
@@ -162,8 +162,8 @@ func addSources(steps []explain.Step) {
 	}
 }
 
-// displayPath returns a path relative to the working directory, if it is below that.
-func displayPath(file string) string {
+// DisplayPath returns a path relative to the working directory, if it is below that.
+func DisplayPath(file string) string {
 	dir, _ := os.Getwd() // Without one, Rel fails.
 	if relative, err := filepath.Rel(dir, file); err == nil && filepath.IsLocal(relative) {
 		return relative

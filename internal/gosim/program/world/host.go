@@ -69,7 +69,8 @@ func (w *world) addMachine(h *host) sim.NodeID {
 	h.serverKind = w.plan.GroupServer(h.group)
 	// Track unsynced data only if the power may be cut, or in the run without faults that records the times of syncs.
 	tracksSyncs := mayUse(w.plan, "unplug", "") || w.plan.Baseline != nil
-	if h.syncsInC = w.plan.SyncsInC(h.group); h.syncsInC && tracksSyncs {
+	h.syncsInC = w.plan.SyncsInC(h.group)
+	if h.syncsInC && tracksSyncs {
 		w.judge.AddCaveat(h.name + " has C code that can sync files, which is not simulated: a power loss keeps all its " +
 			"writes, so a missing sync is not found")
 	}
@@ -88,6 +89,7 @@ func (w *world) addMachine(h *host) sim.NodeID {
 		argv, env := w.commandLine(h, life, slices.Concat(extraEnv, launch.Env, w.requestsEnv(h, life)))
 		seed := stream.At(uint64(life)) // life counts the boots of the host, so each boot has its own seed
 		node := w.prepareProcess(h, argv, env, seed)
+		w.interleave(h, life)
 		launch.apply(h)
 		return node
 	})

@@ -61,8 +61,10 @@ type process struct {
 	execs          bool          // it is about to exec another simulated program
 	restartPeriod  sim.Duration  // measured from began; 0 means no restart
 	shutdown       shutdown
+	isInterleaved  bool
 
 	paused     bool      // it is paused, or has just been resumed and is collecting its inputs
+	busyUntil  sim.Time  // when an interleaved program stops collecting its inputs
 	timerDue   time.Time // when its timer is due
 	input      []byte    // records for the program
 	earlyInput []byte    // records delivered in advance, for lookahead
@@ -108,9 +110,10 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 		}
 		p.tellDebugger(Debugger.BeforeStep)
 	default:
+		p.holdMessage(in)
 		mayRun := p.queueInput(in)
 		if !mayRun { // The program is resuming from a pause, and first collects all inputs that were held back.
-			out.Arm(resumeTimer, 0) // fires after the other inputs of this moment
+			out.Arm(resumeTimer, max(0, p.busyUntil.Sub(p.world.Now()))) // fires after the other inputs of this moment
 			return
 		}
 		p.tellDebugger(Debugger.BeforeStep)
@@ -234,7 +237,8 @@ func (p *process) IsRunning() bool { return p != nil && (p.control != nil || p.s
 func (p *process) grantLookahead() {
 	w := p.world
 	// Package flow must know of a message before the program reads it.
-	if !lookahead || w.debugger != nil || p.flow != nil || p.mayBeDisturbed() || p.disk != nil && p.disk.HasMapped() {
+	mustNotRunAhead := !lookahead || w.debugger != nil || p.flow != nil || p.isInterleaved
+	if mustNotRunAhead || p.mayBeDisturbed() || p.disk != nil && p.disk.HasMapped() {
 		p.control.AllowRunAhead(p.host.clock(w), 0, nil) // A grant that ends now revokes the previous one.
 		return
 	}
@@ -605,6 +609,7 @@ func (p *process) release() {
 	if p.server != nil { // a real Postgres or Redis, and not a simulated program
 		p.server.Close()
 	} else {
+		p.recordSchedule()
 		p.control.Close()
 		p.sharedMem.Close()
 	}

@@ -36,7 +36,8 @@ type reading struct {
 func (c *client) round() *round {
 	c.rounds++
 	r := &round{vars: hurl.Vars{hurl.Unique: c.unique(c.rounds)}, objects: map[string]*object{}}
-	if r.obstacle = c.logIn(); r.obstacle != nil {
+	r.obstacle = c.logIn()
+	if r.obstacle != nil {
 		r.answered = r.obstacle.response != nil
 		return r
 	}

@@ -38,7 +38,8 @@ func parseAssert(line string) (a assert, err error) {
 	if a.query, words, err = parseQuery(words); err != nil {
 		return a, err
 	}
-	if a.negated = len(words) > 0 && words[0] == "not"; a.negated {
+	a.negated = len(words) > 0 && words[0] == "not"
+	if a.negated {
 		words = words[1:]
 	}
 	if len(words) == 0 {

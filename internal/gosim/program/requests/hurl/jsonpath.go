@@ -44,7 +44,8 @@ func parsePath(path string) (selectors []selector, err error) {
 	rest, ok := strings.CutPrefix(path, "$")
 	for ok && rest != "" {
 		m := selectorForms.FindStringSubmatch(rest)
-		if ok = m != nil; ok {
+		ok = m != nil
+		if ok {
 			s := selector{descends: m[1] == "..", name: m[2] + m[3] + m[4] + m[5], field: m[6], equals: m[7] + m[8] + m[9]}
 			selectors, rest = append(selectors, s), rest[len(m[0]):]
 		}

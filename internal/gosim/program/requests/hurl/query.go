@@ -83,7 +83,8 @@ func parseQuery(words []string) (q query, rest []string, err error) {
 	if len(words) == 0 {
 		return q, nil, errors.New(`no query (write jsonpath "$.id")`)
 	}
-	switch q.kind = words[0]; q.kind {
+	q.kind = words[0]
+	switch q.kind {
 	case "status", "body":
 		rest = words[1:]
 	case "header", "cookie", "jsonpath", "regex":

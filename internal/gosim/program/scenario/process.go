@@ -1,6 +1,23 @@
 package scenario
 
-import "errors"
+import (
+	"errors"
+
+	"gyre/harness"
+)
+
+// processDeclarations returns the lines that say how processes are scheduled and stopped.
+func processDeclarations() []declaration {
+	return []declaration{
+		{"interleave NODES", "They get their messages in batches and are preempted more, so that their handlers overlap.",
+			func(p *Plan, rest string) (err error) {
+				p.Interleaved, err = harness.Names("NODES", rest, p.Hosts())
+				return err
+			}},
+		{"stop-model 1|2", "Whether stop acts as a supervisor (2), or is only a signal, as in findings of earlier releases.",
+			(*Plan).parseStopModel},
+	}
+}
 
 // parseStopModel parses the rest of a stop-model line.
 func (p *Plan) parseStopModel(rest string) error {
