@@ -23,6 +23,7 @@ func (g *Generator) Aimed(seed sim.Seed) (plans []*scenario.Plan) {
 		g.overlapPlan,
 		g.crashOnCommitPlan,
 		g.interleavedPlan,
+		g.lostWritePlan,
 	} {
 		if plan := aim(n, seed); plan != nil {
 			plans = append(plans, plan)

@@ -62,7 +62,9 @@ func TestSeedsInjectOnlyWhatTheScenarioAllows(t *testing.T) {
 		for seed := range sim.Seed(600) {
 			aimed := g.Aimed(seed + 1)
 			for _, p := range aimed {
-				verbs[p.Steps[0].Verb] = true
+				for _, d := range p.Steps { // An interleaved plan has none.
+					verbs[d.Verb] = true
+				}
 			}
 			for _, p := range append(aimed, g.Plan(seed+1)) {
 				if !p.HasOnlyAllowedFaults() {

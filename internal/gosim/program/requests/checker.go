@@ -226,6 +226,12 @@ func (c *Checker) recordReturn(s *clientState, at sim.Time, words []string) {
 		members = c.checkList(e, op, words)
 		if !e.Complete { // It cannot show a loss, so it reads nothing back.
 			members = nil
+			break
+		}
+		for id, w := range c.writes { // Those that it has are marked again below.
+			if id.kind == e.Object && w.op.Return.At < s.called {
+				w.lastRead = 0
+			}
 		}
 	default:
 		c.checkClaim(e, op, words)
