@@ -118,7 +118,7 @@ func (c *client) exchange(e *hurl.Entry, vars hurl.Vars) *reply {
 	if err != nil {
 		return &reply{entry: e, err: err}
 	}
-	defer response.Body.Close()
+	defer func() { _ = response.Body.Close() }()
 	body, err := io.ReadAll(response.Body)
 	if err != nil {
 		return &reply{entry: e, err: err}
