@@ -49,7 +49,8 @@ type trial struct {
 	plan *scenario.Plan
 	err  error
 
-	isLongOutage bool // it is one of the runs of Search.tryLongOutage
+	isLongOutage  bool // it is one of the runs of Search.tryLongOutage
+	isInterleaved bool // it is that of Search.tryInterleaved
 }
 
 // try runs a plan.
@@ -132,8 +133,9 @@ const neighbors = 24
 // less likely to show among fewer clients.
 func (s *Search) neighbor(p *scenario.Plan, i int) *scenario.Plan {
 	near := kindOf(p).Neighbor(p, i)
-	near.Omitted = nil
+	near.Omitted, near.Rounds = nil, 0
 	if s.Base != nil {
+		near.Rounds = s.Base.Rounds
 		near.Omit(s.Base.Omitted)
 	}
 	return near
@@ -171,9 +173,12 @@ func (s *Search) trySeed(ctx context.Context, seed sim.Seed, target finding.Caus
 		if !target.IsZero() {
 			p = p.WithTarget(target)
 		}
-		if p.EventBudget > 0 {
+		switch {
+		case p.EventBudget > 0:
 			trials = append(trials, s.tryLongOutage(ctx, p)...)
-		} else {
+		case len(p.Interleaved) > len(s.Base.Interleaved):
+			trials = append(trials, s.tryInterleaved(ctx, p))
+		default:
 			trials = append(trials, s.try(ctx, p))
 		}
 	}
@@ -240,6 +245,7 @@ func (s *Search) Reduce(ctx context.Context, f *Finding) {
 		before = search.Best.String()
 		generate.ShrinkOnce(&search, s.Reseed, func() sim.Time { return f.Violation.At })
 	}
+	generate.ShrinkRounds(&search, func() sim.Time { return f.Violation.At })
 	f.Plan = search.Best
 	s.omitHosts(ctx, f, outOfBudget)
 	f.Stopped = outOfBudget()

@@ -22,6 +22,8 @@ func (g *Generator) Aimed(seed sim.Seed) (plans []*scenario.Plan) {
 		g.longOutagePlan,
 		g.overlapPlan,
 		g.crashOnCommitPlan,
+		g.interleavedPlan,
+		g.lostWritePlan,
 	} {
 		if plan := aim(n, seed); plan != nil {
 			plans = append(plans, plan)

@@ -16,6 +16,9 @@ const reseedAttempts = 4
 // ShrinkOnce makes one round of attempts to simplify the smallest failing plan so far, which search holds. Each change
 // is kept if the plan still fails. With reseed, it may get another seed. failsAt returns when the smallest plan fails.
 func ShrinkOnce(search *harness.Search[*scenario.Plan], reseed bool, failsAt func() sim.Time) {
+	if len(search.Best.Interleaved) > 0 {
+		search.Try(func(p *scenario.Plan) { p.Interleaved = nil })
+	}
 	search.DropSteps()
 	shortenOutages(search)
 
@@ -40,6 +43,18 @@ func ShrinkOnce(search *harness.Search[*scenario.Plan], reseed bool, failsAt fun
 	// the same finding.
 	if !search.Best.Target.IsZero() {
 		simplifyKinds(search)
+	}
+}
+
+// ShrinkRounds lets the clients repeat their file of requests as few times as the failure needs.
+func ShrinkRounds(search *harness.Search[*scenario.Plan], failsAt func() sim.Time) {
+	if !search.Best.HasRequests() {
+		return
+	}
+	// A round takes at least a second, and those after the faults and the violation do nothing for it.
+	enough := int(min(failsAt(), search.Best.End().Add(search.Best.Settle)).Sub(0)/sim.Second) + 1
+	for n := 1; n <= enough && n < cmp.Or(search.Best.Rounds, n+1); n += 1 + n/2 {
+		search.Try(func(p *scenario.Plan) { p.Rounds = n })
 	}
 }
 

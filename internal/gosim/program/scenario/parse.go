@@ -98,6 +98,9 @@ func ParseIn(dir, path, text string) (*Plan, error) {
 	if p.IsFinding() {
 		p.defaultChecks(FirstChecks)
 	}
+	if !p.hasStopModelLine && p.IsFinding() && p.HasDirective("stop") && p.SupervisesStops() {
+		p.HasFirstStopModel = true
+	}
 	switch {
 	case len(errs) > 0: // a faulty line may be the one that seems to be missing
 	case len(p.Groups) == 0:
@@ -155,6 +158,9 @@ var runsWord = regexp.MustCompile(`\sruns\s`)
 // parseGroup parses the rest of a host, client or test line, "NODES [at TIME] [every SPAN] runs COMMAND", and adds
 // the group to p.
 func (p *Plan) parseGroup(verb, usage, rest string) error {
+	if verb == "client" && sendsWord.MatchString(rest) {
+		return p.parseSends(rest)
+	}
 	parts := runsWord.Split(rest, 2)
 	head, command, hasRuns := parts[0], parts[len(parts)-1], len(parts) == 2
 	words := strings.Fields(head)

@@ -20,6 +20,8 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/route"
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program/requests"
 	"gyre/sim"
 )
 
@@ -43,6 +45,8 @@ type Plan struct {
 	// HasFirstDiskModel is set for a finding that an earlier release saved, and that needs its disks to reproduce.
 	HasFirstDiskModel bool
 	hasDiskModelLine  bool
+	HasFirstStopModel bool // likewise, for a finding in which a stop is only a signal
+	hasStopModelLine  bool
 	// "stands", or "moves" or empty if time passes while programs run
 	Clock   string
 	Timers  string              // of real servers: "polled", or "exact" or empty
@@ -50,8 +54,11 @@ type Plan struct {
 	Settle  sim.Duration
 	Without []string // the hosts that are down while the others settle
 	Omitted []string // the hosts that never start
+	Rounds  int      // how often clients repeat a file of requests; 0 is until the time to settle is over
 	Expect  []Expectation
 	Bin     string // has the programs of commands that name a directory, see Build
+
+	Interleaved []string // the hosts that are busy, so that their handlers overlap
 
 	KeepHistory bool // fill in Outcome.History
 
@@ -79,7 +86,12 @@ type Plan struct {
 	CountCrashStates bool      // report the number of crash states of each power loss
 	Baseline         *Activity // collects event times from the run; nil except in a baseline run
 	IsReferenceRun   bool      // runs with faults will be compared with this one
+	IsDryRun         bool      // see DryRun
 	EventBudget      uint64    // give up after so many events; 0 is the limit of the simulator
+
+	// Replays has, by host, the Switches, Window and Trace for the first process of an interleaved host. If it
+	// is not nil, the run fills in Outcome.Schedules.
+	Replays map[string]overlay.RunConfig
 
 	Programs Programs // set by CheckPrograms
 }
@@ -96,6 +108,8 @@ type Group struct {
 	Test   bool         // as a client, but the run ends with it, and it must not fail
 	At     sim.Time     // when it starts
 	Every  sim.Duration // time from one start to the next, or longer if it still runs; 0: it starts once
+
+	Requests *Requests // set if the hosts send a file of requests
 
 	Cluster  *Cluster // set if the group is the control plane of Kubernetes
 	Operator bool     // the hosts are replicas of a Kubernetes operator
@@ -185,6 +199,11 @@ func (p *Plan) String() string {
 	} else if p.hasDiskModelLine {
 		fmt.Fprintln(&b, "disk-model 2")
 	}
+	if p.HasFirstStopModel {
+		fmt.Fprintln(&b, "stop-model 1")
+	} else if p.hasStopModelLine {
+		fmt.Fprintln(&b, "stop-model 2")
+	}
 	if p.Clock != "" {
 		fmt.Fprintln(&b, "clock", p.Clock)
 	}
@@ -220,6 +239,12 @@ func (p *Plan) Timeline() string {
 	if len(p.Omitted) > 0 {
 		fmt.Fprintln(&b, "omit", harness.Join(p.Omitted))
 	}
+	if len(p.Interleaved) > 0 {
+		fmt.Fprintln(&b, "interleave", harness.Join(p.Interleaved))
+	}
+	if p.Rounds > 0 {
+		fmt.Fprintln(&b, "rounds", p.Rounds)
+	}
 	fmt.Fprintf(&b, "seed %s\n\n", p.Seed)
 	for i := range p.Steps {
 		d := &p.Steps[i]
@@ -242,6 +267,8 @@ func (g Group) String() string {
 		return g.operatorLine()
 	case g.StandsFor != nil:
 		return g.fakeLine()
+	case g.Requests != nil:
+		return g.sendsLine()
 	case g.Test:
 		text = "test "
 	case g.Client:
@@ -424,6 +451,9 @@ func (p *Plan) Properties() [][2]string {
 	if p.HasCluster() {
 		all = append(all, kube.Properties()...)
 	}
+	if p.HasRequests() {
+		all = append(all, requests.Properties()...)
+	}
 	if p.HasTest() {
 		all = append(all, [2]string{TestPasses, "The test program exits with 0 in time."})
 	}
@@ -441,7 +471,8 @@ func (p *Plan) Properties() [][2]string {
 // IsLiveness reports whether a property is that something good happens, as opposed to that nothing bad does.
 func (p *Plan) IsLiveness(property string) bool {
 	kinds := []string{KindSays, KindEach, KindSome, KindRests, KindSucceeds, KindProgress}
-	return property == TestPasses || slices.ContainsFunc(p.Expect, func(e Expectation) bool {
+	isBuiltIn := property == TestPasses || property == requests.Recovers
+	return isBuiltIn || slices.ContainsFunc(p.Expect, func(e Expectation) bool {
 		return e.String() == property && slices.Contains(kinds, e.Kind)
 	})
 }

@@ -20,6 +20,7 @@ import (
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/assertion"
+	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/server"
 )
 
@@ -49,7 +50,7 @@ func (p *Plan) Build(flags ...string) error {
 			_, _ = os.Stat(file)
 		}
 	}
-	return nil
+	return p.BuildRequestClient()
 }
 
 // listSourceFiles returns the paths of the Go files and embedded files of the package in dir and of its
@@ -89,7 +90,7 @@ func (p *Plan) ProgramNames() []string {
 	var names []string
 	add := func(command string) {
 		_, args, _ := SplitCommand(command) // validated by Parse
-		if !slices.Contains(names, args[0]) {
+		if !slices.Contains(names, args[0]) && args[0] != requestClient {
 			names = append(names, args[0])
 		}
 	}
@@ -115,6 +116,7 @@ type Programs struct {
 	Version         string   // changes when one of them is rebuilt
 	HasSDK          bool     // some program links the Antithesis SDK
 	DisabledAsserts []string // a warning for each program whose assertions are compiled out
+	SyncInC         []string // the programs for which maySyncInC is true
 	Outdated        []string // a warning for each program that is older than its source
 }
 
@@ -125,7 +127,7 @@ func (p *Plan) CheckPrograms() error {
 		return nil
 	}
 	errs := []error{p.checkServerArguments()}
-	p.Programs.DisabledAsserts, p.Programs.Outdated = nil, nil
+	p.Programs.DisabledAsserts, p.Programs.Outdated, p.Programs.SyncInC = nil, nil, nil
 	for _, name := range p.ProgramNames() {
 		if kind := p.ServerKind(name); kind != nil {
 			_, err := p.locateServer(name, kind)
@@ -135,6 +137,9 @@ func (p *Plan) CheckPrograms() error {
 		errs = append(errs, checkProgram(p.Executable(name)))
 		if warning := p.warnIfOutdated(name); warning != "" {
 			p.Programs.Outdated = append(p.Programs.Outdated, warning)
+		}
+		if maySyncInC(p.Executable(name)) {
+			p.Programs.SyncInC = append(p.Programs.SyncInC, name)
 		}
 		// remedy is set if the SDK's assertions are disabled in this program, and says how to enable them.
 		linked, remedy := assertion.UsesSDK(p.Executable(name))
@@ -187,6 +192,9 @@ func checkProgram(path string) error {
 // Executable returns the path of the executable for a program name. A package directory maps to the file that
 // Build writes to p.Bin.
 func (p *Plan) Executable(name string) string {
+	if name == requestClient {
+		return requests.Executable()
+	}
 	if kind := p.ServerKind(name); kind != nil {
 		path, _ := p.locateServer(name, kind) // validated by CheckPrograms
 		return path
@@ -211,12 +219,18 @@ func (p *Plan) Fingerprint() string {
 	if p.Files != "" {
 		hashTree(sum, p.Path(p.Files))
 	}
+	for _, g := range p.Groups {
+		if g.Requests != nil {
+			fmt.Fprintf(sum, "%q\n", g.Requests.Text)
+		}
+	}
 	for _, path := range p.namedFiles() {
 		hashTree(sum, path)
 	}
 	for _, host := range p.Hosts() {
 		for _, path := range p.FilesOf(host) {
-			hashTree(sum, p.Path(path))
+			source, _ := p.SplitFile(path)
+			hashTree(sum, p.Path(source))
 		}
 		for _, script := range p.SchemaOf(host) {
 			fmt.Fprintf(sum, "%q\n", script.SQL)

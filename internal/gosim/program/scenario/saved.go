@@ -131,9 +131,10 @@ func (p *Plan) Refit(old *Plan) (plan *Plan, misfit string, obsolete bool) {
 	plan = p.CollectingAll()
 	// From the finding, take what defines its run, why it failed, and what is needed to write its file again.
 	plan.Seed, plan.Steps, plan.Without, plan.Clock = old.Seed, old.Steps, old.Without, old.Clock
-	plan.HasFirstDiskModel, plan.Rules = old.HasFirstDiskModel, old.Rules
+	plan.HasFirstDiskModel, plan.HasFirstStopModel, plan.Rules = old.HasFirstDiskModel, old.HasFirstStopModel, old.Rules
 	plan.Omitted, plan.MaxBackoff = nil, cmp.Or(p.MaxBackoff, old.MaxBackoff)
 	plan.Omit(old.Omitted)
+	plan.Rounds, plan.Interleaved = old.Rounds, old.Interleaved
 	plan.Target, plan.Accepted, plan.Timers = old.Target, old.Accepted, old.Timers
 	plan.Story, plan.laterComments, plan.hasSeedLine = old.Story, old.laterComments, old.hasSeedLine
 	// An upgrade names a further program, so the executables must be checked again.
@@ -183,6 +184,7 @@ func (p *Plan) TextAt(path string, comments []string) string {
 		p.Timers = cmp.Or(p.Timers, TimersExact)
 	}
 	p.hasDiskModelLine = p.hasDiskFault() // for the same reason
+	p.hasStopModelLine = p.HasDirective("stop") && p.SupervisesStops()
 	p.defaultChecks(LatestChecks)
 	p.Story = comments
 

@@ -43,6 +43,7 @@ type host struct {
 	group            scenario.Group
 	serverKind       *server.Kind // nil unless it runs a real server
 	server           serverState
+	syncsInC         bool
 	check            *scenario.Expectation // the "expect succeeds" that this host runs, if any
 	judged           *expect.Host          // what the judge knows of it
 	proc             *process              // the latest process
@@ -67,7 +68,13 @@ func (w *world) addMachine(h *host) sim.NodeID {
 	w.openFileSystem(h)
 	h.serverKind = w.plan.GroupServer(h.group)
 	// Track unsynced data only if the power may be cut, or in the run without faults that records the times of syncs.
-	if !h.hasRealDisk() && (mayUse(w.plan, "unplug", "") || w.plan.Baseline != nil) {
+	tracksSyncs := mayUse(w.plan, "unplug", "") || w.plan.Baseline != nil
+	h.syncsInC = w.plan.SyncsInC(h.group)
+	if h.syncsInC && tracksSyncs {
+		w.judge.AddCaveat(h.name + " has C code that can sync files, which is not simulated: a power loss keeps all its " +
+			"writes, so a missing sync is not found")
+	}
+	if !h.keepsUnsyncedData() && tracksSyncs {
 		h.disk = disk.New(disk.Config{
 			LiveDir: h.home(), DurableDir: filepath.Join(w.dir, h.name+"+synced"), FS: h.fs,
 			Strict: w.plan.Disk == scenario.StrictDisk, NoWriteback: w.plan.IsFromEarlierRelease(), Clock: w.Now,
@@ -79,14 +86,19 @@ func (w *world) addMachine(h *host) sim.NodeID {
 	stream := w.plan.Seed.Stream("program/" + h.name)
 	h.id = w.AddHost(h.name, nil, func(life uint32) sim.Node[Message] {
 		extraEnv, launch := w.bootExtension(h), w.launch(h)
-		argv, env := w.commandLine(h, life, append(extraEnv, launch.Env...))
+		argv, env := w.commandLine(h, life, slices.Concat(extraEnv, launch.Env, w.requestsEnv(h, life)))
 		seed := stream.At(uint64(life)) // life counts the boots of the host, so each boot has its own seed
 		node := w.prepareProcess(h, argv, env, seed)
+		w.interleave(h, life)
 		launch.apply(h)
 		return node
 	})
 	return h.id
 }
+
+// keepsUnsyncedData reports whether a power loss leaves the files of h as they are, because Gyre cannot tell what has
+// been synced.
+func (h *host) keepsUnsyncedData() bool { return h.hasRealDisk() || h.syncsInC }
 
 // bootExtension lets the run's extension, if it has one, prepare h for a boot. It returns the variables that this adds.
 func (w *world) bootExtension(h *host) []string {
@@ -145,7 +157,7 @@ func (w *world) prepareProcess(h *host, argv, env []string, seed uint64) sim.Nod
 	h.proc = w.newProcess(h, cmd, runConfig(w.plan, seed))
 	h.proc.restartPeriod = h.group.Every
 	// Test programs read their input from the simulator, and the directive tell types a line into any program.
-	h.proc.needsStdin = h.group.Test || mayUse(w.plan, "tell", h.name)
+	h.proc.needsStdin = h.group.Test || h.group.Requests != nil || mayUse(w.plan, "tell", h.name)
 	h.children = 0
 	if kind := w.plan.ServerKind(argv[0]); kind != nil { // the program is a real server
 		return serverNode{h.proc, kind}
@@ -268,8 +280,9 @@ func (w *world) resetDisk(h *host) {
 		err = errors.Join(err, disk.CopyFiles(dir, filepath.Join(w.plan.Path(w.plan.Files), h.name)))
 	}
 	for _, path := range w.plan.FilesOf(h.name) {
-		source, missing := filepath.EvalSymlinks(w.plan.Path(path))
-		target := filepath.Join(dir, path)
+		from, to := w.plan.SplitFile(path)
+		source, missing := filepath.EvalSymlinks(w.plan.Path(from))
+		target := filepath.Join(dir, to)
 		err = errors.Join(err, missing, os.MkdirAll(filepath.Dir(target), 0o777), disk.CopyFiles(target, source))
 	}
 	w.normalizeModTimes(h)
