@@ -105,6 +105,21 @@ func TestMisuseIsNoFailureAndNoVerdict(t *testing.T) {
 	check.Equal(t, "if all programs block", searchCalls(t, Config{Count: 4, Run: "Empty"}).Outcome(), cli.Inconclusive)
 }
 
+func TestGeneratedCallbacksMayBeSlow(t *testing.T) {
+	enterCopy(t, "oven.go", "oven_test.go")
+	r := searchCalls(t, Config{Count: 200, Run: "Oven", FailFast: true})
+	check.Equal(t, "findings", kindsOf(r), map[string]string{"Oven": "new panic 2"})
+	check.Equal(t, "a callback is slow", strings.Contains(r.Details[0].Failure.Input.Calls, "slow func{}"), true)
+}
+
+func TestRaceOfGeneratedCallsIsOneFindingWhateverTheMethods(t *testing.T) {
+	needRaceDetector(t)
+	enterCopy(t, "oven.go", "oven_test.go")
+	r := searchCalls(t, Config{Count: 20, Run: "Meter", Build: []string{"-race"}})
+	// One is between two writes, and the other between a write and the read.
+	check.Equal(t, "findings", kindsOf(r), map[string]string{"Meter": "new data race 2new data race 2"})
+}
+
 func TestTypesNeedNoTestAndReachNoFile(t *testing.T) {
 	enterCopy(t, "desk.go")
 	// The calls may use the temporary directory.
@@ -156,21 +171,28 @@ func TestRapidInputIsShrunkWithItsSchedule(t *testing.T) {
 // A failure in a shared process counts only if its seed fails alone too.
 func TestGeneratedRunIsTheSameInAnyProcess(t *testing.T) {
 	enterCopy(t, "desk.go", "desk_test.go")
-	tests, w := endtoend.Build(t, build.Config{Run: "ConcurrentDrawers"})
-	const seeds = 80
-	var alone, shared []uint64
-	for seed := uint64(1); seed <= seeds; seed++ {
-		if w.Run(tests[0], tests[0].SeededSchedule(seed)).Failed {
-			alone = append(alone, seed)
-		}
+	tests, w := endtoend.Build(t, build.Config{Run: "ConcurrentDrawers|ConcurrentBell|ConcurrentLamp"})
+	inputs := map[string]string{
+		"ConcurrentBell": "A c.Ring()\nB c.Await(context.Background(), Loud())",
+		"ConcurrentLamp": "first r1 := c.Borrow(\"a\")\nA r1.Return()\nB c.Borrow(\"a\")",
 	}
-	for seed := uint64(1); seed <= seeds; seed++ {
-		passed, last := w.RunInOneProcess(tests[0], seed, seeds+1-seed)
-		seed += passed
-		if last.Failed {
-			shared = append(shared, seed)
+	for _, test := range tests {
+		test.Input.Calls = inputs[test.Name]
+		const seeds = 80
+		var alone, shared []uint64
+		for seed := uint64(1); seed <= seeds; seed++ {
+			if w.Run(test, test.SeededSchedule(seed)).Failed {
+				alone = append(alone, seed)
+			}
 		}
+		for seed := uint64(1); seed <= seeds; seed++ {
+			passed, last := w.RunInOneProcess(test, seed, seeds+1-seed)
+			seed += passed
+			if last.Failed {
+				shared = append(shared, seed)
+			}
+		}
+		check.Equal(t, "the seeds with which "+test.Name+" fails", shared, alone)
+		check.Equal(t, "some do", len(alone) > 0, true)
 	}
-	check.Equal(t, "the seeds that fail", shared, alone)
-	check.Equal(t, "some do", len(alone) > 5, true)
 }

@@ -370,12 +370,32 @@ func (t Test) raceSymptoms(o *Outcome) (all []Symptom) {
 	for i, accesses := range parseRaceReports(o.Output) {
 		s := t.newSymptom(KindRace, test, KindRace, accesses[0], accesses[1])
 		s.raceReport = texts[i]
+		if o.Reports.Calls.Program != "" {
+			s = t.asRaceOfCalls(s)
+		}
 		if len(s.stacks) > 1 && s.stacks[1][0] != s.At {
 			s.Message += " with " + t.Package.DisplayPath(s.stacks[1][0])
 		}
 		all = append(all, s)
 	}
 	return all
+}
+
+// asRaceOfCalls identifies a data race of generated calls by its accesses alone, since many methods may lead to them.
+// If the detector names no line of the package, only the methods tell it from another.
+func (t Test) asRaceOfCalls(s Symptom) Symptom {
+	var accesses [][]string
+	for _, stack := range s.stacks {
+		accesses = append(accesses, stack[:1])
+	}
+	short := t.newSymptom(KindRace, s.Test, KindRace, accesses...)
+	s.Name, s.Cause = short.Name, short.Cause
+	if len(accesses) == 0 {
+		s.Cause.Notation = finding.OfCalls
+		s.Message += " in the standard library, as when WaitGroup.Add runs during Wait"
+		s.Name = s.Cause.Symptom() + " in " + s.Test
+	}
+	return s
 }
 
 // WithoutOtherRaces returns the output of a run without the reports of the race detector, except the first one about s.

@@ -22,7 +22,7 @@ var ginkgoProgress = regexp.MustCompile(`(?m)^[•S-]+\n+`)
 // returns only the reports of the failed specs. If the output does not say why the process ended, a last line does.
 func (f *Failure) Messages() string {
 	shown := f.Described()
-	if f.IsGenerated() && len(f.RacingAccesses()) > 0 { // The rest of the detector's stacks is Gyre's own code.
+	if f.IsGenerated() { // RacingAccesses has the top of the detector's stacks, and the rest is Gyre's own code.
 		shown = diagnose.Symptom{}
 	}
 	text, _ := diagnose.SplitStacks(shown.WithoutOtherRaces(f.Output))
@@ -40,7 +40,7 @@ func (f *Failure) Messages() string {
 	text = strings.TrimSuffix("\n"+header.ReplaceAllString(text+"\n", ""), "\nFAIL\n")
 	text = strings.TrimRight(f.Package.RewritePaths(text), " \n")
 	if calls := f.Reports.Calls; calls.Program != "" {
-		text = withCalls(text, calls)
+		text = withCalls(text, calls, f.Described())
 	}
 	switch {
 	case f.StopReason != nil:
@@ -51,14 +51,28 @@ func (f *Failure) Messages() string {
 	return strings.TrimLeft(text, "\n")
 }
 
+// raceNotice matches the line with which package testing fails a test that has had a data race.
+var raceNotice = regexp.MustCompile(`\n *testing\.go:\d+: race detected during execution of test`)
+
 // withCalls adds the program of a generated test to its messages.
-func withCalls(messages string, calls overlay.CallReports) string {
+func withCalls(messages string, calls overlay.CallReports, symptom diagnose.Symptom) string {
+	messages = raceNotice.ReplaceAllString(messages, "")
+	if symptom.Cause.Kind == diagnose.KindRace {
+		what := symptom.Message
+		if symptom.At != "" { // The accesses follow.
+			what = diagnose.KindRace
+		}
+		return messages + "\n    " + what + ":" + indentedTable(calls)
+	}
 	if calls.Verdict != "" {
 		messages = strings.Replace(messages, "\nfatal error: deadlock: "+calls.Verdict, "", 1)
 		messages += "\n    " + calls.Verdict + ":"
 	}
-	table := source.Printable(cmp.Or(calls.Table, calls.Program))
-	return messages + "\n    " + strings.ReplaceAll(table, "\n", "\n    ")
+	return messages + indentedTable(calls)
+}
+
+func indentedTable(calls overlay.CallReports) string {
+	return strings.ReplaceAll("\n"+source.Printable(cmp.Or(calls.Table, calls.Program)), "\n", "\n    ")
 }
 
 // Stacks returns the tracebacks that the test printed. Goroutines with equal tracebacks share one entry.

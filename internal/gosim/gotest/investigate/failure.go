@@ -127,8 +127,12 @@ func (f *Failure) RacingAccesses() (rows []source.Row) {
 	race, _ := f.RaceAt(f.Described())
 	for _, stack := range race.Stacks() {
 		rows = append(rows, source.Row{Location: f.Package.Locate(stack[0])})
-		if len(stack) > 1 && stack[1] != stack[0] {
-			rows = append(rows, source.Row{Location: f.Package.Locate(stack[1]), Note: "caller"})
+		if len(stack) < 2 || stack[1] == stack[0] {
+			continue
+		}
+		// The wrapper of a generic method has the line of its declaration, and is no caller.
+		if caller := f.Package.Locate(stack[1]); !strings.HasPrefix(caller.Code, "func ") {
+			rows = append(rows, source.Row{Location: caller, Note: "caller"})
 		}
 	}
 	return rows

@@ -55,12 +55,33 @@ func (s *inputSearch) try(input runner.Input) bool {
 			last = s.w.Run(t, schedule)
 		}
 		if last.Symptom == s.run.Outcome.Symptom {
-			s.test, s.run = t, &runner.FailedRun{Schedule: schedule, Outcome: last}
-			s.seeds = min(mostInputSeeds, leastInputSeeds+inputSeedsFactor*seed)
+			s.adopt(t, &runner.FailedRun{Schedule: schedule, Outcome: last})
 			return true
 		}
 	}
 	return false
+}
+
+// tryAlone is try with a process for each seed. Code that initializes something on its first use has other scheduling
+// points there, so that the seeds which fail in a shared process may pass alone.
+func (s *inputSearch) tryAlone(input runner.Input) bool {
+	const mostProcesses = 100
+	t := s.test
+	t.Input = input
+	for seed := uint64(1); seed <= min(s.seeds, mostProcesses) && !s.outOfTime(); seed++ {
+		schedule := t.SeededSchedule(seed)
+		if o := s.w.Run(t, schedule); o.Symptom == s.run.Outcome.Symptom {
+			s.adopt(t, &runner.FailedRun{Schedule: schedule, Outcome: o})
+			return true
+		}
+	}
+	return false
+}
+
+// adopt makes the input of t, with which r has failed, the smallest so far.
+func (s *inputSearch) adopt(t runner.Test, r *runner.FailedRun) {
+	s.test, s.run = t, r
+	s.seeds = min(mostInputSeeds, leastInputSeeds+inputSeedsFactor*r.Schedule.Seed)
 }
 
 // The first input gets mostInputSeeds. Later ones get a multiple of what it has taken to find a failure.
@@ -69,10 +90,17 @@ const mostInputSeeds, leastInputSeeds, inputSeedsFactor = 1000, 25, 6
 // shrinkCalls shrinks the program of a generated test, which itself proposes the simpler ones.
 func (s *inputSearch) shrinkCalls() {
 	s.seeds = mostInputSeeds
-	for shrunk := s.try(runner.Input{Calls: s.run.Outcome.Reports.Calls.Program}); shrunk; {
+	whole := runner.Input{Calls: s.run.Outcome.Reports.Calls.Program}
+	try := s.try
+	shrunk := try(whole)
+	if !shrunk {
+		try = s.tryAlone
+		shrunk = try(whole)
+	}
+	for shrunk {
 		shrunk = false
 		for _, smaller := range s.run.Outcome.Reports.Calls.Smaller {
-			shrunk = shrunk || s.try(runner.Input{Calls: smaller})
+			shrunk = shrunk || try(runner.Input{Calls: smaller})
 		}
 	}
 }

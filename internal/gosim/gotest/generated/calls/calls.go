@@ -90,10 +90,11 @@ func Add(r Runtime, test Test) {
 		survey = flag.Bool("test.gyre.survey", false, "only report which methods can be called")
 	}
 	r.AddTest(test.Name, func(t *testing.T) {
+		// This comes first, since whatever is initialized on its first use would draw from the scheduler's random numbers.
+		r.Undisturbed(true)
+		defer r.Undisturbed(false)
 		s := &subject{Test: test, Runtime: r, t: t, quiet: flag.Lookup("test.count").Value.String() != "1"}
 		s.leaveCrowdedProcess()
-		s.Undisturbed(true)
-		defer s.Undisturbed(false)
 		s.random = rand.New(rand.NewPCG(rand.Uint64(), 0))
 		s.inspect()
 		switch {
@@ -141,8 +142,8 @@ func (s *subject) search() {
 	const wanted, maxTries, repetitions = 4, 24, 6
 	for checked, tries := 0, 0; checked < wanted && tries < maxTries && !s.t.Failed(); tries++ {
 		s.say("phase", "orders")
-		o := s.newOracle(s.generate())
-		if !o.runOrders(1) {
+		o := s.newValidOracle(s.generate())
+		if o == nil {
 			s.Report("count", "discarded")
 			continue
 		}

@@ -50,6 +50,16 @@ func (r *record) isDone() bool {
 	}
 }
 
+// reachesEnd reports whether all steps have returned, except perhaps those that follow the concurrent ones.
+func (o *outcome) reachesEnd() bool {
+	for i, st := range o.program {
+		if r := &o.records[i]; st.lane != then && (!r.isDone() || r.panicked) {
+			return false
+		}
+	}
+	return true
+}
+
 // shown returns the results of step i as they follow it in a table.
 func (o *outcome) shown(i int) string {
 	switch r := &o.records[i]; {
@@ -281,7 +291,7 @@ func (e *execution) call(st *step, n int) []reflect.Value {
 	switch {
 	case !receiver.IsValid() || slices.ContainsFunc(in, func(v reflect.Value) bool { return !v.IsValid() }):
 		return nil
-	case !st.isOnHandle():
+	case st.method.function.IsValid():
 		return st.method.function.Call(append([]reflect.Value{receiver}, in...))
 	case st.method.name != "":
 		return receiver.MethodByName(st.method.name).Call(in)

@@ -16,10 +16,11 @@ type oracle struct {
 	expected []*outcome // for each order
 	seen     []string   // see hasSeen
 
-	isMisuse bool // an order panics or ends blocked
-	leaks    bool // an order leaves a goroutine behind
-	waits    bool // in some order a call is pending while another runs
-	varies   bool // an order has given different results, so the type is random or works in the background
+	isMisuse   bool // an order panics or ends blocked
+	reachesEnd bool // and does so only in the steps that follow the concurrent ones
+	leaks      bool // an order leaves a goroutine behind
+	waits      bool // in some order a call is pending while another runs
+	varies     bool // an order has given different results, so the type is random or works in the background
 }
 
 // manyRounds is how often each order must do the same before a concurrent execution is blamed for doing otherwise.
@@ -27,6 +28,19 @@ const manyRounds = 16
 
 func (s *subject) newOracle(p program) *oracle {
 	return &oracle{subject: s, program: p, orders: interleavings(p.goroutines())}
+}
+
+// newValidOracle returns the oracle of p, or else of p without its last steps, which may wait for an element that no
+// call adds, or use what a call has closed. It returns nil if both misuse the type.
+func (s *subject) newValidOracle(p program) *oracle {
+	o := s.newOracle(p)
+	if o.runOrders(1) {
+		return o
+	}
+	if last := p.in(then); last != nil && o.reachesEnd {
+		return s.newValidOracle(p[:last[0]])
+	}
+	return nil
 }
 
 // runOrders runs each order so often, alternately with and without rests, and reports whether the program is valid.
@@ -39,7 +53,7 @@ func (o *oracle) runOrders(rounds int) bool {
 		for i, order := range o.orders {
 			got := o.runInOrder(o.program, order, rests)
 			if got.panics || got.hangs && rests {
-				o.isMisuse = true
+				o.isMisuse, o.reachesEnd = true, got.reachesEnd()
 				return false
 			}
 			if i == len(o.expected) {

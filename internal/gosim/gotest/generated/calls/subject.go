@@ -34,7 +34,7 @@ type method struct {
 	params   []reflect.Type
 	variadic bool // the last of params may be given any number of times
 	results  []reflect.Type
-	function reflect.Value // for a method of the type; it takes the receiver first
+	function reflect.Value // it takes the receiver first; the zero Value for a function, or a method of an interface
 }
 
 // param returns the type of argument i.
@@ -42,6 +42,7 @@ func (m *method) param(i int) reflect.Type { return m.params[min(i, len(m.params
 
 // newMethod describes a function of the given type, whose first parameters are to be skipped.
 func newMethod(name string, t reflect.Type, skip int) *method {
+	prepareCalls(t)
 	m := &method{name: name, variadic: t.IsVariadic()}
 	m.params, m.results = slices.Collect(t.Ins())[skip:], slices.Collect(t.Outs())
 	if m.variadic {
@@ -49,6 +50,10 @@ func newMethod(name string, t reflect.Type, skip int) *method {
 	}
 	return m
 }
+
+// prepareCalls fills the cache that package reflect has for calls of functions of type t. Otherwise the first call in
+// a process would have more scheduling points than later ones, and a seed would not repeat its run in a new process.
+func prepareCalls(t reflect.Type) { reflect.MakeFunc(t, nil) }
 
 // required returns the parameters that need an argument.
 func (m *method) required() []reflect.Type {
@@ -70,7 +75,6 @@ func (s *subject) inspect() {
 		if _, isDeclared := declared.MethodByName(found.Name); isDeclared || declared.Kind() != reflect.Interface {
 			m := newMethod(found.Name, found.Type, 1)
 			m.function = found.Func
-			reflect.MakeFunc(found.Type, nil) // This fills a cache of package reflect, whose lock is a scheduling point.
 			all = append(all, m)
 		}
 	}
@@ -135,7 +139,8 @@ func (s *subject) methodsOfHandle(m *method) (methods []*method) {
 		for found := range t.Methods() {
 			if found.IsExported() && s.Skip[found.Name] == "" && !slices.Contains(lockMethods, found.Name) {
 				receivers := map[reflect.Kind]int{reflect.Pointer: 1}[t.Kind()]
-				methods = append(methods, newMethod(found.Name, found.Type, receivers))
+				m := newMethod(found.Name, found.Type, receivers)
+				m.function, methods = found.Func, append(methods, m)
 			}
 		}
 	}

@@ -194,6 +194,9 @@ func (s *subject) byKind(t reflect.Type) (list []choice) {
 	if t == reflect.TypeFor[any]() { // It may be a handler.
 		list = append(list, s.callback(reflect.TypeFor[func()](), 0))
 	}
+	if t.Kind() == reflect.Func {
+		list = append(list, s.slowCallback(t))
+	}
 	return list
 }
 
@@ -281,6 +284,17 @@ func (s *subject) pointer(t reflect.Type, n int) (c choice, ok bool) {
 
 // callback returns a function that lets other goroutines run, and then returns the n-th values. Only the last fails.
 func (s *subject) callback(t reflect.Type, n int) choice {
+	return s.function(t, n, choice{code: "runtime.Gosched()", imports: []string{"runtime"}}, runtime.Gosched)
+}
+
+// slowCallback returns a function that is still busy when all goroutines rest. It fills a pool of workers.
+func (s *subject) slowCallback(t reflect.Type) choice {
+	body := choice{text: "slow ", code: "time.Sleep(time.Millisecond)", imports: []string{"time"}}
+	return s.function(t, 0, body, func() { time.Sleep(time.Millisecond) })
+}
+
+// function returns a function that calls run, which body describes, and then returns the n-th values.
+func (s *subject) function(t reflect.Type, n int, body choice, run func()) choice {
 	var results []choice
 	for result := range t.Outs() {
 		switch {
@@ -293,14 +307,14 @@ func (s *subject) callback(t reflect.Type, n int) choice {
 		}
 	}
 	signature := reflect.FuncOf(slices.Collect(t.Ins()), slices.Collect(t.Outs()), t.IsVariadic())
-	opening := s.typeName(signature) + " { runtime.Gosched(); return "
-	c := compose("func{", opening, "}", results, nil)
+	opening := s.typeName(signature) + " { " + body.code + "; return "
+	c := compose(body.text+"func{", opening, "}", results, nil)
 	c.code = strings.Replace(strings.TrimSuffix(c.code, "}")+" }", "; return  }", " }", 1)
-	c.imports = slices.Concat(c.imports, importsOf(signature), []string{"runtime"})
-	reflect.MakeFunc(t, nil) // See inspect.
+	c.imports = slices.Concat(c.imports, importsOf(signature), body.imports)
+	prepareCalls(t)
 	c.build = func(e *execution) reflect.Value {
 		return reflect.MakeFunc(t, func([]reflect.Value) (out []reflect.Value) {
-			runtime.Gosched()
+			run()
 			for _, result := range results {
 				out = append(out, result.build(e))
 			}

@@ -1,0 +1,6 @@
+package desk
+
+import "testing"
+
+func ConcurrentOven(*testing.T) *Oven   { return NewOven() }
+func ConcurrentMeter(*testing.T) *Meter { return new(Meter) }
