@@ -112,6 +112,13 @@ func TestGeneratedCallbacksMayBeSlow(t *testing.T) {
 	check.Equal(t, "a callback is slow", strings.Contains(r.Details[0].Failure.Input.Calls, "slow func{}"), true)
 }
 
+func TestGeneratedCallsAreNotBlamedForTheTimeOfDay(t *testing.T) {
+	enterCopy(t, "oven.go", "oven_test.go")
+	r := searchCalls(t, Config{Count: 200, Run: "Calendar"})
+	check.Equal(t, "findings", kindsOf(r), map[string]string{})
+	check.Equal(t, "results were compared", len(r.Passed) == 1 && r.Passed[0].Programs.Compared > 0, true)
+}
+
 func TestRaceOfGeneratedCallsIsOneFindingWhateverTheMethods(t *testing.T) {
 	needRaceDetector(t)
 	enterCopy(t, "oven.go", "oven_test.go")

@@ -132,8 +132,12 @@ func (s *subject) failuresOf(t *search.State, test runner.Test, r *runner.Failed
 		s.divertFailure(r)
 		return nil
 	}
+	// Two generated calls of which one lacks a lock race on each of its lines. One race that fails the run says it all.
+	hasRaceOfCalls := false
 	for _, sym := range r.Outcome.Symptoms {
-		if sym.Consequence && sym.Name != r.Outcome.Symptom || !s.admits(test.Package, sym) {
+		isRaceOfCalls := test.IsGenerated() && sym.Cause.Kind == diagnose.KindRace && !r.Saved
+		isRepeated := sym.Consequence && sym.Name != r.Outcome.Symptom || isRaceOfCalls && hasRaceOfCalls
+		if isRepeated || !s.admits(test.Package, sym) {
 			continue
 		}
 		run := *r // Each symptom is investigated with its own copy of the run.
@@ -145,6 +149,7 @@ func (s *subject) failuresOf(t *search.State, test runner.Test, r *runner.Failed
 		}
 		failures = append(failures, f)
 		s.announceFailure(f)
+		hasRaceOfCalls = hasRaceOfCalls || isRaceOfCalls && s.campaign.Judge(f.Occurrence).Fails
 
 		// Each further run that hangs would take as long as the timeout, and a test that always fails has no more to show
 		// until it is fixed or accepted.

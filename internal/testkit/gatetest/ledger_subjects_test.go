@@ -41,12 +41,12 @@ func (w *workspace) move() {
 	check(os.Rename(old, w.dir()))
 }
 
-// bugFlag returns the flag that plants the bug of a subject that can have only one.
+// bugFlag returns the flag that plants the last of the bugs, for a subject that can have only one.
 func (w *workspace) bugFlag() string {
 	if len(w.bugs) == 0 {
 		return ""
 	}
-	return "--bug=" + w.bugs[0].name
+	return "--bug=" + w.bugs[len(w.bugs)-1].name
 }
 
 func (w *workspace) glob(pattern string) []string {
@@ -161,15 +161,32 @@ func TestLedgerOfOperators(t *testing.T) {
 	longtest.AtNight(t, "it runs the control plane of Kubernetes dozens of times")
 	needSandbox(t)
 	example := t.TempDir()
-	execute(checkout, gyre(), "build", "-C", "examples/widgets", "-ldflags=-w", "-o", example+"/manager", "./cmd").mustPass()
 	check(os.CopyFS(example, os.DirFS(filepath.Join(checkout, "examples/widgets"))))
+	writeFiles(example, map[string]string{"cmd/flagfile.go": flagFromFile})
+	execute(example, gyre(), "build", "-ldflags=-w", "-o", "manager", "./cmd").mustPass()
 	checkLedger(t, &subject{
 		bugs:       []bug{{"operator", "timestamp"}, {"operator", "fight"}},
 		exclusive:  true,
 		newProject: func(dir string) project { return &operator{workspace{root: dir}, example} },
+		excuses:    []excuse{byWaiver, byBase},
 		steps:      [2]int{3, 10},
 	})
 }
+
+// flagFromFile makes a program take its only flag from the file that its argument names. The base of a change can then
+// have another bug in the same scenario.
+const flagFromFile = `package main
+
+import "os"
+
+func init() {
+	flag, err := os.ReadFile(os.Args[1])
+	if err != nil {
+		panic(err)
+	}
+	os.Args[1] = string(flag)
+}
+`
 
 // An operator is the example of widgets. Its bugs show without faults, and it runs without any, so that each has one
 // cause.
@@ -179,14 +196,22 @@ type operator struct {
 }
 
 func (o *operator) run(r request) exit {
-	writeFiles(o.dir(), map[string]string{"operator.txt": fmt.Sprintf(`%s
+	flag, sample := o.bugFlag(), "10s apply "+o.example+"/config/samples/a.yaml"
+	if flag == "--bug="+obstacle { // Without a sample, the operator does too little for a verdict.
+		flag, sample = "", ""
+	}
+	writeFiles(o.dir(), map[string]string{"flag": flag, ".gitignore": "manager\n", "operator.txt": fmt.Sprintf(`%s
 kubernetes 1.37 with %s/config/crd
-operator op runs %[2]s/manager %s
+operator op runs ./manager {dir}/flag
 faults none
-periods up to 10s
-10s apply %[2]s/config/samples/a.yaml
-`, strings.Repeat("# A remark.\n", o.edits), o.example, o.bugFlag())})
+%s
+`, strings.Repeat("# A remark.\n", o.edits), o.example, sample)})
+	build := "ln -sf " + o.example + "/manager ."
+	execute(o.dir(), strings.Fields(build)...).mustPass()
 	flags := r.flags([]string{"--seeds=1..2"}, []string{"--seeds=1..1"}, "--accept=later")
+	if r.base {
+		flags = append(flags, "--build="+build)
+	}
 	return execute(o.dir(), append([]string{gyre(), "fuzz", "operator.txt"}, flags...)...)
 }
 

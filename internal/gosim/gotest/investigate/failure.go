@@ -130,8 +130,7 @@ func (f *Failure) RacingAccesses() (rows []source.Row) {
 		if len(stack) < 2 || stack[1] == stack[0] {
 			continue
 		}
-		// The wrapper of a generic method has the line of its declaration, and is no caller.
-		if caller := f.Package.Locate(stack[1]); !strings.HasPrefix(caller.Code, "func ") {
+		if caller := f.Package.Locate(stack[1]); !caller.IsSignature() {
 			rows = append(rows, source.Row{Location: caller, Note: "caller"})
 		}
 	}

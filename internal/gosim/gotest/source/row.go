@@ -1,9 +1,17 @@
 package source
 
+import "strings"
+
 // A Location is a line of source code, ready to be printed. The zero Location is unknown.
 type Location struct {
 	Position string // file:line, with a path that can be opened from the working directory
 	Code     string // the text of the line, or empty if the file cannot be read
+}
+
+// IsSignature reports whether the line begins a function and has none of its body. A frame at such a line is the
+// wrapper that the compiler makes for a generic function, and no caller.
+func (l Location) IsSignature() bool {
+	return strings.HasPrefix(l.Code, "func ") && !strings.HasSuffix(l.Code, "}")
 }
 
 // A Side says to which of two compared runs a Row belongs.

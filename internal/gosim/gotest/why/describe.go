@@ -233,7 +233,7 @@ func (s *search) frames(stack []overlay.Frame) (frames []explain.Frame) {
 		file, line := source.SplitPosition(at.Position)
 		frame := explain.Frame{File: file, Line: line, Function: s.function(f), Source: at.Code}
 		// A closure and its call are often on one line.
-		if len(frames) == 0 || frames[len(frames)-1] != frame {
+		if len(frames) == 0 || frames[len(frames)-1] != frame && !at.IsSignature() {
 			frames = append(frames, frame)
 		}
 	}

@@ -204,7 +204,7 @@ func (s *subject) conclude(o *oracle, got *outcome) {
 		verdict = verdictHang
 	case got.leaks && !o.leaks:
 		verdict = verdictLeak
-	case o.mayCompare() && !o.hasSeen(got):
+	case o.mayCompare() && !got.crossesRoundTime && !o.hasSeen(got):
 		s.say("phase", "orders")
 		if wrong := o.compare(got); wrong != nil {
 			verdict, notes = verdictResults, wrong.notes

@@ -3,6 +3,8 @@ package calls
 import (
 	"context"
 	"fmt"
+	"io"
+	"log"
 	"os"
 	"reflect"
 	"runtime"
@@ -31,6 +33,7 @@ type outcome struct {
 
 	panics, hangs, leaks bool
 	waits                bool // some call has not returned before the next began
+	crossesRoundTime     bool // see isRoundTimeBetween
 }
 
 // A record is what has become of one step. Its fields may be read once done is closed.
@@ -115,6 +118,8 @@ func (s *subject) runConcurrently(p program, awaitsLeaks bool) *outcome {
 // runInOrder makes the concurrent steps of p in an order. With rests, each begins when all goroutines rest, and one
 // that blocks stays pending while the later ones run. Without, one goroutine makes them all.
 func (s *subject) runInOrder(p program, order []int, rests bool) *outcome {
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(io.Discard) // A report needs only what the concurrent execution has logged.
 	e := &execution{subject: s}
 	return e.run(p, false, func() bool {
 		if rests {
@@ -127,7 +132,7 @@ func (s *subject) runInOrder(p program, order []int, rests bool) *outcome {
 // run executes p, whose concurrent steps are left to middle.
 func (e *execution) run(p program, awaitsLeaks bool, middle func() (finished bool)) *outcome {
 	e.AllowWait(0)
-	goroutines := runtime.NumGoroutine()
+	goroutines, began := runtime.NumGoroutine(), time.Now()
 	e.program, e.records, e.results = p, make([]record, len(p)), make([]string, len(p))
 	for i := range e.records {
 		e.records[i].done = make(chan struct{})
@@ -142,6 +147,7 @@ func (e *execution) run(p program, awaitsLeaks bool, middle func() (finished boo
 	defer leave()
 	inTurn := func(l lane) bool { return p.in(l) == nil || e.finish([][]int{p.in(l)}, p.in(l)) }
 	e.hangs = !inTurn(first) || !middle() || !inTurn(then)
+	e.crossesRoundTime = isRoundTimeBetween(began, time.Now())
 	for i := range p {
 		if r := &e.records[i]; r.isDone() {
 			e.results[i], e.panics = show(0, r.out...), e.panics || r.panicked
@@ -155,6 +161,15 @@ func (e *execution) run(p program, awaitsLeaks bool, middle func() (finished boo
 	timers := map[bool]int{false: 10, true: 1000}[awaitsLeaks]
 	e.leaks = !e.await(timers, func() bool { return runtime.NumGoroutine() <= goroutines })
 	return &e.outcome
+}
+
+// isRoundTimeBetween reports whether the clock has passed a multiple of a period that is long compared with the time
+// from a to b. A type that divides time into intervals then begins a new one, which few sequential orders would see.
+func isRoundTimeBetween(a, b time.Time) bool {
+	const ms = time.Millisecond
+	periods := []time.Duration{ms, 5 * ms, 50 * ms, 500 * ms, 5 * time.Second, time.Minute, 5 * time.Minute, time.Hour}
+	i := slices.IndexFunc(periods, func(period time.Duration) bool { return period > 2*b.Sub(a) })
+	return i >= 0 && !a.Truncate(periods[i]).Equal(b.Truncate(periods[i]))
 }
 
 // enterTempDir keeps calls that take a string for a path out of the package's directory.

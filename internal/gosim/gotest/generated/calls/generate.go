@@ -201,6 +201,16 @@ func (s *subject) smaller(p program) (all []program) {
 			all = append(all, q)
 		}
 	}
+	if q := slices.Clone(p); p.uses(instanceNames[1]) {
+		for i := range q {
+			if q[i].receiver == instanceNames[1] {
+				q[i].receiver = instanceNames[0]
+			}
+		}
+		if q.String() != p.String() {
+			all = append(all, q)
+		}
+	}
 	for _, steps := range p.goroutines() {
 		change(steps[0], func(st *step) { st.lane = first })
 		if last := steps[len(steps)-1]; len(steps) > 1 {

@@ -23,9 +23,20 @@ func (o *Oven) Bake(bake func()) {
 }
 
 // A Meter has one data race, to which several methods lead.
-type Meter struct{ reading int }
+type Meter struct{ reading, scale int }
 
-func (m *Meter) Reset()       { m.reading = 0 }
+func (m *Meter) Reset() {
+	m.reading = 0
+	m.scale = 1
+}
+
 func (m *Meter) read() int    { return m.reading }
 func (m *Meter) Volts() int   { return m.read() }
 func (m *Meter) Amperes() int { return m.read() }
+
+// A GoodCalendar turns its page every five milliseconds.
+type GoodCalendar struct{ page time.Time }
+
+func NewGoodCalendar() *GoodCalendar { return &GoodCalendar{time.Now().Truncate(5 * time.Millisecond)} }
+
+func (c *GoodCalendar) IsOnFirstPage(int) bool { return NewGoodCalendar().page.Equal(c.page) }

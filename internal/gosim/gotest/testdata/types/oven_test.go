@@ -4,3 +4,5 @@ import "testing"
 
 func ConcurrentOven(*testing.T) *Oven   { return NewOven() }
 func ConcurrentMeter(*testing.T) *Meter { return new(Meter) }
+
+func ConcurrentGoodCalendar(*testing.T) *GoodCalendar { return NewGoodCalendar() }
