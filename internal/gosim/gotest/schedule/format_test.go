@@ -79,6 +79,19 @@ func TestScheduleFileRoundTrip(t *testing.T) {
 	}
 }
 
+func TestInputsSurviveTheirFile(t *testing.T) {
+	const start = "gyre.schedule/6\nseed 1\nmodes 9\nprocess whole\n"
+	for lines, want := range map[string]runner.Input{
+		"types\ncall A c.Set(\"a\", 1)\ncall B c.Close()\n": {Calls: "A c.Set(\"a\", 1)\nB c.Close()"},
+		"rapid 0x46 0x1\n": {Rapid: "0x46 0x1"},
+	} {
+		s := mustParseSchedule(t, start+lines)
+		if got := s.format(); s.Input != want || s.OfTypes != (want.Calls != "") || got != start+lines {
+			t.Errorf("%q gives %+v, formatted as\n%s", lines, s, got)
+		}
+	}
+}
+
 func TestEarlierScheduleFormatsOpen(t *testing.T) {
 	switches := []overlay.Switch{{Goroutine: 3, Operation: 10, Next: 4}}
 	for text, want := range map[string]Schedule{
@@ -113,7 +126,7 @@ func TestBadScheduleFileNamesItsLine(t *testing.T) {
 	const header, withA = "gyre.schedule/4\n", "gyre.schedule/4\ngoroutine A at main[1]\n"
 	for text, want := range map[string]string{
 		"":                                         "1: missing header",
-		"# a\ngyre.schedule/6":                     `2: "gyre.schedule/6" is from another version`,
+		"# a\ngyre.schedule/7":                     `2: "gyre.schedule/7" is from another version`,
 		header + "seed x":                          `2: "seed x" is neither`,
 		header + "seed 1\nswitch 1 2":              `3: "switch 1 2" is neither`,
 		header + `without test "a"`:                "is neither",
@@ -128,6 +141,7 @@ func TestBadScheduleFileNamesItsLine(t *testing.T) {
 		withA + "delay A for 1ms at x[1]\ndrawn":   "both anchored steps and numbered switches",
 
 		withA + strings.Repeat("delay A for 1ms at x[1]\n", 401): "401 steps, and the limit is 400",
+		header + strings.Repeat("call A c.Close()\n", 10_000):    "longer than 100000 bytes",
 	} {
 		if _, err := Parse(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.100q: got %v, want %s", text, err, want)
