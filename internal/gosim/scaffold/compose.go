@@ -2,105 +2,47 @@ package scaffold
 
 import (
 	"cmp"
-	"fmt"
 	"io/fs"
 	"maps"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
-
-	"go.yaml.in/yaml/v3"
 )
 
-// A composeFile has the services of a project's compose file.
+// A composeFile has the services of a project's compose file, and of the files that belong to it.
 type composeFile struct {
 	name     string
-	Services map[string]*composeService
+	sources  []string // the files that were read
+	unread   []string // what was not, and why
+	services map[string]*composeService
 }
 
-// A composeService has the fields that matter to a scenario. Most have a short and a long form.
+// A composeService has the fields that matter to a scenario. Its paths are relative to the project.
 type composeService struct {
-	Image                      string
-	Build, Entrypoint, Command any
-	Environment                any
-	EnvFile                    any `yaml:"env_file"`
-	Ports, Expose, Volumes     []any
-	WorkingDir                 string `yaml:"working_dir"`
+	image, workDir              string
+	context, dockerfile, target string // of its build; context is empty if it has none
+	entrypoint, command         []string
+	envFiles                    []string
+	variables                   []variable
+	ports, exposed              []string
+	volumes                     []mount
 }
 
-// readCompose returns the project's compose file, which has no services if there is none.
-func readCompose(project fs.FS) (*composeFile, error) {
-	for _, dir := range []string{".", "docker", "deploy", "deployments"} {
-		for _, name := range []string{"compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"} {
-			f := &composeFile{name: path.Join(dir, name)}
-			text, err := fs.ReadFile(project, f.name)
-			if err != nil {
-				continue
-			}
-			if yaml.Unmarshal(text, f) != nil { // The error may quote a secret.
-				return &composeFile{}, fmt.Errorf("%s is no valid compose file", f.name)
-			}
-			maps.DeleteFunc(f.Services, func(_ string, s *composeService) bool { return s == nil })
-			return f, nil
-		}
-	}
-	return &composeFile{}, nil
-}
-
-func (f *composeFile) names() []string { return slices.Sorted(maps.Keys(f.Services)) }
-
-// path returns a path of the compose file relative to the project.
-func (f *composeFile) path(name string) string { return path.Join(path.Dir(f.name), name) }
-
-// textOf returns the text of a value, with the defaults of its variables.
-func textOf(value any) string {
-	if value == nil {
-		return ""
-	}
-	return interpolate(fmt.Sprint(value), nil)
-}
-
-// field returns a field of a value in its long form. The short form is the field shortKey.
-func field(value any, key, shortKey string) string {
-	if long, ok := value.(map[string]any); ok {
-		return textOf(long[key])
-	} else if key == shortKey {
-		return textOf(value)
-	}
-	return ""
-}
-
-// list returns the elements of a value that may be a list or a single element.
-func list(value any) []any {
-	if elements, ok := value.([]any); ok || value == nil {
-		return elements
-	}
-	return []any{value}
-}
-
-func commandWords(value any) (words []string) {
-	if line, ok := value.(string); ok {
-		return shellWords(textOf(line))
-	}
-	for _, word := range list(value) {
-		words = append(words, textOf(word))
-	}
-	return words
-}
+func (f *composeFile) names() []string { return slices.Sorted(maps.Keys(f.services)) }
 
 // ownService returns the name of the service that runs the module, or "". Of several it prefers one that has ports.
 func (f *composeFile) ownService(module string) (name string) {
 	best := 0
 	for _, candidate := range f.names() {
-		s, rank := f.Services[candidate], 0
+		s, rank := f.services[candidate], 0
 		switch {
-		case s.Build != nil && f.path(field(s.Build, "context", "context")) == ".":
+		case s.context == ".":
 			rank = 2
-		case s.Build == nil && imageName(s.Image) == strings.ToLower(path.Base(module)):
+		case s.context == "" && imageName(s.image) == strings.ToLower(path.Base(module)):
 			rank = 1
 		}
-		if rank > 0 && len(s.Ports)+len(s.Expose) > 0 {
+		if rank > 0 && len(s.ports)+len(s.exposed) > 0 {
 			rank += 2
 		}
 		if rank > best {
@@ -112,14 +54,14 @@ func (f *composeFile) ownService(module string) (name string) {
 
 // imageName returns the name of an image without its registry and its tag.
 func imageName(image string) string {
-	name, _, _ := strings.Cut(path.Base(textOf(image)), ":")
+	name, _, _ := strings.Cut(path.Base(image), ":")
 	return name
 }
 
 // serviceWith returns the name of the first service whose image matches a pattern, or "".
 func (f *composeFile) serviceWith(image *regexp.Regexp) string {
 	for _, name := range f.names() {
-		if image.MatchString(imageName(f.Services[name].Image)) {
+		if image.MatchString(imageName(f.services[name].image)) {
 			return name
 		}
 	}
@@ -128,61 +70,52 @@ func (f *composeFile) serviceWith(image *regexp.Regexp) string {
 
 // apply adds what the compose file says of a service to the container of its image.
 func (f *composeFile) apply(project fs.FS, s *composeService, c *container) {
-	c.sources, c.workDir = append(c.sources, f.name), cmp.Or(s.WorkingDir, c.workDir)
-	if s.Entrypoint != nil {
-		c.entrypoint, c.command = commandWords(s.Entrypoint), nil
+	c.sources, c.workDir = append(c.sources, f.sources...), cmp.Or(s.workDir, c.workDir)
+	if s.entrypoint != nil {
+		c.entrypoint, c.command = s.entrypoint, nil
 	}
-	if s.Command != nil {
-		c.command = commandWords(s.Command)
+	if s.command != nil {
+		c.command = s.command
 	}
-	f.applyVariables(project, s, c)
-	var ports []string
-	for _, port := range slices.Concat(s.Ports, s.Expose) {
-		mapping := field(port, "target", "target")
-		ports = append(ports, mapping[strings.LastIndex(mapping, ":")+1:])
+	for _, name := range s.envFiles {
+		c.readVariables(project, name)
 	}
-	c.ports = append(ports, c.ports...)
-	for _, volume := range s.Volumes {
-		parts := strings.Split(field(volume, "short", "short"), ":")
-		if _, isLong := volume.(map[string]any); isLong {
-			parts = []string{field(volume, "source", ""), field(volume, "target", "")}
-		}
-		source, target := f.path(parts[0]), path.Clean(parts[min(1, len(parts)-1)])
+	for _, v := range s.variables {
+		c.setVariable(v)
+	}
+	c.ports = slices.Concat(s.ports, s.exposed, c.ports)
+	for i, m := range s.volumes {
 		// A directory that the container may write to has the data of the user's own runs.
-		info, err := fs.Stat(project, source)
-		isData := err != nil || info.IsDir() && dataDir.MatchString(path.Base(source))
-		if strings.HasPrefix(parts[0], ".") && !isData {
-			c.mounts = append(c.mounts, mount{source, target})
-		} else {
-			c.volumes = append(c.volumes, target)
+		info, err := fs.Stat(project, m.source)
+		switch {
+		case slices.ContainsFunc(s.volumes[i+1:], func(later mount) bool { return later.target == m.target }):
+		case err != nil || info.IsDir() && dataDir.MatchString(path.Base(m.source)):
+			c.volumes = append(c.volumes, m.target)
+		default:
+			c.mounts = append(c.mounts, m)
 		}
 	}
 }
 
 var dataDir = regexp.MustCompile(`(?i)data|storage|uploads|^(db|logs?|tmp)$`)
 
-func (f *composeFile) applyVariables(project fs.FS, s *composeService, c *container) {
-	for _, file := range list(s.EnvFile) {
-		name := f.path(field(file, "path", "path"))
-		text, err := fs.ReadFile(project, name)
-		if err != nil {
-			text, _ = fs.ReadFile(project, name+".example") // A fresh checkout has at most that.
-		}
-		for line := range strings.Lines(commentLine.ReplaceAllString(string(text), "")) {
-			if name, value, ok := strings.Cut(strings.TrimPrefix(strings.TrimSpace(line), "export "), "="); ok {
-				value, _, _ = strings.Cut(value, " #")
-				c.setVariable(variable{strings.TrimSpace(name), strings.Trim(value, `"' `), true})
-			}
+// withExample returns the name of a file that a checkout has in place of a private one, or else that name itself.
+func withExample(project fs.FS, name string) string {
+	for _, suffix := range []string{"", ".example", ".sample", ".template", ".dist"} {
+		if _, err := fs.Stat(project, name+suffix); err == nil {
+			return name + suffix
 		}
 	}
-	if values, ok := s.Environment.(map[string]any); ok {
-		for _, name := range slices.Sorted(maps.Keys(values)) {
-			c.setVariable(variable{name: name, value: textOf(values[name])})
+	return name
+}
+
+// readVariables sets the variables of a file such as .env.
+func (c *container) readVariables(project fs.FS, name string) {
+	text, _ := fs.ReadFile(project, withExample(project, name))
+	for line := range strings.Lines(commentLine.ReplaceAllString(string(text), "")) {
+		if name, value, ok := strings.Cut(strings.TrimPrefix(strings.TrimSpace(line), "export "), "="); ok {
+			value, _, _ = strings.Cut(value, " #")
+			c.setVariable(variable{strings.TrimSpace(name), strings.Trim(value, `"' `), true})
 		}
-		return
-	}
-	for _, assignment := range list(s.Environment) {
-		name, value, _ := strings.Cut(textOf(assignment), "=")
-		c.setVariable(variable{name: name, value: value})
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"gyre/internal/cli"
 )
 
 // This file starts a service in its scenario as its Dockerfile and its compose file start it in a container.
@@ -18,14 +20,14 @@ var (
 
 // readContainer reads how the module is deployed.
 func (s *serviceProject) readContainer() {
-	var err error
-	if s.compose, err = readCompose(s.module.files); err != nil {
-		s.note("%v, so the scenario takes nothing from it.", err)
+	s.compose = readCompose(s.module.files)
+	for _, what := range s.compose.unread {
+		s.note("The scenario lacks a part of the compose file: %s.", what)
 	}
 	s.composeName = s.compose.ownService(s.module.path)
-	service, file, target := s.compose.Services[s.composeName], "", ""
+	service, file, target := s.compose.services[s.composeName], "", ""
 	if service != nil {
-		file, target = field(service.Build, "dockerfile", "context"), field(service.Build, "target", "context")
+		file, target = service.dockerfile, service.target
 	}
 	s.container = readDockerfile(s.module.files, path.Clean(cmp.Or(file, "Dockerfile")), target)
 	if service != nil {
@@ -100,7 +102,7 @@ func (s *serviceProject) followContainer(args []string) {
 	if len(s.container.sources) == 0 {
 		return
 	}
-	s.note("The scenario starts the service as in %s.", strings.Join(s.container.sources, " and "))
+	s.note("The scenario starts the service as in %s.", cli.Printable(strings.Join(s.container.sources, " and ")))
 	if _, before := s.container.commandLine(); len(before) > 0 {
 		s.note("The container runs other commands before the service, which the scenario leaves out.")
 	}
@@ -292,7 +294,7 @@ func (s *serviceProject) composeDatabase() (d database, schema []string, ok bool
 		return d, nil, false
 	}
 	c := &container{}
-	s.compose.apply(s.module.files, s.compose.Services[name], c)
+	s.compose.apply(s.module.files, s.compose.services[name], c)
 	d = database{hostName(name), "postgres", ""}
 	if user := c.values()["POSTGRES_USER"]; isPlainName(user) {
 		d.user = user

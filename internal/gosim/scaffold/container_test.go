@@ -69,6 +69,35 @@ client c1,c2: http://svc:81
 GET /
 gyre build -o bin/gyre/service .`},
 
+		"an override file, extends and include": {map[string]string{
+			"main.go":    mainWith("github.com/lib/pq", listens),
+			"Dockerfile": "FROM x AS dev\nENV STAGE=dev\nFROM x\nENV STAGE=live\n", "ops/init.sql": "CREATE TABLE a (b int);",
+			"compose.yaml": `include: [{path: [ops/db.yml, more.yml]}]
+services:
+  app:
+    extends: {file: ops/common.yml, service: web}
+    command: serve --quiet
+    environment: {B: own, C: own, D: own}
+    ports: ["80:81"]`,
+			"compose.override.yml": `services:
+  app:
+    build: {target: dev}
+    entrypoint: /shop
+    environment: {C: override, D: !reset null}
+    ports: !override ["80:82"]`,
+			"ops/common.yml": `x-build: &build {build: ..}
+services:
+  base: {<<: *build, env_file: web.env}
+  web: {extends: base, environment: [A=base, B=base]}`,
+			"ops/web.env": "WORKERS=4", "more.yml": "services: {pg: {environment: [POSTGRES_DB=shop]}}",
+			"ops/db.yml": `services: {pg: {image: postgres, volumes: ["./init.sql:/docker-entrypoint-initdb.d/1.sql"]}}`,
+		}, `host pg runs POSTGRES_DB=shop postgres
+schema ops/init.sql on pg
+host svc: STAGE=dev WORKERS=4 A=base B=own C=override bin/gyre/service serve --quiet
+client c1,c2: http://svc:82
+GET /
+gyre build -o bin/gyre/service .`},
+
 		"a subcommand without a container, and a broken compose file": {map[string]string{
 			"compose.yaml": "services: [",
 			"main.go":      mainWith("", `switch os.Args[1] { case "version": case "serve": http.ListenAndServe(":81", nil) }`),
@@ -79,6 +108,25 @@ gyre build -o bin/gyre/service .`},
 	} {
 		if got := describeService(t, writeProject(t, c.files)); got != c.want {
 			t.Errorf("%s: got\n%s\nwant\n%s", name, got, c.want)
+		}
+	}
+}
+
+func TestUnreadPartsOfComposeAreNamed(t *testing.T) {
+	for compose, want := range map[string]string{
+		"services: [":                                      "compose.yaml is no valid compose file",
+		"include: [compose.yaml]":                          "compose.yaml refers to itself",
+		"include: [../other.yaml]":                         "../other.yaml is no file of the module",
+		"include: ['https://a:hush@example.com/a.git']":    "https://example.com/a.git is no file of the module",
+		"services: {a: {extends: b}, b: {extends: a}}":     "the service a of compose.yaml refers to itself",
+		"services: {a: {extends: b}}":                      "the service b of compose.yaml does not exist",
+		"services: {a: {extends: {file: /x, service: b}}}": "/x is no file of the module",
+	} {
+		files := map[string]string{"main.go": mainWith("", `http.ListenAndServe(":80", nil)`), "compose.yaml": compose}
+		p, err := Propose(writeProject(t, files), io.Discard)
+		check.Must(t, err)
+		if notes := strings.Join(p.Notes, "\n"); !strings.Contains(notes, "compose file: "+want+".") {
+			t.Errorf("%s: the notes lack %q:\n%s", compose, want, notes)
 		}
 	}
 }
