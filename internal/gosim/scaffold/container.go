@@ -33,6 +33,7 @@ func (s *serviceProject) readContainer() {
 	if service != nil {
 		s.compose.apply(s.module.files, service, s.container)
 	}
+	s.container.followScript(s.module.files)
 }
 
 // commandLine returns the words with which the container starts its last program, and the commands before that.
@@ -103,7 +104,7 @@ func (s *serviceProject) followContainer(args []string) {
 		return
 	}
 	s.note("The scenario starts the service as in %s.", cli.Printable(strings.Join(s.container.sources, " and ")))
-	if _, before := s.container.commandLine(); len(before) > 0 {
+	if _, before := s.container.commandLine(); len(before) > 0 || s.container.prepares {
 		s.note("The container runs other commands before the service, which the scenario leaves out.")
 	}
 	s.addMounts()
@@ -140,8 +141,9 @@ const placeholder = "gyre-placeholder-for-any-secrets"
 
 var (
 	environmentName = regexp.MustCompile(`^[A-Za-z_]\w*$`)
-	ofToolchain     = regexp.MustCompile(`^(PATH|HOME|GO(PATH|OS|ARCH|PROXY|FLAGS|MAXPROCS|DEBUG|111MODULE)|CGO_\w+)$`)
-	secretName      = regexp.MustCompile(
+	ofToolchain     = regexp.MustCompile(
+		`^(PATH|HOME|GO(PATH|OS|ARCH|PROXY|FLAGS|MAXPROCS|DEBUG|111MODULE|EXPERIMENT)|CGO_\w+)$`)
+	secretName = regexp.MustCompile(
 		`PASS|PWD|(^|_)(PW|PIN|SK|P)$|SECRET|TOKEN|KEY|CRED|PRIVATE|SALT|PEPPER|AUTH|SIGN|HASH|COOKIE|LICEN[CS]E|WEBHOOK`)
 	// measureName matches the settings about a secret that are none themselves.
 	measureName = regexp.MustCompile(`_(TTL|EXPIR\w*|TIMEOUT|DURATION|LIFETIME|AGE|LENGTH|SIZE|COST|PORT)(_\w+)?$`)
@@ -257,7 +259,7 @@ func (s *serviceProject) addMounts() {
 	}
 	for _, m := range mounts {
 		info, err := fs.Stat(s.module.files, m.source)
-		isProgram := err == nil && !info.IsDir() && info.Mode()&0o111 != 0
+		isProgram := err == nil && !info.IsDir() && (info.Mode()&0o111 != 0 || path.Ext(m.source) == ".sh")
 		if isProgram || !isWord(m.source) || !s.isData(m.source) || strings.HasPrefix(m.source, "go.") {
 			continue
 		}

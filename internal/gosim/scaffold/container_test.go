@@ -98,6 +98,50 @@ client c1,c2: http://svc:82
 GET /
 gyre build -o bin/gyre/service .`},
 
+		"a script, and an experiment of the toolchain": {map[string]string{
+			"cmd/api/main.go": mainWith("", listens), "conf/live.yml": "x",
+			"Dockerfile": `FROM golang AS build
+RUN GOEXPERIMENT=jsonv2 make
+FROM x
+WORKDIR /app
+COPY . .
+ENV MODE=live
+EXPOSE 81
+ENTRYPOINT ["./start.sh"]
+CMD ["--title", "a b"]`,
+			"start.sh": `#!/bin/sh
+set -e
+CONFIG="./conf/${MODE:-dev}.yml"
+export WORKERS=4
+export NOW=$(date)
+if [ -n "$DEBUG" ]; then
+  CONFIG=other
+fi
+until nc -z db 5432; do sleep 1; done
+exec su-exec app ./api -c "$CONFIG" \
+  $MORE "$@" >> /var/log/api 2>&1`,
+		}, `host svc: MODE=live WORKERS=4 bin/gyre/service -c ./conf/live.yml --title "a b"
+files conf/live.yml on svc
+client c1,c2: http://svc:81
+GET /
+GOEXPERIMENT=jsonv2 gyre build -o bin/gyre/service ./cmd/api`},
+
+		"a script that ends in a condition": {map[string]string{
+			"main.go": mainWith("", listens), "Dockerfile": "FROM x\nCOPY . /\nCMD /start.sh",
+			"start.sh": "/shop migrate\nif true; then\n/shop a\nelse\n/shop b\nfi\n",
+		}, `host svc: bin/gyre/service
+client c1,c2: http://svc:8080
+GET /
+gyre build -o bin/gyre/service .`},
+
+		"a script that waits": {map[string]string{
+			"main.go": mainWith("", listens), "Dockerfile": "FROM x\nCOPY . /\nCMD /wait.sh db /shop serve",
+			"wait.sh": "host=$1\nshift\ncmd=\"$@\"\nexec $cmd\n",
+		}, `host svc: bin/gyre/service serve
+client c1,c2: http://svc:8080
+GET /
+gyre build -o bin/gyre/service .`},
+
 		"a subcommand without a container, and a broken compose file": {map[string]string{
 			"compose.yaml": "services: [",
 			"main.go":      mainWith("", `switch os.Args[1] { case "version": case "serve": http.ListenAndServe(":81", nil) }`),
@@ -159,6 +203,24 @@ func TestNoSecretIsCopied(t *testing.T) {
 	for _, want := range []string{"WORKERS=4", "TOKEN_TTL=15m", "JWT_SECRET=" + placeholder, "STORE=postgres://a@db/a"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%s is missing:\n%s", want, text)
+		}
+	}
+}
+
+func TestBodiesAreGuessedFromHelpers(t *testing.T) {
+	for _, register := range []string{
+		`r.Post("/books", func(c *routing.Context) { var in book; c.Read(&in) })`,
+		`r.Post("/books", func(w W, r R) { in, err := readJSON[*book](r) })`,
+		`r.With(middleware.Validate[form.book](v)).Post("/books", f)`,
+		`r.Post("/books", logged(func(w W, r R) { var in book; decode(r, &in) }).ServeHTTP)`,
+	} {
+		p, err := Propose(writeProject(t, map[string]string{
+			"main.go": mainWith("", register+`; r.Get("/books", f); http.ListenAndServe(":80", r)`) +
+				"type book struct { Title string }",
+		}), io.Discard)
+		check.Must(t, err)
+		if text := p.Files[1].Text; !strings.Contains(text, `{"Title": "{{unique}}"}`) {
+			t.Errorf("%s: the body is missing:\n%s", register, text)
 		}
 	}
 }

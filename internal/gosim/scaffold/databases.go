@@ -23,6 +23,8 @@ var (
 	isHostName     = regexp.MustCompile(`^[a-z][a-z0-9.-]*$`).MatchString
 )
 
+var namesConnection = regexp.MustCompile(`(^|_)CONN(ECTION)?_?(URL|URI|STR|STRING)$`)
+
 // A database says how a service reaches Postgres.
 type database struct{ host, user, name string }
 
@@ -93,6 +95,11 @@ func (s *serviceProject) addPostgres() {
 			return isBare && one.isCertain && one.byDefault == ""
 		}),
 	)
+	if len(urls) == 0 && !isNamed {
+		urls = s.takeFunc(func(one setting) bool {
+			return namesConnection.MatchString(one.key()) && !ofOtherServer.MatchString(one.key())
+		})
+	}
 	isSet := s.set(urls, address)
 	for _, part := range [][2]string{
 		{`HOST(NAME)?`, d.host}, {`PORT`, "5432"}, {`ADDR(ESS)?`, d.host + ":5432"}, {`USER(NAME)?`, d.user},

@@ -21,6 +21,8 @@ type container struct {
 	mounts              []mount
 	volumes             []string // directories for data, which begin empty
 	builds              []goBuild
+	experiments         string // the GOEXPERIMENT of the builds
+	prepares            bool   // its script does something before it starts the service
 }
 
 // A variable is an environment variable of a container.
@@ -91,6 +93,8 @@ type dockerfile struct {
 	stages  map[string]*container
 	stage   *container
 	builds  []goBuild
+
+	experiments string
 }
 
 // readDockerfile returns the stage of a Dockerfile that has the name target, or else the last. It is empty if there is
@@ -107,7 +111,7 @@ func readDockerfile(project fs.FS, name, target string) *container {
 		}
 	}
 	c := cmp.Or(d.stages[target], d.stage)
-	c.sources, c.builds = []string{name}, d.builds
+	c.sources, c.builds, c.experiments = []string{name}, d.builds, d.experiments
 	return c
 }
 
@@ -136,6 +140,7 @@ func (d *dockerfile) apply(verb, rest string) {
 			name, value, _ := strings.Cut(word, "=")
 			c.setVariable(variable{name: name, value: value})
 		}
+		d.noteExperiments(words)
 	case "WORKDIR":
 		c.workDir = within(c.workDir, strings.Join(words, " "))
 	case "EXPOSE":
@@ -146,6 +151,7 @@ func (d *dockerfile) apply(verb, rest string) {
 		d.copy(words)
 	case "RUN":
 		d.noteBuilds(words)
+		d.noteExperiments(words)
 	case "ENTRYPOINT", "CMD":
 		if !isExecForm { // Its variables get their values when the container starts.
 			words = []string{"sh", "-c", rest}
@@ -213,6 +219,17 @@ func (c *container) projectPath(name string) string {
 func below(name, dir string) (rest string, ok bool) {
 	rest, ok = strings.CutPrefix(name+"/", strings.TrimSuffix(dir, "/")+"/")
 	return path.Clean(rest), ok
+}
+
+var setsExperiments = regexp.MustCompile(`^GOEXPERIMENT=(\w[\w,]*)$`)
+
+// noteExperiments notes the experiments of the toolchain that some words turn on. The source may not compile without.
+func (d *dockerfile) noteExperiments(words []string) {
+	for _, word := range words {
+		if m := setsExperiments.FindStringSubmatch(word); m != nil {
+			d.experiments = m[1]
+		}
+	}
 }
 
 // noteBuilds notes the programs that the words of a RUN compile.

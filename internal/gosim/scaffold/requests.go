@@ -145,7 +145,7 @@ func (d *draft) addObject(write route) {
 }
 
 var (
-	decodesBody = regexp.MustCompile(`(?i)decode|unmarshal|bind|bodyparser|json|parse`)
+	decodesBody = regexp.MustCompile(`(?i)decode|unmarshal|bind|bodyparser|json|parse|valid|^read`)
 	readsForm   = regexp.MustCompile(`^(Post)?Form(Value)?$`)
 	setByServer = regexp.MustCompile(`(?i)^(uu)?id$|^(creat|updat|delet)ed|^-$`)
 	isFieldName = regexp.MustCompile(`^[\w-]+$`).MatchString
@@ -155,6 +155,11 @@ var (
 // made from word. The body is empty if the handler seems to take none.
 func (d *draft) guessBody(r route, word string) string {
 	handler := d.functionOf(r.handler)
+	for _, in := range []ast.Node{r.call, handler} {
+		if fields := d.guessFields(d.typeArgumentIn(in), word); len(fields) > 0 {
+			return "{" + strings.Join(fields, ", ") + "}"
+		}
+	}
 	if handler == nil {
 		return `{"name": "` + word + `"}`
 	}
@@ -183,6 +188,19 @@ func (d *draft) guessBody(r route, word string) string {
 	return body
 }
 
+// typeArgumentIn returns the struct that a generic function below a node decodes, as in decode[Book](r), or nil.
+func (d *draft) typeArgumentIn(in ast.Node) *ast.StructType {
+	if in == nil {
+		return nil
+	}
+	for n := range ast.Preorder(in) {
+		if generic, ok := n.(*ast.IndexExpr); ok && decodesBody.MatchString(lastName(generic.X)) {
+			return d.structIn(generic.Index)
+		}
+	}
+	return nil
+}
+
 // functionOf returns the function of the module that an expression names, looking through calls of middleware.
 func (d *draft) functionOf(e ast.Expr) ast.Node {
 	switch e := e.(type) {
@@ -190,6 +208,10 @@ func (d *draft) functionOf(e ast.Expr) ast.Node {
 		return nil
 	case *ast.FuncLit:
 		return e
+	case *ast.SelectorExpr:
+		if inner, isCall := e.X.(*ast.CallExpr); isCall && e.Sel.Name == "ServeHTTP" {
+			return d.functionOf(inner)
+		}
 	case *ast.CallExpr:
 		for _, arg := range slices.Backward(e.Args) {
 			if inner := d.functionOf(arg); inner != nil {

@@ -14,6 +14,7 @@ import (
 type route struct {
 	method, path string
 	handler      ast.Expr
+	call         *ast.CallExpr // that registers it, with its middleware
 }
 
 var (
@@ -46,6 +47,7 @@ func (c *command) routes() []route {
 		for function := range nodes[*ast.FuncDecl](c) {
 			prefixes := map[string]string{}
 			maps.Copy(prefixes, f.groups[function])
+			f.function = function
 			f.search(function, prefixes)
 		}
 	}
@@ -59,28 +61,59 @@ type routeFinder struct {
 	*command
 	functions map[string][]*ast.FuncDecl          // by their names, with and without that of the package
 	groups    map[*ast.FuncDecl]map[string]string // the prefixes of the parameters that are groups of routes
+	function  *ast.FuncDecl                       // that is being searched
 	found     []route
 }
 
-// passGroups records the prefixes of the groups of routes that a call passes to a function of the module.
-func (f *routeFinder) passGroups(call *ast.CallExpr, prefixes map[string]string) {
+// mounted begins the keys of prefixes that say where a router is mounted: that of the variable whose name follows, or
+// else any that the function makes.
+const mounted = "mounted "
+
+func (f *routeFinder) setGroup(function *ast.FuncDecl, name, prefix string) {
+	if f.groups[function] == nil {
+		f.groups[function] = map[string]string{}
+	}
+	f.groups[function][name] = prefix
+}
+
+// callee returns the function of the module that a call calls, or nil if its name does not tell.
+func (f *routeFinder) callee(call *ast.CallExpr) *ast.FuncDecl {
 	callees := f.functions[types.ExprString(call.Fun)]
 	if len(callees) == 0 {
 		callees = f.functions[lastName(call.Fun)]
 	}
 	if len(callees) != 1 {
+		return nil
+	}
+	return callees[0]
+}
+
+// noteMount records the prefix of a router that a call such as r.Mount("/users", users()) puts below a path.
+func (f *routeFinder) noteMount(call *ast.CallExpr, prefixes map[string]string) {
+	if name := lastName(call.Fun); name != "Mount" && name != "StripPrefix" || len(call.Args) != 2 {
+		return
+	}
+	prefix := f.prefix(call, prefixes)
+	if inner, isCall := call.Args[1].(*ast.CallExpr); !isCall {
+		f.setGroup(f.function, mounted+types.ExprString(call.Args[1]), prefix)
+	} else if callee := f.callee(inner); callee != nil {
+		f.setGroup(callee, mounted, prefix)
+	}
+}
+
+// passGroups records the prefixes of the groups of routes that a call passes to a function of the module.
+func (f *routeFinder) passGroups(call *ast.CallExpr, prefixes map[string]string) {
+	callee := f.callee(call)
+	if callee == nil {
 		return
 	}
 	var parameters []*ast.Ident
-	for _, field := range callees[0].Type.Params.List {
+	for _, field := range callee.Type.Params.List {
 		parameters = append(parameters, field.Names...)
 	}
 	for i, arg := range call.Args[:min(len(call.Args), len(parameters))] {
 		if prefix := f.prefix(arg, prefixes); prefix != "" {
-			if f.groups[callees[0]] == nil {
-				f.groups[callees[0]] = map[string]string{}
-			}
-			f.groups[callees[0]][parameters[i].Name] = prefix
+			f.setGroup(callee, parameters[i].Name, prefix)
 		}
 	}
 }
@@ -89,13 +122,15 @@ func (f *routeFinder) passGroups(call *ast.CallExpr, prefixes map[string]string)
 func (f *routeFinder) search(in ast.Node, prefixes map[string]string) {
 	ast.Inspect(in, func(n ast.Node) bool {
 		if assignment, ok := n.(*ast.AssignStmt); ok && lastName(assignment.Lhs[0]) != "" {
-			prefixes[lastName(assignment.Lhs[0])] = f.prefix(assignment.Rhs[0], prefixes)
+			name := lastName(assignment.Lhs[0])
+			prefixes[name] = cmp.Or(prefixes[mounted+name], f.prefix(assignment.Rhs[0], prefixes))
 		}
 		call, isCall := n.(*ast.CallExpr)
 		if !isCall || len(call.Args) == 0 {
 			return true
 		}
 		f.passGroups(call, prefixes)
+		f.noteMount(call, prefixes)
 		method, isMethod := call.Fun.(*ast.SelectorExpr)
 		if !isMethod {
 			return true
@@ -112,14 +147,46 @@ func (f *routeFinder) search(in ast.Node, prefixes map[string]string) {
 			f.search(body, inner)
 			return false
 		}
-		// gorilla/mux names the method afterwards: r.HandleFunc("/users", create).Methods("POST")
-		if inner, isChained := method.X.(*ast.CallExpr); isChained && method.Sel.Name == "Methods" {
-			f.add(inner, f.httpMethod(call.Args[0]), prefixes)
+		if f.addChain(call, prefixes) {
 			return false
 		}
 		f.add(call, "", prefixes)
 		return true
 	})
+}
+
+// addChain adds the routes of a chain of calls as gorilla/mux has them, and reports whether call ends one:
+//
+//	r.HandleFunc("/users", create).Methods("POST")
+//	r.Methods("PUT", "POST").Path("/users").HandlerFunc(create)
+func (f *routeFinder) addChain(call *ast.CallExpr, prefixes map[string]string) bool {
+	var methods []ast.Expr
+	var handle *ast.CallExpr
+	for link := call; link != nil; {
+		method, isMethod := link.Fun.(*ast.SelectorExpr)
+		if !isMethod {
+			break
+		}
+		if method.Sel.Name == "Methods" {
+			methods = link.Args
+		} else if strings.HasPrefix(method.Sel.Name, "Handle") {
+			handle = link
+		}
+		link, _ = method.X.(*ast.CallExpr)
+	}
+	if handle == nil || methods == nil {
+		return false
+	}
+	for _, e := range methods {
+		switch method, path := f.httpMethod(e), f.prefix(call, prefixes); {
+		case method == "":
+		case len(handle.Args) != 1:
+			f.add(handle, method, prefixes)
+		case routePattern.MatchString(path):
+			f.found = append(f.found, route{method, path, handle.Args[0], handle})
+		}
+	}
+	return true
 }
 
 // add adds the route that a call registers, if any.
@@ -144,7 +211,7 @@ func (f *routeFinder) add(call *ast.CallExpr, method string, prefixes map[string
 	if parts := routePattern.FindStringSubmatch(text); parts != nil {
 		path := strings.TrimSuffix(prefix, "/") + parts[2]
 		if routePattern.MatchString(path) {
-			f.found = append(f.found, route{cmp.Or(parts[1], method, "GET"), path, call.Args[len(call.Args)-1]})
+			f.found = append(f.found, route{cmp.Or(parts[1], method, "GET"), path, call.Args[len(call.Args)-1], call})
 		}
 	}
 }
@@ -170,9 +237,14 @@ func (f *routeFinder) prefix(e ast.Expr, prefixes map[string]string) string {
 		return ""
 	}
 	prefix := f.prefix(method.X, prefixes)
-	if slices.Contains([]string{"Group", "Route", "PathPrefix"}, method.Sel.Name) && len(call.Args) > 0 {
-		if more := strings.TrimPrefix(f.text(call.Args[0]), "/"); more != "" {
-			return strings.TrimSuffix(prefix, "/") + "/" + more
+	switch method.Sel.Name {
+	case "NewRouter", "NewServeMux":
+		return prefixes[mounted]
+	case "Group", "Route", "Path", "PathPrefix", "Mount", "StripPrefix":
+		if len(call.Args) > 0 && f.text(call.Args[0]) != "" {
+			if more := strings.TrimPrefix(f.text(call.Args[0]), "/"); more != "" || prefix == "" {
+				return strings.TrimSuffix(prefix, "/") + "/" + more
+			}
 		}
 	}
 	return prefix

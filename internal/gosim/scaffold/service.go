@@ -137,7 +137,9 @@ func (s *serviceProject) comment(format string, args ...any) {
 }
 
 func (s *serviceProject) note(format string, args ...any) {
-	s.Notes = append(s.Notes, fmt.Sprintf(format, args...))
+	if text := fmt.Sprintf(format, args...); !slices.Contains(s.Notes, text) {
+		s.Notes = append(s.Notes, text)
+	}
 }
 
 func packagePath(dir string) string { return strings.TrimSuffix("./"+dir, "/.") }
@@ -157,12 +159,13 @@ func (s *serviceProject) buildCommand(dir string) string {
 		line += " -tags " + s.container.builds[i].tags
 	}
 	if s.module.command(dir).importsAny(needsCgo) {
-		line = withCgo + line
+		line = "CGO_ENABLED=1 " + line
+	}
+	if s.container.experiments != "" {
+		line = "GOEXPERIMENT=" + s.container.experiments + " " + line
 	}
 	return line + " " + packagePath(dir)
 }
-
-const withCgo = "CGO_ENABLED=1 "
 
 var (
 	needsCgo  = regexp.MustCompile(`^C$|mattn/go-sqlite3|gorm.io/driver/sqlite`)
@@ -197,6 +200,11 @@ func (s *serviceProject) findOwnFiles() (paths []string) {
 	names := s.command.literals(regexp.MustCompile(`^(file://)?[\w.][\w./*-]*$`))
 	if s.command.importsAny(regexp.MustCompile(`joho/godotenv`)) {
 		names = append(names, ".env")
+	}
+	for _, name := range names { // A checkout often has only an example of a file of settings, which may be required.
+		if example := withExample(s.module.files, path.Clean(name)); example != path.Clean(name) && isWord(example) {
+			paths = append(paths, example+"="+path.Clean(name))
+		}
 	}
 	for _, name := range names {
 		name = path.Clean(strings.TrimPrefix(name, "file://"))
@@ -237,12 +245,12 @@ var (
 
 // chooseAddress returns the address at which clients reach the service, and sets it if a setting allows that.
 func (s *serviceProject) chooseAddress() string {
-	const owner = `^((APP|API|HTTP|WEB|SERVER|SERVICE|LISTEN|BIND)_?)*`
 	if !s.command.isServer() {
 		return ""
 	}
-	const portKey = owner + `PORT$|_(HTTP|SERVER|LISTEN)_PORT$`
-	const addressKey = owner + `(ADDR|ADDRESS|LISTEN|BIND|HTTP)$|_(HTTP|LISTEN)_ADDR(ESS)?$`
+	owner := `^(` + ownPrefix(s.command.settings()) + `)?((APP|API|HTTP|WEB|SERVER|SERVICE|LISTEN|BIND)_?)*`
+	portKey := owner + `PORT$|_(HTTP|SERVER|LISTEN)_PORT$`
+	addressKey := owner + `(ADDR|ADDRESS|LISTEN|BIND|HTTP)$|_(HTTP|LISTEN)_ADDR(ESS)?$`
 	ports, addresses := s.take(portKey), s.take(addressKey)
 	known := s.containerPorts(regexp.MustCompile(portKey + "|" + addressKey).MatchString)
 	for _, one := range slices.Concat(addresses, ports) {

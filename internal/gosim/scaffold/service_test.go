@@ -128,6 +128,33 @@ client c1,c2: http://svc:7000
 GET /api/a
 gyre build -o bin/gyre/service .`},
 
+		"variables with a prefix, and an example of .env": {map[string]string{".env.example": "A=1",
+			"main.go": mainWith("github.com/lib/pq github.com/joho/godotenv", `os.Getenv("SHOP_CONNECTION_URI")
+				os.Getenv("SHOP_AMQP_CONNECTION_URI"); getenv("SHOP_PORT", "9000"); getenv("SHOP_SMTP_PORT", "2525")
+				http.ListenAndServe(address, nil)`),
+		}, `host db runs postgres
+host svc: SHOP_CONNECTION_URI=postgres://postgres@db/postgres?sslmode=disable bin/gyre/service
+files .env.example=.env on svc
+client c1,c2: http://svc:9000
+GET /
+gyre build -o bin/gyre/service .`},
+
+		"mounted routers, and chains of gorilla/mux": {map[string]string{
+			"main.go": mainWith("", `r.Mount("/a", s.users()); sub := http.NewServeMux(); sub.HandleFunc("GET /c", f)
+				r.Handle("/b/", http.StripPrefix("/b", sub))
+				m.PathPrefix("/{id}").HandlerFunc(f).Methods(http.MethodGet); m.PathPrefix("/").Handler(f).Methods("PUT")
+				m.Methods("OPTIONS", "GET").Path("/d").HandlerFunc(f); m.HandleFunc("/e", f).Methods("OPTIONS")
+				http.ListenAndServe(":80", r)`) + `func (s S) users() R { r := chi.NewRouter(); r.Get("/me", f); return r }`,
+		}, `host svc: bin/gyre/service
+client c1,c2: http://svc:80
+PUT /
+GET /{{id}}
+GET /d
+GET /a/me
+GET /b/
+GET /b/c
+gyre build -o bin/gyre/service .`},
+
 		"a worker has no verdict without a client": {map[string]string{
 			"main.go": mainWith("github.com/redis/go-redis/v9", `redis.ParseURL(os.Getenv("REDIS_URL"))`),
 		}, `host redis runs redis-server --appendonly yes

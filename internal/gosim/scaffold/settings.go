@@ -69,6 +69,29 @@ func (c *command) settings() (all []setting) {
 	return all
 }
 
+// ofOtherServer matches the keys of settings that are about a server other than Postgres and the service.
+var ofOtherServer = regexp.MustCompile(`REDIS|VALKEY|CACHE|MYSQL|MONGO|AMQP|RABBIT|KAFKA|NATS|SMTP|MAIL|LDAP|S3|AZURE`)
+
+// ownPrefix returns the word with which most variables of a service begin, as in SHOP_PORT, or "".
+func ownPrefix(settings []setting) string {
+	const fewest = 3
+	counts, total := map[string]int{}, 0
+	for _, s := range settings {
+		if s.isCertain && !s.isFlag {
+			word, _, _ := strings.Cut(s.name, "_")
+			counts[word]++
+			total++
+		}
+	}
+	for word, n := range counts { // At most one has the majority.
+		isOfDatabase := slices.Contains([]string{"DB", "DATABASE", "POSTGRES", "POSTGRESQL", "PG", "SQL"}, word)
+		if n >= fewest && 2*n > total && !isOfDatabase && !ofOtherServer.MatchString(word) {
+			return word + "_"
+		}
+	}
+	return ""
+}
+
 // settingOfCall returns the setting that a call such as flag.String or os.Getenv reads, or the zero setting.
 func (c *command) settingOfCall(call *ast.CallExpr) setting {
 	function, args := lastName(call.Fun), call.Args

@@ -101,6 +101,9 @@ func (j job) notes(file string) (notes []string) {
 		"one at example.com.", path.Base(file)))
 }
 
+// gyreBuild begins a command that builds a program. Variables may precede it.
+const gyreBuild = "gyre build "
+
 // job returns what CI has to do for the proposal's scenario, which is its first file.
 func (p *Proposal) job(dir string) job {
 	j := job{dir: dir}
@@ -109,7 +112,7 @@ func (p *Proposal) job(dir string) job {
 	}
 	j.scenario = p.Files[0].Path
 	for _, line := range p.Commands {
-		if strings.HasPrefix(strings.TrimPrefix(line, withCgo), "gyre build ") {
+		if strings.Contains(line, gyreBuild) {
 			j.builds = append(j.builds, line)
 		}
 	}
@@ -155,13 +158,18 @@ func (j job) github() string {
 	}
 	actions := regexp.MustCompile(`- uses: .*`).FindAllString(deploy.GitHubWorkflow, -1)
 	text += indent(6, actions[len(actions)-1], afterFailureToo)
-	if strings.Contains(strings.Join(j.builds, " "), withCgo) {
-		text += indent(8, "env:", "  CGO_ENABLED: 1")
-	}
-	text += indent(8, "with:") + indent(10, "name: gyre-scenario", "build: |")
+	var variables, builds []string
 	for _, build := range j.builds {
-		text += indent(12, strings.TrimPrefix(strings.TrimPrefix(build, withCgo), "gyre build "))
+		assignments, args, _ := strings.Cut(build, gyreBuild)
+		for word := range strings.FieldsSeq(assignments) {
+			variables = append(variables, strings.Replace(word, "=", ": ", 1))
+		}
+		builds = append(builds, args)
 	}
+	if len(variables) > 0 {
+		text += indent(8, "env:") + indent(10, variables...)
+	}
+	text += indent(8, "with:") + indent(10, "name: gyre-scenario", "build: |") + indent(12, builds...)
 	return text + directory + indent(10,
 		"args: fuzz "+j.scenario+" ${{ !"+isNight+" && '"+searchOfChange+"' || '' }}",
 		"for: ${{ "+isNight+" && '"+searchOfNight+"' || '' }}")

@@ -187,3 +187,15 @@ func TestWorkflowPassesActionlint(t *testing.T) {
 		t.Errorf("%v\n%s", err, out)
 	}
 }
+
+func TestWorkflowBuildsWithTheVariablesOfTheCommand(t *testing.T) {
+	p, err := Propose(writeProject(t, map[string]string{
+		"main.go":    mainWith("github.com/mattn/go-sqlite3", `http.ListenAndServe(":80", nil)`),
+		"Dockerfile": "FROM x\nENV GOEXPERIMENT jsonv2\n",
+	}), io.Discard)
+	check.Must(t, err)
+	const want = "env: GOEXPERIMENT: jsonv2 CGO_ENABLED: 1 with: name: gyre-scenario build: | -o bin/gyre/service . args:"
+	if text := p.Files[len(p.Files)-1].Text; !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
+		t.Errorf("the workflow lacks %q:\n%s", want, text)
+	}
+}

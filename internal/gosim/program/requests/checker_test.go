@@ -49,6 +49,7 @@ POST {{service}}/claims/{{unique}}
 HTTP 200
 # gyre: route DELETE /notes/:id
 # gyre: route GET /notes/:key
+# gyre: route GET /notes/<key>
 `
 
 // A service keeps notes. Unless it stays up, it crashes at 4.5s, which ends its sessions, and is down until 7s.

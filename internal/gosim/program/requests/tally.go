@@ -112,7 +112,7 @@ func (t *Tally) Lacks(files []*hurl.File, needsFault bool) (why, remedy string) 
 	return "", ""
 }
 
-var parameter = regexp.MustCompile(`\{[^/]*\}|[:*][^/]*`)
+var parameter = regexp.MustCompile(`\{[^/]*\}|<[^/]*>|[:*][^/]*`)
 
 // Lines describes the tally of the files for people.
 func (t *Tally) Lines(files []*hurl.File) (lines []string) {
