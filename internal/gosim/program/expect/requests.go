@@ -94,15 +94,18 @@ func (j *Judge) waitingClient() (*Host, *requests.Mismatch) {
 	return nil, nil
 }
 
+// colorCode matches the escape sequences with which some loggers color their output, even if it goes to no terminal.
+var colorCode = regexp.MustCompile("\x1b\\[[0-9;]*m")
+
 // lastWords returns why each server has last failed, or else its last line of output.
 func (j *Judge) lastWords() (lines []string) {
 	for _, h := range j.hosts {
 		switch {
 		case h.group.Client || j.plan.GroupServer(h.group) != nil:
 		case h.lastFailure != nil:
-			lines = append(lines, h.name+": "+h.lastFailure.String())
+			lines = append(lines, h.name+": "+colorCode.ReplaceAllString(h.lastFailure.String(), ""))
 		case h.lastLine != "":
-			lines = append(lines, h.name+": last output: "+h.lastLine)
+			lines = append(lines, h.name+": last output: "+colorCode.ReplaceAllString(h.lastLine, ""))
 		}
 	}
 	return lines
