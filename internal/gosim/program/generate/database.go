@@ -23,7 +23,7 @@ func (g *Generator) overlapPlan(n uint64, seed sim.Seed) *scenario.Plan {
 		}
 		d := harness.Directive{
 			At: g.ready, Verb: scenario.Overlap, Nodes: []string{name},
-			Span: delays[n/4%uint64(len(delays))], For: sim.Time(g.span()).Sub(g.ready),
+			Span: delays[n/4%uint64(len(delays))], For: sim.Time(g.brief(n).span()).Sub(g.ready),
 		}
 		if !g.allows(d) {
 			d.Span = scenario.OrdinaryOverlap
@@ -46,7 +46,7 @@ func (g *Generator) crashOnCommitPlan(n uint64, seed sim.Seed) *scenario.Plan {
 		return nil
 	}
 	rng := seed.Stream("commit")
-	return g.planWith(pick(&rng, g.commitCrashes))
+	return g.planWith(g.pickFault(&rng, g.commitCrashes))
 }
 
 // crashesBefore returns the allowed faults that each strike at the first commit from shortly before one of the replies.

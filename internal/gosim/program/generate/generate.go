@@ -48,6 +48,7 @@ func (g *Generator) Plan(seed sim.Seed) *scenario.Plan {
 	if plan := g.lostReplyPlan(seed); plan != nil {
 		return plan
 	}
+	g = g.brief(uint64(seed - g.First))
 	rng := seed.Stream("plan")
 	plan := g.Base.Clone()
 	plan.Seed, plan.Steps, plan.Without = seed, nil, pickHostsToLeaveDown(g.Base, seed)

@@ -89,7 +89,7 @@ func (g *Generator) lostMessagePlan(n uint64, seed sim.Seed) *scenario.Plan {
 	var faults []harness.Directive
 	for i := turn * count; i < (turn+1)*count; i++ {
 		class := g.messages[i%classes]
-		faults = append(faults, pick(&rng, class[i/classes%uint64(len(class))]))
+		faults = append(faults, g.pickFault(&rng, class[i/classes%uint64(len(class))]))
 	}
 	return g.planWith(faults...)
 }

@@ -34,5 +34,5 @@ func (g *Generator) lostReplyPlan(seed sim.Seed) *scenario.Plan {
 		return nil
 	}
 	rng := seed.Stream("reply")
-	return g.planWith(pick(&rng, g.lostReplies))
+	return g.planWith(g.pickFault(&rng, g.lostReplies))
 }

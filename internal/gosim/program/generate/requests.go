@@ -1,10 +1,61 @@
 package generate
 
 import (
+	"slices"
+
 	"gyre/harness"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
+
+// The rounds of a file of requests are all alike, and each costs CPU time, much of it if the service hashes passwords.
+// So most runs have their faults in the early rounds, and end soon after them.
+const earlyRounds = 12 * sim.Second
+
+// brief returns the generator for the n-th seed of a search. With a file of requests, three of four have fewer faults,
+// all in the early rounds. A scenario that says when its faults strike keeps its period.
+func (g *Generator) brief(n uint64) *Generator {
+	const maxDirectives = 8
+	span := g.ready.Sub(0) + earlyRounds
+	if n%4 == 3 || !g.Base.HasRequests() || minimumSpan(g.Base) > 0 || span >= g.span() {
+		return g
+	}
+	short := *g
+	short.Span, short.Longest, short.Directives, short.hotspots = span, g.longestOrdinary(), maxDirectives, nil
+	for _, times := range g.hotspots {
+		early := slices.DeleteFunc(slices.Clone(times), func(at sim.Time) bool { return at.Sub(0) > span })
+		if len(early) > 0 {
+			short.hotspots = append(short.hotspots, early)
+		}
+	}
+	return &short
+}
+
+// pickFault returns one of some faults, which are in order of time. With a file of requests it is an early one.
+func (g *Generator) pickFault(rng *sim.Stream, faults []harness.Directive) harness.Directive {
+	isLate := func(d harness.Directive) bool { return d.At > faults[0].At.Add(earlyRounds) }
+	if late := slices.IndexFunc(faults, isLate); late > 0 && g.Base.HasRequests() {
+		faults = faults[:late]
+	}
+	return pick(rng, faults)
+}
+
+// skipRounds tries to move all faults to earlier rounds. Whole seconds keep each at its place within a round.
+func skipRounds(search *harness.Search[*scenario.Plan]) {
+	if best := search.Best; !best.HasRequests() || len(best.Steps) == 0 {
+		return
+	}
+	first := search.Best.Steps[0].At.Sub(0) / sim.Second
+	for _, round := range []sim.Duration{1, 2, 3, 4, 6, 9} {
+		if round >= first || search.Try(func(p *scenario.Plan) {
+			for i := range p.Steps {
+				p.Steps[i].At = p.Steps[i].At.Add((round - first) * sim.Second)
+			}
+		}) {
+			return
+		}
+	}
+}
 
 // lostWritePlan returns, for every fourth seed of a scenario with a file of requests, a short plan in which all servers
 // lose their power just after a round has begun, or crash if the scenario allows only that. Even the shortest search

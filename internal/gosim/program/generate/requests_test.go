@@ -3,10 +3,12 @@ package generate
 import (
 	"testing"
 
+	"gyre/harness"
 	"gyre/internal/gosim/program/requests/hurl"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/programtest"
+	"gyre/sim"
 )
 
 func TestFirstSeedTriesToLoseAWrite(t *testing.T) {
@@ -22,4 +24,66 @@ func TestFirstSeedTriesToLoseAWrite(t *testing.T) {
 		}
 		check.Equal(t, rule, got, want)
 	}
+}
+
+func withRequests(t *testing.T, lines string) *scenario.Plan {
+	p := programtest.MustParse(t, programtest.ThreeServers+lines+"\nsettle 1s")
+	p.Groups[1].Requests = &scenario.Requests{File: &hurl.File{}}
+	return p
+}
+
+func TestMostSeedsHaveTheirFaultsInEarlyRounds(t *testing.T) {
+	const ready, seeds = sim.Time(20 * sim.Second), 200
+	for name, c := range map[string]struct {
+		base             *scenario.Plan
+		minLate, maxLate int
+	}{
+		"requests":    {withRequests(t, ""), seeds / 5, seeds / 4},
+		"a period":    {withRequests(t, "faults default from 1s until 1m"), seeds * 3 / 4, seeds},
+		"no requests": {programtest.MustParse(t, programtest.ThreeServers+"settle 1s"), seeds * 3 / 4, seeds},
+	} {
+		g := &Generator{Base: c.base, Learned: Learned{ready: ready, hotspots: hotspots{{sim.Time(sim.Minute)}}}}
+		late, long := 0, 0
+		for seed := range sim.Seed(seeds) {
+			steps := g.Plan(seed).Steps
+			if len(steps) > 0 && steps[len(steps)-1].At > ready.Add(earlyRounds) {
+				late++
+			} else if len(steps) > 0 && steps[0].For > 10*sim.Second {
+				long++
+			}
+		}
+		if late < c.minLate || late > c.maxLate || name == "requests" && long == 0 {
+			t.Errorf("with %s, %d seeds have a late fault, and %d others begin with a long one", name, late, long)
+		}
+	}
+}
+
+func TestLostReplyIsAnEarlyOne(t *testing.T) {
+	g := &Generator{Base: withRequests(t, "")}
+	for second := range sim.Time(30) {
+		g.lostReplies = append(g.lostReplies, harness.Directive{At: (30 + second) * sim.Time(sim.Second), Verb: "break"})
+	}
+	var latest sim.Time
+	for seed := range sim.Seed(400) {
+		if p := g.lostReplyPlan(seed); p != nil {
+			latest = max(latest, p.Steps[0].At)
+		}
+	}
+	check.Equal(t, "the latest", latest.String(), "42s")
+}
+
+func TestShrinkingKeepsAFaultAtItsPlaceInAnEarlierRound(t *testing.T) {
+	search := harness.Search[*scenario.Plan]{
+		Best: withRequests(t, "47s13ms crash n1\n48s13ms start n1"), Clone: (*scenario.Plan).Clone,
+		Over:  func() bool { return false },
+		Steps: func(p *scenario.Plan) *[]harness.Directive { return &p.Steps },
+		Fails: func(p *scenario.Plan) (*scenario.Plan, bool) {
+			isInWrite := func(d harness.Directive) bool {
+				return d.At.Sub(0) > 3*sim.Second && d.At.Sub(0)%sim.Second == 13*sim.Millisecond
+			}
+			return p, len(p.Steps) == 2 && isInWrite(p.Steps[0]) && p.Steps[1].At == p.Steps[0].At.Add(sim.Second)
+		},
+	}
+	ShrinkOnce(&search, false, func() sim.Time { return 0 })
+	check.Equal(t, "the time of the crash", search.Best.Steps[0].At.String(), "3s13ms")
 }

@@ -20,6 +20,7 @@ func ShrinkOnce(search *harness.Search[*scenario.Plan], reseed bool, failsAt fun
 		search.Try(func(p *scenario.Plan) { p.Interleaved = nil })
 	}
 	search.DropSteps()
+	skipRounds(search)
 	shortenOutages(search)
 
 	// Let hosts come back that the plan leaves down after the faults.
