@@ -2,11 +2,17 @@ package cli
 
 import (
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 )
+
+var colorCode = regexp.MustCompile("\x1b\\[[0-9;]*m")
+
+// WithoutColors removes the escape sequences with which some loggers color a line, even if it goes to no terminal.
+func WithoutColors(line string) string { return colorCode.ReplaceAllString(line, "") }
 
 // Printable returns a line of another program's output in a form that cannot control a terminal. Control characters
 // other than tabs, and bytes that are not UTF-8, become escape sequences as in Go: \x1b, \a.

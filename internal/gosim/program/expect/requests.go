@@ -75,6 +75,9 @@ func (j *Judge) checkRequests() {
 	if h, m := j.waitingClient(); h != nil {
 		text := fmt.Sprintf("%s, even %s after the last fault", m.Text, display.Time(j.now().Sub(j.faultsEnd)))
 		v := &Violation{Property: requests.Recovers, Host: h.name, Text: text, Class: m.Entry.Route(), Because: j.lastWords()}
+		if since, ok := j.checkerOf(h).FailingSince(h.name, m.Entry); ok {
+			v.Involved = []Moment{{h.name, since}}
+		}
 		j.Violate(v)
 		v.At = m.At
 	}
@@ -94,18 +97,15 @@ func (j *Judge) waitingClient() (*Host, *requests.Mismatch) {
 	return nil, nil
 }
 
-// colorCode matches the escape sequences with which some loggers color their output, even if it goes to no terminal.
-var colorCode = regexp.MustCompile("\x1b\\[[0-9;]*m")
-
 // lastWords returns why each server has last failed, or else its last line of output.
 func (j *Judge) lastWords() (lines []string) {
 	for _, h := range j.hosts {
 		switch {
 		case h.group.Client || j.plan.GroupServer(h.group) != nil:
 		case h.lastFailure != nil:
-			lines = append(lines, h.name+": "+colorCode.ReplaceAllString(h.lastFailure.String(), ""))
+			lines = append(lines, h.name+": "+cli.WithoutColors(h.lastFailure.String()))
 		case h.lastLine != "":
-			lines = append(lines, h.name+": last output: "+colorCode.ReplaceAllString(h.lastLine, ""))
+			lines = append(lines, h.name+": last output: "+cli.WithoutColors(h.lastLine))
 		}
 	}
 	return lines

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"gyre/internal/gosim/program/expect"
+	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
 )
 
@@ -170,12 +171,13 @@ func drop(p *scenario.Plan, indexes []int) *scenario.Plan {
 
 // try runs a variant of the plan. A run ends some time after its last fault, so a variant may not fail only because it
 // is over before the violation is due. It then gets the time that it lacks, and the trial has that longer plan. For
-// liveness that would move the deadline, which is the violation itself.
+// liveness that would move the deadline, which is the violation itself. The deadline for recovery is far beyond the time
+// to settle, though, and without that time the clients of a file of requests would end their rounds early.
 func (s *Search) try(p *scenario.Plan) trial {
 	t, o := s.runOnce(p)
 	lacking := s.Plan.End().Sub(p.End()) + s.Plan.TimeToSettle() - p.TimeToSettle()
 	if t.verdict == fails || o == nil || lacking <= 0 || int64(o.Virtual) > int64(s.Violation.At) ||
-		p.IsLiveness(s.Violation.Property) || p.HasCluster() {
+		p.IsLiveness(s.Violation.Property) && s.Violation.Property != requests.Recovers || p.HasCluster() {
 		return t
 	}
 	p = p.Clone()

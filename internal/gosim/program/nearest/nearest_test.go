@@ -7,6 +7,7 @@ import (
 
 	"gyre/harness"
 	"gyre/internal/gosim/program/expect"
+	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/testkit/programtest"
 	"gyre/sim"
@@ -164,5 +165,15 @@ func TestSearchTellsSpareFaultsFromNeededOnes(t *testing.T) {
 	r, _ := find(t, "1s crash n1 for=1s\n2s pause n2 for=1s\n3s break n1<->n2\n4s stall n1->n3 for=1s", both, 57)
 	if slices.Sort(r.Spare); r.Fault != 2 || !slices.Equal(r.Spare, []int{1, 3}) {
 		t.Errorf("step %d decides, and %d are spare", r.Fault, r.Spare)
+	}
+}
+
+func TestRunThatRecoversHasAsManyRounds(t *testing.T) {
+	f := system(func(p *scenario.Plan) string { return strings.Repeat(requests.Recovers, len(p.Steps)) })
+	p := programtest.MustParse(t, programtest.ThreeServers+"40s break n1<->n2\nsettle 5s")
+	o, _ := f.run(p)
+	s := Search{Plan: p, Violation: o.Violation, Run: f.run, Over: func() bool { return false }}
+	if r := s.Find(); r.Passing == nil || r.Passing.Settle != 45*sim.Second {
+		t.Errorf("the passing plan ends early:\n%v", r.Passing)
 	}
 }

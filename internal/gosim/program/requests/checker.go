@@ -82,6 +82,8 @@ type clientState struct {
 	called  sim.Time
 	waiting *Mismatch
 	done    bool
+
+	failingSince map[*hurl.Entry]sim.Time // the first of its calls that no return has followed
 }
 
 type objectID struct{ kind, unique string }
@@ -126,11 +128,17 @@ func (c *Checker) Waiting(name string) *Mismatch {
 	return nil
 }
 
+// FailingSince returns when a client has begun the first of the operations of an entry that have all failed since.
+func (c *Checker) FailingSince(name string, e *hurl.Entry) (at sim.Time, ok bool) {
+	at, ok = c.clients[name].failingSince[e]
+	return at, ok
+}
+
 // Record takes a line that a client has printed. Package client describes them.
 func (c *Checker) Record(name string, at sim.Time, line string) {
 	s := c.clients[name]
 	if s == nil {
-		s = &clientState{Client: history.Client{ID: len(c.clients), Name: name}}
+		s = &clientState{Client: history.Client{ID: len(c.clients), Name: name}, failingSince: map[*hurl.Entry]sim.Time{}}
 		c.clients[name] = s
 	}
 	verb, rest, _ := strings.Cut(line, " ")
@@ -139,8 +147,12 @@ func (c *Checker) Record(name string, at sim.Time, line string) {
 	case verb == "call" && len(words) > 2:
 		s.entry, s.unique, s.called = c.entry(strings.TrimPrefix(words[len(words)-1], "line=")), words[len(words)-2], at
 		c.recordCall(s)
+		if _, isFailing := s.failingSince[s.entry]; !isFailing {
+			s.failingSince[s.entry] = at
+		}
 	case verb == "return" && s.entry != nil:
 		c.recordReturn(s, at, words)
+		delete(s.failingSince, s.entry)
 		s.entry = nil
 	case verb == "setup":
 		c.Setup = rest

@@ -185,6 +185,12 @@ func TestOnlyFaultyServicesViolate(t *testing.T) {
 	}
 }
 
+func TestCheckerKnowsSinceWhenAnEntryFails(t *testing.T) {
+	c := send(t, "cannot write again", " idempotent", "", false)
+	since, _ := c.FailingSince("c", c.Waiting("c").Entry)
+	check.Equal(t, "the first write after the crash", since.String(), "5s")
+}
+
 func TestDryRunFindsMistakesInTheFile(t *testing.T) {
 	for _, c := range []struct{ trait, old, replacement, want string }{
 		{trait: "is correct"},

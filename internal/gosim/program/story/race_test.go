@@ -8,6 +8,9 @@ import (
 	"gyre/internal/explain"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/nearest"
+	"gyre/internal/gosim/program/requests/hurl"
+	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/testkit/check"
 )
 
 // A purchase is an operation for which the shop reads from the database, writes to it and commits.
@@ -82,4 +85,40 @@ func TestStoryClaimsNoRaceWithoutEvidence(t *testing.T) {
 	if want := `The deciding fault is "pause db for=1ms"`; e.Summary != want {
 		t.Errorf("the summary is %q, want %q", e.Summary, want)
 	}
+}
+
+func TestStoryShowsTheCopiesOfAClaim(t *testing.T) {
+	s := newScript(t, "")
+	s.plan.Groups[1].Requests = &scenario.Requests{File: &hurl.File{}}
+	call := s.log("1s", "ann", "call claim u1", nil)
+	for i := range 2 {
+		after := func(ms int) string { return fmt.Sprintf("%dms", 1001+i+ms) }
+		claim := s.request(after(0), "ann", "shop", "POST /seats", call)
+		read := s.respond(after(20), s.request(after(10), "shop", "db", "SELECT n FROM seats", claim), "0")
+		write := s.respond(after(40), s.request(after(30), "shop", "db", "INSERT INTO seats", read), "OK")
+		s.respond(after(50), claim, "201")
+		s.log(after(45), "shop", "\x1b[32mINF\x1b[0m sold", write)
+	}
+	s.violate(s.log("2s", "ann", "return won won", nil), call)
+	e := s.tell(undecided)
+	if want := "The requests of ann #1 and ann #2 read the same from seats"; !strings.Contains(e.Summary, want) {
+		t.Errorf("the summary is %q, want %q", e.Summary, want)
+	}
+	text := strings.Join(e.AllLines(100), "\n")
+	if strings.Count(text, "POST /seats -> 201") != 2 || !strings.Contains(text, " INF sold") {
+		t.Errorf("the story lacks a copy, or the plain text of a line:\n%s", text)
+	}
+}
+
+func TestFailedOperationEndsAtTheNextEntry(t *testing.T) {
+	file, err := hurl.Parse("f", "# gyre: write seat\nPOST {{service}}/seats\nHTTP 201\n\nGET {{service}}/ping\n")
+	check.Must(t, err)
+	s := newScript(t, "")
+	s.plan.Groups[1].Requests = &scenario.Requests{File: file}
+	call := s.log("1s", "ann", "call write seat u1 line=2", nil)
+	s.respond("1100ms", s.request("1s", "ann", "shop", "POST /seats", call), "500")
+	s.respond("1300ms", s.request("1200ms", "ann", "shop", "GET /ping", nil), "200")
+	s.Violation = &expect.Violation{Property: "p", Host: "ann", At: at("9s")}
+	s.Violation.Involved = []expect.Moment{{Host: "ann", At: call.At}}
+	checkSteps(t, s.tell(undecided).Steps, "1s message ann>shop: POST /seats -> 500", "9s violation: violates p")
 }

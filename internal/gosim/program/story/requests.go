@@ -3,6 +3,7 @@ package story
 import (
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"gyre/internal/gosim/program/flow"
@@ -12,7 +13,7 @@ import (
 // The source of a client that sends a file of requests is that file, and not Gyre's program that interprets it.
 
 var (
-	entryLine      = regexp.MustCompile(` line=\d+$`)
+	entryLine      = regexp.MustCompile(` line=(\d+)$`)
 	routeParameter = regexp.MustCompile(`\\\{[^/]*?\\\}`)
 )
 
@@ -29,6 +30,10 @@ func (r *Run) pointToRequests() {
 		sends := r.Plan.GroupOf(a.Host).Requests
 		if sends == nil {
 			continue
+		}
+		if m := entryLine.FindStringSubmatch(a.text); m != nil {
+			line, _ := strconv.Atoi(m[1])
+			a.route = patterns[sends.File.At(line)]
 		}
 		a.Stack, a.text = nil, entryLine.ReplaceAllString(a.text, "")
 		isSource := func(e *hurl.Entry) bool { return patterns[e].MatchString(a.Text) }

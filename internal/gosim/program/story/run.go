@@ -8,6 +8,7 @@ package story
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -50,6 +51,8 @@ type act struct {
 	note    string
 	givenUp bool // the sender had closed the connection before the reply was sent
 	helpers int  // how many of its innermost frames say nothing about it
+
+	route *regexp.Regexp // matches the requests of a call, if that is of an entry in a file of requests
 
 	// These are set for the writes and failed requests of a cluster.
 	object protocol.Object

@@ -70,6 +70,7 @@ func unquoteJSON(text string) string {
 // and the error.
 func logText(line string) string {
 	var fields struct{ Msg, Message, Error, Err string }
+	line = cli.WithoutColors(line)
 	if strings.HasPrefix(line, "{") && json.Unmarshal([]byte(line), &fields) == nil && fields.Msg+fields.Message != "" {
 		line = strings.TrimSuffix(fields.Msg+fields.Message+": "+fields.Error+fields.Err, ": ")
 	}

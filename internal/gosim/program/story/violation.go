@@ -2,6 +2,7 @@ package story
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -99,6 +100,10 @@ func (t *teller) pickOperation(call *act) {
 			}
 			break
 		}
+		if call.route != nil && a.Kind == flow.Message && !call.route.MatchString(a.Text) && len(requests) > 0 {
+			end = a.At // The operation has failed, and the client has gone on to its next entry.
+			break
+		}
 		if t.isRequest(a) || a.isLog() {
 			requests = append(requests, a)
 		}
@@ -112,7 +117,28 @@ func (t *teller) pickOperation(call *act) {
 	for _, a := range slices.Backward(requests) {
 		t.pick(a, direct)
 	}
-	t.operations = append(t.operations, operation{call.Host, t.pickEffects(requests, call.Host, end)})
+	copies := t.sentAtOnce(requests)
+	if len(copies) < 2 {
+		t.operations = append(t.operations, operation{call.Host, t.pickEffects(requests, call.Host, end)})
+		return
+	}
+	for i, a := range copies { // They may race with each other.
+		t.pick(a, named)
+		name := fmt.Sprintf("%s #%d", call.Host, i+1)
+		t.operations = append(t.operations, operation{name, t.pickEffects(copies[i:i+1], call.Host, end)})
+	}
+}
+
+// sentAtOnce returns those requests of an operation that are under way together with the last, as the copies of a claim
+// in a file of requests are.
+func (t *teller) sentAtOnce(requests []*act) (copies []*act) {
+	last := requests[len(requests)-1]
+	for _, a := range requests {
+		if a.Kind == flow.Message && a.settled() >= last.At && t.Plan.GroupOf(a.Host).Requests != nil {
+			copies = append(copies, a)
+		}
+	}
+	return copies
 }
 
 // pickEffects offers what some requests of a host have caused on other hosts. What comes after the given end, or is
