@@ -41,7 +41,8 @@ func readCompose(project fs.FS) *composeFile {
 		return ""
 	}
 	for _, dir := range []string{".", "docker", "deploy", "deployments"} {
-		if r.name = first(dir, "compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"); r.name == "" {
+		r.name = first(dir, "compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml")
+		if r.name == "" {
 			continue
 		}
 		r.addFile(r.name, dir)

@@ -171,8 +171,8 @@ func drop(p *scenario.Plan, indexes []int) *scenario.Plan {
 
 // try runs a variant of the plan. A run ends some time after its last fault, so a variant may not fail only because it
 // is over before the violation is due. It then gets the time that it lacks, and the trial has that longer plan. For
-// liveness that would move the deadline, which is the violation itself. The deadline for recovery is far beyond the time
-// to settle, though, and without that time the clients of a file of requests would end their rounds early.
+// liveness that would move the deadline, which is the violation itself. The deadline for recovery is far beyond the
+// time to settle, though, and without that time the clients of a file of requests would end their rounds early.
 func (s *Search) try(p *scenario.Plan) trial {
 	t, o := s.runOnce(p)
 	lacking := s.Plan.End().Sub(p.End()) + s.Plan.TimeToSettle() - p.TimeToSettle()

@@ -325,6 +325,10 @@ func (c *Checker) violateByLoss(e *hurl.Entry, v *history.Violation) {
 	if i := slices.IndexFunc(others, func(o *history.Op) bool { return o != add }); i >= 0 {
 		evidence = "read at " + explain.At(others[i].Return.At).String()
 	}
+	// The object may only have been out of reach, as when a service answers 404 for any error of its database.
+	if c.writes[objectID{e.Object, add.Args[1]}].lastRead >= v.Op.Return.At {
+		evidence += " and which a later read finds"
+	}
 	c.violate(WritesStay, e, fmt.Sprintf("does not find %s %s, which was %s", e.Object, add.Args[1], evidence),
 		append([]*history.Op{v.Op}, others...)...)
 }
