@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"gyre/internal/cli"
 )
 
 // This file starts a service in its scenario as its Dockerfile and its compose file start it in a container.
@@ -18,19 +20,20 @@ var (
 
 // readContainer reads how the module is deployed.
 func (s *serviceProject) readContainer() {
-	var err error
-	if s.compose, err = readCompose(s.module.files); err != nil {
-		s.note("%v, so the scenario takes nothing from it.", err)
+	s.compose = readCompose(s.module.files)
+	for _, what := range s.compose.unread {
+		s.note("The scenario lacks a part of the compose file: %s.", what)
 	}
 	s.composeName = s.compose.ownService(s.module.path)
-	service, file, target := s.compose.Services[s.composeName], "", ""
+	service, file, target := s.compose.services[s.composeName], "", ""
 	if service != nil {
-		file, target = field(service.Build, "dockerfile", "context"), field(service.Build, "target", "context")
+		file, target = service.dockerfile, service.target
 	}
 	s.container = readDockerfile(s.module.files, path.Clean(cmp.Or(file, "Dockerfile")), target)
 	if service != nil {
 		s.compose.apply(s.module.files, service, s.container)
 	}
+	s.container.followScript(s.module.files)
 }
 
 // commandLine returns the words with which the container starts its last program, and the commands before that.
@@ -100,8 +103,8 @@ func (s *serviceProject) followContainer(args []string) {
 	if len(s.container.sources) == 0 {
 		return
 	}
-	s.note("The scenario starts the service as in %s.", strings.Join(s.container.sources, " and "))
-	if _, before := s.container.commandLine(); len(before) > 0 {
+	s.note("The scenario starts the service as in %s.", cli.Printable(strings.Join(s.container.sources, " and ")))
+	if _, before := s.container.commandLine(); len(before) > 0 || s.container.prepares {
 		s.note("The container runs other commands before the service, which the scenario leaves out.")
 	}
 	s.addMounts()
@@ -138,8 +141,9 @@ const placeholder = "gyre-placeholder-for-any-secrets"
 
 var (
 	environmentName = regexp.MustCompile(`^[A-Za-z_]\w*$`)
-	ofToolchain     = regexp.MustCompile(`^(PATH|HOME|GO(PATH|OS|ARCH|PROXY|FLAGS|MAXPROCS|DEBUG|111MODULE)|CGO_\w+)$`)
-	secretName      = regexp.MustCompile(
+	ofToolchain     = regexp.MustCompile(
+		`^(PATH|HOME|GO(PATH|OS|ARCH|PROXY|FLAGS|MAXPROCS|DEBUG|111MODULE|EXPERIMENT)|CGO_\w+)$`)
+	secretName = regexp.MustCompile(
 		`PASS|PWD|(^|_)(PW|PIN|SK|P)$|SECRET|TOKEN|KEY|CRED|PRIVATE|SALT|PEPPER|AUTH|SIGN|HASH|COOKIE|LICEN[CS]E|WEBHOOK`)
 	// measureName matches the settings about a secret that are none themselves.
 	measureName = regexp.MustCompile(`_(TTL|EXPIR\w*|TIMEOUT|DURATION|LIFETIME|AGE|LENGTH|SIZE|COST|PORT)(_\w+)?$`)
@@ -255,7 +259,7 @@ func (s *serviceProject) addMounts() {
 	}
 	for _, m := range mounts {
 		info, err := fs.Stat(s.module.files, m.source)
-		isProgram := err == nil && !info.IsDir() && info.Mode()&0o111 != 0
+		isProgram := err == nil && !info.IsDir() && (info.Mode()&0o111 != 0 || path.Ext(m.source) == ".sh")
 		if isProgram || !isWord(m.source) || !s.isData(m.source) || strings.HasPrefix(m.source, "go.") {
 			continue
 		}
@@ -292,7 +296,7 @@ func (s *serviceProject) composeDatabase() (d database, schema []string, ok bool
 		return d, nil, false
 	}
 	c := &container{}
-	s.compose.apply(s.module.files, s.compose.Services[name], c)
+	s.compose.apply(s.module.files, s.compose.services[name], c)
 	d = database{hostName(name), "postgres", ""}
 	if user := c.values()["POSTGRES_USER"]; isPlainName(user) {
 		d.user = user

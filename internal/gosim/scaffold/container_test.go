@@ -69,6 +69,79 @@ client c1,c2: http://svc:81
 GET /
 gyre build -o bin/gyre/service .`},
 
+		"an override file, extends and include": {map[string]string{
+			"main.go":    mainWith("github.com/lib/pq", listens),
+			"Dockerfile": "FROM x AS dev\nENV STAGE=dev\nFROM x\nENV STAGE=live\n", "ops/init.sql": "CREATE TABLE a (b int);",
+			"compose.yaml": `include: [{path: [ops/db.yml, more.yml]}]
+services:
+  app:
+    extends: {file: ops/common.yml, service: web}
+    command: serve --quiet
+    environment: {B: own, C: own, D: own}
+    ports: ["80:81"]`,
+			"compose.override.yml": `services:
+  app:
+    build: {target: dev}
+    entrypoint: /shop
+    environment: {C: override, D: !reset null}
+    ports: !override ["80:82"]`,
+			"ops/common.yml": `x-build: &build {build: ..}
+services:
+  base: {<<: *build, env_file: web.env}
+  web: {extends: base, environment: [A=base, B=base]}`,
+			"ops/web.env": "WORKERS=4", "more.yml": "services: {pg: {environment: [POSTGRES_DB=shop]}}",
+			"ops/db.yml": `services: {pg: {image: postgres, volumes: ["./init.sql:/docker-entrypoint-initdb.d/1.sql"]}}`,
+		}, `host pg runs POSTGRES_DB=shop postgres
+schema ops/init.sql on pg
+host svc: STAGE=dev WORKERS=4 A=base B=own C=override bin/gyre/service serve --quiet
+client c1,c2: http://svc:82
+GET /
+gyre build -o bin/gyre/service .`},
+
+		"a script, and an experiment of the toolchain": {map[string]string{
+			"cmd/api/main.go": mainWith("", listens), "conf/live.yml": "x",
+			"Dockerfile": `FROM golang AS build
+RUN GOEXPERIMENT=jsonv2 make
+FROM x
+WORKDIR /app
+COPY . .
+ENV MODE=live
+EXPOSE 81
+ENTRYPOINT ["./start.sh"]
+CMD ["--title", "a b"]`,
+			"start.sh": `#!/bin/sh
+set -e
+CONFIG="./conf/${MODE:-dev}.yml"
+export WORKERS=4
+export NOW=$(date)
+if [ -n "$DEBUG" ]; then
+  CONFIG=other
+fi
+until nc -z db 5432; do sleep 1; done
+exec su-exec app ./api -c "$CONFIG" \
+  $MORE "$@" >> /var/log/api 2>&1`,
+		}, `host svc: MODE=live WORKERS=4 bin/gyre/service -c ./conf/live.yml --title "a b"
+files conf/live.yml on svc
+client c1,c2: http://svc:81
+GET /
+GOEXPERIMENT=jsonv2 gyre build -o bin/gyre/service ./cmd/api`},
+
+		"a script that ends in a condition": {map[string]string{
+			"main.go": mainWith("", listens), "Dockerfile": "FROM x\nCOPY . /\nCMD /start.sh",
+			"start.sh": "/shop migrate\nif true; then\n/shop a\nelse\n/shop b\nfi\n",
+		}, `host svc: bin/gyre/service
+client c1,c2: http://svc:8080
+GET /
+gyre build -o bin/gyre/service .`},
+
+		"a script that waits": {map[string]string{
+			"main.go": mainWith("", listens), "Dockerfile": "FROM x\nCOPY . /\nCMD /wait.sh db /shop serve",
+			"wait.sh": "host=$1\nshift\ncmd=\"$@\"\nexec $cmd\n",
+		}, `host svc: bin/gyre/service serve
+client c1,c2: http://svc:8080
+GET /
+gyre build -o bin/gyre/service .`},
+
 		"a subcommand without a container, and a broken compose file": {map[string]string{
 			"compose.yaml": "services: [",
 			"main.go":      mainWith("", `switch os.Args[1] { case "version": case "serve": http.ListenAndServe(":81", nil) }`),
@@ -79,6 +152,25 @@ gyre build -o bin/gyre/service .`},
 	} {
 		if got := describeService(t, writeProject(t, c.files)); got != c.want {
 			t.Errorf("%s: got\n%s\nwant\n%s", name, got, c.want)
+		}
+	}
+}
+
+func TestUnreadPartsOfComposeAreNamed(t *testing.T) {
+	for compose, want := range map[string]string{
+		"services: [":                                      "compose.yaml is no valid compose file",
+		"include: [compose.yaml]":                          "compose.yaml refers to itself",
+		"include: [../other.yaml]":                         "../other.yaml is no file of the module",
+		"include: ['https://a:hush@example.com/a.git']":    "https://example.com/a.git is no file of the module",
+		"services: {a: {extends: b}, b: {extends: a}}":     "the service a of compose.yaml refers to itself",
+		"services: {a: {extends: b}}":                      "the service b of compose.yaml does not exist",
+		"services: {a: {extends: {file: /x, service: b}}}": "/x is no file of the module",
+	} {
+		files := map[string]string{"main.go": mainWith("", `http.ListenAndServe(":80", nil)`), "compose.yaml": compose}
+		p, err := Propose(writeProject(t, files), io.Discard)
+		check.Must(t, err)
+		if notes := strings.Join(p.Notes, "\n"); !strings.Contains(notes, "compose file: "+want+".") {
+			t.Errorf("%s: the notes lack %q:\n%s", compose, want, notes)
 		}
 	}
 }
@@ -111,6 +203,24 @@ func TestNoSecretIsCopied(t *testing.T) {
 	for _, want := range []string{"WORKERS=4", "TOKEN_TTL=15m", "JWT_SECRET=" + placeholder, "STORE=postgres://a@db/a"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%s is missing:\n%s", want, text)
+		}
+	}
+}
+
+func TestBodiesAreGuessedFromHelpers(t *testing.T) {
+	for _, register := range []string{
+		`r.Post("/books", func(c *routing.Context) { var in book; c.Read(&in) })`,
+		`r.Post("/books", func(w W, r R) { in, err := readJSON[*book](r) })`,
+		`r.With(middleware.Validate[form.book](v)).Post("/books", f)`,
+		`r.Post("/books", logged(func(w W, r R) { var in book; decode(r, &in) }).ServeHTTP)`,
+	} {
+		p, err := Propose(writeProject(t, map[string]string{
+			"main.go": mainWith("", register+`; r.Get("/books", f); http.ListenAndServe(":80", r)`) +
+				"type book struct { Title string }",
+		}), io.Discard)
+		check.Must(t, err)
+		if text := p.Files[1].Text; !strings.Contains(text, `{"Title": "{{unique}}"}`) {
+			t.Errorf("%s: the body is missing:\n%s", register, text)
 		}
 	}
 }

@@ -49,6 +49,7 @@ POST {{service}}/claims/{{unique}}
 HTTP 200
 # gyre: route DELETE /notes/:id
 # gyre: route GET /notes/:key
+# gyre: route GET /notes/<key>
 `
 
 // A service keeps notes. Unless it stays up, it crashes at 4.5s, which ends its sessions, and is down until 7s.
@@ -162,7 +163,8 @@ func TestOnlyFaultyServicesViolate(t *testing.T) {
 		{trait: "lags", old: "read note", replacement: "read note within=3s"},
 		{trait: "lags", old: "# gyre: read", replacement: draft},
 		{trait: "lags", want: "f:12: GET /notes/{id} does not find note u01r0001x, which was acknowledged at 2ms"},
-		{trait: "forgets", want: "f:12: GET /notes/{id} does not find note u01r0001x"},
+		{trait: "lags", want: "at 2ms and which a later read finds\n"},
+		{trait: "forgets", want: "f:12: GET /notes/{id} does not find note u01r0001x, which was acknowledged at 2ms\n"},
 		{trait: "forgets", old: "read note", replacement: "read note within=3s", want: "does not find note u01r0001x"},
 		{trait: "forgets", old: "# gyre: read", replacement: draft, want: "does not find note u01r0001x"},
 		{trait: "is correct", old: "list note", replacement: "list note complete", want: "f:18: GET /notes does not find"},
@@ -182,6 +184,12 @@ func TestOnlyFaultyServicesViolate(t *testing.T) {
 			t.Errorf("a service that %s, with %q: got %q, want %q", c.trait, c.replacement, got, c.want)
 		}
 	}
+}
+
+func TestCheckerKnowsSinceWhenAnEntryFails(t *testing.T) {
+	c := send(t, "cannot write again", " idempotent", "", false)
+	since, _ := c.FailingSince("c", c.Waiting("c").Entry)
+	check.Equal(t, "the first write after the crash", since.String(), "5s")
 }
 
 func TestDryRunFindsMistakesInTheFile(t *testing.T) {
