@@ -246,8 +246,8 @@ func tampering(resource string, tree map[string]any) any {
 	return value
 }
 
-// neighbors returns two variations that keep a foreign label and annotation on the children: by a controller, and at
-// admission.
+// neighbors returns two variations that keep a foreign label and annotation on the children, by a controller and at
+// admission, and one that keeps defaults in them.
 func (c *cluster) neighbors() (all []Variation) {
 	for _, verb := range []string{kube.Neighbor, kube.Admission} {
 		var steps []harness.Directive
@@ -262,7 +262,31 @@ func (c *cluster) neighbors() (all []Variation) {
 			all = append(all, phases(steps))
 		}
 	}
+	var defaults []harness.Directive
+	for _, child := range c.someChildren() {
+		patch := childCommand(kubectl.Patch, child)
+		patch.JSON = defaultFor(child.Resource, decodeTree(child.Content))
+		if patch.JSON != "" {
+			defaults = append(defaults, Step(kube.Neighbor, patch))
+		}
+	}
+	if defaults != nil {
+		all = append(all, phases(defaults))
+	}
 	return all
+}
+
+// defaultFor returns a merge patch for a field that the operator has left empty, or "". It has only fields that
+// controllers of real clusters keep filled in, since an operator may rightly insist on all others.
+func defaultFor(resource string, tree map[string]any) string {
+	spec, _ := tree["spec"].(map[string]any)
+	switch {
+	case resource == "serviceaccounts" && tree["imagePullSecrets"] == nil: // as OpenShift does
+		return `{"imagePullSecrets":[{"name":"neighbor"}]}`
+	case resource == "services" && spec["type"] == "LoadBalancer" && spec["loadBalancerIP"] == nil: // as kube-vip does
+		return `{"spec":{"loadBalancerIP":"192.0.2.1"}}`
+	}
+	return ""
 }
 
 // otherNamespace is where the samples are copied to. It is never the operator's own.

@@ -84,9 +84,9 @@ func TestDirectWayAppliesWhatIsLeft(t *testing.T) {
 }
 
 // variationsOf returns the variations of one kind, with one line for each.
-func variationsOf(t *testing.T, kind string) (lines []string) {
+func variationsOf(t *testing.T, kind string, children map[string]string) (lines []string) {
 	checker := kube.NewChecker(nil, nil)
-	for resource, content := range map[string]string{"configmaps": `{"data": {"k": "v"}}`, "secrets": `{}`} {
+	for resource, content := range children {
 		_, _, err := checker.Store(sim.Time(10*sim.Second), &protocol.Stored{
 			Object: protocol.Object{Resource: resource, Namespace: "default", Name: "m"}, Created: true,
 			Writer: protocol.Writer{Role: protocol.Operator}, Content: []byte(content),
@@ -130,6 +130,7 @@ func TestVariationsFollowTheSchemaAndTheChildren(t *testing.T) {
 	marks := func(key string) string {
 		return "20s kubectl annotate configmaps/m " + key + "=true; 20s kubectl label configmaps/m " + key + "=true"
 	}
+	children := map[string]string{"configmaps": `{"data": {"k": "v"}}`, "secrets": `{}`}
 	for kind, want := range map[string][]string{
 		"spec":      append(edits, reversals...),
 		"children":  {"20s delete configmaps/m", "20s patch configmaps/m '{data:{k:edited}}'"},
@@ -140,8 +141,24 @@ func TestVariationsFollowTheSchemaAndTheChildren(t *testing.T) {
 		},
 		"objects": {twin, twin + "; 30s delete geese/a-2", moved},
 	} {
-		if got := variationsOf(t, kind); !slices.Equal(got, want) {
+		if got := variationsOf(t, kind, children); !slices.Equal(got, want) {
 			t.Errorf("%s: got\n%s\nwant\n%s", kind, strings.Join(got, "\n"), strings.Join(want, "\n"))
+		}
+	}
+}
+
+func TestNeighborsFillInOnlyWhatTheOperatorLeftEmpty(t *testing.T) {
+	for _, c := range []struct{ resource, content, want string }{
+		{"serviceaccounts", `{}`, "20s kubectl patch serviceaccounts/m '{imagePullSecrets:[{name:neighbor}]}'"},
+		{"serviceaccounts", `{"imagePullSecrets": [{"name": "own"}]}`, ""},
+		{"services", `{"spec": {"type": "LoadBalancer"}}`, "20s kubectl patch services/m '{spec:{loadBalancerIP:192.0.2.1}}'"},
+		{"services", `{"spec": {"type": "LoadBalancer", "loadBalancerIP": "192.0.2.9"}}`, ""},
+		{"services", `{"spec": {"type": "ClusterIP"}}`, ""},
+	} {
+		const marks = 2 // the variations with labels and annotations
+		got := variationsOf(t, "neighbors", map[string]string{c.resource: c.content})[marks:]
+		if strings.Join(got, "\n") != c.want {
+			t.Errorf("%s %s: got %q, want %q", c.resource, c.content, got, c.want)
 		}
 	}
 }
