@@ -53,6 +53,7 @@ func (s *script) store(writer, name string, content map[string]any) *Write {
 	s.now, s.revision = s.now.Add(5*sim.Millisecond), s.revision+1
 	roles := map[string]protocol.Role{
 		"op1": protocol.Operator, "op2": protocol.Operator, "user": protocol.User, "kubelet": protocol.Cluster,
+		protocol.Neighbor: protocol.Cluster,
 	}
 	record := &protocol.Stored{Writer: protocol.Writer{Name: writer, Role: roles[writer]}, Behind: s.behind}
 	record.Object, record.Revision = objectNamed(name), s.revision

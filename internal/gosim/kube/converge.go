@@ -195,7 +195,18 @@ func (c *Checker) describeBurst() *Violation {
 		v.Class, what = c.describeUpdates(ofFamily)
 	}
 	v.Class, v.Text = last.Object.Resource+" "+v.Class, family+" "+what
+	// An operator that strips foreign keys does so from most children, and which of them is the busiest depends on the
+	// others. With a class for each, one bug would be many findings, and none of them would shrink.
+	if slices.ContainsFunc(ofFamily, isMarkOfNeighbor) {
+		v.Class = "strips the labels or annotations of a neighbor"
+	}
 	return v
+}
+
+func isMarkOfNeighbor(w *Write) bool {
+	return w.Writer.Name == protocol.Neighbor && slices.ContainsFunc(w.Changes, func(ch Change) bool {
+		return isAtOrBelow(ch.Path, ".metadata.labels") || isAtOrBelow(ch.Path, ".metadata.annotations")
+	})
 }
 
 // busiestFamily returns the name of the object that the operator writes most or, if it writes none, that anybody does.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"gyre/internal/gosim/kube/protocol"
 	"gyre/sim"
 )
 
@@ -87,5 +88,24 @@ func TestOneReplacementKeepsARunGoing(t *testing.T) {
 	s.put("op1", "services/a", `{}`)
 	if !s.MayLoopSlowly(s.now.Add(sim.Minute), sim.Minute) || s.MayLoopSlowly(s.now.Add(2*sim.Minute), sim.Minute) {
 		t.Error("a replacement must count for the given time, and no longer")
+	}
+}
+
+func TestAFightOverForeignKeysIsOneFindingWhateverTheChild(t *testing.T) {
+	const strips = "strips the labels or annotations of a neighbor"
+	for _, c := range []struct{ rival, child, content, want string }{
+		{protocol.Neighbor, "services/a", `{'metadata': {'labels': {'b': 'c'}}}`, strips},
+		{protocol.Neighbor, "configmaps/a", `{'metadata': {'annotations': {'b': 'c'}}}`, strips},
+		{protocol.Neighbor, "configmaps/a", `{'data': {'b': 'c'}}`, "configmaps .data.b flips"},
+		{"op2", "services/a", `{'metadata': {'labels': {'b': 'c'}}}`, "services .metadata.labels.b flips"},
+	} {
+		s := newScript(t, nil)
+		for range 2 * maxRecurrences {
+			s.put("op1", c.child, `{}`)
+			s.put(c.rival, c.child, "%s", c.content)
+		}
+		if v := s.first(); v == nil || v.Class != c.want {
+			t.Errorf("%s writes %s: got %+v, want the class %q", c.rival, c.content, v, c.want)
+		}
 	}
 }
