@@ -169,6 +169,11 @@ func (c *Checker) waits(now sim.Time) (waits []obstacle) {
 	return waits
 }
 
+// WaitsForLack reports whether the operator is held up, and has asked for something that only a real cluster has.
+func (c *Checker) WaitsForLack(now sim.Time) bool {
+	return c.Lacking(now, MaxBackoff) != "" && len(c.waits(now)) > 0
+}
+
 // laggard returns the managed object of the workload that has come least far. Objects of a resource that never has a
 // status are taken for configuration, unless there are no others. If there are none at all, the result is a silent one
 // without a name.

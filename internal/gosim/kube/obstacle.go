@@ -216,6 +216,8 @@ func (c *Checker) LoggedError(at sim.Time, line string, isReconcile bool) {
 	}
 	if isReconcile || !s.isReconcile {
 		s.line, s.isReconcile = line, isReconcile
+	} else if lostRace.MatchString(s.line) { // That is not why the errors go on.
+		s.line = line
 	}
 	if isReconcile && s.isPersistent() { // What it keeps asking for meanwhile is the likely cause.
 		for _, l := range c.lacks {

@@ -61,6 +61,38 @@ func TestReadyObjectDoesNotHideWhatTheOperatorKeepsAskingFor(t *testing.T) {
 	}
 }
 
+func TestOnlyAnOperatorThatIsHeldUpWaitsForALack(t *testing.T) {
+	for name, c := range map[string]struct {
+		play func(*script)
+		want bool
+	}{
+		"it keeps needing exec":   {func(s *script) { s.retry(failExec) }, true},
+		"it needed exec long ago": {func(s *script) { s.retry(failExec); s.now = s.now.Add(2 * MaxBackoff) }, false},
+		"it only checks health":   {func(s *script) { s.Unreachable(s.now, "db refuses") }, false},
+		"it fails by itself":      {func(s *script) { s.retry(func(s *script) { s.LoggedError(s.now, "boom", true) }) }, false},
+	} {
+		s := newScript(t, nil)
+		s.startReady()
+		c.play(s)
+		if got := s.WaitsForLack(s.now); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}
+
+func TestAConflictIsNotQuotedAsTheCauseOfLaterErrors(t *testing.T) {
+	for first, want := range map[string]string{"the object has been modified": "no dashboard", "boom": "boom"} {
+		s := newScript(t, nil)
+		s.put("user", "orders/a", `{}`)
+		s.put("op1", "configmaps/a", `{}`)
+		s.LoggedError(s.now, first, true)
+		s.retry(func(s *script) { s.LoggedError(s.now, "no dashboard", false) })
+		if got := s.Untested(s.now); !strings.HasSuffix(got, "last with: "+want) {
+			t.Errorf("after %q: got %q, want the error %q", first, got, want)
+		}
+	}
+}
+
 func TestEndStatesAreIncomparableWhileEitherRunWaits(t *testing.T) {
 	nothing, keepFailing := func(*script) {}, func(s *script) { s.retry(failExec) }
 	connect := func(s *script) { s.Unreachable(s.now, "db refuses") }

@@ -26,7 +26,7 @@ const (
 // it. So the run waits for the longest there is.
 func (c *clusterRun) awaitBackoff() (bool, error) {
 	w, deadline := c.world, c.world.Now()
-	if !c.mayBeBackingOff() {
+	if !c.mayBeBackingOff() || c.waitsInVain() {
 		return true, nil
 	}
 	c.trace("the time is up, but the operator may be backing off")
@@ -52,6 +52,14 @@ func (c *clusterRun) awaitBackoff() (bool, error) {
 func (c *clusterRun) mayBeBackingOff() bool {
 	now := c.world.Now()
 	return !c.checker.HasEndState(now) || !c.plan.HasFaults() && len(c.queue) == 0 && c.checker.MayBeBackingOff(now)
+}
+
+// waitsInVain reports whether a run that looks only for short periods, as that of a generated workload does, need not
+// sit out a backoff. The operator waits for what the cluster lacks, so that the run has no verdict either way.
+func (c *clusterRun) waitsInVain() bool {
+	p := c.plan
+	isBrief := p.Rules.MaxPeriod != 0 && p.Rules.MaxPeriod <= variedMaxPeriod && !p.Rules.HasFirstChecks()
+	return isBrief && !p.HasFaults() && !p.IsReferenceRun && c.checker.WaitsForLack(c.world.Now())
 }
 
 // A retryKey is what the operator's repeated attempts at one request have in common.

@@ -122,6 +122,9 @@ func TestVerdicts(t *testing.T) {
 			if !regexp.MustCompile(c.want).MatchString(got) || len(o.Idle) > 0 && !strings.Contains(timeline, "kubectl") {
 				t.Errorf("got  %s\nwant %s\nfaults without effect: %q", got, c.want, o.Idle)
 			}
+			if strings.Contains(got, "no container runs") && !p.HasFaults() && o.Virtual >= kube.MaxBackoff {
+				t.Errorf("the run has waited %s for what the cluster lacks", o.Virtual)
+			}
 			t.Log(o.Virtual, got)
 		})
 	}

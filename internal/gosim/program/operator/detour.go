@@ -13,6 +13,10 @@ func (c *clusterRun) checkWork() error {
 		c.checkShortfall(shortfall)
 		return nil
 	}
+	if w.Judge.Outcome.Undecided != "" && c.waitsInVain() { // So would a fresh object.
+		c.checkShortfall(shortfall)
+		return nil
+	}
 	// One run of the direct way is enough to show that nothing differs.
 	direct, err := c.runDirectly(1)
 	if shortfall != nil {

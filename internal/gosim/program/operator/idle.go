@@ -46,7 +46,7 @@ func (c *clusterRun) idle() (bool, error) {
 			return false
 		}
 		isCostly := c.plan.Rules.MaxPeriod == 0 && w.Events()-events > maxIdleEvents
-		isPending := checker.MayLoopSlowly(now, window) || checker.MayYetFinish(now)
+		isPending := checker.MayLoopSlowly(now, window) || checker.MayYetFinish(now) && !c.waitsInVain()
 		return len(w.Judge.Outcome.Violations) > violations || now >= limit || (now >= needed || isCostly) && !isPending ||
 			c.hasGivenUp()
 	})

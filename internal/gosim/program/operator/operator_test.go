@@ -4,8 +4,13 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
 	"testing"
 
+	"gyre/harness"
+	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/kube/workload"
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/generate"
 	"gyre/internal/gosim/program/scenario"
@@ -27,6 +32,37 @@ func TestFilesOfAHostCannotLeaveItsRoot(t *testing.T) {
 	}
 	if err := writeFiles(root, map[string][]byte{"/link/b": nil}, scenario.DefaultDate); err == nil || exists(filepath.Join(outside, "b")) {
 		t.Errorf("a file was written through a link; the error is %v", err)
+	}
+}
+
+func TestASearchThatCannotStartDoesNotAskForAVaryLineThatIsThere(t *testing.T) {
+	for rule, want := range map[string]bool{"": true, "vary all\n": false} {
+		base, err := programtest.ParseCluster(t, programtest.ClusterHead+rule+"10s apply a.yaml\n")
+		if err != nil {
+			t.Fatal(err)
+		}
+		var s Subject
+		if err := s.Learn(t.Context(), &generate.Generator{Base: base}, base, nil, os.ErrInvalid); err == nil {
+			t.Fatal("the error of the baseline is lost")
+		}
+		if notes := strings.Join(s.Notes(0, true), "\n"); strings.Contains(notes, "write: vary all") != want {
+			t.Errorf("%q: got the notes\n%s", rule, notes)
+		}
+	}
+}
+
+func TestEarlyVariationsPrecedeTheRunsThatIdleLong(t *testing.T) {
+	s := Subject{
+		trials:     []kube.Trial{{}, {Faults: make([]harness.Directive, 1)}},
+		variations: &workload.Generator{Variations: make([]workload.Variation, earlyVariations+1)},
+	}
+	s.addVariations()
+	got := ""
+	for _, trial := range s.trials {
+		got += map[bool]string{true: "v", false: strconv.Itoa(len(trial.Faults))}[trial.IsGenerated]
+	}
+	if want := strings.Repeat("v", earlyVariations) + "01v"; got != want {
+		t.Errorf("got the order %s, want %s", got, want)
 	}
 }
 

@@ -44,6 +44,7 @@ func (*Subject) Baseline(g *generate.Generator) *scenario.Plan {
 func (s *Subject) Learn(ctx context.Context, g *generate.Generator, p *scenario.Plan, o *expect.Outcome,
 	err error,
 ) error {
+	s.asksForVariations = len(g.Base.Rules.Vary) > 0
 	if err != nil {
 		return err
 	}
@@ -70,7 +71,6 @@ func (s *Subject) Learn(ctx context.Context, g *generate.Generator, p *scenario.
 	if err != nil {
 		return err
 	}
-	s.asksForVariations = len(g.Base.Rules.Vary) > 0
 	variations, err := newVariations(ctx, p)
 	switch {
 	case variations != nil && len(variations.Variations) > 0:

@@ -17,7 +17,8 @@ import (
 // This file adds generated workloads to the search of a scenario that has a vary line.
 
 const (
-	// earlyVariations come before the sweep of single faults. The others follow it, since a large schema has hundreds.
+	// earlyVariations come before the sweep, whose first runs idle for an hour and cost as much as ten of them. The
+	// others follow it, since a large schema has hundreds.
 	earlyVariations = 24
 	// variedMaxPeriod is the period of the loops that a generated workload waits for. A longer wait in each would take
 	// most of the search's time.
@@ -78,12 +79,8 @@ func (s *Subject) addVariations() {
 		steps, _ := s.variations.Steps(v)
 		trials = append(trials, kube.Trial{Workload: steps, IsGenerated: true})
 	}
-	firstFault := slices.IndexFunc(s.trials, func(t kube.Trial) bool { return len(t.Faults) > 0 })
-	if firstFault < 0 {
-		firstFault = len(s.trials)
-	}
 	early := min(len(trials), earlyVariations)
-	s.trials = slices.Concat(s.trials[:firstFault], trials[:early], s.trials[firstFault:], trials[early:])
+	s.trials = slices.Concat(trials[:early], s.trials, trials[early:])
 }
 
 // variedTrial returns a random generated workload. It has either several variations, or one with faults. Only the
