@@ -8,6 +8,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -90,7 +91,8 @@ func interpolate(text string, values map[string]string) string {
 type dockerfile struct {
 	project fs.FS
 	args    map[string]string
-	stages  map[string]*container
+	stages  map[string]*container // by their names in lower case, and by their numbers
+	count   int                   // of the stages
 	stage   *container
 	builds  []goBuild
 
@@ -110,7 +112,7 @@ func readDockerfile(project fs.FS, name, target string) *container {
 			d.apply(strings.ToUpper(words[0]), strings.TrimSpace(strings.TrimSpace(line)[len(words[0]):]))
 		}
 	}
-	c := cmp.Or(d.stages[target], d.stage)
+	c := cmp.Or(d.stages[strings.ToLower(target)], d.stage)
 	c.sources, c.builds, c.experiments = []string{name}, d.builds, d.experiments
 	return c
 }
@@ -169,12 +171,14 @@ func (d *dockerfile) beginStage(words []string) {
 	if len(words) == 0 {
 		return
 	}
-	if parent := d.stages[words[0]]; parent != nil {
+	if parent := d.stages[strings.ToLower(words[0])]; parent != nil {
 		*d.stage = *parent
 		d.stage.variables, d.stage.mounts = slices.Clone(parent.variables), slices.Clone(parent.mounts)
 	}
+	d.stages[strconv.Itoa(d.count)] = d.stage
+	d.count++
 	if len(words) == 3 { // FROM IMAGE AS NAME
-		d.stages[words[2]] = d.stage
+		d.stages[strings.ToLower(words[2])] = d.stage
 	}
 }
 
@@ -183,7 +187,7 @@ func (d *dockerfile) copy(words []string) {
 	var from *container
 	for len(words) > 0 && strings.HasPrefix(words[0], "--") {
 		if name, ok := strings.CutPrefix(words[0], "--from="); ok {
-			from = cmp.Or(d.stages[name], &container{})
+			from = cmp.Or(d.stages[strings.ToLower(name)], &container{})
 		}
 		words = words[1:]
 	}

@@ -148,9 +148,9 @@ func (o *operatorProject) addPrograms(manifests []kube.Manifest, paths []string)
 		}
 		o.add("operator %s as %s runs %s", replicas, d.Name, program)
 	}
-	for _, c := range imageCopies(o.files) {
-		if isWord(c[0]) && isWord(c[1]) && !strings.HasPrefix(strings.ToUpper(c[0]), "LICENSE") {
-			o.add("copy %s %s", c[0], c[1])
+	for _, m := range imageFiles(o.files) {
+		if isWord(m.source) && isWord(m.target) && !strings.HasPrefix(strings.ToUpper(m.source), "LICENSE") {
+			o.add("copy %s %s", m.source, m.target)
 		}
 	}
 	return nil
