@@ -115,8 +115,10 @@ func orderOfSteps(
 		at[p.Goroutine] = 0
 		for _, step := range steps {
 			isLine := func(f overlay.Frame) bool { return strings.HasSuffix(f.At, "/"+step.Stack[0].Position()) }
+			name := names[strconv.Itoa(int(p.Goroutine))]
+			isActor := step.Actor == name || strings.HasSuffix(step.Actor, " ("+name+")")
 			switch {
-			case names[strconv.Itoa(int(p.Goroutine))] != step.Actor || !slices.ContainsFunc(p.Stack.Frames, isLine):
+			case !isActor || !slices.ContainsFunc(p.Stack.Frames, isLine):
 			case slices.ContainsFunc(p.Stack.Frames, followsSystemCall):
 				order = append(order, step.Number)
 			default:
