@@ -22,18 +22,24 @@ type Child struct {
 	MustReturn bool
 }
 
-// keptResources have objects that an operator may keep, and need not restore: data, credentials, history, and work that
-// is done once.
-var keptResources = []string{
-	"persistentvolumeclaims", "persistentvolumes", "volumesnapshots", "secrets", "controllerrevisions", "replicasets",
-	"jobs", "certificatesigningrequests", "namespaces", "customresourcedefinitions",
+var (
+	keptResource = regexp.MustCompile(
+		`^(persistentvolumeclaims|persistentvolumes|secrets|replicasets|namespaces|customresourcedefinitions)$|` +
+			`(snapshot|revision|job|request|run|task|backup|restore|migration|workflow|order|challenge)s$`)
+	scheduleResource = regexp.MustCompile(`cron|schedule|periodic|recurring`)
+)
+
+// isKept reports whether a resource has objects that an operator may keep, and need not restore: data, credentials,
+// history, and work that is done once. A custom resource shows that only by its name, as certificaterequests does.
+func isKept(resource string) bool {
+	return keptResource.MatchString(resource) && !scheduleResource.MatchString(resource)
 }
 
 func (c *Checker) children() (children []Child) {
 	for _, o := range c.sortedObjects() {
 		if o.creation.Writer.Role == protocol.Operator && o.creation.At >= c.WorkloadStart {
-			isKept := slices.Contains(keptResources, o.id.Resource) || o.hasFinished()
-			children = append(children, Child{o.id, o.content, !isKept && o.family == o.id.String()})
+			mustReturn := !isKept(o.id.Resource) && !o.hasFinished() && o.family == o.id.String()
+			children = append(children, Child{o.id, o.content, mustReturn})
 		}
 	}
 	return children
@@ -86,7 +92,7 @@ var (
 func (c *Checker) isTraceOfHistory(d difference) bool {
 	m := d.member
 	switch {
-	case m.creation.Writer.Role != protocol.Operator, slices.Contains(keptResources, m.resource):
+	case m.creation.Writer.Role != protocol.Operator, isKept(m.resource):
 		return true
 	case !m.fields.has(".metadata.ownerReferences") && c.exercise.tried.hasDeletedObject(): // a record, or shared
 		return d.surplus != "" || d.path != ""

@@ -65,6 +65,27 @@ func TestTheEndStateMustNotDependOnTheWayThere(t *testing.T) {
 	}
 }
 
+func TestOnlyWorkThatIsDoneOnceNeedNotReturn(t *testing.T) {
+	for resource, mustReturn := range map[string]bool{
+		"certificaterequests": false, "pipelineruns": false, "rayjobs": false, "backups": false, "controllerrevisions": false,
+		"cronjobs": true, "scheduledbackups": true, "certificates": true, "externalsecrets": true, "runners": true,
+	} {
+		fresh := func(s *script, _ int) {
+			s.put("user", "orders/a", `{}`)
+			s.put("op1", resource+"/a", `{'metadata': {`+owned+`}}`)
+		}
+		s := newScript(t, nil)
+		fresh(s, 0)
+		if got := s.Summary().Children()[0].MustReturn; got != mustReturn {
+			t.Errorf("%s: MustReturn is %v", resource, got)
+		}
+		s.remove("user", resource+"/a")
+		if v := s.CheckDetour(s.now, referenceOf(t, fresh), s.Summary()); (v != nil) != mustReturn {
+			t.Errorf("%s: the violation after its deletion is %v", resource, v)
+		}
+	}
+}
+
 func TestTriedListsWhatWasStored(t *testing.T) {
 	s := newScript(t, nil)
 	s.put("user", "orders/a", `{'spec': {'size': 1, 'tls': {'on': true}}}`)
