@@ -44,7 +44,7 @@ func TestClusterFilesRunEachSubject(t *testing.T) {
 		subject, source, prepare, target, seeds, found string
 		merged                                         int // the exit code of the merge
 	}{
-		{"model", "", "mkdir corpus", "", "", "", 0},
+		{"model", "", "mkdir known", "", "", "", 0},
 		{"programs", "programs", `"$GYRE" build -o store .`, "crash.txt", "2", "campaign/shard-*/found/crash-*.txt", exitViolated},
 		{"tests", "gotest", "true", "-run Lost .", "40", "campaign/merged/found/testdata/gyre/*/*", exitViolated},
 	} {
@@ -65,7 +65,7 @@ func TestClusterFilesRunEachSubject(t *testing.T) {
 					"GYRE_FOR=1h", "GYRE_COUNT=" + c.seeds, "GYRE_ALGORITHM=reference", "GITHUB_STEP_SUMMARY=",
 				})
 				if c.subject == "model" {
-					cmd.Env = append(cmd.Env, "GYRE_FOR=200ms")
+					cmd.Env = append(cmd.Env, "GYRE_FOR=200ms", "GYRE_CORPUS=known") // corpus would need its baseline
 				}
 				if out, _ := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != want {
 					t.Fatalf("%s: exit code %d, want %d\n%s", command, cmd.ProcessState.ExitCode(), want, out)

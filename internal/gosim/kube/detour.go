@@ -23,16 +23,23 @@ type Child struct {
 }
 
 var (
-	keptResource = regexp.MustCompile(
-		`^(persistentvolumeclaims|persistentvolumes|secrets|replicasets|namespaces|customresourcedefinitions)$|` +
-			`(snapshot|revision|job|request|run|task|backup|restore|migration|workflow|order|challenge)s$`)
+	keptResources = []string{
+		"persistentvolumeclaims", "persistentvolumes", "secrets", "replicasets", "namespaces", "customresourcedefinitions",
+	}
+	oneTimeResource  = regexp.MustCompile(`(snapshot|job|request|run|task|backup|restore|migration|workflow|challenge)s$`)
 	scheduleResource = regexp.MustCompile(`cron|schedule|periodic|recurring`)
 )
 
+// isDoneOnce reports whether the objects of a resource are work that is done once. A custom resource shows that only
+// by its name, as certificaterequests does.
+func isDoneOnce(resource string) bool {
+	return oneTimeResource.MatchString(resource) && !scheduleResource.MatchString(resource)
+}
+
 // isKept reports whether a resource has objects that an operator may keep, and need not restore: data, credentials,
-// history, and work that is done once. A custom resource shows that only by its name, as certificaterequests does.
+// history, and work that is done once.
 func isKept(resource string) bool {
-	return keptResource.MatchString(resource) && !scheduleResource.MatchString(resource)
+	return slices.Contains(keptResources, resource) || strings.HasSuffix(resource, "revisions") || isDoneOnce(resource)
 }
 
 func (c *Checker) children() (children []Child) {
@@ -113,8 +120,9 @@ func (c *Checker) detours(direct *Reference, objects snapshot) []difference {
 		if d.member.creation.Writer.Role == protocol.Operator {
 			continue
 		}
+		isRefused := complaint.MatchString(d.have) || complaint.MatchString(d.want) // in either run
 		// A webhook may have derived defaults from the earlier spec, so that the two runs ask for different things.
-		if isAtOrBelow(d.path, ".spec") || isAtOrBelow(d.path, ".status") && complaint.MatchString(d.have) {
+		if isAtOrBelow(d.path, ".spec") || isAtOrBelow(d.path, ".status") && isRefused {
 			return nil
 		}
 	}
@@ -124,7 +132,12 @@ func (c *Checker) detours(direct *Reference, objects snapshot) []difference {
 // CheckDetour returns a violation if the objects differ from those at the end of the direct way, and did so when the
 // summary earlier was taken. Later differences may be the work of timers that the direct runs have not seen.
 func (c *Checker) CheckDetour(now sim.Time, direct *Reference, earlier *Summary) *Violation {
-	if !c.isInOrder(now) || c.exercise.hasOtherUser {
+	// Work that has begun need not follow an edit.
+	hasEditedWork := slices.ContainsFunc(c.exercise.tried.Edited, func(field string) bool {
+		resource, _, _ := strings.Cut(field, " ")
+		return isDoneOnce(resource)
+	})
+	if !c.isInOrder(now) || c.exercise.hasOtherUser || hasEditedWork {
 		return nil
 	}
 	before := c.detours(direct, earlier.end)

@@ -86,6 +86,32 @@ func TestOnlyWorkThatIsDoneOnceNeedNotReturn(t *testing.T) {
 	}
 }
 
+func TestAnEditNeedNotTakeEffectIfTheWorkHasBegunOrAFreshObjectIsRefused(t *testing.T) {
+	for _, c := range []struct {
+		resource, freshStatus string
+		isViolation           bool
+	}{
+		{"sites", "done", true},
+		{"sites", "the spec is invalid", false},
+		{"rayjobs", "done", false},
+		{"raycronjobs", "done", true},
+	} {
+		object := c.resource + "/a"
+		direct := referenceOf(t, func(s *script, _ int) {
+			s.put("user", object, `{'spec': {'size': 2}}`)
+			s.put("op1", object, `{'spec': {'size': 2}, 'status': {'message': '%s'}}`, c.freshStatus)
+		})
+		s := newScript(t, nil)
+		s.put("user", object, `{'spec': {'size': 1}}`)
+		s.put("op1", "services/a", `{'metadata': {`+owned+`}}`)
+		s.put("user", object, `{'spec': {'size': 2}}`)
+		s.put("op1", object, `{'spec': {'size': 2}, 'status': {'message': 'done'}}`)
+		if v := s.CheckDetour(s.now, direct, s.Summary()); (v != nil) != c.isViolation {
+			t.Errorf("%+v: the violation is %v", c, v)
+		}
+	}
+}
+
 func TestTriedListsWhatWasStored(t *testing.T) {
 	s := newScript(t, nil)
 	s.put("user", "orders/a", `{'spec': {'size': 1, 'tls': {'on': true}}}`)

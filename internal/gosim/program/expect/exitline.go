@@ -25,6 +25,9 @@ var (
 	jsonStack = regexp.MustCompile(`,"stacktrace":"(?:[^"\\]|\\.)*"`)
 )
 
+// WithoutStack returns a line of a log in JSON without its stack trace, which would bury the error.
+func WithoutStack(line string) string { return jsonStack.ReplaceAllString(line, "") }
+
 // observe takes the next line that is not blank.
 func (e *exitLine) observe(line string) {
 	const maxMessages = 100
@@ -50,7 +53,7 @@ func (e *exitLine) String() string {
 	for i, line := range slices.Backward(e.messages) {
 		isLast := i == len(e.messages)-1
 		if !routineLine.MatchString(line) && (isLast || errorLine.MatchString(line)) {
-			line = strings.Join(strings.Fields(jsonStack.ReplaceAllString(line, "")), " ")
+			line = strings.Join(strings.Fields(WithoutStack(line)), " ")
 			return strings.ToValidUTF8(line[:min(len(line), maxSize)], "")
 		}
 	}

@@ -243,7 +243,7 @@ const reconcileError = "Reconciler error"
 // a readable line. All other output is unchanged. An operator's last logged error is remembered for reports.
 func (c *clusterRun) Translate(g scenario.Group, line string) (string, bool, error) {
 	if g.Operator && loggedError.MatchString(line) {
-		c.checker.LoggedError(c.world.Now(), line, strings.Contains(line, reconcileError))
+		c.checker.LoggedError(c.world.Now(), expect.WithoutStack(line), strings.Contains(line, reconcileError))
 	}
 	if v := kube.CheckPanic(line); v != nil && g.Operator && !c.plan.Rules.HasFirstChecks() {
 		c.soon(func() { c.violate(v) }) // after the line, so that a trace has it
