@@ -14,6 +14,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/pod"
+	"gyre/internal/gosim/program/scenario"
 )
 
 const (
@@ -132,10 +133,7 @@ func (o *operatorProject) addPrograms(manifests []kube.Manifest, paths []string)
 		if !isClear {
 			o.note("%s is assumed to run ./%s. The project's commands are %s.", d.Name, dir, cli.Few(dirs))
 		}
-		program := programDir + "/manager"
-		if dir != "." && dir != "cmd" {
-			program = programDir + "/" + path.Base(dir)
-		}
+		program := programDir + "/" + programName(dir, d)
 		build := "gyre build -o " + program + " " + strings.TrimSuffix("./"+dir, "/.")
 		if !slices.Contains(o.Commands, build) {
 			o.Commands = append(o.Commands, build)
@@ -146,6 +144,9 @@ func (o *operatorProject) addPrograms(manifests []kube.Manifest, paths []string)
 			hosts++
 			replicas += fmt.Sprint(",op", hosts)
 		}
+		if i == 0 && d.Command()[0] == "" {
+			program += entrypointArgs(o.files)
+		}
 		o.add("operator %s as %s runs %s", replicas, d.Name, program)
 	}
 	for _, m := range imageFiles(o.files) {
@@ -155,6 +156,32 @@ func (o *operatorProject) addPrograms(manifests []kube.Manifest, paths []string)
 	}
 	return nil
 }
+
+// programName returns the name for the executable of the package in dir, which runs as the Deployment d.
+func programName(dir string, d *pod.Deployment) string {
+	name, command := "manager", d.Command()
+	if dir != "." && dir != "cmd" {
+		name = path.Base(dir)
+	}
+	// A replica would take the subcommand of /operator manager for the program, and /operator for a wrapper.
+	if len(command) > 1 && command[1] == name && isWord(command[0]) && !isWrapper(command[0]) {
+		return path.Base(command[0])
+	}
+	return name
+}
+
+// entrypointArgs returns what follows the program in an operator line, if the image's entrypoint has arguments such as
+// a subcommand.
+func entrypointArgs(project fs.FS) string {
+	words := readDockerfile(project, "Dockerfile", "").entrypoint
+	isOdd := func(word string) bool { return !isPlainArg(word) }
+	if len(words) < 2 || isWrapper(words[0]) || slices.ContainsFunc(words[1:], isOdd) {
+		return ""
+	}
+	return " " + strings.Join(words[1:], " ") + " " + scenario.ArgsPlaceholder
+}
+
+var isPlainArg = regexp.MustCompile(`^[\w./:=,-]+$`).MatchString
 
 var electsLeader = regexp.MustCompile(`^--?(?:enable-)?leader-elect(?:ion)?(?:=true)?$`)
 

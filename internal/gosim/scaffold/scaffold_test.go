@@ -110,6 +110,25 @@ gyre fuzz operator.txt --for 10m`},
 	}
 }
 
+func TestOperatorGetsItsSubcommand(t *testing.T) {
+	for _, c := range []struct{ container, entrypoint, want string }{
+		{"command: [/operator, manager]", `["/operator", "manager"]`, "bin/gyre/operator"},
+		{"command: [/sbin/tini, manager]", `["/manager"]`, "bin/gyre/manager"},
+		{"args: [--debug]", `["/operator", "start", "--port=1"]`, "bin/gyre/manager start --port=1 {args}"},
+		{"args: [--debug]", `["/tini", "--", "/manager"]`, "bin/gyre/manager"},
+		{"args: [--debug]", `/manager $FLAGS`, "bin/gyre/manager"},
+		{"args: [--debug]", `["/manager", "a\nhost b runs c"]`, "bin/gyre/manager"},
+	} {
+		got := propose(t, map[string]string{
+			"main.go": mainFile, "config/manager/kustomization.yaml": deployment("op", c.container),
+			"Dockerfile": "FROM scratch\nENTRYPOINT " + c.entrypoint,
+		})
+		if !strings.Contains(got, "operator op1 as op runs "+c.want+"\n") {
+			t.Errorf("%+v: got\n%s", c, got)
+		}
+	}
+}
+
 func TestOtherProjectsAreRefused(t *testing.T) {
 	_, err := Propose(t.TempDir(), io.Discard)
 	programtest.WantError(t, "an empty directory", err, "has no go.mod")
