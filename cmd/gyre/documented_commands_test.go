@@ -189,8 +189,9 @@ gyre() {
 	if [ "$1" = build ]; then command gyre "$@"; else "$LIMITED" gyre "$@"; fi
 }
 go() {
-	case $1 in
-	test | run) command go "$1" -exec "$LIMITED" "${@:2}" ;;
+	case $1:$2 in
+	test:-C) command go test -C "$3" -exec "$LIMITED" "${@:4}" ;;
+	test:* | run:*) command go "$1" -exec "$LIMITED" "${@:2}" ;;
 	*) command go "$@" ;;
 	esac
 }
@@ -246,13 +247,14 @@ func TestDocumentedCommandsRun(t *testing.T) {
 	}
 	stopped := filepath.Join(bin, "stopped")
 	env := append(os.Environ(), "LIMITED="+limited, "STOPPED="+stopped, "TMPDIR="+t.TempDir(), longtest.Variable+"=",
-		"PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+		beGyre+"=", "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 	recorded := contentOf(t, outcomesFile)
 	var outcomes strings.Builder
-	done := map[documentedCommand]bool{{line: "go test ./...", dir: "."}: true}
+	done := map[documentedCommand]bool{}
 	for _, page := range pages {
 		for _, documented := range readCommands(t, page) {
-			if done[documented] || documented.needs != "" || isSynopsis(documented.line) {
+			runsThisTest := documented.dir == "." && strings.HasPrefix(documented.line, "go test ./...")
+			if done[documented] || runsThisTest || documented.needs != "" || isSynopsis(documented.line) {
 				continue
 			}
 			done[documented] = true

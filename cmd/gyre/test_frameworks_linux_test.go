@@ -23,7 +23,8 @@ func frameworksModule(t *testing.T) *testModule {
 
 func TestPartsOfRealSuitesAreReproducedAlone(t *testing.T) {
 	m := frameworksModule(t)
-	out := m.run("gyre test --seeds 1..25 ./specs ./wrapped ./methods", exitViolated, `^Findings: 5 new$`)
+	// One race breaks the three specs of one package.
+	out := m.run("gyre test --seeds 1..25 ./specs ./wrapped ./methods", exitViolated, `^Findings: 3 new$`)
 	for _, want := range []string{
 		`-run '^TestCache$/^TestLoad$' ./methods`,
 		`./wrapped -args '-ginkgo.focus=^Wrapped loads once$'`,
@@ -35,7 +36,11 @@ func TestPartsOfRealSuitesAreReproducedAlone(t *testing.T) {
 		if command == nil {
 			t.Fatalf("no command ends with %s in\n%s", want, out)
 		}
-		m.run(command[1]+" --seeds 1..1"+command[2], exitViolated, `^Findings: 1 still failing$`)
+		if strings.Contains(command[2], " --seeds ") { // It shares the file of another spec.
+			m.run(command[1]+command[2], exitViolated, `^Findings: 1 new`)
+		} else {
+			m.run(command[1]+" --seeds 1..1"+command[2], exitViolated, `^Findings: 1 still failing$`)
+		}
 	}
 	m.run("sed -i 's/!done.Load()/!done.Swap(true)/' cache/cache.go", 0)
 	m.run("gyre test --seeds 1..3 ./specs ./methods", 0, `^Findings: 4 fixed$`,

@@ -36,7 +36,7 @@ func enterCopy(t *testing.T, names ...string) {
 
 func searchCalls(t *testing.T, c Config) *Result {
 	t.Helper()
-	c.Patterns, c.First, c.Workers, c.Timeout, c.Shrink = []string{"."}, 1, 2, time.Minute, time.Minute
+	c.Patterns, c.First, c.Workers, c.Timeout, c.Shrink = []string{"./..."}, 1, 2, time.Minute, time.Minute
 	c.Vet, c.Found = "off", func(*investigate.Failure) {}
 	r, err := Run(t.Context(), &c)
 	check.Must(t, err)
@@ -138,6 +138,8 @@ func TestTypesNeedNoTestAndReachNoFile(t *testing.T) {
 	precious := filepath.Join(dir, "file")
 	check.Must(t, os.WriteFile(precious, nil, 0o666))
 	t.Setenv("PRECIOUS", precious)
+	check.Must(t, os.Mkdir("onlytests", 0o777))
+	check.Must(t, os.WriteFile("onlytests/a_test.go", []byte("package onlytests\n"), 0o666))
 
 	r := searchCalls(t, Config{Count: 60, Types: true, Run: "Drawers|Shredder|Notepad"})
 	check.Equal(t, "findings", kindsOf(r), map[string]string{"Drawers": "new wrong results 2"})

@@ -192,6 +192,8 @@ func (c *Command) packageLine(p *packageVerdict) string {
 		return paint(c.Color, "FAIL") + "\t" + p.Path + "\t" + took + c.coverageSuffix(p) + "\n"
 	case !p.HasTestFiles && p.Coverage != nil:
 		return "\t" + p.Path + "\t" + c.coverageSuffix(p) + "\n"
+	case !p.HasTestFiles && p.OnlyTypes:
+		return "?   \t" + p.Path + "\t[no types to test]\n"
 	case !p.HasTestFiles:
 		return "?   \t" + p.Path + "\t[no test files]\n"
 	case p.Cached:

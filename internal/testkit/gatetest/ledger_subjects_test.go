@@ -197,8 +197,8 @@ type operator struct {
 
 func (o *operator) run(r request) exit {
 	flag, sample := o.bugFlag(), "10s apply "+o.example+"/config/samples/a.yaml"
-	if flag == "--bug="+obstacle { // Without a sample, the operator does too little for a verdict.
-		flag, sample = "", ""
+	if flag == "--bug="+obstacle { // A sample that is deleted before it is ready shows too little for a verdict.
+		flag, sample = "", sample+"\n"+strings.Replace(sample, "10s apply", "10.5s delete", 1)
 	}
 	writeFiles(o.dir(), map[string]string{"flag": flag, ".gitignore": "manager\n", "operator.txt": fmt.Sprintf(`%s
 kubernetes 1.37 with %s/config/crd

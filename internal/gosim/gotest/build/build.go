@@ -172,7 +172,9 @@ func buildTests(ctx context.Context, packages []*Package, overlayFile, dir strin
 	if vet != "" {
 		args = append(args, "-vet="+vet)
 	}
-	for outDir, set := range assignBinaries(packages, dir) {
+	// Without its test files, a package may have no files at all.
+	needed := slices.DeleteFunc(slices.Clone(packages), func(p *Package) bool { return p.OnlyTypes && !p.HasTests() })
+	for outDir, set := range assignBinaries(needed, dir) {
 		buildInto(ctx, outDir, set, args)
 	}
 	for _, p := range packages {
