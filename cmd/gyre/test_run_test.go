@@ -284,7 +284,7 @@ func TestGitLabJobWorksWithTheToolchainThatGoModSelects(t *testing.T) {
 	for _, v := range regexp.MustCompile(`(?m)^ +([A-Z_]+): (\S+)`).FindAllStringSubmatch(string(job), -1) {
 		variables[v[1]] = strings.ReplaceAll(v[2], "$CI_PROJECT_DIR", m.dir)
 	}
-	variables["GYRE_FOR"] = "5s"
+	variables["GYRE_FOR"], variables["CI_PROJECT_DIR"] = "5s", m.dir
 	for _, name := range slices.Sorted(maps.Keys(variables)) {
 		m.env = append(m.env, name+"="+variables[name])
 	}

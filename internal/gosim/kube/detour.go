@@ -107,9 +107,9 @@ func (c *Checker) isTraceOfHistory(d difference) bool {
 		return (&object{fields: m.fields}).hasFinished() || d.surplus != "" && hashSuffix.MatchString(d.family)
 	}
 	isStamp := func(value string) bool { return strings.Contains(value, maskedTime) || value == "<version>" }
-	isCounter := strings.Contains(d.path, ".annotations.") && d.have != "" && d.want != "" &&
-		wholeNumber.MatchString(d.have+d.want)
-	return historyPath.MatchString(d.path) || isAllocated(d.path) || isCounter || isStamp(d.have) || isStamp(d.want)
+	isCounter := d.have != "" && d.want != "" && wholeNumber.MatchString(d.have+d.want)
+	isBookkeeping := strings.Contains(d.path, ".annotations.") && (isCounter || d.have+d.want == `""`) // empty or absent
+	return historyPath.MatchString(d.path) || isAllocated(d.path) || isBookkeeping || isStamp(d.have) || isStamp(d.want)
 }
 
 // detours returns the differences between some objects and those that the direct way leaves, if no correct operator

@@ -25,6 +25,9 @@ func TestTheEndStateMustNotDependOnTheWayThere(t *testing.T) {
 		"a child is absent": {func(s *script) { s.remove("user", "configmaps/a") }, "configmaps/a is missing; after a fresh apply it exists"},
 		"a child stays": {func(s *script) { s.put("op1", "services/a", `{'metadata': {`+owned+`}}`) },
 			"services/a, created by op1, is left over; after a fresh apply it does not exist"},
+		"an annotation stays": {func(s *script) {
+			s.put("op1", "configmaps/a", `{'metadata': {`+owned+`, 'annotations': {'tls': 'on'}}, 'data': {'a': '1'}}`)
+		}, "configmaps/a .metadata.annotations.tls is on, as op1 wrote it; after a fresh apply it is (none)"},
 		"an edit stays": {func(s *script) { s.put("user", "configmaps/a", `{'metadata': {`+owned+`}, 'data': {'a': 'x'}}`) },
 			"configmaps/a .data.a is x, as user wrote it; after a fresh apply it is 1"},
 
@@ -35,6 +38,9 @@ func TestTheEndStateMustNotDependOnTheWayThere(t *testing.T) {
 		}},
 		"a time of restart": {play: func(s *script) {
 			s.put("op1", "configmaps/a", `{'metadata': {`+owned+`, 'annotations': {'at': '2026-01-01T00:00:00Z'}}, 'data': {'a': '1'}}`)
+		}},
+		"an empty annotation": {play: func(s *script) {
+			s.put("op1", "configmaps/a", `{'metadata': {`+owned+`, 'annotations': {'size': ''}}, 'data': {'a': '1'}}`)
 		}},
 		"a record of a deleted object": {play: func(s *script) {
 			s.put("user", "orders/b", `{}`)

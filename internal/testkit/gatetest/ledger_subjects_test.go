@@ -197,8 +197,11 @@ type operator struct {
 
 func (o *operator) run(r request) exit {
 	flag, sample := o.bugFlag(), "10s apply "+o.example+"/config/samples/a.yaml"
-	if flag == "--bug="+obstacle { // A sample that is deleted before it is ready shows too little for a verdict.
-		flag, sample = "", sample+"\n"+strings.Replace(sample, "10s apply", "10.5s delete", 1)
+	if flag == "--bug="+obstacle { // The pods of a second widget are refused, so only the first step has a verdict.
+		flag, sample = "", sample+"\n30s apply refused.yaml"
+		writeFiles(o.dir(), map[string]string{
+			"refused.yaml": `{apiVersion: example.com/v1, kind: Widget, metadata: {name: b}, spec: {replicas: 1, image: " b"}}`,
+		})
 	}
 	writeFiles(o.dir(), map[string]string{"flag": flag, ".gitignore": "manager\n", "operator.txt": fmt.Sprintf(`%s
 kubernetes 1.37 with %s/config/crd
@@ -206,7 +209,7 @@ operator op runs ./manager {dir}/flag
 faults none
 %s
 `, strings.Repeat("# A remark.\n", o.edits), o.example, sample)})
-	build := "ln -sf " + o.example + "/manager ."
+	build := "cp -u " + o.example + "/manager ."
 	execute(o.dir(), strings.Fields(build)...).mustPass()
 	flags := r.flags([]string{"--seeds=1..2"}, []string{"--seeds=1..1"}, "--accept=later")
 	if r.base {
