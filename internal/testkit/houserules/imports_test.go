@@ -29,7 +29,7 @@ var (
 	// These serve both products. The programs in "released" use the whole public API.
 	joiningPackages = []string{
 		"gyre/cmd", "gyre/gyretest", "gyre/internal/testkit/apicompat/released", "gyre/internal/testkit/gatetest",
-		"gyre/examples/hosting",
+		"gyre/" + "examples/hosting", // A move of the module would keep the name of this nested one, but renames its key.
 	}
 )
 
