@@ -129,15 +129,21 @@ func (c *Checker) detours(direct *Reference, objects snapshot) []difference {
 	return slices.DeleteFunc(all, c.isTraceOfHistory)
 }
 
+// EditedWork returns a resource for work that is done once if the run has edited the spec of one, and otherwise "".
+// Work that has begun need not follow an edit, so CheckDetour then compares nothing.
+func (c *Checker) EditedWork() string {
+	for _, field := range c.exercise.tried.Edited {
+		if resource, _, _ := strings.Cut(field, " "); isDoneOnce(resource) {
+			return resource
+		}
+	}
+	return ""
+}
+
 // CheckDetour returns a violation if the objects differ from those at the end of the direct way, and did so when the
 // summary earlier was taken. Later differences may be the work of timers that the direct runs have not seen.
 func (c *Checker) CheckDetour(now sim.Time, direct *Reference, earlier *Summary) *Violation {
-	// Work that has begun need not follow an edit.
-	hasEditedWork := slices.ContainsFunc(c.exercise.tried.Edited, func(field string) bool {
-		resource, _, _ := strings.Cut(field, " ")
-		return isDoneOnce(resource)
-	})
-	if !c.isInOrder(now) || c.exercise.hasOtherUser || hasEditedWork {
+	if !c.isInOrder(now) || c.exercise.hasOtherUser || c.EditedWork() != "" {
 		return nil
 	}
 	before := c.detours(direct, earlier.end)

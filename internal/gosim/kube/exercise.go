@@ -169,7 +169,7 @@ func (c *Checker) waits(now sim.Time) (waits []obstacle) {
 	return waits
 }
 
-// WaitsForLack reports whether the operator is held up, and has asked for something that only a real cluster has.
+// WaitsForLack reports whether the operator is blocked, and has asked for something that only a real cluster has.
 func (c *Checker) WaitsForLack(now sim.Time) bool {
 	return c.Lacking(now, MaxBackoff) != "" && len(c.waits(now)) > 0
 }

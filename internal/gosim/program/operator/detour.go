@@ -27,6 +27,11 @@ func (c *clusterRun) checkWork() error {
 		c.checkShortfall(shortfall)
 		return err
 	}
+	if work := c.checker.EditedWork(); work != "" {
+		w.Judge.AddCaveat("an end state was not compared with that of a fresh apply, since " + work +
+			" are taken for work that is done once, which need not follow an edit")
+		return err
+	}
 	check := func() *kube.Violation {
 		return c.checker.CheckDetour(w.Now(), direct, w.Judge.Outcome.ClusterSummary)
 	}
