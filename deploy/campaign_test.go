@@ -73,3 +73,42 @@ func TestMergeNeedsEveryShardOfOneCampaign(t *testing.T) {
 	}
 	s.run("! grep -e --resume commands", 0) // The second campaign has found a finished one in its directory.
 }
+
+// fakeGH has the artifacts of each night in a directory below "artifacts", and their list in the file "runs".
+const fakeGH = `#!/bin/sh
+	case $2 in
+	list) cat "$TOP/runs" ;;
+	download) test -d "$TOP/artifacts/$3" && mkdir -p "$5" && cp -R "$TOP/artifacts/$3/." "$5" ;;
+	esac`
+
+func TestCancelledNightsForgetNoFinding(t *testing.T) {
+	// Every file still fails, and a merge copies the files that it is given.
+	s := newShell(t, `case $1:$2 in
+		replay:--json) echo '{"replay":"as recorded","state":"new"}' ;;
+		replay:*) echo >campaign/summary.md; exit 1 ;;
+		corpus:merge) [ ! -f "$5" ] || cp "$5" "$4" ;;
+		esac`)
+	if err := errors.Join(os.CopyFS(s.dir+"/.ci", os.DirFS("../.ci")), os.WriteFile(s.dir+"/bin/gh", []byte(fakeGH), 0o777)); err != nil {
+		t.Fatal(err)
+	}
+	s.run(`save() { mkdir -p "${1%/*}"; echo "$2" >"$1"; }
+		printf '%s\n' '6 cancelled' '5 cancelled' '4 cancelled' '3 failure' '2 failure' '1 failure' >runs
+		save artifacts/5/shard-1/found/unmerged.trace
+		save artifacts/4/nightly/found/half-merged.trace
+		save artifacts/3/shard-1/found/merge-never-ran.trace
+		save artifacts/2/nightly/found/merged.trace
+		save artifacts/1/nightly/found/fixed-since.trace
+		save shards/shard-1/found/campaign.journal '"ended"'`, 0)
+
+	var workflow struct {
+		Jobs map[string]struct{ Steps []step }
+	}
+	readYAML(t, "../.github/workflows/nightly.yml", &workflow)
+	j := newJob(t, s.dir, map[string]string{"PATH": s.dir + "/bin:" + os.Getenv("PATH"), "TOP": s.dir, "GYRE": "gyre"})
+	j.runSteps(workflow.Jobs["merge"].Steps)
+	j.expect(1, "the night 6 has nothing to download")
+	const want = "half-merged.trace merge-never-ran.trace merged.trace unmerged.trace\n"
+	if got := s.run("cd campaign/found; echo *", 0); got != want {
+		t.Errorf("the night passes on %q, want %q", got, want)
+	}
+}

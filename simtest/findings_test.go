@@ -281,6 +281,11 @@ func TestSearchEndsAfterManyNewFindings(t *testing.T) {
 	}).expect(t, true, "ended early, after 10 new findings", "Findings: 10 new")
 }
 
+func TestSearchThatHasNoTimeForASeedDoesNotPass(t *testing.T) {
+	t.Setenv("GYRE_REQUEST", fmt.Sprintf(`{"AnswerDir": %q, "For": 1}`, t.TempDir())) // as gyre fuzz --for 1ns does
+	volumes{}.test(t, t.TempDir()).expect(t, true, "no seed was run in time")
+}
+
 func TestFailuresThatNeedOnlyADelayFollowTheTimingFlag(t *testing.T) {
 	c := simtest.Config{Dir: t.TempDir(), Faults: []string{"slow"}, Seeds: 10}
 	body := func(tb testing.TB) { simtest.Test(tb, c, shop(false)) }

@@ -115,6 +115,9 @@ func TestAnEditNeedNotTakeEffectIfTheWorkHasBegunOrAFreshObjectIsRefused(t *test
 		if v := s.CheckDetour(s.now, direct, s.Summary()); (v != nil) != c.isViolation {
 			t.Errorf("%+v: the violation is %v", c, v)
 		}
+		if work := s.EditedWork(); (work == c.resource) != (c.resource == "rayjobs") {
+			t.Errorf("%+v: the run names %q as work whose edit it has not compared", c, work)
+		}
 	}
 }
 
