@@ -12,7 +12,8 @@ die() { printf '%s: %s\n' "${0##*/}" "$*" >&2 && exit 1; }
 # one of them is skipped, so call prepare_tests first.
 run_tests() {
 	local -x GYRE_TESTS=$1
-	go test -json -timeout 300m "${@:2}" | go run ./internal/testkit/noskip
+	# Without -count, go test examines every file that a test has opened, to cache the result. That takes minutes here.
+	go test -count 1 -json -timeout 300m "${@:2}" | go run ./internal/testkit/noskip
 }
 
 # prepare_tests installs and builds what the tests before a merge need, beyond Go and git.

@@ -94,7 +94,7 @@ func TestOldBugsArePreexistingAfterEdits(t *testing.T) {
 		extractLocking(s)
 		moveLines(s)
 	}}
-	for _, e := range longtest.OrAtNight([]harmlessEdit{sample}, harmlessEdits) {
+	for _, e := range longtest.OrAtNight([]harmlessEdit{sample}, longtest.Tonight(14, harmlessEdits)) {
 		t.Run(e.name, func(t *testing.T) {
 			edited := maps.Clone(buggy)
 			if e.apply != nil {

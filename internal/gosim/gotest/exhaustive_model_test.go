@@ -16,7 +16,7 @@ import (
 )
 
 var (
-	programs     = flag.Int("gyre.programs", 0, "number of random programs (default 200, or 10000 at night)")
+	programs     = flag.Int("gyre.programs", 0, "number of random programs (default 200, or 10000 with -gyre.long)")
 	firstProgram = flag.Uint64("gyre.program", 0, "seed of the first random program")
 )
 
@@ -24,9 +24,12 @@ var (
 // exactly those that the model allows. Unlike dpor.CrossCheck, this trusts neither the log nor the dependence relation.
 func compareWithModel(t *testing.T, w runner.Worker, interpreter runner.Test) {
 	const maxStates, minOutcomes, maxOutcomes, maxRuns = 3000, 3, 100, 1000
-	want := cmp.Or(*programs, longtest.OrAtNight(200, 10_000))
+	first, want := *firstProgram, cmp.Or(*programs, longtest.OrAtNight(200, 10_000))
+	if night, ok := longtest.NightNumber(); ok { // Each night has other programs.
+		first, want = uint64(night)<<20, 2000
+	}
 	var compared, tooLarge, outcomes, runs, interleavings int
-	for seed := *firstProgram; compared < want && !t.Failed(); seed++ {
+	for seed := first; compared < want && !t.Failed(); seed++ {
 		program := randomProgram(rand.New(rand.NewPCG(seed, 0)))
 		allowed := modelOutcomes(program, maxStates)
 		if len(allowed) < minOutcomes || len(allowed) > maxOutcomes {

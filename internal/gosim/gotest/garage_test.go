@@ -108,7 +108,7 @@ func statesOf(r *Result) (states []finding.State) {
 func TestBuildFlagsHideNoBug(t *testing.T) {
 	all := []string{"-race", "-race -cover", "-race -trimpath", "-race -gcflags=-l", "-cover", "-trimpath", "-tags=x",
 		"-gcflags=-l", "-gcflags=all=-l"}
-	for _, flags := range longtest.OrAtNight(all[:1], all) {
+	for _, flags := range longtest.OrAtNight(all[:1], longtest.Tonight(3, all)) {
 		t.Run(flags, func(t *testing.T) {
 			g := enterGarage(t)
 			needRaceDetector(t)

@@ -109,14 +109,14 @@ func tallyOf(replays map[string]schedule.Result, selected func(name string) bool
 
 // TestSavedSchedulesSurviveEdits saves a failure of each bug in testdata/bugs. After each harmless edit, 95% of the
 // saved schedules must still fail, and none may count as fixed. After the fixes none may fail, and most must count as
-// fixed. It runs a sample unless -gyre.edits is given.
+// fixed. It runs a sample, except at night.
 func TestSavedSchedulesSurviveEdits(t *testing.T) {
 	longtest.BeforeMerge(t, "it builds several versions of a module")
 	endtoend.Test(t)
 	selection := "DoubleLoad|Backoff"
 	edits := []harmlessEdit{severalEdits}
 	if longtest.IsNight() {
-		selection, edits = "", harmlessEdits
+		selection, edits = "", longtest.Tonight(2, harmlessEdits)
 	}
 	buggy, fixed := readBugs(t, false), readBugs(t, true)
 	isHeldOut := func(name string) bool { return strings.Contains(buggy["heldout.go"], name[len("Test"):]+"(") }

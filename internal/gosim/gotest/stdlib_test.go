@@ -33,14 +33,15 @@ func enterStdlibModule(t *testing.T, goLine string, more sources) {
 }
 
 // TestCorrectCodePassesUnderGoLines checks that no delay or preemption inside the standard library breaks it. The go
-// line of a module selects old behavior through GODEBUG, above all the timers from before Go 1.23. With -gyre.golines
+// line of a module selects old behavior through GODEBUG, above all the timers from before Go 1.23. At night
 // it runs the fixed bugs of testdata/bugs too, under every go line from 1.16 on.
 func TestCorrectCodePassesUnderGoLines(t *testing.T) {
 	longtest.BeforeMerge(t, "it builds several versions of a module")
 	endtoend.Test(t)
 	minors, seeds, more := []int{21}, uint64(60), sources{}
 	if longtest.IsNight() {
-		minors, seeds, more = []int{16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26}, 300, readBugs(t, true)
+		minors = longtest.Tonight(4, []int{16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26})
+		seeds, more = 300, readBugs(t, true)
 		more.replaceAll(`(?m)^package bugs$`, "package stdlib")
 	}
 	for _, minor := range minors {

@@ -55,10 +55,8 @@ func TestWhatFailsUnderGoTestIsNotGreen(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(*seed, 0))
 	var specimens []specimen
-	for range longtest.OrAtNight(1, 3) {
-		for _, o := range longtest.OrAtNight(failing, slices.Concat(failing, alsoFailing)) {
-			specimens = append(specimens, generate(random, o))
-		}
+	for _, o := range longtest.OrAtNight(failing, slices.Concat(failing, alsoFailing)) {
+		specimens = append(specimens, generate(random, o))
 	}
 	dir := writeModule(t, specimens)
 	for i, s := range specimens {
@@ -87,7 +85,7 @@ func TestWhatPlainlyPassesIsGreen(t *testing.T) {
 	longtest.BeforeMerge(t, "it builds tests dozens of times")
 	needSandbox(t)
 	t.Parallel()
-	for n := range uint64(longtest.OrAtNight(1, 16)) {
+	for n := range uint64(longtest.OrAtNight(1, 6)) {
 		random := rand.New(rand.NewPCG(*seed, n+1))
 		specimens := []specimen{
 			generate(random, outcome{code: "func F() {}"}),

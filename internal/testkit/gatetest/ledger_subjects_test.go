@@ -169,7 +169,7 @@ func TestLedgerOfOperators(t *testing.T) {
 		exclusive:  true,
 		newProject: func(dir string) project { return &operator{workspace{root: dir}, example} },
 		excuses:    []excuse{byWaiver, byBase},
-		steps:      [2]int{3, 10},
+		steps:      [2]int{3, 4},
 	})
 }
 

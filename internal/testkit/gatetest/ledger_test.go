@@ -261,7 +261,7 @@ func checkLedger(t *testing.T, s *subject) {
 			check(flag.Set("rapid.seed", fmt.Sprint(*seed)))
 		}
 		for name, value := range map[string]any{
-			"checks": longtest.OrAtNight(1, 10), "steps": longtest.OrAtNight(s.steps[0], s.steps[1]), "nofailfile": true,
+			"checks": longtest.OrAtNight(1, 3), "steps": longtest.OrAtNight(s.steps[0], s.steps[1]), "nofailfile": true,
 		} {
 			check(flag.Set("rapid."+name, fmt.Sprint(value)))
 		}

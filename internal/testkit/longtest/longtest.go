@@ -10,6 +10,8 @@
 // For a single package, the flag -gyre.long is the same as GYRE_TESTS=night. In CI, the command noskip fails if a test
 // is skipped for any other reason than that its stage has not come.
 //
+// Tests that would take hours are spread over several nights with [Tonight].
+//
 // Importing this package also makes the garbage collector trade memory for speed.
 package longtest
 
@@ -18,6 +20,7 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -27,6 +30,9 @@ const NextGo = "go1.27.3"
 
 // Variable is the environment variable that selects the stage.
 const Variable = "GYRE_TESTS"
+
+// NightVariable is the environment variable in which .ci/nightly gives the number of the night.
+const NightVariable = "GYRE_NIGHT"
 
 // A Stage says how many of the tests run.
 type Stage int
@@ -122,4 +128,32 @@ func Every[T any](n int, list []T) []T {
 		some = append(some, list[i])
 	}
 	return some
+}
+
+// NightNumber returns a number that grows by one each night, and whether the tests run as part of .ci/nightly.
+func NightNumber() (n int, ok bool) {
+	value := os.Getenv(NightVariable)
+	if value == "" {
+		return 0, false
+	}
+	n, err := strconv.Atoi(value)
+	if err != nil || n < 0 {
+		panic(fmt.Sprintf("%s is %q: write a number, or leave it empty", NightVariable, value))
+	}
+	return n, true
+}
+
+// Tonight returns tonight's share of a list, so that each element has its turn once in so many nights. Outside of
+// .ci/nightly it returns the whole list.
+func Tonight[T any](nights int, list []T) []T {
+	night, ok := NightNumber()
+	if !ok {
+		return list
+	}
+	var share []T
+	nights = max(1, min(nights, len(list))) // No night is without an element.
+	for i := night % nights; i < len(list); i += nights {
+		share = append(share, list[i])
+	}
+	return share
 }

@@ -122,8 +122,11 @@ func TestVerdicts(t *testing.T) {
 			if !regexp.MustCompile(c.want).MatchString(got) || len(o.Idle) > 0 && !strings.Contains(timeline, "kubectl") {
 				t.Errorf("got  %s\nwant %s\nfaults without effect: %q", got, c.want, o.Idle)
 			}
-			if strings.Contains(got, "no container runs") && !p.HasFaults() && o.Virtual >= kube.MaxBackoff {
-				t.Errorf("the run has waited %s for what the cluster lacks", o.Virtual)
+			// Only an unfinished deletion is worth the wait: it is a violation if the operator stops asking for the container.
+			if strings.Contains(got, "no container runs") && !p.HasFaults() {
+				if waited := o.Virtual >= kube.MaxBackoff; waited != strings.Contains(got, "waits for the finalizer") {
+					t.Errorf("the run has ended after %s, and the longest backoff is %s", o.Virtual, kube.MaxBackoff)
+				}
 			}
 			t.Log(o.Virtual, got)
 		})
