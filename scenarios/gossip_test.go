@@ -108,7 +108,7 @@ func TestGossipInheritedBugsFailWithoutGossip(t *testing.T) {
 // An upgrade to gossip fails only where one without gossip does: the log takes no writes meanwhile, and old nodes have
 // no fixes.
 func TestGossipUpgradesAsToday(t *testing.T) {
-	upgrade, failed, plans := gossipPlan(t, "upgrade"), 0, longtest.Or[sim.Seed](20, 800)
+	upgrade, failed, plans := gossipPlan(t, "upgrade"), 0, longtest.OrAtNight[sim.Seed](20, 800)
 	for seed := sim.Seed(1); seed <= plans; seed++ {
 		other := generate.Plan(seed, generate.Config{OneRelease: true})
 		p := generate.Choose(generate.Mutate(upgrade, other, seed, "varied"), seed)

@@ -264,7 +264,7 @@ func (s shop) checkOutput(verb string, x sample, asJSON bool) {
 // TestEveryVerbTakesEverySavedFile goes through the table of verbs, subjects and general flags. The sample has either
 // text or JSON in each cell.
 func TestEveryVerbTakesEverySavedFile(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds tests dozens of times")
+	longtest.AtNight(t, "it builds tests dozens of times")
 	t.Parallel()
 	module, samples := newSamples(t)
 	t.Run("together", func(t *testing.T) {
@@ -279,7 +279,7 @@ func TestEveryVerbTakesEverySavedFile(t *testing.T) {
 		s.gyre("replay bank model/spin.trace --failfast", exitViolated, "not run")
 		s.gyre("run ./replicas --seed 1", exitViolated, "still failing") // That seed alone passes.
 	})
-	for i, x := range samples {
+	for _, x := range samples {
 		t.Run(x.name, func(t *testing.T) {
 			s := shop{t, module.dir}
 			before := contentOf(t, filepath.Join(s.dir, x.file))
@@ -306,8 +306,8 @@ func TestEveryVerbTakesEverySavedFile(t *testing.T) {
 					t.Errorf("shrinking has changed\n%s\nto\n%s", before, after)
 				}
 			}
-			for k, verb := range []string{"run", "replay", "fuzz"} {
-				for _, asJSON := range longtest.OrAtNight([]bool{(i+k)%2 == 1}, []bool{false, true}) {
+			for _, verb := range []string{"run", "replay", "fuzz"} {
+				for _, asJSON := range []bool{false, true} {
 					s.checkOutput(verb, x, asJSON)
 				}
 			}
