@@ -154,7 +154,9 @@ func TestCorrectTypesOfTheStandardLibraryPass(t *testing.T) {
 	longtest.AtNight(t, "it tries two dozen types")
 	enterCopy(t, "correct/correct_test.go")
 	r := searchCalls(t, Config{Count: 200})
-	check.Equal(t, "findings", kindsOf(r), map[string]string{})
+	for _, f := range r.Details {
+		t.Errorf("%s: %s\n%s\n%s", f.Tests[0].Name, f.Cause, f.Failure.Input.Calls, f.Failure.Messages())
+	}
 	check.Equal(t, "outcome", r.Outcome(), cli.Holds)
 }
 

@@ -21,6 +21,7 @@ import (
 	"flag"
 	"math/rand/v2"
 	"runtime"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -82,6 +83,10 @@ var (
 	firstGoroutines    int // how many there were when the first run of the process began
 )
 
+// maxStack is the limit on a goroutine's stack. A program may put an instance into itself, and then recurse without
+// end. To reach Go's default of a gigabyte would take seconds.
+const maxStack = 32 << 20
+
 // Add makes a test known to package testing. The file that gyre test generates calls it during initialization.
 func Add(r Runtime, test Test) {
 	if givenProgram == nil {
@@ -93,6 +98,7 @@ func Add(r Runtime, test Test) {
 		// This comes first, since whatever is initialized on its first use would draw from the scheduler's random numbers.
 		r.Undisturbed(true)
 		defer r.Undisturbed(false)
+		defer debug.SetMaxStack(debug.SetMaxStack(maxStack))
 		s := &subject{Test: test, Runtime: r, t: t, quiet: flag.Lookup("test.count").Value.String() != "1"}
 		s.leaveCrowdedProcess()
 		s.random = rand.New(rand.NewPCG(rand.Uint64(), 0))

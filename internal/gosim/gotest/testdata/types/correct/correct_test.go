@@ -32,13 +32,17 @@ func ConcurrentSlog(*testing.T) *slog.Logger            { return slog.New(slog.N
 func ConcurrentExpvarInt(*testing.T) *expvar.Int        { return new(expvar.Int) }
 func ConcurrentExpvarFloat(*testing.T) *expvar.Float    { return new(expvar.Float) }
 func ConcurrentExpvarString(*testing.T) *expvar.String  { return new(expvar.String) }
-func ConcurrentExpvarMap(*testing.T) *expvar.Map        { return new(expvar.Map) }
 func ConcurrentTimer(*testing.T) *time.Timer            { return time.AfterFunc(time.Second, func() {}) }
 func ConcurrentTicker(*testing.T) *time.Ticker          { return time.NewTicker(time.Second) }
 func ConcurrentReplacer(*testing.T) *strings.Replacer {
 	return strings.NewReplacer("a", "b", "bb", "c")
 }
 func ConcurrentSessions(*testing.T) tls.ClientSessionCache { return tls.NewLRUClientSessionCache(2) }
+
+// An expvar.Map stores a value, and only then lists its key. If Init comes between the two, String shows a null.
+//
+//gyre:weak
+func ConcurrentExpvarMap(*testing.T) *expvar.Map { return new(expvar.Map) }
 
 //gyre:skip Longest UnmarshalText
 func ConcurrentRegexp(*testing.T) *regexp.Regexp { return regexp.MustCompile("a+|b") }
