@@ -1,7 +1,6 @@
 package gotest
 
 import (
-	"cmp"
 	"flag"
 	"maps"
 	"os/exec"
@@ -48,8 +47,8 @@ func compareVersions(t *testing.T, base, change sources, e harmlessEdit) map[str
 	commit := commitAsBase(t)
 	change.write(t)
 	r, _ := runSearch(t, func(c *Config) {
-		c.Run, c.Build, c.Args, c.Base = cmp.Or(*someBugs, longtest.OrAtNight("DoubleLoad|LostUpdate", "")), e.build, e.args, commit
-		c.Count, c.Budget, c.Workers = longtest.OrAtNight[uint64](50, search.DefaultSeeds), search.DefaultBudget, runtime.GOMAXPROCS(0)
+		c.Run, c.Build, c.Args, c.Base = *someBugs, e.build, e.args, commit
+		c.Count, c.Budget, c.Workers = search.DefaultSeeds, search.DefaultBudget, runtime.GOMAXPROCS(0)
 	})
 	found := map[string][]finding.Finding{}
 	for _, f := range r.Details {
@@ -82,19 +81,12 @@ func countBugs(t *testing.T, found map[string][]finding.Finding, state finding.S
 
 // TestOldBugsArePreexistingAfterEdits searches the bugs in testdata/bugs after each harmless edit, with the original as
 // the base. 90% of the bugs that it finds must have no new finding. If the base has the fixes, no finding may be
-// pre-existing. It runs a sample, except at night.
+// pre-existing.
 func TestOldBugsArePreexistingAfterEdits(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds several versions of a module")
+	longtest.AtNight(t, "it takes minutes for each edit")
 	endtoend.Test(t)
 	buggy, fixed := readBugs(t, false), readBugs(t, true)
-	// The sample has edits that add hardly any scheduling points. Those can raise a bug's rate, which makes it new.
-	sample := harmlessEdit{name: "four edits at once", apply: func(s sources) {
-		wrapInSubtest(s)
-		renameFunctions(s)
-		extractLocking(s)
-		moveLines(s)
-	}}
-	for _, e := range longtest.OrAtNight([]harmlessEdit{sample}, longtest.Tonight(14, harmlessEdits)) {
+	for _, e := range longtest.Tonight(len(harmlessEdits), harmlessEdits) {
 		t.Run(e.name, func(t *testing.T) {
 			edited := maps.Clone(buggy)
 			if e.apply != nil {

@@ -106,9 +106,10 @@ func statesOf(r *Result) (states []finding.State) {
 // Each flag must find the bugs whose only scheduling points are atomic operations and plain accesses. What it saves
 // must fail without it, and the other way round.
 func TestBuildFlagsHideNoBug(t *testing.T) {
+	longtest.AtNight(t, "it compiles the standard library for each flag")
 	all := []string{"-race", "-race -cover", "-race -trimpath", "-race -gcflags=-l", "-cover", "-trimpath", "-tags=x",
 		"-gcflags=-l", "-gcflags=all=-l"}
-	for _, flags := range longtest.OrAtNight(all[:1], longtest.Tonight(3, all)) {
+	for _, flags := range longtest.Tonight(3, all) {
 		t.Run(flags, func(t *testing.T) {
 			g := enterGarage(t)
 			needRaceDetector(t)

@@ -99,7 +99,7 @@ func raceCases() []raceCase {
 }
 
 func TestStatementsRaceInPostgres(t *testing.T) {
-	longtest.BeforeMerge(t, "it builds a program with two drivers, and starts Postgres 40 times")
+	longtest.AtNight(t, "it builds a program with two drivers, and starts Postgres 40 times")
 	dir := programtest.NeedServer(t, "postgres")
 	if err := scenario.Go("testdata/sql", "build", "-o", filepath.Join(dir, "sql"), "."); err != nil {
 		t.Fatal(err)
