@@ -282,7 +282,8 @@ func TestSearchEndsAfterManyNewFindings(t *testing.T) {
 }
 
 func TestSearchThatHasNoTimeForASeedDoesNotPass(t *testing.T) {
-	t.Setenv("GYRE_REQUEST", fmt.Sprintf(`{"AnswerDir": %q, "For": 1}`, t.TempDir())) // as gyre fuzz --for 1ns does
+	// This is how gyre fuzz passes on --for. A negative time is over at once, however coarse the clock is.
+	t.Setenv("GYRE_REQUEST", fmt.Sprintf(`{"AnswerDir": %q, "For": -1}`, t.TempDir()))
 	volumes{}.test(t, t.TempDir()).expect(t, true, "no seed was run in time")
 }
 

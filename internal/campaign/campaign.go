@@ -133,6 +133,9 @@ func (c *Campaign[C]) replayAndStartClock() {
 	}
 	c.deadline = time.Now().Add(c.For)
 	c.endSearchAfter(c.For)
+	if c.TimeIsUp() { // The first run would race with the timer.
+		c.endSearch(errOutOfTime)
+	}
 	if c.Grace > 0 {
 		c.timers = append(c.timers, time.AfterFunc(c.For+c.Grace, c.endShrink))
 	}
