@@ -261,8 +261,7 @@ func (s shop) checkOutput(verb string, x sample, asJSON bool) {
 	}
 }
 
-// TestEveryVerbTakesEverySavedFile goes through the table of verbs, subjects and general flags. The sample has either
-// text or JSON in each cell.
+// TestEveryVerbTakesEverySavedFile goes through the table of verbs, subjects and general flags.
 func TestEveryVerbTakesEverySavedFile(t *testing.T) {
 	longtest.AtNight(t, "it builds tests dozens of times")
 	t.Parallel()

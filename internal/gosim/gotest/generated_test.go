@@ -155,7 +155,10 @@ func TestCorrectTypesOfTheStandardLibraryPass(t *testing.T) {
 	enterCopy(t, "correct/correct_test.go")
 	r := searchCalls(t, Config{Count: 200})
 	for _, f := range r.Details {
-		t.Errorf("%s: %s\n%s\n%s", f.Tests[0].Name, f.Cause, f.Failure.Input.Calls, f.Failure.Messages())
+		t.Errorf("%s: %s", f.Tests[0].Name, f.Cause)
+		if f.Failure != nil {
+			t.Logf("%s\n%s", f.Failure.Input.Calls, f.Failure.Messages())
+		}
 	}
 	check.Equal(t, "outcome", r.Outcome(), cli.Holds)
 }

@@ -33,8 +33,8 @@ func enterStdlibModule(t *testing.T, goLine string, more sources) {
 }
 
 // TestCorrectCodePassesUnderGoLines checks that no delay or preemption inside the standard library breaks it. The go
-// line of a module selects old behavior through GODEBUG, above all the timers from before Go 1.23. At night
-// it runs the fixed bugs of testdata/bugs too, under every go line from 1.16 on.
+// line of a module selects old behavior through GODEBUG, above all the timers from before Go 1.23. At night it runs the
+// fixed bugs of testdata/bugs too, and the go lines from 1.16 on take turns.
 func TestCorrectCodePassesUnderGoLines(t *testing.T) {
 	longtest.BeforeMerge(t, "it builds several versions of a module")
 	endtoend.Test(t)
