@@ -92,3 +92,38 @@ func TestKilledBeforeJournal(t *testing.T) {
 		t.Errorf("%v: %d of %d directives, %s", err, len(e.Plan.Steps), first.Findings[0].Drawn, e.Found)
 	}
 }
+
+// TestKilledAmongFindingsOfOneSeed kills a campaign after each file that it has saved, before the journal has that
+// file. The resumed campaign has the same findings in the same order, and the same journal.
+func TestKilledAmongFindingsOfOneSeed(t *testing.T) {
+	longtest.BeforeMerge(t, "it resumes a campaign once for each of its findings")
+	c := config(t, "ziti-1.0.0", 2)
+	c.Corpus = t.TempDir()
+	whole := run(t, c)
+	if len(whole.Findings) <= int(whole.Seeds) {
+		t.Fatalf("%d findings, want a seed with several", len(whole.Findings))
+	}
+	read := func(path string) string {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
+	}
+	journal := read(c.journalPath())
+	parts := strings.Split(journal, `{"finding"`)
+	for i := range whole.Findings {
+		c.Corpus, c.Resume = t.TempDir(), true
+		write(t, c.Corpus, "campaign.journal", strings.Join(parts[:i+1], `{"finding"`))
+		for _, f := range whole.Findings[:i+1] {
+			write(t, c.Corpus, filepath.Base(f.File), read(f.File))
+		}
+		resumed := run(t, c)
+		if !slices.EqualFunc(resumed.Findings, whole.Findings, func(a, b *Finding) bool { return a.Cause() == b.Cause() }) {
+			t.Errorf("killed after file %d: the findings or their order differ", i+1)
+		}
+		if got := read(c.journalPath()); got != journal {
+			t.Errorf("killed after file %d: the journal is\n%s\nwant\n%s", i+1, got, journal)
+		}
+	}
+}

@@ -118,7 +118,8 @@ func (s *subject) unjournaledFinding(j *Journal, file corpus.File) (findingRecor
 	return record, i >= 0
 }
 
-// catchUp journals the findings that unjournaledFinding has recognized, when their seed has run again.
+// catchUp journals the findings that unjournaledFinding has recognized, when their seed has run again. It must be
+// called before the other findings of that seed are recorded, since the killed campaign had saved these first.
 func (s *subject) catchUp(record *seedRecord) error {
 	for _, v := range record.Violations {
 		r := s.result

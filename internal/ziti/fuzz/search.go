@@ -58,16 +58,13 @@ func (s *subject) searchSeed(n uint64) runResult {
 			s.result.count(record.Seed, violations)
 			s.noteVerdict(&record)
 			s.observe(&record, p)
-			if err := s.catchUp(&record); err != nil {
-				return err
-			}
 			if err := s.journal.Append(&record); err != nil {
 				return err
 			}
 			s.progress()
 			return nil
 		}
-		return nil
+		return s.catchUp(&record)
 	}}
 }
 
