@@ -210,3 +210,19 @@ func TestGeneratedRunIsTheSameInAnyProcess(t *testing.T) {
 		check.Equal(t, "some do", len(alone) > 0, true)
 	}
 }
+
+// A package that uses sync.Map compiles its own copy of that type's code, whose atomic operations are calls. The caches
+// of package reflect then use that copy too, and earlier runs have filled them.
+func TestCachesDoNotChangeGeneratedRuns(t *testing.T) {
+	enterCopy(t, "correct/correct_test.go")
+	tests, w := endtoend.Build(t, build.Config{Run: "Map$|ExpvarInt"})
+	check.Equal(t, "the number of tests", len(tests), 3)
+	for _, test := range tests {
+		for seed := uint64(1); seed <= 8; seed++ {
+			passed, shared := w.RunInOneProcess(test, 1, seed)
+			check.Equal(t, "the seeds that pass", passed, seed)
+			alone := w.Run(test, test.SeededSchedule(seed))
+			check.Equal(t, fmt.Sprintf("the run hash of %s with seed %d", test.Name, seed), shared.Hash, alone.Hash)
+		}
+	}
+}

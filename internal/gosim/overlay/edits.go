@@ -92,15 +92,9 @@ var otherEdits = []edit{
 	{"testing/benchmark.go", "B.runN", "", "gyreCountMeasurement(1); defer gyreCountMeasurement(-1);"},
 
 	// Scheduling points at plain memory accesses. With -msan the compiler calls these functions before each access.
-	{"runtime/msan0.go", "msanread", "",
-		"if gp := getg(); gyreCountAccess(gp) { gyreMemoryPoint(gp) } else if gyreLogging { " +
-			"gyreLogPlain(addr, sz, gyreOpReadPlain) }; return;"},
-	{"runtime/msan0.go", "msanwrite", "",
-		"if gp := getg(); gyreCountAccess(gp) { gyreMemoryPoint(gp) } else if gyreLogging { " +
-			"gyreLogPlain(addr, sz, gyreOpWritePlain) }; return;"},
-	{"runtime/msan0.go", "msanmove", "",
-		"if gp := getg(); gyreCountAccess(gp) { gyreMemoryPoint(gp) } else if gyreLogging { " +
-			"gyreLogCopy(dst, src, sz) }; return;"},
+	{"runtime/msan0.go", "msanread", "", plainAccess("gyreLogPlain(addr, sz, gyreOpReadPlain)")},
+	{"runtime/msan0.go", "msanwrite", "", plainAccess("gyreLogPlain(addr, sz, gyreOpWritePlain)")},
+	{"runtime/msan0.go", "msanmove", "", plainAccess("gyreLogCopy(dst, src, sz)")},
 
 	// Scheduling points in the middle of a map write, where Go detects concurrent use of the map.
 	{"internal/runtime/maps/runtime.go", "runtime_mapassign", "if m.dirPtr == nil {", "gyreMapWritePoint();"},
@@ -370,4 +364,11 @@ var otherEdits = []edit{
 	{"net/dnsclient_unix.go", "Resolver.lookup", "",
 		`if gyreResolves(r) { return dnsmessage.Parser{}, "", newDNSError(errNoSuchHost, name, "") };`},
 	{"net/lookup_unix.go", "Resolver.lookupIP", "", "if gyreResolves(r) { return gyreLookupIP(host) };"},
+}
+
+// plainAccess returns the body of a function that the compiler calls before a plain access to memory. log is the
+// statement that logs the access.
+func plainAccess(log string) string {
+	return "if gyreIgnoresAccess() { return }; " +
+		"if gp := getg(); gyreCountAccess(gp) { gyreMemoryPoint(gp) } else if gyreLogging { " + log + " }; return;"
 }

@@ -278,7 +278,9 @@ func gyreAtomicOrUintptr(p *uintptr, v uintptr) uintptr {
 
 //go:linkname gyreAtomicLoadPointer sync/atomic.LoadPointer
 func gyreAtomicLoadPointer(p *unsafe.Pointer) unsafe.Pointer {
-	gyreAtomicPollPoint()
+	if !gyreIgnoresAccess() {
+		gyreAtomicPollPoint()
+	}
 	gyreAccess(unsafe.Pointer(p), gyreOpRead, gyreAtomic)
 	return atomic.Loadp(unsafe.Pointer(p))
 }

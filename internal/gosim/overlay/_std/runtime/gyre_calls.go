@@ -1,6 +1,6 @@
 package runtime
 
-import _ "unsafe" // for go:linkname
+import "unsafe"
 
 // This file serves the package that generates calls of a type's methods. It runs many small programs in one test, and
 // wants the scheduler to vary only some of them.
@@ -18,6 +18,25 @@ var gyreDisturbances uint64
 func gyreSetUndisturbed(on bool) {
 	gyreUndisturbed, gyreDisturbances = on, gyreDisturbances+1
 	getg().gyreRandom = gyreStream(gyreMix(gyreMix(gyre.shared.seed) + gyreDisturbances))
+}
+
+// gyreIgnoresAccess reports whether the access to memory that its caller is told about is no scheduling point. That is
+// so for those within sync.Map, in a run of generated calls.
+//
+// A package that uses sync.Map compiles that type's generic code with instrumentation, and the linker may choose this
+// copy for all maps. How many accesses a lookup takes depends on what earlier runs have left in the map, as in the
+// caches of package reflect. Ordinary tests keep these points, because saved schedules count them.
+func gyreIgnoresAccess() bool { return gyreDisturbances > 0 && gyreIsCalledByMapOrPool() }
+
+//go:noinline
+func gyreIsCalledByMapOrPool() bool {
+	var pcs [4]uintptr
+	for _, pc := range pcs[:fpTracebackPCs(unsafe.Pointer(getfp()), pcs[:])] {
+		if class := gyreClassifyPC(pc); class != gyreCodeRuntime && class != gyreCodeAtomic {
+			return class == gyreCodeMapOrPool
+		}
+	}
+	return false
 }
 
 // gyreNextTimer returns the virtual time until the next timer fires, if one is pending.
