@@ -212,11 +212,11 @@ func TestGeneratedRunIsTheSameInAnyProcess(t *testing.T) {
 }
 
 // A package that uses sync.Map compiles its own copy of that type's code, whose atomic operations are calls. The caches
-// of package reflect then use that copy too, and earlier runs have filled them.
-func TestCachesDoNotChangeGeneratedRuns(t *testing.T) {
+// of package reflect then use that copy too, and earlier runs have filled them. Those runs may also leave timers.
+func TestEarlierRunsDoNotChangeGeneratedRuns(t *testing.T) {
 	enterCopy(t, "correct/correct_test.go")
-	tests, w := endtoend.Build(t, build.Config{Run: "Map$|ExpvarInt"})
-	check.Equal(t, "the number of tests", len(tests), 3)
+	tests, w := endtoend.Build(t, build.Config{Run: "Map$|ExpvarInt|Timer"})
+	check.Equal(t, "the number of tests", len(tests), 4)
 	for _, test := range tests {
 		for seed := uint64(1); seed <= 8; seed++ {
 			passed, shared := w.RunInOneProcess(test, 1, seed)

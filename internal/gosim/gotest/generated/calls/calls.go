@@ -17,7 +17,6 @@
 package calls
 
 import (
-	"cmp"
 	"flag"
 	"math/rand/v2"
 	"runtime"
@@ -80,7 +79,8 @@ const (
 var (
 	givenProgram       *string
 	onlyOrders, survey *bool
-	firstGoroutines    int // how many there were when the first run of the process began
+	firstGoroutines    int  // how many there were when the first run of the process began
+	beganWithTimer     bool // a timer was pending then
 )
 
 // maxStack is the limit on a goroutine's stack. A program may put an instance into itself, and then recurse without
@@ -118,10 +118,12 @@ func Add(r Runtime, test Test) {
 // gyre test then starts another.
 func (s *subject) leaveCrowdedProcess() {
 	const maxGoroutines, lastYear = 2000, 2150
-	firstGoroutines = cmp.Or(firstGoroutines, runtime.NumGoroutine())
 	_, hasTimer := s.nextTimer()
-	if left := runtime.NumGoroutine() - firstGoroutines; hasTimer && left > 0 || left > maxGoroutines ||
-		time.Now().Year() > lastYear {
+	if firstGoroutines == 0 {
+		firstGoroutines, beganWithTimer = runtime.NumGoroutine(), hasTimer
+	}
+	left := runtime.NumGoroutine() - firstGoroutines
+	if hasTimer && (left > 0 || !beganWithTimer) || left > maxGoroutines || time.Now().Year() > lastYear {
 		s.Abort("earlier runs have left too much behind")
 	}
 }
