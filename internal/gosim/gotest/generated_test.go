@@ -226,3 +226,12 @@ func TestEarlierRunsDoNotChangeGeneratedRuns(t *testing.T) {
 		}
 	}
 }
+
+func TestEndlessRecursionEndsEarlyAndIsNoFinding(t *testing.T) {
+	enterCopy(t, "endless/endless_test.go")
+	tests, w := endtoend.Build(t, build.Config{Run: "ConcurrentRing"})
+	out := w.Run(tests[0], tests[0].SeededSchedule(1))
+	check.Equal(t, "the run has failed", out.Failed, false)
+	check.Equal(t, "the stack has ended at 32 MB", strings.Contains(out.Output, "exceeds 33554432-byte limit"), true)
+	check.Equal(t, "outcome", searchCalls(t, Config{Count: 2}).Outcome(), cli.Inconclusive)
+}
