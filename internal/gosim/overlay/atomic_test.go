@@ -4,7 +4,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"go/types"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -35,6 +34,8 @@ func callsBeforeAtomic(name string) []string {
 	switch {
 	case name == "StoreUintptr", name == "SwapUintptr", name == "CompareAndSwapUintptr": // pointer writes call these
 		return []string{"gyreAccessUintptr(p, sys.GetCallerPC())"}
+	case name == "LoadPointer": // sync.Map calls it
+		return []string{"if !gyreIgnoresAccess() { gyreAtomicPollPoint() }", read}
 	case strings.HasPrefix(name, "Load"):
 		return []string{"gyreAtomicPollPoint()", read}
 	case strings.HasPrefix(name, "CompareAndSwap"):
@@ -68,9 +69,8 @@ func TestEveryAtomicOperationIsASchedulingPoint(t *testing.T) {
 			// The last statement is the operation itself.
 			var calls []string
 			for _, s := range f.Body.List[:len(f.Body.List)-1] {
-				if x, ok := s.(*ast.ExprStmt); ok {
-					calls = append(calls, types.ExprString(x.X))
-				}
+				text := src[s.Pos()-1 : s.End()-1] // The file's positions begin at 1.
+				calls = append(calls, strings.Join(strings.Fields(string(text)), " "))
 			}
 			if want := callsBeforeAtomic(name); !slices.Equal(calls, want) {
 				t.Errorf("%s is preceded by %q, want %q", name, calls, want)
