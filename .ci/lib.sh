@@ -25,17 +25,26 @@ prepare_tests() {
 	need_package cmark-gfm
 	need_tool github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 	download_test_modules
-	build_widgets
+	build_control_plane
 }
 
 # build_gyre builds the command as $scratch/gyre, once.
 build_gyre() { [ -x "$scratch/gyre" ] || go build -o "$scratch/gyre" ./cmd/gyre; }
 
-# build_widgets builds the example operator as $scratch/manager. The first time, that also builds the control plane of
-# Kubernetes, which takes 10 to 15 CPU minutes.
+# build_widgets builds the example operator as $scratch/manager.
 build_widgets() {
 	build_gyre
 	"$scratch/gyre" build -C examples/widgets -ldflags=-w -o "$scratch/manager" ./cmd
+}
+
+# build_control_plane runs the example operator once, which builds the control plane of Kubernetes unless the cache has
+# it. That takes 10 to 15 CPU minutes.
+build_control_plane() {
+	local dir
+	build_widgets
+	dir=$(mktemp -d -p "$scratch")
+	cp -R examples/widgets/config examples/widgets/operator.txt "$scratch/manager" "$dir"
+	(cd "$dir" && "$scratch/gyre" run operator.txt)
 }
 
 # slow_packages prints the packages that have more to run at a later stage.
