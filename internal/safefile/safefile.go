@@ -1,4 +1,5 @@
-// Package safefile writes files completely or not at all. Its errors say what prevents it, and what to do.
+// Package safefile writes files completely or not at all. Its errors say what prevents it, and what to do. It also
+// locks files against other processes.
 package safefile
 
 import (

@@ -35,7 +35,7 @@ func Open(path string, resume bool) (j *File, text []byte, err error) {
 		return nil, nil, fmt.Errorf("--resume: %w", missing(path))
 	case err != nil:
 		return nil, nil, writeError(path, err)
-	case lock(f) != nil:
+	case safefile.TryLock(f) != nil: // No shard may run twice at once.
 		f.Close()
 		return nil, nil, fmt.Errorf("corpus %s: in use by another campaign (use another --corpus, or --shard)", path)
 	}

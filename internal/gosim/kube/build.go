@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"embed"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -15,6 +16,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"gyre/internal/cli"
@@ -77,11 +79,30 @@ func BuildControlPlane(w io.Writer) error {
 		_ = os.Chtimes(dir, now, now) // for removeUnused; the cache may be read-only
 		return nil
 	}
+	defer awaitOtherBuilds(w, dir)()
+	if IsControlPlane(executable) {
+		return nil
+	}
 	removeUnused(filepath.Dir(dir), now)
 	if err := build(w, executable); err != nil {
 		return fmt.Errorf("building the control plane of Kubernetes: %w", err)
 	}
 	return nil
+}
+
+// awaitOtherBuilds locks dir, the directory of a control plane, so that commands which start together do not all
+// compile it. The lock only saves time, so a build goes on without it if the file system has none.
+func awaitOtherBuilds(w io.Writer, dir string) (unlock func()) {
+	_ = os.MkdirAll(dir, 0o777) // The build reports why this fails.
+	f, err := os.Open(dir)
+	if err != nil {
+		return func() {}
+	}
+	if errors.Is(safefile.TryLock(f), syscall.EWOULDBLOCK) {
+		fmt.Fprintln(w, "Waiting for another command that builds the control plane of Kubernetes.")
+		_ = safefile.Lock(f)
+	}
+	return func() { _ = f.Close() }
 }
 
 // IsControlPlane reports whether path is the control plane's executable, and has been built.
