@@ -24,7 +24,7 @@ func TestSameSeedGivesSameDigest(t *testing.T) {
 	dir := programtest.Toy(t)
 	for text, says := range map[string]string{
 		"host n1 runs ./toy stress":  "1 saw ",
-		"host n1 runs ./toy figures": "btime ",
+		"host n1 runs ./toy figures": " 08:01 2 /", // in /proc/self/maps, with a device and an inode that never change
 		"host n1,n2 runs ./toy serve\nclient c every 100ms runs ./toy ask n1:7000 put k{n} v{n}\n" +
 			"1s crash n1 for=1s\n3s pause n1 for=2s\n6s cut c->n1 for=1s\n8s break c<->n1": "answer v",
 	} {

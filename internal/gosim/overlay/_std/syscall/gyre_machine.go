@@ -314,10 +314,26 @@ func gyreExecutableMaps() string {
 		inPath = inPath || c == '/'
 		if c == '\n' {
 			if inPath && executable {
-				kept += string(maps[lineStart : i+1])
+				kept += gyreFixFileNumbers(string(maps[lineStart : i+1]))
 			}
 			lineStart, inPath, executable = i+1, false, false
 		}
 	}
 	return kept
+}
+
+// gyreFixFileNumbers gives a line of /proc/self/maps that has a path a fixed device and inode. The kernel numbers the
+// mounts of the sandbox by what else is mounted on the machine.
+func gyreFixFileNumbers(line string) string {
+	device, path := 0, 0
+	for spaces := 0; line[path] != '/'; path++ {
+		if line[path] != ' ' {
+			continue
+		}
+		spaces++
+		if spaces == 3 { // after the addresses, the permissions and the offset
+			device = path + 1
+		}
+	}
+	return line[:device] + "08:01 2 " + line[path:]
 }
