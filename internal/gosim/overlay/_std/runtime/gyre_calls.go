@@ -20,8 +20,8 @@ func gyreSetUndisturbed(on bool) {
 	getg().gyreRandom = gyreStream(gyreMix(gyreMix(gyre.shared.seed) + gyreDisturbances))
 }
 
-// gyreIgnoresAccess reports whether the access to memory that its caller is told about is no scheduling point. That is
-// so for those within sync.Map, in a run of generated calls.
+// gyreIgnoresAccess reports whether the scheduler ignores the current memory access. In a run of generated calls, it
+// ignores the accesses that sync.Map and sync.Pool make internally.
 //
 // A package that uses sync.Map compiles that type's generic code with instrumentation, and the linker may choose this
 // copy for all maps. How many accesses a lookup takes depends on what earlier runs have left in the map, as in the
