@@ -40,9 +40,8 @@ func (b *Base) copyCommit(ctx context.Context, gitDir, commit, rel string) error
 	env := []string{"GIT_DIR=" + gitDir, "GIT_WORK_TREE=" + dir, "GIT_INDEX_FILE=" + index}
 	var entries string
 	for _, args := range [][]string{{"read-tree", commit}, {"checkout-index", "--all"}, {"ls-files", "--stage", "-z"}} {
-		options := []string{"-c", "core.splitIndex=false", "-c", "core.sparseCheckout=false", "-c", "core.fsmonitor="}
 		var err error
-		if entries, err = git(ctx, dir, env, append(options, args...)...); err != nil {
+		if entries, err = git(ctx, dir, env, append(ownIndex(), args...)...); err != nil {
 			return err
 		}
 	}
@@ -56,6 +55,11 @@ func (b *Base) copyCommit(ctx context.Context, gitDir, commit, rel string) error
 		}
 	}
 	return nil
+}
+
+// ownIndex returns the options with which git keeps a temporary index complete, and in one file.
+func ownIndex() []string {
+	return []string{"-c", "core.splitIndex=false", "-c", "core.sparseCheckout=false", "-c", "core.fsmonitor="}
 }
 
 // copySubmodule copies the commit that the repository gitDir, whose copy is in the directory rel, has at path. If git

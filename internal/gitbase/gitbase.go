@@ -1,4 +1,5 @@
-// Package gitbase finds the commit on which a change is based, and copies its files without touching the working tree.
+// Package gitbase finds the commit on which a change is based, reads the change as files and hunks, and copies the
+// files of that commit. It touches neither the working tree nor the index.
 // The copy has the submodules of that commit, and no path in it leads to a file of the change.
 package gitbase
 
@@ -6,8 +7,8 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -137,15 +138,30 @@ func (b *Base) Close() {
 
 // git runs git in dir, with additions to the environment, and returns its output without the final line break.
 func git(ctx context.Context, dir string, env []string, args ...string) (string, error) {
-	c := exec.CommandContext(ctx, "git", args...)
-	var problems bytes.Buffer
-	c.Dir, c.Env, c.Stderr = dir, append(os.Environ(), env...), &problems
-	out, err := c.Output()
-	if line, _, _ := strings.Cut(strings.TrimSpace(problems.String()), "\n"); err != nil && line != "" {
-		err = errors.New(line)
-	}
+	out, err := rawGit(ctx, dir, env, nil, args...)
 	return strings.TrimSpace(string(out)), err
 }
+
+// rawGit is like git, but has an input, which may be nil, and returns the output as it is.
+func rawGit(ctx context.Context, dir string, env []string, input io.Reader, args ...string) ([]byte, error) {
+	c := exec.CommandContext(ctx, "git", args...)
+	var problems bytes.Buffer
+	c.Dir, c.Env, c.Stdin, c.Stderr = dir, append(os.Environ(), env...), input, &problems
+	out, err := c.Output()
+	if line, _, _ := strings.Cut(strings.TrimSpace(problems.String()), "\n"); err != nil && line != "" {
+		err = gitError{line, err}
+	}
+	return out, err
+}
+
+// A gitError is the first line that git has written before it failed.
+type gitError struct {
+	line string
+	exit error
+}
+
+func (e gitError) Error() string { return e.line }
+func (e gitError) Unwrap() error { return e.exit }
 
 // Temp returns the directory that Close removes, for a caller that hands the copy over to another process. It is empty
 // before the first call of Dir.
