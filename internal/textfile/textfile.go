@@ -1,5 +1,8 @@
-// Package textfile reads text as editors, shells, mail programs and spreadsheets save it. Read is for whole files;
-// event logs, which may be longer than the memory, decode theirs with Wide.
+// Package textfile reads text as editors, shells, mail programs and spreadsheets save it, and as people paste it.
+//
+// [Read] returns the characters of a file, whatever its encoding. [Plain] and [PlainOutsideQuotes] then undo what
+// pasting does to line ends and spaces; a caller keeps the user's data, such as the body of a request, away from them.
+// A log, which may be longer than the memory, goes through [Wide], [WithNewlines] and [PlainLine] instead.
 package textfile
 
 import (
