@@ -9,6 +9,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/attribution"
+	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/explanation"
 	"gyre/internal/ziti/plantest"
 	"gyre/internal/ziti/regression"
@@ -63,7 +64,7 @@ func saveTest(t *testing.T, build func(*regression.Maker) (*corpusfile.Entry, er
 	if e.Algorithm == maker.Algorithm.Name {
 		maker.AddDifference(e)
 	}
-	path, err := regression.Save(*saveTo, e)
+	path, _, err := corpus.Add(*saveTo, regression.Name(e), e)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, e)
 	}

@@ -1,6 +1,6 @@
 // Package campaign is the one driver of all subjects: Go tests, programs, operators, simtest, gyretest and the model of
-// OpenZiti. It loads the saved files, replays them, searches, has failures shrunk and explained, saves them, and
-// derives the verdict.
+// OpenZiti. It loads the saved files, replays them, searches, has failures shrunk and explained, saves them, keeps the
+// journal from which it can be resumed, and derives the verdict.
 //
 //	Subject.Rounds -> failures -> triage -> shrink -> base -> explain -> file -> finding.Ledger -> Report.Outcome
 //	Subject.Replay ------^                                                 |
@@ -13,9 +13,11 @@ package campaign
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"gyre/harness"
+	"gyre/internal/campaign/journal"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/parallel"
@@ -46,6 +48,7 @@ type Campaign[C any] struct {
 	AcceptCommand func(o *finding.Occurrence, reason string) string
 
 	ReplayOnly   bool // there is no search, nothing is shrunk, and no file is written but for Accept
+	ReplayFirst  bool // the saved files are replayed before the subject is asked for any round
 	ExplainKnown bool // known findings are explained and passed to Found too
 	// Drafts saves a new finding before it is shrunk, in case the process is killed. Shrinking must then not change a
 	// cause that is not Unshrunk.
@@ -68,6 +71,9 @@ type Campaign[C any] struct {
 	saved  []*savedCase[C]
 	triager[C]
 
+	journal   *journal.File // nil unless OpenJournal was called
+	resumable Resumable
+
 	goneNotes map[string][]string // for the findings that are fixed or stale, by their IDs
 
 	ctx       context.Context // that of Run
@@ -78,6 +84,8 @@ type Campaign[C any] struct {
 	deadline  time.Time
 	timers    []*time.Timer
 	hunt      *harness.Hunt[Result[C]] // that of the round in progress
+
+	wasCutShort bool // the search has ended before its last round did
 }
 
 var (
@@ -97,29 +105,51 @@ func (c *Campaign[C]) Run(ctx context.Context) (*Report[C], error) {
 	c.triager = newTriager[C]()
 
 	c.load()
-	replayed := false
-	if !c.ReplayOnly {
-		for round := range c.Subject.Rounds(c.searchCtx) {
-			if !round.First && !replayed {
-				c.replayAndStartClock()
-				replayed = true
-			}
-			c.runRound(round, c.record)
-			if c.searchCtx.Err() != nil {
-				break
-			}
+	if c.ReplayFirst {
+		c.replayAll()
+	}
+	c.search()
+	c.wasCutShort = c.searchCtx.Err() != nil
+	c.concludeSearch()
+	c.finish()
+	c.endJournal()
+	return &c.report, c.err
+}
+
+// search runs the subject's rounds, and the replays between those that are owed and the others.
+func (c *Campaign[C]) search() {
+	endOwed := sync.OnceFunc(c.replayAndStartClock)
+	defer endOwed()
+	if c.ReplayOnly {
+		return
+	}
+	for round := range c.Subject.Rounds(c.searchCtx) {
+		if !round.First {
+			endOwed()
+		}
+		c.runRound(round, c.record)
+		if c.searchCtx.Err() != nil {
+			break
 		}
 	}
-	if !replayed {
-		c.replayAndStartClock()
+}
+
+// concludeSearch records the failures that only the whole search can show. They count however the search has ended,
+// and have their own time for shrinking.
+func (c *Campaign[C]) concludeSearch() {
+	subject, ok := c.Subject.(Concluder[C])
+	if !ok {
+		return
 	}
-	c.finish()
-	return &c.report, c.err
+	c.searchCtx, c.shrinkCtx = context.WithoutCancel(c.ctx), c.ctx
+	c.stopped, c.StopsAt = false, nil
+	c.runRound(Round[C]{Count: 1, Run: func(uint64) Result[C] { return subject.Conclude(c.ctx) }}, c.record)
 }
 
 func (c *Campaign[C]) release() {
 	c.endSearch(errStopped)
 	c.endShrink()
+	c.journal.Close()
 	for _, t := range c.timers {
 		t.Stop()
 	}
@@ -127,7 +157,9 @@ func (c *Campaign[C]) release() {
 
 // replayAndStartClock does the last of what is owed, and then starts the time of the search.
 func (c *Campaign[C]) replayAndStartClock() {
-	c.replayAll()
+	if !c.replaysDone {
+		c.replayAll()
+	}
 	if c.For == 0 {
 		return
 	}
@@ -211,7 +243,7 @@ func (c *Campaign[C]) finish() {
 	c.releaseHeld()
 	c.closeReplays()
 	c.report.Problems = append(c.report.Problems, c.Subject.Unfinished()...)
-	if c.endsAtFinding && c.searchCtx.Err() != nil && !finding.AnyFails(c.ledger.Findings()) {
+	if c.endsAtFinding && c.wasCutShort && !finding.AnyFails(c.ledger.Findings()) {
 		c.report.Problems = append(c.report.Problems, Problem{
 			Outcome: cli.Inconclusive, Reason: "the search ended at a failure that turned out to be excused",
 			Remedy: "Let the search go on after the first failure.",

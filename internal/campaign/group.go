@@ -15,7 +15,7 @@ import (
 func (c *Campaign[C]) joinGroup(q *inquiry[C]) {
 	state := c.ledger.Judge(q.Occurrence)
 	for _, earlier := range c.recorded {
-		if earlier == q.Failure || c.examining[earlier] || earlier.SameAs != nil || earlier.Package != q.Package {
+		if earlier == q.Failure || earlier.stage == examining || earlier.SameAs != nil || earlier.Package != q.Package {
 			continue
 		}
 		if sameOperations(earlier.Deciding, q.Deciding) && areAlike(c.ledger.Judge(earlier.Occurrence), state) {
@@ -50,7 +50,7 @@ func (c *Campaign[C]) sharesFile(q *inquiry[C]) bool {
 		return name
 	}
 	hasFile := func(f *Failure[C]) bool {
-		return f != q.Failure && !c.examining[f] && (f == q.SameAs || f.SameAs == q.SameAs) && f.File != "" &&
+		return f != q.Failure && f.stage != examining && (f == q.SameAs || f.SameAs == q.SameAs) && f.File != "" &&
 			topLevel(f) == topLevel(q.Failure)
 	}
 	if q.SameAs == nil || q.file != nil || c.Accept != "" || !slices.ContainsFunc(c.recorded, hasFile) {

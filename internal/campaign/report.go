@@ -62,6 +62,15 @@ func (v *Verdict) Outcome() cli.Outcome {
 	return cli.Holds
 }
 
+// Lookup returns the finding with the given cause. It is zero if there is none.
+func (v *Verdict) Lookup(cause string) finding.Finding {
+	id := finding.ID(cause)
+	if i := slices.IndexFunc(v.Findings, func(f finding.Finding) bool { return f.ID == id }); i >= 0 {
+		return v.Findings[i]
+	}
+	return finding.Finding{}
+}
+
 // Exit returns the error that gives a command its exit code, or nil for success. It has the errors of writing files.
 // The caller prints the findings and the problems.
 func (v *Verdict) Exit() error {

@@ -24,7 +24,7 @@ func recordOf[C any](f *Failure[C]) finding.Record {
 // saveDraft saves a failure before it is shrunk, if it is new whatever shrinking shows. One whose cause is settled
 // counts as recorded from then on.
 func (c *Campaign[C]) saveDraft(q *inquiry[C]) {
-	if !c.Drafts || c.ReplayOnly || c.Base != nil || q.file != nil || q.NeedsNoFile {
+	if !c.Drafts || c.ReplayOnly || c.Base != nil || q.file != nil || q.NeedsNoFile || q.IsRate() {
 		return
 	}
 	if c.outdatedFileOf(q.Failure) != nil || c.hasUnselectedFile(q.Failure) {
@@ -86,7 +86,7 @@ func (c *Campaign[C]) store(q *inquiry[C]) {
 	isExcused := state == finding.Known || state == finding.Preexisting
 	switch outdated := c.outdatedFileOf(q.Failure); {
 	case c.ReplayOnly && c.Accept == "":
-	case c.sharesFile(q):
+	case c.sharesFile(q), q.IsRate() && q.File != "":
 	case q.draft != "":
 		c.replaceDraft(q)
 	case q.NeedsNoFile && (c.Accept == "" || !c.ledger.NeedsAcceptance(q.Occurrence)):
@@ -142,7 +142,7 @@ func (c *Campaign[C]) outdatedFileOf(f *Failure[C]) *savedCase[C] {
 // can lead two failures to one cause.
 func (c *Campaign[C]) hasFile(f *Failure[C]) bool {
 	for _, other := range c.recorded {
-		if other == f || c.examining[other] { // A worker is changing the latter.
+		if other == f || other.stage == examining { // A worker is changing the latter.
 			continue
 		}
 		if other.File != "" && other.Cause.Covers(f.Cause) && c.topicOf(other) == c.topicOf(f) {

@@ -57,6 +57,13 @@ type Surrounded[C any] interface {
 	SurroundingsNow(saved C, then *surroundings.Record) *surroundings.Record
 }
 
+// A Concluder is a subject with failures that no single run shows, such as a rate that has risen.
+type Concluder[C any] interface {
+	// Conclude returns those failures. It is called once, after the search and before Unfinished. Each has
+	// Occurrence.Counts, and the subject has compared it with the base.
+	Conclude(ctx context.Context) Result[C]
+}
+
 // A File says what a subject must write besides the case.
 type File struct {
 	Path   string
@@ -71,7 +78,7 @@ type Round[C any] struct {
 	// results that have been merged.
 	Run func(n uint64) Result[C]
 	// First marks the rounds with the runs that every campaign owes, such as the first run of each test. They come before
-	// all others and before the replays, and the time limit does not apply to them.
+	// all others and, without Campaign.ReplayFirst, before the replays. The time limit does not apply to them.
 	First bool
 }
 
@@ -129,6 +136,8 @@ type Failure[C any] struct {
 	SaveErr error
 	// If a new file could not be written, these are its path and its text, for the user to save.
 	UnsavedFile, UnsavedText string
+
+	stage stage
 }
 
 // Saving says how a failure is related to its file.

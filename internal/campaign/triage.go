@@ -16,6 +16,20 @@ import (
 // been seen before, and are only counted. The others are investigated on a worker: shrunk, compared with the base and
 // explained. Everything else here runs between jobs, one call at a time.
 
+// A stage says how far a failure has come. One that needs no investigation is settled at once.
+//
+//	arrived -> awaitingReplay -> parked -> examining -> held -> settled
+type stage int
+
+const (
+	arrived        stage = iota
+	awaitingReplay       // a saved file may be about it, and has not been replayed yet
+	parked               // another failure with its symptom is being examined
+	examining            // it belongs to a worker, which shrinks it, compares it with the base and explains it
+	held                 // see Campaign.DeferTiming
+	settled              // the ledger has it, or it is ignored
+)
+
 // A triager holds what a campaign has learned about failures so far.
 type triager[C any] struct {
 	savedCauses []finding.Saved
@@ -25,11 +39,12 @@ type triager[C any] struct {
 	// endsAtFinding means that such a finding has ended the search, or is about to.
 	endsAtFinding bool
 
-	runs          []*run                    // those that have not been committed, in order
-	waiting       []*inquiry[C]             // failures of first runs that wait for the replay of their file
-	parked        map[symptom][]*inquiry[C] // it has an entry for each symptom that is being investigated
-	held          []*inquiry[C]             // see Campaign.DeferTiming
-	examining     map[*Failure[C]]bool      // those that belong to a worker
+	runs []*run // those that have not been committed, in order
+	// repeatsRest means that a resumed campaign must repeat the first of runs and all later ones, so none is committed.
+	repeatsRest bool
+
+	waiting       []*inquiry[C]    // the failures that are awaitingReplay, parked or held, in the order of their arrival
+	busy          map[symptom]bool // those of the failures that are being examined
 	investigated  map[topic]bool
 	shown         map[string]bool // the IDs of the findings that have been passed to Found
 	news          map[string]bool // the IDs of the new findings
@@ -42,9 +57,8 @@ type triager[C any] struct {
 
 func newTriager[C any]() triager[C] {
 	return triager[C]{
-		parked: map[symptom][]*inquiry[C]{}, investigated: map[topic]bool{}, isRecorded: map[topic]bool{},
-		examining: map[*Failure[C]]bool{},
-		shown:     map[string]bool{}, news: map[string]bool{}, seen: &causes{bySymptom: map[symptom][]finding.Occurrence{}},
+		busy: map[symptom]bool{}, investigated: map[topic]bool{}, isRecorded: map[topic]bool{},
+		shown: map[string]bool{}, news: map[string]bool{}, seen: &causes{bySymptom: map[symptom][]finding.Occurrence{}},
 	}
 }
 
@@ -97,6 +111,7 @@ func (c *Campaign[C]) Candidates(o finding.Occurrence) (all []finding.Cause) {
 type run struct {
 	open   int  // the number of its failures that have not been recorded
 	last   bool // one of them has ended the search
+	repeat bool // one of them has no shrunk file, so a resumed campaign must repeat the run
 	commit func() error
 }
 
@@ -105,6 +120,7 @@ type inquiry[C any] struct {
 	*Failure[C]
 	run  *run          // nil once the failure counts as recorded
 	file *savedCase[C] // the file whose replay it is, or nil
+	key  symptom       // see queueOf
 
 	draft, draftName string // the file that holds it while it is shrunk, and the path that was proposed for that
 	investigated     bool
@@ -126,20 +142,43 @@ func (c *Campaign[C]) beginRun(r *Result[C]) *run {
 	return run
 }
 
-// commitRuns commits the runs whose failures have been recorded, in order, up to one that has ended the search.
+// commitRuns commits the runs whose failures have been recorded, in order. It ends for good before a run that must be
+// repeated, and after one that has ended the search.
 func (c *Campaign[C]) commitRuns() {
-	for len(c.runs) > 0 && c.runs[0].open == 0 && c.err == nil {
+	for !c.repeatsRest && len(c.runs) > 0 && c.runs[0].open == 0 && c.err == nil {
 		run := c.runs[0]
-		if run.commit != nil {
-			if err := run.commit(); err != nil {
-				c.stop(err)
-			}
+		c.runs, c.repeatsRest = c.runs[1:], run.repeat || run.last
+		if run.commit == nil || run.repeat {
+			continue
 		}
-		c.runs = c.runs[1:]
-		if run.last {
-			run.open, run.commit = 1, nil
-			c.runs = append(c.runs[:0:0], run) // It stays, and keeps all later runs from being committed.
+		if err := run.commit(); err != nil {
+			c.stop(err)
 		}
+	}
+}
+
+// wait puts a failure aside until take asks for it.
+func (c *Campaign[C]) wait(q *inquiry[C], s stage) {
+	q.stage, c.waiting = s, append(c.waiting, q)
+}
+
+// take returns the failures that wait at a stage, which no longer do. Of those that are parked, it returns only the
+// ones with the given key.
+func (c *Campaign[C]) take(s stage, key symptom) (taken []*inquiry[C]) {
+	c.waiting = slices.DeleteFunc(c.waiting, func(q *inquiry[C]) bool {
+		if q.stage != s || s == parked && q.key != key {
+			return false
+		}
+		q.stage, taken = arrived, append(taken, q)
+		return true
+	})
+	return taken
+}
+
+// needsRepeat notes that a resumed campaign must repeat the run of the failure.
+func (q *inquiry[C]) needsRepeat() {
+	if q.run != nil {
+		q.run.repeat = true
 	}
 }
 
@@ -153,11 +192,11 @@ func (q *inquiry[C]) close() {
 
 // triage records a failure at once if it adds little, and otherwise has it investigated.
 func (c *Campaign[C]) triage(q *inquiry[C]) {
-	key := c.queueOf(q)
-	_, busy := c.parked[key]
+	q.key = c.queueOf(q)
+	busy := c.busy[q.key]
 	mayBeDropped := busy && c.StopsAt != nil // the failure that is being investigated may end the search
 	if q.file == nil && !c.replaysDone && !mayBeDropped && c.awaitsReplay(q.Failure) {
-		c.waiting = append(c.waiting, q)
+		c.wait(q, awaitingReplay)
 		return
 	}
 	if q.file == nil && q.Cause.Unshrunk && !busy {
@@ -167,7 +206,7 @@ func (c *Campaign[C]) triage(q *inquiry[C]) {
 	hasDraft := c.Drafts && c.isRecorded[topic{cause: q.Cause.String(), pkg: q.Package, test: q.Scope.Test}]
 	switch {
 	case mayBeDropped, busy && (!hasDraft || q.file != nil):
-		c.parked[key] = append(c.parked[key], q)
+		c.wait(q, parked)
 	case !c.needsInvestigation(q):
 		c.settle(q)
 	default:
@@ -196,8 +235,7 @@ func (c *Campaign[C]) awaitsReplay(f *Failure[C]) bool {
 
 // triageWaiting takes up the failures that have waited for the replays.
 func (c *Campaign[C]) triageWaiting() {
-	waiting := c.waiting
-	c.waiting = nil
+	waiting := c.take(awaitingReplay, symptom{})
 	nothing := Round[C]{Count: 1, Run: func(uint64) Result[C] { return Result[C]{} }}
 	c.runRound(nothing, func(uint64, *Result[C]) { // Investigations need the workers of a round.
 		for _, q := range waiting {
@@ -254,7 +292,7 @@ func (c *Campaign[C]) topicOf(f *Failure[C]) topic {
 
 func (c *Campaign[C]) needsInvestigation(q *inquiry[C]) bool {
 	switch {
-	case q.file != nil:
+	case q.file != nil, q.IsRate():
 		return true
 	case q.Cause.Unshrunk:
 		return !c.ReplayOnly
@@ -268,21 +306,19 @@ func (c *Campaign[C]) needsInvestigation(q *inquiry[C]) bool {
 // investigate has a worker shrink and explain a failure, and records it afterwards. Until then, failures with the same
 // symptom are parked.
 func (c *Campaign[C]) investigate(q *inquiry[C]) {
-	key := c.queueOf(q)
-	c.parked[key], q.investigated = nil, true
+	c.busy[q.key], q.investigated = true, true
 	if !q.Cause.Unshrunk {
 		c.investigated[c.topicOf(q.Failure)] = true
 	}
 	c.saveDraft(q)
-	c.examining[q.Failure] = true
+	q.stage = examining
 	c.hunt.After(func() { c.examine(q) }, func() {
-		delete(c.examining, q.Failure)
+		q.stage = arrived
 		if !c.drops(q) || q.draft != "" || q.file != nil {
 			c.conclude(q)
 		}
-		parked := c.parked[key]
-		delete(c.parked, key)
-		for _, next := range parked {
+		delete(c.busy, q.key)
+		for _, next := range c.take(parked, q.key) {
 			if !c.drops(next) {
 				c.triage(next)
 			} else if next.file != nil {
@@ -304,7 +340,8 @@ func (c *Campaign[C]) examine(q *inquiry[C]) {
 		return
 	}
 	f := c.ledger.Judge(q.Occurrence)
-	if c.Base != nil && f.State == finding.New && !q.UnderGoTest && !q.Cause.Unshrunk && !c.keepsFile(q) {
+	isComparable := !q.UnderGoTest && !q.Cause.Unshrunk && !q.IsRate() && !c.keepsFile(q)
+	if c.Base != nil && f.State == finding.New && isComparable {
 		q.Base, q.OnBase = compareWithBase(c.ctx, c.Base, q.Failure)
 	}
 	if f.State != finding.Known || c.ExplainKnown {
@@ -318,9 +355,7 @@ func (c *Campaign[C]) conclude(q *inquiry[C]) {
 		c.Shrunk(q.Failure)
 	}
 	if q.Cause.Unshrunk && !c.ReplayOnly {
-		if q.run != nil {
-			q.run.open++ // A resumed campaign must repeat the run.
-		}
+		q.needsRepeat()
 		if q.file == nil && q.draft == "" && c.knowsSymptom(q.Failure) {
 			c.noteUnclear(q)
 			return
@@ -347,6 +382,7 @@ func (c *Campaign[C]) knowsSymptom(f *Failure[C]) bool {
 // settle records a failure whose cause is as clear as it will get, or holds it back.
 func (c *Campaign[C]) settle(q *inquiry[C]) {
 	defer q.close()
+	q.stage = settled
 	c.seen.add(&q.Occurrence)
 	if q.investigated {
 		c.investigated[c.topicOf(q.Failure)] = true
@@ -357,22 +393,24 @@ func (c *Campaign[C]) settle(q *inquiry[C]) {
 			_ = os.Remove(q.draft) // if it stays, its replay is ignored too
 		}
 	case c.DeferTiming && q.Rank == finding.Timing && !q.Cause.Unshrunk:
-		c.held = append(c.held, q)
+		c.wait(q, held)
 		if q.investigated { // The ledger does not yet know what the base has shown about the others.
 			c.react(q, c.ledger.Judge(q.Occurrence))
 		}
 	default:
 		c.publish(q)
-		if q.SaveErr != nil && q.File == "" && q.run != nil {
-			q.run.open++ // A resumed campaign must repeat the run.
+		if q.SaveErr != nil && q.File == "" {
+			q.needsRepeat()
 		}
 	}
 }
 
 // releaseHeld records the timing assumptions that were held back, beginning with the shortest delay.
 func (c *Campaign[C]) releaseHeld() {
-	slices.SortStableFunc(c.held, func(a, b *inquiry[C]) int { return cmp.Compare(a.Delay, b.Delay) })
-	for _, q := range c.held {
+	all := c.take(held, symptom{})
+	slices.SortStableFunc(all, func(a, b *inquiry[C]) int { return cmp.Compare(a.Delay, b.Delay) })
+	for _, q := range all {
+		q.stage = settled
 		if easiest := c.seen.of(&q.Occurrence)[0]; easiest.Rank != finding.Timing && q.file == nil {
 			q.Cause, q.Rank, q.Delay, q.investigated = easiest.Cause, easiest.Rank, 0, false
 		}

@@ -50,6 +50,9 @@ func (l *Ledger) masks(seen *sighting, s *Saved) bool {
 // filesOf returns the saved files that are about o, those of this release first. They are in the package of its test.
 // Only an acceptance of an earlier release counts in other packages too, as it did then. The caller holds l.mu.
 func (l *Ledger) filesOf(o *Occurrence) (files []*Saved) {
+	if o.IsRate() {
+		return nil
+	}
 	for _, s := range l.files[o.Cause.String()] {
 		if s.Package == o.Package && !s.isWiderThan(o) {
 			files = append(files, s)
@@ -87,13 +90,25 @@ func (l *Ledger) judge(s *sighting) Finding {
 		f.State = Known
 	case unaccepted >= 0:
 		f.State, f.Cause = StillFailing, files[unaccepted].Cause.String()
+	case o.IsRate() && l.isUnaccepted(o.File):
+		f.State = StillFailing
 	case o.OnBase && !o.UnderGoTest:
 		f.State = Preexisting
 	}
 	tolerated := o.Rank == Timing && l.Timing == TimingWarn && !o.UnderGoTest || o.OnlyWarns
 	f.ID, f.Fails = ID(f.Cause), (f.State == New || f.State == StillFailing) && !tolerated
-	f.Notes = l.notes(o, files, excuse)
+	f.Notes = append(slices.Clone(o.Counts), l.notes(o, files, excuse)...)
 	return f
+}
+
+// isUnaccepted reports whether the file at path was saved before, and has no excuse. The caller holds l.mu.
+func (l *Ledger) isUnaccepted(path string) bool {
+	for _, files := range l.files {
+		if slices.ContainsFunc(files, func(s *Saved) bool { return s.Path == path && s.reason() == "" && !s.Unreported }) {
+			return true
+		}
+	}
+	return false
 }
 
 // excuseOf returns the one of files that makes o known, or nil. It prefers a file of this release, then one that
@@ -153,7 +168,7 @@ func (l *Ledger) needsAcceptance(s *sighting) bool {
 		return !excuse.ReadOnly && (excuse.Accepted == "" || excuse.isWiderThan(&s.Occurrence))
 	}
 	state := l.judge(s).State
-	return state == New || state == StillFailing
+	return (state == New || state == StillFailing) && !s.IsRate()
 }
 
 // An acceptance is what Accept writes for one cause in one package.

@@ -19,7 +19,7 @@ const MaxFileSize = 16 << 20
 // A Source is a file with a reproducer, and what its location says about it.
 type Source struct {
 	Path    string
-	Package string // the directory of the Go package to whose tests it belongs; empty for the other subjects
+	Package string // see Occurrence.Package
 	// Known, unless it is empty, is why the finding counts as known without an acceptance, as in a directory of --known.
 	Known    string
 	ReadOnly bool // Gyre must not change the file

@@ -24,14 +24,23 @@ type Occurrence struct {
 	OnBase bool
 	Note   string // anything else that the list of findings should say
 
+	// Counts, unless it is nil, makes the failure a rate that has risen, and has a line for each group of runs that
+	// shows this. File is then only an example, with a cause of its own. No file excuses a rate, nor can it be accepted.
+	Counts []string
+	// Package is the directory of a Go test's package, or another name for a set of files. Only the files of that set
+	// count for the failure.
+	Package string
+
 	// These apply only to Go tests.
-	Package     string // the directory of the test's package; only the files of that package count for the failure
 	Scope       Scope
 	UnderGoTest bool // the test fails under plain go test too, which only an acceptance excuses
 	OnlyWarns   bool // the check is a guess of Gyre's
 	// BeyondLegacy means that an earlier release could not accept this failure, so its acceptances do not apply.
 	BeyondLegacy bool
 }
+
+// IsRate reports whether the failure is a rate that has risen.
+func (o *Occurrence) IsRate() bool { return o.Counts != nil }
 
 // A Replay is the result of replaying a reproducer that did not show its finding.
 type Replay int
@@ -216,15 +225,16 @@ func (l *Ledger) Occurred(s Saved) bool {
 	return false
 }
 
-// Findings returns all findings in the order of reports. Those that need attention come first, by rank, so that timing
-// assumptions are the last of them. Pre-existing, known, stale and fixed ones follow.
+// Findings returns all findings in the order of reports. Those that need attention come first: rates, and then the
+// others by rank, so that timing assumptions are the last of them. Pre-existing, known, stale and fixed ones follow.
 func (l *Ledger) Findings() []Finding {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	byID, occurred := map[string]*Finding{}, map[string]bool{}
+	byID, occurred, rates := map[string]*Finding{}, map[string]bool{}, map[string]int{}
 	for _, s := range l.sightings() {
 		f := l.judge(s)
 		byID[f.ID], occurred[s.Cause.String()] = combine(byID[f.ID], f), true
+		rates[f.ID] = min(len(s.Counts), 1)
 		for _, file := range l.filesOf(&s.Occurrence) {
 			occurred[file.Cause.String()] = true
 		}
@@ -244,7 +254,9 @@ func (l *Ledger) Findings() []Finding {
 		}
 		all = append(all, f)
 	}
-	slices.SortFunc(all, compareFindings)
+	slices.SortFunc(all, func(a, b Finding) int {
+		return cmp.Or(cmp.Compare(section(a.State), section(b.State)), rates[b.ID]-rates[a.ID], compareFindings(a, b))
+	})
 	return all
 }
 
@@ -300,9 +312,10 @@ func (f *Finding) Absorb(other Finding) {
 // position returns the place of a state in reports.
 func position(s State) int { return slices.Index(States, s) }
 
+// section is like position, but new and still failing findings share one, in which the rank matters more.
+func section(s State) int { return max(position(s), position(StillFailing)) }
+
 func compareFindings(a, b Finding) int {
-	// New and still failing findings share a section, in which the rank matters more than the state.
-	section := func(s State) int { return max(position(s), position(StillFailing)) }
-	return cmp.Or(cmp.Compare(section(a.State), section(b.State)), cmp.Compare(a.Rank, b.Rank),
-		cmp.Compare(a.Delay, b.Delay), cmp.Compare(position(a.State), position(b.State)), cmp.Compare(a.Cause, b.Cause))
+	return cmp.Or(cmp.Compare(a.Rank, b.Rank), cmp.Compare(a.Delay, b.Delay),
+		cmp.Compare(position(a.State), position(b.State)), cmp.Compare(a.Cause, b.Cause))
 }

@@ -80,12 +80,32 @@ func missing(path string) error {
 	return fmt.Errorf("%s is missing: there is no campaign to resume (omit --resume)", path)
 }
 
-// NextLine returns the line of text that begins at offset, without its newline. complete is false if it has none, as
-// the last line of a killed campaign may.
-func NextLine(text []byte, offset int) (line []byte, complete bool) {
-	line, _, complete = bytes.Cut(text[offset:], []byte("\n"))
-	return line, complete
+// Scan passes each line of text from offset on to parse, until that reports a line that is not valid. It returns the
+// offset of that line, or else of the end. It ignores a last line without a newline, which a killed campaign may leave.
+func Scan(text []byte, offset int, parse func(line []byte) (valid bool)) (end int) {
+	for line := range bytes.Lines(text[offset:]) {
+		content, complete := bytes.CutSuffix(line, []byte("\n"))
+		if !complete || !parse(content) {
+			break
+		}
+		offset += len(line)
+	}
+	return offset
 }
+
+// Lines returns the lines with which Append would add the records.
+func Lines(records ...any) string {
+	var b strings.Builder
+	for _, record := range records {
+		if err := json.NewEncoder(&b).Encode(record); err != nil {
+			panic(err) // Records are plain data.
+		}
+	}
+	return b.String()
+}
+
+// Path returns the path of the journal.
+func (j *File) Path() string { return j.file.Name() }
 
 // Append adds a line with the record as JSON.
 func (j *File) Append(record any) error {

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"gyre/internal/campaign"
-	"gyre/internal/campaign/journal"
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/finding"
@@ -48,7 +47,6 @@ type Subject struct {
 	Explaining func(runs int)  // called after each run for an explanation, on the workers; may be nil
 
 	campaign      *campaign.Campaign[*Case]
-	journal       *journal.File
 	savedEarlier  []string   // the findings that the campaign saved before it was resumed
 	failedEarlier []sim.Seed // of the seeds that had finished by then, the first that showed each finding
 	result        Result
@@ -124,20 +122,21 @@ func (s *Subject) NewCampaign() (*campaign.Campaign[*Case], error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := s.openJournal(); err != nil {
-		s.journal.Close()
-		return nil, err
-	}
-	for i := range files { // The user has yet to see what the campaign saved before it was interrupted.
-		files[i].Unreported = slices.Contains(s.savedEarlier, files[i].Path)
-	}
 	s.seedsOf = map[string]uint64{}
 	s.campaign = &campaign.Campaign[*Case]{
 		Subject: s, Files: files, Workers: s.Workers, MaxNew: maxNewFindings, Drafts: true,
 		Saved: func(f *campaign.Failure[*Case]) error {
-			return s.journal.Append(progress{Saved: filepath.Base(f.File)})
+			return s.campaign.Log(progress{Saved: filepath.Base(f.File)})
 		},
 		AcceptCommand: func(_ *finding.Occurrence, reason string) string { return s.acceptCommand(reason) },
+	}
+	if s.Corpus != "" {
+		if err := s.campaign.OpenJournal(s.journalPath(), s.Resume, s); err != nil {
+			return nil, err
+		}
+	}
+	for i := range files { // The user has yet to see what the campaign saved before it was interrupted.
+		files[i].Unreported = slices.Contains(s.savedEarlier, files[i].Path)
 	}
 	return s.campaign, nil
 }
@@ -153,11 +152,7 @@ func (s *Subject) acceptCommand(reason string) string {
 // Run runs the campaign. Canceling ctx ends it early. The result has what was learned until the end, even if there is
 // an error.
 func (s *Subject) Run(ctx context.Context) (*Result, error) {
-	defer s.journal.Close()
 	report, err := s.campaign.Run(ctx)
-	if err == nil && ctx.Err() == nil { // There is nothing to resume.
-		err = s.journal.Append(progress{Ended: true})
-	}
 	s.result.Report, s.result.Reproducers = *report, map[string]*Reproducer{}
 	for i := range s.result.Findings {
 		s.describe(&s.result.Findings[i])

@@ -1,14 +1,13 @@
 package program
 
 import (
-	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
 
 	"gyre/internal/campaign/journal"
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/gosim/program/requests"
@@ -74,59 +73,37 @@ func JournaledFlags(corpus string, p *scenario.Plan, part shard.Shard) (flags []
 // parseJournal parses the JSON lines of a campaign's journal: a header, followed by progress records. It stops at the
 // first incomplete or damaged line, as a killed process leaves one. validBytes is the length of the lines before that.
 func parseJournal(path string, text []byte) (header journalHeader, lines []progress, validBytes int, err error) {
-	for line := range bytes.Lines(text) {
+	validBytes = journal.Scan(text, 0, func(line []byte) bool {
+		if header.Schema == "" {
+			return json.Unmarshal(line, &header) == nil && header.Schema != ""
+		}
 		var p progress
-		var target any = &p
-		isHeader := validBytes == 0
-		if isHeader {
-			target = &header
-		}
-		if !bytes.HasSuffix(line, []byte("\n")) || json.Unmarshal(line, target) != nil {
-			break
-		}
-		if !isHeader {
+		valid := json.Unmarshal(line, &p) == nil
+		if valid {
 			lines = append(lines, p)
 		}
-		validBytes += len(line)
-	}
-	if header.Schema != journalSchema {
+		return valid
+	})
+	if header.Schema != journalSchema || validBytes == 0 {
 		return header, nil, 0, fmt.Errorf("%s is no journal of this version of Gyre (remove it to start over)", path)
 	}
 	return header, lines, validBytes, nil
 }
 
-// openJournal opens and locks the file in which the campaign records its progress. With s.Resume it restores that
-// progress, and otherwise it starts the file afresh. An unfinished campaign is never overwritten.
-func (s *Subject) openJournal() error {
-	if s.Corpus == "" {
-		return nil
-	}
-	path := filepath.Join(s.Corpus, s.Shard.JournalName(s.Base.Name))
-	file, text, err := journal.Open(path, s.Resume)
-	if err != nil {
-		return err
-	}
-	s.journal = file
-	if s.Resume {
-		return s.resumeJournal(path, text)
-	}
-	return s.restartJournal(path, text)
+func (s *Subject) journalPath() string {
+	return filepath.Join(s.Corpus, s.Shard.JournalName(s.Base.Name))
 }
 
-// resumeJournal restores the progress in text, the content of the open journal at path. It fails if the journal belongs
-// to another scenario or first seed.
-func (s *Subject) resumeJournal(path string, text []byte) error {
-	have, lines, validBytes, err := parseJournal(path, text)
+// Restore implements campaign.Resumable. It fails if the journal belongs to another scenario or first seed.
+func (s *Subject) Restore(text []byte) (keep int, more string, err error) {
+	have, lines, validBytes, err := parseJournal(s.journalPath(), text)
 	if err != nil {
-		return err
+		return 0, "", err
 	}
 	want := s.newJournalHeader()
 	if have.First != want.First || have.Scenario != want.Scenario {
-		return fmt.Errorf("--resume: the scenario or the first seed has changed (remove %s to start over)", path)
-	}
-	var seeds uint64
-	for _, p := range lines {
-		seeds += p.Seeds
+		return 0, "", fmt.Errorf("--resume: the scenario or the first seed has changed (remove %s to start over)",
+			s.journalPath())
 	}
 	// Seeds that ran on other programs say nothing about these. Only the saved findings stay.
 	var why string
@@ -135,34 +112,42 @@ func (s *Subject) resumeJournal(path string, text []byte) error {
 		why = "the journal is from an earlier release, and does not say which programs it ran"
 	case have.Programs != want.Programs:
 		why = "the programs have changed since the campaign began"
-	case seeds >= s.Shard.Size(s.Count) && len(lines) > 0 && lines[len(lines)-1].Ended:
+	case seedsIn(lines) >= s.Shard.Size(s.Count) && len(lines) > 0 && lines[len(lines)-1].Ended:
 		why = "the campaign has finished" // Programs may read more than the journal knows of.
 	default:
 		s.restore(lines)
-		return s.journal.Truncate(validBytes, "") // drop a damaged last line
+		return validBytes, "", nil
 	}
 	s.notef("%s, so its seeds are run again", why)
 	lines = slices.DeleteFunc(lines, func(p progress) bool { return p.Saved == "" })
 	s.restore(lines)
-	err = errors.Join(s.journal.Truncate(0, ""), s.journal.Append(want))
+	more = journal.Lines(want)
 	for _, p := range lines {
-		err = errors.Join(err, s.journal.Append(p))
+		more += journal.Lines(p)
 	}
-	return err
+	return 0, more, nil
 }
 
-// restartJournal replaces text, the content of the open journal at path, by a new header. It refuses to overwrite an
-// unfinished campaign, or a file that has something other than a journal in it.
-func (s *Subject) restartJournal(path string, text []byte) error {
-	_, lines, _, err := parseJournal(path, text)
-	if err != nil && len(text) > 0 {
-		return err
+// Begin implements campaign.Resumable. It keeps a file that has something other than a journal in it.
+func (s *Subject) Begin(old []byte) (header, done string, err error) {
+	_, lines, _, err := parseJournal(s.journalPath(), old)
+	if err != nil && len(old) > 0 {
+		return "", "", err
 	}
-	if unfinished := len(lines) > 0 && !lines[len(lines)-1].Ended; unfinished {
-		return fmt.Errorf("corpus %s: an unfinished campaign is here\nto resume it, run: %s\nto start over, remove %s",
-			s.Corpus, s.ResumeCommand(), path)
+	if len(lines) > 0 && !lines[len(lines)-1].Ended {
+		done = "with " + cli.Plural(int(seedsIn(lines)), "seed") + " done"
 	}
-	return errors.Join(s.journal.Truncate(0, ""), s.journal.Append(s.newJournalHeader()))
+	return journal.Lines(s.newJournalHeader()), done, nil
+}
+
+// EndRecord implements campaign.Resumable.
+func (*Subject) EndRecord() any { return progress{Ended: true} }
+
+func seedsIn(lines []progress) (seeds uint64) {
+	for _, p := range lines {
+		seeds += p.Seeds
+	}
+	return seeds
 }
 
 // newJournalHeader returns the header that identifies the campaign. It leaves out the scenario's comments, so that

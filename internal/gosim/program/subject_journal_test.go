@@ -1,12 +1,13 @@
 package program
 
 import (
-	"errors"
+	"context"
 	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
 
+	"gyre/internal/campaign/journal"
 	"gyre/internal/gosim/program/assertion"
 	"gyre/internal/gosim/program/scenario"
 	"gyre/internal/shard"
@@ -53,6 +54,17 @@ func TestResumeFindsTheJournalThatIsMeant(t *testing.T) {
 	}
 }
 
+// openJournal has a campaign open its journal, and close it without a run.
+func (c *testCampaign) openJournal(t *testing.T) error {
+	driver, err := c.NewCampaign()
+	if err == nil {
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+		_, err = driver.Run(ctx)
+	}
+	return err
+}
+
 func TestOnlyAnEndedOrEmptyJournalIsOverwritten(t *testing.T) {
 	name := shard.Shard{}.JournalName("kv")
 	for text, want := range map[string]string{
@@ -65,8 +77,7 @@ func TestOnlyAnEndedOrEmptyJournalIsOverwritten(t *testing.T) {
 		p := newProject(t)
 		p.write(name, text)
 		c := p.campaign(p.corpus("."))
-		programtest.WantError(t, text, c.openJournal(), want)
-		c.journal.Close()
+		programtest.WantError(t, text, c.openJournal(t), want)
 		if got := p.read(name); (got == text) != (want != "") || want == "" && strings.Count(got, "\n") != 1 {
 			t.Errorf("%q has become %q", text, got)
 		}
@@ -76,7 +87,7 @@ func TestOnlyAnEndedOrEmptyJournalIsOverwritten(t *testing.T) {
 func TestResumeRestoresTheTotalsOfTheSameScenarioAndSeed(t *testing.T) {
 	p, name := newProject(t), shard.Shard{}.JournalName("kv")
 	c := p.campaign(p.corpus("."))
-	programtest.WantError(t, "start", c.openJournal(), "")
+	programtest.WantError(t, "start", c.openJournal(t), "")
 	total := progress{
 		Seeds: 3, Virtual: 7, Missing: []string{"m"}, Unjudged: []string{"u"}, Asserts: []assertion.Assertion{{Kind: "k"}},
 	}
@@ -86,9 +97,7 @@ func TestResumeRestoresTheTotalsOfTheSameScenarioAndSeed(t *testing.T) {
 	}
 	added := later.since(total)
 	added.Seeds, added.Virtual = 2, 2
-	programtest.WantError(t, "append", errors.Join(c.journal.Append(total), c.journal.Append(added)), "")
-	c.journal.Close()
-	valid := p.read(name)
+	valid := p.read(name) + journal.Lines(total, added)
 	p.write(name, valid+`{"see`)
 
 	for _, x := range []struct {
@@ -101,8 +110,7 @@ func TestResumeRestoresTheTotalsOfTheSameScenarioAndSeed(t *testing.T) {
 	} {
 		c = p.campaign(p.corpus("."), x.change)
 		c.Resume = true
-		programtest.WantError(t, "resume", c.openJournal(), x.err)
-		c.journal.Close()
+		programtest.WantError(t, "resume", c.openJournal(t), x.err)
 	}
 	if !reflect.DeepEqual(c.totals(), later) || c.result.Resumed != 5 || c.result.Virtual != 9 || len(c.savedEarlier) > 0 ||
 		p.read(name) != valid {

@@ -215,7 +215,7 @@ func (s *Subject) commit(seed sim.Seed, added progress, failures []*failure) err
 	if s.Progress != nil {
 		s.Progress(&s.result)
 	}
-	return s.journal.Append(added)
+	return s.campaign.Log(added)
 }
 
 // failuresOf returns a failure for each violation of a run.

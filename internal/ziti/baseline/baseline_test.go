@@ -186,7 +186,7 @@ func TestFileOfAnEarlierReleaseIsRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := "variations of web: 30 of 30 runs, against 0 of 30 in the baseline"
-	if f := r.Finding(); f.Notes[0] != want || f.Cause != "new baseline more-creates" || r.Example.Seed != 7 {
+	if f := r.Occurrence(); f.Counts[0] != want || f.Cause.String() != "new baseline more-creates" || r.Example.Seed != 7 {
 		t.Errorf("got %+v, want the note %q", f, want)
 	}
 	for _, damaged := range []string{counts[:30], scenario} {

@@ -30,8 +30,6 @@ type Regression struct {
 	File      string     // empty if it is not saved
 	// Test is the regression test in File. It is nil if there is none, and for a file that ends in Extension.
 	Test *corpusfile.Entry
-	// WasSaved means that File is from an earlier campaign, and nobody has accepted it.
-	WasSaved bool
 
 	// Base says what a comparison with the base of the change has shown, and OnBase that the base has all the rises too.
 	Base   string
@@ -89,45 +87,20 @@ func (r *Regression) Command() string {
 	return fmt.Sprintf("gyre run %s -a %s --measure", cli.Quote(r.File), cli.Quote(r.Algorithm))
 }
 
-// Finding returns the regression as an entry of the list of findings. Only a new baseline makes it known.
-func (r *Regression) Finding() finding.Finding {
-	const maxNotes = 3
-	f := finding.Finding{
-		ID: finding.ID(r.Cause()), State: finding.New, Fails: true, Cause: r.Cause(), Summary: r.Title(),
-		Command: r.Command(),
+// Occurrence returns the regression as a failure of a campaign. Only a new baseline or the base excuses it.
+func (r *Regression) Occurrence() finding.Occurrence {
+	const maxCounts = 3
+	o := finding.Occurrence{
+		Cause: finding.Cause{Kind: r.Cause()}, Summary: r.Title(), File: r.File, Command: r.Command(),
+		Base: r.Base, OnBase: r.OnBase,
 	}
-	if r.WasSaved {
-		f.State = finding.StillFailing
+	for _, rise := range r.Rises[:min(len(r.Rises), maxCounts)] {
+		o.Counts = append(o.Counts, cli.Printable(rise.String()))
 	}
-	if r.OnBase {
-		f.State, f.Fails = finding.Preexisting, false
+	if more := len(r.Rises) - maxCounts; more > 0 {
+		o.Counts = append(o.Counts, fmt.Sprintf("and in %s more", cli.Plural(more, "group")))
 	}
-	if r.File != "" {
-		f.Files = []string{r.File}
-	}
-	for _, rise := range r.Rises[:min(len(r.Rises), maxNotes)] {
-		f.Notes = append(f.Notes, cli.Printable(rise.String()))
-	}
-	if more := len(r.Rises) - maxNotes; more > 0 {
-		f.Notes = append(f.Notes, fmt.Sprintf("and in %s more", cli.Plural(more, "group")))
-	}
-	if r.Base != "" {
-		f.Notes = append(f.Notes, r.Base)
-	}
-	return f
-}
-
-// Prepend returns the findings of regressions followed by the others, with those that fail the run first.
-func Prepend(regressions, others []finding.Finding) []finding.Finding {
-	all := slices.Concat(regressions, others)
-	passes := func(f finding.Finding) int {
-		if f.Fails {
-			return 0
-		}
-		return 1
-	}
-	slices.SortStableFunc(all, func(a, b finding.Finding) int { return passes(a) - passes(b) })
-	return append([]finding.Finding{}, all...) // JSON has [] for none.
+	return o
 }
 
 // A file that ends in Extension is a scenario whose first comments have the counts, as JSON.

@@ -138,7 +138,7 @@ func ReadAll(paths []string) (files []File, err error) {
 	for _, path := range found {
 		e, readErr := Read(path)
 		if readErr == nil {
-			files = append(files, File{Path: path, Entry: e})
+			files = append(files, File{Path: path, Entry: e, Origin: parseOrigin(e.Found)})
 		}
 		err = errors.Join(err, readErr)
 	}
@@ -228,8 +228,9 @@ func Key(e *corpusfile.Entry) string {
 
 // File is a corpus file that was read.
 type File struct {
-	Path  string
-	Entry *corpusfile.Entry
+	Path   string
+	Entry  *corpusfile.Entry
+	Origin *Origin // nil unless the search of a campaign has saved it
 }
 
 // Smaller orders the files of one bucket: first by the number of directives, then by the length of the plan, then by

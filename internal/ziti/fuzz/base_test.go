@@ -71,7 +71,7 @@ func (b *fakeBase) run(args []string) error {
 	if err := json.NewEncoder(os.Stdout).Encode(map[string]any{"risen": b.Risen}); err != nil {
 		return err
 	}
-	head, _ := c.header().encode()
+	head := c.header().encode()
 	return errors.Join(os.MkdirAll(c.Corpus, 0o777), os.WriteFile(c.journalPath(), []byte(head+j.encodeRecords()), 0o666))
 }
 

@@ -5,18 +5,16 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
-	"gyre/internal/finding"
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/regression"
+	"gyre/internal/ziti/replay"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -278,68 +276,54 @@ func (s *subject) regressions(ctx context.Context) []*baseline.Regression {
 
 func isNew(r *baseline.Regression) bool { return !r.OnBase }
 
-// concludeBaseline adds the regressions and the problems of the baseline to the verdict, and saves the new ones.
-func (s *subject) concludeBaseline(ctx context.Context) error {
+// Conclude implements campaign.Concluder. It returns a failure for each regression.
+func (s *subject) Conclude(ctx context.Context) (result runResult) {
 	w, r, c := s.watch, s.result, s.config
 	if w == nil {
-		return nil
+		return result
 	}
 	r.Regressions = s.regressions(ctx)
-	err := s.saveRegressions(ctx)
-	var findings []finding.Finding
-	for _, regression := range r.Regressions {
-		findings = append(findings, regression.Finding())
-		r.violated[[2]string{regression.Algorithm, regression.Sign()}] = true
+	for _, rise := range r.Regressions {
+		r.violated[[2]string{rise.Algorithm, rise.Sign()}] = true
+		test := s.findTest(func(test *replay.File) bool {
+			return test.Failure != nil && test.Algorithm == rise.Algorithm && test.Failure.Sign == rise.Sign()
+		})
+		if test != nil && isNew(rise) && c.Corpus != "" {
+			rise.File, rise.Test = test.File, test.Entry
+		}
+		result.Failures = append(result.Failures,
+			&failure{Occurrence: rise.Occurrence(), Case: &Finding{rise: rise}, NeedsNoFile: c.Corpus == ""})
 	}
-	r.Verdict.Findings = baseline.Prepend(findings, r.Verdict.Findings)
-	r.Verdict.Problems = append(r.Verdict.Problems, w.problems...)
 
 	isExcused := func(k *KnownFinding) bool { return k.First.Algorithm == w.Algorithm && k.First.IsDocumented() }
 	if c.Scenario != nil && w.Recorded(baseline.Group{Scenario: w.entries[c.Scenario]}).Runs == 0 &&
 		slices.ContainsFunc(r.Known, isExcused) {
-		r.Verdict.Problems = append(r.Verdict.Problems, campaign.Problem{
+		w.problems = append(w.problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Name: c.Scenario.Name,
 			Reason: "they fail as with a documented bug, and " + w.Path + " does not say whether they did before",
 			Remedy: "Record them with gyre corpus baseline SCENARIO, or give --baseline none.",
 		})
 	}
-	return err
+	if !s.isMerge {
+		s.err = errors.Join(s.err, c.removeRisenFiles())
+	}
+	return result
 }
 
-// saveRegressions saves a regression test for each new regression, unless one has failed for the same reason. They
-// replace the files in which an earlier release has saved the regressions of this shard.
-func (s *subject) saveRegressions(ctx context.Context) error {
-	c, w := s.config, s.watch
-	if c.Corpus == "" {
-		return nil
+// makeTest makes the regression test for a rise, if that needs one.
+func (s *subject) makeTest(ctx context.Context, failed *failure) {
+	w, f := s.watch, failed.Case
+	if failed.File != "" || failed.NeedsNoFile || failed.OnBase {
+		return
 	}
-	prefix := strings.TrimSuffix(c.shard().JournalName("campaign"), "journal")
-	files, err := os.ReadDir(c.Corpus)
-	for _, f := range files {
-		if strings.HasPrefix(f.Name(), prefix) && strings.HasSuffix(f.Name(), baseline.Extension) {
-			err = errors.Join(err, os.Remove(filepath.Join(c.Corpus, f.Name())))
-		}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.readRuns()
+	w.maker.Stop = func() bool { return s.config.Shrink < 0 || ctx.Err() != nil }
+	f.rise.Test, f.err = w.maker.Test(f.rise)
+	isSame := func(test *replay.File) bool { return f.err == nil && corpus.Key(test.Entry) == corpus.Key(f.rise.Test) }
+	if same := s.findTest(isSame); same != nil {
+		f.rise.File = same.File
+		failed.Occurrence = f.rise.Occurrence()
 	}
-	w.maker.Stop = func() bool { return c.Shrink < 0 || ctx.Err() != nil }
-	for _, r := range s.result.Regressions {
-		if test := s.failingTest(r); test != nil && isNew(r) {
-			r.File, r.Test, r.WasSaved = test.File, test.Entry, test.Finding.Fails
-		} else if isNew(r) {
-			w.readRuns()
-			err = errors.Join(err, w.save(r, c.Corpus))
-		}
-	}
-	return err
-}
-
-func (w *watch) save(r *baseline.Regression, dir string) error {
-	e, err := w.maker.Test(r)
-	if err != nil {
-		return err
-	}
-	path, err := regression.Save(dir, e)
-	if err == nil {
-		r.File, r.Test, r.Example = path, e, e.Plan
-	}
-	return err
 }

@@ -98,8 +98,8 @@ func TestFindJournalSelectsTheShard(t *testing.T) {
 	}
 	add := func(shard int) {
 		c := &Config{Corpus: dir, Shard: shard, Shards: 3}
-		head, err := c.header().encode()
-		if err = errors.Join(err, os.WriteFile(c.journalPath(), []byte(head), 0o666)); err != nil {
+		head := c.header().encode()
+		if err := os.WriteFile(c.journalPath(), []byte(head), 0o666); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -114,14 +114,14 @@ func TestFindJournalSelectsTheShard(t *testing.T) {
 }
 
 func TestOnlyAnUnfinishedOrNewerJournalIsProtected(t *testing.T) {
-	head, _ := header{First: 1, Shard: 1, Shards: 1}.encode()
+	head := header{First: 1, Shard: 1, Shards: 1}.encode()
 	const seed = `{"seed":1}` + "\n"
 	for text, protected := range map[string]bool{
 		"": false, "other text\n": false, head: false, head + seed: true, head + seed + endedLine: false,
 		head + `{"seed":2}` + "\n": false, head + `{"seed":1}`: false,
 		journalMagic + "0\n": true, fmt.Sprint(journalMagic, journalVersion+1, "\n"): true,
 	} {
-		if err := checkOverwritable("campaign.journal", []byte(text)); (err != nil) != protected {
+		if _, progress, err := newSubject(&Config{}).Begin([]byte(text)); (err != nil || progress != "") != protected {
 			t.Errorf("%q: got %v, want protected %t", text, err, protected)
 		}
 	}

@@ -88,7 +88,7 @@ func TestKilledBeforeJournal(t *testing.T) {
 	c.Shrink = longtest.Or(20, 100)
 	run(t, c)
 	e, err := corpus.Read(first.Findings[0].File)
-	if err != nil || len(e.Plan.Steps) >= first.Findings[0].Drawn || strings.HasSuffix(e.Found, notShrunk) {
+	if err != nil || len(e.Plan.Steps) >= first.Findings[0].Drawn || strings.HasSuffix(e.Found, "not shrunk") {
 		t.Errorf("%v: %d of %d directives, %s", err, len(e.Plan.Steps), first.Findings[0].Drawn, e.Found)
 	}
 }

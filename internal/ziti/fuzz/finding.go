@@ -15,8 +15,11 @@ import (
 	"gyre/internal/explain"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/attribution"
+	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/explanation"
+	"gyre/internal/ziti/regression"
+	"gyre/internal/ziti/replay"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -43,6 +46,10 @@ type Finding struct {
 	Entry   *corpusfile.Entry // as it was last saved; nil if it was not
 
 	Explanation *explain.Explanation // nil if its causes are not known
+
+	// If one of these is set, it is the case, and the other fields are not used.
+	test *replay.File
+	rise *baseline.Regression
 
 	witness    *corpus.Witness // the run of Plan; nil if Entry describes that
 	events     uint64          // of the run in which it was found; 0 if an earlier run of the campaign has found it
@@ -79,10 +86,6 @@ func (f *Finding) record() findingRecord {
 	}
 }
 
-// notShrunk ends the Found field of a corpus entry until its scenario is fully shrunk. It is meant for readers;
-// the journal has its own field.
-const notShrunk = "not shrunk"
-
 // violationText returns the checker's description of the violation b, or the text of the run's internal fault.
 func violationText(o *play.Outcome, b verdict.Bucket) string {
 	if o.Fault != nil {
@@ -92,22 +95,13 @@ func violationText(o *play.Outcome, b verdict.Bucket) string {
 	return v.Text
 }
 
-// foundBy begins the field Found of entries that campaigns have saved.
-const foundBy = "gyre fuzz"
-
 // entryOf returns the corpus entry for the present scenario of f.
 func (c *Config) entryOf(f *Finding) (*corpusfile.Entry, error) {
 	if f.witness == nil || f.err != nil {
 		return f.Entry, f.err
 	}
-	how := notShrunk
-	switch steps := len(f.Plan.Steps); {
-	case f.Shrunk:
-		how = fmt.Sprintf("shrunk from %d directives to %d", f.Drawn, steps)
-	case steps < f.Drawn:
-		how = fmt.Sprintf("%d of %d directives left, %s", steps, f.Drawn, notShrunk)
-	}
-	e, err := f.witness.Finding(f.Bucket, fmt.Sprintf("%s, %s, seed %s, %s", foundBy, c.Strategy, f.Seed, how))
+	origin := corpus.Origin{Strategy: c.Strategy, Seed: f.Seed, Shrunk: f.Shrunk}
+	e, err := f.witness.Finding(f.Bucket, origin.Describe(f.Drawn, len(f.Plan.Steps)))
 	if err != nil {
 		return nil, fmt.Errorf("seed %s: %w", f.Seed, err)
 	}
@@ -124,6 +118,10 @@ func (*subject) HasCause(context.Context, *failure, finding.Cause) bool { return
 // shrunk, so that a resumed campaign continues the work.
 func (s *subject) Shrink(ctx context.Context, failed *failure, _ func()) {
 	c, f := s.config, failed.Case
+	if f.rise != nil {
+		s.makeTest(ctx, failed)
+		return
+	}
 	isKnown := s.campaign.Judge(failed.Occurrence).State == finding.Known
 	if c.Shrink < 0 || ctx.Err() != nil || isKnown || failed.SaveErr != nil { // The last ends the campaign.
 		return
@@ -184,6 +182,9 @@ func (s *subject) Explain(ctx context.Context, failed *failure) {
 // Path implements campaign.Subject.
 func (s *subject) Path(failed *failure) string {
 	f := failed.Case
+	if f.rise != nil {
+		return s.pathOfTest(f.rise.Test)
+	}
 	header := corpusfile.Entry{Algorithm: f.Algorithm, Property: f.Property}
 	// The name ends in the class of the cause, or else in the kind of evidence.
 	path := filepath.Join(s.config.Corpus, header.FileName(cmp.Or(f.Labelled().Class, f.Rung), 1))
@@ -197,8 +198,23 @@ func (s *subject) Path(failed *failure) string {
 	return path
 }
 
+// pathOfTest proposes the path for the test of a rise, which is nil if it could not be made.
+func (s *subject) pathOfTest(e *corpusfile.Entry) string {
+	if e == nil {
+		return ""
+	}
+	path := filepath.Join(s.config.Corpus, regression.Name(e))
+	if _, err := os.Lstat(path + corpus.Extension); err == nil {
+		path = corpus.HashedName(path, e)
+	}
+	return path + corpus.Extension
+}
+
 // Encode implements campaign.Subject.
 func (s *subject) Encode(failed *failure, file campaign.File) (string, error) {
+	if f := failed.Case; f.rise != nil && f.err == nil {
+		return f.rise.Test.String(), nil // It has a cause of its own.
+	}
 	e, err := s.config.entryOf(failed.Case)
 	if err != nil {
 		return "", err

@@ -17,7 +17,7 @@ func TestHistoryMergesShardsInSeedOrder(t *testing.T) {
 	for _, strategy := range []string{"coverage", "removed"} {
 		dir := t.TempDir()
 		write := func(shard int, seeds ...seedRecord) {
-			head, _ := header{First: 1, Shard: shard, Shards: 2, Strategy: strategy}.encode()
+			head := header{First: 1, Shard: shard, Shards: 2, Strategy: strategy}.encode()
 			text := head + (&Journal{seeds: seeds}).encodeRecords()
 			if err := os.WriteFile((&Config{Corpus: dir, Shard: shard, Shards: 2}).journalPath(), []byte(text), 0o666); err != nil {
 				t.Fatal(err)

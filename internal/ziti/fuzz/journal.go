@@ -14,7 +14,6 @@ import (
 	"sync"
 
 	"gyre/internal/campaign/journal"
-	"gyre/internal/cli"
 	"gyre/internal/shard"
 	"gyre/internal/ziti/attribution"
 	"gyre/model"
@@ -214,22 +213,13 @@ func parseJournal(path string, text []byte) (*Journal, error) {
 	}
 	j.Flags, j.build.ID = j.header.Flags, j.header.Build
 
-	headerLines := bytes.Count(text[:j.validBytes], []byte("\n"))
-	for lineNumber := headerLines + 1; ; lineNumber++ {
-		line, complete := journal.NextLine(text, j.validBytes)
-		if !complete {
-			return j, nil
-		}
-		if string(line)+"\n" == endedLine {
-			j.Ended = true
-			return j, nil
-		}
-		if valid := j.addLine(line); !valid {
-			j.damagedLine = lineNumber
-			return j, nil
-		}
-		j.validBytes += len(line) + 1
+	j.validBytes = journal.Scan(text, j.validBytes, j.addLine)
+	next, _, complete := bytes.Cut(text[j.validBytes:], []byte("\n"))
+	j.Ended = complete && string(next)+"\n" == endedLine
+	if complete && !j.Ended {
+		j.damagedLine = 1 + bytes.Count(text[:j.validBytes], []byte("\n"))
 	}
+	return j, nil
 }
 
 // parseHeader parses the beginning of a journal into j.version and j.header, and advances j.validBytes past it. The
@@ -238,7 +228,7 @@ func parseJournal(path string, text []byte) (*Journal, error) {
 //   - Version 2 adds a second line, with the flags as JSON.
 //   - From version 3 on, the second line has the whole header as JSON.
 func (j *Journal) parseHeader(text []byte) error {
-	first, complete := journal.NextLine(text, j.validBytes)
+	first, rest, complete := bytes.Cut(text, []byte("\n"))
 	if !complete {
 		return fmt.Errorf("%s:1: truncated journal: no seed had finished (omit --resume)", j.Path)
 	}
@@ -256,7 +246,7 @@ func (j *Journal) parseHeader(text []byte) error {
 		return nil
 	}
 
-	second, complete := journal.NextLine(text, j.validBytes)
+	second, _, complete := bytes.Cut(rest, []byte("\n"))
 	var target any = &j.header
 	if j.version == 2 {
 		target = &j.header.Flags
@@ -305,42 +295,22 @@ func (j *Journal) addFinding(f findingRecord) {
 }
 
 // encode returns the first two lines of a journal: the version and the header.
-func (h header) encode() (string, error) {
-	line, err := json.Marshal(h)
-	return fmt.Sprintf("%s%d\n%s\n", journalMagic, journalVersion, line), err
+func (h header) encode() string {
+	return fmt.Sprintf("%s%d\n%s", journalMagic, journalVersion, journal.Lines(h))
 }
 
 // encodeRecords returns the seed records as JSON lines, each followed by the findings that the seed made.
 func (j *Journal) encodeRecords() string {
 	var b strings.Builder
-	e := json.NewEncoder(&b)
 	for i := range j.seeds {
-		_ = e.Encode(&j.seeds[i]) // what was read from JSON can be written
+		b.WriteString(journal.Lines(&j.seeds[i]))
 		for _, v := range j.seeds[i].Violations {
 			if f := j.findings[v.Cause()]; f.File != "" && f.Seed == j.seeds[i].Seed {
-				_ = e.Encode(findingLine{&f})
+				b.WriteString(journal.Lines(findingLine{&f}))
 			}
 		}
 	}
 	return b.String()
-}
-
-// checkOverwritable returns an error if text, the content of the journal (progress log) at path, must not be
-// overwritten, because it belongs to an unfinished campaign or has an unknown version.
-func checkOverwritable(path string, text []byte) error {
-	j, err := parseJournal(path, text)
-	hasUnknownVersion := errors.Is(err, errVersion) && bytes.HasPrefix(text, []byte(journalMagic))
-	switch {
-	case hasUnknownVersion:
-		return err
-	case err != nil: // It is empty, or too damaged to be resumed.
-		return nil
-	case j.Ended || j.Seeds == 0: // There is no progress to lose.
-		return nil
-	}
-	return fmt.Errorf("corpus %s: an unfinished campaign is here, with %s done: gyre fuzz %s\n"+
-		"to resume it, run: gyre fuzz --resume --corpus %s\nto start over, remove %s", filepath.Dir(j.Path),
-		cli.Plural(j.Seeds, "seed"), strings.Join(j.Flags, " "), filepath.Dir(j.Path), j.Path)
 }
 
 // journalPath names the journal of a shard.

@@ -1,12 +1,15 @@
 package fuzz
 
 import (
+	"errors"
+	"os"
 	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
 
-	"gyre/internal/ziti/attribution"
+	"gyre/internal/finding"
+	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
 	"gyre/sim"
 )
@@ -66,8 +69,8 @@ func (j *Journal) recoverLegacyFindings(files []corpus.File) {
 				continue
 			}
 			for _, f := range files {
-				if record, ok := recordFromFile(f); ok && record.Seed == seed.Seed && record.Violation == v {
-					j.addFinding(record)
+				if f.Origin != nil && f.Origin.Seed == seed.Seed && recordOf(f).Violation == v {
+					j.addFinding(recordOf(f))
 					break
 				}
 			}
@@ -75,16 +78,14 @@ func (j *Journal) recoverLegacyFindings(files []corpus.File) {
 	}
 }
 
-// recordFromFile returns what a file says of its finding. ok is false if no campaign has saved it.
-func recordFromFile(f corpus.File) (r findingRecord, ok bool) {
-	// A campaign notes in the file how it was found: "gyre fuzz, STRATEGY, seed N, state of shrinking".
-	parts := strings.Split(f.Entry.Found, ", ")
-	if len(parts) < 3 || parts[0] != foundBy {
-		return r, false
+// removeRisenFiles removes the files in which an earlier release has saved the regressions of this shard. Regression
+// tests take their place.
+func (c *Config) removeRisenFiles() (err error) {
+	paths, _ := finding.Files(c.Corpus, baseline.Extension) // Without a corpus there are none.
+	for _, path := range paths {
+		if strings.HasPrefix(filepath.Base(path), strings.TrimSuffix(c.shard().JournalName("campaign"), "journal")) {
+			err = errors.Join(err, os.Remove(path))
+		}
 	}
-	seed, err := sim.ParseSeed(strings.TrimPrefix(parts[2], "seed "))
-	return findingRecord{
-		Violation: attribution.Violation{Bucket: f.Entry.Bucket()}, Seed: seed, File: filepath.Base(f.Path),
-		Drawn: len(f.Entry.Plan.Steps), Shrunk: !strings.HasSuffix(f.Entry.Found, notShrunk),
-	}, err == nil
+	return err
 }

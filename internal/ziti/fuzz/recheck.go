@@ -8,14 +8,20 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/replay"
 	"gyre/scenarios/play"
 )
 
-// This file replays the findings of the earlier runs of a resumed campaign. Replaying other corpus files is the job of
-// gyre replay.
+// This file replays the regression tests, and the findings of the earlier runs of a resumed campaign. Replaying
+// recordings is the job of gyre replay.
 
 // Decode implements campaign.Subject. The files have been parsed when the corpus was opened.
 func (s *subject) Decode(file *finding.Saved) (*Finding, error) {
+	if file.Package == testFiles {
+		test := s.findTest(func(test *replay.File) bool { return test.File == file.Path })
+		file.Record = corpus.Record(test.Entry)
+		return &Finding{test: test}, nil
+	}
 	if known, ok := s.entries[file.Path]; ok && !file.Unreported {
 		file.Record = corpus.Record(known.Entry)
 		return nil, campaign.ErrNotSelected
@@ -27,6 +33,9 @@ func (s *subject) Decode(file *finding.Saved) (*Finding, error) {
 
 // Replay implements campaign.Subject.
 func (s *subject) Replay(_ context.Context, f *Finding) runResult {
+	if f.test != nil {
+		return s.tester().Replay(f.test, f)
+	}
 	c := s.config
 	a, _ := c.algorithm(f.Algorithm)
 	out, err := c.runPlan(f.Plan, play.Options{Algorithm: a, Events: c.Events})
@@ -36,7 +45,7 @@ func (s *subject) Replay(_ context.Context, f *Finding) runResult {
 	if !play.Reproduces(out, f.Bucket) {
 		return s.variantResult(f, out, corpus.Doubt(f.Entry, out))
 	}
-	own := listed{Violation: f.Violation, match: corpus.Match{Cause: f.Cause()}}.failure(f)
+	own := s.failureOf(listed{Violation: f.Violation, match: corpus.Match{Cause: f.Cause()}}, f)
 	own.Outdated = !f.Shrunk && c.Shrink >= 0
 	f.restored, f.Gone = !f.Gone, false
 
@@ -52,6 +61,9 @@ func isUndocumented(v attribution.Violation) bool { return !v.IsDocumented() }
 
 // Around implements campaign.Subject. The bug may merely have moved to a neighbouring seed.
 func (s *subject) Around(_ context.Context, f *Finding) round {
+	if f.test != nil {
+		return s.tester().Around(f.test, f)
+	}
 	a, _ := s.config.algorithm(f.Algorithm)
 	return round{Count: corpus.SeedsAround, Run: func(n uint64) runResult {
 		out, doubt := corpus.RunAround(f.Entry, a, n)

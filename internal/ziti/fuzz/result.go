@@ -75,13 +75,7 @@ type KnownFinding struct {
 }
 
 // Lookup returns the finding with the given cause, once the campaign has ended. It is zero if there is none.
-func (r *Result) Lookup(cause string) finding.Finding {
-	id := finding.ID(cause)
-	if i := slices.IndexFunc(r.Verdict.Findings, func(f finding.Finding) bool { return f.ID == id }); i >= 0 {
-		return r.Verdict.Findings[i]
-	}
-	return finding.Finding{}
-}
+func (r *Result) Lookup(cause string) finding.Finding { return r.Verdict.Lookup(cause) }
 
 // News returns the number of findings that fail the campaign.
 func (r *Result) News() int {

@@ -1,15 +1,17 @@
 package fuzz
 
 import (
+	"bytes"
 	"cmp"
-	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"gyre/harness"
-	"gyre/internal/finding"
+	"gyre/internal/campaign/journal"
+	"gyre/internal/cli"
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/corpus"
 )
@@ -28,39 +30,65 @@ func (e *earlier) hasFinding(cause string) bool {
 	return slices.ContainsFunc(e.findings, func(f *Finding) bool { return f.Cause() == cause })
 }
 
-// resume restores the campaign that text, the contents of the journal, records, provided that its flags match. It then
-// drops whatever follows the last valid line, or rewrites the journal if it has an older format. known and own are as
-// for addFiles.
-func (s *subject) resume(ctx context.Context, text []byte, known, own []corpus.File) error {
+// Begin implements campaign.Resumable. It keeps a journal of an unknown version, but not one that is too damaged to be
+// resumed.
+func (s *subject) Begin(old []byte) (header, progress string, err error) {
+	switch j, err := parseJournal(s.config.journalPath(), old); {
+	case errors.Is(err, errVersion) && bytes.HasPrefix(old, []byte(journalMagic)):
+		return "", "", err
+	case err == nil && !j.Ended && j.Seeds > 0:
+		progress = fmt.Sprintf("with %s done: gyre fuzz %s", cli.Plural(j.Seeds, "seed"), strings.Join(j.Flags, " "))
+	}
+	h := s.config.header()
+	for _, f := range s.own {
+		if f.Origin != nil {
+			h.Had = append(h.Had, filepath.Base(f.Path))
+		}
+	}
+	return h.encode(), progress, nil
+}
+
+// ResumeCommand implements campaign.Resumable.
+func (s *subject) ResumeCommand() string {
+	return "gyre fuzz --resume --corpus " + cli.Quote(s.config.Corpus)
+}
+
+// EndRecord implements campaign.Resumable.
+func (s *subject) EndRecord() any {
+	if s.unsaved || s.err != nil {
+		return nil
+	}
+	return endedRecord
+}
+
+// Restore implements campaign.Resumable. The flags of the journal must match. One of an older format is rewritten.
+func (s *subject) Restore(text []byte) (keep int, more string, err error) {
 	c, path := s.config, s.config.journalPath()
 	j, err := parseJournal(path, text)
 	if err != nil {
-		return fmt.Errorf("--resume: %w", err)
+		return 0, "", fmt.Errorf("--resume: %w", err)
 	}
 	if !c.header().equivalent(j.header) {
-		return fmt.Errorf("--resume: %s belongs to a campaign with other flags: gyre fuzz %s\n"+
+		return 0, "", fmt.Errorf("--resume: %s belongs to a campaign with other flags: gyre fuzz %s\n"+
 			"to resume it, omit all flags except --resume and --corpus", path, strings.Join(j.Flags, " "))
 	}
 	if j.damagedLine > 0 {
 		c.warnf("%s:%d: damaged line: the seeds from there on will run again", path, j.damagedLine)
 	}
-	j.recoverLegacyFindings(own)
-	if err := s.addFiles(ctx, known, s.restoreFindings(j, own)); err != nil {
-		return err
-	}
+	j.recoverLegacyFindings(s.own)
+	s.own = s.restoreFindings(j, s.own)
 	s.restoreSeeds(j)
 
+	keep = j.validBytes
 	if j.version < journalVersion {
 		h := c.header()
 		h.Build = ""
-		err = s.upgradeJournal(h, j)
-	} else {
-		err = s.journal.Truncate(j.validBytes, "")
+		keep, more = 0, h.encode()+j.encodeRecords()
 	}
-	if err == nil && j.build.ID != c.build {
-		err = s.journal.Append(buildLine{&buildRecord{ID: c.build, From: j.Seeds}})
+	if j.build.ID != c.build {
+		more += journal.Lines(buildLine{&buildRecord{ID: c.build, From: j.Seeds}})
 	}
-	return err
+	return keep, more, nil
 }
 
 // restoreFindings takes the findings that the campaign has saved itself from among the files in its corpus, and returns
@@ -91,24 +119,31 @@ func (s *subject) restoreFindings(j *Journal, files []corpus.File) (others []cor
 	}
 	position := func(f *Finding) int { return slices.Index(order, f.Cause()) }
 	slices.SortStableFunc(s.earlier.findings, func(a, b *Finding) int { return cmp.Compare(position(a), position(b)) })
-	for _, f := range s.earlier.findings {
-		s.result.adopt(f)
-		s.campaign.Files = append(s.campaign.Files, finding.Source{Path: f.File, Unreported: true})
-	}
+	s.result.Findings = slices.Clone(s.earlier.findings)
 	return others
+}
+
+// recordOf returns what a file with an origin says of its finding.
+func recordOf(f corpus.File) findingRecord {
+	return findingRecord{
+		Violation: attribution.Violation{Bucket: f.Entry.Bucket()}, Seed: f.Origin.Seed, File: filepath.Base(f.Path),
+		Drawn: len(f.Entry.Plan.Steps), Shrunk: f.Origin.Shrunk,
+	}
 }
 
 // unjournaledFinding recognizes a file that the campaign has saved although its journal does not say so, because it was
 // killed in between or the end of the journal is lost. It returns the record that the journal lacks.
 func (s *subject) unjournaledFinding(j *Journal, file corpus.File) (findingRecord, bool) {
-	c := s.config
-	record, ok := recordFromFile(file)
+	if file.Origin == nil {
+		return findingRecord{}, false
+	}
+	c, record := s.config, recordOf(file)
 	next := c.seed(uint64(j.Seeds))
 	isOwnSeed := record.Seed >= next && uint64(record.Seed-next)%uint64(c.Shards) == 0
 	if j.header.Build == "" { // An earlier release has begun the campaign, and has not noted which files were there.
 		isOwnSeed = record.Seed == next
 	}
-	if !ok || !isOwnSeed || j.Ended || slices.Contains(j.header.Had, record.File) {
+	if !isOwnSeed || j.Ended || slices.Contains(j.header.Had, record.File) {
 		return record, false
 	}
 	hasCause := func(v attribution.Violation) bool { return v.Cause() == corpus.Cause(file.Entry) }
@@ -151,17 +186,6 @@ func (s *subject) restoreSeeds(j *Journal) {
 		s.feedback.restoreCoverage(record.New)
 		s.feedback.learn(n, record, p)
 		r.addSeed(record, p)
-
-		var violations []listed
-		for _, v := range record.Violations {
-			isFirst := !s.causes[v.Cause()]
-			l := s.list(v)
-			violations = append(violations, l)
-			if isFirst && !l.known && !s.earlier.hasFinding(v.Cause()) && !slices.Contains(s.earlier.unsaved, n) {
-				s.earlier.unsaved = append(s.earlier.unsaved, n)
-			}
-		}
-		r.count(record.Seed, violations)
 		for _, f := range s.earlier.findings {
 			if f.Seed == record.Seed {
 				f.story = p.Story
@@ -174,11 +198,30 @@ func (s *subject) restoreSeeds(j *Journal) {
 	}
 }
 
+// restoreViolations counts the violations in the journal. The regression tests must have been replayed, since those
+// that fail stand for their causes.
+func (s *subject) restoreViolations() {
+	for n, record := range s.earlier.seeds {
+		var violations []listed
+		isUnsaved := false
+		for _, v := range record.Violations {
+			isFirst := !s.causes[v.Cause()]
+			l := s.list(v)
+			violations = append(violations, l)
+			isUnsaved = isUnsaved || isFirst && !l.known && !s.earlier.hasFinding(v.Cause())
+		}
+		s.result.count(record.Seed, violations)
+		if isUnsaved {
+			s.earlier.unsaved = append(s.earlier.unsaved, uint64(n))
+		}
+	}
+}
+
 // resumedRounds returns the rounds that a resumed campaign runs before its next seed.
 func (s *subject) resumedRounds() (rounds []round) {
 	var known runResult
 	for _, k := range s.result.Known {
-		known.Failures = append(known.Failures, listed{k.First, k.Match, true}.failure(&Finding{Violation: k.First}))
+		known.Failures = append(known.Failures, s.failureOf(listed{k.First, k.Match, true}, &Finding{Violation: k.First}))
 	}
 	unsaved := s.earlier.unsaved
 	rounds = []round{
@@ -230,5 +273,5 @@ func (s *subject) countRerun() error {
 	if s.result.Foreign > 0 || s.earlier.changed {
 		return nil
 	}
-	return s.journal.Append(buildLine{&buildRecord{ID: s.config.build}})
+	return s.campaign.Log(buildLine{&buildRecord{ID: s.config.build}})
 }

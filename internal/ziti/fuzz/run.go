@@ -4,18 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"gyre/checker/verdict"
 	"gyre/internal/campaign"
-	"gyre/internal/campaign/journal"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/safefile"
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/explanation"
+	"gyre/internal/ziti/replay"
 	"gyre/scenarios/generate"
 	"gyre/sim"
 )
@@ -26,7 +25,6 @@ type subject struct {
 	config   *Config
 	campaign *campaign.Campaign[*Finding]
 	result   *Result
-	journal  *journal.File
 	start    time.Time
 	feedback feedback
 	earlier  earlier // what a resumed campaign has done before
@@ -34,7 +32,8 @@ type subject struct {
 	watch *watch    // nil without a baseline
 	base  *comparer // nil without Config.Base
 
-	entries map[string]corpus.File // the files that excuse violations, by path
+	own     []corpus.File          // the files in Config.Corpus; a resumed campaign takes out those that it has saved
+	entries map[string]corpus.File // the recordings that excuse violations, by path
 	index   corpus.Index           // the same, by what they are about
 	causes  map[string]bool        // those that have occurred, and were not known
 
@@ -42,7 +41,7 @@ type subject struct {
 	decided    bool                  // a run of this build has reached a verdict
 	unsaved    bool                  // a finding could not be saved, which ends the search
 	endedEarly bool                  // a regression test or a fixed scenario has failed, so that there is no search
-	tests      campaign.Verdict      // of the regression tests
+	isMerge    bool                  // it only compares the sum of finished shards with the baseline, and runs nothing
 	err        error                 // of writing the journal from a callback that cannot return it
 }
 
@@ -53,8 +52,7 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 		return nil, err
 	}
 	s := newSubject(&c)
-	defer func() { s.journal.Close() }()
-	if err := s.open(ctx); err != nil {
+	if err := s.open(); err != nil {
 		return nil, err
 	}
 	if c.Base != nil {
@@ -62,13 +60,13 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 		defer s.base.close()
 		s.campaign.Base = s.base
 	}
+	return s.run(ctx)
+}
+
+func (s *subject) run(ctx context.Context) (*Result, error) {
 	report, err := s.campaign.Run(ctx)
-	err, report.SaveErrors = errors.Join(err, errors.Join(report.SaveErrors...)), nil
+	err, report.SaveErrors = errors.Join(err, errors.Join(report.SaveErrors...), s.err), nil
 	s.complete(report)
-	s.concludeTests()
-	if err = errors.Join(err, s.err, s.concludeBaseline(ctx)); err == nil && !report.Interrupted {
-		err = s.journal.Append(endedRecord)
-	}
 	return s.result, err
 }
 
@@ -83,98 +81,84 @@ func newSubject(c *Config) *subject {
 		entries:  map[string]corpus.File{}, causes: map[string]bool{}, limits: map[sim.Seed][]string{},
 	}
 	s.campaign = &campaign.Campaign[*Finding]{
-		Subject: s, Workers: c.Workers, For: c.For, Grace: c.Grace(), Accept: c.Accept,
+		Subject: s, Workers: c.Workers, For: c.For, Grace: c.Grace(), Accept: c.Accept, ReplayFirst: true,
 		Drafts: c.Corpus != "", Refresh: c.Resume, Saved: s.saved, Found: s.found,
 	}
 	if c.Count > 0 {
 		s.result.Total = c.seedsInShard()
 	}
-	if c.StopFirst { // The findings of earlier runs have stopped the campaign once already.
-		s.campaign.StopsAt = func(f finding.Finding) bool { return !s.earlier.hasFinding(f.Cause) }
+	if c.StopFirst { // The findings of earlier runs have stopped the campaign once already. For tests, see Rounds.
+		s.campaign.StopsAt = func(f finding.Finding) bool {
+			return !s.earlier.hasFinding(f.Cause) && !slices.ContainsFunc(f.Files, s.isTestFile)
+		}
 	}
 	return s
 }
 
 // open reads the corpora and prepares the journal. A damaged file is an error, so that no search is spent on a campaign
 // that cannot be green.
-func (s *subject) open(ctx context.Context) error {
+func (s *subject) open() error {
 	c := s.config
 	known, err := corpus.ReadAll(c.Known)
 	if err == nil {
 		err = s.openBaseline(known)
 	}
-	if err != nil {
-		return err
-	}
-	if c.Corpus == "" {
-		return s.addFiles(ctx, known, nil)
-	}
-	if err := c.prepareDir(); err != nil {
-		return err
-	}
-	own, err := corpus.ReadAll([]string{c.Corpus})
-	if err != nil {
-		return err
-	}
-	if c.NoJournal {
-		return s.addFiles(ctx, known, own)
-	}
-	var text []byte
-	if s.journal, text, err = journal.Open(c.journalPath(), c.Resume); err != nil {
-		return err
-	}
-	if c.Resume {
-		err = s.resume(ctx, text, known, own)
-	} else if err = s.addFiles(ctx, known, own); err == nil {
-		h := c.header()
-		for _, f := range own {
-			if _, byCampaign := recordFromFile(f); byCampaign {
-				h.Had = append(h.Had, filepath.Base(f.Path))
-			}
+	if err == nil && c.Corpus != "" {
+		if err = c.prepareDir(); err == nil {
+			s.own, err = corpus.ReadAll([]string{c.Corpus})
 		}
-		err = s.restartJournal(h, text)
+	}
+	if err == nil && c.Corpus != "" && !c.NoJournal {
+		if err = s.campaign.OpenJournal(c.journalPath(), c.Resume, s); err == nil {
+			safefile.Sweep(c.Corpus, corpus.Extension) // what a killed campaign has left behind
+		}
 	}
 	if err == nil {
-		safefile.Sweep(c.Corpus, corpus.Extension) // what a killed campaign has left behind
+		s.addFiles(known)
 	}
 	return err
 }
 
-// addFiles tells the campaign of the files of others: known, which are only read, and those in the corpus. Recordings
-// excuse violations. Regression tests are replayed, and those that fail stand for their causes.
-func (s *subject) addFiles(ctx context.Context, known, own []corpus.File) error {
-	known = slices.DeleteFunc(slices.Clone(known), func(f corpus.File) bool {
+// addFiles tells the campaign of the saved files: known, which are only read, and those in the corpus. Recordings
+// excuse violations. Regression tests are replayed, and after them the findings of earlier runs of the campaign.
+func (s *subject) addFiles(known []corpus.File) {
+	known = slices.DeleteFunc(known, func(f corpus.File) bool {
 		isSame := func(other corpus.File) bool { return finding.SameFile(f.Path, other.Path) }
-		return f.Entry.IsTest() && slices.ContainsFunc(own, isSame)
+		return f.Entry.IsTest() && slices.ContainsFunc(s.own, isSame)
 	})
-	if err := s.replayTests(ctx, known, own); err != nil {
-		return err
-	}
 	excused := map[string]bool{} // the causes that need no further acceptance
-	for _, f := range slices.Concat(known, own) {
+	for _, f := range slices.Concat(known, s.own) {
 		excused[corpus.Cause(f.Entry)] = excused[corpus.Cause(f.Entry)] || corpus.Record(f.Entry).Accepted != "" ||
 			slices.Contains(known, f) || f.Entry.IsTest()
 	}
-	for i, f := range slices.Concat(known, own) {
-		if f.Entry.IsTest() && !s.standsForCause(f) {
-			continue
-		}
-		if _, ok := s.config.algorithm(f.Entry.Algorithm); !ok || !s.index.Add(f) {
-			continue
-		}
+	for i, f := range slices.Concat(known, s.own) {
 		source := finding.Source{Path: f.Path, Known: corpus.KnownBecause(f.Entry), ReadOnly: i < len(known)}
-		if _, byCampaign := recordFromFile(f); byCampaign && !excused[corpus.Cause(f.Entry)] {
-			source.Known += ", but only because an earlier campaign saved it there"
-			s.result.Unaccepted = append(s.result.Unaccepted, f.Path)
+		switch _, runs := s.config.algorithm(f.Entry.Algorithm); {
+		case runs && f.Entry.IsTest():
+			source.Package, s.result.Tests = testFiles, append(s.result.Tests, replay.NewFile(f.Path, f.Entry))
+		case runs && s.index.Add(f):
+			if f.Origin != nil && !excused[corpus.Cause(f.Entry)] {
+				source.Known += ", but only because an earlier campaign saved it there"
+				s.result.Unaccepted = append(s.result.Unaccepted, f.Path)
+			}
+			s.entries[f.Path] = f
+		default:
+			continue
 		}
-		s.entries[f.Path] = f
 		s.campaign.Files = append(s.campaign.Files, source)
 	}
-	return nil
+	for _, f := range s.earlier.findings {
+		s.campaign.Files = append(s.campaign.Files, finding.Source{Path: f.File, Unreported: true})
+	}
 }
 
 // saved notes a new file in the result and in the journal.
 func (s *subject) saved(f *failure) error {
+	if r := f.Case.rise; r != nil {
+		r.File, r.Example = f.File, r.Test.Plan
+		f.Command = r.Command()
+		return nil
+	}
 	f.Case.File = f.File
 	f.Command = f.Case.Command()
 	s.result.adopt(f.Case)
@@ -184,8 +168,11 @@ func (s *subject) saved(f *failure) error {
 // found passes on a finding that was not known, unless an earlier run of the campaign has.
 func (s *subject) found(failed *failure) {
 	f := failed.Case
-	f.File, f.State = failed.File, failed.Finding.State
 	s.unsaved = s.unsaved || failed.SaveErr != nil
+	if f.test != nil || f.rise != nil { // The result has lists of their own for these.
+		return
+	}
+	f.File, f.State = failed.File, failed.Finding.State
 	if f.witness != nil && f.Entry == nil {
 		f.Diagram = explanation.Diagram(f.witness.Outcome, f.Property)
 		f.Explanation = explanation.Of(f.witness.Outcome, f.Property)
@@ -207,6 +194,12 @@ func (s *subject) report(f *Finding) {
 func (s *subject) complete(report *campaign.Report[*Finding]) {
 	r := s.result
 	r.Verdict, r.Wall = report.Verdict, time.Since(s.start)
+	replay.Conclude(r.Tests, &r.Verdict)
+	for _, test := range r.Tests {
+		if test.Failure != nil {
+			r.violated[[2]string{test.Algorithm, test.Failure.Sign}] = true
+		}
+	}
 	// A campaign that is interrupted at once does not get to the findings of its earlier runs.
 	r.Findings = slices.DeleteFunc(r.Findings, func(f *Finding) bool { return r.Lookup(f.Cause()).ID == "" })
 	for _, f := range r.Findings {

@@ -23,8 +23,9 @@ type (
 // Rounds implements campaign.Subject. A resumed campaign first makes up for what its journal cannot vouch for.
 func (s *subject) Rounds(ctx context.Context) iter.Seq[round] {
 	return func(yield func(round) bool) {
-		if s.stopsAtTest() {
-			s.endedEarly = true
+		s.restoreViolations()
+		s.endedEarly = s.isMerge || s.stopsAtTest()
+		if s.endedEarly {
 			return
 		}
 		if s.watch != nil {
@@ -58,7 +59,7 @@ func (s *subject) searchSeed(n uint64) runResult {
 			s.result.count(record.Seed, violations)
 			s.noteVerdict(&record)
 			s.observe(&record, p)
-			if err := s.journal.Append(&record); err != nil {
+			if err := s.campaign.Log(&record); err != nil {
 				return err
 			}
 			s.progress()
@@ -92,7 +93,7 @@ func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
 		witness := corpus.NewWitness(run.outcome)
 		for _, v := range run.violations {
 			l := s.list(v)
-			failed := l.failure(newFinding(v, runs.seed, runs.plan, witness))
+			failed := s.failureOf(l, newFinding(v, runs.seed, runs.plan, witness))
 			failed.NeedsNoFile = s.config.Corpus == ""
 			all, r.Failures = append(all, l), append(r.Failures, failed)
 		}
@@ -103,17 +104,24 @@ func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
 // list returns v with the cause under which it is listed. Once a cause has been new, a file that has only the bucket of
 // a later violation does not claim that one. So the calls must be in the order of the seeds.
 func (s *subject) list(v attribution.Violation) listed {
-	if match, known := s.index.Lookup(v); known && !s.causes[v.Cause()] {
+	match, known := s.index.Lookup(v)
+	if test := s.testOf(v); test != nil {
+		match, known = corpus.Match{Cause: v.Cause(), File: test.File}, true
+	}
+	if known && !s.causes[v.Cause()] {
 		return listed{v, match, true}
 	}
 	s.causes[v.Cause()] = true
 	return listed{Violation: v, match: corpus.Match{Cause: v.Cause()}}
 }
 
-// failure returns the failure for the violation, with the case f.
-func (l listed) failure(f *Finding) *failure {
+// failureOf returns the failure for a violation, with the case f.
+func (s *subject) failureOf(l listed, f *Finding) *failure {
 	o := l.Occurrence(l.match.Cause)
 	o.File = l.match.File
+	if s.isTestFile(o.File) {
+		o.Package = testFiles
+	}
 	if !l.known {
 		o.Command = f.Command()
 	}
@@ -155,6 +163,14 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Reason: "no seed has finished", Remedy: "Give the campaign more time or more seeds.",
 		})
+	}
+	for _, test := range s.result.Tests {
+		if test.Problem != nil {
+			problems = append(problems, *test.Problem)
+		}
+	}
+	if s.watch != nil {
+		problems = append(problems, s.watch.problems...)
 	}
 	return problems
 }

@@ -33,6 +33,7 @@ func compareCampaign(ctx context.Context, c Config, shards []*Journal) ([]*basel
 		return nil, fmt.Errorf("%s: %w", shards[0].Path, err)
 	}
 	s := newSubject(&c)
+	s.isMerge = true
 	known, err := corpus.ReadAll(c.Known)
 	if err == nil {
 		err = s.openBaseline(known)
@@ -48,12 +49,8 @@ func compareCampaign(ctx context.Context, c Config, shards []*Journal) ([]*basel
 			}
 		}
 	}
-	regressions := s.regressions(ctx)
-	for _, r := range regressions {
-		s.watch.readRuns()
-		err = errors.Join(err, c.prepareDir(), s.watch.save(r, c.Corpus))
-	}
-	return regressions, err
+	r, err := s.run(ctx)
+	return r.Regressions, err
 }
 
 // readShards reads the journals that are comparable with a baseline, and groups them by campaign. It returns one

@@ -43,33 +43,12 @@ func makeDir(dir string) error {
 	return nil
 }
 
-// restartJournal replaces text, the contents of the journal, by the header of a new campaign.
-func (s *subject) restartJournal(h header, text []byte) error {
-	if err := checkOverwritable(s.config.journalPath(), text); err != nil {
-		return err
-	}
-	head, err := h.encode()
-	if err != nil {
-		return err
-	}
-	return s.journal.Truncate(0, head)
-}
-
 // recordFinding appends the state of a finding to the journal, unless the journal has it.
 func (s *subject) recordFinding(f *Finding) error {
 	record := f.record()
-	if s.journal == nil || f.journaled == record {
+	if f.journaled == record {
 		return nil
 	}
 	f.journaled = record
-	return s.journal.Append(findingLine{&record})
-}
-
-// upgradeJournal replaces a journal of an earlier version with one in the current format.
-func (s *subject) upgradeJournal(h header, j *Journal) error {
-	head, err := h.encode()
-	if err != nil {
-		return err
-	}
-	return s.journal.Replace(head + j.encodeRecords())
+	return s.campaign.Log(findingLine{&record})
 }

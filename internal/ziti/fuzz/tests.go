@@ -1,8 +1,6 @@
 package fuzz
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -15,76 +13,38 @@ import (
 	"gyre/internal/ziti/replay"
 )
 
-// This file replays the regression tests in the corpora, which a campaign owes whatever its seeds are.
+// testFiles sets the regression tests apart from the other files of a campaign (see finding.Occurrence.Package). So a
+// recording does not excuse a test, and the acceptance of a test that passes does not excuse a failure of the search.
+const testFiles = "regression tests"
 
-// replayTests replays those among the files whose algorithms the campaign runs.
-func (s *subject) replayTests(ctx context.Context, known, own []corpus.File) error {
-	var paths []string
-	o := replay.Options{Accept: s.config.Accept, Run: s.config.runPlan}
-	for i, f := range slices.Concat(known, own) {
-		if _, runs := s.config.algorithm(f.Entry.Algorithm); !runs || !f.Entry.IsTest() {
-			continue
-		}
-		paths = append(paths, f.Path)
-		if i < len(known) {
-			o.ReadOnly = append(o.ReadOnly, f.Path)
-		}
-	}
-	if paths == nil {
-		return nil
-	}
-	summary, err := replay.All(ctx, paths, o)
-	if err == nil {
-		s.result.Tests, s.tests = summary.Files, summary.Verdict
-	}
-	return err
+func (s *subject) tester() replay.Tester[*Finding] {
+	return replay.Tester[*Finding]{Run: s.config.runPlan, Index: new(corpus.Index), Package: testFiles}
 }
 
-// standsForCause reports whether a regression test has shown the failure for which it was saved. If it has not, the
-// search must save that cause again when it meets it.
-func (s *subject) standsForCause(f corpus.File) bool {
-	return slices.ContainsFunc(s.result.Tests, func(test *replay.File) bool {
-		return test.File == f.Path && test.Failure != nil && test.Finding.Cause == corpus.Cause(f.Entry)
-	})
-}
-
-// failingTest returns a regression test that fails with the sign of a regression, or nil.
-func (s *subject) failingTest(r *baseline.Regression) *replay.File {
-	for _, test := range s.result.Tests {
-		if f := test.Failure; f != nil && f.Algorithm == r.Algorithm && f.Sign == r.Sign() {
-			return test
-		}
+// findTest returns the first regression test that matches, or nil.
+func (s *subject) findTest(matches func(test *replay.File) bool) *replay.File {
+	if i := slices.IndexFunc(s.result.Tests, matches); i >= 0 {
+		return s.result.Tests[i]
 	}
 	return nil
 }
 
-// stopsAtTest reports whether a regression test has failed in a campaign that ends at its first failure.
-func (s *subject) stopsAtTest() bool {
-	return s.config.StopFirst && !s.config.Resume && finding.AnyFails(s.tests.Findings)
+func (s *subject) isTestFile(path string) bool {
+	return s.findTest(func(test *replay.File) bool { return test.File == path }) != nil
 }
 
-// concludeTests adds the findings and problems of the regression tests to the verdict.
-func (s *subject) concludeTests() {
-	v := &s.result.Verdict
-	var findings []finding.Finding
-	for _, f := range s.tests.Findings {
-		i := slices.IndexFunc(v.Findings, func(other finding.Finding) bool { return other.ID == f.ID })
-		switch {
-		case i < 0:
-			findings = append(findings, f)
-		case f.Fails && !v.Findings[i].Fails:
-			v.Findings[i] = f
-		}
-	}
-	if findings != nil {
-		v.Findings = baseline.Prepend(v.Findings, findings)
-	}
-	v.Problems, v.AcceptErr = append(v.Problems, s.tests.Problems...), errors.Join(v.AcceptErr, s.tests.AcceptErr)
-	for _, test := range s.result.Tests {
-		if test.Failure != nil {
-			s.result.violated[[2]string{test.Algorithm, test.Failure.Sign}] = true
-		}
-	}
+// testOf returns a regression test that was saved for the cause of v and has failed with it, or nil. Without one, the
+// search must save that cause again.
+func (s *subject) testOf(v attribution.Violation) *replay.File {
+	return s.findTest(func(test *replay.File) bool {
+		return test.Cause == v.Cause() && !v.IsDocumented() && test.Worst(s.campaign.Judge).Cause == test.Cause
+	})
+}
+
+// stopsAtTest reports whether a regression test has failed in a campaign that ends at its first failure.
+func (s *subject) stopsAtTest() bool {
+	fails := func(test *replay.File) bool { return test.Worst(s.campaign.Judge).Fails }
+	return s.config.StopFirst && !s.config.Resume && s.config.Accept == "" && s.findTest(fails) != nil
 }
 
 // Failures returns what fails the campaign, for people. It is complete once the campaign has ended.
@@ -100,7 +60,7 @@ func (r *Result) Failures() (all []*explanation.Failure) {
 		}
 	}
 	for _, regression := range r.Regressions {
-		if isNew(regression) && !regression.WasSaved {
+		if r.Lookup(regression.Cause()).State == finding.New {
 			all = append(all, describeRegression(regression))
 		}
 	}

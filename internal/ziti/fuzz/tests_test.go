@@ -12,16 +12,14 @@ import (
 	"gyre/internal/ziti/plantest"
 	"gyre/internal/ziti/replay"
 	"gyre/model"
+	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
 
 // TestLifeOfARegressionTest follows a mistake in the newest release from the search to its return.
 func TestLifeOfARegressionTest(t *testing.T) {
-	buggy := func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-		o.NoDigest = false // Otherwise saving the run would repeat it for its hash, without the bug.
-		return plantest.WithHiddenBugs(model.BugsOf(model.B45))(p, o)
-	}
+	buggy := withHiddenB45
 	c := guarded(t, "no-goodbye", 2)
 	c.Baseline, c.Corpus, c.runPlan, c.Shrink, c.Strategy = nil, t.TempDir(), buggy, -1, "uniform"
 	first := run(t, c)
@@ -73,4 +71,39 @@ func TestOnlyABugThatCanBeFixedIsSavedAsARegressionTest(t *testing.T) {
 			t.Errorf("%s: %d files, not all of them recordings (%v)", algorithm, len(files), err)
 		}
 	}
+}
+
+// Regression tests, recordings and the search share one ledger, in which none may excuse another.
+func TestExcuseOfOneFileDoesNotCoverAnotherKindOfFailure(t *testing.T) {
+	c := guarded(t, "no-goodbye", 2)
+	c.Baseline, c.Corpus, c.runPlan, c.Strategy = nil, t.TempDir(), withHiddenB45, "uniform"
+	saved := run(t, c).Findings[0]
+
+	t.Run("a recording and a test", func(t *testing.T) {
+		recording := *saved.Entry
+		recording.Version = corpusfile.Version
+		later := guarded(t, "early-remove", 1)
+		later.Baseline, later.runPlan, later.Known = nil, withHiddenB45, []string{t.TempDir(), saved.File}
+		write(t, later.Known[0], "recording.trace", recording.String())
+		if f := run(t, later).Lookup(saved.Cause()); f.State != finding.StillFailing {
+			t.Errorf("the test is %s", f.State)
+		}
+	})
+	t.Run("an accepted test that passes and the search", func(t *testing.T) {
+		passing := *saved.Entry
+		passing.Plan = plantest.Builtin(t, "quiet-start")
+		passing.Seed = passing.Plan.Seed.String()
+		record := finding.Record{Cause: finding.Cause{Kind: saved.Cause()}, Accepted: "it was another scenario"}
+		later := c
+		later.Corpus, later.Known = t.TempDir(), []string{t.TempDir()}
+		write(t, later.Known[0], "test.trace", record.Insert(passing.String()))
+		if r := run(t, later); r.Tests[0].Failure != nil || r.Lookup(saved.Cause()).State != finding.New {
+			t.Errorf("the test is %s, and the finding %s", r.Tests[0].State, r.Lookup(saved.Cause()).State)
+		}
+	})
+}
+
+func withHiddenB45(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+	o.NoDigest = false // Otherwise saving the run would repeat it for its hash, without the bug.
+	return plantest.WithHiddenBugs(model.BugsOf(model.B45))(p, o)
 }

@@ -279,10 +279,9 @@ func (m *Maker) OfViolation(p *plan.Plan, v attribution.Violation, found string)
 	return e, nil
 }
 
-// Save writes a test to a corpus directory, unless that has it, and returns its path.
-func Save(dir string, e *corpusfile.Entry) (string, error) {
-	path, _, err := corpus.Add(dir, strings.TrimSuffix(e.FileName("regression", 1), corpus.Extension), e)
-	return path, err
+// Name returns the name for the file of a test, without its extension.
+func Name(e *corpusfile.Entry) string {
+	return strings.TrimSuffix(e.FileName("regression", 1), corpus.Extension)
 }
 
 // shrinkRuns limits the candidates of shrinking, beside the events of the runs that attribute their violations.

@@ -10,75 +10,57 @@ import (
 	"gyre/scenarios/play"
 )
 
-// addRegressions adds the findings in the files of regressions at paths. Shards that have saved the same sign have one
-// finding. A rise that the fixed scenarios of the baseline b no longer show is dropped. One that only a search has
-// counted stands, as do all if b is nil.
-func (s *Summary) addRegressions(paths []string, b *baseline.Baseline, known []corpus.File) error {
-	for _, path := range paths {
+// readRegressions reads the files of Options.Regressions, in which an earlier release has saved rises. Shards that have
+// saved the same sign have one finding, for which the first file stands.
+func (s *subject) readRegressions(known []corpus.File) (all []*baseline.Regression, err error) {
+	s.risen = map[string]*File{}
+	for _, path := range s.options.Regressions {
 		r, err := baseline.ReadRegression(path)
 		if err != nil {
 			p := campaign.BadFile(path, err)
 			p.Outranks = true
-			s.Verdict.Problems = append(s.Verdict.Problems, p)
-			continue
-		}
-		isSame := func(other *baseline.Regression) bool { return other.Cause() == r.Cause() }
-		if i := slices.IndexFunc(s.Regressions, isSame); i >= 0 {
-			s.Regressions[i].Rises = append(s.Regressions[i].Rises, r.Rises...)
+			s.damaged = append(s.damaged, p)
+		} else if i := slices.IndexFunc(all, func(o *baseline.Regression) bool { return o.Cause() == r.Cause() }); i >= 0 {
+			all[i].Rises = append(all[i].Rises, r.Rises...)
 		} else {
-			s.Regressions = append(s.Regressions, r)
+			all, s.risen[path] = append(all, r), &File{risen: r}
 		}
 	}
-	if len(s.Regressions) == 0 {
-		return nil
+	if all != nil {
+		s.fixed, err = baseline.Scenarios(known)
 	}
-	fixed, err := baseline.Scenarios(known)
-	if err != nil {
-		return err
-	}
-	c := rechecker{baseline: b, fixed: fixed, rises: map[string][]baseline.Rise{}}
-	var findings []finding.Finding
-	for _, r := range s.Regressions {
-		f := r.Finding()
-		if r.Algorithm == baseline.Newest().Name && !slices.ContainsFunc(r.Rises, c.stands) {
-			f.State, f.Fails, f.Notes = finding.Fixed, false, []string{"its scenarios are within the baseline now"}
-		}
-		findings = append(findings, f)
-	}
-	s.Verdict.Findings = baseline.Prepend(findings, s.Verdict.Findings)
-	return nil
+	return all, err
 }
 
-// A rechecker checks each fixed scenario at most once.
-type rechecker struct {
-	baseline *baseline.Baseline // may be nil
-	fixed    []baseline.Scenario
-	rises    map[string][]baseline.Rise // by scenario
+// replayRegression fails unless the fixed scenarios show that all the rises in a file are gone.
+func (s *subject) replayRegression(r *File) runResult {
+	if r.risen.Algorithm == baseline.Newest().Name && !slices.ContainsFunc(r.risen.Rises, s.stands) {
+		return runResult{}
+	}
+	return runResult{Failures: []*failure{{Occurrence: r.risen.Occurrence(), Case: r}}}
 }
 
-// stands reports whether a rise is still there, or cannot be checked.
-func (c *rechecker) stands(rise baseline.Rise) bool {
-	i := slices.IndexFunc(c.fixed, func(s baseline.Scenario) bool { return s.Name == rise.Scenario })
-	if rise.Searched || i < 0 || c.baseline == nil || !c.baseline.IsFor(baseline.Newest().Name) {
+// stands reports whether a rise is still there, or cannot be checked, as if only a search has counted it.
+func (s *subject) stands(rise baseline.Rise) bool {
+	b := s.options.Baseline
+	i := slices.IndexFunc(s.fixed, func(s baseline.Scenario) bool { return s.Name == rise.Scenario })
+	if rise.Searched || i < 0 || b == nil || !b.IsFor(baseline.Newest().Name) {
 		return true
 	}
-	e := c.baseline.Entry(c.fixed[i].Hash)
+	e := b.Entry(s.fixed[i].Hash)
 	if e == nil || e.Seeds.Runs == 0 {
 		return true
 	}
-	if _, done := c.rises[rise.Scenario]; !done {
-		check, err := baseline.Meter{Algorithm: baseline.Newest(), Run: play.Run}.Check(c.fixed[i], e)
-		if err != nil {
-			return true
-		}
-		c.rises[rise.Scenario] = check.Rises
-	}
-	return slices.ContainsFunc(c.rises[rise.Scenario], rise.IsAbout)
+	check, err := baseline.Meter{Algorithm: baseline.Newest(), Run: play.Run}.Check(s.fixed[i], e)
+	return err != nil || slices.ContainsFunc(check.Rises, rise.IsAbout)
 }
 
 // RegressionFile returns the line of gyre replay --json for a regression.
 func (s *Summary) RegressionFile(r *baseline.Regression) *File {
-	f, b := s.Lookup(r.Cause()), r.Bucket()
+	f, b := s.Verdict.Lookup(r.Cause()), r.Bucket()
+	if f.State == finding.Fixed {
+		f.Notes = []string{"its scenarios are within the baseline now"}
+	}
 	return &File{
 		Schema: Schema, File: r.File, Status: string(f.State), Algorithm: b.Algorithm, Property: b.Property, Class: b.Class,
 		Seed: r.Example.Seed.String(), Text: f.Notes, Replay: r.Command(), State: f.State, Cause: f.Cause,

@@ -91,7 +91,8 @@ type File struct {
 	stale   *corpusfile.StaleError // nil if all of the scenario is valid
 	changed bool                   // the run is not the recorded one
 	others  []other
-	failed  []string // the causes of the failures of a regression test
+	failed  []finding.Occurrence // of a regression test
+	risen   *baseline.Regression // if it is a file of regressions
 
 	// These are for a file that holds now.
 	doubt  string // why it is not fixed
@@ -123,16 +124,16 @@ type Options struct {
 	Stop        campaign.StopRule // with StopAtFailure, a file that is not as recorded ends the replay too
 	// Progress, if set, is called after each replay.
 	Progress func(done, total int)
-	// ReadOnly lists files among those that are replayed which Accept must leave alone.
-	ReadOnly []string
 	Run      attribution.RunFunc // runs regression tests; nil is play.Run
 }
 
-func (o *Options) run() attribution.RunFunc {
-	if o.Run != nil {
-		return o.Run
+// NewFile returns the result for the file at path before its replay. e is its entry, or nil if it has not been read.
+func NewFile(path string, e *corpusfile.Entry) *File {
+	r := &File{Schema: Schema, File: path, Text: []string{}, Replay: "gyre replay " + cli.Quote(path)}
+	if e != nil {
+		r.copyHeader(e)
 	}
-	return play.Run
+	return r
 }
 
 // All replays the corpus files at paths in parallel. An error means that Options.Known cannot be read.
@@ -145,13 +146,23 @@ func All(ctx context.Context, paths []string, o Options) (*Summary, error) {
 		options: o, files: map[string]*File{}, decoded: map[string]bool{}, known: map[string]corpus.File{},
 		algorithms: map[string]bool{},
 	}
+	s.tester = Tester[*File]{Run: o.Run, Index: &s.index}
+	if o.Run == nil {
+		s.tester.Run = play.Run
+	}
 	c := campaign.Campaign[*File]{Subject: s, Workers: runtime.GOMAXPROCS(0), ReplayOnly: true, Accept: o.Accept}
 	c.StopsAt = o.Stop.Func()
 	summary := &Summary{}
 	for _, path := range paths {
-		s.files[path] = &File{Schema: Schema, File: path, Text: []string{}, Replay: "gyre replay " + cli.Quote(path)}
+		s.files[path] = NewFile(path, nil)
 		summary.Files = append(summary.Files, s.files[path])
-		c.Files = append(c.Files, finding.Source{Path: path, ReadOnly: slices.Contains(o.ReadOnly, path)})
+		c.Files = append(c.Files, finding.Source{Path: path})
+	}
+	if summary.Regressions, err = s.readRegressions(known); err != nil {
+		return nil, err
+	}
+	for _, r := range summary.Regressions {
+		c.Files = append(c.Files, finding.Source{Path: r.File, Unreported: true})
 	}
 	for _, f := range known { // These come last, when it is clear which algorithms matter.
 		isReplayed := func(path string) bool { return finding.SameFile(path, f.Path) }
@@ -169,20 +180,31 @@ func All(ctx context.Context, paths []string, o Options) (*Summary, error) {
 	}
 	report, err := c.Run(ctx)
 	summary.Verdict = report.Verdict
-	for i := range summary.Verdict.Problems {
-		p := &summary.Verdict.Problems[i]
-		if r := s.files[p.Name]; r != nil && r.Problem == nil {
-			r.notReplayed(p)
-		}
-	}
+	Conclude(summary.Files, &summary.Verdict)
 	for _, r := range summary.Files {
-		if r.isTest() {
-			summary.setTestState(r)
-		} else {
+		if !r.isTest() {
 			summary.setState(r, len(o.Known) > 0)
 		}
 	}
-	return summary, errors.Join(err, summary.addRegressions(o.Regressions, o.Baseline, known))
+	return summary, err
+}
+
+// Conclude tells files of the verdict of their campaign: which were not replayed, and the states of regression tests.
+func Conclude(files []*File, v *campaign.Verdict) {
+	byPath := map[string]*File{}
+	for _, r := range files {
+		byPath[r.File] = r
+	}
+	for i, p := range v.Problems {
+		if r := byPath[p.Name]; r != nil && r.Problem == nil {
+			r.notReplayed(&v.Problems[i])
+		}
+	}
+	for _, r := range files {
+		if r.isTest() {
+			r.setTestState(v)
+		}
+	}
 }
 
 // Run replays one corpus file.

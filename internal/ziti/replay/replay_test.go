@@ -166,7 +166,7 @@ func TestFileThatNowViolatesAnotherPropertyIsNotFixed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, spin := s.Files[0], s.Lookup(spinCause)
+	r, spin := s.Files[0], s.Verdict.Lookup(spinCause)
 	isSpin := func(u Unsaved) bool { return u.Finding.ID == spin.ID }
 	if r.State != finding.Stale || !spin.Fails || len(r.Others) == 0 || !slices.ContainsFunc(s.Unsaved(), isSpin) {
 		t.Errorf("it is %s, with the findings %+v", r.State, s.Verdict.Findings)

@@ -13,6 +13,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/attribution"
+	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/explanation"
 	"gyre/model"
@@ -34,6 +35,11 @@ type subject struct {
 	algorithms map[string]bool        // of these
 	known      map[string]corpus.File // those of Options.Known, by path
 	index      corpus.Index           // the same, by what they are about
+	tester     Tester[*File]
+
+	risen   map[string]*File    // the files of regressions to replay, by path
+	fixed   []baseline.Scenario // those in which they may have risen
+	damaged []campaign.Problem  // of the other files of regressions
 }
 
 // An other is a violation of another property than the one that a file records.
@@ -44,6 +50,10 @@ type other struct {
 
 // Decode implements campaign.Subject.
 func (s *subject) Decode(file *finding.Saved) (*File, error) {
+	if r := s.risen[file.Path]; r != nil {
+		file.Record = finding.Record{Cause: finding.Cause{Kind: r.risen.Cause()}}
+		return r, nil
+	}
 	if s.decoded[file.Path] || s.files[file.Path] == nil { // It is one of Options.Known.
 		f := s.known[file.Path]
 		if !s.algorithms[f.Entry.Algorithm] || !s.index.Add(f) {
@@ -75,12 +85,13 @@ func (s *subject) Decode(file *finding.Saved) (*File, error) {
 
 // Replay implements campaign.Subject.
 func (s *subject) Replay(_ context.Context, r *File) (result runResult) {
-	start := time.Now()
-	if r.isTest() {
-		result = s.replayTest(r)
-		r.Wall = time.Since(start)
-		return result
+	switch {
+	case r.isTest():
+		return s.tester.Replay(r, r)
+	case r.risen != nil:
+		return s.replayRegression(r)
 	}
+	start := time.Now()
 	if r.stale == nil {
 		result = s.compare(r)
 	} else if r.replayStale(r.stale) {
@@ -200,7 +211,7 @@ func (s *subject) addOthers(result *runResult, r *File, o *play.Outcome, violati
 // Around implements campaign.Subject. It runs a file that holds now with neighbouring seeds.
 func (s *subject) Around(_ context.Context, r *File) campaign.Round[*File] {
 	if r.isTest() {
-		return s.aroundTest(r)
+		return s.tester.Around(r, r)
 	}
 	a, err := plan.Algorithm(r.Algorithm)
 	if r.Status != Lost || err != nil {
@@ -243,7 +254,7 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 			problems = append(problems, *p)
 		}
 	}
-	return problems
+	return append(problems, s.damaged...)
 }
 
 // Rounds implements campaign.Subject. A replay has no search, and so nothing to shrink, explain or save.

@@ -25,19 +25,10 @@ type Summary struct {
 // TableMax is the number of files up to which all are listed. If there are more, only those that changed are listed.
 const TableMax = 200
 
-// Lookup returns the finding with the given cause. It is zero if there is none.
-func (s *Summary) Lookup(cause string) finding.Finding {
-	id := finding.ID(cause)
-	if i := slices.IndexFunc(s.Verdict.Findings, func(f finding.Finding) bool { return f.ID == id }); i >= 0 {
-		return s.Verdict.Findings[i]
-	}
-	return finding.Finding{}
-}
-
 // setState gives a file the state of its finding. If the files are compared with known ones, that is also the status of
 // a file that still fails.
 func (s *Summary) setState(r *File, compared bool) {
-	r.Finding = s.Lookup(r.Cause)
+	r.Finding = s.Verdict.Lookup(r.Cause)
 	r.State, r.Reason = r.Finding.State, r.Finding.Reason
 	if r.State == finding.Stale && r.around > 0 && r.doubt == "" { // The doubt comes from another file.
 		r.State = finding.Fixed
@@ -49,7 +40,7 @@ func (s *Summary) setState(r *File, compared bool) {
 		r.addText("its finding is stale, not fixed: %s", r.doubt)
 	}
 	for _, other := range r.others {
-		r.Others = append(r.Others, s.Lookup(other.cause))
+		r.Others = append(r.Others, s.Verdict.Lookup(other.cause))
 	}
 }
 
@@ -64,7 +55,7 @@ type Unsaved struct {
 func (s *Summary) Unsaved() (all []Unsaved) {
 	for _, r := range s.Files {
 		for _, other := range r.others {
-			if f := s.Lookup(other.cause); len(f.Files) == 0 {
+			if f := s.Verdict.Lookup(other.cause); len(f.Files) == 0 {
 				all = append(all, Unsaved{File: r.File, Bucket: other.Labelled(), Finding: f})
 			}
 		}

@@ -23,7 +23,7 @@ func AddTo(report *ci.Report, s *replay.Summary) {
 	}
 	for _, r := range s.Regressions {
 		c := fuzzreport.RegressionCase(r)
-		c.SetFinding(s.Lookup(r.Cause()))
+		c.SetFinding(s.Verdict.Lookup(r.Cause()))
 		report.Cases = append(report.Cases, c)
 	}
 	fuzzreport.AddCauses(report, s.Failures())
