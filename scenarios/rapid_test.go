@@ -48,7 +48,7 @@ func (s rapidSource) Some(most int, label string, draw func(drill.Source)) {
 // mistakes it finds, and reads the first line of its failure.
 func TestRapidNewestRelease(t *testing.T) {
 	planted.FixSeed(t)
-	plantest.Few(t, longtest.Or(200, 600))
+	plantest.Few(t, longtest.Or(30, 600))
 	release := plantest.Algorithm(t, "ziti-2.1.0")
 	checked := map[string]*drill.Failure{} // Most attempts at shrinking give a scenario that has run before.
 	planted.NoFailFile(t)

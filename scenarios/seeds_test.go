@@ -39,37 +39,43 @@ func parseFirstSeed(t *testing.T) sim.Seed {
 }
 
 // sampleSeeds is the number of seeds that TestSeeds runs without flags.
-const sampleSeeds = 64
+const sampleSeeds = 32
 
 // TestSeeds is the campaign "gyre fuzz --known corpus --seeds A..B" on the newest release and the reference. It shrinks
 // and explains each new failure, and saves it in the corpus as a regression test.
 //
+//	go test ./scenarios -run TestSeeds                                # a sample
 //	go test ./scenarios -run TestSeeds -gyre.seed=47                  # one seed
-//	go test ./scenarios -run TestSeeds -gyre.seed=1 -gyre.seeds=2000  # a range
+//	go test ./scenarios -run TestSeeds -gyre.seed=1 -gyre.seeds=2000  # a range, and all fixed scenarios
 //
-// A range that is asked for also checks the fixed scenarios of the baseline, which takes half a minute.
+// The sample spends most of its time on the drills and the other fixed scenarios of the baseline, which catch far more
+// mistakes in a second than generated scenarios do. It ends at the first failure.
 func TestSeeds(t *testing.T) {
-	count := *seedCount
-	if count == 0 && *firstSeed == "" {
-		count = sampleSeeds
-	}
 	b, err := baseline.Read(filepath.Join(corpusDir, baseline.FileName))
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := fuzz.Run(t.Context(), fuzz.Config{
+	c := fuzz.Config{
 		Algorithms: []model.Algorithm{baseline.Newest(), plantest.Algorithm(t, "reference")},
-		First:      parseFirstSeed(t), Count: max(count, 1), Workers: runtime.GOMAXPROCS(0), Twice: true,
-		Known: []string{corpusDir}, Corpus: *saveTo, NoJournal: true, Baseline: b, OnlySearch: *seedCount <= 1,
+		First:      parseFirstSeed(t), Count: *seedCount, Workers: runtime.GOMAXPROCS(0), Twice: true,
+		Known: []string{corpusDir}, Corpus: *saveTo, NoJournal: true, Baseline: b,
 		Note: func(text string) { t.Log(text) },
-	})
+	}
+	switch {
+	case c.Count == 0 && *firstSeed == "":
+		c.Count, c.Depth, c.StopFirst = sampleSeeds, baseline.Brief, true
+	case c.Count <= 1:
+		c.Count, c.Depth = 1, baseline.None
+	}
+	r, err := fuzz.Run(t.Context(), c)
 	if err != nil {
 		t.Error(err)
 	}
 	if r == nil {
 		return
 	}
-	t.Logf("%s, %s: %s", cli.Plural(int(r.Seeds), "seed"), cli.Plural(int(r.Plays), "run"), finding.Count(r.Verdict.Findings))
+	t.Logf("%s of fixed scenarios, %s: %s", cli.Plural(r.Baseline.Runs, "run"), cli.Plural(int(r.Seeds), "seed"),
+		finding.Count(r.Verdict.Findings))
 	if failures := r.Failures(); len(failures) > 0 {
 		reportFailures(t, failures...)
 	} else if outcome := r.Verdict.Outcome(); outcome != cli.Holds {

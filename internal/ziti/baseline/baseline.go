@@ -34,6 +34,11 @@ type Baseline struct {
 	Generator string           // the fingerprint of the generator that made the variations and the generated scenarios
 	Generated map[string]Tally // by kind
 	Entries   []Entry          // ordered by name
+
+	// Complete means that it had all built-in scenarios when it was recorded. Its file then has a checksum. Earlier
+	// releases wrote none.
+	Complete bool
+	Edited   bool // the file has a checksum that does not fit
 }
 
 // An Entry has the counts of one fixed scenario. A scenario that is too large to be run often has no runs.
@@ -96,8 +101,16 @@ const (
 
 // String returns the text of the baseline's file.
 func (b *Baseline) String() string {
+	head := magic + "\n" + preamble
+	if b.Complete {
+		head += checksumPrefix + b.checksum() + "\n"
+	}
+	return head + b.counts() + "\n" + lastLine + "\n"
+}
+
+func (b *Baseline) counts() string {
 	var w strings.Builder
-	fmt.Fprintf(&w, "%s\n%salgorithm %s\ngenerator %s\n", magic, preamble, b.Algorithm, b.Generator)
+	fmt.Fprintf(&w, "algorithm %s\ngenerator %s\n", b.Algorithm, b.Generator)
 	for _, kind := range slices.Sorted(maps.Keys(b.Generated)) {
 		fmt.Fprintf(&w, "\ngenerated %s\n", kind)
 		writeTally(&w, "seeds", b.Generated[kind])
@@ -112,7 +125,7 @@ func (b *Baseline) String() string {
 		writeTally(&w, "seeds", e.Seeds)
 		writeTally(&w, "variations", e.Variations)
 	}
-	return w.String() + "\n" + lastLine + "\n"
+	return w.String()
 }
 
 func writeTally(w *strings.Builder, keyword string, t Tally) {
@@ -181,6 +194,10 @@ func Parse(path, text string) (*Baseline, error) {
 	}
 	if p.Algorithm == "" || p.Generator == "" {
 		return nil, damaged(last, errors.New("the baseline names no algorithm or no generator"))
+	}
+	if i := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, checksumPrefix) }); i >= 0 {
+		p.Complete = strings.TrimSpace(lines[i]) == checksumPrefix+p.checksum()
+		p.Edited = !p.Complete
 	}
 	return p.Baseline, nil
 }

@@ -5,15 +5,14 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"gyre/internal/campaign/rate"
 	"gyre/internal/parallel"
-	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/corpus"
-	"gyre/internal/ziti/decision"
 	"gyre/internal/ziti/plantest"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -42,8 +41,12 @@ func committed(t testing.TB) (*Baseline, []Scenario, Meter) {
 	return b, all, Meter{Algorithm: a, Run: play.Run}
 }
 
-func TestCommittedBaselineIsUpToDate(t *testing.T) {
+// A campaign only names a scenario that its baseline lacks. Whether the counts still hold is for campaigns to say.
+func TestCommittedBaselineIsComplete(t *testing.T) {
 	b, all, meter := committed(t)
+	if !b.Complete {
+		t.Fatal("it has been edited, or has no checksum: restore it, or run gyre corpus baseline")
+	}
 	if !b.IsFor(meter.Algorithm.Name) {
 		t.Fatal("the generator has changed: run gyre corpus baseline")
 	}
@@ -52,34 +55,31 @@ func TestCommittedBaselineIsUpToDate(t *testing.T) {
 			t.Fatalf("%s is new or has changed: run gyre corpus baseline --missing", s.Name)
 		}
 	}
-	recorded, err := b.ReadRuns()
-	if recorded == nil {
-		t.Fatalf("the baseline has no recorded runs: run .ci/update (%v)", err)
-	}
-	now, runs, sample := &Baseline{}, &decision.Archive{}, []Scenario{}
-	for chunk := range slices.Chunk(all, longtest.OrAtNight(longtest.Or(96, 8), 1)) {
-		s := chunk[len(chunk)-1] // The first scenarios are series of drills, which take longest.
-		e, err := meter.Record(s)
-		if err != nil {
-			t.Fatal(err)
+}
+
+func TestOnlyAnIntactBaselinePredatesAScenario(t *testing.T) {
+	b, all, _ := committed(t)
+	old, gained := all[len(drillScenarios())], Scenario{Name: "gained", Hash: "1"}
+	intact := b.String()
+	withoutOld := regexp.MustCompile(`(?s)\nscenario `+old.Name+` .*?\n\n`).ReplaceAllString(intact, "\n")
+	withoutChecksum := func(text string) string { return strings.Replace(text, checksumPrefix, "# ", 1) }
+	for name, c := range map[string]struct {
+		text     string
+		scenario Scenario
+		want     bool
+	}{
+		"intact":                            {intact, gained, true},
+		"with CRLF and a comment":           {strings.ReplaceAll(strings.Replace(intact, "\n\n", "\n# ours\n\n", 1), "\n", "\r\n"), gained, true},
+		"the scenario has changed":          {intact, Scenario{Name: old.Name, Hash: "1"}, false},
+		"an entry is gone":                  {withoutOld, old, false},
+		"a count is edited":                 {strings.Replace(intact, "runs=5000", "runs=5001", 1), gained, false},
+		"of an earlier release":             {withoutChecksum(intact), gained, true},
+		"of an earlier release, and edited": {withoutChecksum(withoutOld), old, false},
+	} {
+		read, err := Parse("baseline", c.text)
+		if err != nil || read.Predates(c.scenario) != c.want {
+			t.Errorf("%s: want %t (%v)", name, c.want, err)
 		}
-		ofScenario, err := meter.RecordRuns(s, &e)
-		if err != nil {
-			t.Fatal(err)
-		}
-		now.Put(e)
-		runs.Take(ofScenario, "")
-		sample = append(sample, s)
-	}
-	isRecorded := func(e Entry) bool {
-		return (&Baseline{Entries: []Entry{e}}).String() == (&Baseline{Entries: []Entry{*b.Entry(e.Hash)}}).String()
-	}
-	differing := runs.Changed(recorded)
-	if len(differing) > 0 || slices.ContainsFunc(now.Entries, func(e Entry) bool { return !isRecorded(e) }) {
-		changes := now.ChangesSince(b)
-		t.Errorf("the model has changed. Of a sample of %d scenarios, %d changed in verdict or cost:\n%s\n\n%s\n\n"+
-			"If that is intended, run .ci/update and review the difference.", len(sample), len(changes),
-			strings.Join(changes, "\n"), strings.Join(meter.FirstChange(recorded, ShortestFirst(recorded, sample)).Lines(), "\n"))
 	}
 }
 

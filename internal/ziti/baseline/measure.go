@@ -29,6 +29,24 @@ const (
 type Meter struct {
 	Algorithm model.Algorithm
 	Run       attribution.RunFunc
+	Depth     Depth
+}
+
+// A Depth says how many runs of the fixed scenarios a check makes.
+type Depth int
+
+// The depths.
+const (
+	Full Depth = iota
+	// Brief has two thirds of the drills, and begins each other scenario with a quarter of the runs. A mistake tends to
+	// show in most seeds of some scenario, so many scenarios with few seeds each catch the most in a short time.
+	Brief
+	None
+)
+
+// Includes reports whether a check of this depth runs the scenario.
+func (d Depth) Includes(s Scenario) bool {
+	return d == Full || d == Brief && s.firstDrill <= drillSeries*drillsPerSeries*2/3
 }
 
 func (m Meter) run(p *plan.Plan, measure bool) (*play.Outcome, error) {
@@ -104,8 +122,10 @@ func (m Meter) Check(s Scenario, e *Entry) (c Check, err error) {
 		return c, err
 	}
 	seeds := Sample{Group: Group{Scenario: e.Name}}
-	runs := e.Seeds.Runs / 4
-	if slices.ContainsFunc(catalogue(), func(b model.BugInfo) bool { return b.Scenario == e.Name }) {
+	runs, variedRuns := e.Seeds.Runs/4, e.Variations.Runs/8
+	if m.Depth == Brief {
+		runs, variedRuns = max(runs/4, 2), variedRuns/4
+	} else if slices.ContainsFunc(catalogue(), func(b model.BugInfo) bool { return b.Scenario == e.Name }) {
 		runs = max(runs, minSeeds) // however long that takes
 	}
 	if err := m.sample(&seeds, e.Seeds, runs, s.seeded, e.Usual); err != nil {
@@ -118,7 +138,7 @@ func (m Meter) Check(s Scenario, e *Entry) (c Check, err error) {
 		}
 	}
 	varied := Sample{Group: Group{Scenario: e.Name, Varied: true}}
-	err = m.sample(&varied, e.Variations, e.Variations.Runs/8, s.variation, nil)
+	err = m.sample(&varied, e.Variations, variedRuns, s.variation, nil)
 	c.Runs, c.Rises = seeds.Runs+varied.Runs, append(c.Rises, varied.Rises(e.Variations)...)
 	return c, err
 }

@@ -73,7 +73,7 @@ func (s *subject) openBaseline(known []corpus.File) error {
 		return nil
 	}
 	w := &watch{
-		Baseline: b, meter: baseline.Meter{Algorithm: a, Run: c.runPlan},
+		Baseline: b, meter: baseline.Meter{Algorithm: a, Run: c.runPlan, Depth: c.Depth},
 		entries: map[*plan.Plan]string{}, samples: map[baseline.Group]*baseline.Sample{}, warnf: c.warnf,
 	}
 	s.watch, s.result.Baseline = w, &Compared{Path: b.Path}
@@ -84,6 +84,12 @@ func (s *subject) openBaseline(known []corpus.File) error {
 			Reason: "they were recorded with another release or another generator of scenarios",
 		})
 		return nil
+	}
+	if b.Edited {
+		w.problems = append(w.problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Name: b.Path, Reason: "they have been edited, and do not fit their checksums",
+			Remedy: "Restore the file, or run gyre corpus baseline and review the difference.",
+		})
 	}
 	all, err := baseline.Scenarios(known)
 	if err != nil {
@@ -106,13 +112,14 @@ func (s *subject) openBaseline(known []corpus.File) error {
 		c.warnf("the baseline has no rates for scenarios that are generated with these flags: " +
 			"only the fixed scenarios are compared")
 	}
-	w.chooseFixed(c, all)
+	s.result.Baseline.Missing = w.chooseFixed(c, all)
 	return nil
 }
 
 // chooseFixed deals the fixed scenarios to the shards, and notes what the baseline lacks. Campaigns add corpus files
-// all the time, so a missing one of those is only worth a warning.
-func (w *watch) chooseFixed(c *Config, all []baseline.Scenario) {
+// all the time, so a missing one of those is only worth a warning. It returns the built-in scenarios that are newer
+// than the baseline, which are no problem either.
+func (w *watch) chooseFixed(c *Config, all []baseline.Scenario) (newer []string) {
 	lacks := func(name string) {
 		w.problems = append(w.problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Name: name, Remedy: recordRemedy,
@@ -124,9 +131,11 @@ func (w *watch) chooseFixed(c *Config, all []baseline.Scenario) {
 		switch e := w.Entry(scenario.Hash); {
 		case e == nil && scenario.Saved:
 			unrecorded = append(unrecorded, scenario.Name)
+		case e == nil && w.Predates(scenario):
+			newer = append(newer, scenario.Name)
 		case e == nil:
 			lacks(scenario.Name)
-		case e.Seeds.Runs > 0 && i%c.Shards == c.Shard-1 && !c.OnlySearch:
+		case e.Seeds.Runs > 0 && i%c.Shards == c.Shard-1 && c.Depth.Includes(scenario):
 			w.fixed = append(w.fixed, scenario)
 		}
 	}
@@ -139,6 +148,7 @@ func (w *watch) chooseFixed(c *Config, all []baseline.Scenario) {
 		c.warnf("%s lacks the scenario of %s (gyre corpus baseline --missing adds it)", w.Path,
 			cli.Printable(cli.Few(unrecorded)))
 	}
+	return newer
 }
 
 // hasDefaultGenerator reports whether the campaign makes and counts its runs as the recording of a baseline does.

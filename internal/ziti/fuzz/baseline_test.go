@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -123,7 +124,7 @@ func TestRatesOfTheSearchAreComparedAlsoWhenResumed(t *testing.T) {
 		t.Fatalf("no documented bug has risen:\n%s", digest(whole))
 	}
 	c.Resume = true
-	if resumed := run(t, c); resumed.Resumed != c.Count || *resumed.Baseline != *whole.Baseline ||
+	if resumed := run(t, c); resumed.Resumed != c.Count || !reflect.DeepEqual(resumed.Baseline, whole.Baseline) ||
 		resumed.Regressions[0].Rises[0].String() != whole.Regressions[0].Rises[0].String() {
 		t.Errorf("resumed: %+v, at first: %+v", resumed.Baseline, whole.Baseline)
 	}
@@ -137,6 +138,7 @@ func TestBaselineThatDoesNotFitIsNotGreen(t *testing.T) {
 		"another release":   func(c *Config) { c.Baseline.Algorithm = "ziti-1.8.0" },
 		"have changed":      func(c *Config) { c.Baseline.Entries[0].Hash = "0" },
 		"are new":           func(c *Config) { c.Baseline.Entries = c.Baseline.Entries[1:] },
+		"have been edited":  func(c *Config) { c.Baseline.Edited = true },
 		"(sdk)":             func(c *Config) { delete(c.Baseline.Generated, kindSDK) },
 		"whether they did before": func(c *Config) {
 			c.Scenario, c.Strategy = guarded(t, "new-ids", 1).Scenario, "uniform"
@@ -156,6 +158,16 @@ func TestBaselineThatDoesNotFitIsNotGreen(t *testing.T) {
 			want != "" && (v.Outcome() != cli.Inconclusive || !strings.Contains(v.Problems[0].Name+v.Problems[0].Reason, want)) {
 			t.Errorf("%q: %s, %+v", want, v.Outcome(), v.Problems)
 		}
+	}
+}
+
+func TestBaselineThatPredatesAScenarioComparesTheOthers(t *testing.T) {
+	c := config(t, baseline.Newest().Name, 1)
+	c.Baseline = inventedBaseline(t)
+	gained := c.Baseline.Entries[0].Name
+	c.Baseline.Complete, c.Baseline.Entries = true, c.Baseline.Entries[1:]
+	if r := expectOutcome(t, c, cli.Holds); !slices.Equal(r.Baseline.Missing, []string{gained}) {
+		t.Errorf("it names %q, want %s", r.Baseline.Missing, gained)
 	}
 }
 

@@ -51,8 +51,7 @@ type Config struct {
 	Twice bool
 	// Baseline, if set, says how often the newest release used to fail. What fails clearly more often is a new finding.
 	Baseline *baseline.Baseline
-	// OnlySearch leaves out the fixed scenarios of Baseline.
-	OnlySearch bool
+	Depth    baseline.Depth // of the check of its fixed scenarios
 	// Base, if set, excuses the new findings that the base of a change has too.
 	Base *Base
 

@@ -63,6 +63,8 @@ type Compared struct {
 	Scenarios int    `json:"scenarios"` // the fixed scenarios that were checked
 	Runs      int    `json:"runs"`      // of these and their variations
 	Searched  uint64 `json:"searched"`  // the seeds of the search for whose group the baseline has rates
+	// Missing names the scenarios that Gyre has gained since the baseline was recorded. They were not compared.
+	Missing []string `json:"missing,omitempty"`
 }
 
 // A KnownFinding is a cause that was known before the campaign, and that has occurred in it.

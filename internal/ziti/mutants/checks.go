@@ -28,6 +28,10 @@ var checks = map[string]check{
 	"campaign": {
 		build: []string{"build"}, pkg: "./cmd/gyre", args: campaignArgs, finding: campaignFinding, commands: campaignCommands,
 	},
+	"seeds": {
+		build: []string{"test", "-c", "-vet=off"}, pkg: "./scenarios", dir: "scenarios", finding: seedsFinding,
+		args: func(scratch string) []string { return []string{"-test.run=^TestSeeds$", "-gyre.corpus=" + scratch} },
+	},
 	"rapid": {
 		build: []string{"test", "-c", "-vet=off"}, pkg: "./scenarios", dir: "scenarios", finding: rapidFinding,
 		args: func(scratch string) []string {
@@ -80,6 +84,17 @@ func campaignCommands(output []byte) (all [][]string) {
 		}
 	}
 	return all
+}
+
+var seedsFailure = regexp.MustCompile(`(?m)^ +(new: .*)`)
+
+// seedsFinding returns the title of the first new failure of TestSeeds.
+func seedsFinding(output []byte) string {
+	match := seedsFailure.FindSubmatch(output)
+	if match == nil {
+		return ""
+	}
+	return string(match[1])
 }
 
 var rapidFailure = regexp.MustCompile(`\[rapid\] failed after (\d+) tests: (.*)`)

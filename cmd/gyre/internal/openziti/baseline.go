@@ -126,9 +126,13 @@ func (r *recorder) prepare(names []string) (todo []baseline.Scenario, err error)
 	if err == nil && isPartial && !r.old.IsFor(r.fresh.Algorithm) {
 		return nil, fmt.Errorf("%s was recorded with another release or generator (record all of it again)", path)
 	}
+	if err == nil && isPartial && r.old.Edited {
+		return nil, fmt.Errorf("%s has been edited (restore it, or record all of it again)", path)
+	}
 	if err != nil || !r.old.IsFor(r.fresh.Algorithm) {
 		r.old = &baseline.Baseline{Path: path}
 	}
+	r.fresh.Complete = len(names) == 0 || r.old.Complete
 	if r.oldRuns, err = r.old.ReadRuns(); err != nil && isPartial {
 		return nil, err
 	}

@@ -28,8 +28,13 @@ func RegressionCase(r *baseline.Regression) ci.Case {
 // returns "" for other campaigns.
 func compared(r *fuzz.Result, c *fuzz.Config) string {
 	if b := r.Baseline; b != nil {
-		return fmt.Sprintf("%s: compared %s of %s, and %s of the search", b.Path, cli.Plural(b.Runs, "run"),
+		text := fmt.Sprintf("%s: compared %s of %s, and %s of the search", b.Path, cli.Plural(b.Runs, "run"),
 			cli.Plural(b.Scenarios, "fixed scenario"), cli.Plural(int(b.Searched), "seed"))
+		if b.Missing != nil {
+			text += "; not compared, because Gyre has gained them since: " + strings.Join(b.Missing, ", ") +
+				" (gyre corpus baseline --missing adds them)"
+		}
+		return text
 	}
 	isNewest := func(a model.Algorithm) bool { return a.Name == baseline.Newest().Name }
 	if len(c.Known) > 0 && slices.ContainsFunc(c.Algorithms, isNewest) {
