@@ -2,20 +2,19 @@
 package corpus_test
 
 import (
-	"flag"
 	"strings"
 	"testing"
 
 	"gyre/internal/cli"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/drift"
 	"gyre/internal/ziti/explanation"
 	"gyre/internal/ziti/replay"
+	"gyre/scenarios/corpusfile"
 )
 
-var update = flag.Bool("update", false, "accept the changes of recordings that still show their bugs")
-
 // TestCorpus replays each file in a subtest with its name. A regression test must pass or be accepted, and a recording
-// must show its bug as it did.
+// must show its bug. Whether its run is still the same is for TestReleasesAreFrozen in package scenarios to say.
 func TestCorpus(t *testing.T) {
 	files, err := corpus.Find([]string{"."})
 	if err != nil || len(files) == 0 {
@@ -24,30 +23,43 @@ func TestCorpus(t *testing.T) {
 	for _, path := range files {
 		t.Run(corpus.TestName(path), func(t *testing.T) {
 			t.Parallel()
-			check(t, path)
+			switch e, err := corpus.Read(path); {
+			case err != nil:
+				t.Error(err)
+			case e.IsTest():
+				checkTest(t, path)
+			default:
+				checkRecording(t, path, e)
+			}
 		})
 	}
 }
 
-func check(t *testing.T, path string) {
-	s, err := replay.All(t.Context(), []string{path}, replay.Options{Update: *update})
+func checkTest(t *testing.T, path string) {
+	s, err := replay.All(t.Context(), []string{path}, replay.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := s.Files[0]
-	details := strings.Join(append([]string{r.Status}, r.Text...), "\n")
+	details := strings.Join(append([]string{s.Files[0].Status}, s.Files[0].Text...), "\n")
 	switch failures := s.Failures(); {
 	case len(failures) > 0:
 		failures[0].Command = corpus.TestCommand(path)
 		const goTestIndent = 12
 		t.Error("\n" + strings.TrimSpace(explanation.Text(explanation.Group(failures), cli.PageWidth-goTestIndent, false, false)))
-	case r.Status == replay.Drifted:
-		t.Errorf("%s\nIf the model was meant to change, .ci/update accepts this and what else has changed.", details)
-	case s.Verdict.Outcome() != cli.Holds, r.Status == replay.AsRecorded && len(r.Text) > 0:
+	case s.Verdict.Outcome() != cli.Holds:
 		t.Error(details)
-	case !r.Entry.IsTest() && !strings.HasPrefix(corpus.TestName(path), r.Algorithm+"-"+r.Property+"-"):
-		t.Errorf("its name does not begin with its algorithm and its property, %s and %s", r.Algorithm, r.Property)
 	default:
 		t.Log(details)
+	}
+}
+
+func checkRecording(t *testing.T, path string, e *corpusfile.Entry) {
+	switch d, err := drift.Check(e); {
+	case err != nil:
+		t.Errorf("%v.\nA recording must go on showing its bug. To find out why it does not: gyre replay corpus/%s", err, path)
+	case !strings.HasPrefix(corpus.TestName(path), e.Algorithm+"-"+e.Property+"-"):
+		t.Errorf("its name does not begin with its algorithm and its property, %s and %s", e.Algorithm, e.Property)
+	case d != nil:
+		t.Log("its run has changed, and its verdict has not")
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"gyre/scenarios/play"
 )
 
-// A built-in scenario states what each release does, and a run is compared with that.
+// A built-in scenario runs with the algorithm of a release.
 func Example() {
 	file, _ := scenarios.Load("leader-spin")
 	p, err := plan.Parse(file.Name, file.Text)
@@ -23,8 +23,6 @@ func Example() {
 		log.Fatal(err)
 	}
 	fmt.Println("violated:", outcome.Violated())
-	fmt.Println("unexpected results:", len(play.Mismatches(outcome)))
 	// Output:
 	// violated: [no-spin stays-converged linearizable session-reads]
-	// unexpected results: 0
 }

@@ -4,16 +4,12 @@ import (
 	"crypto/sha256"
 	"flag"
 	"fmt"
-	"iter"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/decision"
-	"gyre/internal/ziti/plantest"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -30,24 +26,96 @@ var (
 // Whether clients waited too long is left out: that is for the checker to say, and no behaviour of the release.
 const frozenFile = "testdata/frozen.txt"
 
-// frozenRuns has the decisions of the same runs. They only serve to say where a run has changed.
-const frozenRuns = "testdata/frozen.runs.gz"
-
 // frozenPlans is the number of scenarios in frozenFile.
 const frozenPlans = 24
 
-// The model of a past release must not change by accident. Generated scenarios must be the same byte for byte, and each
-// release must do the same with them. To change one on purpose, run .ci/update and explain the change in the commit.
+// No run of the model may change by accident. This is the only test that compares runs exactly, so that an edit which
+// changes them, and no verdict, fails once. To change them on purpose, run .ci/update and say why in the commit.
 //
 // To compare two revisions over many scenarios, write the runs of both to files and compare those:
 //
 //	go test ./scenarios -run TestReleasesAreFrozen -gyre.frozen 1000 -gyre.frozen.out runs.txt
 func TestReleasesAreFrozen(t *testing.T) {
-	file, err := os.ReadFile(frozenFile)
-	if err != nil && !*update {
+	if *frozenOut != "" {
+		writeLines(t, *frozenOut, frozenRuns(t))
+		return
+	}
+	var c changes
+	if *update { // Some golden runs are those of recordings, so these are written first.
+		c.compareRecordings(t)
+	}
+	if c.lost == nil {
+		c.compareFrozenRuns(t)
+		c.compareExpectations(t)
+		c.compareGolden(t, "testdata/runs.txt", longtest.Or(goldenSample, 1), goldenRun)
+		c.compareGolden(t, "testdata/generated.txt", 1, goldenScenarios)
+		c.compareGolden(t, "testdata/shrunk.txt", 1, goldenShrinking)
+		c.compareGolden(t, "testdata/disturbed.txt", 1, goldenDisturbances)
+		c.compareGolden(t, "testdata/dropped.txt", 1, goldenDrops)
+	}
+	if !*update && (c.changed > 0 || hasAnyRecordingChanged(t)) {
+		c.compareRecordings(t)
+	}
+	switch {
+	case c.lost != nil || c.changed > 0 && !*update:
+		t.Error(c.String())
+	case *update:
+		fmt.Println(strings.Join(c.summary(len(c.verdicts)), "\n")) // go test shows it with -v.
+	}
+}
+
+// compareFrozenRuns compares the runs of generated scenarios in each release with frozenFile.
+func (c *changes) compareFrozenRuns(t *testing.T) {
+	text, err := os.ReadFile(frozenFile)
+	if err != nil {
 		t.Fatal(err)
 	}
-	golden := strings.Split(strings.TrimSuffix(string(file), "\n"), "\n")
+	golden, got := strings.Split(strings.TrimSuffix(string(text), "\n"), "\n"), frozenRuns(t)
+	lines := 0
+	for seed := range sim.Seed(frozenPlans) {
+		lines += 1 + len(generate.Plan(seed+1, frozenConfig(seed+1)).Algorithms())
+	}
+	if len(golden) != lines && !*update {
+		t.Fatalf("%s has %d lines, want %d: one for each scenario and each run", frozenFile, len(golden), lines)
+	}
+	for i := range min(len(got), len(golden)) {
+		// A line has the scenario, the release, the digest, the number of events, and the verdicts.
+		was, is := strings.Fields(golden[i]), strings.Fields(got[i])
+		const fields = 4
+		if len(was) >= fields && len(is) >= fields {
+			c.add(is[0]+" in "+is[1], result{golden[i], was[3], frozenVerdict(was[fields:])},
+				result{got[i], is[3], frozenVerdict(is[fields:])}, frozenNearby(t, is[0], is[1]))
+		} else {
+			c.add("the scenario "+is[0], result{text: golden[i]}, result{text: got[i]}, nil)
+		}
+	}
+	if *update {
+		writeLines(t, frozenFile, got)
+	}
+}
+
+// frozenVerdict returns the last words of a line of frozenFile without the evidence, the subjects and the times.
+func frozenVerdict(words []string) string {
+	var verdicts []string
+	for _, word := range words {
+		status, _, _ := strings.Cut(word, "/")
+		verdicts = append(verdicts, status)
+	}
+	return strings.Join(verdicts, " ")
+}
+
+// frozenNearby returns the function that gives the verdict of a line of frozenFile with a later seed.
+func frozenNearby(t *testing.T, scenario, algorithm string) func(sim.Seed) string {
+	return func(n sim.Seed) string {
+		seed := sim.Seed(atoi(t, strings.TrimPrefix(scenario, "fuzz-")))
+		p := generate.Plan(seed, frozenConfig(seed))
+		p.Seed += n
+		return frozenVerdict(strings.Fields(frozenRun(t, p, lookUpAlgorithm(t, algorithm, 0)))[4:])
+	}
+}
+
+// frozenRuns returns the lines of frozenFile, or the first of them.
+func frozenRuns(t *testing.T) (lines []string) {
 	seeds := *frozenSeeds
 	switch {
 	case seeds == 0 && *update:
@@ -55,115 +123,19 @@ func TestReleasesAreFrozen(t *testing.T) {
 	case seeds == 0:
 		seeds = longtest.Or[uint64](1, frozenPlans)
 	}
-	got := []string{}
 	for seed := range sim.Seed(seeds) {
 		p := generate.Plan(seed+1, frozenConfig(seed+1))
-		got = append(got, fmt.Sprintf("%s plan %x", p.Name, sha256.Sum256([]byte(p.String()))))
+		lines = append(lines, fmt.Sprintf("%s plan %x", p.Name, sha256.Sum256([]byte(p.String()))))
 		for _, a := range p.Algorithms() {
-			got = append(got, frozenRun(t, p, a))
+			lines = append(lines, frozenRun(t, p, a))
 		}
 	}
-	if *frozenOut != "" {
-		writeLines(t, *frozenOut, got)
-		return
-	}
-	changes := describeFrozenChanges(t, golden, got)
-	if *update {
-		fmt.Print(changes) // go test shows it with -v.
-		writeLines(t, frozenFile, got)
-		recordFrozenRuns(t, sim.Seed(seeds))
-		return
-	}
-	lines := 0
-	for seed := range sim.Seed(frozenPlans) {
-		lines += 1 + len(generate.Plan(seed+1, frozenConfig(seed+1)).Algorithms())
-	}
-	if len(golden) != lines {
-		t.Fatalf("%s has %d lines, want %d: one for each scenario and each run", frozenFile, len(golden), lines)
-	}
-	if changes != "" {
-		t.Errorf("the model of a release has changed.\n%sIf that is intended, run .ci/update.", changes)
-	}
+	return lines
 }
 
 func writeLines(t *testing.T, path string, lines []string) {
 	t.Helper()
 	if err := os.WriteFile(path, []byte(strings.Join(lines, "\n")+"\n"), 0o644); err != nil {
-		t.Fatal(err)
-	}
-}
-
-// describeFrozenChanges says which runs have other verdicts or another cost than they had, and where one of them first
-// differs. It returns "" if nothing has changed.
-func describeFrozenChanges(t *testing.T, golden, got []string) string {
-	var b strings.Builder
-	var changed []string
-	for i := range min(len(got), len(golden)) {
-		// A line has the scenario, the release, the digest, the number of events, and the verdicts.
-		was, is := strings.Fields(golden[i]), strings.Fields(got[i])
-		switch {
-		case golden[i] == got[i]:
-			continue
-		case len(was) < 4 || len(is) < 4 || !slices.Equal(was[:2], is[:2]):
-			fmt.Fprintf(&b, "line %d is %s, was %s\n", i+1, got[i], golden[i])
-			continue
-		case !slices.Equal(was[4:], is[4:]):
-			fmt.Fprintf(&b, "%s in %s: the verdicts now have %v in place of %v\n", is[0], is[1],
-				without(is[4:], was[4:]), without(was[4:], is[4:]))
-		case was[3] != is[3]:
-			fmt.Fprintf(&b, "%s in %s: %s events, was %s, with the same verdicts\n", is[0], is[1], is[3], was[3])
-		default:
-			fmt.Fprintf(&b, "%s in %s: another run, with the same verdicts and as many events\n", is[0], is[1])
-		}
-		changed = append(changed, is[0]+" in "+is[1])
-	}
-	if changed == nil {
-		return b.String()
-	}
-	recorded, err := decision.Read(frozenRuns)
-	if err != nil {
-		return b.String() + err.Error() + "\n"
-	}
-	for name, run := range frozenDecisions(t, frozenPlans, changed) {
-		if d := recorded.Compare(name, run); d != nil {
-			return b.String() + "\n" + strings.Join(d.Lines(name), "\n") + "\n\n"
-		}
-	}
-	return b.String()
-}
-
-// without returns the words of a list that are not among the others.
-func without(list, others []string) []string {
-	return slices.DeleteFunc(slices.Clone(list), func(word string) bool { return slices.Contains(others, word) })
-}
-
-// frozenDecisions yields the decisions of the named runs of the first scenarios, or of all their runs if only is nil.
-func frozenDecisions(t *testing.T, seeds sim.Seed, only []string) iter.Seq2[string, []decision.Step] {
-	return func(yield func(string, []decision.Step) bool) {
-		for seed := range seeds {
-			p := generate.Plan(seed+1, frozenConfig(seed+1))
-			for _, a := range p.Algorithms() {
-				name, log := p.Name+" in "+a.Name, &decision.Log{}
-				if only != nil && !slices.Contains(only, name) {
-					continue
-				}
-				plantest.Play(t, p, a.Name, play.Options{
-					Observers: []sim.Observer[model.Msg]{log}, Enough: log.IsFull, NoChecks: true, NoDigest: true, Lean: true,
-				})
-				if !yield(name, log.Steps()) {
-					return
-				}
-			}
-		}
-	}
-}
-
-func recordFrozenRuns(t *testing.T, seeds sim.Seed) {
-	var all decision.Archive
-	for name, run := range frozenDecisions(t, seeds, nil) {
-		all.Put(name, run)
-	}
-	if err := all.Write(frozenRuns); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -13,88 +13,85 @@ import (
 	"gyre/sim"
 )
 
-// A seed names a scenario in bug reports, so the generator and the mutator must keep their output. Each line of the
-// file is "CONFIG FIRST-SEED COUNT". Every generated scenario must also survive printing and parsing.
-func TestGeneratedScenariosMatchGoldenHashes(t *testing.T) {
-	checkGolden(t, "testdata/generated.txt", func(t *testing.T, words []string) string {
-		first, count := atoi(t, words[1]), atoi(t, words[2])
-		var generated, mutated, chosen []string
-		var distribution generate.Distribution
-		other := generate.Plan(0, goldenConfigs()["sdks"])
-		for seed := sim.Seed(first); seed < sim.Seed(first+count); seed++ {
-			p := generate.Plan(seed, goldenConfigs()[words[0]])
-			text := p.String()
-			if again, err := plan.Parse(p.Name, text); err != nil || again.String() != text {
-				t.Fatalf("%s:%d changes when it is printed and parsed (%v):\n%s", words[0], seed, err, text)
-			}
-			distribution.Add(p)
-			generated = append(generated, text)
-			mutated = append(mutated, generate.Mutate(p, other, seed, "mutant").String())
-			chosen = append(chosen, generate.Choose(p, seed).String())
-			other = p
+// goldenScenarios hashes the scenarios for the words "CONFIG FIRST-SEED COUNT". A seed names a scenario in bug reports,
+// so the generator and the mutator must keep their output. Every scenario must also survive printing and parsing.
+func goldenScenarios(t *testing.T, words []string, _ sim.Seed) string {
+	first, count := atoi(t, words[1]), atoi(t, words[2])
+	var generated, mutated, chosen []string
+	var distribution generate.Distribution
+	other := generate.Plan(0, goldenConfigs()["sdks"])
+	for seed := sim.Seed(first); seed < sim.Seed(first+count); seed++ {
+		p := generate.Plan(seed, goldenConfigs()[words[0]])
+		text := p.String()
+		if again, err := plan.Parse(p.Name, text); err != nil || again.String() != text {
+			t.Fatalf("%s:%d changes when it is printed and parsed (%v):\n%s", words[0], seed, err, text)
 		}
-		r := goldenResult{input: words}
-		r.addHash("generated", generated)
-		r.addHash("mutated", mutated)
-		r.addHash("chosen", chosen)
-		r.addHash("distribution", distribution.String(), distribution.Missing())
-		return r.text(t)
-	})
+		distribution.Add(p)
+		generated = append(generated, text)
+		mutated = append(mutated, generate.Mutate(p, other, seed, "mutant").String())
+		chosen = append(chosen, generate.Choose(p, seed).String())
+		other = p
+	}
+	r := goldenResult{input: words}
+	r.addHash("generated", generated)
+	r.addHash("mutated", mutated)
+	r.addHash("chosen", chosen)
+	r.addHash("distribution", distribution.String(), distribution.Missing())
+	return r.text(t)
 }
 
-// The shrinker is deterministic: for the first violation of a run it tries the same candidates, keeps the same ones and
-// ends with the same scenario. The lines of the file name runs as in TestRunsMatchGoldenResults.
-func TestShrunkScenariosMatchGoldenResults(t *testing.T) {
-	checkGolden(t, "testdata/shrunk.txt", func(t *testing.T, words []string) string {
-		p, options, err := goldenOptions(words)
-		if err != nil {
-			t.Fatal(err)
-		}
-		options.Events = 20_000
-		o, err := play.Run(p, options)
-		if err != nil || len(o.Violated()) == 0 {
-			t.Fatalf("%v violates nothing (%v)", words, err)
-		}
-		var kept []any
-		small, stats, err := shrink.Plan(p, shrink.Options{
-			Options: options, Bucket: o.Explain(o.Violated()[0]).Buckets[0], Budget: 150,
-			Progress: func(tried, n int, p *plan.Plan) { kept = append(kept, tried, n, oneLineScenario(p)) },
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		r := goldenResult{input: words}
-		r.addf("%+v", stats)
-		r.addHash("kept", kept)
-		r.addf("%s", oneLineScenario(small))
-		return r.text(t)
+// goldenShrinking shrinks the first violation of a run that the words name as for goldenRun. The shrinker is
+// deterministic: it tries the same candidates, keeps the same ones and ends with the same scenario.
+func goldenShrinking(t *testing.T, words []string, _ sim.Seed) string {
+	p, options, err := goldenOptions(words)
+	if err != nil {
+		t.Fatal(err)
+	}
+	options.Events = 20_000
+	o, err := play.Run(p, options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(o.Violated()) == 0 {
+		return "it violates nothing: name another run"
+	}
+	var kept []any
+	small, stats, err := shrink.Plan(p, shrink.Options{
+		Options: options, Bucket: o.Explain(o.Violated()[0]).Buckets[0], Budget: 150,
+		Progress: func(tried, n int, p *plan.Plan) { kept = append(kept, tried, n, oneLineScenario(p)) },
 	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := goldenResult{input: words}
+	r.addf("%+v", stats)
+	r.addHash("kept", kept)
+	r.addf("%s", oneLineScenario(small))
+	return r.text(t)
 }
 
-// A site of a run must always give the same scenario with one more fault. About 200 sites of each run are compared.
-func TestDisturbedScenariosMatchGoldenHashes(t *testing.T) {
-	checkGolden(t, "testdata/disturbed.txt", func(t *testing.T, words []string) string {
-		p, options, err := goldenOptions(words)
-		if err != nil {
-			t.Fatal(err)
-		}
-		survey := generate.NewSurvey(p)
-		options.Observers, options.Enough = []sim.Observer[model.Msg]{survey}, survey.Enough
-		o, err := play.Run(p, options)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var disturbed []string
-		sites := survey.Sites()
-		for i := 0; i < len(sites); i += 1 + len(sites)/200 {
-			site := sites[i]
-			disturbed = append(disturbed, site.Kind.String(), oneLineScenario(site.Disturb(p, p.Seed, "disturbed")))
-		}
-		r := goldenResult{input: words}
-		r.addf("%d events, %d sites", o.Events, len(sites))
-		r.addHash("scenarios", disturbed)
-		return r.text(t)
-	})
+// goldenDisturbances hashes the scenarios that add one fault to a run, at about 200 of its sites.
+func goldenDisturbances(t *testing.T, words []string, _ sim.Seed) string {
+	p, options, err := goldenOptions(words)
+	if err != nil {
+		t.Fatal(err)
+	}
+	survey := generate.NewSurvey(p)
+	options.Observers, options.Enough = []sim.Observer[model.Msg]{survey}, survey.Enough
+	o, err := play.Run(p, options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var disturbed []string
+	sites := survey.Sites()
+	for i := 0; i < len(sites); i += 1 + len(sites)/200 {
+		site := sites[i]
+		disturbed = append(disturbed, site.Kind.String(), oneLineScenario(site.Disturb(p, p.Seed, "disturbed")))
+	}
+	r := goldenResult{input: words}
+	r.addf("%d events, %d sites", o.Events, len(sites))
+	r.addHash("scenarios", disturbed)
+	return r.text(t)
 }
 
 // oneLineScenario prints a scenario without its description and expectations, with semicolons between the lines.

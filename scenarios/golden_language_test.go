@@ -11,6 +11,7 @@ import (
 	"gyre/model/facts"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
+	"gyre/sim"
 )
 
 // Each line of the file is part of a scenario, with semicolons between its lines, and the result is the complete error
@@ -36,34 +37,32 @@ func TestParserMatchesGoldenResults(t *testing.T) {
 	})
 }
 
-// Removing nodes renumbers the others in every line that names them. Each line of the file is a scenario.
-func TestDroppedNodesMatchGoldenHashes(t *testing.T) {
-	checkGolden(t, "testdata/dropped.txt", func(t *testing.T, words []string) string {
-		p, err := goldenPlan(words[0])
-		if err != nil {
-			t.Fatal(err)
+// goldenDrops hashes a scenario without some of its nodes. That renumbers the others in every line that names them.
+func goldenDrops(t *testing.T, words []string, _ sim.Seed) string {
+	p, err := goldenPlan(words[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := goldenResult{input: words}
+	for _, kind := range []struct {
+		name  string
+		count int
+		drop  func(p *plan.Plan, from, to int)
+	}{
+		{"controllers", p.Controllers + p.Spares, (*plan.Plan).DropControllers},
+		{"routers", p.Routers, (*plan.Plan).DropRouters},
+		{"sdks", len(p.SDKs), (*plan.Plan).DropSDKs},
+	} {
+		var smaller []string
+		for n := 1; n <= min(kind.count, 4) && kind.count > 1; n++ {
+			q := p.Clone()
+			kind.drop(q, n-1, n)
+			smaller = append(smaller, oneLineScenario(q))
 		}
-		r := goldenResult{input: words}
-		for _, kind := range []struct {
-			name  string
-			count int
-			drop  func(p *plan.Plan, from, to int)
-		}{
-			{"controllers", p.Controllers + p.Spares, (*plan.Plan).DropControllers},
-			{"routers", p.Routers, (*plan.Plan).DropRouters},
-			{"sdks", len(p.SDKs), (*plan.Plan).DropSDKs},
-		} {
-			var smaller []string
-			for n := 1; n <= min(kind.count, 4) && kind.count > 1; n++ {
-				q := p.Clone()
-				kind.drop(q, n-1, n)
-				smaller = append(smaller, oneLineScenario(q))
-			}
-			r.addHash(kind.name, smaller)
-		}
-		r.addHash("original", oneLineScenario(p))
-		return r.text(t)
-	})
+		r.addHash(kind.name, smaller)
+	}
+	r.addHash("original", oneLineScenario(p))
+	return r.text(t)
 }
 
 // Each line of the file replaces the first line of a corpus file that begins with its first word by the other words,

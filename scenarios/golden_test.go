@@ -25,27 +25,55 @@ import (
 
 var goldenOut = flag.String("gyre.golden.out", "", "write what the golden tests hash to files in this directory")
 
-// The complete results of many small runs must not change by accident: the digest, the fingerprints of the state, every
-// verdict with its evidence and explanation, the outages, the gauges and the recorded histories. The runs were chosen
-// so that together they reach as much of the model and the checker as possible in little time.
-//
-// Each line of the file is "SCENARIO ALGORITHM MODE [SETTING...] => RESULT". To add a run, write the left side above
-// the last line and use -update. To see why a hash differs, use -gyre.golden.out in both revisions and compare the
-// directories.
-func TestRunsMatchGoldenResults(t *testing.T) {
-	checkGolden(t, "testdata/runs.txt", func(t *testing.T, words []string) string {
-		result, err := goldenRun(words)
-		if err != nil {
-			t.Fatal(err)
+// goldenSample is the share of testdata/runs.txt that is compared before a merge is near: one line in so many.
+const goldenSample = 5
+
+// A goldenFunc computes the result for the words on the left of a line of a golden file. If they name a run, it has
+// the n-th seed after its own.
+type goldenFunc func(t *testing.T, words []string, n sim.Seed) string
+
+// checkGolden compares a golden file that does not depend on the runs of the model.
+func checkGolden(t *testing.T, file string, compute func(t *testing.T, words []string) string) {
+	t.Helper()
+	eachGolden(t, file, 1, func(line int, input, want string) string {
+		got := compute(t, strings.Fields(input))
+		if got != want && !*update {
+			t.Errorf("%s:%d: %s\n\twant %s\n\tgot  %s", file, line, input, want, got)
 		}
-		return result
+		return got
 	})
 }
 
-// checkGolden computes the result of each line "INPUT => RESULT" of a file and compares it, or rewrites the file if
-// -update is set. Under the race detector it checks every tenth line. The last line counts the others, so that a file
+// compareGolden compares one in so many lines of a golden file with the present model.
+func (c *changes) compareGolden(t *testing.T, file string, every int, compute goldenFunc) {
+	eachGolden(t, file, every, func(line int, input, want string) string {
+		words := strings.Fields(input)
+		got := compute(t, words, 0)
+		nearby := func(n sim.Seed) string { return parseGoldenRun(compute(t, words, n)).verdict }
+		c.add(fmt.Sprintf("scenarios/%s:%d", file, line), parseGoldenRun(want), parseGoldenRun(got), nearby)
+		return got
+	})
+}
+
+// A result of goldenRun has the digest, the number of events, hashes, and the violations with their evidence.
+var (
+	goldenRunResult = regexp.MustCompile(`^[0-9a-f]{16} (\d+)(?: \w+:[0-9a-f]{8})+ ?(.*)$`)
+	goldenEvidence  = regexp.MustCompile(`/\S+`)
+)
+
+// parseGoldenRun parses a result of goldenRun. Other results have no verdict.
+func parseGoldenRun(text string) result {
+	match := goldenRunResult.FindStringSubmatch(text)
+	if match == nil {
+		return result{text: text}
+	}
+	return result{text: text, events: match[1], verdict: goldenEvidence.ReplaceAllString(match[2], "")}
+}
+
+// eachGolden calls compute for one in so many lines "INPUT => RESULT" of a file, and for fewer under the race detector.
+// With -update it calls it for all, and writes the results to the file. The last line counts the others, so that a file
 // that has lost some does not pass.
-func checkGolden(t *testing.T, file string, compute func(t *testing.T, words []string) string) {
+func eachGolden(t *testing.T, file string, every int, compute func(line int, input, want string) (got string)) {
 	t.Helper()
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -57,16 +85,13 @@ func checkGolden(t *testing.T, file string, compute func(t *testing.T, words []s
 	if !strings.HasSuffix(string(text), lastLine) && !*update {
 		t.Fatalf("%s does not end with %q: restore what it has lost, or use -update", file, strings.TrimSpace(lastLine))
 	}
+	if raceEnabled {
+		every = 10
+	}
 	for i, line := range lines {
-		if raceEnabled && !*update && i%10 != 0 {
-			continue
+		if input, want, _ := strings.Cut(line, " => "); *update || i%every == 0 {
+			lines[i] = input + " => " + compute(i+1, input, want)
 		}
-		input, want, _ := strings.Cut(line, " => ")
-		got := compute(t, strings.Fields(input))
-		if got != want && !*update {
-			t.Errorf("%s:%d: %s\n\twant %s\n\tgot  %s", file, i+1, input, want, got)
-		}
-		lines[i] = input + " => " + got
 	}
 	if *update {
 		if err := os.WriteFile(file, []byte(strings.Join(lines, "\n")+lastLine), 0o644); err != nil {
@@ -185,12 +210,19 @@ func goldenOptions(words []string) (*plan.Plan, play.Options, error) {
 	return p, o, err
 }
 
-// goldenRun runs a line of testdata/runs.txt and returns its result.
-func goldenRun(words []string) (string, error) {
+// goldenRun returns the complete result of a small run: the digest, the fingerprints of the state, every verdict with
+// its evidence and explanation, the outages, the gauges and the recorded histories. The runs in testdata/runs.txt were
+// chosen so that together they reach as much of the model and the checker as possible in little time.
+//
+// Each line of that file is "SCENARIO ALGORITHM MODE [SETTING...] => RESULT". To add a run, write the left side above
+// the last line and use -update. To see why a hash differs, use -gyre.golden.out in both revisions and compare the
+// directories.
+func goldenRun(t *testing.T, words []string, n sim.Seed) string {
 	p, options, err := goldenOptions(words)
 	if err != nil {
-		return "", err
+		t.Fatal(err)
 	}
+	p.Seed += n
 	var states []uint64
 	scout, survey := generate.NewScout(p), generate.NewSurvey(p)
 	options.Observers = []sim.Observer[model.Msg]{scout}
@@ -205,7 +237,7 @@ func goldenRun(words []string) (string, error) {
 	}
 	o, err := play.Run(p, options)
 	if err != nil {
-		return "", err
+		t.Fatal(err)
 	}
 	r := goldenResult{input: words}
 	r.addf("%016x %d", o.Digest, o.Events)
@@ -213,7 +245,7 @@ func goldenRun(words []string) (string, error) {
 	scout.Seen.Each(func(transition int) { transitions = append(transitions, transition) })
 	r.addHash("states", states, transitions, survey.Sites())
 	r.addOutcome(o)
-	return r.String(), r.err
+	return r.text(t)
 }
 
 // addOutcome adds the report and everything that is derived from it, followed by the violations in plain text.

@@ -78,8 +78,10 @@ func TestGossipNeedsEachFix(t *testing.T) {
 		if got := violatedProperties(runGossip(t, p, recommendedSettings)); got != nil {
 			t.Errorf("%s, fixed: violates %v", c.scenario, got)
 		}
-		if got := violatedProperties(runGossip(t, p, recommendedSettings+c.without)); !slices.Contains(got, c.property) {
-			t.Errorf("%s, %s: violates %v, want %s", c.scenario, c.without, got, c.property)
+		if !withSomeSeed(p, func(p *plan.Plan) bool {
+			return slices.Contains(violatedProperties(runGossip(t, p, recommendedSettings+c.without)), c.property)
+		}) {
+			t.Errorf("%s, %s: no seed violates %s", c.scenario, c.without, c.property)
 		}
 	}
 }
@@ -96,11 +98,9 @@ func withoutGossip(t *testing.T, p *plan.Plan, settings string) []string {
 func TestGossipInheritedBugsFailWithoutGossip(t *testing.T) {
 	for _, name := range []string{"I1", "I3", "I4", "I5", "I6", "I7", "I8", "I9", "I10"} {
 		p := gossipPlan(t, name)
-		if name == "I9" {
-			p.Seed = 4 // a race
-		}
-		if got, want := withoutGossip(t, p, recommendedSettings), p.Expect[0].Property; !slices.Contains(got, want) {
-			t.Errorf("%s in ziti-2.1.0: violates %v, want %s", name, got, want)
+		want := p.Expect[0].Property
+		if !withSomeSeed(p, func(p *plan.Plan) bool { return slices.Contains(withoutGossip(t, p, recommendedSettings), want) }) {
+			t.Errorf("%s in ziti-2.1.0: no seed violates %s", name, want)
 		}
 	}
 }

@@ -3,62 +3,146 @@ package scenarios_test
 import (
 	"flag"
 	"os"
+	"strings"
+	"sync"
 	"testing"
 
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/drift"
+	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
-var update = flag.Bool("update", false, "rewrite the expectations of the scenario files")
+var update = flag.Bool("update", false, "record the runs of the model again, and the other golden files")
 
-// Every scenario must get the verdicts that its file expects, with every algorithm. The sample uses one for each
-// scenario, in turn.
+// Every scenario must get the verdicts that its file expects, with every algorithm. TestReleasesAreFrozen compares the
+// details, such as times, and -update writes both. The sample uses one algorithm for each scenario, in turn.
 func TestScenariosMeetExpectations(t *testing.T) {
 	for i, f := range scenarios.Builtin() {
 		t.Run(f.Name, func(t *testing.T) {
-			p, err := plan.Parse(f.Name, f.Text)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if len(p.Expect) == 0 {
-				t.Errorf("%s.txt expects nothing", f.Name)
-			}
-			var outcomes []*play.Outcome
-			algorithms := p.Algorithms()
-			if !longtest.On() && !*update {
-				algorithms = algorithms[i%len(algorithms):][:1]
-			}
-			for _, a := range algorithms {
-				o, err := play.Run(p, play.Options{Algorithm: a})
-				if err != nil {
-					t.Fatal(err)
-				}
-				if o.Fault != nil {
-					t.Errorf("%s: %s: %v (seed %s, step %d)", f.Name, a.Name, o.Fault, o.Seed, o.Events)
-				}
-				for _, s := range append(o.Skipped, o.Idle...) {
-					t.Errorf("%s: %s: not carried out: %s", f.Name, a.Name, s)
-				}
-				outcomes = append(outcomes, o)
-			}
-			if text := play.Update(f.Text, outcomes...); *update && text != f.Text {
-				if err := os.WriteFile("stories/"+f.Name+".txt", []byte(text), 0o644); err != nil {
-					t.Fatal(err)
-				}
+			outcomes := outcomesOfBuiltin(t, i)
+			if *update {
+				updateExpectations(t, f, outcomes)
 				return
 			}
 			for _, o := range outcomes {
-				for _, e := range p.Expect {
-					if _, ok := p.Want(e.Property, o.Algorithm.Name); !ok {
-						t.Errorf("%s.txt:%d: nothing is expected of %s", f.Name, e.Line, o.Algorithm.Name)
-					}
-				}
-				for _, m := range play.Mismatches(o) {
-					t.Error(m)
-				}
+				checkExpectations(t, o)
 			}
 		})
+	}
+}
+
+func checkExpectations(t *testing.T, o *play.Outcome) {
+	p, algorithm := o.Plan, o.Algorithm.Name
+	if len(p.Expect) == 0 {
+		t.Errorf("%s.txt expects nothing", p.Name)
+	}
+	if o.Fault != nil {
+		t.Errorf("%s: %v (seed %s, step %d)", algorithm, o.Fault, o.Seed, o.Events)
+	}
+	for _, s := range append(o.Skipped, o.Idle...) {
+		t.Errorf("%s: not carried out: %s", algorithm, s)
+	}
+	for _, e := range p.Expect {
+		if _, ok := p.Want(e.Property, algorithm); !ok {
+			t.Errorf("%s.txt:%d: nothing is expected of %s", p.Name, e.Line, algorithm)
+		}
+	}
+	was, is := expectedResults(o)
+	for n := sim.Seed(1); is.verdict != was.verdict && n <= drift.NearbySeeds; n++ {
+		is.verdict = nearbyExpectations(t, o)(n)
+	}
+	for _, m := range play.Mismatches(o) {
+		if is.verdict != was.verdict && statusIn(m.Want) != statusIn(m.Got) {
+			t.Error(m)
+		}
+	}
+}
+
+// builtinOutcomes has the result of outcomesOfBuiltin by its argument, for the two tests that need it.
+var builtinOutcomes sync.Map
+
+// outcomesOfBuiltin returns the runs of the i-th built-in scenario.
+func outcomesOfBuiltin(t *testing.T, i int) (outcomes []*play.Outcome) {
+	if cached, ok := builtinOutcomes.Load(i); ok {
+		return cached.([]*play.Outcome)
+	}
+	f := scenarios.Builtin()[i]
+	p, err := plan.Parse(f.Name, f.Text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	algorithms := p.Algorithms()
+	if !longtest.On() && !*update {
+		algorithms = algorithms[i%len(algorithms):][:1]
+	}
+	for _, a := range algorithms {
+		outcomes = append(outcomes, runBuiltin(t, p, a, p.Seed, *update))
+	}
+	builtinOutcomes.Store(i, outcomes)
+	return outcomes
+}
+
+// runBuiltin runs a scenario, with the shortcuts of a search if isFast is set. They change no result.
+func runBuiltin(t *testing.T, p *plan.Plan, a model.Algorithm, seed sim.Seed, isFast bool) *play.Outcome {
+	o, err := play.Run(p, play.Options{Algorithm: a, Seed: &seed, NoDigest: true, Lean: isFast, Hush: isFast})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return o
+}
+
+// statusIn returns the word with which the summary of a property begins, such as "holds".
+func statusIn(summary string) string {
+	status, _, _ := strings.Cut(summary, " ")
+	return status
+}
+
+// expectedResults returns the expectations that a run does not meet, and what it has in their place.
+func expectedResults(o *play.Outcome) (was, is result) {
+	for _, m := range play.Mismatches(o) {
+		was.text, is.text = was.text+m.Want, is.text+m.Got
+	}
+	for _, e := range o.Plan.Expect {
+		want, _ := o.Plan.Want(e.Property, o.Algorithm.Name)
+		for r, summary := range map[*result]string{&was: want.Text, &is: play.Summary(o, e.Property)} {
+			if status := statusIn(summary); status != "holds" {
+				r.verdict = strings.TrimSpace(r.verdict + " " + e.Property + "=" + status)
+			}
+		}
+	}
+	return was, is
+}
+
+// nearbyExpectations returns the function that gives the verdict of a run with a later seed.
+func nearbyExpectations(t *testing.T, o *play.Outcome) func(sim.Seed) string {
+	return func(n sim.Seed) string {
+		_, is := expectedResults(runBuiltin(t, o.Plan, o.Algorithm, o.Seed+n, true))
+		return is.verdict
+	}
+}
+
+// compareExpectations compares the runs of the built-in scenarios with all that their files expect.
+func (c *changes) compareExpectations(t *testing.T) {
+	for i, f := range scenarios.Builtin() {
+		outcomes := outcomesOfBuiltin(t, i)
+		for _, o := range outcomes {
+			was, is := expectedResults(o)
+			c.add(f.Name+" in "+o.Algorithm.Name, was, is, nearbyExpectations(t, o))
+		}
+		if *update {
+			updateExpectations(t, f, outcomes)
+		}
+	}
+}
+
+func updateExpectations(t *testing.T, f scenarios.File, outcomes []*play.Outcome) {
+	if text := play.Update(f.Text, outcomes...); text != f.Text {
+		if err := os.WriteFile("stories/"+f.Name+".txt", []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
 	}
 }

@@ -53,28 +53,15 @@ func explainLostViolation(e *corpusfile.Entry, now *corpusfile.Replayed) string 
 		"scenario was edited (if you did neither, find out why before you delete the file)"
 }
 
-// reportFirstDifference traces the replay and reports the first line that differs from the recorded trace.
+// reportFirstDifference reports where the replay first departs from the recorded lines of the trace.
 func (r *File) reportFirstDifference(e *corpusfile.Entry, replayed *corpusfile.Replayed) {
-	lines, _, err := corpus.Trace(replayed.Outcome, e.Property, play.Options{})
-	if err != nil {
+	switch d, err := corpus.FirstDifference(e.Trace, replayed.Outcome); {
+	case err != nil:
 		r.addText("%v", err)
-		return
-	}
-	for i := range max(len(lines), len(e.Trace)) {
-		was, is := "(no line)", "(no line)"
-		if i < len(e.Trace) {
-			was = e.Trace[i]
-		}
-		if i < len(lines) {
-			is = lines[i]
-		}
-		if was != is {
-			r.addText("first line of the trace that differs, number %d:\n  was %s\n  is  %s", i+1, was, is)
-			return
-		}
-	}
-	if len(lines) > 0 {
-		r.addText("the recorded lines of the trace are the same; the runs differ elsewhere")
+	case d.Lines() != nil:
+		r.addText("the first difference among the recorded events:\n  %s", strings.Join(d.Lines(), "\n  "))
+	case replayed.Digest != e.Digest:
+		r.addText("the run has all the recorded events, and differs elsewhere")
 	}
 }
 

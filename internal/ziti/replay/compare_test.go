@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -29,24 +28,26 @@ func recorded(t *testing.T) (*corpusfile.Entry, *corpusfile.Replayed) {
 	return e, &corpusfile.Replayed{Outcome: o}
 }
 
-func TestFirstDifferentLineOfTheTraceIsReported(t *testing.T) {
+func TestOnlyEventsOfOneRunAreQuotedAsTheDifference(t *testing.T) {
 	e, replayed := recorded(t)
 	lines, n := e.Trace, len(e.Trace)
-	differs := func(number int, was, is string) []string {
-		heading := fmt.Sprintf("first line of the trace that differs, number %d:", number)
-		return []string{heading, "  was " + was, "  is  " + is}
-	}
-	for _, c := range []struct{ trace, want []string }{
-		{lines, []string{"the recorded lines of the trace are the same; the runs differ elsewhere"}},
-		{[]string{"other"}, differs(1, "other", lines[0])},
-		{lines[:n-1], differs(n, "(no line)", lines[n-1])},
-		{append(slices.Clone(lines), "more"), differs(n+1, "more", "(no line)")},
+	squeeze := func(line string) string { return strings.Join(strings.Fields(line), " ") }
+	middle := n / 2
+	edited, was, now := lines[middle]+" twice", "  recorded: "+squeeze(lines[middle])+" twice", "  now:      "+squeeze(lines[middle])
+	const heading = "the first difference among the recorded events:"
+	for name, c := range map[string]struct{ trace, want []string }{
+		"the same":         {lines, nil},
+		"it begins later":  {lines[3:], nil},
+		"it ends sooner":   {lines[:n-3], nil},
+		"an event differs": {slices.Concat(lines[3:middle], []string{edited}, lines[middle+1:]), []string{heading, was, now}},
+		"one is new":       {slices.Concat(lines[:middle], lines[middle+1:]), []string{heading, now}},
+		"one is gone":      {slices.Concat(lines[:middle], []string{edited}, lines[middle:]), []string{heading, was}},
 	} {
 		var r File
 		e.Trace = c.trace
 		r.reportFirstDifference(e, replayed)
 		if !slices.Equal(r.Text, c.want) {
-			t.Errorf("got %q, want %q", r.Text, c.want)
+			t.Errorf("%s: got %q, want %q", name, r.Text, c.want)
 		}
 	}
 }
