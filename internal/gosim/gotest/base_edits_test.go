@@ -47,7 +47,7 @@ func compareVersions(t *testing.T, base, change sources, e harmlessEdit) map[str
 	commit := commitAsBase(t)
 	change.write(t)
 	r, _ := runSearch(t, func(c *Config) {
-		c.Run, c.Build, c.Args, c.Base = *someBugs, e.build, e.args, commit
+		c.Run, c.Build, c.Args, c.Base, c.searchesAll = *someBugs, e.build, e.args, commit, true
 		c.Count, c.Budget, c.Workers = search.DefaultSeeds, search.DefaultBudget, runtime.GOMAXPROCS(0)
 	})
 	found := map[string][]finding.Finding{}

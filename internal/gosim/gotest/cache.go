@@ -67,6 +67,11 @@ func (s *subject) loadCache(ctx context.Context) {
 		}
 		s.of(p).cacheFile = filepath.Join(s.CacheDir, key)
 		s.of(p).cached = readCacheEntry(s.of(p).cacheFile)
+		// A search of all tests holds for any base, but one that has spared some holds only for its own.
+		if spared := s.of(p).impact; s.of(p).cached == nil && len(spared.Unaffected) > 0 {
+			s.of(p).cacheFile += fmt.Sprintf("-%x", sha256.Sum256(fmt.Appendln(nil, s.Base.Commit, spared)))
+			s.of(p).cached = readCacheEntry(s.of(p).cacheFile)
+		}
 		if s.of(p).cached == nil {
 			p.Inputs = build.NewInputLog(p)
 		} else {

@@ -9,6 +9,7 @@
 //	progress     tells the user what is going on
 //	source       finds and names the code at a position
 //	build        lists packages, selects tests and compiles them
+//	impact       decides which tests a change can affect
 //	diagnose     turns the output of a run into symptoms
 //	runner       runs one test under one schedule, and defines what a seed means
 //	triage       gives a test its first run, and tells bugs from artifacts of the simulation
@@ -31,9 +32,11 @@ import (
 	"time"
 
 	"gyre/internal/campaign"
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gitbase"
 	"gyre/internal/gosim/gotest/build"
+	"gyre/internal/gosim/gotest/impact"
 	"gyre/internal/gosim/gotest/investigate"
 	"gyre/internal/gosim/gotest/progress"
 	"gyre/internal/gosim/gotest/runner"
@@ -96,6 +99,7 @@ type Config struct {
 	Found   func(*investigate.Failure) // receives one failure for each cause
 
 	skipFullBuild bool // spares a test of this package the second compilation of the standard library that All needs
+	searchesAll   bool // lets a test of this package compare the findings of unaffected tests with the base
 }
 
 // A subject is one call of Run in progress, and the subject of its campaign.
@@ -137,8 +141,10 @@ func newSubject(c *Config) *subject {
 // A packageRecord is what the subject knows about one package.
 type packageRecord struct {
 	replays   map[string]passedReplay // what became of its saved schedules, by path
+	decoded   []*testCase             // its saved schedules that the campaign is to replay
 	messages  map[string][]string     // those with which each check has failed; guarded by subject.mu
 	announced []string                // the symptoms that Config.Failing has received; guarded by subject.reporter
+	impact    impact.Impact           // that of the change on its tests
 	cacheFile string                  // its entry in the cache, which need not exist; empty if the cache is not used
 	cached    *cacheEntry             // the content of that file, if it is up to date
 }
@@ -188,6 +194,10 @@ func (s *subject) runTests(ctx context.Context) (*Result, error) {
 			return nil, err
 		}
 	}
+	change := s.readChange(ctx)
+	if change != nil && s.sparesUnaffected() && !s.searchesAll {
+		s.spareUnaffected(ctx, change)
+	}
 	s.loadCache(ctx)
 	started := time.Now()
 	s.campaign = s.newCampaign()
@@ -198,6 +208,9 @@ func (s *subject) runTests(ctx context.Context) (*Result, error) {
 	s.summarize(report)
 	if ctx.Err() == nil && err == nil && !(s.FailFast && s.ended) {
 		s.storeCache()
+	}
+	if change != nil && err == nil && s.Outcome() == cli.Holds {
+		s.Reach = s.measureReach(ctx, change)
 	}
 	return &s.Result, cmp.Or(ctx.Err(), err)
 }

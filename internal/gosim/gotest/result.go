@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"gyre/internal/campaign"
+	"gyre/internal/campaign/reach"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest/build"
@@ -34,6 +35,12 @@ type Result struct {
 	// the tests whose seeds were limited by the CPU time of Config.Budget, and not by steps
 	CutByTime []runner.Test
 
+	SparesUnaffected bool  // only the tests that the change can affect were given seeds
+	Affected         int   // the number of those among Tests
+	ChangeErr        error // why the change since the base is not known
+	// Reach says which changed statements the runs have executed. It is nil unless there are some, and the search passes.
+	Reach *reach.Report
+
 	Seeds     uint64        // the least number of seeds that a passing test has completed
 	MostSeeds uint64        // the greatest
 	Runs      uint64        // the number of runs, including those for shrinking
@@ -57,6 +64,7 @@ type PackageResult struct {
 	Selected     []string // the tests that -run and -skip select, in the order of go test
 	BuildErr     error
 	Cached       bool           // the results of its tests are those of an earlier search
+	AllAffected  string         // why the change counts as affecting all its tests, if they could not be told apart
 	Coverage     *build.Profile // nil without -cover, or if no process has written a profile
 }
 
@@ -97,12 +105,20 @@ func (s *subject) summarize(report *campaign.Report[*testCase]) {
 			s.CutByTime = append(s.CutByTime, t.Test)
 		}
 	}
+	s.Affected = s.Tests() - s.Unaffected()
+	for t := range fails {
+		if t.Unaffected {
+			s.Affected--
+		}
+	}
 	s.Seeds, s.MostSeeds = s.search.SeedRange(func(t *search.State) bool {
 		_, hasFinding := fails[t]
 		return hasFinding
 	})
 	for _, p := range s.listed {
-		s.Packages = append(s.Packages, packageResult(p, s.of(p).cached != nil))
+		result := packageResult(p, s.of(p).cached != nil)
+		result.AllAffected = s.of(p).impact.Reason
+		s.Packages = append(s.Packages, result)
 	}
 }
 

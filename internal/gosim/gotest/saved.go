@@ -123,7 +123,7 @@ func (s *subject) Decode(saved *finding.Saved) (*testCase, error) {
 	default:
 		return nil, campaign.ErrNotSelected
 	}
-	s.taken = append(s.taken, saved.Path)
+	s.taken, s.of(p).decoded = append(s.taken, saved.Path), append(s.of(p).decoded, c)
 	return c, nil
 }
 

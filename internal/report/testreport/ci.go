@@ -25,7 +25,7 @@ const AnyOrder = "any-order"
 func (c *Command) Fill(report *ci.Report, r *gotest.Result) {
 	report.Tests = true
 	report.Facts = [][2]string{{"runs", fmt.Sprint(r.Runs)}, {"time", cli.Wall(r.Wall)}}
-	if len(r.Passed) > r.Deterministic() {
+	if len(r.Passed) > r.Deterministic()+r.Unaffected() {
 		seeds := fmt.Sprint(r.Seeds)
 		if r.Seeds < r.MostSeeds {
 			seeds += fmt.Sprint(" to ", r.MostSeeds)
@@ -35,6 +35,7 @@ func (c *Command) Fill(report *ci.Report, r *gotest.Result) {
 	if n := r.Deterministic(); n > 0 {
 		report.Facts = append(report.Facts, [2]string{"deterministic tests, which need no seeds", fmt.Sprint(n)})
 	}
+	report.Facts = append(report.Facts, changeFacts(r)...)
 	if n := r.InRealTime(); n > 0 {
 		report.Facts = append(report.Facts, [2]string{"tests in real time, which may have fewer seeds", fmt.Sprint(n)})
 	}

@@ -115,7 +115,9 @@ func testVerdicts(r *gotest.Result) map[testID]*testVerdict {
 // describePass says with how many seeds a test has passed, and whether it leaks goroutines or is nondeterministic.
 func describePass(t runner.Test) string {
 	text := "passed with " + cli.Plural(int(t.Seeds), "seed")
-	if t.Deterministic {
+	if t.Unaffected {
+		text = "passed, and the change cannot affect it"
+	} else if t.Deterministic {
 		text = "passed, and is deterministic"
 	} else if t.Interleavings > 1 && !t.RealTime {
 		text += " and " + cli.Plural(t.Interleavings, "interleaving")

@@ -60,6 +60,7 @@ func (c *Command) printSummary(w io.Writer, r *gotest.Result) {
 	if s := summary(r); s != "" {
 		printLines(w, "%s", s)
 	}
+	printImpact(w, r)
 	missed, barelySearched := missedBugs(r)
 	if missed != "" {
 		printLines(w, "%s", missed)
@@ -74,6 +75,7 @@ func (c *Command) printSummary(w io.Writer, r *gotest.Result) {
 		printLines(w, "The limit on CPU time cut the search of %s, so another machine may get further. "+
 			"--seeds and --for have no such limit.", cli.Few(names(r.CutByTime)))
 	}
+	r.Reach.Print(w)
 	printFindings(w, r)
 	printProblems(w, r)
 }
@@ -118,7 +120,7 @@ func summary(r *gotest.Result) string {
 	}
 	line := cli.Plural(r.Tests(), "test") + " run"
 	switch {
-	case len(r.Passed) == r.Deterministic(): // The numbers of seeds are those of the other tests that passed.
+	case len(r.Passed) == r.Deterministic()+r.Unaffected(): // The seeds are those of the other tests that passed.
 	case r.Seeds == 0 && r.Tests() == 1:
 		line += " without new seeds"
 	case r.Seeds == 0:
@@ -162,7 +164,8 @@ func missedBugs(r *gotest.Result) (text string, exceptions []runner.Test) {
 	const minSeeds, maxRatio = 10, 10
 	fewestSeeds := uint64(math.MaxUint64) // among the other tests
 	fewestFirst := func(a, b runner.Test) int { return cmp.Compare(a.Seeds, b.Seeds) }
-	seeded := slices.DeleteFunc(slices.Clone(r.Passed), func(t runner.Test) bool { return t.Deterministic })
+	needsNoSeeds := func(t runner.Test) bool { return t.Deterministic || t.Unaffected }
+	seeded := slices.DeleteFunc(slices.Clone(r.Passed), needsNoSeeds)
 	for _, t := range slices.SortedStableFunc(slices.Values(seeded), fewestFirst) {
 		tooFewSeeds := t.Seeds < max(minSeeds, r.MostSeeds/maxRatio)
 		slowedByRealTime := t.RealTime && t.Seeds < r.Seeds

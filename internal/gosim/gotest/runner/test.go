@@ -61,6 +61,7 @@ type Test struct {
 	RawLog           string                   // the output under the default schedule, if that passed; see Log
 
 	Deterministic bool          // its run under the default schedule has met nothing that a seed could decide
+	Unaffected    bool          // the change cannot affect it, so it gets no seeds
 	Seeds         uint64        // the number of seeds that it has completed
 	Interleavings int           // the number of distinct interleavings that its seeds have had
 	Took          time.Duration // the time that workers have spent on it

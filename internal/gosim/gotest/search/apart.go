@@ -13,7 +13,7 @@ import (
 func (s *Search) runsApart(ctx context.Context) Round {
 	const maxSeeds, maxTime = 100, 10 * time.Second // for each test, as for one that runs in real time as a whole
 	tests := slices.DeleteFunc(slices.Clone(s.tests), func(t *State) bool {
-		return len(t.Apart) == 0 || !t.IsReady() || t.IsStopped()
+		return len(t.Apart) == 0 || !t.IsReady() || t.IsStopped() || t.Unaffected
 	})
 	return Round{Count: uint64(len(tests)), Run: func(n uint64) Step {
 		t := tests[n]

@@ -58,9 +58,11 @@ func (t *State) hasAllowance() bool {
 	if t.Current().RealTime {
 		return t.assigned == 0 || t.assigned < realTimeSeeds && t.took < realTimeLimit
 	}
-	// The last eighth is not worth a process.
-	return t.allowance > 0 && (t.steps < t.allowance-t.allowance/8 || t.assigned < t.leastSeeds()) && !t.hasHadPlenty()
+	return t.allowance > 0 && (t.steps < t.usableAllowance() || t.assigned < t.leastSeeds()) && !t.hasHadPlenty()
 }
+
+// usableAllowance returns the allowance without its last eighth, which is not worth a process.
+func (t *State) usableAllowance() uint64 { return t.allowance - t.allowance/8 }
 
 // leastSeeds returns the number of seeds that a test gets whatever they cost. One seed of a group reaches all its
 // members, so a group goes on to the third, which is the first that injects delays; see runner.Test.SeededSchedule.
@@ -103,6 +105,11 @@ func (s *Search) allot(parts uint64) {
 	}
 	for _, ofPackage := range tests {
 		s.allotAmong(ofPackage, parts)
+	}
+	for _, t := range s.tests {
+		if t.Unaffected {
+			s.forgoAllowance(t)
+		}
 	}
 }
 
@@ -149,7 +156,8 @@ func (s *Search) allotAmong(tests []*State, parts uint64) {
 // canUseMoreSteps reports whether a share of the budget is of use to t. It is not if t cannot run, runs in real time
 // and so takes no steps, or has had enough seeds. s.mu must be held.
 func (s *Search) canUseMoreSteps(t *State) bool {
-	return t.ready && !t.closed.Load() && !t.Current().RealTime && s.hasMoreSeeds(t) && !t.hasHadPlenty()
+	wantsMore := s.hasMoreSeeds(t) && !t.hasHadPlenty() || t.Unaffected && t.steps < s.leastUse(t)
+	return t.ready && !t.closed.Load() && !t.Current().RealTime && wantsMore
 }
 
 // measureOverhead updates the ratio of Gyre's own CPU time since the build to that of the test processes.

@@ -69,9 +69,10 @@ func (s *Search) classifyGroup(group *State, seen *runner.Observations) {
 	}
 }
 
-// NeedsNoSeeds reports whether a test gets no seeds of its own, because all would give the same run.
+// NeedsNoSeeds reports whether a test gets no seeds of its own, because all would give the same run, or the
+// runs that the base has.
 func (s *Search) NeedsNoSeeds(t *State) bool {
-	return t.Deterministic && !t.Current().RealTime && !s.namesSeeds()
+	return t.Unaffected || t.Deterministic && !t.Current().RealTime && !s.namesSeeds()
 }
 
 // explore adds what the runs of a job have shown. The caller holds Search.mu.
@@ -131,6 +132,8 @@ func (t *State) weight() uint64 {
 	switch {
 	case t.sequential:
 		return 1
+	case t.Unaffected && t.steps > 0: // Its seeds would have shown at least this.
+		return least
 	case t.observed == 0:
 		return maxWeight
 	}

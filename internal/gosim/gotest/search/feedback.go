@@ -59,7 +59,7 @@ func (s *Search) reverseRaces(ctx context.Context) (record func()) {
 // findRaceFailure does the search of reverseRaces for one test. budget is that of the whole search, of which this stage
 // gets a fixed fraction that the concurrent tests split evenly.
 func (s *Search) findRaceFailure(ctx context.Context, t *State, budget time.Duration) *jobResult {
-	if t.sequential {
+	if t.sequential || t.Unaffected {
 		return &jobResult{state: t, test: t.Test}
 	}
 	sharers := uint64(0)

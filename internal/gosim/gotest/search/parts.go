@@ -24,7 +24,7 @@ func (s *Search) shortPartRuns(ctx context.Context) Round {
 	tests := slices.DeleteFunc(slices.Clone(s.tests), func(t *State) bool {
 		hasParts := len(t.subtests) > 1 || t.IsSuite()
 		return s.Budget == 0 || !hasParts || !t.IsReady() || t.IsStopped() || t.Current().RealTime || t.After != "" ||
-			t.Deterministic || firstAllotment*t.allowance/max(t.firstSteps, 1) >= fewSeeds
+			t.Deterministic || t.Unaffected || firstAllotment*t.allowance/max(t.firstSteps, 1) >= fewSeeds
 	})
 	return Round{Count: uint64(len(tests)), Run: func(n uint64) Step {
 		t := tests[n]

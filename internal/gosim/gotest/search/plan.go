@@ -224,7 +224,7 @@ func (s *Search) wantsSeeds(t *State) bool {
 // hasMoreSeeds reports whether further seeds are named for a test, or could show something new.
 func (s *Search) hasMoreSeeds(t *State) bool {
 	switch {
-	case s.Count > 0 && t.assigned >= s.seedLimit(t), t.Obstructed && t.assigned >= obstructedSeeds:
+	case t.Unaffected, s.Count > 0 && t.assigned >= s.seedLimit(t), t.Obstructed && t.assigned >= obstructedSeeds:
 		return false
 	case s.namesSeeds(), t.Current().RealTime:
 		return true
@@ -417,7 +417,7 @@ func (s *Search) untriedHints(t *State) []schedule.Hint {
 // takesHints reports whether t is a quick, simulated test in which a preemption or a delay can change something.
 // Neither can if it has one goroutine and does not use the clock.
 func (t *State) takesHints() bool {
-	takesJobs := !t.closed.Load() && t.ready
+	takesJobs := !t.closed.Load() && t.ready && !t.Unaffected
 	isQuickSimulatedTest := t.quick && !t.IsGroup() && !t.Current().RealTime && !t.IsGenerated()
 	ignoresHints := t.Deterministic || t.sequential && t.choices&overlay.ChoseClock == 0
 	return takesJobs && isQuickSimulatedTest && !ignoresHints

@@ -267,7 +267,7 @@ func (s *Search) Conclude() (runs uint64) {
 	for _, t := range s.tests {
 		t.Test = t.Current()
 		t.Nondeterministic, t.Seeds, t.Took = t.nondeterministic.Load(), t.completed, t.took
-		t.Interleavings, t.Deterministic = max(t.Interleavings, t.distinct), s.NeedsNoSeeds(t)
+		t.Interleavings, t.Deterministic = max(t.Interleavings, t.distinct), s.NeedsNoSeeds(t) && !t.Unaffected
 		t.Programs = s.ProgramsOf(t)
 	}
 	for range len(s.idle) {
@@ -354,6 +354,8 @@ func (s *Search) recordInitialJob(t *State, r *triage.Result, seen *runner.Obser
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	t.Test, t.starvation, t.ready = r.Test, r.Starvation, !r.OutOfTime
+	// What it needs from earlier tests may have changed.
+	t.Unaffected = t.Unaffected && (t.After == "" || s.of(t.Package).untouched)
 	t.quick, t.took, t.cpu = r.Quick, took, r.Cpu
 	t.setupSteps, t.firstSteps = seen.SetupSteps, r.FirstSteps-min(r.FirstSteps, seen.SetupSteps)
 	t.classify(r, seen)

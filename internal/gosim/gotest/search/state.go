@@ -65,6 +65,7 @@ type packageState struct {
 	sortedHints     int               // see sortNewHints
 	defaultSymptoms sync.Map          // the names of the symptoms that its tests have shown in their first runs
 	ranPlainly      bool
+	untouched       bool                    // see Spare
 	firstRunsCPU    atomic.Int64            // the CPU time that one run of each test under the default schedule took
 	investigatedCPU [numPhases]atomic.Int64 // that of the runs which have shrunk and explained its failures
 	outOfCPU        atomic.Bool             // see packageExceedsBudget

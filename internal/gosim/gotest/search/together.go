@@ -61,6 +61,9 @@ func (s *Search) RunsApart(p *build.Package) func(name string) bool {
 func (s *Search) formGroups() {
 	var groups []*State
 	for _, p := range s.Packages() {
+		if s.of(p).untouched {
+			continue
+		}
 		group := &State{Test: runner.Test{Package: p, Name: runner.GroupName, WholeProcess: true}, quick: true}
 		all := &State{Test: group.Test, runsOnce: true}
 		var members []*State

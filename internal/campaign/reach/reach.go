@@ -1,0 +1,214 @@
+// Package reach finds the statements of a change that the runs of a green campaign have not executed.
+//
+// Counters of coverage can change how a program is compiled, and so its schedules. The campaign therefore runs without
+// them. Once it has its verdict, the subject builds a second program that has them and repeats its runs, until all
+// changed statements have been reached or it has nothing left to repeat. What these runs find is ignored.
+package reach
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"gyre/internal/gitbase"
+)
+
+// A Subject is what a campaign has tested.
+type Subject interface {
+	// Go runs the go command with the subject's build flags after the verb, and returns its output.
+	Go(ctx context.Context, verb string, args ...string) ([]byte, error)
+	// Select returns those of the changed packages that the campaign is about. They are named by their import paths.
+	Select(ctx context.Context, packages []string) ([]string, error)
+	// Repeat builds the subject with counters in the packages and repeats the runs of the campaign, the most promising
+	// first. It yields what they have covered at least once for each build.
+	Repeat(ctx context.Context, packages []string) iter.Seq2[Coverage, error]
+}
+
+// A Coverage is what some runs have executed.
+type Coverage struct {
+	Profile string // in the format of go test -coverprofile
+	// Repeated says how many of the campaign's Seeds have been repeated so far.
+	Repeated, Seeds uint64
+}
+
+// A Report says which part of a change has been executed.
+type Report struct {
+	Changed   int         // the number of changed statements
+	Unreached []Statement // those that no run has executed
+	// If Repeated is less than Seeds, the other seeds may have reached more.
+	Repeated, Seeds uint64
+	Alternatives    []Alternative
+	Err             error // why nothing is known, as a clause
+}
+
+// An Alternative is another campaign, which executes some of the statements that this one has not reached.
+type Alternative struct {
+	Name       string // of what it tests, such as a release
+	Command    string
+	Statements []Statement
+}
+
+// Measure returns which statements of the change the runs of s reach. It returns nil if the subject has no changed
+// statement, or ctx ends first.
+func Measure(ctx context.Context, change *gitbase.Change, s Subject) *Report {
+	changed, err := changedStatements(ctx, change, s)
+	r := &Report{Changed: len(changed), Unreached: changed}
+	if err == nil && len(changed) > 0 {
+		var last Coverage
+		r.Unreached, last, err = subtract(changed, s.Repeat(ctx, packagesOf(changed)))
+		r.Repeated, r.Seeds = last.Repeated, last.Seeds
+	}
+	switch {
+	case ctx.Err() != nil, err == nil && len(changed) == 0:
+		return nil
+	case err != nil:
+		return &Report{Err: err}
+	}
+	return r
+}
+
+// Try adds an alternative to the report if its runs execute a statement that neither the campaign nor an earlier
+// alternative reaches. It does not start the runs if there is no such statement.
+func (r *Report) Try(name, command string, runs iter.Seq2[Coverage, error]) error {
+	open := slices.DeleteFunc(slices.Clone(r.Unreached), func(s Statement) bool { return r.reachedBy(s) != "" })
+	if len(open) == 0 {
+		return nil
+	}
+	left, _, err := subtract(open, runs)
+	isLeft := map[Statement]bool{}
+	for _, s := range left {
+		isLeft[s] = true
+	}
+	if reached := slices.DeleteFunc(open, func(s Statement) bool { return isLeft[s] }); len(reached) > 0 {
+		r.Alternatives = append(r.Alternatives, Alternative{name, command, reached})
+	}
+	return err
+}
+
+// reachedBy returns the name of the alternative that executes a statement, or "".
+func (r *Report) reachedBy(s Statement) string {
+	for _, a := range r.Alternatives {
+		if slices.Contains(a.Statements, s) {
+			return a.Name
+		}
+	}
+	return ""
+}
+
+// changedStatements returns the changed statements in the packages that s selects.
+func changedStatements(ctx context.Context, change *gitbase.Change, s Subject) ([]Statement, error) {
+	all := statementsOf(change)
+	if len(all) == 0 {
+		return nil, nil
+	}
+	var dirs []string
+	for _, statement := range all {
+		dirs = append(dirs, filepath.Dir(statement.File))
+	}
+	paths, err := importPaths(ctx, s, slices.Compact(dirs))
+	if err != nil {
+		return nil, err
+	}
+	for i := range all {
+		all[i].Package = paths[filepath.Dir(all[i].File)]
+	}
+	all = slices.DeleteFunc(all, func(s Statement) bool { return s.Package == "" })
+	selected, err := s.Select(ctx, packagesOf(all))
+	return slices.DeleteFunc(all, func(s Statement) bool { return !slices.Contains(selected, s.Package) }), err
+}
+
+// importPaths returns the import paths of directories. It leaves out those of modules that are not part of the build.
+func importPaths(ctx context.Context, s Subject, dirs []string) (map[string]string, error) {
+	// The go command knows the working directory by the name that it has in $PWD, which may lead through a link.
+	here, _ := filepath.Abs(".") // Without a working directory, git has failed already.
+	here, err := filepath.EvalSymlinks(here)
+	if err != nil {
+		return nil, err
+	}
+	args, dirOf := []string{"-e", "-find", "-json=ImportPath,Dir,Match"}, map[string]string{}
+	for _, dir := range dirs {
+		rel, err := filepath.Rel(here, dir)
+		if err != nil {
+			return nil, err
+		}
+		pattern := filepath.ToSlash(rel)
+		if filepath.IsLocal(rel) && rel != "." {
+			pattern = "./" + pattern
+		}
+		args, dirOf[pattern] = append(args, pattern), dir
+	}
+	out, err := s.Go(ctx, "list", args...)
+	if err != nil {
+		return nil, err
+	}
+	paths := map[string]string{}
+	for d := json.NewDecoder(bytes.NewReader(out)); ; {
+		var p struct {
+			ImportPath, Dir string
+			Match           []string
+		}
+		if err := d.Decode(&p); errors.Is(err, io.EOF) {
+			return paths, nil
+		} else if err != nil {
+			return nil, fmt.Errorf("go list: %w", err)
+		}
+		if p.Dir != "" && len(p.Match) > 0 {
+			paths[dirOf[p.Match[0]]] = p.ImportPath
+		}
+	}
+}
+
+func packagesOf(statements []Statement) (paths []string) {
+	for _, s := range statements {
+		paths = append(paths, s.Package)
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths)
+}
+
+// subtract returns the statements that the runs do not execute, and their last coverage. It stops the runs as soon as
+// there are none.
+func subtract(statements []Statement, runs iter.Seq2[Coverage, error]) (left []Statement, last Coverage, err error) {
+	left = slices.Clone(statements)
+	for last, err = range runs {
+		executed := executedBlocks(last.Profile)
+		left = slices.DeleteFunc(left, func(s Statement) bool {
+			contains := func(b block) bool { return b.from.compare(s.counted) <= 0 && s.counted.compare(b.to) <= 0 }
+			return slices.ContainsFunc(executed[s.Package+"/"+filepath.Base(s.File)], contains)
+		})
+		if err != nil || len(left) == 0 {
+			break
+		}
+	}
+	return left, last, err
+}
+
+// A block is a sequence of statements without a branch.
+type block struct{ from, to position }
+
+var executedBlock = regexp.MustCompile(`^(.+):(\d+)\.(\d+),(\d+)\.(\d+) \d+ [1-9]\d*\n`)
+
+// executedBlocks returns the blocks of a profile that have been executed, by the import path and the name of their
+// file.
+func executedBlocks(profile string) map[string][]block {
+	blocks := map[string][]block{}
+	for line := range strings.Lines(profile) {
+		if m := executedBlock.FindStringSubmatch(line); m != nil {
+			number := func(i int) int {
+				n, _ := strconv.Atoi(m[i]) // It consists of digits.
+				return n
+			}
+			blocks[m[1]] = append(blocks[m[1]], block{position{number(2), number(3)}, position{number(4), number(5)}})
+		}
+	}
+	return blocks
+}

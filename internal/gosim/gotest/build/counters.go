@@ -1,0 +1,62 @@
+package build
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"gyre/internal/gosim/gotest/progress"
+)
+
+// Linked returns, for each of the packages, the import paths of all that its test binary is built from.
+func Linked(ctx context.Context, c *Config, packages []*Package) (map[*Package][]string, error) {
+	out, err := Go(ctx, slices.Concat([]string{"list", "-e", "-test", "-json=ImportPath,Deps"}, c.Flags, c.Patterns))
+	if err != nil {
+		return nil, err
+	}
+	linked := map[*Package][]string{}
+	for d := json.NewDecoder(bytes.NewReader(out)); ; {
+		var listed struct {
+			ImportPath string
+			Deps       []string
+		}
+		if err := d.Decode(&listed); errors.Is(err, io.EOF) {
+			return linked, nil
+		} else if err != nil {
+			return nil, fmt.Errorf("go list: %w", err)
+		}
+		// With generated tests, the go command may know of no test binary.
+		isListed := func(p *Package) bool { return listed.ImportPath == p.Path || listed.ImportPath == p.Path+".test" }
+		if i := slices.IndexFunc(packages, isListed); i >= 0 {
+			for _, path := range append(listed.Deps, packages[i].Path) {
+				linked[packages[i]] = append(linked[packages[i]], plainPath(path))
+			}
+		}
+	}
+}
+
+// WithCounters builds the tests of p again, into a new directory in tempDir, so that they record their coverage of the
+// packages with the given import paths. c is the configuration with which p was built.
+func WithCounters(ctx context.Context, c Config, p *Package, paths []string, tempDir string) (*Package, error) {
+	c.Flags = slices.DeleteFunc(slices.Clone(c.Flags), func(flag string) bool { return strings.HasPrefix(flag, "-cover") })
+	c.Flags = append(c.Flags, "-cover", "-coverpkg="+strings.Join(paths, ","))
+	c.Patterns, c.Vet, c.Full = p.Args, "off", false
+	dir, err := os.MkdirTemp(tempDir, "cover")
+	if err != nil {
+		return nil, err
+	}
+	packages, err := Packages(ctx, &c, dir, new(progress.Reporter))
+	if err == nil && packages[0].Err != nil {
+		err = errors.New(firstBuildError(packages[0].Err))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s does not build with -cover: %w", p.Path, err)
+	}
+	return packages[0], nil
+}
