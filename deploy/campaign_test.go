@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -45,33 +44,132 @@ func TestMergeOfShardsKeepsTheWorstExitCode(t *testing.T) {
 	}
 }
 
+// searchingGyre keeps a journal as gyre fuzz does, and logs its arguments. It exits with $CODE, and leaves the journal
+// unfinished if that is the code of an interrupt.
+const searchingGyre = `[ "$1" = fuzz ] || [ "$1" = test ] || exit 0
+	echo "$@" >>"$TOP/commands"
+	for word; do
+		case $flag in
+		--shard) journal=$GYRE_OUT/found/campaign-${word%/*}-of-${word#*/}.journal ;;
+		--seed | --seeds) first=${word%..*} ;;
+		esac
+		flag=$word
+	done
+	if [ -f "$journal" ] && ! grep -q ended "$journal"; then
+		case "$*" in *--resume*) grep -q ":$first," "$journal" || exit 2 ;; *) exit 2 ;; esac
+	fi
+	printf 'gyre campaign 3\n{"first":%s,"shard":1}\n' "$first" >"$journal"
+	[ "$CODE" != 130 ] || exit 130
+	echo '"ended"' >>"$journal"
+	for name in junit.xml gyre.sarif summary.md; do echo "code ${CODE:-0}" >"$GYRE_OUT/$name"; done
+	exit "${CODE:-0}"`
+
+// newCluster returns a shell whose directory has the files for campaigns, and searchingGyre.
+func newCluster(t *testing.T) shell {
+	s := newShell(t, searchingGyre)
+	if err := errors.Join(os.CopyFS(s.dir+"/deploy", os.DirFS(".")), os.CopyFS(s.dir+"/.ci", os.DirFS("../.ci"))); err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+// clusterVariables are those of searchingGyre. The name of the subject follows.
+const clusterVariables = "export GYRE=gyre GYRE_ALGORITHM=reference GYRE_TARGET=kv.txt GYRE_SUBJECT="
+
 func TestMergeNeedsEveryShardOfOneCampaign(t *testing.T) {
-	s := newShell(t, `echo "$@" >>"$TOP/commands"; echo >"$GYRE_OUT/found/kv.journal"`)
-	script, _ := filepath.Abs("campaign")
-	for _, subject := range []string{"tests", "programs"} {
-		run := func(variables, args string, want int) string {
-			t.Helper()
-			return s.run(fmt.Sprintf("GYRE_TARGET=kv.txt GYRE_SUBJECT=%s %s bash %s %s", subject, variables, script, args), want)
-		}
-		shard := func(index int, job string) {
-			t.Helper()
-			run(fmt.Sprintf("SLURM_ARRAY_TASK_ID=%d SLURM_ARRAY_TASK_COUNT=2 SLURM_ARRAY_JOB_ID=%s GYRE_OUT=%s-%[1]d",
-				index, job, subject), "shard", 0)
-		}
-		merge := func(dirs string, code int, want string) {
-			t.Helper()
-			if out := run("GYRE_OUT=merged", "merge "+strings.ReplaceAll(dirs, "@", subject), code); !strings.Contains(out, want) {
-				t.Errorf("the merge of %s does not say %q:\n%s", dirs, want, out)
+	longtest.BeforeMerge(t, "it runs the script for many shards")
+	const shard = `shard() {
+		SLURM_ARRAY_TASK_ID=$1 SLURM_ARRAY_TASK_COUNT=2 GYRE_OUT=shard-$1 SLURM_ARRAY_JOB_ID=$2 GYRE_SEED=$3 \
+			deploy/campaign shard
+	}
+	merge() { GYRE_OUT=merged deploy/campaign merge "$@"; }
+	`
+	for _, subject := range []string{"tests", "programs", "model"} {
+		s := newCluster(t)
+		for _, step := range []struct {
+			script  string
+			code    int
+			summary string // a part of that of the merge
+		}{
+			{"shard 0 7 100; merge shard-0 shard-0", 2, "shard 2 of 2 is missing"},
+			{"shard 1 7 100; merge shard-*", 0, "2 shards found nothing new"},
+			{"GYRE_SEED=10 merge shard-*", 2, "but GYRE_SEED is 10"}, // No shard of the next campaign has started.
+			{"GYRE_RUN=8 merge shard-*", 2, "but GYRE_RUN is 8"},
+			{"shard 0 8 100; merge shard-*", 2, "and not of"},
+			{"shard 0 7 200; merge shard-*", 2, "and not of"},
+			{"CODE=130 shard 1 7 150 || test ! -e shard-1/summary.md; merge shard-*", 2, "has not finished"},
+			{"shard 1 7 200; GYRE_SEED=200 GYRE_RUN=7 merge shard-*", 0, "2 shards found nothing new"},
+		} {
+			s.run(clusterVariables+subject+"\n"+shard+step.script, step.code)
+			if summary := s.run("cat merged/summary.md", 0); !strings.Contains(summary, step.summary) {
+				t.Errorf("%s: after %q, the summary lacks %q:\n%s", subject, step.script, step.summary, summary)
 			}
 		}
-		shard(0, "7")
-		merge("@-0 @-0", 2, "shard 2 of 2 is missing")
-		shard(1, "7")
-		merge("@-*", 0, "0 of 2 shards")
-		shard(0, "8")
-		merge("@-*", 2, "and not of")
+		s.run("! grep -e --resume commands", 0) // Each shard has found a finished one, or one with other seeds.
+		if subject != "tests" {
+			s.run(clusterVariables+subject+"\n"+shard+"CODE=130 shard 0 9 300 || shard 0 9 300; grep -e --resume commands", 0)
+		}
 	}
-	s.run("! grep -e --resume commands", 0) // The second campaign has found a finished one in its directory.
+}
+
+// The workflows call .ci/campaign directly, which tells campaigns apart by their journals.
+func TestWorkflowsMergeNeedsEveryShardOfOneCampaign(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs the script for many shards")
+	s := newCluster(t)
+	const functions = clusterVariables + `model
+		shard() { GYRE_OUT=shard-$1 GYRE_SEED=$2 .ci/campaign shard "$1/2"; }
+		merge() { GYRE_OUT=merged .ci/campaign merge shard-*; }
+		`
+	s.run(functions+"shard 1 100; shard 2 100; merge; test -f merged/summary.md", 0)
+	if out := s.run(functions+"shard 1 200; merge", 2); !strings.Contains(out, "is missing from the campaign whose first") {
+		t.Errorf("the merge says:\n%s", out)
+	}
+	s.run("test ! -e merged/summary.md", 0)
+	s.run(functions+"shard 2 200; merge", 0)
+}
+
+// schedulers stand in for Kubernetes and Slurm, with two shards. As in Kubernetes, a Job that exists does not run again.
+const schedulers = `
+	field() { sed -n "s/^ *$1: \"\{0,1\}\([^\" ]*\).*/\1/p" deploy/kubernetes.yaml | head -1; }
+	pod() { # the number of the Job in the file
+		sed -n 's/^ *command: .bash, -c, "\(.*\)".$/\1/p' deploy/kubernetes.yaml | sed -n "$1{s|/gyre/||;s| /campaign| campaign|;p}" |
+			GYRE_SHARDS=2 GYRE_SEED=$(field GYRE_SEED) bash
+	}
+	kubectl() {
+		case $* in
+		delete\ jobs\ *) rm -f gyre-campaign gyre-merge ;;
+		*part=campaign) [ -f gyre-campaign ] || for i in 0 1; do
+				JOB_COMPLETION_INDEX=$i GYRE_RUN=$$ GYRE_OUT=campaign/shard-$i pod 1 && echo Complete || echo Failed
+			done >gyre-campaign ;;
+		*part=merge) [ -f gyre-merge ] || { GYRE_OUT=campaign/merged pod 2 && echo Complete || echo Failed; } >gyre-merge ;;
+		get* | logs*) cat "${2#job/}" ;;
+		wait*) grep -q Complete "${2#job/}" ;;
+		*) return 2 ;;
+		esac
+	}
+	sbatch() {
+		[ "$1" = --parsable ] || { GYRE=gyre GYRE_SHARDS=2 bash -c "$3"; return; }
+		for i in 0 1; do
+			GYRE=gyre SLURM_ARRAY_JOB_ID=$$ SLURM_ARRAY_TASK_ID=$i SLURM_ARRAY_TASK_COUNT=2 bash "$2" >&2 || true
+		done
+		echo $$
+	}
+	go() { :; }
+	sleep() { exit 9; }
+	instructions() { awk '/^#   /{print substr($0, 5); seen = 1; next} seen{exit}' "$1"; }
+`
+
+func TestInstructionsForClustersCanBeFollowedAgain(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs the script for many shards")
+	for _, file := range []string{"kubernetes.yaml", "slurm.sbatch"} {
+		s := newCluster(t)
+		follow := clusterVariables + "model" + schedulers + `eval "$(instructions deploy/` + file + `)"`
+		s.run(follow, 0)
+		s.run("grep '2 shards found nothing new' campaign/merged/summary.md", 0)
+		s.run(`sed -i 's/GYRE_SEED: "/&5/' deploy/kubernetes.yaml`, 0)
+		s.run("export CODE=3\n"+follow+" || exit 1", 1)
+		s.run("grep -x 'code 3' campaign/merged/summary.md", 0)
+	}
 }
 
 // fakeGH has the artifacts of each night in a directory below "artifacts", and their list in the file "runs".

@@ -1,8 +1,16 @@
 # Two Jobs: a campaign, split over eight pods, and the merge of what they found.
 #
+#   finished() { kubectl get "job/$1" -o jsonpath='{.status.conditions[*].type}' | grep -qwE 'Complete|Failed'; }
+#   kubectl delete jobs -l app=gyre --cascade=foreground
 #   kubectl apply -f deploy/kubernetes.yaml -l part=campaign
-#   until kubectl get job/gyre-campaign -o jsonpath='{.status.conditions[*].type}' | grep -qwE 'Complete|Failed'; do sleep 60; done
-#   kubectl apply -f deploy/kubernetes.yaml -l part=merge      # fails if they found something new: kubectl logs job/gyre-merge
+#   until finished gyre-campaign; do sleep 60; done
+#   kubectl apply -f deploy/kubernetes.yaml -l part=merge
+#   until finished gyre-merge; do sleep 10; done
+#   kubectl logs job/gyre-merge
+#   kubectl wait job/gyre-merge --for=condition=Complete --timeout=0 # fails unless the campaign is green
+#
+# For the next campaign, change GYRE_SEED below and run the same commands. They delete the old Jobs, because a Job that
+# exists does not run again. The volume stays, with what has been found.
 #
 # The first Job fails if a shard has no verdict. Merge all the same: the other shards may have found something.
 #

@@ -10,8 +10,9 @@
 #
 #   go build -o gyre ./cmd/gyre
 #   export GYRE=$PWD/gyre GYRE_SHARDS=8 # as many as --array has, so that the merge notices one that never ran
-#   job=$(GYRE_SEED=1 sbatch --parsable deploy/slurm.sbatch)
-#   sbatch --dependency="afterany:$job" --wrap "GYRE_OUT=campaign/merged deploy/campaign merge campaign/shard-*"
+#   export GYRE_SEED=$(date +%s)000000  # new seeds for each campaign
+#   job=$(sbatch --parsable deploy/slurm.sbatch)
+#   sbatch --dependency="afterany:$job" --wrap "GYRE_RUN=$job GYRE_OUT=campaign/merged deploy/campaign merge campaign/shard-*"
 #
 # For your own programs or tests, copy this file and deploy/campaign into your repository, and first also run one of:
 #
