@@ -23,6 +23,7 @@ gyre-test:
   cache:
     key: gyre-test
     paths: [.cache]
+    when: always # a red job has compiled just as much
   script:
     - rm -rf /tmp/gyre && git clone --quiet --depth 1 "$GYRE" /tmp/gyre
     - (cd /tmp/gyre && go install ./cmd/gyre)

@@ -133,12 +133,16 @@ func indent(spaces int, lines ...string) string {
 	return prefix + strings.Join(lines, "\n"+prefix) + "\n"
 }
 
-// A change gets a fixed number of seeds, so that its verdict does not depend on the machine. A night gets what the
-// template's time limit leaves after the tests.
+// A change gets a fixed number of seeds, so that its verdict does not depend on the machine.
 const (
 	searchOfChange = "--seeds 1..100"
 	searchOfNight  = "20m"
 )
+
+// minutesWithScenario is the time limit of a job that has a scenario. To the 90 minutes of the templates, which are for
+// the tests, it adds the search of a night, and an hour to build the programs and an operator's control plane without a
+// cache. The runners of gitlab.com allow three hours.
+const minutesWithScenario = 170
 
 // github returns the workflow for GitHub. The template ends with the inputs of Gyre's action, and a second use of that
 // action is appended for the scenario.
@@ -151,6 +155,7 @@ func (j job) github() string {
 	if j.scenario == "" {
 		return text
 	}
+	text = replaceLine(text, "timeout-minutes: ", fmt.Sprint("timeout-minutes: ", minutesWithScenario))
 	const afterFailureToo = "  if: ${{ !cancelled() }}"
 	const isNight = "(github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')"
 	if len(j.packages) > 0 {
@@ -245,13 +250,20 @@ func (j job) gitlab() string {
 	if j.scenario == "" {
 		return text
 	}
+	const report = "gyre-scenario.xml"
 	script = append(script, "build="+cli.Quote(strings.Join(j.builds, " && ")), `sh -c "$build"`,
 		"search=("+searchOfChange+")",
 		`if [ -n "$GYRE_FOR" ]; then search=(--for `+searchOfNight+` --seeds "$first..$((first + 999999))"); fi`,
-		"gyre fuzz "+j.scenario+` "${search[@]}" ${base:+--base "$base" --build "$build"}`)
-	const artifacts, paths = "  artifacts:\n", "    paths:\n"
+		"gyre fuzz "+j.scenario+` --junit "$CI_PROJECT_DIR/`+report+`" "${search[@]}" `+
+			`${base:+--base "$base" --build "$build"}`,
+		`exit "$tests_exit_code"`)
+	// The scenario is searched even if the tests fail.
+	text = replaceLine(text, "- gyre test ", "- tests_exit_code=0", "$0 || tests_exit_code=$?")
+	text = replaceLine(text, "timeout: ", fmt.Sprintf("timeout: %d minutes", minutesWithScenario))
+	text = strings.Replace(text, "_TIMEOUT: 85m", fmt.Sprintf("_TIMEOUT: %dm", minutesWithScenario-5), 1)
+	text = replaceLine(text, "junit: ", "junit: [gyre.xml, "+report+"]")
 	findings := path.Join(j.dir, strings.TrimSuffix(j.scenario, ".txt")+"-found*.txt")
-	before, after, _ := strings.Cut(text, artifacts)
-	return before + indent(4, "- |") + indent(6, script...) + artifacts +
-		strings.Replace(after, paths, paths+indent(6, "- "+findings), 1)
+	text = replaceLine(text, "- gyre.xml", "$0", "- "+report, "- "+findings)
+	const artifacts = "  artifacts:\n"
+	return strings.Replace(text, artifacts, indent(4, "- |")+indent(6, script...)+artifacts, 1)
 }

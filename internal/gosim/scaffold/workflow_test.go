@@ -146,31 +146,48 @@ func TestGitLabPipelineSearchesTheScenario(t *testing.T) {
 	need.Programs(t, "bash")
 	var pipeline map[string]struct {
 		Script    []string
-		Artifacts struct{ Paths []string }
+		Cache     struct{ When string }
+		Artifacts struct {
+			Paths   []string
+			Reports struct{ JUnit []string }
+		}
 	}
 	check.Must(t, yaml.Unmarshal([]byte(shopJob.gitlab()), &pipeline))
 	j := pipeline["gyre-test"]
 	if !slices.Contains(j.Artifacts.Paths, "shop/service-found*.txt") {
 		t.Errorf("GitLab keeps only %q", j.Artifacts.Paths)
 	}
+	if !slices.Equal(j.Artifacts.Reports.JUnit, []string{"gyre.xml", "gyre-scenario.xml"}) || j.Cache.When != "always" {
+		t.Errorf("GitLab reports %q, and saves the cache %q", j.Artifacts.Reports.JUnit, j.Cache.When)
+	}
+	if text := shopJob.gitlab(); !strings.Contains(text, "timeout: 170 minutes") || !strings.Contains(text, "TIMEOUT: 165m") {
+		t.Errorf("the job has no time for the scenario:\n%s", text)
+	}
 	dir := t.TempDir()
 	check.Must(t, os.Mkdir(dir+"/shop", 0o777))
 	for _, name := range []string{"gyre", "apt-get", "go", "git"} {
-		const script = "#!/bin/sh\nIFS=,; echo \"${PWD##*/}: $*\"; [ \"$1\" != fuzz ]\n"
+		const script = "#!/bin/sh\nIFS=,; echo \"${PWD##*/}: $*\"; [ \"$1\" != \"$FAILS\" ]\n"
 		check.Must(t, os.WriteFile(filepath.Join(dir, name), []byte(script), 0o777))
 	}
 	const installing = 2 // the number of commands that install Gyre
-	const built = "gcc,postgresql\nshop: build,-o,a,.\nshop: build,-o,b,./b\nshop: fuzz,service.txt,"
+	const built = "gcc,postgresql\nshop: build,-o,a,.\nshop: build,-o,b,./b\nshop: fuzz,service.txt,--junit,/top/gyre-scenario.xml,"
 	for variable, want := range map[string]string{
 		"CI=true":                          "--seeds,1..100\n",
 		"GYRE_FOR=1h":                      "--for,20m,--seeds,7000000..7999999\n",
 		"CI_MERGE_REQUEST_DIFF_BASE_SHA=x": "--seeds,1..100,--base,x,--build,gyre build -o a . && gyre build -o b ./b\n",
 	} {
-		shell := exec.Command("bash", "-e", "-c", strings.Join(j.Script[installing:], "\n"))
-		shell.Dir, shell.Env = dir, []string{variable, "CI_PIPELINE_IID=7", "PATH=" + dir + ":" + os.Getenv("PATH")}
-		out, err := shell.CombinedOutput()
-		if err == nil || !strings.HasSuffix(string(out), built+want) || !strings.Contains(string(out), "test,-C,shop,") {
-			t.Errorf("with %s, the script must fail as gyre fuzz does (%v), and end with %q:\n%s", variable, err, want, out)
+		for _, fails := range []string{"test", "fuzz", "nothing"} {
+			shell := exec.Command("bash", "-e", "-c", strings.Join(j.Script[installing:], "\n"))
+			shell.Dir, shell.Env = dir, []string{
+				variable, "FAILS=" + fails, "CI_PIPELINE_IID=7", "CI_PROJECT_DIR=/top", "PATH=" + dir + ":" + os.Getenv("PATH"),
+			}
+			out, err := shell.CombinedOutput()
+			if (err == nil) != (fails == "nothing") {
+				t.Errorf("with %s, %s fails, and the script ends with %v", variable, fails, err)
+			}
+			if !strings.HasSuffix(string(out), built+want) || !strings.Contains(string(out), "test,-C,shop,") {
+				t.Errorf("with %s, if %s fails, the script must end with %q:\n%s", variable, fails, want, out)
+			}
 		}
 	}
 }
