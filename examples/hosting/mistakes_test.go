@@ -24,12 +24,12 @@ type mistake struct {
 	created func(r *flawed, reply *model.Msg)     // may change the answer to a create
 	removed func(r *flawed, reply *model.Msg)     // follows the answer to a delete
 	every   sim.Duration                          // the period of tick
-	tick    func(r *flawed, t terminator)         // is called for the first terminator
+	tick    func(r *flawed, t entry)              // is called for the first terminator
 	closes  func(r *flawed, key hosting.Key) bool // reports whether to stop hosting
 	valid   func(isValid bool) bool
 }
 
-type terminator struct {
+type entry struct {
 	id    model.TermID
 	key   hosting.Key
 	state model.State
@@ -47,14 +47,14 @@ var mistakes = map[string]mistake{
 		}
 	}},
 	"confirms a terminator every two seconds for a while": {
-		want: "no-storm: repeats-confirmed-creates", every: 2 * sim.Second, tick: func(r *flawed, t terminator) {
+		want: "no-storm: repeats-confirmed-creates", every: 2 * sim.Second, tick: func(r *flawed, t entry) {
 			if t.state == model.Established && r.upTo(100) {
 				r.ask(model.CreateRequest, t)
 			}
 		},
 	},
 	"does not wait for the answer to a create": {
-		want: "no-storm", every: 20 * sim.Millisecond, tick: func(r *flawed, t terminator) {
+		want: "no-storm", every: 20 * sim.Millisecond, tick: func(r *flawed, t entry) {
 			if t.state == model.Establishing && r.upTo(300) {
 				r.ask(model.CreateRequest, t)
 			}
@@ -67,13 +67,13 @@ var mistakes = map[string]mistake{
 			})
 		}
 	}},
-	"replaces a terminator as soon as it exists": {want: "no-spin", every: sim.Second, tick: func(r *flawed, t terminator) {
+	"replaces a terminator as soon as it exists": {want: "no-spin", every: sim.Second, tick: func(r *flawed, t entry) {
 		if t.state == model.Established {
 			r.Registry.Close(t.key)
 			r.Host(t.key)
 		}
 	}},
-	"replaces a terminator twelve times": {want: "no-spin", every: 15 * sim.Second, tick: func(r *flawed, t terminator) {
+	"replaces a terminator twelve times": {want: "no-spin", every: 15 * sim.Second, tick: func(r *flawed, t entry) {
 		if t.state == model.Established && r.upTo(12) {
 			r.Registry.Close(t.key)
 			r.Host(t.key)
@@ -176,16 +176,16 @@ func (r *flawed) upTo(n int) bool {
 	return r.count <= n
 }
 
-func (r *flawed) first() (t terminator, ok bool) {
+func (r *flawed) first() (t entry, ok bool) {
 	r.Entries(func(id model.TermID, key hosting.Key, state model.State) {
 		if !ok && state != model.Deleting {
-			t, ok = terminator{id, key, state}, true
+			t, ok = entry{id, key, state}, true
 		}
 	})
 	return t, ok
 }
 
-func (r *flawed) ask(kind model.Kind, t terminator) {
+func (r *flawed) ask(kind model.Kind, t entry) {
 	if ctrl := r.env.ModelController(); ctrl != 0 {
 		r.env.Send(ctrl, model.Msg{
 			Kind: kind, Req: r.env.NextReq(), Term: t.id, Service: t.key.Service, N: t.key.Index, Router: r.env.Self(),

@@ -23,7 +23,8 @@ import (
 // router, what some registries and routers can do besides, and what calibration looks at.
 
 type (
-	// Registry is the hosting algorithm of one release.
+	// Registry is the hosting algorithm of one router. [core.Registry] says what it must do, and [Base] has the methods
+	// that it may not need.
 	Registry = core.Registry
 	// Env is what a registry may ask of its router.
 	Env = core.Env

@@ -125,6 +125,8 @@ func (r *Router) handleDeleteNotice(id model.TermID) {
 	}
 	if reg, ok := owner.(core.Recreator); ok {
 		reg.Recreate(id)
+	} else if r.entries != nil {
+		r.hostAgain(id)
 	}
 }
 

@@ -49,6 +49,9 @@ func (e env) LeaderConnected() bool { return e.r.leaderConnected() || e.r.onlyGo
 
 // Send implements hosting.Env.
 func (e env) Send(ctrl sim.NodeID, m model.Msg) model.Code {
+	if e.r.entries != nil && m.Router == 0 && (m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest) {
+		m.Router = e.r.self // A custom registry may leave that to its router.
+	}
 	if e.r.gossip != nil && e.r.gossip.Request(&m) {
 		return model.OK
 	}
@@ -86,6 +89,9 @@ func (e env) Limiter() hosting.Limiter { return &e.r.limiter }
 // Note implements hosting.Env. It also passes changes of state on to the gossip, and triggers B33.
 func (e env) Note(m model.Msg) {
 	e.r.out.Note(m)
+	if e.r.entries != nil && m.Kind == model.NoteState {
+		e.r.entries.record(&m)
+	}
 	if e.r.gossip != nil && m.Kind == model.NoteState {
 		e.r.gossip.Noted(&m)
 	}

@@ -79,6 +79,7 @@ type Router struct {
 	pool     pool
 	runnable []model.Msg // jobs that got a worker in this step
 	registry hosting.Registry
+	entries  *entryWatch // nil with the registry of a release
 	edge     edge
 
 	gossip *gossip.Owner // nil except in ziti-gossip
@@ -96,7 +97,9 @@ type Router struct {
 
 // New returns router self.
 func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
-	return NewWith(cfg, self, releases.New)
+	r := NewWith(cfg, self, releases.New)
+	r.entries = nil // That registry notes every change itself.
+	return r
 }
 
 // NewWith is New with another hosting registry.
@@ -110,7 +113,7 @@ func NewWith(cfg *model.Config, self sim.NodeID, maker Maker) *Router {
 func NewWithSDK(cfg *model.Config, self sim.NodeID, maker Maker, sdkMaker SDKMaker) *Router {
 	r := &Router{
 		cfg: cfg, params: &cfg.Params, profile: profileOf(cfg.Release).withBugs(cfg), self: self,
-		maker: maker, sdkMaker: sdkMaker,
+		maker: maker, sdkMaker: sdkMaker, entries: newEntryWatch(),
 	}
 	nodes := slices.Concat(cfg.Controllers, cfg.Spares)
 	slices.Sort(nodes)
@@ -141,6 +144,9 @@ func (r *Router) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[mo
 	r.runnable = r.runnable[:0]
 	if len(r.limiter.waiters) > 0 {
 		r.limiter.wakeWaiters()
+	}
+	if r.entries != nil {
+		r.noteChangedEntries(in)
 	}
 	r.out = nil
 }

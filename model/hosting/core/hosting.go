@@ -21,22 +21,36 @@ const (
 	LeaderChanged       // the router learned of another leader
 )
 
-// Registry is the hosting algorithm of one release. All calls happen inside one step of the router.
+// Registry is the hosting algorithm of one router. For each terminator that the router should host, it has a controller
+// create a row, and afterwards delete it. A restart of the router makes a new registry. A type that embeds hosting.Base
+// needs only some of the methods.
+//
+// All calls happen inside one step of the router. A registry must be deterministic: it starts no goroutines, takes time
+// and random numbers only from its Env, and sends nothing in the order of a map.
+//
+// A request may be refused or lost, and requests to different controllers overtake each other. So a registry repeats
+// each until it is confirmed, every few seconds. Once all are confirmed it must fall silent.
 type Registry interface {
 	// Boot starts the registry with no terminators. idCache is what IDCache returned before the restart; it may be nil.
 	Boot(idCache map[Key]model.TermID)
-	// Host adds a terminator and Close removes it. To close a terminator that is not hosted does nothing.
+	// Host adds a terminator and Close removes it. To close a terminator that is not hosted does nothing. An edit of a
+	// service is a Close and then a Host.
+	//
+	// The registry chooses the id. With a new one from model.NewTermID, no late delete can hit a later terminator. Clients
+	// notice if a create waits, above all after a restart, when controllers delete the rows of the earlier ids.
 	Host(key Key)
 	Close(key Key)
-	// CreateReply and RemoveReply take the answer of a controller.
+	// CreateReply and RemoveReply take the answer of a controller, which has the Req and the Term of its request. Only the
+	// Code model.OK confirms. It also answers the create of a row that exists, and the delete of one that does not.
 	CreateReply(from sim.NodeID, m *model.Msg)
 	RemoveReply(from sim.NodeID, m *model.Msg)
-	// Valid reports whether the router has a terminator. A controller asks this before it deletes a row. In some
-	// releases the terminator counts as established from then on.
+	// Valid reports whether the router has a terminator, confirmed or not. A controller asks now and then, and deletes the
+	// row if it has not. In some releases the terminator counts as established from then on.
 	Valid(id model.TermID) bool
 	// SessionsRemoved takes the tokens of sessions that a controller does not know (until ziti-1.1.0).
 	SessionsRemoved(from sim.NodeID, tokens []model.Token)
-	// CtrlEvent takes an event of the channel to a controller. Events may come late and out of order.
+	// CtrlEvent takes an event of the channel to a controller. Events may come late and out of order. Nobody tells a
+	// registry that an operator has deleted a row, so this is the time to have established terminators confirmed again.
 	CtrlEvent(ev Event, ctrl sim.NodeID)
 	// Expire is called when a timer of Env.Arm fires, Run when a worker of the pool takes a job of Env.Queue, and Task
 	// when a goroutine of Env.Go starts. The worker is occupied until Env.Done.
@@ -45,8 +59,11 @@ type Registry interface {
 	Task(task model.Msg)
 	// IDCache returns the ids to save for the next start of the router; nil is none.
 	IDCache() map[Key]model.TermID
-	// Entries visits the registry in ascending id order.
+	// Entries visits each terminator, and changes nothing. A terminator is model.Establishing from Host until its create
+	// is confirmed, then model.Established, and model.Deleting from Close until its delete is confirmed. This is how the
+	// router and the checker know what is hosted. Any order will do; the releases use that of the ids.
 	Entries(visit func(id model.TermID, key Key, state model.State))
+	// Canon writes all state that affects later calls. If the state of the whole cluster recurs, a spin never ends.
 	Canon(c *sim.Canon)
 }
 
@@ -132,6 +149,7 @@ type Key struct {
 // Env is what a registry may ask of its router. No method calls the registry back. If a timer fires at once, for
 // example, Expire is called after the present call has returned.
 type Env interface {
+	// Now returns the router's time, Self its id, and Life how often it has started.
 	Now() sim.Time
 	Self() sim.NodeID
 	Life() uint32
@@ -150,12 +168,14 @@ type Env interface {
 	LeaderConnected() bool
 
 	// Send puts a message into the queue of a controller's channel. It returns OK, TooBusy (the queue is full) or
-	// NoChannel.
+	// NoChannel, as for the controller 0. The Kind of m is model.CreateRequest, with Req, Term, Service and N, which is
+	// Key.Index, or model.RemoveRequest, with Req and Term.
 	Send(ctrl sim.NodeID, m model.Msg) model.Code
 	// NextReq returns a fresh request number.
 	NextReq() uint64
 
-	// Arm sets a timer and Disarm stops it. The registry numbers its timers as it likes, from 0.
+	// Arm sets a timer to fire once, in place of its earlier time, and Disarm stops it. The registry numbers its timers as
+	// it likes, from 0.
 	Arm(timer uint32, after sim.Duration)
 	Disarm(timer uint32)
 	// Queue gives a job to the router's worker pool. It returns false if the pool's queue is full. Done frees the
@@ -167,6 +187,8 @@ type Env interface {
 
 	// Limiter is the adaptive control limiter shared by creates and deletes.
 	Limiter() Limiter
+	// Note adds m to the trace, and shows it to the checker. No registry needs it: the router notes each change that
+	// Entries shows after a step. A registry may send that model.NoteState itself, to give the reason.
 	Note(m model.Msg)
 }
 
