@@ -1,6 +1,7 @@
 package gyretest
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -80,6 +81,22 @@ func (s *hostingSearch) review(p *plan.Plan) (*review, error) {
 	return r, nil
 }
 
+var errNondeterministic = errors.New("the registry is not deterministic")
+
+// reviewTwice is review, but returns an error if the registry is to blame for a run that is different the second time.
+// Such a failure could be neither shrunk, explained nor replayed.
+func (s *hostingSearch) reviewTwice(p *plan.Plan) (*review, error) {
+	r, err := s.review(p)
+	if err != nil || len(r.own) == 0 {
+		return r, err
+	}
+	again, err := s.runTrial(p, s.options)
+	if err == nil && again.Digest != r.Digest {
+		err = fmt.Errorf("%w: %s has violated %s, and then run differently", errNondeterministic, p.Name, r.own[0].property)
+	}
+	return r, err
+}
+
 func (s *hostingSearch) tolerates(property string) bool { return slices.Contains(s.Tolerate, property) }
 
 // control returns the run with the release's own registry and the n-th seed from the scenario's.
@@ -137,7 +154,9 @@ func (r *review) findings(seed sim.Seed) (all []HostingFinding) {
 		if f.excess == "" {
 			b = r.Explain(f.property).Buckets[0]
 		}
-		all = append(all, HostingFinding{Bucket: b, Text: f.text, Plan: r.Plan, From: len(r.Plan.Steps), Seed: seed})
+		all = append(all, HostingFinding{
+			Bucket: b, Text: f.text, Plan: r.Plan, From: len(r.Plan.Steps), Seed: seed, maker: r.search.options.Registry,
+		})
 	}
 	return all
 }

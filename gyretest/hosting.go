@@ -5,15 +5,12 @@ import (
 	"fmt"
 	"iter"
 	"slices"
-	"strings"
 	"testing"
 
 	"gyre/checker/verdict"
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/intest"
 	"gyre/internal/cli"
-	"gyre/internal/display"
-	"gyre/internal/trace"
 	"gyre/internal/ziti/corpus"
 	"gyre/model"
 	"gyre/model/router"
@@ -55,12 +52,15 @@ type HostingFinding struct {
 	// a command that reproduces it, for String to print; RunHosting leaves it empty
 	Repeat string
 	Seed   sim.Seed // from which the plan was generated; 0 for built-in scenarios
+
+	maker router.Maker
 }
 
 // TestHosting tests your own hosting registry (the part of an OpenZiti router that creates and deletes terminators).
 // Every simulated router gets one from maker. It replays the failures that earlier runs have saved, and then runs the
-// built-in scenarios and scenarios generated from seeds. Findings are shrunk, saved, printed and accepted as in
-// simtest.Test. The flags -gyre.seed and -gyre.seeds override h, and skip the built-in scenarios.
+// built-in scenarios and scenarios generated from seeds. Findings are shrunk, saved and accepted as in simtest.Test.
+// Those that probably have one cause are described together, by a scenario and the few events that lead to the failure.
+// The flags -gyre.seed and -gyre.seeds override h, and skip the built-in scenarios.
 //
 // The release's documented bugs are known, if its own registry violates the same property in the same scenario and the
 // fix of the bug removes the violation. The test also fails if the registry repeats requests or deletes terminators far
@@ -91,7 +91,8 @@ func TestHosting(t testing.TB, h Hosting, maker router.Maker) {
 
 // RunHosting tests your own hosting registry, the part of an OpenZiti router that creates and deletes terminators, on
 // the built-in scenarios and on generated ones. Unlike TestHosting, it stops at the first violation, returns a report
-// instead of failing a test, and neither reads nor writes files. It returns an error if the release does not exist.
+// instead of failing a test, and neither reads nor writes files. It returns an error if the release does not exist,
+// or if a failure does not repeat.
 func RunHosting(h Hosting, maker router.Maker) (*HostingReport, error) {
 	search, err := newHostingSearch(h, maker)
 	if err != nil {
@@ -106,7 +107,7 @@ func RunHosting(h Hosting, maker router.Maker) (*HostingReport, error) {
 		if findings := r.findings(seed); len(findings) > 0 {
 			report.Finding = &findings[0]
 			search.shrink(report.Finding)
-			return report, search.describe(report.Finding)
+			return report, search.addTrace(report.Finding)
 		}
 	}
 	return report, nil
@@ -119,6 +120,10 @@ type hostingSearch struct {
 	builtin []*plan.Plan // the built-in scenarios to run
 }
 
+// Built-in scenarios with more than manyTerminators come last. A mistake that a smaller one shows too is then shrunk
+// sooner, and is easier to read.
+const manyTerminators = 50
+
 func newHostingSearch(h Hosting, maker router.Maker) (*hostingSearch, error) {
 	h.Release, h.First = cmp.Or(h.Release, "ziti-2.1.0"), cmp.Or(h.First, 1)
 	h.Seeds, h.Budget, h.Plans.OneRelease = cmp.Or(h.Seeds, 20), cmp.Or(h.Budget, 300), true
@@ -127,16 +132,25 @@ func newHostingSearch(h Hosting, maker router.Maker) (*hostingSearch, error) {
 		return nil, fmt.Errorf("hosting: there is no release %q (gyre list algorithms has them)", h.Release)
 	}
 	s := &hostingSearch{Hosting: h, options: play.Options{Algorithm: a, Registry: maker, Lean: true, Hush: true}}
+	var large []*plan.Plan
 	for _, f := range scenarios.Builtin() {
 		p, err := plan.Parse(f.Name, f.Text)
 		if err != nil {
 			return nil, err
 		}
 		// A scenario that sets the releases of its routers is not about the registry under test.
-		if len(p.Versions) == 0 {
+		if len(p.Versions) > 0 {
+			continue
+		}
+		terminators := 0
+		p.EachHosted(func(string, sim.NodeID, int) { terminators++ })
+		if terminators > manyTerminators {
+			large = append(large, p)
+		} else {
 			s.builtin = append(s.builtin, p)
 		}
 	}
+	s.builtin = append(s.builtin, large...)
 	return s, nil
 }
 
@@ -164,7 +178,7 @@ func (s *hostingSearch) run(p *plan.Plan, report *HostingReport) (*review, error
 	} else {
 		report.Seeds++
 	}
-	r, err := s.review(p)
+	r, err := s.reviewTwice(p)
 	if err == nil {
 		report.Events += r.Events
 	}
@@ -188,41 +202,34 @@ func (s *hostingSearch) shrink(f *HostingFinding) {
 	}
 }
 
-// describe reruns the scenario of f to fill in its text and its trace.
-func (s *hostingSearch) describe(f *HostingFinding) error {
+// describe reruns the scenario of f to fill in its text, and returns the run.
+func (s *hostingSearch) describe(f *HostingFinding) (*play.Outcome, error) {
 	r, err := s.review(f.Plan)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	property := f.Bucket.Property
 	if own, ok := r.find(f.Bucket); ok && own.excess != "" {
-		f.Text, property = own.text, own.excess
+		f.Text = own.text
 	} else if excessOf(f.Bucket) == "" {
 		f.Text = r.Explain(property).Why(property)
 	}
-	f.Trace, _, err = corpus.Trace(r.Outcome, property, s.options)
+	if r.Fault != nil {
+		f.Text += s.locatePanic(f.Plan)
+	}
+	return r.Outcome, nil
+}
+
+// addTrace fills in the text and the trace of f.
+func (s *hostingSearch) addTrace(f *HostingFinding) error {
+	out, err := s.describe(f)
+	if err == nil {
+		f.Trace, _, err = corpus.Trace(out, cmp.Or(excessOf(f.Bucket), f.Bucket.Property), s.options)
+	}
 	return err
 }
 
 // String renders the report in one line.
 func (r *HostingReport) String() string {
 	return fmt.Sprintf("%s, %s, %d events", cli.Plural(r.Scenarios, "scenario"), cli.Plural(r.Seeds, "seed"), r.Events)
-}
-
-// String renders the finding as TestHosting prints it.
-func (f *HostingFinding) String() string {
-	var b strings.Builder
-	where := "seed " + f.Seed.String()
-	// Seed 0 marks a built-in scenario.
-	if f.Seed == 0 {
-		where = "scenario " + f.Plan.Name
-	}
-	fmt.Fprintf(&b, "%s, %s: %s\n", where, display.Bucket(f.Bucket), f.Text)
-	indented := strings.ReplaceAll(strings.TrimSuffix(display.Scenario(f.Plan.String()), "\n"), "\n", "\n    ")
-	fmt.Fprintf(&b, "%s\n\n    %s\n", cli.Shrunk(f.From, len(f.Plan.Steps)), indented)
-	fmt.Fprintf(&b, "\n# %s\n%s\n", trace.Legend, strings.Join(f.Trace, "\n"))
-	if f.Repeat != "" {
-		fmt.Fprintf(&b, "\nreproduce: %s\n", f.Repeat)
-	}
-	return b.String()
 }

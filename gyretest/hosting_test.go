@@ -23,6 +23,7 @@ import (
 type recorder struct {
 	testing.TB
 	text   string
+	raw    string // the text before runSeeds has joined its lines
 	failed bool
 }
 
@@ -68,8 +69,8 @@ func TestHostingFindingIsSavedAcceptedAndFixed(t *testing.T) {
 		accept         string
 		parts          []string
 	}{
-		{false, true, "", []string{"ziti-2.1.0 converges deadline", "shrunk to", "cluster controllers=", "-gyre.seed 3", "1 new"}},
-		{false, true, "", []string{"replayed " + h.Dir, "1 still failing"}},
+		{false, true, "", []string{"new: A service stays without", "seed 3", "shrunk to", "cluster controllers=", "1 new"}},
+		{false, true, "", []string{"-gyre.replay " + h.Dir, "1 still failing"}},
 		{false, false, "later", []string{"1 known"}},
 		{true, false, "", []string{"1 fixed"}},
 	} {
@@ -113,7 +114,7 @@ func runSeeds(t *testing.T, h gyretest.Hosting, maker router.Maker, accept strin
 		r = &recorder{TB: t}
 		gyretest.TestHosting(r, h, maker)
 	})
-	r.text = strings.Join(strings.Fields(r.text), " ")
+	r.raw, r.text = r.text, strings.Join(strings.Fields(r.text), " ")
 	return r
 }
 

@@ -12,6 +12,7 @@ import (
 // own is a very simple hosting registry. It requests each change at once, and repeats the request every five seconds
 // until a controller confirms it.
 type own struct {
+	hosting.Base
 	env     hosting.Env
 	patient bool // repeats requests
 	serial  uint32
@@ -108,11 +109,6 @@ func (o *own) find(id model.TermID) (int, bool) {
 	return slices.BinarySearchFunc(o.entries, id, func(e entry, id model.TermID) int { return cmp.Compare(e.id, id) })
 }
 
-func (o *own) SessionsRemoved(sim.NodeID, []model.Token) {}
-func (o *own) CtrlEvent(hosting.Event, sim.NodeID)       {}
-func (o *own) Run(model.Msg)                             {}
-func (o *own) Task(model.Msg)                            {}
-func (o *own) IDCache() map[hosting.Key]model.TermID     { return nil }
 func (o *own) Entries(visit func(model.TermID, hosting.Key, model.State)) {
 	for _, e := range o.entries {
 		visit(e.id, e.key, e.state)

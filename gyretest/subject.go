@@ -2,6 +2,7 @@ package gyretest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"slices"
@@ -49,7 +50,7 @@ func (s *hostingSubject) Replay(_ context.Context, saved *hostingCase) hostingRe
 	if err := saved.Plan.Plays(s.options.Algorithm); err != nil {
 		return hostingResult{Doubt: err.Error()}
 	}
-	out, err := s.review(saved.Plan)
+	out, err := s.reviewTwice(saved.Plan)
 	r := s.result(saved.Plan.Name, 0, out, err)
 	if r.Doubt == "" {
 		r.Doubt, r.Evidence = doubt(out.Outcome, saved.cause), "its property holds"
@@ -132,6 +133,12 @@ func (s *hostingSubject) unjudged(name string, out *review) (problems []campaign
 // result converts the review of the named scenario. seed is the seed from which that was generated, or
 // 0. The result has a Doubt if the run could not be completed.
 func (s *hostingSubject) result(name string, seed sim.Seed, out *review, err error) (r hostingResult) {
+	if errors.Is(err, errNondeterministic) {
+		return hostingResult{Doubt: err.Error(), Halt: true, Problems: []campaign.Problem{{
+			Outcome: cli.BadUsage, Name: name, Detail: err.Error(), Reason: "a failure does not repeat",
+			Remedy: "Look for a range over a map, a goroutine, a global variable, or a use of package time or rand.",
+		}}}
+	}
 	if err != nil {
 		return hostingResult{Doubt: err.Error(), Problems: []campaign.Problem{{
 			Outcome: cli.BadUsage, Name: name, Detail: err.Error(),
@@ -150,6 +157,9 @@ func (s *hostingSubject) result(name string, seed sim.Seed, out *review, err err
 	for _, found := range out.findings(seed) {
 		f := &hostingFailure{Occurrence: occurrence(found.Bucket), Case: &hostingCase{HostingFinding: found}}
 		f.Subject = s.test.Test
+		if out.Fault != nil {
+			f.Summary = out.Fault.Text
+		}
 		if seed != 0 {
 			f.Command = s.test.SeedCommand(seed)
 		}
@@ -166,8 +176,8 @@ func (s *hostingSubject) Shrink(_ context.Context, f *hostingFailure, _ func()) 
 }
 
 func (s *hostingSubject) Explain(_ context.Context, f *hostingFailure) {
-	if err := s.describe(&f.Case.HostingFinding); err != nil {
-		f.Case.Text += fmt.Sprintf(" (the rerun for the trace failed: %v)", err)
+	if _, err := s.describe(&f.Case.HostingFinding); err != nil {
+		f.Case.Text += fmt.Sprintf(" (it could not be run again: %v)", err)
 	}
 }
 

@@ -63,13 +63,29 @@ func (c Campaign[C]) Messages(run func(context.Context) (*campaign.Report[C], er
 	return slices.Concat(c.describeAll(found), c.conclusion(report, err), c.sendAnswer(found, report, err))
 }
 
-// describeAll returns a message for each failure, with its file and the command that reproduces it.
+// A Grouper is a Subject in which one mistake often shows as several findings, and which describes them together.
+type Grouper[C any] interface {
+	// Describe describes failures that have been explained, in lines of at most the given width. command returns the
+	// command that reproduces one of them.
+	Describe(found []*campaign.Failure[C], command func(*campaign.Failure[C]) string, width int) string
+}
+
+// describeAll returns the messages about failures, with their files and the commands that reproduce them.
 func (c Campaign[C]) describeAll(found []*campaign.Failure[C]) (messages []Message) {
+	if g, ok := c.subject.Subject.(Grouper[C]); ok && len(found) > 0 {
+		text := "\n" + g.Describe(found, c.replayCommand, width)
+		for _, f := range found {
+			if f.UnsavedText != "" {
+				text += unsaved(f)
+			}
+		}
+		return []Message{{text, slices.ContainsFunc(found, func(f *campaign.Failure[C]) bool { return f.Finding.Fails })}}
+	}
 	for _, f := range found {
-		text, command := c.subject.Details(f)+"\n", f.Command
+		text := c.subject.Details(f) + "\n"
 		switch {
 		case f.UnsavedText != "":
-			text += fmt.Sprintf("%v\nto keep the finding, save this text there:\n\n%s\n", f.SaveErr, f.UnsavedText)
+			text += unsaved(f)
 		case f.Saving == campaign.Replayed:
 			text += "replayed " + f.File + "\n"
 		case f.File != "":
@@ -77,15 +93,25 @@ func (c Campaign[C]) describeAll(found []*campaign.Failure[C]) (messages []Messa
 		case len(f.Finding.Files) > 0:
 			text += "saved before in " + strings.Join(f.Finding.Files, ", ") + "\n"
 		}
-		if f.File != "" {
-			command = cmp.Or(command, c.subject.command()+" -gyre.replay "+cli.Quote(f.File))
-		}
-		if command != "" {
+		if command := cmp.Or(f.Command, c.replayCommand(f)); command != "" {
 			text += "reproduce: " + command + "\n"
 		}
 		messages = append(messages, Message{text, f.Finding.Fails})
 	}
 	return messages
+}
+
+// unsaved says why the file of f could not be written, and what it would have had.
+func unsaved[C any](f *campaign.Failure[C]) string {
+	return fmt.Sprintf("%v\nto keep the finding, save this text there:\n\n%s\n", f.SaveErr, f.UnsavedText)
+}
+
+// replayCommand returns the command that replays the file of f. If there is no file, it returns f.Command.
+func (c Campaign[C]) replayCommand(f *campaign.Failure[C]) string {
+	if f.File == "" {
+		return f.Command
+	}
+	return c.subject.command() + " -gyre.replay " + cli.Quote(f.File)
 }
 
 // conclusion returns the messages with which a test ends: why findings are stale, the totals, the list of findings, and

@@ -191,17 +191,21 @@ func (l *eventLog) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 
 // stateChange returns the format for a change in a router's registry, or "" if another event says the same.
 func stateChange(m *model.Msg, service string) string {
+	reason := ""
+	if m.Code != model.None {
+		reason = " (" + m.Code.String() + ")"
+	}
 	switch {
 	case m.State == model.Establishing && m.From == model.Absent:
 		return "begins to host " + service + " as %s"
 	case m.State == model.Establishing:
-		return "decides to create %s again (" + m.Code.String() + ")"
+		return "decides to create %s again" + reason
 	case m.State == model.Established && m.Code != model.WhyCreated:
-		return "concludes that %s exists (" + m.Code.String() + ")"
+		return "concludes that %s exists" + reason
 	case m.State == model.Deleting:
-		return "stops hosting %s (" + m.Code.String() + ")"
+		return "stops hosting %s" + reason
 	case m.State == model.Absent && m.Code != model.WhyRemoved:
-		return "forgets %s (" + m.Code.String() + ")"
+		return "forgets %s" + reason
 	}
 	return ""
 }

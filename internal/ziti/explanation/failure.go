@@ -16,6 +16,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/ziti/baseline"
 	"gyre/model"
+	"gyre/model/router"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -30,6 +31,7 @@ type Failure struct {
 	Plan      *plan.Plan
 	File      string // empty if it is not saved
 	Command   string
+	Registry  router.Maker // unless it is nil, it replaces the hosting registry of the algorithm
 
 	// These are for a failure that no property describes. Otherwise the verdict has them.
 	Text    string
@@ -124,6 +126,9 @@ func (c Cause) Title() string {
 // and looks for a violation that says more.
 func (f *Failure) symptom() string {
 	sign := f.Sign
+	if sign == verdict.Fault && f.Registry != nil {
+		return "The registry panics, or makes an assertion fail"
+	}
 	if sign != "converges" {
 		return Symptom(sign)
 	}
@@ -186,7 +191,9 @@ func (c Cause) Text(width int) string {
 		b.WriteString("\n")
 		paragraph(others)
 	}
-	fmt.Fprintf(&b, "\n%sreproduce: %s\n", indent, cli.Printable(f.Command))
+	if f.Command != "" {
+		fmt.Fprintf(&b, "\n%sreproduce: %s\n", indent, cli.Printable(f.Command))
+	}
 	return b.String()
 }
 
@@ -235,7 +242,9 @@ func (f *Failure) run() (*play.Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
-	options := play.Options{Algorithm: a, Events: describedEvents, NoDigest: true, Lean: true, Hush: true}
+	options := play.Options{
+		Algorithm: a, Registry: f.Registry, Events: describedEvents, NoDigest: true, Lean: true, Hush: true,
+	}
 	f.outcome, err = play.Run(f.Plan, options)
 	return f.outcome, err
 }

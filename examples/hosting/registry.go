@@ -1,0 +1,89 @@
+// Package hosting has about the smallest hosting registry that passes gyretest.TestHosting.
+package hosting
+
+import (
+	"maps"
+	"slices"
+
+	"gyre/model"
+	"gyre/model/hosting"
+	"gyre/sim"
+)
+
+// A registry asks for each create and delete at once, and again every five seconds until a controller confirms it.
+type registry struct {
+	hosting.Base
+	env    hosting.Env
+	serial uint32
+	terms  map[model.TermID]*terminator
+}
+
+type terminator struct {
+	key   hosting.Key
+	state model.State
+}
+
+func newRegistry(_ model.Release, env hosting.Env) hosting.Registry {
+	return &registry{env: env, terms: map[model.TermID]*terminator{}}
+}
+
+func (r *registry) id(serial uint32) model.TermID {
+	return model.NewTermID(r.env.Self(), r.env.Life(), serial)
+}
+
+func (r *registry) Host(key hosting.Key) {
+	r.serial++
+	r.terms[r.id(r.serial)] = &terminator{key, model.Establishing}
+	r.Expire(r.serial)
+}
+
+func (r *registry) Close(key hosting.Key) {
+	r.move(model.Deleting, func(t *terminator) bool { return t.key == key && t.state != model.Deleting })
+}
+
+// CtrlEvent has the terminators confirmed again, since one may have been deleted while the router was away.
+func (r *registry) CtrlEvent(hosting.Event, sim.NodeID) {
+	r.move(model.Establishing, func(t *terminator) bool { return t.state == model.Established })
+}
+
+// move gives the terminators that match a new state, and asks for what that needs.
+func (r *registry) move(to model.State, matches func(*terminator) bool) {
+	for _, id := range slices.Sorted(maps.Keys(r.terms)) {
+		if t := r.terms[id]; matches(t) {
+			t.state = to
+			r.Expire(uint32(id)) // An id ends with its serial number.
+		}
+	}
+}
+
+// Expire sends the request that a terminator needs, if any. Its timer has its serial number.
+func (r *registry) Expire(serial uint32) {
+	if t := r.terms[r.id(serial)]; t != nil && t.state != model.Established {
+		m := model.Msg{Kind: model.RemoveRequest, Req: r.env.NextReq(), Term: r.id(serial)}
+		if t.state == model.Establishing {
+			m.Kind, m.Service, m.N = model.CreateRequest, t.key.Service, t.key.Index
+		}
+		r.env.Send(r.env.ModelController(), m)
+		r.env.Arm(serial, 5*sim.Second)
+	}
+}
+
+func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
+	if t := r.terms[m.Term]; t != nil && t.state == model.Establishing && m.Code == model.OK {
+		t.state = model.Established
+	}
+}
+
+func (r *registry) RemoveReply(_ sim.NodeID, m *model.Msg) {
+	if m.Code == model.OK {
+		delete(r.terms, m.Term)
+	}
+}
+
+func (r *registry) Valid(id model.TermID) bool { return r.terms[id] != nil }
+
+func (r *registry) Entries(visit func(model.TermID, hosting.Key, model.State)) {
+	for id, t := range r.terms {
+		visit(id, t.key, t.state)
+	}
+}
