@@ -155,10 +155,10 @@ func frozenConfig(seed sim.Seed) generate.Config {
 	return generate.Config{}
 }
 
-// frozenRun runs a scenario and returns the result in one line.
+// frozenRun runs a scenario and returns the result in one line. The lean raft, which is faster, gives the same.
 func frozenRun(t *testing.T, p *plan.Plan, a model.Algorithm) string {
 	t.Helper()
-	o, err := play.Run(p, play.Options{Algorithm: a, Events: 3_000_000})
+	o, err := play.Run(p, play.Options{Algorithm: a, Events: 3_000_000, Lean: *update})
 	if err != nil {
 		t.Fatal(err)
 	}

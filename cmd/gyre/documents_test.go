@@ -45,8 +45,8 @@ func documents(t *testing.T) []string {
 }
 
 // TestDocuments runs every example of the README and of docs, so that they stay correct. With -update it writes the
-// new output into them. The sample is the README and every eighth example of docs. A matrix or a sweep takes a
-// minute, so it runs only before a merge.
+// new output into them. The sample is the README and every eighth example of docs. A matrix, a sweep or all timelines
+// take up to a minute, so they run only before a merge.
 func TestDocuments(t *testing.T) {
 	oneGoroutine(t, "TestRun, TestFuzz and others run the same commands")
 	played := 0
@@ -69,7 +69,8 @@ func runExamples(t *testing.T, file string) (played int) {
 		found := example.FindStringSubmatch(block)
 		args, pipe := found[1], found[2]
 		few := !*update && file != "README.md" && played%8 > 0
-		if (few || strings.HasPrefix(args, "matrix") || strings.HasPrefix(args, "sweep")) && !longtest.On() {
+		isSlow := strings.HasPrefix(args, "matrix") || strings.HasPrefix(args, "sweep") || args == "calibrate --brief"
+		if (few || isSlow) && !longtest.On() {
 			return block
 		}
 		var run printed

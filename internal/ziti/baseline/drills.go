@@ -10,6 +10,9 @@ import (
 // The drills are split into series, so that workers and shards can share them.
 const drillSeries, drillsPerSeries = 20, 75
 
+// briefDrills is the number of drills in a brief check. Later ones seldom catch a mistake that these have missed.
+const briefDrills = 8 * drillsPerSeries
+
 // drillScenarios returns a Scenario for each series of drills. Its seeds are the drills, and its signs their failures.
 func drillScenarios() (all []Scenario) {
 	for n := range sim.Seed(drillSeries) {

@@ -38,7 +38,7 @@ type Depth int
 // The depths.
 const (
 	Full Depth = iota
-	// Brief has two thirds of the drills, and begins each other scenario with a quarter of the runs. A mistake tends to
+	// Brief has only the first drills, and begins each other scenario with a quarter of the runs. A mistake tends to
 	// show in most seeds of some scenario, so many scenarios with few seeds each catch the most in a short time.
 	Brief
 	None
@@ -46,7 +46,7 @@ const (
 
 // Includes reports whether a check of this depth runs the scenario.
 func (d Depth) Includes(s Scenario) bool {
-	return d == Full || d == Brief && s.firstDrill <= drillSeries*drillsPerSeries*2/3
+	return d == Full || d == Brief && s.firstDrill <= briefDrills
 }
 
 func (m Meter) run(p *plan.Plan, measure bool) (*play.Outcome, error) {
