@@ -39,7 +39,11 @@ type eventLog struct {
 	applied  uint64 // the highest index that a controller has applied
 	latest   place  // that of the last change of a terminator
 	activity map[place]int
+	mentions int // of terminators in the messages so far
 }
+
+// maxMentions ends the log of a run whose messages grow without bound, which would take minutes to put into words.
+const maxMentions = 500_000
 
 // Restart implements play.Restarter.
 func (l *eventLog) Restart() {
@@ -142,6 +146,10 @@ func (l *eventLog) eachTerm(m *model.Msg, visit func(model.TermID)) {
 		ids = body.Terms
 	case *model.Entry:
 		ids = append([]model.TermID{body.Term}, body.Terms...)
+	}
+	l.mentions += len(ids)
+	if l.mentions > maxMentions {
+		return
 	}
 	for _, id := range ids {
 		if _, ok := l.places[id]; ok {
@@ -253,7 +261,10 @@ func (l *eventLog) about(subject verdict.Subject, isAboutRequests bool) *explain
 	slices.SortStableFunc(events, func(a, b event) int { return cmp.Compare(a.At, b.At) })
 	e := &explain.Explanation{Summary: fmt.Sprintf("What happened to %s on %s", l.service(p.service), l.node(p.router))}
 	if len(events) > maxEvents {
-		e.Summary, events = e.Summary+", at the end", events[len(events)-maxEvents:]
+		events = events[len(events)-maxEvents:]
+		if l.mentions <= maxMentions {
+			e.Summary += ", at the end"
+		}
 	}
 	for _, event := range events {
 		if event.repeats > 0 {
