@@ -33,10 +33,6 @@ var ErrBaseAlwaysFails = errors.New("it fails in every run, unlike the change, p
 
 // The parameters of the test of whether a rate has risen. See README.md.
 const (
-	significance = 0.01 // for all looks together
-	// An edit that only adds scheduling points, such as a log line, can triple the odds of hitting a bug. So a smaller
-	// ratio of the odds is no clear rise, however significant.
-	minOddsRatio = 4
 	enoughHits   = 30 // with so many failures on the base, more seeds would not change the answer
 	minSeeds     = 25 // the first look, which is always owed
 	samplingTime = 30 * time.Second
@@ -66,7 +62,7 @@ func compareWithBase[C any](ctx context.Context, base Base[C], f *Failure[C]) (e
 	switch {
 	case !reproduced && r.base == 0:
 		return "the base does not fail in this way: " + counts, false
-	case r.base == r.seeds && r.ofBase().PValue(r.ofChange()) < significance:
+	case r.base == r.seeds && r.ofBase().PValue(r.ofChange()) < rate.Significance:
 		return cannot(ErrBaseAlwaysFails)
 	case r.haveRisen():
 		return "the base has it too, but clearly less often: " + counts, false
@@ -108,12 +104,12 @@ func (r rates) isSettled(reproduced bool) bool {
 	case r.base >= enoughHits:
 		return true
 	case r.haveRisen(): // A ratio near the limit is measured again, with more seeds.
-		return r.oddsExceed(2 * minOddsRatio)
+		return r.oddsExceed(2 * rate.MinOddsRatio)
 	case !reproduced && r.base == 0:
 		return false
 	}
 	// The ratio is far from the limit, and rests on some failures or on many seeds.
-	return !r.oddsExceed(minOddsRatio/2) && (r.base >= enoughHits/3 || r.seeds >= looks[len(looks)-2])
+	return !r.oddsExceed(rate.MinOddsRatio/2) && (r.base >= enoughHits/3 || r.seeds >= looks[len(looks)-2])
 }
 
 func (r rates) ofChange() rate.Count { return rate.Count{Hits: r.change, Runs: r.seeds} }
@@ -122,10 +118,5 @@ func (r rates) ofBase() rate.Count   { return rate.Count{Hits: r.base, Runs: r.s
 // oddsExceed reports whether the odds of a failure of the change are more than so many times those of the base.
 func (r rates) oddsExceed(ratio int) bool { return r.ofChange().OddsExceed(r.ofBase(), ratio) }
 
-func (r rates) pValue() float64 { return r.ofChange().PValue(r.ofBase()) }
-
-// haveRisen reports whether the change fails clearly more often than the base, by a one-sided Fisher's exact test. The
-// level of significance is divided among the looks.
-func (r rates) haveRisen() bool {
-	return r.oddsExceed(minOddsRatio) && r.pValue() < significance/float64(len(looks))
-}
+// haveRisen reports whether the change fails clearly more often than the base.
+func (r rates) haveRisen() bool { return r.ofChange().ClearlyExceeds(r.ofBase(), len(looks)) }

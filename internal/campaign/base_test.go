@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"gyre/internal/campaign/rate"
 	"gyre/internal/cli"
 )
 
@@ -94,7 +95,7 @@ func TestPValueIsThatOfFishersExactTest(t *testing.T) {
 		{1600, 1600, 1600}:              1,
 		{seeds: 1600, change: 2}:        1599.0 / (2 * 3199),
 	} {
-		if got := r.pValue(); math.Abs(got-want) > 1e-9 {
+		if got := r.ofChange().PValue(r.ofBase()); math.Abs(got-want) > 1e-9 {
 			t.Errorf("%+v: got %g, want %g", r, got, want)
 		}
 	}
@@ -103,10 +104,10 @@ func TestPValueIsThatOfFishersExactTest(t *testing.T) {
 func TestComparisonRarelyErrs(t *testing.T) {
 	const comparisons = 1000
 	for _, c := range []struct{ change, base, least, most float64 }{ // the last two bound the share of alarms
-		{0.002, 0.002, 0, significance},
-		{0.02, 0.02, 0, significance},
-		{0.2, 0.2, 0, significance},
-		{0.6, 0.6, 0, significance},
+		{0.002, 0.002, 0, rate.Significance},
+		{0.02, 0.02, 0, rate.Significance},
+		{0.2, 0.2, 0, rate.Significance},
+		{0.6, 0.6, 0, rate.Significance},
 		{0.01, 0.1, 0, 0},
 		{0.03, 0.002, 0.99, 1},
 		{0.2, 0.02, 0.99, 1}, {0.1, 0.02, 0.95, 1}, {0.25, 0.12, 0, 0.05},

@@ -112,6 +112,8 @@ type Finding struct {
 	Files    []string `json:"files,omitempty"`    // its reproducers, sorted
 	Reason   string   `json:"reason,omitempty"`   // why it was accepted
 	Notes    []string `json:"notes,omitempty"`    // what the base has shown, or why an acceptance does not apply
+
+	Blame *Blame `json:"blame,omitempty"` // which hunks of a change cause it; nil if no experiment was due
 }
 
 // IsWarning reports whether the finding would fail the run, were it not for TimingWarn or Occurrence.OnlyWarns.

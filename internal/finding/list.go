@@ -37,6 +37,7 @@ func List(findings []Finding, width int) string {
 	indent := strings.Repeat(" ", stateWidth+4) // the column of states has two spaces on each side
 	var b strings.Builder
 	fmt.Fprintf(&b, "Findings: %s\n", Count(findings))
+	shown := map[string]bool{} // the guilty hunks whose diffs have been listed
 	for _, f := range findings {
 		var lines []string
 		for _, paragraph := range append([]string{f.Title()}, f.Remarks()...) {
@@ -44,6 +45,10 @@ func List(findings []Finding, width int) string {
 		}
 		if len(f.Files) > 0 {
 			lines = append(lines, describeFiles(f.Files))
+		}
+		if f.Blame.IsKnown() && !shown[f.Blame.Key()] {
+			shown[f.Blame.Key()] = true
+			lines = append(lines, f.Blame.Details(max(width-len(indent), minTextWidth))...)
 		}
 		fmt.Fprintf(&b, "  %-*s  %s\n", stateWidth, f.State, strings.Join(lines, "\n"+indent))
 	}
@@ -80,7 +85,11 @@ func (f *Finding) Remarks() (remarks []string) {
 		remarks = append(remarks, remark)
 	case New, StillFailing, Preexisting: // these need no explanation, or have it in their notes
 	}
-	return append(remarks, f.Notes...)
+	remarks = append(remarks, f.Notes...)
+	if f.Blame != nil {
+		remarks = append(remarks, f.Blame.String())
+	}
+	return remarks
 }
 
 func (f *Finding) timingRemark() string {

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -17,7 +18,7 @@ import (
 	"sync"
 )
 
-// A Base is the merge base of HEAD and another revision. Its methods are safe for concurrent use.
+// A Base is the merge base of HEAD and another revision. Its methods, except Apply, are safe for concurrent use.
 type Base struct {
 	Commit string // empty if there is no merge base
 
@@ -28,6 +29,7 @@ type Base struct {
 	temp        string
 	checkoutErr error
 	lacks       []string // see Lacks
+	isPatched   bool     // Apply has changed the copy
 }
 
 // Find returns the merge base of HEAD and ref in the repository that has the working directory. It is an error if there
@@ -49,6 +51,27 @@ func Find(ctx context.Context, ref string) (*Base, error) {
 		}
 	}
 	return b, nil
+}
+
+// LastCommit returns the latest commit of HEAD that has changed the file at path, as a base. If path is a directory,
+// that is HEAD itself. An error is a clause that says what is lacking.
+func LastCommit(ctx context.Context, path string) (*Base, error) {
+	dir, pathspec := filepath.Dir(path), []string{filepath.Base(path)}
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		dir, pathspec = path, nil
+	}
+	root, err := git(ctx, dir, nil, "rev-parse", "--show-toplevel")
+	if errors.Is(err, exec.ErrNotFound) {
+		return nil, errors.New("git is not installed")
+	} else if err != nil {
+		return nil, fmt.Errorf("git finds no repository here (%w)", err)
+	}
+	args := append([]string{"--literal-pathspecs", "rev-list", "--max-count=1", "HEAD", "--"}, pathspec...)
+	commit, err := git(ctx, dir, nil, args...)
+	if err != nil || commit == "" {
+		return nil, fmt.Errorf("no commit has %s", filepath.Base(path))
+	}
+	return &Base{Commit: commit, root: filepath.FromSlash(root)}, nil
 }
 
 // Differs reports whether the base and the working tree differ in a file whose name ends in one of the suffixes.

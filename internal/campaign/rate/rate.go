@@ -33,6 +33,20 @@ func (c Count) PValue(base Count) (p float64) {
 	return p
 }
 
+// The parameters of ClearlyExceeds.
+const (
+	Significance = 0.01 // for all looks together
+	// An edit that only adds scheduling points, such as a log line, can triple the odds of hitting a bug. So a smaller
+	// ratio of the odds is no clear rise, however significant.
+	MinOddsRatio = 4
+)
+
+// ClearlyExceeds reports whether c has hits clearly more often than base. looks is how often the caller may ask while
+// the samples grow, among which the level of significance is divided.
+func (c Count) ClearlyExceeds(base Count, looks int) bool {
+	return c.OddsExceed(base, MinOddsRatio) && c.PValue(base) < Significance/float64(looks)
+}
+
 func logChoose(n, k int) float64 {
 	logFactorial := func(n int) float64 {
 		value, _ := math.Lgamma(float64(n + 1))

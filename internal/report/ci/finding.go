@@ -61,6 +61,14 @@ func (c *Case) Remarks() []string {
 	return c.Finding.Remarks()
 }
 
+// blame returns which hunks cause the case, or nil.
+func (c *Case) blame() *finding.Blame {
+	if c.Finding == nil {
+		return nil
+	}
+	return c.Finding.Blame
+}
+
 // rank orders the cases of one status. A case that is no finding counts as an ordinary violation.
 func (c *Case) rank() finding.Rank {
 	if c.Finding == nil {

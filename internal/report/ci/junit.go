@@ -269,7 +269,7 @@ func (c *Case) plainText() string {
 	if c.Problem != nil {
 		fmt.Fprintf(&b, "%s\n", c.problemText())
 	}
-	for _, m := range slices.Concat(c.Remarks(), c.details()) {
+	for _, m := range slices.Concat(c.Remarks(), c.blame().Details(explanationWidth), c.details()) {
 		fmt.Fprintf(&b, "%s\n", m)
 	}
 	if c.Plan != "" {

@@ -323,10 +323,17 @@ func toSARIFResult(r *Report, c *Case, rules []sarifRule) sarifResult {
 	return result
 }
 
-// sarifLocations returns the places that a case concerns, the most useful for an alert first: for a new finding the
-// line that --sarif-at names, then the line of the test, and then the saved scenario or schedule. There is at least
-// one, because code scanning rejects the whole file if a result has none.
+// sarifLocations returns the places that a case concerns, the most useful for an alert first: the guilty hunks, for a
+// new finding the line that --sarif-at names, then the line of the test, and then the saved scenario or schedule. There
+// is at least one, because code scanning rejects the whole file if a result has none.
 func sarifLocations(r *Report, c *Case) (all []sarifLocation) {
+	if b := c.blame(); b.IsKnown() {
+		for _, h := range b.Hunks {
+			at := sarifAt(h.File, h.Line, h.EndLine)
+			at.Message = new(sarifPlain("This edit causes the failure:\n"+h.Diff, descriptionMax))
+			all = append(all, at)
+		}
+	}
 	if r.Cause != nil && c.Status == New {
 		all = append(all, sarifAt(r.Cause.File, r.Cause.Line, 0))
 	}
@@ -418,6 +425,9 @@ func sarifMessage(r *Report, c *Case) sarifText {
 		parts = append(parts, c.Text)
 	}
 	parts = append(parts, c.Remarks()...)
+	if lines := c.blame().Details(explanationWidth); len(lines) > 0 {
+		parts = append(parts, truncate(strings.Join(lines, "\n"), textMax/5))
+	}
 	if lines := c.Explanation.Lines(explanationWidth); len(lines) > 0 { // It must leave room for the command.
 		parts = append(parts, truncate(strings.Join(lines, "\n"), textMax*2/3))
 	}

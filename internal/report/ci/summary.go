@@ -205,6 +205,9 @@ func (r *Report) renderDetails(c *Case) string {
 	if name == "" {
 		name = c.File
 	}
+	if blame := c.blame(); blame.IsKnown() {
+		name += ", " + blame.String()
+	}
 	fmt.Fprintf(&b, "<details><summary><b>%s</b> %s</summary>\n\n", escapeHTML(c.Label()), escapeHTML(name))
 	if strings.Contains(c.Text, "\n") { // such as the output of a test
 		b.WriteString(codeBlock("text", truncate(c.Text, planMax)))
@@ -212,6 +215,9 @@ func (r *Report) renderDetails(c *Case) string {
 		fmt.Fprintf(&b, "%s\n\n", escapeMarkdown(c.Text))
 	}
 	writeRemarks(&b, c)
+	if lines := c.blame().Details(explanationWidth); len(lines) > 0 {
+		b.WriteString(codeBlock("diff", truncate(strings.Join(lines, "\n"), planMax)))
+	}
 	if details := c.details(); len(details) > 0 {
 		b.WriteString(codeBlock("text", truncate(strings.Join(details, "\n"), planMax)))
 	}

@@ -1,0 +1,221 @@
+// Package blame finds, by experiment, the hunks of a change that cause a finding.
+//
+// It is delta debugging of changes (Zeller, "Yesterday, my program worked. Today, it does not. Why?", 1999). A subject
+// builds the base with a subset of the hunks, and replays the failure there. A subset fails, passes, or is unresolved
+// because it does not build. A set of hunks is blamed only if all of this has been seen:
+//
+//   - The whole change fails, and the base passes.
+//   - The base fails with the set alone, and with no smaller part of it that was tried.
+//   - The change passes without the set.
+//   - On fresh seeds, the set fails clearly more often than the base, and than each of its parts that builds. A harmless
+//     edit can shift a schedule onto an old bug, and would otherwise take the blame.
+//
+// The experiment runs after a campaign has reached its verdict, and only sets [finding.Finding.Blame].
+package blame
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"gyre/internal/finding"
+	"gyre/internal/gitbase"
+)
+
+// A Case is the failure of one finding, as its subject can run it on other versions of the code.
+type Case interface {
+	// Build returns the version that a subset is. That need only work until the next call. Equal subsets are the same
+	// pointer, for all cases, so a subject can keep what it has built. An error says why there is no such version, as a
+	// clause such as "it does not build: ...".
+	Build(ctx context.Context, s *gitbase.Subset) (Version, error)
+}
+
+// A Version runs a case on one subset of the change. A run counts as failing only if it has the cause of the finding.
+type Version interface {
+	// Replay runs the saved case and, if that passes, the cases around it.
+	Replay(ctx context.Context) (Outcome, error)
+	// Sample runs the fresh seeds with the numbers from up to, but not including, to, and returns how many fail. A number
+	// means the same seed in all versions, and none that the campaign has run.
+	Sample(ctx context.Context, from, to int) (int, error)
+}
+
+// A Differ is a Case that can say where its run first differs between two versions.
+type Differ interface {
+	// FirstDifference returns lines for people, or nil. Both subsets have been built.
+	FirstDifference(ctx context.Context, with, without *gitbase.Subset) []string
+}
+
+// An Outcome is the result of a replay.
+type Outcome int
+
+// The outcomes, from the best to the worst.
+const (
+	Passes      Outcome = iota
+	FailsNearby         // the saved case passes, and one around it fails
+	Fails
+)
+
+// FirstFreshSeed is the seed from which subjects count fresh ones. It is far above those that campaigns are given.
+const FirstFreshSeed = 1 << 40
+
+// The limits of an experiment.
+const (
+	DefaultLimit = 5 * time.Minute // for all findings together
+	maxFindings  = 20
+	maxHunks     = 2000
+)
+
+// LimitVariable is the environment variable that replaces DefaultLimit. With the value 0 there is no experiment.
+const LimitVariable = "GYRE_BLAME_TIME"
+
+// An Experiment finds the guilty hunks of the findings of one campaign.
+type Experiment struct {
+	// Bases are tried in order, until a failure passes on one. An error is a clause that says why there is no such base.
+	Bases []func(ctx context.Context) (*gitbase.Base, error)
+	// CaseOf returns the failure of a finding that fails the run, or nil if it needs no experiment.
+	CaseOf func(f *finding.Finding) Case
+	// Role says what becomes of the hunks of a file. If it is nil, all are suspects.
+	Role func(c *gitbase.Change, f *gitbase.File) Role
+	// Dir is the directory to which the paths of hunks are relative. If it is empty, that is the working directory.
+	Dir string
+	// Progress, which may be nil, receives a line once a second. Its parts are two spaces apart, as for cli.Live.
+	Progress func(text string)
+
+	limit   time.Duration
+	saved   []string // the files of the findings
+	changes []*change
+	step    atomic.Pointer[string] // what it is doing
+}
+
+// A Role is the part that a file has in an experiment.
+type Role int
+
+// The roles.
+const (
+	Suspect Role = iota
+	Test         // It is in every subset, so that a new test can show which other hunk it fails with.
+	Fixture      // It is in every subset, and is never blamed.
+)
+
+// Against returns the Bases of an experiment that has only one.
+func Against(base *gitbase.Base) []func(context.Context) (*gitbase.Base, error) {
+	return []func(context.Context) (*gitbase.Base, error){
+		func(context.Context) (*gitbase.Base, error) { return base, nil },
+	}
+}
+
+// Limit returns the time that an experiment may take.
+func Limit() (time.Duration, error) {
+	text := os.Getenv(LimitVariable)
+	if text == "" {
+		return DefaultLimit, nil
+	}
+	limit, err := time.ParseDuration(text)
+	if err != nil || limit < 0 {
+		return 0, fmt.Errorf("%s is %q, and not a duration such as 10m, or 0 for no experiment", LimitVariable, text)
+	}
+	return limit, nil
+}
+
+// Run sets the Blame of the findings that fail the run. It returns soon after ctx has ended.
+func (e *Experiment) Run(ctx context.Context, findings []finding.Finding) {
+	var err error
+	if e.limit, err = Limit(); e.limit == 0 && err == nil || ctx.Err() != nil {
+		return
+	}
+	outOfTime := fmt.Errorf("the experiment has reached its limit of %v (%s sets another)", e.limit, LimitVariable)
+	ctx, cancel := context.WithTimeoutCause(ctx, e.limit, outOfTime)
+	defer cancel()
+	defer e.reportProgress()()
+	for _, f := range findings {
+		e.saved = append(e.saved, f.Files...)
+	}
+	tried := 0
+	for i := range findings {
+		f := &findings[i]
+		if !f.Fails {
+			continue
+		}
+		switch c := e.CaseOf(f); {
+		case c == nil:
+		case err != nil:
+			f.Blame = &finding.Blame{Inconclusive: err.Error()}
+		case tried == maxFindings:
+			f.Blame = &finding.Blame{Inconclusive: fmt.Sprintf("only the first %d findings get an experiment", maxFindings)}
+		default:
+			tried++
+			f.Blame = e.blame(ctx, c, tried)
+		}
+	}
+}
+
+// blame tries the bases for the n-th case.
+func (e *Experiment) blame(ctx context.Context, c Case, n int) *finding.Blame {
+	b := &finding.Blame{}
+	var seen []string // the commits
+	for i := range e.Bases {
+		ch := e.change(ctx, i)
+		err := ch.err
+		if err == nil && slices.Contains(seen, ch.commit) {
+			continue
+		}
+		if err == nil {
+			seen, b.Base = append(seen, ch.commit), ch.commit
+			s := &search{change: ch, c: c, ctx: ctx, trials: map[*gitbase.Subset]*trial{}}
+			s.progress = func(step string) { e.step.Store(new(fmt.Sprintf("finding %d: %s", n, step))) }
+			if err = s.run(b, e.Dir); err == nil {
+				b.Inconclusive = ""
+				return b
+			}
+		}
+		switch {
+		case errors.Is(context.Cause(ctx), context.Canceled):
+			b.Inconclusive = "the experiment was interrupted"
+			return b
+		case ctx.Err() != nil:
+			b.Inconclusive = context.Cause(ctx).Error()
+			return b
+		case b.Inconclusive != "":
+			b.Inconclusive += ", and "
+		}
+		b.Inconclusive += err.Error()
+		if !errors.As(err, new(olderError)) {
+			break
+		}
+	}
+	return b
+}
+
+// An olderError says that the cause of a failure is older than a base.
+type olderError struct{ error }
+
+// change returns the change since the i-th base, which it reads only once.
+func (e *Experiment) change(ctx context.Context, i int) *change {
+	if i == len(e.changes) {
+		e.changes = append(e.changes, e.readChange(ctx, i))
+	}
+	return e.changes[i]
+}
+
+// reportProgress calls e.Progress once a second, until the returned function is called.
+func (e *Experiment) reportProgress() (stop func()) {
+	done, began := make(chan bool), time.Now()
+	go func() {
+		for tick := time.Tick(time.Second); ; {
+			select {
+			case <-done:
+				return
+			case <-tick:
+			}
+			if step := e.step.Load(); step != nil && e.Progress != nil {
+				e.Progress(fmt.Sprintf("looking for the guilty hunks  %v of at most %v  %s",
+					time.Since(began).Round(time.Second), e.limit, *step))
+			}
+		}
+	}()
+	return func() { done <- true }
+}

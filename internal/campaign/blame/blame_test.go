@@ -1,0 +1,329 @@
+package blame
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"gyre/internal/finding"
+	"gyre/internal/gitbase"
+)
+
+// A fake is a subject whose build is Go's type checker, and whose runs look at the source.
+type fake struct {
+	replay func(code string) Outcome
+	rate   func(code string) int // in percent of the seeds; if it is nil, all fail where the replay does
+	before func(ctx context.Context)
+	built  map[*gitbase.Subset]bool
+}
+
+type fakeVersion struct {
+	*fake
+	code string
+}
+
+// Import returns a package whose only name is the constant N.
+func (*fake) Import(path string) (*types.Package, error) {
+	fset := token.NewFileSet()
+	f, _ := parser.ParseFile(fset, "", "package "+path+"; const N = 1", 0)
+	return new(types.Config).Check(path, fset, []*ast.File{f}, nil)
+}
+
+func (c *fake) Build(ctx context.Context, s *gitbase.Subset) (Version, error) {
+	c.built[s] = true
+	if c.before != nil {
+		c.before(ctx)
+	}
+	fset, code := token.NewFileSet(), ""
+	var files []*ast.File
+	for _, f := range s.Change.Files {
+		if path, text := s.File(f); strings.HasSuffix(path, ".go") {
+			parsed, err := parser.ParseFile(fset, path, text, 0)
+			if err != nil {
+				return nil, err
+			}
+			files, code = append(files, parsed), code+string(text)
+		}
+	}
+	_, err := (&types.Config{Importer: c}).Check("p", fset, files, nil)
+	return fakeVersion{c, code}, err
+}
+
+func (v fakeVersion) Replay(context.Context) (Outcome, error) { return v.replay(v.code), nil }
+
+func (v fakeVersion) Sample(_ context.Context, from, to int) (hits int, _ error) {
+	percent := 100 * int(v.replay(v.code)/Fails)
+	if v.rate != nil {
+		percent = v.rate(v.code)
+	}
+	for n := from; n < to; n++ {
+		if n*37%100 < percent {
+			hits++
+		}
+	}
+	return hits, nil
+}
+
+// failsWith returns a replay that fails if the code has all the words of one of the alternatives.
+func failsWith(alternatives ...string) func(string) Outcome {
+	return func(code string) Outcome {
+		for _, words := range alternatives {
+			hasAll := true
+			for word := range strings.FieldsSeq(words) {
+				hasAll = hasAll && strings.Contains(code, word)
+			}
+			if hasAll {
+				return Fails
+			}
+		}
+		return Passes
+	}
+}
+
+// rates returns a rate that is one percentage if the code has a word, and otherwise another.
+func rates(word string, with, without int) func(string) int {
+	return func(code string) int {
+		if strings.Contains(code, word) {
+			return with
+		}
+		return without
+	}
+}
+
+func git(t *testing.T, args ...string) {
+	t.Helper()
+	args = append([]string{"-c", "user.name=a", "-c", "user.email=a@b", "-c", "maintenance.auto=false"}, args...)
+	if out, err := exec.Command("git", args...).CombinedOutput(); err != nil {
+		t.Fatalf("git %v: %v\n%s", args, err, out)
+	}
+}
+
+// files has the texts of files by their names. An empty one is deleted.
+type files map[string]string
+
+func (all files) write(t *testing.T) {
+	t.Helper()
+	for name, text := range all {
+		err := errors.Join(os.RemoveAll(name), os.MkdirAll(filepath.Dir(name), 0o777))
+		if text != "" {
+			err = errors.Join(err, os.WriteFile(name, []byte(text), 0o666))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// program has the functions f0 to f9, of which fN begins in line 5*N+4 and has two statements. edits are pairs of an
+// old and a new text.
+func program(edits ...string) string {
+	text := "package p\n// imports\n\n"
+	for i := range 10 {
+		text += fmt.Sprintf("func f%d() {\n\tprint(\"a%[1]d\")\n\tprint()\n\tprint(\"b%[1]d\")\n}\n", i)
+	}
+	return strings.NewReplacer(edits...).Replace(text)
+}
+
+const oldTest = "package p\n\nfunc TestOld() {}\n"
+
+func enterRepository(t *testing.T) {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("there is no git")
+	}
+	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
+	t.Setenv("GIT_CONFIG_NOSYSTEM", "1")
+	t.Setenv(LimitVariable, "")
+	t.Chdir(t.TempDir())
+	files{"p.go": program(), "p_test.go": oldTest}.write(t)
+	git(t, "init", "--template=")
+	git(t, "add", ".")
+	git(t, "commit", "--message", "base")
+}
+
+// experiment returns an experiment against the given revisions, whose findings have the given cases in turn.
+func experiment(revisions []string, cases ...*fake) *Experiment {
+	e := &Experiment{Role: func(_ *gitbase.Change, f *gitbase.File) Role {
+		if strings.HasSuffix(f.Path(), "_test.go") {
+			return Test
+		}
+		return Suspect
+	}}
+	e.CaseOf = func(*finding.Finding) (c Case) {
+		cases[0].built = map[*gitbase.Subset]bool{}
+		c, cases = cases[0], cases[1:]
+		return c
+	}
+	for _, ref := range revisions {
+		e.Bases = append(e.Bases, func(ctx context.Context) (*gitbase.Base, error) { return gitbase.Find(ctx, ref) })
+	}
+	return e
+}
+
+func blameOf(ctx context.Context, c *fake, revisions ...string) *finding.Blame {
+	findings := []finding.Finding{{Fails: true}}
+	experiment(append([]string{"HEAD"}, revisions...), c).Run(ctx, findings)
+	return findings[0].Blame
+}
+
+// harmless has edits that change nothing.
+var harmless = []string{`"a0"`, `"x0"`, `"b1"`, `"x1"`, `"a8"`, `"x8"`, `"b9"`, `"x9"`}
+
+func edited(edits ...string) files { return files{"p.go": program(append(edits, harmless...)...)} }
+
+func (all files) and(name, text string) files {
+	all[name] = text
+	return all
+}
+
+func TestGuiltyHunks(t *testing.T) {
+	enterRepository(t)
+	const bug, helper = `"BUG"`, "package p\n\nfunc helper() string { return \"\" }\n"
+	for _, c := range []struct {
+		name   string
+		change files
+		fake   fake
+		want   string // the hunks, or a part of the reason for which there are none
+	}{
+		{"one among harmless ones", edited(`"a3"`, bug), fake{replay: failsWith("BUG")}, "p.go:20 in f3"},
+		{"two that are both needed", edited(`"a3"`, `"ONE"`, `"b6"`, `"TWO"`), fake{replay: failsWith("ONE TWO")},
+			"p.go:20 in f3\np.go:37 in f6"},
+		{"two of which each suffices", edited(`"a3"`, `"ONE"`, `"b6"`, `"TWO"`), fake{replay: failsWith("ONE", "TWO")},
+			"p.go:20 in f3\np.go:37 in f6"},
+		{"an import that harmless hunks share",
+			edited("// imports", `import "time"`, `"a3"`, bug+", time.N", `print("a5")`, "v := time.N", `"b5"`, "v",
+				`print("a6")`, "w := time.N", `"b6"`, "w", `"a7"`, "time.N"),
+			fake{replay: failsWith("BUG")}, "p.go:20 in f3\np.go:2"},
+		{"an untracked helper that a harmless hunk needs too",
+			edited(`"a3"`, bug+", helper()", `"a5"`, "helper()").and("new.go", helper),
+			fake{replay: failsWith("BUG")}, "p.go:20 in f3\nnew.go:1"},
+		{"a block that two hunks make", edited(`print("a3")`, "if true { // BUG", `print("b3")`, "}"),
+			fake{replay: failsWith("BUG")}, "p.go:20 in f3\np.go:22 in f3"},
+		{"a label, which has no link", edited(`"a3"`, bug, `print("a4")`, "L: print()", `print("b4")`, "goto L"),
+			fake{replay: failsWith("BUG")}, "p.go:20 in f3"},
+		{"in a renamed file with other line endings",
+			files{"p.go": "", "dir/q.go": strings.ReplaceAll(edited(`"a3"`, bug)["p.go"], "\n", "\r\n")},
+			fake{replay: failsWith("BUG")}, "dir/q.go:20 in f3"},
+		{"a deleted file", files{"p.go": "", "new.go": helper}, fake{replay: func(code string) Outcome {
+			return Fails - failsWith("f3")(code)
+		}}, "p.go:1"},
+		{"a new test", edited(`"a3"`, bug).and("new_test.go", "package p // TEST\n"),
+			fake{replay: failsWith("BUG TEST")}, "p.go:20 in f3"},
+		{"a new test that needs a harmless hunk",
+			edited(`"a3"`, bug).and("new.go", helper).and("new_test.go", "package p\nvar _ = helper() // TEST\n"),
+			fake{replay: failsWith("BUG TEST")}, "p.go:20 in f3"},
+		{"a hunk that a new test needs and that breaks an old one",
+			edited("func f3()", "func f3(BUG int)").and("new_test.go", "package p\nfunc init() { f3(1) }\n"),
+			fake{replay: failsWith("BUG")}, "p.go:19 in f3"},
+		{"a rare failure", edited(`"a3"`, bug), fake{replay: failsWith("BUG"), rate: rates("BUG", 1, 0)}, "p.go:20 in f3"},
+		{"a harmless hunk on whose timing the saved case depends", edited(`"a3"`, bug),
+			fake{replay: failsWith("BUG x8"), rate: rates("BUG", 30, 0)}, "p.go:20 in f3"},
+		{"a base that rarely fails nearby", edited(`"a3"`, bug), fake{rate: rates("BUG", 80, 2),
+			replay: func(code string) Outcome { return max(FailsNearby, failsWith("BUG")(code)) }}, "p.go:20 in f3"},
+
+		{"a shift onto an old bug", edited(), fake{replay: failsWith("x8"), rate: rates("x8", 6, 4)}, "onto an older bug"},
+		{"a shift onto a very rare bug", edited(), fake{replay: failsWith("x8"), rate: rates("", 0, 0)}, "(0 of 1600)"},
+		{"an old bug", edited(), fake{replay: failsWith("f3")}, "fails too"},
+		{"a new test of an old bug", edited().and("new_test.go", "package p // TEST\n"), fake{replay: failsWith("TEST")},
+			"lies in these tests"},
+		{"a binary from other source", edited(), fake{replay: failsWith()}, "built from other source"},
+		{"a working tree that does not build", edited(`"a3"`, "a3"), fake{replay: failsWith("")}, "undefined: a3"},
+		{"no change", files{}, fake{replay: failsWith("")}, "has not changed"},
+		{"too many causes", edited(), fake{replay: failsWith("x0", "x1", "x8", "x9")}, "still fails without 3 sets"},
+	} {
+		files{"p.go": program(), "dir": "", "new.go": "", "new_test.go": ""}.write(t)
+		c.change.write(t)
+		b := blameOf(t.Context(), &c.fake)
+		if isBlamed := strings.Contains(c.want, ".go:"); isBlamed && b.Key() != c.want ||
+			!isBlamed && (b.IsKnown() || !strings.Contains(b.Inconclusive, c.want)) {
+			t.Errorf("%s: got %v, want %q", c.name, b, c.want)
+		}
+	}
+}
+
+func TestBlameShowsTheDiffWithoutLinesOfOtherHunks(t *testing.T) {
+	enterRepository(t)
+	edited("\tprint(\"a1\")\n", "").write(t)
+	b := blameOf(t.Context(), &fake{replay: func(code string) Outcome { return Fails - failsWith("a1")(code) }})
+	want := []string{
+		"@@ p.go:10 in f1", " }", " func f1() {", `-  print("a1")`, "   print()",
+		"The base fails with this hunk alone, and the change passes without it. Of fresh",
+		"seeds, 10 of 10 fail with it, and 0 of 10 on the base.",
+	}
+	if diff := cmp.Diff(want, b.Details(80)); diff != "" || !strings.Contains(b.String(), "(1 of 5 hunks since ") {
+		t.Errorf("%v\n%s", b, diff)
+	}
+}
+
+func TestNextBaseIsTriedIfTheFirstFailsToo(t *testing.T) {
+	enterRepository(t)
+	files{"p.go": program(`"a3"`, `"BUG"`)}.write(t)
+	git(t, "commit", "--all", "--message", "mistake")
+	edited(`"a3"`, `"BUG"`).write(t)
+	if b := blameOf(t.Context(), &fake{replay: failsWith("BUG")}, "HEAD", "HEAD~"); b.Key() != "p.go:20 in f3" {
+		t.Errorf("got %v", b)
+	}
+	b := blameOf(t.Context(), &fake{replay: failsWith("BUG")}, "missing")
+	if !strings.Contains(b.Inconclusive, "fails too, and --base missing: git knows no such commit") {
+		t.Errorf("got %v", b)
+	}
+}
+
+func TestBuildsGrowWithTheLogarithmOfTheChangeAndAreSharedByFindings(t *testing.T) {
+	enterRepository(t)
+	change := edited(`"a3"`, `"BUG"`)
+	for i := range 123 {
+		change[fmt.Sprintf("notes/%d.md", i)] = fmt.Sprintln(i)
+	}
+	change.write(t)
+	first, second := &fake{replay: failsWith("BUG")}, &fake{replay: failsWith("BUG")}
+	findings := []finding.Finding{{Fails: true, Files: []string{"notes/0.md"}}, {}, {Fails: true}}
+	experiment([]string{"HEAD"}, first, second).Run(t.Context(), findings)
+	if b := findings[2].Blame; b.Key() != "p.go:20 in f3" || b.Of != 127 || findings[1].Blame != nil {
+		t.Errorf("got %v and %v", findings[1].Blame, b)
+	}
+	if len(first.built) > 3+2*7 || len(second.built) != 4 {
+		t.Errorf("got %d and %d builds", len(first.built), len(second.built))
+	}
+}
+
+func TestExperimentThatIsCutShortBlamesNothing(t *testing.T) {
+	enterRepository(t)
+	edited(`"a3"`, `"BUG"`).write(t)
+	whole := &fake{replay: failsWith("BUG")}
+	blameOf(t.Context(), whole)
+	for builds := range len(whole.built) {
+		ctx, cancel := context.WithCancel(t.Context())
+		c := &fake{replay: failsWith("BUG")}
+		c.before = func(context.Context) {
+			if len(c.built) > builds {
+				cancel()
+			}
+		}
+		if b := blameOf(ctx, c); b.Inconclusive != "the experiment was interrupted" || len(c.built) != builds+1 {
+			t.Errorf("interrupted in build %d: got %v after %d builds", builds+1, b, len(c.built))
+		}
+		cancel()
+	}
+	for limit, want := range map[string]string{"1ms": "its limit of 1ms", "soon": "not a duration"} {
+		t.Setenv(LimitVariable, limit)
+		b := blameOf(t.Context(), &fake{replay: failsWith("BUG"), before: func(ctx context.Context) { <-ctx.Done() }})
+		if !strings.Contains(b.Inconclusive, want) {
+			t.Errorf("with the limit %s, got %v", limit, b)
+		}
+	}
+	t.Setenv(LimitVariable, "0")
+	if b := blameOf(t.Context(), whole); b != nil {
+		t.Errorf("without time, got %v", b)
+	}
+}

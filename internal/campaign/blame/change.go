@@ -1,0 +1,88 @@
+package blame
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"gyre/internal/finding"
+	"gyre/internal/gitbase"
+)
+
+// A set has the indexes of some hunks of a change, in ascending order.
+type set []int
+
+func (s set) has(hunk int) bool {
+	_, found := slices.BinarySearch(s, hunk)
+	return found
+}
+
+func (s set) without(other set) set { return slices.DeleteFunc(slices.Clone(s), other.has) }
+
+func union(sets ...set) set {
+	all := slices.Concat(sets...)
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// A change is the difference between the working tree and one base, with what its searches share.
+type change struct {
+	*gitbase.Change
+	commit string
+	err    error // why nothing else is known
+
+	hunks           []*gitbase.Hunk // those that are no fixtures
+	suspects, tests set
+	links           *links
+
+	subsets map[string]*gitbase.Subset
+	guilty  []set // the sets that have been blamed for earlier findings
+}
+
+func (e *Experiment) readChange(ctx context.Context, i int) *change {
+	base, err := e.Bases[i](ctx)
+	if err != nil {
+		return &change{err: err}
+	}
+	c := &change{commit: base.Commit, subsets: map[string]*gitbase.Subset{}}
+	if c.Change, c.err = base.Change(ctx); c.err != nil {
+		return c
+	}
+	for _, f := range c.Files {
+		role := Suspect
+		if e.Role != nil {
+			role = e.Role(c.Change, f)
+		}
+		isSaved := func(path string) bool { return finding.SameFile(path, c.Abs(f.Path())) }
+		if role == Fixture || slices.ContainsFunc(e.saved, isSaved) {
+			continue
+		}
+		for _, h := range f.Hunks {
+			if role == Test {
+				c.tests = append(c.tests, len(c.hunks))
+			} else {
+				c.suspects = append(c.suspects, len(c.hunks))
+			}
+			c.hunks = append(c.hunks, h)
+		}
+	}
+	if len(c.hunks) > maxHunks {
+		c.err = fmt.Errorf("the change since %.8s has %d hunks, and the limit is %d", c.commit, len(c.hunks), maxHunks)
+		return c
+	}
+	c.links = findLinks(c.Change, c.hunks)
+	return c
+}
+
+// subset returns the base with the fixtures and the given hunks.
+func (c *change) subset(hunks set) *gitbase.Subset {
+	key := fmt.Sprint(hunks)
+	if c.subsets[key] == nil {
+		lacks := map[*gitbase.Hunk]bool{}
+		for i, h := range c.hunks {
+			lacks[h] = !hunks.has(i)
+		}
+		c.subsets[key] = &gitbase.Subset{Change: c.Change, Has: func(h *gitbase.Hunk) bool { return !lacks[h] }}
+	}
+	return c.subsets[key]
+}

@@ -1,0 +1,105 @@
+package blame
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"gyre/internal/campaign/rate"
+	"gyre/internal/cli"
+)
+
+// This file confirms a set of hunks on fresh seeds. One replay says little, since any edit changes the schedules.
+
+// looks are the numbers of seeds after which two rates are compared.
+var looks = []int{10, 30, 100, 400, 1600}
+
+// DecisiveSeeds is the number of seeds after which a comparison goes on only if the base has never failed.
+const DecisiveSeeds = 100
+
+// sample returns how often the floor fails with the given hunks, up to a look.
+func (s *search) sample(hunks set, look int) (rate.Count, error) {
+	t := s.trial(hunks)
+	for len(t.samples) <= look && s.build(hunks) {
+		var sum rate.Count
+		if len(t.samples) > 0 {
+			sum = t.samples[len(t.samples)-1]
+		}
+		seeds := looks[len(t.samples)]
+		s.progress(fmt.Sprintf("%d fresh seeds", seeds))
+		hits, err := s.version.Sample(s.ctx, sum.Runs, seeds)
+		t.samples, t.err = append(t.samples, rate.Count{Hits: sum.Hits + hits, Runs: seeds}), errors.Join(err, s.ctx.Err())
+	}
+	if t.err != nil {
+		return rate.Count{}, fmt.Errorf("fresh seeds cannot be run: %w", t.err)
+	}
+	return t.samples[look], nil
+}
+
+// A comparison has the rates of two subsets on the same seeds.
+type comparison struct{ more, fewer rate.Count }
+
+func (c comparison) isClear() bool { return c.more.ClearlyExceeds(c.fewer, len(looks)) }
+
+// compare samples two sets, of which the first has more hunks, until it is clear whether that fails more often.
+func (s *search) compare(more, fewer set) (c comparison, err error) {
+	for look, seeds := range looks {
+		if c.more, err = s.sample(more, look); err != nil {
+			return c, err
+		}
+		// While too few seeds fail for any rate to be clearly lower, the other set need not be built.
+		if !c.more.ClearlyExceeds(rate.Count{Runs: seeds}, len(looks)) && seeds != DecisiveSeeds && look < len(looks)-1 {
+			continue
+		}
+		if c.fewer, err = s.sample(fewer, look); err != nil {
+			return c, err
+		}
+		if c.isClear() || c.fewer.Hits > 0 && seeds >= DecisiveSeeds || c.fewer.Hits >= c.more.Hits && c.more.Hits > 0 {
+			break
+		}
+	}
+	return c, nil
+}
+
+// confirm returns the part of hunks that makes the failure more likely, or an error if none clearly does.
+func (s *search) confirm(hunks set) (set, error) {
+	c, err := s.compare(hunks, nil)
+	if err != nil {
+		return nil, err
+	}
+	if !c.isClear() {
+		return nil, olderError{fmt.Errorf("with the %s that the saved case needs, fresh seeds do not fail clearly more "+
+			"often (%v) than on %.8s (%v), so the change may only have shifted the schedule onto an older bug",
+			cli.Plural(len(hunks), "hunk"), c.more, s.commit, c.fewer)}
+	}
+	// A hunk may be there only because the saved case depends on its timing.
+	for _, part := range slices.DeleteFunc(s.parts(hunks), func(part set) bool { return !s.builds(part) }) {
+		if c, err = s.compare(hunks, part); err != nil {
+			return nil, err
+		}
+		if !c.isClear() {
+			return s.confirm(part)
+		}
+	}
+	return hunks, s.ctx.Err()
+}
+
+// evidence says which runs have confirmed the guilty sets.
+func (s *search) evidence(guilty []set) string {
+	var with, base []string
+	for _, hunks := range guilty {
+		c, _ := s.compare(hunks, nil) // These runs have been made.
+		with, base = append(with, c.more.String()), append(base, c.fewer.String())
+	}
+	subject, object := "this hunk alone", "it"
+	switch {
+	case len(guilty) > 1:
+		subject, object = fmt.Sprintf("each of %d separate parts of these hunks", len(guilty)), "them"
+	case len(guilty[0]) > 1:
+		subject, object = "these hunks together, and with no part of them that was tried", "them"
+	}
+	return fmt.Sprintf("The base fails with %s, and the change passes without %s. Of fresh seeds, %s fail with %s, "+
+		"and %s on the base.", subject, object, strings.Join(with, " and "), object,
+		strings.Join(slices.Compact(base), " and "))
+}

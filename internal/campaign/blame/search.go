@@ -1,0 +1,239 @@
+package blame
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"gyre/internal/campaign/rate"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/gitbase"
+)
+
+// A search looks for the guilty hunks of one case in one change.
+type search struct {
+	*change
+	c        Case
+	ctx      context.Context
+	progress func(step string)
+
+	floor     set     // the hunks that are in every subset
+	threshold Outcome // the least that counts as a failure
+
+	trials  map[*gitbase.Subset]*trial
+	built   *gitbase.Subset // what version is
+	version Version
+}
+
+// A trial is what is known about one subset.
+type trial struct {
+	err      error // why it is unresolved
+	builds   bool
+	replayed bool
+	outcome  Outcome
+	samples  []rate.Count // for each look so far
+}
+
+// trial returns the record of the floor with the given hunks.
+func (s *search) trial(hunks set) *trial {
+	subset := s.subset(union(s.floor, hunks))
+	if s.trials[subset] == nil {
+		s.trials[subset] = &trial{}
+	}
+	return s.trials[subset]
+}
+
+// build makes s.version the floor with the given hunks, and reports whether it could.
+func (s *search) build(hunks set) bool {
+	t, subset := s.trial(hunks), s.subset(union(s.floor, hunks))
+	if t.err == nil {
+		t.err = s.ctx.Err()
+	}
+	if t.err == nil && s.built != subset {
+		s.progress(fmt.Sprintf("%d of %s", len(hunks), cli.Plural(len(s.suspects), "hunk")))
+		s.built = subset
+		s.version, t.err = s.c.Build(s.ctx, subset)
+		t.builds = t.err == nil
+	}
+	return t.err == nil
+}
+
+func (s *search) builds(hunks set) bool { return s.trial(hunks).builds || s.build(hunks) }
+
+func (s *search) replay(hunks set) *trial {
+	t := s.trial(hunks)
+	if !t.replayed && s.build(hunks) {
+		t.replayed = true
+		t.outcome, t.err = s.version.Replay(s.ctx)
+		t.err = errors.Join(t.err, s.ctx.Err()) // A run that was cut short has not passed.
+	}
+	return t
+}
+
+func (s *search) fails(hunks set) bool {
+	t := s.replay(hunks)
+	return t.err == nil && t.outcome >= s.threshold
+}
+
+// run fills in b, or returns a clause that says why the experiment is inconclusive. Paths are relative to dir.
+func (s *search) run(b *finding.Blame, dir string) error {
+	all := union(s.suspects, s.tests)
+	if len(all) == 0 {
+		return olderError{fmt.Errorf("the code has not changed since %.8s", s.commit)}
+	}
+	switch t := s.replay(all); {
+	case t.err != nil:
+		return fmt.Errorf("the working tree cannot be checked: %w", t.err)
+	case t.outcome == Passes:
+		return errors.New("the failure does not occur in a fresh build of the working tree, " +
+			"so what has failed may have been built from other source")
+	}
+	if err := s.chooseFloor(); err != nil {
+		return err
+	}
+	suspects := all.without(s.floor)
+	guilty, rest, err := s.isolate(suspects)
+	if err != nil {
+		return err
+	}
+	for _, hunks := range guilty {
+		if !slices.ContainsFunc(s.guilty, func(known set) bool { return slices.Equal(known, hunks) }) {
+			s.guilty = append(s.guilty, hunks)
+		}
+	}
+	b.Hunks, b.Of, b.Evidence = s.describe(union(guilty...), dir), len(s.suspects), s.evidence(guilty)
+	b.Of = max(b.Of, len(b.Hunks))
+	if differ, ok := s.c.(Differ); ok {
+		b.Difference = differ.FirstDifference(s.ctx, s.subset(all), s.subset(union(s.floor, rest)))
+	}
+	return nil
+}
+
+// chooseFloor finds the smallest subset, which must pass. It is the base with the tests of the change, and with the
+// hunks without which these or the fixtures do not build.
+func (s *search) chooseFloor() error {
+	s.floor = s.tests
+	var needed set
+	if !s.builds(nil) {
+		needed = s.minimize(s.suspects, s.builds)
+	}
+	s.floor = union(s.tests, needed)
+	floor := s.replay(nil)
+	if floor.err == nil && floor.outcome == Fails && needed != nil && s.tests != nil {
+		// The hunks that some new test needs may be the ones that break an old test.
+		s.floor = nil
+		if bare := s.replay(nil); bare.err == nil && bare.outcome != Fails {
+			floor = bare
+		}
+	}
+	s.threshold = floor.outcome + 1 // What the base does too tells the subsets nothing.
+	switch {
+	case floor.err != nil:
+		return fmt.Errorf("%.8s cannot be checked: %w", s.commit, floor.err)
+	case floor.outcome != Fails && s.fails(union(s.suspects, s.tests)):
+		return nil
+	case needed != nil:
+		return fmt.Errorf("it fails with the least of the change that builds, which has %s",
+			cli.Plural(len(needed), "hunk"))
+	case s.tests != nil:
+		return olderError{fmt.Errorf("%.8s fails too once it has the tests of the change, "+
+			"so the cause is older or lies in these tests", s.commit)}
+	}
+	return olderError{fmt.Errorf("%.8s fails too", s.commit)}
+}
+
+// maxSets is the number of independent causes of one failure that a search looks for.
+const maxSets = 3
+
+// isolate returns the sets of hunks of which each makes the floor fail, and the other hunks, with which it passes.
+func (s *search) isolate(suspects set) (guilty []set, rest set, err error) {
+	for rest = suspects; len(guilty) < maxSets; {
+		hunks, err := s.confirm(s.smallest(rest))
+		if err != nil {
+			return nil, nil, err
+		}
+		guilty, rest = append(guilty, hunks), rest.without(hunks)
+		if !s.builds(rest) { // Some of the others need what the guilty hunks declare, and must go too.
+			others := rest
+			rest = others.without(s.minimize(others, func(gone set) bool { return s.builds(others.without(gone)) }))
+		}
+		if t := s.replay(rest); t.err != nil {
+			return nil, nil, fmt.Errorf("the change cannot be checked without the hunks that fail: %w", t.err)
+		}
+		if !s.fails(rest) {
+			return guilty, rest, nil
+		}
+	}
+	return nil, nil, fmt.Errorf("the change still fails without %d sets of hunks that fail by themselves", maxSets)
+}
+
+// smallest returns a small part of hunks that fails as they do. One mistake often has many findings, so it begins with
+// the sets of the earlier ones.
+func (s *search) smallest(hunks set) set {
+	for _, known := range s.guilty {
+		if len(known.without(hunks)) == 0 && s.fails(known) {
+			hunks = known
+			break
+		}
+	}
+	return s.minimize(hunks, s.fails)
+}
+
+// minimize returns a part of hunks that has a property, which hunks has and the empty set lacks. It first keeps linked
+// hunks together, since most other subsets would not build, and then takes away what it can.
+func (s *search) minimize(hunks set, has func(set) bool) set {
+	hunks = ddmin(s.ctx, s.links.groups(hunks), has)
+	for s.ctx.Err() == nil {
+		parts := s.parts(hunks)
+		i := slices.IndexFunc(parts, has)
+		if i < 0 {
+			break
+		}
+		hunks = ddmin(s.ctx, s.links.groups(parts[i]), has)
+	}
+	return hunks
+}
+
+// maxPaired is the size up to which parts also takes each pair of hunks away. That finds what the links have missed.
+const maxPaired = 5
+
+// parts returns proper parts of hunks that may build, the smallest first.
+func (s *search) parts(hunks set) (all []set) {
+	for i, h := range hunks {
+		all = append(all, hunks.without(set{h}), s.links.remove(hunks, h))
+		for _, other := range hunks[i+1:] {
+			if len(hunks) <= maxPaired {
+				all = append(all, hunks.without(set{h, other}))
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b set) int { return slices.Compare(append(set{len(a)}, a...), append(set{len(b)}, b...)) })
+	return slices.DeleteFunc(slices.CompactFunc(all, slices.Equal), func(part set) bool { return len(part) == 0 })
+}
+
+// ddmin returns the union of some of the groups that has a property, and loses it without any one of them. It is the
+// algorithm of Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002.
+func ddmin(ctx context.Context, groups []set, has func(set) bool) set {
+	for n := 2; len(groups) > 1 && ctx.Err() == nil; {
+		n = min(n, len(groups))
+		bounds := func(i int) (from, to int) { return i * len(groups) / n, (i + 1) * len(groups) / n }
+		var subsets, complements [][]set
+		for i := range n {
+			from, to := bounds(i)
+			subsets, complements = append(subsets, groups[from:to]), append(complements, slices.Concat(groups[:from], groups[to:]))
+		}
+		holds := func(some []set) bool { return has(union(some...)) }
+		if i := slices.IndexFunc(subsets, holds); i >= 0 {
+			groups, n = subsets[i], 2
+		} else if i := slices.IndexFunc(complements, holds); i >= 0 {
+			groups, n = complements[i], max(n-1, 2)
+		} else if n < len(groups) {
+			n *= 2
+		} else {
+			break
+		}
+	}
+	return union(groups...)
+}

@@ -1,0 +1,93 @@
+package finding
+
+import (
+	"fmt"
+	"strings"
+
+	"gyre/internal/cli"
+)
+
+// A Blame is the result of the experiment that looks for the hunks of a change that cause a finding. It explains the
+// finding, and has no effect on its state.
+type Blame struct {
+	Base string `json:"base,omitempty"` // the commit to which subsets of the change were applied
+	// Inconclusive is a clause that says why nothing is blamed. It is empty if and only if there are Hunks.
+	Inconclusive string `json:"inconclusive,omitempty"`
+
+	Hunks    []Hunk `json:"hunks,omitempty"`
+	Of       int    `json:"of,omitempty"`       // the number of hunks among which they were sought
+	Evidence string `json:"evidence,omitempty"` // sentences that say which runs have confirmed them
+	// Difference describes the first step of the failing run that differs without the hunks, if the subject can tell.
+	Difference []string `json:"difference,omitempty"`
+}
+
+// A Hunk is an edit that causes a finding.
+type Hunk struct {
+	File string `json:"file"`
+	// Line and EndLine are the first and the last line in the working tree. For a hunk that only removes lines, both are
+	// the line that follows these.
+	Line     int    `json:"line"`
+	EndLine  int    `json:"endLine"`
+	Function string `json:"function,omitempty"`
+	Diff     string `json:"diff"` // the lines of a unified diff, without its headers
+}
+
+// String names the hunk, as in "cache.go:12 in Cache.Get".
+func (h Hunk) String() string {
+	if h.Function == "" {
+		return fmt.Sprintf("%s:%d", h.File, h.Line)
+	}
+	return fmt.Sprintf("%s:%d in %s", h.File, h.Line, h.Function)
+}
+
+// IsKnown reports whether b, which may be nil, blames some hunks.
+func (b *Blame) IsKnown() bool { return b != nil && len(b.Hunks) > 0 }
+
+// Key is the same for findings that have the same guilty hunks, and empty if these are not known.
+func (b *Blame) Key() string {
+	if !b.IsKnown() {
+		return ""
+	}
+	return strings.Join(b.names(), "\n")
+}
+
+func (b *Blame) names() (names []string) {
+	for _, h := range b.Hunks {
+		names = append(names, h.String())
+	}
+	return names
+}
+
+// String sums up the result in a clause.
+func (b *Blame) String() string {
+	if !b.IsKnown() {
+		return "no edit is blamed: " + b.Inconclusive
+	}
+	return fmt.Sprintf("caused by %s (%d of %s since %.8s)", cli.Few(b.names()), len(b.Hunks), cli.Plural(b.Of, "hunk"),
+		b.Base)
+}
+
+// Diff returns the lines of the guilty hunks, each hunk below a heading that names it. Lines are neither wrapped nor
+// cut, since the end of one may be all that has changed.
+func (b *Blame) Diff() (lines []string) {
+	for _, h := range b.Hunks {
+		lines = append(lines, cli.Printable("@@ "+h.String()))
+		for line := range strings.Lines(h.Diff) {
+			lines = append(lines, cli.Printable(strings.ReplaceAll(strings.TrimRight(line, "\r\n"), "\t", "  ")))
+		}
+	}
+	return lines
+}
+
+// Details returns the lines that follow the summary: the diff, the evidence and the first difference. There are none
+// if b, which may be nil, blames nothing.
+func (b *Blame) Details(width int) []string {
+	if !b.IsKnown() {
+		return nil
+	}
+	lines := append(b.Diff(), cli.Wrap(b.Evidence, width)...)
+	for _, line := range b.Difference {
+		lines = append(lines, cli.Printable(line))
+	}
+	return lines
+}
