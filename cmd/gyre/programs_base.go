@@ -8,11 +8,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/campaign/blame"
 	"gyre/internal/cli"
+	"gyre/internal/finding"
 	"gyre/internal/gitbase"
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/program/scenario"
@@ -61,6 +64,39 @@ func (f *fuzzFlags) checkOutBase(cmd *cobra.Command, scenario string) (*program.
 	return checkout, os.Setenv(checkoutVariable, string(text))
 }
 
+// findGuiltyHunks adds to the findings of a campaign that has ended which hunks of the change cause them. It builds the
+// subsets in a copy of its own, inside the sandbox: the builds of the base and of the change have fetched all they need.
+func (f *fuzzFlags) findGuiltyHunks(ctx context.Context, s *program.Subject, r *program.Result, live *cli.Live) {
+	base, err := gitbase.Find(ctx, f.Base)
+	if err == nil {
+		defer base.Close()
+	}
+	build := func(ctx context.Context, subset *gitbase.Subset) (c program.Checkout) {
+		err := base.Apply(ctx, *subset)
+		if err == nil {
+			c.Scenario, err = buildBase(ctx, base, s.Scenario, f.build)
+		}
+		if c.Dir = base.Temp(); err != nil {
+			c.Unusable = err.Error()
+		}
+		return c
+	}
+	e := &blame.Experiment{
+		Bases:  []blame.FindBase{func(context.Context) (*gitbase.Base, error) { return base, err }},
+		CaseOf: s.BlameCases(r, build), Progress: func(text string) { live.Show(func() string { return text }) },
+		Role: func(c *gitbase.Change, file *gitbase.File) blame.Role {
+			switch path := c.Abs(file.Path()); {
+			case finding.SameFile(path, s.Scenario):
+				return blame.Test
+			case finding.SameFile(filepath.Dir(path), s.Corpus) || s.Runs(path): // These are results, and no sources.
+				return blame.Fixture
+			}
+			return blame.Suspect
+		},
+	}
+	e.Run(ctx, r.Findings)
+}
+
 // buildBase runs a shell command in the directory of the base that corresponds to the working directory, and returns
 // the path of the scenario there. An error is a clause about the base.
 func buildBase(ctx context.Context, base *gitbase.Base, file, command string) (string, error) {
@@ -81,6 +117,7 @@ func buildBase(ctx context.Context, base *gitbase.Base, file, command string) (s
 		return "", err
 	}
 	build.Env = append(build.Environ(), "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	build.WaitDelay = time.Second // The children of a shell that was killed may keep its output open.
 	if out, err := build.CombinedOutput(); err != nil {
 		const maxLines = 5
 		lines := strings.Split(strings.TrimSpace(string(out)), "\n")

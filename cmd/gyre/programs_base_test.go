@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"os/exec"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -44,7 +45,7 @@ func TestBaseNeedsBuild(t *testing.T) {
 func TestProgramsAreComparedWithTheirBase(t *testing.T) {
 	oneGoroutine(t, "package program tests the comparison")
 	needSandbox(t)
-	longtest.BeforeMerge(t, "it builds a program four times")
+	longtest.BeforeMerge(t, "it builds a program several times")
 	temp := t.TempDir()
 	t.Chdir(t.TempDir())
 	sh := func(script string) string {
@@ -72,14 +73,14 @@ func TestProgramsAreComparedWithTheirBase(t *testing.T) {
 		want string
 	}{
 		{"buggy", exitOK, "pre-existing expect never BAD"},
-		{"fixed", exitViolated, "the base does not fail in this way"},
-		{"broken", exitViolated, "it does not build (exit status 2)"},
+		{"fixed", exitViolated, "the base does not fail in this way.* caused by main.go:5 .1 of 2 hunks"},
+		{"broken", exitViolated, "it does not build .exit status 2"},
 		{"empty", exitViolated, "it has no scenario kv.txt"},
 		{"unknown", exitBadUsage, "git knows no such commit"},
 	} {
 		stdout, stderr, code := pipedRun(t, "", "fuzz", "kv.txt", "--seeds", "1..3", "--base", c.ref,
 			"--build", "gyre build -o kv .")
-		if code != c.code || !strings.Contains(strings.Join(strings.Fields(stdout+stderr), " "), c.want) {
+		if code != c.code || !regexp.MustCompile(c.want).MatchString(strings.Join(strings.Fields(stdout+stderr), " ")) {
 			t.Errorf("--base %s: exit code %d, want %d and %q\n%s%s", c.ref, code, c.code, c.want, stdout, stderr)
 		}
 		want := " M svc/main.go\n"

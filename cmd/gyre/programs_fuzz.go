@@ -142,6 +142,9 @@ func (s *programsScenario) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 		c.Base = subject.BaseAt(*base)
 	}
 	result, runErr := subject.Run(ctx)
+	if base != nil && runErr == nil {
+		f.findGuiltyHunks(ctx, subject, result, printer.Live)
+	}
 	printer.Live.Clear()
 
 	exitErr := result.Exit()

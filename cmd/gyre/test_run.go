@@ -155,7 +155,7 @@ func (f *testFlags) search(
 	if f.coverProfile != "" {
 		err = errors.Join(err, safefile.Replace(f.coverFile(), r.Coverage().String()))
 	}
-	if ctx.Err() != nil {
+	if errors.Is(err, context.Canceled) { // Ctrl-C after the search only ends the experiment with the change.
 		return r, cli.Exit(cli.Interrupted, nil)
 	}
 	return r, f.outcome(r, err)

@@ -74,8 +74,7 @@ const LimitVariable = "GYRE_BLAME_TIME"
 
 // An Experiment finds the guilty hunks of the findings of one campaign.
 type Experiment struct {
-	// Bases are tried in order, until a failure passes on one. An error is a clause that says why there is no such base.
-	Bases []func(ctx context.Context) (*gitbase.Base, error)
+	Bases []FindBase // They are tried in order, until a failure passes on one.
 	// CaseOf returns the failure of a finding that fails the run, or nil if it needs no experiment.
 	CaseOf func(f *finding.Finding) Case
 	// Role says what becomes of the hunks of a file. If it is nil, all are suspects.
@@ -101,11 +100,12 @@ const (
 	Fixture      // It is in every subset, and is never blamed.
 )
 
+// FindBase returns a base of the change, or a clause that says why there is no such base.
+type FindBase func(ctx context.Context) (*gitbase.Base, error)
+
 // Against returns the Bases of an experiment that has only one.
-func Against(base *gitbase.Base) []func(context.Context) (*gitbase.Base, error) {
-	return []func(context.Context) (*gitbase.Base, error){
-		func(context.Context) (*gitbase.Base, error) { return base, nil },
-	}
+func Against(base *gitbase.Base) []FindBase {
+	return []FindBase{func(context.Context) (*gitbase.Base, error) { return base, nil }}
 }
 
 // Limit returns the time that an experiment may take.

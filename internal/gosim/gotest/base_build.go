@@ -52,7 +52,6 @@ func (b *baseVersion) build(ctx context.Context, p *build.Package) (*build.Packa
 	s := b.subject
 	b.building.Lock()
 	defer b.building.Unlock()
-	defer s.reporter.StartActivity("compiling " + p.Path + " as it is at the base")()
 	dir, err := s.Base.Dir(ctx, p.Dir)
 	if err != nil {
 		return nil, err
@@ -122,6 +121,7 @@ func (b *baseVersion) writeIgnored(ctx context.Context, p *build.Package) (lacks
 			err = b.runOnce(ctx, p.ModuleDir, []string{"mod", "vendor"})
 		} else {
 			err = b.runOnce(ctx, moduleOf[file], []string{"generate"}, append(slices.Clip(p.Flags), "./...")...)
+			b.subject.generated = append(b.subject.generated, copied)
 		}
 		if _, statErr := os.Stat(copied); statErr != nil {
 			missing, failure = append(missing, p.DisplayPath(file)), err

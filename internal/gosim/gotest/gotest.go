@@ -117,6 +117,7 @@ type subject struct {
 	began     time.Time // when Run was called
 	taken     []string  // the saved schedules that the campaign is to replay
 	ended     bool      // the campaign has wanted no more rounds
+	generated []string  // the files that go generate has written to the copy of the base
 
 	// If divertFailure is set, it receives the failed runs, which then become no findings. It is for benchmarks.
 	divertFailure func(*runner.FailedRun)
@@ -212,7 +213,10 @@ func (s *subject) runTests(ctx context.Context) (*Result, error) {
 	if change != nil && err == nil && s.Outcome() == cli.Holds {
 		s.Reach = s.measureReach(ctx, change)
 	}
-	return &s.Result, cmp.Or(ctx.Err(), err)
+	if err = cmp.Or(ctx.Err(), err); err == nil {
+		s.findGuiltyHunks(ctx)
+	}
+	return &s.Result, err
 }
 
 // forBuild returns the part of c that concerns the build.
