@@ -61,9 +61,6 @@ func saveTest(t *testing.T, build func(*regression.Maker) (*corpusfile.Entry, er
 	if err != nil {
 		t.Fatalf("the failure cannot be saved: %v", err)
 	}
-	if e.Algorithm == maker.Algorithm.Name {
-		maker.AddDifference(e)
-	}
 	path, _, err := corpus.Add(*saveTo, regression.Name(e), e)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, e)

@@ -15,6 +15,7 @@ import (
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/explanation"
 	"gyre/internal/ziti/fuzz"
+	"gyre/internal/ziti/guilty"
 	"gyre/internal/ziti/plantest"
 	"gyre/model"
 	"gyre/sim"
@@ -98,7 +99,9 @@ func reportFailures(t *testing.T, failures ...*explanation.Failure) {
 			f.File, f.Command = path, "go run ./cmd/gyre replay "+cli.Quote(path)
 		}
 		f.Notes = append(f.Notes, "It is saved as "+f.File+".")
+		t.Log("saved " + f.File)
 	}
+	guilty.InTest(t, failures)
 	const goTestIndent = 8
 	t.Error("\n" + strings.TrimSpace(explanation.Text(explanation.Group(failures), cli.PageWidth-goTestIndent, false, false)))
 }

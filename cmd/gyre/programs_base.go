@@ -65,7 +65,7 @@ func (f *fuzzFlags) checkOutBase(cmd *cobra.Command, scenario string) (*program.
 }
 
 // findGuiltyHunks adds to the findings of a campaign that has ended which hunks of the change cause them. It builds the
-// subsets in a copy of its own, inside the sandbox: the builds of the base and of the change have fetched all they need.
+// subsets in a copy of its own, inside the sandbox: the builds of the base and the change have fetched the modules.
 func (f *fuzzFlags) findGuiltyHunks(ctx context.Context, s *program.Subject, r *program.Result, live *cli.Live) {
 	base, err := gitbase.Find(ctx, f.Base)
 	if err == nil {

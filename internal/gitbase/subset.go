@@ -49,7 +49,7 @@ func (s Subset) File(f *File) (path string, text []byte) {
 }
 
 // Overlay writes a file for go build -overlay to the empty directory dir, and returns its path. With it, the go command
-// sees the subset in place of the working tree, and reuses what it has compiled for that. Opaque files stay as they are.
+// sees the subset in place of the working tree, and reuses what it has compiled. Opaque files stay as they are.
 func (s Subset) Overlay(dir string) (string, error) {
 	replace := map[string]string{}
 	var err error
@@ -145,4 +145,29 @@ func copyFile(root *os.Root, path, from string, mode fs.FileMode) error {
 	}
 	_, err = io.Copy(out, in)
 	return errors.Join(err, out.Close())
+}
+
+// Line returns the text of the n-th line that the subset has in the file at an absolute path, and where that line is
+// in the working tree, or would be. isChanged is false, and the rest is zero, if the change does not touch the file.
+func (s Subset) Line(path string, n int) (inWorkingTree int, text string, isChanged bool) {
+	for _, f := range s.Change.Files {
+		name, content := s.File(f)
+		if name == "" || s.Change.Abs(name) != path {
+			continue
+		}
+		if lines := Lines(content); n >= 1 && n <= len(lines) {
+			text = string(lines[n-1])
+		}
+		for _, h := range f.Hunks {
+			switch { // n counts the lines of the working tree up to this hunk, and those of the subset from there.
+			case s.Has(h) || n < h.New.Start:
+			case n < h.New.Start+h.Old.Len():
+				return h.New.Start, text, true
+			default:
+				n += h.New.Len() - h.Old.Len()
+			}
+		}
+		return n, text, true
+	}
+	return 0, "", false
 }

@@ -88,3 +88,14 @@ func TestLastCommitIsTheOneThatHasChangedAFile(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestLineOfASubsetIsFoundInTheWorkingTree(t *testing.T) {
+	change := must(enterEdits(t).Change(t.Context()))
+	base := Subset{change, func(*Hunk) bool { return false }}
+	for n, want := range map[int]int{1: 1, 2: 2, 3: 4, 5: 6, 6: 6, 10: 10} {
+		got, text, _ := base.Line(change.Abs("edited"), n)
+		if got != want || text != string(Lines([]byte(numbered("edited")))[n-1]) {
+			t.Errorf("line %d is %q, at %d, want %d", n, text, got, want)
+		}
+	}
+}

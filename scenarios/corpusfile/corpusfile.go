@@ -50,8 +50,8 @@ type Entry struct {
 	// Limits says what the run must keep to, if the checker's properties are not what it has failed. Property then names
 	// the limit or the cost that it has exceeded.
 	Limits string
-	// Difference describes the first decision in which the model differed from a recorded run when the file was saved,
-	// and Site names the function that made it.
+	// Difference and Site are only in files of earlier releases. They describe the first step in which the model
+	// differed from some recorded run, and name the function that made it.
 	Difference []string
 	Site       string
 }

@@ -7,8 +7,8 @@
 //   - The whole change fails, and the base passes.
 //   - The base fails with the set alone, and with no smaller part of it that was tried.
 //   - The change passes without the set.
-//   - On fresh seeds, the set fails clearly more often than the base, and than each of its parts that builds. A harmless
-//     edit can shift a schedule onto an old bug, and would otherwise take the blame.
+//   - On fresh seeds, the set fails clearly more often than the base, and than each of its parts that builds. A
+//     harmless edit can shift a schedule onto an old bug, and would otherwise take the blame.
 //
 // The experiment runs after a campaign has reached its verdict, and only sets [finding.Finding.Blame].
 package blame

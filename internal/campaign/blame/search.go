@@ -1,6 +1,7 @@
 package blame
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -209,7 +210,7 @@ func (s *search) parts(hunks set) (all []set) {
 			}
 		}
 	}
-	slices.SortFunc(all, func(a, b set) int { return slices.Compare(append(set{len(a)}, a...), append(set{len(b)}, b...)) })
+	slices.SortFunc(all, func(a, b set) int { return cmp.Or(len(a)-len(b), slices.Compare(a, b)) })
 	return slices.DeleteFunc(slices.CompactFunc(all, slices.Equal), func(part set) bool { return len(part) == 0 })
 }
 
@@ -218,11 +219,11 @@ func (s *search) parts(hunks set) (all []set) {
 func ddmin(ctx context.Context, groups []set, has func(set) bool) set {
 	for n := 2; len(groups) > 1 && ctx.Err() == nil; {
 		n = min(n, len(groups))
-		bounds := func(i int) (from, to int) { return i * len(groups) / n, (i + 1) * len(groups) / n }
 		var subsets, complements [][]set
 		for i := range n {
-			from, to := bounds(i)
-			subsets, complements = append(subsets, groups[from:to]), append(complements, slices.Concat(groups[:from], groups[to:]))
+			from, to := i*len(groups)/n, (i+1)*len(groups)/n
+			subsets = append(subsets, groups[from:to])
+			complements = append(complements, slices.Concat(groups[:from], groups[to:]))
 		}
 		holds := func(some []set) bool { return has(union(some...)) }
 		if i := slices.IndexFunc(subsets, holds); i >= 0 {

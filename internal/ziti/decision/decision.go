@@ -1,8 +1,7 @@
-// Package decision finds the first step in which a run of the model differs from a recorded one.
+// Package decision finds the first step in which a run of the model differs from the same run without some edit.
 //
-// A decision is a step of a node: what it has received, and what it does in response. It is described without times,
-// identifiers or peers, so that thousands of runs fit into a small file, and raft's traffic and heartbeats are left
-// out. Each action has the lines of the model's source that have led to it.
+// A step is what a node has received, and what it does in response. Raft's traffic and heartbeats are left out. Each
+// action has the lines of the model's source that have led to it.
 package decision
 
 import (
@@ -18,18 +17,19 @@ import (
 	"gyre/sim"
 )
 
-// A Decision is what a node does in response to one input.
-type Decision struct {
-	Role    string   `json:"role"`  // a controller, a router or a program
-	Input   string   `json:"input"` // follows the name of the node, as in "receives create-reply (ok)"
-	Actions []Action `json:"actions,omitempty"`
+// A Step is what a node does in response to one input.
+type Step struct {
+	At      sim.Time
+	Node    string
+	Input   string // follows the name of the node, as in "receives create-reply (ok)"
+	Actions []Action
 }
 
 // An Action is an effect of a step, or several that are alike.
 type Action struct {
-	Text  string  `json:"text"`
-	Count int     `json:"count"`
-	Stack []Place `json:"stack,omitempty"` // of the first, innermost frame first
+	Text  string
+	Count int
+	Stack []Place // of the first, innermost frame first
 }
 
 // String returns the text of the action, with its count.
@@ -42,41 +42,27 @@ func (a Action) String() string {
 
 func (a Action) isLike(b Action) bool { return a.Text == b.Text && a.Count == b.Count }
 
-// isLike reports whether two decisions are the same, wherever the code is that has made them.
-func (d *Decision) isLike(other *Decision) bool {
-	return d.hasInputOf(other) && slices.EqualFunc(d.Actions, other.Actions, Action.isLike)
-}
-
-func (d *Decision) hasInputOf(other *Decision) bool {
-	return d.Role == other.Role && d.Input == other.Input
-}
-
-// A Step is a decision in a run.
-type Step struct {
-	Decision
-	At   sim.Time
-	Node string
-	// isNovel means that no like decision has been made since the last fault or change from outside. Only such steps are
-	// recorded, since most of a run repeats a few decisions.
-	isNovel bool
-	isVague bool // the input is a packet or a timer of raft, a heartbeat, or a task that only its package knows
-}
-
-// maxSteps is the number of decisions after which a log ignores the rest of its run. Only storms have more.
+// maxSteps is the number of steps after which a log ignores the rest of its run. Only storms have more.
 const maxSteps = 20_000
 
-// A Log is an observer that collects the decisions of one run.
+// A Log is an observer that collects the steps of one run.
 type Log struct {
+	peers  map[end]string // the names of the nodes at the other ends
 	steps  []Step
 	config *model.Config
-	seen   map[string]bool // the decisions since the last fault or change from outside
 
 	current Step
 	isNoise bool     // the current step counts only if it has an action
 	callers []caller // for the effects of the current step that are still to come
 }
 
-// Steps returns the decisions so far.
+// An end is a connection as one node has it.
+type end struct {
+	node sim.NodeID
+	conn sim.ConnID
+}
+
+// Steps returns the steps so far.
 func (l *Log) Steps() []Step {
 	l.endStep()
 	return l.steps
@@ -86,15 +72,15 @@ func (l *Log) Steps() []Step {
 func (l *Log) Restart() { *l = Log{} }
 
 // NewProcess implements play.ProcessObserver.
-func (l *Log) NewProcess(_ sim.NodeID, cfg *model.Config) { l.config = cfg }
-
-// Event implements sim.Observer.
-func (l *Log) Event(_ sim.Time, e sim.Outside) {
-	l.endStep()
-	if e.Kind() != sim.Invoked { // A client that only asks changes nothing.
-		clear(l.seen)
+func (l *Log) NewProcess(_ sim.NodeID, cfg *model.Config) {
+	l.config = cfg
+	if l.peers == nil {
+		l.peers = map[end]string{}
 	}
 }
+
+// Event implements sim.Observer.
+func (l *Log) Event(sim.Time, sim.Outside) { l.endStep() }
 
 // Requested implements sim.EffectTracer.
 func (l *Log) Requested() {
@@ -113,21 +99,15 @@ func (l *Log) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		return
 	}
 	l.callers = l.callers[:0]
-	l.current = Step{At: s.At, Node: l.config.Names.Nodes[s.Node], Decision: Decision{Role: l.roleOf(s.Node)}}
+	l.current = Step{At: s.At, Node: l.config.Names.Nodes[s.Node]}
 	l.current.Input, l.isNoise = l.describeInput(s.Node, in)
-	l.current.isVague = l.isNoise || in.Kind == sim.Work && in.Msg.Kind == model.Task
+	if in.Kind == sim.Up {
+		l.peers[end{s.Node, in.Conn}] = l.config.Names.Nodes[in.From]
+	}
 }
 
 func (l *Log) endStep() {
 	if l.current.Input != "" && (!l.isNoise || l.current.Actions != nil) {
-		key := l.current.Role + l.current.Input
-		for _, a := range l.current.Actions {
-			key += "\n" + a.String()
-		}
-		if l.seen == nil {
-			l.seen = map[string]bool{}
-		}
-		l.current.isNovel, l.seen[key] = !l.seen[key], true
 		l.steps = append(l.steps, l.current)
 	}
 	l.current = Step{}
@@ -225,6 +205,9 @@ func (l *Log) describeEffect(node sim.NodeID, e *sim.Effect[model.Msg]) string {
 	}
 	switch e.Kind {
 	case sim.Send, sim.Datagram:
+		if peer := l.peers[end{node, e.Conn}]; peer != "" && e.Kind == sim.Send {
+			return "sends " + describeMessage(&e.Msg) + " to " + peer
+		}
 		return "sends " + describeMessage(&e.Msg)
 	case sim.Refused:
 		return "fails to send " + describeMessage(&e.Msg)
@@ -249,7 +232,7 @@ func (l *Log) describeEffect(node sim.NodeID, e *sim.Effect[model.Msg]) string {
 		}
 	case sim.Arm:
 		if name := l.timerName(node, e.Timer); name != "" {
-			return "sets " + name + toAbout + display.Time(roughly(e.After))
+			return "sets " + name + " to " + display.Time(e.After)
 		}
 	case sim.Disarm:
 		if name := l.timerName(node, e.Timer); name != "" {
@@ -259,24 +242,10 @@ func (l *Log) describeEffect(node sim.NodeID, e *sim.Effect[model.Msg]) string {
 	return ""
 }
 
-// roughly rounds a duration to one significant digit.
-func roughly(d sim.Duration) sim.Duration {
-	unit := sim.Millisecond
-	for _, next := range []sim.Duration{
-		10 * sim.Millisecond, 100 * sim.Millisecond, sim.Second, 10 * sim.Second, sim.Minute, 10 * sim.Minute, sim.Hour,
-	} {
-		if d >= next {
-			unit = next
-		}
-	}
-	return (d + unit/2) / unit * unit
-}
-
 // Parts of the texts of actions.
 const (
-	aTask   = "a task"
-	stops   = "stops a timer"
-	toAbout = " to about "
+	aTask = "a task"
+	stops = "stops a timer"
 )
 
 // describeMessage names a message as traces do, with its result or the change that it carries.

@@ -1,20 +1,32 @@
 package decision
 
 import (
+	"fmt"
 	"os"
 	"path"
 	"runtime"
 	"slices"
 	"strings"
 	"sync"
+
+	"gyre/internal/cli"
 )
 
 // A Place is a line of the model's source.
 type Place struct {
-	File     string `json:"file"` // relative to the root of the module
-	Line     int    `json:"line"`
-	Function string `json:"function"`       // without its package and its receiver
-	Code     string `json:"code,omitempty"` // the text of the line, if the source was at hand
+	File     string // relative to the root of the module
+	Line     int
+	Function string // without its package and its receiver
+	Code     string // the text of the line, if the source was at hand
+}
+
+// String returns the place as an indented line, with as much of its code as fits.
+func (p Place) String() string {
+	code := p.Code
+	if code == "" {
+		code = "in " + p.Function
+	}
+	return cli.Truncate(fmt.Sprintf("    %s:%d  %s", p.File, p.Line, strings.TrimSuffix(code, " {")), Width, "...")
 }
 
 // maxPlaces is the number of frames that an action keeps.
@@ -81,13 +93,13 @@ var moduleRoot = sync.OnceValue(func() string {
 var sources sync.Map // the []string of each file
 
 // linesOf returns the lines of a file of the module, without their indentation. It returns nil unless the program runs
-// where it was compiled, or in or directly below the root of a checkout.
+// where it was compiled, or in the root of a checkout.
 func linesOf(file string) []string {
 	if cached, ok := sources.Load(file); ok {
 		return cached.([]string)
 	}
 	var text []byte
-	for _, root := range []string{moduleRoot(), "", "../"} {
+	for _, root := range []string{moduleRoot(), ""} {
 		if len(text) == 0 {
 			text, _ = os.ReadFile(root + file)
 		}
@@ -105,18 +117,4 @@ func lineOf(file string, line int) string {
 		return lines[line-1]
 	}
 	return ""
-}
-
-// moved returns a recorded place with the line at which its code is today: the nearest one that has the same text. If
-// the line has been removed, its number stays.
-func (p Place) moved() Place {
-	for distance := range len(linesOf(p.File)) {
-		for _, line := range []int{p.Line - distance, p.Line + distance} {
-			if p.Code != "" && lineOf(p.File, line) == p.Code {
-				p.Line = line
-				return p
-			}
-		}
-	}
-	return p
 }

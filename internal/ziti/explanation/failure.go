@@ -36,12 +36,12 @@ type Failure struct {
 	// These are for a failure that no property describes. Otherwise the verdict has them.
 	Text    string
 	Subject verdict.Subject
+	Limits  string // as in corpusfile.Entry
 
-	Bug        string   // the name and the title of the catalogued bug to which it belongs, or empty
-	Run        string   // identifies the run in which it was found, such as by its seed; may be empty
-	Notes      []string // sentences
-	Difference []string // as in corpusfile.Entry
-	Site       string
+	Bug   string         // the name and the title of the catalogued bug to which it belongs, or empty
+	Run   string         // identifies the run in which it was found, such as by its seed; may be empty
+	Notes []string       // sentences
+	Blame *finding.Blame // nil if no experiment has looked for the hunks of a change that cause it
 
 	outcome *play.Outcome // of the scenario, once it has run
 }
@@ -50,7 +50,7 @@ type Failure struct {
 func OfEntry(e *corpusfile.Entry, file string, state finding.State) *Failure {
 	f := &Failure{
 		State: state, Algorithm: e.Algorithm, Sign: e.Property, Plan: e.Plan, File: file,
-		Command: "gyre replay " + cli.Quote(file), Difference: e.Difference, Site: e.Site,
+		Command: "gyre replay " + cli.Quote(file), Limits: e.Limits,
 	}
 	if e.Limits != "" {
 		f.Text = e.Why
@@ -61,9 +61,8 @@ func OfEntry(e *corpusfile.Entry, file string, state finding.State) *Failure {
 // A Cause is a set of failures that most likely have the same cause. The first is the best one to look at.
 type Cause []*Failure
 
-// Group groups failures by their causes. Failures belong together if the model first departs from its recorded runs in
-// the same function for both, if they belong to the same bug, or if one run has both. Failures for which nothing of the
-// kind is known also belong together if they look the same to a user.
+// Group groups failures by their causes. Failures whose guilty hunks are known belong together if these are the same.
+// Others do if they belong to the same bug, if one run has both, or else if they look the same to a user.
 func Group(failures []*Failure) (causes []Cause) {
 	failures = slices.Clone(failures)
 	key := func(f *Failure) []int {
@@ -82,7 +81,7 @@ func Group(failures []*Failure) (causes []Cause) {
 	}
 	// The worst symptom of a regression may be a rare side effect. The smallest scenario is nearest to the mistake.
 	for _, c := range causes {
-		if c[0].Site != "" {
+		if c[0].Blame.IsKnown() {
 			slices.SortStableFunc(c, func(a, b *Failure) int { return slices.Compare(a.complexity(), b.complexity()) })
 		}
 	}
@@ -99,16 +98,17 @@ func (f *Failure) complexity() []int {
 }
 
 func (f *Failure) hasCauseOf(other *Failure) bool {
-	same := func(a, b string) bool { return a != "" && a == b }
+	if f.Blame.IsKnown() || other.Blame.IsKnown() {
+		return f.Blame.Key() == other.Blame.Key()
+	}
 	if f.Bug != "" || other.Bug != "" {
 		return f.Bug == other.Bug
 	}
-	return same(f.Site, other.Site) || same(f.Run, other.Run) && f.Algorithm == other.Algorithm ||
-		same(strings.Join(f.Difference, "\n"), strings.Join(other.Difference, "\n"))
+	return f.Run != "" && f.Run == other.Run && f.Algorithm == other.Algorithm
 }
 
 func (f *Failure) looksLike(other *Failure) bool {
-	return f.Site+other.Site+f.Bug+other.Bug == "" && rankOf(f.Sign) == rankOf(other.Sign)
+	return f.Blame.Key()+other.Blame.Key()+f.Bug+other.Bug == "" && rankOf(f.Sign) == rankOf(other.Sign)
 }
 
 // Title returns the sentence that says what a user of the cluster would notice, and in which releases.
@@ -153,7 +153,7 @@ func (c Cause) State() finding.State {
 const indent = "  "
 
 // Text describes the cause for a terminal of the given width: what has happened, the scenario, the events that lead to
-// the failure, what has changed, and the command. It runs the scenario.
+// the failure, the guilty hunks, and the command. It runs the scenario.
 func (c Cause) Text(width int) string {
 	f := c[0]
 	text, events := f.describe()
@@ -181,11 +181,12 @@ func (c Cause) Text(width int) string {
 	if events != nil {
 		b.WriteString("\n" + events.Text(indent, width))
 	}
-	if len(f.Difference) > 0 {
+	if f.Blame != nil {
 		b.WriteString("\n")
+		paragraph(Sentence(f.Blame.String()))
 	}
-	for _, line := range f.Difference {
-		b.WriteString(indent + cli.Printable(line) + "\n")
+	for _, line := range f.Blame.Details(width - len(indent)) {
+		b.WriteString(indent + line + "\n")
 	}
 	if others := c.others(); others != "" {
 		b.WriteString("\n")
@@ -226,8 +227,11 @@ func (c Cause) others() string {
 			signs = append(signs, f.Sign)
 		}
 	}
-	return fmt.Sprintf("The same cause is likely for %s: %s.", cli.Plural(len(c)-1, "other finding"),
-		strings.Join(signs, ", "))
+	format := "The same cause is likely for %s: %s."
+	if c[0].Blame.IsKnown() {
+		format = "The same edit causes %s: %s."
+	}
+	return fmt.Sprintf(format, cli.Plural(len(c)-1, "other finding"), strings.Join(signs, ", "))
 }
 
 // describedEvents limits the run that describes a failure. A storm has shown itself long before.

@@ -21,12 +21,13 @@ func TestEveryPropertyHasASymptom(t *testing.T) {
 
 func TestFailuresAreGroupedByWhatIsKnownOfTheirCause(t *testing.T) {
 	small, large := &plan.Plan{}, &plan.Plan{Steps: make([]plan.Directive, 3)}
+	in := func(file string) *finding.Blame { return &finding.Blame{Hunks: []finding.Hunk{{File: file}}} }
 	var got []string
 	for _, c := range Group([]*Failure{
-		{File: "storm", Sign: "no-storm", Site: "timer", Plan: large},
-		{File: "cost", Sign: "more-creates", Site: "timer", Plan: small},
-		{File: "late", Sign: "recovers-in-time", Site: "timer", Plan: small},
-		{File: "elsewhere", Sign: "no-storm", Site: "remove", Plan: large},
+		{File: "storm", Sign: "no-storm", Blame: in("timer.go"), Plan: large},
+		{File: "cost", Sign: "more-creates", Blame: in("timer.go"), Plan: small},
+		{File: "late", Sign: "recovers-in-time", Blame: in("timer.go"), Plan: small},
+		{File: "elsewhere", Sign: "no-storm", Blame: in("remove.go"), Plan: large},
 		{File: "old-spin", Sign: "no-spin", Algorithm: "1.0", Run: "1", Plan: small},
 		{File: "its-effect", Sign: "linearizable", Algorithm: "1.0", Run: "1", Plan: small},
 		{File: "newer-spin", Sign: "no-spin", Algorithm: "1.1", Run: "2", Plan: large},

@@ -20,6 +20,7 @@ import (
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/guilty"
 	"gyre/scenarios/corpusfile"
 	"gyre/sim"
 )
@@ -36,52 +37,25 @@ type Base struct {
 // is in a copy of the base.
 func BuildIn(copyOf func(ctx context.Context, path string) (string, error)) *Base {
 	return &Base{Build: func(ctx context.Context, dir string) (string, error) {
-		root, ok := findCheckout()
-		if !ok {
-			return "", errors.New("the model is part of Gyre, and this directory is not in a checkout of Gyre")
+		root, err := guilty.Checkout()
+		if err != nil {
+			return "", err
 		}
 		sources, err := copyOf(ctx, root)
 		if err != nil {
 			return "", err
 		}
-		if !isCheckout(sources) {
+		if !guilty.IsCheckout(sources) {
 			return "", errors.New("it has no cmd/gyre")
 		}
 		program := filepath.Join(dir, "gyre.exe") // Windows needs the extension, and others do not mind it.
 		build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", program, "./cmd/gyre")
 		build.Dir, build.Env = sources, append(os.Environ(), "GOWORK=off")
 		if output, err := build.CombinedOutput(); err != nil {
-			return "", fmt.Errorf("it does not build: %s", firstProblem(output, err))
+			return "", fmt.Errorf("it does not build: %s", guilty.FirstProblem(output, err))
 		}
 		return program, nil
 	}}
-}
-
-// findCheckout returns the top of the checkout of Gyre that has the working directory.
-func findCheckout() (dir string, ok bool) {
-	dir, err := os.Getwd()
-	for err == nil && !isCheckout(dir) && filepath.Dir(dir) != dir {
-		dir = filepath.Dir(dir)
-	}
-	return dir, err == nil && isCheckout(dir)
-}
-
-func isCheckout(dir string) bool {
-	module, _ := os.ReadFile(filepath.Join(dir, "go.mod"))
-	_, err := os.Stat(filepath.Join(dir, "cmd", "gyre"))
-	lines := strings.Split(strings.ReplaceAll(string(module), "\r", ""), "\n")
-	return err == nil && slices.Contains(lines, "module gyre")
-}
-
-// firstProblem returns the first line of a failed command's output that is neither a heading nor a report of progress.
-func firstProblem(output []byte, err error) string {
-	for line := range strings.Lines(string(output)) {
-		line = strings.TrimSpace(line)
-		if line != "" && line[0] != '#' && !strings.HasPrefix(line, "go: downloading ") {
-			return line
-		}
-	}
-	return err.Error()
 }
 
 // A comparer is the campaign.Base of one campaign. Its findings share the executable and the sampled seeds.
@@ -143,7 +117,7 @@ func (c *comparer) run(ctx context.Context, args ...string) ([]byte, error) {
 	cmd.Dir, cmd.Stderr = c.dir, &problems
 	output, err := cmd.Output()
 	if code := cmd.ProcessState.ExitCode(); code < 0 || code == exitBadUsage || code > exitInternalError {
-		return nil, fmt.Errorf("its gyre %s fails: %s", args[0], firstProblem(problems.Bytes(), err))
+		return nil, fmt.Errorf("its gyre %s fails: %s", args[0], guilty.FirstProblem(problems.Bytes(), err))
 	}
 	return output, nil
 }

@@ -15,7 +15,6 @@ import (
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/regression"
 	"gyre/internal/ziti/replay"
-	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )
@@ -35,19 +34,11 @@ type watch struct {
 
 	mu      sync.Mutex // guards maker and hasRead
 	maker   regression.Maker
-	hasRead bool // the recorded runs
+	hasRead bool // maker.Runs
 	warnf   func(format string, args ...any)
 }
 
-// addDifference adds to a regression test of the search where the model first differs from its recorded runs.
-func (w *watch) addDifference(e *corpusfile.Entry) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.readRuns()
-	w.maker.AddDifference(e)
-}
-
-// readRuns reads the recorded runs when they are first needed. They only explain findings, so an error is a warning.
+// readRuns reads which runs used to fail. That only improves the tests of findings, so an error is a warning.
 func (w *watch) readRuns() {
 	if w.hasRead {
 		return

@@ -73,7 +73,7 @@ func TestRegressionIsNewAlthoughADocumentedFixCoversIt(t *testing.T) {
 		t.Fatalf("%+v", f)
 	}
 	saved, err := corpus.Read(f.Files[0])
-	if err != nil || !saved.IsTest() || saved.Property != "no-orphan" || !strings.Contains(saved.Site, "remove.go") {
+	if err != nil || !saved.IsTest() || saved.Property != "no-orphan" {
 		t.Fatalf("%v in:\n%s", err, saved)
 	}
 

@@ -167,17 +167,8 @@ func (c *Config) shrinkBudget(f *Finding) int {
 	return int(min(max(events/f.events, fewest), most))
 }
 
-// Explain implements campaign.Subject. Attribution has explained the violation already, so it only adds to a regression
-// test what has changed in the model.
-func (s *subject) Explain(ctx context.Context, failed *failure) {
-	f := failed.Case
-	if s.watch == nil || s.config.Corpus == "" || ctx.Err() != nil || f.Algorithm != s.watch.meter.Algorithm.Name {
-		return
-	}
-	if e, err := s.config.entryOf(f); err == nil && e.IsTest() {
-		s.watch.addDifference(e)
-	}
-}
+// Explain implements campaign.Subject. Attribution has explained the violation already.
+func (*subject) Explain(context.Context, *failure) {}
 
 // Path implements campaign.Subject.
 func (s *subject) Path(failed *failure) string {

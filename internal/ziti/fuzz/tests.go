@@ -1,7 +1,9 @@
 package fuzz
 
 import (
+	"context"
 	"fmt"
+	"iter"
 	"slices"
 
 	"gyre/internal/cli"
@@ -10,6 +12,7 @@ import (
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/explanation"
+	"gyre/internal/ziti/guilty"
 	"gyre/internal/ziti/replay"
 )
 
@@ -49,32 +52,63 @@ func (s *subject) stopsAtTest() bool {
 
 // Failures returns what fails the campaign, for people. It is complete once the campaign has ended.
 func (r *Result) Failures() (all []*explanation.Failure) {
-	for _, test := range r.Tests {
-		if test.Failure != nil && test.Finding.Fails {
-			all = append(all, test.Failure)
-		}
-	}
-	for _, f := range r.Findings {
-		if state := r.Lookup(f.Cause()); state.Fails {
-			all = append(all, f.describe(state))
-		}
-	}
-	for _, regression := range r.Regressions {
-		if r.Lookup(regression.Cause()).State == finding.New {
-			all = append(all, describeRegression(regression))
-		}
+	for _, f := range r.failures() {
+		all = append(all, f)
 	}
 	return all
+}
+
+// failures yields the failures, each with the ID of its finding.
+func (r *Result) failures() iter.Seq2[string, *explanation.Failure] {
+	return func(yield func(string, *explanation.Failure) bool) {
+		for _, test := range r.Tests {
+			if test.Failure != nil && test.Finding.Fails && !yield(test.Finding.ID, test.Failure) {
+				return
+			}
+		}
+		for _, f := range r.Findings {
+			if state := r.Lookup(f.Cause()); state.Fails && !yield(state.ID, f.describe(state)) {
+				return
+			}
+		}
+		for _, rise := range r.Regressions {
+			state := r.Lookup(rise.Cause())
+			if state.State == finding.New && !yield(state.ID, describeRegression(rise, state.Blame)) {
+				return
+			}
+		}
+	}
+}
+
+// FindGuiltyHunks adds to the failures of a campaign that has ended which hunks of a change cause them.
+func (r *Result) FindGuiltyHunks(ctx context.Context, o guilty.Options) {
+	var all []*explanation.Failure
+	byFinding := map[string][]*explanation.Failure{}
+	for id, f := range r.failures() {
+		all, byFinding[id] = append(all, f), append(byFinding[id], f)
+	}
+	guilty.Find(ctx, all, o)
+	for i := range r.Verdict.Findings {
+		state := &r.Verdict.Findings[i]
+		for _, f := range byFinding[state.ID] {
+			if state.Blame == nil || !state.Blame.IsKnown() && f.Blame.IsKnown() {
+				state.Blame = f.Blame
+			}
+		}
+	}
+	for _, test := range r.Tests {
+		if test.Failure != nil {
+			test.Finding.Blame = test.Failure.Blame
+		}
+	}
 }
 
 func (f *Finding) describe(state finding.Finding) *explanation.Failure {
 	d := &explanation.Failure{
 		State: state.State, Algorithm: f.Algorithm, Sign: f.Property, Plan: f.Plan, File: f.File, Command: f.Command(),
-		Run: f.Seed.String(),
+		Run: f.Seed.String(), Blame: state.Blame,
 	}
-	if f.Entry != nil && f.Entry.IsTest() {
-		d.Difference, d.Site = f.Entry.Difference, f.Entry.Site
-	} else if f.File != "" { // The replay of a recording passes, and says little.
+	if f.File != "" && (f.Entry == nil || !f.Entry.IsTest()) { // The replay of a recording passes, and says little.
 		d.Command = "gyre run " + cli.Quote(f.File) + " -a " + cli.Quote(f.Algorithm)
 	}
 	if bug := attribution.Named(f.Bug); bug.Name != "" {
@@ -87,7 +121,7 @@ func (f *Finding) describe(state finding.Finding) *explanation.Failure {
 	return d
 }
 
-func describeRegression(r *baseline.Regression) *explanation.Failure {
+func describeRegression(r *baseline.Regression, blame *finding.Blame) *explanation.Failure {
 	d := &explanation.Failure{
 		State: finding.New, Algorithm: r.Algorithm, Sign: r.Sign(), Plan: r.Example,
 		Command: "gyre fuzz --known corpus --corpus DIR",
@@ -95,6 +129,7 @@ func describeRegression(r *baseline.Regression) *explanation.Failure {
 	if r.Test != nil {
 		d = explanation.OfEntry(r.Test, r.File, finding.New)
 	}
+	d.Blame = blame
 	rise := r.Rises[0]
 	d.Notes = []string{fmt.Sprintf("In %s, %s runs fail like that, and %s did in the baseline.", rise.Group, rise.Now,
 		rise.Before)}

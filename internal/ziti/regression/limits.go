@@ -95,6 +95,14 @@ func (l limits) String() string {
 	return text
 }
 
+// ForOneRun returns the limits of a test for a single run of its scenario, even if they are about many seeds.
+func ForOneRun(limits string) string {
+	if strings.HasPrefix(limits, ofBaseline+" ") {
+		return limits + " seeds=1 allowed=0" // The last value of a limit counts.
+	}
+	return limits
+}
+
 // maxSeeds limits the runs of one test.
 const maxSeeds = 10_000
 

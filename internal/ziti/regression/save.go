@@ -10,7 +10,6 @@ import (
 	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
-	"gyre/internal/ziti/decision"
 	"gyre/internal/ziti/drill"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
@@ -24,15 +23,12 @@ type Maker struct {
 	baseline.Meter
 	Baseline  *baseline.Baseline
 	Scenarios []baseline.Scenario // its fixed ones
-	Runs      *decision.Archive   // its recorded runs; may be nil
+	Runs      baseline.FailedRuns // may be nil
 	// Generated runs the n-th generated scenario of the baseline, if it is of the given kind, and returns the property
 	// that it violates with the sign. That is empty if the run lacks the sign.
 	Generated func(n int, kind, sign string) (p *plan.Plan, property string, err error)
 	// Stop reports whether shrinking has to end. It may be nil.
 	Stop func() bool
-
-	anyChange *baseline.Change
-	hasLooked bool // for anyChange
 }
 
 // NewMaker returns a Maker for the baseline in a corpus directory.
@@ -65,25 +61,7 @@ func (m *Maker) Test(r *baseline.Regression) (e *corpusfile.Entry, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", r.Cause(), err)
 	}
-	var failing []baseline.RecordedRun
-	for _, rise := range r.Rises {
-		if s := m.scenario(rise.Group); s != nil && !s.Saved { // See baseline.ShortestFirst.
-			failing = append(failing, s.RecordedRunOf(rise.Example))
-		}
-	}
-	const maxRuns = 5
-	m.AddDifference(e, failing[:min(len(failing), maxRuns)]...)
 	return e, nil
-}
-
-// AddDifference adds to e where the model first differs from one of the given recorded runs, or else from any other.
-func (m *Maker) AddDifference(e *corpusfile.Entry, preferred ...baseline.RecordedRun) {
-	change := m.FirstChange(m.Runs, preferred)
-	if !change.IsClear() && !m.hasLooked {
-		m.anyChange, m.hasLooked = m.FirstChange(m.Runs, baseline.ShortestFirst(m.Runs, m.Scenarios)), true
-	}
-	change = change.Better(m.anyChange)
-	e.Difference, e.Site = change.Lines(), change.Site()
 }
 
 func (m *Maker) scenario(g baseline.Group) *baseline.Scenario {
@@ -136,11 +114,7 @@ func (m *Maker) Shrink(e *corpusfile.Entry) (*corpusfile.Entry, error) {
 	if err != nil || d.Seed == 0 {
 		return nil, err
 	}
-	small, err := m.OfDrill(d, e.Found)
-	if err == nil {
-		small.Difference, small.Site = e.Difference, e.Site
-	}
-	return small, err
+	return m.OfDrill(d, e.Found)
 }
 
 func shrunk(from, to *plan.Plan) string {
@@ -190,8 +164,8 @@ func (m *Maker) firstThatPassed(rise baseline.Rise, l *limits) (*plan.Plan, erro
 	}
 	var failed []int
 	isKnown := s != nil && rise.Before.Hits == 0
-	if !isKnown && m.Runs != nil && (s == nil || rise.Varied) {
-		failed, isKnown = m.Runs.Failed[group]
+	if !isKnown && (s == nil || rise.Varied) {
+		failed, isKnown = m.Runs[group]
 	}
 	if s == nil {
 		l.events, rise.Before.Runs = plan.EventsMax, m.Baseline.Generated["all"].Runs

@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -18,7 +17,6 @@ import (
 	"gyre/internal/safefile"
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
-	"gyre/internal/ziti/decision"
 	"gyre/internal/ziti/fuzz"
 	"gyre/scenarios/play"
 )
@@ -48,9 +46,9 @@ type recorder struct {
 	dir     string
 	missing bool
 
-	old, fresh *baseline.Baseline // old has no counts if it is missing, or not comparable
-	oldRuns    *decision.Archive  // nil if there are none
-	runs       decision.Archive
+	old, fresh *baseline.Baseline  // old has no counts if it is missing, or not comparable
+	oldRuns    baseline.FailedRuns // nil if there are none
+	runs       baseline.FailedRuns
 	live       *cli.Live
 	done, all  int
 }
@@ -63,8 +61,8 @@ func baselineCommand() *cobra.Command {
 		Short: "Record how often the newest release fails, for campaigns to compare with",
 		Long: `Baseline runs the built-in scenarios, those of the suspects and those of the corpus with many seeds, variations
 of them, and generated scenarios. It writes how often each property is violated to the corpus's file
-baseline, and the decisions of some runs to baseline.runs.gz. It lists the verdicts and costs that have changed since
-the last recording, and shows the first decision in which a run differs. That takes about five CPU minutes.
+baseline, and which runs have failed to baseline.runs.gz. It lists the verdicts and costs that have changed since
+the last recording. That takes about five CPU minutes.
 
 gyre fuzz --known reports what fails clearly more often than the baseline says. So record only after a change whose
 effect is intended, and review the difference. With scenarios as arguments, only these are recorded, or added until the
@@ -98,7 +96,7 @@ func (r *recorder) run(cmd *cobra.Command, args []string) error {
 		return cli.Exit(cli.Interrupted, nil)
 	}
 	if err == nil {
-		err = r.runs.Write(r.fresh.RunsPath())
+		err = r.fresh.WriteRuns(r.runs)
 	}
 	if err == nil {
 		err = safefile.Replace(r.fresh.Path, r.fresh.String())
@@ -118,6 +116,7 @@ func (r *recorder) prepare(names []string) (todo []baseline.Scenario, err error)
 	}
 	path := filepath.Join(r.dir, baseline.FileName)
 	r.fresh = &baseline.Baseline{Path: path, Algorithm: baseline.Newest().Name, Generator: baseline.Generator()}
+	r.runs = baseline.FailedRuns{}
 	isPartial := r.missing || len(names) > 0
 	r.old, err = baseline.Read(path)
 	if err != nil && isPartial && !errors.Is(err, fs.ErrNotExist) {
@@ -182,27 +181,22 @@ func (r *recorder) record(ctx context.Context, todo []baseline.Scenario, generat
 	if generated {
 		r.all += fuzz.RecordedSeeds
 	}
-	type recorded struct {
-		entry baseline.Entry
-		runs  *decision.Archive
-	}
-	for s, err := range parallel.Try(len(todo), func(i int) (s recorded, err error) {
-		if s.entry, err = newestMeter().Record(todo[i]); err == nil {
-			s.runs, err = newestMeter().RecordRuns(todo[i], &s.entry)
-		}
-		return s, err
+	recorded := 0
+	for e, err := range parallel.Try(len(todo), func(i int) (baseline.Entry, error) {
+		return newestMeter().Record(todo[i])
 	}) {
 		if err := errors.Join(err, ctx.Err()); err != nil {
 			return err
 		}
-		r.fresh.Put(s.entry)
-		r.runs.Take(s.runs, "")
+		r.fresh.Put(e)
+		r.runs.Put(todo[recorded], &e)
+		recorded++
 		r.advance(runsPerScenario)
 	}
 	if generated {
 		var failed []int
 		r.fresh.Generated, failed, err = fuzz.RecordGenerated(ctx, fuzz.RecordedSeeds, func() { r.advance(1) })
-		r.runs.PutFailed(baseline.GeneratedRuns, failed)
+		r.runs[baseline.GeneratedRuns] = append([]int{}, failed...)
 	}
 	return err
 }
@@ -234,13 +228,6 @@ func (r *recorder) printChanges(w io.Writer, recorded []baseline.Scenario) {
 		if !slices.ContainsFunc(r.fresh.Entries, replaces) {
 			fmt.Fprintf(w, "dropped  %s\n", cli.Printable(e.Name))
 		}
-	}
-	differing := r.runs.Changed(r.oldRuns)
-	runs := slices.DeleteFunc(baseline.ShortestFirst(r.oldRuns, recorded), func(run baseline.RecordedRun) bool {
-		return !slices.Contains(differing, run.Key)
-	})
-	if change := newestMeter().FirstChange(r.oldRuns, runs); change != nil {
-		fmt.Fprintf(w, "\n%s\n\n", strings.Join(change.Lines(), "\n"))
 	}
 	fmt.Fprintf(w, "%s: %d of %s recorded\n", r.fresh.Path, len(recorded), cli.Plural(len(r.fresh.Entries), "scenario"))
 }

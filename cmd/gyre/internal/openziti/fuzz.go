@@ -10,8 +10,10 @@ import (
 
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/cli"
+	"gyre/internal/gitbase"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/ziti/fuzz"
+	"gyre/internal/ziti/guilty"
 	"gyre/internal/ziti/report/fuzzreport"
 	"gyre/sim"
 )
@@ -106,11 +108,12 @@ func Fuzz(cmd *cobra.Command, f *FuzzFlags) error {
 		defer base.Close()
 		config.Base = fuzz.BuildIn(base.Dir)
 	}
-	return f.runCampaign(cmd, config, color)
+	return f.runCampaign(cmd, config, base, color)
 }
 
 // runCampaign runs a campaign on the model, prints its progress and its result, and writes the reports for CI.
-func (f *FuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, color bool) error {
+// base is nil without --base.
+func (f *FuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, base *gitbase.Base, color bool) error {
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", fuzzreport.Saved(config.Corpus))
 	defer stop()
 	start := time.Now()
@@ -128,6 +131,10 @@ func (f *FuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, color bo
 		printer.Head()
 	}
 	result, err := fuzz.Run(ctx, config)
+	if err == nil {
+		show := func(text string) { printer.Live.Show(func() string { return text }) }
+		result.FindGuiltyHunks(ctx, guilty.Options{Base: base, Progress: show})
+	}
 	printer.Live.Clear()
 	if result == nil {
 		return cli.Exit(cli.BadUsage, err)
