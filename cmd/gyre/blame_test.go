@@ -58,6 +58,7 @@ func TestGuiltyHunkOfGoTestsIsInEveryReport(t *testing.T) {
 	oneGoroutine(t, "package blame tests the experiment")
 	needSandbox(t)
 	longtest.BeforeMerge(t, "it builds several versions of a module")
+	t.Setenv("GYRE_BLAME_TIME", "1h")
 	t.Chdir(t.TempDir())
 	sh := func(script string) string {
 		out, err := exec.Command("sh", "-ec", script).CombinedOutput()

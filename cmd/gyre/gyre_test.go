@@ -37,6 +37,8 @@ func TestMain(m *testing.M) {
 		main()
 	}
 	os.Setenv(beGyre, "yes")
+	// The experiment would build this checkout for each failure of the model. Its own tests turn it on.
+	os.Setenv("GYRE_BLAME_TIME", "0")
 	os.Unsetenv("GITHUB_ACTIONS") // It changes the SARIF that the tests expect.
 	if raceEnabled {              // a race is the end, whatever the exit code would have been; and no second's rest before each end
 		os.Setenv("GORACE", "halt_on_error=1 atexit_sleep_ms=50")

@@ -76,7 +76,8 @@ func (f *fuzzFlags) findGuiltyHunks(ctx context.Context, s *program.Subject, r *
 		if err == nil {
 			c.Scenario, err = buildBase(ctx, base, s.Scenario, f.build)
 		}
-		if c.Dir = base.Temp(); err != nil {
+		c.Dir = base.Temp()
+		if err != nil {
 			c.Unusable = err.Error()
 		}
 		return c

@@ -46,6 +46,7 @@ func TestProgramsAreComparedWithTheirBase(t *testing.T) {
 	oneGoroutine(t, "package program tests the comparison")
 	needSandbox(t)
 	longtest.BeforeMerge(t, "it builds a program several times")
+	t.Setenv("GYRE_BLAME_TIME", "1h")
 	temp := t.TempDir()
 	t.Chdir(t.TempDir())
 	sh := func(script string) string {

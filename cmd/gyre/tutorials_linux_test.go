@@ -74,7 +74,8 @@ func newTutorialReader(t *testing.T) *tutorialReader {
 	check.Must(t, os.Symlink(binary, filepath.Join(bin, "gyre")))
 	gitConfig := filepath.Join(bin, "gitconfig")
 	check.Must(t, os.WriteFile(gitConfig, []byte("[user]\nname = reader\nemail = reader@example.com\n"), 0o666))
-	env := append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "GIT_CONFIG_GLOBAL="+gitConfig, "COLUMNS=80")
+	env := append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "GIT_CONFIG_GLOBAL="+gitConfig, "COLUMNS=80",
+		"GYRE_BLAME_TIME=")
 	return &tutorialReader{dir: t.TempDir(), dirFile: filepath.Join(bin, "dir"), env: env}
 }
 

@@ -124,7 +124,8 @@ func Limit() (time.Duration, error) {
 // Run sets the Blame of the findings that fail the run. It returns soon after ctx has ended.
 func (e *Experiment) Run(ctx context.Context, findings []finding.Finding) {
 	var err error
-	if e.limit, err = Limit(); e.limit == 0 && err == nil || ctx.Err() != nil {
+	e.limit, err = Limit()
+	if e.limit == 0 && err == nil || ctx.Err() != nil {
 		return
 	}
 	outOfTime := fmt.Errorf("the experiment has reached its limit of %v (%s sets another)", e.limit, LimitVariable)

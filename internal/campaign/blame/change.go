@@ -45,7 +45,8 @@ func (e *Experiment) readChange(ctx context.Context, i int) *change {
 		return &change{err: err}
 	}
 	c := &change{commit: base.Commit, subsets: map[string]*gitbase.Subset{}}
-	if c.Change, c.err = base.Change(ctx); c.err != nil {
+	c.Change, c.err = base.Change(ctx)
+	if c.err != nil {
 		return c
 	}
 	for _, f := range c.Files {

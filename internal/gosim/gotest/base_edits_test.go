@@ -27,6 +27,7 @@ func commitAsBase(t *testing.T) *gitbase.Base {
 		t.Skip(err)
 	}
 	t.Setenv("GIT_CONFIG_GLOBAL", "/dev/null")
+	t.Setenv("GYRE_BLAME_TIME", "0") // These tests are about verdicts.
 	for _, args := range []string{"init -q", "add -A", "-c user.name=a -c user.email=a@example.com commit -q -m base"} {
 		if out, err := exec.Command("git", strings.Fields(args)...).CombinedOutput(); err != nil {
 			t.Fatalf("git %s: %v\n%s", args, err, out)

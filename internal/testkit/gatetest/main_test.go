@@ -114,7 +114,7 @@ func execute(dir string, args ...string) exit {
 	defer cancel()
 	c := exec.CommandContext(ctx, args[0], args[1:]...)
 	c.Dir, c.WaitDelay = dir, time.Minute
-	c.Env = append(c.Environ(), "NO_COLOR=1", "GOWORK=off", "GYRE_ACCEPT=", "GYRE_TIMING=")
+	c.Env = append(c.Environ(), "NO_COLOR=1", "GOWORK=off", "GYRE_ACCEPT=", "GYRE_TIMING=", "GYRE_BLAME_TIME=0")
 	if dir != checkout {
 		c.Env = append(c.Env, "GOFLAGS=", "GOPROXY=off")
 	}

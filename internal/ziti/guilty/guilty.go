@@ -15,7 +15,6 @@ import (
 	"gyre/internal/campaign/blame"
 	"gyre/internal/finding"
 	"gyre/internal/gitbase"
-	"gyre/internal/ziti/attribution"
 	"gyre/internal/ziti/baseline"
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/explanation"
@@ -73,10 +72,9 @@ func Find(ctx context.Context, failures []*explanation.Failure, o Options) {
 }
 
 // isUnexpected reports whether a failure suggests a mistake in the model. Whoever searches an old release, or one that
-// has been given a bug, expects to find something.
+// has been given a bug or lacks a safeguard, expects to find something.
 func isUnexpected(f *explanation.Failure) bool {
-	a, err := plan.Algorithm(f.Algorithm)
-	return err == nil && f.Bug == "" && attribution.Covers(a) && !strings.Contains(f.Algorithm, "+")
+	return f.Bug == "" && (f.Algorithm == baseline.Newest().Name || f.Algorithm == "reference")
 }
 
 // Checkout returns the top of the checkout of Gyre that has the working directory, without symbolic links. An error is
@@ -109,7 +107,8 @@ var roles = map[string]blame.Role{
 // roleOf takes all other files from the working tree, so that a base need not have the present probe.
 func (b *builder) roleOf(c *gitbase.Change, f *gitbase.File) blame.Role {
 	rel, err := filepath.Rel(b.root, c.Abs(f.Path()))
-	if rel = filepath.ToSlash(rel); err != nil || path.Ext(rel) != ".go" || strings.HasSuffix(rel, "_test.go") {
+	rel = filepath.ToSlash(rel)
+	if err != nil || path.Ext(rel) != ".go" || strings.HasSuffix(rel, "_test.go") {
 		return blame.Fixture
 	}
 	for dir, role := range roles {

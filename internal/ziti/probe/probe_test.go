@@ -37,7 +37,13 @@ func TestRunFailsOnlyWithTheCauseOfTheFailure(t *testing.T) {
 }
 
 func TestRetimeVariesTheGapsAndKeepsTheOrder(t *testing.T) {
-	original := plantest.Parse(t, "controllers 1\nrouters 2\n10s crash rtr1\n10s crash rtr2\n20s start rtr1\n")
+	original := plantest.Parse(t, `# Two routers crash.
+cluster controllers=1 routers=2
+10s crash rtr1
+10s crash rtr2
+20s start rtr1
+settle 1m
+`)
 	shortest, longest := sim.Duration(sim.Hour), sim.Duration(0)
 	for seed := range sim.Seed(50) {
 		p := original.Clone()
