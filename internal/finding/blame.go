@@ -67,13 +67,17 @@ func (b *Blame) String() string {
 		b.Base)
 }
 
-// Diff returns the lines of the guilty hunks, each hunk below a heading that names it. Lines are neither wrapped nor
-// cut, since the end of one may be all that has changed.
-func (b *Blame) Diff() (lines []string) {
+// diff returns the lines of the guilty hunks, each hunk below a heading that names it. Only their context is cut to
+// the width, since the end of another line may be all that has changed.
+func (b *Blame) diff(width int) (lines []string) {
 	for _, h := range b.Hunks {
 		lines = append(lines, cli.Printable("@@ "+h.String()))
 		for line := range strings.Lines(h.Diff) {
-			lines = append(lines, cli.Printable(strings.ReplaceAll(strings.TrimRight(line, "\r\n"), "\t", "  ")))
+			line = cli.Printable(strings.ReplaceAll(strings.TrimRight(line, " \r\n"), "\t", "  "))
+			if strings.HasPrefix(line, " ") {
+				line = cli.Truncate(line, width, "...")
+			}
+			lines = append(lines, line)
 		}
 	}
 	return lines
@@ -85,7 +89,7 @@ func (b *Blame) Details(width int) []string {
 	if !b.IsKnown() {
 		return nil
 	}
-	lines := append(b.Diff(), cli.Wrap(b.Evidence, width)...)
+	lines := append(b.diff(width), cli.Wrap(b.Evidence, width)...)
 	for _, line := range b.Difference {
 		lines = append(lines, cli.Printable(line))
 	}

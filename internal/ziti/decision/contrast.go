@@ -9,8 +9,8 @@ import (
 	"gyre/internal/cli"
 )
 
-// Width is the number of columns that the lines of a difference take at most.
-const Width = 78
+// Width is the number of columns that the lines of a difference take at most. Reports indent them by up to ten.
+const Width = 70
 
 // maxActions is the number of actions that each side of a difference shows.
 const maxActions = 3
