@@ -38,20 +38,21 @@ func (r *registry) Host(key hosting.Key) {
 }
 
 func (r *registry) Close(key hosting.Key) {
-	r.move(model.Deleting, func(t *terminator) bool { return t.key == key && t.state != model.Deleting })
+	r.move(model.Deleting, 0, func(t *terminator) bool { return t.key == key && t.state != model.Deleting })
 }
 
-// CtrlEvent has the terminators confirmed again, since one may have been deleted while the router was away.
+// CtrlEvent has the terminators confirmed again, since one may have been deleted while the router was away. It waits,
+// because a new leader confirms a row whose delete it has not applied yet.
 func (r *registry) CtrlEvent(hosting.Event, sim.NodeID) {
-	r.move(model.Establishing, func(t *terminator) bool { return t.state == model.Established })
+	r.move(model.Establishing, 5*sim.Second, func(t *terminator) bool { return t.state == model.Established })
 }
 
-// move gives the terminators that match a new state, and asks for what that needs.
-func (r *registry) move(to model.State, matches func(*terminator) bool) {
+// move gives the terminators that match a new state, and asks for what that needs after a while.
+func (r *registry) move(to model.State, after sim.Duration, matches func(*terminator) bool) {
 	for _, id := range slices.Sorted(maps.Keys(r.terms)) {
 		if t := r.terms[id]; matches(t) {
 			t.state = to
-			r.Expire(uint32(id)) // An id ends with its serial number.
+			r.env.Arm(uint32(id), after) // An id ends with its serial number.
 		}
 	}
 }
