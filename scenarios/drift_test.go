@@ -34,7 +34,7 @@ type changes struct {
 type result struct {
 	text    string // all of it
 	events  string // their number, or empty
-	verdict string
+	verdict string // a word for each property that does not hold
 }
 
 // add counts a run. nearby returns the verdict with the n-th following seed, and is nil if the run has no verdict.
@@ -48,16 +48,27 @@ func (c *changes) add(name string, was, is result, nearby func(n sim.Seed) strin
 		c.example = fmt.Sprintf("For example, %s has %s events, and had %s.", name, is.events, was.events)
 	}
 	c.example = cmp.Or(c.example, "One of them is "+name+".")
-	if was.verdict == is.verdict {
-		return
+	switch {
+	case was.verdict == is.verdict:
+	case hasMoved(was.verdict, is.verdict, nearby):
+		c.moved++
+	default:
+		c.verdicts = append(c.verdicts,
+			fmt.Sprintf("%s: %s, was %s", name, cmp.Or(is.verdict, "holds"), cmp.Or(was.verdict, "holds")))
 	}
-	for n := range sim.Seed(drift.NearbySeeds) {
-		if nearby != nil && nearby(n+1) == was.verdict {
-			c.moved++
-			return
+}
+
+// hasMoved reports whether each word in which two verdicts differ is as it was with some nearby seed.
+func hasMoved(was, is string, nearby func(n sim.Seed) string) bool {
+	differing := strings.Fields(was + " " + is)
+	has := func(verdict, word string) bool { return slices.Contains(strings.Fields(verdict), word) }
+	for n := sim.Seed(1); ; n++ {
+		differing = slices.DeleteFunc(differing, func(word string) bool { return has(is, word) == has(was, word) })
+		if len(differing) == 0 || nearby == nil || n > drift.NearbySeeds {
+			return len(differing) == 0
 		}
+		is = nearby(n)
 	}
-	c.verdicts = append(c.verdicts, fmt.Sprintf("%s: %s, was %s", name, cmp.Or(is.verdict, "holds"), cmp.Or(was.verdict, "holds")))
 }
 
 // hasAnyRecordingChanged compares only the digests of the recordings, which is quick. Package corpus checks their

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/ziti/drift"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
@@ -43,20 +42,25 @@ func checkExpectations(t *testing.T, o *play.Outcome) {
 	if o.Fault != nil {
 		t.Errorf("%s: %v (seed %s, step %d)", algorithm, o.Fault, o.Seed, o.Events)
 	}
-	for _, s := range append(o.Skipped, o.Idle...) {
-		t.Errorf("%s: not carried out: %s", algorithm, s)
+	// In a run that has drifted, an election may happen to do what a directive was to.
+	was, is := expectedResults(o)
+	carriesOutAll := func(p *plan.Plan) bool {
+		o := runBuiltin(t, p, o.Algorithm, p.Seed, true)
+		return len(o.Skipped)+len(o.Idle) == 0
+	}
+	if len(o.Skipped) > 0 || len(o.Idle) > 0 && (was == is || !withSomeSeed(p, carriesOutAll)) {
+		t.Errorf("%s: not carried out: %s", algorithm, append(o.Skipped, o.Idle...))
 	}
 	for _, e := range p.Expect {
 		if _, ok := p.Want(e.Property, algorithm); !ok {
 			t.Errorf("%s.txt:%d: nothing is expected of %s", p.Name, e.Line, algorithm)
 		}
 	}
-	was, is := expectedResults(o)
-	for n := sim.Seed(1); is.verdict != was.verdict && n <= drift.NearbySeeds; n++ {
-		is.verdict = nearbyExpectations(t, o)(n)
+	if hasMoved(was.verdict, is.verdict, nearbyExpectations(t, o)) {
+		return
 	}
 	for _, m := range play.Mismatches(o) {
-		if is.verdict != was.verdict && statusIn(m.Want) != statusIn(m.Got) {
+		if statusIn(m.Want) != statusIn(m.Got) {
 			t.Error(m)
 		}
 	}
