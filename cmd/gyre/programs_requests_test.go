@@ -59,3 +59,42 @@ func TestInterleavedHandlersRace(t *testing.T) {
 	scenario("BUG=race", "rounds 1\ninterleave svc")
 	p.gyre("run s.txt", exitViolated, "on svc at main.go:")
 }
+
+// refusingService keeps notes in files. With LOCK it takes a lock file that a crash leaves behind, and with QUOTA it
+// has room for eight notes.
+const refusingService = `package main
+
+import (
+	"net/http"
+	"os"
+)
+
+func main() {
+	os.Mkdir("notes", 0o777)
+	isLocked := os.Getenv("LOCK") != "" && os.Mkdir("lock", 0o777) != nil
+	http.HandleFunc("PUT /notes/{id}", func(w http.ResponseWriter, r *http.Request) {
+		notes, _ := os.ReadDir("notes")
+		if isLocked || os.Getenv("QUOTA") != "" && len(notes) >= 8 || os.WriteFile("."+r.URL.Path, nil, 0o666) != nil {
+			w.WriteHeader(http.StatusConflict)
+		}
+	})
+	http.Handle("GET /notes/", http.FileServer(http.Dir(".")))
+	panic(http.ListenAndServe(":8080", nil))
+}
+`
+
+func TestServiceRecoversOnlyIfItTakesWritesAgain(t *testing.T) {
+	p, scenario := notesProject(t)
+	p.write("main.go", refusingService)
+	p.write("requests.hurl", "# gyre: write note\nPUT {{service}}/notes/{{unique}}\nHTTP 200\n"+
+		"# gyre: read note\nGET {{service}}/notes/{{unique}}\nHTTP 200\n")
+	p.gyre("build -ldflags=-w -o notes .", exitOK, "")
+	scenario("LOCK=1", "1500ms crash svc for=1s")
+	p.gyre("run s.txt --no-explain", exitViolated, "without faults it is acknowledged")
+	scenario("LOCK=1", "client-model 1\n1500ms crash svc for=1s")
+	p.gyre("run s.txt", exitOK, "409:")
+	scenario("QUOTA=1", "5500ms crash svc for=1s")
+	p.gyre("run s.txt", exitOK, "PUT /notes/{unique} ceases to be acknowledged even without faults")
+	scenario("QUOTA=1 LOCK=1", "rounds 2\n5500ms crash svc for=1s")
+	p.gyre("run s.txt --no-explain", exitViolated, "violated the service recovers")
+}

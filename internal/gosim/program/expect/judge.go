@@ -53,6 +53,8 @@ type Judge struct {
 	health     health
 	history    historyRecorder
 	senders    []*requests.Checker // one for each file of requests
+
+	excusedRefusals []requests.Mismatch // see CompareRefusals
 }
 
 // New returns the judge of a run that has not begun.

@@ -46,6 +46,8 @@ type Outcome struct {
 	Schedules map[string]Schedule `json:"-"` // see Plan.Replays
 
 	Requests *requests.Tally `json:"-"` // what the files of requests have exercised; nil if there are none
+	// RefusedWrites has those that the service has not acknowledged again after the faults.
+	RefusedWrites []requests.Mismatch `json:"-"`
 	// These are the results of a dry run. NotStarted is the evidence that the service never answers, if it does not.
 	Mismatches []requests.Mismatch `json:"-"`
 	NotStarted string              `json:"-"`

@@ -1,6 +1,7 @@
 package expect
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"gyre/internal/display"
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/requests/hurl"
+	"gyre/internal/gosim/program/scenario"
 	"gyre/sim"
 )
 
@@ -73,14 +75,65 @@ func (j *Judge) checkRequests() {
 		}
 	}
 	if h, m := j.waitingClient(); h != nil {
-		text := fmt.Sprintf("%s, even %s after the last fault", m.Text, display.Time(j.now().Sub(j.faultsEnd)))
-		v := &Violation{Property: requests.Recovers, Host: h.name, Text: text, Class: m.Entry.Route(), Because: j.lastWords()}
-		if since, ok := j.checkerOf(h).FailingSince(h.name, m.Entry); ok {
-			v.Involved = []Moment{{h.name, since}}
-		}
-		j.Violate(v)
-		v.At = m.At
+		j.violateRecovery(j.checkerOf(h), *m, "")
 	}
+	for _, c := range j.senders {
+		for _, m := range requests.Unexcused(c.Refusals(), j.excusedRefusals) {
+			j.violateRecovery(c, m, "; without faults it is acknowledged")
+		}
+	}
+}
+
+func (j *Judge) violateRecovery(c *requests.Checker, m requests.Mismatch, remark string) {
+	text := fmt.Sprintf("%s, even %s after the last fault%s", m.Text, display.Time(j.now().Sub(j.faultsEnd)), remark)
+	v := &Violation{Property: requests.Recovers, Host: m.Client, Text: text, Class: m.Entry.Route(), Because: j.lastWords()}
+	if since, ok := c.FailingSince(m.Client, m.Entry); ok {
+		v.Involved = []Moment{{m.Client, since}}
+	}
+	j.Violate(v)
+	v.At = m.At
+}
+
+// CompareRefusals finds out whether the writes that the service refuses after the faults are refused without them too.
+// It calls run, at most once, with the plan for that.
+func (j *Judge) CompareRefusals(run func(*scenario.Plan) (*Outcome, error)) error {
+	refusals := j.refusals()
+	j.excusedRefusals = refusals
+	if len(refusals) == 0 || j.plan.IsReferenceRun || !j.Running() {
+		return nil
+	}
+	unknown := cli.Printable(refusals[0].Text) + " after the faults, and no run without faults shows whether it should"
+	if j.plan.HasTest() || j.plan.HasCluster() { // Their faults are not only those of the plan.
+		j.Outcome.leaveUndecided("read-back", unknown)
+		return nil
+	}
+	var recovered sim.Time
+	rounds := 1
+	for _, c := range j.senders {
+		at, before := c.Recovery()
+		recovered, rounds = max(recovered, at), max(rounds, before)
+	}
+	reference, err := run(j.plan.ReferenceForWrites(rounds, recovered))
+	switch {
+	case errors.As(err, new(sim.Limit)), err == nil && (reference.Violation != nil || reference.Undecided != ""):
+		j.Outcome.leaveUndecided("read-back", unknown)
+	case err != nil:
+		return err
+	default:
+		j.excusedRefusals = reference.RefusedWrites
+		for _, m := range reference.RefusedWrites {
+			j.AddCaveat(cli.Printable(m.Entry.Route()) + " ceases to be acknowledged even without faults, so from then on " +
+				"it does not show whether the service recovers")
+		}
+	}
+	return nil
+}
+
+func (j *Judge) refusals() (all []requests.Mismatch) {
+	for _, c := range j.senders {
+		all = append(all, c.Refusals()...)
+	}
+	return all
 }
 
 // waitingClient returns a client that the service keeps from finishing, and the last response that it has got.
@@ -92,7 +145,10 @@ func (j *Judge) waitingClient() (*Host, *requests.Mismatch) {
 		if m := j.checkerOf(h).Waiting(h.name); m != nil {
 			return h, m
 		}
-		j.Outcome.leaveUndecided("read-back", h.name+" has not had the time to read its writes back")
+		isOwn := func(m requests.Mismatch) bool { return m.Client == h.name }
+		if !slices.ContainsFunc(j.refusals(), isOwn) { // A client reports refusals only once it has read back.
+			j.Outcome.leaveUndecided("read-back", h.name+" has not had the time to read its writes back")
+		}
 	}
 	return nil, nil
 }
@@ -128,7 +184,7 @@ func (j *Judge) finishDryRun() {
 // tallyRequests completes the outcome of a run, however it has ended.
 func (j *Judge) tallyRequests() {
 	if len(j.senders) > 0 {
-		j.Outcome.Requests = &requests.Tally{}
+		j.Outcome.Requests, j.Outcome.RefusedWrites = &requests.Tally{}, j.refusals()
 	}
 	for _, c := range j.senders {
 		j.Outcome.Requests.Add(c.Tally())

@@ -37,7 +37,7 @@ func Properties() [][2]string {
 		{WritesStay, "A write that was acknowledged or read is found by every later read."},
 		{WritesOnce, "The attempts of an idempotent write get the same answer, and no list has an object twice."},
 		{OneClaimWins, "Of the concurrent copies of a claim, at most one is acknowledged."},
-		{Recovers, "After the faults, the service lets its clients log in and serves their requests."},
+		{Recovers, "After the faults, the service lets its clients log in, serves their requests and takes writes."},
 		{ResponsesMatch, "In a run without faults, a request that has matched its entry goes on doing so."},
 	}
 }
@@ -66,13 +66,14 @@ type Checker struct {
 	Setup      string // what the setup has captured, as JSON; empty until it has succeeded
 	Mismatches []Mismatch
 
-	clients    map[string]*clientState
-	histories  map[*hurl.Entry]*history.History // of each read and each complete list, as operations on sets
-	writes     map[objectID]*write
-	faults     []fault
-	recovered  sim.Time // when the last client has seen that the service works again
-	violations []*Violation
-	tally      Tally
+	clients      map[string]*clientState
+	histories    map[*hurl.Entry]*history.History // of each read and each complete list, as operations on sets
+	writes       map[objectID]*write
+	faults       []fault
+	recovered    sim.Time // when the last client has seen that the service works again
+	roundsBefore int
+	violations   []*Violation
+	tally        Tally
 }
 
 type clientState struct {
@@ -84,6 +85,8 @@ type clientState struct {
 	done    bool
 
 	failingSince map[*hurl.Entry]sim.Time // the first of its calls that no return has followed
+	writes       map[*hurl.Entry]int      // how often it has called each
+	refused      map[*hurl.Entry]Mismatch
 }
 
 type objectID struct{ kind, unique string }
@@ -138,7 +141,10 @@ func (c *Checker) FailingSince(name string, e *hurl.Entry) (at sim.Time, ok bool
 func (c *Checker) Record(name string, at sim.Time, line string) {
 	s := c.clients[name]
 	if s == nil {
-		s = &clientState{Client: history.Client{ID: len(c.clients), Name: name}, failingSince: map[*hurl.Entry]sim.Time{}}
+		s = &clientState{
+			Client: history.Client{ID: len(c.clients), Name: name}, failingSince: map[*hurl.Entry]sim.Time{},
+			writes: map[*hurl.Entry]int{}, refused: map[*hurl.Entry]Mismatch{},
+		}
 		c.clients[name] = s
 	}
 	verb, rest, _ := strings.Cut(line, " ")
@@ -156,16 +162,24 @@ func (c *Checker) Record(name string, at sim.Time, line string) {
 		s.entry = nil
 	case verb == "setup":
 		c.Setup = rest
-	case (verb == "mismatch" || verb == "waiting") && len(words) > 1:
+	case (verb == "mismatch" || verb == "waiting" || verb == "refused") && len(words) > 1:
 		e := c.entry(words[0])
 		m := Mismatch{Entry: e, Client: name, At: at, Text: c.describe(e) + strings.TrimPrefix(rest, words[0])}
-		if verb == "waiting" {
+		switch verb {
+		case "waiting":
 			s.waiting = &m
-		} else {
+		case "refused":
+			s.waiting, s.refused[e] = nil, m
+		default:
 			c.Mismatches = append(c.Mismatches, m)
 		}
+	case verb == "resumed" && len(words) == 1:
+		delete(s.refused, c.entry(words[0]))
 	case verb == "recovered":
 		c.recovered = at
+		for _, calls := range s.writes {
+			c.roundsBefore = max(c.roundsBefore, calls-1)
+		}
 	case verb == "sent" && len(words) == 3:
 		n, _ := strconv.Atoi(words[2])
 		c.tally.count(c.entry(words[0]).Route(), words[1], n)
@@ -198,6 +212,9 @@ func (c *Checker) eachHistory(s *clientState, record func(h *history.History, ke
 }
 
 func (c *Checker) recordCall(s *clientState) {
+	if s.entry.Role.Writes() {
+		s.writes[s.entry]++
+	}
 	isWrite := s.entry.Role == hurl.Write
 	if isWrite {
 		c.writes[objectID{s.entry.Object, s.unique}] = &write{op: s.op(sim.Never)}

@@ -83,7 +83,7 @@ func (s *service) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, errors.New("refused")
 	}
 	w := httptest.NewRecorder()
-	status, body := s.serve(w, r)
+	status, body := s.serve(w, r, age)
 	if s.trait == "loses replies" && status == http.StatusCreated && age > 3*time.Second && age < 4*time.Second {
 		return nil, io.EOF
 	}
@@ -92,7 +92,7 @@ func (s *service) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), nil
 }
 
-func (s *service) serve(w http.ResponseWriter, r *http.Request) (status int, body any) {
+func (s *service) serve(w http.ResponseWriter, r *http.Request, age time.Duration) (status int, body any) {
 	session, text, id := fmt.Sprint("s=", s.crashed), r.FormValue("text"), 0
 	_, notOfNote := fmt.Sscanf(r.URL.Path, "/notes/%d", &id)
 	switch {
@@ -102,6 +102,8 @@ func (s *service) serve(w http.ResponseWriter, r *http.Request) (status int, bod
 		return http.StatusUnauthorized, ""
 	case text != "" && s.crashed && s.trait == "cannot write again":
 		return http.StatusInternalServerError, "locked"
+	case text != "" && s.crashed && (s.trait == "keeps a lock" || s.trait == "has a lease" && age < 19*time.Minute):
+		return http.StatusConflict, "locked"
 	case text != "":
 		if !slices.Contains(s.notes, text) || s.trait == "ignores keys" {
 			s.notes, s.written = append(s.notes, text), append(s.written, time.Now())
@@ -116,7 +118,7 @@ func (s *service) serve(w http.ResponseWriter, r *http.Request) (status int, bod
 	case r.URL.Path == "/notes":
 		page, _ := json.Marshal(s.notes[max(0, len(s.notes)-3):])
 		return http.StatusOK, string(page)
-	case s.claimed[r.URL.Path] && s.trait != "sells twice":
+	case s.claimed[r.URL.Path] && s.trait != "sells twice", s.crashed && s.trait == "sells no more":
 		return http.StatusConflict, ""
 	}
 	s.claimed[r.URL.Path] = true
@@ -144,6 +146,7 @@ func send(t *testing.T, trait, old, replacement string, isDryRun bool) (c *Check
 		go func() {
 			defer close(done)
 			config := client.Config{File: "f", Text: text, Service: "http://svc", ID: 1, DryRun: isDryRun}
+			config.Patience = 20 * time.Minute
 			check.Equal(t, "error", client.Run(config, s, settled, out), nil)
 		}()
 		time.Sleep(12500 * time.Millisecond)
@@ -172,10 +175,18 @@ func TestOnlyFaultyServicesViolate(t *testing.T) {
 		{trait: "ignores keys", old: "id: body", replacement: "id: status", want: "lists note u01r0002x twice"},
 		{trait: "sells twice", want: "f:24: POST /claims/{unique} is acknowledged to 3 of 3 claimants"},
 		{trait: "cannot write again", want: `waits: f:6: POST /notes gets 500 "locked"`},
+		{trait: "has a lease"},
+		{trait: "keeps a lock", want: `refuses: f:6: POST /notes gets 409 "locked"`},
+		{trait: "keeps a lock", old: "# gyre: write", replacement: "# TODO\n# gyre: write", want: "refuses: f:7: POST /notes"},
+		{trait: "keeps a lock", old: "claims/{{unique}}", replacement: "claims/{{id}}", want: "cannot be sent, because line 6"},
+		{trait: "sells no more", want: "refuses: f:24: POST /claims/{unique} gets 409"},
 	} {
 		checker, got := send(t, c.trait, c.old, c.replacement, false), ""
 		for _, v := range checker.Violations() {
 			got += v.Text + "\n"
+		}
+		for _, m := range checker.Refusals() {
+			got += "refuses: " + m.Text + "\n"
 		}
 		if !checker.Done("c") {
 			got += "waits: " + checker.Waiting("c").Text

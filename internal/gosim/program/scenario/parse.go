@@ -97,6 +97,7 @@ func ParseIn(dir, path, text string) (*Plan, error) {
 	}
 	if p.IsFinding() {
 		p.defaultChecks(FirstChecks)
+		p.defaultClientModel(FirstClientModel)
 	}
 	if !p.hasStopModelLine && p.IsFinding() && p.HasDirective("stop") && p.SupervisesStops() {
 		p.HasFirstStopModel = true

@@ -58,6 +58,7 @@ type Plan struct {
 	Expect  []Expectation
 	Bin     string // has the programs of commands that name a directory, see Build
 
+	ClientModel string   // FirstClientModel, or else LatestClientModel or empty
 	Interleaved []string // the hosts that are busy, so that their handlers overlap
 
 	KeepHistory bool // fill in Outcome.History
@@ -203,6 +204,9 @@ func (p *Plan) String() string {
 		fmt.Fprintln(&b, "stop-model 1")
 	} else if p.hasStopModelLine {
 		fmt.Fprintln(&b, "stop-model 2")
+	}
+	if p.ClientModel != "" {
+		fmt.Fprintln(&b, "client-model", p.ClientModel)
 	}
 	if p.Clock != "" {
 		fmt.Fprintln(&b, "clock", p.Clock)

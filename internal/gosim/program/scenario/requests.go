@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -15,6 +14,7 @@ import (
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/requests/hurl"
 	"gyre/internal/safefile"
+	"gyre/internal/textfile"
 	"gyre/sim"
 )
 
@@ -32,6 +32,19 @@ type Requests struct {
 	URL  string
 }
 
+// The words of a client-model line. To the clients of the first model, a service has recovered once it answers.
+const (
+	FirstClientModel  = "1"
+	LatestClientModel = "2"
+)
+
+// defaultClientModel sets the model of the clients, unless the plan has one or sends no requests.
+func (p *Plan) defaultClientModel(model string) {
+	if p.HasRequests() {
+		p.ClientModel = cmp.Or(p.ClientModel, model)
+	}
+}
+
 func requestDeclarations() []declaration {
 	return []declaration{
 		{sendsUsage, "Clients that repeat a Hurl file of HTTP requests, and check that its writes are kept.",
@@ -40,6 +53,13 @@ func requestDeclarations() []declaration {
 			func(p *Plan, rest string) (err error) {
 				if p.Rounds, err = strconv.Atoi(rest); err != nil || p.Rounds < 1 {
 					return errors.New("rounds: write a number from 1")
+				}
+				return nil
+			}},
+		{"client-model 1|2", "How they behave: 2, except in findings saved by earlier releases.",
+			func(p *Plan, rest string) error {
+				if p.ClientModel = rest; rest != FirstClientModel && rest != LatestClientModel {
+					return errors.New("client-model: write client-model 2 (the default) or client-model 1")
 				}
 				return nil
 			}},
@@ -54,7 +74,7 @@ var (
 // parseSends parses the rest of a line of the form sendsUsage. It reads the file at once, so that mistakes show before
 // any run.
 func (p *Plan) parseSends(rest string) error {
-	const maxSize = 60_000 // A client gets the text in a variable, which Linux limits.
+	const maxSize = 60 << 10 // A client gets the text in a variable, which Linux limits.
 	m := sendsLine.FindStringSubmatch(rest)
 	if m == nil {
 		return errors.New("client: write " + sendsUsage)
@@ -67,21 +87,18 @@ func (p *Plan) parseSends(rest string) error {
 	if u, err := url.Parse(address); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 		return fmt.Errorf("client: bad URL %q (write http://svc:8080)", address)
 	}
-	text, err := os.ReadFile(p.Path(path))
+	text, err := textfile.Read(p.Path(path), maxSize)
 	if err != nil {
 		return fmt.Errorf("client: %s: %w", path, safefile.Bare(err))
 	}
-	if len(text) > maxSize {
-		return fmt.Errorf("client: %s has %d bytes, and the limit is %d", path, len(text), maxSize)
-	}
-	file, err := hurl.Parse(path, string(text))
+	file, err := hurl.Parse(path, text)
 	if err != nil {
 		return err
 	}
 	if i := slices.IndexFunc(p.RequestFiles(), func(f *hurl.File) bool { return f.Name == path }); i >= 0 {
 		file = p.RequestFiles()[i]
 	}
-	p.Groups[len(p.Groups)-1].Requests = &Requests{File: file, Text: string(text), URL: address}
+	p.Groups[len(p.Groups)-1].Requests = &Requests{File: file, Text: text, URL: address}
 	return nil
 }
 
@@ -128,6 +145,24 @@ func (p *Plan) Patience() sim.Duration {
 		return 5 * sim.Minute
 	}
 	return cmp.Or(p.MaxBackoff, DefaultMaxBackoff)
+}
+
+// PatienceForWrites is the part of Patience in which the clients repeat a write that the service refuses. The rest is
+// for their last attempt. It is 0 if the run need not show that writes work again.
+func (p *Plan) PatienceForWrites() sim.Duration {
+	if p.ClientModel == FirstClientModel || !p.HasFaults() && !p.HasTest() && !p.IsReferenceRun {
+		return 0
+	}
+	return p.Patience() - min(p.Patience()/10, 10*sim.Second)
+}
+
+// ReferenceForWrites returns the plan without its faults, in which the clients run so many rounds, and then try their
+// writes again at the given time.
+func (p *Plan) ReferenceForWrites(rounds int, again sim.Time) *Plan {
+	c := p.CollectingAll()
+	c.Steps, c.Without, c.Expect, c.Baseline, c.Keep, c.Replays = p.Workload(), nil, nil, nil, "", nil
+	c.Rounds, c.Settle, c.IsReferenceRun = rounds, max(sim.Second, again.Sub(c.End())), true
+	return c
 }
 
 // DryRun returns the plan in which one client of each group tries its file of requests, without faults.

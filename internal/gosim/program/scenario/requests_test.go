@@ -43,3 +43,23 @@ func TestClientsSendAFileOfRequests(t *testing.T) {
 		}
 	}
 }
+
+func TestFindingsKeepTheModelOfTheirClients(t *testing.T) {
+	dir := t.TempDir()
+	check.Must(t, os.WriteFile(filepath.Join(dir, "r.hurl"), []byte("GET {{service}}/"), 0o666))
+	const lines = "host svc runs ./svc\nclient c sends r.hurl to http://svc\nseed 1\n1s crash svc\nsettle 5s\n"
+	parse := func(text string) *Plan {
+		p, err := Parse(filepath.Join(dir, "s.txt"), text)
+		check.Must(t, err)
+		return p
+	}
+	const header = "s: 1s c: it fails"
+	current, old := parse(lines), parse("# "+header+"\n"+lines)
+	refitted, _, _ := current.Refit(old)
+	for name, p := range map[string]*Plan{
+		"old": old, "old, refitted": refitted, "old, saved again": parse(old.TextAt(old.File, []string{header})),
+		"new": current, "new, saved": parse(current.TextAt(current.File, []string{header})),
+	} {
+		check.Equal(t, name+" waits for writes", p.PatienceForWrites() > 0, strings.HasPrefix(name, "new"))
+	}
+}

@@ -134,7 +134,7 @@ func (p *Plan) Refit(old *Plan) (plan *Plan, misfit string, obsolete bool) {
 	plan.HasFirstDiskModel, plan.HasFirstStopModel, plan.Rules = old.HasFirstDiskModel, old.HasFirstStopModel, old.Rules
 	plan.Omitted, plan.MaxBackoff = nil, cmp.Or(p.MaxBackoff, old.MaxBackoff)
 	plan.Omit(old.Omitted)
-	plan.Rounds, plan.Interleaved = old.Rounds, old.Interleaved
+	plan.Rounds, plan.Interleaved, plan.ClientModel = old.Rounds, old.Interleaved, old.ClientModel
 	plan.Target, plan.Accepted, plan.Timers = old.Target, old.Accepted, old.Timers
 	plan.Story, plan.laterComments, plan.hasSeedLine = old.Story, old.laterComments, old.hasSeedLine
 	// An upgrade names a further program, so the executables must be checked again.
@@ -186,6 +186,7 @@ func (p *Plan) TextAt(path string, comments []string) string {
 	p.hasDiskModelLine = p.hasDiskFault() // for the same reason
 	p.hasStopModelLine = p.HasDirective("stop") && p.SupervisesStops()
 	p.defaultChecks(LatestChecks)
+	p.defaultClientModel(LatestClientModel)
 	p.Story = comments
 
 	dir, _ := filepath.Abs(filepath.Dir(path))

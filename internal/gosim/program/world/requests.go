@@ -3,8 +3,10 @@ package world
 import (
 	"encoding/json"
 	"slices"
+	"time"
 
 	"gyre/harness"
+	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/requests/client"
 	"gyre/internal/gosim/program/scenario"
@@ -22,7 +24,8 @@ func (w *world) requestsEnv(h *host, life uint32) []string {
 	}
 	config := client.Config{
 		File: r.File.Name, Text: r.Text, Service: r.URL, Name: h.name, Rounds: w.plan.Rounds, DryRun: w.plan.IsDryRun,
-		ID: int(h.number) + int(life-1)*len(w.plan.Cast()),
+		ID:       int(h.number) + int(life-1)*len(w.plan.Cast()),
+		Patience: time.Duration(w.plan.PatienceForWrites()) * time.Microsecond,
 	}
 	config.Setup, _ = w.judge.Setup(h.judged)
 	text, _ := json.Marshal(config) // It has only strings and numbers.
@@ -75,7 +78,10 @@ func (w *world) ReadBack() error {
 			begin = max(begin, g.At)
 		}
 	}
-	return w.advanceWhile(begin.Add(w.plan.Patience()), isBusy)
+	if err := w.advanceWhile(begin.Add(w.plan.Patience()), isBusy); err != nil {
+		return err
+	}
+	return w.judge.CompareRefusals(func(p *scenario.Plan) (*expect.Outcome, error) { return runOnce(w.ctx, p, nil, nil) })
 }
 
 // advanceWhile lets time pass in short steps until a condition is false, at most until limit. A program may run ahead

@@ -9,7 +9,9 @@
 //	mismatch N TEXT                 the entry at line N has got an unexpected response
 //	waiting N TEXT                  the client cannot go on before that entry succeeds
 //	recovered                       after the faults, the service has served a whole round
-//	sent N STATUS COUNT             totals, before the end
+//	refused N TEXT                  since then, it has not acknowledged the write at line N
+//	resumed N                       now it has
+//	sent N STATUS COUNT             the number of such responses since the last line like this
 //	done
 //
 // An operation that has shown nothing has no return.
@@ -56,6 +58,9 @@ type Config struct {
 	Rounds     int    // after so many it only waits for the end; 0 is no limit
 	Setup      string // what the setup has captured, as JSON; empty if this client runs it
 	DryRun     bool   // check that the file fits the service, and exit
+	// Patience is how long it waits for the service to acknowledge writes again, from the end of the time to settle. If
+	// it is 0, an answer is enough.
+	Patience time.Duration
 }
 
 // Main runs the program. A line on standard input says that the time to settle is over.
@@ -89,11 +94,12 @@ type client struct {
 	loggedIn bool
 	rounds   int
 
-	readings []*reading
-	served   map[*hurl.Entry]bool // it has had a status below 500
-	matched  map[*hurl.Entry]bool
-	reported map[*hurl.Entry]bool // it has had a mismatch
-	sent     map[string]int       // by line and status
+	readings     []*reading
+	acknowledged map[*hurl.Entry]bool
+	served       map[*hurl.Entry]bool // it has had a status below 500
+	matched      map[*hurl.Entry]bool
+	reported     map[*hurl.Entry]bool // it has had a mismatch
+	sent         map[string]int       // by line and status
 }
 
 // Run repeats the file until settled is closed, and then reads its writes back. It does not return while the service
@@ -106,7 +112,8 @@ func Run(config Config, transport http.RoundTripper, settled <-chan struct{}, ou
 	c := &client{
 		Config: config, file: file, transport: transport, out: out, timeout: patientTimeout,
 		session: hurl.Vars{}, cookies: map[string]string{}, sent: map[string]int{},
-		served: map[*hurl.Entry]bool{}, matched: map[*hurl.Entry]bool{}, reported: map[*hurl.Entry]bool{},
+		acknowledged: map[*hurl.Entry]bool{},
+		served:       map[*hurl.Entry]bool{}, matched: map[*hurl.Entry]bool{}, reported: map[*hurl.Entry]bool{},
 	}
 	c.base = hurl.Vars{hurl.Service: config.Service, hurl.Client: config.Name, hurl.Unique: c.unique(0)}
 	switch {
@@ -115,14 +122,31 @@ func Run(config Config, transport http.RoundTripper, settled <-chan struct{}, ou
 		c.dryRun()
 	default:
 		c.work(settled)
+		c.finish()
+	}
+	c.sayTotals()
+	c.say("done")
+	return nil
+}
+
+// finish checks the service after the faults.
+func (c *client) finish() {
+	if c.Patience == 0 {
 		c.awaitRecovery()
 		c.readBack()
+		return
 	}
+	deadline := time.Now().Add(c.Patience)
+	r := c.awaitRecovery()
+	c.readBack()
+	c.awaitWrites(r, deadline)
+}
+
+func (c *client) sayTotals() {
 	for _, key := range slices.Sorted(maps.Keys(c.sent)) {
 		c.say("sent", key, c.sent[key])
 	}
-	c.say("done")
-	return nil
+	clear(c.sent)
 }
 
 func (c *client) say(words ...any) { fmt.Fprintln(c.out, words...) }
@@ -191,16 +215,6 @@ func (c *client) retry(attempt func() *reply) {
 		c.say("waiting", obstacle.entry.Line, obstacle)
 		time.Sleep(pause)
 	}
-}
-
-// awaitRecovery runs rounds until the service serves one as it did before.
-func (c *client) awaitRecovery() {
-	c.timeout = patientTimeout
-	c.retry(func() *reply {
-		c.loggedIn = false
-		return c.round().obstacle
-	})
-	c.say("recovered")
 }
 
 func (c *client) mismatch(e *hurl.Entry, text string) {

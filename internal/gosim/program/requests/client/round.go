@@ -20,6 +20,9 @@ type round struct {
 	objects  map[string]*object
 	answered bool   // some request has had a response
 	obstacle *reply // the first that shows that the service has not recovered
+
+	replies      map[*hurl.Entry]*reply
+	firstFailure *reply
 }
 
 // An object is what one write may have created.
@@ -35,10 +38,12 @@ type reading struct {
 
 func (c *client) round() *round {
 	c.rounds++
-	r := &round{vars: hurl.Vars{hurl.Unique: c.unique(c.rounds)}, objects: map[string]*object{}}
+	r := &round{
+		vars: hurl.Vars{hurl.Unique: c.unique(c.rounds)}, objects: map[string]*object{}, replies: map[*hurl.Entry]*reply{},
+	}
 	r.obstacle = c.logIn()
 	if r.obstacle != nil {
-		r.answered = r.obstacle.response != nil
+		r.answered, r.firstFailure = r.obstacle.response != nil, r.obstacle
 		return r
 	}
 	var last *reply
@@ -55,7 +60,11 @@ func (c *client) round() *round {
 		}
 		if result.ok() {
 			maps.Copy(r.vars, result.Captured)
+			c.acknowledged[e] = true
+		} else {
+			r.firstFailure = cmp.Or(r.firstFailure, result)
 		}
+		r.replies[e] = result
 		last, r.answered = result, r.answered || result.response != nil
 		// A draft that changes something may fail for reasons of its own, such as a value that must not repeat.
 		isOwed := c.served[e] && (!e.IsDraft || e.Method == http.MethodGet) || !e.IsDraft && e.Role != hurl.Load

@@ -40,6 +40,11 @@ const (
 	Claim Role = "claim"
 )
 
+var roles = []Role{Setup, Login, Write, Read, List, Claim}
+
+// Writes reports whether entries with the role change the service's data.
+func (r Role) Writes() bool { return r == Write || r == Claim }
+
 // The variables that Gyre defines.
 const (
 	Service  = "service"

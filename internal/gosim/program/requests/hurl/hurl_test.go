@@ -33,6 +33,13 @@ func TestMistakesNameTheirLine(t *testing.T) {
 		get + "HTTP *\n[Captures]\nunique: body":             "f:4: a capture cannot have the name",
 		get + "# gyre: login":                                "f:2: no request follows",
 		"# gyre: wirte a\n" + get:                            `f:1: bad role "wirte"`,
+		"#\u00a0gyre:\u00a0claim 1\n" + get:                  "f:1: claim:",
+		"# gyre claim 3\n" + get:                             `f:1: this comment looks like a role: write "# gyre: claim 3"`,
+		"## Gyre; wirte a\n" + get:                           `f:1: this comment looks like a role: write "# gyre: write a"`,
+		"# gyer: read a within=1s\n" + get:                   "f:1: this comment looks like a role",
+		"# @gyre：login\n" + get:                              "f:1: this comment looks like a role",
+		"# gyre-claim three\n" + get:                         "f:1: this comment looks like a role",
+		"GET {{service}} # gyre: claim 3":                    "f:1: a role must have a line of its own",
 		"# gyre: claim 1\n" + get:                            "f:1: claim:",
 		"# gyre: read a idempotent\n" + get:                  "f:1: read has no option",
 		"# gyre: write a\n" + get + "HTTP *":                 "f:2: a write needs the status",
@@ -44,6 +51,17 @@ func TestMistakesNameTheirLine(t *testing.T) {
 		if _, err := Parse("f", text); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%q: got %v, want %s", text, err, want)
 		}
+	}
+}
+
+func TestProseAboutGyreIsNoRole(t *testing.T) {
+	for _, comment := range []string{
+		"# Gyre reads this file once a second", "# gyre init wrote this", "# Gyre's login", "#   # gyre: write thing",
+		"# Gyre lists them.", "# gyre", "# Write a note",
+	} {
+		f, err := Parse("f", comment+"\nGET {{service}}")
+		check.Must(t, err)
+		check.Equal(t, comment, f.Entries[0].Role, Load)
 	}
 }
 

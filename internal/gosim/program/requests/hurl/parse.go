@@ -15,8 +15,6 @@ var (
 	responseLine = regexp.MustCompile(`^HTTP(?:/1\.[01])?\s+(\d{3}|\*)$`)
 	sectionLine  = regexp.MustCompile(`^\[([A-Z][A-Za-z]*)\]\s*(#.*)?$`)
 	pairLine     = regexp.MustCompile(`^([^\s:"<]+)\s*:\s*(.*)$`)
-	roleComment  = regexp.MustCompile(`^#\s*(?i:gyre)\s*:(.*)`)
-	todoComment  = regexp.MustCompile(`^#\s*TODO\b:?\s*(.*)`)
 	valueComment = regexp.MustCompile(`(^|[^\\])#.*`)
 	variableName = regexp.MustCompile(`^[A-Za-z_][\w-]*$`)
 )
@@ -56,11 +54,13 @@ func Parse(name, text string) (*File, error) {
 }
 
 func (p *parser) parseLine(line string) error {
-	switch bare := stripComment(line); {
+	switch bare, misplaced := stripComment(line), checkTrailingComment(line); {
 	case line == "":
 		return nil
 	case line[0] == '#':
 		return p.parseComment(line)
+	case misplaced != nil:
+		return misplaced
 	case requestLine.MatchString(bare) && !strings.HasPrefix(line, "HTTP") && !pairLine.MatchString(bare):
 		return p.beginEntry(requestLine.FindStringSubmatch(bare))
 	case p.entry == nil || p.roleLine > 0:
@@ -87,27 +87,6 @@ func (p *parser) parseLine(line string) error {
 
 func stripComment(text string) string {
 	return strings.TrimSpace(strings.ReplaceAll(valueComment.ReplaceAllString(text, "$1"), `\#`, "#"))
-}
-
-func (p *parser) parseComment(line string) (err error) {
-	if m := todoComment.FindStringSubmatch(line); m != nil {
-		p.file.Todos, p.next.IsDraft = append(p.file.Todos, Todo{p.line, m[1]}), true
-	}
-	m := roleComment.FindStringSubmatch(line)
-	if m == nil {
-		return nil
-	}
-	words := strings.Fields(m[1])
-	switch {
-	case len(words) == 3 && words[0] == "route":
-		p.file.Routes = append(p.file.Routes, words[1]+" "+words[2])
-	case p.roleLine > 0:
-		err = errors.New("an entry has only one role")
-	default:
-		p.roleLine = p.line
-		p.next.Annotation, err = parseAnnotation(words)
-	}
-	return err
 }
 
 func (p *parser) beginEntry(parts []string) error {

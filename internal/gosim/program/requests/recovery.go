@@ -1,0 +1,39 @@
+package requests
+
+import (
+	"maps"
+	"slices"
+
+	"gyre/internal/gosim/program/requests/hurl"
+	"gyre/sim"
+)
+
+// A service that answers after the faults, but refuses a write, may be broken or may be right: it may have run out of
+// seats. Only a run without faults can tell, in which the clients have tried as many writes by the same time.
+
+// Refusals returns the last answer to each write that some client has not seen acknowledged after the faults.
+func (c *Checker) Refusals() (all []Mismatch) {
+	for _, e := range c.File.Entries {
+		for _, name := range slices.Sorted(maps.Keys(c.clients)) {
+			if m, ok := c.clients[name].refused[e]; ok {
+				all = append(all, m)
+			}
+		}
+	}
+	return all
+}
+
+// Recovery returns when the service has answered all clients again, and the most rounds that one has had before.
+func (c *Checker) Recovery() (at sim.Time, rounds int) { return c.recovered, c.roundsBefore }
+
+// Unexcused returns the refusals of those writes that fewer clients are refused in the run without faults.
+func Unexcused(refusals, withoutFaults []Mismatch) []Mismatch {
+	surplus := map[*hurl.Entry]int{}
+	for _, m := range refusals {
+		surplus[m.Entry]++
+	}
+	for _, m := range withoutFaults {
+		surplus[m.Entry]--
+	}
+	return slices.DeleteFunc(slices.Clone(refusals), func(m Mismatch) bool { return surplus[m.Entry] <= 0 })
+}
