@@ -60,6 +60,9 @@ func TestInterleavedHandlersRace(t *testing.T) {
 	p.gyre("run s.txt", exitViolated, "on svc at main.go:")
 }
 
+const notesByName = "# gyre: write note\nPUT {{service}}/notes/{{unique}}\nHTTP 200\n" +
+	"# gyre: read note\nGET {{service}}/notes/{{unique}}\nHTTP 200\n"
+
 // refusingService keeps notes in files. With LOCK it takes a lock file that a crash leaves behind, and with QUOTA it
 // has room for eight notes.
 const refusingService = `package main
@@ -86,8 +89,7 @@ func main() {
 func TestServiceRecoversOnlyIfItTakesWritesAgain(t *testing.T) {
 	p, scenario := notesProject(t)
 	p.write("main.go", refusingService)
-	p.write("requests.hurl", "# gyre: write note\nPUT {{service}}/notes/{{unique}}\nHTTP 200\n"+
-		"# gyre: read note\nGET {{service}}/notes/{{unique}}\nHTTP 200\n")
+	p.write("requests.hurl", notesByName)
 	p.gyre("build -ldflags=-w -o notes .", exitOK, "")
 	scenario("LOCK=1", "1500ms crash svc for=1s")
 	p.gyre("run s.txt --no-explain", exitViolated, "without faults it is acknowledged")
@@ -97,4 +99,56 @@ func TestServiceRecoversOnlyIfItTakesWritesAgain(t *testing.T) {
 	p.gyre("run s.txt", exitOK, "PUT /notes/{unique} ceases to be acknowledged even without faults")
 	scenario("QUOTA=1 LOCK=1", "rounds 2\n5500ms crash svc for=1s")
 	p.gyre("run s.txt --no-explain", exitViolated, "violated the service recovers")
+}
+
+// preparedService needs a directory that its command migrate creates, and a line in a file for each start, which its
+// command announce writes.
+const preparedService = `package main
+
+import (
+	"log"
+	"net/http"
+	"os"
+)
+
+func main() {
+	var config *struct{ dir string }
+	if dir := os.Getenv("DIR"); dir != "" {
+		config = &struct{ dir string }{dir}
+	}
+	var err error
+	switch dir := config.dir; os.Args[len(os.Args)-1] {
+	case "migrate":
+		err = os.Mkdir(dir, 0o777)
+	case "announce":
+		err = os.WriteFile(dir+"/starting", nil, 0o666)
+	default:
+		http.HandleFunc("PUT /notes/{id}", func(w http.ResponseWriter, r *http.Request) {
+			os.WriteFile("."+r.URL.Path, nil, 0o666)
+		})
+		http.Handle("GET /notes/", http.FileServer(http.Dir(".")))
+		if err = os.Remove(dir + "/starting"); err == nil {
+			err = http.ListenAndServe(":8080", nil)
+		}
+	}
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+`
+
+func TestStepsRunBeforeTheService(t *testing.T) {
+	p, scenario := notesProject(t)
+	p.write("main.go", preparedService)
+	p.write("requests.hurl", notesByName)
+	p.gyre("build -ldflags=-w -o notes .", exitOK, "")
+	const steps = "before svc once runs ./notes migrate\nbefore svc runs ./notes announce\n"
+	scenario("DIR=notes", steps+"assume it rains\n1500ms crash svc for=1s\n3500ms stop svc for=1s")
+	p.gyre("run s.txt --twice", exitOK, "the scenario assumes that it rains")
+	scenario("DIR=notes", steps+"1500ms wipe svc for=1s")
+	p.gyre("run s.txt --no-explain", exitViolated, "violated no write is lost")
+	scenario("DIR=notes", strings.Replace(steps, " once", "", 1)+"backoff up to 5s\n1500ms crash svc for=1s")
+	p.gyre("run s.txt --no-explain", exitViolated, "mkdir notes: file exists")
+	scenario("", "expect never runtime error")
+	p.gyre("run s.txt", exitInconclusive, "nil pointer dereference")
 }

@@ -13,39 +13,69 @@ import (
 // A composeFile has the services of a project's compose file, and of the files that belong to it.
 type composeFile struct {
 	name     string
-	sources  []string // the files that were read
-	unread   []string // what was not, and why
+	sources  []string // that file and its override file
 	services map[string]*composeService
+	byAlias  map[string]string // see serviceCalled
+	private  []string          // values that may be secret, and that any text of a service may have got from .env
 }
 
-// A composeService has the fields that matter to a scenario. Its paths are relative to the project.
+// A composeService has the fields that matter to a scenario. Its paths are relative to the module.
 type composeService struct {
-	image, workDir              string
-	context, dockerfile, target string // of its build; context is empty if it has none
-	entrypoint, command         []string
-	envFiles                    []string
-	variables                   []variable
-	ports, exposed              []string
-	volumes                     []mount
+	isActive            bool // docker compose up starts it, since it needs no profile
+	runsOnce            bool // its policy says that it is not restarted when it succeeds
+	image, workDir      string
+	build               *imageBuild // nil if it has none
+	entrypoint, command []string    // nil if they are those of the image
+	variables           []variable
+	ports, exposed      []string
+	volumes             []mount // those that are no files of the repository have no source
+	tmpfs               []string
+	aliases             []string // the names by which others reach it
+	needs               []string // the services on which it depends
+	jobs                []string // those of them that must have run to their end
 }
 
-func (f *composeFile) names() []string { return slices.Sorted(maps.Keys(f.services)) }
+// names returns the names of the services, those that start without a profile first.
+func (f *composeFile) names() []string {
+	var active, others []string
+	for _, name := range slices.Sorted(maps.Keys(f.services)) {
+		if f.services[name].isActive {
+			active = append(active, name)
+		} else {
+			others = append(others, name)
+		}
+	}
+	return append(active, others...)
+}
 
-// ownService returns the name of the service that runs the module, or "". Of several it prefers one that has ports.
+// runsModule reports whether a service is built from the module, or has an image with its name.
+func (s *composeService) runsModule(module string) bool {
+	if s.build == nil {
+		return imageName(s.image) == strings.ToLower(path.Base(module))
+	}
+	isAbove := path.Base(s.build.context) == ".."
+	return s.build.context == "." || isAbove && fs.ValidPath(s.build.dockerfile)
+}
+
+// ownService returns the name of the service that runs the module, or "". A job that others wait for is none. Of
+// several it prefers one that needs no profile, then one that has ports, and then one on which no other depends.
 func (f *composeFile) ownService(module string) (name string) {
+	isJob, isNeeded := map[string]bool{}, map[string]bool{}
+	for _, s := range f.services {
+		for _, other := range s.needs {
+			isNeeded[other], isJob[other] = true, isJob[other] || slices.Contains(s.jobs, other)
+		}
+	}
 	best := 0
 	for _, candidate := range f.names() {
-		s, rank := f.services[candidate], 0
-		switch {
-		case s.context == ".":
-			rank = 2
-		case s.context == "" && imageName(s.image) == strings.ToLower(path.Base(module)):
-			rank = 1
+		s, rank := f.services[candidate], 1
+		for _, isBetter := range []bool{s.isActive, len(s.ports)+len(s.exposed) > 0, !isNeeded[candidate], s.build != nil} {
+			rank *= 2
+			if isBetter {
+				rank++
+			}
 		}
-		if rank > 0 && len(s.ports)+len(s.exposed) > 0 {
-			rank += 2
-		}
-		if rank > best {
+		if rank > best && s.runsModule(module) && !isJob[candidate] {
 			name, best = candidate, rank
 		}
 	}
@@ -55,17 +85,38 @@ func (f *composeFile) ownService(module string) (name string) {
 // imageName returns the name of an image without its registry and its tag.
 func imageName(image string) string {
 	name, _, _ := strings.Cut(path.Base(image), ":")
+	name, _, _ = strings.Cut(name, "@")
 	return name
 }
 
-// serviceWith returns the name of the first service whose image matches a pattern, or "".
-func (f *composeFile) serviceWith(image *regexp.Regexp) string {
-	for _, name := range f.names() {
-		if image.MatchString(imageName(f.services[name].image)) {
+// serviceWith returns the name of a service whose image matches a pattern, or "". It prefers one that the service user
+// depends on.
+func (f *composeFile) serviceWith(image *regexp.Regexp, user string) string {
+	names := f.names()
+	if s := f.services[user]; s != nil {
+		names = slices.Concat(s.needs, names)
+	}
+	for _, name := range names {
+		if s := f.services[name]; s != nil && image.MatchString(imageName(s.image)) {
 			return name
 		}
 	}
 	return ""
+}
+
+// privateValues returns those values of a .env that must not reach a scenario by way of ${NAME}.
+func privateValues(variables map[string]string) (values []string) {
+	for name, value := range variables {
+		if value != "" && !harmless.MatchString(value) && !locatorName.MatchString(name) && !databaseURL.MatchString(value) {
+			values = append(values, value)
+		}
+	}
+	return values
+}
+
+// hasPrivate reports whether a text has a value of the .env that may be secret.
+func (f *composeFile) hasPrivate(text string) bool {
+	return slices.ContainsFunc(f.private, func(value string) bool { return strings.Contains(text, value) })
 }
 
 // apply adds what the compose file says of a service to the container of its image.
@@ -77,21 +128,15 @@ func (f *composeFile) apply(project fs.FS, s *composeService, c *container) {
 	if s.command != nil {
 		c.command = s.command
 	}
-	for _, name := range s.envFiles {
-		c.readVariables(project, name)
-	}
 	for _, v := range s.variables {
 		c.setVariable(v)
 	}
 	c.ports = slices.Concat(s.ports, s.exposed, c.ports)
-	for i, m := range s.volumes {
+	for _, m := range s.volumes {
 		// A directory that the container may write to has the data of the user's own runs.
-		info, err := fs.Stat(project, m.source)
-		switch {
-		case slices.ContainsFunc(s.volumes[i+1:], func(later mount) bool { return later.target == m.target }):
-		case err != nil || info.IsDir() && dataDir.MatchString(path.Base(m.source)):
+		if info, err := fs.Stat(project, m.source); err != nil || info.IsDir() && dataDir.MatchString(path.Base(m.source)) {
 			c.volumes = append(c.volumes, m.target)
-		default:
+		} else {
 			c.mounts = append(c.mounts, m)
 		}
 	}
@@ -107,15 +152,4 @@ func withExample(project fs.FS, name string) string {
 		}
 	}
 	return name
-}
-
-// readVariables sets the variables of a file such as .env.
-func (c *container) readVariables(project fs.FS, name string) {
-	text, _ := fs.ReadFile(project, withExample(project, name))
-	for line := range strings.Lines(commentLine.ReplaceAllString(string(text), "")) {
-		if name, value, ok := strings.Cut(strings.TrimPrefix(strings.TrimSpace(line), "export "), "="); ok {
-			value, _, _ = strings.Cut(value, " #")
-			c.setVariable(variable{strings.TrimSpace(name), strings.Trim(value, `"' `), true})
-		}
-	}
 }

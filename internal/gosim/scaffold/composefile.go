@@ -1,273 +1,348 @@
 package scaffold
 
 import (
-	"cmp"
+	"context"
+	"errors"
 	"fmt"
-	"io/fs"
+	"io"
 	"maps"
-	"path"
+	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"github.com/compose-spec/compose-go/v2/dotenv"
+	"github.com/compose-spec/compose-go/v2/loader"
+	"github.com/compose-spec/compose-go/v2/template"
+	"github.com/compose-spec/compose-go/v2/types"
+	"github.com/sirupsen/logrus"
 
-	"gyre/internal/cli"
+	"gyre/internal/safefile"
+	"gyre/internal/textfile"
 )
 
-// This file reads a compose file together with its override file, the files that it includes, and the services that
-// its own extend. Each of those is a layer of fields, whose paths are relative to the file that has them.
+// This file reads a compose file with compose-go, the library of Docker Compose. Unlike Compose it takes no variable
+// from its own environment, which may have secrets, and fetches nothing.
 
-// A composeDocument is one file of YAML.
-type composeDocument struct {
-	Include  []any
-	Services map[string]map[string]yaml.Node
-}
+// The limits of a compose file. The library itself limits what the aliases of YAML expand to.
+const (
+	maxComposeSize = 1 << 20 // of each file, and of each file of variables
+	maxReferences  = 200     // to other files, by include and extends
+	maxServices    = 2000
+	maxVariables   = 1000     // of a container
+	maxExpansion   = 16 << 20 // bytes that all variables expand to, also in a Dockerfile
+)
 
+var errExpansion = fmt.Errorf("its variables expand to over %d MiB", maxExpansion>>20)
+
+// A composeReader reads the compose file of the module in a directory.
 type composeReader struct {
-	*composeFile
-	project fs.FS
-	open    []string // the files and services that are being read, to detect a cycle
+	module string // absolute, like root
+	root   string // of the repository
+
+	dirs       []string // in which a file that is referred to may be
+	references int
+	refusal    error // why the latest of them is not followed
+	expanded   int
+	used       types.Mapping // the variables to which the compose file refers
 }
 
-// readCompose returns the project's compose file, which has no services if there is none.
-func readCompose(project fs.FS) *composeFile {
-	r := &composeReader{composeFile: &composeFile{services: map[string]*composeService{}}, project: project}
-	first := func(dir string, names ...string) string {
-		for _, name := range names {
-			if _, err := fs.Stat(project, path.Join(dir, name)); err == nil {
-				return path.Join(dir, name)
+// readCompose returns the compose file of the module in dir. It has no services if there is none, or with an error.
+func readCompose(dir string) (*composeFile, error) {
+	root, below, err := repositoryOf(dir)
+	if err != nil {
+		return &composeFile{}, err
+	}
+	module := filepath.Join(string(root), below)
+	r := &composeReader{module: module, root: string(root), used: types.Mapping{}}
+	f, paths := &composeFile{services: map[string]*composeService{}}, r.find()
+	if len(paths) == 0 {
+		return f, nil
+	}
+	for _, path := range paths {
+		f.sources = append(f.sources, r.relative(path))
+	}
+	f.name = f.sources[0]
+	if err := r.read(f, paths); err != nil {
+		text := strings.ReplaceAll(err.Error(), module+string(filepath.Separator), "")
+		return &composeFile{name: f.name}, errors.New(withoutPasswords(strings.Join(strings.Fields(text), " ")))
+	}
+	return f, nil
+}
+
+// find returns the path of the compose file, and that of its override file if it has one.
+func (r *composeReader) find() (paths []string) {
+	dirs := []string{r.module}
+	for _, below := range []string{"docker", "deploy", "deployments"} {
+		dirs = append(dirs, filepath.Join(r.module, below))
+	}
+	for above := r.module; above != r.root; above = filepath.Dir(above) {
+		dirs = append(dirs, filepath.Dir(above))
+	}
+	for _, dir := range dirs {
+		for _, names := range [][]string{ // in Compose's order of preference
+			{"compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"},
+			{"compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml"},
+		} {
+			i := slices.IndexFunc(names, func(name string) bool { return isFile(filepath.Join(dir, name)) })
+			if i < 0 {
+				break
 			}
+			paths = append(paths, filepath.Join(dir, names[i]))
 		}
+		if len(paths) > 0 {
+			break
+		}
+	}
+	return paths
+}
+
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
+}
+
+// relative returns a path of the repository as seen from the module, with slashes, and "" for any other.
+func (r *composeReader) relative(path string) string {
+	if inRoot, err := filepath.Rel(r.root, path); err != nil || !filepath.IsLocal(inRoot) {
 		return ""
 	}
-	for _, dir := range []string{".", "docker", "deploy", "deployments"} {
-		r.name = first(dir, "compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml")
-		if r.name == "" {
-			continue
+	name, _ := filepath.Rel(r.module, path) // Both are absolute.
+	return filepath.ToSlash(name)
+}
+
+// read adds the services of some files to f.
+func (r *composeReader) read(f *composeFile, paths []string) error {
+	config := types.ConfigDetails{WorkingDir: filepath.Dir(paths[0]), Environment: types.Mapping{}}
+	for _, path := range paths {
+		text, err := textfile.Read(path, maxComposeSize)
+		if err != nil {
+			return fmt.Errorf("%s: %w", path, safefile.Bare(err))
 		}
-		r.addFile(r.name, dir)
-		stem := strings.TrimSuffix(path.Base(r.name), path.Ext(r.name))
-		if override := first(dir, stem+".override.yaml", stem+".override.yml"); override != "" {
-			r.addFile(override, dir)
+		config.ConfigFiles = append(config.ConfigFiles, types.ConfigFile{Filename: path, Content: []byte(text)})
+	}
+	dotEnv := types.EnvFile{Path: filepath.Join(config.WorkingDir, ".env")}
+	isPrivate, err := r.readVariables(dotEnv, config.Environment, nil)
+	if err != nil {
+		return err
+	}
+	r.dirs = []string{config.WorkingDir}
+	project, err := r.load(config)
+	if err != nil {
+		return err
+	}
+	if len(project.Services) > maxServices {
+		return fmt.Errorf("it has %d services, and the limit is %d", len(project.Services), maxServices)
+	}
+	profiles := strings.Split(config.Environment["COMPOSE_PROFILES"], ",")
+	for _, name := range project.ServiceNames() {
+		s := r.convert(project, project.Services[name])
+		s.isActive = project.Services[name].HasProfile(profiles)
+		if s.variables, err = r.environment(project.Services[name], config.Environment); err != nil {
+			return err
 		}
-		break
+		f.services[name] = s
 	}
-	return r.composeFile
+	if isPrivate {
+		f.private = privateValues(r.used)
+	}
+	return nil
 }
 
-func (r *composeReader) skip(name, why string) {
-	if text := cli.Printable(name) + " " + why; !slices.Contains(r.unread, text) {
-		r.unread = append(r.unread, text)
+// load returns the project with the services of all profiles.
+func (r *composeReader) load(config types.ConfigDetails) (project *types.Project, err error) {
+	logrus.SetOutput(io.Discard) // The library warns of unset variables and obsolete fields there.
+	defer func() {
+		if v := recover(); v != nil { // It merges files before it has checked the types of their fields.
+			err = fmt.Errorf("a field has the wrong type: %v", v)
+		}
+	}()
+	return loader.LoadWithContext(context.Background(), config, func(o *loader.Options) {
+		o.SetProjectName("project", false)
+		o.Profiles, o.ResourceLoaders = []string{"*"}, []loader.ResourceLoader{r}
+		o.SkipResolveEnvironment, o.SkipResolveLabels = true, true // A checkout may have only examples of these files.
+		o.SkipConsistencyCheck = true                              // It is about networks, volumes and the like.
+		o.Interpolate.Substitute = func(text string, lookup template.Mapping) (string, error) {
+			r.expanded += len(text)
+			text, err := template.Substitute(text, r.limited(func(name string) (value string, ok bool) {
+				r.used[name], ok = lookup(name)
+				return r.used[name], ok
+			}))
+			if r.expanded > maxExpansion {
+				return "", errExpansion
+			}
+			return text, err
+		}
+	})
+}
+
+// limited returns a lookup of variables that counts what it returns, and returns nothing once that is too much.
+func (r *composeReader) limited(lookup func(string) (string, bool)) func(string) (string, bool) {
+	return func(name string) (string, bool) {
+		value, ok := lookup(name)
+		r.expanded += len(value)
+		if r.expanded > maxExpansion {
+			return "", true
+		}
+		return value, ok
 	}
 }
 
-// within calls read, unless that would begin a cycle.
-func (r *composeReader) within(name string, read func()) {
-	if slices.Contains(r.open, name) {
-		r.skip(name, "refers to itself")
-		return
-	}
-	r.open = append(r.open, name)
-	read()
-	r.open = r.open[:len(r.open)-1]
-}
+var remoteFile = regexp.MustCompile(`^(\w+://|git@)`)
 
-// parse returns a file of the project, which is empty if it cannot be read.
-func (r *composeReader) parse(name string) (d composeDocument) {
-	text, err := fs.ReadFile(r.project, name)
+// Accept implements loader.ResourceLoader. It takes only the files that must not be read, and leaves the others to the
+// library. That does not say to which directory a path is relative, so Accept tries all that it has seen.
+func (r *composeReader) Accept(name string) bool {
+	r.references++
 	switch {
-	case err != nil:
-		r.skip(withoutPasswords(name), "is no file of the module")
-	case yaml.Unmarshal(text, &d) != nil: // The error may quote a secret.
-		r.skip(name, "is no valid compose file")
-		return composeDocument{}
-	case !slices.Contains(r.sources, name):
-		r.sources = append(r.sources, name)
+	case r.references > maxReferences:
+		r.refusal = fmt.Errorf("it refers to other files more than %d times", maxReferences)
+		return true
+	case remoteFile.MatchString(name):
+		r.refusal = fmt.Errorf("%s is not on this machine, and gyre init fetches nothing", name)
+		return true
 	}
-	return d
+	for _, dir := range r.dirs {
+		path := name
+		if !filepath.IsAbs(name) {
+			path = filepath.Join(dir, name)
+		}
+		switch info, err := os.Stat(path); {
+		case err != nil:
+		case !info.Mode().IsRegular() || info.Size() > maxComposeSize:
+			r.refusal = fmt.Errorf("%s is no file of at most %d MiB", name, maxComposeSize>>20)
+			return true
+		case !slices.Contains(r.dirs, filepath.Dir(path)):
+			r.dirs = append(r.dirs, filepath.Dir(path))
+		}
+	}
+	return false
 }
 
-// resolve returns the name in the project of a file that a compose file in dir refers to. An absolute path and a URL
-// stay as they are, so that they name nothing there.
-func resolve(dir, name string) string {
-	if path.IsAbs(name) || strings.Contains(name, "://") {
-		return name
-	}
-	return path.Join(dir, name)
-}
+// Load implements loader.ResourceLoader.
+func (r *composeReader) Load(context.Context, string) (string, error) { return "", r.refusal }
 
-// addFile adds the services of a file whose paths are relative to dir.
-func (r *composeReader) addFile(name, dir string) {
-	r.within(name, func() {
-		d := r.parse(name)
-		for _, include := range d.Include {
-			files, base := list(include), field(include, "project_directory", "")
-			if long, ok := include.(map[string]any); ok {
-				files = list(long["path"])
-			}
-			for _, file := range files { // The later ones override the first.
-				r.addFile(resolve(dir, textOf(file)), resolve(dir, cmp.Or(base, path.Dir(textOf(files[0])))))
-			}
+// Dir implements loader.ResourceLoader.
+func (r *composeReader) Dir(string) string { return "" }
+
+var lineNumber = regexp.MustCompile(`line \d+`)
+
+// readVariables adds the variables of a file to values, if the checkout has that file or an example of it. isPrivate
+// reports whether it is the file itself. The values of outer take precedence in references.
+func (r *composeReader) readVariables(file types.EnvFile, values, outer types.Mapping) (isPrivate bool, err error) {
+	dir, name := filepath.Split(file.Path)
+	path := filepath.Join(dir, withExample(os.DirFS(dir), name))
+	if !isFile(path) {
+		return false, nil
+	}
+	text, err := textfile.Read(path, maxComposeSize)
+	if err != nil {
+		return false, fmt.Errorf("%s: %w", path, safefile.Bare(err))
+	}
+	r.expanded += len(text)
+	lookup := r.limited(func(name string) (string, bool) {
+		if value, ok := outer[name]; ok {
+			return value, true
 		}
-		for _, service := range slices.Sorted(maps.Keys(d.Services)) {
-			r.services[service] = cmp.Or(r.services[service], &composeService{})
-			r.addLayers(r.services[service], name, dir, service)
-		}
+		return values.Resolve(name)
 	})
+	if file.Format == "raw" { // Compose adds this format to the library's.
+		maps.Copy(values, types.NewMapping(strings.Fields(commentLine.ReplaceAllString(text, ""))))
+	} else if err := dotenv.ParseWithFormat(strings.NewReader(text), path, values, lookup, ""); err != nil {
+		// The error may quote a secret.
+		return false, errors.New(strings.TrimSpace(path+" "+lineNumber.FindString(err.Error())) + " is not NAME=VALUE")
+	}
+	switch {
+	case r.expanded > maxExpansion:
+		return false, errExpansion
+	case len(values) > maxVariables:
+		return false, fmt.Errorf("%s has over %d variables", path, maxVariables)
+	}
+	return path == file.Path, nil
 }
 
-// addLayers adds to s what a file says of one of its services, after that of the service which it extends.
-func (r *composeReader) addLayers(s *composeService, file, dir, service string) {
-	r.within("the service "+service+" of "+file, func() {
-		d := r.parse(file)
-		fields, ok := d.Services[service]
-		if !ok && d.Services != nil {
-			r.skip("the service "+service+" of "+file, "does not exist")
+// environment returns the variables of a service, in the order of their names.
+func (r *composeReader) environment(s types.ServiceConfig, project types.Mapping) (all []variable, err error) {
+	values, hasPrivateFile := types.Mapping{}, false
+	own := s.Environment.Resolve(project.Resolve)
+	for _, file := range s.EnvFiles {
+		isPrivate, err := r.readVariables(file, values, project.Clone().Merge(own.ToMapping()))
+		if err != nil {
+			return nil, err
 		}
-		if base := valueOf(fields["extends"]); field(base, "file", "") != "" {
-			other := resolve(dir, field(base, "file", ""))
-			r.addLayers(s, other, path.Dir(other), field(base, "service", ""))
-		} else if base != nil {
-			r.addLayers(s, file, dir, field(base, "service", "service"))
+		hasPrivateFile = hasPrivateFile || isPrivate
+	}
+	for name, value := range own {
+		values[name] = ""
+		if value != nil {
+			values[name] = *value
 		}
-		for key, node := range fields { // Each key has fields of s to itself, so their order does not matter.
-			s.set(key, valueOf(node), dir, node.Tag == "!reset" || node.Tag == "!override")
-		}
-	})
-}
-
-// valueOf decodes a field. What has the tag !reset has no value.
-func valueOf(node yaml.Node) (value any) {
-	for _, child := range node.Content {
-		if child.Tag == "!reset" {
-			*child = yaml.Node{Kind: yaml.ScalarNode, Tag: "!!null"}
+		if passed, ok := project[name]; ok && passed == values[name] { // A name without a value takes that of .env.
+			r.used[name] = passed
 		}
 	}
-	if node.Tag == "!reset" || node.Decode(&value) != nil {
-		return nil
-	}
-	return value
-}
-
-// set merges the value of a field into s, or replaces the old value. Most fields have a short and a long form.
-func (s *composeService) set(key string, value any, dir string, replaces bool) {
-	switch key {
-	case "image":
-		s.image = textOf(value)
-	case "working_dir":
-		s.workDir = textOf(value)
-	case "entrypoint":
-		s.entrypoint = commandWords(value)
-	case "command":
-		s.command = commandWords(value)
-	case "build":
-		if replaces {
-			s.context, s.dockerfile, s.target = "", "", ""
-		}
-		if context := field(value, "context", "context"); context != "" || s.context == "" && value != nil {
-			s.context = resolve(dir, context)
-		}
-		s.dockerfile = cmp.Or(field(value, "dockerfile", ""), s.dockerfile)
-		s.target = cmp.Or(field(value, "target", ""), s.target)
-	case "env_file":
-		s.envFiles = merged(s.envFiles, replaces, list(value), func(file any) string {
-			return resolve(dir, field(file, "path", "path"))
-		})
-	case "environment":
-		s.variables = merged(s.variables, replaces, assignments(value), func(assignment any) variable {
-			name, text, _ := strings.Cut(textOf(assignment), "=")
-			return variable{name: name, value: text}
-		})
-	case "ports":
-		s.ports = merged(s.ports, replaces, list(value), containerPort)
-	case "expose":
-		s.exposed = merged(s.exposed, replaces, list(value), containerPort)
-	case "volumes":
-		s.volumes = merged(s.volumes, replaces, list(value), func(volume any) mount { return mountOf(volume, dir) })
-	}
-}
-
-// merged returns the old elements of a list, unless they are replaced, and then those of a later layer.
-func merged[T any](old []T, replaces bool, elements []any, convert func(any) T) []T {
-	if replaces {
-		old = nil
-	}
-	for _, element := range elements {
-		old = append(old, convert(element))
-	}
-	return old
-}
-
-// assignments returns an environment as a list of NAME=VALUE.
-func assignments(environment any) (all []any) {
-	values, isMap := environment.(map[string]any)
-	if !isMap {
-		return list(environment)
+	if len(values) > maxVariables {
+		return nil, fmt.Errorf("the service %s has over %d variables", s.Name, maxVariables)
 	}
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		if values[name] == nil {
-			values[name] = ""
+		_, isOwn := own[name]
+		all = append(all, variable{name, values[name], hasPrivateFile && !isOwn})
+	}
+	return all, nil
+}
+
+// convert returns what matters of a service, except for its variables.
+func (r *composeReader) convert(project *types.Project, from types.ServiceConfig) *composeService {
+	s := &composeService{
+		image: from.Image, workDir: from.WorkingDir, entrypoint: from.Entrypoint, command: from.Command,
+		exposed: from.Expose, aliases: []string{from.Name, from.ContainerName, from.Hostname}, tmpfs: from.Tmpfs,
+		runsOnce: from.Restart == "no" || strings.HasPrefix(from.Restart, "on-failure"),
+	}
+	if b := from.Build; b != nil {
+		s.build = &imageBuild{inline: b.DockerfileInline, target: b.Target, args: b.Args.ToMapping()}
+		s.build.context, s.build.dockerfile = r.relative(b.Context), r.relative(b.Dockerfile)
+		if !filepath.IsAbs(b.Dockerfile) {
+			s.build.dockerfile = r.relative(filepath.Join(b.Context, b.Dockerfile))
 		}
-		all = append(all, fmt.Sprint(name, "=", values[name]))
 	}
-	return all
+	for _, port := range from.Ports {
+		s.ports = append(s.ports, fmt.Sprint(port.Target))
+	}
+	for _, v := range from.Volumes {
+		m := mount{target: v.Target}
+		switch v.Type {
+		case types.VolumeTypeBind:
+			m.source = r.relative(v.Source)
+		case types.VolumeTypeTmpfs:
+			s.tmpfs = append(s.tmpfs, v.Target)
+		}
+		s.volumes = append(s.volumes, m)
+	}
+	for _, c := range from.Configs {
+		if file := project.Configs[c.Source].File; file != "" && c.Target != "" {
+			s.volumes = append(s.volumes, mount{r.relative(file), c.Target})
+		}
+	}
+	for _, network := range from.Networks {
+		if network != nil {
+			s.aliases = append(s.aliases, network.Aliases...)
+		}
+	}
+	s.needs = slices.Sorted(maps.Keys(from.DependsOn))
+	for _, name := range s.needs {
+		if from.DependsOn[name].Condition == types.ServiceConditionCompletedSuccessfully {
+			s.jobs = append(s.jobs, name)
+		}
+	}
+	return s
 }
 
-func containerPort(port any) string {
-	mapping := field(port, "target", "target")
-	return mapping[strings.LastIndex(mapping, ":")+1:]
-}
-
-// mountOf returns the mount of a volume. It has no source unless that is a path of the project.
-func mountOf(volume any, dir string) mount {
-	parts := strings.Split(field(volume, "short", "short"), ":")
-	if _, isLong := volume.(map[string]any); isLong {
-		parts = []string{field(volume, "source", ""), field(volume, "target", "")}
-	}
-	m := mount{target: path.Clean(parts[min(1, len(parts)-1)])}
-	if strings.HasPrefix(parts[0], ".") {
-		m.source = path.Join(dir, parts[0])
-	}
-	return m
-}
-
-// textOf returns the text of a value, with the defaults of its variables.
-func textOf(value any) string {
-	if value == nil {
-		return ""
-	}
-	return interpolate(fmt.Sprint(value), nil)
-}
-
-// field returns a field of a value in its long form. The short form is the field shortKey.
-func field(value any, key, shortKey string) string {
-	if long, ok := value.(map[string]any); ok {
-		return textOf(long[key])
-	} else if key == shortKey {
-		return textOf(value)
-	}
-	return ""
-}
-
-// list returns the elements of a value that may be a list or a single element.
-func list(value any) []any {
-	if elements, ok := value.([]any); ok || value == nil {
-		return elements
-	}
-	return []any{value}
-}
-
-// commandWords returns the words of a command. They are nil only if it has no value, so that the image's is used.
-func commandWords(value any) []string {
-	if value == nil {
+// readDotEnv returns the variables of the .env in dir, or of its example. It has none if it cannot be read.
+func readDotEnv(dir string) map[string]string {
+	values := types.Mapping{}
+	if _, err := new(composeReader).readVariables(types.EnvFile{Path: filepath.Join(dir, ".env")}, values, nil); err != nil {
 		return nil
 	}
-	words := []string{}
-	if line, ok := value.(string); ok {
-		return append(words, shellWords(textOf(line))...)
-	}
-	for _, word := range list(value) {
-		words = append(words, textOf(word))
-	}
-	return words
+	return values
 }

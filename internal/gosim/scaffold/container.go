@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/gosim/server"
 )
 
 // This file starts a service in its scenario as its Dockerfile and its compose file start it in a container.
@@ -20,20 +21,31 @@ var (
 
 // readContainer reads how the module is deployed.
 func (s *serviceProject) readContainer() {
-	s.compose = readCompose(s.module.files)
-	for _, what := range s.compose.unread {
-		s.note("The scenario lacks a part of the compose file: %s.", what)
+	var err error
+	if s.compose, err = readCompose(s.module.dir); err != nil {
+		s.note("Gyre cannot read %s, so the scenario does not follow it: %v.", s.compose.name, err)
 	}
 	s.composeName = s.compose.ownService(s.module.path)
-	service, file, target := s.compose.services[s.composeName], "", ""
+	s.postgresName = s.compose.serviceWith(postgresImage, s.composeName)
+	s.redisName = s.compose.serviceWith(redisImage, s.composeName)
+	s.container = s.containerOf(s.compose.services[s.composeName])
+}
+
+// containerOf returns the container of a service that runs the module. If that is nil, it is the Dockerfile's.
+func (s *serviceProject) containerOf(service *composeService) *container {
+	build := &usualBuild
 	if service != nil {
-		file, target = service.dockerfile, service.target
+		build = cmp.Or(service.build, build)
 	}
-	s.container = readDockerfile(s.module.files, path.Clean(cmp.Or(file, "Dockerfile")), target)
+	c, err := readDockerfile(s.module.dir, *build)
+	if err != nil {
+		s.note("Gyre cannot read the Dockerfile, so the scenario does not follow it: %s.", withoutPasswords(err.Error()))
+	}
 	if service != nil {
-		s.compose.apply(s.module.files, service, s.container)
+		s.compose.apply(s.module.files, service, c)
 	}
-	s.container.followScript(s.module.files)
+	c.followScript(s.module.dir)
+	return c
 }
 
 // commandLine returns the words with which the container starts its last program, and the commands before that.
@@ -42,47 +54,24 @@ func (c *container) commandLine() (words []string, before [][]string) {
 	if i := slices.Index(words, "-c"); i > 0 && i+1 < len(words) && strings.HasSuffix(words[i-1], "sh") {
 		words = shellWords(interpolate(words[i+1], c.values()))
 	}
-	commands := slices.DeleteFunc(splitCommands(words), func(command []string) bool { return len(command) == 0 })
+	commands := splitCommands(words)
 	if len(commands) == 0 {
 		return nil, nil
 	}
-	return commands[len(commands)-1], commands[:len(commands)-1]
+	return commands[len(commands)-1], slices.Concat(c.earlier, commands[:len(commands)-1])
 }
 
 var notTheProgram = regexp.MustCompile(`(\.sh|entrypoint|^(ba)?sh|^air|^make|^tini|^dumb-init|^CompileDaemon)$`)
 
-// findProgram returns which of the commands the container runs, or nil if that is not known, and its arguments. The
-// program may follow a wrapper, such as tini or a script that waits for a database.
+// findProgram returns which of the commands the container runs, or nil if that is not known, and its arguments. ok
+// reports whether those are known.
 func (s *serviceProject) findProgram(commands []*command) (found *command, args []string, ok bool) {
 	words, _ := s.container.commandLine()
-	inDir := func(dir string) *command {
-		i := slices.IndexFunc(commands, func(c *command) bool { return c.dir == dir })
-		if i < 0 {
-			return nil
-		}
-		return commands[i]
-	}
-	for i, word := range words {
-		name := path.Base(word)
-		if word == "go" && i+2 < len(words) && words[i+1] == "run" {
-			return inDir(packageDir(words[i+2])), words[i+3:], true
-		}
-		if isSubcommand := i > 0 && !strings.Contains(word, "/") && !isWrapper(words[0]); isSubcommand {
-			break
-		}
-		if k := slices.IndexFunc(s.container.builds, func(b goBuild) bool { return b.program == name }); k >= 0 {
-			return inDir(s.container.builds[k].dir), words[i+1:], true
-		}
-		k := slices.IndexFunc(commands, func(c *command) bool { return path.Base(path.Join(s.module.path, c.dir)) == name })
-		if k >= 0 {
-			return commands[k], words[i+1:], true
-		}
-		if !isWrapper(words[0]) { // The image has given the program another name.
-			break
-		}
+	if found, args = s.matchProgram(words, commands); args != nil {
+		return found, args, true
 	}
 	if len(s.container.builds) == 1 {
-		found = inDir(s.container.builds[0].dir)
+		found = commandIn(commands, s.container.builds[0].dir)
 	}
 	if len(words) == 0 || isWrapper(words[0]) {
 		return found, nil, len(words) == 0
@@ -92,6 +81,39 @@ func (s *serviceProject) findProgram(commands []*command) (found *command, args 
 		return found, words, true
 	}
 	return found, words[1:], true
+}
+
+// matchProgram returns which of the commands some words name, and its arguments, which are nil only if the words name
+// no program of the module. The program may follow a wrapper, such as tini or a script that waits for a database.
+func (s *serviceProject) matchProgram(words []string, commands []*command) (found *command, args []string) {
+	for i, word := range words {
+		name := path.Base(word)
+		if word == "go" && i+2 < len(words) && words[i+1] == "run" {
+			return commandIn(commands, packageDir(words[i+2])), words[i+3:]
+		}
+		if isSubcommand := i > 0 && !strings.Contains(word, "/") && !isWrapper(words[0]); isSubcommand {
+			break
+		}
+		if k := slices.IndexFunc(s.container.builds, func(b goBuild) bool { return b.program == name }); k >= 0 {
+			return commandIn(commands, s.container.builds[k].dir), words[i+1:]
+		}
+		k := slices.IndexFunc(commands, func(c *command) bool { return path.Base(path.Join(s.module.path, c.dir)) == name })
+		if k >= 0 {
+			return commands[k], words[i+1:]
+		}
+		if !isWrapper(words[0]) { // The image has given the program another name.
+			break
+		}
+	}
+	return nil, nil
+}
+
+// commandIn returns the command in a directory, or nil.
+func commandIn(commands []*command, dir string) *command {
+	if i := slices.IndexFunc(commands, func(c *command) bool { return c.dir == dir }); i >= 0 {
+		return commands[i]
+	}
+	return nil
 }
 
 func isWrapper(word string) bool {
@@ -104,10 +126,17 @@ func (s *serviceProject) followContainer(args []string) {
 		return
 	}
 	s.note("The scenario starts the service as in %s.", cli.Printable(strings.Join(s.container.sources, " and ")))
-	if _, before := s.container.commandLine(); len(before) > 0 || s.container.prepares {
-		s.note("The container runs other commands before the service, which the scenario leaves out.")
-	}
 	s.addMounts()
+	s.adoptVariables()
+	s.adoptArguments(args)
+	s.findSteps()
+	if len(s.withheld) > 0 {
+		s.note("The scenario has no value, or only a placeholder, for what may be secret or is not known: %s.",
+			strings.Join(slices.Compact(slices.Sorted(slices.Values(s.withheld))), ", "))
+	}
+}
+
+func (s *serviceProject) adoptVariables() {
 	for _, v := range s.container.variables {
 		if !environmentName.MatchString(v.name) || ofToolchain.MatchString(v.name) {
 			continue
@@ -116,6 +145,9 @@ func (s *serviceProject) followContainer(args []string) {
 			s.variables = append(s.variables, v.name+"="+word)
 		}
 	}
+}
+
+func (s *serviceProject) adoptArguments(args []string) {
 	for i, arg := range args {
 		prefix, name := "", ""
 		flag, value, hasValue := strings.Cut(arg, "=")
@@ -130,14 +162,7 @@ func (s *serviceProject) followContainer(args []string) {
 		word, _ := s.adopt(setting{name: strings.TrimLeft(name, "-"), isFlag: true}, arg, false)
 		s.arguments = append(s.arguments, prefix+cmp.Or(word, `""`))
 	}
-	if len(s.withheld) > 0 {
-		s.note("The scenario has no value, or only a placeholder, for what may be secret or is not known: %s.",
-			strings.Join(s.withheld, ", "))
-	}
 }
-
-// placeholder takes the place of a secret. It has 32 bytes, as keys often must.
-const placeholder = "gyre-placeholder-for-any-secrets"
 
 var (
 	environmentName = regexp.MustCompile(`^[A-Za-z_]\w*$`)
@@ -145,8 +170,9 @@ var (
 		`^(PATH|HOME|GO(PATH|OS|ARCH|PROXY|FLAGS|MAXPROCS|DEBUG|111MODULE|EXPERIMENT)|CGO_\w+)$`)
 	secretName = regexp.MustCompile(
 		`PASS|PWD|(^|_)(PW|PIN|SK|P)$|SECRET|TOKEN|KEY|CRED|PRIVATE|SALT|PEPPER|AUTH|SIGN|HASH|COOKIE|LICEN[CS]E|WEBHOOK`)
-	// measureName matches the settings about a secret that are none themselves.
+	// measureName and aboutSecret match the settings about a secret that are none themselves.
 	measureName = regexp.MustCompile(`_(TTL|EXPIR\w*|TIMEOUT|DURATION|LIFETIME|AGE|LENGTH|SIZE|COST|PORT)(_\w+)?$`)
+	aboutSecret = regexp.MustCompile(`_(HOST|ADDR|MODE|DRIVER|TYPE|METHOD|PROVIDER|ALG|ALGORITHM|ENABLED)$`)
 	// harmless matches numbers, durations, switches and addresses to listen on.
 	harmless    = regexp.MustCompile(`^(?i:\d{1,5}[a-z]{0,2}|true|false|on|off|yes|no|[\d.]*:\d+)$`)
 	randomPart  = regexp.MustCompile(`[A-Za-z0-9+_=-]{16,}`)
@@ -162,8 +188,10 @@ var (
 // the source then leaves that setting alone. It reports false for a value that must be left out.
 func (s *serviceProject) adopt(one setting, value string, isPrivate bool) (word string, ok bool) {
 	key := one.key()
+	isPrivate = isPrivate || s.compose.hasPrivate(withoutPasswords(value))
 	isSwitch := slices.Contains([]string{"true", "false", "0", "1"}, value)
 	isSecret := secretName.MatchString(key) && !isSwitch && (!measureName.MatchString(key) || !harmless.MatchString(value))
+	isSecret = isSecret && !aboutSecret.MatchString(key)
 	if local := s.localPath(value); local != value || value != "" && value != "." && s.module.has(path.Clean(value)) {
 		value, isSecret, isPrivate = local, false, false
 	} else if looksRandom(withoutPasswords(value)) {
@@ -173,24 +201,18 @@ func (s *serviceProject) adopt(one setting, value string, isPrivate bool) (word 
 	case isSecret && strings.Contains(key, "REDIS") && !isOfDatabase: // Redis refuses a password if it has none.
 		value = ""
 	case isSecret:
-		value, s.withheld = placeholder, append(s.withheld, cmp.Or(one.name, "an argument"))
-	case value == "", strings.ContainsAny(value, "\r\n"), strings.Contains(value, `"`) && strings.Contains(value, "'"),
+		value, s.withheld = s.renameHosts(one, placeholderFor(value)), append(s.withheld, cmp.Or(one.name, "an argument"))
+	case value == "", !canQuote(value),
 		isPrivate && !isOfDatabase && !harmless.MatchString(value) && !locatorName.MatchString(key):
 		s.withheld = append(s.withheld, cmp.Or(one.name, "an argument"))
 		return "", false
 	default:
-		value = s.renameHosts(withoutPasswords(value))
+		value = s.renameHosts(one, withoutPasswords(value))
 	}
 	s.unset = slices.DeleteFunc(s.unset, func(other setting) bool { return other.key() == key })
 	one.byDefault = value
 	s.given = append(s.given, one)
-	switch {
-	case strings.Contains(value, `"`):
-		return "'" + value + "'", true
-	case strings.ContainsAny(value, " \t'"):
-		return `"` + value + `"`, true
-	}
-	return value, true
+	return quote(value), true
 }
 
 // withoutPasswords removes the secrets from a URL or a connection string.
@@ -203,18 +225,6 @@ func withoutPasswords(value string) string {
 func looksRandom(value string) bool {
 	return slices.ContainsFunc(randomPart.FindAllString(value, -1), func(word string) bool {
 		return len(regexp.MustCompile(`\d[A-Za-z]|[a-z][A-Z]`).FindAllString(word, -1)) > 1
-	})
-}
-
-var hostWord = regexp.MustCompile(`[\w.-]+`)
-
-// renameHosts replaces the names of the compose file's databases by those that they have in the scenario.
-func (s *serviceProject) renameHosts(value string) string {
-	return hostWord.ReplaceAllStringFunc(value, func(word string) string {
-		if word == s.compose.serviceWith(postgresImage) || word == s.compose.serviceWith(redisImage) {
-			return hostName(word)
-		}
-		return word
 	})
 }
 
@@ -289,36 +299,39 @@ func (s *serviceProject) containerPorts(isAddress func(key string) bool) (addres
 	return addresses
 }
 
-// composeDatabase returns the Postgres of the compose file, and the scripts with which it begins.
-func (s *serviceProject) composeDatabase() (d database, schema []string, ok bool) {
-	name := s.compose.serviceWith(postgresImage)
-	if name == "" {
-		return d, nil, false
-	}
-	c := &container{}
-	s.compose.apply(s.module.files, s.compose.services[name], c)
-	d = database{hostName(name), "postgres", ""}
-	if user := c.values()["POSTGRES_USER"]; isPlainName(user) {
+// composeDatabase returns a Postgres of the compose file, the SQL with which it begins, and its other first scripts.
+func (s *serviceProject) composeDatabase(name string) (d database, schema, scripts []string) {
+	service := s.compose.services[name]
+	values := (&container{variables: service.variables}).values()
+	d = database{hostName(name), "postgres", values["POSTGRES_DB"]}
+	if user := values["POSTGRES_USER"]; isPlainName(user) {
 		d.user = user
 	}
-	d.name = c.values()["POSTGRES_DB"]
 	if !isPlainName(d.name) {
 		d.name = d.user
 	}
-	slices.SortStableFunc(c.mounts, func(a, b mount) int { return strings.Compare(a.target, b.target) })
-	for _, m := range c.mounts {
-		if _, ok := below(m.target, "/docker-entrypoint-initdb.d"); ok && isWord(m.source) && path.Ext(m.source) != ".sh" {
-			schema = append(schema, m.source)
+	byTarget := func(a, b mount) int { return strings.Compare(a.target, b.target) }
+	for _, m := range slices.SortedStableFunc(slices.Values(service.volumes), byTarget) {
+		if _, ok := below(m.target, "/docker-entrypoint-initdb.d"); !ok || m.source == "" {
+			continue
 		}
+		if _, err := server.ReadSchema(s.module.dir, m.source); err == nil && isWord(m.source) && path.Ext(m.source) != ".sh" {
+			schema = append(schema, m.source)
+		} else {
+			scripts = append(scripts, m.source)
+		}
+		others, _ := fs.Glob(s.module.files, path.Join(m.source, "*.sh"))
+		scripts = append(scripts, others...)
 	}
-	return d, schema, true
+	return d, schema, scripts
 }
 
 // noteOtherContainers names the services of the compose file that the scenario lacks.
 func (s *serviceProject) noteOtherContainers() {
-	simulated := []string{s.composeName, s.compose.serviceWith(postgresImage), s.compose.serviceWith(redisImage)}
+	simulated := slices.Concat([]string{s.composeName, s.postgresName, s.redisName}, s.named.databases,
+		s.compose.jobsBefore(s.composeName))
 	others := slices.DeleteFunc(s.compose.names(), func(name string) bool { return slices.Contains(simulated, name) })
 	if len(others) > 0 {
-		s.note("The scenario leaves out these services of %s: %s.", s.compose.name, strings.Join(others, ", "))
+		s.note("The scenario leaves out these services of %s: %s.", s.compose.name, strings.Join(others[:min(len(others), 20)], ", "))
 	}
 }

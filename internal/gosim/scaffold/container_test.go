@@ -62,9 +62,10 @@ CGO_ENABLED=1 gyre build -o bin/gyre/service -tags fts5 ./cmd/board`},
   cache: {image: "redis:7"}`,
 		}, `host main-db runs POSTGRES_USER=shop POSTGRES_DB=orders postgres
 schema sql/init.sql on main-db
-host cache runs redis-server --appendonly yes
-host svc: MODE=live WEB=81 DB_URL=postgres://shop@main-db/orders?sslmode=disable CACHE=redis://cache:6379 ` +
+host cache runs redis-server
+host svc: CACHE=redis://cache:6379 DB_URL=postgres://shop@main-db/orders?sslmode=disable MODE=live WEB=81 ` +
 			`bin/gyre/service serve --port 81
+assume the service works without what runs before it: the command wait-for.sh
 client c1,c2: http://svc:81
 GET /
 gyre build -o bin/gyre/service .`},
@@ -93,7 +94,7 @@ services:
 			"ops/db.yml": `services: {pg: {image: postgres, volumes: ["./init.sql:/docker-entrypoint-initdb.d/1.sql"]}}`,
 		}, `host pg runs POSTGRES_DB=shop postgres
 schema ops/init.sql on pg
-host svc: STAGE=dev WORKERS=4 A=base B=own C=override bin/gyre/service serve --quiet
+host svc: STAGE=dev A=base B=own C=override WORKERS=4 bin/gyre/service serve --quiet
 client c1,c2: http://svc:82
 GET /
 gyre build -o bin/gyre/service .`},
@@ -122,6 +123,7 @@ exec su-exec app ./api -c "$CONFIG" \
   $MORE "$@" >> /var/log/api 2>&1`,
 		}, `host svc: MODE=live WORKERS=4 bin/gyre/service -c ./conf/live.yml --title "a b"
 files conf/live.yml on svc
+assume the service works without what runs before it: the conditions and loops of its script
 client c1,c2: http://svc:81
 GET /
 GOEXPERIMENT=jsonv2 gyre build -o bin/gyre/service ./cmd/api`},
@@ -152,25 +154,6 @@ gyre build -o bin/gyre/service .`},
 	} {
 		if got := describeService(t, writeProject(t, c.files)); got != c.want {
 			t.Errorf("%s: got\n%s\nwant\n%s", name, got, c.want)
-		}
-	}
-}
-
-func TestUnreadPartsOfComposeAreNamed(t *testing.T) {
-	for compose, want := range map[string]string{
-		"services: [":                                      "compose.yaml is no valid compose file",
-		"include: [compose.yaml]":                          "compose.yaml refers to itself",
-		"include: [../other.yaml]":                         "../other.yaml is no file of the module",
-		"include: ['https://a:hush@example.com/a.git']":    "https://example.com/a.git is no file of the module",
-		"services: {a: {extends: b}, b: {extends: a}}":     "the service a of compose.yaml refers to itself",
-		"services: {a: {extends: b}}":                      "the service b of compose.yaml does not exist",
-		"services: {a: {extends: {file: /x, service: b}}}": "/x is no file of the module",
-	} {
-		files := map[string]string{"main.go": mainWith("", `http.ListenAndServe(":80", nil)`), "compose.yaml": compose}
-		p, err := Propose(writeProject(t, files), io.Discard)
-		check.Must(t, err)
-		if notes := strings.Join(p.Notes, "\n"); !strings.Contains(notes, "compose file: "+want+".") {
-			t.Errorf("%s: the notes lack %q:\n%s", compose, want, notes)
 		}
 	}
 }

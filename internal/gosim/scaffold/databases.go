@@ -28,6 +28,17 @@ var namesConnection = regexp.MustCompile(`(^|_)CONN(ECTION)?_?(URL|URI|STR|STRIN
 // A database says how a service reaches Postgres.
 type database struct{ host, user, name string }
 
+func (d database) command() string {
+	command := "postgres"
+	if d.name != d.user {
+		command = "POSTGRES_DB=" + d.name + " " + command
+	}
+	if d.user != "postgres" {
+		command = "POSTGRES_USER=" + d.user + " " + command
+	}
+	return command
+}
+
 // usualDatabase returns the database of the first connection string in the service's source or files, with Gyre's
 // defaults for what that lacks. The service then finds it even if Gyre misses the setting that names it.
 func (s *serviceProject) usualDatabase() (d database, isNamed bool) {
@@ -60,6 +71,16 @@ func (s *serviceProject) usualDatabase() (d database, isNamed bool) {
 			break
 		}
 	}
+	for _, one := range s.given { // The parts may be settings of their own.
+		for part, key := range map[string]string{"user": `USER(NAME)?$`, "dbname": `(NAME|DB|DATABASE)$`} {
+			if regexp.MustCompile(ofPostgres+key).MatchString(one.key()) && !ofOtherServer.MatchString(one.key()) {
+				parts[part] = cmp.Or(parts[part], one.byDefault)
+			}
+		}
+	}
+	if s.named.postgres != "" {
+		parts["host"] = s.named.postgres
+	}
 	d = database{"db", "postgres", "postgres"}
 	// A connection to localhost reaches the only host that listens on the port.
 	if host := parts["host"]; isHostName(host) && host != "localhost" && host != serviceHost {
@@ -75,21 +96,43 @@ func (s *serviceProject) usualDatabase() (d database, isNamed bool) {
 }
 
 func (s *serviceProject) addPostgres() {
-	if !s.command.importsAny(postgresDriver) {
+	if !s.command.importsAny(postgresDriver) && s.named.postgres == "" {
 		return
 	}
-	d, schema, isNamed := s.composeDatabase()
-	if !isNamed && s.composeName != "" && s.command.importsAny(regexp.MustCompile(`sqlite`)) {
+	var d database
+	var schema, scripts []string
+	isNamed := s.postgresName != ""
+	if isNamed {
+		d, schema, scripts = s.composeDatabase(s.postgresName)
+	}
+	if !isNamed && s.composeName != "" && s.named.postgres == "" && s.command.importsAny(regexp.MustCompile(`sqlite`)) {
 		return // The service can use either, and its authors run it without Postgres.
 	}
 	if !isNamed {
 		d, isNamed = s.usualDatabase()
 	}
+	s.connectToPostgres(d, isNamed)
+	s.addServer(d.host, d.command(), s.compose.services[s.postgresName], scripts...)
+	schema = append(schema, s.migrations...)
+	switch {
+	case len(schema) > 0:
+		s.add("schema %s on %s", strings.Join(schema, ","), d.host)
+	case !slices.ContainsFunc(s.steps, func(one step) bool { return s.module.command(one.dir).migratesItself() }):
+		s.addSchema(d.host)
+	}
+	s.add("")
+}
+
+// ofPostgres matches how the keys of the settings about Postgres begin.
+const ofPostgres = `(^|_)(DB|DATABASE|POSTGRES|POSTGRESQL|PG|PSQL|SQL)_?`
+
+// connectToPostgres sets the settings that say where the database is. isNamed says that the service may find it anyway.
+func (s *serviceProject) connectToPostgres(d database, isNamed bool) {
 	address := "postgres://" + d.user + "@" + d.host + "/" + d.name + "?sslmode=disable"
-	const owner = `(^|_)(DB|DATABASE|POSTGRES|POSTGRESQL|PG|PSQL|SQL)_?`
+	keywords := "host=" + d.host + " user=" + d.user + " dbname=" + d.name + " sslmode=disable"
 	urls := slices.Concat(
-		s.takeFunc(func(one setting) bool { return postgresDSN.MatchString(one.byDefault) }),
-		s.take(owner+`(URL|URI|DSN|SOURCE|CONN|CONN_?STR(ING)?|CONNECTION(_STRING)?)$|(^|_)DSN$`),
+		s.takeFunc(func(one setting) bool { return postgresDSN.MatchString(one.sample()) }),
+		s.take(ofPostgres+`(URL|URI|DSN|SOURCE|CONN|CONN_?STR(ING)?|CONNECTION(_STRING)?)$|(^|_)DSN$`),
 		s.takeFunc(func(one setting) bool {
 			isBare := slices.Contains([]string{"DB", "DATABASE", "POSTGRES", "PG"}, one.key())
 			return isBare && one.isCertain && one.byDefault == ""
@@ -100,32 +143,18 @@ func (s *serviceProject) addPostgres() {
 			return namesConnection.MatchString(one.key()) && !ofOtherServer.MatchString(one.key())
 		})
 	}
-	isSet := s.set(urls, address)
-	for _, part := range [][2]string{
-		{`HOST(NAME)?`, d.host}, {`PORT`, "5432"}, {`ADDR(ESS)?`, d.host + ":5432"}, {`USER(NAME)?`, d.user},
-		{`PASS(WORD)?`, "unused"}, {`(NAME|DB|DATABASE|DBNAME)`, d.name}, {`SSL_?MODE`, "disable"},
+	isSet := s.set(urls, address, keywords, d.host+":5432")
+	for _, part := range [][]string{
+		{`HOST(NAME)?`, d.host, d.host + ":5432"}, {`PORT`, "5432", ":5432"}, {`ADDR(ESS)?`, d.host + ":5432", d.host},
+		{`USER(NAME)?`, d.user}, {`PASS(WORD)?`, "unused"}, {`(NAME|DB|DATABASE|DBNAME)`, d.name}, {`SSL_?MODE`, "disable"},
 	} {
-		isSet = s.set(s.take(owner+part[0]+"$"), part[1]) || isSet
+		isSet = s.set(s.take(ofPostgres+part[0]+"$"), part[1:]...) || isSet
 	}
 	if !isSet && !isNamed {
 		// The drivers take from these variables whatever a connection string leaves out.
 		s.variables = append(s.variables, "PGHOST="+d.host, "PGUSER="+d.user, "PGSSLMODE=disable")
 		s.note("The source does not show which setting names the database. Give the service %s.", address)
 	}
-	command := "postgres"
-	if d.name != d.user {
-		command = "POSTGRES_DB=" + d.name + " " + command
-	}
-	if d.user != "postgres" {
-		command = "POSTGRES_USER=" + d.user + " " + command
-	}
-	s.add("host %s runs %s", d.host, command)
-	if len(schema) > 0 {
-		s.add("schema %s on %s", strings.Join(schema, ","), d.host)
-	} else {
-		s.addSchema(d.host)
-	}
-	s.add("")
 }
 
 var (
@@ -155,7 +184,7 @@ func (s *serviceProject) addSchema(host string) {
 	schema := s.module.findSchema()
 	switch {
 	case s.command.migratesItself():
-		s.set(s.take(`(^|_)(RUN_MIGRATIONS?|AUTO_?MIGRATE|MIGRATE_ON_START(UP)?)$`), "true")
+		s.set(s.take(`(^|_)(RUN_MIGRATIONS?|AUTO_?MIGRATE|MIGRATE_ON_START(UP)?)$`), "true", "1")
 		s.comment("The service appears to create its own tables. If it does not, add:")
 		s.add("# schema %s on %s", cmp.Or(schema, "schema.sql"), host)
 	case schema != "":
@@ -197,7 +226,7 @@ func (m *module) findSchema() string {
 }
 
 func (s *serviceProject) addRedis() {
-	if !s.command.importsAny(redisClient) {
+	if !s.command.importsAny(redisClient) && s.named.redis == "" {
 		return
 	}
 	host := "redis"
@@ -205,12 +234,14 @@ func (s *serviceProject) addRedis() {
 	if len(named) > 0 && !strings.Contains(named[0], "localhost") {
 		host, _, _ = strings.Cut(strings.TrimPrefix(named[0], "redis://"), ":")
 	}
-	if name := s.compose.serviceWith(redisImage); name != "" {
-		host, named = hostName(name), []string{name}
+	if s.redisName != "" {
+		host, named = hostName(s.redisName), []string{s.redisName}
+	} else if s.named.redis != "" {
+		host, named = s.named.redis, []string{s.named.redis}
 	}
 	const owner = `(^|_)(REDIS|VALKEY)_?`
-	hasAddress := func(one setting) bool { return strings.HasSuffix(one.byDefault, ":6379") }
-	hasURL := func(one setting) bool { return strings.HasPrefix(one.byDefault, "redis://") }
+	hasAddress := func(one setting) bool { return strings.HasSuffix(one.sample(), ":6379") }
+	hasURL := func(one setting) bool { return strings.HasPrefix(one.sample(), "redis://") }
 	urls, addresses := s.takeFunc(hasURL), s.takeFunc(hasAddress)
 	urls = append(urls, s.take(owner+`(URL|URI|DSN)$`)...)
 	addresses = append(addresses, s.take(owner+`(ADDR|ADDRESS|SERVER)$|^REDIS$`)...)
@@ -221,14 +252,20 @@ func (s *serviceProject) addRedis() {
 	if !s.command.calls(regexp.MustCompile(`^(Must)?ParseURL$|^DialURL|^ParseRedisURI$`)) {
 		urls, addresses = nil, append(addresses, urls...)
 	}
-	s.set(urls, "redis://"+host+":6379")
-	s.set(addresses, host+":6379")
-	s.set(hosts, host)
+	address := host + ":6379"
+	s.set(urls, "redis://"+address, address)
+	s.set(addresses, address, "redis://"+address, host)
+	s.set(hosts, host, address)
 	s.set(ports, "6379")
 	if len(urls)+len(addresses)+len(hosts) == 0 && len(named) == 0 {
 		s.note("The source does not show which setting names Redis. Give the service %s:6379.", host)
 	}
-	s.add("host %s runs redis-server --appendonly yes", host)
+	if service := s.compose.services[s.redisName]; service != nil {
+		s.addServer(host, "redis-server", service)
+	} else {
+		s.addServer(host, "redis-server --appendonly yes", nil)
+		s.assume("%s is deployed with --appendonly yes; by default a crash of Redis loses its latest writes", host)
+	}
 	s.add("")
 }
 

@@ -2,14 +2,25 @@ package scaffold
 
 import (
 	"cmp"
-	"encoding/json"
+	"errors"
+	"fmt"
 	"io/fs"
 	"maps"
+	"os"
 	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/moby/buildkit/frontend/dockerfile/instructions"
+	"github.com/moby/buildkit/frontend/dockerfile/linter"
+	"github.com/moby/buildkit/frontend/dockerfile/parser"
+	"github.com/moby/buildkit/frontend/dockerfile/shell"
+
+	"gyre/internal/safefile"
+	"gyre/internal/textfile"
 )
 
 // A container says how the authors of a service start it.
@@ -20,10 +31,13 @@ type container struct {
 	ports               []string
 	workDir             string
 	mounts              []mount
-	volumes             []string // directories for data, which begin empty
+	volumes             []string          // directories for data, which begin empty
+	inline              map[string]string // the files that are here-documents of the Dockerfile, by their paths
+	args                map[string]string // of the build
 	builds              []goBuild
-	experiments         string // the GOEXPERIMENT of the builds
-	prepares            bool   // its script does something before it starts the service
+	experiments         string     // the GOEXPERIMENT of the builds
+	earlier             [][]string // the commands that its script runs before the last
+	hasLogic            bool       // the script also has commands that only a shell can follow
 }
 
 // A variable is an environment variable of a container.
@@ -50,161 +64,262 @@ func (c *container) values() map[string]string {
 	return values
 }
 
-var (
-	shellWord      = regexp.MustCompile(`&&|;|(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\;])+`)
-	shellQuoting   = regexp.MustCompile(`"(?:\\.|[^"\\])*"|'[^']*'|\\.`)
-	shellVariable  = regexp.MustCompile(`\$\$|\$(\w+)|\$\{(\w+)(?::?([-?+])([^{}]*))?\}`)
-	commentLine    = regexp.MustCompile(`(?m)^\s*#.*\n?`)
-	continuesBelow = regexp.MustCompile(`\\[ \t\r]*\n`)
+// The limits of a Dockerfile.
+const (
+	maxDockerfileSize = 256 << 10
+	maxInstructions   = 2000
 )
 
-// shellWords splits a command line as a shell does.
-func shellWords(line string) []string {
-	words := shellWord.FindAllString(line, -1)
-	for i := range words {
-		words[i] = shellQuoting.ReplaceAllStringFunc(words[i], func(quoted string) string {
-			if quoted[0] == '\\' {
-				return quoted[1:]
-			}
-			return strings.ReplaceAll(quoted[1:len(quoted)-1], `\"`, `"`)
-		})
-	}
-	return words
+// An imageBuild says how an image is built. Its paths are relative to the module.
+type imageBuild struct {
+	context, dockerfile string
+	inline              string // the text of the Dockerfile, if the compose file has it
+	target              string
+	args                map[string]string
 }
 
-// interpolate replaces $NAME and ${NAME:-DEFAULT}. It never looks at Gyre's own environment, which may have secrets.
-func interpolate(text string, values map[string]string) string {
-	return shellVariable.ReplaceAllStringFunc(text, func(match string) string {
-		m := shellVariable.FindStringSubmatch(match)
-		switch value := values[m[1]+m[2]]; {
-		case match == "$$":
-			return "$"
-		case m[3] == "-" && value == "", m[3] == "+" && value != "":
-			return m[4]
-		default:
-			return value
-		}
-	})
-}
+// usualBuild is what docker build does in the module's directory.
+var usualBuild = imageBuild{context: ".", dockerfile: "Dockerfile"}
 
-// A dockerfile is the state of reading one.
+// A dockerfile is the state of a build that runs nothing. BuildKit parses the instructions and expands their words.
 type dockerfile struct {
-	project fs.FS
-	args    map[string]string
-	stages  map[string]*container // by their names in lower case, and by their numbers
-	count   int                   // of the stages
-	stage   *container
-	builds  []goBuild
+	imageBuild
+	dir      string // of the module, absolute
+	lex      *shell.Lex
+	expanded int
 
+	globalArgs map[string]string
+	stages     map[string]*container // by their names in lower case, and by their numbers
+	stage      *container
+	hasCommand bool // the stage has a CMD of its own
+
+	builds      []goBuild
 	experiments string
 }
 
-// readDockerfile returns the stage of a Dockerfile that has the name target, or else the last. It is empty if there is
-// no such file.
-func readDockerfile(project fs.FS, name, target string) *container {
-	d := &dockerfile{project: project, args: map[string]string{}, stages: map[string]*container{}, stage: &container{}}
-	text, err := fs.ReadFile(project, name)
+// readDockerfile returns the container of an image that is built from the module in dir. It is empty if there is no
+// Dockerfile, or with an error.
+func readDockerfile(dir string, b imageBuild) (c *container, err error) {
+	d := &dockerfile{imageBuild: b, globalArgs: map[string]string{}, stages: map[string]*container{}}
+	text := b.inline
+	if d.dir, err = filepath.Abs(dir); err == nil && text == "" {
+		text, err = textfile.Read(filepath.Join(d.dir, b.dockerfile), maxDockerfileSize)
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		return &container{}, nil
+	}
+	if err == nil {
+		c, err = d.read(text)
+	}
 	if err != nil {
-		return d.stage
+		return &container{}, fmt.Errorf("%s: %w", b.dockerfile, safefile.Bare(err))
 	}
-	for line := range strings.Lines(continuesBelow.ReplaceAllString(commentLine.ReplaceAllString(string(text), ""), " ")) {
-		if words := strings.Fields(line); len(words) > 1 {
-			d.apply(strings.ToUpper(words[0]), strings.TrimSpace(strings.TrimSpace(line)[len(words[0]):]))
-		}
+	if b.inline == "" {
+		c.sources = []string{b.dockerfile}
 	}
-	c := cmp.Or(d.stages[strings.ToLower(target)], d.stage)
-	c.sources, c.builds, c.experiments = []string{name}, d.builds, d.experiments
-	return c
+	c.builds, c.experiments = d.builds, d.experiments
+	return c, nil
 }
 
-func (d *dockerfile) apply(verb, rest string) {
-	c, values := d.stage, maps.Clone(d.args)
-	maps.Copy(values, c.values())
-	var words []string
-	isExecForm := json.Unmarshal([]byte(rest), &words) == nil
-	if !isExecForm {
-		words = shellWords(interpolate(rest, values))
+// read returns the stage that is the target of the build, or else the last.
+func (d *dockerfile) read(text string) (*container, error) {
+	parsed, err := parser.Parse(strings.NewReader(text))
+	if err != nil {
+		return nil, err
 	}
-	if len(words) == 0 && !isExecForm {
-		return
+	if n := len(parsed.AST.Children); n > maxInstructions {
+		return nil, fmt.Errorf("it has %d instructions, and the limit is %d", n, maxInstructions)
 	}
-	switch verb {
-	case "FROM":
-		d.beginStage(slices.DeleteFunc(words, func(word string) bool { return strings.HasPrefix(word, "--") }))
-	case "ARG":
-		name, value, _ := strings.Cut(strings.Join(words, " "), "=")
-		d.args[name] = cmp.Or(value, d.args[name])
-	case "ENV":
-		if len(words) > 0 && !strings.Contains(words[0], "=") { // the old form, ENV NAME VALUE
-			words = []string{words[0] + "=" + strings.Join(words[1:], " ")}
+	stages, globalArgs, err := instructions.Parse(parsed.AST, linter.New(&linter.Config{SkipAll: true}))
+	if err != nil {
+		return nil, err
+	}
+	d.lex, d.stage = shell.NewLex(parsed.EscapeToken), &container{args: d.globalArgs}
+	for i := range globalArgs {
+		if err := d.apply(&globalArgs[i]); err != nil {
+			return nil, err
 		}
-		for _, word := range words {
-			name, value, _ := strings.Cut(word, "=")
-			c.setVariable(variable{name: name, value: value})
+	}
+	for i, stage := range stages {
+		if err := d.beginStage(i, stage); err != nil {
+			return nil, err
 		}
-		d.noteExperiments(words)
-	case "WORKDIR":
-		c.workDir = within(c.workDir, strings.Join(words, " "))
-	case "EXPOSE":
-		c.ports = append(c.ports, words...)
-	case "VOLUME":
-		c.volumes = append(c.volumes, words...)
-	case "COPY", "ADD":
-		d.copy(words)
-	case "RUN":
-		d.noteBuilds(words)
-		d.noteExperiments(words)
-	case "ENTRYPOINT", "CMD":
-		if !isExecForm { // Its variables get their values when the container starts.
-			words = []string{"sh", "-c", rest}
+		for _, command := range stage.Commands {
+			if err := d.apply(command); err != nil {
+				return nil, fmt.Errorf("line %d: %w", command.Location()[0].Start.Line, err)
+			}
 		}
-		if verb == "CMD" {
-			c.command = words
-		} else {
-			c.entrypoint = words
+		if d.target != "" && strings.EqualFold(stage.Name, d.target) {
+			return d.stage, nil
+		}
+	}
+	if d.target != "" {
+		return nil, fmt.Errorf("it has no stage %s", d.target)
+	}
+	return d.stage, nil
+}
+
+// Get implements shell.EnvGetter.
+func (d *dockerfile) Get(name string) (string, bool) {
+	value, ok := d.stage.args[name]
+	if i := slices.IndexFunc(d.stage.variables, func(v variable) bool { return v.name == name }); i >= 0 {
+		value, ok = d.stage.variables[i].value, true
+	}
+	d.expanded += len(value)
+	if d.expanded > maxExpansion {
+		return "", true
+	}
+	return value, ok
+}
+
+// Keys implements shell.EnvGetter. Only BuildKit's linter needs them.
+func (d *dockerfile) Keys() []string { return nil }
+
+func (d *dockerfile) expand(word string) (string, error) {
+	word, _, err := d.lex.ProcessWord(word, d)
+	if d.expanded > maxExpansion {
+		return "", errExpansion
+	}
+	return word, err
+}
+
+func (d *dockerfile) beginStage(number int, stage instructions.Stage) error {
+	d.stage = &container{args: d.globalArgs}
+	base, err := d.expand(stage.BaseName)
+	d.stage, d.hasCommand = &container{workDir: "/", args: map[string]string{}, inline: map[string]string{}}, false
+	if parent := d.stages[strings.ToLower(base)]; parent != nil {
+		c := *parent
+		c.variables, c.mounts = slices.Clone(c.variables), slices.Clone(c.mounts)
+		c.ports, c.volumes = slices.Clone(c.ports), slices.Clone(c.volumes)
+		c.args, c.inline = maps.Clone(c.args), maps.Clone(c.inline)
+		d.stage = &c
+	}
+	d.stages[strconv.Itoa(number)], d.stages[strings.ToLower(stage.Name)] = d.stage, d.stage
+	delete(d.stages, "")
+	return err
+}
+
+func (d *dockerfile) apply(command instructions.Command) error {
+	if expandable, ok := command.(instructions.SupportsSingleWordExpansion); ok {
+		if err := expandable.Expand(d.expand); err != nil {
+			return err
+		}
+	}
+	c := d.stage
+	switch command := command.(type) {
+	case *instructions.ArgCommand:
+		d.declare(command.Args)
+	case *instructions.EnvCommand:
+		for _, pair := range command.Env {
+			c.setVariable(variable{name: pair.Key, value: pair.Value})
+			d.noteExperiments([]string{pair.String()})
+			if len(c.variables) > maxVariables {
+				return fmt.Errorf("there are over %d variables", maxVariables)
+			}
+		}
+	case *instructions.WorkdirCommand:
+		c.workDir = within(c.workDir, command.Path)
+	case *instructions.ExposeCommand:
+		ports, err := d.expand(strings.Join(command.Ports, " "))
+		c.ports = append(c.ports, strings.Fields(ports)...)
+		return err
+	case *instructions.VolumeCommand:
+		c.volumes = append(c.volumes, command.Volumes...)
+	case *instructions.AddCommand:
+		d.copy(command.SourcesAndDest, "")
+	case *instructions.CopyCommand:
+		d.copy(command.SourcesAndDest, command.From)
+	case *instructions.RunCommand:
+		d.run(command.ShellDependantCmdLine)
+	case *instructions.CmdCommand:
+		c.command, d.hasCommand = wordsOf(command.ShellDependantCmdLine), true
+	case *instructions.EntrypointCommand:
+		c.entrypoint = wordsOf(command.ShellDependantCmdLine)
+		if !d.hasCommand {
+			c.command = nil
+		}
+	}
+	return nil
+}
+
+// declare gives each argument the value of the build, or else its default, or else that from before the first stage.
+func (d *dockerfile) declare(args []instructions.KeyValuePairOptional) {
+	for _, arg := range args {
+		value, ok := d.args[arg.Key]
+		if !ok && arg.Value != nil {
+			value, ok = *arg.Value, true
+		}
+		if !ok {
+			value, ok = d.globalArgs[arg.Key]
+		}
+		if ok {
+			d.stage.args[arg.Key] = value
+			d.noteExperiments([]string{arg.Key + "=" + value})
 		}
 	}
 }
 
-func (d *dockerfile) beginStage(words []string) {
-	d.stage = &container{workDir: "/"}
-	if len(words) == 0 {
-		return
+// wordsOf returns the words of a CMD or an ENTRYPOINT. Their variables get their values when the container starts.
+func wordsOf(line instructions.ShellDependantCmdLine) []string {
+	if line.PrependShell {
+		return []string{"sh", "-c", strings.Join(line.CmdLine, " ")}
 	}
-	if parent := d.stages[strings.ToLower(words[0])]; parent != nil {
-		*d.stage = *parent
-		d.stage.variables, d.stage.mounts = slices.Clone(parent.variables), slices.Clone(parent.mounts)
-	}
-	d.stages[strconv.Itoa(d.count)] = d.stage
-	d.count++
-	if len(words) == 3 { // FROM IMAGE AS NAME
-		d.stages[strings.ToLower(words[2])] = d.stage
-	}
+	return line.CmdLine
 }
+
+// run notes what a RUN compiles.
+func (d *dockerfile) run(line instructions.ShellDependantCmdLine) {
+	words := line.CmdLine
+	if line.PrependShell {
+		script := strings.Join(line.CmdLine, " ")
+		if len(line.Files) == 1 && runsHereDocument.MatchString(script) {
+			script = continuesBelow.ReplaceAllString(commentLine.ReplaceAllString(line.Files[0].Data, ""), " ")
+		}
+		values := maps.Clone(d.stage.args)
+		maps.Copy(values, d.stage.values())
+		words = shellWords(interpolate(strings.ReplaceAll(script, "\n", " ; "), values))
+	}
+	d.noteBuilds(words)
+	d.noteExperiments(words)
+}
+
+var runsHereDocument = regexp.MustCompile(`^(\S*sh( -\w+)* )?<<\S+( \S*sh( -\w+)*)?$`)
 
 // copy notes the files of the project that a COPY puts into the stage, directly or through an earlier one.
-func (d *dockerfile) copy(words []string) {
-	var from *container
-	for len(words) > 0 && strings.HasPrefix(words[0], "--") {
-		if name, ok := strings.CutPrefix(words[0], "--from="); ok {
-			from = cmp.Or(d.stages[strings.ToLower(name)], &container{})
+func (d *dockerfile) copy(files instructions.SourcesAndDest, stage string) {
+	c := d.stage
+	targetOf := func(name string, isOneOfSeveral bool) string {
+		if strings.HasSuffix(files.DestPath, "/") || files.DestPath == "." || isOneOfSeveral {
+			return within(c.workDir, path.Join(files.DestPath, path.Base(name)))
 		}
-		words = words[1:]
+		return within(c.workDir, files.DestPath)
 	}
-	for _, pattern := range words[:max(0, len(words)-1)] {
-		if from != nil {
-			pattern = from.projectPath(within("/", pattern))
+	for _, file := range files.SourceContents {
+		c.inline[targetOf(file.Path, false)] = file.Data
+	}
+	for _, pattern := range files.SourcePaths {
+		if stage == "" {
+			pattern = path.Join(d.context, within("/", pattern))
+		} else {
+			pattern = cmp.Or(d.stages[strings.ToLower(stage)], &container{}).projectPath(within("/", pattern))
 		}
-		sources, _ := fs.Glob(d.project, strings.TrimPrefix(path.Clean(pattern), "/"))
+		if pattern == "" {
+			continue
+		}
+		absolute := filepath.Join(d.dir, pattern)
+		// The context may lie above the module, which is then copied as a part of it.
+		if module, err := filepath.Rel(absolute, d.dir); err == nil && filepath.IsLocal(module) {
+			c.mounts = append(c.mounts, mount{".", within(c.workDir, path.Join(files.DestPath, filepath.ToSlash(module)))})
+			continue
+		}
+		pattern, _ = filepath.Rel(d.dir, absolute) // Both are absolute.
+		sources, _ := fs.Glob(os.DirFS(d.dir), filepath.ToSlash(pattern))
 		for _, source := range sources {
-			target := words[len(words)-1]
-			info, err := fs.Stat(d.project, source)
-			if err == nil && !info.IsDir() && (strings.HasSuffix(target, "/") || target == "." || len(sources) > 1) {
-				target = path.Join(target, path.Base(source))
+			target := within(c.workDir, files.DestPath)
+			if isFile(filepath.Join(d.dir, source)) {
+				target = targetOf(source, len(sources) > 1)
 			}
-			if pattern != "" {
-				d.stage.mounts = append(d.stage.mounts, mount{source, within(d.stage.workDir, target)})
-			}
+			c.mounts = append(c.mounts, mount{source, target})
 		}
 	}
 }
@@ -270,17 +385,4 @@ func packageDir(arg string) string {
 		return path.Dir(arg)
 	}
 	return path.Clean(arg)
-}
-
-// splitCommands splits the words of a script at && and ;.
-func splitCommands(words []string) [][]string {
-	commands := [][]string{nil}
-	for _, word := range words {
-		if word == "&&" || word == ";" {
-			commands = append(commands, nil)
-		} else {
-			commands[len(commands)-1] = append(commands[len(commands)-1], word)
-		}
-	}
-	return commands
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"maps"
+	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -18,6 +19,7 @@ import (
 // A module is the parsed source of a Go module. It has no types, so that reading it needs neither its dependencies nor
 // a build.
 type module struct {
+	dir      string
 	files    fs.FS
 	path     string
 	packages map[string][]*ast.File // by directory, without tests
@@ -28,13 +30,14 @@ var modulePath = regexp.MustCompile(`(?m)^module\s+"?([^\s"]+)`)
 
 // readModule parses the files that a build for Linux would use. It returns nil if there is no go.mod. A file that does
 // not parse is left to the compiler to report.
-func readModule(files fs.FS) *module {
+func readModule(dir string) *module {
+	files := os.DirFS(dir)
 	goMod, _ := fs.ReadFile(files, "go.mod")
 	found := modulePath.FindSubmatch(goMod)
 	if found == nil {
 		return nil
 	}
-	m := &module{files: files, path: string(found[1]), packages: map[string][]*ast.File{}}
+	m := &module{dir: dir, files: files, path: string(found[1]), packages: map[string][]*ast.File{}}
 	linux := build.Default
 	linux.GOOS, linux.JoinPath = "linux", path.Join
 	linux.OpenFile = func(name string) (io.ReadCloser, error) { return files.Open(name) }

@@ -28,6 +28,7 @@ const (
 type operatorProject struct {
 	Proposal
 	files fs.FS
+	dir   string
 	read  func(path string) ([]kube.Manifest, error)
 	lines []string // of the scenario
 }
@@ -41,7 +42,7 @@ func proposeForOperator(dir string, w io.Writer) (*Proposal, error) {
 		return nil, err
 	}
 	read := func(path string) ([]kube.Manifest, error) { return kube.ReadManifests(dir, path) }
-	return (&operatorProject{files: files, read: read}).propose()
+	return (&operatorProject{dir: dir, files: files, read: read}).propose()
 }
 
 // deployedPaths returns the manifests that make deploy installs, or nil if this is no project of an operator.
@@ -100,6 +101,10 @@ var isWord = regexp.MustCompile(`^[\w/.][\w./+@-]*$`).MatchString
 // addPrograms adds an operator line for each Deployment that runs a command of the project, and the command that builds
 // it.
 func (o *operatorProject) addPrograms(manifests []kube.Manifest, paths []string) error {
+	image, err := readDockerfile(o.dir, usualBuild)
+	if err != nil {
+		o.note("Gyre cannot read the Dockerfile, so the scenario does not follow it: %s.", withoutPasswords(err.Error()))
+	}
 	deployments, err := pod.Deployments(manifests, "default")
 	dirs := slices.DeleteFunc(mainPackages(o.files), func(dir string) bool { return !isWord(dir) })
 	deployments = slices.DeleteFunc(deployments, func(d *pod.Deployment) bool { return !isWord(d.Name) })
@@ -145,11 +150,11 @@ func (o *operatorProject) addPrograms(manifests []kube.Manifest, paths []string)
 			replicas += fmt.Sprint(",op", hosts)
 		}
 		if i == 0 && d.Command()[0] == "" {
-			program += entrypointArgs(o.files)
+			program += entrypointArgs(image.entrypoint)
 		}
 		o.add("operator %s as %s runs %s", replicas, d.Name, program)
 	}
-	for _, m := range imageFiles(o.files) {
+	for _, m := range imageFiles(o.files, image) {
 		if isWord(m.source) && isWord(m.target) && !strings.HasPrefix(strings.ToUpper(m.source), "LICENSE") {
 			o.add("copy %s %s", m.source, m.target)
 		}
@@ -172,8 +177,7 @@ func programName(dir string, d *pod.Deployment) string {
 
 // entrypointArgs returns what follows the program in an operator line, if the image's entrypoint has arguments such as
 // a subcommand.
-func entrypointArgs(project fs.FS) string {
-	words := readDockerfile(project, "Dockerfile", "").entrypoint
+func entrypointArgs(words []string) string {
 	isOdd := func(word string) bool { return !isPlainArg(word) }
 	if len(words) < 2 || isWrapper(words[0]) || slices.ContainsFunc(words[1:], isOdd) {
 		return ""

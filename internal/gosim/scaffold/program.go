@@ -47,8 +47,8 @@ func packageFor(dirs []string, names ...string) (dir string, isClear bool) {
 
 // imageFiles returns the files and directories of a project that the image of its Dockerfile has, unless they are
 // programs or the whole project.
-func imageFiles(project fs.FS) []mount {
-	return slices.DeleteFunc(readDockerfile(project, "Dockerfile", "").mounts, func(m mount) bool {
+func imageFiles(project fs.FS, image *container) []mount {
+	return slices.DeleteFunc(slices.Clone(image.mounts), func(m mount) bool {
 		info, err := fs.Stat(project, m.source)
 		return err != nil || m.source == "." || !info.IsDir() && info.Mode()&0o111 != 0
 	})

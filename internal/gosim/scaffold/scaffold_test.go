@@ -39,7 +39,7 @@ func propose(t *testing.T, files map[string]string) string {
 		}
 		return programtest.ReadPlainYAML(dir, path)
 	}
-	p, err := (&operatorProject{files: project, read: read}).propose()
+	p, err := (&operatorProject{dir: dir, files: project, read: read}).propose()
 	if err != nil {
 		return err.Error()
 	}

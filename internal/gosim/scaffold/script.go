@@ -1,10 +1,13 @@
 package scaffold
 
 import (
-	"io/fs"
+	"cmp"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+
+	"gyre/internal/textfile"
 )
 
 // This file reads the shell script with which a container starts. It follows only what happens unconditionally.
@@ -22,7 +25,7 @@ var (
 
 // followScript adds the last command of the container's script, if it has one, to the command line. The script stays
 // in front of it as a wrapper, so that the rest counts only if it names the program.
-func (c *container) followScript(project fs.FS) {
+func (c *container) followScript(dir string) {
 	words, before := c.commandLine()
 	if len(words) > 1 && slices.Contains([]string{"sh", "bash", "/bin/sh", "/bin/bash"}, words[0]) {
 		words = words[1:]
@@ -30,25 +33,35 @@ func (c *container) followScript(project fs.FS) {
 	if len(words) == 0 || !isWrapper(words[0]) {
 		return
 	}
-	text, err := fs.ReadFile(project, c.projectPath(within(c.workDir, words[0])))
-	if err != nil {
-		text, _ = fs.ReadFile(project, c.projectPath(within("/usr/local/bin", words[0])))
-	}
-	last, exported, doesMore := lastCommand(string(text), c.values(), words[1:])
-	if last == nil {
+	text := cmp.Or(c.script(dir, within(c.workDir, words[0])), c.script(dir, within("/usr/local/bin", words[0])))
+	commands, exported, hasLogic := scriptCommands(text, c.values(), words[1:])
+	if len(commands) == 0 {
 		return
 	}
-	c.entrypoint, c.command = slices.Concat(words[:1], last), nil
-	c.prepares = doesMore || len(before) > 0
+	last := len(commands) - 1
+	c.entrypoint, c.command = slices.Concat(words[:1], commands[last]), nil
+	c.earlier, c.hasLogic = append(before, commands[:last]...), hasLogic
 	for _, v := range exported {
 		c.setVariable(v)
 	}
 }
 
-// lastCommand returns the words of the command that ends a script, or nil if they are not known, and the variables
-// that the script exports. doesMore reports whether it has other commands that may matter.
-func lastCommand(script string, values map[string]string, args []string) (
-	words []string, exported []variable, doesMore bool) {
+const maxScriptSize = 64 << 10
+
+// script returns the text of a file of the container, or "" if it is not known or too long to be a script.
+func (c *container) script(dir, name string) string {
+	if text, ok := c.inline[name]; ok {
+		return text
+	}
+	text, _ := textfile.Read(filepath.Join(dir, c.projectPath(name)), maxScriptSize)
+	return text
+}
+
+// scriptCommands returns the commands that a script always runs, or nil if its last is not known, and the variables
+// that it exports. hasLogic reports whether it has other commands that may matter.
+func scriptCommands(script string, values map[string]string, args []string) (
+	commands [][]string, exported []variable, hasLogic bool) {
+	var words []string // of the latest line
 	const arguments = "\x00"
 	depth := 0
 	for line := range strings.Lines(continuesBelow.ReplaceAllString(commentLine.ReplaceAllString(script, ""), " ")) {
@@ -56,14 +69,16 @@ func lastCommand(script string, values map[string]string, args []string) (
 		if line == "" {
 			continue
 		}
-		doesMore, words = doesMore || words != nil, nil
+		if words != nil {
+			commands, words = append(commands, splitCommands(words)...), nil
+		}
 		if opensBlock.MatchString(line) {
 			depth++
 		}
 		switch m := setsVariable.FindStringSubmatch(line); {
 		case hasNoEffect(line):
 		case depth > 0 || isComputed(line):
-			doesMore = true
+			hasLogic = true
 		case m != nil:
 			values[m[2]] = strings.Join(shellWords(interpolate(m[3], values)), " ")
 			if strings.HasPrefix(m[1], "export") {
@@ -82,5 +97,63 @@ func lastCommand(script string, values map[string]string, args []string) (
 	} else if len(args) > 0 { // The script takes them apart itself, as one that waits for a database does.
 		return nil, nil, false
 	}
-	return words, exported, doesMore
+	if words == nil {
+		return nil, nil, false
+	}
+	return append(commands, splitCommands(words)...), exported, hasLogic
+}
+
+var (
+	shellWord      = regexp.MustCompile(`&&|;|(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\;])+`)
+	shellQuoting   = regexp.MustCompile(`"(?:\\.|[^"\\])*"|'[^']*'|\\.`)
+	shellVariable  = regexp.MustCompile(`\$\$|\$(\w+)|\$\{(\w+)(?::?([-?+])([^{}]*))?\}`)
+	commentLine    = regexp.MustCompile(`(?m)^\s*#.*\n?`)
+	continuesBelow = regexp.MustCompile(`\\[ \t\r]*\n`)
+)
+
+// shellWords splits a command line as a shell does.
+func shellWords(line string) []string {
+	words := shellWord.FindAllString(line, -1)
+	for i := range words {
+		words[i] = shellQuoting.ReplaceAllStringFunc(words[i], func(quoted string) string {
+			if quoted[0] == '\\' {
+				return quoted[1:]
+			}
+			return strings.ReplaceAll(quoted[1:len(quoted)-1], `\"`, `"`)
+		})
+	}
+	return words
+}
+
+// interpolate replaces $NAME and ${NAME:-DEFAULT}, as long as the result is not too long for a script. It never looks
+// at Gyre's own environment, which may have secrets.
+func interpolate(text string, values map[string]string) string {
+	size := 0
+	return shellVariable.ReplaceAllStringFunc(text, func(match string) string {
+		m := shellVariable.FindStringSubmatch(match)
+		size += len(values[m[1]+m[2]])
+		switch value := values[m[1]+m[2]]; {
+		case size > maxScriptSize:
+			return ""
+		case match == "$$":
+			return "$"
+		case m[3] == "-" && value == "", m[3] == "+" && value != "":
+			return m[4]
+		default:
+			return value
+		}
+	})
+}
+
+// splitCommands splits the words of a script at && and ;.
+func splitCommands(words []string) [][]string {
+	commands := [][]string{nil}
+	for _, word := range words {
+		if word == "&&" || word == ";" {
+			commands = append(commands, nil)
+		} else {
+			commands[len(commands)-1] = append(commands[len(commands)-1], word)
+		}
+	}
+	return slices.DeleteFunc(commands, func(command []string) bool { return len(command) == 0 })
 }

@@ -6,7 +6,6 @@ import (
 	"io"
 	"io/fs"
 	"maps"
-	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -30,10 +29,17 @@ type serviceProject struct {
 	ownFiles []string // that the command names by a relative path
 	lines    []string // of the scenario
 
-	container   *container
-	compose     *composeFile
-	composeName string   // of the service
-	withheld    []string // the settings of the container whose values the scenario lacks
+	container               *container
+	compose                 *composeFile
+	composeName             string   // of the service
+	postgresName, redisName string   // of the databases there, or ""
+	withheld                []string // the settings of the container whose values the scenario lacks
+
+	named      namedHosts
+	servers    []string // the hosts that run a database
+	steps      []step
+	migrations []string // the directories of SQL that jobs apply
+	skipped    []string // what runs before the service, but not in the scenario
 }
 
 var (
@@ -62,7 +68,7 @@ func (c *command) rank() (rank int) {
 
 // proposeForModule proposes a scenario for the service of a Go module. If it has none, it proposes only gyre test.
 func proposeForModule(dir string, _ io.Writer) (*Proposal, error) {
-	m := readModule(os.DirFS(dir))
+	m := readModule(dir)
 	if m == nil {
 		return nil, nil
 	}
@@ -70,7 +76,7 @@ func proposeForModule(dir string, _ io.Writer) (*Proposal, error) {
 	slices.SortStableFunc(commands, func(a, b *command) int { return b.rank() - a.rank() })
 	switch {
 	case len(commands) > 0:
-		return (&serviceProject{module: m}).propose(commands), nil
+		return (&serviceProject{module: m, named: namedHosts{lacking: map[string]string{}}}).propose(commands), nil
 	case m.hasTests:
 		const note = "No command of this module listens on a port or uses Postgres or Redis, so it needs no scenario. " +
 			"gyre test runs its tests under many schedules."
@@ -88,13 +94,17 @@ func (s *serviceProject) propose(commands []*command) *Proposal {
 		s.note("The container starts the service through a script. Add the arguments that this gives it to the scenario.")
 	}
 	s.command = cmp.Or(deployed, commands[0])
-	others := slices.DeleteFunc(commands, func(c *command) bool { return c == s.command })
 	s.unset, s.ownFiles = s.command.settings(), s.findOwnFiles()
+	examples := readDotEnv(s.module.dir)
+	for i, one := range s.unset {
+		s.unset[i].example = cmp.Or(one.example, examples[one.name])
+	}
 	s.followContainer(args)
 	s.comment("The service recovers from crashes and from faults of the network.")
 	s.lines = append(s.lines, "")
 	s.addPostgres()
 	s.addRedis()
+	s.addNamedHosts()
 	s.noteOtherServers()
 	s.noteOtherContainers()
 	routes := s.command.routes()
@@ -102,6 +112,11 @@ func (s *serviceProject) propose(commands []*command) *Proposal {
 		(len(routes) > 0 || s.command.calls(speaksHTTP) || s.command.importsAny(httpFramework))
 	address := s.chooseAddress()
 	s.addService()
+	s.Commands = []string{s.buildCommand(s.command.dir)}
+	s.addSteps()
+	others := slices.DeleteFunc(commands, func(c *command) bool {
+		return c == s.command || slices.ContainsFunc(s.steps, func(one step) bool { return one.dir == c.dir })
+	})
 	for _, c := range others {
 		s.comment("To run ./%s too, build it with %q, and add its settings to this line:", c.dir, s.buildCommand(c.dir))
 		s.lines = append(s.lines, "# host "+hostName(c.dir)+" every 2s runs "+s.program(c.dir))
@@ -109,7 +124,6 @@ func (s *serviceProject) propose(commands []*command) *Proposal {
 	if len(others) > 0 {
 		s.note("The scenario runs %s. Its comments say how to add the other commands.", packagePath(s.command.dir))
 	}
-	s.Commands = []string{s.buildCommand(s.command.dir)}
 	var files []File
 	if isHTTP {
 		s.addClients(address)
@@ -273,7 +287,7 @@ func (s *serviceProject) chooseAddress() string {
 	}
 	for _, one := range slices.Concat(addresses, ports) {
 		// The default tells a port from an address better than the name does. An address may also be a host alone.
-		isAddress := listenAddress.MatchString(one.byDefault)
+		isAddress := listenAddress.MatchString(one.sample())
 		switch {
 		case one.byDefault == port || one.byDefault == ":"+port:
 		case !isAddress && slices.Contains(ports, one):

@@ -35,7 +35,7 @@ func mainWith(imports, body string) string {
 }
 
 var (
-	describesProject = regexp.MustCompile(`(?m)^(host|schema|files|client|expect set|# host) .*\n`)
+	describesProject = regexp.MustCompile(`(?m)^(host|schema|files|before|assume|client|expect set|# host) .*\n`)
 	activeRequest    = regexp.MustCompile(`(?m)^([A-Z]+) \{\{service\}\}(.*)`)
 )
 
@@ -110,6 +110,7 @@ gyre build -o bin/gyre/service ./cmd/shop`},
 				"C string `env:\"CACHE\" envDefault:\"localhost:6379\"`\nD int `env:\"HTTP_PORT\"`\n}",
 		}, `host db runs postgres
 host redis runs redis-server --appendonly yes
+assume redis is deployed with --appendonly yes; by default a crash of Redis loses its latest writes
 host svc: DB_HOST=db DB_NAME=postgres CACHE=redis:6379 HTTP_PORT=8080 bin/gyre/service
 client c1,c2: http://svc:8080
 GET /api/v1/users
@@ -158,6 +159,7 @@ gyre build -o bin/gyre/service .`},
 		"a worker has no verdict without a client": {map[string]string{
 			"main.go": mainWith("github.com/redis/go-redis/v9", `redis.ParseURL(os.Getenv("REDIS_URL"))`),
 		}, `host redis runs redis-server --appendonly yes
+assume redis is deployed with --appendonly yes; by default a crash of Redis loses its latest writes
 host svc: REDIS_URL=redis://redis:6379 bin/gyre/service
 expect set within=20s
 gyre build -o bin/gyre/service .`},

@@ -16,7 +16,11 @@ type setting struct {
 	isFlag    bool
 	byDefault string // "" if it has no default, or that is unknown
 	isCertain bool   // the source shows that it is read, and not only its name
+	example   string // a value of the right shape that is no default
 }
+
+// sample returns a value that the setting can have, or "".
+func (s setting) sample() string { return cmp.Or(s.byDefault, s.example) }
 
 // key returns the setting's name in the form of a variable, so that -db-url and DB_URL match the same patterns.
 func (s setting) key() string {
@@ -34,7 +38,7 @@ var (
 func (c *command) settings() (all []setting) {
 	add := func(s setting) {
 		if i := slices.IndexFunc(all, func(old setting) bool { return old.name == s.name }); i >= 0 {
-			all[i].byDefault = cmp.Or(all[i].byDefault, s.byDefault)
+			all[i].byDefault, all[i].example = cmp.Or(all[i].byDefault, s.byDefault), cmp.Or(all[i].example, s.example)
 		} else if s.isFlag && flagName.MatchString(s.name) || variableName.MatchString(s.name) {
 			all = append(all, s)
 		}
@@ -119,8 +123,19 @@ func (c *command) settingOfCall(call *ast.CallExpr) setting {
 			s.byDefault = c.text(args[1])
 		}
 		return s
+	case function == "Open" && len(args) == 2 && isCall(args[0]): // as in sql.Open(os.Getenv(name), source)
+		s := c.settingOfCall(args[0].(*ast.CallExpr))
+		s.example = "postgres"
+		return s
+	case len(args) == 2 && variableName.MatchString(c.text(args[0])): // A helper of the module may take a default.
+		return setting{name: c.text(args[0]), example: c.text(args[1])}
 	}
 	return setting{}
+}
+
+func isCall(e ast.Expr) bool {
+	_, ok := e.(*ast.CallExpr)
+	return ok
 }
 
 func (c *command) firstLiteral(in ast.Node) string {
@@ -162,10 +177,17 @@ func (in *invocation) takeFunc(matches func(setting) bool) (taken []setting) {
 	return taken
 }
 
-// set gives a value to some settings, and reports whether there are any.
-func (in *invocation) set(settings []setting, value string) bool {
+// set gives each of some settings the value that has the shape of its sample, or the first if it has none. It leaves
+// alone a setting that no value fits, and reports whether it has set any.
+func (in *invocation) set(settings []setting, values ...string) (isSet bool) {
 	for _, s := range settings {
-		switch {
+		i := slices.IndexFunc(values, func(value string) bool { return s.sample() == "" || haveSameShape(s.sample(), value) })
+		if i < 0 {
+			in.unset = append(in.unset, s)
+			continue
+		}
+		isSet = true
+		switch value := quote(withOptionsOf(s.sample(), values[i])); {
 		case !s.isFlag:
 			in.variables = append(in.variables, s.name+"="+value)
 		case len(s.name) == 1:
@@ -174,7 +196,7 @@ func (in *invocation) set(settings []setting, value string) bool {
 			in.flags = append(in.flags, "--"+s.name+"="+value)
 		}
 	}
-	return len(settings) > 0
+	return isSet
 }
 
 // variablesWithoutValue returns the variables that the program reads, and that have neither a value nor a known

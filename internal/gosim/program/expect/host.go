@@ -18,6 +18,8 @@ type Host struct {
 	proc    *process              // the latest
 	exited  bool                  // the command of an "expect succeeds" has ended
 
+	hasListened bool // one of its processes has opened a port
+
 	stopRequests   int         // signals sent to the current process
 	finished       bool        // the program exited without being asked to
 	lastFailure    *ExitReason // why it exited, if it is waiting to restart

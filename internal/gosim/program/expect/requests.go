@@ -174,6 +174,15 @@ func (j *Judge) finishDryRun() {
 	}
 	if h, m := j.waitingClient(); h != nil {
 		lines := append([]string{m.Text}, j.lastWords()...)
+		// A server that fails before it has ever listened lacks something, even if it says so with a panic.
+		j.Outcome.Violations = slices.DeleteFunc(j.Outcome.Violations, func(v *Violation) bool {
+			i := slices.IndexFunc(j.hosts, func(h *Host) bool { return h.name == v.Host })
+			hasNotStarted := i >= 0 && !j.hosts[i].hasListened
+			if hasNotStarted && v.Exit != nil {
+				lines = append(lines, v.Host+": "+v.Text)
+			}
+			return hasNotStarted
+		})
 		for i := range lines {
 			lines[i] = cli.Printable(lines[i])
 		}
@@ -203,4 +212,4 @@ func (j *Judge) givesUpOnPeer(h *Host) bool {
 }
 
 // Listens notes that the program has opened a port.
-func (h *Host) Listens() { h.proc.listens = true }
+func (h *Host) Listens() { h.proc.listens, h.machine.hasListened = true, true }

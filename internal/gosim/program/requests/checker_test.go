@@ -253,3 +253,13 @@ func TestTallyWithoutReadWritesIsNoEvidence(t *testing.T) {
 		check.Equal(t, fmt.Sprint(c.tally), why, c.want)
 	}
 }
+
+func TestTallyPointsOutRequestsThatLackALogin(t *testing.T) {
+	file, err := hurl.Parse("f", "GET {{service}}/a\nGET {{service}}/b\nHTTP 401\nGET {{service}}/c")
+	check.Must(t, err)
+	tally := Tally{Statuses: map[string]map[string]int{
+		"GET /a": {"401": 9, "unknown": 1}, "GET /b": {"401": 9}, "GET /c": {"401": 9, "200": 1},
+	}}
+	lines := tally.Lines([]*hurl.File{file})
+	check.Equal(t, "last line", lines[len(lines)-1], "401 in every round, for want of a login or a token: GET /a")
+}

@@ -3,11 +3,13 @@ package requests
 import (
 	"fmt"
 	"maps"
+	"net/http"
 	"regexp"
 	"slices"
 	"strings"
 
 	"gyre/internal/cli"
+	"gyre/internal/gosim/program/requests/client"
 	"gyre/internal/gosim/program/requests/hurl"
 )
 
@@ -146,6 +148,9 @@ func (t *Tally) Lines(files []*hurl.File) (lines []string) {
 		lines = append(lines, line)
 	}
 	lines = append(lines, t.describeWrites())
+	if refused := slices.DeleteFunc(sent, func(route string) bool { return !t.lacksLogin(files, route) }); len(refused) > 0 {
+		lines = append(lines, "401 in every round, for want of a login or a token: "+strings.Join(refused, ", "))
+	}
 	if t.Resent > 0 {
 		lines = append(lines, cli.Plural(t.Resent, "acknowledged write")+" sent more than once")
 	}
@@ -156,6 +161,15 @@ func (t *Tally) Lines(files []*hurl.File) (lines []string) {
 		lines = append(lines, "not exercised: "+strings.Join(unsent, ", "))
 	}
 	return lines
+}
+
+// lacksLogin reports whether all responses for a route have been 401, although none of its entries asks for that.
+func (t *Tally) lacksLogin(files []*hurl.File, route string) bool {
+	statuses := maps.Clone(t.Statuses[route])
+	maps.DeleteFunc(statuses, func(status string, _ int) bool { return status == client.Unknown || status[0] == '5' })
+	asksForIt := func(e *hurl.Entry) bool { return e.Route() == route && e.Expects(http.StatusUnauthorized) }
+	return len(statuses) == 1 && statuses["401"] > 0 &&
+		!slices.ContainsFunc(files, func(f *hurl.File) bool { return slices.ContainsFunc(f.Entries, asksForIt) })
 }
 
 func (t *Tally) describeWrites() string {

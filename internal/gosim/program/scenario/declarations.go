@@ -50,6 +50,14 @@ func declarations() []declaration {
 		{"role NAME says REGEXP", "An alias for the host whose program last printed a matching line.", (*Plan).parseRole},
 		{"link A->B latency=SPAN [jitter=SPAN]",
 			"Sets the latency of a link; A<->B is both directions.", (*Plan).parseLink},
+		{"assume TEXT", "Says how the scenario may differ from the deployment. Every verdict repeats it.",
+			func(p *Plan, rest string) error {
+				if rest == "" {
+					return errors.New("assume: write what, as in assume the mail server never fails")
+				}
+				p.Assumptions = append(p.Assumptions, rest)
+				return nil
+			}},
 		{"seed N", "The source of all randomness: decimal, hexadecimal, or a commit hash.",
 			func(p *Plan, rest string) (err error) {
 				p.hasSeedLine = true

@@ -39,6 +39,14 @@ func maySyncInC(path string) bool {
 // SyncsInC reports whether the program of a group may sync files in a way that the model of its disk cannot follow.
 // CheckPrograms must have been called.
 func (p *Plan) SyncsInC(g Group) bool {
-	_, words, _ := SplitCommand(g.Command) // validated by Parse
-	return slices.Contains(p.Programs.SyncInC, words[0])
+	commands := []string{g.Command}
+	for _, b := range p.Preparations {
+		if slices.ContainsFunc(g.Names, func(host string) bool { return slices.Contains(b.Hosts, host) }) {
+			commands = append(commands, b.Command)
+		}
+	}
+	return slices.ContainsFunc(commands, func(command string) bool {
+		_, words, _ := SplitCommand(command) // validated by Parse
+		return slices.Contains(p.Programs.SyncInC, words[0])
+	})
 }

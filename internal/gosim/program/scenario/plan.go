@@ -58,8 +58,10 @@ type Plan struct {
 	Expect  []Expectation
 	Bin     string // has the programs of commands that name a directory, see Build
 
-	ClientModel string   // FirstClientModel, or else LatestClientModel or empty
-	Interleaved []string // the hosts that are busy, so that their handlers overlap
+	ClientModel  string // FirstClientModel, or else LatestClientModel or empty
+	Preparations []Preparation
+	Assumptions  []string // how the scenario differs from the deployment, or may
+	Interleaved  []string // the hosts that are busy, so that their handlers overlap
 
 	KeepHistory bool // fill in Outcome.History
 
@@ -178,7 +180,13 @@ func (p *Plan) String() string {
 	for _, g := range p.Groups {
 		b.WriteString(g.String() + "\n")
 	}
+	for _, preparation := range p.Preparations {
+		fmt.Fprintln(&b, preparation)
+	}
 	b.WriteString(p.formatFiles())
+	for _, text := range p.Assumptions {
+		fmt.Fprintln(&b, "assume", text)
+	}
 	for _, r := range p.Roles {
 		fmt.Fprintln(&b, r)
 	}

@@ -6,9 +6,11 @@ import (
 	"gyre/harness"
 )
 
-// processDeclarations returns the lines that say how processes are scheduled and stopped.
+// processDeclarations returns the lines that say how processes are started, scheduled and stopped.
 func processDeclarations() []declaration {
 	return []declaration{
+		{beforeUsage, "A program that must succeed there before the server starts, each time or only once.",
+			(*Plan).parseBefore},
 		{"interleave NODES", "They get their messages in batches and are preempted more, so that their handlers overlap.",
 			func(p *Plan, rest string) (err error) {
 				p.Interleaved, err = harness.Names("NODES", rest, p.Hosts())

@@ -97,6 +97,9 @@ func (p *Plan) ProgramNames() []string {
 	for _, g := range p.Groups {
 		add(g.Command)
 	}
+	for _, b := range p.Preparations {
+		add(b.Command)
+	}
 	for _, e := range p.Expect {
 		if e.Kind == KindSucceeds {
 			add(e.Text)

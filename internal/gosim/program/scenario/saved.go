@@ -165,7 +165,7 @@ func (p *Plan) Refit(old *Plan) (plan *Plan, misfit string, obsolete bool) {
 // setup formats everything that determines a run except its seed, faults and expectations.
 func (p *Plan) setup() string {
 	bare := Plan{Groups: p.Groups, Files: p.Files, Roles: p.Roles, Links: p.Links, Date: p.Date, Disk: p.Disk}
-	bare.Settle, bare.HostFiles, bare.Schemas = p.Settle, p.HostFiles, p.Schemas
+	bare.Settle, bare.HostFiles, bare.Schemas, bare.Preparations = p.Settle, p.HostFiles, p.Schemas, p.Preparations
 	return bare.String()
 }
 

@@ -41,6 +41,7 @@ type host struct {
 	output           output
 	asserts          output
 	group            scenario.Group
+	preparation      preparation
 	serverKind       *server.Kind // nil unless it runs a real server
 	server           serverState
 	syncsInC         bool
@@ -66,6 +67,7 @@ func (w *world) addMachine(h *host) sim.NodeID {
 	w.hosts = append(w.hosts, h)
 	h.judged = w.judge.AddHost(h.name, h.group, nil, h.check)
 	w.openFileSystem(h)
+	h.preparation.steps = w.plan.PreparationsOf(h.name)
 	h.serverKind = w.plan.GroupServer(h.group)
 	// Track unsynced data only if the power may be cut, or in the run without faults that records the times of syncs.
 	tracksSyncs := mayUse(w.plan, "unplug", "") || w.plan.Baseline != nil
@@ -85,11 +87,17 @@ func (w *world) addMachine(h *host) sim.NodeID {
 
 	stream := w.plan.Seed.Stream("program/" + h.name)
 	h.id = w.AddHost(h.name, nil, func(life uint32) sim.Node[Message] {
+		if h.execing == nil {
+			h.preparation.boot()
+		}
+		ownLife := life - h.preparation.boots
 		extraEnv, launch := w.bootExtension(h), w.launch(h)
-		argv, env := w.commandLine(h, life, slices.Concat(extraEnv, launch.Env, w.requestsEnv(h, life)))
+		argv, env := w.commandLine(h, ownLife, slices.Concat(extraEnv, launch.Env, w.requestsEnv(h, life)))
 		seed := stream.At(uint64(life)) // life counts the boots of the host, so each boot has its own seed
 		node := w.prepareProcess(h, argv, env, seed)
-		w.interleave(h, life)
+		if h.preparation.step() == nil {
+			w.interleave(h, ownLife)
+		}
 		launch.apply(h)
 		return node
 	})
@@ -116,13 +124,18 @@ func (w *world) bootExtension(h *host) []string {
 // placeholders such as {host} filled in. extraEnv holds the variables that an extension adds, if any.
 func (w *world) commandLine(h *host, life uint32, extraEnv []string) (argv, env []string) {
 	vars, args, _ := scenario.SplitCommand(h.group.Command) // validated by Parse
+	program := h.program                                    // an upgrade may have replaced it
+	if step := h.preparation.step(); step != nil {
+		own, stepArgs, _ := scenario.SplitCommand(step.Command)
+		vars, args, program = append(vars, own...), stepArgs, ""
+	}
 	placeholders := strings.NewReplacer("{host}", h.name, "{n}", strconv.Itoa(int(life)), "{dir}", w.plan.Dir,
 		scenario.HistoryPlaceholder, scenario.HistoryFile)
 	argv = make([]string, len(args))
 	for i := range args {
 		argv[i] = placeholders.Replace(args[i])
 	}
-	argv[0] = cmp.Or(h.program, argv[0]) // an upgrade may have replaced the program
+	argv[0] = cmp.Or(program, argv[0])
 
 	env = append(environment(h.name, w.plan.Cast()), extraEnv...)
 	if w.plan.Programs.HasSDK {
@@ -275,6 +288,7 @@ func (h *host) clock(w *world) time.Time { return w.clock().Add(h.machine.clockO
 // of the scenario's initial files for that host. Those files count as synced, so they survive a simulated power loss.
 func (w *world) resetDisk(h *host) {
 	dir := h.home()
+	h.preparation.done = map[int]bool{}
 	err := errors.Join(h.fs.Revert(), hostfs.RemoveAll(dir), os.Mkdir(dir, 0o777))
 	if w.plan.Files != "" {
 		err = errors.Join(err, disk.CopyFiles(dir, filepath.Join(w.plan.Path(w.plan.Files), h.name)))

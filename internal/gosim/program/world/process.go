@@ -575,7 +575,7 @@ func (p *process) handleExit(out *sim.Outbox[Message], why string) {
 
 // restartDelay returns the time from now until the program's next periodic start, or -1 if it is not restarted.
 func (p *process) restartDelay() sim.Duration {
-	if p.shutdown.startOwed {
+	if p.finishStep() || p.shutdown.startOwed {
 		return 0
 	}
 	if p.restartPeriod <= 0 {

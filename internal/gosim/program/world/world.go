@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"gyre/harness"
+	"gyre/internal/cli"
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/program/disk"
@@ -247,6 +248,9 @@ func (w *world) run() error {
 	const nobody = 0
 	for _, r := range p.Roles { // a role, such as leader, has no holder at first
 		w.roles[r.Name] = nobody
+	}
+	if len(p.Assumptions) > 0 { // They are one note, since a campaign shows only a few.
+		w.judge.AddCaveat(cli.Printable("the scenario assumes that " + strings.Join(p.Assumptions, ", and that ")))
 	}
 	w.addHosts()
 	w.configureLinks()

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 )
 
@@ -90,4 +91,11 @@ func (e *Entry) Check(r *Response, vars Vars) Match {
 		}
 	}
 	return Match{HasStatus: true, Captured: captured}
+}
+
+// Expects reports whether the entry says which statuses it expects, and this is one of them.
+func (e *Entry) Expects(status int) bool {
+	r := &Response{Response: &http.Response{StatusCode: status}}
+	excludes := func(a assert) bool { return a.isOfStatus() && !a.holds(r, nil) }
+	return slices.ContainsFunc(e.asserts, assert.isOfStatus) && !slices.ContainsFunc(e.asserts, excludes)
 }
