@@ -20,11 +20,19 @@ var embedded embed.FS
 
 const packageDir = "internal/gosim/program/requests/"
 
+// library is the one module that the client needs. The go command downloads it unless it has built Gyre.
+const (
+	library     = "github.com/theory/jsonpath v0.12.3"
+	librarySums = library + " h1:hRYcJGqnIetJJKJNS5yLLW0LDtY1kzo8S0zHAOTxUQs=\n" +
+		library + "/go.mod h1:fYTXa8TVFAnyGzDL5JyaFlfaHzKMm+2XfwK3rbEzTC4=\n"
+)
+
 // moduleFiles returns the files of the client's module, by path. It is named like Gyre's, so that the packages keep
 // their import paths.
 var moduleFiles = sync.OnceValue(func() map[string]string {
 	files := map[string]string{
-		"go.mod":  "module gyre\n\ngo 1.26\n",
+		"go.mod":  "module gyre\n\ngo 1.26\n\nrequire " + library + "\n",
+		"go.sum":  librarySums,
 		"main.go": "package main\n\nimport \"gyre/" + packageDir + "client\"\n\nfunc main() { client.Main() }\n",
 	}
 	names, _ := fs.Glob(embedded, "*/*") // the pattern is valid

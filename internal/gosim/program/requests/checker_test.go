@@ -145,7 +145,7 @@ func send(t *testing.T, trait, old, replacement string, isDryRun bool) (c *Check
 		settled, done := make(chan struct{}), make(chan struct{})
 		go func() {
 			defer close(done)
-			config := client.Config{File: "f", Text: text, Service: "http://svc", ID: 1, DryRun: isDryRun}
+			config := client.Config{Source: file.Source, Service: "http://svc", ID: 1, DryRun: isDryRun}
 			config.Patience = 20 * time.Minute
 			check.Equal(t, "error", client.Run(config, s, settled, out), nil)
 		}()

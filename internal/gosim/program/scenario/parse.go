@@ -14,6 +14,7 @@ import (
 	"gyre/harness"
 	"gyre/internal/display"
 	"gyre/internal/finding"
+	"gyre/internal/textfile"
 	"gyre/sim"
 )
 
@@ -76,7 +77,7 @@ func ParseIn(dir, path, text string) (*Plan, error) {
 	if recordErr != nil {
 		return p, fmt.Errorf("%s:%w", path, recordErr)
 	}
-	lines := strings.Split(body, "\n")
+	lines := strings.Split(textfile.PlainOutsideQuotes(body), "\n")
 	commentOutTitle(lines)
 	var errs []error
 	for i, line := range lines {

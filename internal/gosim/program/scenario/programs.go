@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -224,7 +225,10 @@ func (p *Plan) Fingerprint() string {
 	}
 	for _, g := range p.Groups {
 		if g.Requests != nil {
-			fmt.Fprintf(sum, "%q\n", g.Requests.Text)
+			fmt.Fprintf(sum, "%q\n", g.Requests.Source.Text)
+			for _, name := range slices.Sorted(maps.Keys(g.Requests.Source.Files)) {
+				fmt.Fprintf(sum, "%q\n", g.Requests.Source.Files[name])
+			}
 		}
 	}
 	for _, path := range p.namedFiles() {

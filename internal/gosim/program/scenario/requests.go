@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"net/url"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -20,16 +23,17 @@ import (
 
 // This file has the lines with which a scenario gives its service a file of requests as its workload.
 
-const sendsUsage = "client NODES [at TIME] sends PATH to URL"
+const sendsUsage = "client NODES [at TIME] sends PATH to URL [with NAME=VALUE ...]"
 
 // requestClient stands for Gyre's own client in the command of a group that sends requests.
 const requestClient = "gyre:requests"
 
 // Requests is what the clients of a group send.
 type Requests struct {
-	File *hurl.File // shared by the groups that name the same path
-	Text string
-	URL  string
+	File      *hurl.File  // shared by the groups that name the same path
+	Source    hurl.Source // with the variables of this group
+	URL       string
+	Variables string // as they are written
 }
 
 // The words of a client-model line. To the clients of the first model, a service has recovered once it answers.
@@ -68,13 +72,12 @@ func requestDeclarations() []declaration {
 
 var (
 	sendsWord = regexp.MustCompile(`^\S+(\s+(at|every)\s+\S+)*\s+sends(\s|$)`)
-	sendsLine = regexp.MustCompile(`^(\S+(?:\s+at\s+\S+)?)\s+sends\s+(.+?)\s+to\s+(\S+)(\s+#.*)?$`)
+	sendsLine = regexp.MustCompile(`^(\S+(?:\s+at\s+\S+)?)\s+sends\s+(.+?)\s+to\s+(\S+)(?:\s+with\s+(\S.*?))?(\s+#.*)?$`)
 )
 
 // parseSends parses the rest of a line of the form sendsUsage. It reads the file at once, so that mistakes show before
 // any run.
 func (p *Plan) parseSends(rest string) error {
-	const maxSize = 60 << 10 // A client gets the text in a variable, which Linux limits.
 	m := sendsLine.FindStringSubmatch(rest)
 	if m == nil {
 		return errors.New("client: write " + sendsUsage)
@@ -87,19 +90,67 @@ func (p *Plan) parseSends(rest string) error {
 	if u, err := url.Parse(address); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 		return fmt.Errorf("client: bad URL %q (write http://svc:8080)", address)
 	}
-	text, err := textfile.Read(p.Path(path), maxSize)
+	r := &Requests{URL: address, Variables: m[4]}
+	variables, err := parseVariables(r.Variables)
+	if err != nil {
+		return fmt.Errorf("client: %w", err)
+	}
+	text, err := textfile.Read(p.Path(path), maxRequestsSize)
 	if err != nil {
 		return fmt.Errorf("client: %s: %w", path, safefile.Bare(err))
 	}
-	file, err := hurl.Parse(path, text)
-	if err != nil {
+	reader := hurl.Reader{Plain: textfile.PlainOutsideQuotes, ReadFile: filesBeside(p.Path(path), len(text))}
+	if r.File, err = reader.Parse(hurl.Source{Name: path, Text: []byte(text), Variables: variables}); err != nil {
 		return err
 	}
+	r.Source = r.File.Source
 	if i := slices.IndexFunc(p.RequestFiles(), func(f *hurl.File) bool { return f.Name == path }); i >= 0 {
-		file = p.RequestFiles()[i]
+		r.File = p.RequestFiles()[i]
 	}
-	p.Groups[len(p.Groups)-1].Requests = &Requests{File: file, Text: text, URL: address}
+	p.Groups[len(p.Groups)-1].Requests = r
 	return nil
+}
+
+// maxRequestsSize limits a file of requests together with the files that it names. A client gets them in its
+// environment, which Linux limits.
+const maxRequestsSize = 512 << 10
+
+// filesBeside returns the function that reads the files which a file of requests names. As in Hurl, they must be in or
+// below its directory.
+func filesBeside(path string, size int) func(name string) ([]byte, error) {
+	return func(name string) ([]byte, error) {
+		if !filepath.IsLocal(name) {
+			return nil, errors.New("is not below the directory of the requests")
+		}
+		file, err := os.Open(filepath.Join(filepath.Dir(path), name))
+		if err != nil {
+			return nil, safefile.Bare(err)
+		}
+		defer file.Close()
+		data, err := io.ReadAll(io.LimitReader(file, maxRequestsSize+1))
+		size += len(data)
+		if size > maxRequestsSize {
+			return nil, fmt.Errorf("the requests and their files are over the limit of %d KiB", maxRequestsSize>>10)
+		}
+		return data, safefile.Bare(err)
+	}
+}
+
+// parseVariables parses the words NAME=VALUE, which are quoted as in a command.
+func parseVariables(text string) (map[string]string, error) {
+	assignments, rest, err := SplitCommand(text + " end")
+	if err != nil || len(rest) > 1 {
+		return nil, errors.New(`write the variables as in with host={{service}} title="a b"`)
+	}
+	variables := map[string]string{}
+	for _, assignment := range assignments {
+		name, value, _ := strings.Cut(assignment, "=")
+		if err := hurl.CheckVariable(name, value); err != nil {
+			return nil, err
+		}
+		variables[name] = value
+	}
+	return variables, nil
 }
 
 // sendsLine formats a group that sends requests.
@@ -108,7 +159,11 @@ func (g Group) sendsLine() string {
 	if g.At > 0 {
 		text += " at " + g.At.String()
 	}
-	return text + " sends " + g.Requests.File.Name + " to " + g.Requests.URL
+	text += " sends " + g.Requests.File.Name + " to " + g.Requests.URL
+	if g.Requests.Variables != "" {
+		text += " with " + g.Requests.Variables
+	}
+	return text
 }
 
 // RequestFiles returns the files of requests that the plan's clients send.

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -16,10 +17,11 @@ func TestClientsSendAFileOfRequests(t *testing.T) {
 		return Parse(filepath.Join(dir, "s.txt"), "host svc runs ./svc\n"+line+"\nseed 1\n\n1s      crash svc\nsettle 5s\n")
 	}
 	write("GET {{service}}/")
-	const lines = "client c1,c2 at 1s sends a b.hurl to http://svc:80\nrounds 2"
+	const lines = "client c1,c2 at 1s sends a b.hurl to http://svc:80 with a='1 2' b={{unique}}\nrounds 2"
 	p, err := parse(lines)
 	check.Must(t, err)
 	check.Equal(t, "text", p.String(), "host svc runs ./svc\n"+lines+"\nseed 1\n\n1s      crash svc\nsettle 5s\n")
+	check.Equal(t, "variables", p.Groups[1].Requests.Source.Variables, map[string]string{"a": "1 2", "b": "{{unique}}"})
 	check.Equal(t, "programs", p.ProgramNames(), []string{"./svc"})
 	check.Equal(t, "dry run", p.DryRun().Timeline(), "omit c2\nrounds 2\nseed 1\n\nsettle 5s\n")
 
@@ -30,12 +32,15 @@ func TestClientsSendAFileOfRequests(t *testing.T) {
 		t.Error("the fingerprint ignores the requests")
 	}
 
-	write("GET {{service}}/\n[Options]")
+	write("GET {{service}}/\n[Other]")
 	for line, want := range map[string]string{
-		"client c sends a b.hurl to http://svc":          "s.txt:2: a b.hurl:2: [Options] is not supported",
-		"client c sends other.hurl to http://svc":        "s.txt:2: client: other.hurl: ",
-		"client c sends a b.hurl to svc:80":              `s.txt:2: client: bad URL "svc:80"`,
-		"client c every 1s sends a b.hurl to http://svc": "s.txt:2: client: write " + sendsUsage,
+		"client c sends a b.hurl to http://svc":               "s.txt:2: a b.hurl:2: [Other] is not supported",
+		"client c sends other.hurl to http://svc":             "s.txt:2: client: other.hurl: ",
+		"client c sends a b.hurl to svc:80":                   `s.txt:2: client: bad URL "svc:80"`,
+		"client c every 1s sends a b.hurl to http://svc":      "s.txt:2: client: write " + sendsUsage,
+		"client c sends a b.hurl to http://svc with a":        "s.txt:2: client: write the variables",
+		"client c sends a b.hurl to http://svc with unique=1": "s.txt:2: client: a variable cannot have",
+		"client c sends a b.hurl to http://svc with a={{b}}":  "s.txt:2: client: the value of a can use only",
 		"rounds 0": "s.txt:2: rounds: write a number",
 	} {
 		if _, err := parse(line); err == nil || !strings.Contains(err.Error(), want) {
@@ -61,5 +66,25 @@ func TestFindingsKeepTheModelOfTheirClients(t *testing.T) {
 		"new": current, "new, saved": parse(current.TextAt(current.File, []string{header})),
 	} {
 		check.Equal(t, name+" waits for writes", p.PatienceForWrites() > 0, strings.HasPrefix(name, "new"))
+	}
+}
+
+func TestFilesOfRequestsAreReadWithinLimits(t *testing.T) {
+	dir := t.TempDir()
+	write := func(name, text string) { check.Must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666)) }
+	write("half", strings.Repeat("x", maxRequestsSize/2))
+	const put = "PUT {{service}}\n"
+	for text, want := range map[string]string{
+		put + "file,half;\n" + put + "file,half;":                "",
+		put + "file,half;\n" + put + "file,./half;":              "r.hurl:4: ./half: the requests and their files are over the limit",
+		put + "file,../half;":                                    "is not below the directory",
+		strings.Repeat("#", maxRequestsSize+1):                   "r.hurl: is over the limit of 512 KiB",
+		"#\u00a0gyre:\u200b claim 3\r\nPUT\u00a0{{service}}\r\n": "r.hurl:2: a claim needs the status",
+	} {
+		write("r.hurl", text)
+		_, err := Parse(filepath.Join(dir, "s.txt"), "host a runs ./a\nclient c sends r.hurl to http://a\nsettle 1s")
+		if want == "" && err != nil || !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%.60q: got %v, want %q", text, err, want)
+		}
 	}
 }

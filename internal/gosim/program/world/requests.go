@@ -1,7 +1,6 @@
 package world
 
 import (
-	"encoding/json"
 	"slices"
 	"time"
 
@@ -16,20 +15,20 @@ import (
 // This file runs the clients that send a file of requests. The first client of a file runs its setup, and the others
 // start once that has succeeded.
 
-// requestsEnv returns the variable that tells the client on h what to do at its boot number life.
+// requestsEnv returns the variables that tell the client on h what to do at its boot number life.
 func (w *world) requestsEnv(h *host, life uint32) []string {
 	r := h.group.Requests
 	if r == nil {
 		return nil
 	}
 	config := client.Config{
-		File: r.File.Name, Text: r.Text, Service: r.URL, Name: h.name, Rounds: w.plan.Rounds, DryRun: w.plan.IsDryRun,
-		ID:       int(h.number) + int(life-1)*len(w.plan.Cast()),
-		Patience: time.Duration(w.plan.PatienceForWrites()) * time.Microsecond,
+		Source: r.Source, Service: r.URL, Name: h.name, Rounds: w.plan.Rounds, DryRun: w.plan.IsDryRun,
+		ID:           int(h.number) + int(life-1)*len(w.plan.Cast()),
+		Patience:     time.Duration(w.plan.PatienceForWrites()) * time.Microsecond,
+		IsFirstModel: w.plan.ClientModel == scenario.FirstClientModel,
 	}
 	config.Setup, _ = w.judge.Setup(h.judged)
-	text, _ := json.Marshal(config) // It has only strings and numbers.
-	return []string{client.ConfigEnv + "=" + string(text)}
+	return config.Env()
 }
 
 // awaitsSetup reports whether h cannot start yet, because another client has yet to run the setup of its file.

@@ -37,9 +37,6 @@ import (
 	"gyre/internal/gosim/program/requests/hurl"
 )
 
-// ConfigEnv is the variable that has the Config of the program, as JSON.
-const ConfigEnv = "GYRE_REQUESTS"
-
 // Words of the output.
 const (
 	Unknown = "unknown"
@@ -49,24 +46,10 @@ const (
 	Lost    = "lost"
 )
 
-// A Config says what one client does.
-type Config struct {
-	File, Text string // the name and the content of the file
-	Service    string
-	Name       string
-	ID         int    // differs for each start of each client
-	Rounds     int    // after so many it only waits for the end; 0 is no limit
-	Setup      string // what the setup has captured, as JSON; empty if this client runs it
-	DryRun     bool   // check that the file fits the service, and exit
-	// Patience is how long it waits for the service to acknowledge writes again, from the end of the time to settle. If
-	// it is 0, an answer is enough.
-	Patience time.Duration
-}
-
 // Main runs the program. A line on standard input says that the time to settle is over.
 func Main() {
-	var config Config
-	if err := json.Unmarshal([]byte(os.Getenv(ConfigEnv)), &config); err != nil {
+	config, err := configFromEnv()
+	if err != nil {
 		log.Fatal(err)
 	}
 	settled, settle := context.WithCancel(context.Background())
@@ -76,6 +59,7 @@ func Main() {
 	}()
 	// net/http resends a request by itself only if it has reused a connection. The certificates are those of a simulation.
 	transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}
+	transport.DisableCompression = !config.IsFirstModel // Hurl asks for none.
 	if err := Run(config, transport, settled.Done(), os.Stdout); err != nil {
 		log.Fatal(err)
 	}
@@ -90,7 +74,8 @@ type client struct {
 
 	base     hurl.Vars // Gyre's variables, and what the setup has captured
 	session  hurl.Vars // what the login has captured
-	cookies  map[string]string
+	cookies  jar
+	nonces   int
 	loggedIn bool
 	rounds   int
 
@@ -105,13 +90,13 @@ type client struct {
 // Run repeats the file until settled is closed, and then reads its writes back. It does not return while the service
 // fails to answer.
 func Run(config Config, transport http.RoundTripper, settled <-chan struct{}, out io.Writer) error {
-	file, err := hurl.Parse(config.File, config.Text)
+	file, err := hurl.Reader{}.Parse(config.Source)
 	if err != nil {
 		return err
 	}
 	c := &client{
 		Config: config, file: file, transport: transport, out: out, timeout: patientTimeout,
-		session: hurl.Vars{}, cookies: map[string]string{}, sent: map[string]int{},
+		session: hurl.Vars{}, cookies: jar{ignoresPath: config.IsFirstModel}, sent: map[string]int{},
 		acknowledged: map[*hurl.Entry]bool{},
 		served:       map[*hurl.Entry]bool{}, matched: map[*hurl.Entry]bool{}, reported: map[*hurl.Entry]bool{},
 	}
@@ -166,20 +151,26 @@ func (c *client) setUp() bool {
 	}
 	captured := hurl.Vars{}
 	for _, e := range c.file.Entries {
-		if e.Role != hurl.Setup || e.Lacks(c.base) != "" {
+		vars := c.vars(nil)
+		if e.Role != hurl.Setup || e.Lacks(vars) != "" {
 			continue
 		}
-		r := c.sendOnceUp(e, c.base)
+		r := c.sendOnceUp(e, vars)
 		if !r.ok() {
 			c.mismatch(e, r.String())
 			if !e.IsDraft {
 				return false
 			}
 		}
-		maps.Copy(captured, r.Captured)
+		for name, value := range r.Captured {
+			if data, ok := value.([]byte); ok { // JSON would encode it.
+				value = string(data)
+			}
+			captured[name] = value
+		}
 		maps.Copy(c.base, r.Captured)
 	}
-	clear(c.cookies) // All clients begin alike.
+	c.cookies.cookies = nil // All clients begin alike.
 	text, _ := json.Marshal(captured)
 	c.say("setup", string(text))
 	return true

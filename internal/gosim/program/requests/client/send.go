@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"net"
 	"net/http"
@@ -107,10 +106,13 @@ func (c *client) exchange(e *hurl.Entry, vars hurl.Vars) *reply {
 	if err != nil {
 		return &reply{entry: e, err: err}
 	}
-	for _, name := range slices.Sorted(maps.Keys(c.cookies)) {
-		if _, err := request.Cookie(name); err != nil {
-			request.AddCookie(&http.Cookie{Name: name, Value: c.cookies[name]})
-		}
+	if e.Delay > 0 {
+		time.Sleep(e.Delay)
+	}
+	c.cookies.addTo(request)
+	var began time.Time
+	if e.IsTimed { // Reading the clock takes virtual time, which would move the runs of saved findings.
+		began = time.Now()
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), c.timeout)
 	defer cancel()
@@ -119,11 +121,14 @@ func (c *client) exchange(e *hurl.Entry, vars hurl.Vars) *reply {
 		return &reply{entry: e, err: err}
 	}
 	defer func() { _ = response.Body.Close() }()
-	body, err := io.ReadAll(response.Body)
+	response.Request = request
+	whole, err := hurl.ReadResponse(response)
 	if err != nil {
 		return &reply{entry: e, err: err}
 	}
-	whole := &hurl.Response{Response: response, Text: string(body)}
+	if e.IsTimed {
+		whole.Duration = time.Since(began)
+	}
 	return &reply{entry: e, response: whole, Match: e.Check(whole, vars)}
 }
 
@@ -133,10 +138,7 @@ func (c *client) learn(r *reply) {
 	if r.response != nil {
 		status = strconv.Itoa(r.status())
 		for _, cookie := range r.response.Cookies() {
-			c.cookies[cookie.Name] = cookie.Value
-			if cookie.MaxAge < 0 || cookie.Value == "" {
-				delete(c.cookies, cookie.Name)
-			}
+			c.cookies.store(cookie)
 		}
 	}
 	c.sent[fmt.Sprint(r.entry.Line, " ", status)]++
@@ -185,5 +187,8 @@ func (c *client) vars(ofRound hurl.Vars) hurl.Vars {
 	vars := maps.Clone(c.base)
 	maps.Copy(vars, c.session)
 	maps.Copy(vars, ofRound)
+	vars.Define(c.Source.Variables)
+	c.nonces++
+	vars[hurl.Nonce] = [...]int{c.ID, c.nonces}
 	return vars
 }

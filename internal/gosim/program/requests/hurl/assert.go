@@ -4,11 +4,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math/big"
-	"reflect"
+	"maps"
+	"net/netip"
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 )
 
 // An assert is a predicate on the result of a query.
@@ -17,7 +18,7 @@ type assert struct {
 	query     query
 	negated   bool
 	predicate string
-	want      any // decoded JSON, in which a string is a template, or a reference
+	want      any // bytes, a reference, or decoded JSON, in which a string is a template
 }
 
 // A reference stands for the value of a variable, with its type.
@@ -25,17 +26,63 @@ type reference string
 
 func (a assert) isOfStatus() bool { return a.query.kind == "status" }
 
+// hasHeader is the predicate of a header that follows the status. Any header of that name may have the value.
+const hasHeader = "has header"
+
 var (
-	unaryPredicates  = []string{"exists", "isEmpty", "isString", "isNumber", "isInteger", "isBoolean"}
 	binaryPredicates = []string{
 		"==", "!=", "<", "<=", ">", ">=", "contains", "includes", "startsWith", "endsWith", "matches",
 	}
+	unaryPredicates = map[string]func(got any) bool{
+		"exists": func(got any) bool {
+			m, isPlural := got.(matches)
+			return !isPlural || len(m) > 0
+		},
+		"isEmpty": func(got any) bool {
+			list, isList := asList(got)
+			text, isText := asText(got)
+			object, isObject := single(got).(map[string]any)
+			return isList && len(list) == 0 || isText && text == "" || isObject && len(object) == 0
+		},
+		"isString": is[string], "isBoolean": is[bool], "isNumber": is[json.Number], "isObject": is[map[string]any],
+		"isInteger":    func(got any) bool { return is[json.Number](got) && !strings.ContainsAny(Text(got), ".eE") },
+		"isFloat":      func(got any) bool { return is[json.Number](got) && strings.ContainsAny(Text(got), ".eE") },
+		"isList":       isList,
+		"isCollection": func(got any) bool { return isList(got) || is[map[string]any](got) },
+		"isUuid":       func(got any) bool { return uuidV4.MatchString(Text(got)) },
+		"isIsoDate": func(got any) bool {
+			_, err := time.Parse(time.RFC3339, Text(got))
+			return err == nil
+		},
+		"isIpv4": func(got any) bool { return address(got).Is4() },
+		"isIpv6": func(got any) bool { return address(got).Is6() },
+	}
+	uuidV4 = regexp.MustCompile(`^(?i)[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[\da-f]{4}-[\da-f]{12}$`)
 )
 
-func parseAssert(line string) (a assert, err error) {
+func is[T any](got any) bool {
+	_, ok := single(got).(T)
+	return ok
+}
+
+func isList(got any) bool {
+	_, ok := asList(got)
+	return ok
+}
+
+func address(got any) netip.Addr {
+	a, _ := netip.ParseAddr(Text(got))
+	return a
+}
+
+func isPredicate(word string) bool {
+	return unaryPredicates[word] != nil || slices.Contains(binaryPredicates, word)
+}
+
+func (p *parser) parseAssert(line string) (a assert, err error) {
 	words := tokens(line)
 	a.text = strings.Join(words, " ")
-	if a.query, words, err = parseQuery(words); err != nil {
+	if a.query, words, err = p.parseQuery(words); err != nil {
 		return a, err
 	}
 	a.negated = len(words) > 0 && words[0] == "not"
@@ -46,30 +93,38 @@ func parseAssert(line string) (a assert, err error) {
 		return a, errors.New(`no predicate (write jsonpath "$.name" == "a")`)
 	}
 	a.predicate, words = words[0], words[1:]
-	switch isUnary := slices.Contains(unaryPredicates, a.predicate); {
-	case !isUnary && !slices.Contains(binaryPredicates, a.predicate):
-		return a, fmt.Errorf("%q is not supported (have the filters count and regex, and the predicates %s)", a.predicate,
-			strings.Join(slices.Concat(binaryPredicates, unaryPredicates), ", "))
+	switch isUnary := unaryPredicates[a.predicate] != nil; {
+	case !isPredicate(a.predicate) && slices.ContainsFunc(words, isPredicate):
+		return a, unknownFilter(a.predicate)
+	case !isPredicate(a.predicate):
+		return a, fmt.Errorf("the predicate %q is not supported (have %s)", a.predicate,
+			strings.Join(slices.Concat(binaryPredicates, slices.Sorted(maps.Keys(unaryPredicates))), ", "))
 	case isUnary && len(words) == 0:
 		return a, nil
 	case isUnary || len(words) != 1:
 		return a, fmt.Errorf("%s has the wrong number of values", a.predicate)
 	}
-	if a.want, err = parseValue(words[0]); err == nil && a.predicate == "matches" {
+	if a.want, err = p.parseValue(words[0]); err == nil && a.predicate == "matches" {
 		_, err = regexp.Compile(variable.ReplaceAllString(Text(a.want), "1"))
 	}
 	return a, err
 }
 
-func parseValue(word string) (any, error) {
+func (p *parser) parseValue(word string) (any, error) {
 	if text, ok := unquote(word); ok {
 		return text, nil
+	}
+	if m := bytesLiteral.FindStringSubmatch(word); m != nil {
+		return p.parseBytes(m[1], m[2])
 	}
 	if m := variable.FindStringSubmatch(word); m != nil && m[0] == word {
 		return reference(m[1]), nil
 	}
-	if value, ok := evalPath("$", word); ok && json.Valid([]byte(word)) {
+	if value, ok := decodeJSON(word); ok && json.Valid([]byte(word)) {
 		return value, nil
+	}
+	if strings.HasPrefix(word, "```") {
+		return nil, errors.New("a multiline string is not supported as the value of a predicate")
 	}
 	return nil, fmt.Errorf("the value %s is not supported (write a string in quotes, a number, true, false or null)", word)
 }
@@ -77,33 +132,34 @@ func parseValue(word string) (any, error) {
 // holds evaluates the assert. Unless it asks whether something exists, it fails if the query selects nothing.
 func (a assert) holds(r *Response, vars Vars) bool {
 	got, ok := a.query.eval(r, vars)
-	if a.predicate == "exists" {
-		m, isPlural := got.(matches)
-		return (ok && (!isPlural || len(m) > 0)) != a.negated
+	if !ok {
+		return a.predicate == "exists" && a.negated
+	}
+	if test := unaryPredicates[a.predicate]; test != nil {
+		return test(got) != a.negated
 	}
 	want := a.want
 	switch w := want.(type) {
 	case string:
-		want = vars.expand(w, nil)
+		want = vars.expand(w)
 	case reference:
 		want = single(vars[string(w)])
 	}
-	return ok && satisfies(got, a.predicate, want) != a.negated
+	return satisfies(got, a.predicate, want) != a.negated
 }
 
 func satisfies(got any, predicate string, want any) bool {
-	list, isList := asList(got)
+	list, _ := asList(got)
+	isInList := slices.ContainsFunc(list, func(element any) bool { return equal(element, want) })
 	got = single(got)
-	text, isText := got.(string)
+	text, isText := asText(got)
 	switch predicate {
 	case "==", "!=":
 		return equal(got, want) == (predicate == "==")
-	case "<", "<=", ">", ">=":
-		order, ok := compare(got, want)
-		return ok && strings.Contains(predicate, [...]string{"<", "=", ">"}[order+1])
+	case hasHeader:
+		return isInList || equal(got, want)
 	case "contains", "includes":
-		isWanted := func(element any) bool { return equal(element, want) }
-		return slices.ContainsFunc(list, isWanted) || isText && strings.Contains(text, Text(want))
+		return isInList || isText && strings.Contains(text, Text(want))
 	case "startsWith":
 		return isText && strings.HasPrefix(text, Text(want))
 	case "endsWith":
@@ -111,35 +167,7 @@ func satisfies(got any, predicate string, want any) bool {
 	case "matches":
 		matched, _ := regexp.MatchString(Text(want), text)
 		return isText && matched
-	case "isEmpty":
-		return isList && len(list) == 0 || isText && text == "" || reflect.DeepEqual(got, map[string]any{})
-	case "isString":
-		return isText
-	case "isBoolean":
-		return got == true || got == false
 	}
-	n, isNumber := number(got)
-	return isNumber && (predicate == "isNumber" || n.IsInt())
-}
-
-func number(value any) (*big.Rat, bool) {
-	n, _ := value.(json.Number)
-	return new(big.Rat).SetString(string(n))
-}
-
-func compare(a, b any) (order int, ok bool) {
-	x, isNumber := number(a)
-	if y, ok := number(b); ok && isNumber {
-		return x.Cmp(y), true
-	}
-	s, isText := a.(string)
-	t, ok := b.(string)
-	return strings.Compare(s, t), ok && isText
-}
-
-func equal(a, b any) bool {
-	if order, ok := compare(a, b); ok {
-		return order == 0
-	}
-	return reflect.DeepEqual(a, b)
+	order, ok := compare(got, want)
+	return ok && strings.Contains(predicate, [...]string{"<", "=", ">"}[order+1])
 }

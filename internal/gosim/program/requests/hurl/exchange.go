@@ -1,32 +1,33 @@
 package hurl
 
 import (
-	"encoding/json"
+	"compress/gzip"
+	"compress/zlib"
+	"fmt"
+	"io"
 	"maps"
+	"mime/multipart"
 	"net/http"
+	"net/textproto"
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Request returns the request of the entry, for which vars must lack nothing.
 func (e *Entry) Request(vars Vars) (*http.Request, error) {
-	body, contentType := vars.expand(e.body, nil), e.contentType
-	if contentType == jsonType {
-		body = vars.expand(e.body, escapeJSON)
-	}
-	if len(e.form) > 0 {
-		body, contentType = vars.encode(e.form), "application/x-www-form-urlencoded"
-	}
-	r, err := http.NewRequest(e.Method, vars.expand(e.URL, nil), strings.NewReader(body))
+	x := &expander{vars: vars}
+	body, contentType := x.body(e)
+	r, err := http.NewRequest(e.Method, x.expand(e.URL, nil), strings.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
 	if len(e.query) > 0 {
-		r.URL.RawQuery = strings.TrimPrefix(r.URL.RawQuery+"&"+vars.encode(e.query), "&")
+		r.URL.RawQuery = strings.TrimPrefix(r.URL.RawQuery+"&"+x.encode(e.query), "&")
 	}
 	for _, h := range e.headers {
-		r.Header.Add(vars.expand(h.key, nil), vars.expand(h.value, nil))
+		r.Header.Add(x.expand(h.key, nil), x.expand(h.value, nil))
 	}
 	if host := r.Header.Get("Host"); host != "" {
 		r.Host = host
@@ -35,32 +36,99 @@ func (e *Entry) Request(vars Vars) (*http.Request, error) {
 		r.Header.Set("Content-Type", contentType)
 	}
 	for _, c := range e.cookies {
-		r.AddCookie(&http.Cookie{Name: vars.expand(c.key, nil), Value: vars.expand(c.value, nil)})
+		r.AddCookie(&http.Cookie{Name: x.expand(c.key, nil), Value: x.expand(c.value, nil)})
 	}
 	for _, user := range e.basicAuth {
-		r.SetBasicAuth(vars.expand(user.key, nil), vars.expand(user.value, nil))
+		r.SetBasicAuth(x.expand(user.key, nil), x.expand(user.value, nil))
 	}
 	return r, nil
 }
 
-func escapeJSON(text string) string {
-	quoted, _ := json.Marshal(text)
-	return string(quoted[1 : len(quoted)-1])
+func (x *expander) body(e *Entry) (body, contentType string) {
+	switch template, isTemplate := e.body.(string); {
+	case len(e.parts) > 0:
+		return x.multipart(e.parts)
+	case len(e.form) > 0:
+		return x.encode(e.form), "application/x-www-form-urlencoded"
+	case isTemplate && e.contentType == jsonType:
+		body = x.expand(template, escapeJSON)
+	case isTemplate:
+		body = x.expand(template, nil)
+	default:
+		body, _ = asText(e.body)
+	}
+	return body, e.contentType
 }
 
 // encode formats a query or a form, in the order of the file.
-func (vars Vars) encode(pairs []pair) string {
+func (x *expander) encode(pairs []pair) string {
 	var parts []string
 	for _, p := range pairs {
-		parts = append(parts, url.QueryEscape(vars.expand(p.key, nil))+"="+url.QueryEscape(vars.expand(p.value, nil)))
+		parts = append(parts, url.QueryEscape(x.expand(p.key, nil))+"="+url.QueryEscape(x.expand(p.value, nil)))
 	}
 	return strings.Join(parts, "&")
+}
+
+// multipart formats a form. None of its calls can fail: the boundary is valid, and the body is in memory.
+func (x *expander) multipart(parts []part) (body, contentType string) {
+	var b strings.Builder
+	form := multipart.NewWriter(&b)
+	_ = form.SetBoundary("gyre-3f9a61c07be24d58") // A request that is resent must be the same.
+	for _, p := range parts {
+		if p.contentType == "" {
+			_ = form.WriteField(x.expand(p.key, nil), x.expand(p.value, nil))
+			continue
+		}
+		w, _ := form.CreatePart(textproto.MIMEHeader{
+			"Content-Disposition": {multipart.FileContentDisposition(x.expand(p.key, nil), p.value)},
+			"Content-Type":        {x.expand(p.contentType, nil)},
+		})
+		_, _ = w.Write(p.data)
+	}
+	_ = form.Close()
+	return b.String(), form.FormDataContentType()
 }
 
 // A Response is a response whose body has been read.
 type Response struct {
 	*http.Response
-	Text string
+	Text     string
+	Duration time.Duration // only for an entry that is timed
+
+	encoding     string // of Text, if that could not be undone
+	isUnreadable bool   // a query has failed for that reason
+
+	json              any
+	isDecoded, isJSON bool
+}
+
+const maxResponseSize = 64 << 20
+
+// ReadResponse reads the body of a response, and decompresses it.
+func ReadResponse(response *http.Response) (r *Response, err error) {
+	r = &Response{Response: response}
+	var body io.Reader = response.Body
+	switch encoding := strings.ToLower(response.Header.Get("Content-Encoding")); encoding {
+	case "", "identity":
+	case "gzip":
+		body, err = gzip.NewReader(body)
+	case "deflate":
+		body, err = zlib.NewReader(body)
+	default:
+		r.encoding = encoding
+	}
+	if err != nil {
+		if err == io.EOF || response.Body == http.NoBody { // as after HEAD
+			return r, nil
+		}
+		return nil, err
+	}
+	data, err := io.ReadAll(io.LimitReader(body, maxResponseSize+1))
+	if len(data) > maxResponseSize {
+		return nil, fmt.Errorf("its body is over the limit of %d MiB", maxResponseSize>>20)
+	}
+	r.Text = string(data)
+	return r, err
 }
 
 // A Match says how a response fits its entry.
@@ -72,6 +140,14 @@ type Match struct {
 
 // Check compares a response with what the entry expects.
 func (e *Entry) Check(r *Response, vars Vars) Match {
+	m := e.check(r, vars)
+	if r.isUnreadable {
+		return Match{Mismatch: "another Content-Encoding: " + r.encoding + " is not supported (have gzip, deflate)"}
+	}
+	return m
+}
+
+func (e *Entry) check(r *Response, vars Vars) Match {
 	for _, a := range e.asserts {
 		if a.isOfStatus() && !a.holds(r, vars) {
 			return Match{Mismatch: a.text}

@@ -1,12 +1,13 @@
 // Package hurl reads the part of the format of Hurl (https://hurl.dev) that workloads use, makes its requests, and
 // checks their responses. Gyre's additions are comments and variables, so a file stays valid for Hurl itself.
 //
-// It is compiled into the simulated client, and may import only the standard library.
+// It is compiled into the simulated client, and may import only the standard library and what its go.mod in
+// package requests has.
 package hurl
 
 import (
+	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -14,7 +15,7 @@ import (
 
 // A File is a parsed file of requests.
 type File struct {
-	Name    string
+	Source
 	Entries []*Entry
 	Todos   []Todo
 	Routes  []string // of the service, from the comments "gyre: route", as in "DELETE /notes/{id}"
@@ -51,7 +52,12 @@ const (
 	Client   = "client"
 	Unique   = "unique"
 	Claimant = "claimant"
+	Value    = "value" // only in an update, so a capture may have this name too
 )
+
+func isOfGyre(name string) bool {
+	return slices.Contains([]string{Service, Client, Unique, Claimant}, name)
+}
 
 // An Entry is a request with what is expected of its response.
 type Entry struct {
@@ -61,9 +67,15 @@ type Entry struct {
 
 	Method, URL string
 	Captures    []Capture
+	Delay       time.Duration // before it is sent
+	IsTimed     bool          // it asks for the duration of its request
 
 	headers, query, form, cookies, basicAuth []pair
-	body, contentType                        string
+	parts                                    []part
+	body                                     any // a template, bytes or nil
+	contentType                              string
+	isSkipped                                bool
+	serviceAlias                             string   // the variable with which its URL begins, if that is set to {{service}}
 	asserts                                  []assert // the status and the headers of the response are among them
 	uses                                     []use
 }
@@ -88,8 +100,9 @@ type pair struct{ key, value string }
 
 // A use is an occurrence of a variable.
 type use struct {
-	name string
-	line int
+	name       string
+	line       int
+	inResponse bool
 }
 
 // Has reports whether some entry has a role.
@@ -99,7 +112,7 @@ func (f *File) Has(role Role) bool {
 
 // At returns the entry that begins at a line, or nil.
 func (f *File) At(line int) *Entry {
-	if i := slices.IndexFunc(f.Entries, func(e *Entry) bool { return e.Line == line }); i >= 0 {
+	if i, ok := slices.BinarySearchFunc(f.Entries, line, func(e *Entry, line int) int { return e.Line - line }); ok {
 		return f.Entries[i]
 	}
 	return nil
@@ -111,11 +124,8 @@ func (f *File) Place(line int) string { return fmt.Sprintf("%s:%d", f.Name, line
 // Route returns the method and the path of the entry, as in "GET /notes/{id}".
 func (e *Entry) Route() string {
 	path, _, _ := strings.Cut(variable.ReplaceAllString(e.URL, "{$1}"), "?")
-	return e.Method + " " + strings.TrimPrefix(path, "{"+Service+"}")
+	return e.Method + " " + strings.TrimPrefix(path, "{"+cmp.Or(e.serviceAlias, Service)+"}")
 }
-
-// Vars has the values of variables. A value is a string or decoded JSON.
-type Vars map[string]any
 
 // Lacks returns a variable that the entry uses and that has no value, or "".
 func (e *Entry) Lacks(vars Vars) string {
@@ -125,17 +135,4 @@ func (e *Entry) Lacks(vars Vars) string {
 		}
 	}
 	return ""
-}
-
-var variable = regexp.MustCompile(`\{\{\s*([^{}]*?)\s*\}\}`)
-
-// expand replaces the variables in a template. escape, unless it is nil, is applied to their values.
-func (vars Vars) expand(template string, escape func(string) string) string {
-	return variable.ReplaceAllStringFunc(template, func(match string) string {
-		value := Text(vars[variable.FindStringSubmatch(match)[1]])
-		if escape != nil {
-			return escape(value)
-		}
-		return value
-	})
 }

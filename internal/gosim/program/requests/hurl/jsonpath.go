@@ -3,113 +3,96 @@ package hurl
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
+
+	"github.com/theory/jsonpath"
+	"github.com/theory/jsonpath/spec"
 )
 
 // matches is the result of a JSONPath that can select any number of values.
 type matches []any
 
-func asList(value any) ([]any, bool) {
-	if m, ok := value.(matches); ok {
-		return m, true
-	}
-	list, ok := value.([]any)
-	return list, ok
-}
-
-// single returns the only match of a JSONPath, or any other value as it is.
-func single(value any) any {
-	if m, ok := value.(matches); ok && len(m) == 1 {
-		return m[0]
-	}
-	return value
-}
-
-// A selector is one step of a JSONPath.
-type selector struct {
-	descends bool   // it applies at any depth
-	name     string // a key, an index or *
-	// If field is set, the selector takes the children in which that has the given text.
-	field, equals string
-}
-
-var selectorForms = regexp.MustCompile(`^(?:(\.\.?)([\pL\d_-]+|\*)|\.?\[(?:(-?\d+|\*)|'([^']*)'|"([^"]*)"|` +
-	`\?\(?\s*@((?:\.[\pL\d_-]+)+)\s*==\s*(?:'([^']*)'|"([^"]*)"|([\w.-]+))\s*\)?)\])`)
-
-func parsePath(path string) (selectors []selector, err error) {
-	rest, ok := strings.CutPrefix(path, "$")
-	for ok && rest != "" {
-		m := selectorForms.FindStringSubmatch(rest)
-		ok = m != nil
-		if ok {
-			s := selector{descends: m[1] == "..", name: m[2] + m[3] + m[4] + m[5], field: m[6], equals: m[7] + m[8] + m[9]}
-			selectors, rest = append(selectors, s), rest[len(m[0]):]
-		}
-	}
-	if !ok {
-		return nil, fmt.Errorf("the JSONPath %q is not supported (have $.a, $['a'], $[0], $[*], $..a, $[?(@.a == 'b')])",
-			path)
-	}
-	return selectors, nil
-}
-
-// evalPath returns what a path selects in a text of JSON.
-func evalPath(path, text string) (value any, ok bool) {
+func decodeJSON(text string) (value any, ok bool) {
 	decoder := json.NewDecoder(strings.NewReader(text))
 	decoder.UseNumber() // IDs can exceed the precision of a float.
-	if decoder.Decode(&value) != nil {
-		return nil, false
-	}
-	return selectPath(path, value)
+	err := decoder.Decode(&value)
+	return value, err == nil
 }
 
-func selectPath(path string, root any) (value any, ok bool) {
-	selectors, err := parsePath(path)
+// parsePath parses a JSONPath of RFC 9535, or one with the spellings from before that.
+func parsePath(text string) (*jsonpath.Path, error) {
+	path, err := jsonpath.Parse(text)
+	if err == nil {
+		return path, nil
+	}
+	if path, respellErr := jsonpath.Parse(olderSpelling.ReplaceAllStringFunc(text, respell)); respellErr == nil {
+		return path, nil
+	}
+	return nil, fmt.Errorf("the JSONPath %q is not valid: %w", text, err)
+}
+
+// olderSpelling matches a string, a comparison with a word, a name after dots, or a bracket after a dot.
+var olderSpelling = regexp.MustCompile(`'[^']*'|"[^"]*"|==\s*[\w.-]+|\.\.?[\pL\d_-]+|\.+\[`)
+
+// respell returns $.a-b as $['a-b'], $.0 as $['0',0], $.['a'] as $['a'], and @.a == b as @.a == 'b'.
+func respell(match string) string {
+	word := strings.TrimLeft(match, ".= ")
+	descent := ""
+	if strings.HasPrefix(match, "..") {
+		descent = ".."
+	}
+	switch {
+	case match[0] == '=' && !json.Valid([]byte(word)):
+		return "== '" + word + "'"
+	case match[0] != '.':
+		return match
+	case word == "[":
+		return descent + word
+	case json.Valid([]byte(word)) && !strings.ContainsAny(word, "eEl"):
+		return descent + "['" + word + "'," + word + "]"
+	}
+	return descent + "['" + word + "']"
+}
+
+// selectPath returns what a path selects: one value if it can select no more, and otherwise matches.
+func selectPath(text string, root any) (value any, ok bool) {
+	path, err := parsePath(text)
+	if err != nil {
+		return nil, false
+	}
 	found, isPlural := matches{root}, false
-	for _, s := range selectors {
+	for _, segment := range path.Query().Segments() {
 		if len(found) == 0 && !isPlural { // A list that is not there differs from an empty one.
 			return nil, false
 		}
 		next := matches{}
 		for _, node := range found {
-			next = append(next, s.apply(node)...)
+			next = append(next, applySegment(segment, node, root)...)
 		}
-		found, isPlural = next, isPlural || s.descends || s.name == "*" || s.field != ""
+		found, isPlural = next, isPlural || spec.Query(true, segment).Singular() == nil
 	}
 	if isPlural {
 		return found, true
 	}
-	return single(found), err == nil && len(found) == 1
+	return single(found), len(found) == 1
 }
 
-func (s selector) apply(node any) (found []any) {
-	children, isArray := node.([]any)
-	object, _ := node.(map[string]any)
-	for _, key := range slices.Sorted(maps.Keys(object)) {
-		children = append(children, object[key])
-	}
-	index, err := strconv.Atoi(s.name)
-	switch child, hasKey := object[s.name]; {
-	case s.field != "":
-		found = slices.DeleteFunc(slices.Clone(children), func(c any) bool {
-			value, ok := selectPath("$"+s.field, c)
-			return !ok || Text(value) != s.equals
-		})
-	case s.name == "*":
-		found = slices.Clone(children)
-	case hasKey:
-		found = []any{child}
-	case isArray && err == nil && -len(children) <= index && index < len(children):
-		found = []any{children[(index+len(children))%len(children)]}
-	}
-	if s.descends {
-		for _, child := range children {
-			found = append(found, s.apply(child)...)
+// applySegment returns what a segment selects below a node. The RFC leaves the order of an object's members open, and
+// here it is that of their names.
+func applySegment(segment *spec.Segment, node, root any) (values []any) {
+	nodes := segment.SelectLocated(node, root, nil)
+	_, isSlice := segment.Selectors()[0].(spec.SliceSelector)
+	hasOwnOrder := isSlice || len(segment.Selectors()) > 1
+	slices.SortStableFunc(nodes, func(a, b *spec.LocatedNode) int {
+		if byParent := a.Path[:len(a.Path)-1].Compare(b.Path[:len(b.Path)-1]); byParent != 0 || hasOwnOrder {
+			return byParent
 		}
+		return a.Path.Compare(b.Path)
+	})
+	for _, n := range nodes {
+		values = append(values, n.Node)
 	}
-	return found
+	return values
 }

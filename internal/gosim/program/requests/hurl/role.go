@@ -63,15 +63,13 @@ func (f *File) validate() error {
 	entries := slices.Clone(f.Entries)
 	slices.SortStableFunc(entries, func(a, b *Entry) int { return a.Role.phase() - b.Role.phase() })
 	defined, written := map[string]bool{Service: true, Client: true, Unique: true}, map[string]bool{}
+	for name := range f.Variables {
+		defined[name] = true
+	}
 	for _, e := range entries {
 		defined[Claimant] = e.Role == Claim
-		// An assert may use what its own entry captures, so such a variable need not be there beforehand.
-		e.uses = slices.DeleteFunc(e.uses, func(u use) bool { return !defined[u.name] && e.assertsOwn(u.name) })
-		for _, u := range e.uses {
-			if !defined[u.name] {
-				return fmt.Errorf("%s: no earlier entry captures %q (Gyre defines service, client, unique and, in a "+
-					"claim, claimant)", f.Place(u.line), u.name)
-			}
+		if err := f.checkUses(e, defined); err != nil {
+			return err
 		}
 		if err := e.checkRole(written); err != nil {
 			return fmt.Errorf("%s: %w", f.Place(e.Line), err)
@@ -79,15 +77,44 @@ func (f *File) validate() error {
 		for _, c := range e.Captures {
 			defined[c.Name] = true
 		}
+		if len(e.uses) > 0 && f.Variables[e.uses[0].name] == "{{"+Service+"}}" {
+			e.serviceAlias = e.uses[0].name
+		}
 	}
 	return nil
 }
 
-// assertsOwn reports whether the entry captures a variable that its request does not use.
-func (e *Entry) assertsOwn(name string) bool {
-	request := fmt.Sprint(e.URL, e.headers, e.query, e.form, e.cookies, e.basicAuth, e.body)
-	isUse := func(m []string) bool { return m[1] == name }
-	return e.captures(name) && !slices.ContainsFunc(variable.FindAllStringSubmatch(request, -1), isUse)
+// checkUses returns an error if the entry uses a variable that is not defined. It leaves in e.uses only those that must
+// have a value before the request is sent.
+func (f *File) checkUses(e *Entry, defined map[string]bool) error {
+	own := map[string]bool{}
+	for _, c := range e.Captures {
+		own[c.Name] = true
+	}
+	e.uses = slices.DeleteFunc(e.uses, func(u use) bool {
+		return !defined[u.name] && (u.inResponse && own[u.name] || u.name == newUUID || u.name == newDate)
+	})
+	for _, u := range e.uses {
+		if !defined[u.name] {
+			return fmt.Errorf(`%s: no earlier entry captures %q: end the scenario's line with "with %[2]s=VALUE" (Gyre `+
+				"defines service, client, unique and, in a claim, claimant)", f.Place(u.line), u.name)
+		}
+	}
+	return nil
+}
+
+// CheckVariable returns an error unless a variable can be set outside a file. Its value may use those that Gyre defines
+// for all entries.
+func CheckVariable(name, template string) error {
+	if !variableName.MatchString(name) || isOfGyre(name) {
+		return fmt.Errorf("a variable cannot have the name %q", name)
+	}
+	for _, m := range variable.FindAllStringSubmatch(template, -1) {
+		if !isOfGyre(m[1]) || m[1] == Claimant {
+			return fmt.Errorf("the value of %s can use only {{service}}, {{client}} and {{unique}}", name)
+		}
+	}
+	return nil
 }
 
 func (e *Entry) captures(name string) bool {

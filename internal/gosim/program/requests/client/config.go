@@ -1,0 +1,52 @@
+package client
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/internal/gosim/program/requests/hurl"
+)
+
+// A Config says what one client does.
+type Config struct {
+	Source  hurl.Source
+	Service string
+	Name    string
+	ID      int    // differs for each start of each client
+	Rounds  int    // after so many it only waits for the end; 0 is no limit
+	Setup   string // what the setup has captured, as JSON; empty if this client runs it
+	DryRun  bool   // check that the file fits the service, and exit
+	// Patience is how long it waits for the service to acknowledge writes again, from the end of the time to settle. If
+	// it is 0, an answer is enough.
+	Patience time.Duration
+	// IsFirstModel makes it send what the clients of earlier releases did: all cookies, and Accept-Encoding.
+	IsFirstModel bool
+}
+
+// The program gets its Config as JSON, in several variables, since Linux limits the length of each.
+const (
+	configEnv    = "GYRE_REQUESTS_%d"
+	maxEnvLength = 100_000
+)
+
+// Env returns the variables that give the program its Config.
+func (c Config) Env() (env []string) {
+	text, _ := json.Marshal(c) // It has only strings, bytes and numbers.
+	for part := range slices.Chunk(text, maxEnvLength) {
+		env = append(env, fmt.Sprintf(configEnv+"=%s", len(env), part))
+	}
+	return env
+}
+
+func configFromEnv() (c Config, err error) {
+	var text strings.Builder
+	for i := 0; text.Len() == i*maxEnvLength; i++ {
+		text.WriteString(os.Getenv(fmt.Sprintf(configEnv, i)))
+	}
+	err = json.Unmarshal([]byte(text.String()), &c)
+	return c, err
+}
